@@ -4,8 +4,8 @@ SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
 export CGO_ENABLED := 0
-# With one set of flags, the binary, the tests and the tools share compiled packages.
-export GOFLAGS := $(shell go env GOFLAGS) -trimpath
+# With one set of flags, the binary, the tests and the tools share compiled packages. No program keeps debug information.
+export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 # RAPID_SEED fixes the inputs of the property tests; 0 draws new ones.
 export RAPID_SEED ?= 1
 
@@ -229,6 +229,10 @@ bench-sites: tools ## measure the replication lag between two sites at half the 
 .PHONY: bench-cache
 bench-cache: tools ## measure warm reads of a cached bucket beside an ordinary one, and cold reads beside MinIO itself, also at 1 Gbit/s
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkCache' -benchtime 6x ./integration
+
+.PHONY: bench-far
+bench-far: tools ## measure replication, archiving and cached writes beside rclone, over 1 Gbit/s and 50 ms (two minutes)
+	AIS_FULL=1 go test -v -timeout 1h -run '^$$' -bench '^BenchmarkFar' -benchtime 3x ./integration
 
 .PHONY: bench-batch
 bench-batch: tools ## measure batches and members of shards against single GETs (two minutes, 3 GB of disk)

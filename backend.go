@@ -18,7 +18,8 @@ const NounBackend Noun = "backend"
 // CacheAgent is the User-Agent of a cached bucket's requests to its remote.
 const CacheAgent = "ais-cache"
 
-// The storage classes of placeholders, the empty objects that a cached bucket keeps in place of some copies.
+// The storage classes of placeholders, the empty objects that release 0.3.0 keeps in place of some copies. Later releases
+// write none, and delete those that they find.
 const (
 	ClassCacheEvicted  = "CACHE_EVICTED"  // the copy has not been compared with the backend since its eviction
 	ClassCacheConflict = "CACHE_CONFLICT" // the backend had other content than the copy

@@ -2,30 +2,75 @@ package api
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
+	"maps"
 	"net/http"
+	"net/url"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/go-chi/chi/v5"
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/request/aistore"
 	"github.com/ais/ais/internal/request/gate"
 )
 
-// newAIStore returns the handler for AIStore's clients, which shares the gate and the job routes of h.
+// newAIStore returns the handler for AIStore's clients, which shares the gate and the control routes of h.
 func newAIStore(h *Handler) *aistore.Handler {
-	return aistore.New(aistore.Config{Gate: h.gate, Cluster: aistoreCluster{h}, Scratch: h.config.Scratch,
+	envelopes, _ := h.config.Encryption.(gate.Envelopes)
+	return aistore.New(aistore.Config{Gate: h.gate, Cluster: aistoreCluster{h}, Nodes: aistoreNodes{h}, Jobs: aistoreJobs{h},
+		Scratch: h.config.Scratch, Envelopes: envelopes,
 		Authenticate: h.config.Verifier.Authenticate, Members: h.members, Batches: h.config.Batches, Log: h.config.Log,
 		Explain: func(ctx *fasthttp.RequestCtx, err error) (int, string) {
 			path, _ := front.Target(ctx)
 			status, reply := h.word(err, string(ctx.Method()), string(path), string(front.RequestID(ctx)))
 			return status, reply.Error.Message
 		}})
+}
+
+// routeCall is a request to a control route from within the node, so that both APIs decide alike who may do what.
+type routeCall struct {
+	route    route
+	variable string // the value of the pattern's {NAME}, if it has one
+	query    url.Values
+	body     any // may be nil
+	// permitted says that the caller needs no role for the route.
+	permitted bool
+}
+
+// do decodes the reply into out.
+func (call routeCall) do(ctx context.Context, h *Handler, c *gate.Caller, out any) error {
+	var body []byte
+	if call.body != nil {
+		body = mustJSON(call.body)
+	}
+	variables := chi.NewRouteContext()
+	_, rest, _ := strings.Cut(call.route.pattern, "{")
+	name, _, _ := strings.Cut(rest, "}")
+	variables.URLParams.Add(name, call.variable)
+	ctx = context.WithValue(ctx, chi.RouteCtxKey, variables)
+	ctx = context.WithValue(ctx, askedKey{}, controlAsked{caller: c, at: time.Now()})
+	r, err := http.NewRequestWithContext(ctx, call.route.method, call.route.pattern+"?"+call.query.Encode(), bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	w := &buffered{header: http.Header{}}
+	serve := call.route.serve
+	if call.permitted {
+		serve = call.route.control
+	}
+	if err := serve(h, w, r); err != nil {
+		return err
+	}
+	return json.Unmarshal(w.body.Bytes(), out)
 }
 
 // aistoreCluster implements aistore.Cluster.
@@ -41,45 +86,51 @@ func (a aistoreCluster) Primary(ctx context.Context) (ais.NodeID, error) {
 	return report.Node, nil
 }
 
+func (a aistoreCluster) Capacity(ctx context.Context, c *gate.Caller) (total int64, err error) {
+	var status Cluster
+	err = routeCall{route: route{http.MethodGet, "/v1/cluster", (*Handler).getCluster}}.do(ctx, a.h, c, &status)
+	for _, n := range status.Nodes {
+		for _, p := range n.Mountpaths {
+			total += p.Total / int64(max(p.Sharing, 1))
+		}
+	}
+	return total, err
+}
+
 func (a aistoreCluster) RemoveBucket(ctx context.Context, c *gate.Caller, b *ais.Bucket) error {
 	return a.h.forceDelete(ctx, c, b)
 }
 
-// StartJob goes through the REST route, so that both APIs decide alike who may start what.
-func (a aistoreCluster) StartJob(ctx context.Context, c *gate.Caller, kind, bucket string, parameters map[string]string) (string, error) {
-	start := route{http.MethodPost, "/v1/xactions", (*Handler).startXaction}
-	r, err := http.NewRequestWithContext(context.WithValue(ctx, askedKey{}, controlAsked{caller: c, at: time.Now()}), start.method, start.pattern,
-		bytes.NewReader(mustJSON(XactionStart{Kind: kind, Bucket: bucket, Parameters: parameters})))
-	if err != nil {
-		return "", err
-	}
-	w := &buffered{header: http.Header{}}
-	if err := start.serve(a.h, w, r); err != nil {
-		return "", err
-	}
-	var started Xaction
-	err = json.Unmarshal(w.body.Bytes(), &started)
-	return started.ID, err
+func (a aistoreCluster) RenameBucket(ctx context.Context, c *gate.Caller, b *ais.Bucket, name string) error {
+	change := route{http.MethodPatch, "/v1/buckets/{bucket}", (*Handler).changeBucket}
+	return routeCall{route: change, variable: b.Name, body: BucketChange{Name: &name}}.do(ctx, a.h, c, new(Bucket))
 }
 
-func (a aistoreCluster) Job(ctx context.Context, c *gate.Caller, id string) (*aistore.Job, error) {
-	x, err := a.h.xactionNamed(ctx, id, time.Now())
-	for err == nil && x.DuplicateOf != "" { // the other job does the work
-		x, err = a.h.xactionNamed(ctx, x.DuplicateOf, time.Now())
+// aistoreNodes implements aistore.Nodes.
+type aistoreNodes struct{ h *Handler }
+
+func (a aistoreNodes) Log(ctx context.Context, c *gate.Caller, node, severity string) (text []byte, err error) {
+	var page LogPage
+	get := route{http.MethodGet, "/v1/nodes/{node}/log", (*Handler).getLog}
+	err = routeCall{route: get, variable: node, query: url.Values{"severity": {severity}}}.do(ctx, a.h, c, &page)
+	for _, e := range page.Entries {
+		text = fmt.Appendf(text, "%s %s %s", e.Time.Format(time.RFC3339Nano), e.Severity, e.Message)
+		for _, name := range slices.Sorted(maps.Keys(e.Fields)) {
+			text = fmt.Appendf(text, " %s=%q", name, e.Fields[name])
+		}
+		text = append(text, '\n')
 	}
-	if err != nil {
+	return text, err
+}
+
+func (a aistoreNodes) Counters(ctx context.Context, c *gate.Caller, n *cmap.Node) (any, error) {
+	if err := allowRoute(c, "GET /v1/cluster/performance"); err != nil {
 		return nil, err
 	}
-	if !a.h.showJobTo(c, x) {
-		return nil, noXaction(id)
+	if a.h.config.Observer == nil {
+		return nil, ais.Errorf(ais.NotFound, "this node keeps no counters")
 	}
-	j := &aistore.Job{ID: id, Kind: x.Kind, Node: x.Node, Started: x.Created, Objects: x.Objects, Bytes: x.Bytes,
-		Aborted: x.State == control.XactionAborted.String()}
-	if x.Ended != nil {
-		j.Ended = *x.Ended
-		if x.State != control.XactionCompleted.String() || x.Left > 0 {
-			j.Failure = cmp.Or(x.Error, x.Why, x.State)
-		}
-	}
-	return j, nil
+	counters, err := a.h.countersOf(ctx, n.ID, n.State)
+	counters.Node = n.ID.String()
+	return counters, err
 }

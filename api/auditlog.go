@@ -19,14 +19,15 @@ import (
 // auditedQuery and auditedFields are the query parameters and the body fields whose values the audit log copies.
 // Configuration keys that hold no secret count as such fields. A field that is not listed is redacted.
 var (
-	auditedQuery  = [...]string{"dry_run", "force", "mountpath", "version", "prefix", "step", "locator", "user"}
+	auditedQuery  = [...]string{"dry_run", "force", "mountpath", "version", "prefix", "step", "locator", "user", "object_to"}
 	auditedFields = [...]string{"access_key", "archive", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
-		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "owner", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
+		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "owner", "parameters", "path", "policies", "policy", "pool", "quota_bytes", "quota_objects", "statement", "user",
 		"expires", "grace", "overwrite", "region", "replicate", "url", "backend", "backend_size", "backend_max_age",
+		"anonymous", "web_identity_file", "role_arn", "sts_url", "virtual_host", "proxy",
 		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
 		"provider", "redirect_uri", "rules", "variables", "session_max", "client_id", "audiences", "scopes", "name_claim",
 		"bind_dn", "user_base", "user_attribute", "user_filter", "group_base", "group_filter", "recheck",
-		"allow_missing", "entries", "current", "founder", "locks", "losses", "paired", "peer", "site", "versioned",
+		"allow_missing", "entries", "current", "forwards", "founder", "locks", "losses", "paired", "peer", "receipts", "site", "versioned",
 		"version", "versioning", "weigh"}
 )
 
@@ -35,7 +36,11 @@ var (
 func (h *Handler) Audit(ctx *fasthttp.RequestCtx, all bool) *auditlog.Record {
 	path, query := front.Target(ctx)
 	ofObject := bytes.HasPrefix(path, []byte(objectsPrefix)) || bytes.HasPrefix(path, []byte(archivePrefix)) || bytes.HasPrefix(path, []byte(replicasPrefix))
-	administrative := !ctx.IsGet() && !ctx.IsHead() && !ofObject && string(path) != batchPath || string(path) == "/v1/cluster/export"
+	inquiry := false // another site sends one with each page of its changes
+	if ctx.IsPost() {
+		_, _, inquiry = matchPattern("/v1/buckets/{bucket}/pairing", string(path))
+	}
+	administrative := !ctx.IsGet() && !ctx.IsHead() && !ofObject && !inquiry && string(path) != batchPath || string(path) == "/v1/cluster/export"
 	if !administrative && !all {
 		return nil
 	}
@@ -49,6 +54,10 @@ func (h *Handler) Audit(ctx *fasthttp.RequestCtx, all bool) *auditlog.Record {
 			record.Bucket, record.Key = auditlog.Clip(bucket, ais.BucketMax), auditlog.Clip(key, ais.NameMax)
 			break
 		}
+	}
+	if record.Operation == auditlog.OperationUnknown { // AIStore's POST and PATCH of an object, which the gateway may forward
+		bucket, key, _ := matchPattern(objectsPrefix+"{bucket}/{name}", string(path))
+		record.Bucket, record.Key = auditlog.Clip(bucket, ais.BucketMax), auditlog.Clip(key, ais.NameMax)
 	}
 	var args fasthttp.Args
 	args.ParseBytes(query)

@@ -19,6 +19,7 @@ func TestEveryBodyFieldIsAuditedOrSecret(t *testing.T) {
 	}
 	secrets := []string{"secret_key", "chap_secret", "sealed", "ca"}                               // a CA file may come with its private key
 	secrets = append(secrets, "secret", "code", "verifier", "device_code", "password", "username") // a name may be a misplaced password
+	secrets = append(secrets, "session_token", "proxy_login")
 	for path, item := range doc.Paths.Map() {
 		for method, op := range item.Operations() {
 			if op.RequestBody == nil || op.RequestBody.Value.Content[contentJSON] == nil || strings.HasPrefix(path, objectsPrefix) {

@@ -108,7 +108,7 @@ func (h *Handler) checkBackend(r *http.Request, old, b *ais.Bucket, force bool) 
 	case err != nil:
 		return err
 	case !empty && old.Cached():
-		return ais.Errorf(ais.Exists, "bucket %q holds copies or open uploads: stop its readers, run 'ais start evict %s --forget', and abort the uploads", old.Name, old.Name)
+		return ais.Errorf(ais.Exists, "bucket %q holds copies or open uploads: stop its readers, run 'ais start evict %s', and abort the uploads", old.Name, old.Name)
 	case !empty:
 		return ais.Errorf(ais.Exists, "bucket %q is not empty: only an empty bucket can get a backend", old.Name)
 	case force || !b.Cached():

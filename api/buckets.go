@@ -199,6 +199,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
+		if err := h.checkFitsMainPool(r.Context(), view, old, &b, in.Force); err != nil {
+			return err
+		}
 		notes, err := in.setArchive(view, &b)
 		if err != nil {
 			return err

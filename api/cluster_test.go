@@ -97,7 +97,7 @@ func visitMountpaths(t *testing.T, s *service, c *api.Client) {
 	if _, err := c.ForgetMountpath(ctx, b, "/data", false); err != nil {
 		t.Errorf("forget a mountpath: %v", err)
 	}
-	if want := []string{b + " detach {Path:/data Force:true At: Weigh:false}", b + " forget {Path:00000000000000b0 Force:false At: Weigh:false}"}; !slices.Equal(s.fleet.disks, want) {
+	if want := []string{b + " detach {Path:/data Force:true At: Weigh:false Pool:}", b + " forget {Path:00000000000000b0 Force:false At: Weigh:false Pool:}"}; !slices.Equal(s.fleet.disks, want) {
 		t.Errorf("the nodes were told %q, want %q", s.fleet.disks, want)
 	}
 	if _, ok := s.state.View().Map().Node(nodeB); !ok {
@@ -194,6 +194,10 @@ func TestClusterInTrouble(t *testing.T) {
 		"too few places": {func(t *testing.T, s *service) {
 			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"bucket.policy": "copies=3"}})
 		}, api.StateOK, "2 mountpaths in all, so an object has 2 copies, fewer than the policy (copies=3) requires"},
+		"too few places beside a capacity disk": {func(t *testing.T, s *service) {
+			s.fleet.pooled = true
+			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"bucket.policy": "copies=3"}})
+		}, api.StateOK, "2 main mountpaths in all, so an object has 2 copies, fewer than the policy (copies=3) requires. Add main disks or nodes"},
 		"one target left": {func(t *testing.T, s *service) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Out}}})

@@ -73,8 +73,9 @@ func (c *BucketChange) setFeed(view *control.View, b *ais.Bucket) error {
 // It also suspends the cleanup of their archives, which may hold the last copies of those objects.
 func (h *Handler) expireLossyFeeds(r *http.Request, all map[ais.BucketID]tolerance.Bucket) error {
 	var feeds []*ais.Bucket
-	for _, b := range h.config.State.View().Buckets() {
-		if (b.HasFeed() || b.Archive() != "") && !b.Deleting {
+	view := h.config.State.View()
+	for _, b := range view.Buckets() {
+		if (b.HasFeed() || b.Archive() != "" || len(view.Receipts(b.ID)) > 0) && !b.Deleting {
 			feeds = append(feeds, b)
 		}
 	}
@@ -87,6 +88,9 @@ func (h *Handler) expireLossyFeeds(r *http.Request, all map[ais.BucketID]toleran
 		delete(next.Properties, ais.PropertyArchiveIntact)
 		if b.HasFeed() {
 			feed.Restart(&next, time.Now())
+		}
+		if len(view.Receipts(b.ID)) > 0 {
+			feed.NoteLoss(&next)
 		}
 		if err := h.propose(r, control.BucketUpdate{Bucket: next}); err != nil {
 			return ais.Errorf(ais.Unavailable, "cannot record the loss in bucket %q: %w", b.Name, err)

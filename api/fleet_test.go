@@ -35,6 +35,8 @@ type fleet struct {
 	disabled   bool // the mountpath of nodeB
 	unready    int  // the number of further reports in which nodeB does not serve
 	spare      bool // nodeB has a second mountpath
+	pooled     bool // nodeB has a capacity mountpath
+	full       bool // the first mountpath of each target
 	primary    ais.NodeID
 	forced     int
 	newKeys    int
@@ -119,9 +121,16 @@ func (f *fleet) Node(_ context.Context, id ais.NodeID) (*api.NodeReport, error) 
 		if id == nodeB && f.disabled {
 			p.State, p.Error = api.StateLost, "input/output error"
 		}
+		if f.full {
+			p.Reserved = p.Free
+		}
 		r.Mountpaths = append(r.Mountpaths, p)
 		if id == nodeB && f.spare {
 			r.Mountpaths = append(r.Mountpaths, api.Mountpath{ID: "00000000000000b2", Path: "/spare", State: api.StateEnabled})
+		}
+		if id == nodeB && f.pooled {
+			r.Mountpaths = append(r.Mountpaths, api.Mountpath{ID: "00000000000000b3", Path: "/hdd", State: api.StateEnabled, Pool: api.PoolCapacity,
+				Free: 1 << 39, Used: 1 << 30})
 		}
 		r.Rebalance = f.running
 	}

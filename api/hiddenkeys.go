@@ -9,23 +9,27 @@ import (
 	"github.com/ais/ais/xact/importbucket"
 )
 
-// keyHider is the optional part of Remotes that knows which stores omit keys from their listings.
-type keyHider interface {
-	HidesKeys(ctx context.Context, at remote.Location) bool
+// surveyor is the optional part of Remotes that knows what can be read of a source.
+type surveyor interface {
+	Survey(ctx context.Context, at remote.Location) (remote.Survey, error)
 }
 
-// hiddenKeys warns of the keys that an import cannot see.
-func hiddenKeys(ctx context.Context, all Remotes, x *control.Xaction) []string {
-	remotes, known := all.(keyHider)
+// hiddenKeys warns of the keys, versions, tags and locks that an import cannot see.
+func hiddenKeys(ctx context.Context, all Remotes, x *control.Xaction) (warnings []string) {
+	remotes, known := all.(surveyor)
 	at, err := remote.ParseLocation(x.Parameters[control.RemoteParameter])
 	if !known || err != nil || x.Kind != importbucket.Name {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, askMax)
+	ctx, cancel := context.WithTimeout(ctx, 3*askMax) // it takes several requests
 	defer cancel()
-	if !remotes.HidesKeys(ctx, at) {
-		return nil
+	found, _ := remotes.Survey(ctx, at) // the job meets the same error
+	if found.HidesKeys {
+		warnings = append(warnings, fmt.Sprintf("remote %s is MinIO, which does not list a key such as report/q1 while the object report exists; "+
+			"no import can see or copy such keys, so look for them on its drives before you retire it", at.Remote))
 	}
-	return []string{fmt.Sprintf("remote %s is MinIO, which does not list a key such as report/q1 while the object report exists; "+
-		"no import can see or copy such keys, so look for them on its drives before you retire it", at.Remote)}
+	for _, omission := range found.Omissions() {
+		warnings = append(warnings, fmt.Sprintf("%s: %s", at, omission))
+	}
+	return warnings
 }

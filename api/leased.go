@@ -35,7 +35,11 @@ func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *Xactio
 	disks := func(id ais.NodeID) ([]ais.MountpathID, bool) {
 		ctx, cancel := context.WithTimeout(r.Context(), askMax)
 		defer cancel()
-		disks, err := DisksInService(ctx, h.config.Peers, id)
+		ask := DisksInService
+		if in.Kind == xact.EC {
+			ask = DisksForShards
+		}
+		disks, err := ask(ctx, h.config.Peers, id)
 		return disks, err == nil && len(disks) > 0 // a node that is starting has none yet
 	}
 	x, err := xact.New(h.config.State.View(), xact.Request{Kind: in.Kind, Key: in.Key, Bucket: in.Bucket, Parameters: in.Parameters, Disks: disks},

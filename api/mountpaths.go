@@ -50,8 +50,8 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 		return err
 	}
 	verb := MountpathVerb(chi.URLParam(r, "verb"))
-	if !slices.Contains([]MountpathVerb{AttachMountpath, DetachMountpath, DisableMountpath, EnableMountpath}, verb) {
-		return ais.Errorf(ais.NotFound, "unknown mountpath operation %.40q: use attach, detach, disable or enable", verb)
+	if !slices.Contains([]MountpathVerb{AttachMountpath, DetachMountpath, DisableMountpath, EnableMountpath, PoolMountpath}, verb) {
+		return ais.Errorf(ais.NotFound, "unknown mountpath operation %.40q: use attach, detach, disable, enable or pool", verb)
 	}
 	var in MountpathChange
 	if err := readBody(r, &in); err != nil {
@@ -59,6 +59,9 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	}
 	if in.Path == "" {
 		return ais.Errorf(ais.Invalid, "path: name the mountpath")
+	}
+	if err := h.checkPool(r.Context(), id, verb, in); err != nil {
+		return err
 	}
 	if verb == DetachMountpath && !in.Force {
 		if err := h.checkDiskSpared(r, id, in.Path); err != nil {
@@ -78,7 +81,7 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	if retires {
+	if retires || verb == PoolMountpath || in.Pool == PoolCapacity {
 		warn(w, diskCost(h.config.State.View(), id, all)...)
 	}
 	return answer(w, http.StatusOK, Mountpaths{Mountpaths: append([]Mountpath{}, all...)})
@@ -124,7 +127,9 @@ func (m *Mountpath) note() string {
 	if m.Slow {
 		says = append(says, "it is slow, so reads use other copies; check the disk, and replace it if this lasts")
 	}
-	if m.Full {
+	if m.Full && m.Pool == PoolCapacity {
+		says = append(says, "it is full, so new objects may stay replicated in the main pool")
+	} else if m.Full {
 		says = append(says, "it is full, and writes are refused for lack of space")
 	}
 	if m.Shortage != "" {

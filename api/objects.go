@@ -44,13 +44,15 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 	if err := h.locate(&r, objectsPrefix, rest); err != nil {
 		return err
 	}
+	var args url.Values
 	if len(query) > 0 {
 		// redirect is for clusters: a node that has the object answers itself, whatever it says.
 		known := []string{"redirect", "version", "member", "members", "latest"}
 		if ctx.IsPut() || ctx.IsDelete() {
 			known = known[:2]
 		}
-		args, err := parseQuery(string(query), known...)
+		var err error
+		args, err = parseQuery(string(query), known...)
 		if err != nil {
 			return err
 		}
@@ -64,6 +66,13 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 			}
 			r.version = &id
 		}
+	}
+	if ctx.IsHead() {
+		if err := r.who.caller.BeforeHead(gate.Resource{Bucket: r.bucket, Key: r.name, Latest: r.latest}); err != nil {
+			return err
+		}
+	}
+	if len(args) > 0 {
 		if served, err := serveMembers(h.members, &r, args); served {
 			return err
 		}

@@ -162,6 +162,19 @@ paths:
           description: The new state of the bucket.
           content: {application/json: {schema: {$ref: "#/components/schemas/Pairing"}}}
         default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [buckets]
+      operationId: inquireBucket
+      summary: Read or renew the receipt that says how much a bucket holds of another cluster's bucket
+      description: For the replication of other clusters. Requires `s3:ListBucket`, and `s3:ReplicateObject` or `s3:PutObject`.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object}}}
+      responses:
+        "200":
+          description: The receipt, and the state of the bucket's own replication if the request asks for it.
+          content: {application/json: {schema: {type: object}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/replicas/{bucket}/{name}:
     put:
       tags: [objects]
@@ -900,18 +913,20 @@ paths:
     post:
       tags: [cluster]
       operationId: changeMountpath
-      summary: Attach, detach, disable or enable a disk of a node
+      summary: Attach, detach, disable or enable a disk of a node, or change its pool
       description: |
         `attach` adds a new directory. `detach` and `disable` first move all data off the disk, in the background;
         poll the disk's state to see when they are done. Both are refused (412) for the last disk in service. Without
         `force`, `detach` is also refused if a bucket would then survive no disk failure. `enable` returns a disabled
-        or lost disk to service. Any node accepts the request. Requires `ais-admin:ManageDisks`.
+        or lost disk to service. `pool` puts an enabled disk into the main or capacity pool, and its data moves in the
+        background. That is refused (412) for the last main disk of a node, and without `force` if the main pool
+        would be too small for the node's replicas. Any node accepts the request. Requires `ais-admin:ManageDisks`.
       parameters:
         - {$ref: "#/components/parameters/node"}
         - name: verb
           in: path
           required: true
-          schema: {type: string, enum: [attach, detach, disable, enable]}
+          schema: {type: string, enum: [attach, detach, disable, enable, pool]}
         - {$ref: "#/components/parameters/dryRun"}
       requestBody:
         required: true
@@ -1904,6 +1919,14 @@ components:
         ca: {type: string, description: PEM certificates.}
         created: {type: string, format: date-time}
         used_by: {type: array, items: {type: string}, description: "The buckets, unfinished jobs and site settings that refer to it."}
+        anonymous: {type: boolean}
+        has_session_token: {type: boolean}
+        web_identity_file: {type: string}
+        role_arn: {type: string}
+        sts_url: {type: string}
+        virtual_host: {type: boolean}
+        proxy: {type: string}
+        has_proxy_login: {type: boolean}
     IdentityRule:
       type: object
       additionalProperties: false
@@ -2032,7 +2055,8 @@ components:
     RemoteCreate:
       type: object
       additionalProperties: false
-      required: [name, url, access_key, secret_key]
+      description: A remote has both keys, is anonymous, or has a web identity file.
+      required: [name, url]
       properties:
         name: {type: string}
         url: {type: string, description: "Scheme, host and port."}
@@ -2041,6 +2065,14 @@ components:
         access_key: {type: string}
         secret_key: {type: string}
         force: {type: boolean, description: Replace a remote of this name.}
+        anonymous: {type: boolean, description: Send requests without a signature.}
+        session_token: {type: string, description: The token of temporary keys.}
+        web_identity_file: {type: string, description: "The absolute path of a JWT on each node, which is exchanged for temporary keys. Requires a root key."}
+        role_arn: {type: string, description: The role that the web identity assumes.}
+        sts_url: {type: string, description: "Where the web identity is exchanged. If omitted, that is Amazon's STS for Amazon S3, and otherwise `url`."}
+        virtual_host: {type: boolean, description: Put the bucket in the host name.}
+        proxy: {type: string, description: "Scheme, host and port of an HTTP proxy."}
+        proxy_login: {type: string, description: "`USER:PASSWORD` for the proxy."}
     SiteSettings:
       type: object
       additionalProperties: false
@@ -2184,7 +2216,7 @@ components:
         archive: {type: string, description: "`REMOTE/BUCKET/DIRECTORY` or `external`. Absent if the bucket has no archive."}
         archive_state: {type: string, enum: [active, closing, cleanup_suspended]}
         backend: {type: string, description: "The `REMOTE/BUCKET[/PREFIX]` that the bucket caches."}
-        backend_size: {type: integer, format: int64, description: The bytes of copies above which the oldest are evicted. Absent if there is no limit.}
+        backend_size: {type: integer, format: int64, description: The bytes of copies above which some are evicted. Absent if there is no limit.}
         backend_max_age: {type: string, description: How long a copy is served without asking the backend. Absent if copies do not expire.}
         cache: {$ref: "#/components/schemas/CacheFigures"}
     ArchivedObject:
@@ -2264,6 +2296,8 @@ components:
         lag_seconds: {type: integer, format: int64, description: "The age of the oldest change that is not at the destination, failed keys included."}
         pending: {type: integer, description: "Changes that wait, up to 1,000. It is -1 if the change feed cannot be read."}
         pending_more: {type: boolean}
+        pending_deletions: {type: integer, description: Deletions and delete markers that are kept until the destination has them.}
+        waits_for: {type: string, description: Why the state is not `synced` although no change of this bucket waits.}
         failed: {type: array, description: Up to 40 keys that are being retried., items: {$ref: "#/components/schemas/ReplicationKey"}}
         failed_more: {type: boolean, description: Further keys have failed. They are retried too.}
         skipped: {type: array, description: Up to 20 keys that cannot be replicated until they change., items: {$ref: "#/components/schemas/ReplicationKey"}}
@@ -2285,6 +2319,9 @@ components:
         paired: {type: boolean}
         versioned: {type: boolean}
         locks: {type: boolean}
+        receipts: {type: boolean, description: The caller may renew a receipt at the bucket.}
+        forwards: {type: boolean, description: The bucket has a destination.}
+        policy: {type: string, description: A digest of its bucket policy and public access block.}
     ReplicationKey:
       type: object
       additionalProperties: false
@@ -2337,13 +2374,13 @@ components:
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
         replicate: {type: string, description: "Replicates the bucket to `REMOTE/BUCKET[/PREFIX]` and turns its feed on; the empty string ends that. Requires `ais-admin:Administer`."}
-        force: {type: boolean, description: "Allows a policy without redundancy, and a destination, archive or backend that cannot be listed now."}
+        force: {type: boolean, description: "Allows a policy without redundancy, copies that do not fit in the main pool, and a destination, archive or backend that cannot be listed now."}
         quota_bytes: {type: integer, format: int64, minimum: 0, description: "Limits all versions and open uploads; 0 removes the limit. Requires `ais-admin:Administer`."}
         quota_objects: {type: integer, format: int64, minimum: 0, description: "Limits the number of objects; 0 removes the limit. Requires `ais-admin:Administer`."}
         archive: {type: string, description: "`REMOTE/BUCKET[/PREFIX]`, `external` or `off`. Requires `ais-admin:Administer`."}
         owner: {type: string, description: "The name of the user who is to own the bucket, or PROVIDER:NAME. Requires `ais-admin:Administer`."}
         backend: {type: string, description: "Makes an empty bucket a cache of `REMOTE/BUCKET[/PREFIX]`; the empty string ends that once it has no copies. Requires `ais-admin:Administer`."}
-        backend_size: {type: integer, format: int64, minimum: 0, description: "The bytes of copies above which the oldest are evicted; 0 removes the limit. Requires `ais-admin:Administer`."}
+        backend_size: {type: integer, format: int64, minimum: 0, description: "The bytes of copies above which some are evicted; 0 removes the limit. Requires `ais-admin:Administer`."}
         backend_max_age: {type: string, description: "How long a copy is served without asking the backend, such as `10m`. `0s` asks on every read, and the empty string never. Requires `ais-admin:Administer`."}
     Change:
       type: object
@@ -2465,9 +2502,22 @@ components:
             lacking: {type: integer, format: int64, description: "Slots that are not in sync yet, summed over the responding targets."}
             estimated_end: {type: string, format: date-time}
         repair: {$ref: "#/components/schemas/Repair"}
+        pools: {type: array, items: {$ref: "#/components/schemas/Pool"}, description: Absent in a cluster without capacity disks.}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         notes: {type: array, items: {type: string}, description: Warnings for the operator.}
         buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: "Requires `ais-admin:ViewCluster`."}
+    Pool:
+      type: object
+      description: The space of the enabled disks of one storage pool, on the nodes that respond. Each filesystem counts once.
+      additionalProperties: false
+      required: [name, mountpaths, total, free, reserved, used]
+      properties:
+        name: {type: string, enum: [main, capacity]}
+        mountpaths: {type: integer}
+        total: {type: integer, format: int64, description: Size in bytes.}
+        free: {type: integer, format: int64, description: "Free bytes, including the reserved ones."}
+        reserved: {type: integer, format: int64, description: Bytes that client writes cannot use.}
+        used: {type: integer, format: int64, description: "Bytes used by volumes, shards and indexes."}
     MapSummary:
       type: object
       additionalProperties: false
@@ -2849,6 +2899,7 @@ components:
         full: {type: boolean, description: Writes are refused for lack of space.}
         slow: {type: boolean, description: "The disk serves, but reads use other copies where they can."}
         paused: {type: boolean, description: "The disk is lost because it hangs. It returns by itself, and is not rebuilt before cluster.out_after."}
+        pool: {type: string, enum: [main, capacity], description: "Absent for a node that runs release 0.3.0 or older, whose disks are all in the main pool."}
         shortage: {type: string, description: "The work that waits for space on the disk, with the bytes that it needs."}
     Inspection:
       type: object
@@ -2885,7 +2936,8 @@ components:
           default: false
           description: |
             Detach or disable the disk immediately, as if it had failed. Its data is restored from other replicas, if
-            there are any.
+            there are any. For `pool`, accept a main pool that is too small.
+        pool: {type: string, enum: [main, capacity], description: "Required for `pool`. For `attach` the default is `main`."}
         at: {type: string, description: "For `enable`, the new directory of the disk. The default is its previous directory."}
         weigh: {type: boolean, default: false, description: Update the node's weight immediately instead of after an hour.}
     Mountpaths:

@@ -44,6 +44,30 @@ func (h *Handler) servePairing(w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusOK, p)
 }
 
+// serveInquiry tells another site what a bucket holds of its changes, and renews its receipt.
+func (h *Handler) serveInquiry(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
+	if err != nil {
+		return err
+	}
+	if h.config.Arrivals == nil {
+		return noArrivals()
+	}
+	var q sitelink.Inquiry
+	if err := readBody(r, &q); err != nil {
+		return err
+	}
+	askedOf(r).facts.listing = &ais.ListRequest{Bucket: b, Limit: 1}
+	a, err := h.config.Arrivals.Answer(r.Context(), gate.Arrivals{Caller: askedOf(r).caller}, b, q)
+	if err != nil {
+		return err
+	}
+	return answer(w, http.StatusOK, a)
+}
+
 // serveReplica answers a request under /v1/replicas/. rest is the path after that, as sent.
 func (h *Handler) serveReplica(ctx *fasthttp.RequestCtx, who *asked, rest, query []byte) error {
 	if !ctx.IsPut() {

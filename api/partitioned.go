@@ -17,13 +17,26 @@ func DisksInService(ctx context.Context, peers Peers, id ais.NodeID) (disks []ai
 	if err != nil {
 		return nil, err
 	}
-	for _, m := range report.Mountpaths {
+	return enabledIDs(report.Mountpaths), nil
+}
+
+// DisksForShards is DisksInService without the mountpaths that leave shards to a capacity pool.
+func DisksForShards(ctx context.Context, peers Peers, id ais.NodeID) ([]ais.MountpathID, error) {
+	report, err := peers.Node(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return enabledIDs(shardPool(report.Mountpaths)), nil
+}
+
+func enabledIDs(all []Mountpath) (disks []ais.MountpathID) {
+	for _, m := range all {
 		var disk ais.MountpathID
 		if m.State == StateEnabled && disk.UnmarshalText([]byte(m.ID)) == nil {
 			disks = append(disks, disk)
 		}
 	}
-	return disks, nil
+	return disks
 }
 
 // scheduled returns a function that asks the primary, once, for the heartbeats that it has heard and why jobs wait.

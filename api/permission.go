@@ -41,6 +41,7 @@ func takeStores(c *Config) *gate.Gate {
 	if c.Source != nil {
 		guarded.Source = c.Source.Open
 	}
+	guarded.Parts, _ = c.Uploads.(gate.Parts)
 	if store, ok := c.Objects.(interface {
 		Amend(context.Context, *ais.AmendRequest) (*ais.Object, error)
 	}); ok {
@@ -63,6 +64,7 @@ var userRoutes = map[string]bool{
 	"GET /v1/buckets/{bucket}": true, "PATCH /v1/buckets/{bucket}": true, "DELETE /v1/buckets/{bucket}": true,
 	"GET /v1/buckets/{bucket}/changes": true, "GET /v1/buckets/{bucket}/usage": true, "GET /v1/buckets/{bucket}/replication": true,
 	"GET /v1/buckets/{bucket}/archive": true, "GET /v1/buckets/{bucket}/pairing": true, "PUT /v1/buckets/{bucket}/pairing": true,
+	"POST /v1/buckets/{bucket}/pairing": true,
 
 	"GET /v1/cluster": true, "GET /v1/cluster/map": true,
 	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,

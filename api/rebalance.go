@@ -75,6 +75,7 @@ func (s *survey) settling(view *control.View) (notes []string) {
 // copies says which copies the policies want and cannot have.
 func (s *survey) copies(view *control.View) (notes []string) {
 	m, alive, mountpaths, asked := view.Map(), 0, 0, true
+	kind := "" // of the mountpaths that count, if there are others
 	for i := range s.nodes {
 		n := &s.nodes[i]
 		if !n.Member() || n.State != cmap.Alive {
@@ -83,10 +84,10 @@ func (s *survey) copies(view *control.View) (notes []string) {
 		alive++
 		asked = asked && n.report != nil
 		if n.report != nil {
-			for _, p := range n.report.Mountpaths {
-				if p.State == StateEnabled {
-					mountpaths++
-				}
+			forSlots := countEnabled(slotPool(n.report.Mountpaths))
+			mountpaths += forSlots
+			if forSlots < countEnabled(n.report.Mountpaths) {
+				kind = "main "
 			}
 		}
 	}
@@ -104,10 +105,10 @@ func (s *survey) copies(view *control.View) (notes []string) {
 	case wanted <= alive:
 	case asked && mountpaths < wanted && alive < len(m.Members()):
 		notes = append(notes, fmt.Sprintf("%d of %d targets alive, with %s in service: new objects cannot get all copies of the policy%s (%s)",
-			alive, len(m.Members()), plural(mountpaths, "mountpath"), who, policy))
+			alive, len(m.Members()), plural(mountpaths, kind+"mountpath"), who, policy))
 	case asked && mountpaths < wanted:
-		notes = append(notes, fmt.Sprintf("%s in all, so an object has %s, fewer than the policy%s (%s) requires. Add disks or nodes",
-			plural(mountpaths, "mountpath"), plural(mountpaths, "copy"), who, policy))
+		notes = append(notes, fmt.Sprintf("%s in all, so an object has %s, fewer than the policy%s (%s) requires. Add %sdisks or nodes",
+			plural(mountpaths, kind+"mountpath"), plural(mountpaths, "copy"), who, policy, kind))
 	case alive < len(m.Members()):
 		notes = append(notes, fmt.Sprintf("%s alive, too few for the policy%s (%s). Existing objects lack copies until the other targets return. "+
 			"New objects get an extra copy on another disk. Start the missing nodes", isAre(alive, "target"), who, policy))

@@ -29,6 +29,7 @@ type Replication interface {
 const (
 	probeMax   = 15 * time.Second
 	pendingMax = 3 * time.Second
+	verifyMax  = 5 * time.Second
 )
 
 func (h *Handler) getReplication(w http.ResponseWriter, r *http.Request) error {
@@ -44,31 +45,42 @@ func (h *Handler) getReplication(w http.ResponseWriter, r *http.Request) error {
 	if err := caller.AllowDescribe(b); err != nil {
 		return err
 	}
-	s, err := replicate.StatusOf(h.config.State.View(), b, time.Now())
+	view := h.config.State.View()
+	s, err := replicate.StatusOf(view, b, time.Now())
 	if err != nil {
 		return err
 	}
-	out := showReplication(b, s, caller.May(gate.ViewCluster) == nil)
-	if h.config.Replication != nil {
-		ctx, cancel := context.WithTimeout(r.Context(), pendingMax)
+	h.completeReplication(r.Context(), view, b, s)
+	return answer(w, http.StatusOK, showReplication(b, s, caller.May(gate.ViewCluster) == nil))
+}
+
+// verifier is the optional part of Replication that asks the destination.
+type verifier interface {
+	Verify(ctx context.Context, v *control.View, b *ais.Bucket, s *replicate.Status)
+}
+
+// completeReplication adds what the feed and the destination say now.
+func (h *Handler) completeReplication(ctx context.Context, view *control.View, b *ais.Bucket, s *replicate.Status) {
+	s.Changes = -1
+	if h.config.Replication == nil {
+		return
+	}
+	counting, cancel := context.WithTimeout(ctx, pendingMax)
+	defer cancel()
+	if count, more, err := h.config.Replication.PendingChanges(counting, s); err == nil {
+		s.Changes = count
+		s.ChangesMore = more
+	}
+	if v, ok := h.config.Replication.(verifier); ok {
+		asking, cancel := context.WithTimeout(ctx, verifyMax)
 		defer cancel()
-		if count, more, err := h.config.Replication.PendingChanges(ctx, s); err == nil {
-			out.Pending, out.PendingMore = count, more
-		}
+		v.Verify(asking, view, b, s)
 	}
-	switch {
-	case s.Failing:
-		out.State = "failing"
-	case s.Working || out.Pending != 0:
-		out.State = "syncing"
-	case len(s.Skipped) > 0 || s.SkippedMore || s.PruneNeeded:
-		out.State = "incomplete"
-	}
-	return answer(w, http.StatusOK, out)
 }
 
 func showReplication(b *ais.Bucket, s *replicate.Status, root bool) ReplicationStatus {
-	out := ReplicationStatus{Bucket: b.Name, Destination: b.ReplicatesTo(), State: "synced", LagSeconds: int64(s.Lag / time.Second), Pending: -1,
+	out := ReplicationStatus{Bucket: b.Name, Destination: b.ReplicatesTo(), State: s.State(), LagSeconds: int64(s.Lag / time.Second),
+		Pending: s.Changes, PendingMore: s.ChangesMore, PendingDeletions: s.Deletions, WaitsFor: s.WaitsFor,
 		Failed: []ReplicationKey{}, FailedMore: s.FailedMore, Skipped: []ReplicationKey{}, SkippedMore: s.SkippedMore,
 		LastError: s.LastError, LastErrorTime: s.LastErrorTime, PruneNeeded: s.PruneNeeded, DataLost: s.DataLost,
 		Mode: s.Mode, ModeReason: s.ModeReason, TwoWay: s.TwoWay}

@@ -31,6 +31,7 @@ func visitReplication(t *testing.T, s *service, c *api.Client) {
 		{"GET", status, "", 200, `"syncing"`},
 		{"GET", bucket + "/pairing", "", 503, "takes no versions"},
 		{"PUT", bucket + "/pairing", `{"site":"1"}`, 503, "takes no versions"},
+		{"POST", bucket + "/pairing", `{"from":"1"}`, 503, "takes no versions"},
 		{"PUT", "/v1/replicas/absent/key?digest=0", "x", 404, ""},
 		{"PATCH", bucket, `{"feed":false}`, 400, "needs its change feed"},
 		{"PATCH", "/v1/buckets/second", `{"replicate":"old/there"}`, 400, "overlaps"},

@@ -37,6 +37,7 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/buckets/{bucket}/replication", (*Handler).getReplication},
 	{http.MethodGet, "/v1/buckets/{bucket}/pairing", (*Handler).servePairing},
 	{http.MethodPut, "/v1/buckets/{bucket}/pairing", (*Handler).servePairing},
+	{http.MethodPost, "/v1/buckets/{bucket}/pairing", (*Handler).serveInquiry},
 	{http.MethodPut, "/v1/replicas/{bucket}/{name}", nil},
 	{http.MethodGet, "/v1/objects/{bucket}/{name}", nil},
 	{http.MethodHead, "/v1/objects/{bucket}/{name}", nil},

@@ -149,7 +149,8 @@ func (h *Handler) checkUnneeded(r *http.Request, n *cmap.Node, losses []string) 
 // checkDiskSpared refuses to detach an enabled disk if a bucket would then survive no disk failure. The cluster's
 // disks are counted as if each were a target. A target that does not answer is taken to have enough of them.
 func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string) error {
-	view, disks, own, enabled := h.config.State.View(), 0, 0, false
+	view, own, enabled := h.config.State.View(), 0, false
+	var before, after diskCounts
 	for _, n := range h.survey(r.Context(), view.Map()).nodes {
 		if !n.Member() {
 			continue
@@ -157,14 +158,14 @@ func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string)
 		if n.report == nil {
 			return nil
 		}
-		for _, m := range n.report.Mountpaths {
-			if m.State != StateEnabled {
-				continue
-			}
-			if disks++; n.ID == node {
-				own, enabled = own+1, enabled || m.Path == filepath.Clean(path) || m.ID == path
-			}
+		left := n.report.Mountpaths
+		before.add(left)
+		if n.ID == node {
+			own = countEnabled(left)
+			left = slices.DeleteFunc(slices.Clone(left), func(m Mountpath) bool { return m.Path == filepath.Clean(path) || m.ID == path })
+			enabled = countEnabled(left) < own
 		}
+		after.add(left)
 	}
 	if !enabled || own == 1 { // the node itself refuses to give up its last disk, even with force
 		return nil
@@ -172,13 +173,13 @@ func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string)
 	now := sync.OnceValue(func() map[ais.BucketID]tolerance.Bucket { return h.tolerances(r.Context()) })
 	for _, b := range view.Buckets() {
 		policy := view.Policy(b)
-		if tolerance.Achievable(policy, disks-1) > 0 {
+		if after.survives(policy) {
 			continue
 		}
 		if t, known := now()[b.ID]; known && !t.Coded {
 			policy = ais.Policy{Copies: policy.Copies}
 		}
-		if tolerance.Achievable(policy, disks) > 0 && tolerance.Achievable(policy, disks-1) == 0 {
+		if before.survives(policy) && !after.survives(policy) {
 			return ais.Errorf(ais.Precondition, "without mountpath %s, bucket %q (%s) would lose data when any one disk fails: attach another disk first, "+
 				"or disable this one, which can be undone, or use --force, which removes it without moving its data", path, b.Name, view.Policy(b))
 		}
@@ -188,6 +189,9 @@ func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string)
 
 // diskCost warns when a node is left with fewer disks than it has copies or shards of a bucket to hold.
 func diskCost(view *control.View, node ais.NodeID, left []Mountpath) (warnings []string) {
+	if pooled(left) {
+		return poolCost(view, node, left)
+	}
 	disks, targets := 0, max(len(view.Map().Members()), 1)
 	var room, leaving int64
 	for i := range left {

@@ -126,6 +126,18 @@ type Cluster struct {
 	Buckets   []BucketTolerance `json:"buckets,omitempty"`
 	// Repair is absent while a target runs a release that cannot report it.
 	Repair *Repair `json:"repair,omitempty"`
+	// Pools is absent in a cluster without capacity disks.
+	Pools []Pool `json:"pools,omitempty"`
+}
+
+// Pool is the space of the enabled disks of one pool, on the nodes that answer. Each filesystem counts once.
+type Pool struct {
+	Name       string `json:"name"` // PoolMain or PoolCapacity
+	Mountpaths int    `json:"mountpaths"`
+	Total      int64  `json:"total"`
+	Free       int64  `json:"free"`
+	Reserved   int64  `json:"reserved"` // the part of Free that clients cannot use
+	Used       int64  `json:"used"`     // by volumes, shards and indexes
 }
 
 // Term is the time of one primary.
@@ -230,18 +242,22 @@ type Mountpath struct {
 	Slow bool `json:"slow,omitempty"`
 	// Paused: the disk is lost because it hangs. It returns by itself, and is not rebuilt before cluster.out_after.
 	Paused bool `json:"paused,omitempty"`
+	// Pool is PoolMain or PoolCapacity. Releases up to 0.3.0 leave it out, and have only the main pool.
+	Pool string `json:"pool,omitempty"`
 }
 
 // MountpathChange says about which disk something is done, and how.
 type MountpathChange struct {
 	Path string `json:"path"` // its directory, or its id
 	// Force takes a disk out at once that is to be detached or disabled, as if it had died. It has a lost one forgotten
-	// though what it held may be nowhere else.
+	// though what it held may be nowhere else, and a pool changed though the main pool is too small.
 	Force bool `json:"force,omitempty"`
 	// At is where a disk is that is to be enabled, if not where it was.
 	At string `json:"at,omitempty"`
 	// Weigh has the node's share of the slots follow at once, not after an hour.
 	Weigh bool `json:"weigh,omitempty"`
+	// Pool is the one to attach the disk to (default: PoolMain), or to put it into.
+	Pool string `json:"pool,omitempty"`
 }
 
 // Mountpaths is the disks of one node.

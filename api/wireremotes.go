@@ -10,9 +10,18 @@ type Remote struct {
 	CA      string    `json:"ca,omitempty"` // PEM certificates
 	Created time.Time `json:"created"`
 	UsedBy  []string  `json:"used_by"` // "bucket NAME", "job ID" and "site settings"
+
+	Anonymous       bool   `json:"anonymous,omitempty"`
+	HasSessionToken bool   `json:"has_session_token,omitempty"`
+	WebIdentityFile string `json:"web_identity_file,omitempty"`
+	RoleARN         string `json:"role_arn,omitempty"`
+	STSURL          string `json:"sts_url,omitempty"`
+	VirtualHost     bool   `json:"virtual_host,omitempty"`
+	Proxy           string `json:"proxy,omitempty"`
+	HasProxyLogin   bool   `json:"has_proxy_login,omitempty"`
 }
 
-// RemoteCreate defines a remote.
+// RemoteCreate defines a remote. It has keys, is anonymous, or has a web identity file.
 type RemoteCreate struct {
 	Name      string `json:"name"`
 	URL       string `json:"url"` // scheme, host and port
@@ -21,6 +30,15 @@ type RemoteCreate struct {
 	AccessKey string `json:"access_key"`
 	SecretKey string `json:"secret_key"`
 	Force     bool   `json:"force,omitempty"` // replace a remote of this name
+
+	Anonymous       bool   `json:"anonymous,omitempty"`
+	SessionToken    string `json:"session_token,omitempty"`     // of temporary keys
+	WebIdentityFile string `json:"web_identity_file,omitempty"` // on each node; only a root key may name one
+	RoleARN         string `json:"role_arn,omitempty"`
+	STSURL          string `json:"sts_url,omitempty"`      // default: Amazon's STS for Amazon S3, or else URL
+	VirtualHost     bool   `json:"virtual_host,omitempty"` // put the bucket in the host name
+	Proxy           string `json:"proxy,omitempty"`        // scheme, host and port of an HTTP proxy
+	ProxyLogin      string `json:"proxy_login,omitempty"`  // USER:PASSWORD
 }
 
 // RemoteList is all remotes by name.

@@ -11,6 +11,10 @@ type ReplicationStatus struct {
 	// Pending counts the changes that wait, up to 1,000. It is -1 if the change feed cannot be read.
 	Pending     int  `json:"pending"`
 	PendingMore bool `json:"pending_more"`
+	// PendingDeletions counts the deletions and delete markers that are kept until the destination has them.
+	PendingDeletions int `json:"pending_deletions"`
+	// WaitsFor says why the state is not "synced" although no change of this bucket waits.
+	WaitsFor string `json:"waits_for,omitempty"`
 	// Failed keys are retried. Skipped ones are replicated when they change.
 	Failed      []ReplicationKey `json:"failed"`
 	FailedMore  bool             `json:"failed_more"`

@@ -105,7 +105,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   replicate      REMOTE/BUCKET[/PREFIX] to keep a copy there, or none; see 'ais show replication'
   archive        REMOTE/BUCKET[/PREFIX] or external: where lifecycle transitions move objects; off brings them back
   backend        REMOTE/BUCKET[/PREFIX] to make an empty bucket a cache of it, or none
-  backend_size   bytes of copies above which the oldest are evicted, such as 2Ti; 0 or none sets no limit
+  backend_size   bytes of copies above which some are evicted, such as 2Ti; 0 or none sets no limit
   backend_max_age  how long a copy is served without asking the backend, such as 10m; none is forever
 
 Object Lock cannot be turned off again. A convert job applies a new policy to the stored objects: see
@@ -140,7 +140,7 @@ Object Lock cannot be turned off again. A convert job applies a new policy to th
 			return printBucket(s, g, b)
 		},
 	}
-	c.Flags().BoolVar(&force, "force", false, "allow a policy without redundancy (copies=1), or a destination, archive or backend that cannot be listed now")
+	c.Flags().BoolVar(&force, "force", false, "allow a policy without redundancy (copies=1), copies that do not fit in the main pool, or a destination, archive or backend that cannot be listed now")
 	c.ValidArgsFunction = completeArgs(g, completeBucket)
 	return c
 }

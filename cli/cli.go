@@ -71,22 +71,21 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 	}
 	root.SetFlagErrorFunc(flagError)
 	g := newGlobals(s, root.PersistentFlags())
-	root.AddCommand(
-		newDev(s), newNode(s),
-		newBucket(s, g), newList(s, g), newPut(s, g), newGet(s, g), newCopy(s, g), newRemove(s, g),
-		newStat(s, g), newCat(s, g), newMove(s, g), newFind(s, g), newDiskUsage(s, g), newChanges(s, g), newPresign(s, g), newSync(s, g),
-		newShow(s, g), newConfig(s, g), newCluster(s, g), newStorage(s, g), newVolume(s, g),
-		newStart(s, g), newStop(s, g), newWait(s, g), newAudit(s, g), newAdvanced(s, g),
-		newUser(s, g), newKey(s, g), newPolicy(s, g), newWhoAmI(s, g),
-		newBench(s, g), newSim(s), newThrash(s, g), newVersion(s, g),
-	)
+	addGroup(root, groupSetup, newDev(s), newProfile(s, g), newLogin(s, g), newWhoAmI(s, g), newVersion(s, g))
+	addGroup(root, groupObjects,
+		newList(s, g), newPut(s, g), newGet(s, g), newCopy(s, g), newMove(s, g), newRemove(s, g),
+		newStat(s, g), newCat(s, g), newFind(s, g), newPresign(s, g), newSync(s, g))
+	addGroup(root, groupBuckets,
+		newBucket(s, g), newDiskUsage(s, g), newChanges(s, g), newArchive(s, g), newRemotes(s, g), newBlock(s, g))
+	addGroup(root, groupAccess, newUser(s, g), newKey(s, g), newPolicy(s, g), newIdentity(s, g))
+	addGroup(root, groupCluster,
+		newNode(s), newShow(s, g), newConfig(s, g), newApply(s, g), newExportManifest(s, g),
+		newCluster(s, g), newStorage(s, g), newVolume(s, g), newAudit(s, g))
+	addGroup(root, groupJobs, newStart(s, g), newStop(s, g), newWait(s, g), newAdvanced(s, g))
+	addGroup(root, groupTesting, newBench(s, g), newSim(s), newThrash(s, g))
+	root.SetHelpCommandGroupID(groupSetup)
+	root.SetCompletionCommandGroupID(groupSetup)
 	root.AddCommand(newManual())
-	root.AddCommand(newProfile(s, g))
-	root.AddCommand(newRemotes(s, g))
-	root.AddCommand(newIdentity(s, g), newLogin(s, g))
-	root.AddCommand(newArchive(s, g))
-	root.AddCommand(newBlock(s, g))
-	root.AddCommand(newApply(s, g), newExportManifest(s, g))
 	completeProfileFlag(root, g)
 	// cobra's own completion command, which writes to where root does.
 	root.InitDefaultCompletionCmd()

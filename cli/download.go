@@ -59,6 +59,11 @@ func (c *copier) download(ctx context.Context, from location, moved *countingWri
 
 // downloadFile writes an object to a path that the user named.
 func (c *copier) downloadFile(ctx context.Context, from location, file string, moved *countingWriter) error {
+	if c.move { // a HEAD makes a cached bucket drop an outdated copy
+		if _, err := c.remote.Stat(ctx, from.bucket, from.name, c.version); err != nil {
+			return c.remote.failed(ctx, reading(from, c.version), err)
+		}
+	}
 	return c.download(ctx, from, moved, func(fill func(io.Writer) error) error {
 		dir := filepath.Dir(file)
 		switch {

@@ -26,10 +26,13 @@ func TestGuideCommandsExist(t *testing.T) {
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("no guides found: %v", err)
 	}
-	for _, name := range []string{"access", "encryption", "limits", "rest", "s3"} {
+	for _, name := range []string{
+		"access", "archive", "audit-log", "bucket-replication", "disks", "encryption", "import",
+		"limits", "rest", "s3", "status", "tolerance", "transfers",
+	} {
 		pages = append(pages, "../docs/reference/"+name+".md")
 	}
-	for _, page := range append(pages, "../README.md") {
+	for _, page := range append(pages, "../README.md", "../docs/guarantees.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

@@ -42,7 +42,10 @@ func TestReference(t *testing.T) {
 
 func commandReference() string {
 	all := documentedCommands()
-	page := []string{"", "## Global flags", "", flagTable(all[0]), "", "## Commands", "", commandTable(all[0])}
+	page := []string{"", "## Global flags", "", flagTable(all[0]), "", "## Commands"}
+	for _, group := range all[0].Groups() {
+		page = append(page, "", "### "+group.ID, "", commandTable(all[0], group.ID))
+	}
 	for _, c := range all[1:] {
 		heading := "### "
 		if c.Parent() == c.Root() {
@@ -60,7 +63,7 @@ func commandReference() string {
 			}
 		}
 		if c.HasAvailableSubCommands() {
-			page = append(page, "", commandTable(c))
+			page = append(page, "", commandTable(c, ""))
 		}
 		if len(ownFlags(c)) > 0 {
 			page = append(page, "", flagTable(c))
@@ -72,9 +75,13 @@ func commandReference() string {
 	return strings.Join(page, "\n") + "\n"
 }
 
-func commandTable(c *cobra.Command) string {
+// commandTable lists the subcommands of c in one group. Only those of the root have groups.
+func commandTable(c *cobra.Command, group string) string {
 	rows := []string{"| Command | Description |", "|---|---|"}
 	for _, sub := range subcommands(c) {
+		if sub.GroupID != group {
+			continue
+		}
 		rows = append(rows, fmt.Sprintf("| [`%s`](#%s) | %s |", sub.CommandPath(), pageName(sub), markdown(sub.Short)))
 	}
 	return strings.Join(rows, "\n")

@@ -32,8 +32,12 @@ func newRemoteAdd(s Surroundings, g *globals) *cobra.Command {
 that the remote accepts the keys, and stores them encrypted. All nodes must be able to reach URL.
 
 The keys come from AIS_REMOTE_ACCESS_KEY and AIS_REMOTE_SECRET_KEY, or their _FILE forms. The command
-prompts for a key that is not set. Without a terminal it reads each missing key as a line of standard input.`,
-		Example:           "  ais remote add old https://minio.example.com:9000 --ca-file minio-ca.pem",
+prompts for a key that is not set. Without a terminal it reads each missing key as a line of standard input.
+Temporary keys also need AIS_REMOTE_SESSION_TOKEN. A proxy with a password needs AIS_REMOTE_PROXY_LOGIN,
+as USER:PASSWORD. With --anonymous or --web-identity-file there are no keys.`,
+		Example: `  ais remote add old https://minio.example.com:9000 --ca-file minio-ca.pem
+  ais remote add public https://s3.amazonaws.com --anonymous
+  ais remote add aws https://s3.amazonaws.com --web-identity-file /var/run/secrets/aws/token --role-arn arn:aws:iam::123456789012:role/ais`,
 		Args:              cobra.ExactArgs(2),
 		ValidArgsFunction: completeNothing,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -67,11 +71,28 @@ prompts for a key that is not set. Without a terminal it reads each missing key 
 	}
 	c.Flags().StringVar(&create.Region, "region", "", "region of the remote (default: ask it for each bucket)")
 	c.Flags().StringVar(&caFile, "ca-file", "", "PEM `FILE` with the CA certificates of the remote (default: those of each node's system)")
+	c.Flags().BoolVar(&create.Anonymous, "anonymous", false, "send requests without keys, as for a public dataset")
+	c.Flags().StringVar(&create.WebIdentityFile, "web-identity-file", "", "`PATH` of a token on each node, which is exchanged for temporary keys; needs a root key")
+	c.Flags().StringVar(&create.RoleARN, "role-arn", "", "`ARN` of the role that the web identity assumes")
+	c.Flags().StringVar(&create.STSURL, "sts-url", "", "`URL` that exchanges the web identity (default: Amazon's STS for Amazon S3, or else the remote)")
+	c.Flags().BoolVar(&create.VirtualHost, "virtual-host", false, "put the bucket in the host name instead of the path")
+	c.Flags().StringVar(&create.Proxy, "proxy", "", "`URL` of an HTTP proxy through which the nodes reach the remote")
 	c.Flags().BoolVar(&create.Force, "force", false, "replace a remote of this name, for example to change its keys")
 	return c
 }
 
 func askRemoteKeys(s Surroundings, g *globals, create *api.RemoteCreate) (err error) {
+	if create.Proxy != "" {
+		if create.ProxyLogin, err = g.secretVariable("AIS_REMOTE_PROXY_LOGIN"); err != nil {
+			return err
+		}
+	}
+	if create.Anonymous || create.WebIdentityFile != "" {
+		return nil
+	}
+	if create.SessionToken, err = g.secretVariable("AIS_REMOTE_SESSION_TOKEN"); err != nil {
+		return err
+	}
 	questions := []question{
 		{label: "access key of the remote", variable: "AIS_REMOTE_ACCESS_KEY", answer: &create.AccessKey},
 		{label: "secret key of the remote", variable: "AIS_REMOTE_SECRET_KEY", answer: &create.SecretKey, hidden: true},

@@ -104,6 +104,12 @@ func printReplicationDetails(s Surroundings, g *globals, r *api.ReplicationStatu
 	case r.Mode == "versions":
 		notes = "\nMode: all versions.\n"
 	}
+	if r.WaitsFor != "" {
+		notes += fmt.Sprintf("\nIt waits for %s.\n", printable(r.WaitsFor))
+	}
+	if r.PendingDeletions > 0 {
+		notes += fmt.Sprintf("\nDeletions that are kept until the destination has them: %d.\n", r.PendingDeletions)
+	}
 	if r.LastError != "" {
 		notes += fmt.Sprintf("\nLast error, at %s: %s\n", moment(r.LastErrorTime), printable(r.LastError))
 	}

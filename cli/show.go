@@ -76,6 +76,9 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 	for _, text := range describeRepair(g, cluster.Repair) {
 		printLabelled(s.Stdout, "repair", text)
 	}
+	for _, pool := range cluster.Pools {
+		printLabelled(s.Stdout, "pool", describePool(g, pool))
+	}
 	_, width := t.columnWidths()
 	if n := cluster.Nodes; width > pageWidth && !slices.ContainsFunc(n, func(other api.Node) bool { return other.Version != n[0].Version }) {
 		printLabelled(s.Stdout, "version", printable(orDash(n[0].Version)))
@@ -208,7 +211,8 @@ func newShowStorage(s Surroundings, g *globals) *cobra.Command {
 		Short: "Show the state and free space of the disks",
 		Long: `Show the state and free space of each mountpath. RESERVED is space that client writes cannot use. LEAVING
 counts the slots and shards that must move off the disk; slots shown as waiting need a backfill first.
-MISSED counts the slots and shards of a disk that is out of service that are not restored yet.`,
+MISSED counts the slots and shards of a disk that is out of service that are not restored yet. POOL is
+shown if there are capacity disks.`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			cluster, err := r.Cluster(c.Context())
@@ -248,6 +252,7 @@ func printStorage(s Surroundings, g *globals, nodes []api.Node) error {
 				describeLeaving(&m), strconv.FormatInt(m.Missed, 10), describeTrouble(&m))
 		}
 	}
+	addPoolColumn(&t, nodes)
 	return t.print(s.Stdout, !g.noHeaders)
 }
 

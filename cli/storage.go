@@ -28,7 +28,7 @@ from the node's list.`),
 		mountpathVerb(s, g, api.DisableMountpath, "Drain a disk and take it out of service", `Move all data to other disks, and then take the disk out of service until it is enabled again.`),
 		mountpathVerb(s, g, api.EnableMountpath, "Return a disabled or lost disk to service", `Return a disk to service after it was disabled, or was lost and works again. If it is now mounted at another
 path, give that path with --at.`))
-	m.AddCommand(newMountpathReplace(s, g))
+	m.AddCommand(newMountpathReplace(s, g), newMountpathPool(s, g))
 	c.AddCommand(m)
 	return c
 }
@@ -65,6 +65,9 @@ func mountpathVerb(s Surroundings, g *globals, verb api.MountpathVerb, short, lo
 		},
 	}
 	switch verb {
+	case api.AttachMountpath:
+		c.Flags().StringVar(&change.Pool, "pool", "", "main (the default), or capacity for a disk that holds only erasure-coded shards")
+		_ = c.RegisterFlagCompletionFunc("pool", cobra.FixedCompletions(poolNames(), cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	case api.EnableMountpath:
 		c.Flags().StringVar(&change.At, "at", "", "the new directory of the disk")
 	case api.DetachMountpath, api.DisableMountpath:
@@ -83,6 +86,9 @@ func describeMountpath(node, path string, all []api.Mountpath) string {
 		return "mountpath " + path + " of node " + node + " is detached"
 	}
 	text := "mountpath " + all[i].Path + " of node " + node + " is " + all[i].State
+	if all[i].Pool == api.PoolCapacity {
+		text += " in the capacity pool"
+	}
 	if n := all[i].Leaving; n > 0 {
 		shards := all[i].LeavingShards
 		text += ": " + count(n-shards, "slot") + " and " + count(shards, "shard") + " are still to move ('ais wait resilver' waits)"

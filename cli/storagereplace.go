@@ -17,9 +17,9 @@ func newMountpathReplace(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "replace NODE PATH",
 		Short: "Replace a lost or disabled disk by a new one at the same path",
-		Long: `Remove the lost or disabled disk at PATH from the node's list, and attach the new disk that is mounted there.
-Format and mount the new disk first, and make it writable for the node's user. To replace a disk that still
-works, disable it and run 'ais wait resilver' before you unmount it.
+		Long: `Remove the lost or disabled disk at PATH from the node's list, and attach the new disk that is mounted there
+to the same pool. Format and mount the new disk first, and make it writable for the node's user. To replace a disk
+that still works, disable it and run 'ais wait resilver' before you unmount it.
 
 If the old disk may hold the only copy of some objects, the command shows what is at risk and needs --force.`,
 		Example: "  ais storage mountpath replace 1a2b /srv/ais/disk2",
@@ -68,9 +68,15 @@ func replaceMountpath(ctx context.Context, r *remote, n *api.Node, name string, 
 	if _, err := r.ForgetMountpath(ctx, n.ID, old.ID, force); err != nil {
 		return "", nil, err
 	}
-	if all, err = r.ChangeMountpath(ctx, n.ID, api.AttachMountpath, api.MountpathChange{Path: old.Path}); err != nil {
+	change := api.MountpathChange{Path: old.Path}
+	arguments := old.Path
+	if old.Pool == api.PoolCapacity {
+		change.Pool = old.Pool
+		arguments += " --pool " + old.Pool
+	}
+	if all, err = r.ChangeMountpath(ctx, n.ID, api.AttachMountpath, change); err != nil {
 		return "", nil, fmt.Errorf("the old disk is removed, but the new one is not attached; correct the cause, and run 'ais storage mountpath attach %s %s': %w",
-			n.ID, old.Path, err)
+			n.ID, arguments, err)
 	}
 	return old.Path, all, nil
 }

@@ -85,7 +85,7 @@ func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 		if err := admit(from); err != nil {
 			return err
 		}
-		return s.serveWrite(ctx, st)
+		return s.serveWrites(ctx, st, func() error { return admit(from) })
 	}
 	m.HandleStream(routeWrite, transport.Rule{Roles: coders, InFlight: writesMost}, write)
 	m.HandleStream(routeArrive, transport.Rule{Roles: ais.RoleTarget, InFlight: arrivalsMost}, write)
@@ -195,51 +195,4 @@ func (s *Sets) serveHurt(_ context.Context, _ ais.NodeID, q question) (rpc.None,
 		s.hurtSet(set.Volume(0))
 	}
 	return rpc.None{}, nil
-}
-
-// serveWrite takes in a shard. The stream ends without an error when it is here for good.
-func (s *Sets) serveWrite(ctx context.Context, st transport.Stream) error {
-	b, _, err := st.Receive(ctx)
-	if err != nil {
-		return err
-	}
-	compressed := compress.Unflag(b)
-	class := takeClass(b)
-	o, err := readOrder(b)
-	if err != nil {
-		return err
-	}
-	w, err := s.create(class, o)
-	if err != nil {
-		return err
-	}
-	defer w.Abort()
-	if compressed || o.purpose != unstated { // the sender waits to hear that the order is understood
-		if err := st.Send(ctx, nil, nil); err != nil {
-			return err
-		}
-	}
-	for left := o.size; left > 0; {
-		method, p, err := st.Receive(ctx)
-		if err == nil && compressed {
-			p, err = compress.Decode(first(method), p, transport.FrameBytesMax)
-		}
-		if err != nil {
-			return ais.Errorf(ais.Unavailable, "shard %s: %d bytes are missing: %w", o.volume, left, err)
-		}
-		if len(p) == 0 {
-			return ais.Errorf(ais.Invalid, "shard %s: an empty frame", o.volume)
-		}
-		if err := w.Write(ctx, p); err != nil {
-			return err
-		}
-		left -= int64(len(p))
-	}
-	if err := w.Finish(ctx); err != nil {
-		return err
-	}
-	if st.CloseSend() != nil { // the sender has given up, and may have looked for this shard too early to have it freed
-		s.hurtSet(o.volume)
-	}
-	return nil
 }

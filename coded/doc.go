@@ -3,7 +3,7 @@
 //
 // It does not know what is in a shard, nor who points into it: what is packed, and the rows, are the stores' (package volume); Home is
 // asked for both. The files are package shard's, where a shard belongs is computed by package spread, from cmap.Map.Holders.
-// docs/internals/coding.md and shards.md have the whole.
+// docs/internals/coding.md has the whole.
 //
 //	Encode ── k bodies of a plan, from their home ──┐
 //	                                                ├─ flow: read ▶ code ▶ write ─▶ holders ─▶ shard.Folder
@@ -17,5 +17,5 @@
 // What survives a crash: nothing but the files. What is half written is removed by the next start of its holder; sets that are left
 // unfinished are freed, for nobody refers to them.
 //
-// Goroutines: each call ends all that it has started. Locks: none is held over I/O; Sets.mu comes before that of a shard.Folder.
+// Goroutines: each call ends all that it has started, but may leave a stream idle, which its holder ends. Locks: none is held over I/O; Sets.mu comes before that of a shard.Folder.
 package coded

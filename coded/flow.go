@@ -3,16 +3,13 @@ package coded
 import (
 	"context"
 	"errors"
-	"io"
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/bufpool"
 	parallel "github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
-	"github.com/ais/ais/transport"
 )
 
 // flow brings bodies of shards from where they are read to where they are written, window by window. Reading some, making another of
@@ -27,6 +24,8 @@ type flow struct {
 	sinks []sink
 	// wrote, if there is one, hears how many bytes of each body were written since it was called last.
 	wrote func(ctx context.Context, bytes int64) error
+	// checksum, if there is one, returns what the holder of a shard must have received. It is called after the last window.
+	checksum func(shard int) (uint64, error)
 	// memory bounds the windows of all flows that share it.
 	memory *quota
 }
@@ -129,7 +128,16 @@ func (f *flow) run(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return endedBy(ctx)
 	}
-	return f.each(func(_ int, to sink) error { return to.Finish(ctx) })
+	return f.each(func(i int, to sink) error {
+		if f.checksum != nil {
+			sum, err := f.checksum(i)
+			if err != nil {
+				return err
+			}
+			to.Expect(sum)
+		}
+		return to.Finish(ctx)
+	})
 }
 
 // endedBy is why a context has ended.
@@ -160,6 +168,7 @@ func atOnce(n int, do func(i int) error) error {
 // what is not, and does nothing afterwards. Write takes p over, and may give it to bufpool.
 type sink interface {
 	Write(ctx context.Context, p []byte) error
+	Expect(checksum uint64) // see shard.Writer.Expect
 	Finish(ctx context.Context) error
 	Abort()
 }
@@ -187,35 +196,6 @@ func (s *Sets) open(ctx context.Context, to ais.NodeID, o order) (sink, error) {
 	return there, err
 }
 
-// openThere sends an order to another node. For a compressed shard or a stated purpose it waits until the node has accepted that.
-func (s *Sets) openThere(ctx context.Context, to ais.NodeID, o order, compressed bool) (sink, error) {
-	address, err := s.address(to)
-	if err != nil {
-		return nil, err
-	}
-	t := &thereSink{node: to, volume: o.volume, compressed: compressed}
-	route := routeWrite
-	if o.purpose == forArrival {
-		route = routeArrive
-	}
-	if t.stream, err = s.opt.Network.Open(ctx, address, route); err != nil {
-		return nil, t.wrap(err)
-	}
-	header := o.append(nil)
-	putClass(header, disktime.Of(ctx))
-	if compressed {
-		header = compress.Flag(header)
-	}
-	if err = t.stream.Send(ctx, header, nil); err == nil && (compressed || o.purpose != unstated) {
-		_, _, err = t.stream.Receive(ctx)
-	}
-	if err != nil {
-		t.Abort()
-		return nil, t.wrap(err)
-	}
-	return t, nil
-}
-
 // moving returns the context for moving or rebuilding shards.
 func (s *Sets) moving(ctx context.Context) context.Context {
 	if s.opt.Compress != nil && s.opt.Compress() {
@@ -223,39 +203,3 @@ func (s *Sets) moving(ctx context.Context) context.Context {
 	}
 	return ctx
 }
-
-type thereSink struct {
-	stream     transport.Stream
-	node       ais.NodeID
-	volume     ais.VolumeID
-	compressed bool
-}
-
-func (t *thereSink) Write(ctx context.Context, p []byte) error {
-	defer bufpool.Put(p)
-	if !t.compressed {
-		return t.wrap(transport.SendBulk(ctx, t.stream, p))
-	}
-	method, block := compress.Encode(p)
-	return t.wrap(t.stream.Send(ctx, []byte{method}, block))
-}
-
-func (t *thereSink) wrap(err error) error {
-	if err == nil {
-		return nil
-	}
-	return ais.Errorf(ais.KindOf(err), "node %v: shard %s: %w", t.node, t.volume, err)
-}
-
-func (t *thereSink) Finish(ctx context.Context) error {
-	_, _, err := t.stream.Receive(ctx)
-	if errors.Is(err, io.EOF) {
-		return nil
-	}
-	if err == nil {
-		err = ais.Errorf(ais.Unavailable, "the node did not confirm that it has the shard")
-	}
-	return t.wrap(err)
-}
-
-func (t *thereSink) Abort() { _ = t.stream.Close() } // what the other end has not finished it gives up

@@ -22,8 +22,9 @@ type diskState struct {
 	Dir        string `msg:"dir"`
 	Filesystem int    `msg:"filesystem"` // the position of the first mountpath on the same one
 	Leaving    bool   `msg:"leaving"`
-	Room       int64  `msg:"room"`  // bytes, for the purpose
-	Ample      int64  `msg:"ample"` // bytes beyond those that are left to clients
+	Closed     bool   `msg:"closed,omitempty"` // it then reports no room, which is what older releases go by
+	Room       int64  `msg:"room"`             // bytes, for the purpose
+	Ample      int64  `msg:"ample"`            // bytes beyond those that are left to clients
 	// Sets are the positions in the question of the sets with intact shards here, ascending. Shards has their masks.
 	Sets   []uint32 `msg:"sets"`
 	Shards []uint32 `msg:"shards"`

@@ -10,33 +10,51 @@ import (
 // MarshalMsg implements msgp.Marshaler
 func (z *diskState) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 7
-	// string "dir"
-	o = append(o, 0x87, 0xa3, 0x64, 0x69, 0x72)
-	o = msgp.AppendString(o, z.Dir)
-	// string "filesystem"
-	o = append(o, 0xaa, 0x66, 0x69, 0x6c, 0x65, 0x73, 0x79, 0x73, 0x74, 0x65, 0x6d)
-	o = msgp.AppendInt(o, z.Filesystem)
-	// string "leaving"
-	o = append(o, 0xa7, 0x6c, 0x65, 0x61, 0x76, 0x69, 0x6e, 0x67)
-	o = msgp.AppendBool(o, z.Leaving)
-	// string "room"
-	o = append(o, 0xa4, 0x72, 0x6f, 0x6f, 0x6d)
-	o = msgp.AppendInt64(o, z.Room)
-	// string "ample"
-	o = append(o, 0xa5, 0x61, 0x6d, 0x70, 0x6c, 0x65)
-	o = msgp.AppendInt64(o, z.Ample)
-	// string "sets"
-	o = append(o, 0xa4, 0x73, 0x65, 0x74, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Sets)))
-	for za0001 := range z.Sets {
-		o = msgp.AppendUint32(o, z.Sets[za0001])
+	// check for omitted fields
+	zb0001Len := uint32(8)
+	var zb0001Mask uint8 /* 8 bits */
+	_ = zb0001Mask
+	if z.Closed == false {
+		zb0001Len--
+		zb0001Mask |= 0x8
 	}
-	// string "shards"
-	o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Shards)))
-	for za0002 := range z.Shards {
-		o = msgp.AppendUint32(o, z.Shards[za0002])
+	// variable map header, size zb0001Len
+	o = append(o, 0x80|uint8(zb0001Len))
+
+	// skip if no fields are to be emitted
+	if zb0001Len != 0 {
+		// string "dir"
+		o = append(o, 0xa3, 0x64, 0x69, 0x72)
+		o = msgp.AppendString(o, z.Dir)
+		// string "filesystem"
+		o = append(o, 0xaa, 0x66, 0x69, 0x6c, 0x65, 0x73, 0x79, 0x73, 0x74, 0x65, 0x6d)
+		o = msgp.AppendInt(o, z.Filesystem)
+		// string "leaving"
+		o = append(o, 0xa7, 0x6c, 0x65, 0x61, 0x76, 0x69, 0x6e, 0x67)
+		o = msgp.AppendBool(o, z.Leaving)
+		if (zb0001Mask & 0x8) == 0 { // if not omitted
+			// string "closed"
+			o = append(o, 0xa6, 0x63, 0x6c, 0x6f, 0x73, 0x65, 0x64)
+			o = msgp.AppendBool(o, z.Closed)
+		}
+		// string "room"
+		o = append(o, 0xa4, 0x72, 0x6f, 0x6f, 0x6d)
+		o = msgp.AppendInt64(o, z.Room)
+		// string "ample"
+		o = append(o, 0xa5, 0x61, 0x6d, 0x70, 0x6c, 0x65)
+		o = msgp.AppendInt64(o, z.Ample)
+		// string "sets"
+		o = append(o, 0xa4, 0x73, 0x65, 0x74, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Sets)))
+		for za0001 := range z.Sets {
+			o = msgp.AppendUint32(o, z.Sets[za0001])
+		}
+		// string "shards"
+		o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Shards)))
+		for za0002 := range z.Shards {
+			o = msgp.AppendUint32(o, z.Shards[za0002])
+		}
 	}
 	return
 }
@@ -75,6 +93,12 @@ func (z *diskState) UnmarshalMsg(bts []byte) (o []byte, err error) {
 			z.Leaving, bts, err = msgp.ReadBoolBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Leaving")
+				return
+			}
+		case "closed":
+			z.Closed, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Closed")
 				return
 			}
 		case "room":
@@ -141,7 +165,7 @@ func (z *diskState) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *diskState) Msgsize() (s int) {
-	s = 1 + 4 + msgp.StringPrefixSize + len(z.Dir) + 11 + msgp.IntSize + 8 + msgp.BoolSize + 5 + msgp.Int64Size + 6 + msgp.Int64Size + 5 + msgp.ArrayHeaderSize + (len(z.Sets) * (msgp.Uint32Size)) + 7 + msgp.ArrayHeaderSize + (len(z.Shards) * (msgp.Uint32Size))
+	s = 1 + 4 + msgp.StringPrefixSize + len(z.Dir) + 11 + msgp.IntSize + 8 + msgp.BoolSize + 7 + msgp.BoolSize + 5 + msgp.Int64Size + 6 + msgp.Int64Size + 5 + msgp.ArrayHeaderSize + (len(z.Sets) * (msgp.Uint32Size)) + 7 + msgp.ArrayHeaderSize + (len(z.Shards) * (msgp.Uint32Size))
 	return
 }
 

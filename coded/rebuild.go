@@ -71,7 +71,7 @@ func (s *Sets) Rebuild(ctx context.Context, progress func(sets, bytes int64)) er
 		}
 		s.sortByAge(sets)
 		overtaken := func() bool { return s.weakest.Load() < int64(spare) }
-		begun, err := s.transfer(ctx, sets, overtaken, restore)
+		begun, err := s.transfer(ctx, s.sharedSlots(), sets, overtaken, restore)
 		if ctx.Err() != nil {
 			return endedBy(ctx)
 		}
@@ -101,6 +101,7 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 	if err != nil {
 		return err
 	}
+	s.announceReads(ctx, set, t.lost)
 	ctx = s.moving(ctx)
 	sinks, err := s.openAll(ctx, set, plan.Holders, t.lost, size, forRepair)
 	defer abort(sinks)
@@ -110,16 +111,39 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 	if err != nil {
 		return err
 	}
+	computed := make([]shard.Table, len(sinks))
 	f := flow{size: size, width: len(plan.Holders), sinks: sinks, memory: s.rebuilds, wrote: s.paced(progress, bits.OnesCount32(t.lost)),
 		read: func(ctx context.Context, w *window) error {
 			pieces, err := s.restore(ctx, set, t.lost, shard.HeaderSize+w.off, w.size)
 			copy(w.shards, pieces)
 			return err
-		}}
+		},
+		make: func(w *window) error {
+			for i, piece := range w.shards {
+				computed[i].Add(piece)
+			}
+			return nil
+		},
+		checksum: func(i int) (uint64, error) { return computed[i].Checksum(set.Volume(i)), nil }}
 	if err := f.run(ctx); err != nil {
 		return err
 	}
 	s.counts.mended.Add(int64(bits.OnesCount32(t.lost)))
 	s.log.Info("restored lost shards of a coded set", "set", set, "shards", bits.OnesCount32(t.lost))
 	return waiting
+}
+
+// announcedMost bounds the calls of announceReads, which must leave connections to clients' reads.
+const announcedMost = 96
+
+// announceReads has the sources of a rebuild load the beginning of their shards. That takes no memory here, so they
+// hear of many sets at once, and can read them in disk order. The reads that follow report any error.
+func (s *Sets) announceReads(ctx context.Context, set ais.SetID, lost uint32) {
+	data, _, _ := set.Shape()
+	release, err := s.announced.take(ctx, data)
+	if err != nil {
+		return
+	}
+	defer release()
+	_, _ = s.gather(ctx, set, lost, shard.HeaderSize, 0, false)
 }

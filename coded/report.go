@@ -21,6 +21,7 @@ func (s *Sets) Describe(r *tolerance.Report) {
 		folder := shelves[at].Folder
 		d.Shards = slices.DeleteFunc(slices.Clone(folder.List()), folder.Damaged)
 		d.Filesystem = states[at].Filesystem
+		d.Closed = states[at].Closed
 		d.Room = states[at].Room
 		d.Ample = states[at].Ample
 	}

@@ -78,6 +78,11 @@ type Sets struct {
 	due      atomic.Int64  // see Due; -1: it is not known
 	removing sync.Mutex    // held while the shards of a set are removed
 
+	announced *quota // the calls of announceReads
+
+	idleSent   idleStreams  // to holders
+	idleServed atomic.Int32 // streams from senders that wait for another order
+
 	mu       sync.Mutex // guards what follows
 	codes    map[[2]int]reedsolomon.Encoder
 	known    map[ais.SetID]*whereabouts
@@ -96,6 +101,9 @@ type Shelf struct {
 	Folder    *shard.Folder
 	Leaving   bool // it gets no more shards, and Tend moves away what is there
 
+	// Closed: it gets no more shards, and Tend moves those that are as safe on another shelf.
+	Closed bool
+
 	// Filesystem is equal for shelves that fail together. An empty one shares with no other.
 	Filesystem string
 }
@@ -113,6 +121,7 @@ func New(o Options) *Sets {
 	s.pace = newPace(o.Bandwidth)
 	s.moves = newFlowMemory()
 	s.rebuilds = newFlowMemory()
+	s.announced = newQuota(announcedMost)
 	s.routes = compress.Serve(readCall.Handle(s.serveRead), plannedCall.Handle(s.servePlanned), haveCall.Handle(s.serveHave),
 		refersCall.Handle(s.serveRefers), hurtCall.Handle(s.serveHurt))
 	return s

@@ -29,6 +29,10 @@ const (
 
 func (p purpose) stated() bool { return p > unstated && p <= forArrival }
 
+// readsBack reports whether a shard is verified on the disk. That is so where a whole set replaces data that is stored.
+// Parity covers a single shard that a disk has written wrongly, and inspection finds it.
+func (p purpose) readsBack() bool { return p == unstated || p == forEncoding || p == forRecoding }
+
 // claim returns the priority of the space for a purpose, and the name under which a shortage is shown.
 func (p purpose) claim() (space.Priority, string) {
 	switch p {
@@ -91,6 +95,11 @@ func describe(shelves []Shelf, why purpose) []diskState {
 	for i, shelf := range shelves {
 		disks[i] = diskState{Dir: shelf.Folder.Dir(), Filesystem: i, Leaving: shelf.Leaving,
 			Room: shelf.Folder.RoomFor(priority), Ample: shelf.Folder.RoomFor(space.Client) - shelf.Folder.Space().Total()/hotShare}
+		if shelf.Closed {
+			disks[i].Closed = true
+			disks[i].Room = 0
+			disks[i].Ample = 0
+		}
 		if shelf.Filesystem != "" {
 			disks[i].Filesystem = slices.IndexFunc(shelves, func(o Shelf) bool { return o.Filesystem == shelf.Filesystem })
 		}
@@ -172,8 +181,11 @@ func (s *Sets) begin(class disktime.Class, o order, choose func(disks []spread.D
 		class = disktime.Client
 	}
 	w.file.As(class)
-	if o.purpose == forArrival {
+	if !o.purpose.readsBack() {
 		w.file.LikeReplica()
+	}
+	if o.purpose == forArrival {
+		w.file.OfNewSet()
 	}
 	return w, nil
 }
@@ -185,6 +197,8 @@ type hereSink struct {
 }
 
 func (h *hereSink) Write(_ context.Context, p []byte) error { return h.file.Take(p) }
+
+func (h *hereSink) Expect(checksum uint64) { h.file.Expect(checksum) }
 
 func (h *hereSink) Finish(ctx context.Context) error {
 	defer h.done()
@@ -314,7 +328,7 @@ func (s *Sets) levelSome(ctx context.Context, shards []ais.VolumeID, interrupted
 	}
 	s.sortByAge(sets)
 	move := func(set ais.SetID) error { return s.settleHere(ctx, set, spread.Level, forLevelling) }
-	if _, err := s.transfer(ctx, slices.Compact(sets), interrupted, move); err != nil && ctx.Err() == nil {
+	if _, err := s.transfer(ctx, localSlots, slices.Compact(sets), interrupted, move); err != nil && ctx.Err() == nil {
 		s.log.Debug("a shard stays on its disk", "err", err)
 	}
 }

@@ -125,7 +125,7 @@ func (a *disksAnswer) had(sets int) ([]had, error) {
 
 // with returns the disk as it is for a set of which it has some shards, whose files have so many bytes.
 func (d *diskState) with(shards uint32, bytes int64) spread.Disk {
-	return spread.Disk{Shards: shards, Filesystem: d.Filesystem, Leaving: d.Leaving, Room: spread.RoomFor(bytes, d.Room, d.Ample)}
+	return spread.Disk{Shards: shards, Filesystem: d.Filesystem, Leaving: d.Leaving, Closed: d.Closed, Room: spread.RoomFor(bytes, d.Room, d.Ample)}
 }
 
 // of returns the nodes as they are for one of the sets, whose files have so many bytes.
@@ -154,7 +154,7 @@ const fullNamed = 4
 func (y *stock) full(bytes int64) (names []string) {
 	for _, id := range y.nodes {
 		for _, d := range y.disks[id] {
-			if d.Leaving || d.Room >= bytes {
+			if d.Leaving || d.Closed || d.Room >= bytes {
 				continue
 			}
 			if len(names) == fullNamed {

@@ -124,11 +124,13 @@ func (s *Sets) tendSets(ctx context.Context, everything bool) error {
 	}
 	ctx = disktime.With(ctx, disktime.Move)
 	s.sortByAge(f.move)
-	_, unmoved := s.transfer(ctx, f.move, never, func(set ais.SetID) error { return s.tend(ctx, set) })
+	_, unmoved := s.transfer(ctx, s.sharedSlots(), f.move, never, func(set ais.SetID) error { return s.tend(ctx, set) })
+	s.sortByAge(f.shift)
+	_, unshifted := s.transfer(ctx, localSlots, f.shift, never, func(set ais.SetID) error { return s.settleHere(ctx, set, spread.Keep, forRepair) })
 	if ctx.Err() != nil {
 		return endedBy(ctx)
 	}
-	return cmp.Or(failed, unmoved, f.waiting)
+	return cmp.Or(failed, unmoved, unshifted, f.waiting)
 }
 
 // mine are the sets that were found to be hurt, and with everything those of which something lies here, by id.
@@ -157,7 +159,8 @@ func (s *Sets) mine(everything bool) []ais.SetID {
 // findings is what there is to do about sets.
 type findings struct {
 	due     int64                      // sets about which there is something to do, or to wait for
-	move    []ais.SetID                // those of which something here lies where it should not
+	move    []ais.SetID                // those of which something here belongs to another node
+	shift   []ais.SetID                // others, of which something belongs on another disk here
 	lacking map[ais.SetID]int          // those of which Rebuild has to compute shards here, and how many more they may lose
 	tell    map[ais.NodeID][]ais.SetID // those of which others have to
 	waiting error                      // why one of them would be safer if a disk had room
@@ -189,8 +192,10 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 		if f.waiting == nil && (idle || (t.move|t.lost)&plan.Full != 0) && found.full(bytes) != nil {
 			f.waiting = found.explain(ais.Errorf(ais.Exhausted, "shards of coded set %s wait for room", set), bytes)
 		}
-		if untidy || t.move&plan.Ready|t.drop != 0 {
+		if t.move&plan.Ready|t.drop != 0 {
 			f.move = append(f.move, set)
+		} else if untidy {
+			f.shift = append(f.shift, set)
 		}
 		_, parity, _ := set.Shape()
 		t.awaitDisks(found.paused, m.Holders(set), plan.Holders)
@@ -349,6 +354,7 @@ func (s *Sets) bring(ctx context.Context, v ais.VolumeID, open func(ctx context.
 	}
 	defer out.Abort()
 	f := flow{size: h.Size, width: 1, sinks: []sink{out}, memory: s.moves, wrote: s.paced(nil, 1),
+		checksum: func(int) (uint64, error) { return shelf.Folder.Checksum(disktime.Of(ctx), v) },
 		read: func(_ context.Context, w *window) error {
 			w.shards[0] = bufpool.Get(w.size)
 			return shelf.Folder.ReadAs(disktime.Of(ctx), v, w.shards, shard.HeaderSize+w.off, true)

@@ -16,12 +16,17 @@ const (
 	clusterSlots = 96 // below writesMost; the receiver holds about as many MiB
 	slotsMost    = 48 // of one node
 	slotsLeast   = 2
+	localSlots   = 64 // for moves between the disks of a node
 )
 
-// transfer calls do for sets, many at once, and begins them in order until stop reports true. A set that was refused
-// beside others gets a second attempt alone. It returns how many sets it has begun, and the first error.
-func (s *Sets) transfer(ctx context.Context, sets []ais.SetID, stop func() bool, do func(ais.SetID) error) (begun int, failed error) {
-	total := min(max(clusterSlots/max(1, len(s.opt.Map().Targets())), slotsLeast), slotsMost)
+// sharedSlots returns this node's part of clusterSlots.
+func (s *Sets) sharedSlots() int {
+	return min(max(clusterSlots/max(1, len(s.opt.Map().Targets())), slotsLeast), slotsMost)
+}
+
+// transfer calls do for as many sets at once as fit into total slots, and begins them in order until stop reports true. A set
+// that was refused beside others gets a second attempt alone. It returns how many sets it has begun, and the first error.
+func (s *Sets) transfer(ctx context.Context, total int, sets []ais.SetID, stop func() bool, do func(ais.SetID) error) (begun int, failed error) {
 	slots := newQuota(total)
 	errs := make([]error, len(sets))
 	var running sync.WaitGroup

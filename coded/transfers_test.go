@@ -2,6 +2,8 @@ package coded
 
 import (
 	"bytes"
+	"math/bits"
+	"path"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -125,12 +127,15 @@ func TestSmallShardsAreRebuiltAndMovedInGroups(t *testing.T) {
 			sets = append(sets, n.encode(1, 2, 1, data))
 		}
 		fill := func(work string, leaving int) {
-			var commits atomic.Int64
+			var commits, reads atomic.Int64
 			m := disk.NewMem(disk.Options{})
 			m.SetHook(func(op disk.Op) error {
 				if op.Kind == disk.OpSyncDir && op.Name == "/.ais/shards" {
 					commits.Add(1)
 					<-time.After(time.Millisecond)
+				}
+				if op.Kind == disk.OpRead && strings.HasPrefix(op.Name, "/.ais/shards/") {
+					reads.Add(1)
 				}
 				return nil
 			})
@@ -140,6 +145,9 @@ func TestSmallShardsAreRebuiltAndMovedInGroups(t *testing.T) {
 			if got := commits.Load(); got < 1 || got > 2 {
 				t.Errorf("%s: got %d commits for %d shards, want one or two", work, got, len(sets))
 			}
+			if reads.Load() != 0 {
+				t.Errorf("%s: got %d reads of the receiving disk, want none", work, reads.Load())
+			}
 			for _, set := range sets {
 				n.check(set, data)
 			}
@@ -147,6 +155,35 @@ func TestSmallShardsAreRebuiltAndMovedInGroups(t *testing.T) {
 		one.disks[0] = nil
 		fill("rebuild", -1)
 		fill("resilver", 1)
+	})
+}
+
+func TestMovesBetweenDisksAreGroupedInALargeCluster(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const shards = 12
+		n := newTown(t, 48, 1)
+		data := bodies(1, 2, shard.Align)
+		one := n.nodes[2]
+		for one.Holdings()[0].Shards < shards {
+			n.encode(1, 2, 1, data)
+		}
+		var commits atomic.Int64
+		m := disk.NewMem(disk.Options{})
+		m.SetHook(func(op disk.Op) error {
+			if op.Kind == disk.OpSyncDir && op.Name == "/.ais/shards" {
+				commits.Add(1)
+				<-time.After(time.Millisecond)
+			}
+			return nil
+		})
+		one.disks = append(one.disks, m)
+		one.arrange(t, 0)
+		if err := one.Tend(t.Context()); err != nil || !one.Empty(1) {
+			t.Fatalf("got %v, and the disk is empty: %t", err, one.Empty(1))
+		}
+		if got := commits.Load(); got > 3 {
+			t.Errorf("got %d commits for %d shards, want at most 3", got, shards)
+		}
 	})
 }
 
@@ -179,6 +216,75 @@ func TestSetsAreTakenInTheOrderOfWriting(t *testing.T) {
 		n.nodes[1].sortByAge(got)
 		if !slices.Equal(got, want) {
 			t.Errorf("got %v, want %v", got, want)
+		}
+	})
+}
+
+// loadLog is a disk with a page cache. It notes the order in which shards are first loaded.
+type loadLog struct {
+	disk.FS
+	order *[]string
+}
+
+func (l loadLog) OpenFile(name string, flags disk.Flag) (disk.File, error) {
+	f, err := l.FS.OpenFile(name, flags)
+	if err != nil || flags != disk.ReadOnly {
+		return f, err
+	}
+	return loadedFile{File: f, name: path.Base(name), order: l.order}, nil
+}
+
+type loadedFile struct {
+	disk.File
+	name  string
+	order *[]string
+}
+
+func (loadedFile) Fd() (int, bool) { return -1, true }
+
+func (f loadedFile) ReadAt(p []byte, off int64) (int, error) {
+	if len(p) == 1 && !slices.Contains(*f.order, f.name) { // a load waits for its last byte
+		*f.order = append(*f.order, f.name)
+		<-time.After(time.Millisecond)
+	}
+	return f.File.ReadAt(p, off)
+}
+
+func TestRebuildReadsASourceInTheOrderOfWriting(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newTown(t, 1, 3)
+		one := n.nodes[1]
+		shelves := slices.Clone(*one.shelves.Load())
+		var got, want []string
+		source, err := shard.Open(shard.Options{FS: loadLog{one.disks[0], &got}, Dir: "/.ais", Cluster: testCluster})
+		if err != nil {
+			t.Fatal(err)
+		}
+		shelves[0].Folder = source
+		one.Arrange(shelves)
+		one.rebuilds = newQuota(1) // one window at a time
+		data := bodies(1, 2, 3*shard.BlockSize)
+		for range 16 {
+			set := n.encode(1, 2, 1, data)
+			here, _ := source.Of(set)
+			lost, _ := shelves[1].Folder.Of(set)
+			want = append(want, set.Volume(bits.TrailingZeros32(here)).String()+".shard")
+			n.lose(set.Volume(bits.TrailingZeros32(lost)))
+			<-time.After(time.Second)
+		}
+		n.tendAll(1)
+		if len(got) != len(want) {
+			t.Fatalf("got %d loads, want %d", len(got), len(want))
+		}
+		// The first pass begins before all sets have been announced.
+		var runs int
+		for i := range got {
+			if i == 0 || slices.Index(want, got[i]) < slices.Index(want, got[i-1]) {
+				runs++
+			}
+		}
+		if runs > 2 {
+			t.Errorf("got the shards in %d ascending runs, want one or two", runs)
 		}
 	})
 }

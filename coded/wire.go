@@ -30,6 +30,11 @@ const routeWrite = "/coded/write" // a stream: first an order, then the body in 
 // routeArrive is routeWrite with a limit of its own, so that slow clients cannot hold up repairs.
 const routeArrive = "/coded/arrive"
 
+// streamVersion is offered in the payload of an order, and accepted in the header of the reply. Releases up to 0.3.0
+// ignore it. With it, a checksum frame follows the body, and the holder may confirm the shard with an empty frame
+// instead of the end of the stream. It then waits for another order.
+const streamVersion = 2
+
 const coders = ais.RoleTarget | ais.RoleWorker
 
 const wireVersion = 1

@@ -208,6 +208,7 @@ func (c BucketDeleted) apply(next *View, at ais.ControlIndex) (Result, error) {
 	next.removeBucket(b.ID)
 	next.setHistory(b.ID, nil)
 	next.noteReplication(b, &ais.Bucket{ID: b.ID}, 0)
+	next.setReceipts(b.ID, nil)
 	next.endDeletion(b.ID)
 	next.abandonArchive(b, at)
 	return Result{}, nil

@@ -72,6 +72,8 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"site.link","body":{"link":{"remote":"old","progress":"p","revision":3},"remove":true}}`,
 	`{"v":1,"kind":"site.change","body":{"cluster":"00000000000000c2","seen":3,"sent":4,"received":5,"item":{"name":"group/g","digest":"d"},"command":{"v":1,"kind":"group.delete","body":{"name":"g"}}}}`,
 	`{"v":1,"kind":"replication.update","body":{"bucket":4,"replication":{"bound":5,"revision":6,"due":true,"progress":"p"},"job":"j","token":7}}`,
+	`{"v":1,"kind":"receipt.put","body":{"bucket":4,"receipt":{"from":"5","prefix":"p/","serial":"7","note":"n","map":8,"governs":9},"replaces":{"from":"5","serial":"6","map":8,"lapsed":true},"first":true}}`,
+	`{"v":1,"kind":"receipt.lapse","body":{"bucket":4,"from":"5"}}`,
 	`{"v":1,"kind":"bucket.convert","body":{"id":4,"change":9,"step":"switch"}}`,
 	`{"v":1,"kind":"device.create","body":{"name":"vm","serial":"0123456789abcdef","size":8192,"chunk_size":4096,"copies":2,"created":9000,"access":{"initiators":["iqn.a"],"chap_user":"u","sealed":"c2VhbGVk"},"source":{"device":3,"layer":1}}}`,
 	`{"v":1,"kind":"device.update","body":{"id":4,"revision":5,"size":8192,"access":{}}}`,
@@ -89,6 +91,8 @@ var goldenCommands = []string{
 	`{"v":2,"kind":"provider.put","body":{"provider":{"name":"p","kind":"ldap","url":"","quota_bytes":1,"quota_objects":2,"created":0}}}`,
 	`{"v":1,"kind":"root.rewrap","body":{"number":1,"old":"b2xk","wrapped":"bmV3"}}`,
 	`{"v":1,"kind":"node.capacity","body":{"id":"00000000000000a1","capacity":900}}`,
+	`{"v":2,"kind":"remote.put","body":{"remote":{"name":"new","url":"https://host","sealed":"cw==","created":1,"anonymous":true,"has_session_token":true,` +
+		`"web_identity_file":"/f","role_arn":"r","sts_url":"https://sts","virtual_host":true,"proxy":"http://proxy","has_proxy_login":true}}}`,
 }
 
 func TestCommandGolden(t *testing.T) {
@@ -102,9 +106,12 @@ func TestCommandGolden(t *testing.T) {
 		SiteLinkPut{SiteLink{"old", "p", 3}, true}, SiteChange{0xc2, 3, 4, 5, SiteItem{"group/g", "d"}, []byte(`{"v":1,"kind":"group.delete","body":{"name":"g"}}`)},
 		KeyPut{Key{AccessKey: "k", CreatedUnix: 1, User: "u", Sealed: []byte("s"), Disabled: true, DisabledByOwner: true, ExpiryUnix: 2, Policy: "{}"}},
 		UserPut{User{Name: "u", ID: "u1", QuotaBytes: 1, QuotaObjects: 2}},
+		ReceiptPut{4, Receipt{5, "p/", 7, "n", 8, 9, false}, Receipt{From: 5, Serial: 6, Map: 8, Lapsed: true}, true}, ReceiptLapse{4, 5},
 		BucketUpdate{Bucket: ais.Bucket{ID: 3, Name: "photos", Revision: 3}, Owner: "u1"},
 		KeySwap{"k", []Key{{AccessKey: "k", CreatedUnix: 1}}, []Key{{AccessKey: "l", CreatedUnix: 2}}, 3},
 		QuotaKeep{"photos", 1, 2}, ProviderPut{Provider{Name: "p", ProviderSettings: ProviderSettings{Kind: "ldap", QuotaBytes: 1, QuotaObjects: 2}}},
+		RemotePut{Remote{Name: "new", URL: "https://host", Sealed: []byte("s"), CreatedUnix: 1,
+			RemoteAccess: RemoteAccess{true, true, "/f", "r", "https://sts", true, "http://proxy", true}}},
 		RootRewrap{1, []byte("old"), []byte("new")}, NodeCapacity{0xa1, 900}) {
 		kinds[c.Kind()] = true
 		b, err := Encode(c)

@@ -53,7 +53,7 @@ var knownKinds = [...]kindRow{
 	{KindClusterSeal, 2, 1, true, decodeAs[ClusterSeal]},
 	{KindRootPut, 2, 1, true, decodeAs[RootPut]},
 	{KindBucketConvert, convertLevel, 1, true, decodeAs[BucketConvert]},
-	{KindRemotePut, DataServicesLevel, 1, true, decodeAs[RemotePut]},
+	{KindRemotePut, DataServicesLevel, 2, true, decodeAs[RemotePut]},
 	{KindRemoteDelete, DataServicesLevel, 1, true, decodeAs[RemoteDelete]},
 	{KindReplicationUpdate, DataServicesLevel, 1, false, decodeAs[ReplicationUpdate]},
 	{KindDeviceCreate, BlockLevel, 1, true, decodeAs[DeviceCreate]},
@@ -74,6 +74,8 @@ var knownKinds = [...]kindRow{
 	{KindLoginPut, IdentityLevel, 1, true, decodeAs[LoginPut]},
 	{KindLoginUpdate, IdentityLevel, 1, true, decodeAs[LoginUpdate]},
 	{KindQuotaKeep, QuotaKeepLevel, 1, false, decodeAs[QuotaKeep]},
+	{KindReceiptPut, ReceiptLevel, 1, false, decodeAs[ReceiptPut]},
+	{KindReceiptLapse, ReceiptLevel, 1, false, decodeAs[ReceiptLapse]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {
@@ -143,6 +145,14 @@ func (c ProviderPut) version() int {
 	return 1
 }
 
+// version is 2 for a remote with a RemoteAccess.
+func (c RemotePut) version() int {
+	if c.Remote.RemoteAccess != (RemoteAccess{}) {
+		return 2
+	}
+	return 1
+}
+
 // levelOf is the command level that a command needs: that of its kind, or of the newest thing that it says.
 func levelOf(row *kindRow, c Command) uint32 {
 	second := false // whether it says what level 2 brought
@@ -154,6 +164,10 @@ func levelOf(row *kindRow, c Command) uint32 {
 	case ProviderPut:
 		if c.version() == 2 {
 			return QuotaKeepLevel
+		}
+	case RemotePut:
+		if c.version() == 2 {
+			return remoteAccessLevel
 		}
 	case SiteChange:
 		if inner, _ := c.inner(); inner != nil { // Check reports the error

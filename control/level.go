@@ -4,7 +4,7 @@ package control
 
 // Level is the command level of this ais: the kinds of commands that it can read. A node announces it
 // (cmap.Versions.Command); the cluster's level, View.Level, never exceeds that of any node.
-const Level = 12
+const Level = 13
 
 // nextKinds is the kinds of a level above the table's.
 func nextKinds() []kindRow { return nil }

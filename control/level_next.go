@@ -10,9 +10,9 @@ import (
 
 // Level is the command level after the one in level.go. An ais built with the tag ais_next stands for
 // the next version in tests that run two versions in one cluster.
-const Level = 13
+const Level = 14
 
-// KindClusterNote is the one kind that level 13 adds.
+// KindClusterNote is the one kind that level 14 adds.
 const KindClusterNote Kind = "cluster.note"
 
 // noteMax is the limit of a note, in bytes.

@@ -148,6 +148,13 @@ func drawCommand(t *rapid.T, v *View) Command {
 	case KindSiteChange:
 		inner, _ := Encode(GroupPut{Group{Name: fmt.Sprint("group-", small("group"))}})
 		return SiteChange{Cluster: ais.ClusterID(1 + small("site")), Seen: v.GrantIndex(), Item: SiteItem{name(), "digest"}, Command: inner}
+	case KindReceiptPut:
+		id, _ := bucket()
+		from := uint64(small("sender"))
+		return ReceiptPut{Bucket: id, Receipt: Receipt{From: from, Serial: 1, Map: v.Map().Version()}, Replaces: v.Receipt(id, from)}
+	case KindReceiptLapse:
+		id, _ := bucket()
+		return ReceiptLapse{Bucket: id, From: uint64(small("sender"))}
 	case KindReplicationUpdate:
 		id, revision := bucket()
 		return ReplicationUpdate{Bucket: id, Replication: Replication{Bound: revision, Revision: revision}}

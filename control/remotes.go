@@ -30,6 +30,7 @@ const (
 	remoteTextMax   = 1 << 10
 	remoteCAMax     = 32 << 10
 	remoteSealedMax = 4 << 10
+	remoteTokenMax  = 16 << 10 // in place of remoteSealedMax, with a session token
 )
 
 // Remote is an S3 endpoint outside the cluster.
@@ -43,6 +44,22 @@ type Remote struct {
 	Revision    ais.ControlIndex `json:"revision,omitempty"`
 	// Abandoned lists the archives that no bucket uses until they are emptied, as NAME/BUCKET/DIRECTORY.
 	Abandoned []string `json:"abandoned,omitempty"`
+	RemoteAccess
+}
+
+// remoteAccessLevel is the command level from which a remote can have a RemoteAccess.
+const remoteAccessLevel = 13
+
+// RemoteAccess says how a remote is reached. The zero value is two keys, no proxy, and the bucket in the path.
+type RemoteAccess struct {
+	Anonymous       bool   `json:"anonymous,omitempty"`
+	HasSessionToken bool   `json:"has_session_token,omitempty"` // it is sealed with the keys
+	WebIdentityFile string `json:"web_identity_file,omitempty"` // on each node; its token is exchanged for keys
+	RoleARN         string `json:"role_arn,omitempty"`
+	STSURL          string `json:"sts_url,omitempty"` // where that exchange happens; "": it follows from the URL
+	VirtualHost     bool   `json:"virtual_host,omitempty"`
+	Proxy           string `json:"proxy,omitempty"`           // scheme, host and port
+	HasProxyLogin   bool   `json:"has_proxy_login,omitempty"` // it is sealed with the keys
 }
 
 // RemotePut adds a remote, or replaces the revision that it names.
@@ -115,9 +132,11 @@ func (c RemotePut) check() error {
 	switch {
 	case r.URL == "" || len(r.URL) > remoteTextMax || len(r.Region) > remoteTextMax:
 		return ais.NounErrorf(ais.Invalid, NounRemote, "a remote needs a URL; it and the region may have %d bytes each", remoteTextMax)
+	case max(len(r.WebIdentityFile), len(r.RoleARN), len(r.STSURL), len(r.Proxy)) > remoteTextMax:
+		return ais.NounErrorf(ais.Invalid, NounRemote, "the web identity file, role, STS URL and proxy of a remote may have %d bytes each", remoteTextMax)
 	case len(r.CA) > remoteCAMax:
 		return ais.NounErrorf(ais.Invalid, NounRemote, "the CA certificates exceed %s: give only those that the remote needs", FormatSize(remoteCAMax))
-	case len(r.Sealed) == 0 || len(r.Sealed) > remoteSealedMax:
+	case len(r.Sealed) == 0 || len(r.Sealed) > remoteTokenMax || len(r.Sealed) > remoteSealedMax && !r.HasSessionToken:
 		return ais.NounErrorf(ais.Invalid, NounRemote, "the keys of the remote are missing or too long")
 	}
 	return CheckRemoteName(r.Name)

@@ -46,6 +46,7 @@ type snapshot struct {
 	KeptQuotas []QuotaKeep `json:"kept_quotas,omitempty"` // oldest first
 
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
+	Receipts     map[ais.BucketID][]Receipt    `json:"receipts,omitempty"`
 
 	Providers []*Provider `json:"identity_providers,omitempty"` // by name
 	Logins    []*Login    `json:"logins,omitempty"`             // by key
@@ -104,6 +105,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		nextState:  v.next,
 	}
 	s.Replications = v.replications
+	s.Receipts = v.receipts
 	s.Providers, s.Logins = v.providers, v.logins
 	if s.Config == nil {
 		s.Config = map[string]values{}
@@ -174,7 +176,7 @@ func (s *snapshot) view() (*View, error) {
 		keptQuotas: s.KeptQuotas,
 		next:       s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.identities, s.siteList, s.replicationList, s.blockDevices, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.identities, s.siteList, s.replicationList, s.receiptList, s.blockDevices, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}

@@ -51,6 +51,7 @@ type View struct {
 	histories map[ais.BucketID]*ais.CopyHistory // of buckets whose policy has changed
 
 	replications map[ais.BucketID]*Replication // of buckets that are replicated to a remote
+	receipts     map[ais.BucketID][]Receipt    // of buckets to which other clusters replicate
 
 	xactions []*Xaction // in the order of creation; ids and keys are unique
 	recent   []*outcome // of the last proposals, by index; ids are unique; at most recentMax

@@ -10,11 +10,9 @@ import (
 // several files can then share one commit of the filesystem's journal. An error is as final as one of Sync, which does
 // not report it again. It does nothing for a file without a descriptor.
 func AwaitWriteback(f File, off, size int64) error {
-	fd, ok := f.Fd()
-	if !ok {
-		return nil
-	}
-	err := ignoringEINTR(func() error { return unix.SyncFileRange(fd, off, size, unix.SYNC_FILE_RANGE_WRITE_AND_WAIT) })
+	err := useDescriptor(f, func(fd int) error {
+		return ignoringEINTR(func() error { return unix.SyncFileRange(fd, off, size, unix.SYNC_FILE_RANGE_WRITE_AND_WAIT) })
+	})
 	if errors.Is(err, errors.ErrUnsupported) {
 		return nil
 	}

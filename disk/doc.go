@@ -11,6 +11,8 @@
 //	     │                          PebbleFS     the adapter; over OS() it is vfs.Default
 //	     │ FS, File                    │ FS, File
 //	     ├─────────────────────────────┘
+//	Abandonable                                  of a mountpath: releases the callers of a disk that hangs
+//	     │
 //	  Faulty                                     optional: a Hook counts, fails, tears
 //	     │
 //	OS() or *Mem                                 a Mem has the same Hook built in

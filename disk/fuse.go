@@ -81,7 +81,7 @@ const l0NoStall = 1 << 20
 // memtables stays, because a flush always ends). Call it last, before pebble.Open. A Logger and a
 // listener set before are kept and called too; LoggerAndTracer must not be set.
 func (f *Fuse) Protect(o *pebble.Options) {
-	o.FS = f
+	o.FS = quietListing{f}
 	o.Logger = &fuseLogger{fuse: f, next: o.Logger}
 	o.L0StopWritesThreshold = l0NoStall
 	o.AddEventListener(pebble.EventListener{
@@ -90,6 +90,18 @@ func (f *Fuse) Protect(o *pebble.Options) {
 			f.Blow(ais.Errorf(ais.Corrupt, "corrupt file %s: %w", info.Path, info.Details))
 		},
 	})
+}
+
+// quietListing is a fuse whose List blows it instead of failing. pebble.Open lists the directory after it may have started
+// a compaction. After an error there it would free the caches under that compaction, which then panics.
+type quietListing struct{ *Fuse }
+
+func (q quietListing) List(dir string) ([]string, error) {
+	names, err := q.Fuse.List(dir)
+	if err != nil {
+		q.Blow(err)
+	}
+	return names, nil
 }
 
 // fuseLogger passes what Pebble logs on, except that nothing is fatal to the process.

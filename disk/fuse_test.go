@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"runtime"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -423,5 +424,27 @@ func TestPebbleOnOS(t *testing.T) {
 	}
 	if writes.Load() == 0 {
 		t.Fatal("hook around the real filesystem: got no writes of Pebble, want them seen")
+	}
+}
+
+// Only a database that Open has returned can be closed, and Close alone waits for its compactions.
+func TestPebbleOpensIfTheDiskFailsAfterItsWorkHasBegun(t *testing.T) {
+	m := NewMem(Options{})
+	if _, err := useIndex(NewFuse(PebbleFS(m), nil), false); err != nil {
+		t.Fatal(err)
+	}
+	m.SetHook(func(op Op) error {
+		if op.Kind == OpRename && strings.Contains(op.Name, "dbtmp") { // of the options, which come last
+			return syscall.EIO
+		}
+		return nil
+	})
+	fuse := NewFuse(PebbleFS(m), nil)
+	db, err := pebble.Open("/index", indexOptions(fuse, false))
+	if err != nil {
+		t.Fatalf("got %v, want a database to close", err)
+	}
+	if err := fuse.Check(db.Close()); !errors.Is(err, syscall.EIO) {
+		t.Errorf("got %v, want the error of the disk", err)
 	}
 }

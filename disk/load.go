@@ -11,35 +11,72 @@ const adviceMax = 128 << 10
 // Load brings ranges of a file into the page cache, as one scheduled operation. They reach the device together, so that
 // it can serve them in one pass. Load is only advice: the reads that follow report any error.
 func Load(f File, ranges ...Range) {
-	if _, ok := f.Fd(); !ok || f.Direct() {
-		return
+	parts := make([]Part, len(ranges))
+	for i, r := range ranges {
+		parts[i] = Part{f, r}
 	}
-	if r, ok := f.(*retryFile); ok {
-		Load(r.File, ranges...)
+	loadAs(f, parts)
+}
+
+// Part is a range of a certain file.
+type Part struct {
+	File File
+	Range
+}
+
+// LoadParts is Load for several files of one disk that were opened alike. It has the class of the first.
+func LoadParts(parts []Part) {
+	if len(parts) > 0 {
+		loadAs(parts[0].File, parts)
+	}
+}
+
+// loadAs loads parts as one operation of a file.
+func loadAs(first File, parts []Part) {
+	first = withoutRetries(first)
+	if _, ok := first.Fd(); !ok || first.Direct() {
 		return
 	}
 	request := requestRange
-	if w, ok := f.(*watchedFile); ok {
+	if w, ok := first.(*watchedFile); ok {
 		defer w.endTurn(w.turn())
 		defer w.traffic.end(w.traffic.begin(), nil)
-		f = w.File
 		request = w.traffic.requestInOrder
 	}
-	for _, r := range ranges {
-		request(f, r)
+	for _, p := range parts {
+		request(unwatched(p.File), p.Range)
 	}
 	var last [1]byte
-	for _, r := range ranges {
-		if r.Size > 0 {
-			_, _ = f.ReadAt(last[:], r.Off+r.Size-1)
+	for _, p := range parts {
+		if p.Size > 0 {
+			_, _ = unwatched(p.File).ReadAt(last[:], p.Off+p.Size-1)
 		}
 	}
 }
 
-func requestRange(f File, r Range) {
-	for done := int64(0); done < r.Size; done += adviceMax {
-		Prefetch(f, r.Off+done, min(adviceMax, r.Size-done))
+func withoutRetries(f File) File {
+	if r, ok := f.(*retryFile); ok {
+		return withoutRetries(r.File)
 	}
+	return f
+}
+
+// unwatched returns the file below the scheduler.
+func unwatched(f File) File {
+	f = withoutRetries(f)
+	if w, ok := f.(*watchedFile); ok {
+		return w.File
+	}
+	return f
+}
+
+func requestRange(f File, r Range) {
+	_ = useDescriptor(f, func(fd int) error {
+		for done := int64(0); done < r.Size; done += adviceMax {
+			_ = unix.Fadvise(fd, r.Off+done, min(adviceMax, r.Size-done), unix.FADV_WILLNEED)
+		}
+		return nil
+	})
 }
 
 // longRange is the size from which a range takes a large part of a disk's queue.
@@ -56,6 +93,11 @@ func (t *Traffic) requestInOrder(f File, r Range) {
 }
 
 // readCached reports whether it has filled p without waiting for the device.
+func readCached(f File, p []byte, off int64) bool {
+	cache, ok := f.(interface{ readCached([]byte, int64) bool })
+	return ok && cache.readCached(p, off)
+}
+
 func (f *osFile) readCached(p []byte, off int64) bool {
 	if f.direct || f.enter("read") != nil {
 		return false

@@ -19,13 +19,21 @@ func PebbleFS(fsys FS) vfs.FS {
 	if r, ok := fsys.(*retryFS); ok {
 		return retryVFS{PebbleFS(r.FS), r}
 	}
-	if w, ok := fsys.(*watched); ok && w.FS == OS() {
+	if w, ok := fsys.(*watched); ok && isReal(w.FS) {
 		fsys = w.FS
 	}
 	if fsys == OS() {
 		return vfs.Default
 	}
 	return &pebbleFS{fs: fsys}
+}
+
+// isReal reports whether fsys is OS(), or an Abandonable of it.
+func isReal(fsys FS) bool {
+	if a, ok := fsys.(*Abandonable); ok {
+		return isReal(a.inner)
+	}
+	return fsys == OS()
 }
 
 // pebbleFS is a vfs.FS over an FS. Links, locks and the difference of files and directories are asked
@@ -176,8 +184,12 @@ func (f *pebbleFile) Preallocate(off, length int64) error      { return f.file.P
 func (f *pebbleFile) Sync() error                              { return f.file.Sync() }
 func (f *pebbleFile) SyncData() error                          { return f.file.Sync() }
 func (f *pebbleFile) SyncTo(length int64) (bool, error)        { return false, f.file.Writeback(0, length) }
-func (f *pebbleFile) Prefetch(int64, int64) error              { return nil }
 func (f *pebbleFile) Close() error                             { return f.file.Close() }
+
+func (f *pebbleFile) Prefetch(off, length int64) error {
+	Prefetch(f.file, off, length)
+	return nil
+}
 
 func (f *pebbleFile) Stat() (vfs.FileInfo, error) {
 	size, err := f.file.Size()

@@ -43,10 +43,10 @@ func (f *watchedFile) writeTurn() disktime.Operation { return f.traffic.schedule
 
 func (f *watchedFile) endTurn(op disktime.Operation) { f.traffic.scheduler.End(op) }
 
-// readCached fills p from the page cache if it can, so that the read does not wait for a disk that it does not need.
-func (f *watchedFile) readCached(p []byte, off int64) bool {
-	real, ok := f.File.(*osFile)
-	if !ok || f.class != disktime.Client || !f.traffic.scheduler.Shared() || !real.readCached(p, off) {
+// readOutOfTurn fills p from the page cache if it can, so that the read does not wait for a disk that it does not need.
+func (f *watchedFile) readOutOfTurn(p []byte, off int64) bool {
+	mayWait := f.class != disktime.Client || f.traffic.scheduler.Shared()
+	if !mayWait || !readCached(f.File, p, off) {
 		return false
 	}
 	f.traffic.read.Add(int64(len(p)))

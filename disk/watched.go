@@ -16,7 +16,7 @@ type watched struct {
 }
 
 // Watch gives fsys with its operations counted in traffic, and scheduled (see As). What goes out by sendfile is not seen, nor what
-// Pebble does on OS(): PebbleFS leaves it Pebble's own way there, and a Fuse tells of its faults.
+// Pebble does on a real disk: PebbleFS goes past Watch there, and a Fuse tells of its faults.
 func Watch(fsys FS, traffic *Traffic) FS { return &watched{FS: fsys, traffic: traffic} }
 
 func (w *watched) OpenFile(name string, flags Flag) (File, error) {
@@ -71,7 +71,13 @@ func (w *watched) Usage(dir string) (u Usage, err error) {
 	return u, err
 }
 
-func (w *watched) ReadFile(name string) ([]byte, error)         { return readFile(w, name) }
+// ReadFile is for small files, and does not wait in the scheduler. A health probe reads one.
+func (w *watched) ReadFile(name string) (data []byte, err error) {
+	err = w.call(func() error { data, err = w.FS.ReadFile(name); return err })
+	w.traffic.read.Add(int64(len(data)))
+	return data, err
+}
+
 func (w *watched) WriteFileSync(name string, data []byte) error { return writeFileSync(w, name, data) }
 func (w *watched) Lock(name string) (io.Closer, error)          { return lock(w.FS, name) }
 func (w *watched) Link(from, to string) error                   { return link(w.FS, from, to) }
@@ -85,7 +91,7 @@ type watchedFile struct {
 }
 
 func (f *watchedFile) ReadAt(p []byte, off int64) (int, error) {
-	if f.readCached(p, off) {
+	if f.readOutOfTurn(p, off) {
 		return len(p), nil
 	}
 	defer f.endTurn(f.turn())

@@ -402,6 +402,9 @@ func appendCopy(b []byte, c *ais.CopyRequest) []byte {
 	for _, name := range c.Names {
 		b = appendBlob(b, name)
 	}
+	for _, name := range c.As {
+		b = appendBlob(b, name)
+	}
 	return b
 }
 
@@ -416,6 +419,11 @@ func decodeCopy(b []byte) (from, to bucketRef, c *ais.CopyRequest, err error) {
 	c.Names = make([]string, d.count(1))
 	for i := range c.Names {
 		c.Names[i] = d.name()
+	}
+	if len(d.b) > 0 {
+		for range c.Names {
+			c.As = append(c.As, d.name())
+		}
 	}
 	return from, to, c, d.end("copy")
 }

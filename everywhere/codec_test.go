@@ -126,6 +126,12 @@ func TestMessagesComeBack(t *testing.T) {
 	if err != nil || from != (bucketRef{300, 17}) || to != (bucketRef{301, 18}) || again.Before != 1<<31 || !slices.Equal(again.Names, sampleCopy().Names) {
 		t.Errorf("got %v, %v, %+v, %v", from, to, again, err)
 	}
+	renaming := sampleCopy()
+	renaming.As = []string{"b", "c"}
+	_, _, again, err = decodeCopy(appendCopy(nil, renaming))
+	if err != nil || !slices.Equal(again.As, renaming.As) {
+		t.Errorf("got %+v, %v, want the keys of the copies", again, err)
+	}
 	c, err := decodeCopied(sampleCopied().appendTo(nil), 3)
 	if err != nil || c.bytes != 1<<20 || !slices.Equal(c.which, []int{1, 0, 2}) || c.outcomes[0] != sampleCopied().outcomes[0] ||
 		!ais.IsKind(c.outcomes[2].Err, ais.Exhausted) {

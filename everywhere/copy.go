@@ -54,7 +54,7 @@ func (s *Store) CopyFor(ctx context.Context, p xact.Pass, c *ais.CopyRequest, mo
 func (s *Store) copyOnce(ctx context.Context, p xact.Pass, c *ais.CopyRequest, left []int, done []ais.CopyOutcome, moved func(objects, bytes int64)) {
 	m, homes := s.config.Cluster.Map(), map[ais.NodeID][]int{}
 	for _, i := range left {
-		home, err := s.home(m, c.To, c.Names[i])
+		home, err := s.home(m, c.To, c.Destination(i))
 		if done[i] = (ais.CopyOutcome{Err: err}); err == nil {
 			homes[home] = append(homes[home], i)
 		}
@@ -65,6 +65,9 @@ func (s *Store) copyOnce(ctx context.Context, p xact.Pass, c *ais.CopyRequest, l
 			mine := &ais.CopyRequest{From: c.From, To: c.To, Before: c.Before, Names: make([]string, len(which))}
 			for k, i := range which {
 				mine.Names[k] = c.Names[i]
+				if c.As != nil {
+					mine.As = append(mine.As, c.As[i])
+				}
 				done[i].Err = ais.Errorf(ais.Unavailable, "node %s returned no result for this key", home)
 			}
 			each := func(k int, o ais.CopyOutcome) {
@@ -189,7 +192,7 @@ func (s *Store) serveCopyFor(ctx context.Context, stream transport.Stream) error
 // copyHere copies what this node is the home of.
 func (s *Store) copyHere(ctx context.Context, c *ais.CopyRequest, each func(int, ais.CopyOutcome), moved func(int64)) {
 	flow.All(copyWorkers, c.Names, func(i int, _ string) {
-		size, err := s.copyOne(ctx, c, c.Names[i], moved)
+		size, err := s.copyOne(ctx, c, c.Names[i], c.Destination(i), moved)
 		o := ais.CopyOutcome{Copied: err == nil, Size: size, Err: err}
 		if gone := ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket; gone || ais.IsKind(err, ais.Precondition) {
 			o.Err = nil
@@ -198,7 +201,7 @@ func (s *Store) copyHere(ctx context.Context, c *ais.CopyRequest, each func(int,
 	})
 }
 
-func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name string, moved func(int64)) (int64, error) {
+func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name, as string, moved func(int64)) (int64, error) {
 	if s.config.Own == nil {
 		return 0, ais.Errorf(ais.StaleMap, "this node is not a target and stores no objects")
 	}
@@ -214,7 +217,7 @@ func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name string, mo
 	a := o.Attributes
 	lock, _ := c.To.ObjectLock()
 	a.Retention, a.LegalHold, a.ACL = lock.Retention(s.config.Time.Latest()), ais.LegalHoldNone, nil // what was copied keeps its own
-	put := &ais.PutRequest{Bucket: c.To, Name: name, Origin: ais.OriginCopy, Size: o.Size, Body: &source{ctx: ctx, from: r, moved: moved},
+	put := &ais.PutRequest{Bucket: c.To, Name: as, Origin: ais.OriginCopy, Size: o.Size, Body: &source{ctx: ctx, from: r, moved: moved},
 		Seal: func() (ais.Attributes, error) { return a, nil }, Condition: ais.Condition{IfUnmodifiedSince: c.Before}}
 	if s.config.Admit != nil {
 		a.Owner = c.To.Owner

@@ -27,6 +27,9 @@ func (r *resuming) WriteRange(ctx context.Context, w io.Writer, offset, size int
 	}
 }
 
+// BufferBytes tells member.Reader.Hold the most that the reader keeps between reads.
+func (r *resuming) BufferBytes() int64 { return min(r.Object().Size, (1+readAhead)*chunk) }
+
 // reopen reports whether a replica still has the same object.
 func (r *resuming) reopen(ctx context.Context) bool {
 	o := r.Object()

@@ -22,6 +22,8 @@ type Disk struct {
 	Traffic *disk.Traffic
 	// Activity is zero if the kernel does not count it.
 	Activity disk.Activity
+	// OldestCall identifies the oldest operation that the disk has not finished. It is 0 if there is none.
+	OldestCall int64
 	// Buffered: direct I/O does not work.
 	Buffered bool
 }
@@ -49,8 +51,8 @@ type Options struct {
 	Events func(Verdict)
 	// Pause is Disks.Disable for a disk that is then listed as Paused. It may be nil if Config.OutAfter is 0.
 	Pause func(id ais.MountpathID, reason error)
-	// Frozen gets Judge.Frozen at each step. May be nil.
-	Frozen func(bool)
+	// Stopped gets Judge.Stopped and Judge.Frozen at each step. May be nil.
+	Stopped func(stopped, frozen bool)
 }
 
 // Checker probes disks, and does what its judge says.
@@ -150,6 +152,7 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 			c.judge.Worked(now, d.ID, d.Traffic.Work())
 		}
 		c.judge.Counted(now, d.ID, d.Activity)
+		c.judge.Pending(now, d.ID, d.OldestCall)
 		if run := c.probing[d.ID]; run != nil && run.advanced() {
 			c.judge.Advanced(now, d.ID)
 		}
@@ -157,8 +160,8 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 	for _, v := range c.judge.Step(now) {
 		c.carryOut(ctx, raising, v)
 	}
-	if c.opt.Frozen != nil {
-		c.opt.Frozen(c.judge.Frozen(now))
+	if c.opt.Stopped != nil {
+		c.opt.Stopped(c.judge.Stopped(now), c.judge.Frozen(now))
 	}
 	for _, id := range c.judge.Probes(now) {
 		if c.probing[id] != nil {

@@ -11,9 +11,13 @@ import (
 const (
 	// hungAfter is how long a disk may complete nothing while a probe waits for it.
 	hungAfter = 10 * time.Second
-	// stuckAfter is how long one operation of a probe may take while others complete. No queue is that long, but a
-	// frozen filesystem goes on reading.
+	// stuckAfter is how long one operation may take while others complete. No queue is that long, but a frozen filesystem
+	// goes on reading, and a request can get lost.
 	stuckAfter = 2 * time.Minute
+	// A disk counts as stopped from a silence of stoppedAfter until resumedAfter later. Disks that stop together resume
+	// within that time.
+	stoppedAfter = 3 * time.Second
+	resumedAfter = 5 * time.Second
 
 	// A disk that pauses more than pausesMax times within pausesSpan has failed.
 	pausesMax  = 5
@@ -27,12 +31,32 @@ func (j *Judge) Advanced(now ais.Instant, id ais.MountpathID) {
 	}
 }
 
+// Pending notes Disk.OldestCall. It is to be called before each Step.
+func (j *Judge) Pending(now ais.Instant, id ais.MountpathID, oldestCall int64) {
+	if p := j.find(id); p != nil && p.oldestCall != oldestCall {
+		p.oldestCall = oldestCall
+		p.oldestSince = now
+	}
+}
+
+// Stopped reports whether all disks in service have stopped, or have only just resumed. That precedes Frozen.
+func (j *Judge) Stopped(now ais.Instant) bool {
+	return j.allServing(func(p *patient) bool { return p.stopped(now) })
+}
+
 // Frozen reports whether all disks in service hang. They stay in service, so the node itself must give way.
 func (j *Judge) Frozen(now ais.Instant) bool {
-	serves := func(p *patient) bool { return p.state == Serving }
-	works := func(p *patient) bool { return serves(p) && p.hang(now) == 0 }
-	return slices.ContainsFunc(j.patients, serves) && !slices.ContainsFunc(j.patients, works)
+	return j.allServing(func(p *patient) bool { return p.hang(now) > 0 })
 }
+
+// allServing reports whether there are disks in service, and something holds for all of them.
+func (j *Judge) allServing(holds func(*patient) bool) bool {
+	serves := func(p *patient) bool { return p.state == Serving }
+	differs := func(p *patient) bool { return serves(p) && !holds(p) }
+	return slices.ContainsFunc(j.patients, serves) && !slices.ContainsFunc(j.patients, differs)
+}
+
+func (p *patient) stopped(now ais.Instant) bool { return now < p.resumes }
 
 // silence returns for how long a probe has waited while the disk has completed nothing.
 func (p *patient) silence(now ais.Instant) time.Duration {
@@ -50,13 +74,16 @@ func (p *patient) hang(now ais.Instant) time.Duration {
 	if stuck := time.Duration(now - p.advanced); p.probing && stuck >= stuckAfter {
 		return stuck
 	}
+	if stuck := time.Duration(now - p.oldestSince); p.oldestCall != 0 && stuck >= stuckAfter {
+		return stuck
+	}
 	return 0
 }
 
 // ruleOnHang takes a disk out of service that hangs while a peer shows that the machine works.
 func (j *Judge) ruleOnHang(now ais.Instant, p *patient) (Action, error) {
 	hang := p.hang(now)
-	witness := func(q *patient) bool { return q.peerOf(p) && q.answered > now-ais.Instant(hang) }
+	witness := func(q *patient) bool { return q.peerOf(p) && !q.stopped(now) && q.answered > now-ais.Instant(hang) }
 	if hang == 0 || !slices.ContainsFunc(j.patients, witness) {
 		return 0, nil
 	}
@@ -76,7 +103,7 @@ func (j *Judge) ruleOnPause(now ais.Instant, p *patient) (Action, error) {
 	switch {
 	case now-began >= ais.Instant(j.cfg.OutAfter):
 		return Disable, fmt.Errorf("the disk has not returned within %v", j.cfg.OutAfter)
-	case p.good >= goodProbes:
+	case p.good >= goodProbes && p.oldestCall == 0:
 		return Enable, fmt.Errorf("it responds again after %v", time.Duration(now-began).Round(time.Second))
 	}
 	return 0, nil

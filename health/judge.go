@@ -108,6 +108,10 @@ type patient struct {
 	progressed ais.Instant   // when the disk last completed something that had to wait for it
 	pauses     []ais.Instant // when the recent ones began. Invariant: not empty while it is Paused
 
+	resumes     ais.Instant // until when it counts as stopped
+	oldestCall  int64       // see Disk.OldestCall
+	oldestSince ais.Instant // since when that call is the oldest
+
 	work   traffic
 	device device
 	speed  speed
@@ -170,7 +174,8 @@ func (p *patient) enter(now ais.Instant, s State) {
 	}
 	p.state, p.ruled, p.broken, p.earlier = s, false, nil, p.probing
 	p.failures, p.reason, p.good, p.told = 0, nil, 0, false
-	p.speed = speed{}
+	p.speed = speed{slow: p.speed.slow, slowAt: now}
+	p.oldestSince = now
 	p.work.forgive()
 }
 
@@ -190,6 +195,9 @@ func (j *Judge) Step(now ais.Instant) (verdicts []Verdict) {
 	for _, p := range j.patients {
 		if p.ruled && now-p.ruledAt >= ais.Instant(verdictLife) {
 			p.ruled = false
+		}
+		if p.silence(now) >= stoppedAfter {
+			p.resumes = now + ais.Instant(resumedAfter)
 		}
 		if reason := j.fault(p); reason != nil {
 			give(p, Disable, reason)
@@ -235,6 +243,7 @@ func (j *Judge) stoodStill(gap ais.Instant) {
 		p.began += gap
 		p.advanced += gap
 		p.progressed += gap
+		p.oldestSince += gap
 		p.work.moved += gap
 	}
 }

@@ -44,7 +44,7 @@ func probe(fsys disk.FS, d Disk) (r Result) {
 	if err := d.Verify(); err != nil {
 		return Result{Fault: strangerFault(err), Err: ais.Errorf(ais.Unavailable, "its identity: %w", err)}
 	}
-	start := time.Now() // after Verify, which may wait in the disk's scheduler
+	start := time.Now()
 	err := writeAndRead(fsys, path.Join(d.Dir, probeBase), uint64(start.UnixNano()))
 	r = Result{Took: time.Since(start), Fault: disk.FaultOf(err), Err: err}
 	if errors.Is(err, errOther) || errors.Is(err, fs.ErrNotExist) {

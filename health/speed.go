@@ -31,7 +31,7 @@ type speed struct {
 	samples []time.Duration // the last samplesKept
 	slowRun int             // slow samples in a row
 	slowAt  ais.Instant     // of the last one
-	slow    bool            // by the last verdict
+	slow    bool            // by the last verdict, also after an absence
 }
 
 // suspect reports whether further samples may make the disk slow.
@@ -111,7 +111,7 @@ func (j *Judge) ruleOnSpeed(now ais.Instant, p *patient) (Action, error) {
 		s.slow = true
 		usual, _ := j.usual(p)
 		return Slow, fmt.Errorf("the disk needs %v for a request, where %v is usual", s.mean().Round(time.Millisecond), usual.Round(10*time.Microsecond))
-	case s.slow && s.slowRun == 0 && now-s.slowAt >= ais.Instant(normalAfter):
+	case s.slow && len(s.samples) > 0 && s.slowRun == 0 && now-s.slowAt >= ais.Instant(normalAfter):
 		s.slow = false
 		return Normal, fmt.Errorf("the disk needs %v for a request", s.mean().Round(10*time.Microsecond))
 	}

@@ -34,6 +34,7 @@ type fake struct {
 	hangs         bool
 	queue         int64 // requests of others before each of a probe; they keep the disk busy
 	counted       bool  // by the kernel
+	stuck         int64 // an operation that does not end
 	cached        bool  // quick operations go on while it hangs
 	activity      disk.Activity
 	fault         error
@@ -54,7 +55,7 @@ const tick = ais.Instant(250 * time.Millisecond)
 //	disks count=N [slow=N] [probe=D] [limit=N] [out=D] [auto] [counted]
 //	                                        the disks 1 to N, all well: a probe takes 10 ms
 //	run for=D                               lets time go by, and tells what happens
-//	disk id=… [takes=D] [hangs|answers] [gives=ERROR] [reads=SIZE] [writes=SIZE] [errors=N] [queue=N] [cached]
+//	disk id=… [takes=D] [hangs|answers] [gives=ERROR] [reads=SIZE] [writes=SIZE] [errors=N] [queue=N] [cached] [stuck=0|1]
 //	                                        all that follows; gives=nothing: it is well again
 //	broken id=… by=ERROR                    one operation of the traffic fails so
 //	operator id=… to=serving|off            an operator's word
@@ -108,6 +109,8 @@ func (s *story) command(d *datadriven.TestData) {
 		}
 		if s.judge.Frozen(s.now) {
 			s.out.WriteString("all hang\n")
+		} else if s.judge.Stopped(s.now) {
+			s.out.WriteString("all have stopped\n")
 		}
 	default:
 		d.Fatalf(s.t, "unknown command")
@@ -141,7 +144,7 @@ func (f *fake) change(d *datadriven.TestData) {
 	if d.HasArg("gives") {
 		f.fault = errorNamed(d, text(d, "gives"))
 	}
-	for key, to := range map[string]*int64{"reads": &f.read, "writes": &f.written, "errors": &f.errors, "queue": &f.queue} {
+	for key, to := range map[string]*int64{"reads": &f.read, "writes": &f.written, "errors": &f.errors, "queue": &f.queue, "stuck": &f.stuck} {
 		if d.HasArg(key) {
 			n, err := strconv.ParseInt(strings.TrimSuffix(text(d, key), "MiB"), 10, 64)
 			if err != nil {
@@ -165,6 +168,7 @@ func (s *story) tick() {
 	for _, f := range s.disks {
 		f.live()
 		s.judge.Worked(s.now, f.id, f.work)
+		s.judge.Pending(s.now, f.id, f.stuck)
 		if f.counted {
 			s.judge.Counted(s.now, f.id, f.activity)
 		}

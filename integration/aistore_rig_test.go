@@ -122,6 +122,11 @@ func (c aistoreClient) wantList(t *testing.T, bucket, fields string, pageSize in
 func (c aistoreClient) runJob(t *testing.T, method, bucket, kind, value string) (failure string) {
 	t.Helper()
 	id := string(c.want(t, 200, fmt.Sprintf(`%s buckets/%s {"action":%q,"value":%s}`, method, bucket, kind, value)).body)
+	return c.awaitJob(t, id, kind)
+}
+
+func (c aistoreClient) awaitJob(t *testing.T, id, kind string) (failure string) {
+	t.Helper()
 	var snapshots map[string][]struct{ ID, Kind string }
 	c.decode(t, `GET cluster?what=qryxstats {"ID":"`+id+`"}`, &snapshots)
 	if got := fmt.Sprint(snapshots); !strings.Contains(got, "[{"+id+" "+kind+"}]") {

@@ -12,6 +12,7 @@ import (
 	"mime/multipart"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -39,6 +40,15 @@ func TestAIStore(t *testing.T) {
 	f.run(t, "unsupported", func(t *testing.T) { aistoreUnsupported(t, root) })
 	f.run(t, "access", func(t *testing.T) { aistoreAccess(t, root, reader, s3) })
 	f.run(t, "cached", func(t *testing.T) { aistoreCached(t, root, reader, s3) })
+	writer := newAIStoreClient(t, newPerson(t, s3, home, "writer", `"writeonly"`).raw)
+	f.run(t, "uploads", func(t *testing.T) { aistoreUploads(t, root, reader, writer, s3) })
+	f.run(t, "copies", func(t *testing.T) { aistoreCopies(t, root, s3, home) })
+	f.run(t, "jobs", func(t *testing.T) { aistoreJobs(t, root, newAIStoreClient(t, newRaw(home)), reader, s3, f.id(home)) })
+	f.run(t, "writes during a copy", func(t *testing.T) { aistoreWritesDuringCopy(t, root, s3) })
+	f.run(t, "redirects", func(t *testing.T) { aistoreRedirects(t, root, home.url()) })
+	if python := os.Getenv("AIS_SDK_PYTHON"); python != "" {
+		f.run(t, "SDK", func(t *testing.T) { aistoreSDK(t, python, root) })
+	}
 	f.run(t, "map", func(t *testing.T) {
 		type node struct {
 			ID  string `json:"daemon_id"`
@@ -202,6 +212,17 @@ func aistoreMembers(t *testing.T, c aistoreClient) {
 		t.Errorf("HEAD of a member: got %v", got)
 	}
 	c.wantError(t, 404, "GET objects/shards/a.tar?provider=ais&archpath=3.jpg", "ais://shards/a.tar")
+	const matching = "GET objects/shards/a.tar?provider=ais&archpath=&archmode="
+	for query, want := range map[string]string{"regexp&archregx=%5E.%5C.": "1.jpg=1.jpg ", "prefix&archregx=d/": "d/2.jpg=d/2.jpg ", "substr&archregx=2.": "d/2.jpg=d/2.jpg ",
+		"suffix&archregx=.jpg": "1.jpg=1.jpg d/2.jpg=d/2.jpg ", "wdskey&archregx=d/2": "d/2.jpg=d/2.jpg "} {
+		if got := tarText(t, bytes.NewReader(c.want(t, 200, matching+query).body)); got != want {
+			t.Errorf("%s: got %q, want %q", query, got, want)
+		}
+	}
+	c.wantError(t, 404, matching+"wdskey&archregx=d", "ais://shards/a.tar")
+	c.want(t, 400, matching+"regexp&archregx=(")
+	c.want(t, 400, matching+"glob&archregx=a")
+	c.want(t, 400, matching+"prefix&archregx=1", "Range", "bytes=1-")
 	for pageSize := range 5 {
 		c.wantList(t, "shards", `"flags":"8"`, pageSize,
 			"a.tar:3072:576 a.tar/1.jpg:5:192 a.tar/d/2.jpg:7:192 b.txt:3072:64 c.tar:3072:576 c.tar/1.jpg:5:192 c.tar/d/2.jpg:7:192")
@@ -281,12 +302,12 @@ func aistoreUnsupported(t *testing.T, c aistoreClient) {
 	const object = "objects/files/kept?provider=ais"
 	c.want(t, 200, "PUT "+object+" kept")
 	for _, line := range []string{
-		"PUT " + object + "&object_to=ais/@%23/files/copy", "PUT " + object + "&uploadId=1&partNumber=1 part", "PUT " + object + "&archpath=x member",
-		"DELETE " + object + `&uploadId=1 {"action":"mpt-abort"}`, "DELETE " + object + ` {"action":"evict-listrange"}`, "PATCH " + object + " {}",
+		"PUT " + object + "&object_to=ais/@other%23ns/files/copy", "POST " + object + ` {"action":"rename-obj"}`, "PUT " + object + "&archpath=x member",
+		"DELETE " + object + ` {"action":"evict-listrange"}`,
 		"GET " + object + "&etl_name=resize", "GET " + object + "&namespace=@other%23ns", `POST objects/files?provider=ais {"action":"promote"}`,
-		`POST buckets/files?provider=ais {"action":"copy-bck"}`, "DELETE buckets/files?provider=ais", `GET buckets/files {"action":"destroy-bck"}`,
+		`POST buckets/files?provider=ais {"action":"etl-bck"}`, "DELETE buckets/files?provider=ais", `GET buckets/files {"action":"destroy-bck"}`,
 		`GET buckets/files {"action":"list","value":{"flags":"4096"}}`, `PUT cluster {"action":"shutdown"}`, "GET cluster?what=sysinfo",
-		"GET etl", "POST sort {}", "POST download {}", "GET reverse/daemon?what=log",
+		"GET etl", "POST sort {}", "POST download {}", "GET reverse/daemon?what=config",
 	} {
 		c.want(t, 501, line)
 	}
@@ -386,6 +407,21 @@ func aistoreCached(t *testing.T, c, reader aistoreClient, s3 *raw) {
 	c.wantList(t, bucket, copies, 0, "s-2:3:64")
 	c.want(t, 200, "DELETE buckets/"+bucket+`&keep_bck_md=False {"action":"evict-remote-bck"}`)
 	c.wantList(t, bucket, copies, 0, "")
+
+	blob := c.want(t, 200, `POST objects/cached?provider=aws {"action":"blob-download","name":"s-3","value":{"latest-ver":false}}`)
+	c.awaitJob(t, string(blob.body), "prefetch-listrange")
+	c.wantList(t, bucket, copies, 0, "s-3:1:64")
+	write("s-3", "newer") // a copy carries this, into and out of a cached bucket
+	c.want(t, 200, copyLine("cached/s-3", "files/single"))
+	write("s-3", "newest")
+	run("POST", "copy-listrange", `{"objnames":["s-3"],"prepend":"c/","tobck":{"name":"cached","provider":"aws"}}`)
+	c.wantBody(t, 200, "GET objects/files/single?provider=ais", "newer")
+	c.wantBody(t, 200, "GET objects/cached/c/s-3?provider=aws&latest-ver=true", "newest")
+	u := c.upload(t, "objects/cached/joined?provider=aws")
+	u.part(200, 1, "a")
+	u.part(200, 2, "b")
+	u.complete(200, 1, 2)
+	c.wantBody(t, 200, "GET objects/cached/joined?provider=aws&latest-ver=true", "ab")
 
 	appendText := func(text string) {
 		t.Helper()

@@ -33,8 +33,9 @@ func everyOperation(t *testing.T, node string) (calls []auditedCall) {
 	for _, route := range api.Routes() {
 		request := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(fill.Replace(route), "none")
 		read := strings.HasPrefix(route, "GET") || strings.HasPrefix(route, "HEAD") || route == "POST /v1/batch"
+		receipt := route == "POST /v1/buckets/{bucket}/pairing" // another site sends one with each page of its changes
 		calls = append(calls, auditedCall{operation: route, request: request,
-			administrative: !read && !strings.HasSuffix(route, "/{bucket}/{name}") || route == "GET /v1/cluster/export"})
+			administrative: !read && !receipt && !strings.HasSuffix(route, "/{bucket}/{name}") || route == "GET /v1/cluster/export"})
 	}
 	source := sourceText(t, "..", "s3", "route.go")
 	rows := regexp.MustCompile(`\{name: "(\w+)", method: method(\w+), on: on(\w+)(?:, sub: "([\w-]+)")?(, copies: true)?`).FindAllStringSubmatch(source, -1)

@@ -51,7 +51,7 @@ func fillUnequalDisks(t *testing.T, copies int, nodes [][]int64) {
 		}
 		flags = append(flags, args)
 	}
-	f := startRealFleet(t, 1, flags[0]...)
+	f := startFleetWithAllSlots(t, 1, flags[0]...)
 	for _, args := range flags[1:] {
 		f.add(args...)
 	}

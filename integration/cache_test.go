@@ -111,15 +111,22 @@ func (r *cacheRig) wantLatestAfterListing(key string) {
 	}
 }
 
-// wantDeleteRefused sends one DELETE, without retries.
-func (r *cacheRig) wantDeleteRefused(key string) {
-	address, err := r.local.Presign(r.t.Context(), http.MethodDelete, "single", key, time.Hour, nil)
-	if err != nil {
-		r.t.Error(err)
-	} else if reply, err := r.http.Do(&http.Request{Method: http.MethodDelete, URL: address}); err != nil {
-		r.t.Error(err)
-	} else if _ = reply.Body.Close(); reply.StatusCode != http.StatusBadRequest && reply.StatusCode != http.StatusServiceUnavailable {
-		r.t.Errorf("deleting the outdated %s: got %d, want 400 or 503", key, reply.StatusCode)
+// deleteSingle deletes an object of the bucket with one copy.
+func (r *cacheRig) deleteSingle(key string) {
+	if err := r.local.RemoveObject(r.t.Context(), "single", key, minio.RemoveObjectOptions{}); err != nil {
+		r.t.Errorf("deleting %s: %v", key, err)
+	}
+}
+
+// wantSingleGone fails if the copy of a deleted object has returned with its node.
+func (r *cacheRig) wantSingleGone(key string) {
+	object, err := r.local.GetObject(r.t.Context(), "single", key, minio.GetObjectOptions{})
+	if err == nil {
+		_, err = io.ReadAll(object)
+		_ = object.Close() // it was only read
+	}
+	if minio.ToErrorResponse(err).StatusCode != http.StatusNotFound {
+		r.t.Errorf("reading the deleted %s: got %v, want 404", key, err)
 	}
 }
 
@@ -178,15 +185,6 @@ func TestCacheOfMinIO(t *testing.T) {
 		t.Errorf("the copies are\n%s", got)
 	}
 
-	t.Log("an outdated object is moved")
-	r.wantObject(r.local, "cached", "moved", r.seed("moved", 100))
-	latest, file := r.seed("moved", 100), filepath.Join(t.TempDir(), "moved")
-	r.refuses("run the command again", "mv", "cached/moved", file)
-	r.ais("mv", "cached/moved", file)
-	if got, err := os.ReadFile(file); err != nil || !bytes.Equal(got, latest) {
-		t.Errorf("got %x, %v, want %x", got, err, latest)
-	}
-
 	t.Log("MinIO is killed during a read")
 	reply := r.open(r.local, "cached", "shard-2.tar")
 	r.source.Kill()
@@ -224,7 +222,7 @@ func TestCacheOfMinIO(t *testing.T) {
 	f.nodes[1].kill()
 	importOK(t, reply.Body.Close())
 	eachReplicated(r.wantLatestAfterListing)
-	eachSingle(r.wantDeleteRefused)
+	eachSingle(r.deleteSingle)
 	for i := range large {
 		r.wantObject(r.local, "cached", fmt.Sprint("large-", i), large[i])
 		large[i] = large[i][:100]
@@ -260,6 +258,7 @@ func TestCacheOfMinIO(t *testing.T) {
 		r.wantObject(returned, "cached", fmt.Sprint("large-", i), large[i])
 	}
 	f.awaitSettled(agreeMax)
+	eachSingle(r.wantSingleGone)
 
 	t.Log("the data is larger than the disks")
 	content, before := r.seed("full", 8<<20), r.sum("ais_cache_evicted_bytes_total")

@@ -38,7 +38,8 @@ type fleet struct {
 	nodes []*node
 	ids   map[*node]string
 
-	realBuild bool // see startRealFleet
+	bin       string // of new nodes; "": the program under test
+	realBuild bool   // see startRealFleet
 }
 
 // startFleet makes a cluster of count nodes and waits until they agree on the map.
@@ -69,6 +70,7 @@ func (f *fleet) layOut(args ...string) *node {
 	dir := f.whole.TempDir()
 	n := &node{t: f.t, dir: dir, port: testport.Take(f.whole, 4), log: filepath.Join(dir, "log"), env: []string{"AIS_CLUSTER_SECRET=" + clusterSecret}}
 	n.args = append(joinArgs(f.nodes), args...)
+	n.bin = f.bin
 	if f.realBuild {
 		n.useRealBuild(f.whole)
 	}
@@ -155,6 +157,17 @@ func (f *fleet) begin(nodes ...*node) {
 	}
 	for _, n := range nodes {
 		n.awaitReady()
+	}
+}
+
+// stopAll stops the nodes at the same time, so that none takes over the slots of another.
+func (f *fleet) stopAll() {
+	f.t.Helper()
+	for _, n := range f.nodes {
+		n.signal(syscall.SIGTERM)
+	}
+	for _, n := range f.nodes {
+		n.awaitDrained()
 	}
 }
 

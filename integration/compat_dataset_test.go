@@ -77,13 +77,19 @@ func (d *releaseData) do(line, body string, headers ...string) reply {
 func (d *releaseData) configure(line, body string, headers ...string) {
 	d.t.Helper()
 	d.do(line, body, headers...)
-	var newest float64
+	const metric = "ais_control_index"
+	applied := map[*node]float64{}
+	newest := 1.0 // a missing metric reads as 0
 	for _, n := range d.fleet.nodes {
-		newest = max(newest, n.counter("ais_control_index"))
+		applied[n] = n.counter(metric)
+		newest = max(newest, applied[n])
 	}
 	d.fleet.everywhere(compatWait, line+" is applied", func(n *node) error {
-		if index := n.counter("ais_control_index"); index == 0 || index < newest {
-			return fmt.Errorf("control index %v, want %v", index, newest)
+		if applied[n] < newest {
+			applied[n] = n.counter(metric)
+		}
+		if applied[n] < newest {
+			return fmt.Errorf("control index %v, want %v", applied[n], newest)
 		}
 		return nil
 	})

@@ -1,9 +1,14 @@
 package integration
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
+	"slices"
+
+	"github.com/ais/ais/api"
 )
 
 // storeStriped stores bodies that are erasure-coded as they arrive.
@@ -79,8 +84,8 @@ type compatCache struct {
 	far *node
 }
 
-// storeCache leaves a copy and a placeholder, and changes both objects at the backend. Only the copy can then give the
-// old content, and only the placeholder can tell that a delete would destroy content that no client has seen.
+// storeCache leaves a copy and, in release 0.3.0, a placeholder. It changes both objects at the backend, so that only the
+// copy can give the old content.
 func (d *releaseData) storeCache(far *node) *compatCache {
 	compatCall("PUT /backend", "").must(d.t, newRaw(far))
 	d.configure("PUT /cached", "")
@@ -94,6 +99,9 @@ func (d *releaseData) storeCache(far *node) *compatCache {
 		compatCall("PUT /backend/"+key, "changed").must(d.t, newRaw(far))
 	}
 	wantCLI(d.t, n, "completed", "start", "evict", "cached", "--names", "placeholder", "--progress")
+	if d.level == levelOfRelease3 {
+		d.runChecks(n, []compatCheck{compatCall("DELETE /cached/placeholder", "").wantStatus("400")})
+	}
 	d.snapshot("GET /v1/buckets/cached", "far/backend")
 	return &compatCache{d, far}
 }
@@ -109,6 +117,35 @@ func (c *compatCache) use(n *node) {
 func (c *compatCache) verify(n *node) {
 	c.runChecks(n, []compatCheck{
 		compatCall("GET /cached/copy", "").wantContent(value{"copy", 1, 3000}),
-		compatCall("DELETE /cached/placeholder", "").wantStatus("400"),
+		{compatCall("HEAD /cached/placeholder", ""), func(r reply) error {
+			if size := r.header.Get("Content-Length"); r.status != http.StatusOK || size != "7" {
+				return fmt.Errorf("got %v with the size %s, want the backend's object", r, size)
+			}
+			return nil
+		}},
 	})
+	if n.bin != realProgram {
+		return
+	}
+	var copies int64
+	c.runChecks(n, []compatCheck{{compatCall("GET /cached?versions&cached=true", ""), func(r reply) error {
+		copies = int64(bytes.Count(r.body, []byte("<Key>")))
+		if r.status != http.StatusOK || bytes.Contains(r.body, []byte("placeholder")) {
+			return fmt.Errorf("got %v, want only the copies", r)
+		}
+		return nil
+	}}})
+	if slices.ContainsFunc(c.fleet.nodes, func(n *node) bool { return n.bin != realProgram }) {
+		return
+	}
+	eventually(c.t, compatWait, "the placeholder is deleted", func() error {
+		var b api.Bucket
+		err := c.client.rest(c.t.Context(), http.MethodGet, "/v1/buckets/cached", nil, &b)
+		if err == nil && (b.Usage == nil || b.Usage.Objects != copies) {
+			err = fmt.Errorf("got the usage %+v, want %d objects", b.Usage, copies)
+		}
+		return err
+	})
+	c.runChecks(n, []compatCheck{compatCall("DELETE /cached/placeholder", "").wantStatus("204")})
+	compatCall("PUT /backend/placeholder", "changed").must(c.t, newRaw(c.far))
 }

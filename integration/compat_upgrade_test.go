@@ -68,8 +68,8 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 		d.verifyParity()
 
 		// An index can be lost, so the released volumes must be sufficient.
+		f.stopAll()
 		for _, n := range f.nodes {
-			n.stop()
 			if err := os.Rename(filepath.Join(n.mountpath(), ".ais", "index"), filepath.Join(n.dir, "old-index")); err != nil {
 				t.Fatal(err)
 			}

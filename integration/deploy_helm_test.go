@@ -171,7 +171,7 @@ func (pod podSpec) probe(c *container, p httpProbe, token string) error {
 
 func TestDeployHelm(t *testing.T) {
 	t.Parallel()
-	objects := renderChart(t, "--set=tls.existingSecret=cert,metrics.existingSecret=token,persistence.data.count=2",
+	objects := renderChart(t, "--set=tls.existingSecret=cert,metrics.existingSecret=token,persistence.data.count=2,persistence.capacity.count=1",
 		"--set=extraEnv[0].name=AIS_ALLOW_SHARED_FILESYSTEM", "--set-string=extraEnv[0].value=true",
 		"--set-literal=auth.clusterSecret="+deployedSecret, "--set-literal=auth.rootAccessKey="+rootKey,
 		"--set-literal=auth.rootSecretKey="+rootSecret, "--set-file=apply.file=../deploy/compose/cluster.yaml")

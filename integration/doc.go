@@ -19,7 +19,8 @@
 // Every test runs at each of three sizes (size_test.go):
 //
 //	default     Little data and few rounds. Most nodes run the miniature build on one thread, with their files in
-//	            /dev/shm if that has room and TMPDIR is not set. Those of startRealFleet run as in production.
+//	            /dev/shm if that has room and TMPDIR is not set. Those of startRealFleet run as in production,
+//	            except that all processes share a timer slack (relaxTimers).
 //	AIS_FULL=1  More data and rounds, and every release in every upgrade test. All nodes run as in production.
 //	AIS_LONG=1  The full size, with still more data and rounds.
 //

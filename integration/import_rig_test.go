@@ -2,7 +2,9 @@ package integration
 
 import (
 	"bytes"
+	"crypto/md5"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -72,15 +74,21 @@ func importOK(t testing.TB, err error) {
 
 // try runs a command. stdin holds the keys for 'ais remote add'.
 func (r *importRig) try(stdin string, args ...string) (string, error) {
+	out, _, err := r.command(stdin, nil, args...)
+	return out, err
+}
+
+// command is try with further variables. It also returns the standard error.
+func (r *importRig) command(stdin string, env []string, args ...string) (_, _ string, _ error) {
 	cmd := exec.CommandContext(r.t.Context(), program, args...)
-	cmd.Env = append(environment(), "AIS_ENDPOINT="+r.asked.url(), "AIS_ACCESS_KEY="+rootKey, "AIS_SECRET_KEY="+rootSecret)
+	cmd.Env = slices.Concat(environment(), []string{"AIS_ENDPOINT=" + r.asked.url(), "AIS_ACCESS_KEY=" + rootKey, "AIS_SECRET_KEY=" + rootSecret}, env)
 	var stderr strings.Builder
 	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		err = fmt.Errorf("ais %s: %w: %s", strings.Join(args, " "), err, &stderr)
 	}
-	return string(out), err
+	return string(out), stderr.String(), err
 }
 
 func (r *importRig) ais(args ...string) string {
@@ -182,7 +190,9 @@ func importPutParts(t testing.TB, c *minio.Client, bucket, key string, o minio.P
 		if i == len(numbers)-1 {
 			body = body[:1000]
 		}
-		part, err := core.PutObjectPart(t.Context(), bucket, key, id, number, bytes.NewReader(body), int64(len(body)), minio.PutObjectPartOptions{DisableContentSha256: true})
+		sum := md5.Sum(body)
+		part, err := core.PutObjectPart(t.Context(), bucket, key, id, number, bytes.NewReader(body), int64(len(body)),
+			minio.PutObjectPartOptions{DisableContentSha256: true, Md5Base64: base64.StdEncoding.EncodeToString(sum[:])})
 		importOK(t, err)
 		parts = append(parts, minio.CompletePart{PartNumber: number, ETag: part.ETag})
 	}

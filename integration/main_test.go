@@ -12,7 +12,9 @@ import (
 	"runtime/debug"
 	"slices"
 	"strconv"
+	"syscall"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -50,7 +52,7 @@ func run(m *testing.M) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(os.Setenv("TMPDIR", dir), raiseParallelism()); err != nil {
+	if err := errors.Join(os.Setenv("TMPDIR", dir), raiseParallelism(), relaxTimers()); err != nil {
 		return err
 	}
 	debug.SetGCPercent(400) // the heap is small, and request bodies turn it over quickly
@@ -68,6 +70,17 @@ func raiseParallelism() error {
 	}
 	const testsPerCore, testsMax = 2, 16
 	return flag.Set(name, strconv.Itoa(min(testsPerCore*runtime.GOMAXPROCS(0), testsMax)))
+}
+
+// relaxTimers lets the kernel delay the timers of this process and of all that it starts. The monitor thread of a Go
+// program otherwise wakes every 20 microseconds while the program runs or waits for a core, which takes a tenth of its CPU time.
+func relaxTimers() error {
+	const slack = 2 * time.Millisecond
+	_, _, errno := syscall.AllThreadsSyscall(unix.SYS_PRCTL, unix.PR_SET_TIMERSLACK, uintptr(slack.Nanoseconds()), 0)
+	if errno == 0 || errno == syscall.ENOTSUP { // a build with cgo cannot reach all its threads, and is only slower
+		return nil
+	}
+	return fmt.Errorf("set the timer slack: %w", errno)
 }
 
 // fastestTempDir prefers memory: on a disk, the syncs of all clusters wait for each other.

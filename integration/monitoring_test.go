@@ -102,6 +102,7 @@ func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	const token = "token-of-some-length"
 	requireProgram(t, "prometheus")
+	capacityDir := t.TempDir() // is removed after the cluster has stopped
 	var dev struct {
 		Nodes []struct{ Ports struct{ Public, Admin int } }
 	}
@@ -119,7 +120,7 @@ func TestMonitoring(t *testing.T) {
 	defer remote.Close()
 	p := startPrometheus(t, targets, remote.Listener.Addr().String(), token)
 
-	// The metrics of buckets, replications, archives, webhooks and status classes exist once there is one of each.
+	// The metrics of buckets, replications, archives, webhooks, pools and status classes exist once there is one of each.
 	c := newRaw(&node{t: t, port: dev.Nodes[0].Ports.Public})
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer hook.Close()
@@ -141,6 +142,10 @@ func TestMonitoring(t *testing.T) {
 	})
 	c.want(t, 200, "", `PATCH /v1/buckets/source {"replicate":"self/copy"}`)
 	c.want(t, 200, "", `PATCH /v1/buckets/watched {"archive":"self/cold"}`)
+	var state api.Cluster
+	importOK(t, c.rest(t.Context(), "GET", "/v1/cluster", nil, &state))
+	capacity := api.MountpathChange{Path: capacityDir, Pool: api.PoolCapacity}
+	importOK(t, c.rest(t.Context(), "POST", "/v1/nodes/"+state.Nodes[0].ID+"/mountpaths/attach", capacity, nil))
 	c.want(t, 501, "watched", "GET /@?analytics")
 	c.want(t, 200, "watched", "PUT /@/key text")
 	load := func() { c.want(t, 200, "watched", "HEAD /@/key") }

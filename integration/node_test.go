@@ -133,9 +133,13 @@ func (n *node) kill() {
 func (n *node) stop() {
 	n.t.Helper()
 	defer recordSince(n.t, "drain-s", time.Now())
-	if err := n.cmd.Process.Signal(syscall.SIGTERM); err != nil {
-		n.t.Fatalf("signal the node: %v", err)
-	}
+	n.signal(syscall.SIGTERM)
+	n.awaitDrained()
+}
+
+// awaitDrained waits until the process ends after SIGTERM, and wants the exit code 0.
+func (n *node) awaitDrained() {
+	n.t.Helper()
 	select {
 	case <-n.ended:
 	case <-time.After(drainMax):
@@ -238,12 +242,13 @@ func (n *node) logTail(lines int) string {
 func environment() []string {
 	// Dozens of processes share the cores. With one thread each, they spend less time looking for work.
 	threads := "GOMAXPROCS=" + sized("1", "")
-	return []string{threads, "TMPDIR=" + os.TempDir(), "PATH=/usr/bin:/bin:/usr/sbin:/sbin", "HOME=" + os.TempDir(), "LANG=C.UTF-8", "LC_ALL=C.UTF-8",
+	garbage := "GOGC=" + sized("400", "") // their heaps are small
+	return []string{threads, garbage, "TMPDIR=" + os.TempDir(), "PATH=/usr/bin:/bin:/usr/sbin:/sbin", "HOME=" + os.TempDir(), "LANG=C.UTF-8", "LC_ALL=C.UTF-8",
 		"AWS_EC2_METADATA_DISABLED=true"}
 }
 
-// plain is for unsigned requests.
-var plain = &http.Client{Timeout: hangMax}
+// plain is for unsigned requests and the admin port. It asks for no compression, which doubles the cost of /metrics.
+var plain = &http.Client{Timeout: hangMax, Transport: &http.Transport{DisableCompression: true, IdleConnTimeout: 90 * time.Second}}
 
 // eventually waits until try gives no error; after limit it fails the test with the last one.
 func eventually(t testing.TB, limit time.Duration, what string, try func() error) {

@@ -99,7 +99,8 @@ func TestPairedBuckets(t *testing.T) {
 		name string
 		run  func(*testing.T)
 	}{{"history", p.history}, {"unseen locks", p.unseenLocks}, {"an early deletion", p.earlyDeletion},
-		{"both directions", p.bothDirections}, {"crossing expiry", p.crossingExpiry}, {"large objects", p.large}, {"an emptied destination", p.emptied}, {"loops", p.loops}, {"an upgrade", p.upgrade}} {
+		{"both directions", p.bothDirections}, {"crossing expiry", p.crossingExpiry}, {"large objects", p.large}, {"an emptied destination", p.emptied}, {"loops", p.loops},
+		{"a shared policy", p.sharedPolicy}, {"expiry after a reversal", p.reversedExpiry}, {"an upgrade", p.upgrade}} {
 		f.run(t, part.name, func(inner *testing.T) {
 			g.in(inner)
 			defer g.in(t)
@@ -295,6 +296,50 @@ func (p pairedSites) crossingExpiry(t *testing.T) {
 	w.want(200, bucket, "HEAD /@/rewritten")
 	w.want(404, bucket, "HEAD /@/untouched")
 	e.want(204, bucket, "DELETE /@?lifecycle")
+}
+
+// West becomes the only sender, so no expiry of east would reach it.
+func (p pairedSites) reversedExpiry(t *testing.T) {
+	const bucket = "reversed"
+	e, w := p.east, p.west
+	e.bind(bucket)
+	e.put(bucket, "old", "key")
+	e.flush("", bucket)
+	e.ais("bucket", "props", bucket, "replicate=none")
+	w.ais("bucket", "props", bucket, "replicate=second/"+bucket)
+	w.flush("", bucket)
+	w.want(200, bucket, "PUT /@?lifecycle <LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/>"+
+		"<Expiration><Date>2020-01-01T00:00:00Z</Date></Expiration></Rule></LifecycleConfiguration>")
+	eventually(t, hangMax, "the rule is applied", func() error {
+		_, err := w.try("", "start", "expire", bucket, "--progress")
+		return err
+	})
+	w.want(404, bucket, "HEAD /@/key")
+	w.flush("", bucket)
+	e.want(404, bucket, "HEAD /@/key")
+	w.want(204, bucket, "DELETE /@?lifecycle")
+}
+
+// A policy that both sites have judges neither the copies of the mode current, nor pruning.
+func (p pairedSites) sharedPolicy(*testing.T) {
+	const (
+		bucket = "guarded"
+		policy = `PUT /@?policy {"Statement":{"Effect":"Deny","Principal":"*","Action":["s3:PutObject","s3:DeleteObject"],"Resource":"arn:aws:s3:::guarded/*"}}`
+	)
+	e, w := p.east, p.west
+	e.ais("bucket", "create", bucket)
+	w.ais("bucket", "create", bucket)
+	w.ais("bucket", "props", bucket, "versioning=enabled")
+	e.put(bucket, "body", "key")
+	w.put(bucket, "body", "stray")
+	e.want(204, bucket, policy)
+	w.want(204, bucket, policy)
+	e.ais("bucket", "props", bucket, "replicate=second/"+bucket)
+	e.flush("", bucket, "--prune")
+	w.want(200, bucket, "HEAD /@/key")
+	w.want(404, bucket, "HEAD /@/stray")
+	w.want(403, bucket, "DELETE /@/key")
+	w.want(403, bucket, "DELETE /@/key?x-ais-policy=another")
 }
 
 func (p pairedSites) large(t *testing.T) {

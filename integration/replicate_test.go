@@ -409,8 +409,8 @@ func TestReplicateToAnotherCluster(t *testing.T) {
 	newRaw(r.asked).must(t, call{method: "PUT", path: "/data/odd", body: []byte("x"), header: http.Header{"Expires": {"0"}, "X-Amz-Tagging": {"city=K%C3%B6ln"}}})
 	r.flush("", bucket)
 	r.wantEqual(bucket, "odd")
-	if large, err := r.there.StatObject(t.Context(), bucket, "large", minio.StatObjectOptions{}); err != nil || !strings.HasSuffix(large.ETag, "-5") {
-		t.Errorf("a large object has the ETag %s, want one of five parts: %v", large.ETag, err)
+	if large, err := r.there.StatObject(t.Context(), bucket, "large", minio.StatObjectOptions{}); err != nil || !strings.HasSuffix(large.ETag, "-9") {
+		t.Errorf("a large object has the ETag %s, want one of nine parts: %v", large.ETag, err)
 	}
 	raw := newRaw(second.asked)
 	if raw.must(t, call{method: "HEAD", path: "/data/odd"}).header.Get("Expires") != "0" ||
@@ -421,31 +421,30 @@ func TestReplicateToAnotherCluster(t *testing.T) {
 
 	// The second site is down for longer than the feed's retention.
 	r.flush("", bucket)
-	var before api.ChangePage
-	importOK(t, json.Unmarshal(newRaw(r.asked).must(t, call{method: "GET", path: "/v1/buckets/data/changes"}).body, &before))
+	r.ais("bucket", "create", "plain")
+	r.ais("bucket", "props", "plain", "feed=true")
 	f.set(map[string]string{"jobs.tasks": "0"})
 	second.asked.kill()
 	r.ais("rm", bucket+"/deleted")
 	r.put(bucket, "second", "new")
+	var before api.ChangePage
+	importOK(t, json.Unmarshal(newRaw(r.asked).must(t, call{method: "GET", path: "/v1/buckets/plain/changes"}).body, &before))
 	f.set(map[string]string{"feed.retention": "1s"})
-	eventually(t, hangMax, "the cursor expires", func() error {
-		if _, err := r.try("", "changes", bucket, "--cursor", before.Cursor); err == nil || !strings.Contains(err.Error(), "expired") {
+	eventually(t, hangMax, "the cursor of a bucket without replication expires", func() error {
+		if _, err := r.try("", "changes", "plain", "--cursor", before.Cursor); err == nil || !strings.Contains(err.Error(), "expired") {
 			return fmt.Errorf("got %v", err)
 		}
 		return nil
 	})
-	r.await(bucket, "lags without a job", func(s apiclient.ReplicationStatus) bool { return s.LagSeconds > 0 })
+	r.await(bucket, "lags without a job, and shows its backlog", func(s apiclient.ReplicationStatus) bool {
+		return s.LagSeconds > 0 && s.PendingDeletions == 1 && strings.Contains(r.asked.metrics(), `ais_bucket_replication_pending_deletions{bucket="data"} 1`)
+	})
 	second.asked.start()
 	f.set(map[string]string{"feed.retention": "168h", "jobs.tasks": "2"})
-	if s := r.awaitIncomplete(bucket); !s.PruneNeeded || s.DataLost {
-		t.Errorf("after an expired cursor: got %+v", s)
+	if s := r.awaitSynced(bucket); s.PendingDeletions != 0 {
+		t.Errorf("after the outage: got %+v", s)
 	}
-	r.wantEqual(bucket, "odd", "deleted")
-	r.flush("", bucket, "--prune")
 	r.wantEqual(bucket, "odd")
-	if r.awaitSynced(bucket).PruneNeeded {
-		t.Error("the status still asks for pruning")
-	}
 
 	// Fail over, and replicate back.
 	r.ais("bucket", "props", bucket, "replicate=none")

@@ -55,7 +55,7 @@ func (n *node) useRealBuild(owner testing.TB) {
 	})
 	n.dir = dir
 	n.bin = realProgram
-	n.env = append(n.env, "GOMAXPROCS=")
+	n.env = append(n.env, "GOMAXPROCS=", "GOGC=")
 }
 
 // startRealFleet is startFleet with useRealBuild for all nodes, including later ones.
@@ -64,6 +64,16 @@ func startRealFleet(t testing.TB, count int, args ...string) *fleet {
 	f := &fleet{t: t, whole: t, ids: map[*node]string{}, realBuild: true}
 	f.form(count, args...)
 	f.awaitSettled(hangMax) // on a busy machine, the takeover of all slots can outlast a request
+	return f
+}
+
+// startFleetWithAllSlots is startFleet with the real build for all nodes, including later ones. It is for tests that
+// need an even placement, and not the machine's cores and disk.
+func startFleetWithAllSlots(t testing.TB, count int, args ...string) *fleet {
+	t.Helper()
+	f := &fleet{t: t, whole: t, ids: map[*node]string{}, bin: realProgram}
+	f.form(count, args...)
+	f.awaitSettled(hangMax)
 	return f
 }
 

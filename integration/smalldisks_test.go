@@ -75,7 +75,7 @@ func TestDiskIsDrainedToOtherNodes(t *testing.T) {
 		inNamespace(t)
 		return
 	}
-	f, disks, photos := startSmallDisks(t, startRealFleet, 760) // few slots would fill the disks unevenly
+	f, disks, photos := startSmallDisks(t, startFleetWithAllSlots, 760) // few slots would fill the disks unevenly
 	n := f.nodes[0]
 	c := newRaw(n)
 	route := "/v1/nodes/" + f.id(n) + "/mountpaths"

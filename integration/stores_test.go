@@ -1,7 +1,9 @@
 package integration
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"os/exec"
@@ -10,15 +12,19 @@ import (
 	"testing"
 
 	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/sse"
 
+	"github.com/ais/ais/internal/testing/cloudtest"
 	"github.com/ais/ais/internal/testing/miniotest"
 	"github.com/ais/ais/internal/testing/storetest"
 )
 
-// storeCase is a real store, and what it can hold.
+// storeCase is a real store or the imitation of a cloud, and what it can hold.
 type storeCase struct {
 	name           string
-	kind           storetest.Kind // "" is another cluster
+	kind           storetest.Kind // "" is another cluster, unless there is a dialect
+	dialect        cloudtest.Dialect
+	login          string // at a cloud
 	versions, tags bool
 	hides, blanks  bool     // it hides keys; it takes keys of only white space
 	keys           []string // beyond storeKeys
@@ -32,6 +38,7 @@ type storeRig struct {
 	storeCase
 	replicateRig
 	archive archiveRig
+	cloud   *cloudtest.Cloud // nil for a real store
 }
 
 func TestEveryJobWithEveryStore(t *testing.T) {
@@ -42,19 +49,29 @@ func TestEveryJobWithEveryStore(t *testing.T) {
 		{name: "Garage", kind: storetest.Garage, blanks: true, keys: []string{longest, "zebra/below"}},
 		{name: "SeaweedFS", kind: storetest.SeaweedFS, versions: true, tags: true},
 		{name: "ais", versions: true, tags: true, blanks: true, keys: []string{longest, "zebra/below", "/a//../b"}},
+		{name: "AWS", dialect: cloudtest.AWS(), login: "web identity", tags: true},
+		{name: "AWS with KMS", dialect: cloudtest.AWSWithKMS(), login: "session", tags: true},
+		{name: "GCS", dialect: cloudtest.GCS()},
+		{name: "R2", dialect: cloudtest.R2()},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			f := startFleet(t, 1)
 			s := storeRig{storeCase: c, archive: newArchiveRig(t, f, f.nodes[0])}
 			s.importRig, s.keys = s.archive.importRig, append(c.keys, storeKeys...)
-			if c.kind == "" {
+			switch {
+			case c.dialect != cloudtest.Dialect{}:
+				s.cloud = cloudtest.Start(t, c.dialect)
+				s.there = importClient(t, strings.TrimPrefix(s.cloud.URL, "http://"), cloudtest.AccessKey, cloudtest.SecretKey)
+				s.addCloud("second", c.login)
+				f.run(t, "export and apply", s.reapplying)
+			case c.kind == "":
 				there := startNode(t)
 				s.there = importClient(t, there.address(), rootKey, rootSecret)
 				s.addRemote("second", there.url(), rootKey, rootSecret)
 				s.addRemote("paged", there.url(), rootKey, rootSecret)
 				f.run(t, "what only ais holds", func(t *testing.T) { s.oddHeaders(t, there) })
-			} else {
+			default:
 				store := storetest.Start(t, c.kind)
 				s.there = store.Client
 				s.addRemote("second", store.URL, store.AccessKey, store.SecretKey)
@@ -74,6 +91,18 @@ func TestEveryJobWithEveryStore(t *testing.T) {
 				f.run(t, "blank keys", s.blankKeys)
 			}
 			f.run(t, "archiving", s.archiving)
+			f.run(t, "cache", s.caching)
+			if s.cloud != nil {
+				f.run(t, "damaged writes", s.damagedWrites)
+				f.run(t, "damaged downloads", s.damagedDownloads)
+				f.run(t, "a public dataset", s.publicDataset)
+			}
+			if c.login == "web identity" {
+				f.run(t, "who may name a file", s.identityNeedsRoot)
+			}
+			if c.dialect.Encryption == "aws:kms" {
+				f.run(t, "no digest", s.hiddenDigest)
+			}
 		})
 	}
 }
@@ -145,7 +174,13 @@ func (s storeRig) importingVersions(t *testing.T) {
 func (s storeRig) replicating(t *testing.T) {
 	const bucket = "replicated"
 	s.bind(bucket)
+	if s.dialect.Encryption != "" { // as its copies will be
+		importOK(t, s.local.SetBucketEncryption(t.Context(), bucket, sse.NewConfigurationSSES3()))
+	}
 	s.fill(t, s.local, bucket)
+	if s.dialect.Cloudflare {
+		importPutParts(t, s.local, bucket, "uneven", minio.PutObjectOptions{ContentType: "text/plain"}, 1, 2, 3)
+	}
 	s.flush("", bucket)
 	s.wantEqual(bucket)
 
@@ -191,6 +226,26 @@ func (s storeRig) archiving(t *testing.T) {
 	s.archive.restore(s.archive.await(bucket, "released", 4)...)
 	s.archive.await(bucket, "restored", 4)
 	s.wantHistory(bucket, want)
+}
+
+// caching writes through a cached bucket, and reads what the store got from another client.
+func (s storeRig) caching(t *testing.T) {
+	importOK(t, s.there.MakeBucket(t.Context(), "backend", minio.MakeBucketOptions{}))
+	s.ais("bucket", "create", "cached")
+	s.ais("bucket", "props", "cached", "backend=second/backend")
+	body := strings.Repeat("0123456789", 30_000)
+	s.put("cached", body, "with an MD5")
+	_, err := s.local.PutObject(t.Context(), "cached", "without", strings.NewReader(body), int64(len(body)), minio.PutObjectOptions{DisableContentSha256: true})
+	importOK(t, err)
+	importPutParts(t, s.local, "cached", "written", minio.PutObjectOptions{}, 1, 2)
+	importPutParts(t, s.there, "backend", "read", minio.PutObjectOptions{}, 1, 2)
+	for _, key := range []string{"with an MD5", "without", "written", "read"} {
+		o, err := s.there.GetObject(t.Context(), "backend", key, minio.GetObjectOptions{})
+		importOK(t, err)
+		want, err := io.ReadAll(o)
+		importOK(t, errors.Join(err, o.Close()))
+		s.wantContent(t, "cached", key, want)
+	}
 }
 
 // oddHeaders sends an object to another cluster, and imports it from there. The prefix makes it travel by S3.

@@ -79,6 +79,11 @@ func (s *Set) takeBack(revision uint64) {
 
 // Attach makes a member of a new directory, absolute, and gives it. Slots are dealt to it from now on, and move there.
 func (s *Set) Attach(ctx context.Context, dir string) (*Path, error) {
+	return s.AttachTo(ctx, dir, Main)
+}
+
+// AttachTo is Attach for either pool.
+func (s *Set) AttachTo(ctx context.Context, dir string, pool Pool) (*Path, error) {
 	if !path.IsAbs(dir) {
 		return nil, ais.Errorf(ais.Invalid, "mountpath %q: want an absolute path", dir)
 	}
@@ -106,7 +111,7 @@ func (s *Set) Attach(ctx context.Context, dir string) (*Path, error) {
 			return cmp.Or(err, nested)
 		}
 		next := s.id.clone()
-		if err := next.add(f, s.opt.NewID); err != nil {
+		if err := next.add(f, pool, s.opt.NewID); err != nil {
 			return err
 		}
 		if err := op.claim(ctx, dir); err != nil {
@@ -199,6 +204,10 @@ func (s *Set) Enable(ctx context.Context, id ais.MountpathID, dir string) (*Path
 		}
 		return p, err
 	}
+	old := s.Arrangement().Path(id)
+	if old.calls.Abandoned() && old.OldestCall() != 0 { // it could overwrite newer data
+		return nil, ais.Errorf(ais.Unavailable, "mountpath %s still has unfinished operations: its disk is not responding", old.Dir)
+	}
 	if dir == "" {
 		dir = r.Path
 	}
@@ -217,7 +226,8 @@ func (s *Set) Enable(ctx context.Context, id ais.MountpathID, dir string) (*Path
 		p = s.newPath(&memberRecord{ID: id, Path: dir, Weight: r.Weight})
 		p.device.Store(f.device)
 		p.filesystem = f.filesystem
-		p.size.Store(s.Arrangement().Path(id).size.Load())
+		p.size.Store(old.size.Load())
+		p.slow.Store(old.slow.Load())
 		s.tryDirect(ctx, p)
 		s.openAccount(p)
 		return s.change(p, enable)

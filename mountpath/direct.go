@@ -19,7 +19,7 @@ func (s *Set) tryDirect(ctx context.Context, p *Path) {
 	if err := cmp.Or(refusal, timeout); err != nil {
 		s.opt.Logger.Info("direct I/O has failed, so the mountpath uses the page cache", "mountpath", p.Dir, "err", err)
 		p.buffered = true
-		p.FS = disk.WatchBuffered(s.opt.FS, &p.Traffic)
+		p.FS = disk.WatchBuffered(p.calls, &p.Traffic)
 	}
 }
 

@@ -25,6 +25,8 @@
 // target calls Lose. That takes it out of every layout; the order of the others stays, so only its slots
 // come to lie elsewhere.
 //
+// Only mountpaths of the main Pool are members of the aim, unless none of them is enabled.
+//
 // A pin puts a mountpath ahead of the hashed order of a slot. An Evener plans pins for the slots that would overfill a
 // filesystem, and Pin makes them part of the aim: those slots then move like any others.
 //

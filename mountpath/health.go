@@ -21,11 +21,17 @@ func (s *Set) placeOf(p *Path) place {
 // Failed returns a channel that is closed when Err is no longer nil.
 func (p *Path) Failed() <-chan struct{} { return p.failed }
 
+// Abandon follows Disable. It ends every call of FS, also if the disk never answers, and refuses further ones.
+func (p *Path) Abandon() { p.calls.Abandon() }
+
+// OldestCall identifies the oldest call of FS that the disk has not finished, abandoned or not. It is 0 if there is none.
+func (p *Path) OldestCall() int64 { return p.calls.Oldest() }
+
 // Activity returns the kernel's counters for the disk of a mountpath.
 func (s *Set) Activity(p *Path) disk.Activity { return disk.ActivityOf(s.opt.FS, p.device.Load()) }
 
 // Slow reports whether the disk is so slow that reads should use another copy.
 func (p *Path) Slow() bool { return p.slow.Load() && p.Err() == nil }
 
-// SetSlow sets what Slow reports while the mountpath is in service.
+// SetSlow sets what Slow reports while the mountpath is in service, also after it has returned.
 func (p *Path) SetSlow(slow bool) { p.slow.Store(slow) }

@@ -3,6 +3,7 @@ package mountpath
 import (
 	"errors"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // pool opens files below /pool for direct I/O and then refuses to write them, as mergerfs does.
@@ -91,5 +93,40 @@ func TestChangeWaitsForABusyMountpathButNotForADisabledOne(t *testing.T) {
 			t.Errorf("beside a disk that is disabled after 1s: got %v after %v", err, time.Since(began))
 		}
 		<-time.After(queue)
+	})
+}
+
+// A probe that has not advanced for two minutes pauses its disk.
+func TestVerifyDoesNotWaitBehindClientsDuringARepair(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const readTime, reads = 100 * time.Millisecond, 2000
+		p := mustOpen(t, options(newDisk(t), "/a")).Paths()[0]
+		head := make(chan struct{}, 1)
+		read := func() {
+			head <- struct{}{}
+			<-time.After(readTime)
+			<-head
+		}
+		var clients, repair sync.WaitGroup
+		repair.Go(func() {
+			for range reads {
+				disk.Schedule(p.FS, disktime.Repair, read)
+			}
+		})
+		synctest.Wait()
+		for range 8 { // the scheduler learns what a read costs
+			disk.Schedule(p.FS, disktime.Client, read)
+		}
+		for range reads {
+			clients.Go(func() { disk.Schedule(p.FS, disktime.Client, read) })
+		}
+		synctest.Wait()
+
+		began := time.Now()
+		if err := p.Verify(); err != nil || time.Since(began) > 0 {
+			t.Errorf("got %v after %v, want success at once", err, time.Since(began))
+		}
+		clients.Wait()
+		repair.Wait()
 	})
 }

@@ -13,8 +13,8 @@ import (
 
 // formatVersion is the newest format of identity files and of target.json. A file has the lowest that can hold
 // what it says: 2 brought states, layouts of before, and revisions; 3 added mirroring and forgotten slots;
-// 4 added returning members; 5 added pins.
-const formatVersion = 5
+// 4 added returning members; 5 added pins; 6 added pools.
+const formatVersion = 6
 
 // membersMax bounds a set: the slot table has a byte per slot.
 const membersMax = 255
@@ -43,6 +43,7 @@ type memberRecord struct {
 	Weight uint32          `json:"weight"` // size of its filesystem in GiB when it joined, at least 1
 	Path   string          `json:"path"`   // where it was seen last
 	State  State           `json:"state,omitzero"`
+	Pool   Pool            `json:"pool,omitzero"`
 	// Held are the slots of which it held, when it was lost, what the others have not had whole since:
 	// ais.SlotSet.AppendTo. It keeps them when it is back, until they are brought together.
 	Held []byte `json:"held,omitempty"`
@@ -78,6 +79,9 @@ func (id identity) encode() ([]byte, error) {
 
 // needs is the lowest format that can hold an identity.
 func (id *identity) needs() int {
+	if slices.ContainsFunc(id.Mountpaths, func(m memberRecord) bool { return m.Pool != Main }) {
+		return 6
+	}
 	if len(id.Pins) > 0 || slices.ContainsFunc(id.Earlier, func(e earlierRecord) bool { return len(e.Pins) > 0 }) {
 		return 5
 	}
@@ -220,11 +224,4 @@ func (id *identity) newer(other *identity) bool {
 }
 
 // enabled are the members among which slots are to be dealt.
-func (id *identity) enabled() (ids []ais.MountpathID) {
-	for _, m := range id.Mountpaths {
-		if m.State == Enabled {
-			ids = append(ids, m.ID)
-		}
-	}
-	return ids
-}
+func (id *identity) enabled() []ais.MountpathID { return aimAmong(id.Mountpaths) }

@@ -201,9 +201,9 @@ func TestIdentityRefusesWhatCannotBe(t *testing.T) {
 			t.Errorf("%s: encoded to %q, %v, want kind Corrupt", name, b, err)
 		}
 	}
-	newer := strings.Replace(goldenFile, `"format": 1`, `"format": 6`, 1)
+	newer := strings.Replace(goldenFile, `"format": 1`, `"format": 7`, 1)
 	if _, err := decodeIdentity([]byte(newer)); !ais.IsKind(err, ais.Invalid) || !strings.Contains(err.Error(), "newer ais") {
-		t.Errorf("format 6: got %v, want kind Invalid and a word about a newer ais", err)
+		t.Errorf("format 7: got %v, want kind Invalid and a word about a newer ais", err)
 	}
 }
 

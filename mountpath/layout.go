@@ -94,6 +94,8 @@ type Arrangement struct {
 	Mirrored ais.MapVersion
 	// Returning are the mountpaths that were enabled again or restored, until Set.Admitted.
 	Returning []ais.MountpathID
+	// Pooled: the target has a capacity mountpath that is enabled or lost.
+	Pooled bool
 
 	losses int // how many times Lose was called in this life
 }

@@ -126,12 +126,24 @@ func (op *opening) look(ctx context.Context, dir string) (*finding, error) {
 	return a.finding, nil
 }
 
+// A lock that is held is tried again. A look that was given up on a hung disk takes it for a moment when the disk returns.
+const (
+	lockTries = 10
+	lockPause = 50 * time.Millisecond
+)
+
 // lock takes the lock of a mountpath.
 func (op *opening) lock(dir string) (io.Closer, error) {
 	if op.Lock == nil {
 		return unlocked{}, nil
 	}
-	return op.Lock(lockName(dir))
+	for try := 1; ; try++ {
+		lock, err := op.Lock(lockName(dir))
+		if err == nil || isFault(err) || try == lockTries {
+			return lock, err
+		}
+		<-time.After(lockPause)
+	}
 }
 
 // unlocked is the lock of a directory on a disk that nobody shares.

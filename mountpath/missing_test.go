@@ -261,3 +261,21 @@ func TestDamagedRecord(t *testing.T) {
 		t.Errorf("got target %s in epoch %d, want %s in 2", again.Target(), again.Epoch(), first.Target())
 	}
 }
+
+// A start gives up on a hung disk, and the process starts again. When the disk returns, both attempts reach its lock.
+func TestStartOutwaitsItsOwnLateLock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := newDisk(t)
+		o := options(m, "/d1")
+		o.Lock = m.Lock
+		if err := mustOpen(t, o).Close(); err != nil {
+			t.Fatal(err)
+		}
+		late, err := m.Lock(lockName("/d1"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.AfterFunc(100*time.Millisecond, func() { letGo(late) })
+		wantServing(t, mustOpen(t, o), map[string]bool{"/d1": true})
+	})
+}

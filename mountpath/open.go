@@ -29,6 +29,9 @@ type Options struct {
 	Target  ais.TargetID // whose the mountpaths must be; a new set becomes this target's. 0: whoever's, a new id
 	Logger  *slog.Logger
 
+	// Capacity are those of Paths, in their clean form, that join the capacity pool if they are new.
+	Capacity []string
+
 	// Space has the accounts of the process. Nil makes new ones.
 	Space *space.Accounts
 

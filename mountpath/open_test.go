@@ -210,10 +210,10 @@ func TestRefusals(t *testing.T) {
 	t.Run("newer format", func(t *testing.T) {
 		m := newDisk(t)
 		mustOpen(t, options(m, "/d1"))
-		if err := m.WriteFileSync("/d1/.ais/identity", []byte(`{"format": 6, "shape": "round"}`)); err != nil {
+		if err := m.WriteFileSync("/d1/.ais/identity", []byte(`{"format": 7, "shape": "round"}`)); err != nil {
 			t.Fatal(err)
 		}
-		wantRefused(t, options(m, "/d1"), ais.Invalid, "/d1", "format 6", "newer ais")
+		wantRefused(t, options(m, "/d1"), ais.Invalid, "/d1", "format 7", "newer ais")
 	})
 	t.Run("damaged", func(t *testing.T) {
 		m := newDisk(t)

@@ -123,6 +123,7 @@ func newest(record *identity, found []*finding) *identity {
 func (d *decision) takeMembers(authority *identity, found, mine []*finding) (before []ais.MountpathID, err error) {
 	d.id.Mountpaths = nil
 	var missing []string
+	var earlier []memberRecord // the members that had joined
 	for _, r := range authority.Mountpaths {
 		var m decidedMember
 		for _, f := range mine {
@@ -141,7 +142,7 @@ func (d *decision) takeMembers(authority *identity, found, mine []*finding) (bef
 			}
 			r.State = Enabled
 		case r.State == Enabled:
-			before = append(before, r.ID)
+			earlier = append(earlier, r)
 		}
 		if m.at != nil {
 			r.Path = m.at.dir
@@ -155,6 +156,7 @@ func (d *decision) takeMembers(authority *identity, found, mine []*finding) (bef
 		}
 		d.id.Mountpaths, d.members = append(d.id.Mountpaths, r), append(d.members, m)
 	}
+	before = aimAmong(earlier)
 	if d.served = len(before) > 0; d.served && !d.serves() && !d.recall() {
 		return nil, ais.Errorf(ais.Unavailable, "no mountpath of target %s is available: %s", authority.Target, strings.Join(missing, "; "))
 	}
@@ -257,7 +259,7 @@ func (d *decision) addMembers(o *Options, found []*finding, newID func() (uint64
 			err = d.checkAlone(o, f, len(d.members))
 		}
 		if err == nil {
-			err = d.id.add(f, newID)
+			err = d.id.add(f, o.poolFor(f.dir), newID)
 		}
 		switch {
 		case err == nil:
@@ -288,7 +290,7 @@ func (f *finding) fresh(set *identity) error {
 }
 
 // add makes a member of what is new at a place, enabled.
-func (id *identity) add(f *finding, newID func() (uint64, error)) error {
+func (id *identity) add(f *finding, pool Pool, newID func() (uint64, error)) error {
 	if len(id.Mountpaths) == membersMax {
 		return ais.Errorf(ais.Exhausted, "a target has at most %d mountpaths", membersMax)
 	}
@@ -304,7 +306,7 @@ func (id *identity) add(f *finding, newID func() (uint64, error)) error {
 	if err != nil {
 		return err
 	}
-	id.Mountpaths = append(id.Mountpaths, memberRecord{ID: ais.MountpathID(n), Weight: f.weight, Path: f.dir})
+	id.Mountpaths = append(id.Mountpaths, memberRecord{ID: ais.MountpathID(n), Weight: f.weight, Path: f.dir, Pool: pool})
 	return nil
 }
 

@@ -41,12 +41,15 @@ type Path struct {
 	// Traffic is what is done on it, since it was opened last.
 	Traffic disk.Traffic
 
-	filesystem disk.Filesystem // set before the path is published
-	buffered   bool            // likewise
+	filesystem disk.Filesystem   // set before the path is published
+	buffered   bool              // likewise
+	calls      *disk.Abandonable // below FS
+	probeFS    disk.FS           // FS, but it still works after Abandon
 
 	size   atomic.Int64 // of the filesystem in bytes, at the last Set.Usage; 0 before
 	device atomic.Uint64
 	state  atomic.Uint32
+	pool   atomic.Uint32
 	fault  atomic.Pointer[fault]
 	failed chan struct{} // closed once fault is set
 	slow   atomic.Bool
@@ -80,12 +83,15 @@ func newSet(ctx context.Context, op *opening, files *writer, d *decision) *Set {
 	_ = letGoAll(op.locks) // nothing is used there
 	s.arrange(paths)
 	s.warnOfSharing()
+	s.warnOfPools()
 	return s
 }
 
 func (s *Set) newPath(r *memberRecord) *Path {
 	p := &Path{ID: r.ID, Dir: r.Path, Weight: r.Weight, failed: make(chan struct{})}
-	p.FS = disk.Watch(s.opt.FS, &p.Traffic)
+	p.calls = disk.NewAbandonable(s.opt.FS, p.Traffic.Note)
+	p.FS = disk.Watch(p.calls, &p.Traffic)
+	p.probeFS = disk.Watch(s.opt.FS, &p.Traffic)
 	return p
 }
 
@@ -107,6 +113,7 @@ func (s *Set) arrange(paths []*Path) {
 	for i := range s.id.Mountpaths {
 		r := &s.id.Mountpaths[i]
 		a.Path(r.ID).state.Store(uint32(r.State))
+		a.Path(r.ID).pool.Store(uint32(r.Pool))
 		if r.Returning && r.State.Readable() {
 			a.Returning = append(a.Returning, r.ID)
 		}
@@ -128,6 +135,7 @@ func (s *Set) arrange(paths []*Path) {
 	}
 	a.Forgotten, _ = s.id.forgotten() // check has read them
 	a.Mirrored = s.id.Mirrored
+	a.Pooled = s.id.pooled()
 	s.now.Store(a)
 }
 

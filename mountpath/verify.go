@@ -10,16 +10,16 @@ import (
 // Verify says why what is at the mountpath's place now is not the mountpath; nil if it is. While it serves its filesystem
 // must be the one that it was opened on, too. It may hang with the disk.
 func (p *Path) Verify() error {
-	u, err := p.FS.Usage(p.Dir)
+	u, err := p.probeFS.Usage(p.Dir)
 	if err != nil {
 		return err
 	}
 	if was := p.device.Load(); was != 0 && was != u.DeviceID && p.Err() == nil {
 		return ais.Errorf(ais.Unavailable, "%s is now on a different filesystem: was its disk unmounted?", p.Dir)
 	}
-	b, err := p.FS.ReadFile(identityName(p.Dir))
+	b, err := p.probeFS.ReadFile(identityName(p.Dir))
 	if errors.Is(err, fs.ErrNotExist) { // on FUSE, an open can miss a file that a rename is replacing
-		b, err = p.FS.ReadFile(identityName(p.Dir))
+		b, err = p.probeFS.ReadFile(identityName(p.Dir))
 	}
 	if err != nil {
 		return err

@@ -28,9 +28,9 @@ func TestCachedBuckets(t *testing.T) {
 		"writes": cacheWrites, "write-during-fill": cacheWriteDuringFill, "uploads": cacheUploads, "encrypted": cacheEncrypted,
 		"freshness": cacheFreshness, "listings": cacheListings, "jobs": cacheJobs, "limit": cacheLimit, "quota": cacheQuota,
 		"settings": cacheSettings, "removal": cacheRemoval, "events": cacheEvents, "members": cacheMembers, "coded": cacheCoded,
-		"copying": cacheCopiesTheLatest, "deleting": cacheKeepsUnseenContent, "moving": cacheShowsTheLatest,
-		"moving-fill": cacheEndsAnOutdatedFill, "looking": cacheLooksCheaply, "conflict": cacheEndsAConflict,
-		"no-conflict": cacheInventsNoConflict, "placeholders": cacheHidesPlaceholders, "if-match": cacheSendsADeletesCondition,
+		"copying": cacheCopiesTheLatest, "changing": cacheChangesOutdatedObjects, "moving": cacheShowsTheLatest,
+		"moving-fill": cacheEndsAnOutdatedFill, "looking": cacheLooksCheaply, "updating": cacheUpdatesAnOutdatedObject,
+		"deleted": cacheDropsDeletedObjects, "if-match": cacheSendsADeletesCondition,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -72,7 +72,6 @@ func cacheHomeMoves(b *cachedBucket) {
 	writers.Wait()
 	for i := range keys {
 		b.wantBody([]byte("new"), b.s3("GET", fmt.Sprint(i), nil))
-		b.want(204, b.s3("DELETE", fmt.Sprint(i), nil)) // the cluster's own write is no conflict
 	}
 	_, err = b.root.ChangeNode(b.t.Context(), leaving, "activate")
 	mustSucceed(b.t, err)
@@ -401,10 +400,6 @@ func cacheFreshness(b *cachedBucket) {
 	b.set(func() { b.down = true })
 	b.want(503, b.s3("GET", "key", nil))
 	mustSucceed(b.t, b.change(api.BucketChange{BackendMaxAge: new("1h")}))
-	b.want(503, b.s3("GET", "key", nil)) // a copy that was stored at 0s is confirmed once more
-	b.set(func() { b.down = false })
-	b.want(200, b.s3("GET", "key", nil))
-	b.set(func() { b.down = true })
 	b.want(200, b.s3("GET", "key", nil))
 	b.set(func() { b.down = false })
 
@@ -435,18 +430,30 @@ func cacheFreshness(b *cachedBucket) {
 func cacheCopiesTheLatest(b *cachedBucket) {
 	b.seed("key", 100)
 	b.want(200, b.s3("GET", "key", nil))
-	for i, to := range []string{"key", "other"} { // the first is in conflict
+	for _, to := range []string{"key", "other"} {
 		b.awaitCopies("key")
 		latest := b.seed("key", 200)
-		b.want([]int{400, 200}[i], b.s3("PUT", to, nil, "X-Amz-Copy-Source", "/copying/key", "X-Amz-Metadata-Directive", "REPLACE"))
+		b.want(200, b.s3("PUT", to, nil, "X-Amz-Copy-Source", "/copying/key", "X-Amz-Metadata-Directive", "REPLACE"))
 		b.wantBody(latest, b.far("GET", to, nil))
 		b.wantBody(latest, b.s3("GET", "key", nil))
 	}
 	b.awaitCopies("key other")
-	b.seed("key", 300)
-	_, upload, _ := b.upload("parts")
-	for _, status := range []int{412, 200} { // the first range may have been meant as the whole object
-		b.want(status, b.s3("PUT", upload+"&partNumber=1", nil, "X-Amz-Copy-Source", "/copying/key", "X-Amz-Copy-Source-Range", "bytes=0-199"))
+	plain := &cachedBucket{cacheRig: b.cacheRig, t: b.t, name: "copying-ordinary"}
+	b.want(200, b.send(b.nodes[3], "PUT", "/"+plain.name, nil))
+	latest := b.seed("key", 200)
+	b.want(200, plain.s3("PUT", "key", nil, "X-Amz-Copy-Source", "/copying/key"))
+	b.wantBody(latest, plain.s3("GET", "key", nil))
+	b.awaitCopies("key other")
+	latest = b.seed("other", 200)
+	b.completes(1, b.job("copy-bucket", "to", plain.name, "prefix", "other"))
+	b.wantBody(latest, plain.s3("GET", "other", nil))
+	for _, to := range []*cachedBucket{b, plain} {
+		b.awaitCopies("key other")
+		b.seed("key", 300)
+		_, upload, _ := to.upload("parts")
+		for _, status := range []int{412, 200} { // the first range may have been meant as the whole object
+			b.want(status, to.s3("PUT", upload+"&partNumber=1", nil, "X-Amz-Copy-Source", "/copying/key", "X-Amz-Copy-Source-Range", "bytes=0-199"))
+		}
 	}
 }
 
@@ -497,30 +504,28 @@ func cacheJobs(b *cachedBucket) {
 	wantRefusal(b.t, err, "has no backend")
 	b.completes(7, b.job("copy-bucket", "to", "jobs-ordinary"))
 	b.seed("s-08.tar", 20) // its copy is outdated
-	if x := b.job("delete-prefix", "prefix", "s-"); x.State != "failed" || x.Objects != 3 || !strings.Contains(x.Error, "newer content") {
-		b.t.Errorf("a delete of a key in conflict is %s with %d objects: %s", x.State, x.Objects, x.Error)
-	}
-	b.completes(0, b.job("evict", "names", "s-08.tar", "forget", "true"))
-	b.completes(1, b.job("delete-prefix", "prefix", "s-"))
+	b.completes(4, b.job("delete-prefix", "prefix", "s-"))
 	if got := b.keys(api.ListQuery{}); got != "t/a t/b u" {
 		b.t.Errorf("the backend has %q", got)
 	}
 }
 
 func cacheLimit(b *cachedBucket) {
-	for _, key := range []string{"f", "e", "d", "c", "b", "a"} {
+	for _, key := range []string{"f", "e", "d", "c", "b", "a", "x", "y", "z"} {
 		b.wantBody(b.seed(key, 100_000), b.s3("GET", key, nil))
 	}
-	b.awaitCopies("a b c d e f")
-	mustSucceed(b.t, b.change(api.BucketChange{BackendSize: new(int64(350_000))}))
-	b.awaitCopies("a b c")
-	b.awaitRecords("a b c")
+	b.awaitCopies("a b c d e f x y z")
+	for i := range 60 { // through all nodes, so that both replicas count
+		b.want(200, b.send(b.nodes[i%4], "GET", "/limit/"+[]string{"e", "f"}[i/4%2], nil))
+	}
+	mustSucceed(b.t, b.change(api.BucketChange{BackendSize: new(int64(250_000))}))
+	b.awaitCopies("e f")
 	b.wantBody(b.seed("huge", 9<<20), b.s3("GET", "huge", nil))
 	b.wantRequests("RANGE huge", 0)
 	content := randomContent(1 << 20)
-	b.want(200, b.s3("PUT", "a", content))
-	b.wantBody(content, b.s3("GET", "a", nil))
-	b.awaitCopies("b c")
+	b.want(200, b.s3("PUT", "e", content))
+	b.wantBody(content, b.s3("GET", "e", nil))
+	b.awaitCopies("f")
 	if x := b.job("prefetch", "names", "huge"); x.State != "failed" || !strings.Contains(x.Error, "larger than the limit") {
 		b.t.Errorf("the prefetch is %s: %s", x.State, x.Error)
 	}

@@ -141,7 +141,7 @@ func (n *node) routes() *transport.Mux {
 	n.state.Handle(m, n.keys.Route())
 	n.state.Handle(m, n.state.Time.Route())
 	n.state.Handle(m, n.observer.Routes()...)
-	n.state.Handle(m, n.disks.Route())
+	n.state.Handle(m, n.disks.Routes()...)
 	n.state.Handle(m, n.primary.Routes()...)
 	n.state.Handle(m, n.dispatch.Routes()...)
 	n.catchup.Serve(m)
@@ -158,6 +158,7 @@ func (n *node) routes() *transport.Mux {
 		n.state.Handle(m, n.meter.Route())
 		n.state.Handle(m, n.cache.Routes()...)
 		n.state.Handle(m, n.batches.Route())
+		n.state.Handle(m, n.tables.Routes()...)
 		n.state.Handle(m, n.journals.Route())
 		n.state.Handle(m, n.redundancy.Routes()...)
 	}

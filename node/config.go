@@ -28,6 +28,9 @@ type Config struct {
 	Advertise  string    // host at which other machines reach this one; "" is that of each address
 	Mountpaths []string  // where objects lie, on a node that is a target; none is Dir/mountpath
 
+	// CapacityMountpaths are further mountpaths, which join the capacity pool if they are new.
+	CapacityMountpaths []string
+
 	// IndexDir is an existing directory for the indexes of all mountpaths. "": each is on its mountpath.
 	IndexDir string
 	// Memory is the node's budget in bytes. 0: three quarters of the cgroup's limit, or else half of the machine's memory.
@@ -178,8 +181,11 @@ func (c *Config) gossipContacts() (hosts []string) {
 // dir returns the settings that concern the node's directory.
 func (c *Config) dir(m *machine.Machine, log *slog.Logger) nodedir.Config {
 	return nodedir.Config{Machine: m, Path: c.Dir, Roles: c.Roles, Join: c.Join, Bootstrap: c.Bootstrap, Secret: c.Secret,
-		Mountpaths: c.Mountpaths, AllowSharedFilesystem: c.AllowSharedFilesystem, Log: log}
+		Mountpaths: c.allMountpaths(), Capacity: c.CapacityMountpaths, AllowSharedFilesystem: c.AllowSharedFilesystem, Log: log}
 }
+
+// allMountpaths returns those of both pools.
+func (c *Config) allMountpaths() []string { return slices.Concat(c.Mountpaths, c.CapacityMountpaths) }
 
 func (c *Config) validateContacts() error {
 	if len(c.Join) > 0 && len(c.Bootstrap) > 0 {
@@ -239,7 +245,7 @@ func (c *Config) validatePaths() error {
 		return ais.Errorf(ais.Invalid, "dir %q: %w", c.Dir, err)
 	}
 	if !c.Roles.Has(ais.RoleTarget) {
-		if len(c.Mountpaths) > 0 {
+		if len(c.allMountpaths()) > 0 {
 			return ais.Errorf(ais.Invalid, "mountpath: a node with the roles %s holds no objects; add the role target, or remove the mountpaths", c.Roles)
 		}
 		if c.IndexDir != "" {
@@ -255,14 +261,17 @@ func (c *Config) validatePaths() error {
 	if len(c.Mountpaths) == 0 {
 		c.Mountpaths = []string{filepath.Join(c.Dir, "mountpath")}
 	}
-	c.Mountpaths = slices.Clone(c.Mountpaths)
-	for i, p := range c.Mountpaths {
-		if c.Mountpaths[i], err = filepath.Abs(p); err != nil || p == "" {
+	all := c.allMountpaths()
+	for i, p := range all {
+		if all[i], err = filepath.Abs(p); err != nil || p == "" {
 			return ais.Errorf(ais.Invalid, "mountpath %q: not a path", p)
 		}
-		if slices.Contains(c.Mountpaths[:i], c.Mountpaths[i]) {
-			return ais.Errorf(ais.Invalid, "mountpath %s is listed twice", c.Mountpaths[i])
+		if slices.Contains(all[:i], all[i]) {
+			return ais.Errorf(ais.Invalid, "mountpath %s is listed twice", all[i])
 		}
 	}
+	main := len(c.Mountpaths)
+	c.Mountpaths = slices.Clip(all[:main])
+	c.CapacityMountpaths = append([]string(nil), all[main:]...)
 	return nil
 }

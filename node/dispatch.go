@@ -34,13 +34,14 @@ type jobSystem struct {
 func (n *node) openDispatch() {
 	access, disks := n.jobAccess(), adapter.Target{Open: n.holds, Sets: n.shards.Sets}
 	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.shards.Sets}, Local: n.local, Objects: n.everywhere, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
-		Removal: adapter.Removal{Access: access, Buckets: n.buckets}, Chunks: deviceChunks{n.block.Chunks, n.emptiness},
-		Audits: n.cursorFiles(auditsBase), NewID: api.NewXactionID, Copies: n.cache, Space: disks, Time: n.state.Time, Coded: disks.Coded,
+		Removal: adapter.Removal{Access: access, Buckets: n.buckets}, Starter: adapter.Starter{Access: access}, Chunks: deviceChunks{n.block.Chunks, n.emptiness},
+		Audits: n.cursorFiles(auditsBase), NewID: api.NewXactionID, Cache: n.cache, Space: disks, Time: n.state.Time, Coded: disks.Coded,
+		Pressed: n.shards.MainPoolFills,
 		Usage: func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error) {
 			return n.meter.Usage(ctx, buckets) // which is built later
 		},
 		Disks: func(ctx context.Context, id ais.NodeID) ([]ais.MountpathID, error) {
-			return api.DisksInService(ctx, &n.reports, id)
+			return api.DisksForShards(ctx, &n.reports, id)
 		},
 		CaughtUp: func(ctx context.Context, m *cmap.Map) bool { return n.redundancy.CaughtUp(ctx, m) }}
 	j := &jobSystem{replication: replicate.Needs{Feed: parts.Feed, Remote: parts.Remote, Objects: parts.Objects}}

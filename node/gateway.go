@@ -18,12 +18,10 @@ import (
 	"github.com/ais/ais/internal/redundancy/local"
 	"github.com/ais/ais/internal/redundancy/shardservice"
 	"github.com/ais/ais/internal/redundancy/survey"
-	"github.com/ais/ais/internal/request/batch"
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/cache"
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/identity"
-	"github.com/ais/ais/internal/request/member"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/routing"
 	"github.com/ais/ais/internal/request/watch"
@@ -55,14 +53,13 @@ func (n *node) openGateway(g *group) (err error) {
 	n.disks.Reports = n.shards.Reports
 	n.openBuckets(g)
 	n.openEvents()
-	n.members = member.NewTables(n.shares().ShardTables())
-	n.batches = batch.NewService(n.state, local.Unrouted{Store: n.local}, n.network.ByID())
-	n.metrics.MustRegister(n.batches.Metrics())
+	n.openMembers(g)
 	n.providers = identity.New(identity.Config{State: n.catchup.State(), Key: n.keys.Key, Now: n.state.Time.Now, Earliest: n.state.Time.Earliest, Log: n.log,
 		Network: n.machine.Network, Primary: func() bool { return n.state.View().Primary().Node == n.state.Self() }})
 	g.start("identity providers", storePhase, n.providers.Run)
 	n.metrics.MustRegister(sitesettings.Metrics(n.state.View))
-	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Update: n.buckets.UpdateBucket, Log: n.log}
+	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Update: n.buckets.UpdateBucket,
+		NeedsAfter: replicate.NeedsAfter, Log: n.log}
 	n.openBlock(g)
 	n.openDispatch()
 	n.openReports()
@@ -74,7 +71,7 @@ func (n *node) openGateway(g *group) (err error) {
 		Self: n.dir.Record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, DoShort: others.ForwardShort, Ready: n.local.Ready,
 		Doors: n.doors.Front(), Domains: n.doors.Domains, Sites: n.doors.Sites, Form: n.doors.Form, Verifier: n.doors.Verifier,
 		Deletes: routing.Versioned(n.state), Receives: n.shards.Receives, OpenLocated: n.shards.OpenLocated(g.ctx), TicketKey: n.state.TicketKey,
-		BindsTickets: n.state.BindsTickets, Deputy: n.deputy, Slow: n.local.ReadsSlowly, Limits: proxy.DefaultLimits(), Log: n.log,
+		BindsTickets: n.state.BindsTickets, SDKAddress: routing.NewPlaces(n.state).SDKAddress, Deputy: n.deputy, Slow: n.local.ReadsSlowly, Limits: proxy.DefaultLimits(), Log: n.log,
 	})
 	if err != nil {
 		return err
@@ -139,10 +136,13 @@ func (n *node) registerMetrics(ctx context.Context) {
 
 // openRemotes builds the clients of the remotes, and the cached buckets in front of them.
 func (n *node) openRemotes(g *group) {
-	n.remotes = remote.NewPool(n.machine.Network, n.state.View, n.keys.Key)
+	n.remotes = remote.NewPool(n.machine.Network, n.state.View, n.keys.Key, n.shares().Total)
 	g.start("remotes", controlPhase, n.remotes.Run)
 	n.cache = cache.New(g.ctx, cache.Config{State: n.state, Network: n.network.ByID(), Remote: n.remotes.Client, Envelopes: n.jobAccess(),
-		WindowBytes: min(n.shares().Total/16, 512<<20), Log: n.log})
+		ListCopies: func(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
+			return n.everywhere.List(ctx, r) // which is built later
+		},
+		WindowBytes: min(n.shares().Total/16, 512<<20), Log: n.log, FS: n.machine.FS, Dir: n.cfg.Dir})
 	g.start("cache fills", leavePhase, n.cache.Run)
 	n.metrics.MustRegister(n.cache.Metrics())
 }

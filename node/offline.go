@@ -26,7 +26,7 @@ func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use 
 		return ais.Errorf(ais.NotFound, "no node has run on %s: %w", cfg.Dir, err)
 	}
 	if s.AsOwner {
-		if err := nodedir.BecomeOwner(cfg.Dir, cfg.Mountpaths); err != nil {
+		if err := nodedir.BecomeOwner(cfg.Dir, cfg.allMountpaths()); err != nil {
 			return err
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/ais/ais/internal/cluster/statecopy"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/internal/redundancy/standing"
-	"github.com/ais/ais/internal/request/aistore"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/users"
 	"github.com/ais/ais/target"
@@ -47,8 +46,6 @@ func (n *node) open(g *group) error {
 		Local: func() error { return n.local.Ready("", "", true) }, Reachable: func() bool { return len(n.journals.Journals()) > 0 }})
 	g.start("progress of repairs", leavePhase, n.redundancy.Run)
 	g.start("end of decommissions", leavePhase, n.redundancy.Release)
-	n.scratch = aistore.NewScratch(n.machine.FS, n.cfg.Dir)
-	g.start("unflushed appends", storePhase, n.scratch.Run)
 	return n.openDoors(n.configured())
 }
 
@@ -156,9 +153,9 @@ func (n *node) openObjects(g *group) (err error) {
 	if t != nil {
 		// From here on it is Run that closes the stores. The parts of leavePhase end before it does.
 		g.start("target", storePhase, t.Run)
-		g.start("disk health", leavePhase, func(ctx context.Context) error {
-			return n.disks.CheckHealth(ctx, t, n.metrics, n.replica.StandingChanged)
-		})
+		g.start("disk health", controlPhase, func(ctx context.Context) error { return n.disks.CheckHealth(ctx, t, n.metrics, g.ctx.Done()) })
+		g.start("hung disks", leavePhase, func(ctx context.Context) error { return n.disks.WatchHangs(ctx, t, n.replica.StandingChanged) })
+		g.start("slow disks", leavePhase, func(ctx context.Context) error { return n.disks.RelieveSlowDisks(ctx, t) })
 		g.start("mountpaths of coded sets", leavePhase, func(ctx context.Context) error { return n.shards.Follow(ctx, t) })
 		g.start("coded sets", leavePhase, n.shards.Sets.Run)
 		g.start("target status", controlPhase, n.standing.FollowTarget)
@@ -170,6 +167,7 @@ func (n *node) openObjects(g *group) (err error) {
 		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, t, n.machine.FS, n.cfg.Dir) })
 		g.start("weight of the target", leavePhase, func(ctx context.Context) error { return n.disks.KeepShare(ctx, t) })
 		g.start("space of the target", leavePhase, func(ctx context.Context) error { return n.disks.WatchSpace(ctx, t, n.replica.StandingChanged) })
+		g.start("tables of members", leavePhase, n.tables.Run)
 		g.start("removed buckets", leavePhase, n.dispatch.DropRemovedBuckets)
 	}
 	g.start("lease", leavePhase, n.leave)

@@ -44,6 +44,7 @@ import (
 	"github.com/ais/ais/internal/request/frontend"
 	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/member"
+	"github.com/ais/ais/internal/request/member/tablestore"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/routing"
 	"github.com/ais/ais/internal/request/share"
@@ -211,6 +212,7 @@ type node struct {
 	everywhere *everywhere.Store
 	batches    *batch.Service
 	members    *member.Tables
+	tables     *tablestore.Store
 	people     *users.Directory
 	buckets    *control.Buckets
 	emptiness  *buckets.Emptiness

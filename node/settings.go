@@ -138,6 +138,11 @@ func directSettings() []Setting {
 				c.Mountpaths = v
 				return nil
 			}},
+		{Name: "capacity-mountpath", Usage: "directory on a disk of the capacity pool, which holds only erasure-coded shards; may be repeated", Repeated: true,
+			apply: func(c *Config, v []string) error {
+				c.CapacityMountpaths = v
+				return nil
+			}},
 		{Name: "index-dir", Usage: "existing directory on a fast device for the indexes of all mountpaths (default: each index is on its mountpath)",
 			apply: text(func(c *Config) *string { return &c.IndexDir })},
 		{Name: "memory", Usage: "memory budget of the node, such as 4GiB (default: 3/4 of the cgroup's limit, or else half of the machine's memory)",

@@ -14,6 +14,8 @@ import (
 
 // openTarget opens the stores on the disks, and replays what the last life has left behind.
 func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
+	stopWatching := n.disks.WatchStart(ctx)
+	defer stopWatching()
 	if err := n.disks.Weigher.Spread(ctx); err != nil {
 		return nil, err
 	}
@@ -42,11 +44,12 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Clock:       n.machine.Boot,
 		Latest:      n.state.Time.Latest,
 		Earliest:    n.state.Time.Earliest,
-		Accuse:      n.replica.Accuse,
+		Accuse:      n.accuse,
 		Reborn:      n.standing.Reborn,
 		Bereft:      n.group.fail,
 		Filling:     n.dispatch.Filling,
 		Resilvering: n.dispatch.Resilvering,
+		AwaitRoom:   n.shards.AwaitRoom,
 		Vacant:      n.shards.Sets.Empty,
 		WentBack: func(p *mountpath.Path) bool {
 			return n.standing.Restores.WentBack(restore.Mountpath{ID: p.ID, FS: p.FS, Dir: p.Data()})
@@ -73,6 +76,13 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 	n.standing.Attach(t, n.shards.Sets)
 	n.applied(n.replica.View()) // it may have moved on meanwhile
 	return t, nil
+}
+
+// accuse implements target.Options.Accuse.
+func (n *node) accuse(id ais.NodeID) {
+	if !n.disks.Stopped() {
+		n.replica.Accuse(id)
+	}
 }
 
 // holds is the target of this node.

@@ -2,8 +2,8 @@ package proxy
 
 import (
 	"context"
-	"errors"
-	"net"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -11,60 +11,76 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 )
 
+// These multiply Limits.Doubt.
 const (
-	// probePatience multiplies Limits.Doubt for the time in which a former home must answer a probe.
-	probePatience = 3
-	// probesMissedMax is how many probes in a row it may miss. An overloaded node misses some.
-	probesMissedMax = 4
+	// frozenAfter is how long a node must have been silent when the map replaces it. One that is stopping has just asked
+	// for that map.
+	frozenAfter = 2
+	// stoppingPatience is how long any other former home may be silent. It may be overloaded.
+	stoppingPatience = 12
 )
 
 // doWatched is Gateway.do, but gives up on a node that the map has replaced and that is silent. A frozen machine keeps
 // its connections open, and a client that is kept alive has no timeout of its own. The map alone does not tell:
 // a node that is stopping finishes its uploads and copies after it was marked down.
-func (p *passage) doWatched(a *attempt, home Home, req *fasthttp.Request, resp *fasthttp.Response) error {
+//
+// A request is repeatable if giving it up costs the client nothing.
+func (p *passage) doWatched(a *attempt, to Home, repeatable bool, req *fasthttp.Request, resp *fasthttp.Response) error {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(a.ctx))
 	ended := make(chan struct{})
-	timer := time.AfterFunc(probePatience*p.g.config.Limits.Doubt, func() {
+	timer := time.AfterFunc(p.g.config.Limits.Doubt/4, func() {
 		defer close(ended)
-		for missed := 0; missed < probesMissedMax; {
-			if p.replaced(home) && p.g.silent(ctx, home) {
-				missed++
-				continue
-			}
-			missed = 0
-			if flow.Sleep(ctx, probePatience*p.g.config.Limits.Doubt) != nil {
-				return
-			}
+		if p.awaitFreeze(ctx, to, repeatable) {
+			a.cancel()
 		}
-		a.cancel()
 	})
 	defer func() {
 		if cancel(); !timer.Stop() {
 			<-ended
 		}
 	}()
-	return p.g.do(a.ctx, home, req, resp)
-}
-
-func (p *passage) replaced(home Home) bool {
-	now, ok := decide(p.g.config.Places, &p.subject)
-	return !ok || now.Node != home.Node || now.Doubtful
-}
-
-// silent reports whether a node lets a probe time out. The probe is not marked as forwarded, so a live node refuses it.
-func (g *Gateway) silent(ctx context.Context, node Home) bool {
-	probe, cancel := context.WithTimeout(ctx, probePatience*g.config.Limits.Doubt)
-	defer cancel()
-	var req fasthttp.Request
-	var resp fasthttp.Response
-	req.SetRequestURI("/")
-	req.Header.SetHost(node.Cluster)
-	resp.StreamBody = true
-	err := g.config.Do(probe, node, &req, &resp)
+	err := p.g.do(a.ctx, to, req, resp)
 	if err == nil {
-		_ = resp.CloseBodyStream() // any reply will do
+		p.g.silences.answered(to.Node)
+	}
+	return err
+}
+
+// awaitFreeze reports true once a node is to be given up, and false when ctx ends.
+func (p *passage) awaitFreeze(ctx context.Context, node Home, repeatable bool) bool {
+	var probing sync.WaitGroup
+	defer probing.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	doubt := p.g.config.Limits.Doubt
+	wasReplaced := false
+	for {
+		if p.g.silences.beginProbe(node.Node, doubt/2) {
+			probing.Go(func() { p.g.probe(ctx, node) })
+		}
+		if flow.Sleep(ctx, doubt/4) != nil {
+			return false
+		}
+		patience := frozenAfter * doubt
+		switch {
+		case repeatable:
+			patience = doubt / 4
+		case wasReplaced:
+			patience = stoppingPatience * doubt
+		}
+		wasReplaced = p.replaced(node)
+		if wasReplaced && p.g.silences.of(node.Node) >= patience {
+			return true
+		}
+	}
+}
+
+// replaced reports whether the map no longer has a node as a live replica of the key.
+func (p *passage) replaced(node Home) bool {
+	serves := func(h Home) bool { return h.Node == node.Node && !h.Doubtful }
+	home, ok := decide(p.g.config.Places, &p.subject)
+	if ok && serves(home) {
 		return false
 	}
-	timeout, ok := errors.AsType[net.Error](err)
-	return ctx.Err() == nil && (probe.Err() != nil || ok && timeout.Timeout())
+	return !slices.ContainsFunc(p.g.config.Places.Copies(p.subject.bucket, p.subject.name), serves)
 }

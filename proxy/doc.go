@@ -53,7 +53,8 @@
 // thinks, or a request is held, nobody watches the client's connection: Config.Answer and Config.Hold bound it.
 //
 // Goroutines: a request is served by that of its connection; a read that several nodes may answer has one for
-// each that is asked, which have ended when the answer is given; a slow write has one that probes its home.
-// Locks: doubts.mu guards the nodes in doubt, and keepBudget.mu a count; they are held
+// each that is asked, which have ended when the answer is given; a slow request has one that watches its node,
+// and one of those that wait for a node probes it.
+// Locks: doubts.mu guards the nodes in doubt, silences.mu those that are probed, and keepBudget.mu a count; they are held
 // for nothing else. Nothing here survives a crash, and nothing needs to.
 package proxy

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"net/netip"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -69,6 +70,9 @@ type Config struct {
 	TicketKey func() []byte
 	// BindsTickets reports whether all nodes verify the tickets of auth.TicketKeyOf. It may be nil.
 	BindsTickets func() bool
+	// SDKAddress returns this node's public address if all nodes take redirected reads of AIStore's SDK, and otherwise "".
+	// It may be nil.
+	SDKAddress func() string
 
 	Limits Limits
 	Log    *slog.Logger
@@ -110,8 +114,10 @@ type Gateway struct {
 	slots   chan struct{} // one per request of a known client that waits
 	others  chan struct{} // the same for all who are not known
 
-	keep   keepBudget
-	doubts doubts
+	keep     keepBudget
+	doubts   doubts
+	silences silences
+	reach    reach
 }
 
 // New makes a gateway. It starts nothing.
@@ -127,6 +133,7 @@ func New(c Config) (*Gateway, error) {
 	}
 	g := &Gateway{config: c, metrics: newMetrics(), slots: make(chan struct{}, l.Held),
 		others: make(chan struct{}, l.Strangers)}
+	g.reach.clients = map[netip.Addr]*clientReach{}
 	return g, nil
 }
 
@@ -134,8 +141,12 @@ func New(c Config) (*Gateway, error) {
 func (g *Gateway) Metrics() prometheus.Collector { return g.metrics }
 
 // S3 and API are the doors of the public port.
-func (g *Gateway) S3(ctx *fasthttp.RequestCtx)  { g.serve(ctx, doorS3) }
-func (g *Gateway) API(ctx *fasthttp.RequestCtx) { g.serve(ctx, doorAPI) }
+func (g *Gateway) S3(ctx *fasthttp.RequestCtx) { g.serve(ctx, doorS3) }
+func (g *Gateway) API(ctx *fasthttp.RequestCtx) {
+	if !g.continueTrial(ctx) {
+		g.serve(ctx, doorAPI)
+	}
+}
 
 func (g *Gateway) serve(ctx *fasthttp.RequestCtx, d door) {
 	if home, ok := g.config.Places.Sole(); ok && home.Node == g.config.Self && g.config.Ready("", "", true) == nil {

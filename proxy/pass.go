@@ -62,7 +62,7 @@ func (p *passage) passOn(home Home) (answered bool) {
 			req.Header.Set("Expect", "100-continue")
 		}
 	}
-	err := p.doWatched(a, home, req, resp)
+	err := p.doWatched(a, home, p.safe() && p.subject.named(), req, resp)
 	a.answered()
 	fasthttp.ReleaseRequest(req)
 	if err != nil {
@@ -116,7 +116,8 @@ func (p *passage) asksFirst(home Home) bool {
 	}
 	limits := &p.g.config.Limits
 	long := size < 0 || size > limits.AskBytes || size > int64(limits.KeepBytes) && !p.keepsAll()
-	return long || p.receives() || home.Doubtful || p.g.doubted(home.Node)
+	unsure := home.Doubtful || p.g.doubted(home.Node) || p.g.silences.of(home.Node) > 0
+	return long || p.receives() || unsure
 }
 
 // ask asks a home whether it would serve the request.
@@ -130,7 +131,7 @@ func (p *passage) ask(home Home) (good bool, err error) {
 	req.Header.SetContentLength(0)
 	resp.StreamBody = true
 	p.g.metrics.asked.Inc()
-	if err := p.doWatched(a, home, req, resp); err != nil {
+	if err := p.doWatched(a, home, true, req, resp); err != nil {
 		p.g.noteError(home.Node, err)
 		return false, err
 	}

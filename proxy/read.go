@@ -113,7 +113,7 @@ func (p *passage) passOne(ctx context.Context, to Home, whole *fasthttp.Request)
 	whole.Header.CopyTo(&req.Header)
 	a := &attempt{}
 	a.ctx, a.cancel = context.WithCancel(ctx)
-	if err := p.doWatched(a, to, req, resp); err != nil {
+	if err := p.doWatched(a, to, true, req, resp); err != nil {
 		fasthttp.ReleaseResponse(resp)
 		if ctx.Err() == nil { // else another has answered
 			p.g.noteError(to.Node, err)

@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"github.com/valyala/fasthttp"
@@ -29,27 +30,36 @@ func (p *passage) redirect(home Home) bool {
 	if binds := p.g.config.BindsTickets; binds != nil && binds() {
 		key = auth.TicketKeyOf(key, identity.User.KeyFingerprint(identity.AccessKey))
 	}
+	if hasParameter(query, parameterProvider) {
+		var reachable bool
+		query, reachable = p.sdkQuery(home, query)
+		if !reachable {
+			return false
+		}
+	}
 
 	ticket, err := auth.NewTicket(key, identity.AccessKey, p.ctx.Method(), path, query, front.Began(p.ctx))
 	if err != nil {
 		return false
 	}
+	if len(query) > 0 {
+		query = append(bytes.Clone(query), '&')
+	}
+	p.g.sendRedirect(p.ctx, home.Public, path, slices.Concat(query, []byte(auth.TicketParameter+"="+ticket)))
+	return true
+}
+
+// sendRedirect sends a client to the public address of a node. The query has a ticket.
+func (g *Gateway) sendRedirect(ctx *fasthttp.RequestCtx, address string, path, query []byte) {
 	scheme := "http://"
-	if front.ChannelOf(p.ctx) == front.ChannelEncrypted {
+	if front.ChannelOf(ctx) == front.ChannelEncrypted {
 		scheme = "https://" // the public ports of a cluster are alike
 	}
-	location := append([]byte(scheme+home.Public), path...)
-	location = append(location, '?')
-	if len(query) > 0 {
-		location = append(append(location, query...), '&')
-	}
-	location = append(location, auth.TicketParameter+"="+ticket...)
-	p.ctx.Response.SetStatusCode(fasthttp.StatusTemporaryRedirect)
-	p.ctx.Response.Header.SetBytesV("Location", location)
-	p.ctx.Response.Header.Set("Cache-Control", "no-store") // the ticket stands for the client
-	p.g.metrics.redirect.Inc()
-	front.SetOperation(p.ctx, "redirect")
-	return true
+	ctx.Response.SetStatusCode(fasthttp.StatusTemporaryRedirect)
+	ctx.Response.Header.SetBytesV("Location", slices.Concat([]byte(scheme+address), path, []byte("?"), query))
+	ctx.Response.Header.Set("Cache-Control", "no-store") // the ticket stands for the client
+	g.metrics.redirect.Inc()
+	front.SetOperation(ctx, "redirect")
 }
 
 // followsRedirect reports whether the client can be expected to follow a redirect to another node.
@@ -66,8 +76,11 @@ func (p *passage) followsRedirect() bool {
 		if name == auth.TicketParameter {
 			return false // it has followed a redirect
 		}
-		if name == "provider" {
-			return false // an AIStore client may repeat its token beside the ticket, and two credentials are refused
+		if name == TrialParameter {
+			return false // the ticket would vouch for an address that the client has chosen
+		}
+		if name == parameterProvider && !p.isDirectSDKRead() {
+			return false
 		}
 		if name != "redirect" {
 			continue

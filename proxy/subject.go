@@ -82,7 +82,15 @@ func apiSubject(h *head) subject {
 		return subject{}
 	}
 	switch string(h.method) {
-	case "GET", "HEAD", "PUT", "DELETE":
+	case "GET", "HEAD", "DELETE":
+	case "PUT":
+		if to, ok := copyDestination(h.query); ok {
+			return to
+		}
+	case "POST", "PATCH":
+		if !hasParameter(h.query, parameterProvider) {
+			return subject{}
+		}
 	default:
 		return subject{}
 	}
@@ -92,6 +100,22 @@ func apiSubject(h *head) subject {
 		return subject{}
 	}
 	return subject{bucket: string(bucket), name: name}
+}
+
+// parameterProvider is in every request of an AIStore client about an object.
+const parameterProvider = "provider"
+
+// copyDestination reads AIStore's object_to=PROVIDER/NAMESPACE/BUCKET/KEY. The path of such a request is the source.
+func copyDestination(query []byte) (subject, bool) {
+	if !bytes.Contains(query, []byte(parameterProvider)) {
+		return subject{}, false
+	}
+	values, _ := url.ParseQuery(string(query)) // whoever answers refuses a malformed query
+	to := strings.SplitN(values.Get("object_to"), "/", 4)
+	if len(to) < 4 || to[2] == "" || !values.Has(parameterProvider) || ais.CheckName(to[3]) != nil {
+		return subject{}, false
+	}
+	return subject{bucket: to[2], name: to[3], copies: true}, true
 }
 
 // parameters gives the names of a query, decoded, with their values as sent.

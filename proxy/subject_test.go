@@ -66,19 +66,21 @@ func TestSubjectsOfS3(t *testing.T) {
 
 func TestSubjectsOfREST(t *testing.T) {
 	for line, want := range map[string]subject{
-		"GET h /v1/objects/bbb/a/b":           {bucket: "bbb", name: "a/b"},
-		"PUT h /v1/objects/bbb/a%2Fb?x=y":     {bucket: "bbb", name: "a/b"},
-		"HEAD h /v1/objects/bbb//x":           {bucket: "bbb", name: "/x"},
-		"POST h /v1/objects/bbb/n":            {},
-		"GET h /v1/objects/bbb":               {},
-		"GET h /v1/objects/bbb/":              {},
-		"GET h /v1/objects/bbb/%zz":           {},
-		"GET h /v1/buckets/bbb/objects?limit": {},
-		"DELETE h /v1/buckets/bbb?force=true": {},
-		"GET h /v1/buckets/bbb":               {},
-		"PATCH h /v1/buckets/bbb":             {},
-		"GET h /v1/buckets":                   {},
-		"GET h /v1/cluster":                   {},
+		"GET h /v1/objects/bbb/a/b":                                         {bucket: "bbb", name: "a/b"},
+		"PUT h /v1/objects/bbb/a%2Fb?x=y":                                   {bucket: "bbb", name: "a/b"},
+		"HEAD h /v1/objects/bbb//x":                                         {bucket: "bbb", name: "/x"},
+		"POST h /v1/objects/bbb/n":                                          {},
+		"POST h /v1/objects/bbb/n?provider=ais":                             {bucket: "bbb", name: "n"},
+		"PUT h /v1/objects/bbb/n?provider=ais&object_to=ais/@%23/ccc/a+b/c": {bucket: "ccc", name: "a b/c", copies: true},
+		"GET h /v1/objects/bbb":                                             {},
+		"GET h /v1/objects/bbb/":                                            {},
+		"GET h /v1/objects/bbb/%zz":                                         {},
+		"GET h /v1/buckets/bbb/objects?limit":                               {},
+		"DELETE h /v1/buckets/bbb?force=true":                               {},
+		"GET h /v1/buckets/bbb":                                             {},
+		"PATCH h /v1/buckets/bbb":                                           {},
+		"GET h /v1/buckets":                                                 {},
+		"GET h /v1/cluster":                                                 {},
 	} {
 		h := headOf(line, "")
 		if got := apiSubject(&h); got != want {

@@ -94,11 +94,11 @@ func (r *request) openSource(withTags bool) (copySource, ais.ObjectReader, error
 	return src, reader, nil
 }
 
-// openLatest opens the source of a copy. A backend must not get an outdated copy of it, which could replace the newer object.
+// openLatest opens the source of a copy. A cached bucket asks its backend, because the client may delete the source next.
 // A range of a source that turns out to be outdated fails, because the client may have chosen it by the outdated size.
 func (r *request) openLatest(on gate.Resource) (_ ais.ObjectReader, err error) {
 	var known *ais.Object
-	latest := on.Bucket.Cached() && r.bucket.Cached()
+	latest := on.Bucket.Cached()
 	if latest && r.hasHeader(headerCopyRange) {
 		if known, err = r.caller.Stat(gate.GetObject, on); err != nil {
 			return nil, err

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/jobs/sitelink"
 	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/internal/request/gate"
 )
@@ -90,6 +91,9 @@ func (r *request) judge() (err error) {
 	}
 	if !r.h.ownedAsExpected(r.bucket, r.peek(headerExpectedOwner)) {
 		return fail(codeAccessDenied)
+	}
+	if r.identity.Kind == auth.Header && !r.identity.Version2 { // nobody but the key's holder has chosen the query
+		sitelink.Admit(gate.Arrivals{Caller: r.caller}, r.bucket, r.arg(sitelink.PolicyParameter))
 	}
 	if r.op.action == "" && r.identity.User == nil {
 		// Whoever is nobody learns from one answer, not from one for each object, that nothing is public here.

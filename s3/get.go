@@ -124,7 +124,7 @@ func (r *request) headObject() error {
 		return err
 	}
 	on := r.on(v)
-	if err := r.caller.BeforeMove(&on); err != nil {
+	if err := r.caller.BeforeHead(on); err != nil {
 		return err
 	}
 	var o *ais.Object

@@ -48,6 +48,7 @@ func (r *request) putObject() error {
 	defer encryption.end()
 	r.body.begin(r, want, ais.ChecksumCRC64NVME) // as AWS does, where the client has none
 	encryption.declare(&attributes)
+	copy(attributes.ETag.Sum[:], want.md5) // a cached bucket passes it on
 	o, err := r.caller.Put(&ais.PutRequest{
 		Bucket:    r.bucket,
 		Name:      r.address.key,

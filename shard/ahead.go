@@ -24,8 +24,9 @@ type readAhead struct {
 	loaded   disk.Range // the newest load
 }
 
-// load prepares a read of a file.
-func (a *readAhead) load(h disk.File, class disktime.Class, read disk.Range) {
+// load prepares a read of a shard, whose open file is h.
+func (f *Folder) load(one *file, h disk.File, class disktime.Class, read disk.Range) {
+	a := &one.ahead
 	wanted, probe := a.plan(class, read)
 	if wanted.Size == 0 || disk.Cached(h, probe) && disk.Cached(h, read.Off+read.Size-1) {
 		return
@@ -37,7 +38,11 @@ func (a *readAhead) load(h disk.File, class disktime.Class, read disk.Range) {
 	if wanted.Off+wanted.Size+restMax > size {
 		wanted.Size = size - wanted.Off
 	}
-	disk.Load(h, wanted)
+	if class == disktime.Client {
+		disk.Load(h, wanted)
+	} else {
+		f.sweepers[class].load(one, disk.Part{File: h, Range: wanted})
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.loaded = wanted
@@ -53,8 +58,8 @@ func (a *readAhead) plan(class disktime.Class, read disk.Range) (wanted disk.Ran
 	to := end
 	if class == disktime.Client {
 		to += min(aheadFactor*a.follow(read), aheadMax)
-	} else if read.Size > bulkRead || read.Size == 0 && class == disktime.Move {
-		// It goes through the whole shard, but not strictly in order. A move begins by asking for the header.
+	} else if read.Size > bulkRead || read.Size == 0 && class != disktime.Upkeep {
+		// It goes through the whole shard, but not strictly in order. A repair announces that with an empty read.
 		from -= (from - HeaderSize) % backgroundRun
 		to = max(end, from+backgroundRun)
 	}

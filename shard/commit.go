@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
 )
 
@@ -51,12 +52,12 @@ type commit struct {
 	done chan struct{} // closed when err is final
 }
 
-// submit returns when the shard is durable under its temporary name, and verified.
+// submit returns when the shard is durable under its final name.
 func (c *committer) submit(ctx context.Context, w *Writer) error {
 	own := &commit{Writer: w, ctx: ctx, done: make(chan struct{})}
 	if !w.unread && w.header.Size > backgroundRun { // a group would wait long for it to be read back
 		w.arrive()
-		commitGroup([]*commit{own}, 1)
+		commitGroup(group{own}, 1)
 		return own.err
 	}
 	c.mu.Lock()
@@ -85,11 +86,11 @@ func (c *committer) lead(own *commit) {
 		writesAtOnce = 1
 	}
 	c.mu.Lock()
-	group := c.waiting
+	members := c.waiting
 	c.waiting = nil
 	c.mu.Unlock()
 	copy(c.syncs[1:], c.syncs[:])
-	c.syncs[0] = commitGroup(group, writesAtOnce)
+	c.syncs[0] = commitGroup(members, writesAtOnce)
 }
 
 // linger waits for further shards, for each as long as three syncs take: it would share this one, and those of its
@@ -114,31 +115,83 @@ func (c *committer) size() int {
 }
 
 // commitGroup takes shards of one folder through each step together. They become neighbours on the disk, which writes
-// them in one pass, commits its journal once, and reads them back in one pass. It returns how long the sync took.
-func commitGroup(group []*commit, writesAtOnce int) (synced time.Duration) {
-	step := func(atOnce int, do func(*commit) error) {
-		flow.All(atOnce, group, func(_ int, c *commit) {
-			if c.err == nil {
-				c.err = do(c)
-			}
-		})
+// them in one pass, and commits its journal for all at once. It returns how long the sync of their contents took.
+func commitGroup(g group, writesAtOnce int) (synced time.Duration) {
+	g.step(1, (*commit).allocate)
+	g.step(writesAtOnce, (*commit).writeRest)
+	if slices.ContainsFunc(g, func(c *commit) bool { return !c.ofNewSet }) {
+		synced = g.syncThenName()
+	} else {
+		synced = g.nameThenSync()
 	}
-	step(1, (*commit).allocate)
-	step(writesAtOnce, (*commit).writeRest)
-	f := group[0].folder
-	began := time.Now()
-	var naming sync.WaitGroup
-	var unnamed error
-	naming.Go(func() { unnamed = diskError(f.dir, f.opt.FS.SyncDir(f.dir)) })
-	step(flow.Unlimited, func(c *commit) error { return diskError(c.name, c.handle.Sync()) })
-	naming.Wait()
-	synced = time.Since(began)
-	for _, c := range group {
-		c.err = cmp.Or(c.err, unnamed)
-		if c.err == nil && !c.unread {
-			c.err = c.readBack(c.ctx)
-		}
+	for _, c := range g {
 		close(c.done)
 	}
 	return synced
 }
+
+// group is the shards of one commit.
+type group []*commit
+
+// syncThenName never leaves an incomplete file under the name of a shard.
+func (g group) syncThenName() (synced time.Duration) {
+	began := time.Now()
+	g.step(flow.Unlimited, (*commit).sync)
+	synced = time.Since(began)
+	g.step(1, (*commit).readBack)
+	g.step(1, (*commit).rename)
+	g.fail(g[0].folder.syncNames())
+	return synced
+}
+
+// nameThenSync saves a commit of the journal. A crash during it may leave a shard incomplete.
+func (g group) nameThenSync() (synced time.Duration) {
+	g.step(1, (*commit).rename)
+	began := time.Now()
+	unnamed := make(chan error, 1)
+	go func() { unnamed <- g[0].folder.syncNames() }()
+	g.step(flow.Unlimited, (*commit).sync)
+	g.fail(<-unnamed)
+	synced = time.Since(began)
+	g.step(1, (*commit).readBack)
+	return synced
+}
+
+// step does something with the shards that have not failed.
+func (g group) step(atOnce int, do func(*commit) error) {
+	flow.All(atOnce, g, func(_ int, c *commit) {
+		if c.err == nil {
+			c.err = do(c)
+		}
+	})
+}
+
+// fail fails all shards, unless err is nil.
+func (g group) fail(err error) {
+	for _, c := range g {
+		c.err = cmp.Or(c.err, err)
+	}
+}
+
+func (c *commit) sync() error { return diskError(c.name, c.handle.Sync()) }
+
+func (c *commit) readBack() error {
+	if c.unread {
+		return nil
+	}
+	if err := verify(c.direct, &c.header, func(int64) error { return c.ctx.Err() }); err != nil {
+		return ais.Errorf(ais.KindOf(err), "%s: read back: %w", c.name, err)
+	}
+	return nil
+}
+
+func (c *commit) rename() error {
+	final := c.folder.name(c.header.Volume)
+	if err := c.folder.opt.FS.Rename(c.name, final); err != nil {
+		return diskError(c.name, err)
+	}
+	c.name = final
+	return nil
+}
+
+func (f *Folder) syncNames() error { return diskError(f.dir, f.opt.FS.SyncDir(f.dir)) }

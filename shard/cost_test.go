@@ -17,12 +17,19 @@ import (
 )
 
 // finishTogether has n shards arrive while a commit is in progress, and returns the results of their Finish.
-func finishTogether(t *testing.T, f *Folder, n int, body []byte, meanwhile func()) []error {
+func finishTogether(t *testing.T, f *Folder, n int, body []byte, ofNewSet bool, meanwhile func()) []error {
 	f.committers[disktime.Client].turn <- struct{}{}
 	errs := make([]error, n)
 	var writers sync.WaitGroup
 	for i := range n {
-		writers.Go(func() { errs[i] = tryWrite(t.Context(), f, nth(i), body) })
+		w, err := f.Create(nth(i), int64(len(body)))
+		if err != nil || w.Write(body) != nil {
+			t.Fatalf("cannot begin shard %d: %v", i, err)
+		}
+		if ofNewSet {
+			w.OfNewSet()
+		}
+		writers.Go(func() { errs[i] = w.Finish(t.Context()) })
 		synctest.Wait()
 	}
 	meanwhile()
@@ -46,7 +53,7 @@ func durableFolder(t *testing.T) (*disk.Mem, *Folder) {
 
 // trace records the operations of a disk that move its head, a letter for each.
 func trace(m *disk.Mem) *bytes.Buffer {
-	letters := map[disk.OpKind]string{disk.OpPreallocate: "a", disk.OpWrite: "w", disk.OpSync: "s", disk.OpSyncDir: "s", disk.OpRead: "r"}
+	letters := map[disk.OpKind]string{disk.OpPreallocate: "a", disk.OpWrite: "w", disk.OpSync: "s", disk.OpSyncDir: "s", disk.OpRead: "r", disk.OpRename: "n"}
 	var mu sync.Mutex
 	var seen bytes.Buffer
 	m.SetHook(func(op disk.Op) error {
@@ -58,18 +65,23 @@ func trace(m *disk.Mem) *bytes.Buffer {
 	return &seen
 }
 
-// Syncs with no write between them share one commit of the filesystem's journal.
+// Syncs with no change between them share one commit of the filesystem's journal.
 func TestShardsThatFinishTogetherShareOnePass(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		m, f := durableFolder(t)
-		seen := trace(m)
-		if err := errors.Join(finishTogether(t, f, 4, make([]byte, 2<<20+Align), func() {})...); err != nil {
-			t.Fatal(err)
-		}
-		if want := "aaaa" + "wwwwwwww" + "sssss" + "rrrr"; seen.String() != want {
-			t.Errorf("got the operations %s, want %s", seen, want)
-		}
-	})
+	for ofNewSet, want := range map[bool]string{
+		false: "aaaa" + "wwwwwwww" + "ssss" + "rrrr" + "nnnn" + "s",
+		true:  "aaaa" + "wwwwwwww" + "nnnn" + "sssss" + "rrrr",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			m, f := durableFolder(t)
+			seen := trace(m)
+			if err := errors.Join(finishTogether(t, f, 4, make([]byte, 2<<20+Align), ofNewSet, func() {})...); err != nil {
+				t.Fatal(err)
+			}
+			if seen.String() != want {
+				t.Errorf("new set %t: got the operations %s, want %s", ofNewSet, seen, want)
+			}
+		})
+	}
 }
 
 func TestGroupWaitsOnlyWhereSyncsAreExpensive(t *testing.T) {
@@ -113,7 +125,7 @@ func TestLargeShardIsWrittenAndVerifiedInRuns(t *testing.T) {
 	seen := trace(m)
 	body := random(1, 2*clientRun+Align)
 	write(t, f, nth(0), body)
-	if want := "a" + "www" + "ss" + "rrr"; seen.String() != want {
+	if want := "a" + "www" + "s" + "rrr" + "ns"; seen.String() != want {
 		t.Errorf("got the operations %s, want %s", seen, want)
 	}
 	got := make([]byte, len(body))
@@ -150,11 +162,16 @@ func TestUnwrittenShardHoldsItsSpace(t *testing.T) {
 }
 
 func TestCrashAnywhereInAGroup(t *testing.T) {
+	t.Run("copies", func(t *testing.T) { crashAnywhereInAGroup(t, false) })
+	t.Run("new sets", func(t *testing.T) { crashAnywhereInAGroup(t, true) })
+}
+
+func crashAnywhereInAGroup(t *testing.T, ofNewSet bool) {
 	synctest.Test(t, func(t *testing.T) {
 		body := random(1, BlockSize+Align)
 		for allowed, finished := int64(0), false; !finished; allowed++ {
 			m, f := durableFolder(t)
-			errs := finishTogether(t, f, 3, body, func() {
+			errs := finishTogether(t, f, 3, body, ofNewSet, func() {
 				_, first := m.Ops()
 				m.SetHook(func(op disk.Op) error {
 					if op.Change > first+allowed {
@@ -167,15 +184,14 @@ func TestCrashAnywhereInAGroup(t *testing.T) {
 			m.SetHook(nil)
 			for seed, mode := range []disk.CrashMode{disk.LoseAll, disk.KeepAll, disk.Random, disk.Random, disk.Random} {
 				rng := rand.New(rand.NewPCG(uint64(allowed), uint64(seed)))
-				left := m.Clone().Crash(rng, mode)
-				found := openOn(t, left).List()
-				after := openOn(t, left.Crash(rng, disk.LoseAll))
-				for i, err := range errs {
-					if err != nil && !slices.Contains(found, nth(i)) {
-						continue
-					}
-					if err := after.Verify(t.Context(), nth(i), nil); err != nil {
-						t.Fatalf("crash %v after %d changes: shard %d was finished or found: %v", mode, allowed, i, err)
+				for _, left := range []*disk.Mem{m.Clone().Crash(rng, mode), m.Clone()} { // the power, or only the process
+					found := openOn(t, left).List()
+					after := openOn(t, left.Crash(rng, disk.LoseAll))
+					for i, err := range errs {
+						vouched := err == nil || !ofNewSet && slices.Contains(found, nth(i))
+						if err := after.Verify(t.Context(), nth(i), nil); vouched && err != nil {
+							t.Fatalf("crash %v after %d changes: shard %d was finished or found: %v", mode, allowed, i, err)
+						}
 					}
 				}
 			}
@@ -183,21 +199,24 @@ func TestCrashAnywhereInAGroup(t *testing.T) {
 	})
 }
 
-func TestReadErrorAtAStartRemovesNoShard(t *testing.T) {
-	m, _ := durableFolder(t)
-	m = m.Crash(rand.New(rand.NewPCG(1, 1)), disk.LoseAll)
-	m.SetHook(func(op disk.Op) error {
-		if op.Kind == disk.OpRead {
-			return syscall.EIO
-		}
-		return nil
-	})
-	if openOn(t, m).Len() != 0 {
-		t.Error("a temporary file was accepted unread")
-	}
-	m.SetHook(nil)
-	if openOn(t, m).Len() != 1 {
-		t.Error("the shard is lost")
+// Every release removes temporary files at a start.
+func TestFinishedShardHasItsNameAfterAPowerLoss(t *testing.T) {
+	for _, ofNewSet := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			m, f := durableFolder(t)
+			body := random(1, 2*BlockSize)
+			if err := finishTogether(t, f, 1, body, ofNewSet, func() {})[0]; err != nil {
+				t.Fatal(err)
+			}
+			m = m.Crash(rand.New(rand.NewPCG(1, 1)), disk.LoseAll)
+			if err := m.Corrupt(f.name(nth(0)), HeaderSize, 1); err != nil {
+				t.Fatal(err)
+			}
+			got := make([]byte, BlockSize)
+			if err := openOn(t, m).ReadAt(nth(0), got, HeaderSize+BlockSize); err != nil || !bytes.Equal(got, body[BlockSize:]) {
+				t.Errorf("new set %t: the intact block has other bytes, or %v", ofNewSet, err)
+			}
+		})
 	}
 }
 

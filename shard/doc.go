@@ -7,8 +7,8 @@
 //	Create ─ Write … Write ─ Finish ─▶ <volume id>.shard ─▶ ReadAt, Verify ─▶ Remove
 //	   └───────── <volume id>.tmp ──────────┘
 //
-// What survives a crash: a shard of which Finish has returned nil, whole, under either name. The next start renames the
-// temporary files that are complete, and removes the others. A file of which Finish failed is removed at once.
+// What survives a crash: a shard of which Finish has returned nil, whole, under its final name. The next start removes
+// the temporary files. A file of which Finish failed is removed at once.
 //
 // Every byte that leaves was held to the hash of its block. A shard in which something was found to be damaged stays, for its
 // other blocks may be needed; it is told apart (Damaged), and one of the same id may be written over it.

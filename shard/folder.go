@@ -54,10 +54,12 @@ type Folder struct {
 	uses    atomic.Uint64
 
 	inspected inspected
+	catalog   catalog
 	dirSynced atomic.Bool // the name of dir is durable
 
 	// These are by class, so that no client waits for background work.
 	committers [disktime.Upkeep + 1]*committer
+	sweepers   [disktime.Upkeep + 1]*sweeper
 	collected  [disktime.Upkeep + 1]atomic.Int64 // bytes that writers hold for their next runs
 
 	mu     sync.Mutex // guards what follows
@@ -100,6 +102,7 @@ func Open(o Options) (*Folder, error) {
 	f.scratch.New = func() any { b := make([]byte, BlockSize); return &b }
 	for i := range f.committers {
 		f.committers[i] = newCommitter()
+		f.sweepers[i] = newSweeper()
 	}
 	names, err := o.FS.List(f.dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -110,8 +113,8 @@ func Open(o Options) (*Folder, error) {
 	}
 	for _, name := range names {
 		if strings.HasSuffix(name, writingSuffix) {
-			if err := f.recoverTemporary(name); err != nil {
-				return nil, err
+			if err := o.FS.Remove(path.Join(f.dir, name)); err != nil {
+				return nil, diskError(f.dir, err)
 			}
 			continue
 		}
@@ -119,6 +122,8 @@ func Open(o Options) (*Folder, error) {
 			f.files[v] = &file{}
 		}
 	}
+	_ = f.syncNames() // a process may have died between a rename and its sync; a disk that refuses this can still be read
+	f.loadCatalog()
 	f.loadInspected()
 	return f, nil
 }
@@ -198,7 +203,7 @@ func (f *Folder) Header(v ais.VolumeID) (Header, error) {
 	return f.HeaderAs(disktime.Client, v)
 }
 
-// HeaderAs is Header for a class of work. It asks the disk once for each shard.
+// HeaderAs is Header for a class of work. It asks the disk only if the catalog lacks the size of the body.
 func (f *Folder) HeaderAs(class disktime.Class, v ais.VolumeID) (Header, error) {
 	one, err := f.find(v)
 	if err == nil && one.body.Load() == 0 {

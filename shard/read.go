@@ -27,6 +27,9 @@ func (f *Folder) ReadRawAt(v ais.VolumeID, p []byte, off int64) error {
 
 // ReadAs is ReadAt or ReadRawAt for a class of work. It reads one range into several buffers.
 func (f *Folder) ReadAs(class disktime.Class, v ais.VolumeID, into [][]byte, off int64, verified bool) error {
+	if class != disktime.Client {
+		f.examine(v) // the sweeper needs its age
+	}
 	for {
 		err := f.tryRead(class, v, into, off, verified)
 		if !errors.Is(err, fs.ErrClosed) { // else others were read since, or it was removed, or written anew
@@ -54,7 +57,7 @@ func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, of
 	}
 	h := disk.As(open.File, class)
 	if off >= HeaderSize && off <= SizeMax {
-		one.ahead.load(h, class, disk.Range{Off: off, Size: size})
+		f.load(one, h, class, disk.Range{Off: off, Size: size})
 	}
 	// The header may cost a seek. The checksums of a raw reader identify the bytes, so it needs only the size.
 	if one.body.Load() == 0 || verified && !open.checked.Load() {
@@ -62,8 +65,10 @@ func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, of
 		if err != nil {
 			return failure(ais.KindOf(err), err)
 		}
-		one.body.Store(header.Size)
 		open.checked.Store(true)
+		if one.body.Swap(header.Size) != header.Size {
+			f.addToCatalog(v, one)
+		}
 	}
 	header := f.headerOf(v, one)
 	if off < HeaderSize || off > header.end()-size {

@@ -23,38 +23,38 @@ func (f *Folder) Of(set ais.SetID) (intact, damaged uint32) {
 	return intact, damaged
 }
 
-// Size returns the bytes of a shard's file, or 0 if there is none. It asks the disk once for each shard.
-func (f *Folder) Size(v ais.VolumeID) int64 {
-	f.mu.Lock()
-	one := f.files[v]
-	f.mu.Unlock()
-	if one == nil {
-		return 0
-	}
-	if one.size.Load() == 0 {
-		size, _ := f.opt.FS.Stat(f.name(v)) // Verify reports a file that cannot be read
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		if f.files[v] == one && one.size.CompareAndSwap(0, size) {
-			f.bytes += size
-		}
-	}
-	return one.size.Load()
-}
+// Size returns the bytes of a shard's file, or 0 if there is none. It asks the disk only for a shard that the catalog lacks.
+func (f *Folder) Size(v ais.VolumeID) int64 { return f.examine(v).size.Load() }
 
-// Written returns when a shard was written, in Unix nanoseconds, or 0 if that is not known. It reads none of the file.
-func (f *Folder) Written(v ais.VolumeID) int64 {
+// Written returns when a shard was written, in Unix nanoseconds, or 0 if that is not known. It asks the disk as Size does.
+func (f *Folder) Written(v ais.VolumeID) int64 { return f.examine(v).written.Load() }
+
+// examine returns a shard with its size and age, as far as they can be told. It reads none of the file.
+func (f *Folder) examine(v ais.VolumeID) *file {
 	one, err := f.find(v)
 	if err != nil {
-		return 0
+		return &file{}
 	}
-	if one.written.Load() == 0 {
-		if h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly); err == nil {
-			one.written.Store(disk.Modified(h))
-			_ = h.Close() // it was only read
-		}
+	if one.size.Load() != 0 {
+		return one
 	}
-	return one.written.Load()
+	h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly)
+	if err != nil {
+		return one // Verify reports a file that cannot be read
+	}
+	size, _ := h.Size()
+	one.written.Store(disk.Modified(h))
+	_ = h.Close() // it was only read
+	f.mu.Lock()
+	learned := size > 0 && f.files[v] == one && one.size.CompareAndSwap(0, size)
+	if learned {
+		f.bytes += size
+	}
+	f.mu.Unlock()
+	if learned {
+		f.addToCatalog(v, one)
+	}
+	return one
 }
 
 // Measure makes Bytes complete.
@@ -64,7 +64,7 @@ func (f *Folder) Measure() {
 	}
 }
 
-// Bytes returns the size of the shards that were written or measured since Open. It does not use the disk.
+// Bytes returns the size of the shards that are in the catalog, or were written or measured since Open. It does not use the disk.
 func (f *Folder) Bytes() int64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()

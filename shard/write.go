@@ -30,15 +30,17 @@ const (
 type Writer struct {
 	folder *Folder
 	header Header
-	name   string // while it is written
+	name   string // temporary until the commit renames it
 	handle disk.File
-	at     int64  // bytes of the body that it was given
-	hashes []byte // of their blocks
+	at     int64 // bytes of the body that it was given
+	table  Table // of their blocks
 	ended  bool
 
 	direct   disk.File // the same file, for all but the table
 	class    disktime.Class
 	unread   bool              // Finish does not read the body back
+	ofNewSet bool              // see OfNewSet
+	expected *uint64           // see Expect
 	reserved space.Reservation // until the file is allocated
 	placed   int64             // when the file was allocated, in Unix nanoseconds; 0 before
 	run      run               // collected, and not being written yet
@@ -103,11 +105,6 @@ func (w *Writer) begin(p space.Priority, who string) (err error) {
 		return err
 	}
 	w.reserved.Return(headroom)
-	if w.folder.Has(w.header.Volume) { // on the disk, the damaged shard may still have the temporary name
-		if err := fsys.SyncDir(w.folder.dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return diskError(w.folder.dir, err)
-		}
-	}
 	if err := w.folder.makeDir(); err != nil {
 		return diskError(w.folder.dir, err)
 	}
@@ -137,8 +134,15 @@ func (f *Folder) makeDir() error {
 	return err
 }
 
-// LikeReplica has the body written as the extents of a replica are, for a client that waits: without being read back.
+// LikeReplica has the body written as the extents of a replica are: without being read back.
 func (w *Writer) LikeReplica() { w.unread = true }
+
+// OfNewSet promises that nothing will refer to the shard's set unless Finish succeeds. The file may then get its name
+// before it is durable, which saves a sync. After a crash it may be here, but incomplete.
+func (w *Writer) OfNewSet() { w.ofNewSet = true }
+
+// Expect makes Finish fail as Corrupt, before the shard has a name, unless the body has a checksum.
+func (w *Writer) Expect(checksum uint64) { w.expected = &checksum }
 
 // As sets the class of the writer's disk operations, which is Client otherwise. It must precede Write and Take.
 func (w *Writer) As(class disktime.Class) {
@@ -166,7 +170,7 @@ func (w *Writer) Take(p []byte) error {
 	if w.at == 0 {
 		w.arrive = w.folder.committers[w.class].expect()
 	}
-	w.hashes = appendHashes(w.hashes, p)
+	w.table.Add(p)
 	w.at += size
 	w.run.pieces = append(w.run.pieces, p)
 	w.run.size += size
@@ -241,17 +245,10 @@ func (w *Writer) writeRest() error {
 	if err := w.writeRun(w.takeRun()); err != nil {
 		return err
 	}
-	if _, err := w.handle.WriteAt(appendTail(w.hashes, w.header.Volume), w.header.end()); err != nil {
+	if _, err := w.handle.WriteAt(appendTail(w.table.hashes, w.header.Volume), w.header.end()); err != nil {
 		return diskError(w.name, err)
 	}
 	return diskError(w.name, disk.AwaitWriteback(w.handle, 0, w.header.FileSize()))
-}
-
-func (w *Writer) readBack(ctx context.Context) error {
-	if err := verify(w.direct, &w.header, func(int64) error { return ctx.Err() }); err != nil {
-		return ais.Errorf(ais.KindOf(err), "%s: read back: %w", w.name, err)
-	}
-	return nil
 }
 
 // alignedBuffer returns a buffer for direct I/O, which may go to bufpool afterwards.
@@ -288,6 +285,9 @@ func (w *Writer) finish(ctx context.Context) error {
 	if w.at != w.header.Size {
 		return ais.Errorf(ais.Invalid, "shard %s: %d bytes were written of %d", v, w.at, w.header.Size)
 	}
+	if w.expected != nil && w.table.Checksum(v) != *w.expected {
+		return ais.Errorf(ais.Corrupt, "shard %s has changed in transit: its checksum is not %016x", v, *w.expected)
+	}
 	w.writing.Wait()
 	if w.failed != nil {
 		return w.failed
@@ -310,12 +310,9 @@ func (w *Writer) close() (err error) {
 	return err
 }
 
-// adopt gives a shard that is durable its name. If a crash undoes that, the next start repeats it.
+// adopt adds a shard that is durable to the folder.
 func (f *Folder) adopt(w *Writer) error {
 	v := w.header.Volume
-	if err := f.opt.FS.Rename(w.name, f.name(v)); err != nil {
-		return diskError(w.name, err)
-	}
 	one := &file{}
 	one.size.Store(w.header.FileSize())
 	one.body.Store(w.header.Size)
@@ -329,6 +326,7 @@ func (f *Folder) adopt(w *Writer) error {
 	}
 	w.ended = true
 	f.release(v)
+	f.addToCatalog(v, one)
 	return nil
 }
 
@@ -342,7 +340,11 @@ func (w *Writer) Abort() {
 	w.arrive()
 	w.takeRun()
 	w.reserved.Return(w.header.FileSize())
-	_ = w.close()                      // what was written is not wanted
-	_ = w.folder.opt.FS.Remove(w.name) // if it stays, who writes the shard again removes it, or the next start
-	w.folder.release(w.header.Volume)
+	_ = w.close() // what was written is not wanted
+	f, v := w.folder, w.header.Volume
+	replacedDamaged := w.name == f.name(v) && f.Has(v) // it stays, and still counts as damaged
+	if !replacedDamaged {
+		_ = f.opt.FS.Remove(w.name) // if it stays, who writes the shard again removes it, or the next start
+	}
+	f.release(v)
 }

@@ -98,6 +98,13 @@ func (p *payload) release() {
 	}
 }
 
+func (t *Target) awaitRoom(ctx context.Context, bucket *ais.Bucket, size int64) error {
+	if t.opt.AwaitRoom == nil {
+		return nil
+	}
+	return t.opt.AwaitRoom(ctx, bucket, size)
+}
+
 // read takes a whole body in. size is -1 where it is not known. With stage set it is staged however
 // small it is.
 func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size int64, stage bool) (payload, error) {

@@ -61,8 +61,9 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 		FS: m.Path.FS, Dir: m.Path.Data(), Cluster: t.opt.Disks.Cluster(), Target: t.opt.Disks.Target(), Mountpath: m.Path.ID,
 		Space: m.Path.Space, Clock: t.clock, Slot: t.slotOf, Copies: func(b ais.BucketID) uint8 { return uint8(t.opt.Copies(b)) },
 		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: t.opt.SetGone != nil, BareLists: t.opt.BareLists,
-		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
-		Logger:   t.opt.Logger, Now: func() int64 { return t.opt.Now().UnixMilli() },
+		CopiesAt:   func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
+		SlowShards: func() bool { return t.opt.Disks.Arrangement().ClosedToShards(m.Path) },
+		Logger:     t.opt.Logger, Now: func() int64 { return t.opt.Now().UnixMilli() },
 		ClusterNow: func() int64 { return t.opt.Latest().UnixMilli() },
 		Stores:     func() int { return len(t.opt.Disks.Paths()) }, Memory: t.opt.Memory, Index: t.opt.Index,
 		Events: func(e volume.Event) {

@@ -15,7 +15,17 @@ type mount = diskset.Disk
 
 // Attach takes a new directory into use. Slots move there in the background.
 func (t *Target) Attach(ctx context.Context, dir string) (ais.MountpathID, error) {
-	return t.disks.Attach(ctx, dir)
+	return t.AttachTo(ctx, dir, mountpath.Main)
+}
+
+// AttachTo is Attach for either pool.
+func (t *Target) AttachTo(ctx context.Context, dir string, pool mountpath.Pool) (ais.MountpathID, error) {
+	return t.disks.Attach(ctx, dir, pool)
+}
+
+// SetPool puts a mountpath into a pool. Slots move in the background.
+func (t *Target) SetPool(ctx context.Context, id ais.MountpathID, pool mountpath.Pool) error {
+	return t.disks.SetPool(ctx, id, pool)
 }
 
 // Retire empties a mountpath, and then takes it out of service: for as long as it is disabled, or for good. What would be
@@ -44,7 +54,7 @@ func (t *Target) Pause(id ais.MountpathID, reason error) { t.disks.Pause(id, rea
 // Paused returns the mountpaths that Pause has taken out of service, and that are still expected back.
 func (t *Target) Paused() []ais.MountpathID { return t.disks.Paused() }
 
-// Hanging reports whether operations still wait for a disk that is out of service, and whether the target is held up
+// Hanging reports whether the store of a disk that is out of service is still in use, and whether the target is held up
 // meanwhile: it has not followed the newest map, or other nodes cannot read from it. It does not wait for any disk.
 func (t *Target) Hanging() (diskHangs, heldUp bool) {
 	if !t.disks.Hanging() {

@@ -49,6 +49,8 @@ func (t *Target) runFill(ctx context.Context) {
 		postponed := t.disks.Postpone(due)
 		how := t.opt.Filling()
 		switch {
+		case lacking < 0 && m != t.cluster.Load():
+			continue
 		case lacking < 0 || checked:
 			wait = fillAgain // the map is changing, or the slots are
 		case lacking == 0:

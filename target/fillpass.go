@@ -141,6 +141,7 @@ func (p *fillPass) copyGroup(ctx context.Context, g *fillGroup, afterUrgent bool
 				t.fills.precopied(f)
 			}
 		},
+		Advanced: t.fills.advanced,
 	}, g.tasks)
 	if copying.Err() != nil {
 		return true

@@ -18,6 +18,15 @@ func (t *Target) History(ctx context.Context, b *ais.Bucket, name string) (siteo
 	})
 }
 
+// Head returns the part of History that concerns one version: its record, the newest record, and the open uploads.
+func (t *Target) Head(ctx context.Context, b *ais.Bucket, name string, v ais.VersionID) (siteorder.History, error) {
+	return readMetadata(ctx, t, b, name, false, func(o *operation, found *finding) (siteorder.History, error) {
+		h, err := o.lead.Head(b.ID, name, v)
+		found.addTo(&h)
+		return h, err
+	})
+}
+
 // addTo adds the versions that get-from-neighbor has left on other nodes. f may be nil.
 func (f *finding) addTo(h *siteorder.History) {
 	for i := 0; f != nil && i < len(f.rows); i++ {

@@ -41,7 +41,7 @@ func (h *homeFill) run(ctx context.Context) error {
 			last = cmp.Or(h.scan(ctx, from), last)
 		}
 		if h.inSync == 0 && !q.Final() {
-			return ais.Errorf(ais.Unavailable, "cannot backfill slot %d: %w", s.slot, cmp.Or(last, nobodyKnows(t.disks.View(s.slot, 1), t.opt.Self, s.slot)))
+			return ais.Errorf(ais.Unavailable, "cannot backfill slot %d: %w", s.slot, cmp.Or(last, t.nobodyKnows(s.slot)))
 		}
 	}
 	for _, f := range h.fills {

@@ -34,10 +34,14 @@ type links struct {
 
 	singleScans atomic.Bool // sources do not know ScanSlots and LocateLogs, as in the first release
 	editPage    atomic.Pointer[func(context.Context, *precopy.Page)]
+	refuseCall  atomic.Pointer[func(context.Context) bool]
 
 	mu      sync.Mutex
 	blocked map[link]*blockage
 }
+
+// receiverKey gives editPage the id of the node that has asked for the page.
+type receiverKey struct{}
 
 // blockage drops or holds the messages of one link.
 type blockage struct {
@@ -176,7 +180,7 @@ func (p linkedPeers) ReadPage(ctx context.Context, to ais.NodeID, q precopy.Read
 	}
 	page, err := p.Peers.(precopy.Source).ReadPage(ctx, to, q)
 	if edit := p.town.links.editPage.Load(); edit != nil && err == nil {
-		(*edit)(ctx, &page)
+		(*edit)(context.WithValue(ctx, receiverKey{}, p.self), &page)
 	}
 	return page, err
 }
@@ -200,6 +204,9 @@ func (p linkedPeers) Fetch(ctx context.Context, to ais.NodeID, q *replica.Fetch)
 }
 
 func (p linkedPeers) admit(ctx context.Context, kind messageKind, to ais.NodeID, request any) error {
+	if refuse := p.town.links.refuseCall.Load(); refuse != nil && (*refuse)(ctx) {
+		return ais.Errorf(ais.Unavailable, "the test refuses the call")
+	}
 	if b := p.town.links.intercept(link{kind, p.self, to}, func() any { return request }); b != nil {
 		return b.wait(ctx)
 	}

@@ -314,7 +314,7 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []ra
 		}
 		if !t.serves(inquiry, copies) {
 			if last == nil {
-				return nobodyKnows(t.disks.View(slot, copies), t.opt.Self, slot)
+				return t.nobodyKnows(slot)
 			}
 			return ais.Errorf(ais.Unavailable, "slot %d cannot be listed: %w", slot, last)
 		}

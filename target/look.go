@@ -247,7 +247,7 @@ func (l *looking) ask(ctx context.Context) error {
 		case l.t.serves(q.Inquiry, l.o.copies) && (l.whole >= 0 || !l.view.Outdated.Has(l.o.copies)): // only a whole copy can tell which outdated records are dead
 			return nil
 		case last == nil:
-			return nobodyKnows(l.view, self, l.o.s.slot)
+			return l.t.nobodyKnows(l.o.s.slot)
 		default:
 			return ais.Errorf(ais.Unavailable, "slot %d: some required replicas are unreachable: %w", l.o.s.slot, last)
 		}

@@ -24,10 +24,13 @@ type PackRequest struct {
 	Bucket ais.BucketID
 	Set    ais.SetID
 	Size   int64         // the most bytes of all data shards together
-	Idle   time.Duration // for how long volumes have had to lie still
+	Idle   time.Duration // for how long full volumes have had to lie still, or AllClosed
 	All    bool          // whatever there is: open volumes are sealed for it
 	Below  int           // if not 0, only slots with lower numbers are packed
 }
+
+// AllClosed in place of an idle time selects every volume that takes no more writes, full or not. So does any negative time.
+const AllClosed time.Duration = -1
 
 // PackPlan is what a home has planned. Size is the bytes of each data shard; 0: nothing is left to be packed.
 type PackPlan struct {
@@ -56,7 +59,7 @@ func (t *Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int,
 		return 0, 0
 	}
 	for mount, st := range t.disks.Serving() {
-		for v, x := range st.Packable(idle, false) {
+		for v, x := range st.Packable(idle, idle < 0) {
 			if !t.packs.Looked(bucket, mount.Path.ID, v, m.Version()) {
 				volumes++
 				bytes += x.Live
@@ -109,7 +112,7 @@ func (t *Target) planNext(ctx context.Context, w *packing.Walk, r *PackRequest, 
 	for mount, st := range volume.FullestFirst(t.disks.Serving()) {
 		missed := &missedPacks{t: t, m: m, on: st, by: map[ais.NodeID][]replica.Record{}}
 		slots := t.homeOn(m, mount, t.opt.Copies(r.Bucket))
-		plan, looked, err := st.Plan(ctx, volume.PlanOptions{Set: r.Set, Bucket: r.Bucket, Body: r.Size / int64(data), Idle: r.Idle, All: r.All,
+		plan, looked, err := st.Plan(ctx, volume.PlanOptions{Set: r.Set, Bucket: r.Bucket, Body: r.Size / int64(data), Idle: r.Idle, All: r.All || r.Idle < 0,
 			Want:  func(slot ais.Slot) bool { return slots.Has(slot) && (r.Below == 0 || int(slot) < r.Below) },
 			Other: func(slot ais.Slot, reference []byte) { missed.note(ctx, slot, reference) },
 			Skip:  func(v ais.VolumeID) bool { return !t.packs.Ahead(w, mount.Path.ID, v) }})
@@ -145,7 +148,7 @@ func (t *Target) extendWalk(ctx context.Context, w *packing.Walk, r *PackRequest
 				return false, err
 			}
 		}
-		for v, x := range st.Packable(r.Idle, r.All) {
+		for v, x := range st.Packable(r.Idle, r.All || r.Idle < 0) {
 			if (x.Moved || !moved) && t.packs.Extend(w, mount.Path.ID, v) {
 				more = true
 			}

@@ -89,6 +89,79 @@ func TestPausedDiskThatIsGivenUpIsRebuilt(t *testing.T) {
 	}
 }
 
+// A block device answers ais.NounLost with a medium error, and the message advises to forget the disk.
+func TestOnlyCopyOnAPausedDiskIsNotLost(t *testing.T) {
+	r, b, all := filled(t, 30)
+	id := r.disks.Disks()[r.index("/mnt/b")].Path.ID
+	r.Pause(id, errors.New("the test pauses it"))
+	r.unavailable = "/mnt/b"
+	r.awaitState(id, mountpath.Lost)
+	r.awaitReady()
+	for name := range all {
+		if !r.disks.View(r.slotOf(b.ID, name), 1).Awaited {
+			continue
+		}
+		_, err := r.read(b, name, nil)
+		if !ais.IsKind(err, ais.Unavailable) || ais.NounOf(err) == ais.NounLost {
+			t.Errorf("during the pause: got %v, want an error that asks for a retry", err)
+		}
+		r.Fail(id, errors.New("it has not returned"))
+		_, err = r.read(b, name, nil)
+		wantError(t, "after the pause", err, ais.Unavailable, ais.NounLost)
+		return
+	}
+	t.Fatal("the disk holds no object")
+}
+
+func TestPauseSurvivesARestartThatFindsTheDisk(t *testing.T) {
+	for missed := range int64(2) {
+		runScript(t, 3, 2, func(s *script) {
+			_, resilvering := s.restartWithResilverSwitch(3)
+			s.pauseDisk(3, 0)
+			if missed > 0 {
+				s.wantAcknowledged(s.startWrite(3, s.sibling, "missed", ais.Condition{}))
+			}
+			resilvering.Store(false) // it would race with the backfill
+			s.nodes[3].crash(disk.LoseAll)
+			s.revive(3)
+			s.sleep(5 * fillLater)
+			if got := s.disksWithKey(3); got != 1 {
+				t.Fatalf("%d disks have the key, want only the one that has returned", got)
+			}
+			resilvering.Store(true)
+			s.settleMap()
+			node := s.nodes[3].target
+			backfill, _ := node.Rebalance(s.Newest().Version())
+			if copied := backfill.ObjRcv + node.Resilver().Objects; copied > missed {
+				t.Errorf("%d objects were fetched or moved, but the disk has missed %d", copied, missed)
+			}
+			if missed > 0 {
+				s.wantBothKeys(3)
+			}
+			s.wantConverged("old", 3, 2)
+		})
+	}
+}
+
+// Such records may point into coded sets that were freed before the pause.
+func TestPausedDiskIsNotAwaitedForItsOutdatedRecords(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		node := s.nodes[3].target
+		s.nodes[2].pause(true) // the only witness that could make the records usable
+		restored := orderOf(node, s.slot(s.key))[0].Path.ID
+		if err := node.disks.Restored(s.ctx, s.Newest().Version(), restored); err != nil {
+			t.Fatal(err)
+		}
+		s.step()
+		s.pauseDisk(3, 0)
+		s.nodes[2].pause(false)
+		s.sleep(time.Minute)
+		if s.disksWithKey(3) != 1 {
+			t.Errorf("the slot was not rebuilt\n%s", s.picture())
+		}
+	})
+}
+
 func TestPausedMirrorGetsOnlyWhatItMissed(t *testing.T) {
 	for position := range 2 {
 		for _, spare := range []bool{false, true} {
@@ -178,8 +251,8 @@ func TestDiskThatHangsWhileItReturnsPausesAgain(t *testing.T) {
 		if mountOf(node.target, paused).Path.State() != mountpath.Lost || s.disksWithKey(3) != 0 {
 			t.Errorf("the disk is not paused\n%s", s.picture())
 		}
-		if hangs, heldUp := node.target.Hanging(); !hangs || heldUp {
-			t.Errorf("got hanging %t and held up %t, want a hanging disk that holds nothing up", hangs, heldUp)
+		if inUse, _ := node.target.Hanging(); inUse || mountOf(node.target, paused).Path.OldestCall() == 0 {
+			t.Error("want a disk that still hangs, and for which nothing waits")
 		}
 		close(responds)
 		<-enable.done

@@ -10,21 +10,22 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/transport"
 )
 
-// watchClasses returns a function that lists the classes of the pages since this call, without repetitions.
-func (s *teller) watchClasses() func() []disktime.Class {
+// watchClasses returns a function that lists the classes of the pages that a node has received since this call, without repetitions.
+func (s *teller) watchClasses(id ais.NodeID) func() []disktime.Class {
 	var mu sync.Mutex
 	var classes []disktime.Class
 	s.links.editPage.Store(new(func(ctx context.Context, _ *precopy.Page) {
 		mu.Lock()
 		defer mu.Unlock()
-		classes = slices.Compact(append(classes, disktime.Of(ctx)))
+		if ctx.Value(receiverKey{}) == id {
+			classes = slices.Compact(append(classes, disktime.Of(ctx)))
+		}
 	}))
 	return func() []disktime.Class {
 		mu.Lock()
@@ -36,7 +37,7 @@ func (s *teller) watchClasses() func() []disktime.Class {
 func TestTheClassOfARebuildFollowsTheRedundancyThatIsLeft(t *testing.T) {
 	for copies, want := range map[int]disktime.Class{2: disktime.Rescue, 3: disktime.Repair} {
 		runScript(t, 3, copies, func(s *script) {
-			classes := s.watchClasses()
+			classes := s.watchClasses(3)
 			s.loseFirstDisk(3)
 			s.awaitBackfill(3)
 			if got := classes(); !slices.Equal(got, []disktime.Class{want}) {
@@ -46,23 +47,46 @@ func TestTheClassOfARebuildFollowsTheRedundancyThatIsLeft(t *testing.T) {
 	}
 }
 
+// joinBesideADeadNode leaves a new node with slots that have one copy left, and others that have two. Backfills are stopped.
+func (s *teller) joinBesideADeadNode() *citizen {
+	for _, key := range s.keys {
+		s.put(key, "v"+key)
+	}
+	s.fill(false)
+	joined := s.join()
+	s.follows()
+	s.down(s.nodes[1])
+	s.sleep(townLife)
+	return joined
+}
+
 func TestTheLeastRedundantSlotsAreCopiedFirst(t *testing.T) {
 	tell(t, 3, 2, townKeys(40), func(s *teller) {
-		for _, key := range s.keys {
-			s.put(key, "v"+key)
-		}
-		s.fill(false)
-		joined := s.join()
-		s.follows()
-		s.nodes[1].crash(disk.LoseAll)
-		s.await("node 1 is down", time.Minute, func() bool { return s.state(1) == cmap.Down })
-		s.sleep(townLife)
-		classes := s.watchClasses()
+		joined := s.joinBesideADeadNode()
+		classes := s.watchClasses(joined.id) // the other nodes rescue slots too, in their own time
 		s.fill(true)
 		s.sleep(townLife)
-		if got := classes(); len(got) < 2 || got[0] != disktime.Rescue || got[1] != disktime.Move { // further passes may follow
-			t.Errorf("node %d has copied in the classes %v, want Rescue and then Move", joined.id, got)
+		if got := classes(); !slices.Equal(got, []disktime.Class{disktime.Rescue, disktime.Move}) {
+			t.Errorf("got the classes %v, want Rescue and then Move", got)
 		}
+	})
+}
+
+func TestALongCopyYieldsToUrgentSlotsThatHaveFailed(t *testing.T) {
+	tell(t, 3, 2, townKeys(40), func(s *teller) {
+		s.joinBesideADeadNode()
+		var moving, rescued atomic.Bool
+		s.links.refuseCall.Store(new(func(ctx context.Context) bool { return disktime.Of(ctx) == disktime.Rescue && !moving.Load() }))
+		s.links.editPage.Store(new(func(ctx context.Context, _ *precopy.Page) {
+			if disktime.Of(ctx) == disktime.Rescue {
+				rescued.Store(true)
+			} else if !rescued.Load() {
+				moving.Store(true)
+				<-ctx.Done() // this copy never ends
+			}
+		}))
+		s.fill(true)
+		s.await("the urgent slots are tried again", 2*urgentAgain, rescued.Load)
 	})
 }
 

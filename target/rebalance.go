@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
 )
@@ -43,6 +44,8 @@ type filling struct {
 	newest ais.MapVersion
 	warnAt time.Time // the next warning, if attempts keep failing
 
+	withAdvance int // SlotsDone of the newest run, with what its pre-copy amounts to
+
 	wholeAt  atomic.Uint64
 	caughtUp atomic.Uint64 // the map version under which no backfill is due, or 0
 	walkedAt atomic.Uint64 // the last map version under which this target was the source of a pre-copy
@@ -74,6 +77,9 @@ func (f *filling) run(v ais.MapVersion, now time.Time) *RebalanceStatus {
 		}
 		r = &RebalanceStatus{Version: v, Start: now}
 		f.runs[v] = r
+	}
+	if v > f.newest {
+		f.withAdvance = 0
 	}
 	f.newest = max(f.newest, v)
 	return r
@@ -156,6 +162,15 @@ func (f *filling) precopied(gained volume.Filled) {
 	}
 }
 
+// advanced notes how many slots the running pre-copy amounts to.
+func (f *filling) advanced(slots int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if r := f.runs[f.newest]; r != nil {
+		f.withAdvance = r.SlotsDone + slots
+	}
+}
+
 // sent counts an object that another target has fetched under a map version.
 func (f *filling) sent(v ais.MapVersion, bytes int64, now time.Time) {
 	f.mu.Lock()
@@ -186,7 +201,11 @@ func (t *Target) Rebalance(v ais.MapVersion) (RebalanceStatus, bool) {
 	if r == nil {
 		return RebalanceStatus{}, false
 	}
-	return *r, true
+	status := *r
+	if v == t.fills.newest {
+		status.SlotsDone = precopy.ShownDone(r.SlotsDone, t.fills.withAdvance, r.SlotsTotal)
+	}
+	return status, true
 }
 
 // window is the time in which the allowance is counted.

@@ -164,6 +164,7 @@ func TestIndexThatCannotBeRebuilt(t *testing.T) {
 	b := &ais.Bucket{ID: 1}
 	broken := r.index("/mnt/c")
 	name := r.nameOn(b, broken, "x")
+	filler := r.nameOn(b, broken, "filler")
 	r.put(b, name, []byte("kept"))
 	broke := errors.New("the disk is gone")
 	r.mem.SetHook(func(op disk.Op) error {
@@ -173,10 +174,13 @@ func TestIndexThatCannotBeRebuilt(t *testing.T) {
 		return nil
 	})
 	var err error
-	for n := uint64(0); err == nil && n < 10_000; n++ {
-		_, err = r.Put(context.Background(), putRequest(b, r.nameOn(b, broken, fmt.Sprint(n)), noise(n, 100_000)))
+	for n := uint64(0); err == nil && r.of(b, filler) == broken; n++ { // the disk may fail between two puts
+		if n == 10_000 {
+			t.Fatal("the index was never flushed")
+		}
+		_, err = r.Put(context.Background(), putRequest(b, filler, noise(n, 100_000)))
 	}
-	if !serverFault(err) {
+	if err != nil && !serverFault(err) {
 		t.Fatalf("put onto a disk that is gone: got error %v, want one of the server", err)
 	}
 	r.awaitLog("mountpath is out of service")

@@ -330,11 +330,14 @@ func (r *rig) index(dir string) int {
 
 // nameOn makes a name that begins so and lies on the mountpath of that index.
 func (r *rig) nameOn(b *ais.Bucket, i int, prefix string) string {
-	for n := 0; ; n++ {
+	r.t.Helper()
+	for n := range 10_000 {
 		if name := prefix + string(rune('a'+n%26)) + string(rune('a'+n/26)); r.of(b, name) == i {
 			return name
 		}
 	}
+	r.t.Fatalf("mountpath %d has no slots", i)
+	return ""
 }
 
 func tagOf(data []byte) ais.ETag { return ais.ETag{Sum: md5.Sum(data)} }

@@ -67,6 +67,8 @@ type Options struct {
 	Coding func(bucket ais.BucketID, size int64) *volume.Coding
 	// Receives reports whether this target takes a body for another home, and has it committed by Forward. May be nil.
 	Receives func(bucket, name string, size int64) bool
+	// AwaitRoom may delay a write before its body is read. May be nil.
+	AwaitRoom func(ctx context.Context, bucket *ais.Bucket, size int64) error
 	// Vacant reports whether nothing but what the stores keep lies on a mountpath that is to go. Nil: nothing else ever does.
 	Vacant   func(ais.MountpathID) bool
 	WentBack func(*mountpath.Path) bool // reports whether a mountpath returns in an earlier state than it left; may be nil

@@ -60,12 +60,15 @@ func (t *Target) serves(q *replica.Inquiry, copies int) bool {
 	return q.Witnessed() || q.Final() && len(t.withMixed(copies)) == 1
 }
 
-// nobodyKnows says why a slot has no witness. If a lost disk is the reason, that takes an operator.
-func nobodyKnows(v *diskset.View, self ais.NodeID, slot ais.Slot) error {
-	if v.Lost == nil {
+// nobodyKnows says why a slot has no witness. If a lost disk is the reason, that takes an operator. While a disk is
+// paused, callers are to wait as for a node that is down.
+func (t *Target) nobodyKnows(slot ais.Slot) error {
+	paused := len(t.Paused()) > 0 // before the view, because the pause may end meanwhile
+	v := t.disks.View(slot, 1)
+	if paused || v.Lost == nil {
 		return ais.Errorf(ais.Unavailable, "slot %d: no in-sync replica reachable", slot)
 	}
-	return ais.NounErrorf(ais.Unavailable, ais.NounLost, "the requested data was stored only on mountpath %s of node %s, which is %s: restore it ('ais storage mountpath enable'), or accept the loss ('ais cluster forget')", v.Lost.Path.Dir, self, v.Lost.Path.State())
+	return ais.NounErrorf(ais.Unavailable, ais.NounLost, "the requested data was stored only on mountpath %s of node %s, which is %s: restore it ('ais storage mountpath enable'), or accept the loss ('ais cluster forget')", v.Lost.Path.Dir, t.opt.Self, v.Lost.Path.State())
 }
 
 // withSelf lets a home ask its own disks as it asks a neighbor.

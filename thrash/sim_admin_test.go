@@ -120,7 +120,7 @@ func (a *administrator) changeDisk(s *server, verb api.MountpathVerb, name strin
 			_, err := c.ForgetMountpath(ctx, s.nodeID(), name, false)
 			return err
 		}
-		_, err := c.ChangeMountpath(ctx, s.nodeID(), verb, api.MountpathChange{Path: name})
+		_, err := c.ChangeMountpath(ctx, s.nodeID(), verb, s.changeOf(verb, name))
 		return err
 	})
 	a.world.say("%s %s of %s: %v", verb, name, s.name(), err)
@@ -140,7 +140,8 @@ func (a *administrator) mountpath(s *server, b *bay) (found api.Mountpath, err e
 	if !a.world.reachable(s) {
 		return found, errors.New("the node is away")
 	}
-	err = a.do(func(ctx context.Context, c *api.Client) error {
+	// With a disk out of service the answer includes a survey, which waits longer than answerMax for a silent node.
+	err = a.doWithin(clusterMax, func(ctx context.Context, c *api.Client) error {
 		all, err := c.Mountpaths(ctx, s.nodeID())
 		if i := slices.IndexFunc(all, func(m api.Mountpath) bool { return m.Path == b.Dir() }); i >= 0 {
 			found = all[i]
@@ -169,6 +170,8 @@ func (a *administrator) putInService(s *server, b *bay) {
 			err = a.changeDisk(s, api.ForgetMountpath, m.ID)
 		case m.State != api.StateEnabled || m.Error != "":
 			err = a.changeDisk(s, api.EnableMountpath, b.Dir())
+		case m.Pool != b.pool():
+			err = a.changeDisk(s, api.PoolMountpath, b.Dir())
 		default:
 			b.replaces = ""
 			return nil

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/xact"
@@ -131,9 +132,24 @@ func (f *fault) startJob() bool {
 
 // maybeCrash interrupts the work that a command has started, which with so little data would end before the next step.
 func (f *fault) maybeCrash() {
-	if f.oneIn(2) {
+	if f.oneIn(3) {
 		f.reboot()
+	} else if f.oneIn(2) {
+		f.rebootAtRareSync()
 	}
+}
+
+// rebootAtRareSync cuts the power just before a sync of an index or a shard. Among all syncs those would seldom be hit.
+func (f *fault) rebootAtRareSync() {
+	if f.server.process == nil || !f.take(processOf{f.server}) {
+		return
+	}
+	f.exposure.beginRestart(f)
+	ctx, cancel := context.WithTimeout(f.ctx, 3*time.Second)
+	defer cancel()
+	f.server.process.PauseAtSync(ctx, oneOf(f.random, 1, 1, 2, 4), oneOf(f.random, "/index/", "/index/", "/shards/"))
+	f.server.cutPower()
+	f.server.start()
 }
 
 // throttle slows or holds repairs, which on real disks take much longer than the faults around them.

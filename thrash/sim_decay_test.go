@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ais/ais"
 )
 
 func volumesOn(b *bay) (files []string) {
@@ -112,7 +114,7 @@ func (f *fault) unplugAndRot() bool {
 		return false
 	}
 	if f.oneIn(3) {
-		f.writeLarge()
+		f.writeSized(1, ais.ExtentMax+2*simulatedSize) // two extents
 	}
 	last := sharedOnlyBy(f.server, f.bay, victim)
 	if !f.unplug() {

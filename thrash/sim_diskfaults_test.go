@@ -122,6 +122,7 @@ func (f *fault) loseIndex() bool {
 	if !f.take(processOf{f.server}) {
 		return false
 	}
+	f.exposure.beginRestart(f)
 	f.interrupt(f.server.cutPower)
 	removeIndex(f.bay)
 	f.server.start()

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	stepsDrawn = 120
+	stepsDrawn = 180
 	hour       = 3600 // an out_after that no fault reaches
 )
 
@@ -67,6 +67,7 @@ func drawShape(random *rand.Rand, seed uint64) shape {
 	if random.IntN(3) == 0 {
 		c.versions = oneOf(random, c.policies()...)
 	}
+	c.pooled = c.allowsPools() && seed%3 == 0
 	return c
 }
 
@@ -82,14 +83,15 @@ func (c shape) policies() []string {
 	return all
 }
 
-// drawKinds returns the checks and about half of the kinds of faults, each as often as its weight says.
+// drawKinds returns the checks and a half or a quarter of the kinds of faults, each as often as its weight says.
 func drawKinds(random *rand.Rand, c shape) (urn []stepKind) {
-	needPeers := []string{nemesisPartition, nemesisLossy, "clock", nemesisTruncate, nemesisRollback, nemesisLose, nemesisJoin, nemesisMaintenance, nemesisPrimary}
+	needPeers := []string{nemesisPartition, nemesisLossy, "clock", nemesisTruncate, nemesisRollback, nemesisLose, nemesisJoin, nemesisMaintenance, nemesisPrimary, "absence"}
+	oneIn := oneOf(random, 2, 2, 4)
 	for _, k := range stepKinds() {
 		if c.nodes == 1 && slices.Contains(needPeers, k.name) {
 			continue
 		}
-		if k.class == classCheck || random.IntN(2) == 0 {
+		if k.class == classCheck || random.IntN(oneIn) == 0 {
 			urn = append(urn, slices.Repeat([]stepKind{k}, k.weight)...)
 		}
 	}

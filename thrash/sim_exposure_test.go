@@ -86,6 +86,14 @@ func (e *exposure) beginOutage(f *fault, b *bay) {
 	}
 }
 
+// beginRestart notes that a server is about to restart at once. It may still be marked down meanwhile, and its slots then
+// need a node that another fault keeps away.
+func (e *exposure) beginRestart(f *fault) {
+	if len(e.world.outages()) > 0 {
+		e.beginOutage(f, nil)
+	}
+}
+
 func (e *exposure) exceed() {
 	e.exceeded = true
 	e.thinned = true

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"time"
 
 	"github.com/ais/ais/api"
 )
@@ -64,6 +65,20 @@ func (w *world) fillCluster() {
 			return err
 		})
 	}
+	w.wait(12 * time.Second) // no real disk is half full of the writes of its last seconds
+}
+
+// outOfRoom reports whether a filled cluster lacks several disks. The others can take the data of only one.
+func (w *world) outOfRoom() bool {
+	missing := 0
+	for _, s := range w.targets() {
+		for _, b := range s.bays {
+			if b.away || b.drained {
+				missing++
+			}
+		}
+	}
+	return w.shape.filled > 0 && missing > 1
 }
 
 // checkBulk requires that those objects still exist. The deep audit reads them.

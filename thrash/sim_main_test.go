@@ -29,7 +29,7 @@ func TestSimulatedFaults(t *testing.T) {
 			for seed, more := c.next(); more && !t.Failed(); seed, more = c.next() {
 				s := drawSchedule(seed)
 				r := playApart(t.Context(), s)
-				t.Logf("seed %d took %v of CPU time; %s", seed, r.cpu.Round(100*time.Millisecond), c.add(r))
+				t.Logf("seed %d: %d nodes, %v simulated in %v of CPU time; %s", seed, s.shape.nodes, r.Simulated.Round(time.Second), r.cpu.Round(100*time.Millisecond), c.add(r))
 				reportFailure(t, s, r)
 			}
 		})
@@ -83,9 +83,14 @@ func reportFailure(t *testing.T, s schedule, failed result) {
 	dir, err := os.MkdirTemp("", "ais-scenario-")
 	must(err)
 	must(os.WriteFile(filepath.Join(dir, "first-log"), []byte(failed.log), 0o600))
+	must(os.WriteFile(filepath.Join(dir, "first-schedule"), []byte(s.String()), 0o600))
 	events := regexp.MustCompile(`(?m)^.* == .*\n`).FindAllString(failed.log, 1000)
 	t.Errorf("seed %d: %s\nlogs are in %s\n%s", s.shape.seed, failed.Failure, dir, strings.Join(events, ""))
-	search, cancel := context.WithTimeout(t.Context(), shortenMax)
+	limit := time.Duration(number(t, "AIS_SHORTEN", shortenSeconds)) * time.Second
+	if limit == 0 {
+		return
+	}
+	search, cancel := context.WithTimeout(t.Context(), limit)
 	defer cancel()
 	kind := regexp.MustCompile(`^[^:]*(: waited [^:]*)?`).FindString(failed.Failure)
 	short, confirmed := shorten(search, s, func(s schedule) bool {

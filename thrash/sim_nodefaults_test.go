@@ -53,7 +53,7 @@ func (f *fault) interrupt(crash func()) {
 		var writes sync.WaitGroup
 		defer writes.Wait()
 		writes.Go(func() { f.changeKeys(f.action.variant, 4) })
-		f.server.process.PauseAtSync(ctx, 1+f.random.IntN(oneOf(f.random, 3, 30)))
+		f.server.process.PauseAtSync(ctx, 1+f.random.IntN(oneOf(f.random, 3, 30)), "")
 	}
 	crash()
 }
@@ -62,6 +62,7 @@ func (f *fault) reboot() bool {
 	if !f.take(processOf{f.server}) {
 		return false
 	}
+	f.exposure.beginRestart(f)
 	f.interrupt(f.server.cutPower)
 	f.server.start()
 	return true

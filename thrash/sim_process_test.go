@@ -9,8 +9,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"runtime/debug"
+	"runtime/pprof"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -45,7 +47,7 @@ type result struct {
 // playApart runs a scenario in a new process.
 func playApart(ctx context.Context, s schedule) (r result) {
 	child := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulatedFaults$", "-test.timeout="+hangsAfter.String())
-	child.Env = append(os.Environ(), childVariable+"="+s.String(), "GOMAXPROCS=1", "GOGC=500", "GODEBUG=tlsmlkem=0,madvdontneed=0")
+	child.Env = append(os.Environ(), childVariable+"="+s.String(), "GOMAXPROCS=1", "GOGC=300", "GODEBUG=tlsmlkem=0,madvdontneed=0,gcshrinkstackoff=1")
 	out, err := child.CombinedOutput()
 	log, encoded, _ := bytes.Cut(out, []byte("\n"+resultPrefix))
 	encoded, _, _ = bytes.Cut(encoded, []byte("\n"))
@@ -65,6 +67,7 @@ func playHere(t *testing.T, text string) {
 	must(err)
 	must(simulated.WaitForMutexesDurably())
 	new(fasthttp.ResponseHeader).Header() // starts a goroutine that ticks for ever, which must be outside the bubble
+	startProfile(s.shape.seed)
 	done := make(chan result)
 	var progress atomic.Int64
 	go reportAndExit(done, &progress)
@@ -78,6 +81,17 @@ func playHere(t *testing.T, text string) {
 	})
 }
 
+// startProfile writes a CPU profile to the directory AIS_PROFILE, if that is set.
+func startProfile(seed uint64) {
+	dir := os.Getenv("AIS_PROFILE")
+	if dir == "" {
+		return
+	}
+	file, err := os.Create(filepath.Join(dir, fmt.Sprint(seed, ".pprof")))
+	must(err)
+	must(pprof.StartCPUProfile(file))
+}
+
 // reportAndExit waits outside the bubble. A goroutine that never waits stops the simulated clock, which is a failure too.
 func reportAndExit(done <-chan result, progress *atomic.Int64) {
 	var seen int64
@@ -88,6 +102,7 @@ func reportAndExit(done <-chan result, progress *atomic.Int64) {
 			encoded, err := json.Marshal(r)
 			must(err)
 			_, _ = fmt.Fprintf(os.Stdout, "\n%s%s\n", resultPrefix, encoded)
+			pprof.StopCPUProfile()
 			os.Exit(0)
 		case <-time.After(time.Second):
 		}

@@ -68,7 +68,9 @@ func (w *world) inService(s *server, n api.Node) (err error) {
 		err = fmt.Errorf("%s is %s: %s", s.name(), n.State, n.Why)
 	}
 	for _, b := range s.bays {
-		serves := func(m api.Mountpath) bool { return m.Path == b.Dir() && m.State == api.StateEnabled && m.Error == "" }
+		serves := func(m api.Mountpath) bool {
+			return m.Path == b.Dir() && m.State == api.StateEnabled && m.Error == "" && m.Pool == b.pool()
+		}
 		if !slices.ContainsFunc(n.Mountpaths, serves) {
 			w.admin.putInService(s, b)
 			err = fmt.Errorf("%s%s does not serve", s.name(), b.Dir())

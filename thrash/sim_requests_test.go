@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
 )
 
@@ -102,12 +101,12 @@ func (f *fault) writeNewKeys() {
 	})
 }
 
-// writeLarge stores an object of two extents.
-func (f *fault) writeLarge() {
-	f.burst(f.hasty, 1, func(ctx context.Context, prober *worker, _ int) {
-		h := f.names.holdPlace(hotKeys)
+// writeSized overwrites the first of the keys that changeKeys changes.
+func (f *fault) writeSized(count int, bytes int64) {
+	f.burst(f.hasty, count, func(ctx context.Context, prober *worker, i int) {
+		h := f.names.holdPlace(hotKeys + i)
 		defer h.release()
-		prober.putSized(ctx, h, Always, ais.ExtentMax+2*simulatedSize)
+		prober.putSized(ctx, h, Always, bytes)
 	})
 }
 
@@ -130,7 +129,9 @@ func (w *world) checkContent() {
 		_, err := w.listKeys()
 		return err
 	})
-	w.await("writes succeed", serveMax, w.tryWrites)
+	if !w.outOfRoom() {
+		w.await("writes succeed", serveMax, w.tryWrites)
+	}
 	if w.versions != nil {
 		w.await("every version can be read", serveMax, w.versions.check)
 	}

@@ -25,6 +25,7 @@ type shape struct {
 	outAfter int    // seconds
 	filled   int    // percent of the disks
 	feed     bool   // a client follows the change feed
+	pooled   bool   // those disks are in the capacity pool, and each node has a main disk too
 }
 
 // action is one step. Most start a fault, which lasts until the step "end" with the same label.
@@ -52,7 +53,11 @@ func (a action) String() string {
 
 func (s schedule) String() string {
 	c := s.shape
-	text := fmt.Sprintf(shapeFormat+"\n", c.seed, c.nodes, c.disks, c.policy, c.versions, c.outAfter, c.filled, c.feed)
+	text := fmt.Sprintf(shapeFormat, c.seed, c.nodes, c.disks, c.policy, c.versions, c.outAfter, c.filled, c.feed)
+	if c.pooled {
+		text += pooledSuffix
+	}
+	text += "\n"
 	for _, a := range s.steps {
 		text += a.String() + "\n"
 	}
@@ -84,6 +89,7 @@ func parseSchedule(text string) (s schedule, err error) {
 }
 
 func parseShape(line string) (c shape, err error) {
+	line, c.pooled = strings.CutSuffix(line, pooledSuffix)
 	_, err = fmt.Sscanf(line, shapeFormat, &c.seed, &c.nodes, &c.disks, &c.policy, &c.versions, &c.outAfter, &c.filled, &c.feed)
 	if err == nil && (c.nodes < 1 || c.nodes > nodesMax-2 || c.disks < 1) {
 		err = fmt.Errorf("want 1 to %d nodes with at least one disk", nodesMax-2)

@@ -19,8 +19,9 @@ import (
 )
 
 const (
-	stateDir  = "/var/lib/ais"
-	diskBytes = 64 << 20
+	stateDir    = "/var/lib/ais"
+	diskBytes   = 64 << 20
+	memoryBytes = 256 << 20
 )
 
 // server is a simulated host with its node. Only the scenario's goroutine changes it.
@@ -41,6 +42,7 @@ type bay struct {
 	*simulated.Disk
 	away     bool   // unplugged or destroyed
 	drained  bool   // the operator has taken it out of service
+	capacity bool   // it is to be in the capacity pool
 	replaces string // the id of a destroyed mountpath at this place
 }
 
@@ -51,6 +53,7 @@ func (w *world) addServer(disks int) *server {
 	for range disks {
 		s.addBay()
 	}
+	s.formPools()
 	w.servers = append(w.servers, s)
 	return s
 }
@@ -72,8 +75,10 @@ func (s *server) config() node.Config {
 	f := s.world.fleet
 	c := node.Default()
 	c.Dir = stateDir
+	c.Memory = memoryBytes
 	c.Listen = s.public()
 	c.Secret = f.joining
+	c.MetricsToken = f.joining
 	c.RootAccessKey = f.access
 	c.RootSecretKey = f.secret
 	for _, other := range s.world.servers {
@@ -90,6 +95,7 @@ func (s *server) config() node.Config {
 			c.Mountpaths = append(c.Mountpaths, b.Dir())
 		}
 	}
+	s.listPools(&c)
 	must(c.Validate())
 	return c
 }

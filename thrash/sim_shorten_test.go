@@ -6,12 +6,11 @@ import (
 	"context"
 	"slices"
 	"testing"
-	"time"
 )
 
 const (
-	replayTries = 20 // within which a printed schedule has failed again
-	shortenMax  = 10 * time.Minute
+	replayTries    = 20 // within which a printed schedule has failed again
+	shortenSeconds = 600
 )
 
 // shorten removes ever smaller runs of steps while the schedule still fails, until search ends. Since a scenario does not replay

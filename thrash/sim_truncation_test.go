@@ -90,11 +90,12 @@ func (f *fault) goBackUnseen(change func()) {
 	f.exposure.hidden(f.server)
 	f.blind = true
 	f.restartChanged(change)
-	f.endFaults()
 	if witness != nil {
 		f.wait(f.upTo(10 * time.Second))
 		witness.start()
+		f.wait(3 * time.Second) // a node that returned earlier would copy the server's state, and make it final
 	}
+	f.endFaults()
 	f.awaitHealth()
 	f.blind = false
 	f.checkContent()

@@ -5,6 +5,7 @@ package thrash
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/ais/ais/api"
@@ -30,7 +31,7 @@ func (f *fault) destroyDisk(id string) {
 	f.exposure.beginOutage(f, f.bay)
 	f.exposure.destroyed()
 	f.server.machine.Unplug(f.bay.Disk)
-	*f.bay = bay{Disk: simulated.NewDisk(f.bay.Dir(), diskBytes), away: true, replaces: id}
+	*f.bay = bay{Disk: simulated.NewDisk(f.bay.Dir(), diskBytes), away: true, replaces: id, capacity: f.bay.capacity}
 	f.awaitNotice()
 }
 
@@ -65,9 +66,21 @@ func (f *fault) forgetDisk() bool {
 const wipePatience = 2 * time.Second
 
 // awaitNotice waits until the node has noticed the loss of a disk, so that the next question counts it.
+// A paused node is resumed for that, because it would keep its files of the disk, and trip over them long after the return.
 func (f *fault) awaitNotice() {
+	for _, other := range slices.Clone(f.lasting) {
+		if other.server == f.server && other.action.kind == nemesisStop {
+			f.endFault(other.action.label)
+		}
+	}
+	if !f.reachable(f.server) || f.server.disksPresent() == 0 { // it cannot be asked
+		if f.server.process != nil {
+			f.wait(2 * time.Second) // two probes
+		}
+		return
+	}
 	f.await("the node notices that a disk is gone", time.Minute, func() error {
-		if !f.reachable(f.server) || f.server.disksPresent() == 0 {
+		if !f.reachable(f.server) {
 			return nil
 		}
 		m, err := f.admin.mountpath(f.server, f.bay)

@@ -101,7 +101,7 @@ func (w *world) play(steps []action) {
 	w.endFaults()
 	endLoad()
 	clients.Wait()
-	for _, check := range []func(){w.awaitHealth, w.checkContent, w.checkBulk, w.checkFeed, w.checkRedundancy, w.checkGarbage} {
+	for _, check := range []func(){w.awaitHealth, w.checkContent, w.checkBulk, w.checkFeed, w.checkRedundancy, w.checkPools, w.checkGarbage} {
 		if !w.failed() {
 			check()
 		}
@@ -124,6 +124,7 @@ func (w *world) found() {
 	}
 	w.await("all nodes join", formMax, w.admin.allAlive)
 	w.createBucket(w.bucket, w.shape.policy)
+	w.checkFirstTolerance()
 	if w.shape.versions != "none" {
 		w.versions = newVersionLog(w)
 	}
@@ -136,6 +137,18 @@ func (w *world) found() {
 	}
 	w.await("writes succeed", formMax, w.tryWrites)
 	w.changeKeys(0, simulatedKeys)
+}
+
+// checkFirstTolerance requires that a sole node has its redundancy from the start. It has no data that a disk could lack.
+func (w *world) checkFirstTolerance() {
+	if w.shape.nodes > 1 || w.shape.policy == "copies=1" {
+		return
+	}
+	for _, b := range w.servers[0].bays {
+		q := queryFor(w.servers[0], b)
+		q.Destroy = true
+		w.await("a new node can do without "+b.Dir(), 0, func() error { return w.exposure.ask(q) })
+	}
 }
 
 func (w *world) createBucket(name, policy string) {

@@ -24,9 +24,11 @@ func (t *tellings) take(o *op) func(error) {
 }
 
 // Abandon gives a store up whose disk hangs. Whoever waits for a write is told err now; whether it stands is open. What
-// the disk may still do counts for nothing, and Run may never return. Reads that hang go on to hang.
+// the disk may still do counts for nothing, and what fails from now on is no damage. Reads and Run return once the disk
+// does, or once its disk.Abandonable is abandoned too.
 func (s *Store) Abandon(err error) {
 	s.fail(err)
+	s.abandoned.Store(true)
 	s.finish()
 	s.told.mu.Lock()
 	all := s.told.all

@@ -62,7 +62,7 @@ func (s *Store) readRow(r kv.Reader, key []byte, room *cachedRow) ([]byte, error
 }
 
 func (s *Store) copyRow(r kv.Reader, key []byte, room *cachedRow) ([]byte, error) {
-	v, closer, err := r.Get(bytes.Clone(key)) // so that a hit leaves the key on the stack
+	v, closer, err := r.Probe(bytes.Clone(key)) // so that a hit leaves the key on the stack
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, nil
 	}

@@ -413,6 +413,9 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 	err = s.readPlaces(&y, x.LSN, func(w *window, t *taken) error {
 		bytes += t.at.Size
 		mv := move{rec: t.rec, meta: t.meta, from: t.at}
+		if err := s.raiseAboveFloors(&mv); err != nil {
+			return err
+		}
 		live, err := s.pointsAt(s.db, &mv)
 		if err != nil {
 			return s.readError(err)

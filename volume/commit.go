@@ -180,9 +180,11 @@ func (b *batch) applyOp(o *op) error {
 	b.s.release(o, true)
 	b.adopted, b.taken, b.held = o.adopted, o.taken, o.held
 	var err error
-	if o.rec.Type != format.TypeSystem && !o.received && b.s.givenUp(o.rec.Slot, o.rec.Bucket, o.rec.LSN) {
+	switch {
+	case o.rec.Type != format.TypeSystem && !o.received && b.s.givenUp(o.rec.Slot, o.rec.Bucket, o.rec.LSN):
 		err = ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath during the request", o.rec.Slot)
-	} else {
+	case b.s.dead(&o.rec): // it came before a floor of its name, so a replay would not apply it either
+	default:
 		err = b.apply(&o.rec, &o.meta, o.payload, p, o.copies, o.writes)
 	}
 	o.file.row.LastUnix = b.s.opt.Now()

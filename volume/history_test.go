@@ -2,6 +2,7 @@ package volume
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/ais/ais"
@@ -35,6 +36,9 @@ func TestTheHighestCreatedIsCurrent(t *testing.T) {
 			want.Set(r)
 			head, _ := tx.Head(r.Version)
 			all, _ := b.s.History(testBucket, name)
+			if unlocked, err := b.s.Head(testBucket, name, r.Version); err != nil || !slices.Equal(unlocked.Records, head.Records) || len(head.Records) > 2 {
+				t.Errorf("key %s: got the head %+v, %v, want %+v", name, unlocked, err, head)
+			}
 			current, _ := tx.Current()
 			if newest := want.Newest(); head.Newest() != newest || head.Of(r.Version) != r || len(all.Records) != len(want.Records) || (current != nil) != (newest.Kind == siteorder.Data) {
 				t.Errorf("key %s: got %+v with the current version %v, want %+v", name, all, current, want)

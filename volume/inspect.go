@@ -133,7 +133,7 @@ type inspector struct {
 	live      int64 // bytes of records that the index points at
 	bad       []span
 	slots     *ais.SlotSet // of objects whose extents the index does not have
-	forgotten []move       // records of objects of which the index has nothing
+	forgotten []move       // records of entries that the index lacks
 }
 
 // forgottenMax bounds inspector.forgotten: one is enough to know that the index is wrong.
@@ -270,24 +270,48 @@ func (v *inspector) record(x *found) error {
 	if live {
 		v.found.Records++
 		v.live += m.from.Size
+		outlived, err := s.outlivedBy(v.snap, &m)
+		if err != nil {
+			return err
+		}
+		if outlived != 0 {
+			v.found.Hurt = true
+		}
 		missing, err := s.missingExtents(v.snap, rec, x.payload)
 		if missing > 0 {
 			v.slots.Add(rec.Slot)
 		}
 		return err
 	}
-	if rec.Type != format.TypePut && rec.Type != format.TypeCommit || x.at.From < v.row.VacuumTo || !v.row.covers(x.at) || s.dead(rec) {
+	if x.at.From < v.row.VacuumTo || !v.row.covers(x.at) {
 		return nil
 	}
-	_, at, _, _, err := s.find(v.snap, nil, rec.Bucket, string(rec.Key), rec.VersionID(&meta))
+	forgotten, err := s.hasForgotten(v.snap, &m)
 	if err != nil {
 		return s.readError(err)
 	}
-	if at == nowhere && len(v.forgotten) < forgottenMax {
+	if forgotten && len(v.forgotten) < forgottenMax {
 		m.rec.Key, m.rec.Meta, m.system = slices.Clone(rec.Key), slices.Clone(rec.Meta), nil
 		v.forgotten = append(v.forgotten, m)
 	}
 	return nil
+}
+
+// hasForgotten reports whether the index lacks an entry or has an older one, although it covers the record.
+func (s *Store) hasForgotten(r kv.Reader, m *move) (bool, error) {
+	rec := &m.rec
+	deletes := rec.Type == format.TypeTombstone && !m.isUploadTomb()
+	if rec.Type != format.TypePut && rec.Type != format.TypeCommit && !deletes {
+		return false, nil
+	}
+	x, at, _, _, err := s.find(r, nil, rec.Bucket, string(rec.Key), rec.VersionID(&m.meta))
+	switch {
+	case err != nil || s.dead(rec):
+		return false, err
+	case at == nowhere:
+		return !deletes, nil
+	}
+	return x.Modified.Less(rec.Modified), nil
 }
 
 // covers reports whether the index has taken note of a record, alive or dead.
@@ -324,7 +348,8 @@ func (v *inspector) judge() error {
 		return s.readError(err)
 	}
 	found.Slots = logged
-	found.Hurt = found.Hurt || whole || f.bad.Load() != nil
+	// Recovery may have put the volume into quarantine for a read error that has passed.
+	found.Hurt = found.Hurt || whole || f.bad.Load() != nil || v.row.State == StateQuarantined
 	if !found.Hurt {
 		return nil
 	}
@@ -349,13 +374,13 @@ func (v *inspector) recall() error {
 	var wrong error
 	err := v.s.commitFunc(func(b *batch) error {
 		for i := range v.forgotten {
-			rec := &v.forgotten[i].rec
-			_, at, _, _, err := b.s.find(b.r, nil, rec.Bucket, string(rec.Key), rec.VersionID(&v.forgotten[i].meta))
+			m := &v.forgotten[i]
+			forgotten, err := b.s.hasForgotten(b.r, m)
 			if err != nil {
 				return err
 			}
-			if at == nowhere && !b.s.dead(rec) {
-				wrong = fmt.Errorf("it has no entry for %q, whose record is at offset %d of volume %s", rec.Key, v.forgotten[i].from.Off, v.f.id)
+			if forgotten {
+				wrong = fmt.Errorf("it lacks the entry of %q whose record is at offset %d of volume %s", m.rec.Key, m.from.Off, v.f.id)
 				return nil
 			}
 		}

@@ -136,7 +136,7 @@ func (s *Store) readWireInto(class disktime.Class, b []byte, p place) ([]byte, f
 		return nil, format.Record{}, s.moved(p)
 	}
 	defer f.release()
-	if err := f.readFullAs(class, b, p.Off); err != nil {
+	if err := s.readPlace(f, class, b, p); err != nil {
 		return nil, format.Record{}, err
 	}
 	rec, n, err := format.DecodeHead(b, f.placeID, p.Off)
@@ -148,6 +148,16 @@ func (s *Store) readWireInto(class disktime.Class, b []byte, p place) ([]byte, f
 	}
 	b = toWire(b, &rec)
 	return b, rec, nil
+}
+
+// readPlace fills b from the start of a record. A volume that ends too early is reported like any other damage, because
+// only reported damage is repaired.
+func (s *Store) readPlace(f *file, class disktime.Class, b []byte, p place) error {
+	err := f.readFullAs(class, b, p.Off)
+	if ais.IsKind(err, ais.Corrupt) {
+		s.event(Event{Kind: EventCorruptRead, Volume: p.Volume, Offset: p.Off, Err: err})
+	}
+	return err
 }
 
 // toWire turns the stored bytes of a record into its wire form, in place.

@@ -110,6 +110,44 @@ func TestRecordOfATruncatedVolumeIsNotPresent(t *testing.T) {
 	}
 }
 
+func TestAdoptReplacesARecordOfAnUncheckedVolumeThatIsTruncated(t *testing.T) {
+	c, files, copies := withSealed(t, checkedAtOpen+2)
+	c.must(c.mem.Truncate(files[0].path, headerEnd+64))
+	c.reopen(false)
+	o, err := c.s.adoptable(copies["0"].records, AdoptOptions{Cold: true})
+	c.must(err)
+	if o == nil {
+		t.Fatal("the store takes the lost record for present")
+	}
+	c.s.abandon(o)
+}
+
+func TestExtentOfAnUncheckedVolumeThatIsTruncatedIsMissing(t *testing.T) {
+	c := newScript(t)
+	c.put("large", noise(1, ais.InlineMax+1))
+	row, _, err := c.s.rowAt(c.s.db, currentKey(nil, plainBucket, "large"))
+	c.must(err)
+	x, _, err := c.s.extentAt(c.s.db, row.First, 0)
+	c.must(err)
+	f := c.s.file(x.Place.Volume)
+	c.s.retireFile(f)
+	c.s.large.current = nil
+	for i := range checkedAtOpen + 2 {
+		c.put(fmt.Sprint(i), nil)
+		c.newVolume()
+	}
+	c.keep()
+	c.must(c.stop(true))
+	c.must(c.mem.Truncate(f.path, headerEnd+64))
+	c.reopen(false)
+	if !c.s.file(f.id).unchecked() {
+		t.Fatal("the volume was checked at the start")
+	}
+	if present, err := c.s.HasExtent(row.First, 0); present || err != nil {
+		t.Errorf("got %v and %v, want a missing extent", present, err)
+	}
+}
+
 func TestRebuildRemembersTruncationFoundLate(t *testing.T) {
 	c, files, _ := withSealed(t, checkedAtOpen+2)
 	c.must(c.mem.Truncate(files[0].path, headerEnd+64))

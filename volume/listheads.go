@@ -2,6 +2,7 @@ package volume
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -51,6 +52,18 @@ func (s *Store) readHeads(p place) ([]taken, error) {
 		}
 	}
 	return all, nil
+}
+
+// listedHead returns the head of an erasure-coded object from its location list, if that is faster than its shard.
+// It decodes the whole list.
+func (s *Store) listedHead(r *row, name string) (format.Record, bool) {
+	if !r.Place.Volume.Coded() || s.opt.SlowShards == nil || !s.opt.SlowShards() {
+		return format.Record{}, false
+	}
+	heads := listedHeads{s: s, class: disktime.Client}
+	heads.readListOf(r.Place)
+	rec, ok := heads.known[r.Place]
+	return rec, ok && string(rec.Key) == name && rec.Modified == r.Modified
 }
 
 // listedAt describes the record at an offset of a data shard, which the list with the given LSN names.

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"reflect"
 	"testing"
 
 	"github.com/ais/ais"
@@ -98,4 +99,24 @@ func TestDamagedListGetsItsHeadsBack(t *testing.T) {
 	c.must(c.s.CompleteLists(c.ctx, unpaced))
 	c.restartWithoutShards(true)
 	c.hasCoded()
+}
+
+func TestStatAvoidsSlowShards(t *testing.T) {
+	c := newScript(t)
+	c.storeCoded()
+	want, err := c.s.Stat(plainBucket, "small", nil)
+	c.must(err)
+
+	c.must(c.stop(true))
+	c.shelf.bodies = nil
+	c.epoch++
+	o := c.options(false)
+	o.SlowShards = func() bool { return true }
+	c.s, err = Open(c.ctx, o)
+	c.must(err)
+	c.start()
+	got, err := c.s.Stat(plainBucket, "small", nil)
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("without its shard: got %+v, %v; want %+v", got, err, want)
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -110,8 +111,8 @@ func (s *Store) loadFile(id ais.VolumeID) error {
 	f := newFile(&s.handles, name, id, 0, 0)
 	h, err := readHeader(f)
 	switch {
-	case ais.IsKind(err, ais.Invalid):
-		return fmt.Errorf("volume %s: %w", id, err)
+	case ais.IsKind(err, ais.Invalid), errors.Is(err, disk.ErrAbandoned):
+		return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.close())
 	case err != nil:
 		s.event(badHeader(id, err))
 		f.row.State = StateQuarantined

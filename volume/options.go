@@ -91,6 +91,8 @@ type Options struct {
 	CopiesAt func(ais.BucketID, ais.MapVersion) uint8
 	// BareLists reports whether location lists must omit the record heads, which releases up to 0.3.0 refuse. May be nil.
 	BareLists func() bool
+	// SlowShards reports whether shards are on slower disks than the store, so that Stat should not read them. May be nil.
+	SlowShards func() bool
 	// DeferShards lets Open succeed while the shards of such lists are unreadable. The caller then uses Incomplete and ReplayDeferred.
 	DeferShards bool
 	// MapVersion is the newest cluster map that the target has applied.

@@ -50,6 +50,9 @@ func (s *Store) Stat(bucket ais.BucketID, name string, v *ais.VersionID) (*ais.O
 		if err != nil {
 			return nil, err
 		}
+		if listed, ok := s.listedHead(&r, name); ok {
+			return objectOf(&r, &listed, bucket, name, latest)
+		}
 		buf := bufpool.Get(r.Place.HeadLen)
 		rec, err := s.readHead(&r, name, buf)
 		if err == nil {

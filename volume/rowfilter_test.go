@@ -55,3 +55,24 @@ func TestRowFilterIsNotUsedBeyondItsCapacity(t *testing.T) {
 	}
 	b.want("k0", []byte("x"))
 }
+
+func TestAbsentKeysReadNoBlocksOfTheLastLevel(t *testing.T) {
+	const keys = 40
+	b := newBench(t, disk.NewMem(disk.Options{}))
+	b.start()
+	for i := range keys + 1 {
+		b.put(fmt.Sprintf("k%03d", 2*i), []byte("x"))
+	}
+	if err := b.s.db.Compact(t.Context(), []byte{0}, []byte{0xff}, false); err != nil {
+		t.Fatal(err)
+	}
+	b.end()
+	b.startWith(func(o *Options) { o.Memory = NewMemory(32*8, 1<<20) }) // too small for a row filter
+	defer b.end()
+	for i := range keys {
+		b.wantNone(fmt.Sprintf("k%03d", 2*i+1))
+	}
+	if got := kv.Unwrap(b.s.db).Metrics().Filter.Hits; got < keys*9/10 {
+		t.Errorf("the filters of the index answered %d lookups of %d absent keys", got, keys)
+	}
+}

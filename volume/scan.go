@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -128,28 +129,34 @@ func (w *window) need(off int64, n int) ([]byte, error) {
 	}
 	w.buf = w.buf[:size]
 	w.from = off
-	if err := w.fill(w.buf, off); err != nil {
-		if w.strict || ais.IsKind(err, ais.Corrupt) {
-			w.buf = w.buf[:0]
-			return nil, err
-		}
-		w.readAround(off)
+	err := w.fill(w.buf, off)
+	if err != nil && !w.strict && !ais.IsKind(err, ais.Corrupt) {
+		err = w.readAround(off)
+	}
+	if err != nil {
+		w.buf = w.buf[:0]
+		return nil, err
 	}
 	return w.buf[:n], nil
 }
 
 // readAround fills the window where the disk cannot read all of it: what cannot be read becomes zeros,
 // in which no record lies, and is remembered as bad. One unreadable sector must not take the rest of a
-// mountpath with it.
-func (w *window) readAround(off int64) {
+// mountpath with it. A disk that was abandoned has no bad sectors, so that is an error.
+func (w *window) readAround(off int64) error {
 	const piece = 4096
 	for from := 0; from < len(w.buf); from += piece {
 		p := w.buf[from:min(from+piece, len(w.buf))]
-		if err := w.fill(p, off+int64(from)); err != nil {
+		err := w.fill(p, off+int64(from))
+		if errors.Is(err, disk.ErrAbandoned) {
+			return err
+		}
+		if err != nil {
 			clear(p)
 			w.bad = append(w.bad, span{off + int64(from), off + int64(from+len(p))})
 		}
 	}
+	return nil
 }
 
 // record reads the record at off, or gives errNoRecord.

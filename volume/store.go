@@ -104,6 +104,7 @@ type Store struct {
 	reaperWake chan struct{}
 	finished   chan struct{} // closed when the committer has ended, or the store is abandoned: nothing will be applied any more
 	finishOnce sync.Once
+	abandoned  atomic.Bool
 	told       tellings
 	unflushed  atomic.Int64 // bytes of volumes indexed since the last flush
 	orders     chan *vacuumOrder
@@ -211,6 +212,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 	}
 	s.judgeDamage()
+	s.restoreWatermarks()
 	return s, nil
 }
 
@@ -415,6 +417,9 @@ func (s *Store) setBuried(b ais.BucketID) {
 
 // event logs and reports what happened.
 func (s *Store) event(e Event) {
+	if s.abandoned.Load() {
+		return
+	}
 	level := slog.LevelInfo
 	if e.Err != nil {
 		level = slog.LevelError

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -282,7 +283,7 @@ func (s *Store) reference(p place) ([]byte, format.Record, error) {
 	}
 	defer f.release()
 	b := make([]byte, p.HeadLen)
-	if err := f.readFull(b, p.Off); err != nil {
+	if err := s.readPlace(f, disktime.Client, b, p); err != nil {
 		return nil, format.Record{}, err
 	}
 	rec, _, err := format.DecodeHead(b, f.placeID, p.Off)

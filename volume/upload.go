@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/vacancy"
 	"github.com/ais/ais/volume/format"
 )
@@ -70,7 +71,7 @@ func (s *Store) recordAt(p place) (format.Record, error) {
 	}
 	defer f.release()
 	buf := make([]byte, p.HeadLen)
-	if err := f.readFull(buf, p.Off); err != nil {
+	if err := s.readPlace(f, disktime.Client, buf, p); err != nil {
 		return format.Record{}, err
 	}
 	rec, _, err := format.DecodeHead(buf, f.placeID, p.Off)

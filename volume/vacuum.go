@@ -157,6 +157,7 @@ type move struct {
 	at     span
 	system []byte // payload of a SYSTEM record
 	wanted bool   // it is to be copied
+	raised bool   // rec has the LSN of its row: see raiseAboveFloors
 }
 
 // vacuum empties one volume.
@@ -364,6 +365,9 @@ func (v *vacuumRun) examine(x *found, keepTombs bool) (move, error) {
 	mv.rec.Meta = slices.Clone(rec.Meta)
 	if rec.Type == format.TypeSystem {
 		mv.system = slices.Clone(x.payload)
+	}
+	if err := v.s.raiseAboveFloors(&mv); err != nil {
+		return mv, err
 	}
 	live, err := v.s.pointsAt(v.s.db, &mv)
 	if err != nil {

@@ -190,6 +190,9 @@ func (b *batch) repoint(m *move) error {
 		return err
 	}
 	x.Place = m.to
+	if m.raised && m.from.Volume.Coded() {
+		x.Shadows++ // a later list names the old place too
+	}
 	b.putEntry(rec.Bucket, name, at, &x)
 	return nil
 }

@@ -163,7 +163,10 @@ func failFlushOfVacuum(t *testing.T, noticed bool) {
 	c.keep()
 	c.must(c.s.flushIndex())
 	c.mem.SetHook(func(op disk.Op) error {
-		if strings.HasSuffix(op.Name, ".sst") && op.Kind == disk.OpSync && f.leaving.Load() == noticed {
+		if !strings.HasSuffix(op.Name, ".sst") || op.Kind != disk.OpSync {
+			return nil
+		}
+		if row, _ := f.known(); !noticed || row.State == StateUnlinking { // a compaction may run at any time
 			return syscall.ENOSPC
 		}
 		return nil

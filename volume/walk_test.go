@@ -1,16 +1,19 @@
 package volume
 
 import (
+	"context"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // walkInto copies a store in small steps through one buffer, and returns the items that the walk has found.
-func walkInto(from, to *bench) (items []WalkedItem) {
-	ctx := from.t.Context()
+func walkInto(ctx context.Context, from, to *bench) (items []WalkedItem) {
 	walker := NewWalker(from.s)
 	filler := NewFiller(to.s)
 	walk := Walk{Wants: func(ais.Slot) uint32 { return ^uint32(0) }}
@@ -58,8 +61,50 @@ func TestAWalkCopiesEveryKindOfRecord(t *testing.T) {
 	src.complete(completed, false, 1)
 	src.abort(src.upload("aborted"))
 	to := newCopy(t)
-	walkInto(src.bench, to)
+	walkInto(t.Context(), src.bench, to)
 	to.same(src)
+}
+
+// classFS counts the reads of volumes in each class.
+type classFS struct {
+	*disk.Mem
+	reads [disktime.Upkeep + 1]atomic.Int64
+}
+
+type classFile struct {
+	disk.File
+	fs    *classFS
+	class disktime.Class
+}
+
+func (c *classFS) OpenFile(name string, flags disk.Flag) (disk.File, error) {
+	f, err := c.Mem.OpenFile(name, flags)
+	if err != nil || !strings.HasSuffix(name, ".vol") {
+		return f, err
+	}
+	return classFile{File: f, fs: c}, nil
+}
+
+func (f classFile) As(class disktime.Class) disk.File { return classFile{f.File, f.fs, class} }
+
+func (f classFile) ReadAt(p []byte, off int64) (int, error) {
+	f.fs.reads[f.class].Add(1)
+	return f.File.ReadAt(p, off)
+}
+
+// As a client's, each read would wait behind all clients of a busy disk.
+func TestAWalkReadsInItsOwnClass(t *testing.T) {
+	fs := &classFS{Mem: disk.NewMem(disk.Options{})}
+	from := largeBench(t, fs)
+	from.put("small", noise(1, 10))
+	from.put("large", noise(2, ais.InlineMax+1))
+	to := newCopy(t)
+	defer to.end()
+	before := fs.reads[disktime.Client].Load()
+	items := walkInto(disktime.With(t.Context(), disktime.Rescue), from, to)
+	if got := fs.reads[disktime.Client].Load() - before; got != 0 || len(items) != 2 {
+		t.Errorf("got %d items with %d reads as a client, want 2 with none", len(items), got)
+	}
 }
 
 // The other replicas may have purged the tombstone of a dead record, and a walk may end before it gets to this one's.
@@ -71,7 +116,7 @@ func TestAWalkOmitsDeadRecords(t *testing.T) {
 	var dropped ais.SlotSet
 	dropped.Add(src.s.opt.Slot(testBucket, "dropped"))
 	src.must(src.s.GiveUp(t.Context(), &dropped, nil, 1))
-	if items := walkInto(src.bench, newCopy(t)); len(items) != 1 || items[0].Object {
+	if items := walkInto(t.Context(), src.bench, newCopy(t)); len(items) != 1 || items[0].Object {
 		t.Errorf("got %d items, want only the tombstone", len(items))
 	}
 }
@@ -110,7 +155,7 @@ func TestAWalkCopiesLocationsWithoutReadingShards(t *testing.T) {
 	twice := &arrivals{bench: newBench(t, disk.NewMem(disk.Options{})), shelf: to.shelf.clone()}
 	twice.open(false)
 	defer twice.end()
-	items := walkInto(from.bench, to.bench)
+	items := walkInto(t.Context(), from.bench, to.bench)
 	for _, it := range items {
 		if !it.HasExtents() && !IsReference(it.Records[0]) {
 			t.Error("the walk has sent the payload of an erasure-coded object")

@@ -21,6 +21,7 @@ const (
 type watermarks struct {
 	savedAt time.Time
 	earlier int64 // storeSpace.flushed at the last call: a watermark comes up to a second after its record
+	copy    watermarkCopy
 }
 
 // save writes the digests whose watermark has passed records since they were written. If a flush has overtaken the
@@ -32,6 +33,7 @@ func (w *watermarks) save(s *Store) error {
 	flushed, all := s.space.flushed.Swap(0), s.slots.takeCommitted()
 	exposed := w.earlier + flushed
 	w.savedAt, w.earlier = time.Now(), flushed
+	w.copy.due = w.copy.due || flushed > 0
 	for slots := range slices.Chunk(all, watermarksAtOnce) {
 		err := s.commitFunc(func(b *batch) error {
 			for _, k := range slots {
@@ -49,7 +51,7 @@ func (w *watermarks) save(s *Store) error {
 	if len(all) > 0 && exposed >= s.space.exposedMost() {
 		return s.flushIndex()
 	}
-	return nil
+	return w.copy.tend(s)
 }
 
 // exposedMost is the bytes of records that the index may leave unflushed: as many as a disk like this one could take again.

@@ -20,6 +20,9 @@ const parameterSpace = "space"
 // RestAfter is how long work that has failed, or was stopped, is not begun again by itself.
 const RestAfter = 10 * time.Minute
 
+// urgentRest replaces RestAfter for urgent work that has failed. Its cause may be mended at any time.
+const urgentRest = 15 * time.Second
+
 // automaticGap is the least time between two automatic jobs of a partitioned kind. It bounds their Raft entries by
 // time, whatever the amount of work.
 const automaticGap = 3 * time.Second
@@ -124,6 +127,15 @@ func workFor(k *job.Kind, c *Candidate, upgraded bool) work {
 type workState struct {
 	taken bool  // a job does it
 	rests int64 // no job for it starts before this time, in Unix milliseconds
+
+	urgentRests int64 // the same for a candidate with job.ParameterUrgent
+}
+
+func (w workState) restsUntil(c *Candidate) int64 {
+	if c.Parameters[job.ParameterUrgent] != "" {
+		return w.urgentRests
+	}
+	return w.rests
 }
 
 func workOf(v *control.View) map[work]workState {
@@ -150,6 +162,10 @@ func workOf(v *control.View) map[work]workState {
 		state := all[w]
 		if state.taken = state.taken || !x.State.Finished(); rest > 0 && x.State.Finished() {
 			state.rests = max(state.rests, x.Ended+rest.Milliseconds())
+			if x.State == control.XactionFailed {
+				rest = min(rest, urgentRest)
+			}
+			state.urgentRests = max(state.urgentRests, x.Ended+rest.Milliseconds())
 		}
 		all[w] = state
 	}
@@ -171,7 +187,7 @@ func (s *Scheduler) begin(wall int64, v *control.View, p *pool) control.Command 
 			continue
 		}
 		w := workFor(k, c, p.upgraded)
-		if state := known[w]; state.taken || wall < state.rests {
+		if state := known[w]; state.taken || wall < state.restsUntil(c) {
 			continue
 		}
 		if k.Way != job.Partitioned || !p.upgraded {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
@@ -72,6 +73,25 @@ func TestFailedWorkRests(t *testing.T) {
 	r.pass(1)
 	if got := r.volumes(); len(got) != 1 {
 		t.Errorf("it is not begun again after %s", RestAfter)
+	}
+}
+
+func TestUrgentWorkRestsLongOnlyIfItWasStopped(t *testing.T) {
+	for ended, rest := range map[control.XactionState]time.Duration{control.XactionFailed: urgentRest, control.XactionAborted: RestAfter} {
+		r := newRig(t, 1)
+		r.beats[1].Candidates = []Candidate{dead(1, 1, 40, 0)}
+		r.tell()
+		x := r.state.View().Xactions()[0]
+		r.propose(control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: ended, Time: r.wall()})
+		r.beats[1].Candidates[0].Parameters = map[string]string{job.ParameterUrgent: "true"}
+		r.pass(rest - time.Second)
+		if len(r.volumes()) != 0 {
+			t.Errorf("%s work is begun again within %s", ended, rest)
+		}
+		r.pass(time.Second)
+		if len(r.volumes()) != 1 {
+			t.Errorf("%s work is not begun again after %s", ended, rest)
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/xact/cached"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/copybucket"
+	"github.com/ais/ais/xact/copyobjects"
 	"github.com/ais/ais/xact/deleteprefix"
 	"github.com/ais/ais/xact/device"
 	"github.com/ais/ais/xact/ec"
@@ -59,6 +60,7 @@ type Parts struct {
 	Objects   replicate.Objects
 	Gate      importbucket.Rules
 	Removal   removebucket.Removal
+	Starter   copyobjects.Starter
 	Feed      replicate.Feed
 	Chunks    device.Chunks
 	Audits    audit.Store
@@ -67,12 +69,15 @@ type Parts struct {
 	Disks     func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
 	CaughtUp  func(ctx context.Context, m *cmap.Map) bool
 	NewID     func() string
-	Copies    cached.Copies
+	Cache     cached.Cache
 	Space     cached.Disks
 	Usage     func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
 	Coded     func(ais.BucketID) (map[ais.SetID]int64, error)
+	Pressed   func() bool // see ec.Needs
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
+	// Deprecated: use Cache.
+	Copies cached.Copies //nolint:staticcheck // released
 }
 
 // Bind registers every kind, in the order of their names, and gives each what it needs.
@@ -81,7 +86,8 @@ func Bind(p Parts) []job.Kind {
 	coder := pack.Coder{Sets: p.Sets, Home: p.Target, Compactor: p.Compactor, Disks: p.Disks}
 	converts := convert.Needs{Coder: coder, Recoder: p.Target, Usage: p.Usage, Coded: p.Coded}
 	devices := device.Needs{Chunks: p.Chunks}
-	caches := cached.Needs{Copies: p.Copies, Disks: p.Space, Usage: p.Usage, NewID: p.NewID}
+	caches := cached.Needs{Cache: p.Cache, Disks: p.Space, Usage: p.Usage, NewID: p.NewID}
+	caches.Copies = p.Copies //nolint:staticcheck // released
 	return []job.Kind{
 		archive.New(archives),
 		archive.NewClean(archives),
@@ -89,11 +95,12 @@ func Bind(p Parts) []job.Kind {
 		audit.New(audit.Needs{Checker: p.Target, Store: p.Audits}),
 		convert.New(converts),
 		copybucket.Kind,
+		copyobjects.New(copyobjects.Needs{Starter: p.Starter}),
 		deleteprefix.Kind,
 		device.NewClone(devices),
 		device.NewRemove(devices),
 		device.NewTrim(devices),
-		ec.New(ec.Needs{Convert: converts, Volumes: p.Target}),
+		ec.New(ec.Needs{Convert: converts, Volumes: p.Target, Pressed: p.Pressed}),
 		cached.NewEvict(caches),
 		expire.New(expire.Needs{Store: p.Local, Destination: replicate.Needs{Remote: p.Remote}, Time: p.Time}),
 		importbucket.New(importbucket.Needs{Store: p.Local, Rules: p.Gate, Remote: p.Remote}),

@@ -22,6 +22,12 @@ const (
 	Forget       NodeVerb = "forget"       // take it out of the map for ever
 )
 
+// The pools of mountpaths.
+const (
+	PoolMain     = "main"     // holds slots, and shards on a node without a capacity pool
+	PoolCapacity = "capacity" // holds only shards
+)
+
 // MountpathVerb is what can be done about a disk of a node.
 type MountpathVerb string
 
@@ -30,6 +36,9 @@ const (
 	DetachMountpath  MountpathVerb = "detach"  // empty it, and take it off the node for good
 	DisableMountpath MountpathVerb = "disable" // empty it, and take it out of service
 	EnableMountpath  MountpathVerb = "enable"  // take a disabled or lost one into service again
+
+	// PoolMountpath puts an enabled one into another pool.
+	PoolMountpath MountpathVerb = "pool"
 
 	// ForgetMountpath takes a lost one off the list. It goes by the route of nodes that are forgotten.
 	ForgetMountpath MountpathVerb = "forget"

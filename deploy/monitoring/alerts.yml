@@ -199,6 +199,24 @@ groups:
           summary: Disk {{ $labels.mountpath }} of {{ $labels.instance }} is full and refuses writes
           description: Add a disk or delete objects. See "Running out of space" in docs/guides/disks.md.
 
+      - alert: AisMainPoolFilling
+        expr: >
+          (ais_pool_free_bytes{pool="main"} - ais_pool_reserve_bytes) / ais_pool_total_bytes < 0.25
+          and ignoring (pool) ais_pool_mountpaths{pool="capacity"}
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The main pool of {{ $labels.instance }} has less than 25% left for writes
+          description: Run `ais show cluster`, and see "When a pool fills" in docs/guides/pools.md.
+
+      - alert: AisPoolWithoutDisks
+        expr: ais_pool_mountpaths == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The {{ $labels.pool }} pool of {{ $labels.instance }} has no disk in service
+          description: Attach or enable a disk. See "When a disk fails" in docs/guides/pools.md.
+
       - alert: AisDiskErrors
         expr: increase(ais_mountpath_minor_faults_total[1h]) + increase(ais_mountpath_major_faults_total[1h]) > 0
         labels: {severity: warning}

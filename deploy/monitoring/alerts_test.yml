@@ -247,6 +247,25 @@ tests:
           - {labels: '{alertname="AisDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="AisDiskFull"}', value: 1}
 
+  - name: a main pool fills, and then loses its disk
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x90}
+      - {series: 'ais_pool_mountpaths{job="ais", instance="a", pool="main"}', values: 1x70 0x20}
+      - {series: 'ais_pool_mountpaths{job="ais", instance="a", pool="capacity"}', values: 2x90}
+      - {series: 'ais_pool_total_bytes{job="ais", instance="a", pool="main"}', values: 100x70 0x20}
+      - {series: 'ais_pool_free_bytes{job="ais", instance="a", pool="main"}', values: 29x70 0x20}
+      - {series: 'ais_pool_reserve_bytes{job="ais", instance="a", pool="main"}', values: 5x70 0x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 61m
+        exp_samples:
+          - {labels: '{alertname="AisMainPoolFilling"}', value: 1}
+      - expr: *firing
+        eval_time: 80m
+        exp_samples:
+          - {labels: '{alertname="AisPoolWithoutDisks"}', value: 1}
+
   - name: inspection falls behind
     interval: 1m
     input_series:

@@ -9,6 +9,7 @@ func removalTable() []mutation {
 	return []mutation{
 		rule("silence is not safe", "TestSilenceIsNeverSafe", "impact.go", " && len(i.Silent) == 0", ""),
 		rule("a disk out of service may hold any shard", "TestImpact", "exposure.go", "mayHold := e.unseen ||", "mayHold :="),
-		rule("a part of a copy is no copy", "TestCopyInPartsNeedsEachDisk", "removal.go", "share.parts[set] == Whole", "share.parts[set] != 0"),
+		rule("a part of a copy is no copy", "TestCopyInPartsNeedsEachDisk", "removal.go", "countParts(left, Whole, x.Copies, slot, set)", "countParts(left, Whole, x.Copies, slot, set) + countParts(left, Some, x.Copies, slot, set)"),
+		rule("a moving copy needs both disks", "TestCopyCountsOnTheDiskThatItMovesTo", "removal.go", "whole-min(whole, moving)", "whole+0*moving"),
 	}
 }

@@ -17,7 +17,7 @@ func table() []mutation {
 		{"a replica serves only committed records", "target", "TestReplicaDoesNotServeUncommittedWrite",
 			"target/objects.go", edits{"if stable.Less(items[i].Modified) {": "if false && stable.Less(items[i].Modified) {"}},
 		{"a write needs the minimum number of copies", "target", "TestWriteNeedsMinimumCopies",
-			"target/group.go", edits{"have < want &&": "false && have < want &&"}},
+			"target/stamping.go", edits{"have < want &&": "false && have < want &&"}},
 		{"a condition waits for an unfinished write of its key", "target", "TestConditionWaitsForUnfinishedWrite",
 			"target/objects.go", edits{"if w.keys == key {": "if false && w.keys == key {"}},
 		{"a home assigns no version under a map that it has not applied", "target", "TestNobodyStampsUnderAMapNotApplied",

@@ -133,11 +133,12 @@ func NewKey(random io.Reader) (ed25519.PrivateKey, error) {
 	return ed25519.NewKeyFromSeed(seed[:]), nil
 }
 
-// Trust checks certificates against an authority. It does not change.
+// Trust checks certificates against an authority. Its verdicts do not change. It is safe for concurrent use.
 type Trust struct {
-	ca      *x509.Certificate
-	cluster ais.ClusterID
-	roots   *x509.CertPool
+	ca       *x509.Certificate
+	cluster  ais.ClusterID
+	roots    *x509.CertPool
+	accepted *accepted
 }
 
 // NewTrust reads the certificate of an authority, DER. A certificate that is not one that New makes is Invalid.
@@ -146,7 +147,7 @@ func NewTrust(certificate []byte) (*Trust, error) {
 	if err != nil {
 		return nil, ais.Errorf(ais.Invalid, "CA: certificate: %w", err)
 	}
-	t := &Trust{ca: ca, roots: x509.NewCertPool()}
+	t := &Trust{ca: ca, roots: x509.NewCertPool(), accepted: &accepted{}}
 	if _, ok := ca.PublicKey.(ed25519.PublicKey); !ok || !ca.IsCA || len(ca.URIs) != 1 {
 		return nil, ais.Errorf(ais.Invalid, "CA: the certificate is not a CA certificate")
 	}
@@ -169,7 +170,21 @@ func (t *Trust) Verify(chain [][]byte) (Peer, error) {
 	if len(chain) != 1 {
 		return Peer{}, ais.Errorf(ais.Denied, "certificate: got %d certificates, want one", len(chain))
 	}
-	c, err := x509.ParseCertificate(chain[0])
+	peer, known := t.accepted.find(chain[0])
+	if known {
+		return peer, nil
+	}
+	peer, err := t.verify(chain[0])
+	if err != nil {
+		return Peer{}, err
+	}
+	t.accepted.add(chain[0], peer)
+	return peer, nil
+}
+
+// verify depends only on the bytes of the certificate, because no clock decides.
+func (t *Trust) verify(certificate []byte) (Peer, error) {
+	c, err := x509.ParseCertificate(certificate)
 	if err != nil {
 		return Peer{}, ais.Errorf(ais.Denied, "certificate: %w", err)
 	}

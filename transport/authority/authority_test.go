@@ -134,6 +134,12 @@ func TestForgeries(t *testing.T) {
 	byNode := sign(node, good.Key, func(*x509.Certificate) {})
 	flipped := bytes.Clone(good.Certificate)
 	flipped[len(flipped)-1] ^= 1
+	for range 2 { // no forgery may profit from an accepted certificate
+		got, err := trust.Verify([][]byte{good.Certificate})
+		if err != nil || got != peer {
+			t.Fatalf("got %v, %v; want %v", got, err, peer)
+		}
+	}
 	for what, chain := range map[string][][]byte{
 		"nothing":                    nil,
 		"no certificate":             {[]byte("x")},

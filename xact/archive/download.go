@@ -55,11 +55,11 @@ func (d *download) connect() error {
 	if d.body != nil {
 		return nil
 	}
-	o, err := d.remote.GetExactly(d.ctx, d.path, remote.Read{}, d.size)
+	body, err := d.remote.Fetch(d.ctx, d.path, d.size)
 	if err != nil {
 		return d.judge(err)
 	}
-	d.body = o.Body
+	d.body = body
 	return nil
 }
 

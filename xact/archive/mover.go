@@ -50,6 +50,12 @@ func (m *mover) store(ctx context.Context, location string) (*store, error) {
 			defer m.stall.Reset(stallMax)
 			return m.env.Transfer(ctx, m.task, int64(bytes))
 		}
+		s.alive = func() error {
+			if m.stall.Stop() { // it stands still while the transfer waits for bandwidth
+				m.stall.Reset(stallMax)
+			}
+			return nil
+		}
 	}
 	return s, err
 }

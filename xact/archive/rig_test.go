@@ -3,6 +3,7 @@ package archive
 import (
 	"cmp"
 	"context"
+	"crypto/md5"
 	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
@@ -154,6 +155,7 @@ func (r *rig) ServeHTTP(w http.ResponseWriter, q *http.Request) {
 		_, _ = io.WriteString(w, "<ListBucketResult>"+entries.String()+"</ListBucketResult>")
 	case q.Method == http.MethodPut:
 		r.copies[path] = string(body)
+		w.Header().Set("ETag", fmt.Sprintf("%x", md5.Sum(body)))
 	case q.Method == http.MethodDelete:
 		delete(r.copies, path)
 	case r.copies[path] == "":

@@ -15,8 +15,8 @@ import (
 	"github.com/ais/ais/xact/job"
 )
 
-// workers is how many versions a target moves at once for each remote.
-const workers = 4
+// workers is how many versions a target moves at once for each remote. The remote's client bounds their bytes in flight.
+const workers = 32
 
 // run is one run of a queue on a target. It scans each bucket again and again while anything moves, so new work never
 // waits for a slow object or for another remote. A target has one run of a kind at a time, so a run for one bucket

@@ -37,6 +37,7 @@ type store struct {
 	remote remote.Bucket
 	at     remote.Location
 	moved  func(bytes int) error
+	alive  func() error // of an upload; any goroutine calls it
 }
 
 func (n Needs) openStore(ctx context.Context, location string) (*store, error) {

@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais/control"
 )
 
-func TestExcessTakesTheOldest(t *testing.T) {
+func TestExcessTakesTheLowestRanks(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		samples []sample

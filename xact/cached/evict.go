@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,10 +17,7 @@ import (
 // Evict is the name of the kind that deletes copies.
 const Evict = "evict"
 
-// ParameterForget also ends the conflicts of the keys, and sends no request to the backend.
-const ParameterForget = "forget"
-
-// parameterUntil limits an automatic job to the copies that were made at or before a time, in Unix nanoseconds.
+// parameterUntil limits an automatic job to the copies up to a rank.
 const parameterUntil = "until"
 
 // evictsAtOnce is how many copies are deleted together, so that they share disk syncs.
@@ -29,17 +27,17 @@ const evictsAtOnce = 32
 type evictor struct {
 	Needs
 	restsUntil atomic.Int64 // before which this target reports no shortage, in Unix nanoseconds
+	rankings   sync.Map     // ais.BucketID to the ranking of its last automatic job
 }
 
 // NewEvict returns the kind.
 func NewEvict(n Needs) job.Kind {
-	e := &evictor{Needs: n}
+	e := &evictor{Needs: n.withReleased()}
 	return job.Kind{
 		Name: Evict, Says: "Delete copies from a cached bucket; its backend keeps the objects",
 		Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BySlot: true,
-		Parameters: selecting(job.Parameter{Name: ParameterForget, Flag: true,
-			Says: "also end conflicts, so that objects that were replaced in the backend can be deleted or overwritten"}),
-		Tries: 10, Step: time.Minute, Batch: 4, Memory: 8 << 20, Kept: 200,
+		Parameters: selecting(job.Parameter{Name: ParameterForget, Flag: true, Says: "deprecated, and has no effect"}),
+		Tries:      10, Step: time.Minute, Batch: 4, Memory: 8 << 20, Kept: 200,
 		Check: check, Detect: e.detect, Watch: e.watchLimits, Routes: e.routes, Work: e.work,
 	}
 }
@@ -57,18 +55,22 @@ func (e *evictor) work(ctx context.Context, env *job.Env, t *job.Task) error {
 		defer e.rest(env)
 	} else if text := t.Job.Parameters[parameterUntil]; text != "" {
 		if until, err = strconv.ParseInt(text, 10, 64); err != nil {
-			return job.Refuse(ais.Invalid, "malformed time %.40q", text)
+			return job.Refuse(ais.Invalid, "malformed rank %.40q", text)
 		}
 	}
-	forget := t.Job.Parameters[ParameterForget] != ""
 	return job.EachBucket(ctx, env, t, (*ais.Bucket).Cached, func(scan *job.Scan) error {
+		order := ranking{jobID: t.Job.ID}
+		if until < math.MaxInt64 {
+			order = e.rankingOf(ctx, env, t, scan.Bucket, t.Job.ID)
+			defer e.Cache.Reads(scan.Bucket).Fade(readsFade)
+		}
 		scan.Partial = true // a job that waits for an absent node would hold up all eviction
 		err := scan.Versions(ctx, keys.prefix, func(page []ais.ListEntry, _ bool) (done string, err error) {
 			err = flow.Each(ctx, evictsAtOnce, page, func(ctx context.Context, entry ais.ListEntry) error {
-				if !keys.has(entry.Name) || !forget && ais.IsCachePlaceholder(entry.StorageClass) {
+				if !keys.has(entry.Name) || order.of(entry.Name) > until {
 					return nil
 				}
-				switch evicted, err := e.Copies.Evict(ctx, scan.Bucket, entry.Name, until, forget); {
+				switch evicted, err := e.Cache.Evict(ctx, scan.Bucket, entry.Name); {
 				case scan.Omitted && ais.IsKind(err, ais.Unavailable): // only the absent node can tell
 				case err != nil && job.General(err):
 					return err
@@ -84,20 +86,9 @@ func (e *evictor) work(ctx context.Context, env *job.Env, t *job.Task) error {
 			}
 			return page[len(page)-1].Name, nil
 		})
-		if !forget {
-			e.compare(ctx, env, t, scan.Bucket, keys)
-		}
 		if err == nil && scan.Omitted && !job.Automatic(t.Job) {
 			t.Leave(scan.Bucket.Name, errors.New("a node or a disk is unavailable, and its copies remain; evict again when it is back"))
 		}
 		return err
 	})
-}
-
-// compare clears the placeholders that a job has left. Only a job that somebody has started waits for the backend.
-func (e *evictor) compare(ctx context.Context, env *job.Env, t *job.Task, b *ais.Bucket, keys selection) {
-	now := func(ctx context.Context) error { return e.Copies.Compare(ctx, b, keys.prefix, keys.has) }
-	if job.Automatic(t.Job) || env.WhileUp(ctx, t, nil, now) != nil {
-		e.Copies.CompareLater(b.ID)
-	}
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
@@ -29,7 +28,7 @@ func marks(b *ais.Bucket) (high, low int64) {
 	if high = b.CopyLimit(); high == b.Quota().Bytes {
 		high -= high / 10
 	}
-	return high, high - high/10
+	return high, high - high/20
 }
 
 // watchLimits runs on the primary, and starts a job for each bucket that exceeds its limit.
@@ -69,24 +68,20 @@ func evicting(v *control.View, b *ais.Bucket, now time.Time) bool {
 func (e *evictor) startEviction(ctx context.Context, env *job.Env, b *ais.Bucket) bool {
 	ctx, cancel := context.WithTimeout(ctx, sampleMax)
 	defer cancel()
-	homes := slices.DeleteFunc(env.State.View().Map().Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive })
-	all := flow.Map(len(homes), flow.Unlimited, func(i int) (a ages) {
-		_ = env.WhileUp(ctx, nil, []ais.NodeID{homes[i].ID}, func(ctx context.Context) (err error) {
-			a, err = agesCall.Call(ctx, env.Peers, homes[i].ID, agesQuery{uint64(b.ID)})
-			return err
-		}) // without a target's copies the job evicts less, and the next makes up for it
-		return a
-	})
+	q := samplesQuery{Bucket: uint64(b.ID), Job: e.NewID()}
+	all := askTargets(ctx, env, nil, func(ctx context.Context, id ais.NodeID) (sampled, error) {
+		return samplesCall.Call(ctx, env.Peers, id, q)
+	}) // without a target's copies the job evicts less, and the next makes up for it
 	var samples []sample
-	for _, a := range all {
-		samples = append(samples, a.Samples...)
+	for _, s := range all {
+		samples = append(samples, s.Samples...)
 	}
 	high, low := marks(b)
 	until := excess(samples, high, low)
 	if until == 0 {
 		return false
 	}
-	err := env.Propose(ctx, control.XactionCreate{Xaction: control.Xaction{ID: e.NewID(), Kind: Evict, Scope: control.XactionScope{Bucket: b.ID},
+	err := env.Propose(ctx, control.XactionCreate{Xaction: control.Xaction{ID: q.Job, Kind: Evict, Scope: control.XactionScope{Bucket: b.ID},
 		Created: time.Now().UnixMilli(), Parameters: map[string]string{job.ParameterAutomatic: "true", parameterUntil: strconv.FormatInt(until, 10)}}})
 	if err != nil && ctx.Err() == nil {
 		env.Log.Warn("cannot start an eviction", "bucket", b.Name, "error", err)
@@ -94,14 +89,14 @@ func (e *evictor) startEviction(ctx context.Context, env *job.Env, b *ais.Bucket
 	return err == nil
 }
 
-// excess returns the time up to which copies must go, or 0. The newest copy stays if it fits by itself.
+// excess returns the rank up to which copies must go, or 0. The copy with the highest rank stays if it fits by itself.
 func excess(samples []sample, high, low int64) int64 {
 	bytes := total(samples, sampleBytes)
 	if bytes <= high {
 		return 0
 	}
-	if newest := slices.MaxFunc(samples, func(a, b sample) int { return cmp.Compare(a.Filled, b.Filled) }); newest.Bytes <= high {
-		low = max(low, newest.Bytes)
+	if last := slices.MaxFunc(samples, func(a, b sample) int { return cmp.Compare(a.Rank, b.Rank) }); last.Bytes <= high {
+		low = max(low, last.Bytes)
 	}
-	return oldest(samples, bytes-low)
+	return cutoff(samples, bytes-low)
 }

@@ -4,10 +4,13 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/jobs/readcount"
 )
 
 // Needs is what the kinds need from their node.
 type Needs struct {
+	Cache Cache
+	// Deprecated: use Cache.
 	Copies Copies
 	Disks  Disks
 	// Usage returns the usage of buckets in the whole cluster, in their order.
@@ -15,21 +18,18 @@ type Needs struct {
 	NewID func() string
 }
 
-// Copies are the local objects of cached buckets. Times are Unix nanoseconds.
-type Copies interface {
+// Cache holds the copies of cached buckets.
+type Cache interface {
 	// Fetch gives a key a fresh copy at its home, and returns the bytes that it has stored.
 	Fetch(ctx context.Context, b *ais.Bucket, key string) (int64, error)
 	// Refresh drops the copy of a key at its home unless the backend still has that object.
 	Refresh(ctx context.Context, b *ais.Bucket, key string) error
-	// Filled returns when the copy of one of this target's keys was made, or 0.
-	Filled(ctx context.Context, b *ais.Bucket, key string) (int64, error)
-	// Evict replaces such a copy by a placeholder if it was made at or before a time, and reports whether it did. With forget the
-	// key keeps no placeholder.
-	Evict(ctx context.Context, b *ais.Bucket, key string, until int64, forget bool) (bool, error)
-	// Compare deletes this target's placeholders of the selected keys under a prefix, unless the backend has other content.
-	Compare(ctx context.Context, b *ais.Bucket, prefix string, selected func(key string) bool) error
-	// CompareLater does that for a whole bucket in the background, until it succeeds.
-	CompareLater(id ais.BucketID)
+	// Reads returns the reads of a bucket that this target has served.
+	Reads(b *ais.Bucket) *readcount.Table
+	// Evictable reports whether one of this target's keys has a copy.
+	Evictable(ctx context.Context, b *ais.Bucket, key string) (bool, error)
+	// Evict deletes such a copy, and reports whether there was one.
+	Evict(ctx context.Context, b *ais.Bucket, key string) (bool, error)
 }
 
 // Disks are this target's disks.

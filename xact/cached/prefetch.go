@@ -26,9 +26,9 @@ func NewPrefetch(n Needs) job.Kind {
 	return job.Kind{
 		Name: Prefetch, Says: "Copy objects from the backend into a cached bucket",
 		Way: job.Leased, Scope: job.OfBucket, Startable: true,
-		Parameters: selecting(job.Parameter{Name: ParameterLatest, Says: "also replace the copies of objects that have changed", Flag: true}),
+		Parameters: selecting(job.Parameter{Name: ParameterLatest, Says: "first compare the copies with the backend, and drop those of changed and deleted objects", Flag: true}),
 		Tries:      10, Step: time.Minute, Batch: 4, Memory: 8 << 20, Kept: 200,
-		Check: check, Work: n.prefetch,
+		Check: check, Work: n.withReleased().prefetch,
 	}
 }
 
@@ -69,30 +69,67 @@ func (p prefetch) named(ctx context.Context) error {
 	return nil
 }
 
+func (p prefetch) latest() bool { return p.task.Job.Parameters[ParameterLatest] != "" }
+
 func (p prefetch) listed(ctx context.Context) error {
-	for after, more := p.task.At, true; more; {
-		var names []string
-		err := p.persist(ctx, func(b *ais.Bucket) error {
-			page, err := p.env.Objects.List(ctx, &ais.ListRequest{Bucket: b, Prefix: p.keys.prefix, After: after, Limit: batchKeys})
-			if err != nil {
-				return err
-			}
-			for _, e := range page.Entries {
-				names, after = append(names, e.Name), e.Name
-			}
-			more = page.Truncated
-			return nil
+	if p.latest() && p.task.At == "" {
+		err := p.eachPage(ctx, ais.ListRequest{CopiesOnly: true, Partial: true}, func(names []string, _ string) error {
+			return p.refreshAll(ctx, names)
 		})
 		if err != nil {
 			return err
 		}
+	}
+	return p.eachPage(ctx, ais.ListRequest{After: p.task.At}, func(names []string, last string) error {
 		p.task.ExpectMore(int64(len(names)), 0)
 		if err := p.fetchAll(ctx, names, false); err != nil {
 			return err
 		}
-		p.task.Reached(after)
+		p.task.Reached(last)
+		return nil
+	})
+}
+
+// eachPage lists the job's prefix. visit also gets the last key that has been listed.
+func (p prefetch) eachPage(ctx context.Context, list ais.ListRequest, visit func(names []string, last string) error) error {
+	list.Prefix = p.keys.prefix
+	list.Limit = batchKeys
+	for {
+		var page *ais.ListPage
+		err := p.persist(ctx, func(b *ais.Bucket) (err error) {
+			list.Bucket = b
+			page, err = p.env.Objects.List(ctx, &list)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		names := make([]string, len(page.Entries))
+		for i, e := range page.Entries {
+			names[i] = e.Name
+			list.After = e.Name
+		}
+		if err := visit(names, list.After); err != nil || !page.Truncated {
+			return err
+		}
+		list.After = page.Next
 	}
-	return nil
+}
+
+// refreshAll skips the keys that fail by themselves.
+func (p prefetch) refreshAll(ctx context.Context, names []string) error {
+	return flow.Each(ctx, fetchesAtOnce, names, func(ctx context.Context, key string) error {
+		err := p.persist(ctx, func(b *ais.Bucket) error { return p.Cache.Refresh(ctx, b, key) })
+		switch {
+		case ctx.Err() != nil:
+			return context.Cause(ctx)
+		case err != nil && job.General(err):
+			return err
+		case err != nil:
+			p.task.Leave(key, err)
+		}
+		return nil
+	})
 }
 
 // fetchAll skips the keys that fail by themselves. A listed key may have been deleted since, but a named one must exist.
@@ -100,11 +137,11 @@ func (p prefetch) fetchAll(ctx context.Context, names []string, named bool) erro
 	return flow.Each(ctx, fetchesAtOnce, names, func(ctx context.Context, key string) error {
 		var bytes int64
 		err := p.persist(ctx, func(b *ais.Bucket) (err error) {
-			if p.task.Job.Parameters[ParameterLatest] != "" {
-				err = p.Copies.Refresh(ctx, b, key)
+			if named && p.latest() {
+				err = p.Cache.Refresh(ctx, b, key)
 			}
 			if err == nil {
-				bytes, err = p.Copies.Fetch(ctx, b, key)
+				bytes, err = p.Cache.Fetch(ctx, b, key)
 			}
 			return err
 		})

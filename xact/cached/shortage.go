@@ -41,7 +41,7 @@ func (e *evictor) detect(env *job.Env, now time.Time) []job.Candidate {
 		Reason: "a disk is near its reserve: " + control.FormatSize(bytes) + " of cached copies should go"}}
 }
 
-// relieve returns the time up to which this target must evict its copies for the sake of its disks, or 0.
+// relieve returns the rank up to which this target must evict its copies for the sake of its disks, or 0.
 func (e *evictor) relieve(ctx context.Context, env *job.Env, t *job.Task) (int64, error) {
 	if len(e.detect(env, time.Now())) == 0 {
 		return 0, nil
@@ -49,7 +49,7 @@ func (e *evictor) relieve(ctx context.Context, env *job.Env, t *job.Task) (int64
 	var samples []sample
 	for _, b := range env.State.View().Buckets() {
 		if b.Cached() {
-			more, err := e.sample(ctx, env, t, b)
+			more, err := e.sample(ctx, env, t, b, t.Job.ID)
 			if err != nil && ais.NounOf(err) != ais.NounBucket {
 				return 0, err
 			}
@@ -59,7 +59,7 @@ func (e *evictor) relieve(ctx context.Context, env *job.Env, t *job.Task) (int64
 	if len(samples) == 0 { // other data fills the disk
 		e.restsUntil.Store(time.Now().Add(restCoded).UnixNano())
 	}
-	return oldest(samples, shortage(e.Disks.Space())), nil
+	return cutoff(samples, shortage(e.Disks.Space())), nil
 }
 
 func (e *evictor) rest(env *job.Env) {

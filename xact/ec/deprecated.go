@@ -10,5 +10,5 @@ import (
 //
 // Deprecated: use New.
 var Kind = job.FromEnv(func(e *job.Env) job.Kind {
-	return New(Needs{convert.Needs{Coder: pack.Coder{Sets: e.Sets, Home: e.Recoder, Disks: e.Disks}, Recoder: e.Recoder}, e.Recoder})
+	return New(Needs{Convert: convert.Needs{Coder: pack.Coder{Sets: e.Sets, Home: e.Recoder, Disks: e.Disks}, Recoder: e.Recoder}, Volumes: e.Recoder})
 })

@@ -20,6 +20,8 @@ const Name = "ec"
 type Needs struct {
 	Convert convert.Needs
 	Volumes Volumes
+	// Pressed reports whether this target needs the space of its replicas too soon to wait for ec.idle. May be nil.
+	Pressed func() bool
 }
 
 // Volumes finds this target's objects that wait for erasure coding.
@@ -72,6 +74,15 @@ func check(s job.Start) error {
 
 func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 	view, idle := env.State.View(), env.Config().Get(control.ECIdle).Duration()
+	parameters := map[string]string{parameterCold: "true"}
+	priority := 0
+	kind := "idle full volumes"
+	if n.Pressed != nil && n.Pressed() {
+		idle = pack.AllClosed
+		parameters[job.ParameterUrgent] = "true" // the job then takes every closed volume, on all homes
+		priority = 100
+		kind = "the main pool is filling; closed volumes"
+	}
 	usable := map[ais.Policy]bool{}
 	for _, b := range env.CodedBuckets(view) {
 		if view.Converting(b) {
@@ -85,8 +96,8 @@ func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 			continue
 		}
 		if volumes, bytes := n.Volumes.Packable(b.ID, idle); volumes > 0 {
-			found = append(found, job.Candidate{Kind: Name, Scope: control.XactionScope{Bucket: b.ID}, Parameters: map[string]string{parameterCold: "true"},
-				Reason: fmt.Sprintf("idle full volumes: %d with %d MiB", volumes, bytes>>20)})
+			found = append(found, job.Candidate{Kind: Name, Scope: control.XactionScope{Bucket: b.ID}, Parameters: parameters,
+				Priority: priority, Reason: fmt.Sprintf("%s: %d with %d MiB", kind, volumes, bytes>>20)})
 		}
 	}
 	if len(found) <= candidatesMax {
@@ -119,5 +130,6 @@ func (n Needs) encode(ctx context.Context, env *job.Env, t *job.Task, bucket ais
 		return err
 	}
 	cold := t.Job.Parameters[parameterCold] != ""
-	return pack.Pass{Coder: n.Convert.Coder, Bucket: bucket, Cold: cold, Optional: cold}.Run(ctx, env, t)
+	early := t.Job.Parameters[job.ParameterUrgent] != ""
+	return pack.Pass{Coder: n.Convert.Coder, Bucket: bucket, Cold: cold, Early: early, Optional: cold}.Run(ctx, env, t)
 }

@@ -20,7 +20,7 @@ const Name = "expire"
 // Needs is what the kind needs from its node.
 type Needs struct {
 	Store Store
-	// Destination is needed to remove noncurrent versions of a bucket that replicates in both directions. Nil: it is not asked.
+	// Destination is needed to expire the versions of a bucket that replicates in both directions. Nil: it is not asked.
 	Destination Destination
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
@@ -141,11 +141,18 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 			return err
 		}
 		s := sweep{Needs: n, env: env, task: t, scan: scan, rules: rules, now: now}
-		if peer, current := replicate.PeerOf(env.State.View(), scan.Bucket); !current {
-			s.peer = peer
+		view := env.State.View()
+		status, err := replicate.StatusOf(view, scan.Bucket, now)
+		getsBack := err == nil && (status.TwoWay || status.Ring)
+		if scan.Bucket.Paired() {
+			s.sources = &sources{env: env, task: t, bucket: scan.Bucket, getsBack: getsBack, now: now}
+			if peer, current := replicate.PeerOf(view, scan.Bucket); !current {
+				s.sources.peer = peer
+			}
 		}
-		if status, err := replicate.StatusOf(env.State.View(), scan.Bucket, now); err == nil && status.TwoWay && n.Destination != nil {
-			s.other = &otherSite{Destination: n.Destination, view: env.State.View(), bucket: scan.Bucket, task: t}
+		if getsBack && n.Destination != nil {
+			s.other = &otherSite{Destination: n.Destination, view: view, bucket: scan.Bucket, task: t}
+			s.other.greet(ctx)
 		}
 		return s.run(ctx)
 	})

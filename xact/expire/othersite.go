@@ -16,6 +16,7 @@ import (
 // Destination asks the paired bucket to which a bucket replicates. replicate.Needs is one.
 type Destination interface {
 	HasVersion(ctx context.Context, v *control.View, b *ais.Bucket, key string, id ais.VersionID) (bool, error)
+	CaughtUp(ctx context.Context, v *control.View, b *ais.Bucket) error
 }
 
 const (
@@ -23,18 +24,32 @@ const (
 	askMax     = 15 * time.Second // less than a step of the job
 )
 
-// otherSite is a bucket whose clients may have made a noncurrent version current again, by deleting what covered it.
-// Removing that version here would destroy it there too.
+// otherSite is a bucket that replicates to this one. Its clients may have changed the tags of a version, or made it
+// current again by deleting what covered it. Removing that version here would destroy it there too.
 type otherSite struct {
 	Destination
 	view   *control.View
 	bucket *ais.Bucket
 	task   *job.Task
-	failed bool // it is not asked again in this pass
+	failed bool  // it is not asked again in this pass
+	behind error // why this bucket may lack its changes, so that nothing expires
+}
+
+// greet finds out whether the bucket has the site's changes. It comes before the listing, which could otherwise be of
+// a state that a refill has replaced since.
+func (o *otherSite) greet(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, askMax)
+	defer cancel()
+	o.behind = o.CaughtUp(ctx, o.view, o.bucket)
+	o.task.Pulse()
 }
 
 // confirm leaves out the noncurrent versions whose successors the site is not known to have.
 func (o *otherSite) confirm(ctx context.Context, due []deletion) (confirmed []deletion) {
+	if o.behind != nil && len(due) > 0 {
+		o.task.Leave(due[0].request.Name, fmt.Errorf("nothing expires until the other site has sent its changes: %w", o.behind))
+		return nil
+	}
 	for batch := range slices.Chunk(due, asksAtOnce) {
 		agrees := make([]bool, len(batch))
 		errs := make([]error, len(batch))

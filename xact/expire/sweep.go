@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/siteorder"
 	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/xact/job"
 )
@@ -14,13 +13,13 @@ import (
 // sweep applies the rules of one bucket.
 type sweep struct {
 	Needs
-	env   *job.Env
-	task  *job.Task
-	scan  *job.Scan
-	rules *lifecycle.Configuration
-	now   time.Time
-	peer  siteorder.Site // the paired bucket to which this one replicates, or 0
-	other *otherSite     // nil unless peer replicates to this bucket too
+	env     *job.Env
+	task    *job.Task
+	scan    *job.Scan
+	rules   *lifecycle.Configuration
+	now     time.Time
+	sources *sources   // nil unless the bucket is paired
+	other   *otherSite // nil unless it replicates in both directions, or in a ring
 
 	// A version is judged once the next one is known, because a rule may ask whether it is the only one of its key.
 	held      *ais.ListEntry
@@ -132,8 +131,10 @@ func (s *sweep) judge(ctx context.Context) error {
 	if r.Version == nil || r.Version.IsNull() {
 		r.Condition = s.unchanged()
 	}
-	if theirs, err := s.ofPeer(ctx); err != nil || theirs {
-		return err
+	if s.sources != nil {
+		if theirs, err := s.sources.expire(ctx, e); err != nil || theirs {
+			return err
+		}
 	}
 	d := deletion{request: r, size: e.Size}
 	if !s.facts.Current {
@@ -154,22 +155,6 @@ func (s *sweep) unchanged() ais.Condition {
 		c.IfNewest = &ais.Newest{Version: e.Version, ModifiedUnix: e.ModifiedUnix}
 	}
 	return c
-}
-
-// ofPeer reports whether the held version came from s.peer, whose rules then expire it at both sites. Here it could
-// expire by a rule or a tag that has changed there meanwhile, and that deletion would remove the original too.
-func (s *sweep) ofPeer(ctx context.Context) (bool, error) {
-	if s.peer == 0 || s.held.DeleteMarker {
-		return false, nil
-	}
-	s.task.Pulse()
-	r, err := s.env.Objects.Open(ctx, s.scan.Bucket, s.held.Name, &s.held.Version)
-	if ais.IsKind(err, ais.NotFound) {
-		return false, nil
-	} else if err != nil {
-		return false, err
-	}
-	return siteorder.LineageOf(&r.Object().Attributes).Source == s.peer, r.Close()
 }
 
 // remove deletes the first count of s.due.

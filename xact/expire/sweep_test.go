@@ -18,6 +18,7 @@ type twoSites struct {
 	deleted []*ais.DeleteRequest
 	there   []ais.VersionID
 	err     error
+	behind  error
 }
 
 func (s *twoSites) DeleteFor(_ context.Context, _ job.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
@@ -28,6 +29,8 @@ func (s *twoSites) DeleteFor(_ context.Context, _ job.Pass, requests []*ais.Dele
 func (s *twoSites) HasVersion(_ context.Context, _ *control.View, _ *ais.Bucket, _ string, id ais.VersionID) (bool, error) {
 	return slices.Contains(s.there, id), s.err
 }
+
+func (s *twoSites) CaughtUp(context.Context, *control.View, *ais.Bucket) error { return s.behind }
 
 func TestRemovalSparesWhatMayBeCurrent(t *testing.T) {
 	rules, err := lifecycle.Parse([]byte(`<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/>
@@ -42,13 +45,15 @@ func TestRemovalSparesWhatMayBeCurrent(t *testing.T) {
 		sites twoSites
 		want  []ais.VersionID
 	}{
-		"equal":       {twoSites{there: []ais.VersionID{{3}, {2}, {1}}}, []ais.VersionID{{2}, {1}, ais.NullVersion}},
-		"rolled back": {twoSites{there: []ais.VersionID{{2}, {1}}}, []ais.VersionID{{1}, ais.NullVersion}},
-		"cut off":     {twoSites{err: ais.Errorf(ais.Unavailable, "away")}, []ais.VersionID{ais.NullVersion}},
+		"equal":          {twoSites{there: []ais.VersionID{{3}, {2}, {1}}}, []ais.VersionID{{2}, {1}, ais.NullVersion}},
+		"rolled back":    {twoSites{there: []ais.VersionID{{2}, {1}}}, []ais.VersionID{{1}, ais.NullVersion}},
+		"cut off":        {twoSites{err: ais.Errorf(ais.Unavailable, "away")}, []ais.VersionID{ais.NullVersion}},
+		"being refilled": {twoSites{there: []ais.VersionID{{3}, {2}, {1}}, behind: ais.Errorf(ais.Unavailable, "behind")}, nil},
 	} {
 		task := job.NewRun(&control.Xaction{Kind: Name}).Task
 		s := sweep{env: &job.Env{Objects: &c.sites}, task: task, scan: &job.Scan{Bucket: &ais.Bucket{}}, rules: rules, now: time.Now(),
 			other: &otherSite{Destination: &c.sites, task: task}}
+		s.other.greet(t.Context())
 		if _, err := s.page(t.Context(), page, true); err != nil {
 			t.Fatal(err)
 		}

@@ -77,7 +77,7 @@ func (o *object) details(ctx context.Context, h http.Header) (details, error) {
 	if err != nil {
 		return d, err
 	}
-	if count := h.Get("X-Amz-Tagging-Count"); count != "" && count != "0" {
+	if count := h.Get("X-Amz-Tagging-Count"); count != "" && count != "0" && !o.noTags {
 		tags, err := o.remote.Tags(ctx, o.key, o.ID)
 		if err != nil {
 			return d, fmt.Errorf("read its tags: %w", listedError(err))

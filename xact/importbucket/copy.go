@@ -1,7 +1,6 @@
 package importbucket
 
 import (
-	"bytes"
 	"context"
 	"crypto/md5"
 	"errors"
@@ -10,7 +9,6 @@ import (
 	"net/http"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/checksum"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/sse"
 )
@@ -51,12 +49,15 @@ func (h *home) copyWhole(ctx context.Context) (*ais.Object, error) {
 		return nil, err
 	}
 	d := h.download(ctx, r)
-	if a.Checksum = remote.WholeChecksum(r.Header); a.Checksum.Algorithm != ais.ChecksumNone {
-		d.checksum = checksum.New(a.Checksum.Algorithm)
+	a.Checksum = remote.WholeChecksum(r.Header)
+	verifier, err := h.remote.NewVerifier(ctx, h.key, h.ID, r.Object)
+	if err != nil {
+		return nil, listedError(err)
 	}
+	d.also = verifier
 	put := &ais.PutRequest{Bucket: h.bucket, Name: h.key, Size: h.Size, Body: d, Condition: h.onTop(), Origin: ais.OriginCopy, ModifiedUnix: h.Modified,
 		Seal: func() (_ ais.Attributes, err error) {
-			a.ETag, err = h.verifyWhole(ctx, d, r.Header, a.Checksum)
+			a.ETag, err = h.verifyWhole(ctx, d.etag(), verifier, r.Header)
 			return a, err
 		}}
 	if a.Encryption != nil {
@@ -87,22 +88,22 @@ func (h *home) admit(ctx context.Context, header http.Header) (ais.Attributes, e
 
 // verifyWhole checks a finished download, and returns the ETag to store. Clients take an ETag without a part count for
 // the MD5, so one that is not is replaced.
-func (h *home) verifyWhole(ctx context.Context, d *download, header http.Header, sum ais.Checksum) (ais.ETag, error) {
-	got := d.etag()
-	listed, parsed := ais.ParseETag(h.ETag)
-	switch {
-	case d.checksum != nil && !bytes.Equal(d.checksum.Sum(nil), sum.Value):
-		return got, mismatch("its " + checksum.Name(sum.Algorithm) + " checksum")
-	case got == listed, d.checksum != nil:
-		return got, nil
-	case parsed && listed.Parts == 0 && !remote.Encrypted(header):
-		return got, mismatch("its ETag")
+func (h *home) verifyWhole(ctx context.Context, got ais.ETag, v *remote.Verifier, header http.Header) (ais.ETag, error) {
+	listed, _ := ais.ParseETag(h.ETag)
+	err := listedError(v.Check(ctx))
+	if err == nil && !v.Able() && got != listed && h.needsSecondRead(header) {
+		err = h.readAgain(ctx, h.pinned(), h.Size, got)
 	}
-	err := h.readAgain(ctx, h.pinned(), h.Size, got)
-	if parsed && listed.Parts > 0 {
+	if listed.Parts > 0 {
 		return listed, err
 	}
 	return got, err
+}
+
+// needsSecondRead reports whether an object without a digest is downloaded twice. That finds only damage on the way, from which
+// TLS protects. SSE-KMS hides the digests of whole buckets, so there it is not worth twice the traffic.
+func (h *home) needsSecondRead(header http.Header) bool {
+	return !remote.Encrypted(header) || !h.remote.UsesTLS()
 }
 
 // readAgain verifies bytes for which the source has no usable digest: a second download must give the same MD5.
@@ -117,25 +118,21 @@ func (h *home) readAgain(ctx context.Context, options remote.Read, size int64, f
 		return err
 	}
 	if d.etag() != first {
-		return mismatch("a second download")
+		return ais.Errorf(ais.Corrupt, "the bytes that the source returns do not match a second download")
 	}
 	return nil
 }
 
-func mismatch(what string) error {
-	return ais.Errorf(ais.Corrupt, "the bytes that the source returns do not match %s", what)
-}
-
 // download reads a body of a known size, computes its digests, and obeys jobs.bandwidth.
 type download struct {
-	ctx      context.Context
-	home     *home
-	body     io.Reader
-	left     int64
-	unpaid   int64
-	md5      hash.Hash
-	checksum hash.Hash // may be nil
-	err      error
+	ctx    context.Context
+	home   *home
+	body   io.Reader
+	left   int64
+	unpaid int64
+	md5    hash.Hash
+	also   io.Writer // computes another digest; may be nil
+	err    error
 }
 
 func (h *home) download(ctx context.Context, r *reply) *download {
@@ -148,8 +145,8 @@ func (d *download) Read(p []byte) (int, error) {
 	}
 	n, err := d.body.Read(p[:min(int64(len(p)), d.left)])
 	d.md5.Write(p[:n])
-	if d.checksum != nil {
-		d.checksum.Write(p[:n])
+	if d.also != nil {
+		_, _ = d.also.Write(p[:n]) // it never fails
 	}
 	d.left, d.unpaid = d.left-int64(n), d.unpaid+int64(n)
 	switch {

@@ -49,7 +49,8 @@ func (n Needs) newHome(ctx context.Context, env *job.Env, o order) (*home, error
 		return nil, err
 	}
 	h := &home{order: o, job: x}
-	h.object = object{source: &source{Needs: n, env: env, at: at, versioned: o.Versioned, locks: o.Locks}, key: o.Key, version: o.Source}
+	h.object = object{source: &source{Needs: n, env: env, at: at, versioned: o.Versioned, locks: o.Locks, noTags: o.NoTags, noLocks: o.NoLocks},
+		key: o.Key, version: o.Source}
 	if h.bucket, err = env.Bucket(x.Scope.Bucket); err != nil {
 		return nil, err
 	}
@@ -112,8 +113,20 @@ func (h *home) refresh(ctx context.Context) error {
 		return listedError(err)
 	}
 	want, err := h.details(ctx, info.Header)
-	if err != nil || want.fingerprint() == have {
+	if err != nil {
 		return err
+	}
+	if h.noTags {
+		want.tags = local.Attributes.Tags
+	}
+	if h.noLocks && want.retention.Mode == ais.RetentionNone {
+		want.retention = local.Attributes.Retention
+	}
+	if h.noLocks && want.hold == ais.LegalHoldNone {
+		want.hold = local.Attributes.LegalHold
+	}
+	if want.fingerprint() == have {
+		return nil
 	}
 	want.apply(&local.Attributes)
 	if err := h.Rules.AllowImport(ctx, h.job, h.bucket, h.key, &id, &local.Attributes); err != nil {

@@ -117,18 +117,18 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 
 // begin reads the settings of the source, gives the bucket what it needs to hold the source's versions, and makes it read-only.
 func (p *pass) begin(ctx context.Context) error {
-	var lock string
-	var empty bool
+	var found remote.Survey
 	err := p.persist(ctx, func() (err error) {
-		if lock, err = p.source.readSettings(ctx); err == nil {
-			empty, err = p.source.probe(ctx)
-		}
+		found, err = p.source.survey(ctx)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	if empty && p.final {
+	for _, omission := range found.Omissions() {
+		p.env.Log.Warn("an import leaves something out", "job", p.task.Job.ID, "source", p.source.at.String(), "reason", omission)
+	}
+	if found.Empty && p.final {
 		for _, err := range p.localKeys(ctx, p.source.at.Prefix, "") {
 			if err != nil {
 				return err
@@ -145,8 +145,8 @@ func (p *pass) begin(ctx context.Context) error {
 		if p.source.versioned {
 			b.Versioning = ais.VersioningEnabled
 		}
-		if _, locks := b.ObjectLock(); lock != "" && !locks {
-			b.Properties[ais.PropertyObjectLock] = lock
+		if _, locks := b.ObjectLock(); found.Lock != "" && !locks {
+			b.Properties[ais.PropertyObjectLock] = found.Lock
 		}
 		return nil
 	})

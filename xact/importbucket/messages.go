@@ -19,6 +19,8 @@ type order struct {
 	Key       string  `msg:"key"`
 	Versioned bool    `msg:"versioned,omitempty"` // the source has versions
 	Locks     bool    `msg:"locks,omitempty"`     // the source has object lock
+	NoTags    bool    `msg:"no_tags,omitempty"`   // the keys may not read tags
+	NoLocks   bool    `msg:"no_locks,omitempty"`  // nor locks
 	Source    version `msg:"source"`
 	Local     *stored `msg:"local,omitempty"`
 	Upload    []byte  `msg:"upload,omitempty"`

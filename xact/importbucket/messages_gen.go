@@ -10,8 +10,8 @@ import (
 func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// check for omitted fields
-	zb0001Len := uint32(10)
-	var zb0001Mask uint16 /* 10 bits */
+	zb0001Len := uint32(12)
+	var zb0001Mask uint16 /* 12 bits */
 	_ = zb0001Mask
 	if z.Versioned == false {
 		zb0001Len--
@@ -21,13 +21,21 @@ func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 		zb0001Len--
 		zb0001Mask |= 0x40
 	}
-	if z.Local == nil {
+	if z.NoTags == false {
+		zb0001Len--
+		zb0001Mask |= 0x80
+	}
+	if z.NoLocks == false {
 		zb0001Len--
 		zb0001Mask |= 0x100
 	}
+	if z.Local == nil {
+		zb0001Len--
+		zb0001Mask |= 0x400
+	}
 	if z.Upload == nil {
 		zb0001Len--
-		zb0001Mask |= 0x200
+		zb0001Mask |= 0x800
 	}
 	// variable map header, size zb0001Len
 	o = append(o, 0x80|uint8(zb0001Len))
@@ -59,6 +67,16 @@ func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 			o = append(o, 0xa5, 0x6c, 0x6f, 0x63, 0x6b, 0x73)
 			o = msgp.AppendBool(o, z.Locks)
 		}
+		if (zb0001Mask & 0x80) == 0 { // if not omitted
+			// string "no_tags"
+			o = append(o, 0xa7, 0x6e, 0x6f, 0x5f, 0x74, 0x61, 0x67, 0x73)
+			o = msgp.AppendBool(o, z.NoTags)
+		}
+		if (zb0001Mask & 0x100) == 0 { // if not omitted
+			// string "no_locks"
+			o = append(o, 0xa8, 0x6e, 0x6f, 0x5f, 0x6c, 0x6f, 0x63, 0x6b, 0x73)
+			o = msgp.AppendBool(o, z.NoLocks)
+		}
 		// string "source"
 		o = append(o, 0xa6, 0x73, 0x6f, 0x75, 0x72, 0x63, 0x65)
 		o, err = z.Source.MarshalMsg(o)
@@ -66,7 +84,7 @@ func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 			err = msgp.WrapError(err, "Source")
 			return
 		}
-		if (zb0001Mask & 0x100) == 0 { // if not omitted
+		if (zb0001Mask & 0x400) == 0 { // if not omitted
 			// string "local"
 			o = append(o, 0xa5, 0x6c, 0x6f, 0x63, 0x61, 0x6c)
 			if z.Local == nil {
@@ -81,7 +99,7 @@ func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 				o = msgp.AppendInt64(o, z.Local.Modified)
 			}
 		}
-		if (zb0001Mask & 0x200) == 0 { // if not omitted
+		if (zb0001Mask & 0x800) == 0 { // if not omitted
 			// string "upload"
 			o = append(o, 0xa6, 0x75, 0x70, 0x6c, 0x6f, 0x61, 0x64)
 			o = msgp.AppendBytes(o, z.Upload)
@@ -148,6 +166,18 @@ func (z *order) UnmarshalMsg(bts []byte) (o []byte, err error) {
 			z.Locks, bts, err = msgp.ReadBoolBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Locks")
+				return
+			}
+		case "no_tags":
+			z.NoTags, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "NoTags")
+				return
+			}
+		case "no_locks":
+			z.NoLocks, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "NoLocks")
 				return
 			}
 		case "source":
@@ -222,7 +252,7 @@ func (z *order) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *order) Msgsize() (s int) {
-	s = 1 + 4 + msgp.StringPrefixSize + len(z.Job) + 6 + msgp.Uint64Size + 6 + msgp.Uint64Size + 7 + msgp.StringPrefixSize + len(z.Action) + 4 + msgp.StringPrefixSize + len(z.Key) + 10 + msgp.BoolSize + 6 + msgp.BoolSize + 7 + z.Source.Msgsize() + 6
+	s = 1 + 4 + msgp.StringPrefixSize + len(z.Job) + 6 + msgp.Uint64Size + 6 + msgp.Uint64Size + 7 + msgp.StringPrefixSize + len(z.Action) + 4 + msgp.StringPrefixSize + len(z.Key) + 10 + msgp.BoolSize + 6 + msgp.BoolSize + 8 + msgp.BoolSize + 9 + msgp.BoolSize + 7 + z.Source.Msgsize() + 6
 	if z.Local == nil {
 		s += msgp.NilSize
 	} else {

@@ -6,10 +6,13 @@ import (
 	"crypto/md5"
 	"errors"
 	"fmt"
+	"hash"
+	"net/http"
 	"sync"
 	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/checksum"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/sse"
 )
@@ -27,6 +30,7 @@ type upload struct {
 	id       ais.WriteID
 	envelope []byte
 	cipher   *sse.Key       // nil without encryption
+	digest   ais.Checksum   // that the source has for the object; may be zero
 	parts    []ais.PartInfo // by number, from 1; Number is 0 in a part that is missing
 }
 
@@ -44,6 +48,9 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 		return nil, err
 	}
 	u := &upload{home: h, parts: make([]ais.PartInfo, tag.Parts)}
+	if u.digest, err = h.digestOfParts(ctx, first.Header); err != nil {
+		return nil, err
+	}
 	if err := u.open(ctx, a, remote.Encrypted(first.Header)); err != nil {
 		return nil, err
 	}
@@ -55,8 +62,7 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 	}
 	var added *ais.Object
 	if err = u.fill(ctx, first); err == nil {
-		// MinIO without strict S3 compatibility gives every object a random ETag with one part.
-		err = u.verify(ctx, tag, remote.Encrypted(first.Header) || tag.Parts == 1)
+		err = u.verify(ctx, tag, first.Header)
 	}
 	if err == nil {
 		a.ETag, a.Encryption = tag, u.envelope
@@ -71,6 +77,20 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 		}
 	}
 	return added, err
+}
+
+// digestOfParts returns the digest of a multipart object. The reply about a part has only the ETag of the whole.
+func (h *home) digestOfParts(ctx context.Context, first http.Header) (ais.Checksum, error) {
+	if digest := remote.ETagDigest(first); digest.Algorithm != ais.ChecksumNone {
+		return digest, nil
+	}
+	options := h.pinned()
+	options.Checksum = true
+	whole, err := h.remote.Stat(ctx, h.key, options)
+	if err != nil {
+		return ais.Checksum{}, listedError(err)
+	}
+	return remote.DigestOf(whole.Header), nil
 }
 
 func (h *home) getPart(ctx context.Context, number int) (*reply, error) {
@@ -158,8 +178,18 @@ func (u *upload) copyPart(ctx context.Context, number int, r *reply) (err error)
 		return errNoParts
 	}
 	d := u.download(ctx, r)
+	var sum hash.Hash
+	if u.digest.Algorithm != ais.ChecksumNone && u.digest.Algorithm != ais.ChecksumMD5 {
+		sum = checksum.New(u.digest.Algorithm)
+		d.also = sum
+	}
 	put := &ais.PartRequest{Bucket: u.bucket, Name: u.key, Upload: u.id, Number: number, Size: r.Size, Body: d,
-		Seal: func() (ais.ETag, ais.Checksum, error) { return d.etag(), ais.Checksum{}, nil }}
+		Seal: func() (ais.ETag, ais.Checksum, error) {
+			if sum == nil {
+				return d.etag(), ais.Checksum{}, nil
+			}
+			return d.etag(), ais.Checksum{Algorithm: u.digest.Algorithm, Value: sum.Sum(nil)}, nil
+		}}
 	if u.cipher != nil {
 		body := sse.NewBody(d, u.cipher)
 		put.Body, put.Begin = body, body.Name
@@ -168,20 +198,22 @@ func (u *upload) copyPart(ctx context.Context, number int, r *reply) (err error)
 	return d.explain(err)
 }
 
-// verify checks the stored parts against the ETag. If that may be opaque and differs, it downloads their ranges again.
-func (u *upload) verify(ctx context.Context, tag ais.ETag, opaque bool) error {
+// verify checks the stored parts against the ETag or the checksum. If neither can tell, it downloads their ranges again.
+func (u *upload) verify(ctx context.Context, tag ais.ETag, header http.Header) error {
 	sums, size := md5.New(), int64(0)
 	for _, part := range u.parts {
 		sums.Write(part.ETag.Sum[:])
 		size += part.Size
 	}
-	switch {
+	switch value := u.checksumOfParts(); {
 	case size != u.Size:
 		return errNoParts
-	case bytes.Equal(sums.Sum(nil), tag.Sum[:]):
+	case bytes.Equal(sums.Sum(nil), tag.Sum[:]), value != nil && bytes.Equal(value, u.digest.Value):
 		return nil
-	case !opaque:
-		return mismatch("its ETag")
+	case value != nil, u.digest.Algorithm == ais.ChecksumMD5:
+		return remote.Mismatch(u.digest)
+	case u.digest.Algorithm == ais.ChecksumNone && !u.needsSecondRead(header):
+		return nil
 	}
 	offset := int64(0)
 	for _, part := range u.parts {
@@ -196,6 +228,25 @@ func (u *upload) verify(ctx context.Context, tag ais.ETag, opaque bool) error {
 		offset += part.Size
 	}
 	return nil
+}
+
+// checksumOfParts returns the value that the source's checksum must have, or nil if the parts do not tell it.
+func (u *upload) checksumOfParts() (value []byte) {
+	var values [][]byte
+	var parts []checksum.Part
+	for _, part := range u.parts {
+		if part.Checksum.Algorithm != u.digest.Algorithm || part.Checksum.Value == nil { // an earlier release may have copied it
+			return nil
+		}
+		values = append(values, part.Checksum.Value)
+		parts = append(parts, checksum.Part{Value: part.Checksum.Value, Size: part.Size})
+	}
+	if u.digest.Composite {
+		value, _ = checksum.Composite(u.digest.Algorithm, values) // nil after an error
+	} else {
+		value, _ = checksum.FullObject(u.digest.Algorithm, parts) // likewise, as for a SHA-256
+	}
+	return value
 }
 
 func (u *upload) complete(ctx context.Context, a ais.Attributes) (*ais.Object, error) {

@@ -161,6 +161,8 @@ func (p *pass) send(ctx context.Context, o order) (done result, err error) {
 		return done, ais.Errorf(ais.Unavailable, "key %q has no home", o.Key)
 	}
 	o.Job, o.Token, o.Index, o.Versioned, o.Locks = pass.Job, pass.Token, max(uint64(p.bucket.Revision), pass.Token), p.source.versioned, p.source.locks
+	o.NoTags = p.source.noTags
+	o.NoLocks = p.source.noLocks
 	err = p.env.WhileUp(ctx, p.task, []ais.NodeID{home}, func(ctx context.Context) (err error) {
 		done, err = step.Call(ctx, p.env.Peers, home, o)
 		return err

@@ -17,6 +17,8 @@ type source struct {
 	versioned bool
 	locks     bool
 	detailed  bool // its listing shows tags and locks
+	noTags    bool // they cannot be read, so an import neither copies nor changes them
+	noLocks   bool // likewise
 }
 
 func (s *source) connect(ctx context.Context) (remote.Bucket, error) {
@@ -24,55 +26,19 @@ func (s *source) connect(ctx context.Context) (remote.Bucket, error) {
 	return c.Bucket(s.at.Bucket), err
 }
 
-// readSettings finds out whether the source has versions and locks. It returns the value for ais.PropertyObjectLock, or "".
-func (s *source) readSettings(ctx context.Context) (lock string, err error) {
+// survey finds out what the source has, and what of it can be read.
+func (s *source) survey(ctx context.Context) (remote.Survey, error) {
 	b, err := s.connect(ctx)
 	if err != nil {
-		return "", err
+		return remote.Survey{}, err
 	}
-	if s.versioned, err = b.Versioned(ctx); err != nil || !s.versioned {
-		return "", err
-	}
-	lock, err = b.ObjectLock(ctx)
-	s.locks = lock != ""
-	return lock, err
-}
-
-// probe reports whether the source lists nothing. It also checks that tags may be read: without that permission, S3
-// hides that an object has any.
-func (s *source) probe(ctx context.Context) (empty bool, err error) {
-	b, err := s.connect(ctx)
-	if err != nil {
-		return false, err
-	}
-	const keysMax, askedMax = 1000, 8 // a bucket policy may deny single objects
-	var keys, asked int
-	var denial error
-	for h, err := range s.list(ctx, remote.Query{Prefix: s.at.Prefix, Versions: s.versioned}) {
-		if err != nil {
-			return false, err
-		}
-		if keys++; keys > keysMax || asked == askedMax {
-			break
-		}
-		v := h.versions[0]
-		if v.Marker {
-			continue
-		}
-		s.detailed, asked = v.Details != "", asked+1
-		switch _, err := b.Tags(ctx, h.key, v.ID); {
-		case fatal(err):
-			return false, err
-		case ais.NounOf(err) == remote.NounDenied:
-			denial = job.Refuse(ais.Denied, "the remote's keys may not read tags (they need s3:GetObjectTagging and s3:GetObjectVersionTagging): %w", err)
-			if _, err := b.Stat(ctx, h.key, remote.Read{Version: v.ID}); err == nil { // otherwise the pass names this object
-				return false, denial
-			}
-		case err == nil, ais.NounOf(err) == remote.NounUnsupported:
-			return false, nil
-		}
-	}
-	return keys == 0, denial
+	found, err := b.Survey(ctx, s.at.Prefix)
+	s.versioned = found.Versioned
+	s.locks = found.Lock != ""
+	s.detailed = found.Detailed
+	s.noTags = found.NoTags
+	s.noLocks = found.NoLocks
+	return found, err
 }
 
 // object is one version at the source. Every read is pinned to its version id and ETag.

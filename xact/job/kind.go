@@ -67,6 +67,7 @@ const (
 	ParameterTarget    = "target"    // a node id, copied to the job's scope
 	ParameterMountpath = "mountpath" // a mountpath id of that node, copied to the job's scope
 	ParameterAutomatic = "automatic" // marks a job that a detector asked for
+	ParameterUrgent    = "urgent"    // marks automatic work for which clients wait; a failure delays it only briefly
 
 	// ParameterBucketName holds the name that the bucket had at the start of a job which removes it.
 	ParameterBucketName = "bucket_name"
@@ -134,7 +135,8 @@ type Kind struct {
 type Start struct {
 	View *control.View
 	Job  *control.Xaction
-	// Disks returns the mountpaths that a target has in service, and false if it cannot be asked.
+	// Disks returns the mountpaths that a target has in service, and false if it cannot be asked. For an ec job they are
+	// those that take shards.
 	Disks func(ais.NodeID) ([]ais.MountpathID, bool)
 }
 

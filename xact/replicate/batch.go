@@ -33,12 +33,9 @@ func (r *run) newOrder(from rewind, again bool) order {
 		return o
 	}
 	o.Peer, o.Mutual, o.Again, o.Overwrite = uint64(r.Peer), r.Mutual, again, from.Overwrite
-	switch {
-	case r.PruneNeeded && !from.Overwrite: // after a long outage the destination has forgotten what it has deleted
-	case again:
+	o.ReturnUpTo = r.DeletesAfter
+	if again {
 		o.ReturnUpTo = feed.End()
-	default:
-		o.ReturnUpTo = r.DeletesAfter
 	}
 	return o
 }
@@ -59,6 +56,7 @@ func (r *run) replicate(ctx context.Context, items []item, from rewind, again bo
 
 // record notes what became of an order.
 func (r *run) record(o order, done report, from rewind) error {
+	r.Receipts.Due = r.Receipts.Due || len(o.Items) > 0
 	if r.task.Done(done.Objects, done.Bytes); done.Doubt {
 		r.doubtBacklog(r.bucket, r.backlog.rewind(), now())
 	}
@@ -70,7 +68,7 @@ func (r *run) record(o order, done report, from rewind) error {
 		if err := done.Outcomes[i].err(); ais.NounOf(err) == nounDeferred {
 			r.postpone(o, it, from)
 		} else {
-			overflow = !r.note(it, err, now()) || overflow
+			overflow = !r.note(r.bucket, it, from.Cursor, err, now()) || overflow
 		}
 	}
 	if overflow {

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/jobs/sitelink"
 )
 
 // destination is where the copies are. Its methods take local keys, and return errors that have a kind.
@@ -20,6 +22,28 @@ type destination struct {
 }
 
 func (d destination) key(name string) string { return d.at.Prefix + name }
+
+func (d destination) link() *sitelink.Link { return &sitelink.Link{Bucket: d.Bucket} }
+
+// vouching returns an ais destination that does not apply the policy of bucket b a second time. Under a prefix the same
+// policy means other keys.
+func (d destination) vouching(v *control.View, b *ais.Bucket) destination {
+	if peer, _ := PeerOf(v, b); peer != 0 && d.at.Prefix == "" {
+		d.Bucket = d.Noting(sitelink.PolicyParameter, sitelink.PolicyOf(b))
+	}
+	return d
+}
+
+// probe returns nil if the destination can be listed, or if what denies that may be a policy that bucket b shares.
+func (d destination) probe(ctx context.Context, b *ais.Bucket) error {
+	err := d.Probe(ctx, d.at.Prefix)
+	if policy := sitelink.PolicyOf(b); policy != "" && ais.NounOf(err) == remote.NounDenied {
+		if theirs, _ := d.link().Status(ctx); theirs.Policy == policy { // it is zero after an error
+			return nil
+		}
+	}
+	return err
+}
 
 // writing returns the context for a request that changes an object.
 func (d destination) writing(ctx context.Context) context.Context {
@@ -37,11 +61,12 @@ func (d destination) stat(ctx context.Context, name string) (*copied, error) {
 	return &copied{size: o.Size, etag: o.ETag, header: o.Header, mark: parseMark(o.Header.Get(markHeader))}, nil
 }
 
-func (d destination) remove(ctx context.Context, name string) error {
+// remove deletes a copy, or one version of it unless version is "".
+func (d destination) remove(ctx context.Context, name, version string) error {
 	if err := d.checkKey(name); err != nil {
 		return err
 	}
-	return d.Delete(d.writing(ctx), d.key(name))
+	return d.DeleteVersion(d.writing(ctx), d.key(name), version)
 }
 
 // retag gives a matching copy the tags of its object.
@@ -56,9 +81,10 @@ func (d destination) retag(ctx context.Context, o *object) error {
 	return d.SetTags(d.writing(ctx), d.key(o.Name), o.tags)
 }
 
-// list returns up to limit keys that follow one in the order of the store. Fewer mean that there are no more.
-func (d destination) list(ctx context.Context, after string, limit int) (names []string, err error) {
-	query := remote.Query{Prefix: d.at.Prefix, PageSize: limit}
+// list returns the entries that follow a key in the order of the store, under their local keys. It ends with the first
+// key at which there are limit of them. Fewer mean that there are no more.
+func (d destination) list(ctx context.Context, after string, limit int, versions bool) (entries []remote.Entry, err error) {
+	query := remote.Query{Prefix: d.at.Prefix, PageSize: limit, Versions: versions}
 	if after != "" {
 		query.After = d.key(after)
 	}
@@ -73,9 +99,14 @@ func (d destination) list(ctx context.Context, after string, limit int) (names [
 		if !inside || name == after {
 			return nil, ais.Errorf(ais.Invalid, "remote %q lists the key %.100q out of order", d.Remote(), e.Key)
 		}
-		if names = append(names, name); len(names) == limit {
+		if len(entries) >= limit && name != entries[len(entries)-1].Key {
 			break
 		}
+		e.Key = name
+		if !versions {
+			e.Version = ""
+		}
+		entries = append(entries, e)
 	}
-	return names, nil
+	return entries, nil
 }

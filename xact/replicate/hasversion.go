@@ -16,7 +16,7 @@ func (n Needs) HasVersion(ctx context.Context, v *control.View, b *ais.Bucket, k
 		return false, err
 	}
 	peer, _ := PeerOf(v, b)
-	link := sitelink.Link{Bucket: d.Bucket, From: sitelink.SiteOf(v, b), To: peer}
+	link := sitelink.Link{Bucket: d.Bucket, From: sitelink.SiteOf(v, b), To: peer, Policy: sitelink.PolicyOf(b)}
 	deletion := siteorder.Record{Kind: siteorder.Tombstone, Version: id, Created: ais.Stamp(id)}
 	if id.IsNull() {
 		deletion.Created = ais.MakeStamp(0, 0, 0, 1) // has no rank, and so matches any null version

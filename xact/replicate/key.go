@@ -54,7 +54,7 @@ func (s *sender) sync(ctx context.Context, it item) (err error) {
 	if there != nil && o.matches(there) {
 		return cmp.Or(s.to.retag(ctx, o), s.hidden(ctx, it, false))
 	}
-	if there != nil && o.mark.created.Less(s.created(there)) && !s.justifies(it, there) {
+	if there != nil && o.mark.created.Less(s.created(there)) && !s.justifies(it, there) && !there.predates(o.Object) {
 		return skip("its copy is newer, and was kept: the bucket may have lost that version")
 	}
 	if err := s.mayUpload(o.Object); err != nil {
@@ -64,8 +64,7 @@ func (s *sender) sync(ctx context.Context, it item) (err error) {
 		return err
 	}
 	hidden := s.hidden(ctx, it, there == nil)
-	u := upload{destination: s.to, object: o, reader: reader, pace: func(bytes int64) error { return s.pace(ctx, bytes) }}
-	if err := u.send(ctx); err != nil {
+	if err := s.upload(ctx, o, reader); err != nil {
 		return err
 	}
 	s.sent(o.Size)
@@ -81,10 +80,13 @@ func (s *sender) syncAbsent(ctx context.Context, it item) error {
 	if ais.NounOf(err) == nounForeignKey {
 		return nil
 	}
-	if err != nil || there == nil || !s.justifies(it, there) {
+	if err != nil || there == nil {
 		return err
 	}
-	if err := s.to.remove(ctx, it.Name); err != nil {
+	if !s.justifies(it, there) {
+		return skip("its copy is newer than the deletion, and was kept: --prune deletes that")
+	}
+	if err := s.to.remove(ctx, it.Name, ""); err != nil {
 		return err
 	}
 	s.sent(0)

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/jobs/remote"
@@ -158,6 +159,15 @@ type copied struct {
 
 // encrypted reports whether the store has encrypted the copy, whose ETag then need not be an MD5.
 func (c *copied) encrypted() bool { return c.header.Get(encryptionHeader) != "" }
+
+// predates reports whether the copy was stored before an object was written. After a restore of the bucket the stamps
+// cannot tell. It compares ages, each by the clock of its own site.
+func (c *copied) predates(o *ais.Object) bool {
+	const precision = 2 * time.Second
+	asked, noDate := http.ParseTime(c.header.Get("Date"))
+	stored, noTime := http.ParseTime(c.header.Get("Last-Modified"))
+	return noDate == nil && noTime == nil && time.Since(time.UnixMilli(o.ModifiedUnix))+precision < asked.Sub(stored)
+}
 
 // matches reports whether a copy has the content and metadata of the object. Tags are compared separately.
 func (o *object) matches(c *copied) bool {

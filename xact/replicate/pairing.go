@@ -40,6 +40,12 @@ func PeerOf(v *control.View, b *ais.Bucket) (peer siteorder.Site, current bool) 
 type greeting struct {
 	own, theirs sitelink.Pairing // theirs is zero for another store
 	obstacle    string           // why versions cannot be sent
+	ring        bool             // the destination replicates to the bucket through others
+	routeBroken bool             // that could not be found out
+}
+
+func (g *greeting) keepsReceipts(v *control.View) bool {
+	return g.theirs.Receipts && v.Level() >= control.ReceiptLevel
 }
 
 func (g *greeting) mutual() bool { return g.theirs.Peer == g.own.Site && g.theirs.Site != g.own.Site }
@@ -54,13 +60,13 @@ func (g *greeting) paired(b *ais.Bucket) (ais.Bucket, bool) {
 func (n Needs) greet(ctx context.Context, v *control.View, b *ais.Bucket, mode string) (g greeting, err error) {
 	d, err := n.destination(ctx, b)
 	if err == nil {
-		err = d.Probe(ctx, d.at.Prefix)
+		err = d.probe(ctx, b)
 	}
 	if err != nil {
 		return g, err
 	}
 	g.own.Site = sitelink.SiteOf(v, b)
-	link := sitelink.Link{Bucket: d.Bucket}
+	link := d.link()
 	if !d.HidesKeys() {
 		g.theirs, err = link.Status(ctx)
 	}
@@ -93,6 +99,9 @@ func (n Needs) greet(ctx context.Context, v *control.View, b *ais.Bucket, mode s
 	if g.mutual() && g.theirs.Current {
 		g.obstacle = "the other direction copies only current objects"
 	}
+	if policy := sitelink.PolicyOf(b); policy == g.theirs.Policy {
+		g.own.Policy = policy
+	}
 	if g.obstacle == "" && (mode == "" || !g.theirs.Serves(g.own)) {
 		switch theirs, err := link.Pair(ctx, g.own); {
 		case declined(err):
@@ -109,7 +118,8 @@ func (n Needs) greet(ctx context.Context, v *control.View, b *ais.Bucket, mode s
 	case g.obstacle != "" && mode == modeVersions:
 		return g, ais.Errorf(ais.Invalid, "versions can no longer be replicated, because %s: change that, or remove the destination and set it again", g.obstacle)
 	}
-	return g, nil
+	err = g.checkRing(ctx, d)
+	return g, err
 }
 
 // holdsCopies reports whether the first objects of a bucket include a copy that came through S3. Pairing it with the
@@ -184,6 +194,9 @@ func (r *run) renewPairing(ctx context.Context) error {
 		}
 		return err
 	}
+	if g.routeBroken && r.Cursor == "" && len(r.env.State.View().Receipts(b.ID)) > 0 {
+		return ais.Errorf(ais.Unavailable, "a site behind the destination does not answer, so a ring that undoes writes cannot be ruled out")
+	}
 	if next, changed := g.paired(b); changed {
 		if b, err = r.env.UpdateBucket(ctx, next); err != nil {
 			return err
@@ -195,9 +208,7 @@ func (r *run) renewPairing(ctx context.Context) error {
 	if r.Mode, r.Obstacle, r.Mutual = modeVersions, cmp.Or(r.Obstacle, g.obstacle), g.mutual(); g.obstacle != "" {
 		r.Mode = modeCurrent
 	}
-	if r.replaced(g.theirs) {
-		r.resync(false)
-	}
+	r.meet(g, r.env.State.View(), b)
 	known := r.Peer == g.theirs.Site
 	if r.Peer, r.PeerLosses = g.theirs.Site, g.theirs.Losses; known {
 		r.greeted, r.GreetedAs = time.Now(), b.Revision
@@ -210,7 +221,24 @@ func (r *run) renewPairing(ctx context.Context) error {
 	return r.renewPairing(ctx)
 }
 
-// replaced reports whether a paired destination is another bucket now, or has lost data.
+// meet takes over what a greeting has shown of the destination.
+func (r *run) meet(g greeting, v *control.View, b *ais.Bucket) {
+	// No receipt says how far disks have gone back, so they may lack any deletion whose tombstone has expired.
+	if r.Peer == g.theirs.Site && sitelink.NotedLoss(r.PeerLosses) != sitelink.NotedLoss(g.theirs.Losses) {
+		state, _ := feed.StateOf(b) // reading the feed reports the error
+		r.PruneNeeded = r.PruneNeeded || r.DeletesAfter.Less(state.Expired)
+	}
+	if r.replaced(g.theirs) || r.KeepsReceipts && !g.keepsReceipts(v) {
+		r.resync(false)
+		r.held = nil
+	}
+	r.Receipts.Predated = r.Receipts.Predated && r.Peer == g.theirs.Site
+	r.KeepsReceipts = g.keepsReceipts(v)
+	r.Ring = g.ring || r.Ring && g.routeBroken
+	r.DataLost = r.DataLost && !r.getsBack()
+}
+
+// replaced reports whether an ais destination is another bucket now, or has lost data.
 func (p *progress) replaced(theirs sitelink.Pairing) bool {
-	return p.Mode == modeVersions && p.Peer != 0 && (p.Peer != theirs.Site || p.PeerLosses != theirs.Losses)
+	return p.Peer != 0 && theirs.Site != 0 && (p.Peer != theirs.Site || p.PeerLosses != theirs.Losses)
 }

@@ -42,8 +42,13 @@ type progress struct {
 	Peer       siteorder.Site `json:"peer,omitempty"`     // the destination, if it is an ais cluster
 	PeerLosses string         `json:"peer_losses,omitempty"`
 	Mutual     bool           `json:"mutual,omitempty"` // Peer replicates to this bucket
+	Ring       bool           `json:"ring,omitempty"`   // Peer replicates to this bucket through others
 	// GreetedAs is the revision of the bucket whose settings Peer knows.
 	GreetedAs ais.ControlIndex `json:"greeted_as,omitempty"`
+
+	KeepsReceipts bool     `json:"keeps_receipts,omitempty"` // of Peer
+	Receipts      receipts `json:"receipts,omitzero"`
+	Tally         tally    `json:"tally,omitzero"`
 
 	// Behind is a time up to which all changes are before Cursor. It is 0 if no later change is known.
 	Behind int64 `json:"behind,omitempty"`
@@ -72,8 +77,8 @@ type progress struct {
 	Error     string `json:"error,omitempty"`
 	ErrorTime int64  `json:"error_time,omitempty"`
 
-	PruneNeeded bool `json:"prune_needed,omitempty"`
-	DataLost    bool `json:"data_lost,omitempty"`
+	PruneNeeded bool `json:"prune_needed,omitempty"` // the destination may have missed deletions
+	DataLost    bool `json:"data_lost,omitempty"`    // it may have objects that this bucket has lost, and does not send them back
 }
 
 type history struct {
@@ -85,6 +90,7 @@ type history struct {
 type entry struct {
 	Name    string `json:"name"`
 	Deleted []byte `json:"deleted,omitempty"` // item.Deleted
+	From    string `json:"from,omitempty"`    // a cursor before the changes that were not replicated
 	Reason  string `json:"reason"`
 	Since   int64  `json:"since"`
 	Tries   int    `json:"tries,omitempty"`
@@ -100,6 +106,7 @@ type rewind struct {
 
 	Behind    int64 `json:"behind,omitempty"`    // the time of the oldest unsent change that it covers
 	Overwrite bool  `json:"overwrite,omitempty"` // as in siteorder.Terms
+	Refills   bool  `json:"refills,omitempty"`   // the destination may lack what it has once had
 }
 
 // progressOf reads a record. Unreadable progress counts as none, so the replication starts over.
@@ -143,12 +150,13 @@ func (p *progress) lists(name string) bool {
 	return slices.ContainsFunc(p.Failed, named) || slices.ContainsFunc(p.Skipped, named)
 }
 
-// note records the outcome for a key. It reports false for a failure that does not fit.
-func (p *progress) note(it item, outcome error, now int64) (kept bool) {
-	e, listed := entry{Name: it.Name, Since: now}, p.lists(it.Name)
+// note records the outcome for a key of the page after from. It reports false for a failure that does not fit.
+func (p *progress) note(b *ais.Bucket, it item, from string, outcome error, now int64) (kept bool) {
+	e, listed := entry{Name: it.Name, From: from, Since: now}, p.lists(it.Name)
 	forget := func(old entry) bool {
 		if old.Name == it.Name {
 			e.Since, e.Tries = old.Since, old.Tries
+			e.From = earlier(b, e.From, old.From)
 		}
 		return old.Name == it.Name
 	}
@@ -163,6 +171,7 @@ func (p *progress) note(it item, outcome error, now int64) (kept bool) {
 			p.Skipped = append(p.Skipped, e)
 		} else {
 			p.SkippedMore = true
+			p.PruneNeeded = p.PruneNeeded || e.Deleted != nil // nothing keeps its tombstone
 		}
 		return true
 	}
@@ -178,11 +187,15 @@ func (p *progress) note(it item, outcome error, now int64) (kept bool) {
 
 // earlier returns the earlier of two cursors.
 func earlier(b *ais.Bucket, x, y string) string {
-	at, _, _ := feed.Span(x, b) // the empty cursor is at zero
-	if other, _, _ := feed.Span(y, b); other.Less(at) {
+	if positionOf(y, b).Less(positionOf(x, b)) {
 		return y
 	}
 	return x
+}
+
+func positionOf(cursor string, b *ais.Bucket) feed.Position {
+	at, _, _ := feed.Span(cursor, b) // the empty cursor is at zero
+	return at
 }
 
 // settled returns the cursor before which every change is at the destination, or listed.
@@ -258,14 +271,34 @@ func (p *progress) resync(overwrite bool) {
 		p.Replay = new(rewind)
 	}
 	p.Replay.Cursor, p.Replay.Overwrite, p.SkippedMore, p.Missing = "", overwrite || p.Replay.Overwrite, false, entry{}
+	p.Replay.Refills = true
 }
+
+// replayFrom has the changes after a cursor sent again.
+func (p *progress) replayFrom(b *ais.Bucket, cursor string) {
+	if p.Replay == nil {
+		p.Replay = &rewind{Cursor: cursor}
+	}
+	p.Replay.Cursor = earlier(b, p.Replay.Cursor, cursor)
+	p.Replay.Refills = true
+}
+
+// lose notes that the destination may have changes which this bucket has lost.
+func (p *progress) lose() { p.DataLost = !p.getsBack() }
+
+// getsBack reports whether whatever the destination has comes to this bucket.
+func (p *progress) getsBack() bool { return p.Mutual || p.Ring }
 
 // restart begins a full pass, after the feed has refused Cursor. That pass is not told of all deletions.
 func (p *progress) restart(lost bool) {
-	p.Cursor, p.Overflow, p.Replay, p.SampleTime, p.SkippedMore, p.PruneNeeded = "", nil, nil, 0, false, true
-	if lost {
-		p.DeletesAfter, p.DataLost = feed.End(), true
+	p.Cursor, p.Overflow, p.Replay, p.SampleTime, p.SkippedMore = "", nil, nil, 0, false
+	p.Tally = tally{}
+	if !lost {
+		p.PruneNeeded = true
+		return
 	}
+	p.DeletesAfter = feed.End()
+	p.lose()
 }
 
 // resting reports whether the last run failed too recently for another.

@@ -193,7 +193,7 @@ func TestOnlyADeletionRemovesOrRevertsACopy(t *testing.T) {
 		"a deletion":                      {kind: ais.ChangeRemoved, at: 30},
 		"a delete marker":                 {kind: ais.ChangeMarker, at: 30, openErr: ais.NounErrorf(ais.NotFound, ais.NounMarker, "marker")},
 		"an object that has vanished":     {kind: ais.ChangeWritten, at: 30, want: "copied"},
-		"a tombstone older than the copy": {kind: ais.ChangeRemoved, at: 15, want: "copied"},
+		"a tombstone older than the copy": {kind: ais.ChangeRemoved, at: 15, want: "copied", skipped: 1},
 		"a tombstone from before a loss":  {kind: ais.ChangeRemoved, at: 30, after: 40, want: "copied"},
 		"a key that is unavailable":       {kind: ais.ChangeRemoved, at: 30, openErr: ais.Errorf(ais.Unavailable, "away"), want: "copied", failed: 1},
 		"a bucket that is not found":      {kind: ais.ChangeRemoved, at: 30, openErr: ais.NounErrorf(ais.NotFound, ais.NounBucket, "gone"), want: "copied", failed: 1},
@@ -320,8 +320,8 @@ func TestAnUnansweredWriteIsCheckedLater(t *testing.T) {
 func TestTheLargestProgressFitsTheControlState(t *testing.T) {
 	s, worst := newSite(t), strings.Repeat("<", 1020) // JSON takes six bytes for each
 	for i := range 100 {
-		s.run.note(item{Name: fmt.Sprint(worst, "f", i), Deleted: stamp(1)}, errors.New(worst), now())
-		s.run.note(item{Name: fmt.Sprint(worst, "s", i), Deleted: stamp(1)}, skip(worst), now())
+		s.run.note(s.run.bucket, item{Name: fmt.Sprint(worst, "f", i), Deleted: stamp(1)}, strings.Repeat("f", 200), errors.New(worst), now())
+		s.run.note(s.run.bucket, item{Name: fmt.Sprint(worst, "s", i), Deleted: stamp(1)}, strings.Repeat("f", 200), skip(worst), now())
 	}
 	if err := s.run.commit(t.Context()); err != nil {
 		t.Fatal(err)

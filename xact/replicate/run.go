@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/jobs/sitelink"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/xact/job"
@@ -38,6 +39,8 @@ type run struct {
 	recheck   bool  // the skipped keys are to be tried again
 	backlog   backlog
 	greeted   time.Time
+	held      *sitelink.Answer // the last word of the destination on its receipt
+	confirmed time.Time
 }
 
 func now() int64 { return time.Now().Unix() }
@@ -95,13 +98,19 @@ func (r *run) run(ctx context.Context) error {
 		if reached = (reached || complete) && r.Cursor != ""; busy {
 			active = time.Now()
 		}
-		switch automatic := job.Automatic(r.task.Job); {
-		case automatic && r.turnEnds(time.Since(began), time.Since(active)):
-			return nil
-		case !automatic && reached && r.Replay == nil && !r.pruning && !r.recheck:
-			if awaited = min(awaited, r.backlog.added); !r.backlog.holdsUpTo(awaited) {
-				return nil
+		automatic := job.Automatic(r.task.Job)
+		done := !automatic && reached && r.Replay == nil && !r.pruning && !r.recheck
+		if done {
+			awaited = min(awaited, r.backlog.added)
+			done = !r.backlog.holdsUpTo(awaited)
+		}
+		if done || !busy || time.Since(r.confirmed) >= commitEvery {
+			if err := r.confirmIfDue(ctx); err != nil {
+				return err
 			}
+		}
+		if done && r.Replay == nil || automatic && r.turnEnds(time.Since(began), time.Since(active)) {
+			return nil
 		}
 		if r.changed && (!complete || time.Since(r.committed) >= commitEvery) {
 			if err := r.commit(ctx); err != nil {
@@ -138,6 +147,9 @@ func (r *run) begin(ctx context.Context) error {
 	if err := r.renewPairing(ctx); err != nil {
 		return err
 	}
+	if err := r.confirm(ctx); err != nil {
+		return err
+	}
 	if err := r.applyOptions(ctx); err != nil {
 		return err
 	}
@@ -162,6 +174,8 @@ func (r *run) applyOptions(ctx context.Context) error {
 		r.resync(true)
 	case option(r.task.Job, ParameterResync):
 		r.resync(true)
+	case r.pruning && r.DataLost: // the destination may also lack objects, or have newer ones
+		r.resync(false)
 	case r.recheck && r.SkippedMore: // only a full pass finds the keys that the list does not name
 		r.resync(false)
 	}
@@ -205,7 +219,9 @@ func (r *run) follow(ctx context.Context) (busy, complete bool, err error) {
 	asked := now()
 	page, err := r.read(ctx, r.Cursor)
 	if ais.IsCursorExpired(err) {
-		r.restart(false)
+		if r.Cursor != "" { // else a loss has restarted it
+			r.restart(false)
+		}
 		page, err = r.read(ctx, "")
 	}
 	if err != nil {
@@ -217,10 +233,16 @@ func (r *run) follow(ctx context.Context) (busy, complete bool, err error) {
 	}
 	if busy = len(page.Changes) > 0; busy {
 		r.Behind = cmp.Or(r.Behind, r.caughtUp)
+		// The receipt comes first: it is what shows a restore of this site that lacks these changes.
+		if err := r.confirm(ctx); err != nil {
+			return false, false, err
+		}
 	}
 	if err := r.apply(ctx, page.Changes, rewind{Cursor: r.Cursor}, false); err != nil {
 		return false, false, err
 	}
+	r.Tally.pass(page)
+	r.Receipts.Due = r.Receipts.Due || r.Cursor == ""
 	if r.Cursor, r.CursorTime = page.Cursor, asked; page.More {
 		return busy, false, r.sample(ctx, at)
 	}
@@ -278,7 +300,8 @@ func (r *run) replay(ctx context.Context) (busy bool, err error) {
 	}
 	page, err := r.read(ctx, from.Cursor)
 	if ais.IsCursorExpired(err) {
-		from.Cursor, r.PruneNeeded = "", true
+		from.Cursor = ""
+		r.PruneNeeded = r.PruneNeeded || r.Replay != nil // else a loss has restarted it
 		return true, nil
 	}
 	if err == nil {
@@ -289,6 +312,7 @@ func (r *run) replay(ctx context.Context) (busy bool, err error) {
 	}
 	if from.Cursor = page.Cursor; !page.More {
 		r.Replay = nil
+		r.Receipts.Due = true
 	}
 	return true, nil
 }
@@ -362,7 +386,7 @@ func (r *run) end(ctx context.Context, failure error) error {
 			r.bucket.Name, r.Skipped[0].Name, r.Skipped[0].Reason)
 	case r.SkippedMore || r.Missing.Name != "":
 		return ais.Errorf(ais.Precondition, "the destination differs in skipped objects: --resync compares all")
-	case r.PruneNeeded:
+	case r.PruneNeeded || r.DataLost:
 		return ais.Errorf(ais.Precondition, "all objects are replicated, but the destination may have others: see 'ais show replication %s'", r.bucket.Name)
 	}
 	return nil

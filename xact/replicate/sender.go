@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	workers       = 16 // of one order; each holds readBytes
+	workers       = 32 // of one order; the remote's client bounds their bytes in flight
 	pairedWorkers = 64 // each holds at most an inline object
 	probeEvery    = time.Second
 	largeMin      = 4 << 20
@@ -61,6 +61,8 @@ func (n Needs) newSender(ctx context.Context, env *job.Env, o order) (_ *sender,
 		return nil, err
 	}
 	s.to, err = n.destination(ctx, s.bucket)
+	s.to = s.to.vouching(env.State.View(), s.bucket)
+	s.to.literal = sync.OnceValues(func() (bool, error) { return s.to.probeLiteral(ctx) })
 	s.to.trace = &httptrace.ClientTrace{WroteHeaders: func() { s.unanswered.Add(1) }, GotFirstResponseByte: func() { s.unanswered.Add(-1) }}
 	return s, err
 }
@@ -71,7 +73,6 @@ func (n Needs) destination(ctx context.Context, b *ais.Bucket) (d destination, e
 	}
 	c, err := n.Remote(ctx, d.at.Remote)
 	d.Bucket = c.Bucket(d.at.Bucket)
-	d.literal = sync.OnceValues(func() (bool, error) { return d.probeLiteral(ctx) })
 	return d, err
 }
 
@@ -115,7 +116,7 @@ func (s *sender) each(ctx context.Context, count, limit int, do func(context.Con
 		probe.Lock()
 		defer probe.Unlock()
 		if time.Since(probe.last) >= probeEvery {
-			if err := s.to.Probe(ctx, s.to.at.Prefix); err != nil {
+			if err := s.to.probe(ctx, s.bucket); err != nil {
 				cancel(err)
 			}
 			probe.last = time.Now()

@@ -21,7 +21,7 @@ const (
 )
 
 // spotCheck looks for the copy of one object that was replicated, and returns its key if the destination has lost it.
-// A destination that replicates back reports its own deletions.
+// It finds a destination that its own clients have emptied, which no receipt shows. One that replicates back reports that itself.
 func (n Needs) spotCheck(ctx context.Context, env *job.Env, b *ais.Bucket, p *progress) (missing string, _ error) {
 	if p.Mutual || p.SkippedMore || p.Cursor == "" {
 		return "", nil
@@ -43,7 +43,7 @@ func (n Needs) spotCheck(ctx context.Context, env *job.Env, b *ais.Bucket, p *pr
 	if err != nil {
 		return "", err
 	}
-	if there, err := d.stat(ctx, oldest.Name); there != nil || remote.VerdictOf(err) == remote.Bad {
+	if there, err := d.vouching(env.State.View(), b).stat(ctx, oldest.Name); there != nil || remote.VerdictOf(err) == remote.Bad {
 		return "", nil
 	} else if err != nil {
 		return "", err
@@ -86,9 +86,10 @@ func (n Needs) watchDestinations(ctx context.Context, env *job.Env) {
 }
 
 func (n Needs) destinationChanged(ctx context.Context, env *job.Env, b *ais.Bucket, p *progress) bool {
-	if d, err := n.destination(ctx, b); err == nil && p.Mode == modeVersions {
-		g := greeting{own: sitelink.Pairing{Site: sitelink.SiteOf(env.State.View(), b)}}
-		if g.theirs, err = (&sitelink.Link{Bucket: d.Bucket}).Status(ctx); declined(err) || err == nil && (p.replaced(g.theirs) || p.Mutual != g.mutual()) {
+	if p.Peer != 0 {
+		view := env.State.View()
+		a, err := n.ask(ctx, view, b, p, sitelink.Inquiry{})
+		if declined(err) || err == nil && p.outdated(view, b, a) {
 			return true
 		}
 	}

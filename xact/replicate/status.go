@@ -1,6 +1,7 @@
 package replicate
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -8,6 +9,14 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/feed"
+)
+
+// The states of a replication.
+const (
+	StateSynced     = "synced"
+	StateSyncing    = "syncing"
+	StateIncomplete = "incomplete"
+	StateFailing    = "failing"
 )
 
 // Status is the state of a bucket's replication, as of the job's last commit.
@@ -24,9 +33,31 @@ type Status struct {
 	Mode                    string // "versions" or "current"; "" until the destination has answered
 	ModeReason              string // why it is "current"
 	TwoWay                  bool
+	Ring                    bool // the destination replicates to the bucket through others
+	Deletions               int  // that are kept until the destination has them
 
-	bucket ais.BucketID
-	cursor string
+	Changes     int // that wait, as PendingChanges has counted; -1 if that has failed
+	ChangesMore bool
+	WaitsFor    string // what Verify has found
+
+	bucket          ais.BucketID
+	progress        *progress
+	otherIncomplete bool
+}
+
+// State sums the status up.
+func (s *Status) State() string {
+	switch {
+	case s.Failing:
+		return StateFailing
+	case s.Working || s.Changes != 0:
+		return StateSyncing
+	case len(s.Skipped) > 0 || s.SkippedMore || s.PruneNeeded || s.otherIncomplete:
+		return StateIncomplete
+	case s.WaitsFor != "":
+		return StateSyncing
+	}
+	return StateSynced
 }
 
 // Key is a key that was not replicated.
@@ -50,8 +81,11 @@ func StatusOf(v *control.View, b *ais.Bucket, now time.Time) (*Status, error) {
 	}
 	s := &Status{Lag: time.Duration(p.lag(now.Unix())) * time.Second, Working: p.Behind != 0 || p.Replay != nil || p.Backlog != nil || p.Cursor == "",
 		Failing: p.Failures > 0 || len(p.Failed) > 0 || p.failedMore(), Failed: keys(p.Failed), Skipped: keys(p.Skipped), FailedMore: p.failedMore(),
-		SkippedMore: p.SkippedMore, LastError: p.Error, PruneNeeded: p.PruneNeeded, DataLost: p.DataLost, bucket: b.ID, cursor: p.Cursor}
+		SkippedMore: p.SkippedMore, LastError: p.Error, PruneNeeded: p.PruneNeeded || p.DataLost, DataLost: p.DataLost, bucket: b.ID, progress: p}
+	s.Working = s.Working || p.receiptDue(v, b)
+	s.Deletions = p.Tally.Deletions + p.listedDeletions()
 	s.Mode, s.ModeReason, s.TwoWay = p.Mode, p.Obstacle, p.Mutual
+	s.Ring = p.Ring
 	if p.Missing.Name != "" {
 		s.Skipped = append(keys([]entry{p.Missing}), s.Skipped...)
 	}
@@ -61,16 +95,23 @@ func StatusOf(v *control.View, b *ais.Bucket, now time.Time) (*Status, error) {
 	return s, nil
 }
 
-// PendingChanges counts the changes that wait, up to one page of the feed.
+// PendingChanges counts the changes that wait, up to one page of the feed, and notes them in the status.
 func (n Needs) PendingChanges(ctx context.Context, s *Status) (count int, more bool, err error) {
-	page, err := n.Feed.Changes(ctx, s.bucket, s.cursor, ais.ChangesMax)
+	p := cmp.Or(s.progress, new(progress))
+	page, err := n.Feed.Changes(ctx, s.bucket, p.Cursor, ais.ChangesMax)
 	if ais.IsCursorExpired(err) {
 		page, err = n.Feed.Changes(ctx, s.bucket, "", ais.ChangesMax)
 	}
 	if err != nil {
 		return 0, false, err
 	}
-	return len(page.Changes), page.More, nil
+	s.Changes = len(page.Changes)
+	s.ChangesMore = page.More
+	s.Deletions = deletionsIn(page) + p.listedDeletions()
+	if page.More {
+		s.Deletions = max(s.Deletions, p.Tally.Deletions+p.listedDeletions())
+	}
+	return s.Changes, s.ChangesMore, nil
 }
 
 // Passed reports whether replication needs the content of a version no longer. That also holds without replication.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/jobs/sitelink"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/internal/redundancy/siteorder"
 	"github.com/ais/ais/sse"
@@ -18,7 +19,8 @@ type pairedSender struct {
 }
 
 func (s *sender) paired() pairedSender {
-	return pairedSender{s, &sitelink.Link{Bucket: s.to.Bucket, From: sitelink.SiteOf(s.env.State.View(), s.bucket), To: siteorder.Site(s.Peer), Pace: s.pace}}
+	return pairedSender{s, &sitelink.Link{Bucket: s.to.Bucket, From: sitelink.SiteOf(s.env.State.View(), s.bucket), To: siteorder.Site(s.Peer),
+		Policy: sitelink.PolicyOf(s.bucket), Pace: s.pace}}
 }
 
 // nounUncovered marks a delete marker that the destination takes only after the versions below it.
@@ -42,29 +44,47 @@ func (s pairedSender) sync(ctx context.Context, it item) (worst error) {
 	// Oldest first, so that no deletion of a marker uncovers a version that is deleted too.
 	slices.SortFunc(h.Records, func(a, b siteorder.Record) int { return a.Created.Compare(b.Created) })
 	newest := h.Newest()
-	var later error // of the newest version, which a tombstone above it may yet uncover
+	var offers []sitelink.Offer
 	for _, r := range h.Records {
 		// A deletion counts only once the feed has reported it, which proves that no removal of the bucket has made it.
 		if !it.Listed && !slices.Contains(it.Versions, [16]byte(r.Version)) || r.Kind == siteorder.Tombstone && ais.Stamp(it.Deleted).Less(r.Modified) {
 			continue
 		}
-		o := sitelink.Offer{Record: r, Key: it.Name, Overwrite: s.Overwrite, Latest: r == newest, Covers: r.Kind == siteorder.Marker && !it.Listed && h.Covers(r)}
-		switch err := s.offer(ctx, o, it.Listed); {
-		case ais.NounOf(err) == nounDeferred:
-			return err
-		case ais.NounOf(err) == nounUncovered:
-			it.Listed = true
-			return s.sync(ctx, it)
-		case o.Latest && ais.NounOf(err) == nounSkipped:
-			later = err
-		default:
-			worst = worse(worst, err)
+		offers = append(offers, sitelink.Offer{Record: r, Key: it.Name, Overwrite: s.Overwrite, Latest: r == newest, Covers: r.Kind == siteorder.Marker && !it.Listed && h.Covers(r)})
+	}
+	var later error // of the newest version, which a tombstone above it may yet uncover
+	for len(offers) > 0 {
+		batch := offers[:together(offers)]
+		offers = offers[len(batch):]
+		for i, err := range flow.Map(len(batch), len(batch), func(i int) error { return s.offer(ctx, batch[i], it.Listed) }) {
+			switch {
+			case ais.NounOf(err) == nounDeferred:
+				return err
+			case ais.NounOf(err) == nounUncovered:
+				it.Listed = true
+				return s.sync(ctx, it)
+			case batch[i].Latest && ais.NounOf(err) == nounSkipped:
+				later = err
+			default:
+				worst = worse(worst, err)
+			}
 		}
 	}
 	if later != nil && h.Records[len(h.Records)-1] != newest {
 		later = s.offer(ctx, sitelink.Offer{Record: newest, Key: it.Name, Overwrite: s.Overwrite, Latest: true}, true)
 	}
 	return worse(worst, later)
+}
+
+// versionsAtOnce bounds the requests for one key, each of which holds at most an inline object.
+const versionsAtOnce = 8
+
+// together returns how many of the first offers may be in flight at once. Only noncurrent data can arrive in any order.
+func together(offers []sitelink.Offer) (count int) {
+	for count < min(len(offers), versionsAtOnce) && offers[count].Kind == siteorder.Data && !offers[count].Latest {
+		count++
+	}
+	return max(count, 1)
 }
 
 // worse prefers a failure to a skip, because only that is retried.

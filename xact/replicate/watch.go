@@ -17,6 +17,9 @@ import (
 const (
 	watchEvery = 2 * time.Second       // each bucket
 	watchGap   = 20 * time.Millisecond // between any two, which bounds the load with many buckets
+	// renewals is how often in each feed.retention an idle bucket renews its cursor and its receipt. A backup of the
+	// destination is as old as the receipt in it.
+	renewals = 8
 )
 
 // watchAll marks the replications that need a job as due, until ctx ends. The primary runs it. An idle bucket costs one
@@ -54,13 +57,17 @@ func (n Needs) watch(ctx context.Context, env *job.Env, id ais.BucketID) error {
 			next.Progress = p.String()
 		}
 	}
+	if p.Behind != 0 && time.Duration(asked-p.Behind)*time.Second >= tallyAfter {
+		n.count(ctx, b, p)
+		next.Progress = p.String()
+	}
 	to, err := remote.ParseLocation(b.ReplicatesTo())
 	if err != nil {
 		return err
 	}
-	aging := time.Duration(asked-p.CursorTime)*time.Second > view.Config().Get(control.FeedRetention).Duration()/2
+	aging := time.Duration(asked-p.CursorTime)*time.Second > retentionOf(view)/renewals
 	untold := p.Mutual && p.GreetedAs != b.Revision // the other direction stands still while only this bucket has versioning
-	next.Due = next.Due || (p.hasWork(asked) || aging || untold || p.URL != urlOf(view, to)) && !p.resting(asked)
+	next.Due = next.Due || (p.hasWork(asked) || aging || untold || p.receiptDue(view, b) || p.URL != urlOf(view, to)) && !p.resting(asked)
 	if next == *record {
 		return nil
 	}

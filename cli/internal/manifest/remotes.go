@@ -11,6 +11,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 func remoteKind() *kind {
@@ -21,6 +22,14 @@ func remoteKind() *kind {
 			{name: "ca", parse: parseCertificates, zero: "", prune: true},
 			{name: "access_key", parse: parseSecret},
 			{name: "secret_key", parse: parseSecret},
+			{name: "session_token", parse: parseSecret},
+			{name: "anonymous", parse: scalar(typed.Bool), zero: false, prune: true},
+			{name: "web_identity_file", parse: scalar(verbatim), zero: "", prune: true},
+			{name: "role_arn", parse: scalar(verbatim), zero: "", prune: true},
+			{name: "sts_url", parse: scalar(optionalURL(remote.NormalizeURL)), zero: "", prune: true},
+			{name: "virtual_host", parse: scalar(typed.Bool), zero: false, prune: true},
+			{name: "proxy", parse: scalar(optionalURL(remote.NormalizeProxy)), zero: "", prune: true},
+			{name: "proxy_login", parse: parseSecret},
 		},
 		write: func(ctx context.Context, c *api.Client, s *step) error {
 			create := api.RemoteCreate{Name: s.want.name, Force: s.have != nil}
@@ -58,27 +67,73 @@ func parseCertificates(f *File, n *yaml.Node) (any, error) {
 	return remote.Certificates(text)
 }
 
+func optionalURL(normalize func(string) (string, error)) func(string) (string, error) {
+	return func(text string) (string, error) {
+		if saysNone(text) {
+			return "", nil
+		}
+		return normalize(text)
+	}
+}
+
 func readRemotes(ctx context.Context, c *api.Client, _ func(string) bool) (all []*resource, _ error) {
 	remotes, err := c.Remotes(ctx)
 	for _, r := range remotes {
-		all = append(all, &resource{name: r.Name, values: map[string]any{"url": r.URL, "region": r.Region, "ca": r.CA,
-			"access_key": secret{}, "secret_key": secret{}, "used_by": r.UsedBy}})
+		values := map[string]any{"url": r.URL, "region": r.Region, "ca": r.CA, "anonymous": r.Anonymous, "web_identity_file": r.WebIdentityFile,
+			"role_arn": r.RoleARN, "sts_url": r.STSURL, "virtual_host": r.VirtualHost, "proxy": r.Proxy, "used_by": r.UsedBy}
+		hasKeys := !r.Anonymous && r.WebIdentityFile == ""
+		for field, has := range map[string]bool{"access_key": hasKeys, "secret_key": hasKeys, "session_token": r.HasSessionToken, "proxy_login": r.HasProxyLogin} {
+			if has {
+				values[field] = secret{}
+			}
+		}
+		all = append(all, &resource{name: r.Name, values: values})
 	}
 	return all, err
+}
+
+// remoteSecrets are all sent whenever a remote is written. One that the file does not name is dropped then.
+func remoteSecrets() []string {
+	return []string{"access_key", "secret_key", "session_token", "proxy_login"}
 }
 
 func checkRemote(_ context.Context, p *planner, want, have *resource) bool {
 	if have == nil && !want.has("url") {
 		p.refuse("", "a new remote needs the key url")
+		return true
 	}
-	if want.text("ca") != "" && strings.HasPrefix(want.text("url"), "http:") {
-		p.refuse("ca", "a CA certificate needs an https URL")
-	}
-	sent := have == nil || p.changesPlainField(want, have) || p.ResendSecrets && want.secret("access_key").value+want.secret("secret_key").value != ""
-	for _, field := range []string{"access_key", "secret_key"} {
-		if s := want.secret(field); sent && s.value == "" {
-			p.refuse(field, "creating or changing it needs %s: %s", field, cmp.Or(s.missing, "add that key"))
+	for _, f := range p.kind.fields {
+		if p.Prune && f.prune && have != nil && !want.has(f.name) {
+			want.values[f.name] = f.zero
 		}
+	}
+	values := (&step{want: want, have: have}).merged()
+	var final control.Remote
+	if err := toWire(values, &final); err != nil {
+		p.refuse("", "%v", err)
+		return true
+	}
+	sent := have == nil || p.changesPlainField(want, have) || slices.ContainsFunc(remoteSecrets(), func(field string) bool {
+		return want.secret(field).value != "" && (p.ResendSecrets || !have.has(field))
+	})
+	hasKeys := !final.Anonymous && final.WebIdentityFile == ""
+	complete := true
+	for _, field := range remoteSecrets() {
+		s := want.secret(field)
+		needed := s.missing != "" || hasKeys && strings.HasSuffix(field, "_key")
+		if sent && needed && s.value == "" {
+			p.refuse(field, "creating or changing it needs %s: %s", field, cmp.Or(s.missing, "add that key"))
+			complete = false
+		}
+	}
+	if final.CA != "" && strings.HasPrefix(final.URL, "http:") {
+		p.refuse("ca", "a CA certificate needs an https URL")
+		return true
+	}
+	keys := remote.Keys{Access: want.secret("access_key").value, Secret: want.secret("secret_key").value,
+		Token: want.secret("session_token").value, ProxyLogin: want.secret("proxy_login").value}
+	if err := remote.Normalize(&final, keys); err != nil && sent && complete {
+		p.refuse("", "%v", err)
 	}
 	return true
 }

@@ -51,6 +51,11 @@ persistence:
     count: 1
     size: 100Gi
     storageClass: ""
+  # Further volumes per pod that hold only erasure-coded shards, typically of a cheaper class. See docs/guides/pools.md.
+  capacity:
+    count: 0
+    size: 1Ti
+    storageClass: ""
 
 service:
   type: ClusterIP

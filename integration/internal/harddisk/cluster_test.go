@@ -25,12 +25,17 @@ const (
 // cluster is a server that runs ais.
 type cluster struct {
 	*server
-	program string
+	program  string
+	diskFlag string // how the nodes are given their simulated disks
 }
 
 // startCluster starts ais with its default settings, except for those given as KEY=VALUE.
 func startCluster(t testing.TB, nodes, disksEach int, policy string, settings ...string) *cluster {
-	c := &cluster{server: newServer(t), program: program(t)}
+	return startClusterWith(t, "--mountpath", nodes, disksEach, policy, settings...)
+}
+
+func startClusterWith(t testing.TB, diskFlag string, nodes, disksEach int, policy string, settings ...string) *cluster {
+	c := &cluster{server: newServer(t), program: program(t), diskFlag: diskFlag}
 	c.env = append(c.env, "AIS_CLUSTER_SECRET="+rand.Text()+rand.Text(),
 		"AIS_ROOT_ACCESS_KEY="+c.key.AccessKey, "AIS_ROOT_SECRET_KEY="+c.key.Secret,
 		"AIS_ACCESS_KEY="+c.key.AccessKey, "AIS_SECRET_KEY="+c.key.Secret)
@@ -53,7 +58,7 @@ func (c *cluster) join(t testing.TB, nodes ...*node) {
 		n.readyAt = adminURL(n) + "/readyz"
 		n.command = []string{c.program, "node", "--dir", filepath.Join(n.dir, "state"), "--listen", n.host(), "--bootstrap", strings.Join(c.hosts, ",")}
 		for _, d := range n.disks {
-			n.command = append(n.command, "--mountpath", mountpath(d))
+			n.command = append(n.command, c.diskFlag, mountpath(d))
 		}
 	}
 	c.start(t, nodes...)

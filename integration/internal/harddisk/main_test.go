@@ -25,6 +25,7 @@ var (
 	rounds      = flag.Int("rounds", 3, "measurements of which each row is the median")
 	diskMiB     = flag.Int("disk-mib", 128, "MiB on each disk before a repair")
 	repairLimit = flag.Duration("repair-limit", 6*time.Second, "how long a repair is measured after its first write")
+	timeline    = flag.Bool("timeline", false, "print what each disk does during a repair")
 )
 
 func TestMain(m *testing.M) {
@@ -43,9 +44,11 @@ func BenchmarkHDD(b *testing.B) {
 	b.Run("put", benchmarkLargePut)
 	b.Run("part", benchmarkPart)
 	b.Run("small", benchmarkSmall)
+	b.Run("index", benchmarkLargeIndex)
 	b.Run("start", benchmarkStart)
 	b.Run("sick", benchmarkSickDisk)
 	b.Run("repair", benchmarkRepair)
+	b.Run("pools", benchmarkPools)
 }
 
 // program returns the ais binary: AIS_BIN, or else a build of the working tree. A test of the small size gets the

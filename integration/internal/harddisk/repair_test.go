@@ -40,6 +40,7 @@ type repairs struct {
 	name        string
 	stored, hot objects
 	failures    int // so far
+	pooled      bool
 }
 
 // demand is what clients ask of the cluster during a repair.
@@ -88,9 +89,17 @@ func (r *repairs) replaceDisks(b *testing.B, d demand) {
 		r.measureRepair(b, rebuild, d, []*hdd.Disk{other}, func() { r.fail(b, n, failed) })
 		erase(b, failed)
 		r.measureRepair(b, resilver, d, []*hdd.Disk{failed}, func() {
-			r.ais(b, "storage", "mountpath", "replace", nodeID(b, n), mountpath(failed))
+			r.replace(b, n, failed)
 		})
 	}
+}
+
+func (r *repairs) replace(b *testing.B, n *node, d *hdd.Disk) {
+	if r.pooled { // a capacity disk has no slots to wait for, so the node has already taken it off its list
+		r.ais(b, "storage", "mountpath", "attach", nodeID(b, n), mountpath(d), "--pool", "capacity")
+		return
+	}
+	r.ais(b, "storage", "mountpath", "replace", nodeID(b, n), mountpath(d))
 }
 
 // joinNodes measures the join of a fourth node, which leaves again before the next round.
@@ -134,10 +143,9 @@ func (r *repairs) measureBesideClients(b *testing.B, to *row, d demand, receiver
 	c := watcher{r.cluster, receivers, clients}.follow(b, cause)
 
 	spent := cost{Counts: c.end.all.Since(c.start.all), elapsed: c.end.time.Sub(c.start.time), units: float64(c.restoredBytes) / mib}
-	writingSeconds := c.end.time.Sub(c.firstWrite.time).Seconds()
-	clientRate := float64(c.end.answered-c.firstWrite.answered) / writingSeconds
+	byteRateSustained, clientRate := c.sustained()
 	to.add(b, spent, byteRate(mib)(spent),
-		figure{"%.1f from the first write", float64(c.restoredBytes) / 1e6 / writingSeconds},
+		figure{"%.1f sustained", byteRateSustained / 1e6},
 		figure{"first write after %.1f s", c.firstWrite.time.Sub(c.start.time).Seconds()},
 		figure{"%.0f MiB", spent.units},
 		figure{"clients keep %.0f %%", 100 * clientRate / alone.perSecond()},

@@ -144,9 +144,10 @@ func benchmarkSickDisk(b *testing.B) {
 	loads := []struct {
 		name string
 		send request
+		lead time.Duration // before the sick rounds
 	}{
-		{"cold GET 100 KiB x16", shuffled(stored.count, c.get(stored))},
-		{"PUT 16 KiB x16", c.put(objects{bucket, "new", endless, 16 * kib})},
+		{"cold GET 100 KiB x16", shuffled(stored.count, c.get(stored)), 2 * period},
+		{"PUT 16 KiB x16", c.put(objects{bucket, "new", endless, 16 * kib}), time.Minute}, // the disk is bypassed by then
 	}
 	observe := func(send request, lead time.Duration) (costs []cost) {
 		l := startLoad(clients, endless, send)
@@ -168,7 +169,7 @@ func benchmarkSickDisk(b *testing.B) {
 	c.rack.SetSlowness(b, slowness, c.disks()[3])
 	for i, l := range loads {
 		r := row{name: l.name + ", one sick disk", unit: "request"}
-		for round, sick := range observe(l.send, 2*period) {
+		for round, sick := range observe(l.send, l.lead) {
 			before := healthy[i][round].perSecond()
 			r.add(b, sick, requestRate(sick), figure{"healthy %.1f/s", before},
 				figure{"clients keep %.0f %%", 100 * sick.perSecond() / before},

@@ -19,9 +19,13 @@ const (
 	noiseBytes      = mib              // more than probes and a new store write
 )
 
+// incidentalBytes is more than a receiver writes before and after the data of a repair: claims, and objects that clients read.
+func incidentalBytes() int64 { return max(noiseBytes, int64(*diskMiB)*mib/32) }
+
 // reading is the state of a repair at one moment. Taking it costs the nodes nothing.
 type reading struct {
 	time              time.Time
+	disks             []hdd.Counts // in the order of server.disks
 	all               hdd.Counts
 	received          int64 // bytes written to the receiving disks
 	answered, refused int64 // requests of the clients
@@ -32,6 +36,14 @@ type reading struct {
 type course struct {
 	start, firstWrite, end reading
 	restoredBytes          int64
+	steadyFrom, steadyTo   reading // when a tenth of the bytes was written, and when nine tenths were
+}
+
+// sustained returns the restored bytes, and the clients' requests, in each second of the steady part.
+func (c course) sustained() (bytes, requests float64) {
+	seconds := c.steadyTo.time.Sub(c.steadyFrom.time).Seconds()
+	part := float64(c.steadyTo.received-c.steadyFrom.received) / float64(c.end.received-c.start.received)
+	return part * float64(c.restoredBytes) / seconds, float64(c.steadyTo.answered-c.steadyFrom.answered) / seconds
 }
 
 // watcher follows a repair.
@@ -45,7 +57,7 @@ type watcher struct {
 func (w watcher) follow(t testing.TB, cause func()) course {
 	held := w.metrics(t)
 	first := w.read(t)
-	hasData := func(r reading) bool { return r.received > first.received+noiseBytes }
+	hasData := func(r reading) bool { return r.received > first.received+incidentalBytes() }
 	stop := w.record(t, first)
 	defer stop()
 
@@ -56,22 +68,32 @@ func (w watcher) follow(t testing.TB, cause func()) course {
 	restored := w.metrics(t).restoredSince(held)
 	readings := stop()
 	last := readings[len(readings)-1]
+	if *timeline {
+		printTimeline(t, readings, caused.time)
+	}
 
 	c := course{start: caused, firstWrite: caused, end: last}
 	if hasData(last) {
 		begun := slices.IndexFunc(readings, hasData)
 		c.firstWrite = readings[begun-1]
-		readings = readings[begun:]
 	}
 	if c.firstWrite.time.Before(caused.time) {
 		c.start = c.firstWrite
 	}
 	if finished && hasData(last) {
-		c.end = readings[slices.IndexFunc(readings, func(r reading) bool { return r.received+noiseBytes > last.received })]
+		c.end = readings[slices.IndexFunc(readings, func(r reading) bool { return r.received+incidentalBytes() > last.received })]
 	}
 	// The metrics can count bytes that have yet to reach a disk, and those that went to other disks.
 	c.restoredBytes = min(restored, c.end.received-c.start.received)
+	c.steadyFrom = c.afterTenths(readings, 1)
+	c.steadyTo = c.afterTenths(readings, 9)
 	return c
+}
+
+// afterTenths returns the first reading by which the receivers had written a part of their bytes.
+func (c course) afterTenths(readings []reading, tenths int64) reading {
+	wanted := c.start.received + (c.end.received-c.start.received)*tenths/10
+	return readings[slices.IndexFunc(readings, func(r reading) bool { return r.received >= wanted })]
 }
 
 // record takes readings until stop is called.
@@ -105,14 +127,16 @@ func (w watcher) awaitEnd(t testing.TB) bool {
 }
 
 func (w watcher) read(t testing.TB) reading {
-	return reading{
-		all:      w.counts(t),
-		received: w.rack.Counts(t, w.receivers...).WrittenBytes,
-		answered: w.clients.answered.Load(),
-		refused:  w.refused.Load(),
-		cpu:      readCPU(t),
-		time:     time.Now(),
+	r := reading{answered: w.clients.answered.Load(), refused: w.refused.Load(), cpu: readCPU(t), time: time.Now()}
+	for _, d := range w.disks() {
+		counts := w.rack.Counts(t, d)
+		r.disks = append(r.disks, counts)
+		r.all = r.all.Plus(counts)
+		if slices.Contains(w.receivers, d) {
+			r.received += counts.WrittenBytes
+		}
 	}
+	return r
 }
 
 // cpuTicks is the time that all cores of the machine have spent.

@@ -278,3 +278,22 @@ func TestWhiteSpaceIsNoChangeOfTheSecret(t *testing.T) {
 		t.Error("the key is wrapped again and again")
 	}
 }
+
+func TestNodeWithoutStateDoesNotReport(t *testing.T) {
+	c := newRig(t, 1, control.Level)
+	state := control.NewMemory(control.NewView())
+	joiner := New(Config{Self: 2, State: state, Secret: Secret{Current: "old"}})
+	if _, err := joiner.report(t.Context()); !ais.IsKind(err, ais.Unavailable) {
+		t.Errorf("before the state arrives: got %v, want Unavailable", err)
+	}
+
+	_, _, err := state.Propose(t.Context(), control.ClusterInit{Cluster: c.state.View().Cluster().ID})
+	c.must(err)
+	got, err := joiner.report(t.Context())
+	c.must(err)
+	want, err := c.rings[1].report(t.Context())
+	c.must(err)
+	if !bytes.Equal(got.Fingerprint, want.Fingerprint) {
+		t.Error("two nodes with the same secret have different fingerprints")
+	}
+}

@@ -32,6 +32,9 @@ func (r *Ring) Route() rpc.Route {
 // report waits until every key has been tried.
 func (r *Ring) report(ctx context.Context) (out report, err error) {
 	view := r.config.State.View()
+	if view.Cluster().ID == 0 { // the fingerprint depends on it, and is derived only once
+		return out, ais.Errorf(ais.Unavailable, "the node has not received the cluster's state yet")
+	}
 	for _, id := range keysOf(view) {
 		if err := ctx.Err(); err != nil {
 			return out, ais.Errorf(ais.Unavailable, "the node is still opening its keys: %w", err)

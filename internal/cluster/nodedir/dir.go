@@ -32,7 +32,8 @@ type Config struct {
 	Roles                 ais.Roles
 	Join, Bootstrap       []string
 	Secret                string
-	Mountpaths            []string
+	Mountpaths            []string // of both pools
+	Capacity              []string // those of them that are listed for the capacity pool
 	AllowSharedFilesystem bool
 	Log                   *slog.Logger
 }
@@ -219,7 +220,7 @@ func (d *Dir) IdentifyByState(ctx context.Context) error {
 
 // mountpaths is how the mountpaths are opened.
 func (d *Dir) mountpaths() mountpath.Options {
-	return mountpath.Options{FS: d.Machine.FS, Paths: d.Mountpaths, Record: filepath.Join(d.Path, "target.json"),
+	return mountpath.Options{FS: d.Machine.FS, Paths: d.Mountpaths, Capacity: d.Capacity, Record: filepath.Join(d.Path, "target.json"),
 		Cluster: d.Record.Cluster, Target: d.Record.Node.Target(), Logger: d.Log,
 		AllowSharedFilesystem: d.AllowSharedFilesystem, Lock: d.Machine.Lock, Space: &d.accounts, Expendable: statecopy.Base}
 }

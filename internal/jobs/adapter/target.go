@@ -2,10 +2,12 @@ package adapter
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/coded"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/xact/cached"
@@ -52,8 +54,11 @@ func (s Target) Free() map[ais.MountpathID]int64 {
 // Space implements cached.Disks.
 func (s Target) Space() (disks []cached.Space) {
 	if t, err := s.Open(); err == nil {
-		for _, disk := range t.Status() {
-			if x := &disk.Stats; disk.Err == nil {
+		serving := slices.DeleteFunc(t.Status(), func(disk target.MountStatus) bool { return disk.Err != nil })
+		isMain := func(disk target.MountStatus) bool { return disk.Path.Pool() == mountpath.Main }
+		for _, disk := range serving {
+			x := &disk.Stats
+			if isMain(disk) || !slices.ContainsFunc(serving, isMain) { // it holds slots
 				disks = append(disks, cached.Space{Total: x.Total, Free: x.Free, Reserve: x.Reserve, Live: x.Live + x.PackedBytes, Dead: x.Dead})
 			}
 		}

@@ -16,6 +16,7 @@ type order struct {
 	Set    ais.SetID    `json:"set"`
 	Bucket ais.BucketID `json:"bucket"`
 	Cold   bool         `json:"cold"`
+	Early  bool         `json:"early,omitempty"`
 	Below  int          `json:"below,omitempty"`
 	Round  string       `json:"round,omitempty"`
 	Size   int64        `json:"size,omitempty"` // if not 0, a bound below ec.set_size
@@ -33,6 +34,9 @@ func (c Coder) Routes(env *job.Env) []rpc.Route {
 			config := env.Config()
 			request := job.PackRequest{Run: fmt.Sprintf("%s/%d/%s", o.Pass.Job, o.Pass.Token, o.Round), Below: o.Below, Bucket: o.Bucket, Set: o.Set,
 				Size: config.Get(control.ECSetSize).Size(), Idle: config.Get(control.ECIdle).Duration(), All: !o.Cold}
+			if o.Early {
+				request.Idle = AllClosed
+			}
 			if o.Size > 0 {
 				request.Size = min(request.Size, o.Size)
 			}

@@ -25,12 +25,15 @@ const (
 	SpacePatience = 5 * time.Minute
 )
 
+// AllClosed is target.AllClosed. A small volume is often closed before it is full, when a batch of writes does not fit.
+const AllClosed time.Duration = -1
+
 // Coder is a node's part in making coded sets.
 type Coder struct {
 	Sets      Sets
 	Home      Home
 	Compactor Compactor // nil on a node that is no target
-	// Disks asks a target which mountpaths it has in service.
+	// Disks asks a target which of its mountpaths in service take shards.
 	Disks func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
 }
 
@@ -55,6 +58,7 @@ type Pass struct {
 	Coder
 	Bucket   ais.BucketID
 	Cold     bool   // take only volumes that have been idle for ec.idle
+	Early    bool   // with Cold: take all closed volumes
 	Below    int    // if not 0, only slots with lower numbers
 	Round    string // distinguishes the passes of one job
 	Optional bool   // end without an error if too few targets are alive
@@ -137,7 +141,7 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 	if err != nil {
 		return 0, err
 	}
-	o := order{Pass: t.Pass(), Set: set, Bucket: b.ID, Cold: p.Cold, Below: p.Below, Round: p.Round, Size: p.size}
+	o := order{Pass: t.Pass(), Set: set, Bucket: b.ID, Cold: p.Cold, Early: p.Early, Below: p.Below, Round: p.Round, Size: p.size}
 	plan, err := planSet.Call(ctx, env.Peers, home, o)
 	if err != nil || plan.Size == 0 {
 		return 0, err

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/checksum"
 )
 
 // standardHeaders returns the fields of a by the headers that carry them.
@@ -52,20 +51,6 @@ func Header(a *ais.Attributes) http.Header {
 	}
 	return h
 }
-
-// WholeChecksum returns the checksum of all bytes that a reply carries, if any. That of a multipart object may be one
-// of the parts' checksums even without a suffix, so it is not used.
-func WholeChecksum(h http.Header) ais.Checksum {
-	for _, algorithm := range checksum.All() {
-		if value, err := checksum.Decode(algorithm, h.Get(checksum.Header(algorithm))); err == nil && !strings.Contains(h.Get("ETag"), "-") {
-			return ais.Checksum{Algorithm: algorithm, Value: value}
-		}
-	}
-	return ais.Checksum{}
-}
-
-// Encrypted reports whether a reply is about an encrypted object, whose ETag need not be an MD5.
-func Encrypted(h http.Header) bool { return h.Get("X-Amz-Server-Side-Encryption") != "" }
 
 // Ambiguous reports whether a store that keeps objects in files may take a key for another one. MinIO drops leading
 // slashes, and stores the key DIR/ as DIR__XLDIR__.

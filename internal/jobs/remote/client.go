@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -27,22 +26,15 @@ type Client struct {
 	Name string
 
 	address   *url.URL
+	proxy     string // "" without one
 	regions   *regions
+	sessions  *sessions
 	tries     int
 	revision  ais.ControlIndex
 	transport *http.Transport
-
-	minio atomic.Bool // a reply has shown that the remote is MinIO
+	flights   flights
+	dialect   dialect
 }
-
-// Keys are the credentials for a remote. They cannot be printed.
-type Keys struct{ Access, Secret string }
-
-// String hides the keys from logs.
-func (Keys) String() string { return "(keys)" }
-
-// GoString hides the keys from logs.
-func (Keys) GoString() string { return "(keys)" }
 
 // NewClient returns a client that sends a request up to tries times. Jobs get theirs from a Pool.
 func NewClient(network sockets.Network, r *control.Remote, keys Keys, tries int) (*Client, error) {
@@ -58,7 +50,15 @@ func NewClient(network sockets.Network, r *control.Remote, keys Keys, tries int)
 		transport.TLSClientConfig.RootCAs = x509.NewCertPool()
 		transport.TLSClientConfig.RootCAs.AppendCertsFromPEM([]byte(r.CA))
 	}
-	return &Client{Name: r.Name, address: address, regions: newRegions(*address, keys, r.Region), tries: tries, revision: r.Revision, transport: transport}, nil
+	if r.Proxy != "" {
+		if err := useProxy(transport, r.Proxy, keys.ProxyLogin); err != nil {
+			return nil, err
+		}
+	}
+	c := &Client{Name: r.Name, address: address, proxy: r.Proxy, regions: newRegions(*address, r.Region, r.VirtualHost), tries: tries,
+		revision: r.Revision, transport: transport, flights: newFlights(flightMax)}
+	c.sessions = newSessions(c, r, keys)
+	return c, nil
 }
 
 // Close closes the idle connections.
@@ -69,6 +69,7 @@ type Bucket struct {
 	Name   string
 	client *Client
 	agent  string
+	note   ais.Pair
 }
 
 // Bucket returns a bucket without asking whether it exists.
@@ -80,12 +81,21 @@ func (b Bucket) As(agent string) Bucket {
 	return b
 }
 
+// Noting returns the bucket for S3 requests with one more query parameter.
+func (b Bucket) Noting(name, value string) Bucket {
+	b.note = ais.Pair{Name: name, Value: value}
+	return b
+}
+
 // Remote returns the name of the remote.
 func (b Bucket) Remote() string { return b.client.Name }
 
+// UsesTLS reports whether TLS protects the bytes on their way from the remote.
+func (b Bucket) UsesTLS() bool { return b.client.address.Scheme == "https" }
+
 // HidesKeys reports whether the replies so far have shown a store whose listings omit the keys below an object: MinIO
 // does not list report/q1 while report exists. No request reveals such keys.
-func (b Bucket) HidesKeys() bool { return b.client.minio.Load() }
+func (b Bucket) HidesKeys() bool { return b.client.dialect.minio.Load() }
 
 type dialer struct{ network sockets.Network }
 

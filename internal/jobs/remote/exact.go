@@ -92,6 +92,8 @@ func (b *exactBody) checkEnd() error {
 // ended tells the end of a body from a failed request, whose error may wrap io.EOF.
 func ended(err error) bool { return errors.Is(err, io.EOF) && VerdictOf(err) == None }
 
-func (b *exactBody) mismatch(got int64) error {
-	return ais.NounErrorf(ais.Precondition, NounChanged, "remote %q returns a body that %w", b.remote, &SizeError{Got: got, Want: b.size})
+func (b *exactBody) mismatch(got int64) error { return wrongSize(b.remote, got, b.size) }
+
+func wrongSize(remote string, got, want int64) error {
+	return ais.NounErrorf(ais.Precondition, NounChanged, "remote %q returns a body that %w", remote, &SizeError{Got: got, Want: want})
 }

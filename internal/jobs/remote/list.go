@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/md5"
 	"encoding/xml"
+	"errors"
 	"iter"
 	"net/http"
 	"net/url"
@@ -122,7 +123,7 @@ func (b Bucket) entryOf(it *item) Entry {
 	if len(it.UserMetadata.Fields) == 0 || err != nil {
 		return e
 	}
-	b.client.minio.Store(true) // a reverse proxy may have replaced the header Server
+	b.client.dialect.minio.Store(true) // a reverse proxy may have replaced the header Server
 	e.Header, e.Tags = http.Header{}, map[string]string{}
 	for _, field := range it.UserMetadata.Fields {
 		e.Header.Set(field.XMLName.Local, field.Value)
@@ -193,6 +194,9 @@ func (b Bucket) items(ctx context.Context, first request, root string, next func
 func (p *page) accept(root string) acceptor {
 	return func(reply *http.Response) error {
 		err := decode(root, p)(reply)
+		if errors.Is(err, otherDocument(rootObjects)) { // a store without that listing ignores its parameter
+			return &failure{status: reply.StatusCode, Code: "NotImplemented", Message: "The reply is a listing of current objects."}
+		}
 		if err != nil || p.EncodingType != "url" {
 			return err
 		}

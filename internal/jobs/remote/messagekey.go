@@ -2,6 +2,7 @@ package remote
 
 import (
 	"crypto/hmac"
+	"crypto/rand"
 	"crypto/sha256"
 
 	"github.com/ais/ais/seal"
@@ -18,5 +19,12 @@ func (k Keys) MessageKey() *seal.Key {
 	return key
 }
 
-// MessageKey is Keys.MessageKey for the credentials of the remote.
-func (c *Client) MessageKey() *seal.Key { return c.regions.keys.MessageKey() }
+// MessageKey is Keys.MessageKey for the credentials of the remote. Without a secret key of its own, it is a key that
+// no other cluster has.
+func (c *Client) MessageKey() *seal.Key {
+	keys := c.sessions.fixed
+	if keys.Secret == "" {
+		keys.Secret = rand.Text()
+	}
+	return keys.MessageKey()
+}

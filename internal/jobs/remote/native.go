@@ -25,8 +25,15 @@ func (c *Client) Do(ctx context.Context, method, escapedPath, rawQuery string, b
 	if body != nil && size != 0 {
 		out.Body, out.ContentLength = io.NopCloser(body), size
 	}
-	if err := to.signer.SignHTTP(out, auth.UnsignedPayload, time.Now()); err != nil {
+	s, err := c.sessions.current(ctx)
+	if err != nil {
 		return nil, err
+	}
+	if s != nil {
+		s.addToken(out.Header)
+		if err := s.signer(to.region).SignHTTP(out, auth.UnsignedPayload, time.Now()); err != nil {
+			return nil, err
+		}
 	}
 	reply, err := c.transport.RoundTrip(out)
 	if err == nil {

@@ -35,7 +35,7 @@ func newPool(t *testing.T) (*Pool, func(control.Command) error) {
 	if err := apply(control.ClusterInit{Cluster: 1}); err != nil {
 		t.Fatal(err)
 	}
-	p := NewPool(sockets.OS(), func() *control.View { return view }, func(context.Context) (*seal.Key, error) { return key, nil })
+	p := NewPool(sockets.OS(), func() *control.View { return view }, func(context.Context) (*seal.Key, error) { return key, nil }, 0)
 	t.Cleanup(p.Close)
 	return p, apply
 }

@@ -6,8 +6,6 @@ import (
 	"net/url"
 	"regexp"
 	"sync"
-
-	"github.com/ais/ais/auth"
 )
 
 const (
@@ -20,27 +18,29 @@ var (
 	amazonRegionName = regexp.MustCompile(`^` + amazonRegion + `$`)
 	// amazonHost matches the public endpoints of Amazon S3. Its groups are what a change of the region keeps.
 	amazonHost = regexp.MustCompile(`^s3(\.dualstack)?(?:[.-]` + amazonRegion + `)?(\.amazonaws\.com(?:\.cn)?(?::[0-9]+)?)$`)
+	// hostLabel matches the bucket names that can begin a host name. A wildcard certificate does not cover one with dots.
+	hostLabel = regexp.MustCompile(`^[a-z0-9-]+$`)
 )
 
-// endpoint is where a request goes, with the signer for that region.
+// endpoint is where a request goes, and the region for which it is signed.
 type endpoint struct {
 	address url.URL
-	signer  *auth.Signer
+	region  string
 }
 
 // regions knows the endpoint of each bucket of a remote. Only Amazon S3 has more than one.
 type regions struct {
 	address url.URL
-	keys    Keys
 	fixed   bool // the region is configured
+	virtual bool // the bucket is in the host name
 
 	mu      sync.RWMutex
 	usual   endpoint
 	buckets map[string]endpoint // at most those that administrators have named
 }
 
-func newRegions(address url.URL, keys Keys, configured string) *regions {
-	r := &regions{address: address, keys: keys, fixed: configured != "", buckets: map[string]endpoint{}}
+func newRegions(address url.URL, configured string, virtual bool) *regions {
+	r := &regions{address: address, fixed: configured != "", virtual: virtual, buckets: map[string]endpoint{}}
 	region := cmp.Or(configured, defaultRegion)
 	r.usual = r.signedFor(region)
 	if address.Hostname() == amazonGlobal && region != defaultRegion && amazonRegionName.MatchString(region) {
@@ -49,11 +49,19 @@ func newRegions(address url.URL, keys Keys, configured string) *regions {
 	return r
 }
 
-// endpointOf returns the endpoint of a bucket, or of the service if the name is empty.
+// endpointOf returns the endpoint of a bucket, or of the service if the name is empty. Its path ends with a slash.
 func (r *regions) endpointOf(bucket string) endpoint {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return cmp.Or(r.buckets[bucket], r.usual)
+	e := cmp.Or(r.buckets[bucket], r.usual)
+	e.address.Path = "/"
+	switch {
+	case r.virtual && hostLabel.MatchString(bucket):
+		e.address.Host = bucket + "." + e.address.Host
+	case bucket != "":
+		e.address.Path += bucket + "/"
+	}
+	return e
 }
 
 // follow adopts the region that a failure names, and reports whether it did.
@@ -77,7 +85,7 @@ func (r *regions) follow(bucket string, f *failure) bool {
 }
 
 func (r *regions) signedFor(region string) endpoint {
-	return endpoint{r.address, auth.NewSigner(auth.Credential{AccessKey: r.keys.Access, Secret: r.keys.Secret}, region)}
+	return endpoint{r.address, region}
 }
 
 // atAmazon derives the host from the name of a region. A host that a reply names is never contacted.

@@ -4,11 +4,8 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/md5"
-	"encoding/base64"
 	"encoding/xml"
 	"errors"
-	"fmt"
 	"io"
 	"maps"
 	"math/rand/v2"
@@ -16,7 +13,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -29,8 +25,6 @@ const (
 	errorMax    = 64 << 10               // bytes of an error document
 	documentMax = 32 << 20               // of any other
 	movesMax    = 2                      // changes of the region in one call: to that of the endpoint, and to that of the bucket
-
-	emptySHA256 = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 )
 
 // request is a request about a bucket, or about one of its keys.
@@ -44,47 +38,8 @@ type request struct {
 	object bool // it reads the content of an object, or its headers
 	bucket string
 	agent  string
+	note   ais.Pair
 	needs  string // the permissions for a request about the bucket
-}
-
-// Content is the body of a request. It is read from its start for each try, and not after the call has returned. An error
-// of Body ends the call, which returns it unchanged.
-type Content struct {
-	Body io.ReadSeeker // nil if there is none
-	Size int64
-	MD5  [md5.Size]byte // the remote refuses other bytes
-}
-
-// Stream returns a content that is read once. Its request has no Content-MD5, and is repeated only if nothing was read.
-func Stream(body io.Reader, size int64) Content {
-	return Content{Body: &stream{Reader: body}, Size: size}
-}
-
-type stream struct {
-	io.Reader
-	begun bool
-}
-
-func (s *stream) Read(p []byte) (int, error) {
-	s.begun = true
-	return s.Reader.Read(p)
-}
-
-// Seek is called only before the first Read.
-func (s *stream) Seek(int64, int) (int64, error) { return 0, nil }
-
-func (c Content) spent() bool {
-	s, ok := c.Body.(*stream)
-	return ok && s.begun
-}
-
-// document returns v as XML.
-func document(v any) Content {
-	text, err := xml.Marshal(v)
-	if err != nil {
-		panic(fmt.Sprintf("remote: encode %T: %v", v, err))
-	}
-	return Content{bytes.NewReader(text), int64(len(text)), md5.Sum(text)}
 }
 
 func (r *request) reads() bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
@@ -96,6 +51,7 @@ type acceptor func(*http.Response) error
 func (b Bucket) call(ctx context.Context, r request, accept acceptor) error {
 	c := b.client
 	r.bucket, r.agent = b.Name, b.agent
+	r.note = b.note
 	answered := false // the bucket has answered since the last try
 	moves := 0
 	for try := 1; ; try++ {
@@ -161,7 +117,11 @@ func (b Bucket) answers(ctx context.Context) error {
 
 // send makes one try. An error means that the cause is on this side.
 func (c *Client) send(ctx context.Context, r *request, accept acceptor) (*failure, error) {
-	out, err := c.build(ctx, r)
+	s, err := c.sessions.current(ctx)
+	if err != nil {
+		return nil, err
+	}
+	out, err := c.build(ctx, r, s)
 	if err != nil {
 		return nil, err
 	}
@@ -170,9 +130,15 @@ func (c *Client) send(ctx context.Context, r *request, accept acceptor) (*failur
 		if _, err := r.Content.Body.Seek(0, io.SeekStart); err != nil {
 			return nil, err
 		}
-		out.Body, out.ContentLength = io.NopCloser(content), r.Content.Size
+		out.Body, out.ContentLength = r.Content.frame(content)
 	}
 	f := c.exchange(r, out, accept)
+	if f != nil && f.expired() {
+		f.renewable = c.sessions.discard(s)
+	}
+	if f != nil && f.wantsChecksum() {
+		c.dialect.trailers.Store(true)
+	}
 	if err := content.end(); err != nil {
 		return nil, err
 	}
@@ -188,9 +154,7 @@ func (c *Client) exchange(r *request, out *http.Request, accept acceptor) *failu
 	if err != nil {
 		return &failure{cause: err}
 	}
-	if strings.HasPrefix(reply.Header.Get("Server"), "MinIO") {
-		c.minio.Store(true)
-	}
+	c.dialect.learn(reply.Header)
 	if reply.StatusCode/100 != 2 {
 		return failureOf(reply)
 	}
@@ -204,28 +168,37 @@ func (c *Client) exchange(r *request, out *http.Request, accept acceptor) *failu
 	return nil
 }
 
-// build returns the signed request, without its body.
-func (c *Client) build(ctx context.Context, r *request) (*http.Request, error) {
+// build returns the request without its body. It is signed unless s is nil.
+func (c *Client) build(ctx context.Context, r *request, s *session) (*http.Request, error) {
 	to := c.regions.endpointOf(r.bucket)
 	address := to.address
-	if address.Path = "/"; r.bucket != "" {
-		address.Path += r.bucket + "/" + r.Key
-	}
+	address.Path += r.Key
 	address.RawPath = string(auth.AppendPath(nil, address.Path))
-	address.RawQuery = strings.ReplaceAll(r.Query.Encode(), "+", "%20")
+	query := url.Values{}
+	maps.Copy(query, r.Query)
+	if r.note.Value != "" {
+		query.Set(r.note.Name, r.note.Value)
+	}
+	address.RawQuery = strings.ReplaceAll(query.Encode(), "+", "%20")
 	header := http.Header{"User-Agent": {cmp.Or(r.agent, "ais")}}
 	maps.Copy(header, r.Header)
-	o := auth.Outgoing{Method: r.Method, RawPath: address.RawPath, RawQuery: address.RawQuery, Host: address.Host, Payload: emptySHA256, Now: time.Now()}
-	if r.Content.Body != nil {
-		o.Payload = auth.UnsignedPayload // the signed Content-MD5 covers it
-		if _, streamed := r.Content.Body.(*stream); !streamed {
-			header.Set("Content-Md5", base64.StdEncoding.EncodeToString(r.Content.MD5[:]))
-		}
-	}
+	payload := r.Content.describe(header)
 	for name, values := range header {
 		if slices.ContainsFunc(values, hasControl) {
 			return nil, ais.NounErrorf(ais.Invalid, NounRefused, "HTTP cannot carry its header %s, which has a control character", name)
 		}
+	}
+	out := (&http.Request{Method: r.Method, URL: &address, Host: address.Host, Header: header}).WithContext(ctx)
+	if s == nil {
+		return out, nil
+	}
+	s.addToken(header)
+	return out, sign(out, s.signer(to.region), payload)
+}
+
+func sign(out *http.Request, signer *auth.Signer, payload string) error {
+	o := auth.Outgoing{Method: out.Method, RawPath: out.URL.RawPath, RawQuery: out.URL.RawQuery, Host: out.Host, Payload: payload, Now: time.Now()}
+	for name, values := range out.Header {
 		// Stores disagree on the signed form of tabs, Unicode spaces and runs of spaces, so a header with them is signed only if S3 requires it.
 		if strings.HasPrefix(name, "X-Amz-") || name != "User-Agent" && !slices.ContainsFunc(values, signedVariously) {
 			for _, value := range values {
@@ -233,14 +206,14 @@ func (c *Client) build(ctx context.Context, r *request) (*http.Request, error) {
 			}
 		}
 	}
-	signed, err := to.signer.Sign(&o)
+	signed, err := signer.Sign(&o)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	header.Set("Authorization", signed.Authorization)
-	header.Set("X-Amz-Date", signed.Date)
-	header.Set("X-Amz-Content-Sha256", signed.Payload)
-	return (&http.Request{Method: r.Method, URL: &address, Host: address.Host, Header: header}).WithContext(ctx), nil
+	out.Header.Set("Authorization", signed.Authorization)
+	out.Header.Set("X-Amz-Date", signed.Date)
+	out.Header.Set("X-Amz-Content-Sha256", signed.Payload)
+	return nil
 }
 
 // failureOf reads an error reply. MinIO states the code of a failed HEAD in a header.
@@ -269,6 +242,11 @@ func errorDocument(text []byte) *failure {
 
 var errNotS3 = errors.New("the reply is not from an S3 service")
 
+// otherDocument is the root element of a reply that should have another.
+type otherDocument string
+
+func (otherDocument) Error() string { return errNotS3.Error() }
+
 // decode accepts an XML document whose root element has a word in its name. A page of a web server is none.
 func decode[T any](word string, into *T) acceptor {
 	return func(reply *http.Response) error {
@@ -283,8 +261,11 @@ func decode[T any](word string, into *T) acceptor {
 		for d := xml.NewDecoder(bytes.NewReader(text)); ; {
 			token, err := d.Token()
 			root, found := token.(xml.StartElement)
-			if err != nil || found && !strings.Contains(root.Name.Local, word) {
+			if err != nil {
 				return errNotS3
+			}
+			if found && !strings.Contains(root.Name.Local, word) {
+				return otherDocument(root.Name.Local)
 			}
 			if found {
 				*into = *new(T) // an earlier try may have filled a part
@@ -307,38 +288,3 @@ func acknowledged(etag *string) acceptor {
 }
 
 func unquote(etag string) string { return strings.Trim(strings.TrimPrefix(etag, "W/"), `"`) }
-
-// guard reads the content for one try. net/http may still read after the try has ended, hence the lock.
-type guard struct {
-	mu    sync.Mutex
-	body  io.Reader
-	left  int64
-	err   error
-	ended bool
-}
-
-func (g *guard) Read(p []byte) (int, error) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	switch {
-	case g.ended, g.err != nil:
-		return 0, io.ErrClosedPipe
-	case g.left == 0:
-		return 0, io.EOF
-	}
-	n, err := g.body.Read(p[:min(int64(len(p)), g.left)])
-	if g.left -= int64(n); errors.Is(err, io.EOF) && g.left > 0 {
-		g.err = fmt.Errorf("the content lacks %d bytes: %w", g.left, io.ErrUnexpectedEOF)
-	} else if !errors.Is(err, io.EOF) {
-		g.err = err
-	}
-	return n, g.err
-}
-
-// end stops all further reads, and returns the error of the content.
-func (g *guard) end() error {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.ended = true
-	return g.err
-}

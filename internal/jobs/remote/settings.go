@@ -21,6 +21,9 @@ type tag struct{ Key, Value string }
 
 // Tags returns the tags of a version, or of the current object. A store without tags fails with NounUnsupported.
 func (b Bucket) Tags(ctx context.Context, key, version string) (map[string]string, error) {
+	if err := b.checkTagging(); err != nil {
+		return nil, err
+	}
 	var doc tagging
 	err := b.call(ctx, request{Method: http.MethodGet, Key: key, Query: ofVersion(version, "tagging")}, decode("Tagging", &doc))
 	if err != nil && ais.NounOf(err) != nounUnset {
@@ -35,6 +38,9 @@ func (b Bucket) Tags(ctx context.Context, key, version string) (map[string]strin
 
 // SetTags replaces the tags of the current object.
 func (b Bucket) SetTags(ctx context.Context, key string, tags map[string]string) error {
+	if err := b.checkTagging(); err != nil {
+		return err
+	}
 	if len(tags) == 0 {
 		return b.delete(ctx, key, ofVersion("", "tagging"), nil)
 	}
@@ -43,6 +49,14 @@ func (b Bucket) SetTags(ctx context.Context, key string, tags map[string]string)
 		doc.Tags = append(doc.Tags, tag{name, tags[name]})
 	}
 	return b.call(ctx, request{Method: http.MethodPut, Key: key, Query: ofVersion("", "tagging"), Content: document(doc)}, acknowledged(new(string)))
+}
+
+// checkTagging fails for Google Cloud Storage, which may take a request about tags for one about the object itself.
+func (b Bucket) checkTagging() error {
+	if b.client.dialect.google.Load() {
+		return ais.NounErrorf(ais.Invalid, NounUnsupported, "remote %q is Google Cloud Storage, which has no tags", b.Remote())
+	}
+	return nil
 }
 
 // setting reads a document. One that does not exist, or that the store does not know, is not an error.
@@ -68,15 +82,15 @@ func (b Bucket) LegalHold(ctx context.Context, key, version string) (bool, error
 	return strings.EqualFold(doc.Status, "ON"), err
 }
 
-// Versioned reports whether the bucket has or had versioning.
-func (b Bucket) Versioned(ctx context.Context) (bool, error) {
+// versioned reports whether the bucket has or had versioning.
+func (b Bucket) versioned(ctx context.Context) (bool, error) {
 	var doc struct{ Status string }
 	err := b.setting(ctx, request{Query: ofVersion("", "versioning"), needs: "s3:GetBucketVersioning"}, decode("Versioning", &doc))
 	return doc.Status != "", err
 }
 
-// ObjectLock returns the bucket's object lock as a value for ais.PropertyObjectLock, or "" if it has none.
-func (b Bucket) ObjectLock(ctx context.Context) (string, error) {
+// objectLock returns the bucket's object lock as a value for ais.PropertyObjectLock, or "" if it has none.
+func (b Bucket) objectLock(ctx context.Context) (string, error) {
 	var doc struct {
 		ObjectLockEnabled string
 		Default           struct {

@@ -155,7 +155,7 @@ func TestOnlyAmazonIsFollowedToAnotherRegion(t *testing.T) {
 	} {
 		mock := &amazon{}
 		server := httptest.NewServer(mock)
-		client, err := NewClient(sockets.OS(), &control.Remote{Name: "aws", URL: "http://" + c.host, Region: c.region}, Keys{"key", "secret"}, 1)
+		client, err := NewClient(sockets.OS(), &control.Remote{Name: "aws", URL: "http://" + c.host, Region: c.region}, Keys{Access: "key", Secret: "secret"}, 1)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -65,6 +65,8 @@ type failure struct {
 
 	status int   // 0 if there was no reply
 	cause  error // why there was no reply, or why it is unusable
+
+	renewable bool // its credentials have expired, and the next try gets new ones
 }
 
 func (f *failure) Error() string {
@@ -88,6 +90,13 @@ func (f *failure) wrongSignature() bool {
 
 func (f *failure) wrongRegion() bool {
 	return f.Code == "AuthorizationHeaderMalformed" || f.Code == "InvalidRegion"
+}
+
+func (f *failure) expired() bool { return f.Code == "ExpiredToken" || f.Code == "TokenRefreshRequired" }
+
+// wantsChecksum reports whether an upload was refused for the lack of a digest, as by a bucket with a default retention.
+func (f *failure) wantsChecksum() bool {
+	return f.Code == "InvalidRequest" && strings.Contains(f.Message, "Content-MD5") && strings.Contains(f.Message, "x-amz-checksum-")
 }
 
 // finding is one meaning of a failure.
@@ -125,6 +134,8 @@ func judge(r *request, f *failure) judgement {
 	switch {
 	case f.cause != nil:
 		return judgeBroken(f)
+	case f.status == http.StatusProxyAuthRequired:
+		return judgeProxy(f.status)
 	case f.status == http.StatusPreconditionFailed: // Garage sends no document
 		return judgement{finding: finding{ais.Precondition, NounChanged, "has changed the object"}}
 	case f.status == http.StatusTooManyRequests, f.status == http.StatusRequestTimeout:
@@ -151,13 +162,27 @@ func judgeBroken(f *failure) judgement {
 	if _, ok := errors.AsType[*tls.CertificateVerificationError](f.cause); ok {
 		return judgement{finding: misconfigured(ais.Denied, "has a certificate that is not trusted (see --ca-file of 'ais remote add')")}
 	}
-	if op, ok := errors.AsType[*net.OpError](f.cause); ok && op.Op == "dial" {
+	if refused, ok := errors.AsType[tunnelRefusal](f.cause); ok {
+		return judgeProxy(int(refused))
+	}
+	if op, ok := errors.AsType[*net.OpError](f.cause); ok && (op.Op == "dial" || op.Op == "proxyconnect") {
 		return judgement{finding: away("is unreachable")}
 	}
 	if f.status == 0 {
 		return judgement{away("is unreachable"), failing("does not answer for this object")}
 	}
 	return judgement{away("sends a broken reply"), failing("sends a broken reply for this object")}
+}
+
+// judgeProxy judges a reply of the configured proxy.
+func judgeProxy(status int) judgement {
+	switch status {
+	case http.StatusProxyAuthRequired:
+		return judgement{finding: misconfigured(ais.Denied, "has a proxy that needs another user and password")}
+	case http.StatusForbidden:
+		return judgement{finding: misconfigured(ais.Denied, "has a proxy that forbids the connection")}
+	}
+	return judgement{finding: away("is unreachable")}
 }
 
 // judgeForeign judges an error reply without an S3 error document. It may be from a load balancer, so it proves no absence.
@@ -182,6 +207,16 @@ func judgeDocument(r *request, f *failure) judgement {
 			finding{ais.Invalid, NounRefused, "computes another signature for this key or its headers"}}
 	case code == "InvalidAccessKeyId", code == "AccessDenied" && says("No such key"):
 		found = misconfigured(ais.Denied, "does not know the access key")
+	case f.renewable:
+		found = away("has ended the session early")
+	case f.expired(), code == "InvalidToken", code == "InvalidTokenId":
+		found = misconfigured(ais.Denied, "rejects the session token, which may have expired")
+	case code == "SecondLevelDomainForbidden", code == "PathStyleDomainForbidden": // Alibaba and Tencent
+		found = misconfigured(ais.Invalid, "needs the bucket in the host name (see --virtual-host of 'ais remote add')")
+	case f.wantsChecksum() && !r.Content.checked():
+		found = away("needs a checksum, which the next try will have")
+	case code == "BadDigest":
+		return judgement{away("receives damaged bytes"), failing("receives other bytes than the digest of this object describes")}
 	case code == "RequestTimeTooSkewed", says("Date is too old"):
 		found = misconfigured(ais.Denied, "has a clock that differs too much from this node's")
 	case code == "NoSuchBucket":
@@ -214,6 +249,9 @@ func judgeDocument(r *request, f *failure) judgement {
 func (c *Client) errorOf(found finding, f *failure) error {
 	if found.says == "is unreachable" {
 		found.says += " at " + c.address.String()
+		if c.proxy != "" {
+			found.says += " through " + c.proxy
+		}
 	}
 	return ais.NounErrorf(found.kind, found.noun, "remote %q %s: %w", c.Name, found.says, f)
 }

@@ -28,7 +28,7 @@ func serve(t *testing.T, bucket, object http.HandlerFunc) Bucket {
 		}
 	}))
 	t.Cleanup(server.Close)
-	c, err := NewClient(sockets.OS(), &control.Remote{Name: "far", URL: server.URL}, Keys{"key", "secret"}, 1)
+	c, err := NewClient(sockets.OS(), &control.Remote{Name: "far", URL: server.URL}, Keys{Access: "key", Secret: "secret"}, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -175,7 +175,7 @@ func (c brokenContent) Read([]byte) (int, error) { return 0, c.err }
 func TestALocalFailureHasNoVerdict(t *testing.T) {
 	b := serve(t, healthy, func(_ http.ResponseWriter, r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) })
 	damaged := ais.Errorf(ais.Corrupt, "damaged")
-	if _, err := b.Put(t.Context(), "key", nil, Content{Body: brokenContent{strings.NewReader(""), damaged}, Size: 1}); !errors.Is(err, damaged) || VerdictOf(err) != None {
+	if _, err := b.put(t.Context(), "key", nil, Content{Body: brokenContent{strings.NewReader(""), damaged}, Size: 1}); !errors.Is(err, damaged) || VerdictOf(err) != None {
 		t.Errorf("damaged content: got %v", err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())

@@ -10,33 +10,33 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/checksum"
 )
-
-// Put stores an object, and returns its ETag.
-func (b Bucket) Put(ctx context.Context, key string, h http.Header, c Content) (etag string, err error) {
-	receipt, err := b.Send(ctx, key, h, c)
-	return receipt.ETag, err
-}
 
 // Receipt is the answer to an upload.
 type Receipt struct {
-	ETag      string
-	Encrypted bool // so the ETag need not be the MD5
+	ETag string
+
+	header http.Header
 }
 
 func (r *Receipt) accept(reply *http.Response) error {
-	r.Encrypted = Encrypted(reply.Header)
+	r.header = reply.Header
 	return acknowledged(&r.ETag)(reply)
 }
 
-// Send is Put with the whole answer.
-func (b Bucket) Send(ctx context.Context, key string, h http.Header, c Content) (receipt Receipt, err error) {
+func (b Bucket) put(ctx context.Context, key string, h http.Header, c Content) (receipt Receipt, err error) {
 	err = b.call(ctx, request{Method: http.MethodPut, Key: key, Header: h, Content: c}, receipt.accept)
 	return receipt, err
 }
 
 // Delete deletes the current object of a key, if there is one.
 func (b Bucket) Delete(ctx context.Context, key string) error { return b.delete(ctx, key, nil, nil) }
+
+// DeleteVersion deletes one version or delete marker, or does what Delete does if version is "".
+func (b Bucket) DeleteVersion(ctx context.Context, key, version string) error {
+	return b.delete(ctx, key, ofVersion(version), nil)
+}
 
 // DeleteIf is Delete with the value of an If-Match header, or "". It fails with NounChanged if that does not hold. A store
 // without conditional deletes deletes the object, so the caller has to compare the ETag first.
@@ -78,14 +78,8 @@ func (b Bucket) CreateUpload(ctx context.Context, key string, h http.Header) (st
 	return result.ID, err
 }
 
-// PutPart stores a part, and returns its ETag. Parts are numbered from 1.
-func (b Bucket) PutPart(ctx context.Context, key, upload string, number int, c Content) (etag string, err error) {
-	receipt, err := b.SendPart(ctx, key, upload, number, c)
-	return receipt.ETag, err
-}
-
-// SendPart is PutPart with the whole answer.
-func (b Bucket) SendPart(ctx context.Context, key, upload string, number int, c Content) (receipt Receipt, err error) {
+// PutPart stores a part as it is, and verifies nothing; see SendPart. Parts are numbered from 1.
+func (b Bucket) PutPart(ctx context.Context, key, upload string, number int, c Content) (receipt Receipt, err error) {
 	query := url.Values{"uploadId": {upload}, "partNumber": {strconv.Itoa(number)}}
 	err = b.call(ctx, request{Method: http.MethodPut, Key: key, Query: query, Content: c}, receipt.accept)
 	return receipt, err
@@ -99,17 +93,13 @@ type Part struct {
 	Modified time.Time `xml:"LastModified"`
 }
 
-// Complete makes an object of the parts with these ETags, and returns its ETag.
-func (b Bucket) Complete(ctx context.Context, key, upload string, etags []string) (string, error) {
-	parts := make([]Part, len(etags))
-	for i, etag := range etags {
-		parts[i] = Part{Number: i + 1, ETag: etag}
-	}
-	return b.Join(ctx, key, upload, parts, nil)
+// Join makes an object of parts, under the conditions in a header, and returns its ETag.
+func (b Bucket) Join(ctx context.Context, key, upload string, chosen []Part, conditions http.Header) (string, error) {
+	receipt, err := b.complete(ctx, key, upload, chosen, conditions)
+	return receipt.ETag, err
 }
 
-// Join is Complete for parts with any numbers, under the conditions in a header.
-func (b Bucket) Join(ctx context.Context, key, upload string, chosen []Part, conditions http.Header) (string, error) {
+func (b Bucket) complete(ctx context.Context, key, upload string, chosen []Part, conditions http.Header) (receipt Receipt, err error) {
 	type part struct {
 		PartNumber int
 		ETag       string
@@ -123,10 +113,19 @@ func (b Bucket) Join(ctx context.Context, key, upload string, chosen []Part, con
 	}
 	header := http.Header{"Content-Type": {"application/xml"}}
 	maps.Copy(header, conditions)
-	var result struct{ ETag string }
-	err := b.call(ctx, request{Method: http.MethodPost, Key: key, Query: url.Values{"uploadId": {upload}}, Content: document(parts),
-		Header: header}, decode("Result", &result))
-	return unquote(result.ETag), err
+	var result struct{ ETag, ChecksumCRC64NVME string }
+	r := request{Method: http.MethodPost, Key: key, Query: url.Values{"uploadId": {upload}}, Content: document(parts), Header: header}
+	err = b.call(ctx, r, func(reply *http.Response) error {
+		receipt.header = reply.Header
+		return decode("Result", &result)(reply)
+	})
+	if err != nil {
+		return receipt, err
+	}
+	receipt.ETag = unquote(result.ETag)
+	receipt.header.Set("ETag", result.ETag) // as the reply to a PUT has them
+	receipt.header.Set(checksum.Header(ais.ChecksumCRC64NVME), result.ChecksumCRC64NVME)
+	return receipt, nil
 }
 
 // Abort ends a multipart upload, if it exists.

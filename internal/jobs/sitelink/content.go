@@ -13,7 +13,7 @@ import (
 
 // takeData does one step of storing a version that has bytes.
 func (a *arrival) takeData(ctx context.Context) (Reply, error) {
-	attributes := siteorder.Arrived(a.meta.Attributes, a.From)
+	attributes := siteorder.Arrived(a.meta.Attributes, a.From, a.To)
 	if err := a.who.AllowVersion(a.bucket, a.key, &attributes); err != nil {
 		return Reply{}, err
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"hash/crc32"
 	"io"
 	"net/http"
@@ -32,6 +33,7 @@ const (
 type Link struct {
 	Bucket   remote.Bucket
 	From, To siteorder.Site
+	Policy   string // PolicyOf the sending bucket
 	// Pace is told of the bytes that are about to be sent, and may wait.
 	Pace func(ctx context.Context, bytes int64) error
 }
@@ -95,17 +97,43 @@ func (l *Link) Send(ctx context.Context, o *Offer, arrived []int) (Reply, error)
 	if o.Parts == nil {
 		return l.exchange(ctx, o, header{Step: stepContent}, 0, o.Content.Object().Size)
 	}
+	var missing []ais.PartInfo
+	var offsets, sizes []int64
 	var offset int64
 	for _, p := range o.Parts {
 		if _, there := slices.BinarySearch(arrived, p.Number); !there {
-			meta := format.AppendMeta(nil, &format.Meta{PartNumber: uint32(p.Number), Attributes: ais.Attributes{ETag: p.ETag, Checksum: p.Checksum}})
-			if reply, err := l.exchange(ctx, o, header{Step: stepPart, Part: &part{p.Size, meta}}, offset, p.Size); err != nil || reply.Result != Wanted {
-				return reply, err
-			}
+			missing = append(missing, p)
+			offsets = append(offsets, offset)
+			sizes = append(sizes, p.Size)
 		}
 		offset += p.Size
 	}
+	err := l.Bucket.SendEach(ctx, o.Content, sizes, func(ctx context.Context, i int, content ais.ObjectReader) error {
+		shared := *o
+		shared.Content = content
+		return l.sendPart(ctx, &shared, missing[i], offsets[i])
+	})
+	if end, ended := errors.AsType[unwanted](err); ended {
+		return end.Reply, nil
+	}
+	if err != nil {
+		return Reply{}, err
+	}
 	return l.exchange(ctx, o, header{Step: stepComplete, Parts: partsDigest(o.Parts)}, 0, 0)
+}
+
+// unwanted is the reply to a part that makes the others useless.
+type unwanted struct{ Reply }
+
+func (u unwanted) Error() string { return "the version is no longer wanted: " + u.Result }
+
+func (l *Link) sendPart(ctx context.Context, o *Offer, p ais.PartInfo, offset int64) error {
+	meta := format.AppendMeta(nil, &format.Meta{PartNumber: uint32(p.Number), Attributes: ais.Attributes{ETag: p.ETag, Checksum: p.Checksum}})
+	reply, err := l.exchange(ctx, o, header{Step: stepPart, Part: &part{p.Size, meta}}, offset, p.Size)
+	if err == nil && reply.Result != Wanted {
+		return unwanted{reply}
+	}
+	return err
 }
 
 // exchange sends one message, with a range of the content.
@@ -116,6 +144,7 @@ func (l *Link) exchange(ctx context.Context, o *Offer, h header, offset, size in
 		meta.Attributes.Imported = nil
 	}
 	h.From, h.To, h.Kind, h.Meta, h.Overwrite, h.Latest, h.Covers = l.From, l.To, o.Kind, format.AppendMeta(nil, &meta), o.Overwrite, o.Latest, o.Covers
+	h.Policy = l.Policy
 	text, _ := json.Marshal(h) // no field can fail
 	head := append(binary.BigEndian.AppendUint32(nil, uint32(len(text))), text...)
 	path := string(auth.AppendPath([]byte("/v1/replicas/"+url.PathEscape(l.Bucket.Name)+"/"), o.Key))

@@ -40,6 +40,7 @@ type header struct {
 	Overwrite bool           `json:"overwrite,omitempty"`
 	Latest    bool           `json:"latest,omitempty"`
 	Covers    bool           `json:"covers,omitempty"`
+	Policy    string         `json:"policy,omitempty"` // PolicyOf the sender
 }
 
 type part struct {

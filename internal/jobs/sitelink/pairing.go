@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"maps"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/internal/redundancy/siteorder"
@@ -33,6 +35,11 @@ type Pairing struct {
 	Paired    bool   `json:"paired"`
 	Versioned bool   `json:"versioned"`
 	Locks     bool   `json:"locks"`
+
+	// Releases up to 0.3.0 refuse a request with these fields.
+	Receipts bool   `json:"receipts,omitempty"` // the bucket takes inquiries from the key that has asked
+	Forwards bool   `json:"forwards,omitempty"` // it has a destination
+	Policy   string `json:"policy,omitempty"`   // PolicyOf the bucket
 }
 
 // Lister lists a bucket on all targets.
@@ -46,10 +53,43 @@ func SiteOf(v *control.View, b *ais.Bucket) siteorder.Site {
 	return siteorder.Site(binary.LittleEndian.Uint64(sum[:]))
 }
 
-// Describe returns the state of a bucket, without Peer and Current.
+// LossesOf returns Pairing.Losses.
+func LossesOf(v *control.View, b *ais.Bucket) string { return feed.Losses(b, v.Map().Generation()) }
+
+// NotedLoss returns the part of Pairing.Losses that changes when disks have gone back or were lost.
+func NotedLoss(losses string) string {
+	fields := strings.Fields(losses)
+	return strings.Join(fields[min(len(fields), 2):], " ")
+}
+
+// PolicyOf returns a digest of what a bucket forbids its clients, or "" if there is nothing. It omits the bucket's name.
+func PolicyOf(b *ais.Bucket) string {
+	const arn = "arn:aws:s3:::"
+	policy := strings.ReplaceAll(b.Properties[access.PolicyProperty], arn+b.Name, arn)
+	block := b.Properties[access.BlockProperty]
+	if policy == "" && block == "" {
+		return ""
+	}
+	return digestOf(fmt.Appendf(nil, "%q %q", policy, block))
+}
+
+// PolicyParameter carries PolicyOf the sending bucket in an S3 request. S3 ignores query parameters that begin with x-.
+const PolicyParameter = "x-ais-policy"
+
+// Admit spares a change the bucket's policy if the sender has the same one, which has judged the client that made it.
+func Admit(who Rights, b *ais.Bucket, policy string) {
+	if policy != "" && policy == PolicyOf(b) {
+		who.Vouch()
+	}
+}
+
+func identify(v *control.View, b *ais.Bucket) Pairing {
+	return Pairing{Site: SiteOf(v, b), Losses: LossesOf(v, b), Paired: b.Paired(), Versioned: b.Versioning != ais.VersioningOff}
+}
+
+// Describe returns the identity and the settings of a bucket.
 func Describe(ctx context.Context, v *control.View, objects Lister, b *ais.Bucket) (Pairing, error) {
-	state, _ := feed.StateOf(b) // zero without a feed
-	p := Pairing{Site: SiteOf(v, b), Losses: fmt.Sprint(uint64(state.Epoch), v.Map().Generation()), Paired: b.Paired(), Versioned: b.Versioning != ais.VersioningOff}
+	p := identify(v, b)
 	if _, p.Locks = b.ObjectLock(); p.Paired {
 		founder, err := strconv.ParseUint(b.Properties[ais.PropertyPaired], 16, 64)
 		p.Founder = siteorder.Site(founder)
@@ -94,12 +134,24 @@ func (r *Receiver) Status(ctx context.Context, who Rights, b *ais.Bucket) (Pairi
 		return Pairing{}, err
 	}
 	p, err := Describe(ctx, r.View(), r.Objects, b)
-	p.Peer, p.Current = r.Peer(r.View(), b)
+	r.complete(&p, who, b)
 	return p, err
+}
+
+// complete adds what only the receiver of a request tells.
+func (r *Receiver) complete(p *Pairing, who Rights, b *ais.Bucket) {
+	v := r.View()
+	p.Peer, p.Current = r.Peer(v, b)
+	p.Receipts = v.Level() >= control.ReceiptLevel && who.AllowReceipt(b) == nil
+	p.Forwards = b.ReplicatesTo() != ""
+	if v.Level() >= control.ReceiptLevel { // an older node would refuse the pairing that repeats it
+		p.Policy = PolicyOf(b)
+	}
 }
 
 // Pair prepares a bucket for the versions of another, and returns its new state.
 func (r *Receiver) Pair(ctx context.Context, who Rights, b *ais.Bucket, from Pairing) (Pairing, error) {
+	Admit(who, b, from.Policy)
 	own, err := r.Status(ctx, who, b)
 	if err != nil {
 		return own, err

@@ -16,6 +16,7 @@ import (
 // Store has the keys of which this target is the home.
 type Store interface {
 	History(ctx context.Context, b *ais.Bucket, key string) (siteorder.History, error)
+	Head(ctx context.Context, b *ais.Bucket, key string, v ais.VersionID) (siteorder.History, error)
 	Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error)
 	Stat(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (*ais.Object, error)
 	Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, error)
@@ -29,8 +30,12 @@ type Store interface {
 
 // Rights says what the sender's key may do. gate.Arrivals implements it.
 type Rights interface {
+	// Vouch says that the bucket's policy has judged the change at its site. It counts only from a key that could remove that policy.
+	Vouch()
 	AllowStatus(b *ais.Bucket) error
+	AllowReceipt(b *ais.Bucket) error
 	AllowPairing(b, next *ais.Bucket) error
+	AllowSender(b *ais.Bucket, key string) error // before the message is read
 	AllowKey(b *ais.Bucket, key string) error
 	AllowVersion(b *ais.Bucket, key string, a *ais.Attributes) error
 	AllowChange(b *ais.Bucket, o *ais.Object, next *ais.Attributes) error
@@ -50,6 +55,8 @@ type Receiver struct {
 	View         func() *control.View
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
 	Peer         func(v *control.View, b *ais.Bucket) (peer siteorder.Site, current bool) // as in Pairing
+	Propose      func(ctx context.Context, c control.Command) (ais.ControlIndex, control.Result, error)
+	Outbound     Outbound
 	Objects      Lister
 	Store        Store
 	Envelopes    Envelopes
@@ -69,18 +76,22 @@ type arrival struct {
 	bucket  *ais.Bucket
 	key     string
 	body    io.Reader
-	history siteorder.History
+	history siteorder.History // the key's head, unless a step has needed all of it
 	have    siteorder.Record
 	object  *ais.Object // of have, if that is data
 }
 
 // Receive handles one message. It may leave a part of the body unread.
 func (r *Receiver) Receive(ctx context.Context, who Rights, b *ais.Bucket, key, digest string, body io.Reader) (_ Reply, err error) {
-	if err := who.AllowKey(b, key); err != nil {
+	if err := who.AllowSender(b, key); err != nil {
 		return Reply{}, err
 	}
 	a := &arrival{Receiver: r, who: who, bucket: b, key: key, body: body}
 	if a.header, a.meta, err = readHeader(body, digest); err != nil {
+		return Reply{}, err
+	}
+	Admit(who, b, a.Policy)
+	if err := who.AllowKey(b, key); err != nil {
 		return Reply{}, err
 	}
 	if err := a.checkBucket(); err != nil {
@@ -120,7 +131,7 @@ func (a *arrival) checkBucket() error {
 }
 
 func (a *arrival) apply(ctx context.Context) (reply Reply, err error) {
-	if a.history, err = a.Store.History(ctx, a.bucket, a.key); err != nil {
+	if a.history, err = a.Store.Head(ctx, a.bucket, a.key, a.meta.Version); err != nil {
 		return reply, err
 	}
 	terms := siteorder.Terms{Sink: a.bucket.ReplicatesTo() == ""}
@@ -176,12 +187,23 @@ func (a *arrival) take(ctx context.Context) (Reply, error) {
 	switch {
 	case a.Kind == siteorder.Data:
 		return a.takeData(ctx)
-	case a.Kind == siteorder.Marker && a.Covers && !a.history.Covers(recordOf(&a.header, &a.meta)):
-		return Reply{Result: Wanted}, nil // a lifecycle rule could remove a marker that stands alone
+	case a.Kind == siteorder.Marker && a.Covers: // a lifecycle rule could remove a marker that stands alone
+		if covers, err := a.covers(ctx); err != nil || !covers {
+			return Reply{Result: Wanted}, err
+		}
 	case a.Kind == siteorder.Tombstone:
 		r.Version = &a.meta.Version
 	}
 	return Reply{Result: Stored}, a.delete(ctx, r)
+}
+
+// covers reports whether the key has data below the offered marker.
+func (a *arrival) covers(ctx context.Context) (_ bool, err error) {
+	marker := recordOf(&a.header, &a.meta)
+	if !a.history.Covers(marker) {
+		a.history, err = a.Store.History(ctx, a.bucket, a.key)
+	}
+	return a.history.Covers(marker), err
 }
 
 // mayRemove checks the locks of the version that the record takes the place of, and the sender's right to remove it.
@@ -239,9 +261,15 @@ func (a *arrival) merge(ctx context.Context) (result string, err error) {
 
 // uncover reports whether a read here returns something else than the sender's latest version. With Overwrite it removes
 // the delete markers that hide that version.
-func (a *arrival) uncover(ctx context.Context) (covered bool, _ error) {
-	if a.Kind == siteorder.Marker && a.history.Newest().Kind == siteorder.Marker {
+func (a *arrival) uncover(ctx context.Context) (covered bool, err error) {
+	newest := a.history.Newest()
+	if a.Kind == siteorder.Marker && newest.Kind == siteorder.Marker {
 		return false, nil
+	}
+	if a.meta.Created.Less(newest.Created) {
+		if a.history, err = a.Store.History(ctx, a.bucket, a.key); err != nil {
+			return false, err
+		}
 	}
 	var markers []siteorder.Record
 	for _, r := range a.history.Records {

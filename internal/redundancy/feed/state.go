@@ -75,6 +75,23 @@ func Restart(b *ais.Bucket, now time.Time) {
 	State{Epoch: b.Revision, SampleUnix: now.Unix()}.Store(b)
 }
 
+// propertyLosses changes whenever a bucket to which another cluster replicates may have lost objects.
+const propertyLosses = "losses"
+
+// NoteLoss records in a copy of a bucket that it may have lost objects. It needs no feed, and expires no cursor.
+func NoteLoss(b *ais.Bucket) {
+	properties := map[string]string{}
+	maps.Copy(properties, b.Properties)
+	properties[propertyLosses] = fmt.Sprint(uint64(b.Revision))
+	b.Properties = properties
+}
+
+// Losses returns a text that changes whenever a bucket may have lost objects.
+func Losses(b *ais.Bucket, generation ais.Generation) string {
+	s, _ := StateOf(b) // zero without a feed
+	return strings.TrimSpace(fmt.Sprintln(uint64(s.Epoch), generation, b.Properties[propertyLosses]))
+}
+
 // Set turns the feed on or off in a copy of a bucket. A feed that is on already keeps its cursors.
 func Set(b *ais.Bucket, on bool, now time.Time) {
 	switch {
@@ -99,6 +116,9 @@ func Retains(b *ais.Bucket, p Position) bool {
 func (s State) Due(now time.Time, retention time.Duration) bool {
 	return s.Purged != s.Expired || now.Sub(time.Unix(s.SampleUnix, 0)) >= retention
 }
+
+// Passes reports whether Advance would expire a cursor at a position.
+func (s State) Passes(p Position) bool { return s.Purged == s.Expired && p.Less(s.Sample) }
 
 // Advance returns the next state of a feed that is due. end must come from Tail for the bucket that has s, which proves
 // that every home refuses the cursors before s.Expired. Only then may the tombstones up to there go.

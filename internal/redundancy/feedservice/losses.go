@@ -52,13 +52,17 @@ func (s *Service) checkLosses(t *target.Target) error {
 	return nil
 }
 
-// Restored expires the cursors of the buckets that lose keys when this node's disks go back in time.
+// Restored expires the cursors of the buckets that lose keys when this node's disks go back in time. It has other sites
+// compare all buckets that they replicate here, because the other replicas may have gone back too.
 func (s *Service) Restored(ctx context.Context) error {
 	var all ais.SlotSet
 	for slot := range ais.Slots {
 		all.Add(ais.Slot(slot))
 	}
-	return s.lost(ctx, &all)
+	if err := s.lost(ctx, &all); err != nil {
+		return err
+	}
+	return s.noteLosses(ctx, ais.CopiesMax)
 }
 
 // lost expires the cursors of the buckets for which no other target has all keys of some slots. It fails only if ctx ends.
@@ -69,10 +73,43 @@ func (s *Service) lost(ctx context.Context, slots *ais.SlotSet) error {
 		if view.Copies(b) > sole {
 			continue
 		}
-		for err := s.reset(ctx, b.ID); err != nil; err = s.reset(ctx, b.ID) {
-			if _ = flow.Sleep(ctx, retryAfter); ctx.Err() != nil {
-				return ais.Errorf(ais.Canceled, "reset the change feed of bucket %q: %w", b.Name, err)
-			}
+		if err := persist(ctx, b, s.reset); err != nil {
+			return err
+		}
+	}
+	return s.noteLosses(ctx, sole)
+}
+
+// noteLosses tells the senders of the buckets that have at most so many copies.
+func (s *Service) noteLosses(ctx context.Context, copies int) error {
+	view := s.State.View()
+	for _, b := range view.Buckets() {
+		if view.Copies(b) > copies || len(view.Receipts(b.ID)) == 0 {
+			continue
+		}
+		if err := persist(ctx, b, s.noteLoss); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Service) noteLoss(ctx context.Context, id ais.BucketID) error {
+	b, ok := s.State.BucketByID(id)
+	if !ok {
+		return nil
+	}
+	next := *b
+	feed.NoteLoss(&next)
+	_, err := s.Update(ctx, next)
+	return err
+}
+
+// persist repeats a change of a bucket until it succeeds or ctx ends.
+func persist(ctx context.Context, b *ais.Bucket, change func(context.Context, ais.BucketID) error) error {
+	for err := change(ctx, b.ID); err != nil; err = change(ctx, b.ID) {
+		if _ = flow.Sleep(ctx, retryAfter); ctx.Err() != nil {
+			return ais.Errorf(ais.Canceled, "record a loss in bucket %q: %w", b.Name, err)
 		}
 	}
 	return nil

@@ -35,7 +35,9 @@ type Service struct {
 	Network rpc.Caller                                             // to other nodes
 	Target  func() (*target.Target, error)                         // fails until the disks are open, and on a node without any
 	Update  func(context.Context, ais.Bucket) (*ais.Bucket, error) // refused if the bucket has changed
-	Log     *slog.Logger
+	// NeedsAfter returns the position after which a bucket's tombstones are kept, however old they are.
+	NeedsAfter func(*control.View, *ais.Bucket) feed.Position
+	Log        *slog.Logger
 
 	handled atomic.Uint64 // the ais.LSN of the last loss of this target that has expired the cursors it concerns
 }
@@ -106,7 +108,7 @@ func (s *Service) Expire(ctx context.Context) {
 				continue
 			}
 			state, err := feed.StateOf(b)
-			if err == nil && state.Due(s.State.Time.Earliest(), retention) {
+			if err == nil && state.Due(s.State.Time.Earliest(), retention) && !state.Passes(s.NeedsAfter(view, b)) {
 				err = s.attempt(ctx, view, func(ctx context.Context) error {
 					end, err := feed.Tail(ctx, homes{s}, view.Map(), b)
 					if err != nil {

@@ -37,6 +37,7 @@ type Target interface {
 	AllReady() bool
 	ReadsSlowly(bucket ais.BucketID, key string) bool
 	History(ctx context.Context, b *ais.Bucket, key string) (siteorder.History, error)
+	Head(ctx context.Context, b *ais.Bucket, key string, v ais.VersionID) (siteorder.History, error)
 	Commit(ctx context.Context, b *ais.Bucket, r *target.Received) (target.Committed, error)
 	Quiesce(ctx context.Context, b *ais.Bucket) error
 }
@@ -212,6 +213,16 @@ func (s *Store) History(ctx context.Context, b *ais.Bucket, key string) (siteord
 	return leased(s, h, err)
 }
 
+// Head returns the part of History that concerns one version.
+func (s *Store) Head(ctx context.Context, b *ais.Bucket, key string, v ais.VersionID) (siteorder.History, error) {
+	t, err := s.target()
+	if err != nil {
+		return siteorder.History{}, err
+	}
+	h, err := t.Head(ctx, b, key, v)
+	return leased(s, h, err)
+}
+
 // Amend changes the attributes of an object version.
 func (s *Store) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, error) {
 	t, err := s.writable()
@@ -294,10 +305,7 @@ func deletesUnknown(ctx context.Context, t Target, r *ais.DeleteRequest) (bool, 
 	if r.Version == nil || r.Version.IsNull() || r.Condition.Arrival != nil || !r.Bucket.Paired() {
 		return false, nil
 	}
-	if _, err := t.Stat(ctx, r.Bucket, r.Name, r.Version); err == nil { // cheaper than the whole history
-		return false, nil
-	}
-	h, err := t.History(ctx, r.Bucket, r.Name)
+	h, err := t.Head(ctx, r.Bucket, r.Name, *r.Version)
 	if err != nil || h.Of(*r.Version).Kind != siteorder.Absent {
 		return false, err
 	}

@@ -57,6 +57,7 @@ type plan struct {
 	pages      chan struct{} // holds an item for each page in memory
 	streams    map[origin]*stream
 	sinks      map[Destination]*sink
+	assigned   []transfer
 	unfinished ais.SlotSet
 }
 
@@ -145,5 +146,6 @@ func (p *plan) assign(transfers []transfer) {
 			p.streams[from] = &stream{opt: p.opt, origin: from, pages: p.pages}
 		}
 		p.streams[from].add(t.from.Log, p.sinks[t.to])
+		p.assigned = append(p.assigned, t)
 	}
 }

@@ -117,6 +117,7 @@ func (d *testDisk) equalSlots(other *testDisk) (n int) {
 
 // testSource serves one disk. Its pages pass through their encoding.
 type testSource struct {
+	advanced int // as the last copy has reported
 	*testDisk
 	before    func() error // is called before each page, unless it is nil
 	pages     int
@@ -157,7 +158,8 @@ func (s *testSource) copyTo(slots ais.Slot, disks ...*testDisk) int {
 	for slot := range slots {
 		tasks = append(tasks, Task{Log: Log{slot, 1}, From: []ais.NodeID{1}, To: []Destination{disks[int(slot)%len(disks)].Destination}})
 	}
-	opt := Options{Source: s, Pages: 2, Takes: func(*volume.Store, Log) bool { return true }, Stored: func(volume.Filled) {}}
+	opt := Options{Source: s, Pages: 2, Takes: func(*volume.Store, Log) bool { return true }, Stored: func(volume.Filled) {},
+		Advanced: func(slots int) { s.advanced = slots }}
 	return Run(s.t.Context(), opt, tasks).Count()
 }
 

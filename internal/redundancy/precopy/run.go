@@ -34,6 +34,8 @@ type Options struct {
 	Takes func(*volume.Store, Log) bool
 	// Stored is called with what has become durable.
 	Stored func(volume.Filled)
+	// Advanced is told now and then how many slots the copied records amount to.
+	Advanced func(slots int)
 }
 
 // Run copies the logs for which walking a source disk costs less than fetching their items one by one. It returns the
@@ -42,7 +44,9 @@ func Run(ctx context.Context, opt Options, tasks []Task) (unfinished *ais.SlotSe
 	p := newPlan(&opt)
 	p.assign(p.choose(tasks, locate(ctx, opt.Source, tasks)))
 
-	var sinks sync.WaitGroup
+	var sinks, reporter sync.WaitGroup
+	stored := make(chan struct{})
+	reporter.Go(func() { p.reportAdvance(stored) })
 	for _, s := range p.sinks {
 		sinks.Go(func() { s.run(ctx) })
 	}
@@ -51,6 +55,8 @@ func Run(ctx context.Context, opt Options, tasks []Task) (unfinished *ais.SlotSe
 		close(s.inbox)
 	}
 	sinks.Wait()
+	close(stored)
+	reporter.Wait()
 
 	for _, s := range p.streams {
 		for _, l := range s.legs {

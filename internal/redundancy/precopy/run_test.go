@@ -67,12 +67,18 @@ func TestNothingIsSentAgainAfterARestart(t *testing.T) {
 			if got := from.copyTo(testSlots/2, to); got != testSlots/2 {
 				t.Fatalf("got %d unfinished slots, want %d", got, testSlots/2)
 			}
+			if from.advanced == 0 || from.advanced >= testSlots/2 {
+				t.Errorf("a part of %d slots is reported as %d", testSlots/2, from.advanced)
+			}
 			from.before = nil
 			from.restart()
 			to.restart()
 			from.copyTo(testSlots, to) // a new map has added slots
 			if got := to.equalSlots(from.testDisk); got != testSlots || from.sentBytes > totalBytes+totalBytes/100 {
 				t.Errorf("objects of %d bytes: %d slots took %d bytes, want all with %d", size, got, from.sentBytes, totalBytes)
+			}
+			if shown := ShownDone(0, from.advanced, testSlots); shown != testSlots-1 {
+				t.Errorf("%d slots that are copied but not verified are shown as %d", testSlots, shown)
 			}
 		})
 	}

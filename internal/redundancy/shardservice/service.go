@@ -47,6 +47,8 @@ type Service struct {
 	Plans recode.Plans
 	bulk  chan struct{} // a token for each reader that holds a whole extent
 
+	pressure pressure
+
 	// One goroutine uses these: that which opens the node, then Follow.
 	folders map[*mountpath.Path]*shard.Folder // of the mountpaths that serve
 	told    []coded.Shelf                     // what Sets last heard of them
@@ -181,7 +183,8 @@ func (s *Service) Follow(ctx context.Context, t *target.Target) error {
 func (s *Service) Arrange() {
 	var all []coded.Shelf
 	there := map[*mountpath.Path]*shard.Folder{}
-	for _, p := range s.Disks.Paths() {
+	arrangement := s.Disks.Arrangement()
+	for _, p := range arrangement.Paths {
 		if !p.State().Readable() || p.Err() != nil {
 			continue
 		}
@@ -195,7 +198,7 @@ func (s *Service) Arrange() {
 		}
 		there[p] = f
 		all = append(all, coded.Shelf{Mountpath: p.ID, Folder: f, Leaving: p.State() != mountpath.Enabled,
-			Filesystem: p.Filesystem()})
+			Closed: arrangement.ClosedToShards(p), Filesystem: p.Filesystem()})
 	}
 	if s.folders != nil && slices.Equal(all, s.told) {
 		return
@@ -238,6 +241,8 @@ func (s *Service) Report() *api.Shards {
 // Metrics exports what is done with coded sets.
 func (s *Service) Metrics() []prometheus.Collector {
 	return []prometheus.Collector{
+		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "ais_pool_delayed_writes_total",
+			Help: "Writes that waited for erasure coding to make room in the main pool."}, func() float64 { return float64(s.pressure.held.Load()) }),
 		observe.Series("ais_mountpath_shards", "Erasure-coded shards stored on the disk.", []string{"mountpath"}, func(emit func(float64, ...string)) {
 			for _, h := range s.Sets.Holdings() {
 				emit(float64(h.Shards), h.Mountpath.String())

@@ -2,6 +2,7 @@ package siteorder
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"slices"
 	"time"
@@ -51,9 +52,10 @@ type Lineage struct {
 	Source  Site                  // that the version came from
 	EqualTo Site                  // that is known to have had these very attributes
 	changed [fieldCount]ais.Stamp // zero for an attribute as it was written
+	origin  Site                  // at which it was written, if it came through others
 }
 
-const lineageSize = 16 + fieldCount*len(ais.Stamp{})
+const lineageSize = 16 + fieldCount*len(ais.Stamp{}) + 8
 
 // LineageOf decodes the lineage of a version.
 func LineageOf(a *ais.Attributes) (l Lineage) {
@@ -63,6 +65,7 @@ func LineageOf(a *ais.Attributes) (l Lineage) {
 	for i := range l.changed {
 		l.changed[i] = ais.Stamp(b[16+16*i:])
 	}
+	l.origin = Site(binary.LittleEndian.Uint64(b[lineageSize-8:]))
 	return l
 }
 
@@ -72,6 +75,7 @@ func (l Lineage) encode() string {
 	for _, s := range l.changed {
 		b = append(b, s[:]...)
 	}
+	b = binary.LittleEndian.AppendUint64(b, uint64(l.origin))
 	return string(bytes.TrimRight(b, "\x00"))
 }
 
@@ -92,9 +96,16 @@ func Amended(old *ais.Attributes, next ais.Attributes, now time.Time, salt uint6
 	return next
 }
 
-// Arrived returns the attributes for the copy of a version.
-func Arrived(offered ais.Attributes, from Site) ais.Attributes {
-	offered.Lineage = Lineage{from, from, LineageOf(&offered).changed}.encode()
+// Arrived returns the attributes for the copy of a version. One that returns to a site that has lost it is no copy there,
+// or each site would leave its expiry to another.
+func Arrived(offered ais.Attributes, from, to Site) ais.Attributes {
+	theirs := LineageOf(&offered)
+	l := Lineage{Source: from, EqualTo: from, changed: theirs.changed, origin: cmp.Or(theirs.origin, theirs.Source)}
+	if theirs.Source == to || l.origin == to {
+		l.Source = 0
+		l.origin = 0
+	}
+	offered.Lineage = l.encode()
 	return offered
 }
 

@@ -34,7 +34,7 @@ func (s *site) set(r Record, a ais.Attributes) {
 func (s *site) receive(o offer, from Site, now time.Time) {
 	switch have := s.history.Of(o.Version); Decide(o.Record, have, Terms{}) {
 	case Take:
-		s.set(o.Record, Arrived(o.attributes, from))
+		s.set(o.Record, Arrived(o.attributes, from, 99))
 	case Same:
 		if m := Merge(new(s.attributes[o.Version]), &o.attributes, from, now, false); have.Kind == Data && o.Kind == Data && m.Changed {
 			s.set(have, m.Attributes)
@@ -159,18 +159,36 @@ func TestLocksOutlastTheOtherSite(t *testing.T) {
 	}
 	held := Amended(&ais.Attributes{}, ais.Attributes{LegalHold: ais.LegalHoldOn}, now, 0)
 	for _, a := range []ais.Attributes{held, retained(ais.RetentionGovernance, 100, now)} {
-		if CheckDelete(a, 2, now, true) == nil || CheckDelete(Arrived(a, 2), 2, now, false) == nil || CheckDelete(Arrived(a, 2), 2, now, true) != nil {
+		if CheckDelete(a, 2, now, true) == nil || CheckDelete(Arrived(a, 2, 1), 2, now, false) == nil || CheckDelete(Arrived(a, 2, 1), 2, now, true) != nil {
 			t.Errorf("%+v must give way only to a site that has set it and may bypass it", a)
 		}
 	}
-	if CheckDelete(Arrived(long, 2), 2, now, true) == nil {
+	if CheckDelete(Arrived(long, 2, 1), 2, now, true) == nil {
 		t.Error("a compliance retention gives way")
 	}
 }
 
 func TestStoredBytes(t *testing.T) {
-	a := Arrived(Amended(&ais.Attributes{}, ais.Attributes{Tags: []ais.Pair{{}}}, time.UnixMicro(0x01020304050607), 0xffa1a2a3a4a5a6a7), 0x0b0c)
+	a := Arrived(Amended(&ais.Attributes{}, ais.Attributes{Tags: []ais.Pair{{}}}, time.UnixMicro(0x01020304050607), 0xffa1a2a3a4a5a6a7), 0x0b0c, 1)
 	if got, want := fmt.Sprintf("%x", a.Lineage), "0c0b000000000000"+"0c0b000000000000"+"fffe"+"01020304050607"+"a1a2a3a4a5a6a7"; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestAVersionThatReturnsIsNoCopy(t *testing.T) {
+	atSecond := Arrived(ais.Attributes{}, 1, 2)
+	atThird := Arrived(atSecond, 2, 3)
+	for name, c := range map[string]struct {
+		got  ais.Attributes
+		want Site
+	}{
+		"a copy":              {atSecond, 1},
+		"the copy of a copy":  {atThird, 2},
+		"from the other site": {Arrived(atSecond, 2, 1), 0},
+		"around a ring":       {Arrived(atThird, 3, 1), 0},
+	} {
+		if got := LineageOf(&c.got).Source; got != c.want {
+			t.Errorf("%s: the source is %d, want %d", name, got, c.want)
+		}
 	}
 }

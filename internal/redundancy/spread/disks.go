@@ -31,11 +31,30 @@ type Disk struct {
 	Shards     uint32 // the intact shards of the set, a bit for each
 	Filesystem int    // equal for the mountpaths of a node that fail together
 	Room       Room
-	Leaving    bool  // it is being emptied
+	Leaving    bool // it is being emptied
+	// Closed: it leaves shards to its node's capacity pool, and keeps one only until that has an equally safe disk for it.
+	// Invariant: its Room is Full.
+	Closed     bool
 	Used, Size int64 // bytes of all its shards, and of its filesystem; only Pick and Keep need them
 }
 
+// Close marks a disk as Closed.
+func (d *Disk) Close() {
+	d.Closed = true
+	d.Room = Full
+}
+
 func (d *Disk) has(shard int) bool { return d.Shards>>shard&1 != 0 }
+
+func (d *Disk) takesShards() bool { return !d.Leaving && !d.Closed }
+
+// preference is higher for a disk with more room, and lowest for a closed one.
+func (d *Disk) preference() int {
+	if d.Closed {
+		return -1
+	}
+	return int(d.Room)
+}
 
 func (d *Disk) load(more int64) float64 { return float64(d.Used+more) / float64(max(d.Size, 1)) }
 
@@ -57,7 +76,7 @@ func best(disks []Disk, shard int, bytes int64, eligible func(*Disk) bool) int {
 	for i := range disks {
 		if d := &disks[i]; eligible(d) && (found < 0 || cmp.Or(
 			cmp.Compare(crowding(disks, i, shard), crowding(disks, found, shard)),
-			cmp.Compare(disks[found].Room, d.Room),
+			cmp.Compare(disks[found].preference(), d.preference()),
 			cmp.Compare(d.load(bytes), disks[found].load(bytes))) < 0) {
 			found = i
 		}
@@ -65,18 +84,18 @@ func best(disks []Disk, shard int, bytes int64, eligible func(*Disk) bool) int {
 	return found
 }
 
-// Pick returns the disk of a node for a new shard of so many bytes, or -1 if all are leaving. With apart, a lack of room
-// is no reason to put it beside another shard of its set. The result is Full if no suitable disk has room.
+// Pick returns the disk of a node for a new shard of so many bytes, or -1 if all are leaving or closed. With apart, a lack
+// of room is no reason to put it beside another shard of its set. The result is Full if no suitable disk has room.
 func Pick(disks []Disk, shard int, bytes int64, apart bool) int {
 	if at := best(disks, shard, bytes, func(d *Disk) bool { return !d.Leaving && d.Room != Full }); at >= 0 && !apart {
 		return at
 	}
-	return best(disks, shard, bytes, func(d *Disk) bool { return !d.Leaving })
+	return best(disks, shard, bytes, (*Disk).takesShards)
 }
 
 // Vacant reports whether a node has a mountpath in service without a shard of the set.
 func Vacant(disks []Disk) bool {
-	return slices.ContainsFunc(disks, func(d Disk) bool { return !d.Leaving && d.Shards == 0 })
+	return slices.ContainsFunc(disks, func(d Disk) bool { return d.takesShards() && d.Shards == 0 })
 }
 
 // Keep returns the disk of a node on which a shard of so many bytes should be, or -1 if the node has no intact copy. If
@@ -88,6 +107,9 @@ func Keep(disks []Disk, shard int, bytes int64) int {
 	}
 	to := Pick(disks, shard, bytes, false)
 	if at >= 0 && to >= 0 && disks[to].Room != Full && (disks[at].Leaving || crowding(disks, to, shard) < crowding(disks, at, shard)) {
+		return to
+	}
+	if at >= 0 && to >= 0 && disks[at].Closed && disks[to].Room == Ample && crowding(disks, to, shard) == crowding(disks, at, shard) {
 		return to
 	}
 	return at

@@ -5,5 +5,5 @@
 //	                    Keep  ──▶ the disk on which a shard that is there should stay
 //
 // Writing, maintenance and the audit use the same functions, so they cannot disagree. Nothing here does I/O, and no
-// result permits a removal: package coded confirms the other copy first. docs/internals/shards.md has the rules.
+// result permits a removal: package coded confirms the other copy first. docs/internals/coding.md has the rules.
 package spread

@@ -346,7 +346,7 @@ func PlaceNew(m *cmap.Map, set ais.SetID, nodes []Node) (Plan, error) {
 	}
 	data, parity, _ := set.Shape()
 	if _, few := placeNew(m, set, emptied(nodes)); few != nil {
-		return plan, ais.Errorf(ais.Precondition, "a set of %d+%d needs %d mountpaths on node %s, which has %d: objects stay in copies",
+		return plan, ais.Errorf(ais.Precondition, "a set of %d+%d needs %d mountpaths on node %s, which has %d for shards: objects stay in copies",
 			data, parity, few.needs, few.node, few.has)
 	}
 	return plan, ais.Errorf(ais.Exhausted, "a set of %d+%d needs room on %d disks of node %s, and %d have it: objects stay in copies",
@@ -387,13 +387,15 @@ func placeNew(m *cmap.Map, set ais.SetID, nodes []Node) (Plan, *shortfall) {
 	return p.Plan, nil
 }
 
-// emptied returns the nodes as they would be with room on every disk.
+// emptied returns the nodes as they would be with room on every disk that is not closed.
 func emptied(nodes []Node) []Node {
 	nodes = slices.Clone(nodes)
 	for i := range nodes {
 		nodes[i].Disks = slices.Clone(nodes[i].Disks)
 		for j := range nodes[i].Disks {
-			nodes[i].Disks[j].Room = Ample
+			if !nodes[i].Disks[j].Closed {
+				nodes[i].Disks[j].Room = Ample
+			}
 		}
 	}
 	return nodes

@@ -41,6 +41,11 @@ func (r *Report) filesystems() (all []int) {
 	return all
 }
 
+// closed reports whether no disk on a filesystem takes shards.
+func (r *Report) closed(filesystem int) bool {
+	return !slices.ContainsFunc(r.Disks, func(d Disk) bool { return d.Filesystem == filesystem && !d.Closed })
+}
+
 func (r *Report) shardsByFilesystem() [][]ais.VolumeID {
 	filesystems := r.filesystems()
 	shards := make([][]ais.VolumeID, len(filesystems))

@@ -25,16 +25,17 @@ type Disk struct {
 	Shares   []Share         `msg:"shares"`
 	Missed   []byte          `msg:"missed"` // the slots of which it may have writes that the node's other disks lack
 
-	Filesystem int            `msg:"filesystem"` // equal for the disks of a node that fail together
-	Shards     []ais.VolumeID `msg:"shards"`     // the undamaged ones
-	Room       int64          `msg:"room"`       // bytes that a repair may write
-	Ample      int64          `msg:"ample"`      // bytes that it may write without crowding out new objects
+	Filesystem int            `msg:"filesystem"`       // equal for the disks of a node that fail together
+	Shards     []ais.VolumeID `msg:"shards"`           // the undamaged ones
+	Closed     bool           `msg:"closed,omitempty"` // see spread.Disk
+	Room       int64          `msg:"room"`             // bytes that a repair may write
+	Ample      int64          `msg:"ample"`            // bytes that it may write without crowding out new objects
 }
 
 // Share is slots of which a disk holds the same part, for buckets with one copy count.
 type Share struct {
 	Copies int    `msg:"copies"`
-	Parts  []byte `msg:"parts"` // 0, Some or Whole for each replica set in a slot's history
+	Parts  []byte `msg:"parts"` // 0, Some, Whole or Arriving for each replica set in a slot's history
 	Slots  []byte `msg:"slots"`
 }
 
@@ -42,6 +43,8 @@ type Share struct {
 const (
 	Some  = 1 // no disk of the node holds all of it, and this one may hold a part
 	Whole = 2
+	// Arriving: a whole copy is moving here from another disk of the node, and may leave that one at any moment.
+	Arriving = 3
 )
 
 // Backlog is the slots that a target has yet to copy, for buckets with one copy count.

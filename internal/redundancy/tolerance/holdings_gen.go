@@ -89,55 +89,73 @@ func (z *Backlog) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *Disk) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 11
-	// string "id"
-	o = append(o, 0x8b, 0xa2, 0x69, 0x64)
-	o = msgp.AppendUint64(o, uint64(z.ID))
-	// string "offline"
-	o = append(o, 0xa7, 0x6f, 0x66, 0x66, 0x6c, 0x69, 0x6e, 0x65)
-	o = msgp.AppendBool(o, z.Offline)
-	// string "drained"
-	o = append(o, 0xa7, 0x64, 0x72, 0x61, 0x69, 0x6e, 0x65, 0x64)
-	o = msgp.AppendBool(o, z.Drained)
-	// string "damaged"
-	o = append(o, 0xa7, 0x64, 0x61, 0x6d, 0x61, 0x67, 0x65, 0x64)
-	o = msgp.AppendBool(o, z.Damaged)
-	// string "draining"
-	o = append(o, 0xa8, 0x64, 0x72, 0x61, 0x69, 0x6e, 0x69, 0x6e, 0x67)
-	o = msgp.AppendBool(o, z.Draining)
-	// string "shares"
-	o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x65, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Shares)))
-	for za0001 := range z.Shares {
-		// map header, size 3
-		// string "copies"
-		o = append(o, 0x83, 0xa6, 0x63, 0x6f, 0x70, 0x69, 0x65, 0x73)
-		o = msgp.AppendInt(o, z.Shares[za0001].Copies)
-		// string "parts"
-		o = append(o, 0xa5, 0x70, 0x61, 0x72, 0x74, 0x73)
-		o = msgp.AppendBytes(o, z.Shares[za0001].Parts)
-		// string "slots"
-		o = append(o, 0xa5, 0x73, 0x6c, 0x6f, 0x74, 0x73)
-		o = msgp.AppendBytes(o, z.Shares[za0001].Slots)
+	// check for omitted fields
+	zb0001Len := uint32(12)
+	var zb0001Mask uint16 /* 12 bits */
+	_ = zb0001Mask
+	if z.Closed == false {
+		zb0001Len--
+		zb0001Mask |= 0x200
 	}
-	// string "missed"
-	o = append(o, 0xa6, 0x6d, 0x69, 0x73, 0x73, 0x65, 0x64)
-	o = msgp.AppendBytes(o, z.Missed)
-	// string "filesystem"
-	o = append(o, 0xaa, 0x66, 0x69, 0x6c, 0x65, 0x73, 0x79, 0x73, 0x74, 0x65, 0x6d)
-	o = msgp.AppendInt(o, z.Filesystem)
-	// string "shards"
-	o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Shards)))
-	for za0002 := range z.Shards {
-		o = msgp.AppendUint64(o, uint64(z.Shards[za0002]))
+	// variable map header, size zb0001Len
+	o = append(o, 0x80|uint8(zb0001Len))
+
+	// skip if no fields are to be emitted
+	if zb0001Len != 0 {
+		// string "id"
+		o = append(o, 0xa2, 0x69, 0x64)
+		o = msgp.AppendUint64(o, uint64(z.ID))
+		// string "offline"
+		o = append(o, 0xa7, 0x6f, 0x66, 0x66, 0x6c, 0x69, 0x6e, 0x65)
+		o = msgp.AppendBool(o, z.Offline)
+		// string "drained"
+		o = append(o, 0xa7, 0x64, 0x72, 0x61, 0x69, 0x6e, 0x65, 0x64)
+		o = msgp.AppendBool(o, z.Drained)
+		// string "damaged"
+		o = append(o, 0xa7, 0x64, 0x61, 0x6d, 0x61, 0x67, 0x65, 0x64)
+		o = msgp.AppendBool(o, z.Damaged)
+		// string "draining"
+		o = append(o, 0xa8, 0x64, 0x72, 0x61, 0x69, 0x6e, 0x69, 0x6e, 0x67)
+		o = msgp.AppendBool(o, z.Draining)
+		// string "shares"
+		o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x65, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Shares)))
+		for za0001 := range z.Shares {
+			// map header, size 3
+			// string "copies"
+			o = append(o, 0x83, 0xa6, 0x63, 0x6f, 0x70, 0x69, 0x65, 0x73)
+			o = msgp.AppendInt(o, z.Shares[za0001].Copies)
+			// string "parts"
+			o = append(o, 0xa5, 0x70, 0x61, 0x72, 0x74, 0x73)
+			o = msgp.AppendBytes(o, z.Shares[za0001].Parts)
+			// string "slots"
+			o = append(o, 0xa5, 0x73, 0x6c, 0x6f, 0x74, 0x73)
+			o = msgp.AppendBytes(o, z.Shares[za0001].Slots)
+		}
+		// string "missed"
+		o = append(o, 0xa6, 0x6d, 0x69, 0x73, 0x73, 0x65, 0x64)
+		o = msgp.AppendBytes(o, z.Missed)
+		// string "filesystem"
+		o = append(o, 0xaa, 0x66, 0x69, 0x6c, 0x65, 0x73, 0x79, 0x73, 0x74, 0x65, 0x6d)
+		o = msgp.AppendInt(o, z.Filesystem)
+		// string "shards"
+		o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Shards)))
+		for za0002 := range z.Shards {
+			o = msgp.AppendUint64(o, uint64(z.Shards[za0002]))
+		}
+		if (zb0001Mask & 0x200) == 0 { // if not omitted
+			// string "closed"
+			o = append(o, 0xa6, 0x63, 0x6c, 0x6f, 0x73, 0x65, 0x64)
+			o = msgp.AppendBool(o, z.Closed)
+		}
+		// string "room"
+		o = append(o, 0xa4, 0x72, 0x6f, 0x6f, 0x6d)
+		o = msgp.AppendInt64(o, z.Room)
+		// string "ample"
+		o = append(o, 0xa5, 0x61, 0x6d, 0x70, 0x6c, 0x65)
+		o = msgp.AppendInt64(o, z.Ample)
 	}
-	// string "room"
-	o = append(o, 0xa4, 0x72, 0x6f, 0x6f, 0x6d)
-	o = msgp.AppendInt64(o, z.Room)
-	// string "ample"
-	o = append(o, 0xa5, 0x61, 0x6d, 0x70, 0x6c, 0x65)
-	o = msgp.AppendInt64(o, z.Ample)
 	return
 }
 
@@ -282,6 +300,12 @@ func (z *Disk) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					z.Shards[za0002] = ais.VolumeID(zb0006)
 				}
 			}
+		case "closed":
+			z.Closed, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Closed")
+				return
+			}
 		case "room":
 			z.Room, bts, err = msgp.ReadInt64Bytes(bts)
 			if err != nil {
@@ -312,7 +336,7 @@ func (z *Disk) Msgsize() (s int) {
 	for za0001 := range z.Shares {
 		s += 1 + 7 + msgp.IntSize + 6 + msgp.BytesPrefixSize + len(z.Shares[za0001].Parts) + 6 + msgp.BytesPrefixSize + len(z.Shares[za0001].Slots)
 	}
-	s += 7 + msgp.BytesPrefixSize + len(z.Missed) + 11 + msgp.IntSize + 7 + msgp.ArrayHeaderSize + (len(z.Shards) * (msgp.Uint64Size)) + 5 + msgp.Int64Size + 6 + msgp.Int64Size
+	s += 7 + msgp.BytesPrefixSize + len(z.Missed) + 11 + msgp.IntSize + 7 + msgp.ArrayHeaderSize + (len(z.Shards) * (msgp.Uint64Size)) + 7 + msgp.BoolSize + 5 + msgp.Int64Size + 6 + msgp.Int64Size
 	return
 }
 

@@ -164,6 +164,19 @@ func TestCopyInPartsNeedsEachDisk(t *testing.T) {
 	}
 }
 
+func TestCopyCountsOnTheDiskThatItMovesTo(t *testing.T) {
+	c := newCluster(t, "aaa")
+	r := c.report(1)
+	odd := r.Disks[1].Shares[0].Slots
+	r.Disks = append(r.Disks, Disk{ID: 12, Filesystem: 2, Shares: []Share{{Copies: 2, Parts: []byte{Arriving}, Slots: odd}}})
+	if got := c.impact(disks(12)); !got.SafeToDestroy() {
+		t.Errorf("got %+v, want no loss while other nodes have copies", got)
+	}
+	if got := c.impact(disks(12, 21)); got.SafeToDestroy() || got.SafeToStop() {
+		t.Errorf("got %+v, want the odd slots of both nodes lost", got)
+	}
+}
+
 func TestRepair(t *testing.T) {
 	var slot ais.SlotSet
 	slot.Add(7)

@@ -102,7 +102,8 @@ func (s decodedShare) has(copies int, slot ais.Slot) bool {
 	return s.copies == copies && s.slots.Has(slot)
 }
 
-// disksLeft returns Replicas.Disks for one slot. Where a removed disk had a part, only whole copies still count.
+// disksLeft returns Replicas.Disks for one slot. Where a removed disk had a part, only whole copies still count, and not
+// those that are moving to it.
 func disksLeft(x Replicas, slot ais.Slot, gone, left []decodedShare) []byte {
 	disks := x.Disks
 	for _, share := range gone {
@@ -114,16 +115,18 @@ func disksLeft(x Replicas, slot ais.Slot, gone, left []decodedShare) []byte {
 		for set, part := range share.parts {
 			disks[set] = before[set%len(before)]
 			if part != 0 {
-				disks[set] = min(disks[set], wholeCopies(left, x.Copies, slot, set))
+				whole := countParts(left, Whole, x.Copies, slot, set)
+				moving := countParts(gone, Arriving, x.Copies, slot, set)
+				disks[set] = min(disks[set], whole-min(whole, moving))
 			}
 		}
 	}
 	return disks
 }
 
-func wholeCopies(shares []decodedShare, copies int, slot ais.Slot, set int) (count byte) {
+func countParts(shares []decodedShare, part byte, copies int, slot ais.Slot, set int) (count byte) {
 	for _, share := range shares {
-		if share.has(copies, slot) && share.parts[set] == Whole {
+		if share.has(copies, slot) && share.parts[set] == part {
 			count++
 		}
 	}

@@ -111,7 +111,7 @@ func (s Survey) inPlace(set ais.SetID, files []shardFile) bool {
 	}
 	for i, f := range files {
 		r := s.Reports[f.report]
-		if f.shard >= len(holders) || r.Node != holders[f.shard] || r.Disks[f.disk].Draining {
+		if f.shard >= len(holders) || r.Node != holders[f.shard] || r.Disks[f.disk].Draining || r.Disks[f.disk].Closed {
 			return false
 		}
 		for _, other := range files[:i] {
@@ -195,7 +195,8 @@ func (s Survey) emptyLayout() []spread.Node {
 func (s Survey) layOut(nodes []spread.Node, files []shardFile, shardBytes int64) {
 	for i, r := range s.Reports {
 		for k, d := range r.Disks {
-			nodes[i].Disks[k] = spread.Disk{Filesystem: d.Filesystem, Leaving: d.Draining || d.Offline, Room: spread.RoomFor(shardBytes, d.Room, d.Ample)}
+			nodes[i].Disks[k] = spread.Disk{Filesystem: d.Filesystem, Leaving: d.Draining || d.Offline, Closed: d.Closed,
+				Room: spread.RoomFor(shardBytes, d.Room, d.Ample)}
 		}
 	}
 	for _, f := range files {

@@ -243,6 +243,11 @@ func (s Shards) Improvable(m *cmap.Map, reports []*Report, sets []ais.SetID) (co
 		for n, r := range reports {
 			filesystems := r.filesystems()
 			nodes[n] = spread.Empty(r.Node, len(filesystems))
+			for i, filesystem := range filesystems {
+				if r.closed(filesystem) {
+					nodes[n].Disks[i].Close()
+				}
+			}
 			for i := range data + parity {
 				if at, ok := s[set.Volume(i)]; ok && at.Node == r.Node {
 					nodes[n].Disks[slices.Index(filesystems, at.Filesystem)].Shards |= 1 << i

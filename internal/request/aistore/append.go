@@ -7,7 +7,6 @@ import (
 	"io"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -23,6 +22,7 @@ type pending struct {
 	id     string
 	bucket ais.BucketID
 	key    string
+	part   string // the upload and the number, if the pieces form a part
 	file   *scratchFile
 	used   time.Time
 
@@ -41,6 +41,11 @@ func (r *request) appendToObject(on gate.Resource) (err error) {
 	if step != "append" && step != "flush" {
 		return ais.Errorf(ais.Invalid, "append_type %.32q: want append or flush", step)
 	}
+	if r.isAboutPart() {
+		if on.Upload, err = r.readUpload(); err != nil {
+			return err
+		}
+	}
 	if err := r.caller.Precheck(gate.PutObject, on); err != nil {
 		return err
 	}
@@ -51,7 +56,7 @@ func (r *request) appendToObject(on gate.Resource) (err error) {
 	if err != nil {
 		return err
 	}
-	p, offset, err := r.Scratch.take(on, handle)
+	p, offset, err := r.Scratch.take(on, r.query.Get(parameterUpload)+"/"+r.query.Get(parameterPart), handle)
 	if err != nil {
 		return err
 	}
@@ -96,80 +101,35 @@ func (p *pending) add(offset int64, body *auth.Body) error {
 	return err
 }
 
-// flush replaces the object by its content followed by tail, unless somebody else writes it meanwhile. It reports whether
-// the object may have changed, after which a second flush would append twice.
+// flush ends an append. It reports whether the object may have changed, after which a second flush would append twice.
 func (r *request) flush(on gate.Resource, tail *scratchFile) (changed bool, err error) {
 	sum, err := r.readChecksum()
 	if err != nil {
 		return false, err
 	}
-	put, kept := &ais.PutRequest{Bucket: on.Bucket, Name: on.Key, Size: tail.size, Body: tail.content()}, ais.Attributes{}
-	on.Latest = true // the backend of a cached bucket evaluates the condition
-	switch old, err := r.open(on, ""); {
-	case ais.IsKind(err, ais.NotFound):
-		put.Condition.IfNoneMatchAny = true
-	case err != nil:
-		return false, err
-	default:
-		defer func() { _ = old.Close() }() // it was only read
-		a := &old.Object().Attributes
-		if len(a.Encryption) > 0 && on.Bucket.Properties["encryption"] == "" {
-			return false, ais.Errorf(ais.Invalid, "appending would store the object unencrypted, because its bucket has no default encryption")
-		}
-		head, end, err := r.readOld(on.Bucket, old)
-		if err != nil {
-			return false, err
-		}
-		defer end()
-		put.Size, put.Body, put.Condition.IfMatch = old.Object().Size+tail.size, io.MultiReader(head, put.Body), []ais.ETag{a.ETag}
-		kept = ais.Attributes{ContentType: a.ContentType, CacheControl: a.CacheControl, ContentDisposition: a.ContentDisposition,
-			ContentEncoding: a.ContentEncoding, ContentLanguage: a.ContentLanguage, Expires: a.Expires, User: a.User, Tags: a.Tags}
+	if r.isAboutPart() {
+		err = r.flushPart(on, tail, sum)
+		return err == nil, err
 	}
-	err = r.store(put, kept, sum, func() error { return nil })
-	if ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket {
-		err = ais.Errorf(ais.Precondition, "the object was deleted during the flush")
-	}
-	return !ais.IsKind(err, ais.Precondition) && !ais.IsKind(err, ais.StaleMap), err
-}
-
-// readOld returns the content of the object that a flush replaces. The caller calls end before it closes old.
-func (r *request) readOld(b *ais.Bucket, old ais.ObjectReader) (content io.Reader, end func(), err error) {
-	write := func(w io.Writer) error { return old.WriteRange(r.context(), w, 0, old.Object().Size) }
-	if !b.Cached() {
-		from, to := io.Pipe()
-		var reading sync.WaitGroup
-		reading.Go(func() { to.CloseWithError(write(to)) })
-		return from, func() { _ = from.Close(); reading.Wait() }, nil // closing ends the goroutine, and cannot fail
-	}
-	// MinIO does not take the body of a conditional write while the same key is being downloaded.
-	file, err := r.Scratch.create()
-	if err != nil {
-		return nil, nil, err
-	}
-	end = func() { _ = file.Close() } // it was only a copy
-	if err := write(file); err != nil {
-		end()
-		return nil, nil, err
-	}
-	return file.content(), end, nil
+	return r.rewrite(on, revision{tail: tail, sum: sum})
 }
 
 // take returns the append that a handle names and the handle's offset, or a new append for "". The caller has it alone,
 // and ends with keep or by closing its file.
-func (s *Scratch) take(on gate.Resource, handle string) (*pending, int64, error) {
+func (s *Scratch) take(on gate.Resource, part, handle string) (*pending, int64, error) {
 	if handle == "" || s == nil {
 		file, err := s.create()
 		if err != nil {
 			return nil, 0, fmt.Errorf("append: %w", err)
 		}
-		return &pending{id: rand.Text(), bucket: on.Bucket.ID, key: on.Key, file: file}, 0, nil
+		return &pending{id: rand.Text(), bucket: on.Bucket.ID, key: on.Key, part: part, file: file}, 0, nil
 	}
 	id, number, _ := strings.Cut(handle, "-")
 	offset, err := strconv.ParseInt(number, 10, 64)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := s.appends[id]
-	if err != nil || p == nil || p.bucket != on.Bucket.ID || p.key != on.Key {
+	if err != nil || p == nil || p.bucket != on.Bucket.ID || p.key != on.Key || p.part != part {
 		return nil, 0, ais.Errorf(ais.Invalid, "unknown append handle: it is in use or was flushed, an hour has passed without an append, "+
 			"or the object's node has changed or restarted; check the object and append again")
 	}

@@ -77,11 +77,15 @@ func (r *request) serveBatch(bucket string) error {
 	if !m.Stream {
 		return r.sendDescribed(a, m.Entries)
 	}
+	r.stream(a)
+	return nil
+}
+
+func (r *request) stream(a *archive) {
 	log, id := r.Log, string(front.RequestID(r.ctx))
 	a.failed = func(err error) { log.Warn("batch failed", "request", id, "error", err) }
 	r.ctx.SetContentType(a.contentType())
 	r.ctx.Response.SetBodyStream(a, -1)
-	return nil
 }
 
 // startBatch completes the entries of m, and starts to read them.

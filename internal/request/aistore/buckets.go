@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/auditlog"
@@ -12,6 +13,7 @@ import (
 // action is the body of a request about buckets.
 type action struct {
 	Name  string          `json:"action"`
+	Key   string          `json:"name"`
 	Value json.RawMessage `json:"value"`
 }
 
@@ -23,6 +25,10 @@ var bucketActions = map[[2]string]func(r *request, b *ais.Bucket, value []byte) 
 	{http.MethodPost, kindPrefetch}:         (*request).prefetchMany,
 	{http.MethodDelete, kindEvict}:          (*request).evictMany,
 	{http.MethodDelete, "evict-remote-bck"}: (*request).evictBucket,
+	{http.MethodPost, kindCopy}:             (*request).copyMany,
+	{http.MethodPost, kindCopyBucket}:       (*request).copyBucket,
+	{http.MethodPost, kindRename}:           (*request).renameBucket,
+	{http.MethodGet, "summary-bck"}:         (*request).summarizeBucket,
 }
 
 // bucketName is a bucket in replies.
@@ -52,7 +58,7 @@ func (r *request) serveBucket(name string) error {
 	}
 	r.name(a.Name)
 	// A cached bucket outlives its eviction, as keep_bck_md asks.
-	if err := r.acceptParameters("keep_bck_md"); err != nil {
+	if err := r.acceptParameters("keep_bck_md", parameterBucketTo); err != nil {
 		return err
 	}
 	b, err := r.bucket(r.query.Get("provider"), name)
@@ -119,13 +125,17 @@ func (r *request) describeBucket(b *ais.Bucket, _ []byte) error {
 	if err := r.caller.AllowDescribe(b); err != nil {
 		return err
 	}
+	r.setProperties(b)
+	return nil
+}
+
+func (r *request) setProperties(b *ais.Bucket) {
 	r.ctx.Response.Header.SetBytesV("Ais-Bucket-Props", mustJSON(map[string]any{
 		"provider":   providerOf(b),
 		"created":    strconv.FormatInt(b.CreatedUnix*1e6, 10),
 		"checksum":   map[string]any{"type": "md5"},
 		"versioning": map[string]any{"enabled": b.Versioning == ais.VersioningEnabled},
 	}))
-	return nil
 }
 
 func (r *request) destroyBucket(b *ais.Bucket, _ []byte) error {
@@ -133,4 +143,29 @@ func (r *request) destroyBucket(b *ais.Bucket, _ []byte) error {
 		return err
 	}
 	return r.Cluster.RemoveBucket(r.context(), r.caller, b)
+}
+
+// parameterBucketTo names the destination of an action.
+const parameterBucketTo = "bck_to"
+
+// renameBucket renames within the request, because no object moves. The job that it returns has ended.
+func (r *request) renameBucket(b *ais.Bucket, _ []byte) error {
+	provider, name, _, err := splitPlace(r.query.Get(parameterBucketTo))
+	if err != nil {
+		return err
+	}
+	if provider != providerOwn {
+		return unsupported("a remote provider in the action %s", kindRename)
+	}
+	if err := r.needUser(); err != nil {
+		return err
+	}
+	if record := auditlog.From(r.ctx); record != nil {
+		record.SetParam("to", []byte(name))
+	}
+	if err := r.Cluster.RenameBucket(r.context(), r.caller, b, name); err != nil {
+		return err
+	}
+	r.sendJobID(finishedID(verbRenamed, r.ctx.Time(), time.Now()))
+	return nil
 }

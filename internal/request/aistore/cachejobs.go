@@ -1,6 +1,7 @@
 package aistore
 
 import (
+	"cmp"
 	"maps"
 	"strings"
 	"time"
@@ -27,6 +28,14 @@ const (
 )
 
 func (r *request) prefetchMany(b *ais.Bucket, value []byte) error {
+	s, err := readSelection(value)
+	if err != nil {
+		return err
+	}
+	return r.prefetch(b, s, value)
+}
+
+func (r *request) prefetch(b *ais.Bucket, s selection, value []byte) error {
 	var m struct {
 		Latest bool `json:"latest-ver"`
 	}
@@ -37,19 +46,19 @@ func (r *request) prefetchMany(b *ais.Bucket, value []byte) error {
 	if m.Latest {
 		options[cached.ParameterLatest] = "true"
 	}
-	return r.startJobs(cached.Prefetch, b, value, options)
+	return r.startJobs(cached.Prefetch, b, s, options)
 }
 
 func (r *request) evictMany(b *ais.Bucket, value []byte) error {
-	return r.startJobs(cached.Evict, b, value, nil)
-}
-
-func (r *request) startJobs(kind string, b *ais.Bucket, value []byte, options map[string]string) error {
 	s, err := readSelection(value)
 	if err != nil {
 		return err
 	}
-	jobs, err := s.parameters()
+	return r.startJobs(cached.Evict, b, s, nil)
+}
+
+func (r *request) startJobs(kind string, b *ais.Bucket, s selection, options map[string]string) error {
+	jobs, err := s.parameters(jobNamesBytesMax)
 	if err != nil {
 		return err
 	}
@@ -60,24 +69,49 @@ func (r *request) startJobs(kind string, b *ais.Bucket, value []byte, options ma
 			return err
 		}
 	}
+	r.sendStarted(s, ids)
+	return nil
+}
+
+// sendStarted answers with the jobs of a selection.
+func (r *request) sendStarted(s selection, ids []string) {
 	id := strings.Join(ids, idSeparator)
 	if record := auditlog.From(r.ctx); record != nil {
 		record.SetParam("template", []byte(s.text))
 		record.Reply = map[string]string{"id": id}
 	}
 	r.sendJobID(id)
-	return nil
+}
+
+// serveBlobDownload starts the prefetch of one object.
+func (r *request) serveBlobDownload(bucket string) error {
+	var a action
+	if err := r.readMessage(&a, messageBytesMax); err != nil {
+		return err
+	}
+	if a.Name != "blob-download" {
+		return unsupported("the action %.64q on objects", a.Name)
+	}
+	r.name(a.Name)
+	if err := cmp.Or(r.acceptParameters(), ais.CheckName(a.Key)); err != nil {
+		return err
+	}
+	b, err := r.bucket(r.query.Get("provider"), bucket)
+	if err != nil {
+		return err
+	}
+	return r.prefetch(b, selection{names: []string{a.Key}}, a.Value)
 }
 
 func (r *request) startJob(kind string, b *ais.Bucket, parameters map[string]string) (id string, err error) {
 	if err := r.needUser(); err != nil {
 		return "", err
 	}
-	return r.Cluster.StartJob(r.context(), r.caller, kind, b.Name, parameters)
+	return r.Jobs.Start(r.context(), r.caller, kind, b.Name, parameters)
 }
 
 // parameters returns those of each job that the selection needs.
-func (s selection) parameters() (jobs []map[string]string, err error) {
+func (s selection) parameters(namesBytesMax int) (jobs []map[string]string, err error) {
 	switch {
 	case s.template != nil:
 		return []map[string]string{{cached.ParameterTemplate: s.text}}, nil
@@ -86,10 +120,10 @@ func (s selection) parameters() (jobs []map[string]string, err error) {
 	}
 	for rest := s.names; len(rest) > 0; {
 		if len(jobs) == jobsMax {
-			return nil, ais.Errorf(ais.Invalid, "objnames: at most about %d bytes of names; use a template, or several calls", jobsMax*jobNamesBytesMax)
+			return nil, ais.Errorf(ais.Invalid, "objnames: at most about %d bytes of names; use a template, or several calls", jobsMax*namesBytesMax)
 		}
 		var lines strings.Builder
-		for ; len(rest) > 0 && lines.Len()+len(rest[0]) < jobNamesBytesMax; rest = rest[1:] {
+		for ; len(rest) > 0 && lines.Len()+len(rest[0]) < namesBytesMax; rest = rest[1:] {
 			if strings.Contains(rest[0], "\n") {
 				return nil, ais.Errorf(ais.Invalid, "objnames: a job cannot name the key %q, which has a line break", rest[0])
 			}
@@ -107,7 +141,7 @@ func (r *request) evictBucket(b *ais.Bucket, _ []byte) error {
 		return err
 	}
 	for began := time.Now(); time.Since(began) < evictWaitMax && flow.Sleep(r.context(), evictPoll) == nil; {
-		switch j, err := r.Cluster.Job(r.context(), r.caller, id); {
+		switch j, err := r.Jobs.Get(r.context(), r.caller, id); {
 		case err != nil:
 			return err
 		case j.Failure != "":

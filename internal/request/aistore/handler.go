@@ -25,15 +25,19 @@ type Cluster interface {
 	Primary(ctx context.Context) (ais.NodeID, error)
 	// RemoveBucket deletes a bucket with its contents.
 	RemoveBucket(ctx context.Context, c *gate.Caller, b *ais.Bucket) error
-	StartJob(ctx context.Context, c *gate.Caller, kind, bucket string, parameters map[string]string) (id string, err error)
-	Job(ctx context.Context, c *gate.Caller, id string) (*Job, error)
+	RenameBucket(ctx context.Context, c *gate.Caller, b *ais.Bucket, name string) error
+	// Capacity returns the bytes of all disks.
+	Capacity(ctx context.Context, c *gate.Caller) (int64, error)
 }
 
 // Config is what a Handler needs.
 type Config struct {
 	Gate         *gate.Gate
 	Cluster      Cluster
-	Scratch      *Scratch // optional; without it, what needs it gets 501
+	Nodes        Nodes
+	Jobs         Jobs
+	Envelopes    gate.Envelopes // optional; without it multipart uploads get 501
+	Scratch      *Scratch       // optional; without it, what needs it gets 501
 	Authenticate func(*auth.Request) (auth.Identity, auth.Payload, error)
 	Batches      *batch.Service // optional
 	Log          *slog.Logger
@@ -67,8 +71,12 @@ func (r *request) serve() (err error) {
 	}
 	resource, rest := splitPath(path)
 	switch get := r.ctx.IsGet(); {
+	case string(resource) == "objects" && r.ctx.IsPost() && !strings.Contains(string(rest), "/"):
+		return r.serveBlobDownload(string(rest))
 	case string(resource) == "objects":
 		return r.serveObject(string(rest))
+	case string(resource) == "buckets" && r.ctx.IsHead() && r.query.Has(parameterSummary):
+		return r.serveInfo(string(rest))
 	case string(resource) == "buckets" && !strings.Contains(string(rest), "/"):
 		return r.serveBucket(string(rest))
 	case get && strings.HasPrefix(string(path)+"/", "/v1/ml/moss/"):
@@ -81,6 +89,10 @@ func (r *request) serve() (err error) {
 		return r.sendMap()
 	case get && string(path) == "/v1/cluster" && r.query.Has("what"):
 		return r.serveClusterQuery()
+	case r.ctx.IsPut() && string(path) == "/v1/cluster":
+		return r.serveClusterAction()
+	case get && string(path) == "/v1/reverse/daemon":
+		return r.serveNodeQuery()
 	}
 	return unsupported("the request %s %.100s", r.ctx.Method(), path)
 }

@@ -22,10 +22,11 @@ const pageEntriesMax = 10000
 const (
 	listCached        = 1 << 0
 	listMembers       = 1 << 3
+	listNameOnly      = 1 << 4
 	listNoRecursion   = 1 << 11
 	listNoDirectories = 1 << 13
 	// listHints only save AIStore work: fewer properties, and fewer questions to the remote.
-	listHints = 1<<4 | 1<<5 | 1<<6 | 1<<7 | 1<<8 | 1<<10
+	listHints = 1<<5 | 1<<6 | 1<<7 | 1<<8 | 1<<10
 )
 
 // The flags of an entry.
@@ -101,7 +102,7 @@ func (r *request) listObjects(b *ais.Bucket, value []byte) error {
 	if err != nil || m.PageSize < 0 {
 		return ais.Errorf(ais.Invalid, "flags and pagesize must be whole numbers, and not negative")
 	}
-	if other := flags &^ (listCached | listMembers | listNoRecursion | listNoDirectories | listHints); other != 0 {
+	if other := flags &^ (listCached | listMembers | listNameOnly | listNoRecursion | listNoDirectories | listHints); other != 0 {
 		return unsupported("the list flags %#x", other)
 	}
 	q := ais.ListRequest{Bucket: b, Prefix: m.Prefix, CopiesOnly: flags&listCached != 0}
@@ -202,6 +203,9 @@ func (r *request) addMembers(p *page) error {
 }
 
 func (p *page) add(e *ais.ListEntry, flags uint16) {
+	if p.flags&listNameOnly != 0 {
+		e = &ais.ListEntry{Name: e.Name}
+	}
 	var tag, modified string
 	if e.ETag != (ais.ETag{}) {
 		tag = e.ETag.String()

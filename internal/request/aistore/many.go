@@ -72,7 +72,7 @@ func (r *request) deleteMany(b *ais.Bucket, value []byte) error {
 		err = r.deleteListed(b, s)
 	}
 	if err == nil {
-		r.sendJobID(finishedDelete(r.ctx.Time(), time.Now()))
+		r.sendJobID(finishedID(verbDeleted, r.ctx.Time(), time.Now()))
 	}
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,7 +16,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/internal/request/gate"
 )
 
@@ -26,13 +26,24 @@ func (r *request) serveObject(path string) error {
 	switch method := string(r.ctx.Method()); {
 	case method == http.MethodGet:
 		r.name("get")
-		serve, parameters = r.getObject, []string{"archpath", "latest-ver"}
+		serve, parameters = r.getObject, []string{"archpath", "archregx", "archmode", "latest-ver"}
 	case method == http.MethodHead:
 		r.name("head")
 		serve, parameters = r.headObject, []string{"archpath", "latest-ver", "props"}
 	case method == http.MethodPut && r.query.Get("append_type") != "":
 		r.name("append")
-		serve, parameters = r.appendToObject, []string{"append_type", "append_handle"}
+		serve, parameters = r.appendToObject, []string{"append_type", "append_handle", parameterUpload, parameterPart}
+	case method == http.MethodPut && r.query.Has(parameterObjectTo):
+		r.name("copy")
+		serve, parameters = r.copyObject, []string{parameterObjectTo, "latest-ver", "synchronize"}
+	case method == http.MethodPut && r.isAboutPart():
+		r.name("put-part")
+		serve, parameters = r.putPart, []string{parameterUpload, parameterPart}
+	case method == http.MethodPost, method == http.MethodDelete && r.query.Has(parameterUpload):
+		serve, parameters = r.serveUpload, []string{parameterUpload}
+	case method == http.MethodPatch:
+		r.name("set-props")
+		serve, parameters = r.setMetadata, []string{"set-new-custom"}
 	case method == http.MethodPut:
 		r.name("put")
 		serve = r.putObject
@@ -58,9 +69,9 @@ func (r *request) serveObject(path string) error {
 		return err
 	}
 	r.subject += "/" + key
-	latest, err := typed.Bool(cmp.Or(r.query.Get("latest-ver"), "false"))
+	latest, err := r.flag("latest-ver")
 	if err != nil {
-		return ais.Errorf(ais.Invalid, "latest-ver: %w", err)
+		return err
 	}
 	return serve(gate.Resource{Bucket: b, Key: key, Latest: latest})
 }
@@ -68,7 +79,7 @@ func (r *request) serveObject(path string) error {
 // refuseConditions refuses the headers that would limit a write in S3 or REST, and that this protocol does not have.
 func (r *request) refuseConditions() error {
 	for _, name := range [...]string{"If-Match", "If-None-Match", "If-Unmodified-Since", "Content-Range"} {
-		if (r.ctx.IsPut() || r.ctx.IsDelete()) && len(r.ctx.Request.Header.Peek(name)) > 0 {
+		if !r.ctx.IsGet() && !r.ctx.IsHead() && len(r.ctx.Request.Header.Peek(name)) > 0 {
 			return unsupported("the header %s in a write", name)
 		}
 	}
@@ -101,6 +112,9 @@ func (r *request) stat(on gate.Resource, name string) (*ais.Object, error) {
 }
 
 func (r *request) getObject(on gate.Resource) error {
+	if r.query.Get("archregx") != "" {
+		return r.getMembers(on)
+	}
 	name := r.query.Get("archpath")
 	content, err := r.open(on, name)
 	if err != nil {
@@ -133,6 +147,9 @@ func (r *request) selectRange(total int64) (offset, size int64, err error) {
 }
 
 func (r *request) headObject(on gate.Resource) error {
+	if err := r.caller.BeforeHead(on); err != nil {
+		return err
+	}
 	name := r.query.Get("archpath")
 	o, err := r.stat(on, name)
 	if err != nil {
@@ -147,7 +164,35 @@ func (r *request) headObject(on gate.Resource) error {
 		r.ctx.Response.Header.Set("Ais-Present", strconv.FormatBool(present))
 	}
 	r.ctx.Response.Header.SetContentLength(int(o.Size))
-	return nil
+	if r.query.Get("props") == "" {
+		return nil
+	}
+	return r.applyProperties(on, o, strings.Split(r.query.Get("props"), ","))
+}
+
+// applyProperties adjusts the headers that AIStore sends only if a HEAD with props names them.
+func (r *request) applyProperties(on gate.Resource, o *ais.Object, names []string) error {
+	header := &r.ctx.Response.Header
+	for _, name := range [...]string{"etag", "last-modified"} {
+		if !slices.Contains(names, name) {
+			header.Del(http.CanonicalHeaderKey(name))
+		}
+	}
+	if !slices.Contains(names, "chunked") || o.PartCount == 0 || on.Bucket.Cached() || r.query.Get("archpath") != "" {
+		return nil
+	}
+	stored, err := r.caller.Open(gate.GetObject, on)
+	if err != nil {
+		return err
+	}
+	count, largest := stored.Object().PartCount, int64(0)
+	for n := 1; n <= count; n++ {
+		_, size, _ := stored.Part(n)
+		largest = max(largest, size)
+	}
+	header.Set("Ais-Chunks-Count", strconv.Itoa(count))
+	header.Set("Ais-Chunks-Max-Chunk-Size", strconv.FormatInt(largest, 10))
+	return stored.Close()
 }
 
 // describe sets the headers of a read. whole says that the reply is about all of the object's bytes.

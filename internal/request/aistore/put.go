@@ -125,17 +125,30 @@ func (c *checksum) verify() error {
 
 // readMetadata reads the user metadata: one NAME=VALUE in each header line.
 func (r *request) readMetadata() (pairs []ais.Pair, err error) {
-	size := 0
 	for _, line := range r.ctx.Request.Header.PeekAll(headerMetadata) {
 		name, value, ok := strings.Cut(string(line), "=")
-		name = strings.ToLower(name)
-		if !ok || !metadataName.MatchString(name) || !utf8.ValidString(value) || slices.ContainsFunc(pairs, func(p ais.Pair) bool { return p.Name == name }) {
-			return nil, ais.Errorf(ais.Invalid, "%s %.64q: want NAME=VALUE, with a unique name of letters, digits, and _.-", headerMetadata, line)
+		if !ok {
+			return nil, ais.Errorf(ais.Invalid, "%s %.64q: want NAME=VALUE", headerMetadata, line)
 		}
-		if size += len(name) + len(value); size > metadataBytesMax {
-			return nil, ais.Errorf(ais.Invalid, "%s: at most %d bytes in all", headerMetadata, metadataBytesMax)
-		}
-		pairs = append(pairs, ais.Pair{Name: name, Value: value})
+		pairs = append(pairs, ais.Pair{Name: strings.ToLower(name), Value: value})
 	}
-	return pairs, nil
+	return pairs, checkMetadata(pairs)
+}
+
+func checkMetadata(pairs []ais.Pair) error {
+	size := 0
+	for i, p := range pairs {
+		repeated := slices.ContainsFunc(pairs[:i], func(other ais.Pair) bool { return other.Name == p.Name })
+		if repeated || !metadataName.MatchString(p.Name) {
+			return ais.Errorf(ais.Invalid, "metadata %.64q: want a unique name of letters, digits, and _.-", p.Name)
+		}
+		if !utf8.ValidString(p.Value) || strings.ContainsAny(p.Value, "\r\n\x00") {
+			return ais.Errorf(ais.Invalid, "metadata %.64q: want a value of one line in UTF-8", p.Name)
+		}
+		size += len(p.Name) + len(p.Value)
+		if size > metadataBytesMax {
+			return ais.Errorf(ais.Invalid, "metadata: at most %d bytes in all", metadataBytesMax)
+		}
+	}
+	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/program/auditlog"
+	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/internal/request/gate"
 )
 
@@ -24,6 +25,11 @@ import (
 const (
 	messageBytesMax = 2 << 20  // also that of an anonymous batch
 	batchBytesMax   = 16 << 20 // room for 10,000 long keys
+)
+
+const (
+	globalNamespace = "@#"
+	trialParameter  = "x-ais-trial" // of the gateway
 )
 
 // request is one request of an AIStore client.
@@ -101,7 +107,8 @@ func (r *request) acceptParameters(names ...string) error {
 		case slices.ContainsFunc(r.query[name], func(other string) bool { return other != value }): // after a redirect, the Python SDK adds its parameters again
 			return ais.Errorf(ais.Invalid, "query parameter %.64q: more than one value", name)
 		case value == "", name == "provider", name == redirectedParameter, slices.Contains(names, name):
-		case name == "namespace" && value == "@#": // the global namespace
+		case r.identity.Kind == auth.Ticket && (name == auth.TicketParameter || name == trialParameter):
+		case name == "namespace" && value == globalNamespace:
 		case r.identity.Kind == auth.Presigned && strings.HasPrefix(name, "X-Amz-"):
 		default:
 			return unsupported("the query parameter %.64q", name)
@@ -148,6 +155,27 @@ func (r *request) bucket(provider, name string) (*ais.Bucket, error) {
 		return nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket has no backend, so its provider is ais")
 	}
 	return b, err
+}
+
+// splitPlace splits PROVIDER/NAMESPACE/BUCKET/KEY, the form in which a parameter names a bucket or an object.
+func splitPlace(text string) (provider, bucket, key string, err error) {
+	fields := strings.SplitN(text, "/", 4)
+	if len(fields) < 4 {
+		return "", "", "", ais.Errorf(ais.Invalid, "destination %.100q: want PROVIDER/@#/BUCKET/KEY", text)
+	}
+	if fields[1] != globalNamespace {
+		return "", "", "", unsupported("the namespace %.64q", fields[1])
+	}
+	return fields[0], fields[2], fields[3], nil
+}
+
+// flag reads a Boolean query parameter.
+func (r *request) flag(name string) (bool, error) {
+	value, err := typed.Bool(cmp.Or(r.query.Get(name), "false"))
+	if err != nil {
+		return false, ais.Errorf(ais.Invalid, "%s: %w", name, err)
+	}
+	return value, nil
 }
 
 // readMessage decodes the JSON body. It ignores unknown fields, of which AIStore's messages have many for tuning.

@@ -38,19 +38,22 @@ type Scratch struct {
 	files   int
 	bytes   int64               // reserved by the files
 	appends map[string]*pending // by id; without those that a request is using
+	uploads map[ais.WriteID]*smallParts
 }
 
 // NewScratch returns a Scratch that keeps its files in dir.
 func NewScratch(fsys disk.FS, dir string) *Scratch {
-	return &Scratch{fs: fsys, dir: dir, bytesMax: scratchBytesMax, appends: map[string]*pending{}}
+	return &Scratch{fs: fsys, dir: dir, bytesMax: scratchBytesMax, appends: map[string]*pending{}, uploads: map[ais.WriteID]*smallParts{}}
 }
 
-// Run drops abandoned appends, and all appends when ctx ends.
+// Run drops what abandoned appends and uploads have left, and all of that when ctx ends.
 func (s *Scratch) Run(ctx context.Context) error {
 	for flow.Sleep(ctx, time.Minute) == nil {
 		s.dropIdle(appendIdleMax)
+		s.dropIdleUploads(appendIdleMax)
 	}
 	s.dropIdle(0)
+	s.dropIdleUploads(0)
 	return nil
 }
 
@@ -145,8 +148,10 @@ func (f *scratchFile) keystream(offset int64) cipher.Stream {
 }
 
 // content reads the file from its start.
-func (f *scratchFile) content() io.Reader {
-	return cipher.StreamReader{S: f.keystream(0), R: io.NewSectionReader(f.file, 0, f.size)}
+func (f *scratchFile) content() io.Reader { return f.section(0, f.size) }
+
+func (f *scratchFile) section(offset, size int64) io.Reader {
+	return cipher.StreamReader{S: f.keystream(offset), R: io.NewSectionReader(f.file, offset, size)}
 }
 
 // Close frees the file's space.

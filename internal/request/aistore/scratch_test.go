@@ -18,7 +18,7 @@ func TestScratchKeepsWholePiecesWithinItsLimit(t *testing.T) {
 	t.Parallel()
 	s, on := NewScratch(disk.OS(), t.TempDir()), gate.Resource{Bucket: &ais.Bucket{ID: 1}, Key: "k"}
 	s.bytesMax = 2 * scratchStepBytes
-	p, _, err := s.take(on, "")
+	p, _, err := s.take(on, "", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +58,7 @@ func TestScratchKeepsWholePiecesWithinItsLimit(t *testing.T) {
 		t.Error("an append in use was dropped")
 	}
 	s.dropIdle(0)
-	if _, _, err := s.take(on, p.handle()); !ais.IsKind(err, ais.Invalid) || s.files != 0 || s.bytes != 0 {
+	if _, _, err := s.take(on, "", p.handle()); !ais.IsKind(err, ais.Invalid) || s.files != 0 || s.bytes != 0 {
 		t.Errorf("after the drop: got %v with %d files of %d bytes, want kind Invalid and none", err, s.files, s.bytes)
 	}
 }

@@ -80,11 +80,11 @@ type Reader struct {
 // Batch is a batch that has begun.
 type Batch struct {
 	ctx     context.Context
-	members member.Reader
 	options Options
 	entries []Entry
 	access  *permits
 	lanes   *lanes // nil without a Service
+	singles singles
 	out     tarWriter
 	results []Result
 	pending *content // the next entry, if Start has opened it
@@ -96,6 +96,7 @@ type content struct {
 	modified int64            // Unix milliseconds
 	data     []byte           // from a lane, valid until the next entry is opened
 	reader   ais.ObjectReader // or from a single read
+	sizeMin  int64            // with which that was opened
 }
 
 // Start authorizes all entries, and reads the first MiB of the stream. Most failures are thus reported here, before a
@@ -104,7 +105,8 @@ func (r Reader) Start(ctx context.Context, c *gate.Caller, entries []Entry, o Op
 	if len(entries) == 0 || len(entries) > EntriesMax {
 		return nil, ais.Errorf(ais.Invalid, "a batch must have 1 to %d entries, not %d", EntriesMax, len(entries))
 	}
-	b := &Batch{ctx: ctx, members: r.Members, options: o, entries: entries, access: newPermits(c, len(entries)), results: make([]Result, 0, len(entries))}
+	b := &Batch{ctx: ctx, options: o, entries: entries, access: newPermits(c, len(entries)), results: make([]Result, 0, len(entries))}
+	b.singles = singles{members: r.Members, entries: entries, access: b.access}
 	for i := range entries {
 		if err := b.access.add(&entries[i]); err != nil {
 			return nil, b.failure(i, err)
@@ -145,6 +147,7 @@ func (b *Batch) Close() (err error) {
 		err = b.pending.reader.Close()
 	}
 	b.pending = nil
+	b.singles.close()
 	b.out.release()
 	return err
 }
@@ -168,6 +171,7 @@ func (b *Batch) run() error {
 			}
 			return b.failure(i, err)
 		}
+		b.singles.done(i)
 		b.results = append(b.results, c.Result)
 	}
 	return nil
@@ -210,15 +214,16 @@ func (b *Batch) open(i int, c *content) error {
 	if b.lanes != nil {
 		b.lanes.service.single.Inc()
 	}
-	return b.openSingly(i, c)
+	var sizeMin int64
+	if it != nil && it.Status == statusLarge {
+		sizeMin = int64(b.lanes.replyBytes()) + 1
+	}
+	return b.openSingly(i, sizeMin, c)
 }
 
-func (b *Batch) openSingly(i int, c *content) error {
+func (b *Batch) openSingly(i int, sizeMin int64, c *content) error {
 	e := &b.entries[i]
-	r, err := b.access.gate.Caller.Open(gate.GetObject, b.access.resource(i, e.Key))
-	if err == nil {
-		r, err = b.members.Extract(b.ctx, r, e.Member)
-	}
+	r, err := b.singles.open(b.ctx, i, sizeMin)
 	if b.options.AllowMissing && missingStatus(err) != statusFailed {
 		*c = content{Result: Result{Missing: true}}
 		return nil
@@ -231,7 +236,7 @@ func (b *Batch) openSingly(i int, c *content) error {
 		_ = r.Close() // nothing was read
 		return err
 	}
-	*c = content{Result: Result{Size: size}, modified: r.Object().ModifiedUnix, reader: r}
+	*c = content{Result: Result{Size: size}, modified: r.Object().ModifiedUnix, reader: r, sizeMin: sizeMin}
 	return nil
 }
 
@@ -241,6 +246,9 @@ func (b *Batch) write(i int, c *content) error {
 	case err != nil || c.Size == 0:
 	case c.reader != nil:
 		err = c.reader.WriteRange(b.ctx, &b.out, b.entries[i].Offset, c.Size)
+		if b.mayResume(i, err) {
+			err = b.resume(i, c, err)
+		}
 	default:
 		_, err = b.out.Write(c.data)
 	}
@@ -251,6 +259,28 @@ func (b *Batch) write(i int, c *content) error {
 		return ais.Errorf(ais.Internal, "the store returned %d bytes too few", b.out.left)
 	}
 	return err
+}
+
+// mayResume reports whether a single read of a cached bucket has lost its node. Its reader continues only from a replica of
+// the same copy, but the backend can give the same content again.
+func (b *Batch) mayResume(i int, err error) bool {
+	lost := ais.IsKind(err, ais.Unavailable) && ais.NounOf(err) != ais.NounBackend
+	return lost && b.out.err == nil && b.access.permits[i].bucket.Cached()
+}
+
+// resume opens an entry again, and writes what is missing of it. It returns cause if the content is no longer the same.
+func (b *Batch) resume(i int, c *content, cause error) error {
+	was := *c.reader.Object()
+	b.singles.release(i)
+	r, err := b.singles.open(b.ctx, i, c.sizeMin)
+	if err != nil {
+		return cause
+	}
+	defer func() { _ = r.Close() }() // it was only read
+	if now := r.Object(); now.Attributes.ETag != was.Attributes.ETag || now.Size != was.Size || now.ModifiedUnix != was.ModifiedUnix {
+		return cause
+	}
+	return r.WriteRange(b.ctx, &b.out, b.entries[i].Offset+c.Size-b.out.left, b.out.left)
 }
 
 func (b *Batch) name(i int, missing bool) string {

@@ -3,6 +3,7 @@ package batch
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -46,6 +47,12 @@ type rig struct {
 	before         func(ctx context.Context, node ais.NodeID, key string) error
 	singles, bytes atomic.Int64
 	unclosed       atomic.Int64
+
+	shards map[string][]byte // by key, in place of computed content
+	opens  atomic.Int64      // including those of missing keys
+
+	// single, if set, replaces the reader of a single read.
+	single func(ais.ObjectReader) ais.ObjectReader
 }
 
 const everything = `{"Effect":"Allow","Action":"s3:*","Resource":"*"}`
@@ -57,7 +64,7 @@ func newRig(t *testing.T, old ...ais.NodeID) *rig {
 	r.allow(everything)
 	for _, n := range r.Nodes {
 		s := NewService(n.State, replica{r, n}, n.Network.ByID())
-		s.SetMembers(member.Reader{Tables: member.NewTables(1 << 20)})
+		s.SetMembers(member.Reader{Tables: member.NewTables(64 << 20)})
 		if r.services = append(r.services, s); !slices.Contains(old, n.Peer.Node) {
 			n.State.Handle(n.Mux, s.Route())
 		}
@@ -111,7 +118,11 @@ func contentOf(key string) []byte {
 }
 
 func (r *rig) open(key string) (ais.ObjectReader, error) {
-	o := &object{rig: r, data: contentOf(key)}
+	r.opens.Add(1)
+	o := &object{rig: r, data: r.shards[key]}
+	if o.data == nil {
+		o.data = contentOf(key)
+	}
 	if o.data == nil {
 		return nil, ais.NounErrorf(ais.NotFound, ais.NounObject, "no object")
 	}
@@ -146,7 +157,11 @@ func (r *rig) start(t *testing.T, entries []Entry, o Options) (*Batch, error) {
 	g := gate.New(gate.Config{Buckets: oneBucket{bucket: r.bucket}, Users: r, Judge: access.NewJudge(access.BucketOwnerEnforced),
 		Source: func(_ context.Context, _ *ais.Bucket, key string, _ *ais.VersionID) (ais.ObjectReader, error) {
 			r.singles.Add(1)
-			return r.open(key)
+			o, err := r.open(key)
+			if err == nil && r.single != nil {
+				o = r.single(o)
+			}
+			return o, err
 		}})
 	c := g.NewCaller()
 	c.Reset(t.Context(), auth.Identity{AccessKey: "key", User: r.user.Load()}, gate.Recorded{}, time.Now())
@@ -203,7 +218,10 @@ func (r *rig) want(t *testing.T, entries []Entry, during func(*Batch, int)) {
 	}
 	files := tar.NewReader(bytes.NewReader(stream))
 	for _, e := range entries {
-		name, want := e.Name(), contentOf(e.Key)
+		name, want := e.Name(), contentOf(cmp.Or(e.Member, e.Key))
+		if e.Member != "" && r.shards[e.Key] == nil {
+			want = nil
+		}
 		if want == nil {
 			name = MissingPrefix + name
 		} else if want = want[e.Offset:]; e.Length > 0 {

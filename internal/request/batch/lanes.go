@@ -87,10 +87,15 @@ func (ls *lanes) plan(first int) {
 	}
 	var ctx context.Context
 	ctx, ls.cancel = context.WithCancel(ls.ctx)
+	bytes := ls.replyBytes()
 	for _, l := range ls.all {
-		bytes := min(max(readAheadBytes/2/len(ls.all), replyBytesMin), replyBytesMax)
 		ls.running.Go(func() { ls.fetch(ctx, l, bytes) })
 	}
+}
+
+// replyBytes returns the most content of a reply under the current plan.
+func (ls *lanes) replyBytes() int {
+	return min(max(readAheadBytes/2/max(len(ls.all), 1), replyBytesMin), replyBytesMax)
 }
 
 // choose prefers this node, then the home, then any other replica.
@@ -110,19 +115,14 @@ func (ls *lanes) choose(m *cmap.Map, slot ais.Slot, replicas []ais.NodeID) (ais.
 
 // fetch runs a lane.
 func (ls *lanes) fetch(ctx context.Context, l *lane, bytes int) {
+	c := calls{lanes: ls, node: l.node, rest: l.entries, count: callEntriesMax, request: request{Bytes: bytes}}
+	defer c.close(ctx)
 	defer close(l.replies)
-	q := request{Bytes: bytes, Entries: make([]wanted, 0, min(len(l.entries), callEntriesMax))}
-	for rest, count := l.entries, callEntriesMax; len(rest) > 0; {
-		q.Entries = q.Entries[:0]
-		for _, i := range rest[:min(len(rest), count)] {
-			e, p := &ls.entries[i], &ls.permits[i]
-			q.Entries = append(q.Entries, wanted{uint64(p.bucket.ID), uint64(p.bucket.Revision), e.Key, e.Member, e.Offset, e.Length, p.undecided})
-		}
-		r, err := ls.call(ctx, l.node, q)
-		if err != nil || !r.answers(q) {
+	for len(c.rest) > 0 {
+		r, ok := c.next(ctx)
+		if !ok {
 			return
 		}
-		rest, count = rest[len(r.Items):], min(32+2*len(r.Items), callEntriesMax)
 		select {
 		case l.replies <- r:
 		case <-ctx.Done():
@@ -130,13 +130,6 @@ func (ls *lanes) fetch(ctx context.Context, l *lane, bytes int) {
 			return
 		}
 	}
-}
-
-func (ls *lanes) call(ctx context.Context, node ais.NodeID, q request) (pooledReply, error) {
-	if s := ls.service; node != s.state.Self() {
-		return readCall.Call(ctx, s.network, node, q)
-	}
-	return ls.service.serve(ctx, node, q)
 }
 
 // answers reports whether a reply is well-formed.

@@ -101,22 +101,276 @@ func (z *item) Msgsize() (s int) {
 }
 
 // MarshalMsg implements msgp.Marshaler
-func (z *reply) MarshalMsg(b []byte) (o []byte, err error) {
+func (z *planned) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 2
-	// string "items"
-	o = append(o, 0x82, 0xa5, 0x69, 0x74, 0x65, 0x6d, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Items)))
-	for za0001 := range z.Items {
-		o, err = z.Items[za0001].MarshalMsg(o)
-		if err != nil {
-			err = msgp.WrapError(err, "Items", za0001)
-			return
+	// map header, size 1
+	// string "w"
+	o = append(o, 0x81, 0xa1, 0x77)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Wants)))
+	for za0001 := range z.Wants {
+		// check for omitted fields
+		zb0002Len := uint32(3)
+		var zb0002Mask uint8 /* 3 bits */
+		_ = zb0002Mask
+		if z.Wants[za0001].Offset == 0 {
+			zb0002Len--
+			zb0002Mask |= 0x2
+		}
+		if z.Wants[za0001].Length == 0 {
+			zb0002Len--
+			zb0002Mask |= 0x4
+		}
+		// variable map header, size zb0002Len
+		o = append(o, 0x80|uint8(zb0002Len))
+
+		// skip if no fields are to be emitted
+		if zb0002Len != 0 {
+			// string "m"
+			o = append(o, 0xa1, 0x6d)
+			o = msgp.AppendString(o, z.Wants[za0001].Member)
+			if (zb0002Mask & 0x2) == 0 { // if not omitted
+				// string "o"
+				o = append(o, 0xa1, 0x6f)
+				o = msgp.AppendInt64(o, z.Wants[za0001].Offset)
+			}
+			if (zb0002Mask & 0x4) == 0 { // if not omitted
+				// string "l"
+				o = append(o, 0xa1, 0x6c)
+				o = msgp.AppendInt64(o, z.Wants[za0001].Length)
+			}
 		}
 	}
-	// string "data"
-	o = append(o, 0xa4, 0x64, 0x61, 0x74, 0x61)
-	o = msgp.AppendBytes(o, z.Data)
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *planned) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "w":
+			var zb0002 uint32
+			zb0002, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Wants")
+				return
+			}
+			if cap(z.Wants) >= int(zb0002) {
+				z.Wants = (z.Wants)[:zb0002]
+			} else {
+				z.Wants = make([]plannedWant, zb0002)
+			}
+			for za0001 := range z.Wants {
+				var zb0003 uint32
+				zb0003, bts, err = msgp.ReadMapHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Wants", za0001)
+					return
+				}
+				for zb0003 > 0 {
+					zb0003--
+					field, bts, err = msgp.ReadMapKeyZC(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Wants", za0001)
+						return
+					}
+					switch msgp.UnsafeString(field) {
+					case "m":
+						z.Wants[za0001].Member, bts, err = msgp.ReadStringBytes(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Wants", za0001, "Member")
+							return
+						}
+					case "o":
+						z.Wants[za0001].Offset, bts, err = msgp.ReadInt64Bytes(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Wants", za0001, "Offset")
+							return
+						}
+					case "l":
+						z.Wants[za0001].Length, bts, err = msgp.ReadInt64Bytes(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Wants", za0001, "Length")
+							return
+						}
+					default:
+						bts, err = msgp.Skip(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Wants", za0001)
+							return
+						}
+					}
+				}
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *planned) Msgsize() (s int) {
+	s = 1 + 2 + msgp.ArrayHeaderSize
+	for za0001 := range z.Wants {
+		s += 1 + 2 + msgp.StringPrefixSize + len(z.Wants[za0001].Member) + 2 + msgp.Int64Size + 2 + msgp.Int64Size
+	}
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z plannedWant) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// check for omitted fields
+	zb0001Len := uint32(3)
+	var zb0001Mask uint8 /* 3 bits */
+	_ = zb0001Mask
+	if z.Offset == 0 {
+		zb0001Len--
+		zb0001Mask |= 0x2
+	}
+	if z.Length == 0 {
+		zb0001Len--
+		zb0001Mask |= 0x4
+	}
+	// variable map header, size zb0001Len
+	o = append(o, 0x80|uint8(zb0001Len))
+
+	// skip if no fields are to be emitted
+	if zb0001Len != 0 {
+		// string "m"
+		o = append(o, 0xa1, 0x6d)
+		o = msgp.AppendString(o, z.Member)
+		if (zb0001Mask & 0x2) == 0 { // if not omitted
+			// string "o"
+			o = append(o, 0xa1, 0x6f)
+			o = msgp.AppendInt64(o, z.Offset)
+		}
+		if (zb0001Mask & 0x4) == 0 { // if not omitted
+			// string "l"
+			o = append(o, 0xa1, 0x6c)
+			o = msgp.AppendInt64(o, z.Length)
+		}
+	}
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *plannedWant) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "m":
+			z.Member, bts, err = msgp.ReadStringBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Member")
+				return
+			}
+		case "o":
+			z.Offset, bts, err = msgp.ReadInt64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Offset")
+				return
+			}
+		case "l":
+			z.Length, bts, err = msgp.ReadInt64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Length")
+				return
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z plannedWant) Msgsize() (s int) {
+	s = 1 + 2 + msgp.StringPrefixSize + len(z.Member) + 2 + msgp.Int64Size + 2 + msgp.Int64Size
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z *reply) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// check for omitted fields
+	zb0001Len := uint32(4)
+	var zb0001Mask uint8 /* 4 bits */
+	_ = zb0001Mask
+	if z.Holds == false {
+		zb0001Len--
+		zb0001Mask |= 0x4
+	}
+	if z.Lost == false {
+		zb0001Len--
+		zb0001Mask |= 0x8
+	}
+	// variable map header, size zb0001Len
+	o = append(o, 0x80|uint8(zb0001Len))
+
+	// skip if no fields are to be emitted
+	if zb0001Len != 0 {
+		// string "items"
+		o = append(o, 0xa5, 0x69, 0x74, 0x65, 0x6d, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Items)))
+		for za0001 := range z.Items {
+			o, err = z.Items[za0001].MarshalMsg(o)
+			if err != nil {
+				err = msgp.WrapError(err, "Items", za0001)
+				return
+			}
+		}
+		// string "data"
+		o = append(o, 0xa4, 0x64, 0x61, 0x74, 0x61)
+		o = msgp.AppendBytes(o, z.Data)
+		if (zb0001Mask & 0x4) == 0 { // if not omitted
+			// string "holds"
+			o = append(o, 0xa5, 0x68, 0x6f, 0x6c, 0x64, 0x73)
+			o = msgp.AppendBool(o, z.Holds)
+		}
+		if (zb0001Mask & 0x8) == 0 { // if not omitted
+			// string "lost"
+			o = append(o, 0xa4, 0x6c, 0x6f, 0x73, 0x74)
+			o = msgp.AppendBool(o, z.Lost)
+		}
+	}
 	return
 }
 
@@ -163,6 +417,18 @@ func (z *reply) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Data")
 				return
 			}
+		case "holds":
+			z.Holds, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Holds")
+				return
+			}
+		case "lost":
+			z.Lost, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Lost")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -181,27 +447,93 @@ func (z *reply) Msgsize() (s int) {
 	for za0001 := range z.Items {
 		s += z.Items[za0001].Msgsize()
 	}
-	s += 5 + msgp.BytesPrefixSize + len(z.Data)
+	s += 5 + msgp.BytesPrefixSize + len(z.Data) + 6 + msgp.BoolSize + 5 + msgp.BoolSize
 	return
 }
 
 // MarshalMsg implements msgp.Marshaler
 func (z *request) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 2
-	// string "entries"
-	o = append(o, 0x82, 0xa7, 0x65, 0x6e, 0x74, 0x72, 0x69, 0x65, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Entries)))
-	for za0001 := range z.Entries {
-		o, err = z.Entries[za0001].MarshalMsg(o)
-		if err != nil {
-			err = msgp.WrapError(err, "Entries", za0001)
-			return
+	// check for omitted fields
+	zb0001Len := uint32(4)
+	var zb0001Mask uint8 /* 4 bits */
+	_ = zb0001Mask
+	if z.Session == 0 {
+		zb0001Len--
+		zb0001Mask |= 0x4
+	}
+	if z.Plan == nil {
+		zb0001Len--
+		zb0001Mask |= 0x8
+	}
+	// variable map header, size zb0001Len
+	o = append(o, 0x80|uint8(zb0001Len))
+
+	// skip if no fields are to be emitted
+	if zb0001Len != 0 {
+		// string "entries"
+		o = append(o, 0xa7, 0x65, 0x6e, 0x74, 0x72, 0x69, 0x65, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Entries)))
+		for za0001 := range z.Entries {
+			o, err = z.Entries[za0001].MarshalMsg(o)
+			if err != nil {
+				err = msgp.WrapError(err, "Entries", za0001)
+				return
+			}
+		}
+		// string "bytes"
+		o = append(o, 0xa5, 0x62, 0x79, 0x74, 0x65, 0x73)
+		o = msgp.AppendInt(o, z.Bytes)
+		if (zb0001Mask & 0x4) == 0 { // if not omitted
+			// string "session"
+			o = append(o, 0xa7, 0x73, 0x65, 0x73, 0x73, 0x69, 0x6f, 0x6e)
+			o = msgp.AppendUint64(o, z.Session)
+		}
+		if (zb0001Mask & 0x8) == 0 { // if not omitted
+			// string "plan"
+			o = append(o, 0xa4, 0x70, 0x6c, 0x61, 0x6e)
+			o = msgp.AppendArrayHeader(o, uint32(len(z.Plan)))
+			for za0002 := range z.Plan {
+				// map header, size 1
+				// string "w"
+				o = append(o, 0x81, 0xa1, 0x77)
+				o = msgp.AppendArrayHeader(o, uint32(len(z.Plan[za0002].Wants)))
+				for za0003 := range z.Plan[za0002].Wants {
+					// check for omitted fields
+					zb0003Len := uint32(3)
+					var zb0003Mask uint8 /* 3 bits */
+					_ = zb0003Mask
+					if z.Plan[za0002].Wants[za0003].Offset == 0 {
+						zb0003Len--
+						zb0003Mask |= 0x2
+					}
+					if z.Plan[za0002].Wants[za0003].Length == 0 {
+						zb0003Len--
+						zb0003Mask |= 0x4
+					}
+					// variable map header, size zb0003Len
+					o = append(o, 0x80|uint8(zb0003Len))
+
+					// skip if no fields are to be emitted
+					if zb0003Len != 0 {
+						// string "m"
+						o = append(o, 0xa1, 0x6d)
+						o = msgp.AppendString(o, z.Plan[za0002].Wants[za0003].Member)
+						if (zb0003Mask & 0x2) == 0 { // if not omitted
+							// string "o"
+							o = append(o, 0xa1, 0x6f)
+							o = msgp.AppendInt64(o, z.Plan[za0002].Wants[za0003].Offset)
+						}
+						if (zb0003Mask & 0x4) == 0 { // if not omitted
+							// string "l"
+							o = append(o, 0xa1, 0x6c)
+							o = msgp.AppendInt64(o, z.Plan[za0002].Wants[za0003].Length)
+						}
+					}
+				}
+			}
 		}
 	}
-	// string "bytes"
-	o = append(o, 0xa5, 0x62, 0x79, 0x74, 0x65, 0x73)
-	o = msgp.AppendInt(o, z.Bytes)
 	return
 }
 
@@ -248,6 +580,102 @@ func (z *request) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Bytes")
 				return
 			}
+		case "session":
+			z.Session, bts, err = msgp.ReadUint64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Session")
+				return
+			}
+		case "plan":
+			var zb0003 uint32
+			zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Plan")
+				return
+			}
+			if cap(z.Plan) >= int(zb0003) {
+				z.Plan = (z.Plan)[:zb0003]
+			} else {
+				z.Plan = make([]planned, zb0003)
+			}
+			for za0002 := range z.Plan {
+				var zb0004 uint32
+				zb0004, bts, err = msgp.ReadMapHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Plan", za0002)
+					return
+				}
+				for zb0004 > 0 {
+					zb0004--
+					field, bts, err = msgp.ReadMapKeyZC(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Plan", za0002)
+						return
+					}
+					switch msgp.UnsafeString(field) {
+					case "w":
+						var zb0005 uint32
+						zb0005, bts, err = msgp.ReadArrayHeaderBytes(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Plan", za0002, "Wants")
+							return
+						}
+						if cap(z.Plan[za0002].Wants) >= int(zb0005) {
+							z.Plan[za0002].Wants = (z.Plan[za0002].Wants)[:zb0005]
+						} else {
+							z.Plan[za0002].Wants = make([]plannedWant, zb0005)
+						}
+						for za0003 := range z.Plan[za0002].Wants {
+							var zb0006 uint32
+							zb0006, bts, err = msgp.ReadMapHeaderBytes(bts)
+							if err != nil {
+								err = msgp.WrapError(err, "Plan", za0002, "Wants", za0003)
+								return
+							}
+							for zb0006 > 0 {
+								zb0006--
+								field, bts, err = msgp.ReadMapKeyZC(bts)
+								if err != nil {
+									err = msgp.WrapError(err, "Plan", za0002, "Wants", za0003)
+									return
+								}
+								switch msgp.UnsafeString(field) {
+								case "m":
+									z.Plan[za0002].Wants[za0003].Member, bts, err = msgp.ReadStringBytes(bts)
+									if err != nil {
+										err = msgp.WrapError(err, "Plan", za0002, "Wants", za0003, "Member")
+										return
+									}
+								case "o":
+									z.Plan[za0002].Wants[za0003].Offset, bts, err = msgp.ReadInt64Bytes(bts)
+									if err != nil {
+										err = msgp.WrapError(err, "Plan", za0002, "Wants", za0003, "Offset")
+										return
+									}
+								case "l":
+									z.Plan[za0002].Wants[za0003].Length, bts, err = msgp.ReadInt64Bytes(bts)
+									if err != nil {
+										err = msgp.WrapError(err, "Plan", za0002, "Wants", za0003, "Length")
+										return
+									}
+								default:
+									bts, err = msgp.Skip(bts)
+									if err != nil {
+										err = msgp.WrapError(err, "Plan", za0002, "Wants", za0003)
+										return
+									}
+								}
+							}
+						}
+					default:
+						bts, err = msgp.Skip(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Plan", za0002)
+							return
+						}
+					}
+				}
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -266,7 +694,13 @@ func (z *request) Msgsize() (s int) {
 	for za0001 := range z.Entries {
 		s += z.Entries[za0001].Msgsize()
 	}
-	s += 6 + msgp.IntSize
+	s += 6 + msgp.IntSize + 8 + msgp.Uint64Size + 5 + msgp.ArrayHeaderSize
+	for za0002 := range z.Plan {
+		s += 1 + 2 + msgp.ArrayHeaderSize
+		for za0003 := range z.Plan[za0002].Wants {
+			s += 1 + 2 + msgp.StringPrefixSize + len(z.Plan[za0002].Wants[za0003].Member) + 2 + msgp.Int64Size + 2 + msgp.Int64Size
+		}
+	}
 	return
 }
 
@@ -274,8 +708,8 @@ func (z *request) Msgsize() (s int) {
 func (z *wanted) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// check for omitted fields
-	zb0001Len := uint32(7)
-	var zb0001Mask uint8 /* 7 bits */
+	zb0001Len := uint32(9)
+	var zb0001Mask uint16 /* 9 bits */
 	_ = zb0001Mask
 	if z.Member == "" {
 		zb0001Len--
@@ -292,6 +726,14 @@ func (z *wanted) MarshalMsg(b []byte) (o []byte, err error) {
 	if z.Describe == false {
 		zb0001Len--
 		zb0001Mask |= 0x40
+	}
+	if z.Shard == 0 {
+		zb0001Len--
+		zb0001Mask |= 0x80
+	}
+	if z.Want == 0 {
+		zb0001Len--
+		zb0001Mask |= 0x100
 	}
 	// variable map header, size zb0001Len
 	o = append(o, 0x80|uint8(zb0001Len))
@@ -326,6 +768,16 @@ func (z *wanted) MarshalMsg(b []byte) (o []byte, err error) {
 			// string "d"
 			o = append(o, 0xa1, 0x64)
 			o = msgp.AppendBool(o, z.Describe)
+		}
+		if (zb0001Mask & 0x80) == 0 { // if not omitted
+			// string "s"
+			o = append(o, 0xa1, 0x73)
+			o = msgp.AppendInt(o, z.Shard)
+		}
+		if (zb0001Mask & 0x100) == 0 { // if not omitted
+			// string "w"
+			o = append(o, 0xa1, 0x77)
+			o = msgp.AppendInt(o, z.Want)
 		}
 	}
 	return
@@ -391,6 +843,18 @@ func (z *wanted) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Describe")
 				return
 			}
+		case "s":
+			z.Shard, bts, err = msgp.ReadIntBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Shard")
+				return
+			}
+		case "w":
+			z.Want, bts, err = msgp.ReadIntBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Want")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -405,6 +869,6 @@ func (z *wanted) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *wanted) Msgsize() (s int) {
-	s = 1 + 2 + msgp.Uint64Size + 2 + msgp.Uint64Size + 2 + msgp.StringPrefixSize + len(z.Key) + 2 + msgp.StringPrefixSize + len(z.Member) + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.BoolSize
+	s = 1 + 2 + msgp.Uint64Size + 2 + msgp.Uint64Size + 2 + msgp.StringPrefixSize + len(z.Key) + 2 + msgp.StringPrefixSize + len(z.Member) + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.BoolSize + 2 + msgp.IntSize + 2 + msgp.IntSize
 	return
 }

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"context"
 	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -79,6 +80,8 @@ type Service struct {
 	network rpc.Caller
 	members atomic.Pointer[member.Reader]
 
+	sessions sessions
+
 	entries         *prometheus.CounterVec
 	grouped, single prometheus.Counter
 }
@@ -95,6 +98,13 @@ func (s *Service) Metrics() prometheus.Collector { return s.entries }
 
 // SetMembers says how to decrypt objects and extract members. Until it is called, the service refuses other nodes.
 func (s *Service) SetMembers(r member.Reader) { s.members.Store(&r) }
+
+// Run closes the shards that lanes hold on this node when ctx ends.
+func (s *Service) Run(ctx context.Context) error {
+	<-ctx.Done()
+	s.sessions.stop()
+	return nil
+}
 
 // Route returns the call that a target serves.
 func (s *Service) Route() rpc.Route { return readCall.Handle(s.serve) }

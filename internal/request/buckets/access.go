@@ -34,3 +34,11 @@ func (s State) Propose(ctx context.Context, c control.Command) (ais.ControlIndex
 	}
 	return at, result, err
 }
+
+// CatchUp waits until this node has applied what the primary had applied when it was called.
+func (s State) CatchUp() error {
+	if s.buckets.isPrimary() {
+		return nil
+	}
+	return s.buckets.catchUp()
+}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/jobs/remote"
@@ -23,9 +24,14 @@ type Config struct {
 	Network   rpc.Caller
 	Remote    func(ctx context.Context, name string) (*remote.Client, error)
 	Envelopes gate.Envelopes
+	// ListCopies lists what all targets store.
+	ListCopies func(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error)
 	// WindowBytes is the memory that all fills share for readers that are behind their download.
 	WindowBytes int64
 	Log         *slog.Logger
+	// FS and Dir are the node's directory.
+	FS  disk.FS
+	Dir string
 }
 
 // Cache is one node's part in all cached buckets. It is safe for concurrent use.
@@ -34,8 +40,6 @@ type Cache struct {
 	home     atomic.Pointer[home] // nil until Wrap, and on a node that is no target
 	counters sync.Map             // ais.BucketID to *counters
 	spare    atomic.Int64         // what is left of Config.WindowBytes
-
-	comparisons passes
 
 	life context.Context // of fills, which outlast the request that began them
 	stop context.CancelFunc
@@ -47,7 +51,7 @@ type Cache struct {
 
 // New returns a cache that works until Run returns.
 func New(ctx context.Context, config Config) *Cache {
-	c := &Cache{config: config, comparisons: passes{wanted: map[ais.BucketID]bool{}}}
+	c := &Cache{config: config}
 	c.life, c.stop = context.WithCancel(context.WithoutCancel(ctx))
 	c.spare.Store(config.WindowBytes)
 	return c
@@ -63,7 +67,7 @@ func (c *Cache) Run(ctx context.Context) error {
 	return nil
 }
 
-// start runs a fill or a comparison, unless the node is stopping.
+// start runs a goroutine for which Run waits, unless the node is stopping.
 func (c *Cache) start(run func()) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -78,16 +82,15 @@ func (c *Cache) start(run func()) bool {
 type home struct {
 	local.Target
 	unlimited local.Target
-	records   records
 	cache     *Cache
 	keys      keys
-	buffers   chan struct{} // one for each upload of unknown size that holds a part in memory
 }
 
 // Wrap returns the target as requests are to see it. limited is the same target under quotas, which count the copies.
 func (c *Cache) Wrap(limited, unlimited local.Target) local.Target {
-	h := &home{Target: copiesOnly{limited}, unlimited: unlimited, records: records{unlimited}, cache: c, buffers: make(chan struct{}, buffersMax)}
+	h := &home{Target: copiesOnly{limited}, unlimited: unlimited, cache: c}
 	c.home.Store(h)
+	c.start(func() { h.sweepPlaceholders(c.life) })
 	return h
 }
 

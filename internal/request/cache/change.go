@@ -1,6 +1,7 @@
 package cache
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"time"
@@ -10,14 +11,6 @@ import (
 	"github.com/ais/ais/notify"
 )
 
-// effect is what a write does to the content of an object.
-type effect bool
-
-const (
-	destroys effect = true
-	keeps    effect = false
-)
-
 // write is a change of one key on the remote. It has the key, and the copy is gone.
 type write struct {
 	*backend
@@ -25,13 +18,11 @@ type write struct {
 	key        string
 	unlock     func()
 	conditions http.Header // by which the remote repeats the check
-	conflict   *ais.Object // its placeholder, which only a delete removes: a new object may include the hidden content
 	stamp      ais.Stamp   // orders the event of the change
-	written    string      // the ETag of the new object, once the remote has it
 }
 
-// beginWrite takes a key, checks a condition and the key's record against the remote, and drops the copy.
-func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.Condition, e effect) (_ *write, err error) {
+// beginWrite takes a key, checks a condition against the remote, and drops the copy.
+func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.Condition) (_ *write, err error) {
 	if err := ais.CheckName(key); err != nil {
 		return nil, err
 	}
@@ -43,7 +34,7 @@ func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.
 		return nil, err
 	}
 	if w.backend, err = h.cache.connect(ctx, b, key); err == nil {
-		err = w.prepare(ctx, k, e)
+		err = w.prepare(ctx, k)
 	}
 	if err != nil {
 		w.unlock()
@@ -51,48 +42,27 @@ func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.
 	return w, err
 }
 
-func (w *write) prepare(ctx context.Context, k ais.Condition, e effect) error {
+func (w *write) prepare(ctx context.Context, k ais.Condition) error {
 	h, b := w.home, w.bucket
-	record, unknown := h.records.lookup(ctx, b, w.key)
-	if repeat := (ais.Condition{IfNotAfter: k.IfNotAfter}); !repeat.IsZero() { // only local objects have stamps
-		if k.IfNotAfter = (ais.Stamp{}); unknown != nil {
-			return unknown
-		} else if err := repeat.Check(record); err != nil && !isPlaceholder(record) {
+	held, unknown := h.Target.Stat(ctx, b, w.key, nil)
+	if missing(unknown) {
+		unknown = nil
+	}
+	repeat := ais.Condition{IfNotAfter: k.IfNotAfter} // only local objects have stamps
+	k.IfNotAfter = ais.Stamp{}
+	if !repeat.IsZero() {
+		if err := cmp.Or(unknown, repeat.Check(held)); err != nil {
 			return err
 		}
 	}
-	blind := e == destroys && (len(k.IfMatch) == 0 || k.IfMatchAny)
-	if record != nil || unknown != nil || !k.IsZero() { // before the drop: the copy must outlast a write while the remote is down
-		now, etag, err := w.current(ctx, w.key)
-		if err != nil {
+	switch {
+	case !k.IsZero():
+		if err := w.check(ctx, &k); err != nil {
 			return err
 		}
-		if err = w.check(&k, now, etag); err == nil && blind && conflicts(record, now) {
-			err = conflictError(b)
-		}
-		if err != nil {
-			_ = h.refresh(ctx, b, w.key, answerMax) // or the client would read the outdated copy again, and fail again
+	case held != nil: // the copy must outlast a write while the remote is down
+		if _, _, err := w.current(ctx, w.key); err != nil && !refused(err) {
 			return err
-		}
-		if unknown != nil && now != nil {
-			return unknown // the delete below would end that record
-		}
-	}
-	if record != nil {
-		err := h.records.change(ctx, b, w.key, func(record *ais.Object) (err error) {
-			if w.conflict, err = h.records.drop(ctx, w.backend, record, ""); w.conflict == record { // each write needs its own stamp
-				w.conflict, err = h.records.replace(ctx, b, record, content{})
-			}
-			return err
-		})
-		switch {
-		case err != nil:
-			return err
-		case w.conflict != nil && blind:
-			return conflictError(b)
-		case w.conflict != nil:
-			w.stamp = w.conflict.Modified
-			return nil
 		}
 	}
 	dropped, err := h.Target.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: w.key, Ordered: b.Properties[notify.Property] != ""})
@@ -101,14 +71,22 @@ func (w *write) prepare(ctx context.Context, k ais.Condition, e effect) error {
 }
 
 // check evaluates a condition, because some stores ignore them.
-func (w *write) check(k *ais.Condition, now *ais.Object, etag string) error {
+func (w *write) check(ctx context.Context, k *ais.Condition) error {
+	now, etag, err := w.current(ctx, w.key)
+	if err != nil {
+		return err
+	}
 	switch {
 	case now == nil && k.IfNoneMatchAny:
 		w.conditions.Set("If-None-Match", "*")
 	case now != nil && len(k.IfMatch) > 0:
 		w.conditions.Set("If-Match", `"`+etag+`"`)
 	}
-	return k.Check(now)
+	err = k.Check(now)
+	if err != nil {
+		_ = w.home.refresh(ctx, w.bucket, w.key, answerMax) // or the client would read the outdated copy again, and fail again
+	}
+	return err
 }
 
 // end frees the key, and returns the outcome of the write. If the key has got another home meanwhile, that may have fetched
@@ -125,33 +103,10 @@ func (w *write) end(ctx context.Context, err error) error {
 	case w.unchanged() == nil:
 		return nil
 	}
-	q := newOrder(actionRefresh, w.bucket, w.key)
-	if w.conflict == nil {
-		q.Written = w.written
-	}
-	if _, err := w.cache.ask(ctx, w.bucket, q); err != nil {
+	if err := w.cache.Refresh(ctx, w.bucket, w.key); err != nil {
 		return ais.Errorf(ais.Unavailable, "write outcome unknown: %w", err)
 	}
 	return nil
-}
-
-// adoptWrite keeps the write of a former home from counting as a conflict.
-func (h *home) adoptWrite(ctx context.Context, b *ais.Bucket, key, etag string) error {
-	unlock, err := h.keys.lock(ctx, keyID{b.ID, key})
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	at, err := h.cache.connect(ctx, b, key)
-	if err != nil {
-		return err
-	}
-	return h.records.change(ctx, b, key, func(record *ais.Object) (err error) {
-		if _, marked := markOf(record); marked {
-			_, err = h.records.drop(ctx, at, record, etag)
-		}
-		return err
-	})
 }
 
 // unstored describes what a write has made if there is no copy of it.

@@ -16,8 +16,8 @@ const encryptionHeader = "X-Amz-Server-Side-Encryption"
 func usesKMS(h http.Header) bool { return strings.HasPrefix(h.Get(encryptionHeader), "aws:kms") }
 
 // store writes a copy, without an event. The caller has the key. describe is called once the body has been read. The copy is
-// encrypted if the bucket says so, or if encrypt is set. conflict goes into its mark.
-func (h *home) store(ctx context.Context, at *backend, key string, size int64, body io.Reader, encrypt, conflict bool, describe func() (*ais.Object, error)) (*ais.Object, error) {
+// encrypted if the bucket says so, or if encrypt is set.
+func (h *home) store(ctx context.Context, at *backend, key string, size int64, body io.Reader, encrypt bool, describe func() (*ais.Object, error)) (*ais.Object, error) {
 	c, b := h.cache, at.bucket
 	switch limit := b.CopyLimit(); {
 	case limit > 0 && size > limit:
@@ -39,10 +39,6 @@ func (h *home) store(ctx context.Context, at *backend, key string, size int64, b
 		encrypted.Name(ais.WriteID{})
 		body = encrypted
 	}
-	m := at.mark
-	if m.conflict = conflict; !trustsCopies(b) {
-		m.source = 0
-	}
 	put := &ais.PutRequest{Bucket: b, Name: key, Size: size, Body: body}
 	put.Seal = func() (a ais.Attributes, err error) {
 		o, err := describe()
@@ -50,7 +46,7 @@ func (h *home) store(ctx context.Context, at *backend, key string, size int64, b
 			return a, err
 		}
 		a, put.ModifiedUnix = o.Attributes, o.ModifiedUnix
-		a.Encryption, a.Imported = envelope, m.encode()
+		a.Encryption, a.Imported = envelope, at.mark.encode()
 		return a, at.unchanged()
 	}
 	return h.Target.Put(ctx, put)
@@ -66,20 +62,29 @@ func (at *backend) unchanged() error {
 }
 
 // copyOf returns nil if a key has no copy.
-func (c *Cache) copyOf(ctx context.Context, b *ais.Bucket, key string) (*ais.Object, mark, error) {
+func (c *Cache) copyOf(ctx context.Context, b *ais.Bucket, key string) (*ais.Object, error) {
 	h, err := c.own()
 	if err != nil {
-		return nil, mark{}, err
+		return nil, err
 	}
 	o, err := h.Target.Stat(ctx, b, key, nil)
 	if err != nil {
 		if ais.IsKind(err, ais.NotFound) {
 			err = nil
 		}
-		return nil, mark{}, err
+		return nil, err
 	}
-	if m, ok := markOf(o); ok {
-		return o, m, nil
+	if _, ok := markOf(o); ok {
+		return o, nil
 	}
-	return nil, mark{}, nil
+	return nil, nil
 }
+
+// drop deletes the copy of a key on all replicas, and sends no event. The copy must not be newer than a stamp, unless that is zero.
+func (h *home) drop(ctx context.Context, b *ais.Bucket, key string, notAfter ais.Stamp) error {
+	_, err := h.unlimited.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: key, CopyOnly: true, Condition: ais.Condition{IfNotAfter: notAfter}})
+	return err
+}
+
+// overtaken reports whether drop has found a newer copy.
+func overtaken(err error) bool { return ais.IsKind(err, ais.Precondition) && ais.NounOf(err) == "" }

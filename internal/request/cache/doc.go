@@ -8,9 +8,9 @@
 // objects. Any replica serves a fresh copy. For everything else a replica answers StaleMap, and the request goes to the home.
 //
 // The home runs the fills and writes of a key one at a time (keys.go). A fill has two goroutines, one that downloads into a
-// window and one that stores from it. Cache.Run ends both, and those of CompareLater.
-// No lock is held during I/O, except that of a key and a sharedCheck.
+// window and one that stores from it. Cache.Run ends both, and the one that drops old placeholders.
+// No lock is held during I/O, except that of a key.
 //
-// A write drops the copy before it changes the remote, so a crash leaves only a miss. It is refused if it would destroy content
-// that a copy may have hidden from the client (conflict.go). docs/internals/cache.md has the design.
+// A write drops the copy before it changes the remote, so a crash leaves only a miss.
+// docs/internals/cache.md has the design.
 package cache

@@ -4,46 +4,52 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/jobs/readcount"
 )
 
-// This node must be the home of the keys that the methods in this file get. Times are Unix nanoseconds.
+// Reads returns this node's count of the reads of a bucket.
+func (c *Cache) Reads(b *ais.Bucket) *readcount.Table { return &c.countersOf(b).reads }
 
-// Filled returns when the copy of a key was fetched or written, or 0 if none can be served.
-func (c *Cache) Filled(ctx context.Context, b *ais.Bucket, key string) (int64, error) {
-	_, m, err := c.copyOf(ctx, b, key)
+// Evictable reports whether a key of this home has a copy that can be served.
+func (c *Cache) Evictable(ctx context.Context, b *ais.Bucket, key string) (bool, error) {
+	o, err := c.copyOf(ctx, b, key)
 	if h := c.home.Load(); h != nil && h.bypasses(err) {
-		return 0, nil
+		return false, nil
 	}
-	return m.filled, err
+	return o != nil, err
 }
 
-// Evict deletes the copy of a key if it was filled at or before a time, and reports whether it did. It leaves a placeholder for
-// Compare. With forget it leaves nothing, and so ends a conflict.
-func (c *Cache) Evict(ctx context.Context, b *ais.Bucket, key string, until int64, forget bool) (evicted bool, err error) {
+// Evict deletes the copy of a key of this home, and reports whether there was one. It also deletes a corrupt copy or a placeholder.
+func (c *Cache) Evict(ctx context.Context, b *ais.Bucket, key string) (evicted bool, err error) {
 	h, err := c.own()
 	if err != nil {
 		return false, err
 	}
-	if forget { // a running fill would pass the conflict on
-		unlock, err := h.keys.lock(ctx, keyID{b.ID, key})
-		if err != nil {
-			return false, err
+	for range triesMax {
+		evicted, err = h.evict(ctx, b, key)
+		if !overtaken(err) {
+			return evicted, err
 		}
-		defer unlock()
 	}
-	err = h.records.change(ctx, b, key, func(record *ais.Object) (err error) {
-		switch m, marked := markOf(record); {
-		case !marked || m.filled > until:
-			return nil
-		case forget:
-			err = h.records.remove(ctx, b, record)
-		default:
-			_, err = h.records.retire(ctx, b, record)
-		}
-		if evicted = err == nil && !isPlaceholder(record); evicted {
-			c.countersOf(b).evictedBytes.Add(record.Size)
-		}
-		return err
-	})
-	return evicted, err
+	return false, ais.Errorf(ais.Unavailable, "the key keeps changing")
+}
+
+func (h *home) evict(ctx context.Context, b *ais.Bucket, key string) (evicted bool, err error) {
+	o, err := h.unlimited.Stat(ctx, b, key, nil)
+	switch {
+	case ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket:
+		return false, nil
+	case ais.IsKind(err, ais.Corrupt):
+		return false, h.drop(ctx, b, key, ais.Stamp{})
+	case err != nil:
+		return false, err
+	}
+	if _, marked := markOf(o); !marked {
+		return false, nil
+	}
+	if err := h.drop(ctx, b, key, o.Modified); err != nil || isPlaceholder(o) {
+		return false, err
+	}
+	h.cache.countersOf(b).evictedBytes.Add(o.Size)
+	return true, nil
 }

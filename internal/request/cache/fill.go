@@ -1,18 +1,14 @@
 package cache
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"crypto/md5"
 	"errors"
-	"hash"
 	"io"
 	"net/http"
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/checksum"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/flow"
 )
@@ -31,7 +27,6 @@ type fill struct {
 	window  window
 	cancel  context.CancelFunc // ends the download
 	abandon context.CancelFunc // ends only the storing
-	checks  *sharedCheck       // of the readers that join it
 
 	opened  chan struct{} // the next three fields are set
 	object  *ais.Object
@@ -52,7 +47,7 @@ func (h *home) join(ctx context.Context, b *ais.Bucket, key string, replace bool
 	if err != nil {
 		return nil, err
 	}
-	f := &fill{home: h, at: at, key: key, checks: newSharedCheck(), opened: make(chan struct{}), settled: make(chan struct{})}
+	f := &fill{home: h, at: at, key: key, opened: make(chan struct{}), settled: make(chan struct{})}
 	f.window.spare, f.window.readers, f.window.storing = &h.cache.spare, 1, true
 	downloading, cancel := context.WithCancel(h.cache.life)
 	storing, abandon := context.WithCancel(downloading)
@@ -72,7 +67,7 @@ func (h *home) join(ctx context.Context, b *ais.Bucket, key string, replace bool
 	if !flow.Wait(ctx, f.opened) {
 		err = canceled(ctx)
 	} else if err = f.openErr; err == nil && running != nil {
-		err = f.checks.run(ctx, func() error { return f.confirm(ctx) })
+		err = f.confirm(ctx, b)
 	}
 	if err != nil {
 		f.leave()
@@ -81,22 +76,16 @@ func (h *home) join(ctx context.Context, b *ais.Bucket, key string, replace bool
 	return f, nil
 }
 
-// confirm compares a fill with the remote, for a reader that came after its start. An outdated read needs a record, and a fill
-// may leave none. So if the remote fails, that reader can only get the copy.
-func (f *fill) confirm(ctx context.Context) error {
-	switch now, _, err := f.at.current(ctx, f.key); {
-	case same(now, f.object):
+// confirm is for a reader that came after the start of a fill. If the fill is older than a copy may be, it asks the remote.
+func (f *fill) confirm(ctx context.Context, b *ais.Bucket) error {
+	if fresh(f.home.cache.config.State.View(), b, f.object) {
 		return nil
-	case err == nil:
-		return cmp.Or(f.home.refresh(ctx, f.at.bucket, f.key, answerMax), errAgain)
-	default:
-		waiting, cancel := context.WithTimeout(ctx, catchUpMax)
-		defer cancel()
-		if flow.Wait(waiting, f.settled) && f.storeErr == nil {
-			return errAgain
-		}
+	}
+	now, _, err := f.at.current(ctx, f.key)
+	if err != nil || same(now, f.object) {
 		return err
 	}
+	return cmp.Or(f.home.refresh(ctx, b, f.key, answerMax), errAgain)
 }
 
 func (f *fill) enter() (ok bool) {
@@ -181,13 +170,8 @@ func (f *fill) store(ctx context.Context, hasKey bool, h http.Header) error {
 	if !hasKey {
 		return errBusy
 	}
-	record, err := f.home.records.lookup(ctx, f.at.bucket, f.key)
-	if err != nil {
-		return ais.Errorf(ais.Unavailable, "a copy would replace an unknown record: %w", err)
-	}
 	body := io.LimitReader(&windowBody{ctx: ctx, window: &f.window}, f.object.Size)
-	_, err = f.home.store(ctx, f.at, f.key, f.object.Size, body, usesKMS(h), conflicts(record, f.object),
-		func() (*ais.Object, error) { return f.object, nil })
+	_, err := f.home.store(ctx, f.at, f.key, f.object.Size, body, usesKMS(h), func() (*ais.Object, error) { return f.object, nil })
 	if err != nil && ctx.Err() != nil {
 		return ais.Errorf(ais.Unavailable, "the fill was abandoned")
 	}
@@ -195,7 +179,10 @@ func (f *fill) store(ctx context.Context, hasKey bool, h http.Header) error {
 }
 
 func (f *fill) download(ctx context.Context, reply *remote.Object) error {
-	sum, want := digestOf(f.object, reply.Header)
+	verifier, err := f.at.remote.NewVerifier(ctx, f.at.prefix+f.key, "", reply)
+	if err != nil {
+		return f.at.interrupted(f.key, err)
+	}
 	for left := f.object.Size; left > 0; {
 		chunk, err := f.window.grow(ctx)
 		if err != nil {
@@ -204,16 +191,18 @@ func (f *fill) download(ctx context.Context, reply *remote.Object) error {
 		for len(chunk) > 0 {
 			n, err := reply.Body.Read(chunk)
 			f.window.change(func() { f.window.head += int64(n) })
-			if f.at.count.fetchedBytes.Add(int64(n)); sum != nil {
-				sum.Write(chunk[:n])
-			}
+			f.at.count.fetchedBytes.Add(int64(n))
+			_, _ = verifier.Write(chunk[:n]) // it never fails
 			if chunk, left = chunk[n:], left-int64(n); err != nil && left > 0 {
 				return f.at.interrupted(f.key, err)
 			}
 		}
 	}
-	if sum != nil && f.object.Size > 0 && !bytes.Equal(sum.Sum(nil), want) {
+	switch err := verifier.Check(ctx); {
+	case ais.IsKind(err, ais.Corrupt):
 		return f.at.damaged(f.key, "does not match its checksum or ETag")
+	case err != nil:
+		return f.at.interrupted(f.key, err)
 	}
 	return nil
 }
@@ -224,16 +213,4 @@ func (at *backend) interrupted(key string, err error) error {
 		return explained
 	}
 	return at.damaged(key, "breaks off: "+err.Error())
-}
-
-// digestOf returns the cheapest digest that the remote has for all of an object, or nil. The ETag of an encrypted or a
-// multipart object is none.
-func digestOf(o *ais.Object, h http.Header) (sum hash.Hash, want []byte) {
-	switch a := &o.Attributes; {
-	case a.Checksum.Algorithm != ais.ChecksumNone:
-		return checksum.New(a.Checksum.Algorithm), a.Checksum.Value
-	case a.ETag.Parts == 0 && !remote.Encrypted(h):
-		return md5.New(), a.ETag.Sum[:]
-	}
-	return nil, nil
 }

@@ -44,6 +44,7 @@ func (c *Cache) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, er
 			page.Truncated, page.Next = true, page.Entries[n-1].Name
 		}
 		if len(page.Entries) > 0 || !more {
+			c.dropDeleted(ctx, r, page)
 			return page, c.reviewPage(ctx, r.Bucket, page.Entries)
 		}
 		q.After = entries[len(entries)-1].Key

@@ -13,7 +13,7 @@ import (
 )
 
 // The first bytes of ais.Attributes.Imported in a cached bucket. An upload continues with the remote's id for it, and a
-// copy with the three numbers of a mark, little-endian, and the byte 1 after a conflict.
+// copy with the three numbers of a mark, little-endian. Further bytes are ignored.
 const (
 	copyMagic   = "\x00cached1"
 	uploadMagic = "\x00upload1"
@@ -21,19 +21,14 @@ const (
 
 // mark says where a copy is from. Times are Unix nanoseconds, taken before the request to the remote.
 type mark struct {
-	source   uint64 // 0 until the copy may be served without asking the remote
-	filled   int64
-	checked  int64 // when the remote last had the same object
-	conflict bool  // an earlier copy had other content
+	source  uint64 // see sourceOf
+	filled  int64
+	checked int64 // when the remote last had the same object
 }
 
 func (m mark) encode() []byte {
 	le := binary.LittleEndian
-	p := le.AppendUint64(le.AppendUint64(le.AppendUint64([]byte(copyMagic), m.source), uint64(m.filled)), uint64(m.checked))
-	if m.conflict {
-		p = append(p, 1)
-	}
-	return p
+	return le.AppendUint64(le.AppendUint64(le.AppendUint64([]byte(copyMagic), m.source), uint64(m.filled)), uint64(m.checked))
 }
 
 // markOf reports false for an object that is no copy. A client can have stored one while the backend was being set. It exists
@@ -44,7 +39,7 @@ func markOf(o *ais.Object) (mark, bool) {
 		return mark{}, false
 	}
 	le := binary.LittleEndian
-	return mark{le.Uint64(rest), int64(le.Uint64(rest[8:])), int64(le.Uint64(rest[16:])), len(rest) > 24}, true
+	return mark{le.Uint64(rest), int64(le.Uint64(rest[8:])), int64(le.Uint64(rest[16:]))}, true
 }
 
 // sourceOf identifies a bucket's backend together with the address of its remote.

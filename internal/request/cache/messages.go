@@ -17,8 +17,7 @@ type order struct {
 	Bucket   uint64   `msg:"bucket"`
 	Revision uint64   `msg:"revision"`
 	Key      string   `msg:"key"`
-	Listed   []listed `msg:"listed,omitempty"`  // Key is the first of them
-	Written  string   `msg:"written,omitempty"` // with actionRefresh: the ETag of a write that waits for the order
+	Listed   []listed `msg:"listed,omitempty"` // Key is the first of them
 }
 
 // listed is an object as a listing of the remote has it.

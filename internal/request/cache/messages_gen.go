@@ -256,16 +256,12 @@ func (z *listed) Msgsize() (s int) {
 func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// check for omitted fields
-	zb0001Len := uint32(6)
-	var zb0001Mask uint8 /* 6 bits */
+	zb0001Len := uint32(5)
+	var zb0001Mask uint8 /* 5 bits */
 	_ = zb0001Mask
 	if z.Listed == nil {
 		zb0001Len--
 		zb0001Mask |= 0x10
-	}
-	if z.Written == "" {
-		zb0001Len--
-		zb0001Mask |= 0x20
 	}
 	// variable map header, size zb0001Len
 	o = append(o, 0x80|uint8(zb0001Len))
@@ -295,11 +291,6 @@ func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 					return
 				}
 			}
-		}
-		if (zb0001Mask & 0x20) == 0 { // if not omitted
-			// string "written"
-			o = append(o, 0xa7, 0x77, 0x72, 0x69, 0x74, 0x74, 0x65, 0x6e)
-			o = msgp.AppendString(o, z.Written)
 		}
 	}
 	return
@@ -366,12 +357,6 @@ func (z *order) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					return
 				}
 			}
-		case "written":
-			z.Written, bts, err = msgp.ReadStringBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Written")
-				return
-			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -390,7 +375,6 @@ func (z *order) Msgsize() (s int) {
 	for za0001 := range z.Listed {
 		s += z.Listed[za0001].Msgsize()
 	}
-	s += 8 + msgp.StringPrefixSize + len(z.Written)
 	return
 }
 

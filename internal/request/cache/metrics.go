@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/jobs/readcount"
 	"github.com/ais/ais/internal/program/flow"
 )
 
@@ -22,6 +23,7 @@ const figuresMax = 2 * time.Second
 type counters struct {
 	hits, misses, hitBytes, missBytes, fetchedBytes, writtenBytes, evictedBytes, errors atomic.Int64
 
+	reads  readcount.Table
 	logged atomic.Int64 // the time of the last warning, in Unix nanoseconds
 }
 

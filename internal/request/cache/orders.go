@@ -112,9 +112,7 @@ func (c *Cache) serveOrder(ctx context.Context, _ ais.NodeID, q order) (done res
 	case actionPresent:
 		done.Present, err = h.present(ctx, b, q.Key)
 	case actionRefresh:
-		if err = h.refresh(ctx, b, q.Key, answerMax); err == nil && q.Written != "" {
-			err = h.adoptWrite(ctx, b, q.Key, q.Written)
-		}
+		err = h.refresh(ctx, b, q.Key, answerMax)
 	case actionFetch:
 		done.Bytes, err = h.fetch(ctx, b, q.Key)
 	case actionReview:

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
@@ -42,10 +41,12 @@ func (h *home) Open(ctx context.Context, b *ais.Bucket, key string, v *ais.Versi
 		return h.Target.Open(ctx, b, key, v)
 	}
 	r, f, err := h.find(ctx, b, key)
-	count := h.cache.countersOf(b)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
+	}
+	count := h.cache.countersOf(b)
+	count.reads.Add(key, h.cache.config.State.Slot(b.ID, key))
+	switch {
 	case f != nil:
 		if f.object.Size == 0 {
 			count.misses.Add(1)
@@ -122,7 +123,7 @@ func (h *home) revalidate(ctx context.Context, b *ais.Bucket, old *ais.Object) (
 	switch {
 	case err != nil && !ais.IsKind(err, ais.NotFound):
 	case !same(now, old):
-		_, _ = h.records.drop(ctx, at, old, "")
+		_ = h.drop(ctx, b, old.Name, old.Modified)
 	case trustsCopies(b):
 		_ = h.renew(ctx, at, old, now)
 	}
@@ -142,52 +143,6 @@ func (h *home) renew(ctx context.Context, at *backend, old, now *ais.Object) err
 		return a, nil
 	}})
 	return err
-}
-
-// held returns the object of a key's fill and that fill, or else its copy. It returns nil if there is neither.
-func (h *home) held(ctx context.Context, b *ais.Bucket, key string) (*ais.Object, *fill, error) {
-	if f := h.keys.filling(keyID{b.ID, key}); f != nil { // before the copy, which it may become
-		if !flow.Wait(ctx, f.opened) {
-			return nil, nil, canceled(ctx)
-		}
-		if f.object != nil {
-			return f.object, f, nil
-		}
-	}
-	o, _, err := h.cache.copyOf(ctx, b, key)
-	if missing(err) {
-		err = nil
-	}
-	return o, nil, err
-}
-
-// refresh drops the copy or the fill of a key, unless the remote still has that object. patience bounds the wait for the remote.
-func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string, patience time.Duration) error {
-	for range triesMax {
-		held, f, err := h.held(ctx, b, key)
-		if held == nil {
-			return err
-		}
-		at, err := h.cache.connect(ctx, b, key)
-		if err != nil {
-			return err
-		}
-		at.patience = patience
-		now, _, err := at.current(ctx, key)
-		switch {
-		case err != nil || same(now, held):
-			return err
-		case f != nil:
-			if f.abandon(); !flow.Wait(ctx, f.settled) { // it may have stored its copy
-				return canceled(ctx)
-			}
-		default:
-			if _, err := h.records.drop(ctx, at, held, ""); !overtaken(err) {
-				return err
-			}
-		}
-	}
-	return ais.Errorf(ais.Unavailable, "the key keeps changing")
 }
 
 // counted is a copy that counts as a hit once it is read.

@@ -50,6 +50,9 @@ func (r *reader) Part(n int) (offset, size int64, ok bool) { return 0, r.fill.ob
 
 func (r *reader) Inline() []byte { return nil }
 
+// BufferBytes tells member.Reader.Hold what memory an open reader keeps: the window, and the buffer of its own download.
+func (r *reader) BufferBytes() int64 { return min(r.fill.object.Size, (ownChunks+1)*chunkBytes) }
+
 func (r *reader) WriteRange(ctx context.Context, w io.Writer, offset, size int64) error {
 	f, end := r.fill, offset+size
 	if offset < 0 || size < 0 || offset > f.object.Size || size > f.object.Size-offset {

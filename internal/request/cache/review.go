@@ -12,11 +12,11 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 )
 
-// Clients plan their transfers by a listing or a HEAD. Both drop an outdated copy, so that a download has the expected size.
+// Listings, server-side copies and some HEADs ask the remote. They drop an outdated copy, so that the next read gets what they saw.
 
 const (
-	reviewMax     = 2 * time.Second // how long Review waits for the remote
-	reviewWorkers = 16              // requests of one home to the remote, for one page
+	reviewMax     = 10 * time.Second // without an answer for so long, Review takes the remote to be down
+	reviewWorkers = 16               // requests of one home to the remote, for one page
 )
 
 // trustsCopies reports whether a bucket serves copies without asking the remote.
@@ -25,7 +25,7 @@ func trustsCopies(b *ais.Bucket) bool {
 	return age > 0 || !expires
 }
 
-// Review is Refresh for a read that has to outlast the remote. It keeps the copy if the remote does not answer promptly.
+// Review is Refresh for a read that has to outlast the remote. It keeps the copy if the remote is down.
 func (c *Cache) Review(ctx context.Context, b *ais.Bucket, key string) error {
 	if !trustsCopies(b) {
 		return nil
@@ -35,23 +35,58 @@ func (c *Cache) Review(ctx context.Context, b *ais.Bucket, key string) error {
 }
 
 func (h *home) review(ctx context.Context, b *ais.Bucket, key string) error {
-	if o, err := h.servable(ctx, b, key); o == nil {
-		return err
-	}
-	if err := h.refresh(ctx, b, key, reviewMax); ais.NounOf(err) != ais.NounBackend && !refused(err) {
+	if err := h.refresh(ctx, b, key, reviewMax); ais.NounOf(err) != ais.NounBackend {
 		return err
 	}
 	return nil
 }
 
-// servable returns what a read of a key would get without asking the remote, or nil. A lookup that fails only for a
-// moment, as during a takeover, is an error: the copy would be served right afterwards.
-func (h *home) servable(ctx context.Context, b *ais.Bucket, key string) (*ais.Object, error) {
-	o, _, err := h.held(ctx, b, key)
-	if view := h.cache.config.State.View(); h.bypasses(err) && away(view.Map()) >= view.Copies(b) {
+// refresh drops the copy or the fill of a key, unless the remote still has that object. patience bounds the wait for the remote.
+func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string, patience time.Duration) error {
+	for range triesMax {
+		held, f, err := h.held(ctx, b, key)
+		if held == nil {
+			return err
+		}
+		at, err := h.cache.connect(ctx, b, key)
+		if err != nil {
+			return err
+		}
+		at.patience = patience
+		now, _, err := at.current(ctx, key)
+		switch {
+		case err != nil || same(now, held) && slices.Equal(now.Attributes.Tags, held.Attributes.Tags):
+			return err
+		case f != nil:
+			if f.abandon(); !flow.Wait(ctx, f.settled) { // it may have stored its copy
+				return canceled(ctx)
+			}
+		default:
+			if err := h.drop(ctx, b, key, held.Modified); !overtaken(err) {
+				return err
+			}
+		}
+	}
+	return ais.Errorf(ais.Unavailable, "the key keeps changing")
+}
+
+// held returns the object of a key's fill and that fill, or else its copy. It returns nil if a read would get neither.
+// A lookup that fails only for a moment, as during a takeover, is an error: the copy would be served right afterwards.
+func (h *home) held(ctx context.Context, b *ais.Bucket, key string) (*ais.Object, *fill, error) {
+	if f := h.keys.filling(keyID{b.ID, key}); f != nil { // before the copy, which it may become
+		if !flow.Wait(ctx, f.opened) {
+			return nil, nil, canceled(ctx)
+		}
+		if f.object != nil {
+			return f.object, f, nil
+		}
+	}
+	o, err := h.cache.copyOf(ctx, b, key)
+	view := h.cache.config.State.View()
+	if missing(err) || h.bypasses(err) && away(view.Map()) >= view.Copies(b) {
 		err = nil
 	}
-	return o, err
+	return o, nil, err
 }
 
 // away counts the targets that may have copies and do not serve them.
@@ -65,7 +100,7 @@ func away(m *cmap.Map) int {
 	return count
 }
 
-// refused reports whether the remote fails for one object. Its copy stays, and its delete fails in the same way.
+// refused reports whether the remote fails for one object.
 func refused(err error) bool {
 	_, alone := errors.AsType[objectFailure](err)
 	return alone || ais.IsKind(err, ais.Denied) || ais.IsKind(err, ais.Invalid) || ais.NounOf(err) == ais.NounArchived
@@ -100,7 +135,7 @@ func (h *home) reviewListed(ctx context.Context, b *ais.Bucket, entries []listed
 		if err := h.cache.checkHome(b, e.Key); err != nil {
 			return err
 		}
-		o, err := h.servable(ctx, b, e.Key)
+		o, _, err := h.held(ctx, b, e.Key)
 		if o == nil || e == (listed{e.Key, o.Attributes.ETag.String(), o.Size, o.ModifiedUnix / 1000}) {
 			return err
 		}

@@ -93,22 +93,21 @@ func (h *home) PutPart(ctx context.Context, r *ais.PartRequest) (part ais.PartIn
 	case r.Size < 0:
 		return part, ais.Errorf(ais.Invalid, "a part for a cached bucket needs a Content-Length")
 	}
-	var sent ais.ETag
 	var sum ais.Checksum
-	content, err := sealedContent(r.Body, r.Size, true, func() (err error) {
-		sent, sum, err = r.Seal()
+	body, err := sealed(r.Body, r.Size, func() (err error) {
+		_, sum, err = r.Seal()
 		return err
 	})
 	if err != nil {
 		return part, err
 	}
-	receipt, err := u.remote.SendPart(ctx, u.name, u.id, r.Number, content)
+	receipt, err := u.remote.SendPart(ctx, remote.Transfer{Key: u.name, Body: body, Size: r.Size}, u.id, r.Number)
 	if err != nil {
 		return part, u.explain(err)
 	}
 	u.count.writtenBytes.Add(r.Size)
 	part = ais.PartInfo{Number: r.Number, Size: r.Size, ETag: etagOf(receipt.ETag), Checksum: sum, ModifiedUnix: u.mark.filled / 1e6}
-	return part, u.verify(r.Name, receipt, sent)
+	return part, nil
 }
 
 // ListParts implements local.Target.
@@ -180,7 +179,7 @@ func (h *home) complete(ctx context.Context, u *upload, r *ais.CompleteRequest) 
 	if a, err = r.Seal(a, infos); err != nil {
 		return nil, err
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition, destroys)
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition)
 	if err != nil {
 		return nil, err
 	}
@@ -189,7 +188,6 @@ func (h *home) complete(ctx context.Context, u *upload, r *ais.CompleteRequest) 
 		err = u.explain(err)
 	}
 	a.ETag = etagOf(etag)
-	w.written = a.ETag.String()
 	return w.unstored(size, a), w.end(ctx, err)
 }
 
@@ -210,7 +208,7 @@ func (h *home) completedBefore(ctx context.Context, r *ais.CompleteRequest, gone
 	if o == nil || o.Attributes.ETag != (ais.ETag{Sum: md5.Sum(sums), Parts: uint32(len(r.Parts))}) {
 		return nil, gone
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{}, keeps) // the earlier one may have ended before it reached a new home
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{}) // the earlier one may have ended before it reached a new home
 	if err != nil {
 		return nil, err
 	}

@@ -2,13 +2,11 @@ package cache
 
 import (
 	"context"
-	"crypto/md5"
 	"io"
 	"reflect"
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
 )
 
 // Put implements local.Target. It stores the copy while it sends the body, and commits it when the remote has the object.
@@ -28,7 +26,7 @@ func (h *home) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) 
 		return nil, err
 	}
 	defer func() { _ = plain.Close() }() // it only forgets a key
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition, destroys)
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +36,7 @@ func (h *home) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) 
 	from, to := io.Pipe()
 	sent := make(chan struct{})
 	store.Go(func() {
-		stored, _ = h.store(ctx, w.backend, r.Name, r.Size, from, len(r.Declared.Encryption) > 0, w.conflict != nil, func() (*ais.Object, error) {
+		stored, _ = h.store(ctx, w.backend, r.Name, r.Size, from, len(r.Declared.Encryption) > 0, func() (*ais.Object, error) {
 			if <-sent; made == nil {
 				return nil, errAgain
 			}
@@ -48,17 +46,13 @@ func (h *home) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) 
 	})
 	var a ais.Attributes
 	body := &tee{from: plain, to: to}
-	receipt, err := w.send(ctx, h.buffers, header, body, r.Size, func() (err error) {
+	receipt, err := w.send(ctx, r, header, body, func() (err error) {
 		a, err = r.Seal()
 		return err
 	})
-	if err == nil && len(r.Declared.Encryption) == 0 && r.Origin != ais.OriginCopy {
-		err = w.verify(r.Name, receipt, a.ETag)
-	}
 	if err == nil {
 		w.count.writtenBytes.Add(body.bytes)
 		a.ETag = etagOf(receipt.ETag)
-		w.written = a.ETag.String()
 		if now, _, _ := w.stat(ctx, r.Name); now != nil && now.Attributes.ETag == a.ETag && now.Size == body.bytes { // for the remote's time
 			if made = now; a.Checksum.Algorithm != ais.ChecksumNone {
 				made.Attributes.Checksum = a.Checksum
@@ -75,14 +69,6 @@ func (h *home) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) 
 		return w.unstored(body.bytes, a), nil
 	}
 	return stored, nil
-}
-
-// verify compares the remote's ETag with the MD5 of what was sent.
-func (at *backend) verify(key string, receipt remote.Receipt, sent ais.ETag) error {
-	if got := etagOf(receipt.ETag); got.Parts == 0 && sent.Parts == 0 && !receipt.Encrypted && sent.Sum != [md5.Size]byte{} && got != sent {
-		return at.damaged(key, "was stored with another MD5 than was sent")
-	}
-	return nil
 }
 
 // tee passes on what is read from it, for as long as the receiver takes it.
@@ -105,13 +91,11 @@ func (h *home) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResu
 	if !backed(r.Bucket, r.Version) || r.CopyOnly {
 		return h.Target.Delete(ctx, r)
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition, destroys)
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition)
 	if err != nil {
 		return ais.DeleteResult{}, err
 	}
-	if err = w.remote.DeleteIf(ctx, w.prefix+r.Name, w.conditions.Get("If-Match")); err == nil && w.conflict != nil {
-		_ = h.records.remove(ctx, r.Bucket, w.conflict) // else the next write or evict does
-	}
+	err = w.remote.DeleteIf(ctx, w.prefix+r.Name, w.conditions.Get("If-Match"))
 	return ais.DeleteResult{Existed: true, Modified: w.stamp}, w.end(ctx, err)
 }
 
@@ -138,7 +122,7 @@ func (h *home) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, err
 	if o.Attributes.Tags = a.Tags; !reflect.DeepEqual(a, o.Attributes) {
 		return nil, ais.Errorf(ais.Invalid, "bucket %q is cached: of an object's settings, only its tags can be changed", r.Bucket.Name)
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{}, keeps)
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{})
 	if err != nil {
 		return nil, err
 	}

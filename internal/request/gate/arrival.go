@@ -14,8 +14,38 @@ const replicateObject = "s3:ReplicateObject"
 // Arrivals is a caller that brings the versions of another site.
 type Arrivals struct{ *Caller }
 
+// root reports whether the caller could remove any policy of a bucket.
+func (c Arrivals) root() bool {
+	u := c.identity.User
+	return u != nil && u.Root && u.Limit.Policy == nil && c.identity.Session == nil
+}
+
+// Vouch exempts the rest of the request from the bucket's policy and public access block, if the caller is root.
+func (c Arrivals) Vouch() { c.vouched = c.root() }
+
 // AllowStatus authorizes reading the state of a bucket's pairing.
-func (c Arrivals) AllowStatus(b *ais.Bucket) error { return c.Allow(ListBucket, Resource{Bucket: b}) }
+func (c Arrivals) AllowStatus(b *ais.Bucket) error {
+	if c.root() {
+		return nil
+	}
+	return c.Allow(ListBucket, Resource{Bucket: b})
+}
+
+// AllowReceipt authorizes reading and renewing a receipt, for a key that may replicate in either mode.
+func (c Arrivals) AllowReceipt(b *ais.Bucket) error {
+	if err := c.AllowStatus(b); err != nil || c.AllowSender(b, "*") == nil {
+		return err
+	}
+	return c.Allow(PutObject, Resource{Bucket: b, Key: "*"})
+}
+
+// AllowSender refuses a caller that AllowKey would refuse even after Vouch.
+func (c Arrivals) AllowSender(b *ais.Bucket, key string) error {
+	if c.root() {
+		return nil
+	}
+	return c.AllowKey(b, key)
+}
 
 // AllowKey authorizes offering the versions of a key.
 func (c Arrivals) AllowKey(b *ais.Bucket, key string) error {

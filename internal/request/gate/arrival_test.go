@@ -34,3 +34,21 @@ func TestPolicySeesTheEncryptionOfAnArrivingVersion(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyRootVouchesForAnArrival(t *testing.T) {
+	g, users := newJobGate()
+	b := &ais.Bucket{ID: 1, Name: "orders", Properties: map[string]string{
+		access.PolicyProperty: `{"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:*","Resource":"arn:aws:s3:::orders/*"}}`}}
+	for name, u := range users {
+		for _, vouches := range []bool{false, true} {
+			c := Arrivals{g.NewCaller()}
+			c.Reset(t.Context(), auth.Identity{Kind: auth.Header, User: u}, Recorded{}, time.Now())
+			if vouches {
+				c.Vouch()
+			}
+			if err := c.AllowDelete(b, "key", nil); (err == nil) != (vouches && name == access.RootName) {
+				t.Errorf("%s, vouching %t: got %v", name, vouches, err)
+			}
+		}
+	}
+}

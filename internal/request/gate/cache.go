@@ -3,7 +3,6 @@ package gate
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/ais/ais"
 )
@@ -38,7 +37,7 @@ func (c *Caller) Present(on Resource) (present bool, err error) {
 	return present, err
 }
 
-// listCopies leaves out the placeholders. Only the last page is empty.
+// listCopies leaves out the placeholders of release 0.3.0. Only the last page is empty.
 func (c *Caller) listCopies(r ais.ListRequest) (*ais.ListPage, error) {
 	for {
 		page, err := c.gate.config.Objects.List(c.ctx, &r)
@@ -50,6 +49,7 @@ func (c *Caller) listCopies(r ais.ListRequest) (*ais.ListPage, error) {
 			return page, nil
 		}
 		r.After = page.Next
+		r.AfterVersion = nil // a key has one version
 	}
 }
 
@@ -65,20 +65,18 @@ func (c *Caller) refresh(on Resource) error {
 	return cache.Refresh(c.ctx, on.Bucket, on.Key)
 }
 
-// BeforeMove prepares a HEAD that may be the first step of a move. A caller that may change an object of a cached bucket
-// is not given an outdated copy of it while the backend answers. Nor is one whose permission cannot be decided now.
-//
-// rclone never is. If the HEAD matches the source of a move, it deletes the source and sends no write that could be refused.
-func (c *Caller) BeforeMove(on *Resource) error {
-	if !on.Bucket.Cached() {
+// BeforeHead prepares the read of a HEAD. In a cached bucket it asks the backend if the caller may change the key, or if
+// that cannot be decided now. While the backend is down, a fresh copy stays.
+func (c *Caller) BeforeHead(on Resource) error {
+	if !on.Bucket.Cached() || on.Latest {
 		return nil
 	}
-	on.Latest = on.Latest || strings.HasPrefix(c.fact("aws:useragent"), "rclone/")
 	denied := func(action string) bool {
-		return ais.IsKind(c.decide(action, Resource{Bucket: on.Bucket, Key: on.Key}), ais.Denied)
+		err := c.decide(action, Resource{Bucket: on.Bucket, Key: on.Key})
+		return ais.IsKind(err, ais.Denied) && !c.usedContent // a write with other tags may be allowed
 	}
 	cache, ok := c.gate.config.Objects.(Cache)
-	if !ok || on.Latest || denied(DeleteObject) && denied(PutObject) {
+	if !ok || denied(DeleteObject) && denied(PutObject) {
 		return nil
 	}
 	err := cache.Review(c.ctx, on.Bucket, on.Key)

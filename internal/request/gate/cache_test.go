@@ -26,19 +26,20 @@ func (r *reviewCounter) Review(context.Context, *ais.Bucket, string) error {
 	return nil
 }
 
-func TestOnlyADenialSkipsTheReviewBeforeAMove(t *testing.T) {
+func TestOnlyADenialSkipsTheReviewOfAHead(t *testing.T) {
 	for statement, want := range map[string]int{
 		`"Action":"s3:GetObject"`:    0,
 		`"Action":"s3:PutObject"`:    1,
 		`"Action":"s3:DeleteObject"`: 1,
-		`"Action":"s3:*","Condition":{"StringEquals":{"s3:ExistingObjectTag/k":"v"}}`: 1,
+		`"Action":"s3:*","Condition":{"StringEquals":{"s3:ExistingObjectTag/k":"v"}}`:        1,
+		`"Action":"s3:PutObject","Condition":{"StringEquals":{"s3:RequestObjectTag/k":"v"}}`: 1,
 	} {
 		cache := &reviewCounter{}
 		c := New(Config{Objects: cache, Judge: access.NewJudge(access.BucketOwnerEnforced)}).NewCaller()
 		c.Reset(t.Context(), auth.Identity{}, Recorded{}, time.Now())
 		b := &ais.Bucket{ID: 1, Name: "b", Properties: map[string]string{ais.PropertyBackend: "remote/b",
 			access.PolicyProperty: `{"Statement":{"Effect":"Allow","Principal":"*","Resource":"arn:aws:s3:::b/*",` + statement + `}}`}}
-		if err := c.BeforeMove(&Resource{Bucket: b, Key: "key"}); err != nil || cache.reviews != want {
+		if err := c.BeforeHead(Resource{Bucket: b, Key: "key"}); err != nil || cache.reviews != want {
 			t.Errorf("%s: got %d reviews, %v; want %d", statement, cache.reviews, err, want)
 		}
 	}

@@ -86,6 +86,7 @@ type session struct {
 	now      time.Time
 	imports  bool            // the caller is the import of the bucket
 	arriving *ais.Attributes // of a version from another site, which has an envelope instead of encryption headers
+	vouched  bool            // the caller is root, and brings a change that the bucket's policy has allowed at another site
 
 	on     Resource        // of the current or last decision
 	wanted *ais.Attributes // the tags and lock that the operation sets; nil until they are known
@@ -192,7 +193,10 @@ func (c *Caller) decide(action string, on Resource) error {
 	}
 	q := &c.request
 	q.Action, q.Bucket, q.Key, q.New = action, on.Bucket, on.Key, on.New
-	err := c.gate.config.Judge.Allow(q)
+	var err error
+	if !c.vouched {
+		err = c.gate.config.Judge.Allow(q)
+	}
 	for _, failure := range [...]error{c.object.err, c.upload.err} {
 		if failure != nil && !ais.IsKind(failure, ais.NotFound) {
 			return failure // a Deny must not lapse because the object's tags could not be read

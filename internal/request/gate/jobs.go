@@ -23,11 +23,18 @@ func (c *Caller) AllowCopy(from, to *ais.Bucket, key string) error {
 		return c.Allow(GetObject, source)
 	}
 	o, err := c.Stat(GetObject, source)
-	if err == nil && len(o.Attributes.Tags) > 0 {
-		err = c.AllowDetail(GetTagging, source, o)
-	}
 	if err != nil {
 		return err
+	}
+	return c.AllowCopyOf(source, o, target)
+}
+
+// AllowCopyOf authorizes copying an object that Open or Stat has returned, with its tags.
+func (c *Caller) AllowCopyOf(source Resource, o *ais.Object, target Resource) error {
+	if len(o.Attributes.Tags) > 0 {
+		if err := c.AllowDetail(GetTagging, source, o); err != nil {
+			return err
+		}
 	}
 	c.wanted = &ais.Attributes{Tags: o.Attributes.Tags}
 	if err := c.Allow(PutObject, target); err != nil || len(c.wanted.Tags) == 0 {

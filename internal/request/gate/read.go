@@ -84,7 +84,7 @@ func (c *Caller) List(r *ais.ListRequest) (*ais.ListPage, error) {
 	if r.Tags != nil && !r.Tags.OfArchive() {
 		return c.listTagged(r)
 	}
-	if r.Partial && !r.Versions {
+	if r.Partial {
 		return c.listCopies(*r)
 	}
 	return c.gate.config.Objects.List(c.ctx, r)

@@ -53,6 +53,12 @@ func (c *Caller) RecordStarter(b *ais.Bucket) (Recorded, error) {
 	return r, nil
 }
 
+// IsStarter reports whether RecordStarter has saved the caller's access key, with all the permissions of that key.
+func (c *Caller) IsStarter(r Recorded) bool {
+	id := c.identity
+	return id.User != nil && id.Session == nil && r[starterUser] == id.User.ID && r[starterKey] == id.AccessKey
+}
+
 // BecomeStarter changes the caller of a job to the identity that RecordStarter saved, with its current policies. It
 // fails once the credentials are revoked or expired. A job that a root key started stays root.
 func (c *Caller) BecomeStarter(r Recorded) error {

@@ -57,6 +57,23 @@ func (c *Caller) Complete(r *ais.CompleteRequest) (*ais.Object, error) {
 	return o, err
 }
 
+// PartsToComplete returns all parts of an upload to a caller who may complete it, for a protocol whose clients do not
+// keep the ETags of their parts.
+func (c *Caller) PartsToComplete(on Resource) (*ais.PartPage, error) {
+	if err := c.Allow(PutObject, on); err != nil {
+		return nil, err
+	}
+	return c.gate.config.Parts.ListParts(c.ctx, on.Bucket, on.Key, on.Upload, 0, ais.PartsMax)
+}
+
+// CompleteByPut ends an upload whose content the caller has just stored with Put. Like Complete, it needs no permission to abort.
+func (c *Caller) CompleteByPut(on Resource) error {
+	if err := c.Allow(PutObject, on); err != nil {
+		return err
+	}
+	return c.gate.config.Uploads.Abort(c.ctx, on.Bucket, on.Key, on.Upload)
+}
+
 // Abort discards an upload.
 func (c *Caller) Abort(on Resource) error {
 	if err := c.Allow(abortUpload, on); err != nil {

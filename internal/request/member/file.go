@@ -26,9 +26,17 @@ type file struct {
 	entry  entry
 	object ais.Object
 
+	format    format
 	parked    *parkedInflaters // of a tar.gz
-	zip       *source          // nil for other formats
+	zip       *source          // of a zip, once its local header has been read
 	contentAt int64            // in a zip
+}
+
+func newFile(shard ais.ObjectReader, format format, parked *parkedInflaters, name string, e entry) *file {
+	f := &file{shard: shard, name: name, entry: e, object: *shard.Object(), format: format, parked: parked}
+	f.object.Size, f.object.PartCount = e.size, 0
+	f.object.Attributes = ais.Attributes{ETag: f.object.Attributes.ETag, ContentType: "application/octet-stream"}
+	return f
 }
 
 // open returns a member of a shard. Closing it closes the shard.
@@ -39,37 +47,56 @@ func (ts *Tables) open(ctx context.Context, shard ais.ObjectReader, name string)
 	}
 	e := t.find(name)
 	if e == nil {
-		return nil, ais.NounErrorf(ais.NotFound, Noun, "no member %q in %q", name, shard.Object().Name)
+		return nil, errNoMember(shard, name)
 	}
-	f := &file{shard: shard, name: string(t.name(e)), entry: *e, object: *shard.Object(), parked: t.parked}
-	f.object.Size, f.object.PartCount = f.entry.size, 0
-	f.object.Attributes = ais.Attributes{ETag: f.object.Attributes.ETag, ContentType: "application/octet-stream"}
-	switch {
-	case f.entry.flags&sparse != 0 && explodes(f.entry.size, shard.Object().Size):
-		return nil, f.malformed(errExpansion)
-	case t.format == formatZip:
-		f.zip = newSource(ctx, shard)
-		if err := f.openZip(); err != nil {
-			f.zip.release()
-			return nil, cmp.Or(f.zip.err, f.malformed(err))
+	f := newFile(shard, t.format, t.parked, string(t.name(e)), *e)
+	if err := f.check(); err != nil {
+		return nil, err
+	}
+	if t.format == formatZip {
+		if err := f.openZip(ctx); err != nil {
+			return nil, err
 		}
 	}
 	return f, nil
 }
 
-func (f *file) openZip() (err error) {
+func errNoMember(shard ais.ObjectReader, name string) error {
+	return ais.NounErrorf(ais.NotFound, Noun, "no member %q in %q", name, shard.Object().Name)
+}
+
+// check refuses a member by its entry.
+func (f *file) check() error {
 	switch e := f.entry; {
+	case e.flags&sparse != 0 && explodes(e.size, f.shard.Object().Size):
+		return f.malformed(errExpansion)
+	case f.format != formatZip:
 	case e.flags&encrypted != 0:
-		return errors.New("it is protected by a password")
+		return f.malformed(errors.New("it is protected by a password"))
 	case e.method != zipStore && e.method != zipDeflate:
-		return fmt.Errorf("it uses compression method %d, and only store and deflate are supported", e.method)
+		return f.malformed(fmt.Errorf("it uses compression method %d, and only store and deflate are supported", e.method))
 	case e.method == zipStore && e.size != e.stored:
-		return errors.New("its two sizes differ although it is not compressed")
+		return f.malformed(errors.New("its two sizes differ although it is not compressed"))
 	case explodes(e.size, e.stored):
-		return errExpansion
+		return f.malformed(errExpansion)
 	}
-	f.contentAt, err = zipContentAt(f.zip, &f.entry)
-	return err
+	return nil
+}
+
+// openZip reads the local header, unless that has been done.
+func (f *file) openZip(ctx context.Context) error {
+	if f.zip != nil {
+		return nil
+	}
+	s := newSource(ctx, f.shard)
+	at, err := zipContentAt(s, &f.entry)
+	if err != nil {
+		s.release()
+		return cmp.Or(s.err, f.malformed(err))
+	}
+	f.zip = s
+	f.contentAt = at
+	return nil
 }
 
 func (f *file) malformed(err error) error {
@@ -89,7 +116,7 @@ func (f *file) WriteRange(ctx context.Context, w io.Writer, offset, size int64) 
 		return ais.Errorf(ais.Invalid, "range %d+%d of a member of %d bytes", offset, size, e.size)
 	case size == 0:
 		return nil
-	case f.zip != nil:
+	case f.format == formatZip:
 		return f.writeZip(ctx, w, offset, size)
 	case f.parked != nil:
 		z := f.parked.take(ctx, f.shard, e.offset)
@@ -108,11 +135,14 @@ func (f *file) WriteRange(ctx context.Context, w io.Writer, offset, size int64) 
 	return f.shard.WriteRange(ctx, w, e.offset+offset, size)
 }
 
-// writeTar writes a range from a stream that stands at or before the entry's offset.
+// writeTar writes a range from a stream that has not passed it, nor the entry's offset if the file is sparse.
 func (f *file) writeTar(w io.Writer, s *source, stream tarStream, offset, size int64) error {
-	content := io.Reader(stream)
+	if f.entry.flags&sparse == 0 {
+		return f.copy(w, s, stream, f.entry.offset+offset-stream.position(), size)
+	}
+	var content io.Reader
 	_, err := io.CopyN(io.Discard, stream, f.entry.offset-stream.position())
-	if err == nil && f.entry.flags&sparse != 0 {
+	if err == nil {
 		content, err = sparseContent(stream, f.name)
 	}
 	if err != nil {
@@ -122,6 +152,9 @@ func (f *file) writeTar(w io.Writer, s *source, stream tarStream, offset, size i
 }
 
 func (f *file) writeZip(ctx context.Context, w io.Writer, offset, size int64) error {
+	if err := f.openZip(ctx); err != nil {
+		return err
+	}
 	e, s := f.entry, f.zip
 	if e.method == zipStore && size < e.size {
 		return f.shard.WriteRange(ctx, w, f.contentAt+offset, size)
@@ -155,10 +188,15 @@ func (f *file) copy(w io.Writer, s *source, content io.Reader, offset, size int6
 }
 
 func (f *file) Close() error {
+	f.release()
+	return f.shard.Close()
+}
+
+// release returns the file's buffer.
+func (f *file) release() {
 	if f.zip != nil {
 		f.zip.release()
 	}
-	return f.shard.Close()
 }
 
 // checked withholds the last bytes of a zip member if its checksum is wrong.

@@ -93,6 +93,7 @@ func (p *parkedInflaters) take(ctx context.Context, shard ais.ObjectReader, offs
 func (p *parkedInflaters) park(z *inflater) {
 	z.source.release()
 	z.source.ctx, z.source.shard = nil, nil
+	z.source.windowMax = windowMax
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.idle) == parkedMax {

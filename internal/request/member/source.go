@@ -9,7 +9,7 @@ import (
 	"github.com/ais/ais/internal/program/bufpool"
 )
 
-// windowMax is the most that a source reads at once.
+// windowMax is the most that a source reads at once by default.
 const windowMax = 1 << 20
 
 // source is a shard as an io.ReadSeeker. It reads whole blocks, and more of them at once while it is read in order.
@@ -21,12 +21,14 @@ type source struct {
 	// err is a failure of the store. It is kept because a parser's error must not be blamed on the archive then.
 	err error
 
-	window   []byte // from bufpool
-	windowAt int64
+	window    []byte // from bufpool
+	windowAt  int64
+	windowMax int64
+	read      int64 // bytes of the shard, so far
 }
 
 func newSource(ctx context.Context, shard ais.ObjectReader) *source {
-	return &source{ctx: ctx, shard: shard, end: shard.Object().Size}
+	return &source{ctx: ctx, shard: shard, end: shard.Object().Size, windowMax: windowMax}
 }
 
 func (s *source) Read(p []byte) (int, error) {
@@ -47,9 +49,10 @@ func (s *source) Read(p []byte) (int, error) {
 func (s *source) fill() error {
 	start, size := s.at-s.at%ais.BlockSize, int64(ais.BlockSize)
 	if gap := start - s.windowAt - int64(len(s.window)); gap >= 0 && gap <= ais.BlockSize {
-		size = max(size, min(2*int64(len(s.window)), windowMax))
+		size = max(size, min(2*int64(len(s.window)), s.windowMax))
 	}
 	size = min(size, s.end-start)
+	s.read += size
 	s.release()
 	s.window, s.windowAt = bufpool.Get(int(size))[:0], start
 	if err := s.shard.WriteRange(s.ctx, (*windowWriter)(s), start, size); err != nil {

@@ -72,6 +72,13 @@ type Table struct {
 	parked *parkedInflaters // of a tar.gz
 }
 
+func (t *Table) setFormat(f format) {
+	t.format = f
+	if f == formatTarGzip {
+		t.parked = new(parkedInflaters)
+	}
+}
+
 // Info describes a member.
 type Info struct {
 	Name string

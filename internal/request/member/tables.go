@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/lru"
@@ -17,11 +18,20 @@ const (
 	largeScansMax   = 2
 )
 
+// loadsMax bounds the encoded tables in memory that come from the Store.
+const loadsMax = 16
+
 // Tables caches the tables of recently used shards. It is safe for concurrent use.
 type Tables struct {
+	// Both are optional, and are set before the first use.
+	Store    Store
+	NewSpill func() (Spill, error) // for the members of a tar.gz that a Room has no memory for
+
 	cache      *lru.Cache[version, *Table]
 	bytesMax   int64
 	largeScans chan struct{}
+	loads      chan struct{}
+	roomBytes  atomic.Int64 // of all rooms
 
 	mu       sync.Mutex
 	scanning map[version]chan struct{} // closed when the scan has ended
@@ -40,7 +50,7 @@ type version struct {
 // NewTables returns an empty cache of at most bytesMax bytes, or of one larger table.
 func NewTables(bytesMax int64) *Tables {
 	return &Tables{cache: lru.New[version, *Table](bytesMax), bytesMax: bytesMax, largeScans: make(chan struct{}, largeScansMax),
-		scanning: map[version]chan struct{}{}}
+		loads: make(chan struct{}, loadsMax), scanning: map[version]chan struct{}{}}
 }
 
 // of returns the table of a shard. Concurrent callers share one scan. A refusal is cached like a table.
@@ -69,15 +79,25 @@ func (ts *Tables) of(ctx context.Context, shard ais.ObjectReader) (*Table, error
 	}
 }
 
+// build loads or scans a table. The other readers of the shard do not wait while it is saved.
 func (ts *Tables) build(ctx context.Context, v version, shard ais.ObjectReader) (*Table, error) {
-	s := &scan{source: newSource(ctx, shard), table: &Table{}, largeScans: ts.largeScans}
-	defer func() {
-		s.release()
+	end := sync.OnceFunc(func() {
 		ts.mu.Lock()
 		defer ts.mu.Unlock()
 		close(ts.scanning[v])
 		delete(ts.scanning, v)
-	}()
+	})
+	defer end()
+	storable := ts.Store != nil && v.size >= storedShardMin
+	if storable {
+		t := ts.load(ctx, shard)
+		if t != nil {
+			ts.add(v, t)
+			return t, nil
+		}
+	}
+	s := ts.newScan(ctx, shard)
+	defer s.release()
 	err := s.run()
 	t := s.table
 	switch {
@@ -90,8 +110,37 @@ func (ts *Tables) build(ctx context.Context, v version, shard ais.ObjectReader) 
 	default:
 		t.index()
 	}
-	ts.cache.Add(v, t, min(t.bytes()+int64(len(v.key)), ts.bytesMax)) // otherwise each reader would build its own
+	ts.add(v, t)
+	end()
+	if storable && t.refusal == nil && s.source.read >= storedScanMin {
+		ts.Store.Save(ctx, shard.Object(), t.encode())
+	}
 	return t, t.refusal
+}
+
+func (ts *Tables) add(v version, t *Table) {
+	ts.cache.Add(v, t, min(t.bytes()+int64(len(v.key)), ts.bytesMax)) // otherwise each reader would build its own
+}
+
+// load returns nil unless the Store has a usable table.
+func (ts *Tables) load(ctx context.Context, shard ais.ObjectReader) *Table {
+	select {
+	case ts.loads <- struct{}{}:
+		defer func() { <-ts.loads }()
+	case <-ctx.Done():
+		return nil
+	}
+	s := ts.newScan(ctx, shard)
+	defer s.release()
+	if s.decode(ts.Store.Load(ctx, shard.Object())) != nil {
+		return nil
+	}
+	s.table.index()
+	return s.table
+}
+
+func (ts *Tables) newScan(ctx context.Context, shard ais.ObjectReader) *scan {
+	return &scan{source: newSource(ctx, shard), table: &Table{}, largeScans: ts.largeScans}
 }
 
 var (
@@ -122,10 +171,10 @@ func (s *scan) run() error {
 	switch head := block[:n]; {
 	case n == tarBlock && bytes.HasPrefix(head[tarMagicAt:], []byte("ustar")): // whatever its first name begins with
 	case bytes.HasPrefix(head, []byte(gzipMagic)):
-		s.table.format, s.table.parked = formatTarGzip, new(parkedInflaters)
+		s.table.setFormat(formatTarGzip)
 		return s.tarGzip()
 	case bytes.HasPrefix(head, []byte(zipLocalMagic)), bytes.HasPrefix(head, []byte(zipEndMagic)), bytes.HasPrefix(head, []byte(zip64EndMagic)):
-		s.table.format = formatZip
+		s.table.setFormat(formatZip)
 		return s.zip()
 	}
 	return s.tar(s.source)

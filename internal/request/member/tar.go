@@ -41,13 +41,16 @@ func (s *scan) tar(stream tarStream) error {
 		if isSparse(h) {
 			e.offset, e.flags = knownHeader, sparse
 		} else {
-			knownHeader = e.offset + (e.size+tarBlock-1)/tarBlock*tarBlock
+			knownHeader = e.offset + padded(e.size)
 		}
 		if err := s.table.add([]byte(h.Name), e); err != nil {
 			return err
 		}
 	}
 }
+
+// padded returns the bytes that content of a size takes in a tar.
+func padded(size int64) int64 { return (size + tarBlock - 1) / tarBlock * tarBlock }
 
 // nextHeader accepts any name, whatever GODEBUG says: names are not used as paths.
 func nextHeader(r *tar.Reader) (*tar.Header, error) {

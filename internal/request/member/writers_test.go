@@ -54,6 +54,7 @@ with zipfile.ZipFile(sys.stdout.buffer, "w", zipfile.ZIP_DEFLATED) as z:
 			}
 			r, o := newReader(), newObject(data)
 			wantMembers(t, r, o, files)
+			readPlan(t, r, o, planOf(shuffled(files)), shuffled(files))
 			if listed := slices.Collect(must(r.Tables.of(t.Context(), o)).All()); len(listed) != len(files) {
 				t.Errorf("got the list %v, want %d regular files", listed, len(files))
 			}

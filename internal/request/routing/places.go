@@ -78,6 +78,17 @@ func (p Places) Other() (proxy.Home, bool) {
 	return homeOf(m, alive[rand.IntN(len(alive))].ID)
 }
 
+// SDKAddress implements proxy.Config.SDKAddress.
+func (p Places) SDKAddress() string {
+	const level = 13 // older nodes refuse a ticket in a request of AIStore
+	view := p.state.View()
+	if view.Level() < level {
+		return ""
+	}
+	self, _ := homeOf(view.Map(), p.state.Self())
+	return self.Public
+}
+
 // Changed implements proxy.Places.
 func (p Places) Changed() <-chan struct{} { return p.state.Changed() }
 

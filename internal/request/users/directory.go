@@ -45,7 +45,8 @@ type roster struct {
 	level    uint32
 
 	credentials map[string]auth.Credential
-	byName      map[string]*access.User // by name, canonical id, access key and email address
+	byName      map[string]*access.User   // by name, canonical id, access key and email address
+	parsed      map[string]*policy.Policy // by document; the next roster takes over those that it needs
 }
 
 // same reports whether two slices are one: the state makes a new one for each change.
@@ -57,7 +58,7 @@ func (d *Directory) roster() *roster {
 	if r != nil && r.master == master && r.secrets == v.Secrets() && r.level == v.Level() && same(r.keys, v.Keys()) && same(r.users, v.Users()) && same(r.groups, v.Groups()) && same(r.policies, v.PolicyDocuments()) {
 		return r
 	}
-	r = newRoster(v, master)
+	r = newRoster(v, master, r)
 	d.current.Store(r)
 	return r
 }
@@ -79,17 +80,20 @@ func (d *Directory) User(name string) (*access.User, bool) {
 	return d.external(name)
 }
 
-func newRoster(v *control.View, master *seal.Key) *roster {
+// newRoster parses only the policies that the previous roster, which may be nil, does not have.
+func newRoster(v *control.View, master *seal.Key, previous *roster) *roster {
 	r := &roster{keys: v.Keys(), users: v.Users(), groups: v.Groups(), policies: v.PolicyDocuments(), master: master, secrets: v.Secrets(), level: v.Level(),
-		credentials: map[string]auth.Credential{}, byName: map[string]*access.User{}}
-	parsed := map[string]*policy.Policy{}
+		credentials: map[string]auth.Credential{}, byName: map[string]*access.User{}, parsed: map[string]*policy.Policy{}}
 	parse := func(document string) *policy.Policy {
-		p, ok := parsed[document]
+		p, ok := r.parsed[document]
+		if !ok && previous != nil {
+			p, ok = previous.parsed[document]
+		}
 		if !ok {
 			// What an older ais took and this one does not says nothing. It was checked before it was kept.
 			p, _ = policy.Parse([]byte(document))
-			parsed[document] = p
 		}
+		r.parsed[document] = p
 		return p
 	}
 	named := func(names []string) (list []*policy.Policy) {

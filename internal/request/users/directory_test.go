@@ -6,6 +6,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/keyring"
 	"github.com/ais/ais/internal/testing/nodetest"
+	"github.com/ais/ais/policy"
 )
 
 func TestDirectoryFollowsTheControlState(t *testing.T) {
@@ -58,5 +59,38 @@ func TestFingerprintTellsAKeyFromItsSuccessors(t *testing.T) {
 	}
 	if got := fingerprint("alice", "first-secret", 1); got != first {
 		t.Errorf("the same key: got %q, want %q", got, first)
+	}
+}
+
+func TestOnlyChangedPoliciesAreParsedAgain(t *testing.T) {
+	c := nodetest.New(t, 1)
+	d := New(c.Nodes[0], keyring.New(keyring.Config{Self: 1, State: c.Nodes[0], Secret: keyring.Secret{Current: "secret"}}))
+	allow := func(name, action string) {
+		document := `{"Statement": {"Effect": "Allow", "Action": "` + action + `", "Resource": "*"}}`
+		user := control.User{Name: name, ID: "id-of-" + name, Inline: map[string]string{"only": document}}
+		if old, ok := c.Nodes[0].View().User(name); ok {
+			user.Revision = old.Revision
+		}
+		c.Apply(control.UserPut{User: user})
+	}
+	policyOfAlice := func() *policy.Policy {
+		u, ok := d.User("alice")
+		if !ok || len(u.Policies) != 1 {
+			t.Fatalf("got %+v, want a user with one policy", u)
+		}
+		return u.Policies[0]
+	}
+	allow("alice", "s3:GetObject")
+	first := policyOfAlice()
+	allow("bob", "s3:PutObject")
+	if policyOfAlice() != first {
+		t.Error("a change of another user has parsed the policy again")
+	}
+	allow("alice", "s3:DeleteObject")
+	if policyOfAlice() == first {
+		t.Error("the policy has not followed its document")
+	}
+	if got := len(d.roster().parsed); got != 2 {
+		t.Errorf("%d policies are kept, want the 2 in use", got)
 	}
 }

@@ -25,7 +25,7 @@ type patients struct {
 func (n patients) List() (all []health.Disk) {
 	for _, p := range n.disks.Paths() {
 		d := health.Disk{ID: p.ID, Dir: p.Data(), State: health.Off, Verify: p.Verify, Traffic: &p.Traffic,
-			Activity: n.disks.Activity(p), Buffered: p.Buffered()}
+			Activity: n.disks.Activity(p), OldestCall: p.OldestCall(), Buffered: p.Buffered()}
 		switch state := p.State(); {
 		case state.Readable() && p.Err() == nil:
 			d.State = health.Serving
@@ -47,9 +47,9 @@ func (n patients) Enable(ctx context.Context, id ais.MountpathID) error {
 	return n.target.Enable(ctx, id, "")
 }
 
-// CheckHealth looks after the disks while the target serves. The registry has their metrics for that time. It calls
-// changed after each change of Withdrawn.
-func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry prometheus.Registerer, changed func()) error {
+// CheckHealth looks after the disks until ctx ends, which must be after the target has. The registry has their metrics for
+// that time. Once stopping is closed, even the last disks are given up if they hang.
+func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry prometheus.Registerer, stopping <-chan struct{}) error {
 	probe := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "ais_mountpath_probe_seconds",
 		Help: "Duration of the last probe, which writes, syncs, reads and removes a small file."}, []string{"mountpath"})
 	verdicts := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ais_mountpath_verdicts_total",
@@ -66,11 +66,27 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 		Config: func() health.Config { return HealthConfig(s.State.Config()) },
 		Probed: func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
 		Pause:  t.Pause,
-		Frozen: s.watchHangs(t, changed),
+		Stopped: func(stopped, frozen bool) {
+			s.stopped.Store(stopped)
+			s.allHang.Store(frozen)
+			if frozen {
+				s.giveUpIfStopping(t, stopping)
+			}
+		},
 		Events: func(v health.Verdict) {
 			verdicts.WithLabelValues(v.Disk.String(), v.Action.String()).Inc()
 			s.noteSpeed(v)
 		}}).Run(ctx)
+}
+
+func (s *Service) giveUpIfStopping(t *target.Target, stopping <-chan struct{}) {
+	select {
+	case <-stopping:
+		for _, p := range s.Disks.Paths() {
+			t.Fail(p.ID, ais.Errorf(ais.Unavailable, "the disk hangs, and the node is stopping"))
+		}
+	default:
+	}
 }
 
 func (s *Service) noteSpeed(v health.Verdict) {

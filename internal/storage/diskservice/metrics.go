@@ -24,6 +24,12 @@ func StoreEvents() *prometheus.CounterVec {
 func (s *Service) Metrics(t *target.Target) []prometheus.Collector {
 	perDisk := []string{"mountpath"}
 	return []prometheus.Collector{
+		s.poolMetrics(t),
+		observe.Series("ais_mountpath_pool", "Always 1. The label is the storage pool of the disk.", []string{"mountpath", "pool"}, func(emit func(float64, ...string)) {
+			for _, p := range s.Disks.Paths() {
+				emit(1, p.ID.String(), p.Pool().String())
+			}
+		}),
 		observe.Table[*volume.Stats]{Prefix: "ais_store_", Labels: perDisk, Figures: storeFigures(), Rows: func(emit func(*volume.Stats, ...string)) {
 			for _, m := range t.Status() {
 				if m.Err == nil {

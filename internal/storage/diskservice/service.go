@@ -54,13 +54,16 @@ type Service struct {
 	share     share
 	withdrawn atomic.Bool // see Withdrawn
 	frozen    atomic.Bool // likewise
+	stopped   atomic.Bool // see Stopped
+	allHang   atomic.Bool // health.Judge.Frozen
 }
 
-// Route returns what other nodes call.
-func (s *Service) Route() rpc.Route {
-	return mountpathCall.Handle(func(ctx context.Context, _ ais.NodeID, order mountpathOrder) ([]api.Mountpath, error) {
+// Routes returns what other nodes call.
+func (s *Service) Routes() []rpc.Route {
+	change := mountpathCall.Handle(func(ctx context.Context, _ ais.NodeID, order mountpathOrder) ([]api.Mountpath, error) {
 		return s.change(ctx, &order)
 	})
+	return []rpc.Route{change, runningCall.Handle(s.serveRunning)}
 }
 
 // ChangeMountpath implements api.Operator.
@@ -79,7 +82,7 @@ func (s *Service) change(ctx context.Context, order *mountpathOrder) ([]api.Moun
 	}
 	ctx = context.WithoutCancel(ctx) // whoever asked may go, and it is done all the same
 	if order.Verb == api.AttachMountpath {
-		_, err = t.Attach(ctx, order.Path)
+		err = attach(ctx, t, order.MountpathChange)
 	} else {
 		var p *mountpath.Path
 		if p, err = s.mountpathNamed(order.Path); err != nil {
@@ -90,6 +93,8 @@ func (s *Service) change(ctx context.Context, order *mountpathOrder) ([]api.Moun
 			err = t.Retire(ctx, p.ID, order.Verb == api.DetachMountpath, order.Force)
 		case api.EnableMountpath:
 			err = t.Enable(ctx, p.ID, order.At)
+		case api.PoolMountpath:
+			err = s.setPool(ctx, t, p, order.MountpathChange)
 		case api.ForgetMountpath:
 			if order.Force || p.State().Readable() { // the latter is refused
 				err = t.Forget(ctx, p.ID)
@@ -130,7 +135,7 @@ func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath 
 	usage := s.Disks.Usage(ctx, paths)
 	for i, p := range paths {
 		st := &stores[i]
-		m := api.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Total: usage[i].Total, Free: usage[i].Free, Sharing: usage[i].Sharing,
+		m := api.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Pool: p.Pool().String(), Total: usage[i].Total, Free: usage[i].Free, Sharing: usage[i].Sharing,
 			Used: st.Stats.Live + st.Stats.Dead + st.Stats.Index, Reserved: st.Stats.Reserve,
 			Leaving: int64(st.Leaving), Waiting: int64(st.Waiting), Failed: int64(st.Failed), Missed: int64(st.Missed)}
 		if shards := s.Sets.Folder(p.ID); shards != nil {

@@ -12,10 +12,12 @@ const (
 	// graceMax bounds how long a class still wants the disk after an operation. Without a grace, a caller that does one
 	// operation at a time would lose the disk after each.
 	graceMax = 10 * time.Millisecond
-	// waitMax bounds the wait of an operation, whose caller may hold a lock or have a deadline.
-	waitMax = time.Second
-	// recheck is how often a waiting operation looks whether time alone has made it due.
+	// stallMax bounds how long a line waits while none of its kind starts or ends. A caller may hold a lock.
+	stallMax = time.Second
+	// recheck is how often the scheduler looks whether time alone has made a waiting operation due.
 	recheck = 10 * time.Millisecond
+	// repairFor is how long a disk counts as being repaired after the last operation of a repair.
+	repairFor = time.Second
 	// sharedFor is how long the clients' operations are measured after the last one of another class.
 	sharedFor = 5 * time.Second
 )
@@ -27,21 +29,23 @@ type Scheduler struct {
 	mu      sync.Mutex
 	shares  shares
 	charged time.Time // up to this moment
-	running list.List // the Class of each operation, the oldest first; a slice would make disk.Traffic incomparable
+	running running
 	classes [classes]classState
 	queue   clientQueue
+	timer   *time.Timer // calls dispatch; nil until an operation has waited
 }
 
 type classState struct {
-	present int           // operations that run or wait
-	graced  time.Time     // until when it wants the disk without an operation
-	due     chan struct{} // closed when the waiting operations may start; nil if none waits
+	present int       // operations that run or wait
+	graced  time.Time // until when it wants the disk without an operation
+	lines   [accesses]line
 }
 
 // Operation is a use of the disk. The zero value is one that is not measured.
 type Operation struct {
 	entry *list.Element
 	class Class
+	kind  access
 	began time.Time
 }
 
@@ -49,64 +53,82 @@ type Operation struct {
 func (s *Scheduler) Shared() bool { return s.shared.Load() }
 
 // Begin waits until an operation may start. The caller passes the result to End.
-func (s *Scheduler) Begin(class Class) Operation { return s.begin(class, s.admits) }
+func (s *Scheduler) Begin(class Class) Operation { return s.begin(class, reading) }
 
 // BeginWrite is Begin for a write or a sync. Those are shared by many requests, so they need no place in the clients' queue.
-func (s *Scheduler) BeginWrite(class Class) Operation { return s.begin(class, s.hasShare) }
+func (s *Scheduler) BeginWrite(class Class) Operation { return s.begin(class, writing) }
 
-func (s *Scheduler) begin(class Class, admits func(Class, time.Time) bool) Operation {
+func (s *Scheduler) begin(class Class, kind access) Operation {
 	if class == Client && !s.Shared() {
 		return Operation{}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.shared.Store(true)
-	arrived := s.advance()
+	now := s.advance()
 	s.classes[class].present++
-	now := arrived
-	for !admits(class, now) && now.Sub(arrived) < waitMax {
-		s.wait(class, now)
+	l := &s.classes[class].lines[kind]
+	if l.empty() && s.admits(class, kind, now) {
+		s.queue.admit(class, kind)
+	} else {
+		admitted := l.join(now)
+		s.dispatch(now)
+		s.mu.Unlock()
+		<-admitted
+		s.mu.Lock()
 		now = s.advance()
 	}
-	if class == Client {
-		s.queue.length++
-	}
-	return Operation{entry: s.running.PushBack(class), class: class, began: now}
+	// Only now is it listed, so that the list has the order in which operations reach the disk.
+	return Operation{entry: s.running.add(class), class: class, kind: kind, began: now}
 }
 
-// admits reports whether an operation may start now. During a repair, clients wait here instead of in the disk's queue.
+// admits reports whether an operation may start now. During a repair, clients' reads wait here instead of in the disk's queue.
 // Each step of the repair would wait behind all of that queue, also those that are not scheduled, such as index lookups.
-func (s *Scheduler) admits(class Class, now time.Time) bool {
-	recent := s.demand(now.Add(-waitMax))
+func (s *Scheduler) admits(class Class, kind access, now time.Time) bool {
+	recent := s.demand(now.Add(-repairFor))
 	repairing := slices.Contains(recent[Rescue:Upkeep], true)
-	if class == Client && repairing && s.queue.full() {
+	if class == Client && kind == reading && repairing && s.queue.full() {
 		return false
 	}
-	return s.hasShare(class, now)
-}
-
-func (s *Scheduler) hasShare(class Class, now time.Time) bool {
 	return s.shares.allows(class, s.demand(now))
 }
 
-// wait releases mu until something may have changed for a class.
-func (s *Scheduler) wait(class Class, now time.Time) {
+// dispatch admits the waiting operations that are due, and sets the timer for the others.
+func (s *Scheduler) dispatch(now time.Time) {
+	anyWaits := false
+	for class := range Class(classes) {
+		for kind := range accesses {
+			l := &s.classes[class].lines[kind]
+			stalled := l.stalled(now)
+			for !l.empty() && (stalled || s.admits(class, kind, now)) {
+				s.queue.admit(class, kind)
+				l.release(now)
+			}
+			anyWaits = anyWaits || !l.empty()
+		}
+	}
+	if anyWaits {
+		s.setTimer(now)
+	}
+}
+
+// setTimer has dispatch called again when a grace ends, or after recheck.
+func (s *Scheduler) setTimer(now time.Time) {
 	pause := recheck
 	for i := range s.classes {
 		if c := &s.classes[i]; c.present == 0 && c.graced.After(now) {
 			pause = min(pause, c.graced.Sub(now))
 		}
 	}
-	if s.classes[class].due == nil {
-		s.classes[class].due = make(chan struct{})
+	if s.timer != nil {
+		s.timer.Reset(pause)
+		return
 	}
-	due := s.classes[class].due
-	s.mu.Unlock()
-	defer s.mu.Lock()
-	select {
-	case <-due:
-	case <-time.After(pause):
-	}
+	s.timer = time.AfterFunc(pause, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.dispatch(s.advance())
+	})
 }
 
 // End reports that an operation has returned.
@@ -117,37 +139,25 @@ func (s *Scheduler) End(op Operation) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.advance()
-	s.running.Remove(op.entry)
-	if op.class == Client {
-		s.queue.finishOne()
-	}
+	s.running.remove(op)
+	s.queue.finish(op.class, op.kind)
 	own := &s.classes[op.class]
+	own.lines[op.kind].moved = now
 	own.present--
 	graced := now.Add(min(now.Sub(op.began)/2, graceMax))
 	if graced.After(own.graced) {
 		own.graced = graced
 	}
-	s.wake(now, own.present == 0)
+	s.dispatch(now)
 	recent := s.demand(now.Add(-sharedFor))
 	s.shared.Store(slices.Contains(recent[Client+1:], true))
-}
-
-// wake ends the waits of the classes that may start. If a grace has begun, all wake, and then wait for its end.
-func (s *Scheduler) wake(now time.Time, graceBegun bool) {
-	for class := range Class(classes) {
-		c := &s.classes[class]
-		if c.due != nil && (graceBegun || s.admits(class, now)) {
-			close(c.due)
-			c.due = nil
-		}
-	}
 }
 
 // advance charges the time since its last call, and returns the present.
 func (s *Scheduler) advance() time.Time {
 	now := time.Now()
-	if oldest := s.running.Front(); oldest != nil {
-		class := oldest.Value.(Class)
+	class, busy := s.running.served()
+	if busy {
 		s.shares.charge(class, now.Sub(s.charged), s.demand(now))
 		if class == Client {
 			s.queue.served += now.Sub(s.charged)

@@ -18,14 +18,19 @@ type load struct {
 	want        float64 // of the disk's time
 }
 
-// serve runs loads on a disk that serves in order of arrival, and returns the share of the time that each got.
-func serve(loads []load) []float64 {
-	const span = time.Minute
+// serve runs loads on a disk that serves in order of arrival, and returns the share of the time that each got. Meanwhile
+// a client's sync may be in progress, which takes none of the time.
+func serve(loads []load, besideSync bool) []float64 {
+	const span = 30 * time.Second
 	var s Scheduler
 	var all sync.WaitGroup
 	head := make(chan struct{}, 1)
 	got := make([]float64, len(loads))
 	began := time.Now()
+	if besideSync {
+		s.End(s.Begin(Repair))
+		s.BeginWrite(Client)
+	}
 	for i, l := range loads {
 		for range l.callers {
 			all.Go(func() {
@@ -33,7 +38,9 @@ func serve(loads []load) []float64 {
 					op := s.Begin(l.class)
 					head <- struct{}{}
 					<-time.After(l.cost)
-					got[i] += float64(l.cost) / float64(span)
+					if time.Since(began) < span {
+						got[i] += float64(l.cost) / float64(span)
+					}
 					<-head
 					s.End(op)
 					<-time.After(l.think)
@@ -50,6 +57,7 @@ func TestSharesOfDiskTime(t *testing.T) {
 		"repair alone":           {{Repair, 1, 50 * ms, 0, 1}},
 		"light clients":          {{Repair, 2, 50 * ms, 0, 0.97}, {Client, 1, 8 * ms, 200 * ms, 0.03}},
 		"many clients":           {{Repair, 1, 50 * ms, ms, 0.5}, {Client, 64, 8 * ms, ms, 0.5}},
+		"a crowd of clients":     {{Repair, 1, 50 * ms, ms, 0.5}, {Client, 200, 8 * ms, ms, 0.5}},
 		"repair with gaps":       {{Repair, 1, 50 * ms, 20 * ms, 0.5}, {Client, 48, 8 * ms, ms, 0.5}},
 		"one client":             {{Repair, 8, 50 * ms, ms, 0.5}, {Client, 1, 8 * ms, ms / 2, 0.5}},
 		"upkeep":                 {{Upkeep, 1, 50 * ms, ms, 0.25}, {Client, 8, 8 * ms, ms, 0.75}},
@@ -57,13 +65,23 @@ func TestSharesOfDiskTime(t *testing.T) {
 		"least redundancy first": {{Rescue, 1, 50 * ms, ms, 0.46}, {Move, 1, 50 * ms, ms, 0.04}, {Client, 8, 8 * ms, ms, 0.5}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			for i, got := range serve(loads) {
+			for i, got := range serve(loads, false) {
 				if got == 0 || math.Abs(got-loads[i].want) > 0.05 {
 					t.Errorf("%s: class %d got %.2f of the time, want %.2f", name, loads[i].class, got, loads[i].want)
 				}
 			}
 		})
 	}
+}
+
+// A sync returns to the disk's queue several times, and so is often the oldest operation without being served.
+func TestASlowSyncIsNotChargedForARepair(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		got := serve([]load{{Repair, 1, 50 * ms, ms, 0.5}, {Client, 48, 8 * ms, ms, 0.5}}, true)
+		if math.Abs(got[1]-0.5) > 0.05 {
+			t.Errorf("the clients got %.2f of the time, want half", got[1])
+		}
+	})
 }
 
 func TestHungOperationHoldsUpNoClient(t *testing.T) {
@@ -78,6 +96,26 @@ func TestHungOperationHoldsUpNoClient(t *testing.T) {
 		}
 		if got := time.Since(began); got != time.Second {
 			t.Errorf("a second of operations took %v", got)
+		}
+	})
+}
+
+func TestHungClientsHoldUpOthersOnlyForASecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var s Scheduler
+		s.Begin(Rescue)
+		s.queue.cost = queueTimeMax
+		for range queueMin {
+			s.Begin(Client)
+		}
+		began := time.Now()
+		var all sync.WaitGroup
+		for range 10 {
+			all.Go(func() { s.Begin(Client) })
+		}
+		all.Wait()
+		if got := time.Since(began); got != stallMax {
+			t.Errorf("they waited for %v, want %v", got, stallMax)
 		}
 	})
 }

@@ -12,6 +12,8 @@ type Reader interface {
 	io.Closer
 	// Get returns a value that is valid until the closer is called, or pebble.ErrNotFound.
 	Get(key []byte) ([]byte, io.Closer, error)
+	// Probe is Get for a key that is often absent. It costs more CPU, but reads no data block for most such keys.
+	Probe(key []byte) ([]byte, io.Closer, error)
 	// NewIter returns an iterator over the keys from lower up to, but without, upper. Nil is no bound.
 	NewIter(lower, upper []byte) (Iterator, error)
 }

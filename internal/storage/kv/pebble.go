@@ -1,6 +1,11 @@
 package kv
 
-import "github.com/cockroachdb/pebble/v2"
+import (
+	"cmp"
+	"io"
+
+	"github.com/cockroachdb/pebble/v2"
+)
 
 // Wrap returns an open database as a DB.
 func Wrap(db *pebble.DB) DB { return database{db} }
@@ -28,6 +33,27 @@ type snapshot struct{ *pebble.Snapshot }
 
 func (s snapshot) NewIter(lower, upper []byte) (Iterator, error) {
 	return iterator(s.Snapshot.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper}))
+}
+
+func (d database) Probe(key []byte) ([]byte, io.Closer, error) { return probe(d.DB, key) }
+func (b batch) Probe(key []byte) ([]byte, io.Closer, error)    { return probe(b.Batch, key) }
+func (s snapshot) Probe(key []byte) ([]byte, io.Closer, error) { return probe(s.Snapshot, key) }
+
+// probe uses the Bloom filters of the last level, which has most rows. Pebble's Get ignores them. With the default
+// comparer the prefix of a key is the whole key.
+func probe(r pebble.Reader, key []byte) ([]byte, io.Closer, error) {
+	it, err := r.NewIter(&pebble.IterOptions{UseL6Filters: true})
+	if err != nil {
+		return nil, nil, err
+	}
+	if !it.SeekPrefixGE(key) {
+		return nil, nil, cmp.Or(it.Close(), pebble.ErrNotFound)
+	}
+	value, err := it.ValueAndErr()
+	if err != nil {
+		return nil, nil, cmp.Or(it.Close(), err)
+	}
+	return value, it, nil
 }
 
 // iterator keeps a nil pointer out of the interface.

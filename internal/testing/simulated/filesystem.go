@@ -30,7 +30,7 @@ func (f filesystem) at(name string) *disk.Faulty {
 // before lets an operation take its time, and fails it if the disk was unplugged meanwhile.
 func (f filesystem) before(op disk.Op, m mount) error {
 	if op.Kind == disk.OpSync {
-		f.process.countSync()
+		f.process.countSync(op.Name)
 	}
 	m.disk.awaitResume(f.process.ctx, op.Kind)
 	if duration := m.disk.timeFor(op.Kind); duration > 0 {

@@ -2,6 +2,7 @@ package simulated
 
 import (
 	"context"
+	"strings"
 	"sync/atomic"
 
 	"github.com/ais/ais"
@@ -25,6 +26,7 @@ type Process struct {
 
 // trap pauses a process before one of its syncs.
 type trap struct {
+	within    string // a part of the names of the files that count
 	syncsLeft atomic.Int64
 	sprung    chan struct{}
 }
@@ -68,10 +70,10 @@ func (p *Process) Resume() {
 	}
 }
 
-// PauseAtSync pauses the process before its n-th sync from now on, or else when ctx ends. A crash can then hit between
-// two steps that take no time.
-func (p *Process) PauseAtSync(ctx context.Context, n int) {
-	t := &trap{sprung: make(chan struct{})}
+// PauseAtSync pauses the process before its n-th sync of a file whose name contains within, or else when ctx ends. A crash
+// can then hit between two steps that take no time.
+func (p *Process) PauseAtSync(ctx context.Context, n int, within string) {
+	t := &trap{within: within, sprung: make(chan struct{})}
 	t.syncsLeft.Store(int64(n))
 	p.trap.Store(t)
 	flow.Wait(ctx, t.sprung)
@@ -79,8 +81,12 @@ func (p *Process) PauseAtSync(ctx context.Context, n int) {
 	p.Pause()
 }
 
-func (p *Process) countSync() {
-	if t := p.trap.Load(); t != nil && t.syncsLeft.Add(-1) == 0 {
+func (p *Process) countSync(file string) {
+	t := p.trap.Load()
+	if t == nil || !strings.Contains(file, t.within) {
+		return
+	}
+	if t.syncsLeft.Add(-1) == 0 {
 		p.Pause()
 		close(t.sprung)
 	}

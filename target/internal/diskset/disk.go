@@ -70,10 +70,11 @@ func (d *Disk) hasEnded() bool {
 	}
 }
 
-// abandon ends all waits for a disk that is out of service.
+// abandon ends all waits for a disk that is out of service. The store is first, or it would take the errors for damage.
 func (d *Disk) abandon() {
-	store := d.store.Swap(nil)
-	if store != nil {
+	d.store.Store(nil)
+	if store := d.lastOpen.Load(); store != nil {
 		store.Abandon(d.Path.Err())
 	}
+	d.Path.Abandon()
 }

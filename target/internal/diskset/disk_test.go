@@ -1,6 +1,8 @@
 package diskset
 
 import (
+	"context"
+	"errors"
 	"log/slog"
 	"testing"
 
@@ -19,7 +21,7 @@ type testResources struct {
 
 func (r testResources) StoreOptions(d *Disk) volume.Options {
 	return volume.Options{FS: r.fs, Dir: d.Path.Data(), Cluster: 1, Target: r.paths.Target(), Mountpath: d.Path.ID, Logger: r.log,
-		Clock: volume.NewClock(r.paths.Target(), r.paths.Epoch(), 1, 1), Events: func(volume.Event) {},
+		Clock: volume.NewClock(r.paths.Target(), r.paths.Epoch(), 1, 1), Events: func(volume.Event) {}, Now: func() int64 { return 1 },
 		Slot: func(ais.BucketID, string) ais.Slot { return 0 }, Copies: func(ais.BucketID) uint8 { return 1 }}
 }
 
@@ -48,5 +50,31 @@ func TestNoStoreOpensWhereItsDiskIsAway(t *testing.T) {
 		if names, err := mem.List("/mnt/a"); rebuild && err == nil {
 			t.Errorf("%q was made where no disk is", names)
 		}
+	}
+}
+
+// A disk that is disabled at a start is recorded as lost, and its data is copied to the others.
+func TestInterruptedStartDisablesNoDisk(t *testing.T) {
+	mem := disk.NewMem(disk.Options{})
+	log := slog.New(slog.DiscardHandler)
+	must(t, mem.MkdirAll("/mnt/a"))
+	paths, err := mountpath.Open(t.Context(), mountpath.Options{FS: mem, Paths: []string{"/mnt/a"}, Record: "/target.json", Cluster: 1, Logger: log})
+	must(t, err)
+	path := paths.Paths()[0]
+	opt := Options{Paths: paths, Logger: log, Config: volume.DefaultConfig(), Resources: testResources{fs: mem, paths: paths, log: log}, Signal: noSignal{}}
+	st, err := newSet(&opt).stores.open(t.Context(), newDisk(path), keepIndex)
+	must(t, err)
+	running, end := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- st.Run(running) }()
+	must(t, put(t, st, []byte("a record to replay")))
+	end()
+	must(t, <-ended)
+	must(t, disk.PebbleFS(mem).RemoveAll(path.Data()+"/index"))
+
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	if _, err := Open(stopped, opt); !errors.Is(err, context.Canceled) || path.Err() != nil {
+		t.Errorf("got %v and the fault %v, want a canceled start and no fault", err, path.Err())
 	}
 }

@@ -11,7 +11,7 @@
 //	claimWriter  writes claims and drops records, through an edit
 //	storeRunner  opens the stores, and opens them again after a fault
 //	standIns     fills the disks that stand in for an absent node
-//	pauses       the lost disks that are expected back, whose slots are not backfilled
+//	pauses       the lost disks that are expected back, whose slots are not backfilled, and the slow ones
 //	losses       records that a disk is lost, and when it is no longer needed
 //	resilver     moves slots to their assigned disks, and retires drained ones
 //

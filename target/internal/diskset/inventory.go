@@ -94,7 +94,25 @@ func (in *Inventory) parts(v *View, st *replica.Standing) [][]byte {
 			}
 		}
 	}
+	for set := range st.Chain {
+		in.markArrivals(v, parts, set)
+	}
 	return parts
+}
+
+// markArrivals marks the disks that are to replace a whole copy of a replica set.
+func (in *Inventory) markArrivals(v *View, parts [][]byte, set int) {
+	leaves := false
+	for i := range parts {
+		if parts[i][set] == tolerance.Whole && v.Yields(i).Has(in.copies) {
+			leaves = true
+		}
+	}
+	for i := range parts {
+		if leaves && v.Gains(i).Has(in.copies) {
+			parts[i][set] = tolerance.Arriving
+		}
+	}
 }
 
 // Listing is the inventories of all copy counts in the form of a report.

@@ -11,14 +11,26 @@ import (
 // The unexported methods in this file are called with the arranging lock held.
 
 // Attach takes a new directory into use.
-func (s *Set) Attach(ctx context.Context, dir string) (ais.MountpathID, error) {
+func (s *Set) Attach(ctx context.Context, dir string, pool mountpath.Pool) (ais.MountpathID, error) {
 	s.arranging.Lock()
 	defer s.arranging.Unlock()
-	p, err := s.opt.Paths.Attach(ctx, dir)
+	if err := s.stores.checkStarted(); err != nil {
+		return 0, err
+	}
+	p, err := s.opt.Paths.AttachTo(ctx, dir, pool)
 	if err != nil {
 		return 0, err
 	}
 	return p.ID, s.admit(ctx, p)
+}
+
+// SetPool puts a mountpath into a pool. The resilver does the rest.
+func (s *Set) SetPool(ctx context.Context, id ais.MountpathID, pool mountpath.Pool) error {
+	s.arranging.Lock()
+	defer s.arranging.Unlock()
+	err := s.opt.Paths.SetPool(ctx, id, pool)
+	s.views.rearrange()
+	return err
 }
 
 // admit opens the store of a mountpath that is new or has returned. One that cannot be opened is lost again.
@@ -103,10 +115,16 @@ func (s *Set) retireAtOnce(ctx context.Context, d *Disk, detach bool) error {
 func (s *Set) Enable(ctx context.Context, id ais.MountpathID, dir string) error {
 	s.arranging.Lock()
 	defer s.arranging.Unlock()
+	if s.stores.stopped() {
+		return ais.Errorf(ais.Unavailable, "the target has stopped")
+	}
 	return s.enable(ctx, id, dir)
 }
 
 func (s *Set) enable(ctx context.Context, id ais.MountpathID, dir string) error {
+	if err := s.stores.checkStarted(); err != nil {
+		return err
+	}
 	old, err := s.views.layout().member(id)
 	if err != nil {
 		return err
@@ -122,7 +140,7 @@ func (s *Set) enable(ctx context.Context, id ais.MountpathID, dir string) error 
 		s.views.rearrange()
 		return nil
 	}
-	if s.wentBack(p) {
+	if s.opt.Node.WentBack(p) {
 		s.giveUp(id)
 		if err := s.opt.Paths.Outdate(s.opt.Clock.Moment(), id); err != nil {
 			p.Disable(err)
@@ -131,24 +149,16 @@ func (s *Set) enable(ctx context.Context, id ais.MountpathID, dir string) error 
 	return s.admit(ctx, p)
 }
 
-// wentBack is Node.WentBack, but does not wait for a disk that is taken out of service. admit refuses that one.
-func (s *Set) wentBack(p *mountpath.Path) bool {
-	answer := make(chan bool, 1)
-	go func() { answer <- s.opt.Node.WentBack(p) }()
-	select {
-	case wentBack := <-answer:
-		return wentBack
-	case <-p.Failed():
-		return false
-	}
-}
-
 // reenable enables those lost mountpaths that are there again.
 func (s *Set) reenable(ctx context.Context, lost []*Disk) {
 	for _, d := range lost {
+		loss := s.Arrangement().MissedOf(d.Path.ID)
 		if err := s.enable(ctx, d.Path.ID, ""); err != nil {
 			s.opt.Logger.Warn("cannot re-enable a lost mountpath", "mountpath", d.Path.Dir, "err", err)
 			continue
+		}
+		if loss != nil {
+			s.pauses.resume(loss, s.opt.Now())
 		}
 		s.opt.Logger.Info("lost mountpath is back in service", "mountpath", d.Path.Dir)
 	}
@@ -187,4 +197,5 @@ func (s *Set) takeOut(p *mountpath.Path, reason error) {
 		d.abandon()
 		s.stores.disable(d, reason)
 	}
+	p.Abandon()
 }

@@ -45,6 +45,7 @@ func (p *pass) precopy(ctx context.Context, moves []*move) []ais.Slot {
 				p.progress.addCopied(Gain{Objects: f.Objects, Bytes: f.Bytes})
 			}
 		},
+		Advanced: p.progress.setAdvance,
 	}, tasks)
 	if copied.Load() { // the next pass may pre-copy more
 		return slices.DeleteFunc(slots, unfinished.Has)

@@ -15,7 +15,8 @@ import (
 const reclaimPatience = 10 * time.Minute
 
 // pauses knows which lost disks are expected back, so that their contents are not rebuilt. Claims and loss records do not
-// depend on it. It ends with the process: a disk that the next start does not find is rebuilt at once.
+// depend on it. It ends with the process: a disk that the next start does not find is rebuilt at once, and one that it
+// finds keeps only the slots that still need it.
 type pauses struct {
 	mu     sync.Mutex
 	byDisk map[ais.MountpathID]pause
@@ -27,18 +28,21 @@ type pause struct {
 	slots    *ais.SlotSet    // in which the disk had a role; never changed in place
 	recorded bool            // the loss is, so slots is complete
 	returned time.Time       // zero until its store is open again
+	bypass   *bypass         // nil unless the disk was paused for being slow, and is not to get its slots back yet
 }
 
 func (p pause) away() bool { return p.returned.IsZero() }
 
 // Pause is Fail for a disk that hangs and is expected back. Enable ends the pause, and so do Fail, Retire and Forget,
 // after which the disk's contents are rebuilt.
-func (s *Set) Pause(id ais.MountpathID, reason error) {
+func (s *Set) Pause(id ais.MountpathID, reason error) { s.pause(id, reason, nil) }
+
+func (s *Set) pause(id ais.MountpathID, reason error, b *bypass) {
 	p := s.opt.Paths.Arrangement().Path(id)
 	if p == nil || p.Err() != nil {
 		return
 	}
-	s.pauses.begin(id, p.State())
+	s.pauses.begin(id, p.State(), b)
 	s.takeOut(p, reason)
 	if !errors.Is(p.Err(), reason) { // it has failed meanwhile
 		s.giveUp(id)
@@ -59,7 +63,7 @@ func (s *Set) Paused() []ais.MountpathID {
 	return away
 }
 
-// Hanging reports whether a disk that is out of service has unfinished operations.
+// Hanging reports whether the store of a disk that is out of service is still in use.
 func (s *Set) Hanging() bool {
 	return slices.ContainsFunc(s.Disks(), func(d *Disk) bool { return !d.inService() && !d.hasEnded() })
 }
@@ -109,10 +113,10 @@ func (s *Set) giveUp(id ais.MountpathID) {
 }
 
 // begin keeps the slots of an earlier pause, which the disk may not have got back yet.
-func (ps *pauses) begin(id ais.MountpathID, state mountpath.State) {
+func (ps *pauses) begin(id ais.MountpathID, state mountpath.State, b *bypass) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	p := pause{state: state, slots: &ais.SlotSet{}}
+	p := pause{state: state, slots: &ais.SlotSet{}, bypass: b}
 	if earlier, ok := ps.byDisk[id]; ok {
 		p.slots = earlier.slots
 		if earlier.away() {
@@ -120,6 +124,14 @@ func (ps *pauses) begin(id ais.MountpathID, state mountpath.State) {
 		}
 	}
 	ps.byDisk[id] = p
+}
+
+// resume is a pause that ends at once, for a disk that a start has found again. The backfill then leaves to it the slots
+// that still need it, instead of copying them to the other disks.
+func (ps *pauses) resume(loss *mountpath.Missed, now time.Time) {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	ps.byDisk[loss.Mountpath] = pause{slots: loss.Slots, recorded: true, returned: now}
 }
 
 // record notes the slots of a disk whose loss is being recorded, if it has paused.
@@ -140,7 +152,7 @@ func (ps *pauses) record(st *state, d *Disk, scope []ais.Slot) {
 		return
 	}
 	addAll(slots, p.slots)
-	ps.byDisk[d.Path.ID] = pause{state: p.state, slots: slots, recorded: true}
+	ps.byDisk[d.Path.ID] = pause{state: p.state, slots: slots, recorded: true, bypass: p.bypass}
 }
 
 // end notes that a disk serves again, and returns the state that it should have. If it was expected until now, it keeps
@@ -176,7 +188,7 @@ func (ps *pauses) current(now time.Time) []pause {
 	defer ps.mu.Unlock()
 	var all []pause
 	for id, p := range ps.byDisk {
-		if p.away() || now.Sub(p.returned) < reclaimPatience {
+		if p.away() || p.bypass != nil || now.Sub(p.returned) < reclaimPatience {
 			all = append(all, p)
 		} else {
 			delete(ps.byDisk, id)

@@ -106,6 +106,8 @@ func (r *resilver) round(ctx context.Context, st *state) outcome {
 	switch {
 	case r.losses.fences(st.m): // a disk was lost meanwhile
 		result = idle
+	case r.losses.pauses.bypassing(st, r.opt.Now()):
+		result = blocked
 	case anyDue:
 		result = r.moveSlots(ctx, st, due)
 	default:

@@ -2,6 +2,7 @@ package diskset
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"sync"
@@ -72,6 +73,9 @@ func Open(ctx context.Context, opt Options) (*Set, error) {
 			disks[i].loadProgress(store, opt.Paths.Epoch())
 		}
 	})
+	if err := errors.Join(errs...); err != nil && ctx.Err() != nil { // an interrupted start says nothing about a disk
+		return nil, errors.Join(err, closeStores(disks))
+	}
 	failure := ais.Errorf(ais.Unavailable, "no mountpath is in service")
 	for i, d := range disks {
 		if errs[i] != nil {
@@ -85,6 +89,15 @@ func Open(ctx context.Context, opt Options) (*Set, error) {
 		return nil, failure
 	}
 	return s, nil
+}
+
+func closeStores(disks []*Disk) (err error) {
+	for _, d := range disks {
+		if store := d.Store(); store != nil {
+			err = errors.Join(err, store.Close())
+		}
+	}
+	return err
 }
 
 // Start runs the stores and brings their claims up to date. The target must not serve or accept anything before it

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
@@ -81,12 +82,15 @@ type progress struct {
 	status  ResilverStatus // without the sizes of the two sets
 	waiting ais.SlotSet    // for a backfill or a settled map, when the last pass began
 	failing ais.SlotSet    // their last attempt has failed
+
+	withAdvance int // SlotsDone, with what the pre-copy amounts to
 }
 
 func (p *progress) snapshot() ResilverStatus {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	status := p.status
+	status.SlotsDone = precopy.ShownDone(status.SlotsDone, p.withAdvance, status.SlotsTotal)
 	status.SlotsWaiting = p.waiting.Count()
 	status.SlotsFailed = p.failing.Count()
 	return status
@@ -105,6 +109,7 @@ func (p *progress) setBusy(now time.Time, epoch ais.Epoch, remaining int) (wasId
 	wasIdle = !p.status.running()
 	if wasIdle || p.status.Epoch != epoch {
 		p.status = ResilverStatus{Epoch: epoch, Run: p.status.Run + 1, Start: now}
+		p.withAdvance = 0
 	}
 	p.status.SlotsTotal = p.status.SlotsDone + remaining
 	return wasIdle
@@ -135,6 +140,12 @@ func (p *progress) addCopied(g Gain) {
 	defer p.mu.Unlock()
 	p.status.Objects += g.Objects
 	p.status.Bytes += g.Bytes
+}
+
+func (p *progress) setAdvance(slots int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.withAdvance = p.status.SlotsDone + slots
 }
 
 func (p *progress) addFailure(slot ais.Slot, err error) {

@@ -62,6 +62,7 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 // when the mountpath is taken out of service. It calls outdate first if the volumes have lost their ends.
 func (r *storeRunner) openAndLaunch(ctx context.Context, p *mountpath.Path, outdate func() error) (*Disk, error) {
 	d := newDisk(p)
+	earlier := find(r.views.layout().disks, p.ID)
 	opened := make(chan error, 1)
 	var shorter bool // set before opened
 	go func() {
@@ -69,7 +70,9 @@ func (r *storeRunner) openAndLaunch(ctx context.Context, p *mountpath.Path, outd
 		if err == nil {
 			_, err = r.open(ctx, d, keepIndex)
 		}
-		shorter = err == nil && d.lostEnds(d.Store())
+		if err == nil {
+			shorter = d.lostEnds(d.Store()) || endsEarlier(d.Store(), earlier)
+		}
 		opened <- err
 	}()
 	select {
@@ -94,6 +97,16 @@ func (r *storeRunner) openAndLaunch(ctx context.Context, p *mountpath.Path, outd
 		}
 	}()
 	return unopened, p.Err()
+}
+
+// endsEarlier reports whether a returned store is shorter than this process has seen it. That covers the writes since
+// the disk's last tick. earlier is nil for a new mountpath.
+func endsEarlier(returned *volume.Store, earlier *Disk) bool {
+	if earlier == nil {
+		return false
+	}
+	last := earlier.lastOpen.Load()
+	return last != nil && returned.FallsShort(last.Ends())
 }
 
 // watchDamage returns an event handler that outdates all views when a store finds damage, and then calls next.
@@ -133,15 +146,27 @@ func (r *storeRunner) start(ctx context.Context) {
 	}
 }
 
+// checkStarted refuses a further store while none can be launched. The arranging lock is held.
+func (r *storeRunner) checkStarted() error {
+	if r.lifetime == nil {
+		return ais.Errorf(ais.Unavailable, "the node is starting")
+	}
+	return nil
+}
+
 // stop ends all stores. The arranging lock is held.
 func (r *storeRunner) stop() {
 	r.cancel()
 	for _, d := range r.views.layout().disks {
-		if d.inService() { // a disk that hangs may do so for ever
-			<-d.ended
+		select {
+		case <-d.ended:
+		case <-d.Path.Failed(): // a disk that hangs may do so for ever
 		}
 	}
 }
+
+// stopped reports whether stop was called. The arranging lock is held.
+func (r *storeRunner) stopped() bool { return r.lifetime != nil && r.lifetime.Err() != nil }
 
 // launch runs the store of a disk, if it has one. The arranging lock is held.
 func (r *storeRunner) launch(d *Disk) {

@@ -147,9 +147,16 @@ func (v *Verdict) Transferred(disk int, transfers []Transfer) Claim {
 }
 
 // Leaves reports whether a disk holds a replica now, and none in the aim.
-func (v *Verdict) Leaves(disk int) bool {
-	aimed := v.assigned(v.Disks[disk].Aim)
-	return v.Roles[disk].Replica.Has(v.Most) && !aimed.replicas.Has(v.Most)
+func (v *Verdict) Leaves(disk int) bool { return v.Yields(disk).Has(v.Most) }
+
+// Gains returns the counts of which a disk holds a replica in the aim, and none now.
+func (v *Verdict) Gains(disk int) Counts {
+	return v.assigned(v.Disks[disk].Aim).replicas.Without(v.Roles[disk].Replica)
+}
+
+// Yields returns the counts of which a disk holds a replica now, and none in the aim.
+func (v *Verdict) Yields(disk int) Counts {
+	return v.Roles[disk].Replica.Without(v.assigned(v.Disks[disk].Aim).replicas)
 }
 
 // Moves reports whether the resilver has yet to bring a replica to another disk.
@@ -157,9 +164,8 @@ func (v *Verdict) Moves(copies int) bool {
 	if !v.Member.Has(copies) {
 		return false
 	}
-	for i, role := range v.Roles {
-		aimed := v.assigned(v.Disks[i].Aim)
-		if aimed.replicas.Has(copies) && !role.Replica.Has(copies) {
+	for i := range v.Roles {
+		if v.Gains(i).Has(copies) {
 			return true
 		}
 	}

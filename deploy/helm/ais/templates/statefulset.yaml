@@ -1,4 +1,6 @@
 {{- $disks := until (int .Values.persistence.data.count) -}}
+{{- /* helm upgrade --reuse-values from an older chart has no persistence.capacity. */ -}}
+{{- $capacity := until (int (dig "capacity" "count" 0 .Values.persistence)) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -69,6 +71,9 @@ spec:
             {{- range $disks }}
             - --mountpath=/srv/ais/data{{ . }}
             {{- end }}
+            {{- range $capacity }}
+            - --capacity-mountpath=/srv/ais/capacity{{ . }}
+            {{- end }}
           env:
             - name: POD_NAME
               valueFrom:
@@ -128,6 +133,9 @@ spec:
             {{- range $disks }}
             - {name: data{{ . }}, mountPath: /srv/ais/data{{ . }}}
             {{- end }}
+            {{- range $capacity }}
+            - {name: capacity{{ . }}, mountPath: /srv/ais/capacity{{ . }}}
+            {{- end }}
             - {name: auth, mountPath: /etc/ais/auth, readOnly: true}
             {{- if .Values.metrics.existingSecret }}
             - {name: metrics, mountPath: /etc/ais/metrics, readOnly: true}
@@ -152,4 +160,8 @@ spec:
     {{- range $disks }}
     - metadata: {name: data{{ . }}}
       spec: {{- include "ais.claim" $.Values.persistence.data | nindent 8 }}
+    {{- end }}
+    {{- range $capacity }}
+    - metadata: {name: capacity{{ . }}}
+      spec: {{- include "ais.claim" $.Values.persistence.capacity | nindent 8 }}
     {{- end }}

@@ -12,6 +12,7 @@ const browser = await chromium.launch({
   args: [
     "--disable-gpu",
     "--disable-quic",
+    "--js-flags=--no-maglev --no-turbofan", // no page lives long enough to gain from optimized code
     "--no-proxy-server",
     "--host-resolver-rules=MAP ais.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
   ],
@@ -21,7 +22,12 @@ after(() => browser.close());
 
 /** Opens a tab in a new profile. The test fails if the console throws, breaks its content policy or contacts another host. */
 export async function newPage(t, options) {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: "reduce", ...options });
+  const context = await browser.newContext({
+    viewport: { width: 1280, height: 900 },
+    deviceScaleFactor: 0.25, // the layout is the same, and there are few pixels to draw
+    reducedMotion: "reduce",
+    ...options,
+  });
   context.setDefaultTimeout(Number(process.env.AIS_STEP_MS ?? patienceMs));
   const page = await context.newPage();
   const problems = [];

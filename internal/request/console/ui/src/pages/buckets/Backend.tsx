@@ -87,7 +87,7 @@ const Editor = ({ bucket }: BucketProps) => (
       name="size"
       placeholder="No limit"
       defaultValue={bucket.backend_size ? exactBytes(bucket.backend_size) : ""}
-      help="Such as 500 GiB. Above it, the oldest copies are evicted."
+      help="Such as 500 GiB. Above it, some copies are evicted."
     />
     <Field
       label="Maximum age"

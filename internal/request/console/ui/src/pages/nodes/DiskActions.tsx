@@ -1,7 +1,7 @@
 import { change, v1 } from "../../api/rest";
 import type { ClusterNode, Disk } from "../../api/types";
 import { bytes } from "../../lib/format";
-import { Field } from "../../ui/Field";
+import { Field, Select } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Consequence } from "./Consequence";
 
@@ -12,7 +12,9 @@ export const AttachDisk = ({ node }: { node: ClusterNode }) => (
     title={`Attach a disk to ${node.addresses.public}`}
     submit="Attach"
     done="The disk is attached."
-    onSubmit={(form) => change("POST", v1`/nodes/${node.id}/mountpaths/attach`, { path: form.text("path") })}
+    onSubmit={(form) =>
+      change("POST", v1`/nodes/${node.id}/mountpaths/attach`, { path: form.text("path"), pool: form.text("pool") })
+    }
   >
     <p>A resilver moves a share of this node's data to the new disk. The node keeps serving, and redundancy does not change.</p>
     <Field
@@ -23,6 +25,15 @@ export const AttachDisk = ({ node }: { node: ClusterNode }) => (
       title="An absolute path"
       placeholder="/mnt/disk3"
       help="The disk must be mounted there on the node."
+    />
+    <Select
+      label="Pool"
+      name="pool"
+      initial="main"
+      options={[
+        ["main", "Main: indexes, replicas and new objects"],
+        ["capacity", "Capacity: only erasure-coded shards"],
+      ]}
     />
   </FormDialog>
 );

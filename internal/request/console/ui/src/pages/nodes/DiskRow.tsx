@@ -19,6 +19,7 @@ export function DiskRow({ node, disk }: { node: ClusterNode; disk: Disk }) {
         <span class="grow truncate path mono" title={disk.path}>
           <bdi>{disk.path}</bdi>
         </span>
+        {disk.pool === "capacity" && <Badge tone="plain">capacity</Badge>}
         {disk.state !== "enabled" && <Badge tone={disk.state === "lost" ? "bad" : "warn"}>{disk.state}</Badge>}
         {disk.full && <Badge tone="bad">full</Badge>}
         {may("ManageDisks") && (disk.state === "lost" || disk.state === "disabled") && (

@@ -11,6 +11,7 @@ import { Table } from "../../ui/Table";
 import { Tolerance } from "../buckets/Tolerance";
 import { capacityOf } from "../nodes/capacity";
 import { isServing, NodeState } from "../nodes/NodeState";
+import { Pools } from "./Pools";
 import { Safety } from "./Safety";
 import { Traffic } from "./Traffic";
 import { Warnings } from "./Warnings";
@@ -34,6 +35,7 @@ export function Overview() {
             />
             <Warnings cluster={status} offline={offline} />
             <Totals cluster={status} buckets={buckets.data} devices={devices} />
+            <Pools cluster={status} />
             <Traffic />
             <div class="columns">
               <NodeList cluster={status} />

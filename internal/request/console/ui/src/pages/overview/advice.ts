@@ -49,6 +49,20 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
   ],
   [["is lost"], "bad", "A disk has failed", "Enable the disk if it works again. Otherwise attach a replacement.", "nodes"],
   [
+    ["has no main disk in service"],
+    "warn",
+    "A node keeps its indexes on capacity disks, which slows requests",
+    "Attach a disk to the node's main pool, or enable the old one.",
+    "nodes",
+  ],
+  [
+    ["too few capacity disks"],
+    "warn",
+    "New objects cannot be erasure-coded, and fill the main pool",
+    "Attach a disk to the capacity pool, or give the bucket a smaller code.",
+    "nodes",
+  ],
+  [
     ["it is full"],
     "bad",
     "A disk is full, and refuses writes",

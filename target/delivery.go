@@ -1,0 +1,211 @@
+package target
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/volume"
+)
+
+// member is one that must have a write: a node, or further local copies of this one.
+type member struct {
+	node ais.NodeID
+	at   *mount // of a further local copy
+}
+
+// delivery is the state of a write at one member.
+type delivery struct {
+	to     member
+	held   bool          // it has the write durably, in this tenure
+	sent   bool          // it has not answered yet
+	silent time.Time     // since when it owes an answer, over all attempts; zero if it does not. An error is an answer
+	short  bool          // it has answered that it is full; it may have stored the write all the same
+	wait   time.Duration // after a failure
+	again  time.Time     // when that wait ends
+}
+
+// at returns the delivery to a member. It is valid until the next call.
+func (w *write) at(to member) *delivery {
+	i := slices.IndexFunc(w.deliveries, func(d delivery) bool { return d.to == to })
+	if i < 0 {
+		i, w.deliveries = len(w.deliveries), append(w.deliveries, delivery{to: to})
+	}
+	return &w.deliveries[i]
+}
+
+type ack struct {
+	from  member
+	round int64
+	err   error
+}
+
+// members are those that must have the write, beside the lead store. s.mu is held.
+func (w *write) members() (all []member) {
+	for _, id := range w.tn.standing().Group() {
+		if id != w.t.opt.Self {
+			all = append(all, member{node: id})
+		}
+	}
+	if w.tn.standing().Has(w.t.opt.Self) {
+		for _, mount := range w.t.disks.Writers(w.s.slot, w.tn.copies()) {
+			if mount.Store() != w.lead {
+				all = append(all, member{at: mount})
+			}
+		}
+	}
+	return all
+}
+
+// send sends the write to all who lack it. It reports who must have it.
+func (w *write) send() (all []member) {
+	w.s.mu.Lock()
+	if all = w.members(); !slices.ContainsFunc(all, func(m member) bool { d := w.at(m); return !d.held && !d.sent }) {
+		w.s.mu.Unlock()
+		return all
+	}
+	msg := replica.Write{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Epoch: w.t.epochFor(w.tn.standing(), w.keys.bucket), Incarnation: w.t.clock.Epoch(),
+		Stable: w.t.stableAtHome(w.lead, w.s.slot, w.tn.copies())}
+	w.s.mu.Unlock()
+	msg.Records = w.wire()
+	if w.acks == nil {
+		w.acks = make(chan *ack, 4*(ais.CopiesMax+1))
+	}
+	now := time.Now()
+	for _, to := range all {
+		d := w.at(to)
+		if d.held || d.sent || d.again.After(now) {
+			continue
+		}
+		d.sent = true
+		if d.silent.IsZero() {
+			d.silent = now
+		}
+		round := w.round.Load()
+		done := func(err error) {
+			if w.round.Load() == round { // else nobody may take it
+				w.acks <- &ack{to, round, err}
+			}
+		}
+		if to.at != nil {
+			adoptAt(to.at, w.records, volume.AdoptOptions{Copies: msg.Copies, Overdraw: true}, done)
+			continue
+		}
+		w.t.opt.Peers.Write(to.node, &msg, done)
+	}
+	return all
+}
+
+// noteSilent has the nodes checked that owe an answer.
+func (w *write) noteSilent(all []member) {
+	for _, to := range all {
+		if since := w.at(to).silent; to.node != 0 && !since.IsZero() {
+			w.t.liveness.Waiting(to.node, since)
+		}
+	}
+}
+
+// ping asks a question that a target of any release answers from memory.
+func (t *Target) ping(ctx context.Context, id ais.NodeID) error {
+	_, err := t.opt.Peers.Seal(ctx, id, &replica.Seal{Map: 1})
+	return err
+}
+
+// answered takes the answer of a copy. An error is for the client.
+func (w *write) answered(ctx context.Context, a *ack) error {
+	if a.round != w.round.Load() {
+		return nil
+	}
+	d := w.at(a.from)
+	d.sent = false
+	if ais.NounOf(a.err) != ais.NounNode {
+		d.silent = time.Time{}
+		w.t.liveness.Answered(a.from.node)
+	}
+	if a.err == nil {
+		d.held = true
+		return nil
+	}
+	if ais.IsKind(a.err, ais.Precondition) && ais.NounOf(a.err) == ais.NounPayload {
+		err := w.t.givePayload(ctx, w.s.slot, w.tn, a.from, w.lead, w.records)
+		if err == nil {
+			w.resent = true
+			return nil // and it is sent again
+		}
+		if ais.IsKind(err, ais.Exhausted) {
+			a.err = err
+		}
+	}
+	d.wait = min(max(2*d.wait, resendFirst), resendLongest)
+	d.again = time.Now().Add(d.wait)
+	if ais.IsKind(a.err, ais.Exhausted) {
+		if w.t.full.Refused(a.from.node, w.pending.Priority(), d.short); !d.short {
+			d.short = true
+		} else if !w.full.Swap(true) && w.pending.Priority() != space.System { // a delete needs little room, and waits for it
+			return a.err
+		}
+	}
+	return nil
+}
+
+// nextTry is how long it is until a copy that failed is tried again.
+func (w *write) nextTry() (d time.Duration, ok bool) {
+	now := time.Now()
+	for _, x := range w.deliveries {
+		if left := max(x.again.Sub(now), time.Millisecond); x.again.After(now) && (!ok || left < d) {
+			d, ok = left, true
+		}
+	}
+	return d, ok
+}
+
+// deliver sends one write and waits for the answer. A full replica confirms it the second time.
+func (t *Target) deliver(ctx context.Context, to ais.NodeID, w *replica.Write) error {
+	done := make(chan error, 1)
+	for again := false; ; again = true {
+		t.opt.Peers.Write(to, w, func(err error) { done <- err })
+		select {
+		case err := <-done:
+			if again || !ais.IsKind(err, ais.Exhausted) {
+				return err
+			}
+		case <-ctx.Done():
+			return ais.Errorf(ais.Unavailable, "node %s does not answer: %w", to, ctx.Err())
+		}
+	}
+}
+
+// adoptAt has a further local copy take records.
+func adoptAt(m *mount, records []replica.Record, o volume.AdoptOptions, done func(error)) {
+	st, err := m.Serving()
+	if err != nil {
+		done(err)
+		return
+	}
+	st.Adopt(plain(records), o, done)
+}
+
+func plain(records []replica.Record) [][]byte {
+	b := make([][]byte, len(records))
+	for i, r := range records {
+		b[i] = r
+	}
+	return b
+}
+
+func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to member, x *replica.Extent) error {
+	if to.at != nil {
+		st, err := to.at.Serving()
+		if err != nil {
+			return err
+		}
+		return storeExtent(ctx, st, x)
+	}
+	if x.Slot, x.Copies, x.Epoch = slot, uint8(tn.copies()), tn.first; space.PriorityOf(ctx) >= space.Reclaim {
+		x.Epoch = replica.EpochOwed
+	}
+	return t.opt.Peers.Extent(ctx, to.node, x)
+}
