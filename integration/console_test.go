@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 
@@ -14,6 +13,10 @@ import (
 
 // TestConsole runs the browser tests in internal/request/console/ui/test against a three-node cluster.
 func TestConsole(t *testing.T) {
+	if networkMayChange() { // Chromium then aborts the connections that it is opening, also on loopback
+		rerunInOwnNetwork(t)
+		return
+	}
 	const sources = "../internal/request/console/ui"
 	chromium := requireProgram(t, "chromium-headless-shell")
 	requireProgram(t, "curl")
@@ -41,14 +44,5 @@ func TestConsole(t *testing.T) {
 	cmd.Env = append(environment(), "HOME="+t.TempDir(), "PATH=/usr/bin:/bin:"+os.Getenv("PATH"),
 		"AIS_SLAPD="+string(ldap), "CHROMIUM="+chromium, "AIS_BIN="+program, "AIS_DEV_DIR="+startDevCluster(t, program, "--iscsi"))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	var output strings.Builder
-	cmd.Stdout = &output
-	cmd.Stderr = &output
-	importOK(t, cmd.Start())
-	aloneIfFull(t) // only now, so that the longest test does not wait for its turn
-	err = cmd.Wait()
-	t.Log(&output)
-	if err != nil {
-		t.Error(err)
-	}
+	runWithoutTurn(t, cmd)
 }
