@@ -95,14 +95,14 @@ func TestGuideQuotesRealNotes(t *testing.T) {
 			}
 		}
 	}
-	tables := between(sourceText(t, "../docs/guides/recover.md"), "\n## Status notes", "\n## ")
+	tables := between(sourceText(t, "../docs/reference/status.md"), "\n## Status notes", "\n## ")
 	quotes := regexp.MustCompile("(?m)^\\| `([^`]+)`").FindAllStringSubmatch(tables, -1)
 	if len(quotes) == 0 {
-		t.Fatal("docs/guides/recover.md lists no status notes")
+		t.Fatal("docs/reference/status.md lists no status notes")
 	}
 	for _, quote := range quotes {
 		if !strings.Contains(code.String(), quote[1]) {
-			t.Errorf("docs/guides/recover.md: no note contains %q", quote[1])
+			t.Errorf("docs/reference/status.md: no note contains %q", quote[1])
 		}
 	}
 }

@@ -177,7 +177,7 @@ func TestAllFilesAreUnder300KiBCompressed(t *testing.T) {
 
 // The integration tests check that the guide quotes the real notes.
 func TestEveryStatusNoteHasANextStep(t *testing.T) {
-	guide, err := os.ReadFile("../../../docs/guides/recover.md")
+	guide, err := os.ReadFile("../../../docs/reference/status.md")
 	if err != nil {
 		t.Fatal(err)
 	}
