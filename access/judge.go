@@ -20,6 +20,8 @@ type Request struct {
 	Object func() (*ais.Object, error)
 	// Value gives the values of a condition key in lower case; nil: there are none.
 	Value func(key string) []string
+	// Why, unless it is nil, receives the reason of the answer.
+	Why *Reason
 }
 
 // Judge decides. It is safe for any number of goroutines.
@@ -42,6 +44,7 @@ func (j *Judge) Allow(r *Request) error {
 	root := r.User != nil && r.User.Root && r.Session == nil
 	if r.Bucket == nil || r.Bucket.ID == 0 {
 		if root {
+			r.because(Reason{Source: ByRoot})
 			return nil
 		}
 		return j.judge(r, j.plain)
@@ -49,11 +52,13 @@ func (j *Judge) Allow(r *Request) error {
 	rules, err := j.Rules(r.Bucket)
 	if err != nil {
 		if root && onPolicy(r.Action) {
+			r.because(Reason{Source: ByRoot})
 			return nil // somebody must be able to mend it
 		}
 		return err
 	}
 	if root && rules.Policy == nil {
+		r.because(Reason{Source: ByRoot})
 		return nil
 	}
 	return j.judge(r, rules)
@@ -72,47 +77,66 @@ func (j *Judge) judge(r *Request, rules *Rules) error {
 	made := r.Bucket != nil && r.Bucket.ID != 0
 	owner := r.User != nil && made && (r.User.Root || r.Bucket.Owner == r.User.ID)
 	allowed := r.User != nil && r.User.Root
+	r.because(Reason{Source: ByDefault})
+	if allowed {
+		r.because(Reason{Source: ByRoot})
+	}
 	if rules.Policy != nil {
-		switch rules.Policy.Evaluate(&q) {
-		case policy.Deny:
-			if !owner || !onPolicy(r.Action) {
-				return denied(r, &q, "resource")
-			}
-		case policy.Allow:
-			restricted := rules.Block.RestrictPublicBuckets && rules.Public && r.User == nil
-			allowed = allowed || !restricted && !j.foreign(r, rules)
+		switch decision, statement := rules.Policy.Decide(&q); {
+		case decision == policy.Deny && (!owner || !onPolicy(r.Action)):
+			r.because(Reason{Source: ByBucketPolicy, Statement: statement})
+			return denied(r, &q, "resource")
+		case decision != policy.Allow || allowed:
+		case rules.Block.RestrictPublicBuckets && rules.Public && r.User == nil:
+			r.because(Reason{Source: ByPublicBlock})
+		case j.foreign(r, rules):
+			r.because(Reason{Source: ByObjectOwner})
+		default:
+			r.because(Reason{Source: ByBucketPolicy, Statement: statement})
+			allowed = true
 		}
 	}
 	if r.User != nil {
 		for _, p := range r.User.Policies {
-			switch p.Evaluate(&q) {
-			case policy.Deny:
+			switch decision, statement := p.Decide(&q); {
+			case decision == policy.Deny:
+				r.because(Reason{Source: ByUserPolicy, Policy: p.Name(), Statement: statement})
 				return denied(r, &q, "identity")
-			case policy.Allow:
+			case decision == policy.Allow && !allowed:
+				r.because(Reason{Source: ByUserPolicy, Policy: p.Name(), Statement: statement})
 				allowed = true
 			}
 		}
 	}
-	if !allowed && made {
-		allowed = owner && !j.foreign(r, rules) || rules.Ownership.ACLs() && j.granted(r, rules)
-	}
-	if r.Session != nil && allowed {
-		if r.Session.Evaluate(&q) == policy.Deny {
-			return denied(r, &q, "session")
-		}
-		allowed = r.Session.Evaluate(&q) == policy.Allow
-	}
-	if r.User != nil && r.User.Limit.Policy != nil && allowed {
-		decision := r.User.Limit.Policy.Evaluate(&q)
-		if decision == policy.Deny {
-			return denied(r, &q, "key")
-		}
-		allowed = decision == policy.Allow
-	}
-	if !allowed {
+	switch {
+	case allowed:
+	case owner && !j.foreign(r, rules):
+		r.because(Reason{Source: ByOwner})
+	case made && rules.Ownership.ACLs() && j.granted(r, rules):
+		r.because(Reason{Source: ByACL})
+	default:
 		return ais.Errorf(ais.Denied, "Access Denied")
 	}
-	return nil
+	if err := narrow(r, &q, r.Session, BySessionPolicy, "session"); err != nil || r.User == nil {
+		return err
+	}
+	return narrow(r, &q, r.User.Limit.Policy, ByKeyPolicy, "key")
+}
+
+// narrow refuses what the policy of a session or key, which may be nil, does not allow.
+func narrow(r *Request, q *policy.Request, limit *policy.Policy, source Source, kind string) error {
+	if limit == nil {
+		return nil
+	}
+	decision, statement := limit.Decide(q)
+	if decision == policy.Allow {
+		return nil
+	}
+	r.because(Reason{Source: source, Statement: statement})
+	if decision == policy.Deny {
+		return denied(r, q, kind)
+	}
+	return ais.Errorf(ais.Denied, "Access Denied")
 }
 
 // foreign reports whether r reads an object of which somebody else than the bucket's owner is the owner: what the bucket's

@@ -24,6 +24,7 @@ type User struct {
 	Email       string
 	Tags        map[string][]string // values of aws:PrincipalTag/NAME, by lower-case name
 	Root        bool
+	Groups      []string
 	Policies    []*policy.Policy // its own, and those of its groups
 	AccessKeys  []string
 	KeyLimits   map[string]KeyLimit // of the access keys that have one
@@ -45,11 +46,14 @@ func (u *User) ARN() string {
 	return "arn:aws:iam::" + Account + ":user/" + u.Name
 }
 
-// Is reports whether a principal of a policy means the user: its ARN, canonical id, name or one of its access keys.
+// Is reports whether a principal of a policy means the user: its ARN, canonical id, name, or one of its access keys or groups.
 func (u *User) Is(principal string) bool {
 	if rest, ok := strings.CutPrefix(principal, "arn:aws:iam::"); ok {
 		account, name, _ := strings.Cut(rest, ":")
 		return (account == Account || account == "") && (name == "user/"+u.Name && !u.Root || name == "root" && u.Root)
+	}
+	if group, ok := strings.CutPrefix(principal, GroupPrefix); ok && slices.Contains(u.Groups, group) {
+		return true
 	}
 	return principal == u.ID || principal == u.Name || slices.Contains(u.AccessKeys, principal)
 }
@@ -57,6 +61,10 @@ func (u *User) Is(principal string) bool {
 // Known reports whether a principal of a policy can be taken: a user that there is, or an ARN of another account, which is
 // nobody here.
 func Known(users Users, principal string) bool {
+	group, isGroup := strings.CutPrefix(principal, GroupPrefix)
+	if groups, ok := users.(Groups); ok && isGroup && groups.HasGroup(group) {
+		return true
+	}
 	rest, arn := strings.CutPrefix(principal, "arn:aws:")
 	if !arn {
 		_, ok := users.User(principal)

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/access"
 	"github.com/ais/ais/policy"
 )
 
@@ -245,9 +246,13 @@ func (c UserPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 
 func (c UserDelete) check() error { return nil }
 
-func (c UserDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
-	if _, ok := next.User(c.Name); !ok {
+func (c UserDelete) apply(next *View, at ais.ControlIndex) (Result, error) {
+	old, ok := next.User(c.Name)
+	if !ok {
 		return Result{}, notThere("user", c.Name)
+	}
+	if c.Name != access.RootName { // who exists without a record too
+		dropPrincipals(next, at, old.ID)
 	}
 	setUsers(next, without(next.users, func(u *User) bool { return u.Name == c.Name }))
 	next.keys = without(next.keys, func(k *Key) bool { return k.User == c.Name && !k.Root })
@@ -273,6 +278,9 @@ func (c GroupPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if err := checkRevision("group", g.Name, found, old.Revision, g.Revision); err != nil {
 		return Result{}, err
 	}
+	if !found { // a policy may have been written while an earlier group of this name was removed
+		dropPrincipals(next, at, access.GroupPrefix+g.Name)
+	}
 	g.Revision = at
 	next.groups = placed(next.groups, &g, groupName)
 	return Result{}, nil
@@ -280,7 +288,7 @@ func (c GroupPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 
 func (c GroupDelete) check() error { return nil }
 
-func (c GroupDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
+func (c GroupDelete) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if _, ok := next.Group(c.Name); !ok {
 		return Result{}, notThere("group", c.Name)
 	}
@@ -292,6 +300,7 @@ func (c GroupDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	if err := checkUnmapped(next, "group", c.Name, func(r ProviderRule) []string { return r.Groups }); err != nil {
 		return Result{}, err
 	}
+	dropPrincipals(next, at, access.GroupPrefix+c.Name)
 	next.groups = without(next.groups, func(g *Group) bool { return g.Name == c.Name })
 	return Result{}, nil
 }

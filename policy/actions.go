@@ -8,36 +8,41 @@ import (
 // bucketActions and objectActions are the actions that policies of buckets may name, in lower case without "s3:", by
 // what they apply to.
 var (
-	bucketActions = strings.Fields(`
-		createbucket deletebucket listbucket listbucketversions listbucketmultipartuploads
-		listenbucketnotification forcedeletebucket getbucketlocation getbucketversioning putbucketversioning
-		getbucketacl putbucketacl getbucketcors putbucketcors
-		getbucketpolicy putbucketpolicy deletebucketpolicy getbucketpolicystatus
-		getbucketownershipcontrols putbucketownershipcontrols
-		getbucketpublicaccessblock putbucketpublicaccessblock
-		getbuckettagging putbuckettagging listtagsforresource tagresource untagresource
-		getlifecycleconfiguration putlifecycleconfiguration
-		getencryptionconfiguration putencryptionconfiguration
-		getbucketobjectlockconfiguration putbucketobjectlockconfiguration
-		getaccelerateconfiguration putaccelerateconfiguration
-		getbucketrequestpayment putbucketrequestpayment
-		getbucketlogging putbucketlogging getbucketnotification putbucketnotification
-		getreplicationconfiguration putreplicationconfiguration
-		getbucketwebsite putbucketwebsite deletebucketwebsite
-		getanalyticsconfiguration putanalyticsconfiguration
-		getinventoryconfiguration putinventoryconfiguration
-		getmetricsconfiguration putmetricsconfiguration
-		getintelligenttieringconfiguration putintelligenttieringconfiguration`)
-	objectActions = strings.Fields(`
-		getobject getobjectversion putobject deleteobject deleteobjectversion
-		getobjectacl getobjectversionacl putobjectacl putobjectversionacl
-		getobjecttagging getobjectversiontagging putobjecttagging putobjectversiontagging
-		deleteobjecttagging deleteobjectversiontagging
-		getobjectattributes getobjectversionattributes
-		getobjectretention putobjectretention getobjectlegalhold putobjectlegalhold bypassgovernanceretention
-		abortmultipartupload listmultipartuploadparts
-		getobjecttorrent getobjectversiontorrent restoreobject initiatereplication
-		getobjectversionforreplication replicateobject replicatedelete replicatetags`)
+	bucketActions = strings.Fields(lower(bucketActionNames))
+	objectActions = strings.Fields(lower(objectActionNames))
+)
+
+const (
+	bucketActionNames = `
+		CreateBucket DeleteBucket ListBucket ListBucketVersions ListBucketMultipartUploads
+		ListenBucketNotification ForceDeleteBucket GetBucketLocation GetBucketVersioning PutBucketVersioning
+		GetBucketAcl PutBucketAcl GetBucketCORS PutBucketCORS
+		GetBucketPolicy PutBucketPolicy DeleteBucketPolicy GetBucketPolicyStatus
+		GetBucketOwnershipControls PutBucketOwnershipControls
+		GetBucketPublicAccessBlock PutBucketPublicAccessBlock
+		GetBucketTagging PutBucketTagging ListTagsForResource TagResource UntagResource
+		GetLifecycleConfiguration PutLifecycleConfiguration
+		GetEncryptionConfiguration PutEncryptionConfiguration
+		GetBucketObjectLockConfiguration PutBucketObjectLockConfiguration
+		GetAccelerateConfiguration PutAccelerateConfiguration
+		GetBucketRequestPayment PutBucketRequestPayment
+		GetBucketLogging PutBucketLogging GetBucketNotification PutBucketNotification
+		GetReplicationConfiguration PutReplicationConfiguration
+		GetBucketWebsite PutBucketWebsite DeleteBucketWebsite
+		GetAnalyticsConfiguration PutAnalyticsConfiguration
+		GetInventoryConfiguration PutInventoryConfiguration
+		GetMetricsConfiguration PutMetricsConfiguration
+		GetIntelligentTieringConfiguration PutIntelligentTieringConfiguration`
+	objectActionNames = `
+		GetObject GetObjectVersion PutObject DeleteObject DeleteObjectVersion
+		GetObjectAcl GetObjectVersionAcl PutObjectAcl PutObjectVersionAcl
+		GetObjectTagging GetObjectVersionTagging PutObjectTagging PutObjectVersionTagging
+		DeleteObjectTagging DeleteObjectVersionTagging
+		GetObjectAttributes GetObjectVersionAttributes
+		GetObjectRetention PutObjectRetention GetObjectLegalHold PutObjectLegalHold BypassGovernanceRetention
+		AbortMultipartUpload ListMultipartUploadParts
+		GetObjectTorrent GetObjectVersionTorrent RestoreObject InitiateReplication
+		GetObjectVersionForReplication ReplicateObject ReplicateDelete ReplicateTags`
 )
 
 // overrideOwner is an action on objects that patterns for actions on buckets must not find.

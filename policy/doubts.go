@@ -79,7 +79,8 @@ func (p *Policy) add(raw json.RawMessage, number int, superseded bool, bucket st
 	if err != nil {
 		return err
 	}
-	var s statement
+	sid, _ := text(m["Sid"])
+	s := statement{origin: Statement{Number: number, Sid: sid, Text: raw}}
 	if err := s.parse(m, bucket, known); err != nil {
 		return err
 	}
@@ -101,7 +102,7 @@ func (p *Policy) add(raw json.RawMessage, number int, superseded bool, bucket st
 	}
 	if key := repeatedKey(raw, 3); key != "" {
 		p.doubts = append(p.doubts, fmt.Sprintf("Statement %d: the key %q appears twice", number, key))
-		p.addHiddenDenials(raw, m, bucket, known)
+		p.addHiddenDenials(s.origin, m, bucket, known)
 	}
 	if s.deny || !superseded && len(p.doubts) == doubts {
 		p.statements = append(p.statements, s)
@@ -110,10 +111,10 @@ func (p *Policy) add(raw json.RawMessage, number int, superseded bool, bucket st
 }
 
 // addHiddenDenials adds the Deny statements that result from the earlier values of repeated keys.
-func (p *Policy) addHiddenDenials(raw json.RawMessage, last map[string]json.RawMessage, bucket string, known func(string) bool) {
+func (p *Policy) addHiddenDenials(origin Statement, last map[string]json.RawMessage, bucket string, known func(string) bool) {
 	const readingsMax = 8 // bounds the memory that a document can cost
 	readings := 0
-	for key, value := range members(raw) {
+	for key, value := range members(origin.Text) {
 		if bytes.Equal(last[key], value) {
 			continue
 		}
@@ -122,7 +123,7 @@ func (p *Policy) addHiddenDenials(raw json.RawMessage, last map[string]json.RawM
 		}
 		m := maps.Clone(last)
 		m[key] = value
-		var s statement
+		s := statement{origin: origin}
 		if s.parse(m, bucket, known) == nil && s.deny {
 			s.conditions = slices.DeleteFunc(s.conditions, func(c condition) bool { return c.doubt != "" })
 			p.statements = append(p.statements, s)

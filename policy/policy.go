@@ -41,6 +41,7 @@ type Policy struct {
 	statements []statement
 	doubts     []string
 	extended   bool
+	name       string // see Named
 }
 
 // statement is one statement of a policy.
@@ -51,6 +52,7 @@ type statement struct {
 	resources  patterns
 	conditions []condition
 	extended   bool // see Policy.Extended
+	origin     Statement
 }
 
 // patterns are globs of which one must match, or none if not is set.
@@ -76,18 +78,24 @@ func (p *principals) match(r *Request) bool {
 
 // Evaluate says what the policy says to r. A denial wins over whatever allows.
 func (p *Policy) Evaluate(r *Request) Decision {
-	decision := None
+	decision, _ := p.Decide(r)
+	return decision
+}
+
+// Decide is Evaluate, and also returns the statement that decides, or nil.
+func (p *Policy) Decide(r *Request) (decision Decision, by *Statement) {
 	for i := range p.statements {
 		s := &p.statements[i]
 		if decision == Allow && !s.deny || !s.match(r) {
 			continue
 		}
 		if s.deny {
-			return Deny
+			return Deny, &s.origin
 		}
 		decision = Allow
+		by = &s.origin
 	}
-	return decision
+	return decision, by
 }
 
 func (s *statement) match(r *Request) bool {
@@ -209,8 +217,10 @@ func text(b json.RawMessage) (string, bool) {
 
 // texts reads a string or a list of strings. Numbers and truth values are taken as they are written, if scalars is set.
 func texts(b json.RawMessage, scalars bool) ([]string, bool) {
-	items := []json.RawMessage{b}
-	if b[0] == '[' && json.Unmarshal(b, &items) != nil {
+	var items []json.RawMessage // empty, or the decoder would write over b
+	if b[0] != '[' {
+		items = append(items, b)
+	} else if json.Unmarshal(b, &items) != nil {
 		return nil, false
 	}
 	list := make([]string, len(items))

@@ -11,7 +11,7 @@ import (
 func (p *Policy) Warnings() (warnings []string) {
 	for _, s := range p.statements {
 		for _, c := range s.conditions {
-			if _, known := actionsOfKey(c.key); !known && !strings.HasPrefix(c.key, "s3:x-amz-") {
+			if !KnownKey(c.key) {
 				warnings = append(warnings, fmt.Sprintf("the condition key %.80q is unknown, so no request has it", c.key))
 			}
 		}

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -96,20 +95,6 @@ func newRoster(v *control.View, master *seal.Key, previous *roster) *roster {
 		r.parsed[document] = p
 		return p
 	}
-	named := func(names []string) (list []*policy.Policy) {
-		for _, name := range names {
-			if document := v.NamedPolicy(name); document != "" {
-				list = append(list, parse(document))
-			}
-		}
-		return list
-	}
-	inline := func(documents map[string]string) (list []*policy.Policy) {
-		for _, document := range documents {
-			list = append(list, parse(document))
-		}
-		return list
-	}
 	root := &access.User{ID: access.RootID, Name: access.RootName, DisplayName: access.RootName, Root: true}
 	users := map[string]*access.User{access.RootName: root}
 	for _, u := range v.Users() {
@@ -119,13 +104,8 @@ func newRoster(v *control.View, master *seal.Key, previous *roster) *roster {
 			*root = *one
 			continue
 		}
-		lists := [][]*policy.Policy{named(u.Policies), inline(u.Inline)}
-		for _, name := range u.Groups {
-			if g, ok := v.Group(name); ok {
-				lists = append(lists, named(g.Policies), inline(g.Inline))
-			}
-		}
-		one.Policies = slices.DeleteFunc(access.Merge(lists...), func(p *policy.Policy) bool { return p == nil })
+		one.Groups = u.Groups
+		one.Policies = policiesOf(v, u, parse)
 		users[u.Name] = one
 	}
 	for _, k := range v.Keys() {

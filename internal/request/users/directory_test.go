@@ -73,12 +73,13 @@ func TestOnlyChangedPoliciesAreParsedAgain(t *testing.T) {
 		}
 		c.Apply(control.UserPut{User: user})
 	}
-	policyOfAlice := func() *policy.Policy {
+	policyOfAlice := func() *policy.Statement {
 		u, ok := d.User("alice")
 		if !ok || len(u.Policies) != 1 {
 			t.Fatalf("got %+v, want a user with one policy", u)
 		}
-		return u.Policies[0]
+		_, parsed := u.Policies[0].Decide(&policy.Request{Action: "s3:GetObject"})
+		return parsed
 	}
 	allow("alice", "s3:GetObject")
 	first := policyOfAlice()

@@ -5,7 +5,6 @@ import (
 
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/policy"
 )
 
 // signedIn resolves the logins of one state, each when it is first used. It is apart from the roster, so that a sign-in
@@ -47,25 +46,10 @@ func resolveLogin(v *control.View, key string) *access.User {
 	if len(groups)+len(names) == 0 {
 		return nil
 	}
-	var documents []string
-	for _, name := range groups {
-		if g, ok := v.Group(name); ok {
-			names = append(names, g.Policies...)
-			for _, document := range g.Inline {
-				documents = append(documents, document)
-			}
-		}
-	}
-	for _, name := range names {
-		documents = append(documents, v.NamedPolicy(name))
-	}
 	name := access.ExternalName(p.Name, l.Name)
 	u := &access.User{ID: name, Name: name, DisplayName: l.DisplayName, AccessKeys: []string{key}, Tags: map[string][]string{}}
-	for _, document := range documents {
-		if parsed, err := policy.Parse([]byte(document)); err == nil { // as for other users, what cannot be read says nothing
-			u.Policies = append(u.Policies, parsed)
-		}
-	}
+	u.Groups = groups
+	u.Policies = policiesOf(v, &control.User{Groups: groups, Policies: names}, parsePolicy)
 	for variable, claim := range p.Variables {
 		u.Tags[variable] = l.Claims[claim]
 	}
