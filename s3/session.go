@@ -2,6 +2,7 @@ package s3
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"crypto/subtle"
 	"io"
@@ -23,6 +24,8 @@ const (
 	sessionLifeMin = 15 * time.Minute
 	sessionLifeMax = 12 * time.Hour
 	sessionNameMax = 64
+
+	sessionNameDefault = "session"
 
 	namespaceSTS = "https://sts.amazonaws.com/doc/2011-06-15/"
 )
@@ -85,7 +88,7 @@ func (r *request) tokenService() error {
 	case "AssumeRole":
 		return r.assumeRole(form)
 	case "GetSessionToken":
-		return r.newSession(action, "session", "", form)
+		return r.newSession(action, sessionNameDefault, "", form)
 	case "GetCallerIdentity":
 		u := r.identity.User
 		b := r.openResult(action)
@@ -114,7 +117,7 @@ func sessionARN(u *access.User, name string) string {
 // assumeRole gives credentials that may do what the asker may, and no more than a policy that comes along. There are no
 // other roles: RoleArn is taken and says nothing.
 func (r *request) assumeRole(form url.Values) error {
-	name := form.Get("RoleSessionName")
+	name := cmp.Or(form.Get("RoleSessionName"), sessionNameDefault) // MinIO's SDKs send none
 	if len(name) < 2 || len(name) > sessionNameMax {
 		return failArgument("RoleSessionName must have 2 to 64 characters", "RoleSessionName", name)
 	}

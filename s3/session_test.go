@@ -21,7 +21,8 @@ func TestAssumeRole(t *testing.T) {
 		alice PUT /alices/cat <<meow = 200
 		nobody POST / <<Action=GetCallerIdentity = 403 AccessDenied
 		alice POST / <<Action=Dance = 400 InvalidRequest
-		alice POST / <<Action=AssumeRole = 400 InvalidArgument
+		alice POST / <<Action=AssumeRole = 200
+		alice POST / <<Action=AssumeRole&RoleSessionName=x = 400 InvalidArgument
 		alice POST / <<Action=AssumeRole&RoleSessionName=job&DurationSeconds=1 = 400 InvalidArgument
 		alice POST / <<Action=AssumeRole&RoleSessionName=job&Policy=x = 400 MalformedPolicy
 		alice POST /?Action=AssumeRole&RoleSessionName=job = 200
