@@ -19,6 +19,7 @@ const (
 	service   = "s3"
 	// tokenService is the service that gives temporary credentials, at the root of the same port.
 	tokenService = "sts"
+	userService  = "iam" // manages users, at the same place
 	terminator   = "aws4_request"
 	dateLen      = len(dateLayout)
 	dateLayout   = "20060102T150405Z"
@@ -196,7 +197,7 @@ func (v *Verifier) checkScope(sig *signature, req *Request) error {
 		return refuse(sig.malformed, "%s%s", where, malformedCredential) // it was cut where it has no joint
 	case string(c.terminator) != terminator:
 		return refuse(sig.malformed, "%sincorrect terminal %.40q. This endpoint uses %q.", where, c.terminator, terminator)
-	case string(c.service) == tokenService && string(req.Method) == http.MethodPost && string(req.RawPath) == "/":
+	case (string(c.service) == tokenService || string(c.service) == userService) && string(req.Method) == http.MethodPost && string(req.RawPath) == "/":
 		return v.checkDay(sig) // clients of STS guess at a region
 	case string(c.service) != service:
 		return refuse(sig.malformed, "%sincorrect service %.40q. This endpoint belongs to %q.", where, c.service, service)

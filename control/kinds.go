@@ -44,11 +44,11 @@ var knownKinds = [...]kindRow{
 	{KindNodeForget, 1, 1, true, decodeAs[NodeForget]},
 	{KindNodeUnlease, 1, 1, true, decodeAs[NodeUnlease]},
 	{KindMapTouch, 1, 1, true, decodeAs[MapTouch]},
-	{KindUserPut, 2, 2, true, decodeAs[UserPut]},
+	{KindUserPut, 2, 3, true, decodeAs[UserPut]},
 	{KindUserDelete, 2, 1, true, decodeAs[UserDelete]},
-	{KindGroupPut, 2, 1, true, decodeAs[GroupPut]},
+	{KindGroupPut, 2, 2, true, decodeAs[GroupPut]},
 	{KindGroupDelete, 2, 1, true, decodeAs[GroupDelete]},
-	{KindPolicyPut, 2, 1, true, decodeAs[PolicyPut]},
+	{KindPolicyPut, 2, 2, true, decodeAs[PolicyPut]},
 	{KindPolicyDelete, 2, 1, true, decodeAs[PolicyDelete]},
 	{KindClusterSeal, 2, 1, true, decodeAs[ClusterSeal]},
 	{KindRootPut, 2, 1, true, decodeAs[RootPut]},
@@ -129,8 +129,11 @@ func (c KeyPut) version() int {
 	return 1
 }
 
-// version is 2 for a user with a quota.
+// version is 2 for a user with a quota, and 3 for one with labels.
 func (c UserPut) version() int {
+	if c.User.Labels != nil {
+		return 3
+	}
 	if c.User.Quota() != (ais.Quota{}) {
 		return 2
 	}
@@ -157,7 +160,14 @@ func (c RemotePut) version() int {
 func levelOf(row *kindRow, c Command) uint32 {
 	second := false // whether it says what level 2 brought
 	switch c := c.(type) {
+	case GroupPut, PolicyPut:
+		if versionOf(c) == 2 {
+			return labelsLevel
+		}
 	case UserPut:
+		if c.version() == 3 {
+			return labelsLevel
+		}
 		if c.version() == 2 {
 			return RolesLevel
 		}

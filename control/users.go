@@ -19,7 +19,8 @@ type User struct {
 	Email       string            `json:"email,omitempty"`
 	Groups      []string          `json:"groups,omitempty"`
 	Policies    []string          `json:"policies,omitempty"`
-	Inline      map[string]string `json:"inline,omitempty"`   // policies of its own: documents by name
+	Inline      map[string]string `json:"inline,omitempty"` // policies of its own: documents by name
+	Labels      *Labels           `json:"labels,omitempty"`
 	CreatedUnix int64             `json:"created"`            // milliseconds
 	Revision    ais.ControlIndex  `json:"revision,omitempty"` // index of the last command that changed it
 	// A quota limits the sum of the buckets that the user owns; 0 is no limit.
@@ -32,6 +33,7 @@ type Group struct {
 	Name     string            `json:"name"`
 	Policies []string          `json:"policies,omitempty"`
 	Inline   map[string]string `json:"inline,omitempty"`
+	Labels   *Labels           `json:"labels,omitempty"`
 	Revision ais.ControlIndex  `json:"revision,omitempty"`
 }
 
@@ -39,6 +41,7 @@ type Group struct {
 type PolicyDocument struct {
 	Name     string           `json:"name"`
 	Document string           `json:"document"`
+	Labels   *Labels          `json:"labels,omitempty"`
 	Revision ais.ControlIndex `json:"revision,omitempty"`
 }
 
@@ -222,7 +225,7 @@ func (c UserPut) check() error {
 	if err := u.checkQuota(); err != nil {
 		return err
 	}
-	return checkInline(u.Inline)
+	return cmp.Or(checkInline(u.Inline), u.Labels.check())
 }
 
 func (c UserPut) apply(next *View, at ais.ControlIndex) (Result, error) {
@@ -239,6 +242,7 @@ func (c UserPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 			return Result{}, ais.NounErrorf(ais.Exists, ais.NounUser, "user %q has this canonical id or email address", other.Name)
 		}
 	}
+	u.Labels = cmp.Or(u.Labels, old.Labels)
 	u.Revision = at
 	setUsers(next, placed(next.users, &u, userName))
 	return Result{}, nil
@@ -266,7 +270,7 @@ func (c GroupPut) check() error {
 	if len(c.Group.Policies) > attachedMax {
 		return ais.NounErrorf(ais.Invalid, ais.NounUser, "group %q: at most %d policies", c.Group.Name, attachedMax)
 	}
-	return checkInline(c.Group.Inline)
+	return cmp.Or(checkInline(c.Group.Inline), c.Group.Labels.check())
 }
 
 func (c GroupPut) apply(next *View, at ais.ControlIndex) (Result, error) {
@@ -281,6 +285,7 @@ func (c GroupPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if !found { // a policy may have been written while an earlier group of this name was removed
 		dropPrincipals(next, at, access.GroupPrefix+g.Name)
 	}
+	g.Labels = cmp.Or(g.Labels, old.Labels)
 	g.Revision = at
 	next.groups = placed(next.groups, &g, groupName)
 	return Result{}, nil
@@ -310,7 +315,7 @@ func (c PolicyPut) check() error {
 		return err
 	}
 	_, err := policy.Parse([]byte(c.Policy.Document))
-	return err
+	return cmp.Or(err, c.Policy.Labels.check())
 }
 
 func (c PolicyPut) apply(next *View, at ais.ControlIndex) (Result, error) {
@@ -322,6 +327,7 @@ func (c PolicyPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if err := checkRevision("policy", p.Name, found, old.Revision, p.Revision); err != nil {
 		return Result{}, err
 	}
+	p.Labels = cmp.Or(p.Labels, old.Labels)
 	p.Revision = at
 	next.policies = placed(next.policies, &p, policyName)
 	return Result{}, nil
