@@ -1,11 +1,11 @@
 package identity
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -70,25 +70,6 @@ func (l *link) scopes() []string {
 	return append([]string{oidc.ScopeOpenID}, l.Scopes...)
 }
 
-func (l *link) beginDevice(ctx context.Context, m *metadata) (Start, error) {
-	if m.Endpoint().DeviceAuthURL == "" {
-		return Start{}, invalid("identity provider %q does not offer the device flow", l.Name)
-	}
-	var reply struct {
-		DeviceCode string `json:"device_code"`
-		UserCode   string `json:"user_code"`
-		URI        string `json:"verification_uri"`
-		URL        string `json:"verification_url"` // Google's name for it
-		Complete   string `json:"verification_uri_complete"`
-		Interval   int    `json:"interval"`
-		ExpiresIn  int    `json:"expires_in"`
-	}
-	err := l.post(ctx, m, m.Endpoint().DeviceAuthURL, url.Values{"scope": {strings.Join(l.scopes(), " ")}}, &reply)
-	const defaultInterval = 5 // RFC 8628, section 3.2
-	return Start{URL: cmp.Or(reply.Complete, reply.URI, reply.URL), UserCode: reply.UserCode, DeviceCode: reply.DeviceCode,
-		IntervalSeconds: cmp.Or(reply.Interval, defaultInterval), ExpiresSeconds: reply.ExpiresIn}, err
-}
-
 // checkOIDC verifies a token, or redeems a code for one.
 func (l *link) checkOIDC(ctx context.Context, proof *Proof) (person, error) {
 	m, err := l.discover(ctx)
@@ -108,7 +89,7 @@ func (l *link) checkOIDC(ctx context.Context, proof *Proof) (person, error) {
 }
 
 func (l *link) redeem(ctx context.Context, m *metadata, proof *Proof) (control.Claims, error) {
-	form := url.Values{"grant_type": {"urn:ietf:params:oauth:grant-type:device_code"}, "device_code": {proof.DeviceCode}}
+	form := deviceGrant(proof.DeviceCode)
 	if proof.Code != "" {
 		form = url.Values{"grant_type": {"authorization_code"}, "code": {proof.Code}, "code_verifier": {proof.Verifier}, "redirect_uri": {proof.RedirectURI}}
 	}
@@ -148,16 +129,34 @@ func (l *link) redeem(ctx context.Context, m *metadata, proof *Proof) (control.C
 			claims[name] = values
 		}
 	}
-	return claims, nil
+	return claims, l.completeGroups(ctx, m, reply.AccessToken, claims)
+}
+
+// refusalError is an error reply of a provider: RFC 6749, section 5.2.
+type refusalError struct {
+	Code        string `json:"error"`
+	Description string `json:"error_description"`
+}
+
+func (e *refusalError) Error() string {
+	return fmt.Sprintf("%.300s", strings.TrimSuffix(e.Code+": "+e.Description, ": "))
+}
+
+// usesBasic reports whether the client's id and secret go into the Authorization header instead of the form.
+func (l *link) usesBasic(m *metadata) bool {
+	var offered struct {
+		Methods []string `json:"token_endpoint_auth_methods_supported"`
+	}
+	return l.secret != "" && (m.Claims(&offered) != nil || offered.Methods == nil || slices.Contains(offered.Methods, "client_secret_basic"))
 }
 
 // post sends a form as the cluster's client. Package oauth2 can neither poll once nor authenticate a device request.
 func (l *link) post(ctx context.Context, m *metadata, endpoint string, form url.Values, out any) error {
-	var offered struct {
-		Methods []string `json:"token_endpoint_auth_methods_supported"`
+	basic := l.usesBasic(m)
+	if !basic {
+		form.Set("client_id", l.ClientID)
 	}
-	basic := l.secret != "" && (m.Claims(&offered) != nil || offered.Methods == nil || slices.Contains(offered.Methods, "client_secret_basic"))
-	if form.Set("client_id", l.ClientID); l.secret != "" && !basic {
+	if !basic && l.secret != "" {
 		form.Set("client_secret", l.secret)
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, endpoint, strings.NewReader(form.Encode()))
@@ -173,10 +172,7 @@ func (l *link) post(ctx context.Context, m *metadata, endpoint string, form url.
 		return unavailable("call the provider", err)
 	}
 	defer func() { _ = reply.Body.Close() }() // it is only read
-	var refusal struct {
-		Code        string `json:"error"`
-		Description string `json:"error_description"`
-	}
+	var refusal refusalError
 	if reply.StatusCode != http.StatusOK {
 		out = &refusal
 	}
@@ -192,5 +188,5 @@ func (l *link) post(ctx context.Context, m *metadata, endpoint string, form url.
 	case refusal.Code == "slow_down":
 		return ais.NounErrorf(ais.Precondition, NounSlowDown, "the sign-in has not been approved yet")
 	}
-	return denied("identity provider %q refused the sign-in: %.300s", l.Name, strings.TrimSuffix(refusal.Code+": "+refusal.Description, ": "))
+	return denied("identity provider %q refused the sign-in: %w", l.Name, &refusal)
 }

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/go-ldap/ldap/v3"
 
@@ -69,6 +70,7 @@ func claimsOf(p *control.Provider) []string {
 type directory struct {
 	*ldap.Conn
 	provider *control.Provider
+	now      func() time.Time
 }
 
 // withDirectory connects for the duration of use, or until ctx ends.
@@ -109,7 +111,7 @@ func (l *link) withDirectory(ctx context.Context, use func(directory) error) err
 			return unavailable("bind as "+l.BindDN, err)
 		}
 	}
-	return use(directory{conn, l.Provider})
+	return use(directory{conn, l.Provider, l.now})
 }
 
 func (l *link) tryLDAP(ctx context.Context) error {
@@ -133,14 +135,21 @@ func (l *link) checkPassword(ctx context.Context, name, password string) (who pe
 	if !validName(name) || password == "" { // a bind without a password succeeds as anonymous: RFC 4513, section 5.1.2
 		return who, wrong
 	}
-	err = l.withDirectory(ctx, func(d directory) (err error) {
-		var dn string
-		if dn, who, err = d.find(name); ais.IsKind(err, ais.NotFound) {
+	err = l.withDirectory(ctx, func(d directory) error {
+		found, err := d.account(name)
+		if ais.IsKind(err, ais.NotFound) {
+			found, err = d.accountByLogonName(name)
+		}
+		if ais.IsKind(err, ais.NotFound) || err == nil && found.closed(d.now()) {
 			return wrong
 		} else if err != nil {
 			return err
 		}
-		err = d.Bind(dn, password)
+		who, err = d.describe(found)
+		if err != nil {
+			return err
+		}
+		err = d.Bind(found.DN, password)
 		if reply, ok := errors.AsType[*ldap.Error](err); ok && reply.ResultCode < ldap.ErrorNetwork &&
 			reply.ResultCode != ldap.LDAPResultBusy && reply.ResultCode != ldap.LDAPResultUnavailable {
 			return wrong // also a locked account or an expired password
@@ -152,42 +161,83 @@ func (l *link) checkPassword(ctx context.Context, name, password string) (who pe
 	return who, err
 }
 
-// find looks a user up. The error is of kind NotFound unless exactly one entry has the name.
+// find looks a signed-in user up again. The error is of kind NotFound unless the user may still have access.
 func (d directory) find(name string) (dn string, who person, err error) {
+	found, err := d.account(name)
+	if err != nil {
+		return "", who, err
+	}
+	if found.closed(d.now()) || found.lockedOut() {
+		return "", who, ais.Errorf(ais.NotFound, "the account is disabled, expired or locked")
+	}
+	who, err = d.describe(found)
+	return found.DN, who, err
+}
+
+// account finds a user by name. The error is of kind NotFound unless exactly one entry has the name.
+func (d directory) account(name string) (account, error) {
 	p := d.provider
-	wanted := slices.DeleteFunc(claimsOf(p), func(claim string) bool { return claim == groupsClaim })
-	found, err := d.Search(&ldap.SearchRequest{BaseDN: p.UserBase, Scope: ldap.ScopeWholeSubtree, SizeLimit: 2, Filter: userFilter(p, name),
-		Attributes: append([]string{userAttribute(p), "displayName", "cn"}, wanted...)})
-	if err != nil && !ldap.IsErrorWithCode(err, ldap.LDAPResultSizeLimitExceeded) {
-		return "", who, unavailable("search for the user", err)
+	naming := []string{userAttribute(p), "displayName", "cn", objectSID, primaryGroupID}
+	entry, err := d.searchOne(p.UserBase, userFilter(p, name), slices.Concat(naming, stateAttributes(), attributeClaims(p))...)
+	if err != nil {
+		return account{}, err
 	}
-	missing := ais.Errorf(ais.NotFound, "no single entry has the name")
-	if err != nil || len(found.Entries) != 1 {
-		return "", who, missing
-	}
-	entry := found.Entries[0]
 	// The directory's spelling is the user's name. Of several values, only the one that was found is known to be unique.
 	names := entry.GetEqualFoldAttributeValues(userAttribute(p))
 	at := slices.IndexFunc(names, func(value string) bool { return strings.EqualFold(value, strings.TrimSpace(name)) })
 	if at < 0 {
-		return "", who, missing
+		return account{}, noEntry()
 	}
-	who = person{name: names[at], claims: control.Claims{},
-		displayName: cmp.Or(entry.GetEqualFoldAttributeValue("displayName"), entry.GetEqualFoldAttributeValue("cn"))}
-	for _, claim := range wanted {
-		for _, value := range entry.GetEqualFoldAttributeValues(claim) {
+	return account{entry, names[at]}, nil
+}
+
+func attributeClaims(p *control.Provider) []string {
+	return slices.DeleteFunc(claimsOf(p), func(claim string) bool { return claim == groupsClaim })
+}
+
+// searchOne returns an error of kind NotFound unless exactly one entry matches.
+func (d directory) searchOne(base, filter string, attributes ...string) (*ldap.Entry, error) {
+	found, err := d.Search(&ldap.SearchRequest{BaseDN: base, Scope: ldap.ScopeWholeSubtree, SizeLimit: 2, Filter: filter, Attributes: attributes})
+	if err != nil && !ldap.IsErrorWithCode(err, ldap.LDAPResultSizeLimitExceeded) {
+		return nil, unavailable("search "+base, err)
+	}
+	if err != nil || len(found.Entries) != 1 {
+		return nil, noEntry()
+	}
+	return found.Entries[0], nil
+}
+
+func noEntry() error { return ais.Errorf(ais.NotFound, "no single entry has the name") }
+
+// describe collects the claims of an account.
+func (d directory) describe(a account) (person, error) {
+	who := person{name: a.name, claims: control.Claims{},
+		displayName: cmp.Or(a.GetEqualFoldAttributeValue("displayName"), a.GetEqualFoldAttributeValue("cn"))}
+	for _, claim := range attributeClaims(d.provider) {
+		for _, value := range a.GetEqualFoldAttributeValues(claim) {
 			who.claims[claim] = append(who.claims[claim], strings.ToValidUTF8(value, "\uFFFD"))
 		}
 	}
-	if p.GroupBase == "" {
-		return entry.DN, who, nil
-	}
-	groups, err := d.Search(&ldap.SearchRequest{BaseDN: p.GroupBase, Scope: ldap.ScopeWholeSubtree, Filter: groupFilter(p, entry.DN, who.name), Attributes: []string{"cn"}})
+	groups, err := d.groups(groupFilter(d.provider, a.DN, a.name))
 	if err != nil {
-		return "", who, unavailable("search for the user's groups", err)
+		return person{}, err
 	}
-	for _, group := range groups.Entries {
-		who.claims[groupsClaim] = append(append(who.claims[groupsClaim], group.DN), group.GetEqualFoldAttributeValues("cn")...)
+	who.claims[groupsClaim] = groups
+	return who, d.addPrimaryGroup(a, who.claims)
+}
+
+// groups returns the DNs and names of the groups below the group base that match a filter.
+func (d directory) groups(filter string) (names []string, _ error) {
+	if d.provider.GroupBase == "" {
+		return nil, nil
 	}
-	return entry.DN, who, nil
+	found, err := d.Search(&ldap.SearchRequest{BaseDN: d.provider.GroupBase, Scope: ldap.ScopeWholeSubtree, Filter: filter, Attributes: []string{"cn"}})
+	if err != nil {
+		return nil, unavailable("search for the user's groups", err)
+	}
+	for _, group := range found.Entries {
+		names = append(names, group.DN)
+		names = append(names, group.GetEqualFoldAttributeValues("cn")...)
+	}
+	return names, nil
 }

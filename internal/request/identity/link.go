@@ -26,13 +26,15 @@ type link struct {
 	http    *http.Client
 	now     func() time.Time
 
-	calls      chan struct{} // one element for each call in progress
-	loggedUnix atomic.Int64  // the second of the last failure that was logged
-	metadata   atomic.Pointer[metadata]
+	calls      *queue
+	loggedUnix atomic.Int64 // the second of the last failure that was logged
+
+	discovering chan struct{} // a lock that a context can give up on; it guards metadata
+	metadata    *metadata
 }
 
 func newLink(p *control.Provider, secret string, c *Config) *link {
-	l := &link{Provider: p, secret: secret, network: c.Network, now: c.Now, calls: make(chan struct{}, callsMax)}
+	l := &link{Provider: p, secret: secret, network: c.Network, now: c.Now, calls: newQueue(), discovering: make(chan struct{}, 1)}
 	if p.CA != "" {
 		l.roots = x509.NewCertPool()
 		l.roots.AppendCertsFromPEM([]byte(p.CA))

@@ -32,7 +32,6 @@ const (
 
 const (
 	callMax    = 10 * time.Second // for all that one sign-in asks of a provider
-	callsMax   = 64               // concurrent sign-ins at one provider; more are refused
 	nameMax    = 200              // bytes; with the provider's name, it is stored as the owner of objects
 	loginSlack = time.Hour        // a login outlasts its credentials by this, so that most sign-ins write nothing
 )
@@ -117,7 +116,7 @@ func (s *Service) SignIn(ctx context.Context, proof Proof, terms Terms) (*Sessio
 		return nil, denied("identity provider %q gave no usable name for the user: want 1 to %d bytes without control characters", p.Name, nameMax)
 	}
 	if groups, policies := p.Grants(who.claims); len(groups)+len(policies) == 0 {
-		return nil, denied("%w: no rule of identity provider %q matches", &unmappedError{access.ExternalName(p.Name, who.name)}, p.Name)
+		return nil, denied("%w: no rule of identity provider %q matches%s", &unmappedError{access.ExternalName(p.Name, who.name)}, p.Name, explainMissing(p, who.claims))
 	}
 	if !validName(who.displayName) {
 		who.displayName = who.name
@@ -196,14 +195,12 @@ func (s *Service) call(ctx context.Context, p *control.Provider, exchange func(c
 	if err != nil {
 		return err
 	}
-	select {
-	case l.calls <- struct{}{}:
-		defer func() { <-l.calls }()
-	default:
-		return ais.NounErrorf(ais.Unavailable, NounProvider, "identity provider %q has too many sign-ins in progress", p.Name)
-	}
 	ctx, cancel := context.WithTimeout(ctx, callMax)
 	defer cancel()
+	if !l.calls.enter(ctx) {
+		return ais.NounErrorf(ais.Unavailable, NounProvider, "identity provider %q has too many sign-ins in progress", p.Name)
+	}
+	defer l.calls.leave()
 	err = exchange(ctx, l)
 	if ais.NounOf(err) != NounProvider {
 		return err

@@ -49,17 +49,23 @@ func (l *link) tryOIDC(ctx context.Context) error {
 	return err
 }
 
+// discover returns the provider's metadata. Simultaneous sign-ins share one download, and so one set of keys.
 func (l *link) discover(ctx context.Context) (*metadata, error) {
-	if m := l.metadata.Load(); m != nil && l.now().Sub(m.fetched) < metadataLife {
-		return m, nil
+	select {
+	case l.discovering <- struct{}{}:
+		defer func() { <-l.discovering }()
+	case <-ctx.Done():
+		return nil, unavailable("wait for the OpenID configuration", ctx.Err())
+	}
+	if l.metadata != nil && l.now().Sub(l.metadata.fetched) < metadataLife {
+		return l.metadata, nil
 	}
 	found, err := oidc.NewProvider(oidc.ClientContext(ctx, l.http), l.URL)
 	if err != nil {
 		return nil, unavailable("read the OpenID configuration", err)
 	}
-	m := &metadata{found, l.now()}
-	l.metadata.Store(m)
-	return m, nil
+	l.metadata = &metadata{found, l.now()}
+	return l.metadata, nil
 }
 
 // issuerOf finds the provider that a token claims to be from. Nothing is verified yet.
@@ -105,15 +111,35 @@ func (l *link) verify(ctx context.Context, m *metadata, raw string) (control.Cla
 
 // personOf names the user that verified claims describe.
 func (l *link) personOf(claims control.Claims) (person, error) {
-	if slices.Contains(claims["email_verified"], "false") {
+	nameClaim := cmp.Or(l.NameClaim, "sub")
+	if emailUnverified(claims) {
+		if nameClaim == "email" {
+			return person{}, denied("identity provider %q names users by email, but %s", l.Name, unverifiedReason)
+		}
 		delete(claims, "email") // anybody can enter an address
 	}
-	nameClaim := cmp.Or(l.NameClaim, "sub")
 	if len(claims[nameClaim]) != 1 {
 		return person{}, denied("identity provider %q did not send the claim %q, which names the user", l.Name, nameClaim)
 	}
 	names := slices.Concat(claims["preferred_username"], claims["email"], claims["name"], claims[nameClaim])
 	return person{name: claims[nameClaim][0], displayName: names[0], claims: claims}, nil
+}
+
+const unverifiedReason = "it sent email_verified: false, so the address is ignored"
+
+func emailUnverified(claims control.Claims) bool {
+	return slices.Contains(claims["email_verified"], "false")
+}
+
+// explainMissing completes the message that no rule matches, if a claim that the rules use was withheld.
+func explainMissing(p *control.Provider, claims control.Claims) string {
+	switch {
+	case lacksGroups(p, claims):
+		return ": the user has too many groups for a token; add the scope User.Read, or have only the application's groups sent"
+	case emailUnverified(claims) && slices.Contains(claimsOf(p), "email"):
+		return ": " + unverifiedReason
+	}
+	return ""
 }
 
 // flatten turns JSON into claims. The members of an object get dotted names, such as realm_access.roles.

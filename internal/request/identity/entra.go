@@ -1,0 +1,55 @@
+package identity
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/ais/ais/control"
+)
+
+// lacksGroups reports whether the provider's settings need groups that a token only refers to. Entra ID sends such
+// tokens for users with more than 200 groups.
+func lacksGroups(p *control.Provider, claims control.Claims) bool {
+	referred := claims["_claim_names."+groupsClaim] != nil || slices.Contains(claims["hasgroups"], "true")
+	return referred && claims[groupsClaim] == nil && slices.Contains(claimsOf(p), groupsClaim)
+}
+
+// completeGroups asks Microsoft Graph for the groups that did not fit into a token. Graph also serves the userinfo
+// endpoint, so the access token goes to no other host; the address in the token is not followed.
+func (l *link) completeGroups(ctx context.Context, m *metadata, accessToken string, claims control.Claims) error {
+	const step = "read the user's groups"
+	graph, isGraph := strings.CutSuffix(m.UserInfoEndpoint(), "/oidc/userinfo")
+	if !isGraph || !lacksGroups(l.Provider, claims) {
+		return nil
+	}
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, graph+"/v1.0/me/getMemberGroups", strings.NewReader(`{"securityEnabledOnly":false}`))
+	if err != nil {
+		return unavailable(step, err)
+	}
+	r.Header.Set("Authorization", "Bearer "+accessToken)
+	r.Header.Set("Content-Type", "application/json")
+	reply, err := l.http.Do(r)
+	if err != nil {
+		return unavailable(step, err)
+	}
+	defer func() { _ = reply.Body.Close() }() // it is only read
+	switch reply.StatusCode {
+	case http.StatusOK:
+	case http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound:
+		return nil // the scope is missing; a rule on another claim may still match
+	default:
+		return unavailable(step, errors.New(reply.Status))
+	}
+	var groups struct {
+		IDs []string `json:"value"`
+	}
+	if err := json.NewDecoder(reply.Body).Decode(&groups); err != nil {
+		return unavailable(step, err)
+	}
+	claims[groupsClaim] = groups.IDs
+	return nil
+}

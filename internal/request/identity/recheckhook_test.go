@@ -1,0 +1,12 @@
+package identity
+
+import (
+	"context"
+
+	"github.com/ais/ais/control"
+)
+
+// RecheckNow lets tests recheck a directory without waiting for Run.
+func (s *Service) RecheckNow(ctx context.Context, p *control.Provider) error {
+	return s.recheck(ctx, p)
+}
