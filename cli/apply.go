@@ -44,7 +44,6 @@ The whole file is checked before anything changes. What the file leaves out stay
 			if err := awaitPrimary(c.Context(), r, wait); err != nil {
 				return err
 			}
-			o.AccessKey = g.accessKey
 			plan, err := manifest.NewPlan(c.Context(), r.Client, file, o)
 			if err != nil {
 				return explainManifest(err)

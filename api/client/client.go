@@ -34,6 +34,8 @@ type Client struct {
 	s3       s3Signing
 	token    string // of temporary credentials
 	bearer   string // replaces the signer
+
+	administers bool // see Administering
 }
 
 // Options is what a Client needs.
@@ -188,6 +190,9 @@ func (c *Client) send(ctx context.Context, k *call) (*http.Response, *sentBody, 
 	r, sent, err := c.request(ctx, k)
 	if err != nil {
 		return nil, nil, err
+	}
+	if c.administers {
+		r.Header.Set(administerHeader, "true")
 	}
 	if c.token != "" {
 		r.Header.Set(securityToken, c.token)

@@ -30,21 +30,22 @@ func bucketKind() *kind {
 	k := &kind{section: sectionBuckets, noun: "bucket", checkName: checkBucketName, read: readBuckets, check: checkBucket, write: writeBucket, keep: keepBucket,
 		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteBucket(ctx, name, false) },
 		fields: append([]field{
-			{name: "owner", parse: scalar(verbatim), zero: rootName, names: sectionUsers},
+			{name: "owner", parse: scalar(verbatim), zero: rootName, names: []string{sectionUsers}},
 			{name: "policy", parse: scalar(parseRedundancy), zero: ""},
 			{name: "min_copies", parse: scalar(parseMinCopies), zero: 0, prune: true},
 			{name: "versioning", parse: scalar(parseVersioning), zero: "off"},
 			{name: "object_lock", parse: scalar(parseObjectLock), zero: ""},
 			{name: "feed", parse: scalar(typed.Bool), zero: false, prune: true},
-			{name: "replicate", parse: scalar(parseLocation), zero: "", prune: true, names: sectionRemotes},
-			{name: "archive", parse: scalar(parseArchive), zero: archiveOff, names: sectionRemotes},
-			{name: "backend", parse: scalar(parseLocation), zero: "", names: sectionRemotes},
+			{name: "replicate", parse: scalar(parseLocation), zero: "", prune: true, names: []string{sectionRemotes}},
+			{name: "archive", parse: scalar(parseArchive), zero: archiveOff, names: []string{sectionRemotes}},
+			{name: "backend", parse: scalar(parseLocation), zero: "", names: []string{sectionRemotes}},
 			{name: "backend_size", parse: limit[size](typed.Size), zero: size(0), prune: true},
 			{name: "backend_max_age", parse: scalar(parseMaxAge), zero: "", prune: true},
 		}, quotaFields()...)}
 	for _, d := range documents() {
 		k.fields = append(k.fields, d.field)
 	}
+	k.fields = append(k.fields, field{name: optionalPrincipals, parse: parseNames, zero: []string{}})
 	return k
 }
 
@@ -171,6 +172,9 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 
 func checkBucket(ctx context.Context, p *planner, want, have *resource) bool {
 	old := cmp.Or(have, &resource{values: map[string]any{"versioning": "off"}})
+	if want.has("owner") && want.text("owner") != old.text("owner") {
+		want.values["owner"] = p.signOnName(ctx, "owner", want.text("owner"))
+	}
 	if want.text("versioning") == "off" && old.text("versioning") != "off" {
 		want.values["versioning"] = "suspended" // it cannot be turned off again
 	}
@@ -264,13 +268,16 @@ func writeBucket(ctx context.Context, c *api.Client, s *step) error {
 // keepBucket spares a bucket with data. The cluster checks that again when it removes one.
 func keepBucket(ctx context.Context, p *planner, have *resource) string {
 	page, err := p.client.List(ctx, have.name, api.ListQuery{Versions: true, Cached: have.text("backend") != "", Limit: 1})
-	if err != nil {
-		p.readErr = errors.Join(p.readErr, err)
-		return ""
+	var uploads []byte
+	if err == nil {
+		uploads, err = (api.BucketDocument{Client: p.client, Bucket: have.name, Subresource: "uploads"}).Get(ctx)
 	}
-	uploads, err := (api.BucketDocument{Client: p.client, Bucket: have.name, Subresource: "uploads"}).Get(ctx)
-	p.readErr = errors.Join(p.readErr, err)
-	if len(page.Objects) > 0 || strings.Contains(string(uploads), "<Upload>") {
+	switch {
+	case ais.IsKind(err, ais.Denied):
+		return "you may not list it, and it may have data"
+	case err != nil:
+		p.readErr = errors.Join(p.readErr, err)
+	case len(page.Objects) > 0 || strings.Contains(string(uploads), "<Upload>"):
 		return "it is not empty"
 	}
 	return ""

@@ -93,7 +93,7 @@ func redact(name control.Name, text string) string {
 	return text
 }
 
-// shownSuffix marks the entry that holds the redacted form of a secret key. It is no field.
+// shownSuffix marks the entry that holds a value as the cluster shows it, such as a redacted secret. It is no field.
 const shownSuffix = " as shown"
 
 func readConfig(ctx context.Context, c *api.Client, _ func(string) bool) ([]*resource, error) {

@@ -72,12 +72,8 @@ func xmlDocument[T any, P interface {
 		}}
 }
 
-// readDocuments reads the named documents, or all.
-func readDocuments(ctx context.Context, c *api.Client, r *resource, only ...string) error {
+func readDocuments(ctx context.Context, c *api.Client, r *resource) error {
 	for _, d := range documents() {
-		if len(only) > 0 && !slices.Contains(only, d.name) {
-			continue
-		}
 		text, err := (api.BucketDocument{Client: c, Bucket: r.name, Subresource: d.subresource}).Get(ctx)
 		if r.values[d.name] = nil; err == nil && text != nil {
 			r.values[d.name], err = d.decode(text)
@@ -91,6 +87,7 @@ func readDocuments(ctx context.Context, c *api.Client, r *resource, only ...stri
 
 // checkDocuments checks what depends on the bucket, on other documents or on the cluster.
 func checkDocuments(ctx context.Context, p *planner, want, have *resource) {
+	checkPrincipals(ctx, p, want, have)
 	final := func(field string) any {
 		if want.has(field) || p.Prune && p.kind.field(field).prune {
 			return want.values[field]
@@ -102,7 +99,7 @@ func checkDocuments(ctx context.Context, p *planner, want, have *resource) {
 	hadBlock, _ := have.values["public_access_block"].(*publicAccessBlock)
 	hadBlock = cmp.Or(hadBlock, &publicAccessBlock{})
 	if value := want.values["bucket_policy"]; value != nil && show(value) != show(have.values["bucket_policy"]) {
-		parsed, err := policy.ParseBucket(toJSON(value), want.name, func(principal string) bool { return p.knowsPrincipal(ctx, principal) })
+		parsed, err := policy.ParseBucket(toJSON(value), want.name, nil)
 		if err := checkPolicy(parsed, err); err != nil {
 			p.refuse("bucket_policy", "bucket_policy: %v", err)
 		} else if parsed.Public() && block.BlockPublicPolicy && hadBlock.BlockPublicPolicy {
@@ -117,57 +114,6 @@ func checkDocuments(ctx context.Context, p *planner, want, have *resource) {
 	if final("acl") != nil && want.text("ownership") == string(access.BucketOwnerEnforced) {
 		p.refuse("ownership", "BucketOwnerEnforced allows no acl: set acl to none")
 	}
-	grants, _ := want.values["acl"].([]grant)
-	if show(grants) == show(have.values["acl"]) { // it may name a removed user
-		return
-	}
-	for _, g := range grants {
-		if g.ID != "" && !p.knowsPrincipal(ctx, g.ID) {
-			p.refuse("acl", "acl: no user has the id %q", g.ID)
-		}
-	}
-}
-
-// finalUsers resolves principals among the users of the file and of the cluster.
-type finalUsers struct{ all []*resource }
-
-// User implements access.Users.
-func (f finalUsers) User(nameOrID string) (*access.User, bool) {
-	i := slices.IndexFunc(f.all, func(u *resource) bool { return u.name == nameOrID || u.text("id") == nameOrID })
-	if i < 0 {
-		return nil, false
-	}
-	return &access.User{Name: f.all[i].name}, true
-}
-
-// knowsPrincipal leaves the decision to the cluster if the caller may not list the users.
-func (p *planner) knowsPrincipal(ctx context.Context, principal string) bool {
-	users, err := readUsers(ctx, p.client, nil)
-	return err != nil || access.Known(finalUsers{all: slices.Concat(p.sections[sectionUsers], users)}, principal)
-}
-
-// bucketNaming returns a bucket of the file that names a user, or "".
-func (p *planner) bucketNaming(user *resource) string {
-	for _, b := range p.sections[sectionBuckets] {
-		if b.text("owner") == user.name {
-			return fmt.Sprintf("bucket %s has it under owner", b.name)
-		}
-		grants, _ := b.values["acl"].([]grant)
-		if slices.ContainsFunc(grants, func(g grant) bool { return g.ID == user.text("id") }) {
-			return fmt.Sprintf("bucket %s has it under acl", b.name)
-		}
-		if document := b.values["bucket_policy"]; document != nil {
-			named := false
-			_, _ = policy.ParseBucket(toJSON(document), b.name, func(principal string) bool { // only the principals matter here
-				named = named || access.Known(finalUsers{all: []*resource{user}}, principal) && !access.Known(finalUsers{}, principal)
-				return true
-			})
-			if named {
-				return fmt.Sprintf("bucket %s has it under bucket_policy", b.name)
-			}
-		}
-	}
-	return ""
 }
 
 // writeDocuments removes before it sets, and changes an existing public access block first, because these settings

@@ -20,18 +20,27 @@ const exportHeader = `# The settings of an ais cluster, for 'ais apply -f FILE'.
 // exporter writes resources as YAML.
 type exporter struct {
 	cluster   map[string][]*resource // by section
+	keys      map[string][]*resource // by user
 	variables map[string]bool        // the names that are taken
 }
 
 // Export returns a file that describes the cluster, as YAML or as JSON, which is YAML too.
 func Export(ctx context.Context, c *api.Client, asJSON bool) ([]byte, error) {
-	e := exporter{cluster: map[string][]*resource{}, variables: map[string]bool{}}
+	c = api.Administering(c)
+	e := exporter{keys: map[string][]*resource{}, cluster: map[string][]*resource{}, variables: map[string]bool{}}
 	for _, k := range kinds() {
 		all, err := k.read(ctx, c, func(string) bool { return true })
 		if err != nil {
 			return nil, fmt.Errorf("read the %s: %w", k.section, err)
 		}
 		e.cluster[k.section] = slices.DeleteFunc(all, func(r *resource) bool { return r.fixed })
+	}
+	for _, key := range e.cluster[sectionKeys] {
+		e.keys[key.text(keyUser)] = append(e.keys[key.text(keyUser)], key)
+	}
+	exported := newRoster(func(section string) []*resource { return e.cluster[section] })
+	for _, b := range e.cluster[sectionBuckets] {
+		b.values[optionalPrincipals] = exported.strangers(b)
 	}
 	root := &yaml.Node{Kind: yaml.MappingNode}
 	for _, k := range kinds() {
@@ -95,8 +104,7 @@ func (e *exporter) resource(k *kind, r *resource, nameKey string) *yaml.Node {
 		put(out, f.name, n)
 	}
 	if k.section == sectionUsers && r.name != rootName {
-		keys := slices.DeleteFunc(slices.Clone(e.cluster[sectionKeys]), func(key *resource) bool { return key.text(keyUser) != r.name })
-		put(out, sectionKeys, e.list(keyKind(), "access_key", keys))
+		put(out, sectionKeys, e.list(keyKind(), "access_key", e.keys[r.name]))
 	}
 	return out
 }

@@ -3,7 +3,6 @@ package manifest
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/control"
@@ -45,15 +44,24 @@ func identityKind() *kind {
 			{name: "session_max", parse: scalar(parsePeriod), zero: "", prune: true},
 			{name: "secret", parse: parseSecret},
 			{name: "variables", parse: structured[map[string]string](), zero: map[string]string{}, prune: true},
-			{name: "rules", parse: structured[[]rule](), zero: []rule{}, prune: true},
+			{name: "rules", parse: structured[[]rule](), zero: []rule{}, prune: true, names: []string{sectionGroups, sectionPolicies}},
 		}, quotaFields()...),
 		write: func(ctx context.Context, c *api.Client, s *step) error {
 			create := api.IdentityProviderCreate{Name: s.want.name, Force: s.have != nil}
 			if err := toWire(s.merged(), &create); err != nil {
 				return err
 			}
+			if s.have != nil && !s.changes("audiences") { // another order would sign all users out
+				create.Audiences = nameList(s.have.values["audiences"+shownSuffix])
+			}
 			_, err := api.Identity{Client: c}.Create(ctx, create)
 			return err
+		},
+		keep: func(_ context.Context, p *planner, have *resource) string {
+			if have.name == p.caller.provider() {
+				return "this command is signed in through it"
+			}
+			return ""
 		},
 		remove: func(ctx context.Context, c *api.Client, name string) error {
 			return api.Identity{Client: c}.Delete(ctx, name)
@@ -82,7 +90,7 @@ func readProviders(ctx context.Context, c *api.Client, _ func(string) bool) (all
 			"name_claim": p.NameClaim, "audiences": nameSet(p.Audiences), "scopes": nameSet(p.Scopes), "bind_dn": p.BindDN,
 			"user_base": p.UserBase, "user_attribute": p.UserAttribute, "user_filter": p.UserFilter, "group_base": p.GroupBase,
 			"group_filter": p.GroupFilter, "recheck": recheck, "session_max": sessionMax, "variables": p.Variables, "rules": rules,
-			"quota_bytes": size(p.QuotaBytes), "quota_objects": p.QuotaObjects}}
+			"quota_bytes": size(p.QuotaBytes), "quota_objects": p.QuotaObjects, "audiences" + shownSuffix: p.Audiences}}
 		if p.HasSecret {
 			r.values["secret"] = secret{}
 		}
@@ -91,7 +99,7 @@ func readProviders(ctx context.Context, c *api.Client, _ func(string) bool) (all
 	return all, err
 }
 
-func checkProvider(ctx context.Context, p *planner, want, have *resource) bool {
+func checkProvider(_ context.Context, p *planner, want, have *resource) bool {
 	for _, f := range p.kind.fields {
 		if p.Prune && f.prune && have != nil && !want.has(f.name) {
 			want.values[f.name] = f.zero
@@ -115,21 +123,5 @@ func checkProvider(ctx context.Context, p *planner, want, have *resource) bool {
 	} else if err := identity.CheckSettings(&final, s.value); err != nil {
 		p.refuse("", "%v", err)
 	}
-	for _, section := range []string{sectionGroups, sectionPolicies} {
-		p.checkExist(ctx, "rules", section, namesInRules(section, want.values["rules"]))
-	}
 	return true
-}
-
-// providerGiving returns a provider that will still give a group or policy after the plan, or "".
-func (p *planner) providerGiving(ctx context.Context, section, name string) string {
-	for _, r := range slices.Concat(p.sections[sectionIdentity], p.live(ctx, sectionIdentity)) {
-		if listed := find(p.sections[sectionIdentity], r.name); listed != nil {
-			r = listed // pruning has completed it
-		}
-		if !p.pruned[r] && slices.Contains(namesInRules(section, r.values["rules"]), name) {
-			return "provider " + r.name + " has it under rules"
-		}
-	}
-	return ""
 }

@@ -30,8 +30,8 @@ func keyKind() *kind {
 			{name: "expires", parse: orNone(scalar(parseExpiry))},
 			{name: "policy", parse: orNone(parsePolicy(policy.Parse))},
 		},
-		keep: func(_ context.Context, p *planner, have *resource) string {
-			if have.name == p.AccessKey {
+		keep: func(ctx context.Context, p *planner, have *resource) string {
+			if p.callerNeeds(ctx, have) {
 				return "this command uses it"
 			}
 			return ""
@@ -42,7 +42,7 @@ func keyKind() *kind {
 
 // listsKeysOf reports whether the file says which keys a user has.
 func (p *planner) listsKeysOf(user string) bool {
-	u := find(p.sections[sectionUsers], user)
+	u := p.listed(sectionUsers, user)
 	return u != nil && u.lines[sectionKeys] != 0
 }
 
@@ -113,7 +113,7 @@ func checkKey(ctx context.Context, p *planner, want, have *resource) bool {
 			have.values[keySecret] = secret{value: "not " + s.value}
 		}
 	}
-	if have != nil && want.name == p.AccessKey && (replaced || want.values["disabled"] == true || s.value != "" && have.secret(keySecret).value != s.value) {
+	if have != nil && have.values["disabled"] == false && p.callerNeeds(ctx, have) && (replaced || want.values["disabled"] == true || s.value != "" && have.secret(keySecret).value != s.value) {
 		p.refuse("", "this command uses it: change it with another key")
 	}
 	return true

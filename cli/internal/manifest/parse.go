@@ -30,6 +30,7 @@ type Source struct {
 type File struct {
 	Source
 	sections map[string][]*resource // only those that the file has
+	index    map[address]*resource
 	problems []problem
 }
 
@@ -63,7 +64,7 @@ func (f *File) err() error {
 
 // Parse checks all that needs no cluster, and reads the secrets. The error is an *Error.
 func Parse(s Source) (*File, error) {
-	f := &File{Source: s, sections: map[string][]*resource{}}
+	f := &File{Source: s, sections: map[string][]*resource{}, index: map[address]*resource{}}
 	text := typed.Text(s.Text)
 	root := f.document(text)
 	if root == nil {
@@ -177,7 +178,7 @@ func (f *File) parseList(k *kind, list *yaml.Node, user *resource) {
 		f.sections[k.section] = nil // an empty section still counts for --prune
 	}
 	for _, item := range list.Content {
-		r := &resource{line: item.Line, values: map[string]any{}, lines: map[string]int{}}
+		r := &resource{line: item.Line, values: map[string]any{}, lines: map[string]int{}, doubts: map[string][]problem{}}
 		fields := entries(resolve(item))
 		i := slices.IndexFunc(fields, func(e entry) bool { return e.key == nameKey })
 		if i < 0 || fields[i].value.Kind != yaml.ScalarNode || isNull(fields[i].value) {
@@ -188,8 +189,10 @@ func (f *File) parseList(k *kind, list *yaml.Node, user *resource) {
 		if err := k.checkName(r.name); err != nil {
 			f.fail(fields[i].line, "%v", err)
 		}
-		if first := find(f.sections[k.section], r.name); first != nil {
+		if first := f.listed(k.section, r.name); first != nil {
 			f.fail(r.line, "%s %s is already listed in line %d", k.noun, r.name, first.line)
+		} else {
+			f.index[address{k.section, r.name}] = r
 		}
 		for _, e := range slices.Delete(fields, i, i+1) {
 			f.parseField(k, r, e)
@@ -224,7 +227,9 @@ func (f *File) parseField(k *kind, r *resource, e entry) {
 		if inner, ok := errors.AsType[*lineError](err); ok {
 			e.line = inner.line
 		}
-		if err != nil {
+		if _, ok := errors.AsType[doubtError](err); ok {
+			r.doubts[e.key] = []problem{{e.line, fmt.Sprintf("%s: %s: %v", title(k, r.name), e.key, err)}}
+		} else if err != nil {
 			f.fail(e.line, "%s: %s: %s", title(k, r.name), e.key, strings.TrimPrefix(err.Error(), e.key+": "))
 		}
 		r.values[e.key], r.lines[e.key] = value, e.line
@@ -241,12 +246,8 @@ func unknownKey(key string, known []string) string {
 	return fmt.Sprintf("unknown key %q%s", key, typed.Suggest(key, known, otherwise))
 }
 
-func find(all []*resource, name string) *resource {
-	if i := slices.IndexFunc(all, func(r *resource) bool { return r.name == name }); i >= 0 {
-		return all[i]
-	}
-	return nil
-}
+// listed returns a named resource of the file, or nil.
+func (f *File) listed(section, name string) *resource { return f.index[address{section, name}] }
 
 // entry is a key of a mapping.
 type entry struct {

@@ -26,7 +26,6 @@ func TestErrorsNameTheirLine(t *testing.T) {
 		"buckets:\n- name: abc\n  policy: copies=99": "f:3: bucket abc: policy: ",
 		"buckets:\n- name: abc\n  quota_bytes: -1":   "f:3: bucket abc: quota_bytes: ",
 		"buckets:\n- name: abc\n  lifecycle:\n  - Status: Enabled\n    Expiry: {}":                                            `f:5: bucket abc: lifecycle: unknown key "Expiry"`,
-		"buckets:\n- name: abc\n  lifecycle:\n  - {Status: Enabled, Filter: {}}":                                              "f:3: bucket abc: lifecycle: At least one action",
 		"buckets:\n- name: abc\n  tags: {'aws:x': y}":                                                                         "f:3: bucket abc: tags: \"aws:x\": the prefix aws: is reserved",
 		"buckets:\n- name: abc\n  website: {RedirectAllRequestsTo: {HostName: h, Protocol: ftp}}":                             "f:3: bucket abc: website: the Protocol is",
 		"buckets:\n- name: abc\n  website: {IndexDocument: {Suffix: i}, RoutingRules: [{Redirect: {HttpRedirectCode: 200}}]}": "website: rule 1: HttpRedirectCode",
@@ -63,7 +62,7 @@ func TestValuesHaveOneSpelling(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	bucket, remote := find(f.sections[sectionBuckets], "007"), f.sections[sectionRemotes][0]
+	bucket, remote := f.listed(sectionBuckets, "007"), f.sections[sectionRemotes][0]
 	for _, c := range []struct {
 		value any
 		want  string

@@ -14,9 +14,8 @@ import (
 
 // Options say how far a plan goes.
 type Options struct {
-	Prune         bool   // remove what the sections of the file do not list
-	ResendSecrets bool   // count a secret that cannot be compared as changed
-	AccessKey     string // of the caller; neither it nor its user is pruned
+	Prune         bool // remove what the sections of the file do not list
+	ResendSecrets bool // count a secret that cannot be compared as changed
 }
 
 // planner compares a file with a cluster. It reads a section only if the file needs it.
@@ -27,9 +26,16 @@ type planner struct {
 	kinds  []*kind
 	plan   *Plan
 
+	caller *caller
+
 	cluster map[string][]*resource // by section
-	pruned  map[*resource]bool
+	stored  map[address]*resource  // the same, by name
 	readErr error
+
+	pruned  map[*resource]bool    // of the cluster
+	skipped map[*resource]bool    // of the file
+	holders map[fieldValue]string // see checkUnique
+	roster  *roster               // see finalRoster
 
 	kind *kind // that is being planned, with its resource
 	want *resource
@@ -37,8 +43,13 @@ type planner struct {
 
 // NewPlan checks a file against the cluster and returns what would change. The problems of the file are an *Error.
 func NewPlan(ctx context.Context, c *api.Client, f *File, o Options) (*Plan, error) {
-	p := &planner{File: f, Options: o, client: c, kinds: kinds(), plan: &Plan{client: c, file: f.Name},
-		cluster: map[string][]*resource{}, pruned: map[*resource]bool{}}
+	c = api.Administering(c)
+	who, err := identify(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	p := &planner{File: f, Options: o, client: c, caller: who, kinds: kinds(), plan: &Plan{client: c, file: f.Name},
+		cluster: map[string][]*resource{}, stored: map[address]*resource{}, pruned: map[*resource]bool{}, skipped: map[*resource]bool{}}
 	p.yieldRoleNames(ctx)
 	for _, p.kind = range p.kinds {
 		for _, p.want = range f.sections[p.kind.section] {
@@ -50,6 +61,7 @@ func NewPlan(ctx context.Context, c *api.Client, f *File, o Options) (*Plan, err
 			p.planRemovals(ctx)
 		}
 	}
+	p.protectCaller(ctx)
 	return p.plan, cmp.Or(p.readErr, f.err())
 }
 
@@ -60,12 +72,21 @@ func (p *planner) live(ctx context.Context, section string) []*resource {
 		return all
 	}
 	k := p.kinds[slices.IndexFunc(p.kinds, func(k *kind) bool { return k.section == section })]
-	all, err := k.read(ctx, p.client, func(name string) bool { return find(p.sections[section], name) != nil })
+	all, err := k.read(ctx, p.client, func(name string) bool { return p.listed(section, name) != nil })
 	if err != nil {
 		p.readErr = fmt.Errorf("read the %s: %w", section, err)
 	}
 	p.cluster[section] = all
+	for _, r := range all {
+		p.stored[address{section, r.name}] = r
+	}
 	return all
+}
+
+// held returns a resource of the cluster, or nil.
+func (p *planner) held(ctx context.Context, section, name string) *resource {
+	p.live(ctx, section)
+	return p.stored[address{section, name}]
 }
 
 // refuse reports a problem with a field of the current resource.
@@ -79,8 +100,9 @@ func (p *planner) note(format string, args ...any) {
 
 func (p *planner) planWrite(ctx context.Context) {
 	k, want := p.kind, p.want
-	have := find(p.live(ctx, k.section), want.name)
+	have := p.held(ctx, k.section, want.name)
 	if p.readErr != nil || k.check != nil && !k.check(ctx, p, want, have) {
+		p.skipped[want] = true
 		return
 	}
 	p.checkRolesKept(ctx, want, have)
@@ -96,6 +118,7 @@ func (p *planner) planWrite(ctx context.Context) {
 		p.checkReferences(ctx, f, want.values[f.name])
 		if p.differs(f, want, have) {
 			s.changed[f.name] = want.values[f.name]
+			p.problems = append(p.problems, want.doubts[f.name]...)
 		}
 	}
 	if have == nil || len(s.changed) > 0 {
@@ -124,10 +147,13 @@ func (p *planner) differs(f *field, want, have *resource) bool {
 }
 
 func (p *planner) checkReferences(ctx context.Context, f *field, value any) {
-	if f.names != "" {
-		p.checkExist(ctx, f.name, f.names, f.refersTo(value))
+	for _, section := range f.names {
+		p.checkExist(ctx, f.name, section, f.refersTo(section, value))
 	}
 }
+
+// suggestionsMax is how many errors suggest a similar name, for which each searches a whole section.
+const suggestionsMax = 20
 
 // checkExist refuses a field that names something which neither the file nor the cluster has.
 func (p *planner) checkExist(ctx context.Context, field, section string, names []string) {
@@ -137,62 +163,15 @@ func (p *planner) checkExist(ctx context.Context, field, section string, names [
 			section, name = sectionIdentity, provider
 		}
 		role := section == sectionPolicies && access.Role(name) != "" // it has two names, and only one is listed
-		if role || find(p.sections[section], name) != nil || find(p.live(ctx, section), name) != nil {
+		if role || p.listed(section, name) != nil || p.held(ctx, section, name) != nil {
 			continue
 		}
 		var known []string
-		for _, r := range slices.Concat(p.sections[section], p.live(ctx, section)) {
-			known = append(known, r.name)
+		if len(p.problems) < suggestionsMax {
+			for _, r := range slices.Concat(p.sections[section], p.live(ctx, section)) {
+				known = append(known, r.name)
+			}
 		}
 		p.refuse(field, "%s: %q does not exist%s", field, name, typed.Suggest(name, known, "add it under "+section))
 	}
-}
-
-func (p *planner) planRemovals(ctx context.Context) {
-	k := p.kind
-	for _, have := range p.live(ctx, k.section) {
-		if have.fixed || find(p.sections[k.section], have.name) != nil || k.section == sectionKeys && !p.listsKeysOf(have.text(keyUser)) {
-			continue
-		}
-		why := p.usedBy(ctx, k.section, have.name)
-		if why == "" && k.keep != nil {
-			why = k.keep(ctx, p, have)
-		}
-		if why != "" {
-			p.note("%s is not in the file, but is kept: %s", title(k, have.name), why)
-			continue
-		}
-		p.planRemoval(k, have)
-	}
-}
-
-func (p *planner) planRemoval(k *kind, have *resource) {
-	p.pruned[have] = true
-	p.plan.steps = append(p.plan.steps, &step{kind: k, have: have})
-}
-
-// usedBy returns what will still refer to a resource after the plan, or "".
-func (p *planner) usedBy(ctx context.Context, section, name string) string {
-	if section == sectionUsers { // root inherits their buckets
-		return ""
-	}
-	for _, k := range p.kinds {
-		for _, f := range k.fields {
-			if f.names != section {
-				continue
-			}
-			for _, r := range slices.Concat(p.sections[k.section], p.live(ctx, k.section)) {
-				if listed := find(p.sections[k.section], r.name); listed != nil && listed.has(f.name) {
-					r = listed
-				}
-				if !p.pruned[r] && slices.Contains(f.refersTo(r.values[f.name]), name) {
-					return fmt.Sprintf("%s has it under %s", title(k, r.name), f.name)
-				}
-			}
-		}
-	}
-	if section == sectionGroups || section == sectionPolicies {
-		return p.providerGiving(ctx, section, name)
-	}
-	return ""
 }

@@ -49,9 +49,9 @@ type kind struct {
 type field struct {
 	name  string
 	parse parser
-	zero  any    // the value of a field that is not set
-	prune bool   // --prune resets it if the file leaves it out
-	names string // the section of the resources that its value names
+	zero  any      // the value of a field that is not set
+	prune bool     // --prune resets it if the file leaves it out
+	names []string // the sections of the resources that its value names
 }
 
 func (k *kind) field(name string) *field {
@@ -65,10 +65,14 @@ func (k *kind) field(name string) *field {
 type resource struct {
 	name   string
 	values map[string]any
-	line   int            // in the file
-	lines  map[string]int // of its fields
-	fixed  bool           // built in: it is neither pruned nor exported
+	line   int                  // in the file
+	lines  map[string]int       // of its fields
+	fixed  bool                 // built in: it is neither pruned nor exported
+	doubts map[string][]problem // by field; see doubtError
 }
+
+// address identifies a resource.
+type address struct{ section, name string }
 
 func (r *resource) text(field string) string {
 	s, _ := r.values[field].(string)
@@ -88,15 +92,21 @@ func (r *resource) value(f *field) any {
 	return r.values[f.name]
 }
 
-// refersTo returns the names of other resources in a value of the field. A location such as REMOTE/BUCKET names its remote.
-func (f *field) refersTo(value any) []string {
+// refersTo returns the resources of a section that a value of the field names. A location such as REMOTE/BUCKET names its remote.
+func (f *field) refersTo(section string, value any) []string {
+	if !slices.Contains(f.names, section) {
+		return nil
+	}
+	if rules, ok := value.([]rule); ok {
+		return namesInRules(section, rules)
+	}
 	name, single := value.(string)
 	if !single {
 		return nameList(value)
 	}
-	if remote, _, located := strings.Cut(name, "/"); f.names == sectionRemotes && located {
+	if remote, _, located := strings.Cut(name, "/"); section == sectionRemotes && located {
 		return []string{remote}
-	} else if f.names == sectionRemotes || name == "" {
+	} else if section == sectionRemotes || name == "" {
 		return nil
 	}
 	return []string{name}

@@ -11,11 +11,13 @@ import (
 // cluster as their creation will change the cluster: the role and its holders get the name with access.RolePrefix.
 func (p *planner) yieldRoleNames(ctx context.Context) {
 	for _, want := range p.sections[sectionPolicies] {
-		role := find(p.live(ctx, sectionPolicies), want.name)
+		role := p.held(ctx, sectionPolicies, want.name)
 		if role == nil || !role.fixed || access.Roles[want.name] == "" {
 			continue
 		}
+		delete(p.stored, address{sectionPolicies, role.name})
 		role.name = access.RolePrefix + want.name
+		p.stored[address{sectionPolicies, role.name}] = role
 		for _, holder := range slices.Concat(p.live(ctx, sectionGroups), p.live(ctx, sectionUsers)) {
 			holder.values["policies"] = nameSet(access.QualifyRole(nameList(holder.values["policies"]), want.name))
 		}
@@ -36,10 +38,10 @@ func (p *planner) checkRolesKept(ctx context.Context, want, have *resource) {
 		role := access.RolePrefix + name
 		losesRole := slices.Contains(attachedPolicies(have), role) && !slices.Contains(wanted, role)
 		gainsName := !slices.Contains(attachedPolicies(have), name)
-		if !losesRole || !gainsName || find(p.sections[sectionPolicies], name) != nil {
+		if !losesRole || !gainsName || p.listed(sectionPolicies, name) != nil {
 			continue
 		}
-		if stored := find(p.live(ctx, sectionPolicies), name); stored != nil && !stored.fixed {
+		if stored := p.held(ctx, sectionPolicies, name); stored != nil && !stored.fixed {
 			p.refuse("policies", "%q is now a stored policy: write %s to keep the role, or list that policy under %s", name, role, sectionPolicies)
 		}
 	}

@@ -97,7 +97,7 @@ func (l *lifecycleRules) normalize() error {
 		return err
 	}
 	if err := c.Check(); err != nil {
-		return err
+		return doubtError{err}
 	}
 	*l = lifecycleRules{}
 	return xml.Unmarshal(c.Append(nil), l)

@@ -54,7 +54,7 @@ func policyKind() *kind {
 func groupKind() *kind {
 	return &kind{section: sectionGroups, noun: "group",
 		checkName: func(name string) error { return control.Check(control.GroupPut{Group: control.Group{Name: name}}) },
-		fields:    []field{{name: "policies", parse: parseNames, zero: []string{}, prune: true, names: sectionPolicies}},
+		fields:    []field{{name: "policies", parse: parseNames, zero: []string{}, prune: true, names: []string{sectionPolicies}}},
 		read: func(ctx context.Context, c *api.Client, _ func(string) bool) (all []*resource, _ error) {
 			groups, err := c.Groups(ctx)
 			for _, g := range groups {
@@ -79,8 +79,8 @@ func userKind() *kind {
 			{name: "id", parse: scalar(verbatim), zero: ""},
 			{name: "display_name", parse: scalar(verbatim), zero: ""},
 			{name: "email", parse: scalar(verbatim), zero: "", prune: true},
-			{name: "groups", parse: parseNames, zero: []string{}, prune: true, names: sectionGroups},
-			{name: "policies", parse: parseNames, zero: []string{}, prune: true, names: sectionPolicies},
+			{name: "groups", parse: parseNames, zero: []string{}, prune: true, names: []string{sectionGroups}},
+			{name: "policies", parse: parseNames, zero: []string{}, prune: true, names: []string{sectionPolicies}},
 			{name: "inline", parse: parseInline, zero: map[string]any{}, prune: true},
 		}, quotaFields()...),
 		keep:   keepUser,
@@ -88,29 +88,14 @@ func userKind() *kind {
 	}
 }
 
-// keepUser spares a user whom the file still names, so that the file stays valid. That user loses its access all the same.
-func keepUser(ctx context.Context, p *planner, have *resource) string {
-	if have.name == rootName {
+func keepUser(_ context.Context, p *planner, have *resource) string {
+	switch have.name {
+	case rootName:
 		return "it is built in"
-	}
-	if p.isCaller(ctx, have.name) {
+	case p.caller.User:
 		return "this command uses its key"
 	}
-	why := p.bucketNaming(have)
-	if why == "" {
-		return ""
-	}
-	for _, key := range p.live(ctx, sectionKeys) {
-		if key.text(keyUser) == have.name {
-			p.planRemoval(keyKind(), key)
-		}
-	}
-	return why + "; it keeps no access key"
-}
-
-func (p *planner) isCaller(ctx context.Context, user string) bool {
-	key := find(p.live(ctx, sectionKeys), p.AccessKey)
-	return key != nil && key.text(keyUser) == user
+	return ""
 }
 
 // keepRights stops pruning from taking the caller's permissions away before the plan has ended.
@@ -131,14 +116,21 @@ func parseInline(f *File, n *yaml.Node) (any, error) {
 		return nil, errors.New("want policy documents by name")
 	}
 	documents := map[string]any{}
+	var doubt error
 	for _, e := range entries(n) {
 		document, err := parsePolicy(policy.Parse)(f, e.value)
-		if err = cmp.Or(checkPolicyName(e.key), err); err != nil {
-			return nil, &lineError{e.line, fmt.Errorf("%s: %w", e.key, err)}
-		}
 		documents[e.key] = document
+		err = cmp.Or(checkPolicyName(e.key), err)
+		if err == nil {
+			continue
+		}
+		err = &lineError{e.line, fmt.Errorf("%s: %w", e.key, err)}
+		if _, ok := errors.AsType[doubtError](err); !ok {
+			return nil, err
+		}
+		doubt = err
 	}
-	return documents, nil
+	return documents, doubt
 }
 
 func readUsers(ctx context.Context, c *api.Client, _ func(string) bool) (all []*resource, _ error) {
@@ -163,18 +155,7 @@ func checkUser(ctx context.Context, p *planner, want, have *resource) bool {
 		Groups: nameList(want.values["groups"]), Policies: nameList(want.values["policies"])}}); err != nil {
 		p.refuse("", "%v", err)
 	}
-	for _, other := range slices.Concat(p.sections[sectionUsers], p.live(ctx, sectionUsers)) {
-		if other.name == want.name || other.line > want.line {
-			continue
-		}
-		listed := find(p.sections[sectionUsers], other.name)
-		for field, value := range map[string]string{"id": id, "email": email} {
-			changedEarlier := listed != nil && listed != other && listed.line < want.line && listed.has(field)
-			if value != "" && other.text(field) == value && !changedEarlier {
-				p.refuse(field, "user %s has this %s", other.name, field)
-			}
-		}
-	}
+	checkUnique(ctx, p, want, have)
 	if want.name == rootName {
 		for field, line := range want.lines {
 			if !slices.Contains([]string{"id", "display_name", "email"}, field) {
@@ -186,7 +167,7 @@ func checkUser(ctx context.Context, p *planner, want, have *resource) bool {
 	if have != nil && want.has("id") && id != have.text("id") {
 		p.refuse("id", "its id is %s, and cannot be changed", have.text("id"))
 	}
-	if p.Prune && have != nil && p.isCaller(ctx, want.name) {
+	if p.Prune && have != nil && want.name == p.caller.User {
 		keepRights(p, want, have)
 	}
 	if !want.has("policies") && (have == nil || p.Prune) {
@@ -194,6 +175,32 @@ func checkUser(ctx context.Context, p *planner, want, have *resource) bool {
 	}
 	return true
 }
+
+// checkUnique refuses an id or an email that another user has when this one is written.
+func checkUnique(ctx context.Context, p *planner, want, have *resource) {
+	fields := []string{"id", "email"}
+	if p.holders == nil {
+		p.holders = map[fieldValue]string{}
+		for _, u := range p.live(ctx, sectionUsers) {
+			for _, field := range fields {
+				p.holders[fieldValue{field, u.text(field)}] = u.name
+			}
+		}
+	}
+	for _, field := range fields {
+		if have != nil && want.has(field) {
+			delete(p.holders, fieldValue{field, have.text(field)})
+		}
+		wanted := fieldValue{field, want.text(field)}
+		if holder, taken := p.holders[wanted]; taken && wanted.value != "" {
+			p.refuse(field, "user %s has this %s", holder, field)
+		} else {
+			p.holders[wanted] = want.name
+		}
+	}
+}
+
+type fieldValue struct{ field, value string }
 
 func writeUser(ctx context.Context, c *api.Client, s *step) error {
 	if s.have == nil {

@@ -26,6 +26,11 @@ type lineError struct {
 	error
 }
 
+func (e *lineError) Unwrap() error { return e.error }
+
+// doubtError comes with a value that an earlier release may have stored. It counts only if the value has to be written.
+type doubtError struct{ error }
+
 // scalar makes a parser of single values. It takes the text as written, so 007 and no are not YAML's 7 and false.
 func scalar[T any](parse func(string) (T, error)) parser {
 	return func(_ *File, n *yaml.Node) (any, error) {
@@ -119,12 +124,11 @@ func parsePolicy(check func(document []byte) (*policy.Policy, error)) parser {
 		} else {
 			document = toJSON(plain(n))
 		}
-		if check != nil {
-			if err := checkPolicy(check(document)); err != nil {
-				return nil, err
-			}
+		value, err := fromJSON(document)
+		if err == nil && check != nil {
+			err = checkPolicy(check(document))
 		}
-		return fromJSON(document)
+		return value, err
 	}
 }
 
@@ -134,7 +138,10 @@ func checkPolicy(p *policy.Policy, err error) error {
 	} else if err != nil {
 		return err
 	}
-	return p.Check()
+	if err := p.Check(); err != nil {
+		return doubtError{err}
+	}
+	return nil
 }
 
 // orNone lets the word none remove a setting.

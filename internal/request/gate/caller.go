@@ -197,6 +197,9 @@ func (c *Caller) decide(action string, on Resource) error {
 	if !c.vouched {
 		err = c.gate.config.Judge.Allow(q)
 	}
+	if err != nil && c.administers(action, on.Bucket) {
+		err = nil
+	}
 	for _, failure := range [...]error{c.object.err, c.upload.err} {
 		if failure != nil && !ais.IsKind(failure, ais.NotFound) {
 			return failure // a Deny must not lapse because the object's tags could not be read

@@ -16,6 +16,8 @@ func HTTPFact(ctx *fasthttp.RequestCtx, id *auth.Identity, now time.Time, key st
 	switch key {
 	case requestIDFact:
 		return One(string(front.RequestID(ctx)))
+	case administerFact:
+		return administerValue(header, id)
 	case "aws:sourceip":
 		return One(ctx.RemoteIP().String())
 	case "aws:securetransport":
