@@ -1105,6 +1105,19 @@ paths:
           description: The caller.
           content: {application/json: {schema: {$ref: "#/components/schemas/Caller"}}}
         default: {$ref: "#/components/responses/Error"}
+  /v1/whoami/folders:
+    get:
+      tags: [users]
+      operationId: listFolders
+      summary: List the buckets and folders that policies name for the caller
+      description: >
+        These are the places that the caller may list and that its own policies spell out, or that a bucket policy gives it by name or
+        through a variable. At most 100 are returned for each bucket. No permission is needed, but a Deny of `s3:ListAllMyBuckets` applies.
+      responses:
+        "200":
+          description: The folders, by bucket and prefix.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FolderList"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/users:
     get:
       tags: [users]
@@ -1820,6 +1833,19 @@ components:
         objects: {type: integer, format: int64}
         approximate: {type: boolean}
         over_quota: {type: boolean}
+    Folder:
+      type: object
+      additionalProperties: false
+      required: [bucket, prefix]
+      properties:
+        bucket: {type: string}
+        prefix: {type: string, description: Empty for the whole bucket.}
+    FolderList:
+      type: object
+      additionalProperties: false
+      required: [folders]
+      properties:
+        folders: {type: array, items: {$ref: "#/components/schemas/Folder"}}
     Caller:
       type: object
       additionalProperties: false

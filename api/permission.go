@@ -70,7 +70,7 @@ var userRoutes = map[string]bool{
 	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,
 	"GET /v1/config": true, "GET /v1/nodes/{node}/config": true, "GET /v1/nodes/{node}/mountpaths": true,
 	"GET /v1/xactions": true, "GET /v1/xactions/kinds": true, "GET /v1/xactions/{id}": true,
-	"POST /v1/tokens": true, "GET /v1/whoami": true,
+	"POST /v1/tokens": true, "GET /v1/whoami": true, "GET /v1/whoami/folders": true,
 	"GET /v1/keys": true, "POST /v1/keys": true, "PATCH /v1/keys/{key}": true, "DELETE /v1/keys/{key}": true, "POST /v1/keys/{key}/rotate": true,
 }
 

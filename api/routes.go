@@ -79,6 +79,7 @@ var routes = [...]route{
 	{http.MethodPost, joinPath, nil},
 	{http.MethodPost, "/v1/tokens", (*Handler).createToken},
 	{http.MethodGet, "/v1/whoami", (*Handler).whoAmI},
+	{http.MethodGet, "/v1/whoami/folders", (*Handler).listFolders},
 	{http.MethodGet, "/v1/users", (*Handler).listUsers},
 	{http.MethodPost, "/v1/users", (*Handler).createUser},
 	{http.MethodGet, "/v1/users/{user}", (*Handler).getUser},

@@ -105,6 +105,9 @@ func visitUsers(t *testing.T, s *service, c *api.Client) {
 	if u, err := c.ChangeUser(ctx, "alice", api.UserChange{QuotaBytes: new(int64(7))}); err != nil || u.QuotaBytes != 7 || u.Usage == nil {
 		t.Errorf("a quota: %+v, %v", u, err)
 	}
+	if folders, err := c.Folders(ctx); err != nil || len(folders) != 0 {
+		t.Errorf("root's folders: got %v, %v; want none", folders, err)
+	}
 	if who, err := c.WhoAmI(ctx); err != nil || !who.Root || !slices.Contains(who.Actions, "ais-admin:Administer") {
 		t.Errorf("root asks who it is: %+v, %v", who, err)
 	}
