@@ -6,12 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
 	"unicode/utf8"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/internal/request/batch"
 )
@@ -46,10 +44,6 @@ func (h *Handler) serveBatch(who *asked, query []byte) error {
 	entries := make([]batch.Entry, len(request.Entries))
 	for i, e := range request.Entries {
 		entries[i] = batch.Entry(e)
-	}
-	if record := auditlog.From(ctx); record != nil && len(entries) > 0 {
-		record.Bucket, record.Key = auditlog.Clip(entries[0].Bucket, ais.BucketMax), auditlog.Clip(entries[0].Key, ais.NameMax)
-		record.SetParam("entries", []byte(strconv.Itoa(len(entries))))
 	}
 	reader := batch.Reader{Members: h.members, Service: h.config.Batches}
 	b, err := reader.Start(front.Context(ctx), who.caller, entries, batch.Options{AllowMissing: request.AllowMissing})

@@ -24,7 +24,7 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 		policy = h.config.State.View().Config().Get(control.BucketPolicy).String()
 	}
 	archive, archiveState := showArchive(h.config.State.View(), b)
-	return Bucket{Archive: archive, ArchiveState: archiveState,
+	return Bucket{Archive: archive, ArchiveState: archiveState, OwnerName: h.gate.OwnerName(b), Public: h.gate.Public(b),
 		ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
 		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),

@@ -158,7 +158,7 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 		return unsigned()
 	}
 	who.caller = h.gate.NewCaller()
-	who.caller.Reset(front.Context(ctx), who.identity, &who, front.Began(ctx))
+	who.caller.Begin(ctx, who.identity, &who, front.Began(ctx))
 	if rest, ok := bytes.CutPrefix(path, []byte(objectsPrefix)); ok {
 		return h.object(ctx, &who, rest, query)
 	}

@@ -2227,6 +2227,8 @@ components:
         name: {type: string}
         created: {type: string, format: date-time}
         owner: {type: string, description: The canonical ID of the owner.}
+        owner_name: {type: string, description: The name of the owner.}
+        public: {type: boolean, description: The bucket's policy or ACL allows anonymous callers something. The ACLs of objects are not considered.}
         policy: {type: string, description: "The effective redundancy policy, either the bucket's own or the cluster's default.", example: "copies=2"}
         versioning: {type: string, enum: ["off", enabled, suspended]}
         object_lock: {type: string, description: "`enabled`, or the default retention of new versions. Absent if Object Lock is off.", example: "governance 30 days"}

@@ -35,6 +35,9 @@ type Bucket struct {
 	BackendSize   int64         `json:"backend_size,omitempty"`
 	BackendMaxAge string        `json:"backend_max_age,omitempty"`
 	Cache         *CacheFigures `json:"cache,omitempty"`
+	// OwnerName is the name of Owner. Public is set if the bucket's policy or ACL allows anonymous callers something.
+	OwnerName string `json:"owner_name,omitempty"`
+	Public    bool   `json:"public,omitempty"`
 }
 
 // CacheFigures count the work of a cached bucket, on the nodes that answer and since each of them started.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -83,7 +84,22 @@ func listBuckets(ctx context.Context, s Surroundings, g *globals, r *remote) err
 		t.add(b.Name, b.Policy, moment(b.Created), nodes, disks, objects, size)
 	}
 	addZoneTolerance(&t, tolerances)
+	t.headers = append(t.headers, "OWNER", "PUBLIC")
+	for i, b := range buckets {
+		t.rows[i] = append(t.rows[i], orDash(printable(b.OwnerName)), publicCell(&b))
+	}
 	return t.print(s.Stdout, !g.noHeaders)
+}
+
+// publicCell is a dash for an older release, which reports neither the owner's name nor public buckets.
+func publicCell(b *api.Bucket) string {
+	switch {
+	case b.OwnerName == "":
+		return "-"
+	case b.Public:
+		return "yes"
+	}
+	return "no"
 }
 
 func newBucketProps(s Surroundings, g *globals) *cobra.Command {
@@ -235,7 +251,9 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("name", b.Name)
 	t.add("id", b.ID)
 	t.add("created", moment(b.Created))
-	t.add("owner", orDash(b.Owner))
+	t.add("owner", orDash(cmp.Or(b.OwnerName, b.Owner)))
+	t.add("owner_id", orDash(b.Owner))
+	t.add("public", publicCell(b))
 	t.add("policy", b.Policy)
 	t.add("min_copies", strconv.Itoa(b.MinCopies))
 	t.add("versioning", b.Versioning)

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -256,6 +257,12 @@ func summarizeRecord(r *auditlog.Record) (message string, fields map[string]stri
 	}
 	if r.Error != "" {
 		fields["error"] = r.Error
+	}
+	for _, c := range r.Checks {
+		if !c.Allowed && r.Status == http.StatusForbidden {
+			fields["denied"] = c.Action + " by " + c.By
+			break
+		}
 	}
 	if body, err := json.Marshal(r.Body); err == nil && len(r.Body) > 0 {
 		fields["body"] = auditlog.Clip(body, 200)

@@ -127,6 +127,10 @@ func TestAuditLog(t *testing.T) {
 				r.API == "s3" && r.RequestID != got.header.Get("X-Amz-Request-Id") {
 				t.Errorf("%+v, answered %v: logged as %+v", c, got, r)
 			}
+			refused := slices.ContainsFunc(r.Checks, func(c auditlog.Check) bool { return !c.Allowed })
+			if got.status == http.StatusForbidden && !refused {
+				t.Errorf("%+v, answered %v: no refused check in %+v", c, got, r.Checks)
+			}
 		}
 	})
 	t.Run("details without secrets", func(t *testing.T) { auditDetails(t, gateway, home) })
@@ -179,6 +183,16 @@ func auditDetails(t *testing.T, gateway, home *node) {
 		"X-Amz-Server-Side-Encryption-Customer-Key", "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=",
 		"X-Amz-Server-Side-Encryption-Customer-Key-Md5", "hRasmdxgYDKV3nvbahU1MA=="}, `"auth":"header"`)
 	check(root, 200, "POST /@?delete <Delete><Object><Key>sealed</Key></Object></Delete>", nil, `"deleted":["sealed"]`)
+	const read = `{"action":"s3:GetObject","bucket":"audited","allowed":true,"by":"the rights of root","keys":["key"]}`
+	for _, request := range []string{"GET /@/key", "GET /v1/objects/@/key?redirect=false", "GET /v1/buckets/@/zip?prefix=",
+		`POST /v1/batch {"entries":[{"bucket":"audited","key":"key"}]}`} {
+		if got := check(root, 200, request, nil, read); got.header.Get("Ais-Audit") != "" {
+			t.Errorf("%s: the client got the report of the serving node", request)
+		}
+	}
+	check(root, 200, "PUT /@/copy", []string{"X-Amz-Copy-Source", "/audited/key"}, read, `"keys":["copy"]`)
+	check(root, 200, `DELETE /v1/buckets/@?provider=ais {"action":"delete-listrange","value":{"objnames":["copy"]}}`, nil,
+		`"action":"s3:DeleteObject"`, `"deleted":["copy"]`)
 	check(root, 200, enableVersions, nil, "Enabled")
 	check(root, 200, `PATCH /v1/config {"notify.webhooks":"hook=http://`+home.portAddress(3)+`/?token=hunter2","jobs.tasks":"3"}`, nil, `"jobs.tasks":"3"`, "[redacted]")
 	check(root, 201, `POST /v1/users {"name":"ann","access_key":"annkey","secret_key":"hunter2-hunter2"}`, nil, `"name":"ann"`)

@@ -256,6 +256,7 @@ func (p *passage) fill(req *fasthttp.Request, ask bool) {
 	p.offerLocate(to)
 	to.Set(headerChannel, channels[front.ChannelOf(p.ctx)])
 	to.SetBytesV(headerRequest, front.RequestID(p.ctx))
+	askForAudit(p.ctx, to)
 	to.Set(headerClient, p.ctx.RemoteIP().String())
 }
 
@@ -278,6 +279,7 @@ type reply struct {
 func (p *passage) give(r *reply) {
 	to := &p.ctx.Response
 	closing := to.ConnectionClose()
+	takeAudit(p.ctx, &r.resp.Header)
 	r.resp.Header.CopyTo(&to.Header)
 	to.Header.SetNoDefaultContentType(true)
 	dropHopByHop(&to.Header)

@@ -20,6 +20,9 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 		return
 	}
 	unlessSlow := len(header.Peek(headerUnlessSlow)) > 0
+	if record := beginAudit(ctx); record != nil {
+		defer reportAudit(ctx, record)
+	}
 	id := restoreRequest(ctx, m)
 	p := passage{g: g, ctx: ctx, door: m.door, subject: g.subjectOf(ctx, m.door), client: clientBody{body: front.RequestBody(ctx)}}
 	if m.form != "" {

@@ -102,24 +102,6 @@ func (r *request) auditDocument(document []byte) {
 	}
 }
 
-// auditDeletes adds the keys of a DeleteObjects to its audit record, if it has one.
-func (r *request) auditDeletes(targets []deleteTarget, done []ais.DeleteOutcome) {
-	record, room := auditlog.From(r.ctx), auditlog.DetailBytesMax
-	if record == nil {
-		return
-	}
-	for i := range targets {
-		switch room -= len(targets[i].Key); {
-		case room < 0:
-			record.OmittedKeys++
-		case done[i].Err == nil:
-			record.Deleted = append(record.Deleted, targets[i].Key)
-		default:
-			record.NotDeleted = append(record.NotDeleted, targets[i].Key)
-		}
-	}
-}
-
 // auditAction names the STS action in the audit record of a POST /, if it has one.
 func (r *request) auditAction(action string) {
 	if record := auditlog.From(r.ctx); record != nil && (action == "GetSessionToken" || action == "GetCallerIdentity" || action == assumeWithToken || action == assumeWithPassword) {

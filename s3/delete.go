@@ -159,7 +159,6 @@ func (r *request) deleteObjects() error {
 		return err
 	}
 	done := r.deleteAll(d.Objects)
-	r.auditDeletes(d.Objects, done)
 	for _, o := range done {
 		// Clients retry a 503, but not an error inside a 200. The kind must not be StaleMap: other keys are deleted.
 		if o.Err != nil && failureOf(o.Err).code == codeServiceUnavailable && ais.NounOf(o.Err) != ais.NounLost {
@@ -190,16 +189,19 @@ func (r *request) deleteAll(targets []deleteTarget) []ais.DeleteOutcome {
 		request, err := r.readTarget(&targets[i])
 		if isMissingVersion(err) && targets[i].ETag == "" {
 			done[i].Err = r.caller.Allow(gate.DeleteObject, gate.Resource{Bucket: r.bucket, Key: targets[i].Key, Version: new(ais.VersionID), Remote: true})
+			r.caller.LogDelete(targets[i].Key, done[i].Err)
 			continue
 		}
 		if err == nil {
 			var result *ais.DeleteResult
 			if result, err = r.deletedAlready(request); result != nil {
+				r.caller.LogDelete(targets[i].Key, nil)
 				continue
 			}
 		}
 		if err != nil {
 			done[i].Err = err
+			r.caller.LogDelete(targets[i].Key, err)
 			continue
 		}
 		requests, which = append(requests, request), append(which, i)

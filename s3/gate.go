@@ -77,7 +77,7 @@ var notForAnybody = map[Operation]string{
 
 // judge finds the bucket, and asks whether the operation is allowed.
 func (r *request) judge() (err error) {
-	r.caller.Reset(r.context(), r.identity, r, r.now())
+	r.caller.Begin(r.ctx, r.identity, r, r.now())
 	switch {
 	case r.op.on == onService && r.op.action == "":
 		return nil

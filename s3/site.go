@@ -25,7 +25,7 @@ import (
 // serveSite answers one request to the site of a bucket.
 func (r *request) serveSite(bucket string) error {
 	r.site = true
-	r.caller.Reset(r.context(), auth.Identity{}, r, r.now())
+	r.caller.Begin(r.ctx, auth.Identity{}, r, r.now())
 	if !r.ctx.IsGet() && !r.ctx.IsHead() {
 		return &failure{code: codeMethodNotAllowed, headers: []ais.Pair{{Name: headerAllow, Value: "GET, HEAD"}}}
 	}

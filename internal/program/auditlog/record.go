@@ -17,11 +17,7 @@ type Record struct {
 	Node      string    `json:"node,omitempty"`
 	RequestID string    `json:"request_id,omitempty"`
 
-	Auth      string `json:"auth,omitempty"` // an auth.Kind, AuthProvider or AuthFailed
-	User      string `json:"user,omitempty"`
-	Person    string `json:"person,omitempty"`     // the name that an identity provider shows for User
-	AccessKey string `json:"access_key,omitempty"` // with temporary credentials, the key that they were issued to
-	Session   string `json:"session,omitempty"`
+	Sender
 	SourceIP  string `json:"source_ip,omitempty"`
 	ProxyIP   string `json:"proxy_ip,omitempty"` // the trusted proxy that reported SourceIP
 	UserAgent string `json:"user_agent,omitempty"`
@@ -38,7 +34,11 @@ type Record struct {
 	Document string                     `json:"document,omitempty"` // of an S3 bucket change
 	Reply    map[string]string          `json:"reply,omitempty"`    // ids that a REST change returned
 
-	// The keys of a DeleteObjects, and how many more did not fit.
+	// The permissions that the gate has checked, and how many more checks did not fit.
+	Checks        []Check `json:"checks,omitempty"`
+	OmittedChecks int     `json:"omitted_checks,omitempty"`
+
+	// The keys of a request that deletes many, and how many more did not fit.
 	Deleted     []string `json:"deleted,omitempty"`
 	NotDeleted  []string `json:"not_deleted,omitempty"`
 	OmittedKeys int      `json:"omitted_keys,omitempty"`
@@ -53,6 +53,17 @@ type Record struct {
 
 	// Administrative selects the log, which is why it is not stored.
 	Administrative bool `json:"-"`
+
+	details details
+}
+
+// Sender is who has sent a request.
+type Sender struct {
+	Auth      string `json:"auth,omitempty"` // an auth.Kind, AuthProvider or AuthFailed
+	User      string `json:"user,omitempty"`
+	Person    string `json:"person,omitempty"`     // the name that an identity provider shows for User
+	AccessKey string `json:"access_key,omitempty"` // with temporary credentials, the key that they were issued to
+	Session   string `json:"session,omitempty"`
 }
 
 const (
@@ -65,7 +76,7 @@ const (
 	// OperationGap names a record that stands for dropped lines.
 	OperationGap = "AuditLogGap"
 
-	// DetailBytesMax bounds each of Body, Document and the keys of a DeleteObjects.
+	// DetailBytesMax bounds each of Body, Document, Checks and the deleted keys.
 	DetailBytesMax = 128 << 10
 )
 

@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 
 	"github.com/ais/ais"
@@ -111,10 +110,6 @@ func (r *request) startBatch(m *batchMessage, bucket string) (*batch.Batch, erro
 			e.Length = 0
 		}
 		entries[i] = batch.Entry{Bucket: e.Bucket, Key: e.Key, Member: e.Member, Offset: e.Start, Length: e.Length}
-	}
-	if record := auditlog.From(r.ctx); record != nil && len(entries) > 0 {
-		record.Bucket, record.Key = entries[0].Bucket, auditlog.Clip(entries[0].Key, ais.NameMax)
-		record.SetParam("entries", []byte(strconv.Itoa(len(entries))))
 	}
 	options := batch.Options{AllowMissing: m.AllowMissing}
 	if m.KeysOnly {

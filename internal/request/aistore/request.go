@@ -67,7 +67,7 @@ func (r *request) authenticate() error {
 		return ais.Errorf(ais.Denied, "only the S3 API accepts Signature Version 2")
 	}
 	r.identity, r.payload, r.caller = id, payload, r.Gate.NewCaller()
-	r.caller.Reset(r.context(), id, r, front.Began(r.ctx))
+	r.caller.Begin(r.ctx, id, r, front.Began(r.ctx))
 	return nil
 }
 

@@ -106,6 +106,7 @@ func (r Reader) Start(ctx context.Context, c *gate.Caller, entries []Entry, o Op
 		return nil, ais.Errorf(ais.Invalid, "a batch must have 1 to %d entries, not %d", EntriesMax, len(entries))
 	}
 	b := &Batch{ctx: ctx, options: o, entries: entries, access: newPermits(c, len(entries)), results: make([]Result, 0, len(entries))}
+	b.access.gate.LogBatch(entries[0].Bucket, entries[0].Key, len(entries))
 	b.singles = singles{members: r.Members, entries: entries, access: b.access}
 	for i := range entries {
 		if err := b.access.add(&entries[i]); err != nil {

@@ -25,7 +25,7 @@ type Auditing struct {
 }
 
 // Auditor logs the requests that arrive at the public port. Forwarded requests do not pass that port again, so each
-// request is logged once, by the node that the client connected to.
+// request is logged once, by the node that the client connected to. The gate adds who sent it and what was decided.
 type Auditor struct {
 	Node                     string
 	Server                   *Server
@@ -51,7 +51,6 @@ func (a *Auditor) Observe(ctx *fasthttp.RequestCtx, api bool) front.Observation 
 		r.ProxyIP = proxy.String()
 	}
 	o := &observation{auditor: a, handlers: h, record: r, began: ctx.Time()}
-	o.identify(ctx) // now, because the request may delete its own key
 	ctx.SetUserValue(auditlog.ContextKey{}, r)
 	return o
 }
@@ -67,7 +66,8 @@ type observation struct {
 	began    time.Time
 }
 
-// identify verifies the credentials independently of the handler, which may run on another node or not at all.
+// identify verifies the credentials of a request that no gate has reported: it was refused or redirected before, or
+// a node of an older release has served it.
 func (o *observation) identify(ctx *fasthttp.RequestCtx) {
 	path, query := front.Target(ctx)
 	id, _, err := o.handlers.Verifier.Authenticate(&auth.Request{Method: ctx.Method(), RawPath: path, RawQuery: query,
@@ -80,8 +80,9 @@ func (o *observation) Answered(ctx *fasthttp.RequestCtx) {
 	r := o.record
 	if r.Status = ctx.Response.StatusCode(); r.Status >= fasthttp.StatusBadRequest {
 		r.Error = errorCode(ctx)
-	} else if r.Auth == auditlog.AuthFailed {
-		o.identify(ctx) // the key is so new that this node learned of it meanwhile
+	}
+	if r.Auth == "" {
+		o.identify(ctx)
 	}
 	if !r.Administrative {
 		return

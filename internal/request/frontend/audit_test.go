@@ -16,7 +16,7 @@ func TestStalledAuditLogDelaysOnlyAdministrativeReplies(t *testing.T) {
 		stalled := auditlog.New(auditlog.Config{Log: slog.New(slog.DiscardHandler)}) // it does not run
 		for administrative, want := range map[bool]time.Duration{true: auditWaitMax, false: 0} {
 			o := &observation{auditor: &Auditor{Administrative: stalled, Requests: stalled}, handlers: &Handlers{Audit: Auditing{Requests: true}},
-				record: &auditlog.Record{Administrative: administrative}, began: time.Now()}
+				record: &auditlog.Record{Sender: auditlog.Sender{Auth: "header"}, Administrative: administrative}, began: time.Now()}
 			queued := stalled.Stats().QueuedBytes
 			o.Answered(&fasthttp.RequestCtx{})
 			o.Finished(0, 0)

@@ -26,15 +26,23 @@ const (
 // manageOwnKeys needs no Allow. It exists to be denied.
 const manageOwnKeys = "ais:ManageOwnKeys"
 
+// rootOnly stands for the action in the audit log where no policy can replace a root key.
+const rootOnly = "root"
+
+func adminActions() []string {
+	return []string{ViewCluster, ViewLogs, ViewUsers, ManageNodes, ManageDisks, ManageJobs, ChangeConfig, Administer}
+}
+
 // May returns nil if the caller has an action of administration.
 func (c *Caller) May(action string) error {
 	switch {
 	case c.identity.Root:
-		return nil
+		return c.settle(action, access.ByRoot, nil)
 	case action == Administer && !c.unrestricted():
-		return ais.NounErrorf(ais.Denied, ais.NounKey, "this operation requires a root key, or the policy admin without any Deny, condition or narrower policy")
+		err := ais.NounErrorf(ais.Denied, ais.NounKey, "this operation requires a root key, or the policy admin without any Deny, condition or narrower policy")
+		return c.settle(action, access.ByRestriction, err)
 	}
-	err := c.decide(action, Resource{})
+	err := c.logDecision(c.decide(action, Resource{}))
 	if ais.IsKind(err, ais.Denied) && ais.NounOf(err) != ais.NounPolicy {
 		return ais.NounErrorf(ais.Denied, ais.NounKey, "this operation requires a root key, or a policy that allows %s", action)
 	}
@@ -60,8 +68,7 @@ func (c *Caller) narrowing() (policies []*policy.Policy) {
 
 // Actions returns the actions of administration that the caller has.
 func (c *Caller) Actions() []string {
-	all := []string{ViewCluster, ViewLogs, ViewUsers, ManageNodes, ManageDisks, ManageJobs, ChangeConfig, Administer}
-	return slices.DeleteFunc(all, func(action string) bool { return c.May(action) != nil })
+	return slices.DeleteFunc(adminActions(), func(action string) bool { return c.May(action) != nil })
 }
 
 // Admin is May(Administer).
@@ -70,9 +77,9 @@ func (c *Caller) Admin() error { return c.May(Administer) }
 // Root allows what reveals the cluster's secrets or concerns root itself: root keys only, without a session policy.
 func (c *Caller) Root() error {
 	if !c.identity.Root {
-		return ais.NounErrorf(ais.Denied, ais.NounKey, "this operation requires a root key")
+		return c.settle(rootOnly, access.ByRestriction, ais.NounErrorf(ais.Denied, ais.NounKey, "this operation requires a root key"))
 	}
-	return nil
+	return c.settle(rootOnly, access.ByRoot, nil)
 }
 
 // AllowAsRoot allows starting work that reads or changes a bucket's objects as root. That ignores a bucket policy's

@@ -18,7 +18,7 @@ func (a Ahead) Allow(on Resource) (undecided bool, err error) {
 	if a.Caller.usedObject {
 		return true, nil
 	}
-	return false, err
+	return false, a.Caller.logDecision(err)
 }
 
 // AllowFound authorizes the read of an object that has been opened.

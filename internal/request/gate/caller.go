@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/notify"
 )
 
@@ -74,7 +75,9 @@ func (r Resource) equal(other Resource) bool {
 // Caller is the store as one identity may use it.
 type Caller struct {
 	gate    *Gate
-	request access.Request // reused, so that a decision does not allocate
+	request access.Request   // reused, so that a decision does not allocate
+	record  *auditlog.Record // nil unless the request is logged
+	why     access.Reason    // of the last decision, while request.Why points here
 	session
 }
 
@@ -151,7 +154,7 @@ func denied() error { return ais.Errorf(ais.Denied, "Access Denied") }
 
 // Allow returns nil if the caller may perform an action.
 func (c *Caller) Allow(action string, on Resource) error {
-	err := c.decide(action, on)
+	err := c.logDecision(c.decide(action, on))
 	if ais.NounOf(err) == ais.NounPolicy && c.usedObject {
 		return c.conceal(on.Bucket, on.Key, err) // an explicit Deny by tag shows that the key exists
 	}
@@ -163,8 +166,12 @@ func (c *Caller) Allow(action string, on Resource) error {
 func (c *Caller) Precheck(action string, on Resource) error {
 	switch action {
 	case PutObject, putTagging, putRetention, putLegalHold, PutLock, createBucket:
-		if err := c.decide(action, on); err == nil || c.usedContent {
+		err := c.decide(action, on)
+		if c.usedContent {
 			return nil
+		}
+		if err == nil {
+			return c.logDecision(nil)
 		}
 	}
 	return c.Allow(action, on)
@@ -176,7 +183,13 @@ func (c *Caller) NotDenied(action string, on Resource) error {
 	if ais.IsKind(err, ais.Denied) && ais.NounOf(err) != ais.NounPolicy {
 		return nil
 	}
-	return err
+	return c.logDecision(err)
+}
+
+// ask sets the question of the next decision.
+func (c *Caller) ask(action string, on Resource) {
+	q := &c.request
+	q.Action, q.Bucket, q.Key, q.New = action, on.Bucket, on.Key, on.New
 }
 
 func (c *Caller) decide(action string, on Resource) error {
@@ -188,14 +201,15 @@ func (c *Caller) decide(action string, on Resource) error {
 	if action != "" && c.granted == action && c.grantedOn.equal(on) {
 		return nil
 	}
+	c.ask(action, on)
 	if c.reserved(on.Bucket) {
-		return denied()
+		return c.restrict(denied())
 	}
-	q := &c.request
-	q.Action, q.Bucket, q.Key, q.New = action, on.Bucket, on.Key, on.New
 	var err error
-	if !c.vouched {
-		err = c.gate.config.Judge.Allow(q)
+	if c.vouched {
+		c.why = access.Reason{Source: access.ByRoot}
+	} else {
+		err = c.gate.config.Judge.Allow(&c.request)
 	}
 	if err != nil && c.administers(action, on.Bucket) {
 		err = nil
@@ -206,10 +220,18 @@ func (c *Caller) decide(action string, on Resource) error {
 		}
 	}
 	if err == nil {
-		err = cmp.Or(c.checkImport(action, on.Bucket), c.checkChain(on.Bucket))
+		err = c.restrict(cmp.Or(c.checkImport(action, on.Bucket), c.checkChain(on.Bucket)))
 	}
-	if err == nil && !c.conditional && c.granted == "" {
+	if err == nil && !c.conditional && c.granted == "" && c.request.Why == nil { // the shortcut keeps no reason
 		c.granted, c.grantedOn = action, on
+	}
+	return err
+}
+
+// restrict returns err. Unless that is nil, a rule of the gate itself has decided.
+func (c *Caller) restrict(err error) error {
+	if err != nil {
+		c.why = access.Reason{Source: access.ByRestriction}
 	}
 	return err
 }
@@ -263,4 +285,6 @@ func (c *Caller) missing(b *ais.Bucket, key string, err error) error {
 // Release drops all references to the finished request.
 func (c *Caller) Release() {
 	c.session, c.request.User, c.request.Session, c.request.Bucket = session{}, nil, nil, nil
+	c.record = nil
+	c.request.Why = nil
 }

@@ -42,6 +42,9 @@ func (c *Caller) DeleteAll(requests []*ais.DeleteRequest) []ais.DeleteOutcome {
 			done[positions[k]] = outcome
 		}
 	}
+	for i, r := range requests {
+		c.LogDelete(r.Name, done[i].Err)
+	}
 	return done
 }
 
