@@ -16,6 +16,9 @@ const RootID = "20bdd761a908318754bd9e8553484cf0e4ae85702ac5310b0bc57e0497c5499e
 // RootName is the name of that user.
 const RootName = "root"
 
+// RemovedPrefix begins the principal that replaces the name of a removed user or key in a bucket policy. It means nobody.
+const RemovedPrefix = "arn:aws:iam::" + Account + ":removed/"
+
 // User is who access keys belong to. It never changes: a change makes a new one.
 type User struct {
 	ID          string // canonical: what owners and grants are named by
@@ -24,6 +27,8 @@ type User struct {
 	Email       string
 	Tags        map[string][]string // values of aws:PrincipalTag/NAME, by lower-case name
 	Root        bool
+	Disabled    bool // none of its credentials works
+	IgnoresCase bool // in its name after the provider, as LDAP does
 	Groups      []string
 	Policies    []*policy.Policy // its own, and those of its groups
 	AccessKeys  []string
@@ -48,14 +53,47 @@ func (u *User) ARN() string {
 
 // Is reports whether a principal of a policy means the user: its ARN, canonical id, name, or one of its access keys or groups.
 func (u *User) Is(principal string) bool {
-	if rest, ok := strings.CutPrefix(principal, "arn:aws:iam::"); ok {
-		account, name, _ := strings.Cut(rest, ":")
-		return (account == Account || account == "") && (name == "user/"+u.Name && !u.Root || name == "root" && u.Root)
-	}
 	if group, ok := strings.CutPrefix(principal, GroupPrefix); ok && slices.Contains(u.Groups, group) {
 		return true
 	}
-	return principal == u.ID || principal == u.Name || slices.Contains(u.AccessKeys, principal)
+	return u.hasName(NameOf(principal)) || principal == u.ID || slices.Contains(u.AccessKeys, principal)
+}
+
+func (u *User) hasName(name string) bool {
+	if u.IgnoresCase && strings.EqualFold(name, u.Name) {
+		provider, _, _ := strings.Cut(u.Name, ":")
+		return strings.HasPrefix(name, provider)
+	}
+	return name == u.Name || u.Root && name == RootName
+}
+
+// NameOf returns the name in the ARN of a user of this account, and any other principal unchanged.
+func NameOf(principal string) string {
+	rest, arn := strings.CutPrefix(principal, "arn:aws:iam::")
+	account, resource, _ := strings.Cut(rest, ":")
+	if !arn || account != Account && account != "" {
+		return principal
+	}
+	if resource == RootName {
+		return RootName
+	}
+	if name, ok := strings.CutPrefix(resource, "user/"); ok && name != RootName {
+		return name
+	}
+	return principal
+}
+
+// Grantees is the optional part of Users that knows by which names a user may be given a right.
+type Grantees interface {
+	Grantable(name string) bool
+}
+
+// Grantee finds a user who is to be named in a policy or an ACL.
+func Grantee(users Users, name string) (*User, bool) {
+	if g, ok := users.(Grantees); ok && !g.Grantable(name) {
+		return nil, false
+	}
+	return users.User(name)
 }
 
 // Known reports whether a principal of a policy can be taken: a user that there is, or an ARN of another account, which is
@@ -67,7 +105,7 @@ func Known(users Users, principal string) bool {
 	}
 	rest, arn := strings.CutPrefix(principal, "arn:aws:")
 	if !arn {
-		_, ok := users.User(principal)
+		_, ok := Grantee(users, principal)
 		return ok
 	}
 	parts := strings.SplitN(rest, ":", 4)
@@ -78,8 +116,8 @@ func Known(users Users, principal string) bool {
 	if !user || parts[2] != Account && parts[2] != "" {
 		return true
 	}
-	u, ok := users.User(name)
-	return ok && u.Name == name
+	u, ok := Grantee(users, name)
+	return ok && u.hasName(name)
 }
 
 // Lists reports whether the user's own policies allow it to list a bucket, whatever the bucket says.

@@ -27,9 +27,18 @@ func keyExpired(k *control.Key, now time.Time) bool {
 	return k.ExpiryUnix != 0 && now.UnixMilli() >= k.ExpiryUnix
 }
 
-func showKey(k *control.Key, now time.Time) AccessKey {
+func showKey(v *control.View, k *control.Key, now time.Time) AccessKey {
 	out := AccessKey{AccessKey: k.AccessKey, User: keyUser(k), Disabled: k.Disabled, Created: time.UnixMilli(k.CreatedUnix).UTC(),
-		Expires: instant(k.ExpiryUnix), Expired: keyExpired(k, now)}
+		Expires: instant(k.ExpiryUnix), Expired: keyExpired(k, now), Parent: k.Parent}
+	u, ok := v.User(k.User)
+	if p, external := control.ProviderOf(v, k.User); external {
+		out.Provider = p.Name
+		u, ok = control.ExternalUser(v, k.User)
+	}
+	out.Suspended = ok && u.Disabled || control.KeySuspended(v, k)
+	if len(k.Replaces) > 0 {
+		out.Replaces = &k.Replaces
+	}
 	if k.Policy != "" {
 		out.Policy = new(json.RawMessage(k.Policy))
 	}
@@ -37,10 +46,15 @@ func showKey(k *control.Key, now time.Time) AccessKey {
 }
 
 func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
-	query, err := readQuery(r, "user")
+	query, err := readQuery(r, "user", "all")
 	if err != nil {
 		return err
 	}
+	all, err := readBool(query, "all")
+	if err != nil {
+		return err
+	}
+	view := h.config.State.View()
 	user := query.Get("user")
 	if refusal := askedOf(r).caller.May(gate.ViewUsers); refusal != nil {
 		rights, err := h.keyRightsOf(r)
@@ -50,11 +64,17 @@ func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
 		if user = cmp.Or(user, rights.owner); user != rights.owner {
 			return refusal
 		}
+	} else if user != "" {
+		if u, err := control.FindUser(view, user); err != nil {
+			warn(w, err.Error()) // released programs expect an empty list
+		} else {
+			user = u.Name
+		}
 	}
 	out := AccessKeyList{Keys: []AccessKey{}}
-	for _, k := range h.config.State.View().Keys() {
-		if user == "" || user == keyUser(k) {
-			out.Keys = append(out.Keys, showKey(k, askedOf(r).at))
+	for _, k := range view.Keys() {
+		if user == "" && (all || k.Login == "") || user == keyUser(k) {
+			out.Keys = append(out.Keys, showKey(view, k, askedOf(r).at))
 		}
 	}
 	return answer(w, http.StatusOK, out)
@@ -69,24 +89,25 @@ func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
-	if u := storedUser(rights.view, rights.identity.User); in.User == "" && u != nil && u.Name != access.RootName {
-		in.User = u.Name
+	if in.User, err = rights.userNamed(in.User); err != nil {
+		return err
 	}
-	if in.User == "" {
-		return ais.NounErrorf(ais.Invalid, ais.NounUser, "the field user is required: name the owner of the key")
-	}
-	if err := rights.allowUser(in.User); err != nil {
+	if rights, err = rights.issuing(in.User); err != nil {
 		return err
 	}
 	if rights.owner != "" && (in.AccessKey != "" || in.SecretKey != "") { // a bucket policy may name another user by that text
 		return ais.NounErrorf(ais.Denied, ais.NounKey, "only an administrator may choose an access key or a secret key")
 	}
-	if _, err := h.userNamed(in.User); err != nil {
-		return err
-	}
 	key, err := h.makeKey(r, in.User, in.AccessKey, in.SecretKey)
 	if err != nil {
 		return err
+	}
+	if in.User == rights.identity.User.Name && in.AccessKey == "" { // a chosen key is an administrator's declaration
+		key.sealed.Parent = rights.from.parent()
+	}
+	if access.IsExternal(in.User) {
+		key.sealed.Login = rights.from.login
+		key.sealed.ExpiryUnix = rights.latestExpiry().UnixMilli()
 	}
 	if err := rights.setExpiry(&key.sealed, in.Expires); err != nil {
 		return err
@@ -134,7 +155,7 @@ func (h *Handler) issueKey(w http.ResponseWriter, r *http.Request, rights keyRig
 	if err := h.propose(r, c); err != nil {
 		return err
 	}
-	out := showKey(&key.sealed, rights.at)
+	out := showKey(rights.view, &key.sealed, rights.at)
 	out.SecretKey = key.secret
 	return answer(w, http.StatusCreated, out)
 }
@@ -170,11 +191,19 @@ func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
 	if err := rights.checkUnnamed(old); err != nil {
 		return err
 	}
+	if rights, err = rights.issuing(keyUser(old)); err != nil {
+		return err
+	}
 	key, err := h.makeKey(r, keyUser(old), "", "")
 	if err != nil {
 		return err
 	}
 	key.sealed.Policy, key.sealed.ExpiryUnix = old.Policy, old.ExpiryUnix
+	key.sealed.Parent = old.Parent
+	key.sealed.Replaces = rights.from.replaced(old)
+	if old.Login != "" {
+		key.sealed.Login = rights.from.login // that of the old key may have more rights
+	}
 	if err := rights.setExpiry(&key.sealed, in.Expires); err != nil {
 		return err
 	}
@@ -185,7 +214,8 @@ func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
 		}
 		replacements = append(replacements, kept)
 	}
-	return h.issueKey(w, r, rights, key, rights.swap(old, replacements...))
+	c := rights.from.handOver(rights.swap(old, replacements...), old, key.sealed.AccessKey)
+	return h.issueKey(w, r, rights, key, c)
 }
 
 func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
@@ -204,16 +234,17 @@ func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if in.Disabled == nil || rights.owner != "" && *in.Disabled == old.Disabled {
-		return answer(w, http.StatusOK, showKey(old, rights.at))
+		return answer(w, http.StatusOK, showKey(rights.view, old, rights.at))
 	}
 	k := *old
 	k.Disabled, k.DisabledByOwner = *in.Disabled, *in.Disabled && rights.owner != ""
+	k.Superseded = k.Disabled && rights.from.supersedes(old)
 	var c control.Command = rights.swap(old, k)
 	switch {
 	case rights.owner == "":
 		c = control.KeyPut{Key: k}
 	case k.Disabled:
-		err = rights.checkUnnamed(old)
+		err = rights.allowRetiring(old)
 	case !old.DisabledByOwner:
 		err = ais.NounErrorf(ais.Denied, ais.NounKey, "access key %q was disabled by an administrator", k.AccessKey)
 	default:
@@ -225,7 +256,7 @@ func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
 	if err := h.propose(r, c); err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, showKey(&k, rights.at))
+	return answer(w, http.StatusOK, showKey(rights.view, &k, rights.at))
 }
 
 func (h *Handler) deleteKey(w http.ResponseWriter, r *http.Request) error {
@@ -240,11 +271,17 @@ func (h *Handler) deleteKey(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if err := rights.allowRetiring(old); err != nil {
+		return err
+	}
+	if rights.from.supersedes(old) {
+		return h.drop(w, r, rights.from.handOver(rights.swap(old), old, old.Parent))
+	}
+	if n := len(rights.from.descendants(old)); n > 0 {
+		warn(w, "this also removes "+plural(n, "key")+" created with "+old.AccessKey)
+	}
 	if rights.owner == "" {
 		return h.drop(w, r, control.KeyDelete{AccessKey: old.AccessKey})
-	}
-	if err := rights.checkUnnamed(old); err != nil {
-		return err
 	}
 	return h.drop(w, r, rights.swap(old))
 }

@@ -25,7 +25,7 @@ var (
 		"expires", "grace", "overwrite", "region", "replicate", "url", "backend", "backend_size", "backend_max_age",
 		"anonymous", "web_identity_file", "role_arn", "sts_url", "virtual_host", "proxy",
 		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
-		"provider", "redirect_uri", "rules", "variables", "session_max", "client_id", "audiences", "scopes", "name_claim",
+		"provider", "redirect_uri", "rules", "variables", "session_max", "key_max", "client_id", "audiences", "scopes", "name_claim",
 		"bind_dn", "user_base", "user_attribute", "user_filter", "group_base", "group_filter", "recheck",
 		"allow_missing", "entries", "current", "forwards", "founder", "locks", "losses", "paired", "peer", "receipts", "site", "versioned",
 		"version", "versioning", "weigh"}

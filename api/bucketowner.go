@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"maps"
+	"net/http"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
@@ -11,24 +12,21 @@ import (
 )
 
 // newOwner returns the canonical id of the user who is to own a bucket, or "" if the owner stays.
-func (c *BucketChange) newOwner(caller *gate.Caller, view *control.View, b *ais.Bucket) (string, error) {
+func (c *BucketChange) newOwner(w http.ResponseWriter, caller *gate.Caller, view *control.View, b *ais.Bucket) (string, error) {
 	if c.Owner == nil {
 		return "", nil
 	}
 	if caller.AllowAsRoot(b) != nil { // before anything is said about the users
 		return "", ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the owner of a bucket")
 	}
-	u, ok := view.User(*c.Owner)
-	if *c.Owner == access.RootName {
-		u, ok = rootRecord(view), true
-	} else if !ok {
-		u, ok = control.ExternalUser(view, *c.Owner)
-	}
+	u, warning, err := control.FindGrantee(view, *c.Owner)
 	switch {
-	case !ok:
-		return "", ais.NounErrorf(ais.Invalid, ais.NounUser, "owner: user %.100q does not exist", *c.Owner)
+	case err != nil:
+		return "", ais.NounErrorf(ais.Invalid, ais.NounUser, "owner: %w", err)
 	case u.ID == b.Owner:
 		return "", nil
+	case warning != "":
+		warn(w, warning)
 	}
 	return u.ID, control.CheckLevel(view, control.BucketUpdate{Owner: u.ID})
 }

@@ -179,7 +179,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := in.versions(&b); err != nil {
 			return err
 		}
-		owner, err := in.newOwner(askedOf(r).caller, view, old)
+		owner, err := in.newOwner(w, askedOf(r).caller, view, old)
 		if err != nil {
 			return err
 		}

@@ -1,10 +1,12 @@
 package api
 
 import (
+	"crypto/rand"
 	"encoding/json"
 	"maps"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/go-chi/chi/v5"
 
@@ -108,7 +110,7 @@ func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string)
 	return h.answerConfig(w, r, node)
 }
 
-// createToken makes a bearer token for whoever signed the request with the key itself: a token begets
+// createToken makes a bearer token for whoever signed the request with a secret key: a token begets
 // no token, so that it cannot be prolonged.
 func (h *Handler) createToken(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
@@ -134,10 +136,29 @@ func (h *Handler) createToken(w http.ResponseWriter, r *http.Request) error {
 	if life <= 0 || life > tokenLifeMax {
 		return ais.Errorf(ais.Invalid, "life %s: want more than 0, at most %s", control.FormatDuration(life), control.FormatDuration(tokenLifeMax))
 	}
-	cred, ok := h.config.Credentials.Secret(who.AccessKey)
-	if !ok {
-		return ais.NounErrorf(ais.Denied, ais.NounKey, "the access key no longer exists")
-	}
 	expires := askedOf(r).at.Add(life)
-	return answer(w, http.StatusCreated, Token{Token: auth.NewToken(cred, expires), Expires: expires.UTC()})
+	if end := askedOf(r).caller.Expiry(); !end.IsZero() && end.Before(expires) {
+		expires = end
+		warn(w, "the token ends with your credentials, at "+end.UTC().Format(time.RFC3339))
+	}
+	token, err := newToken(&h.config, who, expires)
+	if err != nil {
+		return err
+	}
+	return answer(w, http.StatusCreated, Token{Token: token, Expires: expires.UTC()})
+}
+
+func newToken(c *Config, who auth.Identity, expires time.Time) (string, error) {
+	if who.Session == nil {
+		cred, ok := c.Credentials.Secret(who.AccessKey)
+		if !ok {
+			return "", ais.NounErrorf(ais.Denied, ais.NounKey, "the access key no longer exists")
+		}
+		return auth.NewToken(cred, expires), nil
+	}
+	view := c.State.View()
+	if view.Level() < control.UsersLevel {
+		return "", ais.NounErrorf(ais.Denied, ais.NounKey, "temporary credentials get no bearer token until every node is upgraded")
+	}
+	return auth.NewSessionBearer(view.Secrets().TicketKey, rand.Reader, who, expires)
 }

@@ -43,6 +43,8 @@ func (h *Handler) checkDocument(w http.ResponseWriter, document []byte) error {
 type doubts struct {
 	mu    sync.Mutex
 	known map[any][]string // by the immutable record that holds the documents
+
+	strangers strangers
 }
 
 func (d *doubts) notes(view *control.View) (notes []string) {
@@ -69,6 +71,7 @@ func (d *doubts) notes(view *control.View) (notes []string) {
 		add(g, func() []string { return identityDoubts("group "+g.Name+", inline policy", g.Inline) })
 	}
 	d.known = current
+	notes = append(notes, d.strangers.notes(view)...)
 	if more := len(notes) - bucketNotesMax; more > 0 {
 		return append(notes[:bucketNotesMax], fmt.Sprintf("and %s", plural(more, "more doubtful rule")))
 	}

@@ -2,11 +2,13 @@ package api
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
 )
 
@@ -62,6 +64,9 @@ func (h *Handler) createProvider(w http.ResponseWriter, r *http.Request) error {
 	if _, _, err := h.config.State.Propose(r.Context(), control.ProviderPut{Provider: p}); err != nil {
 		return err
 	}
+	if old, err := view.Provider(p.Name); err == nil && old.Source() != p.Source() {
+		warn(w, "names now come from another source, and keep their buckets and grants: if they mean other people, remove the provider and add the new one under another name")
+	}
 	if len(p.Rules) == 0 {
 		warn(w, "the provider has no rules, so nobody can sign in")
 	}
@@ -88,21 +93,44 @@ func (h *Handler) revokeLogins(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	view, user := h.config.State.View(), query.Get("user")
+	view := h.config.State.View()
 	p, err := view.Provider(chi.URLParam(r, "provider"))
 	if err != nil {
 		return err
 	}
-	found := !query.Has("user")
-	for _, l := range view.Logins() {
-		found = found || l.Provider == p.Name && l.Name == user
+	names := []string{""} // all users
+	if query.Has("user") {
+		if names, err = loginNames(view, p, query.Get("user")); err != nil {
+			return err
+		}
 	}
-	if !found {
-		return ais.NounErrorf(ais.NotFound, ais.NounUser, "user %.200q of identity provider %q is not signed in", user, p.Name)
-	}
-	if _, _, err := h.config.State.Propose(r.Context(), control.LoginUpdate{Provider: p.Name, Name: user}); err != nil {
-		return err
+	for _, name := range names {
+		if _, _, err := h.config.State.Propose(r.Context(), control.LoginUpdate{Provider: p.Name, Name: name}); err != nil {
+			return err
+		}
 	}
 	w.WriteHeader(http.StatusNoContent)
 	return nil
+}
+
+// loginNames returns the spellings under which a user is signed in.
+func loginNames(view *control.View, p *control.Provider, user string) (names []string, err error) {
+	absent := ais.NounErrorf(ais.NotFound, ais.NounUser, "user %.200q of identity provider %q is not signed in: see 'ais user ls'", user, p.Name)
+	u, err := control.FindUser(view, access.ExternalName(p.Name, user))
+	if ais.IsKind(err, ais.NotFound) {
+		return nil, absent
+	}
+	if err != nil {
+		return nil, err
+	}
+	who := userView{view: view}.principal(u)
+	for _, l := range view.Logins() {
+		if who.Is(l.User()) && !slices.Contains(names, l.Name) {
+			names = append(names, l.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil, absent
+	}
+	return names, nil
 }

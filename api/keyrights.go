@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -22,28 +23,65 @@ const (
 type keyRights struct {
 	controlAsked
 	view *control.View
+	from lineage
 	// owner is the only user whose keys the caller may change. It is "" for an administrator.
 	owner string
 }
 
 func (h *Handler) keyRightsOf(r *http.Request) (keyRights, error) {
 	k := keyRights{controlAsked: askedOf(r), view: h.config.State.View()}
+	k.from = lineageOf(k.view, k.controlAsked)
 	refusal := k.caller.Admin()
 	if refusal == nil {
 		return k, nil
 	}
+	k, err := k.asOwner()
+	if err == nil && k.owner == access.RootName {
+		return k, refusal
+	}
+	return k, err
+}
+
+// asOwner limits the caller to its own keys.
+func (k keyRights) asOwner() (keyRights, error) {
 	if err := k.caller.AllowOwnKeys(); err != nil {
 		return k, err
 	}
-	u := storedUser(k.view, k.identity.User)
-	switch {
-	case u == nil: // a key would outlast the identity's removal from its provider
-		return k, ais.NounErrorf(ais.Denied, ais.NounKey, "users of an identity provider have no access keys: for temporary credentials, run 'ais login --json' or open My keys in the console")
-	case u.Name == access.RootName:
-		return k, refusal
+	if u := storedUser(k.view, k.identity.User); u != nil {
+		k.owner = u.Name
+		return k, nil
 	}
-	k.owner = u.Name
-	return k, nil
+	k.owner = k.identity.User.Name
+	return k, allowSignOnKeys(k.view, k.owner)
+}
+
+// issuing returns the rights with which a key for a user is made. That of a provider's user needs the user's own login.
+func (k keyRights) issuing(user string) (keyRights, error) {
+	if !access.IsExternal(user) {
+		return k, k.allowUser(user)
+	}
+	if user != k.identity.User.Name {
+		return k, ais.NounErrorf(ais.Denied, ais.NounKey, "user %q belongs to an identity provider, and must sign in to create or rotate a key", user)
+	}
+	return k.asOwner()
+}
+
+// userNamed resolves whom a new key is for; "" is the caller. An owner does not learn which other users exist.
+func (k keyRights) userNamed(name string) (string, error) {
+	self := k.identity.User
+	switch {
+	case name == "" && self.Root:
+		return "", ais.NounErrorf(ais.Invalid, ais.NounUser, "the field user is required: name the owner of the key")
+	case name == "", name == k.owner:
+		return self.Name, nil
+	case k.owner != "":
+		return "", k.allowUser(name)
+	}
+	u, err := control.FindUser(k.view, name)
+	if err != nil {
+		return "", err
+	}
+	return u.Name, nil
 }
 
 // allowUser allows changing the keys of a user.
@@ -78,9 +116,31 @@ func (k keyRights) allowIssue(key *control.Key) error {
 	if k.identity.Kind != auth.Header {
 		return ais.NounErrorf(ais.Denied, ais.NounKey, "to create, rotate or enable a key, sign the request with SigV4 in the Authorization header")
 	}
-	if end := k.caller.Expiry(); !end.IsZero() && (key.ExpiryUnix == 0 || key.ExpiryUnix > end.UnixMilli()) {
-		return ais.NounErrorf(ais.Denied, ais.NounKey, "your credentials expire at %s, and the key must not outlive them: give an expiry up to then, or use a permanent key",
+	end := k.latestExpiry()
+	if end.IsZero() || key.ExpiryUnix != 0 && key.ExpiryUnix <= end.UnixMilli() {
+		return nil
+	}
+	if k.from.key == nil {
+		return ais.NounErrorf(ais.Denied, ais.NounKey, "the key must expire by %s: give no expiry, or ask an administrator to raise the identity provider's key_max",
 			end.UTC().Format(time.RFC3339))
+	}
+	return ais.NounErrorf(ais.Denied, ais.NounKey, "your credentials expire at %s, and the key must not outlive them: give an expiry up to then, or use a permanent key",
+		end.UTC().Format(time.RFC3339))
+}
+
+// allowRetiring allows disabling or removing a key, with the keys that end with it.
+func (k keyRights) allowRetiring(key *control.Key) error {
+	if k.owner == "" {
+		return nil
+	}
+	ending := []*control.Key{key}
+	if !k.from.supersedes(key) {
+		ending = append(ending, k.from.descendants(key)...)
+	}
+	for _, one := range ending {
+		if err := k.checkUnnamed(one); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -107,13 +167,14 @@ func (k keyRights) swap(old *control.Key, replacements ...control.Key) control.K
 	if k.owner == "" {
 		return c
 	}
-	c.By, c.Max = k.identity.AccessKey, ownKeysMax
-	if s := k.identity.Session; s != nil {
-		c.By = s.Parent
+	c.Max = ownKeysMax
+	if k.from.key != nil {
+		c.By = k.from.key.AccessKey
 	}
+	needed := func(key *control.Key) bool { return key == old || !keyExpired(key, k.at) || k.checkUnnamed(key) != nil }
 	if all := control.KeysOf(k.view, k.owner); len(all) >= ownKeysMax && len(c.New) > len(c.Old) {
 		for _, key := range all {
-			if key != old && keyExpired(key, k.at) && k.checkUnnamed(key) == nil {
+			if !needed(key) && !slices.ContainsFunc(k.from.descendants(key), needed) {
 				c.Old = append(c.Old, *key)
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"net/http"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/internal/request/identity"
 )
@@ -23,7 +22,7 @@ func (h *Handler) listLoginChoices(w http.ResponseWriter, r *http.Request) error
 	}
 	out := LoginChoices{Providers: []LoginChoice{}}
 	for _, p := range h.config.State.View().Providers() {
-		if p.Kind == control.ProviderLDAP || p.ClientID != "" {
+		if p.ServesPeople() {
 			out.Providers = append(out.Providers, LoginChoice{Name: p.Name, Kind: p.Kind})
 		}
 	}

@@ -1124,9 +1124,11 @@ paths:
       operationId: listUsers
       summary: List users by name
       description: Reading users, groups and policies requires `ais-admin:ViewUsers`, and changing them `ais-admin:Administer`.
+      parameters:
+        - {name: all, in: query, description: Also the users of identity providers., schema: {type: boolean}}
       responses:
         "200":
-          description: All users.
+          description: The users.
           content: {application/json: {schema: {$ref: "#/components/schemas/UserList"}}}
         default: {$ref: "#/components/responses/Error"}
     post:
@@ -1217,6 +1219,7 @@ paths:
       description: Without `ais-admin:ViewUsers`, only the caller's own keys.
       parameters:
         - {name: user, in: query, description: Only the keys of this user., schema: {type: string}}
+        - {name: all, in: query, description: Also the keys of identity providers' users., schema: {type: boolean}}
       responses:
         "200":
           description: The keys, without their secrets.
@@ -1776,6 +1779,24 @@ components:
         quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits the sum of the buckets that the user owns; 0 is no limit.}
         quota_objects: {type: integer, format: int64, minimum: 0}
         usage: {$ref: "#/components/schemas/UserUsage"}
+        disabled: {type: boolean, description: None of the user's credentials works.}
+        provider: {type: string, description: The identity provider of a user who signs on.}
+        signed_in: {type: boolean}
+        last_sign_in: {type: string, format: date-time}
+        buckets: {type: array, items: {type: string}, description: The buckets that the user owns. Set when one user is read.}
+        named_by: {type: array, items: {type: string}, description: The buckets whose policy or ACL names the user or one of its groups. Set when one user is read.}
+        applied:
+          type: array
+          description: The policies of the user and its groups. Set when one user is read.
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, document]
+            properties:
+              name: {type: string}
+              group: {type: string}
+              inline: {type: boolean}
+              document: {type: object}
     UserCreate:
       type: object
       additionalProperties: false
@@ -1791,6 +1812,7 @@ components:
         secret_key: {type: string}
         quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits the sum of the buckets that the user owns; 0 is no limit.}
         quota_objects: {type: integer, format: int64, minimum: 0}
+        disabled: {type: boolean, description: None of the user's credentials works.}
     UserCreated:
       type: object
       additionalProperties: false
@@ -1811,10 +1833,12 @@ components:
         quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits the sum of the buckets that the user owns; 0 is no limit.}
         quota_objects: {type: integer, format: int64, minimum: 0}
         usage: {$ref: "#/components/schemas/UserUsage"}
+        disabled: {type: boolean, description: None of the user's credentials works.}
     UserChange:
       type: object
       additionalProperties: false
       properties:
+        force: {type: boolean, description: "Take PROVIDER:NAME as it is, also if nobody has signed in under it."}
         id: {type: string, description: Can be changed only for root.}
         display_name: {type: string}
         email: {type: string}
@@ -1823,6 +1847,7 @@ components:
         inline: {type: object, additionalProperties: {type: object, nullable: true}, description: Inline policies to set; null removes one.}
         quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits the sum of the buckets that the user owns; 0 is no limit.}
         quota_objects: {type: integer, format: int64, minimum: 0}
+        disabled: {type: boolean, description: None of the user's credentials works.}
     UserUsage:
       type: object
       description: The sum of the buckets that a user with a quota owns.
@@ -1876,11 +1901,13 @@ components:
         name: {type: string}
         policies: {type: array, items: {type: string}}
         members: {type: array, items: {type: string}}
+        inline: {type: object, additionalProperties: {type: object}, description: Inline policies by name.}
     GroupChange:
       type: object
       additionalProperties: false
       properties:
         policies: {type: array, nullable: true, items: {type: string}}
+        inline: {type: object, additionalProperties: {type: object, nullable: true}, description: Inline policies to set; null removes one.}
     GroupList:
       type: object
       additionalProperties: false
@@ -1900,6 +1927,10 @@ components:
         expires: {type: string, format: date-time, description: When the key stops working.}
         policy: {type: object, description: "An AWS IAM policy document. The key may do what both it and the user's permissions allow."}
         expired: {type: boolean}
+        parent: {type: string, description: The key with which its user has created it.}
+        provider: {type: string, description: The identity provider of its user.}
+        suspended: {type: boolean, description: Its user or an ancestor is disabled.}
+        replaces: {type: array, items: {type: string}, description: Keys that were rotated into this one.}
     AccessKeyRotation:
       type: object
       additionalProperties: false
@@ -1973,6 +2004,7 @@ components:
         rules: {type: array, items: {$ref: "#/components/schemas/IdentityRule"}}
         variables: {type: object, additionalProperties: {type: string}, description: "The claim of each policy variable aws:PrincipalTag/NAME."}
         session_max: {type: string, description: "The longest life of credentials, 15m to 12h. Default 12h."}
+        key_max: {type: string, description: "The longest life of people's access keys, 1h to 365d. Default: that of their sign-in."}
         quota_bytes: {type: integer, format: int64, minimum: 0, description: "For each user, the limit on the sum of the buckets that the user owns; 0 is no limit."}
         quota_objects: {type: integer, format: int64, minimum: 0}
         client_id: {type: string, description: "OpenID Connect. Without it, only the tokens of workloads are accepted."}
@@ -2000,6 +2032,7 @@ components:
         rules: {type: array, items: {$ref: "#/components/schemas/IdentityRule"}}
         variables: {type: object, additionalProperties: {type: string}}
         session_max: {type: string}
+        key_max: {type: string}
         quota_bytes: {type: integer, format: int64, minimum: 0}
         quota_objects: {type: integer, format: int64, minimum: 0}
         client_id: {type: string}

@@ -30,6 +30,7 @@ func (h *Handler) whoAmI(w http.ResponseWriter, r *http.Request) error {
 		out.OwnKeys = who.identity.Root || u.Name != access.RootName && who.caller.AllowOwnKeys() == nil
 	} else {
 		u, _ = control.ExternalUser(view, out.ID)
+		out.OwnKeys = allowSignOnKeys(view, out.User) == nil && who.caller.AllowOwnKeys() == nil
 	}
 	if u != nil {
 		out.QuotaBytes, out.QuotaObjects, out.Usage = u.QuotaBytes, u.QuotaObjects, h.userUsage(r.Context(), u)
@@ -43,7 +44,7 @@ func storedUser(v *control.View, u *access.User) *control.User {
 		return nil
 	}
 	if u.Root {
-		return rootRecord(v)
+		return control.RootUser(v)
 	}
 	if stored, ok := v.User(u.Name); ok && stored.ID == u.ID {
 		return stored

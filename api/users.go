@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"reflect"
 	"slices"
-	"time"
 
 	"github.com/go-chi/chi/v5"
 
@@ -24,59 +23,45 @@ type Secrets interface {
 	SealSecret(ctx context.Context, accessKey, secret string) ([]byte, error)
 }
 
-// showUser gives the wire form of a user.
-func (h *Handler) showUser(u *control.User) User {
-	out := User{Name: u.Name, ID: u.ID, DisplayName: u.DisplayName, Email: u.Email, ARN: (&access.User{Name: u.Name, Root: u.Name == access.RootName}).ARN(),
-		Groups: append([]string{}, u.Groups...), Policies: append([]string{}, u.Policies...), Keys: []string{}, QuotaBytes: u.QuotaBytes, QuotaObjects: u.QuotaObjects}
-	for name, document := range u.Inline {
-		if out.Inline == nil {
-			out.Inline = map[string]json.RawMessage{}
-		}
-		out.Inline[name] = json.RawMessage(document)
+// userInPath returns the name that a route has.
+func userInPath(r *http.Request) string {
+	name := chi.URLParam(r, "user")
+	if r.URL.RawPath != "" { // only then has the router matched the escaped path
+		name, _ = url.PathUnescape(name) // the path has been parsed
 	}
-	if u.CreatedUnix != 0 {
-		created := time.UnixMilli(u.CreatedUnix).UTC()
-		out.Created = &created
-	}
-	for _, k := range h.config.State.View().Keys() {
-		if k.User == u.Name || k.Root && u.Name == access.RootName {
-			out.Keys = append(out.Keys, k.AccessKey)
-		}
-	}
-	return out
+	return name
 }
 
-// rootRecord is the user that root keys belong to, as the state has it or would have it.
-func rootRecord(v *control.View) *control.User {
-	if u, ok := v.User(access.RootName); ok {
-		return u
+// findUser resolves a name. With literal, that of a provider's user always means itself.
+func findUser(v *control.View, name string, literal bool) (*control.User, error) {
+	found, err := control.FindUser(v, name)
+	if u, ok := control.ExternalUser(v, name); ok && literal && (err != nil || found.Name != u.Name) {
+		return u, nil
 	}
-	return &control.User{Name: access.RootName, ID: access.RootID, DisplayName: access.RootName}
+	return found, err
 }
 
-func (h *Handler) userNamed(name string) (*control.User, error) {
-	v := h.config.State.View()
-	if name == access.RootName {
-		return rootRecord(v), nil
-	}
-	u, ok := v.User(name)
-	if !ok {
-		return nil, ais.NounErrorf(ais.NotFound, ais.NounUser, "user %q does not exist", name)
-	}
-	return u, nil
-}
-
+// listUsers adds the users of providers only on request, because released programs export and prune what it lists.
 func (h *Handler) listUsers(w http.ResponseWriter, r *http.Request) error {
-	if _, err := readQuery(r); err != nil {
+	query, err := readQuery(r, "all")
+	if err != nil {
+		return err
+	}
+	all, err := readBool(query, "all")
+	if err != nil {
 		return err
 	}
 	v, out := h.config.State.View(), UserList{Users: []User{}}
 	users := v.Users()
 	if _, ok := v.User(access.RootName); !ok {
-		users = append([]*control.User{rootRecord(v)}, users...)
+		users = append([]*control.User{control.RootUser(v)}, users...)
 	}
+	if all {
+		users = slices.Concat(users, control.NewResolver(v).ExternalUsers())
+	}
+	shown := newUserView(v, askedOf(r).at)
 	for _, u := range users {
-		out.Users = append(out.Users, h.showUser(u))
+		out.Users = append(out.Users, shown.summary(u))
 	}
 	return answer(w, http.StatusOK, out)
 }
@@ -85,14 +70,11 @@ func (h *Handler) getUser(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	name, _ := url.PathUnescape(chi.URLParam(r, "user")) // the path has been parsed
-	u, err := h.userNamed(chi.URLParam(r, "user"))
-	if external, ok := control.ExternalUser(h.config.State.View(), name); ok {
-		u = external
-	} else if err != nil {
+	u, err := control.FindUser(h.config.State.View(), userInPath(r))
+	if err != nil {
 		return err
 	}
-	out := h.showUser(u)
+	out := newUserView(h.config.State.View(), askedOf(r).at).details(u)
 	out.Usage = h.userUsage(r.Context(), u)
 	return answer(w, http.StatusOK, out)
 }
@@ -123,31 +105,8 @@ func (h *Handler) createUser(w http.ResponseWriter, r *http.Request) error {
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
-	u := control.User{Name: in.Name, ID: in.ID, DisplayName: in.DisplayName, Email: in.Email, Groups: in.Groups,
-		Policies: []string{access.OwnBuckets}, CreatedUnix: askedOf(r).at.UnixMilli(), QuotaBytes: in.QuotaBytes, QuotaObjects: in.QuotaObjects}
-	if in.Name == access.RootName {
-		return ais.NounErrorf(ais.Exists, ais.NounUser, "user %q exists", in.Name)
-	}
-	if in.Policies != nil {
-		u.Policies = *in.Policies
-	}
-	if u.DisplayName == "" {
-		u.DisplayName = u.Name
-	}
-	if u.ID == "" {
-		var id [32]byte
-		if _, err := rand.Read(id[:]); err != nil {
-			return ais.Errorf(ais.Internal, "generate a canonical id: %w", err)
-		}
-		u.ID = hex.EncodeToString(id[:])
-	}
-	if u.ID == rootRecord(h.config.State.View()).ID {
-		return ais.NounErrorf(ais.Exists, ais.NounUser, "this is the canonical id of root")
-	}
-	if err := h.checkNames(u.Groups, u.Policies); err != nil {
-		return err
-	}
-	if err := allowNames(askedOf(r).caller, h.config.Users, u.Name, u.ID, u.Email); err != nil {
+	u, err := h.newUser(r, in)
+	if err != nil {
 		return err
 	}
 	key, err := h.newKey(r, u.Name, in.AccessKey, in.SecretKey)
@@ -161,11 +120,37 @@ func (h *Handler) createUser(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	w.Header().Set("Location", "/v1/users/"+u.Name)
-	made, err := h.userNamed(u.Name)
-	if err != nil {
-		return err
+	made := newUserView(h.config.State.View(), askedOf(r).at).summary(&u)
+	return answer(w, http.StatusCreated, UserCreated{User: made, AccessKey: key.sealed.AccessKey, SecretKey: key.secret})
+}
+
+// newUser returns the record of a user that the caller may create.
+func (h *Handler) newUser(r *http.Request, in UserCreate) (control.User, error) {
+	u := control.User{Name: in.Name, ID: in.ID, DisplayName: in.DisplayName, Email: in.Email, Groups: in.Groups, Disabled: in.Disabled,
+		Policies: []string{access.OwnBuckets}, CreatedUnix: askedOf(r).at.UnixMilli(), QuotaBytes: in.QuotaBytes, QuotaObjects: in.QuotaObjects}
+	if in.Name == access.RootName {
+		return u, ais.NounErrorf(ais.Exists, ais.NounUser, "user %q exists", in.Name)
 	}
-	return answer(w, http.StatusCreated, UserCreated{User: h.showUser(made), AccessKey: key.sealed.AccessKey, SecretKey: key.secret})
+	if in.Policies != nil {
+		u.Policies = *in.Policies
+	}
+	if u.DisplayName == "" {
+		u.DisplayName = u.Name
+	}
+	if u.ID == "" {
+		var id [32]byte
+		if _, err := rand.Read(id[:]); err != nil {
+			return u, ais.Errorf(ais.Internal, "generate a canonical id: %w", err)
+		}
+		u.ID = hex.EncodeToString(id[:])
+	}
+	if u.ID == control.RootUser(h.config.State.View()).ID {
+		return u, ais.NounErrorf(ais.Exists, ais.NounUser, "this is the canonical id of root")
+	}
+	if err := h.checkNames(u.Groups, u.Policies); err != nil {
+		return u, err
+	}
+	return u, allowNames(askedOf(r).caller, h.config.Users, u.Name, u.ID, u.Email)
 }
 
 // madeKey is a new access key: as the state keeps it, and its secret.
@@ -212,7 +197,59 @@ func (h *Handler) changeUser(w http.ResponseWriter, r *http.Request) error {
 	if reflect.ValueOf(in).IsZero() {
 		return h.getUser(w, r)
 	}
-	for name, document := range in.Inline {
+	if err := h.checkInlineChange(w, in.Inline); err != nil {
+		return err
+	}
+	for try := 1; ; try++ {
+		old, err := findUser(h.config.State.View(), userInPath(r), in.Force)
+		if err != nil {
+			return err
+		}
+		c, err := h.userCommand(r, *old, in)
+		if err != nil {
+			return err
+		}
+		_, _, err = h.config.State.Propose(r.Context(), c)
+		if err == nil {
+			return h.answerChangedUser(w, r, old.Name)
+		}
+		if !ais.IsKind(err, ais.Precondition) || try == changeTries {
+			return err
+		}
+	}
+}
+
+// answerChangedUser leaves out the details, which take a pass over all bucket policies.
+func (h *Handler) answerChangedUser(w http.ResponseWriter, r *http.Request, name string) error {
+	view := h.config.State.View()
+	u, err := findUser(view, name, true)
+	if err != nil {
+		return err
+	}
+	out := newUserView(view, askedOf(r).at).summary(u)
+	out.Usage = h.userUsage(r.Context(), u)
+	return answer(w, http.StatusOK, out)
+}
+
+// userCommand returns the command for a change.
+func (h *Handler) userCommand(r *http.Request, u control.User, in UserChange) (control.Command, error) {
+	if access.IsExternal(u.Name) {
+		if in.Disabled == nil || !reflect.DeepEqual(in, UserChange{Disabled: in.Disabled, Force: in.Force}) {
+			return nil, ais.NounErrorf(ais.Invalid, ais.NounUser, "user %q can only be disabled or enabled: the rest comes from its identity provider", u.Name)
+		}
+		return control.SignOnSwitch{Name: u.Name, Disabled: *in.Disabled}, nil
+	}
+	if err := in.apply(&u); err != nil {
+		return nil, err
+	}
+	if err := h.checkNames(u.Groups, u.Policies); err != nil {
+		return nil, err
+	}
+	return control.UserPut{User: u}, allowNames(askedOf(r).caller, h.config.Users, u.Name, u.Email)
+}
+
+func (h *Handler) checkInlineChange(w http.ResponseWriter, change map[string]json.RawMessage) error {
+	for name, document := range change {
 		if string(document) == "null" {
 			continue
 		}
@@ -220,30 +257,7 @@ func (h *Handler) changeUser(w http.ResponseWriter, r *http.Request) error {
 			return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy %q: %w", name, err)
 		}
 	}
-	for try := 1; ; try++ {
-		old, err := h.userNamed(chi.URLParam(r, "user"))
-		if err != nil {
-			return err
-		}
-		u := *old
-		if err := in.apply(&u); err != nil {
-			return err
-		}
-		if err := h.checkNames(u.Groups, u.Policies); err != nil {
-			return err
-		}
-		if err := allowNames(askedOf(r).caller, h.config.Users, u.Name, u.Email); err != nil {
-			return err
-		}
-		_, _, err = h.config.State.Propose(r.Context(), control.UserPut{User: u})
-		if err == nil {
-			break
-		}
-		if !ais.IsKind(err, ais.Precondition) || try == changeTries {
-			return err
-		}
-	}
-	return h.getUser(w, r)
+	return nil
 }
 
 func (c *UserChange) apply(u *control.User) error {
@@ -274,27 +288,42 @@ func (c *UserChange) apply(u *control.User) error {
 	if c.Policies != nil {
 		u.Policies = *c.Policies
 	}
-	if c.Inline != nil {
-		u.Inline = maps.Clone(u.Inline)
-		if u.Inline == nil {
-			u.Inline = map[string]string{}
-		}
-		for name, document := range c.Inline {
-			if string(document) == "null" {
-				delete(u.Inline, name)
-			} else {
-				u.Inline[name] = string(document)
-			}
-		}
+	if c.Disabled != nil {
+		u.Disabled = *c.Disabled
 	}
+	u.Inline = changedInline(u.Inline, c.Inline)
 	return nil
 }
 
+func changedInline(old map[string]string, change map[string]json.RawMessage) map[string]string {
+	documents := map[string]string{}
+	maps.Copy(documents, old)
+	for name, document := range change {
+		if string(document) == "null" {
+			delete(documents, name)
+		} else {
+			documents[name] = string(document)
+		}
+	}
+	return documents
+}
+
 func (h *Handler) deleteUser(w http.ResponseWriter, r *http.Request) error {
-	if err := allowNames(askedOf(r).caller, h.config.Users, chi.URLParam(r, "user")); err != nil {
+	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	return h.drop(w, r, control.UserDelete{Name: chi.URLParam(r, "user")})
+	u, err := control.FindUser(h.config.State.View(), userInPath(r))
+	if err != nil {
+		return err
+	}
+	if access.IsExternal(u.Name) {
+		warn(w, "whoever the provider still accepts can sign in again, as a new user: to keep somebody out, use 'ais user disable'")
+		return h.drop(w, r, control.SignOnDelete{Name: u.Name})
+	}
+	if err := allowNames(askedOf(r).caller, h.config.Users, u.Name); err != nil {
+		return err
+	}
+	return h.drop(w, r, control.UserDelete{Name: u.Name})
 }
 
 // drop answers a request that removes something by one command.
@@ -321,7 +350,7 @@ func (h *Handler) listGroups(w http.ResponseWriter, r *http.Request) error {
 }
 
 func showGroup(v *control.View, g *control.Group) Group {
-	out := Group{Name: g.Name, Policies: append([]string{}, g.Policies...), Members: []string{}}
+	out := Group{Name: g.Name, Policies: append([]string{}, g.Policies...), Members: []string{}, Inline: showInline(g.Inline)}
 	for _, u := range v.Users() {
 		if slices.Contains(u.Groups, g.Name) {
 			out.Members = append(out.Members, u.Name)
@@ -338,11 +367,15 @@ func (h *Handler) putGroup(w http.ResponseWriter, r *http.Request) error {
 	if err := h.checkNames(nil, in.Policies); err != nil {
 		return err
 	}
+	if err := h.checkInlineChange(w, in.Inline); err != nil {
+		return err
+	}
 	name := chi.URLParam(r, "group")
 	g := control.Group{Name: name, Policies: in.Policies}
 	if old, ok := h.config.State.View().Group(name); ok {
 		g.Revision, g.Inline = old.Revision, old.Inline
 	}
+	g.Inline = changedInline(g.Inline, in.Inline)
 	if _, _, err := h.config.State.Propose(r.Context(), control.GroupPut{Group: g}); err != nil {
 		return err
 	}

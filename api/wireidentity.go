@@ -10,6 +10,7 @@ type IdentitySettings struct {
 	Rules      []IdentityRule    `json:"rules,omitempty"`
 	Variables  map[string]string `json:"variables,omitempty"`   // the claim of each ${aws:PrincipalTag/NAME}
 	SessionMax string            `json:"session_max,omitempty"` // the longest life of credentials: 15m to 12h, the default
+	KeyMax     string            `json:"key_max,omitempty"`     // the longest life of people's access keys: 1h to 365d; default: that of their sign-in
 
 	// A quota applies to each user, and limits the sum of the buckets that the user owns; 0 is no limit.
 	QuotaBytes   int64 `json:"quota_bytes,omitempty"`

@@ -22,6 +22,25 @@ type User struct {
 	QuotaBytes   int64      `json:"quota_bytes,omitempty"`
 	QuotaObjects int64      `json:"quota_objects,omitempty"`
 	Usage        *UserUsage `json:"usage,omitempty"`
+
+	Disabled bool `json:"disabled,omitempty"`
+	// Provider is set for the user of an identity provider. Its groups and policies are those of its latest claims.
+	Provider   string     `json:"provider,omitempty"`
+	SignedIn   bool       `json:"signed_in,omitempty"`    // its credentials may still be valid
+	LastSignIn *time.Time `json:"last_sign_in,omitempty"` // a sign-in that an earlier one outlasts is not recorded
+
+	// These are set when one user is read.
+	Applied []AppliedPolicy `json:"applied,omitempty"`
+	Buckets []string        `json:"buckets,omitempty"`  // that it owns
+	NamedBy []string        `json:"named_by,omitempty"` // the buckets whose policy or ACL names it or one of its groups
+}
+
+// AppliedPolicy is a policy of a user, or of one of its groups.
+type AppliedPolicy struct {
+	Name     string          `json:"name"`
+	Group    string          `json:"group,omitempty"`
+	Inline   bool            `json:"inline,omitempty"`
+	Document json.RawMessage `json:"document"`
 }
 
 // UserCreate asks for a new user, with a first access key.
@@ -38,6 +57,7 @@ type UserCreate struct {
 
 	QuotaBytes   int64 `json:"quota_bytes,omitempty"`
 	QuotaObjects int64 `json:"quota_objects,omitempty"`
+	Disabled     bool  `json:"disabled,omitempty"`
 }
 
 // UserCreated is a new user with its first access key, which is shown once.
@@ -59,6 +79,10 @@ type UserChange struct {
 	// A quota of 0 removes the limit.
 	QuotaBytes   *int64 `json:"quota_bytes,omitempty"`
 	QuotaObjects *int64 `json:"quota_objects,omitempty"`
+	// Disabled is all that can be changed for the user of an identity provider.
+	Disabled *bool `json:"disabled,omitempty"`
+	// Force takes a name of the form PROVIDER:NAME as it is, also if nobody has signed in under it.
+	Force bool `json:"force,omitempty"`
 }
 
 // UserList is all users by name.
@@ -71,11 +95,15 @@ type Group struct {
 	Name     string   `json:"name"`
 	Policies []string `json:"policies"`
 	Members  []string `json:"members"`
+
+	Inline map[string]json.RawMessage `json:"inline,omitempty"`
 }
 
 // GroupChange is what a group is to be.
 type GroupChange struct {
 	Policies []string `json:"policies"`
+	// Inline sets policies of its own; null removes one, and the others stay.
+	Inline map[string]json.RawMessage `json:"inline,omitempty"`
 }
 
 // GroupList is all groups by name.
@@ -94,6 +122,11 @@ type AccessKey struct {
 	Expires *time.Time       `json:"expires,omitempty"`
 	Expired bool             `json:"expired,omitempty"`
 	Policy  *json.RawMessage `json:"policy,omitempty"` // the most that the key allows
+
+	Parent    string    `json:"parent,omitempty"`    // the key with which its user has created it
+	Provider  string    `json:"provider,omitempty"`  // of its user
+	Suspended bool      `json:"suspended,omitempty"` // its user or an ancestor is disabled
+	Replaces  *[]string `json:"replaces,omitempty"`  // keys that were rotated into this one
 }
 
 // AccessKeyCreate asks for another access key of a user.

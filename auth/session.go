@@ -76,50 +76,53 @@ func NewSession(clusterKey []byte, random io.Reader, r SessionRequest) (SessionC
 	}
 	c := claims{AccessKey: string(name), Secret: base64.RawURLEncoding.EncodeToString(drawn[10:]),
 		Parent: r.Parent, ParentFingerprint: r.ParentFingerprint, Expiry: r.Expiry.Unix(), Name: r.Name, Policy: r.Policy}
-	text, err := json.Marshal(c)
-	if err != nil {
-		return SessionCredential{}, refuse(AccessDenied, "make a session token: %v", err)
-	}
-	key, err := seal.New(clusterKey)
-	if err != nil {
-		return SessionCredential{}, err
-	}
-	sealed, err := key.Seal(random, sessionPurpose, text)
+	sealed, err := c.seal(clusterKey, random, sessionPurpose)
 	if err != nil {
 		return SessionCredential{}, err
 	}
 	return SessionCredential{c.AccessKey, c.Secret, base64.StdEncoding.EncodeToString(sealed)}, nil
 }
 
-// openSession reads a session token that came with a signature of accessKey.
-func (v *Verifier) openSession(token []byte, accessKey string) (*session, error) {
-	invalid := refuse(InvalidToken, "the session token belongs to another cluster or another access key")
-	if len(v.config.ClusterKey) == 0 || len(token) > sessionMax {
-		return nil, invalid
-	}
-	sealed, err := base64.StdEncoding.DecodeString(string(token))
+func (c *claims) seal(clusterKey []byte, random io.Reader, purpose string) ([]byte, error) {
+	text, err := json.Marshal(c)
 	if err != nil {
-		return nil, invalid
+		return nil, refuse(AccessDenied, "make a session token: %v", err)
+	}
+	key, err := seal.New(clusterKey)
+	if err != nil {
+		return nil, err
+	}
+	return key.Seal(random, purpose, text)
+}
+
+// openSession returns nil for a token that this cluster has not sealed for the purpose.
+func (v *Verifier) openSession(token []byte, encoding *base64.Encoding, purpose string) *session {
+	if len(v.config.ClusterKey) == 0 || len(token) > sessionMax {
+		return nil
+	}
+	sealed, err := encoding.DecodeString(string(token))
+	if err != nil {
+		return nil
 	}
 	key, err := seal.New(v.config.ClusterKey)
 	if err != nil {
-		return nil, invalid
+		return nil
 	}
-	text, err := key.Open(sessionPurpose, sealed)
+	text, err := key.Open(purpose, sealed)
 	if err != nil {
-		return nil, invalid
+		return nil
 	}
 	s := &session{token: string(token)}
-	if json.Unmarshal(text, &s.claims) != nil || s.AccessKey != accessKey {
-		return nil, invalid
+	if json.Unmarshal(text, &s.claims) != nil {
+		return nil
 	}
 	s.shown = Session{Name: s.Name, Parent: s.Parent, ExpiryUnix: s.Expiry, Document: s.Policy}
 	if s.Policy != "" {
 		if s.shown.Policy, err = policy.Parse([]byte(s.Policy)); err != nil {
-			return nil, invalid // an older ais took what this one does not
+			return nil // an older ais took what this one does not
 		}
 	}
-	return s, nil
+	return s
 }
 
 // credential finds the secret that a request was signed with, and whose it is. cached is the key that the same credential
@@ -136,22 +139,28 @@ func (v *Verifier) credential(accessKey string, token []byte, cached *signingKey
 	if cached != nil && cached.session != nil && cached.session.token == string(token) {
 		s = cached.session
 	} else {
-		var err error
-		if s, err = v.openSession(token, accessKey); err != nil {
-			return Credential{}, nil, err
-		}
+		s = v.openSession(token, base64.StdEncoding, sessionPurpose)
 	}
+	if s == nil || s.AccessKey != accessKey {
+		return Credential{}, nil, refuse(InvalidToken, "the session token belongs to another cluster or another access key")
+	}
+	cred, err := v.sessionCredential(s, now)
+	return cred, s, err
+}
+
+// sessionCredential gives a session the user of its parent, as long as both last.
+func (v *Verifier) sessionCredential(s *session, now time.Time) (Credential, error) {
 	if now.Unix() >= s.Expiry {
-		return Credential{}, nil, refuse(ExpiredToken, "the session token has expired")
+		return Credential{}, refuse(ExpiredToken, "the session token has expired")
 	}
 	parent, ok := v.keys.Secret(s.Parent)
 	if logins, known := v.keys.(Logins); known && access.IsLogin(s.Parent) {
 		if parent.User, ok = logins.Login(s.Parent); !ok {
-			return Credential{}, nil, refuse(InvalidToken, "the session token has been revoked: sign in again")
+			return Credential{}, refuse(InvalidToken, "the session token has been revoked: sign in again")
 		}
 	}
 	if !ok || parent.User.KeyReplaced(s.Parent, s.ParentFingerprint) {
-		return Credential{}, nil, refuse(InvalidToken, "the access key of the session token no longer exists")
+		return Credential{}, refuse(InvalidToken, "the access key of the session token no longer exists")
 	}
-	return Credential{AccessKey: accessKey, Secret: s.Secret, User: parent.User, Root: parent.Root && s.shown.Policy == nil}, s, nil
+	return Credential{AccessKey: s.AccessKey, Secret: s.Secret, User: parent.User, Root: parent.Root && s.shown.Policy == nil}, nil
 }

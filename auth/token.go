@@ -46,6 +46,9 @@ func (v *Verifier) bearer(authorization []byte, now time.Time) (Identity, error)
 
 // VerifyToken says whose token it is.
 func (v *Verifier) VerifyToken(token []byte, now time.Time) (Identity, error) {
+	if rest, ok := bytes.CutPrefix(token, []byte(sessionBearerMark)); ok {
+		return v.sessionBearer(rest, now)
+	}
 	s, ok := open(tokenVersion, token)
 	if !ok {
 		return Identity{}, refuse(InvalidToken, "the bearer token is malformed")

@@ -89,6 +89,7 @@ func withProviderAdd(s Surroundings, g *globals, c *cobra.Command, create *api.I
 	f := c.Flags()
 	f.StringArrayVar(&rules, "map", nil, "give policies and groups to the users that a `RULE` matches; repeatable")
 	f.StringToStringVar(&create.Variables, "variable", nil, "`NAME=CLAIM` makes a claim the policy variable ${aws:PrincipalTag/NAME}; repeatable")
+	f.StringVar(&create.KeyMax, "key-max", "", "longest `LIFE` of the access keys that people create, 1h to 365d (default: that of their sign-in)")
 	f.StringVar(&create.SessionMax, "session-max", "", "longest `LIFE` of a sign-in, 15m to 12h (default 12h)")
 	f.String("quota-bytes", "", "limit on the `SIZE` of all buckets that one user owns, such as 1Ti")
 	f.String("quota-objects", "", "limit on the `NUMBER` of objects in all buckets that one user owns")
@@ -222,8 +223,8 @@ func newIdentityList(s Surroundings, g *globals) *cobra.Command {
 func newIdentityRevoke(s Surroundings, g *globals) *cobra.Command {
 	return &cobra.Command{
 		Use:               "revoke PROVIDER[:USER]",
-		Short:             "End the temporary credentials of one user, or of all users of a provider",
-		Long:              "End the temporary credentials of one user, or of all users of a provider. Whoever the provider still accepts can sign in again.",
+		Short:             "End the credentials of one user, or of all users of a provider",
+		Long:              "End the temporary credentials and access keys of one user, or of all users of a provider. Whoever the provider still accepts can sign in again;\n'ais user disable' prevents that.",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeArgs(g, completeProvider),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {

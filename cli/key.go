@@ -58,7 +58,7 @@ func newKeyCreate(s Surroundings, g *globals) *cobra.Command {
 	}
 	c.Flags().StringVar(&create.AccessKey, "access-key", "", "access key (default: generated, with its secret key)")
 	c.Flags().StringVar(&create.SecretKey, "secret-key", "", "secret key that belongs to --access-key")
-	c.Flags().StringVar(&expires, "expires", "", "when the key stops working: a duration, a date or an RFC 3339 time (default: never)")
+	c.Flags().StringVar(&expires, "expires", "", "when the key stops working: a duration, a date or an RFC 3339 time (default: never; after a sign-on, the latest allowed)")
 	c.Flags().StringVar(&policyFile, "policy", "", "file with a policy that narrows the key's permissions; - reads standard input")
 	c.ValidArgsFunction = completeArgs(g, completeUser)
 	return c
@@ -84,6 +84,9 @@ func parseKeyExpiry(c *cobra.Command, text string) (*time.Time, error) {
 func printNewKey(s Surroundings, g *globals, k *api.AccessKey) error {
 	if g.json {
 		return printJSON(s.Stdout, k)
+	}
+	if k.Provider != "" && k.Expires != nil {
+		notice(s.Stderr, "the key expires at %s", k.Expires.Format(time.RFC3339))
 	}
 	t := table{headers: []string{"ACCESS KEY", "SECRET KEY"}}
 	t.add(k.AccessKey, k.SecretKey)
@@ -123,24 +126,29 @@ func newKeyList(s Surroundings, g *globals) *cobra.Command {
 		Short: "List the access keys that you may see, or those of one user",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
-			user := ""
+			var keys []api.AccessKey
+			var err error
 			if len(args) > 0 {
-				user = args[0]
+				keys, err = r.AccessKeys(c.Context(), args[0])
+			} else {
+				keys, err = r.AllAccessKeys(c.Context())
 			}
-			keys, err := r.AccessKeys(c.Context(), user)
 			if err != nil {
 				return err
 			}
 			if g.json {
 				return printJSON(s.Stdout, keys)
 			}
-			t := table{headers: []string{"ACCESS KEY", "USER", "STATE", "CREATED", "EXPIRES", "POLICY"}}
+			t := table{headers: []string{"ACCESS KEY", "USER", "STATE", "CREATED", "EXPIRES", "POLICY", "PARENT"}}
 			for _, k := range keys {
 				state, expires, policy := "on", "-", "-"
-				if k.Disabled {
+				switch {
+				case k.Disabled:
 					state = "off"
-				} else if k.Expired {
+				case k.Expired:
 					state = "expired"
+				case k.Suspended:
+					state = "suspended"
 				}
 				if k.Expires != nil {
 					expires = k.Expires.Format(time.RFC3339)
@@ -148,7 +156,7 @@ func newKeyList(s Surroundings, g *globals) *cobra.Command {
 				if k.Policy != nil {
 					policy = "own"
 				}
-				t.add(k.AccessKey, k.User, state, moment(k.Created), expires, policy)
+				t.add(k.AccessKey, k.User, state, moment(k.Created), expires, policy, orDash(k.Parent))
 			}
 			return t.print(s.Stdout, !g.noHeaders)
 		}),
@@ -180,7 +188,7 @@ func newKeySwitch(s Surroundings, g *globals, verb, short string, disabled bool)
 
 func completeAccessKey(ctx context.Context, g *globals, _ string) (names []string, _ cobra.ShellCompDirective) {
 	ask(ctx, g, func(ctx context.Context, r *remote) error {
-		keys, err := r.AccessKeys(ctx, "")
+		keys, err := r.AllAccessKeys(ctx)
 		for _, k := range keys {
 			names = append(names, cobra.CompletionWithDesc(k.AccessKey, k.User))
 		}

@@ -18,7 +18,7 @@ func newPresign(s Surroundings, g *globals) *cobra.Command {
 		Use:   "presign BUCKET/KEY",
 		Short: "Print a URL that downloads or uploads an object without credentials",
 		Long: `Print a presigned URL. Until it expires, anyone who has it can download the object, or with
---method PUT upload it, with the permissions of your access key. Disabling the key revokes the URL.
+--method PUT upload it, with the permissions of your access key. The URL ends with that key or sign-in.
 
 The URL contains the endpoint, so set --endpoint to an address that the recipient can reach. The command
 does not check that the object exists or that your key may use it.`,
@@ -41,12 +41,19 @@ does not check that the object exists or that your key may use it.`,
 				return usageError{err}
 			case err != nil:
 				return err
-			case g.json:
+			}
+			expires := time.Now().Add(o.Life)
+			who, err := r.WhoAmI(c.Context()) // early releases lack the route, and the URL is valid without an answer
+			if err == nil && who.Expires != nil && who.Expires.Before(expires) {
+				expires = *who.Expires
+				notice(s.Stderr, "warning: the URL ends with your credentials, at %s", expires.Format(time.RFC3339))
+			}
+			if g.json {
 				return printJSON(s.Stdout, struct {
 					URL     string    `json:"url"`
 					Method  string    `json:"method"`
 					Expires time.Time `json:"expires"`
-				}{url, o.Method, time.Now().Add(o.Life).UTC().Truncate(time.Second)})
+				}{url, o.Method, expires.UTC().Truncate(time.Second)})
 			}
 			_, err = fmt.Fprintln(s.Stdout, url)
 			return err

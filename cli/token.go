@@ -12,9 +12,9 @@ func newKeyToken(s Surroundings, g *globals) *cobra.Command {
 	var life string
 	c := &cobra.Command{
 		Use:   "token",
-		Short: "Print a bearer token for the access key in use",
-		Long: `Print a bearer token with the permissions of the access key in use. The ais command and AIStore's clients
-read it from AIS_AUTHN_TOKEN. To revoke the token, disable, rotate or remove the key.
+		Short: "Print a bearer token for the credentials in use",
+		Long: `Print a bearer token with the permissions of the credentials in use. The ais command and AIStore's clients
+read it from AIS_AUTHN_TOKEN. The token ends with its access key or sign-in.
 
 The S3 API takes no tokens, so 'ais stat', 'ais presign' and copies between buckets need the key itself.`,
 		Example: "  export AIS_AUTHN_TOKEN=$(ais key token --life 30d)",

@@ -12,10 +12,12 @@ import (
 )
 
 func newUser(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "user", Short: "Create, list, change and remove users", Args: cobra.NoArgs,
+	c := &cobra.Command{Use: "user", Short: "Create, list, change, disable and remove users", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newUserCreate(s, g), newUserList(s, g), newUserShow(s, g), newUserSet(s, g), newUserRemove(s, g), newUserGroup(s, g))
-	c.AddCommand(newUserImport(s, g))
+	c.AddCommand(newUserImport(s, g),
+		newUserSwitch(s, g, "disable", "End all access of users, and keep their keys, buckets and policies", true),
+		newUserSwitch(s, g, "enable", "Restore the access of disabled users", false))
 	return c
 }
 
@@ -78,27 +80,24 @@ func userTable(u *api.User) table {
 	t.add("email", orDash(u.Email))
 	t.add("arn", u.ARN)
 	t.add("groups", orDash(strings.Join(u.Groups, ",")))
-	t.add("policies", orDash(strings.Join(u.Policies, ",")))
+	t.add("policies", policyNames(u.Policies, u.Inline))
 	return t
 }
 
 func newUserList(s Surroundings, g *globals) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ls",
-		Short: "List users",
+		Short: "List users, also those who sign on",
 		Args:  cobra.NoArgs,
 		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
-			users, err := r.Users(c.Context())
+			users, err := r.AllUsers(c.Context())
 			if err != nil {
 				return err
 			}
 			if g.json {
 				return printJSON(s.Stdout, users)
 			}
-			t := table{headers: []string{"NAME", "CANONICAL ID", "GROUPS", "POLICIES", "KEYS"}}
-			for _, u := range users {
-				t.add(u.Name, u.ID, orDash(strings.Join(u.Groups, ",")), orDash(strings.Join(u.Policies, ",")), orDash(strings.Join(u.Keys, ",")))
-			}
+			t := userList(users)
 			return t.print(s.Stdout, !g.noHeaders)
 		}),
 	}
@@ -107,7 +106,7 @@ func newUserList(s Surroundings, g *globals) *cobra.Command {
 func newUserShow(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "show NAME",
-		Short: "Show a user; the root keys belong to the user root",
+		Short: "Show a user with all that applies to it; the root keys belong to the user root",
 		Args:  cobra.ExactArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			u, err := r.User(c.Context(), args[0])
@@ -127,6 +126,11 @@ func showUser(s Surroundings, g *globals, u *api.User) error {
 	}
 	t := userTable(u)
 	t.add("keys", orDash(strings.Join(u.Keys, ",")))
+	t.add("state", userState(u))
+	if u.LastSignIn != nil {
+		t.add("last sign-in", moment(*u.LastSignIn))
+	}
+	addUserRights(&t, u)
 	addUserQuota(&t, g, u.QuotaBytes, u.QuotaObjects, u.Usage)
 	return t.print(s.Stdout, !g.noHeaders)
 }
@@ -258,7 +262,7 @@ func newUserGroup(s Surroundings, g *globals) *cobra.Command {
 			}
 			t := table{headers: []string{"NAME", "POLICIES", "MEMBERS"}}
 			for _, group := range groups {
-				t.add(group.Name, orDash(strings.Join(group.Policies, ",")), orDash(strings.Join(group.Members, ",")))
+				t.add(group.Name, policyNames(group.Policies, group.Inline), orDash(strings.Join(group.Members, ",")))
 			}
 			return t.print(s.Stdout, !g.noHeaders)
 		}),
@@ -274,7 +278,7 @@ func newUserGroup(s Surroundings, g *globals) *cobra.Command {
 
 func completeUser(ctx context.Context, g *globals, _ string) (names []string, _ cobra.ShellCompDirective) {
 	ask(ctx, g, func(ctx context.Context, r *remote) error {
-		users, err := r.Users(ctx)
+		users, err := r.AllUsers(ctx)
 		for _, u := range users {
 			names = append(names, u.Name)
 		}

@@ -30,10 +30,12 @@ func (v *View) Apply(at ais.ControlIndex, c Command) (*View, Result, error) {
 	if err != nil {
 		return v.advanced(at), result, err
 	}
-	next.usage = v.usageAfter(next)
 	if row, ok := findKind(c.Kind()); ok && row.grants {
 		next.grantIndex = at
+		dropOrphans(next)
+		succession{before: v, after: next}.run(c)
 	}
+	next.usage = v.usageAfter(next)
 	return next, result, nil
 }
 
@@ -310,8 +312,8 @@ func CheckSecret(accessKey, secret string) error {
 func (c KeyPut) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	k := c.Key
 	i, found := searchKey(next.keys, k.AccessKey)
-	if _, ok := next.User(k.User); !ok && k.User != "" {
-		return Result{}, notThere("user", k.User)
+	if err := anchorKey(next, &k); err != nil {
+		return Result{}, err
 	}
 	if found && (!k.Root || k.Disabled) && next.lastRoot(i) {
 		return Result{}, lastRootError(k.AccessKey)

@@ -89,6 +89,9 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"key.swap","body":{"by":"k","old":[{"access_key":"k","secret":"","created":1}],"new":[{"access_key":"l","secret":"","created":2}],"max":3}}`,
 	`{"v":1,"kind":"quota.keep","body":{"bucket":"photos","bytes":1,"objects":2}}`,
 	`{"v":2,"kind":"provider.put","body":{"provider":{"name":"p","kind":"ldap","url":"","quota_bytes":1,"quota_objects":2,"created":0}}}`,
+	`{"v":1,"kind":"signon.switch","body":{"name":"p:n","disabled":true}}`,
+	`{"v":1,"kind":"signon.delete","body":{"name":"p:n"}}`,
+	`{"v":4,"kind":"key.put","body":{"key":{"access_key":"k","secret":"","created":0,"parent":"j","login":"login/A","superseded":true}}}`,
 	`{"v":1,"kind":"root.rewrap","body":{"number":1,"old":"b2xk","wrapped":"bmV3"}}`,
 	`{"v":1,"kind":"node.capacity","body":{"id":"00000000000000a1","capacity":900}}`,
 	`{"v":2,"kind":"remote.put","body":{"remote":{"name":"new","url":"https://host","sealed":"cw==","created":1,"anonymous":true,"has_session_token":true,` +
@@ -109,6 +112,7 @@ func TestCommandGolden(t *testing.T) {
 		ReceiptPut{4, Receipt{5, "p/", 7, "n", 8, 9, false}, Receipt{From: 5, Serial: 6, Map: 8, Lapsed: true}, true}, ReceiptLapse{4, 5},
 		BucketUpdate{Bucket: ais.Bucket{ID: 3, Name: "photos", Revision: 3}, Owner: "u1"},
 		KeySwap{"k", []Key{{AccessKey: "k", CreatedUnix: 1}}, []Key{{AccessKey: "l", CreatedUnix: 2}}, 3},
+		SignOnSwitch{"p:n", true}, SignOnDelete{"p:n"}, KeyPut{Key{AccessKey: "k", Parent: "j", Login: "login/A", Superseded: true}},
 		QuotaKeep{"photos", 1, 2}, ProviderPut{Provider{Name: "p", ProviderSettings: ProviderSettings{Kind: "ldap", QuotaBytes: 1, QuotaObjects: 2}}},
 		RemotePut{Remote{Name: "new", URL: "https://host", Sealed: []byte("s"), CreatedUnix: 1,
 			RemoteAccess: RemoteAccess{true, true, "/f", "r", "https://sts", true, "http://proxy", true}}},

@@ -68,6 +68,7 @@ func (c KeySwap) apply(next *View, at ais.ControlIndex) (Result, error) {
 		}
 	}
 	next.keys = trial.keys
+	next.logins = trial.logins
 	return Result{}, nil
 }
 
@@ -86,6 +87,9 @@ func (k *Key) limited() bool { return k.ExpiryUnix != 0 || k.Policy != "" || k.D
 func (k *Key) checkLimits() error {
 	if k.Root && k.limited() {
 		return ais.NounErrorf(ais.Invalid, ais.NounKey, "a root key takes no expiry or policy: create a user with the policy admin, and limit its keys")
+	}
+	if k.Login != "" && k.ExpiryUnix == 0 {
+		return ais.NounErrorf(ais.Invalid, ais.NounKey, "the access key of an identity provider's user needs an expiry")
 	}
 	if k.Policy == "" {
 		return nil

@@ -23,7 +23,7 @@ var knownKinds = [...]kindRow{
 	{KindBucketDelete, 1, 2, true, decodeAs[BucketDelete]},
 	{KindBucketDeleted, 1, 1, true, decodeAs[BucketDeleted]},
 	{KindBucketUndelete, 1, 1, true, decodeAs[BucketUndelete]},
-	{KindKeyPut, 1, 3, true, decodeAs[KeyPut]},
+	{KindKeyPut, 1, 4, true, decodeAs[KeyPut]},
 	{KindKeyDelete, 1, 1, true, decodeAs[KeyDelete]},
 	{KindConfigSet, 1, 1, false, decodeAs[ConfigSet]},
 	{KindConfigUnset, 1, 1, false, decodeAs[ConfigUnset]},
@@ -68,14 +68,16 @@ var knownKinds = [...]kindRow{
 	{KindSiteLink, sitesLevel, 1, false, decodeAs[SiteLinkPut]},
 	{KindSiteChange, sitesLevel, 1, true, decodeAs[SiteChange]},
 	{KindDeviceRollback, RollbackLevel, 1, true, decodeAs[DeviceRollback]},
-	{KindKeySwap, RolesLevel, 1, true, decodeAs[KeySwap]},
-	{KindProviderPut, IdentityLevel, 2, true, decodeAs[ProviderPut]},
+	{KindKeySwap, RolesLevel, 2, true, decodeAs[KeySwap]},
+	{KindProviderPut, IdentityLevel, 3, true, decodeAs[ProviderPut]},
 	{KindProviderDelete, IdentityLevel, 1, true, decodeAs[ProviderDelete]},
 	{KindLoginPut, IdentityLevel, 1, true, decodeAs[LoginPut]},
 	{KindLoginUpdate, IdentityLevel, 1, true, decodeAs[LoginUpdate]},
 	{KindQuotaKeep, QuotaKeepLevel, 1, false, decodeAs[QuotaKeep]},
 	{KindReceiptPut, ReceiptLevel, 1, false, decodeAs[ReceiptPut]},
 	{KindReceiptLapse, ReceiptLevel, 1, false, decodeAs[ReceiptLapse]},
+	{KindSignOnSwitch, UsersLevel, 1, true, decodeAs[SignOnSwitch]},
+	{KindSignOnDelete, UsersLevel, 1, true, decodeAs[SignOnDelete]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {
@@ -118,8 +120,11 @@ func (c BucketDelete) version() int {
 	return 1
 }
 
-// version is 2 for a key that belongs to a user, is sealed or switched off, and 3 for one with limits.
+// version is 2 for a key that belongs to a user, is sealed or switched off, 3 for one with limits, and 4 for one with a parent.
 func (c KeyPut) version() int {
+	if hasLineage(c.Key) {
+		return 4
+	}
 	if c.Key.limited() {
 		return 3
 	}
@@ -129,9 +134,9 @@ func (c KeyPut) version() int {
 	return 1
 }
 
-// version is 2 for a user with a quota, and 3 for one with labels.
+// version is 2 for a user with a quota, and 3 for one that has labels or is disabled.
 func (c UserPut) version() int {
-	if c.User.Labels != nil {
+	if c.User.Labels != nil || c.User.Disabled {
 		return 3
 	}
 	if c.User.Quota() != (ais.Quota{}) {
@@ -140,9 +145,20 @@ func (c UserPut) version() int {
 	return 1
 }
 
-// version is 2 for a provider whose users have a quota.
+// version is 2 for a provider whose users have a quota, and 3 for one with KeyMax.
 func (c ProviderPut) version() int {
+	if c.Provider.KeyMax != "" {
+		return 3
+	}
 	if c.Provider.QuotaBytes != 0 || c.Provider.QuotaObjects != 0 {
+		return 2
+	}
+	return 1
+}
+
+// version is 2 if a key has a parent.
+func (c KeySwap) version() int {
+	if slices.ContainsFunc(slices.Concat(c.Old, c.New), hasLineage) {
 		return 2
 	}
 	return 1
@@ -172,6 +188,9 @@ func levelOf(row *kindRow, c Command) uint32 {
 			return RolesLevel
 		}
 	case ProviderPut:
+		if c.version() == 3 {
+			return UsersLevel
+		}
 		if c.version() == 2 {
 			return QuotaKeepLevel
 		}
@@ -184,7 +203,14 @@ func levelOf(row *kindRow, c Command) uint32 {
 			innerRow, _ := findKind(inner.Kind())
 			return max(row.level, levelOf(&innerRow, inner))
 		}
+	case KeySwap:
+		if c.version() == 2 {
+			return UsersLevel
+		}
 	case KeyPut:
+		if c.version() == 4 {
+			return UsersLevel
+		}
 		if c.version() == 3 {
 			return RolesLevel
 		}

@@ -59,6 +59,9 @@ func (v *View) Logins() []*Login { return v.logins }
 // FindLogin finds a login by its key.
 func FindLogin(v *View, key string) (*Login, bool) { return find(v.logins, key, loginKey) }
 
+// User returns the name under which the cluster knows the user.
+func (l *Login) User() string { return access.ExternalName(l.Provider, l.Name) }
+
 func loginKey(l *Login) string { return l.Key }
 
 func checkLoginSize(item any) error {
@@ -94,6 +97,7 @@ func (c LoginPut) apply(next *View, _ ais.ControlIndex) (Result, error) {
 		return Result{}, ais.NounErrorf(ais.Unavailable, ais.NounUser, "identity provider %q has reached its limit of %d signed-in users", p.Name, loginsMax)
 	}
 	next.logins = placed(live, &l, loginKey)
+	rememberSignIn(next, &l, c.NowUnix)
 	return Result{}, nil
 }
 
@@ -115,6 +119,7 @@ func (c LoginUpdate) apply(next *View, _ ais.ControlIndex) (Result, error) {
 		if meant(l) {
 			next.logins[i] = new(*l)
 			next.logins[i].Claims = c.Claims
+			changeSignOnUser(next, l.User(), func(s *SignOnUser) { s.Claims = c.Claims })
 		}
 	}
 	return Result{}, nil

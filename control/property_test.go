@@ -137,6 +137,10 @@ func drawCommand(t *rapid.T, v *View) Command {
 			c.Login.Provider, c.Revision = p.Name, p.Revision
 		}
 		return c
+	case KindSignOnSwitch:
+		return SignOnSwitch{Name: "p:n", Disabled: rapid.Bool().Draw(t, "disabled")}
+	case KindSignOnDelete:
+		return SignOnDelete{Name: "p:n"}
 	case KindQuotaKeep:
 		return QuotaKeep{Bucket: name(), Bytes: int64(small("quota"))}
 	case KindLoginUpdate:

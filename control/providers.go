@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // IdentityLevel is the command level from which a cluster has identity providers.
@@ -28,6 +29,7 @@ const (
 	providersMax     = 32 // part of apply
 	providerBytesMax = 128 << 10
 	sessionMax       = 12 * time.Hour
+	keyLifeMax       = 365 * 24 * time.Hour
 )
 
 // Provider is an OpenID Connect provider or an LDAP directory whose users may sign in.
@@ -48,6 +50,7 @@ type ProviderSettings struct {
 	Rules      []ProviderRule    `json:"rules,omitempty"`
 	Variables  map[string]string `json:"variables,omitempty"`
 	SessionMax string            `json:"session_max,omitempty"`
+	KeyMax     string            `json:"key_max,omitempty"`
 
 	QuotaBytes   int64 `json:"quota_bytes,omitempty"`
 	QuotaObjects int64 `json:"quota_objects,omitempty"`
@@ -101,22 +104,26 @@ func (v *View) Provider(name string) (*Provider, error) {
 	return p, nil
 }
 
-// ExternalUser returns a record for a name of the form PROVIDER:NAME, whether or not that user has ever signed in.
-func ExternalUser(v *View, name string) (*User, bool) {
-	provider, own, _ := strings.Cut(name, ":")
-	p, ok := find(v.providers, provider, providerName)
-	if !ok || own == "" {
-		return nil, false
-	}
-	return &User{Name: name, ID: name, DisplayName: own, QuotaBytes: p.QuotaBytes, QuotaObjects: p.QuotaObjects}, true
-}
-
 func providerName(p *Provider) string { return p.Name }
 
 // SessionLimit returns the longest life of the temporary credentials of the provider's users.
 func (p *Provider) SessionLimit() time.Duration {
 	d, _ := time.ParseDuration(p.SessionMax) // checked before it was stored
 	return cmp.Or(d, sessionMax)
+}
+
+// KeyLimit returns the longest life of its users' access keys, or 0 if those cannot outlast a sign-in.
+func (p *Provider) KeyLimit() time.Duration {
+	d, _ := typed.Duration(cmp.Or(p.KeyMax, "0s")) // checked before it was stored
+	return d
+}
+
+// ServesPeople reports whether people can sign in, and not only workloads with their tokens.
+func (p *Provider) ServesPeople() bool { return p.Kind == ProviderLDAP || p.ClientID != "" }
+
+// Source is equal for two providers at which a name means the same user. It is stored.
+func (p *Provider) Source() string {
+	return strings.Join([]string{p.URL, cmp.Or(p.NameClaim, "sub"), p.UserBase, cmp.Or(p.UserAttribute, "uid")}, "\n")
 }
 
 // RecheckPeriod returns how often the signed-in users of an LDAP directory are looked up again.
@@ -199,6 +206,10 @@ func (c ProviderPut) check() error {
 		return invalid("a quota must be positive, or 0 for none")
 	case !within(p.SessionMax, 15*time.Minute, sessionMax):
 		return invalid("session_max %.100q: want 15m to 12h", p.SessionMax)
+	case p.KeyMax != "" && (p.KeyLimit() < time.Hour || p.KeyLimit() > keyLifeMax):
+		return invalid("key_max %.100q: want 1h to 365d", p.KeyMax)
+	case p.KeyMax != "" && !p.ServesPeople():
+		return invalid("key_max needs a client id, because workloads get no access keys")
 	case !within(p.Recheck, time.Second, time.Hour):
 		return invalid("recheck %.100q: want 1s to 1h", p.Recheck)
 	}
@@ -236,6 +247,7 @@ func (c ProviderPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 		p.NameClaim != old.NameClaim || p.UserBase != old.UserBase || p.UserAttribute != old.UserAttribute {
 		next.logins = without(next.logins, func(l *Login) bool { return l.Provider == p.Name })
 	}
+	succeedProvider(next, &p)
 	p.Revision = at
 	next.providers = placed(next.providers, &p, providerName)
 	return Result{}, nil
@@ -244,9 +256,11 @@ func (c ProviderPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 func (c ProviderDelete) check() error { return nil }
 
 func (c ProviderDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
-	if _, err := next.Provider(c.Name); err != nil {
+	old, err := next.Provider(c.Name)
+	if err != nil {
 		return Result{}, err
 	}
+	retireProvider(next, old)
 	next.providers = without(next.providers, func(p *Provider) bool { return p.Name == c.Name })
 	next.logins = without(next.logins, func(l *Login) bool { return l.Provider == c.Name })
 	return Result{}, nil

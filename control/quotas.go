@@ -23,7 +23,7 @@ func (v *View) LimitedOwner(b *ais.Bucket) *User {
 	if u := v.limited[b.Owner]; u != nil || len(v.providers) == 0 {
 		return u
 	}
-	if u, ok := ExternalUser(v, b.Owner); ok && u.Quota() != (ais.Quota{}) {
+	if u, ok := ExternalUser(v, b.Owner); ok && u.ID == b.Owner && u.Quota() != (ais.Quota{}) {
 		return u
 	}
 	return nil

@@ -13,7 +13,10 @@ const (
 	KindSiteChange Kind = "site.change"
 )
 
-const sitesLevel = 8
+const (
+	sitesLevel  = 8
+	siteItemMax = 2 * userTextMax // bytes; the longest names are those of providers' users
+)
 
 // SiteLink says that the cluster sends its users and bucket settings to a remote.
 type SiteLink struct {
@@ -116,15 +119,15 @@ func (c SiteChange) inner() (Command, error) {
 	}
 	inner, _ := Decode(c.Command) // its error would differ between releases
 	switch inner.(type) {
-	case UserPut, UserDelete, GroupPut, GroupDelete, PolicyPut, PolicyDelete, KeyPut, KeyDelete, BucketCreate, BucketUpdate:
+	case UserPut, UserDelete, SignOnSwitch, GroupPut, GroupDelete, PolicyPut, PolicyDelete, KeyPut, KeyDelete, BucketCreate, BucketUpdate:
 		return inner, nil
 	}
 	return nil, ais.Errorf(ais.Invalid, "another site can change only users, groups, policies, keys and bucket settings")
 }
 
 func (c SiteChange) check() error {
-	if c.Cluster == 0 || len(c.Item.Name)+len(c.Item.Digest) > userTextMax {
-		return ais.Errorf(ais.Invalid, "a site change needs a cluster id, and an item of at most %d bytes", userTextMax)
+	if c.Cluster == 0 || len(c.Item.Name)+len(c.Item.Digest) > siteItemMax {
+		return ais.Errorf(ais.Invalid, "a site change needs a cluster id, and an item of at most %d bytes", siteItemMax)
 	}
 	inner, err := c.inner()
 	if inner == nil {

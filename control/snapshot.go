@@ -51,6 +51,9 @@ type snapshot struct {
 	Providers []*Provider `json:"identity_providers,omitempty"` // by name
 	Logins    []*Login    `json:"logins,omitempty"`             // by key
 
+	SignOns     []*SignOnUser `json:"sign_on_users,omitempty"` // by key
+	Generations []*generation `json:"generations,omitempty"`   // by name
+
 	Links []*SiteLink `json:"site_links,omitempty"` // by remote
 	Sites []*Site     `json:"sites,omitempty"`      // by cluster
 
@@ -106,6 +109,8 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 	}
 	s.Replications = v.replications
 	s.Receipts = v.receipts
+	s.SignOns = v.signOns
+	s.Generations = v.generations
 	s.Providers, s.Logins = v.providers, v.logins
 	if s.Config == nil {
 		s.Config = map[string]values{}
@@ -176,7 +181,7 @@ func (s *snapshot) view() (*View, error) {
 		keptQuotas: s.KeptQuotas,
 		next:       s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.identities, s.siteList, s.replicationList, s.receiptList, s.blockDevices, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.identities, s.signOnUsers, s.siteList, s.replicationList, s.receiptList, s.blockDevices, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}

@@ -26,6 +26,8 @@ type User struct {
 	// A quota limits the sum of the buckets that the user owns; 0 is no limit.
 	QuotaBytes   int64 `json:"quota_bytes,omitempty"`
 	QuotaObjects int64 `json:"quota_objects,omitempty"`
+	// Disabled stops all credentials of the user.
+	Disabled bool `json:"disabled,omitempty"`
 }
 
 // Group gives its policies to its members.
@@ -222,6 +224,9 @@ func (c UserPut) check() error {
 	if len(u.Groups) > attachedMax || len(u.Policies) > attachedMax {
 		return ais.NounErrorf(ais.Invalid, ais.NounUser, "user %q: at most %d groups and policies", u.Name, attachedMax)
 	}
+	if u.Disabled && u.Name == access.RootName {
+		return ais.NounErrorf(ais.Invalid, ais.NounUser, "root cannot be disabled")
+	}
 	if err := u.checkQuota(); err != nil {
 		return err
 	}
@@ -250,13 +255,9 @@ func (c UserPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 
 func (c UserDelete) check() error { return nil }
 
-func (c UserDelete) apply(next *View, at ais.ControlIndex) (Result, error) {
-	old, ok := next.User(c.Name)
-	if !ok {
+func (c UserDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
+	if _, ok := next.User(c.Name); !ok {
 		return Result{}, notThere("user", c.Name)
-	}
-	if c.Name != access.RootName { // who exists without a record too
-		dropPrincipals(next, at, old.ID)
 	}
 	setUsers(next, without(next.users, func(u *User) bool { return u.Name == c.Name }))
 	next.keys = without(next.keys, func(k *Key) bool { return k.User == c.Name && !k.Root })
@@ -282,9 +283,6 @@ func (c GroupPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if err := checkRevision("group", g.Name, found, old.Revision, g.Revision); err != nil {
 		return Result{}, err
 	}
-	if !found { // a policy may have been written while an earlier group of this name was removed
-		dropPrincipals(next, at, access.GroupPrefix+g.Name)
-	}
 	g.Labels = cmp.Or(g.Labels, old.Labels)
 	g.Revision = at
 	next.groups = placed(next.groups, &g, groupName)
@@ -293,7 +291,7 @@ func (c GroupPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 
 func (c GroupDelete) check() error { return nil }
 
-func (c GroupDelete) apply(next *View, at ais.ControlIndex) (Result, error) {
+func (c GroupDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	if _, ok := next.Group(c.Name); !ok {
 		return Result{}, notThere("group", c.Name)
 	}
@@ -305,7 +303,6 @@ func (c GroupDelete) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if err := checkUnmapped(next, "group", c.Name, func(r ProviderRule) []string { return r.Groups }); err != nil {
 		return Result{}, err
 	}
-	dropPrincipals(next, at, access.GroupPrefix+c.Name)
 	next.groups = without(next.groups, func(g *Group) bool { return g.Name == c.Name })
 	return Result{}, nil
 }

@@ -39,6 +39,9 @@ type View struct {
 	providers []*Provider // by name
 	logins    []*Login    // by key; each has its provider
 
+	signOns     []*SignOnUser // by key
+	generations []*generation // by name
+
 	devices   []*Device       // by id; each has the bucket of that id
 	endpoints []BlockEndpoint // by node
 
@@ -86,6 +89,13 @@ type Key struct {
 	DisabledByOwner bool   `json:"disabled_by_owner,omitempty"`
 	ExpiryUnix      int64  `json:"expires,omitempty"` // milliseconds; 0 is never
 	Policy          string `json:"policy,omitempty"`  // the most that the key allows, as a document; "" is all that its user may do
+
+	Parent string `json:"parent,omitempty"` // the key with which its user has created it; it ends with that one
+	Login  string `json:"login,omitempty"`  // of a provider's user; the key has its permissions, and ends with it
+	// Superseded keeps the descendants of a disabled key working.
+	Superseded bool `json:"superseded,omitempty"`
+	// Replaces names keys that were rotated into this one, oldest first.
+	Replaces []string `json:"replaces,omitempty"`
 }
 
 // Deletion says who runs the delete of a bucket.

@@ -45,7 +45,7 @@ func TestIdentityProviders(t *testing.T) {
 	admin(t, "", "bucket", "create", "shared")
 	admin(t, "", "policy", "set", "team", config(t, teamPolicy))
 	admin(t, "", "user", "group", "set", "teams", "team")
-	addStaff := slices.Concat([]string{"identity", "add", "ldap", "staff", directory.ldaps, "--map", "groups=Analysts -> group:teams", "--variable", "team=ou", "--recheck", "1s", "--quota-objects", "2"}, directory.flags())
+	addStaff := slices.Concat([]string{"identity", "add", "ldap", "staff", directory.ldaps, "--map", "groups=Analysts -> group:teams", "--variable", "team=ou", "--key-max", "7d", "--recheck", "1s", "--quota-objects", "2"}, directory.flags())
 	if _, err := runAIS(t.Context(), gateway, strings.NewReader("wrong"), addStaff...); err == nil || !strings.Contains(err.Error(), "Invalid Credentials") {
 		t.Errorf("a wrong bind password: got %v", err)
 	}
@@ -72,6 +72,7 @@ func TestIdentityProviders(t *testing.T) {
 	})
 	f.run(t, "ais login", func(t *testing.T) { testLoginCommand(t, gateway) })
 	f.run(t, "the quota of a user", func(t *testing.T) { testProviderQuota(t, gateway, admin) })
+	f.run(t, "the credentials of a user", func(t *testing.T) { testSignOnUser(t, gateway, admin) })
 	f.run(t, "boto3", func(t *testing.T) { testWebIdentity(t, gateway, admin) })
 	f.run(t, "changes in the directory", func(t *testing.T) {
 		alice, bob, carol := signInAs(t, gateway, "alice"), signInAs(t, gateway, "bob"), signInAs(t, gateway, "carol")
@@ -212,9 +213,9 @@ func testLoginCommand(t *testing.T, n *node) {
 	run("", "alices", "bucket", "create", "alices")
 	run("mine", "", "put", "-", "alices/a")
 	run("", "requires a root key", "identity", "ls")
-	if got := run("", "ais login --json", "key", "create"); strings.Contains(got, "check that the keys") {
-		t.Errorf("valid credentials are blamed: %s", got)
-	}
+	run("", "the key expires at", "key", "create")
+	run("", "key_max", "key", "create", "--expires", "30d")
+	run("", "ends with your credentials", "presign", "--expires", "7d", "alices/a")
 	run("", "staff:alice", "whoami")
 	link := run("", "X-Amz-Security-Token", "presign", "alices/a")
 	reply, err := plain.Get(link)

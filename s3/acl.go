@@ -150,7 +150,7 @@ func (r *request) grantee(text string) (string, error) {
 }
 
 func (r *request) granteeID(id string) (string, error) {
-	u, ok := r.h.config.Users.User(id)
+	u, ok := access.Grantee(r.h.config.Users, id)
 	if !ok {
 		return "", failArgument("Invalid id", "CanonicalUser/ID", id)
 	}

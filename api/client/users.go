@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+
+	"github.com/ais/ais"
 )
 
 func userPath(name string) string   { return "/v1/users/" + url.PathEscape(name) }
@@ -18,7 +20,29 @@ func (c *Client) WhoAmI(ctx context.Context) (*Caller, error) {
 	return who, c.json(ctx, http.MethodGet, "/v1/whoami", nil, nil, who)
 }
 
-// Users gives all users by name.
+// AllUsers gives the stored users, and then those of identity providers.
+func (c *Client) AllUsers(ctx context.Context) ([]User, error) {
+	var out UserList
+	err := c.listAll(ctx, "/v1/users", &out)
+	return out.Users, err
+}
+
+// AllAccessKeys gives all access keys that the caller may see, also those of identity providers' users.
+func (c *Client) AllAccessKeys(ctx context.Context) ([]AccessKey, error) {
+	var out AccessKeyList
+	err := c.listAll(ctx, "/v1/keys", &out)
+	return out.Keys, err
+}
+
+func (c *Client) listAll(ctx context.Context, path string, out any) error {
+	err := c.json(ctx, http.MethodGet, path, url.Values{"all": {"true"}}, nil, out)
+	if ais.IsKind(err, ais.Invalid) { // releases up to 0.3.0 do not know the parameter
+		return c.json(ctx, http.MethodGet, path, nil, nil, out)
+	}
+	return err
+}
+
+// Users gives the stored users by name.
 func (c *Client) Users(ctx context.Context) ([]User, error) {
 	var out UserList
 	return out.Users, c.json(ctx, http.MethodGet, "/v1/users", nil, nil, &out)
@@ -55,8 +79,13 @@ func (c *Client) Groups(ctx context.Context) ([]Group, error) {
 
 // PutGroup makes a group, or gives it other policies.
 func (c *Client) PutGroup(ctx context.Context, name string, policies []string) (*Group, error) {
+	return c.ChangeGroup(ctx, name, GroupChange{Policies: policies})
+}
+
+// ChangeGroup is PutGroup with inline policies.
+func (c *Client) ChangeGroup(ctx context.Context, name string, change GroupChange) (*Group, error) {
 	g := new(Group)
-	return g, c.json(ctx, http.MethodPut, groupPath(name), nil, GroupChange{Policies: policies}, g)
+	return g, c.json(ctx, http.MethodPut, groupPath(name), nil, change, g)
 }
 
 // DeleteGroup removes a group without members.

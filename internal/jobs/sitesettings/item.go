@@ -57,6 +57,9 @@ func propertiesOf(part string) (properties []string, known bool) {
 
 func split(item string) (kind, name, part string) {
 	kind, name, _ = strings.Cut(item, "/")
+	if kind == kindUser && access.IsExternal(name) { // it may have slashes
+		return kind, name, ""
+	}
 	name, part, _ = strings.Cut(name, "/")
 	return kind, name, part
 }
@@ -117,8 +120,13 @@ func itemsOf(v *control.View, buckets []*ais.Bucket) (items []string) {
 			items = append(items, kindUser+"/"+u.Name)
 		}
 	}
+	for _, s := range control.SignOnUsers(v) {
+		if s.Disabled {
+			items = append(items, kindUser+"/"+s.Key)
+		}
+	}
 	for _, k := range v.Keys() {
-		if !ofRoot(k) {
+		if travels(k) {
 			items = append(items, kindKey+"/"+k.AccessKey)
 		}
 	}
@@ -132,6 +140,9 @@ func itemsOf(v *control.View, buckets []*ais.Bucket) (items []string) {
 }
 
 func ofRoot(k *control.Key) bool { return k.Root || k.User == "" || k.User == access.RootName }
+
+// travels is false for the keys of root and of logins, which each site has for itself.
+func travels(k *control.Key) bool { return !ofRoot(k) && k.Login == "" }
 
 // digestsOf omits the items that do not exist.
 func digestsOf(v *control.View, items []string) map[string]string {
@@ -156,13 +167,16 @@ func valueOf(v *control.View, item string) *value {
 			return &value{Policies: qualified(v, g.Policies), Inline: g.Inline}
 		}
 	case kindUser:
+		if s, ok := control.FindSignOnUser(v, name); ok && s.Disabled { // the rest comes from the provider
+			return &value{Disabled: true}
+		}
 		if u, ok := v.User(name); ok && name != access.RootName {
 			return &value{ID: u.ID, DisplayName: u.DisplayName, Email: u.Email, Groups: u.Groups, Policies: qualified(v, u.Policies), Inline: u.Inline,
-				Created: u.CreatedUnix, QuotaBytes: u.QuotaBytes, QuotaObjects: u.QuotaObjects}
+				Disabled: u.Disabled, Created: u.CreatedUnix, QuotaBytes: u.QuotaBytes, QuotaObjects: u.QuotaObjects}
 		}
 	case kindKey:
-		if k, ok := v.Key(name); ok && !ofRoot(k) {
-			return &value{User: k.User, Disabled: k.Disabled, Created: k.CreatedUnix, KeyPolicy: k.Policy, Expires: k.ExpiryUnix}
+		if k, ok := v.Key(name); ok && travels(k) {
+			return &value{User: k.User, Disabled: k.Disabled || control.KeySuspended(v, k), Created: k.CreatedUnix, KeyPolicy: k.Policy, Expires: k.ExpiryUnix}
 		}
 	case kindBucket:
 		if b, ok := v.Bucket(name); ok {

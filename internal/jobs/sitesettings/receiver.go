@@ -72,7 +72,7 @@ func (r Receiver) apply(ctx context.Context, c *change) error {
 			return out, refuse("it was changed meanwhile")
 		case c.Record != nil:
 			out.Item.Digest = *c.Record
-			return out, nil
+			return detachKey(v, out)
 		case current == out.Item.Digest:
 			return out, nil
 		}
@@ -82,6 +82,21 @@ func (r Receiver) apply(ctx context.Context, c *change) error {
 		}
 		return out, err
 	})
+}
+
+// detachKey takes its parent from a key that follows the sender from now on, as after a failback. The sender does not
+// know the parent, and may have rotated it.
+func detachKey(v *control.View, c control.SiteChange) (_ control.SiteChange, err error) {
+	kind, name, _ := split(c.Item.Name)
+	old, ok := v.Key(name)
+	if kind != kindKey || !ok || old.Parent == "" {
+		return c, nil
+	}
+	k := *old
+	k.Disabled = old.Disabled || control.KeySuspended(v, old)
+	k.Parent = ""
+	c.Command, err = control.Encode(control.KeyPut{Key: k})
+	return c, err
 }
 
 // commit decides again while the state changes between the decision and its command.
@@ -112,6 +127,8 @@ func (r Receiver) command(ctx context.Context, v *control.View, c *change) (cont
 	case part != "":
 	case kind == kindKey:
 		return r.keyCommand(ctx, v, name, c)
+	case kind == kindUser && access.IsExternal(name):
+		return control.SignOnSwitch{Name: name, Disabled: orZero(to).Disabled}, nil
 	case kind == kindUser:
 		return userCommand(v, name, c)
 	case kind == kindGroup && to == nil:
@@ -181,7 +198,7 @@ func userCommand(v *control.View, name string, c *change) (control.Command, erro
 	if c.Value == nil {
 		return control.UserDelete{Name: name}, nil
 	}
-	return control.UserPut{User: control.User{Name: name, ID: to.ID, DisplayName: to.DisplayName, Email: to.Email, Groups: to.Groups,
+	return control.UserPut{User: control.User{Name: name, ID: to.ID, DisplayName: to.DisplayName, Email: to.Email, Disabled: to.Disabled, Groups: to.Groups,
 		Policies: to.Policies, Inline: to.Inline, CreatedUnix: to.Created, QuotaBytes: to.QuotaBytes, QuotaObjects: to.QuotaObjects, Revision: orZero(old).Revision}}, nil
 }
 

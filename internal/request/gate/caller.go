@@ -136,12 +136,14 @@ func (c *Caller) Renew(now time.Time) error {
 		}
 	}
 	if id.User != nil {
-		name := id.User.ID
-		if access.IsLogin(key) {
-			name = key // each login of a user has its own policies
+		u, ok := c.gate.config.Users.User(id.User.ID)
+		if ok && !slices.Contains(u.AccessKeys, key) {
+			u, ok = c.gate.config.Users.User(key) // each login of a provider's user has its own policies and keys
 		}
-		u, ok := c.gate.config.Users.User(name)
-		if !ok || !slices.Contains(u.AccessKeys, key) || u.KeyLimits[key].Expired(now) || u.KeyReplaced(key, id.User.KeyFingerprint(key)) {
+		if !ok || u.ID != id.User.ID || u.Disabled {
+			return denied()
+		}
+		if !slices.Contains(u.AccessKeys, key) || u.KeyLimits[key].Expired(now) || u.KeyReplaced(key, id.User.KeyFingerprint(key)) {
 			return denied()
 		}
 		id.User = u.Using(key)

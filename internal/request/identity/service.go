@@ -86,7 +86,7 @@ type Session struct {
 }
 
 // User returns the name under which the cluster knows the user.
-func (s *Session) User() string { return access.ExternalName(s.Login.Provider, s.Login.Name) }
+func (s *Session) User() string { return s.Login.User() }
 
 // person is whom a provider has vouched for.
 type person struct {
@@ -117,6 +117,10 @@ func (s *Service) SignIn(ctx context.Context, proof Proof, terms Terms) (*Sessio
 	}
 	if groups, policies := p.Grants(who.claims); len(groups)+len(policies) == 0 {
 		return nil, denied("%w: no rule of identity provider %q matches%s", &unmappedError{access.ExternalName(p.Name, who.name)}, p.Name, explainMissing(p, who.claims))
+	}
+	name := access.ExternalName(p.Name, who.name)
+	if known, ok := control.FindSignOnUser(s.config.State.View(), name); ok && known.Disabled {
+		return nil, denied("%w: an administrator has disabled the user", &unmappedError{name})
 	}
 	if !validName(who.displayName) {
 		who.displayName = who.name

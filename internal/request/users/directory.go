@@ -44,6 +44,7 @@ type roster struct {
 	level    uint32
 
 	credentials map[string]auth.Credential
+	loginOf     map[string]string         // of the access keys of providers' users
 	byName      map[string]*access.User   // by name, canonical id, access key and email address
 	parsed      map[string]*policy.Policy // by document; the next roster takes over those that it needs
 }
@@ -64,11 +65,15 @@ func (d *Directory) roster() *roster {
 
 // Secret implements auth.Keys.
 func (d *Directory) Secret(accessKey string) (auth.Credential, bool) {
-	c, ok := d.roster().credentials[accessKey]
-	if ok && !c.User.Limit.Expiry.IsZero() && c.User.Limit.Expired(d.Time.Now()) {
+	r := d.roster()
+	c, ok := r.credentials[accessKey]
+	if login := r.loginOf[accessKey]; ok && login != "" {
+		c.User, ok = d.withLogin(login, c.User)
+	}
+	if !ok || c.User.Disabled || !c.User.Limit.Expiry.IsZero() && c.User.Limit.Expired(d.Time.Now()) {
 		return auth.Credential{}, false
 	}
-	return c, ok
+	return c, true
 }
 
 // User implements access.Users.
@@ -76,13 +81,20 @@ func (d *Directory) User(name string) (*access.User, bool) {
 	if u, ok := d.roster().byName[name]; ok {
 		return u, true
 	}
-	return d.external(name)
+	if access.IsLogin(name) {
+		return d.Login(name)
+	}
+	if access.IsExternal(name) {
+		return d.external(name)
+	}
+	c, ok := d.Secret(name)
+	return c.User, ok
 }
 
 // newRoster parses only the policies that the previous roster, which may be nil, does not have.
 func newRoster(v *control.View, master *seal.Key, previous *roster) *roster {
 	r := &roster{keys: v.Keys(), users: v.Users(), groups: v.Groups(), policies: v.PolicyDocuments(), master: master, secrets: v.Secrets(), level: v.Level(),
-		credentials: map[string]auth.Credential{}, byName: map[string]*access.User{}, parsed: map[string]*policy.Policy{}}
+		credentials: map[string]auth.Credential{}, loginOf: map[string]string{}, byName: map[string]*access.User{}, parsed: map[string]*policy.Policy{}}
 	parse := func(document string) *policy.Policy {
 		p, ok := r.parsed[document]
 		if !ok && previous != nil {
@@ -95,23 +107,18 @@ func newRoster(v *control.View, master *seal.Key, previous *roster) *roster {
 		r.parsed[document] = p
 		return p
 	}
-	root := &access.User{ID: access.RootID, Name: access.RootName, DisplayName: access.RootName, Root: true}
-	users := map[string]*access.User{access.RootName: root}
+	users := map[string]*access.User{access.RootName: attach(v, control.RootUser(v), parse)}
 	for _, u := range v.Users() {
-		one := &access.User{ID: u.ID, Name: u.Name, DisplayName: u.DisplayName, Email: u.Email}
-		if u.Name == access.RootName {
-			one.Root = true
-			*root = *one
-			continue
-		}
-		one.Groups = u.Groups
-		one.Policies = policiesOf(v, u, parse)
-		users[u.Name] = one
+		users[u.Name] = attach(v, u, parse)
 	}
 	for _, k := range v.Keys() {
 		u := users[k.User]
 		if k.Root {
-			u = root
+			u = users[access.RootName]
+		}
+		if k.Login != "" {
+			u = new(access.User) // see withLogin
+			r.loginOf[k.AccessKey] = k.Login
 		}
 		secret, ok := k.Secret, true
 		if k.Sealed != nil {
@@ -125,7 +132,10 @@ func newRoster(v *control.View, master *seal.Key, previous *roster) *roster {
 		if k.ExpiryUnix != 0 {
 			limit.Expiry = time.UnixMilli(k.ExpiryUnix)
 		}
-		if u == nil || k.Disabled || !ok {
+		if u != nil && k.Login == "" {
+			r.byName[k.AccessKey] = u
+		}
+		if u == nil || k.Disabled || control.KeySuspended(v, k) || !ok {
 			continue
 		}
 		if limit != (access.KeyLimit{}) {
@@ -146,11 +156,6 @@ func newRoster(v *control.View, master *seal.Key, previous *roster) *roster {
 		r.credentials[key] = c
 	}
 	// A name counts before an access key, should one user's be another's.
-	for _, u := range users {
-		for _, key := range u.AccessKeys {
-			r.byName[key] = u
-		}
-	}
 	for _, u := range users {
 		if u.Email != "" {
 			r.byName[u.Email] = u

@@ -1,47 +1,30 @@
 package users
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/policy"
 )
 
-// policiesOf returns the policies of a user and its groups, each once, and named after where it is attached. parse
-// returns nil for a document that it cannot read.
-func policiesOf(v *control.View, u *control.User, parse func(document string) *policy.Policy) (list []*policy.Policy) {
+// attach returns a user with its policies, each once, and named after where it is attached. parse returns nil for a
+// document that it cannot read.
+func attach(v *control.View, record *control.User, parse func(document string) *policy.Policy) *access.User {
+	u := &access.User{ID: record.ID, Name: record.Name, DisplayName: record.DisplayName, Email: record.Email,
+		Root: record.Name == access.RootName, Disabled: record.Disabled, Groups: record.Groups}
 	seen := map[string]bool{}
-	add := func(document, name string) {
-		if p := parse(document); p != nil && !seen[document] {
-			list = append(list, p.Named(name))
-			seen[document] = true
+	for _, attached := range control.PoliciesOf(v, record) {
+		if p := parse(attached.Document); p != nil && !seen[attached.Document] {
+			u.Policies = append(u.Policies, p.Named(attached.String()))
+			seen[attached.Document] = true
 		}
 	}
-	attach := func(names []string, inline map[string]string, holder string) {
-		for _, name := range names {
-			add(v.NamedPolicy(name), "policy "+name+holder)
-		}
-		for _, name := range slices.Sorted(maps.Keys(inline)) {
-			add(inline[name], "inline policy "+name+holder)
-		}
-	}
-	attach(u.Policies, u.Inline, "")
-	for _, name := range u.Groups {
-		if g, ok := v.Group(name); ok {
-			attach(g.Policies, g.Inline, " of group "+name)
-		}
-	}
-	return list
+	return u
 }
 
 // Member returns an imaginary user who has only the rights of a group.
 func Member(v *control.View, group string) *access.User {
 	name := access.GroupPrefix + group
-	u := &access.User{ID: name, Name: name, Groups: []string{group}}
-	u.Policies = policiesOf(v, &control.User{Groups: u.Groups}, parsePolicy)
-	return u
+	return attach(v, &control.User{ID: name, Name: name, Groups: []string{group}}, parsePolicy)
 }
 
 // parsePolicy returns nil for a document that cannot be read, which then says nothing.

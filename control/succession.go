@@ -1,0 +1,158 @@
+package control
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/access"
+	"github.com/ais/ais/policy"
+)
+
+// PrincipalLevel is the command level from which bucket policies can name groups, and lose the principals that are removed.
+const PrincipalLevel = 13
+
+// nobody replaces a principal in a policy that has no room for access.RemovedPrefix. No name is shorter or equal to it.
+const nobody = "?"
+
+// succession keeps the grants of bucket policies from passing to the next holder of a name. It compares who has a name
+// before and after a command, so it covers every command that adds or removes a user, a group, a key or a provider.
+type succession struct{ before, after *View }
+
+// run rewrites the policies of the later state.
+func (s succession) run(c Command) {
+	names := s.changedNames()
+	if len(names) == 0 || s.before.level < PrincipalLevel {
+		return
+	}
+	names = append(names, `\`) // an escape can hide any name
+	for _, old := range s.after.byID {
+		document := old.Properties[access.PolicyProperty]
+		mentioned := func(name string) bool { return strings.Contains(document, name) }
+		if !slices.ContainsFunc(names, mentioned) || s.senderGoverns(c, old) {
+			continue
+		}
+		rewritten := s.rewrite([]byte(policy.DropPrincipals(document, s.ended)))
+		if rewritten == document {
+			continue
+		}
+		b := *old
+		b.Properties = maps.Clone(old.Properties)
+		b.Properties[access.PolicyProperty] = rewritten
+		if rewritten == "" {
+			delete(b.Properties, access.PolicyProperty)
+		}
+		revision := s.after.index
+		if old.Deleting {
+			revision = old.Revision // the command that ends the delete names it
+		}
+		s.after.put(&b, revision)
+	}
+}
+
+// changedNames returns texts of which each principal with another holder contains one, in any order.
+func (s succession) changedNames() (names []string) {
+	for u := range changes(s.before.users, s.after.users) {
+		names = append(names, u.Name, u.ID)
+	}
+	for g := range changes(s.before.groups, s.after.groups) {
+		names = append(names, access.GroupPrefix+g.Name)
+	}
+	for k := range changes(s.before.keys, s.after.keys) {
+		names = append(names, k.AccessKey)
+	}
+	for g := range changes(s.before.generations, s.after.generations) {
+		provider, _, _ := strings.Cut(g.Name, ":")
+		names = append(names, provider)
+	}
+	return names
+}
+
+// senderGoverns reports whether a command comes from the site that also sends a bucket's policy. That site has
+// rewritten it, and would take a change here for a conflict.
+func (s succession) senderGoverns(c Command, b *ais.Bucket) bool {
+	change, ok := c.(SiteChange)
+	return ok && s.after.Site(change.Cluster).Digest("bucket/"+b.Name+"/access") != ""
+}
+
+// ended reports whether a principal leaves all statements: the canonical id of a removed user, or a group that is removed or new.
+func (s succession) ended(principal string) bool {
+	if group, ok := strings.CutPrefix(principal, access.GroupPrefix); ok {
+		_, was := s.before.Group(group)
+		_, is := s.after.Group(group)
+		return was != is
+	}
+	hasID := func(u *User) bool { return u.ID == principal && u.Name != access.RootName }
+	return slices.ContainsFunc(s.before.users, hasID) && len(holdersOf(s.after, principal)) == 0
+}
+
+// rewrite renames the grantees. A name can return to its holder, as when a key gets a new secret, so it is not dropped.
+func (s succession) rewrite(document []byte) string {
+	rewritten := policy.RenameGrantees(document, s.rename)
+	var compact bytes.Buffer
+	if json.Compact(&compact, rewritten) == nil && compact.Len() <= policy.DocumentMax {
+		return string(rewritten)
+	}
+	return string(policy.RenameGrantees(document, func(principal string) string {
+		if s.rename(principal) != principal {
+			return nobody
+		}
+		return principal
+	}))
+}
+
+// rename returns the principal that means, after the command, nobody whom the given one did not mean before.
+func (s succession) rename(principal string) string {
+	if rest, removed := strings.CutPrefix(principal, access.RemovedPrefix); removed {
+		tag, name, _ := strings.Cut(rest, "/")
+		if now := holdersOf(s.after, name); len(now) == 1 && holderTag(now[0]) == tag {
+			return name
+		}
+		return principal
+	}
+	earlier := holdersOf(s.before, principal)
+	now := holdersOf(s.after, principal)
+	staying := slices.DeleteFunc(slices.Clone(now), func(id string) bool { return !slices.Contains(earlier, id) })
+	switch {
+	case len(earlier)+len(now) == 0, len(now) > 0 && len(staying) == len(now):
+		return principal
+	case len(staying) > 0: // a second user has got the name, as that of a key for example
+		return staying[0]
+	case len(earlier) > 0:
+		return access.RemovedPrefix + holderTag(earlier[0]) + "/" + principal
+	}
+	return access.RemovedPrefix + "unknown/" + principal // an earlier release has removed its holder
+}
+
+func holderTag(id string) string {
+	sum := sha256.Sum256([]byte(id))
+	return hex.EncodeToString(sum[:8])
+}
+
+// holdersOf returns the canonical ids of the users whom a principal means. Root, whose id can change, goes by its name.
+func holdersOf(v *View, principal string) (ids []string) {
+	name := access.NameOf(principal)
+	names := []string{name}
+	if k, ok := v.Key(principal); ok && k.Root {
+		names = append(names, access.RootName)
+	} else if ok {
+		names = append(names, k.User)
+	}
+	if slices.Contains(names, access.RootName) || principal == RootUser(v).ID {
+		ids = append(ids, access.RootName)
+	}
+	for _, u := range v.users {
+		if u.Name != access.RootName && (u.ID == principal || slices.Contains(names, u.Name)) {
+			ids = append(ids, u.ID)
+		}
+	}
+	if u, ok := ExternalUser(v, name); ok {
+		ids = append(ids, u.ID)
+	}
+	return ids
+}
