@@ -4,11 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
 
+	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/policy"
 )
 
 // lacksGroups reports whether the provider's settings need groups that a token only refers to. Entra ID sends such
@@ -16,6 +19,31 @@ import (
 func lacksGroups(p *control.Provider, claims control.Claims) bool {
 	referred := claims["_claim_names."+groupsClaim] != nil || slices.Contains(claims["hasgroups"], "true")
 	return referred && claims[groupsClaim] == nil && slices.Contains(claimsOf(p), groupsClaim)
+}
+
+const overflowReason = "the user has too many groups for a token; add the scope User.Read, or have only the application's groups sent"
+
+// checkGroupsKnown refuses a user whose missing groups might have brought a Deny.
+func checkGroupsKnown(v *control.View, p *control.Provider, claims control.Claims) error {
+	if !lacksGroups(p, claims) {
+		return nil
+	}
+	denies := func(name string) bool { return hasDeny(v.NamedPolicy(name)) }
+	restricts := func(r control.ProviderRule) bool { // any bucket policy can deny a group
+		return r.Match[groupsClaim] != "" && (len(r.Groups) > 0 || slices.ContainsFunc(r.Policies, denies))
+	}
+	inConditions := slices.Contains(slices.Collect(maps.Values(p.Variables)), groupsClaim)
+	if inConditions || slices.ContainsFunc(p.Rules, restricts) {
+		return denied("identity provider %q: %s", p.Name, overflowReason)
+	}
+	return nil
+}
+
+// hasDeny reports whether a policy would restrict an administrator, or cannot be read.
+func hasDeny(document string) bool {
+	everything, _ := policy.Parse([]byte(access.Role("admin"))) // it is built in
+	parsed, err := policy.Parse([]byte(document))
+	return err != nil || !policy.Unrestricted(everything, parsed)
 }
 
 // completeGroups asks Microsoft Graph for the groups that did not fit into a token. Graph also serves the userinfo

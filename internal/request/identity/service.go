@@ -122,6 +122,9 @@ func (s *Service) SignIn(ctx context.Context, proof Proof, terms Terms) (*Sessio
 	if known, ok := control.FindSignOnUser(s.config.State.View(), name); ok && known.Disabled {
 		return nil, denied("%w: an administrator has disabled the user", &unmappedError{name})
 	}
+	if err := checkGroupsKnown(s.config.State.View(), p, who.claims); err != nil {
+		return nil, err
+	}
 	if !validName(who.displayName) {
 		who.displayName = who.name
 	}

@@ -135,7 +135,7 @@ func emailUnverified(claims control.Claims) bool {
 func explainMissing(p *control.Provider, claims control.Claims) string {
 	switch {
 	case lacksGroups(p, claims):
-		return ": the user has too many groups for a token; add the scope User.Read, or have only the application's groups sent"
+		return ": " + overflowReason
 	case emailUnverified(claims) && slices.Contains(claimsOf(p), "email"):
 		return ": " + unverifiedReason
 	}

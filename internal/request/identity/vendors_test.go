@@ -172,6 +172,17 @@ func TestVendors(t *testing.T) {
 	}
 }
 
+func TestMissingGroupsEscapeNoDeny(t *testing.T) {
+	r := newRig(t)
+	overflow := claims{"groups": nil, "hasgroups": true, "email": "a@example.com", "ref": "refs/heads/main"}
+	r.signIn(overflow) // the rule on groups only allows
+	r.cluster.Apply(control.PolicyPut{Policy: control.PolicyDocument{Name: "barred", Document: `{"Statement":[{"Effect":"Deny","Action":"*","Resource":"*"}]}`}})
+	r.define(func(p *control.Provider) { p.Rules[0].Policies = []string{"barred"} }, "")
+	if _, err := r.present(r.token(overflow)); !ais.IsKind(err, ais.Denied) || !strings.Contains(err.Error(), "too many groups") {
+		t.Errorf("got %v, want a refusal", err)
+	}
+}
+
 func TestSimultaneousFirstExchanges(t *testing.T) {
 	r := newRig(t)
 	m := imitate(r, vendor{}, "")
