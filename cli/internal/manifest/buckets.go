@@ -127,7 +127,7 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 	if err != nil {
 		return nil, err
 	}
-	users, err := c.Users(ctx)
+	users, err := c.AllUsers(ctx)
 	if err != nil && !ais.IsKind(err, ais.Denied) { // others see owners by their ids
 		return nil, err
 	}
@@ -166,7 +166,9 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 		if !detail(r.name) {
 			return nil
 		}
-		return readDocuments(ctx, c, r)
+		err := readDocuments(ctx, c, r)
+		nameSignOnUsers(r, func(id string) string { return owners[id] })
+		return err
 	})
 }
 

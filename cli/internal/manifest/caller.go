@@ -40,6 +40,10 @@ func (p *planner) callerNeeds(ctx context.Context, key *resource) bool {
 	if own == nil { // temporary credentials do not tell their key
 		return key.text(keyUser) == p.caller.User
 	}
+	for seen := map[*resource]bool{}; own != nil && own != key && !seen[own]; {
+		seen[own] = true
+		own = p.held(ctx, sectionKeys, own.text(keyParent))
+	}
 	return key == own
 }
 
@@ -90,8 +94,8 @@ func newRehearsal(ctx context.Context, p *planner) *rehearsal {
 	if p.caller.provider() == "" {
 		return r
 	}
-	u, err := p.client.User(ctx, p.caller.User)
-	told := err == nil && len(u.Groups)+len(u.Policies) > 0 // release 0.3.0 does not tell
+	u, _ := p.signOnUser(ctx, p.caller.User)
+	told := u != nil && len(u.Groups)+len(u.Policies) > 0 // release 0.3.0 does not tell
 	for _, one := range r.rules(ctx) {
 		switch {
 		case told && !(subset(one.Groups, u.Groups) && subset(one.Policies, u.Policies)):

@@ -28,7 +28,7 @@ func namesInRules(section string, value any) (names []string) {
 
 func identityKind() *kind {
 	text := func(name string) field { return field{name: name, parse: scalar(verbatim), zero: "", prune: true} }
-	return &kind{section: sectionIdentity, noun: "provider", read: readProviders, check: checkProvider,
+	return &kind{section: sectionIdentity, noun: "provider", read: readProviders, check: checkProvider, write: writeProvider,
 		checkName: func(name string) error {
 			return control.Check(control.ProviderPut{Provider: control.Provider{Name: name, ProviderSettings: control.ProviderSettings{Kind: control.ProviderOIDC}}})
 		},
@@ -42,21 +42,12 @@ func identityKind() *kind {
 			text("bind_dn"), text("user_base"), text("user_attribute"), text("user_filter"), text("group_base"), text("group_filter"),
 			{name: "recheck", parse: scalar(parsePeriod), zero: "", prune: true},
 			{name: "session_max", parse: scalar(parsePeriod), zero: "", prune: true},
+			{name: "key_max", parse: scalar(parsePeriod), zero: "", prune: true},
+			{name: disabledUsers, parse: parseNames, zero: []string{}},
 			{name: "secret", parse: parseSecret},
 			{name: "variables", parse: structured[map[string]string](), zero: map[string]string{}, prune: true},
 			{name: "rules", parse: structured[[]rule](), zero: []rule{}, prune: true, names: []string{sectionGroups, sectionPolicies}},
 		}, quotaFields()...),
-		write: func(ctx context.Context, c *api.Client, s *step) error {
-			create := api.IdentityProviderCreate{Name: s.want.name, Force: s.have != nil}
-			if err := toWire(s.merged(), &create); err != nil {
-				return err
-			}
-			if s.have != nil && !s.changes("audiences") { // another order would sign all users out
-				create.Audiences = nameList(s.have.values["audiences"+shownSuffix])
-			}
-			_, err := api.Identity{Client: c}.Create(ctx, create)
-			return err
-		},
 		keep: func(_ context.Context, p *planner, have *resource) string {
 			if have.name == p.caller.provider() {
 				return "this command is signed in through it"
@@ -79,18 +70,25 @@ func parsePeriod(text string) (string, error) {
 
 func readProviders(ctx context.Context, c *api.Client, _ func(string) bool) (all []*resource, _ error) {
 	providers, err := api.Identity{Client: c}.Providers(ctx)
+	if err != nil || len(providers) == 0 {
+		return nil, err
+	}
+	users, err := c.AllUsers(ctx)
 	for _, p := range providers {
 		rules := []rule{}
 		for _, r := range p.Rules {
 			rules = append(rules, rule(r))
 		}
-		recheck, _ := parsePeriod(p.Recheck) // the cluster has checked both
+		recheck, _ := parsePeriod(p.Recheck) // the cluster has checked these
 		sessionMax, _ := parsePeriod(p.SessionMax)
+		keyMax, _ := parsePeriod(p.KeyMax)
+		known := newPeople(&p, users)
 		r := &resource{name: p.Name, values: map[string]any{"kind": p.Kind, "url": p.URL, "ca": p.CA, "client_id": p.ClientID,
 			"name_claim": p.NameClaim, "audiences": nameSet(p.Audiences), "scopes": nameSet(p.Scopes), "bind_dn": p.BindDN,
 			"user_base": p.UserBase, "user_attribute": p.UserAttribute, "user_filter": p.UserFilter, "group_base": p.GroupBase,
 			"group_filter": p.GroupFilter, "recheck": recheck, "session_max": sessionMax, "variables": p.Variables, "rules": rules,
-			"quota_bytes": size(p.QuotaBytes), "quota_objects": p.QuotaObjects, "audiences" + shownSuffix: p.Audiences}}
+			"quota_bytes": size(p.QuotaBytes), "quota_objects": p.QuotaObjects, "audiences" + shownSuffix: p.Audiences,
+			"key_max": keyMax, disabledUsers: nameSet(known.disabled), knownUsers: known}}
 		if p.HasSecret {
 			r.values["secret"] = secret{}
 		}
@@ -99,7 +97,8 @@ func readProviders(ctx context.Context, c *api.Client, _ func(string) bool) (all
 	return all, err
 }
 
-func checkProvider(_ context.Context, p *planner, want, have *resource) bool {
+func checkProvider(ctx context.Context, p *planner, want, have *resource) bool {
+	checkDisabledUsers(ctx, p, want)
 	for _, f := range p.kind.fields {
 		if p.Prune && f.prune && have != nil && !want.has(f.name) {
 			want.values[f.name] = f.zero
@@ -124,4 +123,31 @@ func checkProvider(_ context.Context, p *planner, want, have *resource) bool {
 		p.refuse("", "%v", err)
 	}
 	return true
+}
+
+// writeProvider switches the users of an existing provider first, which works while that provider is down.
+func writeProvider(ctx context.Context, c *api.Client, s *step) error {
+	if s.have == nil {
+		if err := defineProvider(ctx, c, s); err != nil {
+			return err
+		}
+		return writeDisabledUsers(ctx, c, s)
+	}
+	onlyUsers := len(s.changed) == 1 && s.changes(disabledUsers)
+	if err := writeDisabledUsers(ctx, c, s); err != nil || onlyUsers {
+		return err
+	}
+	return defineProvider(ctx, c, s)
+}
+
+func defineProvider(ctx context.Context, c *api.Client, s *step) error {
+	create := api.IdentityProviderCreate{Name: s.want.name, Force: s.have != nil}
+	if err := toWire(s.merged(), &create); err != nil {
+		return err
+	}
+	if s.have != nil && !s.changes("audiences") { // another order would sign all users out
+		create.Audiences = nameList(s.have.values["audiences"+shownSuffix])
+	}
+	_, err := api.Identity{Client: c}.Create(ctx, create)
+	return err
 }

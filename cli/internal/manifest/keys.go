@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/program/typed"
@@ -15,6 +16,10 @@ import (
 const (
 	keyUser   = "user"
 	keySecret = "secret_key"
+
+	// These are no fields.
+	keyParent   = "parent"
+	keyReplaces = "replaces"
 )
 
 func keyKind() *kind {
@@ -30,14 +35,41 @@ func keyKind() *kind {
 			{name: "expires", parse: orNone(scalar(parseExpiry))},
 			{name: "policy", parse: orNone(parsePolicy(policy.Parse))},
 		},
-		keep: func(ctx context.Context, p *planner, have *resource) string {
-			if p.callerNeeds(ctx, have) {
-				return "this command uses it"
-			}
-			return ""
-		},
-		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteAccessKey(ctx, name) },
+		keep:   keepKey,
+		remove: removeKey,
 	}
+}
+
+func keepKey(ctx context.Context, p *planner, have *resource) string {
+	if p.callerNeeds(ctx, have) {
+		return "this command uses it"
+	}
+	for _, name := range nameList(have.values[keyReplaces]) {
+		if old := p.listed(sectionKeys, name); old != nil && old.text(keyUser) == have.text(keyUser) {
+			return "it has replaced key " + name
+		}
+	}
+	return ""
+}
+
+func removeKey(ctx context.Context, c *api.Client, name string) error {
+	if err := c.DeleteAccessKey(ctx, name); !ais.IsKind(err, ais.NotFound) { // it may have ended with its parent
+		return err
+	}
+	return nil
+}
+
+// successorOf returns a key of the cluster to which a key of the file was rotated, or nil.
+func (p *planner) successorOf(ctx context.Context, key string) *resource {
+	if p.successors == nil {
+		p.successors = map[string]*resource{}
+		for _, have := range p.live(ctx, sectionKeys) {
+			for _, name := range nameList(have.values[keyReplaces]) {
+				p.successors[name] = have
+			}
+		}
+	}
+	return p.successors[key]
 }
 
 // listsKeysOf reports whether the file says which keys a user has.
@@ -50,7 +82,10 @@ func readKeys(ctx context.Context, c *api.Client, _ func(string) bool) (all []*r
 	keys, err := c.AccessKeys(ctx, "")
 	for _, k := range keys {
 		r := &resource{name: k.AccessKey, fixed: k.User == rootName,
-			values: map[string]any{keyUser: k.User, keySecret: secret{}, "disabled": k.Disabled}}
+			values: map[string]any{keyUser: k.User, keySecret: secret{}, "disabled": k.Disabled, keyParent: k.Parent}}
+		if k.Replaces != nil {
+			r.values[keyReplaces] = *k.Replaces
+		}
 		if k.Expires != nil {
 			r.values["expires"] = k.Expires.UTC().Truncate(time.Second)
 		}
@@ -74,6 +109,17 @@ func parseExpiry(text string) (time.Time, error) {
 }
 
 func checkKey(ctx context.Context, p *planner, want, have *resource) bool {
+	if next := p.successorOf(ctx, want.name); next != nil {
+		disabling := want.values["disabled"] == true
+		if disabling && next.values["disabled"] == false && p.listed(sectionKeys, next.name) == nil {
+			p.refuse("disabled", "it was rotated to %s: list that key, and say whether it is disabled", next.name)
+		}
+		if have == nil || !disabling {
+			p.note("key %s of user %s is skipped: it was rotated to %s; list that key in its place", want.name, want.text(keyUser), next.name)
+			return false
+		}
+		want.values = map[string]any{keyUser: want.text(keyUser), "disabled": true} // nothing may extend its grace period
+	}
 	s := want.secret(keySecret)
 	if s.value != "" {
 		if err := control.CheckSecret(want.name, s.value); err != nil {
@@ -128,7 +174,7 @@ func writeKey(ctx context.Context, c *api.Client, s *step) error {
 			return err
 		}
 		if s.have != nil {
-			if err := c.DeleteAccessKey(ctx, s.want.name); err != nil {
+			if err := removeKey(ctx, c, s.want.name); err != nil {
 				return err
 			}
 		}

@@ -37,6 +37,8 @@ type planner struct {
 	holders map[fieldValue]string // see checkUnique
 	roster  *roster               // see finalRoster
 
+	successors map[string]*resource // see successorOf
+
 	kind *kind // that is being planned, with its resource
 	want *resource
 }

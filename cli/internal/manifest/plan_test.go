@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -91,6 +92,28 @@ func TestOnlyWhatIsWrittenIsChecked(t *testing.T) {
 		"users: [{name: amy, email: b@corp.test}, {name: bob, email: a@corp.test}]": "~ user amy; + user bob",
 	} {
 		if got := cluster.prune(t, "root", file); !strings.HasPrefix(got, want) {
+			t.Errorf("%q: got %q, want %q", file, got, want)
+		}
+	}
+}
+
+func TestNamesOfTheCluster(t *testing.T) {
+	t.Parallel()
+	cluster := replies{
+		"/v1/users":    `{"users": [{"name": "amy"}, {"name": "staff:JSmith", "id": "staff~0.1:JSmith", "display_name": "John", "provider": "staff"}]}`,
+		"/v1/identity": `{"providers": [{"name": "staff", "kind": "ldap"}]}`,
+		"/v1/keys":     `{"keys": [{"access_key": "OLD", "user": "amy", "expires": "2200-01-01T00:00:00Z"}, {"access_key": "NEW", "user": "amy", "replaces": ["OLD"]}]}`,
+	}
+	const amy = "users: [{name: amy, policies: [], keys: "
+	for file, want := range map[string]string{
+		"buckets: [{name: abc, owner: 'staff:jsmith', acl: [{ID: 'staff~0.1:JSmith', Permission: READ}]}]": `^\+ bucket abc$`,
+		"buckets: [{name: abc, owner: 'staff:john'}]":                                                      "is a display name.* write staff:JSmith",
+		"buckets: [{name: abc, owner: 'staff:eve'}]":                                                       `^\+ bucket abc; .*no sign-in of "staff:eve"`,
+		amy + "[{access_key: OLD, secret_key: {env: SET}, expires: none}]}]":                               "key OLD of user amy is skipped.* it has replaced key OLD",
+		amy + "[{access_key: OLD, disabled: true}]}]":                                                      "^f:1: key OLD: it was rotated to NEW",
+		amy + "[{access_key: OLD, disabled: true, expires: none}, {access_key: NEW}]}]":                    "^~ key OLD",
+	} {
+		if got := cluster.prune(t, "root", file); !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("%q: got %q, want %q", file, got, want)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/policy"
 )
@@ -59,12 +58,6 @@ func (r *roster) User(name string) (*access.User, bool) {
 // HasGroup implements access.Groups.
 func (r *roster) HasGroup(name string) bool { return r.groups[name] }
 
-// bareName returns the name in the ARN of a user, and any other principal as it is.
-func bareName(principal string) string {
-	principal = strings.TrimPrefix(principal, "arn:aws:iam::"+access.Account+":user/")
-	return strings.TrimPrefix(principal, "arn:aws:iam:::user/")
-}
-
 // principalsIn returns whom one field of a bucket names.
 func principalsIn(b *resource, field string) (names []string) {
 	switch value := b.values[field].(type) {
@@ -108,6 +101,12 @@ func checkPrincipals(ctx context.Context, p *planner, want, have *resource) {
 	if !p.caller.seesUsers() { // the cluster decides
 		return
 	}
+	nameSignOnUsers(want, func(id string) string {
+		if u, _ := p.signOnUser(ctx, id); u != nil && u.ID == id {
+			return u.Name
+		}
+		return ""
+	})
 	for _, field := range []string{"acl", "bucket_policy"} {
 		if want.values[field] == nil || show(want.values[field]) == show(have.values[field]) {
 			continue
@@ -116,10 +115,10 @@ func checkPrincipals(ctx context.Context, p *planner, want, have *resource) {
 			skippedKey := p.skipped[p.listed(sectionKeys, principal)]
 			switch {
 			case access.Known(p.finalRoster(ctx), principal):
-				p.signOnName(ctx, field, bareName(principal))
+				p.signOnName(ctx, field, access.NameOf(principal))
 			case skippedKey || slices.Contains(optional, principal):
 				p.note("bucket %s: %s: %q does not exist here, so what names it applies to nobody", want.name, field, principal)
-				want.values[field] = withoutPrincipal(want.values[field], principal, false)
+				want.values[field] = withoutPrincipal(want.values[field], principal)
 			default:
 				p.refuse(field, "%s: %q is no user, group or access key: correct it, or list it under %s", field, principal, optionalPrincipals)
 			}
@@ -127,48 +126,39 @@ func checkPrincipals(ctx context.Context, p *planner, want, have *resource) {
 	}
 }
 
-// signOnName asks the cluster how it spells a provider's user, and refuses a display name. Other names pass unchanged.
-func (p *planner) signOnName(ctx context.Context, field, name string) string {
-	provider, _, external := strings.Cut(name, ":")
-	if !external || !p.caller.seesUsers() || p.held(ctx, sectionIdentity, provider) == nil {
-		return name
+// withoutPrincipal returns an ACL or a policy in which a principal has no effect.
+func withoutPrincipal(value any, principal string) any {
+	grants, isACL := value.([]grant)
+	if !isACL {
+		return replacePrincipal(value, principal, absentPrefix+access.NameOf(principal), false)
 	}
-	u, err := p.client.User(ctx, name)
-	switch {
-	case ais.IsKind(err, ais.NotFound):
-		p.note("%s: %s: %s has never signed in; check the name", title(p.kind, p.want.name), field, name)
-	case ais.IsKind(err, ais.Invalid):
-		p.refuse(field, "%s: %v", field, err)
-	case err != nil:
-		p.readErr = err
-	case !strings.EqualFold(u.Name, name):
-		p.refuse(field, "%s: %q is a display name: write %s", field, name, u.Name)
-	default:
-		return u.Name
+	grants = slices.DeleteFunc(grants, func(g grant) bool { return g.ID == principal })
+	if len(grants) == 0 {
+		return nil
 	}
-	return name
+	return grants
 }
 
-// withoutPrincipal edits an ACL or a part of a policy. inside says that the part lies below Principal or NotPrincipal.
-func withoutPrincipal(value any, principal string, inside bool) any {
+// replacePrincipal edits an ACL or a part of a policy. inside says that the part lies below Principal or NotPrincipal.
+func replacePrincipal(value any, principal, by string, inside bool) any {
 	switch v := value.(type) {
 	case []grant:
-		v = slices.DeleteFunc(v, func(g grant) bool { return g.ID == principal })
-		if len(v) == 0 {
-			return nil
+		for i := range v {
+			if v[i].ID == principal {
+				v[i].ID = by
+			}
 		}
-		return v
 	case map[string]any:
 		for key, member := range v {
-			v[key] = withoutPrincipal(member, principal, inside || key == "Principal" || key == "NotPrincipal")
+			v[key] = replacePrincipal(member, principal, by, inside || key == "Principal" || key == "NotPrincipal")
 		}
 	case []any:
 		for i, item := range v {
-			v[i] = withoutPrincipal(item, principal, inside)
+			v[i] = replacePrincipal(item, principal, by, inside)
 		}
 	case string:
 		if inside && v == principal {
-			return absentPrefix + bareName(principal)
+			return by
 		}
 	}
 	return value

@@ -95,7 +95,7 @@ func (p *planner) addPrincipalUses(ctx context.Context, section string, used use
 			for _, principal := range principalsIn(b, field) {
 				name, ok := strings.CutPrefix(principal, access.GroupPrefix)
 				if section == sectionUsers {
-					name, ok = p.finalRoster(ctx).users[bareName(principal)]
+					name, ok = p.finalRoster(ctx).users[access.NameOf(principal)]
 				}
 				if ok {
 					used.add("bucket "+b.name, field, name)

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/access"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/policy"
 )
 
@@ -54,16 +55,21 @@ func policyKind() *kind {
 func groupKind() *kind {
 	return &kind{section: sectionGroups, noun: "group",
 		checkName: func(name string) error { return control.Check(control.GroupPut{Group: control.Group{Name: name}}) },
-		fields:    []field{{name: "policies", parse: parseNames, zero: []string{}, prune: true, names: []string{sectionPolicies}}},
+		fields: []field{
+			{name: "policies", parse: parseNames, zero: []string{}, prune: true, names: []string{sectionPolicies}},
+			{name: "inline", parse: parseInline, zero: map[string]any{}, prune: true},
+		},
 		read: func(ctx context.Context, c *api.Client, _ func(string) bool) (all []*resource, _ error) {
 			groups, err := c.Groups(ctx)
 			for _, g := range groups {
-				all = append(all, &resource{name: g.Name, values: map[string]any{"policies": nameSet(g.Policies)}})
+				inline, parseErr := readInline(g.Inline)
+				err = errors.Join(err, parseErr)
+				all = append(all, &resource{name: g.Name, values: map[string]any{"policies": nameSet(g.Policies), "inline": inline}})
 			}
 			return all, err
 		},
 		write: func(ctx context.Context, c *api.Client, s *step) error {
-			_, err := c.PutGroup(ctx, s.want.name, nameSet(nameList(s.want.values["policies"])))
+			_, err := c.ChangeGroup(ctx, s.want.name, api.GroupChange{Policies: nameSet(nameList(s.merged()["policies"])), Inline: inlineChange(s)})
 			return err
 		},
 		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteGroup(ctx, name) },
@@ -79,6 +85,7 @@ func userKind() *kind {
 			{name: "id", parse: scalar(verbatim), zero: ""},
 			{name: "display_name", parse: scalar(verbatim), zero: ""},
 			{name: "email", parse: scalar(verbatim), zero: "", prune: true},
+			{name: "disabled", parse: scalar(typed.Bool), zero: false}, // pruning gives nobody access back
 			{name: "groups", parse: parseNames, zero: []string{}, prune: true, names: []string{sectionGroups}},
 			{name: "policies", parse: parseNames, zero: []string{}, prune: true, names: []string{sectionPolicies}},
 			{name: "inline", parse: parseInline, zero: map[string]any{}, prune: true},
@@ -133,16 +140,41 @@ func parseInline(f *File, n *yaml.Node) (any, error) {
 	return documents, doubt
 }
 
+func readInline(texts map[string]json.RawMessage) (documents map[string]any, err error) {
+	documents = map[string]any{}
+	for name, text := range texts {
+		documents[name], err = fromJSON(text)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return documents, nil
+}
+
+// inlineChange returns the inline policies that a step sets, and null for those that it removes.
+func inlineChange(s *step) map[string]json.RawMessage {
+	wanted, changed := s.changed["inline"].(map[string]any)
+	if !changed {
+		return nil
+	}
+	change := map[string]json.RawMessage{}
+	old, _ := s.have.value(s.kind.field("inline")).(map[string]any)
+	for name := range old {
+		change[name] = json.RawMessage("null")
+	}
+	for name, document := range wanted {
+		change[name] = toJSON(document)
+	}
+	return change
+}
+
 func readUsers(ctx context.Context, c *api.Client, _ func(string) bool) (all []*resource, _ error) {
 	users, err := c.Users(ctx)
 	for _, u := range users {
-		inline := map[string]any{}
-		for name, text := range u.Inline {
-			document, parseErr := fromJSON(text)
-			inline[name], err = document, errors.Join(err, parseErr)
-		}
+		inline, parseErr := readInline(u.Inline)
+		err = errors.Join(err, parseErr)
 		all = append(all, &resource{name: u.Name, fixed: u.Name == rootName && u.ID == access.RootID && u.DisplayName == rootName && u.Email == "",
-			values: map[string]any{"id": u.ID, "display_name": u.DisplayName, "email": u.Email,
+			values: map[string]any{"id": u.ID, "display_name": u.DisplayName, "email": u.Email, "disabled": u.Disabled,
 				"groups": nameSet(u.Groups), "policies": nameSet(u.Policies), "inline": inline,
 				"quota_bytes": size(u.QuotaBytes), "quota_objects": u.QuotaObjects}})
 	}
@@ -217,14 +249,7 @@ func writeUser(ctx context.Context, c *api.Client, s *step) error {
 	if err := toWire(s.changed, &change); err != nil {
 		return err
 	}
-	if s.have != nil && s.changes("inline") {
-		old, _ := s.have.values["inline"].(map[string]any)
-		for name := range old {
-			if change.Inline[name] == nil {
-				change.Inline[name] = json.RawMessage("null")
-			}
-		}
-	}
+	change.Inline = inlineChange(s)
 	_, err := c.ChangeUser(ctx, s.want.name, change)
 	return err
 }

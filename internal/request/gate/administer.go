@@ -62,3 +62,11 @@ func (c *Caller) administers(action string, b *ais.Bucket) bool {
 	owner, known := c.gate.config.Users.User(b.Owner)
 	return c.identity.Root || known && !owner.Root
 }
+
+// administration is the reason for what administers allows.
+func (c *Caller) administration() access.Reason {
+	if c.identity.Root {
+		return access.Reason{Source: access.ByRoot}
+	}
+	return access.Reason{Source: access.ByUserPolicy}
+}

@@ -214,6 +214,7 @@ func (c *Caller) decide(action string, on Resource) error {
 		err = c.gate.config.Judge.Allow(&c.request)
 	}
 	if err != nil && c.administers(action, on.Bucket) {
+		c.why = c.administration()
 		err = nil
 	}
 	for _, failure := range [...]error{c.object.err, c.upload.err} {
