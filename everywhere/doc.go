@@ -7,6 +7,7 @@
 //
 //	List, ListUploads ─→ merge ─→ every alive target, for the slots it is the home of ─→ one page, or 503
 //	Delete, DeleteAll, Abort ──→ the home of each name, up to 1,000 names in a round
+//	Put ───────────────────────→ the home, for the members of a bulk upload
 //	Open ──────────────────────→ the home, or a copy of what is not being written ─→ ais.ObjectReader
 //	DeleteFor, AbortFor, CopyFor → the same for a job: who has a newer token of it refuses
 //	Serve ←──────────────────── the same from other nodes: the own target alone, never passed on
@@ -23,7 +24,7 @@
 //
 // # Messages
 //
-// Routes are /objects/delete, /objects/abort and the same with -for behind (calls), /objects/open and /objects/copy-for (streams). Each message begins with its
+// Routes are /objects/delete, /objects/abort and the same with -for behind (calls), /objects/open, /objects/put and /objects/copy-for (streams). Each message begins with its
 // version, 1. Numbers are varints (signed ones zigzag), blobs a length with bytes, ids their 16 bytes, (x) is there if
 // the flag before says so.
 //
@@ -35,6 +36,8 @@
 //	open            bucket, name blob, flags, (version): the header of the first frame
 //	   its reply    flags, modified, size, sizes of parts, metadata blob as in a record, (inline blob): the payload
 //	range           offset, size: the header of a frame; answered by one frame with these bytes
+//	put             bucket, name blob, size, metadata blob, blobs of principal, source address and request id; then
+//	                one frame for each of the home's: pieces of the body, and last the final metadata
 //	pass            token, job blob: before the message of whatever is done for a job
 //	copy            bucket, bucket, Unix second (signed), count × name blob: behind a pass, the only frame of the asker
 //	   its reply    frames of: bytes moved since the last, count × [place of the name, 0, flags, size] or [place, 1 + kind,

@@ -29,6 +29,12 @@ func (s *Store) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 		}
 		return s.serveCopyFor(ctx, stream)
 	})
+	m.HandleStream(routePut, transport.Rule{InFlight: putsMost}, func(ctx context.Context, from transport.Peer, stream transport.Stream) error {
+		if err := s.admit(from, admit); err != nil {
+			return err
+		}
+		return s.servePut(ctx, stream)
+	})
 	m.HandleStream(routeOpen, transport.Rule{InFlight: openedMost}, func(ctx context.Context, from transport.Peer, stream transport.Stream) error {
 		if err := s.admit(from, admit); err != nil {
 			return err

@@ -17,6 +17,7 @@ var rawRoutes = map[string]string{
 	"coded routeWrite":                "a stream: the body of a shard",
 	"coded routeArrive":               "a stream: the body of a shard that a client is sending",
 	"everywhere routeOpen":            "a stream: the bytes of an object",
+	"everywhere routePut":             "a stream: the bytes of a member of a bulk upload",
 	"everywhere routeCopyFor":         "a stream: the progress of a copy",
 }
 
