@@ -406,6 +406,10 @@ func (s *scratch) appendHeaders(b []byte, req *Request, list []byte) ([]byte, er
 			b = strconv.AppendInt(b, req.ContentLength, 10)
 			found++
 		}
+		if found == 0 && string(name) == "expect" { // a proxy such as nginx has answered and removed it
+			b = append(b, "100-continue"...)
+			found++
+		}
 		// The HTTP server does not tell an empty Content-Type from none.
 		if found == 0 && string(name) != "content-type" {
 			return b, refuse(SignatureMismatch, "the signed header %.80q is not in the request", name)
