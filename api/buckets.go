@@ -28,7 +28,7 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 		ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
 		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
-		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo(),
+		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo(), TrimSlashes: gate.TrimsSlashes(b),
 		Backend: b.Backend(), BackendSize: b.BackendSize(), BackendMaxAge: showMaxAge(b)}
 }
 
@@ -192,6 +192,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := in.setBackend(r, view, &b); err != nil {
 			return err
 		}
+		if err := in.setTrimSlashes(askedOf(r).caller, view, old, &b); err != nil {
+			return err
+		}
 		if err := h.setReplication(r, &in, view, &b); err != nil {
 			return err
 		}
@@ -292,7 +295,7 @@ func (c *BucketChange) actions() (actions []string) {
 	if c.ObjectLock != nil {
 		actions = append(actions, gate.PutLock)
 	}
-	if c.Name != nil || c.Policy != nil || c.MinCopies != nil || c.Feed != nil || len(actions) == 0 {
+	if c.Name != nil || c.Policy != nil || c.MinCopies != nil || c.Feed != nil || c.TrimSlashes != nil || len(actions) == 0 {
 		actions = append(actions, gate.ChangeBucket)
 	}
 	return actions

@@ -14,8 +14,8 @@ type surveyor interface {
 	Survey(ctx context.Context, at remote.Location) (remote.Survey, error)
 }
 
-// hiddenKeys warns of the keys, versions, tags and locks that an import cannot see.
-func hiddenKeys(ctx context.Context, all Remotes, x *control.Xaction) (warnings []string) {
+// hiddenKeys warns of the keys, versions, tags and locks that an import cannot see, and of what applications will miss.
+func hiddenKeys(ctx context.Context, all Remotes, view *control.View, x *control.Xaction) (warnings []string) {
 	remotes, known := all.(surveyor)
 	at, err := remote.ParseLocation(x.Parameters[control.RemoteParameter])
 	if !known || err != nil || x.Kind != importbucket.Name {
@@ -30,6 +30,9 @@ func hiddenKeys(ctx context.Context, all Remotes, x *control.Xaction) (warnings 
 	}
 	for _, omission := range found.Omissions() {
 		warnings = append(warnings, fmt.Sprintf("%s: %s", at, omission))
+	}
+	if b, ok := view.BucketByID(x.Scope.Bucket); ok {
+		warnings = append(warnings, cutoverChanges(found, b)...)
 	}
 	return warnings
 }

@@ -2268,6 +2268,7 @@ components:
         min_copies: {type: integer, description: Replicas that must be available for a write. 0 uses the policy's default.}
         region: {type: string}
         feed: {type: boolean, description: The change feed is on.}
+        trim_slashes: {type: boolean, description: S3 requests ignore the leading slashes of a key.}
         replicate: {type: string, description: "The destination of the bucket's replication, as `REMOTE/BUCKET[/PREFIX]`. Absent if there is none."}
         converting: {type: boolean, description: Stored objects are still being converted to a changed policy.}
         tolerance: {$ref: "#/components/schemas/Tolerance"}
@@ -2434,6 +2435,7 @@ components:
         versioning: {type: string, enum: [enabled, suspended], description: The server also accepts other letter case and `true` for `enabled`.}
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
+        trim_slashes: {type: boolean, description: "Makes S3 requests ignore the leading slashes of a key, as MinIO does. The bucket must have no such key and no backend."}
         replicate: {type: string, description: "Replicates the bucket to `REMOTE/BUCKET[/PREFIX]` and turns its feed on; the empty string ends that. Requires `ais-admin:Administer`."}
         force: {type: boolean, description: "Allows a policy without redundancy, copies that do not fit in the main pool, and a destination, archive or backend that cannot be listed now."}
         quota_bytes: {type: integer, format: int64, minimum: 0, description: "Limits all versions and open uploads; 0 removes the limit. Requires `ais-admin:Administer`."}

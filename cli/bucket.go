@@ -118,6 +118,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   quota_bytes    limit on all versions and open uploads, such as 10Gi; 0 or none removes it
   quota_objects  limit on the number of objects; 0 or none removes it
   feed           true or false: the change feed, which 'ais changes' reads
+  trim_slashes   true or false: S3 requests for the key /a mean a, as in MinIO
   replicate      REMOTE/BUCKET[/PREFIX] to keep a copy there, or none; see 'ais show replication'
   archive        REMOTE/BUCKET[/PREFIX] or external: where lifecycle transitions move objects; off brings them back
   backend        REMOTE/BUCKET[/PREFIX] to make an empty bucket a cache of it, or none
@@ -186,6 +187,12 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 				return change, usagef("feed: %w", err)
 			}
 			change.Feed = &on
+		case "trim_slashes":
+			on, err := typed.Bool(value)
+			if err != nil {
+				return change, usagef("trim_slashes: %w", err)
+			}
+			change.TrimSlashes = &on
 		case "replicate":
 			change.Replicate = unlessNone(value)
 		case "backend":
@@ -212,7 +219,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 			}
 		default:
 			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate", "archive", "owner",
-				"backend", "backend_size", "backend_max_age"}
+				"backend", "backend_size", "backend_max_age", "trim_slashes"}
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}
@@ -260,6 +267,9 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("object_lock", orDash(b.ObjectLock))
 	t.add("feed", strconv.FormatBool(b.Feed))
 	t.add("region", orDash(b.Region))
+	if b.TrimSlashes {
+		t.add("trim_slashes", "true")
+	}
 	if b.Replicate != "" {
 		t.add("replicate", b.Replicate)
 	}

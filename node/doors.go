@@ -50,6 +50,7 @@ func (n *node) openDoors(c *control.Config) error {
 			return auth.NewSession(signatures.ClusterKey, rand.Reader, r)
 		},
 		Identity:    n.providers,
+		PutAnywhere: n.everywhere.Put, TemporaryFile: n.scratch.NewSpill,
 		Replication: (&replicate.ObjectStatus{View: n.state.View}).Of, DefaultQuota: defaultQuota,
 		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
 		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.health.Serving, NodeReady: func() bool { return n.health.Report().Ready }, Policy: n.people.Policy,

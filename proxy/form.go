@@ -27,7 +27,7 @@ func (g *Gateway) formSubject(ctx *fasthttp.RequestCtx) subject {
 	if g.config.Form != nil {
 		g.config.Form(ctx, f)
 	}
-	return subject{bucket: bucket, name: f.Key(), form: true}
+	return subject{bucket: bucket, name: g.storedKey(bucket, f.Key()), form: true}
 }
 
 // bucketAlone is the bucket of a request that names no object; "" if it does, or names none.

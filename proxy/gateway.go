@@ -52,6 +52,8 @@ type Config struct {
 	// Deletes, if set, reports whether this node's S3 handler serves DeleteObject for any key of a bucket, unless
 	// the request has a version id or If-Match.
 	Deletes func(bucket string) bool
+	// StoredKey, if set, returns the key that an S3 request means by one that begins with a slash.
+	StoredKey func(bucket, key string) string
 	// Deputy, if set, returns a node that serves listings and other reads without a key, while this node cannot.
 	Deputy func() (Home, bool)
 	// Deprecated: Behind is never called. A newer map arrives by itself.
@@ -218,7 +220,10 @@ func (g *Gateway) subjectOf(ctx *fasthttp.RequestCtx, d door) subject {
 	if g.config.Sites != nil && bucketOfHost(h.host, g.config.Sites()) != "" {
 		return subject{}
 	}
-	return s3Subject(&h, g.config.Domains())
+	s := s3Subject(&h, g.config.Domains())
+	s.name = g.storedKey(s.bucket, s.name)
+	s.copies = s.copies || ctx.IsPut() && len(header.Peek(headerUnpack)) > 0 // the home is silent for as long
+	return s
 }
 
 // refuse answers with an error in the words of the door.

@@ -54,7 +54,7 @@ func (w *window) Write(p []byte) (int, error) {
 // openSource opens what a copy reads: it must be there, the identity must be allowed to read it, and
 // the conditions on it must hold. withTags is set if its tags are copied too. The caller closes the reader.
 func (r *request) openSource(withTags bool) (copySource, ais.ObjectReader, error) {
-	src, err := parseCopySource(r.header(headerCopySource))
+	src, err := r.readCopySource()
 	if err != nil {
 		return src, nil, err
 	}

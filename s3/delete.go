@@ -118,7 +118,7 @@ const (
 // deleteDocument is the body of DeleteObjects.
 type deleteDocument struct {
 	XMLName xml.Name       `xml:"Delete"`
-	Quiet   bool           `xml:"Quiet"`
+	Quiet   bool           `xml:"Quiet,omitempty"`
 	Objects []deleteTarget `xml:"Object"`
 }
 
@@ -188,7 +188,7 @@ func (r *request) deleteAll(targets []deleteTarget) []ais.DeleteOutcome {
 	for i := range targets {
 		request, err := r.readTarget(&targets[i])
 		if isMissingVersion(err) && targets[i].ETag == "" {
-			done[i].Err = r.caller.Allow(gate.DeleteObject, gate.Resource{Bucket: r.bucket, Key: targets[i].Key, Version: new(ais.VersionID), Remote: true})
+			done[i].Err = r.caller.Allow(gate.DeleteObject, gate.Resource{Bucket: r.bucket, Key: gate.StoredKey(r.bucket, targets[i].Key), Version: new(ais.VersionID), Remote: true})
 			r.caller.LogDelete(targets[i].Key, done[i].Err)
 			continue
 		}
@@ -224,7 +224,7 @@ func (r *request) readTarget(t *deleteTarget) (*ais.DeleteRequest, error) {
 	if err := checkKey(t.Key); err != nil {
 		return nil, err
 	}
-	request := &ais.DeleteRequest{Bucket: r.bucket, Name: t.Key, Bypass: r.bypasses()}
+	request := &ais.DeleteRequest{Bucket: r.bucket, Name: gate.StoredKey(r.bucket, t.Key), Bypass: r.bypasses()}
 	if t.VersionID != "" {
 		v, err := parseVersion(t.VersionID)
 		if err != nil {

@@ -34,8 +34,15 @@ const depthMax = 16
 // encoding/xml knows no entities but the five of XML, so nothing
 // can grow in it; the size is bounded by whoever read the body, the depth here.
 func parseXML(b []byte, v any) error {
-	decoder := func() *xml.Decoder { return xml.NewTokenDecoder(&shallow{raw: xml.NewDecoder(bytes.NewReader(b))}) }
+	decoder := func() *xml.Decoder {
+		raw := xml.NewDecoder(bytes.NewReader(b))
+		raw.CharsetReader = func(label string, from io.Reader) (io.Reader, error) { return from, checkEncoding(label, b) }
+		return xml.NewTokenDecoder(respelled{&shallow{raw: raw}})
+	}
 	err := syntax.CheckXML(decoder(), v)
+	if refusal, ok := errors.AsType[*failure](err); ok {
+		return refusal
+	}
 	if e, ok := errors.AsType[*syntax.XMLError](err); ok && e.Unknown && unsupportedElements[e.Element] {
 		if err = decoder().Decode(new(struct{})); err == nil { // a document that is not well formed is the client's error
 			return notImplemented("element", e.Element)

@@ -101,6 +101,11 @@ func TestParseCreate(t *testing.T) {
 
 // refusedAsUnsupported reports whether err is the 501 for a well-formed document with an element that ais lacks.
 func refusedAsUnsupported(document []byte, err error) bool {
+	for _, e := range extensions {
+		if e.in == inDocument && bytes.Contains(document, []byte(e.name)) {
+			return codeOfError(err) == "NotImplemented"
+		}
+	}
 	for element := range unsupportedElements {
 		if bytes.Contains(document, []byte(element)) {
 			return codeOfError(err) == "NotImplemented" && xml.Unmarshal(document, new(struct{})) == nil

@@ -27,7 +27,7 @@ func (r *request) Fact(key string) []string {
 	case "s3:locationconstraint":
 		return gate.One(r.constraint)
 	case "s3:x-amz-copy-source": // in every spelling, so that another encoding does not escape a Deny
-		if src, err := parseCopySource(r.header(headerCopySource)); err == nil {
+		if src, err := r.readCopySource(); err == nil {
 			path := src.bucket + "/" + src.key
 			return []string{r.header(headerCopySource), path, "/" + path}
 		}

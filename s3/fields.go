@@ -55,7 +55,9 @@ func (r *request) readFields() error {
 	for name, value := range r.ctx.Request.Header.All() {
 		f, known := r.h.fields[string(name)]
 		if !known {
-			r.noteUnknown(name)
+			if !r.noteExtension(name, value) {
+				r.noteUnknown(name)
+			}
 			continue
 		}
 		if seen[f.number] {
@@ -130,6 +132,7 @@ func (r *request) isField(name []byte) bool {
 }
 
 func (r *request) takeFromQuery(name, value []byte) error {
+	r.noteExtension(name, value)
 	f, known := r.h.fields[string(name)]
 	if _, user := cutPrefixFold(name, headerMetaPrefix); !known && !user {
 		r.noteUnknown(name)

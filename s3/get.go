@@ -17,7 +17,7 @@ func (r *request) readVersion() (*ais.VersionID, error) {
 		return nil, nil
 	}
 	id := r.arg("versionId")
-	if id == "" && (r.args.Has("legal-hold") || r.args.Has("retention")) {
+	if id == "" && (r.args.Has("legal-hold") || r.args.Has("retention") || r.followsLink()) {
 		return nil, nil // SDKs send what an unversioned write has answered
 	}
 	if id == "" {

@@ -18,6 +18,7 @@ import (
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/md5lanes"
+	"github.com/ais/ais/internal/request/member"
 	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/notify"
 )
@@ -48,6 +49,9 @@ type Config struct {
 	// where the request is served.
 	DeleteAll func(ctx context.Context, requests []*ais.DeleteRequest) []ais.DeleteOutcome
 	Source    func(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (ais.ObjectReader, error)
+	// PutAnywhere stores the members of a bulk upload, which waits in a TemporaryFile. Both nil: bulk uploads are refused.
+	PutAnywhere   func(context.Context, *ais.PutRequest) error
+	TemporaryFile func() (member.Spill, error)
 	// Judge nil is one for buckets without ACLs.
 	Judge Judge
 	// Users names owners and grantees. Nil: nobody is known.
@@ -143,8 +147,9 @@ func New(c Config) (*Handler, error) {
 	h := &Handler{envelopes: newEnvelopeCache(), config: c, router: newRouter(), changes: make(chan struct{}, 1)}
 	h.fields = newFields()
 	h.gate = gate.New(gate.Config{DefaultQuota: c.DefaultQuota, Objects: c.Objects, Uploads: c.Uploads, Parts: c.Uploads, Buckets: c.Buckets, Amend: c.Objects.Amend,
-		Source: c.Source, DeleteAll: c.DeleteAll, Encrypt: h.Encrypt, Judge: c.Judge, Users: c.Users, Region: c.Region})
+		Source: c.Source, PutAnywhere: c.PutAnywhere, DeleteAll: c.DeleteAll, Encrypt: h.Encrypt, Judge: c.Judge, Users: c.Users, Region: c.Region})
 	h.config.Objects, h.config.Uploads, h.config.Buckets, h.config.Source, h.config.DeleteAll = nil, nil, nil, nil, nil
+	h.config.PutAnywhere = nil
 	h.id2 = []byte(base64.StdEncoding.EncodeToString([]byte(c.Host)))
 	uploads := md5lanes.NewGroup()
 	h.requests.New = func() any {
@@ -204,6 +209,7 @@ type request struct {
 	caller     *gate.Caller            // the only way to the store
 	fields     *fasthttp.RequestHeader // see fields.go
 	unknown    string                  // a header that a write must not ignore
+	extensions []*extension            // those of MinIO that the headers ask for
 	constraint string                  // the LocationConstraint of CreateBucket
 	upload     formFile                // the file of a form
 	details    listedDetails           // of a listing
@@ -219,6 +225,7 @@ func (r *request) release() {
 	r.caller.Release()
 	r.unknown, r.constraint = "", ""
 	r.upload, r.site = formFile{}, false
+	r.extensions = nil
 	r.details = listedDetails{}
 	r.body.release()
 }
@@ -240,6 +247,7 @@ func (r *request) run() (err error) {
 	if r.address, err = parseAddress(header.Host(), r.path, r.h.config.Domains); err != nil {
 		return err
 	}
+	r.address.key = r.h.storedKey(r.address)
 	if len(r.query) > 0 {
 		r.args.ParseBytes(r.query)
 	}

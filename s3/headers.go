@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"strconv"
+	"strings"
 
 	"github.com/valyala/fasthttp"
 
@@ -240,7 +241,7 @@ func checkOverride(name, value []byte) error {
 }
 
 // setOverrides applies the response-* parameters. They are for signed requests only, so that nobody
-// can make this host say what he likes by handing out a plain link.
+// can make this host say what he likes by handing out a plain link. Such a link may only ask for a download.
 func (r *request) setOverrides() error {
 	if r.args.Len() == 0 {
 		return nil
@@ -250,7 +251,8 @@ func (r *request) setOverrides() error {
 		if len(value) == 0 {
 			continue
 		}
-		if !r.signed() {
+		download := o.header == headerContentDisp && strings.HasPrefix(string(value)+";", "attachment;")
+		if !r.signed() && !download {
 			return failWith(codeInvalidRequest, "Request specific response headers cannot be used for anonymous GET requests.")
 		}
 		r.setBytes(o.header, value)

@@ -28,6 +28,9 @@ func parseLifecycle(b []byte) (*lifecycle.Configuration, error) {
 	if err := parseXML(b, c); err != nil {
 		return nil, err
 	}
+	for i := range c.Rules {
+		respellRule(&c.Rules[i])
+	}
 	err := c.Check()
 	mistake, ok := errors.AsType[*lifecycle.Error](err)
 	if !ok {
@@ -79,7 +82,11 @@ func (r *request) putLifecycle() error {
 
 func (r *request) getLifecycle() error {
 	r.set(headerTransitionSize, cmp.Or(r.bucket.Properties[gate.TransitionProperty], transitionSizeDefault))
-	return bucketLifecycle.get(r)
+	if err := bucketLifecycle.get(r); err != nil {
+		return err
+	}
+	r.fillEmptyFilters()
+	return nil
 }
 
 // transitionSize returns what is stored beside a lifecycle configuration: nothing for the default.

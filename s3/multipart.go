@@ -122,9 +122,6 @@ func (r *request) uploadPart() error {
 		return err
 	}
 	defer encryption.end()
-	if err := checkLockedBody(object.Retention, object.LegalHold, &want, "Part"); err != nil {
-		return err
-	}
 	declared := object.Checksum
 	if a := declared.Algorithm; a != ais.ChecksumNone && a != want.algorithm && (want.algorithm != ais.ChecksumNone || declared.Composite) {
 		actual := "null" // what is made of the parts' checksums needs each from the client

@@ -70,7 +70,7 @@ func parsePeriod(name, text string, most int) (int, error) {
 	return n, nil
 }
 
-// readLockDocument reads a document about object lock, which must come with a digest.
+// readLockDocument reads a document about an object's lock, which must come with a digest.
 func (r *request) readLockDocument() ([]byte, error) {
 	want, err := r.readDigests()
 	if err != nil {
@@ -84,7 +84,11 @@ func (r *request) readLockDocument() ([]byte, error) {
 }
 
 func (r *request) putObjectLockConfiguration() error {
-	document, err := r.readLockDocument()
+	want, err := r.readDigests()
+	if err != nil {
+		return err
+	}
+	document, err := r.readDocument(smallBodyMax, want)
 	if err != nil {
 		return err
 	}
@@ -323,14 +327,6 @@ func (r *request) checkLock(a *ais.Attributes) error {
 		return failWith(codeInvalidRequest, "Bucket is missing ObjectLockConfiguration")
 	}
 	return nil
-}
-
-// checkLockedBody demands a digest of what will be locked: nobody could put it right. what is Object or Part.
-func checkLockedBody(retention ais.Retention, hold ais.LegalHold, want *digests, what string) error {
-	if retention.Mode == ais.RetentionNone && hold == ais.LegalHoldNone || want.given() {
-		return nil
-	}
-	return failWith(codeInvalidRequest, "Content-MD5 OR x-amz-checksum- HTTP header is required for Put "+what+" requests with Object Lock parameters")
 }
 
 // setLock tells the lock of an object.

@@ -46,6 +46,7 @@ func (r *request) postObject() error {
 	if err := checkKey(r.address.key); err != nil {
 		return err
 	}
+	r.address.key = r.h.storedKey(r.address)
 	if err := r.fieldsAsHeaders(f); err != nil {
 		return err
 	}
@@ -169,7 +170,7 @@ func describes(name string) bool {
 	case "cache-control", "expires", "content-type", "content-disposition", "content-encoding", "content-language", "content-md5":
 		return true
 	}
-	return strings.HasPrefix(name, "x-amz-") || strings.HasPrefix(name, "if-")
+	return strings.HasPrefix(name, "x-amz-") || strings.HasPrefix(name, "x-minio-") || strings.HasPrefix(name, "if-")
 }
 
 // fieldsAsHeaders puts the fields of a form in the place of the headers by which a PUT describes its object.
@@ -198,10 +199,13 @@ func (r *request) fieldsAsHeaders(f *form.Form) error {
 		if !describes(name) {
 			continue
 		}
+		header := canonical([]byte(name))
+		if r.noteExtension(header, []byte(value)) {
+			continue
+		}
 		if !headerText([]byte(name), []byte(value)) {
 			return failArgument("Invalid Argument", field.Name, value)
 		}
-		header := canonical([]byte(name))
 		if _, known := r.h.fields[string(header)]; !known || string(header) == headerCopySource {
 			r.noteUnknown(header)
 		}

@@ -1,8 +1,6 @@
 package s3
 
 import (
-	"cmp"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
 )
@@ -29,6 +27,9 @@ func (r *request) putObject() error {
 	if err != nil {
 		return err
 	}
+	if r.asksFor(headerUnpack) {
+		return bulkUpload{r}.serve()
+	}
 	attributes, err := r.readAttributes()
 	if err != nil {
 		return err
@@ -37,35 +38,14 @@ func (r *request) putObject() error {
 	if err != nil {
 		return err
 	}
-	lock, _ := r.bucket.ObjectLock()
-	if err := checkLockedBody(cmp.Or(attributes.Retention, lock.Retention(r.now())), attributes.LegalHold, &want, "Object"); err != nil {
-		return err
-	}
 	encryption, err := r.beginEncryption(false)
 	if err != nil {
 		return err
 	}
 	defer encryption.end()
 	r.body.begin(r, want, ais.ChecksumCRC64NVME) // as AWS does, where the client has none
-	encryption.declare(&attributes)
-	copy(attributes.ETag.Sum[:], want.md5) // a cached bucket passes it on
-	o, err := r.caller.Put(&ais.PutRequest{
-		Bucket:    r.bucket,
-		Name:      r.address.key,
-		Size:      size,
-		Body:      encryption.body(&r.body),
-		Condition: r.readCondition(objectConditions),
-		Origin:    r.origins(),
-		Seal: func() (ais.Attributes, error) {
-			if err := r.body.finish(); err != nil {
-				return attributes, err
-			}
-			attributes.ETag.Sum = r.body.etag
-			attributes.Checksum = r.body.checksum()
-			encryption.seal(&attributes)
-			return attributes, nil
-		},
-	}, &attributes)
+	copy(attributes.ETag.Sum[:], want.md5)       // a cached bucket passes it on
+	o, err := r.caller.Put(r.newPut(size, &attributes, encryption), &attributes)
 	if err != nil {
 		return r.writing(err)
 	}
@@ -76,6 +56,28 @@ func (r *request) putObject() error {
 	encryption.tell(r)
 	r.setExpiration(o)
 	return nil
+}
+
+// newPut returns the write of r.body, which has begun. Its Seal completes the attributes.
+func (r *request) newPut(size int64, attributes *ais.Attributes, encryption *encryption) *ais.PutRequest {
+	encryption.declare(attributes)
+	return &ais.PutRequest{
+		Bucket:    r.bucket,
+		Name:      r.address.key,
+		Size:      size,
+		Body:      encryption.body(&r.body),
+		Condition: r.readCondition(objectConditions),
+		Origin:    r.origins(),
+		Seal: func() (ais.Attributes, error) {
+			if err := r.body.finish(); err != nil {
+				return *attributes, err
+			}
+			attributes.ETag.Sum = r.body.etag
+			attributes.Checksum = r.body.checksum()
+			encryption.seal(attributes)
+			return *attributes, nil
+		},
+	}
 }
 
 // origins is how the object comes that is stored.

@@ -98,7 +98,7 @@ var operations = [...]operation{
 	{name: "GetBucketAcl", method: methodGet, on: onBucket, sub: "acl", serve: (*request).getBucketACL},
 	{name: "PutBucketAcl", method: methodPut, on: onBucket, sub: "acl", serve: (*request).putBucketACL},
 	{name: "GetBucketTagging", method: methodGet, on: onBucket, sub: "tagging", serve: bucketTagging.get},
-	{name: "PutBucketTagging", method: methodPut, on: onBucket, sub: "tagging", serve: bucketTagging.put},
+	{name: "PutBucketTagging", method: methodPut, on: onBucket, sub: "tagging", serve: (*request).putBucketTagging},
 	{name: "DeleteBucketTagging", method: methodDelete, on: onBucket, sub: "tagging", serve: bucketTagging.remove},
 	{name: "GetBucketPolicy", method: methodGet, on: onBucket, sub: "policy", serve: bucketPolicy.get},
 	{name: "PutBucketPolicy", method: methodPut, on: onBucket, sub: "policy", serve: bucketPolicy.put},

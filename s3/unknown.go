@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"strings"
+
+	"github.com/ais/ais/auth"
 )
 
 // A request with a parameter or header that ais does not know may ask for something other than the operation it was
@@ -30,17 +32,22 @@ func (r *request) noteUnknown(name []byte) {
 	switch {
 	case amz && (harmlessHeaders[string(rest)] || bytes.HasPrefix(rest, []byte("Meta-"))):
 	case amz && bytes.HasPrefix(rest, []byte("Checksum-")): // readChecksumHeader refuses an unknown algorithm
-	case amz, string(name) == headerContentRange, string(name) == "X-Minio-Force-Delete" && r.address.key != "":
+	case amz, string(name) == headerContentRange:
 		r.unknown = strings.ToLower(string(name))
 	}
 }
 
 // checkUnderstood refuses a request that r.op would carry out only in part.
 func (r *request) checkUnderstood() error {
-	writes := r.op.method != methodGet && r.op.method != methodHead
+	writes := r.op.writes()
+	for _, e := range r.extensions {
+		if err := e.check(r.op); err != nil {
+			return err
+		}
+	}
 	for name, value := range r.args.All() {
-		if bytes.HasPrefix(name, []byte("replication-")) { // MinIO's metrics, check and resync
-			return failWith(codeNotImplemented, minioRefusal+"'ais show replication'.")
+		if err := findExtension(inQuery, name).check(r.op); err != nil {
+			return err
 		}
 		if !r.understands(name, value, writes) && !r.formInQuery() { // STS checks its own parameters
 			return notImplemented("query parameter", string(name))
@@ -66,6 +73,8 @@ func (r *request) checkUnderstood() error {
 // restrictions are the fields that limit what a write does. An operation that ignored one would do more than was asked.
 var restrictions = [...]string{headerIfMatch, headerIfNoneMatch, headerIfUnmodified, headerIfSize, headerIfModifiedTime, headerIfInitiated,
 	headerCopyRange}
+
+func (op *operation) writes() bool { return op.method != methodGet && op.method != methodHead }
 
 // applies reports whether a write evaluates one of the restrictions.
 func (op *operation) applies(restriction string) bool {
@@ -103,7 +112,13 @@ func (r *request) understands(name, value []byte, writes bool) bool {
 	case "encoding-type":
 		return true
 	}
-	return !writes && len(value) > 0 || r.isField(name) || isExtra(strings.ToLower(string(name)))
+	return !writes && len(value) > 0 || r.followsLink() || r.isField(name) || isExtra(strings.ToLower(string(name)))
+}
+
+// followsLink reports whether the request is a read by a link to an object. Web pages append any word to those, whereas a bare
+// word from an SDK names a subresource, whose document the object's content must not be taken for.
+func (r *request) followsLink() bool {
+	return !r.op.writes() && r.op.on == onObject && r.op.sub == "" && r.identity.Kind != auth.Header
 }
 
 // isExtra reports whether a query parameter is a cache buster or a client's own annotation. S3 reserves the prefix x-
@@ -111,17 +126,16 @@ func (r *request) understands(name, value []byte, writes bool) bool {
 func isExtra(name string) bool {
 	switch strings.ReplaceAll(name, "_", "-") {
 	case "t", "ts", "v", "r", "cb", "time", "timestamp", "rand", "random", "nonce", "iefix", "nocache", "no-cache", "cachebust", "cachebuster",
-		"cache-bust", "cache-buster", "content-length":
+		"cache-bust", "cache-buster", "content-length", "download", "dl", "inline", "raw", "fbclid", "gclid":
 		return true
 	}
 	return strings.HasPrefix(name, "x-") || strings.HasPrefix(name, "response-") || strings.HasPrefix(name, "_") ||
 		strings.HasPrefix(name, "utm_") || strings.ContainsAny(name, "0123456789") && strings.Trim(name, "0123456789abcdefv-._") == ""
 }
 
-// unsupportedElements are the elements of S3 and MinIO documents that ask for a feature that ais lacks.
+// unsupportedElements are the elements of S3 documents that ask for a feature that ais lacks.
 var unsupportedElements = map[string]bool{
 	"DefaultEventHold": true, "EventHold": true, "EventHoldDuration": true, "Location": true, "Bucket": true, "LoggingEnabled": true,
-	"ExcludedPrefixes": true, "ExcludeFolders": true, "ExpiredObjectAllVersions": true, "DelMarkerExpiration": true, "AllVersionsExpiration": true,
 	"SelectParameters": true, "OutputLocation": true,
 }
 

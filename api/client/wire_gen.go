@@ -40,6 +40,8 @@ type Bucket struct {
 	// OwnerName is the name of Owner. Public is set if the bucket's policy or ACL allows anonymous callers something.
 	OwnerName string `json:"owner_name,omitempty"`
 	Public    bool   `json:"public,omitempty"`
+	// TrimSlashes is set if S3 requests for the key /a mean a.
+	TrimSlashes bool `json:"trim_slashes,omitempty"`
 }
 
 // CacheFigures count the work of a cached bucket, on the nodes that answer and since each of them started.
@@ -84,6 +86,8 @@ type BucketChange struct {
 	Backend       *string `json:"backend,omitempty"`
 	BackendSize   *int64  `json:"backend_size,omitempty"`
 	BackendMaxAge *string `json:"backend_max_age,omitempty"`
+	// TrimSlashes makes S3 requests for the key /a mean a. The bucket must have no key that begins with a slash.
+	TrimSlashes *bool `json:"trim_slashes,omitempty"`
 }
 
 // BucketPage is buckets in name order. Next is set where there are more: ask again with after=Next.

@@ -121,6 +121,7 @@ var Floors = []Package{
 	{Path: "coded", Floor: 5, Says: "A node's part in the coded sets of its cluster."},
 	{Path: "internal/redundancy/relink", Floor: 5, Says: "Repairs index rows that point into freed coded sets."},
 	{Path: "target", Floor: 5, Siblings: []string{"internal/redundancy/relink"}, Says: "The storage role: read, write, delete, list."},
+	{Path: "s3/internal/tarspool", Floor: 4, Says: "Keeps an uploaded tar file until all of it has been checked."},
 	{Path: "s3", Floor: 5, Says: "The S3 dialect, on a narrow store interface that it declares."},
 	{Path: "proxy", Floor: 5, Says: "The gateway role: which node answers a request, how it gets there."},
 	{Path: "everywhere", Floor: 5, Says: "The objects of all targets as one store."},

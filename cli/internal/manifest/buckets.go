@@ -36,6 +36,7 @@ func bucketKind() *kind {
 			{name: "versioning", parse: scalar(parseVersioning), zero: "off"},
 			{name: "object_lock", parse: scalar(parseObjectLock), zero: ""},
 			{name: "feed", parse: scalar(typed.Bool), zero: false, prune: true},
+			{name: "trim_slashes", parse: scalar(typed.Bool), zero: false, prune: true},
 			{name: "replicate", parse: scalar(parseLocation), zero: "", prune: true, names: []string{sectionRemotes}},
 			{name: "archive", parse: scalar(parseArchive), zero: archiveOff, names: []string{sectionRemotes}},
 			{name: "backend", parse: scalar(parseLocation), zero: "", names: []string{sectionRemotes}},
@@ -152,7 +153,7 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 		}
 		r := &resource{name: b.Name, values: map[string]any{"policy": b.Policy, "min_copies": b.MinCopies, "versioning": b.Versioning,
 			"object_lock": b.ObjectLock, "feed": b.Feed, "replicate": strings.TrimSuffix(b.Replicate, "/"), "archive": archive, "archive_directory": b.Archive,
-			"quota_bytes": size(b.QuotaBytes), "quota_objects": b.QuotaObjects,
+			"quota_bytes": size(b.QuotaBytes), "quota_objects": b.QuotaObjects, "trim_slashes": b.TrimSlashes,
 			"backend": b.Backend, "backend_size": size(b.BackendSize), "backend_max_age": b.BackendMaxAge}}
 		if b.Archive == "" || b.ArchiveState == "closing" {
 			r.values["archive"] = archiveOff

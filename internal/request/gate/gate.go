@@ -64,6 +64,8 @@ type Config struct {
 	// Source and DeleteAll reach keys on any node. They default to Objects.
 	Source    func(context.Context, *ais.Bucket, string, *ais.VersionID) (ais.ObjectReader, error)
 	DeleteAll func(context.Context, []*ais.DeleteRequest) []ais.DeleteOutcome
+	// PutAnywhere stores a key on any node. Only PreparePut needs it.
+	PutAnywhere func(context.Context, *ais.PutRequest) error
 	// Encrypt wraps a body in the bucket's default encryption. The returned function completes the attributes.
 	Encrypt func(context.Context, *ais.Bucket, io.Reader) (io.Reader, func(*ais.Attributes), error)
 	Judge   Judge

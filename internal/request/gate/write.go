@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ais/ais"
@@ -25,8 +26,13 @@ func (c *Caller) Put(r *ais.PutRequest, a *ais.Attributes) (*ais.Object, error) 
 
 // AllowNew authorizes a new object together with its tags, lock and ACL.
 func (c *Caller) AllowNew(b *ais.Bucket, key string, a *ais.Attributes) error {
+	return c.allowNew(Resource{Bucket: b, Key: key}, a)
+}
+
+func (c *Caller) allowNew(on Resource, a *ais.Attributes) error {
+	b := on.Bucket
 	c.wanted = a
-	if err := c.Allow(PutObject, Resource{Bucket: b, Key: key}); err != nil {
+	if err := cmp.Or(c.Allow(PutObject, on), checkReachable(b, on.Key)); err != nil {
 		return err
 	}
 	shares, err := c.shares(b, a)
@@ -48,7 +54,7 @@ func (c *Caller) AllowNew(b *ais.Bucket, key string, a *ais.Attributes) error {
 		if !extra.asked {
 			continue
 		}
-		if err := c.Allow(extra.action, Resource{Bucket: b, Key: key, New: true}); err != nil {
+		if err := c.Allow(extra.action, Resource{Bucket: b, Key: on.Key, Remote: on.Remote, New: true}); err != nil {
 			return err
 		}
 	}
@@ -87,6 +93,9 @@ func (c *Caller) allowCompare(on Resource, k *ais.Condition) error {
 // Admit applies the bucket's rules to a write that is already authorized. See Put for a.
 func (c *Caller) Admit(r *ais.PutRequest, a *ais.Attributes) error {
 	r.Declared = a
+	if err := checkReachable(r.Bucket, r.Name); err != nil {
+		return err
+	}
 	if err := c.inherit(r.Bucket, a); err != nil || len(a.Encryption) > 0 || r.Bucket.Cached() { // a cache encrypts its copies itself
 		return err
 	}

@@ -30,6 +30,7 @@ type schema struct {
 	children map[string]*schema
 	repeats  bool
 	open     bool // takes children with any name
+	optional bool // a boolean that may be empty, which means false
 }
 
 func schemaOf(t reflect.Type) *schema {
@@ -47,6 +48,7 @@ func schemaOf(t reflect.Type) *schema {
 			continue
 		}
 		child := schemaOf(f.Type)
+		child.optional = option == "omitempty"
 		if outer, inner, nested := strings.Cut(path, ">"); nested {
 			path, child = outer, &schema{kind: reflect.Struct, children: map[string]*schema{inner: child}}
 		}
@@ -132,7 +134,7 @@ func (s *schema) checkText(name, text string) error {
 			return wrong(name, "takes elements, not the text %.64q", text)
 		}
 	case reflect.Bool:
-		if _, err := strconv.ParseBool(text); err != nil {
+		if _, err := strconv.ParseBool(text); err != nil && (text != "" || !s.optional) {
 			return wrong(name, "must be true or false, not %.64q", text)
 		}
 	case reflect.Int, reflect.Int32, reflect.Int64:
