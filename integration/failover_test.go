@@ -57,21 +57,22 @@ type application struct {
 	commands      func(url, dir, back string) [][]string
 }
 
-func applications() []application {
+// applications returns the applications for a place, which is BUCKET or BUCKET/FOLDER.
+func applications(place string) []application {
 	script := func(client string) func(url, dir, back string) [][]string {
 		return func(url, dir, back string) [][]string {
-			return [][]string{{"testdata/failover.py", client, url, failoverBucket, dir, back}}
+			return [][]string{{"testdata/failover.py", client, url, place, dir, back}}
 		}
 	}
 	return []application{
 		{"pyarrow", pyarrowPython, script("pyarrow")},
 		{"s5cmd", "s5cmd", func(_, dir, back string) [][]string {
-			const b = "s3://" + failoverBucket
+			b := "s3://" + place
 			return [][]string{{"cp", dir + "/", b + "/first/"}, {"cp", b + "/first/*", b + "/second/"}, {"cp", b + "/second/*", back}, {"rm", b + "/*"}}
 		}},
 		{"boto3", "python3", script("boto3")},
 		{"rclone", "rclone", func(_, dir, back string) [][]string {
-			const b = ":s3:" + failoverBucket
+			b := ":s3:" + place
 			return [][]string{{"copy", dir, b + "/first"}, {"copy", b + "/first", b + "/second"}, {"copy", b + "/second", back}, {"delete", b}}
 		}},
 	}
@@ -89,7 +90,7 @@ func TestApplicationsOutliveANode(t *testing.T) {
 		}
 		writeFile(t, filepath.Join(dir, v.key), bytes.NewReader(v.bytes()))
 	}
-	for i, app := range applications() {
+	for i, app := range applications(failoverBucket) {
 		all := outages()
 		if !long() {
 			all = all[i : i+1]
@@ -128,14 +129,9 @@ func (a application) outlive(t *testing.T, o outage, dir string) error {
 			}
 		}
 	})
-	env := []string{"AWS_ACCESS_KEY_ID=" + rootKey, "AWS_SECRET_ACCESS_KEY=" + rootSecret, "AWS_REGION=" + region, "AWS_DEFAULT_REGION=" + region,
-		"AWS_EC2_METADATA_DISABLED=true", "S3_ENDPOINT_URL=" + url, "RCLONE_S3_ENDPOINT=" + url, "RCLONE_S3_PROVIDER=Other",
-		"RCLONE_S3_ACCESS_KEY_ID=" + rootKey, "RCLONE_S3_SECRET_ACCESS_KEY=" + rootSecret, "RCLONE_CONFIG=" + config(t, "")}
 	back := t.TempDir()
-	for _, args := range a.commands(url, dir, back) {
-		if err := tool(t.Context(), env, a.program, args...); err != nil {
-			return err
-		}
+	if err := a.run(t, url, rootKey, rootSecret, dir, back); err != nil {
+		return err
 	}
 	if !struck.Load() {
 		return fmt.Errorf("no request matched %q", o.request)
@@ -148,6 +144,18 @@ func (a application) outlive(t *testing.T, o outage, dir string) error {
 		return fmt.Errorf("objects were not deleted: %q", names(left))
 	}
 	return sameTrees(back, dir)
+}
+
+func (a application) run(t *testing.T, url, key, secret, dir, back string) error {
+	env := []string{"AWS_ACCESS_KEY_ID=" + key, "AWS_SECRET_ACCESS_KEY=" + secret, "AWS_REGION=" + region, "AWS_DEFAULT_REGION=" + region,
+		"AWS_EC2_METADATA_DISABLED=true", "S3_ENDPOINT_URL=" + url, "RCLONE_S3_ENDPOINT=" + url, "RCLONE_S3_PROVIDER=Other",
+		"RCLONE_S3_ACCESS_KEY_ID=" + key, "RCLONE_S3_SECRET_ACCESS_KEY=" + secret, "RCLONE_CONFIG=" + config(t, "")}
+	for _, args := range a.commands(url, dir, back) {
+		if err := tool(t.Context(), env, a.program, args...); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // startFailoverCluster starts three nodes with a bucket, and picks a victim other than the second.

@@ -1,0 +1,44 @@
+package integration
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/minio/minio-go/v7"
+
+	"github.com/ais/ais/internal/testing/miniotest"
+)
+
+func TestAnImportNamesWhatApplicationsWillMiss(t *testing.T) {
+	t.Parallel()
+	f := startFleet(t, 1)
+	r := newImportRig(t, f, f.nodes[0])
+	c := newRaw(f.nodes[0])
+	source := miniotest.Start(t)
+	r.addRemote("old", source.URL, source.AccessKey, source.SecretKey)
+	source.Bucket("photos", true)
+	importPut(t, source.Client, "photos", "/cat", "meow", minio.PutObjectOptions{})
+	c.makeBucket(t, "photos")
+	wantWarnings := func(lacking bool, flags ...string) {
+		t.Helper()
+		_, said, err := r.command("", nil, append([]string{"start", "import", "old/photos", "photos", "--progress"}, flags...)...)
+		importOK(t, err)
+		for text, want := range map[string]bool{"version ids": true, "trim_slashes": lacking, "CORS": lacking, "abandoned uploads": lacking} {
+			if strings.Contains(said, text) != want {
+				t.Errorf("want a warning about %s = %t in\n%s", text, want, said)
+			}
+		}
+	}
+	wantWarnings(true)
+	r.ais("apply", "-f", config(t, `buckets: [{name: photos, trim_slashes: true, cors: [{AllowedOrigins: ["*"], AllowedMethods: [GET]}],
+  lifecycle: [{ID: uploads, Status: Enabled, Filter: {}, AbortIncompleteMultipartUpload: {DaysAfterInitiation: 1}}]}]`))
+	wantWarnings(false, "--final")
+	_, err := newMinio(t, f.nodes[0]).StatObject(t.Context(), "photos", "/cat", minio.StatObjectOptions{})
+	importOK(t, err)
+
+	// No key may exist that S3 requests cannot name.
+	r.refuses("cannot begin with a slash", "put", config(t, "woof"), "photos//dog")
+	r.ais("bucket", "props", "photos", "trim_slashes=false")
+	c.put(t, "photos", "/dog", []byte("woof"))
+	r.refuses("would hide", "bucket", "props", "photos", "trim_slashes=true")
+}
