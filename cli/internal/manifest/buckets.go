@@ -158,7 +158,7 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 		if b.Archive == "" || b.ArchiveState == "closing" {
 			r.values["archive"] = archiveOff
 		}
-		if owner, ok := owners[b.Owner]; ok {
+		if owner := cmp.Or(b.OwnerName, owners[b.Owner]); owner != "" { // release 0.3.0 sends only the id
 			r.values["owner"] = owner
 		}
 		all = append(all, r)

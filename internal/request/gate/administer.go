@@ -59,7 +59,7 @@ func (c *Caller) administers(action string, b *ais.Bucket) bool {
 		return false
 	}
 	// This gives nothing new: an owner can replace the policy, and an administrator can become any user but root.
-	owner, known := c.gate.config.Users.User(b.Owner)
+	owner, known := c.gate.config.Users.User(c.gate.bucketOwner(b))
 	return c.identity.Root || known && !owner.Root
 }
 
