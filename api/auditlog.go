@@ -24,6 +24,7 @@ var (
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "owner", "parameters", "path", "policies", "policy", "pool", "quota_bytes", "quota_objects", "statement", "user",
 		"expires", "grace", "overwrite", "region", "replicate", "url", "backend", "backend_size", "backend_max_age", "trim_slashes",
 		"anonymous", "web_identity_file", "role_arn", "sts_url", "virtual_host", "proxy",
+		"group", "prefix", "read", "write",
 		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
 		"provider", "redirect_uri", "rules", "variables", "session_max", "key_max", "client_id", "audiences", "scopes", "name_claim",
 		"bind_dn", "user_base", "user_attribute", "user_filter", "group_base", "group_filter", "recheck",

@@ -120,6 +120,48 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Usage"}}}
         "404": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/grants:
+    parameters:
+      - {$ref: "#/components/parameters/bucket"}
+    get:
+      tags: [buckets]
+      operationId: listGrants
+      summary: List the grants in the bucket policy
+      description: Requires `s3:GetBucketPolicy`.
+      responses:
+        "200":
+          description: The grants.
+          content: {application/json: {schema: {$ref: "#/components/schemas/GrantList"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [buckets]
+      operationId: allowGrant
+      summary: Let a user or group read or write below a prefix
+      description: Requires `s3:PutBucketPolicy`.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}
+      responses:
+        "200":
+          description: What has changed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/GrantResult"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/grants/revoke:
+    parameters:
+      - {$ref: "#/components/parameters/bucket"}
+    post:
+      tags: [buckets]
+      operationId: revokeGrant
+      summary: Take rights from the grants of a user or group at and below a prefix
+      description: Requires `s3:PutBucketPolicy`.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}
+      responses:
+        "200":
+          description: What has changed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/GrantResult"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/replication:
     get:
       tags: [buckets]
@@ -1279,6 +1321,23 @@ paths:
           description: The new key. The secret key is returned only in this response.
           content: {application/json: {schema: {$ref: "#/components/schemas/AccessKey"}}}
         default: {$ref: "#/components/responses/Error"}
+  /v1/access:
+    get:
+      tags: [users]
+      operationId: checkAccess
+      summary: Check whether a user has a permission
+      description: Requires `ais-admin:ViewUsers`, and `s3:GetObjectTagging` if the answer depends on the object.
+      parameters:
+        - {name: user, in: query, required: true, schema: {type: string}, description: "A name, an access key, or `*` for an anonymous caller."}
+        - {name: action, in: query, required: true, schema: {type: string}, example: "s3:GetObject"}
+        - {name: bucket, in: query, schema: {type: string}}
+        - {name: key, in: query, schema: {type: string}, description: "For a listing, its prefix."}
+        - {name: context, in: query, schema: {type: string}, description: "Values of condition keys, themselves encoded as a query."}
+      responses:
+        "200":
+          description: The answer, also if it is no.
+          content: {application/json: {schema: {$ref: "#/components/schemas/AccessCheck"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/policies:
     get:
       tags: [users]
@@ -2281,6 +2340,49 @@ components:
         backend_size: {type: integer, format: int64, description: The bytes of copies above which some are evicted. Absent if there is no limit.}
         backend_max_age: {type: string, description: How long a copy is served without asking the backend. Absent if copies do not expire.}
         cache: {$ref: "#/components/schemas/CacheFigures"}
+    Grant:
+      type: object
+      additionalProperties: false
+      description: Has either a user or a group, and at least one right.
+      properties:
+        user: {type: string}
+        group: {type: string}
+        prefix: {type: string, description: Absent for the whole bucket.}
+        read: {type: boolean}
+        write: {type: boolean}
+    GrantList:
+      type: object
+      additionalProperties: false
+      required: [grants]
+      properties:
+        grants: {type: array, items: {$ref: "#/components/schemas/Grant"}}
+    GrantResult:
+      type: object
+      additionalProperties: false
+      required: [changed]
+      properties:
+        changed: {type: array, items: {$ref: "#/components/schemas/Grant"}, description: The rights that were added or taken.}
+        remaining: {type: array, items: {type: string}, description: The access that remains by other routes after a revocation.}
+    AccessCheck:
+      type: object
+      additionalProperties: false
+      required: [allowed, user, action, source, by]
+      properties:
+        allowed: {type: boolean}
+        user: {type: string}
+        action: {type: string}
+        source: {type: string, enum: [root, owner, acl, bucket_policy, user_policy, key_policy, public_access_block, object_owner, default, restriction, credentials]}
+        by: {type: string, example: statement 1 of policy readonly of group staff}
+        statement: {type: object, description: Absent unless one statement has decided.}
+        conditions: {type: array, items: {$ref: "#/components/schemas/ConditionValue"}, description: The condition keys that the evaluation has read.}
+    ConditionValue:
+      type: object
+      additionalProperties: false
+      required: [key]
+      properties:
+        key: {type: string}
+        values: {type: array, items: {type: string}}
+        assumed: {type: boolean, description: A real request may have another value.}
     ArchivedObject:
       type: object
       additionalProperties: false

@@ -66,6 +66,8 @@ var userRoutes = map[string]bool{
 	"GET /v1/buckets/{bucket}/archive": true, "GET /v1/buckets/{bucket}/pairing": true, "PUT /v1/buckets/{bucket}/pairing": true,
 	"POST /v1/buckets/{bucket}/pairing": true,
 
+	"GET /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants/revoke": true,
+
 	"GET /v1/cluster": true, "GET /v1/cluster/map": true,
 	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,
 	"GET /v1/config": true, "GET /v1/nodes/{node}/config": true, "GET /v1/nodes/{node}/mountpaths": true,
@@ -84,7 +86,7 @@ var routeActions = map[string]string{
 	"GET /v1/nodes/{node}/log": gate.ViewLogs,
 
 	"GET /v1/identity": gate.ViewUsers, "GET /v1/users": gate.ViewUsers, "GET /v1/users/{user}": gate.ViewUsers, "GET /v1/groups": gate.ViewUsers,
-	"GET /v1/policies": gate.ViewUsers, "GET /v1/policies/{policy}": gate.ViewUsers,
+	"GET /v1/policies": gate.ViewUsers, "GET /v1/policies/{policy}": gate.ViewUsers, "GET /v1/access": gate.ViewUsers,
 
 	"POST /v1/cluster/nodes/{node}/maintenance": gate.ManageNodes, "POST /v1/cluster/nodes/{node}/activate": gate.ManageNodes,
 	"POST /v1/cluster/nodes/{node}/decommission": gate.ManageNodes, "POST /v1/cluster/nodes/{node}/primary": gate.ManageNodes,

@@ -19,6 +19,7 @@ func newBucket(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "bucket", Short: "Create, list, change and remove buckets", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newBucketCreate(s, g), newBucketList(s, g), newBucketProps(s, g), newBucketRemove(s, g))
+	c.AddCommand(newBucketAllow(s, g), newBucketRevoke(s, g), newBucketGrants(s, g))
 	return c
 }
 

@@ -14,7 +14,7 @@ func newPolicy(s Surroundings, g *globals) *cobra.Command {
 	remove := &cobra.Command{Use: "rm NAME…", Short: "Remove policies that are not attached to a user or group", Args: cobra.MinimumNArgs(1),
 		RunE: removeEach(s, g, func(ctx context.Context, r *remote, name string) error { return r.DeletePolicy(ctx, name) })}
 	remove.ValidArgsFunction = completeArgs(g, completePolicy)
-	c.AddCommand(newPolicySet(s, g), newPolicyList(s, g), newPolicyShow(s, g), remove)
+	c.AddCommand(newPolicySet(s, g), newPolicyList(s, g), newPolicyShow(s, g), newPolicyCheck(s, g), remove)
 	return c
 }
 

@@ -5,15 +5,10 @@ import (
 	"strings"
 )
 
-// bucketActions and objectActions are the actions that policies of buckets may name, in lower case without "s3:", by
+// bucketActions and objectActions are the actions that policies of buckets may name, without "s3:", by
 // what they apply to.
-var (
-	bucketActions = strings.Fields(lower(bucketActionNames))
-	objectActions = strings.Fields(lower(objectActionNames))
-)
-
 const (
-	bucketActionNames = `
+	bucketActions = `
 		CreateBucket DeleteBucket ListBucket ListBucketVersions ListBucketMultipartUploads
 		ListenBucketNotification ForceDeleteBucket GetBucketLocation GetBucketVersioning PutBucketVersioning
 		GetBucketAcl PutBucketAcl GetBucketCORS PutBucketCORS
@@ -33,7 +28,7 @@ const (
 		GetInventoryConfiguration PutInventoryConfiguration
 		GetMetricsConfiguration PutMetricsConfiguration
 		GetIntelligentTieringConfiguration PutIntelligentTieringConfiguration`
-	objectActionNames = `
+	objectActions = `
 		GetObject GetObjectVersion PutObject DeleteObject DeleteObjectVersion
 		GetObjectAcl GetObjectVersionAcl PutObjectAcl PutObjectVersionAcl
 		GetObjectTagging GetObjectVersionTagging PutObjectTagging PutObjectVersionTagging
@@ -53,7 +48,7 @@ func actionKnown(pattern string) bool {
 	return amongActions(pattern, bucketActions) || amongActions(pattern, objectActions) || pattern == overrideOwner
 }
 
-func amongActions(pattern string, actions []string) bool {
+func amongActions(pattern, actions string) bool {
 	if pattern == "*" {
 		return true
 	}
@@ -62,7 +57,7 @@ func amongActions(pattern string, actions []string) bool {
 		return false
 	}
 	g := compile(name, false).text
-	return slices.ContainsFunc(actions, func(a string) bool { return matchGlob(g, a) })
+	return slices.ContainsFunc(strings.Fields(lower(actions)), func(a string) bool { return matchGlob(g, a) })
 }
 
 // apply reports whether each action applies to one of the resources, which are without their prefix: those of

@@ -33,6 +33,14 @@ func (p *Policy) Addresses(sidPrefix string, is func(principal string) bool) boo
 	})
 }
 
+// CouldAllow reports whether an Allow matches r, apart from its conditions.
+func (p *Policy) CouldAllow(r *Request) bool {
+	return slices.ContainsFunc(p.statements, func(s statement) bool {
+		s.conditions = nil
+		return !s.deny && s.match(r)
+	})
+}
+
 // SampleKeys returns one matching key for each resource in a bucket that an Allow names. The wildcards are left in as
 // ordinary characters. value gives the values of variables, as in Request.
 func (p *Policy) SampleKeys(bucket string, value func(key string) []string) (keys []string) {
@@ -62,10 +70,10 @@ func KnownKey(key string) bool {
 }
 
 // BucketActions returns the S3 actions that apply to a bucket, as AWS spells them.
-func BucketActions() []string { return qualified(bucketActionNames) }
+func BucketActions() []string { return qualified(bucketActions) }
 
 // ObjectActions returns the S3 actions that apply to an object, as AWS spells them.
-func ObjectActions() []string { return qualified(objectActionNames) }
+func ObjectActions() []string { return qualified(objectActions) }
 
 func qualified(names string) (actions []string) {
 	for name := range strings.FieldsSeq(names) {

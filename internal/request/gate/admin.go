@@ -112,7 +112,8 @@ func (c *Caller) DescribedBuckets() ([]*ais.Bucket, error) {
 // would be free of their policy.
 func (c *Caller) AllowOwnKeys() error {
 	if c.identity.User == nil || len(c.narrowing()) > 0 {
-		return ais.NounErrorf(ais.Denied, ais.NounKey, "credentials with a policy of their own cannot manage access keys")
+		err := ais.NounErrorf(ais.Denied, ais.NounKey, "credentials with a policy of their own cannot manage access keys")
+		return c.settle(manageOwnKeys, access.ByRestriction, err)
 	}
 	return c.NotDenied(manageOwnKeys, Resource{})
 }

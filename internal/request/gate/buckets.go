@@ -34,14 +34,14 @@ var propertyActions = map[string][2]string{
 	"website":                {"s3:PutBucketWebsite", "s3:DeleteBucketWebsite"},
 }
 
-// Buckets returns, in name order, the buckets that the caller owns or that its own policies let it list.
+// Buckets returns, in name order, the buckets that the caller owns, holds a grant in, or may list by its own policies.
 func (c *Caller) Buckets() (visible []*ais.Bucket, err error) {
 	if err := c.Allow("s3:ListAllMyBuckets", Resource{}); err != nil {
 		return nil, err
 	}
 	u := c.identity.User
 	for _, b := range c.gate.config.Buckets.Buckets() {
-		if u != nil && !c.reserved(b) && (u.Root || b.Owner == u.ID || u.Lists(b.Name)) {
+		if u != nil && !c.reserved(b) && (u.Root || b.Owner == u.ID || u.Lists(b.Name) || c.holdsGrant(b)) {
 			visible = append(visible, b)
 		}
 	}
@@ -49,7 +49,7 @@ func (c *Caller) Buckets() (visible []*ais.Bucket, err error) {
 	return visible, nil
 }
 
-// OwnBuckets returns, in name order, the buckets that the caller owns or that its own policies let it list by their
+// OwnBuckets returns, in name order, the buckets that the caller owns, holds a grant in, or may list by policies with their
 // exact names. The caller knows those names, so it needs no permission unless listing buckets is explicitly denied.
 func (c *Caller) OwnBuckets() (own []*ais.Bucket, err error) {
 	u := c.identity.User
@@ -63,7 +63,7 @@ func (c *Caller) OwnBuckets() (own []*ais.Bucket, err error) {
 		names := func(p *policy.Policy) bool {
 			return p.Names(&policy.Request{Action: ListBucket, Resource: policy.ResourcePrefix + b.Name})
 		}
-		if !c.reserved(b) && (b.Owner == u.ID || slices.ContainsFunc(u.Policies, names)) {
+		if !c.reserved(b) && (b.Owner == u.ID || slices.ContainsFunc(u.Policies, names) || c.holdsGrant(b)) {
 			own = append(own, b)
 		}
 	}

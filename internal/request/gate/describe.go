@@ -1,8 +1,11 @@
 package gate
 
 import (
+	"strings"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/request/grants"
 )
 
 // OwnerName returns the name of a bucket's owner. Root inherits the buckets of deleted users.
@@ -11,6 +14,15 @@ func (g *Gate) OwnerName(b *ais.Bucket) string {
 		return u.Name
 	}
 	return access.RootName
+}
+
+// holdsGrant reports whether a grant in a bucket names the caller, who is a user, or one of its groups.
+func (c *Caller) holdsGrant(b *ais.Bucket) bool {
+	if !strings.Contains(b.Properties[access.PolicyProperty], grants.SidPrefix) {
+		return false
+	}
+	rules, err := c.gate.config.Judge.Rules(b)
+	return err == nil && rules.Policy.Addresses(grants.SidPrefix, c.identity.User.Is)
 }
 
 // Public reports whether a bucket's policy or ACL allows anonymous callers something. Unreadable rules let nobody in.

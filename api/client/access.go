@@ -1,0 +1,47 @@
+package client
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+)
+
+// AccessQuery asks whether a user has a permission.
+type AccessQuery struct {
+	User    string // a name, an access key, or "*" for an anonymous caller
+	Action  string
+	Bucket  string
+	Key     string     // for a listing, its prefix
+	Context url.Values // values of condition keys
+}
+
+// CheckAccess evaluates a request without sending it. A denial is no error.
+func (c *Client) CheckAccess(ctx context.Context, q AccessQuery) (*AccessCheck, error) {
+	query := url.Values{}
+	for name, value := range map[string]string{"user": q.User, "action": q.Action, "bucket": q.Bucket, "key": q.Key, "context": q.Context.Encode()} {
+		if value != "" {
+			query.Set(name, value)
+		}
+	}
+	out := new(AccessCheck)
+	return out, c.json(ctx, http.MethodGet, "/v1/access", query, nil, out)
+}
+
+// Grants returns the grants in the policy of a bucket.
+func (c *Client) Grants(ctx context.Context, bucket string) ([]Grant, error) {
+	var out GrantList
+	err := c.json(ctx, http.MethodGet, bucketPath(bucket)+"/grants", nil, nil, &out)
+	return out.Grants, err
+}
+
+// Allow adds a grant to the policy of a bucket.
+func (c *Client) Allow(ctx context.Context, bucket string, g Grant) (*GrantResult, error) {
+	out := new(GrantResult)
+	return out, c.json(ctx, http.MethodPost, bucketPath(bucket)+"/grants", nil, g, out)
+}
+
+// Revoke takes the rights of g from its holder's grants at and below its prefix.
+func (c *Client) Revoke(ctx context.Context, bucket string, g Grant) (*GrantResult, error) {
+	out := new(GrantResult)
+	return out, c.json(ctx, http.MethodPost, bucketPath(bucket)+"/grants/revoke", nil, g, out)
+}
