@@ -48,6 +48,11 @@ type routeCall struct {
 
 // do decodes the reply into out.
 func (call routeCall) do(ctx context.Context, h *Handler, c *gate.Caller, out any) error {
+	return call.serve(context.WithValue(ctx, askedKey{}, controlAsked{caller: c, at: time.Now()}), h, out)
+}
+
+// serve is do for a context that has its controlAsked. If out is nil, the reply is dropped.
+func (call routeCall) serve(ctx context.Context, h *Handler, out any) error {
 	var body []byte
 	if call.body != nil {
 		body = mustJSON(call.body)
@@ -57,7 +62,6 @@ func (call routeCall) do(ctx context.Context, h *Handler, c *gate.Caller, out an
 	name, _, _ := strings.Cut(rest, "}")
 	variables.URLParams.Add(name, call.variable)
 	ctx = context.WithValue(ctx, chi.RouteCtxKey, variables)
-	ctx = context.WithValue(ctx, askedKey{}, controlAsked{caller: c, at: time.Now()})
 	r, err := http.NewRequestWithContext(ctx, call.route.method, call.route.pattern+"?"+call.query.Encode(), bytes.NewReader(body))
 	if err != nil {
 		return err
@@ -67,7 +71,7 @@ func (call routeCall) do(ctx context.Context, h *Handler, c *gate.Caller, out an
 	if call.permitted {
 		serve = call.route.control
 	}
-	if err := serve(h, w, r); err != nil {
+	if err := serve(h, w, r); err != nil || out == nil {
 		return err
 	}
 	return json.Unmarshal(w.body.Bytes(), out)

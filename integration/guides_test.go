@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/ais/ais/internal/testing/miniotest"
 	"github.com/ais/ais/internal/testing/prereq"
@@ -58,6 +60,9 @@ func TestGuides(t *testing.T) {
 			}
 			if strings.Contains(script, "$WEST_URL") {
 				shell.env = append(shell.env, "WEST_URL="+startNode(t).url(), "WEST_ACCESS_KEY="+rootKey, "WEST_SECRET_KEY="+rootSecret)
+			}
+			if strings.Contains(script, "tofu ") {
+				prepareTerraform(t, shell, cluster)
 			}
 			if err := shell.run(t.Context(), filepath.Join(cluster, "env")); err != nil {
 				t.Errorf("%s: %v", strings.TrimPrefix(page, "../"), err)
@@ -147,6 +152,7 @@ type guideShell struct {
 	script, log    string // files
 	dir, bin, home string
 	env            []string
+	limit          time.Duration // 0 stands for hangMax
 }
 
 // guidePrograms finds the programs that a guide may use besides ais and the base system.
@@ -168,7 +174,7 @@ func newGuideShell(t *testing.T, bin, script string) *guideShell {
 
 // run sources envFile and runs the script up to its first failing command. It ends whatever the script left running.
 func (s *guideShell) run(ctx context.Context, envFile string) error {
-	ctx, cancel := context.WithTimeout(ctx, hangMax)
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(s.limit, hangMax))
 	defer cancel()
 	log, err := os.Create(s.log)
 	if err != nil {

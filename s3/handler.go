@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/iam"
 	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/md5lanes"
 	"github.com/ais/ais/internal/request/member"
@@ -60,6 +61,8 @@ type Config struct {
 	Sessions func(auth.SessionRequest) (auth.SessionCredential, error)
 	// Identity signs in the users of identity providers. Nil: there are none.
 	Identity *identity.Service
+	// IAM answers a request to the IAM API. Nil: that API is not served.
+	IAM func(iam.Call)
 	// Roots is the keys that objects are encrypted by. Nil: only keys of customers are taken.
 	Roots Roots
 	// KeyIDs are the named keys that there are (aws:kms) beside the default one. Empty: any name is one.

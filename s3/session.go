@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/iam"
 )
 
 // Temporary credentials, in the dialect of AWS STS, which is spoken at the root of the same port.
@@ -44,6 +45,9 @@ func (r *request) readForm() error {
 		return r.h.router.notAllowed(r.op.method, r.op.on, "") // it is not for STS
 	}
 	r.form = body
+	if form, _ := r.parseForm(); iam.Claims(form) { // tokenService refuses a malformed form
+		iam.Announce(r.ctx, form)
+	}
 	return nil
 }
 
@@ -66,7 +70,7 @@ func (r *request) parseForm() (url.Values, error) {
 	return form, err
 }
 
-// tokenService answers POST /: AssumeRole, GetSessionToken, GetCallerIdentity, and the actions of federation.go.
+// tokenService answers POST /: AssumeRole, GetSessionToken, GetCallerIdentity, the actions of federation.go, and IAM.
 func (r *request) tokenService() error {
 	form, err := r.parseForm()
 	action := form.Get("Action")
@@ -79,6 +83,10 @@ func (r *request) tokenService() error {
 	}
 	if err != nil {
 		return failWith(codeInvalidRequest, "The request body is not a valid form.")
+	}
+	if iam.Claims(form) && r.h.config.IAM != nil {
+		r.h.config.IAM(iam.Call{HTTP: r.ctx, Form: form, Identity: r.identity, Caller: r.caller})
+		return nil
 	}
 	r.auditAction(action)
 	if federated {

@@ -1,0 +1,41 @@
+package iam
+
+import (
+	"net/url"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/auditlog"
+)
+
+// Announce names the action of a request for the metrics and the audit log. It precedes the check of the signature.
+func Announce(ctx *fasthttp.RequestCtx, form url.Values) {
+	name := form.Get("Action")
+	a, known := actions[name]
+	if !known {
+		name = auditlog.OperationUnknown
+	}
+	front.SetOperation(ctx, name)
+	if record := auditlog.From(ctx); record != nil {
+		record.API = "iam"
+		record.Operation = name
+		record.Administrative = a.read == nil
+	}
+}
+
+// auditParameters copies the parameters that an action knows. None of them is secret.
+func (r *request) auditParameters(a action) {
+	if r.audit == nil {
+		return
+	}
+	for name, values := range r.Form {
+		switch {
+		case !a.has(name):
+		case name == "PolicyDocument":
+			r.audit.Document = auditlog.Clip(values[0], auditlog.DetailBytesMax)
+		default:
+			r.audit.SetParam(name, []byte(values[0]))
+		}
+	}
+}
