@@ -2,6 +2,7 @@ package console
 
 import (
 	"bytes"
+	"encoding/base64"
 	"os"
 	"regexp"
 	"strings"
@@ -124,13 +125,60 @@ func TestEveryReplyIsProtected(t *testing.T) {
 	}
 }
 
+func TestCachesKeepPagesWithoutTheSandboxApart(t *testing.T) {
+	const ours = "Sec-Fetch-Mode, User-Agent"
+	for _, c := range []struct {
+		host, authorization, contentType, cacheControl, vary string
+		status                                               int
+		want                                                 string
+	}{
+		{status: 200, contentType: "text/html", want: ours},
+		{status: 206, contentType: "Image/SVG+XML", want: ours},
+		{status: 200, contentType: "image", want: ours},
+		{status: 200, contentType: "image/png;a=b,*/*", want: ours},
+		{status: 200, contentType: "text/html", vary: "Origin", want: "Origin, " + ours},
+		{status: 304, vary: "Origin", want: "Origin, " + ours},
+		{status: 200, contentType: "text/html", authorization: "Bearer x", cacheControl: "public", want: ours},
+		{status: 200, contentType: "text/html", authorization: "Bearer x"},
+		{status: 200, contentType: "text/html", host: "photos.s3.example.org"},
+		{status: 200, contentType: "text/javascript; charset=utf-8"},
+		{status: 200, contentType: "application/octet-stream"},
+		{status: 304},
+	} {
+		var ctx fasthttp.RequestCtx
+		ctx.Request.Header.SetHost(c.host)
+		ctx.Request.Header.SetRequestURI("/photos/page")
+		ctx.Request.Header.Set("Authorization", c.authorization)
+		newHandler().Wrap(func(ctx *fasthttp.RequestCtx) {
+			ctx.SetStatusCode(c.status)
+			ctx.SetContentType(c.contentType)
+			ctx.Response.Header.Set("Cache-Control", c.cacheControl)
+			ctx.Response.Header.Set("Vary", c.vary)
+		})(&ctx)
+		if got := string(ctx.Response.Header.Peek("Vary")); got != c.want {
+			t.Errorf("%+v: got Vary %q", c, got)
+		}
+	}
+}
+
+func basic(password string) string {
+	return "Authorization: Basic " + base64.StdEncoding.EncodeToString([]byte("user:"+password))
+}
+
+func TestTheBrowserIsChallengedUntilItHasTheKey(t *testing.T) {
+	h, key := newHandler(), strings.Repeat("5a", keyBytes)
+	earlier := strings.Repeat("6b", keyBytes)
+	for header, want := range map[string]int{browser: 401, basic(earlier): 401, basic("of a proxy"): 409, basic(key): 204} {
+		reply := ask(h, "PUT node/_console/vault", "", keyHeader+": "+key, header)
+		challenged := len(reply.Header.Peek("Www-Authenticate")) > 0
+		if reply.StatusCode() != want || challenged != (want == 401) || strings.Contains(reply.String(), key) {
+			t.Errorf("%s: want status %d without the key, got:\n%s", header, want, reply)
+		}
+	}
+}
+
 func TestTheKeyReturnsOnlyInAnIsolatedPage(t *testing.T) {
 	h, key := newHandler(), strings.Repeat("5a", keyBytes)
-	set := string(ask(h, "PUT node:8080/_console/key", "", keyHeader+": "+key, "Origin: https://node:8080").Header.PeekCookie("ais-console-8080"))
-	if want := "ais-console-8080=" + key + "; path=/_console/; HttpOnly; secure; SameSite=Lax"; set != want {
-		t.Errorf("got the cookie %q, want %q", set, want)
-	}
-	cookie := "Cookie: ais-console-8080=" + key
 	for _, c := range []struct {
 		request string
 		headers []string
@@ -141,10 +189,9 @@ func TestTheKeyReturnsOnlyInAnIsolatedPage(t *testing.T) {
 		{"GET node:8080/_console/", []string{browser, "Sec-Fetch-Mode: cors", "Sec-Fetch-Dest: empty"}, false},
 		{"GET node:8080/_console/", []string{browser, "Sec-Fetch-Mode: navigate", "Sec-Fetch-Dest: iframe"}, false},
 		{"GET node:8080/_console/", []string{"User-Agent: unknown"}, false},
-		{"GET node:8090/_console/", []string{browser}, false},
-		{"GET node:8080/_console/key", []string{browser}, false},
+		{"GET node:8080/_console/vault", []string{browser}, false},
 	} {
-		reply := ask(h, c.request, "", append(c.headers, cookie)...)
+		reply := ask(h, c.request, "", append(c.headers, basic(key))...)
 		if got := strings.Contains(reply.String(), key); got != c.want {
 			t.Errorf("%s %q: has the key %t, want %t", c.request, c.headers, got, c.want)
 		}
@@ -153,11 +200,11 @@ func TestTheKeyReturnsOnlyInAnIsolatedPage(t *testing.T) {
 		}
 	}
 	markup := "<b>" + key[3:]
-	if got := ask(h, "PUT node/_console/key", "", keyHeader+": "+markup).StatusCode(); got != 400 {
+	if got := ask(h, "PUT node/_console/vault", "", keyHeader+": "+markup).StatusCode(); got != 400 {
 		t.Errorf("a malformed key: got status %d, want 400", got)
 	}
-	if bytes.Contains(ask(h, "GET node/_console/", "", browser, "Cookie: ais-console="+markup).Body(), []byte(markup)) {
-		t.Error("a malformed cookie is in the page")
+	if bytes.Contains(ask(h, "GET node/_console/", "", browser, basic(markup)).Body(), []byte(markup)) {
+		t.Error("a malformed password is in the page")
 	}
 }
 

@@ -50,6 +50,9 @@ func (h *Handler) Wrap(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 			}
 		default:
 			next(ctx)
+			if mayBeCachedPage(ctx) && !h.isBucketHost(ctx) {
+				varyBySandbox(&ctx.Response.Header)
+			}
 		}
 	}
 }

@@ -2,65 +2,61 @@ package console
 
 import (
 	"bytes"
+	"crypto/subtle"
+	"encoding/base64"
 	"encoding/hex"
-	"net"
-	"strconv"
 
 	"github.com/valyala/fasthttp"
 )
 
 // The console keeps its login in the browser's storage, encrypted with a key that it generates at each sign-in. The
-// key is kept in a cookie that scripts cannot read, and comes back only inside the console's own page. Stored pages
-// can read the storage but not the key. Servers on other ports of the host get the cookie but not the storage.
+// browser keeps the key as an HTTP Basic password for Path, and it comes back only inside the console's own page.
+// Scripts cannot read such a password. Unlike a cookie, it is not sent to other ports of the host.
 const (
-	keyFile   = "key"             // below Path
+	keyFile   = "vault"           // below Path; not "key", where the console of release 0.3.0 expects no challenge
 	keyHeader = "Ais-Console-Key" // in hexadecimal
 	keyBytes  = 32
 )
 
-// changeKey sets the cookie on PUT, and removes it on DELETE. Browsers let no other origin use these methods.
+// changeKey challenges the browser until its password is the key in keyHeader, which makes it remember that password.
+// Browsers let no other origin use PUT.
 func changeKey(ctx *fasthttp.RequestCtx) {
-	request := &ctx.Request.Header
-	var cookie fasthttp.Cookie
-	switch key := request.Peek(keyHeader); {
-	case ctx.IsDelete():
-		cookie.SetExpire(fasthttp.CookieExpireDelete)
+	key := ctx.Request.Header.Peek(keyHeader)
+	password := basicPassword(&ctx.Request.Header)
+	switch {
 	case !ctx.IsPut():
-		ctx.Error("The key accepts only PUT and DELETE.\n", fasthttp.StatusMethodNotAllowed)
-		ctx.Response.Header.Set("Allow", "PUT, DELETE")
-		return
+		ctx.Error("The key accepts only PUT.\n", fasthttp.StatusMethodNotAllowed)
+		ctx.Response.Header.Set("Allow", "PUT")
 	case !isKey(key):
 		ctx.Error(keyHeader+" must be 64 hexadecimal digits.\n", fasthttp.StatusBadRequest)
-		return
+	case len(password) > 0 && !isKey(password): // that of a reverse proxy; a challenge would end in a dialog
+		ctx.Error("The browser already uses another password here.\n", fasthttp.StatusConflict)
+	case subtle.ConstantTimeCompare(password, key) == 0:
+		ctx.Error("Repeat the request with the key as the password.\n", fasthttp.StatusUnauthorized)
+		ctx.Response.Header.Set("Www-Authenticate", `Basic realm="ais console"`)
 	default:
-		cookie.SetValueBytes(key)
+		ctx.SetStatusCode(fasthttp.StatusNoContent)
 	}
-	cookie.SetKey(cookieName(request))
-	cookie.SetPath(Path)
-	cookie.SetHTTPOnly(true)
-	cookie.SetSameSite(fasthttp.CookieSameSiteLaxMode) // a link from another site opens signed in
-	cookie.SetSecure(ctx.IsTLS() || bytes.HasPrefix(request.Peek("Origin"), []byte("https:")))
-	ctx.Response.Header.SetCookie(&cookie)
-	ctx.SetStatusCode(fasthttp.StatusNoContent)
 }
 
-// keyFor returns the key of a request's cookie if no other page can read the reply, and otherwise nil.
+// keyFor returns the key that a request carries if no other page can read the reply, and otherwise nil.
 func keyFor(request *fasthttp.RequestHeader) []byte {
 	// The opener policy isolates a top-level document. Where browsers ignore it, stored pages have another origin.
 	isolated := string(request.Peek("Sec-Fetch-Dest")) == "document" || ignoresOpenerPolicy(request)
-	if key := request.Cookie(cookieName(request)); isolated && isKey(key) {
+	if key := basicPassword(request); isolated && isKey(key) {
 		return key
 	}
 	return nil
 }
 
-// cookieName contains the port, because the nodes of one host share their cookies but not their storage.
-func cookieName(request *fasthttp.RequestHeader) string {
-	_, text, _ := net.SplitHostPort(string(request.Host()))
-	if port, err := strconv.ParseUint(text, 10, 16); err == nil {
-		return "ais-console-" + strconv.FormatUint(port, 10)
+func basicPassword(request *fasthttp.RequestHeader) []byte {
+	encoded, basic := bytes.CutPrefix(request.Peek("Authorization"), []byte("Basic "))
+	pair, err := base64.StdEncoding.AppendDecode(nil, encoded)
+	if !basic || err != nil {
+		return nil
 	}
-	return "ais-console"
+	_, password, _ := bytes.Cut(pair, []byte(":"))
+	return password
 }
 
 func isKey(text []byte) bool {

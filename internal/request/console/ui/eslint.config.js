@@ -17,7 +17,11 @@ export default [
       // Stored pages can read the origin's storage and open its blob URLs.
       "no-restricted-globals": ["error", "localStorage", "sessionStorage", "indexedDB", "caches", "BroadcastChannel"],
       "no-restricted-properties": ["error", { property: "cookie" }, { property: "createObjectURL" }, { property: "innerHTML" }],
-      "no-restricted-syntax": ["error", "JSXAttribute[name.name='dangerouslySetInnerHTML']"],
+      "no-restricted-syntax": [
+        "error",
+        "JSXAttribute[name.name='dangerouslySetInnerHTML']",
+        { selector: "JSXAttribute[name.name='type'][value.value='password']", message: "Use SecretField." },
+      ],
     },
   },
 ];

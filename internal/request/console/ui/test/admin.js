@@ -47,6 +47,29 @@ test("policies, users and keys are managed", async (t) => {
   await submit(page);
   assert.equal((await rest("GET", "/keys?user=ada")).keys[0].disabled, true);
   await page.getByRole("link", { name: "Users" }).click();
+  await button(page, "Edit ada").click();
+  await submit(page, { "Size limit": "5 GiB" });
+  await see(page.getByRole("table"), /^5(\.0+)? GiB$/);
+  await button(page, "Disable ada").click();
+  await submit(page);
+  await button(page, "Enable ada").click();
+  assert.equal((await rest("GET", "/users/ada")).disabled, true);
+  await submit(page);
+  await button(page, "Disable ada").waitFor();
+  await button(page, "ada").click();
+  await see(topDialog(page), "Policy auditors");
+  await page.keyboard.press("Escape");
+
+  await createBucket("of-ada", { owner: "ada" });
+  const Statement = { Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: "arn:aws:s3:::of-ada/*" };
+  await s3("PUT", "/of-ada?policy=", JSON.stringify({ Statement }));
+  await goTo(page, "Buckets");
+  await page
+    .getByRole("row", { name: /^of-ada Public ada / })
+    .getByRole("link")
+    .click();
+  await see(region(page, "Quota"), /5(\.0+)? GiB/);
+  await goTo(page, "Access");
   await button(page, "Remove ada").click();
   await submit(page, {}, "ada");
   await assert.rejects(rest("GET", "/users/ada"), /NotFound/);

@@ -33,7 +33,10 @@ export async function newPage(t, options) {
   const problems = [];
   page.on("pageerror", (error) => problems.push(error.stack));
   page.on("console", (message) => /Content Security Policy|Trusted/.test(message.text()) && problems.push(message.text()));
-  page.on("request", (request) => /^http:\/\/(127\.0\.0\.1|ais\.test):/.test(request.url()) || problems.push(request.url()));
+  page.on(
+    "request",
+    (request) => /^http:\/\/(127\.0\.0\.1|ais\.test):/.test(new URL(request.url()).origin) || problems.push(request.url()),
+  );
   t.after(async () => {
     if (!t.passed) t.diagnostic((await page.evaluate(() => document.body.innerText).catch(String)).replace(/\s+/g, " "));
     await context.close();

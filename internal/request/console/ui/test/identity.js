@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import Provider from "oidc-provider";
-import { button, goTo, insecureEndpoint, newPage, see, signIn } from "./browser.js";
+import { button, goTo, insecureEndpoint, newPage, region, see, signIn, submit } from "./browser.js";
 import { ais, createBucket, dir, endpoint, rest } from "./cluster.js";
 
 const secret = "the client secret: 100% +";
@@ -153,7 +153,18 @@ test("a person signs in with the password of an LDAP directory", async (t) => {
   await page.goto(`${endpoint}/_console/#/logs/audit`);
   await see(page.getByRole("row").filter({ hasText: "staff:alice" }), "alice Example");
 
+  await page.goto(`${endpoint}/_console/#/access/providers`);
+  await region(page, "staff")
+    .getByRole("row", { name: /groups=analysts .*monitor/ })
+    .waitFor();
+  await region(page, "staff")
+    .getByRole("row", { name: /staff:alice Signed in/ })
+    .waitFor();
+
   await goTo(page, "My keys");
+  await button(page, "Create a key").click();
+  await submit(page);
+  await button(page, "Done").click();
   await button(page, "Show credentials").click();
   const script = `${await page.getByLabel("Shell command").inputValue()}
     curl -fsS --retry 60 --noproxy '*' --aws-sigv4 "aws:amz:$AWS_DEFAULT_REGION:s3" --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \\

@@ -1,5 +1,7 @@
 // Stored pages try to reach a login. docs/internals/console.md explains each defence.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
 import { test } from "node:test";
 import { button, insecureEndpoint, newPage, open, see, signIn, topDialog } from "./browser.js";
 import { createBucket, endpoint, eventually, put, s3 } from "./cluster.js";
@@ -32,6 +34,17 @@ const attempt = (stored, action) =>
     `(${action})()`,
   );
 
+/** Opens the console's path on another port of its host, and returns the headers that arrive there. */
+async function headersAtAnotherPort(t, page, origin) {
+  const server = createServer((_, response) => response.end("other")).listen(0, "127.0.0.1");
+  t.after(() => server.close().closeAllConnections());
+  await once(server, "listening");
+  const arrival = once(server, "request");
+  await page.goto(`http://${new URL(origin).hostname}:${server.address().port}/_console/`);
+  const [request] = await arrival;
+  return request.headers;
+}
+
 for (const origin of [endpoint, insecureEndpoint]) {
   for (const key of Object.keys(pages)) {
     test(`${key} cannot reach a login ${origin === endpoint ? "in a secure context" : "over plain HTTP"}`, async (t) => {
@@ -45,9 +58,8 @@ for (const origin of [endpoint, insecureEndpoint]) {
       const page = await popup;
       await signIn(page);
       await see(page, "Full access");
-      await page.reload();
+      const [, loginKey] = /name="key" content="(\w{64})"/.exec(await (await page.reload()).text());
       await see(page, "Full access");
-      const [{ value: loginKey }] = await page.context().cookies();
 
       const handle = await attempt(stored, () => window.victim.document.documentElement.textContent);
       assert.doesNotMatch(handle, /Full access/);
@@ -87,6 +99,12 @@ for (const origin of [endpoint, insecureEndpoint]) {
           "blocked",
         );
       }
+
+      const kept = await attempt(stored, () => (localStorage.setItem("own", "kept"), localStorage.getItem("own")));
+      assert.equal(kept, origin === endpoint ? "kept" : "blocked");
+
+      const { cookie, authorization } = await headersAtAnotherPort(t, stored, origin);
+      assert.deepEqual([cookie, authorization], [undefined, undefined]);
     });
   }
 }

@@ -15,7 +15,13 @@ test("a monitor sees the cluster and changes nothing, and an operator manages no
   await page.getByRole("table").waitFor();
   await goTo(page, "Access");
   await see(page.getByRole("table"), "mona");
-  assert.equal(await page.getByRole("main").getByRole("button").count(), 0);
+  assert.equal(
+    await page
+      .getByRole("main")
+      .getByRole("button", { name: /^(Create|Edit|Disable|Remove) / })
+      .count(),
+    0,
+  );
   await goTo(page, "Nodes and disks");
   await region(page, `Node ${nodes[0].id}`).waitFor();
   assert.equal(await page.getByRole("main").getByRole("button").count(), 0);

@@ -10,7 +10,9 @@ test("a browser is led to the console, stays signed in, and neither sends nor st
   await page.goto(endpoint);
   assert.equal(page.url(), `${endpoint}/_console/`);
   await page.getByLabel("Access key").fill(root.access);
-  await page.getByLabel("Secret key").fill("wrong");
+  await page.getByLabel("Secret key").fill("wrong\n");
+  const describe = (field) => [field.type, field.value, getComputedStyle(field).webkitTextSecurity];
+  assert.deepEqual(await page.getByLabel("Secret key").evaluate(describe), ["textarea", "wrong", "disc"]); // not for password managers
   await button(page, "Sign in").click();
   await see(page, "The access key or the secret key is wrong.");
   await signIn(page);
@@ -51,7 +53,7 @@ test("sign-in works with a wrong clock and another region", async (t) => {
   await see(page, "Full access");
 });
 
-test("a user with one bucket lands in it, is denied the rest, and is asked again when the key is revoked", async (t) => {
+test("a user with one bucket or folder lands in it, is denied the rest, and is asked again when the key is revoked", async (t) => {
   await createBucket("team");
   await createBucket("private");
   await put("team", "plan.txt", "the plan");
@@ -78,6 +80,15 @@ test("a user with one bucket lands in it, is denied the rest, and is asked again
   await rest("PATCH", `/keys/${user.access_key}`, { disabled: false });
   await submit(page, { "Secret key": user.secret_key });
   await see(page, "plan.txt");
+
+  await put("team", "home/tina/notes.txt", "mine");
+  const Condition = { StringLike: { "s3:prefix": "home/${aws:username}/*" } };
+  await rest("PUT", "/policies/team", { Version: "2012-10-17", Statement: { ...Statement, Condition } });
+  await goTo(page, "Objects");
+  await see(page, "notes.txt");
+  await page.getByRole("navigation", { name: "Folder" }).getByRole("link", { name: "team" }).click();
+  await page.getByRole("link", { name: "Open your folder home/tina/" }).click();
+  await see(page, "notes.txt");
 });
 
 test("the console works by keyboard, in the dark, and at phone width", async (t) => {

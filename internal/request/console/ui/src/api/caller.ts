@@ -19,5 +19,5 @@ export async function loadCaller(signal: AbortSignal): Promise<Caller> {
 
 export const may = (action: Action) => caller.root || caller.actions.includes(`ais-admin:${action}`);
 
-/** A user of an identity provider signs in without an access key, and has only the credentials of the session. */
+/** A user of an identity provider signs in without an access key, and can always get the credentials of the session. */
 export const hasOwnKeys = () => caller.own_keys || !session.value?.accessKey;

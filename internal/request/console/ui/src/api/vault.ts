@@ -4,7 +4,7 @@ import { xchacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { bytesToHex, bytesToUtf8, hexToBytes, managedNonce, randomBytes, utf8ToBytes } from "@noble/ciphers/utils.js";
 
 const item = "ais-console-login";
-const keyPath = "/_console/key";
+const keyPath = "/_console/vault";
 const cipher = managedNonce(xchacha20poly1305);
 
 /** Returns the value that was saved when the page was loaded. */
@@ -18,11 +18,27 @@ export function loadSaved<T>(): T | undefined {
   }
 }
 
+/**
+ * Gives the browser a new key to keep, as an HTTP Basic password. Only XMLHttpRequest can do that without a dialog.
+ * The user name is new as well, or a browser might prefer the password that it has.
+ */
+async function replaceKey(timeoutMs = 0) {
+  const key = randomBytes(32);
+  const request = new XMLHttpRequest();
+  request.open("PUT", keyPath, true, `console-${bytesToHex(randomBytes(4))}`, bytesToHex(key));
+  request.setRequestHeader("ais-console-key", bytesToHex(key));
+  request.timeout = timeoutMs;
+  await new Promise((resolve) => {
+    request.onloadend = resolve;
+    request.send();
+  });
+  return key;
+}
+
 /** Saves a value until the browser is closed. The key is always new, because a stored page may have planted the old one. */
 export async function save(value: unknown) {
-  const key = randomBytes(32);
   try {
-    await fetch(keyPath, { method: "PUT", headers: { "ais-console-key": bytesToHex(key) } });
+    const key = await replaceKey();
     localStorage.setItem(item, bytesToHex(cipher(key).encrypt(utf8ToBytes(JSON.stringify(value)))));
   } catch {
     // Storage is blocked or full. The value lasts as long as this page.
@@ -36,7 +52,7 @@ export async function discardSaved() {
   } catch {
     // Storage is blocked.
   }
-  await fetch(keyPath, { method: "DELETE", signal: AbortSignal.timeout(2000) }).catch(() => {});
+  await replaceKey(2000);
 }
 
 /** Calls the listener when another tab saves or discards the value. */

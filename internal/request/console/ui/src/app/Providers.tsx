@@ -5,6 +5,7 @@ import { sentence } from "../lib/format";
 import { Field, Select } from "../ui/Field";
 import { Form } from "../ui/Form";
 import { Notice } from "../ui/Notice";
+import { SecretField } from "../ui/SecretField";
 
 /** The part of the sign-in page for the cluster's identity providers. It is empty if there are none. */
 export function Providers() {
@@ -39,8 +40,7 @@ function DirectoryForm({ names }: { names: string[] }) {
     >
       {!only && <Select label="Directory" name="directory" options={names.map((name) => [name, name])} />}
       <Field label="User name" name="user" required />
-      {/* Like the secret key, the password is kept from password managers. */}
-      <Field label="Password" name="password" type="password" autocomplete="one-time-code" required />
+      <SecretField label="Password" name="password" />
     </Form>
   );
 }

@@ -2,9 +2,10 @@ import { signIn, signOut } from "../api/session";
 import { discardSaved } from "../api/vault";
 import { Button } from "../ui/Button";
 import { Modal } from "../ui/Dialog";
-import { Field, SecretField } from "../ui/Field";
+import { Field } from "../ui/Field";
 import { Form } from "../ui/Form";
 import { Notice } from "../ui/Notice";
+import { SecretField } from "../ui/SecretField";
 import { Brand } from "./Brand";
 import { Providers } from "./Providers";
 

@@ -41,7 +41,6 @@ type InputProps = Pick<
   | "maxLength"
   | "readOnly"
   | "onInput"
-  | "autocomplete"
 >;
 
 export const Field = ({
@@ -49,15 +48,10 @@ export const Field = ({
   help,
   type = "text",
   ...rest
-}: Labelled & InputProps & { type?: "text" | "number" | "email" | "url" | "password" }) => (
+}: Labelled & InputProps & { type?: "text" | "number" | "email" | "url" }) => (
   <Labels label={label} help={help}>
     {(ids) => <input type={type as "text"} autocomplete="off" autocapitalize="off" spellcheck={false} {...ids} {...rest} />}
   </Labels>
-);
-
-/** Asks password managers not to save the secret: they would also fill it into a stored page of this origin. */
-export const SecretField = ({ help }: { help?: string }) => (
-  <Field label="Secret key" name="secret" type="password" autocomplete="one-time-code" required help={help} />
 );
 
 type SelectProps = Pick<SelectHTMLAttributes<HTMLSelectElement>, "name" | "required"> & {

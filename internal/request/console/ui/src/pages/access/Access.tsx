@@ -10,6 +10,7 @@ import { loadDirectory } from "./directory";
 import { GroupEditor, Groups } from "./Groups";
 import { CreateKey, Keys } from "./Keys";
 import { NamedPolicyEditor, Policies } from "./Policies";
+import { Providers } from "./Providers";
 import { UserEditor, Users } from "./Users";
 
 const tabs = [
@@ -17,6 +18,7 @@ const tabs = [
   { name: "keys", title: "Access keys", List: Keys, add: "Create a key", Editor: CreateKey },
   { name: "groups", title: "Groups", List: Groups, add: "Create a group", Editor: GroupEditor },
   { name: "policies", title: "Policies", List: Policies, add: "Create a policy", Editor: NamedPolicyEditor },
+  { name: "providers", title: "Providers", List: Providers, add: undefined, Editor: undefined },
 ] as const;
 
 export function Access({ route }: { route: Route }) {
@@ -26,14 +28,14 @@ export function Access({ route }: { route: Route }) {
   return (
     <>
       <PageHeader title="Access" about="Who may use the cluster, and what they may do.">
-        {current && may("Administer") && (
+        {current && Editor && may("Administer") && (
           <Button kind="primary" icon={Plus} onClick={() => openDialog(<Editor directory={current} />)}>
             {add}
           </Button>
         )}
       </PageHeader>
       <Tabs tabs={tabs.map((tab) => [tab.title, href("access", tab.name)])} current={href("access", name)} />
-      <div class="card">
+      <div class={List === Providers ? "stack" : "card"}>
         <Loaded query={query}>{(directory) => <List directory={directory} />}</Loaded>
       </div>
     </>

@@ -57,8 +57,7 @@ export const KeyTable = ({ keys, own }: { keys: Key[]; own?: boolean }) => (
       {
         title: "State",
         optional: true,
-        cell: (key) =>
-          key.disabled || key.expired ? <Badge>{key.expired ? "Expired" : "Disabled"}</Badge> : <Badge tone="good">Active</Badge>,
+        cell: (key) => <State of={key} />,
       },
       {
         title: "Actions",
@@ -85,6 +84,12 @@ export const KeyTable = ({ keys, own }: { keys: Key[]; own?: boolean }) => (
     ]}
   />
 );
+
+function State({ of: key }: { of: Key }) {
+  if (key.expired) return <Badge>Expired</Badge>;
+  if (key.disabled) return <Badge>Disabled</Badge>;
+  return key.suspended ? <Badge>Suspended</Badge> : <Badge tone="good">Active</Badge>;
+}
 
 function Toggle({ accessKey: key }: { accessKey: Key }) {
   const verb = key.disabled ? "Enable" : "Disable";
@@ -149,7 +154,10 @@ export function CreateKey({ directory }: { directory: Directory }) {
         name="user"
         required
         help="The key has all the rights of this user."
-        options={[["", "Choose…"], ...directory.users.map(({ name }): [string, string] => [name, name])]}
+        options={[
+          ["", "Choose…"],
+          ...directory.users.filter((user) => !user.provider).map(({ name }): [string, string] => [name, name]),
+        ]}
       />
     </FormDialog>
   );

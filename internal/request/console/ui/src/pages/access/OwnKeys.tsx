@@ -18,14 +18,13 @@ import { KeyTable, NewSecret } from "./Keys";
 import { changeKeys, Proof } from "./Proof";
 import { TemporaryKeys } from "./TemporaryKeys";
 
-export const OwnKeys = () => (session.value!.accessKey ? <StoredKeys /> : <TemporaryKeys session={session.value!} />);
-
-function StoredKeys() {
-  const { user } = session.value!;
+export function OwnKeys() {
+  const { user, accessKey } = session.value!;
   const query = useQuery(user, (signal) => get<Schema["AccessKeyList"]>(v1`/keys`, signal, { user }), 15_000);
   return (
     <>
       <PageHeader title="My keys" about="Access keys for your programs. None can do more than you can.">
+        {!accessKey && <TemporaryKeys session={session.value!} />}
         <Button kind="primary" icon={Plus} onClick={() => openDialog(<Create user={user} />)}>
           Create a key
         </Button>
@@ -47,7 +46,14 @@ function Create({ user }: { user: string }) {
   }
   return (
     <FormDialog title="Create an access key" wide submit="Create" onSubmit={create}>
-      <Field label="Days until it expires" name="days" type="number" min={1} max={36_500} placeholder="Never" />
+      <Field
+        label="Days until it expires"
+        name="days"
+        type="number"
+        min={1}
+        max={36_500}
+        placeholder={session.value?.accessKey ? "Never" : "As many as allowed"}
+      />
       <Check label="Limit it with a policy" checked={limited} onChange={() => setLimited(!limited)} />
       {limited && (
         <PolicyEditor

@@ -3,11 +3,14 @@ import { may } from "../../api/caller";
 import { call, liveSession, session, verify } from "../../api/session";
 import { send } from "../../api/transport";
 import type { Schema } from "../../api/types";
-import { SecretField } from "../../ui/Field";
+import { SecretField } from "../../ui/SecretField";
 import type { Values } from "../../ui/Form";
 
 export const Proof = () =>
-  !may("Administer") && <SecretField help={`Enter the secret key of ${session.value?.accessKey}, with which you signed in.`} />;
+  !may("Administer") &&
+  session.value?.accessKey && (
+    <SecretField help={`Enter the secret key of ${session.value.accessKey}, with which you signed in.`} />
+  );
 
 /** Sends a change of a key. If the form has a Proof, that signs it. */
 export async function changeKeys(form: Values, method: string, path: string, body: object): Promise<Schema["AccessKey"]> {

@@ -3,21 +3,14 @@ import { dateTime } from "../../lib/format";
 import { Button } from "../../ui/Button";
 import { CopyField } from "../../ui/CopyField";
 import { Modal, openDialog, useClose } from "../../ui/Dialog";
-import { PageHeader } from "../../ui/Layout";
 
-/** “My keys” for a user of an identity provider, who has no access keys. */
+/** Gives a user of an identity provider the credentials of the session. */
 export const TemporaryKeys = ({ session }: { session: Session }) => (
-  <PageHeader
-    title="My keys"
-    about={`You signed in through an identity provider, so you have no permanent access keys. Your programs can use the credentials of this session until ${dateTime(session.expires)}.`}
-  >
-    <Button kind="primary" onClick={() => openDialog(<Credentials {...session.temporary} />)}>
-      Show credentials
-    </Button>
-  </PageHeader>
+  <Button onClick={() => openDialog(<Credentials {...session} />)}>Show credentials</Button>
 );
 
-function Credentials({ accessKey, secretKey, token = "", region }: Session["temporary"]) {
+function Credentials({ temporary, expires }: Session) {
+  const { accessKey, secretKey, token = "", region } = temporary;
   const variables = {
     AWS_ENDPOINT_URL: location.origin,
     AWS_DEFAULT_REGION: region,
@@ -28,6 +21,7 @@ function Credentials({ accessKey, secretKey, token = "", region }: Session["temp
   const assignments = Object.entries(variables).map(([name, value]) => `${name}='${value.replaceAll("'", "'\\''")}'`);
   return (
     <Modal title="Temporary credentials" onClose={useClose()}>
+      <p>Your programs can use the credentials of this session until {dateTime(expires)}.</p>
       <CopyField label="Access key" value={accessKey} />
       <CopyField label="Secret key" value={secretKey} />
       <CopyField label="Session token" value={token} help="A client must send it with the keys." />

@@ -1,14 +1,21 @@
+import { Ban, CirclePlay } from "lucide-preact";
+import { may } from "../../api/caller";
 import { change, v1 } from "../../api/rest";
+import { session } from "../../api/session";
 import type { Schema } from "../../api/types";
+import { exactBytes, parseBytes } from "../../lib/format";
+import { IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Choices, Field } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
+import { describeQuota } from "../../ui/Limit";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
 import { nameField, namesOf, type Directory } from "./directory";
 import { NewSecret } from "./Keys";
 import { EditButton, Names, RemoveButton } from "./Rows";
+import { UserDetail } from "./UserDetail";
 
 export const Users = ({ directory }: { directory: Directory }) => (
   <Table
@@ -25,7 +32,12 @@ export const Users = ({ directory }: { directory: Directory }) => (
               {user.name.charAt(0)}
             </span>
             <div>
-              <p class="strong">{user.name}</p>
+              <p class="row wrap">
+                <button class="item name" onClick={() => openDialog(<UserDetail name={user.name} />)}>
+                  {user.name}
+                </button>
+                {user.disabled ? <Badge tone="bad">Disabled</Badge> : user.signed_in && <Badge tone="good">Signed in</Badge>}
+              </p>
               <p class="muted small">
                 {[user.display_name !== user.name && user.display_name, user.email].filter(Boolean).join(" · ")}
               </p>
@@ -44,6 +56,7 @@ export const Users = ({ directory }: { directory: Directory }) => (
           ),
       },
       { title: "Groups", optional: true, cell: (user) => <Names names={user.groups} /> },
+      { title: "Quota", optional: true, cell: (user) => describeQuota(user) || <span class="muted">No limit</span> },
       { title: "Keys", kind: "number", cell: (user) => user.keys.length },
       {
         title: "Actions",
@@ -51,11 +64,16 @@ export const Users = ({ directory }: { directory: Directory }) => (
         cell: (user) =>
           user.name !== "root" && (
             <>
-              <EditButton name={user.name} editor={<UserEditor directory={directory} user={user} />} />
+              {!user.provider && <EditButton name={user.name} editor={<UserEditor directory={directory} user={user} />} />}
+              {may("Administer") && <ToggleButton user={user} />}
               <RemoveButton
                 name={user.name}
                 path={() => v1`/users/${user.name}`}
-                effect="The user's access keys stop working at once. Root becomes the owner of the user's buckets and objects."
+                effect={
+                  user.provider
+                    ? "The user's sessions and access keys stop working at once, but they can sign in again, as a new user. To keep them out, disable them instead."
+                    : "The user's access keys stop working at once. Root becomes the owner of the user's buckets and objects."
+                }
               />
             </>
           ),
@@ -63,6 +81,28 @@ export const Users = ({ directory }: { directory: Directory }) => (
     ]}
   />
 );
+
+function ToggleButton({ user: { name, disabled } }: { user: Schema["User"] }) {
+  const verb = disabled ? "Enable" : "Disable";
+  const self = name === session.value?.user;
+  const dialog = (
+    <FormDialog
+      title={`${verb} ${name}`}
+      submit={verb}
+      done={`${name} is ${verb.toLowerCase()}d.`}
+      confirm={self ? name : undefined}
+      onSubmit={async () => change("PATCH", v1`/users/${name}`, { disabled: !disabled })}
+    >
+      <p>
+        {disabled
+          ? "The user can sign in and use their access keys again."
+          : "The user's access keys, sessions and shared links stop working at once. Their buckets and policies are kept."}
+        {self && " You are signed in as this user."}
+      </p>
+    </FormDialog>
+  );
+  return <IconButton icon={disabled ? CirclePlay : Ban} label={`${verb} ${name}`} onClick={() => openDialog(dialog)} />;
+}
 
 export function UserEditor({ directory, user }: { directory: Directory; user?: Schema["User"] }) {
   async function save(form: Values) {
@@ -72,7 +112,10 @@ export function UserEditor({ directory, user }: { directory: Directory; user?: S
       policies: form.all("policies"),
       groups: form.all("groups"),
     };
-    if (user) return change("PATCH", v1`/users/${user.name}`, fields);
+    if (user) {
+      const quota = { quota_bytes: parseBytes(form.text("bytes") || "0"), quota_objects: Number(form.text("objects")) };
+      return change("PATCH", v1`/users/${user.name}`, { ...fields, ...quota });
+    }
     const result = await change<Schema["UserCreated"]>("POST", v1`/users`, { name: form.text("name"), ...fields });
     openDialog(<NewSecret {...result.data} user={result.data.name} />);
     return result;
@@ -89,6 +132,25 @@ export function UserEditor({ directory, user }: { directory: Directory; user?: S
         <Field label="Display name" name="display" placeholder="Optional" defaultValue={user?.display_name} />
         <Field label="Email" name="email" type="email" placeholder="Optional" defaultValue={user?.email} />
       </div>
+      {user && (
+        <div class="pair">
+          <Field
+            label="Size limit"
+            name="bytes"
+            placeholder="No limit"
+            defaultValue={user.quota_bytes ? exactBytes(user.quota_bytes) : ""}
+            help="For all their buckets, such as 500 GiB."
+          />
+          <Field
+            label="Object limit"
+            name="objects"
+            type="number"
+            min={0}
+            placeholder="No limit"
+            defaultValue={String(user.quota_objects ?? "")}
+          />
+        </div>
+      )}
       <Choices label="Policies" name="policies" all={namesOf(directory.policies)} chosen={user?.policies ?? ["ownbuckets"]} />
       {directory.groups.length > 0 && (
         <Choices label="Groups" name="groups" all={namesOf(directory.groups)} chosen={user?.groups ?? []} />

@@ -1,17 +1,23 @@
+import { hasStatus } from "../../api/errors";
 import { get, v1 } from "../../api/rest";
 import type { Schema } from "../../api/types";
 
+/** Includes what belongs to identity providers. A node of an earlier release refuses that parameter. */
+const getAll = <T>(path: string, signal: AbortSignal) =>
+  get<T>(path, signal, { all: true }).catch((error) => (hasStatus(error, 400) ? get<T>(path, signal) : Promise.reject(error)));
+
 export async function loadDirectory(signal: AbortSignal) {
-  const [{ users }, { groups }, { keys }, { policies }] = await Promise.all([
-    get<Schema["UserList"]>(v1`/users`, signal),
+  const [{ users }, { groups }, { keys }, { policies }, { providers }] = await Promise.all([
+    getAll<Schema["UserList"]>(v1`/users`, signal),
     get<Schema["GroupList"]>(v1`/groups`, signal),
-    get<Schema["AccessKeyList"]>(v1`/keys`, signal),
+    getAll<Schema["AccessKeyList"]>(v1`/keys`, signal),
     get<Schema["PolicyList"]>(v1`/policies`, signal),
+    get<Schema["IdentityProviderList"]>(v1`/identity`, signal),
   ]);
-  return { users, groups, keys, policies };
+  return { users, groups, keys, policies, providers };
 }
 
-/** All users, groups, keys and policies. */
+/** All users, groups, keys, policies and identity providers. */
 export type Directory = Awaited<ReturnType<typeof loadDirectory>>;
 
 export const namesOf = (list: { name: string }[]) => list.map(({ name }) => name);

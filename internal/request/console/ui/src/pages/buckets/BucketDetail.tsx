@@ -10,6 +10,7 @@ import { Check } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { PageHeader, Stat } from "../../ui/Layout";
 import { Loaded } from "../../ui/States";
+import { Badge } from "../../ui/Status";
 import { AccessPolicy } from "./AccessPolicy";
 import { Backend, CacheStats } from "./Backend";
 import { Cors } from "./Cors";
@@ -27,7 +28,7 @@ export function BucketDetail({ name }: { name: string }) {
   const current = query.data;
   return (
     <>
-      <PageHeader title={name} about={current && `Created ${dateTime(current.created)}`} back={["Buckets", href("buckets")]}>
+      <PageHeader title={name} about={current && <About bucket={current} />} back={["Buckets", href("buckets")]}>
         {current && (
           <Button icon={Trash2} onClick={() => openDialog(<DeleteBucket bucket={current} />)}>
             Delete bucket
@@ -84,6 +85,13 @@ export function BucketDetail({ name }: { name: string }) {
     </>
   );
 }
+
+const About = ({ bucket }: { bucket: Bucket }) => (
+  <>
+    Created {dateTime(bucket.created)}
+    {bucket.owner_name && ` · Owned by ${bucket.owner_name}`} {bucket.public && <Badge tone="warn">Public</Badge>}
+  </>
+);
 
 const DeleteBucket = ({ bucket: { name, usage, backend } }: { bucket: Bucket }) => (
   <FormDialog

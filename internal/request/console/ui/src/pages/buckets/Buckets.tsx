@@ -76,6 +76,7 @@ const BucketTable = ({ rows }: { rows: Bucket[] }) => (
               <Database size={16} class="accent" />
               {b.name}
             </a>
+            {b.public && <Badge tone="warn">Public</Badge>}
             {b.versioning === "enabled" && <Badge>Versioned</Badge>}
             {b.object_lock && <Badge>Object Lock</Badge>}
             {b.backend && <Badge>Cached</Badge>}
@@ -84,6 +85,7 @@ const BucketTable = ({ rows }: { rows: Bucket[] }) => (
           </div>
         ),
       },
+      { title: "Owner", optional: true, cell: (b) => b.owner_name ?? "–" },
       { title: "Objects", kind: "number", optional: true, cell: (b) => (b.usage ? count(b.usage.objects) : "–") },
       {
         title: "Size",

@@ -1,13 +1,17 @@
 import { may } from "../../api/caller";
+import { get, v1 } from "../../api/rest";
+import type { Bucket, Schema } from "../../api/types";
 import { bytes, count, exactBytes, parseBytes } from "../../lib/format";
+import { useQuery } from "../../lib/query";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
-import { fullness, Meter } from "../../ui/Status";
+import { describeQuota, Limit, UserQuota } from "../../ui/Limit";
 import { changeBucket, Property, type BucketProps } from "./Property";
 
 export function Quota({ bucket }: BucketProps) {
   const { usage } = bucket;
+  const { data: owner } = useQuery(bucket.owner, (signal) => loadOwner(bucket, signal), 15_000);
   return (
     <Property
       title="Quota"
@@ -18,20 +22,18 @@ export function Quota({ bucket }: BucketProps) {
         rows={[
           ["Size", <Limit used={(usage?.bytes ?? 0) + (usage?.upload_bytes ?? 0)} limit={bucket.quota_bytes} format={bytes} />],
           ["Objects", <Limit used={usage?.objects ?? 0} limit={bucket.quota_objects} format={count} />],
+          ["All buckets of the owner", owner && describeQuota(owner) && <UserQuota of={owner} />],
         ]}
       />
     </Property>
   );
 }
 
-function Limit({ used, limit, format }: { used: number; limit?: number; format: (n: number) => string }) {
-  if (!limit) return <>No limit</>;
-  return (
-    <div class="progress">
-      {format(used)} of {format(limit)}
-      <Meter label="Quota in use" share={used / limit} tone={fullness(used / limit)} />
-    </div>
-  );
+/** The bucket's owner with their quota, if the user may see it. */
+async function loadOwner({ owner, owner_name }: Bucket, signal: AbortSignal) {
+  if (owner_name && may("ViewUsers")) return get<Schema["User"]>(v1`/users/${owner_name}`, signal);
+  const caller = await get<Schema["Caller"]>(v1`/whoami`, signal);
+  return caller.id === owner ? caller : undefined;
 }
 
 const Editor = ({ bucket }: BucketProps) => (

@@ -5,6 +5,7 @@ import { parseBytes } from "../../lib/format";
 import { Field, Select } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
+import { SecretField } from "../../ui/SecretField";
 
 const nameRule = "Up to 48 lower-case letters, digits, dots and hyphens. It starts with a letter or digit.";
 
@@ -27,11 +28,10 @@ const AccessFields = ({ unset }: { unset: string }) => (
       help={`iSCSI names, separated by spaces or commas. Without these and CHAP, ${unset}.`}
     />
     <Field label="CHAP user" name="chap-user" placeholder="No CHAP" />
-    <Field
+    <SecretField
       label="CHAP secret"
       name="chap-secret"
-      type="password"
-      autocomplete="one-time-code"
+      optional
       help="12 to 255 ASCII characters, without spaces. It cannot be shown later."
     />
   </>

@@ -15,6 +15,7 @@ import { DeleteEntries } from "./DeleteEntries";
 import { EntryTable, type Entry } from "./EntryTable";
 import type { Place } from "./Folder";
 import { OpenLocation } from "./OpenLocation";
+import { OwnFolders } from "./OwnFolders";
 
 const pageSize = 100;
 
@@ -96,6 +97,7 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
           );
         }}
       </Loaded>
+      {hasStatus(query.error, 403) && <OwnFolders bucket={place.bucket} />}
       {hasStatus(query.error, 403) && (
         <button class="link centered" onClick={() => openDialog(<OpenLocation bucket={place.bucket} />)}>
           Open a folder by name

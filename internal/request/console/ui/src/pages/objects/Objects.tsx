@@ -1,7 +1,7 @@
-import { Database } from "lucide-preact";
+import { Database, FolderOpen } from "lucide-preact";
 import { useEffect } from "preact/hooks";
 import { may } from "../../api/caller";
-import { listBuckets } from "../../api/rest";
+import { listEntrances, type Entrance } from "../../api/folders";
 import { href, type Route } from "../../app/router";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
@@ -26,31 +26,31 @@ export function Objects({ route }: { route: Route }) {
   );
 }
 
+const linkTo = ({ bucket, prefix }: Entrance) => href("objects", bucket, { prefix });
+
 function BucketChoice() {
-  const query = useQuery("buckets", listBuckets);
-  const only = query.data?.length === 1 ? query.data[0]?.name : undefined;
-  useEffect(() => void (only && location.replace(href("objects", only))), [only]);
+  const query = useQuery("entrances", listEntrances);
+  const only = query.data?.length === 1 ? linkTo(query.data[0]!) : undefined;
+  useEffect(() => void (only && location.replace(only)), [only]);
   return (
     <>
-      <PageHeader title="Objects" about="Choose a bucket.">
+      <PageHeader title="Objects" about="Choose a bucket or folder.">
         {!may("Administer") && <Button onClick={() => openDialog(<OpenLocation />)}>Open by name</Button>}
       </PageHeader>
       <Loaded query={query}>
-        {(buckets) =>
-          buckets.length === 0 ? (
+        {(entrances) =>
+          entrances.length === 0 ? (
             <div class="card">
               <NoBuckets />
             </div>
           ) : (
             <div class="tiles">
-              {buckets.map(({ name, usage, backend }) => (
-                <a key={name} class="card choice" href={href("objects", name)}>
-                  <span class="empty-icon accent">
-                    <Database size={20} />
-                  </span>
+              {entrances.map(({ bucket, prefix, details }) => (
+                <a key={`${bucket}/${prefix}`} class="card choice" href={linkTo({ bucket, prefix })}>
+                  <span class="empty-icon accent">{prefix ? <FolderOpen size={20} /> : <Database size={20} />}</span>
                   <span class="grow">
-                    <span class="strong block name">{name}</span>
-                    {usage && <span class="muted small">{describeUsage(usage, backend)}</span>}
+                    <span class="strong block name">{prefix ? `${bucket}/${prefix}` : bucket}</span>
+                    {details?.usage && <span class="muted small">{describeUsage(details.usage, details.backend)}</span>}
                   </span>
                 </a>
               ))}

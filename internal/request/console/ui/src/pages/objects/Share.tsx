@@ -7,7 +7,8 @@ import { now } from "../../api/transport";
 import { dateTime } from "../../lib/format";
 import { CopyField } from "../../ui/CopyField";
 import { Modal, useClose } from "../../ui/Dialog";
-import { SecretField, Select } from "../../ui/Field";
+import { Select } from "../../ui/Field";
+import { SecretField } from "../../ui/SecretField";
 import { Form, type Values } from "../../ui/Form";
 
 const lifetimes: [seconds: number, label: string][] = [

@@ -9,7 +9,7 @@ export interface Advice {
   page?: string;
 }
 
-// The phrases are those of the status notes in docs/guides/recover.md. A test checks that none is missing.
+// The phrases are those of the status notes in docs/reference/status.md. A test checks that none is missing.
 // The first row with a phrase that the note contains applies.
 const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: string][] = [
   [
