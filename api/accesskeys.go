@@ -36,6 +36,9 @@ func showKey(v *control.View, k *control.Key, now time.Time) AccessKey {
 		u, ok = control.ExternalUser(v, k.User)
 	}
 	out.Suspended = ok && u.Disabled || control.KeySuspended(v, k)
+	if l, ok := control.FindLogin(v, k.Login); ok && l.Suspended() {
+		out.Suspended = true
+	}
 	if len(k.Replaces) > 0 {
 		out.Replaces = &k.Replaces
 	}
@@ -213,6 +216,9 @@ func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
 			kept.ExpiryUnix = end.UnixMilli()
 		}
 		replacements = append(replacements, kept)
+	}
+	if n := len(rights.from.descendants(old)); n > 0 {
+		warn(w, "a rotation keeps the "+plural(n, "key")+" created with "+old.AccessKey+": after a leak, check 'ais key ls'")
 	}
 	c := rights.from.handOver(rights.swap(old, replacements...), old, key.sealed.AccessKey)
 	return h.issueKey(w, r, rights, key, c)

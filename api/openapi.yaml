@@ -1988,7 +1988,7 @@ components:
         expired: {type: boolean}
         parent: {type: string, description: The key with which its user has created it.}
         provider: {type: string, description: The identity provider of its user.}
-        suspended: {type: boolean, description: Its user or an ancestor is disabled.}
+        suspended: {type: boolean, description: "Its user or an ancestor is disabled, or its sign-in is suspended."}
         replaces: {type: array, items: {type: string}, description: Keys that were rotated into this one.}
     AccessKeyRotation:
       type: object

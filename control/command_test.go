@@ -105,7 +105,7 @@ func TestCommandGolden(t *testing.T) {
 	for _, c := range append(append(everyScript(), deviceCommands()...), RemotePut{remote}, RemoteDelete{"old"}, ReplicationUpdate{4, Replication{5, 6, true, "p"}, "j", 7}, BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch},
 		ProviderPut{Provider{Name: "p", Sealed: []byte("s"), CreatedUnix: 1, ProviderSettings: ProviderSettings{Kind: "oidc", URL: "https://host", ClientID: "c",
 			Rules: []ProviderRule{{Match: map[string]string{"sub": "*"}, Policies: []string{"readonly"}}}}}}, ProviderDelete{"p"},
-		LoginPut{Login{"login/A", "p", "n", "N", Claims{"sub": {"n"}}, 3}, 4, 2, true}, LoginUpdate{"p", "n", Claims{"sub": {"n"}}},
+		LoginPut{Login{"login/A", "p", "n", "N", Claims{"sub": {"n"}}, 3}, 4, 2, true}, LoginUpdate{"p", "n", Claims{"sub": {"n"}}, false}, LoginUpdate{"p", "", nil, true},
 		SiteLinkPut{SiteLink{"old", "p", 3}, true}, SiteChange{0xc2, 3, 4, 5, SiteItem{"group/g", "d"}, []byte(`{"v":1,"kind":"group.delete","body":{"name":"g"}}`)},
 		KeyPut{Key{AccessKey: "k", CreatedUnix: 1, User: "u", Sealed: []byte("s"), Disabled: true, DisabledByOwner: true, ExpiryUnix: 2, Policy: "{}"}},
 		UserPut{User{Name: "u", ID: "u1", QuotaBytes: 1, QuotaObjects: 2}},

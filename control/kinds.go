@@ -72,7 +72,7 @@ var knownKinds = [...]kindRow{
 	{KindProviderPut, IdentityLevel, 3, true, decodeAs[ProviderPut]},
 	{KindProviderDelete, IdentityLevel, 1, true, decodeAs[ProviderDelete]},
 	{KindLoginPut, IdentityLevel, 1, true, decodeAs[LoginPut]},
-	{KindLoginUpdate, IdentityLevel, 1, true, decodeAs[LoginUpdate]},
+	{KindLoginUpdate, IdentityLevel, 2, true, decodeAs[LoginUpdate]},
 	{KindQuotaKeep, QuotaKeepLevel, 1, false, decodeAs[QuotaKeep]},
 	{KindReceiptPut, ReceiptLevel, 1, false, decodeAs[ReceiptPut]},
 	{KindReceiptLapse, ReceiptLevel, 1, false, decodeAs[ReceiptLapse]},
@@ -156,6 +156,14 @@ func (c ProviderPut) version() int {
 	return 1
 }
 
+// version is 2 for a suspension.
+func (c LoginUpdate) version() int {
+	if c.Suspend {
+		return 2
+	}
+	return 1
+}
+
 // version is 2 if a key has a parent.
 func (c KeySwap) version() int {
 	if slices.ContainsFunc(slices.Concat(c.Old, c.New), hasLineage) {
@@ -203,8 +211,8 @@ func levelOf(row *kindRow, c Command) uint32 {
 			innerRow, _ := findKind(inner.Kind())
 			return max(row.level, levelOf(&innerRow, inner))
 		}
-	case KeySwap:
-		if c.version() == 2 {
+	case KeySwap, LoginUpdate:
+		if versionOf(c) == 2 {
 			return UsersLevel
 		}
 	case KeyPut:

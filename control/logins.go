@@ -45,6 +45,8 @@ type LoginUpdate struct {
 	Provider string `json:"provider"`
 	Name     string `json:"name,omitempty"`
 	Claims   Claims `json:"claims,omitempty"`
+	// Suspend keeps the logins that would end, with their access keys, until an update gives them claims again.
+	Suspend bool `json:"suspend,omitempty"`
 }
 
 // Kind implements Command.
@@ -61,6 +63,9 @@ func FindLogin(v *View, key string) (*Login, bool) { return find(v.logins, key, 
 
 // User returns the name under which the cluster knows the user.
 func (l *Login) User() string { return access.ExternalName(l.Provider, l.Name) }
+
+// Suspended reports whether the login has no claims, so that no rule gives it access.
+func (l *Login) Suspended() bool { return len(l.Claims) == 0 }
 
 func loginKey(l *Login) string { return l.Key }
 
@@ -110,15 +115,18 @@ func (c LoginUpdate) check() error {
 
 func (c LoginUpdate) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	meant := func(l *Login) bool { return l.Provider == c.Provider && (c.Name == "" || l.Name == c.Name) }
-	if len(c.Claims) == 0 {
+	if len(c.Claims) == 0 && !c.Suspend {
 		next.logins = without(next.logins, meant)
 		return Result{}, nil
 	}
 	next.logins = slices.Clone(next.logins)
 	for i, l := range next.logins {
-		if meant(l) {
-			next.logins[i] = new(*l)
-			next.logins[i].Claims = c.Claims
+		if !meant(l) {
+			continue
+		}
+		next.logins[i] = new(*l)
+		next.logins[i].Claims = c.Claims
+		if len(c.Claims) > 0 {
 			changeSignOnUser(next, l.User(), func(s *SignOnUser) { s.Claims = c.Claims })
 		}
 	}

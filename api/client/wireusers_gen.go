@@ -127,7 +127,7 @@ type AccessKey struct {
 
 	Parent    string    `json:"parent,omitempty"`    // the key with which its user has created it
 	Provider  string    `json:"provider,omitempty"`  // of its user
-	Suspended bool      `json:"suspended,omitempty"` // its user or an ancestor is disabled
+	Suspended bool      `json:"suspended,omitempty"` // its user or an ancestor is disabled, or its sign-in is suspended
 	Replaces  *[]string `json:"replaces,omitempty"`  // keys that were rotated into this one
 }
 

@@ -161,17 +161,16 @@ func (l *link) checkPassword(ctx context.Context, name, password string) (who pe
 	return who, err
 }
 
-// find looks a signed-in user up again. The error is of kind NotFound unless the user may still have access.
-func (d directory) find(name string) (dn string, who person, err error) {
+// find looks a signed-in user up again. The error is of kind NotFound if the account is gone or closed.
+func (d directory) find(name string) (person, error) {
 	found, err := d.account(name)
 	if err != nil {
-		return "", who, err
+		return person{}, err
 	}
-	if found.closed(d.now()) || found.lockedOut() {
-		return "", who, ais.Errorf(ais.NotFound, "the account is disabled, expired or locked")
+	if found.closed(d.now()) {
+		return person{}, ais.Errorf(ais.NotFound, "the account is disabled or expired")
 	}
-	who, err = d.describe(found)
-	return found.DN, who, err
+	return d.describe(found)
 }
 
 // account finds a user by name. The error is of kind NotFound unless exactly one entry has the name.
@@ -211,8 +210,13 @@ func noEntry() error { return ais.Errorf(ais.NotFound, "no single entry has the 
 
 // describe collects the claims of an account.
 func (d directory) describe(a account) (person, error) {
-	who := person{name: a.name, claims: control.Claims{},
+	who := person{name: a.name, claims: control.Claims{}, lockedOut: a.lockedOut(),
 		displayName: cmp.Or(a.GetEqualFoldAttributeValue("displayName"), a.GetEqualFoldAttributeValue("cn"))}
+	for _, name := range a.GetEqualFoldAttributeValues(userAttribute(d.provider)) {
+		if name != a.name {
+			who.aliases = append(who.aliases, name)
+		}
+	}
 	for _, claim := range attributeClaims(d.provider) {
 		for _, value := range a.GetEqualFoldAttributeValues(claim) {
 			who.claims[claim] = append(who.claims[claim], strings.ToValidUTF8(value, "\uFFFD"))

@@ -13,7 +13,8 @@ import (
 
 type attributes = map[string]string
 
-// ldapServer imitates a directory. The password of each entry is its DN.
+// ldapServer imitates a directory. The password of each entry is its DN. A line break separates the values of an
+// attribute, and a search fails if it finds an entry with the attribute "fails".
 type ldapServer struct {
 	url string
 
@@ -77,10 +78,17 @@ func (s *ldapServer) answer(operation *ber.Packet) (replies []*ber.Packet) {
 		if !strings.HasSuffix(strings.ToLower(dn), strings.ToLower(part(operation, 0))) || !s.matches(entry, operation.Children[6]) {
 			continue
 		}
+		if entry["fails"] != "" {
+			return append(replies, outcome(ldap.ApplicationSearchResultDone, ldap.LDAPResultUnavailable))
+		}
 		list := ber.NewSequence("")
 		for _, wanted := range operation.Children[7].Children {
 			if value, ok := entry[wanted.Data.String()]; ok {
-				list.AppendChild(compose(ber.ClassUniversal, ber.TagSequence, wanted, compose(ber.ClassUniversal, ber.TagSet, octets(value))))
+				values := compose(ber.ClassUniversal, ber.TagSet)
+				for one := range strings.SplitSeq(value, "\n") {
+					values.AppendChild(octets(one))
+				}
+				list.AppendChild(compose(ber.ClassUniversal, ber.TagSequence, wanted, values))
 			}
 		}
 		replies = append(replies, compose(ber.ClassApplication, ldap.ApplicationSearchResultEntry, octets(dn), list))
@@ -95,7 +103,8 @@ func (s *ldapServer) matches(entry attributes, filter *ber.Packet) bool {
 	case ldap.FilterOr:
 		return slices.ContainsFunc(filter.Children, func(f *ber.Packet) bool { return s.matches(entry, f) })
 	case ldap.FilterEqualityMatch:
-		return strings.EqualFold(entry[part(filter, 0)], part(filter, 1))
+		values := strings.Split(entry[part(filter, 0)], "\n")
+		return slices.ContainsFunc(values, func(value string) bool { return strings.EqualFold(value, part(filter, 1)) })
 	case ldap.FilterExtensibleMatch: // nested membership
 		member := entry["member"]
 		return member == part(filter, 2) || member != "" && s.matches(s.entries[member], filter)

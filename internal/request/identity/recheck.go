@@ -2,6 +2,7 @@ package identity
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -9,14 +10,14 @@ import (
 	"github.com/ais/ais/control"
 )
 
-// outagePeriods is after how many periods without a complete recheck the users of a directory are signed out.
+// outagePeriods is after how many periods without a complete recheck the users of a directory are suspended.
 const outagePeriods = 10
 
 // schedule is the rechecks of one directory.
 type schedule struct {
 	running  sync.Mutex // held during a recheck, and guards the fields
 	next     time.Time
-	complete time.Time // the start of the last recheck that reached every user, or when this node became the primary
+	complete time.Time // the start of the last recheck that reached every user with access, or when this node became the primary
 }
 
 // Run rechecks the signed-in users of all directories while this node is the primary, until ctx ends.
@@ -64,19 +65,41 @@ func (s *Service) recheckIfDue(ctx context.Context, p *control.Provider, due *sc
 	}
 	s.config.Log.Warn("cannot recheck the users of a directory", "provider", p.Name, "error", err)
 	if now.Sub(due.complete) >= outagePeriods*p.RecheckPeriod() {
-		_, _, err := s.config.State.Propose(ctx, control.LoginUpdate{Provider: p.Name})
-		s.config.Log.Warn("signing out all users of an unreachable directory", "provider", p.Name, "error", err)
+		_, _, err := s.config.State.Propose(ctx, s.suspension(p, ""))
+		s.config.Log.Warn("suspending all users of an unreachable directory", "provider", p.Name, "error", err)
 	}
 }
 
-// recheck looks up each signed-in user of a directory, and stores what has changed.
+// suspension stops the credentials of a user, or of all. Until every node is upgraded, it ends them.
+func (s *Service) suspension(p *control.Provider, name string) control.LoginUpdate {
+	return control.LoginUpdate{Provider: p.Name, Name: name, Suspend: s.config.State.View().Level() >= control.UsersLevel}
+}
+
+// recheck looks up each signed-in user of a directory, and stores what has changed. Only the users with access can make
+// it fail: neither one unreadable entry nor a slow recovery may suspend everybody again.
 func (s *Service) recheck(ctx context.Context, p *control.Provider) error {
-	logins := map[string][]*control.Login{}
+	active := map[string][]*control.Login{}
+	suspended := map[string][]*control.Login{}
 	for _, l := range s.config.State.View().Logins() {
-		if l.Provider == p.Name && l.ExpiryUnix > s.config.Now().UnixMilli() {
-			logins[l.Name] = append(logins[l.Name], l)
+		switch {
+		case l.Provider != p.Name || l.ExpiryUnix <= s.config.Now().UnixMilli():
+		case l.Suspended():
+			suspended[l.Name] = append(suspended[l.Name], l)
+		default:
+			active[l.Name] = append(active[l.Name], l)
 		}
 	}
+	if err := s.recheckUsers(ctx, p, active, outagePeriods*p.RecheckPeriod()); err != nil {
+		return err
+	}
+	if err := s.recheckUsers(ctx, p, suspended, p.RecheckPeriod()); err != nil && ctx.Err() == nil {
+		s.config.Log.Warn("cannot recheck the suspended users of a directory", "provider", p.Name, "error", err)
+	}
+	return nil
+}
+
+// recheckUsers stops at the first error. The order is random, so later calls get past a user that always fails.
+func (s *Service) recheckUsers(ctx context.Context, p *control.Provider, logins map[string][]*control.Login, limit time.Duration) error {
 	if len(logins) == 0 {
 		return nil
 	}
@@ -84,19 +107,15 @@ func (s *Service) recheck(ctx context.Context, p *control.Provider) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, max(callMax, outagePeriods*p.RecheckPeriod()))
+	ctx, cancel := context.WithTimeout(ctx, max(callMax, limit))
 	defer cancel()
 	return l.withDirectory(ctx, func(d directory) error {
 		for name, own := range logins {
-			_, who, err := d.find(name)
+			who, err := d.find(name)
 			if err != nil && !ais.IsKind(err, ais.NotFound) {
 				return err
 			}
-			update := control.LoginUpdate{Provider: p.Name, Name: name, Claims: p.Relevant(who.claims)}
-			if groups, policies := p.Grants(who.claims); len(groups)+len(policies) == 0 || control.Check(update) != nil {
-				update.Claims = nil
-			}
-			if err := s.store(ctx, update, own); err != nil {
+			if err := s.store(ctx, s.updateFor(p, name, who), own); err != nil {
 				return err
 			}
 		}
@@ -104,13 +123,26 @@ func (s *Service) recheck(ctx context.Context, p *control.Provider) error {
 	})
 }
 
+// updateFor returns what follows from the directory's answer. Anybody can cause a lockout, so that ends nothing for good.
+func (s *Service) updateFor(p *control.Provider, name string, who person) control.LoginUpdate {
+	update := control.LoginUpdate{Provider: p.Name, Name: name, Claims: p.Relevant(who.claims)}
+	groups, policies := p.Grants(who.claims)
+	switch {
+	case len(groups)+len(policies) == 0 || control.Check(update) != nil:
+		update.Claims = nil
+	case who.lockedOut || s.anyDisabled(p, who.aliases...):
+		return s.suspension(p, name)
+	}
+	return update
+}
+
 // store proposes an update unless all logins already agree with it.
 func (s *Service) store(ctx context.Context, update control.LoginUpdate, logins []*control.Login) error {
-	for _, l := range logins {
-		if !sameClaims(l.Claims, update.Claims) {
-			_, _, err := s.config.State.Propose(ctx, update)
-			return err
-		}
+	ends := len(update.Claims) == 0 && !update.Suspend
+	differs := func(l *control.Login) bool { return !sameClaims(l.Claims, update.Claims) }
+	if !ends && !slices.ContainsFunc(logins, differs) {
+		return nil
 	}
-	return nil
+	_, _, err := s.config.State.Propose(ctx, update)
+	return err
 }

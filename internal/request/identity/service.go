@@ -92,6 +92,9 @@ func (s *Session) User() string { return s.Login.User() }
 type person struct {
 	name, displayName string
 	claims            control.Claims
+
+	aliases   []string // the other names of a directory's entry
+	lockedOut bool     // see account.lockedOut
 }
 
 // SignIn verifies a proof with its provider, and returns temporary credentials.
@@ -119,7 +122,7 @@ func (s *Service) SignIn(ctx context.Context, proof Proof, terms Terms) (*Sessio
 		return nil, denied("%w: no rule of identity provider %q matches%s", &unmappedError{access.ExternalName(p.Name, who.name)}, p.Name, explainMissing(p, who.claims))
 	}
 	name := access.ExternalName(p.Name, who.name)
-	if known, ok := control.FindSignOnUser(s.config.State.View(), name); ok && known.Disabled {
+	if s.anyDisabled(p, who.name) || s.anyDisabled(p, who.aliases...) {
 		return nil, denied("%w: an administrator has disabled the user", &unmappedError{name})
 	}
 	if err := checkGroupsKnown(s.config.State.View(), p, who.claims); err != nil {
@@ -136,6 +139,13 @@ func (s *Service) SignIn(ctx context.Context, proof Proof, terms Terms) (*Sessio
 	out.SessionCredential, err = auth.NewSession(s.config.State.View().Secrets().TicketKey, rand.Reader,
 		auth.SessionRequest{Parent: out.Login.Key, Name: out.Name, Policy: terms.Policy, Expiry: out.Expiry})
 	return out, err
+}
+
+func (s *Service) anyDisabled(p *control.Provider, names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		known, ok := control.FindSignOnUser(s.config.State.View(), access.ExternalName(p.Name, name))
+		return ok && known.Disabled
+	})
 }
 
 func validName(name string) bool {
@@ -181,11 +191,13 @@ func (s *Service) record(ctx context.Context, p *control.Provider, who person, e
 	put := control.LoginPut{Revision: p.Revision, NowUnix: passed, Login: control.Login{Key: access.LoginPrefix + rand.Text(), Provider: p.Name,
 		Name: who.name, DisplayName: who.displayName, Claims: p.Relevant(who.claims), ExpiryUnix: expiry.Add(loginSlack).UnixMilli()}}
 	view := s.config.State.View()
+	known, ok := control.FindSignOnUser(view, put.Login.User())
+	outdated := ok && passed-known.SeenUnix > loginSlack.Milliseconds() // an access key can make a login last for months
 	for _, l := range view.Logins() {
 		if l.Provider != p.Name || l.Name != who.name || l.DisplayName != who.displayName || l.ExpiryUnix <= now || !sameClaims(l.Claims, put.Login.Claims) {
 			continue
 		}
-		if current, _ := view.Provider(p.Name); current == p && l.ExpiryUnix >= expiry.UnixMilli() {
+		if current, _ := view.Provider(p.Name); current == p && !outdated && l.ExpiryUnix >= expiry.UnixMilli() {
 			return l, nil
 		}
 		put.Login.Key, put.Extend = l.Key, true
