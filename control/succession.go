@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ais/ais"
@@ -30,14 +31,23 @@ func (s succession) run(c Command) {
 	if len(names) == 0 || s.before.level < PrincipalLevel {
 		return
 	}
-	names = append(names, `\`) // an escape can hide any name
+	affected := func(text string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return strings.Contains(text, name) })
+	}
+	// Finding a holder takes a pass over all users, during which the node applies no other command.
+	ended := memoized(func(principal string) bool { return affected(principal) && s.ended(principal) })
+	rename := memoized(func(principal string) string {
+		if !affected(principal) {
+			return principal
+		}
+		return s.rename(principal)
+	})
 	for _, old := range s.after.byID {
 		document := old.Properties[access.PolicyProperty]
-		mentioned := func(name string) bool { return strings.Contains(document, name) }
-		if !slices.ContainsFunc(names, mentioned) || s.senderGoverns(c, old) {
+		if !affected(unescaped(document)) || s.senderGoverns(c, old) {
 			continue
 		}
-		rewritten := s.rewrite([]byte(policy.DropPrincipals(document, s.ended)))
+		rewritten := renameWithinLimit([]byte(policy.DropPrincipals(document, ended)), rename)
 		if rewritten == document {
 			continue
 		}
@@ -55,16 +65,58 @@ func (s succession) run(c Command) {
 	}
 }
 
+func memoized[T any](compute func(string) T) func(string) T {
+	results := map[string]T{}
+	return func(text string) T {
+		result, ok := results[text]
+		if !ok {
+			result = compute(text)
+			results[text] = result
+		}
+		return result
+	}
+}
+
+// unescaped resolves the escapes of JSON that can hide an ASCII name. It is much cheaper than parsing.
+func unescaped(document string) string {
+	var plain strings.Builder
+	for {
+		i := strings.IndexByte(document, '\\')
+		if i < 0 {
+			return plain.String() + document
+		}
+		plain.WriteString(document[:i])
+		r, _, rest, err := strconv.UnquoteChar(document[i:], '"')
+		if err != nil { // Go has no \/
+			document = document[i+1:]
+			continue
+		}
+		plain.WriteRune(r)
+		document = rest
+	}
+}
+
 // changedNames returns texts of which each principal with another holder contains one, in any order.
 func (s succession) changedNames() (names []string) {
 	for u := range changes(s.before.users, s.after.users) {
-		names = append(names, u.Name, u.ID)
+		old, was := s.before.User(u.Name)
+		now, is := s.after.User(u.Name)
+		if !was || !is || old.ID != now.ID {
+			names = append(names, u.Name, u.ID)
+		}
 	}
 	for g := range changes(s.before.groups, s.after.groups) {
-		names = append(names, access.GroupPrefix+g.Name)
+		if name := access.GroupPrefix + g.Name; s.ended(name) {
+			names = append(names, name)
+		}
 	}
 	for k := range changes(s.before.keys, s.after.keys) {
-		names = append(names, k.AccessKey)
+		old, was := s.before.Key(k.AccessKey)
+		now, is := s.after.Key(k.AccessKey)
+		sameHolder := was && is && old.User == now.User && old.Root == now.Root
+		if !sameHolder && k.Login == "" { // the key of a login is no principal
+			names = append(names, k.AccessKey)
+		}
 	}
 	for g := range changes(s.before.generations, s.after.generations) {
 		provider, _, _ := strings.Cut(g.Name, ":")
@@ -91,15 +143,15 @@ func (s succession) ended(principal string) bool {
 	return slices.ContainsFunc(s.before.users, hasID) && len(holdersOf(s.after, principal)) == 0
 }
 
-// rewrite renames the grantees. A name can return to its holder, as when a key gets a new secret, so it is not dropped.
-func (s succession) rewrite(document []byte) string {
-	rewritten := policy.RenameGrantees(document, s.rename)
+// renameWithinLimit renames the grantees. A name can return to its holder, as when a key gets a new secret, so it is not dropped.
+func renameWithinLimit(document []byte, rename func(string) string) string {
+	rewritten := policy.RenameGrantees(document, rename)
 	var compact bytes.Buffer
 	if json.Compact(&compact, rewritten) == nil && compact.Len() <= policy.DocumentMax {
 		return string(rewritten)
 	}
 	return string(policy.RenameGrantees(document, func(principal string) string {
-		if s.rename(principal) != principal {
+		if rename(principal) != principal {
 			return nobody
 		}
 		return principal

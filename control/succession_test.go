@@ -103,6 +103,31 @@ func TestRewrittenPolicyStaysWithinItsLimit(t *testing.T) {
 	}
 }
 
+func TestEscapesHideNoName(t *testing.T) {
+	t.Parallel()
+	if got, want := unescaped(`"group\/\u0061 \\u0061 \""`), `"group/a \u0061 ""`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+// Any user can write policies and change keys, and must not stall the control state by that.
+func TestUnaffectedPoliciesAreNotParsed(t *testing.T) {
+	const principals = 1000
+	p := populate(t)
+	p.policyAfter(naming("Allow", "Principal", strings.Repeat(`\u0061lice","`, principals)+"APP"))
+	alice, _ := p.v.User("alice")
+	for _, c := range []Command{putAppKey("alice"), UserPut{*alice}, KeyPut{Key{AccessKey: "NEW", Secret: "new-secret", User: "alice"}}} {
+		allocations := testing.AllocsPerRun(10, func() {
+			if _, _, err := p.v.Apply(p.v.index+1, c); err != nil {
+				t.Fatal(err)
+			}
+		})
+		if allocations > principals {
+			t.Errorf("%+v: got %.0f allocations, want fewer than one for each principal", c, allocations)
+		}
+	}
+}
+
 func TestUsersWaitForAllNodes(t *testing.T) {
 	t.Parallel()
 	p := populate(t)
@@ -115,7 +140,7 @@ func TestUsersWaitForAllNodes(t *testing.T) {
 	if p.policyAfter(document, UserDelete{"alice"}, ProviderDelete{"staff"}) != document || len(p.v.signOns)+len(p.v.generations) > 0 {
 		t.Error("the state differs from that of an older node")
 	}
-	for _, c := range []Command{UserPut{User{Disabled: true}}, SignOnSwitch{}, SignOnDelete{}, KeyPut{Key{Parent: "APP"}},
+	for _, c := range []Command{UserPut{User{Disabled: true}}, SignOnSwitch{}, SignOnDelete{}, LoginUpdate{Suspend: true}, KeyPut{Key{Parent: "APP"}},
 		KeySwap{New: []Key{{Login: "login/1"}}}, ProviderPut{Provider{ProviderSettings: ProviderSettings{KeyMax: "1h"}}}} {
 		if CheckLevel(p.v, c) == nil {
 			t.Errorf("%+v is accepted", c)
