@@ -71,7 +71,10 @@ func (h *Handler) getUser(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	u, err := control.FindUser(h.config.State.View(), userInPath(r))
-	if err != nil {
+	if unseen, ok := control.ExternalUser(h.config.State.View(), userInPath(r)); ok && err != nil {
+		warn(w, err.Error()) // released programs read a user's quota before its first sign-in
+		u = unseen
+	} else if err != nil {
 		return err
 	}
 	out := newUserView(h.config.State.View(), askedOf(r).at).details(u)

@@ -40,11 +40,7 @@ func (p *planner) callerNeeds(ctx context.Context, key *resource) bool {
 	if own == nil { // temporary credentials do not tell their key
 		return key.text(keyUser) == p.caller.User
 	}
-	for seen := map[*resource]bool{}; own != nil && own != key && !seen[own]; {
-		seen[own] = true
-		own = p.held(ctx, sectionKeys, own.text(keyParent))
-	}
-	return key == own
+	return slices.Contains(p.lineage(ctx, own), key)
 }
 
 // protectCaller moves a step that may end the caller's right to administer to the end of the plan. It refuses the file if

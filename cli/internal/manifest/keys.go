@@ -165,10 +165,47 @@ func checkKey(ctx context.Context, p *planner, want, have *resource) bool {
 	return true
 }
 
+// endsKey reports whether a step on an existing key removes or replaces it.
+func endsKey(s *step) bool { return s.want == nil || len(s.changed) > 1 || !s.changes("disabled") }
+
+// checkDescendants announces the keys that would end with another one, and refuses a file that lists such a key.
+func (p *planner) checkDescendants(ctx context.Context) {
+	ending := map[*resource]bool{}
+	for _, s := range p.plan.steps {
+		if s.kind.section == sectionKeys && s.have != nil && endsKey(s) {
+			ending[s.have] = true
+		}
+	}
+	if len(ending) == 0 {
+		return
+	}
+	for _, key := range p.live(ctx, sectionKeys) {
+		lineage := p.lineage(ctx, key)
+		i := slices.IndexFunc(lineage, func(k *resource) bool { return ending[k] })
+		if i <= 0 {
+			continue
+		}
+		if want := p.listed(sectionKeys, key.name); want != nil {
+			p.fail(want.line, "key %s: it would end with key %s, from which it was created: take it out of the file, or use 'ais key rotate'", key.name, lineage[i].name)
+		} else {
+			p.note("key %s of user %s ends with key %s, from which it was created", key.name, key.text(keyUser), lineage[i].name)
+		}
+	}
+}
+
+// lineage returns a key of the cluster, its parent, and so on.
+func (p *planner) lineage(ctx context.Context, key *resource) (keys []*resource) {
+	for key != nil && !slices.Contains(keys, key) {
+		keys = append(keys, key)
+		key = p.held(ctx, sectionKeys, key.text(keyParent))
+	}
+	return keys
+}
+
 // writeKey replaces a key to change anything but its state.
 func writeKey(ctx context.Context, c *api.Client, s *step) error {
 	values := s.merged()
-	if s.have == nil || len(s.changed) > 1 || !s.changes("disabled") {
+	if s.have == nil || endsKey(s) {
 		create := api.AccessKeyCreate{AccessKey: s.want.name}
 		if err := toWire(values, &create); err != nil {
 			return err

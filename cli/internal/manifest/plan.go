@@ -63,6 +63,7 @@ func NewPlan(ctx context.Context, c *api.Client, f *File, o Options) (*Plan, err
 			p.planRemovals(ctx)
 		}
 	}
+	p.checkDescendants(ctx)
 	p.protectCaller(ctx)
 	return p.plan, cmp.Or(p.readErr, f.err())
 }
