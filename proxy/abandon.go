@@ -26,25 +26,48 @@ const (
 //
 // A request is repeatable if giving it up costs the client nothing.
 func (p *passage) doWatched(a *attempt, to Home, repeatable bool, req *fasthttp.Request, resp *fasthttp.Response) error {
-	ctx, cancel := context.WithCancel(context.WithoutCancel(a.ctx))
-	ended := make(chan struct{})
-	timer := time.AfterFunc(p.g.config.Limits.Doubt/4, func() {
-		defer close(ended)
+	w := p.startWatch(a.ctx, func(ctx context.Context) {
 		if p.awaitFreeze(ctx, to, repeatable) {
 			a.cancel()
 		}
 	})
-	defer func() {
-		if cancel(); !timer.Stop() {
-			<-ended
-		}
-	}()
+	defer w.stop()
 	err := p.g.do(a.ctx, to, req, resp)
 	if err == nil {
 		p.g.silences.answered(to.Node)
 	}
 	return err
 }
+
+// watch runs a function beside a wait for another node, unless that wait is short.
+type watch struct {
+	timer  *time.Timer
+	delay  time.Duration
+	cancel context.CancelFunc
+	ended  chan struct{}
+}
+
+func (p *passage) startWatch(ctx context.Context, run func(context.Context)) *watch {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	w := &watch{delay: p.g.config.Limits.Doubt / 4, cancel: cancel, ended: make(chan struct{})}
+	w.timer = time.AfterFunc(w.delay, func() {
+		defer close(w.ended)
+		run(ctx)
+	})
+	return w
+}
+
+// stop ends the function and waits for it. If it has not begun, the watch can be restarted.
+func (w *watch) stop() (unused bool) {
+	if w.timer.Stop() {
+		return true
+	}
+	w.cancel()
+	<-w.ended
+	return false
+}
+
+func (w *watch) restart() { w.timer.Reset(w.delay) }
 
 // awaitFreeze reports true once a node is to be given up, and false when ctx ends.
 func (p *passage) awaitFreeze(ctx context.Context, node Home, repeatable bool) bool {

@@ -135,3 +135,30 @@ func TestAReadLeavesAFrozenHomeThatNoReplicaStandsInFor(t *testing.T) {
 		t.Errorf("got %d, %v; want the answer of the new home", got.status, got.err)
 	}
 }
+
+func TestADownloadLeavesAFrozenNodeAtItsFailover(t *testing.T) {
+	const failover = 6 * time.Second
+	for frozen, want := range map[bool]time.Duration{true: failover, false: stallMax} {
+		synctest.Test(t, func(t *testing.T) {
+			b := newBoard()
+			b.set("", Home{Node: 2})
+			time.AfterFunc(failover, func() { b.set("", Home{Node: 3}) })
+			g := &Gateway{config: Config{Places: b, Limits: DefaultLimits()}}
+			g.config.Do = func(ctx context.Context, _ Home, _ *fasthttp.Request, _ *fasthttp.Response) error {
+				if frozen {
+					<-ctx.Done()
+				}
+				return ctx.Err()
+			}
+			body, sender := io.Pipe()
+			source := &reply{from: Home{Node: 2}, resp: &fasthttp.Response{}, left: -1, cancel: func() { _ = sender.Close() }}
+			source.resp.SetBodyStream(body, -1)
+			d := &download{ctx: t.Context(), p: passage{g: g}, source: source}
+			began := time.Now()
+			_, err := d.Read(make([]byte, 1))
+			if got := time.Since(began); got < want || got > want+time.Second {
+				t.Errorf("frozen %t: got %v after %v, want the end after %v", frozen, err, got, want)
+			}
+		})
+	}
+}

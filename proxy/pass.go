@@ -70,7 +70,7 @@ func (p *passage) passOn(home Home) (answered bool) {
 		fasthttp.ReleaseResponse(resp)
 		return p.failed(home, err)
 	}
-	answer := &reply{resp: resp, cancel: a.end, metrics: p.g.metrics}
+	answer := &reply{from: home, resp: resp, cancel: a.end, metrics: p.g.metrics}
 	if err := p.check(home, resp); err != nil {
 		answer.drop()
 		return p.usedUp()
@@ -268,6 +268,7 @@ func bodyless(resp *fasthttp.Response) bool {
 // reply is the answer of a home, as the body of the reply to the client. fasthttp closes it in the end,
 // also where the client goes away, which ends it at the home.
 type reply struct {
+	from    Home
 	resp    *fasthttp.Response
 	cancel  func()
 	metrics *metrics
@@ -300,7 +301,7 @@ func (p *passage) give(r *reply) {
 		return
 	}
 	if r.left = size; p.resumable(r) {
-		front.Relay(p.ctx, &download{p: *p, source: r, size: size}, size)
+		front.Relay(p.ctx, &download{ctx: front.Context(p.ctx), p: *p, source: r, size: size}, size)
 		return
 	}
 	to.ImmediateHeaderFlush = size < 0 // the first event of a stream may be far off

@@ -120,7 +120,7 @@ func (p *passage) passOne(ctx context.Context, to Home, whole *fasthttp.Request)
 		}
 		return nil, err
 	}
-	r := &reply{resp: resp, cancel: func() {}, metrics: p.g.metrics}
+	r := &reply{from: to, resp: resp, cancel: func() {}, metrics: p.g.metrics}
 	if string(resp.Header.Peek(headerNotServed)) == notServedSlow { // no doubt about the node, which has other disks
 		r.drop()
 		return nil, errSlowDisk

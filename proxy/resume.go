@@ -19,29 +19,52 @@ const stallMax = 10 * time.Second
 // download is an object's body on its way from another node to the client. If that node fails, it continues from
 // another replica at the same offset.
 type download struct {
+	ctx    context.Context // of the request
 	p      passage
 	source *reply
 	size   int
 	// resumedAt is the number of bytes that were left at the last resumption, and tries counts those without progress.
 	resumedAt, tries int
-	stall            *time.Timer // ends the source; nil until its first read
+	stall            *watch // left unused by the last read, or nil
 }
 
 func (d *download) Read(b []byte) (int, error) {
 	for {
-		if d.stall == nil {
-			d.stall = time.AfterFunc(stallMax, d.source.cancel)
-		} else {
-			d.stall.Reset(stallMax)
-		}
-		n, err := d.source.Read(b)
-		d.stall.Stop()
+		n, err := d.readSource(b)
 		if err == nil || err == io.EOF || d.source.left == 0 || !d.resume() {
 			return n, err
 		}
 		if n > 0 {
 			return n, nil
 		}
+	}
+}
+
+func (d *download) readSource(b []byte) (int, error) {
+	if d.stall == nil {
+		d.stall = d.p.startWatch(d.ctx, d.endStall)
+	} else {
+		d.stall.restart()
+	}
+	n, err := d.source.Read(b)
+	if unused := d.stall.stop(); unused {
+		return n, err
+	}
+	d.stall = nil
+	if n > 0 {
+		d.p.g.silences.answered(d.source.from.Node)
+	}
+	return n, err
+}
+
+// endStall ends the source once its node has frozen and was replaced, or after stallMax. The read does not count as
+// repeatable, because a node that is stopping may have the only replica.
+func (d *download) endStall(reading context.Context) {
+	ctx, cancel := context.WithTimeout(reading, stallMax)
+	defer cancel()
+	d.p.awaitFreeze(ctx, d.source.from, false)
+	if reading.Err() == nil {
+		d.source.cancel()
 	}
 }
 
@@ -60,7 +83,7 @@ func (d *download) resume() bool {
 	p.locateFailed = true
 	p.fill(&req, false)
 	req.Header.Set(headerPassed, mark{door: p.door, skip: int64(d.size - d.source.left), began: front.Began(p.ctx).Unix()}.String())
-	ctx, cancel := context.WithCancel(front.Context(p.ctx))
+	ctx, cancel := context.WithCancel(d.ctx)
 	giveUp := time.AfterFunc(p.g.config.Limits.Hold, cancel)
 	defer giveUp.Stop()
 	for ctx.Err() == nil {
@@ -80,7 +103,7 @@ func (d *download) resume() bool {
 				return false
 			}
 			d.source.drop()
-			d.source, d.stall = next, nil
+			d.source = next
 			return true
 		}
 		_ = flow.Sleep(ctx, p.g.config.Limits.Longer)
