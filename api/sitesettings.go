@@ -6,6 +6,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/jobs/sitesettings"
 	"github.com/ais/ais/internal/program/auditlog"
@@ -59,7 +60,11 @@ func (h *Handler) settingsReceiver(r *http.Request) (sitesettings.Receiver, erro
 	if !ok {
 		return sitesettings.Receiver{}, ais.NounErrorf(ais.Denied, ais.NounKey, "site settings need a permanent root key")
 	}
-	return sitesettings.Receiver{State: h.config.State, SealSecret: h.config.Secrets.SealSecret, Keys: remote.Keys{Access: c.AccessKey, Secret: c.Secret}}, nil
+	check := func(v *control.View, old, next *ais.Bucket) error {
+		return checkTrimSlashes(askedOf(r).caller, v, old, next)
+	}
+	return sitesettings.Receiver{State: h.config.State, SealSecret: h.config.Secrets.SealSecret, CheckBucket: check,
+		Keys: remote.Keys{Access: c.AccessKey, Secret: c.Secret}}, nil
 }
 
 func (h *Handler) getSettingsInventory(w http.ResponseWriter, r *http.Request) error {

@@ -22,6 +22,11 @@ func (c *BucketChange) setTrimSlashes(caller *gate.Caller, view *control.View, o
 		}
 		b.Properties = properties
 	}
+	return checkTrimSlashes(caller, view, old, b)
+}
+
+// checkTrimSlashes refuses b, the new state of old, if it has the property and cannot have it.
+func checkTrimSlashes(caller *gate.Caller, view *control.View, old, b *ais.Bucket) error {
 	switch {
 	case !gate.TrimsSlashes(b):
 		return nil

@@ -90,6 +90,15 @@ func TestSiteSettings(t *testing.T) {
 	alice2.want(t, 200, "fresh", "PUT /@/key x")
 	alice2.want(t, 403, bucket, "PUT /@/closed x")
 	alice2.want(t, 200, "", "GET /")
+
+	// trim_slashes waits while it would hide a key.
+	root2.want(t, 200, "fresh", "PUT /@//hidden x")
+	root1.want(t, 200, "fresh", `PATCH /v1/buckets/@ {"trim_slashes":true}`)
+	fails(first, "second", "would hide")
+	root2.want(t, 204, "fresh", "DELETE /@//hidden")
+	first.ais("remote", "settings", "second", "on")
+	alice2.want(t, 200, "fresh", "GET /@//key")
+
 	root1.want(t, 200, "", fmt.Sprintf(allow, "s3:GetObject"))
 	await(alice2, 403, "GET /")
 

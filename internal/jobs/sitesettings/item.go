@@ -44,6 +44,7 @@ var parts = [...]struct {
 	{"website", []string{"website"}},
 	{"request-payment", []string{"requestPayment"}},
 	{"accelerate", []string{"accelerate"}},
+	{"trim-slashes", []string{"trim-slashes"}},
 }
 
 func propertiesOf(part string) (properties []string, known bool) {

@@ -27,6 +27,8 @@ type Receiver struct {
 	State      State
 	SealSecret func(ctx context.Context, accessKey, secret string) ([]byte, error)
 	Keys       remote.Keys // that signed the request
+	// CheckBucket refuses new settings that do not suit the bucket's objects.
+	CheckBucket func(v *control.View, old, next *ais.Bucket) error
 }
 
 // Inventory describes this cluster's items to a sender.
@@ -123,7 +125,7 @@ func (r Receiver) command(ctx context.Context, v *control.View, c *change) (cont
 	}
 	switch to := c.Value; {
 	case kind == kindBucket:
-		return bucketCommand(v, name, part, to)
+		return r.bucketCommand(v, name, part, to)
 	case part != "":
 	case kind == kindKey:
 		return r.keyCommand(ctx, v, name, c)
@@ -202,7 +204,7 @@ func userCommand(v *control.View, name string, c *change) (control.Command, erro
 		Policies: to.Policies, Inline: to.Inline, CreatedUnix: to.Created, QuotaBytes: to.QuotaBytes, QuotaObjects: to.QuotaObjects, Revision: orZero(old).Revision}}, nil
 }
 
-func bucketCommand(v *control.View, name, part string, to *value) (control.Command, error) {
+func (r Receiver) bucketCommand(v *control.View, name, part string, to *value) (control.Command, error) {
 	properties, known := propertiesOf(part)
 	old, found := v.Bucket(name)
 	switch {
@@ -238,6 +240,9 @@ func bucketCommand(v *control.View, name, part string, to *value) (control.Comma
 	}
 	if _, locks := b.ObjectLock(); locks && b.Versioning != ais.VersioningEnabled {
 		return nil, refuse("object lock needs versioning")
+	}
+	if err := r.CheckBucket(v, old, &b); err != nil {
+		return nil, refuse("%w", err)
 	}
 	update := control.BucketUpdate{Bucket: b}
 	return update, control.CheckState(v, update)

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/ais/ais"
@@ -74,7 +75,8 @@ func (c Arrivals) AllowDelete(b *ais.Bucket, key string, v *ais.VersionID) error
 	if b.Versioning == ais.VersioningOff {
 		v = nil
 	}
-	return c.Allow(DeleteObject, Resource{Bucket: b, Key: key, Version: v})
+	on := Resource{Bucket: b, Key: key, Version: v}
+	return cmp.Or(c.Allow(DeleteObject, on), checkMarkerReachable(on))
 }
 
 // MayBypass reports whether the caller may pass a governance retention.

@@ -64,6 +64,9 @@ func (c *Caller) allowDelete(r *ais.DeleteRequest, remote bool) error {
 	if err := c.Allow(DeleteObject, on); err != nil {
 		return err
 	}
+	if err := checkMarkerReachable(on); err != nil {
+		return err
+	}
 	r.Bypass = r.Bypass && c.mayBypass(on)
 	return c.allowCompare(on, &r.Condition)
 }

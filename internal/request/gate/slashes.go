@@ -29,6 +29,14 @@ func checkReachable(b *ais.Bucket, key string) error {
 	return nil
 }
 
+// checkMarkerReachable is checkReachable for a delete, which may create a delete marker.
+func checkMarkerReachable(on Resource) error {
+	if on.Version != nil || on.Bucket.Versioning == ais.VersioningOff {
+		return nil
+	}
+	return checkReachable(on.Bucket, on.Key)
+}
+
 // CheckTrimmable fails if a bucket has a version or an upload that TrimSlashesProperty would hide.
 func (c *Caller) CheckTrimmable(b *ais.Bucket) error {
 	if err := c.Allow(ChangeBucket, Resource{Bucket: b}); err != nil {
