@@ -177,7 +177,9 @@ func (s comparedStore) makeBuckets(t *testing.T, bucket string) {
 	importOK(t, s.root.SetBucketPolicy(ctx, bucket, `{"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Principal": "*",
 		"Action": "s3:GetObject", "Resource": "arn:aws:s3:::`+bucket+`/team/public/*"}]}`))
 	if s.node != nil {
-		_, err := runAIS(ctx, s.node, nil, "bucket", "props", bucket+"-slashes", "trim_slashes=true")
-		importOK(t, err)
+		eventually(t, hangMax, "trim_slashes is set", func() error { // the command level rises soon after the start
+			_, err := runAIS(ctx, s.node, nil, "bucket", "props", bucket+"-slashes", "trim_slashes=true")
+			return err
+		})
 	}
 }

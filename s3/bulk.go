@@ -132,6 +132,7 @@ func (u bulkUpload) storeAll(spool *tarspool.Spool) error {
 // newMember returns nil for a directory that gets no object. The caller releases the member.
 func (u bulkUpload) newMember(h *tar.Header) *bulkMember {
 	key := strings.TrimLeft(path.Clean(h.Name), "/")
+	key = strings.Clone(key) // a name can be part of a megabyte of PAX records
 	if h.Typeflag == tar.TypeDir {
 		if key == "." || key == "" || u.r.asksFor(headerUnpackNoFolders) {
 			return nil

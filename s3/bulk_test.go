@@ -116,3 +116,31 @@ func TestARefusedBulkUploadStoresNothing(t *testing.T) {
 		t.Errorf("got %s", list)
 	}
 }
+
+func TestAFileWithTheNameOfAFolderReplacesNoObject(t *testing.T) {
+	w := newBulkTown(t)
+	// Go writes no such file. The long name is in a PAX record, which has no checksum.
+	name := strings.Repeat("a", 200)
+	for size, want := range []int{200, 400} {
+		body := tarOf(t, tar.Header{Name: name, Size: 9}, tar.Header{Name: name + "!", Size: int64(size)})
+		got := w.as("alice", "PUT", "/bucket/tar", strings.Replace(body, name+"!", name+"/", 1), headerUnpack, "true")
+		if kept := w.as("alice", "GET", "/bucket/"+name, ""); got.status != want || len(kept.body) != 9 {
+			t.Errorf("size %d: got %v, and then %v", size, got, kept)
+		}
+	}
+}
+
+func TestAStoredTarFileDoesNotAskItsCopierToUnpackIt(t *testing.T) {
+	w := newBulkTown(t)
+	body := tarOf(t, tar.Header{Name: "alice/precious"})
+	for _, agent := range []string{importAgent, ais.CacheAgent} {
+		w.as("bob", "PUT", "/bucket/bob/"+agent, body, headerUnpack, "true", "User-Agent", agent)
+		got := w.as("alice", "GET", "/bucket/bob/"+agent, "")
+		if got.body != body || got.header.Get(headerUnpack) != "" || got.header.Get(headerMissingMeta) != "1" {
+			t.Errorf("%s: got %d with %v", agent, got.status, got.header)
+		}
+	}
+	if got := w.as("alice", "GET", "/bucket?list-type=2&metadata=true", ""); got.status != 200 || strings.Contains(got.body, headerUnpack) {
+		t.Errorf("got %v", got)
+	}
+}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/ais/ais"
 )
 
 // carrier is the part of a request that holds an extension.
@@ -22,6 +24,7 @@ type extension struct {
 	// served are the operations that carry it out. All others refuse it, but reads ignore it unless it changes a read.
 	served      []Operation
 	changesRead bool
+	ignored     bool   // it only describes where a copy comes from
 	advice      string // for a refusal
 }
 
@@ -45,8 +48,8 @@ var extensions = [...]extension{
 	{in: inHeader, name: "X-Minio-Extract", changesRead: true, advice: "Read the files in a zip object through the REST API"},
 	{in: inHeader, name: "X-Minio-Fanout-List", advice: "Upload the object once, and copy it"},
 	{in: inHeader, name: "X-Minio-Meta-*", advice: "Use x-amz-meta-"},
-	{in: inHeader, name: "X-Minio-Source-*", advice: "Use 'ais start import' to keep times and ETags"},
-	{in: inHeader, name: "X-Minio-*", advice: "Leave it out"},
+	{in: inHeader, name: "X-Minio-Source-Deletemarker", advice: "Use 'ais start import' to copy delete markers"},
+	{in: inHeader, name: "X-Minio-Source-*", ignored: true},
 
 	{in: inQuery, name: "metadata", served: []Operation{"ListObjects", "ListObjectVersions"}, advice: "It applies only to listings"},
 	{in: inQuery, name: "unsorted", served: []Operation{"ListObjects", "ListObjectVersions"}, advice: "It applies only to listings"},
@@ -85,7 +88,7 @@ func findExtension(in carrier, name []byte) *extension {
 
 // check refuses an extension, which may be nil, if the operation would succeed without its effect.
 func (e *extension) check(op *operation) error {
-	if e == nil || slices.Contains(e.served, op.name) || !op.writes() && !e.changesRead {
+	if e == nil || e.ignored || slices.Contains(e.served, op.name) || !op.writes() && !e.changesRead {
 		return nil
 	}
 	return e.refusal()
@@ -98,15 +101,17 @@ func (e *extension) refusal() error {
 // switchedOff reports whether the value of an extension asks for nothing. Some clients always send their defaults.
 func switchedOff(value []byte) bool { return len(value) == 0 || equalFold(value, "false") }
 
-// noteExtension records a header for checkUnderstood, and reports whether it asks for an extension. Another cluster sends
-// none: it copies user metadata of any name.
+// noteExtension records a header for checkUnderstood, and reports whether it asks for an extension.
 func (r *request) noteExtension(name, value []byte) bool {
 	if len(name) == 0 || name[0] != 'X' {
 		return false
 	}
 	e := findExtension(inHeader, name)
-	if e == nil || switchedOff(value) || string(r.ctx.UserAgent()) == importAgent {
+	if e == nil || switchedOff(value) {
 		return false
+	}
+	if _, user := cutPrefixFold(name, headerMetaPrefix); user && r.comesFromCluster() {
+		return false // older releases copy user metadata of any name
 	}
 	r.extensions = append(r.extensions, e)
 	return true
@@ -115,4 +120,15 @@ func (r *request) noteExtension(name, value []byte) bool {
 // asksFor reports whether the request has switched on the extension in a header.
 func (r *request) asksFor(header string) bool {
 	return slices.ContainsFunc(r.extensions, func(e *extension) bool { return e.name == header })
+}
+
+func (r *request) comesFromCluster() bool {
+	agent := r.ctx.UserAgent()
+	return string(agent) == importAgent || string(agent) == ais.CacheAgent
+}
+
+// namesExtension reports whether stored user metadata would ask for an extension if a client sent it back. Replies omit
+// it: a tool that copies a tar file would otherwise unpack it, with its own rights.
+func namesExtension(p *ais.Pair) bool {
+	return strings.Contains(p.Name, "snowball-") && findExtension(inHeader, canonical([]byte(headerMetaPrefix+p.Name))) != nil
 }

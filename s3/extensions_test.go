@@ -13,15 +13,22 @@ func TestExtensionsAreDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := map[string]bool{}
-	for _, row := range regexp.MustCompile("(?m)^\\| `(.*)` \\| (served|refused) \\|").FindAllStringSubmatch(string(page), -1) {
+	got := map[string]string{}
+	for _, row := range regexp.MustCompile("(?m)^\\| `(.*)` \\| (served|refused|ignored) \\|").FindAllStringSubmatch(string(page), -1) {
 		for name := range strings.SplitSeq(row[1], "`, `") {
-			got[name] = row[2] == "served"
+			got[name] = row[2]
 		}
 	}
-	want := map[string]bool{}
+	want := map[string]string{}
 	for _, e := range extensions {
-		want[e.name] = len(e.served) > 0
+		switch {
+		case e.ignored:
+			want[e.name] = "ignored"
+		case len(e.served) > 0:
+			want[e.name] = "served"
+		default:
+			want[e.name] = "refused"
+		}
 	}
 	if !maps.Equal(got, want) {
 		t.Errorf("the page says %v, the table %v", got, want)
@@ -32,6 +39,9 @@ func TestUnservedExtensionsAreRefusedByName(t *testing.T) {
 	w := newWorld(t)
 	w.put(w.bucket("bucket"), "key", "precious")
 	for _, e := range extensions {
+		if e.ignored {
+			continue
+		}
 		name := strings.Replace(e.name, "*", "Any", 1)
 		method := "DELETE"
 		if e.changesRead {
@@ -90,4 +100,11 @@ func TestAProxyMayRemoveASignedExpect(t *testing.T) {
 	if got := w.raw("PUT /bbb/k HTTP/1.1\r\n" + signedLines("expect", "100-continue") + "Content-Length: 1\r\n\r\nx"); !strings.Contains(got, "200 OK") {
 		t.Errorf("got %s", got)
 	}
+}
+
+func TestUploadsOfMinIOsBatchReplicationAreStored(t *testing.T) {
+	w := newWorld(t)
+	w.bucket("bucket")
+	w.expect(200, "", "PUT", "/bucket/key", "x", "X-Minio-Source-Mtime", "2020-01-01T00:00:00Z", "X-Minio-Source-Etag", "1",
+		"X-Minio-Source-Replication-Request", "true", "X-Minio-Internal-Actual-Size", "1")
 }

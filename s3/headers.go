@@ -193,7 +193,7 @@ func (r *request) setObject(o *ais.Object) {
 	}
 	missing := int64(0)
 	for i := range a.User {
-		if !r.setUser(&a.User[i]) {
+		if namesExtension(&a.User[i]) || !r.setUser(&a.User[i]) {
 			missing++
 		}
 	}

@@ -120,7 +120,7 @@ func appendUserMetadata(b []byte, a *ais.Attributes) []byte {
 	}
 	for _, p := range a.User {
 		name := canonical([]byte(headerMetaPrefix + p.Name))
-		if headerText(name, nil) { // a HEAD omits other names too, and XML cannot carry them
+		if headerText(name, nil) && !namesExtension(&p) { // a HEAD omits other names too, and XML cannot carry them
 			b = appendElement(b, string(name), strings.Map(xmlRune, p.Value))
 		}
 	}

@@ -8,7 +8,7 @@ const [address, accessKey, secretKey, plain] = process.argv.slice(2);
 const locked = plain + "-locked";
 const settings = plain + "-settings";
 const [endPoint, port] = address.split(":");
-const server = { endPoint, port: +port, useSSL: false, partSize: 5 << 20 };
+const server = { endPoint, port: +port, useSSL: false, partSize: 5 << 20, retryOptions: { maximumRetryCount: 8 } };
 const c = new minio.Client({ ...server, accessKey, secretKey });
 
 // The outcome is what effect makes of the result, or the server's error code.

@@ -22,8 +22,9 @@ from minio.versioningconfig import VersioningConfig
 
 address, access, secret, plain = sys.argv[1:]
 locked, slashes, settings = plain + "-locked", plain + "-slashes", plain + "-settings"
-c = Minio(address, access, secret, secure=False)
-web = urllib3.PoolManager(retries=urllib3.Retry(5, status_forcelist=[503], allowed_methods=None))
+# An overloaded cluster answers 503, and minio-py alone would not repeat a POST.
+web = urllib3.PoolManager(retries=urllib3.Retry(10, backoff_factor=0.2, status_forcelist=[503], allowed_methods=None))
+c = Minio(address, access, secret, secure=False, http_client=web)
 later = datetime.now(timezone.utc) + timedelta(days=3)
 tags = Tags(for_object=True)
 tags["kind"] = "a b"
@@ -88,7 +89,8 @@ def objects():
     call("put_object with an unknown x-amz- header", lambda: c._put_object(plain, "team/a2", b"x", {"x-amz-colour": "red"}))
     call("put_object with a storage class", lambda: put("team/rr", metadata={"x-amz-storage-class": "REDUCED_REDUNDANCY"}), lambda _: storage_class("team/rr"))
     call("stat_object: x-amz-storage-class", lambda: storage_class("team/a"), str)
-    call("put_object with X-Minio-Source-Mtime", lambda: c._put_object(plain, "team/a2", b"x", {"X-Minio-Source-Mtime": "2020-01-01T00:00:00Z"}))
+    call("put_object with X-Minio-Source-Mtime", lambda: c._put_object(plain, "team/a2", b"x", {"X-Minio-Source-Mtime": "2020-01-01T00:00:00Z"}),
+         lambda _: "kept" if c.stat_object(plain, "team/a2").last_modified.year == 2020 else "dropped")
     call("get_object", lambda: get("team/a", offset=1, length=3), str)
     call("get_object beyond the end", lambda: get("team/a", offset=9))
     call("get_object if it matches", lambda: get("team/a", request_headers={"If-Match": "0"}))

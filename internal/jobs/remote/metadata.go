@@ -10,6 +10,10 @@ import (
 
 const metaPrefix = "X-Amz-Meta-"
 
+// headerUnpack looks like user metadata, but makes MinIO store the members of a tar file, under any keys that the remote's
+// credentials may write. It is never sent.
+const headerUnpack = metaPrefix + "Snowball-Auto-Extract"
+
 func hasControl(value string) bool {
 	return strings.ContainsFunc(value, func(c rune) bool { return c < ' ' && c != '\t' || c == 0x7f })
 }

@@ -182,6 +182,7 @@ func (c *Client) build(ctx context.Context, r *request, s *session) (*http.Reque
 	address.RawQuery = strings.ReplaceAll(query.Encode(), "+", "%20")
 	header := http.Header{"User-Agent": {cmp.Or(r.agent, "ais")}}
 	maps.Copy(header, r.Header)
+	header.Del(headerUnpack)
 	payload := r.Content.describe(header)
 	for name, values := range header {
 		if slices.ContainsFunc(values, hasControl) {

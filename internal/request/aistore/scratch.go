@@ -93,7 +93,7 @@ func (s *Scratch) reserve(files int, bytes int64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if limit := min(s.bytesMax, (usage.Free+s.bytes)/2); s.bytes+bytes > limit || s.files+files > scratchFilesMax {
-		return ais.Errorf(ais.Exhausted, "this node holds at most %d bytes in %d unflushed appends and unstreamed batches: "+
+		return ais.Errorf(ais.Exhausted, "this node holds at most %d bytes in %d bulk uploads, unflushed appends and unstreamed batches: "+
 			"put whole objects, or stream the batch", limit, scratchFilesMax)
 	}
 	s.files, s.bytes = s.files+files, s.bytes+bytes

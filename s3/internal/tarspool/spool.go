@@ -86,6 +86,11 @@ func eachMember(from io.Reader, visit func(*tar.Header) error) error {
 			h.Size = 0
 		case h.Typeflag != tar.TypeReg || sparse(h):
 			return ais.Errorf(ais.Invalid, "the member %.200q is a link, a device or a sparse file", h.Name)
+		case strings.HasSuffix(h.Name, "/"): // minio-py writes every member as a file
+			if h.Size > 0 {
+				return ais.Errorf(ais.Invalid, "the member %.200q has the name of a directory, but is not empty", h.Name)
+			}
+			h.Typeflag = tar.TypeDir
 		}
 		if err := visit(h); err != nil {
 			return err
