@@ -5,10 +5,15 @@ import (
 	"strings"
 )
 
-// bucketActions and objectActions are the actions that policies of buckets may name, without "s3:", by
+// bucketActions and objectActions are the actions that policies of buckets may name, in lower case without "s3:", by
 // what they apply to.
+var (
+	bucketActions = func() []string { return strings.Fields(lower(bucketActionNames)) }()
+	objectActions = func() []string { return strings.Fields(lower(objectActionNames)) }()
+)
+
 const (
-	bucketActions = `
+	bucketActionNames = `
 		CreateBucket DeleteBucket ListBucket ListBucketVersions ListBucketMultipartUploads
 		ListenBucketNotification ForceDeleteBucket GetBucketLocation GetBucketVersioning PutBucketVersioning
 		GetBucketAcl PutBucketAcl GetBucketCORS PutBucketCORS
@@ -28,7 +33,7 @@ const (
 		GetInventoryConfiguration PutInventoryConfiguration
 		GetMetricsConfiguration PutMetricsConfiguration
 		GetIntelligentTieringConfiguration PutIntelligentTieringConfiguration`
-	objectActions = `
+	objectActionNames = `
 		GetObject GetObjectVersion PutObject DeleteObject DeleteObjectVersion
 		GetObjectAcl GetObjectVersionAcl PutObjectAcl PutObjectVersionAcl
 		GetObjectTagging GetObjectVersionTagging PutObjectTagging PutObjectVersionTagging
@@ -48,7 +53,7 @@ func actionKnown(pattern string) bool {
 	return amongActions(pattern, bucketActions) || amongActions(pattern, objectActions) || pattern == overrideOwner
 }
 
-func amongActions(pattern, actions string) bool {
+func amongActions(pattern string, actions []string) bool {
 	if pattern == "*" {
 		return true
 	}
@@ -56,8 +61,11 @@ func amongActions(pattern, actions string) bool {
 	if !ok || name == "" {
 		return false
 	}
+	if !strings.ContainsAny(name, "*?") {
+		return slices.Contains(actions, name)
+	}
 	g := compile(name, false).text
-	return slices.ContainsFunc(strings.Fields(lower(actions)), func(a string) bool { return matchGlob(g, a) })
+	return slices.ContainsFunc(actions, func(a string) bool { return matchGlob(g, a) })
 }
 
 // apply reports whether each action applies to one of the resources, which are without their prefix: those of

@@ -70,10 +70,10 @@ func KnownKey(key string) bool {
 }
 
 // BucketActions returns the S3 actions that apply to a bucket, as AWS spells them.
-func BucketActions() []string { return qualified(bucketActions) }
+func BucketActions() []string { return qualified(bucketActionNames) }
 
 // ObjectActions returns the S3 actions that apply to an object, as AWS spells them.
-func ObjectActions() []string { return qualified(objectActions) }
+func ObjectActions() []string { return qualified(objectActionNames) }
 
 func qualified(names string) (actions []string) {
 	for name := range strings.FieldsSeq(names) {
