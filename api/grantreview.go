@@ -69,6 +69,9 @@ func (g grantReview) otherRoute(u *access.User, actions []string) (note string) 
 		if !g.seesUsers && v.Reason.Source == access.ByUserPolicy {
 			v.Reason = access.Reason{Source: access.ByUserPolicy}
 		}
+		if v.Allowed && !g.seesUsers { // the key can hold the values of the user's policy variables
+			return fmt.Sprintf("%s still has %s below %s/%s, by %s", u.Name, action, g.bucket.Name, g.grant.Prefix, v.Reason)
+		}
 		if v.Allowed {
 			return fmt.Sprintf("%s still has %s on %s/%s, by %s", u.Name, action, g.bucket.Name, key, v.Reason)
 		}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -259,8 +258,8 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("name", b.Name)
 	t.add("id", b.ID)
 	t.add("created", moment(b.Created))
-	t.add("owner", orDash(cmp.Or(b.OwnerName, b.Owner)))
-	t.add("owner_id", orDash(b.Owner))
+	t.add("owner", orDash(b.Owner))
+	t.add("owner_name", orDash(printable(b.OwnerName)))
 	t.add("public", publicCell(b))
 	t.add("policy", b.Policy)
 	t.add("min_copies", strconv.Itoa(b.MinCopies))

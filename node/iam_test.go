@@ -195,6 +195,7 @@ func (c iamClient) checkPermissions() {
 		ann CreateAccessKey&UserName=bob 403 AccessDenied
 		ann ListAccessKeys&UserName=x 403 AccessDenied
 		ann DeleteAccessKey&AccessKeyId=` + bob + ` 404 NoSuchEntity
+		ann DeleteAccessKey&AccessKeyId=hunter2 404 NoSuchEntity
 		ann ListAccessKeys 200 !Secret ` + ann + `
 		bob CreateAccessKey&UserName=root 403 AccessDenied
 		bob CreateUser&UserName=` + testKey + ` 403 AccessDenied
@@ -240,8 +241,9 @@ func (c iamClient) checkAuditLog() {
 		"s3:GetObject":                          true,
 		`"reply":{"access_key":"` + c.keys["ann"].AccessKeyID: true,
 		c.keys["ann"].SecretAccessKey:                         false,
-		"hunter2":                                             false,
-		"ListUserTags":                                        false,
+		`"AccessKeyId":"` + c.keys["ann"].AccessKeyID:         true,
+		"hunter2":      false,
+		"ListUserTags": false,
 	} {
 		if got := strings.Contains(string(log), text); got != want {
 			c.t.Errorf("%s in the audit log: got %t, want %t", text, got, want)

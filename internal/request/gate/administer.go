@@ -48,12 +48,8 @@ func (c *Caller) administers(action string, b *ais.Bucket) bool {
 	if b == nil || c.facts == nil || !slices.Contains(c.facts.Fact(administerFact), "true") {
 		return false
 	}
-	judge := func(action string, b *ais.Bucket) error {
-		return c.gate.config.Judge.Allow(&access.Request{User: c.request.User, Session: c.request.Session, Action: action, Bucket: b, Value: c.request.Value})
-	}
 	if readsSetting[action] {
-		ownDeny := ais.NounOf(judge(action, &ais.Bucket{Name: b.Name})) == ais.NounPolicy
-		return !ownDeny && judge(ViewCluster, nil) == nil && judge(ViewUsers, nil) == nil
+		return c.oversees(action, b)
 	}
 	if !changesSetting(action) || !c.unrestricted() {
 		return false
@@ -61,6 +57,15 @@ func (c *Caller) administers(action string, b *ais.Bucket) bool {
 	// This gives nothing new: an owner can replace the policy, and an administrator can become any user but root.
 	owner, known := c.gate.config.Users.User(c.gate.bucketOwner(b))
 	return c.identity.Root || known && !owner.Root
+}
+
+// oversees reports whether the caller may read a setting of a bucket, whatever the bucket's policy says.
+func (c *Caller) oversees(action string, b *ais.Bucket) bool {
+	judge := func(action string, b *ais.Bucket) error {
+		return c.gate.config.Judge.Allow(&access.Request{User: c.request.User, Session: c.request.Session, Action: action, Bucket: b, Value: c.request.Value})
+	}
+	ownDeny := ais.NounOf(judge(action, &ais.Bucket{Name: b.Name})) == ais.NounPolicy
+	return !ownDeny && judge(ViewCluster, nil) == nil && judge(ViewUsers, nil) == nil
 }
 
 // administration is the reason for what administers allows.

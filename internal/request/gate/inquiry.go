@@ -83,7 +83,16 @@ func (q Inquiry) Decide(action string, on Resource) (Verdict, error) {
 	if c.usedObject && q.Asker.Admin() != nil && q.Asker.Allow(GetTagging, on) != nil {
 		return Verdict{}, ais.NounErrorf(ais.Denied, ais.NounKey, "the answer depends on the tags or the ACL of the object, so you need %s for it", GetTagging)
 	}
+	if v.Reason.Source == access.ByBucketPolicy && v.Reason.Statement != nil && !q.seesPolicy(on.Bucket) {
+		v.Reason.Statement = &policy.Statement{Number: v.Reason.Statement.Number}
+	}
 	return v, nil
+}
+
+// seesPolicy reports whether the asker may read the policy of a bucket. Its conditions can hold secrets, such as a Referer.
+func (q Inquiry) seesPolicy(b *ais.Bucket) bool {
+	const action = "s3:GetBucketPolicy"
+	return q.Asker.oversees(action, b) || q.Asker.Allow(action, Resource{Bucket: b}) == nil
 }
 
 // caller returns the user, connected as the asker is.
@@ -107,15 +116,17 @@ func (q Inquiry) decide(c *Caller, action string, on Resource) (v Verdict) {
 	}
 	c.request.Value = func(key string) []string {
 		values, given := q.Given[key]
+		assumed := !given && !followsFromQuestion(key)
 		switch {
 		case given:
 		case key == "s3:prefix":
 			values = prefix
+			assumed = slices.Contains(prefix, "") // some clients send an empty prefix, others none
 		default:
 			values = c.value(key)
 		}
 		if !slices.ContainsFunc(v.Conditions, func(seen Condition) bool { return seen.Key == key }) {
-			v.Conditions = append(v.Conditions, Condition{Key: key, Values: values, Assumed: !given && !followsFromQuestion(key)})
+			v.Conditions = append(v.Conditions, Condition{Key: key, Values: values, Assumed: assumed})
 		}
 		return values
 	}
@@ -135,7 +146,7 @@ func (q Inquiry) decide(c *Caller, action string, on Resource) (v Verdict) {
 // followsFromQuestion reports whether the user and the resource fix the value of a condition key.
 func followsFromQuestion(key string) bool {
 	switch key {
-	case "aws:username", "aws:userid", "aws:requestedregion", "aws:resourceaccount", "s3:resourceaccount", "s3:prefix":
+	case "aws:username", "aws:userid", "aws:requestedregion", "aws:resourceaccount", "s3:resourceaccount":
 		return true
 	}
 	return strings.HasPrefix(key, "aws:principal") || strings.HasPrefix(key, "s3:existingobjecttag/")

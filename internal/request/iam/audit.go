@@ -24,7 +24,7 @@ func Announce(ctx *fasthttp.RequestCtx, form url.Values) {
 	}
 }
 
-// auditParameters copies the parameters that an action knows. None of them is secret.
+// auditParameters copies the parameters that an action knows.
 func (r *request) auditParameters(a action) {
 	if r.audit == nil {
 		return
@@ -34,6 +34,10 @@ func (r *request) auditParameters(a action) {
 		case !a.has(name):
 		case name == "PolicyDocument":
 			r.audit.Document = auditlog.Clip(values[0], auditlog.DetailBytesMax)
+		case name == "AccessKeyId":
+			if _, known := r.service.view().Key(values[0]); known { // an unknown key may be a secret in the wrong field
+				r.audit.SetParam(name, []byte(values[0]))
+			}
 		default:
 			r.audit.SetParam(name, []byte(values[0]))
 		}
