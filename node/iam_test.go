@@ -41,7 +41,7 @@ func (c iamClient) ask(who, form string) string {
 	if err != nil {
 		return err.Error()
 	}
-	defer reply.Body.Close()
+	defer func() { _ = reply.Body.Close() }() // it is only read
 	body, err := io.ReadAll(reply.Body)
 	if err != nil {
 		return err.Error()

@@ -94,7 +94,7 @@ func newRehearsal(ctx context.Context, p *planner) *rehearsal {
 	told := u != nil && len(u.Groups)+len(u.Policies) > 0 // release 0.3.0 does not tell
 	for _, one := range r.rules(ctx) {
 		switch {
-		case told && !(subset(one.Groups, u.Groups) && subset(one.Policies, u.Policies)):
+		case told && (!subset(one.Groups, u.Groups) || !subset(one.Policies, u.Policies)):
 		case policy.Unrestricted(r.givenBy(ctx, one)...):
 			r.empowering = append(r.empowering, one)
 		case told:
