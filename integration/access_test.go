@@ -54,6 +54,26 @@ func (c *raw) want(t testing.TB, status int, bucket, request string, headers ...
 	return got
 }
 
+// withToken returns a client that sends a bearer token in place of a signature.
+func (c *raw) withToken(token string) *raw {
+	client := *c.client
+	client.Transport = bearerTransport{token, c.client.Transport}
+	bearer := *c
+	bearer.client = &client
+	return &bearer
+}
+
+type bearerTransport struct {
+	token string
+	next  http.RoundTripper
+}
+
+func (b bearerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("Authorization", "Bearer "+b.token)
+	return b.next.RoundTrip(r)
+}
+
 // person is an identity with the headers that its requests need.
 type person struct {
 	*raw
@@ -162,8 +182,17 @@ func testParity(t *testing.T, people map[string]person) {
 
 func testAdministration(t *testing.T, people map[string]person) {
 	session := people["session"]
+	const newToken = "POST /v1/tokens"
+	token := between(string(session.want(t, 201, "", newToken+" {}", session.headers...).body), `"token":"`, `"`)
+	bearer := session.withToken(token) // it has the limits of the session, and gets no further token
+	bearer.want(t, 200, "parity-0", "GET /v1/objects/@/plain")
+	bearer.want(t, 403, "parity-0", "PUT /v1/objects/@/plain x")
 	for _, route := range api.Routes() {
-		if !regexp.MustCompile(`^(GET|HEAD|POST /v1/batch$)|/buckets|/objects|/archive|/replicas|/join|/login($|/)`).MatchString(route) {
+		if regexp.MustCompile(`^(GET|HEAD|POST /v1/batch$)|/buckets|/objects|/archive|/replicas|/join|/login($|/)`).MatchString(route) {
+			continue
+		}
+		bearer.want(t, 403, "", route+" {}")
+		if route != newToken {
 			session.want(t, 403, "", route+" {}", session.headers...)
 		}
 	}
