@@ -86,6 +86,7 @@ func (s *Sets) tendSets(ctx context.Context, everything bool) error {
 	case <-ctx.Done():
 		return endedBy(ctx)
 	}
+	began := time.Now()
 	s.tellReleased(ctx)
 	f := findings{lacking: map[ais.SetID]int{}, tell: map[ais.NodeID][]ais.SetID{}}
 	var failed error
@@ -123,10 +124,9 @@ func (s *Sets) tendSets(ctx context.Context, everything bool) error {
 		fail(err)
 	}
 	ctx = disktime.With(ctx, disktime.Move)
-	s.sortByAge(f.move)
-	_, unmoved := s.transfer(ctx, s.sharedSlots(), f.move, never, func(set ais.SetID) error { return s.tend(ctx, set) })
-	s.sortByAge(f.shift)
-	_, unshifted := s.transfer(ctx, localSlots, f.shift, never, func(set ais.SetID) error { return s.settleHere(ctx, set, spread.Keep, forRepair) })
+	review := time.Since(began)
+	unmoved := s.moveSets(ctx, s.sharedSlots(), f.move, review, func(set ais.SetID) error { return s.tend(ctx, set) })
+	unshifted := s.moveSets(ctx, localSlots, f.shift, review, func(set ais.SetID) error { return s.settleHere(ctx, set, spread.Keep, forRepair) })
 	if ctx.Err() != nil {
 		return endedBy(ctx)
 	}

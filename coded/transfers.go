@@ -56,8 +56,6 @@ func (s *Sets) transfer(ctx context.Context, total int, sets []ais.SetID, stop f
 	return begun, failed
 }
 
-func never() bool { return false }
-
 // slotsFor returns how many of the slots a set takes. Of large shards, one moves for each disk, and at least two.
 // Under a bandwidth limit, no more is begun than passes in a second.
 func (s *Sets) slotsFor(set ais.SetID, total int) int {
