@@ -8,6 +8,9 @@ type Range struct{ Off, Size int64 }
 // adviceMax is how much one call of Prefetch surely reads. Linux cuts the advice to the device's largest request.
 const adviceMax = 128 << 10
 
+// adviceUsual is what most devices take in one request.
+const adviceUsual = 1 << 20
+
 // Load brings ranges of a file into the page cache, as one scheduled operation. They reach the device together, so that
 // it can serve them in one pass. Load is only advice: the reads that follow report any error.
 func Load(f File, ranges ...Range) {
@@ -73,7 +76,11 @@ func unwatched(f File) File {
 func requestRange(f File, r Range) {
 	_ = useDescriptor(f, func(fd int) error {
 		for done := int64(0); done < r.Size; done += adviceMax {
-			_ = unix.Fadvise(fd, r.Off+done, min(adviceMax, r.Size-done), unix.FADV_WILLNEED)
+			size := int64(adviceMax)
+			if done%adviceUsual == 0 { // the following calls then find nothing left to read
+				size = adviceUsual
+			}
+			_ = unix.Fadvise(fd, r.Off+done, min(size, r.Size-done), unix.FADV_WILLNEED)
 		}
 		return nil
 	})

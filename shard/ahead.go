@@ -22,6 +22,7 @@ type readAhead struct {
 	mu       sync.Mutex
 	from, to int64      // what clients have last read in sequence
 	loaded   disk.Range // the newest load
+	lent     bool       // background work has made that load
 }
 
 // load prepares a read of a shard, whose open file is h.
@@ -46,6 +47,21 @@ func (f *Folder) load(one *file, h disk.File, class disktime.Class, read disk.Ra
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.loaded = wanted
+	a.lent = class != disktime.Client
+}
+
+// passed follows a read of a repair or move, which needs those bytes only once. It frees them, unless the shard was
+// cached for clients. A rebuild would otherwise push all that clients use out of the page cache.
+func (a *readAhead) passed(h disk.File, class disktime.Class, read disk.Range) {
+	if class == disktime.Client || class == disktime.Upkeep || read.Size <= bulkRead {
+		return
+	}
+	a.mu.Lock()
+	lent := a.lent
+	a.mu.Unlock()
+	if lent {
+		_ = h.DropCache(read.Off, read.Size) // advice
+	}
 }
 
 // plan returns what to load unless a read is cached, and its first byte that is likely not to be. Asking for that byte
@@ -60,8 +76,11 @@ func (a *readAhead) plan(class disktime.Class, read disk.Range) (wanted disk.Ran
 		to += min(aheadFactor*a.follow(read), aheadMax)
 	} else if read.Size > bulkRead || read.Size == 0 && class != disktime.Upkeep {
 		// It goes through the whole shard, but not strictly in order. A repair announces that with an empty read.
-		from -= (from - HeaderSize) % backgroundRun
-		to = max(end, from+backgroundRun)
+		run := HeaderSize + max(0, end-1-HeaderSize)/backgroundRun*backgroundRun // in which it ends
+		to = run + backgroundRun
+		if a.loaded.Off > from || a.loaded.Off+a.loaded.Size <= from { // or else the bytes before it may have passed
+			from = min(from, run)
+		}
 	}
 	if to-from <= bulkRead {
 		return disk.Range{}, 0
@@ -70,6 +89,9 @@ func (a *readAhead) plan(class disktime.Class, read disk.Range) (wanted disk.Ran
 		from = 0
 	}
 	probe = from
+	if class != disktime.Client {
+		probe = read.Off // what precedes it may have been freed
+	}
 	if loadedTo := a.loaded.Off + a.loaded.Size; from < loadedTo && loadedTo < end {
 		probe = (loadedTo + Align - 1) / Align * Align
 	}

@@ -74,6 +74,7 @@ func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, of
 	if off < HeaderSize || off > header.end()-size {
 		return ais.Errorf(ais.Invalid, "shard %s: %d bytes at %d are not in its body, which ends at %d", v, size, off, header.end())
 	}
+	defer one.ahead.passed(h, class, disk.Range{Off: off, Size: size})
 	for _, p := range into {
 		if verified {
 			err = f.read(h, &header, p, off-HeaderSize)
