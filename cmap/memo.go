@@ -20,8 +20,10 @@ type Memo struct {
 	self     ais.NodeID
 	rankings []*ranking // the distinct ones in the history
 
-	mu     sync.RWMutex
-	orders map[string]*memoEntry
+	mu      sync.RWMutex
+	orders  map[string]uint32        // the number of the entry
+	entries [memoMax + 1]*memoEntry  // by number, from 1; each is set before its number is known
+	numbers [ais.Slots]atomic.Uint32 // 0 until the slot has an entry
 }
 
 type memoEntry struct {
@@ -32,7 +34,7 @@ type memoEntry struct {
 
 // NewMemo returns an empty Memo.
 func NewMemo(m *Map, self ais.NodeID) *Memo {
-	c := &Memo{m: m, self: self, orders: map[string]*memoEntry{}}
+	c := &Memo{m: m, self: self, orders: map[string]uint32{}}
 	for _, p := range m.chain.points {
 		if !slices.Contains(c.rankings, p.ranking) {
 			c.rankings = append(c.rankings, p.ranking)
@@ -77,6 +79,16 @@ func (c *Memo) LocalPlace(slot ais.Slot, j int) int {
 
 // entry returns nil if the Memo is full.
 func (c *Memo) entry(slot ais.Slot) *memoEntry {
+	number := c.numbers[slot].Load()
+	if number == 0 {
+		number = c.numberOf(slot)
+		c.numbers[slot].Store(number)
+	}
+	return c.entries[number]
+}
+
+// numberOf finds or makes the entry for the ranks of a slot. It returns 0 if the Memo is full.
+func (c *Memo) numberOf(slot ais.Slot) uint32 {
 	key := make([]byte, 0, 128)
 	for _, r := range c.rankings {
 		for _, rank := range r.row(slot) {
@@ -84,13 +96,18 @@ func (c *Memo) entry(slot ais.Slot) *memoEntry {
 		}
 	}
 	c.mu.RLock()
-	e, full := c.orders[string(key)], len(c.orders) >= memoMax
+	number, full := c.orders[string(key)], len(c.orders) >= memoMax
 	c.mu.RUnlock()
-	if e == nil && !full {
-		e = new(memoEntry)
-		c.mu.Lock()
-		c.orders[string(key)] = e
-		c.mu.Unlock()
+	if number != 0 || full {
+		return number
 	}
-	return e
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	number = c.orders[string(key)]
+	if number == 0 && len(c.orders) < memoMax {
+		number = uint32(len(c.orders) + 1)
+		c.entries[number] = new(memoEntry)
+		c.orders[string(key)] = number
+	}
+	return number
 }

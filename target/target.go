@@ -98,7 +98,7 @@ type Options struct {
 // Target holds the objects of one machine, and its part of the copies of a cluster. Open recovers it, Run serves
 // until its context ends. It is safe for concurrent use.
 type Target struct {
-	memos [4]atomic.Pointer[cmap.Memo] // see placement
+	memos memos
 
 	opt    Options
 	clock  *volume.Clock
