@@ -25,28 +25,38 @@ func (t *Target) slotSizesOf(st *volume.Store) (sizes []tolerance.SlotSize, err 
 	for _, ref := range st.ShardRefs() {
 		coded[ref.Bucket] += ref.Live
 	}
-	sums := map[tolerance.SlotSize]int64{}
+	sums := map[int][]int64{} // by copy count and slot
+	var slots []tolerance.SlotSize
+	pass := slotPass{t: t}
 	for _, b := range t.opt.Buckets() {
-		slots, err := st.SlotBytes(b.ID)
+		slots = slots[:0]
+		total := int64(0)
+		err := st.SlotBytes(b.ID, func(slot ais.Slot, bytes int64) {
+			pass.next(t.life)
+			slots = append(slots, tolerance.SlotSize{Slot: uint16(slot), Bytes: bytes})
+			total += bytes
+		})
 		if err != nil {
 			return nil, err
-		}
-		total := int64(0)
-		for _, bytes := range slots {
-			total += bytes
 		}
 		if total <= coded[b.ID] {
 			continue
 		}
 		replicated := 1 - float64(coded[b.ID])/float64(total)
 		copies := t.opt.Copies(b.ID)
-		for slot, bytes := range slots {
-			sums[tolerance.SlotSize{Copies: copies, Slot: uint16(slot)}] += int64(float64(bytes) * replicated)
+		if sums[copies] == nil {
+			sums[copies] = make([]int64, ais.Slots)
+		}
+		for _, x := range slots {
+			sums[copies][x.Slot] += int64(float64(x.Bytes) * replicated)
 		}
 	}
-	for size, bytes := range sums {
-		size.Bytes = bytes
-		sizes = append(sizes, size)
+	for copies, bySlot := range sums {
+		for slot, bytes := range bySlot {
+			if bytes > 0 {
+				sizes = append(sizes, tolerance.SlotSize{Copies: copies, Slot: uint16(slot), Bytes: bytes})
+			}
+		}
 	}
 	return sizes, nil
 }

@@ -68,7 +68,10 @@ func (t *slotTable) held() *ais.SlotSet {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	all := &ais.SlotSet{}
-	for _, set := range t.filled {
+	for _, set := range &t.filled {
+		if set == nil {
+			continue
+		}
 		for w := range all {
 			all[w] |= set[w]
 		}

@@ -6,22 +6,21 @@ import (
 	"github.com/ais/ais"
 )
 
-// SlotBytes returns the bytes of a bucket's objects and parts in each slot that has any, erasure-coded ones included.
+// SlotBytes calls visit with the bytes of a bucket's objects and parts in each slot that has any, erasure-coded ones included.
 // It reads one row of the index for each.
-func (s *Store) SlotBytes(bucket ais.BucketID) (map[ais.Slot]int64, error) {
+func (s *Store) SlotBytes(bucket ais.BucketID, visit func(slot ais.Slot, bytes int64)) error {
 	if err := s.enter(); err != nil {
-		return nil, err
+		return err
 	}
 	defer s.leave()
 	it, err := s.usageRows(bucket)
 	if err != nil {
-		return nil, s.readError(err)
+		return s.readError(err)
 	}
-	bytes := map[ais.Slot]int64{}
 	for valid := it.First(); valid && err == nil; valid = it.Next() {
 		var u ais.Usage
 		u, err = decodeUsage(it.Value())
-		bytes[usageAt(it.Key()).slot] = u.Bytes + u.UploadBytes - u.ReleasedBytes
+		visit(usageAt(it.Key()).slot, u.Bytes+u.UploadBytes-u.ReleasedBytes)
 	}
-	return bytes, s.readError(s.indexError(errors.Join(err, it.Close())))
+	return s.readError(s.indexError(errors.Join(err, it.Close())))
 }

@@ -34,7 +34,7 @@ type slotTable struct {
 	mu       sync.Mutex
 	digests  map[slotKey]*slotState
 	inflight map[slotKey][]ais.Stamp // stamps drawn here whose records are in no index yet
-	filled   map[uint8]*ais.SlotSet  // by count of copies: the slots whose digest counts anything
+	filled   [1 << 8]*ais.SlotSet    // by count of copies: the slots whose digest counts anything
 	counts   atomic.Uint32           // bit c: digests has, or had, something for c copies; read without mu
 	// Closed uploads have rows in the slot logs, but no part in the digests.
 	closedBefore bool // the index had some when it was opened
@@ -55,7 +55,7 @@ type slotState struct {
 }
 
 func newSlotTable() *slotTable {
-	return &slotTable{digests: make(map[slotKey]*slotState), inflight: make(map[slotKey][]ais.Stamp), filled: map[uint8]*ais.SlotSet{}}
+	return &slotTable{digests: make(map[slotKey]*slotState), inflight: make(map[slotKey][]ais.Stamp)}
 }
 
 // stamp draws a stamp and notes it as on its way in one step, so that stable never passes it.

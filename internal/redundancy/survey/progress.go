@@ -20,6 +20,7 @@ type progress struct {
 	mu      sync.Mutex
 	samples []sample
 	sizes   map[ais.NodeID]*tolerance.Sizes
+	sizedAt time.Time
 }
 
 type sample struct {
@@ -35,7 +36,18 @@ func (p *progress) completeSizes(fresh map[ais.NodeID]*tolerance.Sizes) map[ais.
 	maps.Copy(all, p.sizes)
 	maps.Copy(all, fresh)
 	p.sizes = all
+	p.sizedAt = time.Now()
 	return all
+}
+
+// recentSizes returns the last sizes for as long as the targets would repeat them, and then nil.
+func (p *progress) recentSizes() map[ais.NodeID]*tolerance.Sizes {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if time.Since(p.sizedAt) >= sizesReuse {
+		return nil
+	}
+	return p.sizes
 }
 
 // note takes the result of a survey.

@@ -196,6 +196,9 @@ func (s *Service) askVoters(ctx context.Context, m *cmap.Map, targets []ais.Node
 
 // askSizes calls this node over the network too, so that a disk that hangs cannot hold up the survey.
 func (s *Service) askSizes(ctx context.Context, targets []ais.NodeID, repair tolerance.Repair) map[ais.NodeID]*tolerance.Sizes {
+	if sizes := s.progress.recentSizes(); sizes != nil && len(repair.Due) == 0 {
+		return sizes
+	}
 	ctx, cancel := context.WithTimeout(ctx, sizesMax)
 	defer cancel()
 	return s.progress.completeSizes(askAll(ctx, targets, func(ctx context.Context, id ais.NodeID) (*tolerance.Sizes, error) {

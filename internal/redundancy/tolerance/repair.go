@@ -70,17 +70,15 @@ func (r *Repair) addSlots(report *Report, sizes sizeIndex) {
 	}
 	var backfill, resilver ais.SlotSet
 	for _, b := range report.Backlogs {
-		for slot := range readSlots(b.Fetch).All() {
-			backfill.Add(slot)
-			r.Bytes += sizes.largest(b.Copies, slot) - sizes.on(report.Node, b.Copies, slot)
-		}
-		for slot := range readSlots(b.Mirror).All() {
-			backfill.Add(slot)
-			r.Bytes += sizes.largest(b.Copies, slot)
-		}
-		for slot := range readSlots(b.Move).All() {
-			resilver.Add(slot)
-			r.Bytes += sizes.largest(b.Copies, slot)
+		fetch := readSlots(b.Fetch)
+		mirror := readSlots(b.Mirror)
+		move := readSlots(b.Move)
+		r.Bytes += sizes.lacking(report.Node, b.Copies, fetch)
+		r.Bytes += sizes.largest.sum(b.Copies, mirror)
+		r.Bytes += sizes.largest.sum(b.Copies, move)
+		for i := range backfill {
+			backfill[i] |= fetch[i] | mirror[i]
+			resilver[i] |= move[i]
 		}
 	}
 	r.Backfill += backfill.Count()

@@ -33,25 +33,15 @@ type Reminder struct {
 
 // sizeIndex is the Sizes of all targets. What none has reported has 0 bytes.
 type sizeIndex struct {
-	slots  map[slotCopy]int64
-	shards map[ais.SetID]int64
-}
-
-type slotCopy struct {
-	node   ais.NodeID // 0 stands for the node that has most
-	copies int
-	slot   ais.Slot
+	nodes   map[ais.NodeID]*Sizes
+	largest slotBytes
+	shards  map[ais.SetID]int64
 }
 
 func indexSizes(all map[ais.NodeID]*Sizes) sizeIndex {
-	index := sizeIndex{slots: map[slotCopy]int64{}, shards: map[ais.SetID]int64{}}
-	for node, sizes := range all {
-		for _, x := range sizes.Slots {
-			for _, id := range [...]ais.NodeID{node, 0} {
-				key := slotCopy{id, x.Copies, ais.Slot(x.Slot)}
-				index.slots[key] = max(index.slots[key], x.Bytes)
-			}
-		}
+	index := sizeIndex{nodes: all, largest: slotBytes{}, shards: map[ais.SetID]int64{}}
+	for _, sizes := range all {
+		index.largest.raise(sizes.Slots)
 		for _, x := range sizes.Shards {
 			index.shards[x.Set] = max(index.shards[x.Set], x.Bytes)
 		}
@@ -59,8 +49,39 @@ func indexSizes(all map[ais.NodeID]*Sizes) sizeIndex {
 	return index
 }
 
-func (x sizeIndex) on(node ais.NodeID, copies int, slot ais.Slot) int64 {
-	return x.slots[slotCopy{node, copies, slot}]
+// lacking returns how many bytes of some slots a node has less than the nodes that have most.
+func (x sizeIndex) lacking(node ais.NodeID, copies int, slots *ais.SlotSet) int64 {
+	wanted := x.largest.sum(copies, slots)
+	if wanted == 0 || x.nodes[node] == nil {
+		return wanted
+	}
+	held := slotBytes{}
+	held.raise(x.nodes[node].Slots)
+	return wanted - held.sum(copies, slots)
 }
 
-func (x sizeIndex) largest(copies int, slot ais.Slot) int64 { return x.on(0, copies, slot) }
+// slotBytes is a size for each copy count and slot.
+type slotBytes map[int]*[ais.Slots]int64
+
+// raise keeps the largest size of each slot.
+func (b slotBytes) raise(sizes []SlotSize) {
+	for _, x := range sizes {
+		bySlot := b[x.Copies]
+		if bySlot == nil {
+			bySlot = new([ais.Slots]int64)
+			b[x.Copies] = bySlot
+		}
+		bySlot[x.Slot] = max(bySlot[x.Slot], x.Bytes)
+	}
+}
+
+func (b slotBytes) sum(copies int, slots *ais.SlotSet) (bytes int64) {
+	bySlot := b[copies]
+	if bySlot == nil {
+		return 0
+	}
+	for slot := range slots.All() {
+		bytes += bySlot[slot]
+	}
+	return bytes
+}
