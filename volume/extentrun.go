@@ -7,10 +7,10 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 )
 
-// A run is consecutive extents of one write that are stored side by side. A hard disk needs about six times as long to
+// A run is consecutive extents of one write that are stored side by side. A hard disk needs about nine times as long to
 // read a full run as to seek to it.
 const (
-	runExtents = 4
+	runExtents = 6
 	runBytes   = runExtents * ais.ExtentMax
 )
 

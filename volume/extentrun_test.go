@@ -17,7 +17,7 @@ func largeBench(t *testing.T, fs disk.FS) *bench {
 	b.config.VolumeSize = DefaultConfig().VolumeSize
 	b.config.StageBuffers = DefaultConfig().StageBuffers
 	b.config.VacuumAsked = true
-	b.startWith(func(o *Options) { o.Memory = NewMemory(16<<20, 1<<30) })
+	b.startWith(func(o *Options) { o.Memory = NewMemory(16<<20, 1<<42) })
 	t.Cleanup(b.end)
 	return b
 }
@@ -72,8 +72,8 @@ func TestConcurrentUploadsStayInRuns(t *testing.T) {
 	}
 	x, _, err := home.s.extentAt(home.s.db, all[0].write, 0)
 	home.must(err)
-	if row, _ := home.s.file(x.Place.Volume).known(); row.Count != 30 {
-		t.Errorf("one volume has %d extents, want all 30", row.Count)
+	if row, _ := home.s.file(x.Place.Volume).known(); row.Count != 42 {
+		t.Errorf("one volume has %d extents, want all 42", row.Count)
 	}
 	home.must(home.s.SealOpen(t.Context(), false))
 	order := &vacuumOrder{ctx: t.Context(), volume: x.Place.Volume, done: make(chan error, 1)}

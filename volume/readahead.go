@@ -10,7 +10,7 @@ import (
 
 const (
 	// aheadReadersMax bounds the reads of a store that load whole runs, and so the page cache that waits for slow
-	// clients: 512 MiB. Further reads load one extent at a time.
+	// clients: 768 MiB. Further reads load one extent at a time.
 	aheadReadersMax = 32
 	// bridgeMax is the largest gap between two needed ranges that is read too.
 	bridgeMax = ais.BlockSize

@@ -55,7 +55,7 @@ func TestColdReadsLoadRuns(t *testing.T) {
 	}{
 		"one extent":          {"medium", 1 << 20, 1 << 20, 0, 1},
 		"three runs":          {"large", 3 * runBytes, 3 * runBytes, 0, 3},
-		"in 48 ranges":        {"large", 3 * runBytes, 512 << 10, 0, 11},
+		"in 48 ranges":        {"large", 3 * runBytes, runBytes / 16, 0, 11},
 		"beside many readers": {"large", runBytes, runBytes, aheadReadersMax, runExtents},
 		"one block":           {"large", 4096, 4096, 0, 0},
 	} {
