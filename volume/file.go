@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
@@ -36,6 +37,7 @@ type file struct {
 	path    string
 	handles *handleCache
 	space   *space.Account // of a volume that is written
+	syncs   *syncGauge     // likewise
 
 	// readers are counted so that an unlink waits for them.
 	refs atomic.Int64
@@ -288,11 +290,14 @@ func (f *file) syncAs(class disktime.Class, off int64) error {
 		}
 		f.mu.syncing = true
 		w, to := f.mu.writing, f.mu.written
+		unsynced := to - f.mu.durable
 		f.mu.Unlock()
 		if class != disktime.Client {
 			w = disk.As(w, class)
 		}
+		began := time.Now()
 		err := w.Sync()
+		f.syncs.note(unsynced, time.Since(began))
 		f.mu.Lock()
 		f.mu.syncing = false
 		if err != nil {

@@ -74,6 +74,7 @@ type smallLane struct {
 	hurried int           // groups for which it does not give way to others
 	iov     [][]byte
 	group   []*op
+	linger  time.Duration // how long the next group waits for each further record
 }
 
 var zeros [largeAlign]byte
@@ -84,20 +85,10 @@ func (s *Store) runSmallLane(ctx context.Context, l *smallLane) {
 	for {
 		select {
 		case o := <-l.queue:
-			l.group = append(l.group[:0], o)
-			bytes := o.chainSize()
-			l.letOthersCome()
-		more:
-			for len(l.group) < groupOps && bytes < groupBytes {
-				select {
-				case o = <-l.queue:
-					l.group = append(l.group, o)
-					bytes += o.chainSize()
-				default:
-					break more
-				}
-			}
+			l.gather(o)
+			began := time.Now()
 			s.writeGroup(l, l.group)
+			l.planLinger(time.Since(began), s.SyncsQuickly())
 		case <-l.wake:
 			l.current = s.unlessEnding(l.current)
 		case <-ctx.Done():
@@ -392,6 +383,7 @@ func (s *Store) createFile(class format.Class, direct bool) (*file, error) {
 	}
 	f.row = volRow{State: StateOpen, Class: class, End: format.HeaderSize, IndexedTo: format.HeaderSize, LastUnix: s.opt.Now()}
 	f.grouped, f.space = !direct, s.Space()
+	f.syncs = &s.syncs
 	f.mu.writing = w
 	f.mu.prealloc = format.HeaderSize
 	head := disk.AlignedBuffer(format.HeaderSize)

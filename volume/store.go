@@ -44,6 +44,7 @@ type Store struct {
 	unloaded    []ais.VolumeID // while the store opens: in the directory, and not yet in files
 	coldReaders atomic.Int64   // calls of WriteRange that have missed the page cache
 	gauge       seekGauge
+	syncs       syncGauge
 
 	// placing is held for reading while places of a data shard are listed, for writing to end that.
 	placing sync.RWMutex
