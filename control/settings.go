@@ -218,7 +218,7 @@ var settings = [...]Setting{
 	{Name: RebalanceEnabled, Type: TypeBool, Default: "true", Scope: ScopeCluster,
 		Help: "Start a rebalance automatically when the cluster map changes. 'ais start rebalance' works either way."},
 	{Name: RebalanceMultiplier, Type: TypeInt, Default: "2", Scope: ScopeNode, min: "1", max: "64",
-		Help: "Parallelism of data movement on a target: each unit has 6 reads of 4 MiB in flight, and runs 4 backfill workers and 16 resilver workers."},
+		Help: "Parallelism of data movement on a target: each unit has 6 reads of 4 MiB in flight, and runs 4 backfill workers and 16 resilver workers. During a join on flash beside clients, each unit may use 1/24 of the cores."},
 	{Name: RebalanceQuiescent, Type: TypeDuration, Default: "10s", Scope: ScopeCluster, max: "24h",
 		Help: "How long a finished job of any kind stays listed as active."},
 	{Name: ResilverEnabled, Type: TypeBool, Default: "true", Scope: ScopeNode,

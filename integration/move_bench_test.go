@@ -142,6 +142,10 @@ func (c moveCluster) rebalance() {
 	n.start()
 	client := newRaw(c.nodes[0])
 	c.poll(func() bool {
+		var jobs api.Xactions // as `ais wait rebalance` does: the status surveys all slots of all nodes
+		if client.rest(c.t.Context(), "GET", "/v1/xactions?kind=rebalance", nil, &jobs) != nil || jobs.Map.Settled != jobs.Map.Version {
+			return false
+		}
 		var state api.Cluster
 		return client.rest(c.t.Context(), "GET", "/v1/cluster", nil, &state) == nil && len(state.Nodes) == 4 && state.Map.Settled == state.Map.Version &&
 			!slices.ContainsFunc(state.Nodes, func(n api.Node) bool { return n.State != "alive" })

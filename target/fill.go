@@ -21,6 +21,7 @@ const (
 	fillAgain   = 200 * time.Millisecond // what could not be filled is tried again
 	fillLater   = time.Second            // it is looked again whether fills are allowed
 	fillStates  = 512                    // slots that one question compares
+	fillMarks   = 2048                   // slots that need nothing and are claimed together
 	fillBatch   = 512                    // slots filled one by one before the next bulk comparison
 	fillWorkers = 4                      // slots filled side by side, for each unit of rebalance.multiplier
 )
@@ -183,7 +184,8 @@ func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet,
 	}
 	empty, rest := t.sift(ctx, m, slices.DeleteFunc(slices.Collect(lacking.All()), same.Has))
 	marks.flush(ctx, 1)
-	for part := range slices.Chunk(slices.AppendSeq(empty, same.All()), statesAtOnce) {
+	for part := range slices.Chunk(slices.AppendSeq(empty, same.All()), fillMarks) {
+		pass.step(ctx)
 		for _, slot := range part {
 			marks.add(slot, 0)
 		}
@@ -220,8 +222,9 @@ func setOf(slots []ais.Slot) *ais.SlotSet {
 // compareWith adds to same the slots of which another copy is whole and holds the same.
 func (t *Target) compareWith(ctx context.Context, m *cmap.Map, id ais.NodeID, slots, same *ais.SlotSet) {
 	classes := t.classes()
+	pass := slotPass{t: t}
 	for part := range slices.Chunk(slices.Collect(slots.All()), fillStates) {
-		t.yieldToClients(ctx)
+		pass.step(ctx)
 		call, cancel := context.WithTimeout(ctx, statePatience)
 		reply, err := askSource(call, t.opt.Peers.States, id, &replica.States{Map: m.Version(), Slots: setOf(part)})
 		cancel()

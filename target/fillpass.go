@@ -132,6 +132,7 @@ func (p *fillPass) copyGroup(ctx context.Context, g *fillGroup, afterUrgent bool
 	unfinished := precopy.Run(copying, precopy.Options{
 		Source: backfillSource{t, p.m},
 		Pages:  precopy.PagesPerUnit * diskHost{t}.Multiplier(),
+		Pace:   t.paceOf(disktime.Of(ctx)),
 		Takes: func(store *volume.Store, log precopy.Log) bool {
 			return t.disks.View(log.Slot, int(log.Copies)).Fills(store, int(log.Copies))
 		},

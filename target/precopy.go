@@ -2,11 +2,13 @@ package target
 
 import (
 	"context"
+	"runtime"
 	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/redundancy/precopy"
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // LocateLogs tells a backfilling node which disks hold some slots.
@@ -84,6 +86,18 @@ func (s backfillSource) ReadPage(ctx context.Context, from ais.NodeID, q precopy
 	page, err := askSource(ctx, t.walker.ReadPage, from, q)
 	t.fills.spend(int64(page.SizeBytes()))
 	return page, err
+}
+
+// unitsPerMachine is the rebalance.multiplier at which a paced copy may occupy all cores.
+const unitsPerMachine = 24
+
+// paceOf returns the pace of a pre-copy. One that restores redundancy has none.
+func (t *Target) paceOf(class disktime.Class) *precopy.Pace {
+	if class != disktime.Move {
+		return nil
+	}
+	cores := func() float64 { return float64(runtime.GOMAXPROCS(0)*diskHost{t}.Multiplier()) / unitsPerMachine }
+	return &precopy.Pace{Clients: t.clientsServed, Cores: cores}
 }
 
 // sourcesOf returns the nodes from which a copy count of a slot may be backfilled, beginning with the one that fillSlot

@@ -7,10 +7,12 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 )
 
-// A pass pauses for passPause after every passSlots slots, which take about a tenth of that time.
+// A pass pauses after every passSlots slots, for passRest times as long as they took. That is at least passPause.
 const (
-	passSlots = 256
-	passPause = 1500 * time.Microsecond
+	passSlots    = 256
+	passRest     = 8
+	passPause    = 1500 * time.Microsecond
+	passPauseMax = 4 * time.Millisecond // so a pass over all slots pauses for a second at most
 )
 
 // slotPass paces background work that visits many slots, while clients are being served. Every node makes several such
@@ -18,19 +20,23 @@ const (
 type slotPass struct {
 	t       *Target
 	visited int
+	resumed time.Time
 }
 
 // next precedes each slot. The caller holds no mutex.
 func (p *slotPass) next(ctx context.Context) {
-	if p.visited++; p.visited%passSlots == 0 {
-		p.t.yieldToClients(ctx)
+	if p.visited%passSlots == 0 {
+		p.step(ctx)
 	}
+	p.visited++
 }
 
-func (t *Target) yieldToClients(ctx context.Context) {
-	if t.clientsServed() {
-		_ = flow.Sleep(ctx, passPause)
+// step precedes each batch of slots, in place of next.
+func (p *slotPass) step(ctx context.Context) {
+	if !p.resumed.IsZero() && p.t.clientsServed() {
+		_ = flow.Sleep(ctx, min(max(passRest*time.Since(p.resumed), passPause), passPauseMax))
 	}
+	p.resumed = time.Now()
 }
 
 // yieldToTakeover lets the takeovers on all nodes go first after a map change, because requests wait for them.

@@ -176,9 +176,10 @@ func (t *Target) runStables(ctx context.Context) {
 			told = m
 		}
 		t.settleTaken(ctx)
+		pass := slotPass{t: t}
 		for left := t.steady.count(); left > 0; left -= passSlots {
+			pass.step(ctx)
 			t.tellStables(passSlots) // a replica applies no write of this home while it reads the message
-			t.yieldToClients(ctx)
 		}
 	}
 }

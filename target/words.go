@@ -139,8 +139,9 @@ func (t *Target) askWords(ctx context.Context, m *cmap.Map, sets map[asked]*ais.
 	var mu sync.Mutex
 	flow.Entries(sets, func(k asked, slots *ais.SlotSet) {
 		a := &worded{words: make(map[ais.Slot]replica.Word, slots.Count())}
+		pass := slotPass{t: t}
 		for part := range slices.Chunk(slices.Collect(slots.All()), fillStates) {
-			t.yieldToClients(ctx)
+			pass.step(ctx)
 			call, cancel := context.WithTimeout(ctx, statePatience)
 			reply, err := askSource(call, t.opt.Peers.Words, k.node, &replica.Words{Map: m.Version(), Copies: uint8(k.class), Slots: setOf(part)})
 			cancel()

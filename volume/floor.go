@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
@@ -166,11 +167,12 @@ func (t *slotTable) forget(slots *ais.SlotSet) (changed []slotKey) {
 
 // Bounds of one batch of dropped rows: writers wait behind it.
 const (
-	dropRows = 64
+	dropRows = 32
 	// dropRowsWhole is how many rows of a slot that somebody waits for go before the store is asked if it still works.
 	dropRowsWhole = 4096
 	dropSlots     = 128
 	dropTick      = time.Second
+	dropRestMax   = 10 * time.Millisecond
 )
 
 // runDropper is the dropper's goroutine: it takes the rows of slots that were given up out of the index, a few
@@ -181,6 +183,7 @@ func (s *Store) runDropper(ctx context.Context) {
 	for {
 		for s.drops.left.Load() > 0 && ctx.Err() == nil && s.broken() == nil {
 			var err error
+			began := time.Now()
 			disk.Schedule(s.opt.FS, disktime.Upkeep, func() { err = s.commitFunc((*batch).dropSome) })
 			if err != nil {
 				if ctx.Err() == nil && s.broken() == nil {
@@ -188,6 +191,7 @@ func (s *Store) runDropper(ctx context.Context) {
 				}
 				break
 			}
+			_ = flow.Sleep(ctx, min(8*time.Since(began), dropRestMax)) // a cached index needs no disk, so nothing else slows this
 		}
 		select {
 		case <-ctx.Done():

@@ -140,12 +140,16 @@ func (w *walkStep) firstVolume(from ais.VolumeID) (first *file, count int) {
 	return first, count
 }
 
+// sparsest is how many times its buffer a step examines of a volume, so that a small step is cheap.
+const sparsest = 64
+
 // readVolume reads the first wanted records in a part of a volume, and returns the offset at which to continue.
 func (w *walkStep) readVolume(f *file, part span) (next int64, err error) {
 	if part.From >= part.To || !f.acquireAt(part.From) {
 		return max(part.From, part.To), nil
 	}
 	defer f.release()
+	part.To = min(part.To, part.From+max(passBytes, sparsest*int64(w.roomBytes)))
 	entries, next := f.entriesIn(w.class, part)
 	anyLists := w.s.everPacked(nil)
 	var pass diskPass

@@ -120,6 +120,7 @@ type testSource struct {
 	advanced int // as the last copy has reported
 	*testDisk
 	before    func() error // is called before each page, unless it is nil
+	pace      *Pace
 	pages     int
 	sentBytes int
 }
@@ -158,7 +159,7 @@ func (s *testSource) copyTo(slots ais.Slot, disks ...*testDisk) int {
 	for slot := range slots {
 		tasks = append(tasks, Task{Log: Log{slot, 1}, From: []ais.NodeID{1}, To: []Destination{disks[int(slot)%len(disks)].Destination}})
 	}
-	opt := Options{Source: s, Pages: 2, Takes: func(*volume.Store, Log) bool { return true }, Stored: func(volume.Filled) {},
+	opt := Options{Source: s, Pages: 2, Pace: s.pace, Takes: func(*volume.Store, Log) bool { return true }, Stored: func(volume.Filled) {},
 		Advanced: func(slots int) { s.advanced = slots }}
 	return Run(s.t.Context(), opt, tasks).Count()
 }

@@ -26,10 +26,11 @@ type Destination struct {
 	Progress *Progress
 }
 
-// Options are the surroundings of a copy. All fields are required. The functions are called concurrently.
+// Options are the surroundings of a copy. All fields but Pace are required. The functions are called concurrently.
 type Options struct {
 	Source Source
 	Pages  int
+	Pace   *Pace
 	// Takes reports whether a store is still to receive a log.
 	Takes func(*volume.Store, Log) bool
 	// Stored is called with what has become durable.

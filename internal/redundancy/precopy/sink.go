@@ -45,18 +45,31 @@ func (s *sink) run(ctx context.Context) {
 				s.Progress.Save(s.Store)
 				return
 			}
-			if due := s.take(ctx, d); !due {
+			if committed := s.step(ctx, d); !committed {
 				continue
 			}
 		case <-timer.C:
+			s.commit(ctx)
 		}
-		s.commit(ctx)
 		if time.Since(s.saved) >= saveEvery {
 			s.Progress.Save(s.Store)
 			s.saved = time.Now()
 		}
 		timer.Reset(commitAfter)
 	}
+}
+
+// step stores a delivery, and reports whether it has committed.
+func (s *sink) step(ctx context.Context, d *delivery) bool {
+	paced := d.cursor == nil && s.opt.Pace.applies(s.Store)
+	if paced {
+		defer s.opt.Pace.rest(ctx, time.Now())
+	}
+	due := s.take(ctx, d) || paced
+	if due {
+		s.commit(ctx)
+	}
+	return due
 }
 
 // take reports whether a commit is due.

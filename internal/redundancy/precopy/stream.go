@@ -118,7 +118,7 @@ func encodeLogs(logs map[Log][]*sink) (encoded [][]byte) {
 func (s *stream) read(ctx context.Context, q Read) (*sharedPage, error) {
 	s.pages <- struct{}{}
 	q.Disk = s.origin.disk
-	q.Bytes = PageBytes
+	q.Bytes = s.pageBytes(q)
 	var page Page
 	err := ctx.Err()
 	if err == nil {
@@ -129,6 +129,18 @@ func (s *stream) read(ctx context.Context, q Read) (*sharedPage, error) {
 		return nil, err
 	}
 	return &sharedPage{Page: page, pages: s.pages}, nil
+}
+
+// pageBytes returns the size of the reply to a read.
+func (s *stream) pageBytes(q Read) int {
+	unpaced := func(l *leg) bool { return !s.opt.Pace.applies(l.sink.Store) }
+	switch {
+	case slices.ContainsFunc(s.legs, unpaced):
+		return PageBytes
+	case len(q.Extents) > 0:
+		return PageBytes / 2 // one extent
+	}
+	return pacedBytes
 }
 
 // deliver hands the items of a page to their sinks, after the extents that those lack.
