@@ -12,12 +12,12 @@ import (
 const (
 	// movesBeforeChange is the least time before a change of the map or the disks, which may have lost shards.
 	movesBeforeChange = 2 * time.Second
-	// movesBeforeHurt is the same for single sets, and hurtFactor how many reviews could be done in that time.
-	movesBeforeHurt = time.Minute
-	hurtFactor      = 10
+	// movesBeforeReview is the time without one. A review can miss a loss, as when a holder does not answer.
+	movesBeforeReview = time.Minute
+	reviewFactor      = 10 // so reviews take a small part of the time
 )
 
-// moveSets transfers sets, the oldest first, until there is news. The next review then finds the rest. review is how
+// moveSets transfers sets, the oldest first, until a review is due, which then finds the rest. review is how
 // long the last one took.
 func (s *Sets) moveSets(ctx context.Context, slots int, sets []ais.SetID, review time.Duration, move func(ais.SetID) error) error {
 	s.sortByAge(sets)
@@ -27,17 +27,11 @@ func (s *Sets) moveSets(ctx context.Context, slots int, sets []ais.SetID, review
 		if s.changed.Load() {
 			return moved >= max(movesBeforeChange, review)
 		}
-		return moved >= max(movesBeforeHurt, hurtFactor*review) && s.anyHurt()
+		return moved >= max(movesBeforeReview, reviewFactor*review)
 	}
 	begun, err := s.transfer(ctx, slots, sets, givesWay, move)
 	if begun < len(sets) {
 		s.Changed()
 	}
 	return err
-}
-
-func (s *Sets) anyHurt() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.hurt) > 0
 }

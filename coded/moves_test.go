@@ -20,6 +20,7 @@ func TestLossIsFoundDuringALongMove(t *testing.T) {
 	}{
 		"change of the disks": {func(s *Sets, _ ais.SetID) { s.Changed() }, 20 * time.Second},
 		"failed read":         {func(s *Sets, set ais.SetID) { s.hurtSet(set.Volume(0)) }, 80 * time.Second},
+		"no news":             {func(*Sets, ais.SetID) {}, 80 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := newTown(t, 1, 3)
@@ -55,4 +56,32 @@ func TestLossIsFoundDuringALongMove(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestARebuiltSetThatLosesMoreGoesFirstAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newTown(t, 1, 6)
+		one := n.nodes[1]
+		var sets []ais.SetID
+		for range 20 {
+			set := n.encode(1, 4, 2, bodies(1, 4, shard.Align))
+			n.lose(set.Volume(0))
+			sets = append(sets, set)
+			<-time.After(time.Second)
+		}
+		one.pace = newPace(func() int64 { return shard.Align / 8 })
+		_ = one.Tend(t.Context()) // Lacking shows the result
+		var running sync.WaitGroup
+		defer running.Wait()
+		running.Go(func() { _ = one.Rebuild(t.Context(), nil) })
+		<-time.After(20 * time.Second)
+
+		n.lose(sets[0].Volume(1))
+		n.lose(sets[0].Volume(2))
+		_ = one.Tend(t.Context())
+		<-time.After(time.Minute)
+		if left, spare := one.Lacking(); left == 0 || spare != 1 {
+			t.Errorf("%d sets wait, and one may lose %d more shards; want only sets that may lose 1", left, spare)
+		}
+	})
 }

@@ -79,6 +79,9 @@ func (s *Sets) Rebuild(ctx context.Context, progress func(sets, bytes int64)) er
 		for _, set := range sets[:begun] {
 			tried[set] = true
 		}
+		if begun < len(sets) { // the weaker sets may be among those that have failed, or were whole again
+			clear(tried)
+		}
 	}
 }
 
