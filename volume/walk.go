@@ -43,7 +43,8 @@ type Walk struct {
 type Stretch struct {
 	Items []WalkedItem
 	Next  Position
-	Ahead int // the volumes that are not finished; 0 at the end
+	// Ahead is the volumes that are not finished, and 0 at the end. A step that stays in its volume counts only that one.
+	Ahead int
 }
 
 // WalkedItem is the records of one item, as ReadItem returns them with references.
@@ -93,7 +94,10 @@ type walkStep struct {
 
 func (w *walkStep) run() (Stretch, error) {
 	next := w.walk.From
-	f, ahead := w.firstVolume(next.Volume)
+	f, ahead := w.s.file(next.Volume), 1
+	if f == nil || !f.walkable() {
+		f, ahead = w.firstVolume(next.Volume)
+	}
 	if f == nil {
 		return Stretch{Next: next}, nil
 	}
@@ -124,7 +128,7 @@ func (w *walkStep) beyond(p Position) bool {
 	return w.walk.Until != Position{} && p.Compare(w.walk.Until) >= 0
 }
 
-// firstVolume returns the first walkable volume from an id on, and how many there are.
+// firstVolume returns the first walkable volume from an id on, and how many there are. It visits all volumes.
 func (w *walkStep) firstVolume(from ais.VolumeID) (first *file, count int) {
 	w.s.filesMu.RLock()
 	defer w.s.filesMu.RUnlock()
@@ -149,8 +153,7 @@ func (w *walkStep) readVolume(f *file, part span) (next int64, err error) {
 		return max(part.From, part.To), nil
 	}
 	defer f.release()
-	part.To = min(part.To, part.From+max(passBytes, sparsest*int64(w.roomBytes)))
-	entries, next := f.entriesIn(w.class, part)
+	entries, next := f.entriesIn(w.class, part, max(passBytes, sparsest*int64(w.roomBytes)))
 	anyLists := w.s.everPacked(nil)
 	var pass diskPass
 	for _, e := range entries {

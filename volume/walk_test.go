@@ -179,3 +179,41 @@ func TestAWalkCopiesLocationsWithoutReadingShards(t *testing.T) {
 		}
 	}
 }
+
+// A restart leaves the volume without a table.
+func TestAWalkSkipsCopiedExtentsInOneStep(t *testing.T) {
+	from := largeBench(t, disk.NewMem(disk.Options{}))
+	from.put("large", noise(1, passBytes+2*ais.ExtentMax))
+	to := largeBench(t, disk.NewMem(disk.Options{}))
+	walkInto(t.Context(), from, to)
+	to.end()
+	to.start()
+	for _, f := range to.s.fileList() {
+		walk := Walk{From: Position{Volume: f.id}, Wants: func(ais.Slot) uint32 { return 0 }}
+		stretch, err := NewWalker(to.s).Step(t.Context(), walk, make([]byte, 1000))
+		to.must(err)
+		if stretch.Ahead > 0 && stretch.Next.Volume == f.id {
+			t.Errorf("the step has ended at offset %d of its volume", stretch.Next.Offset)
+		}
+	}
+}
+
+func TestAStepWithinAVolumeVisitsNoOther(t *testing.T) {
+	b := largeBench(t, disk.NewMem(disk.Options{}))
+	for _, name := range []string{"a", "b"} {
+		for _, suffix := range []string{"1", "2", "3"} {
+			b.put(name+suffix, noise(1, 2000))
+		}
+		b.end()
+		b.start()
+	}
+	walk := Walk{Wants: func(ais.Slot) uint32 { return ^uint32(0) }}
+	for _, want := range []int{2, 1} {
+		stretch, err := NewWalker(b.s).Step(t.Context(), walk, make([]byte, 1000))
+		b.must(err)
+		if stretch.Ahead != want {
+			t.Errorf("the step from %v has counted %d volumes, want %d", walk.From, stretch.Ahead, want)
+		}
+		walk.From = stretch.Next
+	}
+}

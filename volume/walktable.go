@@ -30,18 +30,20 @@ func placeOfEntry(f *file, e format.FooterEntry) place {
 
 func offsetOfEntry(e format.FooterEntry) int64 { return int64(e.Offset64) * format.Align }
 
-// entriesIn lists the first records in a part of a volume, in order, and returns where the others begin.
-func (f *file) entriesIn(class disktime.Class, part span) (entries []format.FooterEntry, next int64) {
+// entriesIn lists the first records in a part of a volume, in order, and returns where the others begin. reachBytes
+// bounds the part that it takes from a table. A scan has its own bound, because it must not stop inside a record.
+func (f *file) entriesIn(class disktime.Class, part span, reachBytes int64) (entries []format.FooterEntry, next int64) {
+	near := span{part.From, min(part.To, part.From+reachBytes)}
 	f.mu.Lock()
 	open := f.mu.writing != nil && f.mu.footer != nil
-	entries, next = cutTable(f.mu.footer, part)
+	entries, next = cutTable(f.mu.footer, near)
 	entries = slices.Clone(entries)
 	f.mu.Unlock()
 	if open {
 		return entries, next
 	}
 	if table := f.sealedTable(class); table != nil {
-		return cutTable(table, part)
+		return cutTable(table, near)
 	}
 	return f.scanEntries(class, part)
 }
