@@ -72,6 +72,7 @@ type pageHead struct {
 	Items   []itemHead `msg:"items"`
 	Next    position   `msg:"next"`
 	Ahead   int        `msg:"ahead"`
+	Seeks   bool       `msg:"seeks"`
 }
 
 type itemHead struct {

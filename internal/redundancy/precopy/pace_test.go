@@ -45,3 +45,21 @@ func TestOnlyFlashWithClientsIsPaced(t *testing.T) {
 		})
 	}
 }
+
+func TestAPacedCopyReadsAHardDiskInFullPages(t *testing.T) {
+	withDisks(t, func(t *testing.T, from *testSource, to *testDisk) {
+		from.mem.SetHook(func(op disk.Op) error {
+			if op.Kind == disk.OpSync && path.Ext(op.Name) == ".vol" {
+				<-time.After(24 * time.Millisecond)
+			}
+			return nil
+		})
+		to.put(testSlots-1, 1, 1)
+		from.put(0, 80, smallBytes)
+		from.pace = &Pace{Clients: func() bool { return true }, Cores: func() float64 { return 1 }}
+		from.copyTo(testSlots/2, to)
+		if from.pages > 5 || to.equalSlots(from.testDisk) != testSlots/2 {
+			t.Errorf("%d slots took %d pages", to.equalSlots(from.testDisk), from.pages)
+		}
+	})
+}

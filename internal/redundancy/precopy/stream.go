@@ -2,15 +2,11 @@ package precopy
 
 import (
 	"context"
-	"math"
 	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume"
 )
-
-// outrunVolumes is by how many volumes writers may outrun a walk before it ends.
-const outrunVolumes = 16
 
 // stream walks one source disk, and hands its records to the sinks.
 type stream struct {
@@ -24,6 +20,7 @@ type stream struct {
 	routes map[Log][]*sink // of those legs
 	slots  [][]byte        // the same logs, for Read
 	queue  []queued
+	seeks  bool // as in the last page
 }
 
 // leg is the logs of one sink that continue at the same position. It joins the walk when that gets there.
@@ -56,7 +53,7 @@ func (s *stream) run(ctx context.Context) error {
 	slices.SortFunc(s.legs, func(a, b *leg) int { return a.from.Compare(b.from) })
 	s.routes = map[Log][]*sink{}
 	at := s.legs[0].from
-	fewestAhead := math.MaxInt
+	var chase chase
 	for slices.ContainsFunc(s.legs, func(l *leg) bool { return !l.sink.failed.Load() }) {
 		until := s.join(at)
 		page, err := s.read(ctx, Read{Slots: s.slots, From: position(at), Until: position(until)})
@@ -69,12 +66,12 @@ func (s *stream) run(ctx context.Context) error {
 		if page.Ahead > 0 && page.Next.Compare(at) <= 0 {
 			return ais.Errorf(ais.Internal, "node %s does not advance on mountpath %s", s.origin.node, s.origin.disk)
 		}
+		outrun := page.Next.Volume != at.Volume && chase.outrun(page.Ahead)
 		at = page.Next
 		for _, l := range s.legs[:s.joined] {
 			l.sink.inbox <- &delivery{cursor: l.cursor, reached: at}
 		}
-		fewestAhead = min(fewestAhead, page.Ahead)
-		if page.Ahead == 0 || page.Ahead > fewestAhead+outrunVolumes {
+		if page.Ahead == 0 || outrun {
 			break
 		}
 	}
@@ -128,6 +125,7 @@ func (s *stream) read(ctx context.Context, q Read) (*sharedPage, error) {
 		<-s.pages
 		return nil, err
 	}
+	s.seeks = page.Seeks
 	return &sharedPage{Page: page, pages: s.pages}, nil
 }
 
@@ -135,7 +133,7 @@ func (s *stream) read(ctx context.Context, q Read) (*sharedPage, error) {
 func (s *stream) pageBytes(q Read) int {
 	unpaced := func(l *leg) bool { return !s.opt.Pace.applies(l.sink.Store) }
 	switch {
-	case slices.ContainsFunc(s.legs, unpaced):
+	case s.seeks || slices.ContainsFunc(s.legs, unpaced):
 		return PageBytes
 	case len(q.Extents) > 0:
 		return PageBytes / 2 // one extent
