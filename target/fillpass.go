@@ -12,8 +12,6 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/internal/storage/disktime"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
 )
 
@@ -59,11 +57,12 @@ func (p *fillPass) run(ctx context.Context, due *ais.SlotSet) {
 
 func (p *fillPass) group(ctx context.Context, due *ais.SlotSet) (groups [disktime.Move + 1]fillGroup) {
 	counts := p.t.classes()
+	holders := p.askOldHolders(ctx, due, counts)
 	pass := slotPass{t: p.t}
 	for slot := range due.All() {
 		pass.next(ctx)
 		s := p.t.lockSlot(slot)
-		tasks, class := p.plan(s, counts)
+		tasks, class := p.plan(s, counts, holders)
 		s.mu.Unlock()
 		g := &groups[class]
 		if len(tasks) == 0 {
@@ -77,7 +76,7 @@ func (p *fillPass) group(ctx context.Context, due *ais.SlotSet) (groups [disktim
 }
 
 // plan returns what must be copied of a slot from its beginning, and the class of its most urgent copy count. s.mu is held.
-func (p *fillPass) plan(s *slotState, counts []int) (tasks []precopy.Task, class disktime.Class) {
+func (p *fillPass) plan(s *slotState, counts []int, holders oldHolders) (tasks []precopy.Task, class disktime.Class) {
 	t := p.t
 	class = disktime.Move
 	if s.m != p.m {
@@ -89,7 +88,7 @@ func (p *fillPass) plan(s *slotState, counts []int) (tasks []precopy.Task, class
 		if copies <= above || v.Full.Has(copies) {
 			continue
 		}
-		class = min(class, urgency(v, s.tenure(copies).standing(), t.opt.Self))
+		class = min(class, holders.urgency(v, s.tenure(copies).standing(), t.opt.Self))
 		task := precopy.Task{Log: precopy.Log{Slot: s.slot, Copies: uint8(copies)}, From: t.sourcesOf(s, copies),
 			InSyncOnly: s.home() != t.opt.Self, To: v.Unstarted(s.slot, copies)}
 		if len(task.From) > 0 && len(task.To) > 0 {
@@ -97,27 +96,6 @@ func (p *fillPass) plan(s *slotState, counts []int) (tasks []precopy.Task, class
 		}
 	}
 	return tasks, class
-}
-
-// urgency returns the class of a backfill, by how many members of the slot's oldest replica set are left. It knows
-// nothing of the disks of other nodes.
-func urgency(v *diskset.View, st *replica.Standing, self ais.NodeID) disktime.Class {
-	members := st.Chain[0].Nodes
-	left := 0
-	for _, id := range members {
-		if id != self && running(st.Map, id) {
-			left++
-		}
-	}
-	if left == len(members) {
-		return disktime.Move
-	}
-	for _, role := range v.Roles {
-		if role.InSync.Has(st.Copies) {
-			left++
-		}
-	}
-	return disktime.ForRepair(left - 1)
 }
 
 // copyGroup pre-copies the unstarted slots of a group, and then verifies each. It reports whether a new pass should begin.

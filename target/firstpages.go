@@ -53,7 +53,7 @@ func (p *fillPass) firstScans(slots []ais.Slot) map[ais.NodeID][]replica.SlotCop
 	scans := map[ais.NodeID][]replica.SlotCopies{}
 	for _, slot := range slots {
 		s := t.lockSlot(slot)
-		tasks, _ := p.plan(s, counts)
+		tasks, _ := p.plan(s, counts, nil)
 		mayAsk := s.home() != t.opt.Self || s.ready
 		s.mu.Unlock()
 		for _, task := range tasks {
