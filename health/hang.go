@@ -83,7 +83,7 @@ func (p *patient) hang(now ais.Instant) time.Duration {
 // ruleOnHang takes a disk out of service that hangs while a peer shows that the machine works.
 func (j *Judge) ruleOnHang(now ais.Instant, p *patient) (Action, error) {
 	hang := p.hang(now)
-	witness := func(q *patient) bool { return q.peerOf(p) && !q.stopped(now) && q.answered > now-ais.Instant(hang) }
+	witness := func(q *patient) bool { return q.peerOf(p) && !q.stopped(now) && q.workedDuringHang(now, p) }
 	if hang == 0 || !slices.ContainsFunc(j.patients, witness) {
 		return 0, nil
 	}
@@ -95,6 +95,14 @@ func (j *Judge) ruleOnHang(now ais.Instant, p *patient) (Action, error) {
 		return Disable, fmt.Errorf("%w; it has paused %d times within a day", reason, pausesMax)
 	}
 	return Pause, reason
+}
+
+// workedDuringHang reports whether a disk has done what a hung one has not. A probe of a busy disk can take a minute, so any
+// progress counts against a silent disk. It does not against a stuck operation: both filesystems may be frozen.
+func (p *patient) workedDuringHang(now ais.Instant, hung *patient) bool {
+	began := now - ais.Instant(hung.hang(now))
+	silent := hung.silence(now) >= hungAfter
+	return p.answered > began || silent && p.progressed > began
 }
 
 // ruleOnPause ends the pause of a disk that responds again, or has taken too long.
