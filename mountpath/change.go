@@ -159,7 +159,7 @@ func (s *Set) take(ctx context.Context, dir string, use func(*opening, *finding)
 		err = use(op, f)
 	}
 	if err != nil {
-		_ = letGoAll(op.locks) // nothing was taken into use
+		unlockUnused(ctx, op.locks)
 		return err
 	}
 	s.locks[dir] = op.locks[dir]

@@ -100,7 +100,7 @@ func (id *identity) remove(m ais.MountpathID) {
 	}
 }
 
-// release gives the locks of directories back, so that their disks can be unmounted. That may hang with the disk.
+// release gives the locks of directories back, so that their disks can be unmounted.
 func (s *Set) release(ctx context.Context, dirs ...string) {
 	locks := map[string]io.Closer{}
 	s.changing.Lock()
@@ -111,7 +111,7 @@ func (s *Set) release(ctx context.Context, dirs ...string) {
 		}
 	}
 	s.changing.Unlock()
-	_, _ = within(ctx, s.opt.Patience, nil, func() error { return letGoAll(locks) }) // the directories are not used any more
+	unlockUnused(ctx, locks)
 }
 
 // wipe removes what ais has kept in the directory of a former member: the identity after all that is worth something, so

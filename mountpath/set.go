@@ -80,7 +80,7 @@ func newSet(ctx context.Context, op *opening, files *writer, d *decision) *Set {
 		}
 		paths = append(paths, p)
 	}
-	_ = letGoAll(op.locks) // nothing is used there
+	unlockUnused(ctx, op.locks)
 	s.arrange(paths)
 	s.warnOfSharing()
 	s.warnOfPools()
