@@ -30,7 +30,7 @@ func (s *Set) change(fresh *Path, f func(*identity) error) error {
 	paths := slices.Clone(s.Arrangement().Paths)
 	var must, others []place
 	if fresh != nil {
-		must = []place{{id: fresh.ID, name: identityName(fresh.Dir)}}
+		must = []place{{id: fresh.ID, name: identityName(fresh.Dir), device: fresh.device.Load()}}
 		if i := slices.IndexFunc(paths, func(p *Path) bool { return p.ID == fresh.ID }); i >= 0 {
 			paths[i] = fresh
 		} else {

@@ -51,7 +51,7 @@
 //
 // Every start has an epoch of its own: one more than any mountpath or the target's own record has seen.
 // It is durable in target.json and on every mountpath that is to serve before Open returns; a mountpath
-// that cannot take it within Options.Patience does not serve. All counters of the engine are unique because
+// that cannot take it by its deadline does not serve. All counters of the engine are unique because
 // of it. Lose can begin a new epoch, too.
 //
 // # Crashes
@@ -69,7 +69,7 @@
 // # Goroutines and locks
 //
 // Set.changing is held during a change; readers take no lock. Whatever may hang on a dead disk runs in
-// goroutines of its own, and nobody waits longer than Options.Patience for them (but see Set.Supervise); one that
+// goroutines of its own, and nobody waits longer than Options.Patience for them (but see Set.Supervise and deadline); one that
 // really hangs ends when the kernel lets go of it, which nothing can hasten. Until then nothing else is written to that file.
 // Only what Retired removes from a detached mountpath is waited for as long as it takes, and no lock is held.
 package mountpath

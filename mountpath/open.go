@@ -175,7 +175,7 @@ func (op *opening) begin(ctx context.Context, files *writer, d *decision) (usele
 		if m.err != nil {
 			continue
 		}
-		p := place{id: d.id.Mountpaths[i].ID, name: identityName(m.at.dir)}
+		p := place{id: d.id.Mountpaths[i].ID, name: identityName(m.at.dir), device: m.at.device}
 		if !m.newborn {
 			op.salvage(ctx, m.at.dir)
 			others = append(others, p)

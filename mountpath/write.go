@@ -18,22 +18,25 @@ type place struct {
 
 	failed     <-chan struct{} // Path.Failed, or nil
 	supervised bool            // see Set.Supervise
+	device     uint64          // disk.Usage.DeviceID, or 0
 }
 
-// writer replaces identities, and waits no longer than the patience for any. One goroutine at a time uses it.
+// writer replaces identities, and waits for each until its deadline. One goroutine at a time uses it.
 type writer struct {
 	fs       disk.FS
 	log      *slog.Logger
 	stop     <-chan struct{} // ends the waits for space; may be nil
 	record   place
 	patience time.Duration
+	activity func(fsys disk.FS, device uint64) disk.Activity
 	// hanging are writes whose end nobody has seen. Until it comes, no other one may begin there: the older could
 	// come last.
 	hanging map[string]<-chan error
 }
 
 func newWriter(o *Options) *writer {
-	return &writer{fs: o.FS, log: o.Logger, record: place{name: o.Record}, patience: o.Patience, hanging: map[string]<-chan error{}}
+	return &writer{fs: o.FS, log: o.Logger, record: place{name: o.Record}, patience: o.Patience, activity: disk.ActivityOf,
+		hanging: map[string]<-chan error{}}
 }
 
 // commit makes an identity durable, and gives those that did not take it. must are the members that it is about: if one
@@ -104,6 +107,7 @@ func (w *writer) writeOnce(id identity, to []place, payBack bool) (map[ais.Mount
 		}
 	}
 	waits := make([]<-chan error, len(to))
+	deadlines := make([]*deadline, len(to))
 	for i, p := range to {
 		if w.hangs(p.name) {
 			continue
@@ -111,11 +115,11 @@ func (w *writer) writeOnce(id identity, to []place, payBack bool) (map[ais.Mount
 		done := make(chan error, 1) // buffered: nobody may be waiting any more
 		go func() { done <- w.replace(p.name, files[i], payBack) }()
 		waits[i] = done
+		deadlines[i] = w.newDeadline(p)
 	}
-	began := time.Now()
 	failed := map[ais.MountpathID]error{}
 	for i, p := range to {
-		if err := w.wait(p, waits[i], began); err != nil {
+		if err := w.wait(p, waits[i], deadlines[i]); err != nil {
 			failed[p.id] = p.failure(err)
 		}
 	}
@@ -147,20 +151,19 @@ func (w *writer) hangs(name string) bool {
 	}
 }
 
-// wait waits for a write until the patience is over or its mountpath is disabled; done is nil if none could begin.
-func (w *writer) wait(p place, done <-chan error, began time.Time) error {
+// wait waits for a write until its deadline has passed or its mountpath is disabled; done is nil if none could begin.
+func (w *writer) wait(p place, done <-chan error, d *deadline) error {
 	if done == nil {
 		return errSlow
-	}
-	patience := w.patience
-	if p.supervised {
-		patience = supervisedPatience
 	}
 	select {
 	case err := <-done:
 		return err
 	case <-p.failed:
-	case <-time.After(patience - time.Since(began)):
+	case <-time.After(d.left()):
+		if d.renew() {
+			return w.wait(p, done, d)
+		}
 	}
 	select {
 	case err := <-done: // both were there
