@@ -46,6 +46,9 @@ func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, of
 	one.readers.Add(1)
 	defer one.readers.Add(-1)
 	failure := func(kind ais.Kind, err error) error {
+		if errors.Is(err, disk.ErrAbandoned) {
+			return diskError(f.name(v), err)
+		}
 		if !errors.Is(err, fs.ErrClosed) {
 			one.damaged.Store(true)
 		}
@@ -166,7 +169,7 @@ func (f *Folder) Verify(ctx context.Context, v ais.VolumeID, read func(bytes int
 		}
 		return ctx.Err()
 	})
-	if err != nil && ctx.Err() == nil {
+	if err != nil && ctx.Err() == nil && !errors.Is(err, disk.ErrAbandoned) {
 		one.damaged.Store(true)
 		return ais.Errorf(ais.Corrupt, "shard %s in %s: %w", v, f.dir, err)
 	}
