@@ -66,7 +66,13 @@ func (s *Sets) Run(ctx context.Context) error {
 // Tend looks after the sets of which something lies here, and those in which damage was noticed: it removes the shards that nobody
 // needs, brings those to their holders that belong elsewhere, and notes what is lost for Rebuild. What it could not do it does the next
 // time; the error is the first. It may be ended at any moment.
-func (s *Sets) Tend(ctx context.Context) error { return s.tendSets(ctx, true) }
+func (s *Sets) Tend(ctx context.Context) error {
+	for {
+		if err := s.tendSets(ctx, true); err != nil || !s.changed.Load() { // or else the moves may have given way
+			return err
+		}
+	}
+}
 
 // Due is how many of the sets of which something lies here lacked a shard when this node last looked, or had one that belongs elsewhere.
 // It is not known while this node has not looked since the last change.
