@@ -47,6 +47,7 @@ func BenchmarkHDD(b *testing.B) {
 	b.Run("index", benchmarkLargeIndex)
 	b.Run("start", benchmarkStart)
 	b.Run("sick", benchmarkSickDisk)
+	b.Run("crowd", benchmarkCrowd)
 	b.Run("repair", benchmarkRepair)
 	b.Run("pools", benchmarkPools)
 }

@@ -2,11 +2,15 @@ package disktime
 
 import "time"
 
-const (
-	// queueMin reads are always admitted, so that the disk has a choice and never idles.
-	queueMin = 4
-	// queueTimeMax bounds the time that the disk needs for a longer queue. Flash does not reach it.
-	queueTimeMax = 30 * time.Millisecond
+// queueLimit bounds the clients' reads in progress.
+type queueLimit struct {
+	reads int           // are always admitted, so that the disk has a choice and never idles
+	work  time.Duration // that the disk may need for a longer queue; flash does not reach it
+}
+
+var (
+	usualQueue  = queueLimit{reads: 32, work: 250 * time.Millisecond} // a SATA disk sorts 32 requests
+	repairQueue = queueLimit{reads: 4, work: 30 * time.Millisecond}
 )
 
 // clientQueue estimates how long the disk needs for the clients' reads in progress.
@@ -33,6 +37,6 @@ func (q *clientQueue) finish(class Class, kind access) {
 	q.served = 0
 }
 
-func (q *clientQueue) full() bool {
-	return q.reads >= queueMin && time.Duration(q.reads)*q.cost >= queueTimeMax
+func (q *clientQueue) full(limit queueLimit) bool {
+	return q.reads >= limit.reads && time.Duration(q.reads)*q.cost >= limit.work
 }

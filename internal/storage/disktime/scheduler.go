@@ -24,7 +24,9 @@ const (
 
 // Scheduler orders the operations of one disk. The zero value is ready, and is safe for concurrent use.
 type Scheduler struct {
-	shared atomic.Bool // other classes than Client use the disk; otherwise an operation takes no lock
+	// An operation of a client takes no lock unless the disk is Shared.
+	shared  atomic.Bool  // other classes than Client use the disk
+	readers atomic.Int32 // clients' reads that run or wait
 
 	mu      sync.Mutex
 	shares  shares
@@ -43,17 +45,25 @@ type classState struct {
 
 // Operation is a use of the disk. The zero value is one that is not measured.
 type Operation struct {
-	entry *list.Element
-	class Class
-	kind  access
-	began time.Time
+	entry   *list.Element
+	class   Class
+	kind    access
+	began   time.Time
+	counted bool // in Scheduler.readers
 }
 
 // Shared reports whether an operation of a client may have to wait.
-func (s *Scheduler) Shared() bool { return s.shared.Load() }
+func (s *Scheduler) Shared() bool { return s.shared.Load() || int(s.readers.Load()) > usualQueue.reads }
 
 // Begin waits until an operation may start. The caller passes the result to End.
-func (s *Scheduler) Begin(class Class) Operation { return s.begin(class, reading) }
+func (s *Scheduler) Begin(class Class) Operation {
+	if class == Client {
+		s.readers.Add(1)
+	}
+	op := s.begin(class, reading)
+	op.counted = class == Client
+	return op
+}
 
 // BeginWrite is Begin for a write or a sync. Those are shared by many requests, so they need no place in the clients' queue.
 func (s *Scheduler) BeginWrite(class Class) Operation { return s.begin(class, writing) }
@@ -82,12 +92,14 @@ func (s *Scheduler) begin(class Class, kind access) Operation {
 	return Operation{entry: s.running.add(class), class: class, kind: kind, began: now}
 }
 
-// admits reports whether an operation may start now. During a repair, clients' reads wait here instead of in the disk's queue.
-// Each step of the repair would wait behind all of that queue, also those that are not scheduled, such as index lookups.
+// admits reports whether an operation may start now. Clients' reads wait here instead of in a long queue of the disk.
+// Each step of a sync or a repair would wait behind all of that queue, and so would index lookups and health probes.
 func (s *Scheduler) admits(class Class, kind access, now time.Time) bool {
-	recent := s.demand(now.Add(-repairFor))
-	repairing := slices.Contains(recent[Rescue:Upkeep], true)
-	if class == Client && kind == reading && repairing && s.queue.full() {
+	limit := usualQueue
+	if recent := s.demand(now.Add(-repairFor)); slices.Contains(recent[Rescue:Upkeep], true) {
+		limit = repairQueue
+	}
+	if class == Client && kind == reading && s.queue.full(limit) {
 		return false
 	}
 	return s.shares.allows(class, s.demand(now))
@@ -133,6 +145,9 @@ func (s *Scheduler) setTimer(now time.Time) {
 
 // End reports that an operation has returned.
 func (s *Scheduler) End(op Operation) {
+	if op.counted {
+		s.readers.Add(-1)
+	}
 	if op.entry == nil {
 		return
 	}

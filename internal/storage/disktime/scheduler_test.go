@@ -3,6 +3,7 @@ package disktime
 import (
 	"math"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -104,8 +105,8 @@ func TestHungClientsHoldUpOthersOnlyForASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var s Scheduler
 		s.Begin(Rescue)
-		s.queue.cost = queueTimeMax
-		for range queueMin {
+		s.queue.cost = repairQueue.work
+		for range repairQueue.reads {
 			s.Begin(Client)
 		}
 		began := time.Now()
@@ -130,4 +131,37 @@ func TestClientsAloneAreNotMeasured(t *testing.T) {
 			t.Error("the disk still counts as shared")
 		}
 	})
+}
+
+func TestACrowdOfReadersLeavesTheQueueShort(t *testing.T) {
+	const readers = 300
+	for cost, want := range map[time.Duration]int{8 * ms: usualQueue.reads, ms / 10: readers} {
+		synctest.Test(t, func(t *testing.T) {
+			var s Scheduler
+			var queued atomic.Int32
+			var all sync.WaitGroup
+			head := make(chan struct{}, 1)
+			for range readers {
+				all.Go(func() {
+					for range 4 {
+						op := s.Begin(Client)
+						queued.Add(1)
+						head <- struct{}{}
+						<-time.After(cost)
+						<-head
+						queued.Add(-1)
+						s.End(op)
+					}
+				})
+			}
+			<-time.After(2*readers*cost + cost/2)
+			if got := int(queued.Load()); got != want {
+				t.Errorf("reads of %v: the disk has %d, want %d", cost, got, want)
+			}
+			all.Wait()
+			if s.Shared() {
+				t.Error("the idle disk still counts as shared")
+			}
+		})
+	}
 }
