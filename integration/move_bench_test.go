@@ -53,8 +53,13 @@ func BenchmarkMoveSpeed(b *testing.B) {
 
 // BenchmarkMoveLatency compares the clients' p99 during a rebalance and a resilver with that just before. It reports the
 // rebalance also without its first and last seconds, in which the nodes apply a new map.
-func BenchmarkMoveLatency(b *testing.B) {
-	const objects, wholeMax, slowdownMax, idleFor, mapChange = 30_000, 3, 2, 6 * time.Second, 3 * time.Second
+func BenchmarkMoveLatency(b *testing.B) { measureMoveLatency(b, 30_000) }
+
+// BenchmarkLongJoin has more data, so that the changes of the map are a smaller part of the time.
+func BenchmarkLongJoin(b *testing.B) { measureMoveLatency(b, 120_000) }
+
+func measureMoveLatency(b *testing.B, objects int) {
+	const wholeMax, slowdownMax, idleFor, mapChange = 3, 2, 6 * time.Second, 3 * time.Second
 	for b.Loop() {
 		c := startMoveCluster(b, program, objects)
 		clients := []*raw{newRaw(c.nodes[0]), newRaw(c.nodes[1]), newRaw(c.nodes[2])}
