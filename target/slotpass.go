@@ -19,6 +19,7 @@ const (
 // passes after each map change, when requests already wait for takeovers.
 type slotPass struct {
 	t       *Target
+	awaited bool // a survey waits for it with a deadline, so its pauses are the shortest
 	visited int
 	resumed time.Time
 }
@@ -34,9 +35,16 @@ func (p *slotPass) next(ctx context.Context) {
 // step precedes each batch of slots, in place of next.
 func (p *slotPass) step(ctx context.Context) {
 	if !p.resumed.IsZero() && p.t.clientsServed() {
-		_ = flow.Sleep(ctx, min(max(passRest*time.Since(p.resumed), passPause), passPauseMax))
+		_ = flow.Sleep(ctx, p.pauseAfter(time.Since(p.resumed)))
 	}
 	p.resumed = time.Now()
+}
+
+func (p *slotPass) pauseAfter(worked time.Duration) time.Duration {
+	if p.awaited {
+		return passPause
+	}
+	return min(max(passRest*worked, passPause), passPauseMax)
 }
 
 // yieldToTakeover lets the takeovers on all nodes go first after a map change, because requests wait for them.

@@ -27,7 +27,7 @@ func (t *Target) slotSizesOf(st *volume.Store) (sizes []tolerance.SlotSize, err 
 	}
 	sums := map[int][]int64{} // by copy count and slot
 	var slots []tolerance.SlotSize
-	pass := slotPass{t: t}
+	pass := slotPass{t: t, awaited: true}
 	for _, b := range t.opt.Buckets() {
 		slots = slots[:0]
 		total := int64(0)

@@ -68,7 +68,7 @@ func (t *Target) surveySlots() (*cmap.Map, diskset.Listing) {
 	for _, class := range classes {
 		inventory := t.disks.NewInventory(class)
 		known := map[alike][]*ais.SlotSet{}
-		pass := slotPass{t: t}
+		pass := slotPass{t: t, awaited: true}
 		for _, slot := range t.scope {
 			pass.next(t.life)
 			key := alike{t.disks.View(slot, class), &t.placement(m).Groups(slot, class)[0]}
