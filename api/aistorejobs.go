@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/request/aistore"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/xact"
@@ -33,11 +34,10 @@ func (a aistoreJobs) Start(ctx context.Context, c *gate.Caller, kind, bucket str
 
 // startRelief starts the eviction from nearly full disks that otherwise starts by itself.
 func (a aistoreJobs) startRelief(ctx context.Context, c *gate.Caller) (string, error) {
-	const level = 11 // of cached buckets
 	if err := allowRoute(c, "POST /v1/xactions"); err != nil {
 		return "", err
 	}
-	if a.h.config.State.View().Level() < level {
+	if a.h.config.State.View().Level() < feature.CachedBuckets {
 		return "", job.Refuse(ais.Precondition, "%s needs every node to be upgraded", cached.Evict)
 	}
 	return a.create(ctx, &control.Xaction{Kind: cached.Evict})

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/notify"
 )
@@ -157,7 +158,7 @@ func newToken(c *Config, who auth.Identity, expires time.Time) (string, error) {
 		return auth.NewToken(cred, expires), nil
 	}
 	view := c.State.View()
-	if view.Level() < control.UsersLevel {
+	if view.Level() < feature.UserLifecycle {
 		return "", ais.NounErrorf(ais.Denied, ais.NounKey, "temporary credentials get no bearer token until every node is upgraded")
 	}
 	return auth.NewSessionBearer(view.Secrets().TicketKey, rand.Reader, who, expires)

@@ -6,8 +6,8 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 func (h *Handler) rollbackDevice(w http.ResponseWriter, r *http.Request) error {
@@ -23,8 +23,8 @@ func (h *Handler) rollbackDevice(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if v.Level() < control.RollbackLevel {
-		return ais.Errorf(ais.Unavailable, "rollback is not available until every node is upgraded: it needs command level %d, the cluster is at level %d", control.RollbackLevel, v.Level())
+	if err := feature.Require(v.Level(), feature.DeviceRollback, "rollback"); err != nil {
+		return err
 	}
 	if err := h.checkUnused(r, d, nil, force); err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
@@ -152,7 +153,7 @@ func TestForgettingDataTakesDevicesOffline(t *testing.T) {
 
 func TestRollbackWaitsForTheUpgrade(t *testing.T) {
 	s := start(t)
-	s.fleet.propose(t, control.ClusterLevel{Level: control.RollbackLevel - 1})
+	s.fleet.propose(t, control.ClusterLevel{Level: feature.DeviceRollback - 1})
 	s.fleet.propose(t, control.DeviceCreate{Name: "vm", Serial: "0123456789abcdef", Size: 4096, ChunkSize: 4096, Copies: 1})
 	s.wantReply(t, "POST", "/v1/devices/vm/snapshots", `{"name":"s"}`, http.StatusCreated, "")
 	s.wantReply(t, "POST", "/v1/devices/vm/snapshots/s/rollback", "", http.StatusServiceUnavailable, "upgraded")

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
@@ -40,13 +41,10 @@ func (d *namedDisk) removal() tolerance.Removal {
 	return tolerance.Removal{Disks: map[ais.NodeID][]ais.MountpathID{d.node: {d.id}}}
 }
 
-// disksLevel is the command level from which a target reports what each of its disks holds.
-const disksLevel = 12
-
 // offlineImpact returns the impact of giving up a disk that is out of service. For an older node it is not exact: it has
 // all that is unreadable now.
 func (h *Handler) offlineImpact(ctx context.Context, disk *namedDisk) (impact tolerance.Impact, exact bool) {
-	if n, ok := h.config.State.View().Map().Node(disk.node); !ok || n.Versions.Command >= disksLevel {
+	if n, ok := h.config.State.View().Map().Node(disk.node); !ok || n.Versions.Command >= feature.DiskHoldings {
 		impact = h.confirmedImpact(ctx, disk.removal())
 		return impact, impact.Assessed
 	}

@@ -10,13 +10,11 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/policy"
 )
-
-// extendedPolicyLevel is the command level from which all nodes can load a policy that is policy.Policy.Extended.
-const extendedPolicyLevel = 3
 
 // checkDocument refuses a new identity policy that is doubtful, or that some node could not load. It warns of
 // names that may be misspelled.
@@ -31,7 +29,7 @@ func (h *Handler) checkDocument(w http.ResponseWriter, document []byte) error {
 	if err != nil {
 		return err
 	}
-	if p.Extended() && h.config.State.View().Level() < extendedPolicyLevel {
+	if p.Extended() && h.config.State.View().Level() < feature.ExtendedPolicies {
 		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "statements about services other than S3 need all nodes to be upgraded")
 	}
 	warnings := p.Warnings()

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/grants"
@@ -171,7 +172,7 @@ func (g grantee) is(principal string) bool {
 func (h *Handler) findGrantee(g Grant) (grantee, error) {
 	view := h.config.State.View()
 	if g.Group != "" {
-		if view.Level() < control.PrincipalLevel {
+		if view.Level() < feature.Principals {
 			return grantee{}, ais.Errorf(ais.Invalid, "grants to groups need all nodes to be upgraded")
 		}
 		return grantee{principal: access.GroupPrefix + g.Group, user: users.Member(view, g.Group)}, h.checkNames([]string{g.Group}, nil)

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // replacedMax is how many of its predecessors a rotated key names: the first and the latest ones.
@@ -36,7 +37,7 @@ func lineageOf(view *control.View, who controlAsked) lineage {
 
 // parent returns the parent of a key that the caller creates for itself.
 func (l lineage) parent() string {
-	if l.key == nil || l.key.Root || l.view.Level() < control.UsersLevel {
+	if l.key == nil || l.key.Root || l.view.Level() < feature.UserLifecycle {
 		return ""
 	}
 	return l.key.AccessKey
@@ -72,7 +73,7 @@ func (l lineage) handOver(c control.KeySwap, old *control.Key, parent string) co
 
 // replaced returns what the successor of a rotated key records.
 func (l lineage) replaced(old *control.Key) []string {
-	if l.view.Level() < control.UsersLevel {
+	if l.view.Level() < feature.UserLifecycle {
 		return nil
 	}
 	names := append(slices.Clone(old.Replaces), old.AccessKey)
@@ -87,7 +88,7 @@ func allowSignOnKeys(view *control.View, user string) error {
 	if p, ok := control.ProviderOf(view, user); !ok || !p.ServesPeople() {
 		return ais.NounErrorf(ais.Denied, ais.NounKey, "workloads of an identity provider have no access keys: for a bearer token, run 'ais key token'")
 	}
-	if view.Level() < control.UsersLevel {
+	if view.Level() < feature.UserLifecycle {
 		return ais.NounErrorf(ais.Denied, ais.NounKey, "users of an identity provider have no access keys until every node is upgraded")
 	}
 	return nil

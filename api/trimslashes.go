@@ -5,11 +5,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/request/gate"
 )
-
-// trimSlashesLevel is the command level from which all nodes agree on the key that a request means.
-const trimSlashesLevel = 13
 
 // setTrimSlashes applies the change to b, the new state of old, whose backend is already set.
 func (c *BucketChange) setTrimSlashes(caller *gate.Caller, view *control.View, old, b *ais.Bucket) error {
@@ -34,9 +32,9 @@ func checkTrimSlashes(caller *gate.Caller, view *control.View, old, b *ais.Bucke
 		return ais.Errorf(ais.Invalid, "bucket %q cannot have both a backend and trim_slashes", b.Name)
 	case gate.TrimsSlashes(old):
 		return nil
-	case view.Level() < trimSlashesLevel:
-		return ais.Errorf(ais.Unavailable, "trim_slashes is not available until every node is upgraded: it needs command level %d, the cluster is at level %d",
-			trimSlashesLevel, view.Level())
+	}
+	if err := feature.Require(view.Level(), feature.TrimSlashes, "trim_slashes"); err != nil {
+		return err
 	}
 	return caller.CheckTrimmable(old)
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // fixedMeter finds the same in every bucket.
@@ -41,7 +41,7 @@ func visitUsage(t *testing.T, s *service, c *api.Client) {
 
 func TestQuotasAndTagSearchWaitForTheUpgrade(t *testing.T) {
 	s := start(t)
-	if level := s.state.View().Level(); level >= control.DataServicesLevel {
+	if level := s.state.View().Level(); level >= feature.DataServices {
 		t.Fatalf("the cluster is at level %d already", level)
 	}
 	if status, _, body := s.raw(t, http.MethodPost, "/v1/buckets", `{"name": "old"}`, nil); status != http.StatusCreated {

@@ -2,21 +2,17 @@ package control
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/lifecycle"
 )
-
-// CacheLevel is the command level from which every node knows cached buckets. An older node would answer 404 for what is
-// not cached, and keep writes from the remote.
-const CacheLevel = 11
 
 // CheckBackend reports why a cached bucket cannot have the settings of b.
 func CheckBackend(v *View, b *ais.Bucket) error {
 	if !b.Cached() {
 		return nil
 	}
-	if v.level < CacheLevel {
-		return ais.Errorf(ais.Unavailable, "cached buckets are not available until every node is upgraded: they need command level %d, the cluster is at level %d",
-			CacheLevel, v.level)
+	if err := feature.Require(v.level, feature.CachedBuckets, "a bucket with a backend"); err != nil {
+		return err
 	}
 	_, locks := b.ObjectLock()
 	for _, feature := range [...]struct {

@@ -4,15 +4,16 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 func TestABackendWaitsForEveryNode(t *testing.T) {
 	t.Parallel()
 	b := &ais.Bucket{Name: "cached", Properties: map[string]string{ais.PropertyBackend: "far/bucket"}}
-	if err := CheckBackend(&View{level: CacheLevel - 1}, b); !ais.IsKind(err, ais.Unavailable) {
+	if err := CheckBackend(&View{level: feature.CachedBuckets - 1}, b); !ais.IsKind(err, ais.Unavailable) {
 		t.Errorf("in a mixed cluster: got %v, want Unavailable", err)
 	}
-	if err := CheckBackend(&View{level: CacheLevel}, b); err != nil {
+	if err := CheckBackend(&View{level: feature.CachedBuckets}, b); err != nil {
 		t.Error(err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // Emptiness finds out whether a bucket holds anything.
@@ -92,7 +93,7 @@ func (b *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 	bucket.Policy = view.FullPolicy(bucket.Policy)
 	update := BucketUpdate{Bucket: bucket}
 	if old, ok := b.state.View().BucketByID(bucket.ID); ok {
-		if p, err := ais.ParsePolicy(bucket.Policy); err == nil && p.Data > 0 && p.Copies == p.Parity+1 && view.level < convertLevel {
+		if p, err := ais.ParsePolicy(bucket.Policy); err == nil && p.Data > 0 && p.Copies == p.Parity+1 && view.level < feature.CopyCountChanges {
 			p.Copies = copiesOf(old.Policy)
 			update.Bucket.Policy = p.String()
 		}

@@ -1,11 +1,11 @@
 package control
 
-import "github.com/ais/ais"
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
+)
 
-// CapacityLevel is the command level from which the map records the capacities of targets.
-const CapacityLevel = 7
-
-// KindNodeCapacity is the kind that CapacityLevel adds.
+// KindNodeCapacity is the kind that feature.Capacities adds.
 const KindNodeCapacity Kind = "node.capacity"
 
 // NodeCapacity records how much clients can fill on a target.
@@ -39,5 +39,5 @@ func (c NodeJoin) version() int {
 // capacity at any level. It then raises the level, and the first map, which is settled from the start, needs no correction.
 func founds(v *View, c Command) bool {
 	join, ok := c.(NodeJoin)
-	return ok && len(v.nodes.Nodes()) == 0 && join.Node.Versions.Command >= CapacityLevel
+	return ok && len(v.nodes.Nodes()) == 0 && join.Node.Versions.Command >= feature.Capacities
 }

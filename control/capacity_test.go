@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // An older node cannot read a log or a snapshot that has a capacity.
@@ -14,10 +15,10 @@ func TestCapacitiesWaitForTheirLevel(t *testing.T) {
 	sized := plain
 	sized.Node.Capacity = 900
 	for _, c := range []Command{sized, NodeCapacity{1, 900}} {
-		if v.level = CapacityLevel - 1; !ais.IsKind(CheckLevel(v, c), ais.Unavailable) {
+		if v.level = feature.Capacities - 1; !ais.IsKind(CheckLevel(v, c), ais.Unavailable) {
 			t.Errorf("%s is allowed at level %d", c.Kind(), v.level)
 		}
-		if v.level = CapacityLevel; CheckLevel(v, c) != nil {
+		if v.level = feature.Capacities; CheckLevel(v, c) != nil {
 			t.Errorf("%s is refused at level %d", c.Kind(), v.level)
 		}
 	}
@@ -34,7 +35,7 @@ func TestOnlyTheFirstNodeBringsItsCapacityBeforeTheLevel(t *testing.T) {
 		return NodeJoin{cmap.Node{ID: id, Seat: ais.SeatID(id), Roles: ais.RoleTarget, Weight: 1, Capacity: capacity, Versions: cmap.Versions{Command: Level}}}
 	}
 	first, second := NewView(), NewView()
-	if _, err := join(1, 900).apply(first, 1); err != nil || first.Level() != CapacityLevel || !first.Map().Exact() {
+	if _, err := join(1, 900).apply(first, 1); err != nil || first.Level() != feature.Capacities || !first.Map().Exact() {
 		t.Errorf("the first node: %v, level %d, exact: %t", err, first.Level(), first.Map().Exact())
 	}
 	if _, err := join(1, 0).apply(second, 1); err != nil {
@@ -47,7 +48,7 @@ func TestOnlyTheFirstNodeBringsItsCapacityBeforeTheLevel(t *testing.T) {
 
 // An older node would apply the same command, and make the node alive.
 func TestJoiningAsOutWaitsForItsLevel(t *testing.T) {
-	for level, want := range map[uint32]cmap.State{joinOutLevel - 1: cmap.Alive, joinOutLevel: cmap.Out} {
+	for level, want := range map[uint32]cmap.State{feature.JoinOut - 1: cmap.Alive, feature.JoinOut: cmap.Out} {
 		v := NewView()
 		v.level = level
 		_, err := NodeJoin{cmap.Node{ID: 1, Seat: 1, Roles: ais.RoleTarget, Weight: 1, State: cmap.Out, Versions: cmap.Versions{Command: Level}}}.apply(v, 1)

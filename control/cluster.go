@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // Primary is the node that the state's last PrimaryBegin names.
@@ -144,15 +145,12 @@ func (v *View) LeaseMost() time.Duration {
 	return max(v.leaseMost, v.config.Get(ClusterLease).Duration())
 }
 
-// gracefulLevel is the command level from which the state records AlwaysGraceful.
-const gracefulLevel = 9
-
 // AlwaysGraceful reports whether no grant of this cluster has ever included the grace period of its lease. That holds
 // if the founder raised the command level before the map knew any other process.
 func (v *View) AlwaysGraceful() bool {
 	const founding = 2 // the version of the first map with a node
 	nodes := v.nodes.Nodes()
-	return v.graceful || v.nodes.Version() == founding && len(nodes) == 1 && nodes[0].Versions.Command >= gracefulLevel
+	return v.graceful || v.nodes.Version() == founding && len(nodes) == 1 && nodes[0].Versions.Command >= feature.AlwaysGraceful
 }
 
 // generationGap is what indices are rounded up to for a new generation.
@@ -208,20 +206,17 @@ func checkText(texts ...string) error {
 	return nil
 }
 
-// joinOutLevel is the command level from which a new node can join in the state out. Below it the state is ignored.
-const joinOutLevel = 9
-
 func (c NodeJoin) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	if err := next.readable(c.Node.ID, c.Node.Versions); err != nil {
 		return Result{}, err
 	}
-	if c.version() == 2 && next.level < CapacityLevel {
+	if c.version() == 2 && next.level < feature.Capacities {
 		if err := CheckLevel(next, c); err != nil {
 			return Result{}, err
 		}
-		next.level = CapacityLevel
+		next.level = feature.Capacities
 	}
-	if c.Node.State == cmap.Out && next.level >= joinOutLevel {
+	if c.Node.State == cmap.Out && next.level >= feature.JoinOut {
 		return next.moved(next.nodes.JoinOut(c.Node))
 	}
 	return next.moved(next.nodes.Join(c.Node))
@@ -391,7 +386,7 @@ func (c ClusterLevel) apply(next *View, _ ais.ControlIndex) (Result, error) {
 			return Result{}, ais.Errorf(ais.Precondition, "command level %d: node %s supports only up to level %d", c.Level, nodes[i].ID, known)
 		}
 	}
-	next.graceful = next.graceful || c.Level >= gracefulLevel && next.AlwaysGraceful()
+	next.graceful = next.graceful || c.Level >= feature.AlwaysGraceful && next.AlwaysGraceful()
 	next.level = c.Level
 	return Result{}, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // step is a command and what the state says to it; says "" is no refusal.
@@ -175,19 +176,19 @@ func (unknown) Kind() Kind { return "key.paint" }
 
 func TestCheckLevel(t *testing.T) {
 	for i := range knownKinds {
-		if knownKinds[i].level > ReceiptLevel {
+		if knownKinds[i].level > feature.Receipts {
 			t.Errorf("kind %s has level %d: put it beside its level", knownKinds[i].kind, knownKinds[i].level)
 		}
 	}
 	if err := CheckLevel(NewView(), KeyDelete{}); err != nil {
 		t.Errorf("a command of level 1: %v", err)
 	}
-	if err := CheckLevel(NewView(), KeyPut{Key{User: "alice"}}); !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), "key.put needs command level 2") {
+	if err := CheckLevel(NewView(), KeyPut{Key{User: "alice"}}); !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), "key.put is not available until every node is upgraded: it needs command level 2") {
 		t.Errorf("a key of a user at level 1: got %v, want kind Unavailable", err)
 	}
 	v := NewView()
 	v.level = 0
-	if err := CheckLevel(v, KeyDelete{}); !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), "key.delete needs command level 1, the cluster is at level 0") {
+	if err := CheckLevel(v, KeyDelete{}); !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), "it needs command level 1, the cluster is at level 0") {
 		t.Errorf("a command above the level: got %v, want kind Unavailable and a plain message", err)
 	}
 	if err := CheckLevel(NewView(), unknown{}); !ais.IsKind(err, ais.Internal) {

@@ -5,15 +5,13 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // KindBucketConvert is the kind of BucketConvert.
 const KindBucketConvert Kind = "bucket.convert"
 
-const (
-	convertLevel = 3  // the command level from which a bucket's copy count can change
-	erasMax      = 64 // bounds the changes of a bucket's copy count between two settled maps
-)
+const erasMax = 64 // bounds the changes of a bucket's copy count between two settled maps
 
 // ConvertStep is a step of a policy change. docs/internals/redundancy.md explains the order.
 type ConvertStep string
@@ -95,7 +93,7 @@ func (v *View) Converting(b *ais.Bucket) bool {
 // point into a coded set would be lost before the set. It changes nothing until every node can convert buckets.
 func (v *View) FullPolicy(policy string) string {
 	p, err := ais.ParsePolicy(policy)
-	if err != nil || p.Copies > p.Parity || v.level < convertLevel {
+	if err != nil || p.Copies > p.Parity || v.level < feature.CopyCountChanges {
 		return policy
 	}
 	p.Copies = p.Parity + 1
@@ -104,7 +102,7 @@ func (v *View) FullPolicy(policy string) string {
 
 // notePolicy records that the command at an index changes a bucket's policy.
 func (v *View) notePolicy(old *ais.Bucket, policy string, at ais.ControlIndex) error {
-	if v.level < convertLevel || policy == old.Policy {
+	if v.level < feature.CopyCountChanges || policy == old.Policy {
 		return nil
 	}
 	h := ais.CopyHistory{Eras: []ais.CopyEra{{Copies: copiesOf(old.Policy)}}}

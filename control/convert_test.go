@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 func TestPolicyChangeGoesThroughItsSteps(t *testing.T) {
@@ -25,7 +26,7 @@ func TestPolicyChangeGoesThroughItsSteps(t *testing.T) {
 	if v.Converting(&b) {
 		t.Error("a bucket is converted before all nodes can do that")
 	}
-	v.level = convertLevel
+	v.level = feature.CopyCountChanges
 	if b.Policy = v.FullPolicy(b.Policy); !v.Converting(made.Bucket) || b.Policy != "ec=4+2" {
 		t.Fatalf("entries are not raised to the tolerance of the sets: %s", b.Policy)
 	}

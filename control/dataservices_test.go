@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 func TestMailAddressAsAccessKeyNeedsUpgradedNodes(t *testing.T) {
@@ -11,10 +12,10 @@ func TestMailAddressAsAccessKeyNeedsUpgradedNodes(t *testing.T) {
 	if err := Check(put); err != nil {
 		t.Fatal(err)
 	}
-	if err := CheckLevel(&View{level: DataServicesLevel - 1}, put); !ais.IsKind(err, ais.Unavailable) {
+	if err := CheckLevel(&View{level: feature.DataServices - 1}, put); !ais.IsKind(err, ais.Unavailable) {
 		t.Errorf("before the upgrade: got %v, want Unavailable", err)
 	}
-	if err := CheckLevel(&View{level: DataServicesLevel}, put); err != nil {
+	if err := CheckLevel(&View{level: feature.DataServices}, put); err != nil {
 		t.Errorf("after the upgrade: %v", err)
 	}
 	if _, err := (&FirstStart{AccessKey: put.Key.AccessKey, Secret: put.Key.Secret}).rootKey(); !ais.IsKind(err, ais.Invalid) {

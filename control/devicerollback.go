@@ -10,9 +10,6 @@ import (
 // KindDeviceRollback is the kind of DeviceRollback.
 const KindDeviceRollback Kind = "device.rollback"
 
-// RollbackLevel is the command level from which every node skips the layers that a rollback has abandoned.
-const RollbackLevel = 9
-
 const branchesMax = 1024 // part of apply
 
 // DeviceBranch records a rollback: Layer continues the snapshot of Base, not the layers in between.

@@ -9,11 +9,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
-
-// BlockLevel is the command level from which every node knows block devices. An older node would open a device's
-// bucket to writes that no token fences.
-const BlockLevel = 5
 
 // NounDevice is the noun of errors about a block device or one of its snapshots.
 const NounDevice ais.Noun = "device"
@@ -117,13 +114,9 @@ type BlockEndpoint struct {
 // IsDeviceBucket reports whether a bucket of this name holds a device. View.Bucket does not find such a bucket.
 func IsDeviceBucket(name string) bool { return strings.HasPrefix(name, devicePrefix) }
 
-// RequireBlock returns an error of kind Unavailable while the cluster is below BlockLevel.
+// RequireBlock returns an error of kind Unavailable while the cluster is below feature.BlockDevices.
 func (v *View) RequireBlock() error {
-	if v.level >= BlockLevel {
-		return nil
-	}
-	return ais.Errorf(ais.Unavailable, "block devices are not available until every node is upgraded: they need command level %d, the cluster is at level %d",
-		BlockLevel, v.level)
+	return feature.Require(v.level, feature.BlockDevices, "block storage")
 }
 
 // Devices returns all devices, oldest first.

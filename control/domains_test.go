@@ -1,6 +1,10 @@
 package control
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/ais/ais/internal/cluster/feature"
+)
 
 func TestSeveralDomains(t *testing.T) {
 	for text, good := range map[string]bool{"s3.a.test, S3.b.test": true, "a.test eu.a.test": false, "a.test a.test": false, "0.0.1 a.test": false, "a.test b_": false} {
@@ -13,8 +17,8 @@ func TestSeveralDomains(t *testing.T) {
 			t.Errorf("%q: got %q, %v", text, value, err)
 		}
 		v := NewView()
-		for v.level = listsLevel - 1; good && v.level <= listsLevel; v.level++ {
-			if err := CheckState(v, c); (err == nil) != (v.level == listsLevel) {
+		for v.level = feature.SettingLists - 1; good && v.level <= feature.SettingLists; v.level++ {
+			if err := CheckState(v, c); (err == nil) != (v.level == feature.SettingLists) {
 				t.Errorf("%q at level %d: got %v", text, v.level, err)
 			}
 		}

@@ -8,9 +8,6 @@ import (
 	"github.com/ais/ais"
 )
 
-// QuotaKeepLevel is the command level from which a quota can outlast its bucket, and identity providers have quotas.
-const QuotaKeepLevel = 11
-
 // KindQuotaKeep is the kind of QuotaKeep.
 const KindQuotaKeep Kind = "quota.keep"
 

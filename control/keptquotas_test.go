@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 func TestANameKeepsItsQuota(t *testing.T) {
@@ -45,7 +46,7 @@ func TestANameKeepsItsQuota(t *testing.T) {
 func TestQuotasOfNamesAndProvidersWaitForAllNodes(t *testing.T) {
 	t.Parallel()
 	v := NewView()
-	v.level = QuotaKeepLevel - 1
+	v.level = feature.KeptQuotas - 1
 	for _, c := range []Command{QuotaKeep{}, ProviderPut{Provider{ProviderSettings: ProviderSettings{QuotaObjects: 1}}}} {
 		if err := CheckLevel(v, c); !ais.IsKind(err, ais.Unavailable) {
 			t.Errorf("%+v: got %v, want Unavailable", c, err)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // kindRow is what is known of a kind of command.
@@ -44,40 +45,40 @@ var knownKinds = [...]kindRow{
 	{KindNodeForget, 1, 1, true, decodeAs[NodeForget]},
 	{KindNodeUnlease, 1, 1, true, decodeAs[NodeUnlease]},
 	{KindMapTouch, 1, 1, true, decodeAs[MapTouch]},
-	{KindUserPut, 2, 3, true, decodeAs[UserPut]},
-	{KindUserDelete, 2, 1, true, decodeAs[UserDelete]},
-	{KindGroupPut, 2, 2, true, decodeAs[GroupPut]},
-	{KindGroupDelete, 2, 1, true, decodeAs[GroupDelete]},
-	{KindPolicyPut, 2, 2, true, decodeAs[PolicyPut]},
-	{KindPolicyDelete, 2, 1, true, decodeAs[PolicyDelete]},
-	{KindClusterSeal, 2, 1, true, decodeAs[ClusterSeal]},
-	{KindRootPut, 2, 1, true, decodeAs[RootPut]},
-	{KindBucketConvert, convertLevel, 1, true, decodeAs[BucketConvert]},
-	{KindRemotePut, DataServicesLevel, 2, true, decodeAs[RemotePut]},
-	{KindRemoteDelete, DataServicesLevel, 1, true, decodeAs[RemoteDelete]},
-	{KindReplicationUpdate, DataServicesLevel, 1, false, decodeAs[ReplicationUpdate]},
-	{KindDeviceCreate, BlockLevel, 1, true, decodeAs[DeviceCreate]},
-	{KindDeviceUpdate, BlockLevel, 1, true, decodeAs[DeviceUpdate]},
-	{KindDeviceClaim, BlockLevel, 1, false, decodeAs[DeviceClaim]},
-	{KindDeviceStep, BlockLevel, 1, true, decodeAs[DeviceStep]},
-	{KindSnapshotCreate, BlockLevel, 1, true, decodeAs[SnapshotCreate]},
-	{KindSnapshotDelete, BlockLevel, 1, true, decodeAs[SnapshotDelete]},
-	{KindBlockAnnounce, BlockLevel, 1, false, decodeAs[BlockAnnounce]},
-	{KindRootRewrap, RewrapLevel, 1, false, decodeAs[RootRewrap]},
-	{KindNodeCapacity, CapacityLevel, 1, true, decodeAs[NodeCapacity]},
-	{KindSiteLink, sitesLevel, 1, false, decodeAs[SiteLinkPut]},
-	{KindSiteChange, sitesLevel, 1, true, decodeAs[SiteChange]},
-	{KindDeviceRollback, RollbackLevel, 1, true, decodeAs[DeviceRollback]},
-	{KindKeySwap, RolesLevel, 2, true, decodeAs[KeySwap]},
-	{KindProviderPut, IdentityLevel, 3, true, decodeAs[ProviderPut]},
-	{KindProviderDelete, IdentityLevel, 1, true, decodeAs[ProviderDelete]},
-	{KindLoginPut, IdentityLevel, 1, true, decodeAs[LoginPut]},
-	{KindLoginUpdate, IdentityLevel, 2, true, decodeAs[LoginUpdate]},
-	{KindQuotaKeep, QuotaKeepLevel, 1, false, decodeAs[QuotaKeep]},
-	{KindReceiptPut, ReceiptLevel, 1, false, decodeAs[ReceiptPut]},
-	{KindReceiptLapse, ReceiptLevel, 1, false, decodeAs[ReceiptLapse]},
-	{KindSignOnSwitch, UsersLevel, 1, true, decodeAs[SignOnSwitch]},
-	{KindSignOnDelete, UsersLevel, 1, true, decodeAs[SignOnDelete]},
+	{KindUserPut, feature.Users, 3, true, decodeAs[UserPut]},
+	{KindUserDelete, feature.Users, 1, true, decodeAs[UserDelete]},
+	{KindGroupPut, feature.Users, 2, true, decodeAs[GroupPut]},
+	{KindGroupDelete, feature.Users, 1, true, decodeAs[GroupDelete]},
+	{KindPolicyPut, feature.Users, 2, true, decodeAs[PolicyPut]},
+	{KindPolicyDelete, feature.Users, 1, true, decodeAs[PolicyDelete]},
+	{KindClusterSeal, feature.Users, 1, true, decodeAs[ClusterSeal]},
+	{KindRootPut, feature.Users, 1, true, decodeAs[RootPut]},
+	{KindBucketConvert, feature.CopyCountChanges, 1, true, decodeAs[BucketConvert]},
+	{KindRemotePut, feature.DataServices, 2, true, decodeAs[RemotePut]},
+	{KindRemoteDelete, feature.DataServices, 1, true, decodeAs[RemoteDelete]},
+	{KindReplicationUpdate, feature.DataServices, 1, false, decodeAs[ReplicationUpdate]},
+	{KindDeviceCreate, feature.BlockDevices, 1, true, decodeAs[DeviceCreate]},
+	{KindDeviceUpdate, feature.BlockDevices, 1, true, decodeAs[DeviceUpdate]},
+	{KindDeviceClaim, feature.BlockDevices, 1, false, decodeAs[DeviceClaim]},
+	{KindDeviceStep, feature.BlockDevices, 1, true, decodeAs[DeviceStep]},
+	{KindSnapshotCreate, feature.BlockDevices, 1, true, decodeAs[SnapshotCreate]},
+	{KindSnapshotDelete, feature.BlockDevices, 1, true, decodeAs[SnapshotDelete]},
+	{KindBlockAnnounce, feature.BlockDevices, 1, false, decodeAs[BlockAnnounce]},
+	{KindRootRewrap, feature.Rewrap, 1, false, decodeAs[RootRewrap]},
+	{KindNodeCapacity, feature.Capacities, 1, true, decodeAs[NodeCapacity]},
+	{KindSiteLink, feature.Sites, 1, false, decodeAs[SiteLinkPut]},
+	{KindSiteChange, feature.Sites, 1, true, decodeAs[SiteChange]},
+	{KindDeviceRollback, feature.DeviceRollback, 1, true, decodeAs[DeviceRollback]},
+	{KindKeySwap, feature.Roles, 2, true, decodeAs[KeySwap]},
+	{KindProviderPut, feature.IdentityProviders, 3, true, decodeAs[ProviderPut]},
+	{KindProviderDelete, feature.IdentityProviders, 1, true, decodeAs[ProviderDelete]},
+	{KindLoginPut, feature.IdentityProviders, 1, true, decodeAs[LoginPut]},
+	{KindLoginUpdate, feature.IdentityProviders, 2, true, decodeAs[LoginUpdate]},
+	{KindQuotaKeep, feature.KeptQuotas, 1, false, decodeAs[QuotaKeep]},
+	{KindReceiptPut, feature.Receipts, 1, false, decodeAs[ReceiptPut]},
+	{KindReceiptLapse, feature.Receipts, 1, false, decodeAs[ReceiptLapse]},
+	{KindSignOnSwitch, feature.UserLifecycle, 1, true, decodeAs[SignOnSwitch]},
+	{KindSignOnDelete, feature.UserLifecycle, 1, true, decodeAs[SignOnDelete]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {
@@ -186,25 +187,25 @@ func levelOf(row *kindRow, c Command) uint32 {
 	switch c := c.(type) {
 	case GroupPut, PolicyPut:
 		if versionOf(c) == 2 {
-			return labelsLevel
+			return feature.Labels
 		}
 	case UserPut:
 		if c.version() == 3 {
-			return labelsLevel
+			return feature.Labels
 		}
 		if c.version() == 2 {
-			return RolesLevel
+			return feature.Roles
 		}
 	case ProviderPut:
 		if c.version() == 3 {
-			return UsersLevel
+			return feature.UserLifecycle
 		}
 		if c.version() == 2 {
-			return QuotaKeepLevel
+			return feature.KeptQuotas
 		}
 	case RemotePut:
 		if c.version() == 2 {
-			return remoteAccessLevel
+			return feature.RemoteAccess
 		}
 	case SiteChange:
 		if inner, _ := c.inner(); inner != nil { // Check reports the error
@@ -213,35 +214,35 @@ func levelOf(row *kindRow, c Command) uint32 {
 		}
 	case KeySwap, LoginUpdate:
 		if versionOf(c) == 2 {
-			return UsersLevel
+			return feature.UserLifecycle
 		}
 	case KeyPut:
 		if c.version() == 4 {
-			return UsersLevel
+			return feature.UserLifecycle
 		}
 		if c.version() == 3 {
-			return RolesLevel
+			return feature.Roles
 		}
 		if isMailKey(c.Key.AccessKey) {
-			return DataServicesLevel
+			return feature.DataServices
 		}
 		second = c.version() == 2
 	case NodeJoin:
 		if c.version() == 2 {
-			return CapacityLevel
+			return feature.Capacities
 		}
 	case BucketCreate:
 		second = namesCopies(c.Bucket.Policy)
 	case BucketUpdate:
 		if c.version() == 3 {
-			return RolesLevel
+			return feature.Roles
 		}
 		second = c.version() == 2 || namesCopies(c.Bucket.Policy)
 	case ConfigSet:
 		second = namesCopies(c.Values[string(BucketPolicy)])
 	}
 	if second {
-		return max(row.level, 2)
+		return max(row.level, feature.Users)
 	}
 	return row.level
 }
@@ -259,15 +260,14 @@ func Check(c Command) error { return c.check() }
 
 // CheckLevel reports whether c may be proposed in the state of v: a node that does not know a kind of
 // command cannot read the log that holds it, so a kind waits until the cluster's level has reached it.
-// The error is of kind Unavailable.
+// The error is of kind Unavailable, or Precondition if the level waits for the upgrade to be finalized.
 func CheckLevel(v *View, c Command) error {
 	row, ok := findKind(c.Kind())
 	if !ok {
 		return ais.Errorf(ais.Internal, "control: command kind %q is not registered", c.Kind())
 	}
-	if level := levelOf(&row, c); level > v.level && !founds(v, c) {
-		return ais.Errorf(ais.Unavailable, "%s needs command level %d, the cluster is at level %d: it rises once every node runs the newer ais",
-			c.Kind(), level, v.level)
+	if founds(v, c) {
+		return nil
 	}
-	return nil
+	return feature.Require(v.level, levelOf(&row, c), string(c.Kind()))
 }

@@ -8,9 +8,6 @@ import (
 	"github.com/ais/ais"
 )
 
-// labelsLevel is the command level from which users, groups and policies have Labels.
-const labelsLevel = 13
-
 // The limits of Labels are those of AWS. Lengths are in characters.
 const (
 	labelPathMax        = 512

@@ -1,9 +1,13 @@
 package control
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/ais/ais/internal/cluster/feature"
+)
 
 func TestLabelsWaitForEveryNode(t *testing.T) {
-	mixed := &View{level: labelsLevel - 1}
+	mixed := &View{level: feature.Labels - 1}
 	for _, labels := range []*Labels{nil, {}} {
 		for _, c := range []Command{UserPut{User{Labels: labels}}, GroupPut{Group{Labels: labels}}, PolicyPut{PolicyDocument{Labels: labels}}} {
 			if err := CheckLevel(mixed, c); (err != nil) != (labels != nil) {

@@ -2,9 +2,11 @@
 
 package control
 
+import "github.com/ais/ais/internal/cluster/feature"
+
 // Level is the command level of this ais: the kinds of commands that it can read. A node announces it
 // (cmap.Versions.Command); the cluster's level, View.Level, never exceeds that of any node.
-const Level = 13
+const Level = feature.Newest
 
 // nextKinds is the kinds of a level above the table's.
 func nextKinds() []kindRow { return nil }

@@ -6,13 +6,14 @@ import (
 	"unicode/utf8"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // Level is the command level after the one in level.go. An ais built with the tag ais_next stands for
 // the next version in tests that run two versions in one cluster.
-const Level = 14
+const Level = feature.Newest + 1
 
-// KindClusterNote is the one kind that level 14 adds.
+// KindClusterNote is the one kind that this level adds.
 const KindClusterNote Kind = "cluster.note"
 
 // noteMax is the limit of a note, in bytes.

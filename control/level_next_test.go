@@ -4,7 +4,6 @@ package control
 
 import (
 	"bytes"
-	"fmt"
 	"strings"
 	"testing"
 
@@ -18,7 +17,7 @@ func TestNote(t *testing.T) {
 		t.Errorf("encoded: got %s, %v, want %s", b, err, golden)
 	}
 	v := walk(t, scripted(t, 1), []step{{NodeJoin{node(1, ais.RoleProxy, Level)}, 0, ""}})
-	if err := CheckLevel(v, note); !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), fmt.Sprintf("cluster.note needs command level %d, the cluster is at level 1", Level)) {
+	if err := CheckLevel(v, note); !ais.IsKind(err, ais.Precondition) || !strings.Contains(err.Error(), "cluster.note is not available until the upgrade is finalized") {
 		t.Errorf("a note at level 1: got %v, want kind Unavailable", err)
 	}
 	if b := stateBytes(t, v); bytes.Contains(b, []byte("note")) {

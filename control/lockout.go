@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // These checks refuse settings that would take the cluster out of its administrator's reach. They apply to new values
@@ -42,18 +43,15 @@ func (v *View) checkDomains(c ConfigSet) error {
 	return nil
 }
 
-// listsLevel is the command level from which nodes read several domains and the tokens of webhooks.
-const listsLevel = 8
-
 // checkUnderstood refuses values that an older node would drop, or would not keep secret.
 func (v *View) checkUnderstood(c ConfigSet) error {
 	for _, name := range [...]Name{BucketQuotaBytes, BucketQuotaObjects} {
-		if _, set := c.Values[string(name)]; set && v.level < RolesLevel {
+		if _, set := c.Values[string(name)]; set && v.level < feature.Roles {
 			return ais.NounErrorf(ais.Precondition, ais.NounConfig, "%s cannot be set until every node has been upgraded", name)
 		}
 	}
 	for name, most := range map[Name]int{S3Domain: 1, S3WebsiteDomain: 1, NotifyWebhookTokens: 0} {
-		if v.level < listsLevel && len(strings.Fields(c.Values[string(name)])) > most {
+		if v.level < feature.SettingLists && len(strings.Fields(c.Values[string(name)])) > most {
 			return ais.NounErrorf(ais.Precondition, ais.NounConfig, "%s: this value cannot be set until every node has been upgraded", name)
 		}
 	}

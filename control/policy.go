@@ -2,7 +2,9 @@ package control
 
 import (
 	"cmp"
+
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // copiesUnsaid is how many copies a bucket has that names no policy. It is for ever: the objects of such a
@@ -81,7 +83,7 @@ func CheckState(v *View, c Command) error {
 			return ais.NounErrorf(ais.Invalid, ais.NounLock, "bucket %q has object lock: neither object lock nor versioning can be switched off", old.Name)
 		}
 	}
-	if was, is := copiesOf(old.Policy), copiesOf(update.Bucket.Policy); was != is && v.level < convertLevel {
+	if was, is := copiesOf(old.Policy), copiesOf(update.Bucket.Policy); was != is && v.level < feature.CopyCountChanges {
 		return ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q has %d copies: their number cannot be changed to %d until every node has been upgraded",
 			old.Name, was, is)
 	}

@@ -10,9 +10,6 @@ import (
 	"github.com/ais/ais/internal/program/typed"
 )
 
-// IdentityLevel is the command level from which a cluster has identity providers.
-const IdentityLevel = 10
-
 // The commands about identity providers.
 const (
 	KindProviderPut    Kind = "provider.put"

@@ -14,9 +14,6 @@ const (
 	KindReceiptLapse Kind = "receipt.lapse"
 )
 
-// ReceiptLevel is the command level that brought receipts.
-const ReceiptLevel = 13
-
 const (
 	receiptsMax    = 1000 // of one bucket; the oldest gives way
 	receiptTextMax = 1024

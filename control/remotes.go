@@ -47,9 +47,6 @@ type Remote struct {
 	RemoteAccess
 }
 
-// remoteAccessLevel is the command level from which a remote can have a RemoteAccess.
-const remoteAccessLevel = 13
-
 // RemoteAccess says how a remote is reached. The zero value is two keys, no proxy, and the bucket in the path.
 type RemoteAccess struct {
 	Anonymous       bool   `json:"anonymous,omitempty"`

@@ -4,12 +4,10 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
-const (
-	removedLevel = 7    // the command level from which the state records removed buckets
-	removedMax   = 4096 // the oldest are forgotten
-)
+const removedMax = 4096 // the oldest are forgotten
 
 // Removed reports whether the state records the removal of a bucket. Only that allows a target to drop its objects:
 // a bucket that is merely unknown may be in a newer state than this one.
@@ -22,7 +20,7 @@ func (v *View) Removed(id ais.BucketID) bool {
 func (v *View) removeBucket(id ais.BucketID) {
 	its := func(b *ais.Bucket) bool { return b.ID == id }
 	v.byName, v.byID = without(v.byName, its), without(v.byID, its)
-	if v.level >= removedLevel {
+	if v.level >= feature.RemovedBuckets {
 		v.gone = slices.Concat(v.gone[max(0, len(v.gone)+1-removedMax):], []ais.BucketID{id})
 	}
 }

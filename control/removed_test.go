@@ -4,10 +4,11 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 func TestOnlyARecordedRemovalCounts(t *testing.T) {
-	for _, level := range []uint32{removedLevel - 1, removedLevel} {
+	for _, level := range []uint32{feature.RemovedBuckets - 1, feature.RemovedBuckets} {
 		v := NewView()
 		v.level, v.index = level, 9
 		for i, c := range []Command{
@@ -21,7 +22,7 @@ func TestOnlyARecordedRemovalCounts(t *testing.T) {
 		v = reread(t, v)
 		for id := range ais.BucketID(12) {
 			// A node of an older level cannot read a snapshot with the list.
-			if got, want := v.Removed(id), id == 2 && level == removedLevel; got != want {
+			if got, want := v.Removed(id), id == 2 && level == feature.RemovedBuckets; got != want {
 				t.Errorf("level %d, bucket %d: got removed %t, want %t", level, id, got, want)
 			}
 		}
@@ -30,7 +31,7 @@ func TestOnlyARecordedRemovalCounts(t *testing.T) {
 
 func TestTheOldestRemovalsAreForgotten(t *testing.T) {
 	v := NewView()
-	v.level = removedLevel
+	v.level = feature.RemovedBuckets
 	for id := range ais.BucketID(removedMax + 1) {
 		v.removeBucket(id + 1)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // KindResilver is the kind of the xactions by which targets move slots among their own disks: one target if the scope
@@ -24,9 +25,6 @@ type ResilverPart struct {
 	Objects, Bytes int64  // copied by the run
 	NewID          func() string
 }
-
-// shortIDLevel is the command level from which every node reads shortID in a checkpoint.
-const shortIDLevel = 3
 
 // shortID spells a node id in 11 bytes instead of 16, so that 1,365 of them fit into a checkpoint.
 func shortID(id ais.NodeID) string {
@@ -69,7 +67,7 @@ func (v *View) resilvering(x *Xaction) (ids []ais.NodeID) {
 // be. The target proposes it, and asks again. now is in Unix milliseconds.
 func NextResilver(v *View, part *ResilverPart, now int64) Command {
 	id, known := part.Target.String(), part.Known || part.Run == ""
-	if v.level >= shortIDLevel {
+	if v.level >= feature.ShortResilverIDs {
 		id = shortID(part.Target)
 	}
 	for _, x := range v.xactions {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // fleetOf is a state with some targets, and what applies commands to it.
@@ -89,7 +90,7 @@ func TestARunIsAJobOnce(t *testing.T) {
 func TestAResilverRecordsAThousandTargets(t *testing.T) {
 	const targets = 1000
 	m := fleetOf(t, 1, 2)
-	for level, size := range map[uint32]int{1: 16, shortIDLevel: 11} { // the first release reads only the long form
+	for level, size := range map[uint32]int{1: 16, feature.ShortResilverIDs: 11} { // the first release reads only the long form
 		v := *m.View()
 		x := &Xaction{ID: "all", Kind: KindResilver, State: XactionRunning}
 		v.level, v.xactions = level, []*Xaction{x}
@@ -97,7 +98,7 @@ func TestAResilverRecordsAThousandTargets(t *testing.T) {
 		if x.Progress = *u.Progress; len(x.Progress.Checkpoint) != size || !x.Resilvered(1) || x.Resilvered(2) {
 			t.Errorf("level %d: got the checkpoint %q, want target 1 in %d bytes", level, x.Progress.Checkpoint, size)
 		}
-		if level < shortIDLevel {
+		if level < feature.ShortResilverIDs {
 			continue
 		}
 		for id := ais.NodeID(2); id <= targets; id++ {

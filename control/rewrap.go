@@ -7,10 +7,7 @@ import (
 	"github.com/ais/ais"
 )
 
-// RewrapLevel is the command level from which encryption root keys follow a change of the cluster secret.
-const RewrapLevel = 6
-
-// KindRootRewrap is the kind that RewrapLevel adds.
+// KindRootRewrap is the kind that feature.Rewrap adds.
 const KindRootRewrap Kind = "root.rewrap"
 
 // RootRewrap replaces the wrapping of an encryption root key. The key itself stays the same.

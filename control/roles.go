@@ -3,24 +3,17 @@ package control
 import (
 	"slices"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
-// RolesLevel is the command level from which every node has roles, limited access keys and the quotas of users.
-const RolesLevel = 10
-
-// RequireRoles returns an error of kind Unavailable, which names the feature, while the cluster is below RolesLevel.
-func RequireRoles(v *View, feature string) error {
-	if v.level >= RolesLevel {
-		return nil
-	}
-	return ais.Errorf(ais.Unavailable, "%s is not available until every node is upgraded: it needs command level %d, the cluster is at level %d",
-		feature, RolesLevel, v.level)
+// RequireRoles returns an error of kind Unavailable, which names the feature, while the cluster is below feature.Roles.
+func RequireRoles(v *View, what string) error {
+	return feature.Require(v.level, feature.Roles, what)
 }
 
 // NamedPolicy returns the document that a policy name stands for, or "". A stored policy hides the role of its name.
-// No name is a role below RolesLevel, where an older node could still store a policy under it.
+// No name is a role below feature.Roles, where an older node could still store a policy under it.
 func (v *View) NamedPolicy(name string) string {
 	if document := access.Canned[name]; document != "" {
 		return document
@@ -28,7 +21,7 @@ func (v *View) NamedPolicy(name string) string {
 	if p, ok := v.PolicyDocument(name); ok {
 		return p.Document
 	}
-	if v.level < RolesLevel {
+	if v.level < feature.Roles {
 		return ""
 	}
 	return access.Role(name)
@@ -43,7 +36,7 @@ func (v *View) IsRole(name string) bool {
 // QualifyRole returns the commands that rename a role to its name with access.RolePrefix wherever it is attached. They
 // change nobody's permissions, and must precede a stored policy of that name, which would otherwise replace the role.
 func (v *View) QualifyRole(name string) (commands []Command) {
-	if v.level < RolesLevel || access.Roles[name] == "" || !v.IsRole(name) {
+	if v.level < feature.Roles || access.Roles[name] == "" || !v.IsRole(name) {
 		return nil
 	}
 	for _, u := range v.users {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 func TestStoredPolicyHidesTheRoleOfItsName(t *testing.T) {
@@ -14,7 +15,7 @@ func TestStoredPolicyHidesTheRoleOfItsName(t *testing.T) {
 	if got := v.NamedPolicy("monitor"); got != "" {
 		t.Errorf("a role while older nodes may run: got %s", got)
 	}
-	v.level = RolesLevel
+	v.level = feature.Roles
 	for name, want := range map[string]string{"admin": "stored", "ais:admin": access.Roles["admin"], "monitor": access.Roles["monitor"], "ais:readonly": ""} {
 		if got := v.NamedPolicy(name); got != want {
 			t.Errorf("%s: got %q, want %q", name, got, want)
@@ -25,7 +26,7 @@ func TestStoredPolicyHidesTheRoleOfItsName(t *testing.T) {
 func TestLimitsWaitForAllNodes(t *testing.T) {
 	t.Parallel()
 	v := NewView()
-	v.level = RolesLevel - 1
+	v.level = feature.Roles - 1
 	limited := KeyPut{Key: Key{AccessKey: "key", ExpiryUnix: 1}}
 	inner, err := Encode(limited)
 	if err != nil {
@@ -86,7 +87,7 @@ func TestUserQuotaSurvivesASnapshot(t *testing.T) {
 func TestPolicyWaitsUntilTheRoleOfItsNameIsQualified(t *testing.T) {
 	t.Parallel()
 	v := NewView()
-	v.level = RolesLevel
+	v.level = feature.Roles
 	v.groups = []*Group{{Name: "staff", Policies: []string{"admin"}, Revision: 1}}
 	put := PolicyPut{Policy: PolicyDocument{Name: "admin"}}
 	if err := CheckState(v, put); !ais.IsKind(err, ais.Precondition) {

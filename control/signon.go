@@ -8,11 +8,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/cluster/feature"
 )
-
-// UsersLevel is the command level from which users can be disabled, those of identity providers are remembered, and
-// access keys have parents.
-const UsersLevel = 13
 
 // The commands about the users of identity providers.
 const (
@@ -124,7 +121,7 @@ func generationOf(v *View, name string) generation {
 
 // changeSignOnUser changes the record of a user, which it creates if necessary.
 func changeSignOnUser(next *View, name string, change func(*SignOnUser)) {
-	if next.level < UsersLevel {
+	if next.level < feature.UserLifecycle {
 		return
 	}
 	s := SignOnUser{Key: foldName(next, name), Name: name}
@@ -152,7 +149,7 @@ func rememberSignIn(next *View, l *Login, nowUnix int64) {
 
 // retireProvider notes whose names a removed provider had. Its disabled users stay so, in case it returns.
 func retireProvider(next *View, p *Provider) {
-	if next.level < UsersLevel {
+	if next.level < feature.UserLifecycle {
 		return
 	}
 	g := generationOf(next, p.Name)

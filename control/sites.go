@@ -13,10 +13,7 @@ const (
 	KindSiteChange Kind = "site.change"
 )
 
-const (
-	sitesLevel  = 8
-	siteItemMax = 2 * userTextMax // bytes; the longest names are those of providers' users
-)
+const siteItemMax = 2 * userTextMax // bytes; the longest names are those of providers' users
 
 // SiteLink says that the cluster sends its users and bucket settings to a remote.
 type SiteLink struct {

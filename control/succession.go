@@ -12,11 +12,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/policy"
 )
-
-// PrincipalLevel is the command level from which bucket policies can name groups, and lose the principals that are removed.
-const PrincipalLevel = 13
 
 // nobody replaces a principal in a policy that has no room for access.RemovedPrefix. No name is shorter or equal to it.
 const nobody = "?"
@@ -28,7 +26,7 @@ type succession struct{ before, after *View }
 // run rewrites the policies of the later state.
 func (s succession) run(c Command) {
 	names := s.changedNames()
-	if len(names) == 0 || s.before.level < PrincipalLevel {
+	if len(names) == 0 || s.before.level < feature.Principals {
 		return
 	}
 	affected := func(text string) bool {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/policy"
 )
 
@@ -28,7 +29,7 @@ func putProvider(name, kind, url string) Command {
 
 func populate(t *testing.T) *populated {
 	p := &populated{t, NewView()}
-	p.v.level = UsersLevel
+	p.v.level = feature.UserLifecycle
 	p.do(ClusterInit{Cluster: 1}, putAlice("a1"), putAppKey("alice"), putProvider("corp", ProviderOIDC, "first"), putProvider("staff", ProviderLDAP, "first"))
 	return p
 }
@@ -131,7 +132,7 @@ func TestUnaffectedPoliciesAreNotParsed(t *testing.T) {
 func TestUsersWaitForAllNodes(t *testing.T) {
 	t.Parallel()
 	p := populate(t)
-	p.v.level = UsersLevel - 1
+	p.v.level = feature.UserLifecycle - 1
 	p.signIn("corp", "1", "bob")
 	if _, err := FindUser(p.v, "corp:bob"); err != nil {
 		t.Error(err)

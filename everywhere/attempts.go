@@ -5,10 +5,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
-
-// repeatLevel is the command level of the first release that evaluates ais.DeleteRequest.RepeatAfter.
-const repeatLevel = 8
 
 // attempts decides which deletes of a batch are sent again, and in which form.
 type attempts struct {
@@ -21,7 +19,7 @@ type attempts struct {
 func newAttempts(requests []*ais.DeleteRequest, m *cmap.Map, stamps bool) *attempts {
 	a := &attempts{next: slices.Clone(requests), unknown: make([]bool, len(requests)), before: make([]ais.Stamp, len(requests)), repeats: stamps}
 	for _, n := range m.Members() {
-		a.repeats = a.repeats && n.Versions.Command >= repeatLevel
+		a.repeats = a.repeats && n.Versions.Command >= feature.RepeatedDeletes
 	}
 	for i, r := range requests {
 		if !a.repeats && !r.RepeatAfter.IsZero() {

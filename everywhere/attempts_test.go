@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 func TestAnInterruptedDeleteIsRepeatedAtTheNextHome(t *testing.T) {
@@ -16,7 +17,7 @@ func TestAnInterruptedDeleteIsRepeatedAtTheNextHome(t *testing.T) {
 			g := newRig(t, 3)
 			for _, n := range g.view.Map().Members() {
 				start := cmap.Start{ID: n.ID, Epoch: n.Epoch + 1, Seat: n.Seat, Addresses: n.Addresses, Versions: n.Versions}
-				start.Versions.Command = repeatLevel
+				start.Versions.Command = feature.RepeatedDeletes
 				m := must(t)(g.view.Map().Start([]cmap.Start{start}))
 				g.view.set(func() { g.view.m = m })
 			}

@@ -4,19 +4,17 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/request/watch"
 )
 
 var deleteAs = rpc.Method[clientDeletes, clientOutcomes]{Path: "/objects/delete-as", Rule: deleteRule}
 
-// deleteAsLevel is the command level of the first release that serves deleteAs.
-const deleteAsLevel = 3
-
 // sendDeletes sends deletes to their home, with the client's identity if ctx has one and the home can use it.
 func (s *Store) sendDeletes(ctx context.Context, home ais.NodeID, q deletion) ([]ais.DeleteOutcome, error) {
 	who, named := watch.RequesterOf(ctx)
-	if n, ok := s.config.Cluster.Map().Node(home); !named || !ok || n.Versions.Command < deleteAsLevel {
+	if n, ok := s.config.Cluster.Map().Node(home); !named || !ok || n.Versions.Command < feature.DeleteAs {
 		return deleteCall.Call(ctx, caller{s}, home, q)
 	}
 	reply, err := deleteAs.Call(ctx, caller{s}, home, clientDeletes{Principal: who.Principal, SourceIP: who.SourceIP, RequestID: who.RequestID, Deletes: q.appendTo(nil)})

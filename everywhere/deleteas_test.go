@@ -6,12 +6,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/request/watch"
 )
 
 func TestDeleteNamesItsClientToHomesThatCanUseIt(t *testing.T) {
 	client := watch.Requester{Principal: "alice", SourceIP: "192.0.2.7", RequestID: "R1"}
-	for _, level := range []uint32{deleteAsLevel - 1, deleteAsLevel} {
+	for _, level := range []uint32{feature.DeleteAs - 1, feature.DeleteAs} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newRig(t, 3)
 			g.put("cat", nil)
@@ -24,7 +25,7 @@ func TestDeleteNamesItsClientToHomesThatCanUseIt(t *testing.T) {
 
 			done, err := from.Delete(watch.WithRequester(t.Context(), client), &ais.DeleteRequest{Bucket: g.bucket(), Name: "cat"})
 			var want watch.Requester
-			if level == deleteAsLevel {
+			if level == feature.DeleteAs {
 				want = client
 				want.Node = from.config.Self
 			}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/volume/format"
@@ -14,7 +15,6 @@ import (
 
 const (
 	routePut      = "/objects/put"
-	putLevel      = 13 // the command level of the first release that serves routePut
 	putsMost      = 1024
 	putFrameBytes = 128 << 10
 )
@@ -66,7 +66,7 @@ func (s *Store) putOnce(ctx context.Context, r *ais.PutRequest) error {
 		_, err := s.config.Own.Put(ctx, r)
 		return err
 	}
-	if n, ok := m.Node(home); ok && n.Versions.Command < putLevel {
+	if n, ok := m.Node(home); ok && n.Versions.Command < feature.BulkUploads {
 		return ais.Errorf(ais.Invalid, "node %s takes no bulk uploads until it is upgraded", home)
 	}
 	to, err := s.address(home)

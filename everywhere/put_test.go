@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 func TestPutStoresAllOrNothingAtTheHome(t *testing.T) {
@@ -17,12 +18,12 @@ func TestPutStoresAllOrNothingAtTheHome(t *testing.T) {
 		sealing, atHome error
 		stored          bool
 	}{
-		"empty":                {level: putLevel, stored: true},
-		"several frames":       {level: putLevel, size: 2*putFrameBytes + 1, stored: true},
-		"an older home":        {level: putLevel - 1, size: 1},
-		"a short body":         {level: putLevel, size: putFrameBytes, missing: 1},
-		"a failed seal":        {level: putLevel, size: 1, sealing: errors.New("another digest")},
-		"a home that has left": {level: putLevel, size: 1, atHome: ais.Errorf(ais.StaleMap, "not now")},
+		"empty":                {level: feature.BulkUploads, stored: true},
+		"several frames":       {level: feature.BulkUploads, size: 2*putFrameBytes + 1, stored: true},
+		"an older home":        {level: feature.BulkUploads - 1, size: 1},
+		"a short body":         {level: feature.BulkUploads, size: putFrameBytes, missing: 1},
+		"a failed seal":        {level: feature.BulkUploads, size: 1, sealing: errors.New("another digest")},
+		"a home that has left": {level: feature.BulkUploads, size: 1, atHome: ais.Errorf(ais.StaleMap, "not now")},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newRig(t, 3)

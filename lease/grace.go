@@ -1,10 +1,12 @@
 package lease
 
-import "time"
+import (
+	"time"
+
+	"github.com/ais/ais/internal/cluster/feature"
+)
 
 const (
-	// graceLevel is the command level from which every possible primary withholds the grace period.
-	graceLevel = 8
 	graceMax   = 4 * time.Second
 	grantLeast = 2 * time.Second
 )
@@ -13,7 +15,7 @@ const (
 // requests wait for a renewal. The primary may mark the node down, but does so only if the process seems to have ended.
 // level is the cluster's command level.
 func Grace(lease time.Duration, level uint32) time.Duration {
-	if level < graceLevel {
+	if level < feature.LeaseGrace {
 		return 0
 	}
 	return min(graceMax, max(0, lease-grantLeast))

@@ -20,7 +20,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/auth"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // cacheRig is three targets and a proxy in front of another cluster, which they reach through a link that tests can break.
@@ -136,7 +136,7 @@ func (r *cacheRig) newBucket(t *testing.T, name string, change api.BucketChange)
 	_, err := r.root.CreateBucket(t.Context(), api.BucketCreate{Name: name})
 	mustSucceed(t, err)
 	change.Backend = new("far/" + name + "/p/")
-	cacheEventually(t, fmt.Sprint("a backend at command level ", control.CacheLevel), func() error {
+	cacheEventually(t, fmt.Sprint("a backend at command level ", feature.CachedBuckets), func() error {
 		_, err := r.root.ChangeBucket(t.Context(), name, change)
 		if err != nil && !ais.IsKind(err, ais.Unavailable) {
 			t.Fatal(err)

@@ -16,7 +16,7 @@ func leaseTable() []mutation {
 		rule("a new primary waits for grants from before its start", "sim", "TestFirewallAfterTheVotersRestarted",
 			"consensus/office.go", "m.began + ais.Instant(most)", "m.began"),
 		rule("a mixed cluster has no grace period", "sim", "TestFirewallInAMixedCluster",
-			"lease/grace.go", "level < graceLevel", "false"),
+			"lease/grace.go", "level < feature.LeaseGrace", "level < feature.LeaseGrace && false"),
 		rule("a slow node keeps its grace period", "sim", "TestStalledNodeStaysAlive",
 			"judge/step.go", "expiry+ais.Instant(j.cfg.Grace)", "expiry"),
 		rule("a vote or an acknowledgement waits for the log", "sim", "TestElectionOnBusyDisks",

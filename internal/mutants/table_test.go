@@ -334,7 +334,7 @@ func table() []mutation {
 		{"keyring: keys are not rewrapped while a node is absent", "internal/cluster/keyring", "TestRewrapWaitsForAnAbsentNode",
 			"internal/cluster/keyring/survey.go", edits{"nodes[i].State != cmap.Out": "nodes[i].State == cmap.Alive"}},
 		{"keyring: keys are not rewrapped beside an older release", "internal/cluster/keyring", "TestRewrapWaitsForTheUpgrade",
-			"internal/cluster/keyring/survey.go", edits{"s.level < control.RewrapLevel": "false"}},
+			"internal/cluster/keyring/survey.go", edits{"s.level < feature.Rewrap": "false"}},
 		{"keyring: keys are not rewrapped by an outdated map", "internal/cluster/keyring", "TestRewrapWaitsForTheStateOfThisStart",
 			"internal/cluster/keyring/rewrap.go", edits{"self.Epoch < r.config.Epoch()": "self.Epoch == 0"}},
 		{"keyring: a late rewrap does not undo a newer one", "internal/cluster/keyring", "TestLateRewrapChangesNothing",

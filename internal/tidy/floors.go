@@ -18,6 +18,7 @@ var Floors = []Package{
 	{Path: ".", Floor: 0, Says: "The nouns: ids, names, versions, attributes, requests, error kinds."},
 	{Path: "internal/program/typed", Floor: 0, Siblings: []string{"."}, Says: "Reads values as people type them."},
 	{Path: "internal/program/template", Floor: 0, Siblings: []string{"."}, Says: "Expands brace templates into names."},
+	{Path: "internal/cluster/feature", Floor: 0, Siblings: []string{"."}, Says: "The command level that each feature needs."},
 	{Path: "internal/program/kdf", Floor: 0, Says: "The cost of deriving a key from a secret."},
 	{Path: "internal/program/sockets", Floor: 1, Says: "The network of a machine."},
 	{Path: "internal/program/flow", Floor: 0, Says: "Waits for time or for parallel calls."},

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	steps "github.com/ais/ais/internal/jobs/archive"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/flow"
@@ -27,9 +28,6 @@ const (
 
 	// notInspected is in the error of a job that had to skip an archive.
 	notInspected = "its archive was not inspected"
-
-	// inspectLevel is a command level at which every target knows the kind.
-	inspectLevel = 7
 )
 
 // NewInspect returns the kind that checks the copies of archived versions: that each exists with its size, and the
@@ -42,7 +40,7 @@ func NewInspect(n Needs) job.Kind {
 }
 
 func checkInspect(s job.Start) error {
-	if s.View.Level() < inspectLevel {
+	if s.View.Level() < feature.ArchiveInspection {
 		return job.Refuse(ais.Unavailable, "%s is not available until every node is upgraded", InspectName)
 	}
 	if b, named := s.View.BucketByID(s.Job.Scope.Bucket); named && !managed(b) {
@@ -56,7 +54,7 @@ func periodOf(v *control.View) time.Duration {
 }
 
 func dueInspect(v *control.View, now time.Time) []job.Candidate {
-	if v.Level() < inspectLevel || !slices.ContainsFunc(v.Buckets(), managed) {
+	if v.Level() < feature.ArchiveInspection || !slices.ContainsFunc(v.Buckets(), managed) {
 		return nil
 	}
 	pass := 0

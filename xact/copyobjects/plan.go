@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/program/template"
 	"github.com/ais/ais/xact/cached"
 	"github.com/ais/ais/xact/job"
@@ -24,8 +25,6 @@ const (
 )
 
 const (
-	// level is the command level from which all nodes copy under other keys.
-	level = 13
 	// unfinishedMax keeps users from filling the job table, which the cluster needs for its repairs.
 	unfinishedMax = 512
 	// expandedMax is the most keys of a template that are tried one by one. For more, the source is listed.
@@ -114,7 +113,7 @@ func Check(v *control.View, x *control.Xaction) error {
 		}
 	}
 	switch {
-	case v.Level() < level:
+	case v.Level() < feature.CopyJobs:
 		return job.Refuse(ais.Precondition, "copying several objects needs every node to be upgraded")
 	case job.OtherBucket(x) == x.Scope.Bucket && p.mayCopyOntoSource():
 		return job.Refuse(ais.Invalid, "a copy within one bucket must select its keys by names or a template of at most %d, and rename each to a key that it does not select", expandedMax)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // Pass accompanies every change that a job makes. The node that owns the data refuses a pass that is out of date.
@@ -66,11 +67,8 @@ func OtherBucket(x *control.Xaction) ais.BucketID {
 	return ais.BucketID(n)
 }
 
-// upgradedLevel is the command level of the first release that has partitioned jobs.
-const upgradedLevel = 3
-
 // Upgraded reports whether every node knows partitioned jobs, jobs that cover all buckets, and their calls.
-func Upgraded(v *control.View) bool { return v.Level() >= upgradedLevel }
+func Upgraded(v *control.View) bool { return v.Level() >= feature.PartitionedJobs }
 
 // Automatic reports whether a detector asked for a job of a partitioned or continuous kind.
 func Automatic(x *control.Xaction) bool { return x.Parameters[ParameterAutomatic] != "" }

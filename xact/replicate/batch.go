@@ -9,8 +9,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/jobs/sitelink"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/feed"
 )
@@ -22,7 +22,7 @@ const (
 )
 
 // atHomes reports whether the targets take orders. Otherwise the runner sends everything itself.
-func (r *run) atHomes() bool { return r.Store != nil && r.env.State.View().Level() >= sitelink.Level }
+func (r *run) atHomes() bool { return r.Store != nil && r.env.State.View().Level() >= feature.Sites }
 
 // newOrder returns an order without items. again is set for keys that were replicated before.
 func (r *run) newOrder(from rewind, again bool) order {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/jobs/sitelink"
 	"github.com/ais/ais/internal/redundancy/feed"
@@ -45,7 +46,7 @@ type greeting struct {
 }
 
 func (g *greeting) keepsReceipts(v *control.View) bool {
-	return g.theirs.Receipts && v.Level() >= control.ReceiptLevel
+	return g.theirs.Receipts && v.Level() >= feature.Receipts
 }
 
 func (g *greeting) mutual() bool { return g.theirs.Peer == g.own.Site && g.theirs.Site != g.own.Site }

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/seal"
 )
@@ -192,7 +193,7 @@ func TestRewrapWaitsForAnAbsentNode(t *testing.T) {
 }
 
 func TestRewrapWaitsForTheUpgrade(t *testing.T) {
-	c := newRig(t, 1, control.RewrapLevel-1)
+	c := newRig(t, 1, feature.Rewrap-1)
 	c.putKey(sealingKey, "old")
 	c.start(1, "new", "old")
 	c.wantHeldBack(1, "every node must be upgraded")
@@ -260,7 +261,7 @@ func TestNoKeyIsCreatedWhileSecretsDiffer(t *testing.T) {
 }
 
 func TestWhiteSpaceIsNoChangeOfTheSecret(t *testing.T) {
-	c := newRig(t, 2, trimmedLevel-1)
+	c := newRig(t, 2, feature.TrimmedSecret-1)
 	r := c.start(1, "old\n")
 	_, key, err := r.Newest(t.Context())
 	c.must(err)

@@ -6,12 +6,10 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/program/kdf"
 	"github.com/ais/ais/seal"
 )
-
-// trimmedLevel is the command level from which all nodes ignore white space around the cluster secret.
-const trimmedLevel = 3
 
 // Secret is the cluster secret. White space around it is not part of it, but the first release wrapped keys with the
 // secret exactly as given, so each spelling is kept and the common line ends are tried too.
@@ -41,7 +39,7 @@ func (s Secret) Unwrap(wrapped []byte) (key *seal.Key, used string, err error) {
 
 // wrapping returns the spelling with which a new key is wrapped at a command level.
 func (s Secret) wrapping(level uint32) string {
-	if level < trimmedLevel {
+	if level < feature.TrimmedSecret {
 		return s.Current
 	}
 	return strings.TrimSpace(s.Current)

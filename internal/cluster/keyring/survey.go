@@ -12,11 +12,12 @@ import (
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/flow"
 )
 
-// reportCall is served from control.RewrapLevel on.
+// reportCall is served from feature.Rewrap on.
 var reportCall = rpc.Method[rpc.None, report]{Path: "/node/keys"}
 
 const (
@@ -93,7 +94,7 @@ func (r *Ring) survey(ctx context.Context, view *control.View) (s survey, err er
 	defer cancel()
 	flow.All(flow.Unlimited, s.answers, func(i int, _ answer) {
 		a := &s.answers[i]
-		if a.node.ID != s.self && (a.node.State == cmap.Down || a.node.Versions.Command < control.RewrapLevel) {
+		if a.node.ID != s.self && (a.node.State == cmap.Down || a.node.Versions.Command < feature.Rewrap) {
 			return
 		}
 		var got report
@@ -128,7 +129,7 @@ func (s survey) obstacle() string {
 	if why := s.disagreement(); why != "" {
 		return why
 	}
-	if s.level < control.RewrapLevel {
+	if s.level < feature.Rewrap {
 		return "every node must be upgraded first"
 	}
 	for _, a := range s.answers {

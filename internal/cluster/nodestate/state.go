@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/clustertime"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/lease"
@@ -72,8 +73,7 @@ func (s *State) TicketKey() []byte { return s.View().Secrets().TicketKey }
 
 // BindsTickets reports whether all nodes verify tickets that end with their access key.
 func (s *State) BindsTickets() bool {
-	const level = 12
-	return s.View().Level() >= level
+	return s.View().Level() >= feature.BoundTickets
 }
 
 // Await waits for a view for which ok is true.

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/redundancy/siteorder"
 )
 
@@ -49,7 +50,7 @@ func TestOnlyASenderOfVersionsHoldsUpLifecycleRules(t *testing.T) {
 }
 
 func TestThePolicyIsToldOnceAllNodesKnowTheField(t *testing.T) {
-	for want, raise := range map[bool]control.ClusterLevel{false: {Level: control.ReceiptLevel - 1}, true: {Level: control.ReceiptLevel}} {
+	for want, raise := range map[bool]control.ClusterLevel{false: {Level: feature.Receipts - 1}, true: {Level: feature.Receipts}} {
 		r, _ := newReceiver(t, raise)
 		var p Pairing
 		r.complete(&p, writer{}, &ais.Bucket{Properties: map[string]string{access.PolicyProperty: "{}"}})

@@ -14,12 +14,10 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/internal/redundancy/siteorder"
 )
-
-// Level is the command level from which every node orders the versions of a paired bucket.
-const Level = 8
 
 // Pairing is what one side tells the other about its bucket.
 type Pairing struct {
@@ -142,9 +140,9 @@ func (r *Receiver) Status(ctx context.Context, who Rights, b *ais.Bucket) (Pairi
 func (r *Receiver) complete(p *Pairing, who Rights, b *ais.Bucket) {
 	v := r.View()
 	p.Peer, p.Current = r.Peer(v, b)
-	p.Receipts = v.Level() >= control.ReceiptLevel && who.AllowReceipt(b) == nil
+	p.Receipts = v.Level() >= feature.Receipts && who.AllowReceipt(b) == nil
 	p.Forwards = b.ReplicatesTo() != ""
-	if v.Level() >= control.ReceiptLevel { // an older node would refuse the pairing that repeats it
+	if v.Level() >= feature.Receipts { // an older node would refuse the pairing that repeats it
 		p.Policy = PolicyOf(b)
 	}
 }
@@ -183,11 +181,11 @@ func (r *Receiver) Pair(ctx context.Context, who Rights, b *ais.Bucket, from Pai
 // CheckLevel returns nil if a cluster can pair buckets. The error is of kind Unavailable if it will in a moment, and
 // Invalid while one of its nodes runs an older release.
 func CheckLevel(v *control.View) error {
-	if v.Level() >= Level {
+	if v.Level() >= feature.Sites {
 		return nil
 	}
 	for _, n := range v.Map().Nodes() {
-		if n.Versions.Command < Level {
+		if n.Versions.Command < feature.Sites {
 			return ais.Errorf(ais.Invalid, "node %s runs a release that cannot replicate versions", n.ID)
 		}
 	}

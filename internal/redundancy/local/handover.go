@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
@@ -17,10 +18,7 @@ import (
 var commitCall = rpc.Method[target.Received, target.Committed]{Path: "/target/commit", Codec: rpc.Gob, Malformed: ais.Unavailable,
 	Rule: rpc.Rule{Roles: ais.RoleTarget, MaxBytes: 1 << 20, InFlight: 4096}}
 
-const (
-	routeLevel = 3 // the command level of the first release that serves commitCall
-	timeout    = time.Minute
-)
+const timeout = time.Minute
 
 // Committer is this node's target.
 type Committer interface {
@@ -41,7 +39,7 @@ func NewHandover(state *nodestate.State, network rpc.Caller, own Committer) *Han
 
 // Forward implements target.Options.Forward.
 func (s *Handover) Forward(ctx context.Context, to ais.NodeID, r *target.Received) (done target.Committed, err error) {
-	if home, ok := s.state.Map().Node(to); !ok || home.Versions.Command < routeLevel {
+	if home, ok := s.state.Map().Node(to); !ok || home.Versions.Command < feature.Handover {
 		return done, ais.NounErrorf(ais.StaleMap, ais.NounNode, "the key has moved to node %s, which cannot take over an upload", to)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/courier"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/internal/redundancy/siteorder"
@@ -157,16 +158,13 @@ func (s *Store) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error)
 	return o, nil
 }
 
-// reuseLevel is the command level from which every node knows that versions can share extents.
-const reuseLevel = 9
-
 // PutWithoutEvent stores an object. The outbox stores events with it.
 func (s *Store) PutWithoutEvent(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) {
 	t, err := s.writable()
 	if err != nil {
 		return nil, err
 	}
-	if r.Reuse != nil && s.state.View().Level() < reuseLevel {
+	if r.Reuse != nil && s.state.View().Level() < feature.SharedExtents {
 		r.Reuse = nil
 	}
 	s.Commits.guardPut(r)

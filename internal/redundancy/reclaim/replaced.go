@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume"
 )
@@ -16,9 +17,8 @@ import (
 // cluster the map cannot settle before sets are freed. So the same is established here for the records of one set.
 
 const (
-	relinkLevel = 9 // the command level from which a returning target repairs its rows
-	askBytes    = 256 << 10
-	asksAtOnce  = 32
+	askBytes   = 256 << 10
+	asksAtOnce = 32
 )
 
 // The bits of an Answer. They are sent between nodes.
@@ -73,7 +73,7 @@ func redundant(answers []byte) bool {
 // mayBeReplaced reports whether the absent targets are out, and only the backfill keeps the map from settling.
 func mayBeReplaced(level uint32, m *cmap.Map, away []ais.NodeID) bool {
 	_, err := m.Settle(m.Version())
-	return level >= relinkLevel && err == nil && !slices.ContainsFunc(away, func(id ais.NodeID) bool {
+	return level >= feature.Relink && err == nil && !slices.ContainsFunc(away, func(id ais.NodeID) bool {
 		n, ok := m.Node(id)
 		return !ok || n.State != cmap.Out
 	})

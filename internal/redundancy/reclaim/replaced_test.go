@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/volume"
 )
 
@@ -63,7 +64,7 @@ func TestOutTargetKeepsSetsUntilItsEntriesAreReplaced(t *testing.T) {
 			r.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: old%4 + 1, State: cmap.Down}}})
 		}
 		r.wantReferred(t, name, !c.free, [2][]record{nil, {own}})
-		if m := r.View().Map(); mayBeReplaced(relinkLevel-1, m, []ais.NodeID{5}) || mayBeReplaced(relinkLevel, m, []ais.NodeID{4, 5}) {
+		if m := r.View().Map(); mayBeReplaced(feature.Relink-1, m, []ais.NodeID{5}) || mayBeReplaced(feature.Relink, m, []ais.NodeID{4, 5}) {
 			t.Errorf("%s: a target of an older release, or one that is only silent, may be replaced", name)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/volume"
 )
 
@@ -156,11 +157,8 @@ func mayHaveEntries(p api.Mountpath) bool {
 	return mayHaveShards(p)
 }
 
-// headsLevel is the command level from which no node can go back to a release that refuses heads in location lists.
-const headsLevel = 12
-
 // BareLists implements target.Options.BareLists.
-func (r *Rules) BareLists() bool { return r.View().Level() < headsLevel }
+func (r *Rules) BareLists() bool { return r.View().Level() < feature.RecordHeads }
 
 // Hot implements target.Options.Hot: the bucket's policy has no erasure coding, so its records are to leave the set.
 // During a conversion the job decides when, set by set. Without a lease the policy may be outdated, and they stay.

@@ -7,12 +7,12 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/redundancy/stripe"
 	"github.com/ais/ais/volume"
 )
 
 const (
-	stripeLevel  = 9       // the command level from which on all nodes read stripes
 	rowsLeast    = 4       // of a body that is striped: the last row may be mostly padding
 	receiveLeast = 4 << 20 // bytes from which on a hop of the body costs more than the call that commits it
 )
@@ -59,7 +59,7 @@ func (s *Service) Receives(bucket, key string, size int64) bool {
 	view := s.State.View()
 	b, ok := view.Bucket(bucket)
 	self, known := view.Map().Node(s.State.Self())
-	if !ok || !known || self.State != cmap.Alive || view.Level() < stripeLevel || b.Quota() != (ais.Quota{}) || view.LimitedOwner(b) != nil || b.Cached() {
+	if !ok || !known || self.State != cmap.Alive || view.Level() < feature.Stripes || b.Quota() != (ais.Quota{}) || view.LimitedOwner(b) != nil || b.Cached() {
 		return false
 	}
 	slot := cmap.SlotOf(uint64(view.Cluster().HashSeed), b.ID, key)
@@ -70,7 +70,7 @@ func (s *Service) Receives(bucket, key string, size int64) bool {
 // may not have the copies yet that the code needs.
 func arrivalPolicy(view *control.View, bucket ais.BucketID) ais.Policy {
 	b, ok := view.BucketByID(bucket)
-	if !ok || view.Level() < stripeLevel || view.Converting(b) {
+	if !ok || view.Level() < feature.Stripes || view.Converting(b) {
 		return ais.Policy{}
 	}
 	return view.Policy(b)

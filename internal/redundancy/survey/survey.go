@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/flow"
@@ -21,12 +22,11 @@ import (
 )
 
 const (
-	holdingsLevel = 3                      // the command level of the first release that has holdingsCall
-	surveyMax     = 2 * time.Second        // the wait for all targets
-	sizesMax      = 700 * time.Millisecond // and for their sizes, on which no decision rests
-	surveyTries   = 3                      // a survey is repeated if the map changes meanwhile
-	surveyAgain   = 100 * time.Millisecond // after this pause
-	surveyReuse   = 5 * time.Second        // see api.Redundancy.RecentTolerances
+	surveyMax   = 2 * time.Second        // the wait for all targets
+	sizesMax    = 700 * time.Millisecond // and for their sizes, on which no decision rests
+	surveyTries = 3                      // a survey is repeated if the map changes meanwhile
+	surveyAgain = 100 * time.Millisecond // after this pause
+	surveyReuse = 5 * time.Second        // see api.Redundancy.RecentTolerances
 )
 
 // Config is what a Service needs of its node.
@@ -102,7 +102,7 @@ func askAll[T any](ctx context.Context, ids []ais.NodeID, ask func(context.Conte
 
 // Impact implements api.Safety.
 func (s *Service) Impact(ctx context.Context, x tolerance.Removal) tolerance.Impact {
-	older := func(n *cmap.Node) bool { return n.State == cmap.Alive && n.Versions.Command < holdingsLevel }
+	older := func(n *cmap.Node) bool { return n.State == cmap.Alive && n.Versions.Command < feature.Holdings }
 	for try := 1; ; try++ {
 		view := s.State.View()
 		if slices.ContainsFunc(view.Map().Targets(), older) {

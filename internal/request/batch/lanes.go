@@ -8,12 +8,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 const (
-	// laneLevel is the command level from which every node serves readCall.
-	laneLevel = 11
-
 	// readAheadBytes is divided among the lanes, each of which holds two replies of at least replyBytesMin.
 	readAheadBytes = 8 << 20
 	replyBytesMin  = 256 << 10
@@ -71,7 +69,7 @@ func (ls *lanes) plan(first int) {
 		b := ls.permits[i].bucket
 		slot := state.Slot(b.ID, ls.entries[i].Key)
 		node, ok := ls.choose(view.Map(), slot, view.Map().AppendGroup(room[:0], slot, view.Copies(b)))
-		if !ok || node != state.Self() && view.Level() < laneLevel {
+		if !ok || node != state.Self() && view.Level() < feature.BatchLanes {
 			ls.laneOf[i] = nil
 			continue
 		}

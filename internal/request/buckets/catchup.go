@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/flow"
@@ -108,7 +109,7 @@ var _ gate.QuotaKeeper = (*Buckets)(nil)
 
 // KeepQuota implements gate.QuotaKeeper. It does nothing until all nodes are upgraded.
 func (k *Buckets) KeepQuota(ctx context.Context, name string, q ais.Quota) error {
-	if v := k.config.State.View(); v.Level() < control.QuotaKeepLevel || control.KeptQuota(v, name) == q {
+	if v := k.config.State.View(); v.Level() < feature.KeptQuotas || control.KeptQuota(v, name) == q {
 		return nil
 	}
 	_, _, err := k.config.State.Propose(ctx, control.QuotaKeep{Bucket: name, Bytes: q.Bytes, Objects: q.Objects})

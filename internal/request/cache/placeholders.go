@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/local"
 	"github.com/ais/ais/replica"
@@ -17,7 +18,6 @@ import (
 // Release 0.3.0 leaves a placeholder, an empty object, in place of some copies. It counts as no copy, and is deleted.
 
 const (
-	sweepLevel   = 13 // from this command level on, no node writes placeholders
 	sweepRetry   = 2 * time.Second
 	sweepWorkers = 32 // so that the deletes share disk syncs
 
@@ -68,7 +68,7 @@ func (h *home) sweepPlaceholders(ctx context.Context) {
 	ready := func(v *control.View) bool {
 		view = v
 		self, ok := v.Map().Node(config.State.Self())
-		return ok && self.State == cmap.Alive && v.Level() >= sweepLevel
+		return ok && self.State == cmap.Alive && v.Level() >= feature.PlaceholderSweep
 	}
 	s := sweep{home: h, after: map[ais.BucketID]string{}, finished: map[ais.BucketID]bool{}}
 	for config.State.Await(ctx, ready) == nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
 // outagePeriods is after how many periods without a complete recheck the users of a directory are suspended.
@@ -72,7 +73,7 @@ func (s *Service) recheckIfDue(ctx context.Context, p *control.Provider, due *sc
 
 // suspension stops the credentials of a user, or of all. Until every node is upgraded, it ends them.
 func (s *Service) suspension(p *control.Provider, name string) control.LoginUpdate {
-	return control.LoginUpdate{Provider: p.Name, Name: name, Suspend: s.config.State.View().Level() >= control.UsersLevel}
+	return control.LoginUpdate{Provider: p.Name, Name: name, Suspend: s.config.State.View().Level() >= feature.UserLifecycle}
 }
 
 // recheck looks up each signed-in user of a directory, and stores what has changed. Only the users with access can make

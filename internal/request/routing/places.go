@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/proxy"
 )
@@ -80,9 +81,8 @@ func (p Places) Other() (proxy.Home, bool) {
 
 // SDKAddress implements proxy.Config.SDKAddress.
 func (p Places) SDKAddress() string {
-	const level = 13 // older nodes refuse a ticket in a request of AIStore
 	view := p.state.View()
-	if view.Level() < level {
+	if view.Level() < feature.SDKRedirects {
 		return ""
 	}
 	self, _ := homeOf(view.Map(), p.state.Self())

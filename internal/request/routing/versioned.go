@@ -2,17 +2,15 @@ package routing
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/nodestate"
 )
-
-// repeatLevel is the command level from which a home recognizes a repeated delete.
-const repeatLevel = 8
 
 // Versioned implements proxy.Config.Deletes. It selects the buckets in which every delete adds a marker.
 func Versioned(state *nodestate.State) func(bucket string) bool {
 	return func(bucket string) bool {
 		view := state.View()
 		b, ok := view.Bucket(bucket)
-		return ok && b.Versioning == ais.VersioningEnabled && view.Level() >= repeatLevel
+		return ok && b.Versioning == ais.VersioningEnabled && view.Level() >= feature.RepeatedDeletes
 	}
 }

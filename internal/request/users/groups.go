@@ -3,6 +3,7 @@ package users
 import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/policy"
 )
 
@@ -37,5 +38,5 @@ func parsePolicy(document string) *policy.Policy {
 func (d *Directory) HasGroup(name string) bool {
 	v := d.state.View()
 	_, ok := v.Group(name)
-	return ok && v.Level() >= control.PrincipalLevel
+	return ok && v.Level() >= feature.Principals
 }

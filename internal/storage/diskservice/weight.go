@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
@@ -113,7 +114,7 @@ func capacityDue(known uint32, size *mountpath.Size) bool {
 func (w *Weigher) announce(ctx context.Context) {
 	v, size := w.State.View(), w.size.Load()
 	me, ok := v.Map().Node(w.State.Self())
-	if !ok || !me.IsTarget() || v.Level() < control.CapacityLevel {
+	if !ok || !me.IsTarget() || v.Level() < feature.Capacities {
 		return
 	}
 	if size.Shared && v.Map().Exact() {
