@@ -157,6 +157,7 @@ func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
 		out.State = StateDegraded
 	}
 	out.addClocks(s.nodes)
+	out.addUpgrade(view)
 	out.Pools = poolsOf(out.Nodes)
 	return out
 }

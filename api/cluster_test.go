@@ -50,6 +50,9 @@ func visitCluster(t *testing.T, s *service, c *api.Client) {
 	if _, err := c.ForceNew(ctx, s.state.View().Cluster().ID.String()); err != nil || s.fleet.forced != 1 {
 		t.Errorf("force-new: got %v, done %d times; want once", err, s.fleet.forced)
 	}
+	if status, _, body := s.raw(t, "POST", "/v1/cluster/finalize", "", nil); status != 200 || !strings.Contains(body, `"changed":false`) {
+		t.Errorf("finalize a new cluster: got %d %s, want nothing to do", status, body)
+	}
 	if _, err := c.NewKey(ctx); err != nil || s.fleet.newKeys != 1 {
 		t.Errorf("new key: got %v, done %d times; want once", err, s.fleet.newKeys)
 	}

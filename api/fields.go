@@ -62,7 +62,8 @@ func checkControlFields(h *fasthttp.RequestHeader, query []byte) error {
 // bodiless reports whether a route is a write that takes all its arguments from the URL.
 func (rt *route) bodiless() bool {
 	return rt.method == http.MethodDelete || rt.method == http.MethodPost &&
-		(strings.HasPrefix(rt.pattern, "/v1/cluster/nodes/") || rt.pattern == "/v1/cluster/new-key" || rt.pattern == "/v1/xactions/{id}/stop")
+		(strings.HasPrefix(rt.pattern, "/v1/cluster/nodes/") || rt.pattern == "/v1/cluster/new-key" || rt.pattern == "/v1/cluster/finalize" ||
+			rt.pattern == "/v1/xactions/{id}/stop")
 }
 
 // checkNoBody refuses any body but an empty JSON object.

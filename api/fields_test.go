@@ -48,6 +48,7 @@ func TestWritesApplyAllFieldsOrFail(t *testing.T) {
 		{"DELETE", "/v1/buckets/bucket", "", "If-Match: abc", 400, "If-Match"},
 		{"DELETE", "/v1/buckets/bucket", "", "X-Amz-Expected-Bucket-Owner: 1", 400, "Owner"},
 		{"POST", "/v1/cluster/new-key", `{"dry_run":true}`, "", 400, "dry_run"},
+		{"POST", "/v1/cluster/finalize", `{"dry_run":true}`, "", 400, "dry_run"},
 		{"PATCH", "/v1/keys/" + otherKey, `{"disable":true}`, "", 400, "disabled"},
 		{"PUT", object, "x", "X-Amz-User-Agent: test", 200, ""},
 		{"PUT", object, "x", "X-Amz-Checksum-Crc32: AAAAAA==", 400, "Crc32"},

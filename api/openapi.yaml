@@ -691,6 +691,21 @@ paths:
         "403": {$ref: "#/components/responses/Error"}
         "412": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/cluster/finalize:
+    post:
+      tags: [cluster]
+      operationId: finalizeUpgrade
+      summary: Make an upgrade final
+      description: |
+        Enables the features that the previous release cannot read. No node can go back to it afterwards. The reply is 412
+        while a node that is not `out` runs an older release. Requires `ais-admin:ManageNodes`.
+      responses:
+        "200":
+          description: The upgrade is final.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Finalization"}}}
+        "403": {$ref: "#/components/responses/Error"}
+        "412": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
   /v1/cluster/new-key:
     post:
       tags: [cluster]
@@ -2667,10 +2682,29 @@ components:
             lacking: {type: integer, format: int64, description: "Slots that are not in sync yet, summed over the responding targets."}
             estimated_end: {type: string, format: date-time}
         repair: {$ref: "#/components/schemas/Repair"}
+        upgrade: {$ref: "#/components/schemas/Upgrade"}
         pools: {type: array, items: {$ref: "#/components/schemas/Pool"}, description: Absent in a cluster without capacity disks.}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         notes: {type: array, items: {type: string}, description: Warnings for the operator.}
         buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: "Requires `ais-admin:ViewCluster`."}
+    Upgrade:
+      type: object
+      description: Whether the nodes can return to an earlier release.
+      additionalProperties: false
+      required: [state]
+      properties:
+        state:
+          type: string
+          enum: [in progress, reversible, finalized]
+          description: An upgrade is `reversible` once all nodes are upgraded. A new cluster is `finalized`.
+        previous: {type: string, example: 0.4.0, description: The release to which nodes can return; absent once the upgrade is finalized.}
+        finalize_at: {type: string, format: date-time, description: When the cluster finalizes by itself; absent if that is not scheduled.}
+    Finalization:
+      type: object
+      additionalProperties: false
+      required: [changed]
+      properties:
+        changed: {type: boolean, description: False if there was nothing to do.}
     Pool:
       type: object
       description: The space of the enabled disks of one storage pool, on the nodes that respond. Each filesystem counts once.

@@ -90,7 +90,7 @@ var routeActions = map[string]string{
 
 	"POST /v1/cluster/nodes/{node}/maintenance": gate.ManageNodes, "POST /v1/cluster/nodes/{node}/activate": gate.ManageNodes,
 	"POST /v1/cluster/nodes/{node}/decommission": gate.ManageNodes, "POST /v1/cluster/nodes/{node}/primary": gate.ManageNodes,
-	"POST /v1/cluster/nodes/{node}/forget": gate.ManageNodes,
+	"POST /v1/cluster/nodes/{node}/forget": gate.ManageNodes, "POST /v1/cluster/finalize": gate.ManageNodes,
 
 	"POST /v1/nodes/{node}/mountpaths/{verb}": gate.ManageDisks,
 

@@ -55,7 +55,7 @@ func storedUser(v *control.View, u *access.User) *control.User {
 // tuningKeys begin the configuration keys that ChangeConfig covers. The others bear on access, secrets, quotas, the
 // audit log or what clients see.
 var tuningKeys = [...]string{"checksum.", "cluster.", "ec.", "inspect.", "jobs.", "limits.", "mountpath.", "net.tcp_congestion", "rebalance.",
-	"resilver.", "vacuum.", "volume."}
+	"resilver.", "upgrade.", "vacuum.", "volume."}
 
 func allowSetting(c *gate.Caller, name string) error {
 	begins := func(prefix string) bool { return strings.HasPrefix(name, prefix) }

@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/upgrade"
 	"github.com/ais/ais/judge"
 	"github.com/ais/ais/lease"
 	"github.com/ais/ais/term"
@@ -33,6 +34,8 @@ type office struct {
 	// is made from a state that holds the one before.
 	proposed control.ProposalID
 	judgeDue bool // a tick has gone since the judge was asked last
+
+	upgradeChecked *control.View // see upgradeDue
 
 	starts      map[ais.NodeID]cmap.Start // of processes that the map does not know yet
 	startsSince ais.Instant               // when the first of them came
@@ -286,6 +289,10 @@ func (m *Machine) decide() {
 	if o.proposed != (control.ProposalID{}) || m.view.Cluster().ID == 0 {
 		return
 	}
+	if c := o.upgradeDue(m.view); c != nil {
+		m.proposeOwn(c)
+		return
+	}
 	if c, ok := m.startsDue(); ok {
 		m.proposeOwn(c)
 		return
@@ -308,11 +315,19 @@ func (m *Machine) decide() {
 	}
 	if c := m.settlement(); c != nil {
 		m.proposeOwn(c)
-		return
 	}
-	if level := lowestCommand(m.Map()); level > m.view.Level() && control.Level > m.view.Level() {
-		m.proposeOwn(control.ClusterLevel{Level: min(level, control.Level)})
+}
+
+// upgradeDue is upgrade.Due, which visits every node. It is not asked again about a state in which nothing was due.
+func (o *office) upgradeDue(v *control.View) control.Command {
+	if v == o.upgradeChecked {
+		return nil
 	}
+	c := upgrade.Due(v)
+	if c == nil {
+		o.upgradeChecked = v
+	}
+	return c
 }
 
 // verdicts is what the judge has decided, as changes of the map.
@@ -379,17 +394,6 @@ func known(s *cmap.Start, n *cmap.Node) bool {
 func (m *Machine) judgeConfig() judge.Config {
 	c := m.view.Config()
 	return judge.Config{Lease: m.leaseLife(), Grace: m.grace(), OutAfter: c.Get(control.ClusterOutAfter).Duration(), Brake: c.Get(control.ClusterBrake).Percent()}
-}
-
-// lowestCommand is the newest level of commands that every node of the map knows.
-func lowestCommand(m *cmap.Map) uint32 {
-	lowest := uint32(0)
-	for _, n := range m.Nodes() {
-		if n.State != cmap.Out && (lowest == 0 || n.Versions.Command < lowest) {
-			lowest = n.Versions.Command
-		}
-	}
-	return lowest
 }
 
 func (m *Machine) cloneConf() *raftpb.ConfState { return proto.Clone(m.conf).(*raftpb.ConfState) }

@@ -91,6 +91,8 @@ func (s *story) command(d *datadriven.TestData) {
 		s.operate(d)
 	case "remove":
 		s.outcome(control.NodeRemove{ID: s.node1(d)})
+	case "finalize":
+		s.outcome(control.ClusterLevel{Level: control.Level})
 	case "set-primary":
 		s.step(s.primary(), SetPrimary{Node: s.node1(d)})
 	case "leave":

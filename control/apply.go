@@ -356,6 +356,9 @@ func (c ConfigSet) check() error {
 		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "no configuration key given")
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Values)) {
+		if name == upgradeDateKey {
+			continue
+		}
 		if err := checkSetting(c.Node, name, c.Values[name]); err != nil {
 			return err
 		}
@@ -381,6 +384,9 @@ func (c ConfigUnset) check() error {
 		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "no configuration key given")
 	}
 	for _, name := range c.Names {
+		if name == upgradeDateKey {
+			continue
+		}
 		if _, err := settingFor(c.Node, name); err != nil {
 			return err
 		}

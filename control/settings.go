@@ -77,6 +77,7 @@ const (
 	S3Region                Name = "s3.region"
 	S3SignatureV2           Name = "s3.signature_v2"
 	S3WebsiteDomain         Name = "s3.website_domain"
+	UpgradeFinalizeAfter    Name = "upgrade.finalize_after"
 	VacuumGarbage           Name = "vacuum.garbage"
 	VacuumMinAge            Name = "vacuum.min_age"
 	VolumeSealAt            Name = "volume.seal_at"
@@ -237,6 +238,8 @@ var settings = [...]Setting{
 		Help: "Accept S3 requests signed with AWS Signature Version 2."},
 	{Name: S3WebsiteDomain, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkDomainList,
 		Help: "Space-separated domains for static website hosting (BUCKET.s3-website.example.com); empty turns it off."},
+	{Name: UpgradeFinalizeAfter, Type: TypeDuration, Default: "168h", Scope: ScopeCluster, max: "87600h",
+		Help: "How long nodes can go back to the previous release after the last one is upgraded; 0 means until 'ais cluster finalize'."},
 	{Name: VacuumGarbage, Type: TypePercent, Default: "30%", Scope: ScopeNode, min: "1%", max: "100%",
 		Help: "Share of deleted data at which a volume is vacuumed (compacted). The threshold drops as free space runs low, and is at most 10% for a requested vacuum."},
 	{Name: VacuumMinAge, Type: TypeDuration, Default: "0s", Scope: ScopeNode, max: "8760h",

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/primary"
+	"github.com/ais/ais/internal/cluster/upgrade"
 	"github.com/ais/ais/internal/redundancy/local"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/internal/redundancy/standing"
@@ -95,6 +96,7 @@ func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
 	work.Go(func() { n.sender.Run(ctx) })
 	work.Go(func() { n.feeds.Expire(ctx) })
 	work.Go(func() { n.siteSettings().Run(ctx) })
+	work.Go(func() { upgrade.Finalizer{State: n.state, Time: n.state.Time, Log: n.log}.Run(ctx) })
 	work.Wait()
 }
 

@@ -137,6 +137,8 @@ type Cluster struct {
 	Repair *Repair `json:"repair,omitempty"`
 	// Pools is absent in a cluster without capacity disks.
 	Pools []Pool `json:"pools,omitempty"`
+	// Upgrade is absent in the replies of release 0.4.0 and earlier.
+	Upgrade *Upgrade `json:"upgrade,omitempty"`
 }
 
 // Pool is the space of the enabled disks of one pool, on the nodes that answer. Each filesystem counts once.

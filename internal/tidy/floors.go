@@ -114,6 +114,7 @@ var Floors = []Package{
 	{Path: "internal/cluster/bootstrap", Floor: 4, Siblings: []string{"transport/join", "internal/cluster/discovery"}, Says: "Lets nodes with the same list form exactly one cluster."},
 	{Path: "internal/testing/nodetest", Floor: 4, Siblings: []string{"control", "transport", "internal/cluster/nodestate", "internal/cluster/nodenet"}, Says: "A cluster in memory for the tests of a node's parts."},
 	{Path: "internal/testing/jobtest", Floor: 4, Siblings: []string{"control", "internal/testing/nodetest", "xact/job"}, Says: "Runs a kind of job in a test."},
+	{Path: "internal/cluster/upgrade", Floor: 4, Siblings: []string{"control"}, Says: "Decides when the command level of a cluster rises."},
 	{Path: "internal/cluster/keyring", Floor: 4, Siblings: []string{"control"}, Says: "Keeps the keys of a cluster open to its current secret."},
 	{Path: "internal/request/iam", Floor: 4, Siblings: []string{"auth", "control", "front", "internal/request/gate"}, Says: "Translates the requests of AWS's IAM API."},
 	{Path: "internal/request/identity", Floor: 4, Siblings: []string{"auth", "control", "internal/jobs/remote"}, Says: "Signs in the users of identity providers."},

@@ -6,6 +6,9 @@ const (
 
 	// Automatic is the highest level that an upgraded cluster reaches without being finalized: that of release 0.4.0.
 	Automatic = 13
+
+	// PreviousRelease is the release that can open all that a cluster stores below the level Newest.
+	PreviousRelease = "0.4.0"
 )
 
 // Release 0.1.0 has level 2.

@@ -67,7 +67,7 @@ func standingFigures() []observe.Figure[*standing] {
 		{Name: "ais_map_version", Help: "Version of the cluster map on this node.", Value: func(s *standing) float64 { return float64(s.view.Map().Version()) }},
 		{Name: "ais_map_settled_version", Help: "Latest map version under which all replicas were in sync; 0 if none.", Value: func(s *standing) float64 { return float64(s.view.Map().Settled()) }},
 		{Name: "ais_control_index", Help: "Index of the last Raft log entry that this node has applied.", Value: func(s *standing) float64 { return float64(s.view.Index()) }},
-		{Name: "ais_control_level", Help: "Feature level of the control state. It rises when all nodes are upgraded.", Value: func(s *standing) float64 { return float64(s.view.Level()) }},
+		{Name: "ais_control_level", Help: "Feature level of the control state. It rises when an upgrade is finalized.", Value: func(s *standing) float64 { return float64(s.view.Level()) }},
 		{Name: "ais_term", Help: "Latest Raft term known to this node. Each election increments it.", Value: func(s *standing) float64 { return float64(s.status.Term) }},
 		{Name: "ais_is_primary", Help: "1 if this node is the active primary.", Value: func(s *standing) float64 { return observe.Truth(s.status.State == term.Serving) }},
 		{Name: "ais_is_voter", Help: "1 if this node is a Raft voter.", Value: func(s *standing) float64 { return observe.Truth(s.status.Voter) }},

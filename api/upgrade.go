@@ -1,0 +1,43 @@
+package api
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
+	"github.com/ais/ais/internal/cluster/upgrade"
+)
+
+func (h *Handler) finalizeUpgrade(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	raised, err := upgrade.Finalize(r.Context(), h.config.State)
+	if err != nil {
+		return err
+	}
+	return answer(w, http.StatusOK, Finalization{Changed: raised})
+}
+
+// addUpgrade says whether the nodes can go back.
+func (c *Cluster) addUpgrade(view *control.View) {
+	s := upgrade.StatusOf(view)
+	switch {
+	case s.Phase == upgrade.Finalized:
+		c.Upgrade = &Upgrade{State: UpgradeFinalized}
+	case s.Phase == upgrade.InProgress:
+		c.Upgrade = &Upgrade{State: UpgradeInProgress, Previous: feature.PreviousRelease}
+		c.Notes = append(c.Notes, fmt.Sprintf("an upgrade is in progress, and nodes can still go back to release %s. Not upgraded yet: %s",
+			feature.PreviousRelease, s.OlderNodes()))
+	default:
+		c.Upgrade = &Upgrade{State: UpgradeReversible, Previous: feature.PreviousRelease}
+		until := ""
+		if !s.FinalizeAt.IsZero() {
+			c.Upgrade.FinalizeAt = &s.FinalizeAt
+			until = " until " + s.FinalizeAt.Format("2006-01-02 15:04 MST")
+		}
+		c.Notes = append(c.Notes, fmt.Sprintf("all nodes are upgraded, and can go back to release %s%s. 'ais cluster finalize' ends that and enables all new features",
+			feature.PreviousRelease, until))
+	}
+}
