@@ -3,7 +3,6 @@ package integration
 import (
 	"context"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -59,7 +58,9 @@ func BenchmarkMoveLatency(b *testing.B) { measureMoveLatency(b, 30_000) }
 func BenchmarkLongJoin(b *testing.B) { measureMoveLatency(b, 120_000) }
 
 func measureMoveLatency(b *testing.B, objects int) {
-	const wholeMax, slowdownMax, idleFor, mapChange = 3, 2, 6 * time.Second, 3 * time.Second
+	// The limits detect a regression from the ratios in docs/internals/costs.md: up to 6.7, 3.0 and 23.
+	const wholeMax, slowdownMax, resilverMax = 7, 4, 35
+	const idleFor, mapChange = 6 * time.Second, 3 * time.Second
 	for b.Loop() {
 		c := startMoveCluster(b, program, objects)
 		clients := []*raw{newRaw(c.nodes[0]), newRaw(c.nodes[1]), newRaw(c.nodes[2])}
@@ -84,7 +85,7 @@ func measureMoveLatency(b *testing.B, objects int) {
 		b.Logf("slowest GET and PUT of each half second, in ms:\n%v\n%v", timeline(during[http.MethodGet]), timeline(during[http.MethodPut]))
 		compare("rebalance-middle", before, during, mapChange, slowdownMax)
 		load(c.calm)
-		compare("resilver", load(idle), load(c.resilver), 0, math.Inf(1)) // the goal is for a join only
+		compare("resilver", load(idle), load(c.resilver), 0, resilverMax)
 		c.audited(hangMax, c.nodes[0], false)
 		c.end()
 	}

@@ -93,7 +93,7 @@ func BenchmarkTimingRoom(b *testing.B) {
 func BenchmarkTimingKill(b *testing.B) {
 	limit := 45 * time.Second
 	if long() {
-		limit = time.Hour
+		limit = 10 * time.Minute // each life checks 13 times the keys
 	}
 	measure(b, killUnderLoad, atMost("20th-life-s", limit.Seconds()), atLeast("requests/life", 10))
 }
