@@ -34,9 +34,9 @@ func runWithNode(m *testing.M) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	program := filepath.Join(dir, "ais")
-	if out, err := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", program, "../../cmd/ais").CombinedOutput(); err != nil {
-		return fmt.Errorf("build ais: %w\n%s", err, out)
+	program, err := findOrBuild(ctx, dir)
+	if err != nil {
+		return err
 	}
 	port, release, err := testport.Reserve(10)
 	if err != nil {
@@ -67,6 +67,20 @@ func runWithNode(m *testing.M) error {
 		return fmt.Errorf("%w; the node ended with %w, its log:\n%s", err, exit, &log)
 	}
 	return nil
+}
+
+// findOrBuild returns the binary in AIS_BIN, or else builds one in dir.
+func findOrBuild(ctx context.Context, dir string) (string, error) {
+	program := os.Getenv("AIS_BIN")
+	if program != "" {
+		return program, nil
+	}
+	program = filepath.Join(dir, "ais")
+	out, err := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", program, "../../cmd/ais").CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("build ais: %w\n%s", err, out)
+	}
+	return program, nil
 }
 
 // awaitWritable creates the bucket "examples", and returns once it takes objects.

@@ -1,6 +1,7 @@
 package harddisk
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -53,15 +54,18 @@ func BenchmarkHDD(b *testing.B) {
 }
 
 // program returns the ais binary: AIS_BIN, or else a build of the working tree. A test of the small size gets the
-// miniature build.
+// miniature build, which AIS_MINIATURE_BIN can name.
 func program(t testing.TB) string {
-	given := os.Getenv("AIS_BIN")
-	if given != "" {
-		return given
-	}
 	tags := ""
 	if _, test := t.(*testing.T); test {
 		tags = testsize.Pick("miniature", "")
+	}
+	given := os.Getenv("AIS_BIN")
+	if tags != "" {
+		given = cmp.Or(os.Getenv("AIS_MINIATURE_BIN"), given)
+	}
+	if given != "" {
+		return given
 	}
 	const root = "../../.."
 	path := filepath.Join(root, "bin", "_test", "ais-harddisk")
