@@ -55,15 +55,24 @@ func folderClients(t *testing.T, n *node) map[string]folderClient {
 	}
 }
 
-// TestClients carries a tree of source files and one big file in and out through every client, and
+// TestClients carries a tree of source files and one big file in and out through aws, rclone and ais, and
 // wants every byte back.
 func TestClients(t *testing.T) {
+	carryFilesWithout(t, "s3cmd", "minio-go", "aws-sdk", "aws-sdk-tls")
+}
+
+// TestClientOthers is TestClients with all other clients.
+func TestClientOthers(t *testing.T) {
+	carryFilesWithout(t, "aws", "rclone", "ais")
+}
+
+func carryFilesWithout(t *testing.T, without ...string) {
 	aloneIfFull(t)
 	count, size := sized(60, 1000), sized[int64](17<<20, 1<<30)
 	if long() {
 		count, size = 10000, 5<<30
 	}
-	carryFiles(t, startRealFleet(t, 1).nodes[0], count, size)
+	carryFiles(t, startRealFleet(t, 1).nodes[0], count, size, without...)
 }
 
 // partMiB is the part size of the clients. The big file of TestClients has several parts.
