@@ -16,6 +16,8 @@
 // Tests assert outcomes and wait on conditions; their deadline, hangMax, only detects hangs. Limits on time and
 // memory are in the benchmarks of timing_test.go, which run the same scenarios (`make timings`).
 //
+// .ci/suites assigns every test to a suite. `make test` runs the suite "main", and .ci/run adds those that a change selects.
+//
 // Every test runs at each of three sizes (size_test.go):
 //
 //	default     Little data and few rounds. Most nodes run the miniature build on one thread, with their files in

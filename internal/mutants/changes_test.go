@@ -1,83 +1,99 @@
 package mutants
 
 import (
+	"cmp"
 	"os"
-	"os/exec"
-	"path"
-	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/ais/ais/internal/testing/tiers"
 )
 
 // changes is the difference between a commit and the working tree.
 type changes struct {
-	packages map[string]bool // by directory
-	table    string          // the diff of this package
-}
-
-func changesSince(t *testing.T, root, commit string) changes {
-	t.Helper()
-	files := git(t, root, "diff", "--name-only", "--no-renames", commit, "--")
-	files += git(t, root, "ls-files", "--others", "--exclude-standard")
-	c := changes{packages: map[string]bool{}, table: git(t, root, "diff", commit, "--", "internal/mutants")}
-	for file := range strings.Lines(files) {
-		dir, _, _ := strings.Cut(path.Dir(file), "/testdata")
-		c.packages[dir] = true
+	reach interface {
+		File(string) tiers.Distance
+		Package(string) tiers.Distance
 	}
-	return c
+	table string // the diff of this package
 }
 
-// touch reports whether the mutated package, the package of the test, or the row in the table has changed.
-func (c changes) touch(m mutation) bool {
-	return c.packages[path.Dir(m.file)] || c.packages[m.pkg] || strings.Contains(c.table, strconv.Quote(m.test))
+// distance returns how near the changes are to a mutant. A changed row of the table counts as a changed file.
+func (c changes) distance(m mutation) tiers.Distance {
+	for _, text := range []string{m.rule, m.test} {
+		if strings.Contains(c.table, strconv.Quote(text)) {
+			return tiers.InFile
+		}
+	}
+	return min(c.reach.File(m.file), c.reach.Package(m.pkg))
 }
 
-func git(t *testing.T, dir string, args ...string) string {
+// affectedSince returns the mutants that the changes since a commit can disarm. With AIS_MUTANTS_MAX it returns that
+// many at most: three quarters for the changes, and a quarter whose turn it is.
+func affectedSince(t *testing.T, commit string, all []mutation) []mutation {
+	quota := tiers.Quota{Affected: len(all)}
+	limit := os.Getenv("AIS_MUTANTS_MAX")
+	if limit != "" {
+		count, err := strconv.Atoi(limit)
+		if err != nil || count <= 0 {
+			t.Fatalf("AIS_MUTANTS_MAX=%s is no positive number", limit)
+		}
+		quota = tiers.Quota{Affected: count - count/4, Others: count / 4}
+	}
+	repository := tiers.Repository(root)
+	head, err := repository.Head(t.Context())
+	must(t, err)
+	files, err := repository.Changes(t.Context(), commit)
+	must(t, err)
+	reach, err := repository.Reach(t.Context(), files)
+	must(t, err)
+	table, err := repository.Diff(t.Context(), commit, "internal/mutants")
+	must(t, err)
+
+	c := changes{reach: reach, table: table}
+	slices.SortStableFunc(all, func(a, b mutation) int { return cmp.Compare(a.pkg, b.pkg) }) // each package costs a link
+	run, left := tiers.Share(all, c.distance, quota, head)
+	for _, m := range run {
+		t.Logf("%s: %s", c.distance(m), m.rule)
+	}
+	affected := slices.DeleteFunc(slices.Clone(left), func(m mutation) bool { return c.distance(m) == tiers.Unchanged })
+	t.Logf("left to make release-check: %d mutants, of which the changes can affect %d", len(left), len(affected))
+	return run
+}
+
+func must(t *testing.T, err error) {
 	t.Helper()
-	c := exec.CommandContext(t.Context(), "git", args...)
-	c.Dir = dir
-	c.Stderr = t.Output()
-	out, err := c.Output()
 	if err != nil {
-		t.Fatalf("git %v: %v", args, err)
+		t.Fatal(err)
 	}
-	return string(out)
 }
+
+// distances stands in for a tiers.Reach.
+type distances map[string]tiers.Distance
+
+func (d distances) File(file string) tiers.Distance      { return d[file] }
+func (d distances) Package(folder string) tiers.Distance { return d[folder] }
 
 func TestChangesSelectMutants(t *testing.T) {
-	dir := t.TempDir()
-	write := func(file, text string) {
-		file = filepath.Join(dir, file)
-		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+	c := changes{
+		reach: distances{"same": tiers.Unchanged, "same/a.go": tiers.Unchanged, "edited/a.go": tiers.InFile, "importer": tiers.InImport},
+		table: `+{"a new rule", "same", "TestNewRow",`,
 	}
-	write("same/a.go", "old")
-	write("edited/a.go", "old")
-	write("internal/mutants/table_test.go", "old")
-	git(t, dir, "init", "-q")
-	git(t, dir, "add", ".")
-	base := strings.TrimSpace(git(t, dir, "write-tree"))
-	write("edited/a.go", "new")
-	write("same/below/testdata/deep/untracked", "new")
-	write("internal/mutants/table_test.go", `"TestNewRow"`)
-
-	c := changesSince(t, dir, base)
 	for _, test := range []struct {
 		mutation
-		want bool
+		want tiers.Distance
 	}{
-		{mutation{pkg: "same", test: "TestNew", file: "same/a.go"}, false},
-		{mutation{pkg: "same", test: "TestNew", file: "edited/b.go"}, true},
-		{mutation{pkg: "same/below", test: "TestNew", file: "same/a.go"}, true},
-		{mutation{pkg: "same", test: "TestNewRow", file: "same/a.go"}, true},
+		{mutation{rule: "a", pkg: "same", test: "TestNew", file: "same/a.go"}, tiers.Unchanged},
+		{mutation{rule: "a", pkg: "same", test: "TestNew", file: "edited/a.go"}, tiers.InFile},
+		{mutation{rule: "a", pkg: "importer", test: "TestNew", file: "same/a.go"}, tiers.InImport},
+		{mutation{rule: "a", pkg: "same", test: "TestNewRow", file: "same/a.go"}, tiers.InFile},
+		{mutation{rule: "a new rule", pkg: "same", test: "TestNew", file: "same/a.go"}, tiers.InFile},
 	} {
-		if got := c.touch(test.mutation); got != test.want {
-			t.Errorf("%+v: got %v, want %v", test.mutation, got, test.want)
+		got := c.distance(test.mutation)
+		if got != test.want {
+			t.Errorf("%+v: got %q, want %q", test.mutation, got, test.want)
 		}
 	}
 }

@@ -187,6 +187,8 @@ var Floors = []Package{
 	{Path: "internal/testing/storetest", Floor: 3, Says: "The real S3 stores of other projects, for tests."},
 	{Path: "internal/testing/testsize", Floor: 1, Says: "How much data a test uses."},
 	{Path: "internal/testing/prereq", Floor: 1, Says: "What happens to a test whose prerequisite is missing."},
+	{Path: "internal/testing/tiers", Floor: 1, Says: "Which checks a change gets before it is merged."},
+	{Path: "internal/testing/tiers/plan", Floor: 2, Says: "Tells the scripts of CI what to run."},
 	{Path: "internal/testport", Floor: 1, Says: "Ports for the nodes that tests start."},
 	{Path: "internal/testing/loopfs", Floor: 1, Siblings: []string{"internal/testing/prereq"}, Says: "Real filesystems on loop devices for tests."},
 	{Path: "internal/tidy", Floor: 7, Says: "The house rules as a test."},
