@@ -21,6 +21,12 @@ FUZZTIME ?= 10m
 SEEDS ?= 2000
 # SINCE is a commit. `make quick` and `make mutants` then cover what has changed after it.
 SINCE ?=
+# MUTANTS is the most mutants that `make mutants` runs with SINCE.
+MUTANTS ?=
+# SUITES are those of `make suite`, from .ci/suites.
+SUITES ?=
+# STEPS are those of `make release-check`; `.ci/release-check --list` names them.
+STEPS ?=
 # SEED, DURATION, NODES, CLIENTS, NEMESES are those of `make thrash`.
 SEED ?= 1
 DURATION ?= 2h
@@ -58,7 +64,7 @@ dev: build ## run ais on this machine and show how to use it; Ctrl-C stops it
 	$(binary) dev
 
 .PHONY: tools
-tools: ## install the S3 clients and other programs that the tests run (by apt, as root)
+tools: ## install the programs that any test runs (by apt, as root); it starts and enables no service
 	@.ci/tools
 
 .PHONY: quick
@@ -66,25 +72,24 @@ quick: ## run the unit tests of the packages that you changed, and of those that
 	@folders=$$(.ci/affected $(SINCE)); .ci/test $$folders
 
 .PHONY: test
-test: tools ## run all tests; for an ordinary user, list those that need root or a missing program
-	@GOFLAGS="$$GOFLAGS -count=1" .ci/test
+test: ## run the unit tests, and each main path on real processes with aws and rclone
+	@.ci/tools base
+	@.ci/test --units --suites main
+
+.PHONY: suite
+suite: ## run SUITES of integration tests, such as 'disks clients'; without SUITES, list them
+	@.ci/suite $(SUITES)
 
 .PHONY: release-check
-release-check: ## run all that a release must pass: full sizes on the real build, all mutants, long simulations; takes hours
-	$(MAKE) tools lint console-check
-	.ci/apidiff
-	CI=true AIS_FULL=1 $(MAKE) test race-short
-	.ci/fuzz 1000x
-	$(MAKE) mutants SINCE=
-	$(MAKE) sim drills thrash-ci
-	$(MAKE) scenarios FAULTS=20000
+release-check: ## run all that a release must pass, at the full size; takes hours; STEPS
+	@.ci/release-check $(STEPS)
 
 .PHONY: race
 race: ## run the unit tests, then a cluster under faults, with the race detector
 	.ci/race all
 
 .PHONY: race-short
-race-short: ## run the unit tests of the data path with the race detector, as CI does
+race-short: ## run the unit tests of the data path with the race detector
 	.ci/race short
 
 .PHONY: timings
@@ -94,8 +99,8 @@ timings: tools ## check the limits on failover time, latency and memory; needs a
 
 .PHONY: compat
 compat: ## check the Go API, the interfaces and an upgrade against every release
-	.ci/apidiff
-	AIS_FULL=1 go test -timeout 30m -count=1 -v -run '^TestCompat' ./integration
+	AIS_FULL=1 .ci/apidiff
+	AIS_FULL=1 go test -timeout 2h -count=1 -v -run '^TestCompat' ./integration
 
 .PHONY: generate
 generate: ## regenerate the message encoders and the reference pages
@@ -148,8 +153,8 @@ enumerate: ## check the rules for disk failures exhaustively, with FAULTS (1) mo
 	AIS_FULL=1 AIS_FAULTS=$(or $(FAULTS),1) go test -count=1 -timeout 6h -v ./target/internal/holding
 
 .PHONY: mutants
-mutants: ## mutation test: disable each replication safeguard in turn and check that a test fails; SINCE
-	GOGC=400 AIS_MUTANTS=all AIS_MUTANTS_SINCE=$(SINCE) go test -vet=off -run '^TestMutants$$' -count=1 -timeout 2h -v ./internal/mutants
+mutants: ## mutation test: disable each replication safeguard in turn and check that a test fails; SINCE, MUTANTS
+	GOGC=400 AIS_MUTANTS=all AIS_MUTANTS_SINCE=$(SINCE) AIS_MUTANTS_MAX=$(MUTANTS) go test -vet=off -run '^TestMutants$$' -count=1 -timeout 2h -v ./internal/mutants
 
 .PHONY: cluster
 cluster: build ## test real clusters with kills, partitions, forged joins and rolling restarts

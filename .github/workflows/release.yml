@@ -10,7 +10,28 @@ permissions:
   contents: read
 
 jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      steps: ${{ steps.list.outputs.steps }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+          cache: false
+      - id: list
+        shell: bash
+        run: .ci/release-check --list | jq -Rrs '"steps=" + (split("\n")[:-1] | tojson)' >>"$GITHUB_OUTPUT"
+
   check:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        step: ${{ fromJSON(needs.list.outputs.steps) }}
     runs-on: ubuntu-24.04
     container:
       image: buildpack-deps:bookworm
@@ -29,7 +50,7 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: make release-check
+      - run: make release-check STEPS=${{ matrix.step }}
 
   packages:
     runs-on: ubuntu-24.04
