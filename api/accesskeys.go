@@ -80,6 +80,7 @@ func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
 			out.Keys = append(out.Keys, showKey(view, k, askedOf(r).at))
 		}
 	}
+	addSuccessors(view, out.Keys, askedOf(r).at)
 	return answer(w, http.StatusOK, out)
 }
 
@@ -229,30 +230,38 @@ func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	cascade, err := readCascade(r)
+	if err != nil {
+		return err
+	}
 	var in struct { // AccessKeyChange, in which an absent field would enable the key
 		Disabled *bool `json:"disabled"`
 	}
-	if err := readInto(r, &in); err != nil {
+	if err := readBody(r, &in); err != nil {
 		return err
+	}
+	if cascade != nil && (in.Disabled == nil || !*in.Disabled) {
+		return ais.Errorf(ais.Invalid, "cascade applies only to disabling a key")
 	}
 	old, err := rights.find(chi.URLParam(r, "key"))
 	if err != nil {
 		return err
 	}
-	if in.Disabled == nil || rights.owner != "" && *in.Disabled == old.Disabled {
+	if in.Disabled == nil || rights.owner != "" && *in.Disabled == old.Disabled && cascade == nil {
 		return answer(w, http.StatusOK, showKey(rights.view, old, rights.at))
 	}
+	retired := rights.retire(old, cascade)
 	k := *old
 	k.Disabled, k.DisabledByOwner = *in.Disabled, *in.Disabled && rights.owner != ""
-	k.Superseded = k.Disabled && rights.from.supersedes(old)
+	k.Superseded = k.Disabled && retired.kept
 	var c control.Command = rights.swap(old, k)
 	switch {
 	case rights.owner == "":
 		c = control.KeyPut{Key: k}
-	case k.Disabled:
-		err = rights.allowRetiring(old)
-	case !old.DisabledByOwner:
+	case old.Disabled && !old.DisabledByOwner:
 		err = ais.NounErrorf(ais.Denied, ais.NounKey, "access key %q was disabled by an administrator", k.AccessKey)
+	case k.Disabled:
+		err = rights.allowRetiring(retired)
 	default:
 		err = rights.allowIssue(&k)
 	}
@@ -262,7 +271,13 @@ func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
 	if err := h.propose(r, c); err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, showKey(rights.view, &k, rights.at))
+	out := showKey(rights.view, &k, rights.at)
+	if k.Disabled {
+		warn(w, retired.disablingNotes()...)
+	} else if out.Suspended {
+		warn(w, "the key stays suspended until its user, and the key with which it was created, are enabled")
+	}
+	return answer(w, http.StatusOK, out)
 }
 
 func (h *Handler) deleteKey(w http.ResponseWriter, r *http.Request) error {
@@ -270,24 +285,29 @@ func (h *Handler) deleteKey(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if _, err := readQuery(r); err != nil {
+	cascade, err := readCascade(r)
+	if err != nil {
 		return err
 	}
 	old, err := rights.find(chi.URLParam(r, "key"))
 	if err != nil {
 		return err
 	}
-	if err := rights.allowRetiring(old); err != nil {
+	retired := rights.retire(old, cascade)
+	if err := rights.allowRetiring(retired); err != nil {
 		return err
 	}
-	if rights.from.supersedes(old) {
-		return h.drop(w, r, rights.from.handOver(rights.swap(old), old, old.Parent))
+	var c control.Command = rights.swap(old)
+	switch {
+	case retired.kept:
+		c = rights.from.handOver(rights.swap(old), old, retired.heir)
+	case rights.owner == "":
+		c = control.KeyDelete{AccessKey: old.AccessKey}
 	}
-	if n := len(rights.from.descendants(old)); n > 0 {
-		warn(w, "this also removes "+plural(n, "key")+" created with "+old.AccessKey)
+	if err := h.propose(r, c); err != nil {
+		return err
 	}
-	if rights.owner == "" {
-		return h.drop(w, r, control.KeyDelete{AccessKey: old.AccessKey})
-	}
-	return h.drop(w, r, rights.swap(old))
+	warn(w, retired.removalNotes()...)
+	w.WriteHeader(http.StatusNoContent)
+	return nil
 }

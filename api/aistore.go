@@ -44,6 +44,8 @@ type routeCall struct {
 	body     any // may be nil
 	// permitted says that the caller needs no role for the route.
 	permitted bool
+	// warn, unless it is nil, receives the warnings of a reply.
+	warn func([]string)
 }
 
 // do decodes the reply into out.
@@ -71,8 +73,14 @@ func (call routeCall) serve(ctx context.Context, h *Handler, out any) error {
 	if call.permitted {
 		serve = call.route.control
 	}
-	if err := serve(h, w, r); err != nil || out == nil {
+	if err := serve(h, w, r); err != nil {
 		return err
+	}
+	if call.warn != nil {
+		call.warn(w.header.Values(HeaderWarning))
+	}
+	if out == nil {
+		return nil
 	}
 	return json.Unmarshal(w.body.Bytes(), out)
 }

@@ -5,8 +5,11 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/iam"
 )
 
@@ -18,15 +21,16 @@ func (h *Handler) IAM() *iam.Service {
 // iamBackend implements iam.Backend. Where a route does just what IAM asks for, it calls that route. Otherwise it calls
 // the functions by which the routes check such a record.
 type iamBackend struct {
-	h *Handler
-	r *http.Request // has only its context
+	h     *Handler
+	r     *http.Request // has only its context
+	reply *fasthttp.RequestCtx
 }
 
 func newIAMBackend(h *Handler, c iam.Call) *iamBackend {
 	who := controlAsked{identity: c.Identity, requestID: string(front.RequestID(c.HTTP)), at: front.Began(c.HTTP), caller: c.Caller,
 		facts: &asked{identity: c.Identity, ctx: c.HTTP, caller: c.Caller}}
 	ctx := context.WithValue(front.Context(c.HTTP), askedKey{}, who)
-	return &iamBackend{h: h, r: new(http.Request).WithContext(ctx)}
+	return &iamBackend{h: h, r: new(http.Request).WithContext(ctx), reply: c.HTTP}
 }
 
 func (b *iamBackend) CreateUser(name string, labels *control.Labels) error {
@@ -98,7 +102,12 @@ func (b *iamBackend) DeleteKey(id string) error {
 }
 
 func iamKey(k AccessKey) iam.Key {
-	return iam.Key{ID: k.AccessKey, Secret: k.SecretKey, User: k.User, Disabled: k.Disabled, Created: k.Created}
+	return iam.Key{ID: k.AccessKey, Secret: k.SecretKey, User: k.User, Inactive: k.Disabled || k.Suspended || k.Expired, Created: k.Created}
 }
 
-func (b *iamBackend) serve(call routeCall, out any) error { return call.serve(b.r.Context(), b.h, out) }
+func (b *iamBackend) serve(call routeCall, out any) error {
+	call.warn = b.warn
+	return call.serve(b.r.Context(), b.h, out)
+}
+
+func (b *iamBackend) warn(warnings []string) { gate.Warn(b.reply, warnings) }

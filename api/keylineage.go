@@ -43,16 +43,13 @@ func (l lineage) parent() string {
 	return l.key.AccessKey
 }
 
-// supersedes reports whether the caller uses old or a descendant, and old has descendants. To retire old is then a
-// rotation by hand, which they outlast.
-func (l lineage) supersedes(old *control.Key) bool {
-	descendants := l.descendants(old)
-	return len(descendants) > 0 && (l.key == old || slices.Contains(descendants, l.key))
+func (l lineage) descendants(of *control.Key) []*control.Key {
+	return descendantsAmong(l.view, control.KeysOf(l.view, of.User), of)
 }
 
-func (l lineage) descendants(of *control.Key) []*control.Key {
-	return slices.DeleteFunc(control.KeysOf(l.view, of.User), func(k *control.Key) bool {
-		return !slices.Contains(control.KeyAncestors(l.view, k), of)
+func descendantsAmong(view *control.View, keys []*control.Key, of *control.Key) []*control.Key {
+	return slices.DeleteFunc(slices.Clone(keys), func(k *control.Key) bool {
+		return !slices.Contains(control.KeyAncestors(view, k), of)
 	})
 }
 

@@ -128,23 +128,6 @@ func (k keyRights) allowIssue(key *control.Key) error {
 		end.UTC().Format(time.RFC3339))
 }
 
-// allowRetiring allows disabling or removing a key, with the keys that end with it.
-func (k keyRights) allowRetiring(key *control.Key) error {
-	if k.owner == "" {
-		return nil
-	}
-	ending := []*control.Key{key}
-	if !k.from.supersedes(key) {
-		ending = append(ending, k.from.descendants(key)...)
-	}
-	for _, one := range ending {
-		if err := k.checkUnnamed(one); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // checkUnnamed refuses to retire a key by which a bucket policy names its user: a Deny would stop applying.
 func (k keyRights) checkUnnamed(key *control.Key) error {
 	if key.AccessKey == key.User { // as for the users of MinIO; the name stays

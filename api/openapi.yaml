@@ -1302,6 +1302,10 @@ paths:
   /v1/keys/{key}:
     parameters:
       - {name: key, in: path, required: true, schema: {type: string}}
+      - name: cascade
+        in: query
+        schema: {type: boolean}
+        description: Whether the keys that were created with this one are disabled or removed with it. By default they outlast only a rotation.
     patch:
       tags: [users]
       operationId: changeKey
@@ -2005,6 +2009,7 @@ components:
         provider: {type: string, description: The identity provider of its user.}
         suspended: {type: boolean, description: "Its user or an ancestor is disabled, or its sign-in is suspended."}
         replaces: {type: array, items: {type: string}, description: Keys that were rotated into this one.}
+        successor: {type: string, description: "In a listing, the newer key because of which the descendants of this key outlast it."}
     AccessKeyRotation:
       type: object
       additionalProperties: false

@@ -16,11 +16,29 @@ func newKey(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "key", Short: "Create, list, rotate, enable, disable and remove access keys", Args: cobra.NoArgs,
 		Long: "Manage access keys. Users manage their own keys; other users' keys need a root key or the policy admin.",
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
-	remove := &cobra.Command{Use: "rm KEY…", Short: "Remove access keys", Args: cobra.MinimumNArgs(1),
-		RunE: removeEach(s, g, func(ctx context.Context, r *remote, name string) error { return r.DeleteAccessKey(ctx, name) })}
-	remove.ValidArgsFunction = completeArgs(g, completeAccessKey)
 	c.AddCommand(newKeyCreate(s, g), newKeyList(s, g), newKeyRotate(s, g), newKeyToken(s, g), newKeySwitch(s, g, "enable", "Enable access keys", false),
-		newKeySwitch(s, g, "disable", "Disable access keys", true), remove)
+		newKeySwitch(s, g, "disable", "Disable access keys", true), newKeyRemove(s, g))
+	return c
+}
+
+const cascadeHelp = "also end the keys that were created with KEY; --cascade=false keeps them (default: they outlast only a rotation)"
+
+func newKeyRemove(s Surroundings, g *globals) *cobra.Command {
+	var cascade bool
+	c := &cobra.Command{
+		Use:               "rm KEY…",
+		Short:             "Remove access keys",
+		Example:           "  ais key rm AK4T…\n  ais key rm --cascade AK4T…   # after a leak",
+		Args:              cobra.MinimumNArgs(1),
+		ValidArgsFunction: completeArgs(g, completeAccessKey),
+	}
+	c.RunE = removeEach(s, g, func(ctx context.Context, r *remote, name string) error {
+		if c.Flags().Changed("cascade") {
+			return r.DeleteAccessKeyCascade(ctx, name, cascade)
+		}
+		return r.DeleteAccessKey(ctx, name)
+	})
+	c.Flags().BoolVar(&cascade, "cascade", false, cascadeHelp)
 	return c
 }
 
@@ -166,13 +184,20 @@ func newKeyList(s Surroundings, g *globals) *cobra.Command {
 }
 
 func newKeySwitch(s Surroundings, g *globals, verb, short string, disabled bool) *cobra.Command {
+	var cascade bool
 	c := &cobra.Command{
 		Use:   verb + " KEY…",
 		Short: short,
 		Args:  cobra.MinimumNArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			for _, name := range args {
-				if _, err := r.SwitchAccessKey(c.Context(), name, disabled); err != nil {
+				var err error
+				if c.Flags().Changed("cascade") {
+					err = r.DisableAccessKeyCascade(c.Context(), name, cascade)
+				} else {
+					_, err = r.SwitchAccessKey(c.Context(), name, disabled)
+				}
+				if err != nil {
 					return err
 				}
 				if !g.json {
@@ -181,6 +206,9 @@ func newKeySwitch(s Surroundings, g *globals, verb, short string, disabled bool)
 			}
 			return nil
 		}),
+	}
+	if disabled {
+		c.Flags().BoolVar(&cascade, "cascade", false, cascadeHelp)
 	}
 	c.ValidArgsFunction = completeArgs(g, completeAccessKey)
 	return c

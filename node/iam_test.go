@@ -197,6 +197,7 @@ func (c iamClient) checkPermissions() {
 		ann DeleteAccessKey&AccessKeyId=` + bob + ` 404 NoSuchEntity
 		ann DeleteAccessKey&AccessKeyId=hunter2 404 NoSuchEntity
 		ann ListAccessKeys 200 !Secret ` + ann + `
+		ann CreateAccessKey 200 >Active<
 		bob CreateAccessKey&UserName=root 403 AccessDenied
 		bob CreateUser&UserName=` + testKey + ` 403 AccessDenied
 		bob AttachGroupPolicy&GroupName=team&PolicyArn=ARN/monitor 200
@@ -207,6 +208,7 @@ func (c iamClient) checkPermissions() {
 		bob UpdateAccessKey&UserName=ann&Status=off&AccessKeyId=` + ann + ` 400 Inactive
 		bob UpdateAccessKey&UserName=ann&Status=Inactive&AccessKeyId=` + ann + ` 200
 		ann ListAccessKeys 403
+		bob ListAccessKeys&UserName=ann 200 >Inactive< !>Active<
 		root DetachUserPolicy&UserName=bob&PolicyArn=ARN/admin 200
 		bob CreateAccessKey 200 >bob<`)
 }

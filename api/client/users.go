@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"strconv"
 
 	"github.com/ais/ais"
 )
@@ -124,6 +125,20 @@ func (c *Client) SwitchAccessKey(ctx context.Context, name string, disabled bool
 // DeleteAccessKey removes a key.
 func (c *Client) DeleteAccessKey(ctx context.Context, name string) error {
 	return c.json(ctx, http.MethodDelete, keyPath(name), nil, nil, nil)
+}
+
+// DisableAccessKeyCascade disables a key. cascade says whether that suspends the keys that were created with it.
+func (c *Client) DisableAccessKeyCascade(ctx context.Context, name string, cascade bool) error {
+	return c.json(ctx, http.MethodPatch, keyPath(name), cascadeQuery(cascade), AccessKeyChange{Disabled: true}, new(AccessKey))
+}
+
+// DeleteAccessKeyCascade removes a key. cascade says whether that removes the keys that were created with it.
+func (c *Client) DeleteAccessKeyCascade(ctx context.Context, name string, cascade bool) error {
+	return c.json(ctx, http.MethodDelete, keyPath(name), cascadeQuery(cascade), nil, nil)
+}
+
+func cascadeQuery(cascade bool) url.Values {
+	return url.Values{"cascade": {strconv.FormatBool(cascade)}}
 }
 
 // Policies gives all policies that users may have.

@@ -129,6 +129,7 @@ type AccessKey struct {
 	Provider  string    `json:"provider,omitempty"`  // of its user
 	Suspended bool      `json:"suspended,omitempty"` // its user or an ancestor is disabled, or its sign-in is suspended
 	Replaces  *[]string `json:"replaces,omitempty"`  // keys that were rotated into this one
+	Successor string    `json:"successor,omitempty"` // in a listing: the newer key because of which the descendants outlast this one
 }
 
 // AccessKeyCreate asks for another access key of a user.

@@ -18,8 +18,9 @@ const (
 	keySecret = "secret_key"
 
 	// These are no fields.
-	keyParent   = "parent"
-	keyReplaces = "replaces"
+	keyParent    = "parent"
+	keyReplaces  = "replaces"
+	keySuccessor = "successor"
 )
 
 func keyKind() *kind {
@@ -59,6 +60,15 @@ func removeKey(ctx context.Context, c *api.Client, name string) error {
 	return nil
 }
 
+// endKey removes a key with its descendants, as the plan has announced.
+func endKey(ctx context.Context, c *api.Client, name string) error {
+	err := c.DeleteAccessKeyCascade(ctx, name, true)
+	if ais.IsKind(err, ais.Invalid) || ais.IsKind(err, ais.NotFound) { // release 0.4.0 cascades without being asked
+		return removeKey(ctx, c, name)
+	}
+	return err
+}
+
 // successorOf returns a key of the cluster to which a key of the file was rotated, or nil.
 func (p *planner) successorOf(ctx context.Context, key string) *resource {
 	if p.successors == nil {
@@ -82,7 +92,7 @@ func readKeys(ctx context.Context, c *api.Client, _ func(string) bool) (all []*r
 	keys, err := c.AccessKeys(ctx, "")
 	for _, k := range keys {
 		r := &resource{name: k.AccessKey, fixed: k.User == rootName,
-			values: map[string]any{keyUser: k.User, keySecret: secret{}, "disabled": k.Disabled, keyParent: k.Parent}}
+			values: map[string]any{keyUser: k.User, keySecret: secret{}, "disabled": k.Disabled, keyParent: k.Parent, keySuccessor: k.Successor}}
 		if k.Replaces != nil {
 			r.values[keyReplaces] = *k.Replaces
 		}
@@ -171,10 +181,21 @@ func endsKey(s *step) bool { return s.want == nil || len(s.changed) > 1 || !s.ch
 // checkDescendants announces the keys that would end with another one, and refuses a file that lists such a key.
 func (p *planner) checkDescendants(ctx context.Context) {
 	ending := map[*resource]bool{}
+	var pruned []*resource
 	for _, s := range p.plan.steps {
 		if s.kind.section == sectionKeys && s.have != nil && endsKey(s) {
 			ending[s.have] = true
+			if s.want == nil {
+				pruned = append(pruned, s.have)
+			}
 		}
+	}
+	rotated := slices.DeleteFunc(pruned, func(key *resource) bool {
+		successor := p.held(ctx, sectionKeys, key.text(keySuccessor))
+		return successor == nil || ending[successor]
+	})
+	for _, key := range rotated { // its descendants outlast it
+		delete(ending, key)
 	}
 	if len(ending) == 0 {
 		return
@@ -211,7 +232,7 @@ func writeKey(ctx context.Context, c *api.Client, s *step) error {
 			return err
 		}
 		if s.have != nil {
-			if err := removeKey(ctx, c, s.want.name); err != nil {
+			if err := endKey(ctx, c, s.want.name); err != nil {
 				return err
 			}
 		}

@@ -63,3 +63,13 @@ func signatureAge(ctx *fasthttp.RequestCtx, id *auth.Identity, now time.Time) []
 	}
 	return One(strconv.FormatInt(now.Sub(signed).Milliseconds(), 10))
 }
+
+// warningsMax keeps the headers of a reply within what clients and proxies accept.
+const warningsMax = 8
+
+// Warn adds warnings to a reply of S3, STS or IAM, in the header that the REST API uses.
+func Warn(ctx *fasthttp.RequestCtx, warnings []string) {
+	for _, text := range warnings[:min(len(warnings), warningsMax)] {
+		ctx.Response.Header.Add("Ais-Warning", text)
+	}
+}

@@ -14,7 +14,7 @@ const (
 
 func showKey(k Key) element {
 	status := active
-	if k.Disabled {
+	if k.Inactive {
 		status = inactive
 	}
 	shown := parent("AccessKey", text("UserName", k.User), text("AccessKeyId", k.ID), text("Status", status), date("CreateDate", k.Created.UnixMilli()))

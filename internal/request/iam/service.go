@@ -62,7 +62,7 @@ type Keys interface {
 // Key is an access key. Only a new one has its Secret.
 type Key struct {
 	ID, Secret, User string
-	Disabled         bool
+	Inactive         bool // it is disabled, suspended or expired
 	Created          time.Time
 }
 
