@@ -20,7 +20,10 @@ type Facts struct {
 // Value gives the values of a condition key in lower case; nil where the request has none.
 func (f *Facts) Value(key string) []string {
 	if name, ok := strings.CutPrefix(key, "aws:principaltag/"); ok && f.User != nil {
-		return f.User.Tags[name]
+		return f.User.tag(name)
+	}
+	if key == "aws:principalarn" && f.User != nil && f.User.Labels != nil && f.User.Labels.ARN != "" {
+		return []string{f.User.ARN(), f.User.Labels.ARN}
 	}
 	s := f.text(key)
 	if s == "" {

@@ -72,7 +72,7 @@ func onPolicy(action string) bool {
 func (j *Judge) judge(r *Request, rules *Rules) error {
 	q := policy.Request{Action: r.Action, Resource: resource(r), Value: r.Value}
 	if r.User != nil {
-		q.Is = r.User.Is
+		r.User.describe(&q)
 	}
 	made := r.Bucket != nil && r.Bucket.ID != 0
 	owner := r.User != nil && made && (r.User.Root || r.Bucket.Owner == r.User.ID)

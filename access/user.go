@@ -8,7 +8,7 @@ import (
 )
 
 // Account is the account that all users of a cluster belong to, where AWS has 12 digits.
-const Account = "000000000000"
+const Account = policy.Account
 
 // RootID is the canonical id of the user that root keys belong to. It is the same in all clusters.
 const RootID = "20bdd761a908318754bd9e8553484cf0e4ae85702ac5310b0bc57e0497c5499e"
@@ -26,6 +26,7 @@ type User struct {
 	DisplayName string
 	Email       string
 	Tags        map[string][]string // values of aws:PrincipalTag/NAME, by lower-case name
+	Labels      *Labels             // nil unless the IAM API has given it a path or tags
 	Root        bool
 	Disabled    bool // none of its credentials works
 	IgnoresCase bool // in its name after the provider, as LDAP does

@@ -57,15 +57,28 @@ func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	keys, err := h.visibleKeys(w, r, query.Get("user"), all)
+	if err != nil {
+		return err
+	}
+	for _, k := range keys {
+		if err := h.notDenied(r, "user", k.User, "iam:ListAccessKeys"); err != nil {
+			return err
+		}
+	}
+	return answer(w, http.StatusOK, AccessKeyList{Keys: keys})
+}
+
+// visibleKeys returns the keys of a user, or for "" all that the caller may see. all adds those of providers' users.
+func (h *Handler) visibleKeys(w http.ResponseWriter, r *http.Request, user string, all bool) ([]AccessKey, error) {
 	view := h.config.State.View()
-	user := query.Get("user")
 	if refusal := askedOf(r).caller.May(gate.ViewUsers); refusal != nil {
 		rights, err := h.keyRightsOf(r)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if user = cmp.Or(user, rights.owner); user != rights.owner {
-			return refusal
+			return nil, refusal
 		}
 	} else if user != "" {
 		if u, err := control.FindUser(view, user); err != nil {
@@ -74,14 +87,14 @@ func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
 			user = u.Name
 		}
 	}
-	out := AccessKeyList{Keys: []AccessKey{}}
+	keys := []AccessKey{}
 	for _, k := range view.Keys() {
 		if user == "" && (all || k.Login == "") || user == keyUser(k) {
-			out.Keys = append(out.Keys, showKey(view, k, askedOf(r).at))
+			keys = append(keys, showKey(view, k, askedOf(r).at))
 		}
 	}
-	addSuccessors(view, out.Keys, askedOf(r).at)
-	return answer(w, http.StatusOK, out)
+	addSuccessors(view, keys, askedOf(r).at)
+	return keys, nil
 }
 
 func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
@@ -97,6 +110,9 @@ func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if rights, err = rights.issuing(in.User); err != nil {
+		return err
+	}
+	if err := h.notDenied(r, "user", in.User, "iam:CreateAccessKey"); err != nil {
 		return err
 	}
 	if rights.owner != "" && (in.AccessKey != "" || in.SecretKey != "") { // a bucket policy may name another user by that text
@@ -192,6 +208,9 @@ func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
 	case old.Root && grace > 0:
 		return ais.NounErrorf(ais.Invalid, ais.NounKey, "a root key cannot expire: create another one, and remove this one later")
 	}
+	if err := h.notDenied(r, "user", keyUser(old), "iam:CreateAccessKey", "iam:DeleteAccessKey"); err != nil {
+		return err
+	}
 	if err := rights.checkUnnamed(old); err != nil {
 		return err
 	}
@@ -247,6 +266,9 @@ func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if err := h.notDenied(r, "user", keyUser(old), "iam:UpdateAccessKey"); err != nil {
+		return err
+	}
 	if in.Disabled == nil || rights.owner != "" && *in.Disabled == old.Disabled && cascade == nil {
 		return answer(w, http.StatusOK, showKey(rights.view, old, rights.at))
 	}
@@ -291,6 +313,9 @@ func (h *Handler) deleteKey(w http.ResponseWriter, r *http.Request) error {
 	}
 	old, err := rights.find(chi.URLParam(r, "key"))
 	if err != nil {
+		return err
+	}
+	if err := h.notDenied(r, "user", keyUser(old), "iam:DeleteAccessKey"); err != nil {
 		return err
 	}
 	retired := rights.retire(old, cascade)

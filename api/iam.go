@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"net/http"
-	"net/url"
 
 	"github.com/valyala/fasthttp"
 
@@ -78,10 +77,10 @@ func (b *iamBackend) DeletePolicy(name string) error {
 	return b.serve(routeCall{route: route{http.MethodDelete, "/v1/policies/{policy}", (*Handler).deletePolicy}, variable: name}, nil)
 }
 
+// ListKeys also serves the actions that change a key, so it is not subject to a Deny of iam:ListAccessKeys.
 func (b *iamBackend) ListKeys(user string) (keys []iam.Key, err error) {
-	var all AccessKeyList
-	err = b.serve(routeCall{route: route{http.MethodGet, "/v1/keys", (*Handler).listKeys}, query: url.Values{"user": {user}}}, &all)
-	for _, k := range all.Keys {
+	all, err := b.h.visibleKeys(&buffered{header: http.Header{}}, b.r, user, false)
+	for _, k := range all {
 		keys = append(keys, iamKey(k))
 	}
 	return keys, err

@@ -34,6 +34,9 @@ func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
 	for _, p := range view.PolicyDocuments() {
 		out.Policies = append(out.Policies, PolicyDocument{p.Name, json.RawMessage(p.Document), false})
 	}
+	if err := allowListing(h, r, "iam:ListPolicies", "policy", out.Policies, func(p PolicyDocument) string { return p.Name }); err != nil {
+		return err
+	}
 	return answer(w, http.StatusOK, out)
 }
 
@@ -44,6 +47,9 @@ func (h *Handler) getPolicy(w http.ResponseWriter, r *http.Request) error {
 	name, err := url.PathUnescape(chi.URLParam(r, "policy"))
 	if err != nil {
 		return ais.Errorf(ais.Invalid, "policy name: %w", err)
+	}
+	if err := h.notDenied(r, "policy", name, iamReads["policy"]...); err != nil {
+		return err
 	}
 	if document := builtInPolicy(h.config.State.View(), name); document != "" {
 		return answer(w, http.StatusOK, PolicyDocument{name, json.RawMessage(document), true})

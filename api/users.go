@@ -59,6 +59,9 @@ func (h *Handler) listUsers(w http.ResponseWriter, r *http.Request) error {
 	if all {
 		users = slices.Concat(users, control.NewResolver(v).ExternalUsers())
 	}
+	if err := allowListing(h, r, "iam:ListUsers", "user", users, func(u *control.User) string { return u.Name }); err != nil {
+		return err
+	}
 	shown := newUserView(v, askedOf(r).at)
 	for _, u := range users {
 		out.Users = append(out.Users, shown.summary(u))
@@ -75,6 +78,9 @@ func (h *Handler) getUser(w http.ResponseWriter, r *http.Request) error {
 		warn(w, err.Error()) // released programs read a user's quota before its first sign-in
 		u = unseen
 	} else if err != nil {
+		return err
+	}
+	if err := h.allowUserDetails(r, u); err != nil {
 		return err
 	}
 	out := newUserView(h.config.State.View(), askedOf(r).at).details(u)
@@ -346,6 +352,9 @@ func (h *Handler) listGroups(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	v, out := h.config.State.View(), GroupList{Groups: []Group{}}
+	if err := allowListing(h, r, "iam:ListGroups", "group", v.Groups(), func(g *control.Group) string { return g.Name }); err != nil {
+		return err
+	}
 	for _, g := range v.Groups() {
 		out.Groups = append(out.Groups, showGroup(v, g))
 	}

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/access"
 )
 
 // The limits of Labels are those of AWS. Lengths are in characters.
@@ -17,7 +18,7 @@ const (
 	labelTagValueMax    = 256
 )
 
-// Labels describe a user, group or policy to the clients of the IAM API. They have no bearing on access.
+// Labels describe a user, group or policy to the clients of the IAM API. Those of a user can restrict its access; see access.Labels.
 // A command whose Labels are nil keeps the stored ones, so other writers need not know of them.
 type Labels struct {
 	Path        string            `json:"path,omitempty"` // "" stands for "/"
@@ -46,6 +47,25 @@ func (l *Labels) check() error {
 		}
 	}
 	return nil
+}
+
+// EntityOf returns a user, group or policy as the resource of an action of IAM. It need not exist.
+func EntityOf(v *View, kind, name string) access.Entity {
+	var labels *Labels
+	if u, ok := v.User(name); ok && kind == "user" {
+		labels = u.Labels
+	}
+	if g, ok := v.Group(name); ok && kind == "group" {
+		labels = g.Labels
+	}
+	if p, ok := v.PolicyDocument(name); ok && kind == "policy" {
+		labels = p.Labels
+	}
+	e := access.Entity{Kind: kind, Name: name}
+	if labels != nil {
+		e.Path = labels.Path
+	}
+	return e
 }
 
 func isLabelPath(path string) bool {

@@ -16,7 +16,9 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/api/client"
 )
 
 const iamDocument = `{"Statement": {"Effect":"Allow","Action":"s3:GetObject","Resource":"arn:aws:s3:::a+b/*"}}`
@@ -93,6 +95,7 @@ func TestIAM(t *testing.T) {
 	c.checkLabelsOutliveREST()
 	c.checkConcurrentAttachments()
 	c.checkPermissions()
+	c.checkDenials()
 	c.checkRemoval()
 	c.stop()
 	c.checkAuditLog()
@@ -211,6 +214,50 @@ func (c iamClient) checkPermissions() {
 		bob ListAccessKeys&UserName=ann 200 >Inactive< !>Active<
 		root DetachUserPolicy&UserName=bob&PolicyArn=ARN/admin 200
 		bob CreateAccessKey 200 >bob<`)
+}
+
+// checkDenials has a monitor whose policy denies some actions, which the REST API must refuse too.
+func (c iamClient) checkDenials() {
+	deny := func(statement string) {
+		c.play("root PutUserPolicy&UserName=eve&PolicyName=no&PolicyDocument=" + url.QueryEscape(`{"Statement":{"Effect":"Deny","Resource":"*",`+statement+`}}`) + " 200")
+	}
+	c.play(`
+		root CreateUser&UserName=eve&Path=/guests/&Tags.member.1.Key=kind&Tags.member.1.Value=external 200
+		root AttachUserPolicy&UserName=eve&PolicyArn=ARN/monitor 200`)
+	key := c.addKey("eve")
+	rest, err := api.NewClient(api.ClientOptions{Endpoint: "http://" + c.cfg.Listen, AccessKey: key.AccessKeyID, Secret: key.SecretAccessKey,
+		Transport: &http.Transport{DisableKeepAlives: true}})
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	ctx := c.t.Context()
+	refused := func(_ any, err error) {
+		c.t.Helper()
+		if !ais.IsKind(err, ais.Denied) {
+			c.t.Errorf("got %v, want kind Denied", err)
+		}
+	}
+	deny(`"Action":["iam:CreateAccessKey","iam:ListAccessKeys","iam:GetGroup"],"Condition":{"StringEquals":{"aws:PrincipalTag/kind":"external"}}`)
+	c.play(`
+		eve CreateAccessKey 403 explicit
+		eve ListAccessKeys 403 explicit
+		eve GetGroup&GroupName=team 403 explicit
+		eve ListUsers 200
+		eve UpdateAccessKey&Status=Active&AccessKeyId=` + key.AccessKeyID + ` 200`)
+	refused(rest.CreateAccessKey(ctx, api.AccessKeyCreate{}))
+	refused(rest.RotateAccessKey(ctx, key.AccessKeyID, client.AccessKeyRotation{}))
+	refused(rest.AccessKeys(ctx, ""))
+	refused(rest.Groups(ctx))
+	if _, err := rest.Policies(ctx); err != nil {
+		c.t.Errorf("policies, which nothing denies: %v", err)
+	}
+	deny(`"Action":"iam:*","Condition":{"ArnLike":{"aws:PrincipalArn":"arn:aws:iam::*:user/guests/*"}}`)
+	refused(rest.SwitchAccessKey(ctx, key.AccessKeyID, true))
+	refused(nil, rest.DeleteAccessKey(ctx, key.AccessKeyID))
+	refused(rest.Users(ctx))
+	refused(rest.User(ctx, "bob"))
+	refused(rest.Policies(ctx))
+	refused(rest.Policy(ctx, "p"))
 }
 
 func (c iamClient) checkRemoval() {

@@ -14,7 +14,7 @@ var adminActions = strings.Fields("viewcluster viewlogs viewusers managenodes ma
 
 func (s *statement) matchAction(action string, r *Request) bool {
 	if s.deny || !strings.HasPrefix(action, AdminPrefix) {
-		return s.actions.match(action, r)
+		return s.actions.match(action, r) && !s.actions.exemptsIAM(action, r)
 	}
 	return !s.actions.not && slices.ContainsFunc(s.actions.globs, func(g glob) bool {
 		return strings.HasPrefix(g.text, AdminPrefix) && g.match(action, r)

@@ -276,7 +276,11 @@ func (c *condition) holds(r *Request) bool {
 	one := func(h string) bool {
 		return c.operator.negated != slices.ContainsFunc(c.values, func(v value) bool { return c.operator.compare(h, &v, r) })
 	}
-	if c.set == forAll || c.set == single && c.operator.negated {
+	set := c.set
+	if c.key == principalARNKey {
+		set = single
+	}
+	if set == forAll || set == single && c.operator.negated {
 		return !slices.ContainsFunc(have, func(h string) bool { return !one(h) })
 	}
 	return slices.ContainsFunc(have, one)

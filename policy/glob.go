@@ -80,12 +80,13 @@ func expand(s string, r *Request) (string, bool) {
 		}
 		s = rest
 		name, instead, has := strings.Cut(name, ",")
+		key := lower(strings.TrimSpace(name))
 		var values []string
 		if r.Value != nil {
-			values = r.Value(lower(strings.TrimSpace(name)))
+			values = r.Value(key)
 		}
 		switch {
-		case len(values) == 1:
+		case len(values) == 1, len(values) > 1 && key == principalARNKey:
 			b.WriteString(strings.ToValidUTF8(values[0], "\uFFFD"))
 		case len(values) == 0 && has:
 			b.WriteString(strings.Trim(strings.TrimSpace(instead), "'"))

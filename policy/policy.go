@@ -28,12 +28,17 @@ const (
 // Request is what a policy is asked about.
 type Request struct {
 	// Is reports whether who asks is meant by a principal of a bucket policy: an ARN, an id, a name. "*" is not asked
-	// for: it is everybody. Identity policies do not ask.
+	// for: it is everybody. Identity policies do not ask. It is nil for an anonymous caller.
 	Is       func(principal string) bool
 	Action   string // "s3:GetObject"
 	Resource string // ResourcePrefix, bucket, and for objects '/' with the key
 	// Value gives the values of a condition key, which is in lower case ("aws:sourceip"); nil: the request has none.
 	Value func(key string) []string
+	// Alias is another name of the resource, such as an ARN with a path, or "".
+	Alias string
+	// Unlabelled gives the values that a key would have without the caller's labels, if those bear on it. An Allow must
+	// match both ways, so labels never make it grant more. Nil: the caller has none.
+	Unlabelled func(key string) (values []string, differs bool)
 }
 
 // Policy is a parsed document. It never changes.
@@ -67,13 +72,15 @@ func (p *patterns) match(s string, r *Request) bool {
 
 // principals are who is meant.
 type principals struct {
-	not   bool
-	all   bool // "*"
-	names []string
+	not     bool
+	all     bool // "*"
+	account bool // every user
+	names   []string
+	absent  []string // services and federations, which are nobody here
 }
 
 func (p *principals) match(r *Request) bool {
-	return p.not != (p.all || r.Is != nil && slices.ContainsFunc(p.names, r.Is))
+	return p.not != (p.all || r.Is != nil && (p.account || slices.ContainsFunc(p.names, r.Is)))
 }
 
 // Evaluate says what the policy says to r. A denial wins over whatever allows.
@@ -99,7 +106,11 @@ func (p *Policy) Decide(r *Request) (decision Decision, by *Statement) {
 }
 
 func (s *statement) match(r *Request) bool {
-	if !s.matchAction(lower(r.Action), r) || !s.resources.match(r.Resource, r) || !s.principals.match(r) {
+	return s.matchAsIs(r) && (s.deny || r.Unlabelled == nil || s.matchAsIs(r.unlabelled()))
+}
+
+func (s *statement) matchAsIs(r *Request) bool {
+	if !s.matchAction(lower(r.Action), r) || !s.matchResource(r) || !s.principals.match(r) {
 		return false
 	}
 	for i := range s.conditions {

@@ -124,10 +124,13 @@ func (s *statement) parsePrincipal(m map[string]json.RawMessage, bucket string, 
 			}
 			s.principals.names = append(s.principals.names, names...)
 		case "Service", "Federated":
+			s.principals.absent = append(s.principals.absent, names...)
 		default:
 			return invalid
 		}
 	}
+	// In AWS an Allow for the account leaves the decision to the users' own policies, so here it stays one for root.
+	s.principals.account = s.deny && !not && slices.ContainsFunc(s.principals.names, isAccount)
 	return nil
 }
 

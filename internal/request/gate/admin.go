@@ -118,6 +118,18 @@ func (c *Caller) AllowOwnKeys() error {
 	return c.NotDenied(manageOwnKeys, Resource{})
 }
 
+// NotDeniedIAM returns nil unless a policy denies one of some actions of IAM on an entity. No Allow of them counts.
+func (c *Caller) NotDeniedIAM(on access.Entity, actions ...string) error {
+	c.focus(Resource{})
+	for _, action := range actions {
+		c.ask(action, Resource{})
+		if err := access.DeniedOn(&c.request, on); err != nil {
+			return c.logDecision(err)
+		}
+	}
+	return nil
+}
+
 // Expiry returns when the caller's key or temporary credentials stop working, or the zero time.
 func (c *Caller) Expiry() (end time.Time) {
 	if u := c.identity.User; u != nil {

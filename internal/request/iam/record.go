@@ -139,6 +139,21 @@ func (r *request) named(k kind) (*record, error) {
 	return k.find(r.service.view(), r.Form.Get(string(k)+"Name"))
 }
 
+// entity returns the resource on which a policy can deny the request.
+func (r *request) entity(a action) access.Entity {
+	v := r.service.view()
+	switch {
+	case a.on == policy:
+		arn := r.Form.Get("PolicyArn")
+		return control.EntityOf(v, policy.String(), arn[strings.LastIndexByte(arn, '/')+1:])
+	case a.on == group:
+		return control.EntityOf(v, group.String(), r.Form.Get("GroupName"))
+	case a.has("UserName"):
+		return control.EntityOf(v, user.String(), r.userName())
+	}
+	return access.Entity{Kind: user.String()}
+}
+
 // editTries bounds how often an edit is overtaken. Each time, another one has succeeded.
 const editTries = 100
 

@@ -125,6 +125,9 @@ func (r *request) run() ([]element, error) {
 		return nil, err
 	}
 	r.kind = a.on
+	if err := r.Caller.NotDeniedIAM(r.entity(a), "iam:"+name); err != nil {
+		return nil, err
+	}
 	switch {
 	case a.read != nil:
 		return a.read(r)

@@ -12,6 +12,9 @@ import (
 func attach(v *control.View, record *control.User, parse func(document string) *policy.Policy) *access.User {
 	u := &access.User{ID: record.ID, Name: record.Name, DisplayName: record.DisplayName, Email: record.Email,
 		Root: record.Name == access.RootName, Disabled: record.Disabled, Groups: record.Groups}
+	if record.Labels != nil {
+		u.Labels = access.NewLabels(record.Name, record.Labels.Path, record.Labels.Tags)
+	}
 	seen := map[string]bool{}
 	for _, attached := range control.PoliciesOf(v, record) {
 		if p := parse(attached.Document); p != nil && !seen[attached.Document] {
