@@ -17,7 +17,7 @@ import (
 )
 
 // checkDocument refuses a new identity policy that is doubtful, or that some node could not load. It warns of
-// names that may be misspelled.
+// restrictions that cannot match.
 func (h *Handler) checkDocument(w http.ResponseWriter, document []byte) error {
 	if err := typed.CheckJSON(document); err != nil {
 		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy document: %w", err)
@@ -37,7 +37,7 @@ func (h *Handler) checkDocument(w http.ResponseWriter, document []byte) error {
 	return p.Check()
 }
 
-// doubts finds the stored documents that would be refused today. It parses each revision once.
+// doubts finds the stored documents that would be refused or warned of today. It parses each revision once.
 type doubts struct {
 	mu    sync.Mutex
 	known map[any][]string // by the immutable record that holds the documents
@@ -67,6 +67,13 @@ func (d *doubts) notes(view *control.View) (notes []string) {
 	}
 	for _, g := range view.Groups() {
 		add(g, func() []string { return identityDoubts("group "+g.Name+", inline policy", g.Inline) })
+	}
+	for _, k := range view.Keys() {
+		if k.Policy != "" {
+			add(k, func() []string {
+				return identityDoubts("the policy of access key", map[string]string{k.AccessKey: k.Policy})
+			})
+		}
 	}
 	d.known = current
 	notes = append(notes, d.strangers.notes(view)...)
@@ -100,6 +107,9 @@ func identityDoubts(kind string, documents map[string]string) (notes []string) {
 func policyDoubts(subject string, p *policy.Policy) (notes []string) {
 	for _, doubt := range p.Doubts() {
 		notes = append(notes, fmt.Sprintf("%s is doubtful (%s): until it is corrected, that part grants nothing and denies all that it might mean", subject, doubt))
+	}
+	if warnings := p.Warnings(); len(warnings) > 0 {
+		notes = append(notes, fmt.Sprintf("%s has %s without effect (%s)", subject, plural(len(warnings), "part"), warnings[0]))
 	}
 	return notes
 }

@@ -24,7 +24,14 @@ func TestStatusListsDoubtfulDocuments(t *testing.T) {
 	if _, _, err := s.state.Propose(t.Context(), control.PolicyPut{Policy: twice}); err != nil {
 		t.Fatal(err)
 	}
+	const idle = `{"Statement":{"Effect":"Deny","Action":"*","Resource":"*","Condition":{"Bool":{"aws:MultiFactorAuthPresent":false}}}}`
+	if _, header, _ := s.raw(t, "PUT", "/v1/policies/idle", idle, nil); !strings.Contains(header.Get("Ais-Warning"), "never applies") {
+		t.Errorf("a Deny that cannot match: got the headers %v, want a warning", header)
+	}
 	_, _, status := s.raw(t, "GET", "/v1/cluster", "", nil)
+	if !strings.Contains(status, "policy idle has 1 part without effect") {
+		t.Errorf("the status does not name the Deny that cannot match: %s", status)
+	}
 	for _, subject := range []string{"policy of bucket renamed", "lifecycle configuration of bucket renamed", "policy twice"} {
 		if !strings.Contains(status, subject+" is doubtful") {
 			t.Errorf("the status does not name the %s: %s", subject, status)

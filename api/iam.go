@@ -61,8 +61,10 @@ func (b *iamBackend) PutPolicy(p control.PolicyDocument) error {
 }
 
 func (b *iamBackend) CheckDocument(document string) error {
-	w := &buffered{header: http.Header{}} // IAM has no place for warnings
-	return b.h.checkDocument(w, []byte(document))
+	w := &buffered{header: http.Header{}}
+	err := b.h.checkDocument(w, []byte(document))
+	b.warn(w.header.Values(HeaderWarning))
+	return err
 }
 
 func (b *iamBackend) DeleteUser(name string) error {

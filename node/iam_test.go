@@ -29,7 +29,7 @@ type iamClient struct {
 	keys map[string]aws.Credentials
 }
 
-// ask returns the status and the body. In the form, DOC stands for iamDocument, and ARN/ begins the ARN of a policy.
+// ask returns the status, the body and the warnings. In the form, DOC stands for iamDocument, and ARN/ begins the ARN of a policy.
 func (c iamClient) ask(who, form string) string {
 	form = "Version=2010-05-08&Action=" + strings.NewReplacer("Document=DOC", "Document="+url.QueryEscape(iamDocument), "ARN/", "arn:aws:iam::000000000000:policy/").Replace(form)
 	r, err := http.NewRequestWithContext(c.t.Context(), http.MethodPost, "http://"+c.cfg.Listen+"/", strings.NewReader(form))
@@ -48,7 +48,7 @@ func (c iamClient) ask(who, form string) string {
 	if err != nil {
 		return err.Error()
 	}
-	return fmt.Sprintf("%d %s", reply.StatusCode, body)
+	return fmt.Sprintf("%d %s %s", reply.StatusCode, body, reply.Header.Values("Ais-Warning"))
 }
 
 // play runs lines of the form "WHO FORM STATUS TEXT...". The reply must have each text, and none that begins with "!".
@@ -134,6 +134,8 @@ func (c iamClient) checkRecords() {
 
 func (c iamClient) checkBadInput() {
 	c.play(`
+		root PutUserPolicy&UserName=bob&PolicyName=x&PolicyDocument={"Statement":{"Effect":"Deny","Action":"iam:Typo","Resource":"*"}} 200 iam:typo
+		root DeleteUserPolicy&UserName=bob&PolicyName=x 200
 		root CreateRole&RoleName=r 400 InvalidAction CreateRole
 		root CreateLoginProfile&UserName=ann&Password=hunter2 400 InvalidAction
 		root CreateUser 400 required

@@ -62,6 +62,23 @@ func (g glob) match(s string, r *Request) bool {
 	return matchGlob(pattern, s)
 }
 
+// String returns the pattern as it is written.
+func (g glob) String() string {
+	return strings.NewReplacer(string([]byte{anyText}), "*", string([]byte{anyRune}), "?").Replace(g.text)
+}
+
+// widest returns the pattern with a wildcard for each variable.
+func (g glob) widest() string {
+	if !g.variables {
+		return g.text
+	}
+	parts := strings.Split(g.text, "${")
+	for i := 1; i < len(parts); i++ {
+		_, parts[i], _ = strings.Cut(parts[i], "}")
+	}
+	return strings.Join(parts, string([]byte{anyText}))
+}
+
 // expand puts values in the place of variables. It fails where there is neither a value nor a default: then
 // nothing matches.
 func expand(s string, r *Request) (string, bool) {

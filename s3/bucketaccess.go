@@ -2,10 +2,12 @@ package s3
 
 import (
 	"bytes"
+	"fmt"
 	"strconv"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/policy"
 )
 
@@ -74,7 +76,13 @@ func appendOwnership(b []byte, o access.Ownership) []byte {
 
 // checkPolicy holds a new policy to its bucket and to the users that there are.
 func (r *request) checkPolicy(document *[]byte) error {
-	known := func(principal string) bool { return access.Known(r.h.config.Users, principal) }
+	var warnings []string
+	known := func(principal string) bool {
+		if u, ok := r.h.config.Users.User(principal); ok && !u.Is(principal) {
+			warnings = append(warnings, fmt.Sprintf("the principal %+.120q has no effect: write the user's name, not an email address or a disabled key", principal))
+		}
+		return access.Known(r.h.config.Users, principal)
+	}
 	p, err := policy.ParseBucket(*document, r.bucket.Name, known)
 	if err == nil {
 		err = p.Check()
@@ -86,6 +94,7 @@ func (r *request) checkPolicy(document *[]byte) error {
 	if err == nil && rules.Block.BlockPublicPolicy && p.Public() {
 		return fail(codeAccessDenied)
 	}
+	gate.Warn(r.ctx, append(warnings, p.Warnings()...))
 	return nil
 }
 

@@ -58,5 +58,12 @@ func (r *request) sessionPolicy(form url.Values) (string, error) {
 	if len(documents) == 0 {
 		return "", nil
 	}
-	return policy.Union(documents...)
+	union, err := policy.Union(documents...)
+	if err != nil {
+		return "", err
+	}
+	if p, err := policy.Parse([]byte(union)); err == nil { // one that is too large is refused with its token
+		gate.Warn(r.ctx, p.Warnings())
+	}
+	return union, nil
 }

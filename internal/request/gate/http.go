@@ -67,9 +67,11 @@ func signatureAge(ctx *fasthttp.RequestCtx, id *auth.Identity, now time.Time) []
 // warningsMax keeps the headers of a reply within what clients and proxies accept.
 const warningsMax = 8
 
-// Warn adds warnings to a reply of S3, STS or IAM, in the header that the REST API uses.
+// Warn sets the warnings of a reply of S3, STS or IAM, in the header that the REST API uses.
 func Warn(ctx *fasthttp.RequestCtx, warnings []string) {
+	const header = "Ais-Warning"
+	ctx.Response.Header.Del(header)
 	for _, text := range warnings[:min(len(warnings), warningsMax)] {
-		ctx.Response.Header.Add("Ais-Warning", text)
+		ctx.Response.Header.Add(header, text)
 	}
 }
