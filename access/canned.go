@@ -12,3 +12,15 @@ var Canned = map[string]string{
 
 // OwnBuckets is the name of the policy of users that are made without one.
 const OwnBuckets = "ownbuckets"
+
+// AWSPrefix begins the names of AWSPolicies. No stored policy has a colon in its name.
+const AWSPrefix = "aws:"
+
+// AWSPolicyARN followed by the rest of such a name is the ARN of the policy.
+const AWSPolicyARN = "arn:aws:iam::aws:policy/"
+
+// AWSPolicies stand in for the two managed policies of AWS that concern only S3, by name.
+var AWSPolicies = map[string]string{
+	AWSPrefix + "AmazonS3ReadOnlyAccess": Canned["readonly"],
+	AWSPrefix + "AmazonS3FullAccess":     Canned["readwrite"],
+}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"io"
 	"maps"
@@ -30,6 +31,11 @@ func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
 			name = access.RolePrefix + name
 		}
 		out.Policies = append(out.Policies, PolicyDocument{name, json.RawMessage(access.Role(name)), true})
+	}
+	for _, name := range slices.Sorted(maps.Keys(access.AWSPolicies)) {
+		if document := view.NamedPolicy(name); document != "" {
+			out.Policies = append(out.Policies, PolicyDocument{name, json.RawMessage(document), true})
+		}
 	}
 	for _, p := range view.PolicyDocuments() {
 		out.Policies = append(out.Policies, PolicyDocument{p.Name, json.RawMessage(p.Document), false})
@@ -65,7 +71,7 @@ func builtInPolicy(v *control.View, name string) string {
 	if v.IsRole(name) {
 		return access.Role(name)
 	}
-	return access.Canned[name]
+	return cmp.Or(access.Canned[name], access.AWSPolicies[name])
 }
 
 // putPolicy makes or replaces a policy: the body is the document.

@@ -97,10 +97,8 @@ func (h *Handler) checkNames(groups, policies []string) error {
 		}
 	}
 	for _, name := range policies {
-		if v.IsRole(name) {
-			if err := control.RequireRoles(v, "the policy "+name); err != nil {
-				return err
-			}
+		if err := control.RequirePolicy(v, name); err != nil {
+			return err
 		}
 		if v.NamedPolicy(name) == "" {
 			return ais.NounErrorf(ais.Invalid, ais.NounUser, "policy %q does not exist", name)

@@ -135,7 +135,7 @@ func visitUsers(t *testing.T, s *service, c *api.Client) {
 	if u, err := c.User(ctx, "root"); err != nil || u.ID != id {
 		t.Errorf("root: %+v, %v", u, err)
 	}
-	if policies, err := c.Policies(ctx); err != nil || len(policies) != len(access.Canned)+len(access.Roles) {
+	if policies, err := c.Policies(ctx); err != nil || len(policies) != len(access.Canned)+len(access.Roles)+len(access.AWSPolicies) {
 		t.Errorf("policies: %d, %v", len(policies), err)
 	}
 }

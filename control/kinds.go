@@ -183,6 +183,9 @@ func (c RemotePut) version() int {
 
 // levelOf is the command level that a command needs: that of its kind, or of the newest thing that it says.
 func levelOf(row *kindRow, c Command) uint32 {
+	if hasLongName(c) {
+		return feature.LongNames
+	}
 	second := false // whether it says what level 2 brought
 	switch c := c.(type) {
 	case GroupPut, PolicyPut:
@@ -269,5 +272,9 @@ func CheckLevel(v *View, c Command) error {
 	if founds(v, c) {
 		return nil
 	}
-	return feature.Require(v.level, levelOf(&row, c), string(c.Kind()))
+	what := string(c.Kind())
+	if hasLongName(c) {
+		what = "a name of more than 64 characters"
+	}
+	return feature.Require(v.level, levelOf(&row, c), what)
 }

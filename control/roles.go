@@ -12,6 +12,17 @@ func RequireRoles(v *View, what string) error {
 	return feature.Require(v.level, feature.Roles, what)
 }
 
+// RequirePolicy returns an error if a name is that of a built-in policy which the cluster's level does not have yet.
+func RequirePolicy(v *View, name string) error {
+	switch {
+	case v.IsRole(name):
+		return RequireRoles(v, "the policy "+name)
+	case access.AWSPolicies[name] != "":
+		return feature.Require(v.level, feature.AWSPolicies, "the policy "+name)
+	}
+	return nil
+}
+
 // NamedPolicy returns the document that a policy name stands for, or "". A stored policy hides the role of its name.
 // No name is a role below feature.Roles, where an older node could still store a policy under it.
 func (v *View) NamedPolicy(name string) string {
@@ -23,6 +34,9 @@ func (v *View) NamedPolicy(name string) string {
 	}
 	if v.level < feature.Roles {
 		return ""
+	}
+	if v.level >= feature.AWSPolicies && access.AWSPolicies[name] != "" {
+		return access.AWSPolicies[name]
 	}
 	return access.Role(name)
 }

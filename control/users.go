@@ -2,6 +2,7 @@ package control
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"unicode/utf8"
 
@@ -103,6 +104,7 @@ func (ClusterSeal) Kind() Kind  { return KindClusterSeal }
 // Limits of users.
 const (
 	userNameMax  = 64
+	longNameMax  = 128 // of a group or policy; beyond userNameMax it needs feature.LongNames
 	userTextMax  = 256 // of a display name and an email address
 	attachedMax  = 64  // policies, groups of a user
 	sealBytesMax = 1 << 10
@@ -182,10 +184,28 @@ func checkUserName(what, name string) error {
 			return ais.NounErrorf(ais.Invalid, ais.NounUser, "%s %q: may have only letters, digits and any of -_.@+=,", what, name)
 		}
 	}
-	if name == "" || len(name) > userNameMax {
-		return ais.NounErrorf(ais.Invalid, ais.NounUser, "%s %q: want 1 to %d characters", what, name, userNameMax)
+	most := longNameMax
+	if what == "user" {
+		most = userNameMax
+	}
+	if name == "" || len(name) > most {
+		return ais.NounErrorf(ais.Invalid, ais.NounUser, "%s %q: want 1 to %d characters", what, name, most)
 	}
 	return nil
+}
+
+// hasLongName reports whether a command gives a name that needs feature.LongNames.
+func hasLongName(c Command) bool {
+	var names []string
+	switch c := c.(type) {
+	case UserPut:
+		names = slices.Collect(maps.Keys(c.User.Inline))
+	case GroupPut:
+		names = append(slices.Collect(maps.Keys(c.Group.Inline)), c.Group.Name)
+	case PolicyPut:
+		names = []string{c.Policy.Name}
+	}
+	return slices.ContainsFunc(names, func(name string) bool { return len(name) > userNameMax })
 }
 
 func checkInline(documents map[string]string) error {

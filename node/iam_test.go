@@ -130,6 +130,17 @@ func (c iamClient) checkRecords() {
 		root ListPolicies&Scope=AWS 200 >readonly< >admin< !>p<
 		root PutGroupPolicy&GroupName=team&PolicyName=own&PolicyDocument=DOC 200
 		root ListGroupPolicies&GroupName=team 200 <member>own<`)
+	long := strings.Repeat("n", 128)
+	const ofAWS = "arn:aws:iam::aws:policy/AmazonS3ReadOnlyAccess"
+	c.play(`
+		root CreateUser&UserName=` + long[:65] + ` 400 64
+		root CreateGroup&GroupName=n` + long + ` 400 128
+		root CreateGroup&GroupName=` + long + ` 200
+		root CreatePolicy&PolicyDocument=DOC&PolicyName=` + long + ` 200
+		root PutGroupPolicy&PolicyDocument=DOC&GroupName=` + long + `&PolicyName=` + long + ` 200
+		root AttachGroupPolicy&GroupName=` + long + `&PolicyArn=` + ofAWS + ` 200
+		root ListAttachedGroupPolicies&GroupName=` + long + ` 200 >AmazonS3ReadOnlyAccess< >` + ofAWS + `<
+		root GetPolicyVersion&VersionId=v1&PolicyArn=` + ofAWS + ` 200 Get%2A`)
 }
 
 func (c iamClient) checkBadInput() {
@@ -152,7 +163,7 @@ func (c iamClient) checkBadInput() {
 		root UpdateUser&UserName=ann&NewUserName=x 400 renamed
 		root AddUserToGroup&UserName=ann&GroupName=x 404 NoSuchEntity
 		root AttachUserPolicy&UserName=root&PolicyArn=ARN/p 404 NoSuchEntity
-		root AttachUserPolicy&UserName=ann&PolicyArn=arn:aws:iam::aws:policy/AmazonS3FullAccess 404 readwrite
+		root AttachUserPolicy&UserName=ann&PolicyArn=arn:aws:iam::aws:policy/AdministratorAccess 404 AmazonS3FullAccess
 		root CreatePolicy&PolicyName=admin&PolicyDocument=DOC 409 built
 		root CreatePolicy&PolicyName=p&PolicyDocument=DOC 409 EntityAlreadyExists
 		root CreatePolicy&PolicyName=x&PolicyDocument={} 400 MalformedPolicyDocument

@@ -47,6 +47,10 @@ func (r *request) sessionPolicy(form url.Values) (string, error) {
 		arn := form.Get(parameter)
 		name, ours := strings.CutPrefix(arn, "arn:aws:iam::"+access.Account+":policy/")
 		document := access.Canned[name]
+		if rest, ofAWS := strings.CutPrefix(arn, access.AWSPolicyARN); ofAWS {
+			name = access.AWSPrefix + rest
+			ours = true
+		}
 		if document == "" && r.h.config.Policy != nil {
 			document = r.h.config.Policy(name)
 		}

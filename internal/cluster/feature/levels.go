@@ -77,3 +77,9 @@ const (
 	TrimSlashes      = 13 // all nodes agree on the key that a request means
 	UserLifecycle    = 13 // users can be disabled, those of identity providers are remembered, and keys have parents
 )
+
+// Release 0.5.0 has level 14.
+const (
+	AWSPolicies = 14 // AmazonS3ReadOnlyAccess and AmazonS3FullAccess, which grant nothing on an older node
+	LongNames   = 14 // groups and policies have names of up to 128 characters
+)

@@ -59,7 +59,7 @@ func listAttached(r *request) ([]element, error) {
 		return nil, err
 	}
 	return r.listRecords("AttachedPolicies", policy.findAll(r.service.view(), holder.policies), func(p *record) element {
-		return parent("AttachedPolicy", text("PolicyName", p.name), text("PolicyArn", policy.arn(p.name)))
+		return parent("AttachedPolicy", text("PolicyName", p.shownName()), text("PolicyArn", policy.arn(p.name)))
 	})
 }
 

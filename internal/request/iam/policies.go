@@ -13,18 +13,31 @@ import (
 
 // findPolicy takes only the ARN that replies show, because clients compare ARNs as text.
 func findPolicy(v *control.View, arn string) (*record, error) {
-	name, ours := strings.CutPrefix(arn, policy.arn(""))
+	name := storedPolicyName(arn)
 	switch {
-	case strings.HasPrefix(arn, "arn:aws:iam::aws:policy/"):
-		return nil, noSuchEntity.errorf("ais does not have the policy %.128q of AWS: use a built-in one, such as %s or %s", path.Base(arn), policy.arn("readonly"), policy.arn("readwrite"))
-	case !ours || strings.Contains(name, "/"):
+	case strings.HasPrefix(arn, access.AWSPolicyARN) && access.AWSPolicies[name] == "":
+		return nil, noSuchEntity.errorf("ais does not have the policy %.128q of AWS: use AmazonS3ReadOnlyAccess, AmazonS3FullAccess or one of your own", path.Base(arn))
+	case policy.arn(name) != arn:
 		return nil, validationError.errorf("PolicyArn %.200q: want %s, without a path", arn, policy.arn("NAME"))
+	}
+	if err := control.RequirePolicy(v, name); err != nil {
+		return nil, err
 	}
 	return policy.find(v, name)
 }
 
+// storedPolicyName returns the name under which users have the policy of an ARN.
+func storedPolicyName(arn string) string {
+	name := arn[strings.LastIndexByte(arn, '/')+1:]
+	if strings.HasPrefix(arn, access.AWSPolicyARN) {
+		return access.AWSPrefix + name
+	}
+	return name
+}
+
 func allPolicies(v *control.View) []*record {
 	names := slices.Collect(maps.Keys(access.Canned))
+	names = slices.AppendSeq(names, maps.Keys(access.AWSPolicies))
 	for name := range access.Roles {
 		if !v.IsRole(name) {
 			name = access.RolePrefix + name

@@ -27,6 +27,9 @@ func (k kind) String() string { return strings.ToLower(string(k)) }
 
 // arn never includes a path, so it is the ARN that bucket policies and STS know.
 func (k kind) arn(name string) string {
+	if rest, ofAWS := strings.CutPrefix(name, access.AWSPrefix); ofAWS && k == policy {
+		return access.AWSPolicyARN + rest
+	}
 	return "arn:aws:iam::" + access.Account + ":" + k.String() + "/" + name
 }
 
@@ -144,8 +147,7 @@ func (r *request) entity(a action) access.Entity {
 	v := r.service.view()
 	switch {
 	case a.on == policy:
-		arn := r.Form.Get("PolicyArn")
-		return control.EntityOf(v, policy.String(), arn[strings.LastIndexByte(arn, '/')+1:])
+		return control.EntityOf(v, policy.String(), storedPolicyName(r.Form.Get("PolicyArn")))
 	case a.on == group:
 		return control.EntityOf(v, group.String(), r.Form.Get("GroupName"))
 	case a.has("UserName"):
@@ -203,6 +205,9 @@ func (e *record) String() string { return fmt.Sprintf("%s %q", e.kind, e.name) }
 func (e *record) builtIn() bool  { return e.save == nil }
 func (e *record) path() string   { return cmp.Or(e.labels.Path, "/") }
 
+// shownName is the name that AWS has for its own policies.
+func (e *record) shownName() string { return strings.TrimPrefix(e.name, access.AWSPrefix) }
+
 // key is unique among the records of all kinds.
 func (e *record) key() string { return string(e.kind) + "/" + e.name }
 
@@ -210,7 +215,7 @@ func (e *record) key() string { return string(e.kind) + "/" + e.name }
 func (e *record) showName() element {
 	derived := sha256.Sum256(fmt.Append(nil, e, e.createdUnix))
 	id := cmp.Or(e.id, fmt.Sprintf("%X", derived[:10]))
-	return parent(string(e.kind), text(string(e.kind)+"Name", e.name), text(string(e.kind)+"Id", id))
+	return parent(string(e.kind), text(string(e.kind)+"Name", e.shownName()), text(string(e.kind)+"Id", id))
 }
 
 func (e *record) show() element {
