@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // versioningBodyMax bounds the document of PutBucketVersioning, in bytes.
@@ -16,12 +17,8 @@ type versioningDocument struct {
 	MFADelete string   `xml:"MfaDelete"`
 }
 
-// parseVersioning reads which state a bucket is to have.
-func parseVersioning(b []byte) (ais.Versioning, error) {
-	var d versioningDocument
-	if err := parseXML(b, &d); err != nil {
-		return 0, err
-	}
+// state returns which state a bucket is to have.
+func (d *versioningDocument) state() (ais.Versioning, error) {
 	switch d.MFADelete {
 	case "", "Disabled":
 	case "Enabled":
@@ -52,7 +49,11 @@ func (r *request) putBucketVersioning() error {
 	if len(document) == 0 {
 		return fail(codeMissingRequestBody)
 	}
-	state, err := parseVersioning(document)
+	var d versioningDocument
+	if err := parseXML(document, &d); err != nil {
+		return err
+	}
+	state, err := d.state()
 	if err != nil {
 		return err
 	}
@@ -61,6 +62,9 @@ func (r *request) putBucketVersioning() error {
 			return failWith(codeInvalidBucketState, "An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.")
 		}
 		b.Versioning = state
+		if d.MFADelete != "" {
+			setProperty(b, gate.MFADeleteProperty, d.MFADelete)
+		}
 		return nil
 	})
 }
@@ -72,6 +76,9 @@ func (r *request) getBucketVersioning() error {
 		b = appendElement(b, "Status", "Enabled")
 	case ais.VersioningSuspended:
 		b = appendElement(b, "Status", "Suspended")
+	}
+	if value, ok := r.bucket.Properties[gate.MFADeleteProperty]; ok {
+		b = appendElement(b, "MfaDelete", value)
 	}
 	r.sendXML(appendClose(b, "VersioningConfiguration"))
 	return nil

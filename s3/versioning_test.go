@@ -43,6 +43,18 @@ func (w *world) versions(in *awss3.ListObjectVersionsInput, letters map[string]s
 	return strings.TrimSpace(s.String()), out
 }
 
+func TestMFADeleteIsReturnedOnceItIsSet(t *testing.T) {
+	const disabled = "<MfaDelete>Disabled</MfaDelete>"
+	w := newWorld(t)
+	w.bucket("bucket")
+	for i, document := range []string{enabled, strings.Replace(enabled, "<Status>", disabled+"<Status>", 1), enabled} {
+		w.expect(200, "", "PUT", "/bucket?versioning", document)
+		if got := w.do("GET", "/bucket?versioning", ""); strings.Contains(got.body, disabled) != (i > 0) {
+			t.Errorf("after change %d: got %s", i, got.body)
+		}
+	}
+}
+
 func TestVersioning(t *testing.T) {
 	w := newWorld(t)
 	w.bucket("bucket")

@@ -26,6 +26,7 @@ var propertyActions = map[string][2]string{
 	lifecycle.Property:       {"s3:PutLifecycleConfiguration"},
 	TransitionProperty:       {"s3:PutLifecycleConfiguration"},
 	notify.Property:          {"s3:PutBucketNotification"},
+	MFADeleteProperty:        {PutVersioning},
 	"accelerate":             {"s3:PutAccelerateConfiguration"},
 	"cors":                   {"s3:PutBucketCORS"},
 	"encryption":             {"s3:PutEncryptionConfiguration"},
@@ -33,6 +34,9 @@ var propertyActions = map[string][2]string{
 	"tagging":                {"s3:PutBucketTagging"},
 	"website":                {"s3:PutBucketWebsite", "s3:DeleteBucketWebsite"},
 }
+
+// MFADeleteProperty records that a client has set MfaDelete to Disabled. As in AWS, only then is it returned.
+const MFADeleteProperty = "mfaDelete"
 
 // Buckets returns, in name order, the buckets that the caller owns, holds a grant in, or may list by its own policies.
 func (c *Caller) Buckets() (visible []*ais.Bucket, err error) {
