@@ -144,6 +144,15 @@ func (c iamClient) checkRecords() {
 }
 
 func (c iamClient) checkBadInput() {
+	indented := func(spaces int) string {
+		return "CreatePolicy&PolicyName=indented&PolicyDocument=DOC" + strings.Repeat("%20", spaces)
+	}
+	if got := c.ask("root", indented(75<<10)); !strings.HasPrefix(got, "200") {
+		c.t.Errorf("a policy of 75 KiB with its white space: got %.300s", got)
+	}
+	if got := c.ask("root", indented(86<<10)); !strings.HasPrefix(got, "400 <ErrorResponse") {
+		c.t.Errorf("a request over the limit: got %.300s", got)
+	}
 	c.play(`
 		root PutUserPolicy&UserName=bob&PolicyName=x&PolicyDocument={"Statement":{"Effect":"Deny","Action":"iam:Typo","Resource":"*"}} 200 iam:typo
 		root DeleteUserPolicy&UserName=bob&PolicyName=x 200

@@ -31,15 +31,19 @@ const (
 	namespaceSTS = "https://sts.amazonaws.com/doc/2011-06-15/"
 )
 
+// formMax bounds a request to STS or IAM. It has room for as long a policy as S3 takes, with every byte percent-encoded.
+const formMax = 3*policyBodyMax + 16<<10
+
 // readForm reads the body of a request to STS. It must be there before the signature is verified: clients of STS
 // sign its hash and do not send it.
 func (r *request) readForm() error {
-	body, err := io.ReadAll(io.LimitReader(front.RequestBody(r.ctx), smallBodyMax+1))
+	body, err := io.ReadAll(io.LimitReader(front.RequestBody(r.ctx), formMax+1))
 	if err != nil {
 		return err
 	}
-	if len(body) > smallBodyMax {
-		return fail(codeEntityTooLarge)
+	if len(body) > formMax {
+		r.form = []byte{} // the error gets the document that clients of STS and IAM can read
+		return failWith(codeEntityTooLarge, "The request has more than 256 KiB. Remove the indentation from its policy document.")
 	}
 	if !bytes.Contains(body, []byte("Action=")) && !r.args.Has("Action") {
 		return r.h.router.notAllowed(r.op.method, r.op.on, "") // it is not for STS
