@@ -9,7 +9,7 @@
 //
 // Two kinds of documents are told apart. An identity policy belongs to a user or a group and names no principal; a
 // bucket policy belongs to a bucket, names principals, and speaks of that bucket only. The errors of a bucket policy are
-// worded as AWS words them, since tools compare them.
+// worded as AWS words them, since tools look for those words. A name or position may follow.
 //
 // Elements, operators and condition keys follow the public "IAM JSON policy reference" and the "Service Authorization
 // Reference" of Amazon S3. What ais cannot know of a request (organisations, VPCs) is taken in a document and is absent when

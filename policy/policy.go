@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // DocumentMax is the limit of a document, in bytes without the blanks between its tokens.
@@ -158,13 +159,14 @@ func ParseBucket(document []byte, bucket string, known func(principal string) bo
 }
 
 func parse(document []byte, bucket string, known func(string) bool) (*Policy, error) {
+	written := document
 	document = bytes.TrimSpace(document)
 	if len(document) == 0 || document[0] != '{' {
 		return nil, malformed("Policies must be valid JSON and the first byte must be '{'")
 	}
 	var compact bytes.Buffer
 	if json.Compact(&compact, document) != nil {
-		return nil, malformed("This policy contains invalid Json")
+		return nil, malformed("This policy contains invalid Json: %v", typed.CheckJSON(written))
 	}
 	if compact.Len() > DocumentMax {
 		return nil, malformed("Normalized policy document exceeds the maximum allowed size of %d bytes", DocumentMax)

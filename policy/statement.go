@@ -2,6 +2,7 @@ package policy
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -95,38 +96,40 @@ func (s *statement) parsePrincipal(m map[string]json.RawMessage, bucket string, 
 		return malformed("NotPrincipal is allowed only in Deny statements.")
 	}
 	s.principals.not = not
-	invalid := malformed("Invalid principal in policy")
+	invalid := func(format string, args ...any) error {
+		return malformed("Invalid principal in policy: statement %d %s", s.origin.Number, fmt.Sprintf(format, args...))
+	}
 	kinds := map[string]json.RawMessage{"AWS": b}
 	if b[0] == '{' {
 		kinds = nil
 		if json.Unmarshal(b, &kinds) != nil || len(kinds) == 0 {
-			return invalid
+			return invalid("names nobody")
 		}
 	}
 	for kind, b := range kinds {
 		names, ok := texts(b, false)
 		if !ok || len(names) == 0 || slices.Contains(names, "") {
-			return invalid
+			return invalid("needs a name or a list of names")
 		}
 		switch kind {
 		case "AWS", "CanonicalUser":
 			if slices.Contains(names, "*") {
 				if len(names) > 1 {
-					return invalid
+					return invalid("has * beside other names")
 				}
 				s.principals.all = true
 				continue
 			}
 			for _, name := range names {
 				if !known(name) {
-					return invalid
+					return invalid("names %.200q, which is no user, group or access key", name)
 				}
 			}
 			s.principals.names = append(s.principals.names, names...)
 		case "Service", "Federated":
 			s.principals.absent = append(s.principals.absent, names...)
 		default:
-			return invalid
+			return invalid("has the kind %.40q, not AWS, CanonicalUser, Service or Federated", kind)
 		}
 	}
 	// In AWS an Allow for the account leaves the decision to the users' own policies, so here it stays one for root.
