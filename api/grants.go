@@ -52,7 +52,7 @@ func (h *Handler) allowGrant(w http.ResponseWriter, r *http.Request) error {
 			return false, err
 		}
 		added = set.Allow(grants.Grant{Principal: to.principal, Prefix: in.Prefix, Rights: in.rights()})
-		return len(added) > 0, nil
+		return len(added) > 0 || set.Outdated(), nil
 	})
 	if err != nil {
 		return err
@@ -129,7 +129,7 @@ func (h *Handler) grantsOf(r *http.Request, action string) (*ais.Bucket, *grants
 	if err := askedOf(r).caller.Allow(action, gate.Resource{Bucket: b}); err != nil {
 		return nil, nil, err
 	}
-	set, err := grants.Of(b)
+	set, err := grants.Of(b, h.config.State.View().Level())
 	return b, set, err
 }
 

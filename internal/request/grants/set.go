@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/policy"
 )
 
@@ -29,14 +30,17 @@ type Grant struct {
 
 // Set is the policy of a bucket, divided into grants and other statements.
 type Set struct {
-	bucket *ais.Bucket
-	grants []Grant
-	others []json.RawMessage
+	bucket   *ais.Bucket
+	grants   []Grant
+	others   []json.RawMessage
+	untags   bool // grants are written with scope.untags
+	outdated bool // a grant was read without it
 }
 
-// Of reads the policy of a bucket. It refuses a doubtful one, which could lose a Deny when it is written again.
-func Of(b *ais.Bucket) (*Set, error) {
-	set := &Set{bucket: b}
+// Of reads the policy of a bucket in a cluster at a command level. It refuses a doubtful one, which could lose a Deny
+// when it is written again.
+func Of(b *ais.Bucket, level uint32) (*Set, error) {
+	set := &Set{bucket: b, untags: level >= feature.GrantsUntag}
 	document := b.Properties[access.PolicyProperty]
 	if err := check(document, b.Name); err != nil {
 		return nil, ais.NounErrorf(ais.Invalid, ais.NounPolicy, "correct the policy of bucket %q first: %w", b.Name, err)
@@ -52,6 +56,9 @@ func Of(b *ais.Bucket) (*Set, error) {
 			if !strings.HasPrefix(principal, access.RemovedPrefix) {
 				set.Allow(Grant{Principal: principal, Prefix: s.prefix, Rights: s.rights})
 			}
+		}
+		if set.untags && !s.untags && s.rights&Write != 0 {
+			set.outdated = true
 		}
 		list = list[2:]
 	}
@@ -71,6 +78,9 @@ func check(document, bucket string) error {
 
 // Grants returns the grants.
 func (s *Set) Grants() []Grant { return slices.Clone(s.grants) }
+
+// Outdated reports whether a grant has the form of an earlier release, which Bucket replaces.
+func (s *Set) Outdated() bool { return s.outdated }
 
 // Allow adds rights, and returns those that are new.
 func (s *Set) Allow(g Grant) (added []Grant) {
@@ -124,7 +134,7 @@ func (s *Set) document() (_ string, err error) {
 	var scopes []scope
 	principals := map[scope][]string{}
 	for _, g := range s.grants {
-		one := scope{g.Prefix, g.Rights}
+		one := scope{g.Prefix, g.Rights, s.untags}
 		if principals[one] == nil {
 			scopes = append(scopes, one)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/policy"
 )
 
@@ -16,7 +17,7 @@ func everybody(string) bool { return true }
 // stored returns a set as it is read back after some grants.
 func stored(t *testing.T, document string, grants ...Grant) (*Set, string) {
 	t.Helper()
-	s, err := Of(&ais.Bucket{Name: "box", Properties: map[string]string{access.PolicyProperty: document}})
+	s, err := Of(&ais.Bucket{Name: "box", Properties: map[string]string{access.PolicyProperty: document}}, feature.Newest)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +26,7 @@ func stored(t *testing.T, document string, grants ...Grant) (*Set, string) {
 	}
 	b, err := s.Bucket()
 	if err == nil {
-		s, err = Of(&b)
+		s, err = Of(&b, feature.Newest)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +58,7 @@ func TestAGrantAllowsItsActionsBelowItsPrefixOnly(t *testing.T) {
 	for rights, want := range map[Rights]string{
 		Read: "GetBucketLocation GetObject GetObjectAttributes GetObjectTagging GetObjectVersion GetObjectVersionAttributes " +
 			"GetObjectVersionTagging ListBucket ListBucketVersions",
-		Write: "AbortMultipartUpload DeleteObject GetBucketLocation ListBucketMultipartUploads ListMultipartUploadParts PutObject PutObjectTagging",
+		Write: "AbortMultipartUpload DeleteObject DeleteObjectTagging GetBucketLocation ListBucketMultipartUploads ListMultipartUploadParts PutObject PutObjectTagging",
 	} {
 		for _, prefix := range []string{"", "a/", "*/", "?/", "${aws:username}", "${*}", `ü"<\/`} {
 			g := Grant{"ann", prefix, rights}
@@ -69,6 +70,23 @@ func TestAGrantAllowsItsActionsBelowItsPrefixOnly(t *testing.T) {
 				t.Errorf("%+v allows %s elsewhere", g, got)
 			}
 		}
+	}
+}
+
+func TestAGrantKeepsTheReleasedFormUntilTheUpgradeIsFinalized(t *testing.T) {
+	s, err := Of(&ais.Bucket{Name: "box"}, feature.Automatic)
+	if err != nil {
+		t.Fatal(err)
+	}
+	g := Grant{"ann", "a/", Write}
+	s.Allow(g)
+	b, err := s.Bucket()
+	if err != nil || strings.Contains(b.Properties[access.PolicyProperty], untagAction) {
+		t.Fatalf("got %v, %v, want a grant that release 0.4.0 recognizes", b.Properties, err)
+	}
+	s, err = Of(&b, feature.Newest)
+	if err != nil || !s.Outdated() || !slices.Equal(s.Grants(), []Grant{g}) {
+		t.Errorf("got %+v, %v, want the outdated grant", s, err)
 	}
 }
 

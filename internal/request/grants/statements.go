@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,10 +14,13 @@ import (
 // SidPrefix begins the Sid of every statement of a grant.
 const SidPrefix = "AisGrant"
 
+const untagAction = "s3:DeleteObjectTagging"
+
 // scope is what the principals of a pair of statements have in common.
 type scope struct {
 	prefix string
 	rights Rights
+	untags bool // Write includes s3:DeleteObjectTagging, which release 0.4.0 left out
 }
 
 type statement struct {
@@ -45,6 +49,9 @@ func (s scope) statements(bucket string, principals []string) [2]statement {
 	}
 	if s.rights&Write != 0 {
 		objects.Action = append(objects.Action, "s3:PutObject", "s3:PutObjectTagging", "s3:DeleteObject", "s3:AbortMultipartUpload", "s3:ListMultipartUploadParts")
+		if s.untags {
+			objects.Action = append(objects.Action, untagAction)
+		}
 		// As in AWS, a policy may combine s3:prefix with this action only through a wildcard.
 		listing.Action = append(listing.Action, "s3:ListBucketMultipartUploads*")
 	}
@@ -81,6 +88,7 @@ func readPair(list []json.RawMessage, bucket string) (s scope, principals []stri
 	principals = pair[0].Principal.AWS
 	pattern := strings.TrimSuffix(pair[1].Condition["StringLike"]["s3:prefix"], "*")
 	s.prefix = strings.NewReplacer("${*}", "*", "${?}", "?", "${$}", "$").Replace(pattern)
+	s.untags = slices.Contains(pair[0].Action, untagAction)
 	for _, s.rights = range [...]Rights{Read, Write, Read | Write} {
 		if reflect.DeepEqual(pair, s.statements(bucket, principals)) {
 			return s, principals
