@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ais/ais"
+	"github.com/ais/ais/access"
 	api "github.com/ais/ais/api/client"
 )
 
@@ -141,6 +143,7 @@ func newUserSet(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "set NAME",
 		Short: "Change a user",
+		Long:  "Change a user. A user who signs on gets everything from its identity provider, and is skipped with a warning.",
 		Example: "  ais user set alice --policy readwrite,own-reports\n  ais user set alice --inline uploads=uploads.json\n" +
 			"  ais user set root --display-name 'The operator'",
 		Args: cobra.ExactArgs(1),
@@ -178,6 +181,9 @@ func newUserSet(s Surroundings, g *globals) *cobra.Command {
 				return err
 			}
 			u, err := r.ChangeUser(c.Context(), args[0], change)
+			if ais.IsKind(err, ais.Invalid) && access.IsExternal(args[0]) {
+				u, err = skipSignOnUser(c.Context(), s, r, args[0], err)
+			}
 			if err != nil {
 				return err
 			}
@@ -194,6 +200,17 @@ func newUserSet(s Surroundings, g *globals) *cobra.Command {
 	addUserQuotaFlags(c)
 	c.ValidArgsFunction = completeArgs(g, completeUser)
 	return c
+}
+
+// skipSignOnUser turns the refusal to change a provider's user into a warning. Scripts written for release 0.3.0, whose
+// 'ais user ls' had no such users, change every user that it lists.
+func skipSignOnUser(ctx context.Context, s Surroundings, r *remote, name string, refusal error) (*api.User, error) {
+	u, err := r.User(ctx, name)
+	if err != nil || u.Provider == "" {
+		return nil, refusal
+	}
+	notice(s.Stderr, "warning: nothing was changed: %v", refusal)
+	return u, nil
 }
 
 func newUserRemove(s Surroundings, g *globals) *cobra.Command {

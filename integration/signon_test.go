@@ -59,6 +59,7 @@ func testSignOnUser(t *testing.T, n *node, admin func(*testing.T, string, ...str
 	}
 	admin(t, "", "bucket", "create", "carols")
 	after(true, "bucket", "props", "carols", "owner=staff:CAROL")
+	after(true, "user", "set", "staff:carol", "--quota-objects", "1") // it is skipped with a warning
 	after(false, "user", "disable", "staff:carol Example")
 	if _, body := askSTS(t, n, "carol", "carol-password"); !strings.Contains(body, "disabled") {
 		t.Errorf("the sign-in of a disabled user: got %s", body)
