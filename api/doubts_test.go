@@ -38,3 +38,23 @@ func TestStatusListsDoubtfulDocuments(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusWarnsOfTagsThatOtherSitesLack(t *testing.T) {
+	const byTag = `{"Statement":{"Effect":"Deny","Action":"*","Resource":"*","Condition":{"StringEquals":{"aws:PrincipalTag/kind":"guest"}}}}`
+	s := start(t)
+	guest := control.User{Name: "guest", ID: "g1", Inline: map[string]string{"no": byTag}, Labels: &control.Labels{Tags: map[string]string{"kind": "guest"}}}
+	for _, c := range []control.Command{
+		control.ClusterLevel{Level: control.Level},
+		control.UserPut{User: guest},
+		control.RemotePut{Remote: control.Remote{Name: "far", URL: "http://127.0.0.1:1", Sealed: []byte{1}}},
+		control.SiteLinkPut{Link: control.SiteLink{Remote: "far"}},
+	} {
+		if _, _, err := s.state.Propose(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+		_, _, status := s.raw(t, "GET", "/v1/cluster", "", nil)
+		if strings.Contains(status, "without effect at other sites") != (c.Kind() == control.KindSiteLink) {
+			t.Errorf("after %s: got %s", c.Kind(), status)
+		}
+	}
+}

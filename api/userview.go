@@ -81,7 +81,7 @@ func principalsOf(b *ais.Bucket) (names []string) {
 	if !ok {
 		return nil
 	}
-	_, _ = policy.ParseBucket([]byte(document), b.Name, func(principal string) bool { // bucketDoubts reports a broken one
+	_, _ = policy.ParseBucket([]byte(document), b.Name, func(principal string) bool { // doubts.ofBucket reports a broken one
 		names = append(names, principal)
 		return true
 	})
