@@ -54,6 +54,10 @@ test("a user creates, rotates and removes keys of their own", async (t) => {
   const second = await takeNewKey();
   assert.deepEqual(second.policy, first.policy);
 
+  await button(page, `Disable ${key.access}`).click();
+  await page.getByLabel("Keys that were created with it").waitFor();
+  await button(page, "Cancel").click();
+
   await button(page, `Remove ${second.access_key}`).click();
   await submit(page, {}, second.access_key);
   assert.deepEqual(

@@ -75,9 +75,17 @@ export const KeyTable = ({ keys, own }: { keys: Key[]; own?: boolean }) => (
               <IconButton
                 icon={key.disabled ? CirclePlay : Ban}
                 label={`${key.disabled ? "Enable" : "Disable"} ${key.access_key}`}
-                onClick={() => openDialog(<Toggle accessKey={key} />)}
+                onClick={() => openDialog(<Toggle accessKey={key} keys={keys} />)}
               />
-              <RemoveButton name={key.access_key} path={() => v1`/keys/${key.access_key}`} effect={effect(key)} own={own} />
+              <RemoveButton
+                name={key.access_key}
+                path={() => v1`/keys/${key.access_key}`}
+                query={cascadeQuery}
+                effect={effect(key)}
+                own={own}
+              >
+                <Descendants of={key} keys={keys} ending="Remove them too" />
+              </RemoveButton>
             </>
           ),
       },
@@ -91,7 +99,31 @@ function State({ of: key }: { of: Key }) {
   return key.suspended ? <Badge>Suspended</Badge> : <Badge tone="good">Active</Badge>;
 }
 
-function Toggle({ accessKey: key }: { accessKey: Key }) {
+const cascadeQuery = (form: Values) => ({ cascade: form.raw("cascade") || undefined });
+
+/** Asks what becomes of the keys that were created with a key, if there are any. */
+function Descendants({ of: key, keys, ending }: { of: Key; keys: Key[]; ending: string }) {
+  const names = keys.filter(({ parent }) => parent === key.access_key).map(({ access_key }) => access_key);
+  if (names.length === 0) return null;
+  return (
+    <Select
+      label="Keys that were created with it"
+      name="cascade"
+      required
+      help={`${names.join(", ")}, and any that were created with those.`}
+      options={[
+        ["", "Choose…"],
+        ["false", "Keep them working"],
+        ["true", `${ending}, as after a leak`],
+      ]}
+    />
+  );
+}
+
+function Toggle({ accessKey: key, keys }: { accessKey: Key; keys: Key[] }) {
+  async function toggle(form: Values) {
+    await changeKeys(form, "PATCH", v1`/keys/${key.access_key}`, { disabled: !key.disabled }, cascadeQuery(form));
+  }
   const verb = key.disabled ? "Enable" : "Disable";
   return (
     <FormDialog
@@ -99,10 +131,10 @@ function Toggle({ accessKey: key }: { accessKey: Key }) {
       submit={verb}
       done={`The key is ${verb.toLowerCase()}d.`}
       confirm={isOwn(key) ? key.access_key : undefined}
-      onSubmit={async (form) => void (await changeKeys(form, "PATCH", v1`/keys/${key.access_key}`, { disabled: !key.disabled }))}
+      onSubmit={toggle}
     >
       <p>{key.disabled ? "The key works again at once." : `${effect(key)} It can be enabled again.`}</p>
-      {key.disabled && <Proof />}
+      {key.disabled ? <Proof /> : <Descendants of={key} keys={keys} ending="Suspend them" />}
     </FormDialog>
   );
 }

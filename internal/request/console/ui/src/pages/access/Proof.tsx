@@ -1,6 +1,7 @@
 // A user's new key cannot outlive the credentials that create it. The session's are temporary, so the access key itself signs.
 import { may } from "../../api/caller";
 import { call, liveSession, session, verify } from "../../api/session";
+import type { Parameters } from "../../api/sigv4";
 import { send } from "../../api/transport";
 import type { Schema } from "../../api/types";
 import { SecretField } from "../../ui/SecretField";
@@ -13,8 +14,14 @@ export const Proof = () =>
   );
 
 /** Sends a change of a key. If the form has a Proof, that signs it. */
-export async function changeKeys(form: Values, method: string, path: string, body: object): Promise<Schema["AccessKey"]> {
-  const request = { method, path, body: JSON.stringify(body) };
+export async function changeKeys(
+  form: Values,
+  method: string,
+  path: string,
+  body: object,
+  query?: Parameters,
+): Promise<Schema["AccessKey"]> {
+  const request = { method, path, query, body: JSON.stringify(body) };
   if (!form.has("secret")) return JSON.parse((await call(request)).text);
   const { credentials } = await verify((await liveSession()).accessKey ?? "", form.raw("secret"));
   return JSON.parse((await send(request, credentials)).text);
