@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"golang.org/x/oauth2"
+
+	"github.com/ais/ais"
 )
 
 // verifierMark joins the provider's device code and a PKCE verifier into the code that the client keeps and sends back.
@@ -54,6 +56,10 @@ func (l *link) requestDeviceCode(ctx context.Context, m *metadata, form url.Valu
 		ExpiresIn  int    `json:"expires_in"`
 	}
 	err := l.post(ctx, m, m.Endpoint().DeviceAuthURL, form, &reply)
+	if ais.NounOf(err) == NounSlowDown || errors.Is(err, errTooManyRequests) {
+		return Start{}, ais.Errorf(ais.Precondition, "identity provider %q limits how many device sign-ins start, and may count "+
+			"all users of this cluster together: try again later, or have its limit raised", l.Name)
+	}
 	const defaultInterval = 5 // RFC 8628, section 3.2
 	return Start{URL: cmp.Or(reply.Complete, reply.URI, reply.URL), UserCode: reply.UserCode, DeviceCode: reply.DeviceCode,
 		IntervalSeconds: cmp.Or(reply.Interval, defaultInterval), ExpiresSeconds: reply.ExpiresIn}, err

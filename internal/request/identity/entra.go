@@ -47,14 +47,15 @@ func hasDeny(document string) bool {
 }
 
 // completeGroups asks Microsoft Graph for the groups that did not fit into a token. Graph also serves the userinfo
-// endpoint, so the access token goes to no other host; the address in the token is not followed.
+// endpoint, so the access token goes to no other host; the address in the token is not followed. The scope User.Read
+// suffices for getMemberObjects, but not for getMemberGroups. The reply also has the ids of roles and administrative units.
 func (l *link) completeGroups(ctx context.Context, m *metadata, accessToken string, claims control.Claims) error {
 	const step = "read the user's groups"
 	graph, isGraph := strings.CutSuffix(m.UserInfoEndpoint(), "/oidc/userinfo")
 	if !isGraph || !lacksGroups(l.Provider, claims) {
 		return nil
 	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, graph+"/v1.0/me/getMemberGroups", strings.NewReader(`{"securityEnabledOnly":false}`))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, graph+"/v1.0/me/getMemberObjects", strings.NewReader(`{"securityEnabledOnly":false}`))
 	if err != nil {
 		return unavailable(step, err)
 	}

@@ -132,6 +132,9 @@ func (l *link) redeem(ctx context.Context, m *metadata, proof *Proof) (control.C
 	return claims, l.completeGroups(ctx, m, reply.AccessToken, claims)
 }
 
+// errTooManyRequests is a reply with status 429 and without an error code.
+var errTooManyRequests = errors.New("429 Too Many Requests")
+
 // refusalError is an error reply of a provider: RFC 6749, section 5.2.
 type refusalError struct {
 	Code        string `json:"error"`
@@ -179,6 +182,8 @@ func (l *link) post(ctx context.Context, m *metadata, endpoint string, form url.
 	switch err := json.NewDecoder(reply.Body).Decode(out); {
 	case reply.StatusCode >= http.StatusInternalServerError:
 		return unavailable("call the provider", errors.New(reply.Status))
+	case reply.StatusCode == http.StatusTooManyRequests && refusal.Code == "":
+		return unavailable("call the provider", errTooManyRequests)
 	case err != nil:
 		return unavailable("read the provider's reply with status "+reply.Status, err)
 	case reply.StatusCode == http.StatusOK:

@@ -24,6 +24,7 @@ type vendor struct {
 	oneCredential bool   // it refuses client_id in a form beside an Authorization header
 	idInForm      bool   // its device endpoint reads client_id only from the form
 	devicePKCE    bool
+	throttled     claims // if set, the device endpoint sends it with status 429
 	token, info   claims
 	graph         []string // the groups that Microsoft Graph tells a client with the scope User.Read
 }
@@ -68,7 +69,7 @@ func (m *imitation) answer(q *http.Request) (int, claims) {
 		info := claims{"sub": "alice"}
 		maps.Copy(info, m.info)
 		return http.StatusOK, info
-	case "/v1.0/me/getMemberGroups":
+	case "/v1.0/me/getMemberObjects":
 		if q.Header.Get("Authorization") != "Bearer access" || !strings.Contains(m.began.Get("scope"), "User.Read") {
 			return http.StatusForbidden, nil
 		}
@@ -76,6 +77,9 @@ func (m *imitation) answer(q *http.Request) (int, claims) {
 	}
 	if why := m.objection(q); why != "" {
 		return http.StatusBadRequest, claims{"error": "invalid_request", "error_description": why}
+	}
+	if q.URL.Path == "/device" && m.throttled != nil {
+		return http.StatusTooManyRequests, m.throttled
 	}
 	if q.URL.Path == "/device" {
 		m.began = q.PostForm
@@ -167,6 +171,21 @@ func TestVendors(t *testing.T) {
 				if c.refusal == "" && err != nil || c.refusal != "" && (!ais.IsKind(err, ais.Denied) || !strings.Contains(err.Error(), c.refusal)) {
 					t.Errorf("%s flow: got %v, want the refusal %q", flow, err, c.refusal)
 				}
+			}
+		})
+	}
+}
+
+func TestALimitOnDeviceSignInsIsNamed(t *testing.T) {
+	for name, reply := range map[string]claims{"with a code": {"error": "slow_down"}, "without one": {}} {
+		t.Run(name, func(t *testing.T) {
+			m := imitate(newRig(t), vendor{throttled: reply}, "")
+			m.define(func(p *control.Provider) {
+				p.URL = m.url
+				p.ClientID = "ais"
+			}, "")
+			if err := m.walk(""); err == nil || !strings.Contains(err.Error(), "limits how many device sign-ins") {
+				t.Errorf("got %v, want the limit named", err)
 			}
 		})
 	}
