@@ -3,6 +3,8 @@ package remote
 import (
 	"bytes"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -113,6 +115,9 @@ func TestAWebIdentityIsRenewedBeforeItExpires(t *testing.T) {
 		{29 * time.Minute, nil, 4, Misconfigured},
 		{exchangePause, rotate, 5, None},
 		{0, cloud.ExpireSessions, 6, None},
+		{time.Minute, cloud.RevokeSessions, 7, None},
+		{time.Second, cloud.RevokeSessions, 7, Misconfigured}, // refusals cause no flood of exchanges
+		{exchangePause, nil, 8, None},
 	} {
 		now = now.Add(step.wait)
 		if step.event != nil {
@@ -122,6 +127,29 @@ func TestAWebIdentityIsRenewedBeforeItExpires(t *testing.T) {
 		if VerdictOf(err) != step.want || (err == nil) != (step.want == None) || cloud.Exchanges() != step.exchanges {
 			t.Fatalf("step %d: got %v after %d exchanges, want %s after %d", i, err, cloud.Exchanges(), step.want, step.exchanges)
 		}
+	}
+}
+
+func TestReadsPassACachingProxy(t *testing.T) {
+	seen := make(chan http.Header, 1)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		select {
+		case seen <- r.Header:
+		default:
+		}
+		w.Header().Set("ETag", `"tag"`)
+		w.Header().Set("Last-Modified", "Sun, 06 Nov 1994 08:49:37 GMT")
+		w.Header().Set("Content-Length", "0")
+	}))
+	defer server.Close()
+	p, _ := newPool(t)
+	c, err := NewClient(p.network, &control.Remote{URL: server.URL}, Keys{Access: "a", Secret: "s"}, 1)
+	must(t, err)
+	defer c.Close()
+	_, err = c.Bucket("bucket").Stat(t.Context(), "key", Read{})
+	must(t, err)
+	if h := <-seen; h.Get("Cache-Control") != "no-cache" || strings.Contains(h.Get("Authorization"), "cache-control") {
+		t.Errorf("got %v, want an unsigned no-cache", h)
 	}
 }
 

@@ -125,6 +125,9 @@ func (c *Client) send(ctx context.Context, r *request, accept acceptor) (*failur
 	if err != nil {
 		return nil, err
 	}
+	if r.reads() { // for a caching proxy; unsigned, because proxies rewrite it
+		out.Header.Set("Cache-Control", "no-cache")
+	}
 	content := &guard{body: r.Content.Body, left: r.Content.Size}
 	if r.Content.Size > 0 {
 		if _, err := r.Content.Body.Seek(0, io.SeekStart); err != nil {
@@ -133,7 +136,7 @@ func (c *Client) send(ctx context.Context, r *request, accept acceptor) (*failur
 		out.Body, out.ContentLength = r.Content.frame(content)
 	}
 	f := c.exchange(r, out, accept)
-	if f != nil && f.expired() {
+	if f != nil && (f.expired() || f.revoked() && c.sessions.settled(s)) {
 		f.renewable = c.sessions.discard(s)
 	}
 	if f != nil && f.wantsChecksum() {

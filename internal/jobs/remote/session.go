@@ -20,9 +20,9 @@ const (
 
 // session is one set of keys that sign requests.
 type session struct {
-	keys          Keys
-	renew, expire time.Time // zero for keys that an administrator has given
-	signers       sync.Map  // by region
+	keys                 Keys
+	began, renew, expire time.Time // zero for keys that an administrator has given
+	signers              sync.Map  // by region
 }
 
 func (s *session) signer(region string) *auth.Signer {
@@ -115,12 +115,18 @@ func (s *sessions) renew(ctx context.Context, old *session) (*session, error) {
 		}
 		return nil, err
 	}
-	renewed := &session{keys: keys, renew: began.Add(life / 2), expire: began.Add(life - min(expiryMargin, life/4))}
+	renewed := &session{keys: keys, began: began, renew: began.Add(life / 2), expire: began.Add(life - min(expiryMargin, life/4))}
 	s.newest.Store(renewed)
 	return renewed, nil
 }
 
-// discard forgets a session that the remote calls expired, and reports whether there can be another.
+// settled reports whether a session is old enough to be replaced after a refusal. A remote that refuses all keys
+// thus causes one exchange in each exchangePause, and gets the verdict Misconfigured.
+func (s *sessions) settled(refused *session) bool {
+	return refused != nil && s.now().Sub(refused.began) >= exchangePause
+}
+
+// discard forgets a session that the remote has ended, and reports whether there can be another.
 func (s *sessions) discard(expired *session) bool {
 	if s.identity == nil {
 		return false

@@ -66,7 +66,7 @@ type failure struct {
 	status int   // 0 if there was no reply
 	cause  error // why there was no reply, or why it is unusable
 
-	renewable bool // its credentials have expired, and the next try gets new ones
+	renewable bool // its credentials have expired or were revoked, and the next try gets new ones
 }
 
 func (f *failure) Error() string {
@@ -93,6 +93,11 @@ func (f *failure) wrongRegion() bool {
 }
 
 func (f *failure) expired() bool { return f.Code == "ExpiredToken" || f.Code == "TokenRefreshRequired" }
+
+// revoked reports whether the remote does not know the keys or their token.
+func (f *failure) revoked() bool {
+	return f.Code == "InvalidAccessKeyId" || f.Code == "InvalidToken" || f.Code == "InvalidTokenId"
+}
 
 // wantsChecksum reports whether an upload was refused for the lack of a digest, as by a bucket with a default retention.
 func (f *failure) wantsChecksum() bool {
@@ -205,10 +210,10 @@ func judgeDocument(r *request, f *failure) judgement {
 	case f.wrongSignature():
 		return judgement{misconfigured(ais.Denied, "rejects the secret key"),
 			finding{ais.Invalid, NounRefused, "computes another signature for this key or its headers"}}
-	case code == "InvalidAccessKeyId", code == "AccessDenied" && says("No such key"):
-		found = misconfigured(ais.Denied, "does not know the access key")
 	case f.renewable:
 		found = away("has ended the session early")
+	case code == "InvalidAccessKeyId", code == "AccessDenied" && says("No such key"):
+		found = misconfigured(ais.Denied, "does not know the access key")
 	case f.expired(), code == "InvalidToken", code == "InvalidTokenId":
 		found = misconfigured(ais.Denied, "rejects the session token, which may have expired")
 	case code == "SecondLevelDomainForbidden", code == "PathStyleDomainForbidden": // Alibaba and Tencent

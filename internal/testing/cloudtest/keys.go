@@ -55,6 +55,17 @@ func (c *Cloud) ExpireSessions() {
 	}
 }
 
+// RevokeSessions forgets all temporary keys.
+func (c *Cloud) RevokeSessions() {
+	c.keys.mu.Lock()
+	defer c.keys.mu.Unlock()
+	for name, session := range c.keys.known {
+		if session.SessionToken != "" {
+			delete(c.keys.known, name)
+		}
+	}
+}
+
 // NewIdentity returns a token that the STS exchanges from now on, instead of earlier ones.
 func (c *Cloud) NewIdentity() string {
 	c.keys.mu.Lock()
