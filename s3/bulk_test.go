@@ -4,11 +4,13 @@ import (
 	"archive/tar"
 	"bytes"
 	"context"
+	"encoding/base64"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/klauspost/compress/s2"
+	"github.com/klauspost/compress/zstd"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/request/member"
@@ -77,6 +79,32 @@ func TestBulkUploadStoresItsMembers(t *testing.T) {
 	}
 }
 
+func TestBulkUploadFormats(t *testing.T) {
+	w := newBulkTown(t)
+	bzipped, err := base64.StdEncoding.DecodeString("QlpoOTFBWSZTWVpvX/sAAG37gMmAAAFAAHWAAAhyIt6QCAggAFRCnqaaGTTEGZR+oJIiDRoAAaUlaOhB7FCEQ6nYNKNSBDAxe82RBhGTmSTvtzR70Qmrf8KygfASMzIsC7kinChILTev/YA=")
+	if err != nil {
+		t.Fatal(err)
+	}
+	packer, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ key, content, body string }{
+		{"bzip2", "meow", string(bzipped)},
+		{"zstd", string(pattern(9)), string(packer.EncodeAll([]byte(tarOf(t, tar.Header{Name: "zstd", Size: 9})), nil))},
+		{"BZh9", string(pattern(9)), tarOf(t, tar.Header{Name: "BZh9", Size: 9})},
+		{"file", string(pattern(9)), tarOf(t, tar.Header{Name: "link", Typeflag: tar.TypeSymlink, Linkname: "file"}, tar.Header{Name: "file", Size: 9})},
+	} {
+		if got := w.as("alice", "PUT", "/bucket/tar", c.body, headerUnpack, "true"); got.status != 200 {
+			t.Errorf("%s: got %v", c.key, got)
+		}
+		if got := w.as("alice", "GET", "/bucket/"+c.key, ""); got.body != c.content {
+			t.Errorf("%s: got %q, want %q", c.key, got.body, c.content)
+		}
+	}
+	w.tell("alice GET /bucket/link = 404 NoSuchKey")
+}
+
 func TestARefusedBulkUploadStoresNothing(t *testing.T) {
 	w := newBulkTown(t)
 	first := tar.Header{Name: "bob/a", Size: 2000}
@@ -92,7 +120,8 @@ func TestARefusedBulkUploadStoresNothing(t *testing.T) {
 		"a prefix elsewhere":    {good, "AccessDenied", []string{headerUnpackPrefix, "alice"}},
 		"tags without a permit": {withRecord("minio.metadata.X-Amz-Tagging", "a=b"), "AccessDenied", nil},
 		"a version id":          {withRecord("minio.versionId", "1"), "NotImplemented", nil},
-		"a link":                {tarOf(t, first, tar.Header{Name: "bob/b", Typeflag: tar.TypeSymlink, Linkname: "a"}), "InvalidRequest", nil},
+		"a hard link":           {tarOf(t, first, tar.Header{Name: "bob/b", Typeflag: tar.TypeLink, Linkname: "a"}), "InvalidRequest", nil},
+		"a huge zstd window":    {"\x28\xb5\x2f\xfd\x00\xa0\x01\x00\x00", "InvalidRequest", nil},
 		"a cut file":            {good[:1000], "InvalidRequest", nil},
 		"two files":             {good + good, "InvalidRequest", nil},
 		"no tar file":           {"hello", "InvalidRequest", nil},

@@ -4,17 +4,23 @@ import (
 	"archive/tar"
 	"bufio"
 	"bytes"
+	"compress/bzip2"
 	"errors"
 	"io"
 	"strings"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/s2"
+	"github.com/klauspost/compress/zstd"
 
 	"github.com/ais/ais"
 )
 
-const bufferBytes = 64 << 10
+const (
+	bufferBytes = 64 << 10
+	// zstdWindowMax bounds the memory of one upload. The zstd command stays within it up to level 20.
+	zstdWindowMax = 32 << 20
+)
 
 // File is an empty temporary file that limits its own size. Write appends.
 type File interface {
@@ -22,7 +28,7 @@ type File interface {
 	io.ReaderAt
 }
 
-// Spool is a complete tar file that holds only regular files and directories.
+// Spool is a complete tar file whose members are regular files and directories. Symbolic links have no content, and are skipped.
 type Spool struct {
 	file File
 	size int64
@@ -80,12 +86,12 @@ func eachMember(from io.Reader, visit func(*tar.Header) error) error {
 			return nil
 		case err != nil:
 			return malformed(err)
-		case h.Typeflag == tar.TypeXGlobalHeader:
+		case h.Typeflag == tar.TypeXGlobalHeader, h.Typeflag == tar.TypeSymlink:
 			continue
 		case h.Typeflag == tar.TypeDir:
 			h.Size = 0
 		case h.Typeflag != tar.TypeReg || sparse(h):
-			return ais.Errorf(ais.Invalid, "the member %.200q is a link, a device or a sparse file", h.Name)
+			return ais.Errorf(ais.Invalid, "the member %.200q is a hard link, a device or a sparse file", h.Name)
 		case strings.HasSuffix(h.Name, "/"): // minio-py writes every member as a file
 			if h.Size > 0 {
 				return ais.Errorf(ais.Invalid, "the member %.200q has the name of a directory, but is not empty", h.Name)
@@ -107,16 +113,20 @@ func sparse(h *tar.Header) bool {
 	return false
 }
 
-// decompress recognizes the formats of MinIO's SDKs by their first bytes.
+// decompress recognizes a format by its first bytes. A plain tar file begins with a name, which can be any text.
 func decompress(from *bufio.Reader) (io.Reader, error) {
-	magic, err := from.Peek(4)
+	magic, err := from.Peek(10)
 	switch {
 	case err != nil && err != io.EOF:
 		return nil, err
 	case bytes.HasPrefix(magic, []byte("\x1f\x8b")):
 		return gzip.NewReader(from)
-	case string(magic) == "\xff\x06\x00\x00":
+	case bytes.HasPrefix(magic, []byte("\xff\x06\x00\x00")):
 		return s2.NewReader(from), nil
+	case bytes.HasPrefix(magic, []byte("BZh")) && bytes.HasSuffix(magic, []byte("1AY&SY")): // the stream's, and its first block's
+		return bzip2.NewReader(from), nil
+	case bytes.HasPrefix(magic, []byte("\x28\xb5\x2f\xfd")): // with one decoder it starts no goroutine, and needs no Close
+		return zstd.NewReader(from, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxMemory(zstdWindowMax))
 	}
 	return from, nil
 }
@@ -125,7 +135,7 @@ func malformed(err error) error {
 	if err == nil {
 		return nil
 	}
-	return ais.Errorf(ais.Invalid, "the body is not a tar file, either plain or compressed with gzip or S2: %w", err)
+	return ais.Errorf(ais.Invalid, "the body is not a tar file, either plain or compressed with gzip, bzip2, zstd or S2: %w", err)
 }
 
 // padding takes what follows the end of an archive. Anything but zeros may be members that would be left out.
