@@ -123,6 +123,9 @@ func setAttribute(a *ais.Attributes, name, value []byte) error {
 		if user, ok := cutPrefixFold(name, "x-amz-meta-"); ok {
 			return setMetadata(a, user, value)
 		}
+		if _, ok := cutPrefixFold(name, "x-minio-meta-"); ok { // MinIO's second prefix; it stays part of the name
+			return setMetadata(a, name, value)
+		}
 	}
 	return nil
 }

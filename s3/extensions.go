@@ -47,7 +47,6 @@ var extensions = [...]extension{
 	{in: inHeader, name: "X-Minio-Force-Delete", served: []Operation{"DeleteBucket"}, advice: "Use 'mc rm --recursive --versions'"},
 	{in: inHeader, name: "X-Minio-Extract", changesRead: true, advice: "Read the files in a zip object through the REST API"},
 	{in: inHeader, name: "X-Minio-Fanout-List", advice: "Upload the object once, and copy it"},
-	{in: inHeader, name: "X-Minio-Meta-*", advice: "Use x-amz-meta-"},
 	{in: inHeader, name: "X-Minio-Source-Deletemarker", advice: "Use 'ais start import' to copy delete markers"},
 	{in: inHeader, name: "X-Minio-Source-*", ignored: true},
 

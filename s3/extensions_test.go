@@ -108,3 +108,13 @@ func TestUploadsOfMinIOsBatchReplicationAreStored(t *testing.T) {
 	w.expect(200, "", "PUT", "/bucket/key", "x", "X-Minio-Source-Mtime", "2020-01-01T00:00:00Z", "X-Minio-Source-Etag", "1",
 		"X-Minio-Source-Replication-Request", "true", "X-Minio-Internal-Actual-Size", "1")
 }
+
+func TestMinIOsMetadataPrefixIsStored(t *testing.T) {
+	w := newWorld(t)
+	w.bucket("bucket")
+	w.expect(200, "", "PUT", "/bucket/key", "meow", "X-Minio-Meta-Colour", "red", "X-Amz-Meta-Colour", "blue")
+	if h := w.do("HEAD", "/bucket/key", "").header; h.Get("X-Amz-Meta-X-Minio-Meta-Colour") != "red" || h.Get("X-Amz-Meta-Colour") != "blue" {
+		t.Errorf("got %v, want both colours", h)
+	}
+	w.expect(204, "", "DELETE", "/bucket/key", "", "X-Minio-Meta-Colour", "red")
+}
