@@ -260,6 +260,23 @@ func TestConditionalWrites(t *testing.T) {
 	w.expect(404, "NoSuchKey", "DELETE", "/bucket/key", "", "If-Match", quotedMD5([]byte("two")))
 }
 
+func TestAnEmptyPutNeedsNoLengthIfItHasTheDigest(t *testing.T) {
+	w := newWorld(t)
+	w.bucket("bucket")
+	r := w.request("PUT", "/bucket/key", "")
+	if err := w.signer.SignHTTP(r, auth.EmptySHA256, time.Now()); err != nil {
+		t.Fatal(err)
+	}
+	raw := "PUT /bucket/key HTTP/1.1\r\nHost: " + w.addr + "\r\n"
+	for name := range r.Header {
+		raw += name + ": " + r.Header.Get(name) + "\r\n"
+	}
+	if got := w.raw(raw + "\r\n"); !strings.HasPrefix(got, "HTTP/1.1 200 ") {
+		t.Errorf("got %q", got)
+	}
+	w.expect(200, "", "GET", "/bucket/key", "")
+}
+
 func TestBodies(t *testing.T) {
 	w := newWorld(t)
 	w.bucket("bucket")

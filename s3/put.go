@@ -2,6 +2,7 @@ package s3
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 )
 
@@ -12,7 +13,7 @@ func (r *request) bodySize() (int64, error) {
 		return -1, nil
 	}
 	size := r.payload.Size(front.RequestBody(r.ctx).Size())
-	if size == 0 && !contentLengthGiven(&r.ctx.Request.Header) {
+	if size == 0 && !contentLengthGiven(&r.ctx.Request.Header) && !r.declaresEmptyBody() {
 		return 0, fail(codeMissingContentLength)
 	}
 	if size > ais.PartMax {
@@ -20,6 +21,12 @@ func (r *request) bodySize() (int64, error) {
 			{Name: "ProposedSize", Value: itoa(size)}, {Name: "MaxSizeAllowed", Value: itoa(ais.PartMax)}}}
 	}
 	return size, nil
+}
+
+// declaresEmptyBody reports whether the request has the digest of an empty body. Without that or a length, a proxy may
+// have dropped the body, and an empty object would replace a good one.
+func (r *request) declaresEmptyBody() bool {
+	return string(r.ctx.Request.Header.Peek("X-Amz-Content-Sha256")) == auth.EmptySHA256
 }
 
 func (r *request) putObject() error {
