@@ -114,6 +114,8 @@ func (j *Judge) judge(r *Request, rules *Rules) error {
 		r.because(Reason{Source: ByOwner})
 	case made && rules.Ownership.ACLs() && j.granted(r, rules):
 		r.because(Reason{Source: ByACL})
+	case made && rules.Yields && shared(r, rules):
+		r.because(Reason{Source: ByACL})
 	default:
 		return ais.Errorf(ais.Denied, "Access Denied")
 	}
@@ -176,7 +178,22 @@ func (j *Judge) granted(r *Request, rules *Rules) bool {
 	if r.User != nil && o.Attributes.Owner == r.User.ID {
 		return true
 	}
-	acl, err := ParseACL(string(o.Attributes.ACL))
+	acl, err := rules.ObjectACL(o.Attributes.ACL)
+	return err == nil && acl.grants(p, r.User, rules.Block.IgnorePublicAcls)
+}
+
+// shared reports whether the ACL of an object allows r under ACLsAuto, where having written the object gives no right.
+// A cached bucket keeps no ACLs, and would ask its backend for the object.
+func shared(r *Request, rules *Rules) bool {
+	p := onObject[r.Action]
+	if p == 0 || r.Object == nil || r.New || r.Bucket.Cached() {
+		return false
+	}
+	o, err := r.Object()
+	if err != nil {
+		return false
+	}
+	acl, err := rules.ObjectACL(o.Attributes.ACL)
 	return err == nil && acl.grants(p, r.User, rules.Block.IgnorePublicAcls)
 }
 
@@ -208,7 +225,7 @@ func denied(r *Request, q *policy.Request, kind string) error {
 // AsksObject reports whether the answer to an action on an object of the bucket hangs on the object, so that it must
 // be asked again if the object changes meanwhile.
 func (r *Rules) AsksObject(action string) bool {
-	return r.Ownership.ACLs() && onObject[action] != 0 || r.Policy != nil && r.Policy.Asks("s3:existingobjecttag/")
+	return (r.Ownership.ACLs() || r.Yields) && onObject[action] != 0 || r.Policy != nil && r.Policy.Asks("s3:existingobjecttag/")
 }
 
 // Merge gives all policies of several lists, each once.

@@ -29,7 +29,8 @@ const (
 	ObjectWriter Ownership = "ObjectWriter"
 	// NoOwnership is what a bucket has whose controls were deleted. It works as ObjectWriter.
 	NoOwnership Ownership = "none"
-	// UntilACL is BucketOwnerEnforced until somebody who may say who owns what sets an ACL: then it is ObjectWriter.
+	// UntilACL is BucketOwnerEnforced, but the ACLs of objects apply. It becomes ObjectWriter when somebody who may say who
+	// owns what sets an ACL on the bucket.
 	UntilACL Ownership = "auto"
 )
 
@@ -65,8 +66,10 @@ type Rules struct {
 	Block     PublicAccessBlock
 	Ownership Ownership
 	Explicit  bool // the bucket itself says so, and not the default
-	Yields    bool // ACLs are off for as long as nobody sets one
+	Yields    bool // the ownership is UntilACL
 	ACL       ACL
+
+	ignoresACLs bool
 
 	bucket   ais.BucketID
 	revision ais.ControlIndex
@@ -138,7 +141,7 @@ func (j *Judge) parse(b *ais.Bucket) (r *Rules, err error) {
 	if text, ok := b.Properties[OwnershipProperty]; ok {
 		r.Ownership, r.Explicit, r.Yields = NoOwnership, true, false
 		if text != string(NoOwnership) {
-			var c OwnershipControls
+			var c storedControls
 			if err := xml.Unmarshal([]byte(text), &c); err != nil {
 				return nil, err
 			}
@@ -146,6 +149,7 @@ func (j *Judge) parse(b *ais.Bucket) (r *Rules, err error) {
 				return nil, ais.Errorf(ais.Corrupt, "invalid ownership controls %.200q", text)
 			}
 			r.Ownership = c.Rules[0].ObjectOwnership
+			r.ignoresACLs = c.IgnoreACLs
 		}
 	}
 	r.ACL, err = ParseACL(b.Properties[ACLProperty])

@@ -24,12 +24,13 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 		policy = h.config.State.View().Config().Get(control.BucketPolicy).String()
 	}
 	archive, archiveState := showArchive(h.config.State.View(), b)
+	ownership, acls := showOwnership(h.gate, b)
 	return Bucket{Archive: archive, ArchiveState: archiveState, OwnerName: h.gate.OwnerName(b), Public: h.gate.Public(b),
 		ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
 		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
 		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo(), TrimSlashes: gate.TrimsSlashes(b),
-		Backend: b.Backend(), BackendSize: b.BackendSize(), BackendMaxAge: showMaxAge(b)}
+		Backend: b.Backend(), BackendSize: b.BackendSize(), BackendMaxAge: showMaxAge(b), Ownership: ownership, ACLs: acls}
 }
 
 // versioningNames are the states of versioning.
@@ -195,6 +196,10 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := in.setTrimSlashes(askedOf(r).caller, view, old, &b); err != nil {
 			return err
 		}
+		lapsed, err := in.setACLMode(h.gate, old, &b)
+		if err != nil {
+			return err
+		}
 		if err := h.setReplication(r, &in, view, &b); err != nil {
 			return err
 		}
@@ -219,7 +224,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		warnings = slices.Concat(warnings, notes, limits)
+		warnings = slices.Concat(warnings, notes, limits, lapsed)
 		changed, err := askedOf(r).caller.UpdateBucket(old, b, in.actions()...)
 		if err == nil && owner != "" {
 			changed, err = giveBucket(r.Context(), &h.config, *changed, owner)
@@ -294,6 +299,9 @@ func (c *BucketChange) actions() (actions []string) {
 	}
 	if c.ObjectLock != nil {
 		actions = append(actions, gate.PutLock)
+	}
+	if c.ACLs != nil {
+		actions = append(actions, gate.PutOwnership)
 	}
 	if c.Name != nil || c.Policy != nil || c.MinCopies != nil || c.Feed != nil || c.TrimSlashes != nil || len(actions) == 0 {
 		actions = append(actions, gate.ChangeBucket)

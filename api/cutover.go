@@ -5,19 +5,22 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/access"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/xact/importbucket"
 )
 
 // cutoverChanges names the behaviour of an import's source that applications may rely on, and that the bucket lacks.
-func cutoverChanges(source remote.Survey, b *ais.Bucket) (warnings []string) {
+func cutoverChanges(g *gate.Gate, source remote.Survey, b *ais.Bucket) (warnings []string) {
 	if source.Versioned {
 		warnings = append(warnings, "imported versions get new version ids: an id that an application has stored will find nothing")
 	}
 	if minio := source.HidesKeys; !minio {
 		return warnings
 	}
+	warnings = append(warnings, aclsAfterImport(g, b))
 	if !gate.TrimsSlashes(b) {
 		warnings = append(warnings, fmt.Sprintf("MinIO ignores the leading slash of a key such as /a: if applications send one, "+
 			"run 'ais bucket props %s trim_slashes=true' before the cutover", b.Name))
@@ -30,6 +33,17 @@ func cutoverChanges(source remote.Survey, b *ais.Bucket) (warnings []string) {
 			"until it has a lifecycle rule with AbortIncompleteMultipartUpload", b.Name))
 	}
 	return warnings
+}
+
+// aclsAfterImport says what a bucket that is imported from MinIO does with the ACL of an upload.
+func aclsAfterImport(g *gate.Gate, b *ais.Bucket) string {
+	_, acls := showOwnership(g, b)
+	if acls == string(access.ACLsIgnored) || importbucket.AdoptsACLMode(b) {
+		return fmt.Sprintf("bucket %s accepts and ignores ACLs such as public-read, as MinIO does: "+
+			"to apply them, run 'ais bucket props %[1]s acls=auto' after the import", b.Name)
+	}
+	return fmt.Sprintf("MinIO ignores ACLs such as public-read, but bucket %s has acls=%s, so such uploads become public or fail: "+
+		"to ignore them, run 'ais bucket props %[1]s acls=ignored'", b.Name, acls)
 }
 
 func abortsUploads(b *ais.Bucket) bool {

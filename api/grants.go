@@ -92,6 +92,11 @@ func (h *Handler) revokeGrant(w http.ResponseWriter, r *http.Request) error {
 	if len(remaining) == 0 && in.Group != "" {
 		remaining = review.remainingForMembers(h.config.State.View(), h.config.Users)
 	}
+	if _, acls := showOwnership(h.gate, b); acls == string(access.ACLsEnabled) {
+		owned, doubt := review.ownedObjects(h.config.Users, from)
+		remaining = append(remaining, owned...)
+		warn(w, doubt...)
+	}
 	return answer(w, http.StatusOK, GrantResult{Changed: showGrants(h.config.Users, taken), Remaining: remaining})
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/xact/importbucket"
 )
 
@@ -15,7 +16,7 @@ type surveyor interface {
 }
 
 // hiddenKeys warns of the keys, versions, tags and locks that an import cannot see, and of what applications will miss.
-func hiddenKeys(ctx context.Context, all Remotes, view *control.View, x *control.Xaction) (warnings []string) {
+func hiddenKeys(ctx context.Context, g *gate.Gate, all Remotes, view *control.View, x *control.Xaction) (warnings []string) {
 	remotes, known := all.(surveyor)
 	at, err := remote.ParseLocation(x.Parameters[control.RemoteParameter])
 	if !known || err != nil || x.Kind != importbucket.Name {
@@ -32,7 +33,7 @@ func hiddenKeys(ctx context.Context, all Remotes, view *control.View, x *control
 		warnings = append(warnings, fmt.Sprintf("%s: %s", at, omission))
 	}
 	if b, ok := view.BucketByID(x.Scope.Bucket); ok {
-		warnings = append(warnings, cutoverChanges(found, b)...)
+		warnings = append(warnings, cutoverChanges(g, found, b)...)
 	}
 	return warnings
 }

@@ -2348,6 +2348,8 @@ components:
         region: {type: string}
         feed: {type: boolean, description: The change feed is on.}
         trim_slashes: {type: boolean, description: S3 requests ignore the leading slashes of a key.}
+        ownership: {type: string, enum: [BucketOwnerEnforced, BucketOwnerPreferred, ObjectWriter], description: The object ownership that is in force.}
+        acls: {type: string, enum: [auto, enabled, disabled, ignored], description: "What the bucket does with ACLs. With `auto`, those of objects apply, and the bucket's owner owns every object."}
         replicate: {type: string, description: "The destination of the bucket's replication, as `REMOTE/BUCKET[/PREFIX]`. Absent if there is none."}
         converting: {type: boolean, description: Stored objects are still being converted to a changed policy.}
         tolerance: {$ref: "#/components/schemas/Tolerance"}
@@ -2558,6 +2560,7 @@ components:
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
         trim_slashes: {type: boolean, description: "Makes S3 requests ignore the leading slashes of a key, as MinIO does. The bucket must have no such key and no backend."}
+        acls: {type: string, enum: [auto, enabled, disabled, ignored], description: "Replaces the ownership controls, unless the bucket has this mode already. Requires `s3:PutBucketOwnershipControls`."}
         replicate: {type: string, description: "Replicates the bucket to `REMOTE/BUCKET[/PREFIX]` and turns its feed on; the empty string ends that. Requires `ais-admin:Administer`."}
         force: {type: boolean, description: "Allows a policy without redundancy, copies that do not fit in the main pool, and a destination, archive or backend that cannot be listed now."}
         quota_bytes: {type: integer, format: int64, minimum: 0, description: "Limits all versions and open uploads; 0 removes the limit. Requires `ais-admin:Administer`."}

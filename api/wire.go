@@ -40,6 +40,9 @@ type Bucket struct {
 	Public    bool   `json:"public,omitempty"`
 	// TrimSlashes is set if S3 requests for the key /a mean a.
 	TrimSlashes bool `json:"trim_slashes,omitempty"`
+	// Ownership is S3's object ownership. ACLs is "auto", "enabled", "disabled" or "ignored".
+	Ownership string `json:"ownership,omitempty"`
+	ACLs      string `json:"acls,omitempty"`
 }
 
 // CacheFigures count the work of a cached bucket, on the nodes that answer and since each of them started.
@@ -86,6 +89,8 @@ type BucketChange struct {
 	BackendMaxAge *string `json:"backend_max_age,omitempty"`
 	// TrimSlashes makes S3 requests for the key /a mean a. The bucket must have no key that begins with a slash.
 	TrimSlashes *bool `json:"trim_slashes,omitempty"`
+	// ACLs is as Bucket has it. A change replaces the bucket's ownership controls.
+	ACLs *string `json:"acls,omitempty"`
 }
 
 // BucketPage is buckets in name order. Next is set where there are more: ask again with after=Next.

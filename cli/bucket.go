@@ -84,9 +84,9 @@ func listBuckets(ctx context.Context, s Surroundings, g *globals, r *remote) err
 		t.add(b.Name, b.Policy, moment(b.Created), nodes, disks, objects, size)
 	}
 	addZoneTolerance(&t, tolerances)
-	t.headers = append(t.headers, "OWNER", "PUBLIC")
+	t.headers = append(t.headers, "OWNER", "PUBLIC", "OWNERSHIP", "ACLS")
 	for i, b := range buckets {
-		t.rows[i] = append(t.rows[i], orDash(printable(b.OwnerName)), publicCell(&b))
+		t.rows[i] = append(t.rows[i], orDash(printable(b.OwnerName)), publicCell(&b), orDash(b.Ownership), orDash(b.ACLs))
 	}
 	return t.print(s.Stdout, !g.noHeaders)
 }
@@ -119,6 +119,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   quota_objects  limit on the number of objects; 0 or none removes it
   feed           true or false: the change feed, which 'ais changes' reads
   trim_slashes   true or false: S3 requests for the key /a mean a, as in MinIO
+  acls           auto, enabled, disabled or ignored: what happens to ACLs; with enabled, writers own their objects
   replicate      REMOTE/BUCKET[/PREFIX] to keep a copy there, or none; see 'ais show replication'
   archive        REMOTE/BUCKET[/PREFIX] or external: where lifecycle transitions move objects; off brings them back
   backend        REMOTE/BUCKET[/PREFIX] to make an empty bucket a cache of it, or none
@@ -193,6 +194,8 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 				return change, usagef("trim_slashes: %w", err)
 			}
 			change.TrimSlashes = &on
+		case "acls":
+			change.ACLs = &value
 		case "replicate":
 			change.Replicate = unlessNone(value)
 		case "backend":
@@ -219,7 +222,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 			}
 		default:
 			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate", "archive", "owner",
-				"backend", "backend_size", "backend_max_age", "trim_slashes"}
+				"backend", "backend_size", "backend_max_age", "trim_slashes", "acls"}
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}
@@ -267,6 +270,8 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("object_lock", orDash(b.ObjectLock))
 	t.add("feed", strconv.FormatBool(b.Feed))
 	t.add("region", orDash(b.Region))
+	t.add("ownership", orDash(b.Ownership))
+	t.add("acls", orDash(b.ACLs))
 	if b.TrimSlashes {
 		t.add("trim_slashes", "true")
 	}

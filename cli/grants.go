@@ -69,7 +69,7 @@ func newBucketRevoke(s Surroundings, g *globals) *cobra.Command {
 		Use:   "revoke BUCKET[/PREFIX]",
 		Short: "Take back the grants of a user or group",
 		Long: `Remove what 'ais bucket allow' has granted at and below PREFIX. Without --read or --write, remove both.
-The command warns of access that remains by another route, such as a group, a policy or a wider grant.
+The command warns of access that remains by another route, such as a group, a policy, a wider grant or owning objects.
 It fails if access remains and there was no grant to remove.`,
 		Example: "  ais bucket revoke reports --user alice\n  ais bucket revoke reports/drafts/ --group analysts --write",
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {

@@ -231,7 +231,7 @@ var settings = [...]Setting{
 	{Name: S3KMSKeys, Type: TypeText, Default: "", Scope: ScopeCluster,
 		Help: "Space-separated key names that clients may use with aws:kms, in addition to the default key; empty allows any name."},
 	{Name: S3Ownership, Type: TypeText, Default: "auto", Scope: ScopeCluster, check: checkOwnership,
-		Help: "Default object ownership of buckets: BucketOwnerEnforced (ACLs are off), auto (ACLs are off until the owner sets one), BucketOwnerPreferred, ObjectWriter or none."},
+		Help: "Default object ownership of buckets: BucketOwnerEnforced (ACLs are off), auto (the bucket's owner owns all objects, and their ACLs apply), BucketOwnerPreferred, ObjectWriter or none."},
 	{Name: S3Region, Type: TypeText, Default: "us-east-1", Scope: ScopeCluster, check: checkRegion,
 		Help: "Region that S3 clients must sign for and that GetBucketLocation returns. Until it is set, any region is accepted."},
 	{Name: S3SignatureV2, Type: TypeBool, Default: "true", Scope: ScopeCluster,

@@ -120,6 +120,7 @@ func TestAccess(t *testing.T) {
 	f.run(t, "parity", func(t *testing.T) { testParity(t, people) })
 	f.run(t, "administration", func(t *testing.T) { testAdministration(t, people) })
 	f.run(t, "rename and removal", func(t *testing.T) { testRenameAndRemoval(t, root, people["owner"].raw, home) })
+	f.run(t, "ACL modes", func(t *testing.T) { testACLModes(t, people["owner"].raw, people["stranger"].raw) })
 	f.run(t, "jobs", func(t *testing.T) { testJobAccess(t, root, people["stranger"].raw) })
 	f.run(t, "events", func(t *testing.T) { testEventAccess(t, people) })
 	f.run(t, "signatures", func(t *testing.T) { testSignatureSettings(t, home) })

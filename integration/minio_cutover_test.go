@@ -23,16 +23,20 @@ func TestAnImportNamesWhatApplicationsWillMiss(t *testing.T) {
 		t.Helper()
 		_, said, err := r.command("", nil, append([]string{"start", "import", "old/photos", "photos", "--progress"}, flags...)...)
 		importOK(t, err)
-		for text, want := range map[string]bool{"version ids": true, "trim_slashes": lacking, "CORS": lacking, "abandoned uploads": lacking} {
+		for text, want := range map[string]bool{"version ids": true, "accepts and ignores ACLs": lacking, "acls=ignored": !lacking,
+			"trim_slashes": lacking, "CORS": lacking, "abandoned uploads": lacking} {
 			if strings.Contains(said, text) != want {
 				t.Errorf("want a warning about %s = %t in\n%s", text, want, said)
 			}
 		}
 	}
 	wantWarnings(true)
+	c.want(t, 501, "photos", "PUT /@?acl", "X-Amz-Acl", "public-read")
+	r.ais("bucket", "props", "photos", "acls=auto") // later passes keep this choice
 	r.ais("apply", "-f", config(t, `buckets: [{name: photos, trim_slashes: true, cors: [{AllowedOrigins: ["*"], AllowedMethods: [GET]}],
   lifecycle: [{ID: uploads, Status: Enabled, Filter: {}, AbortIncompleteMultipartUpload: {DaysAfterInitiation: 1}}]}]`))
 	wantWarnings(false, "--final")
+	c.want(t, 200, "photos", "PUT /@//cat?acl", "X-Amz-Acl", "public-read")
 	_, err := newMinio(t, f.nodes[0]).StatObject(t.Context(), "photos", "/cat", minio.StatObjectOptions{})
 	importOK(t, err)
 

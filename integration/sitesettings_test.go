@@ -93,11 +93,14 @@ func TestSiteSettings(t *testing.T) {
 
 	// trim_slashes waits while it would hide a key.
 	root2.want(t, 200, "fresh", "PUT /@//hidden x")
-	root1.want(t, 200, "fresh", `PATCH /v1/buckets/@ {"trim_slashes":true}`)
+	root1.want(t, 200, "fresh", `PATCH /v1/buckets/@ {"trim_slashes":true,"acls":"ignored"}`)
 	fails(first, "second", "would hide")
 	root2.want(t, 204, "fresh", "DELETE /@//hidden")
 	first.ais("remote", "settings", "second", "on")
 	alice2.want(t, 200, "fresh", "GET /@//key")
+	if got := string(root2.want(t, 200, "fresh", "GET /v1/buckets/@").body); !strings.Contains(got, `"ignored"`) {
+		t.Errorf("got %s, want a bucket that ignores ACLs", got)
+	}
 
 	root1.want(t, 200, "", fmt.Sprintf(allow, "s3:GetObject"))
 	await(alice2, 403, "GET /")

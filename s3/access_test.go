@@ -137,7 +137,7 @@ func TestOwnership(t *testing.T) {
 	}
 }
 
-// TestACLsBeginWhenSet: where the cluster leaves it open, a bucket has ACLs from the first one that its owner sets.
+// TestACLsBeginWhenSet: where the cluster leaves it open, objects can have ACLs, and a bucket from the first one that its owner sets.
 func TestACLsBeginWhenSet(t *testing.T) {
 	w := newTown(t, func(c *Config) { c.Judge = access.NewJudge(access.UntilACL) })
 	w.tell(`
@@ -151,6 +151,8 @@ func TestACLsBeginWhenSet(t *testing.T) {
 		alice GET /plain?ownershipControls = 200
 		nobody GET /plain/dog = 200
 		nobody GET /plain/cat = 403 AccessDenied
+		alice PUT /plain?acl X-Amz-Acl:authenticated-read = 200
+		nobody GET /plain/dog = 200
 		alice PUT /strict X-Amz-Object-Ownership:BucketOwnerEnforced = 200
 		alice PUT /strict?acl X-Amz-Acl:public-read = 400 AccessControlListNotSupported
 		alice PUT /strict/cat X-Amz-Acl:public-read <<meow = 400 AccessControlListNotSupported

@@ -267,6 +267,9 @@ func (r *request) sendACL(owner string, acl access.ACL) {
 			b = append(b, `Group">`...)
 			b = appendElement(b, "URI", uri)
 		} else {
+			if g.To == access.BucketOwner {
+				g.To = r.bucket.Owner
+			}
 			id, name := r.h.named(g.To)
 			b = append(b, `CanonicalUser">`...)
 			b = appendElement(b, "ID", id)

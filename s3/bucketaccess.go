@@ -174,7 +174,7 @@ func (r *request) putBucketACL() error {
 		return err
 	}
 	if !rules.Ownership.ACLs() {
-		return fail(codeAccessControlListNotSupported)
+		return noACLs(rules)
 	}
 	if rules.Block.BlockPublicAcls && acl.Public() {
 		return fail(codeAccessDenied)
@@ -192,12 +192,9 @@ func (r *request) getObjectACL() error {
 		return err
 	}
 	r.setVersion(o.Version)
-	acl, err := access.ParseACL(string(o.Attributes.ACL))
+	acl, err := rules.ObjectACL(o.Attributes.ACL)
 	if err != nil {
 		return err
-	}
-	if !rules.Ownership.ACLs() {
-		acl = nil
 	}
 	r.sendACL(r.objectOwner(o, rules), acl)
 	return nil
@@ -216,21 +213,23 @@ func (r *request) putObjectACL() error {
 	if err != nil {
 		return err
 	}
-	if !rules.Ownership.ACLs() && !(rules.Yields && r.asksACL()) {
+	applies := rules.Ownership.ACLs() || rules.Yields
+	if !applies {
 		if err := r.refuseACL(rules); err != nil || r.hasACL() {
 			return err // what is not refused is so already
 		}
 	}
 	owner := r.objectOwner(o, rules)
 	acl, err := r.putACL(owner)
-	if err != nil || acl == nil && !rules.Ownership.ACLs() {
+	switch {
+	case err != nil:
 		return err
-	}
-	if rules, err = r.beginACLs(rules); err != nil {
-		return err
-	}
-	if !rules.Ownership.ACLs() {
-		return fail(codeAccessControlListNotSupported)
+	case !applies && acl != nil:
+		return noACLs(rules)
+	case !applies, rules.Yields && acl == nil && len(o.Attributes.ACL) == 0:
+		return nil // it is private already
+	case rules.Yields:
+		acl = acl.ForAuto(owner)
 	}
 	o, err = r.caller.SetACL(r.on(v), o.Attributes.Owner, acl)
 	if err != nil {

@@ -50,24 +50,16 @@ func (r *request) objectOwner(o *ais.Object, rules *access.Rules) string {
 
 // own says who owns what the request writes, and who else may have it, in the attributes of a new object or upload.
 func (r *request) own(a *ais.Attributes) error {
-	if len(r.bucket.Properties) == 0 && !r.hasACL() {
-		if rules, err := r.h.config.Judge.Rules(r.bucket); err == nil && !rules.Ownership.ACLs() {
-			return nil // as nearly all buckets are
-		}
-	}
 	rules, err := r.h.config.Judge.Rules(r.bucket)
 	if err != nil {
 		return err
 	}
-	if r.asksACL() && rules.Yields {
-		if err := r.caller.NotDenied(gate.PutObjectACL, gate.Resource{Bucket: r.bucket, Key: r.address.key, New: true}); err != nil {
-			return err
-		}
-		if rules, err = r.beginACLs(rules); err != nil {
-			return err
-		}
-	}
-	if !rules.Ownership.ACLs() {
+	switch mode := rules.ACLMode(); {
+	case mode == access.ACLsIgnored:
+		return nil
+	case mode == access.ACLsAuto && r.asksACL():
+		return r.share(a)
+	case mode != access.ACLsEnabled:
 		return r.refuseACL(rules)
 	}
 	bucketOwner := r.h.ownerOf(r.bucket)
@@ -91,6 +83,16 @@ func (r *request) own(a *ais.Attributes) error {
 	return nil
 }
 
+// share gives a new object the ACL of the request. The object belongs to the bucket's owner.
+func (r *request) share(a *ais.Attributes) error {
+	owner := r.h.ownerOf(r.bucket)
+	acl, err := r.headerACL(owner, owner)
+	if acl != nil {
+		a.ACL = []byte(acl.ForAuto(owner).String())
+	}
+	return err
+}
+
 // asksACL reports whether the headers give somebody else than the owners something.
 func (r *request) asksACL() bool {
 	switch canned := r.header(headerACL); canned {
@@ -104,10 +106,9 @@ func (r *request) asksACL() bool {
 	}
 }
 
-// beginACLs switches ACLs on where they are off for as long as nobody sets one: tools that take them for granted do not
+// beginACLs switches ACLs on for the first ACL of a bucket in the mode auto: tools that take them for granted do not
 // ask first. Who sets it must be one who may say who owns what. It gives the rules that hold then.
 func (r *request) beginACLs(rules *access.Rules) (*access.Rules, error) {
-
 	if !rules.Yields || r.caller.Allow(string(actionPutOwnership), gate.Resource{Bucket: r.bucket}) != nil {
 		return rules, nil
 	}
@@ -128,13 +129,13 @@ func (r *request) refuseACL(rules *access.Rules) error {
 	switch acl := r.header(headerACL); acl {
 	case "":
 		if r.hasACL() {
-			return fail(codeAccessControlListNotSupported)
+			return noACLs(rules)
 		}
 		return nil
 	case "bucket-owner-full-control":
 		return nil
 	case "private":
-		if rules.Explicit {
+		if rules.Explicit && rules.ACLMode() != access.ACLsIgnored {
 			return fail(codeAccessControlListNotSupported)
 		}
 		return nil // many tools send it always
@@ -142,6 +143,14 @@ func (r *request) refuseACL(rules *access.Rules) error {
 		if _, ok := cannedACL(acl, "", ""); !ok {
 			return failArgument("", "x-amz-acl", acl)
 		}
-		return fail(codeAccessControlListNotSupported)
+		return noACLs(rules)
 	}
+}
+
+// noACLs is the refusal of an ACL that would have no effect. Where uploads lose theirs, it has the status that MinIO sends.
+func noACLs(rules *access.Rules) error {
+	if rules.ACLMode() == access.ACLsIgnored {
+		return failWith(codeNotImplemented, "This bucket ignores ACLs. Use a bucket policy, or run 'ais bucket props BUCKET acls=auto'.")
+	}
+	return fail(codeAccessControlListNotSupported)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/flow"
@@ -140,6 +141,9 @@ func (p *pass) begin(ctx context.Context) error {
 		if err := mayRun(p.task.Job, b, p.source.at); err != nil || b.Properties[propertyEnded] == p.task.Job.ID {
 			return err
 		}
+		if minio := found.HidesKeys; minio && AdoptsACLMode(b) {
+			access.SetACLMode(b, access.ACLsIgnored)
+		}
 		delete(b.Properties, propertyEnded)
 		b.Properties[ais.PropertyImport] = p.source.at.String()
 		if p.source.versioned {
@@ -150,6 +154,13 @@ func (p *pass) begin(ctx context.Context) error {
 		}
 		return nil
 	})
+}
+
+// AdoptsACLMode reports whether an import from MinIO makes a bucket ignore ACLs, as its applications expect. Only the first
+// pass of the first import does, and only without ownership controls, so that an administrator's choice stays.
+func AdoptsACLMode(b *ais.Bucket) bool {
+	return b.Properties[access.OwnershipProperty] == "" && b.Properties[access.ACLProperty] == "" &&
+		b.Properties[ais.PropertyImport] == "" && b.Properties[propertyEnded] == ""
 }
 
 // updateBucket changes the bucket unless it is already as change wants it.

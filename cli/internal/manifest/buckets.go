@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/access"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
@@ -37,6 +38,7 @@ func bucketKind() *kind {
 			{name: "object_lock", parse: scalar(parseObjectLock), zero: ""},
 			{name: "feed", parse: scalar(typed.Bool), zero: false, prune: true},
 			{name: "trim_slashes", parse: scalar(typed.Bool), zero: false, prune: true},
+			{name: "acls", parse: scalar(parseACLMode), zero: string(access.ACLsAuto)},
 			{name: "replicate", parse: scalar(parseLocation), zero: "", prune: true, names: []string{sectionRemotes}},
 			{name: "archive", parse: scalar(parseArchive), zero: archiveOff, names: []string{sectionRemotes}},
 			{name: "backend", parse: scalar(parseLocation), zero: "", names: []string{sectionRemotes}},
@@ -155,6 +157,9 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 			"object_lock": b.ObjectLock, "feed": b.Feed, "replicate": strings.TrimSuffix(b.Replicate, "/"), "archive": archive, "archive_directory": b.Archive,
 			"quota_bytes": size(b.QuotaBytes), "quota_objects": b.QuotaObjects, "trim_slashes": b.TrimSlashes,
 			"backend": b.Backend, "backend_size": size(b.BackendSize), "backend_max_age": b.BackendMaxAge}}
+		if b.ACLs != "" { // release 0.4.0 does not send it
+			r.values["acls"] = b.ACLs
+		}
 		if b.Archive == "" || b.ArchiveState == "closing" {
 			r.values["archive"] = archiveOff
 		}
@@ -213,6 +218,7 @@ func checkBucket(ctx context.Context, p *planner, want, have *resource) bool {
 		}
 	}
 	checkDocuments(ctx, p, want, old)
+	checkACLMode(p, want, old)
 	return true
 }
 
@@ -256,6 +262,7 @@ func writeBucket(ctx context.Context, c *api.Client, s *step) error {
 			return field == "policy" || field == "min_copies" || !quota && show(value) == show(s.kind.field(field).zero)
 		})
 	}
+	delete(changed, "acls")
 	var change api.BucketChange
 	if err := toWire(changed, &change); err != nil {
 		return err
@@ -265,7 +272,7 @@ func writeBucket(ctx context.Context, c *api.Client, s *step) error {
 			return err
 		}
 	}
-	return writeDocuments(ctx, c, s)
+	return writeWithACLMode(ctx, c, s)
 }
 
 // keepBucket spares a bucket with data. The cluster checks that again when it removes one.

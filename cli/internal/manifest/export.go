@@ -10,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/ais/ais/access"
 	api "github.com/ais/ais/api/client"
 )
 
@@ -87,6 +88,9 @@ func (e *exporter) resource(k *kind, r *resource, nameKey string) *yaml.Node {
 		value := r.value(&f)
 		if f.parse == nil || !r.has(f.name) || show(value) == show(f.zero) && !e.hasOtherDefault(k, r, f.name) {
 			continue
+		}
+		if k.section == sectionBuckets && f.name == "acls" && value == string(access.ACLsEnabled) {
+			continue // the field ownership says so
 		}
 		var n *yaml.Node
 		switch value.(type) {

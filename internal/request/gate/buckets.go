@@ -20,7 +20,7 @@ const TransitionProperty = lifecycle.SizeProperty
 var propertyActions = map[string][2]string{
 	access.PolicyProperty:    {"s3:PutBucketPolicy", "s3:DeleteBucketPolicy"},
 	access.BlockProperty:     {"s3:PutBucketPublicAccessBlock"},
-	access.OwnershipProperty: {"s3:PutBucketOwnershipControls"},
+	access.OwnershipProperty: {PutOwnership},
 	access.ACLProperty:       {"s3:PutBucketAcl"},
 	ais.PropertyObjectLock:   {PutLock},
 	lifecycle.Property:       {"s3:PutLifecycleConfiguration"},

@@ -22,6 +22,7 @@ const (
 	PutObjectACL  = "s3:PutObjectAcl"
 	PutVersioning = "s3:PutBucketVersioning"
 	PutLock       = "s3:PutBucketObjectLockConfiguration"
+	PutOwnership  = "s3:PutBucketOwnershipControls"
 	ChangeBucket  = "ais:ChangeBucket"
 	GetTagging    = "s3:GetObjectTagging"
 	GetRetention  = "s3:GetObjectRetention"

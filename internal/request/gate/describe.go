@@ -30,3 +30,6 @@ func (g *Gate) Public(b *ais.Bucket) bool {
 	rules, err := g.config.Judge.Rules(b)
 	return err == nil && rules.Exposed()
 }
+
+// Rules returns what the access settings of a bucket say.
+func (g *Gate) Rules(b *ais.Bucket) (*access.Rules, error) { return g.config.Judge.Rules(b) }

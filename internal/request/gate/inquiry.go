@@ -80,13 +80,22 @@ func (q Inquiry) Decide(action string, on Resource) (Verdict, error) {
 	if v.Refusal != nil && !ais.IsKind(v.Refusal, ais.Denied) {
 		return Verdict{}, v.Refusal
 	}
-	if c.usedObject && q.Asker.Admin() != nil && q.Asker.Allow(GetTagging, on) != nil {
+	if c.usedObject && !q.isPlainRefusal(on.Bucket, v) && q.Asker.Admin() != nil && q.Asker.Allow(GetTagging, on) != nil {
 		return Verdict{}, ais.NounErrorf(ais.Denied, ais.NounKey, "the answer depends on the tags or the ACL of the object, so you need %s for it", GetTagging)
 	}
 	if v.Reason.Source == access.ByBucketPolicy && v.Reason.Statement != nil && !q.seesPolicy(on.Bucket) {
 		v.Reason.Statement = &policy.Statement{Number: v.Reason.Statement.Number}
 	}
 	return v, nil
+}
+
+// isPlainRefusal reports whether a verdict shows only that an object is not shared, as is the rule under access.ACLsAuto.
+func (q Inquiry) isPlainRefusal(b *ais.Bucket, v Verdict) bool {
+	rules, err := q.Asker.gate.Rules(b)
+	if err != nil || rules.ACLMode() != access.ACLsAuto || v.Reason.Source != access.ByDefault {
+		return false
+	}
+	return !slices.ContainsFunc(v.Conditions, func(read Condition) bool { return strings.HasPrefix(read.Key, "s3:existingobjecttag/") })
 }
 
 // seesPolicy reports whether the asker may read the policy of a bucket. Its conditions can hold secrets, such as a Referer.

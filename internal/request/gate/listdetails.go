@@ -79,6 +79,24 @@ func (c *Caller) ListWithArchives(r *ais.ListRequest) (*ais.ListPage, []Details,
 	return page, details, nil
 }
 
+// ListWithOwners is List with the owner of every object, which the index lacks. It looks each object up.
+func (c *Caller) ListWithOwners(r *ais.ListRequest) (*ais.ListPage, error) {
+	page, err := c.List(r)
+	if err != nil {
+		return nil, err
+	}
+	objects, err := c.statListed(r, page, isObject)
+	if err != nil {
+		return nil, err
+	}
+	for i, o := range objects {
+		if o != nil {
+			page.Entries[i].Owner = Owner(c.gate.config.Users, o.Attributes.Owner)
+		}
+	}
+	return page, nil
+}
+
 // statWorkers is how many objects of one page are looked up at once.
 const statWorkers = 16
 

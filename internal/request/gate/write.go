@@ -78,6 +78,9 @@ func (c *Caller) shares(b *ais.Bucket, a *ais.Attributes) (bool, error) {
 	if rules.Block.BlockPublicAcls && acl.Public() && !c.vouched {
 		return false, denied()
 	}
+	if acl.IsForAuto() { // the caller does not own the object, so a grant to the caller shares it too
+		return slices.ContainsFunc(acl, func(g access.Grant) bool { return g.To != access.BucketOwner }), nil
+	}
 	owner, u := c.gate.bucketOwner(b), c.identity.User
 	return slices.ContainsFunc(acl, func(g access.Grant) bool { return g.To != owner && (u == nil || g.To != u.ID) }), nil
 }
