@@ -149,7 +149,7 @@ func (s *Server) readiness(r *http.Request) Health {
 	h := s.opt.Health()
 	if h.Ready && r.URL.Query().Has("repaired") && s.opt.Repaired != nil && !s.opt.Repaired() {
 		h.Ready = false
-		h.Problems = append(h.Problems, "the cluster has not been fully repaired since this node joined or returned")
+		h.Problems = append(h.Problems, "redundancy has not been restored since this node joined or returned")
 	}
 	return h
 }

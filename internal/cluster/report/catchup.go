@@ -13,10 +13,10 @@ import (
 // With two, neither may.
 const waitingMax = 2
 
-// catchUp tells whether the cluster has been repaired since this target last became alive.
+// catchUp tells whether redundancy has been restored since this target last became alive.
 type catchUp struct {
 	surveying sync.Mutex
-	repaired  atomic.Uint64 // the node's Since when a survey last found nothing to repair
+	repaired  atomic.Uint64 // the node's Since when a survey last found it restored
 }
 
 // done calls repaired only if the node waits for it, and never twice at once, because anyone may send a probe.

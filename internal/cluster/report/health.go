@@ -86,7 +86,15 @@ func (h *Health) Report() admin.Health {
 func (h *Health) Repaired() bool {
 	p := h.parts.Load()
 	return h.catchUp.done(p.State.Map(), p.State.Self(), func() bool {
-		return p.Safety.Impact(p.Stopping, tolerance.Removal{}).Repaired()
+		impact := p.Safety.Impact(p.Stopping, tolerance.Removal{})
+		view := p.State.View()
+		policies := map[ais.BucketID]ais.Policy{}
+		for _, b := range view.Buckets() {
+			policy := view.Policy(b)
+			policy.Copies = view.Copies(b) // lower while the policy changes
+			policies[b.ID] = policy
+		}
+		return restored(view.Map(), impact, policies)
 	})
 }
 
