@@ -83,7 +83,7 @@ func (c *Controller) step(ctx context.Context) error {
 // update may be a change of TLS, with which this process reaches only the new pods.
 func (c *Controller) mayStop(ctx context.Context, pod string) error {
 	err := c.MayStop(ctx, pod)
-	if errors.Is(err, errUnasked) {
+	if errors.Is(err, ErrUnasked) {
 		c.unasked++
 		if c.unasked < unaskedMax {
 			return err

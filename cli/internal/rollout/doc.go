@@ -7,4 +7,7 @@
 //
 // Each step decides from the current objects alone, so the process may end at any time. Ready pods are evicted, not
 // deleted: the disruption budget then arbitrates between this process, a second one, and the drain of a machine.
+//
+// Preflight runs in a Helm hook. It refuses to remove pods that hold data, and guards the first step of Kubernetes' own
+// rolling update where a release uses that.
 package rollout

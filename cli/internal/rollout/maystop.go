@@ -16,13 +16,14 @@ type Cluster interface {
 	OKToStop(context.Context, client.StopQuery) (*client.StopCheck, error)
 }
 
-var errUnasked = errors.New("the cluster cannot be asked")
+// ErrUnasked marks an error after which nothing is known of the cluster.
+var ErrUnasked = errors.New("the cluster cannot be asked")
 
 // MayStop returns why the node in a pod must keep running, or nil.
 func MayStop(ctx context.Context, c Cluster, pod string) error {
 	status, err := c.Cluster(ctx)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errUnasked, err)
+		return fmt.Errorf("%w: %w", ErrUnasked, err)
 	}
 	var query client.StopQuery
 	for _, n := range status.Nodes {

@@ -76,7 +76,7 @@ func TestClusterThatIsTooSmallForItsPolicyRolls(t *testing.T) {
 }
 
 func TestReadinessDecidesOnlyIfTheClusterCannotBeAsked(t *testing.T) {
-	for answer, want := range map[error]int{errUnasked: 2, ais.Errorf(ais.Precondition, "not safe"): 0} {
+	for answer, want := range map[error]int{ErrUnasked: 2, ais.Errorf(ais.Precondition, "not safe"): 0} {
 		c := Controller{MayStop: func(context.Context, string) error { return answer }, Log: slog.New(slog.DiscardHandler)}
 		stops := 0
 		for range 2 * unaskedMax {
