@@ -30,9 +30,12 @@ const (
 // manifest has the fields of the chart's Kubernetes objects that determine how the processes run.
 type manifest struct {
 	Kind     string
-	Metadata struct{ Name, Namespace string }
-	Data     map[string]string
-	Spec     struct {
+	Metadata struct {
+		Name, Namespace string
+		Annotations     map[string]string
+	}
+	Data map[string]string
+	Spec struct {
 		ClusterIP           string                `yaml:"clusterIP"`
 		PublishNotReady     bool                  `yaml:"publishNotReadyAddresses"`
 		ServiceName         string                `yaml:"serviceName"`
@@ -102,6 +105,18 @@ func renderChart(t *testing.T, values ...string) map[string]manifest {
 		succeed(t, err)
 		objects[m.Kind+"/"+m.Metadata.Name] = m
 	}
+}
+
+// findHook returns the Job that Helm runs at an event.
+func findHook(t *testing.T, objects map[string]manifest, event string) manifest {
+	t.Helper()
+	for _, m := range objects {
+		if m.Metadata.Annotations["helm.sh/hook"] == event {
+			return m
+		}
+	}
+	t.Fatalf("the chart has no %s hook", event)
+	return manifest{}
 }
 
 // newPod prepares a pod of a StatefulSet as the kubelet would. secrets holds the files of each Secret.
@@ -227,6 +242,19 @@ func TestDeployHelm(t *testing.T) {
 	if out, err := job.exec(job.command...); err != nil || !strings.Contains(out, "+ bucket data") {
 		t.Errorf("the job that applies the file: %v\n%s", err, out)
 	}
+	for replicas, want := range map[string]string{"3": "the change is safe", "2": "data is still on store-ais-2"} {
+		hook := findHook(t, renderChart(t, "--set=tls.existingSecret=cert,auth.existingSecret=store-ais,replicas="+replicas), "pre-rollback")
+		job := im.newPod(t, l, hook, len(pods), secrets)
+		job.writeFile("/etc/hosts", l.address(0)+" "+service+"\n", 0o644, 0)
+		out, err := job.exec(job.command...)
+		if !strings.Contains(fmt.Sprint(out, err), want) || (err == nil) != (replicas == "3") {
+			t.Errorf("the hook for %s replicas: got %q, %v; want %q", replicas, out, err, want)
+		}
+	}
+	firstSync := im.newPod(t, l, findHook(t, objects, "pre-upgrade"), len(pods), nil)
+	if _, err := firstSync.exec(firstSync.command...); err != nil {
+		t.Errorf("the hook without the Secret, as before a first installation: %v", err)
+	}
 	var metrics httpProbe
 	metrics.Get.Path, metrics.Get.Port = "/metrics", "admin"
 	succeed(t, spec.probe(pods[0], metrics, token))
@@ -279,7 +307,7 @@ func TestDeployHelmValues(t *testing.T) {
 // 'make kubernetes' tests what the controllers make of these objects.
 func TestDeployHelmLeavesRestartsToTheRollout(t *testing.T) {
 	t.Parallel()
-	for strategy, want := range map[string]bool{"RollingUpdate": true, "OnDelete": false} {
+	for strategy, want := range map[string]bool{"RollingUpdate": true, "Managed": true, "OnDelete": false} {
 		objects := renderChart(t, "--set=auth.existingSecret=mine,updateStrategy="+strategy)
 		if _, got := objects["Deployment/store-ais-rollout"]; got != want {
 			t.Errorf("%s: the rollout runs: %t, want %t", strategy, got, want)
@@ -288,6 +316,25 @@ func TestDeployHelmLeavesRestartsToTheRollout(t *testing.T) {
 		node := set.Template.Spec.Containers[0]
 		if set.Strategy.Type != "OnDelete" || node.Readiness.Get.Path != "/readyz?repaired" {
 			t.Errorf("%s: with %s and %s, Kubernetes can stop a second pod", strategy, set.Strategy.Type, node.Readiness.Get.Path)
+		}
+	}
+}
+
+func TestDeployHelmNativeUpdateNeedsNoRole(t *testing.T) {
+	t.Parallel()
+	objects := renderChart(t, "--set=auth.existingSecret=mine,updateStrategy=Native,nodeSelector.disk=ssd,tolerations[0].key=storage")
+	for name, m := range objects {
+		if strings.Contains(m.Kind, "Role") || m.Spec.Template.Spec.Account != "" {
+			t.Errorf("%s needs more than the role edit", name)
+		}
+	}
+	if got := objects["StatefulSet/store-ais"].Spec.Strategy.Type; got != "RollingUpdate" {
+		t.Errorf("'kubectl rollout status' does not work with %s", got)
+	}
+	for _, event := range []string{"pre-upgrade", "pre-rollback"} {
+		args := findHook(t, objects, event).Spec.Template.Spec.Containers[0].Args
+		if !slices.Contains(args, "--restart=true") {
+			t.Errorf("with the %s hook %q, Kubernetes can stop a second pod", event, args)
 		}
 	}
 }

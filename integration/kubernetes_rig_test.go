@@ -25,8 +25,9 @@ import (
 
 // The hosts of the network. The nodes' pods are on those below rolloutHost.
 const (
-	rolloutHost = 3
-	clientHost  = 4
+	rolloutHost = 5
+	hookHost    = 6
+	clientHost  = 7
 
 	serviceName = "ais.default.svc.cluster.local"
 )
@@ -38,8 +39,9 @@ type kubernetes struct {
 	dir        string
 	host, port string            // of the API server
 	images     map[string]*image // by tag
-	pods       [rolloutHost + 1]kubePod
-	off        [rolloutHost + 1]bool // hosts that start no pod
+	replicas   int               // pods that must stay
+	pods       [hookHost + 1]kubePod
+	off        [hookHost + 1]bool // hosts that start no pod
 }
 
 // kubePod is the last pod of a host.
@@ -52,12 +54,27 @@ type kubePod struct {
 }
 
 type podObject struct {
-	Metadata struct{ Name, UID string }
-	Spec     podSpec
+	Metadata struct {
+		Name, UID string
+		Deleted   string `yaml:"deletionTimestamp"`
+	}
+	Spec   podSpec
+	Status struct{ Phase string }
+}
+
+func (k *kubernetes) nodes() []kubePod { return k.pods[:k.replicas] }
+
+func (p kubePod) exited() bool {
+	select {
+	case <-p.main.ended:
+		return true
+	default:
+		return false
+	}
 }
 
 func startKubernetes(t *testing.T, images map[string]*image) *kubernetes {
-	k := &kubernetes{t: t, lan: newLAN(t, clientHost+1), dir: t.TempDir(), images: images}
+	k := &kubernetes{t: t, lan: newLAN(t, clientHost+1), dir: t.TempDir(), images: images, replicas: 3}
 	port := testport.Take(t, 3)
 	k.host = k.lan.prefix + ".254"
 	k.port = strconv.Itoa(port)
@@ -84,9 +101,10 @@ clusters: [{name: test, cluster: {server: %q, certificate-authority: apiserver.c
 		"--service-account-key-file=key", "--service-account-signing-key-file=key", "--service-account-issuer="+server)
 	k.poll("the API server is ready", func() bool { return k.command("kubectl", "get", "--raw=/readyz").Run() == nil })
 	k.spawn("kube-controller-manager", "--kubeconfig=config", "--leader-elect=false", "--secure-port=0",
-		"--controllers=statefulset,deployment,replicaset,disruption,serviceaccount")
+		"--controllers=statefulset,deployment,replicaset,job,disruption,serviceaccount,clusterrole-aggregation")
 	k.run("kubectl", "wait", "--for=create", "--timeout=5m", "serviceaccount/default")
 	k.run("kubectl", "label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted")
+	k.run("kubectl", "create", "rolebinding", "deployer", "--clusterrole=edit", "--user=deployer")
 	return k
 }
 
@@ -152,13 +170,13 @@ func (k *kubernetes) await(what string, done func() bool) {
 func (k *kubernetes) sync() {
 	var list struct{ Items []podObject }
 	succeed(k.t, yaml.Unmarshal([]byte(k.run("kubectl", "get", "pods", "--output=json")), &list))
-	var wanted [rolloutHost + 1]podObject
+	var wanted [hookHost + 1]podObject
 	for _, o := range list.Items {
-		host, err := strconv.Atoi(strings.TrimPrefix(o.Metadata.Name, "ais-"))
-		if err != nil {
-			host = rolloutHost
+		if o.Metadata.Deleted != "" && o.host() < rolloutHost { // an interrupted eviction leaves this to the kubelet
+			k.finishDeletion(o)
+		} else if o.Status.Phase != "Succeeded" && o.Status.Phase != "Failed" {
+			wanted[o.host()] = o
 		}
-		wanted[host] = o
 	}
 	for host, o := range wanted {
 		if k.pods[host].running && k.pods[host].uid != o.Metadata.UID {
@@ -175,6 +193,10 @@ func (k *kubernetes) sync() {
 		if isNew {
 			k.start(host, o)
 		}
+		if host == hookHost {
+			k.reportExit(o, *p)
+			continue
+		}
 		ready := o.Spec.probe(p.container, o.Spec.Containers[0].Readiness, "") == nil
 		if isNew || ready != p.ready {
 			k.report(o, ready)
@@ -184,11 +206,29 @@ func (k *kubernetes) sync() {
 	}
 }
 
+func (o podObject) host() int {
+	switch o.Spec.Containers[0].Name {
+	case "rollout":
+		return rolloutHost
+	case "preflight":
+		return hookHost
+	}
+	host, _ := strconv.Atoi(strings.TrimPrefix(o.Metadata.Name, "ais-"))
+	return host
+}
+
+func (k *kubernetes) finishDeletion(o podObject) {
+	cmd := k.command("kubectl", "delete", "--filename=-", "--raw=/api/v1/namespaces/default/pods/"+o.Metadata.Name)
+	cmd.Stdin = strings.NewReader(fmt.Sprintf(`{"gracePeriodSeconds": 0, "preconditions": {"uid": %q}}`, o.Metadata.UID))
+	out, err := cmd.CombinedOutput()
+	k.t.Logf("finish the deletion of %s: %v: %.200s", o.Metadata.Name, err, out) // the pod may have gone
+}
+
 func (k *kubernetes) noteRemoval(host int) {
-	if host == rolloutHost {
+	if host >= k.replicas {
 		return
 	}
-	for other, p := range k.pods[:rolloutHost] {
+	for other, p := range k.nodes() {
 		if other != host && !p.wasReady {
 			k.t.Fatalf("pod %d was stopped before pod %d was ready", host, other)
 		}
@@ -210,8 +250,22 @@ func (k *kubernetes) report(o podObject, ready bool) {
 	}
 }
 
+// reportExit ends the pod of a Job once its process has ended.
+func (k *kubernetes) reportExit(o podObject, p kubePod) {
+	if !p.exited() {
+		return
+	}
+	phase := "Succeeded"
+	if p.main.err != nil {
+		phase = "Failed"
+	}
+	k.run("kubectl", "patch", "pod", o.Metadata.Name, "--subresource=status", "--type=merge", fmt.Sprintf(`--patch={"status": {"phase": %q}}`, phase))
+}
+
 func (k *kubernetes) stop(host int) {
-	k.pods[host].stop()
+	if !k.pods[host].exited() { // as a hook or a decommissioned node has
+		k.pods[host].stop()
+	}
 	k.pods[host] = kubePod{container: k.pods[host].container}
 }
 
@@ -225,7 +279,7 @@ func (k *kubernetes) start(host int, o podObject) {
 	k.writeHosts(c)
 	if host == rolloutHost {
 		k.mountAccount(c, o.Spec.Account)
-	} else if before := k.pods[host].container; before != nil {
+	} else if before := k.pods[host].container; before != nil && host != hookHost {
 		for _, volumes := range []string{"var/lib/ais", "srv/ais"} {
 			succeed(k.t, os.RemoveAll(filepath.Join(c.root, volumes)))
 			succeed(k.t, os.Rename(filepath.Join(before.root, volumes), filepath.Join(c.root, volumes)))

@@ -6,7 +6,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Number of nodes. Decommission the pods with the highest numbers before you lower it.
+# Number of nodes. Decommission the pods with the highest numbers before you lower it, or Helm refuses.
 replicas: 3
 
 # Set either existingSecret or the three values below it. The chart generates no secrets, because a render without
@@ -78,8 +78,11 @@ nodeSelector: {}
 tolerations: []
 podAnnotations: {}
 
-# With RollingUpdate, a Deployment replaces outdated pods one at a time, each when its node may stop. It needs a Role.
-# With OnDelete, you delete them yourself, each after 'ais cluster ok-to-stop'.
+# Who replaces outdated pods. See docs/reference/chart.md.
+#   Managed:       a Deployment, each pod when its node may stop. It needs a Role.
+#   Native:        Kubernetes' own rolling update. It needs no Role, and checks less.
+#   OnDelete:      you, each after 'ais cluster ok-to-stop'.
+#   RollingUpdate: Native if the installed StatefulSet uses it, and otherwise Managed.
 updateStrategy: RollingUpdate
 # How long a pod must have been ready before a rolling update stops the next.
 minReadySeconds: 60

@@ -47,6 +47,9 @@ securityContext:
   secret:
     secretName: {{ .Values.auth.existingSecret | default (include "ais.name" .) | quote }}
     defaultMode: 288
+    {{- if .keyOptional }}
+    optional: true
+    {{- end }}
     items: [{key: root-access-key, path: root-access-key}, {key: root-secret-key, path: root-secret-key}]
 {{- with .Values.tls.existingSecret }}
 - name: trusted

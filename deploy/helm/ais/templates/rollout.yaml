@@ -1,4 +1,4 @@
-{{- if eq .Values.updateStrategy "RollingUpdate" }}
+{{- if eq (include "ais.strategy" .) "Managed" }}
 {{- $set := include "ais.name" . }}
 {{- $name := printf "%s-rollout" $set }}
 apiVersion: v1

@@ -13,9 +13,9 @@ spec:
   # No pod is ready without a quorum, so the pods must start together.
   podManagementPolicy: Parallel
   minReadySeconds: {{ .Values.minReadySeconds }}
-  # With Parallel, a RollingUpdate would delete a pod while another is down. See rollout.yaml.
+  # With Parallel, a RollingUpdate deletes its first pod even while another is down. See rollout.yaml and preflight.yaml.
   updateStrategy:
-    type: OnDelete
+    type: {{ eq (include "ais.strategy" .) "Native" | ternary "RollingUpdate" "OnDelete" }}
   selector:
     matchLabels: {{- include "ais.selector" . | nindent 6 }}
   template:
@@ -113,7 +113,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # A pod that has returned uses the disruption budget until its data is restored.
+          # A pod that has returned uses the disruption budget until redundancy is restored.
           readinessProbe:
             httpGet: {path: "/readyz?repaired", port: admin}
             periodSeconds: 2
