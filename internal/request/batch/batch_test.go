@@ -36,12 +36,14 @@ func must[T any](v T, err error) T {
 }
 
 // rig is four nodes whose objects are computed from their keys: "SIZE/…" has that many bytes, and other keys are missing.
-// A key that ends in "secret" has that tag, and one that ends in "broken" fails in its middle.
+// A key that ends in "secret" has that tag, one that ends in "public" has that ACL, and one that ends in "broken" fails in its middle.
 type rig struct {
 	*nodetest.Cluster
 	bucket   *ais.Bucket
 	services []*Service
 	user     atomic.Pointer[access.User]
+
+	ownership access.Ownership // the cluster's default
 
 	// before, if set, runs before a node opens a key for a lane.
 	before         func(ctx context.Context, node ais.NodeID, key string) error
@@ -59,7 +61,7 @@ const everything = `{"Effect":"Allow","Action":"s3:*","Resource":"*"}`
 
 // newRig starts the cluster. The nodes in old do not serve readCall.
 func newRig(t *testing.T, old ...ais.NodeID) *rig {
-	r := &rig{Cluster: nodetest.New(t, 4)}
+	r := &rig{Cluster: nodetest.New(t, 4), ownership: access.BucketOwnerEnforced}
 	r.bucket = r.CreateBucket("data", nil)
 	r.allow(everything)
 	for _, n := range r.Nodes {
@@ -129,6 +131,9 @@ func (r *rig) open(key string) (ais.ObjectReader, error) {
 	if o.entry = (ais.Object{Name: key, Size: int64(len(o.data))}); strings.HasSuffix(key, "secret") {
 		o.entry.Attributes.Tags = []ais.Pair{{Name: "class", Value: "secret"}}
 	}
+	if strings.HasSuffix(key, "public") {
+		o.entry.Attributes.ACL = []byte(access.ACL{{Permission: access.Read, To: access.AllUsers}}.ForAuto("").String())
+	}
 	r.unclosed.Add(1)
 	return o, nil
 }
@@ -154,7 +159,7 @@ func (o *object) WriteRange(_ context.Context, w io.Writer, offset, size int64) 
 
 // start begins a batch on the first node.
 func (r *rig) start(t *testing.T, entries []Entry, o Options) (*Batch, error) {
-	g := gate.New(gate.Config{Buckets: oneBucket{bucket: r.bucket}, Users: r, Judge: access.NewJudge(access.BucketOwnerEnforced),
+	g := gate.New(gate.Config{Buckets: oneBucket{bucket: r.bucket}, Users: r, Judge: access.NewJudge(r.ownership),
 		Source: func(_ context.Context, _ *ais.Bucket, key string, _ *ais.VersionID) (ais.ObjectReader, error) {
 			r.singles.Add(1)
 			o, err := r.open(key)
@@ -381,6 +386,31 @@ func TestEachEntryIsAuthorized(t *testing.T) {
 	})
 	if !ais.IsKind(err, ais.Denied) || !strings.Contains(err.Error(), "entry 40") {
 		t.Errorf("a policy that changes during the batch: got %v", err)
+	}
+}
+
+func TestEntriesThatOnlyAnACLCouldAllow(t *testing.T) {
+	t.Parallel()
+	const onePrefix = `{"Effect":"Allow","Action":"s3:GetObject","Resource":"arn:aws:s3:::data/100000/*"}`
+	r := newRig(t)
+	r.ownership = access.UntilACL
+	r.allow(onePrefix)
+	for _, c := range []struct {
+		entries []Entry
+		denied  bool
+		lookups int64
+	}{
+		{keys(20, 100_000), false, 0},
+		{keys(20, 100_000, "1/private"), true, 1}, // before the reply begins
+		{keys(20, 100_000, "absent"), true, 1},
+		{keys(0, 0, "1/public", "2/public", "3/public"), false, 1},
+		{keys(0, 0, "1/public", "1/private"), true, 1},
+	} {
+		r.singles.Store(0)
+		stream, err := r.run(t, c.entries, Options{AllowMissing: true}, nil)
+		if ais.IsKind(err, ais.Denied) != c.denied || c.denied != (len(stream) == 0) || r.singles.Load() != c.lookups {
+			t.Errorf("last entry %v: got %d bytes after %d lookups, %v", c.entries[len(c.entries)-1], len(stream), r.singles.Load(), err)
+		}
 	}
 }
 

@@ -22,12 +22,14 @@ type permits struct {
 	gate    gate.Ahead
 	permits []permit
 	buckets map[string]*ais.Bucket // as last loaded
+	sharing map[string]bool        // the buckets in which gate.Ahead.Screen has found a shared object
 	loaded  time.Time
 	renewed bool // the permits may be outdated
 }
 
 func newPermits(c *gate.Caller, count int) *permits {
-	return &permits{gate: gate.Ahead{Caller: c}, permits: make([]permit, 0, count), buckets: map[string]*ais.Bucket{}, loaded: time.Now()}
+	return &permits{gate: gate.Ahead{Caller: c}, permits: make([]permit, 0, count), buckets: map[string]*ais.Bucket{},
+		sharing: map[string]bool{}, loaded: time.Now()}
 }
 
 // add checks and authorizes the next entry.
@@ -45,8 +47,12 @@ func (p *permits) add(e *Entry) (err error) {
 		}
 		p.buckets[e.Bucket] = b
 	}
-	undecided, err := p.gate.Allow(gate.Resource{Bucket: b, Key: e.Key, Remote: true})
+	on := gate.Resource{Bucket: b, Key: e.Key, Remote: true}
+	undecided, err := p.gate.Allow(on)
 	p.permits = append(p.permits, permit{b, undecided})
+	if undecided && !p.sharing[e.Bucket] { // so a batch has at most one such lookup for each bucket
+		p.sharing[e.Bucket], err = p.gate.Screen(on)
+	}
 	return err
 }
 

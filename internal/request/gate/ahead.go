@@ -1,8 +1,11 @@
 package gate
 
-import "github.com/ais/ais"
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/access"
+)
 
-// Ahead authorizes reads that other nodes carry out for a caller. It opens no object.
+// Ahead authorizes reads that other nodes carry out for a caller. Only Screen looks an object up.
 type Ahead struct{ Caller *Caller }
 
 // errNoObject stands for an object that is missing, or has not been read yet.
@@ -19,6 +22,20 @@ func (a Ahead) Allow(on Resource) (undecided bool, err error) {
 		return true, nil
 	}
 	return false, a.Caller.logDecision(err)
+}
+
+// Screen decides an undecided read at once if the policies refuse it in a bucket with access.ACLsAuto, where few objects
+// are shared. It reports whether it has looked the object up and allowed the read.
+func (a Ahead) Screen(on Resource) (shared bool, err error) {
+	rules, err := a.Caller.gate.Rules(on.Bucket)
+	if err != nil || rules.ACLMode() != access.ACLsAuto || on.Bucket.Cached() {
+		return false, err
+	}
+	if a.withoutObject(on, a.Caller.decide) == nil {
+		return false, nil
+	}
+	err = a.Caller.Allow(GetObject, on)
+	return err == nil, err
 }
 
 // AllowFound authorizes the read of an object that has been opened.
