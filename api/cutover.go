@@ -13,14 +13,14 @@ import (
 )
 
 // cutoverChanges names the behaviour of an import's source that applications may rely on, and that the bucket lacks.
-func cutoverChanges(g *gate.Gate, source remote.Survey, b *ais.Bucket) (warnings []string) {
+func (h *Handler) cutoverChanges(c *gate.Caller, source remote.Survey, b *ais.Bucket) (warnings []string) {
 	if source.Versioned {
 		warnings = append(warnings, "imported versions get new version ids: an id that an application has stored will find nothing")
 	}
 	if minio := source.HidesKeys; !minio {
 		return warnings
 	}
-	warnings = append(warnings, aclsAfterImport(g, b))
+	warnings = append(warnings, h.aclsAfterImport(c, b))
 	if !gate.TrimsSlashes(b) {
 		warnings = append(warnings, fmt.Sprintf("MinIO ignores the leading slash of a key such as /a: if applications send one, "+
 			"run 'ais bucket props %s trim_slashes=true' before the cutover", b.Name))
@@ -36,9 +36,15 @@ func cutoverChanges(g *gate.Gate, source remote.Survey, b *ais.Bucket) (warnings
 }
 
 // aclsAfterImport says what a bucket that is imported from MinIO does with the ACL of an upload.
-func aclsAfterImport(g *gate.Gate, b *ais.Bucket) string {
-	_, acls := showOwnership(g, b)
-	if acls == string(access.ACLsIgnored) || importbucket.AdoptsACLMode(b) {
+func (h *Handler) aclsAfterImport(c *gate.Caller, b *ais.Bucket) string {
+	page, err := c.List(&ais.ListRequest{Bucket: b, Versions: true, Limit: 1})
+	empty := err == nil && len(page.Entries) == 0
+	current, ok := h.config.State.View().BucketByID(b.ID)
+	if ok { // the job is running, and sets the mode before it stores an object
+		b = current
+	}
+	_, acls := showOwnership(h.gate, b)
+	if acls == string(access.ACLsIgnored) || empty && importbucket.MayAdoptACLMode(b) {
 		return fmt.Sprintf("bucket %s accepts and ignores ACLs such as public-read, as MinIO does: "+
 			"to apply them, run 'ais bucket props %[1]s acls=auto' after the import", b.Name)
 	}

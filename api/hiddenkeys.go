@@ -16,8 +16,8 @@ type surveyor interface {
 }
 
 // hiddenKeys warns of the keys, versions, tags and locks that an import cannot see, and of what applications will miss.
-func hiddenKeys(ctx context.Context, g *gate.Gate, all Remotes, view *control.View, x *control.Xaction) (warnings []string) {
-	remotes, known := all.(surveyor)
+func (h *Handler) hiddenKeys(ctx context.Context, c *gate.Caller, x *control.Xaction) (warnings []string) {
+	remotes, known := h.config.Remotes.(surveyor)
 	at, err := remote.ParseLocation(x.Parameters[control.RemoteParameter])
 	if !known || err != nil || x.Kind != importbucket.Name {
 		return nil
@@ -32,8 +32,8 @@ func hiddenKeys(ctx context.Context, g *gate.Gate, all Remotes, view *control.Vi
 	for _, omission := range found.Omissions() {
 		warnings = append(warnings, fmt.Sprintf("%s: %s", at, omission))
 	}
-	if b, ok := view.BucketByID(x.Scope.Bucket); ok {
-		warnings = append(warnings, cutoverChanges(g, found, b)...)
+	if b, ok := h.config.State.View().BucketByID(x.Scope.Bucket); ok {
+		warnings = append(warnings, h.cutoverChanges(c, found, b)...)
 	}
 	return warnings
 }

@@ -84,7 +84,7 @@ func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *Xactio
 	if b, ok := h.config.State.View().Bucket(in.Bucket); ok && in.Kind == xact.EC {
 		warn(w, policyLimits(h.config.State.View(), b)...)
 	}
-	warn(w, hiddenKeys(r.Context(), h.gate, h.config.Remotes, h.config.State.View(), x)...)
+	warn(w, h.hiddenKeys(r.Context(), askedOf(r).caller, x)...)
 	return answer(w, status, out)
 }
 

@@ -40,6 +40,16 @@ func TestAnImportNamesWhatApplicationsWillMiss(t *testing.T) {
 	_, err := newMinio(t, f.nodes[0]).StatObject(t.Context(), "photos", "/cat", minio.StatObjectOptions{})
 	importOK(t, err)
 
+	// A bucket that is in use keeps its public objects.
+	c.makeBucket(t, "site")
+	c.want(t, 200, "site", "PUT /@/logo x", "X-Amz-Acl", "public-read")
+	_, said, err := r.command("", nil, "start", "import", "old/photos", "site", "--progress")
+	importOK(t, err)
+	acl := string(c.want(t, 200, "site", "GET /@/logo?acl").body)
+	if !strings.Contains(acl, "AllUsers") || !strings.Contains(said, "has acls=auto") {
+		t.Errorf("got the ACL %s after\n%s", acl, said)
+	}
+
 	// No key may exist that S3 requests cannot name.
 	r.refuses("cannot begin with a slash", "put", config(t, "woof"), "photos//dog")
 	r.ais("bucket", "props", "photos", "trim_slashes=false")

@@ -137,11 +137,15 @@ func (p *pass) begin(ctx context.Context) error {
 			return job.Refuse(ais.Precondition, "%s lists no objects, so the final pass deletes nothing: check the source, or end the import with --release", p.source.at)
 		}
 	}
+	ignoreACLs, err := p.adoptsACLMode(ctx, found)
+	if err != nil {
+		return err
+	}
 	return p.updateBucket(ctx, func(b *ais.Bucket) error {
 		if err := mayRun(p.task.Job, b, p.source.at); err != nil || b.Properties[propertyEnded] == p.task.Job.ID {
 			return err
 		}
-		if minio := found.HidesKeys; minio && AdoptsACLMode(b) {
+		if ignoreACLs && MayAdoptACLMode(b) {
 			access.SetACLMode(b, access.ACLsIgnored)
 		}
 		delete(b.Properties, propertyEnded)
@@ -156,9 +160,22 @@ func (p *pass) begin(ctx context.Context) error {
 	})
 }
 
-// AdoptsACLMode reports whether an import from MinIO makes a bucket ignore ACLs, as its applications expect. Only the first
-// pass of the first import does, and only without ownership controls, so that an administrator's choice stays.
-func AdoptsACLMode(b *ais.Bucket) bool {
+// adoptsACLMode reports whether the pass makes the bucket ignore ACLs, as the applications of MinIO expect. A bucket that is
+// in use keeps its mode, because the ACLs of its objects would stop applying.
+func (p *pass) adoptsACLMode(ctx context.Context, source remote.Survey) (bool, error) {
+	minio := source.HidesKeys
+	if !minio || !MayAdoptACLMode(p.bucket) {
+		return false, nil
+	}
+	for _, err := range p.localKeys(ctx, "", "") {
+		return false, err
+	}
+	return true, nil
+}
+
+// MayAdoptACLMode reports whether an import from MinIO makes a bucket ignore ACLs if it is empty. Only the first pass of the
+// first import does, and only without ownership controls, so that an administrator's choice stays.
+func MayAdoptACLMode(b *ais.Bucket) bool {
 	return b.Properties[access.OwnershipProperty] == "" && b.Properties[access.ACLProperty] == "" &&
 		b.Properties[ais.PropertyImport] == "" && b.Properties[propertyEnded] == ""
 }
