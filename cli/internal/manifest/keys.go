@@ -192,7 +192,11 @@ func (p *planner) checkDescendants(ctx context.Context) {
 	}
 	rotated := slices.DeleteFunc(pruned, func(key *resource) bool {
 		successor := p.held(ctx, sectionKeys, key.text(keySuccessor))
-		return successor == nil || ending[successor]
+		if successor == nil || ending[successor] {
+			return true
+		}
+		listed := p.listed(sectionKeys, successor.name)
+		return listed != nil && listed.values["disabled"] == true // by the time of the removal it is no successor
 	})
 	for _, key := range rotated { // its descendants outlast it
 		delete(ending, key)
