@@ -296,6 +296,7 @@ func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
 	out := showKey(rights.view, &k, rights.at)
 	if k.Disabled {
 		warn(w, retired.disablingNotes()...)
+		warn(w, retired.escapeNotes()...)
 	} else if out.Suspended {
 		warn(w, "the key stays suspended until its user, and the key with which it was created, are enabled")
 	}
@@ -333,6 +334,7 @@ func (h *Handler) deleteKey(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	warn(w, retired.removalNotes()...)
+	warn(w, retired.escapeNotes()...)
 	w.WriteHeader(http.StatusNoContent)
 	return nil
 }

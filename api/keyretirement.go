@@ -21,6 +21,9 @@ type retirement struct {
 	descendants []*control.Key
 	kept        bool   // there are descendants, and they go on working
 	heir        string // the parent of the key's children after its removal, if they are kept
+
+	// escaped are the keys to which it was rotated, if the caller asks for a cascade. They are no descendants, and have its children.
+	escaped []string
 }
 
 // readCascade returns the caller's choice whether descendants end with their key, or nil.
@@ -37,6 +40,9 @@ func readCascade(r *http.Request) (*bool, error) {
 func (k keyRights) retire(key *control.Key, cascade *bool) retirement {
 	keys := control.KeysOf(k.view, key.User)
 	t := retirement{key: key, descendants: descendantsAmong(k.view, keys, key)}
+	if cascade != nil && *cascade {
+		t.escaped = rotatedTo(keys, key.AccessKey)
+	}
 	if len(t.descendants) == 0 {
 		return t
 	}
@@ -52,6 +58,21 @@ func (k keyRights) retire(key *control.Key, cascade *bool) retirement {
 		t.kept = successor != "" || k.from.key == key || slices.Contains(t.descendants, k.from.key)
 	}
 	return t
+}
+
+// rotatedTo returns the names of those keys that have replaced one.
+func rotatedTo(keys []*control.Key, accessKey string) (names []string) {
+	for _, k := range keys {
+		if slices.Contains(k.Replaces, accessKey) {
+			names = append(names, k.AccessKey)
+		}
+	}
+	return names
+}
+
+// rotationNote points to what remains of a leaked key whose holder has rotated it.
+func rotationNote(replacements []string) string {
+	return fmt.Sprintf("it was rotated to %s, which has its descendants: after a leak, run 'ais key rm --cascade %[1]s'", strings.Join(replacements, " "))
 }
 
 // successorOf returns the one among a user's keys that an administrator has issued in place of a key with descendants, or "".
@@ -130,6 +151,13 @@ func (t retirement) removalNotes() []string {
 		return []string{"this keeps " + t.named() + ": after a leak, check 'ais key ls'"}
 	}
 	return []string{"this also removes " + t.named()}
+}
+
+func (t retirement) escapeNotes() []string {
+	if len(t.escaped) == 0 {
+		return nil
+	}
+	return []string{"this does not end all that came from " + t.key.AccessKey + ": " + rotationNote(t.escaped)}
 }
 
 func (t retirement) named() string {

@@ -102,9 +102,18 @@ func (k keyRights) find(accessKey string) (*control.Key, error) {
 	case k.owner != "" && (!ok || key.Root || key.User != k.owner):
 		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "access key %.128q is not yours", accessKey)
 	case !ok:
-		return nil, ais.NounErrorf(ais.NotFound, ais.NounKey, "access key %q does not exist", accessKey)
+		return nil, k.missing(accessKey)
 	}
 	return key, k.allowUser(keyUser(key))
+}
+
+// missing keeps an administrator from taking a rotated key for one that has ended.
+func (k keyRights) missing(accessKey string) error {
+	replacements := rotatedTo(k.view.Keys(), accessKey)
+	if len(replacements) == 0 {
+		return ais.NounErrorf(ais.NotFound, ais.NounKey, "access key %q does not exist", accessKey)
+	}
+	return ais.NounErrorf(ais.NotFound, ais.NounKey, "access key %q does not exist: %s", accessKey, rotationNote(replacements))
 }
 
 // allowIssue allows making a key usable. An owner's new key must not outlive the credentials that ask for it, so that
