@@ -17,7 +17,8 @@ import (
 func configKind() *kind {
 	k := &kind{section: sectionConfig, noun: "config", read: readConfig, check: checkConfig, write: writeConfig}
 	for _, s := range control.Settings() {
-		k.fields = append(k.fields, field{name: string(s.Name), parse: settingParser(s), zero: unset{}, prune: true})
+		prune := s.Name != control.UpgradeFinalizeAfter // its default can finalize an upgrade at once, and for good
+		k.fields = append(k.fields, field{name: string(s.Name), parse: settingParser(s), zero: unset{}, prune: prune})
 	}
 	return k
 }

@@ -97,6 +97,19 @@ func TestOnlyWhatIsWrittenIsChecked(t *testing.T) {
 	}
 }
 
+func TestPruningDoesNotFinalizeAnUpgrade(t *testing.T) {
+	t.Parallel()
+	cluster := replies{"/v1/config": `{"settings": [{"name": "upgrade.finalize_after", "value": "0s", "set": true}]}`}
+	for file, want := range map[string]string{
+		"config: {}":                            "",
+		"config: {upgrade.finalize_after: 30d}": "~ config",
+	} {
+		if got := cluster.prune(t, "root", file); got != want {
+			t.Errorf("%q: got %q, want %q", file, got, want)
+		}
+	}
+}
+
 func TestNamesOfTheCluster(t *testing.T) {
 	t.Parallel()
 	cluster := replies{
