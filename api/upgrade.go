@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/cluster/upgrade"
 )
 
@@ -27,17 +26,17 @@ func (c *Cluster) addUpgrade(view *control.View) {
 	case s.Phase == upgrade.Finalized:
 		c.Upgrade = &Upgrade{State: UpgradeFinalized}
 	case s.Phase == upgrade.InProgress:
-		c.Upgrade = &Upgrade{State: UpgradeInProgress, Previous: feature.PreviousRelease}
+		c.Upgrade = &Upgrade{State: UpgradeInProgress, Previous: s.Previous}
 		c.Notes = append(c.Notes, fmt.Sprintf("an upgrade is in progress, and nodes can still go back to release %s. Not upgraded yet: %s",
-			feature.PreviousRelease, s.OlderNodes()))
+			s.Previous, s.OlderNodes()))
 	default:
-		c.Upgrade = &Upgrade{State: UpgradeReversible, Previous: feature.PreviousRelease}
+		c.Upgrade = &Upgrade{State: UpgradeReversible, Previous: s.Previous}
 		until := ""
 		if !s.FinalizeAt.IsZero() {
 			c.Upgrade.FinalizeAt = &s.FinalizeAt
 			until = " until " + s.FinalizeAt.Format("2006-01-02 15:04 MST")
 		}
 		c.Notes = append(c.Notes, fmt.Sprintf("all nodes are upgraded, and can go back to release %s%s. 'ais cluster finalize' ends that and enables all new features",
-			feature.PreviousRelease, until))
+			s.Previous, until))
 	}
 }

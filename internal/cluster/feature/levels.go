@@ -7,6 +7,9 @@ const (
 	// Automatic is the highest level that an upgraded cluster reaches without being finalized: that of release 0.4.0.
 	Automatic = 13
 
+	// Release is the first release with the level Newest.
+	Release = "0.5.0"
+
 	// PreviousRelease is the release that can open all that a cluster stores below the level Newest.
 	PreviousRelease = "0.4.0"
 )

@@ -25,6 +25,9 @@ type Status struct {
 	Phase Phase
 	Older []ais.NodeID // the nodes that are not upgraded yet
 
+	// Previous is the release to which nodes can return, or "" if the phase is Finalized.
+	Previous string
+
 	// FinalizeAt is when a Reversible cluster finalizes by itself. It is zero if that is turned off, and in the moment
 	// before the primary has recorded the date.
 	FinalizeAt time.Time
@@ -53,6 +56,12 @@ func StatusOf(v *control.View) Status {
 	case v.Level() < newest && !isNew(v):
 		s.Phase = Reversible
 		s.FinalizeAt = finalizeAt(v)
+	default:
+		return s
+	}
+	s.Previous = feature.PreviousRelease
+	if v.Level() >= feature.Newest { // the cluster is being upgraded from this release to a later one
+		s.Previous = feature.Release
 	}
 	return s
 }

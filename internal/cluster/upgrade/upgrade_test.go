@@ -172,3 +172,19 @@ func TestANodeThatIsOutHoldsUpNothing(t *testing.T) {
 	c.upgrade(1, 2)
 	c.want(Reversible, previous)
 }
+
+func TestTheNextUpgradeGoesBackToThisRelease(t *testing.T) {
+	c := found(t, previous, 0)
+	wantPrevious := func(want string) {
+		t.Helper()
+		if got := StatusOf(c.View()).Previous; got != want {
+			t.Errorf("at level %d nodes can go back to %q, want %q", c.View().Level(), got, want)
+		}
+	}
+	c.upgrade(1, 2, 3)
+	wantPrevious(feature.PreviousRelease)
+	c.apply(control.ClusterLevel{Level: control.Level})
+	wantPrevious("")
+	c.record(control.Level+1, 1)
+	wantPrevious(feature.Release)
+}
