@@ -40,7 +40,7 @@ type office struct {
 	starts      map[ais.NodeID]cmap.Start // of processes that the map does not know yet
 	startsSince ais.Instant               // when the first of them came
 
-	why       map[ais.NodeID]string      // the reason of the last verdict on a node
+	why       map[ais.NodeID]string      // the reason of the last verdict on a node, or of refusing its start
 	seen      map[ais.NodeID]ais.Instant // when a node's renewal came last
 	stands    map[ais.NodeID]standing    // how a target stands with its slots
 	heard     map[ais.SeatID]ais.Instant // when Raft had a message from the seat
@@ -368,6 +368,7 @@ func (m *Machine) startsDue() (control.Command, bool) {
 		}
 		if s.Versions.Command < m.view.Level() {
 			m.refuse("start of an older ais") // the state would refuse all starts for its sake
+			o.why[id] = "its release is too old for this cluster: upgrade the node"
 			continue
 		}
 		if n, ok := m.Map().Node(id); ok && !known(&s, n) && s.Epoch >= n.Epoch && s.Seat == n.Seat {

@@ -53,6 +53,7 @@ type sight struct {
 //	cut A B [oneway] | heal        parts A from B; makes the network whole
 //	gossip                         every node hears how far the others are
 //	hold | release                 duties of a term are not done; those that wait are
+//	why N                          the primary's reason for the state of a node
 //	status                         how things stand
 func TestStories(t *testing.T) { runStories(t, "testdata/stories") }
 
@@ -118,6 +119,8 @@ func (s *story) command(d *datadriven.TestData) {
 		s.gossip()
 	case "hold", "release":
 		s.duties(d.Cmd == "hold")
+	case "why":
+		s.why(s.node1(d))
 	case "status":
 		s.status()
 	default:
@@ -380,6 +383,20 @@ func (s *story) newest() (newest *Machine) {
 		}
 	}
 	return newest
+}
+
+// why tells the primary's reason for the state of a node.
+func (s *story) why(id ais.NodeID) {
+	for _, m := range s.nodes {
+		if m.machine == nil {
+			continue
+		}
+		for _, seen := range m.machine.Status().Sightings {
+			if seen.Node == id {
+				fmt.Fprintf(&s.out, "%s: %s\n", name(id), seen.Why)
+			}
+		}
+	}
 }
 
 // status tells how each node stands.
