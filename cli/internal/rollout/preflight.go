@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -62,6 +63,9 @@ func (p Preflight) check(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrUnasked, err)
 	}
+	if !slices.ContainsFunc(status.Nodes, p.inSet) {
+		return fmt.Errorf("%w: none of its nodes runs in the StatefulSet %q", ErrUnasked, p.StatefulSet)
+	}
 	err = p.checkRemoved(status)
 	if err != nil || !p.Restart {
 		return err
@@ -100,6 +104,11 @@ func (p Preflight) checkRemoved(status *client.Cluster) error {
 			"Run 'ais wait rebalance', and try again", p.Replicas, strings.Join(leaving, ", "))
 	}
 	return nil
+}
+
+func (p Preflight) inSet(n client.Node) bool {
+	_, ours := p.ordinal(n)
+	return ours
 }
 
 // ordinal returns the number of a node's pod. The chart's pods advertise SET-NUMBER.SET-nodes.NAMESPACE.

@@ -69,6 +69,7 @@ func TestPreflight(t *testing.T) {
 		{steps: "alive alive alive out", want: "<nil>"},
 		{steps: "alive alive alive unsettled", want: "ais wait rebalance", after: preflightMax},
 		{steps: "alive alive alive vm", want: "<nil>"},
+		{steps: "vm vm vm vm", want: `none of its nodes runs in the StatefulSet "ais"`, after: askingMax, unasked: true},
 		{steps: "down alive alive", restart: true, want: "ais-2 may not stop: a node does not answer", after: preflightMax},
 		{steps: "alive alive down", restart: true, want: "<nil>"},
 		{steps: "", want: "connection refused", after: askingMax, unasked: true},
