@@ -174,8 +174,9 @@ func TestClusterIsRestoredFromAnExportAndTheCurrentSecret(t *testing.T) {
 
 // A release before 0.3.0 leaves each root key under the secret of its time, and a node that joins later cannot open them.
 func TestCompatSecretChangedByARelease(t *testing.T) {
+	fullSizeOnly(t, "release 0.2.0")
 	t.Parallel()
-	forOneRelease(t, 1, func(t *testing.T, source string) {
+	forEachRelease(t, func(t *testing.T, source string) {
 		v := newVault(startFleetOf(t, buildSource(t, source), 1))
 		old := v.nodes[0]
 		for _, secret := range []string{secondSecret, thirdSecret} {

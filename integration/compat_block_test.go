@@ -35,7 +35,7 @@ func (d *releaseData) serveISCSI(n *node) {
 	n.args = append(n.args, "--iscsi-portal", d.portals[n], "--iscsi-access", fmt.Sprint("127.0.0.1:", port+1))
 }
 
-func (d *releaseData) storeDevices() *compatDevices {
+func (d *releaseData) storeDevices() {
 	b, n := &compatDevices{releaseData: d}, d.fleet.nodes[0]
 	d.configure("POST /v1/devices", fmt.Sprintf(`{"name": "vm", "size": %d, "initiators": [%q], "chap_user": %q, "chap_secret": %q}`,
 		compatDeviceBytes, compatInitiator, compatCHAPUser, compatCHAPSecret))
@@ -50,10 +50,10 @@ func (d *releaseData) storeDevices() *compatDevices {
 	b.content[clone] = slices.Clone(b.content[b.ready("vm").Snapshots[0].Target])
 	b.write(n, clone, 512, 4096)
 	d.snapshot("GET /v1/devices/clone", compatInitiator)
-	if d.level >= levelOfRelease3 {
+	if d.release >= levelOfRelease3 {
 		b.rollBack(n)
 	}
-	return b
+	d.add(b)
 }
 
 // rollBack returns the device to its first snapshot, and overwrites a part of a chunk that has changed since.
@@ -65,12 +65,12 @@ func (b *compatDevices) rollBack(n *node) {
 
 func (b *compatDevices) ready(name string) (device api.Device) {
 	b.t.Helper()
-	b.await(b.fleet.nodes[0], compatCheck{compatCall("GET /v1/devices/"+name, ""), func(r reply) error {
+	b.await(b.fleet.nodes[0], compatCall("GET /v1/devices/"+name, "").satisfies(func(r reply) error {
 		if err := json.Unmarshal(r.body, &device); err != nil || device.State != "ready" {
 			return fmt.Errorf("got %v, want a device that is ready", r)
 		}
 		return nil
-	}})
+	}))
 	return device
 }
 
@@ -100,11 +100,15 @@ func (b *compatDevices) write(n *node, target string, offset, length int64) {
 	copy(b.content[target][offset:], data)
 }
 
+func (b *compatDevices) read(n *node, target string) []byte {
+	content := make([]byte, compatDeviceBytes)
+	b.session(n, target, func(ctx context.Context, c *initiator.Conn) error { return c.Read(ctx, 0, content) })
+	return content
+}
+
 func (b *compatDevices) verify(n *node) {
 	for target, want := range b.content {
-		got := make([]byte, compatDeviceBytes)
-		b.session(n, target, func(ctx context.Context, c *initiator.Conn) error { return c.Read(ctx, 0, got) })
-		if _, err := sameBytes(bytes.NewReader(got), bytes.NewReader(want)); err != nil {
+		if _, err := sameBytes(bytes.NewReader(b.read(n, target)), bytes.NewReader(want)); err != nil {
 			b.t.Errorf("portal of the node at %s: %s: %v", n.address(), target, err)
 		}
 	}

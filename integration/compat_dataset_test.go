@@ -1,11 +1,9 @@
 package integration
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
@@ -14,58 +12,150 @@ import (
 	"time"
 
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/integration/internal/compat"
+	"github.com/ais/ais/internal/cluster/feature"
 )
 
-// releaseData is what a release stored in a cluster, with the checks that later builds must pass.
+// The command levels of the releases tell which features they have.
+const (
+	levelOfRelease1 = 2  // 0.1.0
+	levelOfRelease2 = 5  // 0.2.0
+	levelOfRelease3 = 11 // 0.3.0
+	levelOfRelease4 = 13 // 0.4.0
+)
+
+// compatDays is the length of retentions and the like. They must not end while a fixture is in use.
+const compatDays = 10_000
+
+// compatKind is one kind of stored data.
+type compatKind struct {
+	release int // the level of the first release that can store it
+	level   int // that the cluster needs for it
+	store   func(*releaseData)
+}
+
+// compatKinds is the data of all upgrade tests and fixtures. A feature that stores anything adds a row at the end.
+//
+// The function stores data under names of its own. It describes that data with expect or snapshot, or by adding a
+// compatFeature. TestCompatRoundTrip takes a row back to the previous release if that has its level, and otherwise
+// stores it after finalizing.
+func compatKinds() []compatKind {
+	return []compatKind{
+		{levelOfRelease1, feature.Users, (*releaseData).storeObjects},
+		{levelOfRelease1, feature.Users, (*releaseData).storeVersions},
+		{levelOfRelease1, feature.Users, (*releaseData).storeLocks},
+		{levelOfRelease1, feature.Users, (*releaseData).storeAccess},
+		{levelOfRelease1, feature.Users, (*releaseData).storeConfig},
+		{levelOfRelease1, feature.Users, (*releaseData).storePacked},
+
+		{levelOfRelease2, feature.DataServices, (*releaseData).storeRemote},
+		{levelOfRelease2, feature.DataServices, (*releaseData).storeQuotas},
+		{levelOfRelease2, feature.DataServices, (*releaseData).storeExternalArchive},
+		{levelOfRelease2, feature.DataServices, (*releaseData).storeFeed},
+		{levelOfRelease2, feature.DataServices, (*releaseData).storeArchive},
+		{levelOfRelease2, feature.BlockDevices, (*releaseData).storeDevices},
+
+		{levelOfRelease3, feature.Roles, (*releaseData).storeRoles},
+		{levelOfRelease3, feature.Stripes, (*releaseData).storeStriped},
+		{levelOfRelease3, feature.SharedExtents, (*releaseData).storeSharedExtents},
+		{levelOfRelease3, feature.CachedBuckets, (*releaseData).storeCache},
+		{levelOfRelease3, feature.IdentityProviders, (*releaseData).storeSessions},
+		{levelOfRelease3, feature.Sites, (*releaseData).storeSites},
+
+		{levelOfRelease4, feature.DiskHoldings, (*releaseData).storePools},
+		{levelOfRelease4, feature.Receipts, (*releaseData).storeReceipts},
+		{levelOfRelease4, feature.RemoteAccess, (*releaseData).storeRemoteAccess},
+		{levelOfRelease4, feature.TrimSlashes, (*releaseData).storeTrimmed},
+		{levelOfRelease4, feature.BulkUploads, (*releaseData).storeBulk},
+		{levelOfRelease4, feature.CopyJobs, (*releaseData).storeCopies},
+		{levelOfRelease4, feature.UserLifecycle, (*releaseData).storeDisabled},
+		{levelOfRelease4, feature.Principals, (*releaseData).storeGrants},
+		{levelOfRelease4, feature.Labels, (*releaseData).storeLabels},
+	}
+}
+
+// releaseData is what a release stored in a cluster, with the checks that other builds must pass.
 type releaseData struct {
-	t      *testing.T
-	fleet  *fleet
-	client *raw
-	writes uint64 // makes the content of each write unique
-	stages int    // calls of verify
+	t       *testing.T
+	fleet   *fleet
+	client  *raw
+	far     *node // another cluster, which stays at the release
+	portals map[*node]string
+	fixture *fixtureSite // nil unless the data goes into a fixture or comes from one
+
+	writer  string // the program that has stored the kinds
+	release int    // its level
+	level   int    // the kinds up to this level are stored
+	writes  uint64 // makes the content of each write unique
+	stages  int    // calls of verify
 
 	checks      []compatCheck
-	packed      []compatCheck // reads of the erasure-coded objects
+	snapshots   map[string]compatCheck // by request line
+	packed      []compatCheck          // reads of the erasure-coded objects
 	packedBytes int64
 	striped     []compatCheck   // reads of the objects that were erasure-coded on arrival
 	uploads     []*compatUpload // left open by the release
+	features    []compatFeature // none for release 0.1.0
+	load        *upgradeLoad    // nil while no client writes
 
-	level    int                  // the features up to this command level are stored
 	oldIndex bool                 // the release wrote an older index format
 	usage    map[string]api.Usage // by bucket, the figures that its listings do not show
-	portals  map[*node]string
-	features []compatFeature // none for release 0.1.0
+	observe  func(*node, compatCheck)
+}
+
+func newReleaseData(t *testing.T, release int) *releaseData {
+	return &releaseData{t: t, release: release, portals: map[*node]string{}, snapshots: map[string]compatCheck{}, usage: map[string]api.Usage{}}
 }
 
 // storeReleaseData builds a release, starts three nodes of it and fills them.
 func storeReleaseData(t *testing.T, source string) *releaseData {
-	index := func(source string) int { return sourceConstant(t, source, "volume/index.go", "indexVersion") }
 	d := storeDataset(t, buildSource(t, source), commandLevel(t, source))
-	d.oldIndex = index(source) < index(workingTree)
+	d.oldIndex = indexVersion(t, source) < indexVersion(t, workingTree)
 	return d
 }
 
 // storeDataset starts three nodes of a program and fills them. The checks of the features expect unchanged policies.
-func storeDataset(t *testing.T, bin string, level int) *releaseData {
-	hasFeatures := level >= levelOfRelease2
-	d := &releaseData{t: t, level: level, usage: map[string]api.Usage{}, portals: map[*node]string{}}
-	d.fleet = startFleetOf(t, bin, 3, func(n *node) {
-		if hasFeatures {
-			d.serveISCSI(n)
-		}
-	})
-	d.client = newRaw(d.fleet.nodes[0])
-	if hasFeatures {
-		d.storeFeatures(bin)
-	}
-	d.storePacked()
-	d.storeObjects()
-	d.storeVersions()
-	d.storeLocks()
-	d.storeAccess()
-	d.storeConfig()
+func storeDataset(t *testing.T, bin string, release int) *releaseData {
+	d := newReleaseData(t, release)
+	d.start(bin)
+	d.storeUpTo(release)
 	return d
+}
+
+// start starts three empty nodes, and the other cluster if the release can use one.
+func (d *releaseData) start(bin string) {
+	d.writer = bin
+	d.fleet = startFleetOf(d.t, bin, 3, d.fixture.place, d.equip)
+	d.client = newRaw(d.fleet.nodes[0])
+	if d.release >= levelOfRelease2 {
+		d.far = startFleetOf(d.t, bin, 1, d.fixture.place).nodes[0]
+	}
+}
+
+// equip gives a node that has not started yet what the features of the release need.
+func (d *releaseData) equip(n *node) {
+	if d.release >= levelOfRelease2 {
+		d.serveISCSI(n)
+	}
+	if d.release >= levelOfRelease4 {
+		n.args = append(n.args, "--allow-shared-filesystem", "--capacity-mountpath", n.disk(0))
+	}
+}
+
+// storeUpTo stores the kinds that the writer has and a cluster of this level allows, unless they are stored.
+func (d *releaseData) storeUpTo(level int) {
+	for _, kind := range compatKinds() {
+		if kind.release <= d.release && d.level < kind.level && kind.level <= level {
+			kind.store(d)
+		}
+	}
+	d.level = level
+	// Many kinds add to these lists.
+	d.snapshot("GET /v1/users", "alice@example.org")
+	d.snapshot("GET /v1/groups", "bob")
+	d.snapshot("GET /v1/keys", "DISABLED")
+	if d.far != nil {
+		d.snapshot("GET /v1/remotes", d.far.url())
+	}
 }
 
 func (d *releaseData) do(line, body string, headers ...string) reply {
@@ -99,6 +189,9 @@ func (d *releaseData) expect(checks ...compatCheck) { d.checks = append(d.checks
 
 func (d *releaseData) put(path string, size int64, headers ...string) (value, reply) {
 	d.t.Helper()
+	if d.fixture != nil && encrypts(headers) {
+		size = d.fixture.encryptedSize(size)
+	}
 	d.writes++
 	v := value{path, d.writes, size}
 	return v, d.do("PUT "+path, string(v.bytes()), headers...)
@@ -127,32 +220,7 @@ func (d *releaseData) snapshot(line, mentions string, headers ...string) {
 			maps.DeleteFunc(released, func(fact string, _ bool) bool { return measured.MatchString(fact) })
 		}
 	}
-	d.expect(compatCheck{compatCall(line, "", headers...), func(r reply) error {
-		current, err := responseFacts(r)
-		if err != nil {
-			return err
-		}
-		return compat.Check(released, current)
-	}})
-}
-
-// responseFacts lists the values in the body or, for a HEAD response, the headers that describe the object.
-func responseFacts(r reply) (compat.Inventory, error) {
-	if r.status != http.StatusOK {
-		return nil, fmt.Errorf("got %v, want 200", r)
-	}
-	if len(r.body) > 0 {
-		return compat.Document(r.body)
-	}
-	facts := compat.Inventory{}
-	for name := range r.header {
-		for _, prefix := range []string{"Etag", "Last-Modified", "Content-", "X-Amz-Meta-", "X-Amz-Server-Side-", "X-Amz-Object-Lock-", "X-Amz-Storage-Class"} {
-			if strings.HasPrefix(name, prefix) {
-				facts.Addf("%s: %s", name, r.header.Get(name))
-			}
-		}
-	}
-	return facts, nil
+	d.snapshots[line] = compatCheck{request: compatCall(line, "", headers...), want: compatWant{Facts: released, mentions: mentions}}
 }
 
 func (d *releaseData) storeConfig() {
@@ -162,14 +230,7 @@ func (d *releaseData) storeConfig() {
 		{"/v1/nodes/" + d.fleet.id(d.fleet.nodes[1]) + "/config", "ec.idle", "2h"},
 	} {
 		d.configure("PATCH "+c.path, fmt.Sprintf("{%q: %q}", c.key, c.value))
-		d.expect(compatCheck{compatCall("GET "+c.path, ""), func(r reply) error {
-			var got api.Settings
-			err := json.Unmarshal(r.body, &got)
-			if !slices.ContainsFunc(got.Settings, func(s api.Setting) bool { return s.Name == c.key && s.Value == c.value && s.Set }) {
-				return errors.Join(err, fmt.Errorf("status %d: %s is not set to %s", r.status, c.key, c.value))
-			}
-			return err
-		}})
+		d.expect(compatCheck{request: compatCall("GET "+c.path, ""), want: compatWant{Setting: &api.Setting{Name: c.key, Value: c.value}}})
 	}
 }
 
@@ -180,6 +241,12 @@ func (d *releaseData) storePacked() {
 		d.packed = append(d.packed, compatCall("GET "+v.key, "").wantContent(v))
 		d.packedBytes += size
 	}
+	d.encodePacked()
+	d.snapshot("GET /v1/buckets/packed", "ec=2+1")
+	d.snapshot("GET /packed?list-type=2", "Contents has length 32")
+}
+
+func (d *releaseData) encodePacked() {
 	f, n := d.fleet, d.fleet.nodes[0]
 	// A job skips slots that are not in sync at that moment, so it can take more than one.
 	eventually(d.t, compatWait, "the bucket is erasure-coded", func() (err error) {
@@ -194,8 +261,6 @@ func (d *releaseData) storePacked() {
 		}
 		return err
 	})
-	d.snapshot("GET /v1/buckets/packed", "ec=2+1")
-	d.snapshot("GET /packed?list-type=2", "Contents has length 32")
 }
 
 // storeObjects stores single-part objects, a multipart object and an open upload with each encryption method.
@@ -245,6 +310,9 @@ func (d *releaseData) storeObjects() {
 	d.snapshot("GET /objects?lifecycle", "scratch")
 }
 
+// minPartBytes is the least size of a part that another follows.
+const minPartBytes = 5 << 20
+
 // compatUpload is a multipart upload.
 type compatUpload struct {
 	path, query string
@@ -256,7 +324,11 @@ type compatUpload struct {
 func (d *releaseData) beginUpload(path string, create, access []string) *compatUpload {
 	id := between(string(d.do("POST "+path+"?uploads", "", create...).body), "<UploadId>", "</UploadId>")
 	u := &compatUpload{path: path, query: "?uploadId=" + url.QueryEscape(id), headers: access}
-	d.uploadPart(u, 5<<20)
+	if d.fixture != nil && encrypts(create) {
+		d.uploadPart(u, d.fixture.encryptedSize(minPartBytes))
+	} else {
+		d.uploadPart(u, minPartBytes)
+	}
 	return u
 }
 
@@ -267,18 +339,25 @@ func (d *releaseData) uploadPart(u *compatUpload, size int64) {
 	u.manifest += fmt.Sprintf("<Part><PartNumber>%d</PartNumber><ETag>%s</ETag></Part>", number, r.header.Get("ETag"))
 }
 
-// completeUpload adds a second part and completes the upload.
+func (u *compatUpload) completion() compatRequest {
+	return compatCall("POST "+u.path+u.query, "<CompleteMultipartUpload>"+u.manifest+"</CompleteMultipartUpload>", u.headers...)
+}
+
+// completeUpload adds a second part if the first allows it, and completes the upload.
 func (d *releaseData) completeUpload(u *compatUpload) {
-	d.uploadPart(u, 70_001)
-	d.do("POST "+u.path+u.query, "<CompleteMultipartUpload>"+u.manifest+"</CompleteMultipartUpload>", u.headers...)
+	if u.parts[0].size >= minPartBytes {
+		d.uploadPart(u, 70_001)
+	}
+	u.completion().must(d.t, d.client)
 }
 
 // finishUpload completes an upload and expects the object to stay readable.
 func (d *releaseData) finishUpload(u *compatUpload) {
 	d.completeUpload(u)
+	last := len(u.parts)
 	d.expect(
 		compatCall("GET "+u.path, "", u.headers...).wantContent(u.parts...),
-		compatCall("GET "+u.path+"?partNumber=2", "", u.headers...).wantContent(u.parts[1]),
+		compatCall(fmt.Sprint("GET ", u.path, "?partNumber=", last), "", u.headers...).wantContent(u.parts[last-1]),
 	)
 }
 
@@ -307,12 +386,12 @@ func (d *releaseData) storeVersions() {
 func (d *releaseData) storeLocks() {
 	const lock, bypass = "X-Amz-Object-Lock-", "X-Amz-Bypass-Governance-Retention"
 	d.configure("PUT /locked", "", "X-Amz-Bucket-Object-Lock-Enabled", "true")
-	until := time.Now().UTC().AddDate(1, 0, 0).Format(time.RFC3339)
+	until := time.Now().UTC().AddDate(0, 0, compatDays).Format(time.RFC3339)
 	_, compliance := d.putVersion("/locked/compliance", lock+"Mode", "COMPLIANCE", lock+"Retain-Until-Date", until)
 	_, held := d.putVersion("/locked/held")
 	d.do("PUT "+held+"&legal-hold", "<LegalHold><Status>ON</Status></LegalHold>")
 	d.configure("PUT /locked?object-lock", "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>"+
-		"<Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Days>30</Days></DefaultRetention></Rule></ObjectLockConfiguration>")
+		fmt.Sprintf("<Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Days>%d</Days></DefaultRetention></Rule></ObjectLockConfiguration>", compatDays))
 	_, governance := d.putVersion("/locked/governance")
 	d.expect(
 		compatCall("DELETE "+compliance, "", bypass, "true").wantStatus("403 AccessDenied"),
@@ -360,9 +439,6 @@ func (d *releaseData) storeAccess() {
 		putReport.as("ALICE").wantStatus("200"),
 		putReport.as("BOBKEY").wantStatus("403 AccessDenied"),
 	)
-	d.snapshot("GET /v1/users", "alice@example.org")
-	d.snapshot("GET /v1/groups", "bob")
-	d.snapshot("GET /v1/keys", "DISABLED")
 	d.snapshot("GET /v1/policies/reports", "access/reports/*")
 	d.snapshot("GET /access?policy", "Deny")
 }

@@ -2,26 +2,13 @@ package integration
 
 import (
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"maps"
-	"net/http"
 	"net/url"
 	"slices"
-	"testing"
 
 	"github.com/ais/ais/api"
 )
-
-// The command levels of the releases tell which features they have.
-const (
-	levelOfRelease2 = 5  // 0.2.0
-	levelOfRelease3 = 11 // 0.3.0
-)
-
-func commandLevel(t testing.TB, source string) int {
-	return sourceConstant(t, source, "control/level.go", "Level")
-}
 
 // compatFeature is stored state that must also keep working. Its checks in releaseData only read it.
 type compatFeature interface {
@@ -31,19 +18,9 @@ type compatFeature interface {
 	use(n *node)
 }
 
-func (d *releaseData) storeFeatures(bin string) {
-	far := startFleetOf(d.t, bin, 1).nodes[0]
-	d.configure("POST /v1/remotes", compatRemote("far", far))
-	d.storeQuotas()
-	d.storeExternalArchive()
-	d.features = []compatFeature{d.storeFeed(far), d.storeArchive(far), d.storeDevices()}
-	if d.level >= levelOfRelease3 {
-		d.storeRoles()
-		d.storeStriped()
-		d.features = append(d.features, d.storeSharedExtents(), d.storeCache(far), d.storeSessions(), d.storeSites(far))
-	}
-	d.snapshot("GET /v1/remotes", far.url())
-}
+func (d *releaseData) add(f compatFeature) { d.features = append(d.features, f) }
+
+func (d *releaseData) storeRemote() { d.configure("POST /v1/remotes", compatRemote("far", d.far)) }
 
 // compatRemote defines a node as a remote.
 func compatRemote(name string, n *node) string {
@@ -88,7 +65,6 @@ func (d *releaseData) storeQuotas() {
 // compatFeed is a bucket with a change feed, which is also replicated to the remote.
 type compatFeed struct {
 	*releaseData
-	far      *node
 	released feedMirror // stays at a cursor of the release
 	current  *feedMirror
 	changed  []string // the keys that changed after the release's cursor
@@ -96,11 +72,11 @@ type compatFeed struct {
 	deleted  []value
 }
 
-func (d *releaseData) storeFeed(far *node) *compatFeed {
+func (d *releaseData) storeFeed() {
 	d.configure("PUT /feed", "")
-	compatCall("PUT /mirror", "").must(d.t, newRaw(far))
+	compatCall("PUT /mirror", "").must(d.t, newRaw(d.far))
 	d.configure("PATCH /v1/buckets/feed", `{"feed": true, "replicate": "far/mirror"}`)
-	f := &compatFeed{releaseData: d, far: far}
+	f := &compatFeed{releaseData: d}
 	for i := range 12 {
 		v, _ := d.put(fmt.Sprint("/feed/old-", i), 2000)
 		f.objects = append(f.objects, v)
@@ -110,7 +86,7 @@ func (d *releaseData) storeFeed(far *node) *compatFeed {
 	f.released.objects = maps.Clone(f.current.objects)
 	d.snapshot("GET /v1/buckets/feed", "far/mirror")
 	f.use(d.fleet.nodes[0])
-	return f
+	d.add(f)
 }
 
 // use deletes, overwrites and adds a key, and waits until the remote has followed.
@@ -158,9 +134,9 @@ type compatStub struct {
 	parts []value
 }
 
-func (d *releaseData) storeArchive(far *node) *compatArchive {
+func (d *releaseData) storeArchive() {
 	d.configure("PUT /archive", "")
-	compatCall("PUT /cold", "").must(d.t, newRaw(far))
+	compatCall("PUT /cold", "").must(d.t, newRaw(d.far))
 	d.configure("PATCH /v1/buckets/archive", `{"archive": "far/cold"}`)
 	encrypted := []string{"X-Amz-Server-Side-Encryption", "AES256"}
 	a := &compatArchive{releaseData: d, stubs: make([][]compatStub, 2+len(d.fleet.nodes))} // the last batch stays archived
@@ -186,17 +162,15 @@ func (d *releaseData) storeArchive(far *node) *compatArchive {
 	d.snapshot("HEAD "+kept, "Color: blue")
 	d.snapshot("GET /archive?list-type=2", "GLACIER")
 	a.use(d.fleet.nodes[0])
-	return a
+	d.add(a)
 }
 
 func (s compatStub) wantState(want string) compatCheck {
-	return compatCheck{compatCall("GET /v1/archive"+s.path+"?redirect=false", ""), func(r reply) error {
-		var got api.ArchivedObject
-		if err := json.Unmarshal(r.body, &got); err != nil || got.State != want {
-			return fmt.Errorf("got %v, want the state %s", r, want)
-		}
-		return nil
-	}}
+	return compatCall("GET /v1/archive"+s.path+"?redirect=false", "").wantFacts(fmt.Sprintf("$.state = %q", want))
+}
+
+func (s compatStub) restoration() compatRequest {
+	return compatCall("POST "+s.path+"?restore", fmt.Sprintf("<RestoreRequest><Days>%d</Days></RestoreRequest>", compatDays))
 }
 
 // countReleased adds the parts to the bytes that a bucket must report as released, or subtracts them.
@@ -220,7 +194,7 @@ func (a *compatArchive) use(n *node) {
 		return nil
 	})
 	for _, s := range a.stubs[0] {
-		compatCall("POST "+s.path+"?restore", "<RestoreRequest><Days>30</Days></RestoreRequest>").must(a.t, newRaw(n))
+		s.restoration().must(a.t, newRaw(n))
 	}
 	for _, s := range a.stubs[0] {
 		a.await(n, s.wantState("restored"))
@@ -232,13 +206,8 @@ func (a *compatArchive) use(n *node) {
 
 func (a *compatArchive) verify(n *node) {
 	all := slices.Concat(a.stubs...)
-	checks := []compatCheck{{compatCall("GET /v1/buckets/archive/archive?state=released", ""), func(r reply) error {
-		var page api.ArchivePage
-		if err := json.Unmarshal(r.body, &page); err != nil || r.status != http.StatusOK || len(page.Objects) != len(all) {
-			return fmt.Errorf("got %v, want %d objects", r, len(all))
-		}
-		return nil
-	}}}
+	count := fmt.Sprint("$.objects has length ", len(all))
+	checks := []compatCheck{compatCall("GET /v1/buckets/archive/archive?state=released", "").wantFacts(count)}
 	for _, s := range all {
 		checks = append(checks, s.wantState("released"), compatCall("GET "+s.path, "").wantStatus("403 InvalidObjectState"))
 	}

@@ -12,6 +12,7 @@ import (
 // upgradeLoad writes, overwrites, deletes and reads objects while a node is replaced.
 type upgradeLoad struct {
 	data    *releaseData
+	bucket  string
 	workers []*upgradeWorker
 	running sync.WaitGroup
 	ending  chan struct{}
@@ -23,16 +24,21 @@ type upgradeWorker struct {
 	wake    chan struct{} // starts the next round without waiting for the interval
 	rounds  atomic.Int64
 	retries int
-	checks  []compatCheck // the final state of each key
+
+	mu     sync.Mutex    // for readers of checks other than the worker
+	checks []compatCheck // the final state of each key
 }
 
+// largeInterval is the usual time between two rounds of a writer of large objects.
+const largeInterval = 10 * time.Second
+
 // startUpgradeLoad starts a writer of small objects and a writer of multi-MiB objects for each node.
-func (d *releaseData) startUpgradeLoad(bucket string) *upgradeLoad {
+func (d *releaseData) startUpgradeLoad(bucket string, largeInterval time.Duration) *upgradeLoad {
 	d.configure("PUT /"+bucket, "")
-	l, ctx := &upgradeLoad{data: d, ending: make(chan struct{})}, d.t.Context()
+	l, ctx := &upgradeLoad{data: d, bucket: bucket, ending: make(chan struct{})}, d.t.Context()
 	for i := range d.fleet.nodes {
 		// The intervals limit the amount of data, all of which is read again at every later stage.
-		for size, interval := range map[int64]time.Duration{3000: sized(time.Second, time.Second/4), int64(2*i+2) << sized(19, 20): 10 * time.Second} {
+		for size, interval := range map[int64]time.Duration{3000: sized(time.Second, time.Second/4), int64(2*i+2) << sized(19, 20): largeInterval} {
 			w := &upgradeWorker{size: size, wake: make(chan struct{}, 1)}
 			for _, n := range slices.Concat(d.fleet.nodes[i:], d.fleet.nodes[:i]) {
 				w.clients = append(w.clients, newRaw(n))
@@ -57,6 +63,7 @@ func (d *releaseData) startUpgradeLoad(bucket string) *upgradeLoad {
 		}
 	}
 	d.t.Cleanup(l.running.Wait)
+	d.load = l
 	return l
 }
 
@@ -84,7 +91,9 @@ func (w *upgradeWorker) round(ctx context.Context, prefix string) error {
 	if err != nil {
 		return err
 	}
+	w.mu.Lock()
 	w.checks = append(w.checks, final)
+	w.mu.Unlock()
 	for _, c := range []compatCheck{final, w.checks[i/2]} {
 		if err := run(c, w.clients[1:]); err != nil {
 			return err
@@ -120,10 +129,21 @@ func (l *upgradeLoad) advance(rounds int64) {
 	})
 }
 
+// acknowledged returns the checks of the keys that are final so far.
+func (l *upgradeLoad) acknowledged() (checks []compatCheck) {
+	for _, w := range l.workers {
+		w.mu.Lock()
+		checks = append(checks, w.checks...)
+		w.mu.Unlock()
+	}
+	return checks
+}
+
 // finish lets the current rounds end and adds every acknowledged write to the data set.
 func (l *upgradeLoad) finish() {
 	close(l.ending)
 	l.running.Wait()
+	l.data.load = nil
 	keys, retries := 0, 0
 	for _, w := range l.workers {
 		l.data.expect(w.checks...)

@@ -1,7 +1,9 @@
 package integration
 
 import (
+	"archive/tar"
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -14,7 +16,11 @@ import (
 // storeStriped stores bodies that are erasure-coded as they arrive.
 func (d *releaseData) storeStriped() {
 	d.configure("POST /v1/buckets", `{"name": "striped", "policy": "ec=2+1"}`)
-	d.putStriped("/striped/encrypted", "X-Amz-Server-Side-Encryption", "AES256")
+	if d.fixture == nil {
+		d.putStriped("/striped/encrypted", "X-Amz-Server-Side-Encryption", "AES256")
+	} else {
+		d.putStriped("/striped/plain")
+	}
 	d.uploads = append(d.uploads, d.beginUpload("/striped/multipart", nil, nil))
 }
 
@@ -44,7 +50,7 @@ type compatShared struct {
 	versions []string // queries, oldest first
 }
 
-func (d *releaseData) storeSharedExtents() *compatShared {
+func (d *releaseData) storeSharedExtents() {
 	d.configure("PUT /shared", "")
 	d.configure("PATCH /v1/buckets/shared", `{"versioning": "enabled"}`)
 	content, r := d.put("/shared/key", 200_000)
@@ -53,11 +59,11 @@ func (d *releaseData) storeSharedExtents() *compatShared {
 		s.copyOntoItself(d.fleet.nodes[0])
 	}
 	for _, n := range d.fleet.nodes {
-		if got := timesStored(d.t, n, string(content.bytes()[1000:1064])); got >= len(s.versions) {
+		if got := timesStored(d.t, n, string(content.bytes()[100:164])); got >= len(s.versions) {
 			d.t.Fatalf("the node at %s has stored the payload %d times", n.address(), got)
 		}
 	}
-	return s
+	d.add(s)
 }
 
 func (s *compatShared) copyOntoItself(n *node) {
@@ -79,14 +85,12 @@ func (s *compatShared) verify(n *node) {
 }
 
 // compatCache is a bucket with its backend at the remote.
-type compatCache struct {
-	*releaseData
-	far *node
-}
+type compatCache struct{ *releaseData }
 
 // storeCache leaves a copy and, in release 0.3.0, a placeholder. It changes both objects at the backend, so that only the
 // copy can give the old content.
-func (d *releaseData) storeCache(far *node) *compatCache {
+func (d *releaseData) storeCache() {
+	far := d.far
 	compatCall("PUT /backend", "").must(d.t, newRaw(far))
 	d.configure("PUT /cached", "")
 	d.configure("PATCH /v1/buckets/cached", `{"backend": "far/backend", "backend_size": 1073741824}`)
@@ -99,11 +103,11 @@ func (d *releaseData) storeCache(far *node) *compatCache {
 		compatCall("PUT /backend/"+key, "changed").must(d.t, newRaw(far))
 	}
 	wantCLI(d.t, n, "completed", "start", "evict", "cached", "--names", "placeholder", "--progress")
-	if d.level == levelOfRelease3 {
+	if d.release == levelOfRelease3 {
 		d.runChecks(n, []compatCheck{compatCall("DELETE /cached/placeholder", "").wantStatus("400")})
 	}
 	d.snapshot("GET /v1/buckets/cached", "far/backend")
-	return &compatCache{d, far}
+	d.add(&compatCache{d})
 }
 
 func (c *compatCache) use(n *node) {
@@ -117,24 +121,19 @@ func (c *compatCache) use(n *node) {
 func (c *compatCache) verify(n *node) {
 	c.runChecks(n, []compatCheck{
 		compatCall("GET /cached/copy", "").wantContent(value{"copy", 1, 3000}),
-		{compatCall("HEAD /cached/placeholder", ""), func(r reply) error {
-			if size := r.header.Get("Content-Length"); r.status != http.StatusOK || size != "7" {
-				return fmt.Errorf("got %v with the size %s, want the backend's object", r, size)
-			}
-			return nil
-		}},
+		compatCall("HEAD /cached/placeholder", "").wantFacts("Content-Length: 7"), // the backend's object
 	})
 	if n.bin != realProgram {
 		return
 	}
 	var copies int64
-	c.runChecks(n, []compatCheck{{compatCall("GET /cached?versions&cached=true", ""), func(r reply) error {
+	c.runChecks(n, []compatCheck{compatCall("GET /cached?versions&cached=true", "").satisfies(func(r reply) error {
 		copies = int64(bytes.Count(r.body, []byte("<Key>")))
 		if r.status != http.StatusOK || bytes.Contains(r.body, []byte("placeholder")) {
 			return fmt.Errorf("got %v, want only the copies", r)
 		}
 		return nil
-	}}})
+	})})
 	if slices.ContainsFunc(c.fleet.nodes, func(n *node) bool { return n.bin != realProgram }) {
 		return
 	}
@@ -148,4 +147,66 @@ func (c *compatCache) verify(n *node) {
 	})
 	c.runChecks(n, []compatCheck{compatCall("DELETE /cached/placeholder", "").wantStatus("204")})
 	compatCall("PUT /backend/placeholder", "changed").must(c.t, newRaw(c.far))
+}
+
+// storeTrimmed stores a bucket in which the key /a means a.
+func (d *releaseData) storeTrimmed() {
+	d.configure("PUT /trimmed", "")
+	d.configure("PATCH /v1/buckets/trimmed", `{"trim_slashes": true}`)
+	v, _ := d.put("/trimmed//key", 1000)
+	d.expect(compatCall("GET /trimmed//key", "").wantContent(v), compatCall("GET /trimmed/key", "").wantContent(v))
+	d.snapshot("GET /v1/buckets/trimmed", "trim_slashes = true")
+}
+
+// storeBulk uploads a tar file whose members become objects.
+func (d *releaseData) storeBulk() {
+	d.configure("PUT /bulk", "")
+	var file bytes.Buffer
+	members := tar.NewWriter(&file)
+	for i := range 6 {
+		d.writes++
+		v := value{fmt.Sprint("member-", i), d.writes, 2000}
+		importOK(d.t, members.WriteHeader(&tar.Header{Name: v.key, Size: v.size, Mode: 0o644}))
+		_, err := members.Write(v.bytes())
+		importOK(d.t, err)
+		d.expect(compatCall("GET /bulk/"+v.key, "").wantContent(v))
+	}
+	importOK(d.t, members.Close())
+	d.do("PUT /bulk/all.tar", file.String(), "X-Amz-Meta-Snowball-Auto-Extract", "true")
+	d.snapshot("GET /bulk?list-type=2", "Contents has length 6")
+}
+
+// compatCopies is a bearer token of AIStore's SDK, and the buckets that its copy jobs have filled.
+type compatCopies struct {
+	*releaseData
+	token    string
+	original value
+	uses     int
+}
+
+func (d *releaseData) storeCopies() {
+	var issued struct{ Token string }
+	importOK(d.t, json.Unmarshal(d.do("POST /v1/tokens", `{"life": "24h"}`).body, &issued))
+	d.configure("PUT /originals", "")
+	d.configure("PUT /copies", "")
+	c := &compatCopies{releaseData: d, token: issued.Token}
+	c.original, _ = d.put("/originals/key", 3000)
+	c.use(d.fleet.nodes[0])
+	d.add(c)
+}
+
+func (c *compatCopies) use(n *node) {
+	c.uses++
+	action := fmt.Sprintf(`{"action": "copy-bck", "value": {"prepend": "%d-"}}`, c.uses)
+	compatCall("POST /v1/buckets/originals?provider=ais&bck_to=ais/@%23/copies/", action).bearing(c.token).must(c.t, newRaw(n))
+	copied := compatCall(fmt.Sprintf("GET /copies/%d-key", c.uses), "").wantContent(c.original)
+	c.await(n, copied)
+	c.expect(copied)
+}
+
+func (c *compatCopies) verify(n *node) {
+	if c.fixture == nil { // a token expires
+		get := compatCall("GET /v1/objects/originals/key", "", "X-Forwarded-For", "127.0.0.1") // which prevents a redirect
+		c.runChecks(n, []compatCheck{get.bearing(c.token).wantContent(c.original)})
+	}
 }

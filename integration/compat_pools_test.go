@@ -14,11 +14,39 @@ import (
 // ssd is the number of the disk that a node gains. Its hard disks are 0 and 1.
 const ssd = 2
 
-// TestCompatConversionToPools follows docs/guides/pools.md with a cluster of release 0.3.0, under load. The cluster then
-// loses an SSD and a hard disk.
+// compatPools is the capacity disk that equip gives each node.
+type compatPools struct{ *releaseData }
+
+func (d *releaseData) storePools() { d.add(compatPools{d}) }
+
+// use is empty, because all erasure-coded data goes to these disks.
+func (compatPools) use(*node) {}
+
+func (p compatPools) verify(n *node) {
+	state, err := cluster(p.t.Context(), n)
+	importOK(p.t, err)
+	disks := shownNode(state, p.fleet.id(n)).Mountpaths
+	if len(disks) != 2 {
+		p.t.Fatalf("the node at %s has the disks %+v, want two", n.address(), disks)
+	}
+	for _, m := range disks {
+		shards, err := filepath.Glob(filepath.Join(m.Path, ".ais", "shards", "*.shard"))
+		importOK(p.t, err)
+		isCapacity := m.Path == n.disk(0)
+		if isCapacity != (m.Pool == api.PoolCapacity) || isCapacity != (len(shards) > 0) {
+			p.t.Errorf("%s is in the %s pool with %d shards", m.Path, m.Pool, len(shards))
+		}
+	}
+}
+
+// TestCompatConversionToPools follows docs/guides/pools.md under load. The cluster then loses an SSD and a hard disk.
+// At the full size it begins with release 0.3.0, which has no pools.
 func TestCompatConversionToPools(t *testing.T) {
 	t.Parallel()
-	release := buildSource(t, extractRelease(t, releasedCommits(t)[2]))
+	release := program
+	if full() {
+		release = buildSource(t, extractRelease(t, releasedCommits(t)[2]))
+	}
 	f := startFleetOf(t, release, 3, func(n *node) {
 		n.args = append(n.args, "--allow-shared-filesystem", "--mountpath", n.disk(0), "--mountpath", n.disk(1))
 	})
@@ -29,7 +57,7 @@ func TestCompatConversionToPools(t *testing.T) {
 	d.configure("POST /v1/buckets", `{"name": "copies", "policy": "copies=2"}`)
 	d.storeSome("old")
 
-	for i, n := range f.nodes {
+	for i, n := range sized(nil, f.nodes) {
 		if i == 1 {
 			wantRefusal(t, first, "upgrade it first", "storage", "mountpath", "attach", f.id(n), n.disk(ssd), "--pool", "capacity")
 		}
@@ -40,7 +68,7 @@ func TestCompatConversionToPools(t *testing.T) {
 		f.awaitSettled(compatWait)
 	}
 
-	load := d.startUpgradeLoad("load")
+	load := d.startUpgradeLoad("load", largeInterval)
 	f.set(map[string]string{"resilver.enabled": "false"})
 	for _, n := range f.nodes {
 		importOK(t, os.Mkdir(n.disk(ssd), 0o700))

@@ -10,7 +10,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
-	"sync"
+	"syscall"
 	"testing"
 
 	"github.com/ais/ais/internal/testing/prereq"
@@ -33,20 +33,33 @@ func releasedCommits(t testing.TB) (commits []string) {
 	return commits
 }
 
-// forEachRelease runs a subtest with the source directory of each release.
-func forEachRelease(t *testing.T, test func(t *testing.T, source string)) {
-	forReleases(t, releasedCommits(t), test)
-}
-
-// forOneRelease is forEachRelease at the full size. By default it takes the release with this index, where 0 is 0.1.0.
-func forOneRelease(t *testing.T, index int, test func(t *testing.T, source string)) {
+func previousRelease(t testing.TB) (commit string) {
 	all := releasedCommits(t)
-	forReleases(t, sized(all[index:index+1], all), test)
+	return all[len(all)-1]
 }
 
-func forReleases(t *testing.T, commits []string, test func(t *testing.T, source string)) {
-	for _, commit := range commits {
-		t.Run(commit[:7], func(t *testing.T) { test(t, extractRelease(t, commit)) }) // in turn: each cluster needs a core
+// releaseVersion returns the number that .ci/releases has in the line above a commit.
+func releaseVersion(t testing.TB, commit string) string {
+	t.Helper()
+	m := regexp.MustCompile(`(?m)^# (\d+\.\d+\.\d+)\n` + commit).FindStringSubmatch(sourceText(t, workingTree, ".ci/releases"))
+	if m == nil {
+		t.Fatalf(".ci/releases has no version above %s", commit)
+	}
+	return m[1]
+}
+
+// forEachRelease runs a subtest with the source directory of the previous release, or at the full size with that of each.
+func forEachRelease(t *testing.T, test func(t *testing.T, source string)) {
+	for _, commit := range sized([]string{previousRelease(t)}, releasedCommits(t)) {
+		t.Run(releaseVersion(t, commit), func(t *testing.T) { test(t, extractRelease(t, commit)) }) // in turn: each cluster needs a core
+	}
+}
+
+// fullSizeOnly skips a test at the default size, which builds no other release than the previous one.
+func fullSizeOnly(t *testing.T, builds string) {
+	t.Helper()
+	if !full() {
+		t.Skipf("builds %s, so it needs AIS_FULL=1", builds)
 	}
 }
 
@@ -76,23 +89,25 @@ func buildSource(t testing.TB, source string) string {
 	return buildOnce(t, source, "")
 }
 
-// compiling keeps two tests from compiling the same packages at once.
-var compiling sync.Mutex
-
-// buildOnce builds a release unless bin/_tools has its binary. changes must contain all that makes this build differ from the commit.
+// buildOnce builds a release unless bin/_tools/releases/COMMIT has its binary. changes must contain all that makes this
+// build differ from the commit.
 func buildOnce(t testing.TB, source, changes string, flags ...string) string {
 	t.Helper()
-	name := fmt.Sprintf("%s-%.12s", filepath.Base(source), hash([]byte(runtime.Version()+runtime.GOARCH+changes)))
-	bin, err := filepath.Abs(filepath.Join(workingTree, "bin", "_tools", "releases", name))
+	dir, err := filepath.Abs(filepath.Join(workingTree, "bin", "_tools", "releases", filepath.Base(source)))
 	importOK(t, err)
-	compiling.Lock()
-	defer compiling.Unlock()
+	importOK(t, os.MkdirAll(dir, 0o755))
+	// The lock keeps other tests and processes from compiling the same packages meanwhile.
+	lock, err := os.Open(dir)
+	importOK(t, err)
+	defer func() { importOK(t, lock.Close()) }()
+	importOK(t, syscall.Flock(int(lock.Fd()), syscall.LOCK_EX))
+
+	bin := filepath.Join(dir, fmt.Sprintf("ais-%.12s", hash([]byte(runtime.Version()+runtime.GOARCH+changes))))
 	if _, err := os.Stat(bin); err == nil {
 		return bin
 	}
-	partial := fmt.Sprint(bin, ".", os.Getpid())
-	importOK(t, build(source, partial, flags...))
-	importOK(t, os.Rename(partial, bin))
+	importOK(t, build(source, bin+".partial", flags...))
+	importOK(t, os.Rename(bin+".partial", bin))
 	return bin
 }
 
@@ -131,6 +146,18 @@ func sourceConstant(t testing.TB, source, file, name string) int {
 		t.Fatal(err)
 	}
 	return value
+}
+
+func commandLevel(t testing.TB, source string) int {
+	const list = "internal/cluster/feature/levels.go" // from release 0.5.0 on
+	if _, err := os.Stat(filepath.Join(source, list)); err == nil {
+		return sourceConstant(t, source, list, "Newest")
+	}
+	return sourceConstant(t, source, "control/level.go", "Level")
+}
+
+func indexVersion(t testing.TB, source string) int {
+	return sourceConstant(t, source, "volume/index.go", "indexVersion")
 }
 
 // startFleetOf starts a cluster that runs the given binary and waits until its map is settled.

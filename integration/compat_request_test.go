@@ -1,17 +1,17 @@
 package integration
 
 import (
-	"bytes"
 	"context"
 	"crypto/md5"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/aws/aws-sdk-go-v2/aws"
+	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/ais/ais/internal/program/flow"
@@ -27,6 +27,7 @@ type compatRequest struct {
 	headers   []string // name, value, name, value
 	accessKey string   // "" for root
 	secret    string
+	token     string // a bearer token, in place of a signature
 }
 
 func compatCall(line, body string, headers ...string) compatRequest {
@@ -45,6 +46,11 @@ func (q compatRequest) with(v credentials.Value) compatRequest {
 	if v.SessionToken != "" {
 		q.headers = append([]string{"X-Amz-Security-Token", v.SessionToken}, q.headers...)
 	}
+	return q
+}
+
+func (q compatRequest) bearing(token string) compatRequest {
+	q.token = token
 	return q
 }
 
@@ -79,13 +85,34 @@ func (q compatRequest) send(ctx context.Context, clients ...*raw) (r reply, retr
 		if q.accessKey != "" {
 			c.key, c.secret = q.accessKey, q.secret
 		}
-		if r, err = c.do(ctx, k); err == nil && r.status != http.StatusServiceUnavailable {
+		if r, err = q.sendOnce(ctx, &c, k); err == nil && r.status != http.StatusServiceUnavailable {
 			return r, retries, nil
 		}
 		if flow.Sleep(ctx, 50*time.Millisecond) != nil {
 			return r, retries, fmt.Errorf("%w after %d retries: last response %v, error %v", ctx.Err(), retries, r, err)
 		}
 	}
+}
+
+func (q compatRequest) sendOnce(ctx context.Context, c *raw, k call) (reply, error) {
+	request, err := c.request(ctx, k)
+	if err != nil {
+		return reply{}, err
+	}
+	if q.token != "" {
+		request.Header.Set("Authorization", "Bearer "+q.token)
+	}
+	if q.line == "POST /" { // IAM, which is another service in the signature
+		keys := aws.Credentials{AccessKeyID: c.key, SecretAccessKey: c.secret}
+		if err := v4.NewSigner().SignHTTP(ctx, keys, request, hash(k.body), "iam", c.region, c.now()); err != nil {
+			return reply{}, err
+		}
+	}
+	response, err := c.client.Do(request)
+	if err != nil {
+		return reply{}, err
+	}
+	return readReply(response)
 }
 
 // must fails the test unless the request succeeds. A conflict on a retry means that an earlier attempt did.
@@ -97,46 +124,4 @@ func (q compatRequest) must(t *testing.T, c *raw) reply {
 		t.Fatalf("%s: got %v, error %v, want success", q.line, r, err)
 	}
 	return r
-}
-
-// compatCheck is a request with a test of its response.
-type compatCheck struct {
-	request compatRequest
-	test    func(reply) error
-}
-
-func (c compatCheck) run(ctx context.Context, clients ...*raw) (retries int, err error) {
-	r, retries, err := c.request.send(ctx, clients...)
-	if err == nil {
-		err = c.test(r)
-	}
-	if err != nil {
-		err = fmt.Errorf("%s: %w", strings.TrimSpace(c.request.accessKey+" "+c.request.line), err)
-	}
-	return retries, err
-}
-
-// wantStatus expects a status and optionally an S3 error code, such as "403 AccessDenied".
-func (q compatRequest) wantStatus(want string) compatCheck {
-	return compatCheck{q, func(r reply) error {
-		if !refused(r, want) {
-			return fmt.Errorf("got %v, want %s", r, want)
-		}
-		return nil
-	}}
-}
-
-// wantContent expects exactly the bytes of the parts.
-func (q compatRequest) wantContent(parts ...value) compatCheck {
-	return compatCheck{q, func(r reply) error {
-		if r.status != http.StatusOK && r.status != http.StatusPartialContent {
-			return fmt.Errorf("got %v, want the object", r)
-		}
-		var want []io.Reader
-		for _, p := range parts {
-			want = append(want, p.reader())
-		}
-		_, err := sameBytes(bytes.NewReader(r.body), io.MultiReader(want...))
-		return err
-	}}
 }

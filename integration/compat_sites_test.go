@@ -1,12 +1,18 @@
 package integration
 
-import "fmt"
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/minio/minio-go/v7/pkg/credentials"
+)
 
 // compatSites is a bucket that is paired in both directions with the remote, which stays at the release. The remote
 // also gets the site settings.
 type compatSites struct {
 	*releaseData
-	far      *node
 	versions []compatVersion // oldest first
 	deleted  []compatVersion
 }
@@ -16,9 +22,10 @@ type compatVersion struct {
 	content value
 }
 
-func (d *releaseData) storeSites(far *node) *compatSites {
-	s := &compatSites{releaseData: d, far: far}
-	near, there := d.fleet.nodes[0], newRaw(far)
+func (d *releaseData) storeSites() {
+	s := &compatSites{releaseData: d}
+	near, far := d.fleet.nodes[0], d.far
+	there := newRaw(far)
 	compatCall("PUT /paired", "").must(d.t, there)
 	d.configure("PUT /paired", "")
 	d.configure("PATCH /v1/buckets/paired", `{"versioning": "enabled"}`)
@@ -29,7 +36,7 @@ func (d *releaseData) storeSites(far *node) *compatSites {
 	s.write(far, near)
 	d.configure("PUT /v1/remotes/far/settings", "{}")
 	s.use(near)
-	return s
+	d.add(s)
 }
 
 // write adds a version at one site, and waits until the other has it under the same id.
@@ -65,4 +72,52 @@ func (s *compatSites) verify(n *node) {
 	}
 	s.runChecks(n, checks)
 	s.runChecks(s.far, checks)
+}
+
+// storeReceipts waits for the receipt that the remote leaves with the paired bucket. Neither site may later conclude
+// from a receipt that the other has gone back in time.
+func (d *releaseData) storeReceipts() {
+	eventually(d.t, compatWait, "the cluster has a receipt", func() error {
+		if !bytes.Contains(exportOf(d.t, d.fleet.nodes[0]), []byte(`"receipts"`)) {
+			return errors.New("its control state has none")
+		}
+		return nil
+	})
+	d.add(compatReceipts{d})
+}
+
+type compatReceipts struct{ *releaseData }
+
+// use is empty, because each write of compatSites renews the receipts.
+func (compatReceipts) use(*node) {}
+
+func (c compatReceipts) verify(n *node) {
+	intact := compatCall("GET /v1/buckets/paired/replication", "").satisfies(func(r reply) error {
+		facts, err := responseFacts(r)
+		if facts["$.data_lost = true"] || facts["$.prune_needed = true"] {
+			return fmt.Errorf("got %s, want no sign of a loss", r.body)
+		}
+		return err
+	})
+	c.runChecks(n, []compatCheck{intact})
+	c.runChecks(c.far, []compatCheck{intact})
+}
+
+// storeRemoteAccess stores remotes with each way of access that needs no other service. The remote is its own proxy.
+func (d *releaseData) storeRemoteAccess() {
+	sts := credentials.STSAssumeRole{STSEndpoint: d.far.url(), Options: credentials.STSAssumeRoleOptions{
+		AccessKey: rootKey, SecretKey: rootSecret, Location: region, RoleSessionName: "remote"}}
+	session, err := sts.RetrieveWithCredContext(&credentials.CredContext{Client: plain})
+	importOK(d.t, err)
+	keys := fmt.Sprintf(`"access_key": %q, "secret_key": %q, "session_token": %q`, session.AccessKeyID, session.SecretAccessKey, session.SessionToken)
+	url := strings.Replace(d.far.url(), "127.0.0.1:", "localhost:", 1)
+	hasName := url != d.far.url() // a virtual host needs one, and the address of a fixture has none
+	for name, fields := range map[string]string{
+		"anonymous": `"anonymous": true`,
+		"session":   keys + fmt.Sprint(`, "virtual_host": `, hasName),
+		"proxied":   keys + fmt.Sprintf(`, "proxy": %q, "proxy_login": "user:password"`, d.far.url()),
+	} {
+		d.configure("POST /v1/remotes", fmt.Sprintf(`{"name": %q, "url": %q, %s}`, name, url, fields))
+	}
+	d.expect(compatCall("GET /v1/remotes", "").wantFacts("$.remotes[0].anonymous = true"))
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,22 +14,16 @@ import (
 )
 
 // TestCompatRollingUpgrade upgrades a released cluster node by node under load and verifies it after each node.
+// At the default size, TestCompatRoundTrip has the mixed clusters.
 func TestCompatRollingUpgrade(t *testing.T) {
-	aloneIfFull(t)
-	forOneRelease(t, len(releasedCommits(t))-1, func(t *testing.T, source string) {
+	fullSizeOnly(t, "every release")
+	forEachRelease(t, func(t *testing.T, source string) {
 		d := storeReleaseData(t, source)
 		f := d.fleet
 		d.verify("before the upgrade")
 		for i, n := range f.nodes {
-			l := d.startUpgradeLoad(fmt.Sprintf("load-%d", i))
-			l.advance(1)
-			n.stop()
-			l.advance(2) // the second round starts with the node down
-			n.bin = realProgram
-			n.start()
-			f.agree(compatWait)
-			f.awaitSettled(compatWait)
-			l.advance(2) // the second round starts with the upgraded node in service
+			l := d.startUpgradeLoad(fmt.Sprintf("load-%d", i), largeInterval)
+			d.replace(n, realProgram)
 			l.finish()
 			d.useFeatures(n)
 			if i == len(f.nodes)-1 {
@@ -44,12 +40,14 @@ func TestCompatRollingUpgrade(t *testing.T) {
 
 // TestCompatOfflineUpgrade kills a released cluster and starts the current build on its disks.
 // In a rolling upgrade, repair from the other replicas could hide that a node cannot read its old files.
+// At the default size, TestCompatStoredData does so with fixtures.
 func TestCompatOfflineUpgrade(t *testing.T) {
+	fullSizeOnly(t, "every release")
 	t.Parallel()
 	forEachRelease(t, func(t *testing.T, source string) {
 		d := storeReleaseData(t, source)
 		f := d.fleet
-		if d.level >= levelOfRelease3 {
+		if d.release >= levelOfRelease3 {
 			d.putStriped("/striped/last") // the release does not flush its index for this, so recovery must read the shards
 		}
 		for _, n := range f.nodes {
@@ -67,24 +65,57 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 		d.useFeatures(f.nodes[1])
 		d.verifyParity()
 
-		// An index can be lost, so the released volumes must be sufficient.
-		f.stopAll()
-		for _, n := range f.nodes {
-			if err := os.Rename(filepath.Join(n.mountpath(), ".ais", "index"), filepath.Join(n.dir, "old-index")); err != nil {
-				t.Fatal(err)
-			}
-		}
-		f.begin(f.nodes...)
+		d.rebuildIndexes()
 		d.finishOpenUploads()
-		// After a rebuild, some erasure-coded objects may be served from replicas. Their bytes are still verified.
-		d.packedBytes = 0
 		d.verify("after rebuilding the indexes")
 		d.useFeatures(f.nodes[2])
 		d.verifyFeatures()
-		if !strings.Contains(f.nodes[0].metrics(), `kind="rebuilt"`) {
-			t.Error("the metrics do not show the rebuild, so verifyIndexesConverted cannot see one")
-		}
 		d.verifyUsageAndTags()
+	})
+}
+
+// rebuildIndexes restarts the nodes without their indexes. An index can be lost, so the released volumes must be sufficient.
+func (d *releaseData) rebuildIndexes() {
+	f := d.fleet
+	f.stopAll()
+	for _, n := range f.nodes {
+		importOK(d.t, os.Rename(filepath.Join(n.mountpath(), ".ais", "index"), filepath.Join(n.dir, "old-index")))
+	}
+	f.begin(f.nodes...)
+	// After a rebuild, some erasure-coded objects may be served from replicas. Their bytes are still verified.
+	d.packedBytes = 0
+	f.everywhere(compatWait, "the metrics show the rebuild, which verifyIndexesConverted relies on", func(n *node) error {
+		if !strings.Contains(n.metrics(), `kind="rebuilt"`) {
+			return errors.New("they do not")
+		}
+		return nil
+	})
+}
+
+// replace restarts a node with another program, under load.
+func (d *releaseData) replace(n *node, bin string) {
+	d.load.advance(1)
+	n.stop()
+	d.load.advance(2) // the second round starts with the node down
+	n.bin = bin
+	n.start()
+	d.fleet.agree(compatWait)
+	d.fleet.awaitSettled(compatWait)
+	d.load.advance(2) // the second round starts with the node in service
+}
+
+// awaitUpgrade waits until all nodes, which are upgraded, show a state of the upgrade and a command level.
+func (f *fleet) awaitUpgrade(state string, level int) {
+	f.t.Helper()
+	f.everywhere(compatWait, fmt.Sprintf("the upgrade is %s at level %d", state, level), func(n *node) error {
+		var got struct{ Upgrade struct{ State string } }
+		if err := quick(n, hangMax).rest(f.t.Context(), http.MethodGet, "/v1/cluster", nil, &got); err != nil {
+			return err
+		}
+		if at := int(n.counter("ais_control_level")); got.Upgrade.State != state || at != level {
+			return fmt.Errorf("it is %q at level %d", got.Upgrade.State, at)
+		}
+		return nil
 	})
 }
 
@@ -110,12 +141,7 @@ func (d *releaseData) finishOpenUploads() {
 // At the full size, every node gets all.
 func (d *releaseData) verify(stage string) {
 	d.t.Helper()
-	f, checks := d.fleet, slices.Concat(d.checks, d.striped)
-	for _, u := range d.uploads {
-		checks = append(checks,
-			compatCall("GET "+u.path+u.query, "", u.headers...).wantStatus("200"),
-			compatCall("GET "+u.path, "", u.headers...).wantStatus("404 NoSuchKey"))
-	}
+	f, checks := d.fleet, d.allChecks()
 	d.t.Logf("%s: %d checks", stage, len(checks)+len(d.packed))
 	f.agree(compatWait)
 	f.awaitSettled(compatWait)
@@ -127,6 +153,26 @@ func (d *releaseData) verify(stage string) {
 	}
 	d.verifyFeatures()
 	f.audited(compatWait, f.nodes[0], true)
+}
+
+// allChecks returns the checks that any node can be given, apart from those of the packed objects and of the features.
+func (d *releaseData) allChecks() []compatCheck {
+	checks := slices.Concat(d.checks, d.striped)
+	wentBack := d.writer == realProgram && slices.ContainsFunc(d.fleet.nodes, func(n *node) bool { return n.bin != realProgram })
+	for _, line := range slices.Sorted(maps.Keys(d.snapshots)) {
+		c := d.snapshots[line]
+		c.want.olderReader = wentBack
+		checks = append(checks, c)
+	}
+	for _, u := range d.uploads {
+		checks = append(checks,
+			compatCall("GET "+u.path+u.query, "", u.headers...).wantStatus("200"),
+			compatCall("GET "+u.path, "", u.headers...).wantStatus("404 NoSuchKey"))
+	}
+	if d.load != nil {
+		checks = append(checks, d.load.acknowledged()...)
+	}
+	return checks
 }
 
 // verifyFeatures checks, through every node, what the releases after 0.1.0 have added.
@@ -149,6 +195,9 @@ func (d *releaseData) runChecks(n *node, checks []compatCheck) {
 	d.t.Helper()
 	client := newRaw(n)
 	for _, c := range checks {
+		if d.observe != nil {
+			d.observe(n, c)
+		}
 		if retries, err := c.run(d.t.Context(), client); err != nil {
 			d.t.Errorf("node at %s: %v", n.address(), err)
 			noteFailure(d.t, err.Error())

@@ -23,7 +23,7 @@
 //	default     Little data and few rounds. Most nodes run the miniature build on one thread, with their files in
 //	            /dev/shm if that has room and TMPDIR is not set. Those of startRealFleet run as in production,
 //	            except that all processes share a timer slack (relaxTimers).
-//	AIS_FULL=1  More data and rounds, and every release in every upgrade test. All nodes run as in production.
+//	AIS_FULL=1  More data and rounds, and builds of all releases, not only the previous one. All nodes run as in production.
 //	AIS_LONG=1  The full size, with still more data and rounds.
 //
 // AIS_BIN names a binary to test in place of both builds, and AIS_MINIATURE_BIN one in place of the miniature build.

@@ -100,7 +100,7 @@ func awaitValues(t testing.TB, n *node, bucket string, all []value) {
 // TestPolicyChangesKeepObjects takes versions, locks, encrypted objects and open uploads through every kind of change.
 func TestPolicyChangesKeepObjects(t *testing.T) {
 	t.Parallel()
-	d := storeDataset(t, program, 0)
+	d := storeDataset(t, program, levelOfRelease1)
 	f, n := d.fleet, d.fleet.nodes[0]
 	var page api.BucketPage
 	if err := d.client.rest(t.Context(), http.MethodGet, "/v1/buckets", nil, &page); err != nil {
@@ -142,7 +142,8 @@ func TestPolicyChangesKeepObjects(t *testing.T) {
 // TestCompatConvertedBucket upgrades a bucket that a release changed to erasure coding without adding entry replicas.
 func TestCompatConvertedBucket(t *testing.T) {
 	t.Parallel()
-	forOneRelease(t, 0, func(t *testing.T, source string) {
+	fullSizeOnly(t, "release 0.1.0")
+	forEachRelease(t, func(t *testing.T, source string) {
 		f := startFleetOf(t, buildSource(t, source), 3)
 		n := f.nodes[0]
 		values := f.smallBucket("converted", "copies=2")

@@ -3,7 +3,6 @@ package integration
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"os"
 	"os/exec"
@@ -286,9 +285,8 @@ func TestCompatRestoreInAMixedCluster(t *testing.T) {
 		_, moved := os.Stat(filepath.Join(source, "internal", "redundancy", "restore"))
 		detects := err == nil || moved == nil
 		mixes := map[string][]int{"the node is upgraded": {2}, "its peers are upgraded": {0, 1}}
-		if !full() { // the releases take turns
-			turn := slices.Index(releasedCommits(t), filepath.Base(source)) % len(mixes)
-			delete(mixes, slices.Sorted(maps.Keys(mixes))[turn])
+		if !full() {
+			delete(mixes, "its peers are upgraded")
 		}
 		for name, upgraded := range mixes {
 			t.Run(name, func(t *testing.T) {

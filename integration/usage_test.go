@@ -28,6 +28,9 @@ func (d *releaseData) verifyUsageAndTags() {
 			if b.Backend != "" { // its listing is that of the backend
 				continue
 			}
+			if d.load != nil && b.Name == d.load.bucket { // it changes between two requests
+				continue
+			}
 			listed, err := d.client.tryList(ctx, b.Name, true, 1000)
 			if err != nil {
 				return err

@@ -37,7 +37,26 @@ func (v value) reader() io.Reader {
 	binary.LittleEndian.PutUint64(seed[:], h.Sum64())
 	binary.LittleEndian.PutUint64(seed[8:], v.number)
 	stream := rand.NewChaCha8(seed)
+	if v.number&sparse != 0 {
+		return io.LimitReader(io.MultiReader(bytes.NewReader(v.head()), sparseBytes(stream, v.size)), v.size)
+	}
 	return io.LimitReader(io.MultiReader(bytes.NewReader(v.head()), stream), v.size)
+}
+
+// sparse in the number of a value makes it mostly zeros, so that it can be compressed.
+const sparse = 1 << 62
+
+// sparseBytes has random bytes only at its start, and a few at intervals to reveal a misplaced range.
+func sparseBytes(stream *rand.ChaCha8, size int64) io.Reader {
+	const start, interval = 256, 16 << 10
+	b := make([]byte, size+start)
+	for at := 0; at < start; at += 8 {
+		binary.LittleEndian.PutUint64(b[at:], stream.Uint64())
+	}
+	for at := int64(interval); at < size; at += interval {
+		binary.LittleEndian.PutUint16(b[at:], uint16(stream.Uint64()))
+	}
+	return bytes.NewReader(b)
 }
 
 func (v value) bytes() []byte {

@@ -99,6 +99,19 @@ func TestJSONDocument(t *testing.T) {
 	}, compareDocuments)
 }
 
+func TestDocumentOfAnOlderRelease(t *testing.T) {
+	checkChanges(t, `{"owner": "ann", "keys": ["a"], "zone": 1}`, []change{
+		{"unknown field", `, "zone": 1`, "", ""},
+		{"field with the text", `"owner": "ann", `, "", `$.owner = "ann"`},
+		{"value", "1", "2", "$.zone = 1"},
+		{"lost entry", `"a"]`, "]", "$.keys has length 1"},
+	}, func(newer, older []byte) error {
+		a, errA := Document(newer)
+		b, errB := Document(older)
+		return errors.Join(errA, errB, Check(a.WithFieldsOf(b, "ann"), b))
+	})
+}
+
 func TestXMLDocument(t *testing.T) {
 	checkChanges(t, "<List><Key>a</Key></List>", []change{
 		{"new field", "<List>", "<List><Zone/>", ""},

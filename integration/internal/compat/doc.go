@@ -2,5 +2,6 @@
 //
 // It reduces an interface or a response to an Inventory, a set of one-line facts. A later build is
 // compatible if its inventory contains that of the release, so additions always pass.
-// The TestCompat tests in package integration supply the input. See docs/compatibility.md.
+// The TestCompat tests in package integration supply the input, and keep that of the releases in archives.
+// See docs/compatibility.md.
 package compat

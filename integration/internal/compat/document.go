@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"fmt"
+	"strings"
 )
 
 // Document lists the values of an XML or JSON response by path, and the length of each list.
@@ -27,6 +28,27 @@ func Document(body []byte) (Inventory, error) {
 	}
 	in.addJSON("$", root)
 	return in, nil
+}
+
+// WithFieldsOf returns the facts about the fields that another response has too, and those that contain a text.
+// An older release must show these of what a newer one has stored. It need not know the other fields.
+func (in Inventory) WithFieldsOf(other Inventory, text string) Inventory {
+	known := map[string]bool{}
+	for fact := range other {
+		known[field(fact)] = true
+	}
+	shared := Inventory{}
+	for fact := range in {
+		if known[field(fact)] || strings.Contains(fact, text) {
+			shared[fact] = true
+		}
+	}
+	return shared
+}
+
+func field(fact string) string {
+	name, _, _ := strings.Cut(fact, " ")
+	return name
 }
 
 type element struct {
