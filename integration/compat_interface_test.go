@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,29 +20,65 @@ import (
 
 // publicInterface is what programs can use of one build.
 type publicInterface struct {
-	facts map[string]compat.Inventory // by category
-	rest  *compat.API
+	facts   map[string]compat.Inventory // by category, without REST
+	openAPI string
 }
 
-// TestCompatInterface checks that every name of every release still exists.
+// TestCompatInterface checks that every name of every release still exists. The names come from fixtures, which the
+// full size compares with builds of the releases.
 func TestCompatInterface(t *testing.T) {
 	t.Parallel()
 	current := readInterface(t, workingTree, "")
-	forEachRelease(t, func(t *testing.T, source string) {
-		released := readInterface(t, source, "")
-		for category, facts := range released.facts {
-			t.Logf("%s: %d facts", category, len(facts))
-			if err := compat.Check(facts, current.facts[category]); err != nil {
+	for _, commit := range releasedCommits(t) {
+		t.Run(releaseVersion(t, commit), func(t *testing.T) {
+			if *updateFixtures {
+				readInterface(t, extractRelease(t, commit), "").save(t, commit)
+			}
+			released := loadInterface(t, commit)
+			for category, err := range released.breaks(t, current) {
 				t.Errorf("%s: %v", category, err)
 			}
-		}
-		if err := compat.CheckInputs(released.rest, current.rest); err != nil {
-			t.Errorf("REST: %v", err)
-		}
-	})
+			if full() && !reflect.DeepEqual(released, readInterface(t, extractRelease(t, commit), "")) {
+				t.Error("the fixture differs from a build of the release")
+			}
+		})
+	}
+}
+
+// breaks returns, by category, what a later build has taken from the users of a release.
+func (p *publicInterface) breaks(t *testing.T, later *publicInterface) map[string]error {
+	found := map[string]error{}
+	for category, facts := range p.facts {
+		found[category] = compat.Check(facts, later.facts[category])
+	}
+	before, after := p.rest(t), later.rest(t)
+	found["REST"] = errors.Join(compat.Check(before.Facts, after.Facts), compat.CheckInputs(before, after))
+	maps.DeleteFunc(found, func(_ string, err error) bool { return err == nil })
+	return found
+}
+
+func (p *publicInterface) rest(t *testing.T) *compat.API {
+	parsed, err := compat.ParseAPI([]byte(p.openAPI))
+	importOK(t, err)
+	return parsed
+}
+
+func (p *publicInterface) save(t *testing.T, commit string) {
+	dir := t.TempDir()
+	writeJSON(t, filepath.Join(dir, "names.json"), p.facts)
+	writeFile(t, filepath.Join(dir, "openapi.yaml"), strings.NewReader(p.openAPI))
+	importOK(t, compat.Pack(dir, fixturePath(t, commit, "interface.tar.zst")))
+}
+
+func loadInterface(t *testing.T, commit string) *publicInterface {
+	dir := unpackFixture(t, commit, "interface.tar.zst")
+	p := &publicInterface{openAPI: sourceText(t, dir, "openapi.yaml")}
+	importOK(t, json.Unmarshal([]byte(sourceText(t, dir, "names.json")), &p.facts))
+	return p
 }
 
 // TestCompatDetectsRemovals edits the source of the first release and checks that each lost name is reported.
+// At the default size it edits the fixture instead, which checks the comparison but not how the names are found.
 func TestCompatDetectsRemovals(t *testing.T) {
 	t.Parallel()
 	edits := []struct {
@@ -64,18 +102,30 @@ func TestCompatDetectsRemovals(t *testing.T) {
 		{"metrics", "ais_events_failed_total", "node/notify.go", "ais_events_failed_total", "ais_events_errors_total", false},
 		{"metrics", "ais_nodes label state", "node/clustermetrics.go", `[]string{"state"}`, `[]string{"status"}`, false},
 	}
-	source := extractRelease(t, releasedCommits(t)[0])
-	released := readInterface(t, source, "")
-	for _, e := range edits {
-		writeFile(t, filepath.Join(source, e.file), editedSource(t, filepath.Join(source, e.file), e.from, e.to))
+	commit := releasedCommits(t)[0]
+	released, edited := loadInterface(t, commit), loadInterface(t, commit)
+	if full() {
+		source := extractRelease(t, commit)
+		for _, e := range edits {
+			writeFile(t, filepath.Join(source, e.file), editedSource(t, filepath.Join(source, e.file), e.from, e.to))
+		}
+		edited = readInterface(t, source, fmt.Sprint(edits))
+	} else {
+		for _, e := range edits {
+			if e.category == "REST" {
+				edited.openAPI = strings.ReplaceAll(edited.openAPI, e.from, e.to)
+			} else if !e.compatible {
+				delete(edited.facts[e.category], e.fact)
+			}
+		}
 	}
-	edited := readInterface(t, source, fmt.Sprint(edits))
+	breaks := released.breaks(t, edited)
 	for _, e := range edits {
-		if !released.facts[e.category][e.fact] {
+		if e.compatible && !released.facts[e.category][e.fact] {
 			t.Errorf("%s: the inventory of the release lacks %q", e.category, e.fact)
 		}
-		err := compat.Check(released.facts[e.category], edited.facts[e.category])
-		if reported := err != nil && slices.Contains(strings.Split(err.Error(), "\n"), e.fact); reported == e.compatible {
+		reported := slices.Contains(strings.Split(fmt.Sprint(breaks[e.category]), "\n"), e.fact)
+		if reported == e.compatible {
 			t.Errorf("%s: %q reported as removed: got %t, want %t", e.category, e.fact, reported, !e.compatible)
 		}
 	}
@@ -131,10 +181,7 @@ func readInterface(t *testing.T, source, edits string) *publicInterface {
 	n := startFleetOf(t, bin, 1).nodes[0]
 	defer n.kill()
 	c := newRaw(n)
-	if p.rest, err = compat.ParseAPI(compatCall("GET /v1/openapi.yaml", "").must(t, c).body); err != nil {
-		t.Fatal(err)
-	}
-	p.facts["REST"] = p.rest.Facts
+	p.openAPI = string(compatCall("GET /v1/openapi.yaml", "").must(t, c).body)
 	p.facts["cluster config"] = clusterConfigKeys(t, c)
 	p.facts["metrics"] = registeredMetrics(n)
 	p.facts["JSON names"] = jsonNames(t, source)
