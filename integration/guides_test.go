@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -25,22 +27,43 @@ import (
 // Package cli checks the commands in ```console blocks, which cannot run here.
 func TestGuides(t *testing.T) {
 	t.Parallel()
-	pages, err := filepath.Glob("../docs/guides/*.md")
+	runGuides(t, workingTree, guidePages(t, workingTree), func(page string) (cli, server string) {
+		if page == "README.md" {
+			return realProgram, realProgram
+		}
+		return program, program
+	})
+}
+
+// TestCompatGuides runs the guides of the previous release, with its CLI, against the current server.
+func TestCompatGuides(t *testing.T) {
+	t.Parallel()
+	source := extractRelease(t, previousRelease(t))
+	released := buildSource(t, source)
+	pages := sized([]string{"docs/guides/usage.md"}, guidePages(t, source))
+	runGuides(t, source, pages, func(string) (cli, server string) { return released, realProgram })
+}
+
+// guidePages returns the pages of a source directory whose commands can run, relative to it.
+func guidePages(t *testing.T, source string) []string {
+	pages, err := fs.Glob(os.DirFS(source), "docs/guides/*.md")
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("no guides found: %v", err)
 	}
-	for _, page := range append(pages, "../README.md", "../docs/reference/rest.md", "../docs/reference/s3.md") {
-		script := guideScript(sourceText(t, page))
-		if strings.TrimSpace(script) == "" {
-			continue
-		}
+	pages = append(pages, "README.md", "docs/reference/rest.md", "docs/reference/s3.md")
+	return slices.DeleteFunc(pages, func(page string) bool {
+		return strings.TrimSpace(guideScript(sourceText(t, source, page))) == ""
+	})
+}
+
+func runGuides(t *testing.T, source string, pages []string, programs func(page string) (cli, server string)) {
+	for _, page := range pages {
+		script := guideScript(sourceText(t, source, page))
 		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
 			t.Parallel()
-			bin := program
-			if filepath.Base(page) == "README.md" {
-				bin = realProgram
-			}
-			shell := newGuideShell(t, bin, script)
+			cli, bin := programs(page)
+			shell := newGuideShell(t, cli, script)
+			shell.source = source
 			var flags []string
 			if strings.Contains(script, "ais block ") {
 				flags = []string{"--iscsi"}
@@ -65,7 +88,7 @@ func TestGuides(t *testing.T) {
 				prepareTerraform(t, shell, cluster)
 			}
 			if err := shell.run(t.Context(), filepath.Join(cluster, "env")); err != nil {
-				t.Errorf("%s: %v", strings.TrimPrefix(page, "../"), err)
+				t.Errorf("%s: %v", page, err)
 			}
 		})
 	}
@@ -151,6 +174,7 @@ func guideScript(page string) string {
 type guideShell struct {
 	script, log    string // files
 	dir, bin, home string
+	source         string // the directory that the page is from
 	env            []string
 	limit          time.Duration // 0 stands for hangMax
 }

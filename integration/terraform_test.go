@@ -31,7 +31,7 @@ func prepareTerraform(t *testing.T, shell *guideShell, cluster string) {
 	source := between(providers[0], mirror+"/", "/") + "/hashicorp/aws"
 	required := fmt.Sprintf("terraform {\n required_providers {\n aws = { source = %q }\n }\n}\n", source)
 	symlink(t, config(t, required), filepath.Join(shell.dir, "required.tf"))
-	symlink(t, "../docs/guides/terraform.tf", filepath.Join(shell.dir, "more.tf"))
+	symlink(t, filepath.Join(shell.source, "docs/guides/terraform.tf"), filepath.Join(shell.dir, "more.tf"))
 	symlink(t, filepath.Join(tools, "bin/tofu"), filepath.Join(shell.bin, "tofu"))
 
 	endpoint := regexp.MustCompile(`http://[\w.]+:\d+`).FindString(sourceText(t, filepath.Join(cluster, "env")))
