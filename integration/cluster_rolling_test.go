@@ -226,10 +226,10 @@ func restartRolling(t testing.TB) {
 	}
 }
 
-// TestClusterUpgrade takes a cluster from one version to the next, node by node and under load: what only
-// the newer one knows is not used until all nodes know it.
-func TestClusterUpgrade(t *testing.T) {
-	aloneIfFull(t)
+// TestCompatNextRelease takes a cluster from one version to the next, node by node and under load: what only
+// the newer one knows is not used until the upgrade is finalized.
+func TestCompatNextRelease(t *testing.T) {
+	fullSizeOnly(t, "the next release")
 	upgradeToNext(t)
 }
 
@@ -251,6 +251,8 @@ func upgradeToNext(t testing.TB) {
 		l.more(t, 100)
 		want := uint32(control.Level)
 		if i == len(f.nodes)-1 {
+			f.awaitUpgrade("reversible", control.Level)
+			wantCLI(t, n, "", "cluster", "finalize")
 			want++
 		}
 		for _, asked := range f.nodes {
@@ -273,18 +275,8 @@ func upgradeToNext(t testing.TB) {
 	f.haveAll(ws)
 
 	// There is no way back: the older one does not know what the state may hold now, and says so.
-	last := f.nodes[2]
-	last.stop()
-	last.bin = ""
-	last.launch()
-	select {
-	case <-last.ended:
-		if code := last.cmd.ProcessState.ExitCode(); code == 0 {
-			t.Error("the older version ran on the state of the newer, and ended with 0")
-		}
-	case <-time.After(readyMax):
-		t.Errorf("the older version runs on the state of the newer")
-	}
+	f.nodes[2].stop()
+	f.wantTooOld(program, f.nodes[2])
 }
 
 // buildNext builds the program as the next version: it knows one kind of command more.
