@@ -226,13 +226,8 @@ func restartRolling(t testing.TB) {
 	}
 }
 
-// TestCompatNextRelease takes a cluster from one version to the next, node by node and under load: what only
+// upgradeToNext takes a cluster from one version to the next, node by node and under load: what only
 // the newer one knows is not used until the upgrade is finalized.
-func TestCompatNextRelease(t *testing.T) {
-	fullSizeOnly(t, "the next release")
-	upgradeToNext(t)
-}
-
 func upgradeToNext(t testing.TB) {
 	newer := buildNext(t)
 	f := startFleet(t, 3)

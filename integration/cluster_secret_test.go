@@ -173,8 +173,7 @@ func TestClusterIsRestoredFromAnExportAndTheCurrentSecret(t *testing.T) {
 }
 
 // A release before 0.3.0 leaves each root key under the secret of its time, and a node that joins later cannot open them.
-func TestCompatSecretChangedByARelease(t *testing.T) {
-	fullSizeOnly(t, "release 0.2.0")
+func upgradeAfterSecretChanges(t *testing.T) {
 	t.Parallel()
 	forEachRelease(t, func(t *testing.T, source string) {
 		v := newVault(startFleetOf(t, buildSource(t, source), 1))

@@ -36,7 +36,7 @@ type compatKind struct {
 // compatKinds is the data of all upgrade tests and fixtures. A feature that stores anything adds a row at the end.
 //
 // The function stores data under names of its own. It describes that data with expect or snapshot, or by adding a
-// compatFeature. TestCompatRoundTrip takes a row back to the previous release if that has its level, and otherwise
+// compatFeature. upgradeAndGoBack takes a row back to the previous release if that has its level, and otherwise
 // stores it after finalizing.
 func compatKinds() []compatKind {
 	return []compatKind{

@@ -55,14 +55,6 @@ func forEachRelease(t *testing.T, test func(t *testing.T, source string)) {
 	}
 }
 
-// fullSizeOnly skips a test at the default size, which builds no other release than the previous one.
-func fullSizeOnly(t *testing.T, builds string) {
-	t.Helper()
-	if !full() {
-		t.Skipf("builds %s, so it needs AIS_FULL=1", builds)
-	}
-}
-
 // extractRelease writes the source of a commit to a temporary directory that is named by its hash.
 func extractRelease(t testing.TB, commit string) string {
 	t.Helper()

@@ -10,10 +10,9 @@ import (
 	"github.com/ais/ais/control"
 )
 
-// TestCompatRoundTrip upgrades a cluster of the previous release, stores all of compatKinds, goes back after a crash,
+// upgradeAndGoBack upgrades a cluster of the previous release, stores all of compatKinds, goes back after a crash,
 // upgrades again and finalizes. Clients write throughout.
-func TestCompatRoundTrip(t *testing.T) {
-	aloneIfFull(t)
+func upgradeAndGoBack(t *testing.T) {
 	source := extractRelease(t, previousRelease(t))
 	previous, level := buildSource(t, source), commandLevel(t, source)
 	d := newReleaseData(t, level)

@@ -13,10 +13,21 @@ import (
 	"testing"
 )
 
-// TestCompatRollingUpgrade upgrades a released cluster node by node under load and verifies it after each node.
-// At the default size, TestCompatRoundTrip has the mixed clusters.
-func TestCompatRollingUpgrade(t *testing.T) {
-	fullSizeOnly(t, "every release")
+// TestCompatUpgrade upgrades running clusters. The full size adds the scenarios that build other releases than the previous one.
+func TestCompatUpgrade(t *testing.T) {
+	aloneIfFull(t)
+	t.Run("round trip", upgradeAndGoBack)
+	if full() {
+		t.Run("rolling", upgradeRolling)
+		t.Run("offline", upgradeOffline)
+		t.Run("converted bucket", upgradeConvertedBucket)
+		t.Run("changed secret", upgradeAfterSecretChanges)
+		t.Run("next release", func(t *testing.T) { upgradeToNext(t) })
+	}
+}
+
+// upgradeRolling upgrades a released cluster node by node under load and verifies it after each node.
+func upgradeRolling(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, source string) {
 		d := storeReleaseData(t, source)
 		f := d.fleet
@@ -38,11 +49,9 @@ func TestCompatRollingUpgrade(t *testing.T) {
 	})
 }
 
-// TestCompatOfflineUpgrade kills a released cluster and starts the current build on its disks.
+// upgradeOffline kills a released cluster and starts the current build on its disks.
 // In a rolling upgrade, repair from the other replicas could hide that a node cannot read its old files.
-// At the default size, TestCompatStoredData does so with fixtures.
-func TestCompatOfflineUpgrade(t *testing.T) {
-	fullSizeOnly(t, "every release")
+func upgradeOffline(t *testing.T) {
 	t.Parallel()
 	forEachRelease(t, func(t *testing.T, source string) {
 		d := storeReleaseData(t, source)

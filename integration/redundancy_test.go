@@ -139,10 +139,9 @@ func TestPolicyChangesKeepObjects(t *testing.T) {
 	}
 }
 
-// TestCompatConvertedBucket upgrades a bucket that a release changed to erasure coding without adding entry replicas.
-func TestCompatConvertedBucket(t *testing.T) {
+// upgradeConvertedBucket upgrades a bucket that a release changed to erasure coding without adding entry replicas.
+func upgradeConvertedBucket(t *testing.T) {
 	t.Parallel()
-	fullSizeOnly(t, "release 0.1.0")
 	forEachRelease(t, func(t *testing.T, source string) {
 		f := startFleetOf(t, buildSource(t, source), 3)
 		n := f.nodes[0]
