@@ -21,6 +21,7 @@ const (
 	levelOfRelease2 = 5  // 0.2.0
 	levelOfRelease3 = 11 // 0.3.0
 	levelOfRelease4 = 13 // 0.4.0
+	levelOfRelease5 = 14 // 0.5.0
 )
 
 // compatDays is the length of retentions and the like. They must not end while a fixture is in use.
@@ -70,6 +71,10 @@ func compatKinds() []compatKind {
 		{levelOfRelease4, feature.UserLifecycle, (*releaseData).storeDisabled},
 		{levelOfRelease4, feature.Principals, (*releaseData).storeGrants},
 		{levelOfRelease4, feature.Labels, (*releaseData).storeLabels},
+
+		{levelOfRelease5, levelOfRelease4, (*releaseData).storeACLModes},
+		{levelOfRelease5, levelOfRelease4, (*releaseData).storeMFADelete},
+		{levelOfRelease5, feature.LongNames, (*releaseData).storeAWSNames},
 	}
 }
 
