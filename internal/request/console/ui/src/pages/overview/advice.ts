@@ -104,6 +104,7 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "Check the network between the targets.",
     "nodes",
   ],
+  [["its release is too old"], "warn", "A node runs a release that the cluster no longer accepts", "Upgrade that node.", "nodes"],
   [
     ["and does not answer", "its process has ended", "its lease expired", "released its lease", "down for"],
     "warn",
@@ -125,11 +126,17 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
   ],
   [["is the only voter"], "warn", "The cluster stops if one particular node fails", "Run at least three proxies."],
   [
-    ["different versions of ais"],
+    ["different versions of ais", "an upgrade is in progress"],
     "info",
     "An upgrade is unfinished, so new features are off",
     "Finish upgrading the remaining nodes.",
     "nodes",
+  ],
+  [
+    ["all nodes are upgraded"],
+    "info",
+    "The upgrade can still be undone, so some new features are off",
+    "Run “ais cluster finalize” once you trust the new release.",
   ],
   [["could not be moved"], "warn", "Some data could not be moved to another disk", "Read the cause in the resilver job.", "jobs"],
   [
@@ -197,6 +204,7 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "buckets",
   ],
   [["is doubtful"], "warn", "A policy or lifecycle rule is partly invalid", "Replace the policy or rule with a corrected one."],
+  [["without effect"], "warn", "A policy allows more than it seems to", "Correct or remove the restriction that cannot match."],
   [
     ["more like these", "more doubtful rule"],
     "info",
