@@ -129,6 +129,8 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 			return n.s3("GET "+restPath, "Host: photos.site.test").says("NoSuchWebsiteConfiguration")
 		}),
 
+		control.UpgradeFinalizeAfter: {test: "internal/cluster/upgrade/upgrade_test.go:TestTheSettingChangesThePeriod"},
+
 		control.VacuumGarbage: when("75%", func() bool { return stores().VacuumGarbage == 0.75 }),
 		control.VacuumMinAge:  when("7m", func() bool { return stores().VacuumMinAge == 7*time.Minute }),
 		control.VolumeSealAt:  when("75%", func() bool { return stores().SealAt == 0.75 }),
