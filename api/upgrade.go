@@ -22,10 +22,10 @@ func (h *Handler) finalizeUpgrade(w http.ResponseWriter, r *http.Request) error 
 // addUpgrade says whether the nodes can go back.
 func (c *Cluster) addUpgrade(view *control.View) {
 	s := upgrade.StatusOf(view)
-	switch {
-	case s.Phase == upgrade.Finalized:
+	switch s.Phase {
+	case upgrade.Finalized:
 		c.Upgrade = &Upgrade{State: UpgradeFinalized}
-	case s.Phase == upgrade.InProgress:
+	case upgrade.InProgress:
 		c.Upgrade = &Upgrade{State: UpgradeInProgress, Previous: s.Previous}
 		c.Notes = append(c.Notes, fmt.Sprintf("an upgrade is in progress, and nodes can still go back to release %s. Not upgraded yet: %s",
 			s.Previous, s.OlderNodes()))
