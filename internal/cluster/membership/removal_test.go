@@ -51,3 +51,34 @@ func TestOnlyACurrentPeerProvesRemoval(t *testing.T) {
 		want("a current peer", true, stale, leaseless, current)
 	})
 }
+
+// A removed node that still runs passes the errors of its calls on, to clients and to nodes that join through it.
+func TestCallsOfARemovedNodeCanBeRetriedElsewhere(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := nodetest.New(t, 3)
+		current, leaseless, removed := c.Nodes[0], c.Nodes[1], c.Nodes[2]
+		leaseless.Expire()
+		forbidden := rpc.Method[rpc.None, rpc.None]{Path: "/forbidden"}
+		for _, n := range c.Nodes {
+			n.State.Handle(n.Mux, forbidden.Handle(func(context.Context, ais.NodeID, rpc.None) (rpc.None, error) {
+				return rpc.None{}, ais.NounErrorf(ais.Denied, ais.NounKey, "the key has been revoked")
+			}))
+		}
+		c.Start()
+		want := func(what string, peer *nodetest.Node, kind ais.Kind) {
+			t.Helper()
+			_, err := forbidden.Call(t.Context(), removed.Network.ByID(), peer.Peer.Node, rpc.None{})
+			if !ais.IsKind(err, kind) {
+				t.Errorf("%s: got %v of kind %v, want %v", what, err, ais.KindOf(err), kind)
+			}
+		}
+		want("the refusal of a member's request", current, ais.Denied)
+
+		removed.Lag(true)
+		c.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: removed.Peer.Node, State: cmap.Out}}})
+		c.Apply(control.NodeForget{ID: removed.Peer.Node})
+		want("a current peer", current, ais.Unavailable)
+		want("a peer without a lease", leaseless, ais.Unavailable)
+	})
+}

@@ -38,7 +38,8 @@ func (n *Network) Call(ctx context.Context, to transport.Address, route string, 
 	if err != nil {
 		return nil, err
 	}
-	return e.Call(ctx, to, route, request)
+	reply, err := e.Call(ctx, to, route, request)
+	return reply, translateUnlisted(err)
 }
 
 // Open implements transport.Network.
@@ -65,7 +66,8 @@ func (n *Network) CallInto(ctx context.Context, to transport.Address, route stri
 	if err != nil {
 		return nil, err
 	}
-	return e.CallInto(ctx, to, route, request, room)
+	reply, err := e.CallInto(ctx, to, route, request, room)
+	return reply, translateUnlisted(err)
 }
 
 // CallScattered is transport.Endpoint.CallScattered.
@@ -74,7 +76,7 @@ func (n *Network) CallScattered(ctx context.Context, to transport.Address, route
 	if err != nil {
 		return err
 	}
-	return e.CallScattered(ctx, to, route, request, rooms)
+	return translateUnlisted(e.CallScattered(ctx, to, route, request, rooms))
 }
 
 // DoShort is transport.Endpoint.DoShort.

@@ -5,11 +5,12 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/nodenet"
 )
 
 // unlistedNoun marks the refusal of a node that is not in the map, by a node that holds a lease. It has the generation
 // and the control index of the refusing node.
-const unlistedNoun = "unlisted %d %d"
+const unlistedNoun = nodenet.NounUnlisted + " %d %d"
 
 // ProvesRemoval reports whether a peer's refusal shows that this node was removed from the cluster. The peer must be in
 // contact with the primary, in the same generation, and not behind this node: it may otherwise not know of the join yet.
@@ -18,11 +19,11 @@ func (s *State) ProvesRemoval(refusal error) bool {
 	var index ais.ControlIndex
 	_, err := fmt.Sscanf(string(ais.NounOf(refusal)), unlistedNoun, &generation, &index)
 	view := s.View()
-	return err == nil && ais.IsKind(refusal, ais.Denied) && generation == view.Map().Generation() && index >= view.Index()
+	return err == nil && generation == view.Map().Generation() && index >= view.Index()
 }
 
 func (s *State) refuseUnlisted(view *control.View, id ais.NodeID) error {
-	var noun ais.Noun
+	noun := ais.Noun(nodenet.NounUnlisted)
 	if s.Granted() && s.View() == view { // the grant may have come with a newer map
 		noun = ais.Noun(fmt.Sprintf(unlistedNoun, view.Map().Generation(), view.Index()))
 	}
