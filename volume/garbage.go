@@ -194,6 +194,9 @@ func (s *Store) obey(ctx context.Context, o *vacuumOrder) error {
 		return nil
 	}
 	if o.hurt {
+		if err := s.dropLostOrphans(ctx); err != nil {
+			return err
+		}
 		if err := s.readmit(f); err != nil {
 			return err
 		}

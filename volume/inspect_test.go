@@ -298,3 +298,30 @@ func TestInspectFindsAForgottenRow(t *testing.T) {
 		t.Errorf("with a new index: got %+v", hurt)
 	}
 }
+
+// No repair replaces the extents of a write that was never completed, so their damage must not keep the volume.
+func TestDamagedExtentWithoutEntryLeavesQuarantine(t *testing.T) {
+	source := newScript(t)
+	source.put("large", noise(7, 5<<20))
+	c := newScript(t)
+	var at place
+	for w, extents := range source.keepCopies("large")["large"].extents {
+		c.must(c.s.AdoptExtent(c.ctx, w, extents[0], true))
+		c.must(c.s.SyncWrite(c.ctx, w))
+		x, _, err := c.s.extentAt(c.s.db, w, 0)
+		c.must(err)
+		at = x.Place
+	}
+	f := c.s.file(at.Volume)
+	c.s.retireFile(f)
+	c.keep()
+	c.must(c.mem.Corrupt(f.path, at.Off+1000, 1))
+	if hurt := c.inspectAll(); len(hurt) != 1 || hurt[0].Lost != 1 {
+		t.Fatalf("got %+v, want one lost record", hurt)
+	}
+	c.discharge(at.Volume)
+	if f := c.s.file(at.Volume); f != nil {
+		t.Errorf("the volume is %s, want it removed", f.row.State)
+	}
+	c.must(audit(c.s))
+}

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 
 	"github.com/ais/ais"
@@ -185,6 +186,25 @@ func (s *Store) RestateFacts() error {
 		}
 	}
 	return nil
+}
+
+// dropLostOrphans gives up the unreadable extents that no entry names. No repair replaces them, so they would keep their
+// volume in quarantine. A writer that still needs one has to send it again.
+func (s *Store) dropLostOrphans(ctx context.Context) error {
+	var failed error
+	s.dropIdle(0, func(w ais.WriteID) (lost bool) {
+		err := s.forPrefix(s.db, writeKey(nil, spaceExtent, w), func(_, v []byte) error {
+			x, err := decodeExtentRow(v)
+			lost = lost || err == nil && s.lost(x.Place)
+			return err
+		})
+		failed = cmp.Or(failed, err)
+		return lost
+	})
+	if failed != nil {
+		return s.readError(failed)
+	}
+	return s.reap(ctx)
 }
 
 // readmit takes a volume out of quarantine, so that it can be emptied.

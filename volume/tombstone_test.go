@@ -485,3 +485,31 @@ func TestTombstoneOutlivesWhatCannotBeRead(t *testing.T) {
 	c.gone("k", "deleted; then its first version can be read again, and the index is made anew")
 	c.has("behind", noise(3, 5000))
 }
+
+// A tombstone that vacuum has decided not to copy can be needed again before the step is committed. That is no damage.
+func TestTombstoneThatIsNeededAgainLeavesItsVolume(t *testing.T) {
+	c := newScript(t)
+	c.put("k", []byte("old"))
+	first := c.newVolume()
+	c.delete("k")
+	second := c.newVolume()
+	c.sealAll()
+	c.vacuum(first)
+	c.purge()
+	asked := 0
+	c.s.opt.Retains = func(ais.BucketID, ais.Stamp, ais.Slot) bool {
+		asked++
+		return asked > 1
+	}
+	c.vacuum(second)
+	if f := c.s.file(second.id); f != nil {
+		t.Errorf("the volume is %s, want it removed", f.row.State)
+	}
+	if damage := c.reported(EventDamage); len(damage) > 0 {
+		t.Errorf("got %v, want no damage", damage)
+	}
+	c.again(true, true)
+	if got := c.tombs(); got != 1 {
+		t.Errorf("got %d tombstones, want 1", got)
+	}
+}

@@ -214,37 +214,53 @@ func (v *vacuumRun) walk(ctx context.Context) error {
 			to = min(to, size)
 		}
 	}
-	w := &window{f: f, to: to, size: vacuumBytes, read: v.read}
-	gaps, err := w.scan(from, true, func(x *found) error {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		m, err := v.examine(x, false)
-		if err == nil {
-			err = v.take(m, x)
-		}
-		if err != nil || v.bytes < vacuumBytes && len(v.moves) < vacuumRecords {
-			return err
-		}
-		held.Written(v.bytes + v.held)
-		if err := v.step(x.at.To); err != nil {
-			return err
-		}
-		s.cold.review(s)
-		return nil
-	})
-	if err == nil {
-		err = v.step(to)
-	}
+	gaps, err := v.pass(ctx, span{from, to}, held.Written, false)
 	if err != nil {
-		return errors.Join(err, v.forget())
+		return err
 	}
 	for _, g := range gaps {
 		if g.damage {
 			s.event(Event{Kind: EventDamage, Volume: f.id, Offset: g.from, Bytes: g.to - g.from, Err: errors.New("found by vacuum")})
 		}
 	}
-	return nil
+	if left, _ := f.known(); left.Count == 0 {
+		return nil
+	}
+	// A tombstone that was to leave may have been needed again when its step was committed, in this run or an earlier one.
+	_, err = v.pass(ctx, span{headerEnd, to}, held.Written, true)
+	return err
+}
+
+// pass moves the records in a range of the volume. If the range was walked before, its dead records are accounted for
+// already, and all that are live are copied.
+func (v *vacuumRun) pass(ctx context.Context, within span, written func(bytes int64), walked bool) ([]gap, error) {
+	w := &window{f: v.f, to: within.To, size: vacuumBytes, read: v.read}
+	gaps, err := w.scan(within.From, true, func(x *found) error {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		m, err := v.examine(x, walked)
+		if err != nil || walked && !m.wanted {
+			return err
+		}
+		err = v.take(m, x)
+		if err != nil || v.bytes < vacuumBytes && len(v.moves) < vacuumRecords {
+			return err
+		}
+		written(v.bytes + v.held)
+		if err := v.step(x.at.To); err != nil {
+			return err
+		}
+		v.s.cold.review(v.s)
+		return nil
+	})
+	if err == nil {
+		err = v.step(within.To)
+	}
+	if err != nil {
+		return nil, errors.Join(err, v.forget())
+	}
+	return gaps, nil
 }
 
 // retireVolume removes an emptied volume: first its absence of live records is made durable.

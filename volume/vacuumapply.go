@@ -68,7 +68,7 @@ func (b *batch) applyMove(m *move, src *file) error {
 	case live && b.s.mayLeave(b.r, m, src):
 		return b.letGo(m)
 	case live:
-		return nil // it became live after it was looked at: it stays, and the volume with it
+		return nil // it became live after it was looked at: a second pass copies it
 	case m.file != nil:
 		// It was superseded after it was copied: its old place casts no shadow any more, its copy does.
 		return nil
