@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/safety"
 )
 
 // free removes what is here of those of some sets that nobody needs, and gives the others. Nobody needs a set if every target says
@@ -30,7 +31,7 @@ func (s *Sets) free(ctx context.Context, m *cmap.Map, sets []ais.SetID) (needed 
 		return sets, nil
 	}
 	for _, set := range idle {
-		if e := s.remove(set); e != nil && err == nil {
+		if e := s.removeUnneeded(m, set); e != nil && err == nil {
 			err = e
 		}
 	}
@@ -106,6 +107,29 @@ func (s *Sets) markShard(v ais.VolumeID, leaving bool) {
 	}
 }
 
+// assertLeaving holds before a shard leaves this node: whoever asks meanwhile must not count on it.
+func (s *Sets) assertLeaving(v ais.VolumeID) error {
+	s.mu.Lock()
+	leaving := s.leaving[v] > 0
+	s.mu.Unlock()
+	return safety.Assert(s.log, leaving, "a shard is marked as leaving before it is removed", "shard", v)
+}
+
+// removeUnneeded is the last step of free.
+func (s *Sets) removeUnneeded(under *cmap.Map, set ais.SetID) error {
+	if err := s.assertLeaving(set.Volume(0)); err != nil {
+		return err
+	}
+	if err := safety.Assert(s.log, under.Settled() != 0, "a set is freed only once a map has settled", "set", set); err != nil {
+		return err
+	}
+	if err := s.remove(set); err != nil {
+		return err
+	}
+	safety.Mark(s.log, safety.Event{Step: safety.ShardFreed, Volume: set.Volume(0), Map: under})
+	return nil
+}
+
 // remove removes all that is here of a set.
 func (s *Sets) remove(set ais.SetID) error {
 	s.removing.Lock()
@@ -145,10 +169,17 @@ func (s *Sets) drop(ctx context.Context, v ais.VolumeID, holder ais.NodeID) erro
 	if all[0].staying>>i&1 == 0 {
 		return ais.Errorf(ais.Unavailable, "node %v has not confirmed that it keeps shard %d", holder, i)
 	}
+	if err := s.assertLeaving(v); err != nil {
+		return err
+	}
+	if err := safety.Assert(s.log, holder != s.opt.Self, "a shard is dropped only for a copy on another node", "shard", v); err != nil {
+		return err
+	}
 	for _, shelf := range *s.shelves.Load() {
 		if err := shelf.Folder.Remove(v); err != nil {
 			return err
 		}
 	}
+	safety.Mark(s.log, safety.Event{Step: safety.ShardMoved, Volume: v, Map: s.opt.Map()})
 	return nil
 }

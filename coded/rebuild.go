@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
@@ -132,6 +133,7 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 		return err
 	}
 	s.counts.mended.Add(int64(bits.OnesCount32(t.lost)))
+	safety.Mark(s.log, safety.Event{Step: safety.ShardRebuilt})
 	s.log.Info("restored lost shards of a coded set", "set", set, "shards", bits.OnesCount32(t.lost))
 	return waiting
 }

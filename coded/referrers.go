@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/safety"
 )
 
 // askReferrers returns the sets that a target has said it needs, and the targets whose answer is missing. It leaves out one
@@ -41,7 +42,11 @@ func (s *Sets) unneeded(ctx context.Context, m *cmap.Map, sets []ais.SetID) (idl
 	}
 	needed, silent := s.askReferrers(ctx, m, sets, 0)
 	for i, set := range sets {
-		if !needed[i] && !s.awayMayNeed(ctx, m, silent, set) {
+		switch {
+		case needed[i]:
+		case s.awayMayNeed(ctx, m, silent, set):
+			safety.Mark(s.log, safety.Event{Step: safety.SetKept})
+		default:
 			idle = append(idle, set)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/redundancy/spread"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
@@ -286,9 +287,13 @@ func (s *Sets) shift(ctx context.Context, v ais.VolumeID, keep keeper, why purpo
 		if other == at || !shelf.Folder.Has(v) {
 			continue
 		}
+		if err := safety.Assert(s.log, shelf.Folder != shelves[at].Folder, "a shard leaves a disk only for a copy on another", "shard", v); err != nil {
+			return err
+		}
 		if err := shelf.Folder.Remove(v); err != nil {
 			return err
 		}
+		safety.Mark(s.log, safety.Event{Step: safety.ShardShifted, Volume: v, Map: s.opt.Map()})
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -122,8 +123,12 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 		if err := t.healBy(ctx, from, slot, on, left); err != nil {
 			silent = errors.Join(silent, err)
 		}
-		if left, err = st.LostItems(slot); err != nil || len(left) == 0 {
+		if left, err = st.LostItems(slot); err != nil {
 			return lost, nil, err
+		}
+		if len(left) == 0 {
+			safety.Mark(t.opt.Logger, safety.Event{Step: safety.RecordRepaired})
+			return lost, nil, nil
 		}
 	}
 	if silent != nil {

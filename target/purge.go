@@ -3,12 +3,12 @@ package target
 import (
 	"context"
 	"maps"
-	"slices"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/volume"
 )
 
@@ -44,7 +44,7 @@ func (t *Target) runPurge(ctx context.Context) {
 		}
 		maps.DeleteFunc(before, func(k slotClass, _ ais.Stamp) bool { return !allowed.Has(k.slot) })
 		if under == m.Version() {
-			t.purge(ctx, before)
+			t.purge(ctx, m, before)
 		}
 		t.stableNow(m)
 		under, before = m.Version(), map[slotClass]ais.Stamp{}
@@ -114,7 +114,7 @@ func (t *Target) stableNow(m *cmap.Map) {
 	}
 }
 
-func (t *Target) purge(ctx context.Context, upTo map[slotClass]ais.Stamp) {
+func (t *Target) purge(ctx context.Context, m *cmap.Map, upTo map[slotClass]ais.Stamp) {
 	least := map[ais.Slot]ais.Stamp{} // of all counts of copies
 	for k, v := range upTo {
 		if old, ok := least[k.slot]; !ok || v.Less(old) {
@@ -123,13 +123,28 @@ func (t *Target) purge(ctx context.Context, upTo map[slotClass]ais.Stamp) {
 	}
 	var list []volume.SlotStamp
 	for slot, v := range least {
-		if !v.IsZero() {
-			list = append(list, volume.SlotStamp{Slot: slot, UpTo: v})
+		if v.IsZero() {
+			continue
 		}
+		if safety.Assert(t.opt.Logger, keptItsHome(m, slot), "tombstones are purged only in a slot that has not moved since the settled map", "slot", slot) != nil {
+			return
+		}
+		list = append(list, volume.SlotStamp{Slot: slot, UpTo: v})
 	}
-	for _, st := range slices.DeleteFunc(t.disks.Stores(), func(st *volume.Store) bool { return st.Tombstones() == 0 }) {
-		if err := st.Purge(ctx, list); err != nil && ctx.Err() == nil && st.Err() == nil {
+	for disk, st := range t.disks.Serving() {
+		if len(list) == 0 || st.Tombstones() == 0 {
+			continue
+		}
+		err := st.Purge(ctx, list)
+		if err == nil {
+			safety.Mark(t.opt.Logger, safety.Event{Step: safety.PurgeAgreed, Mountpath: disk.Path.ID, Map: m, UpTo: least})
+		} else if ctx.Err() == nil && st.Err() == nil {
 			t.opt.Logger.Error("cannot purge tombstones", "err", err)
 		}
 	}
+}
+
+// keptItsHome reports whether the placement history reaches back to the settled map, and has one home for a slot.
+func keptItsHome(m *cmap.Map, slot ais.Slot) bool {
+	return m.Cut() == m.Settled() && len(m.Groups(slot, 1)) == 1
 }

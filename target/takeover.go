@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
@@ -239,6 +240,7 @@ func (t *Target) settleCandidates(ctx context.Context, all []*candidate) int {
 		if err := t.mend(ctx, c); err != nil {
 			t.opt.Logger.Debug("cannot take over a slot yet", "slot", c.s.slot, "err", err)
 		} else if t.open(c) {
+			safety.Mark(t.opt.Logger, safety.Event{Step: safety.TakeoverRepaired})
 			opened.Add(1)
 		}
 	})
@@ -293,6 +295,7 @@ func (t *Target) open(c *candidate) bool {
 	if !t.makeReady(c) {
 		return false
 	}
+	safety.Mark(t.opt.Logger, safety.Event{Step: safety.Takeover, Map: c.m, Slot: c.s.slot, InSync: c.oneClass && len(c.classes) == 1})
 	t.steady.taken(taking{c.s, c.s.since, c.classes})
 	return true
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/redundancy/stripe"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
@@ -473,6 +474,7 @@ func (s *Store) letGo(shards ...*file) error {
 		if err := s.writeSystem(&format.System{Kind: format.SystemVolumeGone, Volume: f.id}); err != nil {
 			return err
 		}
+		safety.Mark(s.opt.Logger, safety.Event{Step: safety.ShardReleased})
 		if err := s.setState(f, StateUnlinking); err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -43,6 +44,7 @@ func (t *Tx) DropName(upTo ais.Stamp, records [][]byte) error {
 		s.giveBack(first)
 		return err
 	}
+	safety.Mark(s.opt.Logger, safety.Event{Step: safety.KeyDropped})
 	return s.show(floor, first)
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
@@ -308,6 +309,9 @@ func (s *Store) removeRetired() error {
 		if row.State != StateUnlinking {
 			continue
 		}
+		if err := safety.Assert(s.opt.Logger, row.Count == 0, "a volume is removed only when no row points into it", "volume", f.id); err != nil {
+			return err
+		}
 		if !f.gone.Load() {
 			if err := s.flushIndex(); err != nil { // rule R3
 				return err
@@ -338,6 +342,7 @@ func (s *Store) removeRetired() error {
 			return err
 		}
 		s.dropFile(f.id)
+		safety.Mark(s.opt.Logger, safety.Event{Step: safety.VolumeRemoved})
 		s.counters.vacuumed.Add(1)
 		s.counters.reclaimed.Add(row.End)
 		s.event(Event{Kind: EventVacuumed, Volume: f.id, Bytes: row.End})

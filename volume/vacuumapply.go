@@ -2,6 +2,7 @@ package volume
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
@@ -130,6 +131,13 @@ func (b *batch) letGo(m *move) error {
 	if err != nil || at != asTomb {
 		return err
 	}
+	log := b.s.opt.Logger
+	unneeded := x.Shadows == 0 && b.s.purgeable(rec.Slot, x.Modified)
+	if safety.Assert(log, unneeded, "a tombstone leaves only after its purge is agreed and the older records are gone", "slot", rec.Slot) != nil {
+		return nil // it stays live, and is copied
+	}
+	safety.Mark(log, safety.Event{Step: safety.TombstonePurged, Mountpath: b.s.opt.Mountpath, Volume: m.from.Volume,
+		Entry: safety.Entry{Slot: rec.Slot, Bucket: rec.Bucket, Name: name, Version: x.version(), Modified: x.Modified}})
 	b.unlive(x.Place, true)
 	b.key = tombKey(b.key[:0], rec.Bucket, name, x.version())
 	b.del()

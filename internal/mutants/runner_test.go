@@ -87,6 +87,8 @@ func (r *runner) run(ctx context.Context, m mutation, active string) (passed boo
 		return false, out, errMissing
 	case hasLine("panic: test timed out"):
 		return false, out, errTimeout
+	case hasLine("panic: invariant violated: "): // by safety.Assert
+		return false, out, nil
 	case c.ProcessState.ExitCode() == 1 && hasLine("--- FAIL: "+m.test+" ("): // a panic exits with 2
 		return false, out, nil
 	}

@@ -72,6 +72,7 @@ func TestVerdicts(t *testing.T) {
 		{sampleMutant("both checks", "TestAllowed", edits{"n > 0": "true", "n >= 1": "true"}), nil, nil},
 		{sampleMutant("only another test fails", "TestAllowed", edits{"*n++": ""}), nil, errSurvived},
 		{sampleMutant("panic", "TestCount", edits{"*n++": "panic(1)"}), nil, errCrash},
+		{sampleMutant("assertion", "TestCount", edits{"*n++": `panic("invariant violated: it counts")`}), nil, nil},
 		{sampleMutant("exit", "TestCount", edits{"*n++": "exit(1)"}), nil, errCrash},
 		{sampleMutant("hang", "TestCount", edits{"*n++": "sleep(time.Hour)"}), nil, errTimeout},
 		{sampleMutant("missing test", "TestNone", edits{"*n++": ""}), errMissing, errMissing},

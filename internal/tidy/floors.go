@@ -34,6 +34,7 @@ var Floors = []Package{
 	{Path: "volume/format", Floor: 1, Says: "The bytes of volumes on disk."},
 	{Path: "checksum", Floor: 1, Says: "The digests that S3 clients send, computed while bytes stream by."},
 	{Path: "cmap", Floor: 1, Says: "The cluster map as an immutable value."},
+	{Path: "internal/redundancy/safety", Floor: 1, Siblings: []string{"cmap"}, Says: "Accompanies the steps that cannot be undone."},
 	{Path: "internal/redundancy/stripe", Floor: 1, Says: "The layout of a coded set that is written while its records arrive."},
 	{Path: "internal/redundancy/spread", Floor: 1, Siblings: []string{"cmap"}, Says: "Decides where the shards of a coded set should be."},
 	{Path: "internal/storage/balance", Floor: 1, Says: "Chooses the slots that leave a target's fullest disks."},

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/volume"
 )
 
@@ -29,6 +30,9 @@ func (r *Relinker) repair(ctx context.Context) (final bool, firstErr error) {
 		// A backfill after a loss brings no extents for the entries that are here.
 		hadLosses := d.Store().LossesAfter(0, &ais.SlotSet{}) != 0
 		marked := marks.mark(ctx, d.Store())
+		if marked {
+			safety.Mark(r.log, safety.Event{Step: safety.SetMissed})
+		}
 		if hadLosses || marked {
 			damaged = append(damaged, d)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/safety"
 )
 
 const (
@@ -235,5 +236,6 @@ func (c *Checker) WentBack(p Mountpath) bool {
 		return false
 	}
 	c.Log.Warn("the disks may lack acknowledged writes: a mountpath has returned in an earlier state", "mountpath", p.Dir)
+	safety.Mark(c.Log, safety.Event{Step: safety.RestoreFound})
 	return true
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/restore"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"
@@ -153,6 +154,7 @@ func (k *Keeper) CheckRestore(ctx context.Context, outdating func(context.Contex
 // outdate withdraws what some disks, or all, claim of the maps before this incarnation.
 func (k *Keeper) outdate(ctx context.Context, claims restore.Claims, only []ais.MountpathID, outdating func(context.Context) error) error {
 	k.Log.Warn("the disks may lack acknowledged writes: comparing all slots with their other replicas", "only", only)
+	safety.Mark(k.Log, safety.Event{Step: safety.RestoreFound})
 	k.Replica.StandingChanged()
 	var m *cmap.Map
 	err := k.State.Await(ctx, func(v *control.View) bool {

@@ -3,10 +3,11 @@ package diskset
 import (
 	"context"
 	"errors"
-	"fmt"
+	"log/slog"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/volume"
 )
@@ -51,11 +52,9 @@ func (e *edit) add(v *View, disk int, effect holding.Effect, slots ...ais.Slot) 
 	if !v.Disks[disk].Readable {
 		return
 	}
-	if v.store(disk) != e.state.stores[disk] {
-		panic(fmt.Sprintf("diskset: effect for mountpath %s would reach another store", v.disk(disk).Path.Dir))
-	}
-	if effect.DropsClaimed() {
-		panic(fmt.Sprintf("diskset: mountpath %s would drop records that it claims: %+v", v.disk(disk).Path.Dir, effect))
+	if err := e.assertSafe(v, disk, effect); err != nil {
+		e.failed[disk] = err
+		return
 	}
 	onDisk := v.stored[disk].Claim
 	if effect.Drop != holding.None {
@@ -70,6 +69,19 @@ func (e *edit) add(v *View, disk int, effect holding.Effect, slots ...ais.Slot) 
 	if after != onDisk {
 		e.claims.add(change{disk: disk, claim: after}, slots)
 	}
+}
+
+// assertSafe states what must hold of every effect. A disk for which it does not is left as it is.
+func (e *edit) assertSafe(v *View, disk int, effect holding.Effect) error {
+	log := e.writer.opt.Logger
+	dir := slog.String("mountpath", v.disk(disk).Path.Dir)
+	if v.store(disk) != e.state.stores[disk] {
+		return safety.Assert(log, false, "an effect reaches the store for which it was decided", dir)
+	}
+	if effect.DropsClaimed() {
+		return safety.Assert(log, false, "a disk withdraws its claim before it drops records", dir, "effect", effect)
+	}
+	return nil
 }
 
 // setClaim adds an effect that drops nothing.
@@ -137,7 +149,11 @@ func (e *edit) dropRecords(ctx context.Context, c change, slots *ais.SlotSet) er
 			return nil // the records are of deleted buckets, which vacuum removes
 		}
 	}
-	return e.state.stores[c.disk].GiveUp(ctx, slots, buckets, opt.Clock.Moment())
+	if err := e.state.stores[c.disk].GiveUp(ctx, slots, buckets, opt.Clock.Moment()); err != nil {
+		return err
+	}
+	safety.Mark(opt.Logger, safety.Event{Step: safety.ReplicaDropped, Mountpath: e.state.live[c.disk].Path.ID, Map: e.state.m, Slots: slots})
+	return nil
 }
 
 // markSettled records that the disks have applied the settled map. It follows the commit of a Step on all slots.

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -37,6 +38,7 @@ func (s *Set) SetPool(ctx context.Context, id ais.MountpathID, pool mountpath.Po
 func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
 	d, err := s.stores.openAndLaunch(ctx, p, func() error {
 		s.opt.Logger.Warn("the disks may lack acknowledged writes: a mountpath has returned with shorter volumes", "mountpath", p.Dir)
+		safety.Mark(s.opt.Logger, safety.Event{Step: safety.RestoreFound})
 		s.giveUp(p.ID)
 		return s.opt.Paths.Outdate(s.opt.Clock.Moment(), p.ID)
 	})

@@ -1,0 +1,26 @@
+package safety
+
+import (
+	"log/slog"
+	"testing"
+
+	"github.com/ais/ais"
+)
+
+// Assert returns nil if an invariant holds. A violation is a bug in ais: it panics in a test binary, and is otherwise
+// logged and returned, and the caller must not take its step. attrs are those of slog.
+func Assert(log *slog.Logger, holds bool, invariant string, attrs ...any) error {
+	if holds {
+		return nil
+	}
+	err := refuse(log, invariant, attrs)
+	if testing.Testing() {
+		panic(err)
+	}
+	return err
+}
+
+func refuse(log *slog.Logger, invariant string, attrs []any) error {
+	log.With(attrs...).Error("refused to remove data because of an internal error; please report this", "invariant", invariant)
+	return ais.Errorf(ais.Internal, "invariant violated: %s %v", invariant, attrs)
+}
