@@ -115,6 +115,7 @@ func (a *administrator) changeNode(id string, verb api.NodeVerb) error {
 }
 
 func (a *administrator) changeDisk(s *server, verb api.MountpathVerb, name string) error {
+	a.world.checker.disturb(s)
 	err := a.doWithin(clusterMax, func(ctx context.Context, c *api.Client) error {
 		if verb == api.ForgetMountpath {
 			_, err := c.ForgetMountpath(ctx, s.nodeID(), name, false)

@@ -105,6 +105,9 @@ func (f *fault) anyBucket() string {
 	if f.versions != nil && f.oneIn(3) {
 		return versionsBucket
 	}
+	if f.cold != nil && f.oneIn(3) {
+		return coldBucket
+	}
 	return f.bucket
 }
 

@@ -9,24 +9,15 @@ import (
 	"errors"
 	"io/fs"
 	"maps"
-	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ais/ais"
 )
 
-func volumesOn(b *bay) (files []string) {
-	dir := path.Join(b.Dir(), ".ais", "volumes")
-	names, _ := b.Content().List(dir) // a new disk has none
-	for _, name := range names {
-		if strings.HasSuffix(name, ".vol") {
-			files = append(files, path.Join(dir, name))
-		}
-	}
-	return files
-}
+func volumesOn(b *bay) []string { return filesOn(b.Disk, "volumes", ".vol") }
+
+func shardsOn(b *bay) []string { return filesOn(b.Disk, "shards", ".shard") }
 
 func newestOn(b *bay, count int) []record {
 	all, err := recordsIn(b.Content(), volumesOn(b))
@@ -57,6 +48,7 @@ func (f *fault) rot() bool {
 	}
 	damaged, err := rotRecords(f.bay.Content(), newestOn(f.bay, f.howMany()), f.random)
 	must(err)
+	f.bay.NoteTampering()
 	if damaged == 0 {
 		f.count(-1)
 	}
@@ -78,6 +70,24 @@ func (f *fault) damage() bool {
 			must(err)
 		}
 	}
+	f.bay.NoteTampering()
+	return true
+}
+
+// rotShards flips bits in some shards of a disk, zeroes ranges of them, or shortens them.
+func (f *fault) rotShards() bool {
+	defer f.pauseClients()()
+	if len(shardsOn(f.bay)) == 0 || !f.mayDecay() {
+		return false
+	}
+	hurt := oneOf(f.random, flipBit, flipBit, zeroStretch, cutOff)
+	shards := shardsOn(f.bay)
+	for _, file := range shards[:min(f.howMany(), len(shards))] {
+		if err := hurt(f.bay.Content(), file, f.random); !errors.Is(err, fs.ErrNotExist) { // it may have been freed
+			must(err)
+		}
+	}
+	f.bay.NoteTampering()
 	return true
 }
 
@@ -178,6 +188,7 @@ func (f *fault) rotCopies(chosen map[[32]byte][]record) {
 				_ = b.Content().Corrupt(r.file, r.offset+r.size-1, 1) // vacuum may have removed the file
 			}
 		}
+		b.NoteTampering()
 	}
 	f.exposure.hidden(f.server)
 	f.say("the other copies of records of %s have rotted", f.bay.Dir())

@@ -17,6 +17,7 @@ func (f *fault) takeDisk(wholeNode bool) bool {
 	if f.bay.away || !f.take(f.bay) {
 		return false
 	}
+	f.checker.disturb(f.server)
 	if wholeNode || f.server.disksPresent() == 1 {
 		return f.takeAway(f.bay)
 	}
@@ -85,6 +86,32 @@ func (f *fault) pauseDisk() bool {
 		if f.oneIn(2) {
 			f.wait(4 * time.Second) // it returns by itself
 		}
+	}
+	return true
+}
+
+func (f *fault) failWrite() bool { return f.failOnce(disk.OpWrite) }
+
+func (f *fault) failSync() bool { return f.failOnce(disk.OpSync) }
+
+// failOnce makes one operation fail, on a disk that works before and afterwards.
+func (f *fault) failOnce(kind disk.OpKind) bool {
+	if !f.formatted() || !f.takeDisk(true) {
+		return false
+	}
+	within := oneOf(f.random, "/volumes/", "/volumes/", "/volumes/", "/index/", "/shards/", "")
+	f.say("a %s fails in %q", kind, within)
+	cancel := f.bay.FailOnce(kind, within)
+	f.write()
+	if within == "/index/" || within == "/shards/" { // only background work writes there
+		f.addCold()
+		f.vacuum()
+	}
+	f.undo = func() {
+		if !cancel() {
+			f.count(-1)
+		}
+		f.admin.putInService(f.server, f.bay)
 	}
 	return true
 }

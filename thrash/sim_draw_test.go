@@ -55,8 +55,8 @@ func drawSchedule(seed uint64) schedule {
 }
 
 func drawShape(random *rand.Rand, seed uint64) shape {
-	c := shape{seed: seed, nodes: oneOf(random, 1, 1, 1, 1, 2, 3, 3, 3, 3, 3, 4, 5), disks: oneOf(random, 1, 2, 2, 3), versions: "none",
-		outAfter: oneOf(random, 3, hour, hour), feed: random.IntN(5) == 0}
+	c := shape{seed: seed, nodes: oneOf(random, 1, 1, 1, 2, 3, 3, 3, 3, 4, 4, 5, 6), disks: oneOf(random, 1, 2, 2, 3), versions: "none",
+		outAfter: oneOf(random, 3, hour, hour), feed: random.IntN(5) == 0, cold: true, aged: true}
 	if c.nodes == 1 {
 		c.disks++
 	}
@@ -85,7 +85,8 @@ func (c shape) policies() []string {
 
 // drawKinds returns the checks and a half or a quarter of the kinds of faults, each as often as its weight says.
 func drawKinds(random *rand.Rand, c shape) (urn []stepKind) {
-	needPeers := []string{nemesisPartition, nemesisLossy, "clock", nemesisTruncate, nemesisRollback, nemesisLose, nemesisJoin, nemesisMaintenance, nemesisPrimary, "absence"}
+	needPeers := []string{nemesisPartition, nemesisLossy, "clock", nemesisTruncate, nemesisRollback, nemesisLose, nemesisJoin, nemesisMaintenance, nemesisPrimary, "absence",
+		"isolate", kindSplit, "lasting"}
 	oneIn := oneOf(random, 2, 2, 4)
 	for _, k := range stepKinds() {
 		if c.nodes == 1 && slices.Contains(needPeers, k.name) {
@@ -100,9 +101,6 @@ func drawKinds(random *rand.Rand, c shape) (urn []stepKind) {
 
 // drawPause is mostly too short for the cluster to react, and sometimes long enough for a node to be marked out.
 func drawPause(random *rand.Rand) time.Duration {
-	if random.IntN(400) == 0 {
-		return 130 * time.Second // tombstones are purged
-	}
 	longest := oneOf(random, 1, 1, 1, 1, 10, 10, 50, 50, 200, 500, 1000, 4000)
 	return time.Duration(random.IntN(longest)) * time.Millisecond
 }

@@ -31,12 +31,17 @@ type exposure struct {
 
 // ask has no objection if ok-to-stop has none.
 func (e *exposure) ask(q apiclient.StopQuery) error {
+	asked := e.world.now()
 	return e.world.admin.do(func(ctx context.Context, c *api.Client) error {
 		answer, err := c.OKToStop(ctx, q)
-		if err == nil && !answer.OK {
-			err = fmt.Errorf("%s: %q", answer.Verdict, answer.Reasons)
+		if err != nil {
+			return err
 		}
-		return err
+		if !answer.OK {
+			return fmt.Errorf("%s: %q", answer.Verdict, answer.Reasons)
+		}
+		e.world.checker.checkStop(q, asked)
+		return nil
 	})
 }
 
@@ -73,6 +78,9 @@ func (e *exposure) reconsider() {
 // beginOutage notes that a disk, or the whole server if b is nil, is about to fail for a while.
 func (e *exposure) beginOutage(f *fault, b *bay) {
 	f.outage = true
+	if b != nil {
+		e.world.checker.disturb(f.server)
+	}
 	e.reconsider()
 	q := queryFor(f.server, b)
 	for _, other := range e.world.lasting {
@@ -127,12 +135,13 @@ func (e *exposure) destroyed() {
 	e.thinned = true
 	e.changes++
 	e.harmed.Store(true)
+	e.world.checker.harm()
 	if feed := e.world.feed; feed != nil {
 		feed.mayExpire = true
 	}
 }
 
-// noteRestoreReport is called by a node's log.
+// noteRestoreReport is called on a node's goroutine.
 func (e *exposure) noteRestoreReport(node string) {
 	e.restoresReported.Add(1)
 	if !e.harmed.Load() {
@@ -143,6 +152,7 @@ func (e *exposure) noteRestoreReport(node string) {
 // hidden notes damage that ais may not see until an inspection.
 func (e *exposure) hidden(s *server) {
 	e.destroyed()
+	e.world.checker.disturb(s)
 	e.damaged = append(e.damaged, s)
 }
 

@@ -61,6 +61,9 @@ func (w *world) endFault(label int) {
 	w.lasting = slices.Delete(w.lasting, i, i+1)
 	w.say("step %d, %s, ends", label, f.action.kind)
 	f.undo()
+	if f.action.kind == kindSplit {
+		w.endFault(label) // it has a part for each server
+	}
 }
 
 // checkService requires answers during an outage that ais has allowed. A full cluster first gets the time to run out of space.

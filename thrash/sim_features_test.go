@@ -37,7 +37,7 @@ func (w *world) checkFeed() {
 	if w.feed == nil {
 		return
 	}
-	w.await("the bucket can be listed", serveMax, func() error {
+	w.await("the bucket can be listed", idleMax, func() error {
 		listed, err := w.listKeys()
 		if err == nil {
 			w.feed.compare(w.ctx, listed)

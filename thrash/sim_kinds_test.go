@@ -21,11 +21,16 @@ type stepKind struct {
 	begin func(*fault) bool
 }
 
+const kindSplit = "split"
+
 func stepKinds() []stepKind {
 	return []stepKind{
 		{"write", classCheck, 6, false, (*fault).write},
 		{"read", classCheck, 2, false, (*fault).read},
 		{"recover", classCheck, 1, false, (*fault).recover},
+		{"add-cold", classCheck, 3, false, (*fault).addCold},
+		{"delete-cold", classCheck, 3, false, (*fault).deleteCold},
+		{"age", classCheck, 1, false, (*fault).age},
 		{"round-trips", classCheck, 0, false, (*fault).countRoundTrips},
 		{"flood", classCheck, 0, false, (*fault).flood},
 		{"lose-main", classCheck, 0, false, (*fault).loseMainDisk},
@@ -39,8 +44,11 @@ func stepKinds() []stepKind {
 		{"absence", classNode, 1, true, (*fault).stayAway},
 		{nemesisStop, classNode, 2, true, (*fault).freeze},
 		{nemesisPartition, classNode, 3, true, (*fault).partition},
+		{"isolate", classNode, 2, true, (*fault).isolate},
+		{kindSplit, classNode, 2, true, (*fault).split},
 		{nemesisLossy, classNode, 2, true, (*fault).disturb},
 		{"clock", classNode, 1, true, (*fault).misadjustClock},
+		{"lasting", classNode, 1, false, (*fault).serveThrough},
 
 		{nemesisUnplug, classDisk, 8, true, (*fault).unplug},
 		{nemesisUnplugRot, classDisk, 3, true, (*fault).unplugAndRot},
@@ -48,6 +56,9 @@ func stepKinds() []stepKind {
 		{"pause-disk", classDisk, 3, true, (*fault).pauseDisk},
 		{nemesisFull, classDisk, 2, true, (*fault).fillUp},
 		{"rot", classDisk, 5, true, (*fault).rot},
+		{"rot-shards", classDisk, 3, true, (*fault).rotShards},
+		{"fail-write", classDisk, 3, true, (*fault).failWrite},
+		{"fail-sync", classDisk, 3, true, (*fault).failSync},
 		{nemesisDamage, classDisk, 2, true, (*fault).damage},
 		{nemesisTruncate, classDisk, 5, true, (*fault).truncate},
 		{nemesisRevert, classDisk, 4, true, (*fault).revert},

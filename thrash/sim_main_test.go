@@ -6,6 +6,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -17,54 +19,65 @@ import (
 	"time"
 )
 
-// TestSimulatedFaults plays the scenarios from AIS_SEED on, until AIS_FAULTS faults have fired, a fifth of them on disks.
+// seedsInCI is how many random scenarios follow the stored ones.
+const seedsInCI = 8
+
+// TestSimulatedFaults plays the schedules in testdata and a few seeds, and requires that they reach every mark and kind of
+// fault. With AIS_FAULTS it plays seeds until that many faults have fired, and with AIS_SCHEDULE one file until it fails.
 func TestSimulatedFaults(t *testing.T) {
 	if text := os.Getenv(childVariable); text != "" {
 		playHere(t, text)
 	}
-	c := campaign{seed: uint64(number(t, "AIS_SEED", 1)), wanted: number(t, "AIS_FAULTS", 500), fired: map[string]int{}}
-	var players sync.WaitGroup
-	for range runtime.GOMAXPROCS(0) {
-		players.Go(func() {
-			for seed, more := c.next(); more && !t.Failed(); seed, more = c.next() {
-				s := drawSchedule(seed)
-				r := playApart(t.Context(), s)
-				t.Logf("seed %d: %d nodes, %v simulated in %v of CPU time; %s", seed, s.shape.nodes, r.Simulated.Round(time.Second), r.cpu.Round(100*time.Millisecond), c.add(r))
-				reportFailure(t, s, r)
-			}
-		})
+	c := &campaign{fired: map[string]int{}, marks: map[string]int{}}
+	first := uint64(number(t, "AIS_SEED", 1))
+	switch file := os.Getenv("AIS_SCHEDULE"); {
+	case file != "":
+		s := readSchedule(t, file)
+		for try := 0; try < replayTries && !t.Failed(); try++ {
+			c.play(t, filepath.Base(file), s)
+		}
+	case os.Getenv("AIS_FAULTS") != "":
+		wanted := number(t, "AIS_FAULTS", 0)
+		c.playAll(t, seeds(first, func(uint64) bool { return c.faults() < wanted }))
+	default:
+		c.playAll(t, storedSchedules(t))
+		c.playAll(t, seeds(first, func(seed uint64) bool { return seed < first+seedsInCI }))
+		c.completeCoverage(t)
 	}
-	players.Wait()
-	t.Logf("steps by kind: %v", c.fired)
+	t.Logf("%d faults in %v of CPU time\nsteps: %v\nmarks: %v", c.faults(), c.cpu.Round(time.Second), c.fired, c.marks)
 }
 
-// TestSimulatedSchedules plays each schedule in testdata once. With AIS_SCHEDULE, it plays that file until it fails.
-func TestSimulatedSchedules(t *testing.T) {
+// seeds yields the scenarios from a seed on, with their names.
+func seeds(first uint64, more func(seed uint64) bool) iter.Seq2[string, schedule] {
+	return func(yield func(string, schedule) bool) {
+		for seed := first; more(seed); seed++ {
+			if !yield(fmt.Sprint("seed ", seed), drawSchedule(seed)) {
+				return
+			}
+		}
+	}
+}
+
+func storedSchedules(t *testing.T) iter.Seq2[string, schedule] {
 	files, err := filepath.Glob("testdata/*.schedule")
 	must(err)
-	tries := 1
-	if file := os.Getenv("AIS_SCHEDULE"); file != "" {
-		files = []string{file}
-		tries = replayTries
-	}
+	all := map[string]schedule{}
 	for _, file := range files {
-		t.Run(filepath.Base(file), func(t *testing.T) {
-			t.Parallel()
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			s, err := parseSchedule(string(text))
-			if err != nil {
-				t.Fatal(err)
-			}
-			for try := 0; try < tries && !t.Failed(); try++ {
-				r := playApart(t.Context(), s)
-				t.Logf("%v of CPU time", r.cpu.Round(10*time.Millisecond))
-				reportFailure(t, s, r)
-			}
-		})
+		all[filepath.Base(file)] = readSchedule(t, file)
 	}
+	return maps.All(all)
+}
+
+func readSchedule(t *testing.T, file string) schedule {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := parseSchedule(string(text))
+	if err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	return s
 }
 
 func number(t *testing.T, variable string, otherwise int) int {
@@ -76,7 +89,7 @@ func number(t *testing.T, variable string, otherwise int) int {
 }
 
 // reportFailure prints a shortened schedule, and keeps it in a directory with the log of its last failure.
-func reportFailure(t *testing.T, s schedule, failed result) {
+func reportFailure(t *testing.T, name string, s schedule, failed result) {
 	if failed.Failure == "" {
 		return
 	}
@@ -85,7 +98,7 @@ func reportFailure(t *testing.T, s schedule, failed result) {
 	must(os.WriteFile(filepath.Join(dir, "first-log"), []byte(failed.log), 0o600))
 	must(os.WriteFile(filepath.Join(dir, "first-schedule"), []byte(s.String()), 0o600))
 	events := regexp.MustCompile(`(?m)^.* == .*\n`).FindAllString(failed.log, 1000)
-	t.Errorf("seed %d: %s\nlogs are in %s\n%s", s.shape.seed, failed.Failure, dir, strings.Join(events, ""))
+	t.Errorf("%s: %s\nlogs are in %s\n%s", name, failed.Failure, dir, strings.Join(events, ""))
 	limit := time.Duration(number(t, "AIS_SHORTEN", shortenSeconds)) * time.Second
 	if limit == 0 {
 		return
@@ -106,36 +119,53 @@ func reportFailure(t *testing.T, s schedule, failed result) {
 	t.Logf("%s\nschedule and log are in %s; failed again within %d tries: %t\n%v", failed.Failure, dir, replayTries, confirmed, short)
 }
 
-// campaign hands out seeds until enough faults have fired.
+// campaign plays scenarios, and sums up what they have reached.
 type campaign struct {
-	wanted int
-
-	mu         sync.Mutex
-	seed       uint64
-	fired      map[string]int
-	faults     int
-	diskFaults int
+	mu    sync.Mutex
+	fired map[string]int
+	marks map[string]int
+	cpu   time.Duration
 }
 
-func (c *campaign) next() (seed uint64, more bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.seed++
-	return c.seed - 1, c.faults < c.wanted || c.diskFaults < c.wanted/5
-}
-
-func (c *campaign) add(r result) (progress string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for name, count := range r.Fired {
-		c.fired[name] += count
-		class := kindNamed(name).class
-		if class != classCheck {
-			c.faults += count
+// playAll plays one scenario on each core, up to the first failure.
+func (c *campaign) playAll(t *testing.T, scenarios iter.Seq2[string, schedule]) {
+	var players sync.WaitGroup
+	defer players.Wait()
+	busy := make(chan struct{}, runtime.GOMAXPROCS(0))
+	for name, s := range scenarios {
+		busy <- struct{}{}
+		if t.Failed() {
+			return
 		}
-		if class == classDisk {
-			c.diskFaults += count
+		players.Go(func() {
+			defer func() { <-busy }()
+			c.play(t, name, s)
+		})
+	}
+}
+
+func (c *campaign) play(t *testing.T, name string, s schedule) {
+	r := playApart(t.Context(), s)
+	t.Logf("%s: %d nodes, %v simulated in %v of CPU time", name, s.shape.nodes, r.Simulated.Round(time.Second), r.cpu.Round(100*time.Millisecond))
+	reportFailure(t, name, s, r)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.cpu += r.cpu
+	for kind, count := range r.Fired {
+		c.fired[kind] += count
+	}
+	for mark, count := range r.Marks {
+		c.marks[mark] += count
+	}
+}
+
+func (c *campaign) faults() (count int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for name, fired := range c.fired {
+		if kindNamed(name).class != classCheck {
+			count += fired
 		}
 	}
-	return fmt.Sprintf("%d faults so far, %d of them on disks", c.faults, c.diskFaults)
+	return count
 }

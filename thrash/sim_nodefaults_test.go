@@ -110,6 +110,46 @@ func (f *fault) freeze() bool {
 
 func (f *fault) partition() bool { return f.changeLinks(simulated.Link{Cut: true}) }
 
+// isolate cuts the server off from all others, in both directions.
+func (f *fault) isolate() bool {
+	if len(f.servers) == 1 || !f.exposure.mayRetire(nil) || !f.takeAway(linksOf{f.server}) {
+		return false
+	}
+	f.cutOff(f.server)
+	return true
+}
+
+// split cuts off two servers that still reach each other, and that clients still reach.
+func (f *fault) split() bool {
+	peer := f.reachablePeer()
+	if len(f.servers) < 4 || peer == nil || !f.exposure.mayRetire(nil) || !f.takeAway(linksOf{f.server}) {
+		return false
+	}
+	f.cutOff(f.server, peer)
+	f.exposure.exceed()
+	second := f.beside(peer)
+	second.holds = linksOf{peer}
+	second.outage = true
+	second.undo = f.undo
+	f.lasting = append(f.lasting, second)
+	f.undo = func() {}
+	return true
+}
+
+func (f *fault) cutOff(group ...*server) {
+	others := slices.DeleteFunc(slices.Clone(f.servers), func(s *server) bool { return slices.Contains(group, s) })
+	set := func(l simulated.Link) {
+		for _, s := range group {
+			for _, other := range others {
+				f.network.SetLink(s.machine.IP(), other.machine.IP(), l)
+				f.network.SetLink(other.machine.IP(), s.machine.IP(), l)
+			}
+		}
+	}
+	set(simulated.Link{Cut: true})
+	f.undo = func() { set(simulated.Link{}) }
+}
+
 func (f *fault) disturb() bool {
 	return f.changeLinks(simulated.Link{Delay: f.upTo(100 * time.Millisecond), Loss: f.random.Float64() / 10})
 }

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -96,11 +95,6 @@ func (f *fault) changePool() bool {
 	return true
 }
 
-func shardsOn(b *bay) []string {
-	names, _ := b.Content().List(path.Join(b.Dir(), ".ais", "shards")) // a new disk has none
-	return slices.Sorted(slices.Values(slices.DeleteFunc(names, func(name string) bool { return !strings.HasSuffix(name, ".shard") })))
-}
-
 // checkPools requires that no capacity disk of a healthy cluster has slots, and no main disk beside them has shards.
 func (w *world) checkPools() {
 	if !w.shape.pooled {
@@ -172,7 +166,7 @@ func (w *world) encode() error { return w.runJob(api.XactionStart{Kind: xact.EC,
 
 // awaitNote waits until the status has a note with some words.
 func (w *world) awaitNote(words string) {
-	w.await("the status says "+words, serveMax, func() error {
+	w.await("the status says "+words, idleMax, func() error {
 		c, err := w.admin.status()
 		if err == nil && !strings.Contains(strings.Join(c.Notes, "\n"), words) {
 			err = fmt.Errorf("it says %q", c.Notes)
@@ -189,7 +183,7 @@ func (f *fault) loseMainDisk() bool {
 	f.await("the bucket is erasure-coded", 0, f.encode)
 	f.checkPools()
 	f.bay = f.server.bays[f.shape.disks]
-	f.await("a capacity disk has only shards, and ok-to-stop allows the loss of the main disk", serveMax, func() error {
+	f.await("a capacity disk has only shards, and ok-to-stop allows the loss of the main disk", idleMax, func() error {
 		capacity := f.server.bays[0]
 		if len(shardsOn(capacity)) == 0 || len(payloads(capacity)) > 0 {
 			return fmt.Errorf("it has %d shards and %d values", len(shardsOn(capacity)), len(payloads(capacity)))
@@ -271,7 +265,7 @@ func (f *fault) flood() bool {
 			return err
 		})...)
 	})
-	f.await("writes succeed", serveMax, f.tryWrites)
+	f.await("writes succeed", idleMax, f.tryWrites)
 	return true
 }
 

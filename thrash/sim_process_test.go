@@ -38,6 +38,7 @@ const (
 type result struct {
 	Failure   string         // "" if it has passed
 	Fired     map[string]int // steps by kind
+	Marks     map[string]int
 	Simulated time.Duration
 
 	log string
@@ -124,7 +125,7 @@ func cpuUsed() time.Duration {
 
 func (w *world) result() result {
 	report := w.ledger.finish()
-	r := result{Fired: map[string]int{}, Simulated: time.Duration(w.now())}
+	r := result{Fired: map[string]int{}, Marks: w.checker.marks(), Simulated: time.Duration(w.now())}
 	for kind, count := range report.Faults {
 		r.Fired[kind] = count.Done
 	}

@@ -19,6 +19,9 @@ import (
 // recoverMax covers the longest delay of a node's return, and the rest of a job that has failed.
 const recoverMax = 12 * time.Minute
 
+// idleMax is how long a cluster without faults may take for a request or a note.
+const idleMax = 3 * time.Minute
+
 func (f *fault) recover() bool {
 	f.recoverAll()
 	return true
@@ -38,6 +41,7 @@ func (w *world) awaitHealth() {
 	w.await("full redundancy returns", recoverMax, w.repaired)
 	w.exposure.exceeded = false
 	w.exposure.thinned = false
+	w.checker.recovered()
 	w.say("the cluster has recovered")
 }
 
@@ -126,7 +130,8 @@ func (w *world) converted() error {
 
 // checkGarbage deletes everything, and requires that the space returns without a command.
 func (w *world) checkGarbage() {
-	w.await("everything is deleted", serveMax, w.deleteEverything)
+	w.emptying.Store(true)
+	w.await("everything is deleted", idleMax, w.deleteEverything)
 	w.await("the space returns", recoverMax, w.spaceReturned)
 	for _, s := range w.targets() { // so little data does not fill the open volumes, but a restart seals them
 		s.kill()
@@ -197,11 +202,11 @@ func (w *world) deleteEverything() error {
 	for i := range w.bulkObjects() {
 		remove(bulkBucket, fmt.Sprint(i), "")
 	}
-	if w.versions != nil && err == nil {
-		var versions map[versionName]bool
-		versions, err = w.versions.list()
+	for _, log := range w.objectLogs() {
+		versions, failure := log.list()
+		err = cmp.Or(err, failure)
 		for v := range versions {
-			remove(versionsBucket, v.key, "versionId="+v.id)
+			remove(log.bucket, v.key, v.query())
 		}
 	}
 	return err

@@ -16,11 +16,7 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 )
 
-const (
-	hastyMax = 500 * time.Millisecond
-	// serveMax is how long requests may fail within the tolerance. It covers a failover and a node's delayed return.
-	serveMax = 3 * time.Minute
-)
+const hastyMax = 500 * time.Millisecond
 
 // sendSteadily is a client with the mix of requests of ais thrash.
 func (w *world) sendSteadily(ctx context.Context, id int) {
@@ -75,7 +71,7 @@ func (w *world) changeKeys(first, count int) {
 		}
 	})
 	if w.versions != nil {
-		w.burst(w.hasty, count/3, w.versions.change)
+		w.burst(w.hasty, count/3, w.changeVersion)
 	}
 }
 
@@ -119,22 +115,6 @@ func (f *fault) read() bool {
 		f.checkContent()
 	}
 	return true
-}
-
-// checkContent requires that every key can be read and listed, and that writes succeed.
-func (w *world) checkContent() {
-	unread := w.names.every()
-	w.await("every key can be read", serveMax, func() error { return w.readKeys(w.probers, unread) })
-	w.await("the bucket can be listed", serveMax, func() error {
-		_, err := w.listKeys()
-		return err
-	})
-	if !w.outOfRoom() {
-		w.await("writes succeed", serveMax, w.tryWrites)
-	}
-	if w.versions != nil {
-		w.await("every version can be read", serveMax, w.versions.check)
-	}
 }
 
 // entrances returns the servers that no fault keeps from answering, or else all.

@@ -26,6 +26,8 @@ type shape struct {
 	filled   int    // percent of the disks
 	feed     bool   // a client follows the change feed
 	pooled   bool   // those disks are in the capacity pool, and each node has a main disk too
+	cold     bool   // it begins with cold coded data and tombstones
+	aged     bool   // and their purge is agreed
 }
 
 // action is one step. Most start a fault, which lasts until the step "end" with the same label.
@@ -56,6 +58,12 @@ func (s schedule) String() string {
 	text := fmt.Sprintf(shapeFormat, c.seed, c.nodes, c.disks, c.policy, c.versions, c.outAfter, c.filled, c.feed)
 	if c.pooled {
 		text += pooledSuffix
+	}
+	if c.cold {
+		text += coldSuffix
+	}
+	if c.aged {
+		text += agedSuffix
 	}
 	text += "\n"
 	for _, a := range s.steps {
@@ -89,6 +97,8 @@ func parseSchedule(text string) (s schedule, err error) {
 }
 
 func parseShape(line string) (c shape, err error) {
+	line, c.aged = strings.CutSuffix(line, agedSuffix)
+	line, c.cold = strings.CutSuffix(line, coldSuffix)
 	line, c.pooled = strings.CutSuffix(line, pooledSuffix)
 	_, err = fmt.Sscanf(line, shapeFormat, &c.seed, &c.nodes, &c.disks, &c.policy, &c.versions, &c.outAfter, &c.filled, &c.feed)
 	if err == nil && (c.nodes < 1 || c.nodes > nodesMax-2 || c.disks < 1) {

@@ -54,6 +54,7 @@ func (w *world) addServer(disks int) *server {
 		s.addBay()
 	}
 	s.formPools()
+	w.checker.install(s, s.installed())
 	w.servers = append(w.servers, s)
 	return s
 }
@@ -61,6 +62,7 @@ func (w *world) addServer(disks int) *server {
 // removeServer destroys a server with its disks.
 func (w *world) removeServer(s *server) {
 	s.cutPower()
+	w.checker.install(s, nil)
 	w.fleet.remove(s.member)
 	w.servers = except(w.servers, s)
 }
@@ -69,6 +71,7 @@ func (s *server) addBay() {
 	b := &bay{Disk: simulated.NewDisk(fmt.Sprint("/disk", len(s.bays)), diskBytes)}
 	s.machine.Plug(b.Disk)
 	s.bays = append(s.bays, b)
+	s.world.checker.install(s, s.installed())
 }
 
 func (s *server) config() node.Config {
@@ -111,7 +114,7 @@ func (s *server) start() {
 	s.stop = stop
 	s.exited = exited
 	config := s.config()
-	surroundings := node.Surroundings{Machine: s.process.Machine(), Log: s.world.logger(s.process.Context(), s.name()), Announce: io.Discard, Version: "simulated"}
+	surroundings := node.Surroundings{Machine: s.process.Machine(), Log: s.world.logger(s.process.Context(), s), Announce: io.Discard, Version: "simulated"}
 	s.world.processes.Go(func() { exited <- node.Run(ctx, config, surroundings) })
 }
 

@@ -80,6 +80,7 @@ func (s *snapshot) restore() {
 	reports := s.exposure.restoresReported.Load()
 	s.exposure.beginOutage(s.fault, s.only)
 	s.exposure.destroyed()
+	s.checker.disturb(s.server)
 	if s.only != nil && !s.only.away && s.server.disksPresent() > 1 && s.oneIn(2) {
 		s.restoreWhileRunning()
 	} else {
@@ -87,7 +88,7 @@ func (s *snapshot) restore() {
 	}
 	s.await("the restore is reported", formMax, func() error {
 		if s.evident && s.exposure.restoresReported.Load() == reports {
-			return errors.New("no log has the warning")
+			return errors.New("no node has found it")
 		}
 		return nil
 	})

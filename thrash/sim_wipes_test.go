@@ -32,6 +32,7 @@ func (f *fault) destroyDisk(id string) {
 	f.exposure.destroyed()
 	f.server.machine.Unplug(f.bay.Disk)
 	*f.bay = bay{Disk: simulated.NewDisk(f.bay.Dir(), diskBytes), away: true, replaces: id, capacity: f.bay.capacity}
+	f.checker.install(f.server, f.server.installed())
 	f.awaitNotice()
 }
 

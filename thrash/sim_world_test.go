@@ -3,7 +3,6 @@
 package thrash
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/testing/simulated"
 )
 
@@ -30,22 +30,26 @@ const (
 // world is one scenario: a run of thrash whose fleet is simulated. It must live in a synctest bubble.
 type world struct {
 	*run
-	ctx       context.Context
-	shape     shape
-	network   *simulated.Network
-	servers   []*server
-	processes sync.WaitGroup // includes those that were killed, until they have noticed
-	admin     administrator
-	exposure  exposure
-	versions  *versionLog // nil if there is none
-	lasting   []*fault
-	probers   []*worker // wait for their answers
-	hasty     []*worker // give up soon, so that the scenario goes on
-	paused    bool      // the steady clients are
-	blind     bool      // a node may serve old values, so nothing must be read
-	tries     int       // of all polls
-	tended    time.Time
-	progress  *atomic.Int64 // counts the waits
+	ctx         context.Context
+	shape       shape
+	network     *simulated.Network
+	servers     []*server
+	processes   sync.WaitGroup // includes those that were killed, until they have noticed
+	admin       administrator
+	exposure    exposure
+	checker     *diskChecker
+	versions    *objectLog // nil if there is none
+	cold        *objectLog // likewise
+	lasting     []*fault
+	probers     []*worker // wait for their answers
+	hasty       []*worker // give up soon, so that the scenario goes on
+	paused      bool      // the steady clients are
+	blind       bool      // a node may serve old values, so nothing must be read
+	tries       int       // of all polls
+	coldBatches int
+	emptying    atomic.Bool // everything is being deleted, which the histories do not record
+	tended      time.Time
+	progress    *atomic.Int64 // counts the waits
 }
 
 func newWorld(ctx context.Context, c shape, out io.Writer) *world {
@@ -62,6 +66,13 @@ func newWorld(ctx context.Context, c shape, out io.Writer) *world {
 	w := &world{run: r, ctx: ctx, shape: c, network: simulated.NewNetwork()}
 	w.admin.world = w
 	w.exposure.world = w
+	w.checker = newDiskChecker(w)
+	if c.versions != "none" {
+		w.versions = &objectLog{world: w, bucket: versionsBucket}
+	}
+	if c.cold {
+		w.cold = &objectLog{world: w, bucket: coldBucket}
+	}
 	outside := w.network.NewHost(netip.MustParseAddr(simulatedSubnet + ".100")).Start(ctx).Machine().Network
 	r.client.http.Transport.(*http.Transport).DialContext = func(ctx context.Context, protocol, address string) (net.Conn, error) {
 		return outside.Dial(ctx, net.Dialer{Timeout: dialMax}, protocol, address)
@@ -125,8 +136,8 @@ func (w *world) found() {
 	w.await("all nodes join", formMax, w.admin.allAlive)
 	w.createBucket(w.bucket, w.shape.policy)
 	w.checkFirstTolerance()
-	if w.shape.versions != "none" {
-		w.versions = newVersionLog(w)
+	if w.versions != nil {
+		w.createVersionsBucket()
 	}
 	w.addExpiry()
 	if w.shape.feed {
@@ -137,6 +148,9 @@ func (w *world) found() {
 	}
 	w.await("writes succeed", formMax, w.tryWrites)
 	w.changeKeys(0, simulatedKeys)
+	if w.cold != nil {
+		w.preload()
+	}
 }
 
 // checkFirstTolerance requires that a sole node has its redundancy from the start. It has no data that a disk could lack.
@@ -205,14 +219,41 @@ func (w *world) say(format string, args ...any) {
 }
 
 // logger returns the log of one process, which falls silent when that is killed.
-func (w *world) logger(alive context.Context, name string) *slog.Logger {
+func (w *world) logger(alive context.Context, s *server) *slog.Logger {
 	withoutTime := func(_ []string, a slog.Attr) slog.Attr {
 		if a.Key == slog.TimeKey {
 			return slog.Attr{}
 		}
 		return a
 	}
-	return slog.New(slog.NewTextHandler(nodeLog{w, alive, name}, &slog.HandlerOptions{ReplaceAttr: withoutTime}))
+	text := slog.NewTextHandler(nodeLog{w, alive, s.name()}, &slog.HandlerOptions{ReplaceAttr: withoutTime})
+	return slog.New(slog.NewMultiHandler(text, markHandler{s, alive}))
+}
+
+// markHandler is the slog.Handler that gets the marks of one process.
+type markHandler struct {
+	server *server
+	alive  context.Context
+}
+
+func (h markHandler) Enabled(_ context.Context, level slog.Level) bool {
+	return level == safety.Level && h.alive.Err() == nil
+}
+
+func (h markHandler) WithAttrs([]slog.Attr) slog.Handler { return h }
+func (h markHandler) WithGroup(string) slog.Handler      { return h }
+
+func (h markHandler) Handle(_ context.Context, r slog.Record) error {
+	e, ok := safety.EventOf(r)
+	if !ok {
+		return nil
+	}
+	w := h.server.world
+	if e.Step == safety.RestoreFound {
+		w.exposure.noteRestoreReport(h.server.name())
+	}
+	w.checker.observe(h.server, e)
+	return nil
 }
 
 type nodeLog struct {
@@ -226,9 +267,6 @@ func (l nodeLog) Write(line []byte) (int, error) {
 		return len(line), nil
 	}
 	_, _ = fmt.Fprintf(l.world.Progress, "%s %s %s", stamp(l.world.now()), l.name, line)
-	if bytes.Contains(line, []byte("may lack acknowledged writes")) {
-		l.world.exposure.noteRestoreReport(l.name)
-	}
 	return len(line), nil
 }
 

@@ -1,8 +1,11 @@
 package simulated
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
+	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -19,13 +22,24 @@ type Disk struct {
 	content atomic.Pointer[disk.Mem]
 	delay   atomic.Int64                  // added to each read, write and sync
 	resumed atomic.Pointer[chan struct{}] // closed at the end of the last pause; nil before the first
+	failure atomic.Pointer[failure]
+
+	mu       sync.Mutex
+	changed  map[string]time.Time // by file
+	tampered time.Time            // when any file may have changed
+}
+
+// failure selects the one operation that is to fail.
+type failure struct {
+	kind   disk.OpKind
+	within string // a part of the file's name
 }
 
 // NewDisk returns an empty disk for a mount point.
 func NewDisk(dir string, capacityBytes int64) *Disk {
 	content := disk.NewMem(disk.Options{Capacity: capacityBytes, Seed: rand.Uint64()})
 	makeMountPoint(content, dir)
-	d := &Disk{dir: dir}
+	d := &Disk{dir: dir, changed: map[string]time.Time{}}
 	d.content.Store(content)
 	return d
 }
@@ -47,7 +61,48 @@ func (d *Disk) Content() *disk.Mem { return d.content.Load() }
 func (d *Disk) Snapshot() *disk.Mem { return d.Content().Clone().Crash(nil, disk.Random) }
 
 // Restore replaces the content. No process may have the disk mounted.
-func (d *Disk) Restore(snapshot *disk.Mem) { d.content.Store(snapshot.Clone()) }
+func (d *Disk) Restore(snapshot *disk.Mem) {
+	d.content.Store(snapshot.Clone())
+	d.NoteTampering()
+}
+
+// ChangedAt returns a time after which a file has not changed.
+func (d *Disk) ChangedAt(name string) time.Time {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.tampered.After(d.changed[name]) {
+		return d.tampered
+	}
+	return d.changed[name]
+}
+
+// NoteTampering tells ChangedAt that files were changed through Content just now.
+func (d *Disk) NoteTampering() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.tampered = time.Now()
+}
+
+func (d *Disk) noteChange(op disk.Op) {
+	if !op.Kind.Changes() || op.Kind == disk.OpSyncDir {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.changed[cmp.Or(op.To, op.Name)] = time.Now()
+}
+
+// FailOnce makes the next operation of a kind give EIO, on a file whose name contains within. cancel reports whether one has.
+func (d *Disk) FailOnce(kind disk.OpKind, within string) (cancel func() (failed bool)) {
+	f := &failure{kind, within}
+	d.failure.Store(f)
+	return func() bool { return !d.failure.CompareAndSwap(f, nil) }
+}
+
+func (d *Disk) fails(op disk.Op) bool {
+	f := d.failure.Load()
+	return f != nil && op.Kind == f.kind && strings.Contains(op.Name, f.within) && d.failure.CompareAndSwap(f, nil)
+}
 
 // SetDelay makes the disk slow, or with 0 healthy again.
 func (d *Disk) SetDelay(delay time.Duration) { d.delay.Store(int64(delay)) }
@@ -80,4 +135,7 @@ func (d *Disk) timeFor(kind disk.OpKind) time.Duration {
 }
 
 // crash continues with a copy, which files that are open no longer reach.
-func (d *Disk) crash(mode disk.CrashMode) { d.content.Store(d.Content().Clone().Crash(nil, mode)) }
+func (d *Disk) crash(mode disk.CrashMode) {
+	d.content.Store(d.Content().Clone().Crash(nil, mode))
+	d.NoteTampering()
+}

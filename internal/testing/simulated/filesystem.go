@@ -27,7 +27,7 @@ func (f filesystem) at(name string) *disk.Faulty {
 	return disk.NewFaulty(m.content, func(op disk.Op) error { return f.before(op, m) })
 }
 
-// before lets an operation take its time, and fails it if the disk was unplugged meanwhile.
+// before lets an operation take its time, and fails it if the disk was unplugged meanwhile, or is to fail once.
 func (f filesystem) before(op disk.Op, m mount) error {
 	if op.Kind == disk.OpSync {
 		f.process.countSync(op.Name)
@@ -36,7 +36,11 @@ func (f filesystem) before(op disk.Op, m mount) error {
 	if duration := m.disk.timeFor(op.Kind); duration > 0 {
 		_ = flow.Sleep(f.process.ctx, duration) // proceed notices the end
 	}
-	if f.process.proceed() && m.disk.Content() != m.content {
+	if !f.process.proceed() {
+		return nil // it writes to a discarded copy
+	}
+	m.disk.noteChange(op)
+	if m.disk.Content() != m.content || m.disk.fails(op) {
 		return syscall.EIO
 	}
 	return nil

@@ -1,0 +1,118 @@
+//go:build simulation
+
+package thrash
+
+import (
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/safety"
+)
+
+// What a run must reach, beside the steps that the nodes mark.
+const (
+	stopAllowed      = "stop allowed"
+	freedWhileDown   = "shard freed while a target is down"
+	freedWhileOut    = "shard freed while a target is out"
+	purgedUnsettled  = "purge agreed under an unsettled map"
+	purgedWhileOut   = "purge agreed while a target is out"
+	constructedTries = 12 // for each mark or kind of fault that is still missing
+)
+
+// circumstanceOf returns what makes a step more dangerous than usual, or "".
+func circumstanceOf(e safety.Event) string {
+	some := func(state cmap.State) bool {
+		return slices.ContainsFunc(e.Map.Targets(), func(n *cmap.Node) bool { return n.State == state })
+	}
+	switch {
+	case e.Step == safety.ShardFreed && some(cmap.Down):
+		return freedWhileDown
+	case e.Step == safety.ShardFreed && some(cmap.Out):
+		return freedWhileOut
+	case e.Step == safety.PurgeAgreed && e.Map.Settled() != e.Map.Version():
+		return purgedUnsettled
+	case e.Step == safety.PurgeAgreed && some(cmap.Out):
+		return purgedWhileOut
+	}
+	return ""
+}
+
+// schedulesByMark names the schedule in testdata that is written to reach each mark.
+func schedulesByMark() map[string]string {
+	return map[string]string{
+		string(safety.ShardFreed):       "stale-down",
+		string(safety.ShardReleased):    "stale-down",
+		string(safety.SetKept):          "stale-down",
+		string(safety.PurgeAgreed):      "stale-down",
+		string(safety.TombstonePurged):  "stale-down",
+		string(safety.VolumeRemoved):    "stale-down",
+		string(safety.Takeover):         "stale-down",
+		freedWhileDown:                  "stale-down",
+		purgedUnsettled:                 "stale-down",
+		stopAllowed:                     "stale-down",
+		string(safety.ShardRebuilt):     "stale-out",
+		string(safety.ShardMoved):       "stale-out",
+		string(safety.ReplicaDropped):   "stale-out",
+		freedWhileOut:                   "stale-out",
+		purgedWhileOut:                  "stale-out",
+		string(safety.KeyDropped):       "stale-snapshot",
+		string(safety.SetMissed):        "stale-unsettled",
+		string(safety.RestoreFound):     "stale-snapshot",
+		string(safety.ShardShifted):     "cold-damage",
+		string(safety.RecordRepaired):   "cold-damage",
+		string(safety.TakeoverRepaired): "stale-sole-node",
+	}
+}
+
+func TestSimulationHasAScheduleForEachMark(t *testing.T) {
+	for _, step := range safety.Steps() {
+		if schedulesByMark()[string(step)] == "" {
+			t.Errorf("no schedule reaches %q", step)
+		}
+	}
+}
+
+// completeCoverage plays on until every mark is reached and every kind of fault has fired.
+func (c *campaign) completeCoverage(t *testing.T) {
+	byMark := schedulesByMark()
+	for _, mark := range slices.Sorted(maps.Keys(byMark)) {
+		s := readSchedule(t, "testdata/"+byMark[mark]+".schedule")
+		c.playUntil(t, mark, c.marks, func(try int) schedule {
+			s.shape.seed += uint64(try)
+			return s
+		})
+	}
+	for _, k := range stepKinds() {
+		if k.weight > 0 {
+			c.playUntil(t, k.name, c.fired, func(try int) schedule { return scheduleOf(k, try) })
+		}
+	}
+}
+
+func (c *campaign) playUntil(t *testing.T, wanted string, counts map[string]int, next func(try int) schedule) {
+	for try := 0; counts[wanted] <= 0 && !t.Failed(); try++ {
+		if try == constructedTries {
+			t.Errorf("no scenario has reached %q", wanted)
+			return
+		}
+		c.play(t, "for "+wanted, next(try))
+	}
+}
+
+// scheduleOf returns a schedule that gives a healthy cluster one kind of fault a few times.
+func scheduleOf(k stepKind, try int) schedule {
+	s := schedule{shape: shape{seed: uint64(try), nodes: 4, disks: 3, policy: "copies=2", versions: "none", outAfter: hour, cold: true}}
+	if k.name == nemesisUnplugRot {
+		s.shape.nodes = 1
+	}
+	for i := range 3 {
+		s.steps = append(s.steps,
+			action{kind: "recover"},
+			action{label: 1, kind: k.name, node: i, disk: i + try, variant: 3*try + i, pause: time.Second},
+			action{label: 1, kind: kindEnd})
+	}
+	return s
+}

@@ -1,0 +1,61 @@
+//go:build simulation
+
+package thrash
+
+import "time"
+
+// serviceMax is how long requests may fail during a fault within the tolerance. It covers a failover and a node's delayed
+// return.
+const serviceMax = 3 * time.Minute
+
+// checkContent requires that every key can be read and listed, and that writes succeed.
+func (w *world) checkContent() { w.checkServiceSince(time.Now()) }
+
+// checkServiceSince requires all that within serviceMax of some moment.
+func (w *world) checkServiceSince(began time.Time) {
+	require := func(what string, condition func() error) {
+		left := max(serviceMax-time.Since(began), 0)
+		w.await(what, left.Round(time.Second), condition)
+	}
+	unread := w.names.every()
+	require("every key can be read", func() error { return w.readKeys(w.probers, unread) })
+	require("the bucket can be listed", func() error {
+		_, err := w.listKeys()
+		return err
+	})
+	if !w.outOfRoom() {
+		require("writes succeed", w.tryWrites)
+	}
+	for _, log := range w.objectLogs() {
+		require("every object in "+log.bucket+" can be read", log.check)
+	}
+}
+
+// lastingFaults are those that a healthy cluster must serve through, selected by the variant of the step "lasting".
+func lastingFaults() []func(*fault) bool {
+	return []func(*fault) bool{(*fault).kill, (*fault).cutPower, (*fault).freeze, (*fault).isolate, (*fault).unplug, (*fault).pauseDisk}
+}
+
+// serveThrough gives a healthy cluster one fault, and requires service from its onset for as long as it lasts. It takes no
+// excuse from ok-to-stop, because the policies promise this.
+func (f *fault) serveThrough() bool {
+	if f.shape.nodes < 3 || f.shape.policy == "copies=1" || f.shape.pooled || f.shape.filled > 0 {
+		return false
+	}
+	f.recoverAll()
+	f.await("the conversions end", recoverMax, f.converted)
+	f.awaitHealth()
+	outage := f.beside(f.server)
+	outage.bay = f.bay
+	onset := time.Now()
+	if f.server.gone || !lastingFaults()[f.action.variant%len(lastingFaults())](outage) {
+		return false
+	}
+	f.lasting = append(f.lasting, outage)
+	f.checkServiceSince(onset)
+	f.say("all requests were served %v after the fault began", time.Since(onset))
+	f.wait(absenceMin)
+	f.checkContent()
+	f.endFaults()
+	return true
+}
