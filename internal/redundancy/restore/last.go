@@ -16,6 +16,7 @@ type lastCheck struct {
 	peer         peer
 	start        start
 	servingSince ais.MapVersion
+	leased       bool // the target has got its lease before the peer has answered
 	doubts       *doubtQueue
 }
 
@@ -32,9 +33,9 @@ func (c lastCheck) run(ctx context.Context) error {
 	return c.ask(ctx, onlyBackfilled(c.questions(newer)))
 }
 
-// late reports whether the target has begun to serve without the peer. Such a peer may still be in sync, but may be marked
-// down at any moment, before a takeover has copied its records.
-func (c lastCheck) late() bool { return c.servingSince != notServing }
+// late reports whether the target has got its lease, or begun to serve, without the peer. Such a peer may still be in sync,
+// but may be marked down at any moment, before a takeover has copied its records.
+func (c lastCheck) late() bool { return c.servingSince != notServing || c.leased }
 
 func onlyBackfilled(all []question) []question {
 	return slices.DeleteFunc(all, func(q question) bool { return !q.Backfilled })

@@ -79,6 +79,7 @@ func (c *Checker) compare(ctx context.Context, p peer, since start, remembered [
 	}
 	if err == nil {
 		last := lastCheck{disks: c.disks, peer: p, start: since, servingSince: c.servingSince, doubts: &c.doubts}
+		last.leased = c.Checked() && c.Lease() == nil
 		err = last.run(ctx)
 	}
 	if err != nil {
