@@ -104,9 +104,15 @@ func (c *campaign) playUntil(t *testing.T, wanted string, counts map[string]int,
 
 // scheduleOf returns a schedule that gives a healthy cluster one kind of fault a few times.
 func scheduleOf(k stepKind, try int) schedule {
-	s := schedule{shape: shape{seed: uint64(try), nodes: 4, disks: 3, policy: "copies=2", versions: "none", outAfter: hour, cold: true}}
-	if k.name == nemesisUnplugRot {
+	s := schedule{shape: shape{seed: uint64(try), nodes: 3, disks: 2, policy: "copies=2", versions: "none", outAfter: hour}}
+	switch k.name {
+	case nemesisUnplugRot, nemesisForget:
 		s.shape.nodes = 1
+		s.shape.disks = 3
+	case kindSplit:
+		s.shape.nodes = 4
+	case "rot-shards", "add-cold", "delete-cold", "age":
+		s.shape.cold = true
 	}
 	for i := range 3 {
 		s.steps = append(s.steps,

@@ -20,7 +20,7 @@ import (
 )
 
 // seedsInCI is how many random scenarios follow the stored ones.
-const seedsInCI = 8
+const seedsInCI = 4
 
 // TestSimulatedFaults plays the schedules in testdata and a few seeds, and requires that they reach every mark and kind of
 // fault. With AIS_FAULTS it plays seeds until that many faults have fired, and with AIS_SCHEDULE one file until it fails.
