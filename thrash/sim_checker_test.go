@@ -164,7 +164,8 @@ func (c *diskChecker) checkStop(q apiclient.StopQuery, asked int64) {
 func checkReadable(promises []promise, disks diskImages) error {
 	for _, p := range promises {
 		if !p.readableFrom(disks) {
-			return fmt.Errorf("no disk has %v; %v have an entry", p, disks.where(p.listedOn))
+			dropped := disks.where(func(d *diskImage) bool { return slices.ContainsFunc(d.dropped[p.name], p.keptBy) })
+			return fmt.Errorf("no disk has %v; %v have an entry, and %v have dropped it", p, disks.where(p.listedOn), dropped)
 		}
 	}
 	return nil

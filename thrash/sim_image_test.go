@@ -64,7 +64,7 @@ func (r *storedRecord) sameKey(other *storedRecord) bool {
 // storedFile is a volume or shard.
 type storedFile struct {
 	readAt  time.Time
-	header  format.VolumeHeader // zero in a shard, or if it is damaged
+	header  format.VolumeHeader // zero in a shard, or if it was never intact
 	records []storedRecord
 	shard   ais.VolumeID
 	intact  bool // of a shard
@@ -126,7 +126,10 @@ func (d *diskReader) readFile(name string) *storedFile {
 		return f
 	}
 	header, err := format.DecodeVolumeHeader(content[:min(len(content), format.HeaderSize)])
-	if err == nil {
+	if earlier := d.files[name]; err != nil && earlier != nil {
+		header = earlier.header // a running node reads and appends without it
+	}
+	if header.Volume != 0 {
 		f.header = header
 		f.records = d.readRecords(&header, content)
 	}
@@ -155,7 +158,7 @@ func shardIsIntact(content []byte) bool {
 }
 
 func (d *diskReader) readRecords(volume *format.VolumeHeader, content []byte) (all []storedRecord) {
-	for at := format.NextCandidate(content, format.HeaderSize); at >= 0; {
+	for at := format.NextCandidate(content, min(format.HeaderSize, len(content))); at >= 0; {
 		next := at + format.Align
 		head, headLen, err := format.DecodeHead(content[at:], volume.PlaceID(), int64(at))
 		end := at + headLen + int(head.Stored) + head.TableLen()
