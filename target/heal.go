@@ -118,12 +118,13 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 		return 0, nil, err
 	}
 	lost := len(left)
+	stillLost := stillLostOf(st, slot, left)
 	var silent error
 	for _, from := range t.holders(slot, left) {
 		if err := t.healBy(ctx, from, slot, on, left); err != nil {
 			silent = errors.Join(silent, err)
 		}
-		if left, err = st.LostItems(slot); err != nil {
+		if left, err = stillLost(); err != nil {
 			return lost, nil, err
 		}
 		if len(left) == 0 {
@@ -144,8 +145,22 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 			t.pullNewer(ctx, slot, on, &left[i])
 		}
 	}
-	left, err = st.LostItems(slot)
+	left, err = stillLost()
 	return lost - len(left), left, err
+}
+
+// stillLostOf returns a function that lists which of some items cannot be read yet. It leaves out the damage that readers
+// find meanwhile: no replica was asked for that, so it must not be reported as beyond repair.
+func stillLostOf(st *volume.Store, slot ais.Slot, items []volume.Item) func() ([]volume.Item, error) {
+	key := func(it volume.Item) itemKey { return keyOf(new(itemOf(&it))) }
+	asked := map[itemKey]bool{}
+	for _, it := range items {
+		asked[key(it)] = true
+	}
+	return func() ([]volume.Item, error) {
+		now, err := st.LostItems(slot)
+		return slices.DeleteFunc(now, func(it volume.Item) bool { return !asked[key(it)] }), err
+	}
 }
 
 // pullNewer fetches what in-sync replicas have in place of a record that none of them could supply.

@@ -155,12 +155,49 @@ func (t *Target) Inspect(ctx context.Context, q InspectRequest, p InspectProgres
 				return err
 			}
 		}
+		if err := t.forgetRepaired(m); err != nil {
+			return err
+		}
 		return completeLists(ctx, m, &q, p)
 	})
 	if err != nil {
 		return err
 	}
 	return t.compareCopies(ctx, mounts, func() { p.Done(0, 0) })
+}
+
+// forgetRepaired takes the objects off a mountpath's list of lost ones that were repaired or replaced since. The volume
+// under which they are listed may be gone, and is then never inspected again.
+func (t *Target) forgetRepaired(m *mount) error {
+	st, err := m.Serving()
+	if err != nil {
+		return err
+	}
+	bySlot := map[ais.Slot][]LostObject{}
+	t.inspected.of(m.Path.ID, func(x *inspectedMount) {
+		for _, lost := range x.lost {
+			for _, o := range lost {
+				slot := t.slotOf(o.Bucket, o.Name)
+				bySlot[slot] = append(bySlot[slot], o)
+			}
+		}
+	})
+	repaired := map[LostObject]bool{}
+	for slot, listed := range bySlot {
+		items, err := st.LostItems(slot)
+		if err != nil {
+			return err
+		}
+		for _, o := range listed {
+			repaired[o] = !slices.ContainsFunc(items, func(it volume.Item) bool { return lostObject(&it, o.Volume) == o })
+		}
+	}
+	t.inspected.of(m.Path.ID, func(x *inspectedMount) {
+		for id, lost := range x.lost {
+			x.lost[id] = slices.DeleteFunc(lost, func(o LostObject) bool { return repaired[o] })
+		}
+	})
+	return nil
 }
 
 // completeLists adds the record heads to the location lists of a mountpath that lack them.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/volume"
 )
 
 // wrecker damages what targets of a town hold, never both copies of anything.
@@ -260,6 +261,24 @@ func TestInspectRepairsAll(t *testing.T) {
 				return
 			}
 			done += least
+		}
+	})
+}
+
+// A reader can repair an object just after an inspection has given it up, and the damaged volume then goes.
+func TestRepairedObjectLeavesTheListOfLostOnes(t *testing.T) {
+	keys := townKeys(1)
+	tell(t, 2, 2, keys, func(s *teller) {
+		w := &wrecker{teller: s, rng: rand.New(rand.NewPCG(9, 9)), values: map[string][]byte{}}
+		w.store(keys[0], 1000)
+		target := w.living()[0].target
+		const removedVolume = 999
+		target.account(target.disks.Disks()[0], &volume.Inspected{Volume: removedVolume}, []volume.Item{{Bucket: s.b.ID, Name: keys[0]}})
+		w.inspect()
+		for _, status := range target.Inspections(0) {
+			if len(status.Lost) > 0 {
+				t.Errorf("got the lost objects %v, want none", status.Lost)
+			}
 		}
 	})
 }
