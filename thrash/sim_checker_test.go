@@ -135,7 +135,7 @@ func (c *diskChecker) check(s *server, e safety.Event) error {
 	var err error
 	switch e.Step {
 	case safety.ShardFreed:
-		err = c.checkFreed(e, disks)
+		err = c.checkFreed(e, disks, promises)
 	case safety.ShardMoved, safety.ShardShifted:
 		err = c.checkMoved(e, disks)
 	case safety.PurgeAgreed:
@@ -180,12 +180,14 @@ func (c *diskChecker) referrers(e safety.Event, disks diskImages) diskImages {
 	})
 }
 
-// checkFreed requires that a set stays readable for its referrers. One shard may go just as a store confirms the others.
-func (c *diskChecker) checkFreed(e safety.Event, disks diskImages) error {
+// checkFreed requires that no acknowledged value depends on a set, and that it stays readable for its referrers. One
+// shard may go just as a store confirms the others.
+func (c *diskChecker) checkFreed(e safety.Event, disks diskImages, promises []promise) error {
 	if referrers := c.referrers(e, disks); len(referrers) > 0 && !disks.canRead(e.Volume) {
 		return fmt.Errorf("too few shards of set %s are left, but %v refer to it", e.Volume, referrers)
 	}
-	return nil
+	set, _ := e.Volume.Shard()
+	return checkReadable(promises, disks.without(set))
 }
 
 // checkMoved requires that a shard in use still exists. Its new disk may have damage that nobody knows of.

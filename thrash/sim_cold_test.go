@@ -20,7 +20,7 @@ const (
 	agedSuffix = " aged"
 	coldBucket = "cold"
 	coldBatch  = 24 // objects that are written together
-	coldLarge  = 3  // of them have a set of their own, to which only their replicas refer
+	coldLarge  = 4  // of them have a set of their own, to which only their replicas refer
 	// purgeWait covers two rounds of the purge, and a change of the map before them.
 	purgeWait = 130 * time.Second
 )
@@ -61,8 +61,11 @@ func (w *world) writeCold(clients []*worker) {
 	w.coldBatches++
 	w.burst(clients, coldBatch, func(ctx context.Context, prober *worker, i int) {
 		size := SizeMin + prober.random.Int64N(8<<10)
-		if i%(coldBatch/coldLarge) == 0 {
+		switch i % (coldBatch / coldLarge) {
+		case 0:
 			size = largeBytes
+		case 1:
+			size = 100 << 10 // beside it, a deleted object is too little garbage for a compaction
 		}
 		w.cold.put(ctx, prober, fmt.Sprintf("cold/%d/%d", w.coldBatches, i), size, map[string]string{})
 	})
@@ -88,7 +91,8 @@ func (f *fault) addCold() bool {
 	return true
 }
 
-// deleteCold deletes the older objects, the newer ones, or most of each set, as the variant modulo 3 says.
+// deleteCold deletes the older objects, the newer ones, or most of each set, as the variant modulo 3 says. It also
+// deletes a few of the others, whose records then stay in their sets.
 func (f *fault) deleteCold() bool {
 	if f.cold == nil {
 		return false
@@ -98,7 +102,8 @@ func (f *fault) deleteCold() bool {
 		func(i, count int) bool { return i >= count-coldBatch },
 		func(i, _ int) bool { return i%3 != 0 },
 	}
-	f.removeCold(f.hasty, choices[f.action.variant%len(choices)])
+	chosen := choices[f.action.variant%len(choices)]
+	f.removeCold(f.hasty, func(i, count int) bool { return chosen(i, count) || i%7 == 6 })
 	f.vacuum()
 	return true
 }
@@ -116,11 +121,12 @@ func (f *fault) age() bool {
 	if len(f.outages()) > 0 {
 		f.wait(absenceMin) // until others stand in
 	}
-	f.changeKeys(0, simulatedKeys)
+	first := 1 + f.action.variant%3 // selects the keys that are deleted; with 0, most would not exist
+	f.changeKeys(first, simulatedKeys)
 	f.deleteCold()
 	f.wait(purgeWait)
-	f.changeKeys(0, simulatedKeys) // tombstones alone are too little garbage for a vacuum
-	for range 2 {                  // a tombstone leaves only after the values that it deletes
+	f.changeKeys(first, simulatedKeys) // tombstones alone are too little garbage for a vacuum
+	for range 2 {                      // a tombstone leaves only after the values that it deletes
 		f.vacuum()
 		f.wait(time.Second)
 	}

@@ -4,6 +4,7 @@ package thrash
 
 import (
 	"encoding/binary"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -345,6 +346,19 @@ func (all diskImages) where(keep func(*diskImage) bool) diskImages {
 
 func (all diskImages) on(s *server) diskImages {
 	return all.where(func(d *diskImage) bool { return d.server == s })
+}
+
+// without returns the disks as they would be if no shard of a set were left.
+func (all diskImages) without(set ais.SetID) (rest diskImages) {
+	for _, d := range all {
+		changed := *d
+		changed.shards = maps.Clone(d.shards)
+		for i := range ais.ShardsMax {
+			delete(changed.shards, set.Volume(i))
+		}
+		rest = append(rest, &changed)
+	}
+	return rest
 }
 
 // newest returns the newest record of a key, or nil.
