@@ -104,6 +104,8 @@ func restoreTable() []mutation {
 			"internal/redundancy/restore/backlog.go", edits{"b.addTargets(current)": ""}},
 		{"restore: a start waits until its peers have checked", "internal/redundancy/restore", "TestStartWaitsUntilARunningPeerHasChecked",
 			"internal/redundancy/restore/checker.go", edits{"if v.peerUnchecked {": "if false {"}},
+		{"restore: a peer that answers after the lease is late", "internal/redundancy/restore", "TestAPeerThatAnswersAfterTheLeaseIsNotLeftToTheTakeover",
+			"internal/redundancy/restore/last.go", edits{" || c.leased": ""}},
 		{"restore: a target without a lease waits for its peers", "internal/redundancy/restore", "TestTargetServesOnlyAfterReachablePeersAreChecked",
 			"internal/redundancy/restore/visit.go", edits{"now == unleased &&": "false &&"}},
 		{"restore: a target waits for a peer that is opening", "internal/redundancy/restore", "TestTargetServesOnlyAfterReachablePeersAreChecked",

@@ -142,6 +142,24 @@ func TestALatePeerIsNotLeftToTheTakeover(t *testing.T) {
 	})
 }
 
+// The peer's lease may have run out while it started, so it can be marked down before the takeover.
+func TestAPeerThatAnswersAfterTheLeaseIsNotLeftToTheTakeover(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.a.crash()
+		r.b.crash()
+		r.store(r.stamp(volume.ItemEntry, "last"), r.b)
+		r.b.open()
+		r.a.start()
+		if r.a.serving {
+			t.Fatal("the node serves while its peer opens its stores")
+		}
+		r.b.start()
+		if len(r.a.doubts) != 1 {
+			t.Errorf("doubts %v, want one", r.a.doubts)
+		}
+	})
+}
+
 // Until a doubt is recorded, the peer can backfill from the target and drop the only copy.
 func TestDoubtsDoNotWaitForASilentPeer(t *testing.T) {
 	for _, late := range []bool{false, true} {
