@@ -112,9 +112,9 @@ func (s *Store) ReadExtent(ctx context.Context, write ais.WriteID, sequence uint
 	}
 }
 
-// wire is readWire, or a reference.
+// wire is readWire, or a reference. Nobody can use a reference into a lost set, but its data shard may still have the bytes.
 func (s *Store) wire(ctx context.Context, p place, references bool) ([]byte, format.Record, error) {
-	if references && p.Volume.Coded() {
+	if references && p.Volume.Coded() && !s.lost(p) {
 		return s.reference(p)
 	}
 	if class := disktime.Of(ctx); class != disktime.Client {

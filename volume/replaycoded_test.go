@@ -180,3 +180,20 @@ func TestInterruptedReleaseOfAShardResumesAtOnce(t *testing.T) {
 		t.Error("vacuum leaves the shard alone, which refuses every backfill of its objects meanwhile")
 	}
 }
+
+// A restored disk can have one data shard of a set that was freed. A reference to it would repair nothing.
+func TestRecordInALostSetIsGivenWithItsBytes(t *testing.T) {
+	c := newScript(t)
+	shard := c.storeCoded()
+	wantBytes := func(want bool) {
+		t.Helper()
+		records, err := c.s.ReadItem(c.ctx, c.itemOf("small"), true)
+		c.must(err)
+		if got := len(records[0]) > 3000; got != want {
+			t.Errorf("got a record of %d bytes; want the payload in it: %t", len(records[0]), want)
+		}
+	}
+	wantBytes(false)
+	c.s.ShardLost(shard)
+	wantBytes(true)
+}
