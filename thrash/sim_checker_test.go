@@ -164,8 +164,7 @@ func (c *diskChecker) checkStop(q apiclient.StopQuery, asked int64) {
 func checkReadable(promises []promise, disks diskImages) error {
 	for _, p := range promises {
 		if !p.readableFrom(disks) {
-			dropped := disks.where(func(d *diskImage) bool { return slices.ContainsFunc(d.dropped[p.name], p.keptBy) })
-			return fmt.Errorf("no disk has %v; %v have an entry, and %v have dropped it", p, disks.where(p.listedOn), dropped)
+			return fmt.Errorf("no disk can produce %v%s", p, p.traces(disks))
 		}
 	}
 	return nil
@@ -183,10 +182,10 @@ func (c *diskChecker) referrers(e safety.Event, disks diskImages) diskImages {
 // checkFreed requires that no acknowledged value depends on a set, and that it stays readable for its referrers. One
 // shard may go just as a store confirms the others.
 func (c *diskChecker) checkFreed(e safety.Event, disks diskImages, promises []promise) error {
-	if referrers := c.referrers(e, disks); len(referrers) > 0 && !disks.canRead(e.Volume) {
+	set, _ := e.Volume.Shard()
+	if referrers := c.referrers(e, disks); len(referrers) > 0 && !disks.canRebuild(set) {
 		return fmt.Errorf("too few shards of set %s are left, but %v refer to it", e.Volume, referrers)
 	}
-	set, _ := e.Volume.Shard()
 	return checkReadable(promises, disks.without(set))
 }
 

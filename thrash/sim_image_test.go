@@ -375,10 +375,15 @@ func (all diskImages) newest(key *storedRecord) (newest *storedRecord) {
 
 // canRead reports whether the records that were found in a volume or data shard can be read.
 func (all diskImages) canRead(v ais.VolumeID) bool {
-	if !v.Coded() {
+	if !v.Coded() || slices.ContainsFunc(all, func(d *diskImage) bool { return d.shards[v] }) {
 		return true
 	}
 	set, _ := v.Shard()
+	return all.canRebuild(set)
+}
+
+// canRebuild reports whether enough shards of a set are intact to compute the others.
+func (all diskImages) canRebuild(set ais.SetID) bool {
 	data, parity, _ := set.Shape()
 	intact := 0
 	for i := range data + parity {

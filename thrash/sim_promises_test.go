@@ -33,6 +33,20 @@ func (p promise) readableFrom(disks diskImages) bool {
 	return false
 }
 
+// traces describes the records of the values, for a failure report.
+func (p promise) traces(disks diskImages) (text string) {
+	for _, d := range disks {
+		for state, records := range map[string][]*storedRecord{"has": d.entries[p.name], "has dropped": d.dropped[p.name]} {
+			for _, r := range records {
+				if p.keptBy(r) {
+					text += fmt.Sprintf("; %v %s a record in %s (readable: %t)", d, state, r.in, disks.hasBytes(r))
+				}
+			}
+		}
+	}
+	return text
+}
+
 // promises returns what follows from the replies that clients had got by some time.
 func (w *world) promises(by int64) (all []promise) {
 	if w.emptying.Load() {
