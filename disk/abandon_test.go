@@ -46,8 +46,9 @@ func TestAbandonEndsEveryKindOfCall(t *testing.T) {
 			}
 			close(responds)
 			synctest.Wait()
-			if a.Oldest() != 0 || traffic.Work().Major != 1 {
-				t.Errorf("%s: got the oldest call %d and %d faults, want none and the late error", name, a.Oldest(), traffic.Work().Major)
+			w := traffic.Work()
+			if a.Oldest() != 0 || w.Major+w.Unreadable != 1 {
+				t.Errorf("%s: got the oldest call %d and %d faults, want none and the late error", name, a.Oldest(), w.Major+w.Unreadable)
 			}
 		})
 	}

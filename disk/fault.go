@@ -15,7 +15,7 @@ const (
 	MajorFault              // the disk, or the filesystem on it, is broken or gone
 )
 
-// majorErrors are errors after which nothing of the disk can be relied on.
+// majorErrors are errors after which nothing of the disk can be relied on, except for a read of stored data: see IsUnreadable.
 var majorErrors = [...]syscall.Errno{
 	syscall.EIO,
 	syscall.EROFS, // the kernel makes a filesystem read-only when it finds it damaged

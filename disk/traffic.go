@@ -9,13 +9,14 @@ import (
 )
 
 // Traffic counts what is done on a disk, for whoever judges its health. The zero value is ready. Counting
-// takes no lock and no memory; most operations are not timed, so that it costs them next to nothing.
+// a success takes no lock and no memory; most operations are not timed, so that it costs them next to nothing.
 type Traffic struct {
 	begun, ended  atomic.Int64
 	read, written atomic.Int64
 	timed, spent  atomic.Int64
 	minor         atomic.Int64
 	major         atomic.Pointer[majorFault]
+	unreadable    readErrors
 
 	scheduler  disktime.Scheduler
 	requesting sync.Mutex // see requestInOrder
@@ -37,6 +38,9 @@ type Work struct {
 	Spent         time.Duration // and how long they took in all
 	Minor, Major  int64         // faults
 	Err           error         // the newest major fault
+
+	Unreadable      int64 // errors of which IsUnreadable holds; they are no faults
+	UnreadableFiles int64 // different files that had them
 }
 
 // Work gives the counts. Those of operations that end just now may lack something.
@@ -44,6 +48,7 @@ func (t *Traffic) Work() Work {
 	w := Work{Ended: t.ended.Load(), Read: t.read.Load(), Written: t.written.Load(), Timed: t.timed.Load(),
 		Spent: time.Duration(t.spent.Load()), Minor: t.minor.Load()}
 	w.Begun = t.begun.Load() // after Ended: what is under way is never negative
+	w.Unreadable, w.UnreadableFiles = t.unreadable.counts()
 	if m := t.major.Load(); m != nil {
 		w.Major, w.Err = m.count, m.err
 	}
@@ -53,6 +58,11 @@ func (t *Traffic) Work() Work {
 // Note counts an error that happened on the disk. Watch does it by itself; this is for errors that came
 // another way.
 func (t *Traffic) Note(err error) {
+	name, unreadable := unreadableFile(err)
+	if unreadable {
+		t.unreadable.add(name)
+		return
+	}
 	switch FaultOf(err) {
 	case MinorFault:
 		t.minor.Add(1)

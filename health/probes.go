@@ -47,6 +47,8 @@ func (j *Judge) pace(now ais.Instant, p *patient, doubt bool) time.Duration {
 	switch {
 	case p.state == Faulty:
 		return min(p.wait<<p.good, waitMost)
+	case p.work.readFailed(): // a bad sector, or a dead disk
+		return min(stepEvery, j.cfg.Probe)
 	case doubt, p.state == Paused, p.failures > 0, p.work.minor > int64(j.cfg.ErrorLimit), p.work.stalled(now), p.device.stalled():
 		return min(quickPace, j.cfg.Probe)
 	}

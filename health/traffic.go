@@ -54,6 +54,9 @@ func (j *Judge) Worked(now ais.Instant, id ais.MountpathID, w disk.Work) {
 // forgive forgets the minor faults.
 func (t *traffic) forgive() { t.minor = 0 }
 
+// readFailed reports whether a read has failed since the last probe began.
+func (t *traffic) readFailed() bool { return t.now.Unreadable > t.atProbe.Unreadable }
+
 // stalled reports whether operations are under way, and none ends.
 func (t *traffic) stalled(now ais.Instant) bool {
 	return t.now.Begun > t.now.Ended && now-t.moved >= ais.Instant(stalledAfter)

@@ -59,12 +59,13 @@ func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, of
 		size += int64(len(p))
 	}
 	h := disk.As(open.File, class)
+	patient := &rereader{File: h, folder: f, shard: v, class: class}
 	if off >= HeaderSize && off <= SizeMax {
 		f.load(one, h, class, disk.Range{Off: off, Size: size})
 	}
 	// The header may cost a seek. The checksums of a raw reader identify the bytes, so it needs only the size.
 	if one.body.Load() == 0 || verified && !open.checked.Load() {
-		header, err := f.ownHeader(h, v)
+		header, err := f.ownHeader(patient, v)
 		if err != nil {
 			return failure(ais.KindOf(err), err)
 		}
@@ -80,9 +81,9 @@ func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, of
 	defer one.ahead.passed(h, class, disk.Range{Off: off, Size: size})
 	for _, p := range into {
 		if verified {
-			err = f.read(h, &header, p, off-HeaderSize)
+			err = f.read(patient, &header, p, off-HeaderSize)
 		} else {
-			_, err = h.ReadAt(p, off)
+			_, err = patient.ReadAt(p, off)
 		}
 		if err != nil {
 			return failure(ais.Corrupt, err)
@@ -90,6 +91,27 @@ func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, of
 		off += int64(len(p))
 	}
 	return nil
+}
+
+// rereader is an open shard that tries a failed read again past the page cache, because the error may have passed, or
+// belong to a neighbouring sector.
+type rereader struct {
+	disk.File
+	folder *Folder
+	shard  ais.VolumeID
+	class  disktime.Class
+}
+
+func (r *rereader) ReadAt(p []byte, off int64) (int, error) {
+	n, err := r.File.ReadAt(p, off)
+	if err == nil || !disk.IsUnreadable(err) {
+		return n, err
+	}
+	again, _ := disk.ReadUncached(r.folder.opt.FS, r.folder.name(r.shard), r.class, p, off) // the first error says more
+	if again == len(p) {
+		return again, nil
+	}
+	return n, err
 }
 
 // hashesAtOnce is how many hashes are read at once, on the stack: those of 2 MiB, and one.

@@ -56,6 +56,8 @@ type file struct {
 
 	reading atomic.Pointer[handle]
 	table   atomic.Pointer[[]format.FooterEntry] // in order of offset, while a walk reads the volume
+	// uncached: it has a bad sector. The page cache would retry that for each read nearby, which takes a disk seconds.
+	uncached atomic.Bool
 
 	mu struct {
 		sync.Mutex
@@ -145,7 +147,7 @@ func (f *file) retire() {
 }
 
 // readFull reads exactly len(p) bytes; a file that ends before is damage, for the index says that
-// there is more.
+// there is more. So is a bad sector.
 func (f *file) readFull(p []byte, off int64) error { return f.readFullAs(disktime.Client, p, off) }
 
 func (f *file) readFullAs(class disktime.Class, p []byte, off int64) error {
@@ -153,7 +155,7 @@ func (f *file) readFullAs(class disktime.Class, p []byte, off int64) error {
 	if err != nil {
 		return err
 	}
-	n, err := disk.As(r.File, class).ReadAt(p, off)
+	n, err := f.readAt(r.File, class, p, off)
 	r.release()
 	if n == len(p) {
 		return nil
@@ -161,7 +163,32 @@ func (f *file) readFullAs(class disktime.Class, p []byte, off int64) error {
 	if err == io.EOF || err == nil {
 		return ais.Errorf(ais.Corrupt, "volume %s ends at %d, before a record at %d", f.id, off+int64(n), off)
 	}
-	return ais.Errorf(ais.Unavailable, "volume %s: read %d bytes at %d: %w", f.id, len(p), off, err)
+	kind := ais.Unavailable
+	if f.hasBadSector(err) {
+		kind = ais.Corrupt
+	}
+	return ais.Errorf(kind, "volume %s: read %d bytes at %d: %w", f.id, len(p), off, err)
+}
+
+// readAt reads through an open handle. After a read error it tries again past the page cache, because the error may have
+// passed, or belong to a neighbouring sector.
+func (f *file) readAt(h disk.File, class disktime.Class, p []byte, off int64) (int, error) {
+	if !f.uncached.Load() {
+		n, err := disk.As(h, class).ReadAt(p, off)
+		if !f.hasBadSector(err) {
+			return n, err
+		}
+	}
+	n, err := disk.ReadUncached(f.handles.fs, f.path, class, p, off)
+	if f.hasBadSector(err) {
+		f.uncached.Store(true)
+	}
+	return n, err
+}
+
+// hasBadSector reports whether the error of a read is damage to this volume. That of a shard is its holder's to repair.
+func (f *file) hasBadSector(err error) bool {
+	return err != nil && f.class != format.ClassShard && disk.IsUnreadable(err)
 }
 
 // load brings ranges into the page cache in one pass of the disk. The reads that follow report any error.

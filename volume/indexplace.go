@@ -173,6 +173,9 @@ func readLink(own indexPlace) (token, dir string, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", "", nil
 	}
+	if disk.IsUnreadable(err) { // as void as a garbled one
+		text, err = nil, nil
+	}
 	names, listErr := own.fs.List(own.index())
 	if err := errors.Join(err, listErr); err != nil {
 		return "", "", fmt.Errorf("link to the index: %w", err)

@@ -142,8 +142,11 @@ const forgottenMax = 16
 // read goes through the volume.
 func (v *inspector) read(ctx context.Context) error {
 	f := v.f
-	if f.missing.Load() || f.unreadable.Load() {
+	if f.missing.Load() {
 		return nil
+	}
+	if f.unreadable.Load() {
+		return v.retryHeader()
 	}
 	to := coveredTo(&v.row)
 	if v.row.Limit > 0 {
@@ -200,6 +203,7 @@ func (v *inspector) read(ctx context.Context) error {
 		return err
 	}
 	v.found.Bytes = w.to - headerEnd
+	v.bad = append(v.bad, w.bad...) // a record verifies in spite of a bad sector if that held zeros
 	for _, g := range gaps {
 		// Of other gaps nobody was told that anything lies there, unless the index points into them.
 		if g.damage || v.found.Records < v.row.Count {
@@ -207,6 +211,23 @@ func (v *inspector) read(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// retryHeader has the index made anew if a header can be read again. The index may lack the volume's records, and the
+// volume would then be removed as an empty one.
+func (v *inspector) retryHeader() error {
+	h, err := v.s.opt.FS.OpenFile(v.f.path, disk.ReadOnly|disk.Direct)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("volume %s: open: %w", v.f.id, err)
+	}
+	defer h.Close()
+	if !soundHeader(h) {
+		return nil
+	}
+	return v.s.brokenIndex(fmt.Errorf("it may lack records of volume %s, whose header can be read again", v.f.id))
 }
 
 // soundHeader reports whether a volume's header can be read from the disk.
@@ -235,23 +256,14 @@ func (v *inspector) vanished() error {
 
 // readPast reads past the page cache, where the filesystem has that.
 func readPast(h disk.File, p []byte, off int64) error {
-	b, from := p, off
-	if h.Direct() {
-		from = off &^ (disk.Alignment - 1)
-		end := (off + int64(len(p)) + disk.Alignment - 1) &^ (disk.Alignment - 1)
-		b = disk.AlignedBuffer(int(end - from))
+	n, err := disk.ReadUnaligned(disk.As(h, disktime.Upkeep), p, off)
+	switch {
+	case n == len(p):
+		return nil
+	case err == nil || err == io.EOF:
+		return ais.Errorf(ais.Unavailable, "the file shrank while it was being read")
 	}
-	n, err := disk.As(h, disktime.Upkeep).ReadAt(b, from)
-	if have := int64(n) - (off - from); have < int64(len(p)) {
-		if err == nil || err == io.EOF {
-			err = ais.Errorf(ais.Unavailable, "the file shrank while it was being read")
-		}
-		return err
-	}
-	if h.Direct() {
-		copy(p, b[off-from:])
-	}
-	return nil
+	return err
 }
 
 // record holds the index to one record.

@@ -150,8 +150,8 @@ func (s *Store) readWireInto(class disktime.Class, b []byte, p place) ([]byte, f
 	return b, rec, nil
 }
 
-// readPlace fills b from the start of a record. A volume that ends too early is reported like any other damage, because
-// only reported damage is repaired.
+// readPlace fills b from the start of a record. A bad sector or an early end is reported like any other damage,
+// because only reported damage is repaired.
 func (s *Store) readPlace(f *file, class disktime.Class, b []byte, p place) error {
 	err := f.readFullAs(class, b, p.Off)
 	if ais.IsKind(err, ais.Corrupt) {

@@ -80,7 +80,7 @@ func (f *file) readStart(class disktime.Class) (header []byte, size int64, err e
 	}
 	defer func() { _ = h.Close() }() // it was only read
 	header = make([]byte, format.HeaderSize)
-	n, err := disk.As(h, class).ReadAt(header, 0)
+	n, err := f.readAt(h, class, header, 0)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, 0, err
 	}

@@ -290,7 +290,7 @@ func (p *Plan) load(shard int, x *planned, into *recent) error {
 	}
 	into.to = 0
 	b := into.buf[:x.size]
-	if err := f.readFullAs(p.class(), b, x.from); err != nil {
+	if err := p.s.readPlace(f, p.class(), b, place{Volume: f.id, Off: x.from}); err != nil {
 		return err
 	}
 	rec, n, err := format.DecodeHead(b, f.placeID, x.from)
@@ -322,7 +322,7 @@ func (p *Plan) References(ctx context.Context, fn func([]Packed) error) error {
 			x := &body[i]
 			f := p.files[x.file]
 			head := make([]byte, x.head)
-			if err := f.readFullAs(p.class(), head, x.from); err != nil {
+			if err := p.s.readPlace(f, p.class(), head, place{Volume: f.id, Off: x.from}); err != nil {
 				return err
 			}
 			rec, _, err := format.DecodeHead(head, f.placeID, x.from)

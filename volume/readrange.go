@@ -88,9 +88,12 @@ func (rd *Reader) writeExtent(w io.Writer, ahead *readAhead, p *format.CommitPar
 			return err
 		}
 		if conn != nil {
-			if done, err := f.sendfile(conn, x.Place.Off+int64(x.Place.HeadLen)+in, n); done || err != nil {
+			left, err := f.sendfile(conn, x.Place.Off+int64(x.Place.HeadLen)+in, n)
+			if left == 0 || err != nil {
 				return err
 			}
+			in += n - left
+			n = left
 		}
 	}
 	return rd.corrupt(&x, rd.sendVerified(f, w, &x, in, n))
@@ -159,22 +162,22 @@ func (rd *Reader) sendVerified(f *file, w io.Writer, x *extentRow, in, n int64) 
 	return nil
 }
 
-// sendfile sends a range of the volume without copying it through this process; done is false where
-// the disk has no descriptors, or too many are held by other calls.
-func (f *file) sendfile(conn *net.TCPConn, off, n int64) (done bool, err error) {
+// sendfile sends a range of the volume without copying it through this process. It leaves bytes to the caller where
+// the disk has no descriptors, where too many are held by other calls, and from a read error on.
+func (f *file) sendfile(conn *net.TCPConn, off, n int64) (left int64, err error) {
 	r, err := f.reader()
 	if err != nil {
-		return false, err
+		return n, err
 	}
 	defer r.release()
 	defer f.handles.sending.Add(-1)
 	fd, ok := r.Fd()
 	if f.handles.sending.Add(1) > f.handles.sendMax.Load() || !ok {
-		return false, nil
+		return n, nil
 	}
 	raw, err := conn.SyscallConn()
 	if err != nil {
-		return true, ais.Errorf(ais.Canceled, "send: %w", err)
+		return n, ais.Errorf(ais.Canceled, "send: %w", err)
 	}
 	var sendErr error
 	werr := raw.Write(func(sock uintptr) bool {
@@ -185,6 +188,8 @@ func (f *file) sendfile(conn *net.TCPConn, off, n int64) (done bool, err error) 
 				return false
 			case errors.Is(err, syscall.EINTR):
 				continue
+			case errors.Is(err, syscall.EIO):
+				return true
 			case err != nil:
 				sendErr = err
 				return true
@@ -200,7 +205,7 @@ func (f *file) sendfile(conn *net.TCPConn, off, n int64) (done bool, err error) 
 		sendErr = werr
 	}
 	if sendErr != nil && !ais.IsKind(sendErr, ais.Corrupt) {
-		return true, ais.Errorf(ais.Canceled, "send: %w", sendErr)
+		return n, ais.Errorf(ais.Canceled, "send: %w", sendErr)
 	}
-	return true, sendErr
+	return n, sendErr
 }

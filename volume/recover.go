@@ -289,6 +289,7 @@ type tail struct {
 	f        *file
 	from, to int64
 	payloads bool
+	gaps     []gap // as the survey has found and reported them
 }
 
 // tails finds what the index does not cover, makes it durable, and notes its records as outstanding,
@@ -419,6 +420,7 @@ func (s *Store) surveyTail(t *tail) (systems []found, err error) {
 	for i := range systems {
 		systems[i].file = f
 	}
+	t.gaps = gaps
 	s.judgeGaps(f, gaps)
 	return systems, nil
 }

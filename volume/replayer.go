@@ -83,7 +83,7 @@ func (f *file) cutAt(limit int64) {
 func (r *replayer) run(ctx context.Context, of func(format.Type) bool) error {
 	for i := range r.tails {
 		t := &r.tails[i]
-		_, err := t.f.scan(t.from, t.to, t.payloads, func(x *found) error {
+		gaps, err := t.f.scan(t.from, t.to, t.payloads, func(x *found) error {
 			if !of(x.rec.Type) || !r.s.rebuilding && t.f.covered(x.at) {
 				return nil
 			}
@@ -94,6 +94,21 @@ func (r *replayer) run(ctx context.Context, of func(format.Type) bool) error {
 		})
 		if err != nil {
 			return err
+		}
+		if err := t.checkGaps(gaps); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkGaps refuses a pass that has missed records which the survey could read: nobody would know that the index lacks
+// them. The next attempt to open the store either reads them or reports them.
+func (t *tail) checkGaps(gaps []gap) error {
+	for _, g := range gaps {
+		surveyed := slices.ContainsFunc(t.gaps, func(known gap) bool { return known.from <= g.from && g.to <= known.to })
+		if g.damage && !surveyed {
+			return ais.Errorf(ais.Unavailable, "volume %s: %d bytes at %d became unreadable during recovery", t.f.id, g.to-g.from, g.from)
 		}
 	}
 	return nil

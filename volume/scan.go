@@ -130,7 +130,8 @@ func (w *window) need(off int64, n int) ([]byte, error) {
 	w.buf = w.buf[:size]
 	w.from = off
 	err := w.fill(w.buf, off)
-	if err != nil && !w.strict && !ais.IsKind(err, ais.Corrupt) {
+	cutShort := ais.IsKind(err, ais.Corrupt) && !disk.IsUnreadable(err)
+	if err != nil && !w.strict && !cutShort {
 		err = w.readAround(off)
 	}
 	if err != nil {
@@ -144,17 +145,19 @@ func (w *window) need(off int64, n int) ([]byte, error) {
 // in which no record lies, and is remembered as bad. One unreadable sector must not take the rest of a
 // mountpath with it. A disk that was abandoned has no bad sectors, so that is an error.
 func (w *window) readAround(off int64) error {
-	const piece = 4096
-	for from := 0; from < len(w.buf); from += piece {
-		p := w.buf[from:min(from+piece, len(w.buf))]
-		err := w.fill(p, off+int64(from))
+	for rest := w.buf; len(rest) > 0; {
+		toSectorEnd := int(disk.Alignment - off%disk.Alignment)
+		p := rest[:min(toSectorEnd, len(rest))]
+		err := w.fill(p, off)
 		if errors.Is(err, disk.ErrAbandoned) {
 			return err
 		}
 		if err != nil {
 			clear(p)
-			w.bad = append(w.bad, span{off + int64(from), off + int64(from+len(p))})
+			w.bad = append(w.bad, span{off, off + int64(len(p))})
 		}
+		rest = rest[len(p):]
+		off += int64(len(p))
 	}
 	return nil
 }
