@@ -113,6 +113,9 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	cancel()
 	o.s.brought()
 	t.steady.moved(o.s.slot, o.copies)
+	if ais.IsKind(err, ais.NotFound) { // of an extent or a set, so the object exists
+		return nil, ais.Errorf(ais.Unavailable, "cannot fetch %q from another replica: %w", o.name, err)
+	}
 	if err != nil {
 		return nil, err
 	}
