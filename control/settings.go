@@ -195,7 +195,7 @@ var settings = [...]Setting{
 	{Name: MountpathAutoEnable, Type: TypeBool, Default: "false", Scope: ScopeNode,
 		Help: "Automatically enable a mountpath that was disabled for a fault once its disk is healthy again."},
 	{Name: MountpathIOErrLimit, Type: TypeInt, Default: "10", Scope: ScopeNode, min: "0", max: "1000000",
-		Help: "Number of minor I/O errors per minute after which a mountpath is disabled if a probe also fails. A severe error disables it immediately."},
+		Help: "Number of minor I/O errors per minute after which a mountpath is disabled if a probe also fails. A severe error disables it immediately. A mountpath with read errors in more files than this is drained."},
 	{Name: MountpathOutOfSpace, Type: TypePercent, Default: "90%", Scope: ScopeNode, min: "50%", max: "99%",
 		Help: "Share of a filesystem that client writes can always fill. The space reserve is at most the remainder."},
 	{Name: MountpathProbe, Type: TypeDuration, Default: "5s", Scope: ScopeNode, min: "1s", max: "1h",

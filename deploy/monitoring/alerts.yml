@@ -218,7 +218,7 @@ groups:
           description: Attach or enable a disk. See "When a disk fails" in docs/guides/pools.md.
 
       - alert: AisDiskErrors
-        expr: increase(ais_mountpath_minor_faults_total[1h]) + increase(ais_mountpath_major_faults_total[1h]) > 0
+        expr: increase(ais_mountpath_minor_faults_total[1h]) + increase(ais_mountpath_major_faults_total[1h]) > 0 or increase(ais_mountpath_unreadable_files_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: Disk {{ $labels.mountpath }} of {{ $labels.instance }} reports I/O errors

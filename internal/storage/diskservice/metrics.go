@@ -126,6 +126,7 @@ func trafficMetrics(disks *mountpath.Set) prometheus.Collector {
 		{Name: "timed_operations_total", Help: "I/O operations whose duration was sampled (one in 16).", Value: func(w *disk.Work) float64 { return float64(w.Timed) }},
 		{Name: "timed_seconds_total", Help: "Total duration of the sampled I/O operations.", Value: func(w *disk.Work) float64 { return w.Spent.Seconds() }},
 		{Name: "minor_faults_total", Help: "I/O errors that disable the disk only if they are frequent and a probe fails too.", Value: func(w *disk.Work) float64 { return float64(w.Minor) }},
+		{Name: "unreadable_files_total", Help: "Files in which a read has failed since the disk was opened. More than mountpath.io_err_limit drain the disk.", Value: func(w *disk.Work) float64 { return float64(w.UnreadableFiles) }},
 		{Name: "major_faults_total", Help: "I/O errors that disable the disk at once.", Value: func(w *disk.Work) float64 { return float64(w.Major) }},
 	}}
 }
