@@ -188,6 +188,9 @@ func (s *Set) Close() error {
 // Data is the directory of everything that ais keeps on the mountpath, <dir>/.ais.
 func (p *Path) Data() string { return dataDir(p.Dir) }
 
+// IdentityFile is the name of the file that identifies the mountpath.
+func (p *Path) IdentityFile() string { return identityName(p.Dir) }
+
 // State is what the mountpath is there for.
 func (p *Path) State() State { return State(p.state.Load()) }
 

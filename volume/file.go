@@ -170,27 +170,6 @@ func (f *file) readFullAs(class disktime.Class, p []byte, off int64) error {
 	return ais.Errorf(kind, "volume %s: read %d bytes at %d: %w", f.id, len(p), off, err)
 }
 
-// readAt reads through an open handle. After a read error it tries again past the page cache, because the error may have
-// passed, or belong to a neighbouring sector.
-func (f *file) readAt(h disk.File, class disktime.Class, p []byte, off int64) (int, error) {
-	if !f.uncached.Load() {
-		n, err := disk.As(h, class).ReadAt(p, off)
-		if !f.hasBadSector(err) {
-			return n, err
-		}
-	}
-	n, err := disk.ReadUncached(f.handles.fs, f.path, class, p, off)
-	if f.hasBadSector(err) {
-		f.uncached.Store(true)
-	}
-	return n, err
-}
-
-// hasBadSector reports whether the error of a read is damage to this volume. That of a shard is its holder's to repair.
-func (f *file) hasBadSector(err error) bool {
-	return err != nil && f.class != format.ClassShard && disk.IsUnreadable(err)
-}
-
 // load brings ranges into the page cache in one pass of the disk. The reads that follow report any error.
 func (f *file) load(class disktime.Class, ranges ...disk.Range) {
 	r, err := f.reader()

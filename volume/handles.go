@@ -46,6 +46,7 @@ func (h *handle) release() {
 // is open takes no lock. Lock order: file.mu, then mu.
 type handleCache struct {
 	fs      disk.FS
+	witness string // Options.Witness
 	limit   func() int
 	sending atomic.Int64 // sendfile calls: each holds a handle for as long as its client takes
 	sendMax atomic.Int64

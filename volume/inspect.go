@@ -181,8 +181,12 @@ func (v *inspector) read(ctx context.Context) error {
 			v.bad = append(v.bad, span{size, to})
 			w.to = size
 		}
-		w.read = func(p []byte, off int64) error { return readPast(h, p, off) }
-		if size >= headerEnd && !soundHeader(h) {
+		w.read = func(p []byte, off int64) error { return f.readPast(h, p, off) }
+		sound, err := f.soundHeader(h)
+		if err != nil {
+			return err
+		}
+		if size >= headerEnd && !sound {
 			v.bad = append(v.bad, span{0, headerEnd}) // the records are readable only until the next start
 		}
 	}
@@ -224,20 +228,24 @@ func (v *inspector) retryHeader() error {
 		return fmt.Errorf("volume %s: open: %w", v.f.id, err)
 	}
 	defer h.Close()
-	if !soundHeader(h) {
-		return nil
+	sound, err := v.f.soundHeader(h)
+	if err != nil || !sound {
+		return err
 	}
 	return v.s.brokenIndex(fmt.Errorf("it may lack records of volume %s, whose header can be read again", v.f.id))
 }
 
 // soundHeader reports whether a volume's header can be read from the disk.
-func soundHeader(h disk.File) bool {
+func (f *file) soundHeader(h disk.File) (bool, error) {
 	b := make([]byte, format.HeaderSize)
-	if readPast(h, b, 0) != nil {
-		return false
+	err := f.readPast(h, b, 0)
+	if isOutage(err) {
+		return false, err
 	}
-	_, err := format.DecodeVolumeHeader(b)
-	return err == nil
+	if err == nil {
+		_, err = format.DecodeVolumeHeader(b)
+	}
+	return err == nil, nil
 }
 
 // vanished deals with a volume whose file has no name any more. As long as it is open here it is read, and then emptied.
@@ -255,8 +263,11 @@ func (v *inspector) vanished() error {
 }
 
 // readPast reads past the page cache, where the filesystem has that.
-func readPast(h disk.File, p []byte, off int64) error {
+func (f *file) readPast(h disk.File, p []byte, off int64) error {
 	n, err := disk.ReadUnaligned(disk.As(h, disktime.Upkeep), p, off)
+	if f.hasBadSector(err) {
+		n, err = f.readAgain(disktime.Upkeep, p, off)
+	}
 	switch {
 	case n == len(p):
 		return nil

@@ -138,7 +138,7 @@ func (s *Store) checkVolumes(ctx context.Context, last bool) {
 		if ctx.Err() != nil || s.broken() != nil {
 			return
 		}
-		if err != nil && last {
+		if err != nil && last && !isOutage(err) {
 			f.endCheck(0, f.size, err)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -102,7 +101,7 @@ func (s *Store) loadFile(id ais.VolumeID) error {
 			f.placeID, f.class = h.PlaceID(), h.Class
 			s.adopt(f, size)
 			return s.makeDurable(f) // its header may be in the page cache only
-		case ais.IsKind(err, ais.Invalid):
+		case ais.IsKind(err, ais.Invalid), isOutage(err):
 			return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.close())
 		}
 		// Its making was cut off. Nothing was ever appended, for that waits for the synced header.
@@ -111,7 +110,7 @@ func (s *Store) loadFile(id ais.VolumeID) error {
 	f := newFile(&s.handles, name, id, 0, 0)
 	h, err := readHeader(f)
 	switch {
-	case ais.IsKind(err, ais.Invalid), errors.Is(err, disk.ErrAbandoned):
+	case ais.IsKind(err, ais.Invalid), isOutage(err):
 		return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.close())
 	case err != nil:
 		s.event(badHeader(id, err))

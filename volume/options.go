@@ -80,6 +80,9 @@ type Options struct {
 	Target    ais.TargetID
 	Mountpath ais.MountpathID
 	Clock     *Clock
+	// Witness is a file on the same disk that always exists and is not empty. A read error is damage only while this
+	// file can be read. If Witness is "", every repeated read error is damage.
+	Witness string
 	// Space is the account of the disk. The store keeps its ballast. Nil makes one without ballast for this store alone.
 	Space *space.Account
 	// Slot gives the slot of a name; it must be the function under which the store was filled.

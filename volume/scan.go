@@ -131,7 +131,7 @@ func (w *window) need(off int64, n int) ([]byte, error) {
 	w.from = off
 	err := w.fill(w.buf, off)
 	cutShort := ais.IsKind(err, ais.Corrupt) && !disk.IsUnreadable(err)
-	if err != nil && !w.strict && !cutShort {
+	if err != nil && !w.strict && !cutShort && !isOutage(err) {
 		err = w.readAround(off)
 	}
 	if err != nil {
@@ -143,13 +143,13 @@ func (w *window) need(off int64, n int) ([]byte, error) {
 
 // readAround fills the window where the disk cannot read all of it: what cannot be read becomes zeros,
 // in which no record lies, and is remembered as bad. One unreadable sector must not take the rest of a
-// mountpath with it. A disk that was abandoned has no bad sectors, so that is an error.
+// mountpath with it. An outage of the whole disk is an error.
 func (w *window) readAround(off int64) error {
 	for rest := w.buf; len(rest) > 0; {
 		toSectorEnd := int(disk.Alignment - off%disk.Alignment)
 		p := rest[:min(toSectorEnd, len(rest))]
 		err := w.fill(p, off)
-		if errors.Is(err, disk.ErrAbandoned) {
+		if isOutage(err) {
 			return err
 		}
 		if err != nil {

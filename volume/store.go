@@ -3,6 +3,7 @@ package volume
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"path"
@@ -137,6 +138,9 @@ func Open(ctx context.Context, opt Options) (*Store, error) {
 		opt.Index.Dir = opt.Index.Refuge
 	}
 	s, err := openStore(ctx, opt)
+	if errors.Is(err, errOutage) { // not Unavailable, for which callers wait
+		return nil, ais.Errorf(ais.Internal, "%w", err)
+	}
 	if opt.Index.Dir == "" || !IsIndexError(err) || ctx.Err() != nil {
 		return s, err
 	}
@@ -177,6 +181,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	s.opt.FS = disk.RetryShortage(opt.FS, opt.Logger, func() { s.handles.shrink(0) })
 	s.opt.Index.FS = disk.RetryShortage(cmp.Or(opt.Index.FS, opt.FS), opt.Logger, func() { s.handles.shrink(0) })
 	s.handles.fs, s.handles.limit = s.opt.FS, s.opt.volumeFiles
+	s.handles.witness = opt.Witness
 	s.system, s.drops, s.damaged = newSystemState(opt.MapVersion), newDrops(), make(map[damage]bool)
 	s.tags.reset()
 	s.config.Store(&opt.Config)

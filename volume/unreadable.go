@@ -1,0 +1,53 @@
+package volume
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/volume/format"
+)
+
+// errOutage means that the whole disk fails reads, perhaps only for a moment. That says nothing about a volume. An index
+// that was built from such reads would lack records, and vacuum would then remove them and their extents.
+var errOutage = errors.New("the disk fails all reads")
+
+// isOutage reports whether a read has failed because of the whole disk.
+func isOutage(err error) bool {
+	return errors.Is(err, errOutage) || errors.Is(err, disk.ErrAbandoned)
+}
+
+// hasBadSector reports whether the error of a read is damage to this volume. That of a shard is its holder's to repair.
+func (f *file) hasBadSector(err error) bool {
+	return err != nil && f.class != format.ClassShard && disk.IsUnreadable(err)
+}
+
+// readAt reads through an open handle, and confirms a read error.
+func (f *file) readAt(h disk.File, class disktime.Class, p []byte, off int64) (n int, err error) {
+	if f.uncached.Load() {
+		n, err = disk.ReadUncached(f.handles.fs, f.path, class, p, off)
+	} else {
+		n, err = disk.As(h, class).ReadAt(p, off)
+	}
+	if f.hasBadSector(err) {
+		return f.readAgain(class, p, off)
+	}
+	return n, err
+}
+
+// readAgain repeats a failed read past the page cache, because the error may have passed, or belong to a neighbouring
+// sector. It reads the witness first: in the other order, an outage that ended between the two would count as damage.
+func (f *file) readAgain(class disktime.Class, p []byte, off int64) (int, error) {
+	if f.handles.witness != "" {
+		_, err := disk.ReadUncached(f.handles.fs, f.handles.witness, class, make([]byte, 1), 0)
+		if err != nil {
+			return 0, fmt.Errorf("%w: %v", errOutage, err) // not wrapped: it would pass for a bad sector
+		}
+	}
+	n, err := disk.ReadUncached(f.handles.fs, f.path, class, p, off)
+	if f.hasBadSector(err) {
+		f.uncached.Store(true)
+	}
+	return n, err
+}
