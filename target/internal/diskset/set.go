@@ -40,7 +40,7 @@ func newSet(opt *Options) *Set {
 	s := &Set{opt: opt, arranging: newLongLock()}
 	s.views = &views{opt: opt}
 	s.claims = &claimWriter{opt: opt, views: s.views, writing: newLongLock()}
-	s.stores = &storeRunner{opt: opt, views: s.views, claims: s.claims}
+	s.stores = &storeRunner{opt: opt, views: s.views, claims: s.claims, revived: &s.revived}
 	s.stores.config.Store(&opt.Config)
 	s.standIns = &standIns{opt: opt, views: s.views, claims: s.claims}
 	s.pauses = &pauses{byDisk: map[ais.MountpathID]pause{}}

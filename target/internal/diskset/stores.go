@@ -14,9 +14,10 @@ import (
 
 // storeRunner opens and runs the store of each disk.
 type storeRunner struct {
-	opt    *Options
-	views  *views
-	claims *claimWriter
+	opt     *Options
+	views   *views
+	claims  *claimWriter
+	revived *atomic.Bool // see Set.TakeRevived
 
 	config atomic.Pointer[volume.Config]
 
@@ -39,7 +40,14 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 	config := r.config.Load()
 	o.Config = *config
 	o.Rebuild = mode == rebuildIndex
-	o.Events = r.watchDamage(o.Events)
+	var rebuilt atomic.Bool // in either mode
+	next := r.watchDamage(o.Events)
+	o.Events = func(e volume.Event) {
+		if e.Kind == volume.EventRebuilt {
+			rebuilt.Store(true)
+		}
+		next(e)
+	}
 	store, err := r.openPatiently(ctx, d, o)
 	if err != nil {
 		return nil, err
@@ -52,6 +60,9 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 	}
 	d.lastOpen.Store(store)
 	d.store.Store(store)
+	if rebuilt.Load() && store.LossesAfter(0, &ais.SlotSet{}) != 0 { // a lost record may have replaced an older location list
+		r.revived.Store(true)
+	}
 	if newest := r.config.Load(); newest != config { // setConfig did not see this store
 		return store, store.SetConfig(*newest)
 	}

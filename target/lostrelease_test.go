@@ -1,0 +1,62 @@
+package target
+
+import (
+	"path"
+	"syscall"
+	"testing"
+	"testing/synctest"
+
+	"github.com/ais/ais/disk"
+)
+
+// volumeSizes returns the size of each volume file of a node.
+func (c *spaceCycle) volumeSizes(node *citizen) map[string]int64 {
+	sizes := map[string]int64{}
+	for _, mount := range node.mounts {
+		dir := path.Join(mount, ".ais/volumes")
+		names, err := node.mem.List(dir)
+		c.must(err)
+		for _, name := range names {
+			file := path.Join(dir, name)
+			sizes[file], err = node.mem.Stat(file)
+			c.must(err)
+		}
+	}
+	return sizes
+}
+
+// Bad sectors hide from an index rebuild that records have left their sets, so the old location lists count again.
+func TestRebuiltIndexLeavesFreedSets(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newSpaceCycle(t, "ec=2+1")
+		defer c.end()
+		c.storeCoded()
+		node := c.nodes[3]
+		before := c.volumeSizes(node)
+		node.crash(disk.LoseAll) // so that the lists share no sector with later records
+		c.revive(3)
+		c.settled()
+		c.freeAllSets()
+		node.crash(disk.LoseAll)
+		after := c.volumeSizes(node)
+		node.mem.SetHook(func(op disk.Op) error {
+			isNew := before[op.Name] == 0 && after[op.Name] > 0
+			if op.Kind == disk.OpRead && isNew && op.Off+op.Len > disk.Alignment {
+				return syscall.EIO
+			}
+			return nil
+		})
+		for _, mount := range node.mounts {
+			c.must(disk.PebbleFS(node.mem).RemoveAll(path.Join(mount, ".ais/index")))
+		}
+		c.revive(3)
+		c.settled()
+		c.sleep(townLife)
+		for _, st := range node.target.Stores() {
+			if refs := st.ShardRefs(); len(refs) > 0 {
+				t.Errorf("node 3 points into %v", refs)
+			}
+		}
+		c.verify("after the rebuild")
+	})
+}
