@@ -20,7 +20,7 @@ func isOutage(err error) bool {
 
 // hasBadSector reports whether the error of a read is damage to this volume. That of a shard is its holder's to repair.
 func (f *file) hasBadSector(err error) bool {
-	return err != nil && f.class != format.ClassShard && disk.IsUnreadable(err)
+	return err != nil && f.class != format.ClassShard && disk.IsUnreadable(err) && !isOutage(err)
 }
 
 // readAt reads through an open handle, and confirms a read error.
@@ -42,7 +42,7 @@ func (f *file) readAgain(class disktime.Class, p []byte, off int64) (int, error)
 	if f.handles.witness != "" {
 		_, err := disk.ReadUncached(f.handles.fs, f.handles.witness, class, make([]byte, 1), 0)
 		if err != nil {
-			return 0, fmt.Errorf("%w: %v", errOutage, err) // not wrapped: it would pass for a bad sector
+			return 0, fmt.Errorf("%w: %w", errOutage, err)
 		}
 	}
 	n, err := disk.ReadUncached(f.handles.fs, f.path, class, p, off)
