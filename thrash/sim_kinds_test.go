@@ -57,6 +57,8 @@ func stepKinds() []stepKind {
 		{nemesisFull, classDisk, 2, true, (*fault).fillUp},
 		{"rot", classDisk, 5, true, (*fault).rot},
 		{"rot-shards", classDisk, 3, true, (*fault).rotShards},
+		{"bad-sectors", classDisk, 3, true, (*fault).spoilData},
+		{"bad-index", classDisk, 1, true, (*fault).spoilIndex},
 		{"fail-write", classDisk, 3, true, (*fault).failWrite},
 		{"fail-sync", classDisk, 3, true, (*fault).failSync},
 		{nemesisDamage, classDisk, 2, true, (*fault).damage},

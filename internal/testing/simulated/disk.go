@@ -18,6 +18,8 @@ const syncTime = 2 * time.Millisecond
 
 // Disk is a device with one filesystem, whose names include the mount point.
 type Disk struct {
+	Bad BadSectors
+
 	dir     string
 	content atomic.Pointer[disk.Mem]
 	delay   atomic.Int64                  // added to each read, write and sync
@@ -63,6 +65,7 @@ func (d *Disk) Snapshot() *disk.Mem { return d.Content().Clone().Crash(nil, disk
 // Restore replaces the content. No process may have the disk mounted.
 func (d *Disk) Restore(snapshot *disk.Mem) {
 	d.content.Store(snapshot.Clone())
+	d.Bad.Clear()
 	d.NoteTampering()
 }
 

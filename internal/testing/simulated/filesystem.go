@@ -27,7 +27,7 @@ func (f filesystem) at(name string) *disk.Faulty {
 	return disk.NewFaulty(m.content, func(op disk.Op) error { return f.before(op, m) })
 }
 
-// before lets an operation take its time, and fails it if the disk was unplugged meanwhile, or is to fail once.
+// before lets an operation take its time, and fails it if the disk was unplugged meanwhile, is to fail once, or has a bad sector there.
 func (f filesystem) before(op disk.Op, m mount) error {
 	if op.Kind == disk.OpSync {
 		f.process.countSync(op.Name)
@@ -40,7 +40,7 @@ func (f filesystem) before(op disk.Op, m mount) error {
 		return nil // it writes to a discarded copy
 	}
 	m.disk.noteChange(op)
-	if m.disk.Content() != m.content || m.disk.fails(op) {
+	if m.disk.Content() != m.content || m.disk.fails(op) || m.disk.Bad.fail(op) {
 		return syscall.EIO
 	}
 	return nil
