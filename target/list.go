@@ -446,8 +446,9 @@ func (k *spoken) of(t *Target, slots, whole *ais.SlotSet) (words []replica.SlotW
 	return words
 }
 
-// ListRaw tells all that is held of a bucket in some slots.
-func (t *Target) ListRaw(ctx context.Context, _ ais.NodeID, q *replica.ListRaw) (*replica.RawList, error) {
+// ListRaw tells all that is held of a bucket in some slots. Outdated records are listed only to this target itself: its
+// page is read from a store that may have them, so it must look at their keys first.
+func (t *Target) ListRaw(ctx context.Context, from ais.NodeID, q *replica.ListRaw) (*replica.RawList, error) {
 	if err := t.awaitMap(ctx, q.Map); err != nil {
 		return nil, err
 	}
@@ -457,12 +458,13 @@ func (t *Target) ListRaw(ctx context.Context, _ ais.NodeID, q *replica.ListRaw) 
 	defer t.disks.Unpin()
 	spoken := t.speaksFor(m, t.opt.Copies(q.Bucket))
 	out.Words = spoken.of(t, q.Slots, out.Whole)
+	own := from == t.opt.Self
 	bound := listBound{}
 	for _, st := range spoken.stores {
 		if err := complete(st, q.Bucket); err != nil {
 			return nil, err
 		}
-		keep := func(slot ais.Slot) bool { return q.Slots.Has(slot) && spoken.reads(t, slot, st) }
+		keep := func(slot ais.Slot) bool { return q.Slots.Has(slot) && (own || spoken.reads(t, slot, st)) }
 		entries, next, more, err := st.ListRaw(volume.RawListRequest{Bucket: q.Bucket, Prefix: q.Prefix, After: q.After, Versions: q.Versions,
 			Uploads: q.Uploads, Limit: q.Limit, Keep: keep, Tags: q.Tags})
 		if err != nil {

@@ -86,6 +86,8 @@ func table() []mutation {
 			"target/witness.go", edits{" && len(t.withMixed(copies)) == 1": ""}},
 		{"a listing checks the keys that only the backfilling home has", "target", "TestListingOmitsWhatOnlyTheBackfillingHomeHas",
 			"target/list.go", edits{"rawReply{t.opt.Self, own})": "rawReply{t.opt.Self, &replica.RawList{Map: own.Map}})"}},
+		{"a listing checks the keys of the home's outdated records", "target", "TestRestoredHomeListsNoDeletedKey",
+			"target/list.go", edits{"own := from == t.opt.Self": "own := false"}},
 		{"stores with equal digests may differ in a closed upload", "target", "TestReturningDiskGetsAnUploadThatWasClosedMeanwhile",
 			"target/internal/diskset/items.go", edits{"&& newestA == newestB": "&& (newestA == newestB || true)"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
