@@ -67,23 +67,28 @@ const readErrorFilesMax = 1 << 20
 type readErrors struct {
 	mu    sync.Mutex
 	count int64
-	files map[string]struct{}
+	files *fileSet // a pointer, so that Traffic stays comparable
 }
+
+type fileSet map[string]struct{}
 
 func (r *readErrors) add(name string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.count++
 	if r.files == nil {
-		r.files = map[string]struct{}{}
+		r.files = &fileSet{}
 	}
-	if len(r.files) < readErrorFilesMax {
-		r.files[name] = struct{}{}
+	if len(*r.files) < readErrorFilesMax {
+		(*r.files)[name] = struct{}{}
 	}
 }
 
 func (r *readErrors) counts() (reads, files int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.count, int64(len(r.files))
+	if r.files == nil {
+		return 0, 0
+	}
+	return r.count, int64(len(*r.files))
 }
