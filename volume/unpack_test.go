@@ -15,7 +15,14 @@ func TestCopyingOutOfASetBeginsOnlyIfItFits(t *testing.T) {
 	for i := range 20 {
 		objects[fmt.Sprint("k", i)] = noise(uint64(i), 100<<10)
 	}
-	b, _ := packedBench(t, objects)
+	b, _ := packedBenchBy(t, objects, func(s *Store, references [][]byte) error {
+		config := *s.config.Load()
+		config.VacuumAsked = true // otherwise the emptied volume goes at some moment, and makes room
+		if err := s.SetConfig(config); err != nil {
+			return err
+		}
+		return s.Take(t.Context(), references, TakeOptions{Held: true})
+	})
 	shard, account := b.s.ShardRefs()[0], b.s.Space()
 	others, err := account.Reserve(space.Client, account.Room(space.Client)-account.Reserved()/2-shard.Live/2, "others")
 	if err != nil {
