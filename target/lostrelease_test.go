@@ -26,7 +26,11 @@ func (c *spaceCycle) volumeSizes(node *citizen) map[string]int64 {
 }
 
 // Bad sectors hide from an index rebuild that records have left their sets, so the old location lists count again.
-func TestRebuiltIndexLeavesFreedSets(t *testing.T) {
+func TestRebuiltIndexLeavesFreedSets(t *testing.T) { rebuildIntoFreedSets(t, false) }
+
+func TestFreedSetsAreLeftAfterARestartBeforeTheRepair(t *testing.T) { rebuildIntoFreedSets(t, true) }
+
+func rebuildIntoFreedSets(t *testing.T, restart bool) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newSpaceCycle(t, "ec=2+1")
 		defer c.end()
@@ -48,6 +52,10 @@ func TestRebuiltIndexLeavesFreedSets(t *testing.T) {
 		})
 		for _, mount := range node.mounts {
 			c.must(disk.PebbleFS(node.mem).RemoveAll(path.Join(mount, ".ais/index")))
+		}
+		if restart {
+			node.start() // rebuilds the indexes
+			node.crash(disk.LoseAll)
 		}
 		c.revive(3)
 		c.settled()

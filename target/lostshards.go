@@ -6,7 +6,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
 
@@ -26,9 +25,7 @@ func (t *Target) incomplete(mounts []*mount, copies int) bool {
 
 // runLostShards repairs what points into coded sets that are unreadable or were freed.
 func (t *Target) runLostShards(ctx context.Context) {
-	if slices.ContainsFunc(t.opt.Disks.Arrangement().Forgotten, func(x mountpath.Missed) bool { return x.Restored }) {
-		t.relinker.Schedule()
-	}
+	t.relinker.Schedule() // the last process may have ended before a repair that it had scheduled
 	for t.opt.SetGone != nil && ctx.Err() == nil {
 		if t.disks.TakeRevived() {
 			t.relinker.Schedule()

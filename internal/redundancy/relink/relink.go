@@ -74,7 +74,7 @@ func (r *Relinker) Due(m *cmap.Map) bool {
 	return !repaired && m.Returned(r.self)
 }
 
-// Schedule says that the records of a restored or returned disk have come back into use.
+// Schedule says that the records of a restored or returned disk may have come back into use.
 func (r *Relinker) Schedule() { r.scheduled = true }
 
 // Step does what can be done now. One goroutine calls it repeatedly.
