@@ -261,13 +261,16 @@ func (t *Target) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) erro
 // other sets then, because the disk may return with their old locations.
 func (t *Target) Refers(sets []ais.SetID) []bool {
 	l := make([]bool, len(sets))
-	missed := len(t.disks.Arrangement().Missed) > 0
+	arrangement := t.disks.Arrangement()
+	missed := len(arrangement.Missed) > 0
 	unknown := missed && !t.lost.existElsewhere(t.vouchedNow())
 	unknown = unknown || len(t.Paused()) > 0
 	for _, m := range t.disks.Disks() {
 		st, err := m.Serving()
 		if err != nil {
 			unknown = unknown || m.Path.State().Readable() // what a retired one holds no longer counts
+			// A disk is lost before the views hear of it, so the slots that went with it may not be among the missed yet.
+			unknown = unknown || arrangement != t.opt.Disks.Arrangement()
 			continue
 		}
 		for i, yes := range st.Refers(sets) {
