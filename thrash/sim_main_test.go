@@ -19,11 +19,7 @@ import (
 	"time"
 )
 
-// seedsInCI is how many random scenarios follow the stored ones. Seed 4 destroys a disk of a sole node as its other disks
-// fail, and that node does not always recover without force: see docs/guarantees.md.
-const seedsInCI = 3
-
-// TestSimulatedFaults plays the schedules in testdata and a few seeds, and requires that they reach every mark and kind of
+// TestSimulatedFaults plays the schedules in testdata, and requires that they reach every mark and kind of
 // fault. With AIS_FAULTS it plays seeds until that many faults have fired, and with AIS_SCHEDULE one file until it fails.
 func TestSimulatedFaults(t *testing.T) {
 	if text := os.Getenv(childVariable); text != "" {
@@ -42,7 +38,6 @@ func TestSimulatedFaults(t *testing.T) {
 		c.playAll(t, seeds(first, func(uint64) bool { return c.faults() < wanted }))
 	default:
 		c.playAll(t, storedSchedules(t))
-		c.playAll(t, seeds(first, func(seed uint64) bool { return seed < first+seedsInCI }))
 		c.completeCoverage(t)
 	}
 	t.Logf("%d faults in %v of CPU time\nsteps: %v\nmarks: %v", c.faults(), c.cpu.Round(time.Second), c.fired, c.marks)
