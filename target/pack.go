@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/packing"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -270,7 +271,7 @@ func (t *Target) Refers(sets []ais.SetID) []bool {
 		if err != nil {
 			unknown = unknown || m.Path.State().Readable() // what a retired one holds no longer counts
 			// A disk is lost before the views hear of it, so the slots that went with it may not be among the missed yet.
-			unknown = unknown || arrangement != t.opt.Disks.Arrangement()
+			unknown = unknown || missesSlotsOf(t.opt.Disks.Arrangement(), m) && !missesSlotsOf(arrangement, m)
 			continue
 		}
 		for i, yes := range st.Refers(sets) {
@@ -282,6 +283,10 @@ func (t *Target) Refers(sets []ais.SetID) []bool {
 		l[i] = l[i] || unknown || missed && set == 0 || t.packs.Find(set) != nil
 	}
 	return l
+}
+
+func missesSlotsOf(a *mountpath.Arrangement, m *mount) bool {
+	return slices.ContainsFunc(a.Missed, func(x mountpath.Missed) bool { return x.Mountpath == m.Path.ID })
 }
 
 // CommitPack has the copies of what a set holds lie there: first those of this target, then all others. The set is there, with all of
