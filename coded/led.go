@@ -24,6 +24,21 @@ func (s *Sets) Led() (sets []ais.SetID) {
 	return sets
 }
 
+// LedFrom is a page of Led in order of id: up to limit sets whose ids are at least from. A shorter page is the last.
+func (s *Sets) LedFrom(from ais.SetID, limit int) []ais.SetID {
+	sets := slices.DeleteFunc(s.Led(), func(set ais.SetID) bool { return set < from })
+	slices.Sort(sets)
+	sets = slices.Compact(sets)
+	return sets[:min(limit, len(sets))]
+}
+
+// Leads reports whether a set is among Led.
+func (s *Sets) Leads(set ais.SetID) bool {
+	_, first := s.shelfOf(set.Volume(0))
+	inherited := s.inherited.Load()
+	return first || inherited != nil && slices.Contains(*inherited, set)
+}
+
 // BodySize returns the size of the bodies of a set that has a shard on this node.
 func (s *Sets) BodySize(set ais.SetID) (int64, error) { return s.sizeOf(disktime.Upkeep, set) }
 

@@ -29,6 +29,36 @@ func (s *Store) ShardRefs() (refs []ShardRef) {
 	return refs
 }
 
+// ShardRefsFrom is a page of ShardRefs in order of id: up to limit shards whose ids are at least from. A shorter page is the last.
+func (s *Store) ShardRefsFrom(from ais.VolumeID, limit int) ([]ShardRef, error) {
+	refs := slices.DeleteFunc(s.ShardRefs(), func(ref ShardRef) bool { return ref.Volume < from })
+	return refs[:min(limit, len(refs))], nil
+}
+
+// CodedTotal sums the ShardRefs of one bucket and code.
+type CodedTotal struct {
+	Bucket       ais.BucketID
+	Data, Parity int
+	Shards       int64
+	Live         int64 // bytes
+}
+
+// CodedTotals returns the sums of ShardRefs, in no order.
+func (s *Store) CodedTotals() (totals []CodedTotal) {
+	for _, ref := range s.ShardRefs() {
+		set, _ := ref.Volume.Shard()
+		data, parity, _ := set.Shape()
+		at := slices.IndexFunc(totals, func(t CodedTotal) bool { return t.Bucket == ref.Bucket && t.Data == data && t.Parity == parity })
+		if at < 0 {
+			at = len(totals)
+			totals = append(totals, CodedTotal{Bucket: ref.Bucket, Data: data, Parity: parity})
+		}
+		totals[at].Shards++
+		totals[at].Live += ref.Live
+	}
+	return totals
+}
+
 // ShardLost marks all records in a data shard as damaged, so that LostItems lists them for repair.
 func (s *Store) ShardLost(v ais.VolumeID) {
 	if f := s.file(v); f != nil {
