@@ -48,3 +48,19 @@ func (s *Sets) Confirm(ctx context.Context, set ais.SetID, least int) error {
 	}
 	return nil
 }
+
+// Confirmed says of each set whether Confirm would succeed for k shards. It asks each target once for a thousand sets.
+func (s *Sets) Confirmed(ctx context.Context, sets []ais.SetID) (confirmed []bool) {
+	for some := range slices.Chunk(sets, setsAtOnce) {
+		answers := s.survey(ctx, s.opt.Map(), some)
+		for at, set := range some {
+			staying := uint32(0)
+			for _, had := range answers.had {
+				staying |= had[at].staying
+			}
+			k, _, ok := set.Shape()
+			confirmed = append(confirmed, ok && bits.OnesCount32(staying) >= k)
+		}
+	}
+	return confirmed
+}

@@ -1,12 +1,16 @@
 package target
 
 import (
+	"context"
 	"path"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/transport"
 )
 
 // volumeSizes returns the size of each volume file of a node.
@@ -66,5 +70,43 @@ func rebuildIntoFreedSets(t *testing.T, restart bool) {
 			}
 		}
 		c.verify("after the rebuild")
+	})
+}
+
+func TestReferencesAreConfirmedOnceAfterADiskReturns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newSpaceCycle(t, "ec=2+1")
+		defer c.end()
+		c.storeCoded()
+		equip := c.equip
+		var asked atomic.Int64
+		c.locked(func() {
+			c.equip = func(node *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
+				equip(node, o, mux, end)
+				confirmed := o.SetsConfirmed
+				o.SetsConfirmed = func(ctx context.Context, sets []ais.SetID) []bool {
+					asked.Add(int64(len(sets)))
+					return confirmed(ctx, sets)
+				}
+			}
+		})
+		node := c.nodes[3]
+		restart := func() int64 {
+			node.crash(disk.KeepAll)
+			c.revive(3)
+			c.settled()
+			c.sleep(townLife)
+			return asked.Swap(0)
+		}
+		if n := restart(); n != 0 {
+			t.Errorf("an ordinary start has confirmed %d sets", n)
+		}
+		c.must(node.mem.WriteFileSync(path.Join(node.mounts[0], ".ais/revived"), nil))
+		if restart() == 0 {
+			t.Error("an unrepaired revival was forgotten")
+		}
+		if n := restart(); n != 0 {
+			t.Errorf("a start after the repair has confirmed %d sets", n)
+		}
 	})
 }

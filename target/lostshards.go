@@ -25,11 +25,7 @@ func (t *Target) incomplete(mounts []*mount, copies int) bool {
 
 // runLostShards repairs what points into coded sets that are unreadable or were freed.
 func (t *Target) runLostShards(ctx context.Context) {
-	t.relinker.Schedule() // the last process may have ended before a repair that it had scheduled
 	for t.opt.SetGone != nil && ctx.Err() == nil {
-		if t.disks.TakeRevived() {
-			t.relinker.Schedule()
-		}
 		t.relinker.Step(ctx)
 		_ = flow.Sleep(ctx, shardsAgain)
 	}

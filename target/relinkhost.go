@@ -29,8 +29,19 @@ func (h relinkHost) Disks() iter.Seq[relink.Disk] {
 	}
 }
 
-func (h relinkHost) Hold(ctx context.Context, set ais.SetID) error {
-	return h.t.opt.Shards.Hold(ctx, set)
+func (h relinkHost) Revivals() uint64 { return h.t.disks.Revivals() }
+
+func (h relinkHost) Relinked(revivals uint64) { h.t.disks.Relinked(revivals) }
+
+func (h relinkHost) Confirmed(ctx context.Context, sets []ais.SetID) []bool {
+	if h.t.opt.SetsConfirmed != nil {
+		return h.t.opt.SetsConfirmed(ctx, sets)
+	}
+	confirmed := make([]bool, len(sets))
+	for i, set := range sets {
+		confirmed[i] = h.t.opt.Shards.Hold(ctx, set) == nil
+	}
+	return confirmed
 }
 
 func (h relinkHost) Gone(ctx context.Context, set ais.SetID) bool { return h.t.opt.SetGone(ctx, set) }

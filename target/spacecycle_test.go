@@ -82,6 +82,7 @@ func newSpaceCycle(t *testing.T, policy string, moreBuckets ...int) *spaceCycle 
 		w.equip = func(c *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
 			s.coders.Store(c.id, newTownCoder(c, o, mux, end))
 			o.BareLists = s.bareLists.Load
+			o.SetsConfirmed = func(ctx context.Context, sets []ais.SetID) []bool { return s.coder(c.id).Confirmed(ctx, sets) }
 			o.SetGone = func(context.Context, ais.SetID) bool { return false } // a node then starts before it can read shards
 		}
 	})

@@ -50,6 +50,8 @@ type Options struct {
 	// SetGone reports whether a coded set can never be read again. If it is nil, unreadable shards of bare lists delay Open.
 	// SetFreed, which is optional, reports whether the other targets have removed a set because they needed it no more.
 	SetGone, SetFreed func(context.Context, ais.SetID) bool
+	// SetsConfirmed is Shards.Hold for many sets. If it is nil, each is asked for alone.
+	SetsConfirmed func(context.Context, []ais.SetID) []bool
 	// Lease is nil while this target may answer; asked when an answer is ready. LeaseMost is the longest that
 	// any lease of the cluster may last.
 	Lease     func() error

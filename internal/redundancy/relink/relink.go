@@ -20,6 +20,10 @@ type Target interface {
 	Disks() iter.Seq[Disk]
 	// Changed is called when a store may have become complete, or Relinker.Due false.
 	Changed()
+	// Revivals counts how often the records of a restored or returned disk have come back into use.
+	Revivals() uint64
+	// Relinked is called when so many revivals have been repaired.
+	Relinked(revivals uint64)
 }
 
 // Disk is one disk of the target.
@@ -32,8 +36,8 @@ type Disk interface {
 
 // Sets is what the cluster knows about coded sets.
 type Sets interface {
-	// Hold is volume.Shards.Hold. Its success confirms that a set exists.
-	Hold(context.Context, ais.SetID) error
+	// Confirmed says of each set whether volume.Shards.Hold would succeed, so that it exists.
+	Confirmed(context.Context, []ais.SetID) []bool
 	// Gone reports whether a set can never be read again.
 	Gone(context.Context, ais.SetID) bool
 	// Freed reports whether the other targets have removed a set.
@@ -43,7 +47,7 @@ type Sets interface {
 // Relinker repairs one target. There are two occasions:
 //
 //   - The target has returned after it was out (Due). The map cannot settle before the repair, so it begins at once.
-//   - Old records have come back into use (Schedule). That repair waits until the map has settled.
+//   - Old records have come back into use (Target.Revivals). That repair waits until the map has settled.
 type Relinker struct {
 	self   ais.NodeID
 	target Target
@@ -54,8 +58,9 @@ type Relinker struct {
 	// sync under it, so its peers had a map in which it is not out, and have freed no set without it since.
 	repairedUnder atomic.Uint64
 
-	// Only the goroutine that calls Schedule and Step uses these.
-	scheduled   bool
+	// Only the goroutine that calls Step uses these.
+	revivals    uint64 // that are repaired
+	unfinished  bool   // the repair after a return has left records
 	warnedUnder ais.MapVersion
 }
 
@@ -74,15 +79,14 @@ func (r *Relinker) Due(m *cmap.Map) bool {
 	return !repaired && m.Returned(r.self)
 }
 
-// Schedule says that the records of a restored or returned disk may have come back into use.
-func (r *Relinker) Schedule() { r.scheduled = true }
-
 // Step does what can be done now. One goroutine calls it repeatedly.
 func (r *Relinker) Step(ctx context.Context) {
 	m := r.target.Map()
 	inSync := r.target.InSyncUnder() == m.Version()
 	settled := m.Settled() == m.Version()
 	returned := r.Due(m)
+	revivals := r.target.Revivals()
+	scheduled := r.unfinished || revivals != r.revivals
 	indexed := r.replayDeferred(ctx)
 	switch {
 	case returned:
@@ -95,10 +99,12 @@ func (r *Relinker) Step(ctx context.Context) {
 		} else if err != nil {
 			r.warnOnce(m, err)
 		}
-	case r.scheduled && inSync && settled:
+	case scheduled && inSync && settled:
 		_, err := r.repair(ctx)
 		if err == nil {
-			r.scheduled = false
+			r.unfinished = false
+			r.revivals = revivals
+			r.target.Relinked(revivals)
 		}
 	}
 }
@@ -106,7 +112,7 @@ func (r *Relinker) Step(ctx context.Context) {
 // finishReturn lets the map settle. Records that the repair has failed to fetch are tried again after that.
 func (r *Relinker) finishReturn(m *cmap.Map, repairErr error) {
 	if repairErr != nil {
-		r.Schedule()
+		r.unfinished = true
 	}
 	r.repairedUnder.Store(uint64(m.Version()))
 	r.target.Changed()

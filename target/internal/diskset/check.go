@@ -32,12 +32,15 @@ func (s *Set) Check(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, copies
 		}
 		passed = append(passed, extension{slot: slot, token: t, work: checked{copies: copies}})
 	}
+	if len(passed) > 0 {
+		end := s.revivals.begin(s.servingPaths()...)
+		defer end()
+	}
 	usable, claimErr := s.claims.extend(ctx, passed)
 	for _, slot := range usable {
 		s.opt.Slots.Interrupt(slot)
 	}
 	if len(usable) > 0 {
-		s.revived.Store(true)
 		s.views.markStale() // a view may have counted records that were being dropped
 		s.views.announce()
 	}

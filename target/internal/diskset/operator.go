@@ -36,6 +36,8 @@ func (s *Set) SetPool(ctx context.Context, id ais.MountpathID, pool mountpath.Po
 
 // admit opens the store of a mountpath that is new or has returned. One that cannot be opened is lost again.
 func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
+	end := s.revivals.begin()
+	defer end()
 	d, err := s.stores.openAndLaunch(ctx, p, func() error {
 		s.opt.Logger.Warn("the disks may lack acknowledged writes: a mountpath has returned with shorter volumes", "mountpath", p.Dir)
 		safety.Mark(s.opt.Logger, safety.Event{Step: safety.RestoreFound})
@@ -47,7 +49,6 @@ func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
 	if err != nil {
 		return err
 	}
-	s.revived.Store(true)
 	s.claims.scheduleStep()
 	err = s.claims.stepIfDue(ctx)
 	state := s.pauses.end(d, s.opt.Now())

@@ -31,8 +31,8 @@ type Set struct {
 	pauses   *pauses
 	losses   *losses
 	resilver *resilver
+	revivals *revivals
 
-	revived   atomic.Bool               // see TakeRevived
 	lastDoubt atomic.Pointer[time.Time] // the last call of Doubt, or nil
 }
 
@@ -40,7 +40,8 @@ func newSet(opt *Options) *Set {
 	s := &Set{opt: opt, arranging: newLongLock()}
 	s.views = &views{opt: opt}
 	s.claims = &claimWriter{opt: opt, views: s.views, writing: newLongLock()}
-	s.stores = &storeRunner{opt: opt, views: s.views, claims: s.claims, revived: &s.revived}
+	s.revivals = &revivals{log: opt.Logger}
+	s.stores = &storeRunner{opt: opt, views: s.views, claims: s.claims, revivals: s.revivals}
 	s.stores.config.Store(&opt.Config)
 	s.standIns = &standIns{opt: opt, views: s.views, claims: s.claims}
 	s.pauses = &pauses{byDisk: map[ais.MountpathID]pause{}}
@@ -71,6 +72,7 @@ func Open(ctx context.Context, opt Options) (*Set, error) {
 		}
 		if store := disks[i].Store(); store != nil {
 			disks[i].loadProgress(store, opt.Paths.Epoch())
+			s.revivals.resume(p)
 		}
 	})
 	if err := errors.Join(errs...); err != nil && ctx.Err() != nil { // an interrupted start says nothing about a disk
@@ -156,10 +158,6 @@ func (s *Set) Report(ctx context.Context, m *cmap.Map) error { return s.claims.r
 // Unborn reports whether a disk was lost, and a map does not know the incarnation that began with the loss. No write
 // may be accepted under such a map: it would fall between the claims of the lost disk and of its successor.
 func (s *Set) Unborn(m *cmap.Map) bool { return s.losses.fences(m) }
-
-// TakeRevived reports whether records have come back into use since its last call. They may point into coded sets that
-// were freed meanwhile.
-func (s *Set) TakeRevived() bool { return s.revived.Swap(false) }
 
 // SetConfig changes the settings of all stores.
 func (s *Set) SetConfig(c volume.Config) error { return s.stores.setConfig(c) }

@@ -14,10 +14,10 @@ import (
 
 // storeRunner opens and runs the store of each disk.
 type storeRunner struct {
-	opt     *Options
-	views   *views
-	claims  *claimWriter
-	revived *atomic.Bool // see Set.TakeRevived
+	opt      *Options
+	views    *views
+	claims   *claimWriter
+	revivals *revivals
 
 	config atomic.Pointer[volume.Config]
 
@@ -58,11 +58,12 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 	if mode == rebuildIndex && d.lostEnds(store) { // it returns like any lost disk, and is compared then
 		return nil, errors.Join(ais.Errorf(ais.Corrupt, "its volumes have lost their last records"), store.Close())
 	}
+	if rebuilt.Load() && store.LossesAfter(0, &ais.SlotSet{}) != 0 { // a lost record may have replaced an older location list
+		end := r.revivals.begin(d.Path)
+		defer end()
+	}
 	d.lastOpen.Store(store)
 	d.store.Store(store)
-	if rebuilt.Load() && store.LossesAfter(0, &ais.SlotSet{}) != 0 { // a lost record may have replaced an older location list
-		r.revived.Store(true)
-	}
 	if newest := r.config.Load(); newest != config { // setConfig did not see this store
 		return store, store.SetConfig(*newest)
 	}
@@ -82,6 +83,7 @@ func (r *storeRunner) openAndLaunch(ctx context.Context, p *mountpath.Path, outd
 			_, err = r.open(ctx, d, keepIndex)
 		}
 		if err == nil {
+			r.revivals.write(p) // here, because the disk may hang
 			shorter = d.lostEnds(d.Store()) || endsEarlier(d.Store(), earlier)
 		}
 		opened <- err
