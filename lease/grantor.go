@@ -1,8 +1,8 @@
 package lease
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -73,6 +73,9 @@ type Grantor struct {
 	askers     map[ais.NodeID]*asker
 	withheld   map[ais.NodeID]bool
 
+	pending []*asker  // all that have a request, each once
+	swept   *cmap.Map // it has the nodes of all askers; may be nil
+
 	round uint64      // the last that began
 	open  bool        // it has not been confirmed
 	began ais.Instant // when
@@ -85,6 +88,8 @@ type Grantor struct {
 
 // asker is a node that asks for leases.
 type asker struct {
+	node     ais.NodeID
+	pending  bool        // it is in Grantor.pending
 	epoch    ais.Epoch   // of its newest renewal
 	sent     ais.Instant // its newest renewal of that epoch
 	waiting  *request    // for a round to begin
@@ -172,13 +177,18 @@ func (g *Grantor) queue(now ais.Instant, r Renewal) {
 		}
 	}
 	a.waiting = &request{Renewal: r, at: now}
+	if !a.pending {
+		a.pending = true
+		g.pending = append(g.pending, a)
+	}
 }
 
 func (g *Grantor) asker(node ais.NodeID) *asker {
 	a := g.askers[node]
 	if a == nil {
-		a = &asker{}
+		a = &asker{node: node}
 		g.askers[node] = a
+		g.swept = nil
 	}
 	return a
 }
@@ -208,7 +218,7 @@ func (g *Grantor) Begin(now ais.Instant) (round uint64, ok bool) {
 	if g.open && now-g.began < roundPatience {
 		return 0, false
 	}
-	for _, a := range g.askers {
+	for _, a := range g.pending {
 		if a.waiting == nil && (a.asked == nil || !g.open) {
 			continue
 		}
@@ -239,8 +249,8 @@ func (g *Grantor) Confirm(now ais.Instant, round uint64, m *cmap.Map, control ai
 	if round == g.round {
 		g.open = false
 	}
-	for _, id := range slices.Sorted(maps.Keys(g.askers)) {
-		a := g.askers[id]
+	slices.SortFunc(g.pending, func(a, b *asker) int { return cmp.Compare(a.node, b.node) })
+	for _, a := range g.pending {
 		if a.asked == nil || a.asked.round > round {
 			continue
 		}
@@ -251,11 +261,20 @@ func (g *Grantor) Confirm(now ais.Instant, round uint64, m *cmap.Map, control ai
 			continue
 		}
 		a.expiry = max(a.expiry, r.at+ais.Instant(life))
-		grants = append(grants, Grant{Node: id, Epoch: r.Epoch, Sent: r.Sent, Generation: g.generation, Term: g.term,
+		grants = append(grants, Grant{Node: a.node, Epoch: r.Epoch, Sent: r.Sent, Generation: g.generation, Term: g.term,
 			Map: m.Version(), Control: control, Life: life})
 	}
 	g.forget(now, m)
+	g.dropAnswered()
 	return grants
+}
+
+// dropAnswered removes the askers without a request from pending.
+func (g *Grantor) dropAnswered() {
+	g.pending = slices.DeleteFunc(g.pending, func(a *asker) bool {
+		a.pending = a.waiting != nil || a.asked != nil
+		return !a.pending
+	})
 }
 
 // checkAgain refuses what was right when the renewal came and is not any more.
@@ -280,10 +299,21 @@ func (g *Grantor) checkAgain(now ais.Instant, r *request, m *cmap.Map) Action {
 
 // forget drops nodes that have left the map, once they have no lease.
 func (g *Grantor) forget(now ais.Instant, m *cmap.Map) {
-	maps.DeleteFunc(g.askers, func(id ais.NodeID, _ *asker) bool {
-		_, ok := m.Node(id)
-		return !ok && g.LeaseOut(now, id)
-	})
+	if g.swept == m {
+		return
+	}
+	g.swept = m
+	for id, a := range g.askers {
+		_, member := m.Node(id)
+		switch {
+		case member:
+		case g.LeaseOut(now, id):
+			a.waiting, a.asked = nil, nil
+			delete(g.askers, id)
+		default:
+			g.swept = nil
+		}
+	}
 }
 
 // Withhold says which nodes get no lease until it is called anew: those that are accused, and those
@@ -329,9 +359,10 @@ func (g *Grantor) MayReassign(now ais.Instant) bool { return now >= g.since+ais.
 // Stopped says that the primary itself stood still for gap, until now. What waited then is old: it is
 // asked for anew, and the round under way counts for nobody. Nodes had no chance to get a map meanwhile.
 func (g *Grantor) Stopped(_ ais.Instant, gap time.Duration) {
-	for _, a := range g.askers {
+	for _, a := range g.pending {
 		a.waiting, a.asked = nil, nil
 	}
+	g.dropAnswered()
 	g.open = false
 	for i := range g.versions {
 		g.versions[i].at += ais.Instant(gap)
