@@ -92,7 +92,7 @@ func (j *Judge) Probed(now ais.Instant, id ais.NodeID, ok bool) {
 // Probes are the nodes that the primary should write to now, as a probe: those that are accused,
 // suspected or silent. By id; each twice a second at most.
 func (j *Judge) Probes(now ais.Instant) (ids []ais.NodeID) {
-	for _, n := range j.all() {
+	for _, n := range j.ordered {
 		p := &n.probe
 		if n.state != cmap.Alive && n.state != cmap.Down || p.asked && now-p.askedAt < ais.Instant(probeEvery) {
 			continue

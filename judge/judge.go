@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -63,6 +62,9 @@ type Judge struct {
 	settled bool        // half of the targets have renewed in this term, or enough time has gone
 	nodes   map[ais.NodeID]*node
 	holds   []string
+
+	followed *cmap.Map // the newest that was seen
+	ordered  []*node   // by id: no decision may depend on the order of a Go map
 }
 
 // node is what a judge knows of a node of the map. There is one for each, no others.
@@ -134,6 +136,11 @@ func (j *Judge) Configure(cfg Config) { j.cfg = cfg }
 
 // follow takes over what a newer map says of the nodes.
 func (j *Judge) follow(now ais.Instant, m *cmap.Map) {
+	if m == j.followed {
+		return
+	}
+	j.followed = m
+	j.ordered = make([]*node, 0, len(m.Nodes()))
 	for id := range j.nodes {
 		if _, ok := m.Node(id); !ok {
 			delete(j.nodes, id)
@@ -148,6 +155,7 @@ func (j *Judge) follow(now ais.Instant, m *cmap.Map) {
 				accusers: map[ais.NodeID]accusation{}}
 			j.nodes[in.ID] = n
 		}
+		j.ordered = append(j.ordered, n)
 		n.target = in.IsTarget()
 		n.address = in.Addresses.Cluster
 		if n.state != in.State || n.epoch != in.Epoch {
@@ -205,13 +213,3 @@ func (n *node) hasGivenBack() bool { return n.gaveBack && n.gaveEpoch >= n.epoch
 
 // returnAt is when a node that is down may be alive again, if it renews.
 func (n *node) returnAt() ais.Instant { return n.entered + ais.Instant(n.wait) }
-
-// all are the nodes, by id: whatever is decided must not hang on the order of a map of Go.
-func (j *Judge) all() []*node {
-	list := make([]*node, 0, len(j.nodes))
-	for _, n := range j.nodes {
-		list = append(list, n)
-	}
-	slices.SortFunc(list, func(a, b *node) int { return cmp.Compare(a.id, b.id) })
-	return list
-}

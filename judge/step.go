@@ -14,7 +14,7 @@ import (
 func (j *Judge) Step(now ais.Instant, m *cmap.Map, l Leases) (verdicts []Verdict) {
 	j.follow(now, m)
 	j.holds = j.holds[:0]
-	nodes := j.all()
+	nodes := j.ordered
 	j.forgetAccusations(now, nodes)
 	held := j.held(now, nodes)
 	if held != "" {
