@@ -386,6 +386,9 @@ func (m *Machine) memberSeat(s ais.SeatID) bool {
 
 // learnSeat believes a peer where its seat is, unless the map knows better.
 func (m *Machine) learnSeat(seat ais.SeatID, node ais.NodeID) bool {
+	if known, ok := m.seats[seat]; ok && known == node {
+		return true // seats has all of the map's
+	}
 	if n, ok := m.Map().BySeat(seat); ok {
 		return n.ID == node
 	}
@@ -400,8 +403,10 @@ func (m *Machine) learnSeat(seat ais.SeatID, node ais.NodeID) bool {
 const seatsUnknownMax = 64
 
 // voter reports whether this node votes under the newest configuration that it has applied.
-func (m *Machine) voter() bool {
-	return slices.Contains(m.conf.GetVoters(), uint64(m.seat)) || slices.Contains(m.conf.GetVotersOutgoing(), uint64(m.seat))
+func (m *Machine) voter() bool { return m.votes(m.seat) }
+
+func (m *Machine) votes(s ais.SeatID) bool {
+	return slices.Contains(m.conf.GetVoters(), uint64(s)) || slices.Contains(m.conf.GetVotersOutgoing(), uint64(s))
 }
 
 // primaryNode is the node of the primary, 0 if none is known.

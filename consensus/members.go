@@ -128,6 +128,9 @@ func (m *Machine) planMembers() {
 	if o.confPending != 0 && m.now-o.confPending < confPatience || len(m.conf.GetVotersOutgoing()) > 0 {
 		return
 	}
+	if m.membersSteady() {
+		return
+	}
 	seats, gone := m.seatFacts()
 	if self, ok := m.Map().Node(m.cfg.Node); ok && self.Seat != m.seat {
 		return // after a force-new: the map is about to learn of this seat
@@ -149,6 +152,9 @@ func (m *Machine) planMembers() {
 	}
 	change := plan(seats, gone, m.seat)
 	if change == nil {
+		if votersComplete(seats, m.seat) {
+			o.steady = membership{m.Map(), m.conf}
+		}
 		m.finishHandover()
 		return
 	}
@@ -157,6 +163,41 @@ func (m *Machine) planMembers() {
 		o.confPending = 0
 		m.refuse("raft refused a membership change")
 	}
+}
+
+// membership is a map with the members of Raft at that time.
+type membership struct {
+	m    *cmap.Map
+	conf *raftpb.ConfState
+}
+
+// votersComplete reports whether the primary votes, and no learner could get a vote, however far its log is.
+func votersComplete(seats []seat, self ais.SeatID) bool {
+	fit, selfVotes := 0, false
+	for _, s := range seats {
+		if s.votes && (!s.fits || !s.healthy) {
+			return false
+		}
+		if s.fits {
+			fit++
+		}
+		selfVotes = selfVotes || s.id == self && s.votes
+	}
+	return selfVotes && votingNow(seats) == votersFor(fit)
+}
+
+// membersSteady reports whether the last plan, which changed nothing and found the voters complete, still holds. It
+// looks only at the voters.
+func (m *Machine) membersSteady() bool {
+	o := m.office
+	if o.handover != 0 || o.steady != (membership{m.Map(), m.conf}) {
+		return false
+	}
+	return !slices.ContainsFunc(m.conf.GetVoters(), func(id uint64) bool { return !m.heardLately(ais.SeatID(id)) })
+}
+
+func (m *Machine) heardLately(s ais.SeatID) bool {
+	return s == m.seat || m.now-m.office.heard[s] < voterPatience
 }
 
 // seatFacts is what is known of every seat of the map, in the map's order, and which members of Raft are
@@ -170,7 +211,7 @@ func (m *Machine) seatFacts() (seats []seat, gone []ais.SeatID) {
 			continue
 		}
 		p, present := progress[n.Seat]
-		heard := n.Seat == m.seat || m.now-m.office.heard[n.Seat] < voterPatience
+		heard := m.heardLately(n.Seat)
 		seats = append(seats, seat{id: n.Seat, node: n.ID, present: present,
 			votes:   slices.Contains(m.conf.GetVoters(), uint64(n.Seat)),
 			fits:    n.Roles.Has(ais.RoleProxy) && n.State != cmap.Out && n.State != cmap.Decommission,
@@ -193,10 +234,11 @@ func (m *Machine) successor() (best ais.SeatID) {
 		return 0
 	}
 	seats, _ := m.seatFacts()
+	seats = slices.DeleteFunc(seats, func(s seat) bool { return !s.votes })
 	var match uint64
 	m.raft.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
 		i := slices.IndexFunc(seats, func(s seat) bool { return uint64(s.id) == id })
-		if i < 0 || !seats[i].votes || !seats[i].healthy || !seats[i].fits || seats[i].id == m.seat {
+		if i < 0 || !seats[i].healthy || !seats[i].fits || seats[i].id == m.seat {
 			return
 		}
 		if best == 0 || p.Match > match {

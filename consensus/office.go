@@ -36,6 +36,12 @@ type office struct {
 	judgeDue bool // a tick has gone since the judge was asked last
 
 	upgradeChecked *control.View // see upgradeDue
+	settling       settling
+	steady         membership // see membersSteady
+	overview       overview   // of this tick
+
+	ticks  int
+	beaten map[ais.SeatID]bool // the learners that have had the heartbeat of this period
 
 	starts      map[ais.NodeID]cmap.Start // of processes that the map does not know yet
 	startsSince ais.Instant               // when the first of them came
@@ -116,7 +122,7 @@ func (m *Machine) followRole(s *raft.SoftState) {
 // enterOffice begins a term.
 func (m *Machine) enterOffice() {
 	o := &office{term: m.term, starts: map[ais.NodeID]cmap.Start{}, why: map[ais.NodeID]string{}, seen: map[ais.NodeID]ais.Instant{}, stands: map[ais.NodeID]standing{},
-		heard: map[ais.SeatID]ais.Instant{}, snapshots: map[ais.SeatID]ais.Instant{}}
+		heard: map[ais.SeatID]ais.Instant{}, snapshots: map[ais.SeatID]ais.Instant{}, beaten: map[ais.SeatID]bool{}}
 	o.elected = m.now
 	for seat := range m.seats {
 		o.heard[seat] = m.now // nobody is silent yet
@@ -245,6 +251,20 @@ func (m *Machine) runRounds() {
 	o.confirmed = rest
 }
 
+// takesHeartbeat reports whether a member is to get a heartbeat, and notes that it has. Raft sends those of a quorum
+// round to all members, although only the voters' answers count. A learner that answers gets one in each
+// period. A silent one gets all, so that it finds the primary soon after a restart.
+func (m *Machine) takesHeartbeat(to ais.SeatID) bool {
+	o := m.office
+	if o == nil || m.votes(to) {
+		return true
+	}
+	first := !o.beaten[to]
+	o.beaten[to] = true
+	silent := time.Duration(m.now-o.heard[to]) > 2*heartbeatTicks*m.cfg.Tick
+	return first || silent
+}
+
 // roundDone notes that a quorum has confirmed this node as primary, as of the round.
 func (m *Machine) roundDone(r raft.ReadState) {
 	if m.office != nil && len(r.RequestCtx) == 8 {
@@ -262,6 +282,11 @@ func (m *Machine) grant(round uint64) {
 // tickOffice is the part of the office that goes by time.
 func (m *Machine) tickOffice(gap ais.Instant) {
 	o := m.office
+	o.overview = overview{}
+	o.ticks++
+	if o.ticks%heartbeatTicks == 0 {
+		clear(o.beaten)
+	}
 	if gap >= stoppedAfter && o.grantor != nil {
 		m.log.Warn("the primary was stopped", "for", time.Duration(gap))
 		o.grantor.Stopped(m.now, time.Duration(gap))

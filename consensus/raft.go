@@ -75,7 +75,11 @@ func (m *Machine) route(msg *raftpb.Message) {
 		}
 	case raftpb.MsgStorageAppendResp, raftpb.MsgStorageApplyResp:
 		m.stepOwn(msg)
-	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgHeartbeatResp, raftpb.MsgTimeoutNow:
+	case raftpb.MsgHeartbeat:
+		if m.takesHeartbeat(ais.SeatID(msg.GetTo())) {
+			m.sendRaft(msg, m.send)
+		}
+	case raftpb.MsgApp, raftpb.MsgHeartbeatResp, raftpb.MsgTimeoutNow:
 		m.sendRaft(msg, m.send) // they say nothing about this node's disk
 	default:
 		// This includes MsgVote, which the library would send at once. A candidate could then win by the votes of the

@@ -23,6 +23,7 @@ func (o *office) noteStanding(r *lease.Renewal) {
 		return
 	}
 	o.stands[r.Node] = standing{epoch: r.Epoch, sent: r.Sent, whole: min(r.Whole, r.Map), sealed: min(r.Sealed, r.Map)}
+	o.updateSettling(r.Node)
 }
 
 // stood is what the process of a node that the map knows has said in this term.
@@ -33,52 +34,82 @@ func (o *office) stood(n *cmap.Node) (s standing) {
 	return standing{}
 }
 
+// settling is what one map waits for before its chain can become shorter. Each renewal updates it for its own node, so
+// all nodes are visited only once for each map.
+type settling struct {
+	m       *cmap.Map
+	command control.Command     // nil if no report can shorten the chain
+	awaited map[ais.NodeID]bool // the nodes whose reports do not allow it yet
+}
+
 // settlement is the command by which the chain of the newest map becomes shorter; nil while somebody is
 // missing. Settling says that all copies are where they belong, and lets former holders give up what they
 // had, so it takes every target; a cut only says whom nobody has to ask any more.
 func (m *Machine) settlement() control.Command {
-	now := m.Map()
-	v := now.Version()
-	if v == now.Settled() || !m.allWhole(v) {
+	o := m.office
+	if o.settling.m != m.Map() {
+		o.beginSettling(m.Map())
+	}
+	if len(o.settling.awaited) > 0 {
 		return nil
 	}
-	if _, err := now.Settle(v); err == nil {
+	return o.settling.command
+}
+
+func (o *office) beginSettling(m *cmap.Map) {
+	o.settling = settling{m: m, command: shortening(m), awaited: map[ais.NodeID]bool{}}
+	for _, n := range m.Targets() {
+		o.updateSettling(n.ID)
+	}
+	for _, id := range m.Everyone() {
+		o.updateSettling(id)
+	}
+}
+
+// shortening is the command that is due once every copy of every slot is whole under a map; nil if there is none.
+func shortening(m *cmap.Map) control.Command {
+	v := m.Version()
+	alive := slices.ContainsFunc(m.Targets(), func(n *cmap.Node) bool { return n.State == cmap.Alive })
+	if v == m.Settled() || !alive {
+		return nil
+	}
+	if _, err := m.Settle(v); err == nil {
 		return control.MapSettle{Version: v}
 	}
-	if _, err := now.CutAt(v); err == nil && now.CutHelps() {
+	if _, err := m.CutAt(v); err == nil && m.CutHelps() {
 		return control.MapCut{Version: v}
 	}
 	return nil
 }
 
-// allWhole reports whether every copy of every slot is whole under the newest map, and no target can be at
-// work under an older one.
-func (m *Machine) allWhole(v ais.MapVersion) bool {
-	members := 0
-	for _, t := range m.Map().Targets() {
-		said := m.office.stood(t)
-		switch {
-		case t.State == cmap.Alive:
-			if members++; said.whole < v {
-				return false
-			}
-		case t.Still():
-			continue // holds no lease: it does nothing
-		}
-		if said.sealed < v {
-			return false
-		}
+// updateSettling follows the last report of a node.
+func (o *office) updateSettling(id ais.NodeID) {
+	s := &o.settling
+	switch {
+	case s.command == nil:
+	case o.awaits(s.m, id):
+		s.awaited[id] = true
+	default:
+		delete(s.awaited, id)
 	}
-	return members > 0 && m.everyoneWhole(v)
 }
 
-// everyoneWhole reports whether all that may hold anything, in a generation that was begun by force, have
-// said what it is. Who cannot is waited for, until an operator forgets it.
-func (m *Machine) everyoneWhole(v ais.MapVersion) bool {
-	return !slices.ContainsFunc(m.Map().Everyone(), func(id ais.NodeID) bool {
-		n, ok := m.Map().Node(id)
-		return !ok || m.office.stood(n).whole < v
-	})
+// awaits reports whether a node may lack copies under a map, or be at work under an older one.
+func (o *office) awaits(m *cmap.Map, id ais.NodeID) bool {
+	// In a generation that was begun by force, all that may hold anything must say what it is. Who cannot is waited
+	// for, until an operator forgets it.
+	_, mayHoldAnything := slices.BinarySearch(m.Everyone(), id)
+	n, ok := m.Node(id)
+	if !ok {
+		return mayHoldAnything
+	}
+	said := o.stood(n)
+	mustBeWhole := mayHoldAnything || n.IsTarget() && n.State == cmap.Alive
+	if mustBeWhole && said.whole < m.Version() {
+		return true
+	}
+	mayWork := n.IsTarget() && (n.State == cmap.Alive || !n.Still())
+	return mayWork && said.sealed < m.Version()
 }
 
 // unleased are the nodes planned down or out whose leases have run out, and that are silent: the others

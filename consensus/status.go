@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais/term"
 )
 
-// Status is how a machine stands, for people and tests. It shares nothing with the machine.
+// Status is how a machine stands, for people and tests. The machine changes nothing of it afterwards.
 type Status struct {
 	Node        ais.NodeID
 	Seat        ais.SeatID
@@ -29,7 +29,7 @@ type Status struct {
 	LeaseUntil  ais.Instant // on the own clock; 0: no lease
 	Refused     map[string]uint64
 	Holds       []string   // of a primary: what the judge waits for, and why
-	Sightings   []Sighting // of a primary: the nodes that it has heard, by id
+	Sightings   []Sighting // of a primary: the nodes that it has heard, by id; up to a tick old, and shared by the statuses of that tick
 	MayReassign bool       // of a primary: every lease of its predecessors has run out
 }
 
@@ -52,21 +52,44 @@ func (m *Machine) Status() Status {
 	s.Voters = m.voters()
 	if o := m.office; m.presiding() {
 		s.MayReassign = o.grantor.MayReassign(m.now)
-		if !m.allWell() {
+		if o.overview.m != m.Map() {
+			o.overview = m.newOverview()
+		}
+		if !o.overview.allWell {
 			s.Holds = o.judge.Holds()
 		}
 		if r := o.rivalry(m.now); r != "" {
 			s.Holds = append(s.Holds, r)
 		}
-		for _, id := range slices.Sorted(maps.Keys(o.seen)) {
-			why := o.why[id]
-			if n, ok := m.Map().Node(id); !ok || n.State == cmap.Alive {
-				why = "" // it was judged so before
-			}
-			s.Sightings = append(s.Sightings, Sighting{Node: id, At: o.seen[id], LeaseUntil: o.grantor.Expiry(id), Why: why})
-		}
+		s.Sightings = o.overview.sightings
 	}
 	return s
+}
+
+// overview is the part of a primary's status that covers all nodes. A status follows every message, so this part is
+// made only once for each tick and map.
+type overview struct {
+	m         *cmap.Map
+	allWell   bool
+	sightings []Sighting
+}
+
+func (m *Machine) newOverview() overview {
+	o, nodes := m.office, m.Map().Nodes()
+	v := overview{m: m.Map(), allWell: m.allWell(), sightings: make([]Sighting, 0, len(nodes))}
+	for i := range nodes {
+		n := &nodes[i]
+		at, seen := o.seen[n.ID]
+		if !seen {
+			continue
+		}
+		sighting := Sighting{Node: n.ID, At: at, LeaseUntil: o.grantor.Expiry(n.ID)}
+		if n.State != cmap.Alive { // or the reason is of an earlier verdict
+			sighting.Why = o.why[n.ID]
+		}
+		v.sightings = append(v.sightings, sighting)
+	}
+	return v
 }
 
 // countedVoters is the members whose votes can be relied on: while a change is half done, those of before.

@@ -25,23 +25,23 @@ cut n1 n2 | n3 n4 n5
 create n1 lost
 ----
   11.4s  n1 is no longer primary
-  11.5s  n4 is elected primary
-  11.5s  n4 serves as primary
-  12.0s  n1 has no lease any more
+  11.5s  n5 is elected primary
+  11.5s  n5 serves as primary
   12.0s  n2 has no lease any more
+  12.1s  n1 has no lease any more
   20.5s  bucket lost: no answer within 10 s
 
 create n4 kept
 ----
-  20.6s  bucket kept is created
+  20.7s  bucket kept is created
 
 run 5s
 ----
-  23.8s  map 7: n1 is down, n2 is down
+  23.5s  map 7: n1 is down, n2 is down
 
 show
 ----
-primary: n4, voters: n1 n2 n3 n4 n5
+primary: n5, voters: n1 n2 n3 n4 n5
 n1: down, no lease
 n2: down, no lease
 n3: alive, lease
@@ -53,13 +53,13 @@ heal
 
 run 5s
 ----
-  25.7s  map 8: n1 is alive, n2 is alive
-  25.8s  n1 has a lease
-  25.8s  n2 has a lease
+  25.8s  map 8: n1 is alive, n2 is alive
+  25.9s  n1 has a lease
+  25.9s  n2 has a lease
 
 show
 ----
-primary: n4, voters: n1 n2 n3 n4 n5
+primary: n5, voters: n1 n2 n3 n4 n5
 n1: alive, lease
 n2: alive, lease
 n3: alive, lease
@@ -68,4 +68,4 @@ n5: alive, lease
 
 create n1 photos
 ----
-  30.8s  bucket photos is created
+  30.9s  bucket photos is created
