@@ -28,6 +28,10 @@ const Base = "control"
 // that has other things to do.
 const copyEvery = 5 * time.Second
 
+// copyBytesPerSecond bounds the copies of a large state while its map, buckets, users and keys stay the same. The progress
+// of jobs changes the state all the time.
+const copyBytesPerSecond = 256 << 10
+
 // Keep has a copy of the control state on each mountpath, as long as it serves. Each has its own goroutine: a disk
 // that hangs keeps no other from its copy, and nobody waits for one that is out of service.
 func Keep(ctx context.Context, r *consensus.Replica, disks *mountpath.Set, disksChanged func() <-chan struct{}, secret string, log *slog.Logger) error {
@@ -94,6 +98,8 @@ type copyKeeper struct {
 	log     *slog.Logger
 
 	written ais.ControlIndex // of the copy; 0: none was written by this process
+	granted ais.ControlIndex // its View.GrantIndex
+	bytes   int              // its size
 	told    bool             // the log has the failure of the last writes
 }
 
@@ -102,7 +108,7 @@ type copyKeeper struct {
 func (k *copyKeeper) run(ctx context.Context) {
 	for k.path.Err() == nil {
 		k.write()
-		if err := flow.Sleep(ctx, copyEvery); err != nil {
+		if err := k.rest(ctx); err != nil {
 			break
 		}
 		if _, err := k.state.Watch(ctx, k.written); err != nil {
@@ -112,6 +118,19 @@ func (k *copyKeeper) run(ctx context.Context) {
 	if k.path.Err() == nil {
 		<-ctx.Done()
 		k.write()
+	}
+}
+
+// rest waits until the next copy may be written.
+func (k *copyKeeper) rest(ctx context.Context) error {
+	for left := time.Duration(k.bytes/copyBytesPerSecond) * time.Second; ; {
+		if err := flow.Sleep(ctx, copyEvery); err != nil {
+			return err
+		}
+		left -= copyEvery
+		if left <= 0 || k.state.View().GrantIndex() != k.granted {
+			return nil
+		}
 	}
 }
 
@@ -134,6 +153,8 @@ func (k *copyKeeper) write() {
 	switch {
 	case err == nil:
 		k.written, k.told = view.Index(), false
+		k.granted = view.GrantIndex()
+		k.bytes = len(file)
 	case !k.told:
 		k.told = true
 		k.log.Warn("no copy of the control state on a mountpath", "mountpath", k.path.Dir, "err", err)
