@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -23,6 +24,8 @@ type Directory struct {
 	sealing *keyring.Ring
 	current atomic.Pointer[roster]
 	logins  atomic.Pointer[signedIn]
+
+	making sync.Mutex // a roster, which opens every key; the requests that need it share one
 
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
@@ -53,14 +56,24 @@ type roster struct {
 func same[T any](a, b []T) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
 
 func (d *Directory) roster() *roster {
-	v, master := d.state.View(), d.sealing.Opened()
-	r := d.current.Load()
-	if r != nil && r.master == master && r.secrets == v.Secrets() && r.level == v.Level() && same(r.keys, v.Keys()) && same(r.users, v.Users()) && same(r.groups, v.Groups()) && same(r.policies, v.PolicyDocuments()) {
+	if r := d.current.Load(); r.isOf(d.state.View(), d.sealing.Opened()) {
 		return r
 	}
-	r = newRoster(v, master, r)
-	d.current.Store(r)
+	d.making.Lock()
+	defer d.making.Unlock()
+	v, master := d.state.View(), d.sealing.Opened()
+	r := d.current.Load()
+	if !r.isOf(v, master) {
+		r = newRoster(v, master, r)
+		d.current.Store(r)
+	}
 	return r
+}
+
+// isOf reports whether a roster, which may be nil, is that of a state.
+func (r *roster) isOf(v *control.View, master *seal.Key) bool {
+	return r != nil && r.master == master && r.secrets == v.Secrets() && r.level == v.Level() &&
+		same(r.keys, v.Keys()) && same(r.users, v.Users()) && same(r.groups, v.Groups()) && same(r.policies, v.PolicyDocuments())
 }
 
 // Secret implements auth.Keys.
