@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -54,17 +55,18 @@ func New(n Needs) job.Kind { return archiving(n, newRests()) }
 func NewStage(n Needs) job.Kind { return staging(n, newRests()) }
 
 func archiving(n Needs, r *rests) job.Kind {
-	return queue{n, r, Name, toArchive, (*mover).archive}.kind("Copy the objects that wait for the archive, verify the copies, and release the local data")
+	return queue{n, r, newRota(), Name, toArchive, (*mover).archive}.kind("Copy the objects that wait for the archive, verify the copies, and release the local data")
 }
 
 func staging(n Needs, r *rests) job.Kind {
-	return queue{n, r, StageName, toStage, (*mover).stage}.kind("Bring back the archived objects that wait for a restore")
+	return queue{n, r, newRota(), StageName, toStage, (*mover).stage}.kind("Bring back the archived objects that wait for a restore")
 }
 
 // queue is the versions in some states, and what is done with each.
 type queue struct {
 	Needs
 	rests  *rests
+	rota   *rota
 	name   string
 	states func(*ais.Bucket) []ais.ArchiveState
 	move   func(*mover, context.Context, *ais.Object) error
@@ -117,24 +119,31 @@ func (q queue) check(s job.Start) error {
 	return nil
 }
 
-func (q queue) detect(env *job.Env, now time.Time) []job.Candidate {
+func (q queue) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 	rests, ctx := q.rests.snapshot()
 	failing := map[ais.BucketID]bool{}
 	for i := range rests {
 		failing[i.bucket] = true
 	}
-	for _, b := range env.ArchivingBuckets(env.State.View()) {
+	for _, b := range q.rota.due(env.ArchivingBuckets(env.State.View())) {
 		whole := item{bucket: b.ID}
-		for _, state := range q.states(b) {
-			if now.Before(rests[whole].until) || !q.Index.HoldsArchived(b, state) ||
+		for _, state := range q.lookUp(b) { // also after a finding, or the bucket would miss its turn
+			if found != nil || now.Before(rests[whole].until) ||
 				failing[b.ID] && every(ctx, env, b, state, func(e *ais.ListEntry) bool { return now.Before(rests[whole.of(e)].until) }) {
 				continue
 			}
-			return []job.Candidate{{Kind: q.name, Scope: control.XactionScope{Target: env.Self},
+			found = []job.Candidate{{Kind: q.name, Scope: control.XactionScope{Target: env.Self},
 				Reason: fmt.Sprintf("bucket %s has %s objects", b.Name, state)}}
 		}
 	}
-	return nil
+	return found
+}
+
+// lookUp returns the states of the queue in which a bucket may have versions.
+func (q queue) lookUp(b *ais.Bucket) []ais.ArchiveState {
+	held := slices.DeleteFunc(q.states(b), func(s ais.ArchiveState) bool { return !q.Index.HoldsArchived(b, s) })
+	q.rota.note(b.ID, len(held) > 0)
+	return held
 }
 
 // every reports whether all versions in a state are known to pass a test.

@@ -43,14 +43,18 @@ func (q queue) work(ctx context.Context, env *job.Env, t *job.Task) error {
 	defer cancel()
 	tick := time.NewTicker(q.rests.tick)
 	defer tick.Stop()
-	for r.scanAll(ctx, r.owns); ctx.Err() == nil && (r.busy() || r.retries() != nil); {
+	first := env.ArchivingBuckets(env.State.View())
+	if job.Automatic(t.Job) {
+		first = q.rota.due(first)
+	}
+	for r.scanAll(ctx, first, r.owns); ctx.Err() == nil && (r.busy() || r.retries() != nil); {
 		select {
 		case <-tick.C:
 			t.Pulse() // each move is watched by itself
 			if why := r.retries(); why != nil {
 				r.all.Go(func() { _ = t.Wait(ctx, why) }) // it only shows the reason
 			}
-			r.scanAll(ctx, func(item) bool { return true })
+			r.scanAll(ctx, q.rota.due(env.ArchivingBuckets(env.State.View())), func(item) bool { return true })
 		case <-r.ended:
 		case <-ctx.Done():
 		}
@@ -130,12 +134,12 @@ func (r *run) nameOf(i item) string {
 	return name + "/" + i.key
 }
 
-// scanAll starts the scans of the wanted buckets that have a queue.
-func (r *run) scanAll(ctx context.Context, want func(item) bool) {
+// scanAll starts the scans of the wanted buckets that have a queue. buckets includes all that are known to have one.
+func (r *run) scanAll(ctx context.Context, buckets []*ais.Bucket, want func(item) bool) {
 	queued := map[ais.BucketID]bool{}
-	for _, b := range r.env.ArchivingBuckets(r.env.State.View()) {
+	for _, b := range buckets {
 		i := item{bucket: b.ID}
-		queued[b.ID] = slices.ContainsFunc(r.states(b), func(s ais.ArchiveState) bool { return r.Index.HoldsArchived(b, s) })
+		queued[b.ID] = len(r.lookUp(b)) > 0
 		if !queued[b.ID] || !want(i) || r.isActive(i) || r.rests.resting(i) {
 			continue
 		}
