@@ -37,8 +37,9 @@ func (e *evictor) watchLimits(ctx context.Context, env *job.Env) {
 	for flow.Sleep(ctx, measureEvery) == nil {
 		view, now := env.State.View(), time.Now()
 		var limited []*ais.Bucket
+		busy := evicting(view, now)
 		for _, b := range view.Buckets() {
-			if b.Cached() && b.CopyLimit() > 0 && !b.Deleting && now.After(retries[b.ID]) && !evicting(view, b, now) {
+			if b.Cached() && b.CopyLimit() > 0 && !b.Deleting && now.After(retries[b.ID]) && !busy[b.ID] {
 				delete(retries, b.ID)
 				limited = append(limited, b)
 			}
@@ -55,14 +56,18 @@ func (e *evictor) watchLimits(ctx context.Context, env *job.Env) {
 	}
 }
 
-// evicting reports whether a bucket has an automatic job, or rests from one.
-func evicting(v *control.View, b *ais.Bucket, now time.Time) bool {
-	return slices.ContainsFunc(v.Xactions(), func(x *control.Xaction) bool {
-		if x.Kind != Evict || x.Scope.Bucket != b.ID || !job.Automatic(x) || x.State == control.XactionCompleted || x.State == control.XactionDuplicate {
-			return false
+// evicting returns the buckets that have an automatic job, or rest from one.
+func evicting(v *control.View, now time.Time) map[ais.BucketID]bool {
+	busy := map[ais.BucketID]bool{}
+	for _, x := range v.Xactions() {
+		if x.Kind != Evict || !job.Automatic(x) || x.State == control.XactionCompleted || x.State == control.XactionDuplicate {
+			continue
 		}
-		return !x.State.Finished() || now.Sub(time.UnixMilli(x.Ended)) < restAfter
-	})
+		if !x.State.Finished() || now.Sub(time.UnixMilli(x.Ended)) < restAfter {
+			busy[x.Scope.Bucket] = true
+		}
+	}
+	return busy
 }
 
 func (e *evictor) startEviction(ctx context.Context, env *job.Env, b *ais.Bucket) bool {
