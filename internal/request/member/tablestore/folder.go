@@ -39,6 +39,7 @@ type entry struct {
 	since     time.Time // when it was entered
 	id        *identity // nil until the file has been read
 	confirmed ais.Stamp // Created of the stored version that has this identity; zero if none has been seen
+	slotSum   [2]uint64 // the digest of its slot when the index last had that version; zero if it is not known
 	refusals  int       // passes in which another node did not take it
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/seal"
+	"github.com/ais/ais/volume"
 )
 
 var (
@@ -47,6 +48,7 @@ type Keys interface {
 type Index interface {
 	History(bucket ais.BucketID, key string) (siteorder.History, error)
 	Stat(bucket ais.BucketID, key string, v *ais.VersionID) (*ais.Object, error)
+	SlotDigest(slot ais.Slot, copies uint8) volume.Digest
 }
 
 // Store is one node's part in keeping tables. It is safe for concurrent use.

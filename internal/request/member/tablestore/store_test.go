@@ -9,8 +9,11 @@ import (
 	"log/slog"
 	"path"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -21,6 +24,7 @@ import (
 	"github.com/ais/ais/internal/testing/nodetest"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/seal"
+	"github.com/ais/ais/volume"
 )
 
 func must[T any](v T, err error) T {
@@ -42,6 +46,7 @@ type rig struct {
 	key     *seal.Key
 	objects []*ais.Object
 	behind  bool // no disk is in sync
+	lookups atomic.Int32
 }
 
 // newRig starts the cluster. The nodes in old do not know the calls.
@@ -76,6 +81,7 @@ func (r *rig) index(ais.MapVersion, ais.Slot, int) Index {
 }
 
 func (r *rig) History(_ ais.BucketID, key string) (h siteorder.History, _ error) {
+	r.lookups.Add(1)
 	for _, o := range r.objects {
 		if o.Name == key {
 			h.Set(siteorder.RecordOf(o))
@@ -86,6 +92,15 @@ func (r *rig) History(_ ais.BucketID, key string) (h siteorder.History, _ error)
 
 func (r *rig) Stat(_ ais.BucketID, key string, v *ais.VersionID) (*ais.Object, error) {
 	return r.objects[slices.IndexFunc(r.objects, func(o *ais.Object) bool { return o.Name == key && o.Version == *v })], nil
+}
+
+func (r *rig) SlotDigest(slot ais.Slot, _ uint8) (d volume.Digest) {
+	for _, o := range r.objects {
+		if r.Nodes[0].State.Slot(r.bucket.ID, o.Name) == slot {
+			d.Sum[0] += xxhash.Sum64String(fmt.Sprint(o.Name, o.Version, o.Created))
+		}
+	}
+	return d
 }
 
 // shard stores an object whose replicas are the nodes 1 and 2.
@@ -216,6 +231,22 @@ func TestTableGoesWithItsVersion(t *testing.T) {
 	r.objects = nil
 	r.round(0)
 	r.wantFiles("after a delete while the nodes were stopped", 0, 0, 0)
+}
+
+func TestUnchangedSlotsCostNoLookup(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for range 10 {
+		r.stores[1].Save(t.Context(), r.shard(), table)
+	}
+	r.round(0)
+	r.lookups.Store(0)
+	r.objects = r.objects[1:]
+	r.round(0)
+	r.wantFiles("after a delete", 9, 9, 0)
+	if got := r.lookups.Load(); got != 2 {
+		t.Errorf("%d lookups after one delete, want one on each replica", got)
+	}
 }
 
 func TestSlowChecksRest(t *testing.T) {

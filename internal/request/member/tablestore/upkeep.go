@@ -21,7 +21,7 @@ const (
 	stepEvery     = time.Second
 	checksPerStep = 200
 	roundEvery    = 5 * time.Second // at most
-	// The checks rest restFactor times as long as a step took, because each may cost a seek. They go on for ever.
+	// The checks rest restFactor times as long as a step took, because each may cost a seek.
 	restFactor = 20
 	restMax    = 30 * time.Second
 
@@ -190,11 +190,15 @@ func (u *upkeep) isGarbage(view *control.View, l located, now time.Time) bool {
 	return gone && !mayArrive
 }
 
-// isGone reports whether a disk that is in sync lacks the shard of a table. It reads only the index while the version
-// is the one that it has confirmed.
+// isGone reports whether a disk that is in sync lacks the shard of a table. It reads nothing while the slot is
+// unchanged, and only the index while the version is the one that it has confirmed.
 func (s *Store) isGone(view *control.View, b *ais.Bucket, name fileName, e *entry) bool {
 	index := s.Index(view.Map().Version(), name.slot, view.Copies(b))
 	if index == nil {
+		return false
+	}
+	sum := index.SlotDigest(name.slot, uint8(view.Copies(b))).Sum // first, so that a change meanwhile shows next time
+	if sum == e.slotSum && sum != [2]uint64{} {
 		return false
 	}
 	history, err := index.History(b.ID, e.id.key)
@@ -206,6 +210,7 @@ func (s *Store) isGone(view *control.View, b *ais.Bucket, name fileName, e *entr
 		return true
 	}
 	if stored.Created == e.confirmed {
+		e.slotSum = sum
 		return false
 	}
 	o, err := index.Stat(b.ID, e.id.key, &e.id.Version)
