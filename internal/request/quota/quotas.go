@@ -4,9 +4,11 @@ import (
 	"context"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/program/flow"
 )
@@ -34,6 +36,23 @@ type Quotas struct {
 	mu       sync.Mutex
 	accounts map[accountID]*account
 	pruneAt  int // the number of accounts at which idle ones are dropped
+}
+
+// Members returns a function for Quotas.Targets. Every write calls it, so it counts only once for each map.
+func Members(newest func() *cmap.Map) func() int {
+	type counted struct {
+		m       *cmap.Map
+		members int
+	}
+	var last atomic.Pointer[counted]
+	return func() int {
+		m, c := newest(), last.Load()
+		if c == nil || c.m != m {
+			c = &counted{m, len(m.Members())}
+			last.Store(c)
+		}
+		return c.members
+	}
 }
 
 // growth is what writes add to the two figures that a quota limits.
