@@ -3,6 +3,7 @@ package target
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -27,7 +28,7 @@ const abandonedAfter = 2 * time.Minute
 func (t *Target) runPurge(ctx context.Context) {
 	tick := time.NewTicker(purgeEvery)
 	defer tick.Stop()
-	under, before := ais.MapVersion(0), map[slotClass]ais.Stamp{}
+	var last watermarks
 	for flow.Wait(ctx, tick.C) {
 		for _, st := range t.disks.Stores() {
 			st.DropIdleWrites(idleMost.Milliseconds())
@@ -36,27 +37,43 @@ func (t *Target) runPurge(ctx context.Context) {
 		for _, set := range t.packs.Abandoned(t.opt.Now()) {
 			t.DropPack(set)
 		}
-		m := t.cluster.Load()
-		allowed := t.purgeable(ctx, m)
-		if allowed.Count() == 0 || t.opt.Lease() != nil || t.cluster.Load() != m {
-			clear(before)
-			continue
-		}
-		maps.DeleteFunc(before, func(k slotClass, _ ais.Stamp) bool { return !allowed.Has(k.slot) })
-		if under == m.Version() {
-			t.purge(ctx, m, before)
-		}
-		t.stableNow(m)
-		under, before = m.Version(), map[slotClass]ais.Stamp{}
-		for _, st := range t.disks.Stores() {
-			for _, h := range st.HeldSlots() {
-				k := slotClass{h.Slot, int(h.Copies)}
-				if v := st.Stable(h.Slot, h.Copies); allowed.Has(h.Slot) && (before[k].IsZero() || v.Less(before[k])) {
-					before[k] = v
-				}
+		last = t.purgeRound(ctx, last)
+	}
+}
+
+// watermarks is how far the purgeable slots were stable at the end of a round.
+type watermarks struct {
+	under  ais.MapVersion
+	stamps map[slotClass]ais.Stamp
+}
+
+// purgeRound purges up to the watermarks of the last round, and returns those for the next. Without tombstones it visits
+// no slot and asks no other target.
+func (t *Target) purgeRound(ctx context.Context, last watermarks) watermarks {
+	if !slices.ContainsFunc(t.disks.Stores(), func(st *volume.Store) bool { return st.Tombstones() > 0 }) {
+		return watermarks{}
+	}
+	m := t.cluster.Load()
+	allowed := t.purgeable(ctx, m)
+	if allowed.Count() == 0 || t.opt.Lease() != nil || t.cluster.Load() != m {
+		return watermarks{}
+	}
+	maps.DeleteFunc(last.stamps, func(k slotClass, _ ais.Stamp) bool { return !allowed.Has(k.slot) })
+	if last.under == m.Version() {
+		t.purge(ctx, m, last.stamps)
+	}
+	t.stableNow(m)
+	stamps := map[slotClass]ais.Stamp{}
+	for _, st := range t.disks.Stores() {
+		for _, h := range st.HeldSlots() {
+			k := slotClass{h.Slot, int(h.Copies)}
+			v := st.Stable(h.Slot, h.Copies)
+			if allowed.Has(h.Slot) && (stamps[k].IsZero() || v.Less(stamps[k])) {
+				stamps[k] = v
 			}
 		}
 	}
+	return watermarks{m.Version(), stamps}
 }
 
 // purgeable returns the slots in which no disk can hold a record without also holding its committed tombstone. That

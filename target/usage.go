@@ -47,7 +47,7 @@ func (t *Target) Usage(ctx context.Context, q *UsageQuery) (*UsageShare, error) 
 		return nil, err
 	}
 	c := &usageCount{t: t, q: q, share: UsageShare{Buckets: make([]ais.BucketUsage, len(q.Buckets))}}
-	count := c.given
+	count := func() error { return c.given(ctx) }
 	if q.Source == UsageHomed {
 		count = c.homed
 	}
@@ -96,7 +96,8 @@ func (c *usageCount) homed() error {
 	return nil
 }
 
-func (c *usageCount) given() error {
+// given reads a row for each bucket and slot, and keeps nothing for the next call. So it ends when its caller gives up.
+func (c *usageCount) given(ctx context.Context) error {
 	m := c.t.cluster.Load()
 	counted := c.choose(m)
 	c.t.disks.Pin()
@@ -114,7 +115,13 @@ func (c *usageCount) given() error {
 		on[st].Add(slot)
 	}
 	for st, slots := range on {
-		if err := c.add(st, slots, st.Usage); err != nil {
+		read := func(bucket ais.BucketID, slots *ais.SlotSet) (ais.Usage, error) {
+			if ctx.Err() != nil {
+				return ais.Usage{}, ais.Errorf(ais.Canceled, "count usage: %w", context.Cause(ctx))
+			}
+			return st.Usage(bucket, slots)
+		}
+		if err := c.add(st, slots, read); err != nil {
 			return err
 		}
 	}
