@@ -48,8 +48,9 @@ type nameKey struct {
 	name   string
 }
 
-// lookedMax bounds slotState.looked: beyond it all is forgotten, and asked again.
-const lookedMax = 4096
+// lookedMax bounds slotState.looked: beyond it all is forgotten, and asked again. All slots together
+// remember at most a million names.
+const lookedMax = 1 << 20 / ais.Slots
 
 // tenure is the time in which the group of a slot stays the same, for one count of copies.
 type tenure struct {
