@@ -15,10 +15,10 @@ type holdings interface {
 
 // settleable returns the map version that the primary may settle, or 0. A former replica may have the only intact copy
 // of a damaged record, so the map waits until an inspection has asked all of them, and until the volumes have been checked
-// after a start.
-func settleable(t holdings) ais.MapVersion {
+// after a start. Nothing waits for a map that is settled already.
+func settleable(t holdings, settled ais.MapVersion) ais.MapVersion {
 	v := t.Settleable()
-	if v != 0 && slices.ContainsFunc(t.Inspections(0), mayNeedRepair) {
+	if v > settled && slices.ContainsFunc(t.Inspections(0), mayNeedRepair) {
 		return 0
 	}
 	return v

@@ -22,8 +22,24 @@ func TestMapDoesNotSettleBeforeKnownDamageIsRepaired(t *testing.T) {
 		"volumes are unchecked": {inSyncWith{{}, {Unchecked: 1}}, 0},
 		"no replica could help": {inSyncWith{{}, {Hurt: 1, HurtSince: 1000}}, 7},
 	} {
-		if got := settleable(c.disks); got != c.want {
+		if got := settleable(c.disks, 6); got != c.want {
 			t.Errorf("%s: reports map %d, want %d", name, got, c.want)
 		}
+	}
+}
+
+// unasked is a target whose volumes must not be looked at.
+type unasked struct{ t *testing.T }
+
+func (unasked) Settleable() ais.MapVersion { return 7 }
+
+func (u unasked) Inspections(int64) []target.InspectionStatus {
+	u.t.Error("the volumes are looked at")
+	return nil
+}
+
+func TestNoVolumeIsLookedAtUnderASettledMap(t *testing.T) {
+	if got := settleable(unasked{t}, 7); got != 7 {
+		t.Errorf("reports map %d, want 7", got)
 	}
 }
