@@ -98,6 +98,17 @@ func (a aistoreCluster) Primary(ctx context.Context) (ais.NodeID, error) {
 	return report.Node, nil
 }
 
+func (a aistoreCluster) Usage(ctx context.Context, b *ais.Bucket) (ais.BucketUsage, error) {
+	if a.h.config.Meter == nil {
+		return ais.BucketUsage{}, ais.Errorf(ais.Unavailable, "this node does not measure bucket usage")
+	}
+	all, err := a.h.config.Meter.Usage(ctx, []*ais.Bucket{b})
+	if err != nil {
+		return ais.BucketUsage{}, err
+	}
+	return all[0], nil
+}
+
 func (a aistoreCluster) Capacity(ctx context.Context, c *gate.Caller) (total int64, err error) {
 	var status Cluster
 	err = routeCall{route: route{http.MethodGet, "/v1/cluster", (*Handler).getCluster}}.do(ctx, a.h, c, &status)

@@ -112,10 +112,16 @@ func (r *request) summarize(b *ais.Bucket, id string, withBackend bool) (map[str
 
 type tally struct{ objects, bytes int64 }
 
-func (r *request) count(q ais.ListRequest) (t tally, err error) {
+func (r *request) count(q ais.ListRequest) (tally, error) {
+	return count(q, r.list, func() (ais.BucketUsage, error) { return r.Cluster.Usage(r.context(), q.Bucket) })
+}
+
+// count adds up a listing. Its first page authorizes the caller. The usage counters replace the further pages, if they
+// count the same.
+func count(q ais.ListRequest, list func(*ais.ListRequest) (*ais.ListPage, error), usage func() (ais.BucketUsage, error)) (t tally, err error) {
 	q.Limit = ais.ListLimitMax
 	for {
-		page, err := r.list(&q)
+		page, err := list(&q)
 		if err != nil {
 			return t, err
 		}
@@ -125,6 +131,13 @@ func (r *request) count(q ais.ListRequest) (t tally, err error) {
 		}
 		if !page.Truncated {
 			return t, nil
+		}
+		if q.After == "" && q.Prefix == "" && !q.Bucket.Cached() {
+			u, err := usage()
+			allCurrent := u.Versions == u.Objects && u.DeleteMarkers == 0
+			if err == nil && !u.Approximate && allCurrent {
+				return tally{u.Objects, u.Bytes}, nil
+			}
 		}
 		q.After = page.Next
 	}
