@@ -309,3 +309,18 @@ func TestGrantorForgetsWhoLeft(t *testing.T) {
 		}
 	}
 }
+
+// Expiry would not know of a lease that is granted for the renewal of a forgotten node.
+func TestForgottenNodeLeavesNoRenewalBehind(t *testing.T) {
+	with, without := mapOf(t, 1, 2), mapOf(t, 1)
+	const now = 60 * second
+	g := NewGrantor(0, 1, 1, life)
+	g.Receive(now, renewal(with, 1), with)
+	round, _ := g.Begin(now)
+	g.Receive(now, Renewal{Node: 2, Epoch: 1, Sent: 5, Generation: 1, Term: 1, Map: with.Version()}, with)
+	g.Confirm(now, round, without, 10, life)
+	round, _ = g.Begin(now)
+	if got := g.Confirm(now, round, with, 10, life); len(got) > 0 {
+		t.Errorf("got %v, although the lease of node 2 ends at %d", got, g.Expiry(2))
+	}
+}
