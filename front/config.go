@@ -30,6 +30,8 @@ type Config struct {
 	Now func() time.Time
 	// KeepAlive is called for every S3 POST and every S3 request without a body, and returns nil unless the request may take long. May be nil.
 	KeepAlive func(*fasthttp.RequestCtx) *KeepAlive
+	// KeepAliveAPI is the same for every request below /v1. May be nil.
+	KeepAliveAPI func(*fasthttp.RequestCtx) *KeepAlive
 
 	Connections   int           // open connections; one more gets 503 and is closed
 	Requests      int           // requests in flight; one more gets 503

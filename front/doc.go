@@ -19,7 +19,7 @@
 // Goroutines: Run accepts; one goroutine per connection serves or refuses it; one watch looks at all connections
 // and ends waits that last too long (idle, header, body, reply). All end before Run returns. fasthttp
 // itself keeps one more in the process, which renders the Date header once a second. A slow request with a KeepAlive has
-// one that pads its reply.
+// one that pads its reply or sends informational responses, and notices when the client has gone.
 //
 // Locks: Server.mu guards the set of connections and is held for nothing else. A conn belongs to the
 // goroutine that serves it; the watch reads its atomics and sets deadlines.

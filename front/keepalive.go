@@ -2,6 +2,7 @@ package front
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"time"
 
@@ -22,6 +23,9 @@ type KeepAlive struct {
 	ErrorInBody bool
 	// NoContent is the document that stands for status 204. Without one, that status counts as a failure.
 	NoContent string
+	// Interim leaves the reply as it is, and replaces all fields but After. At that interval, a client that is known to
+	// skip informational responses gets one.
+	Interim bool
 }
 
 // earlyReply sends a reply as a KeepAlive describes it. Its goroutine owns the connection's writing side until finish.
@@ -30,6 +34,34 @@ type earlyReply struct {
 	conn        *conn
 	timer       *time.Timer
 	stop, ended chan struct{}
+
+	informs  bool            // the client takes informational responses
+	attended context.Context // see Attended
+	leave    context.CancelFunc
+}
+
+// keepAlive looks after the client of the request in hand, unless k is nil.
+func (c *conn) keepAlive(h *fasthttp.RequestHeader, k *KeepAlive) {
+	if k == nil {
+		return
+	}
+	if c.frame.http10 { // it has no chunks
+		k = &KeepAlive{After: k.After, Interim: true}
+	}
+	e := &earlyReply{KeepAlive: k, conn: c, informs: k.Interim && !c.frame.http10 && takesInterim(h)}
+	e.attended, e.leave = context.WithCancel(c.server.base)
+	c.request.early = e
+	e.arm()
+}
+
+// Attended is Context for work that is useless without the client. If the request has a KeepAlive, it also ends when
+// the client has gone, and when the handler returns.
+func Attended(ctx *fasthttp.RequestCtx) context.Context {
+	c, ok := ctx.Conn().(*conn)
+	if ok && c.request.early != nil {
+		return c.request.early.attended
+	}
+	return Context(ctx)
 }
 
 // arm starts the timer once the body has been read. From then on the handler does not use the connection.
@@ -39,11 +71,21 @@ func (e *earlyReply) arm() {
 	}
 	_ = e.conn.sayContinue() // a failed write fails the reply as well
 	e.stop, e.ended = make(chan struct{}), make(chan struct{})
-	e.timer = time.AfterFunc(e.After, e.pad)
+	e.timer = time.AfterFunc(e.After, e.attend)
+}
+
+// attend runs until the handler has finished or the client has gone.
+func (e *earlyReply) attend() {
+	defer close(e.ended)
+	defer e.leave()
+	if e.Interim {
+		e.inform()
+	} else {
+		e.pad()
+	}
 }
 
 func (e *earlyReply) pad() {
-	defer close(e.ended)
 	next := fmt.Appendf(nil, "HTTP/1.1 200 OK\r\nConnection: close\r\nTransfer-Encoding: chunked\r\nDate: %s\r\n",
 		fasthttp.AppendHTTPDate(nil, time.Now()))
 	padding := []byte(".")
@@ -67,11 +109,15 @@ func (e *earlyReply) pad() {
 
 // finish sends the rest of the handler's reply in fasthttp's place, if the early reply has begun.
 func (e *earlyReply) finish(reply *fasthttp.Response) {
+	e.leave()
 	if e.timer == nil || e.timer.Stop() {
 		return
 	}
 	close(e.stop)
 	<-e.ended
+	if e.Interim {
+		return
+	}
 	var body bytes.Buffer
 	succeeded := reply.StatusCode() == fasthttp.StatusOK
 	if reply.StatusCode() == fasthttp.StatusNoContent && e.NoContent != "" {

@@ -94,13 +94,13 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 		s.errorReply(&ctx.Response, c, fasthttp.StatusServiceUnavailable, "too many requests in flight for the node's memory budget")
 	case s.config.Share != nil && !s.takeTurn(ctx, c):
 	case r.door == doorAPI:
+		if s.config.KeepAliveAPI != nil {
+			c.keepAlive(&ctx.Request.Header, s.config.KeepAliveAPI(ctx))
+		}
 		s.handlers.API(ctx)
 	default:
-		if (f.size == 0 || ctx.IsPost()) && !f.http10 && s.config.KeepAlive != nil {
-			if k := s.config.KeepAlive(ctx); k != nil {
-				r.early = &earlyReply{KeepAlive: k, conn: c}
-				r.early.arm()
-			}
+		if (f.size == 0 || ctx.IsPost()) && s.config.KeepAlive != nil {
+			c.keepAlive(&ctx.Request.Header, s.config.KeepAlive(ctx))
 		}
 		s.handlers.S3(ctx)
 	}

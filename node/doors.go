@@ -125,6 +125,7 @@ func (n *node) openFront(g *group) *front.Server {
 	config.Observe = (&frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}).Observe
 	config.Admit = n.openAdmission().Admit
 	config.KeepAlive = n.doors.KeepAlive
+	config.KeepAliveAPI = frontend.KeepAliveAPI
 	config.Now = n.state.Time.Now
 	config.Share = n.sharer.Enter
 	g.start("fair share", storePhase, func(ctx context.Context) error { return n.sharer.Run(ctx, config.Requests, n.machine.Pipe) })
