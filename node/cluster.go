@@ -157,7 +157,7 @@ func (n *node) routes() *transport.Mux {
 		local.Uploads{Store: n.local}.Serve(m)
 		n.state.Handle(m, n.feeds.Routes()...)
 		n.state.Handle(m, n.standing.Restores.Routes()...)
-		n.state.Handle(m, n.meter.Route())
+		n.state.Handle(m, n.meter.Route(), n.rounds.Route())
 		n.state.Handle(m, n.cache.Routes()...)
 		n.state.Handle(m, n.batches.Route())
 		n.state.Handle(m, n.tables.Routes()...)

@@ -121,6 +121,7 @@ func (n *node) openReports() {
 		}
 		return t.Usage(ctx, q)
 	}}
+	n.rounds = quota.NewRounds(n.meter)
 }
 
 func (n *node) registerMetrics(ctx context.Context) {

@@ -145,7 +145,7 @@ func (n *node) openObjects(g *group) (err error) {
 	if err := n.standing.CheckRestore(g.ctx, n.feeds.Restored); err != nil {
 		g.fail(err) // the target still runs for a moment, to close its stores
 	} else if t != nil {
-		quotas := &quota.Quotas{Measure: n.meter.Usage, View: n.state.View, Targets: quota.Members(n.state.Map)}
+		quotas := &quota.Quotas{Measure: n.rounds.Sum, View: n.state.View, Targets: quota.Members(n.state.Map)}
 		g.start("restore check", leavePhase, func(ctx context.Context) error {
 			return n.standing.Restores.Run(ctx, func() { n.local.Attach(n.cache.Wrap(quotas.Enforce(t), t), n.events) })
 		})

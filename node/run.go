@@ -221,6 +221,7 @@ type node struct {
 	journals   *watch.Targets
 	sender     *notify.Sender
 	meter      *quota.Meter
+	rounds     *quota.Rounds
 	cache      *cache.Cache
 	block      *block.Service
 

@@ -40,17 +40,12 @@ func (q *Quotas) limitsOf(b *ais.Bucket) (limits []limit) {
 }
 
 // usage measures what a limit counts.
-func (q *Quotas) usage(ctx context.Context, l limit) (sum ais.BucketUsage, _ error) {
+func (q *Quotas) usage(ctx context.Context, l limit) (ais.BucketUsage, error) {
 	buckets := []*ais.Bucket{l.bucket}
 	if l.owner != nil {
 		buckets = control.BucketsOf(q.View(), l.owner)
 	}
-	all, err := q.Measure(ctx, buckets)
-	for _, u := range all {
-		sum.Add(u.Usage)
-		sum.Approximate, sum.Incomplete = sum.Approximate || u.Approximate, sum.Incomplete || u.Incomplete
-	}
-	return sum, err
+	return q.Measure(ctx, buckets)
 }
 
 // reservations is the room of one write under each of its limits.

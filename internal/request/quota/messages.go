@@ -27,3 +27,15 @@ type counts struct {
 	ReleasedBytes int64 `msg:"r,omitempty"`
 	Incomplete    bool  `msg:"i,omitempty"`
 }
+
+// sumQuery asks for the sum over buckets, from a measurement that has not begun yet.
+type sumQuery struct {
+	Index   uint64   `msg:"index"` // of the caller's control state
+	Buckets []uint64 `msg:"buckets"`
+}
+
+// sumReply is an ais.BucketUsage.
+type sumReply struct {
+	Counts      counts `msg:"counts"`
+	Approximate bool   `msg:"approximate"`
+}

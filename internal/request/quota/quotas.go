@@ -26,8 +26,8 @@ const (
 // Quotas decides whether the writes that this node is the home of fit into the quotas of their buckets and of the
 // users who own those.
 type Quotas struct {
-	// Measure is Meter.Usage.
-	Measure func(context.Context, []*ais.Bucket) ([]ais.BucketUsage, error)
+	// Measure is Rounds.Sum.
+	Measure func(context.Context, []*ais.Bucket) (ais.BucketUsage, error)
 	// Targets returns the number of targets that admit writes.
 	Targets func() int
 	// View returns the control state.

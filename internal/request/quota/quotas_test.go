@@ -36,11 +36,11 @@ func (c *fakeCluster) node(targets int) local.Target {
 	return (&Quotas{Measure: c.measure, View: control.NewView, Targets: func() int { return targets }}).Enforce(c)
 }
 
-func (c *fakeCluster) measure(context.Context, []*ais.Bucket) ([]ais.BucketUsage, error) {
+func (c *fakeCluster) measure(context.Context, []*ais.Bucket) (ais.BucketUsage, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.measurements++; c.unreachable {
-		return []ais.BucketUsage{{Approximate: true, Incomplete: true}}, nil
+		return ais.BucketUsage{Approximate: true, Incomplete: true}, nil
 	}
 	var u ais.BucketUsage
 	for _, size := range c.sizes {
@@ -49,7 +49,7 @@ func (c *fakeCluster) measure(context.Context, []*ais.Bucket) ([]ais.BucketUsage
 	for _, size := range c.parts {
 		u.UploadBytes += size
 	}
-	return []ais.BucketUsage{u}, nil
+	return u, nil
 }
 
 func (c *fakeCluster) Put(_ context.Context, r *ais.PutRequest) (*ais.Object, error) {

@@ -25,7 +25,7 @@ func (m *Meter) Route() rpc.Route {
 			return out, err
 		}
 		for _, u := range s.Buckets {
-			out.Buckets = append(out.Buckets, counts{u.Objects, u.Versions, u.DeleteMarkers, u.Bytes, u.UploadBytes, u.ReleasedBytes, u.Incomplete})
+			out.Buckets = append(out.Buckets, countsOf(u))
 		}
 		out.Missing = encodeSlots(&s.Missing)
 		return out, nil
@@ -53,10 +53,18 @@ func (m *Meter) ask(ctx context.Context, to ais.NodeID, q *target.UsageQuery) (*
 	}
 	s := &target.UsageShare{Missing: *missing}
 	for _, c := range reply.Buckets {
-		u := ais.Usage{Objects: c.Objects, Versions: c.Versions, DeleteMarkers: c.DeleteMarkers, Bytes: c.Bytes, UploadBytes: c.UploadBytes, ReleasedBytes: c.ReleasedBytes}
-		s.Buckets = append(s.Buckets, ais.BucketUsage{Usage: u, Incomplete: c.Incomplete})
+		s.Buckets = append(s.Buckets, c.usage())
 	}
 	return s, nil
+}
+
+func countsOf(u ais.BucketUsage) counts {
+	return counts{u.Objects, u.Versions, u.DeleteMarkers, u.Bytes, u.UploadBytes, u.ReleasedBytes, u.Incomplete}
+}
+
+func (c counts) usage() ais.BucketUsage {
+	u := ais.Usage{Objects: c.Objects, Versions: c.Versions, DeleteMarkers: c.DeleteMarkers, Bytes: c.Bytes, UploadBytes: c.UploadBytes, ReleasedBytes: c.ReleasedBytes}
+	return ais.BucketUsage{Usage: u, Incomplete: c.Incomplete}
 }
 
 // encodeSlots returns no bytes for an empty set, which is the usual one.
