@@ -187,13 +187,14 @@ type attempt struct {
 	answer time.Duration
 }
 
-// copyPatience multiplies Limits.Answer for a server-side copy, during which the home sends nothing.
-const copyPatience = 15
+// copyPatience multiplies Limits.Answer for a server-side copy, during which the home sends nothing. One of S3 has at
+// most ais.PartMax bytes, and one below /v1 ais.ObjectMax.
+var copyPatience = [...]time.Duration{doorS3: 15, doorAPI: 720}
 
 func (p *passage) attempt(ctx context.Context) *attempt {
 	a := &attempt{answer: p.g.config.Limits.Answer}
 	if p.subject.copies {
-		a.answer *= copyPatience
+		a.answer *= copyPatience[p.door]
 	}
 	a.ctx, a.cancel = context.WithCancel(ctx)
 	a.timer = time.AfterFunc(a.answer, a.cancel)

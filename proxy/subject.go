@@ -99,7 +99,21 @@ func apiSubject(h *head) subject {
 	if err != nil || ais.CheckName(name) != nil {
 		return subject{}
 	}
-	return subject{bucket: string(bucket), name: name}
+	return subject{bucket: string(bucket), name: name, copies: readsWhole(h)}
+}
+
+// readsWhole reports whether the home reads the whole object before it replies: for AIStore's change of metadata or flush
+// of an append, and to verify the copy of an archive agent.
+func readsWhole(h *head) bool {
+	if string(h.method) != "PUT" {
+		return string(h.method) == "PATCH"
+	}
+	for name, value := range parameters(h.query) {
+		if name == "append_type" && value == "flush" || name == "step" && value == "copied" {
+			return true
+		}
+	}
+	return false
 }
 
 // parameterProvider is in every request of an AIStore client about an object.
