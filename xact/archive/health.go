@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -28,36 +29,39 @@ type Lister interface {
 
 // damage is the number of failed versions in a bucket.
 type damage struct {
-	bucket string
-	count  int
+	count   int
+	counted bool
+	late    bool // time ran out before it was counted
 }
 
-// damages counts for each bucket with an archive. It omits those that cannot be listed in time.
-func damages(ctx context.Context, v *control.View, objects Lister) (all []damage) {
+// withArchives returns the buckets that have an archive.
+func withArchives(v *control.View) []*ais.Bucket {
+	return slices.DeleteFunc(slices.Clone(v.Buckets()), func(b *ais.Bucket) bool { return b.Archive() == "" || b.Deleting })
+}
+
+// damages counts for each bucket in turn, for at most countMax.
+func damages(ctx context.Context, buckets []*ais.Bucket, objects Lister) []damage {
 	ctx, cancel := context.WithTimeout(ctx, countMax)
 	defer cancel()
-	buckets := v.Buckets()
-	for _, d := range flow.Map(len(buckets), counters, func(i int) *damage {
-		b := buckets[i]
-		if b.Archive() == "" || b.Deleting {
-			return nil
+	return flow.Map(len(buckets), counters, func(i int) damage { return countDamage(ctx, buckets[i], objects) })
+}
+
+func countDamage(ctx context.Context, b *ais.Bucket, objects Lister) damage {
+	list := ais.ListRequest{Bucket: b, Versions: true, Tags: ais.ArchiveFilter(ais.ArchiveFailed)}
+	for count := 0; ctx.Err() == nil; {
+		list.Limit = damagedMax - count
+		page, err := objects.List(ctx, &list)
+		if err != nil {
+			break
 		}
-		d := &damage{bucket: b.Name}
-		for list, more := (ais.ListRequest{Bucket: b, Versions: true, Tags: ais.ArchiveFilter(ais.ArchiveFailed)}), true; more && d.count < damagedMax; {
-			list.Limit = damagedMax - d.count
-			page, err := objects.List(ctx, &list)
-			if err != nil {
-				return nil
-			}
-			d.count, more, list.After, list.AfterVersion = d.count+len(page.Entries), page.Truncated, page.Next, &page.NextVersion
+		count += len(page.Entries)
+		if !page.Truncated || count >= damagedMax {
+			return damage{count: count, counted: true}
 		}
-		return d
-	}) {
-		if d != nil {
-			all = append(all, *d)
-		}
+		list.After = page.Next
+		list.AfterVersion = &page.NextVersion
 	}
-	return all
+	return damage{late: ctx.Err() != nil}
 }
 
 // Notes returns what the cluster's status says about archives.
@@ -71,13 +75,14 @@ func Notes(ctx context.Context, v *control.View, objects Lister, now time.Time) 
 			notes = append(notes, fmt.Sprintf("an archive could not be inspected, so its objects may not be restorable: see 'ais show job %s', remove the cause, and run 'ais start %s'", x.ID, InspectName))
 		}
 	}
-	for _, d := range damages(ctx, v, objects) {
+	buckets := withArchives(v)
+	for i, d := range damages(ctx, buckets, objects) {
 		count := fmt.Sprint(d.count)
 		if d.count == damagedMax {
 			count = "at least " + count
 		}
 		if d.count > 0 {
-			notes = append(notes, fmt.Sprintf("bucket %s has objects whose archived copy is missing or damaged (%s): see 'ais archive ls %s --state failed'", d.bucket, count, d.bucket))
+			notes = append(notes, fmt.Sprintf("bucket %s has objects whose archived copy is missing or damaged (%s): see 'ais archive ls %s --state failed'", buckets[i].Name, count, buckets[i].Name))
 		}
 	}
 	return notes
@@ -94,20 +99,32 @@ func leftUninspected(v *control.View, x *control.Xaction) bool {
 		})
 }
 
+// metrics begins each scrape where the last one ran out of time, and keeps the counts of the buckets that it did not reach.
 type metrics struct {
+	ctx     context.Context
 	damaged *prometheus.Desc
-	count   func() []damage
+	buckets func() []*ais.Bucket // to report
+	objects Lister
+
+	mu     sync.Mutex // one scrape at a time
+	counts map[ais.BucketID]int
+	next   int
 }
 
 // Metrics returns the collector for buckets with an archive. It reports them while exports returns true.
 func Metrics(ctx context.Context, state job.State, objects Lister, exports func() bool) prometheus.Collector {
-	const help = "Archived versions of a bucket whose copy is missing or damaged, counted up to 100. Only voters report it."
-	return &metrics{prometheus.NewDesc("ais_bucket_archive_damaged_objects", help, []string{"bucket"}, nil), func() []damage {
+	return newMetrics(ctx, objects, func() []*ais.Bucket {
 		if !exports() {
 			return nil
 		}
-		return damages(ctx, state.View(), objects)
-	}}
+		return withArchives(state.View())
+	})
+}
+
+func newMetrics(ctx context.Context, objects Lister, buckets func() []*ais.Bucket) *metrics {
+	const help = "Archived versions of a bucket whose copy is missing or damaged, counted up to 100. Only voters report it."
+	damaged := prometheus.NewDesc("ais_bucket_archive_damaged_objects", help, []string{"bucket"}, nil)
+	return &metrics{ctx: ctx, damaged: damaged, buckets: buckets, objects: objects}
 }
 
 // Describe implements prometheus.Collector.
@@ -115,7 +132,23 @@ func (m *metrics) Describe(ch chan<- *prometheus.Desc) { ch <- m.damaged }
 
 // Collect implements prometheus.Collector.
 func (m *metrics) Collect(ch chan<- prometheus.Metric) {
-	for _, d := range m.count() {
-		ch <- prometheus.MustNewConstMetric(m.damaged, prometheus.GaugeValue, float64(d.count), d.bucket)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	all := m.buckets()
+	first := m.next % max(len(all), 1)
+	buckets := slices.Concat(all[first:], all[:first])
+	found := damages(m.ctx, buckets, m.objects)
+	counts := map[ais.BucketID]int{}
+	for i, b := range buckets {
+		count, known := found[i].count, found[i].counted
+		if found[i].late {
+			count, known = m.counts[b.ID]
+		}
+		if known {
+			counts[b.ID] = count
+			ch <- prometheus.MustNewConstMetric(m.damaged, prometheus.GaugeValue, float64(count), b.Name)
+		}
 	}
+	m.counts = counts
+	m.next = first + max(slices.IndexFunc(found, func(d damage) bool { return d.late }), 1)
 }
