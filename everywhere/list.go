@@ -2,6 +2,7 @@ package everywhere
 
 import (
 	"context"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -25,6 +26,20 @@ func homes(m *cmap.Map) (ids []ais.NodeID, err error) {
 
 // List gives one page of a bucket: of all homes under one map, or an error of kind Unavailable.
 func (s *Store) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
+	return s.list(ctx, r, func() bool { return false })
+}
+
+// listPatience is how long ListPromptly passes over names that it does not show.
+const listPatience = 5 * time.Second
+
+// ListPromptly is List for a client that is waiting. Among very many delete markers it returns a short page, which may
+// even be empty, and is truncated.
+func (s *Store) ListPromptly(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
+	began := time.Now()
+	return s.list(ctx, r, func() bool { return time.Since(began) >= listPatience })
+}
+
+func (s *Store) list(ctx context.Context, r *ais.ListRequest, late func() bool) (*ais.ListPage, error) {
 	if r.Limit <= 0 {
 		return &ais.ListPage{}, nil
 	}
@@ -36,7 +51,7 @@ func (s *Store) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, er
 		if err != nil {
 			return nil, err
 		}
-		return merge.List(r, len(ids), func(asks []merge.Ask) ([]*ais.ListPage, error) {
+		return merge.ListUntil(r, len(ids), late, func(asks []merge.Ask) ([]*ais.ListPage, error) {
 			return flow.Gather(ctx, len(asks), func(ctx context.Context, i int) (*ais.ListPage, error) {
 				q := &replica.ListHomed{Map: m.Version(), Request: asks[i].Request}
 				return s.config.Lists.List(ctx, ids[asks[i].Source], q)

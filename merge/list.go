@@ -11,8 +11,16 @@ type Ask struct {
 // List makes one page of what the sources have. fetch is called with asks of different sources, and answers each in
 // order; its errors are List's. The page is complete: all names of all sources from its beginning to its end.
 func List(r *ais.ListRequest, sources int, fetch func([]Ask) ([]*ais.ListPage, error)) (*ais.ListPage, error) {
-	return list(r, sources, false, fetch)
+	return ListUntil(r, sources, never, fetch)
 }
+
+// ListUntil is List that ends the page early if sources keep returning less than they were asked for, and late reports
+// true. The page may then be truncated without having any entries.
+func ListUntil(r *ais.ListRequest, sources int, late func() bool, fetch func([]Ask) ([]*ais.ListPage, error)) (*ais.ListPage, error) {
+	return list(r, sources, false, late, fetch)
+}
+
+func never() bool { return false }
 
 // ListLocal is List for sources that are read one after another, such as the disks of a target. It bounds the rounds, so
 // the page ends early if sources keep returning less than they were asked for.
@@ -20,10 +28,10 @@ func ListLocal[S any](r *ais.ListRequest, sources []S, read func(S, *ais.ListReq
 	if len(sources) == 1 {
 		return read(sources[0], r)
 	}
-	return list(r, len(sources), true, inTurn(func(a *Ask) (*ais.ListPage, error) { return read(sources[a.Source], &a.Request) }))
+	return list(r, len(sources), true, never, inTurn(func(a *Ask) (*ais.ListPage, error) { return read(sources[a.Source], &a.Request) }))
 }
 
-func list(r *ais.ListRequest, sources int, local bool, fetch func([]Ask) ([]*ais.ListPage, error)) (*ais.ListPage, error) {
+func list(r *ais.ListRequest, sources int, local bool, late func() bool, fetch func([]Ask) ([]*ais.ListPage, error)) (*ais.ListPage, error) {
 	m := newListing(r, sources)
 	m.local = local
 	for round := m.nextRound(); len(round) > 0; round = m.nextRound() {
@@ -47,6 +55,9 @@ func list(r *ais.ListRequest, sources int, local bool, fetch func([]Ask) ([]*ais
 			if err := m.feed(d.source, pages[i]); err != nil {
 				return nil, err
 			}
+		}
+		if m.rounds >= localRounds && late() {
+			break
 		}
 	}
 	return m.page(), nil
