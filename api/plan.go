@@ -120,7 +120,7 @@ func (h *Handler) audit(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	m, v, err := h.config.Jobs.Audit(r.Context(), deep)
+	m, v, err := h.config.Jobs.Audit(askedOf(r).caller.Attended(), deep)
 	if err != nil {
 		return err
 	}

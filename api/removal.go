@@ -54,7 +54,7 @@ func (h *Handler) forceDelete(ctx context.Context, c *gate.Caller, b *ais.Bucket
 	case err != nil:
 		return err
 	}
-	return awaitRemoval(ctx, h.config.Scheduled, result.Xaction)
+	return awaitRemoval(c.Attended(), h.config.Scheduled, result.Xaction)
 }
 
 // recordRemover adds to a removal the identity with whose permissions it runs.

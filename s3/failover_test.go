@@ -133,8 +133,13 @@ func TestTheCppSDKIsKeptAliveDuringAFailover(t *testing.T) {
 		ctx.Request.Header.SetMethod(method)
 		ctx.Request.SetRequestURI(target)
 		ctx.Request.Header.SetUserAgent("aws-sdk-go/1.44")
-		if h.KeepAlive(&ctx) != nil {
-			t.Errorf("%s: another SDK gets an early reply", request)
+		empties := request == "DELETE /bucket"
+		if k := h.KeepAlive(&ctx); (k != nil) != empties || empties && (k.Interim || k.ErrorInBody || !k.PadHeader || k.After != keepAliveOther) {
+			t.Errorf("%s: another SDK got %+v, want a padded header after a failover's time: %t", request, k, empties)
+		}
+		ctx.Request.Header.SetUserAgent("minio-go/v7")
+		if k := h.KeepAlive(&ctx); (k != nil) != empties || empties && !k.Interim {
+			t.Errorf("%s: a client that needs the real status got %+v", request, k)
 		}
 		ctx.Request.Header.SetUserAgent("aws-sdk-cpp/1.11")
 		if k := h.KeepAlive(&ctx); (k != nil) != want || want && (k.ErrorInBody || k.PadHeader || k.NoContent == "") {

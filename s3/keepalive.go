@@ -25,11 +25,20 @@ func (h *Handler) KeepAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
 			return k
 		}
 	}
-	if !isCppSDK(ctx) || !h.waitsForFailover(ctx) {
+	if ctx.IsDelete() && !isCppSDK(ctx) && h.operationOf(ctx) == "DeleteBucket" {
+		// It aborts any number of uploads. Only the SDKs of AWS take status 200 for 204. A failure cuts the header.
+		return &front.KeepAlive{After: keepAliveOther, Interim: !isAWSSDK(ctx), PadHeader: true, NoContent: "<Result/>"}
+	}
+	if !isCppSDK(ctx) || !waitsForFailover(h.operationOf(ctx)) {
 		return nil
 	}
 	// A failure cuts the reply: an SDK that overlooked an error document would see an empty listing.
 	return &front.KeepAlive{After: keepAliveSDK, Header: h.earlyHeader(ctx), Prolog: xmlHeader, Trailers: true, NoContent: "<Result/>"}
+}
+
+// isAWSSDK reports whether the client is one of the SDKs of AWS.
+func isAWSSDK(ctx *fasthttp.RequestCtx) bool {
+	return len(ctx.Request.Header.Peek("Amz-Sdk-Invocation-Id")) > 0 || bytes.Contains(ctx.UserAgent(), []byte("aws-sdk-"))
 }
 
 // isCppSDK reports whether the client is the AWS SDK for C++, whose timeout counts only the bytes of a body.
@@ -39,18 +48,26 @@ func isCppSDK(ctx *fasthttp.RequestCtx) bool {
 
 // waitsForFailover reports whether a silent node holds up the request for longer than the SDK for C++ retries.
 // Other clients wait long enough, and keep the real status.
-func (h *Handler) waitsForFailover(ctx *fasthttp.RequestCtx) bool {
+func waitsForFailover(op Operation) bool {
+	return slices.Contains([]Operation{"ListObjects", "ListObjectVersions", "ListMultipartUploads",
+		"DeleteObjects", "DeleteBucket", "CreateMultipartUpload"}, op)
+}
+
+// operationOf returns the operation of a request that is no copy, or "".
+func (h *Handler) operationOf(ctx *fasthttp.RequestCtx) Operation {
 	path, query := front.Target(ctx)
 	host := ctx.Request.Header.Host()
 	to, err := parseAddress(host, path, h.config.Domains)
 	if err != nil || bucketOfHost(host, h.config.SiteDomains) != "" {
-		return false
+		return ""
 	}
 	var args fasthttp.Args
 	args.ParseBytes(query)
 	op, err := h.router.find(ctx.Method(), to.resource(), &args, "")
-	return err == nil && slices.Contains([]Operation{"ListObjects", "ListObjectVersions", "ListMultipartUploads",
-		"DeleteObjects", "DeleteBucket", "CreateMultipartUpload"}, op.name)
+	if err != nil {
+		return ""
+	}
+	return op.name
 }
 
 func (h *Handler) earlyHeader(ctx *fasthttp.RequestCtx) []byte {
@@ -87,7 +104,7 @@ func (h *Handler) keepCopyAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
 	for name := range header.All() {
 		k.PadHeader = k.PadHeader || string(name) == headerOrigin || bytes.HasPrefix(name, []byte("X-Amz-Server-Side-Encryption"))
 	}
-	if agent := header.UserAgent(); len(header.Peek("Amz-Sdk-Invocation-Id")) > 0 || bytes.Contains(agent, []byte("aws-sdk-")) {
+	if isAWSSDK(ctx) {
 		k.After, k.ErrorInBody = keepAliveSDK, true
 	}
 	if isCppSDK(ctx) {

@@ -238,6 +238,7 @@ func (c *Client) request(ctx context.Context, k *call) (*http.Request, *sentBody
 
 // exchange sends a request and words what may go wrong.
 func (c *Client) exchange(r *http.Request, k *call, sent *sentBody) (*http.Response, error) {
+	r.Header.Set("Keep-Alive", "interim") // asks for signs of life during a slow request; unsigned, because proxies drop it
 	resp, err := c.http.Do(r)
 	if err == nil {
 		for _, text := range resp.Header.Values(HeaderWarning) {

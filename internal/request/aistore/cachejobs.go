@@ -140,7 +140,7 @@ func (r *request) evictBucket(b *ais.Bucket, _ []byte) error {
 	if err != nil {
 		return err
 	}
-	for began := time.Now(); time.Since(began) < evictWaitMax && flow.Sleep(r.context(), evictPoll) == nil; {
+	for began := time.Now(); time.Since(began) < evictWaitMax && flow.Sleep(r.caller.Attended(), evictPoll) == nil; {
 		switch j, err := r.Jobs.Get(r.context(), r.caller, id); {
 		case err != nil:
 			return err

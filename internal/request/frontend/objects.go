@@ -52,6 +52,13 @@ func (o *Objects) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, 
 	return o.cluster.List(ctx, r)
 }
 
+var _ gate.PromptLister = (*Objects)(nil)
+
+// ListPromptly implements gate.PromptLister.
+func (o *Objects) ListPromptly(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
+	return o.cluster.ListPromptly(ctx, r)
+}
+
 // ListUploads returns a page of open uploads from all targets.
 func (o *Objects) ListUploads(ctx context.Context, r *ais.UploadListRequest) (*ais.UploadPage, error) {
 	return o.cluster.ListUploads(ctx, r)

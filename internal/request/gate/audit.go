@@ -17,6 +17,7 @@ import (
 // into the record until Release, so that no front end has to.
 func (c *Caller) Begin(ctx *fasthttp.RequestCtx, id auth.Identity, facts Facts, now time.Time) {
 	c.Reset(front.Context(ctx), id, facts, now)
+	c.attended = front.Attended(ctx)
 	c.record = auditlog.From(ctx)
 	c.request.Why = nil
 	if c.record != nil {

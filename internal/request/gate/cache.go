@@ -40,7 +40,7 @@ func (c *Caller) Present(on Resource) (present bool, err error) {
 // listCopies leaves out the placeholders of release 0.3.0. Only the last page is empty.
 func (c *Caller) listCopies(r ais.ListRequest) (*ais.ListPage, error) {
 	for {
-		page, err := c.gate.config.Objects.List(c.ctx, &r)
+		page, err := c.listPage(&r)
 		if err != nil {
 			return nil, err
 		}

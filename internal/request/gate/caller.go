@@ -85,6 +85,7 @@ type Caller struct {
 // session is the part of a Caller that Reset clears.
 type session struct {
 	ctx      context.Context
+	attended context.Context // see Attended
 	identity auth.Identity
 	facts    Facts
 	now      time.Time
@@ -121,7 +122,7 @@ func (g *Gate) NewCaller() *Caller {
 
 // Reset starts a request by an authenticated identity.
 func (c *Caller) Reset(ctx context.Context, id auth.Identity, facts Facts, now time.Time) {
-	c.session = session{ctx: ctx, identity: id, facts: facts, now: now}
+	c.session = session{ctx: ctx, attended: ctx, identity: id, facts: facts, now: now}
 	c.request.User, c.request.Session, c.request.Bucket = id.User, nil, nil
 	if id.Session != nil {
 		c.request.Session = id.Session.Policy

@@ -87,5 +87,5 @@ func (c *Caller) List(r *ais.ListRequest) (*ais.ListPage, error) {
 	if r.Partial {
 		return c.listCopies(*r)
 	}
-	return c.gate.config.Objects.List(c.ctx, r)
+	return c.listPage(r)
 }

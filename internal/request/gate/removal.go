@@ -145,7 +145,7 @@ func (c *Caller) abortAll(b *ais.Bucket, page []ais.Upload) error {
 func (c *Caller) eachVersionPage(b *ais.Bucket, limit int, do func([]ais.ListEntry) error) error {
 	next := ais.ListRequest{Bucket: b, Versions: true, CopiesOnly: true, Limit: limit}
 	for {
-		page, err := c.gate.config.Objects.List(c.ctx, &next)
+		page, err := c.listPage(&next)
 		if err == nil && len(page.Entries) > 0 {
 			err = do(page.Entries)
 		}
@@ -159,7 +159,7 @@ func (c *Caller) eachVersionPage(b *ais.Bucket, limit int, do func([]ais.ListEnt
 func (c *Caller) eachUploadPage(b *ais.Bucket, do func([]ais.Upload) error) error {
 	next := ais.UploadListRequest{Bucket: b, Limit: ais.ListLimitMax}
 	for {
-		page, err := c.gate.config.Uploads.ListUploads(c.ctx, &next)
+		page, err := c.listUploadPage(&next)
 		if err == nil {
 			err = do(page.Uploads)
 		}

@@ -10,7 +10,7 @@ func (c *Caller) listTagged(r *ais.ListRequest) (*ais.ListPage, error) {
 		return nil, err
 	}
 	for q := *r; ; {
-		page, err := c.gate.config.Objects.List(c.ctx, &q)
+		page, err := c.listPage(&q)
 		if err != nil {
 			return nil, err
 		}

@@ -95,5 +95,5 @@ func (c *Caller) ListUploads(r *ais.UploadListRequest) (*ais.UploadPage, error) 
 	if err := c.Allow("s3:ListBucketMultipartUploads", Resource{Bucket: r.Bucket}); err != nil {
 		return nil, err
 	}
-	return c.gate.config.Uploads.ListUploads(c.ctx, r)
+	return c.listUploadPage(r)
 }
