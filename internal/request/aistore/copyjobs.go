@@ -130,13 +130,25 @@ func (r *request) firstKey(from *ais.Bucket, s selection) (string, error) {
 	case s.template != nil:
 		first.Key = s.template.At(0)
 	default:
-		page, err := r.list(&ais.ListRequest{Bucket: from, Prefix: s.text, Limit: 1})
-		if err != nil || len(page.Entries) == 0 {
-			return "", err
-		}
-		return page.Entries[0].Name, nil
+		return firstListed(ais.ListRequest{Bucket: from, Prefix: s.text, Limit: 1}, r.list)
 	}
 	return first.Key, cmp.Or(ais.CheckName(first.Key), r.caller.Allow(gate.GetObject, first))
+}
+
+// firstListed passes over the empty pages that a long run of delete markers gives.
+func firstListed(q ais.ListRequest, list func(*ais.ListRequest) (*ais.ListPage, error)) (string, error) {
+	for {
+		page, err := list(&q)
+		switch {
+		case err != nil:
+			return "", err
+		case len(page.Entries) > 0:
+			return page.Entries[0].Name, nil
+		case !page.Truncated:
+			return "", nil
+		}
+		q.After = page.Next
+	}
 }
 
 // copyDestination creates a missing bucket, as AIStore does.

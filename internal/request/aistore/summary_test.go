@@ -32,3 +32,14 @@ func TestSummaryListsOnlyWhatTheCountersLack(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstKeyLiesBehindEmptyPages(t *testing.T) {
+	pages := map[string]*ais.ListPage{
+		"":  {Truncated: true, Next: "a"},
+		"a": {Entries: []ais.ListEntry{{Name: "b"}}},
+	}
+	first, err := firstListed(ais.ListRequest{}, func(q *ais.ListRequest) (*ais.ListPage, error) { return pages[q.After], nil })
+	if first != "b" || err != nil {
+		t.Errorf("got %q, error %v", first, err)
+	}
+}
