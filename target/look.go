@@ -86,6 +86,9 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		o.tx = tx
 		return t.look(ctx, o)
 	}
+	if o.tx.BesideParts() { // waiting here could hold up the takeover that they wait for
+		return nil, ais.Errorf(ais.StaleMap, "parts of %q are still being replicated", o.name)
+	}
 
 	mounts := t.disks.Replicas(o.s.slot, o.copies)
 	l := looking{t: t, o: o, tn: tn, st: st, view: t.disks.View(o.s.slot, o.copies), mounts: mounts, since: since}

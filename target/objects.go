@@ -28,6 +28,7 @@ type operation struct {
 	guest  bool       // its body is received here for another home
 	newest bool       // it is about the current version alone
 	brief  bool       // it needs metadata only
+	part   bool       // it commits a part, which need not wait for others
 
 	mirrored bool // lead is another local replica; see avoidSlowDisk
 
@@ -63,7 +64,11 @@ func (t *Target) moved(o *operation) (bool, error) {
 // commit, or by drop, and the transaction by End.
 func (t *Target) latch(ctx context.Context, o *operation) (*volume.Tx, error) {
 	for {
-		tx, err := o.lead.Begin(ctx, o.bucket.ID, o.name)
+		begin := o.lead.Begin
+		if o.part {
+			begin = o.lead.BeginPart
+		}
+		tx, err := begin(ctx, o.bucket.ID, o.name)
 		if err != nil {
 			return nil, notDone(err)
 		}

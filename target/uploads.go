@@ -91,6 +91,7 @@ func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo,
 
 // putPart commits a part whose body is staged.
 func (t *Target) putPart(ctx context.Context, o *operation, r *Received, p *payload) (ais.PartInfo, error) {
+	o.part = true
 	tx, err := t.latch(ctx, o)
 	if err != nil {
 		return ais.PartInfo{}, err
@@ -98,7 +99,8 @@ func (t *Target) putPart(ctx context.Context, o *operation, r *Received, p *payl
 	defer tx.End()
 	o.tx, o.brief = tx, true
 	// The slot may be on another disk or node than when the body began, and the upload may not have followed yet.
-	if _, err := t.look(ctx, o); err != nil {
+	found, err := t.look(ctx, o)
+	if err != nil {
 		t.drop(o)
 		return ais.PartInfo{}, notDone(err)
 	}
@@ -106,6 +108,9 @@ func (t *Target) putPart(ctx context.Context, o *operation, r *Received, p *payl
 	if err != nil {
 		t.drop(o)
 		return ais.PartInfo{}, err
+	}
+	if found == nil { // else the next part has to look too
+		tx.Pass()
 	}
 	return info, t.commit(ctx, o, o.lead, pending, p.taken)
 }

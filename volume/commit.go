@@ -108,16 +108,16 @@ func (s *Store) commitOps(b *batch, ops []*op) {
 }
 
 // mustSeeItself reports whether a batch of ops has to read its own writes: a companion reads what its record
-// has written, no latch keeps system records of one subject apart, and none is held for adopted records.
+// has written, no latch keeps system records of one subject apart, and none is held for adopted records or parts.
 func (s *Store) mustSeeItself(ops []*op) bool {
-	adopted := false
+	unlatched := false
 	for _, o := range ops {
 		if o.also != nil || o.rec.Type == format.TypeSystem {
 			return true
 		}
-		adopted = adopted || o.adopted && o.rec.Type != format.TypeExtent
+		unlatched = unlatched || o.adopted && o.rec.Type != format.TypeExtent || o.rec.Type == format.TypePart
 	}
-	if !adopted {
+	if !unlatched {
 		return false
 	}
 	clear(s.namesInBatch)

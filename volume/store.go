@@ -75,6 +75,7 @@ type Store struct {
 	slots   *slotTable
 	writes  *writeTable
 	latches *latches
+	parts   partFlights
 	gate    *gate
 	pins    *pins
 	space   storeSpace

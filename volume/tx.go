@@ -15,10 +15,23 @@ type Tx struct {
 	name   string
 	slot   ais.Slot
 	least  space.Priority // of its records, by the context of Begin
+	passed bool           // see Pass
 }
 
 // Begin waits for the latch of a name.
 func (s *Store) Begin(ctx context.Context, bucket ais.BucketID, name string) (*Tx, error) {
+	t, err := s.begin(ctx, bucket, name)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.parts.await(ctx, latchKey{bucket, name}); err != nil {
+		t.End()
+		return nil, err
+	}
+	return t, nil
+}
+
+func (s *Store) begin(ctx context.Context, bucket ais.BucketID, name string) (*Tx, error) {
 	if err := s.enter(); err != nil {
 		return nil, err
 	}
@@ -36,7 +49,11 @@ func (s *Store) Begin(ctx context.Context, bucket ais.BucketID, name string) (*T
 
 // End gives the latch back.
 func (t *Tx) End() {
-	t.s.latches.unlock(latchKey{t.bucket, t.name})
+	if t.passed {
+		t.s.parts.end(latchKey{t.bucket, t.name})
+	} else {
+		t.s.latches.unlock(latchKey{t.bucket, t.name})
+	}
 	t.s.leave()
 }
 
