@@ -34,6 +34,7 @@ type StripeWriter struct {
 	left   int64  // bytes that Write may still be given
 	unsent int64  // bytes of each body
 	carry  []byte // less than a row, not sent yet
+	kept   bool   // see Keep
 
 	// One step runs while the caller receives the next bytes. It owns sinks, failed and broken until it has ended.
 	sending  sync.WaitGroup
@@ -191,12 +192,17 @@ func (w *StripeWriter) Finish(ctx context.Context) error {
 	return nil
 }
 
-// Close ends this node's reference. The holders then free the set, unless a store refers to it.
+// Keep says that a store refers to the set. That store has the holders check it when it lets go, so Close does not.
+func (w *StripeWriter) Keep() { w.kept = true }
+
+// Close ends this node's reference. Without Keep the holders then check the set, and free it unless a store refers to it.
 func (w *StripeWriter) Close() {
 	w.sending.Wait()
 	w.leave()
 	abort(w.sinks)
 	w.sinks = nil
 	w.unpin()
-	w.sets.Released(w.Volume())
+	if !w.kept {
+		w.sets.Released(w.Volume())
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 
@@ -113,6 +114,41 @@ func TestStripeStaysUntilItIsClosed(t *testing.T) {
 		}
 		if left := n.shardBytes(); left != 0 {
 			t.Errorf("%d bytes of shards are left", left)
+		}
+	})
+}
+
+func TestKeptStripeAsksNoOtherTarget(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, data := newTown(t, 6, 1), bodies(1, 1, 1<<19)[0]
+		w, err := n.stripe(2, 1, data, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var asked atomic.Int32
+		for _, one := range n.nodes {
+			one.home.asked = func() { asked.Add(1) }
+		}
+		n.nodes[2].home.need(w.set, true)
+		w.Keep()
+		w.Close()
+		tendReported := func() {
+			for range 2 {
+				for id := range ais.NodeID(6) {
+					_ = n.nodes[id+1].tendSets(t.Context(), false)
+				}
+			}
+		}
+		tendReported()
+		if got := asked.Load(); got != 0 {
+			t.Errorf("%d targets were asked about the set, want none", got)
+		}
+		n.wantStripe(w, data)
+		n.nodes[2].home.need(w.set, false)
+		n.nodes[2].Released(w.Volume())
+		tendReported()
+		if left := n.shardBytes(); left != 0 {
+			t.Errorf("%d bytes of shards are left after the store has released the set", left)
 		}
 	})
 }

@@ -108,6 +108,9 @@ func (t *Target) store(ctx context.Context, o *operation, r Received, p *payload
 		}
 	}
 	done, err = t.forward(ctx, o, r, p)
+	if err == nil && p.staged != nil {
+		p.staged.Stored()
+	}
 	return done, true, err
 }
 

@@ -74,6 +74,7 @@ func (p *Pending) Write() error {
 		return err
 	}
 	if p.staged != nil {
+		p.staged.Stored()
 		p.staged.Taken()
 	}
 	return nil
@@ -131,6 +132,7 @@ func (p *Pending) put() error {
 		return err
 	}
 	if p.staged != nil {
+		p.staged.Stored()
 		p.staged.Taken()
 	}
 	return nil

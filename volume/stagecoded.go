@@ -143,6 +143,17 @@ func (g *Staged) replicateRun(ctx context.Context) error {
 	return g.settle()
 }
 
+// Stored says that some store has a durable record that names the coded extents. The holders then need not be asked to
+// check the sets, which would take a question to every target.
+func (g *Staged) Stored() {
+	for _, run := range g.coded.sets {
+		set, ok := run.Stripe.(interface{ Keep() })
+		if ok {
+			set.Keep()
+		}
+	}
+}
+
 // close lets the sets go. Those that a store has indexed stay.
 func (c *codedBody) close() {
 	for _, run := range c.sets {

@@ -28,11 +28,14 @@ type shelfStripe struct {
 	id               ais.VolumeID
 	body             []byte
 	degraded, closed bool
+	kept             bool // before it was closed
 }
 
 func (s *shelfStripe) Volume() ais.VolumeID { return s.id }
 func (s *shelfStripe) Degraded() bool       { return s.degraded }
 func (s *shelfStripe) Close()               { s.closed = true }
+
+func (s *shelfStripe) Keep() { s.kept = !s.closed }
 
 func (s *shelfStripe) Write(_ context.Context, p []byte) error {
 	s.body = append(s.body, p...)
@@ -112,6 +115,21 @@ func TestOnlyCompleteSetsOfTheCurrentCodeStay(t *testing.T) {
 			c.open(true)
 			c.want("a", data)
 		})
+	}
+}
+
+func TestOnlyTheSetsOfAStoredRecordAreKept(t *testing.T) {
+	for _, stored := range []bool{false, true} {
+		a := &arrivals{}
+		g := a.stage(t, noise(1, 1<<20))
+		a.must(g.Index(t.Context()))
+		if stored {
+			a.must(a.commit(g))
+		}
+		g.Abort()
+		if a.sets[0].kept != stored {
+			t.Errorf("record stored: %t, but set kept: %t", stored, a.sets[0].kept)
+		}
 	}
 }
 
