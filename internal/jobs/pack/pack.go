@@ -142,7 +142,11 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 		return 0, err
 	}
 	o := order{Pass: t.Pass(), Set: set, Bucket: b.ID, Cold: p.Cold, Early: p.Early, Below: p.Below, Round: p.Round, Size: p.size}
-	plan, err := planSet.Call(ctx, env.Peers, home, o)
+	var plan job.PackPlan
+	err = env.WhileUp(ctx, t, []ais.NodeID{home}, func(ctx context.Context) (err error) { // its first plan may scan the index
+		plan, err = planSet.Call(ctx, env.Peers, home, o)
+		return err
+	})
 	if err != nil || plan.Size == 0 {
 		return 0, err
 	}

@@ -4,9 +4,12 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/testing/jobtest"
 	"github.com/ais/ais/xact/job"
 )
@@ -17,11 +20,15 @@ type home struct {
 	encode        func(bytes int64) error
 	stored        bool
 	commits       int
+	planning      time.Duration // of the first plan
 }
 
 func (*home) NewSet(data, parity int) ais.SetID { return ais.MakeSetID(1, data, parity) }
 
-func (h *home) Pack(_ context.Context, r job.PackRequest) (job.PackPlan, error) {
+func (h *home) Pack(ctx context.Context, r job.PackRequest) (job.PackPlan, error) {
+	if h.commits == 0 && h.planning > 0 {
+		_ = flow.Sleep(ctx, h.planning)
+	}
 	h.planned = min(h.left, r.Size)
 	return job.PackPlan{Size: h.planned / 2, Records: 1, Bytes: h.planned}, nil
 }
@@ -63,6 +70,15 @@ func TestASetThatDoesNotFitIsHalved(t *testing.T) {
 	if h.commits != len(tried) {
 		t.Errorf("got %d commits for %d plans: the others keep their volumes from vacuum", h.commits, len(tried))
 	}
+}
+
+func TestALongPlanKeepsTheJobAlive(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := &home{left: setLeast, planning: 10 * time.Minute, encode: func(int64) error { return nil }}
+		if got := h.run(t, 1, 2, 3); got.Stage != job.Done || got.Pulse < 60 {
+			t.Errorf("got %+v, want a pulse at least every 10 s", got)
+		}
+	})
 }
 
 func TestAFailedEncodingIsNotCommitted(t *testing.T) {
