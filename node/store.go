@@ -56,6 +56,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 			return n.standing.Restores.WentBack(restore.Mountpath{ID: p.ID, FS: p.FS, Dir: p.Data()})
 		},
 		Shards:   n.shards.Reader(context.WithoutCancel(ctx)),
+		Coded:    n.shards.Coded,
 		Coding:   n.shards.Coding,
 		Receives: n.shards.Receives,
 		Hot:      n.shards.Rules.Hot,

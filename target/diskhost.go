@@ -62,6 +62,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 		Witness: m.Path.IdentityFile(),
 		Space:   m.Path.Space, Clock: t.clock, Slot: t.slotOf, Copies: func(b ais.BucketID) uint8 { return uint8(t.opt.Copies(b)) },
 		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: t.opt.SetGone != nil, BareLists: t.opt.BareLists,
+		Coded:      t.opt.Coded,
 		CopiesAt:   func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
 		SlowShards: func() bool { return t.opt.Disks.Arrangement().ClosedToShards(m.Path) },
 		Logger:     t.opt.Logger, Now: func() int64 { return t.opt.Now().UnixMilli() },

@@ -60,7 +60,7 @@ func (t *Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int,
 		return 0, 0
 	}
 	for mount, st := range t.disks.Serving() {
-		for v, x := range st.Packable(idle, idle < 0) {
+		for v, x := range st.Uncoded(bucket, idle, idle < 0) {
 			if !t.packs.Looked(bucket, mount.Path.ID, v, m.Version()) {
 				volumes++
 				bytes += x.Live
@@ -95,7 +95,7 @@ func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 		if !r.All {
 			break
 		}
-		for ; waited < vacuumPatience && t.vacuuming() && ctx.Err() == nil; waited += vacuumLook {
+		for ; waited < vacuumPatience && t.vacuuming(r.Bucket) && ctx.Err() == nil; waited += vacuumLook {
 			_ = flow.Sleep(ctx, vacuumLook) // it moves what is to be packed
 		}
 		if more, err := t.extendWalk(ctx, w, &r, true); err != nil {
@@ -112,9 +112,10 @@ func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 func (t *Target) planNext(ctx context.Context, w *packing.Walk, r *PackRequest, m *cmap.Map, data int) (*PackPlan, error) {
 	for mount, st := range volume.FullestFirst(t.disks.Serving()) {
 		missed := &missedPacks{t: t, m: m, on: st, by: map[ais.NodeID][]replica.Record{}}
-		slots := t.homeOn(m, mount, t.opt.Copies(r.Bucket))
+		slots := &homeSlots{t: t, m: m, on: mount, copies: t.opt.Copies(r.Bucket)}
 		plan, looked, err := st.Plan(ctx, volume.PlanOptions{Set: r.Set, Bucket: r.Bucket, Body: r.Size / int64(data), Idle: r.Idle, All: r.All || r.Idle < 0,
-			Want:  func(slot ais.Slot) bool { return slots.Has(slot) && (r.Below == 0 || int(slot) < r.Below) },
+			Want:  func(slot ais.Slot) bool { return slots.has(slot) && (r.Below == 0 || int(slot) < r.Below) },
+			From:  t.packs.Next(w, mount.Path.ID),
 			Other: func(slot ais.Slot, reference []byte) { missed.note(ctx, slot, reference) },
 			Skip:  func(v ais.VolumeID) bool { return !t.packs.Ahead(w, mount.Path.ID, v) }})
 		if err != nil {
@@ -128,19 +129,25 @@ func (t *Target) planNext(ctx context.Context, w *packing.Walk, r *PackRequest, 
 			plan.Close()
 			continue
 		}
+		t.packs.Planned(w, mount.Path.ID, plan.Next())
 		t.packs.Add(plan)
 		return &PackPlan{Size: plan.Size(), Records: plan.Records(), Bytes: plan.Bytes()}, nil
 	}
 	return nil, nil
 }
 
-func (t *Target) vacuuming() bool {
-	return slices.ContainsFunc(t.disks.Stores(), (*volume.Store).Vacuuming)
+func (t *Target) vacuuming(bucket ais.BucketID) bool {
+	return slices.ContainsFunc(t.disks.Stores(), func(st *volume.Store) bool { return st.VacuumingUncoded(bucket) })
 }
 
 // extendWalk notes which volumes there are for a run: what is written while it goes on is for the next one. With moved set they are only those
 // that vacuum has made since. It reports whether there are any.
 func (t *Target) extendWalk(ctx context.Context, w *packing.Walk, r *PackRequest, moved bool) (more bool, err error) {
+	stores := t.disks.Stores()
+	err = cmp.Or(flow.Map(len(stores), len(stores), func(i int) error { return stores[i].ListUncoded(ctx, r.Bucket) })...)
+	if err != nil {
+		return false, err
+	}
 	for mount, st := range t.disks.Serving() {
 		if r.All {
 			sealing, cancel := context.WithTimeout(ctx, openPatience)
@@ -149,7 +156,7 @@ func (t *Target) extendWalk(ctx context.Context, w *packing.Walk, r *PackRequest
 				return false, err
 			}
 		}
-		for v, x := range st.Packable(r.Idle, r.All || r.Idle < 0) {
+		for v, x := range st.Uncoded(r.Bucket, r.Idle, r.All || r.Idle < 0) {
 			if (x.Moved || !moved) && t.packs.Extend(w, mount.Path.ID, v) {
 				more = true
 			}
@@ -227,20 +234,33 @@ func (t *Target) WherePacked(_ context.Context, _ ais.NodeID, q *replica.Packed)
 	return answer, nil
 }
 
-// homeOn are the slots whose home this target is under a map, whole, and whose first copy here lies on a mountpath.
-func (t *Target) homeOn(m *cmap.Map, on *mount, copies int) *ais.SlotSet {
-	all := &ais.SlotSet{}
-	for _, slot := range t.scope {
-		if t.disks.View(slot, copies).LeadDisk(copies) != on {
-			continue
-		}
-		s := t.lockSlot(slot)
-		if home := s.home(); home == t.opt.Self && s.m == m && s.ready && t.disks.InSync(s.slot, copies) {
-			all.Add(slot)
-		}
-		s.mu.Unlock()
+// homeSlots are the slots whose home this target is under a map, whole, and whose first copy here lies on a mountpath.
+// Each is judged when a plan first meets it.
+type homeSlots struct {
+	t      *Target
+	m      *cmap.Map
+	on     *mount
+	copies int
+
+	judged, found ais.SlotSet
+}
+
+func (h *homeSlots) has(slot ais.Slot) bool {
+	if !h.judged.Has(slot) && h.judge(slot) {
+		h.found.Add(slot)
 	}
-	return all
+	h.judged.Add(slot)
+	return h.found.Has(slot)
+}
+
+func (h *homeSlots) judge(slot ais.Slot) bool {
+	t := h.t
+	if t.disks.View(slot, h.copies).LeadDisk(h.copies) != h.on {
+		return false
+	}
+	s := t.lockSlot(slot)
+	defer s.mu.Unlock()
+	return s.home() == t.opt.Self && s.m == h.m && s.ready && t.disks.InSync(slot, h.copies)
 }
 
 // ReadPlanned reads from a data shard that is planned here, at an offset of the file that it becomes. It is NotFound where the plan

@@ -65,6 +65,8 @@ type Options struct {
 	// Shards reads what is packed; nil: nothing is. Hot is as in volume.Options.
 	Shards volume.Shards
 	Hot    func(ais.BucketID, ais.SetID) bool
+	// Coded is volume.Options.Coded. May be nil.
+	Coded func(ais.BucketID) bool
 	// Coding returns how a body is erasure-coded as it arrives, or nil if it is replicated. May be nil.
 	Coding func(bucket ais.BucketID, size int64) *volume.Coding
 	// Receives reports whether this target takes a body for another home, and has it committed by Forward. May be nil.

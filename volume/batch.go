@@ -388,9 +388,13 @@ func (b *batch) putEntry(bucket ais.BucketID, name string, at where, x *row) {
 	}
 	b.val = x.append(b.val[:0])
 	b.set()
+	if x.Kind == rowInline {
+		b.listUncoded(entryHint(bucket, name, x))
+	}
 }
 
 func (b *batch) delVersion(bucket ais.BucketID, name string, x *row) {
+	b.keepForScan(bucket, name, x)
 	b.key = versionKey(b.key[:0], bucket, name, x.Created)
 	b.del()
 	if x.Null {
@@ -549,6 +553,7 @@ func (b *batch) applyExtent(r *format.Record, p place) error {
 	if !known && (r.Sequence == 0 || b.replay || b.adopted) {
 		b.stage(r.Write)
 	}
+	b.listUncoded(extentHint(r, p))
 	b.enlive(p, false, ais.Stamp{})
 	return nil
 }

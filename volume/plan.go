@@ -25,6 +25,8 @@ type PlanOptions struct {
 	Other func(slot ais.Slot, reference []byte)
 	// Skip says of volumes that they need not be looked at.
 	Skip func(ais.VolumeID) bool
+	// From is the Next of an earlier plan. The records before it in its volume are not looked at again.
+	From Position
 	// Idle is for how long a volume has had to lie still, if nobody has asked for all.
 	Idle time.Duration
 	All  bool // volumes that were closed early, too
@@ -39,6 +41,7 @@ type Plan struct {
 	bodies [][]planned
 	fill   bodyFill
 	last   []recent
+	next   Position
 }
 
 // planned is a record with its places now and in its shard.
@@ -76,18 +79,26 @@ type Packable struct {
 }
 
 // Vacuuming reports whether something live is being moved out of a volume of the store's own.
-func (s *Store) Vacuuming() bool {
-	return slices.ContainsFunc(s.fileList(), func(f *file) bool {
-		row, _ := f.known()
-		return f.vacuumable(&row) && row.VacuumTo > 0 && row.Live > 0
-	})
+//
+// Deprecated: it visits all volumes. Use [Store.VacuumingUncoded].
+func (s *Store) Vacuuming() bool { return slices.ContainsFunc(s.fileList(), (*file).beingVacuumed) }
+
+func (f *file) beingVacuumed() bool {
+	row, _ := f.known()
+	return f.vacuumable(&row) && row.VacuumTo > 0 && row.Live > 0
 }
 
-// Packable gives the volumes that Plan would look at.
+// Packable gives the volumes that Plan would look at for some bucket.
+//
+// Deprecated: it visits all volumes. Use [Store.Uncoded].
 func (s *Store) Packable(idle time.Duration, all bool) map[ais.VolumeID]Packable {
+	return s.packableOf(s.fileList(), idle, all)
+}
+
+func (s *Store) packableOf(files []*file, idle time.Duration, all bool) map[ais.VolumeID]Packable {
 	o := PlanOptions{Idle: idle, All: all}
 	found := map[ais.VolumeID]Packable{}
-	for _, f := range s.fileList() {
+	for _, f := range files {
 		if s.packable(f, &o) {
 			row, _ := f.known()
 			found[f.id] = Packable{Live: row.Live, Moved: f.class == format.ClassCold}
@@ -98,6 +109,7 @@ func (s *Store) Packable(idle time.Duration, all bool) map[ais.VolumeID]Packable
 
 // Plan picks live records for one set, from the oldest volumes that are done with. There are none if there is nothing to
 // pack. looked are the volumes that were walked to their end: nothing is left in them that Want accepts.
+// It reads the index and no volume, but first does what ListUncoded has left to do.
 func (s *Store) Plan(ctx context.Context, o PlanOptions) (p *Plan, looked []ais.VolumeID, err error) {
 	data, _, ok := o.Set.Shape()
 	if !ok {
@@ -107,10 +119,17 @@ func (s *Store) Plan(ctx context.Context, o PlanOptions) (p *Plan, looked []ais.
 		return nil, nil, err
 	}
 	defer s.leave()
+	if err := s.scanToEnd(ctx, o.Bucket); err != nil {
+		return nil, nil, err
+	}
 	p = &Plan{s: s, set: o.Set, bucket: o.Bucket, bodies: make([][]planned, data), fill: make(bodyFill, data), last: make([]recent, data)}
 	var all []planned
-	for _, f := range s.fileList() {
-		if !s.packable(f, &o) || o.Skip != nil && o.Skip(f.id) || !f.acquire() {
+	for _, v := range s.uncoded.volumesOf(o.Bucket) {
+		if o.Skip != nil && o.Skip(v) {
+			continue
+		}
+		f := s.file(v)
+		if f == nil || !s.packable(f, &o) || !f.acquire() {
 			continue
 		}
 		p.files = append(p.files, f)
@@ -153,49 +172,34 @@ func (p *Plan) deal(all []planned) {
 
 // gather finds what is to be packed of one volume, as long as there is room in the set.
 func (p *Plan) gather(ctx context.Context, f *file, o *PlanOptions, all *[]planned) (full bool, err error) {
-	row, _ := f.known()
+	from := int64(0)
+	if o.From.Volume == f.id {
+		from = o.From.Offset
+	}
 	stop := ais.Errorf(ais.Exhausted, "the coded set is full")
-	_, err = f.scan(headerEnd, row.End, false, func(x *found) error {
-		if err := ctx.Err(); err != nil {
-			return ais.Errorf(ais.Canceled, "planning: %w", err)
-		}
-		rec := &x.rec
-		if rec.Type != format.TypePut && rec.Type != format.TypeExtent || rec.Flags&format.FlagDeleteMarker != 0 || rec.Bucket != o.Bucket {
-			return nil
-		}
-		wanted := o.Want(rec.Slot)
-		if !wanted && o.Other == nil {
-			return nil
-		}
-		m, err := format.DecodeMeta(rec.Meta)
-		if err != nil {
-			return err
-		}
-		mv := move{rec: *rec, meta: m, from: place{Volume: f.id, Off: x.at.From, Size: x.at.To - x.at.From, HeadLen: rec.HeadLen()}}
-		live, err := p.s.pointsAt(p.s.db, &mv)
-		if err != nil {
-			return p.s.readError(err)
-		}
-		if live && rec.Type == format.TypeExtent { // what nobody names yet may go
-			staged, err := p.s.isKey(p.s.db, writeKey(nil, spaceStaged, rec.Write))
-			if err != nil {
+	err = p.s.forUncoded(ctx, o.Bucket, f.id, from, func(x *uncodedRecord) error {
+		if x.rec.Type == format.TypeExtent {
+			staged, err := p.s.isKey(p.s.db, writeKey(nil, spaceStaged, x.rec.Write))
+			if err != nil || staged { // what nobody names yet may go
 				return p.s.readError(err)
 			}
-			live = !staged
 		}
-		if !live {
+		if !o.Want(x.rec.Slot) {
+			if o.Other != nil {
+				o.Other(x.rec.Slot, x.reference())
+			}
 			return nil
 		}
-		if !wanted {
-			o.Other(rec.Slot, referenceTo(rec, mv.from))
+		if p.s.lost(x.at) { // its repair is listed in turn
 			return nil
 		}
-		size := rec.Size()
+		size := x.size()
 		if p.full(o, size) {
+			p.next = Position{f.id, x.at.Off}
 			return stop
 		}
 		p.fill.add(size)
-		*all = append(*all, planned{file: uint32(len(p.files) - 1), head: uint32(rec.HeadLen()), from: x.at.From, size: size})
+		*all = append(*all, planned{file: uint32(len(p.files) - 1), head: uint32(x.at.HeadLen), from: x.at.Off, size: size})
 		return nil
 	})
 	if err == stop {
@@ -212,6 +216,9 @@ func (p *Plan) full(o *PlanOptions, next int64) bool {
 
 // Set is the set that is planned.
 func (p *Plan) Set() ais.SetID { return p.set }
+
+// Next is the first record that did not fit, or zero.
+func (p *Plan) Next() Position { return p.next }
 
 // Bucket is that of all records.
 func (p *Plan) Bucket() ais.BucketID { return p.bucket }

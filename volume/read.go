@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
@@ -336,7 +337,9 @@ func (s *Store) extentAt(r kv.Reader, w ais.WriteID, seq uint32) (extentRow, boo
 }
 
 // writesOf gives the writes that a COMMIT names: from the row if it is one, else from its record.
-func (s *Store) writesOf(r *row) ([]writeOf, error) {
+func (s *Store) writesOf(r *row) ([]writeOf, error) { return s.writesOfAs(disktime.Client, r) }
+
+func (s *Store) writesOfAs(class disktime.Class, r *row) ([]writeOf, error) {
 	if r.Writes == 1 {
 		return []writeOf{{r.First, extentsOf(r.Size)}}, nil
 	}
@@ -349,7 +352,7 @@ func (s *Store) writesOf(r *row) ([]writeOf, error) {
 	}
 	defer f.release()
 	buf := make([]byte, r.Place.Size)
-	if err := f.readFull(buf, r.Place.Off); err != nil {
+	if err := f.readFullAs(class, buf, r.Place.Off); err != nil {
 		return nil, err
 	}
 	rec, n, err := format.DecodeHead(buf, f.placeID, r.Place.Off)

@@ -56,6 +56,7 @@ func (s *Store) abandonIndex() {
 	clear(s.buried)
 	clear(s.coded)
 	s.tags.reset()
+	s.uncoded = newUncodedTable()
 }
 
 // recoverIndexed opens the index and replays the tails.
@@ -88,6 +89,9 @@ func (s *Store) recoverIndexed(ctx context.Context) error {
 		if err := s.migrateIndex(ctx); err != nil {
 			return err
 		}
+	}
+	if err := s.loadUncoded(); err != nil {
+		return s.indexError(err)
 	}
 	if err := s.replay(ctx); err != nil {
 		return err

@@ -72,6 +72,7 @@ type Store struct {
 
 	usage   runningSums
 	tags    tagIndex
+	uncoded *uncodedTable
 	slots   *slotTable
 	writes  *writeTable
 	latches *latches
@@ -169,6 +170,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		partLists:    opt.partListCache(),
 		gate:         newGate(),
 		pins:         newPins(),
+		uncoded:      newUncodedTable(),
 		commits:      make(chan *unit, 256),
 		namesInBatch: make(map[uint64]struct{}),
 		pending:      make(map[*op]struct{}),
@@ -253,6 +255,7 @@ func (s *Store) Run(ctx context.Context) error {
 	jobs.Go(func() { s.runLateChecks(ctx) })
 	jobs.Go(func() { s.runDropper(ctx) })
 	jobs.Go(func() { s.runTagBacklog(ctx) })
+	jobs.Go(func() { s.runUncoded(ctx) })
 	jobs.Go(func() { s.loadRowFilter(ctx) })
 	jobs.Go(func() { _ = s.readError(s.indexError(s.gaps.Run(ctx, s.db))) }) // an error stops the store
 	for i := range s.fills {

@@ -161,6 +161,7 @@ func (b *batch) repoint(m *move) error {
 		b.key = extentKey(b.key[:0], rec.Write, rec.Sequence)
 		b.val = x.append(b.val[:0])
 		b.set()
+		b.listUncoded(extentHint(rec, m.to))
 		return nil
 	case rec.Type == format.TypeUpload || m.isUploadTomb():
 		id := rec.Write

@@ -24,7 +24,8 @@ type Table struct {
 	plans  []*volume.Plan
 	idle   map[ais.SetID]time.Time // since when a plan is known to be unused
 	walks  []*Walk
-	looked map[lookedAt]ais.MapVersion
+	looked map[ais.BucketID]map[volumeOn]bool // by the last run of each bucket
+	under  ais.MapVersion                     // of looked
 }
 
 // Walk is how far a run of a job has come with the volumes of this target: each is looked at once.
@@ -35,6 +36,7 @@ type Walk struct {
 	Planning sync.Mutex // held while a set is planned
 	// guarded by Table.mu
 	volumes map[volumeOn]bool // that there were when it began; true: it is behind
+	next    map[ais.MountpathID]volume.Position
 }
 
 // volumeOn is a volume of a mountpath: ids are unique within one only.
@@ -55,14 +57,9 @@ func (p *Table) WalkOf(run string, bucket ais.BucketID) (w *Walk, fresh bool) {
 	if len(p.walks) == walksMost {
 		p.walks = p.walks[1:]
 	}
-	w = &Walk{run: run, bucket: bucket, volumes: map[volumeOn]bool{}}
+	w = &Walk{run: run, bucket: bucket, volumes: map[volumeOn]bool{}, next: map[ais.MountpathID]volume.Position{}}
 	p.walks = append(p.walks, w)
 	return w, true
-}
-
-type lookedAt struct {
-	bucket ais.BucketID
-	volume volumeOn
 }
 
 // Find returns the plan of a set, or nil.
@@ -124,13 +121,26 @@ func (p *Table) Drop(set ais.SetID) {
 func (p *Table) Ended(w *Walk, m ais.MapVersion) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.looked == nil {
-		p.looked = map[lookedAt]ais.MapVersion{}
+	if p.looked == nil || p.under != m {
+		p.looked = map[ais.BucketID]map[volumeOn]bool{}
+		p.under = m
 	}
-	for v := range w.volumes {
-		p.looked[lookedAt{w.bucket, v}] = m
-	}
-	clear(w.volumes)
+	p.looked[w.bucket] = w.volumes
+	w.volumes = map[volumeOn]bool{}
+}
+
+// Planned notes where the next plan of a run begins on a mountpath.
+func (p *Table) Planned(w *Walk, on ais.MountpathID, next volume.Position) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	w.next[on] = next
+}
+
+// Next returns what Planned has noted.
+func (p *Table) Next(w *Walk, on ais.MountpathID) volume.Position {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return w.next[on]
 }
 
 // Passed notes which volumes a run has behind it.
@@ -159,10 +169,9 @@ func (p *Table) Extend(w *Walk, on ais.MountpathID, v ais.VolumeID) bool {
 	return !known
 }
 
-// Looked reports whether a run that had a volume has ended under a map.
+// Looked reports whether the last run of a bucket had a volume, and has ended under a map.
 func (p *Table) Looked(bucket ais.BucketID, on ais.MountpathID, v ais.VolumeID, m ais.MapVersion) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	at, ok := p.looked[lookedAt{bucket, volumeOn{on, v}}]
-	return ok && at == m
+	return p.under == m && p.looked[bucket][volumeOn{on, v}]
 }

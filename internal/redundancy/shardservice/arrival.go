@@ -17,6 +17,13 @@ const (
 	receiveLeast = 4 << 20 // bytes from which on a hop of the body costs more than the call that commits it
 )
 
+// Coded implements target.Options.Coded.
+func (s *Service) Coded(bucket ais.BucketID) bool {
+	view := s.State.View()
+	b, ok := view.BucketByID(bucket)
+	return ok && view.Policy(b).Data > 0
+}
+
 // Coding implements target.Options.Coding.
 func (s *Service) Coding(bucket ais.BucketID, size int64) *volume.Coding {
 	config := s.State.Config()
