@@ -362,7 +362,7 @@ func (t *Target) Packed(ctx context.Context, _ ais.NodeID, q *replica.Packed) (*
 	}
 	done := make(chan error, len(to))
 	for st, refs := range to {
-		go func() { done <- cmp.Or(st.Take(ctx, refs, volume.TakeOptions{Held: true}), st.Flush()) }()
+		go func() { done <- t.repoint(ctx, st, refs) }()
 	}
 	var first error
 	for range to {
@@ -372,6 +372,17 @@ func (t *Target) Packed(ctx context.Context, _ ais.NodeID, q *replica.Packed) (*
 		return nil, first
 	}
 	return &replica.Repointed{}, nil
+}
+
+// repoint needs no flush of the index: a location list is a synced record, and vacuum flushes before it removes a replica.
+// Only a list without heads is flushed, because its replay would need the shard.
+func (t *Target) repoint(ctx context.Context, st *volume.Store, references [][]byte) error {
+	bare := t.opt.BareLists != nil && t.opt.BareLists()
+	err := st.Take(ctx, references, volume.TakeOptions{Held: true})
+	if !bare {
+		return err
+	}
+	return cmp.Or(err, st.Flush())
 }
 
 // Stores returns the stores that are in service.

@@ -1,0 +1,172 @@
+package target
+
+import (
+	"context"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/coded"
+	"github.com/ais/ais/disk"
+)
+
+// storeSmall writes an object for each of the first keys.
+func (c *spaceCycle) storeSmall(objects int) {
+	for i, key := range c.keys[:objects] {
+		c.stored[key] = c.bytes[i : i+100_000]
+		c.must(c.atHome(key, func(ctx context.Context, t *Target) error {
+			_, err := t.Put(ctx, putRequest(c.b, key, c.stored[key]))
+			return err
+		}))
+	}
+	c.sleep(stableEvery)
+}
+
+func (c *spaceCycle) codedRecords() (n int64) {
+	for _, node := range c.running() {
+		for _, st := range node.target.Stores() {
+			n += st.Stats().Packed
+		}
+	}
+	return n
+}
+
+func TestCommittingASetFlushesNoIndex(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newSpaceCycle(t, "ec=2+1")
+		defer c.end()
+		c.storeSmall(8)
+		id, _ := c.Newest().Home(c.slot(c.keys[0]))
+		home := c.nodes[id].target
+		set := c.coder(id).NewSet(2, 1)
+		plan, err := home.Pack(c.ctx, PackRequest{Run: "run", Bucket: c.b.ID, Set: set, Size: 4 << 20, All: true})
+		c.must(err)
+		c.must(c.coder(id).Encode(c.ctx, coded.Plan{Set: set, Home: id, Size: plan.Size}, nil))
+		var tables atomic.Int32
+		for _, node := range c.running() {
+			node.mem.SetHook(func(op disk.Op) error {
+				if op.Kind == disk.OpCreate && strings.HasSuffix(op.Name, ".sst") {
+					tables.Add(1)
+				}
+				return nil
+			})
+		}
+		c.must(home.CommitPack(c.ctx, set))
+		if got := tables.Load(); got != 0 {
+			t.Errorf("%d index tables were written, want none", got)
+		}
+		nodes := c.running()
+		for _, node := range nodes {
+			node.crash(disk.LoseAll)
+		}
+		for _, node := range nodes {
+			c.revive(node.id)
+		}
+		c.settled()
+		c.rest()
+		if got, want := c.codedRecords(), 2*int64(plan.Records); got != want {
+			t.Errorf("after a power loss %d replicas point into the set, want %d", got, want)
+		}
+		c.verify("after a power loss")
+	})
+}
+
+func TestCodingIsDueOnlyForTheBucketsOwnRecords(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newSpaceCycle(t, "ec=2+1")
+		defer c.end()
+		c.storeSmall(24)
+		due := func(bucket ais.BucketID) (volumes int) {
+			for _, node := range c.running() {
+				for _, st := range node.target.Stores() {
+					c.must(st.SealOpen(c.ctx, false))
+				}
+				node.target.Packable(bucket, AllClosed) // the first call has the records listed
+				synctest.Wait()
+				n, _ := node.target.Packable(bucket, AllClosed)
+				volumes += n
+			}
+			return volumes
+		}
+		if own, empty := due(c.b.ID), due(c.b.ID+100); own == 0 || empty != 0 {
+			t.Errorf("%d volumes are due for the bucket with the objects, and %d for an empty one", own, empty)
+		}
+	})
+}
+
+// A slot's new home has seen its records before, and has left them to the old one.
+func TestNewHomeCodesWhatTheOldOneHasLeft(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newSpaceCycle(t, "ec=2+1")
+		defer c.end()
+		c.storeSmall(24)
+		old, _ := c.Newest().Home(c.slot(c.keys[0]))
+		for _, node := range c.running() {
+			if node.id != old {
+				c.coder(node.id).pack(c.ctx, c.b.ID, c.policy)
+			}
+		}
+		c.stopNode(old)
+		c.rest()
+		planned := 0
+		for _, node := range c.running() {
+			plan, err := node.target.Pack(c.ctx, PackRequest{Run: "next", Bucket: c.b.ID, Set: ais.MakeSetID(1, 2, 1), Size: 4 << 20, All: true})
+			c.must(err)
+			planned += plan.Records
+		}
+		if planned == 0 {
+			t.Error("no new home plans the records")
+		}
+	})
+}
+
+func TestPartsOfAnUploadShareASync(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t, 0)
+		r.start()
+		defer r.end()
+		b := &ais.Bucket{ID: 1}
+		u := r.createUpload(b, "big")
+		const parts = 8
+		var received, ended sync.WaitGroup
+		commit := make(chan struct{})
+		received.Add(parts)
+		for n := range parts {
+			request := partRequest(b, u, n+1, 100, 'x')
+			seal := request.Seal
+			request.Seal = func() (ais.ETag, ais.Checksum, error) {
+				received.Done()
+				<-commit
+				return seal()
+			}
+			ended.Go(func() {
+				_, err := r.PutPart(t.Context(), request)
+				if err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		received.Wait()
+		synctest.Wait()
+		var syncs atomic.Int32
+		firstSync := make(chan struct{})
+		r.mem.SetHook(func(op disk.Op) error {
+			if op.Kind == disk.OpSync && strings.HasSuffix(op.Name, ".vol") {
+				syncs.Add(1)
+				<-firstSync
+			}
+			return nil
+		})
+		close(commit)
+		synctest.Wait()
+		close(firstSync)
+		ended.Wait()
+		r.mem.SetHook(nil)
+		if got := syncs.Load(); got > 2 {
+			t.Errorf("%d parts took %d syncs, want at most 2", parts, got)
+		}
+	})
+}
