@@ -36,6 +36,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		PlainCounts:   n.state.PlainCopyCounts,
 		Forward:       n.handover.Forward,
 		BareLists:     n.shards.Rules.BareLists,
+		CarryLists:    n.shards.CarryLists,
 		SetGone:       n.shards.Rules.Gone,
 		SetFreed:      n.shards.Rules.Freed,
 		SetsConfirmed: n.shards.Sets.Confirmed,

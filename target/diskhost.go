@@ -62,6 +62,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 		Witness: m.Path.IdentityFile(),
 		Space:   m.Path.Space, Clock: t.clock, Slot: t.slotOf, Copies: func(b ais.BucketID) uint8 { return uint8(t.opt.Copies(b)) },
 		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: t.opt.SetGone != nil, BareLists: t.opt.BareLists,
+		CarryLists: t.opt.CarryLists,
 		Coded:      t.opt.Coded,
 		CopiesAt:   func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
 		SlowShards: func() bool { return t.opt.Disks.Arrangement().ClosedToShards(m.Path) },

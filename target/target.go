@@ -47,6 +47,8 @@ type Options struct {
 	Forward func(context.Context, ais.NodeID, *Received) (Committed, error)
 	// BareLists is volume.Options.BareLists. May be nil.
 	BareLists func() bool
+	// CarryLists is volume.Options.CarryLists. May be nil.
+	CarryLists func() bool
 	// SetGone reports whether a coded set can never be read again. If it is nil, unreadable shards of bare lists delay Open.
 	// SetFreed, which is optional, reports whether the other targets have removed a set because they needed it no more.
 	SetGone, SetFreed func(context.Context, ais.SetID) bool

@@ -222,7 +222,11 @@ func (s *Store) wanted(o *op, opt AdoptOptions) (bool, error) {
 	}
 	staged := false
 	for _, w := range o.writes {
-		here, st, err := s.isHere(w)
+		list, here, st, err := s.isHereOrCarried(w)
+		if list != nil {
+			here = here && !opt.Cold && mayCarry(&o.rec, &o.meta, o.writes)
+			o.carries = list
+		}
 		if err == nil && !here {
 			err = notHere(o)
 		}
@@ -292,7 +296,10 @@ func (s *Store) ranks(o *op) (int, error) {
 }
 
 // isHere reports whether all extents of a write are here and durable, and whether no entry names them yet.
-func (s *Store) isHere(w writeOf) (here, staged bool, err error) {
+func (s *Store) isHere(w writeOf) (here, staged bool, err error) { return s.isHereFrom(w, 0) }
+
+// isHereFrom takes the extents before first for granted.
+func (s *Store) isHereFrom(w writeOf, first uint32) (here, staged bool, err error) {
 	if w.Extents == 0 {
 		return true, false, nil
 	}
@@ -303,7 +310,7 @@ func (s *Store) isHere(w writeOf) (here, staged bool, err error) {
 	if err != nil || dead {
 		return false, false, s.readError(err)
 	}
-	for seq := range w.Extents {
+	for seq := first; seq < w.Extents; seq++ {
 		if here, err = s.extentHere(w.ID, seq); err != nil || !here {
 			return false, false, err
 		}

@@ -301,6 +301,7 @@ func (s *Store) DropWrite(write ais.WriteID) {
 		return // the next opening finds them unnamed
 	}
 	defer s.leave()
+	s.carried.settle(write)
 	a := s.lockAdopted(write)
 	defer a.mu.Unlock()
 	a.run.drop(s)

@@ -50,6 +50,9 @@ type op struct {
 
 	// received: an extent from a client. It outlasts a drop of its slot, so that the new replicas can be sent it.
 	received bool
+
+	carries   *carriedList // written before it, unless that was done
+	unwritten error        // why its group has failed; the lane's
 }
 
 // Bounds of one group of the small lane.
@@ -187,27 +190,36 @@ func (o *op) finish(err error) {
 
 // writeGroup appends a group, syncs it, and hands it to the committer.
 func (s *Store) writeGroup(l *smallLane, group []*op) {
+	group = s.withCarried(group)
+	if len(group) == 0 {
+		return
+	}
 	if err := s.appendGroup(l, group); err != nil {
 		for _, o := range group {
+			o.unwritten = err
 			s.abandon(o)
 			o.finish(err)
 		}
 		return
 	}
 	u := &unit{}
+	var held []*op
 	for _, o := range group {
 		for x := o; x != nil; x = x.also {
 			x.room.Release()
 		}
 		if o.hold {
-			s.addPending(o)
-			o.finish(nil)
+			held = append(held, o)
 			continue
 		}
 		u.ops = append(u.ops, o)
 	}
 	if len(u.ops) > 0 {
 		s.commits <- u
+	}
+	for _, o := range held { // last, so that none is released before the list that it has carried is applied
+		s.addPending(o)
+		o.finish(nil)
 	}
 }
 

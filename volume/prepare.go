@@ -85,6 +85,7 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 	parts := e.Parts
 	if e.Staged != nil {
 		parts = []format.CommitPart{e.Staged.part()}
+		o.carries = e.Staged.coded.list
 	}
 	if len(parts) > 0 {
 		o.rec.Type = format.TypeCommit
@@ -240,6 +241,7 @@ func (t *Tx) PreparePart(id ais.WriteID, number int, g *Staged, tag ais.ETag, su
 	o := t.op(format.TypePart)
 	o.rec.Write, o.rec.Logical = g.write, uint64(g.size)
 	o.writes = writesOfPart(&o.rec)
+	o.carries = g.coded.list
 	o.meta = format.Meta{ModifiedUnix: info.ModifiedUnix, Upload: id, PartNumber: uint32(number),
 		Attributes: ais.Attributes{ETag: tag, Checksum: sum}}
 	if err := t.form(o, space.Client); err != nil {

@@ -90,6 +90,7 @@ func (r *replayer) run(ctx context.Context, of func(format.Type) bool) error {
 			if err := ctx.Err(); err != nil {
 				return ais.Errorf(ais.Canceled, "recovery: %w", err)
 			}
+			x.afterTear = t.afterTear(x)
 			return r.apply(t.f, x)
 		})
 		if err != nil {
@@ -158,6 +159,12 @@ func (r *replayer) apply(f *file, x *found) error {
 			return fmt.Errorf("volume %s: commit at %d: %w", f.id, x.at.From, err)
 		}
 		writes = writesOfParts(parts)
+	}
+	if x.afterTear {
+		erased, err := r.eraseUncarried(f, x, &m, writes)
+		if erased || err != nil {
+			return err
+		}
 	}
 	p := place{Volume: f.id, Off: x.at.From, Size: x.at.To - x.at.From, HeadLen: rec.HeadLen()}
 	if x.torn && rec.Flags&format.FlagUploadCompleted != 0 {

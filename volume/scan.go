@@ -17,6 +17,8 @@ type found struct {
 	payload []byte // nil unless the scan reads payloads
 	file    *file  // set where records of many volumes are kept
 	torn    bool   // nothing valid lies right before it
+
+	afterTear bool // set by a replay: see tail.afterTear
 }
 
 // gap is a range in which no valid record lies.

@@ -257,6 +257,7 @@ func (g *Staged) Abort() {
 	if g.first.lsn == 0 && (g.sequence == 0 || g.coded.Coding != nil) { // nothing of it is in this store
 		return
 	}
+	g.s.carried.settle(g.write)
 	ops := g.ops
 	g.ops = nil
 	// An error means that the store has stopped; its next opening finds the extents unnamed.
@@ -310,10 +311,12 @@ func (s *Store) Restage(bucket ais.BucketID, name string, write ais.WriteID, siz
 		s.leave()
 		return nil, missing
 	}
-	if here, _, err := s.isHere(writeOf{write, g.sequence}); err != nil || !here {
+	list, here, _, err := s.isHereOrCarried(writeOf{write, g.sequence})
+	if err != nil || !here {
 		g.Taken()
 		return nil, cmp.Or(err, missing)
 	}
+	g.coded.list = list
 	return g, nil
 }
 

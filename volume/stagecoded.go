@@ -2,6 +2,7 @@ package volume
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 	"iter"
@@ -40,9 +41,10 @@ const (
 type codedBody struct {
 	*Coding
 	sets    []*codedRun
-	open    *codedRun // the last of sets, until it is finished
-	ended   bool      // further extents are replicated
-	indexed bool      // the store has the locations
+	open    *codedRun    // the last of sets, until it is finished
+	ended   bool         // further extents are replicated
+	indexed bool         // the store has the locations
+	list    *carriedList // of them, what the record must carry
 }
 
 // codedRun is the extents of one set.
@@ -182,7 +184,8 @@ func (g *Staged) Locations() iter.Seq[[]byte] {
 	}
 }
 
-// Index makes the locations of the coded extents durable in the body's own store. No entry there can name it before.
+// Index gives the locations of the coded extents to the body's own store, as TakeLocations does. No entry there can name
+// it before.
 func (g *Staged) Index(ctx context.Context) error {
 	if g.coded.indexed {
 		return nil
@@ -191,9 +194,11 @@ func (g *Staged) Index(ctx context.Context) error {
 		if g.first.lsn == 0 {
 			g.first = arrival{g.slot, g.bucket, g.s.opt.Clock.LSN()}
 		}
-		if err := g.s.TakeLocations(ctx, g.write, list); err != nil {
+		carried, err := g.s.takeLocations(ctx, g.write, list)
+		if err != nil {
 			return err
 		}
+		g.coded.list = cmp.Or(carried, g.coded.list)
 	}
 	g.coded.indexed = true
 	return nil
@@ -213,11 +218,20 @@ func (g *Staged) checkHere() error {
 // IsLocations reports whether b is a list from Staged.Locations.
 func IsLocations(b []byte) bool { return bytes.HasPrefix(b, []byte(locationsMagic)) }
 
-// TakeLocations durably stages the extents in a list from Staged.Locations. Their body is complete, so DropIdleWrites
-// gives them up unless a record follows soon.
+// TakeLocations stages the extents in a list from Staged.Locations. They are durable on return or, with
+// Options.CarryLists, at the latest with their record. Their body is complete, so DropIdleWrites gives them up unless a
+// record follows soon.
 func (s *Store) TakeLocations(ctx context.Context, write ais.WriteID, list []byte) error {
+	_, err := s.takeLocations(ctx, write, list)
+	return err
+}
+
+func (s *Store) takeLocations(ctx context.Context, write ais.WriteID, list []byte) (*carriedList, error) {
 	each := len(referenceTo(&format.Record{}, place{}))
 	references := slices.Collect(slices.Chunk(bytes.TrimPrefix(list, []byte(locationsMagic)), each))
 	s.writes.expect(write, s.opt.clusterNow())
-	return s.Take(ctx, references, TakeOptions{})
+	if s.opt.CarryLists != nil && s.opt.CarryLists() {
+		return s.takeCarried(ctx, write, references)
+	}
+	return nil, s.Take(ctx, references, TakeOptions{})
 }

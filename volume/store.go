@@ -77,6 +77,7 @@ type Store struct {
 	writes  *writeTable
 	latches *latches
 	parts   partFlights
+	carried carriedLists
 	gate    *gate
 	pins    *pins
 	space   storeSpace

@@ -36,6 +36,11 @@ type TakeOptions struct {
 // A reference to something older than what is here changes nothing. What can be taken is, and the first error told; of kind
 // Unavailable if a set is not there any more, or is just being let go here.
 func (s *Store) Take(ctx context.Context, references [][]byte, o TakeOptions) error {
+	return s.takeBy(ctx, references, o, s.submitAll)
+}
+
+// takeBy is Take with another way to have the lists written and applied.
+func (s *Store) takeBy(ctx context.Context, references [][]byte, o TakeOptions, submit func([]*op) error) error {
 	if err := s.enter(); err != nil {
 		return err
 	}
@@ -75,7 +80,7 @@ func (s *Store) Take(ctx context.Context, references [][]byte, o TakeOptions) er
 	}
 	return cmp.Or(flow.Map(len(sets), setsAtOnce, func(i int) error {
 		set, _ := sets[i][0].at.Volume.Shard()
-		return s.takeOfSet(ctx, set, sets[i], o.Held)
+		return s.takeOfSet(ctx, set, sets[i], o.Held, submit)
 	})...)
 }
 
@@ -121,7 +126,7 @@ func (s *Store) referred(b []byte) (x taken, err error) {
 }
 
 // takeOfSet takes places of one set.
-func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held bool) error {
+func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held bool, submit func([]*op) error) error {
 	release, err := s.hold(ctx, set)
 	defer release()
 	if err != nil {
@@ -174,11 +179,11 @@ func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held 
 		ops = append(ops, o)
 		s.unflushed.Add(bytes)
 		if len(ops) == laneQueue/64 || len(all) == 0 {
-			first = cmp.Or(first, s.submitAll(ops))
+			first = cmp.Or(first, submit(ops))
 			ops = nil
 		}
 	}
-	return cmp.Or(first, s.submitAll(ops))
+	return cmp.Or(first, submit(ops))
 }
 
 // submitAll hands ops to the small lane together, so that they share a sync, and waits for all of them.
