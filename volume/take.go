@@ -268,7 +268,7 @@ func (s *Store) PackedOf(references [][]byte) (packed [][]byte, err error) {
 		if !p.Volume.Coded() {
 			continue
 		}
-		r, _, err := s.reference(p)
+		r, _, err := s.referenceAs(disktime.Upkeep, p)
 		if errors.Is(err, errMoved) {
 			continue // it is being unpacked
 		}
@@ -282,13 +282,17 @@ func (s *Store) PackedOf(references [][]byte) (packed [][]byte, err error) {
 
 // reference gives a record that lies in a data shard as a REFERENCE in wire form; errMoved: the index knows a newer place.
 func (s *Store) reference(p place) ([]byte, format.Record, error) {
+	return s.referenceAs(disktime.Client, p)
+}
+
+func (s *Store) referenceAs(class disktime.Class, p place) ([]byte, format.Record, error) {
 	f := s.file(p.Volume)
 	if f == nil || !f.acquire() {
 		return nil, format.Record{}, s.moved(p)
 	}
 	defer f.release()
 	b := make([]byte, p.HeadLen)
-	if err := s.readPlace(f, disktime.Client, b, p); err != nil {
+	if err := s.readPlace(f, class, b, p); err != nil {
 		return nil, format.Record{}, err
 	}
 	rec, _, err := format.DecodeHead(b, f.placeID, p.Off)
