@@ -210,6 +210,21 @@ func TestCrashInTheSyncOfACarriedList(t *testing.T) {
 	})
 }
 
+func TestListIsDurableAtOnceUnlessCarryingIsAllowed(t *testing.T) {
+	withCarrier(t, func(t *testing.T, c *carrier) {
+		c.end()
+		c.startWith(func(o *Options) {
+			o.Shards = c.shelf
+			o.CarryLists = func() bool { return false }
+		})
+		g := c.arrive()
+		defer g.Abort()
+		if got := c.s.Stats().Packed; got != 1 {
+			t.Errorf("%d extents are indexed before the record, want 1", got)
+		}
+	})
+}
+
 func TestListIsWrittenAloneIfItsRecordIsLate(t *testing.T) {
 	withCarrier(t, func(t *testing.T, c *carrier) {
 		g := c.arrive()
