@@ -37,10 +37,15 @@ NEMESES ?= all
 BENCH ?=
 # COMPARE is what `make compare` hands to `ais bench compare`.
 COMPARE ?=
-# ROWS selects benchmarks of `make bench-hdd`, such as 'download repair/ec'. ROUNDS repeats each, and HDD has further flags.
+# ROWS selects benchmarks of `make bench-hdd`, such as 'download repair/ec', or of `make bench-full`, such as 'cluster coded-disk'.
+# ROUNDS repeats each, and HDD and FULL have further flags.
 ROWS ?= .
 ROUNDS ?= 3
 HDD ?=
+FULL ?=
+# SETS is the size of the larger cluster of `make bench-full`, and SHAPES what it holds.
+SETS ?= 100000
+SHAPES ?= small,large,parts,copies
 # PLATFORMS are those that `make dist` builds for. Its VERSION, such as v1.2.3, comes from cli/VERSION by default.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
@@ -252,6 +257,12 @@ bench-hdd: $(if $(AIS_BIN),,build) ## measure repairs and requests on simulated 
 	@AIS_BIN='$(abspath $(or $(AIS_BIN),$(binary)))' go test -vet=off -timeout 0 -run '^$$' -benchtime 1x \
 		-bench '$(subst $() ,|,$(addprefix HDD/,$(ROWS)))' ./integration/internal/harddisk -rounds $(ROUNDS) $(HDD) | \
 		sed -uE '/^(goos|goarch|pkg|cpu): | ns\/op$$/d'
+
+.PHONY: bench-full
+bench-full: $(if $(AIS_BIN),,build) ## check that nodes with the metadata of full disks cost no more than with a tenth; ROWS, SETS, SHAPES, ROUNDS, AIS_BIN
+	@AIS_BIN='$(abspath $(or $(AIS_BIN),$(binary)))' go test -vet=off -timeout 0 -run '^$$' -benchtime 1x \
+		-bench '$(subst $() ,|,$(addprefix Full/,$(ROWS)))' ./integration/internal/fullsize \
+		-rounds $(ROUNDS) -sets $(SETS) -shapes '$(SHAPES)' $(FULL) | sed -uE '/^(goos|goarch|pkg|cpu): | ns\/op$$/d'
 
 .PHONY: clean
 clean: ## remove build and benchmark output; keep the data of `make dev`

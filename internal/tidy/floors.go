@@ -175,6 +175,7 @@ var Floors = []Package{
 	{Path: "thrash", Floor: 7, Says: "A real cluster under load with faults, every answer held to what was written."},
 	{Path: "integration", Floor: 7, Says: "Real processes, real ports, real clients."},
 	{Path: "integration/internal/compat", Floor: 7, Says: "Finds what a release provides that a later build lacks."},
+	{Path: "integration/internal/fullsize", Floor: 7, Says: "Checks that the work of real nodes does not grow with what they store."},
 	{Path: "integration/internal/harddisk", Floor: 7, Says: "Measures real servers on simulated hard disks."},
 	{Path: "internal/faultfs", Floor: 7, Says: "A mounted filesystem that fails on command."},
 	{Path: "internal/mutants", Floor: 7, Says: "Takes rules out of the code to see that a test notices."},
