@@ -87,27 +87,9 @@ func (i *inspecting) of(id ais.MountpathID, do func(*inspectedMount)) {
 // Inspections is how the inspection of each mountpath stands; fresh is what was inspected since that time, in Unix milliseconds.
 func (t *Target) Inspections(fresh int64) (all []InspectionStatus) {
 	for m, st := range t.disks.Serving() {
-		s := InspectionStatus{Mountpath: m.Path.ID, Dir: m.Path.Dir}
-		for _, v := range st.Inspections() {
-			if s.Oldest == 0 { // a volume without a record has no age
-				s.Oldest = v.Since
-			}
-			if v.Unchecked {
-				s.Unchecked++
-			}
-			if v.Pending {
-				v.Checked = 0 // that inspection did not see this damage
-			}
-			if v.Hurt {
-				if s.Hurt++; s.Hurt == 1 || v.Checked < s.HurtSince {
-					s.HurtSince = v.Checked
-				}
-			}
-			s.Volumes, s.Bytes = s.Volumes+1, s.Bytes+v.Bytes
-			if v.Since >= fresh {
-				s.Fresh, s.Read = s.Fresh+1, s.Read+v.Bytes
-			}
-		}
+		v := st.InspectionSummary(fresh)
+		s := InspectionStatus{Mountpath: m.Path.ID, Dir: m.Path.Dir, Volumes: v.Volumes, Fresh: v.Fresh, Hurt: v.Hurt,
+			Unchecked: v.Unchecked, HurtSince: v.HurtSince, Bytes: v.Bytes, Read: v.FreshBytes, Oldest: v.Oldest}
 		t.inspected.of(m.Path.ID, func(x *inspectedMount) {
 			s.Found, s.Repaired = x.found, x.repaired
 			for id, lost := range x.lost {

@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/volume"
 )
 
 type slotSurvey struct {
@@ -95,7 +94,7 @@ func (t *Target) describeDisks(listing diskset.Listing) (disks []tolerance.Disk)
 		d := tolerance.Disk{ID: p.ID, Shares: listing.Shares[p.ID], Offline: !state.Readable() || p.Err() != nil}
 		d.Drained = d.Offline && m.Drained.Load()
 		if st := m.Store(); st != nil {
-			d.Damaged = slices.ContainsFunc(st.Inspections(), mayLackRecords)
+			d.Damaged = st.InspectionSummary(0).MayLack
 		}
 		d.Draining = state == mountpath.Disabling || state == mountpath.Detaching
 		if missed := a.MissedOf(p.ID); missed != nil {
@@ -105,6 +104,3 @@ func (t *Target) describeDisks(listing diskset.Listing) (disks []tolerance.Disk)
 	}
 	return disks
 }
-
-// mayLackRecords reports whether a volume lacks records that are in use, or could do so unnoticed since the start.
-func mayLackRecords(v volume.Inspection) bool { return v.Lacking || v.Unchecked && v.Records > 0 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -28,7 +27,7 @@ type batch struct {
 	taken   []taken                  // what the list of places at hand names
 	held    bool                     // of them only what is here already
 	slots   []slotKey                // with a changed digest
-	files   []*file                  // with a changed row
+	files   map[*file]struct{}       // with a changed row
 	emptied *ais.SlotSet             // of which the last rows below a floor go
 	counted map[bucketSlot]ais.Usage // changes of usage that are not committed yet
 	failed  error                    // a read for a derived row failed, so the batch must not be committed
@@ -69,12 +68,12 @@ func (b *batch) commit() error {
 		b.set()
 	}
 	b.slots = b.slots[:0]
-	for _, f := range b.files {
-		b.val = f.rowNow().append(b.val[:0])
+	for f := range b.files {
+		b.val = b.s.publishRow(f).append(b.val[:0])
 		b.key = volumeKey(b.key[:0], f.id)
 		b.set()
 	}
-	b.files = b.files[:0]
+	clear(b.files)
 	if b.b.Empty() {
 		b.emptiedNow()
 		return nil
@@ -141,9 +140,10 @@ func (b *batch) changed(value []byte) {
 }
 
 func (b *batch) touch(f *file) {
-	if !slices.Contains(b.files, f) {
-		b.files = append(b.files, f)
+	if b.files == nil {
+		b.files = map[*file]struct{}{}
 	}
+	b.files[f] = struct{}{}
 }
 
 // get reads a key; ok is false where there is none. The value is valid until done is called.

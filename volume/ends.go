@@ -17,9 +17,13 @@ type End struct {
 }
 
 // Ends returns the current ends. It does not wait for the disk.
-func (s *Store) Ends() Ends {
-	ends := Ends{Unsealed: map[ais.VolumeID]End{}}
-	for _, f := range s.fileList() {
+func (s *Store) Ends() Ends { return s.volumes.ends() }
+
+func (t *volumeTable) ends() Ends {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	ends := Ends{SealedTo: t.sealedTo, Unsealed: map[ais.VolumeID]End{}}
+	for _, f := range t.ranks[rankActive] {
 		row, _ := f.known()
 		switch {
 		case row.State == StateSealed:
@@ -40,7 +44,7 @@ func (r *volRow) keepsItsEnd() bool {
 
 // FallsShort reports whether the store was opened with less than it had before, apart from the damage that it knows.
 func (s *Store) FallsShort(before Ends) bool {
-	for _, f := range s.fileList() {
+	for _, f := range s.volumes.active() {
 		row, _ := f.known()
 		if row.keepsItsEnd() && f.size > 0 && f.fallsShort(before) {
 			return true

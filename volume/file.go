@@ -100,6 +100,8 @@ type file struct {
 
 	// row is changed by the committer alone; others read the copy that Store.Volumes gives.
 	row volRow
+
+	entry tableEntry
 }
 
 type tracked struct {

@@ -97,13 +97,15 @@ func (s *Store) rules() vacuumRules {
 // Garbage gives the volumes that are worth a vacuum, the most urgent first.
 func (s *Store) Garbage() []Garbage {
 	rules := s.rules()
-	return append(rules.choose(s.weigh()), s.codedGarbage()...)
+	all, _ := s.weigh(&rules)
+	return append(rules.choose(all), s.codedGarbage()...)
 }
 
-// weigh returns the volumes that are open or can be vacuumed.
-func (s *Store) weigh() (all []weighed) {
+// weigh returns the volumes that are open or may be due under some rules, and the dead bytes of the other sealed ones.
+func (s *Store) weigh(r *vacuumRules) (all []weighed, otherDead int64) {
 	purged, census := s.purgedTo(), s.cold.tombs.Load()
-	for _, f := range s.fileList() {
+	files, otherDead := s.volumes.candidates(r)
+	for _, f := range files {
 		row, dead := f.known()
 		if row.State != StateOpen && !f.closed(&row) {
 			continue
@@ -117,7 +119,7 @@ func (s *Store) weigh() (all []weighed) {
 		all = append(all, weighed{id: f.id, size: row.End - headerEnd - row.Footer, dead: dead, live: row.Live, last: row.LastUnix,
 			open: row.State == StateOpen, begun: row.VacuumTo > 0 || row.Limit > 0, resting: f.resting()})
 	}
-	return all
+	return all, otherDead
 }
 
 // vacuumOrder asks for the vacuum of one volume.

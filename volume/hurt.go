@@ -28,6 +28,7 @@ func (f *file) isBad(p place) bool {
 
 // hurt notes damage in a range of a volume.
 func (s *Store) hurt(f *file, at span) {
+	defer s.volumes.update(f)
 	s.damageMu.Lock()
 	defer s.damageMu.Unlock()
 	if !f.isBad(place{Off: at.From}) {
@@ -85,7 +86,7 @@ func (f *file) knows(d damage) bool {
 // limitCut writes down how long the volumes were whose files were found too short: an index that is made anew would take what
 // is left of such a file for all that there ever was.
 func (s *Store) limitCut() error {
-	for _, f := range s.fileList() {
+	for _, f := range s.volumes.active() {
 		row, _ := f.known()
 		if !f.cut.Load() || row.Limit > 0 || row.State == StateUnlinking {
 			continue

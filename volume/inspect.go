@@ -46,18 +46,26 @@ type Inspection struct {
 func (s *Store) Inspections() []Inspection {
 	var all []Inspection
 	for _, f := range s.fileList() {
-		unchecked := f.unchecked() // first, so that a check that ends meanwhile shows its damage
-		row, _ := f.known()
-		if f.gone.Load() || row.State == StateUnlinking {
-			continue
+		v, ok := f.inspection()
+		if ok {
+			all = append(all, v)
 		}
-		out := row.State == StateQuarantined || row.State == StateMissing || f.unreadable.Load() || f.cut.Load()
-		hurt, mended := out || f.bad.Load() != nil, f.mended.Load()
-		all = append(all, Inspection{Volume: f.id, Checked: row.Checked, Since: max(row.Checked, row.LastUnix), Bytes: row.End, Records: row.Count, Open: row.State == StateOpen,
-			Hurt: hurt, Pending: hurt && !mended, Lacking: out && !mended && row.Count > 0, Unchecked: unchecked})
 	}
 	slices.SortStableFunc(all, func(a, b Inspection) int { return cmp.Compare(a.Since, b.Since) })
 	return all
+}
+
+// inspection reports false for a volume that is being removed.
+func (f *file) inspection() (Inspection, bool) {
+	unchecked := f.unchecked() // first, so that a check that ends meanwhile shows its damage
+	row, _ := f.known()
+	if f.gone.Load() || row.State == StateUnlinking {
+		return Inspection{}, false
+	}
+	out := row.State == StateQuarantined || row.State == StateMissing || f.unreadable.Load() || f.cut.Load()
+	hurt, mended := out || f.bad.Load() != nil, f.mended.Load()
+	return Inspection{Volume: f.id, Checked: row.Checked, Since: max(row.Checked, row.LastUnix), Bytes: row.End, Records: row.Count, Open: row.State == StateOpen,
+		Hurt: hurt, Pending: hurt && !mended, Lacking: out && !mended && row.Count > 0, Unchecked: unchecked}, true
 }
 
 // SetChecked notes that a volume was inspected, and all that could be done about it was.
@@ -94,7 +102,7 @@ func (s *Store) Inspect(ctx context.Context, id ais.VolumeID, pace func(context.
 	}
 	v := &inspector{s: s, f: f, pace: pace, found: &found, slots: &ais.SlotSet{}}
 	err := s.commitFunc(func(b *batch) error { // between two batches: what the row says is what the index has
-		v.row, v.snap = *f.rowNow(), s.db.NewSnapshot()
+		v.row, v.snap = *s.publishRow(f), s.db.NewSnapshot()
 		v.row.Above = slices.Clone(v.row.Above)
 		return nil
 	})

@@ -105,6 +105,7 @@ func (f *file) endCheck(placeID ais.VolumeID, size int64, headerErr error) {
 		}
 		f.late.damaged.Store(len(found) > 0)
 		f.late.done.Store(true)
+		s.volumes.update(f)
 	})
 	for _, e := range found {
 		s.event(e)
@@ -146,7 +147,7 @@ func (s *Store) checkVolumes(ctx context.Context, last bool) {
 
 // quarantineChecked records the damage that late checks have found. They cannot, because the committer reads volumes too.
 func (s *Store) quarantineChecked() error {
-	for _, f := range s.fileList() {
+	for _, f := range s.volumes.active() {
 		if f.late == nil || !f.late.damaged.Load() {
 			continue
 		}

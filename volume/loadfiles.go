@@ -63,7 +63,7 @@ func (s *Store) loadAllFiles() error {
 		if f.late == nil {
 			continue
 		}
-		s.dropFile(f.id)
+		s.dropFile(f)
 		s.unloaded = append(s.unloaded, f.id)
 		if err := f.close(); err != nil {
 			return err

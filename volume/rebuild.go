@@ -35,7 +35,7 @@ func (s *Store) rebuild(ctx context.Context) error {
 	}
 	for _, f := range s.fileList() {
 		if f.missing.Load() {
-			s.dropFile(f.id)
+			s.dropFile(f)
 			continue
 		}
 		f.forget()
@@ -136,7 +136,7 @@ func removeDir(on disk.FS, dir string) error {
 func (s *Store) noteMissing() error {
 	s.systemMu.RLock()
 	defer s.systemMu.RUnlock()
-	for id := range s.system.listed {
+	for _, id := range s.system.listed {
 		if s.file(id) != nil {
 			continue
 		}

@@ -53,7 +53,7 @@ func (s *Store) keep(last *time.Time) error {
 	if err := s.broken(); err != nil {
 		return err
 	}
-	for _, f := range s.fileList() {
+	for _, f := range s.volumes.active() {
 		f.mu.Lock()
 		due := f.mu.retired && f.mu.poisoned == nil && f.mu.writing != nil
 		done := f.mu.retired && f.mu.poisoned != nil && f.mu.writing != nil

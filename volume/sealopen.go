@@ -23,7 +23,7 @@ func (s *Store) SealOpen(ctx context.Context, moved bool) error {
 	defer s.leave()
 	var open []*file
 	cold := false
-	for _, f := range s.fileList() {
+	for _, f := range s.volumes.active() {
 		if row, _ := f.known(); row.State == StateOpen && f.worthEnding() {
 			open = append(open, f)
 			cold = cold || f.class == format.ClassCold

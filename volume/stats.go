@@ -23,26 +23,20 @@ type Stats struct {
 	Failed               bool
 }
 
-// Stats sums up the volumes.
+// Stats returns running totals. It does not wait for the disk.
 func (s *Store) Stats() Stats {
 	x := Stats{Total: s.space.Total(), Free: s.space.Free(), Reserve: s.space.Reserved(), Index: s.space.indexBytes.Load(),
 		Vacuumed: s.counters.vacuumed.Load(), Reclaimed: s.counters.reclaimed.Load(),
 		Torn: s.counters.torn.Load(), Damaged: s.counters.damaged.Load(), Failed: s.failed.Load(), IndexSeparate: s.place.separate}
 	x.Refusing = slices.ContainsFunc(s.space.Shortages(), func(w space.Shortage) bool { return w.Priority == space.Client })
-	for _, f := range s.fileList() {
-		row, dead := f.known()
-		x.Volumes++
-		x.Records += row.Count
-		x.Live += row.Live
-		x.Dead += dead
-		x.Tombs += row.Tombs
-		switch row.State {
-		case StateQuarantined:
-			x.Quarantined++
-		case StateMissing:
-			x.Missing++
-		}
-	}
+	volumes, sum := s.volumes.totals()
+	x.Volumes = volumes
+	x.Quarantined = int(sum.quarantined)
+	x.Missing = int(sum.missing)
+	x.Records = sum.records
+	x.Live = sum.live
+	x.Dead = sum.dead
+	x.Tombs = sum.tombs
 	for _, f := range s.codedList() {
 		row, _ := f.known()
 		x.Packed += row.Count
@@ -66,13 +60,4 @@ func (s *Store) Volumes() []VolumeInfo {
 }
 
 // Tombstones is the bytes of tombstones that no agreed purge covers.
-func (s *Store) Tombstones() int64 {
-	purged := s.purgedTo()
-	var n int64
-	for _, f := range s.fileList() {
-		if row, _ := f.known(); row.Tombs > 0 && purged.Less(row.NewestTomb) {
-			n += row.Tombs
-		}
-	}
-	return n
-}
+func (s *Store) Tombstones() int64 { return s.volumes.tombsAfter(s.purgedTo()) }

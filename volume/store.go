@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"path"
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -23,7 +22,8 @@ import (
 // write wait for Run. It is safe for concurrent use.
 //
 // Lock order: placing, then a latch, then adoptedWrite.mu, then largeLane.mu, then file.mu; writes.mu, filesMu, systemMu,
-// drops.mu, damageMu, slots.mu, pins.mu and failure.mu are leaves: nothing is locked while one is held.
+// drops.mu, damageMu, slots.mu, pins.mu and failure.mu are leaves: nothing is locked while one is held. volumes.mu comes
+// before file.shown, and nothing else.
 type Store struct {
 	opt    Options
 	config atomic.Pointer[Config]
@@ -39,6 +39,7 @@ type Store struct {
 	handles handleCache
 	filesMu sync.RWMutex
 	files   map[ais.VolumeID]*file
+	volumes volumeTable            // of files
 	coded   map[ais.VolumeID]*file // data shards into which the index points
 	holding map[ais.SetID]int      // sets that are about to be needed
 
@@ -377,27 +378,27 @@ func (s *Store) file(id ais.VolumeID) *file {
 }
 
 func (s *Store) addFile(f *file) {
+	s.volumes.add(f)
 	s.filesMu.Lock()
 	defer s.filesMu.Unlock()
 	s.files[f.id] = f
 }
 
-func (s *Store) dropFile(id ais.VolumeID) {
+func (s *Store) dropFile(f *file) {
+	s.volumes.remove(f)
 	s.filesMu.Lock()
 	defer s.filesMu.Unlock()
-	delete(s.files, id)
+	delete(s.files, f.id)
 }
 
-// fileList gives the store's own volumes in order of id.
-func (s *Store) fileList() []*file {
-	s.filesMu.RLock()
-	l := make([]*file, 0, len(s.files))
-	for _, f := range s.files {
-		l = append(l, f)
-	}
-	s.filesMu.RUnlock()
-	slices.SortFunc(l, byID)
-	return l
+// fileList gives the store's own volumes in order of id. It is not for timers and probes: see volumeTable.
+func (s *Store) fileList() []*file { return s.volumes.all() }
+
+// publishRow makes the present row of a volume known to all, and returns it. Only the committer calls it.
+func (s *Store) publishRow(f *file) *volRow {
+	row := f.rowNow()
+	s.volumes.update(f)
+	return row
 }
 
 func byID(a, b *file) int { return cmp.Compare(a.id, b.id) }

@@ -77,13 +77,15 @@ func (w Sweep) Garbage(ctx context.Context, alive func()) ([]Garbage, error) {
 	rules.garbage, rules.oldest, rules.thorough = min(rules.garbage, sweepGarbage), forever, true
 	patience, stop := context.WithTimeout(ctx, sweepSealPatience)
 	defer stop()
-	if err := s.sealAll(patience, s.filesOf(rules.toClose(s.weigh(), worthSealing))); err != nil && patience.Err() == nil {
+	all, _ := s.weigh(&rules)
+	if err := s.sealAll(patience, s.filesOf(rules.toClose(all, worthSealing))); err != nil && patience.Err() == nil {
 		return nil, err
 	}
 	if ctx.Err() != nil {
 		return nil, ais.Errorf(ais.Canceled, "vacuum of mountpath %s: %w", s.opt.Mountpath, context.Cause(ctx))
 	}
-	return append(rules.choose(s.weigh()), s.codedGarbage()...), nil
+	all, _ = s.weigh(&rules)
+	return append(rules.choose(all), s.codedGarbage()...), nil
 }
 
 // DropBuckets gives up the objects and uploads of the buckets for which removed is true. A store has any only if it

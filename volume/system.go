@@ -18,8 +18,8 @@ type systemState struct {
 	ledger     facts
 	purges     facts
 	losses     map[ais.VolumeID]*loss
-	pending    []*loss // found, and in no system record yet
-	listed     map[ais.VolumeID]bool
+	pending    []*loss                       // found, and in no system record yet
+	listed     []ais.VolumeID                // in order of id
 	letGo      map[ais.VolumeID]ais.LSN      // data shards: what was listed before that is void
 	packed     map[ais.VolumeID]ais.BucketID // of data shards
 	everPacked map[ais.BucketID]bool         // all that packed has had
@@ -227,12 +227,12 @@ func (s *Store) learn(y *format.System, record ais.LSN) (gone [][]byte, keep boo
 	case format.SystemMade:
 		t.made, t.hasMade = y.Version, true
 	case format.SystemVolumeList:
-		t.listed = make(map[ais.VolumeID]bool, len(y.Volumes))
-		for _, v := range y.Volumes {
-			t.listed[v] = true
-		}
+		t.listed = slices.Sorted(slices.Values(y.Volumes))
 	case format.SystemVolumeGone:
-		delete(t.listed, y.Volume)
+		i, found := slices.BinarySearch(t.listed, y.Volume)
+		if found {
+			t.listed = slices.Delete(t.listed, i, i+1)
+		}
 		if y.Volume.Coded() {
 			t.letGo[y.Volume] = max(t.letGo[y.Volume], record)
 			delete(t.packed, y.Volume)

@@ -7,7 +7,7 @@ const trimAfter = 10 * time.Second
 
 // trimIdle gives back what is reserved for volumes that nobody has appended to for some time.
 func (s *Store) trimIdle(idle time.Duration) {
-	for _, f := range s.fileList() {
+	for _, f := range s.volumes.active() {
 		if f.grouped {
 			s.trim(f, idle)
 		}

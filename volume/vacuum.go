@@ -99,7 +99,7 @@ func (f *file) vacuumable(row *volRow) bool { return !f.resting() && f.closed(ro
 // vacuumCandidate chooses the volume to vacuum next: one that was begun, else the most urgent. Where vacuums are asked for
 // it begins none, unless space runs short or writers outrun the job.
 func (s *Store) vacuumCandidate() *file {
-	for _, f := range append(s.fileList(), s.codedList()...) {
+	for _, f := range append(s.volumes.active(), s.codedList()...) {
 		if row, _ := f.known(); f.vacuumable(&row) && (row.VacuumTo > 0 || row.Limit > 0) {
 			return f
 		}
@@ -304,7 +304,7 @@ func (s *Store) retireVolume(f *file) error {
 
 // removeRetired unlinks the emptied volumes that nobody reads any more.
 func (s *Store) removeRetired() error {
-	for _, f := range s.fileList() {
+	for _, f := range s.volumes.active() {
 		row, _ := f.known()
 		if row.State != StateUnlinking {
 			continue
@@ -341,7 +341,7 @@ func (s *Store) removeRetired() error {
 		if err != nil {
 			return err
 		}
-		s.dropFile(f.id)
+		s.dropFile(f)
 		safety.Mark(s.opt.Logger, safety.Event{Step: safety.VolumeRemoved})
 		s.counters.vacuumed.Add(1)
 		s.counters.reclaimed.Add(row.End)

@@ -103,14 +103,8 @@ func (s *Store) mayLeave(r kv.Reader, m *move, src *file) bool {
 
 // holdsTombs reports whether a volume may have records that no shadow counts, so that no tombstone may leave src.
 func (s *Store) holdsTombs(src *file) bool {
-	for _, f := range s.fileList() {
-		row, _ := f.known()
-		if row.State == StateQuarantined || f.missing.Load() || f.unreadable.Load() || f.bad.Load() != nil {
-			return true // it may be read again one day, and nobody has counted what it then has
-		}
-		if f != src && row.VacuumTo > 0 {
-			return true
-		}
+	if s.uncounted(src) != nil {
+		return true
 	}
 	for _, f := range s.codedList() {
 		if row, _ := f.known(); row.VacuumTo > 0 {
@@ -118,6 +112,16 @@ func (s *Store) holdsTombs(src *file) bool {
 		}
 	}
 	return false
+}
+
+// uncounted returns a volume that is damaged, or partly vacuumed and not src; or nil. Damaged bytes may be read again one
+// day, and nobody has counted what they then have.
+func (s *Store) uncounted(src *file) *file {
+	return s.volumes.findActive(func(f *file) bool {
+		row, _ := f.known()
+		damaged := row.State == StateQuarantined || f.missing.Load() || f.unreadable.Load() || f.bad.Load() != nil
+		return damaged || f != src && row.VacuumTo > 0
+	})
 }
 
 // letGo takes a tombstone out of the index; its record goes with the volume.

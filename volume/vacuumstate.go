@@ -12,6 +12,8 @@ import (
 const (
 	// measureEvery is how often the debt is measured while vacuum works.
 	measureEvery = 100 * time.Millisecond
+	// measurePause is the least pause for each volume that is due, so that a backlog does not make vacuum dearer.
+	measurePause = 50 * time.Microsecond
 	// tidyEvery is how often open volumes are closed for as little as worthSealing of garbage.
 	tidyEvery = time.Minute
 	// writersRecent is how long a store counts as being written to.
@@ -32,6 +34,7 @@ type vacuumState struct {
 	tombs    atomic.Pointer[tombCensus]
 
 	measured time.Time
+	weighed  int       // volumes, at that time
 	live     int64     // bytes, including those in coded sets
 	emptied  int64     // bytes at the end of the current volume that wait for its truncation
 	written  time.Time // when clients were last seen to write
@@ -52,7 +55,8 @@ func (c *vacuumState) tend(ctx context.Context, s *Store) error {
 		return err
 	}
 	rules := s.rules()
-	s.endAll(s.filesOf(rules.toClose(s.weigh(), worthSealing)))
+	all, _ := s.weigh(&rules)
+	s.endAll(s.filesOf(rules.toClose(all, worthSealing)))
 	if vacuumed := s.counters.vacuumed.Load(); vacuumed != c.compacted && time.Since(c.written) >= tidyEvery {
 		if err := NewSweep(s).compactIndex(ctx); !ais.IsKind(err, ais.Exhausted) {
 			c.compacted = vacuumed
@@ -64,23 +68,23 @@ func (c *vacuumState) tend(ctx context.Context, s *Store) error {
 
 // measure sets the pace of writers by the debt, and closes the open volumes with much garbage.
 func (c *vacuumState) measure(s *Store) {
-	if time.Since(c.measured) < measureEvery {
+	if time.Since(c.measured) < max(measureEvery, time.Duration(c.weighed)*measurePause) {
 		return
 	}
 	if c.measured = time.Now(); c.throttle.written.Swap(false) {
 		c.written = c.measured
 	}
-	rules, all, dead := s.rules(), s.weigh(), c.emptied
-	c.live = 0
+	rules := s.rules()
+	all, dead := s.weigh(&rules)
+	dead += c.emptied
 	for _, w := range all {
-		if c.live += w.live; w.last <= rules.oldest && !w.resting {
+		if w.last <= rules.oldest && !w.resting {
 			dead += w.dead
 		}
 	}
-	for _, f := range s.codedList() {
-		row, _ := f.known()
-		c.live += row.Live
-	}
+	c.weighed = len(all)
+	stats := s.Stats()
+	c.live = stats.Live + stats.PackedBytes
 	c.debt = debtOf(dead, c.live, s.config.Load().VacuumGarbage)
 	c.throttle.setPrice(c.debt.price())
 	s.endAll(s.filesOf(rules.toClose(all, rules.closeAt(c.live))))

@@ -8,8 +8,11 @@ import (
 	"github.com/ais/ais"
 )
 
-// censusShare bounds the time that is spent on counting tombstones: one part in so many.
-const censusShare = 50
+// These bound the time that is spent on counting tombstones, as one part in so many.
+const (
+	censusShare     = 50
+	censusShareIdle = 5000 // while nothing is written: only the passing of time can release a tombstone then
+)
 
 // tombCensus is a count of the tombstones in the index. The rows of volumes cannot replace it: they have only the newest
 // stamp, and the stamps of different homes need never pass each other. It guides the choice of volumes; mayLeave decides.
@@ -18,14 +21,25 @@ type tombCensus struct {
 	unpurged int64                  // bytes
 	at       time.Time
 	took     time.Duration
+	volumes  volumeSum // as they were before the count
+}
+
+// lasts returns the least time until the next count.
+func (c *tombCensus) lasts(s *Store) time.Duration {
+	_, volumes := s.volumes.totals()
+	if volumes == c.volumes {
+		return censusShareIdle * c.took
+	}
+	return censusShare * c.took
 }
 
 // census returns a count that is at most so old, or as old as its cost requires. With an age of 0 it always counts.
 func (c *vacuumState) census(ctx context.Context, s *Store, age time.Duration) (*tombCensus, error) {
-	if last := c.tombs.Load(); last != nil && age > 0 && time.Since(last.at) < max(age, censusShare*last.took) {
+	if last := c.tombs.Load(); last != nil && age > 0 && time.Since(last.at) < max(age, last.lasts(s)) {
 		return last, nil
 	}
 	next := &tombCensus{leaving: map[ais.VolumeID]int64{}, at: time.Now()}
+	_, next.volumes = s.volumes.totals()
 	held := s.taking.Load() > 0 || s.holdsTombs(nil)
 	count := func(slot ais.Slot, modified ais.Stamp, at place, needed bool) error {
 		if !s.purgeable(slot, modified) {

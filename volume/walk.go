@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
@@ -128,17 +129,15 @@ func (w *walkStep) beyond(p Position) bool {
 	return w.walk.Until != Position{} && p.Compare(w.walk.Until) >= 0
 }
 
-// firstVolume returns the first walkable volume from an id on, and how many there are. It visits all volumes.
+// firstVolume returns the first walkable volume from an id on, and how many there are.
 func (w *walkStep) firstVolume(from ais.VolumeID) (first *file, count int) {
-	w.s.filesMu.RLock()
-	defer w.s.filesMu.RUnlock()
-	for id, f := range w.s.files {
-		if id < from || !f.walkable() {
-			continue
+	for _, f := range slices.Backward(w.s.fileList()) {
+		if f.id < from {
+			break
 		}
-		count++
-		if first == nil || id < first.id {
+		if f.walkable() {
 			first = f
+			count++
 		}
 	}
 	return first, count
