@@ -140,7 +140,7 @@ func (t *Target) Inspect(ctx context.Context, q InspectRequest, p InspectProgres
 		if err := t.forgetRepaired(m); err != nil {
 			return err
 		}
-		return completeLists(ctx, m, &q, p)
+		return inspectIndex(ctx, m, &q, p)
 	})
 	if err != nil {
 		return err
@@ -182,17 +182,24 @@ func (t *Target) forgetRepaired(m *mount) error {
 	return nil
 }
 
-// completeLists adds the record heads to the location lists of a mountpath that lack them.
-func completeLists(ctx context.Context, m *mount, q *InspectRequest, p InspectProgress) error {
+// inspectIndex verifies the running totals of a mountpath, as often as its volumes. It also adds the record heads to the
+// location lists that lack them.
+func inspectIndex(ctx context.Context, m *mount, q *InspectRequest, p InspectProgress) error {
 	st, err := m.Serving()
 	if err != nil {
 		return err
 	}
-	pace := &pacer{limit: q.Bandwidth}
-	return st.CompleteLists(ctx, func(ctx context.Context, n int64) error {
+	limit := &pacer{limit: q.Bandwidth}
+	pace := func(ctx context.Context, n int64) error {
 		p.Done(0, 0)
-		return pace.wait(ctx, n)
-	})
+		return limit.wait(ctx, n)
+	}
+	if st.Recounted() < q.Since {
+		if _, err := st.Recount(ctx, pace); err != nil { // it logs what it corrects
+			return err
+		}
+	}
+	return st.CompleteLists(ctx, pace)
 }
 
 func (t *Target) inspectEach(mounts []*mount, do func(*mount) error) error {

@@ -22,8 +22,8 @@ func (t *Target) SlotSizes() (all []tolerance.SlotSize, err error) {
 // slot is taken to have the same proportion of them.
 func (t *Target) slotSizesOf(st *volume.Store) (sizes []tolerance.SlotSize, err error) {
 	coded := map[ais.BucketID]int64{}
-	for _, ref := range st.ShardRefs() {
-		coded[ref.Bucket] += ref.Live
+	for _, total := range st.CodedTotals() {
+		coded[total.Bucket] += total.Live
 	}
 	sums := map[int][]int64{} // by copy count and slot
 	var slots []tolerance.SlotSize

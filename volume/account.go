@@ -1,7 +1,6 @@
 package volume
 
 import (
-	"encoding/binary"
 	"fmt"
 
 	"github.com/ais/ais"
@@ -90,22 +89,34 @@ func (s *Store) checkAccount() error {
 }
 
 func (s *Store) compareAccounts(sums map[ais.VolumeID]*account) error {
-	return s.forRange([]byte{spaceVolume}, []byte{spaceVolume + 1}, func(k, v []byte) error {
-		row, err := decodeVolRow(v)
-		if err != nil {
-			return err
-		}
-		id := ais.VolumeID(binary.BigEndian.Uint64(k[1:]))
+	compare := func(id ais.VolumeID, got account) error {
 		a := sums[id]
 		if a == nil {
 			a = &account{}
 		}
-		if got := (account{row.Live, row.Count, row.Tombs}); got != *a {
+		delete(sums, id)
+		if got != *a {
 			return fmt.Errorf("volume %s: its row has live %d, count %d, tombstones %d; the index points at live %d, count %d, tombstones %d",
 				id, got.live, got.count, got.tombs, a.live, a.count, a.tombs)
 		}
 		return nil
+	}
+	err := s.forVolumes(func(id ais.VolumeID, row volRow) error { return compare(id, account{row.Live, row.Count, row.Tombs}) })
+	if err != nil {
+		return err
+	}
+	err = s.forShards(s.db, 0, func(id ais.VolumeID, row shardRow) (bool, error) {
+		return true, compare(id, account{live: row.Live, count: row.Count})
 	})
+	if err != nil {
+		return err
+	}
+	for id := range sums {
+		if id.Coded() {
+			return fmt.Errorf("shard %s: the index points into it, and has no row of it", id)
+		}
+	}
+	return s.checkTotals()
 }
 
 // AllDigests gives the digests of all slots that ever held something, keyed by slot and copies.

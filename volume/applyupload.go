@@ -71,7 +71,19 @@ func (b *batch) putUpload(id ais.WriteID, u *uploadRow) {
 	b.key = writeKey(b.key[:0], spaceUploadID, id)
 	b.val = u.append(b.val[:0])
 	b.set()
+	b.setMember(unclosedKey(id), u.unclosed())
 }
+
+func (b *batch) deleteUpload(id ais.WriteID) {
+	b.key = writeKey(b.key[:0], spaceUploadID, id)
+	b.del()
+	b.setMember(unclosedKey(id), false)
+}
+
+// unclosed reports whether an upload is not open, and has no TOMBSTONE here.
+func (u *uploadRow) unclosed() bool { return u.State != uploadOpen && u.Place.Size == 0 }
+
+func unclosedKey(id ais.WriteID) []byte { return append(unclosedUploads.prefix(), id[:]...) }
 
 // uploadHash is what an open upload, or a part (number > 0), adds to its slot's digest.
 func uploadHash(id ais.WriteID, number uint32, modified ais.Stamp) [2]uint64 {
@@ -340,7 +352,6 @@ func (b *batch) dropClosed(id ais.WriteID) error {
 	b.del()
 	b.key = closedKey(b.key[:0], u.Bucket, u.Name, id)
 	b.del()
-	b.key = writeKey(b.key[:0], spaceUploadID, id)
-	b.del()
+	b.deleteUpload(id)
 	return nil
 }

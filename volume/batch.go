@@ -23,11 +23,12 @@ type batch struct {
 	b       kv.Batch
 	r       kv.Reader
 	replay  bool
-	adopted bool                     // the record at hand was stamped elsewhere: it comes in any order, perhaps twice
-	taken   []taken                  // what the list of places at hand names
-	held    bool                     // of them only what is here already
-	slots   []slotKey                // with a changed digest
-	files   map[*file]struct{}       // with a changed row
+	adopted bool               // the record at hand was stamped elsewhere: it comes in any order, perhaps twice
+	taken   []taken            // what the list of places at hand names
+	held    bool               // of them only what is here already
+	slots   []slotKey          // with a changed digest
+	files   map[*file]struct{} // with a changed row
+	shards  shardChanges
 	emptied *ais.SlotSet             // of which the last rows below a floor go
 	counted map[bucketSlot]ais.Usage // changes of usage that are not committed yet
 	failed  error                    // a read for a derived row failed, so the batch must not be committed
@@ -68,7 +69,9 @@ func (b *batch) commit() error {
 		b.set()
 	}
 	b.slots = b.slots[:0]
+	b.writeShards()
 	for f := range b.files {
+		f.row.Counted = true
 		b.val = b.s.publishRow(f).append(b.val[:0])
 		b.key = volumeKey(b.key[:0], f.id)
 		b.set()
@@ -76,6 +79,7 @@ func (b *batch) commit() error {
 	clear(b.files)
 	if b.b.Empty() {
 		b.emptiedNow()
+		b.s.shards.publish(&b.shards)
 		return nil
 	}
 	bytes := b.b.Len()
@@ -84,6 +88,7 @@ func (b *batch) commit() error {
 	})
 	if err == nil {
 		b.emptiedNow()
+		b.s.shards.publish(&b.shards)
 		b.s.space.owe(bytes)
 	}
 	if seen := b.s.opt.watch.batch; seen != nil && err == nil {
@@ -99,6 +104,7 @@ func (b *batch) reset() {
 	b.listed.Reset()
 	clear(b.counted)
 	b.emptied = nil
+	b.shards = shardChanges{}
 }
 
 func (b *batch) close() {
@@ -414,6 +420,10 @@ func (b *batch) account(slot ais.Slot, copies uint8, hash [2]uint64, modified ai
 // enlive and unlive keep the account of a volume's live bytes: a record is live while the index
 // points at it.
 func (b *batch) enlive(p place, tomb bool, modified ais.Stamp) {
+	if p.Volume.Coded() {
+		b.countInShard(p, +1)
+		return
+	}
 	f := b.s.file(p.Volume)
 	if f == nil {
 		panic(fmt.Sprintf("index points at unknown volume %s", p.Volume))
@@ -430,6 +440,10 @@ func (b *batch) enlive(p place, tomb bool, modified ais.Stamp) {
 }
 
 func (b *batch) unlive(p place, tomb bool) {
+	if p.Volume.Coded() {
+		b.countInShard(p, -1)
+		return
+	}
 	f := b.s.file(p.Volume)
 	if f == nil {
 		return

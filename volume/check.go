@@ -33,7 +33,7 @@ const findingsMax = 1000
 
 // Check reads every record that the index points at, verifies head and payload, looks for the extents of every object
 // and part, and holds the account of the volumes to the index.
-// It changes nothing. The store must be running, and serves meanwhile.
+// It changes nothing but wrong totals: see Recount. The store must be running, and serves meanwhile.
 func (s *Store) Check(ctx context.Context) (*CheckReport, error) {
 	return s.CheckWithProgress(ctx, func(int64, int64) {})
 }
@@ -68,6 +68,13 @@ func (s *Store) CheckWithProgress(ctx context.Context, progress func(records, by
 		case StateQuarantined:
 			c.add(place{Volume: f.id}, "", fmt.Errorf("the volume is in quarantine"))
 		}
+	}
+	differences, err := s.Recount(ctx, func(context.Context, int64) error { return nil })
+	if err != nil {
+		return nil, err
+	}
+	for _, what := range differences {
+		c.add(place{}, "", errors.New(what))
 	}
 	if err := s.CheckAccount(); err != nil {
 		if s.broken() != nil && !IsIndexError(err) {

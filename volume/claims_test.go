@@ -27,13 +27,13 @@ func TestConcurrentTakesListARecordOnce(t *testing.T) {
 			takes.Wait()
 			return errors.Join(errs...)
 		})
-		shards := store.codedList()
+		shards := store.ShardRefs()
 		if len(shards) == 0 {
 			t.Fatal("no shard is referred to")
 		}
-		for _, f := range shards {
-			if row, dead := f.known(); dead != 0 || row.Live == 0 {
-				t.Fatalf("shard %s has %d live and %d dead bytes, want only live ones", f.id, row.Live, dead)
+		for _, ref := range shards {
+			if row, err := store.shardAt(store.db, ref.Volume); err != nil || row.dead() != 0 || row.Live == 0 {
+				t.Fatalf("shard %s: got %+v and error %v, want only live bytes", ref.Volume, row, err)
 			}
 		}
 	}

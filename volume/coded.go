@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/redundancy/stripe"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
@@ -68,83 +67,11 @@ func (shardFile) DropCache(_, _ int64) error { return nil }
 func (shardFile) Fd() (int, bool)            { return 0, false }
 func (shardFile) Close() error               { return nil }
 
-// codedFile gives the file of a data shard, which is made with the first record that lies in it.
+// codedFile returns a file that reads a data shard. It has no state, and pins nothing: see acquire.
 func (s *Store) codedFile(id ais.VolumeID) *file {
-	if f := s.file(id); f != nil {
-		return f
-	}
 	f := newFile(&s.handles, "", id, id, format.ClassShard)
-	f.row = volRow{State: StateSealed, Class: format.ClassShard, End: headerEnd, IndexedTo: headerEnd, LastUnix: s.opt.Now()}
 	f.reading.Store(newHandle(shardFile{shards: s.opt.Shards, id: id}))
-	s.filesMu.Lock()
-	defer s.filesMu.Unlock()
-	s.coded[id] = f
 	return f
-}
-
-// loadCoded takes over what the index says of a data shard.
-func (s *Store) loadCoded(id ais.VolumeID, row volRow) {
-	if row.State == StateUnlinking {
-		return // endRecovery drops the row
-	}
-	f := s.codedFile(id)
-	f.row = row
-	f.mu.indexedTo = row.IndexedTo
-	f.leaving.Store(row.VacuumTo > 0)
-}
-
-// codedList gives the data shards into which the index points, in order of id.
-func (s *Store) codedList() []*file {
-	s.filesMu.RLock()
-	defer s.filesMu.RUnlock()
-	l := make([]*file, 0, len(s.coded))
-	for _, f := range s.coded {
-		l = append(l, f)
-	}
-	slices.SortFunc(l, byID)
-	return l
-}
-
-// list accounts for records of a data shard that are held here from now on. Of a shard End and IndexedTo are no offsets:
-// they count the bytes that were listed.
-func (f *file) list(bytes int64) {
-	f.mu.Lock()
-	f.mu.indexedTo += bytes
-	f.mu.Unlock()
-	f.row.End += bytes
-}
-
-// Refers says of each set whether this store needs it, or is about to.
-func (s *Store) Refers(sets []ais.SetID) []bool {
-	s.filesMu.RLock()
-	defer s.filesMu.RUnlock()
-	l := make([]bool, len(sets))
-	for i, set := range sets {
-		l[i] = slices.ContainsFunc(stripe.Volumes(set), func(v ais.VolumeID) bool { return s.coded[v] != nil }) || s.holding[set] > 0
-	}
-	return l
-}
-
-// hold notes that a set is about to be needed, and makes sure that it is there. release must follow in any case.
-func (s *Store) hold(ctx context.Context, set ais.SetID) (release func(), err error) {
-	s.filesMu.Lock()
-	known := false
-	for i := range ais.ShardsMax {
-		known = known || s.coded[set.Volume(i)] != nil
-	}
-	s.holding[set]++
-	s.filesMu.Unlock()
-	release = func() {
-		s.filesMu.Lock()
-		defer s.filesMu.Unlock()
-		if s.holding[set]--; s.holding[set] == 0 {
-			delete(s.holding, set)
-		}
-	}
-	if !known {
-		err = s.opt.Shards.Hold(ctx, set)
-	}
-	return release, err
 }
 
 // taken is a record of a data shard that is held here from now on.
@@ -183,8 +110,7 @@ func (b *batch) takeAll(all []taken, held bool) error {
 // what it was listed for. With held set nothing is inserted: a row that has gone meanwhile was given up.
 func (b *batch) take(x *taken, held bool) error {
 	s, rec := b.s, &x.rec
-	s.codedFile(x.at.Volume).list(x.at.Size)
-	b.touch(s.file(x.at.Volume))
+	b.shard(x.at.Volume).Listed += x.at.Size
 	if s.dead(rec) {
 		return nil
 	}
@@ -285,48 +211,59 @@ func (s *Store) readPlaces(y *format.System, lsn ais.LSN, fn func(w *window, x *
 
 // unpack empties a data shard as far as it is held here: what is live is copied to volumes of the store's own, list by
 // list. Then the store does not refer to it any more. It does not begin unless all of that fits.
-func (s *Store) unpack(ctx context.Context, f *file) error {
-	if err := s.emptyShard(ctx, f); err != nil {
+func (s *Store) unpack(ctx context.Context, id ais.VolumeID) error {
+	if err := s.emptyShard(ctx, id); err != nil {
 		return err
 	}
-	emptied := []*file{f}
-	for _, other := range s.codedList() { // a deleted object leaves a stripe for each part: they share the flush
-		row, _ := other.known()
-		if other != f && len(emptied) < releasedAtOnce && stripe.Is(other.id) && row.Count == 0 && other.vacuumable(&row) && s.emptyShard(ctx, other) == nil {
+	emptied := []ais.VolumeID{id}
+	for _, other := range s.shards.dueEmpties() { // a deleted object leaves a stripe for each part: they share the flush
+		if other != id && len(emptied) < releasedAtOnce && stripe.Is(other) && s.emptyShard(ctx, other) == nil {
 			emptied = append(emptied, other)
 		}
 	}
-	return s.letGo(emptied...)
+	return s.letGo(emptied)
 }
 
 // releasedAtOnce is how many shards are released with one flush of the index.
 const releasedAtOnce = 256
 
-func (s *Store) emptyShard(ctx context.Context, f *file) error {
-	if s.deferred.hasShard(f.id) {
-		return ais.Errorf(ais.Unavailable, "shard %s has not been readable since recovery", f.id)
+// beginRelease reserves the space for the live records of a shard. From then on nothing more of it is listed.
+func (s *Store) beginRelease(id ais.VolumeID, p space.Priority) (space.Reservation, error) {
+	s.placing.Lock()
+	defer s.placing.Unlock()
+	row, err := s.shardAt(s.db, id)
+	if err != nil {
+		return space.Reservation{}, s.readError(err)
 	}
-	s.placing.Lock() // from now on nothing more of it is listed
-	room, err := s.space.reserveCopies(f, space.PriorityOf(ctx))
+	if !row.Exists {
+		return space.Reservation{}, ais.Errorf(ais.NotFound, "shard %s is released already", id)
+	}
+	room, err := s.space.reserveCopies(row, p)
 	if err == nil {
-		f.leaving.Store(true)
+		s.shards.advance(id, releaseBegun)
 	}
-	s.placing.Unlock()
+	return room, err
+}
+
+func (s *Store) emptyShard(ctx context.Context, id ais.VolumeID) error {
+	if s.deferred.hasShard(id) {
+		return ais.Errorf(ais.Unavailable, "shard %s has not been readable since recovery", id)
+	}
+	room, err := s.beginRelease(id, space.PriorityOf(ctx))
 	if err != nil {
 		return err
 	}
 	defer room.Release()
 	err = s.commitFunc(func(b *batch) error { // and no tombstone leaves
-		f.row.VacuumTo = max(f.row.VacuumTo, 1)
-		b.touch(f)
+		row := b.shard(id)
+		row.VacuumTo = max(row.VacuumTo, 1)
 		return nil
 	})
 	if err != nil {
 		return err
 	}
 	var lists [][]byte
-	prefix := placesKey(nil, f.id)
-	err = s.forRange(prefix, successor(slices.Clone(prefix)), func(k, _ []byte) error {
+	err = s.forPrefix(s.db, placesKey(nil, id), func(k, _ []byte) error {
 		lists = append(lists, slices.Clone(k))
 		return nil
 	})
@@ -335,24 +272,24 @@ func (s *Store) emptyShard(ctx context.Context, f *file) error {
 	}
 	// Dead records are read only to take their shadows off the tombstones, and extents cast none. If they are
 	// unreadable, those tombstones stay: that costs less than keeping the set, or the remains of a freed one.
-	skipDead := f.bad.Load() != nil || stripe.Is(f.id)
+	skipDead := s.shards.isLost(id) || stripe.Is(id)
 	for _, key := range lists {
 		if err := ctx.Err(); err != nil {
-			return ais.Errorf(ais.Canceled, "copy objects out of shard %s: %w", f.id, err)
+			return ais.Errorf(ais.Canceled, "copy objects out of shard %s: %w", id, err)
 		}
-		var err error
-		row, _ := f.known()
+		row, err := s.shardAt(s.db, id)
+		if err != nil {
+			return s.readError(err)
+		}
 		if row.Count > 0 || !skipDead {
-			err = s.unpackList(ctx, f, key)
-			left, _ := f.known()
-			room.Written(row.Live - left.Live)
+			err = s.unpackList(ctx, s.codedFile(id), key, room.Written)
 			skipDead = skipDead || ais.IsKind(err, ais.Unavailable)
 		}
 		if row.Count == 0 && skipDead {
 			err = s.commitFunc(func(b *batch) error { return b.dropSystem(key) })
 		}
 		if err != nil {
-			return fmt.Errorf("shard %s: %w", f.id, err)
+			return fmt.Errorf("shard %s: %w", id, err)
 		}
 	}
 	return nil
@@ -360,8 +297,8 @@ func (s *Store) emptyShard(ctx context.Context, f *file) error {
 
 // reserveCopies reserves the space for the live records of a shard. The priority is Reclaim if the copies of all
 // stores take less than the set.
-func (a *storeSpace) reserveCopies(f *file, p space.Priority) (space.Reservation, error) {
-	row, dead := f.known()
+func (a *storeSpace) reserveCopies(row shardRow, p space.Priority) (space.Reservation, error) {
+	dead := row.dead()
 	if row.Live == 0 {
 		return space.Reservation{}, nil
 	}
@@ -393,7 +330,7 @@ func (s *Store) MayGrow(bytes int64) error {
 
 // unpackList moves what is live of one list, and drops the list with the same batch: each of its records is accounted for
 // once.
-func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
+func (s *Store) unpackList(ctx context.Context, f *file, key []byte, written func(bytes int64)) error {
 	v, ok, done, err := get(s.db, key)
 	if err != nil || !ok {
 		return s.readError(s.indexError(err))
@@ -410,7 +347,7 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 		return err
 	}
 	run := &vacuumRun{s: s, f: f}
-	bytes := int64(0)
+	var bytes, copied int64
 	err = s.readPlaces(&y, x.LSN, func(w *window, t *taken) error {
 		bytes += t.at.Size
 		mv := move{rec: t.rec, meta: t.meta, from: t.at}
@@ -429,6 +366,7 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 		if err != nil {
 			return ais.Errorf(ais.Corrupt, "the payload at offset %d is corrupt: %w", t.at.Off, err)
 		}
+		copied += t.at.Size
 		found := &found{rec: t.rec, payload: payload, at: span{t.at.Off, t.at.Off + t.at.Size}}
 		if t.rec.Type == format.TypeExtent {
 			return run.copyExtent(found)
@@ -451,96 +389,14 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 				return err
 			}
 		}
-		f.row.VacuumTo += bytes
-		b.touch(f)
+		b.shard(f.id).VacuumTo += bytes
 		return b.dropSystem(key)
 	})
 	if err == nil {
+		written(copied)
 		s.cold.review(s)
 	}
 	return err
-}
-
-// letGo ends it that the store refers to a data shard. The index that needs it no more is durable before anybody hears so.
-func (s *Store) letGo(shards ...*file) error {
-	// The notice voids the lists for good, so no index that a crash can leave may still point into the shards.
-	if err := s.flushIndex(); err != nil {
-		return err
-	}
-	for _, f := range shards {
-		if row, _ := f.known(); row.Live != 0 || row.Count != 0 {
-			return fmt.Errorf("%d bytes in %d records of shard %s are live but unlisted", row.Live, row.Count, f.id)
-		}
-		if err := s.writeSystem(&format.System{Kind: format.SystemVolumeGone, Volume: f.id}); err != nil {
-			return err
-		}
-		safety.Mark(s.opt.Logger, safety.Event{Step: safety.ShardReleased})
-		if err := s.setState(f, StateUnlinking); err != nil {
-			return err
-		}
-	}
-	if err := s.flushIndex(); err != nil {
-		return err
-	}
-	for _, f := range shards {
-		f.retire()
-	}
-	s.counters.unshadowed.Add(1)
-	return s.removeLetGo()
-}
-
-// removeLetGo forgets the data shards that were let go and that nobody reads any more.
-func (s *Store) removeLetGo() error {
-	for _, f := range s.codedList() {
-		if row, _ := f.known(); row.State != StateUnlinking {
-			continue
-		}
-		select {
-		case <-f.idle:
-		default:
-			continue
-		}
-		err := s.commitFunc(func(b *batch) error {
-			b.key = volumeKey(b.key[:0], f.id)
-			b.del()
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-		s.filesMu.Lock()
-		delete(s.coded, f.id)
-		s.filesMu.Unlock()
-		s.event(Event{Kind: EventVacuumed, Volume: f.id, Bytes: f.row.End})
-	}
-	return nil
-}
-
-// codedGarbage gives the data shards that the store can leave by itself: those in which nothing is live, and those of a
-// bucket without erasure coding, if their records fit. Package recode compacts the others.
-func (s *Store) codedGarbage() (due []Garbage) {
-	for _, f := range s.codedList() {
-		switch row, _ := f.known(); {
-		case !f.vacuumable(&row) || s.deferred.hasShard(f.id):
-		case row.Count == 0:
-			due = append(due, Garbage{Volume: f.id, Dead: 100, Reason: "none of this mountpath's data in the shard is live"})
-		case s.comesBack(f.id) && s.MayGrow(row.Live) == nil:
-			due = append(due, Garbage{Volume: f.id, Dead: 100, Live: row.Live, Reason: "its bucket is no longer erasure-coded"})
-		}
-	}
-	return due
-}
-
-// comesBack reports whether the bucket of a data shard is to be hot.
-func (s *Store) comesBack(v ais.VolumeID) bool {
-	if s.opt.Hot == nil {
-		return false
-	}
-	s.systemMu.RLock()
-	bucket, ok := s.system.packed[v]
-	s.systemMu.RUnlock()
-	set, _ := v.Shard()
-	return ok && s.opt.Hot(bucket, set)
 }
 
 // forLists calls fn with each list of places whose key has a prefix.

@@ -432,7 +432,16 @@ func (w *world) emptyAll() (done bool, err error) {
 	if err := w.s.reap(w.ctx); err != nil {
 		return false, err
 	}
-	for _, f := range append(w.s.codedList(), w.s.fileList()...) {
+	shards, err := unreleasedShards(w.s)
+	if err != nil {
+		return false, err
+	}
+	for _, f := range shards {
+		if err := w.s.obey(w.ctx, &vacuumOrder{ctx: w.ctx, volume: f.id}); err != nil {
+			return false, err
+		}
+	}
+	for _, f := range w.s.fileList() {
 		if row, _ := f.known(); f.vacuumable(&row) {
 			if err := w.s.vacuum(w.ctx, f); err != nil {
 				return false, err

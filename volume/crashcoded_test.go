@@ -152,7 +152,7 @@ func (l *life) merge() error {
 		return err
 	}
 	for _, g := range l.s.codedGarbage() {
-		if err := l.s.vacuum(l.ctx, l.s.file(g.Volume)); err != nil {
+		if err := l.s.vacuum(l.ctx, l.s.codedFile(g.Volume)); err != nil {
 			return err
 		}
 	}
@@ -175,9 +175,9 @@ func (l *life) unpackOne() error {
 	if err := l.s.removeLetGo(); err != nil {
 		return err
 	}
-	all := slices.DeleteFunc(l.s.codedList(), func(f *file) bool { row, _ := f.known(); return !f.vacuumable(&row) })
-	if len(all) == 0 {
-		return nil
+	all, err := unreleasedShards(l.s)
+	if err != nil || len(all) == 0 {
+		return err
 	}
 	f := all[l.rng.IntN(len(all))]
 	ctx := l.ctx
@@ -189,6 +189,16 @@ func (l *life) unpackOne() error {
 		return nil
 	}
 	return l.s.vacuum(ctx, f)
+}
+
+func unreleasedShards(s *Store) (all []*file, err error) {
+	err = s.forShards(s.db, 0, func(id ais.VolumeID, row shardRow) (bool, error) {
+		if !row.Released {
+			all = append(all, s.codedFile(id))
+		}
+		return true, nil
+	})
+	return all, err
 }
 
 // countdown is a context that ends when it was asked some times.

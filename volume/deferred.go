@@ -32,11 +32,13 @@ func (d *deferredLists) any(match func(*format.System) bool) bool {
 	return false
 }
 
-func (d *deferredLists) hasShard(v ais.VolumeID) bool {
+func (d *deferredLists) listsOf(v ais.VolumeID) int {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
-	return d.shards[v] > 0
+	return d.shards[v]
 }
+
+func (d *deferredLists) hasShard(v ais.VolumeID) bool { return d.listsOf(v) > 0 }
 
 // buckets returns the buckets that have a deferred list.
 func (d *deferredLists) buckets() map[ais.BucketID]bool {
@@ -111,6 +113,7 @@ func (b *batch) replayBare(y *format.System, lsn ais.LSN) error {
 	}
 	b.key, b.val = append(b.key[:0], deferredKey(y, lsn)...), b.val[:0]
 	b.set()
+	b.shard(y.Volume).Deferred = true
 	b.s.noteDeferred(y, lsn)
 	return nil
 }
@@ -139,6 +142,7 @@ func (s *Store) ReplayDeferred(ctx context.Context, gone func(context.Context, a
 		err := s.commitFunc(func(b *batch) error {
 			b.key = append(b.key[:0], deferredKey(y, lsn)...)
 			b.del()
+			b.shard(y.Volume).Deferred = s.deferred.listsOf(y.Volume) > 1
 			if readErr != nil {
 				s.opt.Logger.Debug("discarding a location list", "shard", y.Volume, "bucket", y.Bucket, "records", len(y.Places))
 				return b.dropSystem(systemKey(nil, y, lsn))

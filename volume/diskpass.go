@@ -59,7 +59,7 @@ func (s *Store) loadPlaces(class disktime.Class, places []place) {
 		for ; len(places) > 0 && places[0].Volume == id; places = places[1:] {
 			ranges = appendRange(ranges, places[0])
 		}
-		if f := s.file(id); f != nil && !id.Coded() && f.acquire() {
+		if f := s.file(id); f != nil && f.acquire() {
 			f.load(class, ranges...)
 			f.release()
 		}

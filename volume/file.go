@@ -39,6 +39,8 @@ type file struct {
 	space   *space.Account // of a volume that is written
 	syncs   *syncGauge     // likewise
 
+	pinnedIn *Store // of a data shard that Store.acquire has returned
+
 	// readers are counted so that an unlink waits for them.
 	refs atomic.Int64
 	gone atomic.Bool
@@ -46,8 +48,6 @@ type file struct {
 	leaving atomic.Bool
 	// missing: the index knows the volume and the file is not there.
 	missing atomic.Bool
-	// doubted is set by DoubtShard.
-	doubted atomic.Bool
 	// mended: an inspection of this process has repaired what it could of the known damage.
 	mended atomic.Bool
 	idle   chan struct{} // closed when gone and the last reader has left
@@ -130,6 +130,10 @@ func (f *file) acquire() bool {
 }
 
 func (f *file) release() {
+	if f.pinnedIn != nil {
+		f.pinnedIn.shards.unpin(f.id)
+		return
+	}
 	if f.refs.Add(-1) == 0 && f.gone.Load() {
 		f.mu.Lock()
 		select {
@@ -169,7 +173,7 @@ func (f *file) readFullAs(class disktime.Class, p []byte, off int64) error {
 	if f.hasBadSector(err) {
 		kind = ais.Corrupt
 	}
-	return ais.Errorf(kind, "volume %s: read %d bytes at %d: %w", f.id, len(p), off, err)
+	return f.orMoved(ais.Errorf(kind, "volume %s: read %d bytes at %d: %w", f.id, len(p), off, err))
 }
 
 // load brings ranges into the page cache in one pass of the disk. The reads that follow report any error.

@@ -499,8 +499,7 @@ func (b *batch) dropRow(slot ais.Slot, l *logged) error {
 		b.unlogUploadItem(slot, u.Copies, l.id, 0, u.Modified)
 		b.key = uploadKey(b.key[:0], u.Bucket, u.Name, l.id)
 		b.del()
-		b.key = writeKey(b.key[:0], spaceUploadID, l.id)
-		b.del()
+		b.deleteUpload(l.id)
 		return nil
 	case logClosed:
 		return b.dropClosed(l.id)

@@ -94,7 +94,7 @@ func (s *Store) rules() vacuumRules {
 		full: s.sealSize(), volume: s.volumeSize(), together: mergeSmall}
 }
 
-// Garbage gives the volumes that are worth a vacuum, the most urgent first.
+// Garbage gives the volumes that are worth a vacuum, the most urgent first. Of many data shards it gives a few hundred.
 func (s *Store) Garbage() []Garbage {
 	rules := s.rules()
 	all, _ := s.weigh(&rules)
@@ -159,11 +159,8 @@ func (s *Store) order(o *vacuumOrder, walked func(bytes int64)) error {
 	ctx, id := o.ctx, o.volume
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	orders, size := s.orders, int64(0)
-	if f := s.file(id); f != nil {
-		row, _ := f.known()
-		size = row.End
-	}
+	orders := s.orders
+	size, _, _ := s.progressOf(id)
 	for {
 		select {
 		case orders <- o:
@@ -174,9 +171,8 @@ func (s *Store) order(o *vacuumOrder, walked func(bytes int64)) error {
 			}
 			return err
 		case <-tick.C:
-			if f := s.file(id); f != nil {
-				row, _ := f.known()
-				walked(row.VacuumTo + max(0, size-row.End))
+			if end, passed, ok := s.progressOf(id); ok {
+				walked(passed + max(0, size-end))
 			}
 		case <-ctx.Done():
 			return ais.Errorf(ais.Canceled, "vacuum of volume %s: %w", id, context.Cause(ctx))
@@ -186,38 +182,73 @@ func (s *Store) order(o *vacuumOrder, walked func(bytes int64)) error {
 	}
 }
 
+// progressOf returns the size of a volume or data shard, and how far vacuum has come in it.
+func (s *Store) progressOf(id ais.VolumeID) (end, passed int64, ok bool) {
+	if id.Coded() {
+		row, _ := unlessAbandoned(s, func() (shardRow, error) { return s.shardAt(s.db, id) }) // the vacuum reports an error
+		if !row.Exists {
+			return 0, 0, false
+		}
+		return headerEnd + row.Listed, row.VacuumTo, true
+	}
+	f := s.file(id)
+	if f == nil {
+		return 0, 0, false
+	}
+	row, _ := f.known()
+	return row.End, row.VacuumTo, true
+}
+
 // obey does what was asked for. It runs on the vacuum's goroutine.
 func (s *Store) obey(ctx context.Context, o *vacuumOrder) error {
 	if o.ctx.Err() != nil {
 		return ais.Errorf(ais.Canceled, "vacuum of volume %s: %w", o.volume, context.Cause(o.ctx))
 	}
-	f := s.file(o.volume)
-	if f == nil || f.gone.Load() {
-		return nil
-	}
-	if o.hurt {
-		if err := s.dropLostOrphans(ctx); err != nil {
-			return err
-		}
-		if err := s.readmit(f); err != nil {
-			return err
-		}
-	}
-	f.retryAt.Store(0) // only vacuum's own choice waits because an earlier one failed or was stopped
-	row, _ := f.known()
-	if o.hurt && (row.State == StateOpen || !f.allIndexed()) {
-		return errOpen
-	}
-	if !f.vacuumable(&row) && !(o.hurt && (f.missing.Load() || f.unreadable.Load()) && f.allIndexed()) {
-		return ais.Errorf(ais.Precondition, "volume %s is %s: it cannot be vacuumed now", f.id, row.State)
+	f, err := s.ordered(ctx, o)
+	if f == nil || err != nil {
+		return err
 	}
 	ctx, stop := context.WithCancel(space.Raise(ctx, space.PriorityOf(o.ctx)))
 	defer stop()
 	defer context.AfterFunc(o.ctx, stop)()
-	err := s.vacuum(ctx, f)
+	err = s.vacuum(ctx, f)
 	// The next inspection must be able to finish a repair, and a shard takes no backfill until its release has ended.
-	if err != nil && o.ctx.Err() != nil && !o.hurt && !f.leaving.Load() {
-		f.retryAt.Store(time.Now().Add(vacuumStopped).UnixNano())
+	if err != nil && o.ctx.Err() != nil && !o.hurt && !f.leaving.Load() && !s.shards.isLeaving(f.id) {
+		s.rest(f, vacuumStopped)
 	}
 	return err
+}
+
+// ordered prepares the volume or data shard of an order. It returns nil for one that is gone. Only vacuum's own choice
+// waits because an earlier one failed or was stopped.
+func (s *Store) ordered(ctx context.Context, o *vacuumOrder) (*file, error) {
+	if o.volume.Coded() {
+		row, err := s.shardAt(s.db, o.volume)
+		if err != nil || !row.Exists || row.Released {
+			return nil, s.readError(err)
+		}
+		s.shards.rest(o.volume, 0)
+		return s.codedFile(o.volume), nil
+	}
+	f := s.file(o.volume)
+	if f == nil || f.gone.Load() {
+		return nil, nil
+	}
+	if o.hurt {
+		if err := s.dropLostOrphans(ctx); err != nil {
+			return nil, err
+		}
+		if err := s.readmit(f); err != nil {
+			return nil, err
+		}
+	}
+	f.retryAt.Store(0)
+	row, _ := f.known()
+	if o.hurt && (row.State == StateOpen || !f.allIndexed()) {
+		return nil, errOpen
+	}
+	if !f.vacuumable(&row) && !(o.hurt && (f.missing.Load() || f.unreadable.Load()) && f.allIndexed()) {
+		return nil, ais.Errorf(ais.Precondition, "volume %s is %s: it cannot be vacuumed now", f.id, row.State)
+	}
+	return f, nil
 }

@@ -100,13 +100,28 @@ func (s *Store) limitCut() error {
 
 // lost reports whether the record at a place cannot be read any more, so that an equal one elsewhere is better.
 func (s *Store) lost(p place) bool {
+	if p.Volume.Coded() {
+		return s.shards.isLostOrDoubted(p.Volume)
+	}
 	f := s.file(p.Volume)
-	return f == nil || f.missing.Load() || f.doubted.Load() || f.unreadable.Load() || f.isBad(p)
+	return f == nil || f.missing.Load() || f.unreadable.Load() || f.isBad(p)
+}
+
+// isBad reports whether damage is known at a place in a volume or data shard.
+func (s *Store) isBad(p place) bool {
+	if p.Volume.Coded() {
+		return s.shards.isLost(p.Volume)
+	}
+	f := s.file(p.Volume)
+	return f != nil && f.isBad(p)
 }
 
 // shade is the shadow that a record casts once another takes its place. One of a missing volume does: the file may come back
 // one day.
 func (s *Store) shade(p place) uint64 {
+	if p.Volume.Coded() && s.isBad(p) {
+		return 0
+	}
 	if f := s.file(p.Volume); f != nil && !f.missing.Load() && (f.unreadable.Load() || f.isBad(p)) {
 		return 0
 	}

@@ -131,8 +131,8 @@ func (s *Store) readWire(p place) ([]byte, format.Record, error) {
 
 // readWireInto is readWire with a buffer of the record's size.
 func (s *Store) readWireInto(class disktime.Class, b []byte, p place) ([]byte, format.Record, error) {
-	f := s.file(p.Volume)
-	if f == nil || !f.acquireAt(p.Off) {
+	f := s.acquire(p)
+	if f == nil {
 		return nil, format.Record{}, s.moved(p)
 	}
 	defer f.release()

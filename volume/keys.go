@@ -30,6 +30,11 @@ const (
 	spaceSystem   byte = 0x51 // system kind, subject → a system record and its place
 	spaceDeferred byte = 0x52 // key of a list of places → nothing: recovery could not read its shard
 
+	// Releases up to 0.4.0 ignore the spaces from here to spaceCountedEnd; countIndex fills them.
+	spaceShardSum   byte = 0x54 // bucket, data and parity shards → totals of the rows of data shards
+	spaceWork       byte = 0x55 // workList, subject → mostly nothing
+	spaceCountedEnd byte = 0x58
+
 	// The spaces from spaceDerived on are new in index version 3; migrateIndex fills them.
 	spaceDerived    byte = 0x60
 	spaceUsage      byte = 0x60 // bucket, slot → usage

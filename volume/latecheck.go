@@ -69,7 +69,7 @@ func (f *file) check(class disktime.Class) error {
 // mayBeLost is lost for a caller that vouches for a record without reading it. It checks the volume first.
 func (s *Store) mayBeLost(p place) bool {
 	f := s.file(p.Volume)
-	return f == nil || f.check(disktime.Client) != nil || s.lost(p)
+	return f != nil && f.check(disktime.Client) != nil || s.lost(p)
 }
 
 // readStart returns what the file has of its header, and its size. It displaces no handle of a reader.

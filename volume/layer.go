@@ -46,8 +46,8 @@ func (s *Store) readInline(r *row, name string, use func([]byte)) error {
 	if r.Kind != rowInline {
 		return ais.Errorf(ais.Invalid, "object %q is not stored inline", name)
 	}
-	f := s.file(r.Place.Volume)
-	if f == nil || !f.acquireAt(r.Place.Off) {
+	f := s.acquire(r.Place)
+	if f == nil {
 		return s.moved(r.Place)
 	}
 	defer f.release()

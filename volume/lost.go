@@ -180,8 +180,13 @@ func (s *Store) RestateFacts() error {
 		if err != nil {
 			return s.readError(err)
 		}
-		y.HasHeads = false // the index has none: CompleteLists adds them
-		if err := s.submit(s.systemOpAt(&y, lost[i].LSN)); err != nil {
+		if y.Kind == format.SystemPlaces {
+			y.HasHeads = false // the index has none: CompleteLists adds them
+			err = s.rewriteList(&y, lost[i].LSN)
+		} else {
+			err = s.submit(s.systemOpAt(&y, lost[i].LSN))
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -23,7 +23,7 @@ func TestObjectOfAReturnedSlotSurvivesARebuildAfterItLeftItsSet(t *testing.T) {
 	c.must(err)
 	c.must(c.s.GiveUp(c.ctx, c.slotOf("small"), nil, 1))
 	c.must(c.s.Take(c.ctx, references, TakeOptions{}))
-	c.vacuum(c.s.file(shard))
+	c.vacuum(c.s.codedFile(shard))
 	c.again(true, true)
 	c.has("small", noise(1, 3000))
 }

@@ -61,14 +61,7 @@ func (s *Store) extentPresence(rec *format.Record) (Presence, error) {
 
 // DoubtShard has LostItems list the records of a data shard, and lets other replicas replace them, until end is called.
 // Unlike ShardLost it leaves no trace, so it suits a shard that may become readable again.
-func (s *Store) DoubtShard(v ais.VolumeID) (end func()) {
-	f := s.file(v)
-	if f == nil {
-		return func() {}
-	}
-	f.doubted.Store(true)
-	return func() { f.doubted.Store(false) }
-}
+func (s *Store) DoubtShard(v ais.VolumeID) (end func()) { return s.shards.doubt(v) }
 
 // LoseKeys records durably that the store lacks the keys in a coded set. Their slots are unknown, so all slots must be
 // backfilled from the start.

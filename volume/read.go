@@ -28,6 +28,7 @@ type Reader struct {
 
 	partList
 	extents []extentRow // of a small enough single write, with their volumes pinned
+	files   []*file     // of extents
 	pinned  bool        // the first write is pinned
 	closed  bool
 	streak  readStreak
@@ -158,8 +159,8 @@ func (s *Store) lookup(bucket ais.BucketID, name string, v *ais.VersionID) (r ro
 
 // readHead reads and verifies the head of a row's record into buf, which has room for it.
 func (s *Store) readHead(r *row, name string, buf []byte) (format.Record, error) {
-	f := s.file(r.Place.Volume)
-	if f == nil || !f.acquireAt(r.Place.Off) {
+	f := s.acquire(r.Place)
+	if f == nil {
 		return format.Record{}, s.moved(r.Place)
 	}
 	defer f.release()
@@ -200,8 +201,8 @@ func objectOf(r *row, rec *format.Record, bucket ais.BucketID, name string, late
 }
 
 func (s *Store) open(r *row, bucket ais.BucketID, name string, latest bool) (*Reader, error) {
-	f := s.file(r.Place.Volume)
-	if f == nil || !f.acquireAt(r.Place.Off) {
+	f := s.acquire(r.Place)
+	if f == nil {
 		return nil, s.moved(r.Place)
 	}
 	defer f.release()
@@ -281,11 +282,12 @@ func (rd *Reader) pin(bucket ais.BucketID, name string) error {
 	rd.pinned = true
 	if r.Writes == 1 && rd.parts[0].Extents <= keepExtents {
 		for seq := range rd.parts[0].Extents {
-			x, err := s.pinExtent(r.First, seq)
+			x, f, err := s.pinExtent(r.First, seq)
 			if err != nil {
 				return err
 			}
 			rd.extents = append(rd.extents, x)
+			rd.files = append(rd.files, f)
 		}
 		return nil
 	}
@@ -300,27 +302,33 @@ func (rd *Reader) pin(bucket ais.BucketID, name string) error {
 }
 
 // pinExtent looks an extent up and pins its volume.
-func (s *Store) pinExtent(w ais.WriteID, seq uint32) (extentRow, error) {
+func (s *Store) pinExtent(w ais.WriteID, seq uint32) (extentRow, *file, error) {
 	for range 100 {
+		forgotten := s.shards.forgotten.Load()
 		x, ok, err := s.extentAt(s.db, w, seq)
 		if err != nil {
-			return x, s.readError(err)
+			return x, nil, s.readError(err)
 		}
 		if !ok {
-			return x, errMoved
+			return x, nil, errMoved
 		}
-		f := s.file(x.Place.Volume)
-		if f != nil && f.isBad(x.Place) {
-			return x, ais.Errorf(ais.Corrupt, "volume %s: extent at %d: %w", f.id, x.Place.Off, errLost)
+		if s.isBad(x.Place) {
+			return x, nil, ais.Errorf(ais.Corrupt, "volume %s: extent at %d: %w", x.Place.Volume, x.Place.Off, errLost)
 		}
-		if f != nil && f.acquireAt(x.Place.Off) {
-			return x, nil
+		f := s.acquire(x.Place)
+		// The extent is read when the caller can no longer begin again, so the pin of a shard must be in time.
+		late := x.Place.Volume.Coded() && s.shards.forgotten.Load() != forgotten
+		if f != nil && !late {
+			return x, f, nil
+		}
+		if f != nil {
+			f.release()
 		}
 		if err := s.moved(x.Place); !errors.Is(err, errMoved) {
-			return x, err
+			return x, nil, err
 		}
 	}
-	return extentRow{}, ais.Errorf(ais.Unavailable, "extent %s/%d keeps moving", w, seq)
+	return extentRow{}, nil, ais.Errorf(ais.Unavailable, "extent %s/%d keeps moving", w, seq)
 }
 
 func (s *Store) extentAt(r kv.Reader, w ais.WriteID, seq uint32) (extentRow, bool, error) {
@@ -423,10 +431,8 @@ func (rd *Reader) unpin() {
 		bufpool.Put(rd.buf)
 		rd.buf, rd.inline = nil, nil
 	}
-	for i := range rd.extents {
-		if f := rd.s.file(rd.extents[i].Place.Volume); f != nil {
-			f.release()
-		}
+	for _, f := range rd.files {
+		f.release()
 	}
 	if rd.pinned && rd.s.pins.drop(rd.row.First) {
 		rd.s.wakeReaper()

@@ -16,7 +16,7 @@ type RawShards interface {
 // every byte that the caller uses.
 func (s *Store) readChecked(f *file, p []byte, off int64, complete bool, check func() error) error {
 	if complete && f.id.Coded() {
-		return readShardChecked(s.opt.Shards, f.id, p, off, check)
+		return f.orMoved(readShardChecked(s.opt.Shards, f.id, p, off, check))
 	}
 	if len(p) > 0 {
 		if err := f.readFull(p, off); err != nil {

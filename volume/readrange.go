@@ -65,22 +65,22 @@ func (rd *Reader) WriteRange(ctx context.Context, w io.Writer, offset, size int6
 // writeExtent sends n bytes from offset `in` of one extent.
 func (rd *Reader) writeExtent(w io.Writer, ahead *readAhead, p *format.CommitPart, seq uint32, in, n int64) error {
 	var x extentRow
+	var f *file
 	if int(seq) < len(rd.extents) {
-		x = rd.extents[seq]
+		x, f = rd.extents[seq], rd.files[seq]
 	} else {
 		var err error
-		if x, err = rd.s.pinExtent(p.Write, seq); err != nil {
+		if x, f, err = rd.s.pinExtent(p.Write, seq); err != nil {
 			if errors.Is(err, errMoved) {
 				err = ais.Errorf(ais.Corrupt, "extent %s/%d of %q is not in the index", p.Write, seq, rd.object.Name)
 			}
 			return rd.corrupt(&x, err)
 		}
-		defer rd.s.file(x.Place.Volume).release()
+		defer f.release()
 	}
 	if in+n > x.Stored {
 		return rd.corrupt(&x, ais.Errorf(ais.Corrupt, "extent %s/%d has %d bytes, want %d", p.Write, seq, x.Stored, in+n))
 	}
-	f := rd.s.file(x.Place.Volume)
 	ahead.reach(f, disk.Range{Off: x.Place.Off + int64(x.Place.HeadLen) + in, Size: n})
 	if sock, ok := w.(ais.SocketWriter); ok && !rd.s.config.Load().VerifyGet {
 		conn, err := sock.Socket() // for each extent: the previous one may have gone through Write

@@ -54,7 +54,9 @@ func (s *Store) abandonIndex() {
 	s.system, s.drops = newSystemState(s.opt.MapVersion), newDrops()
 	clear(s.versioned)
 	clear(s.buried)
-	clear(s.coded)
+	s.shards = newShardTable()
+	s.deferred = deferredLists{}
+	s.taking.Store(0)
 	s.tags.reset()
 	s.uncoded = newUncodedTable()
 }
@@ -82,7 +84,7 @@ func (s *Store) recoverIndexed(ctx context.Context) error {
 	if err := s.loadOlderFiles(); err != nil {
 		return err
 	}
-	if err := s.loadIndex(); err != nil {
+	if err := s.loadIndex(ctx); err != nil {
 		return err
 	}
 	if outdated {
@@ -111,7 +113,7 @@ func (s *Store) checkMissing() error {
 		if !f.missing.Load() {
 			continue
 		}
-		_, ok, done, err := get(s.db, systemKey(nil, &format.System{Kind: format.SystemVolumeGone, Volume: f.id}, 0))
+		_, ok, done, err := get(s.db, noticeKey(f.id))
 		if err != nil {
 			return s.indexError(err)
 		}
@@ -158,12 +160,24 @@ func (s *Store) checkIndexVersion(hasVolumes bool) (outdated bool, err error) {
 
 // loadIndex reads into memory what the store keeps there: volumes, system records, digests, and which
 // buckets have versions.
-func (s *Store) loadIndex() error {
-	err := s.forVolumes(s.loadVolume)
+func (s *Store) loadIndex(ctx context.Context) error {
+	counted := true
+	err := s.forVolumes(func(id ais.VolumeID, row volRow) error {
+		counted = counted && row.Counted
+		return s.loadVolume(id, row)
+	})
 	if err != nil {
 		return err
 	}
 	if err := errors.Join(s.loadSystem(), s.loadDrops(), s.loadDeferred()); err != nil {
+		return err
+	}
+	if counted {
+		err = s.loadShards()
+	} else {
+		err = s.countIndex(ctx)
+	}
+	if err != nil {
 		return err
 	}
 	err = s.forRange([]byte{spaceDigest}, []byte{spaceDigest + 1}, func(k, v []byte) error {
@@ -184,8 +198,9 @@ func (s *Store) loadIndex() error {
 		s.forBuckets(spaceClosed, func(ais.BucketID) { s.slots.closedBefore = true }))
 }
 
+// forVolumes calls fn for the rows of the store's own volumes.
 func (s *Store) forVolumes(fn func(ais.VolumeID, volRow) error) error {
-	return s.forRange([]byte{spaceVolume}, []byte{spaceVolume + 1}, func(k, v []byte) error {
+	return s.forRange([]byte{spaceVolume}, volumeKey(nil, firstShard), func(k, v []byte) error {
 		row, err := decodeVolRow(v)
 		if err != nil || len(k) != 9 {
 			return errors.Join(err, fmt.Errorf("volume row %x", k))
@@ -196,10 +211,6 @@ func (s *Store) forVolumes(fn func(ais.VolumeID, volRow) error) error {
 
 // loadVolume joins a volume's row with its file.
 func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
-	if id.Coded() {
-		s.loadCoded(id, row)
-		return nil
-	}
 	f := s.files[id]
 	if f == nil {
 		if row.State == StateUnlinking {
@@ -461,25 +472,30 @@ func (s *Store) endRecovery() error {
 	if err != nil {
 		return err
 	}
-	err = s.forRange([]byte{spaceVolume}, []byte{spaceVolume + 1}, func(k, v []byte) error {
-		row, err := decodeVolRow(v)
-		if err == nil && row.State == StateUnlinking && s.files[ais.VolumeID(binary.BigEndian.Uint64(k[1:]))] == nil {
-			b.key = append(b.key[:0], k...)
+	err = s.forVolumes(func(id ais.VolumeID, row volRow) error {
+		if row.State == StateUnlinking && s.files[id] == nil {
+			b.key = volumeKey(b.key[:0], id)
 			b.del()
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return err
 	}
-	if err := b.resumeReleases(); err != nil {
-		return err
+	for _, f := range s.fileList() {
+		s.publishRow(f)
+		if f.late == nil || !f.row.Counted { // otherwise the index has this very row
+			b.touch(f)
+		}
 	}
-	for _, f := range append(s.fileList(), s.codedList()...) {
-		b.touch(f)
+	if err := b.forgetReleased(); err != nil {
+		return err
 	}
 	if err := b.commit(); err != nil {
 		return s.indexError(err)
+	}
+	if err := s.findEmpties(); err != nil {
+		return err
 	}
 	return s.flushIndex()
 }

@@ -43,22 +43,16 @@ func (b *batch) oldestList(shard ais.VolumeID) (lsn ais.LSN, err error) {
 	return lsn, b.s.indexError(it.Close())
 }
 
-// resumeReleases has vacuum empty the shards that the index uses although a notice has voided their lists. Releases up to
+// resumeRelease has vacuum empty a shard that the index uses although a notice has voided its lists. Releases up to
 // 0.3.0 could leave that state after a crash, and an index rebuild would lose those records.
-func (b *batch) resumeReleases() error {
-	for _, f := range b.s.codedList() {
-		released, ok := b.s.system.letGo[f.id]
-		if !ok {
-			continue
-		}
-		listed, err := b.oldestList(f.id)
-		if err != nil {
-			return err
-		}
-		if listed < released {
-			f.row.VacuumTo = max(f.row.VacuumTo, 1)
-			f.leaving.Store(true)
-		}
+func (b *batch) resumeRelease(id ais.VolumeID, notice ais.LSN) error {
+	row := b.shard(id)
+	if !row.Exists || row.leaving() {
+		return nil
 	}
-	return nil
+	listed, err := b.oldestList(id)
+	if err == nil && listed < notice {
+		row.VacuumTo = 1
+	}
+	return err
 }

@@ -76,12 +76,21 @@ func TestNoticeOfRemovalFollowsTheIndexFlush(t *testing.T) {
 					crashed = c.mem.Clone().Crash(rand.New(rand.NewPCG(1, 1)), disk.LoseAll)
 				}
 			}
-			c.vacuum(c.s.file(id))
+			c.must(c.s.obey(c.ctx, &vacuumOrder{ctx: c.ctx, volume: id}))
+			c.must(audit(c.s))
 			c.must(c.stop(false))
 			c.mem = crashed
 			c.must(c.open(false))
 			c.start()
-			if row, _ := c.s.file(id).known(); row.Count != 0 || row.VacuumTo <= 1 {
+			var row volRow
+			if coded {
+				shard, err := c.s.shardAt(c.s.db, id)
+				c.must(err)
+				row = volRow{Count: shard.Count, VacuumTo: shard.VacuumTo}
+			} else {
+				row, _ = c.s.file(id).known()
+			}
+			if row.Count != 0 || row.VacuumTo <= 1 {
 				t.Errorf("the notice is durable before the index has left the %s: %+v", name, row)
 			}
 			c.vacuumVolumes()
@@ -109,7 +118,7 @@ func TestReplayPrefersACopyToTheShardThatItLeft(t *testing.T) {
 	for _, rebuild := range []bool{false, true} {
 		c := newScript(t)
 		shard := c.storeCoded()
-		c.must(c.s.emptyShard(c.ctx, c.s.file(shard)))
+		c.must(c.s.emptyShard(c.ctx, shard))
 		c.again(false, rebuild)
 		clear(c.shelf.bodies)
 		c.hasCoded()
@@ -164,10 +173,9 @@ func TestInterruptedReleaseOfAShardResumesAtOnce(t *testing.T) {
 	shard := c.storeCoded()
 	ctx, interrupt := context.WithCancel(c.ctx)
 	defer interrupt()
-	f := c.s.file(shard)
 	c.must(c.s.commitFunc(func(*batch) error {
 		c.s.opt.watch.batch = func(*Store) {
-			if f.leaving.Load() {
+			if c.s.shards.isLeaving(shard) {
 				interrupt()
 			}
 		}
@@ -176,7 +184,7 @@ func TestInterruptedReleaseOfAShardResumesAtOnce(t *testing.T) {
 	if err := c.s.obey(ctx, &vacuumOrder{ctx: ctx, volume: shard}); !ais.IsKind(err, ais.Canceled) {
 		t.Fatalf("got %v, want an interrupted vacuum", err)
 	}
-	if f.resting() {
+	if c.s.shards.isResting(shard) {
 		t.Error("vacuum leaves the shard alone, which refuses every backfill of its objects meanwhile")
 	}
 }

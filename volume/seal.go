@@ -322,12 +322,12 @@ type unclosedUpload struct {
 // findUnclosed notes what finishRecovery has to write. It looks before anything is served: later there may be
 // uploads whose COMMIT came from another copy, and whose TOMBSTONE is on its way.
 func (s *Store) findUnclosed() error {
-	return s.forRange([]byte{spaceUploadID}, []byte{spaceUploadID + 1}, func(k, v []byte) error {
-		u, err := decodeUploadRow(v)
-		if err != nil || u.State == uploadOpen || u.Place.Size > 0 {
-			return err
+	return s.forPrefix(s.db, unclosedUploads.prefix(), func(k, _ []byte) error {
+		id := ais.WriteID(k[2:])
+		u, ok, err := s.uploadAt(s.db, id)
+		if err != nil || !ok || !u.unclosed() {
+			return s.indexError(err)
 		}
-		id := ais.WriteID(k[1:17])
 		if u.State == uploadUnknown {
 			// A copy that was being filled may have had parts before their upload, which is to come yet.
 			parts := false
@@ -346,7 +346,6 @@ func (b *batch) forgetClosed(id ais.WriteID) error {
 	if err != nil || !ok || u.State == uploadOpen || u.Place.Size > 0 || u.Shadows > 0 {
 		return err
 	}
-	b.key = writeKey(b.key[:0], spaceUploadID, id)
-	b.del()
+	b.deleteUpload(id)
 	return nil
 }

@@ -20,18 +20,27 @@ type ShardUse struct {
 	Deferred   bool         // some lists are not applied yet, so Live is too low
 }
 
-// ShardUses returns the data shards of a set that a store refers to.
+// ShardUses returns the data shards of a set that a store refers to. A store that cannot read its index gives a deferred one.
 func (s *Store) ShardUses(set ais.SetID) (all []ShardUse) {
+	unknown := []ShardUse{{Shard: set.Volume(0), Deferred: true}}
+	if s.enter() != nil {
+		return unknown
+	}
+	defer s.leave()
 	for _, v := range stripe.Volumes(set) {
-		f := s.file(v)
-		if f == nil {
+		if !v.Coded() {
 			continue
 		}
-		row, dead := f.known()
-		s.systemMu.RLock()
-		bucket := s.system.packed[f.id]
-		s.systemMu.RUnlock()
-		all = append(all, ShardUse{Shard: f.id, Bucket: bucket, Live: row.Live, Dead: dead, Deferred: s.deferred.hasShard(f.id)})
+		row, err := s.shardAt(s.db, v)
+		if s.readError(err) != nil {
+			return unknown
+		}
+		if row.Released {
+			row.Bucket = 0
+		}
+		if row.Exists {
+			all = append(all, ShardUse{Shard: v, Bucket: row.Bucket, Live: row.Live, Dead: row.dead(), Deferred: row.Deferred})
+		}
 	}
 	return all
 }
@@ -42,13 +51,13 @@ func (s *Store) LiveIn(ctx context.Context, shard ais.VolumeID, from, to int64) 
 		return nil, err
 	}
 	defer s.leave()
-	f := s.file(shard)
-	if f == nil || !shard.Coded() || !f.acquire() {
+	if !shard.Coded() || !s.shards.pin(shard) {
 		return nil, nil
 	}
-	defer f.release()
-	if row, _ := f.known(); row.Count == 0 {
-		return nil, nil
+	defer s.shards.unpin(shard)
+	row, err := s.shardAt(s.db, shard)
+	if err != nil || row.Count == 0 {
+		return nil, s.readError(err)
 	}
 	err = s.forLists(placesKey(nil, shard), func(y *format.System, lsn ais.LSN) error {
 		if err := ctx.Err(); err != nil {
@@ -84,12 +93,12 @@ func UnpackNext(ctx context.Context, stores []*Store, bucket ais.BucketID, polic
 		in   *Store
 	)
 	for _, s := range stores {
-		for _, ref := range s.ShardRefs() {
-			set, _ := ref.Volume.Shard()
-			data, parity, _ := set.Shape()
-			if ref.Bucket == bucket && (data != policy.Data || parity != policy.Parity) && (in == nil || ref.Volume < next.Volume) {
-				next, in = ref, s
-			}
+		ref, err := unlessAbandoned(s, func() (ShardRef, error) { return s.firstOutside(bucket, policy) })
+		if err != nil {
+			return 0, false, err
+		}
+		if ref.Volume != 0 && (in == nil || ref.Volume < next.Volume) {
+			next, in = ref, s
 		}
 	}
 	if in == nil {
@@ -99,6 +108,28 @@ func UnpackNext(ctx context.Context, stores []*Store, bucket ais.BucketID, polic
 		return 0, true, err
 	}
 	return next.Live, true, nil
+}
+
+// firstOutside returns the first data shard of a bucket whose code is not that of a policy, or the zero value.
+func (s *Store) firstOutside(bucket ais.BucketID, policy ais.Policy) (ShardRef, error) {
+	var firsts []ais.VolumeID
+	for code, sum := range s.shards.totals() {
+		matches := int(code.data) == policy.Data && int(code.parity) == policy.Parity
+		if code.bucket != bucket || matches || sum.inUse == 0 {
+			continue
+		}
+		ids, err := s.listedFrom(inUsePrefix(code), 0, 1)
+		if err != nil {
+			return ShardRef{}, s.readError(err)
+		}
+		firsts = append(firsts, ids...)
+	}
+	if len(firsts) == 0 {
+		return ShardRef{}, nil
+	}
+	first := slices.Min(firsts)
+	row, err := s.shardAt(s.db, first)
+	return ShardRef{first, bucket, row.Live}, s.readError(err)
 }
 
 // FullestFirst orders stores by the space that they will have after a vacuum. Erasure coding must take them in this order:

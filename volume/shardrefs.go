@@ -2,6 +2,7 @@ package volume
 
 import (
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/ais/ais"
@@ -15,24 +16,23 @@ type ShardRef struct {
 	Live   int64 // bytes
 }
 
-// ShardRefs lists the data shards that the store's objects depend on.
-func (s *Store) ShardRefs() (refs []ShardRef) {
-	for _, f := range s.codedList() {
-		row, _ := f.known()
-		s.systemMu.RLock()
-		bucket, ok := s.system.packed[f.id]
-		s.systemMu.RUnlock()
-		if ok && (row.Count > 0 || s.deferred.hasShard(f.id)) {
-			refs = append(refs, ShardRef{f.id, bucket, row.Live})
-		}
-	}
+// ShardRefs lists the data shards that the store's objects depend on. A full disk has millions: see ShardRefsFrom.
+func (s *Store) ShardRefs() []ShardRef {
+	refs, _ := s.ShardRefsFrom(0, math.MaxInt) // an error means that the store has stopped
 	return refs
 }
 
 // ShardRefsFrom is a page of ShardRefs in order of id: up to limit shards whose ids are at least from. A shorter page is the last.
 func (s *Store) ShardRefsFrom(from ais.VolumeID, limit int) ([]ShardRef, error) {
-	refs := slices.DeleteFunc(s.ShardRefs(), func(ref ShardRef) bool { return ref.Volume < from })
-	return refs[:min(limit, len(refs))], nil
+	return unlessAbandoned(s, func() (refs []ShardRef, err error) {
+		err = s.forShards(s.db, from, func(id ais.VolumeID, row shardRow) (bool, error) {
+			if row.inUse() && row.Bucket != 0 && len(refs) < limit {
+				refs = append(refs, ShardRef{id, row.Bucket, row.Live})
+			}
+			return len(refs) < limit, nil
+		})
+		return refs, s.readError(err)
+	})
 }
 
 // CodedTotal sums the ShardRefs of one bucket and code.
@@ -43,27 +43,30 @@ type CodedTotal struct {
 	Live         int64 // bytes
 }
 
-// CodedTotals returns the sums of ShardRefs, in no order.
+// CodedTotals returns the sums of ShardRefs, in no order. It does not wait for the disk.
 func (s *Store) CodedTotals() (totals []CodedTotal) {
-	for _, ref := range s.ShardRefs() {
-		set, _ := ref.Volume.Shard()
-		data, parity, _ := set.Shape()
-		at := slices.IndexFunc(totals, func(t CodedTotal) bool { return t.Bucket == ref.Bucket && t.Data == data && t.Parity == parity })
-		if at < 0 {
-			at = len(totals)
-			totals = append(totals, CodedTotal{Bucket: ref.Bucket, Data: data, Parity: parity})
+	for code, sum := range s.shards.totals() {
+		if sum.inUse > 0 && code.bucket != 0 && code.anySet() != 0 {
+			totals = append(totals, CodedTotal{Bucket: code.bucket, Data: int(code.data), Parity: int(code.parity), Shards: sum.inUse, Live: sum.live})
 		}
-		totals[at].Shards++
-		totals[at].Live += ref.Live
 	}
 	return totals
 }
 
+// TakeShrunkSets returns how many live bytes the store has lost in each coded set since the last call. all is false if
+// there were too many sets to remember.
+func (s *Store) TakeShrunkSets() (sets map[ais.SetID]int64, all bool) { return s.shards.takeShrunk() }
+
 // ShardLost marks all records in a data shard as damaged, so that LostItems lists them for repair.
 func (s *Store) ShardLost(v ais.VolumeID) {
-	if f := s.file(v); f != nil {
-		s.hurt(f, span{0, 1 << 62})
+	if !v.Coded() {
+		return
 	}
+	_ = s.commitFunc(func(b *batch) error { // an error means that the store has stopped
+		row := b.shard(v)
+		row.Lost = row.Exists
+		return nil
+	})
 }
 
 // WalkShard calls visit with the slot and stamp of each record in a data shard whose body has the given size, until

@@ -37,11 +37,9 @@ func (s *Store) Stats() Stats {
 	x.Live = sum.live
 	x.Dead = sum.dead
 	x.Tombs = sum.tombs
-	for _, f := range s.codedList() {
-		row, _ := f.known()
-		x.Packed += row.Count
-		x.PackedBytes += row.Live
-	}
+	coded := s.shards.total()
+	x.Packed = coded.records
+	x.PackedBytes = coded.live
 	s.pendingMu.Lock()
 	x.Pending = len(s.pending)
 	s.pendingMu.Unlock()

@@ -22,8 +22,8 @@ import (
 // write wait for Run. It is safe for concurrent use.
 //
 // Lock order: placing, then a latch, then adoptedWrite.mu, then largeLane.mu, then file.mu; writes.mu, filesMu, systemMu,
-// drops.mu, damageMu, slots.mu, pins.mu and failure.mu are leaves: nothing is locked while one is held. volumes.mu comes
-// before file.shown, and nothing else.
+// drops.mu, damageMu, slots.mu, pins.mu, shards.mu, holds.mu and failure.mu are leaves: nothing is locked while one is held.
+// volumes.mu comes before file.shown, and nothing else.
 type Store struct {
 	opt    Options
 	config atomic.Pointer[Config]
@@ -39,9 +39,9 @@ type Store struct {
 	handles handleCache
 	filesMu sync.RWMutex
 	files   map[ais.VolumeID]*file
-	volumes volumeTable            // of files
-	coded   map[ais.VolumeID]*file // data shards into which the index points
-	holding map[ais.SetID]int      // sets that are about to be needed
+	volumes volumeTable // of files
+	shards  *shardTable
+	holds   setHolds
 
 	unloaded    []ais.VolumeID // while the store opens: in the directory, and not yet in files
 	coldReaders atomic.Int64   // calls of WriteRange that have missed the page cache
@@ -115,6 +115,7 @@ type Store struct {
 	unflushed  atomic.Int64 // bytes of volumes indexed since the last flush
 	orders     chan *vacuumOrder
 	counters   counters
+	recounts   recounts
 
 	// rebuilding: the index is being made from nothing, and takes effect by a rename at the end. Until
 	// then it need not say how far it has come, and records need not be noted as outstanding.
@@ -162,7 +163,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		opt.Shards = noShards{}
 	}
 	s := &Store{opt: opt, files: make(map[ais.VolumeID]*file),
-		coded: make(map[ais.VolumeID]*file), holding: make(map[ais.SetID]int),
+		shards:       newShardTable(),
 		versioned:    make(map[ais.BucketID]bool),
 		buried:       make(map[ais.BucketID]bool),
 		slots:        newSlotTable(),
@@ -368,12 +369,10 @@ func (s *Store) volumesDir() string { return path.Join(s.opt.Dir, "volumes") }
 
 func volumeFileName(id ais.VolumeID) string { return id.String() + ".vol" }
 
+// file returns one of the store's own volumes, or nil. For a data shard see acquire.
 func (s *Store) file(id ais.VolumeID) *file {
 	s.filesMu.RLock()
 	defer s.filesMu.RUnlock()
-	if id.Coded() {
-		return s.coded[id]
-	}
 	return s.files[id]
 }
 

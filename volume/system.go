@@ -2,6 +2,7 @@ package volume
 
 import (
 	"encoding/binary"
+	"errors"
 	"slices"
 
 	"github.com/ais/ais"
@@ -11,28 +12,24 @@ import (
 // systemState is what the system records of a mountpath say, kept in memory and in the index. The
 // committer writes it; systemMu guards it for readers.
 type systemState struct {
-	floors     facts         // of all buckets
-	narrow     []narrowFloor // of some buckets
-	names      map[latchKey][]nameFloor
-	marks      facts
-	ledger     facts
-	purges     facts
-	losses     map[ais.VolumeID]*loss
-	pending    []*loss                       // found, and in no system record yet
-	listed     []ais.VolumeID                // in order of id
-	letGo      map[ais.VolumeID]ais.LSN      // data shards: what was listed before that is void
-	packed     map[ais.VolumeID]ais.BucketID // of data shards
-	everPacked map[ais.BucketID]bool         // all that packed has had
-	settled    ais.MapVersion
-	made       ais.MapVersion // when the store was made
-	hasMade    bool           // a record says so
+	floors  facts         // of all buckets
+	narrow  []narrowFloor // of some buckets
+	names   map[latchKey][]nameFloor
+	marks   facts
+	ledger  facts
+	purges  facts
+	losses  map[ais.VolumeID]*loss
+	pending []*loss        // found, and in no system record yet
+	listed  []ais.VolumeID // in order of id
+	settled ais.MapVersion
+	made    ais.MapVersion // when the store was made
+	hasMade bool           // a record says so
 
 	lossAtOpen ais.LSN // of the last loss that was known when the store had opened
 }
 
 func newSystemState(made ais.MapVersion) systemState {
-	return systemState{names: make(map[latchKey][]nameFloor), losses: make(map[ais.VolumeID]*loss),
-		letGo: make(map[ais.VolumeID]ais.LSN), packed: make(map[ais.VolumeID]ais.BucketID), everPacked: make(map[ais.BucketID]bool), made: made}
+	return systemState{names: make(map[latchKey][]nameFloor), losses: make(map[ais.VolumeID]*loss), made: made}
 }
 
 // narrowFloor says that records of some buckets in some slots, below an LSN, were given up.
@@ -82,14 +79,12 @@ func decodeSystemRow(v []byte) (systemRow, error) {
 }
 
 func (b *batch) systemRowAt(key []byte) (systemRow, bool, error) {
-	v, ok, done, err := get(b.r, key)
-	if err != nil || !ok {
-		return systemRow{}, false, b.s.indexError(err)
+	var room cachedRow
+	v, err := b.s.copyRow(b.r, key, &room)
+	if err != nil || len(v) == 0 {
+		return systemRow{}, false, err
 	}
 	x, err := decodeSystemRow(v)
-	if e := done(); err == nil {
-		err = b.s.indexError(e)
-	}
 	return x, err == nil, err
 }
 
@@ -100,13 +95,16 @@ func (b *batch) applySystem(r *format.Record, payload []byte, p place) error {
 	if err != nil {
 		return err
 	}
+	if y.Kind == format.SystemPlaces {
+		return b.applyList(&y, r.LSN, payload, p)
+	}
 	key := systemKey(nil, &y, r.LSN)
 	old, ok, err := b.systemRowAt(key)
 	if err != nil {
 		return err
 	}
 	if ok {
-		if r.LSN < old.LSN || r.LSN == old.LSN && !b.s.lost(old.Place) && !addsHeads(&y, &old) {
+		if r.LSN < old.LSN || r.LSN == old.LSN && !b.s.lost(old.Place) {
 			return nil
 		}
 		b.unlive(old.Place, false)
@@ -120,9 +118,6 @@ func (b *batch) applySystem(r *format.Record, payload []byte, p place) error {
 	if keep {
 		b.setSystem(&y, p, r.LSN, payload)
 		b.enlive(p, false, ais.Stamp{})
-	}
-	if keep && !ok && y.Kind == format.SystemPlaces { // another copy of a list names nothing new
-		return b.takePlaces(&y, r.LSN, p)
 	}
 	return b.takeEffect(&y, r.LSN)
 }
@@ -143,6 +138,10 @@ func (b *batch) takeEffect(y *format.System, record ais.LSN) error {
 		b.startDrop(y.Slots, y.All, record)
 	case format.SystemNameFloor:
 		return b.dropName(y.Bucket, y.Name)
+	case format.SystemVolumeGone:
+		if y.Volume.Coded() {
+			return b.resumeRelease(y.Volume, record)
+		}
 	case format.SystemVolumeList:
 		// A full list is newer than every notice that a volume has gone.
 		return b.dropGone(record)
@@ -174,8 +173,7 @@ func (b *batch) dropSystem(key []byte) error {
 // dropGone forgets notices of removed volumes older than a full list. Those of data shards stay: a shard may come back, and
 // what was listed of it before must not.
 func (b *batch) dropGone(before ais.LSN) error {
-	prefix := []byte{spaceSystem, byte(format.SystemVolumeGone)}
-	it, err := b.r.NewIter(prefix, successor(slices.Clone(prefix)))
+	it, err := b.r.NewIter(noticeKey(0), noticeKey(firstShard))
 	if err != nil {
 		return b.s.indexError(err)
 	}
@@ -184,7 +182,7 @@ func (b *batch) dropGone(before ais.LSN) error {
 		if x, err = decodeSystemRow(it.Value()); err != nil {
 			break
 		}
-		if shard := ais.VolumeID(binary.BigEndian.Uint64(it.Key()[2:])); x.LSN < before && !shard.Coded() {
+		if x.LSN < before {
 			b.key = append(b.key[:0], it.Key()...)
 			b.del()
 			b.unlive(x.Place, false)
@@ -232,15 +230,6 @@ func (s *Store) learn(y *format.System, record ais.LSN) (gone [][]byte, keep boo
 		i, found := slices.BinarySearch(t.listed, y.Volume)
 		if found {
 			t.listed = slices.Delete(t.listed, i, i+1)
-		}
-		if y.Volume.Coded() {
-			t.letGo[y.Volume] = max(t.letGo[y.Volume], record)
-			delete(t.packed, y.Volume)
-		}
-	case format.SystemPlaces:
-		if keep = record > t.letGo[y.Volume]; keep {
-			t.packed[y.Volume] = y.Bucket
-			t.everPacked[y.Bucket] = true
 		}
 	}
 	return gone, keep
@@ -428,9 +417,9 @@ func (s *Store) purgeable(slot ais.Slot, modified ais.Stamp) bool {
 	return p != nil && modified.Compare(p.upTo) <= 0
 }
 
-// loadSystem reads all system rows into memory.
+// loadSystem reads the system rows into memory, except those about data shards.
 func (s *Store) loadSystem() error {
-	return s.forRange([]byte{spaceSystem}, []byte{spaceSystem + 1}, func(_, v []byte) error {
+	learn := func(_, v []byte) error {
 		x, err := decodeSystemRow(v)
 		if err != nil {
 			return err
@@ -441,5 +430,10 @@ func (s *Store) loadSystem() error {
 		}
 		s.learn(&y, x.LSN)
 		return nil
-	})
+	}
+	kind := func(k format.SystemKind) []byte { return []byte{spaceSystem, byte(k)} }
+	return errors.Join(
+		s.forRange(kind(0), noticeKey(firstShard), learn),
+		s.forRange(kind(format.SystemVolumeGone+1), kind(format.SystemPlaces), learn),
+		s.forRange(kind(format.SystemPlaces+1), []byte{spaceSystem + 1}, learn))
 }

@@ -16,6 +16,9 @@ func auditTags(s *Store) error {
 			return nil
 		}
 		f, head := s.file(r.Place.Volume), make([]byte, r.Place.HeadLen)
+		if r.Place.Volume.Coded() {
+			f = s.codedFile(r.Place.Volume)
+		}
 		if f.readFull(head, r.Place.Off) != nil {
 			return nil // a test has damaged it
 		}

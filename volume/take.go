@@ -145,7 +145,7 @@ func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held 
 	var first error
 	for len(all) > 0 {
 		v := all[0].at.Volume
-		if f := s.file(v); f != nil && (f.leaving.Load() || f.gone.Load()) {
+		if s.shards.isLeaving(v) {
 			return ais.Errorf(ais.Unavailable, "shard %s is being released", v)
 		}
 		lsn := s.opt.Clock.LSN()
@@ -286,8 +286,8 @@ func (s *Store) reference(p place) ([]byte, format.Record, error) {
 }
 
 func (s *Store) referenceAs(class disktime.Class, p place) ([]byte, format.Record, error) {
-	f := s.file(p.Volume)
-	if f == nil || !f.acquire() {
+	f := s.acquire(p)
+	if f == nil {
 		return nil, format.Record{}, s.moved(p)
 	}
 	defer f.release()

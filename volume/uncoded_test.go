@@ -113,7 +113,7 @@ func TestRecordsAreListedHoweverTheyCame(t *testing.T) {
 	c.wantUncoded("replayed", plainBucket, 2)
 
 	for _, ref := range c.s.ShardRefs() {
-		c.vacuum(c.s.file(ref.Volume))
+		c.vacuum(c.s.codedFile(ref.Volume))
 	}
 	c.wantUncoded("copied out of their set", plainBucket, 2)
 

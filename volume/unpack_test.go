@@ -31,7 +31,7 @@ func TestCopyingOutOfASetBeginsOnlyIfItFits(t *testing.T) {
 	if err := b.s.Vacuum(t.Context(), shard.Volume, func(int64) {}); !ais.IsKind(err, ais.Exhausted) {
 		t.Fatalf("with room for half of the shard: got %v, want kind Exhausted", err)
 	}
-	if f := b.s.file(shard.Volume); f.leaving.Load() || b.s.ShardRefs()[0] != shard {
+	if b.s.shards.isLeaving(shard.Volume) || b.s.ShardRefs()[0] != shard {
 		t.Errorf("the refused shard was begun: %+v, was %+v", b.s.ShardRefs()[0], shard)
 	}
 	others.Release()

@@ -65,9 +65,9 @@ func (s *Store) runVacuum(ctx context.Context) {
 			case e == nil:
 				wake(s.cold.wake)
 			case ais.IsKind(e, ais.Exhausted): // the account reports it
-				f.retryAt.Store(time.Now().Add(spaceRetry).UnixNano())
+				s.rest(f, spaceRetry)
 			default:
-				f.retryAt.Store(time.Now().Add(vacuumRetry).UnixNano())
+				s.rest(f, vacuumRetry)
 				err = errors.Join(err, e)
 			}
 		}
@@ -94,23 +94,39 @@ func (f *file) closed(row *volRow) bool {
 
 func (f *file) resting() bool { return time.Now().UnixNano() < f.retryAt.Load() }
 
+// rest has vacuum leave a volume or data shard alone for some time from now.
+func (s *Store) rest(f *file, d time.Duration) {
+	if f.id.Coded() {
+		s.shards.rest(f.id, d)
+	} else {
+		f.retryAt.Store(time.Now().Add(d).UnixNano())
+	}
+}
+
 func (f *file) vacuumable(row *volRow) bool { return !f.resting() && f.closed(row) }
 
 // vacuumCandidate chooses the volume to vacuum next: one that was begun, else the most urgent. Where vacuums are asked for
 // it begins none, unless space runs short or writers outrun the job.
 func (s *Store) vacuumCandidate() *file {
-	for _, f := range append(s.volumes.active(), s.codedList()...) {
+	for _, f := range s.volumes.active() {
 		if row, _ := f.known(); f.vacuumable(&row) && (row.VacuumTo > 0 || row.Limit > 0) {
 			return f
 		}
 	}
+	if id := s.shards.unfinished(); id != 0 {
+		return s.codedFile(id)
+	}
 	if c := s.config.Load(); c.VacuumAsked && s.garbageThreshold() >= c.VacuumGarbage && !s.cold.outrun() {
 		return nil
 	}
-	if due := s.Garbage(); len(due) > 0 {
-		return s.file(due[0].Volume)
+	due := s.Garbage()
+	switch {
+	case len(due) == 0:
+		return nil
+	case due[0].Volume.Coded():
+		return s.codedFile(due[0].Volume)
 	}
-	return nil
+	return s.file(due[0].Volume)
 }
 
 // purgedTo is up to which stamp the tombstones of all slots may go of which anything is held.
@@ -166,7 +182,7 @@ func (s *Store) vacuum(ctx context.Context, f *file) error {
 	s.cold.review(s)
 	defer s.cold.stop(s)
 	if f.id.Coded() {
-		return s.unpack(ctx, f)
+		return s.unpack(ctx, f.id)
 	}
 	if err := f.check(disktime.Upkeep); err != nil {
 		return err

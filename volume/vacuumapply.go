@@ -74,7 +74,7 @@ func (b *batch) applyMove(m *move, src *file) error {
 		// It was superseded after it was copied: its old place casts no shadow any more, its copy does.
 		return nil
 	}
-	if b.s.dead(&m.rec) || src.isBad(m.from) { // this one cast none
+	if b.s.dead(&m.rec) || b.s.isBad(m.from) { // this one cast none
 		return nil
 	}
 	return b.shadow(m, -1)
@@ -103,15 +103,7 @@ func (s *Store) mayLeave(r kv.Reader, m *move, src *file) bool {
 
 // holdsTombs reports whether a volume may have records that no shadow counts, so that no tombstone may leave src.
 func (s *Store) holdsTombs(src *file) bool {
-	if s.uncounted(src) != nil {
-		return true
-	}
-	for _, f := range s.codedList() {
-		if row, _ := f.known(); row.VacuumTo > 0 {
-			return true
-		}
-	}
-	return false
+	return s.uncounted(src) != nil || s.shards.anyLeaving()
 }
 
 // uncounted returns a volume that is damaged, or partly vacuumed and not src; or nil. Damaged bytes may be read again one

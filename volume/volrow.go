@@ -71,6 +71,8 @@ type volRow struct {
 	// Checked is when the volume was last inspected, Bad the ranges in which damage is known: see hurt.go.
 	Checked int64 // Unix milliseconds
 	Bad     []span
+	// Counted says that the row was last written by a release that keeps the totals and work lists: see countIndex.
+	Counted bool
 }
 
 // Dead is the bytes that a vacuum would give back now.
@@ -93,7 +95,7 @@ func (v *volRow) append(b []byte) []byte {
 		b = binary.AppendUvarint(b, uint64(s.From))
 		b = binary.AppendUvarint(b, uint64(s.To))
 	}
-	if v.Checked == 0 && len(v.Bad) == 0 {
+	if v.Checked == 0 && len(v.Bad) == 0 && !v.Counted {
 		return b
 	}
 	b = binary.AppendUvarint(b, uint64(v.Checked))
@@ -101,6 +103,9 @@ func (v *volRow) append(b []byte) []byte {
 	for _, s := range v.Bad {
 		b = binary.AppendUvarint(b, uint64(s.From))
 		b = binary.AppendUvarint(b, uint64(s.To))
+	}
+	if v.Counted {
+		b = append(b, 1)
 	}
 	return b
 }
@@ -121,6 +126,9 @@ func decodeVolRow(p []byte) (volRow, error) {
 		for n := d.uvarint(); n > 0 && !d.bad; n-- {
 			v.Bad = append(v.Bad, span{int64(d.uvarint()), int64(d.uvarint())})
 		}
+	}
+	if len(d.b) > 0 {
+		v.Counted = d.byte() == 1
 	}
 	if d.bad || ver != rowVersion {
 		return volRow{}, ais.Errorf(ais.Corrupt, "cannot decode volume row of %d bytes", len(p))

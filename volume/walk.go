@@ -153,7 +153,7 @@ func (w *walkStep) readVolume(f *file, part span) (next int64, err error) {
 	}
 	defer f.release()
 	entries, next := f.entriesIn(w.class, part, max(passBytes, sparsest*int64(w.roomBytes)))
-	anyLists := w.s.everPacked(nil)
+	anyLists := w.s.shards.hasHad(nil)
 	var pass diskPass
 	for _, e := range entries {
 		at := placeOfEntry(f, e)
@@ -317,8 +317,12 @@ func (w *walkStep) liveCopies(m *move) (uint8, error) {
 
 // mayBeRecoded reports whether a live object may have left this place for a coded set, or come back from one.
 func (w *walkStep) mayBeRecoded(m *move) bool {
-	if m.rec.Type != format.TypePut || !w.s.everPacked(&m.rec.Bucket) {
+	if m.rec.Type != format.TypePut || !w.s.shards.hasHad(&m.rec.Bucket) {
 		return false
+	}
+	if m.from.Volume.Coded() {
+		row, err := w.s.shardAt(w.s.db, m.from.Volume)
+		return err != nil || !row.Exists || row.dead() > 0
 	}
 	f := w.s.file(m.from.Volume)
 	if f == nil {
@@ -341,14 +345,4 @@ func (w *walkStep) add(m *move, copies uint8, records ...[]byte) {
 	}
 	w.items = append(w.items, item)
 	w.roomBytes -= len(records[0])
-}
-
-// everPacked reports whether the store has had a location list since it opened: of a bucket, or with nil of any.
-func (s *Store) everPacked(bucket *ais.BucketID) bool {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	if bucket == nil {
-		return len(s.system.everPacked) > 0
-	}
-	return s.system.everPacked[*bucket]
 }

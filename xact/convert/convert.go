@@ -25,7 +25,8 @@ type Needs struct {
 
 	// Usage measures buckets in the whole cluster.
 	Usage func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
-	// Coded returns the bytes of a bucket that this target's stores point to in each coded set.
+	// Coded returns the bytes of a bucket that this target's stores point to in each coded set. Sets with the same
+	// code may be summed under one id.
 	Coded func(ais.BucketID) (map[ais.SetID]int64, error)
 }
 

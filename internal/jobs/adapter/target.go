@@ -175,7 +175,7 @@ func (s Target) Unpack(ctx context.Context, bucket ais.BucketID, policy ais.Poli
 	return t.Unpack(ctx, bucket, policy)
 }
 
-// Coded returns the bytes of a bucket that the stores point to in each coded set.
+// Coded returns the bytes of a bucket that the stores point to in coded sets, under one set id for each code.
 func (s Target) Coded(bucket ais.BucketID) (map[ais.SetID]int64, error) {
 	t, err := s.Open()
 	if err != nil {
@@ -183,10 +183,9 @@ func (s Target) Coded(bucket ais.BucketID) (map[ais.SetID]int64, error) {
 	}
 	live := map[ais.SetID]int64{}
 	for _, store := range t.Stores() {
-		for _, ref := range store.ShardRefs() {
-			if ref.Bucket == bucket {
-				set, _ := ref.Volume.Shard()
-				live[set] += ref.Live
+		for _, total := range store.CodedTotals() {
+			if total.Bucket == bucket {
+				live[ais.MakeSetID(0, total.Data, total.Parity)] += total.Live
 			}
 		}
 	}
