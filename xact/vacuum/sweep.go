@@ -31,6 +31,8 @@ const (
 	// sweepRounds bounds the passes over a disk that clients keep writing to. A tombstone can leave only after the
 	// records that it deletes, and the first pass may have copied it.
 	sweepRounds = 3
+	// shardPage is how many data shards a store lists at least while it has more. Such a pass does not count.
+	shardPage = 128
 	// purgePatience is how long a requested job waits for tombstones. Their purge takes up to three rounds of a minute.
 	purgePatience = 4 * time.Minute
 )
@@ -50,10 +52,17 @@ func (n Needs) sweepDisks(ctx context.Context, env *job.Env, t *job.Task) error 
 
 func (n Needs) sweep(ctx context.Context, env *job.Env, t *job.Task, w Sweep) error {
 	rounds := func() error {
-		for range sweepRounds {
-			found, err := n.vacuumAll(ctx, env, t, func() ([]job.Garbage, error) { return w.Garbage(ctx, t.Pulse) })
+		for round := 0; round < sweepRounds; {
+			var listed []job.Garbage
+			found, err := n.vacuumAll(ctx, env, t, func() (_ []job.Garbage, err error) {
+				listed, err = w.Garbage(ctx, t.Pulse)
+				return listed, err
+			})
 			if err != nil || !found {
 				return err
+			}
+			if countShards(listed) < shardPage {
+				round++
 			}
 		}
 		return nil
@@ -73,6 +82,15 @@ func (n Needs) sweep(ctx context.Context, env *job.Env, t *job.Task, w Sweep) er
 		return nil
 	}
 	return err
+}
+
+func countShards(all []job.Garbage) (n int) {
+	for _, g := range all {
+		if g.Volume.Coded() {
+			n++
+		}
+	}
+	return n
 }
 
 // awaitPurge waits while a purge can be expected to release many tombstones.
