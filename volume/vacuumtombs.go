@@ -8,10 +8,11 @@ import (
 	"github.com/ais/ais"
 )
 
-// These bound the time that is spent on counting tombstones, as one part in so many.
 const (
-	censusShare     = 50
-	censusShareIdle = 5000 // while nothing is written: only the passing of time can release a tombstone then
+	// censusShare bounds the time that is spent on counting tombstones: one part in so many.
+	censusShare = 50
+	// censusPauseIdle is the pause for each counted row while nothing is written. Only time can release a tombstone then.
+	censusPauseIdle = 5 * time.Millisecond
 )
 
 // tombCensus is a count of the tombstones in the index. The rows of volumes cannot replace it: they have only the newest
@@ -21,6 +22,7 @@ type tombCensus struct {
 	unpurged int64                  // bytes
 	at       time.Time
 	took     time.Duration
+	rows     int
 	volumes  volumeSum // as they were before the count
 }
 
@@ -28,7 +30,7 @@ type tombCensus struct {
 func (c *tombCensus) lasts(s *Store) time.Duration {
 	_, volumes := s.volumes.totals()
 	if volumes == c.volumes {
-		return censusShareIdle * c.took
+		return max(censusShare*c.took, time.Duration(c.rows)*censusPauseIdle)
 	}
 	return censusShare * c.took
 }
@@ -50,6 +52,7 @@ func (c *vacuumState) census(ctx context.Context, s *Store, age time.Duration) (
 		return ctx.Err()
 	}
 	err := s.forRange([]byte{spaceTomb}, []byte{spaceTomb + 1}, func(k, v []byte) error {
+		next.rows++
 		r, err := decodeRow(v)
 		if err != nil {
 			return err
@@ -61,6 +64,7 @@ func (c *vacuumState) census(ctx context.Context, s *Store, age time.Duration) (
 	})
 	if err == nil {
 		err = s.forRange([]byte{spaceUploadID}, []byte{spaceUploadID + 1}, func(_, v []byte) error {
+			next.rows++
 			u, err := decodeUploadRow(v)
 			if err != nil || u.State == uploadOpen || s.opt.clusterNow()-u.Unix < uploadKept {
 				return err
