@@ -30,6 +30,9 @@ func audit(s *Store) error {
 	if err := auditExtents(s); err != nil {
 		return err
 	}
+	if err := auditNotices(s); err != nil {
+		return err
+	}
 	return auditShadows(s)
 }
 

@@ -33,6 +33,8 @@ const (
 	// Releases up to 0.4.0 ignore the spaces from here to spaceCountedEnd; countIndex fills them.
 	spaceShardSum   byte = 0x54 // bucket, data and parity shards → totals of the rows of data shards
 	spaceWork       byte = 0x55 // workList, subject → mostly nothing
+	spaceDeadList   byte = 0x56 // shard, volume → nothing: the volume has a dead location list of the shard
+	spaceDeadListIn byte = 0x57 // volume, shard → nothing: the same
 	spaceCountedEnd byte = 0x58
 
 	// The spaces from spaceDerived on are new in index version 3; migrateIndex fills them.

@@ -53,7 +53,11 @@ type migration struct {
 func (m *migration) put(key, value []byte) error {
 	m.key, m.val = append(m.key[:0], key...), append(m.val[:0], value...)
 	m.set()
-	if m.b.Count() < replayBatch {
+	return m.commitIfFull()
+}
+
+func (m *migration) commitIfFull() error {
+	if int(m.b.Count())+len(m.shards.rows) < replayBatch {
 		return nil
 	}
 	defer m.reset()

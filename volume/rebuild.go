@@ -61,6 +61,9 @@ func (s *Store) rebuild(ctx context.Context) error {
 	if err := s.noteMissing(); err != nil {
 		return err
 	}
+	if err := s.reviewNotices(); err != nil {
+		return err
+	}
 	if err := s.db.Set(metaKey(), binary.LittleEndian.AppendUint32(nil, indexVersion), pebble.NoSync); err != nil {
 		return s.indexError(err)
 	}

@@ -57,6 +57,7 @@ func (s *Store) abandonIndex() {
 	s.shards = newShardTable()
 	s.deferred = deferredLists{}
 	s.taking.Store(0)
+	s.cold.removals = nil
 	s.tags.reset()
 	s.uncoded = newUncodedTable()
 }
@@ -474,8 +475,7 @@ func (s *Store) endRecovery() error {
 	}
 	err = s.forVolumes(func(id ais.VolumeID, row volRow) error {
 		if row.State == StateUnlinking && s.files[id] == nil {
-			b.key = volumeKey(b.key[:0], id)
-			b.del()
+			return b.forgetVolume(id, false)
 		}
 		return nil
 	})

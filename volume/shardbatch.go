@@ -104,6 +104,7 @@ func (b *batch) applyList(y *format.System, lsn ais.LSN, payload []byte, p place
 	redundant := known && !b.s.lost(old.Place) && !addsHeads(y, &old)
 	dropped := !known && !b.replay && b.taken == nil // it was being written again when vacuum dropped it
 	if void || redundant || dropped {
+		b.setDeadList(y.Volume, p.Volume, true)
 		return nil
 	}
 	b.setSystem(y, p, lsn, payload)
@@ -116,6 +117,7 @@ func (b *batch) applyList(y *format.System, lsn ais.LSN, payload []byte, p place
 	row.Bare = row.Bare || !y.HasHeads
 	if known { // another copy of a list names nothing new
 		b.unlive(old.Place, false)
+		b.setDeadList(y.Volume, old.Place.Volume, true)
 		return nil
 	}
 	return b.takePlaces(y, lsn, p)

@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-// loadShards reads the totals, and the shards that are leaving or lost.
+// loadShards reads the totals, the shards that are leaving or lost, and the volumes whose notes are left.
 func (s *Store) loadShards() error {
 	var loaded shardChanges
 	loaded.init()
@@ -27,7 +27,7 @@ func (s *Store) loadShards() error {
 		}
 	}
 	s.shards.publish(&loaded)
-	return nil
+	return s.loadRemovals()
 }
 
 // forgetReleased deletes the rows that were kept for the readers of a past life.
@@ -52,7 +52,7 @@ func (s *Store) countIndex(ctx context.Context) error {
 	if err := m.b.DeleteRange([]byte{spaceShardSum}, []byte{spaceCountedEnd}, nil); err != nil {
 		return s.indexError(err)
 	}
-	for _, step := range []func(*migration) error{(*migration).countShards, (*migration).listUnclosed} {
+	for _, step := range []func(*migration) error{(*migration).countShards, (*migration).noteUncounted, (*migration).listUnclosed} {
 		err := step(m)
 		if ctx.Err() != nil { // not an index error, which would start a rebuild
 			return ais.Errorf(ais.Canceled, "counting the index: %w", ctx.Err())
@@ -83,11 +83,10 @@ func (m *migration) countShards() error {
 		if err == nil && released {
 			err = m.resumeRelease(id, notice.LSN)
 		}
-		if err != nil || len(m.shards.rows) < replayBatch {
-			return m.ctx.Err() == nil, err
+		if err != nil {
+			return false, err
 		}
-		defer m.reset()
-		return true, m.commit()
+		return m.ctx.Err() == nil, m.commitIfFull()
 	})
 }
 

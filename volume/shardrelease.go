@@ -81,7 +81,7 @@ func (s *Store) removeLetGo() error {
 // forgetShard deletes the row of a released shard.
 func (b *batch) forgetShard(id ais.VolumeID) error {
 	*b.shard(id) = shardRow{}
-	return nil
+	return b.reviewNotice(id)
 }
 
 // findEmpties brings more of the empty shards into memory, if there is room. Only the committer calls it.

@@ -167,11 +167,13 @@ func (b *batch) dropSystem(key []byte) error {
 	b.key = append(b.key[:0], key...)
 	b.del()
 	b.unlive(x.Place, false)
+	if key[1] == byte(format.SystemPlaces) {
+		b.setDeadList(ais.VolumeID(binary.BigEndian.Uint64(key[2:])), x.Place.Volume, true)
+	}
 	return nil
 }
 
-// dropGone forgets notices of removed volumes older than a full list. Those of data shards stay: a shard may come back, and
-// what was listed of it before must not.
+// dropGone forgets notices of removed volumes older than a full list. For those of data shards see reviewNotice.
 func (b *batch) dropGone(before ais.LSN) error {
 	it, err := b.r.NewIter(noticeKey(0), noticeKey(firstShard))
 	if err != nil {

@@ -349,11 +349,7 @@ func (s *Store) removeRetired() error {
 		if err := s.opt.FS.SyncDir(s.volumesDir()); err != nil {
 			return fmt.Errorf("volume %s: remove: %w", f.id, err)
 		}
-		err := s.commitFunc(func(b *batch) error {
-			b.key = volumeKey(b.key[:0], f.id)
-			b.del()
-			return nil
-		})
+		err := s.commitFunc(func(b *batch) error { return b.forgetVolume(f.id, f.missing.Load()) })
 		if err != nil {
 			return err
 		}
@@ -366,7 +362,19 @@ func (s *Store) removeRetired() error {
 			return err
 		}
 	}
-	return nil
+	return s.dropNotices()
+}
+
+// forgetVolume deletes the row of a volume whose file is durably gone, and what was kept only for that file. A file that
+// went missing may come back.
+func (b *batch) forgetVolume(id ais.VolumeID, missing bool) error {
+	b.key = volumeKey(b.key[:0], id)
+	b.del()
+	if missing {
+		return nil
+	}
+	b.noteRemoval(removal{volume: id})
+	return b.dropSystem(systemKey(nil, &format.System{Kind: format.SystemLimit, Volume: id}, 0))
 }
 
 // vacuumRun is the vacuum of one volume.
@@ -529,7 +537,13 @@ func (v *vacuumRun) forget() error {
 func (b *batch) forgetCopies(moves []move) error {
 	for i := range moves {
 		m := &moves[i]
-		if m.file == nil || !m.file.indexedIfKnown(m.at) {
+		if m.file == nil {
+			continue
+		}
+		if err := b.noteIfList(m, m.file.id); err != nil {
+			return err
+		}
+		if !m.file.indexedIfKnown(m.at) {
 			continue
 		}
 		b.touch(m.file)

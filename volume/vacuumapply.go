@@ -72,7 +72,7 @@ func (b *batch) applyMove(m *move, src *file) error {
 		return nil // it became live after it was looked at: a second pass copies it
 	case m.file != nil:
 		// It was superseded after it was copied: its old place casts no shadow any more, its copy does.
-		return nil
+		return b.noteIfList(m, m.file.id)
 	}
 	if b.s.dead(&m.rec) || b.s.isBad(m.from) { // this one cast none
 		return nil
@@ -187,7 +187,7 @@ func (b *batch) repoint(m *move) error {
 			return err
 		}
 		b.setSystem(&y, m.to, rec.LSN, m.system)
-		return nil
+		return b.noteIfList(m, m.from.Volume)
 	}
 	name := string(rec.Key)
 	x, at, _, _, err := b.s.find(b.r, b.key, rec.Bucket, name, rec.VersionID(&m.meta))

@@ -39,6 +39,8 @@ type vacuumState struct {
 	emptied  int64     // bytes at the end of the current volume that wait for its truncation
 	written  time.Time // when clients were last seen to write
 
+	removals []removal // the committer adds to them while vacuum waits for it
+
 	tidied    time.Time
 	compacted int64 // counters.vacuumed when the index was last considered for a compaction
 }

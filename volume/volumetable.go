@@ -187,6 +187,16 @@ func (t *volumeTable) all() []*file {
 	return slices.Clone(t.byID)
 }
 
+// oldest returns the least id of a volume, or firstShard if there is none.
+func (t *volumeTable) oldest() ais.VolumeID {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.byID) == 0 {
+		return firstShard
+	}
+	return t.byID[0].id
+}
+
 // active returns the active volumes, in order of id.
 func (t *volumeTable) active() []*file {
 	t.mu.Lock()
