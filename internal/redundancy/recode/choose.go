@@ -16,7 +16,7 @@ const (
 	idleAfter     = 10 * time.Minute
 )
 
-// Every set costs memory and a place in each survey, and every part of an upload makes one. Merging writes the data a
+// Every set costs files and index rows, and every part of an upload makes one. Merging writes the data a
 // second time, so an owner merges small sets only while it has many.
 const (
 	smallBody = 16 << 20
@@ -56,6 +56,22 @@ type history struct {
 
 func (s *set) footprint() int64 { return shapeOf(s.id).footprint(s.size) }
 
+func (s *set) small() bool { return s.size < smallBody }
+
+// inTransition reports whether a set is about to change or go, of which no store would tell.
+func (s *set) inTransition() bool { return s.moved || s.busyOn != 0 || s.live == 0 }
+
+// urgency orders the sets that an owner remembers. One that was moved holds up all others.
+func (s *set) urgency() float64 {
+	switch {
+	case s.moved:
+		return 2
+	case s.futile != goal{}:
+		return -1
+	}
+	return waste(s, 0)
+}
+
 // bucket is the policy of a bucket.
 type bucket struct {
 	shape      shape // zero: plain copies
@@ -81,7 +97,7 @@ type rules struct {
 	garbage  float64      // vacuum.garbage
 	thorough bool
 	short    bool
-	crowded  bool // the owner has more than smallKept small sets; set by choose
+	crowded  bool // the owner has more than smallKept small sets
 }
 
 // group is sets that may be merged, the most wasteful first.
@@ -92,16 +108,9 @@ type group struct {
 
 // choose returns the sets that are worth compacting or have the wrong shape.
 func (r *rules) choose(all []*set) (groups []group) {
-	small := 0
-	for _, s := range all {
-		if s.size < smallBody {
-			small++
-		}
-	}
-	r.crowded = small > smallKept
 	for _, s := range all {
 		g, ok := r.goalOf(s)
-		if !ok || !g.must && !r.surplus(s) && waste(s, g.copies) <= r.threshold(s) || r.now.Before(s.rests) && !r.thorough {
+		if !ok || !r.wants(s, g) || r.now.Before(s.rests) && !r.thorough {
 			continue
 		}
 		i := slices.IndexFunc(groups, func(x group) bool { return x.goal == g })
@@ -126,9 +135,21 @@ func (r *rules) choose(all []*set) (groups []group) {
 	return groups
 }
 
+func (r *rules) wants(s *set, g goal) bool {
+	return g.must || r.surplus(s) || waste(s, g.copies) > r.threshold(s)
+}
+
+// wantsOnceIdle reports whether a set is to be compacted at the latest when it has not changed for idleAfter.
+func (r *rules) wantsOnceIdle(s *set) bool {
+	idle := *s
+	idle.changed = time.Time{}
+	g, ok := r.goalOf(&idle)
+	return ok && r.wants(&idle, g)
+}
+
 // surplus reports whether a set is to be merged with others however full it is.
 func (r *rules) surplus(s *set) bool {
-	return r.crowded && s.size < smallBody && r.now.Sub(s.changed) >= idleAfter
+	return r.crowded && s.small() && r.now.Sub(s.changed) >= idleAfter
 }
 
 // goalOf reports false for a set that is to be left alone.

@@ -9,6 +9,9 @@
 //	leave    stores release the shards in which they have nothing live
 //	free     the holders remove the old sets; only then does the owner begin the next
 //
+// An owner surveys only the sets that have lost live bytes (journal.go, watch.go), and a page of a slow sweep over all.
+// It remembers a bounded number of those that need work. Conversions and requested vacuums take all sets, page by page.
+//
 // No step is durable here, and none decides whether data is still needed: a store repoints only an identical record,
 // releases only a shard that it no longer points into, and package coded frees only a set that no store refers to. An
 // interruption at any point leaves sets with few or no live records, which a later pass finds like any others.

@@ -2,7 +2,7 @@ package recode
 
 //go:generate ../../../.ci/tool msgp -io=false -tests=false -unexported
 
-//msgp:tuple record
+//msgp:tuple record shrinkage
 
 // setList names coded sets.
 type setList struct {
@@ -54,4 +54,22 @@ type departure struct {
 	Copy bool     `msg:"copy,omitempty"` // release the others too, by copying their records into volumes
 	// Gains says that those copies take less than the sets, so they may use the reserve.
 	Gains bool `msg:"gains,omitempty"`
+}
+
+// position is a point in the journal of a target. The zero value is before all journals.
+type position struct {
+	Life  uint64 `msg:"life"`  // names the journal: a restart begins another
+	Count uint64 `msg:"count"` // of the entries before the point
+}
+
+// changes are the entries of a journal since a position.
+type changes struct {
+	Sets []shrinkage `msg:"sets"`
+	End  position    `msg:"end"`
+}
+
+// shrinkage says that the stores of a target have lost live bytes in a set. The set 0 stands for others that are not known.
+type shrinkage struct {
+	Set   uint64
+	Bytes int64
 }

@@ -44,33 +44,19 @@ func (r *Recoder) Compact(ctx context.Context, q pack.CompactRequest) (more bool
 		<-r.turn
 		flow.Wake(r.wake)
 	}()
-	sets, err := r.survey(ctx)
-	if errors.Is(err, errOlderRelease) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-	if out := r.c.View().Map().OutUnsettled(); q.Convert != 0 && len(sets) > 0 && len(out) > 0 { // the backfill needs the room first
-		return false, cannotFree("node %s is out", out[0])
-	}
 	p := &pass{Recoder: r, q: q, rules: r.rules(q), began: time.Now()}
-	// These were left by an earlier pass, or all their objects are deleted.
-	empty := slices.DeleteFunc(slices.Clone(sets), func(s *set) bool {
-		return s.live > 0 || s.busyOn != 0 || q.Convert != 0 && s.bucket != q.Convert && !s.moved
-	})
-	if err := p.free(ctx, empty); err != nil {
+	if p.rules.thorough {
+		err = p.compactAll(ctx)
+	} else {
+		err = p.compactDue(ctx)
+	}
+	switch {
+	case errors.Is(err, errOlderRelease):
+		return false, nil
+	case err != nil:
 		return false, err
 	}
-	for _, g := range p.rules.choose(sets) {
-		if err := p.group(ctx, g); err != nil {
-			return false, err
-		}
-	}
-	if i := slices.IndexFunc(sets, func(s *set) bool { return s.busyOn != 0 && s.bucket == q.Convert }); q.Convert != 0 && i >= 0 {
-		return true, cmp.Or(p.skipped, cannotFree("node %s has not indexed all its objects in coded set %s", sets[i].busyOn, sets[i].id))
-	}
-	return p.more, p.skipped
+	return p.more || p.waits, p.skipped
 }
 
 // pass is one call of Compact.
@@ -82,14 +68,112 @@ type pass struct {
 
 	worked  bool  // some sets were replaced
 	more    bool  // the turn ended before the work
+	waits   bool  // a conversion cannot take a set yet
 	skipped error // why sets were passed over
+}
+
+func (p *pass) turnIsOver() bool { return p.q.Turn > 0 && time.Since(p.began) > p.q.Turn }
+
+// compactDue takes the sets that the surveys have found.
+func (p *pass) compactDue(ctx context.Context) error {
+	var due []ais.SetID
+	for _, g := range p.dueGroups() {
+		for _, s := range g.sets[:min(len(g.sets), setsAtOnce)] {
+			due = append(due, s.id)
+		}
+	}
+	sets, err := p.surveyNext(ctx, due)
+	if err != nil {
+		return err
+	}
+	return p.compact(ctx, sets)
+}
+
+// bookmark is how far a pass over all sets has come.
+type bookmark struct {
+	goal   goal
+	from   ais.SetID
+	missed bool // sets before from were passed over
+	used   time.Time
+}
+
+// bookmarkKept is how long a conversion may pause between two turns. After that, it may be another one.
+const bookmarkKept = 10 * time.Minute
+
+// bookmark returns where the last turn of a conversion has ended, or the start.
+func (p *pass) bookmark() *bookmark {
+	maps.DeleteFunc(p.conversions, func(_ ais.BucketID, b *bookmark) bool { return time.Since(b.used) > bookmarkKept })
+	if p.q.Convert == 0 {
+		return &bookmark{}
+	}
+	policy, _ := p.rules.buckets(p.q.Convert)
+	g := goal{shape: policy.shape, copies: policy.copies, under: p.rules.under}
+	b := p.conversions[p.q.Convert]
+	if b == nil || b.goal != g {
+		b = &bookmark{goal: g}
+		p.conversions[p.q.Convert] = b
+	}
+	return b
+}
+
+// compactAll takes all sets, a page at a time.
+func (p *pass) compactAll(ctx context.Context) error {
+	at := p.bookmark()
+	defer func() { at.used = time.Now() }()
+	for {
+		page := p.c.Sets.LedFrom(at.from, setsAtOnce)
+		sets, err := p.survey(ctx, slices.Concat(page, p.inTransition()))
+		if err != nil {
+			return err
+		}
+		if err := p.compact(ctx, sets); err != nil || p.more {
+			return err
+		}
+		if len(page) < setsAtOnce {
+			p.more = at.missed && p.skipped == nil // an earlier turn has left some
+			delete(p.conversions, p.q.Convert)
+			return nil
+		}
+		at.from = page[len(page)-1] + 1
+		at.missed = at.missed || p.skipped != nil
+		if p.turnIsOver() {
+			p.more = true
+			return nil
+		}
+	}
+}
+
+// compact frees or replaces those of some measured sets that need it.
+func (p *pass) compact(ctx context.Context, sets []*set) error {
+	defer p.remember(sets)
+	convert := p.q.Convert
+	if out := p.c.View().Map().OutUnsettled(); convert != 0 && len(sets) > 0 && len(out) > 0 { // the backfill needs the room first
+		return cannotFree("node %s is out", out[0])
+	}
+	// These were left by an earlier pass, or all their objects are deleted.
+	empty := slices.DeleteFunc(slices.Clone(sets), func(s *set) bool {
+		return s.live > 0 || s.busyOn != 0 || convert != 0 && s.bucket != convert && !s.moved
+	})
+	if err := p.free(ctx, empty); err != nil {
+		return err
+	}
+	for _, g := range p.rules.choose(sets) {
+		if err := p.group(ctx, g); err != nil {
+			return err
+		}
+	}
+	if i := slices.IndexFunc(sets, func(s *set) bool { return s.busyOn != 0 && s.bucket == convert }); convert != 0 && i >= 0 {
+		p.waits = true
+		p.skipped = cmp.Or(p.skipped, cannotFree("node %s has not indexed all its objects in coded set %s", sets[i].busyOn, sets[i].id))
+	}
+	return nil
 }
 
 // group replaces sets, a few at a time. After a refusal it tries fewer at once, and then only smaller ones.
 func (p *pass) group(ctx context.Context, g group) error {
 	most, refused := mergedMost, int64(math.MaxInt64)
 	for len(g.sets) > 0 {
-		if p.worked && p.q.Turn > 0 && time.Since(p.began) > p.q.Turn {
+		if p.worked && p.turnIsOver() {
 			p.more = true
 			return nil
 		}
@@ -202,6 +286,7 @@ func (b *batch) finish(ctx context.Context, records, bytes int64) error {
 	b.committed, b.worked = true, true
 	for _, s := range b.sets {
 		s.moved = true
+		b.sweep.replaced(s)
 	}
 	b.q.Done(records, bytes)
 	return b.free(ctx, b.sets)
@@ -285,6 +370,7 @@ func (b *batch) store(ctx context.Context, merge *volume.Merge, grows bool) (err
 			b.c.Sets.Released(merge.Set().Volume(0))
 		}
 	}()
+	b.watch.ripen(merge.Set()) // if its objects are deleted meanwhile, no store tells of it
 	plan := coded.Plan{Set: merge.Set(), Home: b.c.Self, Size: merge.Size(), Grows: grows}
 	if err := b.q.Limit(ctx, func(sent func(int64)) error { return b.c.Sets.Encode(ctx, plan, sent) }); err != nil {
 		return err

@@ -45,7 +45,8 @@ type Config struct {
 // Sets is the part of coded.Sets that a Recoder uses.
 type Sets interface {
 	NewSet(data, parity int) ais.SetID
-	Led() []ais.SetID
+	LedFrom(from ais.SetID, limit int) []ais.SetID
+	Leads(set ais.SetID) bool
 	BodySize(set ais.SetID) (int64, error)
 	Encode(ctx context.Context, p coded.Plan, progress func(bytes int64)) error
 	Confirm(ctx context.Context, set ais.SetID, least int) error
@@ -80,8 +81,15 @@ type Recoder struct {
 	due  atomic.Pointer[due]
 	wake chan struct{} // holds a token if Run should survey at once
 
-	turn  chan struct{}      // holds a token during a survey or a pass, and guards known
-	known map[ais.SetID]*set // as of the last survey
+	journal journal
+
+	turn        chan struct{}      // holds a token during a survey or a pass, and guards the fields below
+	known       map[ais.SetID]*set // some that need work or will, as they were last measured: see remember
+	changed     time.Time          // when a set was last seen to change
+	short       bool               // as in rules, at the last look
+	watch       watch
+	sweep       sweep
+	conversions map[ais.BucketID]*bookmark
 }
 
 type due struct {
@@ -91,7 +99,8 @@ type due struct {
 
 // New returns a Recoder. It starts nothing.
 func New(c Config) *Recoder {
-	return &Recoder{c: c, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1)}
+	return &Recoder{c: c, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), watch: newWatch(),
+		conversions: map[ais.BucketID]*bookmark{}}
 }
 
 // Due implements pack.Compactor.
@@ -133,19 +142,25 @@ func (r *Recoder) lock(ctx context.Context) error {
 // look updates Due, and reports whether the sets have been unchanged for a while.
 func (r *Recoder) look(ctx context.Context) (quiet bool) {
 	r.due.Store(nil)
-	sets, err := r.survey(ctx)
+	short := r.rules(pack.CompactRequest{}).short
+	if short && !r.short { // sets with less waste count from now on
+		r.sweep.hurry()
+	}
+	r.short = short
+	sets, err := r.surveyNext(ctx, nil)
 	if err != nil {
 		return true
 	}
+	r.remember(sets)
 	r.announceUnused(sets)
 	count, worst := 0, 0.0
-	for _, g := range r.rules(pack.CompactRequest{}).choose(sets) {
+	for _, g := range r.dueGroups() {
 		count, worst = count+len(g.sets), max(worst, waste(g.sets[0], g.goal.copies))
 	}
 	if count > 0 {
 		r.due.Store(&due{fmt.Sprintf("coded sets to compact: %d, up to %.0f%% unused", count, 100*worst), int(100 * worst)})
 	}
-	return len(sets) > 0 && !slices.ContainsFunc(sets, func(s *set) bool { return time.Since(s.changed) < surveyMost })
+	return time.Since(r.changed) >= surveyMost && r.sweep.hurries == 0 && len(r.watch.ripe) == 0
 }
 
 // announceUnused has the holders check the sets that no target refers to. Stores announce only what they release, and
@@ -163,7 +178,7 @@ func (r *Recoder) announceUnused(sets []*set) {
 
 func (r *Recoder) rules(q pack.CompactRequest) *rules {
 	view := r.c.View()
-	x := &rules{now: time.Now(), under: view.Map().Version(), convert: q.Convert, thorough: q.Thorough || q.Convert != 0,
+	x := &rules{now: time.Now(), under: view.Map().Version(), convert: q.Convert, thorough: q.Thorough || q.Convert != 0, crowded: r.sweep.crowded(),
 		garbage: float64(view.ConfigOf(r.c.Self.String()).Get(control.VacuumGarbage).Percent()) / 100,
 		buckets: func(id ais.BucketID) (bucket, bool) {
 			b, ok := view.BucketByID(id)
@@ -188,40 +203,6 @@ func (r *Recoder) stores() map[ais.MountpathID]*volume.Store {
 
 // errOlderRelease says that a target does not know the calls of this package. Its stores copy records out of sets.
 var errOlderRelease = errors.New("a target runs an older release")
-
-// survey asks all targets about the sets that this one owns. It fails if compacted sets could not be freed now, with
-// pack.ErrCannotFree or errOlderRelease.
-func (r *Recoder) survey(ctx context.Context) ([]*set, error) {
-	known := map[ais.SetID]*set{}
-	for _, id := range r.c.Sets.Led() {
-		if old := r.known[id]; old != nil {
-			known[id] = &set{id: id, size: old.size}
-		} else if size, err := r.c.Sets.BodySize(id); err == nil { // otherwise it has just gone, or is to be rebuilt first
-			known[id] = &set{id: id, size: size}
-		}
-	}
-	if len(known) == 0 {
-		r.known = nil
-		return nil, nil
-	}
-	if err := r.measure(ctx, known); err != nil {
-		return nil, err
-	}
-	ids := slices.Sorted(maps.Keys(known))
-	sets, now := make([]*set, len(ids)), time.Now()
-	for i, id := range ids {
-		s, old := known[id], r.known[id]
-		if old != nil {
-			s.history = old.history
-		}
-		if old == nil || old.live != s.live {
-			s.changed, s.futile = now, goal{}
-		}
-		sets[i] = s
-	}
-	r.known = known
-	return sets, nil
-}
 
 // measure adds what the targets use of some sets to them.
 func (r *Recoder) measure(ctx context.Context, known map[ais.SetID]*set) error {

@@ -274,7 +274,18 @@ func (r *rig) Led() []ais.SetID {
 	return slices.Sorted(maps.Keys(r.sets))
 }
 
-func (r *rig) has(set ais.SetID) bool { return slices.Contains(r.Led(), set) }
+func (r *rig) LedFrom(from ais.SetID, limit int) []ais.SetID {
+	sets := slices.DeleteFunc(r.Led(), func(set ais.SetID) bool { return set < from })
+	return sets[:min(limit, len(sets))]
+}
+
+func (r *rig) Leads(set ais.SetID) bool { return r.has(set) }
+
+func (r *rig) has(set ais.SetID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.sets[set] != nil
+}
 
 func (r *rig) BodySize(set ais.SetID) (int64, error) {
 	r.mu.Lock()

@@ -15,6 +15,7 @@ import (
 )
 
 var (
+	changesCall = rpc.Method[position, changes]{Path: "/recode/changes"}
 	surveyCall  = rpc.Method[setList, usage]{Path: "/recode/survey"}
 	listCall    = rpc.Method[shardRange, recordList]{Path: "/recode/list"}
 	repointCall = rpc.Method[references, rpc.None]{Path: "/recode/repoint"}
@@ -25,7 +26,7 @@ var (
 // Routes returns the calls that owners make to a target.
 func (r *Recoder) Routes() []rpc.Route {
 	return []rpc.Route{route(r, surveyCall, r.serveSurvey), route(r, listCall, serveList), route(r, repointCall, serveRepoint),
-		route(r, leaveCall, serveLeave), route(r, freeCall, r.serveFree)}
+		route(r, leaveCall, serveLeave), route(r, freeCall, r.serveFree), route(r, changesCall, r.serveChanges)}
 }
 
 func route[Q, R any](r *Recoder, m rpc.Method[Q, R], serve func(context.Context, Target, Q) (R, error)) rpc.Route {
@@ -36,6 +37,10 @@ func route[Q, R any](r *Recoder, m rpc.Method[Q, R], serve func(context.Context,
 		}
 		return serve(ctx, t, q)
 	})
+}
+
+func (r *Recoder) serveChanges(_ context.Context, t Target, since position) (changes, error) {
+	return r.journal.read(t.Stores(), since), nil
 }
 
 func (r *Recoder) serveSurvey(_ context.Context, t Target, q setList) (usage, error) {
