@@ -50,6 +50,12 @@
 // only when its purge is agreed, its shadows are 0, and no other volume is part-vacuumed, in quarantine
 // or missing: else a rebuild could find an old record of the key, and nothing that says it is deleted.
 //
+// # What is in memory
+//
+// Each volume has a small structure, and volumeTable sums and ranks them, so that no timer or probe visits all. A data shard
+// has only its row in the index (shardRow). The batch that changes rows also writes their totals and the lists of pending
+// work, of which shardTable holds a bounded part. Recount verifies all of that.
+//
 // # Goroutines
 //
 // Open starts none but Pebble's. Run owns: the small lane and the fill lanes (appends, syncs), the committer
