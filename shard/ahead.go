@@ -26,7 +26,7 @@ type readAhead struct {
 }
 
 // load prepares a read of a shard, whose open file is h.
-func (f *Folder) load(one *file, h disk.File, class disktime.Class, read disk.Range) {
+func (f *Folder) load(one *file, written int64, h disk.File, class disktime.Class, read disk.Range) {
 	a := &one.ahead
 	wanted, probe := a.plan(class, read)
 	if wanted.Size == 0 || disk.Cached(h, probe) && disk.Cached(h, read.Off+read.Size-1) {
@@ -42,7 +42,7 @@ func (f *Folder) load(one *file, h disk.File, class disktime.Class, read disk.Ra
 	if class == disktime.Client {
 		disk.Load(h, wanted)
 	} else {
-		f.sweepers[class].load(one, disk.Part{File: h, Range: wanted})
+		f.sweepers[class].load(one, written, disk.Part{File: h, Range: wanted})
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -1,8 +1,10 @@
 package shard
 
 import (
+	"bufio"
 	"encoding/binary"
 	"errors"
+	"io"
 	"io/fs"
 	"math/bits"
 	"path"
@@ -17,12 +19,14 @@ import (
 const (
 	// catalogBase is the file in Options.Dir that holds the catalog.
 	catalogBase = "shards.catalog"
-	// An entry is the id, file.size, file.body, file.written and the hash of those.
+	// An entry is the id, the sizes of the file and of the body, row.written, and the hash of those.
 	entrySize = 5 * 8
 	// catalogBatch entries are appended together. A start visits the shards of the last, incomplete batch.
 	catalogBatch = 64
 	// outdatedFree is how many more outdated entries than shards the file may have before it is rewritten.
 	outdatedFree = 1024
+	// catalogPage is how many bytes are read or written at once.
+	catalogPage = 1 << 15 * entrySize
 )
 
 // catalog is a file with the size and age of each shard, so that a start need not visit them. It is only a cache, and
@@ -37,40 +41,67 @@ type catalog struct {
 
 func (f *Folder) catalogName() string { return path.Join(f.opt.Dir, catalogBase) }
 
-func appendEntry(b []byte, v ais.VolumeID, one *file) []byte {
+func appendEntry(b []byte, r row) []byte {
+	var body int64
+	if r.exact {
+		body = r.body()
+	}
 	le := binary.LittleEndian
 	start := len(b)
-	b = le.AppendUint64(b, uint64(v))
-	b = le.AppendUint64(b, uint64(one.size.Load()))
-	b = le.AppendUint64(b, uint64(one.body.Load()))
-	b = le.AppendUint64(b, uint64(one.written.Load()))
+	b = le.AppendUint64(b, uint64(r.id))
+	b = le.AppendUint64(b, uint64(r.size()))
+	b = le.AppendUint64(b, uint64(body))
+	b = le.AppendUint64(b, uint64(r.written))
 	return le.AppendUint64(b, format.HashBlock(b[start:]))
+}
+
+func decodeEntry(entry []byte) row {
+	le := binary.LittleEndian
+	r := row{id: ais.VolumeID(le.Uint64(entry)), written: int64(le.Uint64(entry[24:]))}
+	size := int64(le.Uint64(entry[8:]))
+	body := int64(le.Uint64(entry[16:]))
+	if body > 0 {
+		r.setBody(body)
+	} else if size > 0 {
+		r.setSize(size)
+	}
+	return r
 }
 
 // loadCatalog gives the shards their last intact entries.
 func (f *Folder) loadCatalog() {
-	b, err := f.opt.FS.ReadFile(f.catalogName())
+	h, err := f.opt.FS.OpenFile(f.catalogName(), disk.ReadOnly)
 	if err != nil {
 		return
 	}
-	le := binary.LittleEndian
-	f.catalog.entries = len(b) / entrySize
-	for entry := range slices.Chunk(b[:f.catalog.entries*entrySize], entrySize) {
-		one := f.files[ais.VolumeID(le.Uint64(entry))]
-		if one == nil || format.HashBlock(entry[:32]) != le.Uint64(entry[32:]) {
-			continue
+	defer func() { _ = h.Close() }() // it was only read
+	size, err := h.Size()
+	if err != nil {
+		return
+	}
+	page := make([]byte, min(size, catalogPage))
+	for at := int64(0); at < size; at += catalogPage {
+		n, err := h.ReadAt(page, at)
+		if err != nil && !errors.Is(err, io.EOF) {
+			return // the rest is overwritten
 		}
-		size := int64(le.Uint64(entry[8:]))
-		f.bytes += size - one.size.Swap(size)
-		one.body.Store(int64(le.Uint64(entry[16:])))
-		one.written.Store(int64(le.Uint64(entry[24:])))
+		f.loadEntries(page[:n-n%entrySize])
+	}
+}
+
+func (f *Folder) loadEntries(entries []byte) {
+	f.catalog.entries += len(entries) / entrySize
+	for entry := range slices.Chunk(entries, entrySize) {
+		if format.HashBlock(entry[:32]) == binary.LittleEndian.Uint64(entry[32:]) {
+			f.index.update(decodeEntry(entry))
+		}
 	}
 }
 
 // addToCatalog records what is known of a shard. It may use the disk.
-func (f *Folder) addToCatalog(v ais.VolumeID, one *file) {
+func (f *Folder) addToCatalog(r row) {
 	f.mu.Lock()
-	f.catalog.unsaved = appendEntry(f.catalog.unsaved, v, one)
+	f.catalog.unsaved = appendEntry(f.catalog.unsaved, r)
 	due := len(f.catalog.unsaved) >= catalogBatch*entrySize
 	f.mu.Unlock()
 	if !due || !f.catalog.saving.TryLock() {
@@ -85,29 +116,49 @@ func (f *Folder) saveCatalog() error {
 	entries := f.catalog.unsaved
 	f.catalog.unsaved = nil
 	closed := f.closed
-	outdated := f.catalog.entries > 2*len(f.files)+outdatedFree
-	if outdated {
-		entries = make([]byte, 0, len(f.files)*entrySize)
-		for v, one := range f.files {
-			entries = appendEntry(entries, v, one)
-		}
-	}
+	outdated := f.catalog.entries > 2*f.index.count+outdatedFree
 	f.mu.Unlock()
 	switch {
 	case closed:
 		return nil
 	case outdated:
-		return f.rewriteCatalog(entries)
+		return f.rewriteCatalog()
 	}
 	return f.extendCatalog(entries)
 }
 
-func (f *Folder) rewriteCatalog(entries []byte) error {
-	if err := f.opt.FS.WriteFileSync(f.catalogName(), entries); err != nil {
+func (f *Folder) rewriteCatalog() error {
+	name := f.catalogName() + writingSuffix
+	_ = f.opt.FS.Remove(name) // a crash may have left it
+	h, err := f.opt.FS.OpenFile(name, disk.Create)
+	if err != nil {
 		return err
 	}
-	f.catalog.entries = len(entries) / entrySize
-	return nil
+	entries, err := f.writeEntries(h)
+	err = errors.Join(err, h.Sync(), h.Close())
+	if err == nil {
+		err = f.opt.FS.Rename(name, f.catalogName())
+	}
+	if err != nil {
+		_ = f.opt.FS.Remove(name) // or else the next attempt does
+		return err
+	}
+	f.catalog.entries = entries
+	return f.opt.FS.SyncDir(f.opt.Dir)
+}
+
+// writeEntries writes an entry for each shard, a page at a time.
+func (f *Folder) writeEntries(h disk.File) (entries int, err error) {
+	w := bufio.NewWriterSize(io.NewOffsetWriter(h, 0), min(catalogPage, (1+f.Len())*entrySize))
+	var entry []byte
+	for r := range f.rows(0) {
+		entry = appendEntry(entry[:0], r)
+		if _, err := w.Write(entry); err != nil {
+			return 0, err
+		}
+		entries++
+	}
+	return entries, w.Flush()
 }
 
 func (f *Folder) extendCatalog(entries []byte) error {

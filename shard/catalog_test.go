@@ -29,7 +29,7 @@ func startAndMeasure(t *testing.T, m *disk.Mem, shards int) int64 {
 		if err != nil || h.Size != bodyOf(i) || f.Size(nth(i)) != h.FileSize() || f.Written(nth(i)) < 0 {
 			t.Fatalf("shard %d: got %+v, %v and a file of %d bytes", i, h, err, f.Size(nth(i)))
 		}
-		f.bytes -= h.FileSize()
+		f.index.bytes -= h.FileSize()
 	}
 	if f.Len() != shards || f.Bytes() != 0 {
 		t.Errorf("got %d shards and %d bytes too many, want %d shards", f.Len(), f.Bytes(), shards)

@@ -39,7 +39,12 @@ func (f *Folder) tryChecksum(class disktime.Class, v ais.VolumeID) (uint64, erro
 	if err != nil {
 		return 0, err
 	}
-	one, open, err := f.look(v)
+	one, _, err := f.use(v)
+	if err != nil {
+		return 0, err
+	}
+	defer f.unuse(one)
+	open, err := f.handleOf(one)
 	if err != nil {
 		return 0, err
 	}
@@ -52,7 +57,7 @@ func (f *Folder) tryChecksum(class disktime.Class, v ais.VolumeID) (uint64, erro
 		return checksumOf(table), nil
 	}
 	if !errors.Is(err, fs.ErrClosed) {
-		one.damaged.Store(true)
+		f.markDamaged(one)
 	}
 	return 0, ais.Errorf(ais.Corrupt, "shard %s in %s: %w", v, f.dir, err)
 }

@@ -16,6 +16,8 @@
 // Goroutines: a Writer writes one run in the background, and shards that finish together share a commit. Both end before
 // Finish or Abort returns.
 //
+// Memory: a row of 24 bytes for each shard, and an object only for one that is open or in use.
+//
 // Locks: Folder.mu guards which files there are; no I/O is done under it but opening, removing and renaming
 // files. Descriptors of files that were read last stay open, at most filesOpen of them.
 package shard

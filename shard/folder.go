@@ -45,13 +45,12 @@ const filesOpen = 256
 
 // Folder is the shards of one mountpath. All methods may be used by many goroutines at once.
 //
-// Nothing waits for the disk with mu held, so that one that hangs holds up only who wants something of it. file.mu comes
-// before mu.
+// Nothing waits for the disk with mu held, so that one that hangs holds up only who wants something of it. The order of
+// the locks is file.mu, changing, those of the observer, mu.
 type Folder struct {
 	opt     Options
 	dir     string
 	scratch sync.Pool // *[]byte of BlockSize
-	uses    atomic.Uint64
 
 	inspected inspected
 	catalog   catalog
@@ -62,36 +61,58 @@ type Folder struct {
 	sweepers   [disktime.Upkeep + 1]*sweeper
 	collected  [disktime.Upkeep + 1]atomic.Int64 // bytes that writers hold for their next runs
 
+	changing sync.Mutex // one change at a time; guards observer
+	observer Observer
+
 	mu     sync.Mutex // guards what follows
 	closed bool
-	bytes  int64 // the sum of file.size
-	files  map[ais.VolumeID]*file
+	index  index
+	uses   uint64                    // counts the calls of use
+	files  map[ais.VolumeID]*file    // of the shards that have users or a handle
 	busy   map[ais.VolumeID]struct{} // being written or removed: one at a time
 	open   map[*file]struct{}        // those that have a handle; some were just removed from files
 }
 
-// file is one shard.
-type file struct {
-	used    atomic.Uint64
-	readers atomic.Int32 // reads in progress: closing the file would make them start over
-	damaged atomic.Bool
-	size    atomic.Int64 // of the file; 0 until Size has asked. It is changed under Folder.mu
-	body    atomic.Int64 // the size in its header; 0 until that was written or read
-	written atomic.Int64 // see Written; 0 until it is known
-	ahead   readAhead
-
-	mu     sync.Mutex // guards what follows
-	handle *handle    // nil: not open
-}
-
-// handle is an open shard.
-type handle struct {
-	disk.File
-	checked atomic.Bool // its header was read, and is that of the shard
-}
-
 // Open finds the shards of a mountpath, and removes what a crash has left half written.
 func Open(o Options) (*Folder, error) {
+	f := newFolder(o)
+	names, err := f.opt.FS.List(f.dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return f, nil
+	}
+	if err != nil {
+		return nil, diskError(f.dir, err)
+	}
+	for some := range slices.Chunk(names, chunkMax) { // sorted names have sorted ids
+		if err := f.enter(some); err != nil {
+			return nil, diskError(f.dir, err)
+		}
+	}
+	_ = f.syncNames() // a process may have died between a rename and its sync; a disk that refuses this can still be read
+	f.loadCatalog()
+	f.loadInspected()
+	return f, nil
+}
+
+// enter adds the next names of the directory to the index.
+func (f *Folder) enter(names []string) error {
+	rows := make([]row, 0, len(names))
+	for _, name := range names {
+		if strings.HasSuffix(name, writingSuffix) {
+			if err := f.opt.FS.Remove(path.Join(f.dir, name)); err != nil {
+				return err
+			}
+			continue
+		}
+		if v, ok := parseName(name); ok { // what else is there is not ours, and stays
+			rows = append(rows, row{id: v})
+		}
+	}
+	f.index.extend(rows)
+	return nil
+}
+
+func newFolder(o Options) *Folder {
 	o.FS = disk.RetryShortage(o.FS, nil, nil)
 	if o.Space == nil {
 		if o.Space = space.New(o.FS, o.Dir); o.Reserve != nil {
@@ -104,35 +125,14 @@ func Open(o Options) (*Folder, error) {
 		f.committers[i] = newCommitter()
 		f.sweepers[i] = newSweeper()
 	}
-	names, err := o.FS.List(f.dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return f, nil
-	}
-	if err != nil {
-		return nil, diskError(f.dir, err)
-	}
-	for _, name := range names {
-		if strings.HasSuffix(name, writingSuffix) {
-			if err := o.FS.Remove(path.Join(f.dir, name)); err != nil {
-				return nil, diskError(f.dir, err)
-			}
-			continue
-		}
-		if v, ok := parseName(name); ok { // what else is there is not ours, and stays
-			f.files[v] = &file{}
-		}
-	}
-	_ = f.syncNames() // a process may have died between a rename and its sync; a disk that refuses this can still be read
-	f.loadCatalog()
-	f.loadInspected()
-	return f, nil
+	return f
 }
 
 func parseName(name string) (ais.VolumeID, bool) {
 	digits, ok := strings.CutSuffix(name, fileSuffix)
 	n, err := strconv.ParseUint(digits, 16, 64)
 	v := ais.VolumeID(n)
-	return v, ok && err == nil && v.Coded() && v.String() == digits
+	return v, ok && err == nil && v.Coded() && len(digits) == 16 && digits == strings.ToLower(digits)
 }
 
 func (f *Folder) name(v ais.VolumeID) string { return path.Join(f.dir, v.String()+fileSuffix) }
@@ -141,6 +141,7 @@ func (f *Folder) name(v ais.VolumeID) string { return path.Join(f.dir, v.String(
 func (f *Folder) Close() {
 	f.mu.Lock()
 	f.closed = true
+	f.index = index{}
 	clear(f.files)
 	open := slices.Collect(maps.Keys(f.open))
 	f.mu.Unlock()
@@ -153,7 +154,8 @@ func (f *Folder) Close() {
 func (f *Folder) Has(v ais.VolumeID) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.files[v] != nil
+	_, here := f.index.get(v)
+	return here
 }
 
 // Taken reports whether a shard is here, or is being written or removed.
@@ -161,7 +163,8 @@ func (f *Folder) Taken(v ais.VolumeID) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	_, busy := f.busy[v]
-	return busy || f.files[v] != nil
+	_, here := f.index.get(v)
+	return busy || here
 }
 
 // Idle reports whether nothing is being written or removed.
@@ -175,27 +178,15 @@ func (f *Folder) Idle() bool {
 func (f *Folder) Damaged(v ais.VolumeID) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	one := f.files[v]
-	return one != nil && one.damaged.Load()
+	r, _ := f.index.get(v)
+	return r.damaged
 }
 
 // Len is how many shards are here.
 func (f *Folder) Len() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return len(f.files)
-}
-
-// List gives the shards that are here, by id: so those of a set are neighbours.
-func (f *Folder) List() []ais.VolumeID {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	all := make([]ais.VolumeID, 0, len(f.files))
-	for v := range f.files {
-		all = append(all, v)
-	}
-	slices.Sort(all)
-	return all
+	return f.index.count
 }
 
 // Header gives what a shard says of itself.
@@ -205,33 +196,33 @@ func (f *Folder) Header(v ais.VolumeID) (Header, error) {
 
 // HeaderAs is Header for a class of work. It asks the disk only if the catalog lacks the size of the body.
 func (f *Folder) HeaderAs(class disktime.Class, v ais.VolumeID) (Header, error) {
-	one, err := f.find(v)
-	if err == nil && one.body.Load() == 0 {
+	r, err := f.find(v)
+	if err == nil && !r.exact {
 		err = f.ReadAs(class, v, nil, HeaderSize, true)
 	}
 	if err == nil {
-		one, err = f.find(v) // it may have been written again
+		r, err = f.find(v) // it may have been written again
 	}
 	if err != nil {
 		return Header{}, err
 	}
-	return f.headerOf(v, one), nil
+	return f.headerOf(v, r.body()), nil
 }
 
-func (f *Folder) headerOf(v ais.VolumeID, one *file) Header {
-	return Header{Cluster: f.opt.Cluster, Volume: v, Size: one.body.Load()}
+func (f *Folder) headerOf(v ais.VolumeID, body int64) Header {
+	return Header{Cluster: f.opt.Cluster, Volume: v, Size: body}
 }
 
 // Remove removes a shard. Who reads it just now gets NotFound. A crash may bring it back.
 func (f *Folder) Remove(v ais.VolumeID) error {
 	f.mu.Lock()
 	_, busy := f.busy[v]
-	one := f.files[v]
+	_, here := f.index.get(v)
 	switch {
 	case f.closed || busy:
 		f.mu.Unlock()
 		return ais.Errorf(ais.Unavailable, "shard %s in %s is being written or removed", v, f.dir)
-	case one == nil:
+	case !here:
 		f.mu.Unlock()
 		return nil
 	}
@@ -252,90 +243,40 @@ func (f *Folder) release(v ais.VolumeID) {
 	delete(f.busy, v)
 }
 
-// replace makes a file that of a shard; nil: there is none any more. It reports whether the folder is open still.
-func (f *Folder) replace(v ais.VolumeID, by *file) bool {
-	f.mu.Lock()
-	old, open := f.files[v], !f.closed
-	if old != nil {
-		f.bytes -= old.size.Load()
-	}
-	if by == nil || f.closed {
+// replace gives a shard a new row; nil: there is none any more. It reports whether the folder is open still.
+func (f *Folder) replace(v ais.VolumeID, by *row) (open bool) {
+	var old *file
+	f.change(v, func() {
+		open = !f.closed
+		old = f.files[v]
 		delete(f.files, v)
-	} else {
-		f.files[v] = by
-		f.bytes += by.size.Load()
-	}
-	f.mu.Unlock()
+		if by != nil && open {
+			f.index.put(*by)
+		} else {
+			f.index.remove(v)
+		}
+	})
 	if old != nil {
 		f.shut(old)
 	}
 	return open
 }
 
-// shut closes the handle of a file, if it has one.
-func (f *Folder) shut(one *file) {
-	one.mu.Lock()
-	defer one.mu.Unlock()
-	if one.handle != nil {
-		_ = one.handle.Close() // it was only read
-		one.handle = nil
-		f.mu.Lock()
-		delete(f.open, one)
-		f.mu.Unlock()
-	}
+func (f *Folder) find(v ais.VolumeID) (row, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.findLocked(v)
 }
 
-func (f *Folder) find(v ais.VolumeID) (*file, error) {
-	f.mu.Lock()
-	one, closed := f.files[v], f.closed
-	f.mu.Unlock()
+func (f *Folder) findLocked(v ais.VolumeID) (row, error) {
+	r, here := f.index.get(v)
 	switch {
-	case closed:
-		return nil, ais.Errorf(ais.Unavailable, "%s is closed", f.dir)
-	case one == nil:
-		return nil, ais.Errorf(ais.NotFound, "shard %s is not in %s", v, f.dir)
+	case f.closed:
+		return row{}, ais.Errorf(ais.Unavailable, "%s is closed", f.dir)
+	case !here:
+		return row{}, ais.Errorf(ais.NotFound, "shard %s is not in %s", v, f.dir)
 	}
-	return one, nil
-}
-
-// look gives a shard with its open file.
-func (f *Folder) look(v ais.VolumeID) (*file, *handle, error) {
-	one, err := f.find(v)
-	if err != nil {
-		return nil, nil, err
-	}
-	one.used.Store(f.uses.Add(1))
-	one.mu.Lock()
-	fresh := one.handle == nil
-	if fresh {
-		err = f.openFile(v, one)
-	}
-	h := one.handle
-	one.mu.Unlock()
-	if err != nil {
-		return nil, nil, err
-	}
-	if fresh {
-		f.shutOldest(one)
-	}
-	return one, h, nil
-}
-
-// openFile opens a file. one.mu is held.
-func (f *Folder) openFile(v ais.VolumeID, one *file) error {
-	h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly)
-	if errors.Is(err, fs.ErrNotExist) {
-		one.damaged.Store(true)
-		return ais.Errorf(ais.NotFound, "shard %s is missing from %s", v, f.dir)
-	}
-	if err != nil {
-		return diskError(f.name(v), err)
-	}
-	one.handle = &handle{File: h}
-	f.mu.Lock()
-	f.open[one] = struct{}{}
-	f.mu.Unlock()
-	return nil
+	return r, nil
 }
 
 // ownHeader reads the header of a file, which has to be a certain shard of this cluster.
@@ -361,30 +302,6 @@ func readHeader(h disk.File) (Header, error) {
 		err = ais.Errorf(ais.Corrupt, "it has %d bytes, want %d", size, header.FileSize())
 	}
 	return header, err
-}
-
-// shutOldest closes those files that were not used for longest, but one, while too many are open.
-func (f *Folder) shutOldest(but *file) {
-	limit := filesOpen
-	if f.opt.OpenFiles != nil {
-		limit = min(limit, f.opt.OpenFiles())
-	}
-	for {
-		f.mu.Lock()
-		var oldest *file
-		if len(f.open) > limit {
-			for one := range f.open {
-				if one != but && one.readers.Load() == 0 && (oldest == nil || one.used.Load() < oldest.used.Load()) {
-					oldest = one
-				}
-			}
-		}
-		f.mu.Unlock()
-		if oldest == nil {
-			return
-		}
-		f.shut(oldest)
-	}
 }
 
 // diskError gives an error of the disk a kind. Nil stays nil.

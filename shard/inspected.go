@@ -32,15 +32,18 @@ func partOf(v ais.VolumeID) int {
 	return int(part)
 }
 
+// firstOf returns the lowest id of a part.
+func firstOf(part int) ais.VolumeID { return ais.VolumeID(1<<63 + uint64(part)*(1<<63/parts)) }
+
 // Inspection returns since when all shards have been verified or written, in Unix milliseconds, and their size as
 // in Bytes. Both are 0 if there is no shard. It does not use the disk.
 func (f *Folder) Inspection() (oldest, bytes int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if len(f.files) == 0 {
+	if f.index.count == 0 {
 		return 0, 0
 	}
-	return slices.Min(f.inspected.times[:]), f.bytes
+	return slices.Min(f.inspected.times[:]), f.index.bytes
 }
 
 // Uninspected returns the shards of the range of ids that has waited longest, or a nil done if every range was
@@ -50,13 +53,14 @@ func (f *Folder) Uninspected(since int64) (shards []ais.VolumeID, done func() er
 	defer f.mu.Unlock()
 	times := f.inspected.times[:]
 	part := slices.Index(times, slices.Min(times))
-	if times[part] > since || len(f.files) == 0 {
+	if times[part] > since || f.index.count == 0 {
 		return nil, nil
 	}
-	for v := range f.files {
-		if partOf(v) == part {
-			shards = append(shards, v)
+	for r := range f.index.from(firstOf(part)) {
+		if partOf(r.id) != part {
+			break
 		}
+		shards = append(shards, r.id)
 	}
 	began, empty := max(time.Now().UnixMilli(), since+1), len(shards) == 0
 	return shards, func() error {
@@ -73,7 +77,7 @@ func (f *Folder) Uninspected(since int64) (shards []ais.VolumeID, done func() er
 
 // loadInspected reads the times. If there are none, the shards count as verified now.
 func (f *Folder) loadInspected() {
-	if len(f.files) == 0 {
+	if f.index.count == 0 {
 		return
 	}
 	var times []int64

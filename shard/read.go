@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -39,18 +40,21 @@ func (f *Folder) ReadAs(class disktime.Class, v ais.VolumeID, into [][]byte, off
 }
 
 func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, off int64, verified bool) error {
-	one, open, err := f.look(v)
+	one, known, err := f.use(v)
 	if err != nil {
 		return err
 	}
-	one.readers.Add(1)
-	defer one.readers.Add(-1)
+	defer f.unuse(one)
+	open, err := f.handleOf(one)
+	if err != nil {
+		return err
+	}
 	failure := func(kind ais.Kind, err error) error {
 		if errors.Is(err, disk.ErrAbandoned) {
 			return diskError(f.name(v), err)
 		}
 		if !errors.Is(err, fs.ErrClosed) {
-			one.damaged.Store(true)
+			f.markDamaged(one)
 		}
 		return ais.Errorf(kind, "shard %s in %s: %w", v, f.dir, err)
 	}
@@ -61,20 +65,26 @@ func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, of
 	h := disk.As(open.File, class)
 	patient := &rereader{File: h, folder: f, shard: v, class: class}
 	if off >= HeaderSize && off <= SizeMax {
-		f.load(one, h, class, disk.Range{Off: off, Size: size})
+		f.load(one, known.written, h, class, disk.Range{Off: off, Size: size})
 	}
 	// The header may cost a seek. The checksums of a raw reader identify the bytes, so it needs only the size.
-	if one.body.Load() == 0 || verified && !open.checked.Load() {
+	if !known.exact || verified && !open.checked.Load() {
 		header, err := f.ownHeader(patient, v)
 		if err != nil {
 			return failure(ais.KindOf(err), err)
 		}
 		open.checked.Store(true)
-		if one.body.Swap(header.Size) != header.Size {
-			f.addToCatalog(v, one)
+		written := known.written
+		if known.units == 0 { // examine will not visit it once it has a size
+			written = disk.Modified(open.File)
 		}
+		known.setBody(header.Size)
+		f.learn(one, func(r *row) {
+			r.setBody(header.Size)
+			r.written = cmp.Or(r.written, written)
+		})
 	}
-	header := f.headerOf(v, one)
+	header := f.headerOf(v, known.body())
 	if off < HeaderSize || off > header.end()-size {
 		return ais.Errorf(ais.Invalid, "shard %s: %d bytes at %d are not in its body, which ends at %d", v, size, off, header.end())
 	}
@@ -172,14 +182,15 @@ func (f *Folder) Verify(ctx context.Context, v ais.VolumeID, read func(bytes int
 	if err != nil {
 		return err
 	}
-	one, err := f.find(v)
+	one, _, err := f.use(v)
 	if err != nil {
 		return err
 	}
+	defer f.unuse(one)
 	h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly|disk.Direct) // of its own: that of readers may be closed
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
-			one.damaged.Store(true)
+			f.markDamaged(one)
 			return ais.Errorf(ais.NotFound, "shard %s is missing from %s", v, f.dir)
 		}
 		return diskError(f.name(v), err)
@@ -192,7 +203,7 @@ func (f *Folder) Verify(ctx context.Context, v ais.VolumeID, read func(bytes int
 		return ctx.Err()
 	})
 	if err != nil && ctx.Err() == nil && !errors.Is(err, disk.ErrAbandoned) {
-		one.damaged.Store(true)
+		f.markDamaged(one)
 		return ais.Errorf(ais.Corrupt, "shard %s in %s: %w", v, f.dir, err)
 	}
 	return err

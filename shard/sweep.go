@@ -34,8 +34,8 @@ type load struct {
 }
 
 // load returns when a part of a shard has been loaded. Callers take turns to run the passes.
-func (s *sweeper) load(shard *file, part disk.Part) {
-	own := s.add(shard, part)
+func (s *sweeper) load(shard *file, written int64, part disk.Part) {
+	own := s.add(shard, written, part)
 	for !own.ended() {
 		select {
 		case <-own.done:
@@ -58,7 +58,7 @@ func (l *load) ended() bool {
 }
 
 // add returns the load of a part. Readers of the same part share one.
-func (s *sweeper) add(shard *file, part disk.Part) *load {
+func (s *sweeper) add(shard *file, written int64, part disk.Part) *load {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, l := range s.loads {
@@ -66,7 +66,7 @@ func (s *sweeper) add(shard *file, part disk.Part) *load {
 			return l
 		}
 	}
-	l := &load{Part: part, shard: shard, age: shard.written.Load(), asked: time.Now(), done: make(chan struct{})}
+	l := &load{Part: part, shard: shard, age: written, asked: time.Now(), done: make(chan struct{})}
 	s.loads = append(s.loads, l)
 	return l
 }

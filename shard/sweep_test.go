@@ -34,9 +34,8 @@ func TestWaitingShardsAreLoadedOnceAndOldestFirst(t *testing.T) {
 		shards := make([]file, 8)
 		ask := func(numbers ...int) {
 			for _, i := range numbers {
-				shards[i].written.Store(int64(i))
 				part := disk.Part{File: loadedFile{number: i, order: &order}, Range: disk.Range{Size: backgroundRun / 3}}
-				readers.Go(func() { s.load(&shards[i], part) })
+				readers.Go(func() { s.load(&shards[i], int64(i), part) })
 				synctest.Wait()
 			}
 		}

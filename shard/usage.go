@@ -11,12 +11,14 @@ func (f *Folder) Of(set ais.SetID) (intact, damaged uint32) {
 	k, m, _ := set.Shape()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for i := range k + m {
-		switch one := f.files[set.Volume(i)]; {
-		case one == nil:
-		case one.damaged.Load():
+	for r := range f.index.from(set.Volume(0)) {
+		of, i := r.id.Shard()
+		if of != set || i >= k+m {
+			break
+		}
+		if r.damaged {
 			damaged |= 1 << i
-		default:
+		} else {
 			intact |= 1 << i
 		}
 	}
@@ -24,43 +26,52 @@ func (f *Folder) Of(set ais.SetID) (intact, damaged uint32) {
 }
 
 // Size returns the bytes of a shard's file, or 0 if there is none. It asks the disk only for a shard that the catalog lacks.
-func (f *Folder) Size(v ais.VolumeID) int64 { return f.examine(v).size.Load() }
+func (f *Folder) Size(v ais.VolumeID) int64 { return f.examine(v).size() }
 
 // Written returns when a shard was written, in Unix nanoseconds, or 0 if that is not known. It asks the disk as Size does.
-func (f *Folder) Written(v ais.VolumeID) int64 { return f.examine(v).written.Load() }
+func (f *Folder) Written(v ais.VolumeID) int64 { return f.examine(v).written }
 
 // examine returns a shard with its size and age, as far as they can be told. It reads none of the file.
-func (f *Folder) examine(v ais.VolumeID) *file {
-	one, err := f.find(v)
+func (f *Folder) examine(v ais.VolumeID) row {
+	known, err := f.find(v)
+	if err != nil || known.units != 0 {
+		return known
+	}
+	one, _, err := f.use(v)
 	if err != nil {
-		return &file{}
+		return row{}
 	}
-	if one.size.Load() != 0 {
-		return one
-	}
+	defer f.unuse(one)
 	h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly)
 	if err != nil {
-		return one // Verify reports a file that cannot be read
+		return known // Verify reports a file that cannot be read
 	}
 	size, _ := h.Size()
-	one.written.Store(disk.Modified(h))
+	written := disk.Modified(h)
 	_ = h.Close() // it was only read
-	f.mu.Lock()
-	learned := size > 0 && f.files[v] == one && one.size.CompareAndSwap(0, size)
-	if learned {
-		f.bytes += size
-	}
-	f.mu.Unlock()
-	if learned {
-		f.addToCatalog(v, one)
-	}
-	return one
+	f.learn(one, func(r *row) {
+		r.written = written
+		if size > 0 && !r.exact {
+			r.setSize(size)
+		}
+	})
+	known, _ = f.find(v)
+	return known
 }
 
-// Measure makes Bytes complete.
+// Measure makes Bytes complete. It has nothing to do once all sizes are known.
 func (f *Folder) Measure() {
-	for _, v := range f.List() {
-		f.Size(v)
+	f.mu.Lock()
+	left := f.index.unmeasured
+	f.mu.Unlock()
+	for r := range f.rows(0) {
+		if left == 0 {
+			return
+		}
+		if r.units == 0 {
+			f.examine(r.id)
+			left--
+		}
 	}
 }
 
@@ -68,7 +79,7 @@ func (f *Folder) Measure() {
 func (f *Folder) Bytes() int64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.bytes
+	return f.index.bytes
 }
 
 // Dir returns the directory of the shards.

@@ -83,13 +83,13 @@ func (f *Folder) begin(v ais.VolumeID) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	_, busy := f.busy[v]
-	one := f.files[v]
+	r, here := f.index.get(v)
 	switch {
 	case f.closed:
 		return ais.Errorf(ais.Unavailable, "%s is closed", f.dir)
 	case busy:
 		return ais.Errorf(ais.Exists, "shard %s is being written or removed in %s", v, f.dir)
-	case one != nil && !one.damaged.Load():
+	case here && !r.damaged:
 		return ais.Errorf(ais.Exists, "shard %s already exists in %s", v, f.dir)
 	}
 	f.busy[v] = struct{}{}
@@ -313,20 +313,18 @@ func (w *Writer) close() (err error) {
 // adopt adds a shard that is durable to the folder.
 func (f *Folder) adopt(w *Writer) error {
 	v := w.header.Volume
-	one := &file{}
-	one.size.Store(w.header.FileSize())
-	one.body.Store(w.header.Size)
-	one.written.Store(w.placed)
+	r := row{id: v, written: w.placed}
+	r.setBody(w.header.Size)
 	if f.Len() == 0 && f.inspected.resetting.CompareAndSwap(false, true) {
 		defer f.inspected.resetting.Store(false)
 		f.resetInspected()
 	}
-	if !f.replace(v, one) {
+	if !f.replace(v, &r) {
 		return ais.Errorf(ais.Unavailable, "%s was closed: shard %s may not be durable", f.dir, v)
 	}
 	w.ended = true
 	f.release(v)
-	f.addToCatalog(v, one)
+	f.addToCatalog(r)
 	return nil
 }
 
