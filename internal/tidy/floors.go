@@ -36,6 +36,7 @@ var Floors = []Package{
 	{Path: "cmap", Floor: 1, Says: "The cluster map as an immutable value."},
 	{Path: "internal/redundancy/safety", Floor: 1, Siblings: []string{"cmap"}, Says: "Accompanies the steps that cannot be undone."},
 	{Path: "internal/redundancy/stripe", Floor: 1, Says: "The layout of a coded set that is written while its records arrive."},
+	{Path: "internal/redundancy/tally", Floor: 1, Siblings: []string{"cmap"}, Says: "Sums up the shards of a node, so that incomplete sets show."},
 	{Path: "internal/redundancy/spread", Floor: 1, Siblings: []string{"cmap"}, Says: "Decides where the shards of a coded set should be."},
 	{Path: "internal/storage/balance", Floor: 1, Says: "Chooses the slots that leave a target's fullest disks."},
 	{Path: "policy", Floor: 1, Says: "The policy language of AWS: documents read once, evaluated often."},
