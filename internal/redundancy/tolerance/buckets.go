@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/tally"
 )
 
 // Bucket is the tolerance of one bucket.
@@ -74,6 +75,20 @@ func (f Failures) less(reports []*Report) Failures {
 	return f
 }
 
+// ofTypicalSets returns a function that gives the tolerance of the sets of a code that are not listed.
+func (s Survey) ofTypicalSets(shards Shards) func(tally.Code) Failures {
+	known := map[tally.Code]Failures{}
+	return func(code tally.Code) Failures {
+		if s.Rest == nil {
+			return unlimited().Failures
+		}
+		if _, ok := known[code]; !ok {
+			known[code] = shards.OfSets(s.Map, s.typical(code)).Failures
+		}
+		return known[code]
+	}
+}
+
 // Assess returns a function that gives the tolerance of a bucket of which so many replicas hold every entry. Nodes in
 // maintenance may be switched off at any time, so they add no tolerance.
 func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
@@ -84,6 +99,7 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 	shards, slots, unreadable, alone := Locate(staying.Reports), map[int]Result{}, map[int]int{}, len(s.Map.Targets()) == 1
 	zones := Zones(s.Map)
 	running := sync.OnceValue(func() Shards { return Locate(s.Reports) })
+	typical := s.ofTypicalSets(shards)
 	return func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
 		entries, known := slots[copies]
 		if !known {
@@ -96,12 +112,16 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 		sets := SetsOf(s.Reports, id)
 		coded := shards.OfSets(s.Map, sets)
 		now := entries.Min(coded.Failures)
+		codes := s.codes(id)
+		for _, code := range codes {
+			now = now.Min(typical(code))
+		}
 		b := Bucket{Now: Failures{max(now.Nodes, 0), max(now.Disks, 0), max(now.Zones, 0)},
 			Promised: Failures{Promise(policy), Promise(policy), AchievableZones(policy, zones)}, Zoned: len(zones) > 1,
 			Improvable: func() int { return shards.Improvable(s.Map, staying.Reports, sets) },
-			Slots:      unreadable[copies], Sets: coded.Unreadable, Coded: len(sets) > 0}
+			Slots:      unreadable[copies], Sets: coded.Unreadable, Coded: len(sets)+len(codes) > 0}
 		if b.Sets > 0 { // a node in maintenance serves its shards for as long as it runs
-			b.Sets = running().OfSets(s.Map, sets).Unreadable
+			b.Sets = running().unreadable(sets, s.Rest)
 		}
 		if alone { // a single machine promises what its disks can give
 			b.Promised = b.Promised.Min(Failures{Disks: max(disks-1, 0)})

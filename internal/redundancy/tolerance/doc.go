@@ -4,4 +4,6 @@
 //	Survey  ─┐                     ┌─► the failures that each bucket survives
 //	buckets ─┼─► Assessor.Impact ──┼─► what is unavailable, or lost, without the Removal
 //	Removal ─┘                     └─► what remains to repair
+//
+// The reports of a large cluster list only some sets. An Inquiry chooses them, and Rest is what holds for the others.
 package tolerance

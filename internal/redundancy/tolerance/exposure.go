@@ -34,19 +34,11 @@ type comparison struct {
 
 func newExposure(a *Assessor, s Survey, x Removal) *exposure {
 	e := &exposure{assessor: a, removal: x, shards: Shards{}, byCount: map[int]exposedSlots{}}
-	for _, t := range s.Map.Targets() {
-		if x.hasNode(t.ID) && s.report(t.ID) == nil {
-			e.unseen = true
-			e.failed = e.failed || !s.replaced(t)
-		}
-	}
+	e.unseen, e.failed = s.unseen(x)
 	for _, r := range s.Reports {
 		for _, d := range r.Disks {
 			if x.hasDisk(r.Node, d) {
 				e.shards.add(r.Node, d)
-				failed := d.Offline && !d.Drained
-				e.unseen = e.unseen || failed || r.Older
-				e.failed = e.failed || failed
 			}
 		}
 	}
@@ -74,17 +66,18 @@ func (e *exposure) of(b Spec) (unavailable, lost Harm) {
 	unavailable.Slots = slots.unavailable
 	lost.Slots = slots.lost
 	sets := SetsOf(e.running.before.Reports, b.ID)
-	coded := b.Policy.Data > 0 || len(sets) > 0
-	if coded && (e.unseen || len(e.shards) > 0) {
+	rest := e.running.before.Rest
+	coded := b.Policy.Data > 0 || len(sets) > 0 || len(e.running.before.codes(b.ID)) > 0
+	if coded && (e.unseen || len(e.shards) > 0 || rest != nil) {
 		lost.Slots = max(lost.Slots, slots.unreadable) // their entries may point into sets that no report names
 	}
 	for _, set := range sets {
 		if e.running.breaks(set) || e.staying.breaks(set) {
-			unavailable.Sets++
+			unavailable.Sets += rest.weight(set)
 		}
 		mayHold := e.unseen || len(e.shards.locations(set)) > 0
 		if mayHold && !e.running.shardsAfter.readable(set) {
-			lost.Sets++
+			lost.Sets += rest.weight(set)
 		}
 	}
 	if e.failed {

@@ -25,6 +25,9 @@ type Impact struct {
 	Lost        map[ais.BucketID]Harm // what the Removal may hold, and nothing else holds in full
 	ReadOnly    []ais.BucketID        // buckets with too few replicas left for a write
 	NoQuorum    bool                  // too few voters are left
+	// Presumed says that a coded set is in Unavailable or Lost only because the totals of a large cluster cannot rule
+	// it out. With Counting, a later survey will know more.
+	Presumed, Counting bool
 
 	Silent []ais.NodeID // targets that did not answer, and are not removed themselves
 	Repair Repair       // as things are, with the Removal in place
@@ -37,7 +40,7 @@ type Harm struct {
 }
 
 // Known reports whether all targets have answered that are to stay.
-func (i Impact) Known() bool { return i.Assessed && len(i.Silent) == 0 }
+func (i Impact) Known() bool { return i.Assessed && !i.Counting && len(i.Silent) == 0 }
 
 // SafeToStop reports whether reads and writes go on without the Removal.
 func (i Impact) SafeToStop() bool {
@@ -68,6 +71,9 @@ func (a *Assessor) Impact(s Survey, buckets []Spec, x Removal) Impact {
 	exposed := newExposure(a, s, x)
 	for _, b := range buckets {
 		unavailable, lost := exposed.of(b)
+		mayBeUnavailable, mayBeLost := s.presume(b.ID, x)
+		impact.presume(&unavailable, mayBeUnavailable)
+		impact.presume(&lost, mayBeLost)
 		if unavailable != (Harm{}) {
 			impact.Unavailable[b.ID] = unavailable
 		}
@@ -78,7 +84,15 @@ func (a *Assessor) Impact(s Survey, buckets []Spec, x Removal) Impact {
 			impact.ReadOnly = append(impact.ReadOnly, b.ID)
 		}
 	}
+	impact.Counting = impact.Presumed && s.Rest.awaited
 	return impact
+}
+
+func (i *Impact) presume(harm *Harm, possible bool) {
+	if possible && harm.Sets == 0 {
+		harm.Sets = 1
+		i.Presumed = true
+	}
 }
 
 // losesQuorum reports whether a voter is removed, and no majority is left that answers and is not in maintenance.

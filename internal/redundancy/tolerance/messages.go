@@ -1,6 +1,9 @@
 package tolerance
 
-import "github.com/ais/ais"
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/tally"
+)
 
 //go:generate ../../../.ci/tool msgp -io=false -tests=false -unexported
 //msgp:ignore Report
@@ -15,6 +18,24 @@ import "github.com/ais/ais"
 type Question struct {
 	Index ais.ControlIndex `msg:"index"`
 	Disks bool             `msg:"disks"` // the caller reads Answer.Disks; releases up to 0.3.0 read Answer.Shards
+
+	// Ranges, in order, have the sets that are to be listed. If there are more than Limit, none is. Without a Limit, all
+	// sets are listed. Releases up to 0.4.0 send none, and ignore these fields.
+	Ranges []Range        `msg:"ranges"`
+	Limit  int            `msg:"limit"`
+	Totals tally.Question `msg:"totals"`
+}
+
+//msgp:tuple Range
+
+// Range is the set ids from First to Last, both included.
+type Range struct{ First, Last ais.SetID }
+
+// Use says that the entries of a bucket point into sets of a code.
+type Use struct {
+	Bucket ais.BucketID `msg:"bucket"`
+	Code   tally.Code   `msg:"code"`
+	Shards int64        `msg:"shards"` // the most that one store points into
 }
 
 // Report is what one target holds under one map.
@@ -30,6 +51,11 @@ type Report struct {
 	Damaged  int                          // disks with damage that awaits its repair, or with unchecked volumes
 	// Older marks a release up to 0.3.0. It reports no Backlogs, and its Disks are filesystems with only their shards.
 	Older bool
+
+	// Sets and Disk.Shards have only the ranges of the Question. These are about all sets.
+	Uses     []Use
+	Totals   *tally.Totals // nil from a release up to 0.4.0
+	Unlisted bool          // the ranges have too many sets
 }
 
 // Answer is a Report on the wire, where maps have only strings as keys.
@@ -44,6 +70,9 @@ type Answer struct {
 	Damaged  int              `msg:"damaged"`
 	Disks    []Disk           `msg:"disks"`
 	Backlogs []Backlog        `msg:"backlogs"`
+	Uses     []Use            `msg:"uses"`
+	Totals   *tally.Totals    `msg:"totals"`
+	Unlisted bool             `msg:"unlisted"`
 }
 
 type bucketSets struct {
@@ -58,7 +87,8 @@ type bucketLoss struct {
 
 // Answer returns the report in the form that a question asks for.
 func (r *Report) Answer(q Question) Answer {
-	a := Answer{Node: r.Node, Map: r.Map, Cut: r.Cut, Replicas: r.Replicas, Damaged: r.Damaged}
+	a := Answer{Node: r.Node, Map: r.Map, Cut: r.Cut, Replicas: r.Replicas, Damaged: r.Damaged,
+		Uses: r.Uses, Totals: r.Totals, Unlisted: r.Unlisted}
 	if q.Disks {
 		a.Disks = r.Disks
 		a.Backlogs = r.Backlogs
@@ -77,6 +107,7 @@ func (r *Report) Answer(q Question) Answer {
 // Report returns the report that was sent.
 func (a *Answer) Report() *Report {
 	r := &Report{Node: a.Node, Map: a.Map, Cut: a.Cut, Replicas: a.Replicas, Disks: a.Disks, Backlogs: a.Backlogs,
+		Uses: a.Uses, Totals: a.Totals, Unlisted: a.Unlisted,
 		Damaged: a.Damaged, Older: len(a.Disks) == 0, Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}}
 	for i, shards := range a.Shards {
 		r.Disks = append(r.Disks, Disk{Filesystem: i, Shards: shards})

@@ -4,15 +4,16 @@ package tolerance
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/tally"
 	"github.com/tinylib/msgp/msgp"
 )
 
 // MarshalMsg implements msgp.Marshaler
 func (z *Answer) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 10
+	// map header, size 13
 	// string "node"
-	o = append(o, 0x8a, 0xa4, 0x6e, 0x6f, 0x64, 0x65)
+	o = append(o, 0x8d, 0xa4, 0x6e, 0x6f, 0x64, 0x65)
 	o = msgp.AppendUint64(o, uint64(z.Node))
 	// string "map"
 	o = append(o, 0xa3, 0x6d, 0x61, 0x70)
@@ -89,6 +90,39 @@ func (z *Answer) MarshalMsg(b []byte) (o []byte, err error) {
 			return
 		}
 	}
+	// string "uses"
+	o = append(o, 0xa4, 0x75, 0x73, 0x65, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Uses)))
+	for za0009 := range z.Uses {
+		// map header, size 3
+		// string "bucket"
+		o = append(o, 0x83, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
+		o = msgp.AppendUint64(o, uint64(z.Uses[za0009].Bucket))
+		// string "code"
+		o = append(o, 0xa4, 0x63, 0x6f, 0x64, 0x65)
+		o, err = z.Uses[za0009].Code.MarshalMsg(o)
+		if err != nil {
+			err = msgp.WrapError(err, "Uses", za0009, "Code")
+			return
+		}
+		// string "shards"
+		o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
+		o = msgp.AppendInt64(o, z.Uses[za0009].Shards)
+	}
+	// string "totals"
+	o = append(o, 0xa6, 0x74, 0x6f, 0x74, 0x61, 0x6c, 0x73)
+	if z.Totals == nil {
+		o = msgp.AppendNil(o)
+	} else {
+		o, err = z.Totals.MarshalMsg(o)
+		if err != nil {
+			err = msgp.WrapError(err, "Totals")
+			return
+		}
+	}
+	// string "unlisted"
+	o = append(o, 0xa8, 0x75, 0x6e, 0x6c, 0x69, 0x73, 0x74, 0x65, 0x64)
+	o = msgp.AppendBool(o, z.Unlisted)
 	return
 }
 
@@ -360,6 +394,87 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					return
 				}
 			}
+		case "uses":
+			var zb0019 uint32
+			zb0019, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Uses")
+				return
+			}
+			if cap(z.Uses) >= int(zb0019) {
+				z.Uses = (z.Uses)[:zb0019]
+			} else {
+				z.Uses = make([]Use, zb0019)
+			}
+			for za0009 := range z.Uses {
+				var zb0020 uint32
+				zb0020, bts, err = msgp.ReadMapHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Uses", za0009)
+					return
+				}
+				for zb0020 > 0 {
+					zb0020--
+					field, bts, err = msgp.ReadMapKeyZC(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Uses", za0009)
+						return
+					}
+					switch msgp.UnsafeString(field) {
+					case "bucket":
+						{
+							var zb0021 uint64
+							zb0021, bts, err = msgp.ReadUint64Bytes(bts)
+							if err != nil {
+								err = msgp.WrapError(err, "Uses", za0009, "Bucket")
+								return
+							}
+							z.Uses[za0009].Bucket = ais.BucketID(zb0021)
+						}
+					case "code":
+						bts, err = z.Uses[za0009].Code.UnmarshalMsg(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Uses", za0009, "Code")
+							return
+						}
+					case "shards":
+						z.Uses[za0009].Shards, bts, err = msgp.ReadInt64Bytes(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Uses", za0009, "Shards")
+							return
+						}
+					default:
+						bts, err = msgp.Skip(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Uses", za0009)
+							return
+						}
+					}
+				}
+			}
+		case "totals":
+			if msgp.IsNil(bts) {
+				bts, err = msgp.ReadNilBytes(bts)
+				if err != nil {
+					return
+				}
+				z.Totals = nil
+			} else {
+				if z.Totals == nil {
+					z.Totals = new(tally.Totals)
+				}
+				bts, err = z.Totals.UnmarshalMsg(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Totals")
+					return
+				}
+			}
+		case "unlisted":
+			z.Unlisted, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Unlisted")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -394,19 +509,49 @@ func (z *Answer) Msgsize() (s int) {
 	for za0008 := range z.Backlogs {
 		s += z.Backlogs[za0008].Msgsize()
 	}
+	s += 5 + msgp.ArrayHeaderSize
+	for za0009 := range z.Uses {
+		s += 1 + 7 + msgp.Uint64Size + 5 + z.Uses[za0009].Code.Msgsize() + 7 + msgp.Int64Size
+	}
+	s += 7
+	if z.Totals == nil {
+		s += msgp.NilSize
+	} else {
+		s += z.Totals.Msgsize()
+	}
+	s += 9 + msgp.BoolSize
 	return
 }
 
 // MarshalMsg implements msgp.Marshaler
-func (z Question) MarshalMsg(b []byte) (o []byte, err error) {
+func (z *Question) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 2
+	// map header, size 5
 	// string "index"
-	o = append(o, 0x82, 0xa5, 0x69, 0x6e, 0x64, 0x65, 0x78)
+	o = append(o, 0x85, 0xa5, 0x69, 0x6e, 0x64, 0x65, 0x78)
 	o = msgp.AppendUint64(o, uint64(z.Index))
 	// string "disks"
 	o = append(o, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
 	o = msgp.AppendBool(o, z.Disks)
+	// string "ranges"
+	o = append(o, 0xa6, 0x72, 0x61, 0x6e, 0x67, 0x65, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Ranges)))
+	for za0001 := range z.Ranges {
+		// array header, size 2
+		o = append(o, 0x92)
+		o = msgp.AppendUint64(o, uint64(z.Ranges[za0001].First))
+		o = msgp.AppendUint64(o, uint64(z.Ranges[za0001].Last))
+	}
+	// string "limit"
+	o = append(o, 0xa5, 0x6c, 0x69, 0x6d, 0x69, 0x74)
+	o = msgp.AppendInt(o, z.Limit)
+	// string "totals"
+	o = append(o, 0xa6, 0x74, 0x6f, 0x74, 0x61, 0x6c, 0x73)
+	o, err = z.Totals.MarshalMsg(o)
+	if err != nil {
+		err = msgp.WrapError(err, "Totals")
+		return
+	}
 	return
 }
 
@@ -444,6 +589,60 @@ func (z *Question) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Disks")
 				return
 			}
+		case "ranges":
+			var zb0003 uint32
+			zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Ranges")
+				return
+			}
+			if cap(z.Ranges) >= int(zb0003) {
+				z.Ranges = (z.Ranges)[:zb0003]
+			} else {
+				z.Ranges = make([]Range, zb0003)
+			}
+			for za0001 := range z.Ranges {
+				var zb0004 uint32
+				zb0004, bts, err = msgp.ReadArrayHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Ranges", za0001)
+					return
+				}
+				if zb0004 != 2 {
+					err = msgp.ArrayError{Wanted: 2, Got: zb0004}
+					return
+				}
+				{
+					var zb0005 uint64
+					zb0005, bts, err = msgp.ReadUint64Bytes(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Ranges", za0001, "First")
+						return
+					}
+					z.Ranges[za0001].First = ais.SetID(zb0005)
+				}
+				{
+					var zb0006 uint64
+					zb0006, bts, err = msgp.ReadUint64Bytes(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Ranges", za0001, "Last")
+						return
+					}
+					z.Ranges[za0001].Last = ais.SetID(zb0006)
+				}
+			}
+		case "limit":
+			z.Limit, bts, err = msgp.ReadIntBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Limit")
+				return
+			}
+		case "totals":
+			bts, err = z.Totals.UnmarshalMsg(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Totals")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -457,8 +656,136 @@ func (z *Question) UnmarshalMsg(bts []byte) (o []byte, err error) {
 }
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z Question) Msgsize() (s int) {
-	s = 1 + 6 + msgp.Uint64Size + 6 + msgp.BoolSize
+func (z *Question) Msgsize() (s int) {
+	s = 1 + 6 + msgp.Uint64Size + 6 + msgp.BoolSize + 7 + msgp.ArrayHeaderSize + (len(z.Ranges) * (12 + msgp.Uint64Size + msgp.Uint64Size)) + 6 + msgp.IntSize + 7 + z.Totals.Msgsize()
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z Range) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// array header, size 2
+	o = append(o, 0x92)
+	o = msgp.AppendUint64(o, uint64(z.First))
+	o = msgp.AppendUint64(o, uint64(z.Last))
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *Range) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadArrayHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	if zb0001 != 2 {
+		err = msgp.ArrayError{Wanted: 2, Got: zb0001}
+		return
+	}
+	{
+		var zb0002 uint64
+		zb0002, bts, err = msgp.ReadUint64Bytes(bts)
+		if err != nil {
+			err = msgp.WrapError(err, "First")
+			return
+		}
+		z.First = ais.SetID(zb0002)
+	}
+	{
+		var zb0003 uint64
+		zb0003, bts, err = msgp.ReadUint64Bytes(bts)
+		if err != nil {
+			err = msgp.WrapError(err, "Last")
+			return
+		}
+		z.Last = ais.SetID(zb0003)
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z Range) Msgsize() (s int) {
+	s = 1 + msgp.Uint64Size + msgp.Uint64Size
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z *Use) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 3
+	// string "bucket"
+	o = append(o, 0x83, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
+	o = msgp.AppendUint64(o, uint64(z.Bucket))
+	// string "code"
+	o = append(o, 0xa4, 0x63, 0x6f, 0x64, 0x65)
+	o, err = z.Code.MarshalMsg(o)
+	if err != nil {
+		err = msgp.WrapError(err, "Code")
+		return
+	}
+	// string "shards"
+	o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
+	o = msgp.AppendInt64(o, z.Shards)
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *Use) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "bucket":
+			{
+				var zb0002 uint64
+				zb0002, bts, err = msgp.ReadUint64Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Bucket")
+					return
+				}
+				z.Bucket = ais.BucketID(zb0002)
+			}
+		case "code":
+			bts, err = z.Code.UnmarshalMsg(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Code")
+				return
+			}
+		case "shards":
+			z.Shards, bts, err = msgp.ReadInt64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Shards")
+				return
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *Use) Msgsize() (s int) {
+	s = 1 + 7 + msgp.Uint64Size + 5 + z.Code.Msgsize() + 7 + msgp.Int64Size
 	return
 }
 

@@ -11,6 +11,8 @@ import (
 type Removal struct {
 	Nodes []ais.NodeID
 	Disks map[ais.NodeID][]ais.MountpathID
+	// Temporary says that they will return, so that Impact.Lost may leave out sets that only a full count would show.
+	Temporary bool
 }
 
 // Empty reports whether nothing is removed.
@@ -30,7 +32,7 @@ func (x Removal) involved() []ais.NodeID {
 // widened adds the nodes that cannot be told from their removed disks: one that loses its last disk exits, and one that
 // is silent or older has not said what each disk holds.
 func (x Removal) widened(s Survey) Removal {
-	wide := Removal{Nodes: slices.Clone(x.Nodes), Disks: x.Disks}
+	wide := Removal{Nodes: slices.Clone(x.Nodes), Disks: x.Disks, Temporary: x.Temporary}
 	for id := range x.Disks {
 		stays := func(d Disk) bool { return !d.Offline && !x.hasDisk(id, d) }
 		if r := s.report(id); r == nil || r.Older || !slices.ContainsFunc(r.Disks, stays) {
@@ -38,6 +40,25 @@ func (x Removal) widened(s Survey) Removal {
 		}
 	}
 	return wide
+}
+
+// unseen reports whether a part of a removal is out of service, and may hold any shard. failed says that its slots count too.
+func (s Survey) unseen(x Removal) (unseen, failed bool) {
+	for _, t := range s.Map.Targets() {
+		if x.hasNode(t.ID) && s.report(t.ID) == nil {
+			unseen = true
+			failed = failed || !s.replaced(t)
+		}
+	}
+	for _, r := range s.Reports {
+		for _, d := range r.Disks {
+			if x.hasDisk(r.Node, d) {
+				failed = failed || d.Offline && !d.Drained
+				unseen = unseen || r.Older
+			}
+		}
+	}
+	return unseen || failed, failed
 }
 
 // without returns the survey as it would be after a removal.

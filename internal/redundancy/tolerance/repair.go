@@ -18,6 +18,8 @@ type Repair struct {
 	Move     int // shards that have to move
 	Draining int // disks that are being emptied
 	Bytes    int64
+	// Estimated says that the figures for shards are from a sample. Whether there is any work is known nevertheless.
+	Estimated bool
 
 	Unrecoverable int               // missing shards of sets that have too few for a rebuild
 	Silent        []ais.NodeID      // targets that should have answered, and whose work is unknown
@@ -49,6 +51,9 @@ func (s Survey) Repair() Repair {
 			s.layOut(nodes, files[set], sizes.shards[set])
 			repair.addSet(s, set, nodes, files[set], sizes.shards[set])
 		}
+	}
+	if s.Rest != nil {
+		repair.addRest(s)
 	}
 	for _, id := range s.silent() {
 		awaited := s.inState(id, cmap.Decommission) && repair.Unrecoverable > 0 // it may have those shards
@@ -143,18 +148,19 @@ func (r *Repair) addSet(s Survey, set ais.SetID, nodes []spread.Node, files []sh
 			misplaced++
 		}
 	}
+	weight := s.Rest.weight(set)
 	if data, _, _ := set.Shape(); present < data {
-		r.Unrecoverable += bits.OnesCount32(missing)
+		r.Unrecoverable += weight * bits.OnesCount32(missing)
 		missing = 0
 	}
 	rebuild := bits.OnesCount32(missing)
 	if rebuild+misplaced == 0 {
 		return
 	}
-	r.Rebuild += rebuild
-	r.Blocked += bits.OnesCount32(missing & plan.Full)
-	r.Move += misplaced
-	r.Bytes += int64(rebuild+misplaced) * shardBytes
+	r.Rebuild += weight * rebuild
+	r.Blocked += weight * bits.OnesCount32(missing&plan.Full)
+	r.Move += weight * misplaced
+	r.Bytes += int64(weight*(rebuild+misplaced)) * shardBytes
 	for _, f := range files {
 		if id := s.Reports[f.report].Node; len(r.Due[id]) < dueMax {
 			r.Due[id] = append(r.Due[id], set)

@@ -29,6 +29,8 @@ type ShardSize struct {
 // Reminder names sets that need maintenance to a target that holds shards of them.
 type Reminder struct {
 	Sets []ais.SetID `msg:"sets"`
+	// Ranges has the sets whose sizes are wanted. Releases up to 0.4.0 send none, and want all.
+	Ranges []Range `msg:"ranges"`
 }
 
 // sizeIndex is the Sizes of all targets. What none has reported has 0 bytes.

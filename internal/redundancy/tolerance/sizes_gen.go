@@ -10,12 +10,22 @@ import (
 // MarshalMsg implements msgp.Marshaler
 func (z *Reminder) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 1
+	// map header, size 2
 	// string "sets"
-	o = append(o, 0x81, 0xa4, 0x73, 0x65, 0x74, 0x73)
+	o = append(o, 0x82, 0xa4, 0x73, 0x65, 0x74, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Sets)))
 	for za0001 := range z.Sets {
 		o = msgp.AppendUint64(o, uint64(z.Sets[za0001]))
+	}
+	// string "ranges"
+	o = append(o, 0xa6, 0x72, 0x61, 0x6e, 0x67, 0x65, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Ranges)))
+	for za0002 := range z.Ranges {
+		o, err = z.Ranges[za0002].MarshalMsg(o)
+		if err != nil {
+			err = msgp.WrapError(err, "Ranges", za0002)
+			return
+		}
 	}
 	return
 }
@@ -61,6 +71,25 @@ func (z *Reminder) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					z.Sets[za0001] = ais.SetID(zb0003)
 				}
 			}
+		case "ranges":
+			var zb0004 uint32
+			zb0004, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Ranges")
+				return
+			}
+			if cap(z.Ranges) >= int(zb0004) {
+				z.Ranges = (z.Ranges)[:zb0004]
+			} else {
+				z.Ranges = make([]Range, zb0004)
+			}
+			for za0002 := range z.Ranges {
+				bts, err = z.Ranges[za0002].UnmarshalMsg(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Ranges", za0002)
+					return
+				}
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -75,7 +104,10 @@ func (z *Reminder) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *Reminder) Msgsize() (s int) {
-	s = 1 + 5 + msgp.ArrayHeaderSize + (len(z.Sets) * (msgp.Uint64Size))
+	s = 1 + 5 + msgp.ArrayHeaderSize + (len(z.Sets) * (msgp.Uint64Size)) + 7 + msgp.ArrayHeaderSize
+	for za0002 := range z.Ranges {
+		s += z.Ranges[za0002].Msgsize()
+	}
 	return
 }
 

@@ -13,6 +13,9 @@ type Survey struct {
 	Reports []*Report             // of the targets that answered
 	Voters  map[ais.NodeID]bool   // all that vote, and whether each answered; needed only for a Removal
 	Sizes   map[ais.NodeID]*Sizes // needed only for the bytes of a Repair
+
+	Question Question // that the reports answer
+	Rest     *Rest    // nil if they list all sets
 }
 
 func (s Survey) report(id ais.NodeID) *Report {
@@ -104,6 +107,9 @@ func (s Survey) LacksShards() bool {
 // Confirmed corrects a survey by a later one. The targets do not answer at the same instant, so a set that is written,
 // moved or freed meanwhile seems to lack shards. A shard counts as missing only if both surveys lack and need it.
 func (s Survey) Confirmed(later Survey) Survey {
+	if later.Unlisted() {
+		return s
+	}
 	seen := Locate(s.Reports)
 	stillUsed := later.sets()
 	freed := func(set ais.SetID) bool {

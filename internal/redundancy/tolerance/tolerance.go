@@ -196,6 +196,16 @@ func (s Shards) readable(set ais.SetID) bool {
 	return len(s.locations(set)) >= data
 }
 
+// unreadable returns how many unreadable sets some listed ones stand for.
+func (s Shards) unreadable(sets []ais.SetID, rest *Rest) (count int) {
+	for _, set := range sets {
+		if !s.readable(set) {
+			count += rest.weight(set)
+		}
+	}
+	return count
+}
+
 func (s Shards) incomplete(set ais.SetID) bool {
 	data, parity, _ := set.Shape()
 	return len(s.locations(set)) < data+parity
