@@ -33,6 +33,7 @@ const (
 // appends are not synced. A shard never changes its size, so an entry can be missing, but not wrong. The directory
 // alone says which shards exist.
 type catalog struct {
+	unused  bool       // see OpenUnlisted
 	saving  sync.Mutex // one write of the file at a time; it comes before Folder.mu
 	entries int        // in the file; guarded by saving
 
@@ -100,6 +101,9 @@ func (f *Folder) loadEntries(entries []byte) {
 
 // addToCatalog records what is known of a shard. It may use the disk.
 func (f *Folder) addToCatalog(r row) {
+	if f.catalog.unused {
+		return
+	}
 	f.mu.Lock()
 	f.catalog.unsaved = appendEntry(f.catalog.unsaved, r)
 	due := len(f.catalog.unsaved) >= catalogBatch*entrySize
