@@ -80,7 +80,7 @@ const (
 // Serve puts the routes into a mux. admit refuses who is not of the cluster any more.
 func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 	nodenet.Serve(m, admit, s.routes...)
-	nodenet.Serve(m, admit, disksCall.Handle(s.serveDisks), arrangedCall.Handle(s.serveArranged))
+	nodenet.Serve(m, admit, disksCall.Handle(s.serveDisks), arrangedCall.Handle(s.serveArranged), totalsCall.Handle(s.serveTotals))
 	write := func(ctx context.Context, from transport.Peer, st transport.Stream) error {
 		if err := admit(from); err != nil {
 			return err
@@ -98,6 +98,9 @@ func (s *Sets) serveRead(_ context.Context, _ ais.NodeID, q shardRead) ([]byte, 
 
 // readHere reads a shard that lies here, wherever.
 func (s *Sets) readHere(class disktime.Class, v ais.VolumeID, into room, off int64, raw bool) error {
+	if !s.Arranged() && s.readUnlisted(class, v, into, off, raw) {
+		return nil
+	}
 	shelf, ok := s.shelfOf(v)
 	if err := s.opened(); !ok && err != nil {
 		return err

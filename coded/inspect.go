@@ -2,6 +2,7 @@ package coded
 
 import (
 	"context"
+	"iter"
 	"slices"
 
 	"github.com/ais/ais"
@@ -15,13 +16,23 @@ func (s *Sets) Inspect(ctx context.Context, at ais.MountpathID, bandwidth func()
 	read := paced(ctx, bandwidth, progress)
 	for _, shelf := range *s.shelves.Load() {
 		if at == 0 || shelf.Mountpath == at {
-			n, err := s.verify(ctx, shelf, shelf.Folder.List(), read)
+			n, err := s.verify(ctx, shelf, volumesIn(shelf.Folder), read)
 			if damaged += n; err != nil {
 				return damaged, err
 			}
 		}
 	}
 	return damaged, nil
+}
+
+func volumesIn(f *shard.Folder) iter.Seq[ais.VolumeID] {
+	return func(yield func(ais.VolumeID) bool) {
+		for listed := range f.From(0) {
+			if !yield(listed.Volume) {
+				return
+			}
+		}
+	}
 }
 
 // InspectNext is Inspect for a small part of the shards of a mountpath: the one that has waited longest. It reports
@@ -35,7 +46,7 @@ func (s *Sets) InspectNext(ctx context.Context, at ais.MountpathID, since int64,
 	if done == nil {
 		return false, nil
 	}
-	if _, err := s.verify(ctx, Shelf{Mountpath: at, Folder: folder}, shards, paced(ctx, bandwidth, progress)); err != nil {
+	if _, err := s.verify(ctx, Shelf{Mountpath: at, Folder: folder}, slices.Values(shards), paced(ctx, bandwidth, progress)); err != nil {
 		return false, err
 	}
 	if err := done(); err != nil { // it costs only repeated reads after a restart
@@ -64,8 +75,8 @@ func paced(ctx context.Context, bandwidth func() int64, progress func(bytes int6
 	}
 }
 
-func (s *Sets) verify(ctx context.Context, shelf Shelf, shards []ais.VolumeID, progress func(int64)) (damaged int, err error) {
-	for _, v := range shards {
+func (s *Sets) verify(ctx context.Context, shelf Shelf, shards iter.Seq[ais.VolumeID], progress func(int64)) (damaged int, err error) {
+	for v := range shards {
 		err := shelf.Folder.Verify(disktime.With(ctx, disktime.Upkeep), v, progress)
 		if ctx.Err() != nil {
 			return damaged, endedBy(ctx)

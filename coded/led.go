@@ -2,6 +2,7 @@ package coded
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"github.com/ais/ais"
@@ -11,32 +12,42 @@ import (
 // Led returns the sets whose first shard is on this node. Of a set whose rebuild waits for room, that is the first
 // shard that is left. A set may appear twice.
 func (s *Sets) Led() (sets []ais.SetID) {
-	if l := s.inherited.Load(); l != nil {
-		sets = slices.Clone(*l)
-	}
+	sets = s.backlog.inheritedSets()
 	for _, shelf := range *s.shelves.Load() {
-		for _, v := range shelf.Folder.List() {
-			if set, i := v.Shard(); i == 0 {
-				sets = append(sets, set)
-			}
-		}
+		sets = appendLed(sets, shelf, 0, math.MaxInt)
 	}
 	return sets
 }
 
 // LedFrom is a page of Led in order of id: up to limit sets whose ids are at least from. A shorter page is the last.
 func (s *Sets) LedFrom(from ais.SetID, limit int) []ais.SetID {
-	sets := slices.DeleteFunc(s.Led(), func(set ais.SetID) bool { return set < from })
+	sets := slices.DeleteFunc(s.backlog.inheritedSets(), func(set ais.SetID) bool { return set < from })
+	for _, shelf := range *s.shelves.Load() {
+		sets = appendLed(sets, shelf, from, limit)
+	}
 	slices.Sort(sets)
 	sets = slices.Compact(sets)
 	return sets[:min(limit, len(sets))]
 }
 
+// appendLed appends up to limit sets whose first shard is on a shelf, from an id on.
+func appendLed(sets []ais.SetID, shelf Shelf, from ais.SetID, limit int) []ais.SetID {
+	for listed := range shelf.Folder.From(ais.VolumeID(from)) {
+		if limit <= 0 {
+			break
+		}
+		if set, i := listed.Volume.Shard(); i == 0 {
+			sets = append(sets, set)
+			limit--
+		}
+	}
+	return sets
+}
+
 // Leads reports whether a set is among Led.
 func (s *Sets) Leads(set ais.SetID) bool {
 	_, first := s.shelfOf(set.Volume(0))
-	inherited := s.inherited.Load()
-	return first || inherited != nil && slices.Contains(*inherited, set)
+	return first || s.backlog.inherits(set)
 }
 
 // BodySize returns the size of the bodies of a set that has a shard on this node.

@@ -2,6 +2,7 @@ package coded
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -21,6 +22,7 @@ const (
 // long the last one took.
 func (s *Sets) moveSets(ctx context.Context, slots int, sets []ais.SetID, review time.Duration, move func(ais.SetID) error) error {
 	s.sortByAge(sets)
+	sets = slices.Compact(sets)
 	began := time.Now()
 	givesWay := func() bool {
 		moved := time.Since(began)

@@ -333,7 +333,7 @@ func (s *Sets) order(set ais.SetID, lost uint32, class disktime.Class) []int {
 }
 
 // hurtMost bounds the sets that wait to be mended; of one more, the next Tend finds out by itself.
-const hurtMost = 1 << 12
+const hurtMost = listMost
 
 // hurtSet has the set of a shard looked at by the next Tend.
 func (s *Sets) hurtSet(v ais.VolumeID) {
@@ -341,6 +341,8 @@ func (s *Sets) hurtSet(v ais.VolumeID) {
 	s.mu.Lock()
 	if len(s.hurt) < hurtMost {
 		s.hurt[set] = struct{}{}
+	} else {
+		s.backlog.forget()
 	}
 	s.mu.Unlock()
 	s.wake()

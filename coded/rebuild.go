@@ -20,6 +20,19 @@ func (s *Sets) Lacking() (sets, spare int) {
 	return len(s.lacking), spare
 }
 
+// noteLacking says whether a set waits for Rebuild, and how many more shards it may lose. If too many wait, the weaker
+// ones still find room.
+func (s *Sets) noteLacking(set ais.SetID, spare int, lacking bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.lacking, set)
+	room := s.backlog.most + s.backlog.most>>max(spare, 0)
+	if lacking && len(s.lacking) < room {
+		s.lacking[set] = spare
+		s.weakest.Store(min(s.weakest.Load(), int64(spare)))
+	}
+}
+
 // worst is the sets that have lost most, of those that wait for Rebuild and were not tried yet. s.mu is held.
 func (s *Sets) worst(tried map[ais.SetID]bool) (worst []ais.SetID, spare int) {
 	for set, left := range s.lacking {
@@ -67,7 +80,7 @@ func (s *Sets) Rebuild(ctx context.Context, progress func(sets, bytes int64)) er
 		sets, spare := s.worst(tried)
 		s.weakest.Store(int64(spare))
 		s.mu.Unlock()
-		if len(sets) == 0 {
+		if len(sets) == 0 || len(tried) > 4*listMost { // the next job takes the rest
 			return failed
 		}
 		s.sortByAge(sets)

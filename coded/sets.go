@@ -53,14 +53,13 @@ type Options struct {
 
 // Sets is a node's part in the coded sets. All methods may be used by many goroutines at once.
 type Sets struct {
-	inherited atomic.Pointer[[]ais.SetID] // findings.inherited of the last full review
-
 	opt      Options
 	log      *slog.Logger
 	routes   []rpc.Route // that this node also calls on itself
 	shelves  atomic.Pointer[[]Shelf]
-	arranged atomic.Bool // shelves are known
-	paused   atomic.Bool // see SetPaused
+	unlisted atomic.Pointer[[]*shard.Folder] // see Preview
+	arranged atomic.Bool                     // shelves are known
+	paused   atomic.Bool                     // see SetPaused
 	counts   counters
 	patient  patience
 	bulk     patience // for ranges above bulkFrom
@@ -75,8 +74,12 @@ type Sets struct {
 	changed  atomic.Bool   // and whether that is about everything
 	unheard  atomic.Bool   // other nodes have yet to hear that the shelves have changed
 	shifts   atomic.Uint64 // grows before a shard is removed from a shelf because another has it
-	due      atomic.Int64  // see Due; -1: it is not known
+	checked  atomic.Bool   // the last change has been dealt with, so the backlog has all that is due
 	removing sync.Mutex    // held while the shards of a set are removed
+
+	counter  counter
+	comparer comparer // guarded by tending
+	backlog  *backlog
 
 	announced *quota // the calls of announceReads
 
@@ -117,7 +120,9 @@ func New(o Options) *Sets {
 		known: map[ais.SetID]*whereabouts{}, hurt: map[ais.SetID]struct{}{}, lacking: map[ais.SetID]int{}, released: map[ais.SetID]struct{}{}, leaving: map[ais.VolumeID]int{}, locating: map[ais.SetID]chan struct{}{}, placing: map[ais.VolumeID]ais.MountpathID{}}
 	s.Pins = &Pins{released: s.Released, sets: map[ais.SetID]*pin{}}
 	s.shelves.Store(&[]Shelf{})
-	s.due.Store(-1)
+	s.counter.self = o.Self
+	s.comparer = comparer{self: o.Self, ask: s.totalsOf, disks: map[ais.NodeID]uint64{}, epochs: map[ais.NodeID]uint64{}}
+	s.backlog = newBacklog()
 	s.pace = newPace(o.Bandwidth)
 	s.moves = newFlowMemory()
 	s.rebuilds = newFlowMemory()
@@ -130,6 +135,7 @@ func New(o Options) *Sets {
 // Arrange says which folders there are from now on. The caller closes those that are not among them any more. Before the first call a
 // target says of nothing that it has it not.
 func (s *Sets) Arrange(all []Shelf) {
+	s.counter.arrange(all)
 	s.shelves.Store(&all)
 	s.arranged.Store(true)
 	s.unheard.Store(true)
@@ -144,7 +150,7 @@ func (s *Sets) opened() error {
 	return nil
 }
 
-// Changed says that the map has changed, or something else that has all shards looked at anew.
+// Changed says that the map has changed, or something else that may have left shards missing or out of place.
 func (s *Sets) Changed() {
 	s.changed.Store(true)
 	s.wake()

@@ -3,6 +3,7 @@ package coded
 import (
 	"cmp"
 	"context"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -94,18 +95,23 @@ func describe(shelves []Shelf, why purpose) []diskState {
 	priority, _ := why.claim()
 	disks := make([]diskState, len(shelves))
 	for i, shelf := range shelves {
-		disks[i] = diskState{Dir: shelf.Folder.Dir(), Filesystem: i, Leaving: shelf.Leaving,
+		disks[i] = diskState{Dir: shelf.Folder.Dir(), Filesystem: filesystemOf(shelves, i), Leaving: shelf.Leaving,
 			Room: shelf.Folder.RoomFor(priority), Ample: shelf.Folder.RoomFor(space.Client) - shelf.Folder.Space().Total()/hotShare}
 		if shelf.Closed {
 			disks[i].Closed = true
 			disks[i].Room = 0
 			disks[i].Ample = 0
 		}
-		if shelf.Filesystem != "" {
-			disks[i].Filesystem = slices.IndexFunc(shelves, func(o Shelf) bool { return o.Filesystem == shelf.Filesystem })
-		}
 	}
 	return disks
+}
+
+// filesystemOf returns the position of the first shelf that fails together with one.
+func filesystemOf(shelves []Shelf, at int) int {
+	if shelves[at].Filesystem == "" {
+		return at
+	}
+	return slices.IndexFunc(shelves, func(o Shelf) bool { return o.Filesystem == shelves[at].Filesystem })
 }
 
 // disks returns the shelves as they are for a set, with the shards that are being written. s.mu is held, so that two
@@ -309,33 +315,58 @@ func (s *Sets) level(ctx context.Context, until time.Time) bool {
 	ctx = disktime.With(ctx, disktime.Move)
 	interrupted := func() bool { return len(s.work) > 0 || time.Now().After(until) || ctx.Err() != nil }
 	for _, shelf := range shelves {
-		for some := range slices.Chunk(shelf.Folder.List(), min(1+shelf.Folder.Len()/levelShare, setsAtOnce)) {
-			select {
-			case s.tending <- struct{}{}:
-			case <-ctx.Done():
-				return false
-			}
-			s.levelSome(ctx, some, interrupted)
-			if <-s.tending; interrupted() {
-				return false
-			}
+		if overfilled(shelves, shelf) && !s.levelShelf(ctx, shelf, interrupted) {
+			return false
 		}
 	}
 	return true
 }
 
-func (s *Sets) levelSome(ctx context.Context, shards []ais.VolumeID, interrupted func() bool) {
-	var sets []ais.SetID
-	for _, v := range shards {
-		if set, _ := v.Shard(); len(s.misplaced(set, spread.Level, forLevelling)) > 0 {
-			sets = append(sets, set)
+// overfilled reports whether spread.Level could move any shard off a shelf for balance.
+func overfilled(shelves []Shelf, from Shelf) bool {
+	load := func(shelf Shelf) *spread.Disk {
+		return &spread.Disk{Used: shelf.Folder.Bytes(), Size: shelf.Folder.Space().Total()}
+	}
+	return slices.ContainsFunc(shelves, func(to Shelf) bool { return !to.Leaving && !to.Closed && load(to).Emptier(load(from), 0) })
+}
+
+// levelShelf is level for one shelf. Ids are random, so it ends once a page of sets has none that could move. A large
+// shelf is entered anywhere, because those that stay would otherwise gather at its beginning.
+func (s *Sets) levelShelf(ctx context.Context, shelf Shelf, interrupted func() bool) bool {
+	var next ais.SetID
+	if shelf.Folder.Len() > setsAtOnce {
+		next = ais.MakeSetID(rand.Uint64(), 1, 1)
+	}
+	batch := min(1+shelf.Folder.Len()/levelShare, setsAtOnce)
+	for left, fruitless := shelf.Folder.Len(), 0; left > 0 && fruitless < setsAtOnce; left -= batch {
+		var sets []ais.SetID
+		sets, next = pageOfSets([]Shelf{shelf}, next, batch)
+		select {
+		case s.tending <- struct{}{}:
+		case <-ctx.Done():
+			return false
+		}
+		fruitless += len(sets)
+		if s.levelSome(ctx, sets, interrupted) {
+			fruitless = 0
+		}
+		<-s.tending
+		if interrupted() {
+			return false
 		}
 	}
+	return true
+}
+
+// levelSome reports whether there was a shard to move.
+func (s *Sets) levelSome(ctx context.Context, sets []ais.SetID, interrupted func() bool) bool {
+	sets = slices.DeleteFunc(sets, func(set ais.SetID) bool { return len(s.misplaced(set, spread.Level, forLevelling)) == 0 })
 	s.sortByAge(sets)
 	move := func(set ais.SetID) error { return s.settleHere(ctx, set, spread.Level, forLevelling) }
-	if _, err := s.transfer(ctx, localSlots, slices.Compact(sets), interrupted, move); err != nil && ctx.Err() == nil {
+	if _, err := s.transfer(ctx, localSlots, sets, interrupted, move); err != nil && ctx.Err() == nil {
 		s.log.Debug("a shard stays on its disk", "err", err)
 	}
+	return len(sets) > 0
 }
 
 // levelShare bounds the part of a disk's shards that level moves at once. They count for that disk until they have

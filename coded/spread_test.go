@@ -338,7 +338,7 @@ func TestShardsOfAFullNodeAreFoundAndFreed(t *testing.T) {
 		n.nodes[1].Released(set.Volume(0))
 	}
 	for id := range ais.NodeID(7) {
-		if err := n.nodes[id+1].tendSets(t.Context(), false); err != nil || !n.nodes[id+1].Vacant() {
+		if _, err := n.nodes[id+1].tendSets(t.Context(), byName); err != nil || !n.nodes[id+1].Vacant() {
 			t.Errorf("node %d keeps the shards %v: %v", id+1, n.nodes[id+1].Intact(), err)
 		}
 	}

@@ -110,7 +110,7 @@ func TestStripeStaysUntilItIsClosed(t *testing.T) {
 		n.wantStripe(w, data)
 		w.Close()
 		for id := range ais.NodeID(3) {
-			_ = n.nodes[id+1].tendSets(t.Context(), false)
+			_, _ = n.nodes[id+1].tendSets(t.Context(), byName)
 		}
 		if left := n.shardBytes(); left != 0 {
 			t.Errorf("%d bytes of shards are left", left)

@@ -3,6 +3,8 @@ package coded
 import (
 	"cmp"
 	"context"
+	"errors"
+	"iter"
 	"maps"
 	"math/bits"
 	"slices"
@@ -12,63 +14,89 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/spread"
+	"github.com/ais/ais/internal/redundancy/tally"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
 
 const (
-	tendEvery = time.Hour   // after the last time, all is tended by itself
-	tendRest  = time.Second // between one time and the next; while work is left, all is tended after twice as long each time, up to
+	tendEvery = time.Hour   // after the last time, the totals are compared in any case
+	tendRest  = time.Second // between one time and the next; while work is left, it is tended after twice as long each time, up to
 	restMost  = time.Minute
+	// restPerSet lengthens the rest after a large review, to about ten times its work.
+	restPerSet = time.Millisecond
 )
 
-// Run tends until ctx ends: sets in which damage was noticed at once, all after a change, and once an hour. What
+// Run tends until ctx ends: sets in which damage was noticed at once, and what differs after a change, and once an hour. What
 // is lost it finds only: Rebuild is called by a job.
 func (s *Sets) Run(ctx context.Context) error {
-	next, rest, uneven := time.Now().Add(tendEvery), tendRest, false
+	hour := time.Now().Add(tendEvery)
+	next, rest, uneven := hour, tendRest, false
+	var walk patrol
+	patrolling := time.NewTicker(patrolEvery)
+	defer patrolling.Stop()
 	for {
-		timer := time.NewTimer(time.Until(next))
-		all := false
 		select {
 		case <-s.work:
-			all = s.changed.Load() || time.Now().After(next)
-		case <-timer.C:
-			all = true
+		case <-time.After(time.Until(next)):
+		case <-patrolling.C:
+			if shelves := *s.shelves.Load(); !fitOnePage(shelves) && calm(s.opt.Map()) {
+				s.Remind(walk.page(shelves))
+			}
+			continue
 		case <-ctx.Done():
-		}
-		timer.Stop()
-		if ctx.Err() != nil {
 			return nil
 		}
 		if s.changed.Load() {
 			rest = tendRest
 		}
-		if all {
-			next, uneven = time.Now().Add(tendEvery), true
+		why := byName
+		if !time.Now().Before(hour) {
+			why = hourly
+			hour = time.Now().Add(tendEvery)
+		} else if s.changed.Load() || !time.Now().Before(next) {
+			why = afterChange
 		}
-		err := cmp.Or(s.announce(ctx), s.tendSets(ctx, all))
-		if err != nil && ctx.Err() == nil {
+		if why != byName {
+			next, uneven = hour, true
+		}
+		unheard := s.announce(ctx)
+		reviewed, err := s.tendSets(ctx, why)
+		err = cmp.Or(unheard, err)
+		if err != nil && !errors.Is(err, errUncompared) && ctx.Err() == nil {
 			s.log.Warn("shard maintenance is incomplete", "err", err)
 		}
-		if due, known := s.Due(); err == nil && (due == 0 || !known) {
+		due, _, unsure := s.backlog.size()
+		again := max(min(2*rest, restMost), time.Duration(reviewed)*restPerSet)
+		if err == nil && due == 0 && (!unsure || !calm(s.opt.Map())) {
 			rest = tendRest
-		} else if again := min(2*rest, restMost); time.Until(next) > again { // what was done just now, or by others, is looked at again
+		} else if time.Until(next) > again { // what was done just now, or by others, is looked at again
 			rest, next = again, time.Now().Add(again)
 		}
 		uneven = uneven && !s.level(ctx, next)
 		select {
 		case <-time.After(tendRest):
 		case <-ctx.Done():
+			return nil
 		}
 	}
 }
+
+// calm reports whether no target is away under a map, and no slot is moving.
+func calm(m *cmap.Map) bool {
+	away := func(n *cmap.Node) bool { return n.Still() && n.State != cmap.Out }
+	return m.Settled() == m.Version() && !slices.ContainsFunc(m.Targets(), away)
+}
+
+// fitOnePage reports whether a review of all sets takes no more messages than a search for those that need one.
+func fitOnePage(shelves []Shelf) bool { return shardsOn(shelves) <= setsAtOnce }
 
 // Tend looks after the sets of which something lies here, and those in which damage was noticed: it removes the shards that nobody
 // needs, brings those to their holders that belong elsewhere, and notes what is lost for Rebuild. What it could not do it does the next
 // time; the error is the first. It may be ended at any moment.
 func (s *Sets) Tend(ctx context.Context) error {
 	for {
-		if err := s.tendSets(ctx, true); err != nil || !s.changed.Load() { // or else the moves may have given way
+		if _, err := s.tendSets(ctx, onRequest); err != nil || !s.changed.Load() { // or else the moves may have given way
 			return err
 		}
 	}
@@ -77,145 +105,215 @@ func (s *Sets) Tend(ctx context.Context) error {
 // Due is how many of the sets of which something lies here lacked a shard when this node last looked, or had one that belongs elsewhere.
 // It is not known while this node has not looked since the last change.
 func (s *Sets) Due() (sets int, known bool) {
-	due := s.due.Load()
-	return int(due), due >= 0 && !s.changed.Load()
+	known = !s.changed.Load() && s.checked.Load()
+	sets, _, _ = s.backlog.size()
+	return sets, known && s.checked.Load()
 }
 
-// tendSets is Tend; without everything it looks after those sets only in which damage was noticed.
-func (s *Sets) tendSets(ctx context.Context, everything bool) error {
-	if everything {
-		s.changed.Store(false)
-	}
+// occasion is why sets are looked after.
+type occasion uint8
+
+const (
+	byName      occasion = iota // some were hurt or released
+	afterChange                 // or because work is left
+	hourly
+	onRequest
+)
+
+// tendSets is Tend for the sets that an occasion calls for. It returns how many it has reviewed.
+func (s *Sets) tendSets(ctx context.Context, why occasion) (reviewed int, err error) {
 	select {
 	case s.tending <- struct{}{}:
 		defer func() { <-s.tending }()
 	case <-ctx.Done():
-		return endedBy(ctx)
+		return 0, endedBy(ctx)
 	}
 	began := time.Now()
+	if why != byName && (s.changed.Load() || s.backlog.overflowed(false)) {
+		s.checked.Store(false)
+		s.changed.Store(false)
+	}
 	s.tellReleased(ctx)
-	f := findings{lacking: map[ais.SetID]int{}, tell: map[ais.NodeID][]ais.SetID{}}
+	named, others, uncompared := s.choose(ctx, why)
+	f := findings{tell: map[ais.NodeID][]ais.SetID{}}
 	var failed error
-	fail := func(err error) {
-		if failed == nil {
-			failed = err
-		}
-	}
-	for sets := range slices.Chunk(s.mine(everything), setsAtOnce) {
-		if err := s.review(ctx, sets, &f); err != nil {
-			fail(err)
-		}
+	for sets := range s.batches(named, others) {
+		failed = cmp.Or(failed, s.review(ctx, sets, &f))
 		if ctx.Err() != nil {
-			return endedBy(ctx)
+			s.backlog.forget()
+			return reviewed, endedBy(ctx)
 		}
+		reviewed += len(sets)
 	}
-	if everything {
-		s.inherited.Store(&f.inherited)
-		if s.due.Store(f.due); failed != nil {
-			s.due.Store(-1)
-		}
+	if why != byName {
+		s.checked.Store(failed == nil && uncompared == nil)
 	}
 	// Before anything moves, which may take hours.
-	s.mu.Lock()
-	if everything {
-		s.lacking = f.lacking
-	} else {
-		maps.Copy(s.lacking, f.lacking)
-	}
-	for _, spare := range f.lacking {
-		s.weakest.Store(min(s.weakest.Load(), int64(spare)))
-	}
-	s.mu.Unlock()
-	if err := s.tellHurt(ctx, f.tell); err != nil {
-		fail(err)
-	}
+	failed = cmp.Or(failed, s.tellHurt(ctx, f.tell))
 	ctx = disktime.With(ctx, disktime.Move)
 	review := time.Since(began)
 	unmoved := s.moveSets(ctx, s.sharedSlots(), f.move, review, func(set ais.SetID) error { return s.tend(ctx, set) })
 	unshifted := s.moveSets(ctx, localSlots, f.shift, review, func(set ais.SetID) error { return s.settleHere(ctx, set, spread.Keep, forRepair) })
 	if ctx.Err() != nil {
-		return endedBy(ctx)
+		return reviewed, endedBy(ctx)
 	}
-	return cmp.Or(failed, unmoved, unshifted, f.waiting)
+	return reviewed, cmp.Or(failed, unmoved, unshifted, f.waiting, uncompared)
 }
 
-// mine are the sets that were found to be hurt, and with everything those of which something lies here, by id.
-func (s *Sets) mine(everything bool) []ais.SetID {
-	var sets []ais.SetID
-	for _, shelf := range *s.shelves.Load() {
-		if !everything {
-			break
-		}
-		for _, v := range shelf.Folder.List() {
-			if set, _ := v.Shard(); len(sets) == 0 || sets[len(sets)-1] != set {
-				sets = append(sets, set)
+// choose returns the sets that an occasion calls for, apart from the hurt ones.
+func (s *Sets) choose(ctx context.Context, why occasion) (named []ais.SetID, others extent, err error) {
+	if why == byName {
+		return nil, noSets, nil
+	}
+	if s.opened() != nil {
+		return nil, noSets, errUncompared
+	}
+	m := s.opt.Map()
+	s.counter.finish(ctx, m)
+	others = allSets
+	if why != onRequest && !fitOnePage(*s.shelves.Load()) && !s.backlog.overflowed(calm(m)) {
+		named, others, err = s.comparer.compare(ctx, m, why == hourly)
+	}
+	if others == allSets {
+		s.backlog.beginPass()
+	}
+	named = slices.DeleteFunc(named, func(set ais.SetID) bool { return !s.holdsAny(set) })
+	return append(named, s.backlog.sets()...), others, err
+}
+
+// batches returns the named sets and the others for review, a few at a time. Sets that are hurt meanwhile do not wait
+// for the end.
+func (s *Sets) batches(named []ais.SetID, others extent) iter.Seq[[]ais.SetID] {
+	return func(yield func([]ais.SetID) bool) {
+		sets := named
+		var next ais.SetID
+		for more := true; more; {
+			var page []ais.SetID
+			page, next = s.pageOf(others, next)
+			sets = append(sets, page...)
+			more = next != 0
+			if more && len(sets) < setsAtOnce/2 {
+				continue
 			}
+			sets = append(sets, s.takeHurt()...)
+			slices.Sort(sets)
+			for batch := range slices.Chunk(slices.Compact(sets), setsAtOnce) {
+				if !yield(batch) {
+					return
+				}
+			}
+			sets = nil
 		}
 	}
-	s.mu.Lock()
-	for set := range s.hurt {
-		sets = append(sets, set)
-	}
-	clear(s.hurt)
-	s.mu.Unlock()
-	slices.Sort(sets)
-	return slices.DeleteFunc(slices.Compact(sets), func(set ais.SetID) bool { _, _, ok := set.Shape(); return !ok })
 }
 
-// findings is what there is to do about sets.
+// pageOf is pageOfSets for the sets of an extent.
+func (s *Sets) pageOf(e extent, from ais.SetID) (sets []ais.SetID, next ais.SetID) {
+	if e == noSets {
+		return nil, 0
+	}
+	shelves := *s.shelves.Load()
+	sets, next = pageOfSets(shelves, from, setsAtOnce)
+	if e == allSets {
+		return sets, next
+	}
+	ledger := tally.NewLedger(s.opt.Map(), s.opt.Self, disksOf(shelves))
+	return slices.DeleteFunc(sets, func(set ais.SetID) bool { return ledger.Classify(set, holdingOn(shelves, set)).Usual() }), next
+}
+
+func (s *Sets) takeHurt() []ais.SetID {
+	s.mu.Lock()
+	hurt := s.hurt
+	s.hurt = map[ais.SetID]struct{}{}
+	s.mu.Unlock()
+	return slices.DeleteFunc(slices.Collect(maps.Keys(hurt)), func(set ais.SetID) bool { _, _, ok := set.Shape(); return !ok })
+}
+
+// findings is what there is to do about sets. What does not fit is due, and so is found again.
 type findings struct {
-	due     int64                      // sets about which there is something to do, or to wait for
 	move    []ais.SetID                // those of which something here belongs to another node
 	shift   []ais.SetID                // others, of which something belongs on another disk here
-	lacking map[ais.SetID]int          // those of which Rebuild has to compute shards here, and how many more they may lose
-	tell    map[ais.NodeID][]ais.SetID // those of which others have to
+	tell    map[ais.NodeID][]ais.SetID // those of which others have to compute shards
 	waiting error                      // why one of them would be safer if a disk had room
-
-	inherited []ais.SetID // those whose first shard is lost and has no room, and whose next is here
 }
 
-// review frees those of some sets that nobody needs, and finds what there is to do about the others.
+// toldMost bounds the sets of which a node is told in one round. It finds a larger loss in the totals.
+const toldMost = 4 * setsAtOnce
+
+func appendUpTo(sets []ais.SetID, most int, set ais.SetID) []ais.SetID {
+	if len(sets) >= most {
+		return sets
+	}
+	return append(sets, set)
+}
+
+// review frees those of some sets, which are in order, that nobody needs, and finds what there is to do about the others.
 func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error {
 	m := s.opt.Map()
+	unsure := !calm(m) || !s.newest(m)
 	needed, err := s.free(ctx, m, sets)
+	for _, set := range sets {
+		if _, stays := slices.BinarySearch(needed, set); !stays {
+			s.record(set, verdict{unsure: true}) // its removal may have failed
+			s.noteLacking(set, 0, false)
+		}
+	}
 	if len(needed) == 0 {
 		return err
 	}
 	found := s.takeStock(ctx, m, needed, forRepair, nil)
+	unsure = unsure || len(found.missing)+len(found.paused) > 0
 	for at, set := range needed {
-		bytes := s.bytesOf(set)
-		nodes := found.of(at, bytes)
-		plan := spread.Place(m, set, nodes)
-		t, untidy := decide(s.opt.Self, plan.Holders, found.survey, at), s.untidy(set)
-		idle := t == (todo{}) && !untidy
-		if idle && !spread.Improvable(m, set, nodes) {
-			continue
-		}
-		f.due++
-		if t.gone&plan.Full&1 != 0 && t.tell == 0 && t.enough(set) {
-			f.inherited = append(f.inherited, set)
-		}
-		if f.waiting == nil && (idle || (t.move|t.lost)&plan.Full != 0) && found.full(bytes) != nil {
-			f.waiting = found.explain(ais.Errorf(ais.Exhausted, "shards of coded set %s wait for room", set), bytes)
-		}
-		if t.move&plan.Ready|t.drop != 0 {
-			f.move = append(f.move, set)
-		} else if untidy {
-			f.shift = append(f.shift, set)
-		}
-		_, parity, _ := set.Shape()
-		t.awaitDisks(found.paused, m.Holders(set), plan.Holders)
-		switch t.await(m, plan.Holders); {
-		case t.lost == 0:
-		case !t.enough(set): // it may be what is left of a freed set; the tolerance report shows a real loss
-		case t.lost&^plan.Full == 0: // a job could only wait, and would hold up those that make room
-		case t.tell != 0:
-			f.tell[t.tell] = append(f.tell[t.tell], set)
-		default:
-			f.lacking[set] = parity - found.unavailable(at, len(plan.Holders))
-		}
+		v, lacking := s.judge(m, found, at, set, f)
+		v.unsure = unsure
+		s.record(set, v)
+		data, parity, _ := set.Shape()
+		s.noteLacking(set, parity-found.unavailable(at, data+parity), lacking)
 	}
 	return err
+}
+
+// record keeps a verdict for as long as a shard of the set is here.
+func (s *Sets) record(set ais.SetID, v verdict) {
+	if v != (verdict{}) && !s.holdsAny(set) {
+		v = verdict{}
+	}
+	s.backlog.record(set, v)
+}
+
+// judge finds what there is to do about the set at a position in a stock. lacking says that this node is to rebuild it.
+func (s *Sets) judge(m *cmap.Map, found *stock, at int, set ais.SetID, f *findings) (v verdict, lacking bool) {
+	bytes := s.bytesOf(set)
+	nodes := found.of(at, bytes)
+	plan := spread.Place(m, set, nodes)
+	t, untidy := decide(s.opt.Self, plan.Holders, found.survey, at), s.untidy(set)
+	idle := t == (todo{}) && !untidy
+	if idle && !spread.Improvable(m, set, nodes) {
+		return verdict{}, false
+	}
+	v.due = true
+	v.inherited = t.gone&plan.Full&1 != 0 && t.tell == 0 && t.enough(set)
+	if f.waiting == nil && (idle || (t.move|t.lost)&plan.Full != 0) && found.full(bytes) != nil {
+		f.waiting = found.explain(ais.Errorf(ais.Exhausted, "shards of coded set %s wait for room", set), bytes)
+	}
+	if t.move&plan.Ready|t.drop != 0 {
+		v.moving = true
+		f.move = appendUpTo(f.move, s.backlog.most, set)
+	} else if untidy {
+		v.moving = true
+		f.shift = appendUpTo(f.shift, s.backlog.most, set)
+	}
+	t.awaitDisks(found.paused, m.Holders(set), plan.Holders)
+	switch t.await(m, plan.Holders); {
+	case t.lost == 0:
+	case !t.enough(set): // it may be what is left of a freed set; the tolerance report shows a real loss
+	case t.lost&^plan.Full == 0: // a job could only wait, and would hold up those that make room
+	case t.tell != 0:
+		f.tell[t.tell] = appendUpTo(f.tell[t.tell], toldMost, set)
+	default:
+		lacking = true
+	}
+	return v, lacking
 }
 
 // todo is what a node is to do about the shards of a set, a bit for each.
@@ -374,7 +472,7 @@ func (s *Sets) bring(ctx context.Context, v ais.VolumeID, open func(ctx context.
 
 // Vacant reports whether nothing of any coded set lies here.
 func (s *Sets) Vacant() bool {
-	return !slices.ContainsFunc(*s.shelves.Load(), func(shelf Shelf) bool { return shelf.Folder.Len() > 0 })
+	return s.opened() == nil && shardsOn(*s.shelves.Load()) == 0
 }
 
 // Empty reports whether nothing of any coded set lies on a mountpath here that is leaving, or comes there any more.

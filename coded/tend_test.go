@@ -103,7 +103,7 @@ func TestLostAndDamagedShardsComeBack(t *testing.T) {
 	n.read(reader, set, data)
 	for range 3 {
 		for _, one := range n.nodes {
-			if err := one.tendSets(t.Context(), false); err != nil {
+			if _, err := one.tendSets(t.Context(), byName); err != nil {
 				t.Log(err)
 			}
 			if err := one.Rebuild(t.Context(), nil); err != nil {

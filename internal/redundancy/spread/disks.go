@@ -118,6 +118,9 @@ func Keep(disks []Disk, shard int, bytes int64) int {
 // unevenness is how much fuller with shards a disk must be than another before any move for balance.
 const unevenness = 1.1
 
+// Emptier reports whether a disk with so many more bytes would still hold clearly less than another.
+func (d *Disk) Emptier(than *Disk, more int64) bool { return d.load(more)*unevenness < than.load(0) }
+
 // Level is Keep, but also moves a shard to an equally safe disk that holds less in proportion to its size.
 func Level(disks []Disk, shard int, bytes int64) int {
 	at := Keep(disks, shard, bytes)
@@ -125,7 +128,7 @@ func Level(disks []Disk, shard int, bytes int64) int {
 		return at
 	}
 	to := best(disks, shard, bytes, func(d *Disk) bool { return !d.Leaving && d.Room == Ample && !d.has(shard) })
-	if to >= 0 && crowding(disks, to, shard) <= crowding(disks, at, shard) && disks[to].load(bytes)*unevenness < disks[at].load(0) {
+	if to >= 0 && crowding(disks, to, shard) <= crowding(disks, at, shard) && disks[to].Emptier(&disks[at], bytes) {
 		return to
 	}
 	return at

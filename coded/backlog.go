@@ -1,0 +1,126 @@
+package coded
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/ais/ais"
+)
+
+// listMost bounds each list of sets that maintenance keeps. What does not fit is found again by a pass over all sets.
+const listMost = 1 << 16
+
+// verdict is the result of the review of a set. The zero value leaves nothing to do.
+type verdict struct {
+	due       bool // there is something to do, or to wait for
+	moving    bool // and that includes a move from here which can begin
+	inherited bool // its first shard is lost and has no room, and its next is here
+	unsure    bool // a node or a disk was away, so the set has to be reviewed again
+}
+
+// backlog is the sets of this node that maintenance is not finished with.
+type backlog struct {
+	most int // listMost
+
+	mu        sync.Mutex
+	due       map[ais.SetID]bool // true: moving
+	inherited map[ais.SetID]bool
+	unsure    map[ais.SetID]bool
+	moving    int  // in due
+	unlisted  int  // due sets that did not fit since the last pass over all began
+	forgotten bool // so has a set that was to be reviewed
+}
+
+func newBacklog() *backlog {
+	return &backlog{most: listMost, due: map[ais.SetID]bool{}, inherited: map[ais.SetID]bool{}, unsure: map[ais.SetID]bool{}}
+}
+
+// record replaces what is known of a set.
+func (b *backlog) record(set ais.SetID, v verdict) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.due[set] {
+		b.moving--
+	}
+	delete(b.due, set)
+	delete(b.inherited, set)
+	delete(b.unsure, set)
+	switch {
+	case v.due && len(b.due) < b.most:
+		b.due[set] = v.moving
+		if v.moving {
+			b.moving++
+		}
+		if v.inherited {
+			b.inherited[set] = true
+		}
+	case v.due:
+		b.unlisted++
+	case v.unsure && len(b.unsure) < b.most:
+		b.unsure[set] = true
+	case v.unsure:
+		b.forgotten = true
+	}
+}
+
+// forget notes that a set was to be reviewed, and is in no list.
+func (b *backlog) forget() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.forgotten = true
+}
+
+// overflowed reports whether only a pass over all sets can find what is left. Forgotten ones wait for a calm cluster.
+func (b *backlog) overflowed(calm bool) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.unlisted > 0 || b.forgotten && calm
+}
+
+// beginPass is called before all sets are reviewed.
+func (b *backlog) beginPass() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.unlisted = 0
+	b.forgotten = false
+}
+
+// sets returns the sets that are to be reviewed again.
+func (b *backlog) sets() []ais.SetID {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.AppendSeq(slices.Collect(maps.Keys(b.due)), maps.Keys(b.unsure))
+}
+
+// size returns how many sets are due, how many of them are moving, and whether others are to be reviewed again.
+func (b *backlog) size() (due, moving int, unsure bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return len(b.due) + b.unlisted, b.moving, len(b.unsure) > 0 || b.forgotten
+}
+
+// examples returns up to limit sets that are due.
+func (b *backlog) examples(limit int) (sets []ais.SetID) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for set := range b.due {
+		if len(sets) == limit {
+			break
+		}
+		sets = append(sets, set)
+	}
+	return sets
+}
+
+func (b *backlog) inherits(set ais.SetID) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.inherited[set]
+}
+
+func (b *backlog) inheritedSets() []ais.SetID {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Collect(maps.Keys(b.inherited))
+}

@@ -1,0 +1,185 @@
+package coded
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/redundancy/tally"
+)
+
+// Releases up to 0.4.0 answer NotFound.
+var totalsCall = rpc.Method[tally.Question, tally.Totals]{Path: "/coded/totals", Rule: rpc.Rule{Roles: ais.RoleTarget}}
+
+// extent is which of its sets a node reviews, besides those that were named to it.
+type extent uint8
+
+const (
+	noSets      extent = iota
+	unusualSets        // see tally.Class.Usual
+	allSets
+)
+
+// errUncompared asks for another comparison.
+var errUncompared = errors.New("not all targets have given their totals")
+
+// startPatience is how long a node waits for absent targets before it reviews all its sets without them. The nodes of a
+// cluster do not start at the same moment.
+const startPatience = time.Minute
+
+// comparer finds the sets that maintenance has to review, from the totals of all targets. One round of maintenance uses
+// it at a time.
+type comparer struct {
+	self ais.NodeID
+	ask  func(context.Context, ais.NodeID, tally.Question) (tally.Totals, error)
+
+	placement uint64                // under which the unusual sets were last reviewed
+	disks     map[ais.NodeID]uint64 // and with which disks
+	epochs    map[ais.NodeID]uint64 // in which every loss of a target has been looked for
+	compared  uint64                // and under which placement
+	waiting   time.Time             // since when it has waited for absent targets
+}
+
+// totalsOf is the answers to one question.
+type totalsOf struct {
+	nodes  map[ais.NodeID]*tally.Totals
+	absent []ais.NodeID // members that have not answered
+	late   bool         // one of them should have
+	older  bool         // a target keeps no totals
+}
+
+// compare returns the incomplete sets of the cluster, and which others this node has to review. If the incomplete ones
+// are too many, that is all, unless it has done so since the last loss and need not be thorough.
+func (c *comparer) compare(ctx context.Context, m *cmap.Map, thorough bool) ([]ais.SetID, extent, error) {
+	away := slices.DeleteFunc(m.Members(), func(n *cmap.Node) bool { return !n.Still() })
+	var q tally.Question
+	if len(away) == 1 {
+		q.Without = away[0].ID
+	}
+	found := c.collect(ctx, m, q)
+	if found.older {
+		return nil, allSets, nil
+	}
+	others := c.noteDisks(m, found)
+	if !found.counted(m) {
+		return nil, others, errUncompared
+	}
+	sets, ok := found.incomplete()
+	if !ok && len(found.absent) <= 1 {
+		q = tally.Question{Wide: true}
+		if len(found.absent) == 1 {
+			q.Without = found.absent[0]
+		}
+		sets, ok = c.collect(ctx, m, q).incomplete()
+	}
+	var err error
+	if found.late {
+		err = errUncompared
+	}
+	switch {
+	case ok:
+	case !thorough && !c.mayHaveLost(found):
+		return nil, others, err
+	case len(found.absent) > 0 && c.isPatient():
+		return nil, others, errUncompared
+	default:
+		others = allSets
+	}
+	c.waiting = time.Time{}
+	c.compared = c.placement
+	for id, t := range found.nodes {
+		c.epochs[id] = t.Epoch
+	}
+	return sets, others, err
+}
+
+func (c *comparer) collect(ctx context.Context, m *cmap.Map, q tally.Question) totalsOf {
+	var mu sync.Mutex
+	found := totalsOf{nodes: map[ais.NodeID]*tally.Totals{}}
+	eachTarget(m, func(id ais.NodeID) error {
+		t, err := c.ask(ctx, id, q)
+		mu.Lock()
+		defer mu.Unlock()
+		found.older = found.older || ais.IsKind(err, ais.NotFound)
+		if err == nil {
+			found.nodes[id] = &t
+		}
+		return err
+	})
+	for _, n := range m.Members() {
+		if found.nodes[n.ID] == nil {
+			found.absent = append(found.absent, n.ID)
+			found.late = found.late || !n.Still()
+		}
+	}
+	return found
+}
+
+func (t totalsOf) counted(m *cmap.Map) bool {
+	placement := tally.Placement(m)
+	for _, one := range t.nodes {
+		if one.Placement != placement {
+			return false
+		}
+	}
+	return true
+}
+
+func (t totalsOf) incomplete() ([]ais.SetID, bool) {
+	return tally.Incomplete(slices.Collect(maps.Values(t.nodes)))
+}
+
+// noteDisks returns unusualSets if this node has some, and there may be a better place for them than last time.
+func (c *comparer) noteDisks(m *cmap.Map, found totalsOf) extent {
+	own := found.nodes[c.self]
+	if own == nil || own.Placement != tally.Placement(m) {
+		return noSets
+	}
+	changed := c.placement != own.Placement
+	c.placement = own.Placement
+	for id, t := range found.nodes {
+		changed = changed || c.disks[id] != t.Disks
+		c.disks[id] = t.Disks
+	}
+	if !changed || own.Usual() {
+		return noSets
+	}
+	return unusualSets
+}
+
+func (c *comparer) mayHaveLost(found totalsOf) bool {
+	for id, t := range found.nodes {
+		if c.epochs[id] != t.Epoch {
+			return true
+		}
+	}
+	return c.compared != c.placement
+}
+
+func (c *comparer) isPatient() bool {
+	if c.waiting.IsZero() {
+		c.waiting = time.Now()
+	}
+	return time.Since(c.waiting) < startPatience
+}
+
+func (s *Sets) totalsOf(ctx context.Context, id ais.NodeID, q tally.Question) (tally.Totals, error) {
+	if id == s.opt.Self {
+		return s.serveTotals(ctx, id, q)
+	}
+	return totalsCall.Call(ctx, caller{s}, id, q)
+}
+
+func (s *Sets) serveTotals(_ context.Context, _ ais.NodeID, q tally.Question) (tally.Totals, error) {
+	if err := s.opened(); err != nil {
+		return tally.Totals{}, err
+	}
+	t, _ := s.counter.totals(s.opt.Map(), q)
+	return *t, nil
+}
