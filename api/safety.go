@@ -59,7 +59,7 @@ func (h *Handler) checkStop(w http.ResponseWriter, r *http.Request) error {
 	if query.Get("node") == "" {
 		return ais.Errorf(ais.Invalid, "node: give the IDs of the nodes, separated by commas")
 	}
-	x := tolerance.Removal{Disks: map[ais.NodeID][]ais.MountpathID{}}
+	x := tolerance.Removal{Disks: map[ais.NodeID][]ais.MountpathID{}, Temporary: !destroy}
 	for name := range strings.SplitSeq(query.Get("node"), ",") {
 		id, err := h.nodeNamed(name)
 		if err != nil {
@@ -102,6 +102,9 @@ func (h *Handler) showStopCheck(impact tolerance.Impact, destroy bool) StopCheck
 		out.Verdict = VerdictUnknown
 		out.Reasons = append(out.Reasons, whyUnknown(impact))
 	}
+	if impact.Presumed && !impact.Counting {
+		out.Reasons = append(out.Reasons, "no coded set was found that depends on this, but one cannot be ruled out: stop fewer nodes or disks at once")
+	}
 	if impact.NoQuorum {
 		out.Reasons = append(out.Reasons, noQuorum)
 	}
@@ -116,6 +119,9 @@ func (h *Handler) showStopCheck(impact tolerance.Impact, destroy bool) StopCheck
 const noQuorum = "no majority of the voters would be left, which stops all service"
 
 func whyUnknown(impact tolerance.Impact) string {
+	if impact.Counting && len(impact.Silent) == 0 {
+		return "the coded sets are still being counted"
+	}
 	switch len(impact.Silent) {
 	case 0:
 		return "a target runs a release that cannot report what it holds"
@@ -181,6 +187,9 @@ func refuseLoss(view *control.View, impact tolerance.Impact, subject string) err
 	switch {
 	case len(impact.Lost) == 0:
 		return nil
+	case impact.Counting && len(impact.Silent) == 0:
+		return ais.Errorf(ais.Unavailable, "cannot tell yet whether %s holds the only copy of some objects, because %s: try again, "+
+			"or use --force to accept the risk", subject, whyUnknown(impact))
 	case !impact.Known():
 		return ais.Errorf(ais.Precondition, "%s may hold the only copy of some objects, because %s (%s): try again when all nodes run, "+
 			"or use --force to accept the risk", subject, whyUnknown(impact), losses)

@@ -111,12 +111,14 @@ func (h *Handler) absenceCost(r *http.Request, n *cmap.Node, force bool) (warnin
 		return nil, nil
 	}
 	view := h.config.State.View()
-	impact := h.confirmedImpact(r.Context(), nodeRemoval(n.ID))
+	impact := h.confirmedImpact(r.Context(), tolerance.Removal{Nodes: []ais.NodeID{n.ID}, Temporary: true})
 	for _, b := range view.Buckets() {
 		_, harmed := impact.Unavailable[b.ID]
 		switch t := impact.Buckets[b.ID]; {
 		case (harmed || t.Unreadable()) && !force && len(impact.Repair.Silent) > 0:
 			return nil, ais.Errorf(ais.Unavailable, "cannot tell whether bucket %q stays readable without node %s, because a target does not answer: try again, or use --force", b.Name, n.ID)
+		case harmed && !force && impact.Counting:
+			return nil, ais.Errorf(ais.Unavailable, "cannot tell whether bucket %q stays readable without node %s, because %s: try again, or use --force", b.Name, n.ID, whyUnknown(impact))
 		case harmed && !force:
 			return nil, ais.Errorf(ais.Precondition, "while node %s is offline, bucket %q (%s) would be partly unreadable: "+
 				"first make it survive the loss of a node (see 'ais bucket ls'), or use --force", n.ID, b.Name, view.Policy(b))

@@ -113,7 +113,7 @@ func (n *node) openReports() {
 	n.redundancy = survey.New(survey.Config{State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Sets: n.shards.Sets,
 		Reach: n.catchup.Reach, Node: n.reports.Node, Voters: n.reports.Voters})
 	n.auditor = &auditor.Auditor{Self: n.dir.Record.Node, State: n.state, Network: n.network.ByID(), Jobs: n.dispatch, Remote: n.courier,
-		Local: func() (auditor.Target, error) { return n.holds() }}
+		Local: func() (auditor.Target, error) { return n.holds() }, Totals: n.redundancy.AuditTotals}
 	n.meter = &quota.Meter{State: n.state, Network: n.network.ByID(), Own: func(ctx context.Context, q *target.UsageQuery) (*target.UsageShare, error) {
 		t, err := n.holds()
 		if err != nil {

@@ -20,6 +20,13 @@ type slotSurvey struct {
 
 // Holdings reports which slots this target holds, and which coded sets and damaged objects each bucket has here.
 func (t *Target) Holdings() *tolerance.Report {
+	r := t.SlotHoldings()
+	t.AddReferences(r, tolerance.Question{})
+	return r
+}
+
+// SlotHoldings is Holdings without the coded sets.
+func (t *Target) SlotHoldings() *tolerance.Report {
 	m, listing := t.surveySlots()
 	if m != t.cluster.Load() { // a survey pauses for clients, and one of an older map is incomplete
 		m, listing = t.surveySlots()
@@ -31,16 +38,6 @@ func (t *Target) Holdings() *tolerance.Report {
 		if d.Damaged {
 			r.Damaged++
 		}
-	}
-	for _, st := range t.disks.Stores() {
-		for _, ref := range st.ShardRefs() {
-			set, _ := ref.Volume.Shard()
-			r.Sets[ref.Bucket] = append(r.Sets[ref.Bucket], set)
-		}
-	}
-	for bucket, sets := range r.Sets {
-		slices.Sort(sets)
-		r.Sets[bucket] = slices.Compact(sets)
 	}
 	for _, x := range t.Inspections(0) {
 		for _, lost := range x.Lost {

@@ -35,6 +35,8 @@ type Auditor struct {
 	Jobs    rpc.Caller             // to the job routes of all nodes, this one included
 	Remote  Replicas               // on other nodes
 	Local   func() (Target, error) // fails until the disks are open, and on a node without any
+	// Totals checks the totals on which surveys rest. It may be nil.
+	Totals func(context.Context) []audit.Finding
 }
 
 // State is this node's copy of the control state.
@@ -64,6 +66,10 @@ func (a *Auditor) Audit(ctx context.Context, deep bool) (*cmap.Map, *audit.Verdi
 			return nil, nil, err
 		}
 	}
+	var totals []audit.Finding
+	if a.Totals != nil {
+		totals = a.Totals(ctx)
+	}
 	for try := 1; ; try++ {
 		view := a.State.View()
 		m := view.Map()
@@ -75,7 +81,7 @@ func (a *Auditor) Audit(ctx context.Context, deep bool) (*cmap.Map, *audit.Verdi
 		err := a.compare(ctx, m, v)
 		switch changed := !sameMap(a.State.View().Map(), m) || answeredNewer(q) || try == 1 && unanswered(q); {
 		case !changed && err == nil:
-			v.Findings = audit.Bound(v.Findings)
+			v.Findings = audit.Bound(append(v.Findings, totals...))
 			return m, v, nil
 		case ctx.Err() != nil:
 			return nil, nil, ais.Errorf(ais.Canceled, "audit: %w", ctx.Err())

@@ -3,6 +3,7 @@ package survey
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -17,8 +18,18 @@ const (
 	releaseAgain = 2 * time.Second
 )
 
-// Run repeats the survey after a change of the map, and while work is left, if this node votes.
+// Run repeats the survey after a change of the map, and while work is left, if this node votes. It also takes each census
+// that a request needs.
 func (s *Service) Run(ctx context.Context) error {
+	var counting sync.WaitGroup
+	defer counting.Wait()
+	counting.Go(func() {
+		s.census.run(ctx, func(q tolerance.Question) tolerance.Survey {
+			view := s.State.View()
+			found, _ := s.collect(ctx, view, running(view.Map().Targets()), q) // its roster shows another map
+			return found
+		})
+	})
 	for rest := followEvery; flow.Sleep(ctx, rest) == nil; {
 		began := time.Now()
 		view := s.State.View()

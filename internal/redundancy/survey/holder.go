@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/redundancy/tolerance"
+	"github.com/ais/ais/target"
 )
 
 var (
@@ -32,21 +33,21 @@ type holder struct {
 }
 
 type measuredSizes struct {
-	tolerance.Sizes
+	slots []tolerance.SlotSize
 	until time.Time
 }
 
 // Routes returns what other nodes call on a target.
 func (s *Service) Routes() []rpc.Route {
-	return []rpc.Route{holdingsCall.Handle(s.own.serveHoldings), repairCall.Handle(s.own.serveRepair)}
+	return []rpc.Route{holdingsCall.Handle(s.own.serveHoldings), repairCall.Handle(s.own.serveRepair), recountCall.Handle(s.own.serveRecount)}
 }
 
-func (h *holder) holdings() (*tolerance.Report, error) {
+func (h *holder) holdings(q tolerance.Question) (*tolerance.Report, error) {
 	t, err := h.Target()
 	if err != nil {
 		return nil, err
 	}
-	r := t.Holdings()
+	r := t.SlotHoldings()
 	var filesystems []string
 	for _, p := range h.Disks.Paths() {
 		if p.State().Readable() && p.Err() == nil {
@@ -54,41 +55,73 @@ func (h *holder) holdings() (*tolerance.Report, error) {
 		}
 	}
 	r.Replicas = tolerance.OnFilesystems(r.Replicas, filesystems)
-	h.Sets.Describe(r)
+	if err := h.Sets.Answer(r, q); err != nil {
+		return nil, err
+	}
+	t.AddReferences(r, q)
 	return r, nil
+}
+
+// ownHoldings is holdings for this node's own survey, which must not wait for a disk that hangs.
+func (h *holder) ownHoldings(ctx context.Context, q tolerance.Question) (*tolerance.Report, error) {
+	type result struct {
+		report *tolerance.Report
+		err    error
+	}
+	done := make(chan result, 1)
+	go func() {
+		r, err := h.holdings(q)
+		done <- result{r, err}
+	}()
+	select {
+	case r := <-done:
+		return r.report, r.err
+	case <-ctx.Done():
+		return nil, ais.Errorf(ais.Unavailable, "the disks do not answer: %w", ctx.Err())
+	}
 }
 
 func (h *holder) serveHoldings(ctx context.Context, _ ais.NodeID, q tolerance.Question) (tolerance.Answer, error) {
 	if err := h.Reach(ctx, q.Index); err != nil {
 		return tolerance.Answer{}, err
 	}
-	r, err := h.holdings()
+	r, err := h.holdings(q)
 	if err != nil {
 		return tolerance.Answer{}, err
 	}
 	return r.Answer(q), nil
 }
 
-// serveRepair finishes a measurement even if its caller gives up, so that the next one finds it.
 func (h *holder) serveRepair(_ context.Context, _ ais.NodeID, reminder tolerance.Reminder) (tolerance.Sizes, error) {
 	t, err := h.Target()
 	if err != nil {
 		return tolerance.Sizes{}, err
 	}
 	h.Sets.Remind(reminder.Sets)
+	slots, err := h.slotSizes(t)
+	if err != nil {
+		return tolerance.Sizes{}, err
+	}
+	if len(reminder.Ranges) == 0 {
+		reminder.Ranges = tolerance.Everything()
+	}
+	return tolerance.Sizes{Slots: slots, Shards: h.Sets.ShardSizesIn(reminder.Ranges)}, nil
+}
+
+// slotSizes finishes a measurement even if its caller gives up, so that the next one finds it.
+func (h *holder) slotSizes(t *target.Target) ([]tolerance.SlotSize, error) {
 	began := time.Now()
 	if last := h.sizes.Load(); last != nil && began.Before(last.until) {
-		return last.Sizes, nil
+		return last.slots, nil
 	}
 	if !h.measuring.TryLock() { // a disk may hang
-		return tolerance.Sizes{}, ais.Errorf(ais.Unavailable, "the disks are being measured")
+		return nil, ais.Errorf(ais.Unavailable, "the disks are being measured")
 	}
 	defer h.measuring.Unlock()
 	slots, err := t.SlotSizes()
 	if err != nil {
-		return tolerance.Sizes{}, err
+		return nil, err
 	}
-	sizes := tolerance.Sizes{Slots: slots, Shards: h.Sets.ShardSizes()}
-	h.sizes.Store(&measuredSizes{sizes, time.Now().Add(max(sizesReuse, restFactor*time.Since(began)))})
-	return sizes, nil
+	h.sizes.Store(&measuredSizes{slots, time.Now().Add(max(sizesReuse, restFactor*time.Since(began)))})
+	return slots, nil
 }

@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	rateWindow = 5 * time.Minute // over which the rate is averaged
-	sampleGap  = 2 * time.Second // the least time between two samples
+	rateWindow     = 5 * time.Minute // over which the rate is averaged
+	estimateWindow = time.Hour       // and that of a repair whose bytes are estimated, and fall in steps
+	sampleGap      = 2 * time.Second // the least time between two samples
 )
 
 // progress is what a node remembers of the repair that is under way. The zero value is ready for concurrent use.
@@ -61,7 +62,11 @@ func (p *progress) note(now time.Time, repair tolerance.Repair) {
 	case len(repair.Silent) > 0: // its bytes are wrong
 	case len(p.samples) == 0 || now.Sub(p.samples[len(p.samples)-1].at) >= sampleGap:
 		p.samples = append(p.samples, sample{now, repair.Bytes})
-		for len(p.samples) > 2 && now.Sub(p.samples[0].at) > rateWindow {
+		window := rateWindow
+		if repair.Estimated {
+			window = estimateWindow
+		}
+		for len(p.samples) > 2 && now.Sub(p.samples[0].at) > window {
 			p.samples = slices.Delete(p.samples, 0, 1)
 		}
 	}

@@ -24,6 +24,7 @@ import (
 const (
 	surveyMax   = 2 * time.Second        // the wait for all targets
 	sizesMax    = 700 * time.Millisecond // and for their sizes, on which no decision rests
+	censusMax   = 3 * time.Second        // and for a census, which then goes on
 	surveyTries = 3                      // a survey is repeated if the map changes meanwhile
 	surveyAgain = 100 * time.Millisecond // after this pause
 	surveyReuse = 5 * time.Second        // see api.Redundancy.RecentTolerances
@@ -47,6 +48,8 @@ type Service struct {
 	own      holder
 	assessor tolerance.Assessor
 	progress progress
+	limits   tolerance.Limits
+	census   *censusTaker
 
 	surveying chan struct{} // a lock of capacity 1; concurrent callers of recent share one survey
 	last      atomic.Pointer[measured]
@@ -63,6 +66,8 @@ type measured struct {
 func New(c Config) *Service {
 	s := &Service{Config: c, surveying: make(chan struct{}, 1)}
 	s.own.Config = &s.Config
+	s.limits = tolerance.DefaultLimits()
+	s.census = newCensusTaker(s.limits)
 	return s
 }
 
@@ -108,7 +113,7 @@ func (s *Service) Impact(ctx context.Context, x tolerance.Removal) tolerance.Imp
 		if slices.ContainsFunc(view.Map().Targets(), older) {
 			return tolerance.Impact{}
 		}
-		found, current := s.collect(ctx, view, running(view.Map().Targets()))
+		found, current := s.inquire(ctx, view, x)
 		if !current && try < surveyTries && flow.Sleep(ctx, surveyAgain) == nil {
 			continue
 		}
@@ -130,16 +135,45 @@ func specs(view *control.View) (all []tolerance.Spec) {
 	return all
 }
 
+// inquire asks the targets all that a removal calls for. It returns false if a node has another map.
+func (s *Service) inquire(ctx context.Context, view *control.View, x tolerance.Removal) (tolerance.Survey, bool) {
+	first, current := s.collect(ctx, view, running(view.Map().Targets()), s.limits.First(view.Map()))
+	inquiry := tolerance.Inquiry{Limits: s.limits, Assessor: &s.assessor, Buckets: specs(view), Removal: x}
+	inquiry.Ask = func(q tolerance.Question) tolerance.Survey {
+		found, stillCurrent := s.collect(ctx, view, reporters(first), q)
+		current = current && stillCurrent
+		return found
+	}
+	inquiry.Census = func(roster uint64, needed bool) *tolerance.Census {
+		if needed {
+			return s.census.await(ctx, roster, censusMax)
+		}
+		census, _ := s.census.last(roster)
+		return census
+	}
+	found := inquiry.Complete(first)
+	return found, current
+}
+
+func reporters(found tolerance.Survey) (ids []ais.NodeID) {
+	for _, r := range found.Reports {
+		ids = append(ids, r.Node)
+	}
+	return ids
+}
+
 // collect asks targets for their reports under a state's map. It returns false if a node has another map.
-func (s *Service) collect(ctx context.Context, view *control.View, targets []ais.NodeID) (found tolerance.Survey, current bool) {
+func (s *Service) collect(ctx context.Context, view *control.View, targets []ais.NodeID, q tolerance.Question) (found tolerance.Survey, current bool) {
+	q.Index = view.Index()
 	reports := askAll(ctx, targets, func(ctx context.Context, id ais.NodeID) (*tolerance.Report, error) {
 		if id == s.State.Self() {
-			return s.own.holdings()
+			return s.own.ownHoldings(ctx, q)
 		}
-		a, err := holdingsCall.Call(ctx, s.Network, id, tolerance.Question{Index: view.Index(), Disks: true})
+		a, err := holdingsCall.Call(ctx, s.Network, id, q)
 		return a.Report(), err
 	})
 	found.Map = view.Map()
+	found.Question = q
 	for _, id := range targets {
 		if r := reports[id]; r != nil && r.Map == found.Map.Version() && r.Cut == found.Map.Cut() {
 			found.Reports = append(found.Reports, r)
@@ -150,10 +184,7 @@ func (s *Service) collect(ctx context.Context, view *control.View, targets []ais
 
 // complete asks the further questions that a removal, a repair or a missing shard raises.
 func (s *Service) complete(ctx context.Context, view *control.View, first tolerance.Survey, x tolerance.Removal) tolerance.Survey {
-	var answered []ais.NodeID
-	for _, r := range first.Reports {
-		answered = append(answered, r.Node)
-	}
+	answered := reporters(first)
 	found := first
 	var later tolerance.Survey
 	var asking sync.WaitGroup
@@ -161,10 +192,10 @@ func (s *Service) complete(ctx context.Context, view *control.View, first tolera
 		asking.Go(func() { found.Voters = s.askVoters(ctx, first.Map, answered) })
 	}
 	if repair := first.Repair(); repair.Pending() {
-		asking.Go(func() { found.Sizes = s.askSizes(ctx, answered, repair) })
+		asking.Go(func() { found.Sizes = s.askSizes(ctx, answered, repair, first.Question.Ranges) })
 	}
 	if first.LacksShards() {
-		later, _ = s.collect(ctx, view, answered)
+		later, _ = s.collect(ctx, view, answered, first.Question)
 	}
 	asking.Wait()
 	if len(later.Reports) < len(answered) {
@@ -195,14 +226,14 @@ func (s *Service) askVoters(ctx context.Context, m *cmap.Map, targets []ais.Node
 }
 
 // askSizes calls this node over the network too, so that a disk that hangs cannot hold up the survey.
-func (s *Service) askSizes(ctx context.Context, targets []ais.NodeID, repair tolerance.Repair) map[ais.NodeID]*tolerance.Sizes {
+func (s *Service) askSizes(ctx context.Context, targets []ais.NodeID, repair tolerance.Repair, ranges []tolerance.Range) map[ais.NodeID]*tolerance.Sizes {
 	if sizes := s.progress.recentSizes(); sizes != nil && len(repair.Due) == 0 {
 		return sizes
 	}
 	ctx, cancel := context.WithTimeout(ctx, sizesMax)
 	defer cancel()
 	return s.progress.completeSizes(askAll(ctx, targets, func(ctx context.Context, id ais.NodeID) (*tolerance.Sizes, error) {
-		sizes, err := repairCall.Call(ctx, s.Network, id, tolerance.Reminder{Sets: repair.Due[id]})
+		sizes, err := repairCall.Call(ctx, s.Network, id, tolerance.Reminder{Sets: repair.Due[id], Ranges: ranges})
 		return &sizes, err
 	}))
 }
