@@ -20,7 +20,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		return nil, err
 	}
 	n.closers = append(n.closers, n.shards.Close)
-	n.shards.Arrange()
+	n.shards.Open(ctx)
 	events := diskservice.StoreEvents()
 	view := n.replica.View()
 	n.state.Applying(view)

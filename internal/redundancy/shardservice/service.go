@@ -5,6 +5,7 @@ import (
 	"io"
 	"log/slog"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -49,12 +50,14 @@ type Service struct {
 
 	pressure pressure
 
-	// One goroutine uses these: that which opens the node, then Follow.
+	listing sync.WaitGroup // the goroutine of Open
+
+	// One goroutine uses these: that of Open, then Follow.
 	folders map[*mountpath.Path]*shard.Folder // of the mountpaths that serve
 	told    []coded.Shelf                     // what Sets last heard of them
 }
 
-// New returns a service that has no shards until Arrange is called.
+// New returns a service that has no shards until Open is called.
 func New(c Config) *Service {
 	s := &Service{Config: c, bulk: make(chan struct{}, bulkReaders)}
 	o := coded.Options{Self: c.State.Self(), Network: c.Network, Find: c.Network.Find, Map: c.State.Map, Lease: c.State.Lease,
@@ -167,6 +170,7 @@ func (s *Service) OpenLocated(ctx context.Context) func([]byte) (io.ReadCloser, 
 
 // Follow has folders come and go with the mountpaths, until ctx ends.
 func (s *Service) Follow(ctx context.Context, t *target.Target) error {
+	s.listing.Wait()
 	for {
 		changed := t.Changed()
 		paused := len(t.Paused()) > 0
@@ -178,23 +182,16 @@ func (s *Service) Follow(ctx context.Context, t *target.Target) error {
 	}
 }
 
-// Arrange opens the folders of the mountpaths that serve, and closes the others. Call it before the stores open: their
-// rows may point to shards of other nodes, which start at the same time.
+// Arrange opens the folders of the mountpaths that serve, and closes the others.
 func (s *Service) Arrange() {
 	var all []coded.Shelf
 	there := map[*mountpath.Path]*shard.Folder{}
 	arrangement := s.Disks.Arrangement()
-	for _, p := range arrangement.Paths {
-		if !p.State().Readable() || p.Err() != nil {
-			continue
-		}
-		f := s.folders[p]
+	folders := flow.Map(len(arrangement.Paths), listedAtOnce, func(i int) *shard.Folder { return s.folderOf(arrangement.Paths[i]) })
+	for i, p := range arrangement.Paths {
+		f := folders[i]
 		if f == nil {
-			var err error
-			if f, err = shard.Open(shard.Options{FS: p.FS, Dir: p.Data(), Cluster: s.Disks.Cluster(), Space: p.Space, OpenFiles: s.shardFiles}); err != nil {
-				s.Log.Error("shards of coded sets cannot be read", "mountpath", p.Dir, "err", err)
-				continue
-			}
+			continue
 		}
 		there[p] = f
 		all = append(all, coded.Shelf{Mountpath: p.ID, Folder: f, Leaving: p.State() != mountpath.Enabled,
@@ -220,6 +217,7 @@ func (s *Service) shardFiles() int { return budget.VolumeFiles() / 4 / max(1, le
 
 // Close closes the folders.
 func (s *Service) Close() error {
+	s.listing.Wait()
 	for _, f := range s.folders {
 		f.Close()
 	}

@@ -107,7 +107,8 @@ func (s *Service) shardLoad(id ais.MountpathID) (l load) {
 		return l
 	}
 	members := len(s.State.Map().Members())
-	for _, v := range folder.List() {
+	for listed := range folder.From(0) {
+		v := listed.Volume
 		set, _ := v.Shard()
 		data, parity, _ := set.Shape()
 		if data+parity < members {

@@ -48,7 +48,7 @@ func (h *share) step(ctx context.Context, s *Service, t *target.Target) {
 	h.follow(ctx, s, t)
 	if time.Since(h.weighed) >= weighEvery && len(t.Paused()) == 0 {
 		h.weigh(ctx, s, t)
-		if s.drainIsStuck(ctx) { // clients have taken the room, or the other nodes had less at first
+		if s.Sets.Arranged() && s.drainIsStuck(ctx) { // clients have taken the room, or the other nodes had less at first
 			h.shrink(ctx, s, t, h.inService, 1)
 		}
 	}
@@ -128,6 +128,8 @@ func (h *share) follow(ctx context.Context, s *Service, t *target.Target) {
 	wasPaused := len(t.Paused()) > 0
 	now := s.Disks.InService(defaultReserve)
 	switch {
+	case !s.Sets.Arranged():
+		return // the load is not known yet
 	case wasPaused || len(t.Paused()) > 0:
 		return // the data of that disk stays where it is
 	case clearlyBelow(now, h.inService):

@@ -56,6 +56,9 @@ func (s *Service) WatchSpace(ctx context.Context, t *target.Target, changed func
 // blockedDisk returns an enabled mountpath that something other than ais has filled, or nil. One that clients have filled
 // stays in service, because their deletes must reach it.
 func (s *Service) blockedDisk(t *target.Target) *mountpath.Path {
+	if !s.Sets.Arranged() {
+		return nil // its own shards would count as foreign
+	}
 	for id, store := range t.Stores() {
 		p := s.Disks.Arrangement().Path(id)
 		account := store.Space()
@@ -79,8 +82,11 @@ func (s *Service) usedOn(t *target.Target, filesystem string) (used int64) {
 			continue
 		}
 		stats := stores[p.ID].Stats()
-		shards := s.shardLoad(p.ID)
-		used += stats.Live + stats.Dead + stats.Index + int64(shards.movable+shards.bound)
+		used += stats.Live + stats.Dead + stats.Index
+		if shards := s.Sets.Folder(p.ID); shards != nil {
+			shards.Measure()
+			used += shards.Bytes()
+		}
 	}
 	return used
 }
