@@ -176,10 +176,13 @@ func (s *Sets) totalsOf(ctx context.Context, id ais.NodeID, q tally.Question) (t
 	return totalsCall.Call(ctx, caller{s}, id, q)
 }
 
-func (s *Sets) serveTotals(_ context.Context, _ ais.NodeID, q tally.Question) (tally.Totals, error) {
+func (s *Sets) serveTotals(ctx context.Context, _ ais.NodeID, q tally.Question) (tally.Totals, error) {
 	if err := s.opened(); err != nil {
 		return tally.Totals{}, err
 	}
-	t, _ := s.counter.totals(s.opt.Map(), q)
+	ctx, cancel := context.WithTimeout(ctx, askPatience/2)
+	defer cancel()
+	s.counter.finish(ctx)
+	t, _ := s.counter.totals(q)
 	return *t, nil
 }

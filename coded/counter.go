@@ -18,19 +18,20 @@ const countPage = 256
 //
 // Its lock comes before that of a folder, and is never held over I/O.
 type counter struct {
-	self ais.NodeID
+	self    ais.NodeID
+	current func() *cmap.Map
 
 	mu      sync.Mutex
 	shelves []Shelf
-	epoch   uint64 // see tally.Totals
-	live    *count // nil until somebody asks
-	second  *count // nil unless an audit is counting again
+	epoch   uint64    // see tally.Totals
+	m       *cmap.Map // the last with the placement of live
+	live    *count    // nil until somebody asks
+	second  *count    // nil unless an audit is counting again
 }
 
 // count is a ledger that has exactly the sets below next, or all once it is done.
 type count struct {
 	*tally.Ledger
-	m    *cmap.Map
 	next ais.SetID
 	done bool
 }
@@ -86,21 +87,18 @@ func disksOf(shelves []Shelf) []tally.Disk {
 	return disks
 }
 
-// follow begins a new count if a newer map has another placement. c.mu is held.
-func (c *counter) follow(m *cmap.Map) {
-	if c.live != nil && m.Version() <= c.live.m.Version() {
-		return
+// follow begins a new count if the map has another placement. c.mu is held.
+func (c *counter) follow() {
+	m := c.current()
+	if c.live == nil || m != c.m && c.live.Placement() != tally.Placement(m) {
+		c.live = c.newCount(m)
+		c.second = nil
 	}
-	if c.live != nil && c.live.Placement() == tally.Placement(m) {
-		c.live.m = m
-		return
-	}
-	c.live = c.newCount(m)
-	c.second = nil
+	c.m = m
 }
 
 func (c *counter) newCount(m *cmap.Map) *count {
-	return &count{Ledger: tally.NewLedger(m, c.self, disksOf(c.shelves)), m: m}
+	return &count{Ledger: tally.NewLedger(m, c.self, disksOf(c.shelves))}
 }
 
 // advance adds a page to a count, and reports whether that is done. c.mu is held.
@@ -117,28 +115,28 @@ func (c *counter) advance(one *count) bool {
 	return one.done
 }
 
-// step counts a page under a map, and reports whether the totals are complete.
-func (c *counter) step(m *cmap.Map) bool {
+// step counts a page, and reports whether the totals are complete.
+func (c *counter) step() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.follow(m)
+	c.follow()
 	return c.advance(c.live)
 }
 
 // finish counts until the totals are complete, or ctx ends.
-func (c *counter) finish(ctx context.Context, m *cmap.Map) {
+func (c *counter) finish(ctx context.Context) {
 	for done := false; !done && ctx.Err() == nil; {
-		done = c.step(m)
+		done = c.step()
 	}
 }
 
 // answerPages bounds what is counted for one question.
 const answerPages = 16
 
-// totals answers a question under a map, and returns the shelves that it is about.
-func (c *counter) totals(m *cmap.Map, q tally.Question) (*tally.Totals, []Shelf) {
+// totals answers a question, and returns the shelves that it is about.
+func (c *counter) totals(q tally.Question) (*tally.Totals, []Shelf) {
 	for range answerPages {
-		if c.step(m) {
+		if c.step() {
 			break
 		}
 	}
@@ -159,15 +157,15 @@ func (c *counter) totals(m *cmap.Map, q tally.Question) (*tally.Totals, []Shelf)
 }
 
 // recount goes on with a second count by one page. At its end it reports whether the totals differed, and replaces them.
-func (c *counter) recount(m *cmap.Map) (done, differed bool) {
+func (c *counter) recount() (done, differed bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.follow(m)
+	c.follow()
 	if !c.advance(c.live) {
 		return false, false
 	}
 	if c.second == nil {
-		c.second = c.newCount(c.live.m)
+		c.second = c.newCount(c.m)
 	}
 	if !c.advance(c.second) {
 		return false, false
@@ -185,7 +183,7 @@ func (c *counter) recount(m *cmap.Map) (done, differed bool) {
 // false, and the next call goes on.
 func (s *Sets) Recount(ctx context.Context) (done, differed bool) {
 	for !done && ctx.Err() == nil {
-		done, differed = s.counter.recount(s.opt.Map())
+		done, differed = s.counter.recount()
 	}
 	if differed {
 		s.Changed()

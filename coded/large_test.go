@@ -207,9 +207,9 @@ func TestPatrolResumesAfterARestart(t *testing.T) {
 	shelves := *newLargeTown(t).nodes[1].shelves.Load()
 	var before, after patrol
 	for range patrolSaves {
-		before.page(shelves)
+		before.page(shelves, patrolSets)
 	}
-	if got, want := after.page(shelves), before.page(shelves); !slices.Equal(got, want) {
+	if got, want := after.page(shelves, patrolSets), before.page(shelves, patrolSets); !slices.Equal(got, want) {
 		t.Errorf("a new patrol begins at %v, want %v", got[0], want[0])
 	}
 }
@@ -217,7 +217,7 @@ func TestPatrolResumesAfterARestart(t *testing.T) {
 func TestRecountCorrectsTheTotals(t *testing.T) {
 	n := newLargeTown(t)
 	one := n.nodes[1]
-	one.counter.step(n.cluster.Load())
+	one.counter.step()
 	slices.Sort(n.sets)
 	n.must(one.remove(n.sets[0])) // one that is counted, and one that is not yet
 	n.must(one.remove(n.sets[largeSets-1]))
@@ -264,7 +264,7 @@ func TestDamageBeginsANewEpoch(t *testing.T) {
 	n := newLargeTown(t)
 	one := n.nodes[1]
 	epoch := func() uint64 {
-		totals, _ := one.counter.totals(n.cluster.Load(), tally.Question{})
+		totals, _ := one.counter.totals(tally.Question{})
 		return totals.Epoch
 	}
 	before := epoch()

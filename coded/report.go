@@ -76,7 +76,7 @@ const dueNamed = 16
 
 // totalsFor returns the totals for a report. They count as unfinished while they include a disk that has failed.
 func (s *Sets) totalsFor(r *tolerance.Report, q tally.Question) *tally.Totals {
-	t, shelves := s.counter.totals(s.opt.Map(), q)
+	t, shelves := s.counter.totals(q)
 	for _, shelf := range shelves {
 		inService := func(d tolerance.Disk) bool { return d.ID == shelf.Mountpath && !d.Offline }
 		if !slices.ContainsFunc(r.Disks, inService) {

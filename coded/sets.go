@@ -121,6 +121,7 @@ func New(o Options) *Sets {
 	s.Pins = &Pins{released: s.Released, sets: map[ais.SetID]*pin{}}
 	s.shelves.Store(&[]Shelf{})
 	s.counter.self = o.Self
+	s.counter.current = func() *cmap.Map { return s.opt.Map() }
 	s.comparer = comparer{self: o.Self, ask: s.totalsOf, disks: map[ais.NodeID]uint64{}, epochs: map[ais.NodeID]uint64{}}
 	s.backlog = newBacklog()
 	s.pace = newPace(o.Bandwidth)

@@ -40,9 +40,7 @@ func (s *Sets) Run(ctx context.Context) error {
 		case <-s.work:
 		case <-time.After(time.Until(next)):
 		case <-patrolling.C:
-			if shelves := *s.shelves.Load(); !fitOnePage(shelves) && calm(s.opt.Map()) {
-				s.Remind(walk.page(shelves))
-			}
+			s.Remind(walk.tick(s.opt.Map(), *s.shelves.Load()))
 			continue
 		case <-ctx.Done():
 			return nil
@@ -169,7 +167,7 @@ func (s *Sets) choose(ctx context.Context, why occasion) (named []ais.SetID, oth
 		return nil, noSets, errUncompared
 	}
 	m := s.opt.Map()
-	s.counter.finish(ctx, m)
+	s.counter.finish(ctx)
 	others = allSets
 	if why != onRequest && !fitOnePage(*s.shelves.Load()) && !s.backlog.overflowed(calm(m)) {
 		named, others, err = s.comparer.compare(ctx, m, why == hourly)
