@@ -9,6 +9,10 @@ func removalTable() []mutation {
 	return []mutation{
 		rule("silence is not safe", "TestSilenceIsNeverSafe", "impact.go", " && len(i.Silent) == 0", ""),
 		rule("a disk out of service may hold any shard", "TestImpact", "exposure.go", "mayHold := e.unseen ||", "mayHold :="),
+		rule("a set that is not listed is presumed to depend on it", "TestTotalsAreNeverLessCautiousThanTheLists", "impact.go", "if possible && harm.Sets == 0 {", "if false && possible {"),
+		rule("totals do not outlast a loss", "TestLossAfterTheTotalsVoidsThem", "inquiry.go", "if r.balance.epochs != s.epochs() {", "if false {"),
+		rule("only a census shows a set without shards", "TestFailedDiskIsGivenUpOnlyAfterACensus", "rest.go", "!unseen && s.seesAll(code)", "true"),
+		rule("the node that is left out may lack its shards", "TestTotalsAreNeverLessCautiousThanTheLists", "rest.go", "held[s.zone(further)] = nodeShare", "_ = nodeShare"),
 		rule("a part of a copy is no copy", "TestCopyInPartsNeedsEachDisk", "removal.go", "countParts(left, Whole, x.Copies, slot, set)", "countParts(left, Whole, x.Copies, slot, set) + countParts(left, Some, x.Copies, slot, set)"),
 		rule("a moving copy needs both disks", "TestCopyCountsOnTheDiskThatItMovesTo", "removal.go", "whole-min(whole, moving)", "whole+0*moving"),
 	}
