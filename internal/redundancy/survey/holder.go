@@ -21,6 +21,8 @@ var (
 
 const (
 	sizesReuse = 2 * time.Second
+	// referencesMax keeps a disk that hangs from holding up this node's own survey.
+	referencesMax = 5 * time.Second
 	// restFactor limits repeated work to one part in so many of the time.
 	restFactor = 20
 )
@@ -58,26 +60,16 @@ func (h *holder) holdings(q tolerance.Question) (*tolerance.Report, error) {
 	if err := h.Sets.Answer(r, q); err != nil {
 		return nil, err
 	}
-	t.AddReferences(r, q)
-	return r, nil
-}
-
-// ownHoldings is holdings for this node's own survey, which must not wait for a disk that hangs.
-func (h *holder) ownHoldings(ctx context.Context, q tolerance.Question) (*tolerance.Report, error) {
-	type result struct {
-		report *tolerance.Report
-		err    error
-	}
-	done := make(chan result, 1)
+	listed := make(chan struct{})
 	go func() {
-		r, err := h.holdings(q)
-		done <- result{r, err}
+		defer close(listed)
+		t.AddReferences(r, q)
 	}()
 	select {
-	case r := <-done:
-		return r.report, r.err
-	case <-ctx.Done():
-		return nil, ais.Errorf(ais.Unavailable, "the disks do not answer: %w", ctx.Err())
+	case <-listed:
+		return r, nil
+	case <-time.After(referencesMax):
+		return nil, ais.Errorf(ais.Unavailable, "a disk has not listed its coded sets within %v", referencesMax)
 	}
 }
 

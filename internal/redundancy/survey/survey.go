@@ -167,7 +167,7 @@ func (s *Service) collect(ctx context.Context, view *control.View, targets []ais
 	q.Index = view.Index()
 	reports := askAll(ctx, targets, func(ctx context.Context, id ais.NodeID) (*tolerance.Report, error) {
 		if id == s.State.Self() {
-			return s.own.ownHoldings(ctx, q)
+			return s.own.holdings(q)
 		}
 		a, err := holdingsCall.Call(ctx, s.Network, id, q)
 		return a.Report(), err
