@@ -3,10 +3,12 @@ package coded
 import (
 	"context"
 	"math/rand/v2"
+	"runtime"
 	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	parallel "github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/tally"
 )
 
@@ -29,9 +31,9 @@ type counter struct {
 	second  *count    // nil unless an audit is counting again
 }
 
-// count is a ledger that has exactly the sets below next, or all once it is done.
+// count is a book that has exactly the sets below next, or all once it is done.
 type count struct {
-	*tally.Ledger
+	*tally.Book
 	next ais.SetID
 	done bool
 }
@@ -63,8 +65,8 @@ func (c *counter) observe(set ais.SetID, change func()) {
 	}
 	for _, one := range []*count{c.live, c.second} {
 		if one.covers(set) {
-			one.Remove(set, before)
-			one.Add(set, after)
+			one.Remove(one.Entry(set, before))
+			one.Add(one.Entry(set, after))
 		}
 	}
 }
@@ -98,7 +100,7 @@ func (c *counter) follow() {
 }
 
 func (c *counter) newCount(m *cmap.Map) *count {
-	return &count{Ledger: tally.NewLedger(m, c.self, disksOf(c.shelves))}
+	return &count{Book: tally.NewBook(m, c.self, disksOf(c.shelves))}
 }
 
 // advance adds a page to a count, and reports whether that is done. c.mu is held.
@@ -107,8 +109,10 @@ func (c *counter) advance(one *count) bool {
 		return true
 	}
 	sets, next := pageOfSets(c.shelves, one.next, countPage)
-	for _, set := range sets {
-		one.Add(set, holdingOn(c.shelves, set))
+	entry := func(i int) tally.Entry { return one.Entry(sets[i], holdingOn(c.shelves, sets[i])) }
+	cores := max(1, runtime.GOMAXPROCS(0)/2) // the others serve clients
+	for _, e := range parallel.Map(len(sets), cores, entry) {
+		one.Add(e)
 	}
 	one.next = next
 	one.done = next == 0
@@ -170,7 +174,7 @@ func (c *counter) recount() (done, differed bool) {
 	if !c.advance(c.second) {
 		return false, false
 	}
-	differed = !c.live.Equal(c.second.Ledger)
+	differed = !c.live.Equal(c.second.Book)
 	if differed {
 		c.epoch++
 	}

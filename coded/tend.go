@@ -215,8 +215,8 @@ func (s *Sets) pageOf(e extent, from ais.SetID) (sets []ais.SetID, next ais.SetI
 	if e == allSets {
 		return sets, next
 	}
-	ledger := tally.NewLedger(s.opt.Map(), s.opt.Self, disksOf(shelves))
-	return slices.DeleteFunc(sets, func(set ais.SetID) bool { return ledger.Classify(set, holdingOn(shelves, set)).Usual() }), next
+	book := tally.NewBook(s.opt.Map(), s.opt.Self, disksOf(shelves))
+	return slices.DeleteFunc(sets, func(set ais.SetID) bool { return book.Entry(set, holdingOn(shelves, set)).Class().Usual() }), next
 }
 
 func (s *Sets) takeHurt() []ais.SetID {

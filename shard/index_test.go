@@ -4,9 +4,9 @@ import (
 	"maps"
 	"math/rand/v2"
 	"path"
+	"reflect"
 	"slices"
 	"testing"
-	"unsafe"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
@@ -43,7 +43,7 @@ func TestIndexIsASortedMapOfFewBytes(t *testing.T) {
 		}
 		allocated := 0
 		for _, chunk := range x.chunks {
-			allocated += cap(chunk) * int(unsafe.Sizeof(row{}))
+			allocated += cap(chunk) * int(reflect.TypeFor[row]().Size())
 		}
 		if allocated > 36*x.count {
 			t.Errorf("%d rows take %d bytes", x.count, allocated)

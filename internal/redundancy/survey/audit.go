@@ -12,22 +12,18 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/tally"
 )
 
 // Releases up to 0.4.0 keep no totals, and answer NotFound.
-var recountCall = rpc.Method[rpc.None, recounted]{Path: "/target/recount", Codec: rpc.JSON}
-
-type recounted struct {
-	Done     bool `json:"done"` // or else the next call goes on
-	Differed bool `json:"differed"`
-}
+var recountCall = rpc.Method[rpc.None, tally.Recounted]{Path: "/target/recount"}
 
 const (
 	recountSlice  = time.Second      // of counting in one call
 	auditPatience = 20 * time.Second // for all counts; the next audit gets the results of those that take longer
 )
 
-func (h *holder) serveRecount(ctx context.Context, _ ais.NodeID, _ rpc.None) (r recounted, _ error) {
+func (h *holder) serveRecount(ctx context.Context, _ ais.NodeID, _ rpc.None) (r tally.Recounted, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, recountSlice)
 	defer cancel()
 	r.Done, r.Differed = h.Sets.Recount(ctx)
@@ -73,7 +69,7 @@ func (s *Service) recount(ctx context.Context, id ais.NodeID) []audit.Finding {
 	return finding(audit.Remark, "node %s is still counting its shards: the next audit compares them with its totals")
 }
 
-func (s *Service) askRecount(ctx context.Context, id ais.NodeID) (recounted, error) {
+func (s *Service) askRecount(ctx context.Context, id ais.NodeID) (tally.Recounted, error) {
 	if id == s.State.Self() {
 		r, _ := s.own.serveRecount(ctx, id, rpc.None{})
 		return r, ctx.Err()

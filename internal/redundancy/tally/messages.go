@@ -28,6 +28,12 @@ type Totals struct {
 	Moving int64       `msg:"moving"` // sets of which it is about to move a shard; at least 1 while it is looking for such
 }
 
+// Recounted is the state of a comparison of a node's totals with a full count.
+type Recounted struct {
+	Done     bool `msg:"done"` // or else the next call goes on
+	Differed bool `msg:"differed"`
+}
+
 // Group is the sets that a node holds in the same way.
 type Group struct {
 	Class    Class       `msg:"class"`

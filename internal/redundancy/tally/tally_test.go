@@ -11,13 +11,13 @@ import (
 
 // cluster is nodes with one disk for each shard number.
 type cluster struct {
-	m       *cmap.Map
-	rng     *rand.Rand
-	ledgers map[ais.NodeID]*Ledger
+	m     *cmap.Map
+	rng   *rand.Rand
+	books map[ais.NodeID]*Book
 }
 
 func newCluster(t *testing.T, nodes int) *cluster {
-	c := &cluster{m: cmap.New(1), rng: rand.New(rand.NewPCG(1, uint64(nodes))), ledgers: map[ais.NodeID]*Ledger{}}
+	c := &cluster{m: cmap.New(1), rng: rand.New(rand.NewPCG(1, uint64(nodes))), books: map[ais.NodeID]*Book{}}
 	for id := range ais.NodeID(nodes) {
 		var err error
 		c.m, err = c.m.Join(cmap.Node{ID: id + 1, Seat: ais.SeatID(id + 1), Roles: ais.RoleTarget, Weight: 1, Epoch: 1})
@@ -26,7 +26,7 @@ func newCluster(t *testing.T, nodes int) *cluster {
 		}
 	}
 	for _, n := range c.m.Members() {
-		c.ledgers[n.ID] = NewLedger(c.m, n.ID, []Disk{{0, false}, {1, false}, {2, false}, {3, false}, {4, false}, {5, false}})
+		c.books[n.ID] = NewBook(c.m, n.ID, []Disk{{0, false}, {1, false}, {2, false}, {3, false}, {4, false}, {5, false}})
 	}
 	return c
 }
@@ -37,14 +37,14 @@ func (c *cluster) add(count int, edit func(holders []ais.NodeID)) (sets []ais.Se
 		set := ais.MakeSetID(c.rng.Uint64(), 4, 2)
 		holders := c.m.Holders(set)
 		edit(holders)
-		for id, l := range c.ledgers {
+		for id, b := range c.books {
 			h := Holding{Intact: make([]uint32, len(holders))}
 			for shard := range holders {
 				if holders[shard] == id {
 					h.Intact[shard] = 1 << shard
 				}
 			}
-			l.Add(set, h)
+			b.Add(b.Entry(set, h))
 		}
 		sets = append(sets, set)
 	}
@@ -54,9 +54,9 @@ func (c *cluster) add(count int, edit func(holders []ais.NodeID)) (sets []ais.Se
 
 func (c *cluster) incomplete(q Question) ([]ais.SetID, bool) {
 	var all []*Totals
-	for _, l := range c.ledgers {
+	for _, b := range c.books {
 		all = append(all, &Totals{})
-		l.Answer(q, all[len(all)-1])
+		b.Answer(q, all[len(all)-1])
 	}
 	return Incomplete(all)
 }
@@ -90,7 +90,7 @@ func TestLossIsFoundWhileANodeIsAway(t *testing.T) {
 		lost := c.add(5, func(holders []ais.NodeID) {
 			holders[slices.IndexFunc(holders, func(id ais.NodeID) bool { return id != 2 })] = 0
 		})
-		delete(c.ledgers, 2)
+		delete(c.books, 2)
 		got, ok := c.incomplete(Question{Without: 2})
 		if !ok || !slices.Equal(got, lost) {
 			t.Errorf("%d nodes: got %v and %t, want %v", nodes, got, ok, lost)
@@ -101,8 +101,8 @@ func TestLossIsFoundWhileANodeIsAway(t *testing.T) {
 func TestSecondCopyHidesNoLoss(t *testing.T) {
 	c := newCluster(t, 7)
 	set := c.add(1, func(holders []ais.NodeID) { holders[1] = 0 })[0]
-	other := c.m.Holders(set)[1]
-	c.ledgers[other].Add(set, Holding{Intact: []uint32{1, 0, 0, 0, 0, 0}})
+	other := c.books[c.m.Holders(set)[1]]
+	other.Add(other.Entry(set, Holding{Intact: []uint32{1, 0, 0, 0, 0, 0}}))
 	got, ok := c.incomplete(Question{})
 	if !ok || !slices.Equal(got, []ais.SetID{set}) {
 		t.Errorf("got %v and %t, want %v", got, ok, set)
@@ -111,14 +111,14 @@ func TestSecondCopyHidesNoLoss(t *testing.T) {
 
 func TestRemoveTakesBackAdd(t *testing.T) {
 	c := newCluster(t, 3)
-	l, empty := c.ledgers[1], NewLedger(c.m, 1, nil)
+	b, empty := c.books[1], NewBook(c.m, 1, nil)
 	set, h := ais.MakeSetID(7, 4, 2), Holding{Intact: []uint32{0b101, 0b10, 0, 0, 0, 0}}
-	l.Add(set, h)
-	if l.Equal(empty) || empty.Equal(l) {
-		t.Error("a ledger with a set equals an empty one")
+	b.Add(b.Entry(set, h))
+	if b.Equal(empty) || empty.Equal(b) {
+		t.Error("a book with a set equals an empty one")
 	}
-	l.Remove(set, h)
-	if !l.Equal(empty) {
-		t.Error("a ledger differs from an empty one after its set was removed")
+	b.Remove(b.Entry(set, h))
+	if !b.Equal(empty) {
+		t.Error("a book differs from an empty one after its set was removed")
 	}
 }

@@ -20,7 +20,7 @@ type large struct {
 	sets     []ais.SetID
 	assessor Assessor
 
-	ledgers   map[ais.NodeID]*tally.Ledger
+	books     map[ais.NodeID]*tally.Book
 	listed    int // ids in all answers
 	censuses  int
 	unwatched bool // no census ends in time
@@ -99,9 +99,9 @@ func (c *large) takeAway(id ais.NodeID) {
 	c.setState(id, cmap.Down)
 }
 
-func (c *large) ledger(r *Report) *tally.Ledger {
-	if c.ledgers[r.Node] != nil {
-		return c.ledgers[r.Node]
+func (c *large) book(r *Report) *tally.Book {
+	if c.books[r.Node] != nil {
+		return c.books[r.Node]
 	}
 	var disks []tally.Disk
 	intact := map[ais.SetID][]uint32{}
@@ -115,12 +115,12 @@ func (c *large) ledger(r *Report) *tally.Ledger {
 			intact[set][k] |= 1 << i
 		}
 	}
-	l := tally.NewLedger(c.Map, r.Node, disks)
+	b := tally.NewBook(c.Map, r.Node, disks)
 	for _, set := range c.sets {
-		l.Add(set, tally.Holding{Intact: intact[set]})
+		b.Add(b.Entry(set, tally.Holding{Intact: intact[set]}))
 	}
-	c.ledgers[r.Node] = l
-	return l
+	c.books[r.Node] = b
+	return b
 }
 
 func (c *large) ask(q Question) Survey {
@@ -146,7 +146,7 @@ func (c *large) ask(q Question) Survey {
 		c.listed += len(r.Sets[1])
 		if !r.Older {
 			r.Totals = &tally.Totals{}
-			c.ledger(whole).Answer(q.Totals, r.Totals)
+			c.book(whole).Answer(q.Totals, r.Totals)
 		}
 		return &r
 	})
@@ -156,8 +156,8 @@ func (c *large) ask(q Question) Survey {
 
 // inquire returns the impact as a survey finds it. The cluster does not change after the first call.
 func (c *large) inquire(x Removal) Impact {
-	if c.ledgers == nil {
-		c.ledgers = map[ais.NodeID]*tally.Ledger{}
+	if c.books == nil {
+		c.books = map[ais.NodeID]*tally.Book{}
 	}
 	y := Inquiry{Limits: c.limits, Assessor: &c.assessor, Buckets: []Spec{c.spec}, Removal: x, Ask: c.ask}
 	y.Census = func(roster uint64, needed bool) *Census {
@@ -319,7 +319,7 @@ func TestFailedDiskIsGivenUpOnlyAfterACensus(t *testing.T) {
 
 func TestLossAfterTheTotalsVoidsThem(t *testing.T) {
 	c := newLarge(t, 1, "aaaaaa", fourAndTwo, 500)
-	c.ledgers = map[ais.NodeID]*tally.Ledger{}
+	c.books = map[ais.NodeID]*tally.Book{}
 	y := Inquiry{Limits: c.limits, Assessor: &c.assessor, Buckets: []Spec{c.spec}, Removal: stopping(1),
 		Census: func(uint64, bool) *Census { return nil }}
 	y.Ask = func(q Question) Survey {

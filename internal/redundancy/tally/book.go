@@ -9,7 +9,7 @@ import (
 	"github.com/ais/ais/cmap"
 )
 
-// Of each group, a ledger remembers examplesKept sets, so that a small one stays known while it changes.
+// Of each group, a book remembers examplesKept sets, so that a small one stays known while it changes.
 const (
 	examplesKept = 64
 	examplesSent = 4
@@ -34,8 +34,8 @@ func (h Holding) intact() (all uint32) {
 	return all
 }
 
-// Ledger is the running totals of one node, for one placement and one list of disks. It is not safe for concurrent use.
-type Ledger struct {
+// Book is the running totals of one node, for one placement and one list of disks. It is not safe for concurrent use.
+type Book struct {
 	m         *cmap.Map
 	placement uint64
 	self      ais.NodeID
@@ -47,44 +47,63 @@ type Ledger struct {
 	sketches map[ais.NodeID]sketch
 }
 
-// NewLedger returns the ledger of a node without shards.
-func NewLedger(m *cmap.Map, self ais.NodeID, disks []Disk) *Ledger {
-	l := &Ledger{m: m, placement: Placement(m), self: self, zones: map[ais.NodeID]int{}, disks: disks,
+// NewBook returns the book of a node without shards.
+func NewBook(m *cmap.Map, self ais.NodeID, disks []Disk) *Book {
+	b := &Book{m: m, placement: Placement(m), self: self, zones: map[ais.NodeID]int{}, disks: disks,
 		groups: map[Class]*Group{}, sketches: map[ais.NodeID]sketch{}}
 	numbers := map[string]int{}
 	for _, n := range m.Targets() {
 		if numbers[n.Zone] == 0 {
 			numbers[n.Zone] = len(numbers) + 1
 		}
-		l.zones[n.ID] = numbers[n.Zone]
+		b.zones[n.ID] = numbers[n.Zone]
 	}
-	return l
+	return b
 }
 
-// Placement returns the fingerprint of the ledger's map.
-func (l *Ledger) Placement() uint64 { return l.placement }
+// Placement returns the fingerprint of the book's map.
+func (b *Book) Placement() uint64 { return b.placement }
 
-// Add counts a set that is not counted.
-func (l *Ledger) Add(set ais.SetID, h Holding) { l.account(set, h, 1) }
+// Entry is a set as a book counts it.
+type Entry struct {
+	set     ais.SetID
+	intact  uint32
+	holders []ais.NodeID // nil: there is nothing to count
+	class   Class
+}
 
-// Remove takes back an Add with the same arguments.
-func (l *Ledger) Remove(set ais.SetID, h Holding) { l.account(set, h, -1) }
-
-func (l *Ledger) account(set ais.SetID, h Holding, times int64) {
+// Entry does most of the work of counting a set. It may be called at the same time as the other methods.
+func (b *Book) Entry(set ais.SetID, h Holding) Entry {
 	_, _, valid := set.Shape()
 	if !valid || h.intact()|h.Damaged == 0 {
+		return Entry{}
+	}
+	holders := b.holders(set)
+	return Entry{set, h.intact(), holders, b.classify(set, h, holders)}
+}
+
+// Class returns how the node holds the set.
+func (e Entry) Class() Class { return e.class }
+
+// Add counts a set that is not counted.
+func (b *Book) Add(e Entry) { b.account(e, 1) }
+
+// Remove takes back the Add of an equal entry.
+func (b *Book) Remove(e Entry) { b.account(e, -1) }
+
+func (b *Book) account(e Entry, times int64) {
+	if e.holders == nil {
 		return
 	}
-	holders := l.holders(set)
-	l.group(set, l.classify(set, h, holders), times)
-	for shards := h.intact(); shards != 0; shards &= shards - 1 {
-		l.link(set, bits.TrailingZeros32(shards), holders, times)
+	b.group(e.set, e.class, times)
+	for shards := e.intact; shards != 0; shards &= shards - 1 {
+		b.link(e.set, bits.TrailingZeros32(shards), e.holders, times)
 	}
 }
 
 // holders is cmap.Map.Holders, but has an element for each shard even if the map has no members.
-func (l *Ledger) holders(set ais.SetID) []ais.NodeID {
-	holders := l.m.Holders(set)
+func (b *Book) holders(set ais.SetID) []ais.NodeID {
+	holders := b.m.Holders(set)
 	if holders == nil {
 		code := CodeOf(set)
 		return slices.Repeat([]ais.NodeID{^ais.NodeID(0)}, code.Data+code.Parity)
@@ -92,16 +111,16 @@ func (l *Ledger) holders(set ais.SetID) []ais.NodeID {
 	return holders
 }
 
-func (l *Ledger) group(set ais.SetID, class Class, times int64) {
-	g := l.groups[class]
+func (b *Book) group(set ais.SetID, class Class, times int64) {
+	g := b.groups[class]
 	if g == nil {
 		g = &Group{Class: class}
-		l.groups[class] = g
+		b.groups[class] = g
 	}
 	g.Sets += times
 	switch {
 	case g.Sets == 0:
-		delete(l.groups, class)
+		delete(b.groups, class)
 	case times < 0:
 		g.Examples = slices.DeleteFunc(g.Examples, func(example ais.SetID) bool { return example == set })
 	case len(g.Examples) < examplesKept:
@@ -110,12 +129,12 @@ func (l *Ledger) group(set ais.SetID, class Class, times int64) {
 }
 
 // link enters a shard into the ring of its set. Leaving out a node changes that link in two cases.
-func (l *Ledger) link(set ais.SetID, shard int, holders []ais.NodeID, times int64) {
+func (b *Book) link(set ais.SetID, shard int, holders []ais.NodeID, times int64) {
 	next := (shard + 1) % len(holders)
-	l.sketch(0).link(set.Volume(shard), set.Volume(next), times)
+	b.sketch(0).link(set.Volume(shard), set.Volume(next), times)
 
 	// The shard is that node's own, and has no link.
-	l.sketch(holders[shard]).link(set.Volume(shard), set.Volume(next), -times)
+	b.sketch(holders[shard]).link(set.Volume(shard), set.Volume(next), -times)
 	if holders[next] == holders[shard] {
 		return
 	}
@@ -125,56 +144,53 @@ func (l *Ledger) link(set ais.SetID, shard int, holders []ais.NodeID, times int6
 	for holders[beyond] == holders[next] {
 		beyond = (beyond + 1) % len(holders)
 	}
-	l.sketch(holders[next]).link(set.Volume(next), set.Volume(beyond), times)
+	b.sketch(holders[next]).link(set.Volume(next), set.Volume(beyond), times)
 }
 
-func (l *Ledger) sketch(without ais.NodeID) sketch {
-	s := l.sketches[without]
+func (b *Book) sketch(without ais.NodeID) sketch {
+	s := b.sketches[without]
 	if s == nil {
 		s = newSketch(wide)
-		l.sketches[without] = s
+		b.sketches[without] = s
 	}
 	return s
 }
 
-// Classify returns the class of a valid set. It may be called at the same time as the other methods.
-func (l *Ledger) Classify(set ais.SetID, h Holding) Class { return l.classify(set, h, l.holders(set)) }
-
-func (l *Ledger) classify(set ais.SetID, h Holding, holders []ais.NodeID) Class {
+func (b *Book) classify(set ais.SetID, h Holding, holders []ais.NodeID) Class {
 	c := Class{Code: CodeOf(set), Damaged: h.Damaged != 0}
 	var held uint32
 	for i, shards := range h.Intact {
 		if shards == 0 {
 			continue
 		}
-		c.Vacating = c.Vacating || l.disks[i].Vacating || held&shards != 0
+		c.Vacating = c.Vacating || b.disks[i].Vacating || held&shards != 0
 		c.OnDisk = max(c.OnDisk, bits.OnesCount32(shards))
-		c.OnFilesystem = max(c.OnFilesystem, l.onFilesystem(h, l.disks[i].Filesystem))
+		c.OnFilesystem = max(c.OnFilesystem, b.onFilesystem(h, b.disks[i].Filesystem))
 		held |= shards
 	}
 	c.Held = bits.OnesCount32(held)
 	zones := make([]int, 0, ais.ShardsMax)
 	for _, id := range holders {
-		zones = append(zones, l.zones[id])
+		zones = append(zones, b.zones[id])
 	}
 	for shard, id := range holders {
 		c.NodeShare = max(c.NodeShare, occurrences(holders, id))
 		c.ZoneShare = max(c.ZoneShare, occurrences(zones, zones[shard]))
-		if held>>shard&1 == 0 || id == l.self {
+		if held>>shard&1 == 0 || id == b.self {
 			continue
 		}
 		c.Strays++
-		if zones[shard] != l.zones[l.self] {
+		if zones[shard] != b.zones[b.self] {
 			c.Foreign++
 		}
 	}
 	return c
 }
 
-func (l *Ledger) onFilesystem(h Holding, filesystem int) int {
+func (b *Book) onFilesystem(h Holding, filesystem int) int {
 	var together uint32
 	for i, shards := range h.Intact {
-		if l.disks[i].Filesystem == filesystem {
+		if b.disks[i].Filesystem == filesystem {
 			together |= shards
 		}
 	}
@@ -191,9 +207,9 @@ func occurrences[T comparable](all []T, wanted T) (count int) {
 }
 
 // Answer sets the Placement, the Groups and the Sketch of some totals.
-func (l *Ledger) Answer(q Question, t *Totals) {
-	t.Placement = l.placement
-	for _, g := range l.groups {
+func (b *Book) Answer(q Question, t *Totals) {
+	t.Placement = b.placement
+	for _, g := range b.groups {
 		examples := slices.Clone(g.Examples[:min(len(g.Examples), examplesSent)])
 		t.Groups = append(t.Groups, Group{g.Class, g.Sets, examples})
 	}
@@ -201,21 +217,21 @@ func (l *Ledger) Answer(q Question, t *Totals) {
 	if q.Wide {
 		sum = newSketch(wide)
 	}
-	sum.merge(l.sketches[0])
+	sum.merge(b.sketches[0])
 	if q.Without != 0 {
-		sum.merge(l.sketches[q.Without])
+		sum.merge(b.sketches[q.Without])
 	}
 	t.Sketch = sum.encode()
 }
 
-// Equal reports whether two ledgers have counted the same shards.
-func (l *Ledger) Equal(other *Ledger) bool {
+// Equal reports whether two books have counted the same shards.
+func (b *Book) Equal(other *Book) bool {
 	sameCount := func(a, b *Group) bool { return a.Sets == b.Sets }
-	return maps.EqualFunc(l.groups, other.groups, sameCount) && l.agreesWith(other) && other.agreesWith(l)
+	return maps.EqualFunc(b.groups, other.groups, sameCount) && b.agreesWith(other) && other.agreesWith(b)
 }
 
-func (l *Ledger) agreesWith(other *Ledger) bool {
-	for without, s := range l.sketches {
+func (b *Book) agreesWith(other *Book) bool {
+	for without, s := range b.sketches {
 		if !s.empty() && !slices.Equal(s, other.sketches[without]) {
 			return false
 		}
