@@ -135,7 +135,7 @@ func TestKeptStripeAsksNoOtherTarget(t *testing.T) {
 		tendReported := func() {
 			for range 2 {
 				for id := range ais.NodeID(6) {
-					_ = n.nodes[id+1].tendSets(t.Context(), false)
+					_, _ = n.nodes[id+1].tendSets(t.Context(), byName)
 				}
 			}
 		}
