@@ -98,6 +98,7 @@ type Arrangement struct {
 	Pooled bool
 
 	losses int // how many times Lose was called in this life
+	states map[ais.MountpathID]State
 }
 
 // Earlier are slots that lie by a layout of before.
@@ -139,6 +140,9 @@ func (a *Arrangement) Astray() *ais.SlotSet {
 	}
 	return all
 }
+
+// StateOf returns the state that a member has in this arrangement.
+func (a *Arrangement) StateOf(p *Path) State { return a.states[p.ID] }
 
 // Path finds a mountpath of the set; nil if it is none.
 func (a *Arrangement) Path(id ais.MountpathID) *Path {

@@ -110,10 +110,13 @@ func (s *Set) arrange(paths []*Path) {
 		aim := *a.Aim
 		a.Aim = &aim
 	}
+	a.states = make(map[ais.MountpathID]State, len(paths))
 	for i := range s.id.Mountpaths {
 		r := &s.id.Mountpaths[i]
-		a.Path(r.ID).state.Store(uint32(r.State))
-		a.Path(r.ID).pool.Store(uint32(r.Pool))
+		a.states[r.ID] = r.State
+		if p := a.Path(r.ID); p != before.Path(r.ID) { // nobody sees it yet
+			p.follow(r)
+		}
 		if r.Returning && r.State.Readable() {
 			a.Returning = append(a.Returning, r.ID)
 		}
@@ -137,6 +140,18 @@ func (s *Set) arrange(paths []*Path) {
 	a.Mirrored = s.id.Mirrored
 	a.Pooled = s.id.pooled()
 	s.now.Store(a)
+
+	// Afterwards, so that whoever sees a mountpath as lost also finds the slots that went with it.
+	for i := range s.id.Mountpaths {
+		r := &s.id.Mountpaths[i]
+		a.Path(r.ID).follow(r)
+	}
+}
+
+// follow makes a path show what the identity says of it.
+func (p *Path) follow(r *memberRecord) {
+	p.state.Store(uint32(r.State))
+	p.pool.Store(uint32(r.Pool))
 }
 
 // layout gives the layout among some members, one that was made before if there is.
@@ -191,7 +206,7 @@ func (p *Path) Data() string { return dataDir(p.Dir) }
 // IdentityFile is the name of the file that identifies the mountpath.
 func (p *Path) IdentityFile() string { return identityName(p.Dir) }
 
-// State is what the mountpath is there for.
+// State is what the mountpath is there for. A decision that also rests on an Arrangement must use its StateOf.
 func (p *Path) State() State { return State(p.state.Load()) }
 
 // Err says why the mountpath does not serve; nil if it does. It is of kind Unavailable.

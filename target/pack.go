@@ -11,7 +11,6 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/packing"
-	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -275,38 +274,6 @@ func (t *Target) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) erro
 		return ais.Errorf(ais.NotFound, "coded set %s is not planned on this node", set)
 	}
 	return x.ReadAt(shard, p, off)
-}
-
-// Refers says of each set whether anything here needs it. Where a mountpath does not serve, has paused, or is lost with entries that
-// may exist nowhere else, the answer is yes. For the id 0 it is yes while any slot is missed: live records must not move to
-// other sets then, because the disk may return with their old locations.
-func (t *Target) Refers(sets []ais.SetID) []bool {
-	l := make([]bool, len(sets))
-	arrangement := t.disks.Arrangement()
-	missed := len(arrangement.Missed) > 0
-	unknown := missed && !t.lost.existElsewhere(t.vouchedNow())
-	unknown = unknown || len(t.Paused()) > 0
-	for _, m := range t.disks.Disks() {
-		st, err := m.Serving()
-		if err != nil {
-			unknown = unknown || m.Path.State().Readable() // what a retired one holds no longer counts
-			// A disk is lost before the views hear of it, so the slots that went with it may not be among the missed yet.
-			unknown = unknown || missesSlotsOf(t.opt.Disks.Arrangement(), m) && !missesSlotsOf(arrangement, m)
-			continue
-		}
-		for i, yes := range st.Refers(sets) {
-			l[i] = l[i] || yes
-		}
-	}
-	unknown = unknown || len(t.Paused()) > 0 // one may have paused meanwhile
-	for i, set := range sets {
-		l[i] = l[i] || unknown || missed && set == 0 || t.packs.Find(set) != nil
-	}
-	return l
-}
-
-func missesSlotsOf(a *mountpath.Arrangement, m *mount) bool {
-	return slices.ContainsFunc(a.Missed, func(x mountpath.Missed) bool { return x.Mountpath == m.Path.ID })
 }
 
 // CommitPack has the copies of what a set holds lie there: first those of this target, then all others. The set is there, with all of

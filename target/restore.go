@@ -73,7 +73,7 @@ func (v restoreView) Word(slot ais.Slot, copies int) replica.Word {
 
 func (v restoreView) Intact() bool {
 	a := v.t.opt.Disks.Arrangement()
-	failing := func(p *mountpath.Path) bool { return p.State().Readable() && p.Err() != nil }
+	failing := func(p *mountpath.Path) bool { return a.StateOf(p).Readable() && p.Err() != nil }
 	return len(a.Missed) == 0 && len(a.Forgotten) == 0 && !slices.ContainsFunc(a.Paths, failing)
 }
 

@@ -23,7 +23,7 @@ func newLayout(a *mountpath.Arrangement, candidates []*Disk) *layout {
 	for _, p := range a.Paths {
 		d := find(candidates, p.ID)
 		l.disks = append(l.disks, d)
-		if p.State().Readable() {
+		if a.StateOf(p).Readable() {
 			l.live = append(l.live, d)
 		}
 	}

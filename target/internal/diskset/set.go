@@ -168,6 +168,13 @@ func (s *Set) Config() *volume.Config { return s.stores.config.Load() }
 // Disks returns all disks, also those out of service.
 func (s *Set) Disks() []*Disk { return s.views.layout().disks }
 
+// Live returns the arrangement that the views use, and the disks that are neither lost nor disabled in it. Each disk that
+// a slot needs is one of those, or is missed by that arrangement.
+func (s *Set) Live() (*mountpath.Arrangement, []*Disk) {
+	l := s.views.layout()
+	return l.arrangement, l.live
+}
+
 // Serving yields the disks that are in service, with their stores.
 func (s *Set) Serving() iter.Seq2[*Disk, *volume.Store] { return s.views.serving() }
 
