@@ -59,6 +59,9 @@ func (s *Set) update(f func(*identity)) error {
 	return s.change(nil, func(next *identity) error { f(next); return nil })
 }
 
+// Probe writes the identities again. A mountpath that does not take its own is disabled.
+func (s *Set) Probe() error { return s.update(func(*identity) {}) }
+
 // Restored records that all mountpaths may lack writes made up to a map, as volume.Mark counts maps.
 func (s *Set) Restored(_ context.Context, since ais.MapVersion) error { return s.Outdate(since) }
 

@@ -47,7 +47,7 @@ func holdingTable() []mutation {
 		rule("surplus records on a spare disk need no check", "TestPolicyChangeAfterAStandIn",
 			"judge.go", ".Without(v.surplus())", ""),
 		rule("a lost disk is needed for the writes that the others lack", "TestEverySingleFault",
-			"judge.go", "v.Missing = f.missing()", ""),
+			"judge.go", "v.Missing = f.MissingUpTo(Forever)", ""),
 		rule("the lead is in sync", "TestEverySingleFault",
 			"judge.go", "if v.InSync.Has(copies) && !v.Roles[i].InSync.Has(copies) {", "if false {"),
 		rule("a node waives nothing while it awaits a disk", "TestEverySingleFault",

@@ -94,6 +94,12 @@ func table() []mutation {
 			"mountpath/forgotten.go", edits{"r.Returning = r.State.Readable()": "r.Returning = false"}},
 		{"the slots of a forgotten disk wait for one that was lost earlier", "target", "TestSlotsOfAForgottenDiskWaitForOneThatWasLostEarlier",
 			"mountpath/forgotten.go", edits{"earlier.hold(held, 0)": "_ = held"}},
+		{"the other disks are tested before a loss is recorded", "target", "TestDiskStaysNeededIfItsMirrorHasDiedUnnoticed",
+			"target/internal/diskset/loss.go", edits{"err := l.opt.Paths.Probe()": "var err error"}},
+		{"a lost disk is awaited only for the maps up to its loss", "target", "TestLostDiskIsNotAwaitedForLaterWrites",
+			"target/internal/diskset/loss.go", edits{"v.MissingUpTo(replica.Moment(loss.Since))": "v.Missing"}},
+		{"a disk counts for references until the views have its loss", "target", "TestNoSetIsUnneededWhileALossIsRecorded",
+			"target/refers.go", edits{"if store == nil {": "if store == nil && !d.Path.State().Readable() {\ncontinue\n} else if store == nil {"}},
 
 		// Detection of restores.
 		{"a target gives up its claim to a write that only a peer has", "target", "TestLostLastRecordsComeBackFromAPeerThatIsNotInSync",

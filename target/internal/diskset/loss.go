@@ -3,11 +3,13 @@ package diskset
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
 )
@@ -87,12 +89,9 @@ func (l *losses) abandonFailed() []*Disk {
 // incarnation, because what the target has told others may no longer be true.
 func (l *losses) record(ctx context.Context) error {
 	l.arranging.assertHeld("loss of a disk")
-	failed := l.abandonFailed()
-	if len(failed) == 0 {
-		return nil
-	}
-	if !l.views.layout().anyInService() {
-		return ais.Errorf(ais.Unavailable, "no mountpath is left in service")
+	failed, err := l.findFailed()
+	if err != nil || len(failed) == 0 {
+		return err
 	}
 	l.claims.writing.Lock()
 	defer l.claims.writing.Unlock()
@@ -129,6 +128,20 @@ func (l *losses) record(ctx context.Context) error {
 	l.opt.Signal.Notify()
 	l.opt.Node.NewIncarnation(epoch)
 	return err
+}
+
+// findFailed is abandonFailed, but if one disk has failed it tests the others. Disks often fail together, and a dead one
+// must not pass for the mirror that makes another unneeded.
+func (l *losses) findFailed() ([]*Disk, error) {
+	if len(l.abandonFailed()) == 0 {
+		return nil, nil
+	}
+	err := l.opt.Paths.Probe()
+	failed := l.abandonFailed()
+	if !l.views.layout().anyInService() {
+		return nil, ais.Errorf(ais.Unavailable, "no mountpath is left in service")
+	}
+	return failed, err
 }
 
 // neededSlots returns, for each failed disk, the slots of which it may hold writes that the other disks lack.
@@ -193,19 +206,30 @@ func (l *losses) clearRecovered(ctx context.Context) error {
 		return err
 	}
 
-	inUse := l.opt.Buckets.InUse()
-	var recovered ais.SlotSet
+	var err error
 	for _, loss := range st.arrangement.Missed {
-		for slot := range loss.Slots.All() {
-			if !l.views.of(slot, 1).Missing.Overlaps(inUse) {
-				recovered.Add(slot)
-			}
+		recovered := l.recoveredSlots(loss)
+		if recovered.Count() > 0 {
+			err = errors.Join(err, l.opt.Paths.Returned(ctx, loss.Mountpath, recovered))
+			l.views.rearrange()
 		}
 	}
-	if recovered.Count() == 0 {
-		return nil
-	}
-	err := l.opt.Paths.Recovered(ctx, st.arrangement, &recovered)
-	l.views.rearrange()
 	return err
+}
+
+// recoveredSlots returns the slots to which a lost disk can add nothing. It has no write of a map after its loss.
+func (l *losses) recoveredSlots(loss mountpath.Missed) *ais.SlotSet {
+	inUse := l.opt.Buckets.InUse()
+	missing := map[*View]holding.Counts{}
+	recovered := &ais.SlotSet{}
+	for slot := range loss.Slots.All() {
+		v := l.views.of(slot, 1)
+		if _, known := missing[v]; !known {
+			missing[v] = v.MissingUpTo(replica.Moment(loss.Since))
+		}
+		if !missing[v].Overlaps(inUse) {
+			recovered.Add(slot)
+		}
+	}
+	return recovered
 }

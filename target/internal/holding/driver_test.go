@@ -120,7 +120,7 @@ func (r *run) step(n int, last uint8, report bool) {
 		}
 	}
 	for i := range disks {
-		if d := &disks[i]; d.needed && (v.key.cluster.settled > d.lostAt || r.look(n).Missing&r.inUse() == 0) {
+		if d := &disks[i]; d.needed && (v.key.cluster.settled > d.lostAt || r.look(n).MissingUpTo(moment(d.lostAt))&r.inUse() == 0) {
 			d.needed = false
 			r.checkKept(n, i, d.records.without(whole(r.harmed)), "the end of the wait for a lost disk")
 			r.did(n, i, "not needed")

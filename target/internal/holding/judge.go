@@ -1,5 +1,7 @@
 package holding
 
+import "github.com/ais/ais/replica"
+
 // Verdict is what a node may do with a slot, and say about it.
 type Verdict struct {
 	Facts
@@ -51,7 +53,7 @@ func Judge(f Facts) *Verdict {
 	v.Outdated = v.needsCheck(anyInSync)
 	v.InSync = anyInSync.Without(v.Outdated)
 	v.Full = v.InSync.Without(anyLacks)
-	v.Missing = f.missing()
+	v.Missing = f.MissingUpTo(Forever)
 	for i := range v.Roles {
 		v.Roles[i].Read = v.reads(i)
 	}
@@ -83,8 +85,8 @@ func (v *Verdict) reads(disk int) Counts {
 	return whileInSync.Union(otherwise)
 }
 
-// missing returns Verdict.Missing.
-func (f *Facts) missing() Counts {
+// MissingUpTo is Verdict.Missing for the writes up to a map.
+func (f *Facts) MissingUpTo(last replica.Moment) Counts {
 	var spans []Span
 	for i := range f.Disks {
 		d := &f.Disks[i]
@@ -94,11 +96,16 @@ func (f *Facts) missing() Counts {
 	}
 	missing := None
 	for i, p := range f.Position.Periods {
+		in := f.period(i)
+		if p.Empty || in.from > last && !in.first {
+			continue
+		}
+		in.to = min(in.to, last)
 		acknowledged := Above(p.Place)
 		if p.Version == 0 { // before this generation, any node may have been a replica
 			acknowledged = All
 		}
-		uncovered := acknowledged.Without(f.coversPeriod(spans, i))
+		uncovered := acknowledged.Without(in.coveredBy(spans))
 		missing = missing.Union(uncovered)
 	}
 	return missing
