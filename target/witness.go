@@ -132,7 +132,9 @@ func (t *Target) checkOutdated(ctx context.Context, m *cmap.Map, slots []ais.Slo
 	var failed atomic.Bool
 	_ = flow.Each(ctx, fillWorkers, slices.Collect(slices.Chunk(slots, fillStates)), func(ctx context.Context, part []ais.Slot) error {
 		for _, class := range t.classes() {
-			if (outdatedCheck{t: t, m: m, class: class}).run(ctx, part) != nil {
+			err := outdatedCheck{t: t, m: m, class: class}.run(ctx, part)
+			if err != nil {
+				t.opt.Logger.Debug("cannot check outdated records yet", "err", err)
 				failed.Store(true)
 			}
 		}

@@ -98,6 +98,8 @@ func table() []mutation {
 			"target/internal/diskset/loss.go", edits{"err := l.opt.Paths.Probe()": "var err error"}},
 		{"a lost disk is awaited only for the maps up to its loss", "target", "TestLostDiskIsNotAwaitedForLaterWrites",
 			"target/internal/diskset/loss.go", edits{"v.MissingUpTo(replica.Moment(loss.Since))": "v.Missing"}},
+		{"a backfill has outdated records checked that the cached view lacks", "target", "TestBackfillNoticesRecordsThatBecameOutdatedMeanwhile",
+			"target/internal/diskset/backfill.go", edits{"s.views.markStale()": ""}},
 		{"a disk counts for references until the views have its loss", "target", "TestNoSetIsUnneededWhileALossIsRecorded",
 			"target/refers.go", edits{"if store == nil {": "if store == nil && !d.Path.State().Readable() {\ncontinue\n} else if store == nil {"}},
 

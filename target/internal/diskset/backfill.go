@@ -22,7 +22,11 @@ func (s *Set) Backfill(ctx context.Context, m *cmap.Map, slots *ais.SlotSet) *Ba
 	inUse := s.opt.Buckets.InUse()
 	for slot := range slots.All() {
 		t := s.views.token(slot)
-		if t.view.Map.Version() == m.Version() && !t.view.Outdated.Overlaps(inUse) {
+		switch {
+		case t.view.Outdated.Overlaps(inUse):
+			// A cached view does not follow the records. If it was made while a disk had none, Check would never be called.
+			s.views.markStale()
+		case t.view.Map.Version() == m.Version():
 			b.tokens[slot] = t
 		}
 	}
