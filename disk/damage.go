@@ -90,6 +90,7 @@ func (m *Mem) damage(op, name string, do func(*node) error) error {
 	case err == nil:
 		before := n.now.allocated.pages
 		err = do(n)
+		n.revision++
 		m.used.Add(n.now.allocated.pages - before)
 	}
 	if err != nil {

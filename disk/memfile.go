@@ -158,6 +158,9 @@ func (f *memFile) alter(op Op, do func(n *node) error) error {
 	defer f.node.mu.Unlock()
 	before := f.node.now.allocated.pages
 	err := do(f.node)
+	if op.Kind == OpSync || op.Kind == OpTruncate || op.Kind == OpPunch {
+		f.node.revision++
+	}
 	if freed := before - f.node.now.allocated.pages; freed > 0 {
 		f.disk.used.Add(-freed)
 	}

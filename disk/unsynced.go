@@ -20,6 +20,8 @@ type node struct {
 	now  content  // what reads see
 	base content  // what the disk is sure to have, before log
 	log  []change // in order of time
+
+	revision uint64 // grows whenever what a crash is sure to leave may have changed
 }
 
 func newFileNode() *node { return &node{now: newContent(), base: newContent()} }
