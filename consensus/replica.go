@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
+	"github.com/ais/ais/internal/redundancy/safety"
 )
 
 // Sender takes messages to other nodes. It never waits: what it cannot take it drops, as a network may.
@@ -212,7 +213,7 @@ func (r *Replica) perform() error {
 		if e.View != nil {
 			r.working.Go(func() { r.apply(e.View) })
 		}
-		r.lease.Store(int64(r.machine.LeaseDeadline()))
+		r.publishLease(r.machine.LeaseDeadline())
 		r.sole.Store(r.machine.serving() && r.machine.soleVoter())
 		for _, o := range e.Outcomes {
 			r.tickets[o.Ticket] <- o // has room for it
@@ -285,6 +286,13 @@ func (r *Replica) endError() error {
 // step runs one event and waits until it is done, effects included in what follows.
 func (r *Replica) step(ctx context.Context, e Event) error {
 	return r.request(ctx, func() { r.machine.Step(r.opt.Clock(), e) })
+}
+
+func (r *Replica) publishLease(deadline ais.Instant) {
+	changed := r.lease.Swap(int64(deadline)) != int64(deadline)
+	if log := r.opt.Config.Logger; changed && safety.Observed(log) {
+		safety.Mark(log, safety.Event{Step: safety.LeaseChanged, Lasts: time.Duration(deadline - r.opt.Clock())})
+	}
 }
 
 // LeaseDeadline is the end of this node's lease on its own clock; 0: none. It takes no lock.

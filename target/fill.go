@@ -38,6 +38,7 @@ func (t *Target) runFill(ctx context.Context) {
 		m = t.cluster.Load()
 		t.disks.ExpireProgress()
 		lacking, due, outdated := t.lackingSlots(ctx, m)
+		t.disks.MarkJudgement()
 		if lacking > 0 {
 			t.fills.setWhole(0)
 		}

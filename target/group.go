@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/liveness"
@@ -79,6 +80,9 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	}
 	w.local = true
 	done, err := w.drivePatiently(context.WithoutCancel(ctx))
+	if err == nil {
+		w.markAcknowledged()
+	}
 	if err = outcomeUnknown(err); done {
 		return err
 	}
@@ -90,6 +94,12 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 		w.giveIn()
 	}
 	return err
+}
+
+func (w *write) markAcknowledged() {
+	st := w.tn.standing()
+	safety.Mark(w.t.opt.Logger, safety.Event{Step: safety.WriteAcknowledged, Map: st.Map, Slot: w.s.slot, Copies: st.Copies,
+		Entry: safety.Entry{Bucket: w.keys.bucket, Name: w.keys.name, Modified: w.pending.Modified()}})
 }
 
 // outcomeUnknown replaces the kinds that would say that nothing was done.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
@@ -34,6 +35,7 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 	mounts := t.disks.Writers(w.Slot, int(w.Copies))
 	s.mu.Unlock()
 	if !w.HandedOn {
+		safety.Mark(t.opt.Logger, safety.Event{Step: safety.WriteAccepted, Node: from, Slot: w.Slot, Copies: int(w.Copies), Epoch: w.Epoch, Incarnation: w.Incarnation})
 		t.disks.View(w.Slot, int(w.Copies)).SetWatermark(w.Slot, int(w.Copies), w.Stable)
 	}
 	t.fills.served(t.opt.Now())

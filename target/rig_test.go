@@ -282,9 +282,9 @@ func (r *rig) awaitLog(message string) {
 // listener is a slog.Handler that passes messages on; what nobody takes is dropped.
 type listener struct{ said chan string }
 
-func (listener) Enabled(context.Context, slog.Level) bool { return true }
-func (l listener) WithAttrs([]slog.Attr) slog.Handler     { return l }
-func (l listener) WithGroup(string) slog.Handler          { return l }
+func (listener) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.LevelDebug }
+func (l listener) WithAttrs([]slog.Attr) slog.Handler         { return l }
+func (l listener) WithGroup(string) slog.Handler              { return l }
 func (l listener) Handle(_ context.Context, r slog.Record) error {
 	select {
 	case l.said <- r.Message:

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/replica"
 )
 
@@ -106,6 +107,7 @@ func (t *Target) Apply(m *cmap.Map) error {
 	t.clock.SetMap(uint16(m.Generation()), uint64(m.Version()))
 	t.seal.note(t.opt.Clock(), m)
 	t.cluster.Store(m)
+	safety.Mark(t.opt.Logger, safety.Event{Step: safety.MapApplied, Node: t.opt.Self, Map: m})
 	if histories {
 		t.BucketsChanged() // or end one
 	}

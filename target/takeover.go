@@ -151,6 +151,7 @@ func (t *Target) takeOver(ctx context.Context) (left int) {
 				c.classes = countList(uint32(t.disks.View(slot, most).InSync & countSet(classes)))
 				if len(c.classes) == 0 && len(classes) > 0 {
 					t.makeReady(c) // it asks others before it answers
+					safety.Mark(t.opt.Logger, safety.Event{Step: safety.Takeover, Map: m, Slot: slot})
 					left--
 				} else {
 					all = append(all, c)

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	apiclient "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/testing/simulated"
@@ -27,13 +26,19 @@ type diskChecker struct {
 
 	mu      sync.Mutex
 	readers []*diskReader // of all disks that exist, plugged in or not
-	heads   listHeads
+	catalog *catalog
+	nodes   nodeStates
 	reached map[string]int
+	trap    *markTrap // or nil
 	// disturbed has the servers that may have set a disk aside, or lost records, and until when. ais has other
 	// safeguards for such disks, so what they hold proves nothing against a step.
 	disturbed map[*server]time.Time
 	harmed    time.Time // until then, writes may lack a copy because one was destroyed
-	takeovers struct {  // there is one for each slot, so they share what was read
+	harmedAt  ais.Stamp // the newest on any disk at that time
+	// deceived is until when a disk may lack records of which its node does not know that. The zero time if none ever did.
+	deceived  time.Time
+	readAt    map[*diskReader]time.Time
+	takeovers struct { // there is one for each slot, so they share what was read
 		at       time.Time
 		disks    diskImages
 		promises map[ais.Slot][]promise
@@ -44,7 +49,8 @@ type diskChecker struct {
 const recoveryLag = 10 * time.Second
 
 func newDiskChecker(w *world) *diskChecker {
-	return &diskChecker{world: w, heads: listHeads{}, reached: map[string]int{}, disturbed: map[*server]time.Time{}}
+	return &diskChecker{world: w, catalog: newCatalog(), nodes: newNodeStates(), reached: map[string]int{},
+		disturbed: map[*server]time.Time{}, readAt: map[*diskReader]time.Time{}}
 }
 
 // install notes the disks that a server has now.
@@ -53,7 +59,7 @@ func (c *diskChecker) install(s *server, disks []*simulated.Disk) {
 	defer c.mu.Unlock()
 	c.readers = slices.DeleteFunc(c.readers, func(r *diskReader) bool { return r.server == s })
 	for _, d := range disks {
-		c.readers = append(c.readers, &diskReader{server: s, disk: d, heads: c.heads})
+		c.readers = append(c.readers, newDiskReader(s, d, c.catalog))
 	}
 }
 
@@ -69,6 +75,22 @@ func (c *diskChecker) harm() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.harmed = untilRecovery()
+	c.refresh()
+	for _, reader := range c.readers {
+		reader.find(func(r *storedRecord) bool {
+			if c.harmedAt.Less(r.stamp) {
+				c.harmedAt = r.stamp
+			}
+			return false
+		})
+	}
+}
+
+// deceive precedes a change of a disk that its node may not notice.
+func (c *diskChecker) deceive() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.deceived = untilRecovery()
 }
 
 func (c *diskChecker) recovered() {
@@ -83,11 +105,16 @@ func (c *diskChecker) recovered() {
 	if c.harmed.After(end) {
 		c.harmed = end
 	}
+	if c.deceived.After(end) {
+		c.deceived = end
+	}
 }
 
 func (c *diskChecker) undisturbed(s *server) bool { return time.Now().After(c.disturbed[s]) }
 
 func (c *diskChecker) unharmed() bool { return time.Now().After(c.harmed) }
+
+func (c *diskChecker) undeceived() bool { return time.Now().After(c.deceived) }
 
 // counts reports whether the records of a disk are in use under a map, as they are, even if its node is away.
 func (c *diskChecker) counts(d *diskImage, m *cmap.Map) bool {
@@ -95,11 +122,41 @@ func (c *diskChecker) counts(d *diskImage, m *cmap.Map) bool {
 	return listed && d.settled >= m.Settled() && c.undisturbed(d.server)
 }
 
-func (c *diskChecker) read() (disks diskImages) {
-	for _, r := range c.readers {
-		disks = append(disks, r.read())
+func (c *diskChecker) refresh() {
+	for _, reader := range c.readers {
+		reader.refresh()
+	}
+}
+
+func (c *diskChecker) read() diskImages { return c.readWhere(func(*server) bool { return true }) }
+
+func (c *diskChecker) readOn(s *server) diskImages {
+	return c.readWhere(func(other *server) bool { return other == s })
+}
+
+// readWhere returns the disks of some servers. It also compares each with its last image.
+func (c *diskChecker) readWhere(chosen func(*server) bool) (disks diskImages) {
+	c.refresh()
+	for _, reader := range c.readers {
+		if !chosen(reader.server) {
+			continue
+		}
+		before := reader.image
+		now := reader.read()
+		if before != nil && before != now && c.readAt[reader].After(c.deceived) {
+			c.report(now.String(), checkKept(before, now, c.undisturbed(now.server)))
+		}
+		c.readAt[reader] = time.Now()
+		disks = append(disks, now)
 	}
 	return disks
+}
+
+// report fails the scenario, unless err is nil.
+func (c *diskChecker) report(where string, err error) {
+	if err != nil && !c.world.failed() {
+		c.world.ledger.violation(&Violation{Kind: Lost, Message: fmt.Sprintf("%s: %v", where, err)})
+	}
 }
 
 func (c *diskChecker) marks() map[string]int {
@@ -108,26 +165,47 @@ func (c *diskChecker) marks() map[string]int {
 	return maps.Clone(c.reached)
 }
 
-// observe checks a step that the node on a server has just taken.
-func (c *diskChecker) observe(s *server, e safety.Event) {
+// observe checks a step that a node has just taken.
+func (c *diskChecker) observe(n *nodeState, e safety.Event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.reached[string(e.Step)]++
 	if circumstance := circumstanceOf(e); circumstance != "" {
 		c.reached[circumstance]++
 	}
-	if err := c.check(s, e); err != nil && !c.world.failed() {
-		c.world.ledger.violation(&Violation{Kind: Lost, Message: fmt.Sprintf("%s on %s: %v", e.Step, s.name(), err)})
+	c.nodes.note(n, e)
+	if err := c.check(n, e); err != nil {
+		c.report(fmt.Sprintf("%s on %s", e.Step, n.server.name()), err)
+	}
+	if c.trap.springs(n.server, e.Step) {
+		c.trap = nil
 	}
 }
 
-func (c *diskChecker) check(s *server, e safety.Event) error {
+// observeDamage requires that a node finds damage in a volume only where a fault may have caused some. The repair from
+// another replica would hide a loss that ais has caused itself.
+func (c *diskChecker) observeDamage(s *server, what string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.deceived.IsZero() && c.disturbed[s].IsZero() {
+		c.report(s.name(), fmt.Errorf("no fault has touched its disks, but it reports: %s", what))
+	}
+}
+
+func (c *diskChecker) check(n *nodeState, e safety.Event) error {
+	s := n.server
 	switch e.Step {
 	case safety.Takeover:
-		return c.checkTakeover(s, e)
+		return cmp.Or(c.nodes.checkSoleHome(n, e), c.checkTakeover(s, e))
+	case safety.WriteAccepted:
+		return c.checkAccepted(n, e)
+	case safety.WriteAcknowledged:
+		return cmp.Or(c.nodes.checkNoOlderReplica(e), c.checkAcknowledged(e))
+	case safety.DisksJudged:
+		return c.checkJudgement(n, e)
 	case safety.TombstonePurged:
 		return c.checkTombstone(s, e)
-	case safety.SetKept, safety.TakeoverRepaired: // they are frequent, and remove nothing
+	case safety.SetKept, safety.TakeoverRepaired, safety.MapApplied, safety.LeaseChanged: // they are frequent, and remove nothing
 		return nil
 	}
 	promises := c.world.promises(c.world.now())
@@ -143,28 +221,28 @@ func (c *diskChecker) check(s *server, e safety.Event) error {
 	case safety.ReplicaDropped:
 		err = c.checkDrop(s, e, disks, promises)
 	}
-	return cmp.Or(err, checkReadable(promises, disks))
-}
-
-// checkStop requires that the disks which a yes of ok-to-stop does not name have all that was acknowledged before the question.
-func (c *diskChecker) checkStop(q apiclient.StopQuery, asked int64) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.reached[stopAllowed]++
-	promises := c.world.promises(asked)
-	others := c.read().where(func(d *diskImage) bool {
-		named := slices.Contains(q.Nodes, d.server.nodeID()) && (q.Mountpath == "" || q.Mountpath == d.dir)
-		return !named
-	})
-	if err := checkReadable(promises, others); err != nil {
-		c.world.ledger.violation(&Violation{Kind: Lost, Message: fmt.Sprintf("ok-to-stop allows %+v: %v", q, err)})
-	}
+	return cmp.Or(err, checkReadable(promises, disks), c.checkComplete(promises, disks))
 }
 
 func checkReadable(promises []promise, disks diskImages) error {
 	for _, p := range promises {
 		if !p.readableFrom(disks) {
 			return fmt.Errorf("no disk can produce %v%s", p, p.traces(disks))
+		}
+	}
+	return nil
+}
+
+// checkComplete requires that no value depends on a set that lacks a shard, unless a fault has destroyed some. A disk that
+// was set aside may also return with the remains of a freed set, which are then rebuilt.
+func (c *diskChecker) checkComplete(promises []promise, disks diskImages) error {
+	disturbed := slices.ContainsFunc(disks, func(d *diskImage) bool { return !c.undisturbed(d.server) })
+	if disturbed || !c.unharmed() {
+		return nil
+	}
+	for _, p := range promises {
+		if !p.storedIn(disks, disks.isComplete) {
+			return fmt.Errorf("%v is only in sets that lack shards%s", p, p.traces(disks))
 		}
 	}
 	return nil
@@ -240,11 +318,7 @@ func (c *diskChecker) reviver(tombstone *storedRecord, m *cmap.Map, disks diskIm
 // checkTombstone requires that an index rebuild finds no older value once the volume of the tombstone is gone.
 func (c *diskChecker) checkTombstone(s *server, e safety.Event) error {
 	tombstone := &storedRecord{slot: e.Entry.Slot, bucket: e.Entry.Bucket, name: e.Entry.Name, version: e.Entry.Version, stamp: e.Entry.Modified}
-	for _, reader := range c.readers {
-		if reader.server != s {
-			continue
-		}
-		d := reader.read()
+	for _, d := range c.readOn(s) {
 		if d.mountpath != e.Mountpath {
 			continue
 		}
@@ -254,6 +328,40 @@ func (c *diskChecker) checkTombstone(s *server, e safety.Event) error {
 		for _, r := range d.entries[tombstone.name] {
 			if r.sameKey(tombstone) && r.kind != format.TypeTombstone && r.stamp.Less(tombstone.stamp) && r.in != e.Volume {
 				return fmt.Errorf("%v still has the deleted %v of %s in volume %s", d, r.value, r.name, r.in)
+			}
+		}
+	}
+	return nil
+}
+
+// checkKept requires that no key of a disk goes back or vanishes, unless the disk has recorded why. The index, or another
+// replica, would hide that until both are needed. Tombstones may vanish from a disk that does not count.
+func checkKept(before, now *diskImage, counts bool) error {
+	wiped := slices.ContainsFunc(before.volumes, func(v ais.VolumeID) bool { return !slices.Contains(now.volumes, v) && now.facts.gone[v] == 0 })
+	if wiped {
+		return nil
+	}
+	for name, records := range before.dropped {
+		if slices.ContainsFunc(records, func(r *storedRecord) bool { return slices.Contains(now.entries[name], r) }) {
+			return fmt.Errorf("it has lost the floor above a dropped record of %s", name)
+		}
+	}
+	for _, records := range before.entries {
+		for _, r := range records {
+			if !before.current(r) || now.facts.belowFloor(r) || now.facts.beyondLimit(r) {
+				continue
+			}
+			newest := diskImages{now}.newest(r)
+			switch {
+			case newest != nil && newest.stamp == r.stamp && before.hasParts(r) && !now.hasParts(r):
+				return fmt.Errorf("it has lost an extent of %v of %s", r.value, r.name)
+			case newest != nil && !newest.stamp.Less(r.stamp):
+			case r.kind != format.TypeTombstone:
+				return fmt.Errorf("it has lost %v of %s, which was in %s", r.value, r.name, r.in)
+			case newest != nil && newest.kind != format.TypeTombstone:
+				return fmt.Errorf("it has lost the tombstone of %s, but has the deleted %v in %s", r.name, newest.value, newest.in)
+			case counts && !before.hasPurged(r) && !now.hasPurged(r):
+				return fmt.Errorf("it has lost the tombstone of %s, without a purge", r.name)
 			}
 		}
 	}

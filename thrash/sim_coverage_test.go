@@ -15,6 +15,7 @@ import (
 // What a run must reach, beside the steps that the nodes mark.
 const (
 	stopAllowed      = "stop allowed"
+	stopRefused      = "unsafe stop refused"
 	freedWhileDown   = "shard freed while a target is down"
 	freedWhileOut    = "shard freed while a target is out"
 	purgedUnsettled  = "purge agreed under an unsettled map"
@@ -43,27 +44,33 @@ func circumstanceOf(e safety.Event) string {
 // schedulesByMark names the schedule in testdata that is written to reach each mark.
 func schedulesByMark() map[string]string {
 	return map[string]string{
-		string(safety.ShardFreed):       "stale-down",
-		string(safety.ShardReleased):    "stale-down",
-		string(safety.SetKept):          "stale-down",
-		string(safety.PurgeAgreed):      "stale-down",
-		string(safety.TombstonePurged):  "stale-down",
-		string(safety.VolumeRemoved):    "stale-down",
-		string(safety.Takeover):         "stale-down",
-		freedWhileDown:                  "stale-down",
-		purgedUnsettled:                 "stale-down",
-		stopAllowed:                     "stale-down",
-		string(safety.ShardRebuilt):     "stale-out",
-		string(safety.ShardMoved):       "stale-out",
-		string(safety.ReplicaDropped):   "stale-out",
-		freedWhileOut:                   "stale-out",
-		purgedWhileOut:                  "stale-out",
-		string(safety.KeyDropped):       "stale-snapshot",
-		string(safety.SetMissed):        "stale-unsettled",
-		string(safety.RestoreFound):     "stale-snapshot",
-		string(safety.ShardShifted):     "cold-damage",
-		string(safety.RecordRepaired):   "cold-damage",
-		string(safety.TakeoverRepaired): "stale-sole-node",
+		string(safety.ShardFreed):        "stale-down",
+		string(safety.ShardReleased):     "stale-down",
+		string(safety.SetKept):           "stale-down",
+		string(safety.PurgeAgreed):       "stale-down",
+		string(safety.TombstonePurged):   "stale-down",
+		string(safety.VolumeRemoved):     "stale-down",
+		string(safety.Takeover):          "stale-down",
+		freedWhileDown:                   "stale-down",
+		purgedUnsettled:                  "stale-down",
+		stopAllowed:                      "stale-down",
+		string(safety.ShardRebuilt):      "stale-out",
+		string(safety.ShardMoved):        "stale-out",
+		string(safety.ReplicaDropped):    "stale-out",
+		freedWhileOut:                    "stale-out",
+		purgedWhileOut:                   "stale-out",
+		string(safety.KeyDropped):        "stale-snapshot",
+		string(safety.SetMissed):         "stale-unsettled",
+		string(safety.RestoreFound):      "stale-snapshot",
+		string(safety.ShardShifted):      "cold-damage",
+		string(safety.RecordRepaired):    "cold-damage",
+		string(safety.TakeoverRepaired):  "stale-sole-node",
+		string(safety.MapApplied):        "failovers",
+		string(safety.LeaseChanged):      "failovers",
+		string(safety.WriteAccepted):     "failovers",
+		string(safety.WriteAcknowledged): "failovers",
+		string(safety.DisksJudged):       "failovers",
+		stopRefused:                      "unsettled-pair",
 	}
 }
 

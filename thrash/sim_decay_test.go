@@ -48,7 +48,6 @@ func (f *fault) rot() bool {
 	}
 	damaged, err := rotRecords(f.bay.Content(), newestOn(f.bay, f.howMany()), f.random)
 	must(err)
-	f.bay.NoteTampering()
 	if damaged == 0 {
 		f.count(-1)
 	}
@@ -70,7 +69,6 @@ func (f *fault) damage() bool {
 			must(err)
 		}
 	}
-	f.bay.NoteTampering()
 	return true
 }
 
@@ -87,7 +85,6 @@ func (f *fault) rotShards() bool {
 			must(err)
 		}
 	}
-	f.bay.NoteTampering()
 	return true
 }
 
@@ -219,7 +216,6 @@ func (f *fault) rotCopies(chosen map[[32]byte][]record) {
 				_ = b.Content().Corrupt(r.file, r.offset+r.size-1, 1) // vacuum may have removed the file
 			}
 		}
-		b.NoteTampering()
 	}
 	f.exposure.hidden(f.server)
 	f.say("the other copies of records of %s have rotted", f.bay.Dir())

@@ -89,7 +89,7 @@ func drawKinds(random *rand.Rand, c shape) (urn []stepKind) {
 		"isolate", kindSplit, "lasting"}
 	oneIn := oneOf(random, 2, 2, 4)
 	for _, k := range stepKinds() {
-		if c.nodes == 1 && slices.Contains(needPeers, k.name) {
+		if k.weight == 0 || c.nodes == 1 && slices.Contains(needPeers, k.name) {
 			continue
 		}
 		if k.class == classCheck || random.IntN(oneIn) == 0 {

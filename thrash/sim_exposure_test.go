@@ -40,7 +40,7 @@ func (e *exposure) ask(q apiclient.StopQuery) error {
 		if !answer.OK {
 			return fmt.Errorf("%s: %q", answer.Verdict, answer.Reasons)
 		}
-		e.world.checker.checkStop(q, asked)
+		e.world.checker.checkAnswer(q, true, asked, anyDisk)
 		return nil
 	})
 }
@@ -65,10 +65,8 @@ func (e *exposure) reconsider() {
 		if err != nil {
 			return err
 		}
-		for _, b := range c.Buckets {
-			if t := b.Tolerance; t.UnreadableSlots+t.UnreadableSets+t.UnreadableObjects > 0 {
-				return errors.New("data is unreadable")
-			}
+		if !allReadable(c) {
+			return errors.New("data is unreadable")
 		}
 		return allAlive(c, len(c.Nodes))
 	})
@@ -153,6 +151,7 @@ func (e *exposure) noteRestoreReport(node string) {
 func (e *exposure) hidden(s *server) {
 	e.destroyed()
 	e.world.checker.disturb(s)
+	e.world.checker.deceive()
 	e.damaged = append(e.damaged, s)
 }
 

@@ -42,6 +42,7 @@ func (w *world) perform(a action) {
 		return
 	}
 	f.count(1)
+	w.challenger.noteStep()
 	if f.undo != nil {
 		w.lasting = append(w.lasting, f)
 	}
@@ -60,6 +61,7 @@ func (w *world) endFault(label int) {
 	}
 	w.lasting = slices.Delete(w.lasting, i, i+1)
 	w.say("step %d, %s, ends", label, f.action.kind)
+	w.challenger.noteStep()
 	f.undo()
 	if f.action.kind == kindSplit {
 		w.endFault(label) // it has a part for each server

@@ -19,7 +19,10 @@ import (
 	"time"
 )
 
-// TestSimulatedFaults plays the schedules in testdata, and requires that they reach every mark and kind of
+// seedsInCI is how many random scenarios follow the stored ones.
+const seedsInCI = 4
+
+// TestSimulatedFaults plays the schedules in testdata and a few seeds, and requires that they reach every mark and kind of
 // fault. With AIS_FAULTS it plays seeds until that many faults have fired, and with AIS_SCHEDULE one file until it fails.
 func TestSimulatedFaults(t *testing.T) {
 	if text := os.Getenv(childVariable); text != "" {
@@ -38,6 +41,7 @@ func TestSimulatedFaults(t *testing.T) {
 		c.playAll(t, seeds(first, func(uint64) bool { return c.faults() < wanted }))
 	default:
 		c.playAll(t, storedSchedules(t))
+		c.playAll(t, seeds(first, func(seed uint64) bool { return seed < first+seedsInCI }))
 		c.completeCoverage(t)
 	}
 	t.Logf("%d faults in %v of CPU time\nsteps: %v\nmarks: %v", c.faults(), c.cpu.Round(time.Second), c.fired, c.marks)

@@ -114,8 +114,11 @@ func (b *objectLog) advance(o *loggedObject, from, to presence) {
 func (b *objectLog) promises(by int64) (all []promise) {
 	for _, o := range b.with(there) {
 		if o.acknowledged <= by {
-			all = append(all, promise{o.name.key, []ID{o.value.ID}})
+			all = append(all, promise{name: o.name.key, values: []ID{o.value.ID}})
 		}
+	}
+	for _, o := range b.with(gone) {
+		all = append(all, promise{name: o.name.key, optional: true, replaced: []ID{o.value.ID}})
 	}
 	return all
 }

@@ -41,6 +41,7 @@ func (w *world) awaitHealth() {
 	w.await("full redundancy returns", recoverMax, w.repaired)
 	w.exposure.exceeded = false
 	w.exposure.thinned = false
+	w.checker.checkAllInSync(false)
 	w.checker.recovered()
 	w.say("the cluster has recovered")
 }
@@ -113,6 +114,7 @@ func (w *world) checkRedundancy() {
 			return err
 		})
 	})
+	w.checker.checkAllInSync(true)
 	w.say("the audit has passed")
 }
 

@@ -87,14 +87,22 @@ func (f *fault) write() bool {
 
 // writeNewKeys stores objects under names that were never used.
 func (f *fault) writeNewKeys() {
-	f.burst(f.hasty, 8, func(ctx context.Context, prober *worker, i int) {
-		f.names.mu.Lock()
-		f.names.replace(hotKeys + i)
-		f.names.mu.Unlock()
+	const count = 8
+	f.renewKeys(count)
+	f.burst(f.hasty, count, func(ctx context.Context, prober *worker, i int) {
 		h := f.names.holdPlace(hotKeys + i)
 		defer h.release()
 		prober.put(ctx, h, Always)
 	})
+}
+
+// renewKeys gives new names to the first of the keys that changeKeys changes. The old ones are still read.
+func (w *world) renewKeys(count int) {
+	w.names.mu.Lock()
+	defer w.names.mu.Unlock()
+	for i := range count {
+		w.names.replace(hotKeys + i)
+	}
 }
 
 // writeSized overwrites the first of the keys that changeKeys changes.
@@ -180,11 +188,17 @@ func (w *world) tryWrites() error {
 	w.burst(w.probers, len(failures), func(ctx context.Context, prober *worker, i int) {
 		h := w.names.holdPlace(i)
 		defer h.release()
-		v := prober.newValue(h, SizeMin)
-		put := &call{method: http.MethodPut, path: prober.path(h.name), body: v.Bytes(), header: map[string]string{"X-Amz-Meta-" + metaName: v.String()}}
-		if outcome, _ := prober.attemptAt(ctx, w.currentNode(), h, put, &Op{Kind: Write, Value: v.ID, How: "PUT"}); outcome != Done {
+		if prober.putAt(ctx, w.currentNode(), h) != Done {
 			failures[i] = errors.New(prober.why)
 		}
 	})
 	return cmp.Or(failures...)
+}
+
+// putAt makes one attempt to write a small value through a node.
+func (w *worker) putAt(ctx context.Context, node int, h *History) Outcome {
+	v := w.newValue(h, SizeMin)
+	put := &call{method: http.MethodPut, path: w.path(h.name), body: v.Bytes(), header: map[string]string{"X-Amz-Meta-" + metaName: v.String()}}
+	outcome, _ := w.attemptAt(ctx, node, h, put, &Op{Kind: Write, Value: v.ID, How: "PUT"})
+	return outcome
 }

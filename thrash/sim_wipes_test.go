@@ -28,11 +28,12 @@ func (f *fault) wipeDisk() bool {
 }
 
 func (f *fault) destroyDisk(id string) {
-	f.exposure.beginOutage(f, f.bay)
 	f.exposure.destroyed()
 	f.server.machine.Unplug(f.bay.Disk)
 	*f.bay = bay{Disk: simulated.NewDisk(f.bay.Dir(), diskBytes), away: true, replaces: id, capacity: f.bay.capacity}
 	f.checker.install(f.server, f.server.installed())
+	f.exposure.beginOutage(f, f.bay) // afterwards, because it takes time in which the consent could lapse
+	defer f.challenger.suspend()()   // ok-to-stop cannot allow for a loss that the node has not noticed
 	f.awaitNotice()
 }
 

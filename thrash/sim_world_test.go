@@ -10,14 +10,17 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"runtime/pprof"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/testing/simulated"
+	"github.com/ais/ais/volume"
 )
 
 const (
@@ -30,26 +33,29 @@ const (
 // world is one scenario: a run of thrash whose fleet is simulated. It must live in a synctest bubble.
 type world struct {
 	*run
-	ctx         context.Context
-	shape       shape
-	network     *simulated.Network
-	servers     []*server
-	processes   sync.WaitGroup // includes those that were killed, until they have noticed
-	admin       administrator
-	exposure    exposure
-	checker     *diskChecker
-	versions    *objectLog // nil if there is none
-	cold        *objectLog // likewise
-	lasting     []*fault
-	probers     []*worker // wait for their answers
-	hasty       []*worker // give up soon, so that the scenario goes on
-	paused      bool      // the steady clients are
-	blind       bool      // a node may serve old values, so nothing must be read
-	tries       int       // of all polls
-	coldBatches int
-	emptying    atomic.Bool // everything is being deleted, which the histories do not record
-	tended      time.Time
-	progress    *atomic.Int64 // counts the waits
+	ctx          context.Context
+	shape        shape
+	network      *simulated.Network
+	servers      []*server
+	processes    sync.WaitGroup // includes those that were killed, until they have noticed
+	admin        administrator
+	exposure     exposure
+	checker      *diskChecker
+	challenger   challenger
+	logLevel     slog.LevelVar
+	versions     *objectLog // nil if there is none
+	cold         *objectLog // likewise
+	lasting      []*fault
+	probers      []*worker // wait for their answers
+	hasty        []*worker // give up soon, so that the scenario goes on
+	paused       bool      // the steady clients are
+	blind        bool      // a node may serve old values, so nothing must be read
+	tries        int       // of all polls
+	coldBatches  int
+	crossClients int
+	emptying     atomic.Bool // everything is being deleted, which the histories do not record
+	tended       time.Time
+	progress     *atomic.Int64 // counts the waits
 }
 
 func newWorld(ctx context.Context, c shape, out io.Writer) *world {
@@ -66,6 +72,7 @@ func newWorld(ctx context.Context, c shape, out io.Writer) *world {
 	w := &world{run: r, ctx: ctx, shape: c, network: simulated.NewNetwork()}
 	w.admin.world = w
 	w.exposure.world = w
+	w.challenger.world = w
 	w.checker = newDiskChecker(w)
 	if c.versions != "none" {
 		w.versions = &objectLog{world: w, bucket: versionsBucket}
@@ -179,6 +186,7 @@ func (w *world) wait(d time.Duration) {
 	w.progress.Add(1)
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		w.progress.Add(1)
+		w.challenger.use(time.Until(end))
 		must(flow.Sleep(w.ctx, min(time.Until(end), tendEvery)))
 		if time.Since(w.tended) < tendEvery {
 			continue
@@ -205,7 +213,16 @@ func (w *world) poll(limit time.Duration, condition func() error) error {
 func (w *world) await(what string, limit time.Duration, condition func() error) {
 	if err := w.poll(limit, condition); err != nil && !w.failed() {
 		w.ledger.violation(&Violation{Kind: Unhealed, Message: fmt.Sprintf("waited %v until %s: %v", limit, what, err)})
+		w.showStall()
 	}
+}
+
+// showStall logs what the nodes keep trying, and where they wait.
+func (w *world) showStall() {
+	w.logLevel.Set(slog.LevelDebug)
+	must(flow.Sleep(w.ctx, 2*time.Second))
+	w.logLevel.Set(slog.LevelInfo)
+	must(pprof.Lookup("goroutine").WriteTo(w.Progress, 1))
 }
 
 func (w *world) failed() bool {
@@ -226,34 +243,46 @@ func (w *world) logger(alive context.Context, s *server) *slog.Logger {
 		}
 		return a
 	}
-	text := slog.NewTextHandler(nodeLog{w, alive, s.name()}, &slog.HandlerOptions{ReplaceAttr: withoutTime})
-	return slog.New(slog.NewMultiHandler(text, markHandler{s, alive}))
+	text := slog.NewTextHandler(nodeLog{w, alive, s.name()}, &slog.HandlerOptions{Level: &w.logLevel, ReplaceAttr: withoutTime})
+	return slog.New(slog.NewMultiHandler(text, markHandler{&nodeState{server: s, alive: alive}}))
 }
 
-// markHandler is the slog.Handler that gets the marks of one process.
-type markHandler struct {
-	server *server
-	alive  context.Context
-}
+// markHandler is the slog.Handler that gets the marks and errors of one process.
+type markHandler struct{ *nodeState }
 
 func (h markHandler) Enabled(_ context.Context, level slog.Level) bool {
-	return level == safety.Level && h.alive.Err() == nil
+	return (level == safety.Level || level >= slog.LevelWarn) && h.alive.Err() == nil
 }
 
 func (h markHandler) WithAttrs([]slog.Attr) slog.Handler { return h }
 func (h markHandler) WithGroup(string) slog.Handler      { return h }
 
 func (h markHandler) Handle(_ context.Context, r slog.Record) error {
+	w := h.server.world
+	if v, damaged := damagedVolume(r); damaged && !v.Coded() { // a set may be gone by right
+		w.checker.observeDamage(h.server, fmt.Sprintf("%s in %s", r.Message, v))
+	}
 	e, ok := safety.EventOf(r)
 	if !ok {
 		return nil
 	}
-	w := h.server.world
 	if e.Step == safety.RestoreFound {
 		w.exposure.noteRestoreReport(h.server.name())
 	}
-	w.checker.observe(h.server, e)
+	w.checker.observe(h.nodeState, e)
 	return nil
+}
+
+// damagedVolume returns the volume of a log record, if that reports lost bytes.
+func damagedVolume(r slog.Record) (v ais.VolumeID, damaged bool) {
+	switch r.Message {
+	case volume.EventDamage.String(), volume.EventMissing.String(), volume.EventCorruptRead.String():
+		r.Attrs(func(a slog.Attr) bool {
+			v, damaged = a.Value.Any().(ais.VolumeID)
+			return !damaged
+		})
+	}
+	return v, damaged
 }
 
 type nodeLog struct {

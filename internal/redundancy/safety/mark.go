@@ -3,6 +3,7 @@ package safety
 import (
 	"context"
 	"log/slog"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -31,10 +32,20 @@ const (
 	RestoreFound     Step = "restore found"
 )
 
+// These steps are common. They tell an observer what a node relies on.
+const (
+	MapApplied        Step = "map applied"        // Node, Map
+	LeaseChanged      Step = "lease changed"      // Lasts
+	WriteAccepted     Step = "write accepted"     // by a replica: Node (the home), Slot, Copies, Epoch, Incarnation
+	WriteAcknowledged Step = "write acknowledged" // by the home, if it has a lease: Map, Slot, Copies, Entry
+	DisksJudged       Step = "disks judged"       // Map, Synced
+)
+
 // Steps returns all steps.
 func Steps() []Step {
 	return []Step{ShardFreed, SetKept, ShardMoved, ShardShifted, ShardRebuilt, ShardReleased, SetMissed, PurgeAgreed, TombstonePurged,
-		VolumeRemoved, ReplicaDropped, KeyDropped, RecordRepaired, Takeover, TakeoverRepaired, RestoreFound}
+		VolumeRemoved, ReplicaDropped, KeyDropped, RecordRepaired, Takeover, TakeoverRepaired, RestoreFound,
+		MapApplied, LeaseChanged, WriteAccepted, WriteAcknowledged, DisksJudged}
 }
 
 // Event is a step that was just taken. What it points to is valid only during Mark.
@@ -48,6 +59,14 @@ type Event struct {
 	Slots     *ais.SlotSet
 	UpTo      map[ais.Slot]ais.Stamp
 	Entry     Entry
+
+	Node        ais.NodeID
+	Copies      int
+	Epoch       ais.MapVersion // of the slot
+	Incarnation ais.Epoch
+	Lasts       time.Duration
+	// Synced has each disk that serves, with the slots for which it is in sync in every bucket. The observer may keep it.
+	Synced map[ais.MountpathID]*ais.SlotSet
 }
 
 func (e Event) String() string { return string(e.Step) }
@@ -67,9 +86,15 @@ const Level = slog.LevelDebug - 100
 // Mark hands an event to the handler of a log, on the caller's goroutine. In production it only compares the levels.
 func Mark(log *slog.Logger, e Event) {
 	var ctx context.Context // slog needs none
-	if log != nil && log.Enabled(ctx, Level) {
+	if Observed(log) {
 		log.LogAttrs(ctx, Level, "mark", slog.Any("event", e))
 	}
+}
+
+// Observed reports whether a log takes marks, for events that are expensive to make.
+func Observed(log *slog.Logger) bool {
+	var ctx context.Context // slog needs none
+	return log != nil && log.Enabled(ctx, Level)
 }
 
 // EventOf returns the event of a log record, if that is a mark.

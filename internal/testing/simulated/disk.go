@@ -1,11 +1,9 @@
 package simulated
 
 import (
-	"cmp"
 	"context"
 	"math/rand/v2"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -25,10 +23,6 @@ type Disk struct {
 	delay   atomic.Int64                  // added to each read, write and sync
 	resumed atomic.Pointer[chan struct{}] // closed at the end of the last pause; nil before the first
 	failure atomic.Pointer[failure]
-
-	mu       sync.Mutex
-	changed  map[string]time.Time // by file
-	tampered time.Time            // when any file may have changed
 }
 
 // failure selects the one operation that is to fail.
@@ -41,7 +35,7 @@ type failure struct {
 func NewDisk(dir string, capacityBytes int64) *Disk {
 	content := disk.NewMem(disk.Options{Capacity: capacityBytes, Seed: rand.Uint64()})
 	makeMountPoint(content, dir)
-	d := &Disk{dir: dir, changed: map[string]time.Time{}}
+	d := &Disk{dir: dir}
 	d.content.Store(content)
 	return d
 }
@@ -66,33 +60,6 @@ func (d *Disk) Snapshot() *disk.Mem { return d.Content().Clone().Crash(nil, disk
 func (d *Disk) Restore(snapshot *disk.Mem) {
 	d.content.Store(snapshot.Clone())
 	d.Bad.Clear()
-	d.NoteTampering()
-}
-
-// ChangedAt returns a time after which a file has not changed.
-func (d *Disk) ChangedAt(name string) time.Time {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.tampered.After(d.changed[name]) {
-		return d.tampered
-	}
-	return d.changed[name]
-}
-
-// NoteTampering tells ChangedAt that files were changed through Content just now.
-func (d *Disk) NoteTampering() {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.tampered = time.Now()
-}
-
-func (d *Disk) noteChange(op disk.Op) {
-	if !op.Kind.Changes() || op.Kind == disk.OpSyncDir {
-		return
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.changed[cmp.Or(op.To, op.Name)] = time.Now()
 }
 
 // FailOnce makes the next operation of a kind give EIO, on a file whose name contains within. cancel reports whether one has.
@@ -140,5 +107,4 @@ func (d *Disk) timeFor(kind disk.OpKind) time.Duration {
 // crash continues with a copy, which files that are open no longer reach.
 func (d *Disk) crash(mode disk.CrashMode) {
 	d.content.Store(d.Content().Clone().Crash(nil, mode))
-	d.NoteTampering()
 }

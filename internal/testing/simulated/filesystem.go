@@ -39,7 +39,6 @@ func (f filesystem) before(op disk.Op, m mount) error {
 	if !f.process.proceed() {
 		return nil // it writes to a discarded copy
 	}
-	m.disk.noteChange(op)
 	if m.disk.Content() != m.content || m.disk.fails(op) || m.disk.Bad.fail(op) {
 		return syscall.EIO
 	}

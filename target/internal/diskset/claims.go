@@ -129,6 +129,7 @@ func (e *edit) runPhase(ctx context.Context, changes slotGroups[change], apply f
 		}
 	}
 	e.writer.views.invalidate(&touched)
+	e.writer.views.markJudgement()
 }
 
 func (e *edit) writeClaim(ctx context.Context, c change, slots *ais.SlotSet) error {
