@@ -213,7 +213,8 @@ func (f *Folder) headerOf(v ais.VolumeID, body int64) Header {
 	return Header{Cluster: f.opt.Cluster, Volume: v, Size: body}
 }
 
-// Remove removes a shard. Who reads it just now gets NotFound. A crash may bring it back.
+// Remove removes a shard. Who reads it just now gets NotFound. A crash may bring it back, unless it is
+// damaged: it would return as intact, and could be kept in place of the copy that has replaced it.
 func (f *Folder) Remove(v ais.VolumeID) error {
 	f.mu.Lock()
 	_, busy := f.busy[v]
@@ -232,7 +233,11 @@ func (f *Folder) Remove(v ais.VolumeID) error {
 	if err := f.opt.FS.Remove(f.name(v)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return diskError(f.name(v), err)
 	}
+	damaged := f.Damaged(v)
 	f.replace(v, nil)
+	if damaged {
+		return f.syncNames()
+	}
 	return nil
 }
 
