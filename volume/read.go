@@ -312,7 +312,7 @@ func (s *Store) pinExtent(w ais.WriteID, seq uint32) (extentRow, *file, error) {
 		if !ok {
 			return x, nil, errMoved
 		}
-		if s.isBad(x.Place) {
+		if s.isBad(x.Place) && !s.hasReturned(x.Place) {
 			return x, nil, ais.Errorf(ais.Corrupt, "volume %s: extent at %d: %w", x.Place.Volume, x.Place.Off, errLost)
 		}
 		f := s.acquire(x.Place)

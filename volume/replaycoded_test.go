@@ -205,3 +205,17 @@ func TestRecordInALostSetIsGivenWithItsBytes(t *testing.T) {
 	c.s.ShardLost(shard)
 	wantBytes(true)
 }
+
+// An operator may put the files of a set back after the cluster has given it up.
+func TestLostSetIsReadAgainWhenItReturns(t *testing.T) {
+	c := newScript(t)
+	shard := c.storeCoded()
+	c.s.ShardLost(shard)
+	c.hasCoded()
+
+	delete(c.shelf.bodies, shard)
+	_, err := c.s.Open(plainBucket, "large", nil)
+	if !ais.IsKind(err, ais.Corrupt) {
+		t.Errorf("got %v, want damage, which starts a repair", err)
+	}
+}

@@ -69,6 +69,11 @@ func (s *Store) ShardLost(v ais.VolumeID) {
 	})
 }
 
+// hasReturned reports whether a place in a lost shard can be read after all. The mark stays, because shadows depend on it.
+func (s *Store) hasReturned(p place) bool {
+	return p.Volume.Coded() && s.opt.Shards.ReadShard(p.Volume, make([]byte, 1), p.Off) == nil
+}
+
 // WalkShard calls visit with the slot and stamp of each record in a data shard whose body has the given size, until
 // visit returns false. Extents have a zero stamp.
 func WalkShard(shards Shards, v ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error {
