@@ -483,6 +483,9 @@ func (s *Store) endRecovery() error {
 		return err
 	}
 	for _, f := range s.fileList() {
+		if f.row.LastUnix == 0 { // a replay cannot tell the time, and a volume without one would never be due for inspection
+			f.row.LastUnix = s.opt.Now()
+		}
 		s.publishRow(f)
 		if f.late == nil || !f.row.Counted { // otherwise the index has this very row
 			b.touch(f)
