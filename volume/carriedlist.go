@@ -17,7 +17,7 @@ import (
 // waits in memory, and the record *carries* it: both are appended in one group, the list first, and share its sync.
 // A crash may tear the list and leave the record, which was not acknowledged then. Recovery erases such a record.
 
-// carryPatience is how long a list waits for its record before it is written alone. It holds up the release of shards meanwhile.
+// carryPatience is how long a list waits for its record before it is written alone. It holds up the release of its set meanwhile.
 const carryPatience = 500 * time.Millisecond
 
 // carriedList is a location list that its store has accepted, and may not have written yet.

@@ -272,3 +272,23 @@ func TestWaitingListIsGivenUpWithItsWrite(t *testing.T) {
 		})
 	}
 }
+
+// Two stores that each waited for a list of the other would hold up all their uploads until those lists lose patience.
+func TestWaitingListDoesNotHoldUpTheReleaseOfAnotherSet(t *testing.T) {
+	withCarrier(t, func(t *testing.T, c *carrier) {
+		old := c.arrive()
+		shard := old.coded.sets[0].Volume()
+		old.Abort()
+		c.must(c.s.reap(t.Context()))
+		g := c.arrive()
+		defer g.Abort()
+		c.must(c.s.Vacuum(t.Context(), shard, func(int64) {}))
+		if c.s.carried.of(g.Write()) == nil {
+			t.Error("the release has waited for the list")
+		}
+		set, _ := shard.Shard()
+		if c.s.Refers([]ais.SetID{set})[0] {
+			t.Error("the set is not released")
+		}
+	})
+}

@@ -229,8 +229,9 @@ const releasedAtOnce = 256
 
 // beginRelease reserves the space for the live records of a shard. From then on nothing more of it is listed.
 func (s *Store) beginRelease(id ais.VolumeID, p space.Priority) (space.Reservation, error) {
-	s.placing.Lock()
-	defer s.placing.Unlock()
+	set, _ := id.Shard()
+	unlock := s.placing.lock(set)
+	defer unlock()
 	row, err := s.shardAt(s.db, id)
 	if err != nil {
 		return space.Reservation{}, s.readError(err)

@@ -48,8 +48,8 @@ type Store struct {
 	gauge       seekGauge
 	syncs       syncGauge
 
-	// placing is held for reading while places of a data shard are listed, for writing to end that.
-	placing sync.RWMutex
+	// placing is shared while places in a set are listed, and held alone to end that.
+	placing setLocks
 	taking  atomic.Int64 // calls of Take: no tombstone may leave unless it could be seen by them
 	claims  placeClaims  // taken before placing
 

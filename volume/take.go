@@ -137,8 +137,8 @@ func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held 
 		return err
 	}
 	defer unclaim()
-	s.placing.RLock()
-	defer s.placing.RUnlock()
+	unlock := s.placing.lockShared(set)
+	defer unlock()
 	s.taking.Add(1) // a tombstone that takes the place of something found below stays until that is listed
 	defer s.taking.Add(-1)
 	var ops []*op
