@@ -292,3 +292,27 @@ func TestWaitingListDoesNotHoldUpTheReleaseOfAnotherSet(t *testing.T) {
 		}
 	})
 }
+
+func TestWaitingListKeepsNoTombstone(t *testing.T) {
+	withCarrier(t, func(t *testing.T, c *carrier) {
+		c.put("b", noise(3, 100))
+		c.delete("b")
+		slot := c.s.opt.Slot(testBucket, "b")
+		c.must(c.s.Purge(t.Context(), []SlotStamp{{Slot: slot, UpTo: c.s.opt.Clock.Stamp()}}))
+		g := c.arrive()
+		defer g.Abort()
+		for range 3 {
+			files := c.s.fileList()
+			c.must(c.s.sealAll(t.Context(), files))
+			for _, f := range files {
+				c.must(c.s.Vacuum(t.Context(), f.id, func(int64) {}))
+			}
+		}
+		if c.s.carried.of(g.Write()) == nil {
+			t.Fatal("the list has not waited")
+		}
+		if left := c.s.Stats().Tombs; left != 0 {
+			t.Errorf("%d bytes of tombstones are left", left)
+		}
+	})
+}

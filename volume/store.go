@@ -50,7 +50,7 @@ type Store struct {
 
 	// placing is shared while places in a set are listed, and held alone to end that.
 	placing setLocks
-	taking  atomic.Int64 // calls of Take: no tombstone may leave unless it could be seen by them
+	taking  atomic.Int64 // calls of Take for entries: no tombstone may leave unless it could be seen by them
 	claims  placeClaims  // taken before placing
 
 	deferred deferredLists // each counts in taking

@@ -139,8 +139,10 @@ func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held 
 	defer unclaim()
 	unlock := s.placing.lockShared(set)
 	defer unlock()
-	s.taking.Add(1) // a tombstone that takes the place of something found below stays until that is listed
-	defer s.taking.Add(-1)
+	if slices.ContainsFunc(all, func(x taken) bool { return castsShadow(x.rec.Type) }) {
+		s.taking.Add(1) // a tombstone that takes the place of something found below stays until that is listed
+		defer s.taking.Add(-1)
+	}
 	var ops []*op
 	var first error
 	for len(all) > 0 {
