@@ -315,3 +315,13 @@ func TestShardsOfABucketWithoutErasureCodingAreDue(t *testing.T) {
 		t.Errorf("got %d shards, want a page that begins with the second", len(due))
 	}
 }
+
+// A node that has missed a few writes would otherwise have its sources read all their location lists.
+func TestTheCostOfAWalkIncludesTheLocationLists(t *testing.T) {
+	c := newScript(t)
+	c.refer(0, 20*listsPerSeek)
+	seeks, _ := NewWalker(c.s).Estimate()
+	if seeks < 20 {
+		t.Errorf("got %d seeks for %d lists, want at least 20", seeks, 20*listsPerSeek)
+	}
+}

@@ -57,8 +57,12 @@ type WalkedItem struct {
 	Records [][]byte
 }
 
+// listsPerSeek is how many location lists a walk reads and decodes in the time of a seek. It passes over all of them.
+const listsPerSeek = 64
+
 // Estimate returns the seeks that a walk needs to find its records, and the mean bytes of an item with its extents.
 func (w Walker) Estimate() (seeks, itemBytes int64) {
+	seeks = w.s.shards.total().inUse / listsPerSeek
 	var live int64
 	for _, f := range w.s.fileList() {
 		row, _ := f.known()
