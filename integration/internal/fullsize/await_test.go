@@ -89,7 +89,22 @@ func (c *cluster) okToStop(t testing.TB, via *node) error {
 
 // runJob starts a job and waits for its success.
 func (c *cluster) runJob(t testing.TB, kind, bucket string) {
-	job, err := c.api().StartXaction(t.Context(), client.XactionStart{Kind: kind, Bucket: bucket, Key: rand.Text()})
+	c.run(t, client.XactionStart{Kind: kind, Bucket: bucket})
+}
+
+// vacuumVolumes has each disk vacuumed by itself, which leaves the coded sets alone.
+func (c *cluster) vacuumVolumes(t testing.TB) {
+	for _, n := range c.nodes {
+		disk := n.identity(t)
+		scope := map[string]string{"target": disk.node().String(), "mountpath": disk.Mountpath.String()}
+		c.run(t, client.XactionStart{Kind: "vacuum", Parameters: scope})
+	}
+}
+
+func (c *cluster) run(t testing.TB, start client.XactionStart) {
+	kind := start.Kind
+	start.Key = rand.Text()
+	job, err := c.api().StartXaction(t.Context(), start)
 	must(t, err)
 	id := cmp.Or(job.DuplicateOf, job.ID)
 	c.await(t, "the job "+kind, func() error {

@@ -32,7 +32,7 @@ func (c *cluster) measureRequests(t testing.TB, figures *column, o objects) {
 // measureVacuum has the replicas of some objects vacuumed, of which half were deleted.
 func (c *cluster) measureVacuum(t testing.TB, figures *column, o objects) {
 	before := c.metrics(t, c.nodes...)
-	spent := c.measure(t, func() { c.runJob(t, "vacuum", "") })
+	spent := c.measure(t, func() { c.vacuumVolumes(t) })
 	if c.metrics(t, c.nodes...).since(t, before, "ais_store_vacuumed_total") == 0 {
 		t.Fatal("vacuum has removed no volume")
 	}
@@ -98,4 +98,6 @@ func (c *cluster) measureRounds(t testing.TB, figures *column, spread int) {
 		c.measureCrash(t, figures, objects{name: fmt.Sprint("missed", round), count: 1000, size: 100, spread: spread})
 		progress(t, "finished round %d", round+1)
 	}
+	spent := c.measure(t, func() { c.runJob(t, "vacuum", "") })
+	figures.add(row{name: "a requested vacuum, which surveys every set, CPU s (once)"}, spent.cpu.Seconds())
 }
