@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/ais/ais"
 )
@@ -30,6 +31,10 @@ type backlog struct {
 	moving    int  // in due
 	unlisted  int  // due sets that did not fit since the last pass over all began
 	forgotten bool // so has a set that was to be reviewed
+	lossy     bool // so has a set that is to be rebuilt
+
+	advancing bool      // the last check has moved shards
+	paused    ais.SetID // where a pass goes on that has stopped for its moves, or 0
 }
 
 func newBacklog() *backlog {
@@ -71,11 +76,18 @@ func (b *backlog) forget() {
 	b.forgotten = true
 }
 
+// forgetLoss notes that a set is to be rebuilt, and is in no list.
+func (b *backlog) forgetLoss() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.lossy = true
+}
+
 // overflowed reports whether only a pass over all sets can find what is left. Forgotten ones wait for a calm cluster.
 func (b *backlog) overflowed(calm bool) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.unlisted > 0 || b.forgotten && calm
+	return b.unlisted > 0 || b.paused != 0 || b.forgotten && calm
 }
 
 // beginPass is called before all sets are reviewed.
@@ -84,6 +96,47 @@ func (b *backlog) beginPass() {
 	defer b.mu.Unlock()
 	b.unlisted = 0
 	b.forgotten = false
+	b.lossy = false
+	b.paused = 0
+}
+
+// mayPause reports whether a pass may stop once it has found a full list of moves. It must not if those would stay
+// where they are, or if a rebuild would have to wait for them.
+func (b *backlog) mayPause() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.advancing && !b.lossy
+}
+
+func (b *backlog) setAdvancing(advancing bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.advancing = advancing
+}
+
+func (b *backlog) setPaused(next ais.SetID) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.paused = next
+}
+
+func (b *backlog) pausedAt() ais.SetID {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.paused
+}
+
+// rest returns the time until the next check, given the usual one, after a review of so many sets.
+func (b *backlog) rest(usual time.Duration, reviewed int) time.Duration {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch {
+	case !b.advancing:
+		return max(usual, time.Duration(reviewed)*restPerSet)
+	case b.paused != 0:
+		return tendRest
+	}
+	return usual
 }
 
 // sets returns the sets that are to be reviewed again.
@@ -97,7 +150,7 @@ func (b *backlog) sets() []ais.SetID {
 func (b *backlog) size() (due, moving int, unsure bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return len(b.due) + b.unlisted, b.moving, len(b.unsure) > 0 || b.forgotten
+	return len(b.due) + b.unlisted, b.moving, len(b.unsure) > 0 || b.forgotten || b.paused != 0
 }
 
 // examples returns up to limit sets that are due.

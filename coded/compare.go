@@ -23,6 +23,7 @@ type extent uint8
 const (
 	noSets      extent = iota
 	unusualSets        // see tally.Class.Usual
+	furtherSets        // all, from where the last pass has paused, until a list of moves is full
 	allSets
 )
 

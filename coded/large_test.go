@@ -150,6 +150,40 @@ func TestListsAreBoundedAndTheWeakestSetsFindRoom(t *testing.T) {
 	}
 }
 
+func TestPassPausesForItsMoves(t *testing.T) {
+	n := newLargeTown(t)
+	one := n.nodes[1]
+	one.backlog.most = 100
+	const surplus = 600
+	for _, set := range n.sets[:surplus] {
+		f, err := one.disks[0].OpenFile(shardFile(set.Volume(slices.Index(n.cluster.Load().Holders(set), 2))), disk.Create)
+		n.must(err)
+		n.must(f.Close())
+	}
+	one.arrange(t, -1)
+	n.check(1)
+	if got := n.check(1); got >= largeSets || one.backlog.rest(restMost, got) != tendRest {
+		t.Errorf("%d sets were reviewed for the next 100 moves, and a rest of %v follows", got, one.backlog.rest(restMost, got))
+	}
+	if _, known := one.Due(); known {
+		t.Error("the number of due sets is known in the middle of a pass")
+	}
+
+	led := slices.Min(one.Led()) // the pass is beyond it
+	n.deleteOffline(3, led)
+	n.check(1)
+	if n.lacking() != 1 {
+		t.Errorf("%d sets wait for a rebuild, want the one that has lost a shard meanwhile", n.lacking())
+	}
+
+	for range 2 * surplus / one.backlog.most {
+		n.check(1)
+	}
+	if due, known := one.Due(); due != 1 || !known || shardsOn(*one.shelves.Load()) != largeSets {
+		t.Errorf("%d sets are due (known: %t), and %d shards are left", due, known, shardsOn(*one.shelves.Load()))
+	}
+}
+
 func TestSetReleasedWhileANodeIsDownIsFreedOnItsReturn(t *testing.T) {
 	n := newLargeTown(t)
 	n.check(1, 2, 3)

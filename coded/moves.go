@@ -3,6 +3,7 @@ package coded
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -19,8 +20,8 @@ const (
 )
 
 // moveSets transfers sets, the oldest first, until a review is due, which then finds the rest. review is how
-// long the last one took.
-func (s *Sets) moveSets(ctx context.Context, slots int, sets []ais.SetID, review time.Duration, move func(ais.SetID) error) error {
+// long the last one took. It reports whether any move has succeeded.
+func (s *Sets) moveSets(ctx context.Context, slots int, sets []ais.SetID, review time.Duration, move func(ais.SetID) error) (bool, error) {
 	s.sortByAge(sets)
 	sets = slices.Compact(sets)
 	began := time.Now()
@@ -31,9 +32,16 @@ func (s *Sets) moveSets(ctx context.Context, slots int, sets []ais.SetID, review
 		}
 		return moved >= max(movesBeforeReview, reviewFactor*review)
 	}
-	begun, err := s.transfer(ctx, slots, sets, givesWay, move)
+	var succeeded atomic.Bool
+	begun, err := s.transfer(ctx, slots, sets, givesWay, func(set ais.SetID) error {
+		err := move(set)
+		if err == nil {
+			succeeded.Store(true)
+		}
+		return err
+	})
 	if begun < len(sets) {
 		s.Changed()
 	}
-	return err
+	return succeeded.Load(), err
 }

@@ -30,6 +30,8 @@ func (s *Sets) noteLacking(set ais.SetID, spare int, lacking bool) {
 	if lacking && len(s.lacking) < room {
 		s.lacking[set] = spare
 		s.weakest.Store(min(s.weakest.Load(), int64(spare)))
+	} else if lacking {
+		s.backlog.forgetLoss()
 	}
 }
 

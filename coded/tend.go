@@ -23,7 +23,7 @@ const (
 	tendEvery = time.Hour   // after the last time, the totals are compared in any case
 	tendRest  = time.Second // between one time and the next; while work is left, it is tended after twice as long each time, up to
 	restMost  = time.Minute
-	// restPerSet lengthens the rest after a large review, to about ten times its work.
+	// restPerSet lengthens the rest after a large review that has moved nothing, to about ten times its work.
 	restPerSet = time.Millisecond
 )
 
@@ -65,7 +65,7 @@ func (s *Sets) Run(ctx context.Context) error {
 			s.log.Warn("shard maintenance is incomplete", "err", err)
 		}
 		due, _, unsure := s.backlog.size()
-		again := max(min(2*rest, restMost), time.Duration(reviewed)*restPerSet)
+		again := s.backlog.rest(min(2*rest, restMost), reviewed)
 		if err == nil && due == 0 && (!unsure || !calm(s.opt.Map())) {
 			rest = tendRest
 		} else if time.Until(next) > again { // what was done just now, or by others, is looked at again
@@ -135,7 +135,8 @@ func (s *Sets) tendSets(ctx context.Context, why occasion) (reviewed int, err er
 	named, others, uncompared := s.choose(ctx, why)
 	f := findings{tell: map[ais.NodeID][]ais.SetID{}}
 	var failed error
-	for sets := range s.batches(named, others) {
+	full := func() bool { return max(len(f.move), len(f.shift)) >= s.backlog.most }
+	for sets := range s.batches(named, others, full) {
 		failed = cmp.Or(failed, s.review(ctx, sets, &f))
 		if ctx.Err() != nil {
 			s.backlog.forget()
@@ -144,14 +145,17 @@ func (s *Sets) tendSets(ctx context.Context, why occasion) (reviewed int, err er
 		reviewed += len(sets)
 	}
 	if why != byName {
-		s.checked.Store(failed == nil && uncompared == nil)
+		s.checked.Store(failed == nil && uncompared == nil && s.backlog.pausedAt() == 0)
 	}
 	// Before anything moves, which may take hours.
 	failed = cmp.Or(failed, s.tellHurt(ctx, f.tell))
 	ctx = disktime.With(ctx, disktime.Move)
 	review := time.Since(began)
-	unmoved := s.moveSets(ctx, s.sharedSlots(), f.move, review, func(set ais.SetID) error { return s.tend(ctx, set) })
-	unshifted := s.moveSets(ctx, localSlots, f.shift, review, func(set ais.SetID) error { return s.settleHere(ctx, set, spread.Keep, forRepair) })
+	moved, unmoved := s.moveSets(ctx, s.sharedSlots(), f.move, review, func(set ais.SetID) error { return s.tend(ctx, set) })
+	shifted, unshifted := s.moveSets(ctx, localSlots, f.shift, review, func(set ais.SetID) error { return s.settleHere(ctx, set, spread.Keep, forRepair) })
+	if why != byName {
+		s.backlog.setAdvancing(moved || shifted)
+	}
 	if ctx.Err() != nil {
 		return reviewed, endedBy(ctx)
 	}
@@ -169,10 +173,14 @@ func (s *Sets) choose(ctx context.Context, why occasion) (named []ais.SetID, oth
 	m := s.opt.Map()
 	s.counter.finish(ctx)
 	others = allSets
-	if why != onRequest && !fitOnePage(*s.shelves.Load()) && !s.backlog.overflowed(calm(m)) {
+	overflowed := s.backlog.overflowed(calm(m))
+	if why != onRequest && !fitOnePage(*s.shelves.Load()) && (!overflowed || s.backlog.mayPause()) {
 		named, others, err = s.comparer.compare(ctx, m, why == hourly)
 	}
-	if others == allSets {
+	if overflowed {
+		others = max(others, furtherSets)
+	}
+	if others == allSets || others == furtherSets && s.backlog.pausedAt() == 0 {
 		s.backlog.beginPass()
 	}
 	named = slices.DeleteFunc(named, func(set ais.SetID) bool { return !s.holdsAny(set) })
@@ -180,11 +188,11 @@ func (s *Sets) choose(ctx context.Context, why occasion) (named []ais.SetID, oth
 }
 
 // batches returns the named sets and the others for review, a few at a time. Sets that are hurt meanwhile do not wait
-// for the end.
-func (s *Sets) batches(named []ais.SetID, others extent) iter.Seq[[]ais.SetID] {
+// for the end. full reports whether a list of moves is.
+func (s *Sets) batches(named []ais.SetID, others extent, full func() bool) iter.Seq[[]ais.SetID] {
 	return func(yield func([]ais.SetID) bool) {
 		sets := named
-		var next ais.SetID
+		next := s.backlog.pausedAt()
 		for more := true; more; {
 			var page []ais.SetID
 			page, next = s.pageOf(others, next)
@@ -201,6 +209,13 @@ func (s *Sets) batches(named []ais.SetID, others extent) iter.Seq[[]ais.SetID] {
 				}
 			}
 			sets = nil
+			if others != furtherSets {
+				continue
+			}
+			s.backlog.setPaused(next)
+			if full() {
+				return
+			}
 		}
 	}
 }
@@ -212,7 +227,7 @@ func (s *Sets) pageOf(e extent, from ais.SetID) (sets []ais.SetID, next ais.SetI
 	}
 	shelves := *s.shelves.Load()
 	sets, next = pageOfSets(shelves, from, setsAtOnce)
-	if e == allSets {
+	if e != unusualSets {
 		return sets, next
 	}
 	book := tally.NewBook(s.opt.Map(), s.opt.Self, disksOf(shelves))
