@@ -39,6 +39,17 @@ func (c *censusTaker) last(roster uint64) (census *tolerance.Census, recent bool
 	return c.finished, time.Now().Before(c.until)
 }
 
+// begin has a census with a roster taken, unless that is 0.
+func (c *censusTaker) begin(roster uint64) {
+	if roster == 0 {
+		return
+	}
+	c.mu.Lock()
+	c.wanted = roster
+	c.mu.Unlock()
+	flow.Wake(c.wake)
+}
+
 // await returns a census with a roster. Unless there is a recent one, it has one taken, and waits for at most patience.
 func (c *censusTaker) await(ctx context.Context, roster uint64, patience time.Duration) *tolerance.Census {
 	census, recent := c.last(roster)
@@ -46,10 +57,9 @@ func (c *censusTaker) await(ctx context.Context, roster uint64, patience time.Du
 		return census
 	}
 	c.mu.Lock()
-	c.wanted = roster
 	ended := c.ended
 	c.mu.Unlock()
-	flow.Wake(c.wake)
+	c.begin(roster)
 	flow.Pause(ctx, patience, ended)
 	census, _ = c.last(roster)
 	return census

@@ -138,7 +138,7 @@ func specs(view *control.View) (all []tolerance.Spec) {
 // inquire asks the targets all that a removal calls for. It returns false if a node has another map.
 func (s *Service) inquire(ctx context.Context, view *control.View, x tolerance.Removal) (tolerance.Survey, bool) {
 	first, current := s.collect(ctx, view, running(view.Map().Targets()), s.limits.First(view.Map()))
-	inquiry := tolerance.Inquiry{Limits: s.limits, Assessor: &s.assessor, Buckets: specs(view), Removal: x}
+	inquiry := tolerance.Inquiry{Limits: s.limits, Assessor: &s.assessor, Buckets: specs(view), Removal: x, BeginCensus: s.census.begin}
 	inquiry.Ask = func(q tolerance.Question) tolerance.Survey {
 		found, stillCurrent := s.collect(ctx, view, reporters(first), q)
 		current = current && stillCurrent

@@ -1,6 +1,7 @@
 package tolerance
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 	"sync"
@@ -82,11 +83,28 @@ func (s Survey) ofTypicalSets(shards Shards) func(tally.Code) Failures {
 		if s.Rest == nil {
 			return unlimited().Failures
 		}
-		if _, ok := known[code]; !ok {
-			known[code] = shards.OfSets(s.Map, s.typical(code)).Failures
+		if f, ok := known[code]; ok {
+			return f
 		}
+		sets := s.typical(code)
+		found := shards
+		if s.Rest.mayLack(code) {
+			found = shards.lackingOne(sets)
+		}
+		known[code] = found.OfSets(s.Map, sets).Failures
 		return known[code]
 	}
+}
+
+// lackingOne returns the shards without the first of each of some sets that is complete.
+func (s Shards) lackingOne(sets []ais.SetID) Shards {
+	fewer := maps.Clone(s)
+	for _, set := range sets {
+		if !s.incomplete(set) {
+			delete(fewer, set.Volume(0))
+		}
+	}
+	return fewer
 }
 
 // Assess returns a function that gives the tolerance of a bucket of which so many replicas hold every entry. Nodes in

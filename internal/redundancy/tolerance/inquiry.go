@@ -39,6 +39,8 @@ type Inquiry struct {
 	Ask func(Question) Survey
 	// Census returns a finished one with a roster, or nil. If one is needed, it may begin it, and wait a little.
 	Census func(roster uint64, needed bool) *Census
+	// BeginCensus has one taken for later surveys.
+	BeginCensus func(roster uint64)
 }
 
 // First returns the first question under a map.
@@ -68,6 +70,9 @@ func (y *Inquiry) Complete(first Survey) Survey {
 	silent := soleMember(first.Map, func(n *cmap.Node) bool { return first.report(n.ID) == nil })
 	rest := Rest{balance: y.balance(first, silent), census: y.Census(first.Roster(), false)}
 	s := y.list(first, rest)
+	if s.unexplained() {
+		y.BeginCensus(s.Roster())
+	}
 	if !y.inDoubt(s) {
 		return s
 	}
@@ -163,7 +168,13 @@ func (r Rest) validFor(s Survey) *Rest {
 	if r.census != nil && r.census.roster != s.Roster() {
 		r.census = nil
 	}
+	r.unnamed = !r.balance.covers(s) && len(s.counting()) == 0
 	return &r
+}
+
+// unexplained reports whether only a census can tell if the incomplete sets are in use. They may be half freed.
+func (s Survey) unexplained() bool {
+	return s.Rest != nil && s.Rest.unnamed && s.Rest.census == nil && !s.LacksShards()
 }
 
 // estimate returns about how many sets there are, or fewer.

@@ -23,6 +23,7 @@ type large struct {
 	books     map[ais.NodeID]*tally.Book
 	listed    int // ids in all answers
 	censuses  int
+	begun     bool // a census in the background, which the next survey finds finished
 	unwatched bool // no census ends in time
 	narrow    bool // no sketch is wide, so that a few incomplete sets are too many
 }
@@ -160,8 +161,10 @@ func (c *large) inquire(x Removal) Impact {
 		c.books = map[ais.NodeID]*tally.Book{}
 	}
 	y := Inquiry{Limits: c.limits, Assessor: &c.assessor, Buckets: []Spec{c.spec}, Removal: x, Ask: c.ask}
+	y.BeginCensus = func(uint64) { c.begun = true }
+	counted := c.begun
 	y.Census = func(roster uint64, needed bool) *Census {
-		if !needed || roster == 0 || c.unwatched {
+		if !needed && !counted || roster == 0 || c.unwatched {
 			return nil
 		}
 		c.censuses++
@@ -297,6 +300,29 @@ func TestOneWeakSetAmongManyIsFound(t *testing.T) {
 	}
 }
 
+func TestIncompleteSetsOutsideTheSampleLowerTheTolerance(t *testing.T) {
+	for _, inUse := range []bool{true, false} {
+		c := newLarge(t, 1, "aaaaaa", fourAndTwo, 2000)
+		c.narrow = true
+		c.limits.Examples = 0
+		unsampled := slices.DeleteFunc(slices.Clone(c.sets), func(set ais.SetID) bool { return inRanges(sampleOf(16), set) })[:200]
+		for _, set := range unsampled {
+			c.drop(set.Volume(3))
+		}
+		if got := c.inquire(Removal{}).Buckets[1].Now; got.Nodes != 1 || got.Disks != 1 || !c.begun {
+			t.Errorf("got %+v, want 1 node or disk, and a census (begun: %t)", got, c.begun)
+		}
+		want := 1
+		if !inUse { // they are half freed
+			c.sets = slices.DeleteFunc(c.sets, func(set ais.SetID) bool { return slices.Contains(unsampled, set) })
+			want = 2
+		}
+		if got := c.inquire(Removal{}).Buckets[1].Now; got.Nodes != want {
+			t.Errorf("in use: %t: got %+v after the census, want %d nodes", inUse, got, want)
+		}
+	}
+}
+
 func TestFailedDiskIsGivenUpOnlyAfterACensus(t *testing.T) {
 	for _, gone := range []bool{false, true} {
 		c := newLarge(t, 1, "aaaaaa", fourAndTwo, 500)
@@ -321,7 +347,7 @@ func TestLossAfterTheTotalsVoidsThem(t *testing.T) {
 	c := newLarge(t, 1, "aaaaaa", fourAndTwo, 500)
 	c.books = map[ais.NodeID]*tally.Book{}
 	y := Inquiry{Limits: c.limits, Assessor: &c.assessor, Buckets: []Spec{c.spec}, Removal: stopping(1),
-		Census: func(uint64, bool) *Census { return nil }}
+		Census: func(uint64, bool) *Census { return nil }, BeginCensus: func(uint64) {}}
 	y.Ask = func(q Question) Survey {
 		s := c.ask(q)
 		s.Reports[1].Totals.Epoch++

@@ -19,6 +19,8 @@ type Rest struct {
 	balance balance
 	census  *Census // nil, or finished with no loss since
 	awaited bool    // a census would tell more, and is not finished
+	// unnamed: some sets are incomplete, and too many for the balance to name. The sample may have none of them.
+	unnamed bool
 }
 
 // balance is the result of a comparison of all totals.
@@ -36,6 +38,11 @@ func (r *Rest) weight(set ais.SetID) int {
 		return 1
 	}
 	return r.scale
+}
+
+// mayLack reports whether a set of a code that is not listed has to be presumed to lack a shard.
+func (r *Rest) mayLack(code tally.Code) bool {
+	return r.unnamed && (r.census == nil || r.census.depth[code] > 0)
 }
 
 func (r *Rest) isFaulty(set ais.SetID) bool {
