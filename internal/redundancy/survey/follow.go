@@ -18,18 +18,18 @@ const (
 	releaseAgain = 2 * time.Second
 )
 
-// Run repeats the survey after a change of the map, and while work is left, if this node votes. It also takes each census
-// that a request needs.
+// Run repeats the survey after a change of the map, and while work is left, if this node votes. It also takes each
+// census.
 func (s *Service) Run(ctx context.Context) error {
 	var counting sync.WaitGroup
 	defer counting.Wait()
-	counting.Go(func() {
-		s.census.run(ctx, func(q tolerance.Question) tolerance.Survey {
-			view := s.State.View()
-			found, _ := s.collect(ctx, view, running(view.Map().Targets()), q) // its roster shows another map
-			return found
-		})
-	})
+	ask := func(q tolerance.Question) tolerance.Survey {
+		view := s.State.View()
+		found, _ := s.collect(ctx, view, running(view.Map().Targets()), q) // its roster shows another map
+		return found
+	}
+	counting.Go(func() { s.census.run(ctx, ask) })
+	counting.Go(func() { s.census.watch(ctx, s.mapIfFirst, ask) })
 	for rest := followEvery; flow.Sleep(ctx, rest) == nil; {
 		began := time.Now()
 		view := s.State.View()
@@ -41,6 +41,17 @@ func (s *Service) Run(ctx context.Context) error {
 		rest = max(followEvery, restFactor*time.Since(began))
 	}
 	return nil
+}
+
+// mapIfFirst returns the map if this node is its first target that is alive, or else nil.
+func (s *Service) mapIfFirst() *cmap.Map {
+	m := s.State.Map()
+	targets := m.Targets()
+	first := slices.IndexFunc(targets, func(n *cmap.Node) bool { return n.State == cmap.Alive })
+	if first < 0 || targets[first].ID != s.State.Self() {
+		return nil
+	}
+	return m
 }
 
 func (s *Service) votes(m *cmap.Map, id ais.NodeID) bool {

@@ -30,6 +30,7 @@ const (
 // holder is a target's side of a survey.
 type holder struct {
 	*Config
+	census    *censusTaker
 	measuring sync.Mutex
 	sizes     atomic.Pointer[measuredSizes]
 }
@@ -60,6 +61,7 @@ func (h *holder) holdings(q tolerance.Question) (*tolerance.Report, error) {
 	if err := h.Sets.Answer(r, q); err != nil {
 		return nil, err
 	}
+	r.Totals.Due = append(r.Totals.Due, h.census.unreadable()...) // so the surveys of all nodes list them
 	listed := make(chan struct{})
 	go func() {
 		defer close(listed)

@@ -68,6 +68,7 @@ func New(c Config) *Service {
 	s.own.Config = &s.Config
 	s.limits = tolerance.DefaultLimits()
 	s.census = newCensusTaker(s.limits)
+	s.own.census = s.census
 	return s
 }
 

@@ -24,7 +24,7 @@ type Totals struct {
 	Groups    []Group `msg:"groups"`
 	Sketch    []byte  `msg:"sketch"`
 
-	Due    []ais.SetID `msg:"due"`    // some of the sets that the node's maintenance is concerned with
+	Due    []ais.SetID `msg:"due"`    // some of the sets that the node's maintenance or its census is concerned with
 	Moving int64       `msg:"moving"` // sets of which it is about to move a shard; at least 1 while it is looking for such
 }
 

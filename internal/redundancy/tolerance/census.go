@@ -2,6 +2,7 @@ package tolerance
 
 import (
 	"math"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/tally"
@@ -79,6 +80,20 @@ func (c *Census) add(set ais.SetID, found shortage) {
 	default:
 		c.depth[found.code] = found.missing
 	}
+}
+
+// Unreadable returns up to limit sets that have too few shards. c may be nil.
+func (c *Census) Unreadable(limit int) (sets []ais.SetID) {
+	if c == nil {
+		return nil
+	}
+	for found, named := range c.named {
+		if found.missing > found.code.Parity {
+			sets = append(sets, named...)
+		}
+	}
+	slices.Sort(sets)
+	return sets[:min(limit, len(sets))]
 }
 
 // exceptions returns the sets that lack more than their depth, and some that are unreadable in any case. c may be nil.
