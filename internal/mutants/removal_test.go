@@ -13,6 +13,7 @@ func removalTable() []mutation {
 		rule("totals do not outlast a loss", "TestLossAfterTheTotalsVoidsThem", "inquiry.go", "if r.balance.epochs != s.epochs() {", "if false {"),
 		rule("only a census shows a set without shards", "TestFailedDiskIsGivenUpOnlyAfterACensus", "rest.go", "!unseen && s.seesAll(code)", "true"),
 		rule("the node that is left out may lack its shards", "TestTotalsAreNeverLessCautiousThanTheLists", "rest.go", "held[s.zone(further)] = nodeShare", "_ = nodeShare"),
+		rule("the sample may miss the incomplete sets", "TestIncompleteSetsOutsideTheSampleLowerTheTolerance", "buckets.go", "if s.Rest.mayLack(code) {", "if false {"),
 		rule("a part of a copy is no copy", "TestCopyInPartsNeedsEachDisk", "removal.go", "countParts(left, Whole, x.Copies, slot, set)", "countParts(left, Whole, x.Copies, slot, set) + countParts(left, Some, x.Copies, slot, set)"),
 		rule("a moving copy needs both disks", "TestCopyCountsOnTheDiskThatItMovesTo", "removal.go", "whole-min(whole, moving)", "whole+0*moving"),
 	}
