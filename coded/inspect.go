@@ -13,6 +13,9 @@ import (
 // Inspect reads the shards off a mountpath here, 0: off all, and verifies them, so many bytes a second at most (0: as fast as it goes). Damaged
 // ones are noted for Tend; it gives how many there are. progress, if not nil, hears how many bytes were read since it was called last.
 func (s *Sets) Inspect(ctx context.Context, at ais.MountpathID, bandwidth func() int64, progress func(bytes int64)) (damaged int, err error) {
+	if err := s.awaitArranged(ctx); err != nil {
+		return 0, err
+	}
 	read := paced(ctx, bandwidth, progress)
 	for _, shelf := range *s.shelves.Load() {
 		if at == 0 || shelf.Mountpath == at {
@@ -38,6 +41,9 @@ func volumesIn(f *shard.Folder) iter.Seq[ais.VolumeID] {
 // InspectNext is Inspect for a small part of the shards of a mountpath: the one that has waited longest. It reports
 // false, and reads nothing, once all were verified after since, in Unix milliseconds. The mountpath records the progress.
 func (s *Sets) InspectNext(ctx context.Context, at ais.MountpathID, since int64, bandwidth func() int64, progress func(bytes int64)) (bool, error) {
+	if err := s.awaitArranged(ctx); err != nil {
+		return false, err
+	}
 	folder := s.Folder(at)
 	if folder == nil {
 		return false, nil

@@ -343,4 +343,9 @@ func TestShardsAreReadBeforeTheyAreListed(t *testing.T) {
 	if one.Vacant() || one.Short(t.Context(), set) || one.Answer(&tolerance.Report{}, tolerance.Question{}) == nil {
 		t.Error("the node says which shards it has before it knows")
 	}
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := one.InspectNext(ended, 1, 0, nil, nil); err == nil {
+		t.Error("an inspection is complete before the shards are listed")
+	}
 }

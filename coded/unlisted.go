@@ -1,6 +1,7 @@
 package coded
 
 import (
+	"context"
 	"slices"
 
 	"github.com/ais/ais"
@@ -15,6 +16,16 @@ func (s *Sets) Preview(folders []*shard.Folder) { s.unlisted.Store(&folders) }
 
 // Arranged reports whether it is known which shards are here.
 func (s *Sets) Arranged() bool { return s.opened() == nil }
+
+// awaitArranged returns once Arranged is true, or ctx has ended.
+func (s *Sets) awaitArranged(ctx context.Context) error {
+	for !s.Arranged() {
+		if parallel.Sleep(ctx, tendRest) != nil {
+			return endedBy(ctx)
+		}
+	}
+	return nil
+}
 
 // readUnlisted reads a shard before Arrange, and reports whether that has worked.
 func (s *Sets) readUnlisted(class disktime.Class, v ais.VolumeID, into room, off int64, raw bool) bool {

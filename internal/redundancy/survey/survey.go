@@ -292,9 +292,14 @@ func (s *Service) CaughtUp(ctx context.Context, m *cmap.Map) bool {
 			}
 		case report != nil && report.Writing: // the operator is about to stop it
 			return false
-		case report != nil && t.State == cmap.Decommission && report.Shards != nil && report.Shards.Shards > 0:
+		case report != nil && t.State == cmap.Decommission && mayHoldShards(report):
 			return false
 		}
 	}
 	return alive
+}
+
+// mayHoldShards is also true of a node that is still listing its shards, and so counts none.
+func mayHoldShards(r *api.NodeReport) bool {
+	return r.Shards != nil && (r.Shards.Shards > 0 || r.Shards.Due == nil)
 }
