@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/redundancy/spread"
 	"github.com/ais/ais/internal/storage/disktime"
@@ -268,7 +269,8 @@ func (s *Sets) shift(ctx context.Context, v ais.VolumeID, keep keeper, why purpo
 	if disks[at].Leaving {
 		return ais.Errorf(ais.Exhausted, "shard %s cannot leave %s: no other mountpath has room for %d bytes", v, shelves[at].Folder.Dir(), bytes)
 	}
-	if disks[at].Shards>>i&1 == 0 {
+	copied := disks[at].Shards>>i&1 == 0
+	if copied {
 		err := s.bring(ctx, v, func(_ context.Context, size int64) (sink, error) {
 			return s.begin(disktime.Of(ctx), order{v, size, why}, func(now []spread.Disk, bytes int64) (int, error) {
 				if !slices.Equal(*s.shelves.Load(), shelves) || len(now) != len(shelves) {
@@ -288,6 +290,11 @@ func (s *Sets) shift(ctx context.Context, v ais.VolumeID, keep keeper, why purpo
 	if intact, _ := shelves[at].Folder.Of(set); intact>>i&1 == 0 {
 		return nil // another writer has not finished it yet
 	}
+	if !copied { // it may be the damaged one, since a restart forgets damage
+		if err := s.verifyKept(ctx, shelves[at], v); err != nil {
+			return err
+		}
+	}
 	s.shifts.Add(1)
 	for other, shelf := range shelves {
 		if other == at || !shelf.Folder.Has(v) {
@@ -300,6 +307,41 @@ func (s *Sets) shift(ctx context.Context, v ais.VolumeID, keep keeper, why purpo
 			return err
 		}
 		safety.Mark(s.log, safety.Event{Step: safety.ShardShifted, Volume: v, Map: s.opt.Map()})
+	}
+	return nil
+}
+
+// verifyKept verifies the copy of a shard that is to stay. If it is damaged, the next review keeps another.
+func (s *Sets) verifyKept(ctx context.Context, shelf Shelf, v ais.VolumeID) error {
+	err := shelf.Folder.Verify(ctx, v, nil)
+	if err != nil && shelf.Folder.Damaged(v) {
+		s.log.Warn("a shard is damaged", "shard", v, "mountpath", shelf.Mountpath, "err", err)
+		s.hurtSet(v)
+	}
+	return err
+}
+
+// verifyAt has a node read its copy of a shard that is here too. That node then knows if it is damaged.
+func (s *Sets) verifyAt(ctx context.Context, holder ais.NodeID, v ais.VolumeID) error {
+	shelf, ok := s.shelfOf(v)
+	if !ok || shelf.Folder.Damaged(v) {
+		return nil // nothing intact is given up
+	}
+	header, err := shelf.Folder.HeaderAs(disktime.Of(ctx), v)
+	if err != nil {
+		return err
+	}
+	ctx = s.moving(ctx)
+	for off := int64(0); off < header.Size; off += spanMost {
+		size := min(header.Size-off, spanMost)
+		b, err := s.fetchFrom(ctx, holder, span{v, shard.HeaderSize + off, int(size)}, nil)
+		if err != nil {
+			return err
+		}
+		bufpool.Put(b)
+		if err := s.pace.wait(ctx, size); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -405,16 +405,20 @@ func (s *Sets) passOn(ctx context.Context, set ais.SetID) (failed error) {
 		if plan.Shared>>i&1 != 0 {
 			why = forRepair
 		}
+		if (t.move|t.drop)>>i&1 == 0 {
+			continue
+		}
+		var err error
 		if t.move>>i&1 != 0 {
-			err := s.bring(ctx, v, func(ctx context.Context, size int64) (sink, error) { return s.open(ctx, holder, order{v, size, why}) })
-			if err != nil && !ais.IsKind(err, ais.Exists) {
-				failed = cmp.Or(failed, err)
-				continue
-			}
+			err = s.bring(ctx, v, func(ctx context.Context, size int64) (sink, error) { return s.open(ctx, holder, order{v, size, why}) })
 		}
-		if (t.move|t.drop)>>i&1 != 0 {
-			failed = cmp.Or(failed, s.drop(ctx, v, holder))
+		if t.drop>>i&1 != 0 || ais.IsKind(err, ais.Exists) { // the holder's copy is older, and may be damaged
+			err = s.verifyAt(ctx, holder, v)
 		}
+		if err == nil {
+			err = s.drop(ctx, v, holder)
+		}
+		failed = cmp.Or(failed, err)
 	}
 	return failed
 }
