@@ -144,6 +144,13 @@ func (h diskHost) Heal(ctx context.Context, m *mount, slot ais.Slot) error {
 	return err
 }
 
+func (h diskHost) WhileMarked(ctx context.Context, repair func(store *volume.Store, gone bool)) error {
+	if h.t.opt.SetGone == nil {
+		return nil
+	}
+	return h.t.relinker.WhileMarked(ctx, repair)
+}
+
 func (h diskHost) Watermark(lead *volume.Store, slot ais.Slot, copies int) ais.Stamp {
 	defer h.t.lockSlot(slot).mu.Unlock()
 	return h.t.stableAtHome(lead, slot, copies)

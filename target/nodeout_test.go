@@ -238,8 +238,16 @@ func (c *spaceCycle) freeAllSets() {
 			_, found, err = node.target.Unpack(c.ctx, c.b.ID, ais.Policy{})
 		}
 	}
+	c.removeAllShards()
+}
+
+func (c *spaceCycle) removeAllShards() {
 	for _, node := range c.running() {
-		for _, f := range c.coder(node.id).folders {
+		for p, f := range c.coder(node.id).folders {
+			if p.Err() != nil {
+				c.must(disk.PebbleFS(node.mem).RemoveAll(p.Data() + "/shards"))
+				continue
+			}
 			for _, v := range slices.Clone(f.List()) {
 				c.must(f.Remove(v))
 			}

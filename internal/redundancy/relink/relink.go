@@ -47,12 +47,15 @@ type Sets interface {
 // Relinker repairs one target. There are two occasions:
 //
 //   - The target has returned after it was out (Due). The map cannot settle before the repair, so it begins at once.
-//   - Old records have come back into use (Target.Revivals). That repair waits until the map has settled.
+//   - Old records have come back into use (Target.Revivals). A slot is repaired before such a disk becomes in sync
+//     for it (WhileMarked). The repair of all others waits until the map has settled.
 type Relinker struct {
 	self   ais.NodeID
 	target Target
 	sets   Sets
 	log    *slog.Logger
+
+	marking chan struct{} // holds a value while records are marked: two markers would undo each other's marks
 
 	// repairedUnder is the map under which the last finished repair after a return began. Invariant: the target was in
 	// sync under it, so its peers had a map in which it is not out, and have freed no set without it since.
@@ -66,7 +69,7 @@ type Relinker struct {
 
 // New returns the Relinker of a target.
 func New(self ais.NodeID, target Target, sets Sets, log *slog.Logger) *Relinker {
-	return &Relinker{self: self, target: target, sets: sets, log: log}
+	return &Relinker{self: self, target: target, sets: sets, log: log, marking: make(chan struct{}, 1)}
 }
 
 // Due reports whether the target has been out, and may still point into freed sets. It may be called during Step.

@@ -14,26 +14,17 @@ import (
 // that no replica has supplied them.
 func (r *Relinker) repair(ctx context.Context) (final bool, firstErr error) {
 	// All marks come first, because reads repair marked records by themselves.
-	marks := marker{sets: r.sets, marked: map[*volume.Store]bool{}}
-	defer marks.undoProvisional()
 	disks := slices.Collect(r.target.Disks())
-	var stores []*volume.Store
-	for _, d := range disks {
-		stores = append(stores, d.Store())
-	}
-	err := marks.mark(ctx, stores)
+	marks, end, err := r.mark(ctx, disks)
 	if err != nil {
 		return false, err
 	}
+	defer end()
 	var damaged []Disk
 	for _, d := range disks {
 		// A backfill after a loss brings no extents for the entries that are here.
 		hadLosses := d.Store().LossesAfter(0, &ais.SlotSet{}) != 0
-		marked := marks.marked[d.Store()]
-		if marked {
-			safety.Mark(r.log, safety.Event{Step: safety.SetMissed})
-		}
-		if hadLosses || marked {
+		if hadLosses || marks.marked[d.Store()] {
 			damaged = append(damaged, d)
 		}
 	}
@@ -51,4 +42,48 @@ func (r *Relinker) repair(ctx context.Context) (final bool, firstErr error) {
 		}
 	}
 	return final && ctx.Err() == nil, firstErr
+}
+
+// WhileMarked marks the records in sets that cannot be confirmed as damaged, and calls repair for each store that has
+// any. gone says that none of those sets can return. It may be called during Step.
+func (r *Relinker) WhileMarked(ctx context.Context, repair func(store *volume.Store, gone bool)) error {
+	disks := slices.Collect(r.target.Disks())
+	marks, end, err := r.mark(ctx, disks)
+	if err != nil {
+		return err
+	}
+	defer end()
+	for _, d := range disks {
+		if marks.marked[d.Store()] {
+			repair(d.Store(), len(marks.provisional) == 0)
+		}
+	}
+	return nil
+}
+
+// mark marks the records of some disks. Unless it fails, the provisional marks last until end is called.
+func (r *Relinker) mark(ctx context.Context, disks []Disk) (marks *marker, end func(), err error) {
+	select {
+	case r.marking <- struct{}{}:
+	case <-ctx.Done():
+		return nil, nil, context.Cause(ctx)
+	}
+	marks = &marker{sets: r.sets, marked: map[*volume.Store]bool{}}
+	end = func() {
+		marks.undoProvisional()
+		<-r.marking
+	}
+	var stores []*volume.Store
+	for _, d := range disks {
+		stores = append(stores, d.Store())
+	}
+	err = marks.mark(ctx, stores)
+	if err != nil {
+		end()
+		return nil, nil, err
+	}
+	if len(marks.marked) > 0 {
+		safety.Mark(r.log, safety.Event{Step: safety.SetMissed})
+	}
+	return marks, end, nil
 }

@@ -12,13 +12,15 @@ import (
 // Backfill is one pass of a backfill over some slots, under one map.
 type Backfill struct {
 	claims *claimWriter
+	refs   *relinks
 	tokens map[ais.Slot]token // invariant: taken before the pass copies any record
 }
 
 // Backfill begins a pass. It leaves out the slots with outdated records, which Check must see first.
 func (s *Set) Backfill(ctx context.Context, m *cmap.Map, slots *ais.SlotSet) *Backfill {
 	s.pauseAfterDoubt(ctx)
-	b := &Backfill{claims: s.claims, tokens: make(map[ais.Slot]token, slots.Count())}
+	s.refs.repair(ctx, slots)
+	b := &Backfill{claims: s.claims, refs: s.refs, tokens: make(map[ais.Slot]token, slots.Count())}
 	inUse := s.opt.Buckets.InUse()
 	for slot := range slots.All() {
 		t := s.views.token(slot)
@@ -38,11 +40,22 @@ func (s *Set) Backfill(ctx context.Context, m *cmap.Map, slots *ais.SlotSet) *Ba
 func (b *Backfill) Done(ctx context.Context, above map[ais.Slot]int) ([]ais.Slot, error) {
 	extensions := make([]extension, 0, len(above))
 	for slot, place := range above {
-		if t, ok := b.tokens[slot]; ok {
+		t, ok := b.tokens[slot]
+		if ok && b.confirmed(t.view, slot) {
 			extensions = append(extensions, extension{slot: slot, token: t, work: backfilled{above: place}})
 		}
 	}
 	return b.claims.extend(ctx, extensions)
+}
+
+// confirmed reports whether the references of all disks that are to become in sync are confirmed.
+func (b *Backfill) confirmed(v *View, slot ais.Slot) bool {
+	for i, role := range v.Roles {
+		if !b.refs.confirmed(v.disk(i), slot, role.Lacks()) {
+			return false
+		}
+	}
+	return true
 }
 
 // backfilled is the work of a backfill.

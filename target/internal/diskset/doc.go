@@ -10,6 +10,7 @@
 //	views        the map and the layout in use, and the View of each slot
 //	claimWriter  writes claims and drops records, through an edit
 //	storeRunner  opens the stores, and opens them again after a fault
+//	relinks      repairs what revived disks have in freed coded sets, before they become in sync
 //	standIns     fills the disks that stand in for an absent node
 //	pauses       the lost disks that are expected back, whose slots are not backfilled, and the slow ones
 //	losses       records that a disk is lost, and when it is no longer needed

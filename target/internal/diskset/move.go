@@ -83,6 +83,9 @@ func (m *move) dropsRecords() bool {
 	return m.view.Replaced() != holding.None || slices.ContainsFunc(m.transfers, occupied)
 }
 
+// inPlace reports whether the destination of a transfer keeps the records that it has, and gets only the others.
+func inPlace(t holding.Transfer) bool { return !t.Exact }
+
 // resumes reports whether all records that the move would replace are its own earlier copies.
 func (m *move) resumes() bool {
 	for i := range m.view.Disks {

@@ -36,14 +36,14 @@ func (s *Set) SetPool(ctx context.Context, id ais.MountpathID, pool mountpath.Po
 
 // admit opens the store of a mountpath that is new or has returned. One that cannot be opened is lost again.
 func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
-	end := s.revivals.begin()
-	defer end()
 	d, err := s.stores.openAndLaunch(ctx, p, func() error {
 		s.opt.Logger.Warn("the disks may lack acknowledged writes: a mountpath has returned with shorter volumes", "mountpath", p.Dir)
 		safety.Mark(s.opt.Logger, safety.Event{Step: safety.RestoreFound})
 		s.giveUp(p.ID)
 		return s.opt.Paths.Outdate(s.opt.Clock.Moment(), p.ID)
 	})
+	end := s.revivals.begin() // only now, because no backfill ends during a revival
+	defer end()
 	s.restoreWatermarks(d)
 	s.views.rearrange(d)
 	if err != nil {

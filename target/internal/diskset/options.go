@@ -53,6 +53,9 @@ type Slots interface {
 	Interrupt(slot ais.Slot)
 	// Heal replaces the records of a slot that a disk has found damaged, if any other disk or node has them.
 	Heal(ctx context.Context, d *Disk, slot ais.Slot) error
+	// WhileMarked marks as damaged the records in coded sets that cannot be confirmed, and calls repair for each store
+	// that has any. gone says that none of those sets can return.
+	WhileMarked(ctx context.Context, repair func(store *volume.Store, gone bool)) error
 	// Watermark returns the commit watermark of a slot if this target is its home.
 	Watermark(lead *volume.Store, slot ais.Slot, copies int) ais.Stamp
 }

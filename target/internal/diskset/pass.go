@@ -35,7 +35,7 @@ func (p *pass) moveAll(ctx context.Context, due *ais.SlotSet) int {
 	defer p.cancel()
 
 	outOfScope := *due
-	var waiting ais.SlotSet
+	var waiting, keeping ais.SlotSet
 	var empty []ais.Slot
 	var moves []*move
 	plans := planner{}
@@ -52,12 +52,16 @@ func (p *pass) moveAll(ctx context.Context, due *ais.SlotSet) int {
 			empty = append(empty, slot)
 		default:
 			moves = append(moves, m)
+			if slices.ContainsFunc(m.transfers, inPlace) {
+				keeping.Add(slot)
+			}
 		}
 	}
 	if outOfScope.Count() > 0 {
 		return p.moveOutOfScope(ctx, &outOfScope)
 	}
 	p.progress.setWaiting(&waiting)
+	p.refs.repair(ctx, &keeping)
 
 	moved := p.copyAndSwitch(ctx, moves, empty)
 	p.claims.flushCopies(ctx)

@@ -72,6 +72,11 @@ func (p *pass) completeCopies(ctx context.Context, st *state, frozen []ais.Slot)
 // copyLast copies the last records and the commit watermark of a frozen slot, and verifies the result.
 func (p *pass) copyLast(ctx context.Context, m *move) error {
 	for t, copies := range m.logs() {
+		to := m.view.disk(t.To)
+		kept := inPlace(t) && m.view.Disks[t.To].Held.Has(copies)
+		if kept && !p.refs.confirmed(to, m.slot, holding.Only(copies)) {
+			return ais.Errorf(ais.Unavailable, "slot %d on mountpath %s points into coded sets that are not confirmed", m.slot, to.Path.Dir)
+		}
 		c := m.copier(t)
 		if _, err := c.copySlot(ctx, m.slot, copies, ais.Stamp{}); err != nil {
 			return err

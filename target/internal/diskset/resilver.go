@@ -25,6 +25,7 @@ type resilver struct {
 	arranging longLock
 	views     *views
 	claims    *claimWriter
+	refs      *relinks
 	standIns  *standIns
 	losses    *losses
 

@@ -32,6 +32,7 @@ type Set struct {
 	losses   *losses
 	resilver *resilver
 	revivals *revivals
+	refs     *relinks
 
 	lastDoubt atomic.Pointer[time.Time] // the last call of Doubt, or nil
 }
@@ -41,6 +42,7 @@ func newSet(opt *Options) *Set {
 	s.views = &views{opt: opt}
 	s.claims = &claimWriter{opt: opt, views: s.views, writing: newLongLock()}
 	s.revivals = &revivals{log: opt.Logger}
+	s.refs = &relinks{opt: opt, views: s.views, revivals: s.revivals, repairing: newLongLock()}
 	s.stores = &storeRunner{opt: opt, views: s.views, claims: s.claims, revivals: s.revivals}
 	s.stores.config.Store(&opt.Config)
 	s.standIns = &standIns{opt: opt, views: s.views, claims: s.claims}
@@ -51,6 +53,7 @@ func newSet(opt *Options) *Set {
 		arranging: s.arranging,
 		views:     s.views,
 		claims:    s.claims,
+		refs:      s.refs,
 		standIns:  s.standIns,
 		losses:    s.losses,
 		evener:    &mountpath.Evener{Set: opt.Paths, Self: opt.Self, Reserve: s.stores.reserve},
