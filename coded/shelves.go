@@ -324,10 +324,13 @@ func (s *Sets) verifyKept(ctx context.Context, shelf Shelf, v ais.VolumeID) erro
 // verifyAt has a node read its copy of a shard that is here too. That node then knows if it is damaged.
 func (s *Sets) verifyAt(ctx context.Context, holder ais.NodeID, v ais.VolumeID) error {
 	shelf, ok := s.shelfOf(v)
-	if !ok || shelf.Folder.Damaged(v) {
-		return nil // nothing intact is given up
+	if !ok {
+		return nil
 	}
 	header, err := shelf.Folder.HeaderAs(disktime.Of(ctx), v)
+	if shelf.Folder.Damaged(v) {
+		return nil // nothing intact is given up
+	}
 	if err != nil {
 		return err
 	}
