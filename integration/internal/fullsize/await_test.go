@@ -56,6 +56,20 @@ func (c *cluster) awaitSettled(t testing.TB) {
 	})
 }
 
+func (c *cluster) awaitDown(t testing.TB, n *node) {
+	c.await(t, n.host()+" to be down", func() error {
+		m := new(cmap.Map)
+		err := c.api().DecodeMap(t.Context(), "", m)
+		if err != nil {
+			return err
+		}
+		if known, ok := m.Node(n.identity(t).node()); !ok || known.State != cmap.Down {
+			return fmt.Errorf("it is not down in map %d", m.Version())
+		}
+		return nil
+	})
+}
+
 // awaitInSync also waits until all shards are known to be in place.
 func (c *cluster) awaitInSync(t testing.TB) {
 	c.awaitSettled(t)

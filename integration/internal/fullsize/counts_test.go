@@ -2,6 +2,7 @@ package fullsize
 
 import (
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -14,7 +15,7 @@ type count struct {
 }
 
 var counts = []count{
-	{"heap outside the caches", steady, func(t testing.TB, c *cluster) float64 { return c.heap(t, c.last()).rest }},
+	{"heap outside the caches", steady, leastHeap},
 	{"allocated for a scrape", steady, allocatedFor(func(testing.TB, *cluster) {})},
 	{"allocated for /healthz", steady, allocatedFor(probing("/healthz"))},
 	{"allocated for /readyz", steady, allocatedFor(probing("/readyz"))},
@@ -52,13 +53,29 @@ func TestWorkDoesNotGrowWithTheData(t *testing.T) {
 	larger.checkUntouched(t, largerData)
 }
 
-// startCounted returns three nodes that have started once since they got their data.
+// startCounted returns three nodes, of which two have been down. That adds megabytes of state for the slots, whatever
+// they hold. It happens by chance on a busy machine, so it must happen in both clusters.
 func startCounted(t *testing.T, sets int) (*cluster, population) {
 	const slots = 256
 	c := startCluster(t, program(t), 3, "ec=2+1")
 	p := c.populate(t, c.program, slots, func(g *generator) { shapes{coded: []string{"small", "large", "parts"}}.generate(g, sets) })
+	for _, n := range []*node{c.last(), c.nodes[1]} {
+		stop(syscall.SIGKILL, n)
+		c.awaitDown(t, n)
+		c.start(t, n)
+		c.awaitSettled(t)
+	}
 	c.awaitInSync(t)
 	return c, p
+}
+
+// leastHeap is that of the node with the least state for its slots. All nodes have the same amount of data.
+func leastHeap(t testing.TB, c *cluster) float64 {
+	var heaps []float64
+	for _, n := range c.nodes {
+		heaps = append(heaps, c.heap(t, n).rest)
+	}
+	return slices.Min(heaps)
 }
 
 // activity involves all nodes alike, since any of them may be the primary.
