@@ -63,7 +63,7 @@ func (c *challenger) ask(ctx context.Context, client *api.Client, questions []ap
 	if err != nil {
 		return err
 	}
-	counted := w.mayAnswer
+	counted := diskFilter(w.mayAnswer)
 	modes := []bool{true, false}
 	if !allReadable(cluster) {
 		counted = anyDisk
@@ -77,7 +77,7 @@ func (c *challenger) ask(ctx context.Context, client *api.Client, questions []ap
 			if err != nil {
 				return err
 			}
-			w.checker.checkAnswer(q, answer.OK, asked, counted)
+			w.checker.checkAnswer(q, answer.OK, asked, counted.unlessStopped(q))
 		}
 	}
 	return nil
@@ -115,15 +115,31 @@ type diskFilter func(*diskImage) bool
 
 func anyDisk(*diskImage) bool { return true }
 
+// unlessStopped leaves out the disks that are unplugged and that a question would only stop. Their node can notice
+// that between the status and the question, and stopping them then changes nothing.
+func (counted diskFilter) unlessStopped(q apiclient.StopQuery) diskFilter {
+	return func(d *diskImage) bool {
+		stopped := !q.Destroy && d.namedBy(q) && d.unplugged()
+		return !stopped && counted(d)
+	}
+}
+
+func (d *diskImage) namedBy(q apiclient.StopQuery) bool {
+	return slices.Contains(q.Nodes, d.server.nodeID()) && (q.Mountpath == "" || q.Mountpath == d.dir)
+}
+
+func (d *diskImage) unplugged() bool {
+	return slices.ContainsFunc(d.server.bays, func(b *bay) bool { return b.away && b.Dir() == d.dir })
+}
+
 // mayAnswer leaves out the disks of a node that is off or frozen, and those whose absence their node has noticed.
 func (w *world) mayAnswer(d *diskImage) bool {
 	if d.server.process == nil || w.held(processOf{d.server}) {
 		return false
 	}
-	away := slices.ContainsFunc(d.server.bays, func(b *bay) bool { return b.away && b.Dir() == d.dir })
 	n := w.checker.nodes.byID[d.node]
 	noticed := n != nil && n.mayServe() && n.judged.Synced[d.mountpath] == nil
-	return !away || !noticed
+	return !d.unplugged() || !noticed
 }
 
 // unsafeStops returns the questions that name disks without which an acknowledged value cannot be read.
@@ -165,8 +181,5 @@ func readableOf(promises []promise, disks diskImages) []promise {
 
 // besides returns the disks that a question does not name.
 func (all diskImages) besides(q apiclient.StopQuery) diskImages {
-	return all.where(func(d *diskImage) bool {
-		named := slices.Contains(q.Nodes, d.server.nodeID()) && (q.Mountpath == "" || q.Mountpath == d.dir)
-		return !named
-	})
+	return all.where(func(d *diskImage) bool { return !d.namedBy(q) })
 }
