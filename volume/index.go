@@ -49,7 +49,7 @@ func (s *Store) openIndex(dir string) (kv.DB, kv.Fuse, error) {
 		MemTableSize:                uint64(memtable),
 		MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold:       4,
-		LBaseMaxBytes:               256 << 20,
+		LBaseMaxBytes:               8 << 20, // a few flushes, however small, rewrite this whole level
 		FormatMajorVersion:          pebble.FormatColumnarBlocks,
 		Logger:                      quiet{},
 	}
