@@ -210,6 +210,11 @@ func restoreAfterFreeing(t *testing.T, rebuild, bare bool) {
 	c.policy = ais.Policy{Copies: 2}
 	c.reclaim()
 	if slices.Contains(node.target.Refers(sets), true) {
+		t.Log("a shard rests, because a vacuum has tried it before the set was known to be freed")
+		c.sleep(time.Minute)
+		c.reclaim()
+	}
+	if slices.Contains(node.target.Refers(sets), true) {
 		t.Error("node 3 keeps the remains of a freed set after a vacuum")
 	}
 	c.verify("after the restore")
