@@ -115,7 +115,8 @@ func (f *Folder) enter(names []string) error {
 func newFolder(o Options) *Folder {
 	o.FS = disk.RetryShortage(o.FS, nil, nil)
 	if o.Space == nil {
-		if o.Space = space.New(o.FS, o.Dir); o.Reserve != nil {
+		o.Space = space.New(o.FS, o.Dir)
+		if o.Reserve != nil {
 			o.Space.SetReserve(o.Reserve)
 		}
 	}
