@@ -190,9 +190,9 @@ func (t *tail) afterTear(x *found) bool {
 
 // eraseUncarried erases a record behind a torn write if its extents are missing, and reports whether it has. Applying it would
 // replace an acknowledged version by one without bytes. Merely skipping it would leave a record that no shadow counts.
+// A deferred list may have the extents, but that is no reason to keep a record which was never acknowledged.
 func (r *replayer) eraseUncarried(f *file, x *found, m *format.Meta, writes []writeOf) (bool, error) {
-	listsDeferred := r.s.taking.Load() > 0 // they may have the extents
-	if listsDeferred || f.class != format.ClassSmall || !mayCarry(&x.rec, m, writes) {
+	if f.class != format.ClassSmall || !mayCarry(&x.rec, m, writes) {
 		return false, nil
 	}
 	if x.rec.Type == format.TypePart {

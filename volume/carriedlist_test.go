@@ -3,6 +3,7 @@ package volume
 import (
 	"bytes"
 	"context"
+	"maps"
 	"math/rand/v2"
 	"strings"
 	"sync/atomic"
@@ -21,6 +22,7 @@ type carrier struct {
 	*bench
 	mem   *disk.Mem
 	shelf *shelf
+	away  map[ais.VolumeID][]byte // shards that return after an erasure
 	sets  uint64
 }
 
@@ -44,6 +46,7 @@ func (c *carrier) open(rebuild bool) {
 	c.startWith(func(o *Options) {
 		o.Shards = c.shelf
 		o.Rebuild = rebuild
+		o.DeferShards = true
 		o.CarryLists = func() bool { return true }
 	})
 }
@@ -171,6 +174,8 @@ func (c *carrier) tears(commit func(*Staged) error, check func(d *carrier) (stor
 		if !erasing.Load() {
 			continue
 		}
+		d.shelf = c.shelf.clone()
+		maps.Copy(d.shelf.bodies, c.away)
 		d = d.after(mem.Crash(nil, disk.LoseAll), true)
 		if stored || check(d) {
 			c.t.Errorf("seed %d: the erased record is there", seed)
@@ -185,17 +190,40 @@ func (c *carrier) tears(commit func(*Staged) error, check func(d *carrier) (stor
 	c.t.Errorf("only %d crashes have torn the list alone", erased)
 }
 
-func TestCrashInTheSyncOfACarriedList(t *testing.T) {
+// hasCodedVersion requires that "a" has that version, or else the replicated one.
+func (c *carrier) hasCodedVersion() bool {
+	got, err := readObject(c.s, testBucket, "a", nil)
+	stored := bytes.Equal(got, codedBodyBytes())
+	if err != nil || !stored && !bytes.Equal(got, replicatedBody()) {
+		c.t.Errorf("got %d bytes and %v, want the old version or the new", len(got), err)
+	}
+	return stored
+}
+
+func TestCarriedListIsTornWhileABareOneIsDeferred(t *testing.T) {
 	withCarrier(t, func(t *testing.T, c *carrier) {
-		c.tears(c.commitAsHome, func(d *carrier) bool {
-			got, err := readObject(d.s, testBucket, "a", nil)
-			stored := bytes.Equal(got, codedBodyBytes())
-			if err != nil || !stored && !bytes.Equal(got, replicatedBody()) {
-				t.Errorf("got %d bytes and %v, want the old version or the new", len(got), err)
-			}
-			return stored
+		c.end()
+		c.startWith(func(o *Options) {
+			o.Shards = c.shelf
+			o.BareLists = func() bool { return true }
 		})
+		c.must(c.commitAsHome(c.arrive()))
+		c.put("a", replicatedBody())
+		c.end()
+		c.away = maps.Clone(c.shelf.bodies)
+		clear(c.shelf.bodies)
+		c.open(true)
+		if !c.s.Incomplete(func(ais.BucketID) bool { return true }) {
+			t.Fatal("no list is deferred")
+		}
+		c.put("a", replicatedBody()) // opens a volume
+		synctest.Wait()
+		c.tears(c.commitAsHome, (*carrier).hasCodedVersion)
 	})
+}
+
+func TestCrashInTheSyncOfACarriedList(t *testing.T) {
+	withCarrier(t, func(_ *testing.T, c *carrier) { c.tears(c.commitAsHome, (*carrier).hasCodedVersion) })
 	withCarrier(t, func(t *testing.T, c *carrier) {
 		u, err := c.s.CreateUpload(t.Context(), testBucket, "a", ais.Attributes{})
 		c.must(err)
