@@ -187,7 +187,7 @@ func (d *diskReader) readVolume(_ string, content *disk.Synced, earlier *storedF
 	}
 	from := int64(format.HeaderSize)
 	if len(f.records) > 0 {
-		from = (f.records[len(f.records)-1].end + format.Align - 1) / format.Align * format.Align
+		from = f.records[len(f.records)-1].end
 	}
 	f.records = append(f.records, d.readRecords(&f.header, content.Bytes(from, content.Size()), from)...)
 	return f
@@ -199,12 +199,13 @@ func (d *diskReader) readRecords(volume *format.VolumeHeader, content []byte, ba
 		next := at + format.Align
 		head, headLen, err := format.DecodeHead(content[at:], volume.PlaceID(), base+int64(at))
 		end := at + headLen + int(head.Stored) + head.TableLen()
-		if err == nil && end <= len(content) && format.VerifyPayload(&head, content[at+headLen:end]) == nil {
+		padded := at + int(head.Size()) // a record is torn even if only its padding is missing
+		if err == nil && padded <= len(content) && format.VerifyPayload(&head, content[at+headLen:end]) == nil {
 			r := d.catalog.recordOf(&head, volume.Volume)
-			r.end = base + int64(end)
+			r.end = base + int64(padded)
 			d.readPayload(&r, content[at+headLen:][:head.Stored])
 			all = append(all, &r)
-			next = at + int(head.Size())
+			next = padded
 		}
 		at = format.NextCandidate(content, min(next, len(content)))
 	}
