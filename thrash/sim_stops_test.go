@@ -77,7 +77,14 @@ func (c *challenger) ask(ctx context.Context, client *api.Client, questions []ap
 			if err != nil {
 				return err
 			}
-			w.checker.checkAnswer(q, answer.OK, asked, counted.unlessStopped(q))
+			if answer.OK && !q.Destroy && len(answer.Lost) > 0 {
+				// This says that the data is unreadable already. A disk can have failed since the status, which must then agree.
+				cluster, err = client.Cluster(ctx)
+				if err != nil || !allReadable(cluster) {
+					return err
+				}
+			}
+			w.checker.checkAnswer(q, answer.OK, asked, counted)
 		}
 	}
 	return nil
@@ -114,15 +121,6 @@ func (w *world) everyStop() (all []apiclient.StopQuery) {
 type diskFilter func(*diskImage) bool
 
 func anyDisk(*diskImage) bool { return true }
-
-// unlessStopped leaves out the disks that are unplugged and that a question would only stop. Their node can notice
-// that between the status and the question, and stopping them then changes nothing.
-func (counted diskFilter) unlessStopped(q apiclient.StopQuery) diskFilter {
-	return func(d *diskImage) bool {
-		stopped := !q.Destroy && d.namedBy(q) && d.unplugged()
-		return !stopped && counted(d)
-	}
-}
 
 func (d *diskImage) namedBy(q apiclient.StopQuery) bool {
 	return slices.Contains(q.Nodes, d.server.nodeID()) && (q.Mountpath == "" || q.Mountpath == d.dir)
