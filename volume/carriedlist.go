@@ -183,9 +183,20 @@ func mayCarry(r *format.Record, m *format.Meta, writes []writeOf) bool {
 	return r.Type == format.TypePart || m.Upload.IsZero() && len(writes) == 1
 }
 
-// afterTear reports whether a record lies behind a torn write. It was then in the last group, whose sync never ended.
+// afterTear reports whether a record lies behind a write that the last crash has torn. It was then in the last group, whose
+// sync never ended. A rebuild also meets older tears, but the records that were kept behind those have been served since.
 func (t *tail) afterTear(x *found) bool {
-	return slices.ContainsFunc(t.gaps, func(g gap) bool { return !g.damage && g.to <= x.at.From })
+	return t.lastEpoch && slices.ContainsFunc(t.gaps, func(g gap) bool { return !g.damage && g.to <= x.at.From })
+}
+
+// lastSmallEpoch returns the last boot epoch in which the small lane has begun a volume.
+func (s *Store) lastSmallEpoch() (last ais.Epoch) {
+	for _, f := range s.fileList() {
+		if f.class == format.ClassSmall {
+			last = max(last, f.id.Epoch())
+		}
+	}
+	return last
 }
 
 // eraseUncarried erases a record behind a torn write if its extents are missing, and reports whether it has. Applying it would

@@ -222,6 +222,44 @@ func TestCarriedListIsTornWhileABareOneIsDeferred(t *testing.T) {
 	})
 }
 
+// A record that one recovery has kept is served, and other replicas count on it. The tear before it stays in the volume.
+func TestRebuildKeepsARecordBehindAnOldTear(t *testing.T) {
+	withCarrier(t, func(t *testing.T, c *carrier) {
+		withBareLists := func(o *Options) {
+			o.Shards = c.shelf
+			o.BareLists = func() bool { return true }
+			o.Rebuild = true
+		}
+		c.end()
+		c.startWith(withBareLists)
+		g := c.arrive()
+		synctest.Wait()
+		c.commitBehindATear(g)
+		g.Taken()
+		c.end()
+		c.startWith(withBareLists)
+		c.want("a", codedBodyBytes())
+		c.put("b", replicatedBody())
+		c.end()
+
+		away := maps.Clone(c.shelf.bodies)
+		clear(c.shelf.bodies)
+		c.open(true)
+		maps.Copy(c.shelf.bodies, away)
+		c.must(c.s.ReplayDeferred(t.Context(), func(context.Context, ais.SetID) bool { return false }))
+		c.want("a", codedBodyBytes())
+	})
+}
+
+// commitBehindATear leaves a gap where the first record of the COMMIT's group would be.
+func (c *carrier) commitBehindATear(g *Staged) {
+	f := c.s.small.current
+	f.mu.Lock()
+	f.mu.written += 1024
+	f.mu.Unlock()
+	c.must(c.commitAsHome(g))
+}
+
 func TestCrashInTheSyncOfACarriedList(t *testing.T) {
 	withCarrier(t, func(_ *testing.T, c *carrier) { c.tears(c.commitAsHome, (*carrier).hasCodedVersion) })
 	withCarrier(t, func(t *testing.T, c *carrier) {

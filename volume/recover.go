@@ -306,17 +306,20 @@ type tail struct {
 	from, to int64
 	payloads bool
 	gaps     []gap // as the survey has found and reported them
+
+	lastEpoch bool // no later process has written to the small lane
 }
 
 // tails finds what the index does not cover, makes it durable, and notes its records as outstanding,
 // so that each batch of the replay says exactly what it covers.
 func (s *Store) tails() ([]tail, error) {
 	var l []tail
+	last := s.lastSmallEpoch()
 	for _, f := range s.fileList() {
 		if f.missing.Load() || f.unreadable.Load() {
 			continue
 		}
-		t := tail{f: f, from: f.row.IndexedTo, to: f.size, payloads: f.row.State != StateSealed}
+		t := tail{f: f, from: f.row.IndexedTo, to: f.size, payloads: f.row.State != StateSealed, lastEpoch: f.id.Epoch() >= last}
 		if f.row.Limit > 0 {
 			t.to = min(t.to, f.row.Limit)
 		}
