@@ -242,6 +242,7 @@ func (b *batch) closeUpload(id ais.WriteID, u uploadRow, state uploadState, name
 		case named[p.Write]:
 		case staged:
 			b.stage(p.Write)
+			b.keepWriteForScan(u.Bucket, u.Name, p.Write)
 		default:
 			failed = b.dropWrite(writeOf{p.Write, extentsOf(p.Size)}, p.Write, true)
 		}

@@ -24,7 +24,7 @@ const (
 	spaceUncoded      byte = 0x80 // bucket, volume id, offset → what finds the record's row
 	spaceFollowed     byte = 0x81 // bucket → the key at which the scan goes on, or nothing once it has ended
 	spaceFollowEpoch  byte = 0x82 // → the last boot epoch in which the lists were kept
-	spaceScanPromoted byte = 0x83 // as spaceVersion: a COMMIT that has left that space during the scan
+	spaceScanPromoted byte = 0x83 // what has moved during the scan: a COMMIT as in spaceVersion, or bucket, escaped name, write id → nothing
 )
 
 // uncodedPage is how many rows of the list are read, added or removed at once.

@@ -188,6 +188,46 @@ func TestScanFindsAVersionThatBecomesCurrentBehindIt(t *testing.T) {
 	}
 }
 
+// A backfill brings the records of an upload in any order.
+func TestScanFindsThePartsOfAnUploadThatIsBeingCopied(t *testing.T) {
+	source := newScript(t)
+	source.again(true, false) // so that its ids differ from those of the replica
+	id := source.uploadOf("b")
+	open := source.recordsByKind("b")
+	replica := func() *script {
+		c := newScript(t)
+		c.uploadOf("a")
+		c.must(source.s.forParts(source.s.db, id, 0, func(_ uint32, p *partRow) bool {
+			extent, err := source.s.ReadExtent(c.ctx, p.Write, 0, true)
+			c.must(err)
+			c.must(c.s.AdoptExtent(c.ctx, p.Write, extent, false))
+			c.must(c.s.SyncWrite(c.ctx, p.Write))
+			return true
+		}))
+		c.adoptEach(open[ItemPart])
+		return c
+	}
+	finishScan := func(c *script) {
+		c.must(c.s.ListUncoded(c.ctx, plainBucket))
+		c.must(c.s.flushIndex())
+	}
+
+	c := replica()
+	finishScan(c)
+	c.adoptEach(open[ItemUpload])
+	c.wantUncoded("parts before their UPLOAD", plainBucket, 4)
+
+	c = replica()
+	c.adoptEach(open[ItemUpload])
+	source.completeUpload("b", id)
+	completed := source.recordsByKind("b")
+	c.scanRows(plainBucket, 1)
+	c.adoptEach(completed[ItemClosed])
+	finishScan(c)
+	c.adoptEach(completed[ItemEntry])
+	c.wantUncoded("TOMBSTONE before its COMMIT", plainBucket, 4)
+}
+
 func TestRecordsOfAnOlderReleaseAreFound(t *testing.T) {
 	c := newScript(t)
 	c.must(c.s.ListUncoded(c.ctx, plainBucket))
@@ -308,5 +348,25 @@ func TestPowerLossAfterARepointWithoutAFlush(t *testing.T) {
 		if !d.s.Refers([]ais.SetID{p.Set()})[0] {
 			t.Error("the store has forgotten the set")
 		}
+	}
+}
+
+func (c *script) recordsByKind(name string) map[ItemKind][][]byte {
+	c.t.Helper()
+	items, err := c.s.NameItems(plainBucket, name)
+	c.must(err)
+	byKind := map[ItemKind][][]byte{}
+	for _, it := range items {
+		records, err := c.s.ReadItem(c.ctx, it, true)
+		c.must(err)
+		byKind[it.Kind] = append(byKind[it.Kind], records[0])
+	}
+	return byKind
+}
+
+func (c *script) adoptEach(records [][]byte) {
+	c.t.Helper()
+	for _, record := range records {
+		c.must(c.adopt([][]byte{record}))
 	}
 }

@@ -27,8 +27,8 @@ const (
 
 // scanPrefixes are the parts of the index that a scan reads, in the order in which extents pass through them.
 func scanPrefixes(bucket ais.BucketID) [][]byte {
-	return [][]byte{{spaceStaged}, appendBucket(nil, spaceUpload, bucket), appendBucket(nil, spaceCurrent, bucket),
-		appendBucket(nil, spaceVersion, bucket), appendBucket(nil, spaceScanPromoted, bucket)}
+	return [][]byte{{spaceStaged}, unclosedUploads.prefix(), appendBucket(nil, spaceUpload, bucket),
+		appendBucket(nil, spaceCurrent, bucket), appendBucket(nil, spaceVersion, bucket), appendBucket(nil, spaceScanPromoted, bucket)}
 }
 
 // keepForScan is called for a row that leaves the noncurrent versions. It may become current where the scan has been.
@@ -41,6 +41,17 @@ func (b *batch) keepForScan(bucket ais.BucketID, name string, x *row) {
 	b.key[0] = spaceScanPromoted
 	b.val = x.append(b.val[:0])
 	b.set()
+}
+
+// keepWriteForScan is called for the write of a part that is staged again, maybe where the scan has been.
+func (b *batch) keepWriteForScan(bucket ais.BucketID, name string, w ais.WriteID) {
+	cursor, _ := b.s.uncoded.cursorOf(bucket)
+	if cursor == nil {
+		return
+	}
+	key := uploadKey(nil, bucket, name, w)
+	key[0] = spaceScanPromoted
+	b.setMember(key, true)
 }
 
 // loadUncoded reads the state of the lists, before any record is replayed. Each process has a higher epoch than the one
@@ -319,6 +330,9 @@ func (c *uncodedScan) readRow(k, v []byte) error {
 	if k[0] == spaceStaged {
 		return c.readStaged(ais.WriteID(k[1:]))
 	}
+	if k[0] == spaceWork {
+		return c.readUnclosed(ais.WriteID(k[2:]))
+	}
 	name := k[bucketKeyBytes:]
 	var rest []byte
 	if k[0] != spaceCurrent {
@@ -326,6 +340,9 @@ func (c *uncodedScan) readRow(k, v []byte) error {
 	}
 	if k[0] == spaceUpload {
 		return c.readUpload(string(name), ais.WriteID(rest))
+	}
+	if k[0] == spaceScanPromoted && len(v) == 0 {
+		return c.readWrites(string(name), []writeOf{{ID: ais.WriteID(rest)}})
 	}
 	x, err := decodeRow(v)
 	if err != nil {
@@ -347,6 +364,15 @@ func (c *uncodedScan) readStaged(w ais.WriteID) error {
 		head.Sequence = sequence
 		return c.add(extentHint(&head, at))
 	})
+}
+
+// readUnclosed finds the parts that have come before their UPLOAD.
+func (c *uncodedScan) readUnclosed(id ais.WriteID) error {
+	u, found, err := c.s.uploadAt(c.s.db, id)
+	if err != nil || !found || u.Bucket != c.bucket {
+		return err
+	}
+	return c.readUpload(u.Name, id)
 }
 
 func (c *uncodedScan) readUpload(name string, id ais.WriteID) error {
