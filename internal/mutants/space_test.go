@@ -20,6 +20,8 @@ func spaceTable() []mutation {
 			"target/diskhost.go", "h.t.opt.SetGone == nil", "true"),
 		rule("a revived disk is not in sync while its repair fails", "target", "TestReturnedDisksLeaveFreedSetsBeforeTheSparesAreReleased",
 			"target/internal/diskset/backfill.go", "ok && b.confirmed(t.view, slot)", "ok"),
+		rule("a slot does not move to a revived disk while its repair fails", "target", "TestDrainWaitsUntilARestoredDiskHasLeftFreedSets",
+			"target/internal/diskset/passswitch.go", "kept && !p.refs.confirmed", "false && kept && !p.refs.confirmed"),
 		rule("a revived disk does not wait for sets that are gone", "target", "TestLostSetsDoNotKeepAReturnedDiskOutOfSync",
 			"target/internal/diskset/relinks.go", "err != nil && !hopeless", "err != nil || hopeless && false"),
 		rule("a lost disk keeps all sets while it is the only witness", "target", "TestLostDiskKeepsSetsOnlyWithoutOtherWitnesses",
