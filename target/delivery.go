@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -185,15 +186,7 @@ func adoptAt(m *mount, records []replica.Record, o volume.AdoptOptions, done fun
 		done(err)
 		return
 	}
-	st.Adopt(plain(records), o, done)
-}
-
-func plain(records []replica.Record) [][]byte {
-	b := make([][]byte, len(records))
-	for i, r := range records {
-		b[i] = r
-	}
-	return b
+	st.Adopt(neighbor.Plain(records), o, done)
 }
 
 func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to member, x *replica.Extent) error {

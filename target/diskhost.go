@@ -83,7 +83,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 	}
 }
 
-func (h diskHost) Multiplier() int { return max(1, h.t.opt.Filling().Multiplier) }
+func (h diskHost) Multiplier() int { return rebalanceLimits(h.t.opt.Filling).Multiplier() }
 
 func (h diskHost) InUse() holding.Counts { return countSet(h.t.classes()) }
 

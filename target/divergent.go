@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // compareAgain is how long copies are left alone that differ, before it is looked whether they still do: a write may be on its way.
@@ -120,7 +121,7 @@ func (t *Target) copiesOf(ctx context.Context, c *candidate, class int) (all []c
 			return nil, err
 		}
 		x := copyOfSlot{node: t.opt.Self, mount: mount, items: map[itemKey]*replica.Item{}}
-		if err := logAfter(st, c.s.slot, class, ais.Stamp{}, x.items); err != nil {
+		if err := neighbor.LogAfter(st, c.s.slot, class, ais.Stamp{}, x.items); err != nil {
 			return nil, err
 		}
 		all = append(all, x)
@@ -129,7 +130,7 @@ func (t *Target) copiesOf(ctx context.Context, c *candidate, class int) (all []c
 		if id == t.opt.Self || !slices.Contains(c.whole, id) {
 			continue
 		}
-		items, err := t.scanAll(ctx, id, c.m, c.s.slot, class, ais.Stamp{}, func(w *replica.Word) bool { return w.Whole })
+		items, err := t.neighbors.ScanAll(ctx, id, c.m, c.s.slot, class, ais.Stamp{}, func(w *replica.Word) bool { return w.Whole })
 		if err != nil {
 			return nil, err
 		}
@@ -202,7 +203,7 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 				continue
 			}
 			if from[k] != t.opt.Self {
-				if _, err := t.pull(space.Raise(ctx, space.Restore), from[k], c.s.slot, []replica.Item{*it}, mounts, false); err != nil {
+				if _, err := t.neighbors.Pull(space.Raise(ctx, space.Restore), from[k], c.s.slot, []replica.Item{*it}, mounts, false); err != nil {
 					return err
 				}
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -142,7 +143,7 @@ func (f Feed) resolve(ctx context.Context, b *ais.Bucket, e *feed.Entry) (visibl
 	}
 	if found != nil {
 		for i := range found.rows {
-			items = append(items, volumeItem(&found.rows[i].item))
+			items = append(items, neighbor.VolumeItem(&found.rows[i].item))
 		}
 		if newest := found.rows[0]; newest.record != nil { // an object that is stored elsewhere
 			current = newest.object

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -19,7 +20,7 @@ func (t *Target) needsNewStamps(st *volume.Store, slot ais.Slot, class int) bool
 		return false
 	}
 	uncommitted := map[itemKey]*replica.Item{}
-	if logAfter(st, slot, class, st.Stable(slot, uint8(class)), uncommitted) != nil {
+	if neighbor.LogAfter(st, slot, class, st.Stable(slot, uint8(class)), uncommitted) != nil {
 		return true
 	}
 	s := t.lockSlot(slot)
@@ -43,7 +44,7 @@ func (t *Target) repairWithNewStamp(ctx context.Context, s *slotState, tn *tenur
 	if err != nil {
 		return err
 	}
-	reply, err := askSource(ctx, t.opt.Peers.Fetch, from, &replica.Fetch{Slot: s.slot, Items: []replica.Item{*it}, Bytes: fetchBytes})
+	reply, err := neighbor.Ask(ctx, t.opt.Peers.Fetch, from, &replica.Fetch{Slot: s.slot, Items: []replica.Item{*it}, Bytes: neighbor.FetchBytes})
 	if err != nil {
 		return err
 	}
@@ -54,7 +55,7 @@ func (t *Target) repairWithNewStamp(ctx context.Context, s *slotState, tn *tenur
 	if len(records) == 0 {
 		return nil // a later write has replaced it
 	}
-	if err := diskset.BringPayload(space.Raise(ctx, space.Restore), lead, plain(records), false, t.extentsOf(ctx, from, s.slot)); err != nil {
+	if err := diskset.BringPayload(space.Raise(ctx, space.Restore), lead, neighbor.Plain(records), false, t.neighbors.Extents(ctx, from, s.slot)); err != nil {
 		return err
 	}
 	return t.writeAnewFrom(ctx, s, tn, mounts, it, false, func() (*volume.Store, []replica.Record, error) { return lead, records, nil })

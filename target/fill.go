@@ -13,6 +13,8 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -20,7 +22,6 @@ import (
 const (
 	fillAgain   = 200 * time.Millisecond // what could not be filled is tried again
 	fillLater   = time.Second            // it is looked again whether fills are allowed
-	fillStates  = 512                    // slots that one question compares
 	fillMarks   = 2048                   // slots that need nothing and are claimed together
 	fillBatch   = 512                    // slots filled one by one before the next bulk comparison
 	fillWorkers = 4                      // slots filled side by side, for each unit of rebalance.multiplier
@@ -31,7 +32,7 @@ func (t *Target) runFill(ctx context.Context) {
 	var m *cmap.Map
 	for ctx.Err() == nil {
 		if m != t.cluster.Load() {
-			t.yieldToTakeover(ctx)
+			t.pacer.YieldToTakeover(ctx)
 		}
 		changed := t.news.next()
 		wait := time.Duration(0)
@@ -115,9 +116,9 @@ func (t *Target) CaughtUp() ais.MapVersion {
 func (t *Target) lackingSlots(ctx context.Context, m *cmap.Map) (lacking int, due *ais.SlotSet, outdated []ais.Slot) {
 	due = &ais.SlotSet{}
 	classes := t.classes()
-	most, inUse, pass := mostOf(classes), countSet(classes), slotPass{t: t}
+	most, inUse, pass := mostOf(classes), countSet(classes), t.pacer.SlotPass()
 	for _, slot := range t.scope {
-		pass.next(ctx)
+		pass.Next(ctx)
 		if s := t.slots[slot].Load(); s != nil {
 			t.lock(s).mu.Unlock() // refreshes it, or it keeps an old map in memory
 		}
@@ -140,7 +141,7 @@ func (t *Target) lackingSlots(ctx context.Context, m *cmap.Map) (lacking int, du
 
 // fillAll fills slots under one map: those that need nothing first, then side by side.
 func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet) {
-	ctx, cancel := context.WithCancel(t.withSources(inBackground(ctx)))
+	ctx, cancel := context.WithCancel(t.withSources(pacing.InBackground(ctx)))
 	var watch sync.WaitGroup
 	defer watch.Wait()
 	defer cancel()
@@ -166,9 +167,9 @@ func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet,
 	most, classes := mostOf(t.classes()), t.classes()
 	byNode := map[ais.NodeID]*ais.SlotSet{}
 	same := &ais.SlotSet{}
-	pass := slotPass{t: t}
+	pass := t.pacer.SlotPass()
 	for slot := range lacking.All() {
-		pass.next(ctx)
+		pass.Next(ctx)
 		if !slices.ContainsFunc(classes, func(c int) bool { return !t.knowsAll(m, slot, c, true) }) {
 			same.Add(slot)
 			continue
@@ -186,7 +187,7 @@ func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet,
 	empty, rest := t.sift(ctx, m, slices.DeleteFunc(slices.Collect(lacking.All()), same.Has))
 	marks.flush(ctx, 1)
 	for part := range slices.Chunk(slices.AppendSeq(empty, same.All()), fillMarks) {
-		pass.step(ctx)
+		pass.Step(ctx)
 		for _, slot := range part {
 			marks.add(slot, 0)
 		}
@@ -203,31 +204,23 @@ func (t *Target) knowsAll(m *cmap.Map, slot ais.Slot, class int, agree bool) boo
 	if !st.Has(t.opt.Self) {
 		return true
 	}
-	lead, q := v.LeadDisk(class).Store(), newInquiry(v, st, t.opt.Self)
+	lead, q := v.LeadDisk(class).Store(), neighbor.NewInquiry(v, st, t.opt.Self)
 	// The home decides on what was never acknowledged, and the backfill assigns new stamps.
-	if st.Home() != t.opt.Self || lead == nil || q.next(nil) != 0 || !q.Final() || t.needsNewStamps(lead, slot, class) {
+	if st.Home() != t.opt.Self || lead == nil || q.Next(nil) != 0 || !q.Final() || t.needsNewStamps(lead, slot, class) {
 		return false
 	}
 	return !agree || !slices.ContainsFunc(v.Readers(class), func(st *volume.Store) bool { return !diskset.Alike(lead, st, slot, class) }) &&
 		!slices.ContainsFunc(t.disks.Replicas(slot, class), func(m *mount) bool { return !diskset.Alike(lead, m.Store(), slot, class) })
 }
 
-func setOf(slots []ais.Slot) *ais.SlotSet {
-	set := &ais.SlotSet{}
-	for _, slot := range slots {
-		set.Add(slot)
-	}
-	return set
-}
-
 // compareWith adds to same the slots of which another copy is whole and holds the same.
 func (t *Target) compareWith(ctx context.Context, m *cmap.Map, id ais.NodeID, slots, same *ais.SlotSet) {
 	classes := t.classes()
-	pass := slotPass{t: t}
-	for part := range slices.Chunk(slices.Collect(slots.All()), fillStates) {
-		pass.step(ctx)
-		call, cancel := context.WithTimeout(ctx, statePatience)
-		reply, err := askSource(call, t.opt.Peers.States, id, &replica.States{Map: m.Version(), Slots: setOf(part)})
+	pass := t.pacer.SlotPass()
+	for part := range slices.Chunk(slices.Collect(slots.All()), neighbor.BulkSlots) {
+		pass.Step(ctx)
+		call, cancel := context.WithTimeout(ctx, neighbor.StateTimeout)
+		reply, err := neighbor.Ask(call, t.opt.Peers.States, id, &replica.States{Map: m.Version(), Slots: neighbor.SetOf(part)})
 		cancel()
 		if err != nil || reply.Map != m.Version() {
 			return
@@ -258,7 +251,7 @@ func (t *Target) holdsSame(m *cmap.Map, slot ais.Slot, classes []int, id ais.Nod
 		for _, mount := range t.disks.Replicas(slot, class) {
 			if st := mount.Store(); st == nil {
 				return false
-			} else if d := st.SlotDigest(slot, uint8(class)); d.Sum != stateOf(theirs, class).Sum || d.Count != stateOf(theirs, class).Count {
+			} else if d := st.SlotDigest(slot, uint8(class)); d.Sum != neighbor.StateOf(theirs, class).Sum || d.Count != neighbor.StateOf(theirs, class).Count {
 				return false
 			}
 		}

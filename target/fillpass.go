@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -40,7 +41,7 @@ type fillGroup struct {
 
 // run first catches up on missed writes, which takes little time. It then copies whole slots, the least redundant first.
 func (p *fillPass) run(ctx context.Context, due *ais.SlotSet) {
-	p.differing = setOf(p.t.compare(ctx, p.m, due, p.marks))
+	p.differing = neighbor.SetOf(p.t.compare(ctx, p.m, due, p.marks))
 	groups := p.group(ctx, due)
 	for class := disktime.Rescue; class <= disktime.Move; class++ {
 		p.fillSlots(disktime.With(ctx, class), groups[class].behind, func() bool { return false })
@@ -58,9 +59,9 @@ func (p *fillPass) run(ctx context.Context, due *ais.SlotSet) {
 func (p *fillPass) group(ctx context.Context, due *ais.SlotSet) (groups [disktime.Move + 1]fillGroup) {
 	counts := p.t.classes()
 	holders := p.askOldHolders(ctx, due, counts)
-	pass := slotPass{t: p.t}
+	pass := p.t.pacer.SlotPass()
 	for slot := range due.All() {
-		pass.next(ctx)
+		pass.Next(ctx)
 		s := p.t.lockSlot(slot)
 		tasks, class := p.plan(s, counts, holders)
 		s.mu.Unlock()
@@ -110,7 +111,7 @@ func (p *fillPass) copyGroup(ctx context.Context, g *fillGroup, afterUrgent bool
 	unfinished := precopy.Run(copying, precopy.Options{
 		Source: backfillSource{t, p.m},
 		Pages:  precopy.PagesPerUnit * diskHost{t}.Multiplier(),
-		Pace:   t.paceOf(disktime.Of(ctx)),
+		Pace:   t.pacer.Precopy(disktime.Of(ctx)),
 		Takes: func(store *volume.Store, log precopy.Log) bool {
 			return t.disks.View(log.Slot, int(log.Copies)).Fills(store, int(log.Copies))
 		},
@@ -140,7 +141,7 @@ func (p *fillPass) compareAgain(ctx context.Context, slots []ais.Slot) []ais.Slo
 	for _, slot := range slots {
 		p.differing.Remove(slot)
 	}
-	rest := p.t.compare(ctx, p.m, setOf(slots), p.marks)
+	rest := p.t.compare(ctx, p.m, neighbor.SetOf(slots), p.marks)
 	for _, slot := range rest {
 		p.differing.Add(slot)
 	}

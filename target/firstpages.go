@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // slotScanner is implemented by Peers that can scan many slots in one call. *courier.Courier does.
@@ -30,8 +31,8 @@ func (p *fillPass) firstPages(ctx context.Context, slots []ais.Slot) map[ais.Slo
 	}
 	pages := map[ais.Slot]firstPages{}
 	for source, scans := range p.firstScans(slots) {
-		scans = scans[:min(len(scans), bulkScansMax)]
-		reply, err := askSource(ctx, p.t.scanner.ScanSlots, source, &replica.ScanSlots{Map: p.m.Version(), Slots: scans})
+		scans = scans[:min(len(scans), neighbor.BulkScansMax)]
+		reply, err := neighbor.Ask(ctx, p.t.scanner.ScanSlots, source, &replica.ScanSlots{Map: p.m.Version(), Slots: scans})
 		if err != nil || len(reply.Pages) > len(scans) {
 			continue
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // hang makes the first disk of the key answer nothing, until end is called. The store has just flushed its index.
@@ -54,7 +55,7 @@ func TestDiskThatHangsForEverHoldsNothingUp(t *testing.T) {
 	for name, call := range calls {
 		for _, id := range []ais.NodeID{1, 3} { // a sole node with a mirror, and the home in a cluster
 			runScript(t, int(id), 2, func(s *script) {
-				item := itemOf(&s.stored(id)[0])
+				item := neighbor.ItemOf(&s.stored(id)[0])
 				s.nodes[id].crash(disk.KeepAll) // for empty caches
 				s.revive(id)
 				s.settleMap()

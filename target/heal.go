@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -152,7 +153,7 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 // stillLostOf returns a function that lists which of some items cannot be read yet. It leaves out the damage that readers
 // find meanwhile: no replica was asked for that, so it must not be reported as beyond repair.
 func stillLostOf(st *volume.Store, slot ais.Slot, items []volume.Item) func() ([]volume.Item, error) {
-	key := func(it volume.Item) itemKey { return keyOf(new(itemOf(&it))) }
+	key := func(it volume.Item) itemKey { return neighbor.KeyOf(new(neighbor.ItemOf(&it))) }
 	asked := map[itemKey]bool{}
 	for _, it := range items {
 		asked[key(it)] = true
@@ -167,9 +168,9 @@ func stillLostOf(st *volume.Store, slot ais.Slot, items []volume.Item) func() ([
 func (t *Target) pullNewer(ctx context.Context, slot ais.Slot, on *mount, it *volume.Item) {
 	m, copies := t.cluster.Load(), t.opt.Copies(it.Bucket)
 	for _, id := range slices.DeleteFunc(slices.Clone(m.Group(slot, copies)), func(id ais.NodeID) bool { return id == t.opt.Self }) {
-		if held, err := askSource(ctx, t.opt.Peers.Look, id, &replica.Look{Map: m.Version(), Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}); err == nil && held.Word.Whole {
+		if held, err := neighbor.Ask(ctx, t.opt.Peers.Look, id, &replica.Look{Map: m.Version(), Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}); err == nil && held.Word.Whole {
 			newer := slices.DeleteFunc(held.Items, func(x replica.Item) bool { return !it.Modified.Less(x.Modified) })
-			_, _ = t.pull(ctx, id, slot, newer, []*mount{on}, true) // the caller looks at what is left
+			_, _ = t.neighbors.Pull(ctx, id, slot, newer, []*mount{on}, true) // the caller looks at what is left
 		}
 	}
 }
@@ -197,12 +198,12 @@ func (t *Target) holders(slot ais.Slot, lost []volume.Item) (nodes []ais.NodeID)
 // healBy brings what a target has: all at once, and one by one if it cannot give them all.
 func (t *Target) healBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *mount, items []volume.Item) error {
 	wanted := itemsOf(items)
-	if _, err := t.pull(ctx, id, slot, wanted, []*mount{on}, true); err == nil || ctx.Err() != nil {
+	if _, err := t.neighbors.Pull(ctx, id, slot, wanted, []*mount{on}, true); err == nil || ctx.Err() != nil {
 		return err
 	}
 	var silent error
 	for i := range wanted {
-		if _, err := t.pull(ctx, id, slot, wanted[i:i+1], []*mount{on}, true); err != nil && !lacking(err) {
+		if _, err := t.neighbors.Pull(ctx, id, slot, wanted[i:i+1], []*mount{on}, true); err != nil && !lacking(err) {
 			silent = ais.Errorf(ais.KindOf(err), "node %s: %w", id, err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -132,7 +133,7 @@ func (t *Target) spreadUncommitted(ctx context.Context, o *operation) (adopted b
 // spreadFrom copies a record of another replica to all replicas, unless a newer one is here.
 func (t *Target) spreadFrom(ctx context.Context, o *operation, tn *tenure, mounts []*mount, from ais.NodeID, it replica.Item) (pulled bool, err error) {
 	own, err := ownItems(mounts, it.Bucket, it.Name)
-	have := own[keyOf(&it)]
+	have := own[neighbor.KeyOf(&it)]
 	if err != nil || have != nil && it.Modified.Less(have.Modified) {
 		return false, err
 	}
@@ -145,7 +146,7 @@ func (t *Target) spreadFrom(ctx context.Context, o *operation, tn *tenure, mount
 	ctx, cancel := context.WithTimeout(ctx, bringPatience)
 	defer cancel()
 	if pulled = have == nil || have.Modified != it.Modified; pulled {
-		if _, err := t.pull(ctx, from, o.s.slot, []replica.Item{it}, mounts, false); err != nil {
+		if _, err := t.neighbors.Pull(ctx, from, o.s.slot, []replica.Item{it}, mounts, false); err != nil {
 			return false, err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // homeFill is the backfill of a slot on its home: from an in-sync replica, or else from one witness of each replica
@@ -13,7 +14,7 @@ import (
 // all of the counts, because one replica may have moved a record that another has not.
 type homeFill struct {
 	fills     []*slotFill
-	inquiries []*inquiry
+	inquiries []*neighbor.Inquiry
 	committed map[itemKey]ais.Stamp // the newest stamp of a key that a source knows to be on all replicas
 	inSync    ais.NodeID            // a source that is in sync for all counts, or 0
 }
@@ -24,7 +25,7 @@ func (h *homeFill) run(ctx context.Context) error {
 		if err := f.begin(); err != nil {
 			return err
 		}
-		h.inquiries = append(h.inquiries, newInquiry(t.disks.View(s.slot, f.class), f.st, t.opt.Self))
+		h.inquiries = append(h.inquiries, neighbor.NewInquiry(t.disks.View(s.slot, f.class), f.st, t.opt.Self))
 	}
 	s.mu.Lock()
 	l, ready := looking{t: t, since: s.since}, s.ready
@@ -36,12 +37,12 @@ func (h *homeFill) run(ctx context.Context) error {
 	asked := map[ais.NodeID]bool{}
 	var last error
 	for _, q := range h.inquiries {
-		for from := q.next(asked); from != 0 && h.inSync == 0; from = q.next(asked) {
+		for from := q.Next(asked); from != 0 && h.inSync == 0; from = q.Next(asked) {
 			asked[from] = true
 			last = cmp.Or(h.scan(ctx, from), last)
 		}
 		if h.inSync == 0 && !q.Final() {
-			return ais.Errorf(ais.Unavailable, "cannot backfill slot %d: %w", s.slot, cmp.Or(last, t.nobodyKnows(s.slot)))
+			return ais.Errorf(ais.Unavailable, "cannot backfill slot %d: %w", s.slot, cmp.Or(last, neighbor.NoWitness(t.disks, t.opt.Self, s.slot)))
 		}
 	}
 	for _, f := range h.fills {

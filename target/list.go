@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/merge"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -292,7 +293,7 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []ra
 		st := s.tenure(copies).standing()
 		s.mu.Unlock()
 		inquiry := replica.NewInquiry(st)
-		inquiry.Answer(t.opt.Self, ownWords(t.disks.View(slot, copies), st, t.opt.Self))
+		inquiry.Answer(t.opt.Self, neighbor.OwnWords(t.disks.View(slot, copies), st, t.opt.Self))
 		for _, r := range replies {
 			if r.list == nil || inquiry.Final() {
 				continue
@@ -314,7 +315,7 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []ra
 		}
 		if !t.serves(inquiry, copies) {
 			if last == nil {
-				return t.nobodyKnows(slot)
+				return neighbor.NoWitness(t.disks, t.opt.Self, slot)
 			}
 			return ais.Errorf(ais.Unavailable, "slot %d cannot be listed: %w", slot, last)
 		}
@@ -475,7 +476,7 @@ func (t *Target) ListRaw(ctx context.Context, from ais.NodeID, q *replica.ListRa
 		}
 		for i := range entries {
 			e := &entries[i]
-			out.Entries = append(out.Entries, replica.RawEntry{Item: itemOf(&e.Item), Entry: e.Entry, Upload: e.Upload})
+			out.Entries = append(out.Entries, replica.RawEntry{Item: neighbor.ItemOf(&e.Item), Entry: e.Entry, Upload: e.Upload})
 		}
 	}
 	if bound.set {

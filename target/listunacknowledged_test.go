@@ -6,6 +6,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // The home had written the key to its own disk only. Its backfill will drop it, so no listing may show it before.
@@ -43,7 +44,7 @@ func TestRestoredHomeListsNoDeletedKey(t *testing.T) {
 		}
 
 		version := s.Newest().Version()
-		told, err := home.target.ListRaw(s.ctx, 1, &replica.ListRaw{Map: version, Slots: setOf([]ais.Slot{slot}), Bucket: s.b.ID, Limit: 10})
+		told, err := home.target.ListRaw(s.ctx, 1, &replica.ListRaw{Map: version, Slots: neighbor.SetOf([]ais.Slot{slot}), Bucket: s.b.ID, Limit: 10})
 		if err != nil || len(told.Entries) > 0 {
 			t.Errorf("another node is told %+v, %v, want no outdated record", told, err)
 		}

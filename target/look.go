@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/volume/format"
 )
@@ -235,7 +236,7 @@ func (l *looking) ask(ctx context.Context) error {
 	l.whole = -1
 	if slices.ContainsFunc(l.view.Readers(l.o.copies), func(st *volume.Store) bool { return st != l.o.lead }) {
 		held, err := l.t.heldHere(question)
-		if err == nil && !slices.Equal(held.Word.Groups, ownWords(l.view, l.st, self)) {
+		if err == nil && !slices.Equal(held.Word.Groups, neighbor.OwnWords(l.view, l.st, self)) {
 			err = ais.Errorf(ais.Unavailable, "slot %d is changing", l.o.s.slot)
 		}
 		if err != nil {
@@ -244,16 +245,16 @@ func (l *looking) ask(ctx context.Context) error {
 		}
 		l.answers = append(l.answers, lookAnswer{self, held})
 	}
-	q, asked := newInquiry(l.view, l.st, self), map[ais.NodeID]bool{}
+	q, asked := neighbor.NewInquiry(l.view, l.st, self), map[ais.NodeID]bool{}
 	var last error
 	for {
-		next := q.next(asked)
+		next := q.Next(asked)
 		switch {
 		case next != 0:
 		case l.t.serves(q.Inquiry, l.o.copies) && (l.whole >= 0 || !l.view.Outdated.Has(l.o.copies)): // only a whole copy can tell which outdated records are dead
 			return nil
 		case last == nil:
-			return l.t.nobodyKnows(l.o.s.slot)
+			return neighbor.NoWitness(l.t.disks, l.t.opt.Self, l.o.s.slot)
 		default:
 			return ais.Errorf(ais.Unavailable, "slot %d: some required replicas are unreachable: %w", l.o.s.slot, last)
 		}
@@ -287,7 +288,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 	best := map[itemKey]remoteItem{}
 	stable := map[itemKey]bool{} // the copy where the item was found knows it to be on the whole group
 	consider := func(from ais.NodeID, it *replica.Item, sure bool) {
-		k := keyOf(it)
+		k := neighbor.KeyOf(it)
 		old, ok := best[k]
 		switch {
 		case !ok || old.item.Modified.Less(it.Modified):
@@ -303,11 +304,11 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 	truth := map[itemKey]ais.Stamp{}
 	if l.whole >= 0 {
 		for _, it := range l.answers[l.whole].held.Items {
-			truth[keyOf(&it)] = it.Modified
+			truth[neighbor.KeyOf(&it)] = it.Modified
 		}
 	}
 	for _, it := range l.own {
-		if l.whole >= 0 && !l.ownTenure(it) && truth[keyOf(it)].Less(it.Modified) {
+		if l.whole >= 0 && !l.ownTenure(it) && truth[neighbor.KeyOf(it)].Less(it.Modified) {
 			stale = append(stale, *it)
 			continue
 		}
@@ -338,7 +339,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 			if sure && b.item.Kind == replica.ItemEntry {
 				need = space.Client
 			}
-			switch _, err := l.t.pull(space.Raise(ctx, need), b.from, l.o.s.slot, []replica.Item{b.item}, l.mounts, false); {
+			switch _, err := l.t.neighbors.Pull(space.Raise(ctx, need), b.from, l.o.s.slot, []replica.Item{b.item}, l.mounts, false); {
 			case ais.IsKind(err, ais.Exhausted) && need == space.Client:
 				l.remote = append(l.remote, b) // it is read where it lies
 			case ais.IsKind(err, ais.Exhausted):
@@ -375,49 +376,12 @@ func (l *looking) dropStale(ctx context.Context, stale []replica.Item) error {
 			upTo = stale[i].Modified
 		}
 	}
-	return l.t.dropName(ctx, a.from, l.o.s.slot, l.t.disks.Writers(l.o.s.slot, l.o.copies), a.held.Items, func(st *volume.Store, records [][]byte) error {
+	return l.t.neighbors.Replace(ctx, a.from, l.o.s.slot, l.t.disks.Writers(l.o.s.slot, l.o.copies), a.held.Items, func(st *volume.Store, records [][]byte) error {
 		if st == l.o.lead { // whose latch this look has
 			return l.o.tx.DropName(upTo, records)
 		}
 		return st.DropName(ctx, l.o.bucket.ID, l.o.name, upTo, records)
 	})
-}
-
-// dropName takes what the copies here hold of a name up to a stamp out, and puts what another copy holds in its place.
-// drop does it on one mountpath.
-func (t *Target) dropName(ctx context.Context, from ais.NodeID, slot ais.Slot, mounts []*mount, items []replica.Item, drop func(*volume.Store, [][]byte) error) error {
-	var records [][]byte
-	for rest := items; len(rest) > 0; {
-		reply, err := askSource(ctx, t.opt.Peers.Fetch, from, &replica.Fetch{Slot: slot, Items: rest, Bytes: fetchBytes})
-		if err != nil {
-			return err
-		}
-		if len(reply.Records) == 0 || len(reply.Records) > len(rest) {
-			return ais.Errorf(ais.Internal, "node %s returned %d of %d records of slot %d", from, len(reply.Records), len(rest), slot)
-		}
-		for _, rs := range reply.Records {
-			records = append(records, plain(rs)...)
-		}
-		rest = rest[len(reply.Records):]
-	}
-	for _, m := range mounts {
-		st, err := m.Serving()
-		if err != nil {
-			return err
-		}
-		// What is here may be newer, and goes all the same: so all that the records refer to is needed.
-		lacking, err := st.Lacking(records)
-		if err != nil {
-			return err
-		}
-		if err := diskset.BringWrites(space.Raise(ctx, space.Reclaim), st, lacking, false, t.extentsOf(ctx, from, slot)); err != nil {
-			return err
-		}
-		if err := drop(st, records); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // writeAnew stamps an item anew, as the home, and brings it to the whole group: it may lie on some copies only, and
@@ -448,7 +412,7 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 	}
 	// A record of another era may lie on a mountpath that its successor was not written to.
 	own, err := ownItems(mounts, it.Bucket, it.Name)
-	if newest := own[keyOf(it)]; err != nil || newest != nil && it.Modified.Less(newest.Modified) {
+	if newest := own[neighbor.KeyOf(it)]; err != nil || newest != nil && it.Modified.Less(newest.Modified) {
 		return err
 	}
 	from, records, err := read()
@@ -494,7 +458,7 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 		return nil, err
 	}
 	for _, r := range l.remote {
-		q := &replica.Fetch{Slot: l.o.s.slot, Items: []replica.Item{r.item}, Bytes: fetchBytes}
+		q := &replica.Fetch{Slot: l.o.s.slot, Items: []replica.Item{r.item}, Bytes: neighbor.FetchBytes}
 		if l.o.brief {
 			q.Bytes = 0
 		}
@@ -511,7 +475,7 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 		}
 		f.from = r.from
 		f.rows = append(f.rows, foundRow{item: r.item, record: reply.Records[0][0], object: object})
-		delete(own, keyOf(&r.item))
+		delete(own, neighbor.KeyOf(&r.item))
 	}
 	for _, it := range own {
 		if it.Kind != replica.ItemEntry && it.Kind != replica.ItemMarker {

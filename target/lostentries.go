@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // vouchAgain is the pause before the witnesses are asked again.
@@ -59,24 +60,24 @@ func (t *Target) missedAreWitnessed(ctx context.Context, m *cmap.Map) bool {
 }
 
 func (t *Target) witnessed(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, class int) bool {
-	questions := map[asked]*ais.SlotSet{}
-	pass := slotPass{t: t}
+	questions := neighbor.Questions{}
+	pass := t.pacer.SlotPass()
 	for slot := range slots.All() {
-		pass.next(ctx)
+		pass.Next(ctx)
 		for _, id := range t.standingOf(m, slot, class).Holders() {
 			n, ok := m.Node(id)
 			if ok && !n.Still() && id != t.opt.Self {
-				addTo(questions, asked{id, class}, slot)
+				questions.Add(id, class, slot)
 			}
 		}
 	}
-	answers := t.askWords(ctx, m, questions)
+	answers := t.neighbors.Words(ctx, m, questions)
 	for slot := range slots.All() {
-		pass.next(ctx)
+		pass.Next(ctx)
 		standing := t.standingOf(m, slot, class)
 		inquiry := replica.NewInquiry(standing)
 		for _, id := range standing.Holders() {
-			word, ok := answers[asked{id, class}].word(slot)
+			word, ok := answers.Word(id, class, slot)
 			if id == t.opt.Self {
 				word, _ = t.word(slot, class)
 				ok = true

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/packing"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -201,7 +202,7 @@ func (x *missedPacks) ask(ctx context.Context, home ais.NodeID) {
 	}
 	packed, err := ask(ctx, home, q)
 	if err == nil && len(packed.References) > 0 {
-		err = x.on.Take(ctx, plain(packed.References), volume.TakeOptions{Held: true})
+		err = x.on.Take(ctx, neighbor.Plain(packed.References), volume.TakeOptions{Held: true})
 	}
 	if err != nil {
 		x.t.opt.Logger.Warn("cannot release the replicas of erasure-coded objects", "home", home, "err", err)

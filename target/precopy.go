@@ -2,13 +2,12 @@ package target
 
 import (
 	"context"
-	"runtime"
 	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/redundancy/precopy"
-	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // LocateLogs tells a backfilling node which disks hold some slots.
@@ -63,7 +62,7 @@ func (s backfillSource) LocateLogs(ctx context.Context, from ais.NodeID, q preco
 		return precopy.Located{}, ais.Errorf(ais.NotFound, "the peers cannot read in disk order")
 	}
 	q.Map = s.m.Version()
-	return askSource(ctx, t.walker.LocateLogs, from, q)
+	return neighbor.Ask(ctx, t.walker.LocateLogs, from, q)
 }
 
 func (s backfillSource) ReadPage(ctx context.Context, from ais.NodeID, q precopy.Read) (precopy.Page, error) {
@@ -77,27 +76,13 @@ func (s backfillSource) ReadPage(ctx context.Context, from ais.NodeID, q precopy
 	}
 	q.Map = s.m.Version()
 	q.Before = ais.MakeStamp(uint16(s.m.Generation()), uint64(s.m.Version()), 0, 0) // later writes have come here too
-	if how.Bandwidth > 0 {                                                          // or all pages together overshoot a low limit for seconds
-		q.Bytes = int(min(int64(q.Bytes), max(1, how.Bandwidth/64)))
-	}
-	if err := t.pace(ctx); err != nil {
+	q.Bytes = t.pacer.PageBytes(q.Bytes)
+	if err := t.pacer.Wait(ctx); err != nil {
 		return precopy.Page{}, err
 	}
-	page, err := askSource(ctx, t.walker.ReadPage, from, q)
-	t.fills.spend(int64(page.SizeBytes()))
+	page, err := neighbor.Ask(ctx, t.walker.ReadPage, from, q)
+	t.pacer.Spend(int64(page.SizeBytes()))
 	return page, err
-}
-
-// unitsPerMachine is the rebalance.multiplier at which a paced copy may occupy all cores.
-const unitsPerMachine = 24
-
-// paceOf returns the pace of a pre-copy. One that restores redundancy has none.
-func (t *Target) paceOf(class disktime.Class) *precopy.Pace {
-	if class != disktime.Move {
-		return nil
-	}
-	cores := func() float64 { return float64(runtime.GOMAXPROCS(0)*diskHost{t}.Multiplier()) / unitsPerMachine }
-	return &precopy.Pace{Clients: t.clientsServed, Cores: cores}
 }
 
 // sourcesOf returns the nodes from which a copy count of a slot may be backfilled, beginning with the one that fillSlot
@@ -112,8 +97,8 @@ func (t *Target) sourcesOf(s *slotState, copies int) []ais.NodeID {
 	case home != t.opt.Self:
 		return []ais.NodeID{home}
 	}
-	q := newInquiry(v, s.tenure(copies).standing(), t.opt.Self)
-	first := q.next(nil)
+	q := neighbor.NewInquiry(v, s.tenure(copies).standing(), t.opt.Self)
+	first := q.Next(nil)
 	if first == 0 {
 		return nil
 	}

@@ -8,9 +8,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -24,6 +25,21 @@ type Filling struct {
 
 	Compress      bool          // sources are asked for compressed replies
 	SourceTimeout time.Duration // the longest wait for one reply of a source; 0 is no bound
+}
+
+// rebalanceLimits is Options.Filling as pacing.Limits.
+type rebalanceLimits func() Filling
+
+func (l rebalanceLimits) Bandwidth() int64 { return l().Bandwidth }
+
+func (l rebalanceLimits) Multiplier() int { return max(1, l().Multiplier) }
+
+// withSources returns the context of a backfill pass.
+func (t *Target) withSources(ctx context.Context) context.Context {
+	return neighbor.WithSources(ctx, func() neighbor.CallSettings {
+		how := t.opt.Filling()
+		return neighbor.CallSettings{Compress: how.Compress, Timeout: how.SourceTimeout}
+	}, t.opt.Logger)
 }
 
 // RebalanceStatus is what the fill under one map has done here.
@@ -51,10 +67,6 @@ type filling struct {
 	walkedAt atomic.Uint64 // the last map version under which this target was the source of a pre-copy
 
 	reads firstReads
-
-	foreground atomic.Int64 // when a client's operation was served last: Unix nanoseconds
-	spent      int64        // bytes taken out of the allowance
-	spentFrom  time.Time
 }
 
 // runsMax bounds filling.runs.
@@ -142,13 +154,13 @@ func (f *filling) setWhole(v ais.MapVersion) bool { return f.wholeAt.Swap(uint64
 
 func (f *filling) whole() ais.MapVersion { return ais.MapVersion(f.wholeAt.Load()) }
 
-func (f *filling) received(g diskset.Gain) {
+func (f *filling) received(g diskset.Gain, pacer *pacing.Pacer) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if r := f.runs[f.newest]; r != nil {
 		r.ObjRcv, r.SizeRcv = r.ObjRcv+g.Objects, r.SizeRcv+g.Bytes
 	}
-	f.spent += g.RecordBytes // extents were charged as they came
+	pacer.Spend(g.RecordBytes) // extents were charged as they came
 }
 
 // precopied counts objects that a pre-copy has stored. That is progress, although it finishes no slot.
@@ -183,16 +195,6 @@ func (f *filling) sent(v ais.MapVersion, bytes int64, now time.Time) {
 	r.ObjSent, r.SizeSent = r.ObjSent+1, r.SizeSent+bytes
 }
 
-// spend takes bytes that came in out of the allowance.
-func (f *filling) spend(bytes int64) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.spent += bytes
-}
-
-// served notes that a client's operation is under way here.
-func (f *filling) served(now time.Time) { f.foreground.Store(now.UnixNano()) }
-
 // Rebalance is how the fill under a map fares here, or fared; false where nothing is known of it.
 func (t *Target) Rebalance(v ais.MapVersion) (RebalanceStatus, bool) {
 	t.fills.mu.Lock()
@@ -206,38 +208,4 @@ func (t *Target) Rebalance(v ais.MapVersion) (RebalanceStatus, bool) {
 		status.SlotsDone = precopy.ShownDone(r.SlotsDone, t.fills.withAdvance, r.SlotsTotal)
 	}
 	return status, true
-}
-
-// window is the time in which the allowance is counted.
-const window = time.Second
-
-type backgroundKey struct{}
-
-// inBackground marks work for which no client waits. Only such work is throttled by pace.
-func inBackground(ctx context.Context) context.Context {
-	return context.WithValue(ctx, backgroundKey{}, true)
-}
-
-// pace makes background work wait for the allowance of bytes.
-func (t *Target) pace(ctx context.Context) error {
-	if ctx.Value(backgroundKey{}) == nil {
-		return nil
-	}
-	now := time.Now()
-	if limit := t.opt.Filling().Bandwidth; limit > 0 {
-		t.fills.mu.Lock()
-		if now.Sub(t.fills.spentFrom) > window {
-			allowed := int64(float64(limit) * now.Sub(t.fills.spentFrom).Seconds())
-			t.fills.spent, t.fills.spentFrom = max(0, t.fills.spent-allowed), now
-		}
-		over := time.Duration(float64(t.fills.spent-limit) / float64(limit) * float64(time.Second))
-		t.fills.mu.Unlock()
-		if over > 0 {
-			_ = flow.Sleep(ctx, over)
-		}
-	}
-	if err := ctx.Err(); err != nil {
-		return ais.Errorf(ais.Canceled, "backfill: %w", err)
-	}
-	return nil
 }

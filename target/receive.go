@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -38,7 +39,7 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 		safety.Mark(t.opt.Logger, safety.Event{Step: safety.WriteAccepted, Node: from, Slot: w.Slot, Copies: int(w.Copies), Epoch: w.Epoch, Incarnation: w.Incarnation})
 		t.disks.View(w.Slot, int(w.Copies)).SetWatermark(w.Slot, int(w.Copies), w.Stable)
 	}
-	t.fills.served(t.opt.Now())
+	t.pacer.Served(t.opt.Now())
 	left, first := len(mounts), error(nil) // guarded by s.mu
 	end := func(err error) {
 		s.mu.Lock()
@@ -174,7 +175,7 @@ func (t *Target) word(slot ais.Slot, copies int) (replica.Word, *diskset.View) {
 	defer s.mu.Unlock()
 	tn := s.tenure(copies)
 	view := t.disks.View(slot, copies)
-	w := replica.Word{Map: s.m.Version(), Cut: s.m.Cut(), Groups: ownWords(view, tn.standing(), t.opt.Self)}
+	w := replica.Word{Map: s.m.Version(), Cut: s.m.Cut(), Groups: neighbor.OwnWords(view, tn.standing(), t.opt.Self)}
 	w.Home = s.home() == t.opt.Self && s.ready
 	w.Whole = view.InSync.Has(copies) && t.index(s) < copies
 	for _, st := range view.Readers(copies) {
@@ -238,7 +239,7 @@ func (t *Target) Scan(ctx context.Context, _ ais.NodeID, q *replica.Scan) (*repl
 	defer t.disks.Unpin()
 	out, err := t.scanPage(q)
 	if err == nil && q.Bytes > 0 {
-		out.Records, _ = t.give(ctx, q.Slot, out.Items, min(q.Bytes, scanBytes), true) // why one cannot be read Fetch will tell
+		out.Records, _ = t.give(ctx, q.Slot, out.Items, min(q.Bytes, neighbor.ScanBytes), true) // why one cannot be read Fetch will tell
 	}
 	return out, err
 }
@@ -265,7 +266,9 @@ func (t *Target) scanPage(q *replica.Scan) (*replica.Scanned, error) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b replica.Item) int { return a.Modified.Compare(b.Modified) })
-	all = slices.CompactFunc(all, func(a, b replica.Item) bool { return a.Modified == b.Modified && keyOf(&a) == keyOf(&b) })
+	all = slices.CompactFunc(all, func(a, b replica.Item) bool {
+		return a.Modified == b.Modified && neighbor.KeyOf(&a) == neighbor.KeyOf(&b)
+	})
 	if !upTo.IsZero() {
 		all = slices.DeleteFunc(all, func(i replica.Item) bool { return upTo.Less(i.Modified) })
 	}
@@ -290,7 +293,7 @@ func (t *Target) Fetch(ctx context.Context, _ ais.NodeID, q *replica.Fetch) (*re
 	defer t.disks.Unpin()
 	if q.Bytes == 0 && len(q.Items) == 1 {
 		if st := t.disks.View(q.Slot, 1).LeadDisk(1).Store(); st != nil {
-			if head, _ := st.ReadHead(volumeItem(&q.Items[0])); head != nil { // otherwise give tries all local copies
+			if head, _ := st.ReadHead(neighbor.VolumeItem(&q.Items[0])); head != nil { // otherwise give tries all local copies
 				return &replica.Fetched{Records: [][]replica.Record{{head}}}, nil
 			}
 		}

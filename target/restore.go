@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // RestoreDisks returns the view of a target with which its node detects a restore from a snapshot.
@@ -67,7 +68,7 @@ func (v restoreView) Stores(slot ais.Slot, copies int) ([]restore.Store, error) 
 func (v restoreView) Word(slot ais.Slot, copies int) replica.Word {
 	w, view := v.t.word(slot, copies)
 	standing := v.t.standingOf(v.t.Map(), slot, copies)
-	w.Groups = ownWords(view, standing, v.t.opt.Self)[:len(standing.Chain)] // without a waiver
+	w.Groups = neighbor.OwnWords(view, standing, v.t.opt.Self)[:len(standing.Chain)] // without a waiver
 	return w
 }
 

@@ -8,21 +8,21 @@ import (
 	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
 // Bounds of ScanSlots.
 const (
 	firstPageItems = 256
-	bulkScansMax   = 256 * ais.CopiesMax
 	itemBytes      = 512 // what an item counts beside its payload
 )
 
 // ScanSlots returns the first page of many slots. It reads their records in disk order, and leaves out those written
 // under the map of the request, which the caller has received as a replica. Only releases up to 0.3.0 ask for records.
 func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error) {
-	if len(q.Slots) == 0 || len(q.Slots) > bulkScansMax {
-		return nil, ais.Errorf(ais.Invalid, "request to scan %d slots: want 1 to %d", len(q.Slots), bulkScansMax)
+	if len(q.Slots) == 0 || len(q.Slots) > neighbor.BulkScansMax {
+		return nil, ais.Errorf(ais.Invalid, "request to scan %d slots: want 1 to %d", len(q.Slots), neighbor.BulkScansMax)
 	}
 	for _, of := range q.Slots {
 		if of.Copies == 0 || of.Copies > ais.CopiesMax {
@@ -36,7 +36,7 @@ func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlo
 	defer t.disks.Unpin()
 	out := &replica.ScannedSlots{}
 	reads := map[*volume.Store]*bulkRead{}
-	most, total := int64(max(1, min(cmp.Or(q.Bytes, scanBytes), scanBytes))), int64(0)
+	most, total := int64(max(1, min(cmp.Or(q.Bytes, neighbor.ScanBytes), neighbor.ScanBytes))), int64(0)
 	for _, of := range q.Slots {
 		page, err := t.scanPage(&replica.Scan{Slot: of.Slot, Copies: of.Copies, Limit: firstPageItems})
 		if err != nil && len(out.Pages) == 0 {
@@ -61,7 +61,7 @@ func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlo
 		}
 	}
 	version, now := t.cluster.Load().Version(), t.opt.Now()
-	buffer := bufpool.Get(scanBytes + scanBytes/4)
+	buffer := bufpool.Get(neighbor.ScanBytes + neighbor.ScanBytes/4)
 	out.Release = func() { bufpool.Put(buffer) }
 	room := buffer
 	for st, r := range reads {
@@ -87,6 +87,6 @@ type bulkRead struct {
 
 func (r *bulkRead) add(items []replica.Item, into [][]replica.Record) {
 	for i := range items {
-		r.items, r.into = append(r.items, volumeItem(&items[i])), append(r.into, &into[i])
+		r.items, r.into = append(r.items, neighbor.VolumeItem(&items[i])), append(r.into, &into[i])
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -44,7 +45,7 @@ func (f *slotFill) begin() error {
 		if err != nil {
 			return err
 		}
-		if err := logAfter(st, f.s.slot, f.class, f.after, f.have); err != nil {
+		if err := neighbor.LogAfter(st, f.s.slot, f.class, f.after, f.have); err != nil {
 			return err
 		}
 	}
@@ -74,28 +75,28 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 		var lack []replica.Item
 		for i := range reply.Items {
 			it := &reply.Items[i]
-			k := keyOf(it)
+			k := neighbor.KeyOf(it)
 			f.seen[k] = it.Modified
 			if old, ok := f.have[k]; !ok || old.Modified.Less(it.Modified) {
 				lack = append(lack, *it)
 			}
 		}
 		given := min(len(reply.Records), len(lack))
-		g, err := f.t.take(ctx, from, f.s.slot, lack[:given], reply.Records[:given], f.mounts, true)
-		if refused = cmp.Or(refused, err); goesOn(err, f.mounts) {
+		g, err := f.t.neighbors.Store(ctx, from, f.s.slot, lack[:given], reply.Records[:given], f.mounts, true)
+		if refused = cmp.Or(refused, err); neighbor.MayContinue(err, f.mounts) {
 			var more diskset.Gain
-			more, err = f.t.pull(ctx, from, f.s.slot, lack[given:], f.mounts, true)
+			more, err = f.t.neighbors.Pull(ctx, from, f.s.slot, lack[given:], f.mounts, true)
 			g.Add(more)
 		}
-		f.t.fills.received(g)
-		if refused = cmp.Or(refused, err); !goesOn(err, f.mounts) {
-			if len(lack) > 1 && !ais.IsKind(err, ais.Exhausted) && !errors.Is(err, errSilent) {
+		f.t.fills.received(g, f.t.pacer)
+		if refused = cmp.Or(refused, err); !neighbor.MayContinue(err, f.mounts) {
+			if len(lack) > 1 && !ais.IsKind(err, ais.Exhausted) && !errors.Is(err, neighbor.ErrSilent) {
 				f.pullReadable(ctx, from, lack)
 			}
 			return err
 		}
 		for i := 0; i < len(lack) && refused == nil; i++ { // only now it is here: another source is asked for what did not come
-			f.have[keyOf(&lack[i])] = &lack[i]
+			f.have[neighbor.KeyOf(&lack[i])] = &lack[i]
 		}
 		if !reply.More || len(reply.Items) == 0 {
 			return refused
@@ -113,12 +114,12 @@ func (f *slotFill) page(ctx context.Context, from ais.NodeID, after ais.Stamp, f
 	}
 	q := &replica.Scan{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(f.class), After: after, Limit: replica.ScanMax}
 	if len(f.have) == 0 {
-		q.Bytes = scanBytes
-		if err := f.t.pace(ctx); err != nil {
+		q.Bytes = neighbor.ScanBytes
+		if err := f.t.pacer.Wait(ctx); err != nil {
 			return nil, err
 		}
 	}
-	reply, err := askSource(ctx, f.t.opt.Peers.Scan, from, q)
+	reply, err := neighbor.Ask(ctx, f.t.opt.Peers.Scan, from, q)
 	if err == nil && q.Bytes == 0 {
 		reply.Records = nil
 	}
@@ -155,7 +156,7 @@ func (f *slotFill) dropExtra(ctx context.Context, from ais.NodeID, doubtful func
 			continue
 		}
 		// It may have come since the scan: the answer below is newer than what was read here.
-		held, err := askSource(ctx, f.t.opt.Peers.Look, from, &replica.Look{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(min(f.class, f.t.opt.Copies(it.Bucket))), Bucket: it.Bucket, Name: it.Name})
+		held, err := neighbor.Ask(ctx, f.t.opt.Peers.Look, from, &replica.Look{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(min(f.class, f.t.opt.Copies(it.Bucket))), Bucket: it.Bucket, Name: it.Name})
 		if err != nil {
 			return err
 		}
@@ -163,12 +164,12 @@ func (f *slotFill) dropExtra(ctx context.Context, from ais.NodeID, doubtful func
 			return ais.Errorf(ais.Unavailable, "node %s is no longer in sync", from)
 		}
 		known := slices.Contains(held.Word.Pending, it.Modified) || slices.ContainsFunc(held.Items, func(x replica.Item) bool {
-			return keyOf(&x) == k && !x.Modified.Less(it.Modified)
+			return neighbor.KeyOf(&x) == k && !x.Modified.Less(it.Modified)
 		})
 		if known {
 			continue
 		}
-		if err := f.t.dropName(ctx, from, f.s.slot, f.t.disks.Writers(f.s.slot, f.class), held.Items, func(st *volume.Store, records [][]byte) error {
+		if err := f.t.neighbors.Replace(ctx, from, f.s.slot, f.t.disks.Writers(f.s.slot, f.class), held.Items, func(st *volume.Store, records [][]byte) error {
 			return st.DropName(ctx, it.Bucket, it.Name, it.Modified, records)
 		}); err != nil {
 			return err
@@ -184,7 +185,7 @@ func (f *slotFill) pullReadable(ctx context.Context, from ais.NodeID, items []re
 	failures := map[ais.BucketID]int{}
 	for i := 0; i < len(items) && ctx.Err() == nil; i++ {
 		if failures[items[i].Bucket] < failuresMax {
-			if _, err := f.t.pull(ctx, from, f.s.slot, items[i:i+1], f.mounts, true); err != nil {
+			if _, err := f.t.neighbors.Pull(ctx, from, f.s.slot, items[i:i+1], f.mounts, true); err != nil {
 				failures[items[i].Bucket]++
 			}
 		}

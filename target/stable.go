@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -125,9 +126,9 @@ func (t *Target) wholeIsStable(s *slotState, classes []int) {
 
 // settleTaken makes stable what slots held that were taken over.
 func (t *Target) settleTaken(ctx context.Context) {
-	pass := slotPass{t: t}
+	pass := t.pacer.SlotPass()
 	for _, x := range t.steady.takings() {
-		if pass.next(ctx); ctx.Err() != nil {
+		if pass.Next(ctx); ctx.Err() != nil {
 			return
 		}
 		t.lock(x.s)
@@ -171,15 +172,15 @@ func (t *Target) runStables(ctx context.Context) {
 	var told *cmap.Map
 	for flow.Wait(ctx, tick.C) {
 		if m := t.cluster.Load(); m != told {
-			t.yieldToTakeover(ctx)
+			t.pacer.YieldToTakeover(ctx)
 			t.tellAgain(m)
 			told = m
 		}
 		t.settleTaken(ctx)
-		pass := slotPass{t: t}
-		for left := t.steady.count(); left > 0; left -= passSlots {
-			pass.step(ctx)
-			t.tellStables(passSlots) // a replica applies no write of this home while it reads the message
+		pass := t.pacer.SlotPass()
+		for left := t.steady.count(); left > 0; left -= pacing.PassSlots {
+			pass.Step(ctx)
+			t.tellStables(pacing.PassSlots) // a replica applies no write of this home while it reads the message
 		}
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 func TestABackfillThatKeepsFailingWarnsNowAndThen(t *testing.T) {
@@ -40,7 +42,7 @@ func TestBackfillNoticesRecordsThatBecameOutdatedMeanwhile(t *testing.T) {
 		s.fill(false)
 		s.addNode()
 		slot := s.slot(s.key)
-		item := itemOf(&s.stored(2)[0])
+		item := neighbor.ItemOf(&s.stored(2)[0])
 		from, records, err := readRecords(s.ctx, orderOf(s.nodes[2].target, slot), &item, false)
 		if err != nil {
 			t.Fatal(err)

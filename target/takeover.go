@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -25,7 +26,6 @@ const (
 	takeoverAgain = 50 * time.Millisecond // slots that could not be taken over are looked at again
 	statesAtOnce  = 8192                  // slots of one question
 	mendAtOnce    = 16                    // slots that differ among copies, mended side by side
-	statePatience = 3 * time.Second
 )
 
 // mostOf is the highest of some counts of copies, at least 1.
@@ -197,7 +197,7 @@ func (t *Target) askStates(ctx context.Context, m *cmap.Map, all []*candidate) {
 				slots.Add(c.s.slot)
 				bySlot[c.s.slot] = c
 			}
-			call, cancel := context.WithTimeout(ctx, statePatience)
+			call, cancel := context.WithTimeout(ctx, neighbor.StateTimeout)
 			reply, err := t.opt.Peers.States(call, id, &replica.States{Map: m.Version(), Slots: slots})
 			cancel()
 			if err != nil || reply.Map != m.Version() {
@@ -356,18 +356,10 @@ func (t *Target) statesOf(c *candidate, class int, mounts []*mount) (all []repli
 	group := c.m.Group(c.s.slot, class)
 	for id := range c.states {
 		if slices.Contains(group, id) && t.mayBeWhole(c, id) {
-			all = append(all, stateOf(c.states[id], class))
+			all = append(all, neighbor.StateOf(c.states[id], class))
 		}
 	}
 	return all, nil
-}
-
-// stateOf returns what a member has said of a copy count; zero if it holds nothing.
-func stateOf(states []replica.SlotState, class int) (state replica.SlotState) {
-	if i := slices.IndexFunc(states, func(s replica.SlotState) bool { return int(s.Copies) == class }); i >= 0 {
-		state = states[i]
-	}
-	return state
 }
 
 // mayBeWhole reports whether a member may be whole for some count of copies, as it says itself or as it is asked: one
@@ -401,7 +393,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 		if err != nil {
 			return err
 		}
-		if err := logAfter(st, c.s.slot, class, t.disks.Committed(st, c.s.slot, class), have); err != nil {
+		if err := neighbor.LogAfter(st, c.s.slot, class, t.disks.Committed(st, c.s.slot, class), have); err != nil {
 			return err
 		}
 	}
@@ -415,7 +407,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 		}
 		var lack []replica.Item
 		for i := range items {
-			k := keyOf(&items[i])
+			k := neighbor.KeyOf(&items[i])
 			if c.own != nil && c.own(&items[i]) {
 				continue
 			}
@@ -424,7 +416,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 				lack = append(lack, items[i])
 			}
 		}
-		if _, err := t.pull(ctx, id, c.s.slot, lack, mounts, false); err != nil {
+		if _, err := t.neighbors.Pull(ctx, id, c.s.slot, lack, mounts, false); err != nil {
 			return err
 		}
 	}
@@ -443,7 +435,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 // those are left to its backfill.
 func (c *candidate) uncommitted(ctx context.Context, t *Target, from ais.NodeID, class int) ([]replica.Item, error) {
 	pages, lacks := 0, false
-	all, err := t.scanAll(ctx, from, c.m, c.s.slot, class, stateOf(c.states[from], class).Stable, func(w *replica.Word) bool {
+	all, err := t.neighbors.ScanAll(ctx, from, c.m, c.s.slot, class, neighbor.StateOf(c.states[from], class).Stable, func(w *replica.Word) bool {
 		pages++
 		lacks = !w.Whole && pages == 1 && !slices.Contains(c.whole, from)
 		return w.Whole
@@ -452,26 +444,6 @@ func (c *candidate) uncommitted(ctx context.Context, t *Target, from ais.NodeID,
 		return nil, nil
 	}
 	return all, err
-}
-
-// scanAll reads what a copy holds of a slot above a stamp, as long as its word is good.
-func (t *Target) scanAll(ctx context.Context, from ais.NodeID, m *cmap.Map, slot ais.Slot, class int, after ais.Stamp, good func(*replica.Word) bool) (all []replica.Item, err error) {
-	for {
-		reply, err := askSource(ctx, t.opt.Peers.Scan, from, &replica.Scan{Map: m.Version(), Slot: slot, Copies: uint8(class), After: after, Limit: replica.ScanMax})
-		switch {
-		case err != nil:
-			return nil, err
-		case reply.Word.Map != m.Version():
-			return nil, ais.Errorf(ais.StaleMap, "node %s uses map version %d", from, reply.Word.Map)
-		case !good(&reply.Word):
-			return nil, ais.Errorf(ais.Unavailable, "node %s is no longer in sync", from)
-		}
-		all = append(all, reply.Items...)
-		if !reply.More || len(reply.Items) == 0 {
-			return all, nil
-		}
-		after = reply.Items[len(reply.Items)-1].Modified
-	}
 }
 
 // spread puts an item that is held here on every other copy of the group.
@@ -515,24 +487,12 @@ func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts [
 	return nil
 }
 
-// logAfter adds what a store holds of a slot above a stamp.
-func logAfter(st *volume.Store, slot ais.Slot, class int, after ais.Stamp, into map[itemKey]*replica.Item) error {
-	items, err := diskset.Items(st, slot, class, after)
-	for i := range items {
-		it := itemOf(&items[i])
-		if old, ok := into[keyOf(&it)]; !ok || old.Modified.Less(it.Modified) {
-			into[keyOf(&it)] = &it
-		}
-	}
-	return err
-}
-
 // copyAcross has another mountpath of this target take records, and first what they refer to. Requests wait for
 // that, so it may use the space reserve.
 func copyAcross(ctx context.Context, from, to *volume.Store, records []replica.Record) error {
 	ctx = space.Raise(ctx, space.Reclaim)
 	var in diskset.Intake
 	read := func(w ais.WriteID, seq uint32) ([]byte, error) { return from.ReadExtent(ctx, w, seq, true) }
-	in.Add(ctx, to, 0, plain(records), diskset.IntakeMode{Cold: true}, read)
+	in.Add(ctx, to, 0, neighbor.Plain(records), diskset.IntakeMode{Cold: true}, read)
 	return in.Wait(ctx)
 }

@@ -17,6 +17,8 @@ import (
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/liveness"
+	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -128,6 +130,8 @@ type Target struct {
 	untaken   untaken
 	flights   flights
 	fills     filling
+	pacer     *pacing.Pacer
+	neighbors *neighbor.Client
 	relinker  *relink.Relinker
 	lost      lostEntries
 	packs     packing.Table
@@ -180,6 +184,8 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	t.writes.left = sync.NewCond(&t.writes.mu)
 	t.inUse.Store(uint32(countSet(t.classes())))
 	t.opt.Peers = withSelf{opt.Peers, t}
+	t.pacer = pacing.New(rebalanceLimits(opt.Filling))
+	t.neighbors = neighbor.NewClient(t.opt.Peers, t.pacer)
 	t.scanner, _ = opt.Peers.(slotScanner)
 	t.walker, _ = opt.Peers.(precopy.Source)
 	var err error

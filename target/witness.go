@@ -9,66 +9,14 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
-
-// ownWords reports, for each replica set in a slot's history, whether the local disks hold all that it acknowledged.
-func ownWords(v *diskset.View, st *replica.Standing, self ais.NodeID) []bool {
-	_, words := v.Witness(st, self)
-	if v.Outdated.Has(st.Copies) {
-		return words[:len(st.Chain)] // no waiver: a salvage must wait for these records
-	}
-	return words
-}
-
-// inquiry is a home's search for a witness of each replica set. What its own disks claim from before they were lost
-// counts only when no live node is left to ask.
-type inquiry struct {
-	*replica.Inquiry
-	self    ais.NodeID
-	m       *cmap.Map
-	reserve []bool
-}
-
-func newInquiry(v *diskset.View, st *replica.Standing, self ais.NodeID) *inquiry {
-	q := &inquiry{replica.NewInquiry(st), self, st.Map, ownWords(v, st, self)}
-	firm, _ := v.Witness(st, self)
-	q.Answer(self, firm)
-	return q
-}
-
-// next returns the node to ask, or 0 if the inquiry is final or all have been asked.
-func (q *inquiry) next(asked map[ais.NodeID]bool) ais.NodeID {
-	for !q.Final() {
-		id := ais.NodeID(0)
-		if rest := slices.DeleteFunc(q.Ask(q.self), func(id ais.NodeID) bool { return asked[id] }); len(rest) > 0 {
-			id = rest[0]
-		}
-		if n, ok := q.m.Node(id); q.reserve == nil || ok && n.State != cmap.Down && n.State != cmap.Out {
-			return id
-		}
-		q.Answer(q.self, q.reserve)
-		q.reserve = nil
-	}
-	return 0
-}
 
 // serves reports whether clients may be answered from an inquiry. A salvage will not do while records move between copy
 // counts: the replica sets of another count may still have them, and only a backfill asks those.
 func (t *Target) serves(q *replica.Inquiry, copies int) bool {
 	return q.Witnessed() || q.Final() && len(t.withMixed(copies)) == 1
-}
-
-// nobodyKnows says why a slot has no witness. If a lost disk is the reason, that takes an operator. While a disk is
-// paused, callers are to wait as for a node that is down.
-func (t *Target) nobodyKnows(slot ais.Slot) error {
-	paused := len(t.Paused()) > 0 // before the view, because the pause may end meanwhile
-	v := t.disks.View(slot, 1)
-	if paused || v.Lost == nil {
-		return ais.Errorf(ais.Unavailable, "slot %d: no in-sync replica reachable", slot)
-	}
-	return ais.NounErrorf(ais.Unavailable, ais.NounLost, "the requested data was stored only on mountpath %s of node %s, which is %s: restore it ('ais storage mountpath enable'), or accept the loss ('ais cluster forget')", v.Lost.Path.Dir, t.opt.Self, v.Lost.Path.State())
 }
 
 // withSelf lets a home ask its own disks as it asks a neighbor.
@@ -99,14 +47,14 @@ func (l *looking) currentHere(ctx context.Context) bool {
 	if err != nil || i < 0 {
 		return false
 	}
-	current := itemOf(&items[i])
+	current := neighbor.ItemOf(&items[i])
 	for _, a := range l.answers {
 		if slices.ContainsFunc(a.held.Items, func(it replica.Item) bool { return a.from == l.t.opt.Self && current.Modified.Less(it.Modified) }) {
 			return false // another local disk has a later record
 		}
 	}
 	written := ais.MapVersion(current.Created.MapVersion())
-	for k, witness := range ownWords(l.view, l.st, l.t.opt.Self)[:len(l.st.Chain)] {
+	for k, witness := range neighbor.OwnWords(l.view, l.st, l.t.opt.Self)[:len(l.st.Chain)] {
 		over := k+1 < len(l.st.Chain) && l.st.Chain[k+1].Version <= written
 		if !over && !witness && len(l.st.Chain[k].Nodes) > 0 {
 			return false
@@ -124,13 +72,13 @@ type outdatedCheck struct {
 	t       *Target
 	m       *cmap.Map
 	class   int
-	answers map[asked]*worded
+	answers neighbor.Answers
 }
 
 // checkOutdated reports whether the outdated records of all slots could be checked.
 func (t *Target) checkOutdated(ctx context.Context, m *cmap.Map, slots []ais.Slot) bool {
 	var failed atomic.Bool
-	_ = flow.Each(ctx, fillWorkers, slices.Collect(slices.Chunk(slots, fillStates)), func(ctx context.Context, part []ais.Slot) error {
+	_ = flow.Each(ctx, fillWorkers, slices.Collect(slices.Chunk(slots, neighbor.BulkSlots)), func(ctx context.Context, part []ais.Slot) error {
 		for _, class := range t.classes() {
 			err := outdatedCheck{t: t, m: m, class: class}.run(ctx, part)
 			if err != nil {
@@ -144,17 +92,17 @@ func (t *Target) checkOutdated(ctx context.Context, m *cmap.Map, slots []ais.Slo
 }
 
 func (c outdatedCheck) run(ctx context.Context, candidates []ais.Slot) error {
-	slots, sets := &ais.SlotSet{}, map[asked]*ais.SlotSet{}
+	slots, sets := &ais.SlotSet{}, neighbor.Questions{}
 	for _, slot := range candidates {
 		if !c.t.disks.View(slot, c.class).Outdated.Has(c.class) {
 			continue
 		}
 		slots.Add(slot)
 		for _, id := range c.peers(c.t.standingOf(c.m, slot, c.class)) {
-			addTo(sets, asked{id, c.class}, slot)
+			sets.Add(id, c.class, slot)
 		}
 	}
-	c.answers = c.t.askWords(ctx, c.m, sets)
+	c.answers = c.t.neighbors.Words(ctx, c.m, sets)
 	return c.t.disks.Check(ctx, c.m, slots, c.class, func(slot ais.Slot) (func() ([]volume.Item, error), error) { return c.witness(ctx, slot) })
 }
 
@@ -176,12 +124,12 @@ func (c outdatedCheck) witness(ctx context.Context, slot ais.Slot) (_ func() ([]
 	st := c.t.standingOf(c.m, slot, c.class)
 	current := func(w *replica.Word) bool { return w.Map == c.m.Version() && w.Cut == c.m.Cut() && len(w.Groups) > 0 }
 	for _, id := range c.peers(st) {
-		w, _ := c.answers[asked{id, c.class}].word(slot)
+		w, _ := c.answers.Word(id, c.class, slot)
 		if current(&w) && w.Groups[0] {
 			return func() (items []volume.Item, err error) {
-				listed, err := c.t.scanAll(ctx, id, c.m, slot, c.class, ais.Stamp{}, func(w *replica.Word) bool { return current(w) && w.Groups[0] })
+				listed, err := c.t.neighbors.ScanAll(ctx, id, c.m, slot, c.class, ais.Stamp{}, func(w *replica.Word) bool { return current(w) && w.Groups[0] })
 				for i := range listed {
-					items = append(items, volumeItem(&listed[i]))
+					items = append(items, neighbor.VolumeItem(&listed[i]))
 				}
 				return items, err
 			}, nil

@@ -3,12 +3,11 @@ package target
 import (
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // After many changes of the map no copy of a slot may be whole, although there is nothing in most of them. Before slots are
@@ -19,7 +18,7 @@ type inquired struct {
 	slot  ais.Slot
 	class int
 	st    *replica.Standing
-	q     *inquiry // nil: the home is another node, which alone is asked
+	q     *neighbor.Inquiry // nil: the home is another node, which alone is asked
 }
 
 // asked is whom, and for which count of copies.
@@ -33,9 +32,9 @@ type asked struct {
 func (t *Target) sift(ctx context.Context, m *cmap.Map, slots []ais.Slot) (empty, rest []ais.Slot) {
 	classes := t.classes()
 	var open []inquired
-	sets, pass := map[asked]*ais.SlotSet{}, slotPass{t: t}
+	sets, pass := neighbor.Questions{}, t.pacer.SlotPass()
 	for _, slot := range slots {
-		pass.next(ctx)
+		pass.Next(ctx)
 		all, ok := t.inquiries(m, slot, classes)
 		if !ok {
 			rest = append(rest, slot)
@@ -47,12 +46,12 @@ func (t *Target) sift(ctx context.Context, m *cmap.Map, slots []ais.Slot) (empty
 				to = x.q.Ask(t.opt.Self)
 			}
 			for _, id := range to {
-				addTo(sets, asked{id, x.class}, slot)
+				sets.Add(id, x.class, slot)
 			}
 		}
 		open = append(open, all...)
 	}
-	answers := t.askWords(ctx, m, sets)
+	answers := t.neighbors.Words(ctx, m, sets)
 	for len(open) > 0 {
 		n := 1
 		for n < len(open) && open[n].slot == open[0].slot {
@@ -61,7 +60,7 @@ func (t *Target) sift(ctx context.Context, m *cmap.Map, slots []ais.Slot) (empty
 		nothing, waits := true, false
 		for _, x := range open[:n] {
 			if x.q == nil {
-				w, ok := answers[asked{x.st.Home(), x.class}].word(x.slot)
+				w, ok := answers.Word(x.st.Home(), x.class, x.slot)
 				waits = waits || ok && !(w.Whole && w.Home)
 				nothing = false
 				continue
@@ -91,11 +90,11 @@ func (t *Target) inquiries(m *cmap.Map, slot ais.Slot, classes []int) (all []inq
 	for _, class := range classes {
 		switch v, st := t.disks.View(slot, class), s.tenure(class).standing(); {
 		case class <= t.index(s):
-		case home == t.opt.Self && !holdsNothing(t.disks.Holders(slot), slot, class):
+		case home == t.opt.Self && !neighbor.HoldsNothing(t.disks.Holders(slot), slot, class):
 			return nil, false
 		case v.InSync.Has(class):
 		case home == t.opt.Self:
-			all = append(all, inquired{slot, class, st, newInquiry(v, st, home)})
+			all = append(all, inquired{slot, class, st, neighbor.NewInquiry(v, st, home)})
 		default:
 			all = append(all, inquired{slot, class, st, nil})
 		}
@@ -104,62 +103,18 @@ func (t *Target) inquiries(m *cmap.Map, slot ais.Slot, classes []int) (all []inq
 }
 
 // isEmpty reports whether a witness of each group has said that there is nothing, and nobody has said otherwise.
-func (x *inquired) isEmpty(self ais.NodeID, answers map[asked]*worded) bool {
+func (x *inquired) isEmpty(self ais.NodeID, answers neighbor.Answers) bool {
 	for _, id := range x.q.Ask(self) {
-		a := answers[asked{id, x.class}]
-		w, ok := a.word(x.slot)
+		w, ok := answers.Word(id, x.class, x.slot)
 		if !ok || w.Map != x.st.Map.Version() || w.Cut != x.st.Map.Cut() {
 			continue
 		}
-		if !a.empty.Has(x.slot) || len(w.Pending) > 0 {
+		if !answers.Empty(id, x.class, x.slot) || len(w.Pending) > 0 {
 			return false
 		}
 		x.q.Answer(id, w.Groups)
 	}
 	return x.q.Final()
-}
-
-// worded is what a node has said of slots.
-type worded struct {
-	words map[ais.Slot]replica.Word
-	empty ais.SlotSet
-}
-
-func (a *worded) word(slot ais.Slot) (replica.Word, bool) {
-	if a == nil {
-		return replica.Word{}, false
-	}
-	w, ok := a.words[slot]
-	return w, ok
-}
-
-// askWords asks nodes side by side. Who does not answer has said nothing.
-func (t *Target) askWords(ctx context.Context, m *cmap.Map, sets map[asked]*ais.SlotSet) map[asked]*worded {
-	answers := make(map[asked]*worded, len(sets))
-	var mu sync.Mutex
-	flow.Entries(sets, func(k asked, slots *ais.SlotSet) {
-		a := &worded{words: make(map[ais.Slot]replica.Word, slots.Count())}
-		pass := slotPass{t: t}
-		for part := range slices.Chunk(slices.Collect(slots.All()), fillStates) {
-			pass.step(ctx)
-			call, cancel := context.WithTimeout(ctx, statePatience)
-			reply, err := askSource(call, t.opt.Peers.Words, k.node, &replica.Words{Map: m.Version(), Copies: uint8(k.class), Slots: setOf(part)})
-			cancel()
-			if err != nil {
-				break
-			}
-			for i := range reply.Words {
-				a.words[reply.Words[i].Slot] = reply.Words[i].Word
-			}
-			for slot := range reply.Empty.All() {
-				a.empty.Add(slot)
-			}
-		}
-		mu.Lock()
-		defer mu.Unlock()
-		answers[k] = a
-	})
-	return answers
 }
 
 // Words tells what this target may say of slots, and of which it holds nothing.
@@ -173,7 +128,7 @@ func (t *Target) Words(ctx context.Context, _ ais.NodeID, q *replica.Words) (*re
 	for slot := range q.Slots.All() {
 		before, _ := t.word(slot, int(q.Copies))
 		held := t.disks.Holders(slot)
-		nothing := !slices.ContainsFunc(classes, func(c int) bool { return t.incomplete(held, c) || !holdsNothing(held, slot, c) })
+		nothing := !slices.ContainsFunc(classes, func(c int) bool { return t.incomplete(held, c) || !neighbor.HoldsNothing(held, slot, c) })
 		after, view := t.word(slot, int(q.Copies))
 		if !sameWord(&before, &after) {
 			continue
@@ -187,17 +142,4 @@ func (t *Target) Words(ctx context.Context, _ ais.NodeID, q *replica.Words) (*re
 		}
 	}
 	return out, nil
-}
-
-// holdsNothing reports whether nothing of a slot lies on mountpaths for a count of copies. One that is out of service has
-// said nothing, and its copy is no witness then.
-func holdsNothing(mounts []*mount, slot ais.Slot, class int) bool {
-	return !slices.ContainsFunc(mounts, func(m *mount) bool {
-		st := m.Store()
-		if st == nil {
-			return false
-		}
-		empty, err := st.Empty(slot, uint8(class))
-		return err != nil || !empty
-	})
 }

@@ -1,4 +1,4 @@
-package target
+package pacing
 
 import (
 	"testing"
@@ -7,7 +7,7 @@ import (
 
 func TestASlowSurveyGetsNoLongerPauses(t *testing.T) {
 	for awaited, want := range map[bool]time.Duration{true: passPause, false: passPauseMax} {
-		pass := slotPass{awaited: awaited}
+		pass := SlotPass{awaited: awaited}
 		if got := pass.pauseAfter(time.Second); got != want {
 			t.Errorf("awaited %t: got a pause of %v, want %v", awaited, got, want)
 		}
