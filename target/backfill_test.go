@@ -4,7 +4,11 @@ import (
 	"testing"
 
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/target/internal/backfill"
 )
+
+// fillLater is the longest pause of a backfill that has work left.
+const fillLater = backfill.RetryLater
 
 // These tests cover what a replica must hold before it is marked in sync.
 
@@ -56,7 +60,7 @@ func TestBackfillIgnoresReplicaOfOtherCopyCount(t *testing.T) {
 		source := s.links.drop(scanMessages, 2, 3)
 		s.setState(cmap.Decommission, 3)
 		s.awaitBackfill(1)
-		s.sleep(2 * fillAgain)
+		s.sleep(2 * backfill.RetrySoon)
 		source.lift()
 		s.settleMap()
 		s.wantValue("old", 2)

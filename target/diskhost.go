@@ -32,7 +32,7 @@ func (h diskHost) Notify() { h.t.news.tell() }
 func (h diskHost) Changed() <-chan struct{} { return h.t.news.next() }
 
 func (h diskHost) NewIncarnation(e ais.Epoch) {
-	h.t.fills.setWhole(0)
+	h.t.backfill.Withdraw()
 	h.t.opt.Reborn(e)
 }
 

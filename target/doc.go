@@ -9,11 +9,29 @@
 //	Put ─ slot ─┤                                    ├─ latch, condition, stamp ─► volume.Store
 //	            └ large body: extents, synced, then ─┘
 //
-// Goroutines: Run starts one per mountpath, which runs its store, and opens it anew with a rebuilt
-// index where that broke. Requests run on their callers' goroutines.
+// Its parts are in internal, and none of them sees a Target: diskset owns the stores, holding decides on their claims,
+// backfill brings replicas in sync, neighbor reads from other replicas, pacing slows background work, and liveness
+// watches the peers.
 //
-// Locks: writes counts the requests that change a bucket, so that Empty can wait for those that were
-// let in before the bucket was marked as going.
+// Goroutines: requests run on their callers'. Run starts one for the store of each mountpath, and these loops:
+//
+//	runSeal         waits for the operations of older maps to end
+//	runAsking       asks the other targets whether they use the newest map
+//	runTakeover     makes this target ready to serve the slots whose home it is
+//	runStables      sends commit watermarks to the replicas
+//	runStuck        finishes the writes whose clients no longer wait
+//	runPurge        purges tombstones
+//	runHeal         repairs the damage that reads have found
+//	runLostShards   repairs entries that point into unreadable or freed coded sets
+//	runLostEntries  looks for witnesses of the slots of lost disks
+//	backfill.Run    copies what the local replicas lack
+//	liveness.Run    reports replicas that do not answer
+//	disks.Run       records lost disks, and resilvers
+//
+// Locks: applying is held while a map is applied. The latch of a key (volume.Tx) orders its writes and its
+// get-from-neighbor, and is taken before slotState.mu. That guards the protocol's state of one slot, and is taken before
+// the mutexes of seal, untaken, steady and news. writes counts the requests that change a bucket, so that Empty can wait
+// for those that were let in before the bucket was marked as going.
 //
 // What survives a crash: everything that a call has returned without error for.
 package target

@@ -57,7 +57,7 @@ func (f Feed) Part(ctx context.Context, b *ais.Bucket, q feed.Query) (part feed.
 	}
 	lacks := h.lacking(t, t.opt.Copies(b.ID))
 	switch {
-	case t.untaken.marking.Load() > 0: // read after lacks: a flush that has ended has counted its interruptions
+	case t.backfill.Claiming(): // read after lacks: a flush that has ended has counted its interruptions
 		err = ais.Errorf(ais.Unavailable, "change feed: node %s is ending a backfill", t.opt.Self)
 	case q.Limit > 0:
 		err = f.read(ctx, h, lacks, b, q, &part)

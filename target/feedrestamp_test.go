@@ -55,13 +55,13 @@ func TestFeedWaitsForATakeoverAtTheEndOfABackfill(t *testing.T) {
 		home, slot, slots := s.nodes[4].target, s.slot(s.key), &ais.SlotSet{}
 		slots.Add(slot)
 		slots.Add(slot - 1)
-		k := &marking{t: home, filled: map[ais.Slot]int{}, pass: home.disks.Backfill(s.ctx, home.Map(), slots), restart: func() {}}
+		pass := home.backfill.NewPass(s.ctx, home.Map(), slots, func() {})
 		earlier, syncing := home.slots.at(slot-1), make(chan struct{})
 		signal := sync.OnceFunc(func() { close(syncing) })
 		onVolumeSync(s.nodes[4], func() error { signal(); return nil })
 
 		earlier.mu.Lock() // stops the flush after the marks are written
-		s.all.Go(func() { k.claim(s.ctx, map[ais.Slot]int{slot: 0, slot - 1: 0}, nil) })
+		s.all.Go(func() { pass.Claim(s.ctx, map[ais.Slot]int{slot: 0, slot - 1: 0}, nil) })
 		for <-syncing; !home.disks.View(slot, 3).InSync.Has(3); {
 			runtime.Gosched()
 		}

@@ -9,15 +9,11 @@ import (
 // so that it need not wait for a sync; the backfill will bring the object. A second read stores it, so that a popular
 // object is fetched only twice. A wrong answer costs only time.
 type firstReads struct {
-	backfilling atomic.Bool
-	seen        [1024]atomic.Uint32 // hashes of keys
+	seen [1024]atomic.Uint32 // hashes of keys
 }
 
 // note records a read, and reports whether it is the first.
 func (r *firstReads) note(key string) bool {
-	if !r.backfilling.Load() {
-		return false
-	}
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(key)) // it never fails
 	sum := h.Sum32()

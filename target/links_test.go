@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/backfill"
 )
 
 // messageKind names a method of Peers that a test can intercept.
@@ -160,7 +161,7 @@ func (p linkedPeers) ScanSlots(ctx context.Context, to ais.NodeID, q *replica.Sc
 	if err := p.admit(ctx, scanMessages, to, q); err != nil {
 		return nil, err
 	}
-	return p.Peers.(slotScanner).ScanSlots(ctx, to, q)
+	return p.Peers.(backfill.Scanner).ScanSlots(ctx, to, q)
 }
 
 func (p linkedPeers) LocateLogs(ctx context.Context, to ais.NodeID, q precopy.Locate) (precopy.Located, error) {

@@ -326,7 +326,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 	if len(stale) > 0 {
 		return true, l.dropStale(ctx, stale)
 	}
-	leave := l.o.brief || l.o.newest && len(best) == 1 && l.t.fills.reads.note(l.o.name)
+	leave := l.o.brief || l.o.newest && len(best) == 1 && l.t.backfill.Copying() && l.t.reads.note(l.o.name)
 	// Parts come last: a store lists them only with their upload, so a later look would fetch them again.
 	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return cmp.Compare(a.Part, b.Part) }) {
 		b, sure := best[k], stable[k]

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/backfill"
 )
 
 // One lost message must not make a backfill scan thousands of empty slots one by one.
@@ -19,7 +20,7 @@ func TestBackfillReturnsToBulkComparison(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTown(t, 1, nil, 1)
 		defer w.end()
-		for slot := range ais.Slot(6 * fillBatch) {
+		for slot := range ais.Slot(6 * backfill.BatchSlots) {
 			w.few = append(w.few, slot)
 		}
 		w.join()
@@ -32,8 +33,8 @@ func TestBackfillReturnsToBulkComparison(t *testing.T) {
 		words.lift()
 		scans.lift()
 		w.settled()
-		if got := w.links.scans.Load(); got > fillBatch {
-			t.Errorf("%d empty slots were scanned one by one, want at most %d", got, fillBatch)
+		if got := w.links.scans.Load(); got > backfill.BatchSlots {
+			t.Errorf("%d empty slots were scanned one by one, want at most %d", got, backfill.BatchSlots)
 		}
 	})
 }
@@ -68,7 +69,7 @@ func TestComparingSlotsDoesNotVisitBucketsPerSlot(t *testing.T) {
 			node.equalEverywhere(c)
 		}
 		wantFewVisits("takeover")
-		node.compare(s.ctx, m, lacking, &marking{t: node, filled: map[ais.Slot]int{}, m: m, pass: node.disks.Backfill(s.ctx, m, lacking), restart: func() {}})
+		node.backfill.NewPass(s.ctx, m, lacking, func() {}).Compare(s.ctx, lacking)
 		wantFewVisits("backfill")
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/target/internal/backfill"
 	"github.com/ais/ais/transport"
 )
 
@@ -86,7 +87,7 @@ func TestALongCopyYieldsToUrgentSlotsThatHaveFailed(t *testing.T) {
 			}
 		}))
 		s.fill(true)
-		s.await("the urgent slots are tried again", 2*urgentAgain, rescued.Load)
+		s.await("the urgent slots are tried again", 2*backfill.UrgentAgain, rescued.Load)
 	})
 }
 

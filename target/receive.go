@@ -61,14 +61,6 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 	}
 }
 
-func setStable(mounts []*mount, slot ais.Slot, copies uint8, v ais.Stamp) {
-	for _, m := range mounts {
-		if st := m.Store(); st != nil && !v.IsZero() {
-			st.SetStable(slot, copies, v)
-		}
-	}
-}
-
 // mayReceive says why a write may not be applied. s.mu is held, and the slot fresh: nothing that was sent under
 // an older epoch gets past a newer map.
 func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) error {
@@ -326,7 +318,7 @@ func (t *Target) give(ctx context.Context, slot ais.Slot, items []replica.Item, 
 		}
 		all = append(all, records)
 		if k := items[i].Kind; len(records) > 0 && (k == replica.ItemEntry || k == replica.ItemPart) {
-			t.fills.sent(t.cluster.Load().Version(), items[i].Size, t.opt.Now())
+			t.backfill.Sent(t.cluster.Load().Version(), items[i].Size, t.opt.Now())
 		}
 	}
 	return all, nil

@@ -162,16 +162,16 @@ func TestBackfillMarksNothingAfterADiskLoss(t *testing.T) {
 		var lacking ais.SlotSet
 		lacking.Add(slot)
 		m := home.Map()
-		marks := &marking{t: home, filled: map[ais.Slot]int{}, pass: home.disks.Backfill(s.ctx, m, &lacking), restart: func() {}}
+		pass := home.backfill.NewPass(s.ctx, m, &lacking, func() {})
 		if err := home.Enable(s.ctx, first, ""); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
-		above, err := home.fillSlot(home.withSources(s.ctx), m, slot, firstPages{})
+		above, err := pass.CopySlot(s.ctx, slot, nil)
 		if err != nil || s.loseFirstDisk(3) != first {
 			t.Fatalf("the slot was not filled on the returned disk: %v", err)
 		}
-		marks.claim(s.ctx, map[ais.Slot]int{slot: above}, nil)
+		pass.Claim(s.ctx, map[ais.Slot]int{slot: above}, nil)
 		s.step()
 		s.wantValue("old", 3)
 	})

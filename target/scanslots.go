@@ -72,7 +72,7 @@ func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlo
 				*r.into[i] = append(*r.into[i], record)
 			}
 			if k := r.items[i].Kind; len(records) > 0 && (k == volume.ItemEntry || k == volume.ItemPart) {
-				t.fills.sent(version, r.items[i].Size, now)
+				t.backfill.Sent(version, r.items[i].Size, now)
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/backfill"
 	"github.com/ais/ais/transport"
 )
 
@@ -53,8 +54,8 @@ func TestBackfillWaitsOnceForAllSlotsOfASilentSource(t *testing.T) {
 		w.await("the new node scans", time.Minute, func() bool { return scans.latest() != nil })
 		words.lift() // the next pass needs no scan, because the slots are empty
 		w.settled()
-		if got := w.links.scans.Load(); got > fillWorkers {
-			t.Errorf("the silent source got %d scans, want at most %d", got, fillWorkers)
+		if got := w.links.scans.Load(); got > backfill.Workers {
+			t.Errorf("the silent source got %d scans, want at most %d", got, backfill.Workers)
 		}
 	})
 }

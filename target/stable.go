@@ -2,7 +2,6 @@ package target
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
@@ -146,18 +145,6 @@ func (t *Target) stableHere(s *slotState, class int) {
 	if st := view.LeadDisk(class).Store(); st != nil && st.SlotDigest(s.slot, uint8(class)).Count > 0 {
 		if newest, err := st.Newest(s.slot, uint8(class)); err == nil {
 			view.SetWatermark(s.slot, class, newest)
-		}
-	}
-}
-
-// adoptWatermarks takes the commit watermarks of a slot from its home, which has the same records. The home sends them
-// once under each map, and this replica has ignored them if it was not in sync then. A home takes those of an in-sync
-// replica, or its reconciliation would send every record that it has just copied.
-func (t *Target) adoptWatermarks(m *cmap.Map, slot ais.Slot, from ais.NodeID, states []replica.SlotState) {
-	for _, state := range states {
-		class := int(state.Copies)
-		if group := m.Group(slot, class); slices.Contains(group, from) && (group[0] == from || group[0] == t.opt.Self) && slices.Contains(group, t.opt.Self) && slices.Contains(t.classes(), class) {
-			setStable(t.disks.Replicas(slot, class), slot, state.Copies, state.Stable)
 		}
 	}
 }

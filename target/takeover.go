@@ -61,7 +61,6 @@ type untaken struct {
 	count int
 
 	interruptions atomic.Uint64 // counts the calls of unready
-	marking       atomic.Int32  // flushes of marks under way: their slots look in sync, and may still need a takeover
 }
 
 // under gives the slots under a map. When there is a newer one, or the word of more time is needed, all are looked at.
@@ -252,7 +251,7 @@ func (t *Target) settleCandidates(ctx context.Context, all []*candidate) int {
 // copy holds and is not known to be on every one comes here, and goes to all. It gives the slots of which that is done,
 // with the tenures in which it was: of what is not served yet, none, for then the takeover does it. Each slot
 // was filled only for the counts of copies above its number.
-func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int) map[ais.Slot]ais.Stamp {
+func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int, failed func(error)) map[ais.Slot]ais.Stamp {
 	done := map[ais.Slot]ais.Stamp{}
 	most, classes := mostOf(t.classes()), t.classes()
 	var all []*candidate
@@ -274,12 +273,12 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int
 	t.askStates(ctx, m, all)
 	for _, c := range all {
 		if len(c.states) < len(c.st.Group())-1 {
-			t.fills.failed(ctx, t.opt.Logger, fmt.Errorf("slot %d: not all of its replicas %v answer", c.s.slot, c.st.Group()), t.opt.Now())
+			failed(fmt.Errorf("slot %d: not all of its replicas %v answer", c.s.slot, c.st.Group()))
 			continue
 		}
 		if !t.equalEverywhere(c) {
 			if err := t.mend(ctx, c); err != nil {
-				t.fills.failed(ctx, t.opt.Logger, fmt.Errorf("slot %d: reconcile its replicas: %w", c.s.slot, err), t.opt.Now())
+				failed(fmt.Errorf("slot %d: reconcile its replicas: %w", c.s.slot, err))
 				continue
 			}
 		}

@@ -11,10 +11,10 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/packing"
-	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/internal/redundancy/relink"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target/internal/backfill"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/liveness"
 	"github.com/ais/ais/target/internal/neighbor"
@@ -124,12 +124,12 @@ type Target struct {
 	inUse    atomic.Uint32 // the counts of copies when this target looked last
 	news     news          // a newer map, or whatever somebody may wait for
 
-	scanner   slotScanner    // nil if the peers have none
-	walker    precopy.Source // likewise
 	seal      sealing
 	untaken   untaken
 	flights   flights
-	fills     filling
+	backfill  *backfill.Runner
+	reads     firstReads
+	walkedAt  atomic.Uint64 // the last map version under which this target was the source of a pre-copy
 	pacer     *pacing.Pacer
 	neighbors *neighbor.Client
 	relinker  *relink.Relinker
@@ -175,7 +175,6 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	t.cluster.Store(opt.Map)
 	t.news.ch = make(chan struct{})
 	t.seal.init(opt.Clock(), opt.Map)
-	t.fills.init()
 	t.relinker = relink.New(opt.Self, relinkHost{t}, relinkHost{t}, opt.Logger)
 	t.liveness = liveness.New(t.ping, opt.Accuse)
 	t.steady.moves = map[slotClass]struct{}{}
@@ -186,12 +185,11 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	t.opt.Peers = withSelf{opt.Peers, t}
 	t.pacer = pacing.New(rebalanceLimits(opt.Filling))
 	t.neighbors = neighbor.NewClient(t.opt.Peers, t.pacer)
-	t.scanner, _ = opt.Peers.(slotScanner)
-	t.walker, _ = opt.Peers.(precopy.Source)
 	var err error
 	if t.disks, err = (diskHost{t}).open(ctx); err != nil {
 		return nil, err
 	}
+	t.backfill = backfillHost{t}.newRunner(opt.Peers)
 	return t, nil
 }
 
@@ -203,7 +201,7 @@ func (t *Target) Run(ctx context.Context) error {
 	t.begun.Store(true)
 	<-t.applying
 	t.news.tell()
-	flow.All(flow.Unlimited, []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.liveness.Run, t.runPurge, t.runHeal, t.runLostShards, t.runLostEntries, t.disks.Run}, func(_ int, f func(context.Context)) {
+	flow.All(flow.Unlimited, []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.backfill.Run, t.runStables, t.runStuck, t.liveness.Run, t.runPurge, t.runHeal, t.runLostShards, t.runLostEntries, t.disks.Run}, func(_ int, f func(context.Context)) {
 		f(ctx)
 	})
 	return nil

@@ -92,6 +92,7 @@ var Floors = []Package{
 	{Path: "target/internal/diskset", Floor: 4, Says: "Owns the stores of a target."},
 	{Path: "target/internal/pacing", Floor: 4, Says: "Slows the background work of a target."},
 	{Path: "target/internal/neighbor", Floor: 4, Siblings: []string{"target/internal/diskset", "target/internal/pacing"}, Says: "Reads slots from their other replicas."},
+	{Path: "target/internal/backfill", Floor: 4, Siblings: []string{"target/internal/diskset", "target/internal/neighbor", "target/internal/pacing"}, Says: "Brings a target's replicas in sync."},
 	{Path: "auth", Floor: 4, Only: []int{1, 2}, Says: "Who asks: signatures, tokens, tickets."},
 	{Path: "internal/request/grants", Floor: 4, Says: "Keeps simple grants as statements of a bucket policy."},
 	{Path: "internal/request/gate", Floor: 4, Siblings: []string{"internal/request/grants", "auth", "front"}, Says: "The store as one identity may use it."},

@@ -1,4 +1,4 @@
-package target
+package backfill
 
 import (
 	"testing"
@@ -29,7 +29,8 @@ func TestBackfillIsChargedOnlyForWhatArrives(t *testing.T) {
 		wait()
 		var in diskset.Intake
 		in.Count(&volume.Item{Kind: volume.ItemEntry, Size: 1 << 30}, [][]byte{make([]byte, 200)})
-		new(filling).received(in.Gained(), pacer)
+		slot := transfer{opt: &Options{Pacer: pacer}, progress: &progress{}}
+		slot.received(in.Gained())
 		if got := wait(); got != time.Second {
 			t.Errorf("a record that exceeds the limit by 100 bytes caused a wait of %v, want 1s", got)
 		}

@@ -1,0 +1,118 @@
+package target
+
+import (
+	"context"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/precopy"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/backfill"
+	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/volume"
+)
+
+// backfillHost is what the backfill needs of its target: the interfaces of backfill.Options.
+type backfillHost struct{ t *Target }
+
+// newRunner takes the peers as the caller of Open gave them, because they may have optional methods.
+func (h backfillHost) newRunner(peers Peers) *backfill.Runner {
+	t := h.t
+	scanner, _ := peers.(backfill.Scanner)
+	source, _ := peers.(precopy.Source)
+	return backfill.New(backfill.Options{
+		Self: t.opt.Self, Scope: t.scope, Settings: h.settings, Logger: t.opt.Logger, Now: t.opt.Now,
+		Disks: t.disks, Pacer: t.pacer,
+		Neighbors: t.neighbors, Peers: t.opt.Peers, Scanner: scanner, Precopy: source,
+		Cluster: h, Buckets: h, Slots: h, Home: h, Signal: diskHost{t},
+	})
+}
+
+func (h backfillHost) settings() backfill.Settings {
+	f := h.t.opt.Filling()
+	return backfill.Settings{
+		Enabled: f.Enabled, Aborted: f.Aborted, Multiplier: max(1, f.Multiplier),
+		Calls: neighbor.CallSettings{Compress: f.Compress, Timeout: f.SourceTimeout},
+	}
+}
+
+func (h backfillHost) Map() *cmap.Map { return h.t.Map() }
+
+func (h backfillHost) Sealed() ais.MapVersion { return h.t.Sealed() }
+
+func (h backfillHost) Incarnation() ais.Epoch { return h.t.clock.Epoch() }
+
+func (h backfillHost) Standing(m *cmap.Map, slot ais.Slot, copies int) *replica.Standing {
+	return h.t.standingOf(m, slot, copies)
+}
+
+func (h backfillHost) Counts() []int { return h.t.classes() }
+
+func (h backfillHost) Mixed(copies int) []int { return h.t.withMixed(copies) }
+
+func (h backfillHost) Copies(b ais.BucketID) int { return h.t.opt.Copies(b) }
+
+func (h backfillHost) Slot(slot ais.Slot) backfill.Slot { return backfillSlot{h.t, h.t.slots.at(slot)} }
+
+func (h backfillHost) ReleaseOldMap(slot ais.Slot) {
+	if s := h.t.slots[slot].Load(); s != nil {
+		h.t.lock(s).mu.Unlock()
+	}
+}
+
+func (h backfillHost) StampedSince(takeover ais.Stamp, it *replica.Item) bool {
+	l := looking{t: h.t, since: takeover}
+	return l.ownTenure(it)
+}
+
+func (h backfillHost) NeedsNewStamps(store *volume.Store, slot ais.Slot, copies int) bool {
+	return h.t.needsNewStamps(store, slot, copies)
+}
+
+func (h backfillHost) Reconcile(ctx context.Context, m *cmap.Map, above map[ais.Slot]int, failed func(error)) map[ais.Slot]ais.Stamp {
+	return h.t.alike(ctx, m, above, failed)
+}
+
+func (h backfillHost) Advance(slot ais.Slot, counts []int, since ais.Stamp) {
+	h.t.advance(slot, counts, since)
+}
+
+// backfillSlot is a backfill.Slot.
+type backfillSlot struct {
+	t *Target
+	s *slotState
+}
+
+func (b backfillSlot) Lock() { b.s.mu.Lock() }
+
+func (b backfillSlot) Unlock() { b.s.mu.Unlock() }
+
+func (b backfillSlot) Refresh() backfill.SlotState {
+	b.t.refresh(b.s)
+	return b.State()
+}
+
+func (b backfillSlot) State() backfill.SlotState {
+	return backfill.SlotState{Map: b.s.m, Home: b.s.home(), Rank: b.t.index(b.s), Ready: b.s.ready, Since: b.s.since}
+}
+
+func (b backfillSlot) Tenure(copies int) backfill.Tenure {
+	return backfillTenure{b.t, b.s, b.s.tenure(copies)}
+}
+
+// backfillTenure is a backfill.Tenure.
+type backfillTenure struct {
+	t  *Target
+	s  *slotState
+	tn *tenure
+}
+
+func (b backfillTenure) Standing() *replica.Standing { return b.tn.standing() }
+
+func (b backfillTenure) Replicate(ctx context.Context, disks []*mount, it *replica.Item) error {
+	return b.t.spread(ctx, b.s.slot, b.tn, disks, it)
+}
+
+func (b backfillTenure) Restamp(ctx context.Context, disks []*mount, it *replica.Item) error {
+	return b.t.writeAnew(ctx, b.s, b.tn, disks, it, false)
+}

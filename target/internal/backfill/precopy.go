@@ -1,0 +1,45 @@
+package backfill
+
+import (
+	"context"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/precopy"
+	"github.com/ais/ais/target/internal/neighbor"
+)
+
+// precopySource reaches the sources of a pre-copy, this target included, and applies the rebalance settings.
+type precopySource struct {
+	opt *Options
+	m   *cmap.Map
+}
+
+func (s precopySource) LocateLogs(ctx context.Context, from ais.NodeID, q precopy.Locate) (precopy.Located, error) {
+	switch {
+	case from == s.opt.Self:
+		return s.opt.Disks.Source().LocateLogs(ctx, from, q)
+	case s.opt.Precopy == nil:
+		return precopy.Located{}, ais.Errorf(ais.NotFound, "the peers cannot read in disk order")
+	}
+	q.Map = s.m.Version()
+	return neighbor.Ask(ctx, s.opt.Precopy.LocateLogs, from, q)
+}
+
+func (s precopySource) ReadPage(ctx context.Context, from ais.NodeID, q precopy.Read) (precopy.Page, error) {
+	if !s.opt.Settings().allows(s.m) {
+		return precopy.Page{}, ais.Errorf(ais.Canceled, "the rebalance was stopped")
+	}
+	if from == s.opt.Self {
+		return s.opt.Disks.Source().ReadPage(ctx, from, q)
+	}
+	q.Map = s.m.Version()
+	q.Before = ais.MakeStamp(uint16(s.m.Generation()), uint64(s.m.Version()), 0, 0) // later writes have come here too
+	q.Bytes = s.opt.Pacer.PageBytes(q.Bytes)
+	if err := s.opt.Pacer.Wait(ctx); err != nil {
+		return precopy.Page{}, err
+	}
+	page, err := neighbor.Ask(ctx, s.opt.Precopy.ReadPage, from, q)
+	s.opt.Pacer.Spend(int64(page.SizeBytes()))
+	return page, err
+}

@@ -1,0 +1,179 @@
+package backfill
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/pacing"
+)
+
+// The durations of Soon and Later.
+const (
+	RetrySoon  = 200 * time.Millisecond
+	RetryLater = time.Second
+)
+
+// Runner backfills one target, and owns the progress. It is safe for concurrent use.
+type Runner struct {
+	opt      *Options
+	progress progress
+
+	inSyncAt   atomic.Uint64 // a map version, or 0
+	caughtUpAt atomic.Uint64 // likewise
+	copying    atomic.Bool
+	claiming   atomic.Int32 // calls of Pass.Claim under way
+}
+
+// New returns a Runner, which does nothing before Run.
+func New(opt Options) *Runner {
+	return &Runner{opt: &opt, progress: progress{logger: opt.Logger, runs: map[ais.MapVersion]*Status{}}}
+}
+
+// InSyncUnder returns the newest map under which the target has everything that it is to hold, or 0.
+func (r *Runner) InSyncUnder() ais.MapVersion { return ais.MapVersion(r.inSyncAt.Load()) }
+
+// Withdraw resets InSyncUnder, because the target lacks something.
+func (r *Runner) Withdraw() { r.inSyncAt.Store(0) }
+
+// CaughtUpUnder returns the map of the last round if that found nothing to backfill or check, and 0 otherwise.
+func (r *Runner) CaughtUpUnder() ais.MapVersion { return ais.MapVersion(r.caughtUpAt.Load()) }
+
+// Copying reports whether a pass is running.
+func (r *Runner) Copying() bool { return r.copying.Load() }
+
+// Claiming reports whether slots are being claimed. They look in sync then, but may still need a takeover.
+func (r *Runner) Claiming() bool { return r.claiming.Load() > 0 }
+
+// Status returns the progress under a map, or false if nothing is known of it.
+func (r *Runner) Status(v ais.MapVersion) (Status, bool) { return r.progress.status(v) }
+
+// Sent counts an object that another target has fetched under a map.
+func (r *Runner) Sent(v ais.MapVersion, bytes int64, now time.Time) { r.progress.sent(v, bytes, now) }
+
+// Run backfills whatever the target lacks, until ctx ends.
+func (r *Runner) Run(ctx context.Context) {
+	var m *cmap.Map
+	for ctx.Err() == nil {
+		if m != r.opt.Cluster.Map() {
+			r.opt.Pacer.YieldToTakeover(ctx)
+		}
+		changed := r.opt.Signal.Changed() // before any fact is read, so that no change is missed
+		m = r.opt.Cluster.Map()
+		wait := r.round(ctx, m)
+		r.wait(ctx, wait, changed)
+	}
+}
+
+// round gathers the facts, and does what Next says.
+func (r *Runner) round(ctx context.Context, m *cmap.Map) Wait {
+	r.opt.Disks.ExpireProgress()
+	work := r.findBacklog(ctx, m)
+	r.opt.Disks.MarkJudgement()
+	r.publish(m, work) // before Postpone, because a target with postponed slots has not caught up
+	checked := len(work.outdated) > 0 && r.checkOutdated(ctx, m, work.outdated)
+	postponed := r.opt.Disks.Postpone(work.due)
+	settings := r.opt.Settings()
+	action := Next(Facts{
+		Interrupted: work.interrupted,
+		NewerMap:    m != r.opt.Cluster.Map(),
+		Lacking:     work.lacking,
+		Due:         work.due.Count() > 0,
+		Postponed:   postponed,
+		Outdated:    len(work.outdated) > 0,
+		Checked:     checked,
+		Allowed:     settings.allows(m),
+		Sealed:      r.opt.Cluster.Sealed() >= m.Version(),
+		Reported:    r.InSyncUnder() == m.Version(),
+	})
+	switch action.Step {
+	case Copy:
+		r.runPass(ctx, m, work.due)
+		if r.findBacklog(ctx, m).due.Count() > 0 || r.opt.Disks.Resilvering() {
+			return action.Retry
+		}
+	case Suspend:
+		if settings.Aborted {
+			r.progress.abort(m.Version(), r.opt.Now())
+		}
+	case Finish:
+		r.progress.complete(m.Version(), r.opt.Now())
+	case Report:
+		r.progress.complete(m.Version(), r.opt.Now())
+		if r.report(ctx, m) != nil {
+			return action.Retry
+		}
+	}
+	return action.Then
+}
+
+func (r *Runner) publish(m *cmap.Map, work backlog) {
+	if work.lacking {
+		r.Withdraw()
+	}
+	if work.caughtUp() {
+		r.caughtUpAt.Store(uint64(m.Version()))
+	} else {
+		r.caughtUpAt.Store(0)
+	}
+}
+
+func (r *Runner) report(ctx context.Context, m *cmap.Map) error {
+	if err := r.opt.Disks.Report(ctx, m); err != nil {
+		return err
+	}
+	before := r.inSyncAt.Swap(uint64(m.Version()))
+	if before != uint64(m.Version()) {
+		r.opt.Signal.Notify()
+	}
+	return nil
+}
+
+func (r *Runner) runPass(ctx context.Context, m *cmap.Map, due *ais.SlotSet) {
+	calls := func() neighbor.CallSettings { return r.opt.Settings().Calls }
+	ctx = neighbor.WithSources(pacing.InBackground(ctx), calls, r.opt.Logger)
+	ctx, cancel := context.WithCancel(ctx)
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	defer cancel()
+	incarnation := r.opt.Cluster.Incarnation()
+	watcher.Go(func() {
+		defer cancel()
+		r.awaitChange(ctx, m, incarnation)
+	})
+	r.progress.begin(m.Version(), due.Count(), r.opt.Now())
+	r.copying.Store(true)
+	defer r.copying.Store(false)
+	r.NewPass(ctx, m, due, cancel).run(ctx, due)
+}
+
+// awaitChange returns when the target has a newer map version or has lost a disk.
+func (r *Runner) awaitChange(ctx context.Context, m *cmap.Map, incarnation ais.Epoch) {
+	for ctx.Err() == nil {
+		changed := r.opt.Signal.Changed()
+		now := r.opt.Cluster.Map()
+		if now.Version() != m.Version() || now.Generation() != m.Generation() || r.opt.Cluster.Incarnation() != incarnation {
+			return
+		}
+		flow.Wait(ctx, changed)
+	}
+}
+
+func (r *Runner) wait(ctx context.Context, wait Wait, changed <-chan struct{}) {
+	switch wait {
+	case Soon:
+		_ = flow.Sleep(ctx, RetrySoon)
+	case Later:
+		_ = flow.Sleep(ctx, RetryLater)
+	case OnChange:
+		flow.Wait(ctx, changed)
+		if r.opt.Disks.Resilvering() { // slots move all the time, so one round serves many changes
+			_ = flow.Sleep(ctx, RetrySoon)
+		}
+	}
+}

@@ -1,0 +1,241 @@
+package backfill
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/volume"
+)
+
+// transfer is the backfill of one slot for one copy count.
+type transfer struct {
+	opt      *Options
+	progress *progress
+	m        *cmap.Map
+	slot     ais.Slot
+	copies   int
+	tenure   Tenure
+	st       *replica.Standing
+	disks    []*diskset.Disk
+	pages    firstPages
+
+	after ais.Stamp                         // invariant: every disk has all records up to it
+	have  map[diskset.ItemKey]*replica.Item // the later items. Invariant: they are stored, not merely listed
+
+	// Of the source that was scanned last:
+	seen map[diskset.ItemKey]ais.Stamp
+	word replica.Word // what was true on all of its pages
+}
+
+// fromHome backfills a replica from the slot's home, once that is in sync.
+func (t *transfer) fromHome(ctx context.Context) error {
+	home := t.st.Home()
+	if home == 0 {
+		return ais.Errorf(ais.Unavailable, "slot %d has no home", t.slot)
+	}
+	if err := t.begin(); err != nil {
+		return err
+	}
+	if err := t.scan(ctx, home); err != nil {
+		return err
+	}
+	if !t.word.Whole || !t.word.Home {
+		return ais.Errorf(ais.Unavailable, "the home of slot %d, node %s, is not in sync yet", t.slot, home)
+	}
+	if err := t.dropUnacknowledged(ctx, home, func(*replica.Item) bool { return false }); err != nil {
+		return err
+	}
+	setWatermark(t.disks, t.slot, t.copies, t.word.Stable)
+	return nil
+}
+
+// begin lists the local items. A replica that was once in sync has all up to its commit watermark.
+func (t *transfer) begin() error {
+	v := t.opt.Disks.View(t.slot, t.copies)
+	for i, d := range t.disks {
+		watermark := v.Resume(d, t.slot, t.copies)
+		if i == 0 || watermark.Less(t.after) {
+			t.after = watermark
+		}
+	}
+	t.have = map[diskset.ItemKey]*replica.Item{}
+	for _, d := range t.disks {
+		store, err := d.Serving()
+		if err != nil {
+			return err
+		}
+		if err := neighbor.LogAfter(store, t.slot, t.copies, t.after, t.have); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// scan fetches all that is newer on a source. The source's word counts only if there is no error.
+func (t *transfer) scan(ctx context.Context, from ais.NodeID) error {
+	t.seen = map[diskset.ItemKey]ais.Stamp{}
+	t.word = replica.Word{}
+	after := t.after
+	var refused error // the first refusal for lack of space
+	for first := true; ; first = false {
+		page, err := t.page(ctx, from, after, first)
+		if err != nil {
+			return err
+		}
+		if page.Word.Map != t.m.Version() || page.Word.Cut != t.st.Map.Cut() {
+			return ais.Errorf(ais.StaleMap, "node %s uses map version %d, with placement history trimmed at %d", from, page.Word.Map, page.Word.Cut)
+		}
+		if first {
+			t.word = page.Word
+		} else {
+			narrow(&t.word, &page.Word)
+		}
+		lacking := t.noteListed(page.Items)
+		refusal, err := t.fetch(ctx, from, lacking, page.Records)
+		if err != nil {
+			return err
+		}
+		refused = cmp.Or(refused, refusal)
+		if refused == nil { // otherwise the next source is asked for them
+			for i := range lacking {
+				t.have[neighbor.KeyOf(&lacking[i])] = &lacking[i]
+			}
+		}
+		if !page.More || len(page.Items) == 0 {
+			return refused
+		}
+		after = page.Items[len(page.Items)-1].Modified
+	}
+}
+
+// page returns the items after a stamp. Records come with them only if all are lacking here.
+func (t *transfer) page(ctx context.Context, from ais.NodeID, after ais.Stamp, first bool) (*replica.Scanned, error) {
+	if first && after.IsZero() {
+		if reply := t.pages.take(from, t.copies); reply != nil {
+			return reply, nil
+		}
+	}
+	q := &replica.Scan{Map: t.m.Version(), Slot: t.slot, Copies: uint8(t.copies), After: after, Limit: replica.ScanMax}
+	if len(t.have) == 0 {
+		q.Bytes = neighbor.ScanBytes
+		if err := t.opt.Pacer.Wait(ctx); err != nil {
+			return nil, err
+		}
+	}
+	reply, err := neighbor.Ask(ctx, t.opt.Peers.Scan, from, q)
+	if err == nil && q.Bytes == 0 {
+		reply.Records = nil
+	}
+	return reply, err
+}
+
+// narrow reduces a word to what a later page confirms, and adds that page's pending writes.
+func narrow(word, later *replica.Word) {
+	word.Whole = word.Whole && later.Whole
+	word.Home = word.Home && later.Home
+	for i := range word.Groups {
+		word.Groups[i] = word.Groups[i] && i < len(later.Groups) && later.Groups[i]
+	}
+	word.Pending = append(word.Pending, later.Pending...)
+}
+
+// noteListed adds a source's items to seen, and returns those that are newer than the local ones.
+func (t *transfer) noteListed(items []replica.Item) (lacking []replica.Item) {
+	for i := range items {
+		it := &items[i]
+		key := neighbor.KeyOf(it)
+		t.seen[key] = it.Modified
+		own, ok := t.have[key]
+		if !ok || own.Modified.Less(it.Modified) {
+			lacking = append(lacking, *it)
+		}
+	}
+	return lacking
+}
+
+// fetch stores items, of which the first may have come with their records. The scan continues after a refusal, and
+// ends after an error.
+func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []replica.Item, records [][]replica.Record) (refusal, err error) {
+	given := min(len(records), len(items))
+	gain, err := t.opt.Neighbors.Store(ctx, from, t.slot, items[:given], records[:given], t.disks, true)
+	if neighbor.MayContinue(err, t.disks) {
+		refusal = err
+		var more diskset.Gain
+		more, err = t.opt.Neighbors.Pull(ctx, from, t.slot, items[given:], t.disks, true)
+		gain.Add(more)
+	}
+	t.received(gain)
+	if neighbor.MayContinue(err, t.disks) {
+		return cmp.Or(refusal, err), nil
+	}
+	if len(items) > 1 && !ais.IsKind(err, ais.Exhausted) && !errors.Is(err, neighbor.ErrSilent) {
+		t.pullReadable(ctx, from, items)
+	}
+	return nil, err
+}
+
+func (t *transfer) received(gain diskset.Gain) {
+	t.progress.received(gain)
+	t.opt.Pacer.Spend(gain.RecordBytes) // extents were charged as they came
+}
+
+// pullReadable fetches items one by one after a bulk fetch has failed, so that damaged objects do not keep the others
+// from being replicated. It skips the rest of a bucket after a few failures.
+func (t *transfer) pullReadable(ctx context.Context, from ais.NodeID, items []replica.Item) {
+	const failuresMax = 3
+	failures := map[ais.BucketID]int{}
+	for i := 0; i < len(items) && ctx.Err() == nil; i++ {
+		bucket := items[i].Bucket
+		if failures[bucket] >= failuresMax {
+			continue
+		}
+		if _, err := t.opt.Neighbors.Pull(ctx, from, t.slot, items[i:i+1], t.disks, true); err != nil {
+			failures[bucket]++
+		}
+	}
+}
+
+// dropUnacknowledged removes the local items that an in-sync replica neither has nor is writing, except those to keep.
+// That replica was scanned last.
+func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, keep func(*replica.Item) bool) error {
+	for key, it := range t.have {
+		listed := !t.seen[key].Less(it.Modified)
+		if listed || slices.Contains(t.word.Pending, it.Modified) || keep(it) {
+			continue
+		}
+		if err := t.dropIfUnknown(ctx, inSync, it); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// dropIfUnknown asks again before it drops an item, which may have reached the other replica since the scan.
+func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *replica.Item) error {
+	copies := min(t.copies, t.opt.Buckets.Copies(it.Bucket))
+	q := &replica.Look{Map: t.m.Version(), Slot: t.slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}
+	held, err := neighbor.Ask(ctx, t.opt.Peers.Look, inSync, q)
+	if err != nil {
+		return err
+	}
+	if held.Word.Map != t.m.Version() || !held.Word.Whole {
+		return ais.Errorf(ais.Unavailable, "node %s is no longer in sync", inSync)
+	}
+	sameOrNewer := func(theirs replica.Item) bool {
+		return neighbor.KeyOf(&theirs) == neighbor.KeyOf(it) && !theirs.Modified.Less(it.Modified)
+	}
+	if slices.Contains(held.Word.Pending, it.Modified) || slices.ContainsFunc(held.Items, sameOrNewer) {
+		return nil
+	}
+	writers := t.opt.Disks.Writers(t.slot, t.copies)
+	return t.opt.Neighbors.Replace(ctx, inSync, t.slot, writers, held.Items, func(store *volume.Store, records [][]byte) error {
+		return store.DropName(ctx, it.Bucket, it.Name, it.Modified, records)
+	})
+}
