@@ -25,7 +25,8 @@ func TestClusterMetrics(t *testing.T) {
 		"ais_primary_known 1", "ais_generation 1", `ais_nodes{state="alive"} 2`, `ais_nodes{state="down"} 0`, `ais_consensus_dropped_total{event="message"} 0`,
 		`ais_gateway_requests_total{event="passed"} 0`, `ais_join_requests_total{event="admitted"} 0`, `ais_transport_requests_total{event="refused"} 0`,
 		`ais_gossip_packets_total{event="foreign"} 0`, "ais_rebalance_sent_objects 0",
-		"ais_replication_resends_total 0", "ais_replication_resent_bytes_total 0"} {
+		"ais_replication_resends_total 0", "ais_replication_resent_bytes_total 0",
+		"ais_replication_neighbor_lookups_total 0", "ais_replication_neighbor_lookups_inconclusive_total 0"} {
 		if !strings.Contains(text, "\n"+want+"\n") {
 			t.Errorf("/metrics of the second node lacks %s", want)
 		}

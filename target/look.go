@@ -98,7 +98,9 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		return nil, err
 	}
 	l.own = own
-	if err := l.ask(ctx); err != nil {
+	err = l.ask(ctx)
+	t.lookups.note(err)
+	if err != nil {
 		if o.newest && l.view != nil && l.currentHere(ctx) {
 			return nil, nil
 		}

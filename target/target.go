@@ -139,6 +139,7 @@ type Target struct {
 	full      space.Replicas // the refusals for lack of space; node 0 stands for the further local copies
 	stuck     chan *write    // writes whose clients do not wait any more
 	resends   resendCount
+	lookups   lookupCount
 	survey    slotSurvey
 	hurts     chan hurt
 	inspected inspecting

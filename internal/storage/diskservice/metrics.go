@@ -61,6 +61,18 @@ func (s *Service) Metrics(t *target.Target) []prometheus.Collector {
 			Help: "Payloads sent from disk because a replica did not receive them during the upload."}, func() float64 { payloads, _ := t.Resends(); return float64(payloads) }),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "ais_replication_resent_bytes_total",
 			Help: "Bytes sent from disk because a replica did not receive them during the upload."}, func() float64 { _, size := t.Resends(); return float64(size) }),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "ais_replication_neighbor_lookups_total",
+			Help: "Lookups of a key by get-from-neighbor, because this target was not in sync for its slot."},
+			func() float64 {
+				all, _ := t.NeighborLookups()
+				return float64(all)
+			}),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "ais_replication_neighbor_lookups_inconclusive_total",
+			Help: "Lookups by get-from-neighbor that lacked the answer of a required replica. A few around map changes are normal."},
+			func() float64 {
+				_, inconclusive := t.NeighborLookups()
+				return float64(inconclusive)
+			}),
 	}
 }
 
