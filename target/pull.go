@@ -25,12 +25,12 @@ func readRecords(ctx context.Context, mounts []*mount, it *replica.Item, referen
 	for _, m := range mounts {
 		st, e := m.Serving()
 		if e != nil {
-			err = e
+			err = leastFinal(err, e)
 			continue
 		}
 		rs, e := st.ReadItem(ctx, neighbor.VolumeItem(it), references)
 		if e != nil {
-			err = e
+			err = leastFinal(err, e)
 			continue
 		}
 		if len(rs) > 0 {
@@ -55,4 +55,13 @@ func newestOf(lists ...[]replica.Item) map[itemKey]*replica.Item {
 		}
 	}
 	return out
+}
+
+// leastFinal combines the errors of the disks that were asked for a record; earlier may be nil. The node lacks the
+// record only if all of them do.
+func leastFinal(earlier, later error) error {
+	if earlier != nil && !lacking(earlier) {
+		return earlier
+	}
+	return later
 }

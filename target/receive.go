@@ -330,15 +330,16 @@ func (t *Target) FetchExtent(ctx context.Context, _ ais.NodeID, q *replica.Fetch
 	t.disks.Pin()
 	defer t.disks.Unpin()
 	for _, m := range t.disks.Holders(q.Slot) {
-		st := m.Store()
-		if st == nil {
+		st, err := m.Serving()
+		if err != nil {
+			last = leastFinal(last, err)
 			continue
 		}
 		r, err := st.ReadExtent(ctx, q.Write, q.Sequence, q.References)
 		if err == nil {
 			return &replica.FetchedExtent{Record: r}, nil
 		}
-		last = err
+		last = leastFinal(last, err)
 	}
 	return nil, last
 }

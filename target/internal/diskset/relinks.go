@@ -98,9 +98,14 @@ func (r *relinks) repairSlot(ctx context.Context, store *volume.Store, slot ais.
 		err := r.opt.Slots.Heal(ctx, v.disk(i), slot)
 		at := placed{v.disk(i).Path.ID, slot}
 		// If all copies point into a set that is gone, every attempt fails, and no copy is worth keeping.
-		hopeless := gone && old.left[at] != holding.None && !ais.IsKind(err, ais.Exhausted)
-		if err != nil && !hopeless {
-			next.left[at] = lostCounts(store, slot)
+		// While a set may return, no answer is final: the intact copy may be in that set.
+		failedAgain := old.left[at] != holding.None && !ais.IsKind(err, ais.Exhausted)
+		if gone && (err == nil || failedAgain) {
+			continue
+		}
+		lost := lostCounts(store, slot)
+		if lost != holding.None {
+			next.left[at] = lost
 		}
 	}
 }
