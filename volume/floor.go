@@ -29,7 +29,8 @@ func (s *Store) GiveUp(ctx context.Context, slots *ais.SlotSet, buckets []ais.Bu
 	if buckets != nil && len(buckets) == 0 || slots.Count() == 0 {
 		return nil
 	}
-	lsn := s.opt.Clock.LSN()
+	lsn, end := s.pendingFloors.begin(s.opt.Clock)
+	defer end()
 	return s.submit(s.systemOpAt(&format.System{Kind: format.SystemFloors, All: buckets == nil, Buckets: buckets,
 		LSN: lsn, Version: under, Slots: slots}, lsn))
 }

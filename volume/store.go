@@ -83,6 +83,8 @@ type Store struct {
 	pins    *pins
 	space   storeSpace
 
+	pendingFloors pendingFloors
+
 	// stopping ends the index's waits for space.
 	stopping      context.Context
 	beginStopping context.CancelFunc

@@ -150,7 +150,7 @@ func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held 
 		if s.shards.isLeaving(v) {
 			return ais.Errorf(ais.Unavailable, "shard %s is being released", v)
 		}
-		lsn := s.opt.Clock.LSN()
+		lsn := s.pendingFloors.lsnAbove(s.opt.Clock)
 		y := &format.System{Kind: format.SystemPlaces, Volume: v, Bucket: all[0].rec.Bucket}
 		var list []taken
 		bytes := int64(0)

@@ -24,6 +24,8 @@ func spaceTable() []mutation {
 			"target/internal/diskset/passswitch.go", "kept && !p.refs.confirmed", "false && kept && !p.refs.confirmed"),
 		rule("a revived disk does not wait for sets that are gone", "target", "TestLostSetsDoNotKeepAReturnedDiskOutOfSync",
 			"target/internal/diskset/relinks.go", "err == nil || failedAgain", "err == nil || failedAgain && false"),
+		rule("a location list waits for the floors below it", "volume", "TestRecordThatIsCodedWhileItIsDroppedStaysDropped",
+			"volume/take.go", "s.pendingFloors.lsnAbove(s.opt.Clock)", "s.opt.Clock.LSN()"),
 		rule("a node lacks a record only if all its disks do", "target", "TestEmptyDiskDoesNotHideThatAnExtentIsUnavailable",
 			"target/pull.go", "earlier != nil && !lacking(earlier)", "false"),
 		rule("a lost disk keeps all sets while it is the only witness", "target", "TestLostDiskKeepsSetsOnlyWithoutOtherWitnesses",
