@@ -133,20 +133,23 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 			return lost, nil, nil
 		}
 	}
-	if silent != nil {
-		return lost - len(left), left, silent
-	}
 	for i := range left {
 		switch left[i].Kind {
 		case volume.ItemMarker, volume.ItemTombstone, volume.ItemClosed:
+			if silent != nil {
+				continue
+			}
 			if err := st.Restate(ctx, left[i]); err != nil {
 				return lost - len(left), left, err
 			}
-		default:
+		default: // also after an error: a record in a freed set is unavailable for ever
 			t.pullNewer(ctx, slot, on, &left[i])
 		}
 	}
 	left, err = stillLost()
+	if err == nil && len(left) > 0 {
+		err = silent
+	}
 	return lost - len(left), left, err
 }
 

@@ -123,3 +123,25 @@ func TestLostSetsDoNotKeepAReturnedDiskOutOfSync(t *testing.T) {
 		c.await("the slot is in sync", time.Minute, func() bool { return node.disks.InSync(slot, 2) })
 	})
 }
+
+// A returned disk cannot give its records of deleted objects. That must not keep the tombstones from being copied.
+func TestDeletedObjectsOfAReturnedDiskDoNotHoldUpTheBackfill(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var resilvering atomic.Bool
+		resilvering.Store(true)
+		c := newSoleNode(t, true, &resilvering)
+		defer c.end()
+		node := c.nodes[1].target
+		// The disks of the first key return. They are to be the first sources of each slot.
+		i := slices.IndexFunc(c.keys, func(key string) bool {
+			pair := orderOf(node, c.slot(key))[:2]
+			return slices.Contains(pair, node.disks.Disks()[0]) && slices.Contains(pair, node.disks.Disks()[1])
+		})
+		c.keys[0], c.keys[i] = c.keys[i], c.keys[0]
+		c.reviveIntoFreedSets(&resilvering, func() { c.remove(0) })
+		for _, key := range c.keys {
+			c.await(key+" is on two disks", time.Minute, func() bool { return node.disks.View(c.slot(key), 2).Full.Has(2) })
+		}
+		c.finishRevival()
+	})
+}

@@ -1,6 +1,7 @@
 package diskset
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -64,7 +65,8 @@ type backfilled struct{ above int }
 func (b backfilled) claim(v *View, disk int) holding.Claim { return v.Backfilled(disk, b.above) }
 
 // Level is the local part of a slot's backfill: it copies to each disk that is to hold a replica what the others have.
-func (s *Set) Level(ctx context.Context, slot ais.Slot, copies int) error {
+// It goes on after a failed copy, because a later disk may have the record that replaces an unreadable one.
+func (s *Set) Level(ctx context.Context, slot ais.Slot, copies int) (failed error) {
 	v := s.View(slot, copies)
 	for from, source := range v.Roles {
 		for to, destination := range v.Roles {
@@ -79,10 +81,11 @@ func (s *Set) Level(ctx context.Context, slot ais.Slot, copies int) error {
 			start := v.Resume(v.disk(to), slot, copies)
 			if _, err := c.copySlot(ctx, slot, copies, start); err != nil {
 				healErr := s.opt.Slots.Heal(ctx, v.disk(from), slot) // a record may be damaged, or an extent missing
-				return errors.Join(err, healErr)
+				failed = cmp.Or(failed, errors.Join(err, healErr))
+				continue
 			}
 			c.to.SetStable(slot, uint8(copies), watermark)
 		}
 	}
-	return nil
+	return failed
 }
