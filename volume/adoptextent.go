@@ -90,7 +90,7 @@ func (s *Store) AdoptExtent(ctx context.Context, write ais.WriteID, record []byt
 		}
 	}
 	// The reaper can remove an extent until its write is revived, so the lookup comes second.
-	if err := s.revive(write); err != nil {
+	if err := s.revive(ctx, write); err != nil {
 		return err
 	}
 	if here, err := s.extentHere(write, rec.Sequence); err != nil || here {
@@ -243,24 +243,6 @@ func (s *Store) isKey(r kv.Reader, key []byte) (bool, error) {
 		err = done()
 	}
 	return ok, s.indexError(err)
-}
-
-// revive takes a write off the list of what is to be taken out: its extents are wanted again.
-func (s *Store) revive(w ais.WriteID) error {
-	trash := writeKey(nil, spaceTrash, w)
-	if ok, err := s.isKey(s.db, trash); err != nil || !ok {
-		return s.readError(err)
-	}
-	return s.commitFunc(func(b *batch) error {
-		ok, err := s.isKey(b.r, trash)
-		if err != nil || !ok {
-			return err
-		}
-		b.key = append(b.key[:0], trash...)
-		b.del()
-		b.stage(w)
-		return nil
-	})
 }
 
 // stage notes that no entry names a write yet.

@@ -47,18 +47,23 @@ func (s *Store) reap(ctx context.Context) error {
 		return s.readError(err)
 	}
 	for _, d := range todo {
-		for more := true; more && ctx.Err() == nil; {
-			if s.pins.held(d.first) {
-				break
-			}
-			err := s.commitFunc(func(b *batch) error {
-				var err error
-				more, err = b.reapWrite(d.write, d.first)
-				return err
-			})
-			if err != nil {
-				return err
-			}
+		if err := s.reapUnlessRead(ctx, d.write, d.first); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reapUnlessRead removes the extents of a dead write. Readers pin first, the first write of their object.
+func (s *Store) reapUnlessRead(ctx context.Context, w, first ais.WriteID) error {
+	for more := true; more && ctx.Err() == nil && !s.pins.held(first); {
+		err := s.commitFunc(func(b *batch) error {
+			var err error
+			more, err = b.reapWrite(w, first)
+			return err
+		})
+		if err != nil {
+			return err
 		}
 	}
 	return nil

@@ -26,6 +26,8 @@ func spaceTable() []mutation {
 			"target/internal/diskset/relinks.go", "err == nil || failedAgain", "err == nil || failedAgain && false"),
 		rule("a location list waits for the floors below it", "volume", "TestRecordThatIsCodedWhileItIsDroppedStaysDropped",
 			"volume/take.go", "s.pendingFloors.lsnAbove(s.opt.Clock)", "s.opt.Clock.LSN()"),
+		rule("a copy reuses no dropped extent in a freed set", "volume", "TestCopyDoesNotReuseDroppedExtentsInAFreedSet",
+			"volume/revive.go", "s.confirmSetsOf(ctx, w); err != nil", "s.confirmSetsOf(ctx, w); err != nil && false"),
 		rule("a node lacks a record only if all its disks do", "target", "TestEmptyDiskDoesNotHideThatAnExtentIsUnavailable",
 			"target/pull.go", "earlier != nil && !lacking(earlier)", "false"),
 		rule("a lost disk keeps all sets while it is the only witness", "target", "TestLostDiskKeepsSetsOnlyWithoutOtherWitnesses",
