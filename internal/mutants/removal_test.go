@@ -14,7 +14,7 @@ func removalTable() []mutation {
 		rule("only a census shows a set without shards", "TestFailedDiskIsGivenUpOnlyAfterACensus", "rest.go", "!unseen && s.seesAll(code)", "true"),
 		rule("the node that is left out may lack its shards", "TestTotalsAreNeverLessCautiousThanTheLists", "rest.go", "held[s.zone(further)] = nodeShare", "_ = nodeShare"),
 		rule("the sample may miss the incomplete sets", "TestIncompleteSetsOutsideTheSampleLowerTheTolerance", "buckets.go", "if s.Rest.mayLack(code) {", "if false {"),
-		rule("a part of a copy is no copy", "TestCopyInPartsNeedsEachDisk", "removal.go", "countParts(left, Whole, x.Copies, slot, set)", "countParts(left, Whole, x.Copies, slot, set) + countParts(left, Some, x.Copies, slot, set)"),
-		rule("a moving copy needs both disks", "TestCopyCountsOnTheDiskThatItMovesTo", "removal.go", "whole-min(whole, moving)", "whole+0*moving"),
+		rule("a part of a copy is no copy", "TestCopyInPartsNeedsEachDisk", "diskloss.go", "left.count(Whole, period)", "left.count(Whole, period) + left.count(Some, period)"),
+		rule("a moving copy needs both disks", "TestCopyCountsOnTheDiskThatItMovesTo", "diskloss.go", "max(whole-moving, 0)", "whole+0*moving"),
 	}
 }

@@ -34,31 +34,48 @@ func (x Removal) involved() []ais.NodeID {
 func (x Removal) widened(s Survey) Removal {
 	wide := Removal{Nodes: slices.Clone(x.Nodes), Disks: x.Disks, Temporary: x.Temporary}
 	for id := range x.Disks {
-		stays := func(d Disk) bool { return !d.Offline && !x.hasDisk(id, d) }
-		if r := s.report(id); r == nil || r.Older || !slices.ContainsFunc(r.Disks, stays) {
+		if !x.leavesKnownDisk(s.report(id)) {
 			wide.Nodes = append(wide.Nodes, id)
 		}
 	}
 	return wide
 }
 
-// unseen reports whether a part of a removal is out of service, and may hold any shard. failed says that its slots count too.
+// leavesKnownDisk reports whether a node keeps a disk in service whose contents are known. r is nil if the node is silent.
+func (x Removal) leavesKnownDisk(r *Report) bool {
+	if r == nil || r.Older {
+		return false
+	}
+	return slices.ContainsFunc(r.Disks, func(d Disk) bool { return !d.Offline && !x.hasDisk(r.Node, d) })
+}
+
+// unseen reports whether the survey does not show the contents of some part of a removal, which may then hold any shard.
+// failed says that its slots count too, and implies unseen.
 func (s Survey) unseen(x Removal) (unseen, failed bool) {
 	for _, t := range s.Map.Targets() {
-		if x.hasNode(t.ID) && s.report(t.ID) == nil {
-			unseen = true
-			failed = failed || !s.replaced(t)
+		silent := s.report(t.ID) == nil
+		if !x.hasNode(t.ID) || !silent {
+			continue
 		}
+		if !s.replaced(t) {
+			return true, true
+		}
+		unseen = true // other nodes have its slots
 	}
 	for _, r := range s.Reports {
 		for _, d := range r.Disks {
-			if x.hasDisk(r.Node, d) {
-				failed = failed || d.Offline && !d.Drained
-				unseen = unseen || r.Older
+			if !x.hasDisk(r.Node, d) {
+				continue
+			}
+			if d.Offline && !d.Drained {
+				return true, true
+			}
+			if r.Older { // it does not list the disks that are out of service
+				unseen = true
 			}
 		}
 	}
-	return unseen || failed, failed
+	return unseen, false
 }
 
 // without returns the survey as it would be after a removal.
@@ -74,82 +91,25 @@ func (s Survey) without(x Removal) Survey {
 	})
 }
 
+// withoutDisks returns what a node would report after the loss of some disks.
 func (r *Report) withoutDisks(removed []ais.MountpathID) *Report {
 	next := *r
 	next.Disks = nil
-	next.Replicas = nil
-	var gone, left []decodedShare
+	var loss diskLoss
 	for _, d := range r.Disks {
-		if slices.Contains(removed, d.ID) {
-			gone = appendShares(gone, d)
-			if d.Damaged {
-				next.Damaged--
-			}
+		if !slices.Contains(removed, d.ID) {
+			loss.left.add(d)
+			next.Disks = append(next.Disks, d)
 			continue
 		}
-		left = appendShares(left, d)
-		next.Disks = append(next.Disks, d)
+		loss.gone.add(d)
+		if d.Damaged {
+			next.Damaged--
+		}
 	}
-	for _, x := range r.Replicas {
-		byDisks := map[string]*ais.SlotSet{}
-		for slot := range readSlots(x.Slots).All() {
-			disks := string(disksLeft(x, slot, gone, left))
-			if byDisks[disks] == nil {
-				byDisks[disks] = &ais.SlotSet{}
-			}
-			byDisks[disks].Add(slot)
-		}
-		for _, disks := range slices.Sorted(maps.Keys(byDisks)) {
-			next.Replicas = append(next.Replicas, Replicas{Copies: x.Copies, Disks: []byte(disks), Slots: byDisks[disks].AppendTo(nil)})
-		}
+	next.Replicas = nil
+	for _, before := range r.Replicas {
+		next.Replicas = append(next.Replicas, loss.split(before)...)
 	}
 	return &next
-}
-
-type decodedShare struct {
-	copies int
-	parts  []byte
-	slots  *ais.SlotSet
-}
-
-func appendShares(all []decodedShare, d Disk) []decodedShare {
-	for _, share := range d.Shares {
-		all = append(all, decodedShare{share.Copies, share.Parts, readSlots(share.Slots)})
-	}
-	return all
-}
-
-func (s decodedShare) has(copies int, slot ais.Slot) bool {
-	return s.copies == copies && s.slots.Has(slot)
-}
-
-// disksLeft returns Replicas.Disks for one slot. Where a removed disk had a part, only whole copies still count, and not
-// those that are moving to it.
-func disksLeft(x Replicas, slot ais.Slot, gone, left []decodedShare) []byte {
-	disks := x.Disks
-	for _, share := range gone {
-		if !share.has(x.Copies, slot) {
-			continue
-		}
-		before := disks
-		disks = make([]byte, len(share.parts))
-		for set, part := range share.parts {
-			disks[set] = before[set%len(before)]
-			if part != 0 {
-				whole := countParts(left, Whole, x.Copies, slot, set)
-				moving := countParts(gone, Arriving, x.Copies, slot, set)
-				disks[set] = min(disks[set], whole-min(whole, moving))
-			}
-		}
-	}
-	return disks
-}
-
-func countParts(shares []decodedShare, part byte, copies int, slot ais.Slot, set int) (count byte) {
-	for _, share := range shares {
-		if share.has(copies, slot) && share.parts[set] == part {
-			count++
-		}
-	}
-	return count
 }
