@@ -238,7 +238,7 @@ func (s *survey) notes(view *control.View) []string {
 	if m.Settled() == 0 {
 		note("no map has settled yet in generation %d, which was started by force-new", m.Generation())
 	}
-	return append(notes, slices.Concat(s.settling(view), s.copies(view), s.poolNotes(view), s.soleVoter(m))...)
+	return append(notes, slices.Concat(s.settling(view), s.copies(view), s.poolNotes(view), s.shortfallNotes(view), s.soleVoter(m))...)
 }
 
 func plural(n int, word string) string {

@@ -131,6 +131,7 @@ func (n *node) registerMetrics(ctx context.Context) {
 	}
 	n.metrics.MustRegister(n.meter.Metrics(ctx, exports), replicate.Metrics(n.state, exports))
 	n.metrics.MustRegister(n.redundancy.Metrics(ctx, exports), n.redundancy.RepairMetrics(ctx, exports), n.dispatch.Metrics(), n.gateway.Metrics())
+	n.metrics.MustRegister(n.redundancy.ShortfallMetrics(ctx, exports))
 	n.metrics.MustRegister(n.reports.Metrics(n.postman, n.member)...)
 	n.metrics.MustRegister(archive.Metrics(ctx, n.state, n.everywhere, exports))
 	n.metrics.MustRegister(n.shards.Metrics()...)

@@ -199,6 +199,14 @@ groups:
           summary: Disk {{ $labels.mountpath }} of {{ $labels.instance }} is full and refuses writes
           description: Add a disk or delete objects. See "Running out of space" in docs/guides/disks.md.
 
+      - alert: AisNoRoomForRepair
+        expr: max by (job, pool) (ais_repair_shortfall_bytes) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: If a node of cluster {{ $labels.job }} fails, its data will not fit in the {{ $labels.pool }} pool of the others
+          description: Add disks or a node, or delete objects. `ais show cluster` names the node and the missing space.
+
       - alert: AisMainPoolFilling
         expr: >
           (ais_pool_free_bytes{pool="main"} - ais_pool_reserve_bytes) / ais_pool_total_bytes < 0.25

@@ -247,6 +247,21 @@ tests:
           - {labels: '{alertname="AisDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="AisDiskFull"}', value: 1}
 
+  - name: the data of a node no longer fits on the others
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x80}
+      - {series: 'ais_repair_shortfall_bytes{job="ais", instance="a", pool="main"}', values: 0x80}
+      - {series: 'ais_repair_shortfall_bytes{job="ais", instance="a", pool="capacity"}', values: 0x30 9x50}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 50m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="AisNoRoomForRepair"}', value: 1}
+
   - name: a main pool fills, and then loses its disk
     interval: 1m
     input_series:

@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/ais/ais/api"
 	"github.com/ais/ais/internal/program/observe"
 	"github.com/ais/ais/internal/redundancy/tolerance"
 )
@@ -90,5 +91,23 @@ func (s *Service) RepairMetrics(ctx context.Context, exports func() bool) promet
 				}
 				return float64(r.Bytes) / float64(s.RepairRate())
 			}},
+	}}
+}
+
+// ShortfallMetrics exports api.RepairShortfalls, like Metrics.
+func (s *Service) ShortfallMetrics(ctx context.Context, exports func() bool) prometheus.Collector {
+	rows := func(emit func(tolerance.Shortfall, ...string)) {
+		if !exports() {
+			return
+		}
+		view := s.State.View()
+		for pool, worst := range api.RepairShortfalls(view, s.Reports(ctx, view.Map())) {
+			emit(worst, pool)
+		}
+	}
+	return observe.Table[tolerance.Shortfall]{Prefix: "ais_repair_", Labels: []string{"pool"}, Rows: rows, Figures: []observe.Figure[tolerance.Shortfall]{
+		{Name: "shortfall_bytes", Help: "Estimate of the most bytes that the other targets would lack to restore the data of any one. " +
+			"Only voters report it, and only while the map is settled and all targets answer.",
+			Value: func(worst tolerance.Shortfall) float64 { return float64(worst.Bytes) }},
 	}}
 }

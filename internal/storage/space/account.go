@@ -137,8 +137,11 @@ func (a *Account) Headroom() int64 {
 	if !a.repairing.Load() {
 		return 0
 	}
-	return a.Total() / headroomPart
+	return HeadroomOf(a.Total())
 }
+
+// HeadroomOf is Account.Headroom during a repair, for a filesystem of some size.
+func HeadroomOf(sizeBytes int64) int64 { return sizeBytes / headroomPart }
 
 // Spent reports whether next to nothing but the ballast is left.
 func (a *Account) Spent() bool {

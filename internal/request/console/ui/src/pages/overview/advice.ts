@@ -70,6 +70,13 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "nodes",
   ],
   [
+    ["will not fit on the other nodes"],
+    "warn",
+    "The cluster has no room to restore the data of a failed node",
+    "Attach disks, add a node, or delete data.",
+    "nodes",
+  ],
+  [
     ["waiting for space"],
     "warn",
     "Background work is waiting for disk space",
