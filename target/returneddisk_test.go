@@ -171,6 +171,7 @@ func TestBackfillMarksNothingAfterADiskLoss(t *testing.T) {
 		if err != nil || s.loseFirstDisk(3) != first {
 			t.Fatalf("the slot was not filled on the returned disk: %v", err)
 		}
+		home.disks.Backfill(s.ctx, m, &lacking) // confirms the references of the returned disk, which a claim needs too
 		pass.Claim(s.ctx, map[ais.Slot]int{slot: above}, nil)
 		s.step()
 		s.wantValue("old", 3)

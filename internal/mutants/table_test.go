@@ -218,7 +218,7 @@ func table() []mutation {
 		{"a former replica is no witness of later replica sets", "target", "TestFormerReplicaIsNoWitnessOfLaterWrites",
 			"target/internal/holding/span.go", edits{"s.Complete && m <= s.To": "s.Complete"}},
 		{"get-from-neighbor holds the latch of the key", "target", "TestReadWaitsForRestampedWrite",
-			"target/look.go", edits{"if o.tx == nil {": "if false {"}},
+			"target/look.go", edits{"if o.tx == nil {": "if false {", "if o.tx.BesideParts() {": "if o.tx != nil && o.tx.BesideParts() {"}},
 		{"a restamped tombstone is read only under the latch", "target", "TestReadWaitsForRestampedDelete",
 			"target/look.go", edits{"o.tx != nil && ": ""}},
 		{"get-from-neighbor replicates an uncommitted record before serving it", "target", "TestNeighborReadReplicatesWhatItReturns",
