@@ -17,6 +17,9 @@ func (s *Store) revive(ctx context.Context, w ais.WriteID) error {
 	if err := s.reapUnlessRead(ctx, w, first); err != nil {
 		return err
 	}
+	if err := ctx.Err(); err != nil { // the extents may be left without a reader
+		return ais.Errorf(ais.Canceled, "remove the old extents of write %s: %w", w, err)
+	}
 	if err := s.confirmSetsOf(ctx, w); err != nil {
 		return err
 	}

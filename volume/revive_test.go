@@ -2,6 +2,7 @@ package volume
 
 import (
 	"bytes"
+	"context"
 	"testing"
 	"testing/synctest"
 
@@ -36,6 +37,11 @@ func TestCopyDoesNotReuseDroppedExtentsInAFreedSet(t *testing.T) {
 			}
 			c.s.pins.drop(entry.First) // this does not wake the reaper
 
+			canceled, cancel := context.WithCancel(c.ctx)
+			cancel()
+			if err := c.s.AdoptExtent(canceled, entry.First, extent, true); !ais.IsKind(err, ais.Canceled) {
+				t.Errorf("a canceled copy gives %v", err)
+			}
 			c.must(c.s.AdoptExtent(c.ctx, entry.First, extent, true))
 			c.must(c.s.SyncWrite(c.ctx, entry.First))
 			adopted := make(chan error, 1)
