@@ -137,6 +137,9 @@ func TestDeletedObjectsOfAReturnedDiskDoNotHoldUpTheBackfill(t *testing.T) {
 			pair := orderOf(node, c.slot(key))[:2]
 			return slices.Contains(pair, node.disks.Disks()[0]) && slices.Contains(pair, node.disks.Disks()[1])
 		})
+		if i < 0 {
+			t.Fatal("no key is on the first two disks")
+		}
 		c.keys[0], c.keys[i] = c.keys[i], c.keys[0]
 		c.reviveIntoFreedSets(&resilvering, func() { c.remove(0) })
 		for _, key := range c.keys {
