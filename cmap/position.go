@@ -9,6 +9,9 @@ type Position struct {
 	Settled int           // the place under the settled map
 	Local   [RanksMax]int // Map.LocalPlace of each local copy
 	Periods []Period      // the placement history, oldest first
+
+	BestRank int           // the lowest Rank since the settled map
+	Lasting  [RanksMax]int // Local by the settled map and the newest alone, from the second local copy on
 }
 
 // Period is a run of map versions during which a Position does not change.
@@ -33,9 +36,10 @@ func (c *Memo) Position(slot ais.Slot) *Position {
 }
 
 func (m *Map) position(slot ais.Slot, id ais.NodeID) *Position {
-	pos := &Position{}
+	pos := &Position{BestRank: RanksMax}
 	for j := range pos.Local {
 		pos.Local[j] = RanksMax
+		pos.Lasting[j] = RanksMax
 	}
 	if m.chain.everyone != nil {
 		first := Period{Place: RanksMax, Other: RanksMax, Fewest: RanksMax}
@@ -57,8 +61,13 @@ func (m *Map) position(slot ais.Slot, id ais.NodeID) *Position {
 			pos.Settled = period.Place
 		}
 		pos.Local[0] = min(pos.Local[0], period.Place, rank)
+		pos.BestRank = min(pos.BestRank, rank)
 		for j := 1; j < RanksMax && rank < RanksMax; j++ {
-			pos.Local[j] = min(pos.Local[j], rank+j*len(p.members))
+			place := rank + j*len(p.members)
+			pos.Local[j] = min(pos.Local[j], place)
+			if i == 0 || i == len(m.chain.points)-1 {
+				pos.Lasting[j] = min(pos.Lasting[j], place)
+			}
 		}
 		if period.Fewest = fewest; i > cut {
 			if period.Version = pos.Periods[len(pos.Periods)-1].Version; period == pos.Periods[len(pos.Periods)-1] {

@@ -178,6 +178,9 @@ func questions(r Receiver) []rpc.Route {
 	routes := []rpc.Route{sealCall.Handle(r.Seal), lookCall.Handle(r.Look), scanCall.Handle(r.Scan), fetchCall.Handle(r.Fetch),
 		fetchExtentCall.Handle(r.FetchExtent), packedCall.Handle(r.Packed), wherePackedCall.Handle(r.WherePacked), statesCall.Handle(r.States),
 		wordsCall.Handle(r.Words), listRawCall.Handle(r.ListRaw), listCall.Handle(r.List), listUploadsCall.Handle(r.ListUploads)}
+	if s, ok := r.(Successor); ok {
+		routes = append(routes, replacesCall.Handle(s.Replaces))
+	}
 	if s, ok := r.(SlotScanner); ok {
 		routes = append(routes, scanSlotsCall.Handle(s.ScanSlots))
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/internal/storage/diskservice"
 	"github.com/ais/ais/mountpath"
@@ -37,6 +38,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Forward:       n.handover.Forward,
 		BareLists:     n.shards.Rules.BareLists,
 		CarryLists:    n.shards.CarryLists,
+		EarlyRelease:  func() bool { return n.state.View().Level() >= feature.EarlyRelease },
 		SetGone:       n.shards.Rules.Gone,
 		SetFreed:      n.shards.Rules.Freed,
 		SetsConfirmed: n.shards.Sets.Confirmed,

@@ -194,7 +194,9 @@ func NewInquiry(s *Standing) *Inquiry {
 
 // Answer notes the words of a copy of a node.
 func (q *Inquiry) Answer(from ais.NodeID, words []bool) {
-	q.answered = append(q.answered, from)
+	if !q.standing.MayRegain(from, words) {
+		q.answered = append(q.answered, from)
+	}
 	if len(words) > len(q.heard) && words[len(q.heard)] {
 		q.waived = append(q.waived, from)
 	}
@@ -246,7 +248,7 @@ func (q *Inquiry) Ask(self ais.NodeID) (nodes []ais.NodeID) {
 		}
 	}
 	nodes = append(nodes, away...)
-	if slices.Contains(q.heard, false) && (len(q.waived) > 0 || q.standing.Map.HasForgotten()) {
+	if slices.Contains(q.heard, false) && (q.anyWaived() || q.standing.Map.HasForgotten()) {
 		for _, id := range q.unasked() {
 			if id != self && !slices.Contains(nodes, id) {
 				nodes = append(nodes, id)

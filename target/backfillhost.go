@@ -20,10 +20,11 @@ func (h backfillHost) newRunner(peers Peers) *backfill.Runner {
 	t := h.t
 	scanner, _ := peers.(backfill.Scanner)
 	source, _ := peers.(precopy.Source)
+	successors, _ := peers.(backfill.Successors)
 	return backfill.New(backfill.Options{
 		Self: t.opt.Self, Scope: t.scope, Settings: h.settings, Logger: t.opt.Logger, Now: t.opt.Now,
 		Disks: t.disks, Pacer: t.pacer,
-		Neighbors: t.neighbors, Peers: t.opt.Peers, Scanner: scanner, Precopy: source,
+		Neighbors: t.neighbors, Peers: t.opt.Peers, Scanner: scanner, Precopy: source, Successors: successors,
 		Cluster: h, Buckets: h, Slots: h, Home: h, Signal: diskHost{t},
 	})
 }
@@ -32,7 +33,8 @@ func (h backfillHost) settings() backfill.Settings {
 	f := h.t.opt.Filling()
 	return backfill.Settings{
 		Enabled: f.Enabled, Aborted: f.Aborted, Multiplier: max(1, f.Multiplier),
-		Calls: neighbor.CallSettings{Compress: f.Compress, Timeout: f.SourceTimeout},
+		Release: h.t.opt.EarlyRelease != nil && h.t.opt.EarlyRelease(),
+		Calls:   neighbor.CallSettings{Compress: f.Compress, Timeout: f.SourceTimeout},
 	}
 }
 

@@ -125,7 +125,9 @@ func (c *citizen) start() {
 	fail(err)
 	began, epoch, died := time.Now(), paths.Epoch(), make(chan struct{})
 	options := Options{Self: c.id, Disks: paths, Seed: townSeed, Map: known, Volume: townConfig(), few: w.few,
-		Logger:      w.logger.With("node", c.id),
+		Logger:       w.logger.With("node", c.id),
+		EarlyRelease: func() bool { return true },
+
 		BucketOpen:  func(ais.BucketID) error { return nil },
 		Buckets:     func() []*ais.Bucket { return w.bucket },
 		Copies:      c.copies,
@@ -312,7 +314,7 @@ func (w *town) receive(c *citizen, said report) (state int, ok bool) {
 		return 0, false
 	}
 	if n.Epoch < said.epoch {
-		if now.Before(c.mayReturn) || !w.agree(w.newest().Start([]cmap.Start{{ID: c.id, Epoch: said.epoch, Seat: n.Seat}})) {
+		if now.Before(c.mayReturn) || !w.agree(w.newest().Start([]cmap.Start{{ID: c.id, Epoch: said.epoch, Seat: n.Seat, Versions: n.Versions}})) {
 			return 0, false
 		}
 		n, _ = w.newest().Node(c.id)

@@ -164,6 +164,10 @@ func (p linkedPeers) ScanSlots(ctx context.Context, to ais.NodeID, q *replica.Sc
 	return p.Peers.(backfill.Scanner).ScanSlots(ctx, to, q)
 }
 
+func (p linkedPeers) Replaces(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error) {
+	return p.Peers.(backfill.Successors).Replaces(ctx, to, q)
+}
+
 func (p linkedPeers) LocateLogs(ctx context.Context, to ais.NodeID, q precopy.Locate) (precopy.Located, error) {
 	if p.town.links.singleScans.Load() {
 		return precopy.Located{}, ais.Errorf(ais.NotFound, "no such route")

@@ -37,7 +37,7 @@ func TestSecondDiskIsNoWitnessOfASetThatItsNodeHasLeft(t *testing.T) {
 		s.awaitBackfill(1)
 		s.wantAcknowledged(s.startPut(3, "new"))
 		word, _ := s.nodes[1].target.word(s.slot(s.key), 2)
-		if last := len(word.Groups) - 1; word.Groups[last] || !word.Groups[0] {
+		if last := len(s.Newest().Groups(s.slot(s.key), 2)) - 1; word.Groups[last] || !word.Groups[0] {
 			t.Errorf("node 1 is a witness of %v, want the first replica set and not the last", word.Groups)
 		}
 	}, 3)

@@ -51,6 +51,8 @@ type Options struct {
 	BareLists func() bool
 	// CarryLists is volume.Options.CarryLists. May be nil.
 	CarryLists func() bool
+	// EarlyRelease reports whether a target that is short of space may drop former replicas before the map settles. May be nil.
+	EarlyRelease func() bool
 	// SetGone reports whether a coded set can never be read again. If it is nil, unreadable shards of bare lists delay Open.
 	// SetFreed, which is optional, reports whether the other targets have removed a set because they needed it no more.
 	SetGone, SetFreed func(context.Context, ais.SetID) bool

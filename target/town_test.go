@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/transport"
 )
 
@@ -278,7 +279,8 @@ func (w *town) join() *citizen {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c.asked = time.Now()
-	w.agree(w.newest().Join(cmap.Node{ID: c.id, Roles: ais.RoleTarget, Weight: 1, Epoch: c.epoch, Seat: ais.SeatID(c.id)}))
+	w.agree(w.newest().Join(cmap.Node{ID: c.id, Roles: ais.RoleTarget, Weight: 1, Epoch: c.epoch, Seat: ais.SeatID(c.id),
+		Versions: cmap.Versions{Command: feature.Newest}}))
 	return c
 }
 

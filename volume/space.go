@@ -36,7 +36,11 @@ func writerOf(p space.Priority) string {
 
 // admit reserves the bytes of a record.
 func (a *storeSpace) admit(p space.Priority, bytes int64) (space.Reservation, error) {
-	r, err := a.Reserve(p, bytes, writerOf(p))
+	who := writerOf(p)
+	if p == space.Restore {
+		p = a.ForReplica(bytes)
+	}
+	r, err := a.Reserve(p, bytes, who)
 	if err != nil {
 		a.s.wakeKeeper()
 	}

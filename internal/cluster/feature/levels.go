@@ -85,6 +85,7 @@ const (
 const (
 	AWSPolicies  = 14 // AmazonS3ReadOnlyAccess and AmazonS3FullAccess, which grant nothing on an older node
 	CarriedLists = 14 // the locations of a coded body share the sync of its record; an older node would replay the record alone
+	EarlyRelease = 14 // former replicas go before the map settles; an older node would salvage without their successors
 	GrantsUntag  = 14 // a grant to write removes tags; an older node could not revoke it
 	LongNames    = 14 // groups and policies have names of up to 128 characters
 )

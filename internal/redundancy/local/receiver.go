@@ -101,6 +101,11 @@ func (r Receiver) ScanSlots(ctx context.Context, from ais.NodeID, q *replica.Sca
 	return answer(ctx, r, from, q, Target.ScanSlots)
 }
 
+// Replaces implements courier.Successor.
+func (r Receiver) Replaces(ctx context.Context, from ais.NodeID, q *replica.Words) (*replica.Worded, error) {
+	return answer(ctx, r, from, q, Target.Replaces)
+}
+
 // LocateLogs implements precopy.Source.
 func (r Receiver) LocateLogs(ctx context.Context, from ais.NodeID, q precopy.Locate) (precopy.Located, error) {
 	return answer(ctx, r, from, q, Target.LocateLogs)

@@ -33,6 +33,7 @@ type Target interface {
 	Objects
 	courier.Receiver
 	courier.SlotScanner
+	courier.Successor
 	precopy.Source
 	Ready(b *ais.Bucket, key string, write bool) error
 	AllReady() bool

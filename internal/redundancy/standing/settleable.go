@@ -18,12 +18,8 @@ type holdings interface {
 // after a start. Nothing waits for a map that is settled already.
 func settleable(t holdings, settled ais.MapVersion) ais.MapVersion {
 	v := t.Settleable()
-	if v > settled && slices.ContainsFunc(t.Inspections(0), mayNeedRepair) {
+	if v > settled && slices.ContainsFunc(t.Inspections(0), target.InspectionStatus.MayNeedRepair) {
 		return 0
 	}
 	return v
-}
-
-func mayNeedRepair(disk target.InspectionStatus) bool {
-	return disk.Unchecked > 0 || disk.Hurt > 0 && disk.HurtSince == 0
 }

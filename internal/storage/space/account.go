@@ -23,7 +23,6 @@ const (
 const (
 	refreshBytes = 16 << 20 // written between two questions to the filesystem, at most 1/256 of it
 	waitPause    = time.Second
-	headroomPart = 32 // of a filesystem; see Headroom
 )
 
 // floor returns the bytes that a priority below System leaves free.
@@ -78,6 +77,7 @@ type Account struct {
 	reported, unusable atomic.Int64
 
 	repairing atomic.Bool // see SetRepairing
+	finishing atomic.Bool // see SetRest
 
 	ballast  ballast
 	debt     debt
@@ -126,22 +126,6 @@ func (a *Account) Free() int64 { return max(0, a.base.Load()-a.shared.spent.Load
 
 // Reserved is the bytes that clients leave free.
 func (a *Account) Reserved() int64 { return a.reserve.Load() }
-
-// SetRepairing says whether the data of a lost or leaving disk or node is being moved. That can be more than fits, so
-// Restore then stops before Client does. At other times it may use a part of the reserve: a full cluster needs that to
-// bring a restarted node up to date, to repair damage, and to grow.
-func (a *Account) SetRepairing(on bool) { a.repairing.Store(on) }
-
-// Headroom is the bytes that Restore leaves to clients.
-func (a *Account) Headroom() int64 {
-	if !a.repairing.Load() {
-		return 0
-	}
-	return HeadroomOf(a.Total())
-}
-
-// HeadroomOf is Account.Headroom during a repair, for a filesystem of some size.
-func HeadroomOf(sizeBytes int64) int64 { return sizeBytes / headroomPart }
 
 // Spent reports whether next to nothing but the ballast is left.
 func (a *Account) Spent() bool {

@@ -32,6 +32,8 @@ type Options struct {
 	Scanner   Scanner        // may be nil
 	Precopy   precopy.Source // the other targets; may be nil
 
+	Successors Successors // may be nil
+
 	Cluster Cluster
 	Buckets Buckets
 	Slots   Slots
@@ -43,6 +45,7 @@ type Options struct {
 type Settings struct {
 	Enabled    bool
 	Aborted    bool // by an operator, for the current map
+	Release    bool // former replicas may be dropped before the map settles
 	Multiplier int  // at least 1
 	Calls      neighbor.CallSettings
 }
@@ -60,6 +63,12 @@ type Peers interface {
 // Scanner scans many slots in one call.
 type Scanner interface {
 	ScanSlots(ctx context.Context, to ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error)
+}
+
+// Successors asks the nodes that have taken this target's place.
+type Successors interface {
+	// Replaces returns a word only for the slots whose former replicas the node no longer needs.
+	Replaces(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error)
 }
 
 // Cluster is the target's position in the cluster.

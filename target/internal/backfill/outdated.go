@@ -60,7 +60,7 @@ func (c outdatedCheck) peers(st *replica.Standing) []ais.NodeID {
 	if st.Chain[0].Version == 0 {
 		return nil // no node can tell what was deleted before this generation
 	}
-	return slices.DeleteFunc(slices.Concat(st.Chain[0].Nodes, st.Group()), func(id ais.NodeID) bool { return id == c.opt.Self })
+	return slices.DeleteFunc(st.Holders(), func(id ais.NodeID) bool { return id == c.opt.Self || !st.Had(id) })
 }
 
 // witness returns an error if a witness may still appear, and no lister if none can.
@@ -73,7 +73,7 @@ func (c outdatedCheck) witness(ctx context.Context, slot ais.Slot, answers neigh
 			return func() ([]volume.Item, error) { return c.list(ctx, id, slot) }, nil
 		}
 		waived := c.current(&word) && len(word.Groups) > len(st.Chain)
-		if !waived && slices.Contains(st.Chain[0].Nodes, id) {
+		if !waived && (slices.Contains(st.Chain[0].Nodes, id) || st.MayRegain(id, nil)) {
 			awaited = ais.Errorf(ais.Unavailable, "slot %d has outdated records, and waits for node %s", slot, id)
 		}
 	}

@@ -58,6 +58,10 @@ func (r *Runner) Sent(v ais.MapVersion, bytes int64, now time.Time) { r.progress
 
 // Run backfills whatever the target lacks, until ctx ends.
 func (r *Runner) Run(ctx context.Context) {
+	var room sync.WaitGroup
+	defer room.Wait()
+	room.Go(func() { roomKeeper{r.opt}.run(ctx) })
+
 	var m *cmap.Map
 	for ctx.Err() == nil {
 		if m != r.opt.Cluster.Map() {

@@ -118,13 +118,13 @@ func (x *stored) trueClaim(f *holding.Facts, d *holding.Disk) holding.Claim {
 type viewKey []byte
 
 func (k viewKey) withPosition(p *cmap.Position, disks int) viewKey {
-	k = k.with(uint64(p.Rank), uint64(p.Settled), uint64(len(p.Periods)))
+	k = k.with(uint64(p.Rank), uint64(p.BestRank), uint64(p.Settled), uint64(len(p.Periods)))
 	for _, period := range p.Periods {
 		k = k.with(uint64(period.Version), uint64(period.Place), uint64(period.Other), uint64(period.Fewest))
 		k = k.withFlag(period.Empty)
 	}
-	for _, place := range p.Local[:min(disks, len(p.Local))] {
-		k = k.with(uint64(place))
+	for j := range min(disks, len(p.Local)) {
+		k = k.with(uint64(p.Local[j]), uint64(p.Lasting[j]))
 	}
 	return k
 }

@@ -22,6 +22,7 @@ type claimWriter struct {
 	opt   *Options
 	views *views
 
+	mapping sync.Mutex   // held while the map changes, and while slots are dropped because of the present one
 	writing longLock     // held while claims or the order of a slot change
 	reading sync.RWMutex // held for reading between Set.Pin and Set.Unpin
 
@@ -32,6 +33,8 @@ type claimWriter struct {
 
 // applyMap is Set.Apply after the start.
 func (w *claimWriter) applyMap(ctx context.Context, m *cmap.Map) error {
+	w.mapping.Lock()
+	defer w.mapping.Unlock()
 	old := w.views.current()
 	historyTrimmed := m.Settled() != old.m.Settled() || m.Cut() != old.m.Cut()
 	reassigns := mayReassignDisks(old, m)

@@ -88,7 +88,7 @@ func (r *run) inquire(n, copies int) finding {
 		}
 		f.records, f.salvage = f.records.merged(r.answer(peer, copies)), f.salvage || p.waives(copies)
 	}
-	f.final = true
+	f.final, f.salvage = true, f.salvage && (st.Map.HasForgotten() || !q.Witnessed())
 	return f
 }
 
@@ -213,7 +213,7 @@ func (r *run) firstWitness(n int, v *view, copies int, local bool) (x records, f
 		if p != n && r.running(p) && r.look(p).say(copies).all[0] {
 			return r.answer(p, copies), true, false
 		}
-		if p != n && slices.Contains(v.standing(copies).Chain[0].Nodes, nodeID(p)) {
+		if p != n && v.standing(copies).Had(nodeID(p)) {
 			keep = keep && r.running(p) && r.look(p).waives(copies)
 		}
 	}

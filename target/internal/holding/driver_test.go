@@ -279,6 +279,23 @@ func (r *run) copied(n, i int, source Claim, counts Counts) {
 	r.store(n, i, r.claim(r.claimOf(n, i, r.cluster).Copied(source, counts)), "copied")
 }
 
+// release drops a former replica before the map settles, as a node does that is short of space.
+func (r *run) release(n int) {
+	v, mixed := r.look(n), None
+	if r.stage == converting || r.stage == rewritten {
+		mixed = r.counts(0)
+	}
+	former := v.Releasable(r.inUse(), mixed)
+	for copies := 1; copies <= sizeMax; copies++ {
+		successors, enough := Successors(v.standing(copies))
+		behind := func(id ais.NodeID) bool { return !r.look(int(id) - 1).Replaces(copies) }
+		if former == None || former.Has(copies) && (!enough || slices.ContainsFunc(successors, behind)) {
+			return
+		}
+	}
+	r.carryOut(n, v, r.effects(v, Occasion{InUse: r.inUse(), Next: moment(r.cluster.version + 1), Replaced: true}))
+}
+
 // settle lets each node report that can, and the primary settle or trim if all have.
 func (r *run) settle() {
 	m, all, alive := r.cluster.Map, true, 0

@@ -51,6 +51,7 @@ func events() []event {
 		progress("backfill", (*run).background),
 		progress("resilver", func(r *run) { r.eachRunning(r.resilver) }),
 		progress("backfill and settle", func(r *run) { r.background(); r.settle() }),
+		progress("backfill and release", func(r *run) { r.background(); r.eachRunning(r.release) }),
 		progress("rewrite", (*run).rewrite),
 		{"snapshot", snapshotTaken, 0, func(r *run) bool { nodes := r.nodes; r.snapshot = &nodes; return r.round > 1 }},
 	}

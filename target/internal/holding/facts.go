@@ -104,8 +104,10 @@ func (f *Facts) assigned(position int) assignment {
 	if position >= Unplaced {
 		return assignment{}
 	}
-	replicas := Above(f.Position.Local[position])
-	writes := replicas.Union(standsIn(position, f.lastPeriod()))
+	// A disk that took the place of a node only for a while keeps what it has, but gets no backfill: that might not fit.
+	sinceSettled := Above(f.Position.Local[position])
+	replicas := sinceSettled.Intersect(Above(f.Position.Lasting[position]))
+	writes := sinceSettled.Union(standsIn(position, f.lastPeriod()))
 	if !writes.Has(f.Most) {
 		return assignment{} // no bucket has so many copies
 	}

@@ -70,3 +70,7 @@ func TestCrashesOfThreeDisks(t *testing.T) {
 func TestPolicyChangeAfterAStandIn(t *testing.T) {
 	enumerate(t, family{shapes: shapes("2", "2", "1"), kinds: nodeStops | diskFails | policyChanged, events: testsize.Pick(5, 6), faults: 3, faulty: 1})
 }
+
+func TestFormerReplicas(t *testing.T) {
+	enumerate(t, family{shapes: shapes("3", "2", "12"), kinds: nodeStops | nodeDrains | diskFails, events: testsize.Pick(4, 6), faults: 3})
+}

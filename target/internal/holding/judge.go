@@ -1,6 +1,10 @@
 package holding
 
-import "github.com/ais/ais/replica"
+import (
+	"slices"
+
+	"github.com/ais/ais/replica"
+)
 
 // Verdict is what a node may do with a slot, and say about it.
 type Verdict struct {
@@ -16,7 +20,7 @@ type Verdict struct {
 	// Outdated: the node has records that may revive deleted objects. It vouches for nothing and lists nothing to
 	// other nodes, until those records are checked.
 	Outdated Counts
-	// Missing: the assigned disks lack writes that this node has acknowledged.
+	// Missing: the assigned disks lack writes that this node has acknowledged, or was to backfill.
 	Missing Counts
 }
 
@@ -95,13 +99,15 @@ func (f *Facts) MissingUpTo(last replica.Moment) Counts {
 		}
 	}
 	missing := None
-	for i, p := range f.Position.Periods {
+	inherited := None // it may have backfilled these, and the earlier replicas may have dropped them
+	for i, p := range slices.Backward(f.Position.Periods) {
+		inherited = inherited.Union(Above(max(p.Place, f.Position.BestRank)))
 		in := f.period(i)
 		if p.Empty || in.from > last && !in.first {
 			continue
 		}
 		in.to = min(in.to, last)
-		acknowledged := Above(p.Place)
+		acknowledged := Above(p.Place).Union(inherited)
 		if p.Version == 0 { // before this generation, any node may have been a replica
 			acknowledged = All
 		}

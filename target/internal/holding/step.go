@@ -15,6 +15,8 @@ type Occasion struct {
 	Report bool
 	// Verified: the resilver has read the records of the in-sync disk, and repaired them.
 	Verified bool
+	// Replaced: under the map of the facts, Verdict.Replaces holds on every node of Successors.
+	Replaced bool
 }
 
 func (o Occasion) unused() Counts { return All.Without(o.InUse) }
@@ -47,6 +49,9 @@ func Step(f Facts, o Occasion) []Effect {
 		effects[i].Before = d.Claim
 		if d.Readable && d.Unsettled {
 			effects[i].drop(d, settledElsewhere)
+		}
+		if d.Readable && o.Replaced {
+			effects[i].drop(d, f.former())
 		}
 	}
 

@@ -28,10 +28,8 @@ func (v *Verdict) Witness(st *replica.Standing, self ais.NodeID) (firm, all []bo
 	if awaited {
 		return firm, all
 	}
-	for i, set := range st.Chain {
-		if !all[i] && slices.Contains(set.Nodes, self) {
-			return firm, replica.Waive(all)
-		}
+	if slices.Contains(all, false) && st.Had(self) {
+		return firm, replica.Waive(all)
 	}
 	return firm, all
 }

@@ -55,10 +55,18 @@ func (a Answers) Empty(node ais.NodeID, copies int, slot ais.Slot) bool {
 
 // Words asks all nodes concurrently. After a call has failed, the rest of its questions stay unanswered.
 func (c *Client) Words(ctx context.Context, m *cmap.Map, questions Questions) Answers {
+	return c.WordsBy(ctx, c.peers.Words, m, questions)
+}
+
+// WordsCall asks one node for words.
+type WordsCall = func(context.Context, ais.NodeID, *replica.Words) (*replica.Worded, error)
+
+// WordsBy is Words with another call.
+func (c *Client) WordsBy(ctx context.Context, ask WordsCall, m *cmap.Map, questions Questions) Answers {
 	answers := make(Answers, len(questions))
 	var mu sync.Mutex
 	flow.Entries(questions, func(to addressee, slots *ais.SlotSet) {
-		reply := c.wordsOf(ctx, m, to, slots)
+		reply := c.wordsOf(ctx, ask, m, to, slots)
 		mu.Lock()
 		defer mu.Unlock()
 		answers[to] = reply
@@ -66,13 +74,13 @@ func (c *Client) Words(ctx context.Context, m *cmap.Map, questions Questions) An
 	return answers
 }
 
-func (c *Client) wordsOf(ctx context.Context, m *cmap.Map, to addressee, slots *ais.SlotSet) *answer {
+func (c *Client) wordsOf(ctx context.Context, ask WordsCall, m *cmap.Map, to addressee, slots *ais.SlotSet) *answer {
 	all := &answer{words: make(map[ais.Slot]replica.Word, slots.Count())}
 	pace := c.pacer.SlotPass()
 	for batch := range slices.Chunk(slices.Collect(slots.All()), BulkSlots) {
 		pace.Step(ctx)
 		call, cancel := context.WithTimeout(ctx, StateTimeout)
-		reply, err := Ask(call, c.peers.Words, to.node, &replica.Words{Map: m.Version(), Copies: uint8(to.copies), Slots: SetOf(batch)})
+		reply, err := Ask(call, ask, to.node, &replica.Words{Map: m.Version(), Copies: uint8(to.copies), Slots: SetOf(batch)})
 		cancel()
 		if err != nil {
 			break

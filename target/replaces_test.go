@@ -1,0 +1,109 @@
+package target
+
+import (
+	"testing"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+)
+
+// wantReplica gives the nodes ample time to drop the key, and checks whether they still have it.
+func (s *script) wantReplica(want bool, ids ...ais.NodeID) {
+	s.t.Helper()
+	s.sleep(10 * time.Second)
+	for _, id := range ids {
+		if got := s.disksWithKey(id) > 0; got != want {
+			s.t.Fatalf("node %d has the key: got %t, want %t", id, got, want)
+		}
+	}
+}
+
+func TestFormerReplicaStaysWhileThereIsRoom(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.addNode()
+		s.awaitBackfill(3)
+		s.wantReplica(true, 1)
+		s.fillDisk(1)
+		s.wantReplica(false, 1)
+		s.wantValue("old", 3, 2)
+	})
+}
+
+func TestFormerReplicaStaysUntilItsSuccessorsAreInSync(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.fillDisk(1)
+		scans := []*blockage{s.links.drop(scanMessages, 3, 1), s.links.drop(scanMessages, 3, 2)}
+		s.addNode()
+		s.wantReplica(true, 1)
+		for _, b := range scans {
+			b.lift()
+		}
+		s.wantReplica(false, 1)
+	})
+}
+
+func TestFormerReplicaStaysWhileASuccessorIsAway(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		s.setState(cmap.Decommission, 3)
+		s.awaitBackfill(1)
+		s.kill(1)
+		s.fillDisk(3)
+		s.wantReplica(true, 3)
+	})
+}
+
+func TestFormerReplicaIsNotDroppedUnderALaterMap(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.addNode()
+		s.awaitBackfill(3)
+		asked := s.nodes[1].target.Map()
+		s.fill(false)
+		s.loseFirstDisk(3)
+		if err := s.nodes[1].target.disks.Release(s.ctx, asked, []ais.Slot{s.slot(s.key)}); err == nil {
+			t.Error("the answers of an older map were accepted")
+		}
+		s.wantReplica(true, 1)
+	})
+}
+
+func TestDroppedReplicaIsBackfilledWhenItIsNeededAgain(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.addNode()
+		s.fillDisk(1)
+		s.wantReplica(false, 1)
+		if err := s.nodes[1].mem.Remove("/hog"); err != nil {
+			t.Fatal(err)
+		}
+		s.kill(3, 2)
+		s.sleep(townLife)
+		s.wantReadRefused(1)
+		s.revive(3)
+		s.setState(cmap.Out, 2)
+		s.settleMap()
+		s.wantConverged("old", 3, 1)
+	})
+}
+
+// The second disks of the successors stand in, so they have every write that those nodes have acknowledged.
+func TestSalvageWaitsForTheLostDisksOfSuccessors(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.kill(2)
+		s.revive(2)
+		s.mounts = []string{"/mnt/a", "/mnt/b"}
+		s.addNode()
+		s.addNode()
+		s.fillDisk(1)
+		s.fillDisk(2)
+		s.wantReplica(false, 1, 2)
+		s.fill(false)
+		lost := s.loseFirstDisk(3)
+		s.loseFirstDisk(4)
+		s.fill(true)
+		s.sleep(2 * fillLater)
+		s.wantReadRefused(4)
+		s.enable(3, lost)
+		s.settleMap()
+		s.wantConverged("old", 4, 3)
+	})
+}
