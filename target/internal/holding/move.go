@@ -17,7 +17,8 @@ type Transfer struct {
 
 // Plan returns what must be copied before the slot's order of disks becomes the aim, or false if the slot must wait for
 // a backfill or a settled map. A disk that has returned with needed records takes its position without a copy; the
-// backfill then brings it what the other disks have.
+// backfill then brings it what the other disks have. A slot that is yet to be backfilled switches likewise, because it may
+// not fit where it is.
 func (v *Verdict) Plan(inUse Counts) (transfers []Transfer, ok bool) {
 	notReady := func(d Disk) bool { return !d.Readable || d.Unsettled }
 	reassigned := func(d Disk) bool { return v.assigned(d.Aim) != v.assigned(d.Position) }
@@ -27,7 +28,7 @@ func (v *Verdict) Plan(inUse Counts) (transfers []Transfer, ok bool) {
 	case !slices.ContainsFunc(v.Disks, reassigned):
 		return nil, true
 	case !v.InSync.HasAll(v.toPreserve(inUse)):
-		return nil, v.firstDiskReturned(inUse)
+		return nil, v.firstDiskReturned(inUse) || v.backfillsAll(inUse)
 	default:
 		return v.transfers(inUse)
 	}
@@ -48,6 +49,16 @@ func (v *Verdict) firstDiskReturned(inUse Counts) bool {
 		closed := d.Claim.spanned().Without(d.Claim.Open())
 		return d.Aim == 0 && closed.Overlaps(inUse)
 	})
+}
+
+// backfillsAll reports whether the node has no in-sync or outdated records, and backfills every count that it lacks.
+func (v *Verdict) backfillsAll(inUse Counts) bool {
+	behind := v.Member.Intersect(inUse).Without(v.InSync)
+	outdated := slices.ContainsFunc(v.Disks, func(d Disk) bool { return d.Outdated() != None })
+	if behind == None || outdated || v.InSync.Overlaps(v.held()) {
+		return false
+	}
+	return v.Backfills(inUse, behind.lowest())
 }
 
 // transfers is Plan for a slot that is in sync.
