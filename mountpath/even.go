@@ -25,13 +25,17 @@ type Evener struct {
 // Plan returns what to give to Set.Pin, or nil if the aim is even enough or nothing has changed since the last call.
 // Bit c of counts says that a bucket has c copies.
 //
-// It plans nothing while a slot needs a lost mountpath, which should find the slot's order as it was when it returns.
+// It plans nothing while a slot needs a lost mountpath, which should find the slot's order as it was when it returns,
+// unless a disk is so full that the repair might not end otherwise.
 func (e *Evener) Plan(ctx context.Context, a *Arrangement, m *cmap.Map, counts uint32) Pinning {
 	var paths []*Path
 	for _, id := range a.Aim.Members {
 		paths = append(paths, a.Path(id))
 	}
-	if len(filesystems(paths)) < 2 || len(a.Missed)+len(a.Returning) > 0 || slices.ContainsFunc(paths, func(p *Path) bool { return p.Err() != nil }) {
+	if len(filesystems(paths)) < 2 || len(a.Returning) > 0 || slices.ContainsFunc(paths, func(p *Path) bool { return p.Err() != nil }) {
+		return nil
+	}
+	if len(a.Missed) > 0 && !slices.ContainsFunc(paths, func(p *Path) bool { return p.Space.Tight() }) {
 		return nil
 	}
 	if slices.ContainsFunc(paths, func(p *Path) bool { return p.size.Load() == 0 }) {
@@ -92,7 +96,8 @@ func (e *Evener) plan(a *Arrangement, m *cmap.Map, t *balance.Target) Pinning {
 			}
 			continue
 		}
-		now, cheap := a.LayoutOf(slot), settled >= most || astray.Has(slot)
+		missed := slices.ContainsFunc(a.Missed, func(loss Missed) bool { return loss.Slots.Has(slot) })
+		now, cheap := a.LayoutOf(slot), settled >= most || astray.Has(slot) || missed
 		slots = append(slots, slot)
 		t.Slots = append(t.Slots, balance.Slot{Rank: rank, Order: a.Aim.Order(slot), Now: slices.Index(a.Aim.Members, now.Members[now.Order(slot)[0]]),
 			Cheap: cheap, Fixed: !cheap && m.Settled() != m.Version()})

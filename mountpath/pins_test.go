@@ -179,8 +179,18 @@ func TestEvener(t *testing.T) {
 		t.Errorf("%d slots move again", len(pins))
 	}
 	_, err = s.Lose(ctx, map[ais.MountpathID]*ais.SlotSet{s.Paths()[2].ID: someSlots()}, 1, true)
-	if must(t, err); e.Plan(ctx, s.Arrangement(), m, counts) != nil {
+	must(t, err)
+	uneven := Pinning{}
+	for slot := range allSlots().All() {
+		uneven[slot] = []ais.MountpathID{s.Paths()[0].ID}
+	}
+	if must(t, s.Pin(ctx, s.Arrangement(), uneven)); e.Plan(ctx, s.Arrangement(), m, counts) != nil {
 		t.Error("slots move while a lost mountpath is awaited")
+	}
+	account := s.Paths()[0].Space
+	account.SetReserve(func(total int64) int64 { return total })
+	if must(t, account.Refresh()); e.Plan(ctx, s.Arrangement(), m, counts) == nil {
+		t.Error("a full mountpath keeps too many slots while a lost one is awaited")
 	}
 }
 
