@@ -50,6 +50,7 @@ func stepKinds() []stepKind {
 		{kindSplit, classNode, 2, true, (*fault).split},
 		{nemesisLossy, classNode, 2, true, (*fault).disturb},
 		{"clock", classNode, 1, true, (*fault).misadjustClock},
+		{"renew-node", classNode, 0, false, (*fault).renewNode},
 		{"lasting", classNode, 1, false, (*fault).serveThrough},
 
 		{nemesisUnplug, classDisk, 8, true, (*fault).unplug},
@@ -69,6 +70,7 @@ func stepKinds() []stepKind {
 		{nemesisRollback, classDisk, 3, true, (*fault).rollback},
 		{nemesisReplace, classDisk, 5, true, (*fault).wipeDisk},
 		{nemesisForget, classDisk, 3, false, (*fault).forgetDisk},
+		{"renew-disk", classDisk, 0, false, (*fault).renewDisk},
 		{"index", classDisk, 3, false, (*fault).loseIndex},
 		{nemesisLose, classDisk, 2, true, (*fault).wipeNode},
 

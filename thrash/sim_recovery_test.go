@@ -97,13 +97,24 @@ func (w *world) repairDone() error {
 		return err
 	}
 	if c.Repair == nil || !c.Repair.Done {
-		return fmt.Errorf("the repair is not done: %+v: %q", c.Repair, c.Notes)
+		return fmt.Errorf("the repair is not done: %+v: %s: %q", c.Repair, describeUsage(c.Nodes), c.Notes)
 	}
 	return w.protected(c)
 }
 
+func describeUsage(nodes []api.Node) (text string) {
+	for _, n := range nodes {
+		text += " " + n.ID
+		for _, m := range n.Mountpaths {
+			text += fmt.Sprintf(" %s=%dMiB", m.Path, m.Used>>20)
+		}
+	}
+	return "used" + text
+}
+
 // checkRedundancy requires that conversions end, and that every copy and shard is intact and in its place.
 func (w *world) checkRedundancy() {
+	w.await("the shares return", recoverMax, w.sharesRestored)
 	w.await("the conversions end", recoverMax, w.converted)
 	w.await("the deep audit passes", recoverMax, func() error {
 		return w.admin.doWithin(time.Minute, func(ctx context.Context, c *api.Client) error {

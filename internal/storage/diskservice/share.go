@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
@@ -38,6 +39,7 @@ type share struct {
 	settled   int64      // the capacity under the last settled map, which the data on the disks reflects; 0 if unknown
 	reduced   bool       // the capacity was lowered for a disk that has not been replaced
 	repairing bool       // see space.Account.SetRepairing
+	epoch     ais.Epoch  // the incarnation at the last step. The loss of a disk begins a new one
 	weighed   time.Time
 	scales    scales
 }
@@ -67,12 +69,14 @@ func (h *share) afterCommand(ctx context.Context, s *Service, t *target.Target, 
 }
 
 // begin takes up what an earlier process has left.
-func (h *share) begin(s *Service) {
+func (h *share) begin(ctx context.Context, s *Service) {
+	s.Weigher.Begin(ctx) // a disk that was lost at the start may be back, and an estimated size is never announced
 	size := *s.Weigher.size.Load()
 	m := s.State.Map()
 	degraded := slices.ContainsFunc(s.Disks.Paths(), func(p *mountpath.Path) bool { return p.State() != mountpath.Enabled })
 	h.weighed = time.Now()
 	h.inService = s.Disks.InService(defaultReserve)
+	h.epoch = s.Disks.Epoch()
 	h.repairing = degraded || len(m.Members()) < len(m.Targets())
 	me, ok := m.Node(s.State.Self())
 	if !ok || !degraded || me.Capacity == 0 {
@@ -118,7 +122,7 @@ func (s *Service) drainIsStuck(ctx context.Context) bool {
 // follow reacts to disks that have gone or come.
 func (h *share) follow(ctx context.Context, s *Service, t *target.Target) {
 	if h.inService == 0 {
-		h.begin(s)
+		h.begin(ctx, s)
 	}
 	m := s.State.Map()
 	h.protectClients(s, m)
@@ -146,9 +150,14 @@ func (h *share) follow(ctx context.Context, s *Service, t *target.Target) {
 // protectClients tells the accounts of a repair. It lasts from a loss of capacity until slots and shards are in place.
 func (h *share) protectClients(s *Service, m *cmap.Map) {
 	due, known := s.Sets.Due()
-	if displacing(s.Disks) || m.Shrunk() {
+	epoch := s.Disks.Epoch()
+	lostDisk := epoch != h.epoch // also one whose slots have mirrors, and so are not missed
+	h.epoch = epoch
+	me, listed := m.Node(s.State.Self())
+	settledSince := listed && me.Epoch >= epoch && m.Settled() == m.Version()
+	if lostDisk || displacing(s.Disks) || m.Shrunk() {
 		h.repairing = true
-	} else if known && due == 0 && m.Settled() == m.Version() {
+	} else if known && due == 0 && settledSince {
 		h.repairing = false
 	}
 	for _, p := range s.Disks.Paths() {
