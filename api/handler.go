@@ -114,11 +114,12 @@ type asked struct {
 
 // Serve answers one request.
 func (h *Handler) Serve(ctx *fasthttp.RequestCtx) {
+	path, query := front.Target(ctx)
+	front.RecordOf(ctx).SetBucket(bucketOfPath(path))
 	if aistore.Claims(ctx) {
 		h.aistore.Serve(ctx)
 		return
 	}
-	path, query := front.Target(ctx)
 	if err := h.route(ctx, path, query); err != nil {
 		front.SetFailure(ctx, err)
 		h.reply(ctx, path, err)

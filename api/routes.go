@@ -138,6 +138,17 @@ func listedBucket(ctx *fasthttp.RequestCtx, path []byte) (bucket string, ok bool
 	return string(name), ok && len(name) > 0 && bytes.IndexByte(name, '/') < 0
 }
 
+// bucketOfPath returns the bucket that a path names, or "".
+func bucketOfPath(path []byte) string {
+	for _, prefix := range [...]string{objectsPrefix, bucketsPrefix, archivePrefix, replicasPrefix} {
+		if rest, ok := bytes.CutPrefix(path, []byte(prefix)); ok {
+			name, _, _ := bytes.Cut(rest, []byte("/"))
+			return string(name)
+		}
+	}
+	return ""
+}
+
 // Routes is every route there is, as "GET /v1/buckets".
 func Routes() []string {
 	all := make([]string, len(routes))

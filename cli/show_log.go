@@ -252,11 +252,13 @@ func summarizeRecord(r *auditlog.Record) (message string, fields map[string]stri
 		message = r.Method + " " + r.Path
 	}
 	fields = map[string]string{"user": cmp.Or(r.User, "("+r.Auth+")"), "from": r.SourceIP, "status": strconv.Itoa(r.Status), "request": r.RequestID}
-	if r.Person != "" {
-		fields["person"] = r.Person
+	for name, value := range map[string]string{"person": r.Person, "error": r.Error, "cause": r.Cause, "cause_node": r.CauseNode, "waited_for": r.WaitedFor} {
+		if value != "" {
+			fields[name] = value
+		}
 	}
-	if r.Error != "" {
-		fields["error"] = r.Error
+	if r.WaitedFor != "" {
+		fields["took"] = formatLatency(r.DurationMS / 1000)
 	}
 	for _, c := range r.Checks {
 		if !c.Allowed && r.Status == http.StatusForbidden {

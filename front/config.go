@@ -7,6 +7,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/request/trace"
 )
 
 // Config is the limits of the public port. Every limit has a named reaction.
@@ -21,6 +22,10 @@ type Config struct {
 	// Observe is called for every request whose header can be parsed, before its handler; api tells REST from S3. It
 	// returns nil for a request that it does not follow. Nil: none is followed.
 	Observe func(ctx *fasthttp.RequestCtx, api bool) Observation
+	// Describe completes the record of a request that no handler has named, before its reply is sent. May be nil.
+	Describe func(ctx *fasthttp.RequestCtx, api bool)
+	// Finished is called with the record of every request, once its reply has been sent. It must not keep it. May be nil.
+	Finished func(*trace.Record)
 	// Admit is called for every request within the limit of Requests, with the number in flight. False means 503. May be nil.
 	Admit func(inFlight int64) bool
 	// Share is called for every admitted request, with the number of open connections, and may wait. An error means 503.

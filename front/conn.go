@@ -258,7 +258,7 @@ func (c *conn) readBody(p []byte) (int, error) {
 		defer c.enter(waitNothing)
 		if len(p) >= directRead {
 			n, err := c.Conn.Read(p)
-			c.request.in += int64(n)
+			c.request.ReceivedBytes += int64(n)
 			return n, err
 		}
 		if err := c.fill(); err != nil {
@@ -267,7 +267,7 @@ func (c *conn) readBody(p []byte) (int, error) {
 	}
 	n := copy(p, (*c.buf)[c.r:c.w])
 	c.r += n
-	c.request.in += int64(n)
+	c.request.ReceivedBytes += int64(n)
 	return n, nil
 }
 
@@ -327,11 +327,11 @@ func (c *conn) write(p []byte) (n int, err error) {
 	c.enter(waitWrite)
 	if c.tail != nil {
 		n, err = c.tcp.WriteBoth(p, c.tail)
-		c.request.out += int64(n)
+		c.request.SentBytes += int64(n)
 		c.tail, n = nil, min(n, len(p))
 	} else {
 		n, err = c.Conn.Write(p)
-		c.request.out += int64(n)
+		c.request.SentBytes += int64(n)
 	}
 	c.enter(waitNothing)
 	return n, err
@@ -374,6 +374,7 @@ func (c *conn) drainAndDrop() {
 
 // enter notes what the goroutine is about to block on, for the watch.
 func (c *conn) enter(k waitKind) {
+	c.request.timeClient(waitKind(c.wait.Load()&waitMask), k)
 	c.waits++
 	c.wait.Store(c.waits<<waitBits | uint32(k))
 }

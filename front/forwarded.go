@@ -7,6 +7,8 @@ import (
 	"runtime/debug"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/request/trace"
 )
 
 // clusterConn is the connection of a request that another node forwarded.
@@ -27,6 +29,7 @@ func ServeForwarded(ctx *fasthttp.RequestCtx, id [16]byte, serve fasthttp.Reques
 		if p := recover(); p != nil {
 			logPanic(log, ctx, p)
 			Again(ctx)
+			RecordOf(ctx).Fail(trace.Failure{Cause: trace.Internal})
 			writeError(&ctx.Response, word, RequestID(ctx), fasthttp.StatusInternalServerError, "internal error")
 		}
 		wipeSecrets(&ctx.Request.Header, nil)

@@ -4,6 +4,8 @@ import (
 	"io"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/request/trace"
 )
 
 // kept is the beginning of a body, for whoever must begin again.
@@ -64,6 +66,9 @@ type failureKey struct{}
 // SetFailure notes the error by which a dialect refuses the request, for whoever has had it served: the reply
 // says it in the words of the dialect.
 func SetFailure(ctx *fasthttp.RequestCtx, err error) {
+	if err != nil {
+		RecordOf(ctx).Fail(trace.FailureOf(err))
+	}
 	if c, ok := ctx.Conn().(*conn); ok {
 		c.request.failure = err
 		return

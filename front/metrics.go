@@ -4,15 +4,16 @@ import (
 	"math/bits"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ais/ais/internal/request/trace"
 )
 
 // metrics counts with plain atomics; a scrape reads them. A request costs one map look-up and a few
 // additions.
 type metrics struct {
-	operations [doors]atomic.Pointer[map[string]*operationCount] // copied when a name is added
+	operations [doors]atomic.Pointer[map[string]*routeCounts] // copied when a name is added
 	adding     sync.Mutex
 
 	turnedAway atomic.Uint64
@@ -21,7 +22,7 @@ type metrics struct {
 }
 
 // operationsMost bounds the names; what is beyond is counted as "other".
-const operationsMost = 200
+const operationsMost = 400
 
 // Durations are counted in buckets that double, from 64 µs to 134 s.
 const (
@@ -37,33 +38,37 @@ type operationCount struct {
 	micros    atomic.Uint64 // sum
 }
 
+// routeCounts has the counts of one operation by trace.Route.
+type routeCounts [trace.Routes]operationCount
+
 func (m *metrics) init() {
 	for d := range m.operations {
-		m.operations[d].Store(&map[string]*operationCount{})
+		m.operations[d].Store(&map[string]*routeCounts{})
 	}
 }
 
 // count adds a request that has ended.
 func (m *metrics) count(r *requestState) {
-	o := (*m.operations[r.door].Load())[r.operation]
-	if o == nil {
-		o = m.add(r.door, r.operation)
+	routes := (*m.operations[r.door].Load())[r.Operation]
+	if routes == nil {
+		routes = m.add(r.door, r.Operation)
 	}
-	micros := uint64(max(0, time.Since(r.start).Microseconds()))
+	o := &routes[r.Route]
+	micros := uint64(max(0, r.Duration.Microseconds()))
 	bucket := 0
 	if micros > 0 {
 		bucket = min(max(bits.Len64(micros-1)-durationLeast, 0), durationBuckets)
 	}
-	o.classes[min(max(r.status/100, 0), 5)].Add(1)
+	o.classes[min(max(r.Status/100, 0), 5)].Add(1)
 	o.durations[bucket].Add(1)
 	o.micros.Add(micros)
-	if r.in > 0 {
-		o.in.Add(uint64(r.in))
+	if r.ReceivedBytes > 0 {
+		o.in.Add(uint64(r.ReceivedBytes))
 	}
-	o.out.Add(uint64(r.out))
+	o.out.Add(uint64(r.SentBytes))
 }
 
-func (m *metrics) add(d door, name string) *operationCount {
+func (m *metrics) add(d door, name string) *routeCounts {
 	m.adding.Lock()
 	defer m.adding.Unlock()
 	old := *m.operations[d].Load()
@@ -73,11 +78,11 @@ func (m *metrics) add(d door, name string) *operationCount {
 	if o := old[name]; o != nil {
 		return o
 	}
-	now := make(map[string]*operationCount, len(old)+1)
+	now := make(map[string]*routeCounts, len(old)+1)
 	for k, v := range old {
 		now[k] = v
 	}
-	o := &operationCount{}
+	o := &routeCounts{}
 	now[name] = o
 	m.operations[d].Store(&now)
 	return o
@@ -87,7 +92,9 @@ func (m *metrics) add(d door, name string) *operationCount {
 type collector struct{ s *Server }
 
 type descriptions struct {
-	requests, in, out, durations, inFlight, connections, turnedAway, panics, timeouts *prometheus.Desc
+	byOperation, byHandler requestSeries
+
+	inFlight, connections, turnedAway, panics, timeouts *prometheus.Desc
 }
 
 func describe() descriptions {
@@ -96,10 +103,13 @@ func describe() descriptions {
 		return prometheus.NewDesc("ais_front_"+name, help, labels, nil)
 	}
 	return descriptions{
-		requests:    desc("requests_total", "Client requests, by API (s3 or api), operation and status class. A request that another node answered has the operation 'passed on'.", "front", "operation", "class"),
-		in:          desc("received_bytes_total", "Bytes of request bodies received from clients.", by...),
-		out:         desc("sent_bytes_total", "Bytes sent to clients, including headers.", by...),
-		durations:   desc("request_duration_seconds", "Time from the arrival of a request header to the end of the response.", by...),
+		byHandler: requestSeries{
+			requests:  desc("requests_total", "Client requests, by API (s3 or api), operation and status class. A request that another node answered has the operation 'passed on' in all ais_front series; the ais_client series have its real one.", "front", "operation", "class"),
+			in:        desc("received_bytes_total", "Bytes of request bodies received from clients.", by...),
+			out:       desc("sent_bytes_total", "Bytes sent to clients, including headers.", by...),
+			durations: desc("request_duration_seconds", "Time from the arrival of a request header to the end of the response.", by...),
+		},
+		byOperation: describeOperations(),
 		inFlight:    desc("requests_in_flight", "Client requests in progress."),
 		connections: desc("connections", "Open client connections."),
 		turnedAway:  desc("connections_refused_total", "Client connections refused because limits.connections was reached."),
@@ -110,7 +120,9 @@ func describe() descriptions {
 
 func (collector) Describe(ch chan<- *prometheus.Desc) {
 	d := describe()
-	for _, x := range []*prometheus.Desc{d.requests, d.in, d.out, d.durations, d.inFlight, d.connections, d.turnedAway, d.panics, d.timeouts} {
+	d.byOperation.describe(ch)
+	d.byHandler.describe(ch)
+	for _, x := range []*prometheus.Desc{d.inFlight, d.connections, d.turnedAway, d.panics, d.timeouts} {
 		ch <- x
 	}
 }
@@ -121,25 +133,9 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(desc, prometheus.CounterValue, float64(n), labels...)
 	}
 	for front := range doors {
-		for name, o := range *m.operations[front].Load() {
-			if name == "" {
-				name = "none"
-			}
-			for class := range o.classes {
-				if n := o.classes[class].Load(); n > 0 {
-					count(d.requests, n, front.String(), name, string('0'+byte(class))+"xx")
-				}
-			}
-			count(d.in, o.in.Load(), front.String(), name)
-			count(d.out, o.out.Load(), front.String(), name)
-			buckets, sum := make(map[float64]uint64, durationBuckets), uint64(0)
-			for i := range durationBuckets {
-				sum += o.durations[i].Load()
-				buckets[float64(uint64(1)<<(i+durationLeast))/1e6] = sum
-			}
-			sum += o.durations[durationBuckets].Load()
-			ch <- prometheus.MustNewConstHistogram(d.durations, sum, float64(o.micros.Load())/1e6, buckets, front.String(), name)
-		}
+		byOperation, byHandler := m.sums(front)
+		d.byOperation.collect(ch, front, byOperation)
+		d.byHandler.collect(ch, front, byHandler)
 	}
 	c.s.mu.Lock()
 	open := len(c.s.conns)

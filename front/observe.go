@@ -37,23 +37,16 @@ func LatencyBound(i int) time.Duration { return time.Microsecond << (i + duratio
 
 // Totals sums the operations for which counted returns true.
 func (s *Server) Totals(counted func(operation string) bool) Totals {
-	var t Totals
+	var sum requestSum
 	for d := range doors {
-		for name, o := range *s.metrics.operations[d].Load() {
+		for name, routes := range *s.metrics.operations[d].Load() {
 			if !counted(name) {
 				continue
 			}
-			for i := range o.durations {
-				n := o.durations[i].Load()
-				t.Latency[i] += n
-				t.Requests += n
+			for route := range routes {
+				sum.add(&routes[route])
 			}
-			t.ClientErrors += o.classes[4].Load()
-			t.ServerErrors += o.classes[5].Load()
-			t.ReceivedBytes += o.in.Load()
-			t.SentBytes += o.out.Load()
-			t.Seconds += float64(o.micros.Load()) / 1e6
 		}
 	}
-	return t
+	return sum.Totals
 }

@@ -7,24 +7,23 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/request/trace"
 )
 
 // requestState is what is known of the request in hand beside what fasthttp knows.
 type requestState struct {
-	id        [16]byte
-	active    bool
-	door      door
-	origin    origin
-	operation string
-	start     time.Time
-	status    int
-	in, out   int64
-	observed  Observation
-	failure   error // of the dialect; nil if it did not refuse
-	turn      Turn
-	paced     bool // by turn
-	early     *earlyReply
-	replied   bool // by early: what fasthttp writes is dropped
+	trace.Record
+	active   bool
+	door     door
+	origin   origin
+	blocked  time.Duration // since Start, when the current wait for the client began
+	observed Observation
+	failure  error // of the dialect; nil if it did not refuse
+	turn     Turn
+	paced    bool // by turn
+	early    *earlyReply
+	replied  bool // by early: what fasthttp writes is dropped
 }
 
 // door is the front that answers a request.
@@ -89,8 +88,10 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 	case f.refusal != 0:
 		s.errorReply(&ctx.Response, c, f.refusal, f.complain)
 	case s.inFlight.Load() > int64(s.config.Requests):
+		r.Fail(trace.Failure{Cause: trace.Overloaded})
 		s.errorReply(&ctx.Response, c, fasthttp.StatusServiceUnavailable, "too many requests in flight")
 	case s.config.Admit != nil && !s.config.Admit(s.inFlight.Load()):
+		r.Fail(trace.Failure{Cause: trace.Overloaded})
 		s.errorReply(&ctx.Response, c, fasthttp.StatusServiceUnavailable, "too many requests in flight for the node's memory budget")
 	case s.config.Share != nil && !s.takeTurn(ctx, c):
 	case r.door == doorAPI:
@@ -111,10 +112,11 @@ func (s *Server) begin(c *conn, now time.Time) {
 	c.served = true
 	s.inFlight.Add(1)
 	r := &c.request
-	*r = requestState{active: true, start: now}
+	*r = requestState{active: true}
+	r.Start = now
 	n := s.ids | s.lastID.Add(1)&(1<<requestBits-1)
-	for i := range r.id {
-		r.id[i] = "0123456789abcdef"[n>>(60-4*i)&15]
+	for i := range r.ID {
+		r.ID[i] = "0123456789abcdef"[n>>(60-4*i)&15]
 	}
 }
 
@@ -124,6 +126,7 @@ func (s *Server) settle(ctx *fasthttp.RequestCtx, c *conn) {
 	if p := recover(); p != nil {
 		s.metrics.panics.Add(1)
 		logPanic(s.log, ctx, p)
+		c.request.Fail(trace.Failure{Cause: trace.Internal})
 		ctx.Response.Reset() // closes what was to be sent
 		ctx.Response.Header.SetNoDefaultContentType(true)
 		s.errorReply(&ctx.Response, c, fasthttp.StatusInternalServerError, "internal error")
@@ -139,7 +142,7 @@ func (s *Server) settle(ctx *fasthttp.RequestCtx, c *conn) {
 		// request, too, and hangs until its timeout. A failed write fails the reply as well.
 		_ = c.sayContinue()
 	}
-	c.request.status = ctx.Response.StatusCode()
+	s.completeRecord(ctx, c)
 	if o := c.request.observed; o != nil {
 		o.Answered(ctx)
 	}
@@ -162,13 +165,17 @@ func (s *Server) finish(c *conn) {
 	}
 	r.active = false
 	s.inFlight.Add(-1)
+	r.Duration = time.Since(r.Start)
 	s.metrics.count(r)
+	if s.config.Finished != nil {
+		s.config.Finished(&r.Record)
+	}
 	if r.turn != nil {
 		r.turn.End()
 		r.turn, r.paced = nil, false
 	}
 	if r.observed != nil {
-		r.observed.Finished(r.in, r.out)
+		r.observed.Finished(r.ReceivedBytes, r.SentBytes)
 		r.observed = nil
 	}
 }
@@ -179,7 +186,7 @@ func (s *Server) malformed(ctx *fasthttp.RequestCtx, _ error) {
 	s.begin(c, time.Now())
 	c.linger = true
 	s.errorReply(&ctx.Response, c, fasthttp.StatusBadRequest, "malformed request")
-	c.request.status = fasthttp.StatusBadRequest
+	c.request.Status = fasthttp.StatusBadRequest
 }
 
 // errorReply words an error in the dialect of the request's door.
@@ -188,7 +195,7 @@ func (s *Server) errorReply(reply *fasthttp.Response, c *conn, status int, messa
 	if c.request.door == doorAPI {
 		word = s.handlers.APIError
 	}
-	writeError(reply, word, c.request.id[:], status, message)
+	writeError(reply, word, c.request.ID[:], status, message)
 }
 
 func writeError(reply *fasthttp.Response, word ErrorBody, id []byte, status int, message string) {
@@ -264,7 +271,7 @@ func splitTarget(target []byte) (path, query []byte) {
 // beyond. The slice is valid until the handler returns.
 func RequestID(ctx *fasthttp.RequestCtx) []byte {
 	if c, ok := ctx.Conn().(*conn); ok {
-		return c.request.id[:]
+		return c.request.ID[:]
 	}
 	if id, ok := ctx.UserValue(requestIDKey{}).(*[16]byte); ok {
 		return id[:]
@@ -296,7 +303,8 @@ func Draining(ctx *fasthttp.RequestCtx) bool {
 // SetOperation says under which name the request is counted. Names must be constants: a dialect has
 // a fixed set of them.
 func SetOperation(ctx *fasthttp.RequestCtx, name string) {
-	if c, ok := ctx.Conn().(*conn); ok {
-		c.request.operation = name
+	if r := RecordOf(ctx); r != nil {
+		r.Operation = name
+		r.Route = trace.Local
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/request/trace"
 	"github.com/valyala/fasthttp"
 )
 
@@ -87,7 +88,7 @@ func (s *sendStream) WriteTo(w io.Writer) (int64, error) {
 		return 0, s.failed(&out, bw, err)
 	}
 	if out.bare {
-		s.conn.request.out += s.size
+		s.conn.request.SentBytes += s.size
 	}
 	return s.size, nil
 }
@@ -101,7 +102,8 @@ func (s *sendStream) failed(out *socketWriter, bw *bufio.Writer, err error) erro
 	kind := ais.KindOf(err)
 	refused := kind == ais.Invalid && out.header != nil // content that cannot be decoded, such as a member of a zip
 	if kind != ais.Canceled && !isNetError(err) && !refused {
-		c.server.log.Error("send object", slog.String("request", string(c.request.id[:])),
+		c.request.Fail(trace.FailureOf(err))
+		c.server.log.Error("send object", slog.String("request", string(c.request.ID[:])),
 			slog.String("name", s.object.Object().Name), slog.String("kind", kind.String()), slog.Any("error", err))
 	}
 	if out.header == nil {
@@ -113,6 +115,7 @@ func (s *sendStream) failed(out *socketWriter, bw *bufio.Writer, err error) erro
 	} else if refused {
 		status, message = fasthttp.StatusBadRequest, err.Error()
 	}
+	c.request.Answer(status)
 	bw.Reset(c) // the header of the good reply was still in there
 	var reply fasthttp.Response
 	c.server.errorReply(&reply, c, status, message)

@@ -2,8 +2,11 @@ package front
 
 import (
 	"context"
+	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/request/trace"
 )
 
 // Turn is the permission to serve one request, from Config.Share.
@@ -22,7 +25,11 @@ const pacedBytes = 64 << 10
 // takeTurn waits until the request may be served, or answers it with 503 and returns false.
 func (s *Server) takeTurn(ctx *fasthttp.RequestCtx, c *conn) bool {
 	turn, err := s.config.Share(ctx, c.request.door == doorAPI, int(s.open.Load()))
+	if turn != nil {
+		c.request.Waits.Share = time.Since(c.request.Start)
+	}
 	if err != nil {
+		c.request.Fail(trace.Failure{Cause: trace.Limit})
 		s.errorReply(&ctx.Response, c, fasthttp.StatusServiceUnavailable, err.Error())
 		return false
 	}
@@ -34,7 +41,7 @@ func (s *Server) takeTurn(ctx *fasthttp.RequestCtx, c *conn) bool {
 func (c *conn) writePaced(p []byte) (written int, err error) {
 	for written < len(p) && err == nil {
 		piece := p[written:min(len(p), written+pacedBytes)]
-		c.request.turn.Pace(c.server.base, len(piece))
+		c.pace(len(piece))
 		var n int
 		n, err = c.write(piece)
 		written += n
@@ -46,7 +53,14 @@ func (c *conn) writePaced(p []byte) (written int, err error) {
 func (b *Body) readPaced(p []byte) (int, error) {
 	n, err := b.read(p[:min(len(p), pacedBytes)])
 	if n > 0 {
-		b.conn.request.turn.Pace(b.conn.server.base, n)
+		b.conn.pace(n)
 	}
 	return n, err
+}
+
+// pace waits until n bytes may pass.
+func (c *conn) pace(n int) {
+	began := time.Now()
+	c.request.turn.Pace(c.server.base, n)
+	c.request.Waits.Share += time.Since(began)
 }

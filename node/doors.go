@@ -123,6 +123,7 @@ func (n *node) openFront(g *group) *front.Server {
 	h.S3, h.API = web.Wrap(n.gateway.S3), web.Wrap(aistore.RedirectUploads(n.gateway.API))
 	config := n.frontConfig()
 	config.Observe = (&frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}).Observe
+	config.Describe = n.doors.Describe
 	config.Admit = n.openAdmission().Admit
 	config.KeepAlive = n.doors.KeepAlive
 	config.KeepAliveAPI = frontend.KeepAliveAPI

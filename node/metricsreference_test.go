@@ -33,7 +33,7 @@ the id of a disk. A series for a bucket, an operation, a webhook or an event may
 // metricSections groups metrics by the word after "ais_". The first section takes all that no other lists.
 var metricSections = [...][2]string{
 	{"Cluster", ""},
-	{"Client requests", "batch front gateway member"},
+	{"Client requests", "batch client front gateway member"},
 	{"Audit log and events", "audit events"},
 	{"Redundancy", "bucket inspect rebalance repair replication resilver takeover"},
 	{"Cached buckets", "cache"},

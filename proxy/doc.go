@@ -22,7 +22,7 @@
 //	Ais-Passed: <door> <mode> [expect] [form=<name>]
 //	Ais-Channel: open | local | encrypted
 //	Ais-Client: <address>
-//	Ais-Request: <request id> [audit]
+//	Ais-Request: <request id> trace [audit]
 //
 // The second says how the client is connected to the gateway (front.Channel), the third from which IP address.
 // door is s3 or api, mode is serve or ask. "expect" says that the client sent Expect: 100-continue, which the

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/request/trace"
 )
 
 // passage is one request about objects on its way to whoever answers it.
@@ -37,6 +38,7 @@ const (
 // run takes the request to its end. It goes round only while its body can be read from the beginning.
 func (p *passage) run() {
 	defer p.release()
+	p.record().SetBucket(p.subject.bucket)
 	p.keepBody()
 	for {
 		p.takeCompletion()
@@ -55,6 +57,7 @@ func (p *passage) run() {
 func (p *passage) try() bool {
 	home, ok := decide(p.g.config.Places, &p.subject)
 	if !ok {
+		p.record().Fail(trace.Failure{Cause: trace.Unavailable})
 		return false
 	}
 	if p.anyCopy() {
@@ -91,7 +94,11 @@ func (p *passage) receives() bool {
 func (p *passage) anyCopy() bool { return p.safe() && p.client.body.Size() == 0 && !p.subject.atHome }
 
 func (p *passage) ready() bool {
-	return p.g.config.Ready(p.subject.bucket, p.subject.name, !p.anyCopy()) == nil
+	err := p.g.config.Ready(p.subject.bucket, p.subject.name, !p.anyCopy())
+	if err != nil {
+		p.record().Fail(trace.Failure{Cause: trace.NotReady, Err: err})
+	}
+	return err == nil
 }
 
 // here has the request served by this node, and reports whether that has answered it: the map may have changed, or
@@ -142,6 +149,7 @@ func (p *passage) hold(changed <-chan struct{}) string {
 	p.pause = min(2*p.pause, limits.Longer)
 	timer := time.NewTimer(min(pause, left))
 	defer timer.Stop()
+	defer p.record().Hold(time.Now())
 	select {
 	case <-timer.C:
 	case <-changed:

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/request/trace"
 	"github.com/ais/ais/transport"
 )
 
@@ -40,6 +41,7 @@ func (b *clientBody) Interrupt() (resume func()) { return b.body.Interrupt() }
 func (p *passage) passOn(home Home) (answered bool) {
 	if p.asksFirst(home) {
 		if good, err := p.ask(home); !good {
+			p.blame(home, err)
 			return p.refusedBusy(err)
 		}
 		if p.receives() && p.here() {
@@ -48,7 +50,7 @@ func (p *passage) passOn(home Home) (answered bool) {
 	}
 	a := p.attempt(front.Context(p.ctx))
 	p.client.attempt = a
-	front.SetOperation(p.ctx, "passed on")
+	p.record().Forward(home.Node)
 	req, resp := fasthttp.AcquireRequest(), acquireAnswer()
 	p.fill(req, false)
 	if body := p.smallBody(); body != nil {
@@ -72,6 +74,7 @@ func (p *passage) passOn(home Home) (answered bool) {
 	}
 	answer := &reply{from: home, resp: resp, cancel: a.end, metrics: p.g.metrics}
 	if err := p.check(home, resp); err != nil {
+		p.blame(home, err)
 		answer.drop()
 		return p.usedUp()
 	}
@@ -149,6 +152,7 @@ func (p *passage) failed(home Home, err error) (answered bool) {
 		p.refuseBody(err)
 		return true
 	}
+	p.blame(home, err)
 	if p.refusedBusy(err) {
 		return true
 	}
@@ -166,6 +170,7 @@ func (p *passage) refusedBusy(err error) bool {
 	if !errors.Is(err, transport.ErrBusy) {
 		return false
 	}
+	p.record().Fail(trace.Failure{Cause: trace.Overloaded, Err: err})
 	p.g.refuse(p.ctx, p.door, fasthttp.StatusServiceUnavailable, transport.ErrBusy.Error())
 	return true
 }
@@ -179,6 +184,7 @@ func (p *passage) refuseBody(err error) {
 	case ais.Canceled:
 		status = fasthttp.StatusRequestTimeout
 	}
+	p.record().Fail(trace.Failure{Cause: trace.Canceled, Err: err})
 	p.g.refuse(p.ctx, p.door, status, err.Error())
 	if status == fasthttp.StatusRequestTimeout && p.door == doorS3 {
 		p.ctx.SetStatusCode(fasthttp.StatusBadRequest) // the status of S3's RequestTimeout
@@ -255,7 +261,7 @@ func (p *passage) fill(req *fasthttp.Request, ask bool) {
 	to.Set(headerPassed, m.String())
 	p.offerLocate(to)
 	to.Set(headerChannel, channels[front.ChannelOf(p.ctx)])
-	to.SetBytesV(headerRequest, front.RequestID(p.ctx))
+	askForTrace(p.ctx, to)
 	askForAudit(p.ctx, to)
 	to.Set(headerClient, p.ctx.RemoteIP().String())
 }
@@ -280,6 +286,7 @@ type reply struct {
 func (p *passage) give(r *reply) {
 	to := &p.ctx.Response
 	closing := to.ConnectionClose()
+	p.takeTrace(r)
 	takeAudit(p.ctx, &r.resp.Header)
 	r.resp.Header.CopyTo(&to.Header)
 	to.Header.SetNoDefaultContentType(true)

@@ -65,7 +65,7 @@ func (p *passage) readElsewhere(others []Home) bool {
 
 // passToAny has a read answered by the first of several nodes that does.
 func (p *passage) passToAny(nodes []Home) bool {
-	front.SetOperation(p.ctx, "passed on")
+	p.record().Forward(nodes[0].Node)  // if another answers, the request has waited for this one first
 	whole := fasthttp.AcquireRequest() // the copies are made of this one: the client's can be read by one goroutine only
 	defer fasthttp.ReleaseRequest(whole)
 	p.fill(whole, false)
@@ -79,6 +79,7 @@ func (p *passage) passToAny(nodes []Home) bool {
 		p.g.late(nodes[i].Node)
 	}
 	if errs != nil {
+		p.blame(nodes[0], errs[0])
 		return p.refusedBusy(errors.Join(errs...))
 	}
 	if answer.From != 0 {

@@ -23,6 +23,9 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 	if record := beginAudit(ctx); record != nil {
 		defer reportAudit(ctx, record)
 	}
+	if record := beginTrace(ctx); record != nil {
+		defer reportTrace(ctx, record)
+	}
 	id := restoreRequest(ctx, m)
 	p := passage{g: g, ctx: ctx, door: m.door, subject: g.subjectOf(ctx, m.door), client: clientBody{body: front.RequestBody(ctx)}}
 	if m.form != "" {

@@ -24,6 +24,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/request/trace"
 	"github.com/ais/ais/transport/authority"
 )
 
@@ -121,6 +122,7 @@ type node struct {
 	ready   atomic.Bool
 	dirty   sync.Map // names that are being written: a copy does not answer for them
 	public  string
+	record  atomic.Pointer[trace.Record] // of the last request
 
 	mu      sync.Mutex
 	seen    []string                   // "s3 GET /b/n", one for every request that a door served
@@ -195,6 +197,7 @@ func start(t testing.TB, id ais.NodeID, b *board, change ...func(*Config)) *node
 		}
 		return &front.KeepAlive{After: time.Millisecond}
 	}
+	limits.Finished = func(r *trace.Record) { n.record.Store(new(*r)) }
 	server := front.New(limits, front.Handlers{S3: n.gateway.S3, API: n.gateway.API}, config.Log)
 	ln := listen(t, "127.0.0.1:0")
 	n.public = ln.Addr().String()

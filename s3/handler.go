@@ -269,6 +269,7 @@ func (r *request) run() (err error) {
 		return err
 	}
 	front.SetOperation(r.ctx, string(r.op.name))
+	front.RecordOf(r.ctx).SetBucket(r.address.bucket)
 	if r.op.form {
 		return r.op.serve(r)
 	}

@@ -30,6 +30,7 @@ func (r *request) serveSite(bucket string) error {
 		return &failure{code: codeMethodNotAllowed, headers: []ais.Pair{{Name: headerAllow, Value: "GET, HEAD"}}}
 	}
 	front.SetOperation(r.ctx, "ReadSite")
+	front.RecordOf(r.ctx).SetBucket(bucket)
 	r.op, r.address.bucket = r.h.router.plain[methodGet][onObject][0], bucket
 	var err error
 	if r.bucket, err = r.lookup(bucket); err != nil {

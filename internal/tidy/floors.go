@@ -49,6 +49,7 @@ var Floors = []Package{
 	{Path: "lifecycle", Floor: 1, Siblings: []string{"internal/jobs/archive"}, Says: "Which objects are due to go by the rules of their bucket."},
 	{Path: "notify", Floor: 1, Says: "Tells webhooks what became of objects, at least once."},
 	{Path: "internal/request/syntax", Floor: 1, Says: "Reads the text forms of requests."},
+	{Path: "internal/request/trace", Floor: 1, Says: "Describes one client request."},
 	{Path: "internal/request/md5lanes", Floor: 1, Says: "Computes the MD5 of concurrent uploads together."},
 	{Path: "internal/request/folderzip", Floor: 1, Says: "Streams the objects below a prefix as one zip file."},
 	{Path: "hedge", Floor: 1, Says: "Asks several for one answer, the next where one is slow."},

@@ -44,7 +44,10 @@ type Record struct {
 	OmittedKeys int      `json:"omitted_keys,omitempty"`
 
 	Status        int     `json:"status,omitempty"`
-	Error         string  `json:"error,omitempty"` // S3 error code or REST error kind
+	Error         string  `json:"error,omitempty"`      // S3 error code or REST error kind
+	Cause         string  `json:"cause,omitempty"`      // of a server error: a trace.Cause
+	CauseNode     string  `json:"cause_node,omitempty"` // if the cause is about another node
+	WaitedFor     string  `json:"waited_for,omitempty"`
 	DurationMS    float64 `json:"duration_ms,omitempty"`
 	ReceivedBytes int64   `json:"received_bytes,omitempty"`
 	SentBytes     int64   `json:"sent_bytes,omitempty"`

@@ -6,11 +6,10 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/auth"
 	"github.com/ais/ais/form"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/program/auditlog"
-	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/trace"
 )
 
 // auditWaitMax is how long the reply to an administrative request waits for its line to be written.
@@ -35,11 +34,7 @@ type Auditor struct {
 // Observe implements front.Config.Observe.
 func (a *Auditor) Observe(ctx *fasthttp.RequestCtx, api bool) front.Observation {
 	h := a.Server.Load()
-	describe := h.Audit.S3
-	if api {
-		describe = h.Audit.API
-	}
-	r := describe(ctx, h.Audit.Requests)
+	r := h.Audit.describe(ctx, api, h.Audit.Requests)
 	if r == nil {
 		return nil
 	}
@@ -50,7 +45,7 @@ func (a *Auditor) Observe(ctx *fasthttp.RequestCtx, api bool) front.Observation 
 	if proxy := front.TrustedProxy(ctx); proxy != nil {
 		r.ProxyIP = proxy.String()
 	}
-	o := &observation{auditor: a, handlers: h, record: r, began: ctx.Time()}
+	o := &observation{auditor: a, handlers: h, record: r, trace: front.RecordOf(ctx)}
 	ctx.SetUserValue(auditlog.ContextKey{}, r)
 	return o
 }
@@ -63,31 +58,22 @@ type observation struct {
 	auditor  *Auditor
 	handlers *Handlers
 	record   *auditlog.Record
-	began    time.Time
-}
-
-// identify verifies the credentials of a request that no gate has reported: it was refused or redirected before, or
-// a node of an older release has served it.
-func (o *observation) identify(ctx *fasthttp.RequestCtx) {
-	path, query := front.Target(ctx)
-	id, _, err := o.handlers.Verifier.Authenticate(&auth.Request{Method: ctx.Method(), RawPath: path, RawQuery: query,
-		Host: ctx.Request.Header.Host(), ContentLength: front.RequestBody(ctx).Size(), Headers: &ctx.Request.Header, Now: front.Began(ctx)})
-	gate.Identify(o.record, id, err)
+	trace    *trace.Record
 }
 
 // Answered writes an administrative request before its client learns the result.
 func (o *observation) Answered(ctx *fasthttp.RequestCtx) {
 	r := o.record
-	if r.Status = ctx.Response.StatusCode(); r.Status >= fasthttp.StatusBadRequest {
+	if o.trace.Status >= fasthttp.StatusBadRequest {
 		r.Error = errorCode(ctx)
 	}
 	if r.Auth == "" {
-		o.identify(ctx)
+		o.handlers.identify(ctx, r)
 	}
 	if !r.Administrative {
 		return
 	}
-	r.DurationMS = o.milliseconds()
+	o.addOutcome(time.Since(o.trace.Start))
 	if written := o.auditor.Administrative.Append(r); written != nil {
 		select {
 		case <-written:
@@ -99,13 +85,20 @@ func (o *observation) Answered(ctx *fasthttp.RequestCtx) {
 // Finished queues any other request.
 func (o *observation) Finished(receivedBytes, sentBytes int64) {
 	if r := o.record; !r.Administrative && o.handlers.Audit.Requests {
-		r.DurationMS, r.ReceivedBytes, r.SentBytes = o.milliseconds(), receivedBytes, sentBytes
+		o.addOutcome(o.trace.Duration)
+		r.WaitedFor = o.trace.WaitedFor()
+		r.ReceivedBytes, r.SentBytes = receivedBytes, sentBytes
 		o.auditor.Requests.Append(r)
 	}
 }
 
-func (o *observation) milliseconds() float64 {
-	return float64(time.Since(o.began).Microseconds()) / 1000
+func (o *observation) addOutcome(duration time.Duration) {
+	o.record.DurationMS = float64(duration.Microseconds()) / 1000
+	o.record.Status = o.trace.Status
+	o.record.Cause = string(o.trace.Failure.Cause)
+	if node := o.trace.Failure.Node; node != 0 {
+		o.record.CauseNode = node.String()
+	}
 }
 
 // errorCode returns the S3 code or the REST kind in an error reply. It buffers the reply of another node if that is small.

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/trace"
 	"github.com/ais/ais/proxy"
 )
 
@@ -124,6 +125,7 @@ func (s *Server) handedOver(ctx *fasthttp.RequestCtx) bool {
 
 func refuse(ctx *fasthttp.RequestCtx, h Handler, kind ais.Kind, err error) {
 	front.SetFailure(ctx, ais.Errorf(kind, "%w", err))
+	front.RecordOf(ctx).Fail(trace.Failure{Cause: trace.NoLease, Err: err})
 	contentType, body := h.ErrorBody(fasthttp.StatusServiceUnavailable, err.Error(), string(front.RequestID(ctx)))
 	ctx.Response.SetStatusCode(fasthttp.StatusServiceUnavailable)
 	ctx.Response.Header.SetContentType(contentType)

@@ -18,6 +18,10 @@ import (
 func (c *Caller) Begin(ctx *fasthttp.RequestCtx, id auth.Identity, facts Facts, now time.Time) {
 	c.Reset(front.Context(ctx), id, facts, now)
 	c.attended = front.Attended(ctx)
+	c.trace = front.RecordOf(ctx)
+	if id.User != nil {
+		c.trace.SetUser(id.User.Name)
+	}
 	c.record = auditlog.From(ctx)
 	c.request.Why = nil
 	if c.record != nil {
@@ -56,6 +60,7 @@ func (c *Caller) LogDelete(key string, err error) {
 
 // LogBatch records the first entry and the size of a batch, which its URL does not show.
 func (a Ahead) LogBatch(bucket, key string, entries int) {
+	a.Caller.trace.SetBucket(bucket)
 	if r := a.Caller.record; r != nil {
 		r.Bucket = auditlog.Clip(bucket, ais.BucketMax)
 		r.Key = auditlog.Clip(key, ais.NameMax)

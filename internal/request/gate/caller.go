@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/internal/program/auditlog"
+	"github.com/ais/ais/internal/request/trace"
 	"github.com/ais/ais/notify"
 )
 
@@ -86,6 +87,7 @@ type Caller struct {
 type session struct {
 	ctx      context.Context
 	attended context.Context // see Attended
+	trace    *trace.Record   // nil unless a client has sent the request
 	identity auth.Identity
 	facts    Facts
 	now      time.Time
