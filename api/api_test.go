@@ -121,6 +121,7 @@ func TestDocument(t *testing.T) {
 	}
 	visitObserver(t, c)
 	visitHistory(t, s)
+	visitDiagnostics(t, s)
 	visitZip(t, s)
 	visitBatch(t, s)
 	visitCluster(t, s, c)

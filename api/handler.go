@@ -49,6 +49,7 @@ type Config struct {
 	Feed        gate.Feed      // optional; without it there are no change feeds
 	Scheduled   job.State      // optional; State, if nodes run its jobs. Without it a request empties a bucket itself
 	Observer    Observer       // optional; without it there are no counters and logs
+	Diagnostics Diagnostics    // optional
 	History     History        // optional; without it there is no history of request rates
 	Remotes     Remotes        // optional; without it no remote can be added
 	Replication Replication    // optional; without it destinations are not probed, and pending changes not counted

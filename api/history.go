@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 )
 
 // HistoryMax is how long a node keeps its request rates.
@@ -52,15 +51,7 @@ func (h *Handler) getHistory(w http.ResponseWriter, r *http.Request) error {
 	if h.config.History == nil {
 		return noRoute(r.Method, r.URL.Path)
 	}
-	var present []ais.NodeID
-	absent := []string{}
-	for _, n := range h.config.State.View().Map().Nodes() {
-		if n.State == cmap.Down || n.State == cmap.Out {
-			absent = append(absent, n.ID.String())
-		} else {
-			present = append(present, n.ID)
-		}
-	}
+	present, absent := h.presentNodes()
 	ctx, cancel := context.WithTimeout(r.Context(), askMax)
 	defer cancel()
 	out := h.config.History.History(ctx, present, span)

@@ -59,3 +59,19 @@ func visitObserver(t *testing.T, c *api.Client) {
 	_, err = c.Log(t.Context(), "nobody", q)
 	wantKind(t, "log of no node", err, ais.NotFound)
 }
+
+func (echoObserver) Top(context.Context, []ais.NodeID) api.Top {
+	loads := []api.Load{{Name: "ann", Node: "n"}}
+	return api.Top{Users: loads, Buckets: loads, Clients: loads, Disks: loads, Links: loads,
+		Requests: []api.SlowRequest{{}}, Failures: []api.FailureCause{{Example: "e"}}}
+}
+
+func visitDiagnostics(t *testing.T, s *service) {
+	for path, want := range map[string]string{
+		"/v1/cluster/top": `"name":"ann"`,
+	} {
+		if _, _, body := s.raw(t, "GET", path, "", nil); !strings.Contains(body, want) {
+			t.Errorf("%s: got %s, want %s", path, body, want)
+		}
+	}
+}

@@ -655,6 +655,17 @@ paths:
           description: One entry per node.
           content: {application/json: {schema: {$ref: "#/components/schemas/Performance"}}}
         default: {$ref: "#/components/responses/Error"}
+  /v1/cluster/top:
+    get:
+      tags: [cluster]
+      operationId: getTop
+      summary: Rank the busiest and slowest things of the last minute
+      description: Needs `ais-admin:ViewLogs`. It counts the same requests as `/v1/cluster/performance`.
+      responses:
+        "200":
+          description: Up to ten entries in each ranking.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Top"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/cluster/performance/history:
     get:
       tags: [cluster]
@@ -1774,6 +1785,59 @@ components:
       required: [nodes]
       properties:
         nodes: {type: array, items: {$ref: "#/components/schemas/NodeCounters"}}
+    Top:
+      type: object
+      additionalProperties: false
+      required: [seconds, total, users, buckets, clients, requests, disks, links, failures, missing]
+      properties:
+        seconds: {type: number, description: The time that the figures cover.}
+        total: {$ref: "#/components/schemas/Load"}
+        users: {type: array, description: Busiest first. 64 KiB count as one more request., items: {$ref: "#/components/schemas/Load"}}
+        buckets: {type: array, items: {$ref: "#/components/schemas/Load"}}
+        clients: {type: array, items: {$ref: "#/components/schemas/Load"}}
+        requests: {type: array, description: Slowest first., items: {$ref: "#/components/schemas/SlowRequest"}}
+        disks: {type: array, description: The I/O operations of `node` on the mountpath `name`., items: {$ref: "#/components/schemas/Load"}}
+        links: {type: array, description: The requests that `node` has forwarded to the node `name`., items: {$ref: "#/components/schemas/Load"}}
+        failures: {type: array, description: Most common first., items: {$ref: "#/components/schemas/FailureCause"}}
+        missing: {type: array, description: The nodes that gave no figures., items: {type: string}}
+    Load:
+      type: object
+      additionalProperties: false
+      required: [name, requests, errors, received_bytes, sent_bytes, mean_seconds]
+      properties:
+        name: {type: string}
+        node: {type: string}
+        requests: {type: integer, format: int64}
+        errors: {type: integer, format: int64, description: "Replies from status 400 on. For a disk or link, only the cluster's faults."}
+        received_bytes: {type: integer, format: int64}
+        sent_bytes: {type: integer, format: int64}
+        mean_seconds: {type: number}
+    SlowRequest:
+      type: object
+      additionalProperties: false
+      required: [time, node, request_id, operation, user, client, bucket, status, bytes, seconds, waited_for]
+      properties:
+        time: {type: string, format: date-time}
+        node: {type: string, description: The node that the client connected to.}
+        request_id: {type: string}
+        operation: {type: string}
+        user: {type: string}
+        client: {type: string}
+        bucket: {type: string}
+        status: {type: integer}
+        bytes: {type: integer, format: int64}
+        seconds: {type: number}
+        waited_for: {type: string, description: As in the request log.}
+    FailureCause:
+      type: object
+      description: The requests to one node that have failed for one fault of the cluster.
+      additionalProperties: false
+      required: [node, cause, requests]
+      properties:
+        node: {type: string}
+        cause: {type: string}
+        requests: {type: integer, format: int64}
+        example: {type: string, description: One of their errors.}
     PerformanceHistory:
       type: object
       additionalProperties: false

@@ -57,6 +57,7 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/cluster/audit", (*Handler).audit},
 	{http.MethodGet, "/v1/cluster/performance", (*Handler).getPerformance},
 	{http.MethodGet, "/v1/cluster/performance/history", (*Handler).getHistory},
+	{http.MethodGet, "/v1/cluster/top", (*Handler).getTop},
 	{http.MethodPost, "/v1/cluster/finalize", (*Handler).finalizeUpgrade},
 	{http.MethodPost, "/v1/cluster/force-new", (*Handler).forceNew},
 	{http.MethodPost, "/v1/cluster/new-key", (*Handler).newRootKey},

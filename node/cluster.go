@@ -143,6 +143,7 @@ func (n *node) routes() *transport.Mux {
 	n.state.Handle(m, n.keys.Route())
 	n.state.Handle(m, n.state.Time.Route())
 	n.state.Handle(m, n.observer.Routes()...)
+	n.state.Handle(m, n.diagnostics.Routes()...)
 	n.state.Handle(m, n.disks.Routes()...)
 	n.state.Handle(m, n.primary.Routes()...)
 	n.state.Handle(m, n.dispatch.Routes()...)

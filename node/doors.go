@@ -67,7 +67,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Peers: &n.reports, Jobs: jobs{n}, Redundancy: n.redundancy, Safety: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
 		Archives: n.everywhere,
 		Caches:   n.cache,
-		History:  &n.observer,
+		History:  &n.observer, Diagnostics: &n.diagnostics,
 		Shards:   n.members,
 		Scratch:  n.scratch,
 		Batches:  n.batches,
@@ -124,6 +124,7 @@ func (n *node) openFront(g *group) *front.Server {
 	config := n.frontConfig()
 	config.Observe = (&frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}).Observe
 	config.Describe = n.doors.Describe
+	config.Finished = n.diagnostics.Finished
 	config.Admit = n.openAdmission().Admit
 	config.KeepAlive = n.doors.KeepAlive
 	config.KeepAliveAPI = frontend.KeepAliveAPI

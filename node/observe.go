@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/internal/program/observe"
+	"github.com/ais/ais/internal/request/top"
 	"github.com/ais/ais/transport/authority"
 )
 
@@ -35,7 +36,22 @@ func (n *node) openObserver(g *group) error {
 	n.observer.Audit, n.observer.Requests = open(api.LogAudit), open(api.LogRequests)
 	g.start("request history", lastPhase, n.observer.Record)
 	n.metrics.MustRegister(n.observer.Metrics())
+	n.diagnostics = observe.Diagnostics{Self: n.observer.Self, Network: n.observer.Network,
+		Requests: top.NewTally(n.observer.Self, time.Now()), Disks: &observe.DiskHistory{Read: n.diskWork}}
+	g.start("disk history", lastPhase, n.diagnostics.Disks.Run)
 	return nil
+}
+
+// diskWork returns the counters of each disk by its path.
+func (n *node) diskWork() map[string]disk.Work {
+	if n.dir.Disks == nil {
+		return nil
+	}
+	work := map[string]disk.Work{}
+	for _, p := range n.dir.Disks.Paths() {
+		work[p.Dir] = p.Traffic.Work()
+	}
+	return work
 }
 
 // checkWritable finds a mistake in a configured directory at the start, and not when the first line is lost.

@@ -177,6 +177,7 @@ type node struct {
 	log          *slog.Logger
 	metrics      *prometheus.Registry
 	observer     observe.Service
+	diagnostics  observe.Diagnostics
 	health       report.Health
 	reports      report.Reporter
 	release      reservations

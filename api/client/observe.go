@@ -27,3 +27,9 @@ func (c *Client) Log(ctx context.Context, node string, q LogQuery) (*LogPage, er
 	out := new(LogPage)
 	return out, c.json(ctx, http.MethodGet, nodePath(node, "/log"), query, nil, out)
 }
+
+// Top returns the busiest and slowest things of the last minute. It needs the policy monitor.
+func (c *Client) Top(ctx context.Context) (*Top, error) {
+	out := new(Top)
+	return out, c.json(ctx, http.MethodGet, "/v1/cluster/top", nil, nil, out)
+}

@@ -50,6 +50,7 @@ var Floors = []Package{
 	{Path: "notify", Floor: 1, Says: "Tells webhooks what became of objects, at least once."},
 	{Path: "internal/request/syntax", Floor: 1, Says: "Reads the text forms of requests."},
 	{Path: "internal/request/trace", Floor: 1, Says: "Describes one client request."},
+	{Path: "internal/request/top", Floor: 1, Siblings: []string{"internal/request/trace"}, Says: "Sums up the last minute of a node's requests in fixed memory."},
 	{Path: "internal/request/md5lanes", Floor: 1, Says: "Computes the MD5 of concurrent uploads together."},
 	{Path: "internal/request/folderzip", Floor: 1, Says: "Streams the objects below a prefix as one zip file."},
 	{Path: "hedge", Floor: 1, Says: "Asks several for one answer, the next where one is slow."},

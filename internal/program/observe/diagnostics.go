@@ -1,0 +1,107 @@
+package observe
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/request/top"
+	"github.com/ais/ais/internal/request/trace"
+)
+
+var topMethod = rpc.Method[rpc.None, top.Summary]{Path: "/node/top"}
+
+// Diagnostics implements api.Diagnostics.
+type Diagnostics struct {
+	Self     ais.NodeID
+	Network  rpc.Caller
+	Requests *top.Tally
+	Disks    *DiskHistory
+}
+
+// Routes returns what other nodes call.
+func (d *Diagnostics) Routes() []rpc.Route {
+	return []rpc.Route{
+		topMethod.Handle(func(context.Context, ais.NodeID, rpc.None) (top.Summary, error) { return d.summary(), nil }),
+	}
+}
+
+// Finished implements front.Config.Finished.
+func (d *Diagnostics) Finished(r *trace.Record) {
+	if isClientWork(r.Operation) {
+		d.Requests.Add(r)
+	}
+}
+
+func (d *Diagnostics) summary() top.Summary {
+	s := d.Requests.Summary(time.Now())
+	s.Disks = d.Disks.slowest()
+	return s
+}
+
+// Top implements api.Diagnostics.
+func (d *Diagnostics) Top(ctx context.Context, nodes []ais.NodeID) api.Top {
+	parts := make([]top.Summary, len(nodes))
+	errs := make([]error, len(nodes))
+	flow.All(askedMax, nodes, func(i int, id ais.NodeID) {
+		if id == d.Self {
+			parts[i] = d.summary()
+		} else {
+			parts[i], errs[i] = topMethod.Call(ctx, d.Network, id, rpc.None{})
+		}
+	})
+	out := rank(nodes, parts)
+	for i, err := range errs {
+		if err != nil {
+			out.Missing = append(out.Missing, nodes[i].String())
+		}
+	}
+	return out
+}
+
+// rank joins the summaries of nodes.
+func rank(nodes []ais.NodeID, parts []top.Summary) (out api.Top) {
+	var all top.Summary
+	for i, part := range parts {
+		out.Seconds = max(out.Seconds, part.Seconds)
+		all.Total.Add(&part.Total)
+		all.Users = append(all.Users, part.Users...)
+		all.Buckets = append(all.Buckets, part.Buckets...)
+		all.Clients = append(all.Clients, part.Clients...)
+		out.Disks = append(out.Disks, loads(nodes[i].String(), part.Disks)...)
+		out.Links = append(out.Links, loads(nodes[i].String(), part.Peers)...)
+		for _, r := range part.Slowest {
+			out.Requests = append(out.Requests, api.SlowRequest(r))
+		}
+		for _, f := range part.Failures {
+			out.Failures = append(out.Failures, api.FailureCause(f))
+		}
+	}
+	mean := func(l api.Load) float64 { return l.MeanSeconds }
+	out.Total = load("", top.Row{Name: "total", Counts: all.Total})
+	out.Users = loads("", top.Busiest(all.Users, top.Shown))
+	out.Buckets = loads("", top.Busiest(all.Buckets, top.Shown))
+	out.Clients = loads("", top.Busiest(all.Clients, top.Shown))
+	out.Disks = top.Greatest(out.Disks, top.Shown, mean)
+	out.Links = top.Greatest(out.Links, top.Shown, mean)
+	out.Requests = top.Greatest(out.Requests, top.Shown, func(r api.SlowRequest) float64 { return r.Seconds })
+	out.Failures = top.Greatest(out.Failures, top.Shown, func(f api.FailureCause) int64 { return f.Requests })
+	return out
+}
+
+func loads(node string, rows []top.Row) []api.Load {
+	out := make([]api.Load, len(rows))
+	for i, r := range rows {
+		out[i] = load(node, r)
+	}
+	return out
+}
+
+func load(node string, r top.Row) api.Load {
+	c := &r.Counts
+	return api.Load{Name: r.Name, Node: node, Requests: c.Requests, Errors: c.Errors, ReceivedBytes: c.ReceivedBytes, SentBytes: c.SentBytes,
+		MeanSeconds: c.Mean().Seconds()}
+}
