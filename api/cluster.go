@@ -158,6 +158,7 @@ func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
 	}
 	out.addClocks(s.nodes)
 	out.addUpgrade(view)
+	out.addFailingRequests(s.nodes)
 	out.Pools = poolsOf(out.Nodes)
 	return out
 }

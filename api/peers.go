@@ -39,6 +39,8 @@ type NodeReport struct {
 	// CaughtUp is the map version under which the target has nothing to backfill, or 0. Older releases omit it.
 	CaughtUp *ais.MapVersion `json:"caught_up,omitempty"`
 	Writing  bool            `json:"writing,omitempty"` // uploads are in progress there
+	// Faults is absent in the reports of older releases.
+	Faults *RequestFaults `json:"faults,omitempty"`
 	// Unready says why the node would hold a request for an object now. Older releases omit it.
 	Unready string `json:"unready,omitempty"`
 	// ClockSkew is how far the node's clock is ahead of the cluster time, or with ClockTie, of as many other clocks.

@@ -4,10 +4,12 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/request/trace"
 )
 
 func TestForwardedRequestKeepsItsOperation(t *testing.T) {
@@ -52,5 +54,17 @@ func TestForwardedRequestKeepsItsOperation(t *testing.T) {
 			}
 		}
 		return strings.Contains(lines.String(), `"waited_for":"`)
+	})
+}
+
+func TestFailingRequestsReachTheStatusButNotReadiness(t *testing.T) {
+	n := openKeyNode(t, (*node).openAndServe)
+	n.eventually("a warning on a ready node", func() bool {
+		for age := range time.Duration(3) {
+			n.diagnostics.Finished(&trace.Record{Start: time.Now().Add(-age * 10 * time.Second), Failure: trace.Failure{Cause: trace.NoSpace}})
+		}
+		c := call(n, n.client.Cluster)
+		warns := c.State == api.StateDegraded && strings.Contains(strings.Join(c.Notes, "\n"), "most often because node "+n.id())
+		return warns && n.health.Report().Ready
 	})
 }

@@ -35,6 +35,7 @@ type Reporter struct {
 	Disks   *diskservice.Service
 	Shards  *shardservice.Service
 	Jobs    Jobs
+	Faults  func() *api.RequestFaults
 	Started time.Time
 }
 
@@ -105,6 +106,7 @@ func (r *Reporter) nodeReport(ctx context.Context) *api.NodeReport {
 	if err := r.Serving(); err != nil {
 		out.Unready = err.Error()
 	}
+	out.Faults = r.Faults()
 	t, _ := r.Target()
 	if t == nil {
 		return out

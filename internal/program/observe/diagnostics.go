@@ -36,6 +36,16 @@ func (d *Diagnostics) Finished(r *trace.Record) {
 	}
 }
 
+// Faults returns what the cluster's status needs of this node's requests.
+func (d *Diagnostics) Faults() *api.RequestFaults {
+	f := d.Requests.Faults(time.Now())
+	out := &api.RequestFaults{Requests: f.Requests, Failed: f.Failed, Ages: f.Ages}
+	for _, cause := range f.Causes {
+		out.Causes = append(out.Causes, api.FailureCause{Cause: cause.Cause, Requests: cause.Requests})
+	}
+	return out
+}
+
 func (d *Diagnostics) summary() top.Summary {
 	s := d.Requests.Summary(time.Now())
 	s.Disks = d.Disks.slowest()

@@ -12,6 +12,7 @@ export interface Advice {
 // The phrases are those of the status notes in docs/reference/status.md. A test checks that none is missing.
 // The first row with a phrase that the note contains applies.
 const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: string][] = [
+  [["requests keep failing"], "warn", "Clients are getting errors", "Find the nodes and errors on the page Top.", "top"],
   [
     [" is offline: "],
     "bad",
