@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"crypto/tls"
 	"encoding/json"
 	"runtime"
 	"strconv"
@@ -19,7 +20,7 @@ func newBench(s Surroundings, g *globals) *cobra.Command {
 		Use:   "bench",
 		Short: "Measure an S3 endpoint: throughput, latency, server CPU per operation",
 		Long: `Measure an S3 endpoint with --conns connections, each with one request in flight. This works with any S3
-server over plain HTTP. With --pids, the report includes the server's CPU time per operation.
+server, over HTTP or HTTPS. With --pids, the report includes the server's CPU time per operation.
 The bucket is created if it does not exist, and the objects are left in it.`,
 		Example: `  ais bench --op put --size 4KiB --pids $(pidof ais)
   ais bench --op get --size 1MiB --prepare --keys 500
@@ -104,6 +105,13 @@ func completePlan(p *bench.Plan, g *globals, pids string) error {
 		return usagef("the benchmark needs an access key, not temporary credentials or a token")
 	}
 	p.Endpoint, p.AccessKey, p.SecretKey = g.endpoint, g.accessKey, g.secretKey
+	if strings.HasPrefix(p.Endpoint, "https://") {
+		trust, err := g.trusted()
+		if err != nil {
+			return usageError{err}
+		}
+		p.TLS = &tls.Config{RootCAs: trust}
+	}
 	if pids != "" && runtime.GOOS != "linux" {
 		return usagef("--pids needs Linux: it reads the server's processes from /proc")
 	}
