@@ -26,6 +26,7 @@ The command prints a line for each finding, and fails if a check failed or could
 			if g.json {
 				err = printJSON(s.Stdout, a)
 			} else {
+				r.learnHosts(c.Context())
 				printAudit(s, g, a)
 				err = printTolerances(s, a.Buckets)
 			}
@@ -58,7 +59,7 @@ func printAudit(s Surroundings, g *globals, a *api.Audit) {
 		}
 	}
 	for _, f := range a.Findings {
-		notice(s.Stdout, "%-8s %s: %s", f.Severity, f.Rule, printable(f.Text))
+		notice(s.Stdout, "%-8s %s: %s", f.Severity, f.Rule, g.hosts.annotate(printable(f.Text)))
 	}
 	if a.Proven {
 		notice(s.Stdout, "proven   in %.1fs: all checks passed", a.Ended.Sub(a.Began).Seconds())

@@ -52,7 +52,7 @@ func Run(ctx context.Context, s Surroundings, args []string) int {
 	if err == nil {
 		return exitOK
 	}
-	fmt.Fprintf(s.Stderr, "ais: %s\n", escapeMessage(explain(err, g)))
+	fmt.Fprintf(s.Stderr, "ais: %s\n", escapeMessage(g.hosts.annotate(explain(err, g))))
 	if _, ok := errors.AsType[usageError](err); ok {
 		return exitUsage
 	}

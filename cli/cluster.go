@@ -50,7 +50,7 @@ func printChangedNode(s Surroundings, g *globals, did, id string, changed *api.C
 	if g.json {
 		return printJSON(s.Stdout, changed)
 	}
-	notice(s.Stdout, did+" (map version %d)", id, changed.Map.Version)
+	notice(s.Stdout, did+" (map version %d)", g.hosts.annotate(id), changed.Map.Version)
 	return nil
 }
 
@@ -167,7 +167,7 @@ With MOUNTPATH, forget one lost or disabled disk and keep the node.`,
 				if g.json {
 					return printJSON(s.Stdout, changed)
 				}
-				notice(s.Stdout, "mountpath %s of node %s is forgotten (map version %d)", printable(args[1]), n.ID, changed.Map.Version)
+				notice(s.Stdout, "mountpath %s of node %s is forgotten (map version %d)", printable(args[1]), g.hosts.annotate(n.ID), changed.Map.Version)
 				return nil
 			}
 			changed, err := forget(c.Context(), r, n, force)

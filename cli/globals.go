@@ -16,6 +16,7 @@ type globals struct {
 	noHeaders bool
 	units     units
 	warnings  io.Writer
+	hosts     hostNames
 
 	flags                                 *pflag.FlagSet
 	getenv                                func(string) string
@@ -30,8 +31,9 @@ const (
 )
 
 func newGlobals(s Surroundings, f *pflag.FlagSet) *globals {
-	g := &globals{units: unitsIEC, warnings: escapingWriter{s.Stderr, escapeMessage}, flags: f,
+	g := &globals{units: unitsIEC, flags: f,
 		getenv: func(name string) string { return typed.Variable(s.Getenv(name)) }}
+	g.warnings = escapingWriter{s.Stderr, func(text string) string { return escapeMessage(g.hosts.annotate(text)) }}
 	f.BoolVar(&g.json, "json", false, "print JSON")
 	f.BoolVar(&g.noHeaders, "no-headers", false, "print tables without headers")
 	f.Var(&g.units, "units", "how sizes are printed: iec (MiB), si (MB) or raw (bytes)")

@@ -73,6 +73,8 @@ func printInspections(s Surroundings, g *globals, nodes []api.Node) error {
 			}
 		}
 	}
+	g.addHosts(&t, "NODE")
+	g.addHosts(&lost, "NODE")
 	if err := t.print(s.Stdout, !g.noHeaders); err != nil || !any || g.noHeaders {
 		return err // scripts read one table
 	}

@@ -41,6 +41,7 @@ func newShowJob(s Surroundings, g *globals) *cobra.Command {
 				return err
 			}
 			if candidates {
+				r.learnHosts(c.Context())
 				return printCandidates(s, g, register.Candidates)
 			}
 			jobs := register.Xactions
@@ -72,6 +73,7 @@ func printCandidates(s Surroundings, g *globals, all []api.Candidate) error {
 	for _, c := range all {
 		t.add(strconv.FormatInt(c.Priority, 10), c.Kind, orDash(c.Bucket), orDash(c.Target), orDash(c.Volume), shortMoment(&c.Detected), c.Reason)
 	}
+	g.addHosts(&t, "NODE")
 	return t.print(s.Stdout, !g.noHeaders)
 }
 

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,9 +13,9 @@ import (
 )
 
 // findNode finds the node that a person means: its id, the beginning of it where no other node's id
-// begins so, or one of its addresses.
+// begins so, its host, or one of its addresses.
 func findNode(nodes []api.Node, name string) (*api.Node, error) {
-	var found []*api.Node
+	found := nodesOnHost(nodes, name) // a host such as db1 that also begins another node's id is ambiguous
 	var atAddress *api.Node
 	for i := range nodes {
 		n := &nodes[i]
@@ -26,7 +27,7 @@ func findNode(nodes []api.Node, name string) (*api.Node, error) {
 				atAddress = n
 			}
 		}
-		if name != "" && strings.HasPrefix(n.ID, strings.ToLower(name)) {
+		if name != "" && strings.HasPrefix(n.ID, strings.ToLower(name)) && !slices.Contains(found, n) {
 			found = append(found, n)
 		}
 	}

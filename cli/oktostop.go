@@ -76,7 +76,7 @@ func askToStop(ctx context.Context, s Surroundings, g *globals, r *remote, names
 		if err != nil || check.OK {
 			return true, err
 		}
-		notices.print(s, strings.Join(slices.Concat(check.Reasons, describeRepair(g, check.Repair)), "; "))
+		notices.print(s, g.hosts.annotate(strings.Join(slices.Concat(check.Reasons, describeRepair(g, check.Repair)), "; ")))
 		return false, nil
 	})
 	return check, err

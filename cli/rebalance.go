@@ -126,6 +126,7 @@ func printPlan(s Surroundings, g *globals, p *api.MovePlan) error {
 		t.add(m.Node, number(m.SlotsIn), number(m.ObjectsIn), g.units.size(m.BytesIn), number(m.SlotsOut), number(m.ObjectsOut), g.units.size(m.BytesOut))
 		slots, objects, bytes = slots+m.SlotsIn, objects+m.ObjectsIn, bytes+m.BytesIn
 	}
+	g.addHosts(&t, "NODE")
 	if err := t.print(s.Stdout, !g.noHeaders); err != nil {
 		return err
 	}

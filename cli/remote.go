@@ -17,6 +17,7 @@ import (
 // remote is the cluster as the object verbs see it.
 type remote struct {
 	*api.Client
+	hosts  *hostNames
 	latest bool // downloads have a cached bucket check its backend
 }
 
@@ -28,7 +29,7 @@ func (g *globals) connect() (*remote, error) {
 	if err := g.checkKeys(); err != nil {
 		return nil, err
 	}
-	return g.client(g.warnings)
+	return g.client(g.warnings, &g.hosts)
 }
 
 // connected returns the RunE of a command that needs a client.
@@ -46,7 +47,7 @@ func (g *globals) connected(run func(c *cobra.Command, args []string, r *remote)
 const dialTimeout = 10 * time.Second
 
 // client checks the endpoint and the CA file, and makes a client.
-func (c *connection) client(warnings io.Writer) (*remote, error) {
+func (c *connection) client(warnings io.Writer, hosts *hostNames) (*remote, error) {
 	trust, err := c.trusted()
 	if err != nil {
 		return nil, usageError{err}
@@ -56,7 +57,7 @@ func (c *connection) client(warnings io.Writer) (*remote, error) {
 	if err != nil {
 		return nil, usagef("endpoint %q: want HOST:PORT, http://HOST:PORT or https://HOST:PORT, without a path", c.endpoint)
 	}
-	return &remote{Client: client}, nil
+	return &remote{Client: client, hosts: hosts}, nil
 }
 
 // trusted is the authorities of --ca-cert; nil where there is none.

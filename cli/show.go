@@ -87,7 +87,7 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 			t.rows[i] = t.rows[i][:len(t.headers)]
 		}
 	}
-	printNotes(s, cluster)
+	printNotes(s, g, cluster)
 	notice(s.Stdout, "")
 	if err := t.printFitted(s.Stdout); err != nil {
 		return err
@@ -98,18 +98,18 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 	return printTolerances(s, cluster.Buckets)
 }
 
-func printNotes(s Surroundings, cluster *api.Cluster) {
+func printNotes(s Surroundings, g *globals, cluster *api.Cluster) {
 	if r := cluster.Rebalance; r != nil && r.State != "completed" {
 		printLabelled(s.Stdout, "job", fmt.Sprintf("rebalance %s is %s: %d%%, %d slots lacking", r.ID, r.State, r.Percent, r.Lacking))
 	}
 	for _, note := range cluster.Notes {
-		printLabelled(s.Stdout, "note", printable(note))
+		printLabelled(s.Stdout, "note", g.hosts.annotate(printable(note)))
 	}
 	for _, n := range cluster.Nodes {
 		if n.Why != "" {
-			printLabelled(s.Stdout, "note", fmt.Sprintf("node %s is %s: %s", n.ID, n.State, printable(n.Why)))
+			printLabelled(s.Stdout, "note", g.hosts.annotate(fmt.Sprintf("node %s is %s: %s", n.ID, n.State, printable(n.Why))))
 		} else if n.State == "down" { // a new primary does not know the reason
-			printLabelled(s.Stdout, "note", "node "+n.ID+" is down")
+			printLabelled(s.Stdout, "note", "node "+g.hosts.annotate(n.ID)+" is down")
 		}
 	}
 }
@@ -143,9 +143,10 @@ func printRunners(s Surroundings, g *globals, nodes []api.Node) error {
 		return nil
 	}
 	notice(s.Stdout, "")
+	g.addHosts(&t, "RUNNER")
 	err := t.printFitted(s.Stdout)
 	for _, line := range speeds {
-		printLabelled(s.Stdout, "speed", printable(line))
+		printLabelled(s.Stdout, "speed", g.hosts.annotate(printable(line)))
 	}
 	return err
 }
@@ -253,6 +254,7 @@ func printStorage(s Surroundings, g *globals, nodes []api.Node) error {
 		}
 	}
 	addPoolColumn(&t, nodes)
+	g.addHosts(&t, "NODE")
 	return t.print(s.Stdout, !g.noHeaders)
 }
 

@@ -201,14 +201,14 @@ func (v *logView) followSource(ctx context.Context, source *logSource) error {
 func (v *logView) warn(source *logSource, text string) {
 	v.output.Lock()
 	defer v.output.Unlock()
-	notice(v.s.Stderr, "node %s: %s", printable(source.node), printable(text))
+	notice(v.s.Stderr, "node %s: %s", v.g.hosts.annotate(printable(source.node)), printable(text))
 }
 
 func (v *logView) print(e nodeEntry) (err error) {
 	var line []byte
 	switch {
 	case !v.g.json:
-		line = []byte(formatLogEntry(e))
+		line = []byte(v.g.hosts.annotate(formatLogEntry(e)))
 	case e.Record != nil:
 		line, err = auditlog.Line(e.Record)
 	default:

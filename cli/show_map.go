@@ -122,6 +122,7 @@ func printBeliefs(s Surroundings, g *globals, from string, m *cmap.Map, all []be
 			t.add(b.Node, fmt.Sprint(b.Version), fmt.Sprint(b.Settled), strconv.Itoa(len(b.Differences)))
 		}
 	}
+	g.addHosts(&t, "NODE")
 	if err := t.print(s.Stdout, !g.noHeaders); err != nil {
 		return err
 	}
@@ -130,7 +131,7 @@ func printBeliefs(s Surroundings, g *globals, from string, m *cmap.Map, all []be
 	}
 	for _, b := range all {
 		for _, d := range b.Differences {
-			notice(s.Stdout, "%s: %s", b.Node, printable(inWords(d, from)))
+			notice(s.Stdout, "%s: %s", g.hosts.annotate(b.Node), g.hosts.annotate(printable(inWords(d, from))))
 		}
 	}
 	return nil

@@ -44,6 +44,7 @@ of the interval.`,
 				}
 				view.node = n.ID
 			}
+			r.learnHosts(c.Context())
 			return view.run(c.Context())
 		},
 	}
@@ -108,11 +109,12 @@ func (v *performanceView) print(report performanceReport) error {
 			continue
 		}
 		t.add(n.Node, "-", "-", "-", "-", "-", "-", "-", "-")
-		notice(v.s.Stderr, "node %s: %s", printable(n.Node), printable(n.Error))
+		notice(v.s.Stderr, "node %s: %s", v.g.hosts.annotate(printable(n.Node)), printable(n.Error))
 	}
 	if v.node == "" {
 		row("TOTAL", &report.Total)
 	}
+	v.g.addHosts(&t, "NODE")
 	return t.print(v.s.Stdout, !v.g.noHeaders)
 }
 

@@ -60,7 +60,7 @@ node's replicas.`,
 			if g.json {
 				return printJSON(s.Stdout, all)
 			}
-			notice(s.Stdout, "mountpath %s of node %s is in the %s pool ('ais wait resilver' waits until its data has moved)", args[1], n.ID, args[2])
+			notice(s.Stdout, "mountpath %s of node %s is in the %s pool ('ais wait resilver' waits until its data has moved)", args[1], g.hosts.annotate(n.ID), args[2])
 			return nil
 		}),
 		ValidArgsFunction: func(c *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
