@@ -79,7 +79,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 		newBucket(s, g), newDiskUsage(s, g), newChanges(s, g), newArchive(s, g), newRemotes(s, g), newBlock(s, g))
 	addGroup(root, groupAccess, newUser(s, g), newKey(s, g), newPolicy(s, g), newIdentity(s, g))
 	addGroup(root, groupCluster,
-		newNode(s), newShow(s, g), newConfig(s, g), newApply(s, g), newExportManifest(s, g),
+		newNode(s), newShow(s, g), newTop(s, g), newConfig(s, g), newApply(s, g), newExportManifest(s, g),
 		newCluster(s, g), newStorage(s, g), newVolume(s, g), newAudit(s, g))
 	addGroup(root, groupJobs, newStart(s, g), newStop(s, g), newWait(s, g), newAdvanced(s, g))
 	addGroup(root, groupTesting, newBench(s, g), newSim(s), newThrash(s, g))
