@@ -66,9 +66,14 @@ func (echoObserver) Top(context.Context, []ais.NodeID) api.Top {
 		Requests: []api.SlowRequest{{}}, Failures: []api.FailureCause{{Example: "e"}}}
 }
 
+func (echoObserver) Runtime(_ context.Context, id ais.NodeID) (api.NodeRuntime, error) {
+	return api.NodeRuntime{Metrics: "of " + id.String()}, nil
+}
+
 func visitDiagnostics(t *testing.T, s *service) {
 	for path, want := range map[string]string{
-		"/v1/cluster/top": `"name":"ann"`,
+		"/v1/cluster/top":                          `"name":"ann"`,
+		"/v1/nodes/" + nodeB.String() + "/runtime": "of " + nodeB.String(),
 	} {
 		if _, _, body := s.raw(t, "GET", path, "", nil); !strings.Contains(body, want) {
 			t.Errorf("%s: got %s, want %s", path, body, want)

@@ -907,6 +907,19 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Settings"}}}
         "403": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/nodes/{node}/runtime:
+    parameters:
+      - {$ref: "#/components/parameters/node"}
+    get:
+      tags: [cluster]
+      operationId: getNodeRuntime
+      summary: Read the metrics and goroutines of a node
+      description: Needs `ais-admin:ViewLogs`.
+      responses:
+        "200":
+          description: The state of the node's process.
+          content: {application/json: {schema: {$ref: "#/components/schemas/NodeRuntime"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/nodes/{node}/log:
     parameters:
       - {$ref: "#/components/parameters/node"}
@@ -1800,6 +1813,13 @@ components:
         links: {type: array, description: The requests that `node` has forwarded to the node `name`., items: {$ref: "#/components/schemas/Load"}}
         failures: {type: array, description: Most common first., items: {$ref: "#/components/schemas/FailureCause"}}
         missing: {type: array, description: The nodes that gave no figures., items: {type: string}}
+    NodeRuntime:
+      type: object
+      additionalProperties: false
+      required: [metrics, goroutines]
+      properties:
+        metrics: {type: string, description: In the text format of Prometheus.}
+        goroutines: {type: string, description: Their stacks without arguments.}
     Load:
       type: object
       additionalProperties: false

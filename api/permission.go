@@ -83,7 +83,7 @@ var routeActions = map[string]string{
 
 	"GET /v1/cluster/performance/history": gate.ViewCluster, "GET /v1/cluster/ok-to-stop": gate.ViewCluster,
 
-	"GET /v1/nodes/{node}/log": gate.ViewLogs, "GET /v1/cluster/top": gate.ViewLogs,
+	"GET /v1/nodes/{node}/log": gate.ViewLogs, "GET /v1/nodes/{node}/runtime": gate.ViewLogs, "GET /v1/cluster/top": gate.ViewLogs,
 
 	"GET /v1/identity": gate.ViewUsers, "GET /v1/users": gate.ViewUsers, "GET /v1/users/{user}": gate.ViewUsers, "GET /v1/groups": gate.ViewUsers,
 	"GET /v1/policies": gate.ViewUsers, "GET /v1/policies/{policy}": gate.ViewUsers, "GET /v1/access": gate.ViewUsers,

@@ -73,6 +73,7 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/nodes/{node}/mountpaths", (*Handler).getMountpaths},
 	{http.MethodPost, "/v1/nodes/{node}/mountpaths/{verb}", (*Handler).changeMountpath},
 	{http.MethodGet, "/v1/nodes/{node}/log", (*Handler).getLog},
+	{http.MethodGet, "/v1/nodes/{node}/runtime", (*Handler).getRuntime},
 	{http.MethodGet, "/v1/nodes/{node}/config", (*Handler).getNodeConfig},
 	{http.MethodPatch, "/v1/nodes/{node}/config", (*Handler).changeNodeConfig},
 	{http.MethodGet, "/v1/xactions", (*Handler).getXactions},

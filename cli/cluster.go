@@ -18,7 +18,7 @@ func newCluster(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "cluster", Short: "Maintain, remove and recover nodes", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newOKToStop(s, g), newMaintenance(s, g), newDecommission(s, g), newSetPrimary(s, g), newForget(s, g), newExport(s, g), newKeyVerb(s, g), newForceNew(s, g))
-	c.AddCommand(newRollout(s, g), newPreflight(s, g), newFinalize(s, g))
+	c.AddCommand(newRollout(s, g), newPreflight(s, g), newFinalize(s, g), newReport(s, g))
 	return c
 }
 

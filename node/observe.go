@@ -36,7 +36,7 @@ func (n *node) openObserver(g *group) error {
 	n.observer.Audit, n.observer.Requests = open(api.LogAudit), open(api.LogRequests)
 	g.start("request history", lastPhase, n.observer.Record)
 	n.metrics.MustRegister(n.observer.Metrics())
-	n.diagnostics = observe.Diagnostics{Self: n.observer.Self, Network: n.observer.Network,
+	n.diagnostics = observe.Diagnostics{Self: n.observer.Self, Network: n.observer.Network, Metrics: n.metrics,
 		Requests: top.NewTally(n.observer.Self, time.Now()), Disks: &observe.DiskHistory{Read: n.diskWork}}
 	g.start("disk history", lastPhase, n.diagnostics.Disks.Run)
 	return nil

@@ -33,3 +33,9 @@ func (c *Client) Top(ctx context.Context) (*Top, error) {
 	out := new(Top)
 	return out, c.json(ctx, http.MethodGet, "/v1/cluster/top", nil, nil, out)
 }
+
+// Runtime returns the metrics and the goroutines of a node. It needs the policy monitor.
+func (c *Client) Runtime(ctx context.Context, node string) (*NodeRuntime, error) {
+	out := new(NodeRuntime)
+	return out, c.json(ctx, http.MethodGet, nodePath(node, "/runtime"), nil, nil, out)
+}

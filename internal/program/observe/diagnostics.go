@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/internal/cluster/rpc"
@@ -20,12 +22,14 @@ type Diagnostics struct {
 	Network  rpc.Caller
 	Requests *top.Tally
 	Disks    *DiskHistory
+	Metrics  prometheus.Gatherer
 }
 
 // Routes returns what other nodes call.
 func (d *Diagnostics) Routes() []rpc.Route {
 	return []rpc.Route{
 		topMethod.Handle(func(context.Context, ais.NodeID, rpc.None) (top.Summary, error) { return d.summary(), nil }),
+		runtimeMethod.Handle(func(context.Context, ais.NodeID, rpc.None) (nodeRuntime, error) { return d.runtime() }),
 	}
 }
 

@@ -52,3 +52,9 @@ type logEntry struct {
 	Fields   map[string]string `msg:"fields,omitempty"`
 	Record   json.RawMessage   `msg:"record,omitempty"`
 }
+
+// nodeRuntime converts to api.NodeRuntime.
+type nodeRuntime struct {
+	Metrics    string `msg:"metrics"`
+	Goroutines string `msg:"goroutines"`
+}

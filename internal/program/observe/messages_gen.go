@@ -577,3 +577,64 @@ func (z *logQuery) Msgsize() (s int) {
 	s = 1 + 4 + msgp.StringPrefixSize + len(z.Log) + 9 + msgp.StringPrefixSize + len(z.Severity) + 6 + msgp.IntSize + 7 + msgp.StringPrefixSize + len(z.Cursor)
 	return
 }
+
+// MarshalMsg implements msgp.Marshaler
+func (z nodeRuntime) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 2
+	// string "metrics"
+	o = append(o, 0x82, 0xa7, 0x6d, 0x65, 0x74, 0x72, 0x69, 0x63, 0x73)
+	o = msgp.AppendString(o, z.Metrics)
+	// string "goroutines"
+	o = append(o, 0xaa, 0x67, 0x6f, 0x72, 0x6f, 0x75, 0x74, 0x69, 0x6e, 0x65, 0x73)
+	o = msgp.AppendString(o, z.Goroutines)
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *nodeRuntime) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "metrics":
+			z.Metrics, bts, err = msgp.ReadStringBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Metrics")
+				return
+			}
+		case "goroutines":
+			z.Goroutines, bts, err = msgp.ReadStringBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Goroutines")
+				return
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z nodeRuntime) Msgsize() (s int) {
+	s = 1 + 8 + msgp.StringPrefixSize + len(z.Metrics) + 11 + msgp.StringPrefixSize + len(z.Goroutines)
+	return
+}

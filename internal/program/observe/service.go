@@ -96,7 +96,7 @@ func isClientWork(operation string) bool {
 	switch operation {
 	case "Health", "Console", "GET /v1/cluster", "GET /v1/xactions", "GET /v1/cluster/performance", "GET /v1/nodes/{node}/log", "redirect",
 		"ListenNotification", "ListenBucketNotification", "GET /v1/xactions/{id}/events", "GET /v1/cluster/performance/history",
-		"GET /v1/cluster/top", "GET /v1/cluster/map":
+		"GET /v1/cluster/top", "GET /v1/cluster/map", "GET /v1/nodes/{node}/runtime":
 		return false
 	}
 	return true

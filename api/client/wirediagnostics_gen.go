@@ -1,4 +1,6 @@
-package api
+// Code generated from api/wirediagnostics.go by "go generate ./api"; DO NOT EDIT.
+
+package client
 
 import "time"
 
@@ -48,4 +50,10 @@ type FailureCause struct {
 	Cause    string `json:"cause"`
 	Requests int64  `json:"requests"`
 	Example  string `json:"example,omitempty"` // one of their errors
+}
+
+// NodeRuntime is the state of a node's process, for a bug report.
+type NodeRuntime struct {
+	Metrics    string `json:"metrics"`    // in the text format of Prometheus
+	Goroutines string `json:"goroutines"` // their stacks, without arguments
 }
