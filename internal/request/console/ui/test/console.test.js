@@ -9,4 +9,5 @@ import "./archive.js";
 import "./devices.js";
 import "./admin.js";
 import "./roles.js";
+import "./top.js";
 import "./nodes.js";

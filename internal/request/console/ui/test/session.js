@@ -120,6 +120,7 @@ test("the console works by keyboard, in the dark, and at phone width", async (t)
     "Objects",
     "Block devices",
     "Jobs",
+    "Top",
     "Logs",
     "Access",
     "Settings",

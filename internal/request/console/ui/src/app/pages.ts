@@ -1,4 +1,5 @@
 import {
+  Activity,
   Cylinder,
   Database,
   FolderOpen,
@@ -23,6 +24,7 @@ import { Nodes } from "../pages/nodes/Nodes";
 import { Objects } from "../pages/objects/Objects";
 import { Overview } from "../pages/overview/Overview";
 import { Settings } from "../pages/settings/Settings";
+import { Top } from "../pages/top/Top";
 import type { Route } from "./router";
 
 export interface Page {
@@ -43,6 +45,7 @@ export const pages: Page[] = [
   { path: "objects", title: "Objects", icon: FolderOpen, view: Objects },
   { path: "devices", title: "Block devices", icon: Cylinder, view: Devices, shown: () => may("ViewCluster") },
   { path: "jobs", title: "Jobs", icon: ListChecks, view: Jobs },
+  { path: "top", title: "Top", icon: Activity, view: Top, shown: () => may("ViewLogs") },
   { path: "logs", title: "Logs", icon: ScrollText, view: Logs, shown: () => may("ViewLogs") },
   { path: "access", title: "Access", icon: Users, view: Access, shown: () => may("ViewUsers") },
   { path: "keys", title: "My keys", icon: KeyRound, view: OwnKeys, shown: hasOwnKeys },

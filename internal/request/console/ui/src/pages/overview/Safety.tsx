@@ -1,12 +1,15 @@
 import { ShieldAlert, ShieldCheck, ShieldQuestionMark, ShieldX } from "lucide-preact";
 import { deviceOf } from "../../api/devices";
 import type { Cluster, Device } from "../../api/types";
-import { plural } from "../../lib/format";
+import { plural, sentence } from "../../lib/format";
 import type { Tone } from "../../ui/Status";
 import { isDegraded, isUnreadable } from "../buckets/Tolerance";
+import { withAddresses } from "../nodes/names";
 import { isServing } from "../nodes/NodeState";
 
 const icons = { good: ShieldCheck, info: ShieldCheck, plain: ShieldQuestionMark, warn: ShieldAlert, bad: ShieldX };
+
+const failingNote = "requests keep failing: ";
 
 interface Props {
   cluster: Cluster;
@@ -100,6 +103,9 @@ function verdict({ cluster, stale, empty, offline }: Props): [Tone, string, stri
         offline.map(({ name }) => name),
       )} may have lost data.`,
     ];
+  const failing = cluster.notes.find((note) => note.startsWith(failingNote));
+  if (failing)
+    return ["warn", "Requests keep failing", sentence(withAddresses(failing.slice(failingNote.length), cluster.nodes))];
   if (degraded.length)
     return ["warn", "Redundancy is reduced", `All data is readable. ${named(degraded)} can take fewer failures than configured.`];
   if (unprotected.length)
