@@ -21,6 +21,20 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "devices",
   ],
   [
+    ["have not joined"],
+    "bad",
+    "Some nodes of the new cluster have not joined",
+    "Open the cluster port between all nodes, and read the logs of the missing ones.",
+    "nodes",
+  ],
+  [
+    ["the link from", "is set aside", "cannot exchange data", "some data needs it"],
+    "warn",
+    "A link between nodes is broken or slow",
+    "Check the cables, firewalls and MTU of the hosts that the notes name.",
+    "nodes",
+  ],
+  [
     ["no primary answers"],
     "bad",
     "The cluster has no primary, so it accepts no changes",
