@@ -113,7 +113,7 @@ func printStopCheck(s Surroundings, g *globals, query api.StopQuery, check *api.
 			notice(s.Stdout, "safe to %s: %s", verb, outcome)
 		}
 		for _, text := range describeRepair(g, check.Repair) {
-			notice(s.Stdout, "repair: %s", text)
+			notice(s.Stdout, "repair: %s", g.hosts.annotate(text))
 		}
 	}
 	reasons := strings.Join(check.Reasons, "; ")

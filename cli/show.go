@@ -74,7 +74,7 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 	printLabelled(s.Stdout, "primary", describePrimary(cluster))
 	printLabelled(s.Stdout, "map", describeMap(cluster.Map))
 	for _, text := range describeRepair(g, cluster.Repair) {
-		printLabelled(s.Stdout, "repair", text)
+		printLabelled(s.Stdout, "repair", g.hosts.annotate(text))
 	}
 	for _, pool := range cluster.Pools {
 		printLabelled(s.Stdout, "pool", describePool(g, pool))
