@@ -74,7 +74,7 @@ func TestShowClusterByColumns(t *testing.T) {
 primary  1a2b000000000001 at 10.0.0.1:8080, serving, term 5
 map      version 12, settled at 9, generation 2
 note     nobody is judged for another 12s
-note     node 1a2c000000000002 is down: its lease ran out
+note     node 1a2c000000000002 (10.0.0.2) is down: its lease ran out
 
 NODE              ROLES         STATE  VOTE     ZONE  EPOCH  ADDRESS        CAPACITY  USED  VERSION
 1a2b000000000001  proxy,target  alive  primary  r1    7      10.0.0.1:8080  200GiB    25%   v1.2.0
@@ -107,7 +107,7 @@ func mapOf(t *testing.T, down ...ais.NodeID) *cmap.Map {
 	for i, id := range []ais.NodeID{0x1a2b000000000001, 0x1a2c000000000002, 0xffee000000000003} {
 		var err error
 		if m, err = m.Join(cmap.Node{ID: id, Seat: ais.SeatID(i + 1), Roles: ais.RoleProxy | ais.RoleTarget, Weight: 100,
-			Addresses: cmap.Addresses{Cluster: "10.0.0.1:8081"}}); err != nil {
+			Addresses: cmap.Addresses{Public: three().Nodes[i].Addresses.Public, Cluster: "10.0.0.1:8081"}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -126,19 +126,19 @@ func TestShowMapDiff(t *testing.T) {
 	now, before := mapOf(t, 0x1a2c000000000002), mapOf(t)
 	c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": cluster,
 		"GET /v1/cluster/map?capacities=true&node=1a2b000000000001": now, "GET /v1/cluster/map?capacities=true&node=ffee000000000003": before}}
-	const want = `NODE              VERSION  SETTLED  DIFFERENCES
-1a2b000000000001  5        2        none
-1a2c000000000002  -        -        it is down
-ffee000000000003  4        2        3
-ffee000000000003: its map has version 4; that of 1a2b000000000001 has 5
-ffee000000000003: its map has state of node 1a2c000000000002 as alive; 1a2b000000000001 has down
-ffee000000000003: its map has since of node 1a2c000000000002 as 3; 1a2b000000000001 has 5
+	const want = `NODE              HOST      VERSION  SETTLED  DIFFERENCES
+1a2b000000000001  10.0.0.1  5        2        none
+1a2c000000000002  10.0.0.2  -        -        it is down
+ffee000000000003  10.0.0.3  4        2        3
+ffee000000000003 (10.0.0.3): its map has version 4; that of 1a2b000000000001 (10.0.0.1) has 5
+ffee000000000003 (10.0.0.3): its map has state of node 1a2c000000000002 (10.0.0.2) as alive; 1a2b000000000001 (10.0.0.1) has down
+ffee000000000003 (10.0.0.3): its map has since of node 1a2c000000000002 (10.0.0.2) as 3; 1a2b000000000001 (10.0.0.1) has 5
 `
 	if code, got, stderr := c.run("", "show", "map", "--diff"); code != 0 || got != want {
 		t.Errorf("got %d\n%s%s\nwant\n%s", code, got, stderr, want)
 	}
 	c.replies["GET /v1/cluster/map?capacities=true&node=ffee000000000003"] = ais.Errorf(ais.Unavailable, "refused")
-	if _, got, _ := c.run("", "show", "map", "--diff"); !strings.Contains(got, "ffee000000000003  -        -        it does not answer: ") {
+	if _, got, _ := c.run("", "show", "map", "--diff"); !strings.Contains(got, "ffee000000000003  10.0.0.3  -        -        it does not answer: ") {
 		t.Errorf("a silent node: got\n%s", got)
 	}
 	if _, got, _ := c.run("", "show", "map"); !strings.HasPrefix(got, "version 5, settled at 2\n\nNODE ") || strings.Count(got, " slots") != 3 ||
@@ -207,13 +207,13 @@ func TestClusterVerbs(t *testing.T) {
 		stdin string
 		fails bool
 	}{
-		{args: "maintenance start ffee", asks: "POST /v1/cluster/nodes/ffee000000000003/maintenance", says: "node ffee000000000003 is in maintenance (map version 13)\n"},
-		{args: "maintenance start ffee --force", asks: "POST /v1/cluster/nodes/ffee000000000003/maintenance?force=true", says: "node ffee000000000003 is in maintenance (map version 13)\n"},
-		{args: "maintenance stop ffee", asks: "POST /v1/cluster/nodes/ffee000000000003/activate", says: "node ffee000000000003 is back in service (map version 13)\n"},
-		{args: "decommission 10.0.0.2:8080 --force", asks: "POST /v1/cluster/nodes/1a2c000000000002/decommission?force=true", says: "node 1a2c000000000002 is being decommissioned (map version 13)\n"},
-		{args: "decommission 10.0.0.2:8080", asks: "POST /v1/cluster/nodes/1a2c000000000002/decommission", says: "node 1a2c000000000002 is being decommissioned (map version 13)\n"},
-		{args: "set-primary ffee", asks: "POST /v1/cluster/nodes/ffee000000000003/primary", says: "node ffee000000000003 is the primary (map version 13)\n"},
-		{args: "forget 1a2c", asks: "POST /v1/cluster/nodes/1a2c000000000002/forget", says: "node 1a2c000000000002 is forgotten (map version 13)\n"},
+		{args: "maintenance start ffee", asks: "POST /v1/cluster/nodes/ffee000000000003/maintenance", says: "node ffee000000000003 (10.0.0.3) is in maintenance (map version 13)\n"},
+		{args: "maintenance start ffee --force", asks: "POST /v1/cluster/nodes/ffee000000000003/maintenance?force=true", says: "node ffee000000000003 (10.0.0.3) is in maintenance (map version 13)\n"},
+		{args: "maintenance stop ffee", asks: "POST /v1/cluster/nodes/ffee000000000003/activate", says: "node ffee000000000003 (10.0.0.3) is back in service (map version 13)\n"},
+		{args: "decommission 10.0.0.2:8080 --force", asks: "POST /v1/cluster/nodes/1a2c000000000002/decommission?force=true", says: "node 1a2c000000000002 (10.0.0.2) is being decommissioned (map version 13)\n"},
+		{args: "decommission 10.0.0.2:8080", asks: "POST /v1/cluster/nodes/1a2c000000000002/decommission", says: "node 1a2c000000000002 (10.0.0.2) is being decommissioned (map version 13)\n"},
+		{args: "set-primary ffee", asks: "POST /v1/cluster/nodes/ffee000000000003/primary", says: "node ffee000000000003 (10.0.0.3) is the primary (map version 13)\n"},
+		{args: "forget 1a2c", asks: "POST /v1/cluster/nodes/1a2c000000000002/forget", says: "node 1a2c000000000002 (10.0.0.2) is forgotten (map version 13)\n"},
 		{args: "force-new --yes", asks: "POST /v1/cluster/force-new", says: "generation 3 has begun (map version 13)\n"},
 		{args: "force-new", stdin: "c1c1c1c1c1c1c1c1\n", asks: "POST /v1/cluster/force-new", says: "generation 3 has begun (map version 13)\n"},
 		{args: "force-new", stdin: "y\n", asks: "GET /v1/cluster", fails: true},

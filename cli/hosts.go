@@ -101,10 +101,13 @@ func (r *remote) learnHosts(ctx context.Context) {
 	r.hosts.learn(addresses)
 }
 
-// nodesOnHost returns the nodes that advertise a host.
+// nodesOnHost returns the nodes that advertise a host name. An IP address names a node only with its port.
 func nodesOnHost(nodes []api.Node, host string) (found []*api.Node) {
+	if host == "" || net.ParseIP(host) != nil {
+		return nil
+	}
 	for i := range nodes {
-		if host != "" && strings.EqualFold(hostOf(nodes[i].Addresses.Public), host) {
+		if strings.EqualFold(hostOf(nodes[i].Addresses.Public), host) {
 			found = append(found, &nodes[i])
 		}
 	}

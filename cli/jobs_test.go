@@ -88,16 +88,17 @@ func TestDryRuns(t *testing.T) {
 	plan := api.MovePlan{Moves: []api.Move{
 		{Node: "1a2b000000000001", SlotsIn: 21845, ObjectsIn: 50000, BytesIn: 3 << 30},
 		{Node: "ffee000000000003", SlotsOut: 21845, ObjectsOut: 50000, BytesOut: 3 << 30}}, Notes: []string{"node 1a2c000000000002 cannot be asked"}}
-	const want = `NODE              SLOTS-IN  OBJECTS-IN  SIZE-IN  SLOTS-OUT  OBJECTS-OUT  SIZE-OUT
-1a2b000000000001  21845     50000       3GiB     0          0            0B
-ffee000000000003  0         0           0B       21845      50000        3GiB
+	const want = `NODE              HOST      SLOTS-IN  OBJECTS-IN  SIZE-IN  SLOTS-OUT  OBJECTS-OUT  SIZE-OUT
+1a2b000000000001  10.0.0.1  21845     50000       3GiB     0          0            0B
+ffee000000000003  10.0.0.3  0         0           0B       21845      50000        3GiB
 
 21845 slots, about 50000 objects and 3GiB would be moved; nothing was done
 `
-	c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": three(), "POST /v1/xactions": plan, "GET /v1/cluster/nodes/ffee000000000003/moves": plan}}
+	c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": three(), "GET /v1/cluster/map?capacities=true": mapOf(t),
+		"POST /v1/xactions": plan, "GET /v1/cluster/nodes/ffee000000000003/moves": plan}}
 	for _, line := range []string{"start rebalance --dry-run", "cluster decommission ffee --dry-run"} {
 		code, got, stderr := c.run("", strings.Fields(line)...)
-		if code != 0 || got != want || stderr != "node 1a2c000000000002 cannot be asked\n" {
+		if code != 0 || got != want || stderr != "node 1a2c000000000002 (10.0.0.2) cannot be asked\n" {
 			t.Errorf("%s: got %d\n%s%s\nwant\n%s", line, code, got, stderr, want)
 		}
 	}
@@ -111,7 +112,7 @@ func TestForget(t *testing.T) {
 		t.Errorf("without force: got %d %q %q", code, got, stderr)
 	}
 	c.replies["POST "+node+"/forget?force=true"] = api.Changed{Map: api.MapSummary{Version: 13}}
-	if code, got, stderr := c.run("", "cluster", "forget", "1a2c", "--force"); code != 0 || got != "node 1a2c000000000002 is forgotten (map version 13)\n" || stderr != "" {
+	if code, got, stderr := c.run("", "cluster", "forget", "1a2c", "--force"); code != 0 || got != "node 1a2c000000000002 (10.0.0.2) is forgotten (map version 13)\n" || stderr != "" {
 		t.Errorf("with force: got %d %q %q", code, got, stderr)
 	}
 }

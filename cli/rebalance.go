@@ -131,7 +131,7 @@ func printPlan(s Surroundings, g *globals, p *api.MovePlan) error {
 		return err
 	}
 	for _, note := range p.Notes {
-		notice(s.Stderr, "%s", printable(note))
+		notice(s.Stderr, "%s", g.hosts.annotate(printable(note)))
 	}
 	if !g.noHeaders {
 		notice(s.Stdout, "\n%s, about %s and %s would be moved; nothing was done", count(int64(slots), "slot"), count(int64(objects), "object"), g.units.size(bytes))

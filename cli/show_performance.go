@@ -44,7 +44,9 @@ of the interval.`,
 				}
 				view.node = n.ID
 			}
-			r.learnHosts(c.Context())
+			if !g.json && !g.noHeaders {
+				r.learnHosts(c.Context())
+			}
 			return view.run(c.Context())
 		},
 	}

@@ -47,6 +47,7 @@ duplicate. A rebalance resumes where a stopped one ended.`,
 				if err != nil {
 					return err
 				}
+				r.learnHosts(c.Context())
 				return printPlan(s, g, p)
 			}
 			if start.Key = key; key == "" && k.Way != job.Fleet {

@@ -22,8 +22,8 @@ func TestStorageVerbs(t *testing.T) {
 		{"storage mountpath enable 1a2b 00000000000000b1 --at /new", post + "enable", "mountpath /d1 of node " + a + " is enabled\n"},
 		{"advanced resilver 1a2b", "POST /v1/xactions", "Started resilver \"NGxmOthtE\", use 'ais show job xaction NGxmOthtE' to monitor the progress\n"},
 		{"advanced resilver", "POST /v1/xactions", "Started resilver \"NGxmOthtE\", use 'ais show job xaction NGxmOthtE' to monitor the progress\n"},
-		{"cluster forget 1a2b /d2", "POST /v1/cluster/nodes/" + a + "/forget?mountpath=%2Fd2", "mountpath /d2 of node " + a + " is forgotten (map version 3)\n"},
-		{"cluster forget 1a2b /d1 --force", "POST /v1/cluster/nodes/" + a + "/forget?force=true&mountpath=%2Fd1", "mountpath /d1 of node " + a + " is forgotten (map version 3)\n"},
+		{"cluster forget 1a2b /d2", "POST /v1/cluster/nodes/" + a + "/forget?mountpath=%2Fd2", "mountpath /d2 of node " + a + " (10.0.0.1) is forgotten (map version 3)\n"},
+		{"cluster forget 1a2b /d1 --force", "POST /v1/cluster/nodes/" + a + "/forget?force=true&mountpath=%2Fd1", "mountpath /d1 of node " + a + " (10.0.0.1) is forgotten (map version 3)\n"},
 	} {
 		c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": three()}}
 		switch {
