@@ -24,7 +24,7 @@ func TestRecordOfAForwardedRequest(t *testing.T) {
 		}
 		eventually(t, "the request has finished", func() bool { return gateway.record.Load() != nil })
 		r := gateway.record.Load()
-		if r.Failure.Cause != want || r.Failure.Node != home.id || r.Bucket != "photos" || !r.Client.IsLoopback() {
+		if r.Failure.Cause != want || r.Failure.Node != home.id || r.Peer != home.id || r.Bucket != "photos" || !r.Client.IsLoopback() {
 			t.Errorf("got %+v, want the cause %s at the home", r, want)
 		}
 		return r
@@ -42,7 +42,7 @@ func TestRecordOfAForwardedRequest(t *testing.T) {
 	home.ready.Store(false)
 	put(trace.NotReady)
 	home.shut()
-	put(trace.Unreachable)
+	put(trace.Unreachable) // the home is in doubt by now, so it is only asked
 }
 
 func TestOlderGatewayGetsNoReport(t *testing.T) {

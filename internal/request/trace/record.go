@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"errors"
 	"net/netip"
 	"net/url"
@@ -102,6 +103,7 @@ func (r *Record) Hold(since time.Time) {
 func (r *Record) Fail(f Failure) {
 	if r != nil {
 		r.Failure = f
+		r.Peer = cmp.Or(f.Node, r.Peer) // it may have been only asked, before any forwarding
 	}
 }
 
