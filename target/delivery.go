@@ -62,9 +62,12 @@ func (w *write) members() (all []member) {
 }
 
 // send sends the write to all who lack it. It reports who must have it.
-func (w *write) send() (all []member) {
+func (w *write) send() []member { return w.sendTo((*write).members) }
+
+// sendTo is send for some members, which it chooses while s.mu is held.
+func (w *write) sendTo(choose func(*write) []member) (all []member) {
 	w.s.mu.Lock()
-	if all = w.members(); !slices.ContainsFunc(all, func(m member) bool { d := w.at(m); return !d.held && !d.sent }) {
+	if all = choose(w); !slices.ContainsFunc(all, func(m member) bool { d := w.at(m); return !d.held && !d.sent }) {
 		w.s.mu.Unlock()
 		return all
 	}

@@ -42,7 +42,7 @@ type write struct {
 	deliveries []delivery
 	round      atomic.Int64 // grows with each tenure: answers of earlier ones do not count; -1: it has ended
 	m          *cmap.Map    // the last that sameLives has seen; guarded by s.mu
-	local      bool         // it is durable in lead
+	failed     bool         // lead could not store it; see abandon
 	full       atomic.Bool  // a copy has no room
 	resent     bool         // a copy was sent the payload
 }
@@ -68,6 +68,7 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	}
 	err := p.Write()
 	if len(w.deliveries) == 0 && volume.IsUnwritten(err) {
+		p.Abandon()
 		w.s.mu.Lock()
 		defer w.s.mu.Unlock()
 		w.forget()
@@ -75,10 +76,9 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	}
 	if taken(); err != nil {
 		// Whether it will come to light here is not known; copies may have it.
-		t.abandon(w)
+		w.abandon(context.WithoutCancel(ctx))
 		return outcomeUnknown(err)
 	}
-	w.local = true
 	done, err := w.drivePatiently(context.WithoutCancel(ctx))
 	if err == nil {
 		w.markAcknowledged()
@@ -86,14 +86,19 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	if err = outcomeUnknown(err); done {
 		return err
 	}
+	w.detach()
+	return err
+}
+
+// detach lets a write go on without its client.
+func (w *write) detach() {
 	w.wire() // the caller may reuse the payload from here on
 	select {
-	case t.stuck <- w:
+	case w.t.stuck <- w:
 	default:
-		t.opt.Logger.Warn("too many writes are waiting for unresponsive replicas", "slot", w.s.slot)
+		w.t.opt.Logger.Warn("too many writes are waiting for unresponsive replicas", "slot", w.s.slot)
 		w.giveIn()
 	}
-	return err
 }
 
 func (w *write) markAcknowledged() {
@@ -170,15 +175,6 @@ func (w *write) sameLives() bool {
 	})
 }
 
-// abandon ends a write whose fate here is not known, and has the slot taken over anew.
-func (t *Target) abandon(w *write) {
-	w.s.mu.Lock()
-	t.unready(w.s)
-	w.forget()
-	w.s.mu.Unlock()
-	t.news.tell()
-}
-
 // forget ends the operation. s.mu is held.
 func (w *write) forget() {
 	w.round.Store(-1)
@@ -193,6 +189,9 @@ func (w *write) forget() {
 // drive goes on until the write is on the whole group (done, nil), is out of this target's hands (done, an
 // error), or ctx ends (not done, an error).
 func (w *write) drive(ctx context.Context) (done bool, err error) {
+	if w.failed {
+		return w.awaitDeliveries(ctx), ais.Errorf(ais.Unavailable, "write outcome unknown")
+	}
 	check := time.NewTicker(liveness.Interval)
 	defer check.Stop()
 	for {
@@ -255,7 +254,7 @@ func (w *write) follow() bool {
 
 // complete ends the write if all have it, in the tenure in which it is counted.
 func (w *write) complete(all []member) bool {
-	if !w.local || slices.ContainsFunc(all, func(m member) bool { return !w.at(m).held }) {
+	if slices.ContainsFunc(all, func(m member) bool { return !w.at(m).held }) {
 		return false
 	}
 	w.t.lock(w.s)

@@ -23,7 +23,7 @@ func (w *write) handOn(ctx context.Context) error {
 	next := w.t.nextHome(w.s, w.pending.Modified())
 	w.s.mu.Unlock()
 	lost := ais.Errorf(ais.Unavailable, "slot %d has a new home; write outcome unknown", w.s.slot)
-	if len(group) == 0 || group[0] == w.t.opt.Self || !next || !w.local {
+	if len(group) == 0 || group[0] == w.t.opt.Self || !next {
 		return lost
 	}
 	msg := replica.Write{Slot: w.s.slot, Copies: uint8(copies), Epoch: epoch, Incarnation: w.t.clock.Epoch(), HandedOn: true, Records: w.wire()}

@@ -385,8 +385,8 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 	return out, nil
 }
 
-// addStates adds how a slot stands on its lead store, for each count of copies of which that has anything. It reports
-// whether the store could be read.
+// addStates adds how a slot stands on its in-sync stores, or else on its lead store, for each count of copies of which they
+// have anything. It reports whether they could be read.
 func (t *Target) addStates(out *replica.Stated, slot ais.Slot) bool {
 	t.disks.Pin()
 	defer t.disks.Unpin()
@@ -396,15 +396,16 @@ func (t *Target) addStates(out *replica.Stated, slot ais.Slot) bool {
 		if lead == nil || lead.Err() != nil {
 			return false
 		}
-		if lead.HeldCounts()&(1<<class) == 0 {
-			continue
+		stores := []*volume.Store{lead}
+		if class <= view.Most && view.InSync.Has(class) {
+			stores = view.Readers(class)
 		}
-		if d := lead.SlotDigest(slot, uint8(class)); d.Count > 0 {
-			newest, err := lead.Newest(slot, uint8(class))
-			if err != nil {
-				return false
-			}
-			out.States = append(out.States, replica.SlotState{Slot: slot, Copies: uint8(class), Sum: d.Sum, Count: d.Count, Stable: d.Stable, Newest: newest})
+		state, err := stateOn(stores, slot, uint8(class))
+		if err != nil {
+			return false
+		}
+		if state.Count > 0 {
+			out.States = append(out.States, state)
 		}
 	}
 	return true

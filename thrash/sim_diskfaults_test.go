@@ -101,11 +101,6 @@ func (f *fault) failOnce(kind disk.OpKind) bool {
 	}
 	within := oneOf(f.random, "/volumes/", "/volumes/", "/volumes/", "/index/", "/shards/", "")
 	f.say("a %s fails in %q", kind, within)
-	// ais then doubts the whole volume, as after damage: the node stops vouching for its slots until they are compared.
-	f.exposure.thinned = true
-	if f.feed != nil {
-		f.feed.mayExpire = true
-	}
 	cancel := f.bay.FailOnce(kind, within)
 	f.write()
 	if within == "/index/" || within == "/shards/" { // only background work writes there

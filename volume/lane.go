@@ -223,12 +223,14 @@ func (s *Store) writeGroup(l *smallLane, group []*op) {
 	}
 }
 
-// abandon forgets the stamp of an op that will never be applied, and what it refers to.
+// abandon forgets the stamp of an op that will never be applied, and what it refers to. The stamp of a failed
+// Pending.Write is left to Pending.Abandon.
 func (s *Store) abandon(o *op) {
+	pending := o != nil && o.hold
 	for ; o != nil; o = o.also {
 		o.room.Release()
 		s.release(o, false)
-		if o.stamped {
+		if o.stamped && !pending {
 			s.slots.landed(slotKey{o.rec.Slot, o.copies}, o.rec.Modified)
 		}
 	}

@@ -156,13 +156,13 @@ const damagesMax = 4096
 
 // noteDamage accounts for what an event says was found. The slots of which records may have been there that no index tells
 // of are whole no more. While the store is being opened that waits until all else is known; what is damaged later the index
-// covers, but for what a failed write or sync has left behind.
+// covers. A failed write or sync is no damage: it cuts off only records whose writers get the error.
 func (s *Store) noteDamage(e *Event) {
 	d := damage{volume: e.Volume, from: e.Offset}
 	switch {
 	case e.Volume.Coded():
 		return // who keeps the shards mends them
-	case e.Kind == EventPoisoned || e.Kind == EventMissing || e.Kind == EventDamage && e.Offset == 0:
+	case e.Kind == EventMissing || e.Kind == EventDamage && e.Offset == 0:
 	case e.Kind == EventDamage && e.Bytes > 0:
 		d.to = e.Offset + e.Bytes
 	case e.Kind == EventDamage || e.Kind == EventCorruptRead:
@@ -170,8 +170,7 @@ func (s *Store) noteDamage(e *Event) {
 	default:
 		return
 	}
-	opening := !s.opened.Load()
-	if f := s.file(d.volume); !opening && e.Kind != EventPoisoned {
+	if f := s.file(d.volume); s.opened.Load() {
 		if f != nil && d.to > 0 {
 			s.hurt(f, span{d.from, d.to})
 			if size, err := s.opt.FS.Stat(f.path); err == nil {
@@ -183,19 +182,9 @@ func (s *Store) noteDamage(e *Event) {
 		return
 	}
 	s.damageMu.Lock()
-	known := s.damaged[d]
+	defer s.damageMu.Unlock()
 	if len(s.damaged) < damagesMax {
 		s.damaged[d] = true
-	}
-	s.damageMu.Unlock()
-	if known || opening {
-		return
-	}
-	if l := s.lossOf(d); l.slots.Count() > 0 {
-		s.systemMu.Lock()
-		s.system.pending = append(s.system.pending, l)
-		s.systemMu.Unlock()
-		s.wakeKeeper()
 	}
 }
 

@@ -164,8 +164,8 @@ func TestMarksAndDamage(t *testing.T) {
 	}
 }
 
-// A volume that cannot be synced takes the marks of the slots whose records it may have lost.
-func TestMarksDieWithPoison(t *testing.T) {
+// A volume that cannot be synced has lost nothing that was acknowledged.
+func TestMarksOutlastAFailedSync(t *testing.T) {
 	c := newScript(t)
 	c.put("good", []byte("good"))
 	good, bad := c.s.opt.Slot(plainBucket, "good"), c.s.opt.Slot(plainBucket, "bad")
@@ -183,8 +183,8 @@ func TestMarksDieWithPoison(t *testing.T) {
 	}
 	for _, when := range []string{"at once", "after a restart"} {
 		c.wantMark(when, good, Mark{Version: 3, Above: 0}, true)
-		c.wantMark(when, bad, Mark{}, false)
-		c.wantSince(when, bad, firstLife+2)
+		c.wantMark(when, bad, Mark{Version: 3, Above: 0}, true)
+		c.wantSince(when, bad, c.s.Since(good))
 		c.must(c.s.writeLosses())
 		c.again(true, false)
 	}

@@ -20,6 +20,7 @@ type Pending struct {
 	staged *Staged // taken over by Write
 	wire   [][]byte
 	ended  bool // handed to the lane, or abandoned
+	failed bool // in Write
 }
 
 // Records gives the records as they travel to other copies: head as at offset 0 of volume 0, payload,
@@ -67,10 +68,11 @@ func (p *Pending) Modified() ais.Stamp {
 }
 
 // Write makes the records durable here; they stay pending. After an error the outcome is unknown, unless
-// IsUnwritten says otherwise, and the Pending is done with.
+// IsUnwritten says otherwise, and Abandon must follow: HomeStable stays below the records until then.
 func (p *Pending) Write() error {
 	p.o.hold, p.ended = true, true
 	if err := p.submit(); err != nil {
+		p.failed = true
 		return err
 	}
 	if p.staged != nil {
@@ -116,12 +118,17 @@ func (p *Pending) Release() error {
 	}
 }
 
-// Abandon ends a Pending that was never written: its stamps are not on their way any more. After Write it does
-// nothing.
+// Abandon ends a Pending that was never written: its stamps are not on their way any more. After a successful
+// Write it does nothing.
 func (p *Pending) Abandon() {
 	if !p.ended {
 		p.ended = true
 		p.s.abandon(p.o)
+	}
+	if p.failed {
+		for o := p.o; o != nil; o = o.also {
+			p.s.slots.landed(slotKey{o.rec.Slot, o.copies}, o.rec.Modified)
+		}
 	}
 }
 

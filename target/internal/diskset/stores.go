@@ -127,7 +127,7 @@ func (r *storeRunner) watchDamage(next func(volume.Event)) func(volume.Event) {
 	var known knownDamage
 	return func(e volume.Event) {
 		switch e.Kind {
-		case volume.EventDamage, volume.EventCorruptRead, volume.EventMissing, volume.EventPoisoned:
+		case volume.EventDamage, volume.EventCorruptRead, volume.EventMissing:
 			r.views.markStale()
 			if known.add(e) { // a loop that retries a damaged record must not wake itself
 				r.views.announce()

@@ -1,0 +1,77 @@
+package target
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+)
+
+// abandon ends a write that the lead store has failed to make durable. Other members may have it, so the slot is taken
+// over again, which brings the record to all of them if any has it.
+func (w *write) abandon(ctx context.Context) {
+	w.failed = true
+	w.s.mu.Lock()
+	w.t.unready(w.s)
+	w.s.mu.Unlock()
+	w.pending.Abandon() // only now, or the commit watermark could pass the record
+
+	ctx, cancel := context.WithTimeout(ctx, writePatience)
+	defer cancel()
+	if !w.awaitDeliveries(ctx) {
+		w.detach()
+	}
+}
+
+// awaitDeliveries ends a failed write once no member can still receive it, and reports whether that was before the end
+// of ctx. The takeover waits meanwhile, because it would miss a record that arrives after its comparison.
+func (w *write) awaitDeliveries(ctx context.Context) bool {
+	for {
+		changed := w.t.news.next()
+		w.forgetFenced()
+		if len(w.deliveries) == 0 {
+			w.giveIn()
+			return true
+		}
+		w.sendTo((*write).unanswered)
+		select {
+		case a := <-w.acks:
+			w.noteFate(a)
+		case <-changed:
+		case <-time.After(resendLongest):
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// forgetFenced drops the deliveries to other nodes if the slot epoch has changed. They refuse the record once they have
+// the new map, and a takeover waits for that.
+func (w *write) forgetFenced() {
+	w.t.lock(w.s)
+	defer w.s.mu.Unlock()
+	if w.s.tenure(w.tn.copies()) != w.tn {
+		w.deliveries = slices.DeleteFunc(w.deliveries, func(d delivery) bool { return d.to.at == nil })
+	}
+}
+
+// unanswered returns the members for which a failed write waits.
+func (w *write) unanswered() (all []member) {
+	for _, d := range w.deliveries {
+		all = append(all, d.to)
+	}
+	return all
+}
+
+// noteFate drops a delivery that the member has answered. After an error of the network the record may yet arrive, so it
+// is sent again.
+func (w *write) noteFate(a *ack) {
+	if ais.NounOf(a.err) != ais.NounNode {
+		w.deliveries = slices.DeleteFunc(w.deliveries, func(d delivery) bool { return d.to == a.from })
+		return
+	}
+	d := w.at(a.from)
+	d.sent = false
+	d.again = time.Now().Add(resendLongest)
+}
