@@ -30,7 +30,9 @@ func (s *survivor) restoredContent(n *node) content {
 	for i := range n.log {
 		r.step(i, &n.log[i])
 	}
-	r.content.truncate(s.disk.pool, r.size())
+	if r.content.size > 0 { // an empty file has no write to tear, and keeps what was preallocated
+		r.content.truncate(s.disk.pool, r.size())
+	}
 	return r.content
 }
 

@@ -40,7 +40,9 @@ func (s *Set) change(fresh *Path, f func(*identity) error) error {
 	paths = slices.DeleteFunc(paths, func(p *Path) bool { return next.member(p.ID) == nil })
 	for _, p := range paths {
 		if p != fresh && next.member(p.ID).State.Readable() && p.Err() == nil {
-			others = append(others, s.placeOf(p))
+			at := s.placeOf(p)
+			at.mayLag = next.Epoch == s.id.Epoch
+			others = append(others, at)
 		}
 	}
 	if len(must)+len(others) == 0 {

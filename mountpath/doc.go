@@ -58,7 +58,8 @@
 //
 // target.json and identities are replaced whole (temporary file, fsync, rename, fsync of the directory).
 // Each says everything, and the newest by epoch and revision counts. So a change is durable as soon as one of
-// them has it, and none needs all. Who does not take it is out of service. Only new members need more: first
+// them has it, and none needs all. Who does not take it is out of service, but a full mountpath may miss a change
+// within its epoch that another has taken. Only new members need more: first
 // target.json says that they are joining, then they get their identities, then all others. The next start
 // takes in who is joining and has its identity; who has none was never there.
 //

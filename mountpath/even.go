@@ -28,6 +28,10 @@ type Evener struct {
 // It plans nothing while a slot needs a lost mountpath, which should find the slot's order as it was when it returns,
 // unless a disk is so full that the repair might not end otherwise.
 func (e *Evener) Plan(ctx context.Context, a *Arrangement, m *cmap.Map, counts uint32) Pinning {
+	shares := e.Set.Shares()
+	if shares.Unknown {
+		return nil
+	}
 	var paths []*Path
 	for _, id := range a.Aim.Members {
 		paths = append(paths, a.Path(id))
@@ -46,7 +50,7 @@ func (e *Evener) Plan(ctx context.Context, a *Arrangement, m *cmap.Map, counts u
 		if f.size == 0 {
 			return nil
 		}
-		t.Capacities = append(t.Capacities, e.Reserve.usable(f.size))
+		t.Capacities = append(t.Capacities, shares.scale(f.paths[0].Filesystem(), e.Reserve.usable(f.size)))
 		for _, p := range f.paths {
 			t.Disks[slices.Index(paths, p)] = i
 		}
@@ -63,7 +67,7 @@ func (e *Evener) Plan(ctx context.Context, a *Arrangement, m *cmap.Map, counts u
 			t.Counts = append(t.Counts, balance.Count{Copies: copies, Allowed: m.Allowance(e.Self, copies, len(paths))})
 		}
 	}
-	return e.plan(a, m, t)
+	return e.plan(a, m, t, len(shares.Percent) > 0)
 }
 
 // Begin pins the slots of a set in its first life, and does nothing in any other. No store may have been opened: nothing
@@ -83,8 +87,8 @@ func (e *Evener) Begin(ctx context.Context, m *cmap.Map) error {
 }
 
 // plan completes t with the slots. Until the map settles, only slots that are on their way anyway change their order.
-// The others can wait, but a backfill that does not fit on its disk would keep the map from settling.
-func (e *Evener) plan(a *Arrangement, m *cmap.Map, t *balance.Target) Pinning {
+// The others can wait unless it is urgent, but a backfill that does not fit on its disk would keep the map from settling.
+func (e *Evener) plan(a *Arrangement, m *cmap.Map, t *balance.Target, urgent bool) Pinning {
 	most, astray, changes := t.Counts[len(t.Counts)-1].Copies, a.Astray(), Pinning{}
 	var slots []ais.Slot
 	for i := range ais.Slots {
@@ -100,7 +104,7 @@ func (e *Evener) plan(a *Arrangement, m *cmap.Map, t *balance.Target) Pinning {
 		now, cheap := a.LayoutOf(slot), settled >= most || astray.Has(slot) || missed
 		slots = append(slots, slot)
 		t.Slots = append(t.Slots, balance.Slot{Rank: rank, Order: a.Aim.Order(slot), Now: slices.Index(a.Aim.Members, now.Members[now.Order(slot)[0]]),
-			Cheap: cheap, Fixed: !cheap && m.Settled() != m.Version()})
+			Cheap: cheap, Fixed: !cheap && !urgent && m.Settled() != m.Version()})
 	}
 	changed := t.Even()
 	if len(changed) == 0 {

@@ -21,6 +21,7 @@ type Set struct {
 	now     atomic.Pointer[Arrangement]
 
 	supervised atomic.Bool // see Supervise
+	shares     atomic.Pointer[Shares]
 
 	changing sync.Mutex           // one change at a time; guards what follows
 	id       identity             // as it is on disk

@@ -64,3 +64,32 @@ func TestLockNeedsNoSpace(t *testing.T) {
 		}
 	}
 }
+
+func TestChangeDoesNotWaitForOneFullMountpath(t *testing.T) {
+	mem := disk.NewMem(disk.Options{})
+	o := Options{FS: mem, Paths: []string{"/a", "/b"}, Record: "/target.json", Cluster: 1, AllowSharedFilesystem: true, Logger: slog.New(slog.DiscardHandler)}
+	s, err := Open(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	full := s.Paths()[0]
+	refusal := syscall.ENOSPC
+	mem.SetHook(func(op disk.Op) error {
+		if op.Kind != disk.OpWrite || op.Name != full.IdentityFile()+".tmp" {
+			return nil
+		}
+		err := refusal
+		refusal = syscall.EIO // ends a wait
+		return err
+	})
+	if err := errors.Join(s.Retire(t.Context(), full.ID, false), full.Err(), s.Close(), mem.Remove(o.Record)); err != nil {
+		t.Fatal(err)
+	}
+	mem.SetHook(nil)
+	if s, err = Open(t.Context(), o); err != nil {
+		t.Fatal(err)
+	}
+	if got := s.Arrangement().Path(full.ID).State(); got != Disabling {
+		t.Errorf("after a restart: got the state %s, want the change", got)
+	}
+}

@@ -19,6 +19,7 @@ type place struct {
 	failed     <-chan struct{} // Path.Failed, or nil
 	supervised bool            // see Set.Supervise
 	device     uint64          // disk.Usage.DeviceID, or 0
+	mayLag     bool            // it has the epoch, so it can miss this change if it is full
 }
 
 // writer replaces identities, and waits for each until its deadline. One goroutine at a time uses it.
@@ -72,19 +73,34 @@ func firstOf(err error, failed map[ais.MountpathID]error) error {
 // write writes an identity to some places at once, and gives what went wrong at each. An error of its own means that
 // nothing was written, or that the start was given up. It waits out a shortage of descriptors, memory or space, which must not count against a disk.
 func (w *writer) write(id identity, to ...place) (map[ais.MountpathID]error, error) {
-	for told := false; ; told = true {
-		failed, err := w.writeOnce(id, to, !told) // later, another place on the same filesystem may need the blocks
-		i := slices.IndexFunc(to, func(p place) bool { return disk.IsShortage(failed[p.id]) || disk.IsFull(failed[p.id]) && w.exists(p) })
-		if i < 0 {
-			return failed, err
+	failed := map[ais.MountpathID]error{}
+	for attempt := 0; ; attempt++ {
+		results, err := w.writeOnce(id, to, attempt == 0)
+		if err != nil {
+			return nil, err
 		}
-		if !told {
-			w.log.Error("waiting until a mountpath identity can be written; if the disk is full, free a few MiB on it", "err", failed[to[i].id])
+		onMountpath := slices.ContainsFunc(to, func(p place) bool { return p.id != 0 && results[p.id] == nil })
+		var again []place
+		for _, p := range to {
+			switch err := results[p.id]; {
+			case err == nil, disk.IsFull(err) && p.mayLag && onMountpath:
+			case disk.IsShortage(err), disk.IsFull(err) && w.exists(p):
+				again = append(again, p)
+			default:
+				failed[p.id] = err
+			}
+		}
+		if len(again) == 0 {
+			return failed, nil
+		}
+		to = again
+		if attempt == 1 {
+			w.log.Error("waiting until a mountpath identity can be written; if the disk is full, free a few MiB on it", "err", results[to[0].id])
 		}
 		select {
 		case <-time.After(shortagePause):
 		case <-w.stop:
-			return nil, failed[to[i].id]
+			return nil, results[to[0].id]
 		}
 	}
 }
@@ -97,7 +113,7 @@ func (w *writer) exists(p place) bool {
 
 const shortagePause = 100 * time.Millisecond
 
-func (w *writer) writeOnce(id identity, to []place, payBack bool) (map[ais.MountpathID]error, error) {
+func (w *writer) writeOnce(id identity, to []place, first bool) (map[ais.MountpathID]error, error) {
 	files := make([][]byte, len(to))
 	for i, p := range to {
 		mine, err := id, error(nil)
@@ -113,7 +129,7 @@ func (w *writer) writeOnce(id identity, to []place, payBack bool) (map[ais.Mount
 			continue
 		}
 		done := make(chan error, 1) // buffered: nobody may be waiting any more
-		go func() { done <- w.replace(p.name, files[i], payBack) }()
+		go func() { done <- w.replace(p.name, files[i], first) }()
 		waits[i] = done
 		deadlines[i] = w.newDeadline(p)
 	}
@@ -126,11 +142,15 @@ func (w *writer) writeOnce(id identity, to []place, payBack bool) (map[ais.Mount
 	return failed, nil
 }
 
-// replace writes an identity. On a full disk it borrows from the ballast, and may pay back with the file that it replaces.
-func (w *writer) replace(name string, file []byte, payBack bool) error {
+// replace writes an identity. On a full disk it borrows from the ballast, and the first attempt pays back with the file
+// that it replaces. A later one leaves those blocks to other places on the filesystem, and may use a spare.
+func (w *writer) replace(name string, file []byte, first bool) error {
 	account := space.New(w.fs, path.Dir(name))
 	err := account.Cushion(w.fs).WriteFileSync(name, file)
-	if err == nil && payBack {
+	if disk.IsFull(err) && !first {
+		return account.Spares().WriteFileSync(name, file)
+	}
+	if err == nil && first {
 		account.Regain(int64(len(file)))
 	}
 	return err

@@ -156,6 +156,7 @@ func (n *node) openObjects(g *group) (err error) {
 		g.start("disk health", controlPhase, func(ctx context.Context) error { return n.disks.CheckHealth(ctx, t, n.metrics, g.ctx.Done()) })
 		g.start("hung disks", leavePhase, func(ctx context.Context) error { return n.disks.WatchHangs(ctx, t, n.replica.StandingChanged) })
 		g.start("failing disks", leavePhase, func(ctx context.Context) error { return n.disks.DrainFailingDisks(ctx, t) })
+		g.start("crowded disks", leavePhase, func(ctx context.Context) error { return n.disks.RelieveCrowdedDisks(ctx, t) })
 		g.start("slow disks", leavePhase, func(ctx context.Context) error { return n.disks.RelieveSlowDisks(ctx, t) })
 		g.start("mountpaths of coded sets", leavePhase, func(ctx context.Context) error { return n.shards.Follow(ctx, t) })
 		g.start("coded sets", leavePhase, n.shards.Sets.Run)

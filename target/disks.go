@@ -106,3 +106,6 @@ type ResilverStatus struct {
 
 // Resilver returns the status of the newest run.
 func (t *Target) Resilver() ResilverStatus { return ResilverStatus(t.disks.Resilver()) }
+
+// SetShares has the resilver give some filesystems fewer slots than their sizes call for.
+func (t *Target) SetShares(shares mountpath.Shares) { t.disks.SetShares(shares) }

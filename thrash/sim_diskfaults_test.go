@@ -3,9 +3,8 @@
 package thrash
 
 import (
-	"errors"
-	"io/fs"
 	"path"
+	"slices"
 	"sync"
 	"time"
 
@@ -121,27 +120,14 @@ func (f *fault) fillUp() bool {
 	if !f.formatted() || !f.takeDisk(true) { // a new node rightly refuses a disk that is full
 		return false
 	}
-	content := f.bay.Content()
-	usage, err := content.Usage(f.bay.Dir())
-	must(err)
-	file, err := content.OpenFile(fillerOf(f.bay), disk.Create)
-	must(err)
-	for offset := int64(0); usage.Free > 0; usage, _ = content.Usage(f.bay.Dir()) { // the node writes meanwhile
-		if file.Preallocate(offset, usage.Free) == nil {
-			offset += usage.Free
-		}
-	}
-	must(errors.Join(file.Sync(), file.Close(), content.SyncDir(f.bay.Dir())))
-	f.undo = func() { removeFiller(f.bay) }
+	must(f.bay.Fill(false))
+	f.undo = func() { must(f.bay.RemoveFiller()) }
 	return true
 }
 
-func fillerOf(b *bay) string { return path.Join(b.Dir(), "filler") }
-
-func removeFiller(b *bay) {
-	if err := b.Content().Remove(fillerOf(b)); !errors.Is(err, fs.ErrNotExist) {
-		must(errors.Join(err, b.Content().SyncDir(b.Dir())))
-	}
+// lacksRoomBesideFiller reports whether the slots of a filled disk may not fit on its node's other disk.
+func (w *world) lacksRoomBesideFiller() bool {
+	return w.shape.filled > 0 && slices.ContainsFunc(w.lasting, func(f *fault) bool { return f.action.kind == nemesisFull })
 }
 
 // loseIndex restarts a node without the index of a disk, so that the volumes alone must give the same state.

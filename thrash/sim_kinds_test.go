@@ -33,6 +33,7 @@ func stepKinds() []stepKind {
 		{"age", classCheck, 1, false, (*fault).age},
 		{"cross", classCheck, 0, false, (*fault).cross},
 		{"round-trips", classCheck, 0, false, (*fault).countRoundTrips},
+		{"crowd", classCheck, 0, false, (*fault).crowd},
 		{"flood", classCheck, 0, false, (*fault).flood},
 		{"lose-main", classCheck, 0, false, (*fault).loseMainDisk},
 		{"few-capacity", classCheck, 0, false, (*fault).lackCapacityDisks},

@@ -117,7 +117,7 @@ func (s *snapshot) putBack() {
 		d.Restore(content)
 	}
 	for _, b := range s.server.bays {
-		removeFiller(b)
+		must(b.RemoveFiller())
 	}
 }
 

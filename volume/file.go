@@ -63,6 +63,7 @@ type file struct {
 		sync.Mutex
 		writing  disk.File // nil once nothing is appended any more
 		written  int64     // end of the last append
+		spare    bool      // it was one of space.Spares, and keeps its space while it is idle
 		prealloc int64     // space is reserved to here
 		syncing  bool
 		synced   *sync.Cond

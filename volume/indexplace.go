@@ -205,7 +205,7 @@ func (s *Store) renewLink() error {
 		return err
 	}
 	link := []byte(token + "\n" + to.dir)
-	if err := own.fs.WriteFileSync(own.link(), link); err != nil {
+	if err := s.writeLink(own.link(), link); err != nil {
 		return fmt.Errorf("link to the index: %w", err)
 	}
 	s.opt.regain(int64(len(link)))

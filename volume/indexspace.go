@@ -105,7 +105,8 @@ func (o *Options) needsRefuge() bool {
 	return err == nil && there.Free >= own.roomNeeded() && makeDir(o.Index.FS, o.Index.Refuge) == nil
 }
 
-// refugeGain is the size of the smallest index for whose space a running store stops. With less it might not open again.
+// refugeGain is the size of the smallest index for whose space a running store stops. With less, and without a
+// spare, it might not open again.
 const refugeGain = 128 << 10
 
 // Vacuum, compaction and events stall before the ballast is used up. That is worth a stop only if it lasts, and if the
@@ -126,11 +127,15 @@ func (a *storeSpace) seekRefuge() {
 		a.stalled = 0
 	}
 	s := a.s
-	if due := (a.Drained() || a.stalled >= stalledTicks) && !s.place.separate && s.pins.empty() && s.place.size() >= refugeGain && s.opt.needsRefuge(); !due {
+	if due := (a.Drained() || a.stalled >= stalledTicks) && !s.place.separate && s.pins.empty() && a.canReopen() && s.opt.needsRefuge(); !due {
 		a.closing.Store(0)
 	} else if a.closing.Add(1) > closingTicks || s.slots.idle() {
 		s.fail(s.diskError(fmt.Errorf("reopening it to move its index: %w", syscall.ENOSPC)))
 	}
+}
+
+func (a *storeSpace) canReopen() bool {
+	return a.Drained() && a.Spares().Left(space.Reclaim) || a.s.place.size() >= refugeGain
 }
 
 // roomNeeded is the free bytes that another place needs for the index.

@@ -194,7 +194,11 @@ func (s *Store) writeGroup(l *smallLane, group []*op) {
 	if len(group) == 0 {
 		return
 	}
-	if err := s.appendGroup(l, group); err != nil {
+	err := s.appendGroup(l, group)
+	if IsUnwritten(err) && disk.IsFull(err) && l == &s.small && s.continueInSpare(group) {
+		err = s.appendGroup(l, group)
+	}
+	if err != nil {
 		for _, o := range group {
 			o.unwritten = err
 			s.abandon(o)
@@ -375,6 +379,15 @@ func (f *file) note(r *format.Record, at span) {
 
 // createFile makes a volume: its header and its directory entry are durable when it returns.
 func (s *Store) createFile(class format.Class, direct bool) (*file, error) {
+	flags := disk.Create
+	if direct {
+		flags |= disk.Direct
+	}
+	return s.createFileWith(class, direct, func(name string) (disk.File, error) { return s.opt.FS.OpenFile(name, flags) })
+}
+
+// createFileWith is createFile in the empty file that create returns.
+func (s *Store) createFileWith(class format.Class, direct bool, create func(name string) (disk.File, error)) (*file, error) {
 	id := s.opt.Clock.Volume()
 	var salt [8]byte
 	if _, err := rand.Read(salt[:]); err != nil {
@@ -383,11 +396,7 @@ func (s *Store) createFile(class format.Class, direct bool) (*file, error) {
 	h := format.VolumeHeader{Class: class, Cluster: s.opt.Cluster, Target: s.opt.Target, Mountpath: s.opt.Mountpath,
 		Volume: id, Epoch: s.opt.Clock.Epoch(), Created: s.opt.Now(), Salt: binary.LittleEndian.Uint64(salt[:])}
 	name := path.Join(s.volumesDir(), volumeFileName(id))
-	flags := disk.Create
-	if direct {
-		flags |= disk.Direct
-	}
-	w, err := s.opt.FS.OpenFile(name, flags)
+	w, err := create(name)
 	if err != nil {
 		return nil, s.diskError(fmt.Errorf("volume %s: create: %w", id, err))
 	}

@@ -81,6 +81,9 @@ func (a *storeSpace) run(ctx context.Context) {
 		case <-tick.C:
 		}
 		err := a.tend()
+		if err == nil && a.s.opt.Space != nil {
+			err = a.Spares().Tend()
+		}
 		if err != nil && !failed {
 			a.s.opt.Logger.Warn("cannot set space aside", "mountpath", a.s.opt.Mountpath, "err", err)
 		}

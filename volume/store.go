@@ -217,7 +217,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	if err := s.opt.FS.SyncDir(opt.Dir); err != nil {
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 	}
-	if err := s.recover(ctx); err != nil {
+	if err := s.recoverUnlessDrained(ctx); err != nil {
 		s.closeAll()
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 	}

@@ -37,7 +37,7 @@ func (s *Store) trim(f *file, idle time.Duration) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.mu.writing == nil || f.mu.poisoned != nil || f.mu.prealloc <= f.mu.written {
+	if f.mu.writing == nil || f.mu.poisoned != nil || f.mu.spare || f.mu.prealloc <= f.mu.written {
 		return
 	}
 	if err := f.mu.writing.Truncate(f.mu.written); err != nil {

@@ -68,9 +68,11 @@ func (w *Weigher) measure(ctx context.Context) *mountpath.Size {
 	return new(w.Disks.Size(ctx, defaultReserve))
 }
 
-// Spread evens out the mountpaths of a new target, before its stores are opened.
+// Spread evens out the mountpaths of a new target, before its stores are opened. Any other keeps its pins until
+// RelieveCrowdedDisks has measured them.
 func (w *Weigher) Spread(ctx context.Context) error {
 	if w.Disks.Epoch() != 1 {
+		w.Disks.SetShares(mountpath.Shares{Unknown: true})
 		return nil
 	}
 	joined, cancel := context.WithTimeout(ctx, joinedMax)

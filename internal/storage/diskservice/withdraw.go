@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
+	"github.com/ais/ais/volume"
 )
 
 const (
@@ -18,6 +19,8 @@ const (
 	withdrawAfter = 3
 	// overheadPart of a disk may be missing because the filesystem keeps it for itself.
 	overheadPart = 10
+	// stalledMax is how long a filled disk may hold up clients while no slot moves. It outlasts volume.Stats.Refusing.
+	stalledMax = 75 * time.Second
 )
 
 // Withdrawn reports whether this node asks to be marked down, because it cannot store and other nodes can. It still
@@ -30,8 +33,9 @@ func (s *Service) otherIsAlive(m *cmap.Map) bool {
 
 // WatchSpace keeps Withdrawn up to date until ctx ends, and calls changed after each change.
 func (s *Service) WatchSpace(ctx context.Context, t *target.Target, changed func()) error {
+	var relief stall
 	for checks := 0; flow.Sleep(ctx, time.Second) == nil; {
-		blocked := s.blockedDisk(t)
+		blocked := s.blockedDisk(t, &relief)
 		wanted := blocked != nil && s.othersCanStore(ctx)
 		if wanted == s.withdrawn.Load() {
 			checks = 0
@@ -53,25 +57,63 @@ func (s *Service) WatchSpace(ctx context.Context, t *target.Target, changed func
 	return nil
 }
 
-// blockedDisk returns an enabled mountpath that something other than ais has filled, or nil. One that clients have filled
-// stays in service, because their deletes must reach it.
-func (s *Service) blockedDisk(t *target.Target) *mountpath.Path {
+// blockedDisk returns a mountpath that keeps the whole node from storing, or nil. Something other than ais has filled
+// it, and it cannot take deletes any more, or all that take slots are as full, or its slots should move and cannot.
+func (s *Service) blockedDisk(t *target.Target, relief *stall) *mountpath.Path {
 	if !s.Sets.Arranged() {
 		return nil // its own shards would count as foreign
 	}
+	arrangement := s.Disks.Arrangement()
+	var filled []*mountpath.Path
+	refusing := false
 	for id, store := range t.Stores() {
-		p := s.Disks.Arrangement().Path(id)
-		account := store.Space()
-		if p == nil || p.State() != mountpath.Enabled || account.Room(space.Client) > account.Reserved()/2 {
+		p := arrangement.Path(id)
+		if p == nil || p.State() != mountpath.Enabled || !s.filledByOthers(t, p, store) {
 			continue
 		}
-		hopeless := account.Spent() || account.Free()+store.Stats().Dead < account.Reserved()/2
-		foreign := account.Total() - account.Free() - s.usedOn(t, p.Filesystem())
-		if foreign > account.Total()/overheadPart && (hopeless || s.withdrawn.Load()) {
+		if p.Space.Drained() && !p.Space.Spares().Left(space.Reclaim) {
 			return p
 		}
+		if arrangement.TakesSlots(p) {
+			filled = append(filled, p)
+			refusing = refusing || store.Stats().Refusing || !t.AllReady()
+		}
+	}
+	moved := t.Resilver()
+	stalled := relief.step(time.Now(), refusing && !s.Disks.Shares().Unknown, moved.Bytes+int64(moved.SlotsDone))
+	if len(filled) > 0 && (len(filled) == len(arrangement.Aim.Members) || stalled || s.withdrawn.Load()) {
+		return filled[0]
 	}
 	return nil
+}
+
+// stall finds out whether the resilver fails to relieve a disk.
+type stall struct {
+	since    time.Time
+	progress int64
+}
+
+func (h *stall) step(now time.Time, clientsWait bool, progress int64) bool {
+	if !clientsWait || progress != h.progress || h.since.IsZero() {
+		*h = stall{since: now, progress: progress}
+	}
+	return now.Sub(h.since) >= stalledMax
+}
+
+// filledByOthers is false for a disk that clients have filled, because their deletes must reach it.
+func (s *Service) filledByOthers(t *target.Target, p *mountpath.Path, store *volume.Store) bool {
+	account := store.Space()
+	if account.Room(space.Client) > account.Reserved()/2 {
+		return false
+	}
+	hopeless := account.Spent() || account.Free()+store.Stats().Dead < account.Reserved()/2
+	return (hopeless || s.withdrawn.Load()) && s.hasForeignData(t, p)
+}
+
+// hasForeignData reports whether something other than this node uses a good part of a mountpath's filesystem.
+func (s *Service) hasForeignData(t *target.Target, p *mountpath.Path) bool {
+	foreign := p.Space.Total() - p.Space.Free() - s.usedOn(t, p.Filesystem())
+	return foreign > p.Space.Total()/overheadPart
 }
 
 // usedOn returns the bytes that this node stores on a filesystem.

@@ -79,9 +79,11 @@ type Account struct {
 	repairing atomic.Bool // see SetRepairing
 	finishing atomic.Bool // see SetRest
 
-	ballast  ballast
-	debt     debt
-	refusals refusals
+	ballast    ballast
+	spares     atomic.Int64 // see Spares.Left
+	spareBytes atomic.Int64 // the size with which this process has preallocated all spares
+	debt       debt
+	refusals   refusals
 }
 
 // New returns an account that shares its filesystem with no other.

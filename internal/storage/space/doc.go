@@ -14,6 +14,7 @@
 //
 // Other programs do not ask. Against them an account keeps a ballast of preallocated files, which counts as free space
 // and is given up when a write above Restore needs it (Guard, Yield), or one that cannot be taken back (Lend).
+// A program that takes every freed block gets the ballast too, but not the Spares.
 // What an index has yet to flush is the account's debt (Owe, Pay): it raises the limit of Reclaim and enlarges the ballast.
 //
 // The package starts no goroutine. Its locks are leaves, but that of the ballast is held during I/O.

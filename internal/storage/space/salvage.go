@@ -87,7 +87,7 @@ func (a *Account) Starved() bool {
 
 // Drained reports whether the filesystem is full and Yield has nothing left to give, as of the last Tend.
 func (a *Account) Drained() bool {
-	return a.reported.Load() < fullBelow && a.ballastBytes() <= startBytes
+	return a.reported.Load()-a.unusable.Load() < fullBelow && a.ballastBytes() <= startBytes
 }
 
 // grow adds a file to the ballast. ballast.mu is held.

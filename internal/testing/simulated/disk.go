@@ -23,6 +23,9 @@ type Disk struct {
 	delay   atomic.Int64                  // added to each read, write and sync
 	resumed atomic.Pointer[chan struct{}] // closed at the end of the last pause; nil before the first
 	failure atomic.Pointer[failure]
+
+	greedy    atomic.Bool  // see Fill
+	fillerEnd atomic.Int64 // the offset at which that program continues
 }
 
 // failure selects the one operation that is to fail.

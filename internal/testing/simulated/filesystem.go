@@ -39,6 +39,9 @@ func (f filesystem) before(op disk.Op, m mount) error {
 	if !f.process.proceed() {
 		return nil // it writes to a discarded copy
 	}
+	if m.disk.greedy.Load() {
+		m.disk.takeFreeSpace()
+	}
 	if m.disk.Content() != m.content || m.disk.fails(op) || m.disk.Bad.fail(op) {
 		return syscall.EIO
 	}

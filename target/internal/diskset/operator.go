@@ -34,6 +34,12 @@ func (s *Set) SetPool(ctx context.Context, id ais.MountpathID, pool mountpath.Po
 	return err
 }
 
+// SetShares is that of mountpath.Set. The resilver does the rest.
+func (s *Set) SetShares(shares mountpath.Shares) {
+	s.opt.Paths.SetShares(shares)
+	s.opt.Signal.Notify()
+}
+
 // admit opens the store of a mountpath that is new or has returned. One that cannot be opened is lost again.
 func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
 	d, err := s.stores.openAndLaunch(ctx, p, func() error {

@@ -1,0 +1,87 @@
+//go:build simulation
+
+package thrash
+
+import (
+	"errors"
+	"fmt"
+	"time"
+)
+
+// crowd lets another program fill one of a node's disks, and with an odd variant take every freed block too. The node
+// must stay in service, first with the data on that disk and then while its slots move away and back.
+func (f *fault) crowd() bool {
+	resume := f.pauseClients()
+	f.awaitHealth()
+	f.changeKeys(0, simulatedKeys)
+	f.wait(2 * time.Second) // a new disk gets its spare files
+	f.await("the resilver stops", formMax, func() error { return f.admin.configure("resilver.enabled", "false") })
+	must(f.bay.Fill(f.action.variant%2 == 1))
+	f.stayAlive(6 * time.Second)
+	f.deleteAndRead()
+	f.restartInService()
+	f.deleteAndRead()
+
+	resume()
+	f.await("the resilver starts", formMax, func() error { return f.admin.configure("resilver.enabled", "true") })
+	f.stayAlive(6 * time.Second)
+	defer f.pauseClients()()
+	f.await("writes succeed", 20*time.Second, f.tryWrites)
+	f.restartInService()
+	f.stayAlive(6 * time.Second)
+	f.await("writes succeed after a restart", 0, f.tryWrites)
+
+	emptied := f.liveBytes()
+	must(f.bay.RemoveFiller())
+	f.stayAlive(6 * time.Second)
+	f.await("the disk takes writes again", time.Minute, func() error {
+		f.changeKeys(0, simulatedKeys)
+		if grown := f.liveBytes() - emptied; grown < 32<<10 { // more than its claims
+			return fmt.Errorf("it has gained %v bytes", grown)
+		}
+		return nil
+	})
+	return true
+}
+
+func (f *fault) stayAlive(d time.Duration) {
+	for range d / time.Second {
+		f.wait(time.Second)
+		f.await("all nodes and disks stay in service", 0, f.admin.allAlive)
+	}
+}
+
+func (f *fault) restartInService() {
+	f.server.cutPower()
+	f.server.start()
+	f.await("the node returns with its full disk", formMax, f.allInService)
+}
+
+// deleteAndRead deletes a third of the cold objects, and reads and lists what is left.
+func (f *fault) deleteAndRead() {
+	const patience = 10 * time.Second // the store may be moving its index
+	left := len(f.cold.with(there, either)) * 2 / 3
+	f.await("deletes succeed", patience, func() error {
+		f.removeCold(f.probers, func(i, _ int) bool { return i >= left })
+		if got := len(f.cold.with(there, either)); got > left {
+			return fmt.Errorf("%d have failed", got-left)
+		}
+		return nil
+	})
+	unread := f.names.every()
+	f.await("all can be read and listed", patience, func() error {
+		_, err := f.listKeys()
+		return errors.Join(err, f.readKeys(f.probers, unread), f.cold.check())
+	})
+}
+
+func (f *fault) liveBytes() (live float64) {
+	f.await("the disk has metrics", formMax, func() error {
+		m, err := f.admin.mountpath(f.server, f.bay)
+		if err == nil {
+			live, err = f.server.metric(fmt.Sprintf("ais_store_live_bytes{mountpath=%q}", m.ID))
+		}
+		return err
+	})
+	return live
+}
