@@ -20,6 +20,7 @@ type place struct {
 	supervised bool            // see Set.Supervise
 	device     uint64          // disk.Usage.DeviceID, or 0
 	mayLag     bool            // it has the epoch, so it can miss this change if it is full
+	done       bool            // an earlier attempt of write has dealt with it
 }
 
 // writer replaces identities, and waits for each until its deadline. One goroutine at a time uses it.
@@ -73,35 +74,36 @@ func firstOf(err error, failed map[ais.MountpathID]error) error {
 // write writes an identity to some places at once, and gives what went wrong at each. An error of its own means that
 // nothing was written, or that the start was given up. It waits out a shortage of descriptors, memory or space, which must not count against a disk.
 func (w *writer) write(id identity, to ...place) (map[ais.MountpathID]error, error) {
-	failed := map[ais.MountpathID]error{}
+	to = slices.Clone(to)
 	for attempt := 0; ; attempt++ {
-		results, err := w.writeOnce(id, to, attempt == 0)
+		failed, err := w.writeOnce(id, to, attempt == 0)
 		if err != nil {
 			return nil, err
 		}
-		onMountpath := slices.ContainsFunc(to, func(p place) bool { return p.id != 0 && results[p.id] == nil })
-		var again []place
-		for _, p := range to {
-			switch err := results[p.id]; {
-			case err == nil, disk.IsFull(err) && p.mayLag && onMountpath:
-			case disk.IsShortage(err), disk.IsFull(err) && w.exists(p):
-				again = append(again, p)
-			default:
-				failed[p.id] = err
-			}
-		}
-		if len(again) == 0 {
+		excuseFull(to, failed)
+		i := slices.IndexFunc(to, func(p place) bool { return disk.IsShortage(failed[p.id]) || disk.IsFull(failed[p.id]) && w.exists(p) })
+		if i < 0 {
 			return failed, nil
 		}
-		to = again
 		if attempt == 1 {
-			w.log.Error("waiting until a mountpath identity can be written; if the disk is full, free a few MiB on it", "err", results[to[0].id])
+			w.log.Error("waiting until a mountpath identity can be written; if the disk is full, free a few MiB on it", "err", failed[to[i].id])
 		}
 		select {
 		case <-time.After(shortagePause):
 		case <-w.stop:
-			return nil, results[to[0].id]
+			return nil, failed[to[i].id]
 		}
+	}
+}
+
+// excuseFull removes the lack of space from the failures of an attempt, at the places that need no further one.
+func excuseFull(to []place, failed map[ais.MountpathID]error) {
+	onMountpath := slices.ContainsFunc(to, func(p place) bool { return p.id != 0 && failed[p.id] == nil })
+	for i, p := range to {
+		if disk.IsFull(failed[p.id]) && (p.done || p.mayLag && onMountpath) {
+			delete(failed, p.id)
+		}
+		to[i].done = failed[p.id] == nil
 	}
 }
 
@@ -129,7 +131,7 @@ func (w *writer) writeOnce(id identity, to []place, first bool) (map[ais.Mountpa
 			continue
 		}
 		done := make(chan error, 1) // buffered: nobody may be waiting any more
-		go func() { done <- w.replace(p.name, files[i], first) }()
+		go func() { done <- w.replace(p, files[i], first) }()
 		waits[i] = done
 		deadlines[i] = w.newDeadline(p)
 	}
@@ -144,11 +146,11 @@ func (w *writer) writeOnce(id identity, to []place, first bool) (map[ais.Mountpa
 
 // replace writes an identity. On a full disk it borrows from the ballast, and the first attempt pays back with the file
 // that it replaces. A later one leaves those blocks to other places on the filesystem, and may use a spare.
-func (w *writer) replace(name string, file []byte, first bool) error {
-	account := space.New(w.fs, path.Dir(name))
-	err := account.Cushion(w.fs).WriteFileSync(name, file)
-	if disk.IsFull(err) && !first {
-		return account.Spares().WriteFileSync(name, file)
+func (w *writer) replace(p place, file []byte, first bool) error {
+	account := space.New(w.fs, path.Dir(p.name))
+	err := account.Cushion(w.fs).WriteFileSync(p.name, file)
+	if disk.IsFull(err) && !first && !p.done {
+		return account.Spares().WriteFileSync(p.name, file)
 	}
 	if err == nil && first {
 		account.Regain(int64(len(file)))
