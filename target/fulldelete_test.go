@@ -32,7 +32,7 @@ func TestDeleteOutlastsAFullDisk(t *testing.T) {
 				}
 				var refusals atomic.Int64
 				node.mem.SetHook(func(op disk.Op) error {
-					if op.Kind == c.refused && strings.HasSuffix(op.Name, ".vol") {
+					if op.Kind == c.refused && strings.HasSuffix(op.Name, ".vol") || takesSpare(op) {
 						refusals.Add(1)
 						return syscall.ENOSPC
 					}
@@ -66,6 +66,10 @@ func TestRepeatedDeleteSparesALaterWrite(t *testing.T) {
 	})
 }
 
+func takesSpare(op disk.Op) bool {
+	return op.Kind == disk.OpRename && strings.Contains(op.Name, "/ballast.spare/")
+}
+
 // takeLastBlock fills the disk of a node, so that its volumes cannot grow until undo is called.
 func (s *script) takeLastBlock(id ais.NodeID) (undo func()) {
 	node := s.nodes[id]
@@ -86,7 +90,7 @@ func (s *script) takeLastBlock(id ais.NodeID) (undo func()) {
 	}
 	s.sleep(townLife)
 	node.mem.SetHook(func(op disk.Op) error {
-		if op.Kind == disk.OpPreallocate && strings.HasSuffix(op.Name, ".vol") {
+		if op.Kind == disk.OpPreallocate && strings.HasSuffix(op.Name, ".vol") || takesSpare(op) {
 			return syscall.ENOSPC
 		}
 		return nil

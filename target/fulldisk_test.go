@@ -142,7 +142,7 @@ func TestWriteThatMayStandIsNotRefusedForSpace(t *testing.T) {
 	for _, full := range []ais.NodeID{1, 2} { // the replica, the home
 		runScript(t, 2, 2, func(s *script) {
 			s.nodes[full].mem.SetHook(func(op disk.Op) error {
-				if op.Kind == disk.OpPreallocate && strings.HasSuffix(op.Name, ".vol") {
+				if op.Kind == disk.OpPreallocate && strings.HasSuffix(op.Name, ".vol") || takesSpare(op) {
 					return syscall.ENOSPC
 				}
 				return nil

@@ -15,7 +15,7 @@ func (f *fault) crowd() bool {
 	f.awaitHealth()
 	f.changeKeys(0, simulatedKeys)
 	f.wait(2 * time.Second) // a new disk gets its spare files
-	f.await("the resilver stops", formMax, func() error { return f.admin.configure("resilver.enabled", "false") })
+	f.enableResilver(false)
 	must(f.bay.Fill(f.action.variant%2 == 1))
 	f.stayAlive(6 * time.Second)
 	f.deleteAndRead()
@@ -23,7 +23,7 @@ func (f *fault) crowd() bool {
 	f.deleteAndRead()
 
 	resume()
-	f.await("the resilver starts", formMax, func() error { return f.admin.configure("resilver.enabled", "true") })
+	f.enableResilver(true)
 	f.stayAlive(6 * time.Second)
 	defer f.pauseClients()()
 	f.await("writes succeed", 20*time.Second, f.tryWrites)
@@ -42,6 +42,31 @@ func (f *fault) crowd() bool {
 		return nil
 	})
 	return true
+}
+
+// crowdWithoutResilver fills a disk whose slots cannot move. Other nodes must then take the writes.
+func (f *fault) crowdWithoutResilver() bool {
+	defer f.pauseClients()()
+	f.awaitHealth()
+	f.enableResilver(false)
+	must(f.bay.Fill(false))
+	f.stayAlive(6 * time.Second)
+	f.await("the node goes down", serviceMax, func() error {
+		f.changeKeys(0, simulatedKeys)
+		f.wait(20 * time.Second)
+		if f.admin.allAlive() == nil {
+			return errors.New("it is alive")
+		}
+		return nil
+	})
+	f.checkContent()
+	must(f.bay.RemoveFiller())
+	f.enableResilver(true)
+	return true
+}
+
+func (f *fault) enableResilver(on bool) {
+	f.await("the resilver is configured", formMax, func() error { return f.admin.configure("resilver.enabled", fmt.Sprint(on)) })
 }
 
 func (f *fault) stayAlive(d time.Duration) {

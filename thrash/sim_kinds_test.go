@@ -34,6 +34,7 @@ func stepKinds() []stepKind {
 		{"cross", classCheck, 0, false, (*fault).cross},
 		{"round-trips", classCheck, 0, false, (*fault).countRoundTrips},
 		{"crowd", classCheck, 0, false, (*fault).crowd},
+		{"crowd-stalled", classCheck, 0, false, (*fault).crowdWithoutResilver},
 		{"flood", classCheck, 0, false, (*fault).flood},
 		{"lose-main", classCheck, 0, false, (*fault).loseMainDisk},
 		{"few-capacity", classCheck, 0, false, (*fault).lackCapacityDisks},
