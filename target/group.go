@@ -66,7 +66,7 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	if lead.Space().Room(space.Client) > 0 { // a full disk may refuse the entry, and then no replica must have it
 		w.send()
 	}
-	err := p.Write()
+	err := p.TryWrite()
 	if len(w.deliveries) == 0 && volume.IsUnwritten(err) {
 		p.Abandon()
 		w.s.mu.Lock()

@@ -25,7 +25,7 @@ func TestFailedWriteHoldsTheWatermarkUntilItIsAbandoned(t *testing.T) {
 		}
 		return nil
 	})
-	if p.Write() == nil {
+	if p.TryWrite() == nil {
 		t.Fatal("the write did not fail")
 	}
 	passed := func() bool { return !c.s.HomeStable(p.o.rec.Slot, p.o.copies).Less(p.Modified()) }

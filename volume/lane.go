@@ -228,7 +228,7 @@ func (s *Store) writeGroup(l *smallLane, group []*op) {
 }
 
 // abandon forgets the stamp of an op that will never be applied, and what it refers to. The stamp of a failed
-// Pending.Write is left to Pending.Abandon.
+// Pending.TryWrite is left to Pending.Abandon.
 func (s *Store) abandon(o *op) {
 	pending := o != nil && o.hold
 	for ; o != nil; o = o.also {

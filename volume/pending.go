@@ -20,7 +20,7 @@ type Pending struct {
 	staged *Staged // taken over by Write
 	wire   [][]byte
 	ended  bool // handed to the lane, or abandoned
-	failed bool // in Write
+	failed bool // in TryWrite
 }
 
 // Records gives the records as they travel to other copies: head as at offset 0 of volume 0, payload,
@@ -68,8 +68,17 @@ func (p *Pending) Modified() ais.Stamp {
 }
 
 // Write makes the records durable here; they stay pending. After an error the outcome is unknown, unless
-// IsUnwritten says otherwise, and Abandon must follow: HomeStable stays below the records until then.
+// IsUnwritten says otherwise, and the Pending is done with.
 func (p *Pending) Write() error {
+	err := p.TryWrite()
+	if err != nil {
+		p.Abandon()
+	}
+	return err
+}
+
+// TryWrite is Write, but Abandon must follow an error. HomeStable stays below the records until then.
+func (p *Pending) TryWrite() error {
 	p.o.hold, p.ended = true, true
 	if err := p.submit(); err != nil {
 		p.failed = true
