@@ -220,7 +220,9 @@ func (s *survey) poolNotes(view *control.View) (notes []string) {
 		}
 		seen[policy] = true
 		if _, err := spread.PlaceNew(view.Map(), ais.MakeSetID(1, policy.Data, policy.Parity), nodes); err != nil {
-			notes = append(notes, fmt.Sprintf("too few capacity disks for %s: %v in the main pool. Add capacity disks, or change the policy", policy, err))
+			notes = append(notes, fmt.Sprintf("too few capacity disks for %s: each of its %d shards needs one, evenly over the nodes. "+
+				"New objects get a narrower code or stay replicated, which takes more space. Add capacity disks, or change the policy",
+				policy, policy.Data+policy.Parity))
 		}
 	}
 	return notes

@@ -145,8 +145,10 @@ func (c *comparer) noteDisks(m *cmap.Map, found totalsOf) extent {
 	changed := c.placement != own.Placement
 	c.placement = own.Placement
 	for id, t := range found.nodes {
-		changed = changed || c.disks[id] != t.Disks
-		c.disks[id] = t.Disks
+		n, _ := m.Node(id)
+		disks := tally.Fingerprint(t.Disks, uint64(n.Since)) // others may have stood in for it while it was away
+		changed = changed || c.disks[id] != disks
+		c.disks[id] = disks
 	}
 	if !changed || own.Usual() {
 		return noSets

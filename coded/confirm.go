@@ -2,10 +2,14 @@ package coded
 
 import (
 	"context"
+	"iter"
 	"math/bits"
 	"slices"
+	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	parallel "github.com/ais/ais/internal/program/flow"
 )
 
 // Confirm makes sure that at least so many shards of a set are there for good, on nodes that will not remove them: k + m before
@@ -19,34 +23,54 @@ func (s *Sets) Confirm(ctx context.Context, set ais.SetID, least int) error {
 	if least < 1 || least > k+m {
 		return ais.Errorf(ais.Invalid, "set %s has %d shards, not %d", set, k+m, least)
 	}
-	var places []ais.NodeID // where the shards belong, and so most likely are
-	for _, id := range s.whereOf(set).nodes {
-		if id != 0 && !slices.Contains(places, id) {
-			places = append(places, id)
-		}
-	}
-	answers := make([]uint32, len(places))
-	_ = atOnce(len(places), func(i int) error { // who does not answer has nothing for good
-		all, err := s.have(ctx, places[i], []ais.SetID{set})
-		if err == nil {
-			answers[i] = all[0].staying
-		}
-		return err
-	})
 	staying := uint32(0)
-	for _, has := range answers {
-		staying |= has
-	}
-	if bits.OnesCount32(staying) < least {
-		staying = 0
-		for _, had := range s.survey(ctx, s.opt.Map(), []ais.SetID{set}).had {
-			staying |= had[0].staying
+	for nodes := range likeliestFirst(s.opt.Map(), s.whereOf(set).nodes) {
+		staying |= s.stayingOn(ctx, nodes, set)
+		if bits.OnesCount32(staying) >= least {
+			return nil
 		}
 	}
-	if n := bits.OnesCount32(staying); n < least {
-		return ais.Errorf(ais.Unavailable, "coded set %s: %d of its %d shards are durably stored, want %d", set, n, k+m, least)
+	return ais.Errorf(ais.Unavailable, "coded set %s: %d of its %d shards are durably stored, want %d", set, bits.OnesCount32(staying), k+m, least)
+}
+
+// likeliestFirst returns the nodes that may have the shards of a set: the places where they belong, then all targets.
+// Nodes that are away come last, because a question to one that is switched off takes until its time is up.
+func likeliestFirst(m *cmap.Map, places []ais.NodeID) iter.Seq[[]ais.NodeID] {
+	return func(yield func([]ais.NodeID) bool) {
+		var likely, present, away []ais.NodeID
+		for _, id := range places {
+			n, known := m.Node(id)
+			if known && !n.Still() && !slices.Contains(likely, id) {
+				likely = append(likely, id)
+			}
+		}
+		if !yield(likely) {
+			return
+		}
+		for _, n := range m.Targets() {
+			switch {
+			case !n.Still():
+				present = append(present, n.ID)
+			case slices.Contains(places, n.ID), n.State != cmap.Down && n.State != cmap.Out:
+				away = append(away, n.ID)
+			}
+		}
+		if yield(present) {
+			yield(away)
+		}
 	}
-	return nil
+}
+
+// stayingOn returns the shards of a set that some nodes will keep. One that does not answer has none.
+func (s *Sets) stayingOn(ctx context.Context, nodes []ais.NodeID, set ais.SetID) uint32 {
+	var staying atomic.Uint32
+	parallel.All(asksAtOnce, nodes, func(_ int, id ais.NodeID) {
+		all, err := s.have(ctx, id, []ais.SetID{set})
+		if err == nil {
+			staying.Or(all[0].staying)
+		}
+	})
+	return staying.Load()
 }
 
 // Confirmed says of each set whether Confirm would succeed for k shards. It asks each target once for a thousand sets.

@@ -82,16 +82,25 @@ func (s *Sets) readPlan(ctx context.Context, p *Plan, k int, w *window) error {
 // openNew places a new set, and begins to write its shards. What it gives is to be aborted in any case.
 func (s *Sets) openNew(ctx context.Context, set ais.SetID, size int64, why purpose) ([]sink, error) {
 	m, bytes := s.opt.Map(), (&shard.Header{Size: size}).FileSize()
-	holders, sets := m.Holders(set), []ais.SetID{set}
-	found := s.takeStock(ctx, m, sets, why, func(id ais.NodeID) bool { return slices.Contains(holders, id) })
-	if spread.Place(m, set, found.of(0, bytes)).Cramped {
-		found = s.takeStock(ctx, m, sets, why, nil)
-	}
+	found := s.stockForNew(ctx, m, set, bytes, why)
 	plan, err := spread.PlaceNew(m, set, found.of(0, bytes))
 	if err != nil {
 		return nil, found.explain(err, bytes)
 	}
 	return s.openAll(ctx, set, plan.Holders, 1<<len(plan.Holders)-1, size, why)
+}
+
+// stockForNew asks the holders of a new set about their disks, and all live targets if the holders do not suffice.
+func (s *Sets) stockForNew(ctx context.Context, m *cmap.Map, set ais.SetID, bytes int64, why purpose) *stock {
+	holders := m.Holders(set)
+	sets := []ais.SetID{set}
+	if spread.AllAlive(m, holders...) {
+		found := s.takeStock(ctx, m, sets, why, func(id ais.NodeID) bool { return slices.Contains(holders, id) })
+		if !spread.Place(m, set, found.of(0, bytes)).Cramped {
+			return found
+		}
+	}
+	return s.takeStock(ctx, m, sets, why, func(id ais.NodeID) bool { return spread.AllAlive(m, id) })
 }
 
 // openAll begins to write those shards of a set that have a bit in which, each to its holder. What it gives is to be aborted in any case.

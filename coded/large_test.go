@@ -99,10 +99,6 @@ func (n *largeTown) lacking() (all int) {
 	return all
 }
 
-func (n *largeTown) setState(id ais.NodeID, state cmap.State) {
-	n.become(n.cluster.Load().SetStates([]cmap.StateChange{{ID: id, State: state}}))
-}
-
 func TestRestartReviewsOnlyWhatDiffers(t *testing.T) {
 	n := newLargeTown(t)
 	if got := n.check(1, 2, 3); got != 0 {
@@ -213,6 +209,11 @@ func TestUnusualSetsAreReviewedOnlyWhenDisksChange(t *testing.T) {
 	}
 	if got := n.check(1, 2); got != 0 {
 		t.Errorf("%d sets were reviewed without a change of the disks", got)
+	}
+	n.setState(3, cmap.Maintenance)
+	n.setState(3, cmap.Alive)
+	if got := n.check(1); got != largeSets {
+		t.Errorf("%d sets were reviewed after a node has returned, want %d", got, largeSets)
 	}
 }
 

@@ -33,9 +33,11 @@ func sized(t *testing.T, disks ...int) *town {
 }
 
 // attach gives a node one more disk, with a tenth of it reserved. The folders of the others stay open.
-func (n *town) attach(id ais.NodeID) {
+func (n *town) attach(id ais.NodeID) { n.attachSized(id, smallDisk) }
+
+func (n *town) attachSized(id ais.NodeID, bytes int64) {
 	n.t.Helper()
-	one, m := n.nodes[id], disk.NewMem(disk.Options{Capacity: smallDisk})
+	one, m := n.nodes[id], disk.NewMem(disk.Options{Capacity: bytes})
 	if err := m.MkdirAll("/.ais"); err != nil {
 		n.t.Fatal(err)
 	}

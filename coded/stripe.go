@@ -46,16 +46,26 @@ type StripeWriter struct {
 // OpenStripe reserves a set for so many bytes on its holders. It refuses a set that Encode or an ec job would refuse.
 // This node refers to the set until Close.
 func (s *Sets) OpenStripe(ctx context.Context, data, parity int, bytes int64) (*StripeWriter, error) {
-	w := &StripeWriter{sets: s, set: s.NewSet(data, parity), width: stripe.Width(data), left: bytes, unsent: stripe.Width(data).Body(bytes)}
-	if _, ok := stripe.Of(w.set); !ok {
-		return nil, ais.Errorf(ais.Precondition, "a set of %d+%d cannot be striped", data, parity)
-	}
+	set := s.NewSet(data, parity)
 	m := s.opt.Map()
-	holders := m.Holders(w.set)
-	err := cmp.Or(spread.CheckShare(holders, parity), checkAlive(m, w.set, holders, 1<<len(holders)-1))
+	holders := m.Holders(set)
+	err := cmp.Or(spread.CheckShare(holders, parity), checkAlive(m, set, holders, 1<<len(holders)-1))
 	if err != nil {
 		return nil, err
 	}
+	return s.OpenStripeOf(ctx, set, bytes)
+}
+
+// OpenStripeOf is OpenStripe for a set from InterimSet.
+func (s *Sets) OpenStripeOf(ctx context.Context, set ais.SetID, bytes int64) (*StripeWriter, error) {
+	data, parity, err := shapeOf(set)
+	if err != nil {
+		return nil, err
+	}
+	if _, ok := stripe.Of(set); !ok {
+		return nil, ais.Errorf(ais.Precondition, "a set of %d+%d cannot be striped", data, parity)
+	}
+	w := &StripeWriter{sets: s, set: set, width: stripe.Width(data), left: bytes, unsent: stripe.Width(data).Body(bytes)}
 	if w.code, err = s.code(data, parity); err != nil {
 		return nil, err
 	}

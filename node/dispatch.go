@@ -36,7 +36,7 @@ func (n *node) openDispatch() {
 	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.shards.Sets}, Local: n.local, Objects: n.everywhere, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
 		Removal: adapter.Removal{Access: access, Buckets: n.buckets}, Starter: adapter.Starter{Access: access}, Chunks: deviceChunks{n.block.Chunks, n.emptiness},
 		Audits: n.cursorFiles(auditsBase), NewID: api.NewXactionID, Cache: n.cache, Space: disks, Time: n.state.Time, Coded: disks.Coded,
-		Pressed: n.shards.MainPoolFills,
+		Pressed: n.shards.MainPoolFills, Interim: n.shards.Sets.InterimSet,
 		Usage: func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error) {
 			return n.meter.Usage(ctx, buckets) // which is built later
 		},

@@ -135,9 +135,11 @@ func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size in
 	p.on = o
 	p.relay = t.newRelay(ctx, o)
 	p.staged = o.lead.StageTee(o.bucket.ID, o.name, p.relay.extent)
+	var coding *volume.Coding
 	if t.opt.Coding != nil {
-		p.staged.Code(t.opt.Coding(o.bucket.ID, size))
+		coding = t.opt.Coding(o.bucket.ID, size)
 	}
+	p.staged.Code(coding)
 	if o.guest && !p.relay.tn.standing().Has(t.opt.Self) && !p.staged.BeginCoding(ctx) { // it would store a needless copy
 		p.release()
 		return p, ais.Errorf(ais.StaleMap, "this target is not a replica of slot %d", o.s.slot)
@@ -146,7 +148,11 @@ func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size in
 		o.begin(p.staged.Write())
 	}
 	from := &source{Reader: body}
-	got, err := p.staged.ReadFrom(ctx, from)
+	gate := t.newRoomGate(ctx, o.bucket, p.staged, from, size)
+	if coding == nil {
+		gate.next = ais.ExtentMax // the request has waited for the first
+	}
+	got, err := p.staged.ReadFrom(ctx, gate)
 	if err == nil && size >= 0 && got < size {
 		err = io.ErrUnexpectedEOF
 	}

@@ -56,7 +56,7 @@ func (t *Target) DropPack(set ais.SetID) { t.packs.Drop(set) }
 // Packable is how many live bytes lie in idle volumes that may have something of a bucket to be packed, and in how many.
 func (t *Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int, bytes int64) {
 	m := t.cluster.Load()
-	if t.CaughtUp() != m.Version() { // slots that are being backfilled would be passed over
+	if idle >= 0 && t.CaughtUp() != m.Version() { // slots that are being backfilled would be passed over
 		return 0, 0
 	}
 	for mount, st := range t.disks.Serving() {
@@ -73,7 +73,9 @@ func (t *Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int,
 // Pack plans a set of what is cold in a bucket, of slots whose home this target is.
 func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 	m := t.cluster.Load()
-	if t.CaughtUp() != m.Version() {
+	backfilling := t.CaughtUp() != m.Version()
+	urgent := r.Idle < 0 && !r.All // the main pool cannot wait, so the slots that are in sync go ahead
+	if backfilling && !urgent {
 		return nil, ais.Errorf(ais.StaleMap, "node %s is still backfilling under map %d", t.opt.Self, m.Version())
 	}
 	data, _, ok := r.Set.Shape()
@@ -83,6 +85,7 @@ func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 	w, fresh := t.packs.WalkOf(r.Run, r.Bucket)
 	w.Planning.Lock()
 	defer w.Planning.Unlock()
+	w.Partial = w.Partial || backfilling
 	if fresh {
 		if _, err := t.extendWalk(ctx, w, &r, false); err != nil {
 			return nil, err

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/disk"
 )
@@ -167,6 +168,37 @@ func TestPartsOfAnUploadShareASync(t *testing.T) {
 		r.mem.SetHook(nil)
 		if got := syncs.Load(); got > 2 {
 			t.Errorf("%d parts took %d syncs, want at most 2", parts, got)
+		}
+	})
+}
+
+func TestUrgentCodingGoesOnDuringABackfill(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newSpaceCycle(t, "ec=2+1")
+		defer c.end()
+		c.storeSmall(48)
+		c.fill(false)
+		c.kill(3)
+		c.setState(cmap.Out, 3)
+		c.sleep(townLife)
+		home := c.nodes[1].target
+		for _, st := range home.Stores() {
+			c.must(st.SealOpen(c.ctx, false))
+		}
+		request := PackRequest{Run: "run", Bucket: c.b.ID, Set: ais.MakeSetID(1, 1, 1), Size: 4 << 20}
+		if _, err := home.Pack(c.ctx, request); !ais.IsKind(err, ais.StaleMap) {
+			t.Fatalf("an ordinary job got %v, want it to wait", err)
+		}
+		request.Idle = AllClosed
+		planned := 0
+		for more := true; more; home.DropPack(request.Set) {
+			plan, err := home.Pack(c.ctx, request)
+			c.must(err)
+			planned += plan.Records
+			more = plan.Size > 0
+		}
+		if due, _ := home.Packable(c.b.ID, AllClosed); planned == 0 || due == 0 {
+			t.Errorf("%d records were planned, and %d volumes stay due for the other slots; want some of each", planned, due)
 		}
 	})
 }

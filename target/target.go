@@ -77,7 +77,7 @@ type Options struct {
 	Coding func(bucket ais.BucketID, size int64) *volume.Coding
 	// Receives reports whether this target takes a body for another home, and has it committed by Forward. May be nil.
 	Receives func(bucket, name string, size int64) bool
-	// AwaitRoom may delay a write before its body is read. May be nil.
+	// AwaitRoom may delay or refuse a write before its body is read, and with size -1 before a replicated extent. May be nil.
 	AwaitRoom func(ctx context.Context, bucket *ais.Bucket, size int64) error
 	// Vacant reports whether nothing but what the stores keep lies on a mountpath that is to go. Nil: nothing else ever does.
 	Vacant   func(ais.MountpathID) bool

@@ -36,6 +36,8 @@ func stepKinds() []stepKind {
 		{"crowd", classCheck, 0, false, (*fault).crowd},
 		{"crowd-stalled", classCheck, 0, false, (*fault).crowdWithoutResilver},
 		{"flood", classCheck, 0, false, (*fault).flood},
+		{"overflow", classCheck, 0, false, (*fault).overflow},
+		{"full-form", classCheck, 0, false, (*fault).awaitFullForm},
 		{"lose-main", classCheck, 0, false, (*fault).loseMainDisk},
 		{"few-capacity", classCheck, 0, false, (*fault).lackCapacityDisks},
 

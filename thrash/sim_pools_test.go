@@ -3,15 +3,18 @@
 package thrash
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
@@ -214,7 +217,7 @@ func (w *world) noShardRebuilt() error {
 	return nil
 }
 
-// lackCapacityDisks leaves a node too few capacity disks for the code. ais must say so, write no set, and keep its tolerance.
+// lackCapacityDisks leaves a node too few capacity disks for the code. ais must say so, refuse an ec job, and keep its tolerance.
 func (f *fault) lackCapacityDisks() bool {
 	defer f.pauseClients()()
 	f.awaitHealth()
@@ -285,4 +288,101 @@ func (w *world) writeZeros(count int) (stored int, err error) {
 		}
 	}
 	return stored, err
+}
+
+// overflow writes large objects, parts, and as many MiB of small objects as its variant says, while an earlier step
+// keeps a node or a disk away. No write may be refused, and all must survive another disk.
+func (f *fault) overflow() bool {
+	defer f.pauseClients()()
+	f.await("sets are large", formMax, func() error { return f.admin.configure("ec.set_size", "1GiB") })
+	f.createBucket(bulkBucket, f.shape.policy)
+	f.await("writes succeed", idleMax, f.tryWrites)
+	for _, write := range []func() error{f.writeLarge, f.writePart} {
+		before := f.shardsInPools()
+		f.await("a large body is stored", 0, write)
+		f.await("it is erasure-coded at once", 0, func() error {
+			if !slices.ContainsFunc(f.shardsInPools(), func(v ais.VolumeID) bool { return !slices.Contains(before, v) }) {
+				return errors.New("there is no new shard")
+			}
+			return nil
+		})
+	}
+	f.await("the small objects are stored", 0, func() error {
+		_, err := f.writeZeros(f.action.variant << 20 / floodBytes)
+		return err
+	})
+	f.await("another bucket has room", 0, f.tryWrites)
+	f.await("the new objects survive a disk", idleMax, func() error {
+		c, err := f.admin.status()
+		if err != nil {
+			return err
+		}
+		for _, b := range c.Buckets {
+			if b.Bucket == bulkBucket && b.Tolerance.Disks > 0 {
+				return nil
+			}
+		}
+		return fmt.Errorf("the status says %q", c.Notes)
+	})
+	return true
+}
+
+const largePath = "/" + bulkBucket + "/large"
+
+func largeBody() []byte { return bytes.Repeat([]byte("interim"), 200_000) }
+
+func (w *world) writeLarge() error {
+	_, err := w.send(&call{method: http.MethodPut, path: largePath, body: largeBody()})
+	return err
+}
+
+func (w *world) writePart() error {
+	r, err := w.send(&call{method: http.MethodPost, path: largePath, query: "uploads="})
+	if err != nil {
+		return err
+	}
+	_, rest, _ := strings.Cut(string(r.body), "<UploadId>")
+	upload, _, _ := strings.Cut(rest, "<")
+	_, err = w.send(&call{method: http.MethodPut, path: largePath, query: "partNumber=1&uploadId=" + upload, body: largeBody()})
+	return err
+}
+
+func (w *world) shardsInPools() (all []ais.VolumeID) {
+	for _, s := range w.targets() {
+		for _, b := range s.bays {
+			for _, name := range shardsOn(b) {
+				id, err := strconv.ParseUint(strings.TrimSuffix(path.Base(name), ".shard"), 16, 64)
+				must(err)
+				all = append(all, ais.VolumeID(id))
+			}
+		}
+	}
+	return all
+}
+
+// awaitFullForm requires that what overflow has written gets the code of its policy without an operator.
+func (f *fault) awaitFullForm() bool {
+	defer f.pauseClients()()
+	f.await("all sets have the code of the policy", recoverMax, func() error {
+		for _, v := range f.shardsInPools() {
+			set, _ := v.Shard()
+			data, parity, _ := set.Shape()
+			if code := fmt.Sprintf("ec=%d+%d", data, parity); code != f.shape.policy {
+				return fmt.Errorf("set %s has %s", set, code)
+			}
+		}
+		return nil
+	})
+	f.awaitHealth()
+	f.await("the large object is unchanged", 0, func() error {
+		r, err := f.send(&call{method: http.MethodGet, path: largePath})
+		if err == nil && !bytes.Equal(r.body, largeBody()) {
+			return errors.New("it has other bytes")
+		}
+		return err
+	})
+	f.await("the bucket is deleted", idleMax, func() error {
+		return f.admin.doWithin(time.Minute, func(ctx context.Context, c *api.Client) error { return c.DeleteBucket(ctx, bulkBucket, true) })
+	})
+	return true
 }

@@ -74,6 +74,8 @@ type Parts struct {
 	Usage     func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
 	Coded     func(ais.BucketID) (map[ais.SetID]int64, error)
 	Pressed   func() bool // see ec.Needs
+	// Interim is coded.Sets.InterimSet. May be nil.
+	Interim func(ctx context.Context, data, parity int, weaker bool) (ais.SetID, error)
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
 	// Deprecated: use Cache.
@@ -83,7 +85,7 @@ type Parts struct {
 // Bind registers every kind, in the order of their names, and gives each what it needs.
 func Bind(p Parts) []job.Kind {
 	archives := archive.Needs{Store: p.Local, Index: p.Target, Remote: p.Remote, Time: p.Time}
-	coder := pack.Coder{Sets: p.Sets, Home: p.Target, Compactor: p.Compactor, Disks: p.Disks}
+	coder := pack.Coder{Sets: p.Sets, Home: p.Target, Compactor: p.Compactor, Disks: p.Disks, Interim: p.Interim}
 	converts := convert.Needs{Coder: coder, Recoder: p.Target, Usage: p.Usage, Coded: p.Coded}
 	devices := device.Needs{Chunks: p.Chunks}
 	caches := cached.Needs{Cache: p.Cache, Disks: p.Space, Usage: p.Usage, NewID: p.NewID}

@@ -72,17 +72,21 @@ func check(s job.Start) error {
 	return nil // the job waits for a node that is away
 }
 
+func (n Needs) pressed() bool { return n.Pressed != nil && n.Pressed() }
+
 func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 	view, idle := env.State.View(), env.Config().Get(control.ECIdle).Duration()
 	parameters := map[string]string{parameterCold: "true"}
 	priority := 0
 	kind := "idle full volumes"
-	if n.Pressed != nil && n.Pressed() {
+	pressed := n.pressed()
+	if pressed {
 		idle = pack.AllClosed
 		parameters[job.ParameterUrgent] = "true" // the job then takes every closed volume, on all homes
 		priority = 100
 		kind = "the main pool is filling; closed volumes"
 	}
+	interim := pressed && n.Convert.Coder.MakesInterimSets(view)
 	usable := map[ais.Policy]bool{}
 	for _, b := range env.CodedBuckets(view) {
 		if view.Converting(b) {
@@ -90,7 +94,7 @@ func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 		}
 		policy := view.Policy(b)
 		if _, known := usable[policy]; !known {
-			usable[policy] = !pack.Away(view.Map(), view.Map().Holders(n.Convert.Coder.Sets.NewSet(policy.Data, policy.Parity))...)
+			usable[policy] = interim || !pack.Away(view.Map(), view.Map().Holders(n.Convert.Coder.Sets.NewSet(policy.Data, policy.Parity))...)
 		}
 		if !usable[policy] {
 			continue
@@ -130,6 +134,6 @@ func (n Needs) encode(ctx context.Context, env *job.Env, t *job.Task, bucket ais
 		return err
 	}
 	cold := t.Job.Parameters[parameterCold] != ""
-	early := t.Job.Parameters[job.ParameterUrgent] != ""
+	early := t.Job.Parameters[job.ParameterUrgent] != "" || n.pressed() // no urgent job starts beside this one
 	return pack.Pass{Coder: n.Convert.Coder, Bucket: bucket, Cold: cold, Early: early, Optional: cold}.Run(ctx, env, t)
 }

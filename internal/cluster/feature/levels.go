@@ -87,5 +87,6 @@ const (
 	CarriedLists = 14 // the locations of a coded body share the sync of its record; an older node would replay the record alone
 	EarlyRelease = 14 // former replicas go before the map settles; an older node would salvage without their successors
 	GrantsUntag  = 14 // a grant to write removes tags; an older node could not revoke it
+	InterimSets  = 14 // a set may have fewer data shards than its policy; an older node would copy it back into the main pool
 	LongNames    = 14 // groups and policies have names of up to 128 characters
 )

@@ -95,7 +95,7 @@ func (c Coder) Request(env *job.Env, t *job.Task, done func(records, bytes int64
 	return CompactRequest{
 		Done: done,
 		Check: func(ctx context.Context, set ais.SetID) error {
-			return CheckRoom(env.State.View().Map(), set, func(id ais.NodeID) ([]ais.MountpathID, error) { return c.Disks(ctx, id) })
+			return c.check(ctx, env.State.View().Map(), set)
 		},
 		Limit: func(ctx context.Context, encode func(sent func(int64)) error) error {
 			return env.Compute(ctx, t, func() error {

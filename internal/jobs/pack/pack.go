@@ -10,6 +10,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/spread"
 	"github.com/ais/ais/xact/job"
@@ -35,6 +37,8 @@ type Coder struct {
 	Compactor Compactor // nil on a node that is no target
 	// Disks asks a target which of its mountpaths in service take shards.
 	Disks func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
+	// Interim is coded.Sets.InterimSet. May be nil.
+	Interim func(ctx context.Context, data, parity int, weaker bool) (ais.SetID, error)
 }
 
 // Sets computes coded sets. progress gets the amount since its last call.
@@ -58,7 +62,7 @@ type Pass struct {
 	Coder
 	Bucket   ais.BucketID
 	Cold     bool   // take only volumes that have been idle for ec.idle
-	Early    bool   // with Cold: take all closed volumes
+	Early    bool   // a main pool is filling: take all closed volumes, and wait for no node or disk
 	Below    int    // if not 0, only slots with lower numbers
 	Round    string // distinguishes the passes of one job
 	Optional bool   // end without an error if too few targets are alive
@@ -130,15 +134,8 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 	if policy.Data == 0 {
 		return 0, NotCoded(b, policy)
 	}
-	set := p.Sets.NewSet(policy.Data, policy.Parity)
-	if Away(view.Map(), view.Map().Holders(set)...) {
-		if p.Optional {
-			return 0, nil
-		}
-		return 0, ais.Errorf(ais.Unavailable, "too few targets are alive for coded sets of %d+%d: objects stay in copies until one returns", policy.Data, policy.Parity)
-	}
-	err = CheckRoom(view.Map(), set, func(id ais.NodeID) ([]ais.MountpathID, error) { return p.Disks(ctx, id) })
-	if err != nil {
+	set, err := p.newSet(ctx, view, policy)
+	if err != nil || set == 0 {
 		return 0, err
 	}
 	o := order{Pass: t.Pass(), Set: set, Bucket: b.ID, Cold: p.Cold, Early: p.Early, Below: p.Below, Round: p.Round, Size: p.size}
@@ -168,6 +165,33 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 	return plan.Bytes, nil
 }
 
+// newSet returns the id of the next set, or 0 if an optional pass ends because targets are away.
+func (p Pass) newSet(ctx context.Context, view *control.View, policy ais.Policy) (ais.SetID, error) {
+	if p.Early && p.MakesInterimSets(view) {
+		return p.Interim(ctx, policy.Data, policy.Parity, true)
+	}
+	m := view.Map()
+	set := p.Sets.NewSet(policy.Data, policy.Parity)
+	if p.Optional && Away(m, m.Holders(set)...) {
+		return 0, nil
+	}
+	return set, p.check(ctx, m, set)
+}
+
+// MakesInterimSets reports whether an early pass goes on without the nodes and disks that are missing.
+func (c Coder) MakesInterimSets(view *control.View) bool {
+	return c.Interim != nil && view.Level() >= feature.InterimSets
+}
+
+// check refuses a set that cannot have its usual form now.
+func (c Coder) check(ctx context.Context, m *cmap.Map, set ais.SetID) error {
+	if Away(m, m.Holders(set)...) {
+		data, parity, _ := set.Shape()
+		return ais.Errorf(ais.Unavailable, "too few targets are alive for coded sets of %d+%d: objects stay as they are until one returns", data, parity)
+	}
+	return CheckRoom(m, set, func(id ais.NodeID) ([]ais.MountpathID, error) { return c.Disks(ctx, id) })
+}
+
 func (p Pass) count(t *job.Task, records, bytes int64) {
 	if p.Uncounted {
 		t.Pulse()
@@ -183,7 +207,7 @@ func NotCoded(b *ais.Bucket, policy ais.Policy) error {
 
 // Away reports whether any of the nodes is not alive.
 func Away(m *cmap.Map, nodes ...ais.NodeID) bool {
-	return slices.ContainsFunc(nodes, func(id ais.NodeID) bool { n, ok := m.Node(id); return !ok || n.State != cmap.Alive })
+	return !spread.AllAlive(m, nodes...)
 }
 
 // CheckRoom refuses a set that would not be safe. Each shard needs a disk of its own, and parity must cover the loss of

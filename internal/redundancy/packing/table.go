@@ -34,6 +34,7 @@ type Walk struct {
 	bucket ais.BucketID
 
 	Planning sync.Mutex // held while a set is planned
+	Partial  bool       // it may have passed over slots that were not in sync; guarded by Planning
 	// guarded by Table.mu
 	volumes map[volumeOn]bool // that there were when it began; true: it is behind
 	next    map[ais.MountpathID]volume.Position
@@ -117,7 +118,7 @@ func (p *Table) Drop(set ais.SetID) {
 	}
 }
 
-// Ended ends a run's walk: its volumes have nothing left of the bucket that this target would pack under a map.
+// Ended ends a run's walk: unless it is partial, its volumes have nothing left of the bucket that this target would pack under a map.
 func (p *Table) Ended(w *Walk, m ais.MapVersion) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -125,7 +126,9 @@ func (p *Table) Ended(w *Walk, m ais.MapVersion) {
 		p.looked = map[ais.BucketID]map[volumeOn]bool{}
 		p.under = m
 	}
-	p.looked[w.bucket] = w.volumes
+	if !w.Partial {
+		p.looked[w.bucket] = w.volumes
+	}
 	w.volumes = map[volumeOn]bool{}
 }
 

@@ -85,6 +85,7 @@ type goal struct {
 	shape  shape // zero: into volumes
 	copies int
 	must   bool           // the sets have another shape, so they go whatever that gains
+	widens bool           // they lack only data shards, like interim sets, and may stay while the cluster is too small
 	under  ais.MapVersion // another map may allow other sets
 }
 
@@ -165,6 +166,7 @@ func (r *rules) goalOf(s *set) (goal, bool) {
 	case b.converting: // its entries may not have the copies yet that the new shape needs
 		g.shape, g.must = own, false
 	}
+	g.widens = own.parity == g.shape.parity && own.data < g.shape.data
 	return g, g.shape != shape{} // without a conversion, each store copies its records out by itself
 }
 

@@ -31,6 +31,7 @@ const (
 	freePause = 200 * time.Millisecond
 
 	restFailed  = 10 * time.Second
+	restNarrow  = time.Minute
 	restCorrupt = time.Hour
 )
 
@@ -190,6 +191,10 @@ func (p *pass) group(ctx context.Context, g group) error {
 		case b.committed || ctx.Err() != nil:
 			b.rest(rest)
 			return err // nothing more is written while the old sets are there
+		case g.goal.widens && ais.IsKind(err, ais.Precondition): // the cluster is too small for any of them
+			b.sets = g.sets
+			b.rest(restNarrow)
+			return nil
 		case len(b.sets) > 1:
 			most = len(b.sets) / 2
 			continue
@@ -227,7 +232,7 @@ func (b *batch) replace(ctx context.Context, sets []*set) error {
 		return b.copyOut(ctx)
 	}
 	err := b.recode(ctx, sets)
-	if !ais.IsKind(err, ais.Precondition) || b.committed {
+	if !ais.IsKind(err, ais.Precondition) || b.committed || b.goal.widens {
 		return err
 	}
 	// The cluster is too small for such a set.

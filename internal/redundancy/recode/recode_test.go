@@ -1,6 +1,7 @@
 package recode
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -373,5 +374,24 @@ func TestADownloadKeepsOnlyItsOwnSet(t *testing.T) {
 		close(resume)
 		r.must(errors.Join(<-read, r.compact(thorough())))
 		r.wantCompact("after the download")
+	})
+}
+
+func TestInterimSetsWaitUntilTheClusterIsLargeEnough(t *testing.T) {
+	inBubble(t, 2, func(t *testing.T, r *rig) {
+		before := r.Led()
+		q := thorough()
+		q.Done = func(int64, int64) {}
+		checks := 0
+		q.Check = func(context.Context, ais.SetID) error {
+			checks++
+			return ais.Errorf(ais.Precondition, "too few disks")
+		}
+		p := &pass{Recoder: r.owner, q: q, rules: r.owner.rules(q)}
+		p.rules.buckets = func(ais.BucketID) (bucket, bool) { return bucket{shape: shape{3, 1}, copies: 3}, true }
+		r.must(p.compactAll(t.Context()))
+		if !slices.Equal(r.Led(), before) || checks != 1 || p.skipped != nil {
+			t.Errorf("got the sets %v after %d checks, want %v after one: %v", r.Led(), checks, before, p.skipped)
+		}
 	})
 }

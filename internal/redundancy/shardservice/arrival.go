@@ -40,7 +40,7 @@ func (s *Service) Coding(bucket ais.BucketID, size int64) *volume.Coding {
 			return s.State.Lease() == nil && s.since() == since && arrivalPolicy(s.State.View(), bucket) == policy
 		},
 		Open: func(ctx context.Context, bytes int64) (volume.Stripe, error) {
-			w, err := s.Sets.OpenStripe(ctx, policy.Data, policy.Parity, bytes)
+			w, err := s.openStripe(ctx, policy, bytes, size)
 			if err != nil {
 				s.Log.Debug("an upload is replicated, and erasure-coded later", "bucket", bucket, "err", err)
 				return nil, err

@@ -2,69 +2,34 @@ package shardservice
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/storage/space"
-	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
 )
 
 const (
-	// marginMax bounds the room that waiting writes leave to those of other homes, and to buckets with copies.
-	marginMax = 16 << 30
-	// holdMax is the longest wait of one write. A gateway holds a request as long, so clients allow for it.
-	holdMax = 10 * time.Second
+	// slowMax is the usual bound on a wait. A gateway holds a request as long, so clients allow for it.
+	slowMax = 10 * time.Second
+	// holdMax is the longest wait. The AWS SDKs give up after a minute.
+	holdMax = 50 * time.Second
 	// reliefPatience is how long writes wait for work that makes no progress. It covers the start of a job and its first set.
 	reliefPatience = 45 * time.Second
 	pressurePoll   = 100 * time.Millisecond
 )
 
-// mainDiskBelow reports whether a main disk of a node with a capacity pool has less room for clients than a limit.
-func (s *Service) mainDiskBelow(limit func(usable int64) int64) bool {
-	if s.Disks == nil {
-		return false
-	}
-	a := s.Disks.Arrangement()
-	return a.Pooled && slices.ContainsFunc(a.Paths, func(p *mountpath.Path) bool {
-		inUse := p.Pool() == mountpath.Main && p.State() == mountpath.Enabled && p.Err() == nil
-		return inUse && p.Space.Room(space.Client) < limit(p.Space.Total()-p.Space.Reserved())
-	})
-}
-
-// MainPoolFills implements ec.Needs.Pressed.
-func (s *Service) MainPoolFills() bool {
-	return s.mainDiskBelow(func(usable int64) int64 { return usable / 2 })
-}
-
-func (s *Service) mainPoolShort() bool {
-	return s.mainDiskBelow(func(usable int64) int64 { return min(usable/4, marginMax) })
-}
-
 // AwaitRoom implements target.Options.AwaitRoom. A write that will be erasure-coded later waits while the main pool is
-// nearly full and that work is making room.
+// nearly full and that work is making room. If it makes none, the write may not take the rest from other buckets.
 //
 // Only the home waits. A replica that did so would be reported as failed, and its own keys soon hold up all clients.
 func (s *Service) AwaitRoom(ctx context.Context, bucket *ais.Bucket, size int64) error {
-	if !s.mainPoolShort() || s.State.View().Policy(bucket).Data == 0 || s.Coding(bucket.ID, size) != nil {
+	if !s.mainPool().short() || s.State.View().Policy(bucket).Data == 0 || s.Coding(bucket.ID, size) != nil {
 		return nil
 	}
-	for waited := time.Duration(0); waited < holdMax; waited += pressurePoll {
-		if !s.mainPoolShort() || !s.pressure.reliefExpected(time.Now(), s.measureBacklog) {
-			return nil
-		}
-		if waited == 0 {
-			s.pressure.held.Add(1)
-		}
-		if err := flow.Sleep(ctx, pressurePoll); err != nil {
-			return ais.Errorf(ais.Canceled, "waiting for room in the main pool: %w", err)
-		}
-	}
-	return nil
+	return s.pressure.await(ctx, s.mainPool, s.measureBacklog)
 }
 
 // work is one of the two steps that make room in the main pool.
@@ -73,7 +38,16 @@ type work struct {
 	done    int64 // bytes; a rise is progress
 }
 
-type backlog struct{ coding, vacuum work }
+type backlog struct {
+	coding, vacuum work
+	uncoded        int64 // live bytes of the volumes that coding has yet to visit; one counts for each of its buckets
+}
+
+// outlook is what a backlog means for the main pool.
+type outlook struct {
+	relief  bool // work is making room
+	uncoded int64
+}
 
 func (s *Service) measureBacklog() (b backlog) {
 	t, err := s.Target()
@@ -87,13 +61,13 @@ func (s *Service) measureBacklog() (b backlog) {
 		b.vacuum.pending = b.vacuum.pending || len(store.Garbage()) > 0
 	}
 	view := s.State.View()
-	b.coding.pending = slices.ContainsFunc(view.Buckets(), func(bucket *ais.Bucket) bool {
-		if view.Policy(bucket).Data == 0 {
-			return false
+	for _, bucket := range view.Buckets() {
+		if view.Policy(bucket).Data > 0 {
+			_, bytes := t.Packable(bucket.ID, target.AllClosed)
+			b.uncoded += bytes
 		}
-		volumes, _ := t.Packable(bucket.ID, target.AllClosed)
-		return volumes > 0
-	})
+	}
+	b.coding.pending = b.uncoded > 0
 	return b
 }
 
@@ -103,12 +77,32 @@ type pressure struct {
 
 	mu             sync.Mutex
 	measured       time.Time
-	expected       bool
+	last           outlook
 	coding, vacuum progress
 }
 
-// reliefExpected calls measure at most once in pressurePoll.
-func (p *pressure) reliefExpected(now time.Time, measure func() backlog) bool {
+// await returns nil once a write is admitted.
+func (p *pressure) await(ctx context.Context, pool func() mainPool, measure func() backlog) error {
+	for waited := time.Duration(0); waited < holdMax; waited += pressurePoll {
+		verdict := pool().admit(p.outlook(time.Now(), measure))
+		switch {
+		case verdict == admitted, verdict == slowed && waited >= slowMax:
+			return nil
+		case verdict == refused:
+			return ais.NounErrorf(ais.Exhausted, ais.NounSpace,
+				"erasure coding makes no progress, and the rest of the main pool is kept for other buckets: see 'ais show job ec'")
+		case waited == 0:
+			p.held.Add(1)
+		}
+		if err := flow.Sleep(ctx, pressurePoll); err != nil {
+			return ais.Errorf(ais.Canceled, "waiting for room in the main pool: %w", err)
+		}
+	}
+	return ais.NounErrorf(ais.Exhausted, ais.NounUpload, "objects arrive faster than they are erasure-coded: try again")
+}
+
+// outlook calls measure at most once in pressurePoll.
+func (p *pressure) outlook(now time.Time, measure func() backlog) outlook {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if now.Sub(p.measured) > reliefPatience { // what was measured belongs to an earlier shortage
@@ -119,10 +113,10 @@ func (p *pressure) reliefExpected(now time.Time, measure func() backlog) bool {
 		b := measure()
 		coding := p.coding.advances(now, b.coding)
 		vacuum := p.vacuum.advances(now, b.vacuum)
-		p.expected = coding || vacuum
+		p.last = outlook{relief: coding || vacuum, uncoded: b.uncoded}
 		p.measured = now
 	}
-	return p.expected
+	return p.last
 }
 
 // progress follows one kind of work.

@@ -96,7 +96,12 @@ func (p *placer) node(id ais.NodeID) *Node {
 // Place returns where the shards of a set should be. That is where the map says, unless a node lacks disks or room
 // for its shards and another has some to spare. A node that has not answered keeps what the map gives it.
 func Place(m *cmap.Map, set ais.SetID, nodes []Node) Plan {
-	p := placer{m: m, set: set, nodes: nodes, Plan: Plan{Holders: m.Holders(set)}}
+	return placeFrom(m, set, nodes, m.Holders(set))
+}
+
+// placeFrom is Place with other holders than those of the map. It changes them.
+func placeFrom(m *cmap.Map, set ais.SetID, nodes []Node, holders []ais.NodeID) Plan {
+	p := placer{m: m, set: set, nodes: nodes, Plan: Plan{Holders: holders}}
 	if !anyOlder(nodes) { // it would move the shards back
 		for _, by := range []measure{{room: Ample}, {room: Tight}, {room: Tight, mountpaths: true}} {
 			for _, id := range slices.Clone(p.Holders) {
@@ -136,7 +141,14 @@ func (p *placer) relieve(id ais.NodeID, by measure) {
 	}
 	p.Cramped = true
 	shard, before := p.surplus(from), ofHolders(p.m, p.set, p.Holders)
-	var found *offer
+	found := p.bestOffer(shard, by)
+	if found != nil && (!found.below(before) || by.room == Tight && !from.keeps(shard) && from.full()) {
+		p.Holders[shard] = found.node
+	}
+}
+
+// bestOffer returns the best of the other nodes that have a disk to spare for a shard, or nil.
+func (p *placer) bestOffer(shard int, by measure) (found *offer) {
 	for i := range p.nodes {
 		if !p.hasSpare(&p.nodes[i], shard, by) {
 			continue
@@ -145,9 +157,7 @@ func (p *placer) relieve(id ais.NodeID, by measure) {
 			found = o
 		}
 	}
-	if found != nil && (!found.below(before) || by.room == Tight && !from.keeps(shard) && from.full()) {
-		p.Holders[shard] = found.node
-	}
+	return found
 }
 
 // evacuate finds another node for a shard that its holder cannot store, even if it has to share a disk there. The shard
@@ -312,6 +322,7 @@ func (p *placer) schedule() {
 		case present&bit == 0:
 		case bits.OnesCount32(to.shards())+arriving[id] >= p.assigned(id):
 			waiting |= bit
+		case !AllAlive(p.m, id) && p.current()[i].Node != 0: // a node in maintenance is about to stop
 		case !to.full():
 			p.Ready |= bit
 			arriving[id]++
@@ -338,14 +349,19 @@ func (p *placer) keeper(shard int) ais.NodeID {
 
 // PlaceNew is Place for a set that is about to be written. It refuses a set whose shards would not each have a mountpath
 // of their own, or would survive fewer nodes or zones than where the map puts them. The error is Exhausted if room is
-// the cause, and else Precondition.
+// the cause, and else Precondition. Other nodes stand in for holders that are not alive, as safely as their disks allow;
+// if they cannot, the error is Unavailable.
 func PlaceNew(m *cmap.Map, set ais.SetID, nodes []Node) (Plan, error) {
-	plan, short := placeNew(m, set, nodes)
+	mapped, err := liveHolders(m, set, nodes)
+	if err != nil {
+		return Plan{}, err
+	}
+	plan, short := placeNew(m, set, nodes, mapped)
 	if short == nil {
 		return plan, nil
 	}
 	data, parity, _ := set.Shape()
-	if _, few := placeNew(m, set, emptied(nodes)); few != nil {
+	if _, few := placeNew(m, set, emptied(nodes), mapped); few != nil {
 		return plan, ais.Errorf(ais.Precondition, "a set of %d+%d needs %d mountpaths on node %s, which has %d for shards: objects stay in copies",
 			data, parity, few.needs, few.node, few.has)
 	}
@@ -372,9 +388,9 @@ type shortfall struct {
 	needs, has int
 }
 
-func placeNew(m *cmap.Map, set ais.SetID, nodes []Node) (Plan, *shortfall) {
-	p := placer{m: m, set: set, nodes: nodes, Plan: Place(m, set, nodes)}
-	if mapped := m.Holders(set); ofHolders(m, set, p.Holders).below(ofHolders(m, set, mapped)) {
+func placeNew(m *cmap.Map, set ais.SetID, nodes []Node, mapped []ais.NodeID) (Plan, *shortfall) {
+	p := placer{m: m, set: set, nodes: nodes, Plan: placeFrom(m, set, nodes, slices.Clone(mapped))}
+	if ofHolders(m, set, p.Holders).below(ofHolders(m, set, mapped)) {
 		p.Holders = mapped
 	}
 	for _, id := range p.Holders {

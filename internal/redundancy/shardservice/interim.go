@@ -1,0 +1,26 @@
+package shardservice
+
+import (
+	"context"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/coded"
+	"github.com/ais/ais/internal/cluster/feature"
+)
+
+// openStripe begins a set for so many bytes of a body of some size. With pools, a missing node or disk is no reason to
+// replicate the body, unless its set would be weaker and the main pool has room for it.
+func (s *Service) openStripe(ctx context.Context, policy ais.Policy, bytes, size int64) (*coded.StripeWriter, error) {
+	w, err := s.Sets.OpenStripe(ctx, policy.Data, policy.Parity, bytes)
+	if err == nil || ais.IsKind(err, ais.Exhausted) {
+		return w, err
+	}
+	if !s.pooled() || s.State.View().Level() < feature.InterimSets {
+		return nil, err
+	}
+	set, err := s.Sets.InterimSet(ctx, policy.Data, policy.Parity, s.mainPool().fillsWith(size))
+	if err != nil {
+		return nil, err
+	}
+	return s.Sets.OpenStripeOf(ctx, set, bytes)
+}
