@@ -132,7 +132,7 @@ func (t *Target) planNext(ctx context.Context, w *packing.Walk, r *PackRequest, 
 			plan.Close()
 			continue
 		}
-		t.packs.Planned(w, mount.Path.ID, plan.Next())
+		t.packs.Planned(w, mount.Path.ID, plan)
 		t.packs.Add(plan)
 		return &PackPlan{Size: plan.Size(), Records: plan.Records(), Bytes: plan.Bytes()}, nil
 	}
@@ -269,14 +269,14 @@ func (h *homeSlots) judge(slot ais.Slot) bool {
 // ReadPlanned reads from a data shard that is planned here, at an offset of the file that it becomes. It is NotFound where the plan
 // is not known any more. An empty read only asks whether the plan exists, and does not delay its expiry.
 func (t *Target) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) error {
-	find := t.packs.Use
-	if len(p) == 0 {
-		find = t.packs.Find
+	if len(p) == 0 && t.packs.Find(set) != nil {
+		return nil
 	}
-	x := find(set)
+	x := t.packs.Use(set)
 	if x == nil {
 		return ais.Errorf(ais.NotFound, "coded set %s is not planned on this node", set)
 	}
+	defer t.packs.Release(x)
 	return x.ReadAt(shard, p, off)
 }
 
@@ -287,6 +287,7 @@ func (t *Target) CommitPack(ctx context.Context, set ais.SetID) error {
 	if plan == nil {
 		return ais.Errorf(ais.NotFound, "coded set %s is no longer planned on this node", set)
 	}
+	defer t.packs.Release(plan)
 	defer t.DropPack(set)
 	return plan.References(ctx, func(all []volume.Packed) error {
 		m := t.cluster.Load()

@@ -202,3 +202,22 @@ func TestUrgentCodingGoesOnDuringABackfill(t *testing.T) {
 		}
 	})
 }
+
+func TestARetryDropsThePlanOfItsJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newSpaceCycle(t, "ec=2+1")
+		defer c.end()
+		c.storeSmall(8)
+		id, _ := c.Newest().Home(c.slot(c.keys[0]))
+		home := c.nodes[id].target
+		for i, run := range []string{"job/1/", "other/1/", "job/2/"} {
+			_, err := home.Pack(c.ctx, PackRequest{Run: run, Bucket: c.b.ID, Set: ais.MakeSetID(uint64(i), 2, 1), Size: 4 << 20, All: true})
+			c.must(err)
+		}
+		for i, want := range []bool{false, true, true} {
+			if err := home.ReadPlanned(ais.MakeSetID(uint64(i), 2, 1), 0, nil, 0); (err == nil) != want {
+				t.Errorf("plan %d: got %v, want it kept: %t", i, err, want)
+			}
+		}
+	})
+}

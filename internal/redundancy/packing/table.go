@@ -3,6 +3,7 @@ package packing
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -23,6 +24,7 @@ type Table struct {
 	mu     sync.Mutex
 	plans  []*volume.Plan
 	idle   map[ais.SetID]time.Time // since when a plan is known to be unused
+	users  map[*volume.Plan]int    // a dropped plan is closed by its last
 	walks  []*Walk
 	looked map[ais.BucketID]map[volumeOn]bool // by the last run of each bucket
 	under  ais.MapVersion                     // of looked
@@ -38,6 +40,7 @@ type Walk struct {
 	// guarded by Table.mu
 	volumes map[volumeOn]bool // that there were when it began; true: it is behind
 	next    map[ais.MountpathID]volume.Position
+	set     ais.SetID // planned last
 }
 
 // volumeOn is a volume of a mountpath: ids are unique within one only.
@@ -46,13 +49,20 @@ type volumeOn struct {
 	volume ais.VolumeID
 }
 
-// WalkOf gives the walk of a run, and whether it just begins.
+// WalkOf gives the walk of a run, and whether it just begins. The name of a run begins with its job and a slash. A job
+// makes one set at a time here, so a new run drops the plan that a failed one has left, which keeps volumes from vacuum.
 func (p *Table) WalkOf(run string, bucket ais.BucketID) (w *Walk, fresh bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, w := range p.walks {
 		if w.run == run && w.bucket == bucket {
 			return w, false
+		}
+	}
+	job, _, _ := strings.Cut(run, "/")
+	for _, earlier := range p.walks {
+		if earlier.bucket == bucket && strings.HasPrefix(earlier.run, job+"/") {
+			p.drop(earlier.set)
 		}
 	}
 	if len(p.walks) == walksMost {
@@ -67,6 +77,15 @@ func (p *Table) WalkOf(run string, bucket ais.BucketID) (w *Walk, fresh bool) {
 func (p *Table) Find(set ais.SetID) *volume.Plan {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	for x := range p.users { // one that is dropped during its commit still keeps the set
+		if x.Set() == set {
+			return x
+		}
+	}
+	return p.find(set)
+}
+
+func (p *Table) find(set ais.SetID) *volume.Plan {
 	for _, x := range p.plans {
 		if x.Set() == set {
 			return x
@@ -80,18 +99,40 @@ func (p *Table) Add(x *volume.Plan) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.plans) == plansMost {
-		p.plans[0].Close()
-		p.plans = p.plans[1:]
+		p.drop(p.plans[0].Set())
 	}
 	p.plans = append(p.plans, x)
 }
 
-// Use is Find for the job that works on the plan.
+// Use is Find for the job that works on the plan. The plan stays open until Release.
 func (p *Table) Use(set ais.SetID) *volume.Plan {
 	p.mu.Lock()
+	defer p.mu.Unlock()
+	x := p.find(set)
+	if x == nil {
+		return nil
+	}
+	if p.users == nil {
+		p.users = map[*volume.Plan]int{}
+	}
+	p.users[x]++
 	delete(p.idle, set)
-	p.mu.Unlock()
-	return p.Find(set)
+	return x
+}
+
+// Release ends a Use.
+func (p *Table) Release(x *volume.Plan) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.users[x]--
+	p.closeIfUnused(x)
+}
+
+func (p *Table) closeIfUnused(x *volume.Plan) {
+	if p.users[x] == 0 && !slices.Contains(p.plans, x) {
+		delete(p.users, x)
+		x.Close()
+	}
 }
 
 // Abandoned returns the plans that nobody has used since a call IdleMost ago.
@@ -112,9 +153,13 @@ func (p *Table) Abandoned(now time.Time) (sets []ais.SetID) {
 func (p *Table) Drop(set ais.SetID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if i := slices.IndexFunc(p.plans, func(x *volume.Plan) bool { return x.Set() == set }); i >= 0 {
-		p.plans[i].Close()
-		p.plans = slices.Delete(p.plans, i, i+1)
+	p.drop(set)
+}
+
+func (p *Table) drop(set ais.SetID) {
+	if x := p.find(set); x != nil {
+		p.plans = slices.DeleteFunc(p.plans, func(other *volume.Plan) bool { return other == x })
+		p.closeIfUnused(x)
 	}
 }
 
@@ -132,11 +177,12 @@ func (p *Table) Ended(w *Walk, m ais.MapVersion) {
 	w.volumes = map[volumeOn]bool{}
 }
 
-// Planned notes where the next plan of a run begins on a mountpath.
-func (p *Table) Planned(w *Walk, on ais.MountpathID, next volume.Position) {
+// Planned notes a plan of a run, and so where the next one begins on its mountpath.
+func (p *Table) Planned(w *Walk, on ais.MountpathID, x *volume.Plan) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	w.next[on] = next
+	w.next[on] = x.Next()
+	w.set = x.Set()
 }
 
 // Next returns what Planned has noted.
