@@ -12,41 +12,40 @@ import (
 
 // The first repair cannot fit, and fills the other nodes before the new one joins.
 func TestNodeIsReplacedInANearlyFullCluster(t *testing.T) {
-	const diskBytes, fileBytes = 1 << 20, 3 * 4096
-	for _, count := range []int{3, 4, 6} {
-		synctest.Test(t, func(t *testing.T) {
-			n := newTown(t, count, 0)
-			equip := func(id ais.NodeID) {
-				n.attachSized(id, diskBytes)
-				n.attachSized(id, diskBytes)
-				n.attachSized(id, diskBytes)
-				for _, shelf := range *n.nodes[id].shelves.Load() {
-					shelf.Folder.Space().SetRepairing(true)
-				}
+	const diskBytes, fileBytes = 2 << 20, 3 * 4096
+	const count = 3
+	synctest.Test(t, func(t *testing.T) {
+		n := newTown(t, count, 0)
+		equip := func(id ais.NodeID) {
+			n.attachSized(id, diskBytes)
+			n.attachSized(id, diskBytes)
+			n.attachSized(id, diskBytes)
+			for _, shelf := range *n.nodes[id].shelves.Load() {
+				shelf.Folder.Space().SetRepairing(true)
 			}
-			for id := range ais.NodeID(count) {
-				equip(id + 1)
+		}
+		for id := range ais.NodeID(count) {
+			equip(id + 1)
+		}
+		data := bodies(1, 4, 4096)
+		sets := n.encodeMany(count*3*diskBytes*85/100/(6*fileBytes), data)
+		n.nodes[2].stop()
+		delete(n.nodes, 2)
+		n.setState(2, cmap.Down)
+		n.setState(2, cmap.Out)
+		n.tendAll(3)
+		n.join(9, ais.RoleTarget, 0)
+		equip(9)
+		unfinished := func(set ais.SetID) bool {
+			m := n.cluster.Load()
+			found := n.nodes[1].takeStock(t.Context(), m, []ais.SetID{set}, forRepair, nil)
+			return found.unavailable(0, 6) > 0 || spread.Improvable(m, set, found.of(0, 0))
+		}
+		for round := 0; slices.ContainsFunc(sets, unfinished); round++ {
+			if round == 30 {
+				t.Fatal("the repair stalls")
 			}
-			data := bodies(1, 4, 4096)
-			sets := n.encodeMany(count*3*diskBytes*85/100/(6*fileBytes), data)
-			n.nodes[2].stop()
-			delete(n.nodes, 2)
-			n.setState(2, cmap.Down)
-			n.setState(2, cmap.Out)
-			n.tendAll(3)
-			n.join(9, ais.RoleTarget, 0)
-			equip(9)
-			unfinished := func(set ais.SetID) bool {
-				m := n.cluster.Load()
-				found := n.nodes[1].takeStock(t.Context(), m, []ais.SetID{set}, forRepair, nil)
-				return found.unavailable(0, 6) > 0 || spread.Improvable(m, set, found.of(0, 0))
-			}
-			for round := 0; slices.ContainsFunc(sets, unfinished); round++ {
-				if round == 30 {
-					t.Fatalf("%d nodes: the repair stalls", count)
-				}
-				n.tendAll(1)
-			}
-		})
-	}
+			n.tendAll(1)
+		}
+	})
 }

@@ -41,7 +41,7 @@ func (n *town) attachSized(id ais.NodeID, bytes int64) {
 	if err := m.MkdirAll("/.ais"); err != nil {
 		n.t.Fatal(err)
 	}
-	f, err := shard.Open(shard.Options{FS: m, Dir: "/.ais", Cluster: testCluster})
+	f, err := shard.Open(shard.Options{FS: m, Dir: "/.ais", Cluster: testCluster, SlotsInPlace: func() bool { return true }})
 	if err != nil {
 		n.t.Fatal(err)
 	}

@@ -31,6 +31,8 @@ type Options struct {
 	Reserve func(total int64) int64
 	// OpenFiles returns how many files may stay open. If it is nil, or returns more, the limit is 256.
 	OpenFiles func() int
+	// SlotsInPlace reports whether no slot is on its way to the disk. It must not block. Nil is never.
+	SlotsInPlace func() bool
 }
 
 // The names in Dir.

@@ -93,8 +93,11 @@ func (f *Folder) RoomFor(p space.Priority) int64 { return max(0, f.opt.Space.Roo
 
 // headroom is what a shard leaves to other work of its priority. Coding frees nothing until vacuum has removed the
 // copies, so it must not take the space that vacuum needs. In a repair, slots come first: they have no other place,
-// and no space is freed before all have arrived.
+// and no space is freed before all have arrived. Afterwards a little is left for them, and shards fill 86 % of a disk.
 func (f *Folder) headroom(p space.Priority) int64 {
+	if p == space.Restore && f.opt.SlotsInPlace != nil && f.opt.SlotsInPlace() {
+		return f.opt.Space.Headroom() / 4
+	}
 	if p == space.Restore {
 		return f.opt.Space.Headroom()
 	}

@@ -2,6 +2,7 @@ package shardservice
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/ais/ais/internal/program/flow"
@@ -38,7 +39,17 @@ func (s *Service) Open(ctx context.Context) {
 func serves(p *mountpath.Path) bool { return p.State().Readable() && p.Err() == nil }
 
 func (s *Service) folderOptions(p *mountpath.Path) shard.Options {
-	return shard.Options{FS: p.FS, Dir: p.Data(), Cluster: s.Disks.Cluster(), Space: p.Space, OpenFiles: s.shardFiles}
+	return shard.Options{FS: p.FS, Dir: p.Data(), Cluster: s.Disks.Cluster(), Space: p.Space, OpenFiles: s.shardFiles, SlotsInPlace: s.slotsInPlace}
+}
+
+// slotsInPlace implements shard.Options.SlotsInPlace.
+func (s *Service) slotsInPlace() bool {
+	m := s.State.Map()
+	a := s.Disks.Arrangement()
+	draining := func(p *mountpath.Path) bool {
+		return serves(p) && p.State() != mountpath.Enabled && p.Pool() == mountpath.Main
+	}
+	return m.Settled() == m.Version() && len(a.Missed) == 0 && !slices.ContainsFunc(a.Paths, draining)
 }
 
 // folderOf returns the folder of a mountpath, or nil if it does not serve.

@@ -219,6 +219,9 @@ func (o *offer) compare(other *offer) int {
 
 // hasSpare reports whether a node could keep one more shard apart from its others.
 func (p *placer) hasSpare(to *Node, shard int, by measure) bool {
+	if by.room == Ample && to.full() { // it gives back what it keeps for others, because weaker sets may need that room
+		return false
+	}
 	holders := slices.Clone(p.Holders)
 	holders[shard] = to.ID
 	return p.assigned(to.ID) < to.capacity(by, holders)

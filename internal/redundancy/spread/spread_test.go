@@ -215,3 +215,20 @@ func TestShardsLeaveANodeWithoutRoomAndReturn(t *testing.T) {
 		}
 	}
 }
+
+func TestFullNodeGivesBackAShardThatItKeepsForAnother(t *testing.T) {
+	m, nodes := cluster(t, 1, 1, 1, 1, 1, 1, 1, 1)
+	set := setOf(1)
+	holders := m.Holders(set)
+	for i, id := range holders {
+		nodes[id-1].Disks[0].Shards = 1 << i
+	}
+	other := slices.IndexFunc(nodes, func(n Node) bool { return n.shards() == 0 })
+	nodes[holders[0]-1].Disks[0] = Disk{Room: Tight}
+	for room, want := range map[Room]ais.NodeID{Tight: nodes[other].ID, Full: holders[0]} {
+		nodes[other].Disks[0] = Disk{Shards: 1, Room: room}
+		if got := Place(m, set, nodes).Holders[0]; got != want {
+			t.Errorf("room %d: the shard belongs on node %s, want %s", room, got, want)
+		}
+	}
+}
