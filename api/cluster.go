@@ -32,7 +32,11 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	view := h.config.State.View()
 	var out *Cluster
 	var asking sync.WaitGroup
-	asking.Go(func() { out = h.steadySurvey(r.Context(), view.Map()).cluster(r.Context(), view) })
+	asking.Go(func() {
+		s := h.steadySurvey(r.Context(), view.Map())
+		out = s.cluster(r.Context(), view)
+		out.addLinks(h.knownLinks(view.Map(), s.primary))
+	})
 	var keys []audit.Finding
 	asking.Go(func() {
 		ctx, cancel := context.WithTimeout(r.Context(), askMax)

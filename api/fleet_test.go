@@ -97,7 +97,7 @@ func (f *fleet) Primary(context.Context) (*api.PrimaryReport, error) {
 	if f.leaderless != nil {
 		return nil, f.leaderless
 	}
-	return &api.PrimaryReport{Runners: f.heard.Runners, Candidates: f.heard.Candidates, Node: f.primary, Term: 5, State: "serving", Notes: []string{"nobody is judged for another 12s"},
+	return &api.PrimaryReport{Links: f.heard.Links, Runners: f.heard.Runners, Candidates: f.heard.Candidates, Node: f.primary, Term: 5, State: "serving", Notes: []string{"nobody is judged for another 12s"},
 		Nodes: []api.Sighting{{Node: nodeA, Seen: time.Unix(1700000100, 0), Lease: 5234 * time.Millisecond},
 			{Node: nodeB, Why: "its lease ran out"}}}, nil
 }

@@ -2748,7 +2748,7 @@ components:
       required: [id, state, version, primary, term, map, nodes, notes]
       properties:
         id: {type: string}
-        state: {type: string, enum: [ok, degraded], description: Degraded if a node or one of its disks is out of service or if a node cannot open an encryption key.}
+        state: {type: string, enum: [ok, degraded], description: Degraded if a node or one of its disks is out of service or if a link is broken or if a node cannot open an encryption key.}
         version: {type: string, description: The software version of the responding node.}
         primary: {type: string, description: The ID of the primary; empty if no primary responds.}
         term:
@@ -2779,6 +2779,19 @@ components:
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         notes: {type: array, items: {type: string}, description: Warnings for the operator.}
         buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: "Requires `ais-admin:ViewCluster`."}
+        links: {type: array, items: {$ref: "#/components/schemas/Link"}, description: "Up to 100 links between nodes: the broken ones, and then the slow ones, the slowest first."}
+    Link:
+      type: object
+      description: The way from one node to the cluster port of another.
+      additionalProperties: false
+      required: [from, to, from_address, to_address, state]
+      properties:
+        from: {type: string, description: A node ID.}
+        to: {type: string, description: A node ID.}
+        from_address: {type: string, example: "node1:8081"}
+        to_address: {type: string, example: "node2:8081"}
+        state: {type: string, enum: [slow, refused, unreachable, stalled, unanswered], description: The link is broken unless it is `slow`.}
+        bytes_per_second: {type: integer, format: int64, description: What the last probe of a slow link achieved.}
     Upgrade:
       type: object
       description: Whether the nodes can return to an earlier release.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/links"
 	"github.com/ais/ais/xact"
 )
 
@@ -68,6 +69,8 @@ type PrimaryReport struct {
 	Candidates []xact.Candidate `json:"candidates,omitempty"`
 	// Waiting says why each pending job has not started, by job id.
 	Waiting map[string]string `json:"waiting,omitempty"`
+	// Links are those that are broken or slow. Older releases omit them.
+	Links []links.Link `json:"links,omitempty"`
 }
 
 // RunnerReport is what a runner said last.

@@ -82,7 +82,11 @@ func (h *Handler) checkStop(w http.ResponseWriter, r *http.Request) error {
 		}
 		x.Disks[id] = []ais.MountpathID{disk.id}
 	}
-	return answer(w, http.StatusOK, h.showStopCheck(h.confirmedImpact(r.Context(), x), destroy))
+	check := h.showStopCheck(h.confirmedImpact(r.Context(), x), destroy)
+	if check.OK && !destroy {
+		h.checkLinks(r.Context(), &check, x.Nodes)
+	}
+	return answer(w, http.StatusOK, check)
 }
 
 func (h *Handler) showStopCheck(impact tolerance.Impact, destroy bool) StopCheck {

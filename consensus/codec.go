@@ -25,6 +25,8 @@ import (
 //	4     epoch
 //	5     array of 2: seat, control index
 //	6     node that is accused; version 2 only
+//	7     array of links, each an array of 4: node, epoch, state, bytes per second; version 2 only, and only for
+//	      receivers with feature.Links
 //
 // Version 2 is used only where it must be, and for receivers that know it (cmap.Versions.Wire). Sender and
 // receiver are not in a message: the transport knows both.
@@ -39,6 +41,7 @@ const (
 	kindGoodbye = 4
 	kindPull    = 5
 	kindAccuse  = 6
+	kindLinks   = 7
 )
 
 // EncodeMessage gives the bytes of a message.
@@ -85,13 +88,15 @@ func EncodeMessage(m *Message) ([]byte, error) {
 		return msgp.AppendUint64(msgp.AppendUint64(b, uint64(m.Pull.Seat)), uint64(m.Pull.After)), nil
 	case m.Accuse != nil:
 		return msgp.AppendUint64(msgp.AppendUint(b, kindAccuse), uint64(m.Accuse.Node)), nil
+	case m.Links != nil:
+		return appendLinks(msgp.AppendUint(b, kindLinks), m.Links), nil
 	}
 	return nil, ais.Errorf(ais.Internal, "encode an empty message")
 }
 
 // wireVersion is the oldest version that can hold the message.
 func (m *Message) wireVersion() uint {
-	if m.Accuse != nil || m.Renewal != nil && (m.Renewal.Lease.Whole != 0 || m.Renewal.Lease.Sealed != 0) {
+	if m.Accuse != nil || m.Links != nil || m.Renewal != nil && (m.Renewal.Lease.Whole != 0 || m.Renewal.Lease.Sealed != 0) {
 		return 2
 	}
 	return 1
@@ -177,6 +182,8 @@ func DecodeMessage(b []byte) (*Message, error) {
 		m.Pull.After = ais.ControlIndex(read(r, msgp.ReadUint64Bytes))
 	case kindAccuse:
 		m.Accuse = &Accuse{Node: ais.NodeID(read(r, msgp.ReadUint64Bytes))}
+	case kindLinks:
+		m.Links = r.links()
 	default:
 		if r.err == nil {
 			r.err = ais.Errorf(ais.Invalid, "unknown kind %d", kind)

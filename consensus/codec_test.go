@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/links"
 	"github.com/ais/ais/lease"
 )
 
@@ -45,6 +46,7 @@ func goldenMessages() []struct {
 					`"versions":{"format":1,"wire":2,"command":3,"program":"x"},"weight":8}`))},
 		{"renewal of a target", Message{Generation: 1, Renewal: &Renewal{Lease: lease.Renewal{Node: 5, Epoch: 6, Sent: 1, Map: 9, Whole: 0x1234, Sealed: 8}}},
 			"94 02 01 02 9a 05 06 01 00 00 09 00 c400 cd1234 08"},
+		{"links", Message{Generation: 1, Links: &LinkReport{Links: []links.Link{{To: 2, Epoch: 3, State: links.Slow, BytesPerSecond: 5}}}}, "94 02 01 07 91 94 02 03 01 05"},
 		{"accusation", Message{Generation: 1, Accuse: &Accuse{Node: 0x1122334455667788}}, "94 02 01 06 cf1122334455667788"},
 		{"grant", Message{Generation: 0xffff, Grant: &lease.Grant{Node: l.Node, Epoch: l.Epoch, Sent: l.Sent, Generation: 3, Term: 4, Map: 5, Control: l.Control, Life: 6 * time.Second}},
 			"94 01 cdffff 03 98 cf1122334455667788 ce01020304 d300000a0b0c0d0e0f 03 04 05 ce00010203 d30000000165a0bc00"},
@@ -125,7 +127,8 @@ func TestRefusedMessages(t *testing.T) {
 		{"a version below zero", "94 ff 01 04 01", "message"},
 		{"a generation of 17 bits", "94 01 ce00010000 04 01", "overflow"},
 		{"kind 0", "94 01 01 00 01", "unknown kind 0"},
-		{"kind 7", "94 02 01 07 01", "unknown kind 7"},
+		{"kind 8", "94 02 01 08 01", "unknown kind 8"},
+		{"4 G links", "94 02 01 07 dd ffffffff", "at most 16"},
 		{"an accusation of version 1", "94 01 01 06 01", "version 1: want 2"},
 		{"a goodbye of version 2", "94 02 01 04 01", "version 2: want 1"},
 		{"a renewal of version 2 that says nothing of slots", "94 02 01 02 9a 01 01 01 01 01 01 01 c400 00 00", "version 2: want 1"},

@@ -3,6 +3,7 @@ package consensus
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -21,6 +22,7 @@ type dutyRunner struct {
 	end    context.CancelFunc
 	work   sync.WaitGroup // of the term
 	tells  sync.WaitGroup // those that wait for a term's end
+	asking atomic.Bool    // Options.Spare runs
 }
 
 // fenceAgain is the pause between two tries of a Fence that failed.

@@ -275,6 +275,12 @@ func (m *Machine) Step(now ais.Instant, e Event) {
 		}
 	case Reports:
 		m.report(e.Node)
+	case LinkReport:
+		m.reportLinks(e)
+	case Spared:
+		if m.presiding() {
+			m.office.judge.Answer(m.now, e.Question, e.OK)
+		}
 	case Stands:
 		m.stand(e)
 	case Probed:

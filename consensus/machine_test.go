@@ -145,6 +145,9 @@ func (r *rig) perform(m *member) {
 		}
 		r.queue = append(r.queue, e.Send...)
 		m.duties = append(m.duties, e.Duties...)
+		for _, q := range e.Questions {
+			m.machine.Step(r.now, Spared{Question: q, OK: true})
+		}
 		if e.Persist == nil {
 			break
 		}

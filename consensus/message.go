@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
+	"github.com/ais/ais/judge"
 	"github.com/ais/ais/lease"
 )
 
@@ -22,6 +23,7 @@ type Message struct {
 	Goodbye *Goodbye        // to the primary
 	Pull    *Pull           // to anybody who is ahead
 	Accuse  *Accuse         // to the primary
+	Links   *LinkReport     // to the primary
 }
 
 // forProxies reports whether only a primary, or who may become one, says such a thing. A snapshot is not
@@ -159,6 +161,8 @@ type Effects struct {
 	View     *control.View // a newer state, which is durable; nil: as before
 	Duties   []Duty
 	Probes   []ais.NodeID // whom the primary is to probe; Probed answers
+	// Questions ask whether nodes with broken links may be set aside; Spared answers.
+	Questions []judge.Question
 	// Failed ends the machine: the log holds what this program cannot read. nil: it goes on.
 	Failed error
 }

@@ -57,6 +57,7 @@ type office struct {
 	rival        rival
 	handover     ais.NodeID  // who is to be primary; 0: nobody
 	handoverBy   ais.Instant // until when that is tried
+	yieldAt      ais.Instant // see followLinks
 
 	roundAt   ais.Instant // when the last quorum round began
 	confirmed []raft.ReadState
@@ -304,6 +305,7 @@ func (m *Machine) tickOffice(gap ais.Instant) {
 	if m.serving() {
 		o.judgeDue = true
 		m.effects.Probes = append(m.effects.Probes, o.judge.Probes(m.now)...)
+		m.followLinks()
 		m.planMembers()
 	}
 }
@@ -390,6 +392,11 @@ func (m *Machine) startsDue() (control.Command, bool) {
 		s := o.starts[id]
 		if !o.judge.MayReturn(m.now, id) {
 			continue // it renews on, and is asked about again
+		}
+		// The others may need the map to find a node that has moved.
+		if n, ok := m.Map().Node(id); ok && n.Addresses == s.Addresses && o.judge.Aside(id) {
+			o.why[id] = "has restarted, but cannot exchange data with other nodes"
+			continue
 		}
 		if s.Versions.Command < m.view.Level() {
 			m.refuse("start of an older ais") // the state would refuse all starts for its sake

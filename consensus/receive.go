@@ -28,6 +28,8 @@ func (m *Machine) receive(msg *Message) {
 		m.receivePull(msg.From, msg.Pull)
 	case msg.Accuse != nil:
 		m.receiveAccuse(msg.From, msg.Accuse)
+	case msg.Links != nil:
+		m.receiveLinks(msg.From, msg.Links)
 	default:
 		m.refuse("empty")
 	}

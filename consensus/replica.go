@@ -50,6 +50,9 @@ type Options struct {
 	Standing func() Stands
 	// Probe asks a node whether it works, as a writer would; nil: nobody is probed.
 	Probe func(ctx context.Context, id ais.NodeID) error
+	// Spare finds out whether all data can be read and written without some nodes, under one map. It fails if it cannot
+	// tell. nil is always yes.
+	Spare func(ctx context.Context, version ais.MapVersion, nodes []ais.NodeID) (bool, error)
 }
 
 // Replica runs a Machine: it feeds it ticks and messages, writes its log, sends what it says. It is safe
@@ -227,6 +230,9 @@ func (r *Replica) perform() error {
 		}
 		for _, id := range e.Probes {
 			r.duties.probe(id, r.Deliver)
+		}
+		for _, q := range e.Questions {
+			r.duties.ask(q, r.Deliver)
 		}
 		if e.Persist == nil {
 			s := r.machine.Status()

@@ -208,7 +208,7 @@ func TestAHomeAccusesAReplica(t *testing.T) {
 			t.Fatalf("node %s is primary", p.id)
 		}
 	}
-	for range 20 {
+	for range 40 {
 		for _, id := range []ais.NodeID{2, 3} {
 			for range 5 {
 				r.step(r.nodes[id], Reports{Node: silent})
@@ -221,7 +221,7 @@ func TestAHomeAccusesAReplica(t *testing.T) {
 		r.run(500 * time.Millisecond)
 	}
 	if n, _ := p.machine.Map().Node(silent); n.State != cmap.Down {
-		t.Errorf("two homes say for 10 s that node %s does not answer, and it is %s, want it down", silent, n.State)
+		t.Errorf("two homes say for 20 s that node %s does not answer, and it is %s, want it down", silent, n.State)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/links"
 	"github.com/ais/ais/term"
 )
 
@@ -31,6 +32,8 @@ type Status struct {
 	Holds       []string   // of a primary: what the judge waits for, and why
 	Sightings   []Sighting // of a primary: the nodes that it has heard, by id; up to a tick old, and shared by the statuses of that tick
 	MayReassign bool       // of a primary: every lease of its predecessors has run out
+
+	Links []links.Link // of a primary: those that are broken or slow; shared like Sightings
 }
 
 // Sighting is what a primary knows of a node. Instants are on the primary's clock.
@@ -55,13 +58,14 @@ func (m *Machine) Status() Status {
 		if o.overview.m != m.Map() {
 			o.overview = m.newOverview()
 		}
-		if !o.overview.allWell {
+		if !o.overview.allWell || len(o.overview.links) > 0 {
 			s.Holds = o.judge.Holds()
 		}
 		if r := o.rivalry(m.now); r != "" {
 			s.Holds = append(s.Holds, r)
 		}
 		s.Sightings = o.overview.sightings
+		s.Links = o.overview.links
 	}
 	return s
 }
@@ -72,11 +76,13 @@ type overview struct {
 	m         *cmap.Map
 	allWell   bool
 	sightings []Sighting
+	links     []links.Link
 }
 
 func (m *Machine) newOverview() overview {
 	o, nodes := m.office, m.Map().Nodes()
 	v := overview{m: m.Map(), allWell: m.allWell(), sightings: make([]Sighting, 0, len(nodes))}
+	v.links = o.judge.Links(m.now)
 	for i := range nodes {
 		n := &nodes[i]
 		at, seen := o.seen[n.ID]

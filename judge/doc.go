@@ -1,7 +1,7 @@
 // Package judge decides which nodes are down, out, or back: the judgement of the primary, a pure core.
 //
 //	Renewed, GaveBack   (leases)  ──┐
-//	Accused             (homes)   ──┤
+//	Reported, Accused   (nodes)   ──┤
 //	Probed              (primary) ──┼──▶ Judge.Step(now, map, leases) ──▶ verdicts ──▶ the log, and so the map
 //	Suspected           (gossip)  ──┤            │      │
 //	PrimaryStopped      (its loop)──┘            │      └──▶ Leases.Withhold: who gets no lease
@@ -10,11 +10,11 @@
 //
 // A node is put down when its lease must have run out and
 //   - one more lease has gone (its answers to probes put that off by one lease, at most), or
-//   - it stands convicted: two say that it does not answer, of whom the primary itself may be one, or
+//   - it is set aside: links.SetAside has chosen it, and the data can do without it (Question, Answer), or
 //   - it is absent: its process seems to have ended, so that it gets no grace period, or
 //   - it gave the lease back.
 //
-// A node that is down returns when it renews, later each time if it falls often. Down for long enough it
+// A node that is down returns when it renews and its links work, later each time if it falls often. Down for long enough it
 // is put out, unless so many fell together that the fault is more likely elsewhere: the brake.
 // It is put out at once when a new node has taken its address.
 // Nobody is judged while it is more likely that the primary is cut off than that the others are.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/links"
 )
 
 // Events of nodes that the newest map does not have change nothing: so what a judge keeps is bounded by
@@ -45,21 +46,8 @@ func (j *Judge) Accused(now ais.Instant, by, whom ais.NodeID) {
 	if n == nil || by == whom || j.nodes[by] == nil {
 		return
 	}
-	a, ok := n.accusers[by]
-	if !ok || !j.fresh(now, a) {
-		a.first = now
-	}
-	if !ok || now-a.last >= ais.Instant(wordPause) {
-		a.since = now
-	}
-	a.last = now
-	n.accusers[by] = a
-}
-
-// fresh reports whether an accusation stands: it is forgotten after two leases, which is time enough
-// for the lease of the accused to run out.
-func (j *Judge) fresh(now ais.Instant, a accusation) bool {
-	return now-a.last < ais.Instant(2*j.cfg.Lease)
+	n.probe.reportedUntil = now + ais.Instant(reportLife)
+	j.table.Waiting(now, by, whom, n.epoch)
 }
 
 // Suspected notes gossip's suspicion: the node is probed at once. Nothing else comes of it.
@@ -79,7 +67,7 @@ func (j *Judge) Probed(now ais.Instant, id ais.NodeID, ok bool) {
 	switch {
 	case ok:
 		p.failing, p.answered, p.okAt = false, true, now
-	case p.failing:
+	case p.failing && now-p.failed < ais.Instant(reportLife):
 		p.failed = now
 	default:
 		p.failing, p.failed, p.since = true, now, now
@@ -87,32 +75,25 @@ func (j *Judge) Probed(now ais.Instant, id ais.NodeID, ok bool) {
 			p.since = p.askedAt
 		}
 	}
+	confirmed := p.silent() && now < p.reportedUntil
+	p.mute = !ok && (p.mute || confirmed)
 }
 
 // Probes are the nodes that the primary should write to now, as a probe: those that are accused,
-// suspected or silent. By id; each twice a second at most.
+// suspected or silent, or that renew although mute. By id; each twice a second at most.
 func (j *Judge) Probes(now ais.Instant) (ids []ais.NodeID) {
 	for _, n := range j.ordered {
 		p := &n.probe
-		if n.state != cmap.Alive && n.state != cmap.Down || p.asked && now-p.askedAt < ais.Instant(probeEvery) {
+		if n.planned() || p.asked && now-p.askedAt < ais.Instant(probeEvery) {
 			continue
 		}
 		late := n.state == cmap.Alive && n.inTerm && now-n.renewed >= ais.Instant(j.cfg.Lease)
-		if p.wanted || late || j.accused(now, n) {
+		if p.wanted || late || now < p.reportedUntil || p.mute && n.heard(now) {
 			p.wanted, p.asked, p.askedAt = false, true, now
 			ids = append(ids, n.id)
 		}
 	}
 	return ids
-}
-
-func (j *Judge) accused(now ais.Instant, n *node) bool {
-	for _, a := range n.accusers {
-		if j.fresh(now, a) {
-			return true
-		}
-	}
-	return false
 }
 
 // PrimaryStopped says that the primary stood still for gap, until now: its own silence looks like that
@@ -122,6 +103,9 @@ func (j *Judge) PrimaryStopped(now ais.Instant, gap time.Duration) {
 		return
 	}
 	j.stopped = now + ais.Instant(j.cfg.Lease)
+	if gap >= links.Period {
+		j.chooseAt = now + rowsArrive // the table has expired meanwhile
+	}
 	for _, n := range j.nodes {
 		n.probe, n.absent = probe{}, false
 	}

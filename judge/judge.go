@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/links"
 )
 
 // Config is what an operator may set, at any time.
@@ -36,9 +37,8 @@ type Verdict struct {
 
 // Spans that are not configured.
 const (
-	ProbeLimit  = 2 * time.Second        // of silence to the primary's own probes counts like a second reporter
-	wordLimit   = 2 * time.Second        // so long others must have said that a node does not answer
-	wordPause   = 3 * time.Second        // who says nothing for so long has had an answer
+	ProbeLimit  = 2 * time.Second        // of silence to the primary's own probes confirms a failure report
+	reportLife  = 3 * time.Second        // a node is probed for so long after a failure report
 	probeEvery  = 500 * time.Millisecond // one node is probed so often
 	probeFresh  = 2 * time.Second        // an answer to a probe so young delays a fall
 	startGrace  = 30 * time.Second       // beside one lease, for half of the targets to renew with a new primary
@@ -63,6 +63,14 @@ type Judge struct {
 	nodes   map[ais.NodeID]*node
 	holds   []string
 
+	primary  ais.NodeID // 0 before SetVoters
+	voters   []ais.NodeID
+	table    *links.Table
+	links    []links.Link // as of the last Step
+	chooseAt ais.Instant  // the last choice holds until then
+	asked    Question     // the last
+	askAt    ais.Instant  // when it is repeated
+
 	followed *cmap.Map // the newest that was seen
 	ordered  []*node   // by id: no decision may depend on the order of a Go map
 }
@@ -84,11 +92,11 @@ type node struct {
 	gaveBack     bool // the incarnation gaveEpoch has given its lease back
 	gaveEpoch    ais.Epoch
 
-	accusers map[ais.NodeID]accusation // at most one of each node of the map
-	probe    probe
-	absent   bool // since its last renewal there was a sign that its process has ended
+	choice choice
+	probe  probe
+	absent bool // since its last renewal there was a sign that its process has ended
 
-	shunned bool        // convicted by its accusers: gets no lease
+	shunned bool        // set aside: gets no lease
 	verdict cmap.State  // that was given and is not in the map yet; equal to state: none
 	given   ais.Instant // when
 	reason  string
@@ -98,18 +106,6 @@ type node struct {
 	falls  []ais.Instant // for a fault, of the last hour, the last fallsFree+1
 	back   ais.Instant   // when it last became alive
 	wait   time.Duration // before its return, after too many falls
-}
-
-// accusation is one node's word against another, given again and again.
-type accusation struct {
-	first, last ais.Instant
-	since       ais.Instant // it has been repeated without a pause
-}
-
-// lasts reports whether it holds now, and has for long enough: a node that is merely slow for a moment is not to lose its
-// lease, which takes its slots from all clients for longer than the moment.
-func (a accusation) lasts(now ais.Instant) bool {
-	return now-a.last < ais.Instant(wordPause) && a.last-a.since >= ais.Instant(wordLimit)
 }
 
 // probe is what the primary's own probes of a node say.
@@ -122,11 +118,19 @@ type probe struct {
 	failed   ais.Instant // when the last failed
 	answered bool
 	okAt     ais.Instant // when the last was answered
+
+	reportedUntil ais.Instant // a failure report stands until then
+	mute          bool        // probes have confirmed one, and none was answered since
+}
+
+// silent reports whether probes have failed for long enough to confirm a failure report.
+func (p *probe) silent() bool {
+	return p.failing && p.failed-p.since >= ais.Instant(ProbeLimit)
 }
 
 // New is the judge of a primary elected at now. m is its newest map.
 func New(now ais.Instant, cfg Config, m *cmap.Map) *Judge {
-	j := &Judge{cfg: cfg, elected: now, nodes: map[ais.NodeID]*node{}}
+	j := &Judge{cfg: cfg, elected: now, nodes: map[ais.NodeID]*node{}, table: links.NewTable()}
 	j.follow(now, m)
 	return j
 }
@@ -139,11 +143,13 @@ func (j *Judge) follow(now ais.Instant, m *cmap.Map) {
 	if m == j.followed {
 		return
 	}
+	newVersion := j.followed == nil || j.followed.Version() != m.Version()
 	j.followed = m
 	j.ordered = make([]*node, 0, len(m.Nodes()))
 	for id := range j.nodes {
 		if _, ok := m.Node(id); !ok {
 			delete(j.nodes, id)
+			j.table.Forget(id)
 		}
 	}
 	nodes := m.Nodes()
@@ -151,13 +157,19 @@ func (j *Judge) follow(now ais.Instant, m *cmap.Map) {
 		in := &nodes[i]
 		n := j.nodes[in.ID]
 		if n == nil {
-			n = &node{id: in.ID, epoch: in.Epoch, state: in.State, verdict: in.State, entered: now, since: now, fell: now, back: now,
-				accusers: map[ais.NodeID]accusation{}}
+			n = &node{id: in.ID, epoch: in.Epoch, state: in.State, verdict: in.State, entered: now, since: now, fell: now, back: now}
 			j.nodes[in.ID] = n
 		}
 		j.ordered = append(j.ordered, n)
 		n.target = in.IsTarget()
 		n.address = in.Addresses.Cluster
+		if newVersion {
+			n.choice.spared = false
+			n.choice.neededUntil = 0
+		}
+		if n.epoch != in.Epoch {
+			j.table.Forget(n.id)
+		}
 		if n.state != in.State || n.epoch != in.Epoch {
 			n.enter(now, in.State, in.Epoch)
 		}
@@ -168,7 +180,7 @@ func (j *Judge) follow(now ais.Instant, m *cmap.Map) {
 // old one is over.
 func (n *node) enter(now ais.Instant, s cmap.State, e ais.Epoch) {
 	if n.epoch != e || s == cmap.Alive {
-		clear(n.accusers)
+		n.choice = choice{}
 		n.probe, n.absent = probe{}, false
 	}
 	n.since = now
@@ -186,9 +198,6 @@ func (n *node) enter(now ais.Instant, s cmap.State, e ais.Epoch) {
 		case s == cmap.Alive:
 			n.back, n.judged = now, false
 		}
-	}
-	if e != n.epoch {
-		clear(n.accusers) // what was said was said of the process before
 	}
 	n.state, n.epoch, n.verdict, n.reason, n.shunned = s, e, s, "", false
 }

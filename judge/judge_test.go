@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/links"
 	"github.com/ais/ais/lease"
 )
 
@@ -42,10 +43,10 @@ func TestJudgeIsBoundedByTheMap(t *testing.T) {
 		j.GaveBack(second, id, 1)
 		j.Accused(second, id, 1)
 		j.Accused(second, 1, id)
+		j.Reported(second, id, []links.Link{{To: id - 1, Epoch: 1, State: links.Refused}})
 	}
-	if len(j.nodes) != 3 || len(j.nodes[1].accusers) != 2 || len(j.nodes[2].accusers) != 1 {
-		t.Errorf("%d nodes, %d and %d accusers kept, want 3, 2 (nobody accuses itself), 1",
-			len(j.nodes), len(j.nodes[1].accusers), len(j.nodes[2].accusers))
+	if got := j.table.Links(second, m); len(j.nodes) != 3 || len(got) != 2 {
+		t.Errorf("%d nodes and the links %v are kept, want 3 and 2", len(j.nodes), got)
 	}
 	for i := range ais.Instant(100) {
 		j.nodes[2].countFall(i * second)
@@ -54,8 +55,8 @@ func TestJudgeIsBoundedByTheMap(t *testing.T) {
 		t.Errorf("%d falls kept, want %d", got, fallsFree+1)
 	}
 	j.Step(second, mapOf(t, 2), lease.NewGrantor(0, 1, 1, 6*time.Second))
-	if len(j.nodes) != 2 || len(j.nodes[1].accusers) != 1 {
-		t.Errorf("%d nodes, %d accusers after one left, want 2, 1", len(j.nodes), len(j.nodes[1].accusers))
+	if got := j.table.Links(second, m); len(j.nodes) != 2 || len(got) != 1 {
+		t.Errorf("%d nodes and the links %v after one left, want 2 and 1", len(j.nodes), got)
 	}
 }
 
@@ -122,33 +123,6 @@ func TestProbeSilence(t *testing.T) {
 		c.events(j)
 		if got := j.nodes[2].probe.silent(); got != c.want {
 			t.Errorf("%s: silent %t, want %t", c.name, got, c.want)
-		}
-	}
-}
-
-func TestCulprit(t *testing.T) {
-	type accuse struct {
-		at       ais.Instant
-		by, whom ais.NodeID
-	}
-	for _, c := range []struct {
-		name    string
-		accuses []accuse
-		want    ais.NodeID
-	}{
-		{"the first accused", []accuse{{1, 1, 2}, {2, 2, 1}}, 2},
-		{"the first accused, the other way", []accuse{{1, 2, 1}, {2, 1, 2}}, 1},
-		{"at the same instant", []accuse{{1, 1, 2}, {1, 2, 1}}, 2},
-		{"more accusers", []accuse{{1, 1, 2}, {2, 2, 1}, {3, 3, 1}}, 1},
-		{"the first of several words counts", []accuse{{1, 2, 1}, {2, 1, 2}, {3, 2, 1}}, 1},
-	} {
-		j := New(0, config(), mapOf(t, 3))
-		for _, a := range c.accuses {
-			j.Accused(a.at, a.by, a.whom)
-		}
-		a, b := j.nodes[1], j.nodes[2]
-		if got, back := j.culprit(5, a, b).id, j.culprit(5, b, a).id; got != c.want || back != c.want {
-			t.Errorf("%s: %d, asked the other way round %d, want %d", c.name, got, back, c.want)
 		}
 	}
 }
@@ -222,7 +196,10 @@ func play(m *cmap.Map, script []event) (log string, err error) {
 			if g.Receive(now, lease.Renewal{Node: e.a, Epoch: n.Epoch, Sent: now, Generation: 1, Term: 1, Map: m.Version()}, m).ShowsLife() {
 				j.Renewed(now, e.a, n.Epoch)
 			}
-		case 5, 6:
+		case 5:
+			to, _ := m.Node(e.b)
+			j.Reported(now, e.a, []links.Link{{To: e.b, Epoch: to.Epoch, State: links.Stalled}})
+		case 6:
 			j.Accused(now, e.a, e.b)
 		case 7:
 			j.Probed(now, e.a, e.ok)
@@ -241,6 +218,9 @@ func play(m *cmap.Map, script []event) (log string, err error) {
 			}
 		case 11:
 			now += 5 * e.wait
+		}
+		if q, ok := j.Question(now); ok {
+			j.Answer(now, q, e.ok)
 		}
 		verdicts := j.Step(now, m, g)
 		log += fmt.Sprintln(now, verdicts, j.Holds(), j.Probes(now))
@@ -266,30 +246,4 @@ func play(m *cmap.Map, script []event) (log string, err error) {
 		}
 	}
 	return log, nil
-}
-
-// TestASlowNodeKeepsItsLease: words against a node count once they have been repeated for a while, and no longer than that.
-func TestASlowNodeKeepsItsLease(t *testing.T) {
-	m := mapOf(t, 3)
-	for _, c := range []struct {
-		what string
-		said []ais.Instant // in seconds: when two nodes say that the third does not answer
-		at   ais.Instant
-		want bool
-	}{
-		{"for a moment", []ais.Instant{10, 11}, 11, false},
-		{"for two seconds", []ais.Instant{10, 11, 12}, 12, true},
-		{"and still", []ais.Instant{10, 11, 12}, 14, true},
-		{"but no more", []ais.Instant{10, 11, 12}, 15, false},
-		{"now and then", []ais.Instant{10, 14, 18, 22}, 22, false},
-	} {
-		j := New(0, config(), m)
-		for _, at := range c.said {
-			j.Accused(at*second, 1, 3)
-			j.Accused(at*second, 2, 3)
-		}
-		if got := j.convicted(c.at*second, j.nodes[3]); got != c.want {
-			t.Errorf("%s: convicted %t, want %t", c.what, got, c.want)
-		}
-	}
 }

@@ -15,7 +15,7 @@ func (j *Judge) Step(now ais.Instant, m *cmap.Map, l Leases) (verdicts []Verdict
 	j.follow(now, m)
 	j.holds = j.holds[:0]
 	nodes := j.ordered
-	j.forgetAccusations(now, nodes)
+	j.chooseAside(now)
 	held := j.held(now, nodes)
 	if held != "" {
 		j.hold("%s", held)
@@ -23,7 +23,10 @@ func (j *Judge) Step(now ais.Instant, m *cmap.Map, l Leases) (verdicts []Verdict
 		j.hold("no node is marked down yet: leases from an earlier primary may still be valid")
 	}
 	for _, n := range nodes {
-		n.shunned = held == "" && n.state == cmap.Alive && j.convicted(now, n)
+		n.shunned = held == "" && n.state == cmap.Alive && n.losesLease(now)
+		if now < n.choice.neededUntil && len(j.links) > 0 {
+			j.hold("node %s is not set aside for a broken link: some data needs it", n.id)
+		}
 	}
 	var withheld []ais.NodeID
 	for _, n := range nodes {
@@ -38,7 +41,7 @@ func (j *Judge) Step(now ais.Instant, m *cmap.Map, l Leases) (verdicts []Verdict
 	return verdicts
 }
 
-// Shunned reports whether a node gets no lease: it stands convicted, or its fall is decided.
+// Shunned reports whether a node gets no lease: it is set aside, or its fall is decided.
 func (j *Judge) Shunned(id ais.NodeID) bool {
 	n := j.nodes[id]
 	return n != nil && n.outcast()
@@ -53,6 +56,12 @@ func (n *node) outcast() bool {
 func (j *Judge) MayReturn(now ais.Instant, id ais.NodeID) bool {
 	n := j.nodes[id]
 	return n == nil || n.state != cmap.Down || now >= n.returnAt()
+}
+
+// Aside reports whether a node is down or out, and stays so because of its links.
+func (j *Judge) Aside(id ais.NodeID) bool {
+	n := j.nodes[id]
+	return n != nil && n.state != cmap.Alive && n.choice.aside
 }
 
 // Holds are the reasons for which something is not done, as of the last Step: a sentence each.
@@ -112,7 +121,7 @@ func (j *Judge) judge(now ais.Instant, n *node, nodes []*node, l Leases, may boo
 	case cmap.Down:
 		state, reason = j.judgeDown(now, n, nodes, may)
 	case cmap.Out:
-		if j.renews(now, n) && now >= n.returnAt() && !j.convicted(now, n) {
+		if j.renews(now, n) && now >= n.returnAt() && !n.choice.aside && !j.untested(now, n) {
 			state, reason = cmap.Alive, "was out, and renews its lease again"
 		}
 	}
@@ -144,7 +153,7 @@ func (j *Judge) judgeAlive(now ais.Instant, n *node, l Leases) (cmap.State, stri
 	case now < expiry:
 		return cmap.Alive, ""
 	case n.shunned:
-		return cmap.Down, "does not answer other nodes, and its lease has expired"
+		return cmap.Down, reasonAside
 	case now < silent:
 		return cmap.Alive, ""
 	case n.probe.answered && !n.probe.failing && now-n.probe.okAt < ais.Instant(probeFresh) && now < silent+lease:
@@ -169,8 +178,9 @@ func (j *Judge) judgeDown(now ais.Instant, n *node, nodes []*node, may bool) (cm
 		switch {
 		case now < n.returnAt():
 			j.hold("node %s may return %s after it went down: it has failed too often within an hour", n.id, n.wait)
-		case j.convicted(now, n):
-			j.hold("node %s stays down while other nodes report that it does not answer", n.id)
+		case n.choice.aside:
+			j.hold("node %s is set aside: it stays down until its links work again", n.id)
+		case j.untested(now, n):
 		default:
 			return cmap.Alive, "renews its lease again"
 		}

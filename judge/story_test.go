@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/links"
 	"github.com/ais/ais/lease"
 )
 
@@ -29,6 +31,8 @@ type story struct {
 	silent   map[ais.NodeID]bool      // does not renew
 	mute     map[ais.NodeID]bool      // does not answer the primary's probes
 	accusers map[[2]ais.NodeID]bool   // who accuses whom, every second
+	broken   map[[2]ais.NodeID]bool   // whose probes of whom fail
+	needed   []ais.NodeID             // the data cannot do without them
 	lost     bool                     // verdicts do not get into the map
 	holds    string
 	out      strings.Builder
@@ -44,6 +48,8 @@ const tick = ais.Instant(500 * time.Millisecond)
 //	silent|speak node=…                      stop or begin to renew
 //	mute|answer node=…                       stop or begin to answer probes
 //	accuse|absolve by=… whom=…               begin or stop to accuse, once a second
+//	cut|mend from=… to=…                     the probes of links begin or stop to fail
+//	need [node=…]                            the data needs these nodes
 //	suspect node=…                           gossip suspects
 //	goodbye node=…                           give the lease back, and end
 //	restart node=…                           start a new process, if it may
@@ -86,6 +92,14 @@ func (s *story) command(d *datadriven.TestData) {
 				s.accusers[[2]ais.NodeID{by, whom}] = d.Cmd == "accuse"
 			}
 		}
+	case "cut", "mend":
+		for _, from := range s.nodes(d, "from") {
+			for _, to := range s.nodes(d, "to") {
+				s.broken[[2]ais.NodeID{from, to}] = d.Cmd == "cut"
+			}
+		}
+	case "need":
+		s.needed = s.nodes(d, "node")
 	case "suspect":
 		for _, id := range s.nodes(d, "node") {
 			s.judge.Suspected(s.now, id)
@@ -174,7 +188,7 @@ func (s *story) begin(d *datadriven.TestData) {
 	if err != nil {
 		d.Fatalf(s.t, "%v", err)
 	}
-	*s = story{t: s.t, cfg: Config{Lease: 6 * time.Second, OutAfter: outAfter, Brake: 33}, m: cmap.New(1),
+	*s = story{t: s.t, cfg: Config{Lease: 6 * time.Second, OutAfter: outAfter, Brake: 33}, m: cmap.New(1), broken: map[[2]ais.NodeID]bool{},
 		epochs: map[ais.NodeID]ais.Epoch{}, silent: map[ais.NodeID]bool{}, mute: map[ais.NodeID]bool{}, accusers: map[[2]ais.NodeID]bool{}}
 	for i := range targets + proxies {
 		n := cmap.Node{ID: ais.NodeID(i + 1), Seat: ais.SeatID(i + 1), Epoch: 1, Roles: ais.RoleProxy}
@@ -206,6 +220,9 @@ func (s *story) run(span time.Duration) {
 			s.second()
 		}
 		s.step()
+		if s.now%ais.Instant(time.Second) == 0 {
+			s.reportLinks()
+		}
 	}
 }
 
@@ -236,6 +253,19 @@ func (s *story) second() {
 	}
 }
 
+// reportLinks comes after a step, so that a new primary has the renewals first.
+func (s *story) reportLinks() {
+	for _, from := range s.m.Nodes() {
+		var row []links.Link
+		for _, to := range s.m.Nodes() {
+			if s.broken[[2]ais.NodeID{from.ID, to.ID}] {
+				row = append(row, links.Link{To: to.ID, Epoch: to.Epoch, State: links.Unreachable})
+			}
+		}
+		s.judge.Reported(s.now, from.ID, row)
+	}
+}
+
 func (s *story) probes() []ais.NodeID {
 	ids := s.judge.Probes(s.now)
 	for _, id := range ids {
@@ -246,6 +276,10 @@ func (s *story) probes() []ais.NodeID {
 
 func (s *story) step() {
 	s.probes()
+	if q, ok := s.judge.Question(s.now); ok {
+		needed := slices.ContainsFunc(q.Nodes, func(id ais.NodeID) bool { return slices.Contains(s.needed, id) })
+		s.judge.Answer(s.now, q, !needed)
+	}
 	var changes []cmap.StateChange
 	for _, v := range s.judge.Step(s.now, s.m, s.grantor) {
 		s.say("node %d → %s: %s", v.Node, v.State, v.Reason)
@@ -296,7 +330,7 @@ func (s *story) restart(id ais.NodeID) {
 
 // start records a new process in the map. A process that may not return asks again every second.
 func (s *story) start(id ais.NodeID) {
-	if !s.judge.MayReturn(s.now, id) {
+	if !s.judge.MayReturn(s.now, id) || s.judge.Aside(id) {
 		return
 	}
 	m, err := s.m.Start([]cmap.Start{{ID: id, Epoch: s.epochs[id], Seat: ais.SeatID(id)}})

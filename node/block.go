@@ -80,7 +80,7 @@ func (n *node) reserveISCSI(ctx context.Context) error {
 
 func (n *node) openBlock(g *group) {
 	n.block = block.New(block.Config{State: n.state, Network: n.network.ByID(), Epoch: n.epoch, Store: chunk.OnTarget(n.holds),
-		Key: n.keys.Key, Report: n.replica.Accuse, Log: n.log, Portal: n.cfg.ISCSIAdvertise,
+		Key: n.keys.Key, Report: n.reportFailure, Log: n.log, Portal: n.cfg.ISCSIAdvertise,
 		TookOver: func(v ais.MapVersion) bool {
 			t, err := n.holds()
 			return err == nil && t.Map().Version() == v && t.AllReady()

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/linkprobe"
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/primary"
@@ -37,7 +38,7 @@ func (n *node) startReplica(g *group) (err error) {
 			Bootstrap: n.dir.Record.Forming, Random: randv2.New(randv2.NewPCG(randv2.Uint64(), randv2.Uint64())), Logger: n.log},
 		Boot: n.dir.Boot, Log: n.dir.RaftLog, Sender: n.postman, Forwarder: consensus.NewForwarder(n.network, n.network.Find),
 		Clock: n.machine.Boot, NewID: newProposalID, Fence: n.primary.Fence, Serve: n.servePrimary, Probe: n.primary.Probe,
-		Applied: n.applied, Standing: n.standing.Stands, Stopping: g.ctx.Done(),
+		Applied: n.applied, Standing: n.standing.Stands, Stopping: g.ctx.Done(), Spare: n.spare,
 	})
 	if err != nil {
 		return err
@@ -47,6 +48,7 @@ func (n *node) startReplica(g *group) (err error) {
 	n.state = nodestate.New(self, watchedReplica{n.replica}, n.machine.Lease)
 	n.state.Time = n.newClock()
 	n.network.Map = n.state.Map
+	n.prober = linkprobe.New(linkprobe.Config{Self: self, Network: n.network, Report: n.replica.ReportLinks, Log: n.log})
 	n.member.Replica, n.member.State = n.replica, n.state
 	weigher.State, weigher.Changed = n.state, n.replica.StandingChanged
 	n.disks.Config = diskservice.Config{Machine: n.machine, State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Changed: n.fitHeap, Log: n.log}
@@ -134,6 +136,7 @@ func (n *node) routes() *transport.Mux {
 	})
 	n.state.Handle(m, n.replica.ProposeRoute())
 	nodenet.Serve(m, nodenet.Anyone, n.member.Routes()...)
+	nodenet.Serve(m, nodenet.Anyone, n.prober.Route())
 	n.state.Handle(m, n.standing.Restores.RecallRoute(func() (*cmap.Map, ais.ControlIndex, []ais.SeatID) {
 		view := n.replica.View()
 		return view.Map(), view.Index(), n.replica.Status().VoterSeats

@@ -39,7 +39,7 @@ func (n *node) openGateway(g *group) (err error) {
 	g.start("courier", controlPhase, n.courier.Run)
 	n.local = local.New(n.state, n.cfg.Roles)
 	n.handover = local.NewHandover(n.state, n.network.ByID(), n.local.Receiver())
-	others := &routing.Peers{Self: n.dir.Record.Node, Network: n.network, Local: n.local.Receiver(), Remote: n.courier, Report: n.replica.Accuse}
+	others := &routing.Peers{Self: n.dir.Record.Node, Network: n.network, Local: n.local.Receiver(), Remote: n.courier, Report: n.reportFailure}
 	n.openRemotes(g)
 	if err := n.openEverywhere(others); err != nil {
 		return err

@@ -42,7 +42,7 @@ func (n *node) open(g *group) error {
 		return err
 	}
 	t, _ := n.holds()
-	n.health.Attach(report.Parts{State: n.state, Stopping: g.ctx, Target: t, Redundancy: n.redundancy, Safety: n.redundancy,
+	n.health.Attach(report.Parts{State: n.state, Stopping: g.ctx, Target: t, Redundancy: n.redundancy, Safety: n.redundancy, Network: n.prober,
 		Local: func() error { return n.local.Ready("", "", true) }, Reachable: func() bool { return len(n.journals.Journals()) > 0 }})
 	g.start("progress of repairs", leavePhase, n.redundancy.Run)
 	g.start("end of decommissions", leavePhase, n.redundancy.Release)
@@ -112,6 +112,7 @@ func (n *node) openCluster(g *group) error {
 	if err := n.member.Enter(g.ctx, func(id *authority.Identity) error { return n.startEndpoint(g, id) }); err != nil {
 		return err
 	}
+	g.start("link probes", controlPhase, n.prober.Run)
 	n.state.Time.Compare(g.ctx) // before the node dates anything
 	g.start("cluster time", controlPhase, n.state.Time.Run)
 	warnOfIgnoredRootKey(&n.cfg, n.replica.View(), n.keys, n.log)

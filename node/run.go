@@ -19,6 +19,7 @@ import (
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/block"
 	"github.com/ais/ais/internal/cluster/keyring"
+	"github.com/ais/ais/internal/cluster/linkprobe"
 	"github.com/ais/ais/internal/cluster/membership"
 	"github.com/ais/ais/internal/cluster/nodedir"
 	"github.com/ais/ais/internal/cluster/nodenet"
@@ -187,6 +188,7 @@ type node struct {
 	dir           *nodedir.Dir
 	member        *membership.Member
 	network       *nodenet.Network
+	prober        *linkprobe.Prober
 	postman       *consensus.Postman
 	replica       *consensus.Replica
 	logRolledBack bool // set when the replica has stopped for that reason

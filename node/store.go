@@ -86,7 +86,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 // accuse implements target.Options.Accuse.
 func (n *node) accuse(id ais.NodeID) {
 	if !n.disks.Stopped() {
-		n.replica.Accuse(id)
+		n.reportFailure(id)
 	}
 }
 

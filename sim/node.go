@@ -298,6 +298,9 @@ func (n *node) drain() {
 	for _, id := range e.Probes {
 		n.probe(id)
 	}
+	for _, q := range e.Questions {
+		n.live(w.net.delay(), func() { n.deliver(consensus.Spared{Question: q, OK: true}) })
+	}
 	if e.Persist != nil {
 		n.write(e.Persist)
 		n.drain()

@@ -56,6 +56,9 @@ func stepKinds() []stepKind {
 		{"clock", classNode, 1, true, (*fault).misadjustClock},
 		{"renew-node", classNode, 0, false, (*fault).renewNode},
 		{"lasting", classNode, 1, false, (*fault).serveThrough},
+		{"bad-link", classNode, 0, false, (*fault).serveThroughBadLink},
+		{"weak-link", classNode, 0, false, (*fault).serveThroughWeakLink},
+		{"needed-link", classNode, 0, false, (*fault).keepLastCopies},
 
 		{nemesisUnplug, classDisk, 8, true, (*fault).unplug},
 		{nemesisUnplugRot, classDisk, 3, true, (*fault).unplugAndRot},

@@ -144,6 +144,8 @@ type Cluster struct {
 	Pools []Pool `json:"pools,omitempty"`
 	// Upgrade is absent in the replies of release 0.4.0 and earlier.
 	Upgrade *Upgrade `json:"upgrade,omitempty"`
+	// Links are up to 100 links between nodes: the broken ones, and then the slow ones, the slowest first.
+	Links []Link `json:"links,omitempty"`
 }
 
 // Pool is the space of the enabled disks of one pool, on the nodes that answer. Each filesystem counts once.

@@ -20,6 +20,9 @@ func (s *State) Lease() error {
 	if s.Granted() || s.awaitRenewal() {
 		return nil
 	}
+	if self, ok := s.Map().Node(s.self); ok && self.State == cmap.Down {
+		return ais.Errorf(ais.Unavailable, "node %s has no lease: it is marked down, and 'ais show cluster' on another node says why", s.self)
+	}
 	return ais.Errorf(ais.Unavailable, "node %s has no lease: it cannot reach the primary, or the primary cannot reach a majority", s.self)
 }
 

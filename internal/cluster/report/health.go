@@ -33,6 +33,7 @@ type Parts struct {
 	Redundancy api.Redundancy
 	Safety     api.Safety
 	Reachable  func() bool // whether any target is alive
+	Network    api.Network
 }
 
 // SetID sets the id that the node reports.
@@ -102,12 +103,23 @@ func (h *Health) Repaired() bool {
 func (p *Parts) unready() (why []string) {
 	if err := p.State.Lease(); err != nil {
 		why = append(why, err.Error())
+		why = append(why, p.brokenLinks()...)
 	}
 	if p.Stopping.Err() != nil {
 		return append(why, "the node is shutting down")
 	}
 	if self, ok := p.State.Map().Node(p.State.Self()); ok && self.Planned() {
 		return append(why, fmt.Sprintf("the node is in state %s", self.State))
+	}
+	return why
+}
+
+// brokenLinks describes the links from this node to those that serve.
+func (p *Parts) brokenLinks() (why []string) {
+	for _, l := range p.Network.Links() {
+		if to, ok := p.State.Map().Node(l.To); ok && l.Broken() && !to.Still() {
+			why = append(why, fmt.Sprintf("the link to %s (node %s) %s", to.Addresses.Cluster, l.To, l.Diagnosis()))
+		}
 	}
 	return why
 }

@@ -130,6 +130,7 @@ func (r *Reporter) primaryReport() (*api.PrimaryReport, error) {
 		out.Nodes = append(out.Nodes, api.Sighting{Node: seen.Node, Seen: wall.Add(-time.Duration(now - seen.At)).UTC(),
 			Lease: max(time.Duration(seen.LeaseUntil-now), 0), Why: seen.Why})
 	}
+	out.Links = s.Links
 	r.Jobs.Describe(out)
 	return out, nil
 }

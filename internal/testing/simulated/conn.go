@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -57,6 +58,7 @@ func (c *conn) Read(b []byte) (int, error) {
 		case c.reader.expired():
 			return 0, os.ErrDeadlineExceeded
 		case c.silence != nil && !c.passable(c.route().back()):
+		case len(c.incoming) > 0 && c.tooLarge(c.incoming[0]):
 		case c.arrived():
 			return c.take(b), nil
 		case len(c.incoming) > 0:
@@ -71,6 +73,11 @@ func (c *conn) Read(b []byte) (int, error) {
 func (c *conn) arrived() bool {
 	return len(c.incoming) > 0 && !time.Now().Before(c.incoming[0].arrives)
 }
+
+func (c *conn) tooLarge(s segment) bool { return !c.links[c.route().back()].fits(len(s.payload)) }
+
+// clogged reports whether something that was sent to this end cannot arrive.
+func (c *conn) clogged() bool { return slices.ContainsFunc(c.incoming, c.tooLarge) }
 
 func (c *conn) take(b []byte) int {
 	first := &c.incoming[0]
@@ -107,7 +114,15 @@ func (c *conn) Write(b []byte) (int, error) {
 }
 
 func (c *conn) send(b []byte) {
-	delay, lost := c.links[c.route()].transit()
+	link := c.links[c.route()]
+	delay, lost := link.transit()
+	if !link.fits(len(b)) {
+		c.watchSilence(true)
+	}
+	if link.BytesPerSecond > 0 {
+		queued := c.peer.incomingBytes + len(b)
+		delay += time.Duration(queued) * time.Second / time.Duration(link.BytesPerSecond)
+	}
 	if lost {
 		delay += retransmit
 	}

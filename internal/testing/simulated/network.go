@@ -19,12 +19,18 @@ type Link struct {
 	Cut   bool // nothing arrives; TCP delivers it later if the connection survives
 	Delay time.Duration
 	Loss  float64 // the share of packets that are lost
+
+	MTU            int  // larger packets vanish, and hold up their connection; 0: no limit
+	Firewalled     bool // no new connection can be opened in this direction, and no UDP passes
+	BytesPerSecond int  // of each connection; 0: no limit
 }
 
 // transit draws how long a packet travels, and whether it is lost.
 func (l Link) transit() (_ time.Duration, lost bool) {
 	return l.Delay + 1 + rand.N(latency), rand.Float64() < l.Loss
 }
+
+func (l Link) fits(bytes int) bool { return l.MTU == 0 || bytes <= l.MTU }
 
 type route struct{ from, to netip.Addr }
 
@@ -88,7 +94,7 @@ func (n *Network) passable(r route) bool {
 // changed lets every connection react to the links and the power. n.mu is held.
 func (n *Network) changed() {
 	for c := range n.conns {
-		c.watchSilence(!n.passable(c.route()) || !n.passable(c.route().back()))
+		c.watchSilence(!n.passable(c.route()) || !n.passable(c.route().back()) || c.peer.clogged())
 		c.wake()
 	}
 }

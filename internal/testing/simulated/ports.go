@@ -62,7 +62,8 @@ func (m *mailbox) WriteTo(b []byte, address net.Addr) (int, error) {
 	way := route{m.address.Addr(), to.Addr()}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if delay, lost := m.links[way].transit(); !lost && m.passable(way) {
+	link := m.links[way]
+	if delay, lost := link.transit(); !lost && m.passable(way) && link.fits(len(b)) && !link.Firewalled {
 		p := packet{m.address, bytes.Clone(b)}
 		time.AfterFunc(delay, func() { m.deliver(p, to) })
 	}

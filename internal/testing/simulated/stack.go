@@ -57,7 +57,7 @@ func (s stack) connect(to netip.AddrPort) (*conn, error) {
 	switch {
 	case s.process.ended.Load():
 		return nil, net.ErrClosed
-	case !s.passable(way) || !s.passable(way.back()):
+	case !s.passable(way) || !s.passable(way.back()) || s.links[way].Firewalled:
 		return nil, nil
 	case l == nil:
 		return nil, syscall.ECONNREFUSED

@@ -1,0 +1,120 @@
+package consensus
+
+import (
+	"time"
+
+	"github.com/tinylib/msgp/msgp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/feature"
+	"github.com/ais/ais/internal/cluster/links"
+	"github.com/ais/ais/judge"
+)
+
+// LinkReport lists a node's broken and slow links. As an Event it is this node's own, which the machine sends to the
+// primary. It shares the stream of the renewals, which stays open when new connections fail.
+type LinkReport struct {
+	Links []links.Link
+}
+
+// Spared answers Effects.Questions.
+type Spared struct {
+	Question judge.Question
+	OK       bool
+}
+
+func (LinkReport) event() {}
+func (Spared) event()     {}
+
+// yieldEvery is the pause between two attempts to hand over. Raft takes no proposal during one.
+const yieldEvery = ais.Instant(2 * time.Second)
+
+// ReportLinks tells the primary of this node's links. It never waits.
+func (r *Replica) ReportLinks(row []links.Link) { r.Deliver(LinkReport{Links: row}) }
+
+func (m *Machine) reportLinks(r LinkReport) {
+	primary, ok := m.Map().Node(m.primaryNode())
+	if ok && primary.Versions.Command >= feature.Links {
+		m.send(Message{To: primary.ID, Links: &r})
+	}
+}
+
+func (m *Machine) receiveLinks(from ais.NodeID, r *LinkReport) {
+	if !m.presiding() {
+		m.refuse("link report to a node that is not primary")
+		return
+	}
+	m.office.judge.Reported(m.now, from, r.Links)
+}
+
+// followLinks does what must precede setting a node aside: it hands over if that is this node, and asks about the data.
+func (m *Machine) followLinks() {
+	o := m.office
+	o.judge.SetVoters(m.cfg.Node, m.voters())
+	if q, ok := o.judge.Question(m.now); ok {
+		m.effects.Questions = append(m.effects.Questions, q)
+	}
+	if m.now < o.yieldAt {
+		return
+	}
+	successors := o.judge.Successors(m.now)
+	if len(successors) == 0 {
+		return
+	}
+	// At random, because the link to some of them may not carry the log.
+	if to, ok := m.Map().Node(successors[m.cfg.Random.IntN(len(successors))]); ok {
+		m.log.Warn("the primary hands over because of its broken links", "node", to.ID)
+		o.yieldAt = m.now + yieldEvery
+		m.raft.TransferLeader(uint64(to.Seat))
+	}
+}
+
+// ask answers a question beside the machine, unless it is still busy with another. The machine then asks again.
+func (d *dutyRunner) ask(q judge.Question, deliver func(Event)) {
+	if d.opt.Spare == nil {
+		deliver(Spared{Question: q, OK: true})
+		return
+	}
+	if d.term == nil || !d.asking.CompareAndSwap(false, true) {
+		return
+	}
+	ctx := d.term
+	d.work.Go(func() {
+		ok, err := d.opt.Spare(ctx, q.Map, q.Nodes)
+		d.asking.Store(false)
+		if err == nil && ctx.Err() == nil {
+			deliver(Spared{Question: q, OK: ok})
+		}
+	})
+}
+
+func appendLinks(b []byte, r *LinkReport) []byte {
+	b = msgp.AppendArrayHeader(b, uint32(len(r.Links)))
+	for _, l := range r.Links {
+		b = msgp.AppendArrayHeader(b, 4)
+		b = msgp.AppendUint64(b, uint64(l.To))
+		b = msgp.AppendUint32(b, uint32(l.Epoch))
+		b = msgp.AppendUint8(b, uint8(l.State))
+		b = msgp.AppendInt64(b, l.BytesPerSecond)
+	}
+	return b
+}
+
+func (r *reader) links() *LinkReport {
+	count := read(r, msgp.ReadArrayHeaderBytes)
+	if count > links.RowMax {
+		r.err = ais.Errorf(ais.Invalid, "%d links: at most %d", count, links.RowMax)
+		return nil
+	}
+	report := &LinkReport{}
+	for range count {
+		var l links.Link
+		r.array(4)
+		l.To = ais.NodeID(read(r, msgp.ReadUint64Bytes))
+		l.Epoch = ais.Epoch(read(r, msgp.ReadUint32Bytes))
+		l.State = links.State(read(r, msgp.ReadUint8Bytes))
+		l.BytesPerSecond = read(r, msgp.ReadInt64Bytes)
+		report.Links = append(report.Links, l)
+	}
+	return report
+}

@@ -1,0 +1,35 @@
+package survey
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/tolerance"
+)
+
+// Spare implements consensus.Options.Spare. Unlike ok-to-stop, it also judges nodes that are down, and must return if the
+// others lack something.
+func (s *Service) Spare(ctx context.Context, version ais.MapVersion, nodes []ais.NodeID) (bool, error) {
+	before := s.State.Map().Version()
+	impact := s.Impact(ctx, tolerance.Removal{Nodes: nodes, Temporary: true})
+	if before != version || s.State.Map().Version() != version {
+		return false, ais.Errorf(ais.StaleMap, "the survey was not made under map %d", version)
+	}
+	return spared(impact, nodes)
+}
+
+func spared(impact tolerance.Impact, nodes []ais.NodeID) (bool, error) {
+	harmless := len(impact.Unavailable) == 0 && len(impact.ReadOnly) == 0
+	for _, b := range impact.Buckets {
+		harmless = harmless && b.Slots == 0 && b.Sets == 0
+	}
+	if impact.Assessed && harmless {
+		return true, nil
+	}
+	othersSilent := slices.ContainsFunc(impact.Repair.Silent, func(id ais.NodeID) bool { return !slices.Contains(nodes, id) })
+	if !impact.Assessed || impact.Counting || othersSilent {
+		return false, ais.Errorf(ais.Unavailable, "the survey is incomplete")
+	}
+	return false, nil
+}
