@@ -36,6 +36,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		s := h.steadySurvey(r.Context(), view.Map())
 		out = s.cluster(r.Context(), view)
 		out.addLinks(h.knownLinks(view.Map(), s.primary))
+		h.addFormation(out, view.Map())
 	})
 	var keys []audit.Finding
 	asking.Go(func() {

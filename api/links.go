@@ -17,6 +17,8 @@ import (
 type Network interface {
 	// Links returns its links that are broken or slow.
 	Links() []links.Link
+	// Unjoined names the nodes of its bootstrap list that have never joined, or is empty.
+	Unjoined() string
 }
 
 const (

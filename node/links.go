@@ -4,7 +4,15 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/linkprobe"
+	"github.com/ais/ais/internal/cluster/membership"
 )
+
+// connectivity implements api.Network.
+type connectivity struct {
+	*linkprobe.Prober
+	*membership.Member
+}
 
 // reportFailure has a peer probed that keeps a request waiting: by this node, and by the primary.
 func (n *node) reportFailure(id ais.NodeID) {

@@ -76,6 +76,9 @@ func (m *Member) bootstrap(ctx context.Context, listen func(context.Context) (ne
 			Bootstrap: m.Dir.Bootstrap, RootKey: bootstrap.RootKeyDigest(m.RootAccessKey, m.RootSecretKey)},
 		Store: func(phase discovery.Phase, cluster ais.ClusterID) error {
 			m.Dir.Record.Forming, m.Dir.Record.Cluster = phase == discovery.Proposing, cluster
+			if err := m.Dir.MarkIncomplete(); err != nil {
+				return err
+			}
 			return m.Dir.Save()
 		}})
 	if d.Action == bootstrap.Join && m.Dir.Record.Forming {

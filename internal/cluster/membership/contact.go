@@ -132,6 +132,7 @@ func (m *Member) FollowPeers(ctx context.Context) error {
 			version = next.Version()
 			m.Network.Forget(next)
 			m.hintFromGossip()
+			m.followFormation(next)
 			if err := m.Dir.SavePeers(next); err != nil {
 				m.Log.Warn("cannot save the list of peers", "err", err)
 			}
