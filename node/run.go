@@ -87,7 +87,7 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 		case errors.As(err, &restored):
 			err = nodedir.RejoinRestored(cfg.dir(s.machine(), s.Log), restored)
 		case errors.Is(err, primary.ErrForceNew):
-			err = ForceNew(ctx, cfg, s, "")
+			err = nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), "", s.AsOwner, nil) // the running node has asked its peers
 		case errors.As(err, &newer):
 			err = nodedir.LeaveGeneration(cfg.dir(s.machine(), s.Log), newer.Newer)
 		default:
@@ -105,8 +105,9 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 // that is lost for ever: what that majority agreed on without this node is lost.
 //
 // It waits a full lease first: until then a target that the lost majority had served may still serve.
+// It is refused while a node that it reaches knows a primary.
 func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) error {
-	return nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), snapshot, s.AsOwner)
+	return nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), snapshot, s.AsOwner, checkForceNew)
 }
 
 // runOnce runs a node until it stops, for whatever reason.

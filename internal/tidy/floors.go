@@ -165,7 +165,7 @@ var Floors = []Package{
 	{Path: "internal/cluster/nodedir", Floor: 5, Siblings: []string{"consensus", "internal/cluster/statecopy"}, Says: "Keeps who a node is in its directory."},
 	{Path: "internal/cluster/membership", Floor: 5, Siblings: []string{"consensus", "internal/cluster/nodedir"}, Says: "Makes a node a member of its cluster."},
 	{Path: "internal/cluster/primary", Floor: 5, Siblings: []string{"consensus"}, Says: "The primary's calls that do not go through Raft."},
-	{Path: "internal/cluster/report", Floor: 5, Siblings: []string{"admin", "api", "consensus", "target", "internal/cluster/membership", "internal/program/observe", "internal/redundancy/shardservice", "internal/storage/diskservice"}, Says: "Tells how a node fares."},
+	{Path: "internal/cluster/report", Floor: 5, Siblings: []string{"admin", "api", "consensus", "target", "internal/cluster/membership", "internal/cluster/primary", "internal/program/observe", "internal/redundancy/shardservice", "internal/storage/diskservice"}, Says: "Tells how a node fares."},
 	{Path: "internal/storage/diskservice", Floor: 5, Siblings: []string{"api", "coded", "consensus", "target", "internal/jobs/adapter", "internal/program/observe"}, Says: "Operates the mountpaths of a running target."},
 	{Path: "internal/redundancy/shardservice", Floor: 5, Siblings: []string{"api", "coded", "target", "internal/program/observe", "internal/redundancy/reclaim", "internal/redundancy/recode"}, Says: "Connects coded sets to a node's storage."},
 	{Path: "internal/redundancy/standing", Floor: 5, Siblings: []string{"coded", "consensus", "target", "internal/cluster/nodedir", "internal/cluster/statecopy"}, Says: "Keeps a target in step with the control state."},

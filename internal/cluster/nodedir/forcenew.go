@@ -8,6 +8,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
@@ -24,8 +25,8 @@ const (
 	unopenedBase = "restoring.unopened"
 )
 
-// ForceNew implements node.ForceNew.
-func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool) (err error) {
+// ForceNew implements node.ForceNew. check may refuse it before the state is replaced, and may be nil.
+func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, check func(context.Context, *Dir, *cmap.Map) error) (err error) {
 	if !c.Roles.Has(ais.RoleProxy) {
 		return ais.Errorf(ais.Precondition, "only a proxy can be primary: add the role proxy to this node (it has %s)", c.Roles)
 	}
@@ -57,6 +58,11 @@ func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool) (err
 	next, err := view.NextGeneration(d.Record.Node)
 	if err != nil {
 		return err
+	}
+	if check != nil {
+		if err := check(ctx, d, view.Map()); err != nil {
+			return err
+		}
 	}
 	lease := view.LeaseMost() // the life may have been shortened just now, and leases of the longer one are in force
 	d.Log.Warn("starting a new generation after one lease period", "generation", next.Map().Generation(), "lease", lease)

@@ -34,7 +34,7 @@ type Calls struct {
 
 // Routes returns what other nodes call.
 func (c *Calls) Routes() []rpc.Route {
-	return []rpc.Route{fenceMethod.Handle(c.serveFence), handoverMethod.Handle(c.serveHandover),
+	return []rpc.Route{fenceMethod.Handle(c.serveFence), handoverMethod.Handle(c.serveHandover), vacancyMethod.Handle(c.serveVacancy),
 		probeMethod.Handle(func(ctx context.Context, _ ais.NodeID, _ rpc.None) (rpc.None, error) { return rpc.None{}, c.Disks(ctx) })}
 }
 
@@ -134,10 +134,13 @@ func (c *Calls) serveHandover(ctx context.Context, _, to ais.NodeID) (rpc.None, 
 
 // ForceNew implements api.Operator: the node stops, starts a new generation, and runs again, all within
 // this process.
-func (c *Calls) ForceNew(context.Context) error {
+func (c *Calls) ForceNew(ctx context.Context) error {
 	s := c.Replica.Status()
 	if s.Primary != 0 {
 		return ais.Errorf(ais.Precondition, "node %s is primary: the cluster has a quorum, so force-new is not needed", s.Primary)
+	}
+	if err := CheckForceNew(ctx, c.Network, c.Self, c.Replica.View().Map()); err != nil {
+		return err
 	}
 	c.Stop(ErrForceNew)
 	return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/cluster/primary"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/redundancy/shardservice"
 	"github.com/ais/ais/internal/storage/diskservice"
@@ -67,6 +68,9 @@ func (r *Reporter) Primary(ctx context.Context) (*api.PrimaryReport, error) {
 	s := r.Replica.Status()
 	switch s.Primary {
 	case 0:
+		if err := primary.CheckVacant(ctx, r.Network.ByID(), s.Voters); err != nil {
+			return nil, ais.Errorf(ais.Unavailable, "%w", err)
+		}
 		return nil, ais.Errorf(ais.Unavailable, "no primary is known: a majority of the voters must be up")
 	case r.Self():
 		return r.primaryReport()
