@@ -41,6 +41,8 @@ type Config struct {
 	// they are Listen's host with port + 4 (on a proxy) and port + 5.
 	ISCSI                    bool
 	ISCSIPortal, ISCSIAccess string
+	// ClusterAdvertise replaces Advertise for the cluster and gossip ports.
+	ClusterAdvertise string
 	// ISCSIAdvertise is the host:port at which initiators reach the portal, if that is not this node's own address.
 	ISCSIAdvertise string
 
@@ -156,7 +158,10 @@ func (c *Config) validateAddresses() error {
 	if err := c.validateContacts(); err != nil {
 		return err
 	}
-	if ip, err := netip.ParseAddr(c.Advertise); err == nil && ip.IsUnspecified() || err != nil && strings.ContainsAny(c.Advertise, ":/ ") {
+	if !advertisable(c.ClusterAdvertise) {
+		return ais.Errorf(ais.Invalid, "cluster-advertise %q: give the host name or IP address at which other nodes reach this one, without a port", c.ClusterAdvertise)
+	}
+	if !advertisable(c.Advertise) {
 		return ais.Errorf(ais.Invalid, "advertise %q: give the host name or IP address at which other machines reach this one, without a port", c.Advertise)
 	}
 	if c.Secret != "" && len(c.Secret) < secretMin {
@@ -225,6 +230,27 @@ func (c *Config) advertised(address string) string {
 		}
 	}
 	return net.JoinHostPort(host, strconv.Itoa(port))
+}
+
+// advertisedToNodes is advertised for the cluster and gossip ports, which may be on a network of their own.
+func (c *Config) advertisedToNodes(address string) string {
+	host, port, _ := splitAddress(address) // Validate has seen both
+	public, _, _ := splitAddress(c.Listen)
+	switch {
+	case c.ClusterAdvertise != "":
+		return net.JoinHostPort(c.ClusterAdvertise, strconv.Itoa(port))
+	case c.Advertise == public && host != "" && advertisable(host):
+		return address // no address is translated, so the port answers only where it listens
+	}
+	return c.advertised(address)
+}
+
+// advertisable reports whether a setting is empty, or names one host.
+func advertisable(host string) bool {
+	if ip, err := netip.ParseAddr(host); err == nil {
+		return !ip.IsUnspecified()
+	}
+	return !strings.ContainsAny(host, ":/ ")
 }
 
 func splitAddress(s string) (host string, port int, err error) {

@@ -108,6 +108,7 @@ func TestBadConfigurationNamesWhatIsWrong(t *testing.T) {
 		{name: "bootstrap of any address", flags: map[string][]string{"dir": {"/x"}, "bootstrap": {"0.0.0.0:1"}}, want: "HOST:PORT"},
 		{name: "bootstrap twice", flags: map[string][]string{"dir": {"/x"}, "bootstrap": {"a:1, a:1"}}, want: "a:1 is listed twice"},
 		{name: "bootstrap and join", flags: map[string][]string{"dir": {"/x"}, "bootstrap": {"a:1"}, "join": {"a:1"}}, want: "both set"},
+		{name: "cluster-advertise with a port", flags: map[string][]string{"dir": {"/x"}, "cluster-advertise": {"a:1"}}, want: "without a port"},
 		{name: "advertise with a port", flags: map[string][]string{"dir": {"/x"}, "advertise": {"a:1"}}, want: "without a port"},
 		{name: "both forms of a secret", file: `cluster-secret-file = "/s"`, env: []string{"AIS_CLUSTER_SECRET", "a secret of some length"}, want: "cluster-secret-file are both set"},
 		{name: "missing secret file", env: []string{"AIS_ROOT_SECRET_KEY_FILE", "/no/such"}, want: "AIS_ROOT_SECRET_KEY_FILE: open /no/such"},

@@ -66,7 +66,7 @@ func (n *node) openDir(g *group) error {
 	c := &n.cfg
 	n.network = nodenet.New(&nodenet.Book{})
 	n.member = membership.New(membership.Config{Dir: n.dir, Network: n.network, Zone: c.Zone, Version: n.surroundings.Version,
-		Addresses: cmap.Addresses{Public: c.advertised(c.Listen), Cluster: c.advertised(c.Cluster), Gossip: c.advertised(c.Gossip)},
+		Addresses: cmap.Addresses{Public: c.advertised(c.Listen), Cluster: c.advertisedToNodes(c.Cluster), Gossip: c.advertisedToNodes(c.Gossip)},
 		TLS:       c.TLSCert != "", Size: n.disks.Weigher.Size, RootAccessKey: c.RootAccessKey, RootSecretKey: c.RootSecretKey,
 		Probe: restore.Probe, Announce: n.surroundings.Announce, Log: n.log})
 	if err := n.member.Admit(g.ctx, n.listenEarly, n.health.SetWaiting); err != nil {

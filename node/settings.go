@@ -115,6 +115,8 @@ func directSettings() []Setting {
 			apply: addresses(func(c *Config) *[]string { return &c.Join })},
 		{Name: "advertise", Usage: "DNS name or IP address at which other nodes and clients reach this node (default: the host of --listen, or the machine's host name for 0.0.0.0)",
 			apply: trimmed(func(c *Config) *string { return &c.Advertise })},
+		{Name: "cluster-advertise", Usage: "DNS name or IP address of this node on a separate network for traffic between nodes (default: as --advertise)",
+			apply: trimmed(func(c *Config) *string { return &c.ClusterAdvertise })},
 		{Name: "cluster", Usage: "address for traffic between nodes (default: the port of --listen + 1)",
 			apply: trimmed(func(c *Config) *string { return &c.Cluster })},
 		{Name: "gossip", Usage: "address for gossip, TCP and UDP (default: the port of --listen + 2)",
