@@ -19,6 +19,8 @@ const (
 	// ProbeBytes is the size of a probe's large message: several jumbo frames, and enough to be timed.
 	ProbeBytes = 64 << 10
 
+	turnEvery = 3 // periods between two probes of peers that seem well
+
 	// A link is broken after so many periods without an answer, with a new probe in each. One lost packet delays only
 	// one of them, and a pause of this node counts as one period.
 	brokenAfter = 4
@@ -31,7 +33,7 @@ const (
 	slowRoundTrips = 5                    // allowed on top: TCP's slow start needs three
 )
 
-// Row is what one node knows of its links. It decides which peers are probed: one in every second period, in turn, and
+// Row is what one node knows of its links. It decides which peers are probed: one in every third period, in turn, and
 // up to RowMax in every period while they do not answer.
 type Row struct {
 	self    ais.NodeID
@@ -70,7 +72,7 @@ func (r *Row) Tick(m *cmap.Map) (probe []ais.NodeID) {
 	switch {
 	case r.ticks == 1 || failing:
 		r.takeTurns(m, sweepPeers)
-	case r.ticks%2 == 1:
+	case r.ticks%turnEvery == 1:
 		r.takeTurns(m, 1)
 	default:
 		r.retestSlow()

@@ -28,7 +28,7 @@ func TestProbesDoNotGrowWithTheCluster(t *testing.T) {
 	m := mapOf(t, peers+1, feature.Links)
 	row := NewRow(7)
 	var probed []ais.NodeID
-	for range 2 * peers {
+	for range turnEvery * peers {
 		for _, id := range row.Tick(m) {
 			row.Answered(id, Timing{})
 			probed = append(probed, id)
