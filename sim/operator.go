@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/links"
 )
 
 // operator is the people who run the cluster, and gossip, which only guesses.
@@ -251,9 +252,22 @@ func (o *operator) gossip() {
 		}
 		if w.rng.IntN(16) == 0 {
 			o.accuse(from, to)
+			o.reportLink(from, to)
 		}
 		o.gossip()
 	})
+}
+
+// reportLink lets a node report a link as broken for a while, so that a node which runs and renews is set aside.
+func (o *operator) reportLink(from, to *node) {
+	report := consensus.LinkReport{Links: []links.Link{{To: to.id, Epoch: to.epoch, State: links.Stalled}}}
+	for i := range 10 {
+		o.w.after(time.Duration(i)*links.Period, func() {
+			if from != to && o.w.now < o.until {
+				from.deliver(report)
+			}
+		})
+	}
 }
 
 // accuse lets a node report another to the primary, which probes it.

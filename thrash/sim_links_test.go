@@ -23,6 +23,7 @@ const (
 // linkDefect changes the links of one server.
 type linkDefect struct {
 	name    string
+	advice  string // in the note of the status
 	in, out simulated.Link
 	onePeer bool
 }
@@ -32,10 +33,10 @@ func badLinks() []linkDefect {
 	cut := simulated.Link{Cut: true}
 	narrow := simulated.Link{MTU: 1500}
 	return []linkDefect{
-		{name: "a cut link", in: cut, out: cut, onePeer: true},
-		{name: "one-way loss", out: cut, onePeer: true},
-		{name: "an MTU black hole", in: narrow, out: narrow},
-		{name: "a stateful firewall", in: simulated.Link{Firewalled: true}},
+		{name: "a cut link", advice: "cables", in: cut, out: cut, onePeer: true},
+		{name: "one-way loss", advice: "routes", out: cut, onePeer: true},
+		{name: "an MTU black hole", advice: "MTU", in: narrow, out: narrow},
+		{name: "a stateful firewall", advice: "firewalls", in: simulated.Link{Firewalled: true}},
 	}
 }
 
@@ -43,7 +44,7 @@ func badLinks() []linkDefect {
 func weakLinks() []linkDefect {
 	lossy := simulated.Link{Loss: 0.05}
 	slow := simulated.Link{BytesPerSecond: 10e6 / 8}
-	return []linkDefect{{name: "5 % loss", in: lossy, out: lossy}, {name: "a slow link", in: slow, out: slow}}
+	return []linkDefect{{name: "5 % loss", in: lossy, out: lossy}, {name: "a slow link", advice: "is slow", in: slow, out: slow}}
 }
 
 // linkTrial is a fault of links in a cluster that was healthy.
@@ -115,7 +116,7 @@ func (f *fault) serveThroughBadLink() bool {
 	f.wait(rerouteMax)
 	for _, pause := range []time.Duration{steadyMin, 0} {
 		f.await("ready nodes serve", 0, t.readyNodesServe)
-		f.await("one node is set aside", 0, t.statusShows(t.changedStates(1), t.namedLink("is broken")))
+		f.await("one node is set aside", 0, t.statusShows(t.changedStates(1), t.namedLink(t.advice)))
 		f.wait(pause)
 	}
 	f.endFaults()
@@ -130,8 +131,8 @@ func (f *fault) serveThroughWeakLink() bool {
 	}
 	f.wait(rerouteMax)
 	f.await("no node is set aside", serviceMax, t.statusShows(t.changedStates(0)))
-	if t.in.BytesPerSecond > 0 {
-		f.await("the status names the link", rerouteMax, t.statusShows(t.namedLink("is slow")))
+	if t.advice != "" {
+		f.await("the status names the link", rerouteMax, t.statusShows(t.namedLink(t.advice)))
 	}
 	f.endFaults()
 	return true
@@ -148,7 +149,7 @@ func (f *fault) keepLastCopies() bool {
 	dead := t.others[0]
 	dead.kill()
 	f.wait(rerouteMax)
-	f.await("it has returned for good", 0, t.statusShows(t.changedStates(3), t.namedLink("is broken")))
+	f.await("it has returned for good", 0, t.statusShows(t.changedStates(3), t.namedLink(t.advice)))
 	dead.start()
 	f.endFaults()
 	return true

@@ -9,6 +9,8 @@ func leaseTable() []mutation {
 	return []mutation{
 		rule("a refused connection ends no grant", "sim", "TestFirewallAfterTheLeaseWasShortened",
 			"judge/step.go", "j.ended(now, n) && now >= l.Expiry(n.id) && l.MayReassign(now)", "j.ended(now, n)"),
+		rule("a node is set aside only after its lease", "judge", "TestStories",
+			"judge/step.go", "now < expiry", "now < expiry && !n.shunned"),
 		rule("a forgotten node's renewal is not granted", "lease", "TestForgottenNodeLeavesNoRenewalBehind",
 			"lease/grantor.go", "case g.LeaseOut(now, id):\n\t\t\ta.waiting, a.asked = nil, nil", "case g.LeaseOut(now, a.node):"),
 		rule("the grace period is not granted", "sim", "TestFirewallBeforeALiveNode",
