@@ -76,7 +76,8 @@ func (j *Judge) Probed(now ais.Instant, id ais.NodeID, ok bool) {
 		}
 	}
 	confirmed := p.silent() && now < p.reportedUntil
-	p.mute = !ok && (p.mute || confirmed)
+	awaited := p.mute && n.state != cmap.Alive // no request tests a node that is down
+	p.mute = !ok && (confirmed || awaited)
 }
 
 // Probes are the nodes that the primary should write to now, as a probe: those that are accused,

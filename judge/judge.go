@@ -120,7 +120,7 @@ type probe struct {
 	okAt     ais.Instant // when the last was answered
 
 	reportedUntil ais.Instant // a failure report stands until then
-	mute          bool        // probes have confirmed one, and none was answered since
+	mute          bool        // probes confirm one, or did so when the node went down, and none was answered since
 }
 
 // silent reports whether probes have failed for long enough to confirm a failure report.

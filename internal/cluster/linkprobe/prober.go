@@ -14,6 +14,9 @@ import (
 	"github.com/ais/ais/internal/cluster/rpc"
 )
 
+// lateMax is how late a period may begin on a node that is not overloaded.
+const lateMax = 100 * time.Millisecond
+
 // Config is what a Prober needs of its node.
 type Config struct {
 	Self    ais.NodeID
@@ -82,7 +85,10 @@ func (p *Prober) Run(ctx context.Context) error {
 	start(row.Tick(p.config.Network.Map())...)
 	for {
 		select {
-		case <-ticker.C:
+		case due := <-ticker.C:
+			if time.Since(due) > lateMax {
+				row.Overloaded()
+			}
 			start(row.Tick(p.config.Network.Map())...)
 			p.publish(row.Links())
 		case id := <-p.doubts:

@@ -14,15 +14,15 @@ import (
 const (
 	// Period is the time between two calls of Row.Tick.
 	Period = time.Second
-	// ProbeMax is how long a probe may take.
-	ProbeMax = brokenAfter * Period
+	// ProbeMax is how long a probe may take. A late answer still saves a node that is only busy.
+	ProbeMax = 10 * Period
 	// ProbeBytes is the size of a probe's large message: several jumbo frames, and enough to be timed.
 	ProbeBytes = 64 << 10
 
 	turnEvery = 3 // periods between two probes of peers that seem well
 
 	// A link is broken after so many periods without an answer, with a new probe in each. One lost packet delays only
-	// one of them, and a pause of this node counts as one period.
+	// one of them.
 	brokenAfter = 4
 	// After sweepAfter of these periods, sweepPeers others are probed, because the fault may be this node's own.
 	sweepAfter = 2
@@ -86,6 +86,15 @@ func (r *Row) Tick(m *cmap.Map) (probe []ais.NodeID) {
 		}
 	}
 	return probe
+}
+
+// Overloaded notes that this node gets too little CPU time, so that the silence of its peers so far says nothing.
+func (r *Row) Overloaded() {
+	for _, p := range r.watched {
+		if !p.broken() {
+			p.unanswered = 0
+		}
+	}
 }
 
 // prune stops watching peers that are well, have restarted or have left.

@@ -69,7 +69,9 @@ func TestALinkIsBrokenUntilItsFirstAnswer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	row.Tick(m)
 	for range 100 {
+		row.Overloaded()
 		if probed := row.Tick(down); len(probed) != 1 || !slices.Equal(row.Links(), []Link{cut(1, 2)}) {
 			t.Fatalf("%v are probed, and the row is %v", probed, row.Links())
 		}
@@ -81,6 +83,20 @@ func TestALinkIsBrokenUntilItsFirstAnswer(t *testing.T) {
 	row.Answered(2, Timing{})
 	if got := row.Links(); len(got) > 0 {
 		t.Errorf("after an answer: %v", got)
+	}
+}
+
+func TestAnOverloadedNodeBlamesNoPeer(t *testing.T) {
+	m := mapOf(t, 2, feature.Links)
+	row := NewRow(1)
+	for range 3 {
+		row.Overloaded()
+		for range brokenAfter {
+			row.Tick(m)
+		}
+	}
+	if got := row.Links(); len(got) > 0 {
+		t.Errorf("the row is %v", got)
 	}
 }
 
