@@ -37,13 +37,13 @@ func (n *node) startReplica(g *group) (err error) {
 		Config: consensus.Config{Node: self, Roles: n.cfg.Roles, Epoch: n.epoch(), Start: n.member.Start(), KeepSilent: true,
 			Bootstrap: n.dir.Record.Forming, Random: randv2.New(randv2.NewPCG(randv2.Uint64(), randv2.Uint64())), Logger: n.log},
 		Boot: n.dir.Boot, Log: n.dir.RaftLog, Sender: n.postman, Forwarder: consensus.NewForwarder(n.network, n.network.Find),
-		Clock: n.machine.Boot, NewID: newProposalID, Fence: n.primary.Fence, Serve: n.servePrimary, Probe: n.primary.Probe,
+		Clock: n.machine.Boot, NewID: newProposalID, Fence: n.primary.Fence, Serve: n.servePrimary, Probe: n.probeAsPrimary,
 		Applied: n.applied, Standing: n.standing.Stands, Stopping: g.ctx.Done(), Spare: n.spare,
 	})
 	if err != nil {
 		return err
 	}
-	n.postman.ReportTo(n.replica.Deliver)
+	n.postman.ReportTo(n.noteClosedPort)
 	n.dir.RaftLog = nil // Run closes it
 	n.state = nodestate.New(self, watchedReplica{n.replica}, n.machine.Lease)
 	n.state.Time = n.newClock()

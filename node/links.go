@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/internal/cluster/linkprobe"
 	"github.com/ais/ais/internal/cluster/membership"
 )
@@ -18,6 +19,26 @@ type connectivity struct {
 func (n *node) reportFailure(id ais.NodeID) {
 	n.prober.Doubt(id)
 	n.replica.Accuse(id)
+}
+
+// probeAsPrimary implements consensus.Options.Probe. It has the link tested too, because the peer may be down before its turn.
+func (n *node) probeAsPrimary(ctx context.Context, id ais.NodeID) error {
+	n.doubtIfServing(id)
+	return n.primary.Probe(ctx, id)
+}
+
+// noteClosedPort does the same for what the postman reports.
+func (n *node) noteClosedPort(e consensus.Event) {
+	if closed, ok := e.(consensus.Unreachable); ok {
+		n.doubtIfServing(closed.Node)
+	}
+	n.replica.Deliver(e)
+}
+
+func (n *node) doubtIfServing(id ais.NodeID) {
+	if peer, ok := n.state.Map().Node(id); ok && !peer.Still() {
+		n.prober.Doubt(id)
+	}
 }
 
 // spare implements consensus.Options.Spare.
