@@ -38,14 +38,20 @@ func (s *script) checkAgainst(id ais.NodeID, peers ...ais.NodeID) {
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
 	for _, id := range append(peers, id) {
-		checkers[id] = restore.NewChecker(restore.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Network: checkerNetwork{id, checkers}, Log: slog.New(slog.DiscardHandler),
-			Index: func() ais.ControlIndex { return 0 }, Reach: func(context.Context, ais.ControlIndex) error { return nil }, Lease: func() error { return nil }})
-		err := checkers[id].Check(ctx, s.nodes[id].target.RestoreDisks(), false, func(context.Context, []ais.MountpathID) error { return restore.Error{} })
-		if err != nil {
-			s.t.Fatal(err)
-		}
+		s.checkAtStart(checkers, id)
 	}
 	if err := checkers[id].Run(ctx, cancel); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// checkAtStart gives a node a new checker, which must find no restore.
+func (s *script) checkAtStart(checkers map[ais.NodeID]*restore.Checker, id ais.NodeID) {
+	s.t.Helper()
+	checkers[id] = restore.NewChecker(restore.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Network: checkerNetwork{id, checkers}, Log: slog.New(slog.DiscardHandler),
+		Index: func() ais.ControlIndex { return 0 }, Reach: func(context.Context, ais.ControlIndex) error { return nil }, Lease: func() error { return nil }})
+	err := checkers[id].Check(s.ctx, s.nodes[id].target.RestoreDisks(), false, func(context.Context, []ais.MountpathID) error { return restore.Error{} })
+	if err != nil {
 		s.t.Fatal(err)
 	}
 }

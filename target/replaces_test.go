@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/restore"
 )
 
 // wantReplica gives the nodes ample time to drop the key, and checks whether they still have it.
@@ -105,5 +106,23 @@ func TestSalvageWaitsForTheLostDisksOfSuccessors(t *testing.T) {
 		s.enable(3, lost)
 		s.settleMap()
 		s.wantConverged("old", 4, 3)
+	})
+}
+
+// A trimmed history does not show why a member of the settled replica set lacks the slot.
+func TestDroppedReplicaIsNotTakenForARestoredOne(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		checkers := map[ais.NodeID]*restore.Checker{}
+		s.checkAtStart(checkers, 2)
+		s.checkAtStart(checkers, 3) // node 2 notes what node 3 has confirmed
+		s.setState(cmap.Decommission, 3)
+		s.awaitBackfill(1)
+		s.fillDisk(3)
+		s.wantReplica(false, 3)
+		s.kill(1)
+		s.locked(func() { s.waits = false })
+		s.await("the history is trimmed", time.Minute, func() bool { return s.Newest().Cut() > s.Newest().Settled() })
+		s.step()
+		s.checkAtStart(checkers, 3)
 	})
 }

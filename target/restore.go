@@ -72,7 +72,10 @@ func (v restoreView) Word(slot ais.Slot, copies int) replica.Word {
 	return w
 }
 
-func (v restoreView) Intact() bool {
+func (v restoreView) Intact(slot ais.Slot, copies int) bool {
+	if !v.t.disks.View(slot, copies).WasComplete(copies) {
+		return false
+	}
 	a := v.t.opt.Disks.Arrangement()
 	failing := func(p *mountpath.Path) bool { return a.StateOf(p).Readable() && p.Err() != nil }
 	return len(a.Missed) == 0 && len(a.Forgotten) == 0 && !slices.ContainsFunc(a.Paths, failing)

@@ -55,7 +55,7 @@ func restoreTable() []mutation {
 		{"restore: a trimmed history hides no lost write", "internal/redundancy/restore", "TestLostWriteIsNoticedAfterATrim",
 			"internal/redundancy/restore/confirmedrules.go", edits{"c.trimmed && theirs.Stamp == g.confirmed.Stamp": "false"}},
 		{"restore: a lost disk is no restore", "internal/redundancy/restore", "TestOrdinaryStartIsNoRestore",
-			"internal/redundancy/restore/local.go", edits{"&& d.Intact()": ""}},
+			"internal/redundancy/restore/local.go", edits{"&& d.Intact(k.Slot, int(k.Copies))": ""}},
 		{"restore: a record up to the watermark is no evidence", "internal/redundancy/restore", "TestMustHold",
 			"internal/redundancy/restore/confirmedrules.go", edits{"g.at.Watermark.Less(s) &&": ""}},
 		{"restore: a purged tombstone is not missing", "internal/redundancy/restore", "TestLacks",

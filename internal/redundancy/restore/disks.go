@@ -47,8 +47,8 @@ type Storage interface {
 type Claims interface {
 	// Word returns what the target claims of a slot.
 	Word(slot ais.Slot, copies int) replica.Word
-	// Intact reports that the target has lost no disk since the settled map.
-	Intact() bool
+	// Intact reports that the target has neither lost a disk nor dropped a slot since the settled map.
+	Intact(slot ais.Slot, copies int) bool
 	// Rewound returns the disks whose claims end before the placement history begins. The target had extended them
 	// before it allowed the history to be trimmed.
 	Rewound() []ais.MountpathID

@@ -42,7 +42,7 @@ func (d *Disks) localUnder(m *cmap.Map, k slotKey) local {
 	l.split = stores.split()
 	if !l.member(0, d.Self) && m.Settled() != 0 {
 		settled := m.SettledGroup(k.Slot, int(k.Copies))
-		l.trimmed = slices.Contains(settled, d.Self) && d.Intact()
+		l.trimmed = slices.Contains(settled, d.Self) && d.Intact(k.Slot, int(k.Copies))
 	}
 	return l
 }

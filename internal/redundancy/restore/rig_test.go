@@ -216,7 +216,7 @@ func (n *machine) Kept(ais.BucketID, ais.MapVersion) bool { return !n.r.dropped 
 func (n *machine) Rewritten(int, ais.MapVersion) bool     { return false }
 func (n *machine) Epoch() ais.Epoch                       { return n.epoch }
 func (n *machine) Flush()                                 {}
-func (n *machine) Intact() bool                           { return !n.unmarked }
+func (n *machine) Intact(ais.Slot, int) bool              { return !n.unmarked }
 func (n *machine) Rewound() []ais.MountpathID             { return nil }
 
 func (n *machine) Stores(ais.Slot, int) (all []Store, _ error) {

@@ -1,6 +1,8 @@
 package holding
 
 import (
+	"slices"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
 )
@@ -24,6 +26,11 @@ func (v *Verdict) Releasable(inUse, converting Counts) Counts {
 		return None
 	}
 	return former
+}
+
+// WasComplete reports whether a disk claims all writes up to some map. None does once the node has dropped the slot.
+func (f *Facts) WasComplete(copies int) bool {
+	return slices.ContainsFunc(f.appendUsable(nil), func(s Span) bool { return s.Complete && s.Counts.Has(copies) })
 }
 
 // Successors returns the nodes that replace a former replica, or false if they are fewer than the copies.
