@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/redundancy/restore"
+	"github.com/ais/ais/replica"
 )
 
 // wantReplica gives the nodes ample time to drop the key, and checks whether they still have it.
@@ -124,5 +125,23 @@ func TestDroppedReplicaIsNotTakenForARestoredOne(t *testing.T) {
 		s.await("the history is trimmed", time.Minute, func() bool { return s.Newest().Cut() > s.Newest().Settled() })
 		s.step()
 		s.checkAtStart(checkers, 3)
+	})
+}
+
+func TestWaitingDropDelaysNoMap(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.addNode()
+		s.awaitBackfill(3)
+		former := s.nodes[1].target
+		m := former.Map()
+		_, end := s.hang(1)
+		defer end()
+		doubt := restore.Doubt{Slot: s.slot(s.key), Copies: 2, Map: replica.MomentOf(m.Generation(), m.Settled())}
+		s.start(func() (string, error) { return "", former.disks.Doubt(s.ctx, []restore.Doubt{doubt}) })
+		s.start(func() (string, error) { return "", former.disks.Release(s.ctx, m, []ais.Slot{doubt.Slot}) })
+		s.addNode()
+		if got, want := former.Map().Version(), s.Newest().Version(); got != want {
+			t.Errorf("the former replica uses map %d, want %d", got, want)
+		}
 	})
 }

@@ -18,9 +18,9 @@
 //
 // Goroutines: Start starts one for each store. Run starts one for losses and one for the resilver, which has workers.
 //
-// Locks, in order: arranging for a change of the disks, which may take minutes; claimWriter.mapping, which keeps the map;
-// claimWriter.writing while claims or the order of a slot change; claimWriter.reading, which readers of several stores hold
-// against drops.
+// Locks, in order: arranging for a change of the disks, which may take minutes; claimWriter.writing while claims or the
+// order of a slot change; claimWriter.mapping, with which that also keeps the map; claimWriter.reading, which readers of
+// several stores hold against drops.
 //
 // After a crash every claim is true, and Run repeats what was left undone.
 package diskset

@@ -18,10 +18,10 @@ func (s *Set) FlushCopies(ctx context.Context) { s.claims.flushCopies(ctx) }
 // a newer map is in use, under which they might count on this target again.
 func (s *Set) Release(ctx context.Context, m *cmap.Map, slots []ais.Slot) error {
 	w := s.claims
-	w.mapping.Lock()
-	defer w.mapping.Unlock()
 	w.writing.Lock()
 	defer w.writing.Unlock()
+	w.mapping.Lock()
+	defer w.mapping.Unlock()
 	st := w.views.current()
 	if st.m != m || st.unsettled() || st.anyReturning() || !st.allServing() {
 		return ais.Errorf(ais.Unavailable, "the map or the mountpaths have changed")

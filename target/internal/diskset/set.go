@@ -40,7 +40,7 @@ type Set struct {
 func newSet(opt *Options) *Set {
 	s := &Set{opt: opt, arranging: newLongLock()}
 	s.views = &views{opt: opt}
-	s.claims = &claimWriter{opt: opt, views: s.views, writing: newLongLock()}
+	s.claims = &claimWriter{opt: opt, views: s.views, writing: newLongLock(), mapping: newLongLock()}
 	s.revivals = &revivals{log: opt.Logger}
 	s.refs = &relinks{opt: opt, views: s.views, revivals: s.revivals, repairing: newLongLock()}
 	s.stores = &storeRunner{opt: opt, views: s.views, claims: s.claims, revivals: s.revivals}

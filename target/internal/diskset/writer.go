@@ -22,8 +22,8 @@ type claimWriter struct {
 	opt   *Options
 	views *views
 
-	mapping sync.Mutex   // held while the map changes, and while slots are dropped because of the present one
 	writing longLock     // held while claims or the order of a slot change
+	mapping longLock     // held to change the map without writing. A holder of both keeps the map as it is
 	reading sync.RWMutex // held for reading between Set.Pin and Set.Unpin
 
 	stepDue atomic.Bool // some slot may need a Step that no event will bring
@@ -33,13 +33,13 @@ type claimWriter struct {
 
 // applyMap is Set.Apply after the start.
 func (w *claimWriter) applyMap(ctx context.Context, m *cmap.Map) error {
-	w.mapping.Lock()
-	defer w.mapping.Unlock()
 	old := w.views.current()
 	historyTrimmed := m.Settled() != old.m.Settled() || m.Cut() != old.m.Cut()
 	reassigns := mayReassignDisks(old, m)
 	if !historyTrimmed && !reassigns && !old.unsettled() {
-		w.views.publishMap(m) // without the lock, so most maps do not wait for a disk that hangs
+		w.mapping.Lock()
+		defer w.mapping.Unlock()
+		w.views.publishMap(m) // without w.writing, so most maps do not wait for a disk that hangs
 		return nil
 	}
 
