@@ -145,3 +145,15 @@ func TestWaitingDropDelaysNoMap(t *testing.T) {
 		}
 	})
 }
+
+func TestSalvageScansNoEmptySlot(t *testing.T) {
+	runScript(t, 2, 1, func(s *script) {
+		s.kill(2)
+		s.setState(cmap.Out, 2)
+		s.addNode()
+		s.links.drop(scanMessages, 3, 1)
+		s.change(func(m *cmap.Map) (*cmap.Map, error) { return m.Forget(2) })
+		s.settleMap()
+		s.wantValue(absent, 3)
+	})
+}

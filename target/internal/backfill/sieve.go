@@ -112,6 +112,7 @@ func (q query) isEmpty(self ais.NodeID, answers neighbor.Answers) bool {
 	if q.inquiry == nil {
 		return false
 	}
+	answered := map[ais.NodeID]bool{}
 	for _, id := range q.inquiry.Ask(self) {
 		word, ok := answers.Word(id, q.st.Copies, q.st.Slot)
 		if !ok || word.Map != q.st.Map.Version() || word.Cut != q.st.Map.Cut() {
@@ -121,6 +122,7 @@ func (q query) isEmpty(self ais.NodeID, answers neighbor.Answers) bool {
 			return false
 		}
 		q.inquiry.Answer(id, word.Groups)
+		answered[id] = true
 	}
-	return q.inquiry.Final()
+	return q.inquiry.Next(answered) == 0 && q.inquiry.Final() // Next adds this target's own waiver
 }
