@@ -35,29 +35,38 @@ func (s *Set) Release(ctx context.Context, m *cmap.Map, slots []ais.Slot) error 
 	return w.step(ctx, st, slots, holding.Occasion{Next: st.next(), Replaced: true})
 }
 
-// EstimateRest tells the account of each disk how many bytes backfill and resilver have yet to bring. It takes the lacking
-// slots to be as large as the others.
+// EstimateRest tells the account of each disk how many bytes backfill and resilver have yet to bring.
 func (s *Set) EstimateRest() {
 	st := s.views.current()
 	inUse := s.opt.Buckets.InUse()
-	complete := make([]int64, len(st.live))
-	lacking := make([]int64, len(st.live))
+	tallies := make([]slotTally, len(st.live))
 	for _, slot := range s.opt.Scope {
 		v := st.view(slot)
-		served := v.Member.Intersect(inUse)
-		for i, role := range v.Roles {
-			switch {
-			case role.Lacks().Union(v.Gains(i)).Overlaps(served):
-				lacking[i]++
-			case role.InSync.Overlaps(served) || v.Disks[i].Held.Overlaps(inUse):
-				complete[i]++
-			}
+		for i := range tallies {
+			tallies[i].add(v.Verdict, i, inUse)
 		}
 	}
 	for i, store := range st.stores {
 		if store != nil {
-			slotBytes := store.Stats().Live / max(1, complete[i])
-			store.Space().SetRest(lacking[i] * slotBytes)
+			store.Space().SetRest(tallies[i].lackingBytes(store.Stats().Live))
 		}
 	}
+}
+
+// slotTally counts the slots of one disk. It leaves out the empty ones, which a repair finishes first.
+type slotTally struct{ complete, lacking int64 }
+
+func (t *slotTally) add(v *holding.Verdict, disk int, inUse holding.Counts) {
+	due := v.Roles[disk].Lacks().Union(v.Gains(disk))
+	switch {
+	case due.Overlaps(v.Member.Intersect(inUse)):
+		t.lacking++
+	case v.Disks[disk].Held.Overlaps(inUse):
+		t.complete++
+	}
+}
+
+// lackingBytes takes the lacking slots to be as large as the others.
+func (t *slotTally) lackingBytes(liveBytes int64) int64 {
+	return t.lacking * (liveBytes / max(1, t.complete))
 }
