@@ -157,3 +157,21 @@ func TestSalvageScansNoEmptySlot(t *testing.T) {
 		s.wantValue(absent, 3)
 	})
 }
+
+func TestBackfillRestsUntilThereIsRoom(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		s.fillDisk(1)
+		s.kill(2)
+		s.setState(cmap.Out, 2)
+		before := s.links.scans.Load()
+		s.sleep(10 * time.Second)
+		if got := s.links.scans.Load() - before; got > 6 {
+			t.Errorf("got %d scans of a slot that does not fit, want at most 6", got)
+		}
+		s.wantReplica(false, 1)
+		if err := s.nodes[1].mem.Remove("/hog"); err != nil {
+			t.Fatal(err)
+		}
+		s.wantReplica(true, 1)
+	})
+}

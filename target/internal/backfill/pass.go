@@ -40,6 +40,7 @@ type Pass struct {
 
 	copied    copiedSlots
 	differing *ais.SlotSet // by their last comparison; without those that wait for their home
+	refused   atomic.Bool  // some slot did not fit
 }
 
 // NewPass begins a pass. It calls cancel when it cannot go on.
@@ -164,6 +165,9 @@ func (p *Pass) attempt(ctx context.Context, slot ais.Slot, pages firstPages) (co
 		return false
 	}
 	above, err := p.CopySlot(ctx, slot, pages)
+	if ais.NounOf(err) == ais.NounSpace {
+		p.refused.Store(true)
+	}
 	if err != nil {
 		if ctx.Err() == nil {
 			p.progress.failed(ctx, fmt.Errorf("slot %d: %w", slot, err), p.opt.Now())

@@ -97,7 +97,11 @@ func (r *Runner) round(ctx context.Context, m *cmap.Map) Wait {
 	})
 	switch action.Step {
 	case Copy:
-		r.runPass(ctx, m, work.due)
+		before := newOutset(r.opt.Disks)
+		outOfSpace := r.runPass(ctx, m, work.due)
+		if outOfSpace {
+			before.rest(ctx)
+		}
 		if r.findBacklog(ctx, m).due.Count() > 0 || r.opt.Disks.Resilvering() {
 			return action.Retry
 		}
@@ -138,7 +142,7 @@ func (r *Runner) report(ctx context.Context, m *cmap.Map) error {
 	return nil
 }
 
-func (r *Runner) runPass(ctx context.Context, m *cmap.Map, due *ais.SlotSet) {
+func (r *Runner) runPass(ctx context.Context, m *cmap.Map, due *ais.SlotSet) (outOfSpace bool) {
 	calls := func() neighbor.CallSettings { return r.opt.Settings().Calls }
 	ctx = neighbor.WithSources(pacing.InBackground(ctx), calls, r.opt.Logger)
 	ctx, cancel := context.WithCancel(ctx)
@@ -153,7 +157,9 @@ func (r *Runner) runPass(ctx context.Context, m *cmap.Map, due *ais.SlotSet) {
 	r.progress.begin(m.Version(), due.Count(), r.opt.Now())
 	r.copying.Store(true)
 	defer r.copying.Store(false)
-	r.NewPass(ctx, m, due, cancel).run(ctx, due)
+	pass := r.NewPass(ctx, m, due, cancel)
+	pass.run(ctx, due)
+	return pass.refused.Load()
 }
 
 // awaitChange returns when the target has a newer map version or has lost a disk.
