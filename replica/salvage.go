@@ -24,7 +24,7 @@ func (s *Standing) Had(id ais.NodeID) bool {
 // MayRegain reports whether the words of a node leave open that it gets records back, of any replica set. An older release
 // tells that only for the sets that it was in.
 func (s *Standing) MayRegain(id ais.NodeID, words []bool) bool {
-	waives := len(words) > len(s.Chain)
+	waives := len(words) > len(s.Chain) && words[len(s.Chain)]
 	hasAll := len(words) == len(s.Chain) && !slices.Contains(words, false)
 	if waives || hasAll || !s.Had(id) {
 		return false
