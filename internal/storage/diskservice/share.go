@@ -70,12 +70,13 @@ func (h *share) afterCommand(ctx context.Context, s *Service, t *target.Target, 
 
 // begin takes up what an earlier process has left.
 func (h *share) begin(ctx context.Context, s *Service) {
-	s.Weigher.Begin(ctx) // a disk that was lost at the start may be back, and an estimated size is never announced
+	// A lost disk may return at any moment. In this order, either the size has it, or follow sees it come.
+	h.inService = s.Disks.InService(defaultReserve)
+	degraded := slices.ContainsFunc(s.Disks.Paths(), func(p *mountpath.Path) bool { return p.State() != mountpath.Enabled })
+	s.Weigher.Begin(ctx) // an estimated size is never announced
 	size := *s.Weigher.size.Load()
 	m := s.State.Map()
-	degraded := slices.ContainsFunc(s.Disks.Paths(), func(p *mountpath.Path) bool { return p.State() != mountpath.Enabled })
 	h.weighed = time.Now()
-	h.inService = s.Disks.InService(defaultReserve)
 	h.epoch = s.Disks.Epoch()
 	h.repairing = degraded || len(m.Members()) < len(m.Targets())
 	me, ok := m.Node(s.State.Self())
