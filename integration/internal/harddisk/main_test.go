@@ -26,6 +26,8 @@ var (
 	rounds      = flag.Int("rounds", 3, "measurements of which each row is the median")
 	diskMiB     = flag.Int("disk-mib", 128, "MiB on each disk before a repair")
 	repairLimit = flag.Duration("repair-limit", 6*time.Second, "how long a repair is measured after its first write")
+	model       = flag.String("model", string(hdd.Plain), "the kind of disk: plain, cached or cloud")
+	lightPuts   = flag.Int("light-puts", 0, "small PUTs a second that light clients add to their GETs")
 	timeline    = flag.Bool("timeline", false, "print what each disk does during a repair")
 )
 

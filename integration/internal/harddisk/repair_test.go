@@ -155,12 +155,20 @@ func (r *repairs) measureBesideClients(b *testing.B, to *row, d demand, receiver
 		figure{"CPU %.0f %%", c.end.cpu.percentSince(c.firstWrite.cpu)})
 }
 
-// startLightClients makes the disks healthy, and sends 60 GETs a second that need no disk.
+// startLightClients makes the disks healthy, and sends 60 GETs a second that need no disk, and any -light-puts.
 func (r *repairs) startLightClients(b *testing.B) *load {
 	get := r.get(r.hot)
 	startLoad(1, len(r.hosts)*r.hot.count, func(i int) error { return get(i / len(r.hosts)) }).wait(b) // through each node
 	r.setSlowness(b, hdd.Healthy)
-	return startLoad(3, endless, paced(60, shuffled(r.hot.count, get)))
+	get = shuffled(r.hot.count, get)
+	put := shuffled(r.hot.count, r.put(objects{bucket, "written", r.hot.count, kib}))
+	perSecond := 60 + *lightPuts
+	return startLoad(3+*lightPuts, endless, paced(perSecond, func(i int) error {
+		if (i**lightPuts)%perSecond < *lightPuts { // evenly spaced
+			return put(i)
+		}
+		return get(i)
+	}))
 }
 
 // startSaturatingClients makes the disks healthy, and keeps eight random reads waiting for each. They are short, so

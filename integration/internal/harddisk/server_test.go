@@ -76,6 +76,7 @@ type server struct {
 
 func newServer(t testing.TB) *server {
 	s := &server{rack: hdd.Start(t), key: auth.Credential{AccessKey: rand.Text()[:20], Secret: rand.Text() + rand.Text()[:14]}}
+	s.rack.Model = hdd.Model(*model)
 	s.client = newClient(s.key)
 	s.env = []string{"HOME=" + s.rack.Dir}
 	t.Cleanup(func() {

@@ -30,7 +30,7 @@ func (r *Rack) Add(t testing.TB) *Disk {
 	t.Helper()
 	drive, err := os.MkdirTemp(filepath.Join(r.Dir, mountsFolder), "")
 	must(t, err)
-	must(t, r.calls.Call("Rack.Add", drive, nil))
+	must(t, r.calls.Call("Rack.Add", addCall{drive, r.Model}, nil))
 	loop, err := attachLoop(filepath.Join(drive, imageName))
 	must(t, err)
 	defer release(loop)

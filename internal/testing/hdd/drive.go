@@ -19,18 +19,20 @@ const cachedWritesMax = 64
 
 // drive makes requests wait for the head.
 type drive struct {
+	model      Model
 	writeCache chan struct{} // a token for each acknowledged write that the head has not served; when full, writes wait
 
 	mu       sync.Mutex
-	changed  sync.Cond // the queue has grown, or the drive has stopped
+	changed  sync.Cond // the queue or the write-back cache has changed, or the drive has stopped
 	head     head
+	back     writeBack
 	pages    pages
 	slowness Slowness
 	stopped  bool
 }
 
-func newDrive() *drive {
-	d := &drive{writeCache: make(chan struct{}, cachedWritesMax), pages: pages{}}
+func newDrive(model Model) *drive {
+	d := &drive{model: model, writeCache: make(chan struct{}, cachedWritesMax), pages: pages{}}
 	d.changed.L = &d.mu
 	return d
 }
@@ -43,24 +45,47 @@ func (d *drive) read(to []byte, off int64) {
 }
 
 func (d *drive) write(from []byte, off int64) {
-	d.writeCache <- struct{}{}
 	d.mu.Lock()
 	d.pages.write(from, off)
 	d.mu.Unlock()
-	d.submit(write, off, len(from))
+	switch d.model {
+	case Plain:
+		d.writeCache <- struct{}{}
+		d.submit(write, off, len(from))
+	case Cached:
+		d.cache(extent{off, off + int64(len(from))})
+	case Cloud:
+		<-d.submit(write, off, len(from))
+	}
+}
+
+func (d *drive) cache(e extent) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for d.back.bytes > writeBackBytes {
+		d.changed.Wait()
+	}
+	d.back.add(e)
+	d.changed.Broadcast()
 }
 
 func (d *drive) flush() {
-	<-d.submit(flush, 0, 0)
+	if d.model == Plain {
+		<-d.submit(flush, 0, 0)
+	}
 }
 
 func (d *drive) submit(op operation, off int64, size int) <-chan struct{} {
-	r := &request{op: op, off: off, size: int64(size), arrived: time.Now(), done: make(chan struct{})}
+	r := newRequest(op, off, int64(size))
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.head.queue = append(d.head.queue, r)
-	d.changed.Signal()
+	d.changed.Broadcast()
 	return r.done
+}
+
+func newRequest(op operation, off, size int64) *request {
+	return &request{op: op, off: off, size: size, arrived: time.Now(), done: make(chan struct{})}
 }
 
 // run serves requests until the drive has stopped.
@@ -78,8 +103,12 @@ func (d *drive) run() {
 		if time.Now().Before(free) {
 			<-time.After(time.Until(free))
 		}
+		if d.model == Cloud && took > 0 {
+			time.AfterFunc(time.Until(free)+cloudRoundTrip, func() { close(r.done) })
+			continue
+		}
 		close(r.done)
-		if r.op == write {
+		if d.model == Plain && r.op == write {
 			<-d.writeCache
 		}
 	}
@@ -88,13 +117,19 @@ func (d *drive) run() {
 func (d *drive) next() (*request, time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for len(d.head.queue) == 0 {
+	for len(d.head.queue) == 0 && d.back.bytes <= writeBackKeptBytes {
 		if d.stopped {
 			return nil, 0
 		}
 		d.changed.Wait()
 	}
-	r, took := d.head.step()
+	d.back.destage(&d.head)
+	d.changed.Broadcast()
+	step := d.head.step
+	if d.model == Cloud {
+		step = d.head.stepInOrder
+	}
+	r, took := step()
 	return r, took * time.Duration(d.slowness)
 }
 
@@ -102,7 +137,7 @@ func (d *drive) stop() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.stopped = true
-	d.changed.Signal()
+	d.changed.Broadcast()
 }
 
 func (d *drive) setSlowness(s Slowness) {

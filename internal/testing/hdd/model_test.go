@@ -3,6 +3,7 @@ package hdd
 import (
 	"bytes"
 	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -72,7 +73,7 @@ func TestOrder(t *testing.T) {
 func TestDriveWaitsForItsHead(t *testing.T) {
 	for _, slowness := range []Slowness{Instant, Healthy, 8} {
 		synctest.Test(t, func(t *testing.T) {
-			d := newDrive()
+			d := newDrive(Plain)
 			d.setSlowness(slowness)
 			go d.run()
 			defer d.stop()
@@ -116,5 +117,38 @@ func TestPagesStoreOnlyWhatIsNotZero(t *testing.T) {
 	}
 	if len(p) != 2 {
 		t.Errorf("got %d pages in memory, want 2", len(p))
+	}
+}
+
+func TestOtherModels(t *testing.T) {
+	const mib = 1 << 20
+	for model, want := range map[Model]struct{ sync, read, bulk time.Duration }{
+		Cached: {0, 9 * ms, 1000 * ms}, // about a third of the bulk is still in the cache and the queue
+		Cloud:  {2440 * time.Microsecond, 2440 * time.Microsecond, 2400 * ms},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			d := newDrive(model)
+			d.setSlowness(Healthy)
+			var head sync.WaitGroup
+			head.Go(d.run)
+			defer head.Wait()
+			defer d.stop()
+			check := func(what string, want time.Duration, do func()) {
+				began := time.Now()
+				do()
+				d.flush()
+				if got := time.Since(began); (got - want).Abs() > want/8 {
+					t.Errorf("%s, %s: got %v, want about %v", model, what, got, want)
+				}
+			}
+			data := make([]byte, mib)
+			check("a durable write", want.sync, func() { d.write(data[:unit], 0) })
+			check("a far read", want.read, func() { d.read(data[:unit], 1000*mib) })
+			check("256 MiB", want.bulk, func() {
+				for i := range int64(256) {
+					d.write(data, i*mib)
+				}
+			})
+		})
 	}
 }

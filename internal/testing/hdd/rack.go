@@ -21,6 +21,8 @@ const mountsFolder = "mounts"
 type Rack struct {
 	// Dir is an ordinary directory for the test's own files. Unlike t.TempDir, it is also removed after Ctrl-C.
 	Dir string
+	// Model is that of the disks that are added. It is Plain at first.
+	Model Model
 
 	calls *rpc.Client
 }
@@ -48,7 +50,7 @@ func Start(t testing.TB) *Rack {
 	process.Stderr = os.Stderr
 	process.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // signals to the test's process group must not reach it
 	must(t, process.Start())
-	r := &Rack{Dir: dir, calls: rpc.NewClient(ours)}
+	r := &Rack{Dir: dir, Model: Plain, calls: rpc.NewClient(ours)}
 	t.Cleanup(func() {
 		if err := errors.Join(r.calls.Close(), process.Wait()); err != nil {
 			t.Error("the rack failed:", errors.Join(err, removeMounts(dir), os.RemoveAll(dir)))

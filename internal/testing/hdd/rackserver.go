@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"sync"
 	"syscall"
 	"testing"
@@ -67,9 +68,17 @@ type slownessCall = struct {
 	Slowness Slowness
 }
 
-func (s *rackServer) Add(dir string, _ *struct{}) error {
-	d := newDrive()
-	server, err := mountImage(dir, d)
+type addCall = struct {
+	Drive string
+	Model Model
+}
+
+func (s *rackServer) Add(call addCall, _ *struct{}) error {
+	if !slices.Contains([]Model{Plain, Cached, Cloud}, call.Model) {
+		return errors.New("the disk model must be plain, cached or cloud")
+	}
+	d := newDrive(call.Model)
+	server, err := mountImage(call.Drive, d)
 	if err != nil {
 		return err
 	}
@@ -80,7 +89,7 @@ func (s *rackServer) Add(dir string, _ *struct{}) error {
 	})
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.drives[dir] = d
+	s.drives[call.Drive] = d
 	return nil
 }
 
