@@ -12,11 +12,10 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 )
 
-// Where a sync is expensive, a small group waits a little for shards that are still arriving, and is written in order.
+// A small group waits for shards that are still arriving, in proportion to the syncs that this saves.
 const (
-	expensiveSync = 10 * time.Millisecond
-	groupWanted   = 8
-	lingerMax     = 250 * time.Millisecond
+	groupWanted = 8
+	lingerMax   = 250 * time.Millisecond
 )
 
 // committer makes complete shards durable in groups. Those that arrive during one commit form the next.
@@ -30,9 +29,8 @@ type committer struct {
 	waiting []*commit
 }
 
-// newCommitter takes syncs for expensive until it has seen one.
 func newCommitter() *committer {
-	return &committer{turn: make(chan struct{}, 1), arrived: make(chan struct{}, 1), syncs: [2]time.Duration{expensiveSync, expensiveSync}}
+	return &committer{turn: make(chan struct{}, 1), arrived: make(chan struct{}, 1)}
 }
 
 // expect announces a shard. The result ends that, and may be called more than once.
@@ -57,7 +55,7 @@ func (c *committer) submit(ctx context.Context, w *Writer) error {
 	own := &commit{Writer: w, ctx: ctx, done: make(chan struct{})}
 	if !w.unread && w.header.Size > backgroundRun { // a group would wait long for it to be read back
 		w.arrive()
-		commitGroup(group{own}, 1)
+		commitGroup(group{own})
 		return own.err
 	}
 	c.mu.Lock()
@@ -80,17 +78,13 @@ func (c *committer) lead(own *commit) {
 		return
 	default:
 	}
-	writesAtOnce := flow.Unlimited
-	if cost := slices.Min(c.syncs[:]); cost >= expensiveSync {
-		c.linger(own.ctx, cost)
-		writesAtOnce = 1
-	}
+	c.linger(own.ctx, slices.Min(c.syncs[:]))
 	c.mu.Lock()
 	members := c.waiting
 	c.waiting = nil
 	c.mu.Unlock()
 	copy(c.syncs[1:], c.syncs[:])
-	c.syncs[0] = commitGroup(members, writesAtOnce)
+	c.syncs[0] = commitGroup(members)
 }
 
 // linger waits for further shards, for each as long as three syncs take: it would share this one, and those of its
@@ -116,9 +110,9 @@ func (c *committer) size() int {
 
 // commitGroup takes shards of one folder through each step together. They become neighbours on the disk, which writes
 // them in one pass, and commits its journal for all at once. It returns how long the sync of their contents took.
-func commitGroup(g group, writesAtOnce int) (synced time.Duration) {
+func commitGroup(g group) (synced time.Duration) {
 	g.step(1, (*commit).allocate)
-	g.step(writesAtOnce, (*commit).writeRest)
+	g.step(1, (*commit).writeRest)
 	if slices.ContainsFunc(g, func(c *commit) bool { return !c.ofNewSet }) {
 		synced = g.syncThenName()
 	} else {

@@ -84,10 +84,10 @@ func TestShardsThatFinishTogetherShareOnePass(t *testing.T) {
 	}
 }
 
-func TestGroupWaitsOnlyWhereSyncsAreExpensive(t *testing.T) {
+func TestGroupWaitsInProportionToItsSyncs(t *testing.T) {
 	const ms = time.Millisecond
 	for name, c := range map[string]struct{ sync, other, want time.Duration }{
-		"flash":          {ms, 50 * ms, ms},
+		"flash":          {ms, 50 * ms, 4 * ms},
 		"hard disk":      {20 * ms, 50 * ms, 70 * ms},
 		"stalled sender": {20 * ms, time.Hour, 80 * ms},
 	} {
