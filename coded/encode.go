@@ -51,7 +51,8 @@ func (s *Sets) Encode(ctx context.Context, p Plan, progress func(bytes int64)) e
 			}
 			return code.Encode(w.shards)
 		},
-		wrote: func(_ context.Context, bytes int64) error {
+		wrote: func(_ context.Context, w *window) error {
+			bytes := int64(w.size)
 			s.counts.encodedIn.Add(bytes * int64(k))
 			if progress != nil {
 				progress(bytes * int64(k))

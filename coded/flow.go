@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 
 	"github.com/ais/ais"
 	parallel "github.com/ais/ais/internal/program/flow"
@@ -22,8 +23,8 @@ type flow struct {
 	make func(w *window) error
 	// sinks take shards of each window, by their number; nil: nobody wants that one.
 	sinks []sink
-	// wrote, if there is one, hears how many bytes of each body were written since it was called last.
-	wrote func(ctx context.Context, bytes int64) error
+	// wrote, if there is one, hears of each window that was written.
+	wrote func(ctx context.Context, w *window) error
 	// checksum, if there is one, returns what the holder of a shard must have received. It is called after the last window.
 	checksum func(shard int) (uint64, error)
 	// memory bounds the windows of all flows that share it.
@@ -35,6 +36,7 @@ type window struct {
 	off     int64 // in the bodies
 	size    int
 	shards  [][]byte
+	began   time.Time     // to be read
 	release func()        // gives back its part of flow.memory
 	come    chan struct{} // closed when it is read, or that has failed
 }
@@ -85,6 +87,7 @@ func (f *flow) run(ctx context.Context) error {
 					return
 				}
 				w.release = release
+				w.began = time.Now()
 				running.Go(func() { // beside the windows before it
 					defer close(w.come)
 					if err := f.read(ctx, w); err != nil {
@@ -116,7 +119,7 @@ func (f *flow) run(ctx context.Context) error {
 		err := f.each(func(i int, to sink) error { return to.Write(ctx, w.shards[i]) })
 		w.release()
 		if err == nil && f.wrote != nil {
-			err = f.wrote(ctx, int64(w.size))
+			err = f.wrote(ctx, w)
 		}
 		if err != nil {
 			cancel(err)

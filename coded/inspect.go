@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
@@ -72,12 +73,13 @@ func (s *Sets) Folder(at ais.MountpathID) *shard.Folder {
 
 // paced returns a function that reports bytes to progress, which may be nil, and waits as long as they may take.
 func paced(ctx context.Context, bandwidth func() int64, progress func(bytes int64)) func(bytes int64) {
-	p := newPace(bandwidth)
+	allowance := pacing.NewAllowance(bandwidth)
 	return func(bytes int64) {
 		if progress != nil {
 			progress(bytes)
 		}
-		_ = p.wait(ctx, bytes) // ctx has ended
+		allowance.Spend(bytes)
+		_ = allowance.Wait(ctx) // ctx has ended
 	}
 }
 

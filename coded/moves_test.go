@@ -30,7 +30,7 @@ func TestLossIsFoundDuringALongMove(t *testing.T) {
 				last = n.encode(1, 2, 1, bodies(1, 2, shard.Align))
 				<-time.After(time.Second)
 			}
-			one.pace = newPace(func() int64 { return shard.Align / 8 }) // the move takes four minutes
+			one.budget = ownBudget(func() int64 { return shard.Align / 8 }) // the move takes four minutes
 			one.disks = append(one.disks, disk.NewMem(disk.Options{}))
 			one.arrange(t, 0)
 			ctx, cancel := context.WithCancel(t.Context())
@@ -69,7 +69,7 @@ func TestARebuiltSetThatLosesMoreGoesFirstAgain(t *testing.T) {
 			sets = append(sets, set)
 			<-time.After(time.Second)
 		}
-		one.pace = newPace(func() int64 { return shard.Align / 8 })
+		one.budget = ownBudget(func() int64 { return shard.Align / 8 })
 		_ = one.Tend(t.Context()) // Lacking shows the result
 		var running sync.WaitGroup
 		defer running.Wait()

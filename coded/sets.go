@@ -1,6 +1,7 @@
 package coded
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -13,6 +14,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/redundancy/compress"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/transport"
@@ -44,6 +46,8 @@ type Options struct {
 	MayRefer func(ctx context.Context, m *cmap.Map, targets []ais.NodeID, set ais.SetID, size int64) (bool, error)
 	// Bandwidth is how many bytes a second Tend brings to other places at most; 0 is no bound. Nil is none either.
 	Bandwidth func() int64
+	// Budget paces the repairs of the whole node. If it is set, Bandwidth is ignored.
+	Budget *pacing.Budget
 	// Compress reports whether shards are compressed when they are moved or rebuilt. Nil is never.
 	Compress func() bool
 	// Slow reports whether a disk is so slow that clients had better compute its shards from others. Nil is never.
@@ -65,7 +69,7 @@ type Sets struct {
 	bulk     patience // for ranges above bulkFrom
 	Pins     *Pins
 	writers  atomic.Int32 // unfinished StripeWriters
-	pace     *pace
+	budget   *pacing.Budget
 	moves    *quota        // the memory of moves
 	rebuilds *quota        // the memory of rebuilds
 	weakest  atomic.Int64  // the least spare in lacking since Rebuild last chose sets; it is changed under mu
@@ -124,7 +128,7 @@ func New(o Options) *Sets {
 	s.counter.current = func() *cmap.Map { return s.opt.Map() }
 	s.comparer = comparer{self: o.Self, ask: s.totalsOf, disks: map[ais.NodeID]uint64{}, epochs: map[ais.NodeID]uint64{}}
 	s.backlog = newBacklog()
-	s.pace = newPace(o.Bandwidth)
+	s.budget = cmp.Or(o.Budget, ownBudget(o.Bandwidth))
 	s.moves = newFlowMemory()
 	s.rebuilds = newFlowMemory()
 	s.announced = newQuota(announcedMost)

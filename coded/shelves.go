@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/redundancy/spread"
 	"github.com/ais/ais/internal/storage/disktime"
@@ -336,13 +337,14 @@ func (s *Sets) verifyAt(ctx context.Context, holder ais.NodeID, v ais.VolumeID) 
 	}
 	ctx = s.moving(ctx)
 	for off := int64(0); off < header.Size; off += spanMost {
+		began := time.Now()
 		size := min(header.Size-off, spanMost)
 		b, err := s.fetchFrom(ctx, holder, span{v, shard.HeaderSize + off, int(size)}, nil)
 		if err != nil {
 			return err
 		}
 		bufpool.Put(b)
-		if err := s.pace.wait(ctx, size); err != nil {
+		if err := s.draw(ctx, pacing.Step{Began: began, Bytes: size}, size); err != nil {
 			return err
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/redundancy/spread"
 	"github.com/ais/ais/internal/redundancy/tally"
 	"github.com/ais/ais/internal/storage/disktime"
@@ -447,15 +448,15 @@ func (s *Sets) sizeOf(class disktime.Class, set ais.SetID) (int64, error) {
 	return 0, ais.Errorf(ais.Unavailable, "none of its shards is on this node any more")
 }
 
-// paced is what a flow of so many shards tells of what it wrote: it waits for the allowance of bytes.
-func (s *Sets) paced(progress func(int64), shards int) func(context.Context, int64) error {
-	return func(ctx context.Context, bytes int64) error {
-		bytes *= int64(shards)
+// paced is what a flow of so many shards tells of what it wrote: it draws on the budget.
+func (s *Sets) paced(progress func(int64), shards int) func(context.Context, *window) error {
+	return func(ctx context.Context, w *window) error {
+		bytes := int64(w.size * shards)
 		s.counts.movedBytes.Add(bytes)
 		if progress != nil {
 			progress(bytes)
 		}
-		return s.pace.wait(ctx, bytes)
+		return s.draw(ctx, pacing.Step{Began: w.began, Bytes: int64(w.size * len(w.shards)), Items: len(w.shards)}, bytes)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/pacing"
 )
 
 // Many small shards move at once, so that all disks work and a receiver commits them in groups. A set takes one
@@ -61,7 +62,7 @@ func (s *Sets) transfer(ctx context.Context, total int, sets []ais.SetID, stop f
 func (s *Sets) slotsFor(set ais.SetID, total int) int {
 	bytes := s.bytesOf(set)
 	slots := min(int(bytes>>20), total/max(2, len(*s.shelves.Load())))
-	if limit := s.pace.limit(); limit > 0 {
+	if limit := s.budget.Bandwidth(); limit > 0 {
 		slots = max(slots, int(int64(total)*bytes/limit))
 	}
 	return max(1, slots)
@@ -80,4 +81,24 @@ func (s *Sets) sortByAge(sets []ais.SetID) {
 		}
 	}
 	slices.SortFunc(sets, func(a, b ais.SetID) int { return cmp.Or(cmp.Compare(written[a], written[b]), cmp.Compare(a, b)) })
+}
+
+// ownBudget returns the budget of Sets that share none with a target. bandwidth may be nil.
+func ownBudget(bandwidth func() int64) *pacing.Budget {
+	return pacing.New(func() (limits pacing.Limits) {
+		if bandwidth != nil {
+			limits.Bandwidth = bandwidth()
+		}
+		return limits
+	})
+}
+
+// draw follows a step that has transferred some bytes.
+func (s *Sets) draw(ctx context.Context, step pacing.Step, bytes int64) error {
+	s.budget.Spend(bytes)
+	s.budget.Rest(ctx, step)
+	if s.budget.Wait(ctx) != nil {
+		return endedBy(ctx)
+	}
+	return nil
 }

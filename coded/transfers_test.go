@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
@@ -317,10 +318,10 @@ func TestWaitingTransferFollowsTheLimit(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var limit atomic.Int64
 			limit.Store(1000)
-			p := newPace(limit.Load)
+			s := &Sets{budget: ownBudget(limit.Load)}
 			time.AfterFunc(time.Second-time.Millisecond, func() { limit.Store(raised) })
 			began := time.Now()
-			err := atOnce(2, func(int) error { return p.wait(t.Context(), 5000) })
+			err := atOnce(2, func(int) error { return s.draw(disktime.With(t.Context(), disktime.Move), pacing.Step{}, 5000) })
 			if got := time.Since(began).Round(time.Millisecond); err != nil || got != want {
 				t.Errorf("with a new limit of %d: got %v after %v, want %v", raised, err, got, want)
 			}

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/auditor"
 	"github.com/ais/ais/internal/redundancy/feedservice"
 	"github.com/ais/ais/internal/redundancy/local"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/redundancy/shardservice"
 	"github.com/ais/ais/internal/redundancy/survey"
 	"github.com/ais/ais/internal/request/buckets"
@@ -48,6 +49,7 @@ func (n *node) openGateway(g *group) (err error) {
 		Reports: func(ctx context.Context, m *cmap.Map) map[ais.NodeID]*api.NodeReport {
 			return n.redundancy.Reports(ctx, m)
 		},
+		Budget:   pacing.New(n.repairLimits),
 		Compress: func() bool { return n.dispatch.Filling().Compress }})
 	n.disks.Sets = n.shards.Sets
 	n.disks.Reports = n.shards.Reports

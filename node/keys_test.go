@@ -106,7 +106,7 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.NotifyWebhookTokens: {test: "internal/request/events/webhooks_test.go:TestWebhooksGetTheirTokens"},
 		control.NotifyWebhooks:      {test: "integration/webhook_test.go:TestWebhookAfterCrash"},
 
-		control.RebalanceBandwidth:     when("7MiB", func() bool { return n.dispatch.Filling().Bandwidth == 7<<20 }),
+		control.RebalanceBandwidth:     when("7MiB", func() bool { return n.shards.Budget.Bandwidth() == 7<<20 }),
 		control.RebalanceCompression:   when("always", func() bool { return n.dispatch.Filling().Compress }),
 		control.RebalanceDestRetryTime: when("7s", func() bool { return n.dispatch.Filling().SourceTimeout == 7*time.Second }),
 		control.RebalanceEnabled:       when("false", func() bool { return !n.dispatch.Filling().Enabled }),

@@ -6,6 +6,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/feature"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/internal/storage/diskservice"
 	"github.com/ais/ais/mountpath"
@@ -52,6 +53,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Reborn:        n.standing.Reborn,
 		Bereft:        n.group.fail,
 		Filling:       n.dispatch.Filling,
+		Budget:        n.shards.Budget,
 		Resilvering:   n.dispatch.Resilvering,
 		AwaitRoom:     n.shards.AwaitRoom,
 		Vacant:        n.shards.Sets.Empty,
@@ -81,6 +83,12 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 	n.standing.Attach(t, n.shards.Sets)
 	n.applied(n.replica.View()) // it may have moved on meanwhile
 	return t, nil
+}
+
+// repairLimits returns the settings of the node's pacing.Budget.
+func (n *node) repairLimits() pacing.Limits {
+	c := n.state.Config()
+	return pacing.Limits{Bandwidth: c.Get(control.RebalanceBandwidth).Size(), Multiplier: int(c.Get(control.RebalanceMultiplier).Int())}
 }
 
 // accuse implements target.Options.Accuse.

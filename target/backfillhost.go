@@ -23,7 +23,7 @@ func (h backfillHost) newRunner(peers Peers) *backfill.Runner {
 	successors, _ := peers.(backfill.Successors)
 	return backfill.New(backfill.Options{
 		Self: t.opt.Self, Scope: t.scope, Settings: h.settings, Logger: t.opt.Logger, Now: t.opt.Now,
-		Disks: t.disks, Pacer: t.pacer,
+		Disks: t.disks, Budget: t.budget,
 		Neighbors: t.neighbors, Peers: t.opt.Peers, Scanner: scanner, Precopy: source, Successors: successors,
 		Cluster: h, Buckets: h, Slots: h, Home: h, Signal: diskHost{t},
 	})

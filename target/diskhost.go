@@ -22,7 +22,7 @@ func (h diskHost) open(ctx context.Context) (*diskset.Set, error) {
 	opt := &h.t.opt
 	return diskset.Open(ctx, diskset.Options{
 		Self: opt.Self, Paths: opt.Disks, Map: opt.Map, Clock: h.t.clock, Scope: h.t.scope,
-		Config: opt.Volume, Logger: opt.Logger, Now: opt.Now,
+		Config: opt.Volume, Logger: opt.Logger, Now: opt.Now, Budget: h.t.budget,
 		Buckets: h, Slots: h, Resources: h, Signal: h, Node: h,
 	})
 }
@@ -83,7 +83,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 	}
 }
 
-func (h diskHost) Multiplier() int { return rebalanceLimits(h.t.opt.Filling).Multiplier() }
+func (h diskHost) Multiplier() int { return max(1, h.t.opt.Filling().Multiplier) }
 
 func (h diskHost) InUse() holding.Counts { return countSet(h.t.classes()) }
 

@@ -103,7 +103,12 @@ func (t *Target) store(ctx context.Context, o *operation, r Received, p *payload
 	defer t.leave(o.bucket.ID)
 	stays := t.opt.Forward == nil || o.bucket.Cached() // another home may have changed the backend since this copy was fetched
 	if stays || p.relay == nil || !o.guest && p.relay.current(o) {
-		if done, err = t.commitHere(ctx, o, &r, p); stays || p.named || !ais.IsKind(err, ais.StaleMap) {
+		began := time.Now()
+		done, err = t.commitHere(ctx, o, &r, p)
+		if err == nil {
+			t.budget.Wrote(time.Since(began))
+		}
+		if stays || p.named || !ais.IsKind(err, ais.StaleMap) {
 			return done, false, err
 		}
 	}

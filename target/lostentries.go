@@ -61,9 +61,8 @@ func (t *Target) missedAreWitnessed(ctx context.Context, m *cmap.Map) bool {
 
 func (t *Target) witnessed(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, class int) bool {
 	questions := neighbor.Questions{}
-	pass := t.pacer.SlotPass()
 	for slot := range slots.All() {
-		pass.Next(ctx)
+		t.budget.Visit(ctx)
 		for _, id := range t.standingOf(m, slot, class).Holders() {
 			n, ok := m.Node(id)
 			if ok && !n.Still() && id != t.opt.Self {
@@ -73,7 +72,7 @@ func (t *Target) witnessed(ctx context.Context, m *cmap.Map, slots *ais.SlotSet,
 	}
 	answers := t.neighbors.Words(ctx, m, questions)
 	for slot := range slots.All() {
-		pass.Next(ctx)
+		t.budget.Visit(ctx)
 		standing := t.standingOf(m, slot, class)
 		inquiry := replica.NewInquiry(standing)
 		for _, id := range standing.Holders() {

@@ -222,7 +222,7 @@ func (t *Target) unstuck(s *slotState, key nameKey) error {
 
 // Open opens an object version; the caller closes the reader.
 func (t *Target) Open(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (ais.ObjectReader, error) {
-	t.pacer.Served(t.opt.Now())
+	t.budget.Served()
 	o, err := t.operate(b, name)
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/pacing"
 )
 
 // Filling says how copies are filled, and whether now.
@@ -20,12 +21,9 @@ type Filling struct {
 	SourceTimeout time.Duration // the longest wait for one reply of a source; 0 is no bound
 }
 
-// rebalanceLimits is Options.Filling as pacing.Limits.
-type rebalanceLimits func() Filling
-
-func (l rebalanceLimits) Bandwidth() int64 { return l().Bandwidth }
-
-func (l rebalanceLimits) Multiplier() int { return max(1, l().Multiplier) }
+func (f Filling) limits() pacing.Limits {
+	return pacing.Limits{Bandwidth: f.Bandwidth, Multiplier: f.Multiplier}
+}
 
 // RebalanceStatus is what the fill under one map has done here.
 type RebalanceStatus struct {

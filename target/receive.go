@@ -39,7 +39,8 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 		safety.Mark(t.opt.Logger, safety.Event{Step: safety.WriteAccepted, Node: from, Slot: w.Slot, Copies: int(w.Copies), Epoch: w.Epoch, Incarnation: w.Incarnation})
 		t.disks.View(w.Slot, int(w.Copies)).SetWatermark(w.Slot, int(w.Copies), w.Stable)
 	}
-	t.pacer.Served(t.opt.Now())
+	t.budget.Served()
+	began := time.Now()
 	left, first := len(mounts), error(nil) // guarded by s.mu
 	end := func(err error) {
 		s.mu.Lock()
@@ -54,6 +55,9 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 		close(r.ended)
 		s.leave(tn)
 		s.mu.Unlock()
+		if first == nil {
+			t.budget.Wrote(time.Since(began))
+		}
 		done(first)
 	}
 	for _, m := range mounts {

@@ -142,7 +142,7 @@ func TestClientsMoveNoPayloadAndAreNotThrottled(t *testing.T) {
 		s.wantAcknowledged(s.startPut(1, "new"))
 		s.addNode()
 		home, began := s.nodes[2].target, time.Now()
-		home.pacer.Spend(1 << 40)
+		home.budget.Spend(1 << 40)
 		page, err := home.List(s.ctx, 0, &replica.ListHomed{Map: s.Newest().Version(), Request: ais.ListRequest{Bucket: s.b, Limit: 10}})
 		if err != nil || len(page.Entries) != 1 {
 			t.Fatalf("list: %+v, %v", page, err)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/target/internal/pacing"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume"
 )
 
@@ -100,7 +100,7 @@ func (r *rewriting) slot(ctx context.Context, s *slotState) (done bool, err erro
 
 func (r *rewriting) item(ctx context.Context, it *volume.Item) error {
 	t := r.t
-	if err := t.pacer.Wait(pacing.InBackground(ctx)); err != nil {
+	if err := t.budget.Wait(disktime.With(ctx, disktime.Move)); err != nil {
 		return err
 	}
 	o, err := t.operate(r.bucket, it.Name)
@@ -130,7 +130,7 @@ func (r *rewriting) item(ctx context.Context, it *volume.Item) error {
 	if err := t.commit(ctx, o, o.lead, p, func() {}); err != nil {
 		return err
 	}
-	t.pacer.Spend(min(it.Size, ais.InlineMax))
+	t.budget.Spend(min(it.Size, ais.InlineMax))
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if it.Kind == volume.ItemEntry {
@@ -160,8 +160,8 @@ func (r *rewriting) sendExtents(ctx context.Context, o *operation, it *volume.It
 			continue
 		}
 		x := transfer{t: r.t, slot: o.s.slot, tn: tn, from: o.lead, to: to, references: true, sent: func(n int) error {
-			r.t.pacer.Spend(int64(n))
-			return r.t.pacer.Wait(pacing.InBackground(ctx))
+			r.t.budget.Spend(int64(n))
+			return r.t.budget.Wait(disktime.With(ctx, disktime.Move))
 		}}
 		if err := x.send(ctx, writes); err != nil {
 			return err

@@ -27,12 +27,11 @@ func (t *Target) slotSizesOf(st *volume.Store) (sizes []tolerance.SlotSize, err 
 	}
 	sums := map[int][]int64{} // by copy count and slot
 	var slots []tolerance.SlotSize
-	pass := t.pacer.AwaitedSlotPass()
 	for _, b := range t.opt.Buckets() {
 		slots = slots[:0]
 		total := int64(0)
 		err := st.SlotBytes(b.ID, func(slot ais.Slot, bytes int64) {
-			pass.Next(t.life)
+			t.budget.Visit(t.life)
 			slots = append(slots, tolerance.SlotSize{Slot: uint16(slot), Bytes: bytes})
 			total += bytes
 		})

@@ -8,8 +8,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -125,9 +125,8 @@ func (t *Target) wholeIsStable(s *slotState, classes []int) {
 
 // settleTaken makes stable what slots held that were taken over.
 func (t *Target) settleTaken(ctx context.Context) {
-	pass := t.pacer.SlotPass()
 	for _, x := range t.steady.takings() {
-		if pass.Next(ctx); ctx.Err() != nil {
+		if t.budget.Visit(ctx); ctx.Err() != nil {
 			return
 		}
 		t.lock(x.s)
@@ -159,15 +158,13 @@ func (t *Target) runStables(ctx context.Context) {
 	var told *cmap.Map
 	for flow.Wait(ctx, tick.C) {
 		if m := t.cluster.Load(); m != told {
-			t.pacer.YieldToTakeover(ctx)
 			t.tellAgain(m)
 			told = m
 		}
 		t.settleTaken(ctx)
-		pass := t.pacer.SlotPass()
-		for left := t.steady.count(); left > 0; left -= pacing.PassSlots {
-			pass.Step(ctx)
-			t.tellStables(pacing.PassSlots) // a replica applies no write of this home while it reads the message
+		for left := t.steady.count(); left > 0; left -= pacing.BatchSlots {
+			t.budget.Yield(ctx)
+			t.tellStables(pacing.BatchSlots) // a replica applies no write of this home while it reads the message
 		}
 	}
 }

@@ -64,9 +64,8 @@ func (t *Target) surveySlots() (*cmap.Map, diskset.Listing) {
 	for _, class := range classes {
 		inventory := t.disks.NewInventory(class)
 		known := map[alike][]*ais.SlotSet{}
-		pass := t.pacer.AwaitedSlotPass()
 		for _, slot := range t.scope {
-			pass.Next(t.life)
+			t.budget.Visit(t.life)
 			key := alike{t.disks.View(slot, class), &t.placement(m).Groups(slot, class)[0]}
 			lists, ok := known[key]
 			if !ok {

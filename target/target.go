@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/redundancy/packing"
 	"github.com/ais/ais/internal/redundancy/relink"
 	"github.com/ais/ais/internal/storage/space"
@@ -18,7 +19,6 @@ import (
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/liveness"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/target/internal/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -88,6 +88,8 @@ type Options struct {
 	Bereft func(error)
 	// Filling says how copies are filled, and whether now.
 	Filling func() Filling
+	// Budget paces the repairs of the whole node. If it is nil, the target has its own, with the limits of Filling.
+	Budget *pacing.Budget
 	// Resilvering says whether slots may move among the mountpaths; nil: they may.
 	Resilvering func() bool
 	Volume      volume.Config
@@ -132,7 +134,7 @@ type Target struct {
 	backfill  *backfill.Runner
 	reads     firstReads
 	walkedAt  atomic.Uint64 // the last map version under which this target was the source of a pre-copy
-	pacer     *pacing.Pacer
+	budget    *pacing.Budget
 	neighbors *neighbor.Client
 	relinker  *relink.Relinker
 	lost      lostEntries
@@ -186,8 +188,11 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	t.writes.left = sync.NewCond(&t.writes.mu)
 	t.inUse.Store(uint32(countSet(t.classes())))
 	t.opt.Peers = withSelf{opt.Peers, t}
-	t.pacer = pacing.New(rebalanceLimits(opt.Filling))
-	t.neighbors = neighbor.NewClient(t.opt.Peers, t.pacer)
+	t.budget = opt.Budget
+	if t.budget == nil {
+		t.budget = pacing.New(func() pacing.Limits { return opt.Filling().limits() })
+	}
+	t.neighbors = neighbor.NewClient(t.opt.Peers, t.budget)
 	var err error
 	if t.disks, err = (diskHost{t}).open(ctx); err != nil {
 		return nil, err

@@ -23,7 +23,6 @@ type writeCount struct {
 
 // beginUpload lets an upload receive its body if the bucket takes writes; endUpload must follow.
 func (t *Target) beginUpload(ctx context.Context, b ais.BucketID) error {
-	t.pacer.Served(t.opt.Now())
 	if err := t.awaitDeletion(ctx, b, deletionWaitEarly, t.opt.BucketOpen); err != nil {
 		return err
 	}
@@ -51,7 +50,7 @@ func (t *Target) awaitDeletion(ctx context.Context, b ais.BucketID, left time.Du
 
 // enter lets a write in if the bucket takes writes; leave must follow.
 func (t *Target) enter(b ais.BucketID) error {
-	t.pacer.Served(t.opt.Now())
+	t.budget.Served()
 	t.writes.mu.Lock()
 	t.writes.open[b]++
 	t.writes.mu.Unlock()

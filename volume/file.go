@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
@@ -37,7 +36,6 @@ type file struct {
 	path    string
 	handles *handleCache
 	space   *space.Account // of a volume that is written
-	syncs   *syncGauge     // likewise
 
 	pinnedIn *Store // of a data shard that Store.acquire has returned
 
@@ -303,14 +301,11 @@ func (f *file) syncAs(class disktime.Class, off int64) error {
 		}
 		f.mu.syncing = true
 		w, to := f.mu.writing, f.mu.written
-		unsynced := to - f.mu.durable
 		f.mu.Unlock()
 		if class != disktime.Client {
 			w = disk.As(w, class)
 		}
-		began := time.Now()
 		err := w.Sync()
-		f.syncs.note(unsynced, time.Since(began))
 		f.mu.Lock()
 		f.mu.syncing = false
 		if err != nil {

@@ -77,6 +77,7 @@ type smallLane struct {
 	hurried int           // groups for which it does not give way to others
 	iov     [][]byte
 	group   []*op
+	cost    disktime.Cost // of a group
 	linger  time.Duration // how long the next group waits for each further record
 }
 
@@ -91,7 +92,7 @@ func (s *Store) runSmallLane(ctx context.Context, l *smallLane) {
 			l.gather(o)
 			began := time.Now()
 			s.writeGroup(l, l.group)
-			l.planLinger(time.Since(began), s.SyncsQuickly())
+			l.planLinger(time.Since(began))
 		case <-l.wake:
 			l.current = s.unlessEnding(l.current)
 		case <-ctx.Done():
@@ -406,7 +407,6 @@ func (s *Store) createFileWith(class format.Class, direct bool, create func(name
 	}
 	f.row = volRow{State: StateOpen, Class: class, End: format.HeaderSize, IndexedTo: format.HeaderSize, LastUnix: s.opt.Now()}
 	f.grouped, f.space = !direct, s.Space()
-	f.syncs = &s.syncs
 	f.mu.writing = w
 	f.mu.prealloc = format.HeaderSize
 	head := disk.AlignedBuffer(format.HeaderSize)

@@ -43,10 +43,11 @@ func (l *smallLane) next(deadline time.Time) *op {
 	}
 }
 
-// planLinger follows the sync of a group. Nobody waits on flash, and a lone writer never does.
-func (l *smallLane) planLinger(took time.Duration, quick bool) {
+// planLinger follows the sync of a group. A lone writer never waits.
+func (l *smallLane) planLinger(took time.Duration) {
+	l.cost.Note(took)
 	l.linger = 0
-	if concurrent := len(l.group)+len(l.queue) > 1; concurrent && !quick {
-		l.linger = min(took/lingerDivisor, lingerMax)
+	if concurrent := len(l.group)+len(l.queue) > 1; concurrent {
+		l.linger = min(l.cost.Least()/lingerDivisor, lingerMax).Round(time.Millisecond) // timers are no finer
 	}
 }

@@ -20,7 +20,13 @@ func TestGroupWaitsOnlyForConcurrentWritersOfAHardDisk(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			l := &smallLane{queue: make(chan *op, c.coming), group: make([]*op, c.before)}
-			l.planLinger(time.Second, c.quick)
+			for range 8 {
+				l.planLinger(time.Second)
+			}
+			if c.quick {
+				l.planLinger(time.Millisecond)
+				l.planLinger(time.Second) // one odd sync changes nothing
+			}
 			for i := range c.coming {
 				time.AfterFunc(time.Duration(i+1)*gap, func() { l.queue <- &op{} })
 			}
@@ -30,21 +36,5 @@ func TestGroupWaitsOnlyForConcurrentWritersOfAHardDisk(t *testing.T) {
 				t.Errorf("%s: got %d records after %v, want %d after %v", name, len(l.group), time.Since(began), c.want, c.wait)
 			}
 		})
-	}
-}
-
-func TestOneOddSyncDoesNotChangeTheGauge(t *testing.T) {
-	var s Store
-	for _, usual := range []time.Duration{time.Millisecond, 24 * time.Millisecond, time.Millisecond} {
-		for range 2 * syncScoreMax {
-			s.syncs.note(4096, usual)
-		}
-		for range 2 * syncScoreMax {
-			s.syncs.note(fillBytes, time.Second)
-		}
-		s.syncs.note(4096, 25*time.Millisecond-usual)
-		if got := s.SyncsQuickly(); got != (usual < quickSync) {
-			t.Errorf("syncs of %v: got quick %t", usual, got)
-		}
 	}
 }

@@ -88,14 +88,14 @@ var Floors = []Package{
 	{Path: "internal/redundancy/restore", Floor: 3, Says: "Detects that a node or one of its disks has gone back in time."},
 
 	{Path: "target/internal/holding", Floor: 3, Says: "Decides what a disk may claim of a slot."},
+	{Path: "internal/redundancy/pacing", Floor: 2, Says: "Keeps the repairs of a node within one budget."},
 	{Path: "internal/redundancy/precopy", Floor: 3, Says: "Copies the records of many slots in disk order."},
 	{Path: "mountpath", Floor: 3, Says: "The disks of a target: identity, health, capacity, which disk a slot lies on."},
 
 	{Path: "target/internal/liveness", Floor: 4, Says: "Tells a failed replica from a busy one."},
 	{Path: "target/internal/diskset", Floor: 4, Says: "Owns the stores of a target."},
-	{Path: "target/internal/pacing", Floor: 4, Says: "Slows the background work of a target."},
-	{Path: "target/internal/neighbor", Floor: 4, Siblings: []string{"target/internal/diskset", "target/internal/pacing"}, Says: "Reads slots from their other replicas."},
-	{Path: "target/internal/backfill", Floor: 4, Siblings: []string{"target/internal/diskset", "target/internal/neighbor", "target/internal/pacing"}, Says: "Brings a target's replicas in sync."},
+	{Path: "target/internal/neighbor", Floor: 4, Siblings: []string{"target/internal/diskset"}, Says: "Reads slots from their other replicas."},
+	{Path: "target/internal/backfill", Floor: 4, Siblings: []string{"target/internal/diskset", "target/internal/neighbor"}, Says: "Brings a target's replicas in sync."},
 	{Path: "auth", Floor: 4, Only: []int{1, 2}, Says: "Who asks: signatures, tokens, tickets."},
 	{Path: "internal/request/grants", Floor: 4, Says: "Keeps simple grants as statements of a bucket policy."},
 	{Path: "internal/request/gate", Floor: 4, Siblings: []string{"internal/request/grants", "auth", "front"}, Says: "The store as one identity may use it."},

@@ -27,7 +27,7 @@ func TestAWalkThatIsOutrunEndsAfterTheOldVolumes(t *testing.T) {
 	withDisks(t, func(t *testing.T, from *testSource, to *testDisk) {
 		from.put(0, 1, 1)
 		source := &growingSource{Source: from, volumes: old}
-		opt := Options{Source: source, Pages: 2, Stored: func(volume.Filled) {}, Advanced: func(int) {}}
+		opt := Options{Source: source, Pages: 2, Budget: from.budget, Stored: func(volume.Filled) {}, Advanced: func(int) {}}
 		Run(t.Context(), opt, []Task{{Log: Log{0, 1}, From: []ais.NodeID{1}, To: []Destination{to.Destination}}})
 		if source.passed < old || source.passed > old+outrunVolumes {
 			t.Errorf("the walk has passed %d volumes, want about %d", source.passed, old)

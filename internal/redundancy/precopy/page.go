@@ -3,11 +3,13 @@ package precopy
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/tinylib/msgp/msgp"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -29,17 +31,22 @@ type Source interface {
 type Page struct {
 	volume.Stretch
 	Extents [][]byte // the first of those requested; one that is missing is empty
-	Seeks   bool     // the source may be a hard disk, where each small page would cost a seek
 
 	buffer []byte // of bufpool; the records may alias it
 }
 
 // Serve answers a Read from a store. offers reports whether the store's records of a log may be copied.
-func Serve(ctx context.Context, store *volume.Store, q Read, offers func(Log) bool) (page Page, err error) {
+func Serve(ctx context.Context, budget *pacing.Budget, store *volume.Store, q Read, offers func(Log) bool) (Page, error) {
+	began := time.Now()
+	page, err := readPage(ctx, store, q, offers)
+	budget.Rest(ctx, pacing.Step{Began: began, Bytes: int64(page.SizeBytes()), Items: len(page.Items)})
+	return page, err
+}
+
+func readPage(ctx context.Context, store *volume.Store, q Read, offers func(Log) bool) (page Page, err error) {
 	if q.Bytes < 1 || len(q.Extents) > pageExtents || len(q.Slots) > ais.CopiesMax {
 		return Page{}, ais.Errorf(ais.Invalid, "invalid request for %d bytes, %d extents and %d copy counts", q.Bytes, len(q.Extents), len(q.Slots))
 	}
-	page.Seeks = !store.SyncsQuickly()
 	page.buffer = bufpool.Get(min(q.Bytes, PageBytes))
 	if len(q.Extents) > 0 {
 		ids := make([]volume.ExtentID, len(q.Extents))
@@ -91,7 +98,7 @@ func (p *Page) SizeBytes() (size int) {
 // MarshalMsg encodes the page into a buffer of bufpool, and releases the memory of its records.
 func (p *Page) MarshalMsg(b []byte) ([]byte, error) {
 	defer bufpool.Put(p.buffer)
-	head := pageHead{Extents: uint16(len(p.Extents)), Next: position(p.Next), Ahead: p.Ahead, Seeks: p.Seeks}
+	head := pageHead{Extents: uint16(len(p.Extents)), Next: position(p.Next), Ahead: p.Ahead, Seeks: true}
 	for i := range p.Items {
 		it := &p.Items[i]
 		head.Items = append(head.Items, itemHead{Log: logOf(it), Object: it.Object, Size: it.Size, Records: uint8(len(it.Records))})
@@ -116,7 +123,7 @@ func (p *Page) UnmarshalMsg(b []byte) ([]byte, error) {
 		}
 		return records
 	}
-	*p = Page{Stretch: volume.Stretch{Next: volume.Position(head.Next), Ahead: head.Ahead}, Seeks: head.Seeks, buffer: b}
+	*p = Page{Stretch: volume.Stretch{Next: volume.Position(head.Next), Ahead: head.Ahead}, buffer: b}
 	p.Extents = readRecords(int(head.Extents))
 	for _, it := range head.Items {
 		if it.Records == 0 {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -120,7 +121,7 @@ type testSource struct {
 	advanced int // as the last copy has reported
 	*testDisk
 	before    func() error // is called before each page, unless it is nil
-	pace      *Pace
+	budget    *pacing.Budget
 	pages     int
 	sentBytes int
 }
@@ -140,7 +141,7 @@ func (s *testSource) ReadPage(ctx context.Context, _ ais.NodeID, q Read) (page P
 			return page, err
 		}
 	}
-	served, err := Serve(ctx, s.Store, q, func(Log) bool { return true })
+	served, err := Serve(ctx, s.budget, s.Store, q, func(Log) bool { return true })
 	if err != nil {
 		return page, err
 	}
@@ -159,11 +160,14 @@ func (s *testSource) copyTo(slots ais.Slot, disks ...*testDisk) int {
 	for slot := range slots {
 		tasks = append(tasks, Task{Log: Log{slot, 1}, From: []ais.NodeID{1}, To: []Destination{disks[int(slot)%len(disks)].Destination}})
 	}
-	opt := Options{Source: s, Pages: 2, Pace: s.pace, Takes: func(*volume.Store, Log) bool { return true }, Stored: func(volume.Filled) {},
+	opt := Options{Source: s, Pages: 2, Budget: s.budget, Takes: func(*volume.Store, Log) bool { return true }, Stored: func(volume.Filled) {},
 		Advanced: func(slots int) { s.advanced = slots }}
 	return Run(s.t.Context(), opt, tasks).Count()
 }
 
 func withDisks(t *testing.T, test func(t *testing.T, from *testSource, to *testDisk)) {
-	synctest.Test(t, func(t *testing.T) { test(t, &testSource{testDisk: newDisk(t, 0)}, newDisk(t, 0)) })
+	synctest.Test(t, func(t *testing.T) {
+		budget := pacing.New(func() pacing.Limits { return pacing.Limits{} })
+		test(t, &testSource{testDisk: newDisk(t, 0), budget: budget}, newDisk(t, 0))
+	})
 }

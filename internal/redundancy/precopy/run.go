@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -26,11 +27,11 @@ type Destination struct {
 	Progress *Progress
 }
 
-// Options are the surroundings of a copy. All fields but Pace are required. The functions are called concurrently.
+// Options are the surroundings of a copy. All fields are required. The functions are called concurrently.
 type Options struct {
 	Source Source
 	Pages  int
-	Pace   *Pace
+	Budget *pacing.Budget
 	// Takes reports whether a store is still to receive a log.
 	Takes func(*volume.Store, Log) bool
 	// Stored is called with what has become durable.

@@ -6,10 +6,13 @@ import (
 	"time"
 
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/volume"
 )
 
 const (
+	// stepBytes is about how much a sink stores between two rests.
+	stepBytes = 512 << 10
 	// commitAfter bounds how long the records of a slow copy stay unsynced.
 	commitAfter = 2 * time.Second
 	// saveEvery bounds what is read again after a crash.
@@ -24,8 +27,9 @@ type sink struct {
 	inbox  chan *delivery // streams wait while it is full
 	failed atomic.Bool    // it discards what it gets, and its cursors stay
 
-	reached map[*cursor]volume.Position // since the last commit
-	saved   time.Time
+	reached       map[*cursor]volume.Position // since the last commit
+	unsyncedBytes int64                       // likewise
+	saved         time.Time
 }
 
 func newSink(opt *Options, to Destination) *sink {
@@ -45,7 +49,7 @@ func (s *sink) run(ctx context.Context) {
 				s.Progress.Save(s.Store)
 				return
 			}
-			if committed := s.step(ctx, d); !committed {
+			if committed := s.take(ctx, d); !committed {
 				continue
 			}
 		case <-timer.C:
@@ -59,40 +63,50 @@ func (s *sink) run(ctx context.Context) {
 	}
 }
 
-// step stores a delivery, and reports whether it has committed.
-func (s *sink) step(ctx context.Context, d *delivery) bool {
-	paced := d.cursor == nil && s.opt.Pace.applies(s.Store)
-	if paced {
-		defer s.opt.Pace.rest(ctx, time.Now())
-	}
-	due := s.take(ctx, d) || paced
-	if due {
-		s.commit(ctx)
-	}
-	return due
-}
-
-// take reports whether a commit is due.
-func (s *sink) take(ctx context.Context, d *delivery) bool {
+// take stores a delivery, and reports whether it has committed.
+func (s *sink) take(ctx context.Context, d *delivery) (committed bool) {
 	if d.page != nil {
 		defer func() { d.page.release(s.failed.Load()) }()
 	}
-	// After the end of ctx the slots may belong elsewhere.
-	if ctx.Err() != nil || s.failed.Load() {
-		s.failed.Store(true)
+	if !s.goesOn(ctx) {
 		return false
 	}
 	if d.cursor != nil {
 		s.reached[d.cursor] = d.reached
 		return false
 	}
-	due, err := s.filler.Add(ctx, d.extents, d.items)
+	for len(d.extents)+len(d.items) > 0 && s.goesOn(ctx) {
+		committed = s.step(ctx, d) || committed
+	}
+	return committed
+}
+
+// goesOn reports whether the sink may store more. After the end of ctx the slots may belong elsewhere, so it fails.
+func (s *sink) goesOn(ctx context.Context) bool {
+	if ctx.Err() != nil {
+		s.failed.Store(true)
+	}
+	return !s.failed.Load()
+}
+
+// step stores the next records of a delivery, and reports whether it has committed.
+func (s *sink) step(ctx context.Context, d *delivery) bool {
+	began := time.Now()
+	extents, items, sizeBytes := d.next()
+	full, err := s.filler.Add(ctx, extents, items)
 	s.failed.Store(err != nil)
+	s.unsyncedBytes += sizeBytes
+	due := full || s.opt.Budget.SyncDue(s.unsyncedBytes)
+	if due {
+		s.commit(ctx)
+	}
+	s.opt.Budget.Rest(ctx, pacing.Step{Began: began, Bytes: sizeBytes, Items: len(extents) + len(items)})
 	return due
 }
 
 func (s *sink) commit(ctx context.Context) {
 	defer clear(s.reached)
+	s.unsyncedBytes = 0
 	gained, err := s.filler.Commit(ctx)
 	s.opt.Stored(gained)
 	if err != nil {
@@ -112,6 +126,21 @@ type delivery struct {
 
 	cursor  *cursor
 	reached volume.Position
+}
+
+// next takes the records of one step off a delivery. Items follow all extents.
+func (d *delivery) next() (extents [][]byte, items []volume.WalkedItem, sizeBytes int64) {
+	for len(d.extents) > 0 && sizeBytes < stepBytes {
+		sizeBytes += int64(len(d.extents[0]))
+		extents = append(extents, d.extents[0])
+		d.extents = d.extents[1:]
+	}
+	for len(d.items) > 0 && sizeBytes < stepBytes {
+		sizeBytes += int64(len(d.items[0].Records[0]))
+		items = append(items, d.items[0])
+		d.items = d.items[1:]
+	}
+	return extents, items, sizeBytes
 }
 
 type deliveries map[*sink]*delivery

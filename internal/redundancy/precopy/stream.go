@@ -1,6 +1,7 @@
 package precopy
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -20,7 +21,6 @@ type stream struct {
 	routes map[Log][]*sink // of those legs
 	slots  [][]byte        // the same logs, for Read
 	queue  []queued
-	seeks  bool // as in the last page
 }
 
 // leg is the logs of one sink that continue at the same position. It joins the walk when that gets there.
@@ -115,9 +115,9 @@ func encodeLogs(logs map[Log][]*sink) (encoded [][]byte) {
 func (s *stream) read(ctx context.Context, q Read) (*sharedPage, error) {
 	s.pages <- struct{}{}
 	q.Disk = s.origin.disk
-	q.Bytes = s.pageBytes(q)
+	q.Bytes = s.opt.Budget.ReadBytes(PageBytes)
 	var page Page
-	err := ctx.Err()
+	err := cmp.Or(ctx.Err(), s.opt.Budget.Wait(ctx))
 	if err == nil {
 		page, err = s.opt.Source.ReadPage(ctx, s.origin.node, q)
 	}
@@ -125,20 +125,8 @@ func (s *stream) read(ctx context.Context, q Read) (*sharedPage, error) {
 		<-s.pages
 		return nil, err
 	}
-	s.seeks = page.Seeks
+	s.opt.Budget.Spend(int64(page.SizeBytes()))
 	return &sharedPage{Page: page, pages: s.pages}, nil
-}
-
-// pageBytes returns the size of the reply to a read.
-func (s *stream) pageBytes(q Read) int {
-	unpaced := func(l *leg) bool { return !s.opt.Pace.applies(l.sink.Store) }
-	switch {
-	case s.seeks || slices.ContainsFunc(s.legs, unpaced):
-		return PageBytes
-	case len(q.Extents) > 0:
-		return PageBytes / 2 // one extent
-	}
-	return pacedBytes
 }
 
 // deliver hands the items of a page to their sinks, after the extents that those lack.

@@ -14,12 +14,12 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/coded"
-	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/program/budget"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/program/observe"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/redundancy/reclaim"
 	"github.com/ais/ais/internal/redundancy/recode"
 	"github.com/ais/ais/internal/storage/disktime"
@@ -37,6 +37,7 @@ type Config struct {
 	Target   func() (*target.Target, error) // fails until the stores are open
 	Reports  func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport
 	Compress func() bool // whether shards are compressed when they move
+	Budget   *pacing.Budget
 	Log      *slog.Logger
 }
 
@@ -61,7 +62,7 @@ type Service struct {
 func New(c Config) *Service {
 	s := &Service{Config: c, bulk: make(chan struct{}, bulkReaders)}
 	o := coded.Options{Self: c.State.Self(), Network: c.Network, Find: c.Network.Find, Map: c.State.Map, Lease: c.State.Lease,
-		Bandwidth: func() int64 { return c.State.Config().Get(control.RebalanceBandwidth).Size() }, Compress: c.Compress, Logger: c.Log}
+		Budget: c.Budget, Compress: c.Compress, Logger: c.Log}
 	s.Rules = &reclaim.Rules{View: c.State.View, Lease: c.State.Lease, Reports: c.Reports,
 		Stores:  func() (reclaim.Stores, error) { return c.Target() },
 		Merging: func(set ais.SetID) bool { return s.Plans.Find(set) != nil },

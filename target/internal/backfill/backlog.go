@@ -25,9 +25,8 @@ func (r *Runner) findBacklog(ctx context.Context, m *cmap.Map) backlog {
 	found := backlog{due: &ais.SlotSet{}}
 	inUse := countSet(r.opt.Buckets.Counts())
 	most := max(1, inUse.Highest())
-	pace := r.opt.Pacer.SlotPass()
 	for _, slot := range r.opt.Scope {
-		pace.Next(ctx)
+		r.opt.Budget.Visit(ctx)
 		r.opt.Slots.ReleaseOldMap(slot)
 		v := r.opt.Disks.View(slot, most)
 		if v.Map != m {

@@ -9,7 +9,6 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/target/internal/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -20,13 +19,13 @@ type comparison struct {
 	m   *cmap.Map
 }
 
-func (c comparison) same(ctx context.Context, slots *ais.SlotSet, pace *pacing.SlotPass) *ais.SlotSet {
+func (c comparison) same(ctx context.Context, slots *ais.SlotSet) *ais.SlotSet {
 	counts := c.opt.Buckets.Counts()
 	most := max(1, countSet(counts).Highest())
 	byNode := map[ais.NodeID][]ais.Slot{}
 	same := &ais.SlotSet{}
 	for slot := range slots.All() {
-		pace.Next(ctx)
+		c.opt.Budget.Visit(ctx)
 		if c.completeOnAllDisks(slot, counts) {
 			same.Add(slot)
 			continue
@@ -97,9 +96,8 @@ func (c comparison) disksAgree(v *diskset.View, st *replica.Standing, lead *volu
 // compareWith adds to same the slots for which a node is in sync and has the same digests.
 func (c comparison) compareWith(ctx context.Context, id ais.NodeID, slots []ais.Slot, same *ais.SlotSet) {
 	counts := c.opt.Buckets.Counts()
-	pace := c.opt.Pacer.SlotPass()
 	for batch := range slices.Chunk(slots, neighbor.BulkSlots) {
-		pace.Step(ctx)
+		c.opt.Budget.Yield(ctx)
 		call, cancel := context.WithTimeout(ctx, neighbor.StateTimeout)
 		reply, err := neighbor.Ask(call, c.opt.Peers.States, id, &replica.States{Map: c.m.Version(), Slots: neighbor.SetOf(batch)})
 		cancel()

@@ -7,7 +7,7 @@
 //	Pass: compare in bulk ─► pre-copy in disk order ─► copy slot by slot ─► reconcile ─► claim
 //
 // Next has no I/O, lock or clock. The Runner knows its target only through the interfaces of Options, and is slowed
-// only by Options.Pacer and by the schedulers of the disks.
+// only by Options.Budget and by the schedulers of the disks.
 //
 // Goroutines: Run is one loop. A Pass adds workers and a watcher of the map, which all end before it does.
 //

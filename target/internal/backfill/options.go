@@ -8,11 +8,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/target/internal/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -24,8 +24,8 @@ type Options struct {
 	Logger   *slog.Logger
 	Now      func() time.Time
 
-	Disks *diskset.Set
-	Pacer *pacing.Pacer
+	Disks  *diskset.Set
+	Budget *pacing.Budget
 
 	Neighbors *neighbor.Client
 	Peers     Peers

@@ -36,9 +36,8 @@ type slotWork struct {
 func (o order) groups(ctx context.Context, due *ais.SlotSet) (groups [disktime.Move + 1]group) {
 	counts := o.opt.Buckets.Counts()
 	oldHolders := o.askOldHolders(ctx, due, counts)
-	pace := o.opt.Pacer.SlotPass()
 	for slot := range due.All() {
-		pace.Next(ctx)
+		o.opt.Budget.Visit(ctx)
 		work := o.workOf(slot, counts, oldHolders)
 		g := &groups[work.class]
 		if len(work.tasks) == 0 {
@@ -55,9 +54,8 @@ func (o order) groups(ctx context.Context, due *ais.SlotSet) (groups [disktime.M
 // show which slots a failed disk had. It does get a new version, so the next pass asks again.
 func (o order) askOldHolders(ctx context.Context, due *ais.SlotSet, counts []int) neighbor.Answers {
 	questions := neighbor.Questions{}
-	pace := o.opt.Pacer.SlotPass()
 	for slot := range due.All() {
-		pace.Next(ctx)
+		o.opt.Budget.Visit(ctx)
 		for _, copies := range counts {
 			if len(o.opt.Disks.View(slot, copies).Unstarted(slot, copies)) == 0 {
 				continue

@@ -70,13 +70,12 @@ func never() bool { return false }
 
 // Compare claims the slots that need no transfer. It returns the others, except those that wait for their home.
 func (p *Pass) Compare(ctx context.Context, slots *ais.SlotSet) []ais.Slot {
-	pace := p.opt.Pacer.SlotPass()
-	same := comparison{p.opt, p.m}.same(ctx, slots, pace)
+	same := comparison{p.opt, p.m}.same(ctx, slots)
 	others := slices.DeleteFunc(slices.Collect(slots.All()), same.Has)
 	empty, rest := sieve{p.opt, p.m}.sift(ctx, others)
 	p.flush(ctx, 1)
 	for batch := range slices.Chunk(slices.AppendSeq(empty, same.All()), claimComparedSlots) {
-		pace.Step(ctx)
+		p.opt.Budget.Yield(ctx)
 		for _, slot := range batch {
 			p.copied.add(slot, 0)
 		}
@@ -109,7 +108,7 @@ func (p *Pass) copyGroup(ctx context.Context, g *group, afterUrgent bool) (again
 	unfinished := precopy.Run(copying, precopy.Options{
 		Source: precopySource{p.opt, p.m},
 		Pages:  precopy.PagesPerUnit * p.opt.Settings().Multiplier,
-		Pace:   p.opt.Pacer.Precopy(disktime.Of(ctx)),
+		Budget: p.opt.Budget,
 		Takes: func(store *volume.Store, log precopy.Log) bool {
 			return p.opt.Disks.View(log.Slot, int(log.Copies)).Fills(store, int(log.Copies))
 		},

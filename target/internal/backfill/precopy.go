@@ -35,11 +35,5 @@ func (s precopySource) ReadPage(ctx context.Context, from ais.NodeID, q precopy.
 	}
 	q.Map = s.m.Version()
 	q.Before = ais.MakeStamp(uint16(s.m.Generation()), uint64(s.m.Version()), 0, 0) // later writes have come here too
-	q.Bytes = s.opt.Pacer.PageBytes(q.Bytes)
-	if err := s.opt.Pacer.Wait(ctx); err != nil {
-		return precopy.Page{}, err
-	}
-	page, err := neighbor.Ask(ctx, s.opt.Precopy.ReadPage, from, q)
-	s.opt.Pacer.Spend(int64(page.SizeBytes()))
-	return page, err
+	return neighbor.Ask(ctx, s.opt.Precopy.ReadPage, from, q)
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/target/internal/pacing"
 )
 
 // The durations of Soon and Later.
@@ -62,14 +61,9 @@ func (r *Runner) Run(ctx context.Context) {
 	defer room.Wait()
 	room.Go(func() { roomKeeper{r.opt}.run(ctx) })
 
-	var m *cmap.Map
 	for ctx.Err() == nil {
-		if m != r.opt.Cluster.Map() {
-			r.opt.Pacer.YieldToTakeover(ctx)
-		}
 		changed := r.opt.Signal.Changed() // before any fact is read, so that no change is missed
-		m = r.opt.Cluster.Map()
-		wait := r.round(ctx, m)
+		wait := r.round(ctx, r.opt.Cluster.Map())
 		r.wait(ctx, wait, changed)
 	}
 }
@@ -144,7 +138,7 @@ func (r *Runner) report(ctx context.Context, m *cmap.Map) error {
 
 func (r *Runner) runPass(ctx context.Context, m *cmap.Map, due *ais.SlotSet) (outOfSpace bool) {
 	calls := func() neighbor.CallSettings { return r.opt.Settings().Calls }
-	ctx = neighbor.WithSources(pacing.InBackground(ctx), calls, r.opt.Logger)
+	ctx = neighbor.WithSources(ctx, calls, r.opt.Logger)
 	ctx, cancel := context.WithCancel(ctx)
 	var watcher sync.WaitGroup
 	defer watcher.Wait()

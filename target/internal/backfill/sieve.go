@@ -29,9 +29,8 @@ func (s sieve) sift(ctx context.Context, slots []ais.Slot) (empty, rest []ais.Sl
 	counts := s.opt.Buckets.Counts()
 	var bySlot [][]query
 	questions := neighbor.Questions{}
-	pace := s.opt.Pacer.SlotPass()
 	for _, slot := range slots {
-		pace.Next(ctx)
+		s.opt.Budget.Visit(ctx)
 		queries := s.queries(slot, counts)
 		if len(queries) == 0 {
 			rest = append(rest, slot)

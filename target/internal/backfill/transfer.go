@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
@@ -125,7 +127,7 @@ func (t *transfer) page(ctx context.Context, from ais.NodeID, after ais.Stamp, f
 	q := &replica.Scan{Map: t.m.Version(), Slot: t.slot, Copies: uint8(t.copies), After: after, Limit: replica.ScanMax}
 	if len(t.have) == 0 {
 		q.Bytes = neighbor.ScanBytes
-		if err := t.opt.Pacer.Wait(ctx); err != nil {
+		if err := t.opt.Budget.Wait(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -163,6 +165,7 @@ func (t *transfer) noteListed(items []replica.Item) (lacking []replica.Item) {
 // fetch stores items, of which the first may have come with their records. The scan continues after a refusal, and
 // ends after an error.
 func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []replica.Item, records [][]replica.Record) (refusal, err error) {
+	began := time.Now()
 	given := min(len(records), len(items))
 	gain, err := t.opt.Neighbors.Store(ctx, from, t.slot, items[:given], records[:given], t.disks, true)
 	if neighbor.MayContinue(err, t.disks) {
@@ -172,6 +175,7 @@ func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []replica.I
 		gain.Add(more)
 	}
 	t.received(gain)
+	t.opt.Budget.Rest(ctx, pacing.Step{Began: began, Bytes: gain.RecordBytes, Items: len(items)})
 	if neighbor.MayContinue(err, t.disks) {
 		return cmp.Or(refusal, err), nil
 	}
@@ -183,7 +187,7 @@ func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []replica.I
 
 func (t *transfer) received(gain diskset.Gain) {
 	t.progress.received(gain)
-	t.opt.Pacer.Spend(gain.RecordBytes) // extents were charged as they came
+	t.opt.Budget.Spend(gain.RecordBytes) // extents were charged as they came
 }
 
 // pullReadable fetches items one by one after a bulk fetch has failed, so that damaged objects do not keep the others

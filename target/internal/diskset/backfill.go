@@ -73,7 +73,7 @@ func (s *Set) Level(ctx context.Context, slot ais.Slot, copies int) (failed erro
 			if from == to || !source.Read.Has(copies) || !destination.Lacks().Has(copies) {
 				continue
 			}
-			c := v.copier(from, to)
+			c := v.copier(from, to).within(s.opt.Budget)
 			if c.from == nil || c.to == nil || s.opt.Buckets.Incomplete(c.from, copies) {
 				return ais.Errorf(ais.Unavailable, "slot %d is not readable on all of its mountpaths", slot)
 			}

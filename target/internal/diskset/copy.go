@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -13,7 +15,26 @@ import (
 const stepBytes = 1 << 20
 
 // copier copies records between two disks of the target. It changes no claim.
-type copier struct{ from, to *volume.Store }
+type copier struct {
+	from, to *volume.Store
+	budget   *pacing.Budget // nil if writes may wait for the copy
+}
+
+// within returns a copier that draws on a budget.
+func (c copier) within(budget *pacing.Budget) copier {
+	c.budget = budget
+	return c
+}
+
+// draw follows a step of the copy.
+func (c copier) draw(ctx context.Context, step pacing.Step) error {
+	if c.budget == nil {
+		return nil
+	}
+	c.budget.Spend(step.Bytes)
+	c.budget.Rest(ctx, step)
+	return c.budget.Wait(ctx)
+}
 
 // copySlot durably copies the records after a stamp that the destination lacks.
 func (c copier) copySlot(ctx context.Context, slot ais.Slot, copies int, after ais.Stamp) (Gain, error) {
@@ -23,9 +44,12 @@ func (c copier) copySlot(ctx context.Context, slot ais.Slot, copies int, after a
 	missing, err := c.missing(slot, copies, after)
 	var in Intake
 	for len(missing) > 0 && err == nil {
+		began := time.Now()
+		before := in.Gained().RecordBytes
 		added, readErr := c.addStep(ctx, &in, missing)
 		writeErr := in.Wait(ctx)
-		err = cmp.Or(readErr, writeErr)
+		waitErr := c.draw(ctx, pacing.Step{Began: began, Bytes: in.Gained().RecordBytes - before, Items: added})
+		err = cmp.Or(readErr, writeErr, waitErr)
 		missing = missing[added:]
 	}
 	return in.Gained(), err
@@ -44,7 +68,14 @@ func (c copier) missing(slot ais.Slot, copies int, after ais.Stamp) ([]volume.It
 
 // addStep adds the first items, which then share their syncs.
 func (c copier) addStep(ctx context.Context, in *Intake, items []volume.Item) (added int, err error) {
-	readExtent := func(w ais.WriteID, sequence uint32) ([]byte, error) { return c.from.ReadExtent(ctx, w, sequence, true) }
+	readExtent := func(w ais.WriteID, sequence uint32) ([]byte, error) {
+		began := time.Now()
+		extent, err := c.from.ReadExtent(ctx, w, sequence, true)
+		if err != nil {
+			return nil, err
+		}
+		return extent, c.draw(ctx, pacing.Step{Began: began, Bytes: int64(len(extent))})
+	}
 	limitBytes := in.Gained().RecordBytes + stepBytes
 	for added < min(len(items), pageItems) && in.Gained().RecordBytes < limitBytes {
 		it := &items[added]

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/volume"
@@ -22,6 +23,7 @@ type Options struct {
 	Config volume.Config
 	Logger *slog.Logger
 	Now    func() time.Time
+	Budget *pacing.Budget
 
 	Buckets   Buckets
 	Slots     Slots

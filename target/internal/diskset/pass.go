@@ -3,9 +3,12 @@ package diskset
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/storage/disktime"
 )
 
@@ -85,6 +88,7 @@ func (p *pass) copyAndSwitch(ctx context.Context, moves []*move, empty []ais.Slo
 	copied := make(chan ais.Slot, switchSlots) // the workers wait while it is full
 	go func() {
 		defer close(copied)
+		defer p.watch(ctx)()
 		ctx := disktime.With(ctx, disktime.Move)
 		for step := range slices.Chunk(p.precopy(ctx, moves), stepSlots) {
 			p.copyStep(ctx, step, copied)
@@ -92,11 +96,19 @@ func (p *pass) copyAndSwitch(ctx context.Context, moves []*move, empty []ais.Slo
 	}()
 	moved := 0
 	for batch := range slices.Chunk(empty, emptySwitchSlots) {
-		moved += p.switchOver(ctx, batch)
+		moved += p.switchAndRest(ctx, batch)
 	}
 	for first := range copied {
-		moved += p.switchOver(ctx, gatherBatch(first, copied))
+		moved += p.switchAndRest(ctx, gatherBatch(first, copied))
 	}
+	return moved
+}
+
+// switchAndRest draws on the budget once the writes of the slots go on.
+func (p *pass) switchAndRest(ctx context.Context, slots []ais.Slot) int {
+	began := time.Now()
+	moved := p.switchOver(ctx, slots)
+	p.opt.Budget.Rest(disktime.With(ctx, disktime.Move), pacing.Step{Began: began, Items: min(moved, switchSlots)})
 	return moved
 }
 
@@ -116,6 +128,23 @@ func gatherBatch(first ais.Slot, copied <-chan ais.Slot) []ais.Slot {
 		}
 	}
 	return batch
+}
+
+// watch cancels the pass when it becomes obsolete, until stop is called. Its workers may be waiting for bandwidth.
+func (p *pass) watch(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
+		for flow.Sleep(ctx, resilverPauseMin) == nil {
+			if p.obsolete() {
+				p.cancel()
+			}
+		}
+	})
+	return func() {
+		cancel()
+		watcher.Wait()
+	}
 }
 
 // goesOn reports whether the pass may copy more. It cancels one that is obsolete.

@@ -36,7 +36,8 @@ func (p *pass) precopy(ctx context.Context, moves []*move) []ais.Slot {
 	}
 	var copied atomic.Bool
 	unfinished := precopy.Run(ctx, precopy.Options{
-		Source: passSource{source{p.views}, p},
+		Source: passSource{source{p.views, p.opt.Budget}, p},
+		Budget: p.opt.Budget,
 		Pages:  precopy.PagesPerUnit * p.opt.Resources.Multiplier(),
 		Takes:  func(*volume.Store, precopy.Log) bool { return true }, // any change ends the pass
 		Stored: func(f volume.Filled) {
@@ -190,7 +191,7 @@ func findDamage(ctx context.Context, store *volume.Store, slot ais.Slot, copies 
 // copyMove copies a slot that is in use.
 func (p *pass) copyMove(ctx context.Context, m *move) error {
 	for t, copies := range m.logs() {
-		gained, err := m.copier(t).copySlot(ctx, m.slot, copies, ais.Stamp{})
+		gained, err := m.copier(t).within(p.opt.Budget).copySlot(ctx, m.slot, copies, ais.Stamp{})
 		if err != nil {
 			healErr := p.opt.Slots.Heal(ctx, m.view.disk(t.From), m.slot) // for the next pass
 			return errors.Join(err, healErr)

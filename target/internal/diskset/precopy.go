@@ -5,15 +5,19 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/volume"
 )
 
 // Source returns the disks as the source of a pre-copy.
-func (s *Set) Source() precopy.Source { return source{s.views} }
+func (s *Set) Source() precopy.Source { return source{s.views, s.opt.Budget} }
 
 // source offers the records that a scan would list, from the lead disk of each slot.
-type source struct{ views *views }
+type source struct {
+	views  *views
+	budget *pacing.Budget
+}
 
 func (s source) LocateLogs(_ context.Context, _ ais.NodeID, q precopy.Locate) (precopy.Located, error) {
 	var located precopy.Located
@@ -50,7 +54,7 @@ func (s source) ReadPage(ctx context.Context, _ ais.NodeID, q precopy.Read) (pre
 	if err != nil {
 		return precopy.Page{}, err
 	}
-	return precopy.Serve(ctx, store, q, func(log precopy.Log) bool {
+	return precopy.Serve(ctx, s.budget, store, q, func(log precopy.Log) bool {
 		copies := int(log.Copies)
 		return slices.Contains(s.views.of(log.Slot, copies).Readers(copies), store)
 	})

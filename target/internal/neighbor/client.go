@@ -8,10 +8,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/target/internal/pacing"
 	"github.com/ais/ais/volume"
 )
 
@@ -36,12 +36,14 @@ type Peers interface {
 
 // Client reads from other targets. It is safe for concurrent use.
 type Client struct {
-	peers Peers
-	pacer *pacing.Pacer
+	peers  Peers
+	budget *pacing.Budget
 }
 
-// NewClient returns a Client whose background work follows pacer.
-func NewClient(peers Peers, pacer *pacing.Pacer) *Client { return &Client{peers: peers, pacer: pacer} }
+// NewClient returns a Client whose background work follows budget.
+func NewClient(peers Peers, budget *pacing.Budget) *Client {
+	return &Client{peers: peers, budget: budget}
+}
 
 // ScanAll lists a replica's items of a slot after a stamp. It fails unless good accepts the word of every page.
 func (c *Client) ScanAll(ctx context.Context, from ais.NodeID, m *cmap.Map, slot ais.Slot, copies int, after ais.Stamp,
@@ -72,7 +74,7 @@ func (c *Client) Pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 	var total diskset.Gain
 	var refused error
 	for len(items) > 0 {
-		if err := c.pacer.Wait(ctx); err != nil {
+		if err := c.budget.Wait(ctx); err != nil {
 			return total, err
 		}
 		batch := items[:min(len(items), fetchItems)]
@@ -140,14 +142,16 @@ func adopt(ctx context.Context, in *diskset.Intake, items []replica.Item, record
 // Extents returns a reader of another target's extents.
 func (c *Client) Extents(ctx context.Context, from ais.NodeID, slot ais.Slot) diskset.Extents {
 	return func(w ais.WriteID, sequence uint32) ([]byte, error) {
-		if err := c.pacer.Wait(ctx); err != nil {
+		if err := c.budget.Wait(ctx); err != nil {
 			return nil, err
 		}
+		began := time.Now()
 		extent, err := Ask(ctx, c.peers.FetchExtent, from, &replica.FetchExtent{Slot: slot, Write: w, Sequence: sequence, References: true})
 		if err != nil {
 			return nil, err
 		}
-		c.pacer.Spend(int64(len(extent.Record)))
+		c.budget.Spend(int64(len(extent.Record)))
+		c.budget.Rest(ctx, pacing.Step{Began: began, Bytes: int64(len(extent.Record))})
 		return extent.Record, nil
 	}
 }

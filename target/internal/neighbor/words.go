@@ -76,9 +76,8 @@ func (c *Client) WordsBy(ctx context.Context, ask WordsCall, m *cmap.Map, questi
 
 func (c *Client) wordsOf(ctx context.Context, ask WordsCall, m *cmap.Map, to addressee, slots *ais.SlotSet) *answer {
 	all := &answer{words: make(map[ais.Slot]replica.Word, slots.Count())}
-	pace := c.pacer.SlotPass()
 	for batch := range slices.Chunk(slices.Collect(slots.All()), BulkSlots) {
-		pace.Step(ctx)
+		c.budget.Yield(ctx)
 		call, cancel := context.WithTimeout(ctx, StateTimeout)
 		reply, err := Ask(call, ask, to.node, &replica.Words{Map: m.Version(), Copies: uint8(to.copies), Slots: SetOf(batch)})
 		cancel()

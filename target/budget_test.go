@@ -1,0 +1,42 @@
+package target
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/redundancy/pacing"
+	"github.com/ais/ais/transport"
+)
+
+func TestAResilverWaitsForTheBandwidthOfItsNode(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		var bandwidth atomic.Int64
+		var stopped atomic.Bool
+		budget := pacing.New(func() pacing.Limits { return pacing.Limits{Bandwidth: bandwidth.Load()} })
+		s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
+			o.Budget = budget
+			o.Resilvering = func() bool { return !stopped.Load() }
+		}
+		s.nodes[1].crash(disk.LoseAll)
+		s.revive(1)
+		s.settleMap()
+		node := s.nodes[1].target
+
+		bandwidth.Store(1)
+		budget.Spend(1 << 30) // as a move of shards does
+		_, to := s.pinToSecondDisk(1)
+		s.sleep(townLife)
+		if got := node.Resilver(); got.Objects != 0 || got.Start.IsZero() || !got.End.IsZero() {
+			t.Fatalf("got %+v, want a run that waits", got)
+		}
+		stopped.Store(true)
+		s.await("the waiting resilver has stopped", time.Minute, func() bool { return !node.Resilver().End.IsZero() })
+
+		stopped.Store(false)
+		bandwidth.Store(0)
+		s.wantFirstOn(1, to)
+		s.wantValue("old", 1)
+	})
+}
