@@ -64,14 +64,12 @@ func (a *readAhead) reach(f *file, wanted disk.Range) {
 		a.next = nil
 	case a.limit-offset <= ais.BlockSize || !f.worthLoading(wanted):
 		return
-	case !a.rd.s.gauge.seeks(func() { f.touch(a.class, wanted.Off+wanted.Size-1) }):
-		return
 	default:
 		a.chooseWindow()
 		loadedTo.Store(a.load(offset))
 	}
 	from := loadedTo.Load()
-	if offset < from && from < a.end && a.window == runBytes && a.rd.s.gauge.spend() {
+	if offset < from && from < a.end && a.window == runBytes {
 		a.next = make(chan int64, 1)
 		background := *a
 		go func() { background.next <- background.load(from) }()
@@ -175,9 +173,6 @@ func (rd *Reader) localExtentAt(offset int64) (x extentRow, in int64, ok bool) {
 	}
 	return x, in, in < x.Stored && !x.Place.Volume.Coded()
 }
-
-// touch reads one byte. The reads that follow report any error.
-func (f *file) touch(class disktime.Class, off int64) { _ = f.readFullAs(class, make([]byte, 1), off) }
 
 // worthLoading reports whether the volume is read through the page cache, and an end of the range is not there.
 func (f *file) worthLoading(r disk.Range) bool {

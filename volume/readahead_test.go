@@ -5,8 +5,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
@@ -45,7 +43,6 @@ func (f uncachedFile) ReadAt(p []byte, off int64) (int, error) {
 func TestColdReadsLoadRuns(t *testing.T) {
 	fs := &uncachedFS{Mem: disk.NewMem(disk.Options{})}
 	b := largeBench(t, fs)
-	b.s.gauge.left = seekTrustMax
 	data := periodic(1, 3*runBytes)
 	b.put("large", data)
 	b.put("medium", data[:1<<20])
@@ -99,33 +96,4 @@ func TestRangeLoadsOnlyItsBlocks(t *testing.T) {
 		}
 	}
 	b.must(rd.Close())
-}
-
-func TestOnlyDisksThatSeekLoadRuns(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var gauge seekGauge
-		misses := func(latency time.Duration) (loads, timed int) {
-			for range 1000 {
-				if gauge.seeks(func() { timed++; <-time.After(latency) }) {
-					loads++
-				}
-			}
-			return loads, timed
-		}
-		if loads, _ := misses(200 * time.Microsecond); loads != 0 {
-			t.Errorf("flash: %d loads, want none", loads)
-		}
-		for i := range 100 {
-			if gauge.seeks(func() { <-time.After(time.Duration(i%4) * seekMin) }) {
-				t.Fatal("busy flash, with one quick read in four, loads a run")
-			}
-		}
-		gauge = seekGauge{}
-		if loads, timed := misses(8 * time.Millisecond); loads != 1000 || timed > 10 {
-			t.Errorf("hard disk: %d loads and %d extra reads, want 1000 and at most 10", loads, timed)
-		}
-		if loads, _ := misses(200 * time.Microsecond); loads > seekTrustMax {
-			t.Errorf("flash that was busy: %d loads, want at most %d", loads, seekTrustMax)
-		}
-	})
 }

@@ -45,7 +45,6 @@ type Store struct {
 
 	unloaded    []ais.VolumeID // while the store opens: in the directory, and not yet in files
 	coldReaders atomic.Int64   // calls of WriteRange that have missed the page cache
-	gauge       seekGauge
 
 	// placing is shared while places in a set are listed, and held alone to end that.
 	placing setLocks
