@@ -3,12 +3,13 @@ package integration
 import (
 	"context"
 	"fmt"
+	"maps"
+	"math"
 	"math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -50,44 +51,69 @@ func BenchmarkMoveSpeed(b *testing.B) {
 	}
 }
 
-// BenchmarkMoveLatency compares the clients' p99 during a rebalance and a resilver with that just before. It reports the
-// rebalance also without its first and last seconds, in which the nodes apply a new map.
+// BenchmarkMoveLatency compares the clients' p99 during a join and a resilver with that just before, and the rate of each
+// with that in an equal cluster without clients, where nothing paces it. It judges the medians of its rounds.
 func BenchmarkMoveLatency(b *testing.B) { measureMoveLatency(b, 30_000) }
 
 // BenchmarkLongJoin has more data, so that the changes of the map are a smaller part of the time.
 func BenchmarkLongJoin(b *testing.B) { measureMoveLatency(b, 120_000) }
 
 func measureMoveLatency(b *testing.B, objects int) {
-	// The limits detect a regression from the ratios in docs/internals/costs.md: up to 6.7, 3.0 and 23.
-	const wholeMax, slowdownMax, resilverMax = 7, 4, 35
-	const idleFor, mapChange = 6 * time.Second, 3 * time.Second
+	const slowdownMax, rateMin = 7, 1.0 / 3
+	slowdowns := moveRounds{}
+	rates := moveRounds{}
 	for b.Loop() {
+		alone := timeMovesAlone(b, objects)
 		c := startMoveCluster(b, program, objects)
 		clients := []*raw{newRaw(c.nodes[0]), newRaw(c.nodes[1]), newRaw(c.nodes[2])}
 		load := func(while func()) map[string][]sample { return steadyLoad(b, clients, objects, while) }
-		idle := func() { _ = flow.Sleep(b.Context(), idleFor) }
-		compare := func(name string, before, during map[string][]sample, margin time.Duration, most float64) {
-			var text []string
+		measure := func(name string, move func()) {
+			load(c.calm) // opens the connections
+			before := load(func() { _ = flow.Sleep(b.Context(), 6*time.Second) })
+			var seconds float64
+			during := load(func() { seconds = secondsOf(move) })
+			rates.add(name+"-rate-ratio", alone[name]/seconds)
+			b.Logf("%s: %.1f s, and %.1f s without clients", name, seconds, alone[name])
 			for _, method := range []string{http.MethodGet, http.MethodPut} {
-				was, is := p99Within(before[method], 0), p99Within(during[method], margin)
-				ratio := float64(is) / float64(was)
-				b.ReportMetric(ratio, name+"-"+method+"-p99-ratio")
-				text = append(text, fmt.Sprintf("%s p99 %v, idle %v (%.2f times)", method, is.Round(time.Microsecond), was.Round(time.Microsecond), ratio))
-				if ratio > most {
-					b.Fail()
-				}
+				was := p99Of(before[method])
+				is := p99Of(during[method])
+				slowdowns.add(name+"-"+method+"-p99-ratio", float64(is)/float64(was))
+				b.Logf("%s p99 %v, idle %v; slowest of each half second, in ms: %v", method, is, was, timeline(during[method]))
 			}
-			b.Logf("%s, %d GETs: %s; want at most %v times", name, len(during[http.MethodGet]), strings.Join(text, "; "), most)
 		}
-		load(c.calm) // opens the connections
-		before, during := load(idle), load(c.rebalance)
-		compare("rebalance", before, during, 0, wholeMax)
-		b.Logf("slowest GET and PUT of each half second, in ms:\n%v\n%v", timeline(during[http.MethodGet]), timeline(during[http.MethodPut]))
-		compare("rebalance-middle", before, during, mapChange, slowdownMax)
-		load(c.calm)
-		compare("resilver", load(idle), load(c.resilver), 0, resilverMax)
+		measure("join", c.rebalance)
+		measure("resilver", c.resilver)
 		c.audited(hangMax, c.nodes[0], false)
 		c.end()
+	}
+	slowdowns.report(b, 0, slowdownMax)
+	rates.report(b, rateMin, math.Inf(1))
+}
+
+// timeMovesAlone returns the seconds of a join and of a resilver without clients.
+func timeMovesAlone(b *testing.B, objects int) map[string]float64 {
+	c := startMoveCluster(b, program, objects)
+	defer c.end()
+	join := secondsOf(c.rebalance)
+	c.calm()
+	return map[string]float64{"join": join, "resilver": secondsOf(c.resilver)}
+}
+
+// moveRounds has the values of some metrics in each round.
+type moveRounds map[string][]float64
+
+func (r moveRounds) add(metric string, value float64) { r[metric] = append(r[metric], value) }
+
+// report fails if a median is out of bounds.
+func (r moveRounds) report(b *testing.B, least, most float64) {
+	for _, metric := range slices.Sorted(maps.Keys(r)) {
+		values := slices.Sorted(slices.Values(r[metric]))
+		median := values[len(values)/2]
+		b.ReportMetric(median, metric)
+		b.Logf("%s: median %.2f of %.2f", metric, median, values)
+		if median < least || median > most {
+			b.Errorf("%s: want %.2f to %.2f", metric, least, most)
+		}
 	}
 }
 
@@ -188,17 +214,10 @@ func (c moveCluster) poll(done func() bool) {
 // sample is a request: when it was sent since the load began, and how long it took.
 type sample struct{ at, took time.Duration }
 
-// p99Within ignores the requests within a margin of the start and the end.
-func p99Within(samples []sample, margin time.Duration) time.Duration {
-	var end time.Duration
-	for _, s := range samples {
-		end = max(end, s.at)
-	}
+func p99Of(samples []sample) time.Duration {
 	var took []time.Duration
 	for _, s := range samples {
-		if s.at >= margin && s.at <= end-margin {
-			took = append(took, s.took)
-		}
+		took = append(took, s.took)
 	}
 	return percentile(took, 99)
 }
@@ -215,6 +234,7 @@ func timeline(samples []sample) (slowest []int64) {
 
 // steadyLoad sends 500 requests a second while a function runs, and returns their latencies by method. One in five is
 // a PUT of 4 KiB, and the others GET a random object. A request does not wait for earlier ones, so a stall counts in full.
+// The first failure ends the load, or a machine that is too slow for it would never finish the move.
 func steadyLoad(t testing.TB, clients []*raw, objects int, while func()) map[string][]sample {
 	var mu sync.Mutex
 	var all sync.WaitGroup
@@ -239,7 +259,7 @@ func steadyLoad(t testing.TB, clients []*raw, objects int, while func()) map[str
 	defer stop()
 	all.Go(func() {
 		const every = 2 * time.Millisecond
-		for i := 0; flow.Sleep(ctx, time.Until(start.Add(time.Duration(i)*every))) == nil; i++ {
+		for i := 0; !t.Failed() && flow.Sleep(ctx, time.Until(start.Add(time.Duration(i)*every))) == nil; i++ {
 			all.Go(func() { send(i) })
 		}
 	})
