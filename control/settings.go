@@ -219,7 +219,7 @@ var settings = [...]Setting{
 	{Name: RebalanceEnabled, Type: TypeBool, Default: "true", Scope: ScopeCluster,
 		Help: "Start a rebalance automatically when the cluster map changes. 'ais start rebalance' works either way."},
 	{Name: RebalanceMultiplier, Type: TypeInt, Default: "2", Scope: ScopeNode, min: "1", max: "64",
-		Help: "Parallelism of data movement on a target: each unit has 6 reads of 4 MiB in flight, and runs 4 backfill workers and 16 resilver workers. While clients wait, each unit may use 1/8 of the cores, or 1/4 to restore redundancy."},
+		Help: "Parallelism of data movement on a target: each unit has 6 reads of 4 MiB in flight, and runs 4 backfill workers and 16 resilver workers. While clients wait, each unit may use 1/6 of the cores, or 1/3 to restore redundancy."},
 	{Name: RebalanceQuiescent, Type: TypeDuration, Default: "10s", Scope: ScopeCluster, max: "24h",
 		Help: "How long a finished job of any kind stays listed as active."},
 	{Name: ResilverEnabled, Type: TypeBool, Default: "true", Scope: ScopeNode,

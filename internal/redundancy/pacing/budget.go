@@ -24,6 +24,7 @@ type Budget struct {
 	clients delays
 	bytes   *Allowance
 	visits  atomic.Int64
+	yielded atomic.Pointer[time.Time] // when the last pause ended
 
 	mu     sync.Mutex
 	rested time.Time // when the steps so far have had their rest
@@ -33,6 +34,7 @@ type Budget struct {
 func New(limits func() Limits) *Budget {
 	b := &Budget{limits: limits, cores: runtime.GOMAXPROCS(0)}
 	b.bytes = NewAllowance(b.Bandwidth)
+	b.yielded.Store(&time.Time{})
 	return b
 }
 
@@ -62,8 +64,19 @@ func (b *Budget) Wait(ctx context.Context) error {
 	return b.bytes.Wait(ctx)
 }
 
-// ReadBytes reduces the size of a read, or all reads in flight would overshoot a low bandwidth for seconds.
-func (b *Budget) ReadBytes(wanted int) int {
+// While clients wait, a read has about readItems records, because each costs CPU time. It is never so small that its seek
+// would take most of the time.
+const (
+	readItems    = 64
+	readBytesMin = 1 << 20
+)
+
+// ReadBytes reduces the size of a read whose records have a mean size. Under a low bandwidth, all reads in flight would
+// otherwise overshoot it for seconds.
+func (b *Budget) ReadBytes(wanted, itemBytes int) int {
+	if b.clients.waiting() {
+		wanted = min(wanted, max(readBytesMin, readItems*itemBytes))
+	}
 	limit := b.Bandwidth()
 	if limit <= 0 {
 		return wanted
@@ -85,7 +98,7 @@ const (
 )
 
 // unitsPerMachine is the rebalance.multiplier at which moves may occupy all cores while clients wait.
-const unitsPerMachine = 8
+const unitsPerMachine = 6
 
 // Rest follows a step. While clients wait, it keeps all steps within their share of the cores. The time that a step has
 // waited counts as rest, so work that its disks hold back is slowed no further. The caller holds no lock.
@@ -113,15 +126,18 @@ func (b *Budget) Rest(ctx context.Context, s Step) {
 const (
 	// BatchSlots is how many slots a pass may visit between two calls of Yield.
 	BatchSlots = 256
-	// yieldFor adds half a second to a pass over all slots.
+	// yieldFor adds at most half a second to a pass over all slots.
 	yieldFor = 1500 * time.Microsecond
+	// yieldAfter lets cheap batches share a pause.
+	yieldAfter = 250 * time.Microsecond
 )
 
 // Yield lets waiting clients go before the next batch of bookkeeping. Such work may have a deadline, so it does not queue
 // behind the steps of a copy. The caller holds no lock that clients need.
 func (b *Budget) Yield(ctx context.Context) {
-	if b.clients.waiting() {
+	if b.clients.waiting() && time.Since(*b.yielded.Load()) >= yieldAfter {
 		_ = flow.Sleep(ctx, yieldFor)
+		b.yielded.Store(new(time.Now()))
 	}
 }
 

@@ -19,11 +19,11 @@ const (
 	mib = 1 << 20
 )
 
-// withBudget runs a test in virtual time, on a node with two cores and the default multiplier.
+// withBudget runs a test in virtual time, on a node with half a core for moves.
 func withBudget(t *testing.T, bandwidth int64, test func(*testing.T, *Budget)) {
 	synctest.Test(t, func(t *testing.T) {
-		b := New(func() Limits { return Limits{Bandwidth: bandwidth, Multiplier: 2} })
-		b.cores = 2
+		b := New(func() Limits { return Limits{Bandwidth: bandwidth, Multiplier: 1} })
+		b.cores = unitsPerMachine / 2
 		test(t, b)
 	})
 }
@@ -99,11 +99,14 @@ func TestPassesYieldWhileReadersWaitForACore(t *testing.T) {
 			})
 			for _, want := range []time.Duration{c.want, 0} { // the readers leave in between
 				began := time.Now()
-				for range 4 * BatchSlots {
-					b.Visit(t.Context())
+				for range 4 {
+					<-time.After(yieldAfter)
+					for range 3 * BatchSlots { // cheap ones, which share a pause
+						b.Visit(t.Context())
+					}
 				}
-				if got := time.Since(began); got != want {
-					t.Errorf("%s: a pass took %v, want %v", name, got, want)
+				if got := time.Since(began) - 4*yieldAfter; got != want {
+					t.Errorf("%s: a pass paused for %v, want %v", name, got, want)
 				}
 				<-time.After(memory)
 			}
@@ -155,4 +158,16 @@ func TestOnlyRepairsWaitForBandwidth(t *testing.T) {
 			t.Errorf("a move: got %v, want a wait until it is canceled", err)
 		}
 	})
+}
+
+func TestOnlyReadsOfSmallRecordsShrinkWhileClientsWait(t *testing.T) {
+	for itemBytes, want := range map[int]int{100: mib, 32 << 10: 2 * mib, 100 << 10: 4 * mib} {
+		withBudget(t, 0, func(t *testing.T, b *Budget) {
+			before := b.ReadBytes(4*mib, itemBytes)
+			write(b, ms, time.Second)
+			if got := b.ReadBytes(4*mib, itemBytes); before != 4*mib || got != want {
+				t.Errorf("records of %d bytes: got reads of %d and then %d bytes, want %d and %d", itemBytes, before, got, 4*mib, want)
+			}
+		})
+	}
 }

@@ -21,6 +21,8 @@ type stream struct {
 	routes map[Log][]*sink // of those legs
 	slots  [][]byte        // the same logs, for Read
 	queue  []queued
+
+	itemBytes int // the mean size of the records of the last page that had any
 }
 
 // leg is the logs of one sink that continue at the same position. It joins the walk when that gets there.
@@ -115,7 +117,7 @@ func encodeLogs(logs map[Log][]*sink) (encoded [][]byte) {
 func (s *stream) read(ctx context.Context, q Read) (*sharedPage, error) {
 	s.pages <- struct{}{}
 	q.Disk = s.origin.disk
-	q.Bytes = s.opt.Budget.ReadBytes(PageBytes)
+	q.Bytes = s.opt.Budget.ReadBytes(PageBytes, s.itemBytes)
 	var page Page
 	err := cmp.Or(ctx.Err(), s.opt.Budget.Wait(ctx))
 	if err == nil {
@@ -125,7 +127,11 @@ func (s *stream) read(ctx context.Context, q Read) (*sharedPage, error) {
 		<-s.pages
 		return nil, err
 	}
-	s.opt.Budget.Spend(int64(page.SizeBytes()))
+	sizeBytes := page.SizeBytes()
+	s.opt.Budget.Spend(int64(sizeBytes))
+	if records := len(page.Items) + len(page.Extents); records > 0 {
+		s.itemBytes = sizeBytes / records
+	}
 	return &sharedPage{Page: page, pages: s.pages}, nil
 }
 

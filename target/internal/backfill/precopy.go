@@ -2,9 +2,11 @@ package backfill
 
 import (
 	"context"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/target/internal/neighbor"
 )
@@ -35,5 +37,8 @@ func (s precopySource) ReadPage(ctx context.Context, from ais.NodeID, q precopy.
 	}
 	q.Map = s.m.Version()
 	q.Before = ais.MakeStamp(uint16(s.m.Generation()), uint64(s.m.Version()), 0, 0) // later writes have come here too
-	return neighbor.Ask(ctx, s.opt.Precopy.ReadPage, from, q)
+	began := time.Now()
+	page, err := neighbor.Ask(ctx, s.opt.Precopy.ReadPage, from, q)
+	s.opt.Budget.Rest(ctx, pacing.Step{Began: began, Items: len(page.Items)}) // or all sources would fill the empty pages at once
+	return page, err
 }
