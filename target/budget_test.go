@@ -5,8 +5,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/redundancy/pacing"
+	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 )
 
@@ -38,5 +41,40 @@ func TestAResilverWaitsForTheBandwidthOfItsNode(t *testing.T) {
 		bandwidth.Store(0)
 		s.wantFirstOn(1, to)
 		s.wantValue("old", 1)
+	})
+}
+
+// countingWatermarks counts the messages with commit watermarks.
+type countingWatermarks struct {
+	Peers
+	sent *atomic.Int64
+}
+
+func (p countingWatermarks) Stable(to ais.NodeID, q *replica.Stable) {
+	p.sent.Add(1)
+	p.Peers.Stable(to, q)
+}
+
+func TestWatermarksAreRepeatedOnceAfterARunOfMaps(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		var sent atomic.Int64
+		s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
+			o.Peers = countingWatermarks{o.Peers, &sent}
+		}
+		for id := ais.NodeID(1); id <= 2; id++ {
+			s.nodes[id].crash(disk.KeepAll)
+			s.revive(id)
+			s.settleMap()
+		}
+		s.sleep(4 * stableEvery)
+		sent.Store(0)
+		for range 12 {
+			s.change((*cmap.Map).Touch)
+			s.sleep(stableEvery / 3)
+		}
+		s.sleep(4 * stableEvery)
+		if got := sent.Load(); got != 1 {
+			t.Errorf("got %d messages, want 1", got)
+		}
 	})
 }

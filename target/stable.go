@@ -156,11 +156,15 @@ func (t *Target) runStables(ctx context.Context) {
 	tick := time.NewTicker(stableEvery)
 	defer tick.Stop()
 	var told *cmap.Map
+	seen := t.cluster.Load()
 	for flow.Wait(ctx, tick.C) {
-		if m := t.cluster.Load(); m != told {
+		// Maps come in quick succession, and Apply sends all that is left at once while requests wait. So a map must last a tick.
+		m := t.cluster.Load()
+		if m != told && m == seen {
 			t.tellAgain(m)
 			told = m
 		}
+		seen = m
 		t.settleTaken(ctx)
 		for left := t.steady.count(); left > 0; left -= pacing.BatchSlots {
 			t.budget.Yield(ctx)
