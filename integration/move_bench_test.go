@@ -51,7 +51,7 @@ func BenchmarkMoveSpeed(b *testing.B) {
 	}
 }
 
-// BenchmarkMoveLatency compares the clients' p99 during a join and a resilver with that just before, and the rate of each
+// BenchmarkMoveLatency compares the clients' p99 during a join and a resilver with that before both, and the rate of each
 // with that in an equal cluster without clients, where nothing paces it. It judges the medians of its rounds.
 func BenchmarkMoveLatency(b *testing.B) { measureMoveLatency(b, 30_000) }
 
@@ -67,9 +67,10 @@ func measureMoveLatency(b *testing.B, objects int) {
 		c := startMoveCluster(b, program, objects)
 		clients := []*raw{newRaw(c.nodes[0]), newRaw(c.nodes[1]), newRaw(c.nodes[2])}
 		load := func(while func()) map[string][]sample { return steadyLoad(b, clients, objects, while) }
+		load(c.calm) // opens the connections
+		idle := func() { _ = flow.Sleep(b.Context(), 6*time.Second) }
+		before := load(idle)
 		measure := func(name string, move func()) {
-			load(c.calm) // opens the connections
-			before := load(func() { _ = flow.Sleep(b.Context(), 6*time.Second) })
 			var seconds float64
 			during := load(func() { seconds = secondsOf(move) })
 			rates.add(name+"-rate-ratio", alone[name]/seconds)
@@ -82,6 +83,8 @@ func measureMoveLatency(b *testing.B, objects int) {
 			}
 		}
 		measure("join", c.rebalance)
+		load(c.calm)
+		idle() // the old nodes drop what they have given away
 		measure("resilver", c.resilver)
 		c.audited(hangMax, c.nodes[0], false)
 		c.end()
