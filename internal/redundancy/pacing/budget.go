@@ -24,7 +24,7 @@ type Budget struct {
 	clients delays
 	bytes   *Allowance
 	visits  atomic.Int64
-	yielded atomic.Pointer[time.Time] // when the last pause ended
+	resumed atomic.Pointer[time.Time] // when the last pause of Visit ended
 
 	mu     sync.Mutex
 	rested time.Time // when the steps so far have had their rest
@@ -34,7 +34,7 @@ type Budget struct {
 func New(limits func() Limits) *Budget {
 	b := &Budget{limits: limits, cores: runtime.GOMAXPROCS(0)}
 	b.bytes = NewAllowance(b.Bandwidth)
-	b.yielded.Store(&time.Time{})
+	b.resumed.Store(&time.Time{})
 	return b
 }
 
@@ -124,27 +124,31 @@ func (b *Budget) Rest(ctx context.Context, s Step) {
 }
 
 const (
-	// BatchSlots is how many slots a pass may visit between two calls of Yield.
+	// BatchSlots is how many slots a pass may visit between two pauses.
 	BatchSlots = 256
-	// yieldFor adds at most half a second to a pass over all slots.
-	yieldFor = 1500 * time.Microsecond
-	// yieldAfter lets cheap batches share a pause.
-	yieldAfter = 250 * time.Microsecond
+	yieldFor   = 4 * time.Millisecond
+	// visitPause adds at most half a second to a pass over all slots, for which a survey may wait.
+	visitPause = 1500 * time.Microsecond
+	// visitFor lets cheap batches share a pause.
+	visitFor = 250 * time.Microsecond
 )
 
-// Yield lets waiting clients go before the next batch of bookkeeping. Such work may have a deadline, so it does not queue
-// behind the steps of a copy. The caller holds no lock that clients need.
+// Yield lets waiting clients go before a message or a sync for many slots. Such bookkeeping may have a deadline, so it does
+// not queue behind the steps of a copy. The caller holds no lock that clients need.
 func (b *Budget) Yield(ctx context.Context) {
-	if b.clients.waiting() && time.Since(*b.yielded.Load()) >= yieldAfter {
+	if b.clients.waiting() {
 		_ = flow.Sleep(ctx, yieldFor)
-		b.yielded.Store(new(time.Now()))
 	}
 }
 
-// Visit precedes each slot of a pass, and yields once for each batch.
+// Visit is Yield for each slot of a pass in memory. It pauses at most once for each batch.
 func (b *Budget) Visit(ctx context.Context) {
-	if b.visits.Add(1)%BatchSlots == 0 {
-		b.Yield(ctx)
+	if b.visits.Add(1)%BatchSlots != 0 || !b.clients.waiting() {
+		return
+	}
+	if time.Since(*b.resumed.Load()) >= visitFor {
+		_ = flow.Sleep(ctx, visitPause)
+		b.resumed.Store(new(time.Now()))
 	}
 }
 

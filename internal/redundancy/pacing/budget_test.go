@@ -88,7 +88,7 @@ func TestStepsShareTheCoresWhileClientsWait(t *testing.T) {
 func TestPassesYieldWhileReadersWaitForACore(t *testing.T) {
 	for name, c := range map[string]struct{ every, late, want time.Duration }{
 		"idle cores":  {10 * ms, timerError, 0},
-		"busy cores":  {10 * ms, 3 * ms, 4 * yieldFor},
+		"busy cores":  {10 * ms, 3 * ms, 4*visitPause + yieldFor},
 		"few readers": {100 * ms, 3 * ms, 0},
 	} {
 		withBudget(t, 0, func(t *testing.T, b *Budget) {
@@ -100,12 +100,13 @@ func TestPassesYieldWhileReadersWaitForACore(t *testing.T) {
 			for _, want := range []time.Duration{c.want, 0} { // the readers leave in between
 				began := time.Now()
 				for range 4 {
-					<-time.After(yieldAfter)
+					<-time.After(visitFor)
 					for range 3 * BatchSlots { // cheap ones, which share a pause
 						b.Visit(t.Context())
 					}
 				}
-				if got := time.Since(began) - 4*yieldAfter; got != want {
+				b.Yield(t.Context())
+				if got := time.Since(began) - 4*visitFor; got != want {
 					t.Errorf("%s: a pass paused for %v, want %v", name, got, want)
 				}
 				<-time.After(memory)
