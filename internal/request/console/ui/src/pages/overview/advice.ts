@@ -73,7 +73,7 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
   [
     ["too few capacity disks"],
     "warn",
-    "New objects cannot be erasure-coded, and fill the main pool",
+    "New objects get a narrower code, or stay replicated",
     "Attach a disk to the capacity pool, or give the bucket a smaller code.",
     "nodes",
   ],
