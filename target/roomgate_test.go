@@ -14,13 +14,13 @@ func TestEachReplicatedExtentWaitsForRoom(t *testing.T) {
 		r := newRig(t, 0)
 		r.start()
 		defer r.end()
-		r.Target.opt.Coding = func(_ ais.BucketID, size int64) *volume.Coding {
+		r.opt.Coding = func(_ ais.BucketID, size int64) *volume.Coding {
 			return &volume.Coding{Size: size, Data: 2, Open: func(context.Context, int64) (volume.Stripe, error) {
 				return nil, ais.Errorf(ais.Unavailable, "a holder is away")
 			}}
 		}
 		room := 3 // extents
-		r.Target.opt.AwaitRoom = func(_ context.Context, _ *ais.Bucket, size int64) error {
+		r.opt.AwaitRoom = func(_ context.Context, _ *ais.Bucket, size int64) error {
 			if size < 0 {
 				room--
 			}
