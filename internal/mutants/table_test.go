@@ -33,7 +33,7 @@ func table() []mutation {
 
 		// Lost disks, absent nodes and policy changes.
 		{"writes are mirrored while too few nodes are alive", "target", "TestWriteIsMirroredWhileANodeIsAway",
-			"target/internal/holding/facts.go", edits{"replicas.Union(standsIn(position, f.lastPeriod()))": "replicas"}},
+			"target/internal/holding/facts.go", edits{"sinceSettled.Union(standsIn(position, f.lastPeriod()))": "sinceSettled"}},
 		{"the history keeps an absent node while mirrors stand in for it", "target", "TestReturningReplicaIsUsedAfterADiskLoss",
 			"target/rebalance.go", edits{"if len(v.Disks) > 1 && m.FewestAlive": "if false && len(v.Disks) > 1 && m.FewestAlive"}},
 		{"a forgotten disk makes its node no witness", "target", "TestForgettingADiskKeepsTheAbsentReplica",
