@@ -179,7 +179,7 @@ func questions(r Receiver) []rpc.Route {
 		fetchExtentCall.Handle(r.FetchExtent), packedCall.Handle(r.Packed), wherePackedCall.Handle(r.WherePacked), statesCall.Handle(r.States),
 		wordsCall.Handle(r.Words), listRawCall.Handle(r.ListRaw), listCall.Handle(r.List), listUploadsCall.Handle(r.ListUploads)}
 	if s, ok := r.(Successor); ok {
-		routes = append(routes, replacesCall.Handle(s.Replaces))
+		routes = append(routes, serveVersioned(replacesRoute(s)))
 	}
 	if s, ok := r.(SlotScanner); ok {
 		routes = append(routes, scanSlotsCall.Handle(s.ScanSlots))
