@@ -71,7 +71,7 @@ func table() []mutation {
 		{"outdated records wait for a lost disk", "target", "TestOutdatedDiskRevivesNothingOnceTheOtherIsBack",
 			"target/internal/diskset/check.go", edits{"list == nil && v.Awaited": "false"}},
 		{"outdated records wait for a witness", "target", "TestRestoredNodeRevivesNothingWithoutAnInSyncPeer",
-			"target/internal/backfill/outdated.go", edits{"!waived && slices": "false && !waived && slices"}},
+			"target/internal/backfill/outdated.go", edits{"!waived && (slices": "false && !waived && (slices"}},
 		{"outdated records that a witness lacks are removed", "target", "TestRestoredNodeRevivesNothingWithoutAnInSyncPeer",
 			"target/internal/diskset/check.go", edits{"!c.mayBePurged(it, horizon)": "true"}},
 		{"a disk that replaces a stand-in gets its records", "target", "TestDiskThatReplacesAStandInGetsItsRecords",
