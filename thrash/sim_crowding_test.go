@@ -65,6 +65,22 @@ func (f *fault) crowdWithoutResilver() bool {
 	return true
 }
 
+// crowdWithoutRoom fills a disk whose slots fit on no other disk of its node. Other nodes must soon take the writes.
+func (f *fault) crowdWithoutRoom() bool {
+	defer f.pauseClients()()
+	f.awaitHealth()
+	must(f.bay.Fill(f.action.variant%2 == 1))
+	f.wait(3 * time.Second) // the node measures its disks
+	f.await("writes succeed", 30*time.Second, f.tryWrites)
+	for range 3 {
+		f.wait(30 * time.Second) // the node forgets the refusals
+		f.await("writes still succeed", 0, f.tryWrites)
+	}
+	f.checkContent()
+	must(f.bay.RemoveFiller())
+	return true
+}
+
 func (f *fault) enableResilver(on bool) {
 	f.await("the resilver is configured", formMax, func() error { return f.admin.configure("resilver.enabled", fmt.Sprint(on)) })
 }

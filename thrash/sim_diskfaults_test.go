@@ -4,7 +4,6 @@ package thrash
 
 import (
 	"path"
-	"slices"
 	"sync"
 	"time"
 
@@ -123,11 +122,6 @@ func (f *fault) fillUp() bool {
 	must(f.bay.Fill(false))
 	f.undo = func() { must(f.bay.RemoveFiller()) }
 	return true
-}
-
-// lacksRoomBesideFiller reports whether the slots of a filled disk may not fit on its node's other disk.
-func (w *world) lacksRoomBesideFiller() bool {
-	return w.shape.filled > 0 && slices.ContainsFunc(w.lasting, func(f *fault) bool { return f.action.kind == nemesisFull })
 }
 
 // loseIndex restarts a node without the index of a disk, so that the volumes alone must give the same state.

@@ -78,7 +78,7 @@ func (w *world) outOfRoom() bool {
 			}
 		}
 	}
-	return w.shape.filled > 0 && missing > 1 || w.lacksRoomBesideFiller()
+	return w.shape.filled > 0 && missing > 1
 }
 
 // checkBulk requires that those objects still exist. The deep audit reads them.

@@ -35,6 +35,7 @@ func stepKinds() []stepKind {
 		{"round-trips", classCheck, 0, false, (*fault).countRoundTrips},
 		{"crowd", classCheck, 0, false, (*fault).crowd},
 		{"crowd-stalled", classCheck, 0, false, (*fault).crowdWithoutResilver},
+		{"crowd-no-room", classCheck, 0, false, (*fault).crowdWithoutRoom},
 		{"flood", classCheck, 0, false, (*fault).flood},
 		{"overflow", classCheck, 0, false, (*fault).overflow},
 		{"full-form", classCheck, 0, false, (*fault).awaitFullForm},

@@ -72,6 +72,7 @@ func (s *Service) RelieveCrowdedDisks(ctx context.Context, t *target.Target) err
 		}
 		before := s.Disks.Shares()
 		after := planShares(all, before.Percent)
+		s.cramped.Store(after.Unknown)
 		if after.Equal(before) {
 			checks = 0
 			continue

@@ -54,6 +54,7 @@ type Service struct {
 	share     share
 	withdrawn atomic.Bool // see Withdrawn
 	frozen    atomic.Bool // likewise
+	cramped   atomic.Bool // the slots of a crowded disk do not fit on the others
 	stopped   atomic.Bool // see Stopped
 	allHang   atomic.Bool // health.Judge.Frozen
 }

@@ -58,7 +58,7 @@ func (s *Service) WatchSpace(ctx context.Context, t *target.Target, changed func
 }
 
 // blockedDisk returns a mountpath that keeps the whole node from storing, or nil. Something other than ais has filled
-// it, and it cannot take deletes any more, or all that take slots are as full, or its slots should move and cannot.
+// it, and it cannot take deletes any more, or all that take slots are as full, or its slots do not move or fit elsewhere.
 func (s *Service) blockedDisk(t *target.Target, relief *stall) *mountpath.Path {
 	if !s.Sets.Arranged() {
 		return nil // its own shards would count as foreign
@@ -80,8 +80,8 @@ func (s *Service) blockedDisk(t *target.Target, relief *stall) *mountpath.Path {
 		}
 	}
 	moved := t.Resilver()
-	stalled := relief.step(time.Now(), refusing && !s.Disks.Shares().Unknown, moved.Bytes+int64(moved.SlotsDone))
-	if len(filled) > 0 && (len(filled) == len(arrangement.Aim.Members) || stalled || s.withdrawn.Load()) {
+	stalled := relief.step(time.Now(), refusing, moved.Bytes+int64(moved.SlotsDone))
+	if len(filled) > 0 && (len(filled) == len(arrangement.Aim.Members) || s.cramped.Load() || stalled || s.withdrawn.Load()) {
 		return filled[0]
 	}
 	return nil
