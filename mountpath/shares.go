@@ -15,6 +15,14 @@ func (s Shares) Equal(other Shares) bool {
 	return s.Unknown == other.Unknown && maps.Equal(s.Percent, other.Percent)
 }
 
+// Of returns the percent of a filesystem.
+func (s Shares) Of(filesystem string) int {
+	if percent, reduced := s.Percent[filesystem]; reduced {
+		return percent
+	}
+	return 100
+}
+
 // scale returns the part of a filesystem's bytes that counts, at least 1.
 func (s Shares) scale(filesystem string, bytes int64) int64 {
 	percent, reduced := s.Percent[filesystem]

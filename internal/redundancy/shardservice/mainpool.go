@@ -22,7 +22,7 @@ func (s *Service) mainPool() (pool mainPool) {
 	}
 	for _, p := range s.Disks.Arrangement().Paths {
 		if p.Pool() == mountpath.Main && p.State() == mountpath.Enabled && p.Err() == nil {
-			pool.add(p.Space.Room(space.Client), p.Space.Total()-p.Space.Reserved())
+			pool.add(p.Space.Room(space.Client), p.Space.Total()-p.Space.Reserved(), s.Disks.Shares().Of(p.Filesystem()))
 		}
 	}
 	return pool
@@ -31,7 +31,12 @@ func (s *Service) mainPool() (pool mainPool) {
 // MainPoolFills implements ec.Needs.Pressed.
 func (s *Service) MainPoolFills() bool { return s.mainPool().fillsWith(0) }
 
-func (p *mainPool) add(room, usable int64) {
+// add counts a disk that holds some percent of its usual slots. Another program has filled the rest.
+func (p *mainPool) add(room, usable int64, percent int) {
+	if percent == 0 {
+		return
+	}
+	usable = usable * int64(percent) / 100
 	p.roomOfAll += room
 	if p.usable == 0 || float64(room)*float64(p.usable) < float64(p.room)*float64(usable) {
 		p.room = room

@@ -63,7 +63,7 @@ func TestUncodedObjectsLeaveRoomToOtherBuckets(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var pool mainPool
-			pool.add(c.room*gib, 1000*gib)
+			pool.add(c.room*gib, 1000*gib, 100)
 			b := backlog{coding: work{pending: true}, uncoded: c.uncoded * gib}
 			measure := func() backlog {
 				if !c.stalled {
