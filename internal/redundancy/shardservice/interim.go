@@ -12,11 +12,8 @@ import (
 // replicate the body, unless its set would be weaker and the main pool has room for it.
 func (s *Service) openStripe(ctx context.Context, policy ais.Policy, bytes, size int64) (*coded.StripeWriter, error) {
 	w, err := s.Sets.OpenStripe(ctx, policy.Data, policy.Parity, bytes)
-	if err == nil || ais.IsKind(err, ais.Exhausted) {
+	if err == nil || !s.pooled() || s.State.View().Level() < feature.InterimSets {
 		return w, err
-	}
-	if !s.pooled() || s.State.View().Level() < feature.InterimSets {
-		return nil, err
 	}
 	set, err := s.Sets.InterimSet(ctx, policy.Data, policy.Parity, s.mainPool().fillsWith(size))
 	if err != nil {

@@ -12,11 +12,13 @@ import (
 // parity, and the most data shards with which it survives as many zones and nodes as the wanted set would. If there is
 // no such set and weaker is true, it is the widest that PlaceNew accepts. draw generates an id for so many data shards.
 //
-// Room is not considered, because a narrower set needs more of it.
+// A full disk counts as missing only while most disks have ample room, because a narrower set needs more of it.
 func Interim(m *cmap.Map, wanted ais.SetID, nodes []Node, weaker bool, draw func(data int) ais.SetID) (ais.SetID, error) {
 	most, parity, _ := wanted.Shape()
 	usual := ofHolders(m, wanted, m.Holders(wanted))
-	nodes = emptied(nodes)
+	if !mostlyAmple(nodes) {
+		nodes = emptied(nodes)
+	}
 	var widest ais.SetID
 	for data := most; data > 0; data-- {
 		set := wanted
@@ -36,6 +38,23 @@ func Interim(m *cmap.Map, wanted ais.SetID, nodes []Node, weaker bool, draw func
 		return 0, ais.Errorf(ais.Precondition, "too few nodes or disks are in service for %d parity shards: objects stay in copies", parity)
 	}
 	return widest, nil
+}
+
+// mostlyAmple reports whether over half of the disks that take shards have ample room.
+func mostlyAmple(nodes []Node) bool {
+	lead := 0
+	for _, n := range nodes {
+		for _, d := range n.Disks {
+			switch {
+			case d.Closed, d.Leaving:
+			case d.Room == Ample:
+				lead++
+			default:
+				lead--
+			}
+		}
+	}
+	return lead > 0
 }
 
 // AllAlive reports whether all of some nodes are.

@@ -45,3 +45,21 @@ func TestInterimSets(t *testing.T) {
 		}
 	}
 }
+
+func TestInterimSetsAvoidAFullDiskUnlessThePoolIsFilling(t *testing.T) {
+	for others, want := range map[Room]int{Ample: 3, Tight: 4} {
+		m, nodes := cluster(t, 1, 2, 2, 2)
+		for _, n := range nodes {
+			n.Disks[0].Room = others
+			n.Disks[1].Room = others
+		}
+		nodes[0].Disks[0].Room = Full
+		for n := range uint64(50) {
+			draw := func(data int) ais.SetID { return ais.MakeSetID(n*0x9e3779b97f4a7c15, data, 2) }
+			set, err := Interim(m, draw(4), nodes, false, draw)
+			if got, _, _ := set.Shape(); got != want {
+				t.Fatalf("other disks with room %d: got %d data shards, want %d: %v", others, got, want, err)
+			}
+		}
+	}
+}
