@@ -81,6 +81,22 @@ func (f *fault) crowdWithoutRoom() bool {
 	return true
 }
 
+// crowdWithLittleRoom fills a disk whose slots just fit on the node's other disk. For a while they are on both.
+func (f *fault) crowdWithLittleRoom() bool {
+	defer f.pauseClients()()
+	f.awaitHealth()
+	f.await("the resilver is slow", formMax, func() error { return f.admin.configure("rebalance.bandwidth", "512KiB") })
+	must(f.bay.Fill(true))
+	for range 8 {
+		f.changeKeys(0, simulatedKeys) // these use up the ballast
+		f.stayAlive(10 * time.Second)
+	}
+	f.await("writes succeed", 0, f.tryWrites)
+	must(f.bay.RemoveFiller())
+	f.await("the resilver is fast", formMax, func() error { return f.admin.configure("rebalance.bandwidth", "0") })
+	return true
+}
+
 func (f *fault) enableResilver(on bool) {
 	f.await("the resilver is configured", formMax, func() error { return f.admin.configure("resilver.enabled", fmt.Sprint(on)) })
 }

@@ -36,6 +36,7 @@ func stepKinds() []stepKind {
 		{"crowd", classCheck, 0, false, (*fault).crowd},
 		{"crowd-stalled", classCheck, 0, false, (*fault).crowdWithoutResilver},
 		{"crowd-no-room", classCheck, 0, false, (*fault).crowdWithoutRoom},
+		{"crowd-tight", classCheck, 0, false, (*fault).crowdWithLittleRoom},
 		{"flood", classCheck, 0, false, (*fault).flood},
 		{"overflow", classCheck, 0, false, (*fault).overflow},
 		{"full-form", classCheck, 0, false, (*fault).awaitFullForm},

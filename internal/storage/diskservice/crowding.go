@@ -72,7 +72,7 @@ func (s *Service) RelieveCrowdedDisks(ctx context.Context, t *target.Target) err
 		}
 		before := s.Disks.Shares()
 		after := planShares(all, before.Percent)
-		s.cramped.Store(after.Unknown)
+		s.cramped.Store(after.Unknown && !s.movesSlots(t))
 		if after.Equal(before) {
 			checks = 0
 			continue
@@ -86,6 +86,12 @@ func (s *Service) RelieveCrowdedDisks(ctx context.Context, t *target.Target) err
 		t.SetShares(after)
 	}
 	return nil
+}
+
+// movesSlots reports whether slots may be on both their old and their new disk, and so count twice.
+func (s *Service) movesSlots(t *target.Target) bool {
+	run := t.Resilver()
+	return run.End.Before(run.Start) || s.Disks.Arrangement().Astray().Count() > 0
 }
 
 // slotSpaces measures the filesystems that take slots. It fails while a store or its shards are being opened.
