@@ -192,5 +192,5 @@ func (h diskHost) Freeze(ctx context.Context, slots []ais.Slot) (frozen []ais.Sl
 func (h diskHost) idle(slot ais.Slot) bool {
 	s := h.t.lockSlot(slot)
 	defer s.mu.Unlock()
-	return (s.home() != h.t.opt.Self || s.ready) && s.staged+len(s.writes)+len(s.received) == 0 && !s.busy()
+	return (s.home() != h.t.opt.Self || s.ready || s.parked) && s.staged+len(s.writes)+len(s.received) == 0 && !s.busy()
 }

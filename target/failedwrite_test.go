@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/volume"
 )
 
 // failNextSync makes one sync of a volume fail, on the disk that has a position in the key's order.
@@ -97,5 +98,27 @@ func TestTakeoverReachesTheMirrorOfAReplica(t *testing.T) {
 		if disks[0].Store().SlotDigest(slot, 4).Sum != disks[1].Store().SlotDigest(slot, 4).Sum {
 			t.Error("the mirror lacks a committed record")
 		}
+	})
+}
+
+// The takeover needs room for the record that the replica has, and only the move can make that room.
+func TestSlotLeavesAFullDiskThatBlocksItsTakeover(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		full := orderOf(s.nodes[3].target, s.slot(s.key))[0]
+		if err := volume.NewSweep(full.Store()).Finish(s.ctx); err != nil { // frees what is preallocated
+			t.Fatal(err)
+		}
+		s.nodes[3].mem.SetHook(func(op disk.Op) error {
+			if op.Kind == disk.OpPreallocate && strings.HasPrefix(op.Name, full.Path.Data()+"/volumes/") || takesSpare(op) {
+				return syscall.ENOSPC
+			}
+			return nil
+		})
+		s.wantUnknownOutcome(s.startPut(3, "new"))
+		_, to := s.pinToSecondDisk(3)
+		s.wantFirstOn(3, to)
+		s.nodes[3].mem.SetHook(nil) // the old disk needs a spare to give up its claim
+		s.sleep(4 * townLife)
+		s.wantConverged("new", 2, 3)
 	})
 }

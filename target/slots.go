@@ -27,6 +27,8 @@ type slotState struct {
 	// is on the whole group. Only then a write is stamped, or a question about an absent key answered.
 	ready bool
 	since ais.Stamp // as a home that is ready: what it has stamped later is its own, and on the whole group
+	// parked: the last takeover has failed, and no other runs. The slot may then change its disk, which may be full.
+	parked bool
 	// writes are stamped and not yet on the whole group.
 	writes []*write
 	anew   int // items being written anew

@@ -147,6 +147,7 @@ func (t *Target) takeOver(ctx context.Context) (left int) {
 			left++
 			// What is under way from the time before ends first.
 			if c := (&candidate{s: s, m: m, st: t.standingOf(m, s.slot, most)}); len(s.writes)+len(s.received)+s.anew == 0 && s.shift == nil && t.mayTakeOver(c.st) {
+				s.parked = false
 				c.classes = countList(uint32(t.disks.View(slot, most).InSync & countSet(classes)))
 				if len(c.classes) == 0 && len(classes) > 0 {
 					t.makeReady(c) // it asks others before it answers
@@ -239,6 +240,9 @@ func (t *Target) settleCandidates(ctx context.Context, all []*candidate) int {
 	flow.All(mendAtOnce, differing, func(_ int, c *candidate) {
 		if err := t.mend(ctx, c); err != nil {
 			t.opt.Logger.Debug("cannot take over a slot yet", "slot", c.s.slot, "err", err)
+			c.s.mu.Lock()
+			c.s.parked = true
+			c.s.mu.Unlock()
 		} else if t.open(c) {
 			safety.Mark(t.opt.Logger, safety.Event{Step: safety.TakeoverRepaired})
 			opened.Add(1)
