@@ -42,7 +42,18 @@ func TestReliefStallsOnlyWhileClientsWaitAndNothingMoves(t *testing.T) {
 		wait, want bool
 	}{{0, true, false}, {1, true, false}, {1, true, true}, {1, false, false}} {
 		now = now.Add(stalledMax)
-		if got := relief.step(now, c.wait, c.progress); got != c.want {
+		if got := relief.step(now, c.wait, false, c.progress); got != c.want {
+			t.Errorf("step %d: got %v, want %v", i, got, c.want)
+		}
+	}
+}
+
+func TestReadsDoNotWaitForALongResilver(t *testing.T) {
+	var relief stall
+	now := time.Unix(1, 0)
+	for i, c := range []struct{ unserved, want bool }{{true, false}, {true, true}, {false, false}} {
+		now = now.Add(stalledMax)
+		if got := relief.step(now, true, c.unserved, int64(i)); got != c.want {
 			t.Errorf("step %d: got %v, want %v", i, got, c.want)
 		}
 	}

@@ -76,11 +76,11 @@ func (s *Service) blockedDisk(t *target.Target, relief *stall) *mountpath.Path {
 		}
 		if arrangement.TakesSlots(p) {
 			filled = append(filled, p)
-			refusing = refusing || store.Stats().Refusing || !t.AllReady()
+			refusing = refusing || store.Stats().Refusing
 		}
 	}
 	moved := t.Resilver()
-	stalled := relief.step(time.Now(), refusing, moved.Bytes+int64(moved.SlotsDone))
+	stalled := relief.step(time.Now(), refusing, len(filled) > 0 && !t.AllReady(), moved.Bytes+int64(moved.SlotsDone))
 	if len(filled) > 0 && (len(filled) == len(arrangement.Aim.Members) || s.cramped.Load() || stalled || s.withdrawn.Load()) {
 		return filled[0]
 	}
@@ -91,13 +91,19 @@ func (s *Service) blockedDisk(t *target.Target, relief *stall) *mountpath.Path {
 type stall struct {
 	since    time.Time
 	progress int64
+	served   time.Time // when all slots were last served
 }
 
-func (h *stall) step(now time.Time, clientsWait bool, progress int64) bool {
+// step takes progress as an excuse only for refused writes. A slot that is not served cannot be read either.
+func (h *stall) step(now time.Time, clientsWait, unserved bool, progress int64) bool {
 	if !clientsWait || progress != h.progress || h.since.IsZero() {
-		*h = stall{since: now, progress: progress}
+		h.since = now
+		h.progress = progress
 	}
-	return now.Sub(h.since) >= stalledMax
+	if !unserved || h.served.IsZero() {
+		h.served = now
+	}
+	return max(now.Sub(h.since), now.Sub(h.served)) >= stalledMax
 }
 
 // filledByOthers is false for a disk that clients have filled, because their deletes must reach it.
