@@ -33,8 +33,9 @@ type Options struct {
 	Self   discovery.Status // its stored phase and cluster id, and its configuration
 	Secret join.Secret
 	Client *discovery.Client
-	// Store makes a phase and a cluster id durable. The next start must pass them in Self.
-	Store func(discovery.Phase, ais.ClusterID) error
+	// Store makes a phase and a cluster id durable. The next start must pass them in Self. listed has the node at
+	// each address of the bootstrap list.
+	Store func(_ discovery.Phase, _ ais.ClusterID, listed map[string]ais.NodeID) error
 	Log   *slog.Logger
 	// Waiting is called with a sentence for operators whenever the reason for waiting is logged.
 	Waiting func(why string)
@@ -73,9 +74,9 @@ func Run(ctx context.Context, ln net.Listener, o Options) (Decision, error) {
 		case Fail:
 			return d, ais.Errorf(ais.Denied, "bootstrap: %s: %s", strings.Join(d.Addresses, ", "), d.Reason)
 		case Propose:
-			err = v.store(discovery.Proposing, newClusterID())
+			err = v.store(discovery.Proposing, newClusterID(), all)
 		case Accept:
-			err = v.store(discovery.Accepted, d.Cluster)
+			err = v.store(discovery.Accepted, d.Cluster, all)
 		case Wait:
 			err = v.wait(ctx, d, all)
 		}
@@ -98,8 +99,12 @@ type voter struct {
 func (v *voter) current() discovery.Status { return *v.status.Load() }
 
 // store enters a phase. Other nodes see it only once it is durable.
-func (v *voter) store(phase discovery.Phase, cluster ais.ClusterID) error {
-	if err := v.Store(phase, cluster); err != nil {
+func (v *voter) store(phase discovery.Phase, cluster ais.ClusterID, all answers) error {
+	listed := map[string]ais.NodeID{}
+	for _, a := range all {
+		listed[a.Address] = a.Node
+	}
+	if err := v.Store(phase, cluster, listed); err != nil {
 		return err
 	}
 	next := v.current()

@@ -74,9 +74,9 @@ func (m *Member) bootstrap(ctx context.Context, listen func(context.Context) (ne
 		Waiting: waiting,
 		Self: discovery.Status{Node: m.Dir.Record.Node, Cluster: m.Dir.Record.Cluster, Phase: phase, Roles: m.Dir.Roles,
 			Bootstrap: m.Dir.Bootstrap, RootKey: bootstrap.RootKeyDigest(m.RootAccessKey, m.RootSecretKey)},
-		Store: func(phase discovery.Phase, cluster ais.ClusterID) error {
+		Store: func(phase discovery.Phase, cluster ais.ClusterID, listed map[string]ais.NodeID) error {
 			m.Dir.Record.Forming, m.Dir.Record.Cluster = phase == discovery.Proposing, cluster
-			if err := m.Dir.MarkIncomplete(); err != nil {
+			if err := m.Dir.MarkIncomplete(listed); err != nil {
 				return err
 			}
 			return m.Dir.Save()

@@ -1,40 +1,47 @@
 package membership
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 )
 
 // Unjoined implements api.Network.
 func (m *Member) Unjoined() string {
-	missing := unjoined(m.Dir.Bootstrap, m.State.Map().Nodes())
-	if missing == "" || !m.Dir.Incomplete() {
-		return ""
-	}
-	return missing
+	return unjoined(m.Dir.Bootstrap, m.expected(), m.State.Map().Nodes())
 }
 
-// unjoined names the entries of a bootstrap list that the map lacks, or counts them if the map spells addresses differently.
-func unjoined(listed []string, nodes []cmap.Node) string {
-	count := len(listed) - len(nodes)
-	if count <= 0 {
-		return ""
+func (m *Member) expected() map[string]ais.NodeID {
+	if m.formed.Load() {
+		return nil
 	}
-	unknown := slices.DeleteFunc(slices.Clone(listed), func(address string) bool {
-		return slices.ContainsFunc(nodes, func(n cmap.Node) bool { return n.Addresses.Public == address })
-	})
-	if len(unknown) > count {
-		return fmt.Sprintf("%d of %s", count, strings.Join(unknown, ", "))
+	return m.Dir.Expected()
+}
+
+// unjoined names the entries of a bootstrap list that the map lacks. A node counts by its id, since the map may spell its
+// address differently, or by its address, since it may have been wiped.
+func unjoined(listed []string, expected map[string]ais.NodeID, nodes []cmap.Node) string {
+	var missing []string
+	for _, address := range listed {
+		id, awaited := expected[address]
+		matches := func(n cmap.Node) bool { return n.ID == id || n.Addresses.Public == address }
+		if awaited && !slices.ContainsFunc(nodes, matches) {
+			missing = append(missing, address)
+		}
 	}
-	return strings.Join(unknown, ", ")
+	return strings.Join(missing, ", ")
 }
 
 // followFormation notes when all listed nodes have joined, so that one that leaves later is not missed.
 func (m *Member) followFormation(now *cmap.Map) {
-	if len(now.Nodes()) < len(m.Dir.Bootstrap) || !m.Dir.Incomplete() {
+	expected := m.expected()
+	if unjoined(m.Dir.Bootstrap, expected, now.Nodes()) != "" {
+		return
+	}
+	m.formed.Store(true)
+	if expected == nil {
 		return
 	}
 	if err := m.Dir.MarkComplete(); err != nil {

@@ -58,6 +58,7 @@ type Member struct {
 	authority  ed25519.PublicKey // of the cluster's CA
 	talk       atomic.Pointer[gossip.Gossip]
 	joinServer atomic.Pointer[join.Server]
+	formed     atomic.Bool // no listed node is awaited, so the status need not read the disk
 }
 
 // New returns the membership of a node whose secret is open. The secret is stretched on first use, which takes a tenth

@@ -1,26 +1,34 @@
 package nodedir
 
 import (
+	"encoding/json"
 	"path/filepath"
 
 	"github.com/ais/ais"
 )
 
-// incompleteBase is an empty file. It is no field of the record, because older releases refuse unknown fields.
+// incompleteBase is no field of the record, because older releases refuse unknown fields.
 const incompleteBase = "incomplete"
 
-// MarkIncomplete records that this node forms a cluster with those of its bootstrap list.
-func (d *Dir) MarkIncomplete() error {
-	if err := d.FS.WriteFileSync(filepath.Join(d.Path, incompleteBase), nil); err != nil {
+// MarkIncomplete records that this node forms a cluster with the listed ones, by address.
+func (d *Dir) MarkIncomplete(listed map[string]ais.NodeID) error {
+	text, err := json.Marshal(listed)
+	if err != nil {
+		return err
+	}
+	if err := d.FS.WriteFileSync(filepath.Join(d.Path, incompleteBase), text); err != nil {
 		return ais.Errorf(ais.Unavailable, "write %s: %w", incompleteBase, err)
 	}
 	return nil
 }
 
-// Incomplete reports whether the node still expects some of them to join.
-func (d *Dir) Incomplete() bool {
-	_, err := d.FS.ReadFile(filepath.Join(d.Path, incompleteBase))
-	return err == nil
+// Expected returns what MarkIncomplete has recorded. It is nil after MarkComplete, or if the file is unreadable.
+func (d *Dir) Expected() (listed map[string]ais.NodeID) {
+	text, err := d.FS.ReadFile(filepath.Join(d.Path, incompleteBase))
+	if err != nil || json.Unmarshal(text, &listed) != nil {
+		return nil
+	}
+	return listed
 }
 
 // MarkComplete records that all have joined.
