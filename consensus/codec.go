@@ -25,8 +25,8 @@ import (
 //	4     epoch
 //	5     array of 2: seat, control index
 //	6     node that is accused; version 2 only
-//	7     array of links, each an array of 4: node, epoch, state, bytes per second; version 2 only, and only for
-//	      receivers with feature.Links
+//	7     array of 2: origin, and an array of links, each an array of 4: node, epoch, state, bytes per second;
+//	      version 2 only, and only for receivers with feature.Links
 //
 // Version 2 is used only where it must be, and for receivers that know it (cmap.Versions.Wire). Sender and
 // receiver are not in a message: the transport knows both.

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"slices"
 	"time"
 
 	"github.com/tinylib/msgp/msgp"
@@ -14,7 +15,8 @@ import (
 // LinkReport lists a node's broken and slow links. As an Event it is this node's own, which the machine sends to the
 // primary. It shares the stream of the renewals, which stays open when new connections fail.
 type LinkReport struct {
-	Links []links.Link
+	Links  []links.Link
+	Origin ais.NodeID // whose report the sender relays; 0 for its own
 }
 
 // Spared answers Effects.Questions.
@@ -32,19 +34,38 @@ const yieldEvery = ais.Instant(2 * time.Second)
 // ReportLinks tells the primary of this node's links. It never waits.
 func (r *Replica) ReportLinks(row []links.Link) { r.Deliver(LinkReport{Links: row}) }
 
+// reportLinks goes through the voters too if the primary may not hear this node, and would take it for dead.
 func (m *Machine) reportLinks(r LinkReport) {
-	primary, ok := m.Map().Node(m.primaryNode())
-	if ok && primary.Versions.Command >= feature.Links {
-		m.send(Message{To: primary.ID, Links: &r})
+	primary := m.primaryNode()
+	m.sendLinks(primary, r)
+	if primary != 0 && !links.BrokenTo(r.Links, primary) {
+		return
+	}
+	for _, voter := range m.voters() {
+		if voter != m.cfg.Node && !links.BrokenTo(r.Links, voter) {
+			m.sendLinks(voter, r)
+		}
+	}
+}
+
+func (m *Machine) sendLinks(to ais.NodeID, r LinkReport) {
+	n, ok := m.Map().Node(to)
+	if ok && n.Versions.Command >= feature.Links {
+		m.send(Message{To: to, Links: &r})
 	}
 }
 
 func (m *Machine) receiveLinks(from ais.NodeID, r *LinkReport) {
-	if !m.presiding() {
-		m.refuse("link report to a node that is not primary")
-		return
+	switch {
+	case r.Origin == 0 && m.presiding():
+		m.office.judge.Reported(m.now, from, r.Links)
+	case r.Origin == 0:
+		m.sendLinks(m.primaryNode(), LinkReport{Links: r.Links, Origin: from})
+	case m.presiding() && slices.Contains(m.voters(), from):
+		m.office.judge.Relayed(m.now, r.Origin, r.Links)
+	default:
+		m.refuse("relayed link report that is not from a voter to the primary")
 	}
-	m.office.judge.Reported(m.now, from, r.Links)
 }
 
 // followLinks does what must precede setting a node aside: it hands over if that is this node, and asks about the data.
@@ -89,6 +110,8 @@ func (d *dutyRunner) ask(q judge.Question, deliver func(Event)) {
 }
 
 func appendLinks(b []byte, r *LinkReport) []byte {
+	b = msgp.AppendArrayHeader(b, 2)
+	b = msgp.AppendUint64(b, uint64(r.Origin))
 	b = msgp.AppendArrayHeader(b, uint32(len(r.Links)))
 	for _, l := range r.Links {
 		b = msgp.AppendArrayHeader(b, 4)
@@ -101,12 +124,13 @@ func appendLinks(b []byte, r *LinkReport) []byte {
 }
 
 func (r *reader) links() *LinkReport {
+	r.array(2)
+	report := &LinkReport{Origin: ais.NodeID(read(r, msgp.ReadUint64Bytes))}
 	count := read(r, msgp.ReadArrayHeaderBytes)
 	if count > links.RowMax {
 		r.err = ais.Errorf(ais.Invalid, "%d links: at most %d", count, links.RowMax)
 		return nil
 	}
-	report := &LinkReport{}
 	for range count {
 		var l links.Link
 		r.array(4)

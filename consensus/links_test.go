@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -45,6 +46,46 @@ func TestAnOlderPrimaryGetsNoLinkReport(t *testing.T) {
 		r.step(r.nodes[2], LinkReport{})
 		if got := len(r.queue); got != want {
 			t.Errorf("level %d: %d messages, want %d", level, got, want)
+		}
+	}
+}
+
+// cutFromPrimary cuts nodes off from the primary for half a minute, in which both ends report that.
+func (r *rig) cutFromPrimary(ids ...ais.NodeID) {
+	faulty := r.primary().id
+	rows := map[ais.NodeID][]links.Link{}
+	for _, id := range ids {
+		for _, way := range [][2]ais.NodeID{{faulty, id}, {id, faulty}} {
+			r.cut[way] = true
+			rows[way[0]] = append(rows[way[0]], links.Link{To: way[1], Epoch: 1, State: links.Unreachable})
+		}
+	}
+	r.run(5 * links.Period)
+	for range 25 {
+		for _, id := range r.order {
+			r.step(r.nodes[id], LinkReport{Links: rows[id]})
+		}
+		r.run(links.Period)
+	}
+}
+
+func TestNodesThatOnlyThePrimaryCannotReach(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		cut, down []ais.NodeID
+	}{
+		{name: "one is set aside", cut: []ais.NodeID{5}, down: []ais.NodeID{5}},
+		{name: "two outweigh the primary", cut: []ais.NodeID{4, 5}, down: []ais.NodeID{1}},
+	} {
+		r := newRig(t)
+		r.quietly = true
+		r.form(5)
+		r.run(15 * time.Second)
+		r.cutFromPrimary(c.cut...)
+		for _, n := range r.primary().machine.Map().Nodes() {
+			if n.Still() != slices.Contains(c.down, n.ID) {
+				t.Errorf("%s: node %d is %s", c.name, n.ID, n.State)
+			}
 		}
 	}
 }

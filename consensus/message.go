@@ -23,7 +23,7 @@ type Message struct {
 	Goodbye *Goodbye        // to the primary
 	Pull    *Pull           // to anybody who is ahead
 	Accuse  *Accuse         // to the primary
-	Links   *LinkReport     // to the primary
+	Links   *LinkReport     // to the primary, or to a voter that relays it
 }
 
 // forProxies reports whether only a primary, or who may become one, says such a thing. A snapshot is not

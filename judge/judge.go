@@ -91,6 +91,7 @@ type node struct {
 	inTerm       bool // it has renewed with this primary; else the two above mean nothing
 	gaveBack     bool // the incarnation gaveEpoch has given its lease back
 	gaveEpoch    ais.Epoch
+	relayedUntil ais.Instant // until then it runs, by the word of a voter
 
 	choice choice
 	probe  probe

@@ -56,11 +56,19 @@ func (j *Judge) Reported(now ais.Instant, by ais.NodeID, row []links.Link) {
 	}
 }
 
+// Relayed is Reported for a node that runs, but reaches the primary only through a voter.
+func (j *Judge) Relayed(now ais.Instant, by ais.NodeID, row []links.Link) {
+	if n := j.nodes[by]; n != nil {
+		n.relayedUntil = now + heardLimit
+		j.table.SetRow(now, by, row)
+	}
+}
+
 // Links returns the table as of the last Step, without the links to nodes that are out and do not run.
 func (j *Judge) Links(now ais.Instant) []links.Link {
 	return slices.DeleteFunc(slices.Clone(j.links), func(l links.Link) bool {
 		to := j.nodes[l.To]
-		return to == nil || to.state == cmap.Out && !to.heard(now)
+		return to == nil || to.state == cmap.Out && !to.runs(now)
 	})
 }
 
@@ -69,13 +77,16 @@ func (n *node) heard(now ais.Instant) bool {
 	return n.inTerm && !n.gaveBack && now-n.renewed < heardLimit
 }
 
+// runs reports whether the node renews, or could with another primary.
+func (n *node) runs(now ais.Instant) bool { return n.heard(now) || now < n.relayedUntil }
+
 func (n *node) planned() bool { return n.state == cmap.Maintenance || n.state == cmap.Decommission }
 
 // readTable returns the links that running nodes report, followed by the failures of the primary's write probes.
 func (j *Judge) readTable(now ais.Instant) []links.Link {
 	all := slices.DeleteFunc(j.table.Links(now, j.followed), func(l links.Link) bool {
 		from := j.nodes[l.From]
-		return !from.heard(now) || from.planned() || j.nodes[l.To].planned()
+		return !from.runs(now) || from.planned() || j.nodes[l.To].planned()
 	})
 	for _, n := range j.ordered {
 		if n.probe.mute && !n.planned() {
@@ -94,7 +105,7 @@ func (j *Judge) chooseAside(now ais.Instant) {
 	j.chooseAt = now + ais.Instant(len(j.links))*pausePerLink
 	aside := map[ais.NodeID]bool{}
 	for _, l := range j.links {
-		// There is no choice if one end does not run, or if the primary's own disks hang.
+		// There is no choice if one end does not renew, or if the primary's own disks hang.
 		oneEnded := !j.nodes[l.To].heard(now) || l.From == l.To || l.From == 0
 		if l.Broken() && oneEnded {
 			aside[l.To] = true
@@ -115,15 +126,16 @@ func (j *Judge) chooseAside(now ais.Instant) {
 
 func (j *Judge) candidates(now ais.Instant) (nodes []links.Node) {
 	for _, n := range j.ordered {
-		if !n.heard(now) {
+		if !n.runs(now) {
 			continue
 		}
 		nodes = append(nodes, links.Node{
 			ID:      n.id,
 			Primary: n.id == j.primary,
+			Target:  n.target,
 			Voter:   slices.Contains(j.voters, n.id),
-			Aside:   n.state != cmap.Alive || n.choice.firm(now),
-			Needed:  now < n.choice.neededUntil && !n.probe.mute,
+			Aside:   n.state != cmap.Alive || n.choice.firm(now) || !n.heard(now),
+			Needed:  now < n.choice.neededUntil && n.heard(now) && !n.probe.mute,
 		})
 	}
 	return nodes
@@ -182,7 +194,7 @@ func (j *Judge) Successors(now ais.Instant) (ids []ais.NodeID) {
 	if self == nil || !self.choice.firm(now) {
 		return nil
 	}
-	running := slices.DeleteFunc(j.Links(now), func(l links.Link) bool { return !j.nodes[l.To].heard(now) })
+	running := slices.DeleteFunc(j.Links(now), func(l links.Link) bool { return !j.nodes[l.To].runs(now) })
 	own := links.Peers(j.primary, running)
 	for _, id := range j.voters {
 		n := j.nodes[id]

@@ -48,7 +48,7 @@ func (n *node) startReplica(g *group) (err error) {
 	n.state = nodestate.New(self, watchedReplica{n.replica}, n.machine.Lease)
 	n.state.Time = n.newClock()
 	n.network.Map = n.state.Map
-	n.prober = linkprobe.New(linkprobe.Config{Self: self, Network: n.network, Report: n.replica.ReportLinks, Log: n.log})
+	n.prober = linkprobe.New(linkprobe.Config{Self: self, Network: n.network, Report: n.replica.ReportLinks, Grantor: n.grantor, Log: n.log})
 	n.member.Replica, n.member.State = n.replica, n.state
 	weigher.State, weigher.Changed = n.state, n.replica.StandingChanged
 	n.disks.Config = diskservice.Config{Machine: n.machine, State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Changed: n.fitHeap, Log: n.log}

@@ -41,6 +41,14 @@ func (n *node) doubtIfServing(id ais.NodeID) {
 	}
 }
 
+// grantor implements linkprobe.Config.Grantor.
+func (n *node) grantor() ais.NodeID {
+	if n.state.Lease() != nil {
+		return 0
+	}
+	return n.replica.Status().Primary
+}
+
 // spare implements consensus.Options.Spare.
 func (n *node) spare(ctx context.Context, version ais.MapVersion, nodes []ais.NodeID) (bool, error) {
 	select {

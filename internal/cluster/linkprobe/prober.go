@@ -3,7 +3,6 @@ package linkprobe
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +21,7 @@ type Config struct {
 	Self    ais.NodeID
 	Network *nodenet.Network
 	Report  func([]links.Link) // sends the row to the primary; it must not block
+	Grantor func() ais.NodeID  // the primary, if one is known and this node has a lease; else 0
 	Log     *slog.Logger
 }
 
@@ -89,12 +89,13 @@ func (p *Prober) Run(ctx context.Context) error {
 			if time.Since(due) > lateMax {
 				row.Overloaded()
 			}
+			row.LeasedBy(p.config.Network.Map(), p.config.Grantor())
 			start(row.Tick(p.config.Network.Map())...)
 			p.publish(row.Links())
 		case id := <-p.doubts:
 			row.Doubt(p.config.Network.Map(), id)
 		case id := <-p.callers:
-			if row.ProbedBy(id) {
+			if row.ProbedBy(p.config.Network.Map(), id) {
 				start(id)
 			}
 		case r := <-results:
@@ -111,7 +112,7 @@ func (p *Prober) note(row *links.Row, r result) {
 		return
 	}
 	row.Answered(r.peer, r.timing)
-	if brokenTo(p.Links(), r.peer) {
+	if links.BrokenTo(p.Links(), r.peer) {
 		p.config.Log.Info("link to peer works again", "node", r.peer)
 		p.publish(row.Links())
 	}
@@ -124,15 +125,11 @@ func (p *Prober) publish(found []links.Link) {
 		return
 	}
 	for _, l := range found {
-		if l.Broken() && !brokenTo(before, l.To) {
+		if l.Broken() && !links.BrokenTo(before, l.To) {
 			address, _ := p.config.Network.Find(l.To)
 			p.config.Log.Warn("link to peer is broken", "node", l.To, "address", address, "state", l.State.String())
 		}
 	}
 	p.found.Store(found)
 	p.config.Report(found)
-}
-
-func brokenTo(row []links.Link, id ais.NodeID) bool {
-	return slices.ContainsFunc(row, func(l links.Link) bool { return l.To == id && l.Broken() })
 }

@@ -12,6 +12,7 @@ type Node struct {
 	ID      ais.NodeID
 	Primary bool
 	Voter   bool
+	Target  bool
 	Aside   bool // it does not serve now
 	Needed  bool // it has data that the others lack
 }
@@ -24,8 +25,13 @@ type Node struct {
 // depends on, or the end that has fewer broken links.
 func SetAside(nodes []Node, voters int, links []Link) (aside []ais.NodeID) {
 	ends := connect(nodes, links)
+	majority := voters/2 + 1
+	running, serving := countVoters(nodes)
+	spare := serving - majority
+	for _, e := range ends {
+		e.lastVote = e.Voter && running <= majority
+	}
 	slices.SortFunc(ends, betterFirst)
-	spare := spareVotes(nodes, voters)
 	for _, e := range ends {
 		if e.Voter && e.Aside {
 			spare++ // it is decided anew
@@ -44,15 +50,16 @@ func SetAside(nodes []Node, voters int, links []Link) (aside []ais.NodeID) {
 	return aside
 }
 
-// spareVotes returns by how many the voters that serve exceed the smallest majority.
-func spareVotes(nodes []Node, voters int) int {
-	serving := 0
+func countVoters(nodes []Node) (running, serving int) {
 	for _, n := range nodes {
+		if n.Voter {
+			running++
+		}
 		if n.Voter && !n.Aside {
 			serving++
 		}
 	}
-	return serving - (voters/2 + 1)
+	return running, serving
 }
 
 // end is a node with its broken links.
@@ -60,6 +67,7 @@ type end struct {
 	Node
 	cutFrom   []*end // in either direction, each once
 	unreached bool   // some broken link leads to it
+	lastVote  bool   // no majority of the voters runs without it
 	serves    bool
 }
 
@@ -93,6 +101,8 @@ func betterFirst(a, b *end) int {
 		cmp.Compare(len(a.cutFrom), len(b.cutFrom)),
 		trueFirst(a.Needed, b.Needed),
 		trueFirst(!a.Aside, !b.Aside), // the ends of one link must not take turns
+		trueFirst(a.lastVote, b.lastVote),
+		trueFirst(a.Target, b.Target), // a proxy takes no copies with it
 		trueFirst(!a.unreached, !b.unreached),
 		trueFirst(a.Primary, b.Primary),
 		trueFirst(a.Voter, b.Voter),

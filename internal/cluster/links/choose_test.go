@@ -123,6 +123,19 @@ func TestWhichEndIsSetAside(t *testing.T) {
 	}
 }
 
+// Node 2 is a voter without data, and node 4 a target without a vote.
+func TestAProxyYieldsToATargetUnlessItsVoteIsNeeded(t *testing.T) {
+	nodes := cluster(4, 3)
+	nodes[3].Target = true
+	for voters, want := range map[int]ais.NodeID{3: 2, 5: 4} {
+		for _, table := range [][]Link{{cut(2, 4)}, {cut(4, 2)}, {cut(2, 4), cut(4, 2)}} {
+			if got := SetAside(nodes, voters, table); !slices.Equal(got, []ais.NodeID{want}) {
+				t.Errorf("3 of %d voters run, with %v: got %v, want node %d", voters, table, got, want)
+			}
+		}
+	}
+}
+
 // BenchmarkFullTable is the primary's worst case.
 func BenchmarkFullTable(b *testing.B) {
 	nodes := cluster(1000, 5)

@@ -2,6 +2,7 @@ package links
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/ais/ais"
 )
@@ -46,6 +47,11 @@ type Link struct {
 
 // Broken reports whether the link carries no data.
 func (l Link) Broken() bool { return l.State != Slow }
+
+// BrokenTo reports whether a row has a broken link to a node.
+func BrokenTo(row []Link, id ais.NodeID) bool {
+	return slices.ContainsFunc(row, func(l Link) bool { return l.To == id && l.Broken() })
+}
 
 // Diagnosis ends a sentence about the link, for an operator.
 func (l Link) Diagnosis() string {

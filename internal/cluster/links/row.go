@@ -39,6 +39,7 @@ type Row struct {
 	self    ais.NodeID
 	ticks   int
 	turn    ais.NodeID                   // the peer that was last probed in turn
+	grantor ais.NodeID                   // of this node's lease in the last period; 0 if none
 	watched []*peer                      // those that are in doubt, broken or slow, the oldest first
 	fastest map[ais.NodeID]time.Duration // the shortest round trip to each peer
 }
@@ -95,6 +96,15 @@ func (r *Row) Overloaded() {
 			p.unanswered = 0
 		}
 	}
+}
+
+// LeasedBy notes which primary renews this node's lease, or 0. One that has ceased to is probed, because a node without
+// a lease sends no requests that would test the link.
+func (r *Row) LeasedBy(m *cmap.Map, grantor ais.NodeID) {
+	if grantor == 0 && alive(m, r.grantor) {
+		r.Doubt(m, r.grantor)
+	}
+	r.grantor = grantor
 }
 
 // prune stops watching peers that are well, have restarted or have left.
@@ -191,8 +201,11 @@ func (r *Row) find(id ais.NodeID) *peer {
 }
 
 // ProbedBy notes a probe from a peer, and reports whether to probe that at once: it may have restarted, and cannot
-// return while its link counts as broken.
-func (r *Row) ProbedBy(id ais.NodeID) bool {
+// return while its link counts as broken. A peer that runs but is down has no turn, so its link is tested now.
+func (r *Row) ProbedBy(m *cmap.Map, id ais.NodeID) bool {
+	if alive(m, r.self) && !alive(m, id) {
+		r.Doubt(m, id)
+	}
 	p := r.find(id)
 	if p == nil || !p.broken() || p.calledBack {
 		return false

@@ -46,6 +46,33 @@ func TestProbesDoNotGrowWithTheCluster(t *testing.T) {
 	}
 }
 
+func TestAPrimaryThatStopsRenewingIsProbedOnce(t *testing.T) {
+	const primary = 50
+	m := mapOf(t, 100, feature.Links)
+	row := NewRow(1)
+	for period, grantor := range []ais.NodeID{primary, primary, 0, 0} {
+		row.LeasedBy(m, grantor)
+		probed := row.Tick(m)
+		if slices.Contains(probed, primary) != (period == 2) {
+			t.Errorf("period %d probes %v", period, probed)
+		}
+		row.Answered(primary, Timing{})
+	}
+}
+
+// It may have restarted behind a firewall, and then cannot tell the primary.
+func TestANodeThatIsDownIsProbedIfItRuns(t *testing.T) {
+	m, err := mapOf(t, 3, feature.Links).SetStates([]cmap.StateChange{{ID: 2, State: cmap.Down}, {ID: 3, State: cmap.Down}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	row := NewRow(1)
+	row.ProbedBy(m, 2)
+	if got := row.Tick(m); !slices.Equal(got, []ais.NodeID{2}) {
+		t.Errorf("%v are probed, want node 2", got)
+	}
+}
+
 func TestOlderReleasesAreNotProbed(t *testing.T) {
 	m := mapOf(t, 3, feature.Automatic)
 	row := NewRow(1)
@@ -76,8 +103,8 @@ func TestALinkIsBrokenUntilItsFirstAnswer(t *testing.T) {
 			t.Fatalf("%v are probed, and the row is %v", probed, row.Links())
 		}
 	}
-	first := row.ProbedBy(2)
-	if second := row.ProbedBy(2); !first || second {
+	first := row.ProbedBy(m, 2)
+	if second := row.ProbedBy(m, 2); !first || second {
 		t.Errorf("probes back: %t, then %t; want once in a period", first, second)
 	}
 	row.Answered(2, Timing{})
