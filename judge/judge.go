@@ -221,5 +221,7 @@ func (n *node) countFall(now ais.Instant) {
 
 func (n *node) hasGivenBack() bool { return n.gaveBack && n.gaveEpoch >= n.epoch }
 
-// returnAt is when a node that is down may be alive again, if it renews.
-func (n *node) returnAt() ais.Instant { return n.entered + ais.Instant(n.wait) }
+// delayed reports whether a node has fallen too often to return now. That does not keep a last copy aside.
+func (n *node) delayed(now ais.Instant) bool {
+	return now < n.entered+ais.Instant(n.wait) && now >= n.choice.neededUntil
+}

@@ -55,7 +55,7 @@ func (n *node) outcast() bool {
 // before a new process of a node that is down is recorded, since that makes it alive.
 func (j *Judge) MayReturn(now ais.Instant, id ais.NodeID) bool {
 	n := j.nodes[id]
-	return n == nil || n.state != cmap.Down || now >= n.returnAt()
+	return n == nil || n.state != cmap.Down || !n.delayed(now)
 }
 
 // Aside reports whether a node is down or out, and stays so because of its links.
@@ -121,7 +121,7 @@ func (j *Judge) judge(now ais.Instant, n *node, nodes []*node, l Leases, may boo
 	case cmap.Down:
 		state, reason = j.judgeDown(now, n, nodes, may)
 	case cmap.Out:
-		if j.renews(now, n) && now >= n.returnAt() && !n.choice.aside && !j.untested(now, n) {
+		if j.renews(now, n) && !n.delayed(now) && !n.choice.aside && !j.untested(now, n) {
 			state, reason = cmap.Alive, "was out, and renews its lease again"
 		}
 	}
@@ -176,7 +176,7 @@ func (j *Judge) judgeDown(now ais.Instant, n *node, nodes []*node, may bool) (cm
 	}
 	if j.renews(now, n) {
 		switch {
-		case now < n.returnAt():
+		case n.delayed(now):
 			j.hold("node %s may return %s after it went down: it has failed too often within an hour", n.id, n.wait)
 		case n.choice.aside:
 			j.hold("node %s is set aside: it stays down until its links work again", n.id)
