@@ -71,7 +71,7 @@ func (k *keySync) run(ctx context.Context) error {
 		return err
 	}
 	for s, twins := range k.twins {
-		for _, l := range twins {
+		for _, l := range k.removable(twins) {
 			if present[s] && !k.kept[l] { // it was copied again, to stand above an older version that came late
 				if err := k.remove(ctx, l); err != nil {
 					return err
@@ -83,6 +83,16 @@ func (k *keySync) run(ctx context.Context) error {
 		return nil
 	}
 	return k.applyDeletions(ctx)
+}
+
+// removable returns the twins that may be earlier copies. One above a kept twin is a version of the same millisecond that
+// the source has deleted, and only the final pass applies deletions.
+func (k *keySync) removable(twins []int) []int {
+	firstKept := slices.IndexFunc(twins, func(l int) bool { return k.kept[l] })
+	if k.final || firstKept < 0 {
+		return twins
+	}
+	return twins[:firstKept]
 }
 
 // match finds the local versions that have the time, size and ETag of a source version.
