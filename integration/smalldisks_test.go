@@ -127,14 +127,18 @@ func TestOthersStandInForANodeThatCannotStore(t *testing.T) {
 	}
 	f, disks, photos := startSmallDisks(t, startFleet, 30)
 	full := f.nodes[0]
-	fillFilesystem(t, disks[0])
+	for _, disk := range disks {
+		fillFilesystem(t, disk)
+	}
 	f.awaitState(hangMax, f.nodes[1], f.id(full), "down")
 	photos = append(photos, putPhotos(t, full, "new", 30)...)
 	f.nodes[2].kill()
 	awaitPhotos(t, full, photos)
-	filler, _ := filepath.Glob(filepath.Join(disks[0], "other*"))
-	if err := os.Remove(filler[0]); err != nil {
-		t.Fatal(err)
+	for _, disk := range disks {
+		filler, _ := filepath.Glob(filepath.Join(disk, "other*"))
+		if err := os.Remove(filler[0]); err != nil {
+			t.Fatal(err)
+		}
 	}
 	f.awaitState(hangMax, f.nodes[1], f.id(full), "alive")
 }
