@@ -213,6 +213,7 @@ func TestOutdatedRecordOnASecondDiskIsNotRevived(t *testing.T) {
 		s.setState(cmap.Out, 2)
 		s.wantAcknowledged(s.startPut(3, "new"))
 		s.revive(2)
+		s.setState(cmap.Out, 1) // or that disk would need no backfill
 		s.settleMap()
 		s.wantValue("new", 3)
 	})
