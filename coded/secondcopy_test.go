@@ -68,3 +68,14 @@ func TestDamagedSecondCopyAtTheHolderIsNotKept(t *testing.T) {
 	n.rot(one, shelf.Mountpath, v)
 	n.wantIntact(set, data)
 }
+
+func TestShardThatStaysOnItsDiskIsNotRead(t *testing.T) {
+	n, data := newTown(t, 3, 2), bodies(1, 2, testSize)
+	set := n.encode(1, 2, 1, data)
+	v, one := set.Volume(2), n.nodes[n.cluster.Load().Holders(set)[2]]
+	shelf, _ := one.shelfOf(v)
+	n.rot(one, shelf.Mountpath, v) // a read would fail
+	if err := one.shift(t.Context(), v, spread.Keep, forRepair); err != nil {
+		t.Fatal(err)
+	}
+}

@@ -291,6 +291,10 @@ func (s *Sets) shift(ctx context.Context, v ais.VolumeID, keep keeper, why purpo
 	if intact, _ := shelves[at].Folder.Of(set); intact>>i&1 == 0 {
 		return nil // another writer has not finished it yet
 	}
+	duplicate := func(other Shelf) bool { return other.Folder != shelves[at].Folder && other.Folder.Has(v) }
+	if !slices.ContainsFunc(shelves, duplicate) {
+		return nil // another shard of its set has moved instead
+	}
 	if !copied { // it may be the damaged one, since a restart forgets damage
 		if err := s.verifyKept(ctx, shelves[at], v); err != nil {
 			return err
