@@ -322,6 +322,11 @@ type ListRequest struct {
 	// Partial accepts a page without the copies that no reachable node has. It must be set only for cached buckets:
 	// nodes that predate them refuse it. A check that a bucket is empty must not set it.
 	Partial bool
+	// At, unless zero, lists the objects of the snapshot with this cut. It excludes Versions and Tags.
+	At Cut
+	// Noncurrent lets a listing of versions skip the keys that have only a current version, at no cost for each. Nodes of
+	// release 0.4.0 refuse it.
+	Noncurrent bool
 }
 
 // ListEntry is a name or a common prefix.
@@ -440,4 +445,13 @@ type Bucket struct {
 	// Deleting is set while a delete finds out whether the bucket is empty: reads go on, a write is
 	// refused with kind Unavailable, checked when it is applied, not only when it arrives.
 	Deleting bool `json:"deleting,omitempty"`
+
+	// Taking and removing snapshots changes these, but not Revision.
+	Snapshots     []Snapshot   `json:"snapshots,omitempty"`     // oldest first
+	Cut           Cut          `json:"cut,omitzero"`            // of the newest snapshot, even a removed one
+	Freeze        *Freeze      `json:"freeze,omitempty"`        // nil unless a snapshot is being taken
+	Unsnapshotted ControlIndex `json:"unsnapshotted,omitempty"` // of the last removal of a snapshot
+
+	// At is set in the copy that a request gets if it names a snapshot. The store ignores it.
+	At *Snapshot `json:"-"`
 }

@@ -76,7 +76,7 @@ func (c ClusterInit) apply(next *View, _ ais.ControlIndex) (Result, error) {
 }
 
 func (c BucketCreate) check() error {
-	if c.Bucket.ID != 0 || c.Bucket.Revision != 0 || c.Bucket.Deleting {
+	if c.Bucket.ID != 0 || c.Bucket.Revision != 0 || c.Bucket.Deleting || len(c.Bucket.Snapshots) > 0 || c.Bucket.Freeze != nil {
 		return ais.NounErrorf(ais.Invalid, ais.NounBucket, "bucket %q: id, revision and state are assigned by the cluster", c.Bucket.Name)
 	}
 	if err := ais.CheckBucketName(c.Bucket.Name); err != nil {
@@ -92,6 +92,9 @@ func (c BucketCreate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	}
 	b := c.Bucket
 	b.ID, b.Revision, b.Deleting = ais.BucketID(at), at, false
+	if err := checkRetaining(&b); err != nil {
+		return Result{}, err
+	}
 	inheritQuota(next, &b)
 	next.byName = slices.Insert(slices.Clone(next.byName), i, &b)
 	next.byID = append(slices.Clone(next.byID), &b) // ids only grow
@@ -163,6 +166,9 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	}
 	if b.Versioning == ais.VersioningOff && old.Versioning != ais.VersioningOff {
 		return Result{}, ais.NounErrorf(ais.Invalid, ais.NounBucket, "bucket %q: versioning can be suspended, not switched off", old.Name)
+	}
+	if err := checkRetaining(&b); err != nil {
+		return Result{}, err
 	}
 	if err := next.notePolicy(old, b.Policy, at); err != nil {
 		return Result{}, err

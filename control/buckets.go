@@ -47,9 +47,9 @@ func NewBuckets(p Proposer, e Emptiness, now func() time.Time) *Buckets {
 // as their runner. It is called once, before anything else.
 func (b *Buckets) RunAs(node ais.NodeID, epoch func() ais.Epoch) { b.node, b.epoch = node, epoch }
 
-// Bucket finds a bucket by name. It takes no lock and does not allocate, unless there is none.
+// Bucket finds a bucket by name, or else a snapshot, as View.Readable does. For a bucket it takes no lock and does not allocate.
 func (b *Buckets) Bucket(name string) (*ais.Bucket, error) {
-	found, ok := b.state.View().Bucket(name)
+	found, ok := b.state.View().Readable(name)
 	if !ok {
 		return nil, notFound(name)
 	}
@@ -92,6 +92,7 @@ func (b *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 	view := b.state.View()
 	bucket.Policy = view.FullPolicy(bucket.Policy)
 	update := BucketUpdate{Bucket: bucket}
+	update.Bucket.Snapshots = nil // the state keeps its own
 	if old, ok := b.state.View().BucketByID(bucket.ID); ok {
 		if p, err := ais.ParsePolicy(bucket.Policy); err == nil && p.Data > 0 && p.Copies == p.Parity+1 && view.level < feature.CopyCountChanges {
 			p.Copies = copiesOf(old.Policy)
@@ -111,9 +112,9 @@ func (b *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 // DeleteBucket removes a bucket if it is empty, else the error is of kind Exists. While it looks, the
 // bucket refuses writes; whatever happens to the caller, it does not stay so.
 func (b *Buckets) DeleteBucket(ctx context.Context, name string) error {
-	bucket, err := b.Bucket(name)
-	if err != nil {
-		return err
+	bucket, ok := b.state.View().Bucket(name)
+	if !ok {
+		return notFound(name)
 	}
 	if bucket.Deleting {
 		return deletingError(bucket)

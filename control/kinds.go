@@ -79,6 +79,9 @@ var knownKinds = [...]kindRow{
 	{KindReceiptLapse, feature.Receipts, 1, false, decodeAs[ReceiptLapse]},
 	{KindSignOnSwitch, feature.UserLifecycle, 1, true, decodeAs[SignOnSwitch]},
 	{KindSignOnDelete, feature.UserLifecycle, 1, true, decodeAs[SignOnDelete]},
+	{KindBucketFreeze, feature.Snapshots, 1, false, decodeAs[BucketFreeze]},
+	{KindBucketThaw, feature.Snapshots, 1, false, decodeAs[BucketThaw]},
+	{KindBucketUnsnapshot, feature.Snapshots, 1, true, decodeAs[BucketUnsnapshot]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {
@@ -235,8 +238,14 @@ func levelOf(row *kindRow, c Command) uint32 {
 			return feature.Capacities
 		}
 	case BucketCreate:
+		if c.Bucket.Undo() > 0 {
+			return feature.Snapshots
+		}
 		second = namesCopies(c.Bucket.Policy)
 	case BucketUpdate:
+		if c.Bucket.Undo() > 0 {
+			return feature.Snapshots
+		}
 		if c.version() == 3 {
 			return feature.Roles
 		}

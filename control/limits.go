@@ -80,7 +80,7 @@ func encodedSize(item any) int {
 // the commands that are proposed and not yet applied; if the command fits only without them, the kind is Unavailable.
 func CheckLimits(v *View, c Command, pendingBytes int) error {
 	switch c := c.(type) {
-	case BucketCreate, BucketUpdate, GroupPut, PolicyPut, KeySwap, XactionCreate:
+	case BucketCreate, BucketUpdate, BucketThaw, GroupPut, PolicyPut, KeySwap, XactionCreate:
 	case UserPut:
 		if old, exists := v.User(c.User.Name); exists && c.User.Disabled && !old.Disabled {
 			return nil // an administrator can always disable a user

@@ -90,4 +90,5 @@ const (
 	InterimSets  = 14 // a set may have fewer data shards than its policy; an older node would copy it back into the main pool
 	Links        = 14 // a node answers probes of links, and reads reports of them; this goes by its own level, not the cluster's
 	LongNames    = 14 // groups and policies have names of up to 128 characters
+	Snapshots    = 14 // undo, snapshots and rollbacks of buckets; an older node would delete the versions that they keep
 )
