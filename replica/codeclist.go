@@ -19,6 +19,8 @@ const (
 	requestAfterVersion = 2
 	requestTags         = 4
 	requestPartial      = 8
+	requestAt           = 16
+	requestNoncurrent   = 32
 )
 
 // AppendTo appends the bytes of l.
@@ -86,7 +88,11 @@ func (l *ListHomed) AppendTo(b []byte) []byte {
 	r := &l.Request
 	b = appendBucket(b, r.Bucket)
 	b = appendBlob(appendBlob(appendBlob(b, r.Prefix), r.Delimiter), r.After)
-	b = append(b, bit(r.Versions, requestVersions)|bit(r.AfterVersion != nil, requestAfterVersion)|bit(r.Tags != nil, requestTags)|bit(r.Partial, requestPartial))
+	b = append(b, bit(r.Versions, requestVersions)|bit(r.AfterVersion != nil, requestAfterVersion)|bit(r.Tags != nil, requestTags)|bit(r.Partial, requestPartial)|
+		bit(!r.At.IsZero(), requestAt)|bit(r.Noncurrent, requestNoncurrent))
+	if !r.At.IsZero() {
+		b = append(b, r.At.Version()[:]...)
+	}
 	if r.AfterVersion != nil {
 		b = append(b, r.AfterVersion[:]...)
 	}
@@ -109,8 +115,15 @@ func DecodeListHomed(b []byte) (*ListHomed, error) {
 
 func (d *decoder) request() ais.ListRequest {
 	r := ais.ListRequest{Bucket: d.bucket(), Prefix: d.text(), Delimiter: d.text(), After: d.text()}
-	f := d.flags(requestVersions | requestAfterVersion | requestTags | requestPartial)
+	f := d.flags(requestVersions | requestAfterVersion | requestTags | requestPartial | requestAt | requestNoncurrent)
 	r.Versions, r.Partial = f&requestVersions != 0, f&requestPartial != 0
+	r.Noncurrent = f&requestNoncurrent != 0
+	if f&requestAt != 0 {
+		r.At = ais.CutOf(new(ais.VersionID(d.id16())))
+		if r.At.IsZero() {
+			d.fail(ais.Errorf(ais.Invalid, "the listing names an invalid cut"))
+		}
+	}
 	if f&requestAfterVersion != 0 {
 		v := ais.VersionID(d.id16())
 		r.AfterVersion = &v

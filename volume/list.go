@@ -84,7 +84,7 @@ func (s *Store) List(r *ais.ListRequest, keep func(ais.Slot) bool) (*ais.ListPag
 	if r.Tags != nil {
 		return s.listTagged(r, keep)
 	}
-	if r.Versions {
+	if r.Versions || !r.At.IsZero() {
 		return s.listVersions(r, keep)
 	}
 	base := appendBucket(nil, spaceCurrent, r.Bucket.ID)
@@ -217,8 +217,12 @@ func (s *Store) listVersions(r *ais.ListRequest, keep func(ais.Slot) bool) (*ais
 		return nil, s.readError(err)
 	}
 	err := w.start()
-	if err == nil {
+	switch {
+	case err != nil:
+	case r.At.IsZero():
 		err = w.fill()
+	default:
+		err = w.fillAt(r.At)
 	}
 	for _, it := range []*vacancy.Cursor{w.cur, w.ver} {
 		if e := it.Error(); err == nil && e != nil {
@@ -245,18 +249,11 @@ type versionWalk struct {
 }
 
 func (w *versionWalk) open() (err error) {
-	r := w.r
-	under := func(prefix []byte) (*vacancy.Cursor, error) {
-		return w.s.gaps.Open(w.s.db, prefix, successor(bytes.Clone(prefix)))
+	under := func(prefix []byte) vacancy.Range {
+		return vacancy.Range{Lower: prefix, Upper: successor(bytes.Clone(prefix))}
 	}
-	if w.cur, err = under(currentKey(nil, r.Bucket.ID, r.Prefix)); err != nil {
-		return w.s.indexError(err)
-	}
-	if w.ver, err = under(escapedFrom(w.verBase, r.Prefix)); err != nil {
-		_ = w.cur.Close()
-		return w.s.indexError(err)
-	}
-	return nil
+	w.cur, w.ver, err = w.s.gaps.OpenPair(w.s.db, under(currentKey(nil, w.r.Bucket.ID, w.r.Prefix)), under(escapedFrom(w.verBase, w.r.Prefix)))
+	return w.s.indexError(err)
 }
 
 // start moves to the beginning of the page.
@@ -320,23 +317,9 @@ func (w *versionWalk) fill() error {
 		shown = r.After
 	}
 	for {
-		var curName, verName []byte
-		if w.cur.Valid() {
-			curName = w.cur.Key()[len(w.curBase):]
-		}
-		if w.ver.Valid() {
-			n, _, ok := cutEscaped(w.ver.Key()[len(w.verBase):])
-			if !ok {
-				return ais.Errorf(ais.Corrupt, "cannot decode version key %x", w.ver.Key())
-			}
-			verName = n
-		}
-		if curName == nil && verName == nil {
-			return nil
-		}
-		name, it := curName, w.cur
-		if curName == nil || verName != nil && bytes.Compare(verName, curName) < 0 {
-			name, it = verName, w.ver
+		name, it, err := w.next()
+		if name == nil {
+			return err
 		}
 		if len(w.page.Entries) == r.Limit || w.seeks > seeksMax {
 			w.page.Truncated = true
@@ -364,18 +347,11 @@ func (w *versionWalk) fill() error {
 				continue
 			}
 		}
-		if r.Delimiter != "" {
-			if i := bytes.Index(name[len(r.Prefix):], []byte(r.Delimiter)); i >= 0 {
-				prefix := string(name[:len(r.Prefix)+i+len(r.Delimiter)])
-				w.page.Entries = append(w.page.Entries, ais.ListEntry{Name: prefix, IsPrefix: true})
-				next := successor([]byte(prefix))
-				if next == nil {
-					return nil
-				}
-				w.seeks++
-				w.seek(string(next))
-				continue
+		if prefix, folded := w.commonPrefix(name); folded {
+			if !w.fold(prefix) {
+				return nil
 			}
+			continue
 		}
 		e, err := listEntry(it.Value())
 		if err != nil {
@@ -387,4 +363,47 @@ func (w *versionWalk) fill() error {
 		w.page.Entries = append(w.page.Entries, e)
 		it.Next()
 	}
+}
+
+// next returns the name of the next row, and the cursor that is at it. The name is nil at the end and after an error.
+func (w *versionWalk) next() (name []byte, at *vacancy.Cursor, err error) {
+	if w.ver.Valid() {
+		var ok bool
+		if name, _, ok = cutEscaped(w.ver.Key()[len(w.verBase):]); !ok {
+			return nil, nil, ais.Errorf(ais.Corrupt, "cannot decode version key %x", w.ver.Key())
+		}
+	}
+	current := func() []byte { return w.cur.Key()[len(w.curBase):] }
+	if w.r.Noncurrent && name == nil {
+		return nil, nil, nil
+	}
+	if w.r.Noncurrent && w.cur.Valid() && bytes.Compare(current(), name) < 0 {
+		w.cur.SeekGE(append(bytes.Clone(w.curBase), name...))
+	}
+	if w.cur.Valid() && (name == nil || bytes.Compare(current(), name) <= 0) {
+		return current(), w.cur, nil
+	}
+	return name, w.ver, nil
+}
+
+// commonPrefix returns the entry into which the listing folds a name, if there is one.
+func (w *versionWalk) commonPrefix(name []byte) (string, bool) {
+	r := w.r
+	i := bytes.Index(name[len(r.Prefix):], []byte(r.Delimiter))
+	if r.Delimiter == "" || i < 0 {
+		return "", false
+	}
+	return string(name[:len(r.Prefix)+i+len(r.Delimiter)]), true
+}
+
+// fold shows a common prefix and moves behind its names. It reports whether any name can follow.
+func (w *versionWalk) fold(prefix string) bool {
+	w.page.Entries = append(w.page.Entries, ais.ListEntry{Name: prefix, IsPrefix: true})
+	next := successor([]byte(prefix))
+	if next == nil {
+		return false
+	}
+	w.seeks++
+	w.seek(string(next))
+	return true
 }

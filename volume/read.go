@@ -136,6 +136,10 @@ func (s *Store) lookup(bucket ais.BucketID, name string, v *ais.VersionID) (r ro
 		}
 		return row{}, false, ais.NounErrorf(ais.NotFound, ais.NounObject, "no object %q", name)
 	}
+	if cut := ais.CutOf(v); !cut.IsZero() {
+		r, err := s.lookupAt(bucket, name, cut)
+		return r, true, err
+	}
 	x, at, _, hasCur, err := s.find(s.db, nil, bucket, name, *v)
 	if err != nil {
 		return row{}, false, s.readError(err)

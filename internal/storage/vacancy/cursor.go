@@ -2,6 +2,7 @@ package vacancy
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -28,11 +29,37 @@ type Cursor struct {
 // Open returns a cursor over the keys from lower up to but not including upper. The caller closes it, and does not change
 // the bounds before that.
 func (t *Table) Open(db kv.DB, lower, upper []byte) (*Cursor, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.open(db, lower, upper)
+}
+
+// Range has the bounds of a cursor.
+type Range struct{ Lower, Upper []byte }
+
+// OpenPair is Open for two cursors that see the same moment, so that they show a row once while it moves between them.
+func (t *Table) OpenPair(db kv.DB, a, b Range) (first, second *Cursor, err error) {
+	t.mu.Lock()
+	moment := db.NewSnapshot()
+	first, err = t.open(moment, a.Lower, a.Upper)
+	if err == nil {
+		second, err = t.open(moment, b.Lower, b.Upper)
+	}
+	t.mu.Unlock()
+	err = errors.Join(err, moment.Close()) // an iterator keeps the tables that it reads
+	for _, c := range []*Cursor{first, second} {
+		if err != nil && c != nil {
+			_ = c.Close() // nothing was read
+		}
+	}
+	return first, second, err
+}
+
+// open needs the table's lock.
+func (t *Table) open(db kv.Reader, lower, upper []byte) (*Cursor, error) {
 	if bytes.Compare(lower, upper) > 0 {
 		lower = upper
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
 	it, err := db.NewIter(lower, upper)
 	if err != nil {
 		return nil, err
