@@ -42,6 +42,25 @@ func (f *flights) end(id flightID) {
 	delete(f.open, id)
 }
 
+// newest returns the id of the flight that has begun last.
+func (f *flights) newest() flightID {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.last
+}
+
+// anyUpTo reports whether a bucket has a flight that began no later than another.
+func (f *flights) anyUpTo(bucket ais.BucketID, last flightID) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for id, x := range f.open {
+		if x.bucket == bucket && id <= last {
+			return true
+		}
+	}
+	return false
+}
+
 // safe returns the last position, at most until, that no flight of a bucket can get.
 func (f *flights) safe(bucket ais.BucketID, until feed.Position) feed.Position {
 	f.mu.Lock()

@@ -54,10 +54,13 @@ func orderingOf(e *volume.Entry, c *ais.Condition) ordering {
 }
 
 // order returns the Created stamp for a write of a locked key, or for the deletion of its null version. It is zero
-// unless the bucket is paired.
+// unless the bucket is paired or has had a snapshot.
 func (o *operation) order(ctx context.Context, t *Target, a *ais.Arrival, what ordering) (created ais.Stamp, err error) {
-	if a == nil && !t.newest(o.bucket).Paired() {
-		return created, nil
+	if b := t.newest(o.bucket); a == nil && !b.Paired() {
+		if what == asDeletion {
+			return created, nil
+		}
+		return liftedStamp(t, b.Cut)
 	}
 	o.brief = true
 	found, err := o.lookLocked(ctx, t)

@@ -116,6 +116,9 @@ func (t *Target) current(h *homed) error {
 func (t *Target) List(ctx context.Context, _ ais.NodeID, q *replica.ListHomed) (*ais.ListPage, error) {
 	page, err := t.list(ctx, q.Map, &q.Request)
 	if err == nil {
+		err = checkCut(t, q.Request.Bucket, q.Request.At)
+	}
+	if err == nil {
 		err = t.opt.Lease()
 	}
 	return page, err
@@ -132,7 +135,7 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 		inside = r.After
 	}
 	if lacks := h.lacking(t, t.opt.Copies(r.Bucket.ID)); lacks.Count() > 0 {
-		if elsewhere, err = t.bringNames(ctx, h, lacks, r.Bucket, &replica.ListRaw{Prefix: r.Prefix, After: behind(r.After, r.Prefix, r.Delimiter), Versions: r.Versions, Limit: r.Limit, Tags: r.Tags}, r, inside, &bound); err != nil {
+		if elsewhere, err = t.bringNames(ctx, h, lacks, r.Bucket, &replica.ListRaw{Prefix: r.Prefix, After: behind(r.After, r.Prefix, r.Delimiter), Versions: r.Versions || !r.At.IsZero(), Limit: r.Limit, Tags: r.Tags}, r, inside, &bound); err != nil {
 			if partial = r.Partial && ais.IsKind(err, ais.Unavailable); !partial {
 				return nil, err
 			}
@@ -244,7 +247,7 @@ func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b
 		}
 		var entries []ais.ListEntry
 		if r.Tags == nil {
-			entries = found.entries(r)
+			entries = found.at(r.At).entries(r)
 		} else if entries, err = found.tagged(r); err != nil {
 			return err
 		}

@@ -500,6 +500,9 @@ func (f *finding) current() *ais.Object {
 
 // row finds a version; nil the current one.
 func (f *finding) row(v *ais.VersionID) (int, error) {
+	if cut := ais.CutOf(v); !cut.IsZero() {
+		return f.rowAt(cut)
+	}
 	for i := range f.rows {
 		if v == nil || f.rows[i].item.Version == *v {
 			return i, nil

@@ -73,11 +73,22 @@ func (t *Target) latch(ctx context.Context, o *operation) (*volume.Tx, error) {
 			return nil, notDone(err)
 		}
 		moved, err := t.stamping(ctx, o)
-		if err == nil && !moved {
+		if err != nil {
+			tx.End()
+			return nil, err
+		}
+		if moved {
+			tx.End()
+			continue
+		}
+		// Asked after the write is counted: either the freeze is seen here, or Drain sees the write.
+		b := t.newest(o.bucket)
+		if b.Freeze == nil {
 			return tx, nil
 		}
+		t.drop(o)
 		tx.End()
-		if err != nil {
+		if err := t.opt.AwaitThaw(ctx, b); err != nil {
 			return nil, err
 		}
 	}
@@ -222,6 +233,17 @@ func (t *Target) unstuck(s *slotState, key nameKey) error {
 
 // Open opens an object version; the caller closes the reader.
 func (t *Target) Open(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (ais.ObjectReader, error) {
+	r, err := t.openVersion(ctx, b, name, v)
+	if gone := checkCut(t, b, ais.CutOf(v)); gone != nil {
+		if err == nil {
+			_ = r.Close() // nothing was read
+		}
+		return nil, gone
+	}
+	return r, err
+}
+
+func (t *Target) openVersion(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (ais.ObjectReader, error) {
 	t.budget.Served()
 	o, err := t.operate(b, name)
 	if err != nil {
@@ -261,12 +283,16 @@ func (t *Target) Open(ctx context.Context, b *ais.Bucket, name string, v *ais.Ve
 
 // Stat gives an object version without its bytes.
 func (t *Target) Stat(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (*ais.Object, error) {
-	return readMetadata(ctx, t, b, name, v == nil, func(o *operation, found *finding) (*ais.Object, error) {
+	x, err := readMetadata(ctx, t, b, name, v == nil, func(o *operation, found *finding) (*ais.Object, error) {
 		if found != nil {
 			return found.stat(v)
 		}
 		return o.lead.Stat(b.ID, name, v)
 	})
+	if gone := checkCut(t, b, ais.CutOf(v)); gone != nil {
+		return nil, gone
+	}
+	return x, err
 }
 
 // readMetadata calls read until its result may be given to a client. newest is that of the operation.
@@ -478,7 +504,7 @@ func (t *Target) checkDelete(ctx context.Context, o *operation, tx *volume.Tx, r
 	switch {
 	case r.Version == nil && b.Versioning != ais.VersioningOff:
 		return ais.Errorf(ais.StaleMap, "versioning was enabled on bucket %q during the request", b.Name)
-	case r.Version == nil || r.Condition.IsZero() && !locks:
+	case r.Version == nil || r.Condition.IsZero() && !locks && !b.Retains():
 		return t.check(ctx, o, tx, &r.Condition)
 	}
 	found, err := o.lookLocked(ctx, t)
@@ -487,6 +513,11 @@ func (t *Target) checkDelete(ctx context.Context, o *operation, tx *volume.Tx, r
 	}
 	if err := checkNewest(tx, found, r.Condition.IfNewest); err != nil {
 		return err
+	}
+	if b.Retains() {
+		if err := o.checkRetained(b, found, r, t.opt.Earliest()); err != nil {
+			return err
+		}
 	}
 	var x *ais.Object
 	switch {

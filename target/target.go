@@ -34,6 +34,8 @@ type Options struct {
 	BucketOpen func(ais.BucketID) error
 	// Bucket gives a bucket as it is now: it may change while a body comes. Nil: it is as the request has it.
 	Bucket func(ais.BucketID) (*ais.Bucket, bool)
+	// AwaitThaw waits for the end of a bucket's Freeze. It may be nil if no bucket is ever frozen.
+	AwaitThaw func(context.Context, *ais.Bucket) error
 	// Buckets gives all of them.
 	Buckets func() []*ais.Bucket
 	// Copies is how many replicas hold every record of a bucket; asked while replaying, too.
