@@ -157,6 +157,7 @@ func (n *node) routes() *transport.Mux {
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		n.courier.Serve(m, n.local.Receiver())
 		n.emptiness.Serve(m)
+		n.snapshots.Serve(m)
 		n.handover.Serve(m, n.forwarded.Admit)
 		local.Uploads{Store: n.local}.Serve(m)
 		n.state.Handle(m, n.feeds.Routes()...)

@@ -172,6 +172,7 @@ func (n *node) openBuckets(g *group) {
 	n.catchup = buckets.New(g.ctx, buckets.Config{Table: n.buckets, State: n.state, Network: n.network.ByID(),
 		SoleVoter: n.replica.SoleVoter,
 		Primary:   func() ais.NodeID { return n.replica.Status().Primary }, Updated: n.awaitConvertJob, Log: n.log})
+	n.snapshots = buckets.NewSnapshots(n.catchup, n.local.Receiver(), n.everywhere)
 }
 
 func (n *node) openEvents() {

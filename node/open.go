@@ -131,6 +131,7 @@ func (n *node) openCluster(g *group) error {
 	g.start("generation", controlPhase, n.member.FollowGeneration)
 	g.start("removal", controlPhase, n.member.FollowRemoval)
 	g.start("deletes of buckets", leavePhase, n.deletes().Own)
+	g.start("snapshots of buckets", leavePhase, n.snapshots.Run)
 	g.start("keys", controlPhase, n.keys.Run)
 	return nil
 }

@@ -220,6 +220,7 @@ type node struct {
 	people     *users.Directory
 	buckets    *control.Buckets
 	emptiness  *buckets.Emptiness
+	snapshots  *buckets.Snapshots
 	catchup    *buckets.Buckets
 	events     *events.Emitter
 	journals   *watch.Targets

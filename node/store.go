@@ -31,6 +31,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 	t, err := target.Open(ctx, target.Options{
 		Self: n.dir.Record.Node, Disks: n.dir.Disks, Seed: uint64(view.Cluster().HashSeed), Map: view.Map(),
 		BucketOpen:    n.state.BucketOpen,
+		AwaitThaw:     n.state.AwaitThaw,
 		Bucket:        n.state.BucketByID,
 		Buckets:       n.state.Buckets,
 		Copies:        n.state.CopiesOf,

@@ -1,6 +1,9 @@
 package nodestate
 
 import (
+	"context"
+	"time"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 )
@@ -39,6 +42,23 @@ func (s *State) BucketOpen(id ais.BucketID) error {
 		return ais.NounErrorf(ais.Unavailable, ais.NounBucket, "bucket %q is being deleted", b.Name)
 	}
 	return nil
+}
+
+// FreezeMax is how long the writes of a bucket wait for a snapshot. It covers the failover of a silent node.
+const FreezeMax = 15 * time.Second
+
+// AwaitThaw waits for the end of the freeze that b has.
+func (s *State) AwaitThaw(ctx context.Context, b *ais.Bucket) error {
+	ctx, cancel := context.WithTimeout(ctx, FreezeMax)
+	defer cancel()
+	err := s.Await(ctx, func(v *control.View) bool {
+		now, ok := v.BucketByID(b.ID)
+		return !ok || now.Freeze == nil
+	})
+	if err != nil {
+		return ais.NounErrorf(ais.Unavailable, ais.NounSnapshot, "a snapshot of bucket %q is being taken", b.Name)
+	}
+	return s.BucketOpen(b.ID)
 }
 
 // Copies returns how many copies a bucket keeps.

@@ -42,6 +42,15 @@ func (r Receiver) Quiesce(ctx context.Context, b *ais.Bucket) error {
 	return t.Quiesce(ctx, b)
 }
 
+// Drain waits for the writes that a bucket has in progress now.
+func (r Receiver) Drain(ctx context.Context, b *ais.Bucket) error {
+	t, err := r.target()
+	if err != nil {
+		return err
+	}
+	return t.Drain(ctx, b)
+}
+
 // Write implements courier.Receiver.
 func (r Receiver) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 	t, err := r.target()

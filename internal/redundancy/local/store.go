@@ -42,6 +42,7 @@ type Target interface {
 	Head(ctx context.Context, b *ais.Bucket, key string, v ais.VersionID) (siteorder.History, error)
 	Commit(ctx context.Context, b *ais.Bucket, r *target.Received) (target.Committed, error)
 	Quiesce(ctx context.Context, b *ais.Bucket) error
+	Drain(ctx context.Context, b *ais.Bucket) error
 }
 
 // Events records changes. After an error the change must not be acknowledged. *events.Emitter is one.
@@ -117,7 +118,7 @@ func (s *Store) Ready(bucket, key string, write bool) error {
 	if err := s.state.Lease(); err != nil {
 		return err
 	}
-	b, ok := s.state.View().Bucket(bucket)
+	b, ok := s.state.View().Readable(bucket)
 	if key != "" && !ok {
 		return nil // the handler finds out whether the bucket exists
 	}
@@ -135,7 +136,7 @@ func (s *Store) Ready(bucket, key string, write bool) error {
 
 // ReadsSlowly implements proxy.Config.Slow.
 func (s *Store) ReadsSlowly(bucket, key string) bool {
-	b, ok := s.state.View().Bucket(bucket)
+	b, ok := s.state.View().Readable(bucket)
 	t := s.opened.Load()
 	return ok && t != nil && t.ReadsSlowly(b.ID, key)
 }

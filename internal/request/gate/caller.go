@@ -186,7 +186,7 @@ func (c *Caller) Precheck(action string, on Resource) error {
 // NotDenied returns nil unless a policy denies an action that needs no permission of its own.
 func (c *Caller) NotDenied(action string, on Resource) error {
 	err := c.decide(action, on)
-	if ais.IsKind(err, ais.Denied) && ais.NounOf(err) != ais.NounPolicy {
+	if ais.IsKind(err, ais.Denied) && ais.NounOf(err) != ais.NounPolicy && ais.NounOf(err) != ais.NounSnapshot {
 		return nil
 	}
 	return c.logDecision(err)
@@ -199,6 +199,7 @@ func (c *Caller) ask(action string, on Resource) {
 }
 
 func (c *Caller) decide(action string, on Resource) error {
+	readOnly := checkSnapshot(action, on)
 	if on.Version != nil {
 		action = cmp.Or(versionActions[action], action)
 	}
@@ -210,6 +211,9 @@ func (c *Caller) decide(action string, on Resource) error {
 	c.ask(action, on)
 	if c.reserved(on.Bucket) {
 		return c.restrict(denied())
+	}
+	if readOnly != nil {
+		return c.restrict(readOnly)
 	}
 	var err error
 	if c.vouched {

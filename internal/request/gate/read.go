@@ -15,11 +15,7 @@ func (c *Caller) Open(action string, on Resource) (r ais.ObjectReader, err error
 	if err := c.refresh(on); err != nil {
 		return nil, err
 	}
-	if on.Remote {
-		r, err = c.gate.config.Source(c.ctx, on.Bucket, on.Key, on.Version)
-	} else {
-		r, err = c.gate.config.Objects.Open(c.ctx, on.Bucket, on.Key, on.Version)
-	}
+	r, err = c.open(on)
 	if err != nil {
 		return nil, c.missing(on.Bucket, on.Key, err)
 	}
@@ -59,11 +55,34 @@ func (c *Caller) AllowDetail(action string, on Resource, o *ais.Object) error {
 	return c.confirm(action, on, o)
 }
 
+func (c *Caller) open(on Resource) (r ais.ObjectReader, err error) {
+	if on.Remote {
+		r, err = c.gate.config.Source(c.ctx, on.Bucket, on.Key, on.stored())
+	} else {
+		r, err = c.gate.config.Objects.Open(c.ctx, on.Bucket, on.Key, on.stored())
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := on.checkFound(r.Object()); err != nil {
+		_ = r.Close() // nothing was read
+		return nil, err
+	}
+	return r, nil
+}
+
 func (c *Caller) stat(on Resource) (*ais.Object, error) {
 	if !on.Remote {
-		return c.gate.config.Objects.Stat(c.ctx, on.Bucket, on.Key, on.Version)
+		o, err := c.gate.config.Objects.Stat(c.ctx, on.Bucket, on.Key, on.stored())
+		if err == nil {
+			err = on.checkFound(o)
+		}
+		if err != nil {
+			return nil, err
+		}
+		return o, nil
 	}
-	r, err := c.gate.config.Source(c.ctx, on.Bucket, on.Key, on.Version)
+	r, err := c.open(on)
 	if err != nil {
 		return nil, err
 	}
@@ -79,6 +98,9 @@ func (c *Caller) List(r *ais.ListRequest) (*ais.ListPage, error) {
 	}
 	if err := c.Allow(action, Resource{Bucket: r.Bucket}); err != nil {
 		return nil, err
+	}
+	if r.Bucket.At != nil {
+		return c.listSnapshot(*r)
 	}
 	r.Partial = r.CopiesOnly && r.Bucket.Cached() // the others cannot be served
 	if r.Tags != nil && !r.Tags.OfArchive() {

@@ -40,7 +40,7 @@ func (p Places) Sole() (proxy.Home, bool) {
 // Home implements proxy.Places.
 func (p Places) Home(bucket, key string) (proxy.Home, bool) {
 	view := p.state.View()
-	b, ok := view.Bucket(bucket)
+	b, ok := view.Readable(bucket)
 	if !ok {
 		return homeOf(view.Map(), p.state.Self())
 	}
@@ -54,7 +54,7 @@ func (p Places) Home(bucket, key string) (proxy.Home, bool) {
 // Copies implements proxy.Places.
 func (p Places) Copies(bucket, key string) (copies []proxy.Home) {
 	view := p.state.View()
-	b, ok := view.Bucket(bucket)
+	b, ok := view.Readable(bucket)
 	if !ok {
 		return nil
 	}

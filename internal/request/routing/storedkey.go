@@ -4,7 +4,7 @@ import "github.com/ais/ais/internal/request/gate"
 
 // StoredKey implements proxy.Config.StoredKey.
 func (p Places) StoredKey(bucket, key string) string {
-	b, ok := p.state.View().Bucket(bucket)
+	b, ok := p.state.View().Readable(bucket)
 	if !ok {
 		return key
 	}
