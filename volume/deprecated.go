@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/siteorder"
@@ -82,4 +83,12 @@ func ShardSize(s *Store) int64 {
 // Deprecated: use [Store.TakeLocations].
 func TakeLocations(ctx context.Context, s *Store, write ais.WriteID, list []byte) error {
 	return s.TakeLocations(ctx, write, list)
+}
+
+// SyncsQuickly reports whether the store's recent small syncs were too quick for a hard disk.
+//
+// Deprecated: that does not tell the kind of a disk behind a write-back cache.
+func (s *Store) SyncsQuickly() bool {
+	quickest := time.Duration(s.small.quickest.Load())
+	return quickest > 0 && quickest < 5*time.Millisecond
 }
