@@ -7,4 +7,6 @@
 // Emptiness decides whether a bucket can be deleted. A listing alone would miss writes in progress. Each serving target
 // therefore first applies the state in which the bucket refuses writes, and waits for those that it has already
 // admitted. The listing that follows is conclusive.
+//
+// Snapshots stops the writes of a bucket in a similar way, for the moment of a snapshot.
 package buckets

@@ -15,7 +15,7 @@ import (
 	"github.com/ais/ais/transport"
 )
 
-var drainCall = rpc.Method[request, rpc.None]{Path: "/target/drain", Codec: rpc.JSON}
+var drainCall = rpc.Method[drainRequest, rpc.None]{Path: "/target/drain"}
 
 const (
 	// drainPatience bounds one round of calls. The next round leaves out the targets that are down by then.
@@ -116,7 +116,7 @@ func (s *Snapshots) drainAlive(ctx context.Context, b *ais.Bucket) error {
 	ctx, cancel := context.WithTimeout(ctx, drainPatience)
 	defer cancel()
 	view := s.state.View()
-	q := request{Bucket: b.ID, Index: view.Index()}
+	q := drainRequest{Bucket: uint64(b.ID), Index: uint64(view.Index())}
 	return flow.Each(ctx, flow.Unlimited, view.Map().Members(), func(ctx context.Context, n *cmap.Node) (err error) {
 		switch {
 		case n.State != cmap.Alive:
@@ -132,11 +132,11 @@ func (s *Snapshots) drainAlive(ctx context.Context, b *ais.Bucket) error {
 // Serve adds the route that other nodes call on a target.
 func (s *Snapshots) Serve(m *transport.Mux) { s.state.Handle(m, drainCall.Handle(s.serveDrain)) }
 
-func (s *Snapshots) serveDrain(ctx context.Context, _ ais.NodeID, r request) (rpc.None, error) {
-	if err := s.state.Reach(ctx, r.Index); err != nil {
+func (s *Snapshots) serveDrain(ctx context.Context, _ ais.NodeID, r drainRequest) (rpc.None, error) {
+	if err := s.state.Reach(ctx, ais.ControlIndex(r.Index)); err != nil {
 		return rpc.None{}, err
 	}
-	b, err := s.state.Bucket(r.Bucket, 0)
+	b, err := s.state.Bucket(ais.BucketID(r.Bucket), 0)
 	if err != nil {
 		return rpc.None{}, err
 	}
