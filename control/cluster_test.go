@@ -176,7 +176,7 @@ func (unknown) Kind() Kind { return "key.paint" }
 
 func TestCheckLevel(t *testing.T) {
 	for i := range knownKinds {
-		if knownKinds[i].level > feature.Receipts {
+		if knownKinds[i].level > feature.Snapshots {
 			t.Errorf("kind %s has level %d: put it beside its level", knownKinds[i].kind, knownKinds[i].level)
 		}
 	}

@@ -49,6 +49,15 @@ func drawCommand(t *rapid.T, v *View) Command {
 	case KindBucketUndelete:
 		id, revision := bucket()
 		return BucketUndelete{ID: id, Revision: revision}
+	case KindBucketFreeze:
+		id, _ := bucket()
+		return BucketFreeze{ID: id, Snapshot: name(), Node: nodeID()}
+	case KindBucketThaw:
+		id, _ := bucket()
+		return BucketThaw{ID: id, Freeze: revision(), Snapshot: name()}
+	case KindBucketUnsnapshot:
+		id, _ := bucket()
+		return BucketUnsnapshot{ID: id, Snapshot: name()}
 	case KindKeyPut:
 		return KeyPut{Key{AccessKey: fmt.Sprint("key-", small("key")), Secret: "secret", Root: rapid.Bool().Draw(t, "root")}}
 	case KindKeyDelete:

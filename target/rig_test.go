@@ -43,6 +43,9 @@ type rig struct {
 	stop        func()
 
 	resilverOnce, resilverBegun atomic.Bool // a run may begin, and is then stopped
+
+	bucket    func(ais.BucketID) (*ais.Bucket, bool)
+	awaitThaw func(context.Context, *ais.Bucket) error
 }
 
 type mountEvent struct {
@@ -93,7 +96,7 @@ func (r *rig) start() {
 		first = r.cluster
 	}
 	target, err := Open(context.Background(), Options{Self: rigNode, Disks: paths, Seed: 7, Map: first, Volume: r.config,
-		Logger: slog.New(listener{r.said}), BucketOpen: r.bucketOpen,
+		Logger: slog.New(listener{r.said}), BucketOpen: r.bucketOpen, Bucket: r.bucket, AwaitThaw: r.awaitThaw,
 		Buckets:     func() []*ais.Bucket { return []*ais.Bucket{{ID: 1}} },
 		Copies:      func(ais.BucketID) int { return max(r.copies, 1) },
 		Peers:       nobody{},
