@@ -57,6 +57,7 @@ type Config struct {
 	Archives    archive.Lister // optional; without it the status says nothing about archives
 	Devices     Devices        // optional; without it there are no block devices
 	Caches      Caches         // optional; without it cached buckets report no figures
+	Snapshots   gate.Snapshots // optional; without it no snapshot of a bucket is taken or removed
 	Log         *slog.Logger
 
 	Identity *identity.Service  // optional; without it there are no identity providers

@@ -243,6 +243,44 @@ paths:
                   result: {type: string, enum: [equal, stored, wanted, newer, locked]}
                   parts: {type: array, items: {type: integer}, description: The parts that have arrived of a version that is wanted.}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/snapshots:
+    parameters:
+      - {$ref: "#/components/parameters/bucket"}
+    get:
+      tags: [buckets]
+      operationId: listBucketSnapshots
+      summary: List the snapshots of a bucket
+      description: Requires `s3:ListBucket`.
+      responses:
+        "200":
+          description: The snapshots, oldest first.
+          content: {application/json: {schema: {$ref: "#/components/schemas/BucketSnapshotList"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [buckets]
+      operationId: createBucketSnapshot
+      summary: Take a snapshot of a versioned bucket
+      description: Requires `ais:CreateSnapshot`. The routes that list and read objects take `BUCKET@NAME` as a bucket.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/BucketSnapshotCreate"}}}
+      responses:
+        "201":
+          description: The snapshot.
+          content: {application/json: {schema: {$ref: "#/components/schemas/BucketSnapshot"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/snapshots/{snapshot}:
+    parameters:
+      - {$ref: "#/components/parameters/bucket"}
+      - {name: snapshot, in: path, required: true, schema: {type: string}}
+    delete:
+      tags: [buckets]
+      operationId: deleteBucketSnapshot
+      summary: Remove a snapshot of a bucket
+      description: Requires `ais:DeleteSnapshot`, and an administrator if the bucket has undo.
+      responses:
+        "204": {description: Deleted.}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/objects:
     get:
       tags: [objects]
@@ -2552,6 +2590,27 @@ components:
         quota_bytes: {type: integer, format: int64}
         quota_objects: {type: integer, format: int64}
         over_quota: {type: boolean, description: The bucket is at or above one of its limits.}
+    BucketSnapshot:
+      type: object
+      additionalProperties: false
+      required: [name, created, s3_bucket]
+      properties:
+        name: {type: string}
+        created: {type: string, format: date-time}
+        s3_bucket: {type: string, description: The read-only bucket as which S3 clients see the snapshot.}
+        hidden: {type: boolean, description: "`s3_bucket` is the name of a real bucket, or is too long after a rename. `BUCKET@NAME` still works."}
+    BucketSnapshotList:
+      type: object
+      additionalProperties: false
+      required: [snapshots]
+      properties:
+        snapshots: {type: array, items: {$ref: "#/components/schemas/BucketSnapshot"}}
+    BucketSnapshotCreate:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {type: string}
     ReplicationStatus:
       type: object
       additionalProperties: false

@@ -54,6 +54,8 @@ func takeStores(c *Config) *gate.Gate {
 	}
 	c.Objects, c.Uploads, c.Buckets, c.Source = nil, nil, nil, nil
 	c.Feed = nil
+	guarded.Snapshots = c.Snapshots
+	c.Snapshots = nil
 	return gate.New(guarded)
 }
 
@@ -67,6 +69,8 @@ var userRoutes = map[string]bool{
 	"POST /v1/buckets/{bucket}/pairing": true,
 
 	"GET /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants/revoke": true,
+
+	"GET /v1/buckets/{bucket}/snapshots": true, "POST /v1/buckets/{bucket}/snapshots": true, "DELETE /v1/buckets/{bucket}/snapshots/{snapshot}": true,
 
 	"GET /v1/cluster": true, "GET /v1/cluster/map": true,
 	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,

@@ -18,6 +18,7 @@ func newBucket(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "bucket", Short: "Create, list, change and remove buckets", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newBucketCreate(s, g), newBucketList(s, g), newBucketProps(s, g), newBucketRemove(s, g))
+	c.AddCommand(newBucketSnapshot(s, g), newBucketSnapshots(s, g))
 	c.AddCommand(newBucketAllow(s, g), newBucketRevoke(s, g), newBucketGrants(s, g))
 	return c
 }
@@ -300,11 +301,17 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 func newBucketRemove(s Surroundings, g *globals) *cobra.Command {
 	var force bool
 	c := &cobra.Command{
-		Use:   "rm BUCKET…",
-		Short: "Remove empty buckets, or with --force buckets and their contents",
+		Use:   "rm BUCKET[@SNAPSHOT]…",
+		Short: "Remove snapshots and empty buckets, or with --force buckets and their contents",
 		Args:  cobra.MinimumNArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			for _, arg := range args {
+				if strings.Contains(arg, "@") {
+					if err := removeBucketSnapshot(c.Context(), s, g, r, arg); err != nil {
+						return err
+					}
+					continue
+				}
 				name, err := parseBucket(arg)
 				if err != nil {
 					return err
@@ -326,7 +333,7 @@ func newBucketRemove(s Surroundings, g *globals) *cobra.Command {
 		}),
 	}
 	c.Flags().BoolVar(&force, "force", false, "also delete all objects, as a job that continues if this command is interrupted")
-	c.ValidArgsFunction = completeArgs(g, completeBucket)
+	c.ValidArgsFunction = completeArgs(g, completeReadable)
 	return c
 }
 

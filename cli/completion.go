@@ -84,7 +84,7 @@ func completeObject(ctx context.Context, g *globals, toComplete string) (names [
 	}
 	bucket, prefix, inside := strings.Cut(toComplete, "/")
 	if !inside {
-		return bucketNames(ctx, g, "/"), more
+		return readableNames(ctx, g, toComplete, "/"), more
 	}
 	ask(ctx, g, func(ctx context.Context, r *remote) error {
 		page, err := r.List(ctx, bucket, api.ListQuery{Prefix: prefix, Delimiter: "/", Limit: 100})

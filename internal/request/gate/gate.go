@@ -73,6 +73,8 @@ type Config struct {
 	Region  string
 	// DefaultQuota returns the quota of a new bucket. It may be nil.
 	DefaultQuota func() ais.Quota
+	// Snapshots may be nil.
+	Snapshots Snapshots
 	// Time is the cluster time, for jobs. Nil: the machine's.
 	Time *clustertime.Clock
 }
