@@ -30,7 +30,8 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
 		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
 		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo(), TrimSlashes: gate.TrimsSlashes(b),
-		Backend: b.Backend(), BackendSize: b.BackendSize(), BackendMaxAge: showMaxAge(b), Ownership: ownership, ACLs: acls}
+		Backend: b.Backend(), BackendSize: b.BackendSize(), BackendMaxAge: showMaxAge(b), Ownership: ownership, ACLs: acls,
+		Undo: control.FormatUndo(b.Undo())}
 }
 
 // versioningNames are the states of versioning.
@@ -92,8 +93,11 @@ func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
 	if err := checkPolicy(in.Policy, in.MinCopies); err != nil {
 		return err
 	}
-	b, err := askedOf(r).caller.CreateBucket(ais.Bucket{Name: in.Name, Policy: in.Policy,
-		MinCopies: in.MinCopies})
+	wanted := ais.Bucket{Name: in.Name, Policy: in.Policy, MinCopies: in.MinCopies}
+	if _, err := setUndo(askedOf(r).caller, h.config.State.View(), &wanted, &in.Undo); err != nil {
+		return err
+	}
+	b, err := askedOf(r).caller.CreateBucket(wanted)
 	if err != nil {
 		return err
 	}
@@ -177,6 +181,10 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := checkPolicy(b.Policy, b.MinCopies); err != nil {
 			return err
 		}
+		freed, err := setUndo(askedOf(r).caller, view, &b, in.Undo)
+		if err != nil {
+			return err
+		}
 		if err := in.versions(&b); err != nil {
 			return err
 		}
@@ -224,7 +232,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		warnings = slices.Concat(warnings, notes, limits, lapsed)
+		warnings = slices.Concat(warnings, notes, limits, lapsed, freed)
 		changed, err := askedOf(r).caller.UpdateBucket(old, b, in.actions()...)
 		if err == nil && owner != "" {
 			changed, err = giveBucket(r.Context(), &h.config, *changed, owner)

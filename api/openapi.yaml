@@ -2469,6 +2469,7 @@ components:
         min_copies: {type: integer, description: Replicas that must be available for a write. 0 uses the policy's default.}
         region: {type: string}
         feed: {type: boolean, description: The change feed is on.}
+        undo: {type: string, description: "How long the bucket keeps what is overwritten or deleted, such as `7d`. Absent if it has no undo."}
         trim_slashes: {type: boolean, description: S3 requests ignore the leading slashes of a key.}
         ownership: {type: string, enum: [BucketOwnerEnforced, BucketOwnerPreferred, ObjectWriter], description: The object ownership that is in force.}
         acls: {type: string, enum: [auto, enabled, disabled, ignored], description: "What the bucket does with ACLs. With `auto`, those of objects apply, and the bucket's owner owns every object."}
@@ -2667,6 +2668,7 @@ components:
         name: {type: string, description: 3 to 63 characters of a-z 0-9 - and .}
         policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty is the cluster's default."}
         min_copies: {type: integer, minimum: 0, maximum: 16}
+        undo: {type: string, description: "How long to keep what is overwritten or deleted, such as `7d`."}
     Tolerance:
       description: |
         How many more nodes, or alternatively disks, can fail before part of the bucket becomes unreadable. An
@@ -2702,6 +2704,7 @@ components:
         versioning: {type: string, enum: [enabled, suspended], description: The server also accepts other letter case and `true` for `enabled`.}
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
+        undo: {type: string, description: "A period such as `7d`, which enables versioning, or `off`. A longer one also requires `s3:PutBucketVersioning` and `s3:PutLifecycleConfiguration`, and a shorter one `ais-admin:Administer`."}
         trim_slashes: {type: boolean, description: "Makes S3 requests ignore the leading slashes of a key, as MinIO does. The bucket must have no such key and no backend."}
         acls: {type: string, enum: [auto, enabled, disabled, ignored], description: "Replaces the ownership controls, unless the bucket has this mode already. Requires `s3:PutBucketOwnershipControls`."}
         replicate: {type: string, description: "Replicates the bucket to `REMOTE/BUCKET[/PREFIX]` and turns its feed on; the empty string ends that. Requires `ais-admin:Administer`."}

@@ -53,6 +53,7 @@ func newBucketCreate(s Surroundings, g *globals) *cobra.Command {
 	}
 	c.Flags().StringVar(&create.Policy, "policy", "", "redundancy policy: copies=N or ec=K+M (default: the cluster's bucket.policy)")
 	c.Flags().IntVar(&create.MinCopies, "min-copies", 0, "replicas that must be available for a write (default: derived from the policy)")
+	c.Flags().StringVar(&create.Undo, "undo", "", "keep what is overwritten or deleted for this long, such as 7d")
 	c.ValidArgsFunction = completeNothing
 	return c
 }
@@ -115,6 +116,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   policy         copies=N or ec=K+M; empty selects the cluster's default
   min_copies     replicas that must be available for a write
   versioning     enabled or suspended
+  undo           how long to keep what is overwritten or deleted, such as 7d, or off; it enables versioning
   object_lock    enabled, or a default retention such as 'governance 30 days'
   quota_bytes    limit on all versions and open uploads, such as 10Gi; 0 or none removes it
   quota_objects  limit on the number of objects; 0 or none removes it
@@ -211,6 +213,8 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 			change.Archive = &value
 		case "versioning":
 			change.Versioning = &value
+		case "undo":
+			change.Undo = &value
 		case "object_lock":
 			change.ObjectLock = &value
 		case "quota_bytes":
@@ -223,7 +227,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 			}
 		default:
 			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate", "archive", "owner",
-				"backend", "backend_size", "backend_max_age", "trim_slashes", "acls"}
+				"backend", "backend_size", "backend_max_age", "trim_slashes", "acls", "undo"}
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}
@@ -273,6 +277,9 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("region", orDash(b.Region))
 	t.add("ownership", orDash(b.Ownership))
 	t.add("acls", orDash(b.ACLs))
+	if b.Undo != "" {
+		t.add("undo", b.Undo)
+	}
 	if b.TrimSlashes {
 		t.add("trim_slashes", "true")
 	}

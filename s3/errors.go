@@ -303,7 +303,7 @@ func failureOf(err error) *failure {
 				f.message = e.Message
 			}
 		case ais.Denied:
-			if noun == ais.NounPolicy {
+			if noun == ais.NounPolicy || noun == ais.NounRetained {
 				f.message = e.Message
 			}
 		case ais.Exhausted:

@@ -61,6 +61,9 @@ func (r *request) putBucketVersioning() error {
 		if _, locks := b.ObjectLock(); locks && state != ais.VersioningEnabled {
 			return failWith(codeInvalidBucketState, "An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.")
 		}
+		if b.Retains() && state != ais.VersioningEnabled {
+			return failWith(codeInvalidBucketState, "The bucket has undo or snapshots, so versioning cannot be suspended.")
+		}
 		b.Versioning = state
 		if d.MFADelete != "" {
 			setProperty(b, gate.MFADeleteProperty, d.MFADelete)

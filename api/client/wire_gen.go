@@ -40,6 +40,8 @@ type Bucket struct {
 	// OwnerName is the name of Owner. Public is set if the bucket's policy or ACL allows anonymous callers something.
 	OwnerName string `json:"owner_name,omitempty"`
 	Public    bool   `json:"public,omitempty"`
+	// Undo is how long the bucket keeps what is overwritten or deleted, such as "7d".
+	Undo string `json:"undo,omitempty"`
 	// TrimSlashes is set if S3 requests for the key /a mean a.
 	TrimSlashes bool `json:"trim_slashes,omitempty"`
 	// Ownership is S3's object ownership. ACLs is "auto", "enabled", "disabled" or "ignored".
@@ -64,6 +66,7 @@ type BucketCreate struct {
 	Name      string `json:"name"`
 	Policy    string `json:"policy,omitempty"` // "copies=2", "ec=4+2"; "": the cluster's default
 	MinCopies int    `json:"min_copies,omitempty"`
+	Undo      string `json:"undo,omitempty"` // as Bucket has it
 }
 
 // BucketChange changes what is not nil.
@@ -93,6 +96,8 @@ type BucketChange struct {
 	TrimSlashes *bool `json:"trim_slashes,omitempty"`
 	// ACLs is as Bucket has it. A change replaces the bucket's ownership controls.
 	ACLs *string `json:"acls,omitempty"`
+	// Undo is a period such as "7d", which enables versioning, or "off". Only an administrator may shorten or end it.
+	Undo *string `json:"undo,omitempty"`
 }
 
 // BucketPage is buckets in name order. Next is set where there are more: ask again with after=Next.

@@ -35,6 +35,7 @@ func bucketKind() *kind {
 			{name: "policy", parse: scalar(parseRedundancy), zero: ""},
 			{name: "min_copies", parse: scalar(parseMinCopies), zero: 0, prune: true},
 			{name: "versioning", parse: scalar(parseVersioning), zero: "off"},
+			{name: "undo", parse: scalar(parseUndo), zero: ""},
 			{name: "object_lock", parse: scalar(parseObjectLock), zero: ""},
 			{name: "feed", parse: scalar(typed.Bool), zero: false, prune: true},
 			{name: "trim_slashes", parse: scalar(typed.Bool), zero: false, prune: true},
@@ -85,6 +86,11 @@ func parseVersioning(text string) (string, error) {
 		return "enabled", nil
 	}
 	return "off", nil
+}
+
+func parseUndo(text string) (string, error) {
+	period, err := control.ParseUndo(text)
+	return control.FormatUndo(period), err
 }
 
 func parseObjectLock(text string) (string, error) {
@@ -156,7 +162,7 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 		r := &resource{name: b.Name, values: map[string]any{"policy": b.Policy, "min_copies": b.MinCopies, "versioning": b.Versioning,
 			"object_lock": b.ObjectLock, "feed": b.Feed, "replicate": strings.TrimSuffix(b.Replicate, "/"), "archive": archive, "archive_directory": b.Archive,
 			"quota_bytes": size(b.QuotaBytes), "quota_objects": b.QuotaObjects, "trim_slashes": b.TrimSlashes,
-			"backend": b.Backend, "backend_size": size(b.BackendSize), "backend_max_age": b.BackendMaxAge}}
+			"backend": b.Backend, "backend_size": size(b.BackendSize), "backend_max_age": b.BackendMaxAge, "undo": b.Undo}}
 		if b.ACLs != "" { // release 0.4.0 does not send it
 			r.values["acls"] = b.ACLs
 		}
@@ -198,6 +204,7 @@ func checkBucket(ctx context.Context, p *planner, want, have *resource) bool {
 	if have != nil && want.text("policy") == "copies=1" && old.text("policy") != "copies=1" {
 		p.refuse("policy", "with copies=1 it would lose data when any one disk fails; to accept that, run 'ais bucket props %s policy=copies=1 --force'", want.name)
 	}
+	checkUndo(p, want, old)
 	checkMinCopies(ctx, p, want, old)
 	if want.text("replicate") != "" || !want.has("replicate") && !p.Prune && old.text("replicate") != "" {
 		if want.values["feed"] == false {
@@ -220,6 +227,25 @@ func checkBucket(ctx context.Context, p *planner, want, have *resource) bool {
 	checkDocuments(ctx, p, want, old)
 	checkACLMode(p, want, old)
 	return true
+}
+
+func checkUndo(p *planner, want, old *resource) {
+	final := func(field string) string {
+		if want.has(field) {
+			return want.text(field)
+		}
+		return old.text(field)
+	}
+	if final("undo") == "" {
+		return
+	}
+	if cmp.Or(want.text("versioning"), "enabled") != "enabled" {
+		p.refuse("versioning", "undo needs versioning")
+	}
+	if final("backend") != "" {
+		p.refuse("undo", "a bucket with a backend cannot have undo")
+	}
+	want.values["versioning"] = "enabled"
 }
 
 func checkMinCopies(ctx context.Context, p *planner, want, old *resource) {

@@ -15,6 +15,8 @@ import (
 // TransitionProperty holds the x-amz-transition-default-minimum-object-size of a lifecycle configuration.
 const TransitionProperty = lifecycle.SizeProperty
 
+const putLifecycle = "s3:PutLifecycleConfiguration"
+
 // propertyActions gives the actions that set and remove a bucket property. Removal defaults to the first. A property
 // that is not listed needs ChangeBucket.
 var propertyActions = map[string][2]string{
@@ -23,8 +25,8 @@ var propertyActions = map[string][2]string{
 	access.OwnershipProperty: {PutOwnership},
 	access.ACLProperty:       {"s3:PutBucketAcl"},
 	ais.PropertyObjectLock:   {PutLock},
-	lifecycle.Property:       {"s3:PutLifecycleConfiguration"},
-	TransitionProperty:       {"s3:PutLifecycleConfiguration"},
+	lifecycle.Property:       {putLifecycle},
+	TransitionProperty:       {putLifecycle},
 	notify.Property:          {"s3:PutBucketNotification"},
 	MFADeleteProperty:        {PutVersioning},
 	"accelerate":             {"s3:PutAccelerateConfiguration"},
@@ -91,6 +93,9 @@ func (c *Caller) CreateBucket(b ais.Bucket) (*ais.Bucket, error) {
 	if err := c.allowAll(blank, changeActions(blank, &b)); err != nil {
 		return nil, err
 	}
+	if err := c.allowUndo(blank, &b); err != nil {
+		return nil, err
+	}
 	if b.Name != notify.Bucket {
 		b.Properties = withQuota(b.Properties, c.gate.defaultQuota())
 	}
@@ -112,6 +117,9 @@ func (c *Caller) UpdateBucket(old *ais.Bucket, b ais.Bucket, named ...string) (*
 		c.wanted = &ais.Attributes{Retention: lock.Retention(c.now)}
 	}
 	if err := c.allowAll(old, actions); err != nil {
+		return nil, err
+	}
+	if err := c.allowUndo(old, &b); err != nil {
 		return nil, err
 	}
 	if b.Quota() != old.Quota() && c.Admin() != nil { // else an owner could lift the limits set for it

@@ -1,0 +1,32 @@
+package api
+
+import (
+	"fmt"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
+	"github.com/ais/ais/internal/request/gate"
+)
+
+// setUndo gives b the period of undo in text, which may be nil. It returns warnings for the client.
+func setUndo(caller *gate.Caller, view *control.View, b *ais.Bucket, text *string) (warnings []string, _ error) {
+	if text == nil {
+		return nil, nil
+	}
+	period, err := control.ParseUndo(*text)
+	if err != nil || period == b.Undo() {
+		return nil, err
+	}
+	if err := feature.Require(view.Level(), feature.Snapshots, "undo"); err != nil {
+		return nil, err
+	}
+	switch {
+	case period == 0:
+		warnings = append(warnings, fmt.Sprintf("bucket %s still has versioning, and its noncurrent versions are no longer freed by undo", b.Name))
+	case b.Undo() == 0 && b.Versioning != ais.VersioningOff:
+		warnings = append(warnings, fmt.Sprintf("the existing noncurrent versions of bucket %s will be freed after %s", b.Name, control.FormatUndo(period)))
+	}
+	*b = caller.WithUndo(b, period)
+	return warnings, nil
+}
