@@ -18,8 +18,6 @@ import (
 var drainCall = rpc.Method[drainRequest, rpc.None]{Path: "/target/drain"}
 
 const (
-	// drainPatience bounds one round of calls. The next round leaves out the targets that are down by then.
-	drainPatience = time.Second
 	// thawEvery is how often each node looks for abandoned freezes.
 	thawEvery = time.Second
 	// noKeys is a prefix that no key has, because it is not UTF-8.
@@ -112,10 +110,17 @@ func (s *Snapshots) drain(ctx context.Context, b *ais.Bucket) error {
 	return err
 }
 
+// drainAlive gives up when the map changes, because a target that it waits for may then be down.
 func (s *Snapshots) drainAlive(ctx context.Context, b *ais.Bucket) error {
-	ctx, cancel := context.WithTimeout(ctx, drainPatience)
-	defer cancel()
 	view := s.state.View()
+	var watch sync.WaitGroup
+	defer watch.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	watch.Go(func() {
+		defer cancel()
+		_ = s.state.Await(ctx, func(v *control.View) bool { return v.Map().Version() != view.Map().Version() }) // or ctx has ended
+	})
 	q := drainRequest{Bucket: uint64(b.ID), Index: uint64(view.Index())}
 	return flow.Each(ctx, flow.Unlimited, view.Map().Members(), func(ctx context.Context, n *cmap.Node) (err error) {
 		switch {
