@@ -30,8 +30,7 @@ func Scenarios() []string {
 	return names
 }
 
-// story runs a scenario: commands that a person could give, and what is seen of each. docs/internals/simulation.md
-// lists them.
+// story runs a scenario: commands that a person could give, and what is seen of each.
 type story struct {
 	w    *world
 	seen []string // since the last command
