@@ -78,6 +78,9 @@ func runGuides(t *testing.T, source string, pages []string, programs func(page s
 				symlink(t, miniotest.Program(t, "mc"), filepath.Join(shell.bin, "mc"))
 				shell.env = []string{"MINIO_URL=" + old.URL, "MINIO_ROOT_USER=" + old.AccessKey, "MINIO_ROOT_PASSWORD=" + old.SecretKey}
 			}
+			if strings.Contains(script, "SFTP_PORT") {
+				shell.env = append(shell.env, "SFTP_PORT="+strconv.Itoa(testport.Take(t, 1)))
+			}
 			if strings.Contains(script, "import webdataset") {
 				shell.env = append(shell.env, webDatasetPath(t))
 			}
@@ -180,7 +183,7 @@ type guideShell struct {
 }
 
 // guidePrograms finds the programs that a guide may use besides ais and the base system.
-var guidePrograms = regexp.MustCompile(`(?m)(?:^|[\s(|])(aws|curl|e2fsck|iscsi-ls|jq|mke2fs|openssl|python3|qemu-img|qemu-io|rclone|restic|s3cmd)\s`)
+var guidePrograms = regexp.MustCompile(`(?m)(?:^|[\s(|])(aws|curl|e2fsck|iscsi-ls|jq|mke2fs|openssl|python3|qemu-img|qemu-io|rclone|restic|s3cmd|sftp|ssh-keygen)\s`)
 
 func newGuideShell(t *testing.T, bin, script string) *guideShell {
 	t.Helper()
