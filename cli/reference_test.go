@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,7 +43,9 @@ func TestReference(t *testing.T) {
 
 func commandReference() string {
 	all := documentedCommands()
-	page := []string{"", "## Global flags", "", flagTable(all[0]), "", "## Commands"}
+	node := slices.IndexFunc(all, func(c *cobra.Command) bool { return c.CommandPath() == "ais node" })
+	nodeFlags := ownFlags(all[node]) // node.md describes them
+	page := []string{"", "## Global flags", "", flagTable(ownFlags(all[0])), "", "## Commands"}
 	for _, group := range all[0].Groups() {
 		page = append(page, "", "### "+group.ID, "", commandTable(all[0], group.ID))
 	}
@@ -63,10 +66,16 @@ func commandReference() string {
 			}
 		}
 		if c.HasAvailableSubCommands() {
-			page = append(page, "", commandTable(c, ""))
+			page = append(page, "", subcommandLinks(c))
 		}
-		if len(ownFlags(c)) > 0 {
-			page = append(page, "", flagTable(c))
+		flags := ownFlags(c)
+		others := slices.DeleteFunc(slices.Clone(flags), func(f flagHelp) bool { return slices.Contains(nodeFlags, f) })
+		if len(flags)-len(others) == len(nodeFlags) {
+			page = append(page, "", "It takes `--config` and the flags of all [node settings](node.md#settings).")
+			flags = others
+		}
+		if len(flags) > 0 {
+			page = append(page, "", flagTable(flags))
 		}
 		if c.Example != "" {
 			page = append(page, "", "Examples:", "", fenced(c.Example))
@@ -87,9 +96,18 @@ func commandTable(c *cobra.Command, group string) string {
 	return strings.Join(rows, "\n")
 }
 
-func flagTable(c *cobra.Command) string {
+// subcommandLinks only names the subcommands of c, because their sections follow.
+func subcommandLinks(c *cobra.Command) string {
+	var links []string
+	for _, sub := range subcommands(c) {
+		links = append(links, fmt.Sprintf("[`%s`](#%s)", sub.Name(), pageName(sub)))
+	}
+	return "Commands: " + strings.Join(links, ", ") + "."
+}
+
+func flagTable(flags []flagHelp) string {
 	rows := []string{"| Flag | Description |", "|---|---|"}
-	for _, f := range ownFlags(c) {
+	for _, f := range flags {
 		rows = append(rows, fmt.Sprintf("| `%s` | %s |", strings.ReplaceAll(f.form, "|", `\|`), markdown(strings.ReplaceAll(f.text, "\n", " "))))
 	}
 	return strings.Join(rows, "\n")
