@@ -248,6 +248,10 @@ bench-far: tools ## measure replication, archiving and cached writes beside rclo
 bench-batch: tools ## measure batches and members of shards against single GETs (two minutes, 3 GB of disk)
 	go test -timeout 1h -run '^$$' -bench '^BenchmarkBatch' -benchtime 1x ./integration
 
+.PHONY: bench-vault
+bench-vault: tools ## measure SSE-KMS with Vault against SSE-S3 (one minute)
+	go test -v -run '^$$' -bench '^BenchmarkVault' -benchtime 1x ./integration
+
 .PHONY: bench-vacuum
 bench-vacuum: tools ## measure disk use under sustained overwrites of a device and of objects
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkSustainedOverwrites' -benchtime 1x ./integration

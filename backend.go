@@ -12,7 +12,7 @@ const (
 	PropertyBackendMaxAge = "backend-max-age" // milliseconds, as a decimal number
 )
 
-// NounBackend marks an error of kind Unavailable as a failure of a cached bucket's remote. No other node could do better.
+// NounBackend marks an error of kind Unavailable as a failure of a cached bucket's remote or of the key service. No other node could do better.
 const NounBackend Noun = "backend"
 
 // CacheAgent is the User-Agent of a cached bucket's requests to its remote.

@@ -55,7 +55,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	asking.Wait()
 	out.Repair = h.showRepair(impact)
 	out.Notes = append(out.Notes, repairNotes(impact.Repair)...)
-	out.addKeyFindings(keys)
+	out.addKeyFindings(keys, monitors)
 	out.Notes = append(append(out.Notes, archives...), overQuota...)
 	out.addTolerances(view, impact.Buckets, monitors)
 	if monitors {

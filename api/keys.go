@@ -22,12 +22,14 @@ func (h *Handler) keyFindings(ctx context.Context) []audit.Finding {
 
 // addKeyFindings adds a note for each finding. Only a missing key degrades the cluster: operators wait for "ok" between
 // the restarts of a rolling change of the secret.
-func (c *Cluster) addKeyFindings(findings []audit.Finding) {
+func (c *Cluster) addKeyFindings(findings []audit.Finding, monitors bool) {
 	for _, f := range findings {
 		if f.Rule == audit.RuleAsked && slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.ID == f.Node.String() && n.Started == nil }) {
 			continue // a note says already that the node does not answer
 		}
-		c.Notes = append(c.Notes, f.Text)
+		if monitors || f.Rule != audit.RuleKMS { // those name other users' keys
+			c.Notes = append(c.Notes, f.Text)
+		}
 		if f.Severity == audit.Wrong {
 			c.State = StateDegraded
 		}

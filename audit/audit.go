@@ -72,6 +72,7 @@ const (
 	RuleRecords   = "records"   // every record is what was written
 	RuleTolerance = "tolerance" // every bucket survives the failures that its policy promises
 	RuleKeys      = "keys"      // the current cluster secret opens every key on every node
+	RuleKMS       = "kms"       // every node can use the key service
 )
 
 // Finding is one thing that an audit found.

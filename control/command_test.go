@@ -93,6 +93,8 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"signon.delete","body":{"name":"p:n"}}`,
 	`{"v":4,"kind":"key.put","body":{"key":{"access_key":"k","secret":"","created":0,"parent":"j","login":"login/A","superseded":true}}}`,
 	`{"v":1,"kind":"root.rewrap","body":{"number":1,"old":"b2xk","wrapped":"bmV3"}}`,
+	`{"v":1,"kind":"kms.put","body":{"root":{"name":"a","rotation":1,"wrapped":"old"}}}`,
+	`{"v":1,"kind":"kms.rewrap","body":{"old":"old","wrapped":"new"}}`,
 	`{"v":1,"kind":"node.capacity","body":{"id":"00000000000000a1","capacity":900}}`,
 	`{"v":2,"kind":"remote.put","body":{"remote":{"name":"new","url":"https://host","sealed":"cw==","created":1,"anonymous":true,"has_session_token":true,` +
 		`"web_identity_file":"/f","role_arn":"r","sts_url":"https://sts","virtual_host":true,"proxy":"http://proxy","has_proxy_login":true}}}`,
@@ -114,6 +116,7 @@ func TestCommandGolden(t *testing.T) {
 		KeySwap{"k", []Key{{AccessKey: "k", CreatedUnix: 1}}, []Key{{AccessKey: "l", CreatedUnix: 2}}, 3},
 		BucketFreeze{2, "s", 1, 3}, BucketThaw{2, 9, "s", 5}, BucketUnsnapshot{2, "s"},
 		SignOnSwitch{"p:n", true}, SignOnDelete{"p:n"}, KeyPut{Key{AccessKey: "k", Parent: "j", Login: "login/A", Superseded: true}},
+		KMSRootPut{KMSRoot{"a", 1, "old"}}, KMSRootRewrap{"old", "new"},
 		QuotaKeep{"photos", 1, 2}, ProviderPut{Provider{Name: "p", ProviderSettings: ProviderSettings{Kind: "ldap", QuotaBytes: 1, QuotaObjects: 2}}},
 		RemotePut{Remote{Name: "new", URL: "https://host", Sealed: []byte("s"), CreatedUnix: 1,
 			RemoteAccess: RemoteAccess{true, true, "/f", "r", "https://sts", true, "http://proxy", true}}},

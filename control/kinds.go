@@ -82,6 +82,8 @@ var knownKinds = [...]kindRow{
 	{KindBucketFreeze, feature.Snapshots, 1, false, decodeAs[BucketFreeze]},
 	{KindBucketThaw, feature.Snapshots, 1, false, decodeAs[BucketThaw]},
 	{KindBucketUnsnapshot, feature.Snapshots, 1, true, decodeAs[BucketUnsnapshot]},
+	{KindKMSRootPut, feature.KMS, 1, true, decodeAs[KMSRootPut]},
+	{KindKMSRootRewrap, feature.KMS, 1, false, decodeAs[KMSRootRewrap]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {
@@ -251,6 +253,9 @@ func levelOf(row *kindRow, c Command) uint32 {
 		}
 		second = c.version() == 2 || namesCopies(c.Bucket.Policy)
 	case ConfigSet:
+		if c.Values[string(S3VaultKey)] != "" {
+			return feature.KMS
+		}
 		second = namesCopies(c.Values[string(BucketPolicy)])
 	}
 	if second {

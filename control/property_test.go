@@ -177,6 +177,10 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return RootPut{Root{Number: uint32(small("root")), Wrapped: []byte{1}}}
 	case KindRootRewrap:
 		return RootRewrap{Number: uint32(small("root")), Old: []byte{byte(small("old"))}, Wrapped: []byte{byte(small("wrapped"))}}
+	case KindKMSRootPut:
+		return KMSRootPut{KMSRoot{Name: "a", Rotation: int(small("rotation")), Wrapped: "old"}}
+	case KindKMSRootRewrap:
+		return KMSRootRewrap{Old: "old", Wrapped: "new"}
 	case KindNodeCapacity:
 		return NodeCapacity{ID: nodeID(), Capacity: uint32(small("capacity"))}
 	case KindClusterSeal:

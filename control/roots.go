@@ -53,5 +53,6 @@ func (s *snapshot) rootKeys(v *View) error {
 		}
 	}
 	v.roots = s.Roots
+	v.kmsRoots = s.KMSRoots
 	return nil
 }

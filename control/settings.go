@@ -76,6 +76,7 @@ const (
 	S3Ownership             Name = "s3.ownership"
 	S3Region                Name = "s3.region"
 	S3SignatureV2           Name = "s3.signature_v2"
+	S3VaultKey              Name = "s3.vault_key"
 	S3WebsiteDomain         Name = "s3.website_domain"
 	UpgradeFinalizeAfter    Name = "upgrade.finalize_after"
 	VacuumGarbage           Name = "vacuum.garbage"
@@ -236,6 +237,8 @@ var settings = [...]Setting{
 		Help: "Region that S3 clients must sign for and that GetBucketLocation returns. Until it is set, any region is accepted."},
 	{Name: S3SignatureV2, Type: TypeBool, Default: "true", Scope: ScopeCluster,
 		Help: "Accept S3 requests signed with AWS Signature Version 2."},
+	{Name: S3VaultKey, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkVaultKey,
+		Help: "Transit key for SSE-KMS requests that name no key. Once it is set, all new SSE-KMS objects use Vault."},
 	{Name: S3WebsiteDomain, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkDomainList,
 		Help: "Space-separated domains for static website hosting (BUCKET.s3-website.example.com); empty turns it off."},
 	{Name: UpgradeFinalizeAfter, Type: TypeDuration, Default: "168h", Scope: ScopeCluster, max: "87600h",

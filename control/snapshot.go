@@ -43,6 +43,8 @@ type snapshot struct {
 
 	Removed []ais.BucketID `json:"removed_buckets,omitempty"`
 
+	KMSRoots []KMSRoot `json:"kms_roots,omitempty"` // oldest first
+
 	KeptQuotas []QuotaKeep `json:"kept_quotas,omitempty"` // oldest first
 
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
@@ -92,6 +94,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Policies:   v.policies,
 		Seal:       v.seal,
 		Roots:      v.roots,
+		KMSRoots:   v.kmsRoots,
 		Remotes:    v.remotes,
 		Links:      v.links,
 		Sites:      v.sites,

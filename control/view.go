@@ -32,6 +32,7 @@ type View struct {
 	policies []*PolicyDocument // by name
 	seal     *Seal             // nil before there was one
 	roots    []Root            // by number
+	kmsRoots []KMSRoot         // oldest first
 	remotes  []*Remote         // by name
 	links    []*SiteLink       // by remote
 	sites    []*Site           // by cluster

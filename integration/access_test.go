@@ -22,6 +22,19 @@ import (
 // ask sends "METHOD /path?query BODY" with the name of a bucket in place of each @.
 func (c *raw) ask(t testing.TB, bucket, request string, headers ...string) reply {
 	t.Helper()
+	k := parseCall(t, bucket, request, headers)
+	var got reply
+	eventually(t, agreeMax, request, func() (err error) {
+		if got, err = c.do(t.Context(), k); err == nil && got.status == http.StatusServiceUnavailable {
+			err = errors.New(got.String())
+		}
+		return err
+	})
+	return got
+}
+
+func parseCall(t testing.TB, bucket, request string, headers []string) call {
+	t.Helper()
 	parts := append(strings.SplitN(strings.ReplaceAll(request, "@", bucket), " ", 3), "")
 	u, err := url.Parse(parts[1])
 	if err != nil {
@@ -35,14 +48,7 @@ func (c *raw) ask(t testing.TB, bucket, request string, headers ...string) reply
 	for pair := range slices.Chunk(headers, 2) {
 		k.header.Set(pair[0], pair[1])
 	}
-	var got reply
-	eventually(t, agreeMax, request, func() (err error) {
-		if got, err = c.do(t.Context(), k); err == nil && got.status == http.StatusServiceUnavailable {
-			err = errors.New(got.String())
-		}
-		return err
-	})
-	return got
+	return k
 }
 
 func (c *raw) want(t testing.TB, status int, bucket, request string, headers ...string) reply {

@@ -98,6 +98,7 @@ func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
 	work.Go(func() { n.sender.Run(ctx) })
 	work.Go(func() { n.feeds.Expire(ctx) })
 	work.Go(func() { n.siteSettings().Run(ctx) })
+	work.Go(func() { n.kms.FollowRotations(ctx) })
 	work.Go(func() { upgrade.Finalizer{State: n.state, Time: n.state.Time, Log: n.log}.Run(ctx) })
 	work.Wait()
 }

@@ -73,6 +73,8 @@ type Config struct {
 
 	AuditLogDir string // "" is Dir/audit-log
 
+	Vault VaultConfig
+
 	LogFormat string // "text" or "json"
 	LogLevel  slog.Level
 }
@@ -119,7 +121,7 @@ func (c *Config) Validate() error {
 	if c.LogFormat != "text" && c.LogFormat != "json" {
 		return ais.Errorf(ais.Invalid, "log-format %q: use text or json", c.LogFormat)
 	}
-	return nil
+	return c.Vault.Validate()
 }
 
 func (c *Config) validateRoles() error {

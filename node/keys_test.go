@@ -119,6 +119,9 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.S3KMSKeys: when("one two", func() bool {
 			return n.s3("PUT /photos/key", "X-Amz-Server-Side-Encryption: aws:kms", "X-Amz-Server-Side-Encryption-Aws-Kms-Key-Id: three").says("'three' does not exist")
 		}),
+		control.S3VaultKey: when("main", func() bool {
+			return n.s3("PUT /photos/key", "X-Amz-Server-Side-Encryption: aws:kms").says("KMS key")
+		}),
 		control.S3Ownership: when("ObjectWriter", func() bool { return n.s3("GET /photos?ownershipControls").says("ObjectWriter") }),
 		control.S3Region:    when("eu-north-7", func() bool { return n.s3("GET /").says("eu-north-7") }),
 		control.S3SignatureV2: when("false", func() bool {

@@ -100,8 +100,9 @@ func (n *node) openCluster(g *group) error {
 	if err := n.member.CatchUp(g.ctx, committed); err != nil {
 		return err
 	}
+	n.openKMS(g)
 	n.keys = keyring.New(keyring.Config{Self: n.dir.Record.Node, Epoch: n.epoch, State: n.replica, Network: n.network.ByID(),
-		Secret: n.dir.ClusterSecret(), Log: n.log})
+		Secret: n.dir.ClusterSecret(), KMS: n.kms, Log: n.log})
 	if err := n.openGateway(g); err != nil {
 		return err
 	}

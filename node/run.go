@@ -19,6 +19,7 @@ import (
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/block"
 	"github.com/ais/ais/internal/cluster/keyring"
+	"github.com/ais/ais/internal/cluster/kms"
 	"github.com/ais/ais/internal/cluster/linkprobe"
 	"github.com/ais/ais/internal/cluster/membership"
 	"github.com/ais/ais/internal/cluster/nodedir"
@@ -197,6 +198,7 @@ type node struct {
 	primary       primary.Calls
 	wired         chan struct{} // closed once the parts that the primary's duties use exist
 	keys          *keyring.Ring
+	kms           *kms.Keys
 
 	disks      diskservice.Service
 	standing   standing.Keeper // has the target, once it is open

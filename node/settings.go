@@ -78,7 +78,7 @@ func addresses(field func(*Config) *[]string) func(*Config, []string) error {
 
 // Settings is the table of all settings. Each secret is followed by the setting that reads it from a file.
 func Settings() (all []Setting) {
-	for _, s := range directSettings() {
+	for _, s := range slices.Concat(directSettings(), vaultSettings()) {
 		if all = append(all, s); s.Secret {
 			all = append(all, fromFile(s))
 		}

@@ -11,6 +11,7 @@ var bucketEncryption = bucketDocument[defaultEncryption]{
 	property: "encryption",
 	missing:  codeServerSideEncryptionNotFound,
 	parse:    parseDefaultEncryption,
+	check:    checkDefaultKey,
 	form:     func(d *defaultEncryption) []byte { return d.appendTo(nil) },
 }
 

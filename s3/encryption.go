@@ -60,6 +60,8 @@ type wish struct {
 	sse.Envelope
 	customer *customerKey
 	named    bool // the request itself said it
+
+	ofBackend bool // the key id is for the backend of a cached bucket, and the envelope is not stored
 }
 
 // readWish reads what a request that writes an object says of its encryption, and asks its bucket if it says nothing.
@@ -138,6 +140,7 @@ func (r *request) beginEncryption(inPieces bool) (*encryption, error) {
 		return nil, err
 	}
 	w.InPieces = inPieces
+	w.ofBackend = r.bucket.Cached()
 	return r.h.encrypt(r.context(), w)
 }
 
@@ -150,7 +153,7 @@ func (h *Handler) encrypt(ctx context.Context, w wish) (*encryption, error) {
 			return nil, failWith(codeNotImplemented, "This server has no keys to encrypt objects.")
 		}
 		var err error
-		if w.Root, by, err = h.config.Roots.Newest(ctx); err != nil {
+		if w.Root, by, err = h.rootFor(ctx, &w); err != nil {
 			return nil, err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"net"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/kms"
 )
 
 // code is one of the error codes that S3 clients know. Codes exist only in this package; all others
@@ -265,6 +266,7 @@ var codeOf = map[kindNoun]code{
 	{ais.Invalid, ais.NounBody}:     codeIncompleteBody,
 	{ais.Invalid, ais.NounBucket}:   codeInvalidBucketName,
 	{ais.Invalid, ais.NounUpload}:   codeNoSuchUpload,
+	{ais.Invalid, kms.Noun}:         codeKMSNotFound,
 
 	{ais.Denied, ""}:                     codeAccessDenied,
 	{ais.Denied, ais.NounLock}:           codeObjectLocked,
@@ -299,11 +301,11 @@ func failureOf(err error) *failure {
 		f := &failure{code: c, err: err}
 		switch e.Kind {
 		case ais.Invalid:
-			if c == codeInvalidRequest || c == codeMalformedPolicy {
+			if c == codeInvalidRequest || c == codeMalformedPolicy || c == codeKMSNotFound {
 				f.message = e.Message
 			}
 		case ais.Denied:
-			if noun == ais.NounPolicy || noun == ais.NounRetained {
+			if noun == ais.NounPolicy || noun == ais.NounRetained || noun == kms.Noun {
 				f.message = e.Message
 			}
 		case ais.Exhausted:

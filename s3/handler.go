@@ -65,6 +65,8 @@ type Config struct {
 	IAM func(iam.Call)
 	// Roots is the keys that objects are encrypted by. Nil: only keys of customers are taken.
 	Roots Roots
+	// KMS is the external key service. Nil: named keys derive from Roots.
+	KMS KMS
 	// KeyIDs are the named keys that there are (aws:kms) beside the default one. Empty: any name is one.
 	KeyIDs []string
 	// CustomerKeys is the least channel by which a key of a customer may come.

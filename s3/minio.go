@@ -37,7 +37,7 @@ var minioAPIs = [...]string{"admin/v", "kms/v", "v2/metrics", "metrics/v3", "pro
 
 // minioCalls says what replaces a call whose path contains one of the words. The first match counts.
 var minioCalls = [...]struct{ words, use string }{
-	{"kms", "'ais cluster new-key' and the setting s3.kms_keys"},
+	{"kms", "'ais cluster new-key' and the settings s3.vault_key and s3.kms_keys"},
 	{"service-account access-key", "'ais key'"},
 	{"policy/attach policy/detach group-policy", "'ais user set' or 'ais user group set'"},
 	{"polic", "'ais policy'"},

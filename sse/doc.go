@@ -24,7 +24,7 @@
 //	1       1     method: 1 key of the cluster, 2 named key, 3 customer's key
 //	2       1     flags: 1 in pieces, 2 bucket key
 //	3       1     zero
-//	4       4     number of the root key; 0 with a customer's key
+//	4       4     number of the root key; from 1<<31 if a key service wraps it; 0 with a customer's key
 //	8       16    salt, random
 //	24      2     length of the key id
 //	26      2     length of the context

@@ -308,6 +308,14 @@ groups:
           summary: The remote copy of bucket {{ $labels.bucket }} is {{ $value | humanizeDuration }} behind
           description: Run `ais show replication BUCKET` for the last error and the keys that failed. No change is dropped meanwhile.
 
+      - alert: AisVaultUnavailable
+        expr: sum by (job) (ais_kms_unavailable) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $value }} nodes cannot use Vault, so SSE-KMS objects become unavailable'
+          description: Run `ais show cluster` for the cause.
+
       - alert: AisBlockDeviceDown
         expr: max by (job, state) (ais_block_devices{state=~"unowned|offline"}) > 0
         for: 2m

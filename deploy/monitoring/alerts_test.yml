@@ -364,6 +364,20 @@ tests:
         eval_time: 35m
         exp_samples: []
 
+  - name: Vault is sealed
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x20}
+      - {series: 'ais_kms_unavailable{job="ais", instance="a"}', values: 0 1 0x8 1x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="AisVaultUnavailable"}', value: 1}
+
   - name: a block device has no owner
     interval: 1m
     input_series:

@@ -111,6 +111,9 @@ func (r *run) dispatch(ctx context.Context, o order) (all report) {
 
 // ofHome reports whether an error says that the home of a key is away or changing.
 func ofHome(err error) bool {
+	if ais.NounOf(err) == ais.NounBackend { // the key service is away
+		return false
+	}
 	return (ais.IsKind(err, ais.StaleMap) || ais.IsKind(err, ais.Unavailable)) && remote.VerdictOf(err) == remote.None && ais.NounOf(err) != nounDeferred
 }
 

@@ -7,4 +7,6 @@ type report struct {
 	Fingerprint []byte   `msg:"fingerprint"` // of its current secret
 	Missing     []uint32 `msg:"missing"`     // keys that it cannot open
 	Stale       []uint32 `msg:"stale"`       // keys that it has, but that its current secret does not open
+	KMSOutage   string   `msg:"kms_outage"`  // see kms.Keys.Outage
+	KMSNotes    []string `msg:"kms_notes"`
 }

@@ -9,9 +9,9 @@ import (
 // MarshalMsg implements msgp.Marshaler
 func (z *report) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 3
+	// map header, size 5
 	// string "fingerprint"
-	o = append(o, 0x83, 0xab, 0x66, 0x69, 0x6e, 0x67, 0x65, 0x72, 0x70, 0x72, 0x69, 0x6e, 0x74)
+	o = append(o, 0x85, 0xab, 0x66, 0x69, 0x6e, 0x67, 0x65, 0x72, 0x70, 0x72, 0x69, 0x6e, 0x74)
 	o = msgp.AppendBytes(o, z.Fingerprint)
 	// string "missing"
 	o = append(o, 0xa7, 0x6d, 0x69, 0x73, 0x73, 0x69, 0x6e, 0x67)
@@ -24,6 +24,15 @@ func (z *report) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Stale)))
 	for za0002 := range z.Stale {
 		o = msgp.AppendUint32(o, z.Stale[za0002])
+	}
+	// string "kms_outage"
+	o = append(o, 0xaa, 0x6b, 0x6d, 0x73, 0x5f, 0x6f, 0x75, 0x74, 0x61, 0x67, 0x65)
+	o = msgp.AppendString(o, z.KMSOutage)
+	// string "kms_notes"
+	o = append(o, 0xa9, 0x6b, 0x6d, 0x73, 0x5f, 0x6e, 0x6f, 0x74, 0x65, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.KMSNotes)))
+	for za0003 := range z.KMSNotes {
+		o = msgp.AppendString(o, z.KMSNotes[za0003])
 	}
 	return
 }
@@ -90,6 +99,31 @@ func (z *report) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					return
 				}
 			}
+		case "kms_outage":
+			z.KMSOutage, bts, err = msgp.ReadStringBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "KMSOutage")
+				return
+			}
+		case "kms_notes":
+			var zb0004 uint32
+			zb0004, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "KMSNotes")
+				return
+			}
+			if cap(z.KMSNotes) >= int(zb0004) {
+				z.KMSNotes = (z.KMSNotes)[:zb0004]
+			} else {
+				z.KMSNotes = make([]string, zb0004)
+			}
+			for za0003 := range z.KMSNotes {
+				z.KMSNotes[za0003], bts, err = msgp.ReadStringBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "KMSNotes", za0003)
+					return
+				}
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -104,6 +138,9 @@ func (z *report) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *report) Msgsize() (s int) {
-	s = 1 + 12 + msgp.BytesPrefixSize + len(z.Fingerprint) + 8 + msgp.ArrayHeaderSize + (len(z.Missing) * (msgp.Uint32Size)) + 6 + msgp.ArrayHeaderSize + (len(z.Stale) * (msgp.Uint32Size))
+	s = 1 + 12 + msgp.BytesPrefixSize + len(z.Fingerprint) + 8 + msgp.ArrayHeaderSize + (len(z.Missing) * (msgp.Uint32Size)) + 6 + msgp.ArrayHeaderSize + (len(z.Stale) * (msgp.Uint32Size)) + 11 + msgp.StringPrefixSize + len(z.KMSOutage) + 10 + msgp.ArrayHeaderSize
+	for za0003 := range z.KMSNotes {
+		s += msgp.StringPrefixSize + len(z.KMSNotes[za0003])
+	}
 	return
 }

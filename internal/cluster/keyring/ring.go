@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/kms"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/seal"
 )
@@ -24,6 +25,7 @@ type Config struct {
 	State   control.Proposer
 	Network rpc.Caller
 	Secret  Secret
+	KMS     *kms.Keys // the root keys that a key service wraps; optional
 	Log     *slog.Logger
 }
 
@@ -139,6 +141,9 @@ func (r *Ring) Newest(ctx context.Context) (uint32, *seal.Key, error) {
 
 // Root implements s3.Roots.
 func (r *Ring) Root(number uint32) (*seal.Key, error) {
+	if number >= kms.FirstNumber && r.config.KMS != nil {
+		return r.config.KMS.Root(number)
+	}
 	if keyID(number) == sealingKey {
 		return nil, ais.Errorf(ais.Unavailable, "encryption root key %d is not known to this node", number)
 	}

@@ -47,6 +47,10 @@ func (r *Ring) report(ctx context.Context) (out report, err error) {
 			out.Stale = append(out.Stale, uint32(id))
 		}
 	}
+	if r.usesKMS() {
+		out.KMSOutage = r.config.KMS.Outage()
+		out.KMSNotes = r.config.KMS.Notes()
+	}
 	out.Fingerprint, err = r.fingerprint()
 	return out, err
 }
@@ -55,14 +59,14 @@ func (r *Ring) report(ctx context.Context) (out report, err error) {
 // open. A cluster without keys has no findings.
 func (r *Ring) Findings(ctx context.Context) []audit.Finding {
 	view := r.config.State.View()
-	if len(keysOf(view)) == 0 {
+	if len(keysOf(view)) == 0 && !r.usesKMS() {
 		return nil
 	}
 	s, err := r.survey(ctx, view)
 	if err != nil {
 		return []audit.Finding{{Severity: audit.Open, Rule: audit.RuleKeys, Text: err.Error()}}
 	}
-	return s.findings()
+	return append(s.findings(), s.kmsFindings()...)
 }
 
 // survey is what the nodes that are not out have said, as seen from one of them.

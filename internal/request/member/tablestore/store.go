@@ -157,7 +157,7 @@ func (s *Store) save(ctx context.Context, shard *ais.Object, table []byte) (err 
 	}
 	r := record{id: identityOf(b, shard), table: table}
 	if isSecret(b, shard) {
-		r.root, r.table, err = s.seal(ctx, r.id, table)
+		r.root, r.table, err = s.seal(ctx, b, shard, table)
 		if err != nil {
 			return err
 		}
@@ -169,14 +169,14 @@ func (s *Store) save(ctx context.Context, shard *ais.Object, table []byte) (err 
 	return errors.Join(s.send(ctx, view, replicasOf(view, b, s.nameOf(r.id).slot), encoded)...)
 }
 
-func (s *Store) seal(ctx context.Context, id identity, table []byte) (root uint32, sealed []byte, err error) {
+func (s *Store) seal(ctx context.Context, b *ais.Bucket, shard *ais.Object, table []byte) (root uint32, sealed []byte, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.patienceMin) // the first key may have to be created
 	defer cancel()
-	root, key, err := s.Keys.Newest(ctx)
+	root, key, err := s.rootFor(ctx, b, shard)
 	if err != nil {
 		return 0, nil, err
 	}
-	sealed, err = key.Seal(rand.Reader, id.purpose(), table)
+	sealed, err = key.Seal(rand.Reader, identityOf(b, shard).purpose(), table)
 	return root, sealed, err
 }
 

@@ -1,0 +1,46 @@
+package s3
+
+import (
+	"context"
+
+	"github.com/ais/ais/seal"
+	"github.com/ais/ais/sse"
+)
+
+// KMS provides the root keys of SSE-KMS objects from an external key service. Roots.Root must know their numbers.
+type KMS interface {
+	// Default returns the key of requests that name none, or "" if new objects do not use the service.
+	Default() string
+	// Newest returns the root key for new objects under a key of the service, and its number.
+	Newest(name string) (number uint32, key *seal.Key, err error)
+}
+
+// rootFor returns the root key of a new object, and its number.
+func (h *Handler) rootFor(ctx context.Context, w *wish) (uint32, *seal.Key, error) {
+	if name := h.externalKey(w.Method, w.KeyID); name != "" && !w.ofBackend {
+		return h.config.KMS.Newest(name)
+	}
+	return h.config.Roots.Newest(ctx)
+}
+
+// externalKey returns the service's name for a key, or "" if the service is not used.
+func (h *Handler) externalKey(method sse.Method, keyID string) string {
+	if method != sse.Named || h.config.KMS == nil {
+		return ""
+	}
+	standard := h.config.KMS.Default()
+	if standard == "" || keyID == "" || keyID == DefaultKeyID {
+		return standard
+	}
+	return keyID
+}
+
+// checkDefaultKey refuses a default encryption under which every write would fail.
+func checkDefaultKey(r *request, d *defaultEncryption) error {
+	name := r.h.externalKey(d.method, d.keyID)
+	if name == "" {
+		return nil
+	}
+	_, _, err := r.h.config.KMS.Newest(name)
+	return err
+}
