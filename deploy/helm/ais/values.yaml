@@ -26,6 +26,18 @@ tls:
   # A Secret of type kubernetes.io/tls. It switches the S3 port to HTTPS.
   existingSecret: ""
 
+# Keys of SSE-KMS in Vault, with a Kubernetes login. See docs/guides/vault.md.
+vault:
+  address: ""
+  # Bind this role to the audience, and to the ServiceAccount that has the StatefulSet's name.
+  role: ""
+  audience: vault
+  # A Secret whose key ca.crt holds a private CA.
+  caSecret: ""
+  namespace: ""
+  transitMount: ""
+  authMount: ""
+
 iscsi:
   # Serve block devices: the Service gets a portal on port 3260. It redirects to port 3261 of a pod, so initiators must
   # resolve the pods' names and reach their addresses.

@@ -1,6 +1,7 @@
 {{- $disks := until (int .Values.persistence.data.count) -}}
 {{- /* helm upgrade --reuse-values from an older chart has no persistence.capacity. */ -}}
 {{- $capacity := until (int (dig "capacity" "count" 0 .Values.persistence)) -}}
+{{- $vault := .Values.vault | default dict -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -26,6 +27,9 @@ spec:
       {{- end }}
     spec:
       automountServiceAccountToken: false
+      {{- if $vault.address }}
+      serviceAccountName: {{ include "ais.name" . }}
+      {{- end }}
       # Service links would add variables that begin with AIS_.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
@@ -94,6 +98,19 @@ spec:
             - {name: AIS_ISCSI_ACCESS, value: "0.0.0.0:3261"}
             - {name: AIS_ISCSI_ADVERTISE, value: "{{ include "ais.service" . }}:3260"}
             {{- end }}
+            {{- if $vault.address }}
+            - {name: AIS_VAULT_ADDRESS, value: {{ quote $vault.address }}}
+            - {name: AIS_VAULT_KUBERNETES_ROLE, value: {{ required "vault.address needs vault.role" $vault.role | quote }}}
+            - {name: AIS_VAULT_KUBERNETES_TOKEN_FILE, value: /etc/ais/vault/token}
+            {{- if $vault.caSecret }}
+            - {name: AIS_VAULT_CA_FILE, value: /etc/ais/vault/ca.crt}
+            {{- end }}
+            {{- range $name, $path := dict "NAMESPACE" $vault.namespace "TRANSIT_MOUNT" $vault.transitMount "AUTH_MOUNT" $vault.authMount }}
+            {{- if $path }}
+            - {name: AIS_VAULT_{{ $name }}, value: {{ quote $path }}}
+            {{- end }}
+            {{- end }}
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -143,6 +160,9 @@ spec:
             {{- if .Values.tls.existingSecret }}
             - {name: tls, mountPath: /etc/ais/tls, readOnly: true}
             {{- end }}
+            {{- if $vault.address }}
+            - {name: vault, mountPath: /etc/ais/vault, readOnly: true}
+            {{- end }}
       volumes:
         - name: auth
           secret: {secretName: {{ .Values.auth.existingSecret | default (include "ais.name" .) | quote }}, defaultMode: 288} # 0440
@@ -153,6 +173,16 @@ spec:
         {{- with .Values.tls.existingSecret }}
         - name: tls
           secret: {secretName: {{ quote . }}, defaultMode: 288}
+        {{- end }}
+        {{- if $vault.address }}
+        - name: vault
+          projected:
+            defaultMode: 288
+            sources:
+              - serviceAccountToken: {path: token, audience: {{ $vault.audience | default "vault" | quote }}, expirationSeconds: 3600}
+              {{- with $vault.caSecret }}
+              - secret: {name: {{ quote . }}, items: [{key: ca.crt, path: ca.crt}]}
+              {{- end }}
         {{- end }}
   volumeClaimTemplates:
     - metadata: {name: state}
