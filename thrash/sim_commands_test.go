@@ -102,6 +102,9 @@ func (f *fault) movePrimary() bool {
 }
 
 func (f *fault) anyBucket() string {
+	if f.undoLog != nil && f.oneIn(3) {
+		return undoBucket
+	}
 	if f.versions != nil && f.oneIn(3) {
 		return versionsBucket
 	}

@@ -92,6 +92,9 @@ func (c *campaign) completeCoverage(t *testing.T) {
 			return s
 		})
 	}
+	for _, step := range []string{"snapshot", "ransack", "restore-snapshot"} {
+		c.playUntil(t, step, c.fired, func(int) schedule { return readSchedule(t, "testdata/undo.schedule") })
+	}
 	for _, k := range stepKinds() {
 		if k.weight > 0 {
 			c.playUntil(t, k.name, c.fired, func(try int) schedule { return scheduleOf(k, try) })

@@ -51,6 +51,9 @@ func drawSchedule(seed uint64) schedule {
 		}
 		s.steps = append(s.steps, a)
 	}
+	if seed%4 == 0 {
+		return s.withUndo()
+	}
 	return s
 }
 

@@ -71,6 +71,9 @@ func (w *world) allPromises(by int64) (all []promise) {
 	for _, log := range w.objectLogs() {
 		all = append(all, log.promises(by)...)
 	}
+	if w.undoLog != nil {
+		all = append(all, w.undoLog.promises(by)...)
+	}
 	return all
 }
 

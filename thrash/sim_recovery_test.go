@@ -39,6 +39,9 @@ func (w *world) awaitHealth() {
 	w.await("all nodes and disks serve", recoverMax, w.allInService)
 	w.exposure.inspectDamage()
 	w.await("full redundancy returns", recoverMax, w.repaired)
+	if w.undoLog != nil {
+		w.await("the rollback completes", recoverMax, w.undoLog.followRollback)
+	}
 	w.exposure.exceeded = false
 	w.exposure.thinned = false
 	w.checker.checkAllInSync(false)
@@ -145,6 +148,9 @@ func (w *world) converted() error {
 func (w *world) checkGarbage() {
 	w.emptying.Store(true)
 	w.await("everything is deleted", idleMax, w.deleteEverything)
+	if w.undoLog != nil {
+		w.undoLog.empty()
+	}
 	w.await("the space returns", recoverMax, w.spaceReturned)
 	for _, s := range w.targets() { // so little data does not fill the open volumes, but a restart seals them
 		s.kill()

@@ -28,6 +28,7 @@ type shape struct {
 	pooled   bool   // those disks are in the capacity pool, and each node has a main disk too
 	cold     bool   // it begins with cold coded data and tombstones
 	aged     bool   // and their purge is agreed
+	undo     bool   // it has a bucket with undo and snapshots
 }
 
 // action is one step. Most start a fault, which lasts until the step "end" with the same label.
@@ -65,6 +66,9 @@ func (s schedule) String() string {
 	if c.aged {
 		text += agedSuffix
 	}
+	if c.undo {
+		text += undoSuffix
+	}
 	text += "\n"
 	for _, a := range s.steps {
 		text += a.String() + "\n"
@@ -97,6 +101,7 @@ func parseSchedule(text string) (s schedule, err error) {
 }
 
 func parseShape(line string) (c shape, err error) {
+	line, c.undo = strings.CutSuffix(line, undoSuffix)
 	line, c.aged = strings.CutSuffix(line, agedSuffix)
 	line, c.cold = strings.CutSuffix(line, coldSuffix)
 	line, c.pooled = strings.CutSuffix(line, pooledSuffix)

@@ -29,6 +29,9 @@ func (w *world) checkServiceSince(began time.Time) {
 	for _, log := range w.objectLogs() {
 		require("every object in "+log.bucket+" can be read", log.check)
 	}
+	if w.undoLog != nil {
+		require("the snapshots can be read", w.undoLog.check)
+	}
 }
 
 // lastingFaults are those that a healthy cluster must serve through, selected by the variant of the step "lasting".

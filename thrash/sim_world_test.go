@@ -45,6 +45,7 @@ type world struct {
 	logLevel     slog.LevelVar
 	versions     *objectLog // nil if there is none
 	cold         *objectLog // likewise
+	undoLog      *undoLog   // likewise
 	lasting      []*fault
 	probers      []*worker // wait for their answers
 	hasty        []*worker // give up soon, so that the scenario goes on
@@ -79,6 +80,9 @@ func newWorld(ctx context.Context, c shape, out io.Writer) *world {
 	}
 	if c.cold {
 		w.cold = &objectLog{world: w, bucket: coldBucket}
+	}
+	if c.undo {
+		w.undoLog = newUndoLog(w)
 	}
 	outside := w.network.NewHost(netip.MustParseAddr(simulatedSubnet + ".100")).Start(ctx).Machine().Network
 	r.client.http.Transport.(*http.Transport).DialContext = func(ctx context.Context, protocol, address string) (net.Conn, error) {
@@ -157,6 +161,9 @@ func (w *world) found() {
 	w.changeKeys(0, simulatedKeys)
 	if w.cold != nil {
 		w.preload()
+	}
+	if w.undoLog != nil {
+		w.undoLog.create()
 	}
 }
 
