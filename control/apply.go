@@ -175,14 +175,10 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	}
 	next.noteReplication(old, &b, at)
 	if c.Rename != "" && c.Rename != old.Name {
-		i, found := searchName(next.byName, c.Rename)
-		if found {
-			return Result{}, existsError(next.byName[i])
-		}
 		b.Name = c.Rename
-		inheritQuota(next, &b)
-		next.byName = slices.Insert(slices.Clone(next.byName), i, &b)
-		next.byName = slices.DeleteFunc(next.byName, func(x *ais.Bucket) bool { return x == old })
+		if err := moveName(next, old, &b); err != nil {
+			return Result{}, err
+		}
 	}
 	if b.Archive() == "" && old.ArchiveClosing() {
 		next.abandonArchive(old, at)
@@ -195,6 +191,9 @@ func (c BucketDelete) check() error { return nil }
 func (c BucketDelete) apply(next *View, at ais.ControlIndex) (Result, error) {
 	old, err := next.seen(c.ID, c.Revision)
 	if err != nil {
+		return Result{}, err
+	}
+	if err := CheckRemovable(old); err != nil {
 		return Result{}, err
 	}
 	b := *old

@@ -19,6 +19,7 @@ func CheckBackend(v *View, b *ais.Bucket) error {
 		on   bool
 		name string
 	}{
+		{b.Retains(), "undo or snapshots"},
 		{locks, "object lock"},
 		{b.ReplicatesTo() != "" || b.Paired(), "replication"},
 		{b.Versioning != ais.VersioningOff, "versioning"},

@@ -16,7 +16,8 @@ type Emptiness interface {
 	// Empty reports whether the bucket has no object, version, delete marker or open upload, anywhere in
 	// the cluster. Asked of a bucket with Deleting set, it must count every write that was let through
 	// before: it waits until every node has applied the bucket's revision and for the writes under way;
-	// those that come later are refused because the state says Deleting.
+	// those that come later are refused because the state says Deleting. Of a bucket that outlasts its removal, only
+	// current objects count.
 	Empty(ctx context.Context, b *ais.Bucket) (bool, error)
 }
 
@@ -60,13 +61,13 @@ func notFound(name string) error {
 	return ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket %q does not exist", name)
 }
 
-// Buckets is all buckets in name order, without those of block devices; the slice belongs to the state.
+// Buckets is all buckets in name order, without those of block devices and the removed ones; the slice belongs to the state.
 func (b *Buckets) Buckets() []*ais.Bucket {
 	view := b.state.View()
-	if len(view.devices) == 0 {
+	if len(view.devices) == 0 && len(RemovedBuckets(view)) == 0 {
 		return view.Buckets()
 	}
-	return without(view.Buckets(), func(b *ais.Bucket) bool { return IsDeviceBucket(b.Name) })
+	return without(view.Buckets(), func(b *ais.Bucket) bool { return isHidden(b.Name) })
 }
 
 // CreateBucket makes a bucket. A creation time of 0 is now; without a policy it gets the one that is the
@@ -110,11 +111,14 @@ func (b *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 }
 
 // DeleteBucket removes a bucket if it is empty, else the error is of kind Exists. While it looks, the
-// bucket refuses writes; whatever happens to the caller, it does not stay so.
+// bucket refuses writes; whatever happens to the caller, it does not stay so. It also finds an erased bucket.
 func (b *Buckets) DeleteBucket(ctx context.Context, name string) error {
-	bucket, ok := b.state.View().Bucket(name)
-	if !ok {
+	bucket, ok := find(b.state.View().byName, name, func(b *ais.Bucket) string { return b.Name })
+	if !ok || isHidden(name) && !IsErased(bucket) {
 		return notFound(name)
+	}
+	if err := CheckRemovable(bucket); err != nil {
+		return err
 	}
 	if bucket.Deleting {
 		return deletingError(bucket)
@@ -143,7 +147,11 @@ func (b *Buckets) DeleteBucket(ctx context.Context, name string) error {
 		_, _, err := b.state.Propose(ctx, BucketUndelete{ID: deleting.ID, Revision: deleting.Revision})
 		return errors.Join(emptyErr, err)
 	}
-	_, _, err = b.state.Propose(ctx, BucketDeleted{ID: deleting.ID, Revision: deleting.Revision})
+	var end Command = BucketDeleted{ID: deleting.ID, Revision: deleting.Revision}
+	if OutlastsRemoval(deleting) {
+		end = BucketRemove{ID: deleting.ID, Revision: deleting.Revision, TimeUnix: b.now().UnixMilli()}
+	}
+	_, _, err = b.state.Propose(ctx, end)
 	return err
 }
 

@@ -94,7 +94,7 @@ func (c BucketUnsnapshot) apply(next *View, at ais.ControlIndex) (Result, error)
 // changeSnapshots replaces a bucket by a changed copy with the same revision.
 func changeSnapshots(next *View, id ais.BucketID, change func(*ais.Bucket) error) (Result, error) {
 	old, ok := next.BucketByID(id)
-	if !ok || IsDeviceBucket(old.Name) {
+	if !ok || isHidden(old.Name) {
 		return Result{}, ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket with id %d does not exist", id)
 	}
 	b := *old

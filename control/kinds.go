@@ -84,6 +84,9 @@ var knownKinds = [...]kindRow{
 	{KindBucketUnsnapshot, feature.Snapshots, 1, true, decodeAs[BucketUnsnapshot]},
 	{KindKMSRootPut, feature.KMS, 1, true, decodeAs[KMSRootPut]},
 	{KindKMSRootRewrap, feature.KMS, 1, false, decodeAs[KMSRootRewrap]},
+	{KindBucketRemove, feature.Snapshots, 1, true, decodeAs[BucketRemove]},
+	{KindBucketRestore, feature.Snapshots, 1, true, decodeAs[BucketRestore]},
+	{KindBucketErase, feature.Snapshots, 1, true, decodeAs[BucketErase]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

@@ -165,6 +165,15 @@ func drawCommand(t *rapid.T, v *View) Command {
 		id, _ := bucket()
 		from := uint64(small("sender"))
 		return ReceiptPut{Bucket: id, Receipt: Receipt{From: from, Serial: 1, Map: v.Map().Version()}, Replaces: v.Receipt(id, from)}
+	case KindBucketRemove:
+		id, revision := bucket()
+		return BucketRemove{ID: id, Revision: revision}
+	case KindBucketRestore:
+		id, revision := bucket()
+		return BucketRestore{ID: id, Revision: revision, Name: name()}
+	case KindBucketErase:
+		id, revision := bucket()
+		return BucketErase{ID: id, Revision: revision}
 	case KindReceiptLapse:
 		id, _ := bucket()
 		return ReceiptLapse{Bucket: id, From: uint64(small("sender"))}

@@ -113,10 +113,10 @@ func (v *View) Index() ais.ControlIndex { return v.index }
 func (v *View) Cluster() Cluster { return v.cluster }
 
 // Bucket finds a bucket by name, one that is being deleted too (see ais.Bucket.Deleting). It does not find the bucket
-// of a block device, which closes that to every request and job that names a bucket.
+// of a block device or a removed one, which closes those to every request and job that names a bucket.
 func (v *View) Bucket(name string) (*ais.Bucket, bool) {
 	i, ok := searchName(v.byName, name)
-	if !ok || IsDeviceBucket(name) {
+	if !ok || isHidden(name) {
 		return nil, false
 	}
 	return v.byName[i], true
@@ -131,7 +131,7 @@ func (v *View) BucketByID(id ais.BucketID) (*ais.Bucket, bool) {
 	return v.byID[i], true
 }
 
-// Buckets is all buckets, in name order, with those of block devices.
+// Buckets is all buckets, in name order, with those of block devices and the removed ones.
 func (v *View) Buckets() []*ais.Bucket { return v.byName }
 
 // Deletion says which incarnation of which node runs the delete of a bucket. There is none for a bucket

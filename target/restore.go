@@ -29,6 +29,9 @@ func (v restoreView) Counts() []int  { return v.t.classes() }
 func (v restoreView) Kept(b ais.BucketID, stamped ais.MapVersion) bool {
 	history := v.t.opt.histories()[b]
 	converted := history != nil && stamped < history.Last().Since
+	if known := v.t.newest(&ais.Bucket{ID: b}); known.Undo() > 0 { // it keeps its records after its removal
+		return !converted
+	}
 	return v.t.opt.BucketOpen(b) == nil && !converted
 }
 

@@ -35,7 +35,7 @@ func bucketGone() error {
 // BucketOpen returns nil if a bucket accepts writes.
 func (s *State) BucketOpen(id ais.BucketID) error {
 	b, ok := s.BucketByID(id)
-	if !ok {
+	if !ok || control.IsRestorable(b) {
 		return bucketGone()
 	}
 	if b.Deleting {

@@ -27,6 +27,7 @@ func (s State) Propose(ctx context.Context, c control.Command) (ais.ControlIndex
 	case control.KindKeyPut, control.KindKeyDelete, control.KindKeySwap, control.KindUserPut, control.KindUserDelete,
 		control.KindGroupPut, control.KindGroupDelete, control.KindPolicyPut, control.KindPolicyDelete, control.KindSiteChange,
 		control.KindProviderPut, control.KindProviderDelete, control.KindLoginPut, control.KindLoginUpdate, control.KindSignOnSwitch, control.KindSignOnDelete,
+		control.KindBucketRemove, control.KindBucketRestore,
 		control.KindDeviceCreate, control.KindDeviceUpdate, control.KindDeviceStep, control.KindDeviceRollback, control.KindSnapshotCreate, control.KindSnapshotDelete:
 		if err == nil {
 			s.buckets.spread(ctx, at)

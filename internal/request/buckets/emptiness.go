@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/transport"
@@ -86,6 +87,9 @@ func (c *Emptiness) askAll(ctx context.Context, b *ais.Bucket) (bool, error) {
 }
 
 func (c *Emptiness) listsNothing(ctx context.Context, b *ais.Bucket) (bool, error) {
+	if control.OutlastsRemoval(b) {
+		return c.listsNoCurrent(ctx, b)
+	}
 	page, err := c.objects.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, CopiesOnly: true, Limit: 1})
 	if err != nil || len(page.Entries) > 0 {
 		return false, err
@@ -95,6 +99,19 @@ func (c *Emptiness) listsNothing(ctx context.Context, b *ais.Bucket) (bool, erro
 		return false, err
 	}
 	return len(uploads.Uploads) == 0, nil
+}
+
+func (c *Emptiness) listsNoCurrent(ctx context.Context, b *ais.Bucket) (bool, error) {
+	for next := (ais.ListRequest{Bucket: b, Limit: 1}); ; {
+		page, err := c.objects.List(ctx, &next)
+		if err != nil || len(page.Entries) > 0 {
+			return false, err
+		}
+		if !page.Truncated {
+			return true, nil
+		}
+		next.After = page.Next
+	}
 }
 
 func (c *Emptiness) ask(ctx context.Context, id ais.NodeID, b *ais.Bucket, seen ais.ControlIndex) (bool, error) {
