@@ -72,6 +72,8 @@ func mayRun(x *control.Xaction, b *ais.Bucket, at remote.Location) error {
 	switch from := b.Properties[ais.PropertyImport]; {
 	case b.Cached():
 		return job.Refuse(ais.Precondition, "bucket %q cannot have both a backend and an import: use prefetch to fill a cached bucket", b.Name)
+	case b.Retains():
+		return job.Refuse(ais.Precondition, "bucket %q has undo or snapshots, and an import adds and deletes past versions: import first, and turn them on afterwards", b.Name)
 	case from != "" && from != at.String():
 		return job.Refuse(ais.Precondition, "bucket %q is being imported from %s: end that import with --final or --release", b.Name, from)
 	case from == "" && option(x, ParameterRelease):

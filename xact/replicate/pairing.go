@@ -83,6 +83,8 @@ func (n Needs) greet(ctx context.Context, v *control.View, b *ais.Bucket, mode s
 		g.obstacle = "the destination is no ais cluster that takes versions"
 	case mode == modeCurrent || n.Objects == nil:
 		g.obstacle = "the replication began without versions"
+	case b.Retains():
+		g.obstacle = "the bucket has undo or snapshots"
 	case d.at.Prefix != "":
 		g.obstacle = "the destination has a prefix"
 	case ais.IsKind(level, ais.Invalid):

@@ -166,6 +166,8 @@ func (r *Receiver) Pair(ctx context.Context, who Rights, b *ais.Bucket, from Pai
 		return own, err
 	case from.Site == 0 || why != "":
 		return own, ais.Errorf(ais.Invalid, "cannot pair bucket %q: %s", b.Name, cmp.Or(why, "the request names no site"))
+	case b.Retains():
+		return own, ais.Errorf(ais.Invalid, "cannot pair bucket %q: it has undo or snapshots", b.Name)
 	case own.Serves(from):
 		return own, nil
 	}

@@ -28,7 +28,7 @@ func offerOf(v *control.View, name string) *offer {
 	for _, b := range v.Buckets() {
 		at, err := remote.ParseLocation(b.ReplicatesTo())
 		switch item := kindBucket + "/" + b.Name; {
-		case err != nil || at.Remote != name:
+		case err != nil || at.Remote != name || control.IsRemoved(b):
 		case at.Bucket != b.Name || at.Prefix != "":
 			o.skipped = append(o.skipped, Finding{item, "its destination " + at.String() + " is not a whole bucket of the same name"})
 		default:

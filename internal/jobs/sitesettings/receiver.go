@@ -241,6 +241,9 @@ func (r Receiver) bucketCommand(v *control.View, name, part string, to *value) (
 	if _, locks := b.ObjectLock(); locks && b.Versioning != ais.VersioningEnabled {
 		return nil, refuse("object lock needs versioning")
 	}
+	if b.Retains() && b.Versioning != ais.VersioningEnabled {
+		return nil, refuse("the bucket has undo or snapshots at the remote, which need versioning")
+	}
 	if err := r.CheckBucket(v, old, &b); err != nil {
 		return nil, refuse("%w", err)
 	}
