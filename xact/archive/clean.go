@@ -54,7 +54,7 @@ func checkClean(s job.Start) error {
 func dueClean(v *control.View, now time.Time) (found []job.Candidate) {
 	used := false
 	for _, b := range v.Buckets() {
-		if used = used || managed(b); b.ArchiveClosing() && !b.Deleting {
+		if used = used || managed(b); b.ArchiveClosing() && !b.Deleting && !control.IsRemoved(b) {
 			found = append(found, job.Candidate{Kind: CleanName, Scope: control.XactionScope{Bucket: b.ID}, Detected: now.UnixMilli(),
 				Reason: "the bucket's archive is being removed"})
 		}
@@ -151,7 +151,7 @@ func (c cleaner) update(ctx context.Context, b *ais.Bucket, change func(map[stri
 func (c cleaner) close(ctx context.Context, id ais.BucketID) error {
 	for {
 		b, err := c.env.Bucket(id)
-		if err != nil || !b.ArchiveClosing() {
+		if err != nil || !b.ArchiveClosing() || control.IsRemoved(b) {
 			return err
 		}
 		if err := c.agree(ctx); err != nil { // from here on, no target releases a version

@@ -36,7 +36,7 @@ type damage struct {
 
 // withArchives returns the buckets that have an archive.
 func withArchives(v *control.View) []*ais.Bucket {
-	return slices.DeleteFunc(slices.Clone(v.Buckets()), func(b *ais.Bucket) bool { return b.Archive() == "" || b.Deleting })
+	return slices.DeleteFunc(slices.Clone(v.Buckets()), func(b *ais.Bucket) bool { return b.Archive() == "" || b.Deleting || control.IsRemoved(b) })
 }
 
 // damages counts for each bucket in turn, for at most countMax.

@@ -85,7 +85,7 @@ func remoteOf(b *ais.Bucket) string {
 
 // managed reports whether ais moves the data of a bucket's archive.
 func managed(b *ais.Bucket) bool {
-	return b.Archive() != "" && b.Archive() != ais.ArchiveExternal && !b.Deleting
+	return b.Archive() != "" && b.Archive() != ais.ArchiveExternal && !b.Deleting && !control.IsRemoved(b)
 }
 
 func toArchive(b *ais.Bucket) []ais.ArchiveState {

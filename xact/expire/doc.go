@@ -1,2 +1,2 @@
-// Package expire is the job that applies lifecycle rules.
+// Package expire has the jobs that apply lifecycle rules, and free what undo no longer keeps.
 package expire

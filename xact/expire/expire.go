@@ -34,7 +34,7 @@ type Store interface {
 // New returns the kind. It covers all buckets with one job a day, and the changed buckets with one more after a change.
 func New(n Needs) job.Kind {
 	return job.Kind{
-		Name: Name, Says: "Apply the lifecycle rules and end expired restores, in one bucket or in all",
+		Name: Name, Says: "Apply the lifecycle rules, and end expired restores and undo, in one bucket or in all",
 		Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BucketOptional: true, BySlot: true,
 		Tries: 10, Step: 30 * time.Second, Batch: 4, Memory: 16 << 20, Kept: 100,
 		Check: check, Due: due, Work: n.work,
@@ -52,18 +52,25 @@ const (
 // retryAfter is the time from a failed job to the next full pass.
 const retryAfter = time.Hour
 
+func inUse(b *ais.Bucket) bool { return !b.Deleting && !control.IsRemoved(b) }
+
+// revisionOf returns the index of the last change that may have made versions due.
+func revisionOf(b *ais.Bucket) ais.ControlIndex { return max(b.Revision, b.Unsnapshotted) }
+
 // hasRules is false during an import, whose next pass would copy expired objects again.
 func hasRules(b *ais.Bucket) bool {
-	return b.Properties[lifecycle.Property] != "" && !b.Deleting && b.Properties[ais.PropertyImport] == ""
+	return b.Properties[lifecycle.Property] != "" && inUse(b) && b.Properties[ais.PropertyImport] == ""
 }
 
-// hasWork also holds for a bucket whose restores may expire.
-func hasWork(b *ais.Bucket) bool { return hasRules(b) || archives(b) }
+// hasDeadlines reports whether restores or versions may expire without a rule.
+func hasDeadlines(b *ais.Bucket) bool { return archives(b) || hasUndo(b) }
+
+func hasWork(b *ais.Bucket) bool { return hasRules(b) || hasDeadlines(b) }
 
 func check(s job.Start) error {
 	b, named := s.View.BucketByID(s.Job.Scope.Bucket)
 	switch {
-	case named && archives(b), !named && slices.ContainsFunc(s.View.Buckets(), archives):
+	case named && hasDeadlines(b), !named && slices.ContainsFunc(s.View.Buckets(), hasDeadlines):
 	case named && !hasEnabledRule(b):
 		return job.Refuse(ais.Precondition, "bucket %q has no enabled lifecycle rule: add one with PutBucketLifecycleConfiguration first", b.Name)
 	case !named && !slices.ContainsFunc(s.View.Buckets(), hasEnabledRule):
@@ -90,8 +97,8 @@ func number(x *control.Xaction, name string) int64 {
 func due(v *control.View, now time.Time) []job.Candidate {
 	newest := int64(0)
 	for _, b := range v.Buckets() {
-		if int64(b.Revision) > newest && hasWork(b) {
-			newest = int64(b.Revision)
+		if int64(revisionOf(b)) > newest && hasWork(b) {
+			newest = int64(revisionOf(b))
 		}
 	}
 	if newest == 0 {
@@ -122,19 +129,36 @@ func due(v *control.View, now time.Time) []job.Candidate {
 	return []job.Candidate{c}
 }
 
-func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
-	if err := n.Time.Confirmed(); err != nil {
-		return err
+// passTime returns the time by which a job judges.
+func passTime(clock *clustertime.Clock, t *job.Task) (time.Time, error) {
+	if err := clock.Confirmed(); err != nil {
+		return time.Time{}, err
 	}
 	// The job's own time is that of one node, which may run an older release.
-	now := time.UnixMilli(min(t.Job.Created, n.Time.Earliest().UnixMilli()))
+	return time.UnixMilli(min(t.Job.Created, clock.Earliest().UnixMilli())), nil
+}
+
+func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
+	now, err := passTime(n.Time, t)
+	if err != nil {
+		return err
+	}
 	since := ais.ControlIndex(number(t.Job, parameterSince))
-	want := func(b *ais.Bucket) bool { return b.Revision > since && hasWork(b) }
+	want := func(b *ais.Bucket) bool { return revisionOf(b) > since && hasWork(b) }
 	return job.EachBucket(ctx, env, t, want, func(scan *job.Scan) error {
 		if archives(scan.Bucket) {
-			if err := n.endRestores(ctx, env, t, scan.Bucket, now); err != nil || !hasRules(scan.Bucket) {
+			if err := n.endRestores(ctx, env, t, scan.Bucket, now); err != nil {
 				return err
 			}
+		}
+		ruled := hasRules(scan.Bucket)
+		if hasUndo(scan.Bucket) {
+			if err := free(ctx, env, t, scan, now, !ruled); err != nil {
+				return err
+			}
+		}
+		if !ruled {
+			return nil
 		}
 		rules, err := lifecycle.Parse([]byte(scan.Bucket.Properties[lifecycle.Property]))
 		if err != nil {

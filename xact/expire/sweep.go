@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/retain"
 	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/xact/job"
 )
@@ -124,6 +125,9 @@ func (s *sweep) judge(ctx context.Context) error {
 	case lifecycle.Keep:
 		return s.transition(ctx)
 	case lifecycle.Remove:
+		if s.retained() {
+			return s.transition(ctx)
+		}
 		r.Version = new(e.Version)
 	}
 	// Without an id of its own, the version may be replaced after the listing. The condition also has the home order
@@ -142,6 +146,15 @@ func (s *sweep) judge(ctx context.Context) error {
 	}
 	s.due = append(s.due, d)
 	return nil
+}
+
+// retained reports whether the home would refuse to delete the held version.
+func (s *sweep) retained() bool {
+	v := retain.Version{ID: s.held.Version, Marker: s.held.DeleteMarker, Oldest: s.facts.Sole}
+	if !s.facts.Current {
+		v.Next = &retain.Successor{ID: s.successor, ModifiedUnix: s.facts.SucceededUnix}
+	}
+	return retained(s.scan.Bucket, v, s.now)
 }
 
 // unchanged returns the condition that no write has replaced the held version.
@@ -165,22 +178,33 @@ func (s *sweep) remove(ctx context.Context, count int) error {
 		due = s.other.confirm(ctx, due)
 	}
 	for batch := range slices.Chunk(due, ais.ListLimitMax) {
+		if rollsBack(s.env.State.View(), s.scan.Bucket.ID) {
+			return nil
+		}
 		requests := make([]*ais.DeleteRequest, len(batch))
 		for i, d := range batch {
 			requests[i] = d.request
 		}
 		for i, o := range s.env.Objects.DeleteFor(ctx, s.task.Pass(), requests) {
-			switch {
-			case o.Err == nil:
-				s.task.Done(1, batch[i].size)
-			case job.General(o.Err):
-				return o.Err
-			case ais.IsKind(o.Err, ais.Precondition), ais.IsKind(o.Err, ais.NotFound), ais.IsKind(o.Err, ais.Denied):
-				// Overwritten, gone or locked: the next pass decides again.
-			default:
-				s.task.Leave(requests[i].Name, o.Err)
+			if err := account(s.task, requests[i].Name, batch[i].size, o.Err); err != nil {
+				return err
 			}
 		}
+	}
+	return nil
+}
+
+// account records the outcome of one delete. It returns an error that the next delete would meet too.
+func account(t *job.Task, key string, size int64, err error) error {
+	switch {
+	case err == nil:
+		t.Done(1, size)
+	case job.General(err):
+		return err
+	case ais.IsKind(err, ais.Precondition), ais.IsKind(err, ais.NotFound), ais.IsKind(err, ais.Denied):
+		// Overwritten, gone, locked or retained: the next pass decides again.
+	default:
+		t.Leave(key, err)
 	}
 	return nil
 }

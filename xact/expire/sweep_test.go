@@ -51,7 +51,7 @@ func TestRemovalSparesWhatMayBeCurrent(t *testing.T) {
 		"being refilled": {twoSites{there: []ais.VersionID{{3}, {2}, {1}}, behind: ais.Errorf(ais.Unavailable, "behind")}, nil},
 	} {
 		task := job.NewRun(&control.Xaction{Kind: Name}).Task
-		s := sweep{env: &job.Env{Objects: &c.sites}, task: task, scan: &job.Scan{Bucket: &ais.Bucket{}}, rules: rules, now: time.Now(),
+		s := sweep{env: &job.Env{Objects: &c.sites, State: control.NewNewest(control.NewView())}, task: task, scan: &job.Scan{Bucket: &ais.Bucket{}}, rules: rules, now: time.Now(),
 			other: &otherSite{Destination: &c.sites, task: task}}
 		s.other.greet(t.Context())
 		if _, err := s.page(t.Context(), page, true); err != nil {

@@ -13,7 +13,7 @@ import (
 )
 
 // archives reports whether transitions act on a bucket. Without an archive they do not, whatever its rules say.
-func archives(b *ais.Bucket) bool { return b.Archive() != "" && !b.ArchiveClosing() && !b.Deleting }
+func archives(b *ais.Bucket) bool { return b.Archive() != "" && !b.ArchiveClosing() && inUse(b) }
 
 // transition queues the held version for the archive if a rule wants that. The archive job or an agent moves it.
 func (s *sweep) transition(ctx context.Context) error {

@@ -169,7 +169,7 @@ func (e *Env) CodedBuckets(v *control.View) []*ais.Bucket {
 
 // ArchivingBuckets returns the buckets with an archive. It searches each view once, so detectors may call it.
 func (e *Env) ArchivingBuckets(v *control.View) []*ais.Bucket {
-	return selected(&e.archiving, v, func(b *ais.Bucket) bool { return b.Archive() != "" })
+	return selected(&e.archiving, v, func(b *ais.Bucket) bool { return b.Archive() != "" && !control.IsRemoved(b) })
 }
 
 type selection struct {

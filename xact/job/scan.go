@@ -66,6 +66,15 @@ func EachBucket(ctx context.Context, env *Env, t *Task, want func(*ais.Bucket) b
 // finished, or "", which becomes the checkpoint. Prefixes must be scanned in ascending order.
 func (s *Scan) Versions(ctx context.Context, prefix string, visit func(page []ais.ListEntry, last bool) (done string, err error)) error {
 	list := ais.ListRequest{Bucket: s.Bucket, Prefix: prefix, After: s.After, Versions: true, CopiesOnly: true, Partial: s.Partial, Limit: ais.ListLimitMax}
+	return s.pages(ctx, list, visit)
+}
+
+// Noncurrent is Versions for the whole bucket, but may skip the keys that have only a current version.
+func (s *Scan) Noncurrent(ctx context.Context, visit func(page []ais.ListEntry, last bool) (done string, err error)) error {
+	return s.pages(ctx, ais.ListRequest{Bucket: s.Bucket, After: s.After, Versions: true, Noncurrent: true, Limit: ais.ListLimitMax}, visit)
+}
+
+func (s *Scan) pages(ctx context.Context, list ais.ListRequest, visit func([]ais.ListEntry, bool) (string, error)) error {
 	for more := true; more; {
 		err := s.env.Compute(ctx, s.task, func() error {
 			page, err := s.list(ctx, &list)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/clustertime"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
@@ -23,7 +24,11 @@ const (
 )
 
 // Needs is what the kind needs from its node.
-type Needs struct{ Removal Removal }
+type Needs struct {
+	Removal Removal
+	// Time is the cluster time. Nil: the machine's.
+	Time *clustertime.Clock
+}
 
 // Removal deletes buckets on behalf of the identity that started a job.
 type Removal interface {
@@ -41,7 +46,7 @@ func New(n Needs) job.Kind {
 		Way: job.Leased, Scope: job.OfBucket, Startable: true,
 		Urgent: true, RemovesBucket: true,
 		Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
-		Check: check, Work: n.work,
+		Check: check, Due: due, Watch: n.watch, Work: n.work,
 	}
 }
 
@@ -111,8 +116,8 @@ func (r *removal) bucket() (*ais.Bucket, error) { return r.env.Bucket(r.task.Job
 // allow returns the bucket if the starter may still remove it, and these versions and uploads.
 func (r *removal) allow(ctx context.Context, versions []ais.ListEntry, uploads []ais.Upload) (*ais.Bucket, error) {
 	b, err := r.bucket()
-	if err != nil {
-		return nil, err
+	if err != nil || control.IsErased(b) {
+		return b, err
 	}
 	return b, r.Removal.AllowRemoval(ctx, r.task.Job, b, versions, uploads)
 }

@@ -103,7 +103,7 @@ func (s *store) count() int { return len(s.versions) + len(s.uploads) }
 
 func (s *store) run(ctx context.Context, from job.Report) job.Report {
 	r := job.ResumeRun(s.job, from, nil)
-	r.End(Needs{s}.work(r.Start(ctx), s.env, r.Task))
+	r.End(Needs{Removal: s}.work(r.Start(ctx), s.env, r.Task))
 	return r.Report()
 }
 
