@@ -132,6 +132,7 @@ func TestDocument(t *testing.T) {
 	visitReplication(t, s, c)
 	visitArchive(t, s, c)
 	visitDevices(t, s)
+	visitUndo(t, s)
 	visitGrants(t, s)
 	if token, err := c.Token(ctx, time.Minute); err != nil || token.Token == "" {
 		t.Errorf("token: got %+v, %v", token, err)

@@ -296,6 +296,9 @@ func (h *Handler) deleteBucket(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if control.OutlastsRemoval(b) {
+		warn(w, fmt.Sprintf("the data of bucket %s is kept for %s: 'ais bucket undelete %s' brings it back", name, control.FormatUndo(b.Undo()), name))
+	}
 	w.WriteHeader(http.StatusNoContent)
 	return nil
 }

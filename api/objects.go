@@ -22,6 +22,7 @@ type objectRequest struct {
 	name    string
 	version *ais.VersionID // nil: the current one
 	latest  bool
+	erase   bool
 }
 
 // object answers a request under /v1/objects/; rest is the path behind that, as sent.
@@ -51,12 +52,18 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 		if ctx.IsPut() || ctx.IsDelete() {
 			known = known[:2]
 		}
+		if ctx.IsDelete() {
+			known = append(known, "erase")
+		}
 		var err error
 		args, err = parseQuery(string(query), known...)
 		if err != nil {
 			return err
 		}
 		if r.latest, err = readBool(args, "latest"); err != nil {
+			return err
+		}
+		if r.erase, err = readBool(args, "erase"); err != nil {
 			return err
 		}
 		if v := args.Get("version"); v != "" || ctx.IsDelete() && args.Has("version") {
@@ -228,7 +235,10 @@ func (h *Handler) putObject(r *objectRequest) error {
 }
 
 func (h *Handler) deleteObject(r *objectRequest) error {
-	_, err := r.who.caller.Delete(&ais.DeleteRequest{Bucket: r.bucket, Name: r.name,
+	if err := checkErase(r); err != nil {
+		return err
+	}
+	_, err := r.who.caller.Delete(&ais.DeleteRequest{Bucket: r.bucket, Name: r.name, Bypass: r.erase && r.bucket.Undo() > 0,
 		Version: r.version, Condition: readCondition(&r.ctx.Request.Header)})
 	if err != nil {
 		return err

@@ -62,6 +62,45 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Bucket"}}}
         "409": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/removed-buckets:
+    get:
+      tags: [buckets]
+      operationId: listRemovedBuckets
+      summary: List the removed buckets that undo keeps
+      description: An administrator gets all, and any other user those that it owns.
+      responses:
+        "200":
+          description: The buckets, by name and time of removal.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemovedBucketList"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/undelete:
+    post:
+      tags: [buckets]
+      operationId: undeleteBucket
+      summary: Bring back a removed bucket
+      description: For an administrator, or the owner with `s3:CreateBucket`. A name that is taken answers 409.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/BucketUndelete"}}}
+      responses:
+        "200":
+          description: The bucket.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Bucket"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/erase:
+    post:
+      tags: [buckets]
+      operationId: eraseBucket
+      summary: Delete a removed bucket for good
+      description: Requires `ais-admin:Administer`. It never affects a live bucket of that name.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/BucketErase"}}}
+      responses:
+        "204": {description: The bucket cannot come back. A job deletes its data.}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}:
     parameters:
       - {$ref: "#/components/parameters/bucket"}
@@ -96,6 +135,7 @@ paths:
       description: |
         A bucket that is not empty is refused (409) unless force=true, which first deletes all its objects, versions
         and open uploads. That can take a long time, and cannot be undone if it is interrupted.
+        A bucket with undo is hidden instead and kept for its period. It counts as empty without current objects.
       parameters:
         - name: force
           in: query
@@ -538,6 +578,7 @@ paths:
       description: Deleting an object that does not exist succeeds.
       parameters:
         - {$ref: "#/components/parameters/version"}
+        - {name: erase, in: query, description: "Delete the version although undo keeps it. Requires `ais-admin:Administer`.", schema: {type: boolean, default: false}}
         - {$ref: "#/components/parameters/ifMatch"}
         - {$ref: "#/components/parameters/ifUnmodifiedSince"}
       responses:
@@ -2669,6 +2710,35 @@ components:
         policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty is the cluster's default."}
         min_copies: {type: integer, minimum: 0, maximum: 16}
         undo: {type: string, description: "How long to keep what is overwritten or deleted, such as `7d`."}
+    RemovedBucket:
+      type: object
+      additionalProperties: false
+      required: [id, name, owner_name, created, removed]
+      properties:
+        id: {type: string}
+        name: {type: string, description: The name that it had.}
+        owner_name: {type: string}
+        created: {type: string, format: date-time}
+        removed: {type: string, format: date-time}
+        kept_until: {type: string, format: date-time, description: Absent once its data is being deleted.}
+        usage: {$ref: "#/components/schemas/Usage"}
+    RemovedBucketList:
+      type: object
+      additionalProperties: false
+      required: [buckets]
+      properties:
+        buckets: {type: array, items: {$ref: "#/components/schemas/RemovedBucket"}}
+    BucketUndelete:
+      type: object
+      additionalProperties: false
+      properties:
+        id: {type: string, description: Needed if several removed buckets had the name.}
+        name: {type: string, description: Another name for the bucket.}
+    BucketErase:
+      type: object
+      additionalProperties: false
+      properties:
+        id: {type: string, description: Needed if several removed buckets had the name.}
     Tolerance:
       description: |
         How many more nodes, or alternatively disks, can fail before part of the bucket becomes unreadable. An

@@ -68,6 +68,7 @@ var userRoutes = map[string]bool{
 	"GET /v1/buckets/{bucket}/archive": true, "GET /v1/buckets/{bucket}/pairing": true, "PUT /v1/buckets/{bucket}/pairing": true,
 	"POST /v1/buckets/{bucket}/pairing": true,
 
+	"GET /v1/removed-buckets": true, "POST /v1/buckets/{bucket}/undelete": true,
 	"GET /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants/revoke": true,
 
 	"GET /v1/buckets/{bucket}/snapshots": true, "POST /v1/buckets/{bucket}/snapshots": true, "DELETE /v1/buckets/{bucket}/snapshots/{snapshot}": true,

@@ -23,6 +23,9 @@ const (
 // forceDelete deletes a bucket with its contents through a job, and returns when the bucket is gone. Where no job can
 // be recorded, the request does the work itself.
 func (h *Handler) forceDelete(ctx context.Context, c *gate.Caller, b *ais.Bucket) error {
+	if b.Retains() {
+		return removeRetaining(ctx, &h.config, c, b)
+	}
 	if h.config.Scheduled == nil || !job.Upgraded(h.config.State.View()) {
 		return c.DeleteBucket(b, gate.WithEverything)
 	}

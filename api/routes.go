@@ -27,6 +27,9 @@ type route struct {
 var routes = [...]route{
 	{http.MethodGet, "/v1/buckets", (*Handler).listBuckets},
 	{http.MethodPost, "/v1/buckets", (*Handler).createBucket},
+	{http.MethodGet, "/v1/removed-buckets", listRemovedBuckets},
+	{http.MethodPost, "/v1/buckets/{bucket}/undelete", undeleteBucket},
+	{http.MethodPost, "/v1/buckets/{bucket}/erase", eraseBucket},
 	{http.MethodGet, "/v1/buckets/{bucket}", (*Handler).getBucket},
 	{http.MethodPatch, "/v1/buckets/{bucket}", (*Handler).changeBucket},
 	{http.MethodDelete, "/v1/buckets/{bucket}", (*Handler).deleteBucket},

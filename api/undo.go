@@ -30,3 +30,14 @@ func setUndo(caller *gate.Caller, view *control.View, b *ais.Bucket, text *strin
 	*b = caller.WithUndo(b, period)
 	return warnings, nil
 }
+
+// checkErase refuses a delete that asks to erase, and could not.
+func checkErase(r *objectRequest) error {
+	switch {
+	case !r.erase:
+		return nil
+	case r.version == nil:
+		return ais.Errorf(ais.Invalid, "erase needs a version")
+	}
+	return r.who.caller.Admin()
+}

@@ -17,6 +17,7 @@ import (
 func newBucket(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "bucket", Short: "Create, list, change and remove buckets", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
+	c.AddCommand(newBucketUndelete(s, g), newBucketErase(s, g))
 	c.AddCommand(newBucketCreate(s, g), newBucketList(s, g), newBucketProps(s, g), newBucketRemove(s, g))
 	c.AddCommand(newBucketSnapshot(s, g), newBucketSnapshots(s, g))
 	c.AddCommand(newBucketAllow(s, g), newBucketRevoke(s, g), newBucketGrants(s, g))
@@ -59,14 +60,20 @@ func newBucketCreate(s Surroundings, g *globals) *cobra.Command {
 }
 
 func newBucketList(s Surroundings, g *globals) *cobra.Command {
-	return &cobra.Command{
+	var removed bool
+	c := &cobra.Command{
 		Use:   "ls",
 		Short: "List buckets",
 		Args:  cobra.NoArgs,
 		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
+			if removed {
+				return listRemovedBuckets(c.Context(), s, g, r)
+			}
 			return listBuckets(c.Context(), s, g, r)
 		}),
 	}
+	c.Flags().BoolVar(&removed, "removed", false, "list the removed buckets that undo keeps")
+	return c
 }
 
 func listBuckets(ctx context.Context, s Surroundings, g *globals, r *remote) error {
@@ -325,7 +332,7 @@ func newBucketRemove(s Surroundings, g *globals) *cobra.Command {
 				}
 				switch err := r.DeleteBucket(c.Context(), name, force); {
 				case err == nil:
-				case force:
+				case force, strings.Contains(err.Error(), "has snapshots"):
 					return err
 				case ais.IsKind(err, ais.Exists):
 					return fmt.Errorf("%w; add --force to delete it with all its objects and versions", err)

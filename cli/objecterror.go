@@ -58,6 +58,8 @@ func (r *remote) failed(ctx context.Context, a objectAction, err error) error {
 		return ais.NounErrorf(kind, ais.NounName, "cannot %s %s: it is encrypted with a customer key (SSE-C); use an S3 client that has the key", a.verb, at)
 	case strings.Contains(text, "object lock"):
 		return ais.NounErrorf(kind, ais.NounLock, "cannot %s %s: the version is under retention or legal hold; 'ais stat --version' shows its lock", a.verb, at)
+	case strings.Contains(text, "part of snapshot"): // like a lock, it says nothing about other objects
+		return ais.NounErrorf(kind, ais.NounLock, "cannot %s %s: %w", a.verb, at, oneLine(err))
 	case isAccessDenied(err):
 		return ais.Errorf(kind, "cannot %s %s: access denied; this needs %s", a.verb, at, a.permissions)
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -24,7 +25,8 @@ logs/app. With --prefix, delete every key that begins with KEY. Both accept a wh
 empty but do not remove.
 
 In a versioned bucket, rm adds a delete marker and keeps the versions. --version and --all-versions
-delete permanently. Deleting the version of a delete marker restores the object.
+delete permanently. Deleting the version of a delete marker restores the object. In a bucket with undo
+that needs --erase, and an administrator.
 
 In a cached bucket, rm also deletes the objects in the backend. 'ais start evict' deletes only the copies.`,
 		Example: `  ais rm docs/draft.pdf
@@ -33,6 +35,9 @@ In a cached bucket, rm also deletes the objects in the backend. 'ais start evict
   ais rm -r --all-versions s3://logs/2025`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			if rm.erase && !c.Flags().Changed("version") {
+				rm.allVersions = true
+			}
 			targets, err := rm.parse(args, c.Flags().Changed("version"))
 			if err != nil {
 				return err
@@ -44,7 +49,7 @@ In a cached bucket, rm also deletes the objects in the backend. 'ais start evict
 				if _, err := rm.find(c.Context(), targets[0]); err != nil {
 					return err
 				}
-				return rm.remote.remove(c.Context(), targets[0], rm.version)
+				return rm.remove(c.Context(), targets[0], rm.version)
 			}
 			return runBatch(c.Context(), s, g, parallel, "delete", "deleted", func(ctx context.Context, b *batch, add func(transfer) error) error {
 				b.dryRun, rm.bar, rm.add = rm.dryRun, b.bar, add
@@ -63,6 +68,7 @@ In a cached bucket, rm also deletes the objects in the backend. 'ais start evict
 	f.BoolVar(&rm.prefix, "prefix", false, "delete all objects whose key begins with KEY")
 	f.StringVar(&rm.version, "version", "", "permanently delete this version or delete marker, as 'ais ls --versions' lists it")
 	f.BoolVar(&rm.allVersions, "all-versions", false, "permanently delete all versions and delete markers")
+	f.BoolVar(&rm.erase, "erase", false, "permanently delete all versions, or that of --version, although undo keeps them")
 	f.BoolVar(&rm.dryRun, "dry-run", false, "print what would be deleted and change nothing")
 	f.IntVar(&parallel, "parallel", parallelDefault, "number of objects to delete at once")
 	c.ValidArgsFunction = completeEach(g, completeObject)
@@ -73,6 +79,7 @@ In a cached bucket, rm also deletes the objects in the backend. 'ais start evict
 type remover struct {
 	remote                                 *remote
 	prefix, recursive, allVersions, dryRun bool
+	erase                                  bool
 	version                                string
 
 	single bool // the command has one argument
@@ -181,7 +188,7 @@ func (rm *remover) queueKey(at location, newestFirst []entry) error {
 	return rm.add(transfer{name: at.String(), plan: action{Action: "delete", Destination: place{location: at}.String(), Size: size},
 		do: func(ctx context.Context, moved *countingWriter) error {
 			for _, v := range slices.Backward(newestFirst) {
-				if err := rm.remote.remove(ctx, at, v.Version); err != nil {
+				if err := rm.remove(ctx, at, v.Version); err != nil {
 					return err
 				}
 				moved.add(v.Size)
@@ -225,6 +232,14 @@ func (rm *remover) findMarker(ctx context.Context, at location) error {
 		return err
 	}
 	return ais.NounErrorf(ais.NotFound, ais.NounVersion, "%s has no version %s; 'ais ls --versions' lists the versions", printable(at.String()), printable(rm.version))
+}
+
+func (rm *remover) remove(ctx context.Context, at location, version string) error {
+	if !rm.erase {
+		return rm.remote.remove(ctx, at, version)
+	}
+	err := client.Undo{Client: rm.remote.Client}.Erase(ctx, at.bucket, at.name, cmp.Or(version, ais.NullVersion.String()))
+	return rm.remote.failed(ctx, deleting(at, version), err)
 }
 
 // remove deletes an object, or one version of it.

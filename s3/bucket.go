@@ -205,7 +205,9 @@ func (r *request) deleteBucket() error {
 	err := r.caller.DeleteBucket(r.bucket, gate.WithUploads)
 	if ais.IsKind(err, ais.Exists) {
 		message := ""
-		if r.bucket.Versioning != ais.VersioningOff {
+		if ais.NounOf(err) == ais.NounRetained {
+			message = err.Error()
+		} else if r.bucket.Versioning != ais.VersioningOff && r.bucket.Undo() == 0 {
 			message = answers[codeBucketNotEmpty].message + " You must delete all versions in the bucket."
 		}
 		return &failure{code: codeBucketNotEmpty, message: message, err: err, detail: []ais.Pair{{Name: "BucketName", Value: r.bucket.Name}}}

@@ -47,6 +47,8 @@ func (v Version) Undoable(b *ais.Bucket, now time.Time) bool {
 	return v.Next == nil || now.Before(b.UndoEnd(v.Next.ModifiedUnix))
 }
 
+const howToErase = "; an administrator can erase it with 'ais rm --erase' or x-amz-bypass-governance-retention"
+
 // CheckDelete refuses to delete a version that is needed. An administrator who erases it passes undo, but no snapshot.
 func (v Version) CheckDelete(b *ais.Bucket, now time.Time, erase bool) error {
 	if in := v.Snapshots(b); len(in) > 0 {
@@ -56,8 +58,8 @@ func (v Version) CheckDelete(b *ais.Bucket, now time.Time, erase bool) error {
 	case erase || !v.Undoable(b, now):
 		return nil
 	case v.Next == nil:
-		return ais.NounErrorf(ais.Denied, ais.NounRetained, "bucket %q has undo, so the newest version of a key cannot be deleted by its id", b.Name)
+		return ais.NounErrorf(ais.Denied, ais.NounRetained, "bucket %q has undo, so the newest version of a key cannot be deleted by its id"+howToErase, b.Name)
 	}
 	until := b.UndoEnd(v.Next.ModifiedUnix).UTC().Format(time.RFC3339)
-	return ais.NounErrorf(ais.Denied, ais.NounRetained, "bucket %q has undo, which keeps the version until %s", b.Name, until)
+	return ais.NounErrorf(ais.Denied, ais.NounRetained, "bucket %q has undo, which keeps the version until %s"+howToErase, b.Name, until)
 }

@@ -37,7 +37,7 @@ func (c *Caller) RequestArchive(on Resource, class string) (*ais.Object, error) 
 
 // ConfirmCopy records an agent's copy, if the hash of what the agent read back equals that of the stored bytes.
 func (c *Caller) ConfirmCopy(on Resource, locator string, sum [sha256.Size]byte) (*ais.Object, error) {
-	if err := c.allowAgent(on); err != nil {
+	if err := c.allowVouching(on); err != nil {
 		return nil, err
 	}
 	r, err := c.Open(GetObject, on)
@@ -57,7 +57,7 @@ func (c *Caller) ConfirmCopy(on Resource, locator string, sum [sha256.Size]byte)
 // ReleaseContent drops the content of a version that an agent has copied. The cluster cannot check that copy itself, so
 // this needs the permission to delete the version, and root if the version is locked.
 func (c *Caller) ReleaseContent(on Resource, locator string) (*ais.Object, error) {
-	if err := c.allowAgent(on); err != nil {
+	if err := c.allowVouching(on); err != nil {
 		return nil, err
 	}
 	return c.step(archiveObject, on, nil, func(o *ais.Object, a ais.Archive) (*ais.Archive, error) {

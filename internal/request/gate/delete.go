@@ -67,7 +67,7 @@ func (c *Caller) allowDelete(r *ais.DeleteRequest, remote bool) error {
 	if err := checkMarkerReachable(on); err != nil {
 		return err
 	}
-	r.Bypass = r.Bypass && c.mayBypass(on)
+	r.Bypass = r.Bypass && c.mayForce(on)
 	return c.allowCompare(on, &r.Condition)
 }
 

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/ais/ais"
@@ -25,7 +26,7 @@ const emptyBucket = "ais:EmptyBucket"
 
 // AllowRemoval authorizes deleting a bucket with everything in it, and these versions and uploads in particular.
 func (c *Caller) AllowRemoval(b *ais.Bucket, versions []ais.ListEntry, uploads []ais.Upload) error {
-	if err := c.allowAll(b, []string{deleteBucket, emptyBucket}); err != nil {
+	if err := cmp.Or(c.allowBucketDelete(b, WithEverything), checkEmptiable(b)); err != nil {
 		return err
 	}
 	if err := c.allowPurge(b, versions); err != nil {
@@ -36,11 +37,7 @@ func (c *Caller) AllowRemoval(b *ais.Bucket, versions []ais.ListEntry, uploads [
 
 // DeleteBucket deletes a bucket within the request. The error is of kind Exists if it is not empty.
 func (c *Caller) DeleteBucket(b *ais.Bucket, with Removal) error {
-	actions := []string{deleteBucket}
-	if with == WithEverything {
-		actions = append(actions, emptyBucket)
-	}
-	if err := c.allowAll(b, actions); err != nil {
+	if err := c.allowBucketDelete(b, with); err != nil {
 		return err
 	}
 	if err := c.vacate(b); err != nil {
@@ -48,7 +45,7 @@ func (c *Caller) DeleteBucket(b *ais.Bucket, with Removal) error {
 	}
 	for try := 1; ; try++ {
 		notEmpty := c.gate.config.Buckets.DeleteBucket(c.ctx, b.Name)
-		if with == IfEmpty || !ais.IsKind(notEmpty, ais.Exists) || try == removalTries {
+		if with == IfEmpty || !ais.IsKind(notEmpty, ais.Exists) || b.Retains() || try == removalTries {
 			return notEmpty
 		}
 		var err error
@@ -70,12 +67,32 @@ func (c *Caller) DeleteBucket(b *ais.Bucket, with Removal) error {
 	}
 }
 
+func (c *Caller) allowBucketDelete(b *ais.Bucket, with Removal) error {
+	actions := []string{deleteBucket}
+	if with == WithEverything {
+		actions = append(actions, emptyBucket)
+	}
+	if err := c.allowAll(b, actions); err != nil {
+		return err
+	}
+	if b.Undo() > 0 && len(b.Snapshots) > 0 && c.Admin() != nil {
+		return ais.NounErrorf(ais.Denied, ais.NounRetained, "only a root key or the policy admin may remove a bucket with undo and snapshots")
+	}
+	return nil
+}
+
+// checkEmptiable refuses to begin deleting the versions of a bucket that keeps some.
+func checkEmptiable(b *ais.Bucket) error {
+	if b.Retains() {
+		return ais.NounErrorf(ais.Denied, ais.NounRetained, "bucket %q has undo or snapshots, so no job can empty it: use 'ais bucket rm --force'", b.Name)
+	}
+	return nil
+}
+
 // deleteVersions authorizes all deletes before the first, so that a Deny leaves the bucket as it was.
 func (c *Caller) deleteVersions(b *ais.Bucket) error {
-	if !c.identity.Root || b.Properties[access.PolicyProperty] != "" {
-		if err := c.allowEmptying(b); err != nil {
-			return err
-		}
+	if err := c.allowEmptying(b); err != nil {
+		return err
 	}
 	if now, err := c.gate.Bucket(b.Name); err != nil || now.ID != b.ID {
 		return err
@@ -103,6 +120,9 @@ func (c *Caller) deleteVersions(b *ais.Bucket) error {
 }
 
 func (c *Caller) allowEmptying(b *ais.Bucket) error {
+	if c.identity.Root && b.Properties[access.PolicyProperty] == "" {
+		return nil
+	}
 	if err := c.eachVersionPage(b, ais.ListLimitMax, func(page []ais.ListEntry) error { return c.allowPurge(b, page) }); err != nil {
 		return err
 	}

@@ -69,3 +69,25 @@ func TestWhoMayChangeUndo(t *testing.T) {
 		t.Errorf("backdating undo: got %v, want a denial", err)
 	}
 }
+
+func TestOnlyAnAdministratorGivesUpRetainedData(t *testing.T) {
+	b := bucketWithUndo()
+	b.Snapshots = []ais.Snapshot{{Name: "one"}}
+	b.Properties[ais.PropertyArchive] = ais.ArchiveExternal
+	b.Properties[ais.PropertyObjectLock] = ais.ObjectLock{}.String()
+	for actions, want := range map[string]bool{ordinaryActions: false, everyAction: true} {
+		r := &ais.DeleteRequest{Bucket: b, Name: "key", Version: &ais.VersionID{1}, Bypass: true}
+		if err := callerAllowed(t, actions).allowDelete(r, false); err != nil || r.Bypass != want {
+			t.Errorf("%s: got bypass %t and %v, want %t", actions, r.Bypass, err, want)
+		}
+	}
+	c := callerAllowed(t, ordinaryActions)
+	on := Resource{Bucket: b, Key: "key"}
+	_, confirm := c.ConfirmCopy(on, "nowhere", [32]byte{})
+	_, release := c.ReleaseContent(on, "nowhere")
+	for what, err := range map[string]error{"confirm": confirm, "release": release, "remove": c.DeleteBucket(b, IfEmpty), "force": c.PrepareHiding(b)} {
+		if ais.NounOf(err) != ais.NounRetained {
+			t.Errorf("%s: got %v, want a refusal because of undo", what, err)
+		}
+	}
+}

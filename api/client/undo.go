@@ -1,0 +1,35 @@
+package client
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+)
+
+// Undo has the calls for what the undo of buckets keeps.
+type Undo struct{ Client *Client }
+
+// Erase deletes a version for good, even if undo keeps it. Only an administrator may.
+func (u Undo) Erase(ctx context.Context, bucket, name, version string) error {
+	query := url.Values{"version": {version}, "erase": {"true"}}
+	_, err := u.Client.do(ctx, &call{method: http.MethodDelete, path: objectPath(bucket, name), query: query})
+	return err
+}
+
+// RemovedBuckets lists the caller's removed buckets, or for an administrator all.
+func (u Undo) RemovedBuckets(ctx context.Context) ([]RemovedBucket, error) {
+	var list RemovedBucketList
+	err := u.Client.json(ctx, http.MethodGet, "/v1/removed-buckets", nil, nil, &list)
+	return list.Buckets, err
+}
+
+// UndeleteBucket brings back a removed bucket. The error is of kind Exists if its name is taken.
+func (u Undo) UndeleteBucket(ctx context.Context, name string, which BucketUndelete) (*Bucket, error) {
+	b := new(Bucket)
+	return b, u.Client.json(ctx, http.MethodPost, bucketPath(name)+"/undelete", nil, which, b)
+}
+
+// EraseBucket gives up a removed bucket, whose data a job then deletes. Only an administrator may.
+func (u Undo) EraseBucket(ctx context.Context, name string, which BucketErase) error {
+	return u.Client.json(ctx, http.MethodPost, bucketPath(name)+"/erase", nil, which, nil)
+}
