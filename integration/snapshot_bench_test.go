@@ -69,7 +69,9 @@ func BenchmarkSnapshots(b *testing.B) {
 	}
 	b.Run("list", func(b *testing.B) {
 		rate := timeRatio(b, 9, "plain", "kept", func(bucket string, _ int) {
-			r.cpuMicros(b, 4, 400, func(int) error { return drainReply(b, r.root, call{method: http.MethodGet, path: "/" + bucket}, 100_000) })
+			r.cpuMicros(b, 4, 400, func(int) error {
+				return drainReply(b, r.root, call{method: http.MethodGet, path: "/" + bucket}, 100_000)
+			})
 		})
 		if rate < 0.9 {
 			b.Errorf("listings beside ten snapshots have %.2f of the rate, want 0.9", rate)
