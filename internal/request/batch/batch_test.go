@@ -90,14 +90,32 @@ type oneBucket struct {
 
 type unused = gate.Buckets
 
-func (o oneBucket) Bucket(string) (*ais.Bucket, error) { return o.bucket, nil }
+var oldCut = ais.Cut{Generation: 1, Map: 1, Number: 1}
+
+func (o oneBucket) Bucket(name string) (*ais.Bucket, error) {
+	_, snapshot, ok := ais.SplitSnapshotName(name)
+	if !ok {
+		return o.bucket, nil
+	}
+	b := *o.bucket
+	b.At = &ais.Snapshot{Name: snapshot, Cut: oldCut}
+	return &b, nil
+}
+
+// keyAt returns the key whose content a version has. In a snapshot, that is the key with a 1 in front.
+func keyAt(key string, v *ais.VersionID) string {
+	if ais.CutOf(v) == oldCut {
+		return "1" + key
+	}
+	return key
+}
 
 type replica struct {
 	rig  *rig
 	node *nodetest.Node
 }
 
-func (p replica) Open(ctx context.Context, b *ais.Bucket, key string, _ *ais.VersionID) (ais.ObjectReader, error) {
+func (p replica) Open(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (ais.ObjectReader, error) {
 	state := p.node.State
 	if !slices.Contains(state.Map().Group(state.Slot(b.ID, key), 2), state.Self()) {
 		return nil, ais.Errorf(ais.StaleMap, "not here")
@@ -107,7 +125,7 @@ func (p replica) Open(ctx context.Context, b *ais.Bucket, key string, _ *ais.Ver
 			return nil, err
 		}
 	}
-	return p.rig.open(key)
+	return p.rig.open(keyAt(key, v))
 }
 
 func contentOf(key string) []byte {
@@ -160,9 +178,9 @@ func (o *object) WriteRange(_ context.Context, w io.Writer, offset, size int64) 
 // start begins a batch on the first node.
 func (r *rig) start(t *testing.T, entries []Entry, o Options) (*Batch, error) {
 	g := gate.New(gate.Config{Buckets: oneBucket{bucket: r.bucket}, Users: r, Judge: access.NewJudge(r.ownership),
-		Source: func(_ context.Context, _ *ais.Bucket, key string, _ *ais.VersionID) (ais.ObjectReader, error) {
+		Source: func(_ context.Context, _ *ais.Bucket, key string, v *ais.VersionID) (ais.ObjectReader, error) {
 			r.singles.Add(1)
-			o, err := r.open(key)
+			o, err := r.open(keyAt(key, v))
 			if err == nil && r.single != nil {
 				o = r.single(o)
 			}
@@ -251,6 +269,28 @@ func TestEntriesArriveInOrder(t *testing.T) {
 	}
 	if r.want(t, keys(2, 3<<20, "1/a"), nil); r.singles.Load() != 2 {
 		t.Errorf("%d entries were read singly, want the two large ones", r.singles.Load())
+	}
+}
+
+func TestSnapshotIsReadBesideItsBucket(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	var entries []Entry
+	for _, e := range keys(20, 7, "3000000/large") {
+		entries = append(entries, e, Entry{Bucket: "data--old", Key: e.Key}, Entry{Bucket: "data@old", Key: e.Key})
+	}
+	files := tar.NewReader(bytes.NewReader(must(r.run(t, entries, Options{}, nil))))
+	for _, e := range entries {
+		want := contentOf("1" + e.Key)
+		if e.Bucket == "data" {
+			want = contentOf(e.Key)
+		}
+		if h := must(files.Next()); !bytes.Equal(must(io.ReadAll(files)), want) {
+			t.Errorf("%s has %d bytes, want %d", h.Name, h.Size, len(want))
+		}
+	}
+	if r.singles.Load() != 3 {
+		t.Errorf("%d entries were read singly, want the three large ones", r.singles.Load())
 	}
 }
 

@@ -44,8 +44,12 @@ func (c *calls) next(ctx context.Context) (pooledReply, bool) {
 	q.Entries = q.Entries[:0]
 	for at, i := range c.rest[:min(len(c.steps), count)] {
 		e, p := &c.lanes.entries[i], &c.lanes.permits[i]
-		q.Entries = append(q.Entries, wanted{Bucket: uint64(p.bucket.ID), Revision: uint64(p.bucket.Revision), Key: e.Key, Member: e.Member,
-			Offset: e.Offset, Length: e.Length, Describe: p.undecided, Shard: c.steps[at].shard, Want: c.steps[at].want})
+		w := wanted{Bucket: uint64(p.bucket.ID), Revision: uint64(p.bucket.Revision), Key: e.Key, Member: e.Member,
+			Offset: e.Offset, Length: e.Length, Describe: p.undecided, Shard: c.steps[at].shard, Want: c.steps[at].want}
+		if snapshot := p.bucket.At; snapshot != nil {
+			w.At = snapshot.Cut.Version()[:]
+		}
+		q.Entries = append(q.Entries, w)
 	}
 	r, err := c.call(ctx, *q)
 	if err == nil && r.Lost && q.Plan == nil && q.Session != 0 {

@@ -27,7 +27,8 @@ type plannedWant struct {
 // wanted is an Entry between nodes.
 type wanted struct {
 	Bucket   uint64 `msg:"b"`
-	Revision uint64 `msg:"r"` // of the bucket; the node must have seen it
+	Revision uint64 `msg:"r"`           // of the bucket; the node must have seen it
+	At       []byte `msg:"a,omitempty"` // the stamp of a snapshot's cut
 	Key      string `msg:"k"`
 	Member   string `msg:"m,omitempty"`
 	Offset   int64  `msg:"o,omitempty"`

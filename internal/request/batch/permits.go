@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"strings"
 	"time"
 
 	"github.com/ais/ais"
@@ -13,8 +14,17 @@ const renewEvery = 5 * time.Second
 
 // permit is the result of authorizing an entry in advance. It does not change, so lanes may read it.
 type permit struct {
+	name      string // of the bucket or snapshot, as the entry has it
 	bucket    *ais.Bucket
 	undecided bool // the decision depends on the object
+}
+
+// cutOf returns the zero Cut unless b is a snapshot.
+func cutOf(b *ais.Bucket) ais.Cut {
+	if b.At == nil {
+		return ais.Cut{}
+	}
+	return b.At.Cut
 }
 
 // permits authorizes the entries of a batch.
@@ -39,7 +49,8 @@ func (p *permits) add(e *Entry) (err error) {
 	}
 	b := p.buckets[e.Bucket]
 	if b == nil {
-		if err := ais.CheckBucketName(e.Bucket); err != nil {
+		bucket, _, _ := strings.Cut(e.Bucket, "@")
+		if err := ais.CheckBucketName(bucket); err != nil {
 			return err
 		}
 		if b, err = p.gate.Bucket(e.Bucket); err != nil {
@@ -49,7 +60,7 @@ func (p *permits) add(e *Entry) (err error) {
 	}
 	on := gate.Resource{Bucket: b, Key: e.Key, Remote: true}
 	undecided, err := p.gate.Allow(on)
-	p.permits = append(p.permits, permit{b, undecided})
+	p.permits = append(p.permits, permit{e.Bucket, b, undecided})
 	if undecided && !p.sharing[e.Bucket] { // so a batch has at most one such lookup for each bucket
 		p.sharing[e.Bucket], err = p.gate.Screen(on)
 	}
@@ -57,7 +68,7 @@ func (p *permits) add(e *Entry) (err error) {
 }
 
 func (p *permits) resource(i int, key string) gate.Resource {
-	return gate.Resource{Bucket: p.buckets[p.permits[i].bucket.Name], Key: key, Remote: true}
+	return gate.Resource{Bucket: p.buckets[p.permits[i].name], Key: key, Remote: true}
 }
 
 // renew reloads the user and the buckets when that is due, so that a revocation ends a long batch.
@@ -71,7 +82,7 @@ func (p *permits) renew(now time.Time) error {
 		if err != nil {
 			return err
 		}
-		if b.ID != old.ID {
+		if b.ID != old.ID || cutOf(b) != cutOf(old) {
 			return ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket %q has been deleted", name)
 		}
 		p.buckets[name] = b

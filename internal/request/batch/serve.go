@@ -169,7 +169,12 @@ func (c *call) openObject(ctx context.Context, w *wanted) (ais.ObjectReader, err
 	if err != nil {
 		return nil, err
 	}
-	return c.service.own.Open(ctx, b, w.Key, nil)
+	if len(w.At) == 0 {
+		return c.service.own.Open(ctx, b, w.Key, nil)
+	}
+	var cut ais.VersionID
+	copy(cut[:], w.At)
+	return c.service.own.Open(ctx, b, w.Key, &cut)
 }
 
 // statusOf returns the status of an entry that has been opened, and not read yet.
