@@ -76,6 +76,10 @@ func codecs() []codec {
 			drawListHomed, (*ListHomed).AppendTo, DecodeListHomed),
 		of("ListHomed of reachable copies", &ListHomed{Map: 7, Request: ais.ListRequest{Limit: 1000, Partial: true}},
 			drawListHomed, (*ListHomed).AppendTo, DecodeListHomed),
+		of("ListHomed of a snapshot", &ListHomed{Map: 7, Request: ais.ListRequest{Limit: 1000, At: ais.Cut{Generation: 1, Map: 6, Number: 2}}},
+			drawListHomed, (*ListHomed).AppendTo, DecodeListHomed),
+		of("ListHomed of noncurrent versions", &ListHomed{Map: 7, Request: ais.ListRequest{Limit: 1000, Versions: true, Noncurrent: true}},
+			drawListHomed, (*ListHomed).AppendTo, DecodeListHomed),
 		of("ListHomed of uploads", &ListHomed{Map: 7, Uploads: &ais.UploadListRequest{
 			Bucket: sampleBucket(), Prefix: "pre", Delimiter: "/", AfterName: "pref", AfterUpload: ais.WriteID{1, 15: 2}, Limit: 1000}},
 			drawListUploads, (*ListHomed).AppendTo, DecodeListHomed),
@@ -255,6 +259,10 @@ func FuzzDecode(f *testing.F) {
 func TestSamplesAreFull(t *testing.T) {
 	// These are left out. A target always lists what it stores, so CopiesOnly does not travel.
 	set := map[string]bool{"Bucket.Properties": true, "ScannedSlots.Release": true, "ListRequest.CopiesOnly": true, "ListPage.Partial": true}
+	// A target takes the snapshots of a bucket from its own control state.
+	for _, field := range []string{"Snapshots", "Cut", "Freeze", "Unsnapshotted", "At"} {
+		set["Bucket."+field] = true
+	}
 	for _, c := range codecs() {
 		fill(set, reflect.ValueOf(c.sample))
 	}
