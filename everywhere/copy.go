@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/program/objectio"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/xact"
 )
@@ -217,7 +218,9 @@ func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name, as string
 	a := o.Attributes
 	lock, _ := c.To.ObjectLock()
 	a.Retention, a.LegalHold, a.ACL = lock.Retention(s.config.Time.Latest()), ais.LegalHoldNone, nil // what was copied keeps its own
-	put := &ais.PutRequest{Bucket: c.To, Name: as, Origin: ais.OriginCopy, Size: o.Size, Body: &source{ctx: ctx, from: r, moved: moved},
+	body := objectio.NewReader(ctx, r, 0, o.Size)
+	body.Progress = moved
+	put := &ais.PutRequest{Bucket: c.To, Name: as, Origin: ais.OriginCopy, Size: o.Size, Body: body,
 		Seal: func() (ais.Attributes, error) { return a, nil }, Condition: ais.Condition{IfUnmodifiedSince: c.Before}}
 	if s.config.Admit != nil {
 		a.Owner = c.To.Owner
@@ -229,33 +232,4 @@ func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name, as string
 		return 0, err
 	}
 	return o.Size, nil
-}
-
-// source reads an object from its beginning to its end.
-type source struct {
-	ctx   context.Context
-	from  ais.ObjectReader
-	at    int64
-	moved func(int64)
-}
-
-func (s *source) Read(p []byte) (int, error) {
-	p = p[:min(int64(len(p)), s.from.Object().Size-s.at)]
-	if len(p) == 0 {
-		return 0, io.EOF
-	}
-	if inline := s.from.Inline(); inline != nil {
-		copy(p, inline[s.at:])
-	} else {
-		w := window{left: p}
-		if err := s.from.WriteRange(s.ctx, &w, s.at, int64(len(p))); err != nil {
-			return 0, err
-		}
-		if len(w.left) > 0 {
-			return 0, io.ErrUnexpectedEOF
-		}
-	}
-	s.at += int64(len(p))
-	s.moved(int64(len(p)))
-	return len(p), nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/objectio"
 	"github.com/ais/ais/transport"
 )
 
@@ -111,8 +112,7 @@ func (s *Store) serveOpen(ctx context.Context, stream transport.Stream) error {
 		if buffer == nil {
 			buffer = make([]byte, min(chunk, r.Object().Size))
 		}
-		w := window{left: buffer[:size]}
-		if err := r.WriteRange(ctx, &w, offset, size); err != nil {
+		if err := objectio.Fill(ctx, r, buffer[:size], offset); err != nil {
 			return err
 		}
 		if err := stream.Send(ctx, nil, buffer[:size]); err != nil {
@@ -143,16 +143,4 @@ func describe(r ais.ObjectReader) *opened {
 		o.inline = []byte{}
 	}
 	return o
-}
-
-// window is a writer onto a slice.
-type window struct{ left []byte }
-
-func (w *window) Write(p []byte) (int, error) {
-	n := copy(w.left, p)
-	w.left = w.left[n:]
-	if n < len(p) {
-		return n, io.ErrShortWrite
-	}
-	return n, nil
 }

@@ -1,55 +1,12 @@
 package s3
 
 import (
-	"context"
-	"io"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/checksum"
+	"github.com/ais/ais/internal/program/objectio"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/sse"
 )
-
-// objectSource reads a piece of an object as an io.Reader: every Read asks the store for just the
-// bytes that fit, so a copy needs no goroutine and no buffer of its own.
-type objectSource struct {
-	ctx    context.Context
-	object ais.ObjectReader
-	span
-}
-
-func (s *objectSource) Read(p []byte) (int, error) {
-	if s.size == 0 {
-		return 0, io.EOF
-	}
-	p = p[:min(int64(len(p)), s.size)]
-	if inline := s.object.Inline(); inline != nil {
-		copy(p, inline[s.offset:])
-	} else {
-		w := window{left: p}
-		if err := s.object.WriteRange(s.ctx, &w, s.offset, int64(len(p))); err != nil {
-			return 0, err
-		}
-		if len(w.left) > 0 {
-			return 0, io.ErrUnexpectedEOF
-		}
-	}
-	s.offset += int64(len(p))
-	s.size -= int64(len(p))
-	return len(p), nil
-}
-
-// window is a writer onto a slice.
-type window struct{ left []byte }
-
-func (w *window) Write(p []byte) (int, error) {
-	n := copy(w.left, p)
-	w.left = w.left[n:]
-	if n < len(p) {
-		return n, io.ErrShortWrite
-	}
-	return n, nil
-}
 
 // openSource opens what a copy reads: it must be there, the identity must be allowed to read it, and
 // the conditions on it must hold. withTags is set if its tags are copied too. The caller closes the reader.
@@ -253,7 +210,7 @@ func (r *request) beginCopy(o *ais.Object, reader ais.ObjectReader, piece span, 
 	if whole && sumKnown(o, a) {
 		a = ais.ChecksumNone
 	}
-	r.body.beginCopy(&objectSource{ctx: r.context(), object: reader, span: piece}, a, whole && tagKnown(o))
+	r.body.beginCopy(objectio.NewReader(r.context(), reader, piece.offset, piece.size), a, whole && tagKnown(o))
 }
 
 // finishCopy ends a body that beginCopy began.

@@ -59,6 +59,7 @@ var Floors = []Package{
 	{Path: "internal/cluster/rpc", Floor: 1, Says: "Typed calls between nodes."},
 	{Path: "internal/cluster/links", Floor: 1, Siblings: []string{"cmap"}, Says: "Which nodes can exchange data."},
 	{Path: "internal/cluster/clustertime", Floor: 1, Siblings: []string{"cmap", "internal/cluster/rpc"}, Says: "The time of day that the clocks of the nodes agree on."},
+	{Path: "internal/program/objectio", Floor: 1, Says: "Reads an open object as a stream of bytes."},
 	{Path: "internal/redundancy/retain", Floor: 1, Says: "Decides which past versions a bucket must keep."},
 	{Path: "internal/redundancy/siteorder", Floor: 1, Says: "Decides which write of a key wins between two sites."},
 	{Path: "internal/redundancy/feed", Floor: 1, Siblings: []string{"cmap"}, Says: "One page of a change feed out of the parts of all homes."},
