@@ -92,7 +92,7 @@ func (c BucketCreate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	}
 	b := c.Bucket
 	b.ID, b.Revision, b.Deleting = ais.BucketID(at), at, false
-	if err := checkRetaining(&b); err != nil {
+	if err := checkRetaining(next, &b); err != nil {
 		return Result{}, err
 	}
 	inheritQuota(next, &b)
@@ -167,7 +167,7 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if b.Versioning == ais.VersioningOff && old.Versioning != ais.VersioningOff {
 		return Result{}, ais.NounErrorf(ais.Invalid, ais.NounBucket, "bucket %q: versioning can be suspended, not switched off", old.Name)
 	}
-	if err := checkRetaining(&b); err != nil {
+	if err := checkRetaining(next, &b); err != nil {
 		return Result{}, err
 	}
 	if err := next.notePolicy(old, b.Policy, at); err != nil {

@@ -85,6 +85,9 @@ func (c BucketUnsnapshot) apply(next *View, at ais.ControlIndex) (Result, error)
 		if err != nil {
 			return err
 		}
+		if x := next.Rollback(b.ID); x != nil && x.Parameters[RollbackSnapshot] == c.Snapshot {
+			return ais.NounErrorf(ais.Precondition, ais.NounSnapshot, "job %s is rolling bucket %q back to snapshot %q", x.ID, b.Name, c.Snapshot)
+		}
 		b.Snapshots = slices.DeleteFunc(slices.Clone(b.Snapshots), func(s ais.Snapshot) bool { return s == removed })
 		b.Unsnapshotted = at
 		return nil
@@ -112,6 +115,18 @@ func addSnapshot(v *View, b *ais.Bucket, name string, createdUnix int64) error {
 	if _, err := b.Snapshot(name); err == nil {
 		return ais.NounErrorf(ais.Exists, ais.NounSnapshot, "bucket %q already has a snapshot %q", b.Name, name)
 	}
+	if len(b.Snapshots) >= BucketSnapshotsMax {
+		return ais.NounErrorf(ais.Invalid, ais.NounSnapshot, "bucket %q has reached its limit of %d snapshots", b.Name, BucketSnapshotsMax)
+	}
+	if err := addCut(v, b); err != nil {
+		return err
+	}
+	b.Snapshots = append(slices.Clone(b.Snapshots), ais.Snapshot{Name: name, Cut: b.Cut, CreatedUnix: createdUnix})
+	return checkRetaining(v, b)
+}
+
+// addCut gives b a cut above all its versions.
+func addCut(v *View, b *ais.Bucket) error {
 	cut := ais.Cut{Generation: v.nodes.Generation(), Map: v.nodes.Version(), Number: 1}
 	if cut.Generation == b.Cut.Generation && cut.Map == b.Cut.Map {
 		cut.Number = b.Cut.Number + 1
@@ -119,23 +134,29 @@ func addSnapshot(v *View, b *ais.Bucket, name string, createdUnix int64) error {
 	switch {
 	case b.Deleting:
 		return deletingError(b)
-	case len(b.Snapshots) >= BucketSnapshotsMax:
-		return ais.NounErrorf(ais.Invalid, ais.NounSnapshot, "bucket %q has reached its limit of %d snapshots", b.Name, BucketSnapshotsMax)
 	case cut.Number > ais.CutsMax:
 		return ais.NounErrorf(ais.Invalid, ais.NounSnapshot, "bucket %q has had too many snapshots under one cluster map: restart a node", b.Name)
 	}
 	b.Cut = cut
-	b.Snapshots = append(slices.Clone(b.Snapshots), ais.Snapshot{Name: name, Cut: cut, CreatedUnix: createdUnix})
-	return checkRetaining(b)
+	return nil
 }
 
-// checkRetaining refuses the settings under which undo and snapshots could not keep their versions. It is part of apply.
-func checkRetaining(b *ais.Bucket) error {
-	if !b.Retains() {
-		return nil
+// checkRetaining refuses the settings under which undo, snapshots or a running rollback could lose their versions. It is
+// part of apply.
+func checkRetaining(v *View, b *ais.Bucket) error {
+	switch {
+	case b.Retains():
+		return checkHistory(b, "undo and snapshots")
+	case v.Rollback(b.ID) != nil:
+		return checkHistory(b, "running rollbacks")
 	}
+	return nil
+}
+
+// checkHistory refuses the settings under which the past of a bucket can change.
+func checkHistory(b *ais.Bucket, features string) error {
 	refuse := func(why string) error {
-		return ais.NounErrorf(ais.Invalid, ais.NounRetained, "bucket %q: undo and snapshots %s", b.Name, why)
+		return ais.NounErrorf(ais.Invalid, ais.NounRetained, "bucket %q: %s %s", b.Name, features, why)
 	}
 	switch {
 	case b.Cached():

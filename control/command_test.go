@@ -117,7 +117,7 @@ func TestCommandGolden(t *testing.T) {
 		ReceiptPut{4, Receipt{5, "p/", 7, "n", 8, 9, false}, Receipt{From: 5, Serial: 6, Map: 8, Lapsed: true}, true}, ReceiptLapse{4, 5},
 		BucketUpdate{Bucket: ais.Bucket{ID: 3, Name: "photos", Revision: 3}, Owner: "u1"},
 		KeySwap{"k", []Key{{AccessKey: "k", CreatedUnix: 1}}, []Key{{AccessKey: "l", CreatedUnix: 2}}, 3},
-		BucketFreeze{2, "s", 1, 3}, BucketThaw{2, 9, "s", 5}, BucketUnsnapshot{2, "s"},
+		BucketFreeze{2, "s", 1, 3}, BucketThaw{2, 9, "s", 5}, BucketUnsnapshot{2, "s"}, BucketCut{2},
 		BucketRemove{2, 3, 5}, BucketRestore{2, 3, "photos", 5}, BucketErase{2, 3},
 		SignOnSwitch{"p:n", true}, SignOnDelete{"p:n"}, KeyPut{Key{AccessKey: "k", Parent: "j", Login: "login/A", Superseded: true}},
 		KMSRootPut{KMSRoot{"a", 1, "old"}}, KMSRootRewrap{"old", "new"},

@@ -87,6 +87,7 @@ var knownKinds = [...]kindRow{
 	{KindBucketRemove, feature.Snapshots, 1, true, decodeAs[BucketRemove]},
 	{KindBucketRestore, feature.Snapshots, 1, true, decodeAs[BucketRestore]},
 	{KindBucketErase, feature.Snapshots, 1, true, decodeAs[BucketErase]},
+	{KindBucketCut, feature.Snapshots, 1, false, decodeAs[BucketCut]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

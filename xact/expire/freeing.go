@@ -11,16 +11,10 @@ import (
 	"github.com/ais/ais/xact/job"
 )
 
-// rollbackKind is the kind of job that needs old versions to stay while it runs.
-const rollbackKind = "rollback"
-
 func hasUndo(b *ais.Bucket) bool { return b.Undo() > 0 && inUse(b) }
 
-func rollsBack(v *control.View, id ais.BucketID) bool {
-	return slices.ContainsFunc(v.Xactions(), func(x *control.Xaction) bool {
-		return x.Kind == rollbackKind && x.Scope.Bucket == id && !x.State.Finished()
-	})
-}
+// rollsBack reports whether a job needs the old versions of a bucket to stay.
+func rollsBack(v *control.View, id ais.BucketID) bool { return v.Rollback(id) != nil }
 
 // freeing deletes the versions and delete markers that neither the undo of a bucket nor its snapshots need.
 type freeing struct {

@@ -80,7 +80,7 @@ func TestFreeingAtEveryPageSize(t *testing.T) {
 			t.Errorf("pages of %d: freed %s, want %s", size, got, want)
 		}
 	}
-	x := r.Apply(control.XactionCreate{Xaction: control.Xaction{ID: "back", Kind: rollbackKind, Scope: control.XactionScope{Bucket: b.ID}}}).Xaction
+	x := r.Apply(control.XactionCreate{Xaction: control.Xaction{ID: "back", Kind: control.RollbackKind, Scope: control.XactionScope{Bucket: b.ID}}}).Xaction
 	if got := freed(2); got != "[]" {
 		t.Errorf("freed %s during a rollback", got)
 	}
