@@ -35,7 +35,7 @@ func actionScope(g glob) (all scope) {
 	}
 	add(onCluster, "", "s3:listallmybuckets", "ais:manageownkeys", "sts:assumerole", "sts:getsessiontoken")
 	add(onCluster, AdminPrefix, adminActions...)
-	add(onBucket, "ais:", "changebucket", "emptybucket")
+	add(onBucket, "ais:", "changebucket", "emptybucket", "createsnapshot", "deletesnapshot", "rollbackbucket")
 	add(onBucket, "s3:", bucketActions...)
 	add(onObject, "s3:", objectActions...)
 	add(onEntity, iamPrefix, strings.Fields(lower(iamActionNames))...)
