@@ -234,6 +234,8 @@ type PutRequest struct {
 	Reuse *Reuse
 	// Declared is what is known of the attributes before the body is read. A cached bucket needs it.
 	Declared *Attributes
+	// OverQuota stores the object whatever the quotas say. It is not sent between nodes.
+	OverQuota bool
 }
 
 // Reuse says that a version of the same key already holds the content of a PutRequest. The new version may then refer to

@@ -29,6 +29,7 @@ import (
 	"github.com/ais/ais/xact/removebucket"
 	"github.com/ais/ais/xact/replicate"
 	"github.com/ais/ais/xact/resilver"
+	"github.com/ais/ais/xact/rollback"
 	"github.com/ais/ais/xact/vacuum"
 )
 
@@ -74,6 +75,8 @@ type Parts struct {
 	Usage     func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
 	Coded     func(ais.BucketID) (map[ais.SetID]int64, error)
 	Pressed   func() bool // see ec.Needs
+	// Rollback is all that its kind needs.
+	Rollback rollback.Needs
 	// Interim is coded.Sets.InterimSet. May be nil.
 	Interim func(ctx context.Context, data, parity int, weaker bool) (ais.SetID, error)
 	// Time is the cluster time. Nil: the machine's.
@@ -114,6 +117,7 @@ func Bind(p Parts) []job.Kind {
 		removebucket.New(removebucket.Needs{Removal: p.Removal, Time: p.Time}),
 		replicate.New(replicate.Needs{Feed: p.Feed, Envelopes: p.Gate, Remote: p.Remote, Store: p.Local, Objects: p.Objects}),
 		resilver.New(resilver.Needs{Mover: p.Target, NewID: p.NewID}),
+		rollback.New(p.Rollback),
 		archive.NewStage(archives),
 		vacuum.New(vacuum.Needs{Volumes: p.Target, Sweeper: p.Target, Coder: coder}),
 	}

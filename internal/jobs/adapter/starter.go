@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais/xact/job"
 )
 
-// Starter implements copyobjects.Starter. It uses the starter's current policies, so that a new Deny or a revoked key
+// Starter implements copyobjects.Starter and rollback.Starter. It uses the starter's current policies, so that a new Deny or a revoked key
 // stops a running job.
 type Starter struct{ Access Access }
 
@@ -53,6 +53,15 @@ func (s Starter) AllowCopy(ctx context.Context, started map[string]string, from 
 		return err
 	}
 	return c.AllowCopyOf(gate.Resource{Bucket: from, Key: key, Remote: true}, o, gate.Resource{Bucket: to, Key: as, Remote: true})
+}
+
+// AllowRestore implements rollback.Starter.
+func (s Starter) AllowRestore(ctx context.Context, started map[string]string, b *ais.Bucket, source *ais.Object, a *ais.Attributes) error {
+	c, err := s.caller(ctx, started)
+	if err != nil {
+		return err
+	}
+	return c.AllowRestore(b, source, a)
 }
 
 // AllowDelete implements copyobjects.Starter.

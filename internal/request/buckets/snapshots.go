@@ -80,6 +80,22 @@ func (s *Snapshots) Take(ctx context.Context, b *ais.Bucket, name string) (ais.S
 	return b.Snapshot(name)
 }
 
+// Cut returns a cut that is above all acknowledged writes of a bucket, and below all that begin after it has returned.
+// No write waits for it, so it is not one moment on all targets.
+func (s *Snapshots) Cut(ctx context.Context, b *ais.Bucket) (ais.Cut, error) {
+	at, _, err := s.state.Propose(ctx, control.BucketCut{ID: b.ID})
+	if err != nil {
+		return ais.Cut{}, err
+	}
+	if err := s.state.Reach(ctx, at); err != nil {
+		return ais.Cut{}, err
+	}
+	if b, err = s.state.Bucket(b.ID, 0); err != nil {
+		return ais.Cut{}, err
+	}
+	return b.Cut, s.drain(ctx, b)
+}
+
 // Remove removes a snapshot. Its versions are then like any others.
 func (s *Snapshots) Remove(ctx context.Context, b *ais.Bucket, name string) error {
 	if _, err := b.Snapshot(name); err != nil {
@@ -105,7 +121,7 @@ func (s *Snapshots) drain(ctx context.Context, b *ais.Bucket) error {
 		_, err = s.objects.List(ctx, &ais.ListRequest{Bucket: b, Prefix: noKeys, CopiesOnly: true, Limit: 1})
 	}
 	if err != nil && !ais.IsKind(err, ais.NotFound) {
-		return ais.NounErrorf(ais.Unavailable, ais.NounSnapshot, "cannot take a snapshot of bucket %q now: %w", b.Name, err)
+		return ais.NounErrorf(ais.Unavailable, ais.NounSnapshot, "not all keys of bucket %q are available now: %w", b.Name, err)
 	}
 	return err
 }

@@ -92,7 +92,7 @@ type session struct {
 	facts    Facts
 	now      time.Time
 	imports  bool            // the caller is the import of the bucket
-	arriving *ais.Attributes // of a version from another site, which has an envelope instead of encryption headers
+	arriving *ais.Attributes // of a replicated or restored version, which has an envelope instead of encryption headers
 	vouched  bool            // the caller is root, and brings a change that the bucket's policy has allowed at another site
 
 	on     Resource        // of the current or last decision

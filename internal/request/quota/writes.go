@@ -20,7 +20,7 @@ type limited struct {
 // Put implements local.Target.
 func (l *limited) Put(ctx context.Context, r *ais.PutRequest) (o *ais.Object, err error) {
 	limits := l.quotas.limitsOf(r.Bucket)
-	if len(limits) == 0 {
+	if len(limits) == 0 || r.OverQuota {
 		return l.Target.Put(ctx, r)
 	}
 	w := &write{ctx: ctx, quotas: l.quotas, limits: limits, objects: 1, replaced: l.current(ctx, r.Bucket, r.Name)}
