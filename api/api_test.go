@@ -133,6 +133,7 @@ func TestDocument(t *testing.T) {
 	visitArchive(t, s, c)
 	visitDevices(t, s)
 	visitUndo(t, s)
+	visitSnapshots(t, s)
 	visitGrants(t, s)
 	if token, err := c.Token(ctx, time.Minute); err != nil || token.Token == "" {
 		t.Errorf("token: got %+v, %v", token, err)

@@ -58,6 +58,7 @@ type Config struct {
 	Devices     Devices        // optional; without it there are no block devices
 	Caches      Caches         // optional; without it cached buckets report no figures
 	Snapshots   gate.Snapshots // optional; without it no snapshot of a bucket is taken or removed
+	Rollbacks   Rollbacks      // optional; without it no bucket is rolled back
 	Log         *slog.Logger
 
 	Identity *identity.Service  // optional; without it there are no identity providers

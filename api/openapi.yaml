@@ -321,6 +321,43 @@ paths:
       responses:
         "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/rollback:
+    parameters:
+      - {$ref: "#/components/parameters/bucket"}
+    get:
+      tags: [buckets]
+      operationId: previewRollback
+      summary: List what a rollback would change
+      description: Requires the permissions of the rollback. `limit` counts the versions that are examined, so a truncated page can be empty.
+      parameters:
+        - {name: snapshot, in: query, schema: {type: string}}
+        - {name: to, in: query, schema: {type: string, format: date-time}}
+        - {name: prefix, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/after"}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        "200":
+          description: A page of changes, in the order of their keys.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RollbackPage"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [buckets]
+      operationId: rollbackBucket
+      summary: Return the objects of a versioned bucket to a snapshot or a time
+      description: |
+        Requires `ais:RollbackBucket` and `s3:ListBucketVersions`. The job only adds versions and delete markers, with the
+        caller's permissions for each key. It fails at its end if it has skipped keys.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Rollback"}}}
+      responses:
+        "200":
+          description: The same rollback is already running.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Xaction"}}}
+        "201":
+          description: The job. It covers no write that begins after this reply.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Xaction"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/objects:
     get:
       tags: [objects]
@@ -2653,6 +2690,33 @@ components:
       required: [name]
       properties:
         name: {type: string}
+    Rollback:
+      type: object
+      additionalProperties: false
+      description: It has either `snapshot` or `to`.
+      properties:
+        snapshot: {type: string}
+        to: {type: string, format: date-time}
+        prefix: {type: string}
+    RollbackChange:
+      type: object
+      additionalProperties: false
+      required: [name, action, size]
+      properties:
+        name: {type: string}
+        action: {type: string, enum: [restore, delete, skip]}
+        version: {type: string, description: The version to restore.}
+        size: {type: integer, format: int64}
+        modified: {type: string, format: date-time}
+        reason: {type: string, description: Why the key would be skipped.}
+    RollbackPage:
+      type: object
+      additionalProperties: false
+      required: [changes, truncated]
+      properties:
+        changes: {type: array, items: {$ref: "#/components/schemas/RollbackChange"}}
+        truncated: {type: boolean}
+        next: {type: string}
     ReplicationStatus:
       type: object
       additionalProperties: false

@@ -72,6 +72,7 @@ var userRoutes = map[string]bool{
 	"GET /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants/revoke": true,
 
 	"GET /v1/buckets/{bucket}/snapshots": true, "POST /v1/buckets/{bucket}/snapshots": true, "DELETE /v1/buckets/{bucket}/snapshots/{snapshot}": true,
+	"GET /v1/buckets/{bucket}/rollback": true, "POST /v1/buckets/{bucket}/rollback": true,
 
 	"GET /v1/cluster": true, "GET /v1/cluster/map": true,
 	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,

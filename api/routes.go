@@ -40,6 +40,8 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/buckets/{bucket}/snapshots", (*Handler).listBucketSnapshots},
 	{http.MethodPost, "/v1/buckets/{bucket}/snapshots", (*Handler).createBucketSnapshot},
 	{http.MethodDelete, "/v1/buckets/{bucket}/snapshots/{snapshot}", (*Handler).deleteBucketSnapshot},
+	{http.MethodGet, "/v1/buckets/{bucket}/rollback", previewRollback},
+	{http.MethodPost, "/v1/buckets/{bucket}/rollback", startRollback},
 	{http.MethodGet, "/v1/buckets/{bucket}/objects", nil},
 	{http.MethodGet, zipPattern, nil},
 	{http.MethodGet, "/v1/buckets/{bucket}/changes", (*Handler).getChanges},

@@ -19,7 +19,7 @@ func newBucket(s Surroundings, g *globals) *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newBucketUndelete(s, g), newBucketErase(s, g))
 	c.AddCommand(newBucketCreate(s, g), newBucketList(s, g), newBucketProps(s, g), newBucketRemove(s, g))
-	c.AddCommand(newBucketSnapshot(s, g), newBucketSnapshots(s, g))
+	c.AddCommand(newBucketSnapshot(s, g), newBucketSnapshots(s, g), newBucketRollback(s, g))
 	c.AddCommand(newBucketAllow(s, g), newBucketRevoke(s, g), newBucketGrants(s, g))
 	return c
 }

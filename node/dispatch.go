@@ -18,6 +18,7 @@ import (
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/replicate"
+	"github.com/ais/ais/xact/rollback"
 )
 
 // cursorsBase is the directory of job cursors, in the node's own directory.
@@ -36,7 +37,8 @@ func (n *node) openDispatch() {
 	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.shards.Sets}, Local: n.local, Objects: n.everywhere, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
 		Removal: adapter.Removal{Access: access, Buckets: n.buckets}, Starter: adapter.Starter{Access: access}, Chunks: deviceChunks{n.block.Chunks, n.emptiness},
 		Audits: n.cursorFiles(auditsBase), NewID: api.NewXactionID, Cache: n.cache, Space: disks, Time: n.state.Time, Coded: disks.Coded,
-		Pressed: n.shards.MainPoolFills, Interim: n.shards.Sets.InterimSet,
+		Rollback: rollback.Needs{Store: n.local, Starter: adapter.Starter{Access: access}, Time: n.state.Time},
+		Pressed:  n.shards.MainPoolFills, Interim: n.shards.Sets.InterimSet,
 		Usage: func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error) {
 			return n.meter.Usage(ctx, buckets) // which is built later
 		},
@@ -73,6 +75,11 @@ func (j *jobSystem) Run(ctx context.Context) error {
 		surveys.Go(func() { j.recoder.Run(ctx) })
 	}
 	return j.Service.Run(ctx)
+}
+
+func (n *node) rollbacks() *rollback.Service {
+	return &rollback.Service{State: n.catchup.State(), Objects: n.everywhere, Starter: adapter.Starter{Access: n.jobAccess()},
+		Cut: n.snapshots.Cut, NewID: api.NewXactionID, Time: n.state.Time}
 }
 
 func (n *node) deletes() dispatch.Deletes {

@@ -67,7 +67,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Peers: &n.reports, Network: connectivity{n.prober, n.member}, Jobs: jobs{n}, Redundancy: n.redundancy, Safety: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
 		Archives: n.everywhere,
 		Caches:   n.cache,
-		History:  &n.observer, Diagnostics: &n.diagnostics, Snapshots: n.snapshots,
+		History:  &n.observer, Diagnostics: &n.diagnostics, Snapshots: n.snapshots, Rollbacks: n.rollbacks(),
 		Shards:   n.members,
 		Scratch:  n.scratch,
 		Batches:  n.batches,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"time"
 )
 
 // Undo has the calls for what the undo of buckets keeps.
@@ -32,4 +33,23 @@ func (u Undo) UndeleteBucket(ctx context.Context, name string, which BucketUndel
 // EraseBucket gives up a removed bucket, whose data a job then deletes. Only an administrator may.
 func (u Undo) EraseBucket(ctx context.Context, name string, which BucketErase) error {
 	return u.Client.json(ctx, http.MethodPost, bucketPath(name)+"/erase", nil, which, nil)
+}
+
+// Rollback starts the job that returns a bucket to a snapshot or a time, or returns it if it is running.
+func (u Undo) Rollback(ctx context.Context, bucket string, r Rollback) (*Xaction, error) {
+	x := new(Xaction)
+	return x, u.Client.json(ctx, http.MethodPost, bucketPath(bucket)+"/rollback", nil, r, x)
+}
+
+// PreviewRollback returns one page of what a rollback would change. after is "", or Next of the previous page.
+func (u Undo) PreviewRollback(ctx context.Context, bucket string, r Rollback, after string) (*RollbackPage, error) {
+	query := url.Values{"prefix": {r.Prefix}, "after": {after}}
+	if r.Snapshot != "" {
+		query.Set("snapshot", r.Snapshot)
+	}
+	if !r.To.IsZero() {
+		query.Set("to", r.To.UTC().Format(time.RFC3339Nano))
+	}
+	page := new(RollbackPage)
+	return page, u.Client.json(ctx, http.MethodGet, bucketPath(bucket)+"/rollback", query, nil, page)
 }
