@@ -301,7 +301,7 @@ func writeBucket(ctx context.Context, c *api.Client, s *step) error {
 	return writeWithACLMode(ctx, c, s)
 }
 
-// keepBucket spares a bucket with data. The cluster checks that again when it removes one.
+// keepBucket spares a bucket with data or snapshots. The cluster checks that again when it removes one.
 func keepBucket(ctx context.Context, p *planner, have *resource) string {
 	page, err := p.client.List(ctx, have.name, api.ListQuery{Versions: true, Cached: have.text("backend") != "", Limit: 1})
 	var uploads []byte
@@ -315,6 +315,19 @@ func keepBucket(ctx context.Context, p *planner, have *resource) string {
 		p.readErr = errors.Join(p.readErr, err)
 	case len(page.Objects) > 0 || strings.Contains(string(uploads), "<Upload>"):
 		return "it is not empty"
+	case have.text("versioning") == "enabled":
+		return keepSnapshots(ctx, p, have.name)
+	}
+	return ""
+}
+
+func keepSnapshots(ctx context.Context, p *planner, bucket string) string {
+	snapshots, err := p.client.BucketSnapshots(ctx, bucket)
+	if err != nil && !ais.IsKind(err, ais.NotFound) { // an earlier release has no such route
+		p.readErr = errors.Join(p.readErr, err)
+	}
+	if len(snapshots) > 0 {
+		return "it has snapshots"
 	}
 	return ""
 }
