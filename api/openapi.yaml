@@ -283,6 +283,22 @@ paths:
                   result: {type: string, enum: [equal, stored, wanted, newer, locked]}
                   parts: {type: array, items: {type: integer}, description: The parts that have arrived of a version that is wanted.}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/retained:
+    get:
+      tags: [buckets]
+      operationId: getRetained
+      summary: Add up one page of the space that undo and snapshots keep
+      description: Requires `s3:ListBucketVersions`. It skips the keys that have only a current version, unless `sizes=true`.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+        - {name: after, in: query, description: "The `next` of the previous page.", schema: {type: string}}
+        - {name: limit, in: query, description: How many versions to read., schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}}
+        - {name: sizes, in: query, description: "Read all versions, to give each snapshot's `size`.", schema: {type: boolean, default: false}}
+      responses:
+        "200":
+          description: The sums of the page.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Retained"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/snapshots:
     parameters:
       - {$ref: "#/components/parameters/bucket"}
@@ -2669,6 +2685,29 @@ components:
         quota_bytes: {type: integer, format: int64}
         quota_objects: {type: integer, format: int64}
         over_quota: {type: boolean, description: The bucket is at or above one of its limits.}
+        retains: {type: boolean, description: "The bucket has undo or snapshots. `getRetained` adds up what they keep."}
+    Retained:
+      description: Sums over one page of a bucket's versions, in the sizes that clients sent. Add up the pages.
+      type: object
+      additionalProperties: false
+      required: [noncurrent_bytes, undo_bytes, snapshot_bytes, snapshots]
+      properties:
+        noncurrent_bytes: {type: integer, format: int64, description: The versions that were overwritten or deleted.}
+        undo_bytes: {type: integer, format: int64, description: The part of them that undo keeps.}
+        snapshot_bytes: {type: integer, format: int64, description: The part of them that snapshots keep. A version can be in both parts.}
+        snapshots:
+          type: object
+          description: By name. A snapshot that has nothing in this page is left out.
+          additionalProperties: {$ref: "#/components/schemas/SnapshotSpace"}
+        next: {type: string, description: "The `after` of the next page. Absent on the last."}
+    SnapshotSpace:
+      type: object
+      additionalProperties: false
+      required: [noncurrent_bytes, exclusive_bytes]
+      properties:
+        size: {type: integer, format: int64, description: "All its objects. Absent if 0, and without `sizes=true`."}
+        noncurrent_bytes: {type: integer, format: int64, description: Its objects that have since been overwritten or deleted.}
+        exclusive_bytes: {type: integer, format: int64, description: The part of those that no other snapshot has. They can be freed once it is removed.}
     BucketSnapshot:
       type: object
       additionalProperties: false

@@ -66,7 +66,7 @@ var userRoutes = map[string]bool{
 	"GET /v1/buckets/{bucket}": true, "PATCH /v1/buckets/{bucket}": true, "DELETE /v1/buckets/{bucket}": true,
 	"GET /v1/buckets/{bucket}/changes": true, "GET /v1/buckets/{bucket}/usage": true, "GET /v1/buckets/{bucket}/replication": true,
 	"GET /v1/buckets/{bucket}/archive": true, "GET /v1/buckets/{bucket}/pairing": true, "PUT /v1/buckets/{bucket}/pairing": true,
-	"POST /v1/buckets/{bucket}/pairing": true,
+	"POST /v1/buckets/{bucket}/pairing": true, "GET /v1/buckets/{bucket}/retained": true,
 
 	"GET /v1/removed-buckets": true, "POST /v1/buckets/{bucket}/undelete": true,
 	"GET /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants/revoke": true,

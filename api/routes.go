@@ -34,6 +34,7 @@ var routes = [...]route{
 	{http.MethodPatch, "/v1/buckets/{bucket}", (*Handler).changeBucket},
 	{http.MethodDelete, "/v1/buckets/{bucket}", (*Handler).deleteBucket},
 	{http.MethodGet, "/v1/buckets/{bucket}/usage", (*Handler).getUsage},
+	{http.MethodGet, "/v1/buckets/{bucket}/retained", getRetained},
 	{http.MethodGet, "/v1/buckets/{bucket}/grants", (*Handler).listGrants},
 	{http.MethodPost, "/v1/buckets/{bucket}/grants", (*Handler).allowGrant},
 	{http.MethodPost, "/v1/buckets/{bucket}/grants/revoke", (*Handler).revokeGrant},

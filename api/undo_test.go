@@ -13,6 +13,7 @@ func visitUndo(t *testing.T, s *service) {
 		}
 	}
 	want(http.StatusCreated, "POST", "buckets", `{"name":"undone","undo":"7d"}`)
+	want(http.StatusOK, "GET", "buckets/undone/retained", "")
 	want(http.StatusBadRequest, "DELETE", "objects/undone/key?erase=true", "")
 	want(http.StatusNotFound, "POST", "buckets/undone/erase", "")
 	want(http.StatusNoContent, "DELETE", "buckets/undone?force=true", "")

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/tolerance"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // Meter measures buckets.
@@ -27,7 +28,7 @@ func (h *Handler) getUsage(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
+	b, err := measuredBucket(h.gate, r)
 	if err != nil {
 		return err
 	}
@@ -44,10 +45,20 @@ func (h *Handler) getUsage(w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusOK, showUsage(b, all[0]))
 }
 
+// measuredBucket finds the bucket in the path. It refuses a snapshot, which would get the figures of its source.
+func measuredBucket(g *gate.Gate, r *http.Request) (*ais.Bucket, error) {
+	b, err := g.Bucket(chi.URLParam(r, "bucket"))
+	if err == nil && b.At != nil {
+		return nil, ais.NounErrorf(ais.Invalid, ais.NounSnapshot, "usage is counted per bucket, not per snapshot: run 'ais bucket snapshots %s --size'", b.Name)
+	}
+	return b, err
+}
+
 func showUsage(b *ais.Bucket, u ais.BucketUsage) *Usage {
 	q := b.Quota()
 	return &Usage{Bucket: b.Name, Objects: u.Objects, Versions: u.Versions, DeleteMarkers: u.DeleteMarkers, Bytes: u.Bytes,
-		UploadBytes: u.UploadBytes, ReleasedBytes: u.ReleasedBytes, Approximate: u.Approximate, QuotaBytes: q.Bytes, QuotaObjects: q.Objects, OverQuota: q.Reached(u.Usage)}
+		UploadBytes: u.UploadBytes, ReleasedBytes: u.ReleasedBytes, Approximate: u.Approximate, QuotaBytes: q.Bytes, QuotaObjects: q.Objects, OverQuota: q.Reached(u.Usage),
+		Retains: b.Retains()}
 }
 
 // usagesMax is how long a response that is not mainly about usage waits for it.

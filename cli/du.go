@@ -13,16 +13,21 @@ import (
 )
 
 func newDiskUsage(s Surroundings, g *globals) *cobra.Command {
+	var scan retainedScan
 	c := &cobra.Command{
 		Use:   "du [BUCKET]",
 		Short: "Show the objects, versions and bytes of buckets",
 		Long: `Show what a bucket holds, or each bucket that you may list. The figures come from counters, so the command
-takes the same time for any number of objects.
+is fast for any number of objects.
 
 SIZE covers all versions, before replication and erasure coding. It includes archived objects; if there are any,
 RELEASED is the part that takes no space in the cluster. UPLOADS is the size of the parts of open
 multipart uploads. A ~ marks figures that are approximate because a node does not answer or data is being
-moved. To set a quota, see 'ais bucket props --help'.`,
+moved. To set a quota, see 'ais bucket props --help'.
+
+For a bucket with undo or snapshots, NONCURRENT is the part of SIZE that was overwritten or deleted. UNDO and
+SNAPSHOTS are the parts of it that each keeps. These three come from a listing, which without --scan stops after
+10,000 versions or 5 seconds; >= then marks them.`,
 		Example: "  ais du\n  ais du photos --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -41,29 +46,68 @@ moved. To set a quota, see 'ais bucket props --help'.`,
 				return err
 			}
 			all, err := readUsage(c.Context(), r, args)
-			switch {
-			case err != nil:
+			if err != nil {
 				return err
-			case g.json && len(args) == 1:
-				return printJSON(s.Stdout, all[0])
-			case g.json:
-				return printJSON(s.Stdout, all)
 			}
-			t := table{headers: []string{"BUCKET", "OBJECTS", "VERSIONS", "SIZE", "UPLOADS", "QUOTA"}}
-			if slices.ContainsFunc(all, func(u *api.Usage) bool { return u.ReleasedBytes > 0 }) {
-				t.headers = append(t.headers, "RELEASED")
-			}
+			var retaining []string
 			for _, u := range all {
-				objects, size := usageCells(g, u)
-				row := []string{u.Bucket, objects, approximately(u, strconv.FormatInt(u.Versions, 10)), size, approximately(u, g.units.size(u.UploadBytes)), quotaCell(g, u),
-					approximately(u, g.units.size(u.ReleasedBytes))}
-				t.add(row[:len(t.headers)]...)
+				if u.Retains {
+					retaining = append(retaining, u.Bucket)
+				}
 			}
-			return t.print(s.Stdout, !g.noHeaders)
+			sums, err := scan.measure(c.Context(), s.Stderr, r, retaining)
+			if err != nil {
+				return err
+			}
+			rows := make([]diskUsage, len(all))
+			for i, u := range all {
+				rows[i] = diskUsage{u, sums[u.Bucket]}
+			}
+			switch {
+			case g.json && len(args) == 1:
+				return printJSON(s.Stdout, rows[0])
+			case g.json:
+				return printJSON(s.Stdout, rows)
+			}
+			return usageTable(g, rows).print(s.Stdout, !g.noHeaders)
 		},
 	}
+	c.Flags().BoolVar(&scan.complete, "scan", false, scanHelp)
 	c.ValidArgsFunction = completeArgs(g, completeBucket)
 	return c
+}
+
+// diskUsage is what du shows of one bucket.
+type diskUsage struct {
+	*api.Usage
+	Retained *api.Retained `json:"retained,omitempty"`
+}
+
+func usageTable(g *globals, rows []diskUsage) *table {
+	released := slices.ContainsFunc(rows, func(u diskUsage) bool { return u.ReleasedBytes > 0 })
+	retains := slices.ContainsFunc(rows, func(u diskUsage) bool { return u.Retains })
+	t := &table{headers: []string{"BUCKET", "OBJECTS", "VERSIONS", "SIZE", "UPLOADS", "QUOTA"}}
+	if released {
+		t.headers = append(t.headers, "RELEASED")
+	}
+	if retains {
+		t.headers = append(t.headers, "NONCURRENT", "UNDO", "SNAPSHOTS")
+	}
+	for _, row := range rows {
+		u := row.Usage
+		objects, size := usageCells(g, u)
+		cells := []string{u.Bucket, objects, approximately(u, strconv.FormatInt(u.Versions, 10)), size, approximately(u, g.units.size(u.UploadBytes)), quotaCell(g, u)}
+		if released {
+			cells = append(cells, approximately(u, g.units.size(u.ReleasedBytes)))
+		}
+		if retains {
+			cells = append(cells, retainedCells(g, row.Retained, func(r api.Retained) []int64 {
+				return []int64{r.NoncurrentBytes, r.UndoBytes, r.SnapshotBytes}
+			})...)
+		}
+		t.add(cells...)
+	}
+	return t
 }
 
 // readUsage returns the usage of the one named bucket, or of all that the user may list.

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	api "github.com/ais/ais/api/client"
 )
 
 func newBucketSnapshot(s Surroundings, g *globals) *cobra.Command {
@@ -39,9 +41,15 @@ Commands that read objects take BUCKET@NAME in place of a bucket. S3 clients rea
 }
 
 func newBucketSnapshots(s Surroundings, g *globals) *cobra.Command {
-	return &cobra.Command{
-		Use:               "snapshots BUCKET",
-		Short:             "List the snapshots of a bucket",
+	var scan retainedScan
+	c := &cobra.Command{
+		Use:   "snapshots BUCKET",
+		Short: "List the snapshots of a bucket, and the space that they keep",
+		Long: `List the snapshots of a bucket, oldest first.
+
+NONCURRENT is the size of a snapshot's objects that have since been overwritten or deleted. EXCLUSIVE is the part
+that no other snapshot has: undo or a lifecycle rule can free it once the snapshot is removed. Both come from a
+listing, which without --scan stops after 10,000 versions or 5 seconds; >= then marks them.`,
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeArgs(g, completeBucket),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
@@ -53,16 +61,56 @@ func newBucketSnapshots(s Surroundings, g *globals) *cobra.Command {
 			if err != nil {
 				return needsPermission(err, "list the snapshots of bucket "+bucket, "s3:ListBucket")
 			}
+			var sums map[string]*api.Retained
+			if len(all) > 0 {
+				if sums, err = scan.measure(c.Context(), s.Stderr, r, []string{bucket}); err != nil {
+					return err
+				}
+			}
 			if g.json {
-				return printJSON(s.Stdout, all)
+				return printJSON(s.Stdout, measuredSnapshots(all, sums[bucket]))
 			}
-			t := table{headers: []string{"NAME", "CREATED", "S3 BUCKET"}}
-			for _, one := range all {
-				t.add(bucket+"@"+one.Name, moment(one.Created), one.S3Bucket)
-			}
-			return t.print(s.Stdout, !g.noHeaders)
+			return snapshotTable(g, bucket, all, sums[bucket], scan.sizes).print(s.Stdout, !g.noHeaders)
 		}),
 	}
+	c.Flags().BoolVar(&scan.complete, "scan", false, scanHelp)
+	c.Flags().BoolVar(&scan.sizes, "size", false, "Also show the size of each snapshot, which reads all versions of the bucket")
+	return c
+}
+
+// measuredSnapshot is a snapshot with its space, if that is known.
+type measuredSnapshot struct {
+	api.BucketSnapshot
+	*api.SnapshotSpace
+	Partial bool `json:"partial,omitempty"` // the figures are lower bounds
+}
+
+func measuredSnapshots(all []api.BucketSnapshot, sum *api.Retained) []measuredSnapshot {
+	measured := make([]measuredSnapshot, len(all))
+	for i, one := range all {
+		measured[i].BucketSnapshot = one
+		if sum != nil {
+			measured[i].SnapshotSpace = new(sum.Snapshots[one.Name])
+			measured[i].Partial = sum.Next != ""
+		}
+	}
+	return measured
+}
+
+func snapshotTable(g *globals, bucket string, all []api.BucketSnapshot, sum *api.Retained, sizes bool) *table {
+	t := &table{headers: []string{"NAME", "CREATED", "S3 BUCKET", "NONCURRENT", "EXCLUSIVE"}}
+	if sizes {
+		t.headers = append(t.headers, "SIZE")
+	}
+	for _, one := range all {
+		figures := retainedCells(g, sum, func(r api.Retained) []int64 {
+			space := r.Snapshots[one.Name]
+			return []int64{space.NoncurrentBytes, space.ExclusiveBytes, space.Size}
+		})
+		cells := append([]string{bucket + "@" + one.Name, moment(one.Created), one.S3Bucket}, figures...)
+		t.add(cells[:len(t.headers)]...)
+	}
+	return t
 }
 
 func removeBucketSnapshot(ctx context.Context, s Surroundings, g *globals, r *remote, arg string) error {

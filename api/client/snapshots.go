@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"strconv"
 )
 
 // BucketSnapshots returns the snapshots of a bucket, oldest first.
@@ -22,4 +23,29 @@ func (c *Client) CreateBucketSnapshot(ctx context.Context, bucket, name string) 
 // DeleteBucketSnapshot removes a snapshot of a bucket.
 func (c *Client) DeleteBucketSnapshot(ctx context.Context, bucket, name string) error {
 	return c.json(ctx, http.MethodDelete, bucketPath(bucket)+"/snapshots/"+url.PathEscape(name), nil, nil, nil)
+}
+
+// AddRetained adds the next page of a bucket's versions to sum. Begin with the zero Retained, and repeat while its Next
+// is set. With sizes it reads all versions, and otherwise only those of the keys that were overwritten or deleted.
+func (c *Client) AddRetained(ctx context.Context, bucket string, sizes bool, sum *Retained) error {
+	query := url.Values{"after": {sum.Next}, "sizes": {strconv.FormatBool(sizes)}}
+	var page Retained
+	if err := c.json(ctx, http.MethodGet, bucketPath(bucket)+"/retained", query, nil, &page); err != nil {
+		return err
+	}
+	sum.NoncurrentBytes += page.NoncurrentBytes
+	sum.UndoBytes += page.UndoBytes
+	sum.SnapshotBytes += page.SnapshotBytes
+	sum.Next = page.Next
+	if sum.Snapshots == nil {
+		sum.Snapshots = map[string]SnapshotSpace{}
+	}
+	for name, more := range page.Snapshots {
+		s := sum.Snapshots[name]
+		s.Size += more.Size
+		s.NoncurrentBytes += more.NoncurrentBytes
+		s.ExclusiveBytes += more.ExclusiveBytes
+		sum.Snapshots[name] = s
+	}
+	return nil
 }

@@ -16,4 +16,6 @@ type Usage struct {
 	QuotaBytes   int64 `json:"quota_bytes,omitempty"`
 	QuotaObjects int64 `json:"quota_objects,omitempty"`
 	OverQuota    bool  `json:"over_quota,omitempty"` // the bucket is at or above a limit
+	// Retains is set if the bucket has undo or snapshots. No counter has the space that they keep; see Retained.
+	Retains bool `json:"retains,omitempty"`
 }

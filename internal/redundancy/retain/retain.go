@@ -26,16 +26,22 @@ func (v Version) hidesNothing() bool { return v.Marker && v.Oldest }
 
 // Snapshots returns the snapshots that need v. The slice is a part of b.Snapshots.
 func (v Version) Snapshots(b *ais.Bucket) []ais.Snapshot {
+	first, end := v.span(b)
+	return b.Snapshots[first:end]
+}
+
+// span returns the bounds of Snapshots in b.Snapshots.
+func (v Version) span(b *ais.Bucket) (first, end int) {
 	firstAfter := func(id ais.VersionID) int {
 		return sort.Search(len(b.Snapshots), func(i int) bool { return b.Snapshots[i].Cut.Follows(id) })
 	}
-	switch first := firstAfter(v.ID); {
+	switch first = firstAfter(v.ID); {
 	case v.hidesNothing():
-		return nil
+		return 0, 0
 	case v.Next == nil:
-		return b.Snapshots[first:]
+		return first, len(b.Snapshots)
 	default:
-		return b.Snapshots[first:max(first, firstAfter(v.Next.ID))]
+		return first, max(first, firstAfter(v.Next.ID))
 	}
 }
 
