@@ -78,7 +78,7 @@ func matchPattern(pattern, path string) (bucket, key string, ok bool) {
 		}
 		var segment string
 		if segment, path, more = strings.Cut(path, "/"); want == "{bucket}" {
-			bucket = segment
+			bucket = bucketOfSegment(segment)
 		}
 		if segment != want && (segment == "" || !strings.HasPrefix(want, "{")) {
 			return "", "", false

@@ -37,7 +37,7 @@ func (h *Handler) serveZip(who *asked, bucket string, query []byte) error {
 	if err != nil {
 		return err
 	}
-	folder := &zipFolder{handler: h, who: who, prefix: args.Get("prefix")}
+	folder := &zipFolder{handler: h, who: who, name: bucket, prefix: args.Get("prefix")}
 	if folder.bucket, err = h.gate.Bucket(bucket); err != nil {
 		return err
 	}
@@ -72,6 +72,7 @@ func (h *Handler) serveZip(who *asked, bucket string, query []byte) error {
 type zipFolder struct {
 	handler *Handler
 	who     *asked
+	name    string // of the bucket or snapshot, as the request has it
 	bucket  *ais.Bucket
 	prefix  string
 }
@@ -101,7 +102,7 @@ func (f *zipFolder) Open(key string) (ais.ObjectReader, error) {
 	if err := f.who.caller.Renew(time.Now()); err != nil {
 		return nil, err
 	}
-	b, err := f.handler.gate.Bucket(f.bucket.Name)
+	b, err := f.handler.gate.Bucket(f.name)
 	if err != nil {
 		return nil, err
 	}

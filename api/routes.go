@@ -3,6 +3,7 @@ package api
 import (
 	"bytes"
 	"net/http"
+	"strings"
 
 	"github.com/valyala/fasthttp"
 )
@@ -146,7 +147,7 @@ func listedBucket(ctx *fasthttp.RequestCtx, path []byte) (bucket string, ok bool
 		return "", false
 	}
 	name, ok := bytes.CutSuffix(rest, []byte("/objects"))
-	return string(name), ok && len(name) > 0 && bytes.IndexByte(name, '/') < 0
+	return bucketOfSegment(string(name)), ok && len(name) > 0 && bytes.IndexByte(name, '/') < 0
 }
 
 // bucketOfPath returns the bucket that a path names, or "".
@@ -154,11 +155,14 @@ func bucketOfPath(path []byte) string {
 	for _, prefix := range [...]string{objectsPrefix, bucketsPrefix, archivePrefix, replicasPrefix} {
 		if rest, ok := bytes.CutPrefix(path, []byte(prefix)); ok {
 			name, _, _ := bytes.Cut(rest, []byte("/"))
-			return string(name)
+			return bucketOfSegment(string(name))
 		}
 	}
 	return ""
 }
+
+// bucketOfSegment decodes the one character of BUCKET@SNAPSHOT that clients escape.
+func bucketOfSegment(segment string) string { return strings.Replace(segment, "%40", "@", 1) }
 
 // Routes is every route there is, as "GET /v1/buckets".
 func Routes() []string {

@@ -99,7 +99,7 @@ func apiSubject(h *head) subject {
 	if err != nil || ais.CheckName(name) != nil {
 		return subject{}
 	}
-	return subject{bucket: string(bucket), name: name, copies: readsWhole(h)}
+	return subject{bucket: strings.Replace(string(bucket), "%40", "@", 1), name: name, copies: readsWhole(h)}
 }
 
 // readsWhole reports whether the home reads the whole object before it replies: for AIStore's change of metadata or flush

@@ -152,7 +152,8 @@ func parseCopySource(header string) (copySource, error) {
 	if bucket == "" || key == "" {
 		return bad()
 	}
-	if err := ais.CheckBucketName(bucket); err != nil {
+	source, _, _ := strings.Cut(bucket, "@") // of a snapshot
+	if err := ais.CheckBucketName(source); err != nil {
 		return copySource{}, fail(codeNoSuchBucket)
 	}
 	if err := checkKey(key); err != nil {
