@@ -37,6 +37,7 @@ func getRetained(h *Handler, w http.ResponseWriter, r *http.Request) error {
 		list.After = previous.Name
 		list.AfterVersion = &previous.Version
 	}
+	askedOf(r).facts.listing = &list // the cursor names keys, so the conditions of a listing apply
 	caller := askedOf(r).caller
 	page, err := caller.List(&list)
 	if err != nil {
