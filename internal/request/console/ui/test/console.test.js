@@ -6,6 +6,7 @@ import "./buckets.js";
 import "./objects.js";
 import "./folders.js";
 import "./archive.js";
+import "./undo.js";
 import "./devices.js";
 import "./admin.js";
 import "./roles.js";

@@ -38,6 +38,7 @@ type InputProps = Pick<
   | "title"
   | "min"
   | "max"
+  | "step"
   | "maxLength"
   | "readOnly"
   | "onInput"
@@ -48,7 +49,7 @@ export const Field = ({
   help,
   type = "text",
   ...rest
-}: Labelled & InputProps & { type?: "text" | "number" | "email" | "url" }) => (
+}: Labelled & InputProps & { type?: "text" | "number" | "email" | "url" | "datetime-local" }) => (
   <Labels label={label} help={help}>
     {(ids) => <input type={type as "text"} autocomplete="off" autocapitalize="off" spellcheck={false} {...ids} {...rest} />}
   </Labels>

@@ -21,6 +21,8 @@ import { ObjectLock } from "./ObjectLock";
 import { Quota } from "./Quota";
 import { Redundancy } from "./Redundancy";
 import { Replication } from "./Replication";
+import { Snapshots } from "./Snapshots";
+import { Undo } from "./Undo";
 import { Versioning } from "./Versioning";
 
 export function BucketDetail({ name }: { name: string }) {
@@ -70,6 +72,8 @@ export function BucketDetail({ name }: { name: string }) {
                 </>
               )}
             </div>
+            {!bucket.backend && <Undo bucket={bucket} />}
+            {bucket.versioning === "enabled" && <Snapshots bucket={bucket} />}
             {!bucket.backend && <Lifecycle bucket={name} />}
             <div class="columns">
               <AccessPolicy bucket={name} />
@@ -93,7 +97,7 @@ const About = ({ bucket }: { bucket: Bucket }) => (
   </>
 );
 
-const DeleteBucket = ({ bucket: { name, usage, backend } }: { bucket: Bucket }) => (
+const DeleteBucket = ({ bucket: { name, usage, backend, undo, object_lock } }: { bucket: Bucket }) => (
   <FormDialog
     title={`Delete ${name}`}
     submit="Delete"
@@ -104,14 +108,17 @@ const DeleteBucket = ({ bucket: { name, usage, backend } }: { bucket: Bucket }) 
       if (!signal.aborted) navigate(href("buckets"));
     }}
   >
-    <p>The bucket and its settings are removed. This cannot be undone.</p>
+    <p>
+      The bucket and its settings are removed.{" "}
+      {undo && !object_lock ? `Undo keeps it for ${undo}, under “Removed buckets”.` : "This cannot be undone."}
+    </p>
     {backend && <p>Only copies are deleted. The backend keeps its objects.</p>}
     <Check
       name="force"
       label="Also delete everything in it"
       help={
         usage &&
-        `${plural(usage.versions, "object version")}, ${bytes(usage.bytes)}. A job does this, and continues if you close the dialog.`
+        `${plural(usage.versions, "object version")}, ${bytes(usage.bytes)}.${undo ? "" : " A job does this, and continues if you close the dialog."}`
       }
     />
   </FormDialog>

@@ -16,6 +16,7 @@ import { OpenLocation } from "../objects/OpenLocation";
 import { BucketDetail } from "./BucketDetail";
 import { CreateBucket } from "./CreateBucket";
 import { describePolicy } from "./Redundancy";
+import { RemovedBuckets } from "./RemovedBuckets";
 import { Tolerance } from "./Tolerance";
 
 export const Buckets = ({ route }: { route: Route }) => (route.name ? <BucketDetail name={route.name} /> : <BucketList />);
@@ -23,6 +24,7 @@ export const Buckets = ({ route }: { route: Route }) => (route.name ? <BucketDet
 function BucketList() {
   const query = useQuery("buckets", listBuckets, 10_000);
   const [filter, setFilter] = useSearch();
+  const wanted = filter.trim().toLowerCase();
   return (
     <>
       <PageHeader title="Buckets" about="Usage, redundancy and settings of each bucket.">
@@ -34,12 +36,13 @@ function BucketList() {
       <div class="card">
         <Loaded query={query}>
           {(all) => {
-            const rows = all.filter((b) => b.name.includes(filter.trim().toLowerCase()));
+            const rows = all.filter((b) => b.name.includes(wanted));
             if (all.length === 0) return <NoBuckets />;
             return rows.length > 0 ? <BucketTable rows={rows} /> : <Empty icon={Database} title="No bucket matches the filter" />;
           }}
         </Loaded>
       </div>
+      <RemovedBuckets filter={wanted} />
     </>
   );
 }
@@ -78,6 +81,7 @@ const BucketTable = ({ rows }: { rows: Bucket[] }) => (
             </a>
             {b.public && <Badge tone="warn">Public</Badge>}
             {b.versioning === "enabled" && <Badge>Versioned</Badge>}
+            {b.undo && <Badge>Undo {b.undo}</Badge>}
             {b.object_lock && <Badge>Object Lock</Badge>}
             {b.backend && <Badge>Cached</Badge>}
             {b.replicate && <Badge>Replicated</Badge>}

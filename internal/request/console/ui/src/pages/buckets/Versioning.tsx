@@ -9,7 +9,7 @@ export const Versioning = ({ bucket }: BucketProps) => (
   <Property
     title="Versioning"
     about="Keeps overwritten and deleted objects."
-    editor={!bucket.object_lock && <Editor bucket={bucket} />}
+    editor={!bucket.object_lock && !bucket.usage?.retains && <Editor bucket={bucket} />}
   >
     <Facts
       rows={[["State", <Badge tone={bucket.versioning === "enabled" ? "good" : "plain"}>{labels[bucket.versioning]}</Badge>]]}

@@ -5,8 +5,8 @@ import { bytes, dateTime } from "../../lib/format";
 import { IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Badge } from "../../ui/Status";
-import { Table } from "../../ui/Table";
-import { showObject } from "./address";
+import { Table, type Column } from "../../ui/Table";
+import { showObject, snapshotOf } from "./address";
 import type { Place } from "./Folder";
 import { download, downloadFolder } from "./links";
 import { mediaOf } from "./media";
@@ -28,6 +28,7 @@ export function EntryTable({
   onSelect,
 }: Place & { entries: Entry[]; selected: string[]; onSelect: (keys: string[]) => void }) {
   const all = entries.filter(({ object }) => !object?.deleted).map(({ key }) => key);
+  const writable = !snapshotOf(bucket);
   const allSelected = selected.length > 0 && selected.length === all.length;
   const nameOf = (key: string) => key.slice(prefix.length);
   const toggle = (key: string) =>
@@ -52,33 +53,35 @@ export function EntryTable({
     );
   }
 
+  const selection: Column<Entry> = {
+    title: "Selection",
+    kind: "narrow",
+    header: (
+      <input
+        type="checkbox"
+        aria-label="Select all on this page"
+        checked={allSelected}
+        onChange={() => onSelect(allSelected ? [] : all)}
+      />
+    ),
+    cell: ({ key, object }) =>
+      !object?.deleted && (
+        <input
+          type="checkbox"
+          aria-label={`Select ${nameOf(key)}`}
+          checked={selected.includes(key)}
+          onChange={() => toggle(key)}
+        />
+      ),
+  };
+
   return (
     <Table
       label="Objects"
       rows={entries}
       id={({ key }) => key}
       columns={[
-        {
-          title: "Selection",
-          kind: "narrow",
-          header: (
-            <input
-              type="checkbox"
-              aria-label="Select all on this page"
-              checked={allSelected}
-              onChange={() => onSelect(allSelected ? [] : all)}
-            />
-          ),
-          cell: ({ key, object }) =>
-            !object?.deleted && (
-              <input
-                type="checkbox"
-                aria-label={`Select ${nameOf(key)}`}
-                checked={selected.includes(key)}
-                onChange={() => toggle(key)}
-              />
-            ),
-        },
+        ...(writable ? [selection] : []),
         { title: "Name", kind: "main", cell: name },
         { title: "Size", kind: "number", cell: ({ object }) => object && !object.deleted && bytes(object.size) },
         {
@@ -103,11 +106,13 @@ export function EntryTable({
                   label={`Copy ${nameOf(key)}`}
                   onClick={() => openDialog(<Transfer source={{ bucket, key }} />)}
                 />
-                <IconButton
-                  icon={Pencil}
-                  label={`Rename ${nameOf(key)}`}
-                  onClick={() => openDialog(<Transfer source={{ bucket, key }} rename />)}
-                />
+                {writable && (
+                  <IconButton
+                    icon={Pencil}
+                    label={`Rename ${nameOf(key)}`}
+                    onClick={() => openDialog(<Transfer source={{ bucket, key }} rename />)}
+                  />
+                )}
               </>
             ),
         },

@@ -14,6 +14,7 @@ import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { PageHeader } from "../../ui/Layout";
 import { describeUsage } from "../buckets/Backend";
+import { snapshotOf } from "./address";
 import { DropZone } from "./DropZone";
 import { downloadFolder } from "./links";
 import { Listing } from "./Listing";
@@ -71,6 +72,22 @@ export function Folder({ bucket, prefix }: Place) {
         />
       </div>
       <DropZone bucket={bucket} prefix={prefix} />
+    </>
+  );
+}
+
+export function SnapshotFolder({ bucket, prefix }: Place) {
+  const { source } = snapshotOf(bucket)!;
+  return (
+    <>
+      <PageHeader title={bucket} back={[source, href("buckets", source)]} about="A read-only snapshot.">
+        <Button icon={FolderDown} onClick={() => downloadFolder(bucket, prefix)}>
+          Download as zip
+        </Button>
+      </PageHeader>
+      <div class="card">
+        <Listing bucket={bucket} prefix={prefix} versioned={false} heading={<Breadcrumbs bucket={bucket} prefix={prefix} />} />
+      </div>
     </>
   );
 }

@@ -11,6 +11,7 @@ import { Button, IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Check, SearchBox } from "../../ui/Field";
 import { Empty, Loaded } from "../../ui/States";
+import { snapshotOf } from "./address";
 import { DeleteEntries } from "./DeleteEntries";
 import { EntryTable, type Entry } from "./EntryTable";
 import type { Place } from "./Folder";
@@ -92,7 +93,7 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
             );
           return (
             <Empty icon={CloudUpload} title="This folder is empty">
-              Drop files or folders here to upload them.
+              {!snapshotOf(place.bucket) && "Drop files or folders here to upload them."}
             </Empty>
           );
         }}

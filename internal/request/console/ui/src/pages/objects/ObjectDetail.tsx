@@ -10,7 +10,7 @@ import { Modal, openDialog } from "../../ui/Dialog";
 import { Facts } from "../../ui/Layout";
 import { Notice } from "../../ui/Notice";
 import { Loaded } from "../../ui/States";
-import { folderOf, showObject } from "./address";
+import { folderOf, showObject, snapshotOf } from "./address";
 import { Archived } from "./Archived";
 import { DeleteEntries } from "./DeleteEntries";
 import { download } from "./links";
@@ -23,6 +23,7 @@ import { Versions } from "./Versions";
 export function ObjectDetail({ bucket, name: key }: { bucket: string; name: string }) {
   const close = () => showObject();
   const object = { bucket, key };
+  const writable = !snapshotOf(bucket);
   const [restoring, setRestoring] = useState(false);
   async function load(signal: AbortSignal) {
     const headers = await headObject(object, signal);
@@ -50,16 +51,20 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
                 <Button icon={Copy} disabled={!!stub} onClick={() => openDialog(<Transfer source={object} />)}>
                   Copy
                 </Button>
-                <Button
-                  icon={Pencil}
-                  disabled={!!stub}
-                  onClick={() => openDialog(<Transfer source={object} rename onDone={showObject} />)}
-                >
-                  Rename
-                </Button>
-                <Button icon={Trash2} onClick={() => openDialog(remove)}>
-                  Delete
-                </Button>
+                {writable && (
+                  <>
+                    <Button
+                      icon={Pencil}
+                      disabled={!!stub}
+                      onClick={() => openDialog(<Transfer source={object} rename onDone={showObject} />)}
+                    >
+                      Rename
+                    </Button>
+                    <Button icon={Trash2} onClick={() => openDialog(remove)}>
+                      Delete
+                    </Button>
+                  </>
+                )}
               </div>
               {stub ? (
                 <Archived object={object} stub={stub} />
@@ -72,7 +77,7 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
           )}
         </Loaded>
       )}
-      <Versions object={object} />
+      {writable && <Versions object={object} />}
     </Modal>
   );
 }

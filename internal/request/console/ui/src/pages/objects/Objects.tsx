@@ -10,7 +10,8 @@ import { PageHeader } from "../../ui/Layout";
 import { Loaded } from "../../ui/States";
 import { describeUsage } from "../buckets/Backend";
 import { NoBuckets } from "../buckets/Buckets";
-import { Folder } from "./Folder";
+import { snapshotOf } from "./address";
+import { Folder, SnapshotFolder } from "./Folder";
 import { ObjectDetail } from "./ObjectDetail";
 import { OpenLocation } from "./OpenLocation";
 
@@ -18,9 +19,10 @@ export function Objects({ route }: { route: Route }) {
   if (!route.name) return <BucketChoice />;
   const prefix = route.query.get("prefix") ?? "";
   const key = route.query.get("object");
+  const View = snapshotOf(route.name) ? SnapshotFolder : Folder;
   return (
     <>
-      <Folder key={`${route.name}/${prefix}`} bucket={route.name} prefix={prefix} />
+      <View key={`${route.name}/${prefix}`} bucket={route.name} prefix={prefix} />
       {key && <ObjectDetail key={`${route.name}?${key}`} bucket={route.name} name={key} />}
     </>
   );

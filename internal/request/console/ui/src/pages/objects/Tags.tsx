@@ -9,6 +9,7 @@ import { FormDialog } from "../../ui/FormDialog";
 import { Card } from "../../ui/Layout";
 import { Loaded } from "../../ui/States";
 import { Badge } from "../../ui/Status";
+import { snapshotOf } from "./address";
 
 const tagsMax = 10;
 
@@ -18,7 +19,12 @@ export function Tags({ object }: { object: ObjectRef }) {
   return (
     <Card
       title="Tags"
-      actions={current && <Button onClick={() => openDialog(<Editor object={object} tags={current} />)}>Edit tags</Button>}
+      actions={
+        current &&
+        !snapshotOf(object.bucket) && (
+          <Button onClick={() => openDialog(<Editor object={object} tags={current} />)}>Edit tags</Button>
+        )
+      }
     >
       <Loaded query={query}>
         {(tags) => (

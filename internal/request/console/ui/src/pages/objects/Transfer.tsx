@@ -7,7 +7,7 @@ import { inParallel } from "../../lib/pool";
 import { Check, Field } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
-import { folderOf } from "./address";
+import { folderOf, snapshotOf } from "./address";
 
 interface Props {
   /** A key that ends with a slash stands for everything below it. */
@@ -65,7 +65,9 @@ export function Transfer({ source, rename, onDone }: Props) {
 
   return (
     <FormDialog title={`${verb} ${source.key}`} submit={verb} done={rename ? "Renamed." : "Copied."} onSubmit={run}>
-      {!rename && <Field label="To bucket" name="bucket" required defaultValue={source.bucket} />}
+      {!rename && (
+        <Field label="To bucket" name="bucket" required defaultValue={snapshotOf(source.bucket)?.source ?? source.bucket} />
+      )}
       <Field label="New name" name="key" required defaultValue={source.key} help="The full key, with its folders." />
       {isFolder(source) && <Check name="skip" label="Skip objects whose new name exists" help="They stay where they are." />}
       <p class="muted">

@@ -4,3 +4,9 @@ import { setParameters } from "../../app/router";
 export const showObject = (key?: string) => setParameters({ object: key }, { state: { earlier: history.state?.earlier } });
 
 export const folderOf = (key: string) => key.slice(0, key.lastIndexOf("/") + 1);
+
+/** Splits BUCKET@NAME, by which the console reads a snapshot. A real bucket has no such name. */
+export function snapshotOf(bucket: string) {
+  const [source = "", name] = bucket.split("@");
+  return name ? { source, name } : undefined;
+}

@@ -1,0 +1,40 @@
+import { useState } from "preact/hooks";
+import { may } from "../../api/caller";
+import { parseDuration } from "../../lib/format";
+import { Field } from "../../ui/Field";
+import { FormDialog } from "../../ui/FormDialog";
+import { Facts } from "../../ui/Layout";
+import { Badge } from "../../ui/Status";
+import { changeBucket, Property, type BucketProps } from "./Property";
+
+export const Undo = ({ bucket }: BucketProps) => (
+  <Property title="Undo" about="Protects what is overwritten or deleted, and then frees it." editor={<Editor bucket={bucket} />}>
+    <Facts rows={[["Period", bucket.undo ? <Badge tone="good">{bucket.undo}</Badge> : <Badge>Off</Badge>]]} />
+  </Property>
+);
+
+function Editor({ bucket }: BucketProps) {
+  const current = bucket.undo ?? "";
+  const [period, setPeriod] = useState(current);
+  const shorter = parseDuration(period) < parseDuration(current);
+  const freesExisting = !current && period !== "" && bucket.versioning !== "off";
+  return (
+    <FormDialog
+      title="Edit undo"
+      submit="Save"
+      done="Undo was changed."
+      confirm={shorter || freesExisting ? bucket.name : undefined}
+      onSubmit={() => changeBucket(bucket, { undo: period || "off" })}
+    >
+      <Field
+        label="Period"
+        placeholder="Off"
+        defaultValue={current}
+        onInput={(event) => setPeriod(event.currentTarget.value.trim())}
+        help={`Such as 7d or 12h. It enables versioning.${may("Administer") ? "" : " Only an administrator can shorten or end it."}`}
+      />
+      {freesExisting && <p>The existing noncurrent versions are freed after one period too.</p>}
+      {shorter && <p>Versions that are protected now can then be lost for good.</p>}
+    </FormDialog>
+  );
+}
