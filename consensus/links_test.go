@@ -73,14 +73,17 @@ func TestNodesThatOnlyThePrimaryCannotReach(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		cut, down []ais.NodeID
+		needed    ais.NodeID
 	}{
 		{name: "one is set aside", cut: []ais.NodeID{5}, down: []ais.NodeID{5}},
 		{name: "two outweigh the primary", cut: []ais.NodeID{4, 5}, down: []ais.NodeID{1}},
+		{name: "a last copy outweighs the primary", cut: []ais.NodeID{5}, needed: 5, down: []ais.NodeID{1}},
 	} {
 		r := newRig(t)
 		r.quietly = true
 		r.form(5)
 		r.run(15 * time.Second)
+		r.needed = c.needed
 		r.cutFromPrimary(c.cut...)
 		for _, n := range r.primary().machine.Map().Nodes() {
 			if n.Still() != slices.Contains(c.down, n.ID) {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -25,6 +26,8 @@ type rig struct {
 	order []ais.NodeID
 	cut   map[[2]ais.NodeID]bool
 	queue []Message
+
+	needed ais.NodeID // has the last copy of some data
 
 	quietly bool      // machines log nothing
 	roles   ais.Roles // of nodes that are added from now on; 0: proxy and target
@@ -146,7 +149,7 @@ func (r *rig) perform(m *member) {
 		r.queue = append(r.queue, e.Send...)
 		m.duties = append(m.duties, e.Duties...)
 		for _, q := range e.Questions {
-			m.machine.Step(r.now, Spared{Question: q, OK: true})
+			m.machine.Step(r.now, Spared{Question: q, OK: !slices.Contains(q.Nodes, r.needed)})
 		}
 		if e.Persist == nil {
 			break

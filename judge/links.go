@@ -158,7 +158,7 @@ func (j *Judge) untested(now ais.Instant, n *node) bool {
 func (j *Judge) Question(now ais.Instant) (Question, bool) {
 	q := Question{Map: j.followed.Version()}
 	for _, n := range j.ordered {
-		if n.choice.firm(now) && n.heard(now) {
+		if n.choice.firm(now) && n.runs(now) {
 			q.Nodes = append(q.Nodes, n.id)
 		} else {
 			n.choice.spared = false
@@ -187,11 +187,11 @@ func (j *Judge) Answer(now ais.Instant, q Question, spared bool) {
 	}
 }
 
-// Successors returns the voters to which the primary should hand over because it is chosen itself. They have fewer
-// broken links, so the office cannot go round in a circle.
+// Successors returns the voters to which the primary should hand over, because it is chosen itself or cannot reach a
+// needed node. They have fewer broken links, so the office cannot go round in a circle.
 func (j *Judge) Successors(now ais.Instant) (ids []ais.NodeID) {
 	self := j.nodes[j.primary]
-	if self == nil || !self.choice.firm(now) {
+	if self == nil || !self.choice.firm(now) && !j.cutFromNeeded(now) {
 		return nil
 	}
 	running := slices.DeleteFunc(j.Links(now), func(l links.Link) bool { return !j.nodes[l.To].runs(now) })
@@ -204,4 +204,17 @@ func (j *Judge) Successors(now ais.Instant) (ids []ais.NodeID) {
 		}
 	}
 	return ids
+}
+
+// cutFromNeeded reports whether a needed node is chosen, and another primary might let it serve. Unanswered requests do
+// not count, because disks that hang do so under any primary.
+func (j *Judge) cutFromNeeded(now ais.Instant) bool {
+	missed := func(id ais.NodeID) bool {
+		n := j.nodes[id]
+		return n != nil && n.choice.aside && now < n.choice.neededUntil
+	}
+	return slices.ContainsFunc(j.links, func(l links.Link) bool {
+		cut := l.Broken() && l.State != links.Unanswered
+		return cut && (l.From == j.primary && missed(l.To) || l.To == j.primary && missed(l.From))
+	})
 }

@@ -24,7 +24,7 @@ func (j *Judge) Step(now ais.Instant, m *cmap.Map, l Leases) (verdicts []Verdict
 	}
 	for _, n := range nodes {
 		n.shunned = held == "" && n.state == cmap.Alive && n.losesLease(now)
-		if now < n.choice.neededUntil && len(j.links) > 0 {
+		if now < n.choice.neededUntil && !n.choice.aside && len(j.links) > 0 {
 			j.hold("node %s is not set aside for a broken link: some data needs it", n.id)
 		}
 	}
