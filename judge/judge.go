@@ -221,7 +221,11 @@ func (n *node) countFall(now ais.Instant) {
 
 func (n *node) hasGivenBack() bool { return n.gaveBack && n.gaveEpoch >= n.epoch }
 
-// delayed reports whether a node has fallen too often to return now. That does not keep a last copy aside.
-func (n *node) delayed(now ais.Instant) bool {
-	return now < n.entered+ais.Instant(n.wait) && now >= n.choice.neededUntil
+// waits reports whether a node has fallen too often to return now.
+func (n *node) waits(now ais.Instant) bool {
+	fallen := n.state == cmap.Down || n.state == cmap.Out
+	return fallen && now < n.entered+ais.Instant(n.wait)
 }
+
+// delayed reports whether a node waits, and has no last copy.
+func (n *node) delayed(now ais.Instant) bool { return n.waits(now) && now >= n.choice.neededUntil }

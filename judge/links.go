@@ -154,11 +154,13 @@ func (j *Judge) untested(now ais.Instant, n *node) bool {
 	return n.entered == j.elected && now-j.elected < rowsArrive
 }
 
-// Question returns what the primary should find out now, and tell Answer. It is repeated while running nodes are chosen.
+// Question returns what the primary should find out now, and tell Answer. It is repeated while running nodes are chosen,
+// or wait for their return.
 func (j *Judge) Question(now ais.Instant) (Question, bool) {
 	q := Question{Map: j.followed.Version()}
 	for _, n := range j.ordered {
-		if n.choice.firm(now) && n.runs(now) {
+		keptOut := n.choice.firm(now) || n.waits(now)
+		if keptOut && n.runs(now) {
 			q.Nodes = append(q.Nodes, n.id)
 		} else {
 			n.choice.spared = false
