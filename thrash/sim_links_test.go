@@ -20,12 +20,13 @@ const (
 	steadyMin  = 15 * time.Second // for which nothing may change then: longer than any report is kept
 )
 
-// linkDefect changes the links of one server.
+// linkDefect changes the links of one server, or delays its answers otherwise.
 type linkDefect struct {
 	name    string
 	advice  string // in the note of the status
 	in, out simulated.Link
 	onePeer bool
+	queue   time.Duration // for which each operation waits at its disks
 }
 
 // badLinks are selected by the variant of the step "bad-link": 0 to 3 hit another node, and 4 to 7 the primary.
@@ -40,11 +41,15 @@ func badLinks() []linkDefect {
 	}
 }
 
-// weakLinks are selected likewise by the step "weak-link": 0 and 1 hit another node, and 2 and 3 the primary.
+// weakLinks are selected likewise by the step "weak-link": 0 to 2 hit another node, and 3 to 5 the primary.
 func weakLinks() []linkDefect {
 	lossy := simulated.Link{Loss: 0.05}
 	slow := simulated.Link{BytesPerSecond: 10e6 / 8}
-	return []linkDefect{{name: "5 % loss", in: lossy, out: lossy}, {name: "a slow link", advice: "is slow", in: slow, out: slow}}
+	return []linkDefect{
+		{name: "5 % loss", in: lossy, out: lossy},
+		{name: "a slow link", advice: "is slow", in: slow, out: slow},
+		{name: "full disk queues", queue: 250 * time.Millisecond}, // 32 seeks of a hard disk
+	}
 }
 
 // linkTrial is a fault of links in a cluster that was healthy.
@@ -93,16 +98,19 @@ func (f *fault) beginLinkTrial(faults []linkDefect) *linkTrial {
 }
 
 func (t *linkTrial) inject(peers []*server) {
-	set := func(in, out simulated.Link) {
+	set := func(d linkDefect) {
 		for _, peer := range peers {
-			t.network.SetLink(peer.machine.IP(), t.server.machine.IP(), in)
-			t.network.SetLink(t.server.machine.IP(), peer.machine.IP(), out)
+			t.network.SetLink(peer.machine.IP(), t.server.machine.IP(), d.in)
+			t.network.SetLink(t.server.machine.IP(), peer.machine.IP(), d.out)
+		}
+		for _, b := range t.server.bays {
+			b.SetDelay(d.queue)
 		}
 	}
 	t.say("%s has %s", t.server.name(), t.name)
 	t.exposure.exceed() // the trial has stricter checks of its own
-	set(t.in, t.out)
-	t.undo = func() { set(simulated.Link{}, simulated.Link{}) }
+	set(t.linkDefect)
+	t.undo = func() { set(linkDefect{}) }
 	t.holds = linksOf{t.server}
 	t.lasting = append(t.lasting, t.fault)
 }
@@ -139,7 +147,7 @@ func (f *fault) serveThroughWeakLink() bool {
 }
 
 // keepLastCopies kills a node while another is set aside. That one must return, although its link stays broken. The step
-// is for five nodes with two copies, and the variant 0.
+// is for five nodes with two copies, and the variants 0 and 4.
 func (f *fault) keepLastCopies() bool {
 	t := f.beginLinkTrial(badLinks())
 	if t == nil {
