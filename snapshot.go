@@ -88,12 +88,20 @@ func (b *Bucket) Snapshot(name string) (Snapshot, error) {
 	return b.Snapshots[i], nil
 }
 
-// RequestName returns the name by which a request has found the bucket. It differs from Name only for a snapshot.
+// RequestName returns a name that finds the bucket again: Name, or for a snapshot BUCKET@NAME, which no bucket can hide.
 func (b *Bucket) RequestName() string {
 	if b.At == nil {
 		return b.Name
 	}
-	return b.Name + SnapshotSeparator + b.At.Name
+	return b.Name + "@" + b.At.Name
+}
+
+// AtCut returns the cut of the snapshot that b stands for, or the zero Cut.
+func (b *Bucket) AtCut() Cut {
+	if b.At == nil {
+		return Cut{}
+	}
+	return b.At.Cut
 }
 
 // SplitSnapshotName splits BUCKET--NAME or BUCKET@NAME. No real bucket can have the second form.

@@ -26,7 +26,7 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 	archive, archiveState := showArchive(h.config.State.View(), b)
 	ownership, acls := showOwnership(h.gate, b)
 	return Bucket{Archive: archive, ArchiveState: archiveState, OwnerName: h.gate.OwnerName(b), Public: h.gate.Public(b),
-		ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
+		ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.RequestName(), Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
 		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
 		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo(), TrimSlashes: gate.TrimsSlashes(b),
@@ -125,7 +125,7 @@ func (h *Handler) getBucket(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
+	b, err := h.gate.Readable(bucketOfSegment(chi.URLParam(r, "bucket")))
 	if err != nil {
 		return err
 	}
@@ -133,6 +133,9 @@ func (h *Handler) getBucket(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	shown := h.show(b)
+	if b.At != nil { // the figures would be those of its source
+		return answer(w, http.StatusOK, shown)
+	}
 	tolerances, usages := h.figures(r.Context(), []*ais.Bucket{b})
 	shown.Tolerance, shown.Usage = showTolerance(tolerances, b.ID), usages[b.Name]
 	shown.Cache = cacheFigures(r.Context(), h.config.Caches, b)

@@ -37,8 +37,8 @@ func (h *Handler) serveZip(who *asked, bucket string, query []byte) error {
 	if err != nil {
 		return err
 	}
-	folder := &zipFolder{handler: h, who: who, name: bucket, prefix: args.Get("prefix")}
-	if folder.bucket, err = h.gate.Bucket(bucket); err != nil {
+	folder := &zipFolder{handler: h, who: who, prefix: args.Get("prefix")}
+	if folder.bucket, err = h.gate.Readable(bucket); err != nil {
 		return err
 	}
 	archive, err := folderzip.New(folder.prefix, folder)
@@ -72,7 +72,6 @@ func (h *Handler) serveZip(who *asked, bucket string, query []byte) error {
 type zipFolder struct {
 	handler *Handler
 	who     *asked
-	name    string // of the bucket or snapshot, as the request has it
 	bucket  *ais.Bucket
 	prefix  string
 }
@@ -102,7 +101,7 @@ func (f *zipFolder) Open(key string) (ais.ObjectReader, error) {
 	if err := f.who.caller.Renew(time.Now()); err != nil {
 		return nil, err
 	}
-	b, err := f.handler.gate.Bucket(f.name)
+	b, err := f.handler.gate.Reload(f.bucket)
 	if err != nil {
 		return nil, err
 	}

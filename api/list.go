@@ -25,7 +25,7 @@ func (h *Handler) list(ctx *fasthttp.RequestCtx, who *asked, bucket string, quer
 	if err != nil {
 		return err
 	}
-	b, err := h.gate.Bucket(bucket)
+	b, err := h.gate.Readable(bucket)
 	if err != nil {
 		return err
 	}

@@ -104,7 +104,7 @@ func (h *Handler) locate(r *objectRequest, prefix string, rest []byte) (err erro
 	if err := ais.CheckName(r.name); err != nil {
 		return err
 	}
-	r.bucket, err = h.gate.Bucket(bucketOfSegment(string(bucket)))
+	r.bucket, err = h.gate.Readable(bucketOfSegment(string(bucket)))
 	return err
 }
 

@@ -47,7 +47,7 @@ func (h *Handler) getUsage(w http.ResponseWriter, r *http.Request) error {
 
 // measuredBucket finds the bucket in the path. It refuses a snapshot, which would get the figures of its source.
 func measuredBucket(g *gate.Gate, r *http.Request) (*ais.Bucket, error) {
-	b, err := g.Bucket(chi.URLParam(r, "bucket"))
+	b, err := g.Readable(chi.URLParam(r, "bucket"))
 	if err == nil && b.At != nil {
 		return nil, ais.NounErrorf(ais.Invalid, ais.NounSnapshot, "usage is counted per bucket, not per snapshot: run 'ais bucket snapshots %s --size'", b.Name)
 	}

@@ -162,7 +162,7 @@ func (r *request) createBucket() error {
 // createdBefore answers the making of a bucket that is there: one's own again is fine in us-east-1, as
 // it is with AWS, and an error elsewhere or if the bucket lacks a setting that the request asks for.
 func (r *request) createdBefore(wanted *ais.Bucket, exists error) error {
-	b, err := r.h.gate.Bucket(r.address.bucket)
+	b, err := r.h.gate.Readable(r.address.bucket)
 	switch {
 	case err != nil:
 		return exists

@@ -224,7 +224,7 @@ func (r *request) tellOrigin(origin string) {
 	b := r.bucket
 	if b == nil { // the gate was not passed; a page may read that it was refused
 		var err error
-		if b, err = r.h.gate.Bucket(r.address.bucket); err != nil {
+		if b, err = r.h.gate.Readable(r.address.bucket); err != nil {
 			return
 		}
 	}

@@ -145,7 +145,7 @@ func (r *request) signed() bool {
 
 // lookup finds a bucket.
 func (r *request) lookup(name string) (*ais.Bucket, error) {
-	b, err := r.h.gate.Bucket(name)
+	b, err := r.h.gate.Readable(name)
 	if err == nil {
 		return b, nil
 	}

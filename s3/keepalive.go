@@ -115,6 +115,6 @@ func (h *Handler) keepCopyAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
 
 // describesObjects reports whether replies about a bucket's objects may have headers for a version or for encryption.
 func (h *Handler) describesObjects(bucket string) bool {
-	b, err := h.gate.Bucket(bucket)
+	b, err := h.gate.Readable(bucket)
 	return err != nil || b.Versioning != ais.VersioningOff || b.Properties[bucketEncryption.property] != ""
 }

@@ -43,7 +43,7 @@ func (r *request) listen() error {
 	l.caller.Reset(l.ctx, r.identity, facts, r.now())
 	var id ais.BucketID
 	if r.bucket != nil {
-		if err := l.allow(r.bucket.Name, r.bucket.ID); err != nil {
+		if err := l.allow(r.bucket.RequestName(), r.bucket.ID); err != nil {
 			return err
 		}
 		id = r.bucket.ID
@@ -82,7 +82,7 @@ type listener struct {
 
 // allow requires the permission to list, because events disclose keys.
 func (l *listener) allow(name string, id ais.BucketID) error {
-	b, err := l.h.gate.Bucket(name)
+	b, err := l.h.gate.Readable(name)
 	if err != nil || b.ID != id {
 		return fail(codeNoSuchBucket)
 	}

@@ -11,7 +11,7 @@ func (h *Handler) storedKey(a address) string {
 	if !strings.HasPrefix(a.key, "/") {
 		return a.key
 	}
-	b, err := h.gate.Bucket(a.bucket)
+	b, err := h.gate.Readable(a.bucket)
 	if err != nil {
 		return a.key // the operation reports it
 	}

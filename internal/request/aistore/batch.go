@@ -102,7 +102,7 @@ func (r *request) startBatch(m *batchMessage, bucket string) (*batch.Batch, erro
 			return nil, ais.Errorf(ais.Invalid, "entry %d names no bucket", i)
 		}
 		if e.Provider = cmp.Or(e.Provider, providerOwn); i == 0 || e.Bucket != m.Entries[i-1].Bucket || e.Provider != m.Entries[i-1].Provider {
-			if _, err := r.bucket(e.Provider, e.Bucket); err != nil {
+			if _, err := r.readable(e.Provider, e.Bucket); err != nil {
 				return nil, err
 			}
 		}

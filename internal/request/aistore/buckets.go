@@ -61,7 +61,11 @@ func (r *request) serveBucket(name string) error {
 	if err := r.acceptParameters("keep_bck_md", parameterBucketTo); err != nil {
 		return err
 	}
-	b, err := r.bucket(r.query.Get("provider"), name)
+	find := r.bucket
+	if r.ctx.IsGet() || r.ctx.IsHead() {
+		find = r.readable
+	}
+	b, err := find(r.query.Get("provider"), name)
 	if err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ func (r *request) copyObject(from gate.Resource) error {
 	}
 
 	r.subject = destination
-	if b.ID == from.Bucket.ID && key == from.Key {
+	if b.RequestName() == from.Bucket.RequestName() && key == from.Key {
 		return ais.Errorf(ais.Invalid, "an object cannot be copied to itself")
 	}
 	body, end := r.pipe(content)

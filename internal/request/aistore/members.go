@@ -65,7 +65,7 @@ func (r *request) getMembers(shard gate.Resource) error {
 		if len(entries) == batch.EntriesMax {
 			return ais.Errorf(ais.Invalid, "archregx matches more than %d members", batch.EntriesMax)
 		}
-		entries = append(entries, batch.Entry{Bucket: shard.Bucket.Name, Key: shard.Key, Member: m.Name})
+		entries = append(entries, batch.Entry{Bucket: shard.Bucket.RequestName(), Key: shard.Key, Member: m.Name})
 	}
 	if len(entries) == 0 {
 		return ais.NounErrorf(ais.NotFound, member.Noun, "no member matches")

@@ -57,7 +57,7 @@ func (r *request) serveObject(path string) error {
 		return err
 	}
 	bucket, escaped, _ := strings.Cut(path, "/")
-	b, err := r.bucket(r.query.Get("provider"), bucket)
+	b, err := r.readable(r.query.Get("provider"), bucket)
 	if err != nil {
 		return err
 	}
@@ -204,7 +204,7 @@ func (r *request) describe(on gate.Resource, o *ais.Object, whole bool) {
 	header.SetLastModified(modified)
 	header.Set("Ais-Atime", strconv.FormatInt(modified.UnixNano(), 10)) // reads record no time
 	header.Set("Ais-Present", "true")
-	header.Set("Ais-Bucket-Name", on.Bucket.Name)
+	header.Set("Ais-Bucket-Name", on.Bucket.RequestName())
 	header.Set("Ais-Bucket-Provider", cmp.Or(r.query.Get("provider"), providerOwn))
 	if !strings.ContainsFunc(on.Key, unicode.IsControl) {
 		header.Set("Ais-Name", on.Key)

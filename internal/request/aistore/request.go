@@ -145,12 +145,22 @@ func bucketURL(provider, bucket string) string { return cmp.Or(provider, provide
 
 // bucket finds a bucket, and makes it the subject of errors.
 func (r *request) bucket(provider, name string) (*ais.Bucket, error) {
+	return r.find(provider, name, r.Gate.Bucket)
+}
+
+// readable is bucket that also finds a snapshot. See gate.Gate.Readable.
+func (r *request) readable(provider, name string) (*ais.Bucket, error) {
+	return r.find(provider, name, r.Gate.Readable)
+}
+
+func (r *request) find(provider, name string, lookup func(string) (*ais.Bucket, error)) (*ais.Bucket, error) {
+	name = strings.Replace(name, "%40", "@", 1) // in a path
 	remote, err := isRemote(provider)
 	if err != nil {
 		return nil, err
 	}
 	r.subject = bucketURL(provider, auditlog.Clip(name, ais.BucketMax))
-	b, err := r.Gate.Bucket(name)
+	b, err := lookup(name)
 	if err == nil && remote && !b.Cached() {
 		return nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket has no backend, so its provider is ais")
 	}

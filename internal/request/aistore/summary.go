@@ -50,7 +50,7 @@ func (r *request) serveInfo(path string) error {
 	if err = cmp.Or(err, r.acceptParameters(parameterSummary, "presence", "uuid")); err != nil { // every bucket is present
 		return err
 	}
-	b, err := r.bucket(r.query.Get("provider"), name)
+	b, err := r.readable(r.query.Get("provider"), name)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (r *request) summarize(b *ais.Bucket, id string, withBackend bool) (map[str
 		}
 	}
 	text := func(n int64) string { return strconv.FormatInt(n, 10) }
-	summary := map[string]any{"name": b.Name, "provider": providerOf(b),
+	summary := map[string]any{"name": b.RequestName(), "provider": providerOf(b),
 		"ObjCount":  map[string]string{"obj_count_present": text(present.objects), "obj_count_remote": text(remote.objects)},
 		"TotalSize": map[string]string{"size_all_present_objs": text(present.bytes), "size_all_remote_objs": text(remote.bytes)}}
 	if r.identity.Kind == auth.Anonymous { // it may not see the cluster's status
@@ -132,7 +132,7 @@ func count(q ais.ListRequest, list func(*ais.ListRequest) (*ais.ListPage, error)
 		if !page.Truncated {
 			return t, nil
 		}
-		if q.After == "" && q.Prefix == "" && !q.Bucket.Cached() {
+		if q.After == "" && q.Prefix == "" && !q.Bucket.Cached() && q.Bucket.At == nil {
 			u, err := usage()
 			allCurrent := u.Versions == u.Objects && u.DeleteMarkers == 0
 			if err == nil && !u.Approximate && allCurrent {

@@ -22,7 +22,7 @@ type step struct {
 
 // planShards groups entries by shard, and returns a step for each. A shard with only one of them is left out.
 func planShards(entries []Entry, permits []permit, chosen []int32) (shards []planned, steps []step) {
-	idOf := func(i int32) shardID { return shardID{permits[i].bucket.ID, cutOf(permits[i].bucket), entries[i].Key} }
+	idOf := func(i int32) shardID { return shardID{permits[i].bucket.ID, permits[i].bucket.AtCut(), entries[i].Key} }
 	counts := map[shardID]int{}
 	for _, i := range chosen {
 		if entries[i].Member != "" {

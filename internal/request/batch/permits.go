@@ -19,14 +19,6 @@ type permit struct {
 	undecided bool // the decision depends on the object
 }
 
-// cutOf returns the zero Cut unless b is a snapshot.
-func cutOf(b *ais.Bucket) ais.Cut {
-	if b.At == nil {
-		return ais.Cut{}
-	}
-	return b.At.Cut
-}
-
 // permits authorizes the entries of a batch.
 type permits struct {
 	gate    gate.Ahead
@@ -53,7 +45,7 @@ func (p *permits) add(e *Entry) (err error) {
 		if err := ais.CheckBucketName(bucket); err != nil {
 			return err
 		}
-		if b, err = p.gate.Bucket(e.Bucket); err != nil {
+		if b, err = p.gate.Readable(e.Bucket); err != nil {
 			return err
 		}
 		p.buckets[e.Bucket] = b
@@ -78,12 +70,9 @@ func (p *permits) renew(now time.Time) error {
 	}
 	p.loaded, p.renewed = now, true
 	for name, old := range p.buckets {
-		b, err := p.gate.Bucket(name)
+		b, err := p.gate.Reload(old)
 		if err != nil {
 			return err
-		}
-		if b.ID != old.ID || cutOf(b) != cutOf(old) {
-			return ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket %q has been deleted", name)
 		}
 		p.buckets[name] = b
 	}

@@ -11,8 +11,11 @@ type Ahead struct{ Caller *Caller }
 // errNoObject stands for an object that is missing, or has not been read yet.
 var errNoObject = ais.NounErrorf(ais.NotFound, ais.NounObject, "no such object")
 
-// Bucket is Gate.Bucket.
-func (a Ahead) Bucket(name string) (*ais.Bucket, error) { return a.Caller.gate.Bucket(name) }
+// Readable is Gate.Readable.
+func (a Ahead) Readable(name string) (*ais.Bucket, error) { return a.Caller.gate.Readable(name) }
+
+// Reload is Gate.Reload.
+func (a Ahead) Reload(old *ais.Bucket) (*ais.Bucket, error) { return a.Caller.gate.Reload(old) }
 
 // Allow authorizes a read before the object is opened. If the decision depends on the object's tags, owner or ACL, it
 // reports undecided, and nothing of the object may be shown before AllowFound or AllowMissing agrees.

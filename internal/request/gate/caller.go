@@ -199,7 +199,7 @@ func (c *Caller) ask(action string, on Resource) {
 }
 
 func (c *Caller) decide(action string, on Resource) error {
-	readOnly := checkSnapshot(action, on)
+	refusal := checkSnapshot(action, on)
 	if on.Version != nil {
 		action = cmp.Or(versionActions[action], action)
 	}
@@ -212,8 +212,8 @@ func (c *Caller) decide(action string, on Resource) error {
 	if c.reserved(on.Bucket) {
 		return c.restrict(denied())
 	}
-	if readOnly != nil {
-		return c.restrict(readOnly)
+	if refusal != nil {
+		return c.restrict(refusal)
 	}
 	var err error
 	if c.vouched {

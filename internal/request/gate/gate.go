@@ -95,7 +95,27 @@ func New(c Config) *Gate {
 }
 
 // Bucket finds a bucket. Its existence is public, as in S3; its settings may be shown only after Caller.Allow.
-func (g *Gate) Bucket(name string) (*ais.Bucket, error) { return g.config.Buckets.Bucket(name) }
+// It refuses the name of a snapshot, so that its caller may go on by the bucket's id or name.
+func (g *Gate) Bucket(name string) (*ais.Bucket, error) {
+	b, err := g.Readable(name)
+	if err == nil && b.At != nil {
+		return nil, readOnly(b)
+	}
+	return b, err
+}
+
+// Readable is Bucket that also finds a snapshot. The id and the name of a snapshot are those of its live source, so the
+// result may only be passed to a Caller.
+func (g *Gate) Readable(name string) (*ais.Bucket, error) { return g.config.Buckets.Bucket(name) }
+
+// Reload returns a result of Readable with its present settings. It fails if the name means something else by now.
+func (g *Gate) Reload(old *ais.Bucket) (*ais.Bucket, error) {
+	b, err := g.Readable(old.RequestName())
+	if err == nil && (b.ID != old.ID || b.AtCut() != old.AtCut()) {
+		return nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket %q has been deleted", old.RequestName())
+	}
+	return b, err
+}
 
 // canonicalIDLength is the length of a generated user id. Access keys are shorter.
 const canonicalIDLength = 64

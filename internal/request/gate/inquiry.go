@@ -61,7 +61,7 @@ func (q Inquiry) Resolve(written, bucket, key string) (action string, on Resourc
 		on.Bucket = &ais.Bucket{Name: bucket}
 		err = ais.CheckBucketName(bucket)
 	default:
-		on.Bucket, err = q.Asker.gate.Bucket(bucket)
+		on.Bucket, err = q.Asker.gate.Readable(bucket)
 	}
 	if err == nil && key != "" {
 		on.Key = key

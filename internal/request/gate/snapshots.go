@@ -22,7 +22,11 @@ func checkSnapshot(action string, on Resource) error {
 	if b == nil || b.At == nil || snapshotActions[action] {
 		return nil
 	}
-	return ais.NounErrorf(ais.Denied, ais.NounSnapshot, "%s is a read-only snapshot of bucket %q", b.RequestName(), b.Name)
+	return readOnly(b)
+}
+
+func readOnly(snapshot *ais.Bucket) error {
+	return ais.NounErrorf(ais.Denied, ais.NounSnapshot, "%s is a read-only snapshot, which allows only listing and reading its objects", snapshot.RequestName())
 }
 
 // stored returns the version to ask the store for.
