@@ -129,7 +129,7 @@ func (r *request) copyObject() error {
 	r.beginCopy(o, reader, span{size: o.Size}, algorithm)
 	encryption.declare(&attributes)
 	var reuse *ais.Reuse
-	if o.Bucket == r.bucket.ID && src.address == r.address {
+	if o.Bucket == r.bucket.ID && src.key == r.address.key { // also from a snapshot
 		reuse = r.reusePayload(reader, encryption, algorithm, &attributes)
 	}
 	made, err := r.caller.Put(&ais.PutRequest{

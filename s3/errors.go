@@ -305,7 +305,7 @@ func failureOf(err error) *failure {
 				f.message = e.Message
 			}
 		case ais.Denied:
-			if noun == ais.NounPolicy || noun == ais.NounRetained || noun == kms.Noun {
+			if noun == ais.NounPolicy || noun == ais.NounRetained || noun == ais.NounSnapshot || noun == kms.Noun {
 				f.message = e.Message
 			}
 		case ais.Exhausted:

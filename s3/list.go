@@ -98,7 +98,7 @@ func (r *request) listV1() error {
 	}
 	p := r.h.newPage()
 	b := appendDocument(p.b, "ListBucketResult")
-	b = appendElement(b, "Name", r.bucket.Name)
+	b = appendElement(b, "Name", r.address.bucket)
 	b = l.appendPrefix(b)
 	b = appendNameElement(b, "Marker", marker, l.url)
 	if got.Truncated {
@@ -130,7 +130,7 @@ func (r *request) listV2() error {
 	}
 	p := r.h.newPage()
 	b := appendDocument(p.b, "ListBucketResult")
-	b = appendElement(b, "Name", r.bucket.Name)
+	b = appendElement(b, "Name", r.address.bucket)
 	b = l.appendPrefix(b)
 	if r.args.Has("continuation-token") {
 		b = appendElement(b, "ContinuationToken", token)

@@ -31,7 +31,7 @@ func (r *request) listVersions() error {
 	}
 	p := r.h.newPage()
 	b := appendDocument(p.b, "ListVersionsResult")
-	b = appendElement(b, "Name", r.bucket.Name)
+	b = appendElement(b, "Name", r.address.bucket)
 	b = l.appendPrefix(b)
 	b = appendNameElement(b, "KeyMarker", marker, l.url)
 	b = appendElement(b, "VersionIdMarker", versionMarker)
