@@ -166,6 +166,8 @@ func (r *request) createdBefore(wanted *ais.Bucket, exists error) error {
 	switch {
 	case err != nil:
 		return exists
+	case b.At != nil:
+		return &failure{code: codeBucketAlreadyExists, message: exists.Error(), err: exists, detail: []ais.Pair{{Name: "BucketName", Value: wanted.Name}}}
 	case r.h.ownerOf(b) != r.identity.User.ID:
 		return &failure{code: codeBucketAlreadyExists, err: exists, detail: []ais.Pair{{Name: "BucketName", Value: b.Name}}}
 	case wanted.Region != DefaultRegion || !r.hasSettings(b, wanted):

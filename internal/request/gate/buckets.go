@@ -82,7 +82,7 @@ func (c *Caller) CreateBucket(b ais.Bucket) (*ais.Bucket, error) {
 	if c.identity.User == nil {
 		return nil, denied()
 	}
-	if err := c.Allow(createBucket, Resource{Bucket: &ais.Bucket{Name: b.Name}}); err != nil {
+	if err := c.allowName(b.Name); err != nil {
 		return nil, err
 	}
 	if b.Name == notify.Bucket && !c.identity.Root {
@@ -100,6 +100,14 @@ func (c *Caller) CreateBucket(b ais.Bucket) (*ais.Bucket, error) {
 		b.Properties = withQuota(b.Properties, c.gate.defaultQuota())
 	}
 	return c.gate.config.Buckets.CreateBucket(c.ctx, b)
+}
+
+// allowName authorizes giving a name to a bucket.
+func (c *Caller) allowName(name string) error {
+	if err := c.Allow(createBucket, Resource{Bucket: &ais.Bucket{Name: name}}); err != nil {
+		return err
+	}
+	return c.gate.checkNewName(name)
 }
 
 func nameReserved() error {
@@ -181,7 +189,7 @@ func (c *Caller) allowRename(old *ais.Bucket, name string) error {
 	if err := c.Allow(deleteBucket, Resource{Bucket: old}); err != nil {
 		return err
 	}
-	if err := c.Allow(createBucket, Resource{Bucket: &ais.Bucket{Name: name}}); err != nil {
+	if err := c.allowName(name); err != nil {
 		return err
 	}
 	if name == notify.Bucket {

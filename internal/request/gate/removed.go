@@ -22,7 +22,7 @@ func (c *Caller) KnowsRemoved(b *ais.Bucket) bool {
 
 // AllowUndelete authorizes bringing back a removed bucket that the caller knows, and that had the name former.
 func (c *Caller) AllowUndelete(b *ais.Bucket, former, name string) error {
-	if err := c.Allow(createBucket, Resource{Bucket: &ais.Bucket{Name: name}}); err != nil || name == former {
+	if err := c.allowName(name); err != nil || name == former {
 		return err
 	}
 	named := *b

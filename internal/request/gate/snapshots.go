@@ -55,3 +55,14 @@ func (c *Caller) listSnapshot(r ais.ListRequest) (*ais.ListPage, error) {
 	r.AfterVersion = nil
 	return c.listPage(&r)
 }
+
+// checkNewName refuses to give a bucket the S3 name of a snapshot, whose readers would then get that bucket's objects.
+func (g *Gate) checkNewName(name string) error {
+	if _, _, ok := ais.SplitSnapshotName(name); !ok {
+		return nil
+	}
+	if b, err := g.Readable(name); err == nil && b.At != nil {
+		return ais.NounErrorf(ais.Exists, ais.NounBucket, "the name %q belongs to snapshot %s", name, b.RequestName())
+	}
+	return nil
+}
