@@ -116,6 +116,15 @@ func SplitSnapshotName(name string) (bucket, snapshot string, ok bool) {
 	return name[:i], name[i+len(SnapshotSeparator):], true
 }
 
+// CheckReadableName returns an error unless name is that of a bucket, or BUCKET@NAME.
+func CheckReadableName(name string) error {
+	bucket, snapshot, ofSnapshot := strings.Cut(name, "@")
+	if ofSnapshot && (snapshot == "" || strings.Trim(snapshot, "abcdefghijklmnopqrstuvwxyz0123456789-.") != "") {
+		return NounErrorf(Invalid, NounSnapshot, "snapshot name %.64q: must not be empty, and may have only a-z, 0-9, '-' and '.'", snapshot)
+	}
+	return CheckBucketName(bucket)
+}
+
 // CheckSnapshotName returns an error unless S3 clients can name the snapshot as a bucket.
 func CheckSnapshotName(bucket, name string) error {
 	if name == "" || strings.Contains("-"+name, SnapshotSeparator) {

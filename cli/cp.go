@@ -83,6 +83,9 @@ copied and the older ones stay behind a delete marker.`,
 			if err != nil {
 				return err
 			}
+			if err := from.checkLive(); err != nil {
+				return err
+			}
 			if err := mv.connect(); err != nil {
 				return err
 			}

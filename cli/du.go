@@ -15,7 +15,7 @@ import (
 func newDiskUsage(s Surroundings, g *globals) *cobra.Command {
 	var scan retainedScan
 	c := &cobra.Command{
-		Use:   "du [BUCKET]",
+		Use:   "du [BUCKET | BUCKET@NAME]",
 		Short: "Show the objects, versions and bytes of buckets",
 		Long: `Show what a bucket holds, or each bucket that you may list. The figures come from counters, so the command
 is fast for any number of objects.
@@ -27,12 +27,12 @@ moved. To set a quota, see 'ais bucket props --help'.
 
 For a bucket with undo or snapshots, NONCURRENT is the part of SIZE that was overwritten or deleted. UNDO and
 SNAPSHOTS are the parts of it that each keeps. These three come from a listing, which without --scan stops after
-10,000 versions or 5 seconds; >= then marks them.`,
+10,000 versions or 5 seconds; >= then marks them. For a snapshot, the command lists all its objects.`,
 		Example: "  ais du\n  ais du photos --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {
-				at, err := parseLocation(args[0])
+				at, err := parseReadable(args[0])
 				if err != nil {
 					return err
 				}
@@ -73,7 +73,7 @@ SNAPSHOTS are the parts of it that each keeps. These three come from a listing, 
 		},
 	}
 	c.Flags().BoolVar(&scan.complete, "scan", false, scanHelp)
-	c.ValidArgsFunction = completeArgs(g, completeBucket)
+	c.ValidArgsFunction = completeArgs(g, completeReadable)
 	return c
 }
 
@@ -112,6 +112,10 @@ func usageTable(g *globals, rows []diskUsage) *table {
 
 // readUsage returns the usage of the one named bucket, or of all that the user may list.
 func readUsage(ctx context.Context, r *remote, named []string) ([]*api.Usage, error) {
+	if len(named) == 1 && (location{bucket: named[0]}).inSnapshot() {
+		u, err := countSnapshot(ctx, r, named[0])
+		return []*api.Usage{u}, err
+	}
 	if len(named) == 1 {
 		u, err := r.Usage(ctx, named[0])
 		return []*api.Usage{u}, err
@@ -132,6 +136,18 @@ func readUsage(ctx context.Context, r *remote, named []string) ([]*api.Usage, er
 		all = append(all, b.Usage)
 	}
 	return all, nil
+}
+
+// countSnapshot adds up a listing, because a snapshot has no counters.
+func countSnapshot(ctx context.Context, r *remote, name string) (*api.Usage, error) {
+	u := &api.Usage{Bucket: name}
+	err := r.list(ctx, listing{bucket: name}, func(e entry) error {
+		u.Objects++
+		u.Versions++
+		u.Bytes += e.Size
+		return nil
+	})
+	return u, err
 }
 
 func usageCells(g *globals, u *api.Usage) (objects, size string) {

@@ -30,7 +30,7 @@ needs the permission to read tags. Without --tag, the command reads the whole li
   ais find s3://logs/app/ --older-than 30d --print0 | xargs -0 -r ais rm`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			at, err := parseLocation(args[0])
+			at, err := parseReadable(args[0])
 			if err != nil {
 				return err
 			}

@@ -26,7 +26,7 @@ the exit status is 1.` + selectionHelp,
   ais get --template 'img-{0000..9999}.jpg' data/train/ - | tar t`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			at, err := parseLocation(args[0])
+			at, err := parseReadable(args[0])
 			if err != nil {
 				return err
 			}

@@ -27,19 +27,48 @@ func (l location) within(name string) location {
 	return l
 }
 
-// parseLocation splits at the first slash; s3:// and ais:// in front are taken for what they mean.
-func parseLocation(s string) (location, error) {
+// inSnapshot reports whether the bucket is BUCKET@NAME.
+func (l location) inSnapshot() bool { return strings.Contains(l.bucket, "@") }
+
+// checkLive refuses a snapshot.
+func (l location) checkLive() error {
+	if l.inSnapshot() {
+		return usagef("%s is a read-only snapshot, which allows only listing and reading its objects", l.bucket)
+	}
+	return nil
+}
+
+// parseReadable splits at the first slash; s3:// and ais:// in front are taken for what they mean.
+func parseReadable(s string) (location, error) {
 	s = cutProvider(s)
 	bucket, name, _ := strings.Cut(s, "/")
-	if err := ais.CheckBucketName(bucket); err != nil {
+	if err := ais.CheckReadableName(bucket); err != nil {
 		return location{}, usageError{err}
 	}
 	return location{bucket: bucket, name: name}, nil
 }
 
+// parseLocation is parseReadable where a snapshot makes no sense.
+func parseLocation(s string) (location, error) {
+	l, err := parseReadable(s)
+	if err != nil {
+		return l, err
+	}
+	return l, l.checkLive()
+}
+
 // parseObject is parseLocation where a name is needed.
 func parseObject(s string) (location, error) {
-	l, err := parseLocation(s)
+	l, err := parseReadableObject(s)
+	if err != nil {
+		return l, err
+	}
+	return l, l.checkLive()
+}
+
+// parseReadableObject is parseReadable where a name is needed.
+func parseReadableObject(s string) (location, error) {
+	l, err := parseReadable(s)
 	if err != nil {
 		return l, err
 	}

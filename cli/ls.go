@@ -25,7 +25,7 @@ A key that contains control characters is printed in quotes, with escapes.`,
 			var at location
 			if len(args) == 1 {
 				var err error
-				if at, err = parseLocation(args[0]); err != nil {
+				if at, err = parseReadable(args[0]); err != nil {
 					return err
 				}
 			}

@@ -66,7 +66,7 @@ type operand struct{ place }
 
 func parseOperand(text string) (operand, error) {
 	_, marked := cutScheme(text)
-	at, err := parseLocation(text)
+	at, err := parseReadable(text)
 	first, _, _ := strings.Cut(text, "/")
 	switch {
 	case marked:
@@ -75,6 +75,8 @@ func parseOperand(text string) (operand, error) {
 		return operand{}, usagef("a path must not be empty")
 	case strings.HasPrefix(text, first+"//") && len(first) > 2 && strings.HasSuffix(first, ":"):
 		return operand{}, usagef("%q: unknown scheme; write s3://BUCKET/KEY, ais://BUCKET/KEY or a local path", text)
+	case at.inSnapshot() && existsLocally(text): // such as logo@2x.png
+		return operand{place{path: text}}, nil
 	}
 	return operand{place{path: text, location: at}}, nil // at is empty unless text begins with a valid bucket name
 }
@@ -100,6 +102,12 @@ func parseOperands(from, to string) (o operands, err error) {
 		return o, err
 	}
 	if o.to, err = parseOperand(to); err != nil {
+		return o, err
+	}
+	if o.to.bare() && o.to.inSnapshot() {
+		o.to = operand{o.to.asLocal()}
+	}
+	if err := o.to.checkLive(); err != nil {
 		return o, err
 	}
 	if o.from.bucket == "" && o.to.bucket == "" {

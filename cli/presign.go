@@ -26,15 +26,18 @@ does not check that the object exists or that your key may use it.`,
   curl -T scan.pdf "$(ais presign --method PUT s3://inbox/scan.pdf)"`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			at, err := parseObject(args[0])
+			at, err := parseReadableObject(args[0])
 			if err != nil {
+				return err
+			}
+			o.Method = strings.ToUpper(o.Method)
+			if err := at.checkLive(); err != nil && o.Method == http.MethodPut {
 				return err
 			}
 			r, err := g.connect()
 			if err != nil {
 				return err
 			}
-			o.Method = strings.ToUpper(o.Method)
 			url, err := r.Presign(c.Context(), at.bucket, at.name, o)
 			switch {
 			case ais.IsKind(err, ais.Invalid):

@@ -23,7 +23,7 @@ For a bucket, use 'ais bucket props'.`,
   ais stat --json --version VERSION s3://docs/report.pdf`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			at, err := parseLocation(args[0])
+			at, err := parseReadable(args[0])
 			if err != nil {
 				return err
 			}

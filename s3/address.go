@@ -152,8 +152,7 @@ func parseCopySource(header string) (copySource, error) {
 	if bucket == "" || key == "" {
 		return bad()
 	}
-	source, _, _ := strings.Cut(bucket, "@") // of a snapshot
-	if err := ais.CheckBucketName(source); err != nil {
+	if err := ais.CheckReadableName(bucket); err != nil {
 		return copySource{}, fail(codeNoSuchBucket)
 	}
 	if err := checkKey(key); err != nil {

@@ -49,7 +49,7 @@ func (c *Client) s3Signer(ctx context.Context) (*auth.Signer, error) {
 
 // s3Call prepares an S3 request about an object; version "" is the current one.
 func (c *Client) s3Call(ctx context.Context, method, bucket, name, version string) (*call, error) {
-	if err := errors.Join(ais.CheckBucketName(bucket), ais.CheckName(name)); err != nil {
+	if err := errors.Join(ais.CheckReadableName(bucket), ais.CheckName(name)); err != nil {
 		return nil, err
 	}
 	signer, err := c.s3Signer(ctx)
@@ -63,7 +63,7 @@ func (c *Client) s3Call(ctx context.Context, method, bucket, name, version strin
 	return k, nil
 }
 
-func s3Path(bucket, name string) string { return string(auth.AppendPath([]byte("/"+bucket+"/"), name)) }
+func s3Path(bucket, name string) string { return string(auth.AppendPath([]byte("/"), bucket+"/"+name)) }
 
 // xml sends an S3 call and decodes the reply into out, unless out is nil.
 func (c *Client) xml(ctx context.Context, k *call, out any) error {

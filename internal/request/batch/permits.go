@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"strings"
 	"time"
 
 	"github.com/ais/ais"
@@ -41,8 +40,7 @@ func (p *permits) add(e *Entry) (err error) {
 	}
 	b := p.buckets[e.Bucket]
 	if b == nil {
-		bucket, _, _ := strings.Cut(e.Bucket, "@")
-		if err := ais.CheckBucketName(bucket); err != nil {
+		if err := ais.CheckReadableName(e.Bucket); err != nil {
 			return err
 		}
 		if b, err = p.gate.Readable(e.Bucket); err != nil {
