@@ -165,7 +165,7 @@ func (h *Handler) showJobTo(c *gate.Caller, x *Xaction) bool {
 	if c.May(gate.ViewCluster) == nil {
 		return true
 	}
-	if x.Bucket == "" || h.ofRemovedBucket(x) || !h.mayList(c, x.Bucket) {
+	if x.Bucket == "" || h.ofRemovedBucket(x) || !h.mayList(c, x.Bucket) && !followsRollback(h.gate, c, x) {
 		return false
 	}
 	const withheld = "the reason is shown to administrators only"

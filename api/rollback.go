@@ -9,6 +9,8 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/rollback"
 )
 
@@ -97,6 +99,12 @@ func admitRollback(h *Handler, r *http.Request, in Rollback) (*rollback.Request,
 	}
 	starter, err := caller.RecordStarter(b)
 	return &rollback.Request{Bucket: b, Snapshot: in.Snapshot, Time: in.To, Prefix: in.Prefix, Starter: starter}, err
+}
+
+// followsRollback reports whether a job is a rollback that the caller may see without the right to list the whole bucket.
+func followsRollback(g *gate.Gate, c *gate.Caller, x *Xaction) bool {
+	b, err := g.Bucket(x.Bucket)
+	return err == nil && x.Kind == rollback.Name && c.FollowsRollback(b, x.Parameters[job.ParameterPrefix])
 }
 
 func rollbackWarnings(r *rollback.Request) []string {

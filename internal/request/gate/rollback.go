@@ -9,6 +9,14 @@ func (c *Caller) AllowRollback(b *ais.Bucket) error {
 	return c.allowAll(b, []string{rollbackBucket, "s3:ListBucketVersions"})
 }
 
+// FollowsRollback reports whether the caller could have started a rollback of a prefix, and so may wait for it.
+func (c *Caller) FollowsRollback(b *ais.Bucket, prefix string) bool {
+	c.impliedPrefix = prefix
+	err := c.AllowRollback(b)
+	c.impliedPrefix = ""
+	return err == nil
+}
+
 // AllowRestore authorizes a new version with the attributes a and the content of an older one.
 func (c *Caller) AllowRestore(b *ais.Bucket, source *ais.Object, a *ais.Attributes) error {
 	on := Resource{Bucket: b, Key: source.Name, Remote: true}
