@@ -107,7 +107,7 @@ func (c *Caller) allowName(name string) error {
 	if err := c.Allow(createBucket, Resource{Bucket: &ais.Bucket{Name: name}}); err != nil {
 		return err
 	}
-	return c.gate.checkNewName(name)
+	return c.allowHiding(name)
 }
 
 func nameReserved() error {

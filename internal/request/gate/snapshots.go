@@ -56,12 +56,19 @@ func (c *Caller) listSnapshot(r ais.ListRequest) (*ais.ListPage, error) {
 	return c.listPage(&r)
 }
 
-// checkNewName refuses to give a bucket the S3 name of a snapshot, whose readers would then get that bucket's objects.
-func (g *Gate) checkNewName(name string) error {
+// allowHiding authorizes giving a bucket the S3 name of a snapshot, whose readers then get that bucket's objects. To them
+// it is a removal of the snapshot.
+func (c *Caller) allowHiding(name string) error {
 	if _, _, ok := ais.SplitSnapshotName(name); !ok {
 		return nil
 	}
-	if b, err := g.Readable(name); err == nil && b.At != nil {
+	b, err := c.gate.Readable(name)
+	if err != nil || b.At == nil {
+		return nil //nolint:nilerr // nothing is hidden
+	}
+	source := *b
+	source.At = nil
+	if c.allowRemoveSnapshot(&source) != nil {
 		return ais.NounErrorf(ais.Exists, ais.NounBucket, "the name %q belongs to snapshot %s", name, b.RequestName())
 	}
 	return nil

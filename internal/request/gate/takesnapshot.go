@@ -42,13 +42,20 @@ func (c *Caller) TakeSnapshot(b *ais.Bucket, name string) (ais.Snapshot, error) 
 
 // RemoveSnapshot removes a snapshot of a bucket.
 func (c *Caller) RemoveSnapshot(b *ais.Bucket, name string) error {
+	if err := c.allowRemoveSnapshot(b); err != nil {
+		return err
+	}
+	return c.gate.config.Snapshots.Remove(c.ctx, b, name)
+}
+
+func (c *Caller) allowRemoveSnapshot(b *ais.Bucket) error {
 	if err := c.allowSnapshots(deleteSnapshot, b); err != nil {
 		return err
 	}
 	if b.Undo() > 0 && c.Admin() != nil { // a removal cannot be undone
 		return ais.NounErrorf(ais.Denied, ais.NounKey, "bucket %q has undo, so only a root key or the policy admin may remove its snapshots", b.Name)
 	}
-	return c.gate.config.Snapshots.Remove(c.ctx, b, name)
+	return nil
 }
 
 func (c *Caller) allowSnapshots(action string, b *ais.Bucket) error {
