@@ -30,6 +30,19 @@ func unreadableFile(err error) (name string, unreadable bool) {
 	return failed.Path, slices.Contains(mediumErrors[:], number)
 }
 
+// blameSector explains the error of a write or truncation at an offset. Inside a sector, the kernel must first read the
+// bytes before the offset. If they are unreadable, the result is that read error, which is no fault of the disk.
+func blameSector(f File, off int64, err error) error {
+	if err == nil || off%Alignment == 0 || FaultOf(err) == NoFault {
+		return err
+	}
+	_, readErr := ReadUnaligned(f, make([]byte, 1), off-1)
+	if !IsUnreadable(readErr) {
+		return err
+	}
+	return readErr
+}
+
 // ReadUncached is ReadAt of a named file that touches only the sectors of p. The page cache reads in larger units, and
 // fails all of a unit for one bad sector.
 func ReadUncached(fsys FS, name string, class disktime.Class, p []byte, off int64) (int, error) {

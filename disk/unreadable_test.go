@@ -50,3 +50,29 @@ func TestReadUncached(t *testing.T) {
 		}
 	}
 }
+
+func TestWriteErrorIsAFaultUnlessItsFirstSectorIsUnreadable(t *testing.T) {
+	for _, c := range []struct {
+		off        int64
+		unreadable bool
+		faults     int64
+	}{{5, true, 0}, {5, false, 1}, {Alignment, true, 1}} {
+		var traffic Traffic
+		m := NewMem(Options{})
+		check(t, m.WriteFileSync("/a", make([]byte, c.off)))
+		f, err := Watch(m, &traffic).OpenFile("/a", ReadWrite)
+		check(t, err)
+		m.SetHook(func(op Op) error {
+			if op.Kind == OpWrite || op.Kind == OpRead && c.unreadable {
+				return syscall.EIO
+			}
+			return nil
+		})
+		_, err = f.WriteAt([]byte("b"), c.off)
+		wantError(t, "write", err, syscall.EIO)
+		if got := traffic.Work().Major; got != c.faults {
+			t.Errorf("%+v: got %d faults", c, got)
+		}
+		check(t, f.Close())
+	}
+}

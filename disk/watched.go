@@ -106,6 +106,7 @@ func (f *watchedFile) WriteAt(p []byte, off int64) (int, error) {
 	defer f.endTurn(f.writeTurn())
 	start := f.traffic.begin()
 	n, err := f.File.WriteAt(p, off)
+	err = blameSector(f.File, off, err)
 	f.traffic.written.Add(int64(n))
 	f.traffic.end(start, err)
 	return n, err
@@ -115,6 +116,7 @@ func (f *watchedFile) WriteVec(bufs [][]byte, off int64) (int, error) {
 	defer f.endTurn(f.writeTurn())
 	start := f.traffic.begin()
 	n, err := f.File.WriteVec(bufs, off)
+	err = blameSector(f.File, off, err)
 	f.traffic.written.Add(int64(n))
 	f.traffic.end(start, err)
 	return n, err
@@ -131,6 +133,7 @@ func (f *watchedFile) Sync() error {
 func (f *watchedFile) Truncate(size int64) error {
 	start := f.traffic.begin()
 	err := f.File.Truncate(size)
+	err = blameSector(f.File, size, err)
 	f.traffic.end(start, err)
 	return err
 }

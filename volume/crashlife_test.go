@@ -31,6 +31,8 @@ type life struct {
 	rng   *rand.Rand
 	m     *model
 	watch watch
+	// traffic, if set, counts the operations of the next opening, as on a mountpath.
+	traffic *disk.Traffic
 
 	s      *Store
 	volley chan int // how many records the small lane is to take as one group
@@ -67,7 +69,11 @@ func (l *life) options(rebuild bool) Options {
 	c := testConfig()
 	c.VolumeSize = 1 << 20
 	c.StageBuffers = 1
-	return Options{FS: l.mem, Dir: "/mp/.ais", Cluster: 1, Target: 2, Mountpath: 3, Clock: NewClock(2, l.epoch, 1, 1),
+	var fsys disk.FS = l.mem
+	if l.traffic != nil {
+		fsys = disk.Watch(l.mem, l.traffic)
+	}
+	return Options{FS: fsys, Dir: "/mp/.ais", Cluster: 1, Target: 2, Mountpath: 3, Clock: NewClock(2, l.epoch, 1, 1),
 		MapVersion: l.mapped,
 		Slot: func(id ais.BucketID, name string) ais.Slot {
 			if l.oneSlot != nil {

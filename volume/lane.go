@@ -201,6 +201,9 @@ func (s *Store) writeGroup(l *smallLane, group []*op) {
 	if IsUnwritten(err) && disk.IsFull(err) && l == &s.small && s.continueInSpare(group) {
 		err = s.appendGroup(l, group)
 	}
+	if disk.IsUnreadable(err) { // the volume ended in a bad sector, and is closed now
+		err = s.appendGroup(l, group)
+	}
 	if err != nil {
 		for _, o := range group {
 			o.unwritten = err

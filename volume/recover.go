@@ -344,7 +344,8 @@ func (s *Store) makeDurable(f *file) error {
 	if err != nil {
 		return fmt.Errorf("volume %s: open: %w", f.id, err)
 	}
-	if err = w.Truncate(f.size); err == nil {
+	err = w.Truncate(f.size)
+	if err == nil || disk.IsUnreadable(err) { // a bad last sector only keeps the reserved space
 		err = w.Sync()
 	}
 	if e := w.Close(); err == nil {

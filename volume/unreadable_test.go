@@ -122,3 +122,59 @@ func TestVolumeReturnsWithItsHeader(t *testing.T) {
 	c.reopen(true)
 	c.has("k", noise(2, 9000))
 }
+
+// withSpoiledEnd returns a watched store whose open volume ends in a bad sector, behind the object "before". As with a
+// page cache, a change that begins inside that sector fails too.
+func withSpoiledEnd(t *testing.T) *script {
+	c := newScript(t)
+	c.must(c.stop(true))
+	c.traffic = &disk.Traffic{}
+	c.reopen(false)
+	c.put("before", noise(1, 5000))
+	c.put("last", noise(2, 5000))
+	f := c.s.file(c.placeOf("last").Volume)
+	sector := f.endOfAppends() &^ (disk.Alignment - 1)
+	if sector == f.endOfAppends() {
+		t.Fatal("the volume ends with a whole sector")
+	}
+	c.mem.SetHook(func(op disk.Op) error {
+		reads := op.Kind == disk.OpRead && op.Off < sector+disk.Alignment && sector < op.Off+op.Len
+		changes := op.Kind == disk.OpWrite || op.Kind == disk.OpTruncate
+		beginsInside := sector < op.Off && op.Off < sector+disk.Alignment
+		if op.Name == f.path && (reads || changes && beginsInside) {
+			return syscall.EIO
+		}
+		return nil
+	})
+	return c
+}
+
+func (c *script) wantSoundDisk() {
+	c.t.Helper()
+	if w := c.traffic.Work(); w.Major > 0 || w.UnreadableFiles != 1 {
+		c.t.Errorf("got %+v, want read errors in one file, and no fault", w)
+	}
+}
+
+func TestAppendGoesOnBehindABadSector(t *testing.T) {
+	c := withSpoiledEnd(t)
+	c.put("next", noise(3, 5000))
+	c.wantSoundDisk()
+	c.mem.SetHook(nil)
+	c.must(c.stop(false))
+	c.reopen(true)
+	c.has("before", noise(1, 5000))
+	c.has("last", noise(2, 5000))
+	c.has("next", noise(3, 5000))
+}
+
+func TestStoreOpensWithABadLastSector(t *testing.T) {
+	c := withSpoiledEnd(t)
+	c.must(c.stop(false))
+	c.reopen(false)
+	c.wantSoundDisk()
+	c.has("before", noise(1, 5000))
+	if len(c.damage) == 0 {
+		t.Error("the unreadable record is not reported")
+	}
+}
