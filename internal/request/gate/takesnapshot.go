@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/ais/ais"
@@ -27,7 +28,7 @@ func (c *Caller) Snapshots(b *ais.Bucket) ([]ais.Snapshot, error) {
 
 // TakeSnapshot takes a snapshot of a bucket.
 func (c *Caller) TakeSnapshot(b *ais.Bucket, name string) (ais.Snapshot, error) {
-	if err := c.allowSnapshots(createSnapshot, b); err != nil {
+	if err := cmp.Or(c.Allow(createSnapshot, Resource{Bucket: b}), c.gate.checkSnapshots()); err != nil {
 		return ais.Snapshot{}, err
 	}
 	if err := ais.CheckSnapshotName(b.Name, name); err != nil {
@@ -42,14 +43,14 @@ func (c *Caller) TakeSnapshot(b *ais.Bucket, name string) (ais.Snapshot, error) 
 
 // RemoveSnapshot removes a snapshot of a bucket.
 func (c *Caller) RemoveSnapshot(b *ais.Bucket, name string) error {
-	if err := c.allowRemoveSnapshot(b); err != nil {
+	if err := cmp.Or(c.allowRemoveSnapshot(b), c.gate.checkSnapshots()); err != nil {
 		return err
 	}
 	return c.gate.config.Snapshots.Remove(c.ctx, b, name)
 }
 
 func (c *Caller) allowRemoveSnapshot(b *ais.Bucket) error {
-	if err := c.allowSnapshots(deleteSnapshot, b); err != nil {
+	if err := c.Allow(deleteSnapshot, Resource{Bucket: b}); err != nil {
 		return err
 	}
 	if b.Undo() > 0 && c.Admin() != nil { // a removal cannot be undone
@@ -58,11 +59,8 @@ func (c *Caller) allowRemoveSnapshot(b *ais.Bucket) error {
 	return nil
 }
 
-func (c *Caller) allowSnapshots(action string, b *ais.Bucket) error {
-	if err := c.Allow(action, Resource{Bucket: b}); err != nil {
-		return err
-	}
-	if c.gate.config.Snapshots == nil {
+func (g *Gate) checkSnapshots() error {
+	if g.config.Snapshots == nil {
 		return ais.Errorf(ais.Invalid, "this server has no snapshots of buckets")
 	}
 	return nil
