@@ -30,7 +30,7 @@ func (b *BadSectors) Clear() {
 	b.byFile = nil
 }
 
-// fail follows an operation, and reports whether it reads a bad sector.
+// fail follows an operation, and reports whether it reads a bad sector. So does a change that begins inside one.
 func (b *BadSectors) fail(op disk.Op) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -38,6 +38,11 @@ func (b *BadSectors) fail(op disk.Op) bool {
 		return false
 	}
 	touched := func(sector int64) bool { return op.Off < sector+disk.Alignment && sector < op.Off+op.Len }
+	changes := op.Kind == disk.OpWrite || op.Kind == disk.OpTruncate
+	inSector := op.Off % disk.Alignment
+	if changes && inSector > 0 && slices.Contains(b.byFile[op.Name], op.Off-inSector) {
+		return true
+	}
 	switch op.Kind {
 	case disk.OpRead:
 		return slices.ContainsFunc(b.byFile[op.Name], touched)
