@@ -12,24 +12,24 @@ import (
 // load that a long backlog causes.
 const countPause = 100 * time.Millisecond
 
-// hasEvents reports whether events may be waiting for a webhook. A failed listing counts as yes, so that a round
+// hasEvents reports whether events may be waiting. A failed listing counts as yes, so that a round
 // logs the error.
-func (s *Sender) hasEvents(ctx context.Context, h Webhook) bool {
-	b, ok := s.config.Bucket()
+func (w *worker) hasEvents(ctx context.Context) bool {
+	b, ok := w.config.Bucket()
 	if !ok {
 		return false
 	}
-	page, err := s.config.List(ctx, &ais.ListRequest{Bucket: b, Prefix: h.Name + "/", Limit: 1})
+	page, err := w.config.List(ctx, &ais.ListRequest{Bucket: b, Prefix: w.name + "/", Limit: 1})
 	return err != nil || len(page.Entries) > 0
 }
 
-// keepCounting keeps the count of waiting events current until ctx ends. Rounds cannot do that: they end at the first
-// page that the webhook refuses, and may be a minute apart.
-func (s *Sender) keepCounting(ctx context.Context, h Webhook, counts *Counts) {
+// keepCounting keeps the count of waiting events current until ctx ends. Rounds cannot do that: they list only
+// a window, and may be a minute apart.
+func (w *worker) keepCounting(ctx context.Context) {
 	for {
-		events, pages, err := s.count(ctx, h)
+		events, pages, err := w.count(ctx)
 		if err == nil { // otherwise the last count stands
-			counts.Waiting.Store(events)
+			w.counts.Waiting.Store(events)
 		}
 		if flow.Sleep(ctx, max(lookEvery, time.Duration(pages)*countPause)) != nil {
 			return
@@ -37,14 +37,14 @@ func (s *Sender) keepCounting(ctx context.Context, h Webhook, counts *Counts) {
 	}
 }
 
-func (s *Sender) count(ctx context.Context, h Webhook) (events int64, pages int, err error) {
-	b, ok := s.config.Bucket()
+func (w *worker) count(ctx context.Context) (events int64, pages int, err error) {
+	b, ok := w.config.Bucket()
 	if !ok {
 		return 0, 0, nil
 	}
-	r := &ais.ListRequest{Bucket: b, Prefix: h.Name + "/", Limit: ais.ListLimitMax}
+	r := &ais.ListRequest{Bucket: b, Prefix: w.name + "/", Limit: ais.ListLimitMax}
 	for {
-		page, err := s.config.List(ctx, r)
+		page, err := w.config.List(ctx, r)
 		if err != nil {
 			return 0, pages, err
 		}

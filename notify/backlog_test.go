@@ -166,7 +166,7 @@ func TestFailingEventsBlockNoLaterOnes(t *testing.T) {
 }
 
 func TestARoundIsBoundedAndLosesNothing(t *testing.T) {
-	for path, want := range map[string]int64{"/refuses": refusedPages * pageSize, "/fails": pageSize} {
+	for path, want := range map[string]int64{"/refuses": refusedMax, "/fails": trialSize} {
 		synctest.Test(t, func(t *testing.T) {
 			d := startDelivery(t, path)
 			synctest.Wait()

@@ -115,7 +115,7 @@ func (o *Outbox) Keep(ctx context.Context, b *ais.Bucket, e Event) error {
 		}
 		body, err := json.Marshal(o.message(b, r, &e))
 		if err == nil {
-			err = o.put(ctx, r.webhook(), body)
+			err = o.put(ctx, r.webhook(), placeOf(b, &e), body)
 		}
 		if err != nil {
 			return ais.Errorf(ais.Unavailable, "the change succeeded, but its event could not be stored: %w", err)
@@ -131,13 +131,13 @@ func (o *Outbox) Wants(b *ais.Bucket, name, key string) bool {
 }
 
 // put stores the body of a request that is to be sent.
-func (o *Outbox) put(ctx context.Context, hook string, body []byte) error {
+func (o *Outbox) put(ctx context.Context, destination, place string, body []byte) error {
 	b, err := o.config.Bucket(ctx)
 	if err != nil {
 		return err
 	}
 	for try := 1; ; try++ {
-		name, err := o.name(b, hook)
+		name, err := o.name(b, destination, place)
 		if err != nil {
 			return err
 		}
@@ -152,10 +152,10 @@ func (o *Outbox) put(ctx context.Context, hook string, body []byte) error {
 }
 
 // name gives a name that is not taken and of which this node is the home: then an event costs no way to another one.
-func (o *Outbox) name(b *ais.Bucket, hook string) (string, error) {
+func (o *Outbox) name(b *ais.Bucket, destination, place string) (string, error) {
 	now := o.config.Now().UnixMilli()
 	for range nameTries {
-		name := fmt.Sprintf("%s/%012x-%s-%x", hook, now, o.config.Node, o.number.Add(1))
+		name := fmt.Sprintf("%s/%012x-%s-%s-%x", destination, now, place, o.config.Node, o.number.Add(1))
 		if o.config.Here(b, name) {
 			return name, nil
 		}

@@ -35,7 +35,7 @@ func Webhooks(c *control.Config, log *slog.Logger) []notify.Webhook {
 func NewSender(state *nodestate.State, objects *everywhere.Store, network sockets.Network, log *slog.Logger) *notify.Sender {
 	client := &http.Client{
 		Transport: &http.Transport{DialContext: sockets.Dialer(network), ForceAttemptHTTP2: true,
-			Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 8, IdleConnTimeout: time.Minute},
+			Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: notify.BatchMax, IdleConnTimeout: time.Minute},
 		Timeout:       webhookTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
