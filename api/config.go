@@ -53,7 +53,8 @@ func (h *Handler) answerConfig(w http.ResponseWriter, r *http.Request, node stri
 		if s.Name == control.NotifyWebhooks {
 			value = notify.Redact(value, askedOf(r).caller.Admin() != nil)
 		}
-		if s.Name == control.NotifyWebhookTokens {
+		hidesBrokers := s.Name == control.NotifyBrokers && askedOf(r).caller.Admin() != nil
+		if s.Name == control.NotifyWebhookTokens || s.Name == control.NotifyBrokerPasswords || hidesBrokers {
 			value = notify.Redact(value, true)
 		}
 		out.Settings = append(out.Settings, Setting{Name: string(s.Name), Value: value, Default: s.Default,
@@ -86,8 +87,8 @@ func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string)
 		if err == nil && name == string(control.NotifyWebhooks) {
 			text, err = notify.Unredact(text, h.config.State.View().Config().Get(control.NotifyWebhooks).Text())
 		}
-		if err == nil && name == string(control.NotifyWebhookTokens) {
-			text, err = notify.UnredactTokens(text, h.config.State.View().Config().Get(control.NotifyWebhookTokens).Text())
+		if err == nil && (name == string(control.NotifyWebhookTokens) || name == string(control.NotifyBrokerPasswords)) {
+			text, err = notify.UnredactTokens(text, h.config.State.View().Config().Get(control.Name(name)).Text())
 		}
 		if err != nil {
 			return err

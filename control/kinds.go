@@ -260,6 +260,9 @@ func levelOf(row *kindRow, c Command) uint32 {
 		if c.Values[string(S3VaultKey)] != "" {
 			return feature.KMS
 		}
+		if c.Values[string(NotifyBrokers)] != "" || c.Values[string(NotifyBrokerPasswords)] != "" {
+			return feature.Brokers
+		}
 		second = namesCopies(c.Values[string(BucketPolicy)])
 	}
 	if second {

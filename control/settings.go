@@ -61,6 +61,8 @@ const (
 	InspectArchiveSample    Name = "inspect.archive_sample"
 	InspectBandwidth        Name = "inspect.bandwidth"
 	InspectPeriod           Name = "inspect.period"
+	NotifyBrokerPasswords   Name = "notify.broker_passwords"
+	NotifyBrokers           Name = "notify.brokers"
 	NotifyWebhookTokens     Name = "notify.webhook_tokens"
 	NotifyWebhooks          Name = "notify.webhooks"
 	RebalanceBandwidth      Name = "rebalance.bandwidth"
@@ -112,6 +114,7 @@ type Setting struct {
 	min, max string // bounds of a number, as values of Type; "" for none
 	check    func(string) error
 	secret   bool // the value can hold a password; for ScopeCluster only
+	discreet bool // the errors of check quote nothing, so they are shown although the value is secret
 }
 
 // settings is every key there is, by name. The order and the fields are fixed at compile time; nobody
@@ -207,6 +210,10 @@ var settings = [...]Setting{
 		Help: "TCP congestion control for client connections, such as cubic or reno; empty uses the system default."},
 	{Name: NetTrustedProxies, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkTrustedProxies,
 		Help: "Comma-separated CIDR ranges of reverse proxies whose forwarded scheme and client address are trusted; empty trusts none."},
+	{Name: NotifyBrokerPasswords, Type: TypeText, Scope: ScopeCluster, check: checkWebhookTokens, secret: true,
+		Help: "Passwords for the brokers in notify.brokers: NAME=PASSWORD pairs in printable ASCII, separated by spaces."},
+	{Name: NotifyBrokers, Type: TypeText, Scope: ScopeCluster, check: checkBrokers, secret: true, discreet: true,
+		Help: "Kafka, NATS and AMQP brokers for bucket events: NAME=URL pairs separated by spaces, such as orders=kafka://USER@HOST:9092/TOPIC."},
 	{Name: NotifyWebhookTokens, Type: TypeText, Scope: ScopeCluster, check: checkWebhookTokens, secret: true,
 		Help: "Bearer tokens for the webhooks in notify.webhooks: NAME=TOKEN pairs separated by spaces."},
 	{Name: NotifyWebhooks, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkWebhooks, secret: true,
@@ -305,11 +312,13 @@ func checkSetting(node, name, value string) error {
 
 // parse reads a value of the key and holds it to the key's bounds.
 func (s *Setting) parse(text string) (Value, error) {
+	hide := s.secret
 	v, err := ParseValue(s.Type, text)
 	if err == nil && s.check != nil {
 		err = s.check(text)
+		hide = s.secret && !s.discreet
 	}
-	if err != nil && s.secret {
+	if err != nil && hide {
 		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: invalid value (not shown, it may hold a password). %s", s.Name, s.Help)
 	}
 	if err != nil {
@@ -375,6 +384,11 @@ func checkCompression(s string) error {
 		return ais.Errorf(ais.Invalid, "%q: want never or always", s)
 	}
 	return nil
+}
+
+func checkBrokers(s string) error {
+	_, err := notify.ParseBrokers(s)
+	return err
 }
 
 func checkWebhookTokens(s string) error {

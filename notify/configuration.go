@@ -26,10 +26,10 @@ type Configuration struct {
 	} `xml:",any"`
 }
 
-// Rule names the webhook that is told of some events.
+// Rule names the webhook or broker that is told of some events.
 type Rule struct {
 	ID     string   `xml:"Id"`
-	Queue  string   `xml:"Queue"` // arn:ais:sqs::NAME:webhook
+	Queue  string   `xml:"Queue"` // arn:ais:sqs::NAME:webhook, or :kafka, :nats or :amqp
 	Events []string `xml:"Event"` // s3:ObjectCreated:* and the like
 	Filter *Filter  `xml:"Filter"`
 }
@@ -86,9 +86,19 @@ func Parse(b []byte) (*Configuration, error) {
 
 // Check holds a configuration that was just read to the rules of AWS and to the webhooks that there are, and gives names to
 // rules without one. What it says is for the client.
-func (c *Configuration) Check(hooks []Webhook) error {
+func (c *Configuration) Check(hooks []Webhook) error { return c.CheckWith(hooks, nil) }
+
+// CheckWith is Check for a cluster that also has brokers.
+func (c *Configuration) CheckWith(hooks []Webhook, brokers []Broker) error {
+	destinations := map[string]bool{}
+	for _, h := range hooks {
+		destinations[h.id()] = true
+	}
+	for _, b := range brokers {
+		destinations[b.id()] = true
+	}
 	if len(c.Others) > 0 {
-		return ais.Errorf(ais.Invalid, "Unable to validate the following destination configurations: %s. Only webhooks, configured as queues, are supported.", c.Others[0].XMLName.Local)
+		return ais.Errorf(ais.Invalid, "Unable to validate the following destination configurations: %s. Only webhooks and brokers, configured as queues, are supported.", c.Others[0].XMLName.Local)
 	}
 	if len(c.Rules) > rulesMax {
 		return ais.Errorf(ais.Invalid, "A bucket can have at most %d notification configurations.", rulesMax)
@@ -103,7 +113,7 @@ func (c *Configuration) Check(hooks []Webhook) error {
 			return ais.Errorf(ais.Invalid, "Same ID used for multiple configurations. IDs must be unique")
 		}
 		seen[r.ID] = true
-		if !slices.ContainsFunc(hooks, func(h Webhook) bool { return h.Name == r.webhook() }) {
+		if !destinations[r.destination()] {
 			return ais.Errorf(ais.Invalid, "Unable to validate the following destination configurations: %s", r.Queue)
 		}
 		if len(r.Events) == 0 {
@@ -153,14 +163,17 @@ func (c *Configuration) Append(b []byte) []byte {
 	return append(append(b, xml.Header...), text...)
 }
 
-// webhook is the name of the webhook in arn:ais:sqs:REGION:NAME:webhook; "" if the ARN is none of these. The partition may
+// destination is the id of the webhook or broker in arn:ais:sqs:REGION:NAME:KIND; "" if the ARN is none of these. The partition may
 // be another: those who come from elsewhere keep their configurations.
-func (r *Rule) webhook() string {
+func (r *Rule) destination() string {
 	parts := strings.Split(r.Queue, ":")
-	if len(parts) != 6 || parts[0] != "arn" || parts[2] != "sqs" || parts[5] != "webhook" {
+	if len(parts) != 6 || parts[0] != "arn" || parts[2] != "sqs" {
 		return ""
 	}
-	return parts[4]
+	if parts[5] == "webhook" {
+		return Webhook{Name: parts[4]}.id()
+	}
+	return Broker{Name: parts[4], Kind: BrokerKind(parts[5])}.id()
 }
 
 // wants reports whether the rule is about an event of an object.

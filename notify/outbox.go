@@ -97,7 +97,7 @@ type Outbox struct {
 // NewOutbox makes an Outbox.
 func NewOutbox(c OutboxConfig) *Outbox { return &Outbox{config: c} }
 
-// Keep stores an event for every webhook that is to be told of it. After an error the change that it is about must not be
+// Keep stores an event for every destination that is to be told of it. After an error the change that it is about must not be
 // acknowledged.
 func (o *Outbox) Keep(ctx context.Context, b *ais.Bucket, e Event) error {
 	text := b.Properties[Property]
@@ -115,7 +115,7 @@ func (o *Outbox) Keep(ctx context.Context, b *ais.Bucket, e Event) error {
 		}
 		body, err := json.Marshal(o.message(b, r, &e))
 		if err == nil {
-			err = o.put(ctx, r.webhook(), placeOf(b, &e), body)
+			err = o.put(ctx, r.destination(), placeOf(b, &e), body)
 		}
 		if err != nil {
 			return ais.Errorf(ais.Unavailable, "the change succeeded, but its event could not be stored: %w", err)

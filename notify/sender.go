@@ -26,6 +26,9 @@ type SenderConfig struct {
 	Delete   func(context.Context, []*ais.DeleteRequest) []ais.DeleteOutcome
 	Client   *http.Client
 	Log      *slog.Logger
+
+	Brokers   func() []Broker // may be nil
+	Publisher func(Broker) Publisher
 }
 
 // Sender delivers what waits in the outbox. Two at a time lose nothing, but can repeat an event after a later one.
@@ -33,14 +36,14 @@ type Sender struct {
 	config SenderConfig
 	mu     struct {
 		sync.Mutex
-		counts map[string]*Counts // by webhook
+		counts map[string]*Counts // by destination
 	}
 }
 
-// Counts is what a Sender has done for a webhook.
+// Counts is what a Sender has done for a destination.
 type Counts struct {
 	Sent, Failed atomic.Int64
-	Waiting      atomic.Int64 // events in the outbox; 0 while this Sender does not serve the webhook
+	Waiting      atomic.Int64 // events in the outbox; 0 while this Sender does not serve the destination
 
 	failure atomic.Pointer[Failure]
 }
@@ -61,7 +64,7 @@ func NewSender(c SenderConfig) *Sender {
 	return s
 }
 
-// Each calls do for every webhook that the Sender has had to do with.
+// Each calls do for every destination that the Sender has served. A broker is named NAME:KIND.
 func (s *Sender) Each(do func(webhook string, c *Counts)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -94,6 +97,11 @@ func (s *Sender) destinations() map[destination]bool {
 	all := map[destination]bool{}
 	for _, h := range s.config.Webhooks() {
 		all[h] = true
+	}
+	if s.config.Brokers != nil {
+		for _, b := range s.config.Brokers() {
+			all[b] = true
+		}
 	}
 	return all
 }

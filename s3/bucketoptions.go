@@ -89,7 +89,7 @@ var bucketNotification = bucketDocument[notify.Configuration]{
 		if len(c.Others) > 0 && c.Others[0].XMLName.Local == "EventBridgeConfiguration" {
 			return notImplemented("element", "EventBridgeConfiguration")
 		}
-		if err := c.Check(r.h.config.Webhooks); err != nil {
+		if err := c.CheckWith(r.h.config.Webhooks, r.h.config.Brokers); err != nil {
 			return &failure{code: codeInvalidArgument, message: err.Error(), err: err}
 		}
 		return nil

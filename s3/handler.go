@@ -73,6 +73,8 @@ type Config struct {
 	CustomerKeys front.Channel
 	// Webhooks are those that buckets may have told of their events.
 	Webhooks []notify.Webhook
+	// Brokers are the other destinations of events.
+	Brokers []notify.Broker
 	// Replication returns the x-amz-replication-status of a version, or "". Nil: no version has one.
 	Replication func(*ais.Bucket, *ais.Object) string
 	// Accessed records a read in a bucket whose notification rules ask for reads. Nil: none is recorded.

@@ -86,8 +86,8 @@ func settingParser(s control.Setting) parser {
 
 // redact returns a value as the cluster shows it.
 func redact(name control.Name, text string) string {
-	if name == control.NotifyWebhooks || name == control.NotifyWebhookTokens {
-		if shown := notify.Redact(text, name == control.NotifyWebhookTokens); strings.Contains(shown, "REDACTED") {
+	if name == control.NotifyWebhooks || name == control.NotifyWebhookTokens || name == control.NotifyBrokerPasswords {
+		if shown := notify.Redact(text, name != control.NotifyWebhooks); strings.Contains(shown, "REDACTED") {
 			return shown
 		}
 	}
@@ -113,7 +113,7 @@ func readConfig(ctx context.Context, c *api.Client, _ func(string) bool) ([]*res
 }
 
 func checkConfig(_ context.Context, p *planner, want, have *resource) bool {
-	for _, name := range []control.Name{control.NotifyWebhooks, control.NotifyWebhookTokens} {
+	for _, name := range []control.Name{control.NotifyWebhooks, control.NotifyWebhookTokens, control.NotifyBrokerPasswords} {
 		key := string(name)
 		shown := have.text(key + shownSuffix)
 		if s := want.secret(key); s.value != "" && shown != "" && redact(name, s.value) != shown {
@@ -154,6 +154,12 @@ func (p *planner) finalSetting(ctx context.Context, name string) string {
 		}
 	}
 	return control.NewView().Config().Get(control.Name(name)).String()
+}
+
+// brokers returns those that the cluster will have.
+func (p *planner) brokers(ctx context.Context) []notify.Broker {
+	brokers, _ := notify.ParseBrokers(p.finalSetting(ctx, string(control.NotifyBrokers))) // the file's value has been checked
+	return brokers
 }
 
 // webhooks returns those that the cluster will have.

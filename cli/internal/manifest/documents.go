@@ -107,8 +107,8 @@ func checkDocuments(ctx context.Context, p *planner, want, have *resource) {
 		}
 	}
 	if rules, ok := want.values["notifications"].(*notificationRules); ok && show(rules) != show(have.values["notifications"]) {
-		if err := rules.check(p.webhooks(ctx)); err != nil {
-			p.refuse("notifications", "notifications: %v (the configuration key notify.webhooks names the destinations)", err)
+		if err := rules.check(p.webhooks(ctx), p.brokers(ctx)); err != nil {
+			p.refuse("notifications", "notifications: %v (the configuration keys notify.webhooks and notify.brokers name the destinations)", err)
 		}
 	}
 	if final("acl") != nil && want.text("ownership") == string(access.BucketOwnerEnforced) {

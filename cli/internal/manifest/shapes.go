@@ -247,12 +247,12 @@ func (n *notificationRules) normalize() error {
 	return nil
 }
 
-func (n *notificationRules) check(hooks []notify.Webhook) error {
+func (n *notificationRules) check(hooks []notify.Webhook, brokers []notify.Broker) error {
 	var c notify.Configuration
 	if err := xml.Unmarshal(toXML("NotificationConfiguration", n), &c); err != nil {
 		return err
 	}
-	return c.Check(hooks)
+	return c.CheckWith(hooks, brokers)
 }
 
 type publicAccessBlock struct {

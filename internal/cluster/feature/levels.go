@@ -84,6 +84,7 @@ const (
 // Release 0.5.0 has level 14.
 const (
 	AWSPolicies  = 14 // AmazonS3ReadOnlyAccess and AmazonS3FullAccess, which grant nothing on an older node
+	Brokers      = 14 // events go to brokers; an older node would send none, and would not keep their passwords secret
 	CarriedLists = 14 // the locations of a coded body share the sync of its record; an older node would replay the record alone
 	EarlyRelease = 14 // former replicas go before the map settles; an older node would salvage without their successors
 	GrantsUntag  = 14 // a grant to write removes tags; an older node could not revoke it

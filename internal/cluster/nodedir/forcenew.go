@@ -141,7 +141,7 @@ func (d *Dir) restoreSecrets(secretLost bool) error {
 	switch {
 	case err != nil && secretLost:
 		kept := filepath.Join(d.Path, unopenedBase)
-		d.Log.Warn("restored without the cluster secret: the root key and the CA are replaced, and notify.webhooks is unset", "copy", kept)
+		d.Log.Warn("restored without the cluster secret: the root key and the CA are replaced, and the notify.* settings are unset", "copy", kept)
 		return d.Machine.FS.Rename(name, kept)
 	case err != nil:
 		return ais.Errorf(ais.Denied, "the cluster secret does not open the restored control state: set AIS_CLUSTER_SECRET to the old secret, "+

@@ -33,7 +33,7 @@ func offerOf(v *control.View, name string) *offer {
 			o.skipped = append(o.skipped, Finding{item, "its destination " + at.String() + " is not a whole bucket of the same name"})
 		default:
 			if buckets = append(buckets, b); b.Properties[notify.Property] != "" {
-				o.skipped = append(o.skipped, Finding{item + "/notification", "each site has its own webhooks"})
+				o.skipped = append(o.skipped, Finding{item + "/notification", "each site has its own webhooks and brokers"})
 			}
 			if b.Archive() != "" {
 				o.skipped = append(o.skipped, Finding{item + "/archive", "each site has its own archives"})

@@ -8,10 +8,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/everywhere"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/program/sockets"
+	"github.com/ais/ais/internal/request/events/broker"
 	"github.com/ais/ais/notify"
 )
 
@@ -31,6 +33,16 @@ func Webhooks(c *control.Config, log *slog.Logger) []notify.Webhook {
 	return hooks
 }
 
+// Brokers returns the brokers of a configuration.
+func Brokers(c *control.Config) []notify.Broker {
+	brokers, _ := notify.ParseBrokers(c.Get(control.NotifyBrokers).Text()) // both were validated when they were set
+	passwords, _ := notify.ParseTokens(c.Get(control.NotifyBrokerPasswords).Text())
+	for i := range brokers {
+		brokers[i].Password = passwords[brokers[i].Name]
+	}
+	return brokers
+}
+
 // NewSender returns the sender for the cluster's outbox. The primary runs it.
 func NewSender(state *nodestate.State, objects *everywhere.Store, network sockets.Network, log *slog.Logger) *notify.Sender {
 	client := &http.Client{
@@ -43,18 +55,30 @@ func NewSender(state *nodestate.State, objects *everywhere.Store, network socket
 		Webhooks: func() []notify.Webhook { return Webhooks(state.Config(), log) },
 		Bucket:   func() (*ais.Bucket, bool) { return state.View().Bucket(notify.Bucket) },
 		List:     objects.List, Open: objects.Open, Delete: objects.DeleteAll, Client: client, Log: log,
+		Brokers:   func() []notify.Broker { return Brokers(state.Config()) },
+		Publisher: func(b notify.Broker) notify.Publisher { return broker.New(b, network) },
 	})
 }
 
-// Metrics exports the counts of a sender, labelled by webhook name.
+// Backlogs describes the destinations that fail.
+func Backlogs(s *notify.Sender) (all []api.EventBacklog) {
+	s.Each(func(name string, c *notify.Counts) {
+		if f := c.Failure(); f != nil {
+			all = append(all, api.EventBacklog{Destination: name, Waiting: c.Waiting.Load(), Since: f.Since, Error: f.Err.Error()})
+		}
+	})
+	return all
+}
+
+// Metrics exports the counts of a sender, labelled by destination.
 func Metrics(s *notify.Sender) prometheus.Collector {
 	desc := func(name, help string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, []string{"webhook"}, nil)
 	}
 	return &metrics{sender: s,
-		sent:    desc("ais_events_sent_total", "Events that this node delivered to a webhook."),
-		failed:  desc("ais_events_failed_total", "Failed deliveries to a webhook. Each is retried."),
-		waiting: desc("ais_events_waiting", "Events queued for a webhook. Only the primary counts them; other nodes report 0."),
+		sent:    desc("ais_events_sent_total", "Events that this node delivered to a webhook, or to a broker, whose label is NAME:KIND."),
+		failed:  desc("ais_events_failed_total", "Failed deliveries to a webhook or broker. Each is retried."),
+		waiting: desc("ais_events_waiting", "Events queued for a webhook or broker. Only the primary counts them; other nodes report 0."),
 	}
 }
 

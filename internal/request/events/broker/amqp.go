@@ -1,0 +1,121 @@
+package broker
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	amqp091 "github.com/rabbitmq/amqp091-go"
+
+	"github.com/ais/ais/notify"
+)
+
+const amqpHeartbeat = 10 * time.Second
+
+var errNacked = errors.New("the broker has not accepted the message; a queue may be full")
+
+// amqp publishes persistent messages to an exchange, and waits for their confirmations. A broker also confirms a message
+// that no queue has taken, but returns it first.
+type amqp struct {
+	exchange, routingKey string
+
+	conn    *amqp091.Connection
+	channel *amqp091.Channel
+	returns chan amqp091.Return // has room for a batch, so the library never waits for it
+	closes  chan *amqp091.Error
+}
+
+// connectAMQP takes the first server that works.
+func connectAMQP(ctx context.Context, b notify.Broker, d *dialer) (s session, err error) {
+	for server := range strings.SplitSeq(b.Servers, ",") {
+		var socket net.Conn
+		if socket, err = d.dialSecured(ctx, server); err != nil {
+			continue
+		}
+		if s, err = openAMQP(b, socket); err == nil {
+			return s, nil
+		}
+		_ = socket.Close()
+	}
+	return nil, err
+}
+
+func openAMQP(b notify.Broker, socket net.Conn) (session, error) {
+	if err := socket.SetDeadline(time.Now().Add(dialTimeout)); err != nil { // the library lifts it after the handshake
+		return nil, err
+	}
+	conn, err := amqp091.Open(socket, amqp091.Config{Vhost: cmp.Or(b.VirtualHost, "/"), Heartbeat: amqpHeartbeat, Locale: "en_US",
+		SASL: []amqp091.Authentication{&amqp091.PlainAuth{Username: b.User, Password: b.Password}}})
+	if err != nil {
+		return nil, err
+	}
+	channel, err := conn.Channel()
+	if err != nil {
+		return nil, err
+	}
+	if err := channel.Confirm(false); err != nil {
+		return nil, err
+	}
+	return &amqp{exchange: b.Exchange, routingKey: b.Topic, conn: conn, channel: channel,
+		returns: channel.NotifyReturn(make(chan amqp091.Return, notify.BatchMax)),
+		closes:  channel.NotifyClose(make(chan *amqp091.Error, 1))}, nil
+}
+
+func (a *amqp) publish(ctx context.Context, batch []notify.Message) []error {
+	errs := make([]error, len(batch))
+	confirmations := make([]*amqp091.DeferredConfirmation, len(batch))
+	for i, m := range batch {
+		const mandatory, immediate = true, false
+		confirmations[i], errs[i] = a.channel.PublishWithDeferredConfirm(a.exchange, a.routingKey, mandatory, immediate, publishing(m))
+	}
+	for i, c := range confirmations {
+		if errs[i] != nil {
+			continue
+		}
+		acked, err := c.WaitContext(ctx)
+		if !acked {
+			errs[i] = cmp.Or(err, errNacked)
+		}
+	}
+	closed := a.whyClosed()
+	returned := a.returned()
+	for i, m := range batch {
+		if reason, ok := returned[m.ID]; ok {
+			errs[i] = refused(fmt.Errorf("no queue is bound for it (%s)", reason))
+		} else if errs[i] != nil && closed != nil {
+			errs[i] = closed
+		}
+	}
+	return errs
+}
+
+// publishing has the headers that MinIO sets, because exchanges may route by them.
+func publishing(m notify.Message) amqp091.Publishing {
+	s := summaryOf(m)
+	bucket, _, _ := strings.Cut(s.Key, "/")
+	return amqp091.Publishing{ContentType: "application/json", DeliveryMode: amqp091.Persistent, MessageId: m.ID, Body: m.Body,
+		Headers: amqp091.Table{"minio-bucket": bucket, "minio-event": s.EventName}}
+}
+
+// returned gives the reasons for the messages that have come back, by id.
+func (a *amqp) returned() map[string]string {
+	reasons := map[string]string{}
+	for range len(a.returns) {
+		r := <-a.returns
+		reasons[r.MessageId] = r.ReplyText
+	}
+	return reasons
+}
+
+func (a *amqp) whyClosed() error {
+	if len(a.closes) == 0 {
+		return nil
+	}
+	return <-a.closes
+}
+
+func (a *amqp) close() { _ = a.conn.Close() } // its socket is closed already

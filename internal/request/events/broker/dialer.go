@@ -1,0 +1,88 @@
+package broker
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"net"
+	"time"
+
+	"github.com/ais/ais/internal/program/sockets"
+	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/notify"
+)
+
+// dialTimeout leaves time for further servers when one is silent.
+const dialTimeout = 4 * time.Second
+
+// dialer opens the sockets of one session, and can close them all.
+type dialer struct {
+	network sockets.Network
+	useTLS  bool
+	roots   *x509.CertPool // nil for those of the system
+	life    context.Context
+	close   context.CancelFunc
+}
+
+// newDialer reads the CA file, so each session sees its current contents.
+func newDialer(ctx context.Context, b notify.Broker, network sockets.Network) (*dialer, error) {
+	d := &dialer{network: network, useTLS: b.TLS}
+	if b.CAFile != "" {
+		text, err := typed.ReadSecret(b.CAFile) // bounded, and never quoted
+		if err != nil {
+			return nil, fmt.Errorf("ca_file: %w", err)
+		}
+		d.roots = x509.NewCertPool()
+		if !d.roots.AppendCertsFromPEM([]byte(text)) {
+			return nil, fmt.Errorf("ca_file: %s holds no PEM certificate", b.CAFile)
+		}
+	}
+	d.life, d.close = context.WithCancel(context.WithoutCancel(ctx))
+	return d, nil
+}
+
+// dial opens a socket, without TLS.
+func (d *dialer) dial(ctx context.Context, address string) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	conn, err := d.network.Dial(ctx, net.Dialer{}, "tcp", address)
+	if err != nil {
+		return nil, err
+	}
+	return &socket{Conn: conn, forget: context.AfterFunc(d.life, func() { _ = conn.Close() })}, nil
+}
+
+// dialSecured is dial with TLS, if the broker uses it.
+func (d *dialer) dialSecured(ctx context.Context, address string) (net.Conn, error) {
+	conn, err := d.dial(ctx, address)
+	if err != nil || !d.useTLS {
+		return conn, err
+	}
+	config := d.tlsConfig()
+	config.ServerName, _, _ = net.SplitHostPort(address) // it has just been dialed
+	secured := tls.Client(conn, config)
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	if err := secured.HandshakeContext(ctx); err != nil {
+		_ = conn.Close()
+		return nil, err
+	}
+	return secured, nil
+}
+
+func (d *dialer) tlsConfig() *tls.Config {
+	return &tls.Config{RootCAs: d.roots, MinVersion: tls.VersionTLS12}
+}
+
+// socket is a connection that ends with its dialer at the latest.
+type socket struct {
+	net.Conn
+	forget func() bool
+}
+
+// Close implements net.Conn.
+func (s *socket) Close() error {
+	s.forget()
+	return s.Conn.Close()
+}
