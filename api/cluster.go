@@ -31,9 +31,11 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	}
 	view := h.config.State.View()
 	var out *Cluster
+	var primary *PrimaryReport
 	var asking sync.WaitGroup
 	asking.Go(func() {
 		s := h.steadySurvey(r.Context(), view.Map())
+		primary = s.primary
 		out = s.cluster(r.Context(), view)
 		out.addLinks(h.knownLinks(view.Map(), s.primary))
 		h.addFormation(out, view.Map())
@@ -63,6 +65,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		out.Notes = append(out.Notes, replicationNotes(view)...)
 		out.Notes = append(out.Notes, sitesettings.Notes(view)...)
 		out.Notes = append(out.Notes, deviceNotes(view)...)
+		out.Notes = append(out.Notes, backlogNotes(primary, caller.Admin() == nil)...)
 	} else {
 		out.Notes = slices.DeleteFunc(out.Notes, func(note string) bool { return strings.HasPrefix(note, diskNote) })
 	}

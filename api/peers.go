@@ -71,6 +71,8 @@ type PrimaryReport struct {
 	Waiting map[string]string `json:"waiting,omitempty"`
 	// Links are those that are broken or slow. Older releases omit them.
 	Links []links.Link `json:"links,omitempty"`
+	// Backlogs are those of the webhooks and brokers that fail. Older releases omit them.
+	Backlogs []EventBacklog `json:"backlogs,omitempty"`
 }
 
 // RunnerReport is what a runner said last.

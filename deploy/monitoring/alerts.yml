@@ -297,8 +297,18 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Webhook {{ $labels.webhook }} accepts no events
-          description: Repair the receiver or correct notify.webhooks. Events are kept and sent again.
+          summary: Webhook or broker {{ $labels.webhook }} accepts no events
+          description: Run `ais show cluster` for the cause. Events are kept and sent again.
+
+      - alert: AisEventBacklogLarge
+        expr: >-
+          max by (job) (ais_bucket_bytes{bucket="ais-events"})
+          > 0.02 * sum by (job) (clamp_min(ais_store_free_bytes - ais_store_reserve_bytes, 0))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Undelivered events take {{ $value | humanize1024 }}B, over 2 % of the free space
+          description: Run `ais show cluster` and `ais ls ais-events`. Repair the webhook or broker, or remove its rules and delete its events.
 
       - alert: AisBucketReplicationLagging
         expr: max by (job, bucket) (ais_bucket_replication_lag_seconds) > 900

@@ -347,6 +347,27 @@ tests:
         exp_samples:
           - {labels: '{alertname="AisWebhookFailing"}', value: 1}
 
+  - name: the backlog of a dead broker grows, and is delivered
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_store_total_bytes{job="ais", instance="a"}', values: 100000x60}
+      - {series: 'ais_store_free_bytes{job="ais", instance="a"}', values: 55000-100x40 55000x20}
+      - {series: 'ais_store_reserve_bytes{job="ais", instance="a"}', values: 5000x60}
+      - {series: 'ais_bucket_bytes{job="ais", instance="a", bucket="ais-events"}', values: 0+50x40 0x20}
+      - {series: 'ais_bucket_bytes{job="ais", instance="a", bucket="photos"}', values: 40000x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="AisEventBacklogLarge"}', value: 1}
+      - expr: *firing
+        eval_time: 45m
+        exp_samples: []
+
   - name: the destination of a replicated bucket is down, and returns
     interval: 1m
     input_series:

@@ -38,6 +38,8 @@ type Reporter struct {
 	Jobs    Jobs
 	Faults  func() *api.RequestFaults
 	Started time.Time
+
+	Backlogs func() []api.EventBacklog
 }
 
 // Jobs tells what the jobs of a node have done.
@@ -135,6 +137,7 @@ func (r *Reporter) primaryReport() (*api.PrimaryReport, error) {
 			Lease: max(time.Duration(seen.LeaseUntil-now), 0), Why: seen.Why})
 	}
 	out.Links = s.Links
+	out.Backlogs = r.Backlogs()
 	r.Jobs.Describe(out)
 	return out, nil
 }
