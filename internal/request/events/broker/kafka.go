@@ -3,6 +3,8 @@ package broker
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"net"
 	"strings"
 	"sync"
@@ -42,6 +44,9 @@ func connectKafka(ctx context.Context, b notify.Broker, d *dialer) (session, err
 	}
 	if err := client.Ping(ctx); err != nil { // producing would retry a wrong address or password, and report only a timeout
 		client.Close()
+		if errors.Is(err, io.EOF) {
+			err = fmt.Errorf("the broker closed the connection; check TLS, sasl, the user and the password: %w", err)
+		}
 		return nil, err
 	}
 	return kafka{client}, nil
