@@ -252,6 +252,10 @@ bench-batch: tools ## measure batches and members of shards against single GETs 
 bench-vault: tools ## measure SSE-KMS with Vault against SSE-S3 (one minute)
 	go test -v -run '^$$' -bench '^BenchmarkVault' -benchtime 1x ./integration
 
+.PHONY: bench-brokers
+bench-brokers: tools ## measure how fast events drain to Kafka, NATS and AMQP, and PUTs while the broker is dead (six minutes)
+	go test -v -timeout 30m -run '^$$' -bench '^BenchmarkBroker' -benchtime 1x ./integration
+
 .PHONY: bench-snapshots
 bench-snapshots: ## measure taking and reading snapshots of buckets, and listings beside them (five minutes)
 	go test -timeout 1h -run '^$$' -bench '^BenchmarkSnapshots' -benchtime 1x ./integration

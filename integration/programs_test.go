@@ -14,7 +14,8 @@ import (
 // findProgram returns the path of an installed program. It prefers the builds that CI tests to one on PATH.
 // A python3 counts only if it has boto3.
 func findProgram(name string) (string, error) {
-	for _, candidate := range []string{"/usr/bin/" + name, "/usr/sbin/" + name, "/sbin/" + name, "../bin/_tools/conda/bin/" + name, "../bin/_tools/clients/bin/" + name, "../bin/_tools/vault/bin/" + name, name} {
+	for _, candidate := range []string{"/usr/bin/" + name, "/usr/sbin/" + name, "/sbin/" + name, "../bin/_tools/conda/bin/" + name, "../bin/_tools/clients/bin/" + name, "../bin/_tools/vault/bin/" + name,
+		"../bin/_tools/rabbitmq/bin/" + name, name} {
 		path, err := exec.LookPath(candidate)
 		if err == nil && (name != "python3" || hasBoto3(path)) {
 			return path, nil

@@ -103,8 +103,10 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.NetTrustedProxies: when("127.0.0.0/8", func() bool {
 			return n.s3("PUT /photos/key", customerKey, "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: http").says(insecure)
 		}),
-		control.NotifyWebhookTokens: {test: "internal/request/events/webhooks_test.go:TestWebhooksGetTheirTokens"},
-		control.NotifyWebhooks:      {test: "integration/webhook_test.go:TestWebhookAfterCrash"},
+		control.NotifyBrokerPasswords: {test: "integration/broker_test.go:TestBrokerSecrets"},
+		control.NotifyBrokers:         {test: "integration/broker_test.go:TestBrokerKills"},
+		control.NotifyWebhookTokens:   {test: "internal/request/events/webhooks_test.go:TestWebhooksGetTheirTokens"},
+		control.NotifyWebhooks:        {test: "integration/webhook_test.go:TestWebhookAfterCrash"},
 
 		control.RebalanceBandwidth:     when("7MiB", func() bool { return n.shards.Budget.Bandwidth() == 7<<20 }),
 		control.RebalanceCompression:   when("always", func() bool { return n.dispatch.Filling().Compress }),

@@ -1,0 +1,277 @@
+package integration
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/program/sockets"
+	"github.com/ais/ais/internal/request/events/broker"
+	"github.com/ais/ais/internal/testport"
+	"github.com/ais/ais/notify"
+)
+
+func eachBroker(t *testing.T, test func(*testing.T, notify.BrokerKind)) {
+	t.Parallel()
+	for _, kind := range brokerKinds() {
+		t.Run(string(kind), func(t *testing.T) {
+			if !full() {
+				t.Parallel()
+			}
+			test(t, kind)
+		})
+	}
+}
+
+// TestBrokerPublishers checks what each kind of broker counts as delivered, over TLS.
+func TestBrokerPublishers(t *testing.T) {
+	eachBroker(t, func(t *testing.T, kind notify.BrokerKind) {
+		server := startBroker(t, kind, true)
+		open := func(address, password string) *broker.Publisher {
+			parsed, err := notify.ParseBrokers("b=" + address)
+			importOK(t, err)
+			parsed[0].Password = password
+			p := broker.New(parsed[0], sockets.OS())
+			t.Cleanup(p.Close)
+			return p
+		}
+		message := func(id, padding string) notify.Message {
+			return notify.Message{ID: id, Body: fmt.Appendf(nil, `{"EventName": "put", "Key": "photos/cat", "Padding": %q}`, padding)}
+		}
+		wantFailure := func(p *broker.Publisher, what string, says ...string) {
+			t.Helper()
+			err := p.Publish(t.Context(), []notify.Message{message(what, "")})[0]
+			t.Logf("%s: %v", what, err)
+			text := strings.ToLower(fmt.Sprint(err))
+			if !slices.ContainsFunc(says, func(s string) bool { return strings.Contains(text, s) }) || strings.Contains(text, "hush") {
+				t.Errorf("%s: got %v, want an error with one of %q, and no password", what, err, says)
+			}
+		}
+		good := server.url("events")
+		untrusted, _, _ := strings.Cut(good, "&ca_file")
+		wantFailure(open(untrusted, brokerPassword), "unknown CA", "certificate")
+		wantFailure(open(good+".missing", brokerPassword), "missing CA file", "ca_file")
+		wantFailure(open(good, "hush-wrong"), "wrong password", "sasl", "authorization", "password")
+		wantFailure(open(server.url("nowhere"), brokerPassword), "no topic, stream or queue", "unknown_topic", "no response from stream", "no_route")
+		if kind == notify.AMQP {
+			wantFailure(open(strings.Replace(good, "amq.direct", "none", 1), brokerPassword), "no exchange", "no exchange")
+		}
+
+		// The first of two servers is down. The large message shares Kafka's batch with the others.
+		p := open(strings.Replace(good, "@", "@"+fmt.Sprint("127.0.0.1:", testport.Take(t, 1))+",", 1), brokerPassword)
+		var large strings.Builder
+		for large.Len() < 2*brokerMessageMax {
+			large.WriteString(rand.Text())
+		}
+		errs := p.Publish(t.Context(), []notify.Message{message("1", ""), message("2", large.String()), message("3", "")})
+		want := 3
+		if kind == notify.AMQP {
+			want++
+		}
+		if errs[0] != nil || errs[2] != nil || errors.Is(errs[1], notify.ErrRefused) == (kind == notify.AMQP) {
+			t.Errorf("a large message between two others: got %v", errs)
+		}
+
+		server.kill()
+		for range 2 { // with the old session, and without one
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			if err := p.Publish(ctx, []notify.Message{message("4", "")})[0]; err == nil {
+				t.Error("a dead broker took a message")
+			}
+			cancel()
+		}
+		server.start()
+		eventually(t, hangMax, "the publisher reconnects", func() error { return p.Publish(t.Context(), []notify.Message{message("5", "")})[0] })
+		got := server.stored()
+		key := map[notify.BrokerKind]string{notify.Kafka: "photos/cat", notify.AMQP: "photos put"}[kind]
+		if len(got) != want || got[0].key != key || string(got[0].body) != string(message("", "").Body) {
+			t.Errorf("got %.100q, want %d messages with the key %q", got, want, key)
+		}
+	})
+}
+
+// sendEvents gives a cluster the broker "orders", and the bucket "told" with a rule for it.
+func (f *fleet) sendEvents(kind notify.BrokerKind, server brokerServer) {
+	c := newRaw(f.nodes[0])
+	settings := map[string]string{"notify.brokers": "orders=" + server.url("events"), "notify.broker_passwords": "orders=" + brokerPassword}
+	eventually(f.t, hangMax, "the command level rises", func() error { return c.rest(f.t.Context(), "PATCH", "/v1/config", settings, nil) })
+	c.makeBucket(f.t, "told")
+	rules := fmt.Appendf(nil, `<NotificationConfiguration><QueueConfiguration><Queue>arn:minio:sqs::orders:%s</Queue>`+
+		`<Event>s3:ObjectCreated:*</Event><Event>s3:ObjectRemoved:*</Event></QueueConfiguration></NotificationConfiguration>`, kind)
+	eventually(f.t, hangMax, "the rule is accepted", func() error {
+		return succeeds(f.t.Context(), c, call{method: "PUT", path: "/told", query: url.Values{"notification": {""}}, body: rules})
+	})
+	f.everywhere(hangMax, "the rule is known", func(n *node) error {
+		got, err := newRaw(n).do(f.t.Context(), call{method: "GET", path: "/told", query: url.Values{"notification": {""}}})
+		if err == nil && !strings.Contains(string(got.body), "orders") {
+			err = fmt.Errorf("got %v", got)
+		}
+		return err
+	})
+}
+
+func succeeds(ctx context.Context, c *raw, k call) error {
+	got, err := c.do(ctx, k)
+	if err == nil && got.status >= http.StatusMultipleChoices {
+		return fmt.Errorf("%s %s: %v", k.method, k.path, got)
+	}
+	return err
+}
+
+func (f *fleet) awaitEmptyOutbox() {
+	c := newRaw(f.nodes[0])
+	eventually(f.t, 10*hangMax, "the outbox is empty", func() error {
+		got, err := c.do(f.t.Context(), call{method: "GET", path: "/" + notify.Bucket, query: url.Values{"list-type": {"2"}, "max-keys": {"1"}}})
+		if err == nil && !strings.Contains(string(got.body), "<KeyCount>0<") {
+			err = fmt.Errorf("got %v", got)
+		}
+		return err
+	})
+}
+
+// TestBrokerKills puts and deletes keys, while first the broker is killed and then the primary that drains its backlog.
+func TestBrokerKills(t *testing.T) {
+	eachBroker(t, func(t *testing.T, kind notify.BrokerKind) {
+		keys := sized(1000, 50_000)
+		server := startBroker(t, kind, false)
+		f := startFleet(t, 3)
+		f.set(map[string]string{"cluster.lease": testLease})
+		f.awaitVoters(hangMax, f.nodes[0], 3)
+		f.awaitSettled(hangMax)
+		primary := f.primary(hangMax, f.nodes[0])
+		f.sendEvents(kind, server)
+		c := newRaw(f.others(primary)[0])
+
+		// write changes the next share of the keys, and calls fault when half of them are done.
+		var next atomic.Int64
+		began := time.Now()
+		write := func(count int, fault func()) {
+			var done atomic.Int64
+			half, ended := make(chan struct{}), make(chan struct{})
+			go func() {
+				defer close(ended)
+				flow.Map(count, 32, func(int) bool {
+					path := fmt.Sprint("/told/cat", next.Add(1))
+					for _, k := range []call{{method: "PUT", path: path, body: []byte("meow")}, {method: "DELETE", path: path}} {
+						for succeeds(t.Context(), c, k) != nil && flow.Sleep(t.Context(), 50*time.Millisecond) == nil {
+						}
+					}
+					if done.Add(1) == int64(count/2) {
+						close(half)
+					}
+					return true
+				})
+			}()
+			<-half
+			fault()
+			<-ended
+			t.Logf("%d keys after %v", next.Load(), time.Since(began).Round(time.Second))
+		}
+		awaitDelivery := func() {
+			before := primary.counter("ais_events_sent_total")
+			eventually(t, 2*hangMax, "events are delivered", func() error {
+				if primary.counter("ais_events_sent_total") == before {
+					return errors.New("none")
+				}
+				return nil
+			})
+		}
+		write(keys/10, func() {})
+		f.awaitEmptyOutbox()
+		write(keys*4/10, server.kill)
+		write(keys*4/10, func() {
+			server.start()
+			awaitDelivery()
+			primary.kill()
+		})
+		f.begin(primary)
+		write(keys/10, func() {
+			server.kill()
+			server.start()
+		})
+		f.awaitEmptyOutbox()
+		checkEvents(t, server.stored(), keys)
+	})
+}
+
+// checkEvents wants a PUT and then a delete for each key. A request that was repeated may have further events.
+func checkEvents(t *testing.T, messages []brokerMessage, keys int) {
+	type state struct{ event, sequencer string }
+	last := map[string]state{}
+	duplicates := 0
+	for _, m := range messages {
+		var e struct {
+			EventName, Key string
+			Records        []struct {
+				S3 struct{ Object struct{ Sequencer string } }
+			}
+		}
+		importOK(t, json.Unmarshal(m.body, &e))
+		before := last[e.Key]
+		now := state{e.EventName, e.Records[0].S3.Object.Sequencer}
+		if now.sequencer < before.sequencer || cmp.Or(before.event, now.event) != notify.CreatedPut && now.event != before.event {
+			t.Fatalf("%s: got %v after %v", e.Key, now, before)
+		}
+		if now == before {
+			duplicates++
+		}
+		last[e.Key] = now
+	}
+	for i := 1; i <= keys; i++ {
+		if got := last[fmt.Sprint("told/cat", i)]; got.event != notify.RemovedDelete {
+			t.Fatalf("cat%d: its last event is %v", i, got)
+		}
+	}
+	t.Logf("%d messages for %d changes, with %d duplicates", len(messages), 2*keys, duplicates)
+	const kills = 3
+	if duplicates > kills*notify.BatchMax {
+		t.Errorf("got %d duplicates, want at most a batch for each kill", duplicates)
+	}
+}
+
+// TestBrokerSecrets starts a node while its broker is dead. The status and the metrics show the backlog, and nothing shows the password.
+func TestBrokerSecrets(t *testing.T) {
+	t.Parallel()
+	server := startBroker(t, notify.NATS, true)
+	f := startFleet(t, 1, "--log-level=debug")
+	r := vaultRig{importRig: newImportRig(t, f, f.nodes[0])}
+	f.sendEvents(notify.NATS, server)
+	r.refuses("notify.broker_passwords", "config", "cluster", "notify.brokers=a=amqp://me:hush@127.0.0.1?exchange=x")
+	server.kill()
+	newRaw(f.nodes[0]).put(t, "told", "cat", []byte("meow"))
+	r.restart()
+	r.statusSays("(1 waiting): event orders:nats/")
+	r.awaitMetric(1, "ais_events_waiting", `webhook="orders:nats"`)
+	r.awaitMetric(1, "ais_bucket_objects", `bucket="ais-events"`)
+
+	r.ais("config", "cluster", "notify.broker_passwords=orders=REDACTED") // as it is shown
+	report := filepath.Join(t.TempDir(), "report.tar.gz")
+	r.ais("cluster", "report", report)
+	reported, err := exec.Command("tar", "-xzOf", report).Output()
+	importOK(t, err)
+	for what, text := range map[string]string{"report": string(reported), "log": f.nodes[0].logText(),
+		"configuration": r.ais("show", "config", "cluster"), "export": r.ais("export")} {
+		if strings.Contains(text, "hush") || !strings.Contains(text, "nats") {
+			t.Errorf("the %s shows the password, or does not show the broker", what)
+		}
+	}
+
+	server.start()
+	f.awaitEmptyOutbox()
+	if got := server.stored(); len(got) != 1 || !strings.Contains(string(got[0].body), `"Key":"told/cat"`) {
+		t.Errorf("got %q", got)
+	}
+}
