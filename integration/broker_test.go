@@ -145,15 +145,15 @@ func (f *fleet) awaitEmptyOutbox() {
 // TestBrokerKills puts and deletes keys, while first the broker is killed and then the primary that drains its backlog.
 func TestBrokerKills(t *testing.T) {
 	eachBroker(t, func(t *testing.T, kind notify.BrokerKind) {
+		const sent = "ais_events_sent_total"
 		keys := sized(1000, 50_000)
 		server := startBroker(t, kind, false)
 		f := startFleet(t, 3)
 		f.set(map[string]string{"cluster.lease": testLease})
 		f.awaitVoters(hangMax, f.nodes[0], 3)
 		f.awaitSettled(hangMax)
-		primary := f.primary(hangMax, f.nodes[0])
 		f.sendEvents(kind, server)
-		c := newRaw(f.others(primary)[0])
+		clients := []*raw{newRaw(f.nodes[0]), newRaw(f.nodes[1]), newRaw(f.nodes[2])}
 
 		// write changes the next share of the keys, and calls fault when half of them are done.
 		var next atomic.Int64
@@ -163,10 +163,11 @@ func TestBrokerKills(t *testing.T) {
 			half, ended := make(chan struct{}), make(chan struct{})
 			go func() {
 				defer close(ended)
-				flow.Map(count, 32, func(int) bool {
+				flow.Map(count, 32, func(i int) bool {
 					path := fmt.Sprint("/told/cat", next.Add(1))
 					for _, k := range []call{{method: "PUT", path: path, body: []byte("meow")}, {method: "DELETE", path: path}} {
-						for succeeds(t.Context(), c, k) != nil && flow.Sleep(t.Context(), 50*time.Millisecond) == nil {
+						for succeeds(t.Context(), clients[i%len(clients)], k) != nil && flow.Sleep(t.Context(), 50*time.Millisecond) == nil {
+							i++
 						}
 					}
 					if done.Add(1) == int64(count/2) {
@@ -180,21 +181,20 @@ func TestBrokerKills(t *testing.T) {
 			<-ended
 			t.Logf("%d keys after %v", next.Load(), time.Since(began).Round(time.Second))
 		}
-		awaitDelivery := func() {
-			before := primary.counter("ais_events_sent_total")
-			eventually(t, 2*hangMax, "events are delivered", func() error {
-				if primary.counter("ais_events_sent_total") == before {
-					return errors.New("none")
-				}
-				return nil
-			})
-		}
 		write(keys/10, func() {})
 		f.awaitEmptyOutbox()
 		write(keys*4/10, server.kill)
+		var primary *node
 		write(keys*4/10, func() {
+			primary = f.primary(hangMax, f.nodes[0])
+			before := sumSeries(f.nodes, sent)
 			server.start()
-			awaitDelivery()
+			eventually(t, 2*hangMax, "the backlog begins to drain", func() error {
+				if sumSeries(f.nodes, sent) == before {
+					return errors.New("nothing was sent")
+				}
+				return nil
+			})
 			primary.kill()
 		})
 		f.begin(primary)
