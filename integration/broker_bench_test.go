@@ -23,7 +23,7 @@ func benchmarkBroker(b *testing.B, kind notify.BrokerKind) {
 	server := startBroker(b, kind, false)
 	f := startFleet(b, 3)
 	f.awaitSettled(hangMax)
-	f.sendEvents(kind, server)
+	sendEvents(f, kind, server)
 	primary := f.primary(hangMax, f.nodes[0])
 	p := benchPlan(f.nodes[0])
 	p.Bucket = "told"

@@ -104,7 +104,7 @@ func TestBrokerPublishers(t *testing.T) {
 }
 
 // sendEvents gives a cluster the broker "orders", and the bucket "told" with a rule for it.
-func (f *fleet) sendEvents(kind notify.BrokerKind, server brokerServer) {
+func sendEvents(f *fleet, kind notify.BrokerKind, server brokerServer) {
 	c := newRaw(f.nodes[0])
 	settings := map[string]string{"notify.brokers": "orders=" + server.url("events"), "notify.broker_passwords": "orders=" + brokerPassword}
 	eventually(f.t, hangMax, "the command level rises", func() error { return c.rest(f.t.Context(), "PATCH", "/v1/config", settings, nil) })
@@ -152,7 +152,7 @@ func TestBrokerKills(t *testing.T) {
 		f.set(map[string]string{"cluster.lease": testLease})
 		f.awaitVoters(hangMax, f.nodes[0], 3)
 		f.awaitSettled(hangMax)
-		f.sendEvents(kind, server)
+		sendEvents(f, kind, server)
 		clients := []*raw{newRaw(f.nodes[0]), newRaw(f.nodes[1]), newRaw(f.nodes[2])}
 
 		// write changes the next share of the keys, and calls fault when half of them are done.
@@ -248,7 +248,7 @@ func TestBrokerSecrets(t *testing.T) {
 	server := startBroker(t, notify.NATS, true)
 	f := startFleet(t, 1, "--log-level=debug")
 	r := vaultRig{importRig: newImportRig(t, f, f.nodes[0])}
-	f.sendEvents(notify.NATS, server)
+	sendEvents(f, notify.NATS, server)
 	r.refuses("notify.broker_passwords", "config", "cluster", "notify.brokers=a=amqp://me:hush@127.0.0.1?exchange=x")
 	server.kill()
 	newRaw(f.nodes[0]).put(t, "told", "cat", []byte("meow"))
