@@ -12,6 +12,12 @@ export interface Advice {
 // The phrases are those of the status notes in docs/reference/status.md. A test checks that none is missing.
 // The first row with a phrase that the note contains applies.
 const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: string][] = [
+  [
+    ["events for", "events fail for"],
+    "warn",
+    "Events cannot be delivered to a webhook or broker",
+    "Start the receiver, or correct its address or password. The waiting events are then sent.",
+  ],
   [["requests keep failing"], "warn", "Clients are getting errors", "Find the nodes and errors on the page Top.", "top"],
   [
     [" is offline: "],
