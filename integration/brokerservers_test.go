@@ -114,7 +114,7 @@ func (s *brokerSite) url(scheme, tlsScheme, rest string) string {
 func (s *brokerSite) launch(env []string, program string, args ...string) (kill func()) {
 	log, err := os.OpenFile(s.path("log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	importOK(s.t, err)
-	defer log.Close()
+	defer func() { _ = log.Close() }()
 	cmd := exec.Command(program, args...)
 	cmd.Env = append(env, "HOME="+s.dir)
 	cmd.Stdout, cmd.Stderr = log, log
@@ -207,7 +207,7 @@ func (n natsServer) withStream(use func(jetstream.Stream)) error {
 	if err != nil {
 		return err
 	}
-	defer conn.Close()
+	defer func() { _ = conn.Close() }()
 	js, err := jetstream.New(conn)
 	if err != nil {
 		return err
@@ -290,7 +290,7 @@ func (r rabbitServer) withQueue(use func(*amqp091.Channel, amqp091.Queue)) error
 	if err != nil {
 		return err
 	}
-	defer conn.Close()
+	defer func() { _ = conn.Close() }()
 	channel, err := conn.Channel()
 	if err != nil {
 		return err

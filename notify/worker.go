@@ -271,7 +271,7 @@ func (w *worker) read(ctx context.Context, b *ais.Bucket, name string) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	defer r.Close()
+	defer func() { _ = r.Close() }() // it was only read
 	size := r.Object().Size
 	if size > eventSizeMax {
 		return nil, fmt.Errorf("%w: it has %d bytes", ErrRefused, size)
