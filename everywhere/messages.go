@@ -14,3 +14,13 @@ type clientDeletes struct {
 type clientOutcomes struct {
 	Outcomes []byte `msg:"outcomes"` // a reply of deleteCall
 }
+
+// smallRequest asks for an object in one reply.
+type smallRequest struct {
+	Open []byte `msg:"open"` // the first frame of routeOpen
+}
+
+// smallReply answers smallRequest.
+type smallReply struct {
+	Opened []byte `msg:"opened"` // the first frame of the answer of routeOpen
+}

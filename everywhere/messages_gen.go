@@ -136,3 +136,107 @@ func (z *clientOutcomes) Msgsize() (s int) {
 	s = 1 + 9 + msgp.BytesPrefixSize + len(z.Outcomes)
 	return
 }
+
+// MarshalMsg implements msgp.Marshaler
+func (z *smallReply) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 1
+	// string "opened"
+	o = append(o, 0x81, 0xa6, 0x6f, 0x70, 0x65, 0x6e, 0x65, 0x64)
+	o = msgp.AppendBytes(o, z.Opened)
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *smallReply) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "opened":
+			z.Opened, bts, err = msgp.ReadBytesBytes(bts, z.Opened)
+			if err != nil {
+				err = msgp.WrapError(err, "Opened")
+				return
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *smallReply) Msgsize() (s int) {
+	s = 1 + 7 + msgp.BytesPrefixSize + len(z.Opened)
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z *smallRequest) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 1
+	// string "open"
+	o = append(o, 0x81, 0xa4, 0x6f, 0x70, 0x65, 0x6e)
+	o = msgp.AppendBytes(o, z.Open)
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *smallRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "open":
+			z.Open, bts, err = msgp.ReadBytesBytes(bts, z.Open)
+			if err != nil {
+				err = msgp.WrapError(err, "Open")
+				return
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *smallRequest) Msgsize() (s int) {
+	s = 1 + 5 + msgp.BytesPrefixSize + len(z.Open)
+	return
+}

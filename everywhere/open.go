@@ -124,7 +124,7 @@ const (
 // reader is an object that lies elsewhere. It implements ais.ObjectReader. What is read in order is asked for ahead.
 type reader struct {
 	opened
-	stream transport.Stream
+	stream transport.Stream // nil if OpenSmall has got all bytes
 
 	// Of what was asked for: at is where have begins, have was received and not yet given, and due are the
 	// lengths of the answers that are still to come, for the bytes behind.
@@ -232,4 +232,9 @@ func (r *reader) receive(ctx context.Context) ([]byte, error) {
 	return payload, nil
 }
 
-func (r *reader) Close() error { return r.stream.Close() }
+func (r *reader) Close() error {
+	if r.stream == nil {
+		return nil
+	}
+	return r.stream.Close()
+}

@@ -228,3 +228,28 @@ func TestTheHomeDiesWhileItIsRead(t *testing.T) {
 		})
 	}
 }
+
+func TestSmallObjectsNeedNoStream(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newRig(t, 4)
+		for _, size := range []int{0, 1, ais.InlineMax, ais.InlineMax + 1} {
+			name, data := fmt.Sprint("o", size), pattern(size)
+			g.put(name, data)
+			r, err := g.elsewhere(name).OpenSmall(t.Context(), g.bucket(), name, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			remote, plain := r.(*reader)
+			if streamless := plain && remote.stream == nil; streamless != (size <= ais.InlineMax) {
+				t.Errorf("%d bytes: without a stream: %t", size, streamless)
+			}
+			var b bytes.Buffer
+			if err := r.WriteRange(t.Context(), &b, 0, int64(size)); err != nil || !bytes.Equal(b.Bytes(), data) || r.Object().Name != name || r.Close() != nil {
+				t.Errorf("%d bytes: got %d of %q, %v", size, b.Len(), r.Object().Name, err)
+			}
+		}
+		if _, err := g.elsewhere("none").OpenSmall(t.Context(), g.bucket(), "none", nil); !ais.IsKind(err, ais.NotFound) {
+			t.Errorf("a missing object: got %v", err)
+		}
+	})
+}

@@ -23,7 +23,7 @@ const openedMost = 1024
 func (s *Store) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 	nodenet.Serve(m, func(from transport.Peer) error { return s.admit(from, admit) },
 		deleteCall.Handle(s.serveDelete), handleForJob(s, deleteForCall, s.serveDelete), deleteAs.Handle(s.serveDeleteAs),
-		abortCall.Handle(s.serveAbort), handleForJob(s, abortForCall, s.serveAbort))
+		abortCall.Handle(s.serveAbort), handleForJob(s, abortForCall, s.serveAbort), openSmallCall.Handle(s.serveOpenSmall))
 	m.HandleStream(routeCopyFor, transport.Rule{InFlight: copiesMost}, func(ctx context.Context, from transport.Peer, stream transport.Stream) error {
 		if err := s.admit(from, admit); err != nil {
 			return err
@@ -80,15 +80,7 @@ func (s *Store) serveOpen(ctx context.Context, stream transport.Stream) error {
 	if err != nil {
 		return ended(err)
 	}
-	ref, name, v, err := decodeOpen(request)
-	if err != nil {
-		return err
-	}
-	b, err := s.config.Cluster.Bucket(ref.id, ref.revision)
-	if err != nil {
-		return err
-	}
-	r, err := s.config.Own.Open(ctx, b, name, v)
+	r, err := s.openAsked(ctx, request)
 	if err != nil {
 		return err
 	}
@@ -119,6 +111,19 @@ func (s *Store) serveOpen(ctx context.Context, stream transport.Stream) error {
 			return err
 		}
 	}
+}
+
+// openAsked opens the object that another node has named.
+func (s *Store) openAsked(ctx context.Context, request []byte) (ais.ObjectReader, error) {
+	ref, name, v, err := decodeOpen(request)
+	if err != nil {
+		return nil, err
+	}
+	b, err := s.config.Cluster.Bucket(ref.id, ref.revision)
+	if err != nil {
+		return nil, err
+	}
+	return s.config.Own.Open(ctx, b, name, v)
 }
 
 // ended is nil where the asker has read what it wanted, or went away: there is nobody to tell.
