@@ -257,7 +257,7 @@ bench-brokers: tools ## measure how fast events drain to Kafka, NATS and AMQP, a
 	go test -v -timeout 30m -run '^$$' -bench '^BenchmarkBroker' -benchtime 1x ./integration
 
 .PHONY: bench-snapshots
-bench-snapshots: ## measure taking and reading snapshots of buckets, and listings beside them (five minutes)
+bench-snapshots: ## measure taking and reading snapshots of buckets, and listings beside them (seven minutes)
 	go test -timeout 1h -run '^$$' -bench '^BenchmarkSnapshots' -benchtime 1x ./integration
 
 .PHONY: bench-vacuum

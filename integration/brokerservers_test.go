@@ -207,7 +207,7 @@ func (n natsServer) withStream(use func(jetstream.Stream)) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }()
+	defer conn.Close()
 	js, err := jetstream.New(conn)
 	if err != nil {
 		return err

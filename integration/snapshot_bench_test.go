@@ -77,12 +77,25 @@ func BenchmarkSnapshots(b *testing.B) {
 			b.Errorf("listings beside ten snapshots have %.2f of the rate, want 0.9", rate)
 		}
 	})
-	b.Run("take", func(b *testing.B) {
-		r.create(b, "thousand", true, 1000)
-		r.create(b, "million", true, 1_000_000)
-		slower := timeRatio(b, 51, "million", "thousand", func(bucket string, round int) { r.take(b, bucket, round) })
-		if slower > 1.5 {
-			b.Errorf("a snapshot of a million keys takes %.2f times as long, want at most 1.5", slower)
-		}
-	})
+}
+
+// BenchmarkSnapshotsAreTakenAtOnce has one node, which stores the million keys much sooner.
+func BenchmarkSnapshotsAreTakenAtOnce(b *testing.B) {
+	f := startFleet(b, 1)
+	r := snapshotRig{&batchRig{fleet: f, root: newRaw(f.nodes[0])}}
+	for bucket, keys := range map[string]int64{"thousand": 1000, "million": 1_000_000} {
+		r.create(b, bucket, true, 0)
+		p := benchPlan(f.nodes[0])
+		p.Bucket = bucket
+		p.Keys = keys
+		p.Size = 100
+		p.Conns = 128
+		p.Prepare = true
+		p.Duration = time.Second
+		runBench(b, p)
+	}
+	slower := timeRatio(b, 51, "million", "thousand", func(bucket string, round int) { r.take(b, bucket, round) })
+	if slower > 1.5 {
+		b.Errorf("a snapshot of a million keys takes %.2f times as long, want at most 1.5", slower)
+	}
 }
