@@ -235,3 +235,36 @@ func TestFrozenWriteFollowsTheSnapshot(t *testing.T) {
 		t.Errorf("version %v is in the snapshot", o.Created)
 	}
 }
+
+// The version in the snapshot moves between two rows of the index whenever a newer one comes or goes.
+func TestSnapshotIsReadWhileNewerVersionsComeAndGo(t *testing.T) {
+	r := runningRig(t)
+	b := &ais.Bucket{ID: 1, Versioning: ais.VersioningEnabled}
+	r.put(b, "key", []byte("older"))
+	r.put(b, "key", []byte("wanted"))
+	b = withSnapshot(*b, r.Map())
+	var done atomic.Bool
+	wrong := make(chan error)
+	go func() {
+		defer close(wrong)
+		for !done.Load() {
+			if data, err := r.read(b, "key", b.Cut.Version()); string(data) != "wanted" {
+				wrong <- fmt.Errorf("got %q, %w", data, err)
+				return
+			}
+		}
+	}()
+	for range 300 {
+		newer, err := r.Put(t.Context(), putRequest(b, "key", []byte("newer")))
+		if err == nil {
+			_, err = r.Delete(t.Context(), &ais.DeleteRequest{Bucket: b, Name: "key", Version: &newer.Version})
+		}
+		if err != nil {
+			t.Error(err)
+		}
+	}
+	done.Store(true)
+	if err := <-wrong; err != nil {
+		t.Error(err)
+	}
+}

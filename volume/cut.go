@@ -11,13 +11,7 @@ import (
 
 // lookupAt finds the newest version of a key below a cut. A delete marker counts as no object.
 func (s *Store) lookupAt(bucket ais.BucketID, name string, cut ais.Cut) (row, error) {
-	x, found, err := s.rowAt(s.db, currentKey(nil, bucket, name))
-	if err == nil && (!found || !cut.Follows(x.version())) {
-		// A version moves between two rows when a newer one comes or goes, so both are read at one moment.
-		snap := s.db.NewSnapshot()
-		x, found, err = s.versionBelow(snap, bucket, name, cut.Stamp())
-		err = cmp.Or(err, s.indexError(snap.Close()))
-	}
+	x, found, err := s.newestBelow(bucket, name, cut)
 	if err != nil {
 		return row{}, s.readError(err)
 	}
@@ -27,12 +21,38 @@ func (s *Store) lookupAt(bucket ais.BucketID, name string, cut ais.Cut) (row, er
 	return x, nil
 }
 
+// newestBelow is versionBelow for the present index. A version moves between two rows when a newer one comes or goes, so
+// both must be read at one moment. That takes a snapshot of the index, which bypasses the row cache, unless a current
+// version above the cut has stayed meanwhile and so kept all older ones in place.
+func (s *Store) newestBelow(bucket ais.BucketID, name string, cut ais.Cut) (row, bool, error) {
+	key := currentKey(nil, bucket, name)
+	before, hasCurrent, err := s.rowAt(s.db, key)
+	if err != nil || hasCurrent && cut.Follows(before.version()) {
+		return before, hasCurrent, err
+	}
+	if hasCurrent {
+		x, found, errOlder := s.noncurrentBelow(s.db, bucket, name, cut.Stamp())
+		after, stayed, err := s.rowAt(s.db, key)
+		if err != nil || stayed && after.version() == before.version() {
+			return x, found, cmp.Or(err, errOlder)
+		}
+	}
+	snap := s.db.NewSnapshot()
+	x, found, err := s.versionBelow(snap, bucket, name, cut.Stamp())
+	return x, found, cmp.Or(err, s.indexError(snap.Close()))
+}
+
 // versionBelow finds the newest version or delete marker that was created before a stamp.
 func (s *Store) versionBelow(r kv.Reader, bucket ais.BucketID, name string, stamp ais.Stamp) (row, bool, error) {
 	current, found, err := s.rowAt(r, currentKey(nil, bucket, name))
 	if err != nil || found && current.Created.Less(stamp) {
 		return current, found, err
 	}
+	return s.noncurrentBelow(r, bucket, name, stamp)
+}
+
+// noncurrentBelow is versionBelow without the current version.
+func (s *Store) noncurrentBelow(r kv.Reader, bucket ais.BucketID, name string, stamp ais.Stamp) (row, bool, error) {
 	lower := append(versionKey(nil, bucket, name, stamp), 0)
 	return s.edgeRow(r, lower, successor(versionPrefix(nil, bucket, name)), kv.Iterator.First)
 }
