@@ -76,7 +76,7 @@ func (p *poster) post(ctx context.Context, body []byte) error {
 	if err != nil {
 		return withoutURL(err)
 	}
-	defer func() { _ = resp.Body.Close() }() // it was only read
+	defer func() { _ = resp.Body.Close() }()          // it was only read
 	_, _ = io.CopyN(io.Discard, resp.Body, answerMax) // so that the connection serves again; nobody reads it
 	if c := resp.StatusCode; c/100 == 4 && c != http.StatusRequestTimeout && c != http.StatusTooManyRequests {
 		return fmt.Errorf("%w with %s", ErrRefused, resp.Status)
