@@ -88,37 +88,6 @@ func (f *fault) rotShards() bool {
 	return true
 }
 
-// spoilData makes a sector unreadable in a volume of a disk, and one in a shard if it has any.
-func (f *fault) spoilData() bool { return f.spoilSectors(volumesOn(f.bay), shardsOn(f.bay)) }
-
-// spoilIndex makes a sector unreadable in a table of the index.
-func (f *fault) spoilIndex() bool { return f.spoilSectors(filesOn(f.bay.Disk, "index", ".sst")) }
-
-// spoilSectors makes a sector unreadable in one file of each group.
-func (f *fault) spoilSectors(groups ...[]string) bool {
-	defer f.pauseClients()()
-	if len(slices.Concat(groups...)) == 0 || !f.mayDecay() {
-		return false
-	}
-	for _, files := range groups {
-		if len(files) == 0 {
-			continue
-		}
-		file := oneOf(f.random, files...)
-		size, _ := f.bay.Content().Stat(file) // it may have been removed
-		if size > 0 {
-			off := f.random.Int64N(size)
-			f.bay.Bad.Add(file, off)
-			f.say("the sector at %d of %s cannot be read", off, file)
-		}
-	}
-	f.undo = func() {
-		f.recoverAll()
-		f.bay.Bad.Clear() // a sector that nobody has read would strike beside a later fault
-	}
-	return true
-}
-
 // payloads returns the records of a disk that hold data, by a digest of their stamp and their last bytes.
 func payloads(b *bay) map[[32]byte][]record {
 	const (

@@ -74,6 +74,7 @@ func stepKinds() []stepKind {
 		{"rot-shards", classDisk, 3, true, (*fault).rotShards},
 		{"bad-sectors", classDisk, 3, true, (*fault).spoilData},
 		{"bad-index", classDisk, 1, true, (*fault).spoilIndex},
+		{"wear-out", classDisk, 0, false, (*fault).wearOut},
 		{"fail-write", classDisk, 3, true, (*fault).failWrite},
 		{"fail-sync", classDisk, 3, true, (*fault).failSync},
 		{nemesisDamage, classDisk, 2, true, (*fault).damage},
