@@ -56,13 +56,14 @@ type file struct {
 	table   atomic.Pointer[[]format.FooterEntry] // in order of offset, while a walk reads the volume
 	// uncached: it has a bad sector. The page cache would retry that for each read nearby, which takes a disk seconds.
 	uncached atomic.Bool
+	// prealloc: space is reserved to here. Whoever may append changes it.
+	prealloc atomic.Int64
 
 	mu struct {
 		sync.Mutex
 		writing  disk.File // nil once nothing is appended any more
 		written  int64     // end of the last append
 		spare    bool      // it was one of space.Spares, and keeps its space while it is idle
-		prealloc int64     // space is reserved to here
 		syncing  bool
 		synced   *sync.Cond
 		durable  int64 // all before it survives a power loss
@@ -332,7 +333,7 @@ const preallocStep = 64 << 20
 // reserve preallocates in steps, so that out-of-space comes here and not from a write; the caller
 // holds the lane. size is that of a full volume. relieve, unless nil, frees bytes of the ballast.
 func (f *file) reserve(end, size int64, relieve func(int64) bool) error {
-	from := f.mu.prealloc
+	from := f.prealloc.Load()
 	if from >= end {
 		return nil
 	}
@@ -342,7 +343,7 @@ func (f *file) reserve(end, size int64, relieve func(int64) bool) error {
 		err := f.mu.writing.Preallocate(from, to-from)
 		switch {
 		case err == nil:
-			f.mu.prealloc = to
+			f.prealloc.Store(to)
 			return nil
 		case to > end: // a smaller step may still fit
 			to = end

@@ -413,7 +413,7 @@ func (s *Store) createFileWith(class format.Class, direct bool, create func(name
 	f.row = volRow{State: StateOpen, Class: class, End: format.HeaderSize, IndexedTo: format.HeaderSize, LastUnix: s.opt.Now()}
 	f.grouped, f.space = !direct, s.Space()
 	f.mu.writing = w
-	f.mu.prealloc = format.HeaderSize
+	f.prealloc.Store(format.HeaderSize)
 	head := disk.AlignedBuffer(format.HeaderSize)
 	copy(head, h.Encode())
 	if _, err = w.WriteAt(head, 0); err == nil {

@@ -509,3 +509,22 @@ func TestReopeningWaitsForWrites(t *testing.T) {
 		t.Fatalf("got %v, want a lack of space", err)
 	}
 }
+
+// What a store does not count of its own looks like the data of another program.
+func TestDiskBytesIncludesWhatHoldsNoObject(t *testing.T) {
+	b := newFullBench(t)
+	b.begin(true)
+	defer b.end()
+	for i := range 20 {
+		b.put(fmt.Sprint(i), noise(uint64(i), 20_000*i))
+	}
+	settled(t, "all that is used is counted", func() bool {
+		account := b.s.Space()
+		uncounted := account.Total() - account.Free() - b.s.DiskBytes()
+		return account.Spares().Left(space.Client) && max(uncounted, -uncounted) < 128<<10
+	})
+	stats := b.s.Stats()
+	if overhead := b.s.DiskBytes() - stats.Live - stats.Dead - stats.Index; overhead < 512<<10 {
+		t.Fatalf("only %d bytes hold no object, which shows nothing", overhead)
+	}
+}

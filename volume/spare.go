@@ -30,7 +30,7 @@ func (s *Store) continueInSpare(group []*op) bool {
 		return false
 	}
 	f.mu.Lock()
-	f.mu.prealloc = s.space.Spares().SizeBytes() // a filesystem may refuse to preallocate even what the file has
+	f.prealloc.Store(s.space.Spares().SizeBytes()) // a filesystem may refuse to preallocate even what the file has
 	f.mu.spare = true
 	f.mu.Unlock()
 	if s.small.current != nil {

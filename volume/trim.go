@@ -37,12 +37,12 @@ func (s *Store) trim(f *file, idle time.Duration) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.mu.writing == nil || f.mu.poisoned != nil || f.mu.spare || f.mu.prealloc <= f.mu.written {
+	if f.mu.writing == nil || f.mu.poisoned != nil || f.mu.spare || f.prealloc.Load() <= f.mu.written {
 		return
 	}
 	if err := f.mu.writing.Truncate(f.mu.written); err != nil {
 		s.opt.Logger.Warn("cannot release preallocated space", "volume", f.id, "err", err)
 		return
 	}
-	f.mu.prealloc = f.mu.written
+	f.prealloc.Store(f.mu.written)
 }

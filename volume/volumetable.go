@@ -222,6 +222,24 @@ func (t *volumeTable) totals() (int, volumeSum) {
 	return len(t.byID), t.sum
 }
 
+// fileBytes returns the space that the volumes take, with what is reserved behind the open ones.
+func (t *volumeTable) fileBytes() int64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	bytes := t.idle.bytes
+	for _, f := range t.ranks[rankActive] {
+		row, _ := f.known()
+		switch row.State {
+		case StateMissing:
+		case StateOpen:
+			bytes += max(row.End, f.prealloc.Load())
+		default:
+			bytes += row.End
+		}
+	}
+	return bytes
+}
+
 // candidates returns, in order of id, the volumes to which some rules may apply, and the dead bytes of all others.
 func (t *volumeTable) candidates(r *vacuumRules) (files []*file, otherDead int64) {
 	t.mu.Lock()

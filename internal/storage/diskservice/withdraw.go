@@ -129,8 +129,7 @@ func (s *Service) usedOn(t *target.Target, filesystem string) (used int64) {
 		if stores[p.ID] == nil || p.Filesystem() != filesystem {
 			continue
 		}
-		stats := stores[p.ID].Stats()
-		used += stats.Live + stats.Dead + stats.Index
+		used += stores[p.ID].DiskBytes()
 		if shards := s.Sets.Folder(p.ID); shards != nil {
 			shards.Measure()
 			used += shards.Bytes()

@@ -26,6 +26,9 @@ func (a *Account) Spares() Spares { return Spares{a} }
 // SizeBytes is the size of each.
 func (s Spares) SizeBytes() int64 { return blocks(min(s.a.Total()/2048, pieceMax)) }
 
+// Bytes is the size of all, as of the last Tend or Take.
+func (s Spares) Bytes() int64 { return s.a.spares.Load() * s.SizeBytes() }
+
 func (s Spares) wanted() int {
 	return int(min(s.a.Total()/sparesPart/max(s.SizeBytes(), 1), sparesMax))
 }
