@@ -70,19 +70,15 @@ func TestBrokerPublishers(t *testing.T) {
 			wantFailure(open(strings.Replace(good, "amq.direct", "none", 1), brokerPassword), "no exchange", "no exchange")
 		}
 
-		// The first of two servers is down. The large message shares Kafka's batch with the others.
+		// The first of two servers is down. The large messages share Kafka's batch, or AMQP's channel, with the others.
 		p := open(strings.Replace(good, "@", "@"+fmt.Sprint("127.0.0.1:", testport.Take(t, 1))+",", 1), brokerPassword)
 		var large strings.Builder
 		for large.Len() < 2*brokerMessageMax {
 			large.WriteString(rand.Text())
 		}
-		errs := p.Publish(t.Context(), []notify.Message{message("1", ""), message("2", large.String()), message("3", "")})
-		want := 3
-		if kind == notify.AMQP {
-			want++
-		}
-		if errs[0] != nil || errs[2] != nil || errors.Is(errs[1], notify.ErrRefused) == (kind == notify.AMQP) {
-			t.Errorf("a large message between two others: got %v", errs)
+		errs := p.Publish(t.Context(), []notify.Message{message("0", large.String()), message("1", ""), message("2", large.String()), message("3", "")})
+		if !errors.Is(errs[0], notify.ErrRefused) || errs[1] != nil || !errors.Is(errs[2], notify.ErrRefused) || errs[3] != nil {
+			t.Errorf("large and small messages in turn: got %v", errs)
 		}
 
 		server.kill()
@@ -97,6 +93,7 @@ func TestBrokerPublishers(t *testing.T) {
 		eventually(t, hangMax, "the publisher reconnects", func() error { return p.Publish(t.Context(), []notify.Message{message("5", "")})[0] })
 		got := server.stored()
 		key := map[notify.BrokerKind]string{notify.Kafka: "photos/cat", notify.AMQP: "photos put"}[kind]
+		const want = 3
 		if len(got) != want || got[0].key != key || string(got[0].body) != string(message("", "").Body) {
 			t.Errorf("got %.100q, want %d messages with the key %q", got, want, key)
 		}

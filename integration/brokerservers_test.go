@@ -29,7 +29,7 @@ import (
 const (
 	brokerUser       = "ais"
 	brokerPassword   = "hush/p@ss:w0rd"
-	brokerMessageMax = 100_000 // bytes that Kafka and NATS take
+	brokerMessageMax = 100_000 // bytes that the brokers take
 )
 
 // brokerServer is a broker on loopback that wants a password, and keeps what is published to "events" on disk.
@@ -256,6 +256,7 @@ func newRabbitServer(s *brokerSite) rabbitServer {
 			s.address(), s.path("cert.pem"), s.path("key.pem"))
 	}
 	config += fmt.Sprintf("\ndefault_user = %s\ndefault_pass = %s\ndistribution.listener.interface = 127.0.0.1\n", brokerUser, brokerPassword)
+	config += fmt.Sprintf("max_message_size = %d\n", brokerMessageMax)
 	env := []string{"PATH=" + filepath.Dir(program) + ":/usr/bin:/bin", "LANG=C.UTF-8",
 		"ERL_EPMD_ADDRESS=127.0.0.1", fmt.Sprint("ERL_EPMD_PORT=", s.port+1), fmt.Sprint("RABBITMQ_DIST_PORT=", s.port+2),
 		"RABBITMQ_NODENAME=rabbit@localhost", "RABBITMQ_CONFIG_FILE=" + s.write("rabbitmq.conf", config),

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -53,19 +54,44 @@ func openAMQP(b notify.Broker, socket net.Conn) (session, error) {
 	if err != nil {
 		return nil, err
 	}
-	channel, err := conn.Channel()
-	if err != nil {
-		return nil, err
-	}
-	if err := channel.Confirm(false); err != nil {
-		return nil, err
-	}
-	return &amqp{exchange: b.Exchange, routingKey: b.Topic, conn: conn, channel: channel,
-		returns: channel.NotifyReturn(make(chan amqp091.Return, notify.BatchMax)),
-		closes:  channel.NotifyClose(make(chan *amqp091.Error, 1))}, nil
+	a := &amqp{exchange: b.Exchange, routingKey: b.Topic, conn: conn}
+	return a, a.openChannel()
 }
 
+func (a *amqp) openChannel() error {
+	channel, err := a.conn.Channel()
+	if err != nil {
+		return err
+	}
+	a.channel = channel
+	a.returns = channel.NotifyReturn(make(chan amqp091.Return, notify.BatchMax))
+	a.closes = channel.NotifyClose(make(chan *amqp091.Error, 1))
+	return channel.Confirm(false)
+}
+
+// publish implements session. A broker refuses a message, such as one that is too large, by closing the channel, and does
+// not say which. The unconfirmed ones are then sent again one by one.
 func (a *amqp) publish(ctx context.Context, batch []notify.Message) []error {
+	errs := a.send(ctx, batch)
+	for i, err := range errs {
+		closed, ok := errors.AsType[*amqp091.Error](err)
+		switch {
+		case !ok || closed.Code != amqp091.PreconditionFailed:
+		case len(batch) == 1:
+			errs[i] = refused(err)
+		default:
+			errs[i] = a.publish(ctx, batch[i:i+1])[0]
+		}
+	}
+	return errs
+}
+
+func (a *amqp) send(ctx context.Context, batch []notify.Message) []error {
+	if a.channel.IsClosed() {
+		if err := a.openChannel(); err != nil {
+			return slices.Repeat([]error{err}, len(batch))
+		}
+	}
 	errs := make([]error, len(batch))
 	confirmations := make([]*amqp091.DeferredConfirmation, len(batch))
 	for i, m := range batch {
