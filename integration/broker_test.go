@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/internal/request/events/broker"
@@ -44,7 +45,7 @@ func TestBrokerPublishers(t *testing.T) {
 			parsed, err := notify.ParseBrokers("b=" + address)
 			importOK(t, err)
 			parsed[0].Password = password
-			p := broker.New(parsed[0], sockets.OS())
+			p := broker.New(parsed[0], sockets.OS(), disk.OS())
 			t.Cleanup(p.Close)
 			return p
 		}

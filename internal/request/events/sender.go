@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/everywhere"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/program/sockets"
@@ -44,7 +45,7 @@ func Brokers(c *control.Config) []notify.Broker {
 }
 
 // NewSender returns the sender for the cluster's outbox. The primary runs it.
-func NewSender(state *nodestate.State, objects *everywhere.Store, network sockets.Network, log *slog.Logger) *notify.Sender {
+func NewSender(state *nodestate.State, objects *everywhere.Store, network sockets.Network, files disk.FS, log *slog.Logger) *notify.Sender {
 	client := &http.Client{
 		Transport: &http.Transport{DialContext: sockets.Dialer(network), ForceAttemptHTTP2: true,
 			Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: notify.BatchMax, IdleConnTimeout: time.Minute},
@@ -56,7 +57,7 @@ func NewSender(state *nodestate.State, objects *everywhere.Store, network socket
 		Bucket:   func() (*ais.Bucket, bool) { return state.View().Bucket(notify.Bucket) },
 		List:     objects.List, Open: objects.OpenSmall, Delete: objects.DeleteAll, Client: client, Log: log,
 		Brokers:   func() []notify.Broker { return Brokers(state.Config()) },
-		Publisher: func(b notify.Broker) notify.Publisher { return broker.New(b, network) },
+		Publisher: func(b notify.Broker) notify.Publisher { return broker.New(b, network, files) },
 	})
 }
 

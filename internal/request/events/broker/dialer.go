@@ -5,16 +5,20 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"io"
 	"net"
 	"time"
 
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/notify"
 )
 
-// dialTimeout leaves time for further servers when one is silent.
-const dialTimeout = 4 * time.Second
+const (
+	dialTimeout = 4 * time.Second // leaves time for further servers when one is silent
+	caFileMax   = 4 << 20         // bytes; a system's bundle has about 200 KiB
+)
 
 // dialer opens the sockets of one session, and can close them all.
 type dialer struct {
@@ -26,20 +30,38 @@ type dialer struct {
 }
 
 // newDialer reads the CA file, so each session sees its current contents.
-func newDialer(ctx context.Context, b notify.Broker, network sockets.Network) (*dialer, error) {
+func newDialer(ctx context.Context, b notify.Broker, network sockets.Network, files disk.FS) (*dialer, error) {
 	d := &dialer{network: network, useTLS: b.TLS}
 	if b.CAFile != "" {
-		text, err := typed.ReadSecret(b.CAFile) // bounded, and never quoted
+		roots, err := readRoots(files, b.CAFile)
 		if err != nil {
 			return nil, fmt.Errorf("ca_file: %w", err)
 		}
-		d.roots = x509.NewCertPool()
-		if !d.roots.AppendCertsFromPEM([]byte(text)) {
-			return nil, fmt.Errorf("ca_file: %s holds no PEM certificate", b.CAFile)
-		}
+		d.roots = roots
 	}
 	d.life, d.close = context.WithCancel(context.WithoutCancel(ctx))
 	return d, nil
+}
+
+// readRoots reads a bounded amount and quotes none of it, because a cluster setting can name any file of the node.
+func readRoots(files disk.FS, path string) (*x509.CertPool, error) {
+	f, err := files.OpenFile(path, disk.ReadOnly)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }() // it was only read
+	text, err := io.ReadAll(io.NewSectionReader(f, 0, caFileMax+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(text) > caFileMax {
+		return nil, fmt.Errorf("%s is larger than %d MiB", path, caFileMax>>20)
+	}
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM(typed.Text(text)) {
+		return nil, fmt.Errorf("%s holds no PEM certificate", path)
+	}
+	return roots, nil
 }
 
 // dial opens a socket, without TLS.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/notify"
 )
@@ -27,14 +28,15 @@ type session interface {
 type Publisher struct {
 	broker  notify.Broker
 	network sockets.Network
+	files   disk.FS // has the CA file
 
 	dialer  *dialer // nil, as is session, until a batch needs them
 	session session
 }
 
 // New returns a publisher. It does not connect yet.
-func New(b notify.Broker, network sockets.Network) *Publisher {
-	return &Publisher{broker: b, network: network}
+func New(b notify.Broker, network sockets.Network, files disk.FS) *Publisher {
+	return &Publisher{broker: b, network: network, files: files}
 }
 
 // Publish implements notify.Publisher.
@@ -63,7 +65,7 @@ func (p *Publisher) Publish(ctx context.Context, batch []notify.Message) []error
 
 func (p *Publisher) publish(ctx context.Context, batch []notify.Message) (errs []error, err error) {
 	if p.dialer == nil {
-		if p.dialer, err = newDialer(ctx, p.broker, p.network); err != nil {
+		if p.dialer, err = newDialer(ctx, p.broker, p.network, p.files); err != nil {
 			return nil, err
 		}
 	}

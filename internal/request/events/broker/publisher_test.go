@@ -1,15 +1,23 @@
 package broker
 
 import (
+	"bytes"
 	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"net"
+	"os"
+	"path/filepath"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/notify"
 )
@@ -35,7 +43,7 @@ func TestASilentBrokerFailsInTime(t *testing.T) {
 		for _, useTLS := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) {
 				network := silent{dialed: make(chan string, 1)}
-				p := New(notify.Broker{Kind: kind, Servers: "broker.test:1", TLS: useTLS, Topic: "events"}, network)
+				p := New(notify.Broker{Kind: kind, Servers: "broker.test:1", TLS: useTLS, Topic: "events"}, network, nil)
 				began := time.Now()
 				errs := p.Publish(t.Context(), make([]notify.Message, 2))
 				if errs[1] == nil || errors.Is(errs[1], notify.ErrRefused) || time.Since(began) > batchTimeout {
@@ -55,11 +63,29 @@ func TestKafkaLogins(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := New(notify.Broker{Kind: notify.Kafka, Servers: cluster.ListenAddrs()[0], Topic: "events", SASL: option, User: "ais", Password: "secret"}, sockets.OS())
+		p := New(notify.Broker{Kind: notify.Kafka, Servers: cluster.ListenAddrs()[0], Topic: "events", SASL: option, User: "ais", Password: "secret"}, sockets.OS(), nil)
 		if err := p.Publish(t.Context(), []notify.Message{{Body: []byte("{}")}})[0]; err != nil {
 			t.Errorf("%s: %v", method, err)
 		}
 		p.Close()
 		cluster.Close()
+	}
+}
+
+func TestCAFileMayBeABundle(t *testing.T) {
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	certificate, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{}, &x509.Certificate{}, key.Public(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	one := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})
+	for size, wantOK := range map[int]bool{0: false, 256 << 10: true, 5 << 20: false} {
+		path := filepath.Join(t.TempDir(), "ca.pem")
+		if err := os.WriteFile(path, bytes.Repeat(one, size/len(one)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := newDialer(t.Context(), notify.Broker{TLS: true, CAFile: path}, nil, disk.OS()); (err == nil) != wantOK {
+			t.Errorf("a file of %d bytes: got %v", size, err)
+		}
 	}
 }
