@@ -65,3 +65,18 @@ func TestARuleNamesABrokerWithItsKind(t *testing.T) {
 		}
 	}
 }
+
+func TestBrokersGetTheRecordOfMinIO(t *testing.T) {
+	s := newShop(t)
+	for kind, want := range map[string][3]string{
+		"webhook": {"2.1", "aws:s3", "ObjectCreated:Put"},
+		"kafka":   {"2.0", "minio:s3", "s3:ObjectCreated:Put"},
+		"nats":    {"2.0", "minio:s3", "s3:ObjectCreated:Put"},
+		"amqp":    {"2.0", "minio:s3", "s3:ObjectCreated:Put"},
+	} {
+		r := s.outbox.message(s.photos, &Rule{Queue: "arn:minio:sqs::orders:" + kind}, &Event{Name: CreatedPut}).Records[0]
+		if got := [3]string{r.EventVersion, r.EventSource, r.Name}; got != want {
+			t.Errorf("%s: got %q, want %q", kind, got, want)
+		}
+	}
+}

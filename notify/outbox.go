@@ -212,6 +212,11 @@ type principal struct {
 func (o *Outbox) message(b *ais.Bucket, r *Rule, e *Event) message {
 	x := record{EventVersion: "2.1", EventSource: "aws:s3", Region: o.config.Region(), Time: o.config.Now().UTC().Format(timeLayout),
 		Name: strings.TrimPrefix(e.Name, "s3:"), By: principal{e.By}}
+	if !strings.HasSuffix(r.Queue, ":webhook") { // the consumers of a broker were written for MinIO's values
+		x.EventVersion = "2.0"
+		x.EventSource = "minio:s3"
+		x.Name = e.Name
+	}
 	x.Request.SourceIP, x.Response.RequestID, x.Response.HostID = e.SourceIP, e.RequestID, e.HostID
 	x.S3.SchemaVersion, x.S3.Rule = "1.0", r.ID
 	x.S3.Bucket.Name, x.S3.Bucket.Owner.ID, x.S3.Bucket.ARN = b.Name, b.Owner, "arn:aws:s3:::"+b.Name
