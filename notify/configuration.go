@@ -107,7 +107,7 @@ func (c *Configuration) CheckWith(hooks []Webhook, brokers []Broker) error {
 	for i := range c.Rules {
 		r := &c.Rules[i]
 		if r.ID == "" {
-			r.ID = fmt.Sprintf("webhook-%d", i+1)
+			r.ID = c.unusedID(i + 1)
 		}
 		if seen[r.ID] {
 			return ais.Errorf(ais.Invalid, "Same ID used for multiple configurations. IDs must be unique")
@@ -129,6 +129,16 @@ func (c *Configuration) CheckWith(hooks []Webhook, brokers []Broker) error {
 		}
 	}
 	return nil
+}
+
+// unusedID returns the first id from a number on that no rule has. Rules keep their ids when an earlier one is removed.
+func (c *Configuration) unusedID(number int) string {
+	for ; ; number++ {
+		id := fmt.Sprintf("webhook-%d", number)
+		if !slices.ContainsFunc(c.Rules, func(r Rule) bool { return r.ID == id }) {
+			return id
+		}
+	}
 }
 
 func (f *Filter) check() error {

@@ -75,3 +75,19 @@ func TestTokens(t *testing.T) {
 		t.Errorf("written back: got %q, %v", got, err)
 	}
 }
+
+// mc sends the remaining rules with their ids, and a new one without.
+func TestANewRuleGetsAnUnusedID(t *testing.T) {
+	c := new(Configuration)
+	for _, id := range []string{"webhook-2", "", "", "webhook-3"} {
+		c.Rules = append(c.Rules, Rule{ID: id, Queue: "arn:minio:sqs::orders:webhook", Events: []string{CreatedPut}})
+	}
+	if err := c.Check([]Webhook{{Name: "orders"}}); err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []string{"webhook-2", "webhook-4", "webhook-5", "webhook-3"} {
+		if got := c.Rules[i].ID; got != want {
+			t.Errorf("rule %d: got the id %q, want %q", i+1, got, want)
+		}
+	}
+}
