@@ -121,7 +121,10 @@ func (r *rig) Unwrap(ctx context.Context, name, wrapped string) (*seal.Key, erro
 	return seal.New(sum[:])
 }
 
-func (r *rig) Rewrap(_ context.Context, _, wrapped string) (string, int, error) {
+func (r *rig) Rewrap(ctx context.Context, _, wrapped string) (string, int, error) {
+	if _, err := r.Renew(ctx); err != nil {
+		return "", 0, err
+	}
 	version := int(r.version.Load())
 	return fmt.Sprint(version, wrapped[1:]), version, nil
 }
@@ -269,5 +272,20 @@ func TestRotations(t *testing.T) {
 		r.write(k, "main")
 		wantVersions("110")
 		r.must(read(k))
+	})
+}
+
+func TestAPassThatMeetsAnOutageIsRepeated(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.write(r.start(r), "main")
+		r.version.Store(1)
+		r.sealed.Store(true) // no check has noticed it yet
+		r.apply(control.RootPut{Root: control.Root{Number: 1, Wrapped: []byte("new-key")}})
+		synctest.Wait()
+		r.sealed.Store(false)
+		r.pass(checkEvery)
+		if got := r.state.View().KMSRoots()[0].Wrapped; got[0] != '1' {
+			t.Errorf("got the wrapping %s, want one by version 1", got)
+		}
 	})
 }

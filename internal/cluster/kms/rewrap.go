@@ -41,8 +41,9 @@ func (k *Keys) awaitPass(ctx context.Context, view *control.View) {
 	}
 }
 
-// rewrapAll reports whether it has tried every key.
+// rewrapAll reports whether the service has rewrapped or refused every key.
 func (k *Keys) rewrapAll(ctx context.Context, view *control.View) bool {
+	complete := true
 	oldest := map[string]int{}
 	var failure error
 	for _, root := range view.KMSRoots() {
@@ -53,6 +54,7 @@ func (k *Keys) rewrapAll(ctx context.Context, view *control.View) bool {
 		if err != nil {
 			failure = err
 			version = 0
+			complete = complete && isVerdict(err)
 		}
 		if other, ok := oldest[root.Name]; !ok || version < other {
 			oldest[root.Name] = version
@@ -64,7 +66,7 @@ func (k *Keys) rewrapAll(ctx context.Context, view *control.View) bool {
 	if failure != nil {
 		k.config.Log.Warn("cannot rewrap all root keys; ais_kms_key_version is 0 for their KMS keys", "last_error", failure)
 	}
-	return true
+	return complete
 }
 
 func (k *Keys) rewrap(ctx context.Context, root control.KMSRoot) (version int, err error) {
