@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -162,13 +164,19 @@ func (c *cache) forget() {
 	maps.DeleteFunc(c.entries, func(_ rootID, e *entry) bool { return e.pending == nil && now >= e.due+ais.Instant(keyLife) })
 }
 
-// failures adds the errors of the last calls to all, by key name.
-func (c *cache) failures(all map[string]error) {
+// failures describes the errors of the last calls, for the first notesMax key names.
+func (c *cache) failures() (notes []string) {
+	byName := map[string]error{}
 	c.mu.Lock()
-	defer c.mu.Unlock()
 	for id, e := range c.entries {
 		if e.err != nil {
-			all[id.name] = e.err
+			byName[id.name] = e.err
 		}
 	}
+	c.mu.Unlock()
+	names := slices.Sorted(maps.Keys(byName))
+	for _, name := range names[:min(len(names), notesMax)] {
+		notes = append(notes, fmt.Sprintf("KMS key %q has failed: %v", name, byName[name]))
+	}
+	return notes
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/ais/ais/seal"
 )
 
-// rig is a control state, and a service with all keys but "typo". A wrapping is "VERSION:SEED". Its time is simulated.
+// rig is a control state, and a service with all keys but those that end in "typo". A wrapping is "VERSION:SEED". Its time is simulated.
 type rig struct {
 	t     *testing.T
 	state *control.Memory
@@ -103,7 +103,7 @@ func (r *rig) Renew(ctx context.Context) (time.Duration, error) {
 }
 
 func (r *rig) Generate(ctx context.Context, name string) (string, error) {
-	if name == "typo" {
+	if strings.HasSuffix(name, "typo") {
 		return "", ais.Errorf(ais.NotFound, "no such key")
 	}
 	return "0:" + rand.Text(), flow.Sleep(ctx, time.Millisecond)
@@ -286,6 +286,22 @@ func TestAPassThatMeetsAnOutageIsRepeated(t *testing.T) {
 		r.pass(checkEvery)
 		if got := r.state.View().KMSRoots()[0].Wrapped; got[0] != '1' {
 			t.Errorf("got the wrapping %s, want one by version 1", got)
+		}
+	})
+}
+
+func TestMistypedNamesHideNoKeyThatHasObjects(t *testing.T) {
+	withRig(t, func(r *rig) {
+		read := r.write(r.start(r), "main")
+		r.revoked.Store(true)
+		k := r.start(r)
+		r.want(read(k), ais.Denied, Noun)
+		for i := range notesMax {
+			_, _, err := k.Newest(fmt.Sprint(i, "typo"))
+			r.want(err, ais.Invalid, Noun)
+		}
+		if notes := k.Notes(); len(notes) != notesMax || !strings.Contains(notes[0], "revoked") {
+			t.Errorf("got the notes %q, want %d, and the revoked key first", notes, notesMax)
 		}
 	})
 }

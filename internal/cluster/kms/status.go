@@ -1,10 +1,6 @@
 package kms
 
 import (
-	"fmt"
-	"maps"
-	"slices"
-
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -40,14 +36,8 @@ func (k *Keys) Notes() (notes []string) {
 	case k.Default() == "":
 		notes = append(notes, "new SSE-KMS objects do not use Vault until s3.vault_key is set")
 	}
-	failures := map[string]error{}
-	k.created.failures(failures)
-	k.opened.failures(failures)
-	names := slices.Sorted(maps.Keys(failures))
-	for _, name := range names[:min(len(names), notesMax)] {
-		notes = append(notes, fmt.Sprintf("KMS key %q has failed: %v", name, failures[name]))
-	}
-	return notes
+	failures := append(k.opened.failures(), k.created.failures()...) // any writer can mistype names, so those come last
+	return append(notes, failures[:min(len(failures), notesMax)]...)
 }
 
 // Metrics returns the collectors of the node.
