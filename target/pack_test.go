@@ -103,7 +103,7 @@ func TestNewHomeCodesWhatTheOldOneHasLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newSpaceCycle(t, "ec=2+1")
 		defer c.end()
-		c.storeSmall(24)
+		c.storeSmall(48) // a disk that gets only two of them does not close its volume
 		old, _ := c.Newest().Home(c.slot(c.keys[0]))
 		for _, node := range c.running() {
 			if node.id != old {
