@@ -51,21 +51,30 @@ const (
 	bulkBytes  = 512 << 10
 )
 
-func (w *world) bulkObjects() int {
-	return w.shape.nodes * w.shape.disks * diskBytes / 100 * w.shape.filled / (2 * bulkBytes)
-}
-
-// fillCluster stores zeros, which cost a simulated disk no memory.
+// fillCluster stores zeros, which cost a simulated disk no memory. So few objects can be spread very unevenly, so it
+// ends early if one disk is a tenth fuller than intended.
 func (w *world) fillCluster() {
 	w.createBucket(bulkBucket, "copies=2")
 	zeros := make([]byte, bulkBytes)
-	for i := range w.bulkObjects() {
+	wanted := w.shape.nodes * w.shape.disks * diskBytes / 100 * w.shape.filled / (2 * bulkBytes)
+	for ; w.bulkObjects < wanted && w.fullestPercent() < w.shape.filled+10; w.bulkObjects++ {
 		w.await("the cluster takes its data", formMax, func() error {
-			_, err := w.send(&call{method: http.MethodPut, path: fmt.Sprint("/", bulkBucket, "/", i), body: zeros})
+			_, err := w.send(&call{method: http.MethodPut, path: fmt.Sprint("/", bulkBucket, "/", w.bulkObjects), body: zeros})
 			return err
 		})
 	}
 	w.wait(12 * time.Second) // no real disk is half full of the writes of its last seconds
+}
+
+func (w *world) fullestPercent() (percent int) {
+	for _, s := range w.targets() {
+		for _, b := range s.bays {
+			usage, err := b.Content().Usage(b.Dir())
+			must(err)
+			percent = max(percent, int(100-100*usage.Free/usage.Total))
+		}
+	}
+	return percent
 }
 
 // outOfRoom reports whether a filled cluster lacks several disks. The others can take the data of only one.
@@ -83,7 +92,7 @@ func (w *world) outOfRoom() bool {
 
 // checkBulk requires that those objects still exist. The deep audit reads them.
 func (w *world) checkBulk() {
-	for i := range w.bulkObjects() {
+	for i := range w.bulkObjects {
 		w.await("the bulk data is found", formMax, func() error {
 			_, err := w.send(&call{method: http.MethodHead, path: fmt.Sprint("/", bulkBucket, "/", i)})
 			return err

@@ -218,7 +218,7 @@ func (w *world) deleteEverything() error {
 	for name := range w.names.every() {
 		remove(w.bucket, name, "")
 	}
-	for i := range w.bulkObjects() {
+	for i := range w.bulkObjects {
 		remove(bulkBucket, fmt.Sprint(i), "")
 	}
 	for _, log := range w.objectLogs() {

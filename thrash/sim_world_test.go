@@ -53,6 +53,7 @@ type world struct {
 	blind        bool      // a node may serve old values, so nothing must be read
 	tries        int       // of all polls
 	coldBatches  int
+	bulkObjects  int
 	crossClients int
 	emptying     atomic.Bool // everything is being deleted, which the histories do not record
 	tended       time.Time
