@@ -235,6 +235,8 @@ var a = 1
 -- docs/a.md --
 [up](../README.md) [list](a.md)
 `, CheckReferences, []string{"README.md b.md", "README.md reader", "low/a.go:3 reader"}},
+		{"anchors", "-- README.md --\n# A\n[a](#a) [b](a.md#the-b_c) [c](a.md#x-1) [d](a.md#code) [e](#gone)\n" +
+			"-- a.md --\n## The `b_c`?\n## X\n## X\n```sh\n# code\n```\n", CheckAnchors, []string{"README.md #code", "README.md #gone"}},
 		{"make", "-- Makefile --\nbuild: x ## builds\nV := 1\nx:\n-- README.md --\n    make build\n`make gone` make sure\n",
 			CheckMake, []string{"Makefile x has no line", "README.md gone"}},
 		{"dependencies", `-- go.mod --

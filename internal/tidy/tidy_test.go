@@ -45,6 +45,7 @@ func rules() map[string]func(*Tree) []Problem {
 		"starts":       CheckStarts,
 		"postponed":    CheckPostponed,
 		"references":   CheckReferences,
+		"anchors":      CheckAnchors,
 		"make":         CheckMake,
 		"dependencies": CheckDependencies,
 	}
