@@ -295,7 +295,7 @@ func (s *Sets) shift(ctx context.Context, v ais.VolumeID, keep keeper, why purpo
 	if !slices.ContainsFunc(shelves, duplicate) {
 		return nil // another shard of its set has moved instead
 	}
-	if !copied { // it may be the damaged one, since a restart forgets damage
+	if !copied { // it may be the damaged one, since a restart can forget damage
 		if err := s.verifyKept(ctx, shelves[at], v); err != nil {
 			return err
 		}

@@ -86,11 +86,15 @@ func (f *Folder) learn(one *file, edit func(*row)) {
 	}
 }
 
-// markDamaged records damage in a file that is in use.
+// markDamaged records damage in a file that is in use. It may use the disk.
 func (f *Folder) markDamaged(one *file) {
+	var fresh bool
 	f.change(one.id, func() {
-		f.edit(one, func(r *row) { r.damaged = true })
+		_, fresh = f.edit(one, func(r *row) { r.damaged = true })
 	})
+	if fresh {
+		f.suspect(one.id)
+	}
 }
 
 // handleOf opens a file that is in use, unless it is open.

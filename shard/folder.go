@@ -48,7 +48,7 @@ const filesOpen = 256
 // Folder is the shards of one mountpath. All methods may be used by many goroutines at once.
 //
 // Nothing waits for the disk with mu held, so that one that hangs holds up only who wants something of it. The order of
-// the locks is file.mu, changing, those of the observer, mu.
+// the locks is file.mu, suspects.mu or changing, those of the observer, mu.
 type Folder struct {
 	opt     Options
 	dir     string
@@ -56,6 +56,7 @@ type Folder struct {
 
 	inspected inspected
 	catalog   catalog
+	suspects  suspects
 	dirSynced atomic.Bool // the name of dir is durable
 
 	// These are by class, so that no client waits for background work.
@@ -93,6 +94,7 @@ func Open(o Options) (*Folder, error) {
 	_ = f.syncNames() // a process may have died between a rename and its sync; a disk that refuses this can still be read
 	f.loadCatalog()
 	f.loadInspected()
+	f.verifySuspects()
 	return f, nil
 }
 

@@ -1,0 +1,48 @@
+package shard
+
+import (
+	"syscall"
+	"testing"
+
+	"github.com/ais/ais/disk"
+)
+
+func TestDamageOutlastsARestart(t *testing.T) {
+	m, f := durableFolder(t)
+	rotten := nth(100)
+	if err := m.Corrupt(f.name(rotten), HeaderSize, 0x10); err != nil {
+		t.Fatal(err)
+	}
+	if f.Verify(t.Context(), rotten, nil) == nil {
+		t.Fatal("the damage is not found")
+	}
+	for restart := range 2 {
+		f.Close()
+		f = openOn(t, m)
+		if !f.Damaged(rotten) {
+			t.Fatalf("restart %d: the shard counts as intact", restart)
+		}
+	}
+	f.Close()
+}
+
+func TestARestartClearsAShardThatCanBeReadAgain(t *testing.T) {
+	m, f := durableFolder(t)
+	m.SetHook(func(op disk.Op) error {
+		if op.Kind == disk.OpRead {
+			return syscall.EIO
+		}
+		return nil
+	})
+	_ = f.ReadAt(nth(100), make([]byte, Align), HeaderSize)
+	m.SetHook(nil)
+	if _, err := m.Stat(f.suspectsName()); err != nil {
+		t.Fatal(err)
+	}
+	f.Close()
+	f = openOn(t, m)
+	defer f.Close()
+	if _, err := m.Stat(f.suspectsName()); err == nil || f.Damaged(nth(100)) {
+		t.Errorf("got damaged: %t, and %v for the list; want an intact shard and no list", f.Damaged(nth(100)), err)
+	}
+}
