@@ -103,8 +103,13 @@ func (f *fault) freeze() bool {
 	if !f.takeAway(processOf{f.server}) {
 		return false
 	}
-	f.server.process.Pause()
-	f.undo = f.server.process.Resume
+	frozen := f.server.process
+	frozen.Pause()
+	f.server.frozen = frozen
+	f.undo = func() {
+		frozen.Resume()
+		f.server.frozen = nil
+	}
 	return true
 }
 

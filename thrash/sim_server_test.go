@@ -31,6 +31,7 @@ type server struct {
 	machine   *simulated.Host
 	bays      []*bay
 	process   *simulated.Process // nil while it is switched off
+	frozen    *simulated.Process // a blackout ends it, and the next process runs
 	stop      context.CancelFunc // SIGTERM
 	exited    chan error
 	leaving   bool // it is to be decommissioned

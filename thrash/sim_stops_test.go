@@ -132,7 +132,7 @@ func (d *diskImage) unplugged() bool {
 
 // mayAnswer leaves out the disks of a node that is off or frozen, and those whose absence their node has noticed.
 func (w *world) mayAnswer(d *diskImage) bool {
-	if d.server.process == nil || w.held(processOf{d.server}) {
+	if d.server.process == nil || d.server.process == d.server.frozen {
 		return false
 	}
 	n := w.checker.nodes.byID[d.node]
