@@ -51,7 +51,7 @@ func (f *fault) crowdWithoutResilver() bool {
 	f.enableResilver(false)
 	must(f.bay.Fill(false))
 	f.stayAlive(6 * time.Second)
-	f.await("the node goes down", serviceMax, func() error {
+	f.await("the node goes down", idleMax, func() error {
 		f.changeKeys(0, simulatedKeys)
 		f.wait(20 * time.Second)
 		if f.admin.allAlive() == nil {

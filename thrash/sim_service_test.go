@@ -4,9 +4,8 @@ package thrash
 
 import "time"
 
-// serviceMax is how long requests may fail during a fault within the tolerance. It covers a failover and a node's delayed
-// return.
-const serviceMax = 3 * time.Minute
+// serviceMax is how long requests may fail during a fault within the tolerance.
+const serviceMax = 30 * time.Second
 
 // checkContent requires that every key can be read and listed, and that writes succeed.
 func (w *world) checkContent() { w.checkServiceSince(time.Now()) }
