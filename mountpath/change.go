@@ -220,8 +220,10 @@ func (s *Set) Enable(ctx context.Context, id ais.MountpathID, dir string) (*Path
 	var p *Path
 	err = s.take(ctx, dir, func(_ *opening, f *finding) error {
 		switch {
-		case !f.of(s.cluster, s.target) || f.identity.Mountpath != id:
+		case !f.of(s.cluster, s.target):
 			return ais.Errorf(ais.Unavailable, "mountpath %s is not at %s: is its disk mounted?", id, dir)
+		case f.identity.Mountpath != id:
+			return ais.Errorf(ais.Unavailable, "mountpath %s is not at %s, which holds mountpath %s: mount its disk, or replace it", id, dir, f.identity.Mountpath)
 		case f.identity.newer(&s.id):
 			return ais.Errorf(ais.Precondition, "mountpath %s was used elsewhere after this target started: restart the target", dir)
 		}

@@ -171,6 +171,9 @@ func (a *administrator) putInService(s *server, b *bay) {
 			err = a.changeDisk(s, api.ForgetMountpath, m.ID)
 		case m.State != api.StateEnabled || m.Error != "":
 			err = a.changeDisk(s, api.EnableMountpath, b.Dir())
+			if err != nil && strings.Contains(err.Error(), "or replace it") { // a snapshot from before it was attached
+				b.replaces = m.ID
+			}
 		case m.Pool != b.pool():
 			err = a.changeDisk(s, api.PoolMountpath, b.Dir())
 		default:

@@ -17,7 +17,11 @@ func (f *fault) drain() bool {
 	if f.bay.away || f.bay.drained || f.bay.replaces != "" || f.server.disksPresent() < 2 || len(f.exposure.damaged) > 0 {
 		return false
 	}
-	if f.admin.changeDisk(f.server, oneOf(f.random, api.DisableMountpath, api.DisableMountpath, api.DetachMountpath), f.bay.Dir()) != nil {
+	verb := oneOf(f.random, api.DisableMountpath, api.DisableMountpath, api.DetachMountpath)
+	if verb == api.DetachMountpath {
+		f.exposure.changes++ // it returns as another mountpath
+	}
+	if f.admin.changeDisk(f.server, verb, f.bay.Dir()) != nil {
 		return false
 	}
 	f.bay.drained = true
