@@ -133,7 +133,9 @@ func (f *fleet) awaitEmptyOutbox() {
 	c := newRaw(f.nodes[0])
 	eventually(f.t, 10*hangMax, "the outbox is empty", func() error {
 		got, err := c.do(f.t.Context(), call{method: "GET", path: "/" + notify.Bucket, query: url.Values{"list-type": {"2"}, "max-keys": {"1"}}})
-		if err == nil && !strings.Contains(string(got.body), "<KeyCount>0<") {
+		page := string(got.body)
+		empty := strings.Contains(page, "<KeyCount>0<") && strings.Contains(page, "<IsTruncated>false<") // a page may lose its keys to deletes
+		if err == nil && !empty {
 			err = fmt.Errorf("got %v", got)
 		}
 		return err
@@ -228,10 +230,14 @@ func checkEvents(t *testing.T, messages []brokerMessage, keys int) {
 		}
 		last[e.Key] = now
 	}
+	var lost []string
 	for i := 1; i <= keys; i++ {
 		if got := last[fmt.Sprint("told/cat", i)]; got.event != notify.RemovedDelete {
-			t.Fatalf("cat%d: its last event is %v", i, got)
+			lost = append(lost, fmt.Sprintf("cat%d ends with %q", i, got.event))
 		}
+	}
+	if len(lost) > 0 {
+		t.Errorf("%d keys lack the event of their delete: %q", len(lost), lost[:min(len(lost), 20)])
 	}
 	t.Logf("%d messages for %d changes, with %d duplicates", len(messages), 2*keys, duplicates)
 	const kills = 3
