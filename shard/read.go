@@ -178,7 +178,17 @@ func checkBlocks(b, want []byte, first int64) error {
 // Verify reads a whole shard off the disk and holds it to its table, and that to its own hash. read, if not nil, hears how many
 // bytes were read since it was called last. Errors are those of ReadAt.
 func (f *Folder) Verify(ctx context.Context, v ais.VolumeID, read func(bytes int64)) error {
-	header, err := f.HeaderAs(disktime.Of(ctx), v)
+	return f.verifyAs(disktime.Of(ctx), v, func(bytes int64) error {
+		if read != nil {
+			read(bytes)
+		}
+		return ctx.Err()
+	})
+}
+
+// verifyAs is Verify for a class of work. An error of step ends it, and is no damage.
+func (f *Folder) verifyAs(class disktime.Class, v ais.VolumeID, step func(bytes int64) error) error {
+	header, err := f.HeaderAs(class, v)
 	if err != nil {
 		return err
 	}
@@ -196,13 +206,12 @@ func (f *Folder) Verify(ctx context.Context, v ais.VolumeID, read func(bytes int
 		return diskError(f.name(v), err)
 	}
 	defer h.Close() // it was only read
-	err = verify(disk.As(h, disktime.Of(ctx)), &header, func(bytes int64) error {
-		if read != nil {
-			read(bytes)
-		}
-		return ctx.Err()
+	var stopped error
+	err = verify(disk.As(h, class), &header, func(bytes int64) error {
+		stopped = step(bytes)
+		return stopped
 	})
-	if err != nil && ctx.Err() == nil && !errors.Is(err, disk.ErrAbandoned) {
+	if err != nil && stopped == nil && !errors.Is(err, disk.ErrAbandoned) {
 		f.markDamaged(one)
 		return ais.Errorf(ais.Corrupt, "shard %s in %s: %w", v, f.dir, err)
 	}

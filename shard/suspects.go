@@ -1,7 +1,6 @@
 package shard
 
 import (
-	"context"
 	"path"
 	"slices"
 	"strings"
@@ -58,10 +57,10 @@ func (f *Folder) verifySuspects() {
 			f.suspects.ids = append(f.suspects.ids, v)
 		}
 	}
-	ctx := disktime.With(context.Background(), disktime.Repair)
+	goOn := func(int64) error { return nil }
 	cleared := true
 	for _, v := range f.suspects.ids {
-		if f.Has(v) && f.Verify(ctx, v, nil) != nil {
+		if f.Has(v) && f.verifyAs(disktime.Repair, v, goOn) != nil {
 			cleared = false
 		}
 	}
