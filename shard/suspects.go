@@ -13,8 +13,9 @@ import (
 const (
 	// suspectsBase is the file in Options.Dir that names the suspects, one file of a shard on each line.
 	suspectsBase = "shards.suspects"
-	// suspectsMax bounds what Open reads. A disk with that many is drained long before.
-	suspectsMax = 64
+	// suspectsMax bounds what Open reads, for which the node's shard maintenance waits. By default a disk with that many
+	// unreadable shards is drained.
+	suspectsMax = 16
 )
 
 // suspects carries damage over a restart, because its rebuild may wait for days. Open verifies these shards and does
@@ -34,7 +35,7 @@ func (f *Folder) suspect(v ais.VolumeID) {
 	if f.catalog.unused || slices.Contains(s.ids, v) {
 		return
 	}
-	s.ids = slices.DeleteFunc(s.ids, func(earlier ais.VolumeID) bool { return !f.Damaged(earlier) })
+	s.ids = slices.DeleteFunc(s.ids, f.isCleared)
 	if len(s.ids) == suspectsMax {
 		return
 	}
@@ -44,6 +45,12 @@ func (f *Folder) suspect(v ais.VolumeID) {
 		text = append(text, path.Base(f.name(id))+"\n"...)
 	}
 	_ = f.opt.FS.WriteFileSync(f.suspectsName(), text) // a full disk must still serve; an inspection finds the damage again
+}
+
+// isCleared reports whether a suspect was rebuilt or removed. A closed folder does not know.
+func (f *Folder) isCleared(v ais.VolumeID) bool {
+	r, err := f.find(v)
+	return ais.IsKind(err, ais.NotFound) || err == nil && !r.damaged
 }
 
 // verifySuspects finds the damage that an earlier process knew. Nobody else uses the folder yet.

@@ -18,6 +18,7 @@ func TestDamageOutlastsARestart(t *testing.T) {
 	}
 	for restart := range 2 {
 		f.Close()
+		f.suspect(nth(restart)) // a late reader must not erase the list
 		f = openOn(t, m)
 		if !f.Damaged(rotten) {
 			t.Fatalf("restart %d: the shard counts as intact", restart)
