@@ -23,13 +23,10 @@ type storeSpace struct {
 // Space returns the account from which every writer of the store's disk reserves.
 func (s *Store) Space() *space.Account { return s.space.Account }
 
-// DiskBytes returns the space that the store's volumes, index and spare files take. It does not wait for the disk.
+// DiskBytes returns the space that the store's volumes, spare files and index take. Even a separate index may be on the
+// same filesystem. It does not wait for the disk.
 func (s *Store) DiskBytes() int64 {
-	bytes := s.volumes.fileBytes() + s.space.Spares().Bytes()
-	if !s.place.separate {
-		bytes += s.space.indexBytes.Load()
-	}
-	return bytes
+	return s.volumes.fileBytes() + s.space.Spares().Bytes() + s.space.indexBytes.Load()
 }
 
 // writerOf names the writers of a store in a space.Shortage.
