@@ -134,7 +134,7 @@ func (f *fleet) awaitEmptyOutbox() {
 	eventually(f.t, 10*hangMax, "the outbox is empty", func() error {
 		got, err := c.do(f.t.Context(), call{method: "GET", path: "/" + notify.Bucket, query: url.Values{"list-type": {"2"}, "max-keys": {"1"}}})
 		page := string(got.body)
-		empty := strings.Contains(page, "<KeyCount>0<") && strings.Contains(page, "<IsTruncated>false<") // a page may lose its keys to deletes
+		empty := strings.Contains(page, "<KeyCount>0<") && strings.Contains(page, "<IsTruncated>false<") // a slow listing ends its page early
 		if err == nil && !empty {
 			err = fmt.Errorf("got %v", got)
 		}
