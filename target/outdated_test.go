@@ -89,10 +89,12 @@ func TestSlotsOfAForgottenDiskWaitForOneThatWasLostEarlier(t *testing.T) {
 			node, earlier := s.nodes[2].target, s.loseFirstDisk(2)
 			s.settleMap()
 			pair := slices.Clone(orderOf(node, s.slot(s.key))[:2])
+			s.fill(false) // or the second disk could be copied before it fails
 			for _, d := range pair {
 				node.Fail(d.Path.ID, errors.New("the test fails it"))
+				s.sleep(townLife)
 			}
-			s.sleep(townLife)
+			s.fill(true)
 			for _, d := range pair {
 				if err := node.Forget(s.ctx, d.Path.ID); err != nil {
 					t.Fatal(err)
