@@ -21,7 +21,8 @@ const (
 // suspects carries damage over a restart, because its rebuild may wait for days. Open verifies these shards and does
 // not trust the list: a read can also fail because the whole disk was away for a moment.
 type suspects struct {
-	mu  sync.Mutex // held while the file is written
+	mu sync.Mutex // held while the file is written
+	// Invariant: Open loads all before it verifies one. Otherwise the first damage would rewrite the file without the rest.
 	ids []ais.VolumeID
 }
 

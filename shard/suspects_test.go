@@ -4,24 +4,30 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 )
 
 func TestDamageOutlastsARestart(t *testing.T) {
 	m, f := durableFolder(t)
-	rotten := nth(100)
-	if err := m.Corrupt(f.name(rotten), HeaderSize, 0x10); err != nil {
-		t.Fatal(err)
+	rotten := []ais.VolumeID{nth(100), nth(101)}
+	write(t, f, rotten[1], random(1, Align))
+	for _, v := range rotten {
+		if err := m.Corrupt(f.name(v), HeaderSize, 0x10); err != nil {
+			t.Fatal(err)
+		}
+		if f.Verify(t.Context(), v, nil) == nil {
+			t.Fatal("the damage is not found")
+		}
 	}
-	if f.Verify(t.Context(), rotten, nil) == nil {
-		t.Fatal("the damage is not found")
-	}
-	for restart := range 2 {
+	for restart := range 3 {
 		f.Close()
-		f.suspect(nth(restart)) // a late reader must not erase the list
+		if restart == 0 {
+			f.suspect(nth(0)) // a late reader must not erase the list
+		}
 		f = openOn(t, m)
-		if !f.Damaged(rotten) {
-			t.Fatalf("restart %d: the shard counts as intact", restart)
+		if !f.Damaged(rotten[0]) || !f.Damaged(rotten[1]) {
+			t.Fatalf("restart %d: a shard counts as intact", restart)
 		}
 	}
 	f.Close()
