@@ -2,7 +2,10 @@
 
 package thrash
 
-import "time"
+import (
+	"net/http"
+	"time"
+)
 
 // serviceMax is how long requests may fail during a fault within the tolerance.
 const serviceMax = 30 * time.Second
@@ -14,7 +17,10 @@ func (w *world) checkContent() { w.checkServiceSince(time.Now()) }
 func (w *world) checkServiceSince(began time.Time) {
 	require := func(what string, condition func() error) {
 		left := max(serviceMax-time.Since(began), 0)
-		w.await(what, left.Round(time.Second), condition)
+		w.await(what, left.Round(time.Second), func() error {
+			w.preferReadyNode()
+			return condition()
+		})
 	}
 	unread := w.names.every()
 	require("every key can be read", func() error { return w.readKeys(w.probers, unread) })
@@ -30,6 +36,17 @@ func (w *world) checkServiceSince(began time.Time) {
 	}
 	if w.undoLog != nil {
 		require("the snapshots can be read", w.undoLog.check)
+	}
+}
+
+// preferReadyNode moves currentNode to one that says it is ready, if there is one, as a load balancer does. Any other may hold a
+// request for 10 s, such as a node that cannot apply the map because all its disks hang.
+func (w *world) preferReadyNode() {
+	for range w.entrances() {
+		if _, err := w.send(&call{method: http.MethodGet, path: "/_readyz"}); err == nil {
+			return
+		}
+		w.tries++
 	}
 }
 
