@@ -106,7 +106,9 @@ func (f *fault) failOnce(kind disk.OpKind) bool {
 		f.vacuum()
 	}
 	f.undo = func() {
-		if !cancel() {
+		if cancel() {
+			f.wait(2 * time.Second) // two probes, after which the node may have taken the disk out of service
+		} else {
 			f.count(-1)
 		}
 		f.admin.putInService(f.server, f.bay)
