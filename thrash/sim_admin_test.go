@@ -16,7 +16,7 @@ import (
 	"github.com/ais/ais/xact"
 )
 
-// administrator operates the cluster over REST. It does what the manual asks for after a fault, and forces nothing.
+// administrator operates the cluster over REST. It does what the manual asks for after a fault.
 type administrator struct {
 	world  *world
 	turn   int // selects the node that is asked
@@ -188,16 +188,30 @@ func serviceChore(s *server, b *bay) string { return s.name() + b.Dir() + " serv
 
 // forget plans the removal of a node that has been destroyed.
 func (a *administrator) forget(id string) {
+	began := time.Now()
 	a.plan(id+" is forgotten", func() error {
 		err := a.changeNode(id, api.Forget)
 		switch {
 		case ais.IsKind(err, ais.NotFound):
 			return nil
+		case ais.IsKind(err, ais.Precondition) && time.Since(began) > idleMax && a.mayForceForget():
+			a.world.say("%s is forgotten by force", id)
+			return a.doWithin(clusterMax, func(ctx context.Context, c *api.Client) error {
+				_, err := c.ForceForget(ctx, id)
+				return err
+			})
 		case ais.IsKind(err, ais.Precondition):
 			return errors.Join(err, a.changeNode(id, api.Decommission))
 		}
 		return err
 	})
+}
+
+// mayForceForget reports whether ais may be right to refuse for good. If one of two targets has left service before the other's
+// destruction was noticed, nobody can tell that the other accepted no write alone. It did not, so nothing may be lost.
+func (a *administrator) mayForceForget() bool {
+	w := a.world
+	return w.shape.nodes == 2 && w.exposure.exceeded && len(w.lasting) == 0 && w.allInService() == nil
 }
 
 // inspect plans an inspection that begins after now, and calls done when one has repaired everything.
