@@ -167,11 +167,17 @@ func (c *diskChecker) countCopies(s *server, write safety.Entry) (copies int, er
 
 func (c *diskChecker) checkExtents(reader *diskReader, commit *storedRecord) error {
 	for _, part := range commit.parts {
-		extent := reader.find(func(r *storedRecord) bool { return r.kind == format.TypeExtent && r.extent == part })
+		isPart := func(r *storedRecord) bool { return r.kind == format.TypeExtent && r.extent == part }
+		extent := reader.find(isPart)
 		if extent == nil {
 			return fmt.Errorf("an extent of %s is not durable on %s%s", commit.name, reader.server.name(), reader.disk.Dir())
 		}
-		if extent.in.Coded() && c.unharmed() && !c.read().isComplete(extent.in) {
+		if !extent.in.Coded() || !c.unharmed() {
+			continue
+		}
+		// A conversion commits old extents again, whose earlier locations may be in sets that have been freed.
+		disks := c.read()
+		if reader.find(func(r *storedRecord) bool { return isPart(r) && disks.isComplete(r.in) }) == nil {
 			return fmt.Errorf("not all shards of %s are durable, which has an extent of %s", extent.in, commit.name)
 		}
 	}
