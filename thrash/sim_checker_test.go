@@ -71,6 +71,12 @@ func (c *diskChecker) disturb(s *server) {
 	c.disturbed[s] = untilRecovery()
 }
 
+func (c *diskChecker) isDisturbed(s *server) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return !c.undisturbed(s)
+}
+
 func (c *diskChecker) harm() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

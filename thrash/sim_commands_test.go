@@ -75,6 +75,9 @@ func (f *fault) decommission() error {
 		return errors.Join(errors.New("it has not begun"), err)
 	}
 	f.say("%s has left", f.server.name())
+	if f.checker.isDisturbed(f.server) { // the shards of a disk that is out of service are rebuilt, not moved
+		f.exposure.destroyed()
+	}
 	f.removeServer(f.server)
 	return nil
 }
