@@ -109,9 +109,10 @@ type Suspect struct {
 
 // Verdict is what Judge concludes.
 type Verdict struct {
-	Findings []Finding
-	Suspects []Suspect
-	Proof    Proof
+	Findings  []Finding
+	Suspects  []Suspect
+	Proof     Proof
+	Leftovers []Leftover
 }
 
 // Question is what there is to judge by.

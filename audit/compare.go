@@ -73,7 +73,7 @@ func Compare(slot ais.Slot, listed []Listed) []Difference {
 		m := make(map[thing]*replica.Item, len(l.Items))
 		for i := range l.Items {
 			item := &l.Items[i]
-			if item.Kind == replica.ItemTombstone || item.Kind == replica.ItemClosed {
+			if isRemoval(item) {
 				continue
 			}
 			if t := thingOf(item); m[t] == nil || m[t].Modified.Less(item.Modified) {

@@ -204,6 +204,10 @@ func (w *walk) class(slot ais.Slot, copies uint8, holders []held) {
 		if slices.Contains(w.group, h.node) {
 			continue
 		}
+		if w.mayBeLeftover(slot, h.node) {
+			w.v.Leftovers = append(w.v.Leftovers, Leftover{Slot: slot, Copies: copies, Node: h.node})
+			continue
+		}
 		s := w.strays[h.node]
 		if s == nil {
 			s = &stray{first: slot}

@@ -78,6 +78,7 @@ func (a *Auditor) Audit(ctx context.Context, deep bool) (*cmap.Map, *audit.Verdi
 		if deep {
 			addUnread(q, v)
 		}
+		a.listLeftovers(ctx, m, v)
 		err := a.compare(ctx, m, v)
 		switch changed := !sameMap(a.State.View().Map(), m) || answeredNewer(q) || try == 1 && unanswered(q); {
 		case !changed && err == nil:
@@ -112,6 +113,24 @@ func unanswered(q *audit.Question) bool {
 // answeredNewer reports whether a target goes by a newer map than the one of the question.
 func answeredNewer(q *audit.Question) bool {
 	return slices.ContainsFunc(q.Told, func(t audit.Told) bool { return t.Stated != nil && t.Stated.Map > q.Map.Version() })
+}
+
+// listLeftovers adds the leftovers that have more than tombstones.
+func (a *Auditor) listLeftovers(ctx context.Context, m *cmap.Map, v *audit.Verdict) {
+	if more := len(v.Leftovers) - comparedMax; more > 0 {
+		v.Add(audit.Open, audit.RulePlacement, "%d more slots have entries with an earlier copy count; they were not listed", more)
+		v.Leftovers = v.Leftovers[:comparedMax]
+	}
+	for _, l := range v.Leftovers {
+		call, cancel := context.WithTimeout(ctx, answerMax)
+		items, err := a.scan(call, l.Node, m.Version(), l.Slot, l.Copies)
+		cancel()
+		if err != nil {
+			v.Add(audit.Open, audit.RulePlacement, "slot %d: cannot list it on node %s: %v", l.Slot, l.Node, err)
+			return // each further one might take as long
+		}
+		v.JudgeLeftover(l, items)
+	}
 }
 
 // compare lists the copies of the slots whose digests differ, and adds what differs in truth.
