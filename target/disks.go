@@ -77,8 +77,13 @@ type MountStatus struct {
 }
 
 // Status gives the state of all mountpaths.
-func (t *Target) Status() (all []MountStatus) {
-	for _, s := range t.disks.Status() {
+func (t *Target) Status() (all []MountStatus) { return mountStatuses(t.disks.Status()) }
+
+// BriefStatus is Status without Leaving, Waiting and Failed. It looks at no slot, so it suits probes and periodic work.
+func (t *Target) BriefStatus() []MountStatus { return mountStatuses(t.disks.BriefStatus()) }
+
+func mountStatuses(disks []diskset.DiskStatus) (all []MountStatus) {
+	for _, s := range disks {
 		all = append(all, MountStatus(s))
 	}
 	return all

@@ -43,7 +43,7 @@ func (s Target) Free() map[ais.MountpathID]int64 {
 		return nil
 	}
 	free := map[ais.MountpathID]int64{}
-	for _, disk := range t.Status() {
+	for _, disk := range t.BriefStatus() {
 		if disk.Err == nil {
 			free[disk.Path.ID] = disk.Stats.Free
 		}
@@ -54,7 +54,7 @@ func (s Target) Free() map[ais.MountpathID]int64 {
 // Space implements cached.Disks.
 func (s Target) Space() (disks []cached.Space) {
 	if t, err := s.Open(); err == nil {
-		serving := slices.DeleteFunc(t.Status(), func(disk target.MountStatus) bool { return disk.Err != nil })
+		serving := slices.DeleteFunc(t.BriefStatus(), func(disk target.MountStatus) bool { return disk.Err != nil })
 		isMain := func(disk target.MountStatus) bool { return disk.Path.Pool() == mountpath.Main }
 		for _, disk := range serving {
 			x := &disk.Stats

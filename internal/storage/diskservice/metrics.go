@@ -31,7 +31,7 @@ func (s *Service) Metrics(t *target.Target) []prometheus.Collector {
 			}
 		}),
 		observe.Table[*volume.Stats]{Prefix: "ais_store_", Labels: perDisk, Figures: storeFigures(), Rows: func(emit func(*volume.Stats, ...string)) {
-			for _, m := range t.Status() {
+			for _, m := range t.BriefStatus() {
 				if m.Err == nil {
 					emit(&m.Stats, m.Path.ID.String())
 				}
@@ -43,7 +43,7 @@ func (s *Service) Metrics(t *target.Target) []prometheus.Collector {
 			}
 		}},
 		observe.Series("ais_mountpath_state", "Always 1. The label is the current state of the disk.", []string{"mountpath", "state"}, func(emit func(float64, ...string)) {
-			for _, m := range t.Status() {
+			for _, m := range t.BriefStatus() {
 				emit(1, m.Path.ID.String(), m.Path.State().String())
 			}
 		}),

@@ -48,7 +48,7 @@ type mainPool struct {
 
 func mainPoolWithout(t *target.Target, leaving *mountpath.Path) (left mainPool) {
 	rooms := map[string]int64{} // by filesystem
-	for _, st := range t.Status() {
+	for _, st := range t.BriefStatus() {
 		p := st.Path
 		switch {
 		case st.Err != nil:

@@ -18,12 +18,11 @@ type DiskStatus struct {
 	Leaving, Waiting, Failed, Missed int
 }
 
-// Status returns the state of all mountpaths.
-func (s *Set) Status() []DiskStatus {
-	st := s.views.current()
-	waiting, failing := s.resilver.progress.stuck()
+// BriefStatus is Status without Leaving, Waiting and Failed, for which each slot that is astray must be judged.
+func (s *Set) BriefStatus() []DiskStatus { return s.views.current().briefStatus() }
+
+func (st *state) briefStatus() []DiskStatus {
 	all := make([]DiskStatus, len(st.disks))
-	byDisk := map[*Disk]*DiskStatus{}
 	for i, d := range st.disks {
 		store, err := d.Serving()
 		all[i] = DiskStatus{Path: d.Path, Err: err}
@@ -33,6 +32,17 @@ func (s *Set) Status() []DiskStatus {
 		if loss := st.arrangement.MissedOf(d.Path.ID); loss != nil {
 			all[i].Missed = loss.Slots.Count()
 		}
+	}
+	return all
+}
+
+// Status returns the state of all mountpaths.
+func (s *Set) Status() []DiskStatus {
+	st := s.views.current()
+	waiting, failing := s.resilver.progress.stuck()
+	all := st.briefStatus()
+	byDisk := map[*Disk]*DiskStatus{}
+	for i, d := range st.disks {
 		byDisk[d] = &all[i]
 	}
 	for slot := range st.arrangement.Astray().All() {
