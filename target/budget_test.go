@@ -1,6 +1,7 @@
 package target
 
 import (
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -33,6 +34,10 @@ func TestAResilverWaitsForTheBandwidthOfItsNode(t *testing.T) {
 		s.sleep(townLife)
 		if got := node.Resilver(); got.Objects != 0 || got.Start.IsZero() || !got.End.IsZero() {
 			t.Fatalf("got %+v, want a run that waits", got)
+		}
+		leaving := func(m MountStatus) bool { return m.Leaving > 0 }
+		if full, brief := node.Status(), node.BriefStatus(); !slices.ContainsFunc(full, leaving) || slices.ContainsFunc(brief, leaving) || len(brief) != len(full) {
+			t.Errorf("got the status %+v and the brief one %+v, want leaving slots counted only in the first", full, brief)
 		}
 		stopped.Store(true)
 		s.await("the waiting resilver has stopped", time.Minute, func() bool { return !node.Resilver().End.IsZero() })
