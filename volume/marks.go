@@ -170,7 +170,8 @@ func (s *Store) noteDamage(e *Event) {
 	default:
 		return
 	}
-	if f := s.file(d.volume); s.opened.Load() {
+	f := s.file(d.volume)
+	if s.opened.Load() {
 		if f != nil && d.to > 0 {
 			s.hurt(f, span{d.from, d.to})
 			if size, err := s.opt.FS.Stat(f.path); err == nil {
@@ -185,6 +186,9 @@ func (s *Store) noteDamage(e *Event) {
 	defer s.damageMu.Unlock()
 	if len(s.damaged) < damagesMax {
 		s.damaged[d] = true
+		if d.from > 0 && f != nil && !f.knows(d) { // every opening finds a missing file or a bad header again
+			s.keepUnrecorded(d)
+		}
 	}
 }
 
@@ -193,9 +197,10 @@ func (s *Store) noteDamage(e *Event) {
 func (s *Store) judgeDamage() {
 	s.damageMu.Lock()
 	found := slices.Collect(maps.Keys(s.damaged))
+	unrecorded := maps.Clone(s.unrecorded)
 	s.damageMu.Unlock()
 	for _, d := range found {
-		if f := s.file(d.volume); f != nil && f.knows(d) {
+		if f := s.file(d.volume); f != nil && f.knows(d) && !unrecorded[d] {
 			if d.to > 0 {
 				s.hurt(f, span{d.from, d.to})
 			}
@@ -258,7 +263,7 @@ func (s *Store) writeLosses() error {
 		}
 		s.systemMu.RUnlock()
 		if y == nil {
-			return nil
+			return s.dropUnrecorded()
 		}
 		if err := s.writeSystem(y); err != nil {
 			return err

@@ -59,9 +59,10 @@ type Store struct {
 
 	unclosed []unclosedUpload // found when the store was opened; the keeper deals with them
 
-	damageMu sync.Mutex
-	damaged  map[damage]bool // places of damage that are accounted for
-	opened   atomic.Bool     // all that was found while opening is
+	damageMu   sync.Mutex
+	damaged    map[damage]bool // places of damage that are accounted for
+	unrecorded map[damage]bool // see unrecordedName
+	opened     atomic.Bool     // all that was found while opening is
 
 	// versioned are the buckets that may hold noncurrent versions or delete markers, buried those that
 	// may hold tombstones, so that for all others those key spaces are not looked into.
@@ -213,6 +214,9 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 	}
 	if err := s.opt.FS.SyncDir(opt.Dir); err != nil {
+		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
+	}
+	if err := s.loadUnrecorded(); err != nil {
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 	}
 	if err := s.recoverUnlessDrained(ctx); err != nil {
