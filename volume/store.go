@@ -61,7 +61,7 @@ type Store struct {
 
 	damageMu   sync.Mutex
 	damaged    map[damage]bool // places of damage that are accounted for
-	unrecorded map[damage]bool // see unrecordedName
+	unrecorded map[damage]bool // the part of damaged that is in the file unrecordedName. Invariant: it grows only before opened
 	opened     atomic.Bool     // all that was found while opening is
 
 	// versioned are the buckets that may hold noncurrent versions or delete markers, buried those that
