@@ -78,6 +78,9 @@ func TestAdoptRefusals(t *testing.T) {
 	}
 	b.wantNone("small")
 	b.exact()
+	if err := adopt(b.s, false, small); err != nil || b.volumeBytes() < before+int64(len(small)) {
+		t.Errorf("a good record: got %v and %d bytes in volumes, want at least %d more than %d", err, b.volumeBytes(), len(small), before)
+	}
 }
 
 func headOf(t *testing.T, record []byte) int {
@@ -89,10 +92,15 @@ func headOf(t *testing.T, record []byte) int {
 	return n
 }
 
-// volumeBytes is how many bytes lie in the volumes, but for system records.
+// volumeBytes is how many bytes lie in the volumes, but for system records, which a store writes at times of its own.
 func (b *bench) volumeBytes() (n int64) {
 	for _, v := range b.s.Volumes() {
-		n += v.End
+		records, _ := b.s.tableOf(v.ID)
+		for _, r := range records {
+			if r.Type != format.TypeSystem {
+				n += int64(r.Size64) * format.Align
+			}
+		}
 	}
 	return n
 }
