@@ -150,10 +150,6 @@ type damage struct {
 	from, to int64
 }
 
-// damagesMax bounds the places of damage that are remembered so that each is accounted for once; beyond
-// that a place may void marks again.
-const damagesMax = 4096
-
 // noteDamage accounts for what an event says was found. The slots of which records may have been there that no index tells
 // of are whole no more. While the store is being opened that waits until all else is known; what is damaged later the index
 // covers. A failed write or sync is no damage: it cuts off only records whose writers get the error.
@@ -184,12 +180,7 @@ func (s *Store) noteDamage(e *Event) {
 	}
 	s.damageMu.Lock()
 	defer s.damageMu.Unlock()
-	if len(s.damaged) < damagesMax {
-		s.damaged[d] = true
-		if d.from > 0 && f != nil && !f.knows(d) { // every opening finds a missing file or a bad header again
-			s.keepUnrecorded(d)
-		}
-	}
+	s.damaged[d] = true
 }
 
 // judgeDamage ends the opening of a store: what was found bad, where the index does not tell what was there, and is in no
@@ -199,6 +190,7 @@ func (s *Store) judgeDamage() {
 	found := slices.Collect(maps.Keys(s.damaged))
 	unrecorded := maps.Clone(s.unrecorded)
 	s.damageMu.Unlock()
+	losses := map[ais.VolumeID]*loss{}
 	for _, d := range found {
 		if f := s.file(d.volume); f != nil && f.knows(d) && !unrecorded[d] {
 			if d.to > 0 {
@@ -207,13 +199,21 @@ func (s *Store) judgeDamage() {
 			continue
 		}
 		l := s.lossOf(d)
-		s.systemMu.Lock()
-		old := s.system.losses[d.volume]
+		if earlier := losses[d.volume]; earlier != nil {
+			for i, word := range earlier.slots {
+				l.slots[i] |= word
+			}
+		}
+		losses[d.volume] = l
+	}
+	s.systemMu.Lock()
+	for _, l := range losses {
+		old := s.system.losses[l.volume]
 		if l.slots.Count() > 0 && (old == nil || !subset(l.slots, old.slots)) {
 			s.system.pending = append(s.system.pending, l)
 		}
-		s.systemMu.Unlock()
 	}
+	s.systemMu.Unlock()
 	s.noteLossesAtOpen()
 	s.opened.Store(true)
 }

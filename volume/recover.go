@@ -170,6 +170,9 @@ func (s *Store) loadIndex(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := s.keepUnrecorded(); err != nil {
+		return err
+	}
 	if err := errors.Join(s.loadSystem(), s.loadDrops(), s.loadDeferred()); err != nil {
 		return err
 	}
@@ -462,6 +465,9 @@ func (s *Store) judgeGaps(f *file, gaps []gap) {
 
 // endRecovery drops what no entry names, finishes removals that were under way, and flushes.
 func (s *Store) endRecovery() error {
+	if err := s.keepUnrecorded(); err != nil {
+		return err
+	}
 	b := s.newBatch(true)
 	defer b.close()
 	err := s.forRange([]byte{spaceStaged}, []byte{spaceStaged + 1}, func(k, _ []byte) error {

@@ -43,6 +43,9 @@ func (r *replayer) systems(l []found) error {
 			t.f.cutAt(limit)
 		}
 	}
+	if err := r.s.keepUnrecorded(); err != nil {
+		return err
+	}
 	// Lists of places come last: what they name is judged by all that is known of floors, and of shards that were let go.
 	var lists []*found
 	for i := range l {

@@ -3,9 +3,13 @@ package volume
 import (
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io/fs"
+	"maps"
 	"path"
 	"strings"
+
+	"github.com/ais/ais/disk"
 )
 
 // unrecordedName is the file that carries damage from the recovery that finds it to the record of its loss, which a store
@@ -20,37 +24,68 @@ func (s *Store) unrecordedFile() string { return path.Join(s.opt.Dir, unrecorded
 func (s *Store) loadUnrecorded() error {
 	s.unrecorded = map[damage]bool{}
 	text, err := s.opt.FS.ReadFile(s.unrecordedFile())
-	if errors.Is(err, fs.ErrNotExist) {
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
 		return nil
+	case err != nil && !disk.IsUnreadable(err):
+		return err
 	}
-	for line := range strings.Lines(string(text)) {
-		var d damage
-		if _, err = fmt.Sscanf(line, unrecordedLine, (*uint64)(&d.volume), &d.from, &d.to); err != nil {
-			break
-		}
+	found, ok := parseUnrecorded(text)
+	if err != nil || !ok {
+		s.opt.Logger.Error("the list of damage is itself damaged: all slots will be compared", "file", s.unrecordedFile(), "err", err)
+		found = []damage{{}} // no volume has the ID 0, so no table limits the loss
+	}
+	for _, d := range found {
 		s.unrecorded[d] = true
 		s.damaged[d] = true
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w; remove the file and the index to search the volumes for damage again", s.unrecordedFile(), err)
 	}
 	return nil
 }
 
-// keepUnrecorded adds damage to the file. It goes on after a failure, so that a full disk opens: this process still knows
-// of the loss. damageMu is held.
-func (s *Store) keepUnrecorded(d damage) {
-	if s.unrecorded[d] {
-		return
-	}
-	s.unrecorded[d] = true
-	var text []byte
-	for d := range s.unrecorded {
+func formatUnrecorded(all map[damage]bool) (text []byte) {
+	for d := range all {
 		text = fmt.Appendf(text, unrecordedLine, uint64(d.volume), d.from, d.to)
 	}
-	if err := s.opt.FS.WriteFileSync(s.unrecordedFile(), text); err != nil {
-		s.opt.Logger.Warn("cannot record damage before the index covers it", "mountpath", s.opt.Mountpath, "err", err)
+	return append(text, checksumLine(text)...)
+}
+
+func checksumLine(text []byte) string { return fmt.Sprintf("%08x\n", crc32.ChecksumIEEE(text)) }
+
+func parseUnrecorded(text []byte) (found []damage, ok bool) {
+	end := len(text) - len(checksumLine(nil))
+	if end <= 0 || string(text[end:]) != checksumLine(text[:end]) {
+		return nil, false
 	}
+	for line := range strings.Lines(string(text[:end])) {
+		var d damage
+		if _, err := fmt.Sscanf(line, unrecordedLine, (*uint64)(&d.volume), &d.from, &d.to); err != nil {
+			return nil, false
+		}
+		found = append(found, d)
+	}
+	return found, true
+}
+
+// keepUnrecorded adds to the file the damage of which the index does not tell. Recovery calls it between finding damage
+// and writing rows of volumes, and ends if it fails.
+func (s *Store) keepUnrecorded() error {
+	s.damageMu.Lock()
+	defer s.damageMu.Unlock()
+	all := maps.Clone(s.unrecorded)
+	for d := range s.damaged {
+		// Every opening finds a bad header again, and judges it in the same way.
+		if f := s.file(d.volume); f != nil && !f.unreadable.Load() && !f.knows(d) {
+			all[d] = true
+		}
+	}
+	if len(all) == len(s.unrecorded) {
+		return nil
+	}
+	if err := s.opt.FS.WriteFileSync(s.unrecordedFile(), formatUnrecorded(all)); err != nil {
+		return fmt.Errorf("cannot record the damage that was found: %w", s.diskError(err))
+	}
+	s.unrecorded = all
+	return nil
 }
 
 // dropUnrecorded removes the file, once all losses have their records.
