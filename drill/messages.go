@@ -90,8 +90,9 @@ func (w *world) act(m *message) (done bool, err error) {
 // restart is the first thing that a node does that fell: it knows what it had applied, and nothing of its jobs.
 func (n *node) restart() {
 	n.fell, n.tasks, n.guard = false, nil, xact.NewGuard(behind{n})
+	n.epoch++
 	known, _ := n.w.state.View().Map().Node(n.id)
-	if err := n.w.propose(control.NodeStart{Starts: []cmap.Start{{ID: n.id, Epoch: known.Epoch + 1, Seat: known.Seat, Weight: known.Weight,
+	if err := n.w.propose(control.NodeStart{Starts: []cmap.Start{{ID: n.id, Epoch: n.epoch, Seat: known.Seat, Weight: known.Weight,
 		Addresses: known.Addresses, Versions: known.Versions}}}); err == nil {
 		n.leased = n.w.state.View().Index()
 	}

@@ -15,6 +15,7 @@ import (
 type node struct {
 	w      *world
 	id     ais.NodeID
+	epoch  ais.Epoch
 	late   time.Duration
 	view   *control.View
 	guard  *xact.Guard
@@ -48,7 +49,7 @@ type task struct {
 }
 
 func newNode(w *world, id ais.NodeID) *node {
-	n := &node{w: w, id: id, late: time.Duration(w.rng.IntN(5)) * tick, view: w.state.View(), places: 2}
+	n := &node{w: w, id: id, epoch: 1, late: time.Duration(w.rng.IntN(5)) * tick, view: w.state.View(), places: 2}
 	n.guard = xact.NewGuard(behind{n})
 	return n
 }
@@ -169,7 +170,7 @@ func (n *node) beat() {
 	if n.w.scheduler == nil {
 		return
 	}
-	b := &xact.Beat{Node: n.id, Epoch: 1, Kinds: []string{xact.DeletePrefix, xact.EC, xact.Vacuum}, Limits: xact.Limits{Tasks: n.places, Memory: 1 << 30},
+	b := &xact.Beat{Node: n.id, Epoch: n.epoch, Kinds: []string{xact.DeletePrefix, xact.EC, xact.Vacuum}, Limits: xact.Limits{Tasks: n.places, Memory: 1 << 30},
 		Partitioned: true}
 	for _, t := range n.tasks {
 		r := xact.Report{ID: t.pass.Job, Token: t.pass.Token, Stage: t.stage, At: fmt.Sprint(t.at), Error: t.why,

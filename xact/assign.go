@@ -40,7 +40,9 @@ func (s *Scheduler) assign(now ais.Instant, wall int64, v *control.View, p *pool
 			j.waits = "waits until every node is upgraded"
 		default:
 			if r := p.choose(k, x); r != nil {
-				u.State, u.Node = control.XactionAssigned, r.node.ID
+				c := CheckpointOf(x)
+				c.Epoch = s.heard[r.node.ID].beat.Epoch
+				u.State, u.Node, u.Progress = control.XactionAssigned, r.node.ID, progressWith(x, c)
 				return u
 			}
 			j.waits = p.shortage(x)

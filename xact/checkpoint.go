@@ -17,6 +17,8 @@ type Checkpoint struct {
 	Why   string `json:"why,omitempty"`   // how the last of them ended
 	// Last is the node of that run. The scheduler tries another node first.
 	Last ais.NodeID `json:"last,omitzero"`
+	// Epoch tells which process of its node was given the job. A later one may not know the newest checkpoint.
+	Epoch ais.Epoch `json:"epoch,omitzero"`
 }
 
 // CheckpointOf reads a job's checkpoint. An unreadable one counts as none, so the job starts over.
@@ -29,6 +31,13 @@ func CheckpointOf(x *control.Xaction) Checkpoint {
 		return Checkpoint{}
 	}
 	return c
+}
+
+// progressWith is a job's progress with another checkpoint.
+func progressWith(x *control.Xaction, c Checkpoint) *control.Progress {
+	p := x.Progress
+	p.Checkpoint = checkpointText(c)
+	return &p
 }
 
 // whyMax is how much of a reason is kept.

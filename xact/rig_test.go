@@ -31,7 +31,7 @@ func newRig(t *testing.T, n int) *rig {
 		id := ais.NodeID(i + 1)
 		r.propose(control.NodeJoin{Node: cmap.Node{ID: id, Seat: ais.SeatID(id), Roles: ais.RoleProxy | ais.RoleTarget, Weight: 100, Epoch: 1,
 			Zone: string(rune('a' + i%2)), Versions: cmap.Versions{Command: control.Level}}})
-		r.beats[id] = &Beat{Node: id, Kinds: []string{CopyBucket, DeletePrefix, Expire, Vacuum}, Limits: Limits{Tasks: 2, Memory: 1 << 30}}
+		r.beats[id] = &Beat{Node: id, Epoch: 1, Kinds: []string{CopyBucket, DeletePrefix, Expire, Vacuum}, Limits: Limits{Tasks: 2, Memory: 1 << 30}}
 	}
 	for _, name := range []string{"one", "two", "three"} {
 		r.propose(control.BucketCreate{Bucket: ais.Bucket{Name: name, Policy: "copies=1"}})

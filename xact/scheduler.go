@@ -232,7 +232,9 @@ func (s *Scheduler) lost(now ais.Instant, v *control.View, x *control.Xaction, j
 	if h != nil {
 		last = h.at
 	}
-	switch {
+	switch given := CheckpointOf(x).Epoch; {
+	case h != nil && given != 0 && h.beat.Epoch > given:
+		return "node " + x.Node.String() + " was restarted"
 	case now-last > ais.Instant(LostAfter):
 		return "node " + x.Node.String() + " has sent no heartbeat for " + LostAfter.String()
 	case j.report.ID == "" && now-max(j.since, s.began) > ais.Instant(2*LostAfter):
@@ -256,7 +258,7 @@ func (s *Scheduler) stepOf(k *job.Kind, id ais.NodeID) time.Duration {
 func ProgressOf(x *control.Xaction, r *Report) *control.Progress {
 	p, c := r.Progress, CheckpointOf(x)
 	if r.At != c.At {
-		c = Checkpoint{At: r.At, Left: r.Left, First: r.First}
+		c = Checkpoint{At: r.At, Left: r.Left, First: r.First, Epoch: c.Epoch}
 	}
 	p.Checkpoint = checkpointText(c)
 	return &p
@@ -269,9 +271,7 @@ func again(k *job.Kind, x *control.Xaction, why string, on ais.NodeID, hopeless 
 	if hopeless || c.Tries >= k.Tries && !job.WaitsForSpace(why) {
 		return &control.XactionUpdate{State: control.XactionFailed, Error: cut(why)}
 	}
-	p := x.Progress
-	p.Checkpoint = checkpointText(c)
-	return &control.XactionUpdate{State: control.XactionPending, Progress: &p}
+	return &control.XactionUpdate{State: control.XactionPending, Progress: progressWith(x, c)}
 }
 
 // pause is how long a job rests that was tried so often.

@@ -27,7 +27,7 @@ func TestAJobIsDone(t *testing.T) {
 	r.report("j", Working, "a/5", "")
 	r.want("when it has begun", "j running 1")
 	r.report("j", Working, "a/55", "")
-	if x := r.job("j"); x.Progress.Checkpoint != "" {
+	if x := r.job("j"); CheckpointOf(x).At != "" || x.Progress.Objects != 0 {
 		t.Errorf("progress is in the log at once: %+v", x.Progress)
 	}
 	r.pass(noteEvery)
@@ -52,6 +52,18 @@ func TestARunnerIsLost(t *testing.T) {
 		{"down", func(r *rig) {
 			r.propose(control.NodeState{Changes: []cmap.StateChange{{ID: 1, State: cmap.Down}}})
 			r.pass(2 * BeatEvery)
+		}},
+		{"restarted with an old checkpoint", func(r *rig) {
+			r.beats[1].Epoch++
+			r.report("j", Working, "a/2", "")
+			r.pass(noteEvery)
+		}},
+		{"restarted while the primary changed", func(r *rig) {
+			r.elect()
+			r.settle()
+			r.beats[1].Epoch++
+			r.report("j", Working, "a/2", "")
+			r.pass(noteEvery)
 		}},
 		{"knows nothing of it", func(r *rig) {
 			r.beats[1].Jobs = nil
