@@ -13,7 +13,7 @@ type Ends struct {
 // End is the durable part of a volume without a footer.
 type End struct {
 	Bytes int64 // 0 if the volume may become shorter
-	Open  bool  // this process has written all of it, so no write in it was torn
+	Open  bool  // no write in it was torn: this process has written all of it, or recovery has read it
 }
 
 // Ends returns the current ends. It does not wait for the disk.
@@ -28,6 +28,8 @@ func (t *volumeTable) ends() Ends {
 		switch {
 		case row.State == StateSealed:
 			ends.SealedTo = max(ends.SealedTo, f.id)
+		case row.keepsItsEnd() && row.Untorn > 0:
+			ends.Unsealed[f.id] = End{Bytes: row.Untorn, Open: true}
 		case row.keepsItsEnd():
 			ends.Unsealed[f.id] = End{Bytes: row.IndexedTo, Open: row.State == StateOpen}
 		default:
@@ -35,6 +37,20 @@ func (t *volumeTable) ends() Ends {
 		}
 	}
 	return ends
+}
+
+// extendUntorn adds a surveyed tail to the part of its volume that has no torn write.
+func (t *tail) extendUntorn() {
+	row := &t.f.row
+	switch {
+	case t.from != headerEnd && t.from != row.Untorn: // an earlier recovery has surveyed it
+	case len(t.gaps) == 0:
+		row.Untorn = t.to
+	case t.gaps[0].to == t.to:
+		row.Untorn = t.gaps[0].from
+	default:
+		row.Untorn = 0
+	}
 }
 
 // keepsItsEnd reports whether a volume has no footer, no known damage, and no reason to become shorter.

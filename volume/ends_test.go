@@ -44,3 +44,40 @@ func TestLostEndIsToldFromATornWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestEndOfAClosedVolumeOutlastsRestarts(t *testing.T) {
+	for name, x := range map[string]struct{ flushed, torn, damaged bool }{
+		"intact":                  {},
+		"torn":                    {torn: true},
+		"damaged":                 {damaged: true},
+		"damaged after a flush":   {flushed: true, damaged: true},
+		"damaged before the tear": {flushed: true, torn: true, damaged: true},
+	} {
+		c := newScript(t)
+		c.put("first", noise(1, 500))
+		if x.flushed {
+			c.must(c.s.flushIndex())
+		}
+		c.put("last", noise(2, 500))
+		last := c.placeOf("last")
+		path := c.s.file(last.Volume).path
+		if x.torn {
+			c.put("torn", noise(3, 500))
+		}
+		c.must(c.stop(false))
+		if x.torn {
+			c.must(c.mem.Truncate(path, last.Off+last.Size+100))
+		}
+		c.reopen(false)
+		c.again(true, false)
+		ends := c.s.Ends()
+		c.must(c.stop(true))
+		if x.damaged {
+			c.must(c.mem.Corrupt(path, last.Off+last.Size/2, 1))
+		}
+		c.reopen(true)
+		if got := c.s.FallsShort(ends); got != x.damaged {
+			t.Errorf("%s: FallsShort is %v, want %v", name, got, x.damaged)
+		}
+	}
+}

@@ -82,22 +82,6 @@ func TestMissingVolumeThatOnlyTheListNamesIsALoss(t *testing.T) {
 	c.wantKeptOrLoss(0)
 }
 
-func TestDamagedLastRecordOfAClosedVolumeIsALoss(t *testing.T) {
-	c := newScript(t)
-	c.put("k", noise(2, 9000))
-	k := c.placeOf("k")
-	f := c.s.file(k.Volume)
-	c.again(true, false)
-	c.keep()
-	ends := c.s.Ends()
-	c.must(c.stop(true))
-	c.must(c.mem.Corrupt(f.path, k.Off+k.Size/2, 1))
-	c.reopen(true)
-	if !c.s.FallsShort(ends) {
-		c.wantKeptOrLoss(0)
-	}
-}
-
 func TestLossByABadHeaderOutlastsTheFile(t *testing.T) {
 	var name string
 	c := finding{true, func(c *script, f *file, _ int64) {

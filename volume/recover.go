@@ -234,6 +234,9 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	}
 	f.ahead = row.State == StateOpen
 	f.cover(&row)
+	if row.State == StateOpen {
+		row.Untorn = row.IndexedTo
+	}
 	if row.State == StateOpen || row.State == StateMissing {
 		row.State = StateClosed
 	}
@@ -444,6 +447,7 @@ func (s *Store) surveyTail(t *tail) (systems []found, err error) {
 		systems[i].file = f
 	}
 	t.gaps = gaps
+	t.extendUntorn()
 	s.judgeGaps(f, gaps)
 	return systems, nil
 }

@@ -73,6 +73,8 @@ type volRow struct {
 	Bad     []span
 	// Counted says that the row was last written by a release that keeps the totals and work lists: see countIndex.
 	Counted bool
+	// Untorn is the end of the last record in a volume of a past life, if no torn write lies before it; otherwise 0.
+	Untorn int64
 }
 
 // Dead is the bytes that a vacuum would give back now.
@@ -107,6 +109,9 @@ func (v *volRow) append(b []byte) []byte {
 	if v.Counted {
 		b = append(b, 1)
 	}
+	if v.Counted && v.Untorn > 0 {
+		b = binary.AppendUvarint(b, uint64(v.Untorn))
+	}
 	return b
 }
 
@@ -129,6 +134,9 @@ func decodeVolRow(p []byte) (volRow, error) {
 	}
 	if len(d.b) > 0 {
 		v.Counted = d.byte() == 1
+	}
+	if len(d.b) > 0 {
+		v.Untorn = int64(d.uvarint())
 	}
 	if d.bad || ver != rowVersion {
 		return volRow{}, ais.Errorf(ais.Corrupt, "cannot decode volume row of %d bytes", len(p))
