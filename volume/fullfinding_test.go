@@ -26,6 +26,7 @@ func TestFullDiskWithSeparateIndexOpensWithDamage(t *testing.T) {
 		c.put("second", noise(1, 100))
 		c.keep()
 		c.must(c.s.flushIndex())
+		c.must(c.s.Space().Spares().Tend())
 		c.put("k", noise(2, 9000))
 		c.put("behind", noise(3, 5000))
 		k := c.placeOf("k")

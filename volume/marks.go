@@ -183,17 +183,20 @@ func (s *Store) noteDamage(e *Event) {
 	s.damaged[d] = true
 }
 
-// judgeDamage ends the opening of a store: what was found bad, where the index does not tell what was there, and is in no
-// record of a loss yet, voids marks.
-func (s *Store) judgeDamage() {
+// judgeDamage ends the opening of a store: what was found bad, where the index does not tell what was there, voids marks.
+// A loss record does not say where the damage lay, so a rebuild cannot tell old damage from new, and counts both.
+func (s *Store) judgeDamage() error {
+	if err := s.keepUnrecorded(); err != nil {
+		return err
+	}
 	s.damageMu.Lock()
 	found := slices.Collect(maps.Keys(s.damaged))
 	unrecorded := maps.Clone(s.unrecorded)
 	s.damageMu.Unlock()
 	losses := map[ais.VolumeID]*loss{}
 	for _, d := range found {
-		if f := s.file(d.volume); f != nil && f.knows(d) && !unrecorded[d] {
-			if d.to > 0 {
+		if !unrecorded[d] {
+			if f := s.file(d.volume); f != nil && d.to > 0 {
 				s.hurt(f, span{d.from, d.to})
 			}
 			continue
@@ -204,18 +207,16 @@ func (s *Store) judgeDamage() {
 				l.slots[i] |= word
 			}
 		}
-		losses[d.volume] = l
-	}
-	s.systemMu.Lock()
-	for _, l := range losses {
-		old := s.system.losses[l.volume]
-		if l.slots.Count() > 0 && (old == nil || !subset(l.slots, old.slots)) {
-			s.system.pending = append(s.system.pending, l)
+		if l.slots.Count() > 0 {
+			losses[d.volume] = l
 		}
 	}
+	s.systemMu.Lock()
+	s.system.pending = slices.AppendSeq(s.system.pending, maps.Values(losses))
 	s.systemMu.Unlock()
 	s.noteLossesAtOpen()
 	s.opened.Store(true)
+	return nil
 }
 
 // lossOf is what is lost with a damaged range: the slots of the records there, if the volume's table says

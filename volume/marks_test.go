@@ -97,7 +97,8 @@ func TestMarksSurvive(t *testing.T) {
 const firstLife = ais.MapVersion(1 << versionBits)
 
 // Damage that the index covers takes no mark: the index knows what was there. An index that is made anew does not, and then the marks
-// of the slots that had records there are void, as far as the footer says so, else of all, and once: a mark that is set later holds.
+// of the slots that had records there are void, as far as the footer says so, else of all. A mark that is set later holds until the
+// next rebuild, which cannot tell that the damage is old.
 func TestMarksAndDamage(t *testing.T) {
 	for _, d := range []struct {
 		name   string
@@ -152,15 +153,18 @@ func TestMarksAndDamage(t *testing.T) {
 		c.wantSince(d.name, hit, firstLife+4)
 		c.mark(4, 0, hit, spared)
 		c.must(c.s.writeLosses())
-		for _, rebuild := range []bool{false, true, false} {
-			when := fmt.Sprintf("%s, marked anew, then rebuilt %v", d.name, rebuild)
+		for start := range 2 {
+			when := fmt.Sprintf("%s, marked anew, start %d", d.name, start)
 			c.must(c.stop(true))
-			c.reopen(rebuild)
+			c.reopen(false)
 			c.wantMark(when, hit, Mark{Version: 4, Above: 0}, true)
 			c.wantMark(when, spared, Mark{Version: 4, Above: 0}, true)
 			c.wantSince(when, hit, firstLife+4)
 			c.must(c.s.writeLosses())
 		}
+		c.must(c.stop(true))
+		c.reopen(true)
+		c.wantMark(d.name+", rebuilt again", hit, Mark{}, false)
 	}
 }
 

@@ -143,6 +143,13 @@ func (s *Store) noteMissing() error {
 		if s.file(id) != nil {
 			continue
 		}
+		removed, err := s.isKey(s.db, noticeKey(id)) // a replay may have met the notice before the list
+		if err != nil {
+			return err
+		}
+		if removed {
+			continue
+		}
 		f := newFile(&s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, 0)
 		f.row = volRow{State: StateMissing, End: headerEnd, IndexedTo: headerEnd}
 		f.missing.Store(true)

@@ -102,6 +102,9 @@ func (s *Store) recoverIndexed(ctx context.Context) error {
 	if err := s.checkMissing(); err != nil {
 		return err
 	}
+	if err := s.noteMissing(); err != nil {
+		return err
+	}
 	return s.endRecovery()
 }
 
@@ -170,10 +173,10 @@ func (s *Store) loadIndex(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := s.keepUnrecorded(); err != nil {
+	if err := errors.Join(s.loadSystem(), s.loadDrops(), s.loadDeferred()); err != nil {
 		return err
 	}
-	if err := errors.Join(s.loadSystem(), s.loadDrops(), s.loadDeferred()); err != nil {
+	if err := s.keepUnrecorded(); err != nil {
 		return err
 	}
 	if counted {

@@ -227,7 +227,10 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		s.closeAll()
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 	}
-	s.judgeDamage()
+	if err := s.judgeDamage(); err != nil {
+		s.closeAll()
+		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
+	}
 	s.restoreWatermarks()
 	return s, nil
 }

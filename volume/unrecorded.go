@@ -73,19 +73,35 @@ func (s *Store) keepUnrecorded() error {
 	defer s.damageMu.Unlock()
 	all := maps.Clone(s.unrecorded)
 	for d := range s.damaged {
-		// Every opening finds a bad header again, and judges it in the same way.
-		if f := s.file(d.volume); f != nil && !f.unreadable.Load() && !f.knows(d) {
+		if !s.accountedFor(d) {
 			all[d] = true
 		}
 	}
 	if len(all) == len(s.unrecorded) {
 		return nil
 	}
-	if err := s.opt.FS.WriteFileSync(s.unrecordedFile(), formatUnrecorded(all)); err != nil {
+	text := formatUnrecorded(all)
+	err := s.opt.FS.WriteFileSync(s.unrecordedFile(), text)
+	if disk.IsFull(err) {
+		err = s.space.Spares().WriteFileSync(s.unrecordedFile(), text)
+	}
+	if err != nil {
 		return fmt.Errorf("cannot record the damage that was found: %w", s.diskError(err))
 	}
 	s.unrecorded = all
 	return nil
+}
+
+// accountedFor reports whether the index tells what lay in a damaged range. Every opening finds a bad header again: what
+// the index lacks of such a volume is in its loss record, if it has one.
+func (s *Store) accountedFor(d damage) bool {
+	f := s.file(d.volume)
+	if f == nil {
+		return false
+	}
+	s.systemMu.RLock()
+	defer s.systemMu.RUnlock()
+	return f.knows(d) || f.unreadable.Load() && s.system.losses[d.volume] != nil
 }
 
 // dropUnrecorded removes the file, once all losses have their records.
