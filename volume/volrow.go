@@ -135,7 +135,7 @@ func decodeVolRow(p []byte) (volRow, error) {
 	if len(d.b) > 0 {
 		v.Counted = d.byte() == 1
 	}
-	if len(d.b) > 0 {
+	if v.Counted && len(d.b) > 0 {
 		v.Untorn = int64(d.uvarint())
 	}
 	if d.bad || ver != rowVersion {
