@@ -1,0 +1,48 @@
+package volume
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+)
+
+func TestPowerLossRaisesNoAlarm(t *testing.T) {
+	c := newScript(t)
+	c.put("k", noise(1, 500))
+	c.put("large", noise(2, ais.InlineMax+5001))
+	c.must(c.s.flushIndex())
+	c.put("unflushed", noise(3, 500))
+	c.keep()
+	first := c.s.Ends()
+	rng := rand.New(rand.NewPCG(1, 2))
+	var crashed []*script
+	c.mem.SetHook(func(op disk.Op) error {
+		if isVolume(op.Name) && op.Kind == disk.OpSync {
+			for range 4 {
+				d := c.after(disk.KeepAll)
+				d.mem = d.mem.Crash(rng, disk.Random)
+				crashed = append(crashed, d)
+			}
+		}
+		return nil
+	})
+	c.put("torn", noise(4, 20000))
+	c.put("large and torn", noise(5, ais.InlineMax+7001))
+	c.mem.SetHook(nil)
+	if len(crashed) == 0 {
+		t.Fatal("the moment of the crash never came")
+	}
+	for i, d := range crashed {
+		tick := first
+		for round, rebuild := range []bool{i%2 == 0, false, true, false} {
+			d.begin(rebuild)
+			if d.s.FallsShort(tick) || d.s.LossesAfter(0, &ais.SlotSet{}) != 0 {
+				t.Errorf("crash %d, opening %d: got an alarm, want none", i, round)
+			}
+			tick = d.s.Ends()
+			d.must(d.stop(false))
+		}
+	}
+}
