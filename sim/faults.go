@@ -359,7 +359,7 @@ func (w *world) primary() (best *node) {
 	return best
 }
 
-// votersWell reports whether the voters are at least three, all of them run with the seats that they vote
+// votersWell reports whether the voters are at least three, all of them run, and are to stay, with the seats that they vote
 // with, and n is not the one whose log alone is complete.
 func (w *world) votersWell(n *node) bool {
 	p := w.primary()
@@ -372,7 +372,7 @@ func (w *world) votersWell(n *node) bool {
 	}
 	for _, id := range s.Voters {
 		v := w.node(id)
-		if d, ok := p.view.Map().Node(id); v == nil || v.state != running || !ok || d.Seat != v.seat || v.view == nil || v.view.Index()+8 < p.view.Index() {
+		if d, ok := p.view.Map().Node(id); v == nil || !v.wanted || v.state != running || !ok || d.Seat != v.seat || v.view == nil || v.view.Index()+8 < p.view.Index() {
 			return false
 		}
 	}
