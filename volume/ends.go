@@ -26,31 +26,36 @@ func (t *volumeTable) ends() Ends {
 	for _, f := range t.ranks[rankActive] {
 		row, _ := f.known()
 		switch {
-		case row.State == StateSealed:
+		case row.State == StateSealed, row.State == StateQuarantined && row.Footer > 0:
 			ends.SealedTo = max(ends.SealedTo, f.id)
-		case row.keepsItsEnd() && row.Untorn > 0:
-			ends.Unsealed[f.id] = End{Bytes: row.Untorn, Open: true}
-		case row.keepsItsEnd():
-			ends.Unsealed[f.id] = End{Bytes: row.IndexedTo, Open: row.State == StateOpen}
-		default:
+		case row.Limit > 0 || row.State == StateUnlinking || row.State == StateMissing:
 			ends.Unsealed[f.id] = End{}
+		case row.Untorn > 0:
+			ends.Unsealed[f.id] = End{Bytes: row.Untorn, Open: true}
+		default:
+			ends.Unsealed[f.id] = End{Bytes: row.IndexedTo}
 		}
 	}
 	return ends
 }
 
-// extendUntorn adds a surveyed tail to the part of its volume that has no torn write.
-func (t *tail) extendUntorn() {
-	row := &t.f.row
-	switch {
-	case t.from != headerEnd && t.from != row.Untorn: // an earlier recovery has surveyed it
-	case len(t.gaps) == 0:
-		row.Untorn = t.to
-	case t.gaps[0].to == t.to:
-		row.Untorn = t.gaps[0].from
-	default:
-		row.Untorn = 0
+// untornTo is where the first gap of a scan begins, or the end of the scan.
+func untornTo(gaps []gap, end int64) int64 {
+	if len(gaps) > 0 {
+		return gaps[0].from
 	}
+	return end
+}
+
+// learnUntorn completes the row of a volume that a release up to 0.4.0 has closed.
+func (s *Store) learnUntorn(f *file, untorn int64) error {
+	return s.commitFunc(func(b *batch) error {
+		if s.file(f.id) == f && f.row.State == StateClosed {
+			f.row.Untorn = untorn
+			b.touch(f)
+		}
+		return nil
+	})
 }
 
 // keepsItsEnd reports whether a volume has no footer, no known damage, and no reason to become shorter.
@@ -62,17 +67,35 @@ func (r *volRow) keepsItsEnd() bool {
 func (s *Store) FallsShort(before Ends) bool {
 	for _, f := range s.volumes.active() {
 		row, _ := f.known()
-		if row.keepsItsEnd() && f.size > 0 && f.fallsShort(before) {
+		if row.keepsItsEnd() && f.size > 0 && f.fallsShort(&row, before) {
+			return true
+		}
+	}
+	for id, end := range before.Unsealed {
+		if end.Bytes > headerEnd && s.vanishedWithItsList(id) {
 			return true
 		}
 	}
 	return false
 }
 
+// vanishedWithItsList reports whether a volume is gone that no list names. The first list to name a small volume lies in it.
+func (s *Store) vanishedWithItsList(id ais.VolumeID) bool {
+	if s.file(id) != nil || s.enter() != nil {
+		return false
+	}
+	defer s.leave()
+	removed, err := s.isKey(s.db, noticeKey(id))
+	s.systemMu.RLock()
+	defer s.systemMu.RUnlock()
+	listed := s.system.listed
+	return err == nil && !removed && (len(listed) == 0 || listed[len(listed)-1] < id)
+}
+
 // fallsShort is FallsShort for a volume of a past life.
-func (f *file) fallsShort(before Ends) bool {
+func (f *file) fallsShort(row *volRow, before Ends) bool {
 	if end, listed := before.Unsealed[f.id]; listed {
-		tornWithin := end.Open && f.tornAt > 0 && f.tornAt < end.Bytes
+		tornWithin := end.Open && row.Untorn > 0 && row.Untorn < end.Bytes
 		return f.size < end.Bytes || tornWithin
 	}
 	if f.id > before.SealedTo {

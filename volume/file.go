@@ -94,7 +94,6 @@ type file struct {
 	tombsSince int64       // of a cold volume: counters.unshadowed when it was made, else -1
 	grouped    bool        // records are appended under mu, and not past the page cache
 	size       int64       // of the file when it was opened, for volumes of a past life
-	tornAt     int64       // where recovery has found the first torn write, or 0
 	unreadable atomic.Bool // its header is damaged: no record of it can be verified
 	ahead      bool        // a past life was still appending to it, with space reserved ahead
 
@@ -244,6 +243,9 @@ func (f *file) rowNow() *volRow {
 	defer f.mu.Unlock()
 	f.advance()
 	f.row.IndexedTo = f.mu.indexedTo
+	if f.mu.writing != nil {
+		f.row.Untorn = f.row.IndexedTo
+	}
 	f.row.Above = f.row.Above[:0]
 	for _, t := range f.mu.outstanding {
 		if !t.done || t.To > f.mu.durable {

@@ -122,6 +122,9 @@ func (s *Store) Inspect(ctx context.Context, id ais.VolumeID, pace func(context.
 	if err == nil {
 		err = v.judge()
 	}
+	if err == nil && v.row.Untorn == 0 && v.row.State == StateClosed {
+		err = s.learnUntorn(f, v.untorn)
+	}
 	if err == nil && found.Hurt {
 		err = s.flushIndex() // after a crash, damage that the index has not recorded counts as a loss of unknown records
 	}
@@ -138,6 +141,7 @@ type inspector struct {
 	found *Inspected
 
 	paced     int64 // up to which offset pace was told
+	untorn    int64 // see volRow.Untorn
 	live      int64 // bytes of records that the index points at
 	bad       []span
 	slots     *ais.SlotSet // of objects whose extents the index does not have
@@ -215,6 +219,7 @@ func (v *inspector) read(ctx context.Context) error {
 		return err
 	}
 	v.found.Bytes = w.to - headerEnd
+	v.untorn = untornTo(gaps, w.to)
 	v.bad = append(v.bad, w.bad...) // a record verifies in spite of a bad sector if that held zeros
 	for _, g := range gaps {
 		// Of other gaps nobody was told that anything lies there, unless the index points into them.

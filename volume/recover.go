@@ -237,7 +237,7 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	}
 	f.ahead = row.State == StateOpen
 	f.cover(&row)
-	if row.State == StateOpen {
+	if row.State == StateOpen { // releases up to 0.4.0 do not set it
 		row.Untorn = row.IndexedTo
 	}
 	if row.State == StateOpen || row.State == StateMissing {
@@ -450,7 +450,9 @@ func (s *Store) surveyTail(t *tail) (systems []found, err error) {
 		systems[i].file = f
 	}
 	t.gaps = gaps
-	t.extendUntorn()
+	if t.from == headerEnd || t.from == f.row.Untorn { // otherwise an earlier recovery has surveyed the tail
+		f.row.Untorn = untornTo(gaps, t.to)
+	}
 	s.judgeGaps(f, gaps)
 	return systems, nil
 }
@@ -463,8 +465,6 @@ func (s *Store) judgeGaps(f *file, gaps []gap) {
 			e.Kind = EventDamage
 			e.Err = errors.New("previously synced data is no longer a valid record")
 			f.row.State = StateQuarantined
-		} else if f.tornAt == 0 {
-			f.tornAt = g.from
 		}
 		s.event(e)
 	}

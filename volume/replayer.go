@@ -38,6 +38,7 @@ func (r *replayer) systems(l []found) error {
 				s.event(Event{Kind: EventDamage, Volume: t.f.id, Offset: t.f.size, Bytes: limit - t.f.size,
 					Err: fmt.Errorf("the file ends at %d, but had records up to %d", t.f.size, limit)})
 			}
+			r.s.judgeGaps(t.f, t.tornBefore(limit))
 			t.to = min(t.to, limit)
 			t.f.row.Limit = limit
 			t.f.cutAt(limit)
@@ -68,6 +69,16 @@ func (r *replayer) systems(l []found) error {
 		}
 	}
 	return nil
+}
+
+// tornBefore returns as damage the gaps that looked like torn writes, but begin before a limit. All bytes there were durable.
+func (t *tail) tornBefore(limit int64) (damaged []gap) {
+	for _, g := range t.gaps {
+		if !g.damage && g.from < limit {
+			damaged = append(damaged, gap{from: g.from, to: min(g.to, limit), damage: true})
+		}
+	}
+	return damaged
 }
 
 // cutAt forgets what lies behind a limit.

@@ -73,7 +73,7 @@ type volRow struct {
 	Bad     []span
 	// Counted says that the row was last written by a release that keeps the totals and work lists: see countIndex.
 	Counted bool
-	// Untorn is the end of the last record in a volume of a past life, if no torn write lies before it; otherwise 0.
+	// Untorn is where the first torn write begins, or else the end of the last record. It is 0 if that is unknown.
 	Untorn int64
 }
 
