@@ -106,3 +106,57 @@ func TestStoppedNodesKeepTheirShardsDuringADecommission(t *testing.T) {
 	awaitValues(t, n, "coded", values)
 	awaitTolerance(t, n, "coded", 1)
 }
+
+func TestDecommissionWaitsForAFailedDiskWithLastShards(t *testing.T) {
+	t.Parallel()
+	f := startFleet(t, 1)
+	n := f.nodes[0]
+	leaving, other := f.add("--roles", "target", "--allow-shared-filesystem"), f.add("--roles", "target")
+	f.agree(hangMax)
+	values := f.storeCoded("coded", 2)
+	id, failed := f.id(leaving), leaving.mountpath()
+	wantCLI(t, n, "", "config", "node", id, "rebalance.bandwidth=1KiB")
+	wantCLI(t, n, "", "storage", "mountpath", "attach", id, t.TempDir())
+	wantCLI(t, n, "", "cluster", "decommission", id, "--force")
+	eventually(t, hangMax, "the slots have moved, and the shards have not", func() error {
+		if r := clusterOf(t, n).Repair; r.BackfillSlots > 0 || len(r.Silent) > 0 || r.MovingShards == 0 {
+			return fmt.Errorf("got %+v", r)
+		}
+		return nil
+	})
+	other.stop()
+	shards, err := filepath.Glob(filepath.Join(other.mountpath(), ".ais", "shards", "*.shard"))
+	if err != nil || len(shards) == 0 {
+		t.Fatalf("got the shards %v (%v), want some", shards, err)
+	}
+	for _, shard := range shards {
+		if err := os.Remove(shard); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantCLI(t, n, "", "storage", "mountpath", "disable", id, failed, "--force")
+	other.start()
+	wantCLI(t, n, "", "config", "node", id, "rebalance.bandwidth=0")
+	stays := func() {
+		if c := clusterOf(t, n); len(c.Nodes) != 3 {
+			t.Fatal("the node has left with the last shards")
+		}
+	}
+	eventually(t, hangMax, "it warns", func() error {
+		stays()
+		if r := clusterOf(t, n).Repair; r.BackfillSlots > 0 || !strings.Contains(leaving.logText(), "the decommission waits for data") {
+			return fmt.Errorf("got %+v, and no warning", r)
+		}
+		return nil
+	})
+	wantRefusal(t, n, "", "wait", "rebalance", "--timeout=3s")
+	stays()
+	wantCLI(t, n, "", "storage", "mountpath", "enable", id, failed)
+	eventually(t, hangMax, "it has left the map", func() error {
+		if c := clusterOf(t, n); len(c.Nodes) != 2 {
+			return fmt.Errorf("%d nodes, repair %+v, notes %q", len(c.Nodes), c.Repair, c.Notes)
+		}
+		return nil
+	})
+	awaitValues(t, n, "coded", values)
+}

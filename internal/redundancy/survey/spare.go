@@ -33,3 +33,9 @@ func spared(impact tolerance.Impact, nodes []ais.NodeID) (bool, error) {
 	}
 	return false, nil
 }
+
+// Dispensable reports whether the other targets have everything that this one may hold, also on disks out of service.
+func (s *Service) Dispensable(ctx context.Context) bool {
+	impact := s.Impact(ctx, tolerance.Removal{Nodes: []ais.NodeID{s.State.Self()}})
+	return impact.Assessed && len(impact.Lost) == 0
+}
