@@ -226,15 +226,11 @@ func (n natsServer) url(target string) string { return n.site.url("nats", "nats+
 func (n natsServer) stored() (all []brokerMessage) {
 	t := n.site.t
 	importOK(t, n.withStream(func(stream jetstream.Stream) {
-		consumer, err := stream.CreateConsumer(t.Context(), jetstream.ConsumerConfig{AckPolicy: jetstream.AckNonePolicy})
-		importOK(t, err)
-		messages, err := consumer.Messages()
-		importOK(t, err)
-		defer messages.Stop()
-		for range consumer.CachedInfo().NumPending {
-			m, err := messages.Next()
+		state := stream.CachedInfo().State
+		for i := range state.Msgs { // a consumer would expire on a busy machine
+			m, err := stream.GetMsg(t.Context(), state.FirstSeq+i)
 			importOK(t, err)
-			all = append(all, brokerMessage{body: m.Data()})
+			all = append(all, brokerMessage{body: m.Data})
 		}
 	}))
 	return all
