@@ -271,6 +271,19 @@ func TestRecountCorrectsTheTotals(t *testing.T) {
 	want("again", false)
 }
 
+func TestDiskWithoutAShelfIsNotEmpty(t *testing.T) {
+	n := newTown(t, 1, 3)
+	one, returning := n.nodes[1], ais.MountpathID(99)
+	r := &tolerance.Report{Disks: []tolerance.Disk{{ID: 1}, {ID: returning}}}
+	n.must(one.Answer(r, tolerance.Question{}))
+	if r.Disks[0].Offline || !r.Disks[1].Offline {
+		t.Errorf("got %+v, want only the second disk offline", r.Disks)
+	}
+	if !one.VacantOn([]ais.MountpathID{1}) || one.VacantOn([]ais.MountpathID{1, returning}) {
+		t.Error("want only the first disk known to be vacant")
+	}
+}
+
 func TestAnswerListsOnlyItsRanges(t *testing.T) {
 	n := newLargeTown(t)
 	answer := func(q tolerance.Question, offline bool) *tolerance.Report {

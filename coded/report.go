@@ -31,7 +31,8 @@ func (s *Sets) describeDisks(r *tolerance.Report, q tolerance.Question) {
 	for i := range r.Disks {
 		d := &r.Disks[i]
 		at := slices.IndexFunc(shelves, func(shelf Shelf) bool { return shelf.Mountpath == d.ID })
-		if at < 0 || d.Offline {
+		d.Offline = d.Offline || at < 0 // its shards have not been listed, which does not make it empty
+		if d.Offline {
 			d.Filesystem = len(shelves) + i
 			continue
 		}

@@ -489,8 +489,20 @@ func (s *Sets) bring(ctx context.Context, v ais.VolumeID, open func(ctx context.
 }
 
 // Vacant reports whether nothing of any coded set lies here.
-func (s *Sets) Vacant() bool {
-	return s.opened() == nil && shardsOn(*s.shelves.Load()) == 0
+func (s *Sets) Vacant() bool { return s.VacantOn(nil) }
+
+// VacantOn is Vacant, but false as well if nothing is known of the shards on one of the given mountpaths.
+func (s *Sets) VacantOn(ids []ais.MountpathID) bool {
+	if s.opened() != nil {
+		return false
+	}
+	shelves := *s.shelves.Load()
+	for _, id := range ids {
+		if !slices.ContainsFunc(shelves, func(shelf Shelf) bool { return shelf.Mountpath == id }) {
+			return false
+		}
+	}
+	return shardsOn(shelves) == 0
 }
 
 // Empty reports whether nothing of any coded set lies on a mountpath here that is leaving, or comes there any more.

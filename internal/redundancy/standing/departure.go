@@ -2,13 +2,11 @@ package standing
 
 import (
 	"context"
-	"slices"
-	"sync/atomic"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/mountpath"
 )
 
 const (
@@ -16,39 +14,42 @@ const (
 	surveyRest     = 20 // times the duration of a survey, so that a large cluster is asked less often
 )
 
-// departure keeps a target in decommission from leaving with a disk that is out of service and may still be needed. A
-// decommission moves nothing off such a disk, and the operator erases the machine once it has left the map.
-type departure struct {
-	dispensable atomic.Bool // as the last survey says
-}
-
-func (d *departure) waits(disks *mountpath.Set) bool {
-	return anyOffline(disks) && !d.dispensable.Load()
-}
-
-func anyOffline(disks *mountpath.Set) bool {
-	return slices.ContainsFunc(disks.Paths(), func(p *mountpath.Path) bool { return !p.State().Readable() || p.Err() != nil })
-}
-
 func (k *Keeper) leaving() bool {
 	me, ok := k.Replica.View().Map().Node(k.State.Self())
 	return ok && me.State == cmap.Decommission
 }
 
-// WatchDeparture asks whether the other targets have all data, while this one leaves with a disk out of service.
+// mayLeave reports whether no coded set needs this target. A decommission moves nothing off a disk that is out of service,
+// and the operator erases the machine once it has left the map. So such a disk holds it back until a survey has cleared it.
+func (k *Keeper) mayLeave() bool {
+	return k.knownEmpty() || k.dispensable.Load() && k.sets.Vacant()
+}
+
+// knownEmpty reports whether all disks have been listed, and hold no shard.
+func (k *Keeper) knownEmpty() bool {
+	var ids []ais.MountpathID
+	for _, p := range k.Dir.Disks.Paths() {
+		ids = append(ids, p.ID)
+	}
+	return k.sets.VacantOn(ids)
+}
+
+// WatchDeparture asks whether the other targets have all data, once only disks out of service keep this one from leaving.
 func (k *Keeper) WatchDeparture(ctx context.Context, dispensable func(context.Context) bool) error {
 	warned := false
 	for ctx.Err() == nil {
 		changed := k.State.Changed()
 		if !k.leaving() {
-			k.departure.dispensable.Store(false)
+			k.dispensable.Store(false)
 			warned = false
 			flow.Wait(ctx, changed)
 			continue
 		}
 		began := time.Now()
-		k.departure.dispensable.Store(anyOffline(k.Dir.Disks) && dispensable(ctx))
-		if !warned && k.departure.waits(k.Dir.Disks) && k.sets.Vacant() {
+		inDoubt := k.sets.Vacant() && !k.knownEmpty()
+		cleared := inDoubt && dispensable(ctx)
+		k.dispensable.Store(cleared)
+		if inDoubt && !cleared && !warned {
 			warned = true
 			k.Log.Warn("the decommission waits for data that may lie only on a disk that is out of service: enable the disk, or forget it with --force")
 		}

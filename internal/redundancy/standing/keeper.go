@@ -35,7 +35,8 @@ type Keeper struct {
 	sets      *coded.Sets              // set before opened
 	tended    atomic.Pointer[cmap.Map] // of which sets has heard; one that has settled is another
 	confirmed []replica.SlotStamp      // what peers of release 0.2.0 know this target to have stored
-	departure departure
+
+	dispensable atomic.Bool // see WatchDeparture
 }
 
 // Attach supplies the target once its stores are open.
@@ -79,7 +80,7 @@ func (k *Keeper) Stands() consensus.Stands {
 	}
 	life := k.Dir.Epoch() // what is said below may be of a later life, which is told then
 	s := consensus.Stands{Whole: settleable(t, t.Map().Settled()), Sealed: t.Sealed(), Life: life, Weight: k.Weight(), Withdrawn: k.Withdrawn()}
-	if k.leaving() && (!k.sets.Vacant() || t.Writing() || k.departure.waits(k.Dir.Disks)) {
+	if k.leaving() && (!k.mayLeave() || t.Writing()) {
 		s.Sealed = 0 // it is needed until its shards of coded sets have moved, too, and its uploads have ended
 	}
 	return s
