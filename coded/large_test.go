@@ -275,7 +275,9 @@ func TestDiskWithoutAShelfIsNotEmpty(t *testing.T) {
 	n := newTown(t, 1, 3)
 	one, returning := n.nodes[1], ais.MountpathID(99)
 	r := &tolerance.Report{Disks: []tolerance.Disk{{ID: 1}, {ID: returning}}}
-	n.must(one.Answer(r, tolerance.Question{}))
+	if err := one.Answer(r, tolerance.Question{}); err != nil {
+		t.Fatal(err)
+	}
 	if r.Disks[0].Offline || !r.Disks[1].Offline {
 		t.Errorf("got %+v, want only the second disk offline", r.Disks)
 	}
