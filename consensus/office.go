@@ -137,7 +137,7 @@ func (m *Machine) enterOffice() {
 // lives were in force before it began, and reckons with the longest ever, granted at that moment.
 func (m *Machine) leaseLongest() time.Duration {
 	most := m.view.LeaseMost()
-	if m.view.AlwaysGraceful() {
+	if m.view.AlwaysGraceful() || len(m.Map().Nodes()) == 0 { // before the first node, nothing was granted
 		most -= lease.Grace(most, control.Level)
 	}
 	unseen := m.began + ais.Instant(most)

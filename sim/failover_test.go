@@ -82,6 +82,17 @@ func TestDeadProcessIsDownSoon(t *testing.T) {
 	})
 }
 
+func TestDeadProcessIsDownSoonInANewCluster(t *testing.T) {
+	f := failover{world: newWorld(1, nil), t: t}
+	for range 3 {
+		f.add(ais.RoleProxy|ais.RoleTarget, "").start()
+	}
+	f.victim = f.nodes[2]
+	f.wantAfter(2*time.Second, cmap.Alive)
+	f.victim.stop(false)
+	f.wantAfter(failoverMax, cmap.Down)
+}
+
 func TestLongAbsencesDelayTheReturn(t *testing.T) {
 	failovers(t, control.Level, func(f failover) {
 		for _, want := range []cmap.State{cmap.Alive, cmap.Alive, cmap.Down} {
