@@ -51,7 +51,7 @@ func (k *Keeper) WatchDeparture(ctx context.Context, dispensable func(context.Co
 		k.dispensable.Store(cleared)
 		if inDoubt && !cleared && !warned {
 			warned = true
-			k.Log.Warn("the decommission waits for data that may lie only on a disk that is out of service: enable the disk, or forget it with --force")
+			k.Log.Warn("the decommission waits for data that the other nodes lack: if nothing moves any more, enable the disk that is out of service")
 		}
 		_ = flow.Sleep(ctx, max(departureAgain, surveyRest*time.Since(began)))
 	}
