@@ -166,8 +166,7 @@ func (s *Store) noteDamage(e *Event) {
 	default:
 		return
 	}
-	f := s.file(d.volume)
-	if s.opened.Load() {
+	if f := s.file(d.volume); s.opened.Load() {
 		if f != nil && d.to > 0 {
 			s.hurt(f, span{d.from, d.to})
 			if size, err := s.opt.FS.Stat(f.path); err == nil {

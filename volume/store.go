@@ -60,7 +60,7 @@ type Store struct {
 	unclosed []unclosedUpload // found when the store was opened; the keeper deals with them
 
 	damageMu   sync.Mutex
-	damaged    map[damage]bool // places of damage that are accounted for
+	damaged    map[damage]bool // places of damage that were found while opening
 	unrecorded map[damage]bool // the part of damaged that is in the file unrecordedName. Invariant: it grows only before opened
 	opened     atomic.Bool     // all that was found while opening is
 
