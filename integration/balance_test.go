@@ -26,7 +26,7 @@ func TestUnequalDisksFillEvenly(t *testing.T) {
 		nodes  [][]int64 // MiB of each disk; on smaller ones, chance would decide which is full first
 		long   bool
 	}{
-		{"three nodes", 2, [][]int64{{150, 200}, {160, 190}, {200, 500}}, false},
+		{"three nodes", 2, [][]int64{{300, 400}, {320, 380}, {400, 1000}}, false},
 		{"one node", 2, [][]int64{{130, 200, 400}}, false},
 		{"one node with three copies", 3, [][]int64{{100, 200, 300, 300}}, true},
 		{"one copy", 1, [][]int64{{100, 200}, {150, 450}}, true},
