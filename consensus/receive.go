@@ -87,8 +87,7 @@ func (m *Machine) receiveRaft(from ais.NodeID, msg *raftpb.Message) {
 	}
 	fromPrimary := ais.Term(msg.GetTerm()) >= m.term &&
 		(kind == raftpb.MsgApp || kind == raftpb.MsgHeartbeat || kind == raftpb.MsgSnap)
-	if fromPrimary && kind == raftpb.MsgHeartbeat && msg.GetCommit() > max(m.logged(), m.raft.BasicStatus().GetCommit()) {
-		// A heartbeat commits only what this member has acknowledged, and so had on disk.
+	if m.showsLostEntries(msg) {
 		m.fail(LogRolledBackError{})
 		return
 	}
@@ -222,6 +221,19 @@ type LogRolledBackError struct{}
 
 func (LogRolledBackError) Error() string {
 	return "the control log lacks entries that this node has acknowledged"
+}
+
+// showsLostEntries reports whether a message refers to entries that this member must have, and lacks. Raft would panic.
+func (m *Machine) showsLostEntries(msg *raftpb.Message) bool {
+	sent := ais.Term(msg.GetTerm())
+	switch msg.GetType() {
+	case raftpb.MsgHeartbeat: // it commits only what this member has acknowledged, and so had on disk
+		return sent >= m.term && msg.GetCommit() > max(m.logged(), m.raft.BasicStatus().GetCommit())
+	case raftpb.MsgAppResp: // it accepts only what this leader has sent, or what was committed before its term
+		return sent == m.term && m.role == raft.StateLeader && !msg.GetReject() && msg.GetIndex() > m.logged()
+	default:
+		return false
+	}
 }
 
 // logged returns the index of the last entry.

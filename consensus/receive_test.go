@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/lease"
 )
 
@@ -96,5 +98,37 @@ func TestOlderGeneration(t *testing.T) {
 	m.Step(r.now, Received{Message: msg})
 	if m.Status().Refused["older generation"] != 1 || m.quiet != before || m.raft.BasicStatus().HardState.GetTerm() != uint64(term) {
 		t.Errorf("refused: %v, term %d, want one for the older generation and term %d", m.Status().Refused, m.raft.BasicStatus().HardState.GetTerm(), term)
+	}
+}
+
+// A log from the time when its node was the only voter elects that node, whatever the others have agreed since.
+func TestRestoredSoleVoterStops(t *testing.T) {
+	r := newRig(t)
+	r.form(2)
+	first := r.nodes[1]
+	backup := first.disk.Clone()
+	r.add(3, false)
+	r.propose(control.NodeJoin{Node: r.node(3)})
+	r.until("three vote", func() bool { return len(r.nodes[2].machine.Status().Voters) == 3 })
+	r.kill(first)
+	first.disk = backup
+	r.start(first, false)
+
+	r.step(first, Tick{})
+	r.step(first, Tick{})
+	if !first.machine.Status().SoleVoter {
+		t.Fatal("the restored node is not the only voter by its log")
+	}
+	for len(r.queue) > 0 {
+		msg := r.queue[0]
+		r.queue = r.queue[1:]
+		if msg.To == first.id {
+			first.machine.Step(r.now, Received{Message: msg})
+		} else {
+			r.step(r.nodes[msg.To], Received{Message: msg})
+		}
+	}
+	if got := first.machine.Effects().Failed; !errors.Is(got, LogRolledBackError{}) {
+		t.Errorf("got %v, want %v", got, LogRolledBackError{})
 	}
 }

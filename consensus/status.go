@@ -26,6 +26,7 @@ type Status struct {
 	Voters      []ais.NodeID
 	VoterSeats  []ais.SeatID
 	Voter       bool
+	SoleVoter   bool        // this node alone is a quorum
 	Left        bool        // the others know that this process ends, or there is nobody to tell
 	LeaseUntil  ais.Instant // on the own clock; 0: no lease
 	Refused     map[string]uint64
@@ -48,7 +49,7 @@ type Sighting struct {
 func (m *Machine) Status() Status {
 	s := Status{Node: m.cfg.Node, Seat: m.seat, Generation: m.generation(), Newer: m.newer, NewerFrom: m.newerFrom, Term: m.term,
 		State: m.duties.State(), Primary: m.primaryNode(), Map: m.Used().Map().Version(), Index: m.Used().Index(),
-		Voter: m.voter(), Left: m.left, LeaseUntil: m.holder.Deadline(), Refused: maps.Clone(m.refused)}
+		Voter: m.voter(), SoleVoter: m.soleVoter(), Left: m.left, LeaseUntil: m.holder.Deadline(), Refused: maps.Clone(m.refused)}
 	for _, id := range m.countedVoters() {
 		s.VoterSeats = append(s.VoterSeats, ais.SeatID(id))
 	}

@@ -14,6 +14,7 @@ type Recollection struct {
 	Index      ais.ControlIndex    `json:"index"`
 	Voters     []ais.SeatID        `json:"voters"`
 	Epoch      ais.Epoch           `json:"epoch"`     // the node's incarnation in the peer's map
+	Seat       ais.SeatID          `json:"seat"`      // the node's, likewise; 0 from release 0.4.0 and earlier
 	Confirmed  []replica.SlotStamp `json:"confirmed"` // only from and for release 0.2.0
 }
 
@@ -22,7 +23,8 @@ type Start struct {
 	Generation ais.Generation
 	Epoch      ais.Epoch
 	Seat       ais.SeatID
-	Logged     ais.ControlIndex // the last entry of its control log
+	SoleVoter  bool             // by the committed entries of its control log
+	Logged     ais.ControlIndex // the last entry of that log
 }
 
 // Judge returns an Error if the node's incarnation or its control log is behind what a peer remembers. Otherwise it
@@ -50,8 +52,10 @@ func (s Start) Judge(all []Recollection) (confirmed []replica.SlotStamp, err err
 // lacksOwnEntries reports whether a peer has entries that only this node could commit, and that its log lacks. One of
 // several voters may simply be behind; Raft's leader knows what that one has acknowledged.
 func (s Start) lacksOwnEntries(r Recollection) bool {
-	soleVoter := slices.Equal(r.Voters, []ais.SeatID{s.Seat})
-	return soleVoter && r.Index > s.Logged
+	soleNow := slices.Equal(r.Voters, []ais.SeatID{s.Seat})
+	sameLog := r.Generation == s.Generation && r.Seat == s.Seat
+	soleThen := s.SoleVoter && sameLog // other voters could not have been added without it
+	return (soleNow || soleThen) && r.Index > s.Logged
 }
 
 // Superseded applies the incarnation check to a map that a running node receives, in case no peer answered Recall.

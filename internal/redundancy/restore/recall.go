@@ -46,6 +46,7 @@ func (c *Checker) RecallRoute(state func() (*cmap.Map, ais.ControlIndex, []ais.S
 		r := Recollection{Generation: m.Generation(), Index: index, Voters: voters}
 		if caller, ok := m.Node(from); ok {
 			r.Epoch = caller.Epoch
+			r.Seat = caller.Seat
 		}
 		if string(request) != recallRequest {
 			r.Confirmed = c.recallConfirmed(ctx, from)

@@ -124,6 +124,24 @@ func TestJudge(t *testing.T) {
 	}
 }
 
+func TestJudgeAFormerSoleVoter(t *testing.T) {
+	start := Start{Generation: 1, Epoch: 5, Seat: 7, SoleVoter: true, Logged: 100}
+	for name, x := range map[string]struct {
+		peer Recollection
+		want error
+	}{
+		"voters were added since":     {Recollection{Generation: 1, Seat: 7, Index: 101, Voters: []ais.SeatID{7, 8, 9}}, Error{}},
+		"its vote went to another":    {Recollection{Generation: 1, Seat: 7, Index: 101, Voters: []ais.SeatID{8}}, Error{}},
+		"its last entry":              {Recollection{Generation: 1, Seat: 7, Index: 100, Voters: []ais.SeatID{7, 8, 9}}, nil},
+		"force-new on the peer":       {Recollection{Generation: 2, Seat: 7, Index: 101, Voters: []ais.SeatID{8}}, nil},
+		"force-new on both the nodes": {Recollection{Generation: 1, Seat: 6, Index: 101, Voters: []ais.SeatID{8}}, nil},
+	} {
+		if _, got := start.Judge([]Recollection{x.peer}); !errors.Is(got, x.want) {
+			t.Errorf("%s: got %#v, want %#v", name, got, x.want)
+		}
+	}
+}
+
 func TestSuperseded(t *testing.T) {
 	m, err := cmap.New(1).Join(cmap.Node{ID: 1, Roles: ais.RoleTarget, Weight: 1, Epoch: 5, Seat: 1})
 	if err != nil {

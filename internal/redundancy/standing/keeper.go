@@ -128,7 +128,8 @@ func (k *Keeper) AwaitServing(ctx context.Context, longest time.Duration) error 
 
 // Recall asks the peers about this node. It must run before the node has sent any other message.
 func (k *Keeper) Recall(ctx context.Context, endpoint transport.Network, hosts []string) (err error) {
-	start := restore.Start{Generation: k.State.Map().Generation(), Epoch: k.Dir.Record.Epoch, Seat: k.Dir.Boot.Seat, Logged: logged(k.Dir)}
+	start := restore.Start{Generation: k.State.Map().Generation(), Epoch: k.Dir.Record.Epoch, Seat: k.Dir.Boot.Seat,
+		SoleVoter: k.Replica.Status().SoleVoter, Logged: logged(k.Dir)}
 	k.confirmed, err = start.Judge(recall(ctx, endpoint, hosts))
 	return err
 }
