@@ -92,14 +92,26 @@ func (c *campaign) completeCoverage(t *testing.T) {
 			return s
 		})
 	}
-	for _, step := range []string{"snapshot", "ransack", "restore-snapshot"} {
-		c.playUntil(t, step, c.fired, func(int) schedule { return readSchedule(t, "testdata/undo.schedule") })
-	}
 	for _, k := range stepKinds() {
-		if k.weight > 0 {
-			c.playUntil(t, k.name, c.fired, func(try int) schedule { return scheduleOf(k, try) })
+		c.playUntil(t, k.name, c.fired, func(try int) schedule {
+			if k.weight == 0 {
+				return storedScheduleWith(t, k.name, try)
+			}
+			return scheduleOf(k, try)
+		})
+	}
+}
+
+// storedScheduleWith returns a schedule for a kind of step that no seed draws.
+func storedScheduleWith(t *testing.T, kind string, try int) schedule {
+	for _, s := range storedSchedules(t) {
+		if slices.ContainsFunc(s.steps, func(a action) bool { return a.kind == kind }) {
+			s.shape.seed += uint64(try)
+			return s
 		}
 	}
+	t.Fatalf("no schedule in testdata has the step %q", kind)
+	return schedule{}
 }
 
 func (c *campaign) playUntil(t *testing.T, wanted string, counts map[string]int, next func(try int) schedule) {
