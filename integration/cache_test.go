@@ -281,8 +281,9 @@ func TestCacheOfMinIO(t *testing.T) {
 	r.wantObject(r.source.Client, "source", "data/full", content)
 }
 
-// BenchmarkCacheWarm compares the CPU time of three nodes for reads of copies and of ordinary objects. The goal is 1.1.
+// BenchmarkCacheWarm compares the CPU time of three nodes for reads of copies and of ordinary objects.
 func BenchmarkCacheWarm(b *testing.B) {
+	const ratioMax = 1.1
 	f := startFleet(b, 3)
 	r := newCacheRig(b, f)
 	r.ais("bucket", "create", "ordinary")
@@ -314,13 +315,19 @@ func BenchmarkCacheWarm(b *testing.B) {
 				}
 			}
 			b.ReportMetric(float64(cpu[1].Microseconds())/float64(b.N*c.reads), "ordinary-cpu-us")
-			b.ReportMetric(float64(cpu[0])/float64(cpu[1]), "cached/ordinary")
+			ratio := float64(cpu[0]) / float64(cpu[1])
+			b.ReportMetric(ratio, "cached/ordinary")
+			if ratio > ratioMax {
+				b.Errorf("a hit takes %.2f times the CPU time of an ordinary GET, want at most %.1f", ratio, ratioMax)
+			}
 		})
 	}
 }
 
-// BenchmarkCacheCold compares the time of a miss of 64 MiB on three nodes with a read from MinIO itself. The goal is 1.3.
+// BenchmarkCacheCold compares the time of a miss of 64 MiB on three nodes with a read from MinIO itself.
+// Only the link has a limit: on loopback all processes compete for the same cores.
 func BenchmarkCacheCold(b *testing.B) {
+	const ratioMax = 1.3
 	r := newCacheRig(b, startFleet(b, 3))
 	b.Run("loopback", func(b *testing.B) { r.measureCold(b, "cached", r.source.Client) })
 
@@ -337,7 +344,11 @@ func BenchmarkCacheCold(b *testing.B) {
 	r.ais("bucket", "create", "distant")
 	r.ais("bucket", "props", "distant", "backend=distant/source/data")
 	direct := importClient(b, link.Listener.Addr().String(), r.source.AccessKey, r.source.SecretKey)
-	b.Run("1Gbit", func(b *testing.B) { r.measureCold(b, "distant", direct) })
+	b.Run("1Gbit", func(b *testing.B) {
+		if ratio := r.measureCold(b, "distant", direct); ratio > ratioMax {
+			b.Errorf("a miss takes %.2f times as long as a direct read, want at most %.1f", ratio, ratioMax)
+		}
+	})
 }
 
 // gigabitBody is read at 1 Gbit/s at most.
@@ -357,7 +368,7 @@ func (g *gigabitBody) Read(p []byte) (int, error) {
 	return n, cmp.Or(err, flow.Sleep(g.ctx, time.Until(g.due)))
 }
 
-func (r *cacheRig) measureCold(b *testing.B, bucket string, direct *minio.Client) {
+func (r *cacheRig) measureCold(b *testing.B, bucket string, direct *minio.Client) (ratio float64) {
 	var took [2]time.Duration
 	for round := 0; b.Loop(); round++ {
 		key := rand.Text() // a repeated run must not find a copy
@@ -374,5 +385,7 @@ func (r *cacheRig) measureCold(b *testing.B, bucket string, direct *minio.Client
 		}
 	}
 	b.ReportMetric(float64(took[1].Milliseconds())/float64(b.N), "direct-ms")
-	b.ReportMetric(float64(took[0])/float64(took[1]), "cold/direct")
+	ratio = float64(took[0]) / float64(took[1])
+	b.ReportMetric(ratio, "cold/direct")
+	return ratio
 }
