@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -24,14 +25,17 @@ type delivery struct {
 	added  int
 	stop   func()
 
+	source    atomic.Pointer[ais.Bucket]
 	recovered atomic.Bool // the receiver accepts everything, whatever the path
 }
 
 func startDelivery(t *testing.T, path string) *delivery {
 	d := &delivery{shelf: shelf{bodies: map[string]string{}}}
 	d.setPath(path)
+	d.source.Store(&ais.Bucket{})
 	d.sender = NewSender(SenderConfig{Webhooks: d.webhooks, Bucket: func() (*ais.Bucket, bool) { return &d.bucket, true },
-		Open: d.open, Delete: d.delete, Client: &http.Client{Transport: d}, Log: slog.New(slog.DiscardHandler),
+		Sources: func() []*ais.Bucket { return []*ais.Bucket{d.source.Load()} },
+		Open:    d.open, Delete: d.delete, Client: &http.Client{Transport: d}, Log: slog.New(slog.DiscardHandler),
 		List: func(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
 			if d.lists.Add(1) > 10000 {
 				t.Error("the sender spins")
@@ -143,6 +147,22 @@ func TestRemovedWebhookGetsNoMoreRequests(t *testing.T) {
 		d.expect(t, "configured again", 0, 5)
 		d.stop()
 		d.expect(t, "on a former primary", 0, 0)
+	})
+}
+
+func TestRuleWithoutItsDestinationIsReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := startDelivery(t, "")
+		rules := Configuration{Rules: []Rule{{Queue: "arn:ais:sqs::orders:webhook", Events: []string{CreatedPut}}}}
+		d.source.Store(&ais.Bucket{Properties: map[string]string{Property: string(rules.Append(nil))}})
+		d.add(5)
+		d.expect(t, "not configured", 0, 5)
+		c := d.sender.countsOf("orders")
+		if f := c.Failure(); f == nil || !errors.Is(f.Err, errMissing) || c.Failed.Load() == 0 {
+			t.Errorf("got the failure %v and %d failed deliveries", f, c.Failed.Load())
+		}
+		d.setPath("/accepts")
+		d.expect(t, "configured", 5, 0)
 	})
 }
 

@@ -29,6 +29,8 @@ type SenderConfig struct {
 
 	Brokers   func() []Broker // may be nil
 	Publisher func(Broker) Publisher
+
+	Sources func() []*ais.Bucket // the buckets that can have rules; may be nil
 }
 
 // Sender delivers what waits in the outbox. Two at a time lose nothing, but can repeat an event after a later one.
@@ -82,7 +84,7 @@ func (s *Sender) countsOf(name string) *Counts {
 	return s.mu.counts[name]
 }
 
-// destination is a Webhook or a Broker. A change of any of its settings makes it another one.
+// destination is a Webhook, a Broker or missing. A change of any of its settings makes it another one.
 type destination interface {
 	// id is the prefix of its events in the outbox, and the name of its Counts.
 	id() string
@@ -93,14 +95,20 @@ func (h Webhook) id() string { return h.Name }
 
 func (h Webhook) publisher(c *SenderConfig) Publisher { return newPoster(h, c.Client) }
 
-func (s *Sender) destinations() map[destination]bool {
-	all := map[destination]bool{}
+// destinations returns those that are configured or named, by id.
+func (s *Sender) destinations(named namedDestinations) map[string]destination {
+	all := map[string]destination{}
+	for _, ids := range named {
+		for _, id := range ids {
+			all[id] = missing(id)
+		}
+	}
 	for _, h := range s.config.Webhooks() {
-		all[h] = true
+		all[h.id()] = h
 	}
 	if s.config.Brokers != nil {
 		for _, b := range s.config.Brokers() {
-			all[b] = true
+			all[b.id()] = b
 		}
 	}
 	return all
@@ -110,15 +118,19 @@ func (s *Sender) destinations() map[destination]bool {
 // When a destination is removed or changed, its worker is stopped, with its requests and its backoff.
 func (s *Sender) Run(ctx context.Context) {
 	workers := map[destination]func(){} // how to stop each
+	var named namedDestinations
 	for {
-		wanted := s.destinations()
+		if s.config.Sources != nil {
+			named = named.next(s.config.Sources())
+		}
+		wanted := s.destinations(named)
 		for d, stop := range workers {
-			if !wanted[d] {
+			if wanted[d.id()] != d {
 				stop()
 				delete(workers, d)
 			}
 		}
-		for d := range wanted {
+		for _, d := range wanted {
 			if workers[d] == nil {
 				w := &worker{config: &s.config, name: d.id(), publisher: d.publisher(&s.config), counts: s.countsOf(d.id())}
 				workers[d] = background(ctx, w.run)

@@ -58,6 +58,7 @@ func NewSender(state *nodestate.State, objects *everywhere.Store, network socket
 		List:     objects.List, Open: objects.OpenSmall, Delete: objects.DeleteAll, Client: client, Log: log,
 		Brokers:   func() []notify.Broker { return Brokers(state.Config()) },
 		Publisher: func(b notify.Broker) notify.Publisher { return broker.New(b, network, files) },
+		Sources:   func() []*ais.Bucket { return state.View().Buckets() },
 	})
 }
 
