@@ -302,6 +302,8 @@ func testEventAccess(t *testing.T, people map[string]person) {
 	reader.want(t, 403, "", "GET /ais-events")
 	people["writer"].want(t, 403, "", "PUT /v1/objects/ais-events/hook/x x")
 	root.want(t, 200, "@", `PATCH /v1/config {"notify.webhooks":"hook=http://user:hunter2@`+strings.TrimPrefix(root.url, "http://")+`/?token=hunter2"}`)
+	root.want(t, 400, "", "PUT /ais-events?notification <NotificationConfiguration><QueueConfiguration><Queue>arn:ais:sqs::hook:webhook</Queue>"+
+		"<Event>s3:ObjectRemoved:*</Event></QueueConfiguration></NotificationConfiguration>")
 	for _, who := range []person{root, reader} {
 		if got := who.want(t, 200, "", "GET /v1/config"); bytes.Contains(got.body, []byte("hunter2")) {
 			t.Error("the configuration shows a webhook's password")

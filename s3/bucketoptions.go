@@ -89,6 +89,9 @@ var bucketNotification = bucketDocument[notify.Configuration]{
 		if len(c.Others) > 0 && c.Others[0].XMLName.Local == "EventBridgeConfiguration" {
 			return notImplemented("element", "EventBridgeConfiguration")
 		}
+		if len(c.Rules) > 0 && r.bucket.Name == notify.Bucket {
+			return failWith(codeInvalidArgument, "The bucket of undelivered events cannot have notifications: each delivery would cause another.")
+		}
 		if err := c.CheckWith(r.h.config.Webhooks, r.h.config.Brokers); err != nil {
 			return &failure{code: codeInvalidArgument, message: err.Error(), err: err}
 		}
