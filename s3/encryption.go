@@ -127,7 +127,7 @@ func (h *Handler) checkKeyID(id string) error {
 	if !validKeyID(id) {
 		return failWith(codeKMSNotFound, "Invalid keyId '"+id+"'")
 	}
-	if keys := h.config.KeyIDs; len(keys) > 0 && id != DefaultKeyID && !slices.Contains(keys, id) {
+	if keys := h.config.KeyIDs; len(keys) > 0 && id != DefaultKeyID && !slices.Contains(keys, id) && !h.listsExternalKey(id) {
 		return failWith(codeKMSNotFound, "Key '"+id+"' does not exist")
 	}
 	return nil

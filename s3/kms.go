@@ -2,6 +2,8 @@ package s3
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/ais/ais/seal"
 	"github.com/ais/ais/sse"
@@ -35,11 +37,22 @@ func (h *Handler) externalKey(method sse.Method, keyID string) string {
 	return keyID
 }
 
+// listsExternalKey reports whether a key of the service is its default, or is among Config.KeyIDs by its bare name.
+func (h *Handler) listsExternalKey(keyID string) bool {
+	name := strings.TrimPrefix(h.externalKey(sse.Named, keyID), "arn:aws:kms:")
+	return name != "" && (name == h.config.KMS.Default() || slices.Contains(h.config.KeyIDs, name))
+}
+
 // checkDefaultKey refuses a default encryption under which every write would fail.
 func checkDefaultKey(r *request, d *defaultEncryption) error {
 	name := r.h.externalKey(d.method, d.keyID)
 	if name == "" {
 		return nil
+	}
+	if d.keyID != "" {
+		if err := r.h.checkKeyID(d.keyID); err != nil {
+			return err
+		}
 	}
 	_, _, err := r.h.config.KMS.Newest(name)
 	return err
