@@ -278,6 +278,31 @@ func TestVaultKeyLife(t *testing.T) {
 	r.reads("rotated")
 }
 
+func TestVaultKeyNames(t *testing.T) {
+	t.Parallel()
+	v := startVault(t)
+	v.ask("POST transit/keys/ais-listed")
+	v.ask("POST transit/keys/ais-other")
+	r := startVaultRig(t, v, v.appRoleFlags()...)
+	r.set(map[string]string{"s3.vault_key": "ais-default", "s3.kms_keys": "ais-listed"})
+	r.restart()
+	for _, name := range []string{"ais-default", "arn:aws:kms:ais-listed", "ais-listed"} {
+		r.gets(http.StatusOK, "", "PUT /@/kept "+vaultText, kmsHeaders(name)...)
+	}
+	r.gets(http.StatusBadRequest, "KMS.NotFoundException", "PUT /@/new text", kmsHeaders("ais-other")...)
+	r.gets(http.StatusBadRequest, "KMS.NotFoundException", defaultEncryption("aws:kms", "ais-other"))
+
+	aistore := newAIStoreClient(t, newRaw(r.asked))
+	const setMetadata = `PATCH objects/data/kept?provider=ais {"value":{"n":"1"}}` // it writes the object again
+	for _, other := range []string{defaultEncryption("AES256", ""), defaultEncryption("aws:kms", "ais-default")} {
+		r.gets(http.StatusOK, "", other)
+		aistore.want(t, http.StatusBadRequest, setMetadata)
+	}
+	r.gets(http.StatusOK, "", defaultEncryption("aws:kms", "ais-listed"))
+	aistore.want(t, http.StatusOK, setMetadata)
+	r.reads("kept")
+}
+
 // TestVaultSecondSite moves objects to a cluster with its own transit engine, which is empty at first.
 func TestVaultSecondSite(t *testing.T) {
 	t.Parallel()

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/kms"
 	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/sse"
 )
 
 // revision is how an object differs from the one that it replaces.
@@ -32,8 +34,8 @@ func (r *request) rewrite(on gate.Resource, change revision) (changed bool, err 
 	default:
 		defer func() { _ = old.Close() }() // it was only read
 		o := old.Object()
-		if len(o.Attributes.Encryption) > 0 && on.Bucket.Properties["encryption"] == "" {
-			return false, ais.Errorf(ais.Invalid, "the change would store the object unencrypted, because its bucket has no default encryption")
+		if err := r.checkProtection(on.Bucket, o.Attributes.Encryption); err != nil {
+			return false, err
 		}
 		head, end, err := r.readOld(on.Bucket, old)
 		if err != nil {
@@ -60,6 +62,31 @@ func (r *request) rewrite(on gate.Resource, change revision) (changed bool, err 
 		err = ais.Errorf(ais.Precondition, "the object was deleted meanwhile")
 	}
 	return !ais.IsKind(err, ais.Precondition) && !ais.IsKind(err, ais.StaleMap), err
+}
+
+// checkProtection refuses to take an object out of its envelope if the bucket's default, which the new one gets, is weaker.
+func (r *request) checkProtection(b *ais.Bucket, envelope []byte) error {
+	if len(envelope) == 0 {
+		return nil
+	}
+	if b.Properties["encryption"] == "" {
+		return ais.Errorf(ais.Invalid, "the change would store the object unencrypted, because its bucket has no default encryption")
+	}
+	old, err := sse.Decode(envelope)
+	if err != nil || old.Root < kms.FirstNumber {
+		return err
+	}
+	if envelope, err = r.Envelopes.NewEnvelope(r.context(), b, false, true); err != nil {
+		return err
+	}
+	next, err := sse.Decode(envelope)
+	if err != nil {
+		return err
+	}
+	if next.Root < kms.FirstNumber || next.KeyID != old.KeyID {
+		return ais.Errorf(ais.Invalid, "the change would take the object from its KMS key %q, because that is not the default of its bucket", old.KeyID)
+	}
+	return nil
 }
 
 // readOld returns the content of the object that is being replaced. The caller calls end before it closes old.
