@@ -298,7 +298,9 @@ func TestVaultKeyNames(t *testing.T) {
 		r.gets(http.StatusOK, "", other)
 		aistore.want(t, http.StatusBadRequest, setMetadata)
 	}
-	r.gets(http.StatusOK, "", defaultEncryption("aws:kms", "ais-listed"))
+	r.gets(http.StatusOK, "", defaultEncryption("aws:kms", "arn:aws:kms:ais-listed"))
+	aistore.want(t, http.StatusOK, setMetadata)
+	r.ais("cluster", "new-key")
 	aistore.want(t, http.StatusOK, setMetadata)
 	r.reads("kept")
 }

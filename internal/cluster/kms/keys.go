@@ -63,9 +63,12 @@ func (k *Keys) Run(ctx context.Context) error {
 // Default returns the key of requests that name none, or "" if new objects do not use the service.
 func (k *Keys) Default() string { return k.config.State.View().Config().Get(control.S3VaultKey).Text() }
 
+// Name returns the service's name for a key id, which may have MinIO's prefix.
+func Name(id string) string { return strings.TrimPrefix(id, "arn:aws:kms:") }
+
 // Newest returns the root key for new objects under a key of the service, and its number. It creates one if necessary.
 func (k *Keys) Newest(name string) (uint32, *seal.Key, error) {
-	name = strings.TrimPrefix(name, "arn:aws:kms:") // as MinIO writes it
+	name = Name(name)
 	view := k.config.State.View()
 	id := rootID{name: name, rotation: len(view.Roots())}
 	position, ok := k.find(view, id)

@@ -83,7 +83,8 @@ func (r *request) checkProtection(b *ais.Bucket, envelope []byte) error {
 	if err != nil {
 		return err
 	}
-	if next.Root < kms.FirstNumber || next.KeyID != old.KeyID {
+	sameName := next.Root >= kms.FirstNumber && kms.Name(next.KeyID) == kms.Name(old.KeyID) // a key gets a further root at each rotation
+	if next.Root != old.Root && !sameName {
 		return ais.Errorf(ais.Invalid, "the change would take the object from its KMS key %q, because that is not the default of its bucket", old.KeyID)
 	}
 	return nil
