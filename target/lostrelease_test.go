@@ -2,7 +2,9 @@ package target
 
 import (
 	"context"
+	"errors"
 	"path"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -30,11 +32,40 @@ func (c *spaceCycle) volumeSizes(node *citizen) map[string]int64 {
 }
 
 // Bad sectors hide from an index rebuild that records have left their sets, so the old location lists count again.
-func TestRebuiltIndexLeavesFreedSets(t *testing.T) { rebuildIntoFreedSets(t, false) }
+func TestRebuiltIndexLeavesFreedSets(t *testing.T) { rebuildIntoFreedSets(t, spoilRecords, false) }
 
-func TestFreedSetsAreLeftAfterARestartBeforeTheRepair(t *testing.T) { rebuildIntoFreedSets(t, true) }
+func TestRebuiltIndexLeavesFreedSetsWithoutSignOfDamage(t *testing.T) {
+	rebuildIntoFreedSets(t, cutRecords, false)
+}
 
-func rebuildIntoFreedSets(t *testing.T, restart bool) {
+func TestFreedSetsAreLeftAfterARestartBeforeTheRepair(t *testing.T) {
+	rebuildIntoFreedSets(t, spoilRecords, true)
+}
+
+func spoilRecords(mem *disk.Mem, volumes []string) error {
+	mem.SetHook(func(op disk.Op) error {
+		if op.Kind == disk.OpRead && slices.Contains(volumes, op.Name) && op.Off+op.Len > disk.Alignment {
+			return syscall.EIO
+		}
+		return nil
+	})
+	return nil
+}
+
+func cutRecords(mem *disk.Mem, volumes []string) error {
+	for _, name := range volumes {
+		f, err := mem.OpenFile(name, disk.ReadWrite)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(f.Truncate(disk.Alignment), f.Close()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func rebuildIntoFreedSets(t *testing.T, hide func(mem *disk.Mem, volumes []string) error, restart bool) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newSpaceCycle(t, "ec=2+1")
 		defer c.end()
@@ -46,14 +77,13 @@ func rebuildIntoFreedSets(t *testing.T, restart bool) {
 		c.settled()
 		c.freeAllSets()
 		node.crash(disk.LoseAll)
-		after := c.volumeSizes(node)
-		node.mem.SetHook(func(op disk.Op) error {
-			isNew := before[op.Name] == 0 && after[op.Name] > 0
-			if op.Kind == disk.OpRead && isNew && op.Off+op.Len > disk.Alignment {
-				return syscall.EIO
+		var later []string
+		for name, size := range c.volumeSizes(node) {
+			if before[name] == 0 && size > 0 {
+				later = append(later, name)
 			}
-			return nil
-		})
+		}
+		c.must(hide(node.mem, later))
 		for _, mount := range node.mounts {
 			c.must(disk.PebbleFS(node.mem).RemoveAll(path.Join(mount, ".ais/index")))
 		}

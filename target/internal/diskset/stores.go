@@ -58,7 +58,7 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 	if mode == rebuildIndex && d.lostEnds(store) { // it returns like any lost disk, and is compared then
 		return nil, errors.Join(ais.Errorf(ais.Corrupt, "its volumes have lost their last records"), store.Close())
 	}
-	if rebuilt.Load() && store.LossesAfter(0, &ais.SlotSet{}) != 0 { // a lost record may have replaced an older location list
+	if rebuilt.Load() { // a record that replaced an older location list may be lost, even without a sign of damage
 		end := r.revivals.begin(d.Path)
 		defer end()
 	}
