@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"path"
 	"syscall"
 	"testing"
 
@@ -150,6 +151,20 @@ func TestRemovedVolumeRaisesNoAlarm(t *testing.T) {
 				d.has("k", noise(2, 500))
 				d.must(d.stop(false))
 			}
+		}
+	}
+}
+
+// An offline command may rebuild the index, so the duty must outlast the process.
+func TestRebuildLeavesTheSetsToBeConfirmed(t *testing.T) {
+	c := newScript(t)
+	c.put("k", noise(1, 500))
+	for _, rebuild := range []bool{false, true} {
+		c.must(c.stop(true))
+		c.reopen(rebuild)
+		_, err := c.s.opt.FS.Stat(path.Join(c.s.opt.Dir, RevivedName))
+		if (err == nil) != rebuild {
+			t.Errorf("rebuild %t: the file %s gives %v", rebuild, RevivedName, err)
 		}
 	}
 }

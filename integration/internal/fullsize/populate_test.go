@@ -1,12 +1,14 @@
 package fullsize
 
 import (
+	"os"
 	"os/exec"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/volume"
 )
 
 // slotsOfDisk is what a disk holds among 72, with three copies of each entry. Generated keys keep to so many slots, so
@@ -53,6 +55,7 @@ func (c *cluster) rebuildIndexes(t testing.TB, p *population) {
 		if !state.Success() {
 			t.Fatalf("the index rebuild of %s ended with %s", n.host(), state)
 		}
+		must(t, os.RemoveAll(n.data(volume.RevivedName))) // the data stands for a disk in service, and some of its sets are left out
 		p.rebuildCPU = max(p.rebuildCPU, state.UserTime()+state.SystemTime())
 		p.rebuildMemory = max(p.rebuildMemory, state.SysUsage().(*syscall.Rusage).Maxrss*kib)
 	}

@@ -8,10 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/volume"
 )
-
-// revivedName is the empty file in a mountpath's data directory that carries a revival over a restart.
-const revivedName = "revived"
 
 // revivals remembers that records have come back into use, until their references to coded sets have been repaired.
 // It holds no lock, because a disk may hang in any of its calls.
@@ -30,12 +28,10 @@ func (r *revivals) begin(paths ...*mountpath.Path) (end func()) {
 	return func() { r.ended.Add(1) }
 }
 
-// resume takes over a revival that an earlier process has left.
-func (r *revivals) resume(p *mountpath.Path) {
+// awaitsRelink reports whether an index rebuild or an earlier process has left a revival.
+func awaitsRelink(p *mountpath.Path) bool {
 	_, err := p.FS.Stat(revivedFile(p))
-	if !errors.Is(err, fs.ErrNotExist) {
-		r.begin()()
-	}
+	return !errors.Is(err, fs.ErrNotExist)
 }
 
 // repaired removes the files, unless more than a number of revivals have begun.
@@ -63,7 +59,7 @@ func (r *revivals) write(p *mountpath.Path) {
 	}
 }
 
-func revivedFile(p *mountpath.Path) string { return path.Join(p.Data(), revivedName) }
+func revivedFile(p *mountpath.Path) string { return path.Join(p.Data(), volume.RevivedName) }
 
 // Revivals counts how often records have come back into use since the start. They may point into coded sets that were
 // freed meanwhile. A revival that no earlier process has repaired counts too.

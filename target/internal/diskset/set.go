@@ -75,7 +75,6 @@ func Open(ctx context.Context, opt Options) (*Set, error) {
 		}
 		if store := disks[i].Store(); store != nil {
 			disks[i].loadProgress(store, opt.Paths.Epoch())
-			s.revivals.resume(p)
 		}
 	})
 	if err := errors.Join(errs...); err != nil && ctx.Err() != nil { // an interrupted start says nothing about a disk

@@ -40,14 +40,7 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 	config := r.config.Load()
 	o.Config = *config
 	o.Rebuild = mode == rebuildIndex
-	var rebuilt atomic.Bool // in either mode
-	next := r.watchDamage(o.Events)
-	o.Events = func(e volume.Event) {
-		if e.Kind == volume.EventRebuilt {
-			rebuilt.Store(true)
-		}
-		next(e)
-	}
+	o.Events = r.watchDamage(o.Events)
 	store, err := r.openPatiently(ctx, d, o)
 	if err != nil {
 		return nil, err
@@ -58,8 +51,8 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 	if mode == rebuildIndex && d.lostEnds(store) { // it returns like any lost disk, and is compared then
 		return nil, errors.Join(ais.Errorf(ais.Corrupt, "its volumes have lost their last records"), store.Close())
 	}
-	if rebuilt.Load() { // a record that replaced an older location list may be lost, even without a sign of damage
-		end := r.revivals.begin(d.Path)
+	if awaitsRelink(d.Path) {
+		end := r.revivals.begin()
 		defer end()
 	}
 	d.lastOpen.Store(store)
