@@ -332,7 +332,8 @@ func (c *diskChecker) checkTombstone(s *server, e safety.Event) error {
 			return fmt.Errorf("%v has not agreed to the purge of %s", d, tombstone.name)
 		}
 		for _, r := range d.entries[tombstone.name] {
-			if r.sameKey(tombstone) && r.kind != format.TypeTombstone && r.stamp.Less(tombstone.stamp) && r.in != e.Volume {
+			older := r.sameKey(tombstone) && r.kind != format.TypeTombstone && r.stamp.Less(tombstone.stamp)
+			if older && r.in != e.Volume && !d.ever.belowFloor(r) { // a rebuild that misses a rotted floor reports a loss
 				return fmt.Errorf("%v still has the deleted %v of %s in volume %s", d, r.value, r.name, r.in)
 			}
 		}

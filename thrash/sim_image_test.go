@@ -26,6 +26,7 @@ type diskImage struct {
 	purges  []format.Purge
 	volumes []ais.VolumeID
 	facts   diskFacts
+	ever    diskFacts // has the floors of earlier images too
 }
 
 // diskFacts are the system records of a disk that make other records invalid.

@@ -70,6 +70,7 @@ type diskReader struct {
 	files   map[string]*storedFile
 	changed bool // since image was made
 	image   *diskImage
+	floors  []*format.System // all that it has seen; rot may have destroyed some since
 }
 
 func newDiskReader(s *server, d *simulated.Disk, known *catalog) *diskReader {
@@ -109,8 +110,18 @@ func (d *diskReader) read() *diskImage {
 		d.image = newDiskImage(d.files, d.catalog)
 		d.image.server = d.server
 		d.image.dir = d.disk.Dir()
+		d.noteFloors(d.image.facts.floors)
+		d.image.ever = diskFacts{floors: d.floors}
 	}
 	return d.image
+}
+
+func (d *diskReader) noteFloors(floors []*format.System) {
+	for _, floor := range floors {
+		if !slices.ContainsFunc(d.floors, func(known *format.System) bool { return known.LSN == floor.LSN && known.Name == floor.Name }) {
+			d.floors = append(d.floors, floor)
+		}
+	}
 }
 
 // find returns a record in a volume or location list, valid or not, or nil. Unlike read, it is cheap enough for each write.
