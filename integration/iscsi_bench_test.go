@@ -36,15 +36,15 @@ type diskLoad struct {
 	size          int
 	write, random bool
 	duration      time.Duration // ten times as long with AIS_LONG
-	least         float64       // ratio to tgt on one node. For writes it is about 70 % of the one in docs/performance.md
+	goal          float64       // the least ratio to tgt on one node
 }
 
 var (
-	randomWrites = diskLoad{"random-write-IOPS", 4 << 10, true, true, 12 * time.Second, 0.5}
+	randomWrites = diskLoad{"random-write-IOPS", 4 << 10, true, true, 12 * time.Second, 1}
 	diskLoads    = []diskLoad{
 		randomWrites,
 		{"random-read-IOPS", 4 << 10, false, true, 3 * time.Second, 0.5},
-		{"sequential-write-MiB/s", 1 << 20, true, false, 5 * time.Second, 0.25},
+		{"sequential-write-MiB/s", 1 << 20, true, false, 5 * time.Second, 0.7},
 		{"sequential-read-MiB/s", 1 << 20, false, false, 3 * time.Second, 0.7},
 	}
 )
@@ -137,7 +137,7 @@ func measureDevice(b *testing.B, nodes int) (rates []float64) {
 			line += fmt.Sprintf(", write amplification %.1f, %.0f volumes vacuumed, the volumes hold %.1f times the device",
 				(storedBytes(b, c.nodes)-stored)/bytes, vacuumed()-volumes, volumeBytes(b, c.nodes)/benchDeviceSize)
 		}
-		b.Log(line) // metrics are not printed if the benchmark misses a limit
+		b.Log(line) // metrics are not printed if the benchmark misses a goal
 	}
 	for _, n := range c.nodes {
 		b.Logf("peak memory of node %s: %d MiB", c.id(n), n.peakMemory()>>20)
@@ -224,7 +224,7 @@ func startTgt(b *testing.B) initiator.Config {
 	return config
 }
 
-// BenchmarkISCSIBesideTgt compares one node with tgt on the same file system, and fails if a ratio is below its limit.
+// BenchmarkISCSIBesideTgt compares one node with tgt on the same file system, and fails if a ratio misses its goal.
 func BenchmarkISCSIBesideTgt(b *testing.B) {
 	prereq.Root(b, "to run tgtd")
 	tgt := startTgt(b)
@@ -239,10 +239,10 @@ func BenchmarkISCSIBesideTgt(b *testing.B) {
 		appendRate(b, benchQueueDepth*chunk)/chunk, benchQueueDepth, appendRate(b, 8<<20)/(1<<20))
 	for i, ours := range measureDevice(b, 1) {
 		load, report := diskLoads[i], b.Logf
-		if ours < load.least*theirs[i] {
+		if ours < load.goal*theirs[i] {
 			report = b.Errorf
 		}
-		report("%s: ais %.0f, tgt %.0f, ratio %.2f, limit %.2f", load.name, ours, theirs[i], ours/theirs[i], load.least)
+		report("%s: ais %.0f, tgt %.0f, ratio %.2f, goal %.1f", load.name, ours, theirs[i], ours/theirs[i], load.goal)
 	}
 }
 
