@@ -333,8 +333,9 @@ func (c *diskChecker) checkTombstone(s *server, e safety.Event) error {
 		}
 		for _, r := range d.entries[tombstone.name] {
 			older := r.sameKey(tombstone) && r.kind != format.TypeTombstone && r.stamp.Less(tombstone.stamp)
-			if older && r.in != e.Volume && !d.ever.belowFloor(r) { // a rebuild that misses a rotted floor reports a loss
-				return fmt.Errorf("%v still has the deleted %v of %s in volume %s", d, r.value, r.name, r.in)
+			if older && r.in != e.Volume {
+				return fmt.Errorf("%v still has the deleted %v of %s in volume %s (below a floor that is gone: %t)",
+					d, r.value, r.name, r.in, d.ever.belowFloor(r))
 			}
 		}
 	}
