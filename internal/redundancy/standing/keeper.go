@@ -126,7 +126,8 @@ func (k *Keeper) AwaitServing(ctx context.Context, longest time.Duration) error 
 	return nil
 }
 
-// Recall asks the peers about this node. It must run before the node has sent any other message.
+// Recall asks the peers about this node. It must run before the node has sent any other message, and after the
+// replica has applied its committed entries: the first of those make every founder the only voter.
 func (k *Keeper) Recall(ctx context.Context, endpoint transport.Network, hosts []string) (err error) {
 	start := restore.Start{Generation: k.State.Map().Generation(), Epoch: k.Dir.Record.Epoch, Seat: k.Dir.Boot.Seat,
 		SoleVoter: k.Replica.Status().SoleVoter, Logged: logged(k.Dir)}
