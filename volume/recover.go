@@ -387,6 +387,7 @@ func (s *Store) replay(ctx context.Context) error {
 		}
 		systems = append(systems, more...)
 	}
+	postponeEmptied(tails, systems)
 	r := &replayer{s: s, b: b, tails: tails}
 	if err := r.systems(systems); err != nil {
 		return err

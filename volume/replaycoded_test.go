@@ -100,6 +100,36 @@ func TestNoticeOfRemovalFollowsTheIndexFlush(t *testing.T) {
 	}
 }
 
+func TestRebuildPrefersACopyToTheVolumeThatItLeft(t *testing.T) {
+	c := newScript(t)
+	c.storeCoded()
+	c.put("local", noise(3, 100))
+	c.put("extents", noise(4, 300_000))
+	c.again(true, false)
+	for _, f := range c.s.fileList() {
+		id := f.id
+		var crashed *disk.Mem
+		c.s.opt.watch.batch = func(s *Store) {
+			noticed, err := s.isKey(s.db, noticeKey(id))
+			if err == nil && noticed && crashed == nil {
+				crashed = c.mem.Clone().Crash(rand.New(rand.NewPCG(1, 1)), disk.LoseAll)
+			}
+		}
+		c.must(c.s.obey(c.ctx, &vacuumOrder{ctx: c.ctx, volume: id}))
+		c.must(c.stop(false))
+		c.mem = crashed
+		c.must(c.open(true))
+		c.start()
+		if row, _ := c.s.file(id).known(); row.Count != 0 {
+			t.Errorf("the index has %d records in volume %s, whose loss nobody would report", row.Count, id)
+		}
+		c.must(audit(c.s))
+		c.hasCoded()
+		c.has("local", noise(3, 100))
+		c.has("extents", noise(4, 300_000))
+	}
+}
+
 func TestShardThatWasReleasedTooEarlyIsEmptiedAgain(t *testing.T) {
 	c := newScript(t)
 	shard := c.storeCoded()

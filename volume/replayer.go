@@ -17,6 +17,20 @@ type replayer struct {
 	n     int
 }
 
+// postponeEmptied has the volumes replayed last whose removal was interrupted after its notice. Of two equal records the
+// first stays, and the loss of a volume with a notice would not be reported.
+func postponeEmptied(tails []tail, systems []found) {
+	rank := map[ais.VolumeID]int{}
+	for i := range systems {
+		y, err := format.DecodeSystem(systems[i].payload)
+		if err == nil && y.Kind == format.SystemVolumeGone {
+			rank[y.Volume] = 1
+		}
+	}
+	slices.SortStableFunc(tails, func(a, b tail) int { return rank[a.f.id] - rank[b.f.id] })
+	slices.SortStableFunc(systems, func(a, b found) int { return rank[a.file.id] - rank[b.file.id] })
+}
+
 // systems applies system records: first limits, which say how much of a volume counts, then all that
 // lie within their own volume's limit.
 func (r *replayer) systems(l []found) error {
