@@ -70,15 +70,22 @@ func (b *batch) applyMove(m *move, src *file) error {
 		return b.letGo(m)
 	case live:
 		return nil // it became live after it was looked at: a second pass copies it
-	case m.file != nil:
-		// It was superseded after it was copied: its old place casts no shadow any more, its copy does.
-		return b.noteIfList(m, m.file.id)
+	case m.file != nil: // it was superseded after it was copied
+		if err := b.noteIfList(m, m.file.id); err != nil {
+			return err
+		}
+		if err := b.shadow(m, +1); err != nil {
+			return err
+		}
 	}
-	if b.s.dead(&m.rec) || b.s.isBad(m.from) { // this one cast none
+	if b.s.isBad(m.from) || m.listedAgain() { // this one cast none
 		return nil
 	}
 	return b.shadow(m, -1)
 }
+
+// listedAgain reports whether the record was read through a dead list. Its shadow belongs to a later list of the same place.
+func (m *move) listedAgain() bool { return m.raised && m.from.Volume.Coded() }
 
 // mayLeave reports whether a live tombstone may leave the volumes: its purge is agreed, no older
 // record of its key lies in any volume, and none lies uncounted in a part-vacuumed one. It is asked
@@ -195,8 +202,8 @@ func (b *batch) repoint(m *move) error {
 		return err
 	}
 	x.Place = m.to
-	if m.raised && m.from.Volume.Coded() {
-		x.Shadows++ // a later list names the old place too
+	if m.listedAgain() {
+		x.Shadows++
 	}
 	b.putEntry(rec.Bucket, name, at, &x)
 	return nil
@@ -209,7 +216,7 @@ func castsShadow(t format.Type) bool {
 // shadow notes that one record less (by -1) or more (by +1) of a key lies in the volumes.
 func (b *batch) shadow(m *move, by int) error {
 	rec := &m.rec
-	if !castsShadow(rec.Type) {
+	if !castsShadow(rec.Type) || b.s.dead(rec) {
 		return nil
 	}
 	switch rec.Type {

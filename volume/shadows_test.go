@@ -1,0 +1,61 @@
+package volume
+
+import (
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+)
+
+// wantGoneForGood agrees to the purge of a deleted key, vacuums the volume of its tombstone, and rebuilds the index.
+func (c *script) wantGoneForGood(name string) {
+	c.t.Helper()
+	c.purge()
+	c.sealVolume()
+	tomb, at, _, _, err := c.s.find(c.s.db, nil, plainBucket, name, ais.NullVersion)
+	if err != nil || at != asTomb {
+		c.t.Fatalf("%q has no tombstone: %v", name, err)
+	}
+	c.must(c.s.vacuum(c.ctx, c.s.file(tomb.Place.Volume)))
+	c.again(true, true)
+	c.gone(name, "after a purge and a rebuild")
+}
+
+// deleteDuringVacuum deletes a key after vacuum has found its record live, and before the index points at the copy.
+func (c *script) deleteDuringVacuum(name string, f *file) {
+	c.t.Helper()
+	var deleted atomic.Bool
+	c.mem.SetHook(func(op disk.Op) error {
+		if op.Kind == disk.OpSync && strings.HasSuffix(op.Name, ".vol") && !deleted.Swap(true) {
+			c.delete(name)
+		}
+		return nil
+	})
+	c.must(c.s.vacuum(c.ctx, f))
+	c.mem.SetHook(nil)
+}
+
+func TestCopyOfADamagedRecordCastsAShadow(t *testing.T) {
+	c, f, off := withThreeObjects(t, noise(2, 9000))
+	c.sealVolume()
+	c.spoil(f, off, everyRead)
+	if _, err := readObject(c.s, plainBucket, "k", nil); !ais.IsKind(err, ais.Corrupt) {
+		t.Fatalf("got %v, want damage", err)
+	}
+	c.deleteDuringVacuum("k", f) // the sector can be read again
+	c.wantGoneForGood("k")
+}
+
+func TestCopyOfARecordOfAReturnedSlotCastsAShadow(t *testing.T) {
+	c := newScript(t)
+	c.put("small", noise(1, 3000))
+	shard := c.encodeAll()
+	references, err := c.s.ReadItem(c.ctx, c.itemOf("small"), true)
+	c.must(err)
+	c.must(c.s.GiveUp(c.ctx, c.slotOf("small"), nil, 1))
+	c.must(c.s.Take(c.ctx, references, TakeOptions{}))
+	c.deleteDuringVacuum("small", c.s.codedFile(shard))
+	c.wantGoneForGood("small")
+}
