@@ -12,7 +12,8 @@ import (
 // is damage. The range is noted with its volume. A record in it is lost: it counts as one that is not here when another copy
 // gives it again, and the row then points at the new one (mergeEntry). Until the volume has left nobody lets a tombstone go
 // (mayLeave): what cannot be read now may be found by a rebuild. For the same reason a lost record casts no shadow when another
-// takes its place, and takes none with it when its volume is vacuumed.
+// takes its place, and takes none with it when its volume is vacuumed. Both go by the noted ranges, which outlast the damage. A
+// header that cannot be read makes one range of the whole volume.
 //
 // Damage where the index does not reach, or that an index made anew has found, may hide names: see noteDamage.
 
@@ -119,13 +120,10 @@ func (s *Store) isBad(p place) bool {
 // shade is the shadow that a record casts once another takes its place. One of a missing volume does: the file may come back
 // one day.
 func (s *Store) shade(p place) uint64 {
-	if p.Volume.Coded() && s.isBad(p) {
-		return 0
+	if f := s.file(p.Volume); f != nil && f.missing.Load() || !s.isBad(p) {
+		return 1
 	}
-	if f := s.file(p.Volume); f != nil && !f.missing.Load() && (f.unreadable.Load() || f.isBad(p)) {
-		return 0
-	}
-	return 1
+	return 0
 }
 
 // slotsAt are the slots of the records that lie in a range, or lay there, by the volume's table; all slots if it has none. to 0

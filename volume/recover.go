@@ -245,6 +245,7 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	}
 	if f.unreadable.Load() {
 		row.State = StateQuarantined
+		s.hurt(f, span{0, coveredTo(&row)})
 	}
 	row.Class = f.class
 	f.row = row
@@ -466,6 +467,7 @@ func (s *Store) judgeGaps(f *file, gaps []gap) {
 			e.Kind = EventDamage
 			e.Err = errors.New("previously synced data is no longer a valid record")
 			f.row.State = StateQuarantined
+			s.hurt(f, span{g.from, g.to}) // its records cast no shadows, even if vacuum can read them
 		}
 		s.event(e)
 	}

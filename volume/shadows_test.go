@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -58,4 +59,46 @@ func TestCopyOfARecordOfAReturnedSlotCastsAShadow(t *testing.T) {
 	c.must(c.s.Take(c.ctx, references, TakeOptions{}))
 	c.deleteDuringVacuum("small", c.s.codedFile(shard))
 	c.wantGoneForGood("small")
+}
+
+// overwritten returns a store with two values of "k" in two sealed volumes, and the place of the newer one.
+func overwritten(t *testing.T) (*script, place) {
+	c := newScript(t)
+	c.put("k", noise(1, 3000))
+	c.sealVolume()
+	c.put("k", noise(2, 3000))
+	c.sealVolume()
+	return c, c.placeOf("k")
+}
+
+func TestRecordThatARebuildCouldNotReadTakesNoShadowAway(t *testing.T) {
+	c, newer := overwritten(t)
+	c.delete("k")
+	c.rebuildWithoutRecord(newer)
+	c.must(c.stop(true))
+	c.reopen(false)
+	c.discharge(newer.Volume)
+	c.wantGoneForGood("k")
+}
+
+func TestVolumeWhoseHeaderReturnsTakesNoShadowAway(t *testing.T) {
+	for name, laterVolumes := range map[string]int{"checked at the start": 0, "checked late": checkedAtOpen} {
+		t.Run(name, func(t *testing.T) {
+			c, newer := overwritten(t)
+			for i := range laterVolumes {
+				c.put(fmt.Sprint(i), noise(3, 100))
+				c.sealVolume()
+			}
+			c.must(c.stop(true))
+			c.spoil(c.s.file(newer.Volume), 0, everyRead)
+			c.reopen(false)
+			c.s.checkVolumes(c.ctx, true)
+			c.delete("k")
+			c.must(c.stop(true))
+			c.mem.SetHook(nil)
+			c.reopen(false)
+			c.discharge(newer.Volume)
+			c.wantGoneForGood("k")
+		})
+	}
 }
