@@ -102,3 +102,10 @@ func TestVolumeWhoseHeaderReturnsTakesNoShadowAway(t *testing.T) {
 		})
 	}
 }
+
+func TestTombstoneWaitsForALostShard(t *testing.T) {
+	c := newScript(t)
+	c.s.ShardLost(c.storeCoded())
+	c.delete("small")
+	c.wantGoneForGood("small")
+}

@@ -162,10 +162,10 @@ func (t *shardTable) isLeaving(id ais.VolumeID) bool {
 	return t.leaving[id] != 0
 }
 
-func (t *shardTable) anyLeaving() bool {
+func (t *shardTable) anyLeavingOrLost() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return len(t.leaving) > 0
+	return len(t.leaving) > 0 || len(t.lost) > 0
 }
 
 // unfinished returns the first shard whose release vacuum should take up again, or 0.

@@ -110,7 +110,7 @@ func (s *Store) mayLeave(r kv.Reader, m *move, src *file) bool {
 
 // holdsTombs reports whether a volume may have records that no shadow counts, so that no tombstone may leave src.
 func (s *Store) holdsTombs(src *file) bool {
-	return s.uncounted(src) != nil || s.shards.anyLeaving()
+	return s.uncounted(src) != nil || s.shards.anyLeavingOrLost()
 }
 
 // uncounted returns a volume that is damaged, or partly vacuumed and not src; or nil. Damaged bytes may be read again one
