@@ -1,13 +1,14 @@
 package volume
 
 import (
+	"path"
 	"testing"
 
 	"github.com/ais/ais/disk"
 )
 
 func TestFullDiskWithSeparateIndexOpensWithDamage(t *testing.T) {
-	for _, damage := range []string{"none", "in the tail", "the open volume is missing"} {
+	for _, damage := range []string{"none", "in the tail", "the open volume is missing", "the index is lost"} {
 		c := newScript(t)
 		c.must(c.stop(false))
 		c.mem = disk.NewMem(disk.Options{Capacity: 256 << 20})
@@ -35,6 +36,11 @@ func TestFullDiskWithSeparateIndexOpensWithDamage(t *testing.T) {
 		if x, ok := findings()[damage]; ok {
 			x.hurt(c, f, k.Off+k.Size/2)
 		}
+		if damage == "the index is lost" {
+			c.must(open()) // it gives back the space behind the open volume
+			c.must(c.stop(true))
+			device = newIndexDisk(t)
+		}
 		other, err := c.mem.OpenFile("/other", disk.Create)
 		c.must(err)
 		var end int64
@@ -51,6 +57,10 @@ func TestFullDiskWithSeparateIndexOpensWithDamage(t *testing.T) {
 			continue
 		}
 		c.has("first", noise(1, 100))
+		_, err = c.mem.Stat(path.Join(c.s.opt.Dir, RevivedName))
+		if (err == nil) != (damage == "the index is lost") {
+			t.Errorf("damage %q: the file %s gives %v", damage, RevivedName, err)
+		}
 		c.must(c.stop(false))
 	}
 }

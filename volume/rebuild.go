@@ -74,7 +74,7 @@ func (s *Store) rebuild(ctx context.Context) error {
 	if err := s.endRecovery(); err != nil {
 		return err
 	}
-	if err := s.opt.FS.WriteFileSync(path.Join(s.opt.Dir, RevivedName), nil); err != nil {
+	if err := s.writeFile(path.Join(s.opt.Dir, RevivedName), nil); err != nil {
 		return err
 	}
 	if err := s.swapIndex(fresh); err != nil {

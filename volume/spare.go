@@ -51,6 +51,15 @@ func (o *op) sparePriority() space.Priority {
 	return space.Reclaim
 }
 
+// writeFile durably replaces a small file. On a full disk it takes a spare.
+func (s *Store) writeFile(name string, data []byte) error {
+	err := s.opt.FS.WriteFileSync(name, data)
+	if disk.IsFull(err) {
+		return s.space.Spares().WriteFileSync(name, data)
+	}
+	return err
+}
+
 // writeLink replaces the link to a separate index. On a full disk it overwrites the old one, because a torn link costs
 // only a rebuild.
 func (s *Store) writeLink(name string, link []byte) error {

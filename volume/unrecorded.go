@@ -80,12 +80,7 @@ func (s *Store) keepUnrecorded() error {
 	if len(all) == len(s.unrecorded) {
 		return nil
 	}
-	text := formatUnrecorded(all)
-	err := s.opt.FS.WriteFileSync(s.unrecordedFile(), text)
-	if disk.IsFull(err) {
-		err = s.space.Spares().WriteFileSync(s.unrecordedFile(), text)
-	}
-	if err != nil {
+	if err := s.writeFile(s.unrecordedFile(), formatUnrecorded(all)); err != nil {
 		return fmt.Errorf("cannot record the damage that was found: %w", s.diskError(err))
 	}
 	s.unrecorded = all
