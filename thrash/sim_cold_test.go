@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ais/ais/api"
@@ -47,12 +48,12 @@ func (w *world) preload() {
 		w.wait(purgeWait)
 	}
 	w.await("the disks have shards", 0, func() error {
-		for _, b := range w.servers[0].bays {
-			if len(shardsOn(b)) > 0 {
+		for _, s := range w.servers { // a set is narrower than a large cluster, so one node may have none
+			if slices.ContainsFunc(s.bays, func(b *bay) bool { return len(shardsOn(b)) > 0 }) {
 				return nil
 			}
 		}
-		return errors.New("the first node has none")
+		return errors.New("no node has any")
 	})
 }
 
