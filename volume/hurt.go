@@ -12,8 +12,7 @@ import (
 // is damage. The range is noted with its volume. A record in it is lost: it counts as one that is not here when another copy
 // gives it again, and the row then points at the new one (mergeEntry). Until the volume has left nobody lets a tombstone go
 // (mayLeave): what cannot be read now may be found by a rebuild. For the same reason a lost record casts no shadow when another
-// takes its place, and takes none with it when its volume is vacuumed. Both go by the noted ranges, which outlast the damage. A
-// header that cannot be read makes one range of the whole volume.
+// takes its place, and takes none with it when its volume is vacuumed. Both go by the noted ranges, which outlast the damage.
 //
 // Damage where the index does not reach, or that an index made anew has found, may hide names: see noteDamage.
 
@@ -117,8 +116,8 @@ func (s *Store) isBad(p place) bool {
 	return f != nil && f.isBad(p)
 }
 
-// shade is the shadow that a record casts once another takes its place. One of a missing volume does: the file may come back
-// one day.
+// shade is the shadow that a record casts once another takes its place. One of a volume that is missing or has no header
+// casts one: the file may come back one day.
 func (s *Store) shade(p place) uint64 {
 	if f := s.file(p.Volume); f != nil && f.missing.Load() || !s.isBad(p) {
 		return 1

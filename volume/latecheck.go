@@ -96,7 +96,6 @@ func (f *file) endCheck(placeID ais.VolumeID, size int64, headerErr error) {
 		f.placeID = placeID
 		if headerErr != nil {
 			f.unreadable.Store(true)
-			s.hurt(f, span{0, f.size})
 			found = append(found, badHeader(f.id, headerErr))
 		}
 		if size < f.size {

@@ -245,7 +245,6 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	}
 	if f.unreadable.Load() {
 		row.State = StateQuarantined
-		s.hurt(f, span{0, coveredTo(&row)})
 	}
 	row.Class = f.class
 	f.row = row
