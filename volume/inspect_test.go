@@ -325,3 +325,28 @@ func TestDamagedExtentWithoutEntryLeavesQuarantine(t *testing.T) {
 	}
 	c.must(audit(c.s))
 }
+
+func TestInspectionFindsAnExtentWithoutItsPaddingAfterARebuild(t *testing.T) {
+	c := newScript(t)
+	c.put("large", noise(1, 300_000))
+	row, _, err := c.s.rowAt(c.s.db, currentKey(nil, plainBucket, "large"))
+	c.must(err)
+	extent, _, err := c.s.extentAt(c.s.db, row.First, 0)
+	c.must(err)
+	path := c.s.file(extent.Place.Volume).path
+	c.must(c.stop(true))
+	c.must(c.mem.Truncate(path, extent.Place.Off+extent.Place.Size-1))
+	c.reopen(true)
+
+	hurt := c.inspectAll()
+	if len(hurt) != 1 {
+		t.Fatalf("the inspection finds %d damaged volumes, want 1", len(hurt))
+	}
+	c.discharge(hurt[0].Volume)
+	c.has("large", noise(1, 300_000))
+	report, err := c.s.Check(c.ctx)
+	c.must(err)
+	if len(report.Findings) > 0 {
+		t.Errorf("after the repair, the check finds %+v", report.Findings)
+	}
+}
