@@ -110,7 +110,11 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		return nil, err
 	}
 	brings, cancel := context.WithTimeout(ctx, bringPatience)
-	again, err := l.bring(brings)
+	again := false
+	err = l.whileSourcesAreUp(brings, func(ctx context.Context) (err error) {
+		again, err = l.bring(ctx)
+		return err
+	})
 	if err != nil && brings.Err() != nil && ctx.Err() == nil {
 		if now, e := l.leadItems(); e == nil && len(now) > len(own) {
 			again, err = true, nil
@@ -464,7 +468,7 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 		if l.o.brief {
 			q.Bytes = 0
 		}
-		reply, err := l.t.opt.Peers.Fetch(ctx, r.from, q)
+		reply, err := l.fetch(ctx, r.from, q)
 		if err != nil {
 			return nil, err
 		}

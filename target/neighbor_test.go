@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -120,4 +121,37 @@ func TestCompletionOutlastsASlowFetchOfItsParts(t *testing.T) {
 			t.Errorf("with a slow source: got %+v, %v, want 100 bytes", o, err)
 		}
 	})
+}
+
+// A node whose disks hang still takes calls. A fetch from it must not keep the latch of the key once the node is down.
+func TestNeighborReadGivesUpASourceThatGoesDown(t *testing.T) {
+	for name, size := range map[string]int{"brought here": 100, "read where it lies": adoptMost + 1} {
+		t.Run(name, func(t *testing.T) {
+			runScript(t, 2, 2, func(s *script) {
+				if _, err := s.nodes[2].target.Put(s.ctx, putRequest(s.b, s.key, content("new", size))); err != nil {
+					t.Fatal(err)
+				}
+				s.advanceWatermark()
+				s.fill(false)
+				s.addNode()
+
+				s.links.fetchDelay.Store(int64(time.Hour))
+				began := time.Now()
+				read := s.start(func() (string, error) {
+					reader, err := s.nodes[3].target.Open(s.ctx, s.b, s.key, nil)
+					if err == nil {
+						err = reader.Close()
+					}
+					return "", err
+				})
+				s.setState(cmap.Down, 2)
+				<-read.done
+				if waited := time.Since(began); !ais.IsKind(read.err, ais.Unavailable) || waited >= bringPatience {
+					t.Errorf("got %v after %v, want Unavailable as soon as the source is down", read.err, waited)
+				}
+				s.links.fetchDelay.Store(0)
+				s.wantValue("new", 3)
+			})
+		})
+	}
 }
