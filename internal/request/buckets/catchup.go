@@ -105,6 +105,25 @@ func (k *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 	return b, err
 }
 
+// CreateBucket adds a bucket. Other nodes catch up when they miss its name, so it waits for them only if they could find
+// a snapshot under that name instead.
+func (k *Buckets) CreateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Bucket, error) {
+	b, err := k.Table.CreateBucket(ctx, bucket)
+	if _, _, mayHide := ais.SplitSnapshotName(bucket.Name); err == nil && mayHide {
+		k.spread(ctx, b.Revision)
+	}
+	return b, err
+}
+
+// DeleteBucket deletes an empty bucket. When it returns, no reachable node finds that bucket under its name.
+func (k *Buckets) DeleteBucket(ctx context.Context, name string) error {
+	err := k.Table.DeleteBucket(ctx, name)
+	if err == nil {
+		k.spread(ctx, k.config.State.View().Index())
+	}
+	return err
+}
+
 var _ gate.QuotaKeeper = (*Buckets)(nil)
 
 // KeepQuota implements gate.QuotaKeeper. It does nothing until all nodes are upgraded.

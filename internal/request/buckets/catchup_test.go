@@ -12,11 +12,15 @@ import (
 	"github.com/ais/ais/internal/testing/nodetest"
 )
 
+type alwaysEmpty struct{}
+
+func (alwaysEmpty) Empty(context.Context, *ais.Bucket) (bool, error) { return true, nil }
+
 // start returns the tables of two nodes. The first is the primary.
 func start(t *testing.T) (c *nodetest.Cluster, tables []*Buckets) {
 	c = nodetest.New(t, 2)
 	for _, n := range c.Nodes {
-		k := New(t.Context(), Config{Table: control.NewBuckets(n, nil, time.Now), State: n.State, Network: n.Network.ByID(),
+		k := New(t.Context(), Config{Table: control.NewBuckets(n, alwaysEmpty{}, time.Now), State: n.State, Network: n.Network.ByID(),
 			Primary: func() ais.NodeID { return 1 }, Updated: func(context.Context, *ais.Bucket) {}, Log: slog.New(slog.DiscardHandler)})
 		k.Serve(n.Mux)
 		tables = append(tables, k)
@@ -59,6 +63,33 @@ func TestUpdateWaitsForOtherNodes(t *testing.T) {
 		}
 		if got, _ := c.Nodes[1].View().Bucket("photos"); got.Versioning != ais.VersioningEnabled {
 			t.Error("the change was acknowledged before the other node had applied it")
+		}
+	})
+}
+
+// A lookup catches up only if it finds nothing. It would find a deleted bucket, or the snapshot that a new bucket hides.
+func TestCreationAndDeletionWaitForOtherNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, tables := start(t)
+		lag := func() {
+			c.Nodes[1].Lag(true)
+			time.AfterFunc(Patience/2, func() { c.Nodes[1].Lag(false) })
+		}
+		const name = "photos--monday"
+		lag()
+		if _, err := tables[0].CreateBucket(t.Context(), ais.Bucket{Name: name}); err != nil {
+			t.Fatal(err)
+		}
+		if _, ok := c.Nodes[1].View().Bucket(name); !ok {
+			t.Error("the creation was acknowledged before the other node had applied it")
+		}
+		<-time.After(Patience)
+		lag()
+		if err := tables[0].DeleteBucket(t.Context(), name); err != nil {
+			t.Fatal(err)
+		}
+		if _, ok := c.Nodes[1].View().Bucket(name); ok {
+			t.Error("the deletion was acknowledged before the other node had applied it")
 		}
 	})
 }
