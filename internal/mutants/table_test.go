@@ -189,7 +189,7 @@ func table() []mutation {
 			"volume/inspect.go", edits{"return []writeOf{{x.Write, extentsOf(x.Size)}}, nil": "return []writeOf{{x.Write, 0}}, nil"}},
 		{"an interrupted copy does not keep a volume open", "target", "TestInterruptedCopyLetsItsVolumeClose",
 			"target/internal/diskset/intake.go", edits{"syncErr := store.SyncWrite(": "if copyErr != nil { return copyErr }; syncErr := store.SyncWrite("}},
-		{"a returned disk is compared in full", "target", "TestDiskThatReturnsInAnEarlierStateRevivesNothing",
+		{"a returned disk is compared in full", "target/internal/holding", "TestNoResumeAfterATimeOutOfService",
 			"target/internal/holding/backfill.go", edits{"s.Complete && unbroken &&": "s.Complete && (unbroken || true) &&"}},
 		{"a spare disk keeps its outdated records for the resilver", "target", "TestSpareDiskRepairsTheOthersBeforeItIsErased",
 			"target/internal/holding/step.go", edits{"d.Position == Unplaced && !o.Verified": "false"}},

@@ -48,6 +48,15 @@ func TestNoResumeFromBeforeTheSettledMap(t *testing.T) {
 	}
 }
 
+func TestNoResumeAfterATimeOutOfService(t *testing.T) {
+	for back, want := range map[uint8]bool{5: true, 6: false} {
+		v := Judge(settledFacts(Disk{Claim: Claim{Current: All, Spans: []Span{completeSpan(All, moment(4)), openSpan(All, moment(back))}}}))
+		if got := v.Resumes(0, 1); got != want {
+			t.Errorf("complete up to map 4, and in service from map %d: resumes %v, want %v", back, got, want)
+		}
+	}
+}
+
 func TestReplicaDiskKeepsNoReplacedRecords(t *testing.T) {
 	const counts = 1<<1 | 1<<3
 	f := settledFacts(Disk{Claim: inSyncClaim(), Held: counts, Aim: 1}, Disk{Claim: inSyncClaim(), Held: counts, Position: 1})
