@@ -14,15 +14,22 @@ func (c *script) slotOf(name string) *ais.SlotSet {
 	return slots
 }
 
-// A slot with a coded object moves to another disk and back. Then its bucket changes to copies, and the index is lost.
-func TestObjectOfAReturnedSlotSurvivesARebuildAfterItLeftItsSet(t *testing.T) {
-	c := newScript(t)
+// storeListedTwice erasure-codes the object "small", gives its slot up, and takes it again.
+func (c *script) storeListedTwice() ais.VolumeID {
+	c.t.Helper()
 	c.put("small", noise(1, 3000))
 	shard := c.encodeAll()
 	references, err := c.s.ReadItem(c.ctx, c.itemOf("small"), true)
 	c.must(err)
 	c.must(c.s.GiveUp(c.ctx, c.slotOf("small"), nil, 1))
 	c.must(c.s.Take(c.ctx, references, TakeOptions{}))
+	return shard
+}
+
+// A slot with a coded object moves to another disk and back. Then its bucket changes to copies, and the index is lost.
+func TestObjectOfAReturnedSlotSurvivesARebuildAfterItLeftItsSet(t *testing.T) {
+	c := newScript(t)
+	shard := c.storeListedTwice()
 	c.vacuum(c.s.codedFile(shard))
 	c.again(true, true)
 	c.has("small", noise(1, 3000))

@@ -51,12 +51,7 @@ func TestCopyOfADamagedRecordCastsAShadow(t *testing.T) {
 
 func TestCopyOfARecordOfAReturnedSlotCastsAShadow(t *testing.T) {
 	c := newScript(t)
-	c.put("small", noise(1, 3000))
-	shard := c.encodeAll()
-	references, err := c.s.ReadItem(c.ctx, c.itemOf("small"), true)
-	c.must(err)
-	c.must(c.s.GiveUp(c.ctx, c.slotOf("small"), nil, 1))
-	c.must(c.s.Take(c.ctx, references, TakeOptions{}))
+	shard := c.storeListedTwice()
 	c.deleteDuringVacuum("small", c.s.codedFile(shard))
 	c.wantGoneForGood("small")
 }
