@@ -123,30 +123,35 @@ func TestCompletionOutlastsASlowFetchOfItsParts(t *testing.T) {
 	})
 }
 
+// readFromHungSource has a new home, node 3, begin to read an object from node 2, whose disks hang.
+func (s *script) readFromHungSource(size int) *clientCall {
+	s.t.Helper()
+	if _, err := s.nodes[2].target.Put(s.ctx, putRequest(s.b, s.key, content("new", size))); err != nil {
+		s.t.Fatal(err)
+	}
+	s.advanceWatermark()
+	s.fill(false)
+	s.addNode()
+	s.links.fetchDelay.Store(int64(time.Hour))
+	return s.start(func() (string, error) {
+		reader, err := s.nodes[3].target.Open(s.ctx, s.b, s.key, nil)
+		if err == nil {
+			err = reader.Close()
+		}
+		return "", err
+	})
+}
+
 // A node whose disks hang still takes calls. A fetch from it must not keep the latch of the key once the node is down.
 func TestNeighborReadGivesUpASourceThatGoesDown(t *testing.T) {
 	for name, size := range map[string]int{"brought here": 100, "read where it lies": adoptMost + 1} {
 		t.Run(name, func(t *testing.T) {
 			runScript(t, 2, 2, func(s *script) {
-				if _, err := s.nodes[2].target.Put(s.ctx, putRequest(s.b, s.key, content("new", size))); err != nil {
-					t.Fatal(err)
-				}
-				s.advanceWatermark()
-				s.fill(false)
-				s.addNode()
-
-				s.links.fetchDelay.Store(int64(time.Hour))
-				began := time.Now()
-				read := s.start(func() (string, error) {
-					reader, err := s.nodes[3].target.Open(s.ctx, s.b, s.key, nil)
-					if err == nil {
-						err = reader.Close()
-					}
-					return "", err
-				})
+				read := s.readFromHungSource(size)
+				began := time.Now() // a script has a simulated clock
 				s.setState(cmap.Down, 2)
 				<-read.done
-				if waited := time.Since(began); !ais.IsKind(read.err, ais.Unavailable) || waited >= bringPatience {
+				if waited := time.Since(began); !ais.IsKind(read.err, ais.Unavailable) || waited >= lookPatience {
 					t.Errorf("got %v after %v, want Unavailable as soon as the source is down", read.err, waited)
 				}
 				s.links.fetchDelay.Store(0)
@@ -154,4 +159,14 @@ func TestNeighborReadGivesUpASourceThatGoesDown(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestNeighborReadGivesUpASourceThatStaysSilent(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		read := s.readFromHungSource(adoptMost + 1)
+		<-read.done
+		if !errors.Is(read.err, context.DeadlineExceeded) {
+			t.Errorf("got %v, want a timeout", read.err)
+		}
+	})
 }
