@@ -14,39 +14,48 @@ import (
 // free removes what is here of those of some sets that nobody needs, and gives the others. Nobody needs a set if every target says
 // so, or is away and has no entry for it, under a map that is the newest before and after they were asked, while the shards here are marked as
 // leaving. A store that is about to need the set has noted so before it asks whether the shards stay (Confirm): so either it is heard
-// here, or it hears of the mark.
-func (s *Sets) free(ctx context.Context, m *cmap.Map, sets []ais.SetID) (needed []ais.SetID, err error) {
+// here, or it hears of the mark. The doubted sets may have stayed only for lack of an answer or of the newest map.
+func (s *Sets) free(ctx context.Context, m *cmap.Map, sets []ais.SetID) (needed, doubted []ais.SetID, err error) {
 	if m.Settled() == 0 || !s.newest(m) {
-		return sets, nil
+		return sets, sets, nil
 	}
 	// First without marks: nearly all sets are needed, and their stores are not to be disturbed.
-	idle := s.unneeded(ctx, m, sets)
+	idle, doubted := s.unneeded(ctx, m, sets)
 	if len(idle) == 0 {
-		return sets, nil
+		return sets, doubted, nil
 	}
 	s.mark(idle, true)
 	defer s.mark(idle, false)
-	idle = s.unneeded(ctx, m, idle)
+	idle, doubtedLater := s.unneeded(ctx, m, idle)
 	if !s.newest(m) {
-		return sets, nil
+		return sets, sets, nil
 	}
 	for _, set := range idle {
-		if e := s.removeUnneeded(m, set); e != nil && err == nil {
-			err = e
+		failed := s.removeUnneeded(m, set)
+		if failed == nil {
+			s.noteReleased(set) // a node may have received a shard since the holders were told
 		}
+		err = cmp.Or(err, failed)
 	}
-	return slices.DeleteFunc(slices.Clone(sets), func(set ais.SetID) bool { return slices.Contains(idle, set) }), err
+	needed = slices.DeleteFunc(slices.Clone(sets), func(set ais.SetID) bool { return slices.Contains(idle, set) })
+	return needed, append(doubted, doubtedLater...), err
 }
 
 // Released says that a store here needs a shard no more. If that was the last one, the set can go: all who hold something of it look then.
 func (s *Sets) Released(v ais.VolumeID) {
 	set, _ := v.Shard()
+	s.noteReleased(set)
+	s.hurtSet(v)
+}
+
+// noteReleased has the next round tell the nodes that then have a shard of a set.
+func (s *Sets) noteReleased(set ais.SetID) {
 	s.mu.Lock()
 	if len(s.released) < hurtMost {
 		s.released[set] = struct{}{}
 	}
 	s.mu.Unlock()
-	s.hurtSet(v)
+	s.wake()
 }
 
 // tellReleased has the other holders of sets look whether somebody needs them. Whoever does not hear of it looks by itself some time.

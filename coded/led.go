@@ -60,7 +60,7 @@ func (s *Sets) Free(ctx context.Context, sets []ais.SetID) (kept []ais.SetID) {
 		return slices.DeleteFunc(slices.Clone(sets), func(set ais.SetID) bool { return !s.holdsAny(set) })
 	}
 	if held := here(); len(held) > 0 {
-		if _, err := s.free(ctx, s.opt.Map(), held); err != nil {
+		if _, _, err := s.free(ctx, s.opt.Map(), held); err != nil {
 			s.log.Debug("cannot free coded sets yet", "err", err)
 		}
 	}

@@ -35,10 +35,10 @@ func (s *Sets) askReferrers(ctx context.Context, m *cmap.Map, sets []ais.SetID, 
 	return needed, append(silent, m.OutUnsettled()...)
 }
 
-// unneeded returns those of some sets that no target needs.
-func (s *Sets) unneeded(ctx context.Context, m *cmap.Map, sets []ais.SetID) (idle []ais.SetID) {
+// unneeded returns those of some sets that no target needs, and those that stay only for a target that has not answered.
+func (s *Sets) unneeded(ctx context.Context, m *cmap.Map, sets []ais.SetID) (idle, doubted []ais.SetID) {
 	if len(sets) == 0 {
-		return nil
+		return nil, nil
 	}
 	needed, silent := s.askReferrers(ctx, m, sets, 0)
 	for i, set := range sets {
@@ -46,11 +46,12 @@ func (s *Sets) unneeded(ctx context.Context, m *cmap.Map, sets []ais.SetID) (idl
 		case needed[i]:
 		case s.awayMayNeed(ctx, m, silent, set):
 			safety.Mark(s.log, safety.Event{Step: safety.SetKept})
+			doubted = append(doubted, set)
 		default:
 			idle = append(idle, set)
 		}
 	}
-	return idle
+	return idle, doubted
 }
 
 // Abandoned reports whether no other target needs a set. All must say so, except those that were out when the map settled.

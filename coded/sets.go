@@ -95,7 +95,7 @@ type Sets struct {
 	known    map[ais.SetID]*whereabouts
 	hurt     map[ais.SetID]struct{}           // to be mended; at most hurtMost
 	lacking  map[ais.SetID]int                // sets that have lost shards, for Rebuild, and how many more they may lose
-	released map[ais.SetID]struct{}           // that stores here need no more, of which others are to hear; at most hurtMost
+	released map[ais.SetID]struct{}           // that are not needed here any more, of which others are to hear; at most hurtMost
 	leaving  map[ais.VolumeID]int             // shards here that may be removed in a moment, and by how many callers
 	locating map[ais.SetID]chan struct{}      // closed when known is new
 	placing  map[ais.VolumeID]ais.MountpathID // of shards that are being written here

@@ -264,8 +264,7 @@ func appendUpTo(sets []ais.SetID, most int, set ais.SetID) []ais.SetID {
 // review frees those of some sets, which are in order, that nobody needs, and finds what there is to do about the others.
 func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error {
 	m := s.opt.Map()
-	unsure := !calm(m) || !s.newest(m)
-	needed, err := s.free(ctx, m, sets)
+	needed, doubted, err := s.free(ctx, m, sets)
 	for _, set := range sets {
 		if _, stays := slices.BinarySearch(needed, set); !stays {
 			s.record(set, verdict{unsure: true}) // its removal may have failed
@@ -276,10 +275,10 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 		return err
 	}
 	found := s.takeStock(ctx, m, needed, forRepair, nil)
-	unsure = unsure || len(found.missing)+len(found.paused) > 0
+	unsure := !calm(m) || len(found.missing)+len(found.paused) > 0
 	for at, set := range needed {
 		v, lacking := s.judge(m, found, at, set, f)
-		v.unsure = unsure
+		v.unsure = unsure || slices.Contains(doubted, set)
 		s.record(set, v)
 		data, parity, _ := set.Shape()
 		s.noteLacking(set, parity-found.unavailable(at, data+parity), lacking)

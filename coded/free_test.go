@@ -1,0 +1,67 @@
+package coded
+
+import (
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/shard"
+)
+
+// answerNews has each target do the rounds that Run does without a change of the map or the disks.
+func (n *town) answerNews() {
+	n.t.Helper()
+	for range 3 {
+		for _, target := range n.cluster.Load().Targets() {
+			if _, err := n.nodes[target.ID].tendSets(n.t.Context(), byName); err != nil {
+				n.t.Fatal(err)
+			}
+		}
+	}
+}
+
+func TestShardThatMovesAfterItsReleaseIsFreed(t *testing.T) {
+	n := newTown(t, 3, 1)
+	var sets []ais.SetID
+	for seed := range uint64(20) {
+		sets = append(sets, n.encode(1, 2, 1, bodies(seed, 2, shard.Align)))
+	}
+	n.join(4, ais.RoleTarget, 1)
+	for _, set := range sets {
+		n.nodes[1].home.need(set, false)
+		n.nodes[1].Released(set.Volume(0))
+	}
+	n.nodes[1].tellReleased(t.Context())
+	for _, set := range sets {
+		for id := range ais.NodeID(3) {
+			if err := n.nodes[id+1].tend(t.Context(), set); err != nil { // a move that was planned before
+				t.Fatal(err)
+			}
+		}
+	}
+	if n.nodes[4].Vacant() {
+		t.Fatal("no shard has moved")
+	}
+	n.answerNews()
+	for id, one := range n.nodes {
+		if !one.Vacant() {
+			t.Errorf("node %v keeps a shard", id)
+		}
+	}
+}
+
+func TestSetThatStaysForAMissingAnswerIsReviewedAgain(t *testing.T) {
+	n := newTown(t, 3, 1)
+	older := n.cluster.Load()
+	n.join(worker+1, ais.RoleWorker, 0)
+	set := n.encode(1, 2, 1, bodies(1, 2, shard.Align))
+	n.encode(1, 2, 1, bodies(2, 2, shard.Align)) // it is needed for sure
+	n.nodes[1].home.need(set, false)
+	n.nodes[3].opt.Map = func() *cmap.Map { return older } // it says what it has, but not what it needs
+	if err := n.nodes[2].Tend(t.Context()); err != nil || !n.nodes[2].holdsAny(set) {
+		t.Fatalf("got %v, and the shard kept: %t", err, n.nodes[2].holdsAny(set))
+	}
+	if again := n.nodes[2].backlog.sets(); len(again) != 1 {
+		t.Errorf("%d sets are to be reviewed again, want 1", len(again))
+	}
+}
