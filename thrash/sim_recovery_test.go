@@ -185,7 +185,7 @@ func (w *world) spaceReturned() error {
 	}
 	for _, n := range c.Nodes {
 		if n.Shards != nil && n.Shards.Shards > 0 {
-			return fmt.Errorf("node %s has %d shards", n.ID, n.Shards.Shards)
+			return fmt.Errorf("node %s has %d shards; the disks have %v", n.ID, n.Shards.Shards, w.shardFiles())
 		}
 		for _, m := range n.Mountpaths {
 			if m.Used > emptyBytes {
@@ -194,6 +194,17 @@ func (w *world) spaceReturned() error {
 		}
 	}
 	return nil
+}
+
+func (w *world) shardFiles() (files []string) {
+	for _, s := range w.servers {
+		for _, b := range s.bays {
+			for _, file := range shardsOn(b) {
+				files = append(files, s.name()+file)
+			}
+		}
+	}
+	return files
 }
 
 func (w *world) deleteEverything() error {
