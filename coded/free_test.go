@@ -1,6 +1,7 @@
 package coded
 
 import (
+	"sync"
 	"testing"
 
 	"github.com/ais/ais"
@@ -63,5 +64,30 @@ func TestSetThatStaysForAMissingAnswerIsReviewedAgain(t *testing.T) {
 	}
 	if again := n.nodes[2].backlog.sets(); len(again) != 1 {
 		t.Errorf("%d sets are to be reviewed again, want 1", len(again))
+	}
+}
+
+func TestShardThatIsRebuiltWhileItsSetIsFreedIsFreed(t *testing.T) {
+	n := newTown(t, 3, 1)
+	set := n.encode(1, 2, 1, bodies(1, 2, shard.Align))
+	holders := n.cluster.Load().Holders(set)
+	rebuilder, receiver := n.nodes[holders[0]], n.nodes[holders[2]]
+	if err := receiver.remove(set); err != nil {
+		t.Fatal(err)
+	}
+	free := sync.OnceFunc(func() {
+		n.nodes[1].home.need(set, false)
+		n.nodes[1].Released(set.Volume(0))
+		n.answerNews()
+	})
+	if err := rebuilder.rebuild(t.Context(), set, func(int64) { free() }); err != nil {
+		t.Fatal(err)
+	}
+	if !rebuilder.Vacant() || receiver.Vacant() {
+		t.Fatal("the shard has not arrived after the others were freed")
+	}
+	n.answerNews()
+	if !receiver.Vacant() {
+		t.Error("the rebuilt shard stays")
 	}
 }

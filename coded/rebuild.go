@@ -144,7 +144,11 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 			return nil
 		},
 		checksum: func(i int) (uint64, error) { return computed[i].Checksum(set.Volume(i)), nil }}
-	if err := f.run(ctx); err != nil {
+	err = f.run(ctx)
+	if !s.holdsAny(set) {
+		s.noteReleased(set) // it may have been freed before the new shards arrived
+	}
+	if err != nil {
 		return err
 	}
 	s.counts.mended.Add(int64(bits.OnesCount32(t.lost)))
