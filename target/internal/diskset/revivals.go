@@ -3,6 +3,7 @@ package diskset
 import (
 	"errors"
 	"io/fs"
+	"iter"
 	"log/slog"
 	"path"
 	"sync/atomic"
@@ -34,15 +35,16 @@ func awaitsRelink(p *mountpath.Path) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// repaired removes the files, unless more than a number of revivals have begun.
-func (r *revivals) repaired(count uint64, paths []*mountpath.Path) {
-	for _, p := range paths {
+// repaired removes the files, unless more than a number of revivals have begun. serving must look at each disk only when
+// its turn comes: an index rebuild writes the file while the disk does not serve, and before its revival begins.
+func (r *revivals) repaired(count uint64, serving iter.Seq2[*Disk, *volume.Store]) {
+	for d := range serving {
 		if r.begun.Load() != count {
 			return
 		}
-		_ = p.FS.Remove(revivedFile(p)) // a file that stays costs one needless repair
+		_ = d.Path.FS.Remove(revivedFile(d.Path)) // a file that stays costs one needless repair
 		if r.begun.Load() != count {
-			r.write(p)
+			r.write(d.Path)
 		}
 	}
 }
@@ -66,7 +68,7 @@ func revivedFile(p *mountpath.Path) string { return path.Join(p.Data(), volume.R
 func (s *Set) Revivals() uint64 { return s.revivals.ended.Load() }
 
 // Relinked says that a repair has ended which began when Revivals returned count.
-func (s *Set) Relinked(count uint64) { s.revivals.repaired(count, s.servingPaths()) }
+func (s *Set) Relinked(count uint64) { s.revivals.repaired(count, s.Serving()) }
 
 func (s *Set) servingPaths() (paths []*mountpath.Path) {
 	for d := range s.Serving() {
