@@ -120,6 +120,9 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 		if err != nil {
 			return nil, err
 		}
+		if s.pendingFloors.cover(&o.rec) {
+			return nil, ais.Errorf(ais.StaleMap, "slot %d is being dropped from this mountpath", o.rec.Slot)
+		}
 		if opt.Copies != 0 {
 			o.copies = opt.Copies
 		}

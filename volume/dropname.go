@@ -27,7 +27,7 @@ func (s *Store) DropName(ctx context.Context, bucket ais.BucketID, name string, 
 // DropName is Store.DropName for who has the latch of the name.
 func (t *Tx) DropName(upTo ais.Stamp, records [][]byte) error {
 	s, bucket, name := t.s, t.bucket, t.name
-	lsn, end := s.pendingFloors.begin(s.opt.Clock) // before those of the records, which it does not cover
+	lsn, end := s.pendingFloors.begin(s.opt.Clock, nil, nil) // before those of the records, which it does not cover
 	defer end()
 	first, err := s.replacement(bucket, name, records)
 	if err != nil {

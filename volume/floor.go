@@ -20,7 +20,7 @@ import (
 // elsewhere now. One record is written and synced: what came before it is dead for replay, rebuild and vacuum,
 // whatever happens next, and marks of the slots with it (unless only buckets go). under becomes what Since
 // says of them. The rows go in the background; who touches a slot before that waits for its own. The caller
-// sees to it that nobody writes the slots here meanwhile.
+// sees to it that no new write is sent here; one that is still on its way may fail as StaleMap.
 func (s *Store) GiveUp(ctx context.Context, slots *ais.SlotSet, buckets []ais.BucketID, under ais.MapVersion) error {
 	if err := s.enter(); err != nil {
 		return err
@@ -29,7 +29,7 @@ func (s *Store) GiveUp(ctx context.Context, slots *ais.SlotSet, buckets []ais.Bu
 	if buckets != nil && len(buckets) == 0 || slots.Count() == 0 {
 		return nil
 	}
-	lsn, end := s.pendingFloors.begin(s.opt.Clock)
+	lsn, end := s.pendingFloors.begin(s.opt.Clock, slots, buckets)
 	defer end()
 	return s.submit(s.systemOpAt(&format.System{Kind: format.SystemFloors, All: buckets == nil, Buckets: buckets,
 		LSN: lsn, Version: under, Slots: slots}, lsn))

@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"context"
 	"strings"
 	"sync"
 	"testing"
@@ -47,4 +48,68 @@ func TestRecordThatIsCodedWhileItIsDroppedStaysDropped(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The repetition of a write overtakes the floor. It would lose to the record that the floor then drops, and be in no index.
+func TestRecordThatArrivesWhileItsSlotIsDroppedStaysDropped(t *testing.T) {
+	for name, buckets := range map[string][]ais.BucketID{"slot": nil, "bucket": {plainBucket}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newScript(t)
+				c.put("a", noise(1, 100))
+				records := c.keepCopies("a")["a"].records
+
+				var refusal error
+				c.duringGiveUp(c.slotOf("a"), buckets, func() {
+					c.s.Adopt(records, AdoptOptions{Cold: true, New: true}, func(err error) { refusal = err })
+				})
+				if !ais.IsKind(refusal, ais.StaleMap) {
+					t.Errorf("got %v, want kind StaleMap", refusal)
+				}
+				c.gone("a", "in the live index")
+				c.again(true, true)
+				c.gone("a", "after an index rebuild")
+			})
+		})
+	}
+}
+
+func TestDropRefusesNoRecordOfAnotherBucketOrSlot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newScript(t)
+		c.put("a", noise(1, 100))
+		records := c.keepCopies("a")["a"].records
+		adoptAgain := func() { c.must(adopt(c.s, true, records...)) }
+		c.duringGiveUp(c.slotOf("a"), []ais.BucketID{versionedBucket}, adoptAgain)
+		c.duringGiveUp(slotsOf(c.s.opt.Slot(plainBucket, "a")^1), nil, adoptAgain)
+		c.has("a", noise(1, 100))
+	})
+}
+
+// duringGiveUp calls do while the sync of a floor hangs. The fill lanes run meanwhile. It needs a synctest bubble.
+func (c *script) duringGiveUp(slots *ais.SlotSet, buckets []ais.BucketID, do func()) {
+	c.t.Helper()
+	ctx, stop := context.WithCancel(c.ctx)
+	var lanes sync.WaitGroup
+	defer lanes.Wait()
+	defer stop()
+	for i := range c.s.fills {
+		lanes.Go(func() { c.s.runSmallLane(ctx, &c.s.fills[i]) })
+	}
+
+	small := c.s.small.current.path
+	synced := make(chan struct{})
+	c.mem.SetHook(func(op disk.Op) error {
+		if op.Kind == disk.OpSync && op.Name == small {
+			<-synced
+		}
+		return nil
+	})
+	done := make(chan error, 1)
+	go func() { done <- c.s.GiveUp(c.ctx, slots, buckets, 1) }()
+	synctest.Wait()
+	do()
+	synctest.Wait()
+	close(synced)
+	c.must(<-done)
 }
