@@ -150,7 +150,7 @@ func (s *Store) noteMissing() error {
 		if s.file(id) != nil {
 			continue
 		}
-		removed, err := s.isKey(s.db, noticeKey(id)) // a replay may have met the notice before the list
+		removed, err := s.isKey(s.db, noticeKey(id))
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/ais/ais/disk"
@@ -132,4 +133,27 @@ func TestVolumeListBesideARemoval(t *testing.T) {
 	c.mem.SetHook(nil)
 	c.again(true, true)
 	c.gone("k", "its volume is removed")
+}
+
+// A volume stays after its notice, and is needed again because the copy of its record is lost. A newer list names it. The
+// notice is then replayed after that list, because the removal of its own volume is interrupted too.
+func TestObsoleteNoticeHidesNoMissingVolume(t *testing.T) {
+	isRemoval := func(op disk.Op) bool { return op.Kind == disk.OpRemove }
+	c := newScript(t)
+	c.put("k", []byte("x"))
+	needed := c.newVolume()
+	c.keep()
+	d := c.left(isRemoval, func() { c.vacuum(needed) })
+	noticed := c.s.small.current.id
+	d.must(d.mem.Remove(c.s.cold.small.path))
+	d.reopen(true)
+	d.has("k", []byte("x"))
+	d.keep()
+
+	e := d.left(isRemoval, func() { d.must(d.s.vacuum(d.ctx, d.s.file(noticed))) })
+	e.must(e.mem.Remove(needed.path))
+	e.reopen(true)
+	if !slices.ContainsFunc(e.reported(EventMissing), func(x Event) bool { return x.Volume == needed.id }) {
+		t.Errorf("got %v, want volume %s reported as missing", e.damage, needed.id)
+	}
 }

@@ -20,7 +20,7 @@ type systemState struct {
 	purges  facts
 	losses  map[ais.VolumeID]*loss
 	pending []*loss        // found, and in no system record yet
-	listed  []ais.VolumeID // in order of id
+	listed  []ais.VolumeID // as the newest list has them, in order of id; a newer notice overrides it
 	settled ais.MapVersion
 	made    ais.MapVersion // when the store was made
 	hasMade bool           // a record says so
@@ -142,6 +142,7 @@ func (b *batch) takeEffect(y *format.System, record ais.LSN) error {
 		if y.Volume.Coded() {
 			return b.resumeRelease(y.Volume, record)
 		}
+		return b.dropIfBeforeList(y.Volume, record)
 	case format.SystemVolumeList:
 		// A full list is newer than every notice that a volume has gone.
 		return b.dropGone(record)
@@ -171,6 +172,15 @@ func (b *batch) dropSystem(key []byte) error {
 		b.setDeadList(ais.VolumeID(binary.BigEndian.Uint64(key[2:])), x.Place.Volume, true)
 	}
 	return nil
+}
+
+// dropIfBeforeList is dropGone for a notice that is applied after a newer list, which may name its volume again.
+func (b *batch) dropIfBeforeList(volume ais.VolumeID, notice ais.LSN) error {
+	list, ok, err := b.systemRowAt(systemKey(nil, &format.System{Kind: format.SystemVolumeList}, 0))
+	if err != nil || !ok || list.LSN < notice {
+		return err
+	}
+	return b.dropSystem(noticeKey(volume))
 }
 
 // dropGone forgets notices of removed volumes older than a full list. For those of data shards see reviewNotice.
@@ -228,11 +238,6 @@ func (s *Store) learn(y *format.System, record ais.LSN) (gone [][]byte, keep boo
 		t.made, t.hasMade = y.Version, true
 	case format.SystemVolumeList:
 		t.listed = slices.Sorted(slices.Values(y.Volumes))
-	case format.SystemVolumeGone:
-		i, found := slices.BinarySearch(t.listed, y.Volume)
-		if found {
-			t.listed = slices.Delete(t.listed, i, i+1)
-		}
 	}
 	return gone, keep
 }
