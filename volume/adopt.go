@@ -121,7 +121,7 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 			return nil, err
 		}
 		if s.pendingFloors.cover(&o.rec) {
-			return nil, ais.Errorf(ais.StaleMap, "slot %d is being dropped from this mountpath", o.rec.Slot)
+			return nil, ais.Errorf(ais.StaleMap, "%q of slot %d is being dropped from this mountpath", o.rec.Key, o.rec.Slot)
 		}
 		if opt.Copies != 0 {
 			o.copies = opt.Copies

@@ -11,7 +11,7 @@ import (
 // DropName makes all records of a name that are here and stamped up to upTo dead, and puts the given ones (in
 // wire form, as a witness has them) in their place, all or nothing. What they refer to must be here; else the
 // error is of kind Precondition, noun payload, and nothing was written. upTo is the newest stamp that the
-// caller has seen of the name here: what has come since stays.
+// caller has seen of the name here: what has come since stays. Adopt meanwhile refuses records up to it as StaleMap.
 //
 // The records become durable first and stay pending, then the floor of the name; one batch then shows both. A
 // crash between the two leaves the records to be merged as any others, and the floor undone.
@@ -27,7 +27,10 @@ func (s *Store) DropName(ctx context.Context, bucket ais.BucketID, name string, 
 // DropName is Store.DropName for who has the latch of the name.
 func (t *Tx) DropName(upTo ais.Stamp, records [][]byte) error {
 	s, bucket, name := t.s, t.bucket, t.name
-	lsn, end := s.pendingFloors.begin(s.opt.Clock, nil, nil) // before those of the records, which it does not cover
+	covers := func(r *format.Record) bool {
+		return r.Bucket == bucket && string(r.Key) == name && !upTo.Less(r.Modified)
+	}
+	lsn, end := s.pendingFloors.begin(s.opt.Clock, covers) // before those of the records, which it does not cover
 	defer end()
 	first, err := s.replacement(bucket, name, records)
 	if err != nil {

@@ -29,7 +29,9 @@ func (s *Store) GiveUp(ctx context.Context, slots *ais.SlotSet, buckets []ais.Bu
 	if buckets != nil && len(buckets) == 0 || slots.Count() == 0 {
 		return nil
 	}
-	lsn, end := s.pendingFloors.begin(s.opt.Clock, slots, buckets)
+	lsn, end := s.pendingFloors.begin(s.opt.Clock, func(r *format.Record) bool {
+		return slots.Has(r.Slot) && (buckets == nil || slices.Contains(buckets, r.Bucket))
+	})
 	defer end()
 	return s.submit(s.systemOpAt(&format.System{Kind: format.SystemFloors, All: buckets == nil, Buckets: buckets,
 		LSN: lsn, Version: under, Slots: slots}, lsn))

@@ -13,8 +13,8 @@ import (
 // LSN to the records that it finds in the index. If a lower floor were about to drop one of those, the list would lift
 // it above that floor, and the next replay would bring it back.
 //
-// Likewise no adopted record may overtake a lower floor of its slot. It could lose to a row that the floor then drops, and
-// so be in no index until the next rebuild.
+// Likewise no adopted record may overtake a lower floor of its slot or name. It could lose to a row that the floor then
+// drops, and so be in no index until the next rebuild.
 //
 // The zero value is ready for use. mu is a leaf.
 type pendingFloors struct {
@@ -23,20 +23,19 @@ type pendingFloors struct {
 }
 
 type pendingFloor struct {
-	slots   *ais.SlotSet   // nil for the floor of a name
-	buckets []ais.BucketID // nil: all
-	ended   chan struct{}
+	covers func(*format.Record) bool // whatever its LSN
+	ended  chan struct{}
 }
 
 // begin returns the LSN of a new floor. end must be called when the floor is applied or has failed.
-func (p *pendingFloors) begin(clock *Clock, slots *ais.SlotSet, buckets []ais.BucketID) (lsn ais.LSN, end func()) {
+func (p *pendingFloors) begin(clock *Clock, covers func(*format.Record) bool) (lsn ais.LSN, end func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.all == nil {
 		p.all = map[ais.LSN]pendingFloor{}
 	}
 	lsn = clock.LSN()
-	p.all[lsn] = pendingFloor{slots: slots, buckets: buckets, ended: make(chan struct{})}
+	p.all[lsn] = pendingFloor{covers: covers, ended: make(chan struct{})}
 	return lsn, func() { p.end(lsn) }
 }
 
@@ -59,14 +58,12 @@ func (p *pendingFloors) lsnAbove(clock *Clock) ais.LSN {
 	return lsn
 }
 
-// cover reports whether the slot and bucket of a record are being given up. The record must have its LSN already.
+// cover reports whether a record is among those that are being dropped. The record must have its LSN already.
 func (p *pendingFloors) cover(r *format.Record) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, floor := range p.all {
-		ofSlot := floor.slots != nil && floor.slots.Has(r.Slot)
-		ofBucket := floor.buckets == nil || slices.Contains(floor.buckets, r.Bucket)
-		if ofSlot && ofBucket {
+		if floor.covers(r) {
 			return true
 		}
 	}

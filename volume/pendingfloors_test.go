@@ -86,8 +86,61 @@ func TestDropRefusesNoRecordOfAnotherBucketOrSlot(t *testing.T) {
 	})
 }
 
-// duringGiveUp calls do while the sync of a floor hangs. The fill lanes run meanwhile. It needs a synctest bubble.
+// An older record arrives behind the floor of its key, and is applied before it. It would lose to the record that the floor
+// then drops, and be in no index.
+func TestRecordThatArrivesWhileItsKeyIsDroppedStaysDropped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newScript(t)
+		c.put("a", []byte("older"))
+		records := c.keepCopies("a")["a"].records
+		c.put("a", []byte("never acknowledged"))
+
+		var refusal error
+		c.duringDropName("a", c.itemOf("a").Modified, func() {
+			c.s.Adopt(records, AdoptOptions{Cold: true, New: true}, func(err error) { refusal = err })
+		})
+		if !ais.IsKind(refusal, ais.StaleMap) {
+			t.Errorf("got %v, want kind StaleMap", refusal)
+		}
+		c.gone("a", "in the live index")
+		c.again(true, true)
+		c.gone("a", "after an index rebuild")
+	})
+}
+
+func TestDropOfAKeyRefusesNoNewerRecordAndNoOtherKey(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		src := newScript(t)
+		src.put("b", []byte("other"))
+		src.put("a", []byte("dropped"))
+		upTo := src.itemOf("a").Modified
+		dropped := src.keepCopies("a")["a"].records
+		src.put("a", []byte("newer"))
+		c := newScript(t)
+		c.must(adopt(c.s, false, dropped...))
+
+		c.duringDropName("a", upTo, func() {
+			for _, k := range src.keepCopies("a", "b") {
+				c.must(adopt(c.s, true, k.records...))
+			}
+		})
+		c.has("a", []byte("newer"))
+		c.has("b", []byte("other"))
+	})
+}
+
 func (c *script) duringGiveUp(slots *ais.SlotSet, buckets []ais.BucketID, do func()) {
+	c.t.Helper()
+	c.duringDrop(func() error { return c.s.GiveUp(c.ctx, slots, buckets, 1) }, do)
+}
+
+func (c *script) duringDropName(name string, upTo ais.Stamp, do func()) {
+	c.t.Helper()
+	c.duringDrop(func() error { return c.s.DropName(c.ctx, plainBucket, name, upTo, nil) }, do)
+}
+
+// duringDrop calls do while the sync of a floor hangs. The fill lanes run meanwhile. It needs a synctest bubble.
+func (c *script) duringDrop(drop func() error, do func()) {
 	c.t.Helper()
 	ctx, stop := context.WithCancel(c.ctx)
 	var lanes sync.WaitGroup
@@ -106,7 +159,7 @@ func (c *script) duringGiveUp(slots *ais.SlotSet, buckets []ais.BucketID, do fun
 		return nil
 	})
 	done := make(chan error, 1)
-	go func() { done <- c.s.GiveUp(c.ctx, slots, buckets, 1) }()
+	go func() { done <- drop() }()
 	synctest.Wait()
 	do()
 	synctest.Wait()
