@@ -67,6 +67,14 @@ func (s *Store) forParts(r kv.Reader, id ais.WriteID, from uint32, fn func(numbe
 	return err
 }
 
+func (s *Store) hasParts(r kv.Reader, id ais.WriteID) (found bool, err error) {
+	err = s.forParts(r, id, 0, func(uint32, *partRow) bool {
+		found = true
+		return false
+	})
+	return found, err
+}
+
 func (b *batch) putUpload(id ais.WriteID, u *uploadRow) {
 	b.key = writeKey(b.key[:0], spaceUploadID, id)
 	b.val = u.append(b.val[:0])
@@ -110,6 +118,14 @@ func (b *batch) unlogUploadItem(slot ais.Slot, copies uint8, id ais.WriteID, num
 	b.key = logKey(b.key[:0], slot, copies, modified)
 	b.del()
 	b.account(slot, copies, uploadHash(id, number, modified), modified, -1)
+}
+
+// unlistUpload makes the UPLOAD of an open upload dead. Its row and its parts are left to the caller.
+func (b *batch) unlistUpload(id ais.WriteID, u *uploadRow) {
+	b.unlive(u.Place, false)
+	b.unlogUploadItem(u.Slot, u.Copies, id, 0, u.Modified)
+	b.key = uploadKey(b.key[:0], u.Bucket, u.Name, id)
+	b.del()
 }
 
 // applyUpload indexes an UPLOAD record.
@@ -224,10 +240,7 @@ func (b *batch) closeUpload(id ais.WriteID, u uploadRow, state uploadState, name
 		Modified: u.Modified, Unix: unix, Shadows: u.Shadows}
 	if u.State == uploadOpen {
 		closed.Shadows += b.s.shade(u.Place)
-		b.unlive(u.Place, false)
-		b.unlogUploadItem(u.Slot, u.Copies, id, 0, u.Modified)
-		b.key = uploadKey(b.key[:0], u.Bucket, u.Name, id)
-		b.del()
+		b.unlistUpload(id, &u)
 	}
 	var failed error
 	err := b.s.forParts(b.r, id, 0, func(number uint32, p *partRow) bool {

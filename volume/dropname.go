@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/safety"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -134,25 +135,59 @@ func (b *batch) dropName(bucket ais.BucketID, name string) error {
 	if err != nil {
 		return err
 	}
+	if err := b.s.unopenedRows(b.r, bucket, name, &rows); err != nil {
+		return err
+	}
 	slot := b.s.opt.Slot(bucket, name)
+	var uploads []*logged // last, when it is known which of their parts stay
 	for i := range rows {
 		l := &rows[i]
 		if !b.s.below(slot, bucket, []byte(name), l.lsn(), l.modified()) {
 			continue
 		}
-		if l.kind == logPart { // gone with its upload, perhaps
-			if _, ok, err := b.s.partAt(b.r, l.id, l.number); err != nil || !ok {
-				if err != nil {
-					return err
-				}
-				continue
-			}
+		if l.kind == logUpload {
+			uploads = append(uploads, l)
+			continue
 		}
 		if err := b.dropRow(slot, l); err != nil {
 			return err
 		}
 	}
+	for _, l := range uploads {
+		if err := b.dropOpening(l.id, &l.upload); err != nil {
+			return err
+		}
+	}
 	return b.liftCurrent(bucket, name)
+}
+
+// unopenedRows appends what rowsOf leaves out: the uploads of a name whose UPLOAD is not here, and their parts.
+func (s *Store) unopenedRows(r kv.Reader, bucket ais.BucketID, name string, l *[]logged) error {
+	return s.forPrefix(r, unclosedUploads.prefix(), func(k, _ []byte) error {
+		id := ais.WriteID(k[2:])
+		u, ok, err := s.uploadAt(r, id)
+		if err != nil || !ok || u.State != uploadUnknown || u.Bucket != bucket || u.Name != name {
+			return err
+		}
+		return s.uploadRows(r, logUpload, id, l)
+	})
+}
+
+// dropOpening takes the UPLOAD of an upload out of the index. The parts that are left wait for another, as in a replay.
+func (b *batch) dropOpening(id ais.WriteID, u *uploadRow) error {
+	if u.State == uploadOpen {
+		b.unlistUpload(id, u)
+	}
+	hasParts, err := b.s.hasParts(b.r, id)
+	if err != nil {
+		return err
+	}
+	if hasParts {
+		b.putUpload(id, &uploadRow{State: uploadUnknown, Copies: u.Copies, Bucket: u.Bucket, Name: u.Name, Slot: u.Slot})
+	} else {
+		b.deleteUpload(id)
+	}
+	return nil
 }
 
 // liftCurrent makes the newest version of a name current that has lost its current one, or whose delete marker

@@ -498,10 +498,7 @@ func (b *batch) dropRow(slot ais.Slot, l *logged) error {
 		if err := b.dropParts(slot, l.id, u); err != nil {
 			return err
 		}
-		b.unlive(u.Place, false)
-		b.unlogUploadItem(slot, u.Copies, l.id, 0, u.Modified)
-		b.key = uploadKey(b.key[:0], u.Bucket, u.Name, l.id)
-		b.del()
+		b.unlistUpload(l.id, u)
 		b.deleteUpload(l.id)
 		return nil
 	case logClosed:

@@ -282,7 +282,7 @@ const (
 	uploadOpen      uploadState = 1
 	uploadCompleted uploadState = 2
 	uploadAborted   uploadState = 3
-	uploadUnknown   uploadState = 4 // a part was found before its upload: only while replaying
+	uploadUnknown   uploadState = 4 // a part is here without its UPLOAD
 )
 
 // uploadRow is what the index knows of a multipart upload. A closed one stays until no record of it

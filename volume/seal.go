@@ -330,8 +330,8 @@ func (s *Store) findUnclosed() error {
 		}
 		if u.State == uploadUnknown {
 			// A copy that was being filled may have had parts before their upload, which is to come yet.
-			parts := false
-			if err := s.forParts(s.db, id, 0, func(uint32, *partRow) bool { parts = true; return false }); err != nil || parts {
+			parts, err := s.hasParts(s.db, id)
+			if err != nil || parts {
 				return err
 			}
 		}
