@@ -3,6 +3,7 @@ package volume
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/ais/ais/disk"
 )
@@ -155,5 +156,43 @@ func TestObsoleteNoticeHidesNoMissingVolume(t *testing.T) {
 	e.reopen(true)
 	if !slices.ContainsFunc(e.reported(EventMissing), func(x Event) bool { return x.Volume == needed.id }) {
 		t.Errorf("got %v, want volume %s reported as missing", e.damage, needed.id)
+	}
+}
+
+// A volume stays after its notice, and is needed again because the copy of its record is lost. The store gets no write.
+func TestStartListsAVolumeThatStayedAfterItsNotice(t *testing.T) {
+	c := newScript(t)
+	c.must(c.s.finishRecovery()) // leaves the next start nothing else to write
+	c.put("k", []byte("x"))
+	needed := c.newVolume()
+	c.keep()
+	c.keep() // this list names the volume of the previous one
+	d := c.left(func(op disk.Op) bool { return op.Kind == disk.OpRemove }, func() { c.vacuum(needed) })
+	d.must(d.mem.Remove(c.s.cold.small.path))
+	d.reopen(true)
+	d.has("k", []byte("x"))
+	d.must(d.s.keep(new(time.Now())))
+	d.must(d.stop(true))
+
+	d.must(d.mem.Remove(needed.path))
+	d.reopen(true)
+	if !slices.ContainsFunc(d.reported(EventMissing), func(x Event) bool { return x.Volume == needed.id }) {
+		t.Errorf("got %v, want volume %s reported as missing", d.damage, needed.id)
+	}
+}
+
+func TestStartWritesAListOnlyIfAVolumeIsInNone(t *testing.T) {
+	c := newScript(t)
+	c.must(c.s.finishRecovery())
+	c.put("k", []byte("x"))
+	for _, due := range []bool{true, false} {
+		c.again(true, false)
+		before := len(c.s.fileList())
+		for range 2 { // the first list makes a volume
+			c.must(c.s.keep(new(time.Now())))
+		}
+		if wrote := len(c.s.fileList()) > before; wrote != due {
+			t.Errorf("the start made a volume: got %v, want %v", wrote, due)
+		}
 	}
 }

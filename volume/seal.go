@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -245,11 +246,37 @@ func (s *Store) writeVolumeList() error {
 	lsn := s.opt.Clock.LSN()
 	y := &format.System{Kind: format.SystemVolumeList}
 	for _, f := range s.fileList() {
-		if row, _ := f.known(); row.State != StateUnlinking && !f.leaving.Load() {
+		if f.staying() {
 			y.Volumes = append(y.Volumes, f.id)
 		}
 	}
 	return s.submit(s.systemOpAt(y, lsn))
+}
+
+// staying reports whether a list of volumes should name the volume.
+func (f *file) staying() bool {
+	row, _ := f.known()
+	return row.State != StateUnlinking && !f.leaving.Load()
+}
+
+// reviewVolumeList makes a list due if a rebuild would not miss some volume: no list names it, or it has stayed after
+// the notice of its removal. Otherwise a start writes none, because that takes a new volume, and the disk may be full.
+func (s *Store) reviewVolumeList() error {
+	s.systemMu.RLock()
+	listed := s.system.listed
+	s.systemMu.RUnlock()
+	for _, f := range s.fileList() {
+		noticed, err := s.isKey(s.db, noticeKey(f.id))
+		if err != nil {
+			return err
+		}
+		_, named := slices.BinarySearch(listed, f.id)
+		if f.staying() && (noticed || !named) {
+			s.listDue.Store(true)
+			break
+		}
+	}
+	return nil
 }
 
 // madeBy gives the version of the name that was written with a stamp, or a blank if it is gone.
@@ -274,8 +301,11 @@ func (t *Tx) madeBy(modified ais.Stamp) (*ais.Object, error) {
 }
 
 // finishRecovery writes what recovery found wanting: tombstones of uploads whose completion was cut
-// off behind the COMMIT, and a list of the volumes.
+// off behind the COMMIT. It also has the keeper replace an outdated list of the volumes.
 func (s *Store) finishRecovery() error {
+	if err := s.reviewVolumeList(); err != nil {
+		return err
+	}
 	for _, x := range s.unclosed {
 		if x.row.Shadows == 0 {
 			if err := s.commitFunc(func(b *batch) error { return b.forgetClosed(x.id) }); err != nil {

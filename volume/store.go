@@ -88,7 +88,7 @@ type Store struct {
 	stopping      context.Context
 	beginStopping context.CancelFunc
 
-	listDue atomic.Bool // a volume was made that no list names yet
+	listDue atomic.Bool // there is a volume that no list names, or only one older than its notice
 	small   smallLane
 	// fills take what fills a copy: cold, so that it does not hold up clients. Each has its slots, and one writes while another
 	// syncs.
