@@ -31,6 +31,7 @@ type link struct {
 // links records the links that a test has blocked. The zero value blocks none.
 type links struct {
 	scans      atomic.Int64 // scan requests, blocked or not
+	fetches    atomic.Int64 // delayed fetches that have begun
 	fetchDelay atomic.Int64 // the time.Duration that each fetch takes
 
 	singleScans atomic.Bool // sources do not know ScanSlots and LocateLogs, as in the first release
@@ -199,6 +200,7 @@ func (p linkedPeers) Words(ctx context.Context, to ais.NodeID, q *replica.Words)
 
 func (p linkedPeers) Fetch(ctx context.Context, to ais.NodeID, q *replica.Fetch) (*replica.Fetched, error) {
 	if delay := time.Duration(p.town.links.fetchDelay.Load()); delay > 0 {
+		p.town.links.fetches.Add(1)
 		select {
 		case <-time.After(delay):
 		case <-ctx.Done():

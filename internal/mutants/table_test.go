@@ -236,7 +236,7 @@ func table() []mutation {
 		{"a replica vouches only for the copy counts that it holds", "target", "TestBackfillIgnoresReplicaOfOtherCopyCount",
 			"target/internal/backfill/compare.go", edits{"if !slices.Contains(c.m.Group(slot, copies), id) {": "if false {"}},
 		{"backfill drops records that an in-sync replica lacks", "target", "TestBackfillDropsUnacknowledgedRecord",
-			"target/internal/backfill/transfer.go", edits{"return store.DropName(ctx, it.Bucket, it.Name, it.Modified, records)": "return nil"}},
+			"target/internal/backfill/unacknowledged.go", edits{"return store.DropName(ctx, it.Bucket, it.Name, it.Modified, records)": "return nil"}},
 		{"a replica backfills only from an in-sync home", "target", "TestBackfillWaitsForInSyncHome",
 			"target/internal/backfill/transfer.go", edits{"if !t.word.Whole || !t.word.Home {": "if false {"}},
 		{"a pre-copied slot is compared before it counts", "target", "TestBackfillFetchesWhatAPrecopyDidNotDeliver",

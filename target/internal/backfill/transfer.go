@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -13,7 +12,6 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
 )
 
 // transfer is the backfill of one slot for one copy count.
@@ -204,42 +202,4 @@ func (t *transfer) pullReadable(ctx context.Context, from ais.NodeID, items []re
 			failures[bucket]++
 		}
 	}
-}
-
-// dropUnacknowledged removes the local items that an in-sync replica neither has nor is writing, except those to keep.
-// That replica was scanned last.
-func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, keep func(*replica.Item) bool) error {
-	for key, it := range t.have {
-		listed := !t.seen[key].Less(it.Modified)
-		if listed || slices.Contains(t.word.Pending, it.Modified) || keep(it) {
-			continue
-		}
-		if err := t.dropIfUnknown(ctx, inSync, it); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// dropIfUnknown asks again before it drops an item, which may have reached the other replica since the scan.
-func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *replica.Item) error {
-	copies := min(t.copies, t.opt.Buckets.Copies(it.Bucket))
-	q := &replica.Look{Map: t.m.Version(), Slot: t.slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}
-	held, err := neighbor.Ask(ctx, t.opt.Peers.Look, inSync, q)
-	if err != nil {
-		return err
-	}
-	if held.Word.Map != t.m.Version() || !held.Word.Whole {
-		return ais.Errorf(ais.Unavailable, "node %s is no longer in sync", inSync)
-	}
-	sameOrNewer := func(theirs replica.Item) bool {
-		return neighbor.KeyOf(&theirs) == neighbor.KeyOf(it) && !theirs.Modified.Less(it.Modified)
-	}
-	if slices.Contains(held.Word.Pending, it.Modified) || slices.ContainsFunc(held.Items, sameOrNewer) {
-		return nil
-	}
-	writers := t.opt.Disks.Writers(t.slot, t.copies)
-	return t.opt.Neighbors.Replace(ctx, inSync, t.slot, writers, held.Items, func(store *volume.Store, records [][]byte) error {
-		return store.DropName(ctx, it.Bucket, it.Name, it.Modified, records)
-	})
 }
