@@ -115,7 +115,7 @@ func (s *Set) release(ctx context.Context, dirs ...string) {
 }
 
 // wipe removes what ais has kept in the directory of a former member: the identity after all that is worth something, so
-// that what is left after a crash is known.
+// that what is left after a crash is known. The volumes go just before it, or a new member there would inherit an index and a tick.
 func (s *Set) wipe(ctx context.Context, p *Path) error {
 	b, err := s.opt.FS.ReadFile(identityName(p.Dir))
 	if err == nil {
@@ -124,8 +124,13 @@ func (s *Set) wipe(ctx context.Context, p *Path) error {
 			err = ais.Errorf(ais.Precondition, "the directory holds mountpath %s", id.Mountpath)
 		}
 	}
-	if err == nil {
-		err = s.clear(ctx, dataDir(p.Dir), identityBase, lockBase)
+	for _, kept := range [][]string{{identityBase, lockBase, volumesBase}, {identityBase, lockBase}} {
+		if err == nil {
+			err = s.clear(ctx, dataDir(p.Dir), kept...)
+		}
+		if err == nil {
+			err = s.opt.FS.SyncDir(dataDir(p.Dir))
+		}
 	}
 	for _, name := range []string{identityName(p.Dir), lockName(p.Dir), dataDir(p.Dir)} {
 		if err == nil {
