@@ -169,6 +169,10 @@ func (a *administrator) putInService(s *server, b *bay) {
 			}
 		case m.ID == b.replaces:
 			err = a.changeDisk(s, api.ForgetMountpath, m.ID)
+			overdue := !b.rejoined.IsZero() && time.Since(b.rejoined) > idleMax
+			if ais.IsKind(err, ais.Precondition) && overdue && len(a.world.lasting) == 0 {
+				err = a.forceForgetDisk(s, m.ID)
+			}
 		case m.State != api.StateEnabled || m.Error != "":
 			err = a.changeDisk(s, api.EnableMountpath, b.Dir())
 			if err != nil && strings.Contains(err.Error(), "or replace it") { // a snapshot from before it was attached
@@ -181,6 +185,16 @@ func (a *administrator) putInService(s *server, b *bay) {
 			return nil
 		}
 		return errors.Join(fmt.Errorf("it was %q", m.State), err)
+	})
+}
+
+// forceForgetDisk is for a disk whose node was given its slots back before it noticed the destruction. With one copy, nobody
+// can tell that the disk accepted no write then. It did not, so nothing may be lost.
+func (a *administrator) forceForgetDisk(s *server, id string) error {
+	a.world.say("%s of %s is forgotten by force", id, s.name())
+	return a.doWithin(clusterMax, func(ctx context.Context, c *api.Client) error {
+		_, err := c.ForgetMountpath(ctx, s.nodeID(), id, true)
+		return err
 	})
 }
 

@@ -45,6 +45,8 @@ type bay struct {
 	drained  bool   // the operator has taken it out of service
 	capacity bool   // it is to be in the capacity pool
 	replaces string // the id of a destroyed mountpath at this place
+
+	rejoined time.Time // when that one was destroyed, if its node was about to be admitted again
 }
 
 func (w *world) addServer(disks int) *server {

@@ -19,12 +19,24 @@ func (f *fault) wipeDisk() bool {
 	}
 	defer f.pauseClients()()
 	old, err := f.admin.mountpath(f.server, f.bay)
+	rejoins := err == nil && f.awaitsAdmission()
 	if err != nil || old.ID == "" || !f.exposure.mayDestroy(f.server, f.bay, wipePatience) {
 		return false
 	}
 	f.destroyDisk(old.ID)
+	if rejoins {
+		f.bay.rejoined = time.Now()
+	}
 	f.undo = f.plugIn
 	return true
+}
+
+// awaitsAdmission reports whether the map has the server, which answers, as down or out.
+func (f *fault) awaitsAdmission() bool {
+	c, err := f.admin.status()
+	return err == nil && slices.ContainsFunc(c.Nodes, func(n api.Node) bool {
+		return n.ID == f.server.nodeID() && (n.State == "down" || n.State == "out")
+	})
 }
 
 func (f *fault) destroyDisk(id string) {
