@@ -150,3 +150,26 @@ func TestLostLastCopiesOfABackfillComeBack(t *testing.T) {
 		})
 	}
 }
+
+// The write keeps its version stamp, which is from before node 1 stood in.
+func TestLostRecordThatALaterSetAcknowledgedComesBack(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		home := s.nodes[3]
+		snapshot := home.mem.Clone()
+		lost := s.links.drop(writeMessages, 3, 2)
+		put := s.startPut(3, "new")
+		s.kill(2)
+		lost.lift()
+		s.wantAcknowledged(put)
+		home.crash(disk.LoseAll)
+		home.mem = snapshot.Crash(home.rng, disk.LoseAll)
+		home.start()
+		s.checkAgainst(3, 1)
+		s.step()
+		s.sleep(townLife)
+		s.wantValue("new", 3) // also without node 2
+		s.revive(2)
+		s.settleMap()
+		s.wantConverged("new", 3, 2)
+	})
+}

@@ -114,6 +114,21 @@ func TestDoubts(t *testing.T) {
 	}
 }
 
+// Only the absent node could give back a claim to the map of the stamp, so the slot would be unavailable without it.
+func TestARecordOfAnEarlierSetCostsTheClaimToTheSharedOne(t *testing.T) {
+	runWithBothRoutes(t, func(r *rig) {
+		r.a.crash()
+		pending := r.stamp(volume.ItemEntry, "last")
+		r.setState(r.b, cmap.Down)
+		r.store(pending, r.next)
+		r.a.start()
+		r.wantNoticed()
+		if want := []Doubt{{0, 2, historyOf(r.m, slotKey{0, 2}).began(1)}}; !slices.Equal(r.a.doubts, want) {
+			r.t.Errorf("doubts %v, want %v", r.a.doubts, want)
+		}
+	})
+}
+
 // silentPeer is the network of a machine on which calls to one node time out.
 type silentPeer struct {
 	*machine

@@ -13,12 +13,19 @@ import (
 
 // together reports whether two nodes were in one replica set.
 func (h history) together(a, b ais.NodeID) bool {
-	for set := range h.sets {
+	_, ok := h.firstShared(0, a, b)
+	return ok
+}
+
+// firstShared returns the first replica set, from one on, that two nodes were in. A write keeps its stamp when the set
+// changes under it, so that is the first one that can have acknowledged a record of set from with both nodes.
+func (h history) firstShared(from int, a, b ais.NodeID) (set int, ok bool) {
+	for set := from; set < len(h.sets); set++ {
 		if h.member(set, a) && h.member(set, b) {
-			return true
+			return set, true
 		}
 	}
-	return false
+	return 0, false
 }
 
 // backfilledFrom reports whether the replica claims a set that a peer was in, and that it was not in itself.
@@ -46,33 +53,34 @@ func (q question) writtenUpTo() ais.Stamp {
 // offers reports whether the replica lists its records of a set for a caller, and after which stamp. Unless its map is
 // as current as the caller's, it cannot tell whether it is still in sync.
 func (c claim) offers(set int, caller ais.NodeID, q question, mapCurrent bool) (after ais.Stamp, ok bool) {
-	if !c.claims(set) {
-		return ais.Stamp{}, false
-	}
 	if c.member(set, caller) {
+		shared, met := c.firstShared(set, caller, c.self)
 		takeoverCopies := c.inSync && mapCurrent
-		return later(q.writtenUpTo(), c.floor(set)), !takeoverCopies
+		return later(q.writtenUpTo(), c.floor(set)), met && c.claims(shared) && !takeoverCopies
 	}
 	after = q.At.Watermark
 	if set > 0 { // a backfill of the first set has copied all earlier records too
 		after = later(after, c.floor(set))
 	}
-	return after, q.Backfilled
+	return after, c.claims(set) && q.Backfilled
 }
 
 // atStake returns the map that the replica must stop claiming if it lacks a record that a peer has offered. Writes of
 // map servingSince and later ones may still be under way.
 //
-// No tombstone for the record can have been purged: the peer has those of the record's own replica set, and none is
-// purged while the history has a later one.
+// No tombstone for the record can have been purged: the peer has those of the set that it shared with this replica, and
+// none is purged while the history has another one.
 func (c claim) atStake(theirs ais.Stamp, peer ais.NodeID, peerInSync bool, servingSince ais.MapVersion) (replica.Moment, bool) {
 	written := momentOf(theirs)
 	set := c.setAt(written)
+	shared, met := c.firstShared(set, c.self, peer)
 	switch {
-	case !c.claims(set), !c.member(set, peer):
+	case !c.claims(set):
 		return 0, false
 	case !c.member(set, c.self): // a backfill has copied the set as a whole
-		return c.began(set), true
+		return c.began(set), c.member(set, peer)
+	case !met, !c.claims(shared):
+		return 0, false
 	case written < c.began(set): // older than the history, and so left to the confirmations
 		return 0, false
 	case mapOf(theirs) >= servingSince:
@@ -80,7 +88,7 @@ func (c claim) atStake(theirs ais.Stamp, peer ais.NodeID, peerInSync bool, servi
 	case peerInSync && !c.everAbsent(peer): // a takeover copies the record
 		return 0, false
 	}
-	return written, true
+	return max(written, c.began(shared)), true // never an earlier map, whose other witnesses may be away
 }
 
 // heirs returns the nodes that became replicas after a map. They can claim that map only through a backfill.
