@@ -173,3 +173,33 @@ func TestLostRecordThatALaterSetAcknowledgedComesBack(t *testing.T) {
 		s.wantConverged("new", 3, 2)
 	})
 }
+
+// Node 2 is in sync at the check, so the record is left to a takeover. But it has no part in that any more.
+func TestLostLastRecordComesBackFromADisplacedReplica(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		home := s.nodes[3]
+		snapshot := home.mem.Clone()
+		// Without a step, in which node 2 could get the commit watermark.
+		if _, err := home.target.Put(s.ctx, putRequest(s.b, s.key, content("new", 100))); err != nil {
+			t.Fatal(err)
+		}
+		home.crash(disk.LoseAll)
+		home.mem = snapshot.Crash(home.rng, disk.LoseAll)
+		s.stall(3)
+		home.start()
+		checkers := map[ais.NodeID]*restore.Checker{}
+		for id := range ais.NodeID(3) {
+			s.checkAtStart(checkers, id+1)
+		}
+		s.addNode()
+		s.checkAtStart(checkers, 4)
+		s.skipToNewestMap(3)
+		ctx, cancel := context.WithCancel(s.ctx)
+		defer cancel()
+		if err := checkers[3].Run(ctx, cancel); err != nil {
+			t.Fatal(err)
+		}
+		s.settleMap()
+		s.wantConverged("new", 4, 3)
+	})
+}

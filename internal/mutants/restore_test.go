@@ -96,6 +96,8 @@ func restoreTable() []mutation {
 			"internal/redundancy/restore/doubts.go", edits{"&& alive(m, id)": "&& false"}},
 		{"restore: a target gives up a backfilled claim if it lacks a copy", "target", "TestLostLastCopiesOfABackfillComeBack",
 			"internal/redundancy/restore/lastrules.go", edits{"c.claims(set) && q.Backfilled": "false"}},
+		{"restore: a peer that is displaced before the takeover is asked again", "target", "TestLostLastRecordComesBackFromADisplacedReplica",
+			"internal/redundancy/restore/visit.go", edits{"!last.late()": "false"}},
 		{"restore: a later replica set may have acknowledged a record", "target", "TestLostRecordThatALaterSetAcknowledgedComesBack",
 			"internal/redundancy/restore/lastrules.go", edits{"met && c.claims(shared) &&": "met && shared == set && c.claims(shared) &&"}},
 		{"restore: a member that has backfilled is confirmed", "internal/redundancy/restore", "TestLostCopyOfABackfillIsNoticedAfterTheMapHasSettled",

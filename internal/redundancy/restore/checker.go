@@ -43,6 +43,7 @@ type Checker struct {
 	ticks     tickBook
 	backlog   backlog
 	doubts    doubtQueue
+	deferrals deferralList
 	responder atomic.Pointer[responder] // nil while the target's records are no evidence
 	checked   atomic.Bool
 	serving   atomic.Bool
@@ -174,7 +175,7 @@ func (c *Checker) Run(ctx context.Context, serve func()) error {
 	return nil
 }
 
-// checkBacklog visits the remaining peers in rounds, until no peer and no doubt is left or ctx ends.
+// checkBacklog visits the remaining peers in rounds, until no peer, doubt or deferral is left or ctx ends.
 func (c *Checker) checkBacklog(ctx context.Context, serve func()) error {
 	var leased time.Time // set before a round, so that each peer gets a visit under the lease
 	for {
@@ -187,6 +188,7 @@ func (c *Checker) checkBacklog(ctx context.Context, serve func()) error {
 			c.responder.Store(nil)
 			return Error{DisksOnly: true}
 		}
+		deferred := c.askDisplaced(ctx)
 		c.recordDoubts(ctx)
 		c.saveBacklog()
 		if ctx.Err() != nil {
@@ -207,7 +209,7 @@ func (c *Checker) checkBacklog(ctx context.Context, serve func()) error {
 			wait = retrySoon
 		case noPeerLeft && now == unleased: // the lease may bring further peers
 			wait = retrySoon
-		case noPeerLeft && c.doubts.empty():
+		case noPeerLeft && c.doubts.empty() && !deferred:
 			return nil
 		}
 		if !flow.Pause(ctx, wait, c.called) {

@@ -178,7 +178,11 @@ func (r *rig) wantNoticed(want ...*machine) {
 // Call implements rpc.Caller for a machine.
 func (n *machine) Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error) {
 	all := n.r.machines()
-	peer := all[slices.IndexFunc(all, func(x *machine) bool { return x.id == to })]
+	i := slices.IndexFunc(all, func(x *machine) bool { return x.id == to })
+	if i < 0 {
+		return nil, ais.Errorf(ais.Unavailable, "no such machine")
+	}
+	peer := all[i]
 	n.r.mu.Lock()
 	checker, cut, released := peer.checker, peer.unreachable, peer.released
 	n.r.mu.Unlock()

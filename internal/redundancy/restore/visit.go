@@ -78,15 +78,26 @@ func (c *Checker) compare(ctx context.Context, p peer, since start, remembered [
 		return finding{all: true}, unfinished
 	}
 	if err == nil {
-		last := lastCheck{disks: c.disks, peer: p, start: since, servingSince: c.servingSince, doubts: &c.doubts}
-		last.leased = c.Checked() && c.Lease() == nil
-		err = last.run(ctx)
+		err = c.compareLast(ctx, p, since)
 	}
 	if err != nil {
 		c.Log.Debug("cannot check the disks against a peer yet", "peer", p.id, "err", err)
 		return found, unfinished
 	}
 	return found, finished
+}
+
+func (c *Checker) compareLast(ctx context.Context, p peer, since start) error {
+	m := c.disks.Map()
+	last := lastCheck{disks: c.disks, peer: p, start: since, servingSince: c.servingSince, doubts: &c.doubts}
+	last.leased = c.Checked() && c.Lease() == nil
+	if err := last.run(ctx); err != nil {
+		return err
+	}
+	if !last.late() {
+		c.deferrals.add(&deferral{peer: p.id, start: since, under: m, asked: m.Version()})
+	}
+	return nil
 }
 
 // phase says for which peers a target waits before it serves.
