@@ -59,16 +59,7 @@ func TestRecordThatArrivesWhileItsSlotIsDroppedStaysDropped(t *testing.T) {
 				c.put("a", noise(1, 100))
 				records := c.keepCopies("a")["a"].records
 
-				var refusal error
-				c.duringGiveUp(c.slotOf("a"), buckets, func() {
-					c.s.Adopt(records, AdoptOptions{Cold: true, New: true}, func(err error) { refusal = err })
-				})
-				if !ais.IsKind(refusal, ais.StaleMap) {
-					t.Errorf("got %v, want kind StaleMap", refusal)
-				}
-				c.gone("a", "in the live index")
-				c.again(true, true)
-				c.gone("a", "after an index rebuild")
+				c.wantRefusedAndGone("a", records, func(do func()) { c.duringGiveUp(c.slotOf("a"), buckets, do) })
 			})
 		})
 	}
@@ -95,16 +86,7 @@ func TestRecordThatArrivesWhileItsKeyIsDroppedStaysDropped(t *testing.T) {
 		records := c.keepCopies("a")["a"].records
 		c.put("a", []byte("never acknowledged"))
 
-		var refusal error
-		c.duringDropName("a", c.itemOf("a").Modified, func() {
-			c.s.Adopt(records, AdoptOptions{Cold: true, New: true}, func(err error) { refusal = err })
-		})
-		if !ais.IsKind(refusal, ais.StaleMap) {
-			t.Errorf("got %v, want kind StaleMap", refusal)
-		}
-		c.gone("a", "in the live index")
-		c.again(true, true)
-		c.gone("a", "after an index rebuild")
+		c.wantRefusedAndGone("a", records, func(do func()) { c.duringDropName("a", c.itemOf("a").Modified, do) })
 	})
 }
 
@@ -165,4 +147,19 @@ func (c *script) duringDrop(drop func() error, do func()) {
 	synctest.Wait()
 	close(synced)
 	c.must(<-done)
+}
+
+// wantRefusedAndGone adopts the records of a key while it is being dropped.
+func (c *script) wantRefusedAndGone(key string, records [][]byte, duringDrop func(do func())) {
+	c.t.Helper()
+	var refusal error
+	duringDrop(func() {
+		c.s.Adopt(records, AdoptOptions{Cold: true, New: true}, func(err error) { refusal = err })
+	})
+	if !ais.IsKind(refusal, ais.StaleMap) {
+		c.t.Errorf("got %v, want kind StaleMap", refusal)
+	}
+	c.gone(key, "in the live index")
+	c.again(true, true)
+	c.gone(key, "after an index rebuild")
 }
