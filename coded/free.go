@@ -49,6 +49,7 @@ func (s *Sets) Released(v ais.VolumeID) {
 }
 
 // noteReleased has the next round tell the nodes that then have a shard of a set.
+// A review may call it only once nothing of the set is here, or two holders that cannot remove theirs would tell each other without end.
 func (s *Sets) noteReleased(set ais.SetID) {
 	s.mu.Lock()
 	if len(s.released) < hurtMost {
