@@ -43,7 +43,7 @@ type Checker struct {
 	ticks     tickBook
 	backlog   backlog
 	doubts    doubtQueue
-	deferrals deferralList
+	awaited   awaitedList
 	responder atomic.Pointer[responder] // nil while the target's records are no evidence
 	checked   atomic.Bool
 	serving   atomic.Bool
@@ -175,7 +175,7 @@ func (c *Checker) Run(ctx context.Context, serve func()) error {
 	return nil
 }
 
-// checkBacklog visits the remaining peers in rounds, until no peer, doubt or deferral is left or ctx ends.
+// checkBacklog visits the remaining peers in rounds, until no peer or doubt is left or ctx ends.
 func (c *Checker) checkBacklog(ctx context.Context, serve func()) error {
 	var leased time.Time // set before a round, so that each peer gets a visit under the lease
 	for {
@@ -188,7 +188,6 @@ func (c *Checker) checkBacklog(ctx context.Context, serve func()) error {
 			c.responder.Store(nil)
 			return Error{DisksOnly: true}
 		}
-		deferred := c.askDisplaced(ctx)
 		c.recordDoubts(ctx)
 		c.saveBacklog()
 		if ctx.Err() != nil {
@@ -209,7 +208,7 @@ func (c *Checker) checkBacklog(ctx context.Context, serve func()) error {
 			wait = retrySoon
 		case noPeerLeft && now == unleased: // the lease may bring further peers
 			wait = retrySoon
-		case noPeerLeft && c.doubts.empty() && !deferred:
+		case noPeerLeft && c.doubts.empty():
 			return nil
 		}
 		if !flow.Pause(ctx, wait, c.called) {
@@ -223,6 +222,13 @@ func (c *Checker) Checked() bool { return c.checked.Load() }
 
 // Serving reports whether Run has let the target serve.
 func (c *Checker) Serving() bool { return c.serving.Load() }
+
+// Overclaims reports whether the target lacks a record that it claims, and that a live peer has. The map must not settle
+// then, because that peer may drop the only copy. Call it after Check.
+func (c *Checker) Overclaims() bool {
+	// The order matters: a visit queues its doubts before it stops awaiting the peer.
+	return c.awaited.anyAlive(c.disks.Map()) || !c.doubts.empty()
+}
 
 // BeforeMap must be called before the target applies a map. It reads no index.
 func (c *Checker) BeforeMap(next *cmap.Map) {

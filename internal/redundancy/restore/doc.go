@@ -13,7 +13,7 @@
 //	node     incarnation, log index  the peers' control state                 controlrules.go    recall.go
 //	disk     tick                    the node, its other disks, a few peers   tickrules.go       ticker.go, checker.go
 //	slot     newest version stamp    the peers' ledgers, once it is committed confirmedrules.go  confirmed.go
-//	                                 the peers' own records, until then       lastrules.go       last.go, displaced.go
+//	                                 the peers' own records, until then       lastrules.go       last.go, awaited.go
 //
 // A tick cannot replace the slots' positions: it trails the writes by up to tickEvery. Those cannot replace the tick
 // either, because they need a peer that had the writes. A tick is stored with the ends of the disk's volumes, and counts

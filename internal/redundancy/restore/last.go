@@ -12,17 +12,20 @@ import (
 // lastCheck looks for records that the target claims and lacks, and for which no peer has a confirmation. They may never
 // have been acknowledged, as after an ordinary crash, so the result is a Doubt and not a finding.
 type lastCheck struct {
-	disks        *Disks
-	peer         peer
-	start        start
-	servingSince ais.MapVersion
-	leased       bool // the target has got its lease before the peer has answered
-	doubts       *doubtQueue
+	disks  *Disks
+	peer   peer
+	before ais.MapVersion // writes of this map and later ones may still be under way
+	// late: the target has got its lease, or begun to serve, without the peer. Such a peer may still be in sync, but may
+	// be marked down at any moment, so nothing is left to a takeover.
+	late   bool
+	doubts *doubtQueue
+
+	open []question // of the slots that await a takeover
 }
 
-func (c lastCheck) run(ctx context.Context) error {
+func (c *lastCheck) run(ctx context.Context, since start) error {
 	m := c.disks.Map()
-	if err := c.ask(ctx, c.questions(m)); err != nil {
+	if err := c.ask(ctx, c.questions(m, since)); err != nil {
 		return err
 	}
 	newer := c.disks.Map()
@@ -30,19 +33,15 @@ func (c lastCheck) run(ctx context.Context) error {
 		return nil
 	}
 	// The node may have started with a map from before its last backfill.
-	return c.ask(ctx, onlyBackfilled(c.questions(newer)))
+	return c.ask(ctx, onlyBackfilled(c.questions(newer, since)))
 }
-
-// late reports whether the target has got its lease, or begun to serve, without the peer. Such a peer may still be in sync,
-// but may be marked down at any moment, before a takeover has copied its records.
-func (c lastCheck) late() bool { return c.servingSince != notServing || c.leased }
 
 func onlyBackfilled(all []question) []question {
 	return slices.DeleteFunc(all, func(q question) bool { return !q.Backfilled })
 }
 
 // questions returns one for each slot in which the target shared a replica set with the peer, or has backfilled one.
-func (c lastCheck) questions(m *cmap.Map) (all []question) {
+func (c *lastCheck) questions(m *cmap.Map, since start) (all []question) {
 	self := c.disks.Self
 	for k := range c.disks.keys {
 		h := historyOf(m, k)
@@ -53,7 +52,7 @@ func (c lastCheck) questions(m *cmap.Map) (all []question) {
 		if !backfilled && !h.together(self, c.peer.id) {
 			continue
 		}
-		at := c.start.position(k)
+		at := since.position(k)
 		lagging := at.Watermark != at.Frontier && c.disks.local(k).lags()
 		digest, _ := c.disks.digest(k)
 		all = append(all, question{At: at, Digest: digest.Sum, Lagging: lagging, Backfilled: backfilled})
@@ -61,7 +60,7 @@ func (c lastCheck) questions(m *cmap.Map) (all []question) {
 	return all
 }
 
-func (c lastCheck) ask(ctx context.Context, questions []question) error {
+func (c *lastCheck) ask(ctx context.Context, questions []question) error {
 	err := c.askThrough(ctx, c.peer.last, questions)
 	if noRoute(err) {
 		return c.askReleased(ctx, questions)
@@ -70,10 +69,10 @@ func (c lastCheck) ask(ctx context.Context, questions []question) error {
 }
 
 // askThrough sends the questions in as many requests as it takes, and compares the answers.
-func (c lastCheck) askThrough(ctx context.Context, send func(context.Context, lastRequest) (lastReply, error), left []question) error {
+func (c *lastCheck) askThrough(ctx context.Context, send func(context.Context, lastRequest) (lastReply, error), left []question) error {
 	for len(left) > 0 {
-		request := lastRequest{Map: c.disks.Map().Version(), Questions: firstOf(left, requestSlots)}
-		if c.late() {
+		request := lastRequest{Map: c.disks.Map().Version(), All: true, Questions: firstOf(left, requestSlots)}
+		if c.late {
 			request.Map = ^ais.MapVersion(0) // newer than any, so that the peer leaves nothing to a takeover
 		}
 		reply, err := send(ctx, request)
@@ -89,8 +88,12 @@ func (c lastCheck) askThrough(ctx context.Context, send func(context.Context, la
 			}
 		}
 		for _, t := range reply.Tails {
-			if err := c.compare(t); err != nil {
+			awaits, err := c.compare(t)
+			if err != nil {
 				return err
+			}
+			if awaits {
+				c.keepOpen(request.Questions, t.Key)
 			}
 		}
 		left = left[reply.Answered:]
@@ -98,27 +101,39 @@ func (c lastCheck) askThrough(ctx context.Context, send func(context.Context, la
 	return nil
 }
 
-// compare doubts each map of which the target lacks a record.
-func (c lastCheck) compare(theirs tail) error {
+// keepOpen notes the question about a slot, for the next visit.
+func (c *lastCheck) keepOpen(asked []question, k slotKey) {
+	for _, q := range asked {
+		if q.At.Key == k {
+			c.open = append(c.open, question{At: q.At, Lagging: q.Lagging})
+		}
+	}
+}
+
+// compare doubts each map of which the target lacks a record, unless a takeover is to copy that.
+func (c *lastCheck) compare(theirs tail) (awaits bool, _ error) {
 	k := theirs.Key
 	if err := k.validate(); err != nil {
-		return err
+		return false, err
 	}
 	mine := c.disks.local(k)
 	doubted := map[replica.Moment]bool{}
 	for _, r := range theirs.Records {
-		claimed, ok := mine.atStake(r.Stamp, c.peer.id, theirs.InSync && !c.late(), c.servingSince)
-		if !ok || doubted[claimed] {
+		claimed, ok := mine.atStake(r.Stamp, c.peer.id, c.before)
+		step := mine.remedy(r.Stamp, c.peer.id, theirs, c.late)
+		if !ok || step == byBackfill || doubted[claimed] {
 			continue
 		}
 		missing, err := mine.lacks(r)
-		if err != nil {
-			return err
-		}
-		if missing {
+		switch {
+		case err != nil:
+			return false, err
+		case missing && step == byTakeover:
+			awaits = true
+		case missing:
 			doubted[claimed] = true
 			c.doubts.add(Doubt{Slot: k.Slot, Copies: int(k.Copies), Map: claimed})
 		}
 	}
-	return nil
+	return awaits, nil
 }

@@ -129,46 +129,6 @@ func TestARecordOfAnEarlierSetCostsTheClaimToTheSharedOne(t *testing.T) {
 	})
 }
 
-// After an ordinary power loss each replica has a record that the other lacks. One of them must remain a witness.
-func TestOnlyTheReplicaThatStaysDoubts(t *testing.T) {
-	for state, want := range map[cmap.State]int{cmap.Alive: 1, cmap.Down: 0} {
-		runRig(t, func(r *rig) {
-			r.a.crash()
-			r.b.crash()
-			r.store(r.stamp(volume.ItemEntry, "on a"), r.a)
-			r.store(r.stamp(volume.ItemEntry, "on b"), r.b)
-			r.locked(func() { r.leased = false })
-			r.a.start()
-			r.b.start()
-			r.pass(retryLate)
-			r.joinBetween(r.a, r.b, state)
-			r.locked(func() { r.leased = true })
-			r.pass(2 * retryLate)
-			doubts := slices.Compact(r.a.doubts) // they are repeated while the new target is silent
-			if len(doubts) != want || len(r.b.doubts) != 0 {
-				t.Errorf("peer %v: doubts %v and %v, want %d and 0", state, doubts, r.b.doubts, want)
-			}
-		})
-	}
-}
-
-// joinBetween adds a target that takes the place of one replica, and gives that replica a state.
-func (r *rig) joinBetween(stays, leaves *machine, state cmap.State) {
-	for id := ais.NodeID(4); ; id++ {
-		m, err := r.m.Join(cmap.Node{ID: id, Roles: ais.RoleTarget, Weight: 1, Epoch: 1, Seat: ais.SeatID(id)})
-		if err != nil {
-			r.t.Fatal(err)
-		}
-		if set := m.Group(0, 2); slices.Contains(set, stays.id) && !slices.Contains(set, leaves.id) {
-			r.change(func(*cmap.Map) (*cmap.Map, error) { return m, nil })
-			break
-		}
-	}
-	if state != cmap.Alive {
-		r.setState(leaves, state)
-	}
-}
-
 // silentPeer is the network of a machine on which calls to one node time out.
 type silentPeer struct {
 	*machine

@@ -15,6 +15,7 @@ import (
 // lastRequest asks for the records that the caller may have lost of the replica sets that it claims.
 type lastRequest struct {
 	Map       ais.MapVersion `msg:"map"`
+	All       bool           `msg:"all"` // also those that a takeover will copy; release 0.4.0 ignores it
 	Questions []question     `msg:"questions"`
 }
 
@@ -36,6 +37,7 @@ type lastReply struct {
 type tail struct {
 	Key     slotKey  `msg:"key"`
 	InSync  bool     `msg:"in_sync"` // by the callee's map, which may be older than the caller's
+	Current bool     `msg:"current"` // that map is not older
 	Records []record `msg:"records"`
 }
 

@@ -264,10 +264,13 @@ func (z *lastReply) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *lastRequest) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 2
+	// map header, size 3
 	// string "map"
-	o = append(o, 0x82, 0xa3, 0x6d, 0x61, 0x70)
+	o = append(o, 0x83, 0xa3, 0x6d, 0x61, 0x70)
 	o = msgp.AppendUint64(o, uint64(z.Map))
+	// string "all"
+	o = append(o, 0xa3, 0x61, 0x6c, 0x6c)
+	o = msgp.AppendBool(o, z.All)
 	// string "questions"
 	o = append(o, 0xa9, 0x71, 0x75, 0x65, 0x73, 0x74, 0x69, 0x6f, 0x6e, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Questions)))
@@ -309,6 +312,12 @@ func (z *lastRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				}
 				z.Map = ais.MapVersion(zb0002)
 			}
+		case "all":
+			z.All, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "All")
+				return
+			}
 		case "questions":
 			var zb0003 uint32
 			zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
@@ -342,7 +351,7 @@ func (z *lastRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *lastRequest) Msgsize() (s int) {
-	s = 1 + 4 + msgp.Uint64Size + 10 + msgp.ArrayHeaderSize
+	s = 1 + 4 + msgp.Uint64Size + 4 + msgp.BoolSize + 10 + msgp.ArrayHeaderSize
 	for za0001 := range z.Questions {
 		s += z.Questions[za0001].Msgsize()
 	}
@@ -425,9 +434,9 @@ func (z *question) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *tail) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 3
+	// map header, size 4
 	// string "key"
-	o = append(o, 0x83, 0xa3, 0x6b, 0x65, 0x79)
+	o = append(o, 0x84, 0xa3, 0x6b, 0x65, 0x79)
 	o, err = z.Key.MarshalMsg(o)
 	if err != nil {
 		err = msgp.WrapError(err, "Key")
@@ -436,6 +445,9 @@ func (z *tail) MarshalMsg(b []byte) (o []byte, err error) {
 	// string "in_sync"
 	o = append(o, 0xa7, 0x69, 0x6e, 0x5f, 0x73, 0x79, 0x6e, 0x63)
 	o = msgp.AppendBool(o, z.InSync)
+	// string "current"
+	o = append(o, 0xa7, 0x63, 0x75, 0x72, 0x72, 0x65, 0x6e, 0x74)
+	o = msgp.AppendBool(o, z.Current)
 	// string "records"
 	o = append(o, 0xa7, 0x72, 0x65, 0x63, 0x6f, 0x72, 0x64, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Records)))
@@ -479,6 +491,12 @@ func (z *tail) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "InSync")
 				return
 			}
+		case "current":
+			z.Current, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Current")
+				return
+			}
 		case "records":
 			var zb0002 uint32
 			zb0002, bts, err = msgp.ReadArrayHeaderBytes(bts)
@@ -512,7 +530,7 @@ func (z *tail) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *tail) Msgsize() (s int) {
-	s = 1 + 4 + z.Key.Msgsize() + 8 + msgp.BoolSize + 8 + msgp.ArrayHeaderSize
+	s = 1 + 4 + z.Key.Msgsize() + 8 + msgp.BoolSize + 8 + msgp.BoolSize + 8 + msgp.ArrayHeaderSize
 	for za0001 := range z.Records {
 		s += z.Records[za0001].Msgsize()
 	}

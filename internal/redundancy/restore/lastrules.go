@@ -50,13 +50,11 @@ func (q question) writtenUpTo() ais.Stamp {
 	return q.At.Watermark
 }
 
-// offers reports whether the replica lists its records of a set for a caller, and after which stamp. Unless its map is
-// as current as the caller's, it cannot tell whether it is still in sync.
-func (c claim) offers(set int, caller ais.NodeID, q question, mapCurrent bool) (after ais.Stamp, ok bool) {
+// offers reports whether the replica lists its records of a set for a caller, and after which stamp.
+func (c claim) offers(set int, caller ais.NodeID, q question) (after ais.Stamp, ok bool) {
 	if c.member(set, caller) {
 		shared, met := c.firstShared(set, caller, c.self)
-		takeoverCopies := c.inSync && mapCurrent
-		return later(q.writtenUpTo(), c.floor(set)), met && c.claims(shared) && !takeoverCopies
+		return later(q.writtenUpTo(), c.floor(set)), met && c.claims(shared)
 	}
 	after = q.At.Watermark
 	if set > 0 { // a backfill of the first set has copied all earlier records too
@@ -66,11 +64,11 @@ func (c claim) offers(set int, caller ais.NodeID, q question, mapCurrent bool) (
 }
 
 // atStake returns the map that the replica must stop claiming if it lacks a record that a peer has offered. Writes of
-// map servingSince and later ones may still be under way.
+// map before and later ones may still be under way.
 //
 // No tombstone for the record can have been purged: the peer has those of the set that it shared with this replica, and
 // none is purged while the history has another one.
-func (c claim) atStake(theirs ais.Stamp, peer ais.NodeID, peerInSync bool, servingSince ais.MapVersion) (replica.Moment, bool) {
+func (c claim) atStake(theirs ais.Stamp, peer ais.NodeID, before ais.MapVersion) (replica.Moment, bool) {
 	written := momentOf(theirs)
 	set := c.setAt(written)
 	shared, met := c.firstShared(set, c.self, peer)
@@ -83,12 +81,33 @@ func (c claim) atStake(theirs ais.Stamp, peer ais.NodeID, peerInSync bool, servi
 		return 0, false
 	case written < c.began(set): // older than the history, and so left to the confirmations
 		return 0, false
-	case mapOf(theirs) >= servingSince:
-		return 0, false
-	case peerInSync && !c.everAbsent(peer): // a takeover copies the record
+	case mapOf(theirs) >= before:
 		return 0, false
 	}
 	return max(written, c.began(shared)), true // never an earlier map, whose other witnesses may be away
+}
+
+// remedy says how a replica gets a record that it claims and lacks.
+type remedy int
+
+const (
+	byDoubt    remedy = iota // it withdraws the claim, and backfills
+	byTakeover               // it keeps the claim, and asks again
+	byBackfill               // it has left the replica set, all of whose members get the record
+)
+
+// remedy spares the claim if an in-sync peer has the record. After an ordinary power loss each replica can have a record
+// that the other lacks, and one of them must remain a witness.
+func (c claim) remedy(record ais.Stamp, peer ais.NodeID, theirs tail, late bool) remedy {
+	peerInSync := theirs.InSync && (theirs.Current || !c.everAbsent(peer))
+	backfilled := !c.member(c.setAt(momentOf(record)), c.self)
+	switch {
+	case late, backfilled, !peerInSync:
+		return byDoubt
+	case !c.member(len(c.sets)-1, c.self):
+		return byBackfill
+	}
+	return byTakeover
 }
 
 // heirs returns the nodes that became replicas after a map. They can claim that map only through a backfill.

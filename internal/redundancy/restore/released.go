@@ -46,7 +46,7 @@ func (r *responder) tails(ctx context.Context, from ais.NodeID, old tailsRequest
 }
 
 // askReleased puts the questions to a peer of release 0.3.0.
-func (c lastCheck) askReleased(ctx context.Context, questions []question) error {
+func (c *lastCheck) askReleased(ctx context.Context, questions []question) error {
 	if err := c.askThrough(ctx, c.peer.sharedTails, questions); err != nil {
 		return err
 	}

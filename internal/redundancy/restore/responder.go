@@ -80,7 +80,7 @@ func (r *responder) last(_ context.Context, from ais.NodeID, request lastRequest
 	mapCurrent := r.disks.Map().Version() >= request.Map
 	room := pageRecords
 	for _, q := range request.Questions {
-		t, err := r.tail(from, q, mapCurrent)
+		t, err := r.tail(from, q, mapCurrent, request.All)
 		if err != nil {
 			return reply, err
 		}
@@ -97,7 +97,7 @@ func (r *responder) last(_ context.Context, from ais.NodeID, request lastRequest
 	return reply, nil
 }
 
-func (r *responder) tail(caller ais.NodeID, q question, mapCurrent bool) (tail, error) {
+func (r *responder) tail(caller ais.NodeID, q question, mapCurrent, all bool) (tail, error) {
 	k := q.At.Key
 	if err := k.validate(); err != nil {
 		return tail{}, err
@@ -108,9 +108,14 @@ func (r *responder) tail(caller ais.NodeID, q question, mapCurrent bool) (tail, 
 		return tail{}, nil
 	}
 	mine := r.disks.local(k)
-	t := tail{Key: k, InSync: mine.inSync}
+	t := tail{Key: k, InSync: mine.inSync, Current: mapCurrent}
 	for set := range mine.sets {
-		after, ok := mine.offers(set, caller, q, mapCurrent)
+		after, ok := mine.offers(set, caller, q)
+		if mine.inSync && mapCurrent && mine.member(set, caller) {
+			// The whole replica set has the committed records. A caller of an earlier release wants none.
+			after = later(after, digest.Stable)
+			ok = ok && all
+		}
 		if !ok {
 			continue
 		}

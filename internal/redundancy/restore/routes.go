@@ -38,6 +38,9 @@ func (c *Checker) serveStatus(_ context.Context, from ais.NodeID, _ rpc.None) (s
 	// takes the peer from the backlog.
 	opening := c.responder.Load() == nil
 	_, unchecked := c.backlog.startFor(from)
+	if _, awaits := c.awaited.from(from); awaits && alive(c.disks.Map(), from) {
+		unchecked = false // the takeovers need the peer to run
+	}
 	overclaims := c.Checked() && !c.doubts.empty()
 
 	s := status{Opening: opening, Unchecked: unchecked || overclaims, Ticks: c.ticks.of(from)}

@@ -15,6 +15,7 @@ type progress int
 const (
 	unreachable progress = iota
 	unfinished           // the peer answers, but stays in the backlog
+	awaiting             // it stays there only until a takeover has copied its records
 	finished
 )
 
@@ -32,6 +33,7 @@ func (c *Checker) visitAll(ctx context.Context, peers []ais.NodeID) (visits []vi
 		v := c.visit(ctx, c.peer(peers[i]))
 		if v.progress == finished {
 			c.backlog.remove(v.peer) // now, because the peer may be waiting for it
+			c.awaited.remove(v.peer)
 		}
 		return v
 	})
@@ -54,11 +56,14 @@ func (c *Checker) visit(ctx context.Context, p peer) visit {
 	}
 	v := visit{peer: p.id, peerUnchecked: theirs.Unchecked}
 	since, unchecked := c.backlog.startFor(p.id)
+	records, awaits := c.awaited.from(p.id)
 	switch {
 	case !unchecked:
 		v.progress = finished
 	case theirs.Opening:
 		v.progress = unfinished
+	case awaits:
+		v.progress = c.askAgain(ctx, p, records)
 	default:
 		v.found, v.progress = c.compare(ctx, p, since, theirs.Ticks)
 	}
@@ -77,27 +82,43 @@ func (c *Checker) compare(ctx context.Context, p peer, since start, remembered [
 	if lost {
 		return finding{all: true}, unfinished
 	}
-	if err == nil {
-		err = c.compareLast(ctx, p, since)
-	}
 	if err != nil {
-		c.Log.Debug("cannot check the disks against a peer yet", "peer", p.id, "err", err)
-		return found, unfinished
+		return found, c.postpone(p, err)
 	}
-	return found, finished
+	return found, c.compareLast(ctx, p, since)
 }
 
-func (c *Checker) compareLast(ctx context.Context, p peer, since start) error {
-	m := c.disks.Map()
-	last := lastCheck{disks: c.disks, peer: p, start: since, servingSince: c.servingSince, doubts: &c.doubts}
-	last.leased = c.Checked() && c.Lease() == nil
-	if err := last.run(ctx); err != nil {
-		return err
+func (c *Checker) compareLast(ctx context.Context, p peer, since start) progress {
+	leased := c.Checked() && c.Lease() == nil
+	last := &lastCheck{disks: c.disks, peer: p, before: c.servingSince, doubts: &c.doubts}
+	last.late = leased || c.servingSince != notServing
+	if err := last.run(ctx, since); err != nil {
+		return c.postpone(p, err)
 	}
-	if !last.late() {
-		c.deferrals.add(&deferral{peer: p.id, start: since, under: m, asked: m.Version()})
+	return c.await(p, awaited{questions: last.open, before: c.disks.Map().Version() + 1})
+}
+
+// askAgain repeats the last check for the slots in which records are awaited.
+func (c *Checker) askAgain(ctx context.Context, p peer, a awaited) progress {
+	last := &lastCheck{disks: c.disks, peer: p, before: a.before, doubts: &c.doubts}
+	if err := last.ask(ctx, a.questions); err != nil {
+		return c.postpone(p, err)
 	}
-	return nil
+	a.questions = last.open
+	return c.await(p, a)
+}
+
+func (c *Checker) await(p peer, a awaited) progress {
+	if len(a.questions) == 0 {
+		return finished
+	}
+	c.awaited.set(p.id, a)
+	return awaiting
+}
+
+func (c *Checker) postpone(p peer, err error) progress {
+	c.Log.Debug("cannot check the disks against a peer yet", "peer", p.id, "err", err)
+	return unfinished
 }
 
 // phase says for which peers a target waits before it serves.

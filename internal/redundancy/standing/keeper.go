@@ -81,7 +81,7 @@ func (k *Keeper) Stands() consensus.Stands {
 		return consensus.Stands{Whole: v, Sealed: v}
 	}
 	life := k.Dir.Epoch() // what is said below may be of a later life, which is told then
-	s := consensus.Stands{Whole: settleable(t, t.Map().Settled()), Sealed: t.Sealed(), Life: life, Weight: k.Weight(), Withdrawn: k.Withdrawn()}
+	s := consensus.Stands{Whole: settleable(t, k.Restores, t.Map().Settled()), Sealed: t.Sealed(), Life: life, Weight: k.Weight(), Withdrawn: k.Withdrawn()}
 	if k.leaving() && (!k.mayLeave() || t.Writing()) {
 		s.Sealed = 0 // it is needed until its shards of coded sets have moved, too, and its uploads have ended
 	}

@@ -22,9 +22,19 @@ func TestMapDoesNotSettleBeforeKnownDamageIsRepaired(t *testing.T) {
 		"volumes are unchecked": {inSyncWith{{}, {Unchecked: 1}}, 0},
 		"no replica could help": {inSyncWith{{}, {Hurt: 1, HurtSince: 1000}}, 7},
 	} {
-		if got := settleable(c.disks, 6); got != c.want {
+		if got := settleable(c.disks, overclaims(false), 6); got != c.want {
 			t.Errorf("%s: reports map %d, want %d", name, got, c.want)
 		}
+	}
+}
+
+type overclaims bool
+
+func (o overclaims) Overclaims() bool { return bool(o) }
+
+func TestMapDoesNotSettleWhileALastRecordIsAwaited(t *testing.T) {
+	if got := settleable(inSyncWith{}, overclaims(true), 6); got != 0 {
+		t.Errorf("reports map %d, want 0", got)
 	}
 }
 
@@ -39,7 +49,7 @@ func (u unasked) Inspections(int64) []target.InspectionStatus {
 }
 
 func TestNoVolumeIsLookedAtUnderASettledMap(t *testing.T) {
-	if got := settleable(unasked{t}, 7); got != 7 {
+	if got := settleable(unasked{t}, overclaims(true), 7); got != 7 {
 		t.Errorf("reports map %d, want 7", got)
 	}
 }
