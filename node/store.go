@@ -58,6 +58,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Resilvering:   n.dispatch.Resilvering,
 		AwaitRoom:     n.shards.AwaitRoom,
 		Vacant:        n.shards.Sets.Empty,
+		Overclaims:    n.standing.Restores.Overclaims,
 		WentBack: func(p *mountpath.Path) bool {
 			return n.standing.Restores.WentBack(restore.Mountpath{ID: p.ID, FS: p.FS, Dir: p.Data()})
 		},

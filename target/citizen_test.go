@@ -29,6 +29,8 @@ type citizen struct {
 	mem    *disk.Mem
 	rng    *rand.Rand // of its own goroutines, guarded by w.mu
 
+	overclaims atomic.Bool
+
 	// Guarded by w.mu:
 	due         []time.Time // when it applies each state, at the earliest
 	at          int         // the state that it goes by
@@ -127,6 +129,7 @@ func (c *citizen) start() {
 	options := Options{Self: c.id, Disks: paths, Seed: townSeed, Map: known, Volume: townConfig(), few: w.few,
 		Logger:       w.logger.With("node", c.id),
 		EarlyRelease: func() bool { return true },
+		Overclaims:   c.overclaims.Load,
 
 		BucketOpen:  func(ais.BucketID) error { return nil },
 		Buckets:     func() []*ais.Bucket { return w.bucket },

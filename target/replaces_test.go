@@ -45,6 +45,18 @@ func TestFormerReplicaStaysUntilItsSuccessorsAreInSync(t *testing.T) {
 	})
 }
 
+func TestFormerReplicaStaysWhileASuccessorMayLackALastWrite(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.nodes[2].overclaims.Store(true)
+		s.fillDisk(1)
+		s.addNode()
+		s.awaitBackfill(3)
+		s.wantReplica(true, 1)
+		s.nodes[2].overclaims.Store(false)
+		s.wantReplica(false, 1)
+	})
+}
+
 func TestFormerReplicaStaysWhileASuccessorIsAway(t *testing.T) {
 	runScript(t, 3, 2, func(s *script) {
 		s.setState(cmap.Decommission, 3)
