@@ -105,7 +105,7 @@ func restoreTable() []mutation {
 		{"restore: a member that has backfilled is confirmed", "internal/redundancy/restore", "TestLostCopyOfABackfillIsNoticedAfterTheMapHasSettled",
 			"internal/redundancy/restore/ledger.go", edits{"clear(l.seen)": ""}},
 		{"restore: the last records of a peer in sync cost no claim", "internal/redundancy/restore", "TestDoubts",
-			"internal/redundancy/restore/lastrules.go", edits{"return byTakeover": "return byDoubt"}},
+			"internal/redundancy/restore/lastrules.go", edits{"return peerInSync &&": "return peerInSync && false &&"}},
 		{"restore: a peer that is new in the map is checked", "internal/redundancy/restore", "TestPeerThatJoinedAfterTheSnapshotIsChecked",
 			"internal/redundancy/restore/backlog.go", edits{"b.addTargets(current)": ""}},
 		{"restore: a start waits until its peers have checked", "internal/redundancy/restore", "TestStartWaitsUntilARunningPeerHasChecked",

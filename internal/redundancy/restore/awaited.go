@@ -4,7 +4,6 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 )
 
 // A check leaves the last records of an in-sync peer to the takeovers. But the placement can change before those, even
@@ -15,9 +14,10 @@ import (
 type awaited struct {
 	questions []question
 	before    ais.MapVersion // the records are of earlier maps
+	asked     ais.MapVersion // the map at the last question
 }
 
-// awaitedList has the peers from which the target awaits records. The zero value is empty.
+// awaitedList has what the target awaits from each peer. An entry counts only while its peer is in the backlog.
 type awaitedList struct {
 	mu     sync.Mutex
 	byPeer map[ais.NodeID]awaited
@@ -37,22 +37,4 @@ func (l *awaitedList) set(peer ais.NodeID, a awaited) {
 		l.byPeer = map[ais.NodeID]awaited{}
 	}
 	l.byPeer[peer] = a
-}
-
-func (l *awaitedList) remove(peer ais.NodeID) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	delete(l.byPeer, peer)
-}
-
-// anyAlive reports whether a map has one of the peers alive.
-func (l *awaitedList) anyAlive(m *cmap.Map) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for peer := range l.byPeer {
-		if alive(m, peer) {
-			return true
-		}
-	}
-	return false
 }

@@ -28,7 +28,7 @@ func (r *rig) losePower() (onA, onB volume.Item) {
 
 // displace adds targets that take the first places of the replica set. With one of them a stays, and b is displaced.
 func (r *rig) displace(targets int) {
-	for id := ais.NodeID(4); targets > 0; id++ {
+	for id := r.m.Targets()[len(r.m.Targets())-1].ID + 1; targets > 0; id++ {
 		m, err := r.m.Join(cmap.Node{ID: id, Roles: ais.RoleTarget, Weight: 1, Epoch: 1, Seat: ais.SeatID(id)})
 		if err != nil {
 			r.t.Fatal(err)
@@ -64,7 +64,7 @@ func TestLastRecordsAreAwaitedUntilTheTakeover(t *testing.T) {
 		if !r.a.serving || !r.b.serving {
 			t.Error("a target does not serve while it awaits a record")
 		}
-		r.wantOverclaims(r.a, true)
+		r.wantOverclaims(r.a, false) // a takeover that is stuck must not hold back the other slots
 		r.store(onA, r.b)
 		r.store(onB, r.a)
 		r.wantDoubts()
@@ -86,10 +86,20 @@ func TestOnlyTheReplicaThatStaysDoubts(t *testing.T) {
 
 func TestAnAwaitedRecordIsDoubtedIfBothReplicasAreDisplaced(t *testing.T) {
 	runRig(t, func(r *rig) {
-		onA, _ := r.losePower()
-		r.store(onA, r.b)
-		r.displace(2)
+		r.losePower()
+		r.displace(1)
 		r.wantDoubts(r.a)
+		r.displace(1)
+		r.wantDoubts(r.a, r.b)
+	})
+}
+
+func TestNothingIsAwaitedAfterARestoreWasFound(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.losePower()
+		r.displace(1)
+		r.a.checker.backlog.forget(finding{all: true})
+		r.wantOverclaims(r.a, false)
 	})
 }
 
@@ -107,16 +117,22 @@ func TestAnAwaitedRecordIsDoubtedAfterASecondRestart(t *testing.T) {
 
 // The other replica must remain a witness while the peer is dead, and the history can be trimmed.
 func TestAnAwaitedRecordOfADeadPeerIsDoubtedWhenItReturns(t *testing.T) {
-	runRig(t, func(r *rig) {
-		r.losePower()
-		r.b.crash()
-		r.setState(r.b, cmap.Down)
-		r.wantDoubts()
-		r.wantOverclaims(r.a, false)
-		r.b.start()
-		if len(r.a.doubts) == 0 {
-			t.Error("the peer runs before the claim is in doubt")
-		}
-		r.wantDoubts(r.a)
-	})
+	for _, state := range []cmap.State{cmap.Down, cmap.Alive} {
+		runRig(t, func(r *rig) {
+			r.losePower()
+			r.b.crash()
+			r.setState(r.b, cmap.Down)
+			r.wantDoubts()
+			r.wantOverclaims(r.a, false)
+			r.pass(retryLate / 2)
+			if state == cmap.Alive {
+				r.setState(r.b, state)
+			}
+			r.b.start()
+			if len(r.a.doubts) == 0 {
+				t.Errorf("the peer, which is %v, runs before the claim is in doubt", state)
+			}
+			r.wantDoubts(r.a)
+		})
+	}
 }

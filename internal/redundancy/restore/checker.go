@@ -223,11 +223,16 @@ func (c *Checker) Checked() bool { return c.checked.Load() }
 // Serving reports whether Run has let the target serve.
 func (c *Checker) Serving() bool { return c.serving.Load() }
 
-// Overclaims reports whether the target lacks a record that it claims, and that a live peer has. The map must not settle
-// then, because that peer may drop the only copy. Call it after Check.
+// Overclaims reports whether the target may have to give up a claim under the present map. That map must not settle yet,
+// because a peer that it has displaced would drop the only copy of a record.
 func (c *Checker) Overclaims() bool {
-	// The order matters: a visit queues its doubts before it stops awaiting the peer.
-	return c.awaited.anyAlive(c.disks.Map()) || !c.doubts.empty()
+	for _, peer := range c.backlog.peers() {
+		m := c.disks.Map()
+		if a, awaits := c.awaited.from(peer); awaits && a.asked != m.Version() && alive(m, peer) {
+			return true
+		}
+	}
+	return !c.doubts.empty() // last: a visit queues its doubts before it takes the peer from the backlog
 }
 
 // BeforeMap must be called before the target applies a map. It reads no index.

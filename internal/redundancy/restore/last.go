@@ -120,15 +120,14 @@ func (c *lastCheck) compare(theirs tail) (awaits bool, _ error) {
 	doubted := map[replica.Moment]bool{}
 	for _, r := range theirs.Records {
 		claimed, ok := mine.atStake(r.Stamp, c.peer.id, c.before)
-		step := mine.remedy(r.Stamp, c.peer.id, theirs, c.late)
-		if !ok || step == byBackfill || doubted[claimed] {
+		if !ok || doubted[claimed] {
 			continue
 		}
 		missing, err := mine.lacks(r)
 		switch {
 		case err != nil:
 			return false, err
-		case missing && step == byTakeover:
+		case missing && !c.late && mine.leftToTakeover(r.Stamp, c.peer.id, theirs):
 			awaits = true
 		case missing:
 			doubted[claimed] = true

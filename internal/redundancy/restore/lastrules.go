@@ -87,27 +87,12 @@ func (c claim) atStake(theirs ais.Stamp, peer ais.NodeID, before ais.MapVersion)
 	return max(written, c.began(shared)), true // never an earlier map, whose other witnesses may be away
 }
 
-// remedy says how a replica gets a record that it claims and lacks.
-type remedy int
-
-const (
-	byDoubt    remedy = iota // it withdraws the claim, and backfills
-	byTakeover               // it keeps the claim, and asks again
-	byBackfill               // it has left the replica set, all of whose members get the record
-)
-
-// remedy spares the claim if an in-sync peer has the record. After an ordinary power loss each replica can have a record
-// that the other lacks, and one of them must remain a witness.
-func (c claim) remedy(record ais.Stamp, peer ais.NodeID, theirs tail, late bool) remedy {
+// leftToTakeover reports whether the replica keeps its claim although it lacks a record, because the peer is in sync.
+// After an ordinary power loss each replica can have a record that the other lacks. If both gave up their claims, the slot
+// would need every node of its history to answer.
+func (c claim) leftToTakeover(record ais.Stamp, peer ais.NodeID, theirs tail) bool {
 	peerInSync := theirs.InSync && (theirs.Current || !c.everAbsent(peer))
-	backfilled := !c.member(c.setAt(momentOf(record)), c.self)
-	switch {
-	case late, backfilled, !peerInSync:
-		return byDoubt
-	case !c.member(len(c.sets)-1, c.self):
-		return byBackfill
-	}
-	return byTakeover
+	return peerInSync && c.member(c.setAt(momentOf(record)), c.self)
 }
 
 // heirs returns the nodes that became replicas after a map. They can claim that map only through a backfill.

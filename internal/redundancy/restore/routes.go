@@ -38,7 +38,7 @@ func (c *Checker) serveStatus(_ context.Context, from ais.NodeID, _ rpc.None) (s
 	// takes the peer from the backlog.
 	opening := c.responder.Load() == nil
 	_, unchecked := c.backlog.startFor(from)
-	if _, awaits := c.awaited.from(from); awaits && alive(c.disks.Map(), from) {
+	if a, awaits := c.awaited.from(from); awaits && a.asked == c.disks.Map().Version() {
 		unchecked = false // the takeovers need the peer to run
 	}
 	overclaims := c.Checked() && !c.doubts.empty()

@@ -33,7 +33,6 @@ func (c *Checker) visitAll(ctx context.Context, peers []ais.NodeID) (visits []vi
 		v := c.visit(ctx, c.peer(peers[i]))
 		if v.progress == finished {
 			c.backlog.remove(v.peer) // now, because the peer may be waiting for it
-			c.awaited.remove(v.peer)
 		}
 		return v
 	})
@@ -89,17 +88,19 @@ func (c *Checker) compare(ctx context.Context, p peer, since start, remembered [
 }
 
 func (c *Checker) compareLast(ctx context.Context, p peer, since start) progress {
+	asked := c.disks.Map().Version()
 	leased := c.Checked() && c.Lease() == nil
 	last := &lastCheck{disks: c.disks, peer: p, before: c.servingSince, doubts: &c.doubts}
 	last.late = leased || c.servingSince != notServing
 	if err := last.run(ctx, since); err != nil {
 		return c.postpone(p, err)
 	}
-	return c.await(p, awaited{questions: last.open, before: c.disks.Map().Version() + 1})
+	return c.await(p, awaited{questions: last.open, before: c.disks.Map().Version() + 1, asked: asked})
 }
 
 // askAgain repeats the last check for the slots in which records are awaited.
 func (c *Checker) askAgain(ctx context.Context, p peer, a awaited) progress {
+	a.asked = c.disks.Map().Version()
 	last := &lastCheck{disks: c.disks, peer: p, before: a.before, doubts: &c.doubts}
 	if err := last.ask(ctx, a.questions); err != nil {
 		return c.postpone(p, err)
