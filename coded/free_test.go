@@ -2,10 +2,13 @@ package coded
 
 import (
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/shard"
 )
 
@@ -89,5 +92,32 @@ func TestShardThatIsRebuiltWhileItsSetIsFreedIsFreed(t *testing.T) {
 	n.answerNews()
 	if !receiver.Vacant() {
 		t.Error("the rebuilt shard stays")
+	}
+}
+
+// If they did, each review would cause another at the other holders, for as long as the disks refuse.
+func TestHoldersThatCannotRemoveTheirShardsDoNotKeepTellingEachOther(t *testing.T) {
+	n := newTown(t, 3, 1)
+	set := n.encode(1, 2, 1, bodies(1, 2, shard.Align))
+	holders := n.cluster.Load().Holders(set)
+	var attempts atomic.Int64
+	for _, id := range holders {
+		n.nodes[id].disks[0].SetHook(func(op disk.Op) error {
+			if op.Kind != disk.OpRemove {
+				return nil
+			}
+			attempts.Add(1)
+			return syscall.EPERM
+		})
+	}
+	n.nodes[1].home.need(set, false)
+	n.nodes[1].Released(set.Volume(0))
+	for range 5 {
+		for _, id := range holders {
+			_, _ = n.nodes[id].tendSets(t.Context(), byName) // it fails with the removal
+		}
+	}
+	if got := attempts.Load(); got != int64(len(holders)) {
+		t.Errorf("one release has caused %d attempts to remove a shard, want one at each of %d holders", got, len(holders))
 	}
 }

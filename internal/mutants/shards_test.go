@@ -16,6 +16,8 @@ func shardsTable() []mutation {
 			shelves, edits{"s.verifyKept(ctx, shelves[at], v)": "error(nil)"}},
 		{"shards: the copy that stays on another node is verified", "coded", "TestDamagedSecondCopyAtTheHolderIsNotKept",
 			"coded/tend.go", edits{"s.verifyAt(ctx, holder, v)": "error(nil)"}},
+		{"shards: a holder that cannot remove its shard tells no other", "coded", "TestHoldersThatCannotRemoveTheirShardsDoNotKeepTellingEachOther",
+			"coded/free.go", edits{"if failed == nil {": "if true {"}},
 		{"shards: a full disk is no reason to crowd another", "coded", "TestHolderKeepsShardsApart",
 			shelves, edits{"o.purpose != forRepair": "false"}},
 		{"shards: a shard that is being written occupies its disk", "coded", "TestHolderKeepsShardsApart",
