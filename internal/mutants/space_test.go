@@ -22,6 +22,8 @@ func spaceTable() []mutation {
 			"target/internal/diskset/backfill.go", "ok && b.confirmed(t.view, slot)", "ok"),
 		rule("a slot does not move to a revived disk while its repair fails", "target", "TestDrainWaitsUntilARestoredDiskHasLeftFreedSets",
 			"target/internal/diskset/passswitch.go", "kept && !p.refs.confirmed", "false && kept && !p.refs.confirmed"),
+		rule("a rebuild waits for the removal of an earlier revival", "target", "TestHungEndOfARepairLeavesTheRevivalOfTheSameDisksRebuild",
+			"target/internal/diskset/stores.go", "r.revivals.awaitRemoval(d)", ""),
 		rule("a revived disk does not wait for sets that are gone", "target", "TestLostSetsDoNotKeepAReturnedDiskOutOfSync",
 			"target/internal/diskset/relinks.go", "err == nil || failedAgain", "err == nil || failedAgain && false"),
 		rule("a location list waits for the floors below it", "volume", "TestRecordThatIsCodedWhileItIsDroppedStaysDropped",

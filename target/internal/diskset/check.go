@@ -33,7 +33,7 @@ func (s *Set) Check(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, copies
 		passed = append(passed, extension{slot: slot, token: t, work: checked{copies: copies}})
 	}
 	if len(passed) > 0 {
-		end := s.revivals.begin(s.servingPaths()...)
+		end := s.revivals.begin(s.servingDisks()...)
 		defer end()
 	}
 	usable, claimErr := s.claims.extend(ctx, passed)

@@ -20,7 +20,7 @@
 //
 // Locks, in order: arranging for a change of the disks, which may take minutes; claimWriter.writing while claims or the
 // order of a slot change; claimWriter.mapping, with which that also keeps the map; claimWriter.reading, which readers of
-// several stores hold against drops.
+// several stores hold against drops. Disk.marking is taken last.
 //
 // After a crash every claim is true, and Run repeats what was left undone.
 package diskset

@@ -3,7 +3,6 @@ package diskset
 import (
 	"errors"
 	"io/fs"
-	"iter"
 	"log/slog"
 	"path"
 	"sync/atomic"
@@ -13,18 +12,18 @@ import (
 )
 
 // revivals remembers that records have come back into use, until their references to coded sets have been repaired.
-// It holds no lock, because a disk may hang in any of its calls.
+// A disk may hang in any call, so its only locks are those of single disks (Disk.marking).
 type revivals struct {
 	log   *slog.Logger
 	begun atomic.Uint64
 	ended atomic.Uint64
 }
 
-// begin comes before records of some mountpaths are used again, and end after it.
-func (r *revivals) begin(paths ...*mountpath.Path) (end func()) {
+// begin comes before records of some disks are used again, and end after it.
+func (r *revivals) begin(disks ...*Disk) (end func()) {
 	r.begun.Add(1)
-	for _, p := range paths {
-		r.write(p)
+	for _, d := range disks {
+		r.write(d)
 	}
 	return func() { r.ended.Add(1) }
 }
@@ -35,22 +34,28 @@ func awaitsRelink(p *mountpath.Path) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// repaired removes the files, unless more than a number of revivals have begun. serving must look at each disk only when
-// its turn comes: an index rebuild writes the file while the disk does not serve, and before its revival begins.
-func (r *revivals) repaired(count uint64, serving iter.Seq2[*Disk, *volume.Store]) {
-	for d := range serving {
-		if r.begun.Load() != count {
-			return
-		}
+// remove removes the file of a disk, unless more than a number of revivals have begun. It leaves that of a disk which
+// does not serve: an index rebuild writes the file then, before its revival begins.
+func (r *revivals) remove(d *Disk, count uint64) {
+	d.marking.Lock()
+	defer d.marking.Unlock()
+	if d.Store() != nil && r.begun.Load() == count { // in this order, because a revival begins before its store serves
 		_ = d.Path.FS.Remove(revivedFile(d.Path)) // a file that stays costs one needless repair
-		if r.begun.Load() != count {
-			r.write(d.Path)
-		}
 	}
 }
 
+// awaitRemoval comes before a store opens, while its disk does not serve. No removal can then take the file that a
+// rebuild writes. One that was abandoned cannot either, because the mountpath does not return until that has ended.
+func (r *revivals) awaitRemoval(d *Disk) {
+	d.marking.Lock()
+	defer d.marking.Unlock()
+}
+
 // write goes on after a failure, so that a full disk can return: this process still makes the repair.
-func (r *revivals) write(p *mountpath.Path) {
+func (r *revivals) write(d *Disk) {
+	d.marking.Lock()
+	defer d.marking.Unlock()
+	p := d.Path
 	_, err := p.FS.Stat(revivedFile(p))
 	if err == nil {
 		return
@@ -68,11 +73,15 @@ func revivedFile(p *mountpath.Path) string { return path.Join(p.Data(), volume.R
 func (s *Set) Revivals() uint64 { return s.revivals.ended.Load() }
 
 // Relinked says that a repair has ended which began when Revivals returned count.
-func (s *Set) Relinked(count uint64) { s.revivals.repaired(count, s.Serving()) }
-
-func (s *Set) servingPaths() (paths []*mountpath.Path) {
+func (s *Set) Relinked(count uint64) {
 	for d := range s.Serving() {
-		paths = append(paths, d.Path)
+		s.revivals.remove(d, count)
 	}
-	return paths
+}
+
+func (s *Set) servingDisks() (disks []*Disk) {
+	for d := range s.Serving() {
+		disks = append(disks, d)
+	}
+	return disks
 }

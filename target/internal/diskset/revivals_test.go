@@ -4,15 +4,18 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
+	"testing/synctest"
 
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
 
-// The end of a repair hangs on one disk. It goes on when the index rebuild of another has just asked for a new repair.
-func TestEarlierRepairLeavesTheRevivalOfARebuild(t *testing.T) {
+// newRevivedSet has two open stores, and a revival of both that awaits its repair.
+func newRevivedSet(t *testing.T) (*Set, *disk.Mem) {
 	mem := disk.NewMem(disk.Options{})
 	log := slog.New(slog.DiscardHandler)
 	must(t, mem.MkdirAll("/mnt/a"))
@@ -21,13 +24,20 @@ func TestEarlierRepairLeavesTheRevivalOfARebuild(t *testing.T) {
 		Logger: log, AllowSharedFilesystem: true})
 	must(t, err)
 	s := newSet(&Options{Logger: log, Config: volume.DefaultConfig(), Resources: testResources{fs: mem, paths: paths, log: log}, Signal: noSignal{}})
-	slow, rebuilt := newDisk(paths.Paths()[0]), newDisk(paths.Paths()[1])
-	s.views.published.Store(&state{layout: &layout{disks: []*Disk{slow, rebuilt}}})
+	disks := []*Disk{newDisk(paths.Paths()[0]), newDisk(paths.Paths()[1])}
+	s.views.published.Store(&state{layout: &layout{disks: disks}})
 	for _, d := range s.Disks() {
 		_, err := s.stores.open(t.Context(), d, keepIndex)
 		must(t, err)
 	}
-	s.revivals.begin(s.servingPaths()...)()
+	s.revivals.begin(s.servingDisks()...)()
+	return s, mem
+}
+
+// The end of a repair hangs on one disk. It goes on when the index rebuild of another has just asked for a new repair.
+func TestEarlierRepairLeavesTheRevivalOfARebuild(t *testing.T) {
+	s, mem := newRevivedSet(t)
+	slow, rebuilt := s.Disks()[0], s.Disks()[1]
 
 	var repair sync.WaitGroup
 	hangs, resumes := make(chan struct{}), make(chan struct{})
@@ -46,7 +56,7 @@ func TestEarlierRepairLeavesTheRevivalOfARebuild(t *testing.T) {
 	repair.Go(func() { s.Relinked(repaired) })
 	<-hangs
 	must(t, rebuilt.store.Swap(nil).Close())
-	_, err = s.stores.open(t.Context(), rebuilt, rebuildIndex)
+	_, err := s.stores.open(t.Context(), rebuilt, rebuildIndex)
 	must(t, err)
 
 	if s.Revivals() == repaired {
@@ -56,4 +66,39 @@ func TestEarlierRepairLeavesTheRevivalOfARebuild(t *testing.T) {
 		t.Error("the next process does not confirm the coded sets of the rebuilt index")
 	}
 	must(t, closeStores(s.Disks()))
+}
+
+// Records are in use once begin has returned, so the process may end at any moment after that.
+func TestRevivalThatBeginsDuringAHungRemovalSurvivesAKill(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, mem := newRevivedSet(t)
+		slow := s.Disks()[0]
+		var killed atomic.Bool
+		resumes := make(chan struct{})
+		mem.SetHook(func(op disk.Op) error {
+			switch {
+			case killed.Load():
+				return syscall.EIO
+			case op.Kind == disk.OpRemove && op.Name == revivedFile(slow.Path):
+				<-resumes
+			}
+			return nil
+		})
+		var running sync.WaitGroup
+		running.Go(func() { s.Relinked(s.Revivals()) })
+		synctest.Wait()
+		running.Go(func() {
+			s.revivals.begin(s.servingDisks()...)
+			killed.Store(true)
+		})
+		synctest.Wait()
+		close(resumes)
+		running.Wait()
+		mem.SetHook(nil)
+
+		if !awaitsRelink(slow.Path) {
+			t.Error("the next process does not confirm the coded sets of the disk")
+		}
+		must(t, closeStores(s.Disks()))
+	})
 }

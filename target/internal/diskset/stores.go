@@ -36,6 +36,7 @@ const (
 
 // open opens the store of a disk, and makes the disk serve it.
 func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volume.Store, error) {
+	r.revivals.awaitRemoval(d)
 	o := r.opt.Resources.StoreOptions(d)
 	config := r.config.Load()
 	o.Config = *config
@@ -76,7 +77,7 @@ func (r *storeRunner) openAndLaunch(ctx context.Context, p *mountpath.Path, outd
 			_, err = r.open(ctx, d, keepIndex)
 		}
 		if err == nil {
-			r.revivals.write(p) // here, because the disk may hang
+			r.revivals.write(d) // here, because the disk may hang
 			shorter = d.lostEnds(d.Store()) || endsEarlier(d.Store(), earlier)
 		}
 		opened <- err
