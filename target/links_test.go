@@ -20,6 +20,7 @@ const (
 	writeMessages messageKind = "write"
 	scanMessages  messageKind = "scan"
 	wordsMessages messageKind = "words"
+	lookMessages  messageKind = "look"
 )
 
 // link is the flow of one kind of message from one target to another.
@@ -196,6 +197,15 @@ func (p linkedPeers) Words(ctx context.Context, to ais.NodeID, q *replica.Words)
 		return nil, err
 	}
 	return p.Peers.Words(ctx, to, q)
+}
+
+func (p linkedPeers) Look(ctx context.Context, to ais.NodeID, q *replica.Look) (*replica.Held, error) {
+	if b := p.town.links.intercept(link{lookMessages, p.self, to}, func() any { return q }); b != nil {
+		if err := b.wait(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return p.Peers.Look(ctx, to, q)
 }
 
 func (p linkedPeers) Fetch(ctx context.Context, to ais.NodeID, q *replica.Fetch) (*replica.Fetched, error) {

@@ -277,6 +277,7 @@ func (t *Target) scanPage(q *replica.Scan) (*replica.Scanned, error) {
 		return nil, ais.Errorf(ais.Unavailable, "slot %d is changing", q.Slot)
 	}
 	after.Stable = before.Stable
+	after.Pending = append(after.Pending, before.Pending...) // one that has ended meanwhile may not be listed
 	if out.Word = after; incomplete {
 		out.Word.Groups, out.Word.Home = nil, false
 	}

@@ -65,6 +65,10 @@ func (t *transfer) begin() error {
 			t.after = watermark
 		}
 	}
+	return t.listLocal()
+}
+
+func (t *transfer) listLocal() error {
 	t.have = map[diskset.ItemKey]*replica.Item{}
 	for _, d := range t.disks {
 		store, err := d.Serving()

@@ -5,15 +5,15 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
 // dropUnacknowledged removes the local items that an in-sync replica neither has nor is writing, except those to keep.
-// That replica was scanned last.
+// That replica was scanned last. It then fetches the writes that such items may have hidden, also in an earlier pass.
 func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, keep func(*replica.Item) bool) error {
+	mayLack := len(t.word.Pending) > 0
 	for key, it := range t.have {
 		listed := !t.seen[key].Less(it.Modified)
 		if listed || slices.Contains(t.word.Pending, it.Modified) || keep(it) {
@@ -22,8 +22,12 @@ func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, ke
 		if err := t.dropIfUnknown(ctx, inSync, it); err != nil {
 			return err
 		}
+		mayLack = true
 	}
-	return nil
+	if !mayLack {
+		return nil
+	}
+	return t.catchUp(ctx, inSync)
 }
 
 // dropIfUnknown asks again before it drops an item, which may have reached the other replica since the scan.
@@ -39,37 +43,9 @@ func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *rep
 		return nil
 	}
 	writers := t.opt.Disks.Writers(t.slot, t.copies)
-	err = t.opt.Neighbors.Replace(ctx, inSync, t.slot, writers, held.Items, func(store *volume.Store, records [][]byte) error {
+	return t.opt.Neighbors.Replace(ctx, inSync, t.slot, writers, held.Items, func(store *volume.Store, records [][]byte) error {
 		return store.DropName(ctx, it.Bucket, it.Name, it.Modified, records)
 	})
-	isOpenUpload := func(theirs replica.Item) bool { return theirs.Kind == replica.ItemUpload }
-	if err != nil || !slices.ContainsFunc(held.Items, isOpenUpload) {
-		return err
-	}
-	return t.pullHiddenParts(ctx, inSync, it)
-}
-
-// pullHiddenParts follows a drop that may have reopened an upload. Until then, this replica has confirmed its parts without
-// storing them. The other replica may not list one while it is pending there.
-func (t *transfer) pullHiddenParts(ctx context.Context, inSync ais.NodeID, dropped *replica.Item) error {
-	held, err := t.look(ctx, inSync, dropped)
-	if err != nil {
-		return err
-	}
-	earlier := held.Word.Pending
-	isEarlier := func(write ais.Stamp) bool { return slices.Contains(earlier, write) }
-	for slices.ContainsFunc(held.Word.Pending, isEarlier) {
-		if err := flow.Sleep(ctx, RetrySoon); err != nil {
-			return err
-		}
-		held, err = t.look(ctx, inSync, dropped)
-		if err != nil {
-			return err
-		}
-	}
-	parts := slices.DeleteFunc(held.Items, func(it replica.Item) bool { return it.Kind != replica.ItemPart })
-	_, err = t.opt.Neighbors.Pull(ctx, inSync, t.slot, parts, t.opt.Disks.Writers(t.slot, t.copies), true)
-	return err
 }
 
 // look returns what an in-sync replica has of an item's key.
