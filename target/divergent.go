@@ -187,7 +187,8 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 				}
 			}
 		}
-		for k, it := range newest {
+		for _, it := range neighbor.InOrder(newest) {
+			k := neighbor.KeyOf(it)
 			gone := it.Kind == replica.ItemTombstone || it.Kind == replica.ItemClosed
 			behind := slices.ContainsFunc(copies, func(x copyOfSlot) bool {
 				has, ok := x.items[k]

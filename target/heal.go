@@ -173,7 +173,11 @@ func (t *Target) pullNewer(ctx context.Context, slot ais.Slot, on *mount, it *vo
 	for _, id := range slices.DeleteFunc(slices.Clone(m.Group(slot, copies)), func(id ais.NodeID) bool { return id == t.opt.Self }) {
 		if held, err := neighbor.Ask(ctx, t.opt.Peers.Look, id, &replica.Look{Map: m.Version(), Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}); err == nil && held.Word.Whole {
 			newer := slices.DeleteFunc(held.Items, func(x replica.Item) bool { return !it.Modified.Less(x.Modified) })
-			_, _ = t.neighbors.Pull(ctx, id, slot, newer, []*mount{on}, true) // the caller looks at what is left
+			for _, stage := range neighbor.Stages(newer) {
+				if _, err := t.neighbors.Pull(ctx, id, slot, stage, []*mount{on}, true); err != nil {
+					break // the caller looks at what is left
+				}
+			}
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package target
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -333,8 +332,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 		return true, l.dropStale(ctx, stale)
 	}
 	leave := l.o.brief || l.o.newest && len(best) == 1 && l.t.backfill.Copying() && l.t.reads.note(l.o.name)
-	// Parts come last: a store lists them only with their upload, so a later look would fetch them again.
-	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return cmp.Compare(a.Part, b.Part) }) {
+	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return neighbor.Compare(best[a].item, best[b].item) }) {
 		b, sure := best[k], stable[k]
 		if b.from != 0 && l.o.brief && b.item.Kind == replica.ItemPart {
 			l.partial = true

@@ -400,6 +400,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 			return err
 		}
 	}
+	from := map[itemKey]ais.NodeID{} // of the items that must be fetched
 	for id := range c.states {
 		if !tn.standing().Has(id) || !t.mayBeWhole(c, id) {
 			continue
@@ -408,7 +409,6 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 		if err != nil {
 			return err
 		}
-		var lack []replica.Item
 		for i := range items {
 			k := neighbor.KeyOf(&items[i])
 			if c.own != nil && c.own(&items[i]) {
@@ -416,18 +416,19 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 			}
 			if old, ok := have[k]; !ok || old.Modified.Less(items[i].Modified) {
 				have[k] = &items[i]
-				lack = append(lack, items[i])
+				from[k] = id
 			}
 		}
-		if _, err := t.neighbors.Pull(ctx, id, c.s.slot, lack, mounts, false); err != nil {
-			return err
+	}
+	var items []replica.Item
+	for _, it := range have {
+		if c.own == nil || !c.own(it) {
+			items = append(items, *it)
 		}
 	}
-	for _, it := range have {
-		if c.own != nil && c.own(it) {
-			continue
-		}
-		if err := t.spread(ctx, c.s.slot, tn, mounts, it); err != nil {
+	m := mending{t: t, slot: c.s.slot, tn: tn, mounts: mounts, from: from}
+	for _, stage := range neighbor.Stages(items) {
+		if err := m.replicate(ctx, stage); err != nil {
 			return err
 		}
 	}

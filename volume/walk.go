@@ -241,6 +241,9 @@ func (w *walkStep) lookUp(records []storedRecord) error {
 }
 
 func (w *walkStep) addRecord(r *storedRecord) {
+	if r.rec.Flags&format.FlagUploadCompleted != 0 && w.s.Stable(r.rec.Slot, r.copies).Less(r.rec.Modified) {
+		return // it travels only with its COMMIT, which no other replica may have
+	}
 	records := [][]byte{toWire(r.bytes, &r.rec)}
 	if r.rec.Type == format.TypeCommit {
 		closing, err := w.s.closing(&r.rec)

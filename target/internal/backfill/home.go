@@ -99,9 +99,9 @@ func (h *homeCopy) finish(ctx context.Context, t *transfer, takeover ais.Stamp) 
 			return err
 		}
 	}
-	for key, it := range t.have {
+	for _, it := range neighbor.InOrder(t.have) {
 		switch {
-		case !h.committed[key].Less(it.Modified) || own(it):
+		case !h.committed[neighbor.KeyOf(it)].Less(it.Modified) || own(it):
 		case h.inSync != 0:
 			err = t.tenure.Replicate(ctx, t.disks, it)
 		default:

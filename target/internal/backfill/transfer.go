@@ -88,6 +88,7 @@ func (t *transfer) scan(ctx context.Context, from ais.NodeID) error {
 	t.word = replica.Word{}
 	after := t.after
 	var refused error // the first refusal for lack of space
+	var closings []replica.Item
 	for first := true; ; first = false {
 		page, err := t.page(ctx, from, after, first)
 		if err != nil {
@@ -101,21 +102,52 @@ func (t *transfer) scan(ctx context.Context, from ais.NodeID) error {
 		} else {
 			narrow(&t.word, &page.Word)
 		}
-		lacking := t.noteListed(page.Items)
-		refusal, err := t.fetch(ctx, from, lacking, page.Records)
+		lacking, records, postponed := postponeClosings(t.noteListed(page.Items), page.Records, page.Word.Stable)
+		closings = append(closings, postponed...)
+		refusal, err := t.fetch(ctx, from, lacking, records)
 		if err != nil {
 			return err
 		}
 		refused = cmp.Or(refused, refusal)
 		if refused == nil { // otherwise the next source is asked for them
-			for i := range lacking {
-				t.have[neighbor.KeyOf(&lacking[i])] = &lacking[i]
-			}
+			t.noteStored(lacking)
 		}
 		if !page.More || len(page.Items) == 0 {
-			return refused
+			break
 		}
 		after = page.Items[len(page.Items)-1].Modified
+	}
+	if refused != nil || len(closings) == 0 {
+		return refused
+	}
+	refusal, err := t.fetch(ctx, from, closings, nil)
+	if err := cmp.Or(err, refusal); err != nil {
+		return err
+	}
+	t.noteStored(closings)
+	return nil
+}
+
+// postponeClosings takes the uncommitted records that close uploads out of items, of which the first have come with their
+// records. They must wait for all others: see neighbor.Stages. The committed ones need not, because every witness has
+// their COMMITs, and they may free the space that the backfill needs.
+func postponeClosings(items []replica.Item, records [][]replica.Record, watermark ais.Stamp) (now []replica.Item, given [][]replica.Record, later []replica.Item) {
+	for i, it := range items {
+		if neighbor.IsClosing(it) && watermark.Less(it.Modified) {
+			later = append(later, it)
+			continue
+		}
+		now = append(now, it)
+		if i < len(records) {
+			given = append(given, records[i])
+		}
+	}
+	return now, given, later
+}
+
+func (t *transfer) noteStored(items []replica.Item) {
+	for i := range items {
+		t.have[neighbor.KeyOf(&items[i])] = &items[i]
 	}
 }
 

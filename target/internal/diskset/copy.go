@@ -42,17 +42,39 @@ func (c copier) copySlot(ctx context.Context, slot ais.Slot, copies int, after a
 		return Gain{}, nil
 	}
 	missing, err := c.missing(slot, copies, after)
+	if err != nil {
+		return Gain{}, err
+	}
+	// An uncommitted record that closes an upload must not be stored unless its COMMIT is.
+	watermark := c.from.Stable(slot, uint8(copies))
+	var others, closings []volume.Item
+	for _, it := range missing {
+		if it.Kind == volume.ItemClosed && watermark.Less(it.Modified) {
+			closings = append(closings, it)
+		} else {
+			others = append(others, it)
+		}
+	}
 	var in Intake
-	for len(missing) > 0 && err == nil {
+	err = c.copyItems(ctx, &in, others)
+	if err == nil {
+		err = c.copyItems(ctx, &in, closings)
+	}
+	return in.Gained(), err
+}
+
+// copyItems durably copies items, up to the first step that fails.
+func (c copier) copyItems(ctx context.Context, in *Intake, items []volume.Item) (err error) {
+	for len(items) > 0 && err == nil {
 		began := time.Now()
 		before := in.Gained().RecordBytes
-		added, readErr := c.addStep(ctx, &in, missing)
+		added, readErr := c.addStep(ctx, in, items)
 		writeErr := in.Wait(ctx)
 		waitErr := c.draw(ctx, pacing.Step{Began: began, Bytes: in.Gained().RecordBytes - before, Items: added})
 		err = cmp.Or(readErr, writeErr, waitErr)
-		missing = missing[added:]
+		items = items[added:]
 	}
-	return in.Gained(), err
+	return err
 }
 
 // missing returns the source's items after a stamp for which the destination has nothing as new.

@@ -98,3 +98,46 @@ func writtenLate(t *testing.T, minBytes int64, write func(*testing.T, *volume.St
 	must(t, err)
 	return content
 }
+
+// A change of tags gives a COMMIT a later stamp than the record that closed its upload.
+func TestClosingRecordIsCopiedAfterItsCommit(t *testing.T) {
+	mem := disk.NewMem(disk.Options{})
+	from, to := runStore(t, mem), runStore(t, disk.NewMem(disk.Options{}))
+	upload, err := from.CreateUpload(t.Context(), 1, "key", ais.Attributes{})
+	must(t, err)
+	body := from.Stage(1, "key")
+	_, err = body.ReadFrom(t.Context(), bytes.NewReader([]byte("the only part")))
+	must(t, err)
+	_, err = from.PutPart(t.Context(), 1, "key", upload.ID, 1, body, ais.ETag{}, ais.Checksum{})
+	must(t, err)
+	tx, err := from.Begin(t.Context(), 1, "key")
+	must(t, err)
+	defer tx.End()
+	completion, err := tx.BeginCompletion(t.Context(), upload.ID)
+	must(t, err)
+	defer completion.End()
+	_, part, _ := completion.Part(1)
+	_, err = tx.Put(volume.Entry{Parts: []format.CommitPart{part}, Upload: upload.ID})
+	must(t, err)
+	_, err = tx.Amend(nil, func(o *ais.Object) (ais.Attributes, error) { return o.Attributes, nil })
+	must(t, err)
+
+	const dir = "/volumes"
+	names, err := mem.List(dir)
+	must(t, err)
+	for _, name := range names {
+		stored, err := mem.ReadFile(path.Join(dir, name))
+		must(t, err)
+		if i := bytes.Index(stored, []byte("the only part")); i >= 0 {
+			must(t, mem.Corrupt(path.Join(dir, name), int64(i), 1))
+		}
+	}
+	if _, err := (copier{from: from, to: to}).copySlot(t.Context(), 0, 1, ais.Stamp{}); err == nil {
+		t.Fatal("the copy has succeeded")
+	}
+	items, err := to.NameItems(1, "key")
+	must(t, err)
+	if len(items) > 0 {
+		t.Errorf("the destination has %+v without the COMMIT", items)
+	}
+}

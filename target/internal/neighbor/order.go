@@ -1,0 +1,44 @@
+package neighbor
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
+)
+
+// The record that closes a completed upload is an item of its own, and answers a repeated completion. A replica that
+// had it without the COMMIT would acknowledge an object that may exist nowhere. So closing records are copied last, and
+// only if all before them are stored. The order of stamps is not enough, because a change of tags restamps the COMMIT.
+
+// IsClosing reports whether an item is the record that closes an upload.
+func IsClosing(it replica.Item) bool { return it.Kind == replica.ItemClosed }
+
+// Compare orders items for copying them one by one. Parts follow their upload, because a store lists them only with it.
+func Compare(a, b replica.Item) int {
+	switch {
+	case IsClosing(a) == IsClosing(b):
+		return cmp.Or(cmp.Compare(a.Part, b.Part), a.Modified.Compare(b.Modified))
+	case IsClosing(a):
+		return 1
+	default:
+		return -1
+	}
+}
+
+// InOrder returns items in the order of Compare.
+func InOrder(items map[diskset.ItemKey]*replica.Item) []*replica.Item {
+	return slices.SortedFunc(maps.Values(items), func(a, b *replica.Item) int { return Compare(*a, *b) })
+}
+
+// Stages divides items for copying them in bulk. The second stage may begin only when the first has succeeded.
+func Stages(items []replica.Item) [2][]replica.Item {
+	sorted := slices.SortedFunc(slices.Values(items), Compare)
+	first := slices.IndexFunc(sorted, IsClosing)
+	if first < 0 {
+		first = len(sorted)
+	}
+	return [2][]replica.Item{sorted[:first], sorted[first:]}
+}
