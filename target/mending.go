@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"errors"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
@@ -26,14 +27,61 @@ func (m *mending) replicate(ctx context.Context, items []replica.Item) error {
 		}
 	}
 	for id, listed := range remote {
-		if _, err := m.t.neighbors.Pull(ctx, id, m.slot, listed, m.mounts, false); err != nil {
+		if err := m.pull(ctx, id, listed); err != nil {
 			return err
 		}
 	}
 	for i := range items {
-		if err := m.t.spread(ctx, m.slot, m.tn, m.mounts, &items[i]); err != nil {
+		if err := m.spread(ctx, &items[i]); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// pull fetches the items that a member has listed: all at once, and one by one if it cannot read them all.
+func (m *mending) pull(ctx context.Context, from ais.NodeID, items []replica.Item) error {
+	if _, err := m.t.neighbors.Pull(ctx, from, m.slot, items, m.mounts, false); !lacking(err) {
+		return err
+	}
+	for i := range items {
+		if err := m.pullIntact(ctx, from, items[i:i+1]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// pullIntact fetches one item from the member that has listed it or, if it is damaged there, from any other. A member
+// lists nothing below its commit watermark, so all are asked, this one too.
+func (m *mending) pullIntact(ctx context.Context, from ais.NodeID, item []replica.Item) error {
+	_, damage := m.t.neighbors.Pull(ctx, from, m.slot, item, m.mounts, false)
+	if !lacking(damage) {
+		return damage
+	}
+	for _, id := range m.tn.standing().Group() {
+		if id == from {
+			continue
+		}
+		gain, err := m.t.neighbors.Pull(ctx, id, m.slot, item, m.mounts, false)
+		if err == nil && gain.RecordBytes > 0 { // a member without the item sends nothing
+			return nil
+		}
+		damage = errors.Join(damage, err)
+	}
+	return damage
+}
+
+// spread sends an item to the other replicas. If it is damaged here, it is first repaired from another holder.
+func (m *mending) spread(ctx context.Context, it *replica.Item) error {
+	err := m.t.spread(ctx, m.slot, m.tn, m.mounts, it)
+	if !lacking(err) {
+		return err
+	}
+	healing, cancel := context.WithTimeout(ctx, neighbor.StateTimeout) // other takeovers wait, and a holder may be down
+	defer cancel()
+	for _, on := range m.mounts {
+		_, _ = m.t.healRead(healing, on, m.slot) // the next attempt tells
+	}
+	return m.t.spread(ctx, m.slot, m.tn, m.mounts, it)
 }

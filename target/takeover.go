@@ -401,7 +401,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 		}
 	}
 	from := map[itemKey]ais.NodeID{} // of the items that must be fetched
-	for id := range c.states {
+	for _, id := range slices.Sorted(maps.Keys(c.states)) {
 		if !tn.standing().Has(id) || !t.mayBeWhole(c, id) {
 			continue
 		}
