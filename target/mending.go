@@ -3,6 +3,7 @@ package target
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
@@ -69,7 +70,7 @@ func (m *mending) pullIntact(ctx context.Context, from ais.NodeID, item []replic
 		}
 		damage = errors.Join(damage, err)
 	}
-	return damage
+	return damagedRecord{node: from, cause: damage}
 }
 
 // spread sends an item to the other replicas. If it is damaged here, it is first repaired from another holder.
@@ -83,5 +84,18 @@ func (m *mending) spread(ctx context.Context, it *replica.Item) error {
 	for _, on := range m.mounts {
 		_, _ = m.t.healRead(healing, on, m.slot) // the next attempt tells
 	}
-	return m.t.spread(ctx, m.slot, m.tn, m.mounts, it)
+	err = m.t.spread(ctx, m.slot, m.tn, m.mounts, it)
+	if lacking(err) {
+		return damagedRecord{node: m.t.opt.Self, cause: err}
+	}
+	return err
 }
+
+// damagedRecord is the error for a record that a node cannot read, and that no reachable node has supplied.
+type damagedRecord struct {
+	node  ais.NodeID
+	cause error
+}
+
+func (e damagedRecord) Error() string { return fmt.Sprintf("node %s: %v", e.node, e.cause) }
+func (e damagedRecord) Unwrap() error { return e.cause }

@@ -1,10 +1,15 @@
 package target
 
 import (
+	"context"
 	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 )
 
 // rotUncommitted writes the key at its home, node 4, and damages it on a replica before that learns the commit watermark.
@@ -46,4 +51,62 @@ func TestTakeoverFetchesPastADamagedMember(t *testing.T) {
 			})
 		})
 	}
+}
+
+// takeoverWarnings receives the slot and holder of each warning about a takeover.
+type takeoverWarnings chan string
+
+func (takeoverWarnings) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.LevelWarn }
+func (w takeoverWarnings) WithAttrs([]slog.Attr) slog.Handler         { return w }
+func (w takeoverWarnings) WithGroup(string) slog.Handler              { return w }
+func (w takeoverWarnings) Handle(_ context.Context, r slog.Record) error {
+	if !strings.HasPrefix(r.Message, "cannot take over") {
+		return nil
+	}
+	values := map[string]slog.Value{}
+	for a := range r.Attrs {
+		values[a.Key] = a.Value
+	}
+	select {
+	case w <- fmt.Sprint(values["slot"], values["holder"]):
+	default:
+	}
+	return nil
+}
+
+func TestTakeoverWarnsOnceOfDamageAndNotOfAnOutage(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		warnings := make(takeoverWarnings, 8)
+		s.logger = slog.New(warnings) // node 2 gets it when it restarts
+		c := s.completeOnHomeOnly()
+		s.sleep(orderTries * takeoverAgain)
+		if len(warnings) > 0 {
+			t.Fatalf("a warning for a broken link: %s", <-warnings)
+		}
+		c.damageCommit()
+		s.sleep(orderTries * takeoverAgain)
+		var got []string
+		for len(warnings) > 0 {
+			got = append(got, <-warnings)
+		}
+		if want := []string{fmt.Sprint(s.slot(s.key), ais.NodeID(2))}; !slices.Equal(got, want) {
+			t.Errorf("got warnings %q, want %q", got, want)
+		}
+	})
+}
+
+func TestMaintenanceOfTheHolderDiscardsNoAcknowledgedWrite(t *testing.T) {
+	runScript(t, 4, 2, func(s *script) {
+		s.rotUncommitted(100, 3)
+		s.kill(4)
+		s.sleep(townLife)
+		s.wantReadRefused(3)
+		s.setState(cmap.Maintenance, 3)
+		s.sleep(townLife)
+		if got, err := s.readAt(s.ctx, 2, s.b, s.key); !ais.IsKind(err, ais.Corrupt) { // node 3 is still a witness
+			t.Fatalf("got %q, %v, want the damage", got, err)
+		}
+		s.revive(4)
+		s.wantValue("acknowledged", 4)
+	})
 }

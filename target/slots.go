@@ -29,6 +29,8 @@ type slotState struct {
 	since ais.Stamp // as a home that is ready: what it has stamped later is its own, and on the whole group
 	// parked: the last takeover has failed, and no other runs. The slot may then change its disk, which may be full.
 	parked bool
+	// warnedUnder is the last map under which it was logged that damage blocks the takeover.
+	warnedUnder ais.MapVersion
 	// writes are stamped and not yet on the whole group.
 	writes []*write
 	anew   int // items being written anew

@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -239,16 +240,27 @@ func (t *Target) settleCandidates(ctx context.Context, all []*candidate) int {
 	}
 	flow.All(mendAtOnce, differing, func(_ int, c *candidate) {
 		if err := t.mend(ctx, c); err != nil {
-			t.opt.Logger.Debug("cannot take over a slot yet", "slot", c.s.slot, "err", err)
-			c.s.mu.Lock()
-			c.s.parked = true
-			c.s.mu.Unlock()
+			t.park(c, err)
 		} else if t.open(c) {
 			safety.Mark(t.opt.Logger, safety.Event{Step: safety.TakeoverRepaired})
 			opened.Add(1)
 		}
 	})
 	return int(opened.Load())
+}
+
+// park notes a failed takeover. Damage may need an operator, who is warned once under each map.
+func (t *Target) park(c *candidate, err error) {
+	t.opt.Logger.Debug("cannot take over a slot yet", "slot", c.s.slot, "err", err)
+	c.s.mu.Lock()
+	defer c.s.mu.Unlock()
+	c.s.parked = true
+	var damage damagedRecord
+	if errors.As(err, &damage) && c.s.warnedUnder != c.m.Version() {
+		c.s.warnedUnder = c.m.Version()
+		t.opt.Logger.Warn("cannot take over a slot: a record is damaged, and no intact replica is reachable",
+			"slot", c.s.slot, "holder", damage.node, "err", damage.cause)
+	}
 }
 
 // alike brings slots that this target has just filled, as their home, in line with all other copies: what another whole
