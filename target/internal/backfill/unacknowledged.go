@@ -14,8 +14,8 @@ import (
 // That replica was scanned last. It then fetches the writes that such items may have hidden, also in an earlier pass.
 func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, keep func(*replica.Item) bool) error {
 	mayLack := len(t.word.Pending) > 0
-	for key, it := range t.have {
-		listed := !t.seen[key].Less(it.Modified)
+	for _, it := range slices.Backward(neighbor.InOrder(t.have)) { // a closing record must not outlast its COMMIT
+		listed := !t.seen[neighbor.KeyOf(it)].Less(it.Modified)
 		if listed || slices.Contains(t.word.Pending, it.Modified) || keep(it) {
 			continue
 		}
