@@ -119,3 +119,20 @@ func (s *script) wantPartOnceInSync() {
 		s.t.Errorf("node 2 is in sync with %+v, want the part too", s.stored(2))
 	}
 }
+
+// Node 2 has stored the writes, but does not find their stamps: one is replaced, or has another copy count.
+func TestWritesThatAreStuckOnAThirdNodeDoNotHoldUpABackfill(t *testing.T) {
+	for puts, otherCounts := range map[int][]int{1: {2}, 2: nil} {
+		runScript(t, 3, 3, func(s *script) {
+			s.kill(2)
+			s.wantAcknowledged(s.startWrite(3, s.sibling, "missed", ais.Condition{}))
+			s.fill(false)
+			s.revive(2)
+			s.links.drop(writeMessages, 3, 1)
+			for range puts {
+				<-s.startPut(3, "stuck").done
+			}
+			s.awaitBackfill(2)
+		}, otherCounts...)
+	}
+}

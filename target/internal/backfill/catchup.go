@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
 )
 
@@ -33,6 +34,7 @@ func (t *transfer) catchUp(ctx context.Context, inSync ais.NodeID) error {
 }
 
 // awaitPending returns when each write that is pending on a node now is stored here, or has ended, so that the node lists it.
+// Only a part must be awaited to the end.
 func (t *transfer) awaitPending(ctx context.Context, on ais.NodeID) error {
 	awaited, err := t.pending(ctx, on)
 	if err != nil {
@@ -57,7 +59,27 @@ func (t *transfer) awaitPending(ctx context.Context, on ais.NodeID) error {
 		}
 		awaited = slices.DeleteFunc(awaited, func(write ais.Stamp) bool { return !slices.Contains(still, write) })
 	}
+	// A write can be stuck on a third node, and look missing here because it has another copy count or was replaced.
+	mayBePart, err := t.holdsOpenUpload()
+	if err != nil || !mayBePart || len(awaited) == 0 {
+		return err
+	}
 	return ais.Errorf(ais.Unavailable, "slot %d waits for a write that is pending on node %s", t.slot, on)
+}
+
+// holdsOpenUpload lists the whole slot.
+func (t *transfer) holdsOpenUpload() (bool, error) {
+	whole := *t
+	whole.after = ais.Stamp{}
+	if err := whole.listLocal(); err != nil {
+		return false, err
+	}
+	for _, it := range whole.have {
+		if it.Kind == replica.ItemUpload {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 func (t *transfer) pending(ctx context.Context, on ais.NodeID) ([]ais.Stamp, error) {
