@@ -240,7 +240,7 @@ func table() []mutation {
 		{"a backfill waits for the pending writes that it lacks", "target", "TestBackfillFetchesHiddenPartsAfterAnInterruption",
 			"target/internal/backfill/unacknowledged.go", edits{"mayLack := len(t.word.Pending) > 0": "mayLack := false"}},
 		{"equal digests do not count while a write is pending", "target", "TestBackfillFetchesHiddenPartsAfterAnInterruption",
-			"target/internal/backfill/compare.go", edits{"(!answered || len(word.Pending) > 0)": "(!answered || len(word.Pending) < 0)"}},
+			"target/internal/backfill/compare.go", edits{"told && len(word.Pending) == 0": "told && len(word.Pending) >= 0"}},
 		{"a replica backfills only from an in-sync home", "target", "TestBackfillWaitsForInSyncHome",
 			"target/internal/backfill/transfer.go", edits{"if !t.word.Whole || !t.word.Home {": "if false {"}},
 		{"a pre-copied slot is compared before it counts", "target", "TestBackfillFetchesWhatAPrecopyDidNotDeliver",

@@ -98,9 +98,9 @@ func (c comparison) compareWith(ctx context.Context, id ais.NodeID, slots []ais.
 	counts := c.opt.Buckets.Counts()
 	for batch := range slices.Chunk(slots, neighbor.BulkSlots) {
 		c.opt.Budget.Yield(ctx)
-		batch = c.withoutPending(ctx, id, batch)
-		if len(batch) == 0 {
-			continue
+		batch, answered := c.withoutPending(ctx, id, batch)
+		if !answered {
+			return
 		}
 		call, cancel := context.WithTimeout(ctx, neighbor.StateTimeout)
 		reply, err := neighbor.Ask(call, c.opt.Peers.States, id, &replica.States{Map: c.m.Version(), Slots: neighbor.SetOf(batch)})
@@ -123,7 +123,7 @@ func (c comparison) compareWith(ctx context.Context, id ais.NodeID, slots []ais.
 
 // withoutPending leaves out the slots in which a node, as their home, may have pending writes. Its digests omit those,
 // so equal digests would not show that one is missing here: see catchUp. It must precede the request for the digests.
-func (c comparison) withoutPending(ctx context.Context, id ais.NodeID, slots []ais.Slot) []ais.Slot {
+func (c comparison) withoutPending(ctx context.Context, id ais.NodeID, slots []ais.Slot) (left []ais.Slot, answered bool) {
 	most := max(1, countSet(c.opt.Buckets.Counts()).Highest())
 	isHome := func(slot ais.Slot) bool { return c.opt.Cluster.Standing(c.m, slot, most).Home() == id }
 	questions := neighbor.Questions{}
@@ -133,10 +133,15 @@ func (c comparison) withoutPending(ctx context.Context, id ais.NodeID, slots []a
 		}
 	}
 	answers := c.opt.Neighbors.Words(ctx, c.m, questions)
-	return slices.DeleteFunc(slots, func(slot ais.Slot) bool {
-		word, answered := answers.Word(id, most, slot)
-		return isHome(slot) && (!answered || len(word.Pending) > 0)
-	})
+	answered = len(questions) == 0
+	for _, slot := range slots {
+		word, told := answers.Word(id, most, slot)
+		answered = answered || told
+		if !isHome(slot) || told && len(word.Pending) == 0 {
+			left = append(left, slot)
+		}
+	}
+	return left, answered
 }
 
 // holdsSame reports whether each local replica has the digests of a node, for the copy counts that it is to hold.
