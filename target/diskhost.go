@@ -71,10 +71,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 		Stores:     func() int { return len(t.opt.Disks.Paths()) }, Memory: t.opt.Memory, Index: t.opt.Index,
 		Events: func(e volume.Event) {
 			if e.Kind == volume.EventCorruptRead && e.Name != "" {
-				select {
-				case t.hurts <- hurt{m, t.slotOf(e.Bucket, e.Name)}:
-				default: // hurtsMax
-				}
+				t.healLater(m, t.slotOf(e.Bucket, e.Name))
 			}
 			if t.opt.Events != nil {
 				t.opt.Events(m.Path.ID, e)

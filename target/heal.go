@@ -27,6 +27,14 @@ type hurt struct {
 	slot ais.Slot
 }
 
+// healLater hands a slot to runHeal, unless hurtsMax wait already.
+func (t *Target) healLater(on *mount, slot ais.Slot) {
+	select {
+	case t.hurts <- hurt{on, slot}:
+	default:
+	}
+}
+
 // runHeal heals what was found damaged in the middle of a read: the client was cut off, and asks again.
 func (t *Target) runHeal(ctx context.Context) {
 	for {

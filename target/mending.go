@@ -84,6 +84,11 @@ func (m *mending) spread(ctx context.Context, it *replica.Item) error {
 	for _, on := range m.mounts {
 		_, _ = m.t.healRead(healing, on, m.slot) // the next attempt tells
 	}
+	if healing.Err() != nil {
+		for _, on := range m.mounts {
+			m.t.healLater(on, m.slot) // a slow holder needs more time
+		}
+	}
 	err = m.t.spread(ctx, m.slot, m.tn, m.mounts, it)
 	if lacking(err) {
 		return damagedRecord{node: m.t.opt.Self, cause: err}

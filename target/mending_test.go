@@ -7,9 +7,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // rotUncommitted writes the key at its home, node 4, and damages it on a replica before that learns the commit watermark.
@@ -108,5 +110,15 @@ func TestMaintenanceOfTheHolderDiscardsNoAcknowledgedWrite(t *testing.T) {
 		}
 		s.revive(4)
 		s.wantValue("acknowledged", 4)
+	})
+}
+
+func TestTakeoverRepairsADamagedRecordFromASlowReplica(t *testing.T) {
+	runScript(t, 4, 3, func(s *script) {
+		s.fill(false)
+		s.rotUncommitted(100, 3)
+		s.links.fetchDelay.Store(int64(neighbor.StateTimeout + time.Second))
+		s.kill(4)
+		s.await("node 3 has taken the slot over", 2*time.Minute, s.nodes[3].target.AllReady)
 	})
 }
