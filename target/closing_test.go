@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
@@ -110,22 +109,6 @@ func TestCompletionSurvivesACrashDuringTheTakeover(t *testing.T) {
 		s.kill(2)
 		s.sleep(townLife)
 		c.wantCompletes(1)
-	})
-}
-
-func TestMaintenanceOfTheHolderOfADamagedCommitReopensTheUpload(t *testing.T) {
-	runScript(t, 2, 2, func(s *script) {
-		c := s.completeOnHomeOnly()
-		c.damageCommit()
-		s.sleep(orderTries * takeoverAgain)
-		s.wantReadRefused(2)
-		s.setState(cmap.Maintenance, 2)
-		s.sleep(townLife)
-		s.wantValue("old", 1)
-		c.wantCompletes(1)
-		s.setState(cmap.Alive, 2)
-		s.awaitBackfill(2)
-		c.wantObject(2)
 	})
 }
 

@@ -35,6 +35,18 @@ func (t *Target) healLater(on *mount, slot ais.Slot) {
 	}
 }
 
+// healForHome has a slot healed in which another node has met damage, if that is its home, whose takeover may wait for it.
+// Any other node could be healing itself, and the two would keep each other busy.
+func (t *Target) healForHome(from ais.NodeID, slot ais.Slot, err error) {
+	home, _ := t.Map().Home(slot)
+	if from != home || from == t.opt.Self || !ais.IsKind(err, ais.Corrupt) {
+		return
+	}
+	for _, on := range t.disks.Holders(slot) {
+		t.healLater(on, slot)
+	}
+}
+
 // runHeal heals what was found damaged in the middle of a read: the client was cut off, and asks again.
 func (t *Target) runHeal(ctx context.Context) {
 	for {
@@ -155,10 +167,14 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 		}
 	}
 	left, err = stillLost()
+	healed = lost - len(left)
+	if err == nil {
+		left, err = t.withoutUnacknowledged(ctx, st, slot, left)
+	}
 	if err == nil && len(left) > 0 {
 		err = silent
 	}
-	return lost - len(left), left, err
+	return healed, left, err
 }
 
 // stillLostOf returns a function that lists which of some items cannot be read yet. It leaves out the damage that readers

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ type mending struct {
 	tn     *tenure
 	mounts []*mount
 	from   map[itemKey]ais.NodeID // a member that has listed the item; none if it is here
+	quiet  bool                   // the slot is not served yet, so no write is under way
 }
 
 // replicate fetches those of the items that are not here, and then sends all of them to the other replicas.
@@ -90,11 +92,17 @@ func (m *mending) spread(ctx context.Context, it *replica.Item) error {
 		}
 	}
 	err = m.t.spread(ctx, m.slot, m.tn, m.mounts, it)
-	if lacking(err) {
-		return damagedRecord{node: m.t.opt.Self, cause: err}
+	if !lacking(err) {
+		return err
 	}
-	return err
+	if dropped, err := m.dropIfAMirrorLacks(ctx, it); dropped {
+		return cmp.Or(err, errItemDropped)
+	}
+	return damagedRecord{node: m.t.opt.Self, cause: err}
 }
+
+// errItemDropped ends an attempt whose list of items is outdated.
+var errItemDropped = errors.New("a damaged record that was never acknowledged has been dropped")
 
 // damagedRecord is the error for a record that a node cannot read, and that no reachable node has supplied.
 type damagedRecord struct {

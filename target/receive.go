@@ -285,7 +285,7 @@ func (t *Target) scanPage(q *replica.Scan) (*replica.Scanned, error) {
 }
 
 // Fetch gives records.
-func (t *Target) Fetch(ctx context.Context, _ ais.NodeID, q *replica.Fetch) (*replica.Fetched, error) {
+func (t *Target) Fetch(ctx context.Context, from ais.NodeID, q *replica.Fetch) (*replica.Fetched, error) {
 	t.disks.Pin()
 	defer t.disks.Unpin()
 	if q.Bytes == 0 && len(q.Items) == 1 {
@@ -297,6 +297,7 @@ func (t *Target) Fetch(ctx context.Context, _ ais.NodeID, q *replica.Fetch) (*re
 	}
 	records, err := t.give(ctx, q.Slot, q.Items, q.Bytes, q.References)
 	if err != nil {
+		t.healForHome(from, q.Slot, err)
 		return nil, err
 	}
 	return &replica.Fetched{Records: records}, nil
@@ -330,7 +331,7 @@ func (t *Target) give(ctx context.Context, slot ais.Slot, items []replica.Item, 
 }
 
 // FetchExtent gives an extent.
-func (t *Target) FetchExtent(ctx context.Context, _ ais.NodeID, q *replica.FetchExtent) (*replica.FetchedExtent, error) {
+func (t *Target) FetchExtent(ctx context.Context, from ais.NodeID, q *replica.FetchExtent) (*replica.FetchedExtent, error) {
 	var last error = ais.Errorf(ais.NotFound, "extent %d of write %s is not on this target", q.Sequence, q.Write)
 	t.disks.Pin()
 	defer t.disks.Unpin()
@@ -344,6 +345,7 @@ func (t *Target) FetchExtent(ctx context.Context, _ ais.NodeID, q *replica.Fetch
 		if err == nil {
 			return &replica.FetchedExtent{Record: r}, nil
 		}
+		t.healForHome(from, q.Slot, err)
 		last = leastFinal(last, err)
 	}
 	return nil, last

@@ -438,7 +438,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 			items = append(items, *it)
 		}
 	}
-	m := mending{t: t, slot: c.s.slot, tn: tn, mounts: mounts, from: from}
+	m := mending{t: t, slot: c.s.slot, tn: tn, mounts: mounts, from: from, quiet: c.own == nil}
 	for _, stage := range neighbor.Stages(items) {
 		if err := m.replicate(ctx, stage); err != nil {
 			return err

@@ -1,0 +1,108 @@
+package target
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/restore"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/volume"
+)
+
+// A crash can leave a record on only some replicas. If it is damaged there, no takeover can copy it to the others.
+// But an in-sync replica that lacks it shows that it was never acknowledged, so it can go.
+
+// withoutUnacknowledged returns those of a store's unreadable items that are a loss. For any other the target gives up
+// being in sync: the takeover then ignores it, and its backfill drops the record. Unlike a drop, that is safe while a
+// write of the record is under way.
+func (t *Target) withoutUnacknowledged(ctx context.Context, st *volume.Store, slot ais.Slot, items []volume.Item) (lost []volume.Item, _ error) {
+	for _, it := range items {
+		item := neighbor.ItemOf(&it)
+		committed := !st.Stable(slot, it.Copies).Less(it.Modified)
+		mirror, _ := t.mirrorWithout(slot, &item)
+		switch {
+		case committed:
+			lost = append(lost, it)
+		case mirror != nil: // left to dropIfAMirrorLacks
+		case !t.inSyncPeerLacks(ctx, slot, item):
+			lost = append(lost, it)
+		default:
+			if err := t.leaveSync(ctx, slot, int(it.Copies)); err != nil {
+				return items, err
+			}
+		}
+	}
+	return lost, nil
+}
+
+// leaveSync withdraws the claim to the present map, so that the slot is backfilled.
+func (t *Target) leaveSync(ctx context.Context, slot ais.Slot, copies int) error {
+	word, view := t.word(slot, copies)
+	if !word.Whole {
+		return nil
+	}
+	present := replica.MomentOf(view.Map.Generation(), view.Map.Version())
+	return t.disks.Doubt(ctx, []restore.Doubt{{Slot: slot, Copies: copies, Map: present}})
+}
+
+func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it replica.Item) bool {
+	m := t.cluster.Load()
+	look := &replica.Look{Map: m.Version(), Slot: slot, Copies: it.Copies, Bucket: it.Bucket, Name: it.Name}
+	for _, id := range m.Group(slot, int(it.Copies)) {
+		if id == t.opt.Self {
+			continue
+		}
+		held, err := neighbor.Ask(ctx, t.opt.Peers.Look, id, look)
+		if err == nil && held.Word.Whole && nothingAsNew(held.Items, &it) {
+			return true
+		}
+	}
+	return false
+}
+
+// mirrorWithout returns a local store that is in sync and lacks an item, and what it has of the key. It may be nil.
+func (t *Target) mirrorWithout(slot ais.Slot, it *replica.Item) (*volume.Store, []replica.Item) {
+	view := t.disks.View(slot, int(it.Copies))
+	if !view.InSync.Has(int(it.Copies)) {
+		return nil, nil
+	}
+	for _, mirror := range view.Readers(int(it.Copies)) {
+		held, err := mirror.NameItems(it.Bucket, it.Name)
+		if err == nil && complete(mirror, it.Bucket) == nil && nothingAsNew(itemsOf(held), it) {
+			return mirror, itemsOf(held)
+		}
+	}
+	return nil, nil
+}
+
+// dropIfAMirrorLacks gives all of the home's disks the key of an unreadable item as an in-sync one without the item has it.
+// A backfill cannot do that, because it only adds what another local disk has.
+func (m *mending) dropIfAMirrorLacks(ctx context.Context, it *replica.Item) (dropped bool, _ error) {
+	mirror, held := m.t.mirrorWithout(m.slot, it)
+	if mirror == nil || !m.quiet {
+		return false, nil
+	}
+	others := slices.DeleteFunc(slices.Clone(m.mounts), func(on *mount) bool { return on.Store() == mirror })
+	return true, m.t.neighbors.Replace(ctx, m.t.opt.Self, m.slot, others, held, func(store *volume.Store, records [][]byte) error {
+		here, err := store.NameItems(it.Bucket, it.Name)
+		if err != nil {
+			return err
+		}
+		upTo := it.Modified
+		for _, other := range here { // such as the record that closes the upload of a COMMIT
+			if upTo.Less(other.Modified) {
+				upTo = other.Modified
+			}
+		}
+		return store.DropName(ctx, it.Bucket, it.Name, upTo, records)
+	})
+}
+
+// nothingAsNew reports whether none of some items is another one, or replaces it.
+func nothingAsNew(held []replica.Item, it *replica.Item) bool {
+	return !slices.ContainsFunc(held, func(x replica.Item) bool {
+		return neighbor.KeyOf(&x) == neighbor.KeyOf(it) && !x.Modified.Less(it.Modified)
+	})
+}

@@ -1,0 +1,99 @@
+package target
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/volume"
+)
+
+// The replicas crash when only one of them has stored a write, and that copy is damaged.
+func TestDamagedWriteThatWasNeverAcknowledgedIsDiscarded(t *testing.T) {
+	for _, holder := range []ais.NodeID{1, 2} {
+		for _, size := range []int{100, 300 << 10} {
+			t.Run(fmt.Sprint(holder, size), func(t *testing.T) {
+				runScript(t, 2, 2, func(s *script) {
+					other := s.nodes[3-holder]
+					before := other.mem.Clone()
+					s.rotLastWrite(2, holder, size)
+					s.nodes[holder].crash(disk.KeepAll)
+					other.crash(disk.KeepAll)
+					other.mem = before.Crash(other.rng, disk.LoseAll)
+					s.nodes[1].start()
+					s.revive(2)
+					s.await("the slot is taken over", time.Minute, s.nodes[2].target.AllReady)
+					s.wantValue("old", 2)
+					s.settleMap()
+					s.wantConverged("old", 2, 1)
+				})
+			})
+		}
+	}
+}
+
+// rotLastWrite writes the key at its home, and damages it on a replica's first disk before any watermark has passed it.
+func (s *script) rotLastWrite(home, holder ais.NodeID, size int) {
+	s.t.Helper()
+	if _, err := s.nodes[home].target.Put(s.ctx, putRequest(s.b, s.key, content("only on one", size))); err != nil {
+		s.t.Fatal(err)
+	}
+	on := orderOf(s.nodes[holder].target, s.slot(s.key))[0]
+	if err := on.Store().Flush(); err != nil {
+		s.t.Fatal(err)
+	}
+	s.rotOn(holder, on, "only on one")
+}
+
+// The home has two of the copies.
+func TestDamagedWriteThatAMirrorLacksIsDiscarded(t *testing.T) {
+	for _, home := range []ais.NodeID{1, 3} { // these have two disks
+		for damaged := range 2 {
+			t.Run(fmt.Sprint(home, damaged), func(t *testing.T) {
+				runScript(t, int(home), int(home)+1, func(s *script) {
+					node := s.nodes[home]
+					disks := orderOf(node.target, s.slot(s.key))
+					s.storeOnlyOn(disks[damaged], "only on one")
+					s.rotOn(home, disks[damaged], "only on one")
+					node.crash(disk.KeepAll)
+					s.revive(home)
+					s.await("the slot is taken over", time.Minute, node.target.AllReady)
+					s.wantValue("old", home)
+					s.settleMap()
+					s.wantConverged("old", home, 1)
+				})
+			})
+		}
+	}
+}
+
+func TestDamagedCompletionThatWasNeverAcknowledgedReopensTheUpload(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		c := s.completeOnHomeOnly()
+		c.damageCommit()
+		s.await("the slot is taken over", time.Minute, s.nodes[2].target.AllReady)
+		s.wantValue("old", 2)
+		c.wantCompletes(2)
+		s.settleMap()
+		s.kill(2)
+		s.sleep(townLife)
+		c.wantObject(1)
+	})
+}
+
+// storeOnlyOn writes the key to one disk, as a write does that a crash cuts short.
+func (s *script) storeOnlyOn(on *mount, value string) {
+	s.t.Helper()
+	tx, err := on.Store().Begin(s.ctx, s.b.ID, s.key)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	_, err = tx.Put(volume.Entry{Payload: content(value, 100)})
+	tx.End()
+	if err := errors.Join(err, on.Store().Flush()); err != nil {
+		s.t.Fatal(err)
+	}
+}
