@@ -169,7 +169,7 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 	left, err = stillLost()
 	healed = lost - len(left)
 	if err == nil {
-		left, err = t.withoutUnacknowledged(ctx, st, slot, left)
+		left, err = t.withoutUnacknowledged(ctx, slot, left)
 	}
 	if err == nil && len(left) > 0 {
 		err = silent

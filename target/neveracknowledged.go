@@ -14,18 +14,18 @@ import (
 // A crash can leave a record on only some replicas. If it is damaged there, no takeover can copy it to the others.
 // But an in-sync replica that lacks it shows that it was never acknowledged, so it can go.
 
-// withoutUnacknowledged returns those of a store's unreadable items that are a loss. For any other the target gives up
+// withoutUnacknowledged returns those of some unreadable items that are a loss. For any other the target gives up
 // being in sync: the takeover then ignores it, and its backfill drops the record. Unlike a drop, that is safe while a
 // write of the record is under way.
-func (t *Target) withoutUnacknowledged(ctx context.Context, st *volume.Store, slot ais.Slot, items []volume.Item) (lost []volume.Item, _ error) {
+func (t *Target) withoutUnacknowledged(ctx context.Context, slot ais.Slot, items []volume.Item) (lost []volume.Item, _ error) {
 	for _, it := range items {
 		item := neighbor.ItemOf(&it)
-		committed := !st.Stable(slot, it.Copies).Less(it.Modified)
+		home, _ := t.Map().Home(slot)
 		mirror, _ := t.mirrorWithout(slot, &item)
 		switch {
-		case committed:
+		case t.committedOnAnyDisk(slot, &item):
 			lost = append(lost, it)
-		case mirror != nil: // left to dropIfAMirrorLacks
+		case mirror != nil && home == t.opt.Self: // left to dropIfAMirrorLacks
 		case !t.inSyncPeerLacks(ctx, slot, item):
 			lost = append(lost, it)
 		default:
@@ -35,6 +35,19 @@ func (t *Target) withoutUnacknowledged(ctx context.Context, st *volume.Store, sl
 		}
 	}
 	return lost, nil
+}
+
+func (t *Target) committedOnAnyDisk(slot ais.Slot, it *replica.Item) bool {
+	return slices.ContainsFunc(t.disks.Holders(slot), func(on *mount) bool {
+		st := on.Store()
+		return st != nil && !st.Stable(slot, it.Copies).Less(it.Modified)
+	})
+}
+
+// fewestCopies returns the copy count for which a replica must be in sync to have all records of an item's key. During a
+// conversion, that is not the item's own.
+func (t *Target) fewestCopies(it *replica.Item) int {
+	return min(int(it.Copies), t.opt.Copies(it.Bucket))
 }
 
 // leaveSync withdraws the claim to the present map, so that the slot is backfilled.
@@ -49,8 +62,9 @@ func (t *Target) leaveSync(ctx context.Context, slot ais.Slot, copies int) error
 
 func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it replica.Item) bool {
 	m := t.cluster.Load()
-	look := &replica.Look{Map: m.Version(), Slot: slot, Copies: it.Copies, Bucket: it.Bucket, Name: it.Name}
-	for _, id := range m.Group(slot, int(it.Copies)) {
+	copies := t.fewestCopies(&it)
+	look := &replica.Look{Map: m.Version(), Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}
+	for _, id := range m.Group(slot, copies) {
 		if id == t.opt.Self {
 			continue
 		}
@@ -64,11 +78,12 @@ func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it replica.
 
 // mirrorWithout returns a local store that is in sync and lacks an item, and what it has of the key. It may be nil.
 func (t *Target) mirrorWithout(slot ais.Slot, it *replica.Item) (*volume.Store, []replica.Item) {
+	copies := t.fewestCopies(it)
 	view := t.disks.View(slot, int(it.Copies))
-	if !view.InSync.Has(int(it.Copies)) {
+	if !view.InSync.Has(copies) || !view.InSync.Has(int(it.Copies)) {
 		return nil, nil
 	}
-	for _, mirror := range view.Readers(int(it.Copies)) {
+	for _, mirror := range view.Readers(copies) {
 		held, err := mirror.NameItems(it.Bucket, it.Name)
 		if err == nil && complete(mirror, it.Bucket) == nil && nothingAsNew(itemsOf(held), it) {
 			return mirror, itemsOf(held)
@@ -81,7 +96,7 @@ func (t *Target) mirrorWithout(slot ais.Slot, it *replica.Item) (*volume.Store, 
 // A backfill cannot do that, because it only adds what another local disk has.
 func (m *mending) dropIfAMirrorLacks(ctx context.Context, it *replica.Item) (dropped bool, _ error) {
 	mirror, held := m.t.mirrorWithout(m.slot, it)
-	if mirror == nil || !m.quiet {
+	if mirror == nil || !m.quiet || m.t.committedOnAnyDisk(m.slot, it) {
 		return false, nil
 	}
 	others := slices.DeleteFunc(slices.Clone(m.mounts), func(on *mount) bool { return on.Store() == mirror })

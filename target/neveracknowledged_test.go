@@ -3,6 +3,7 @@ package target
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -81,6 +82,77 @@ func TestDamagedCompletionThatWasNeverAcknowledgedReopensTheUpload(t *testing.T)
 		s.kill(2)
 		s.sleep(townLife)
 		c.wantObject(1)
+	})
+}
+
+// damageOnFirstDisk leaves a write on one disk of a node, and damages it.
+func (s *script) damageOnFirstDisk(id ais.NodeID) *mount {
+	s.t.Helper()
+	on := orderOf(s.nodes[id].target, s.slot(s.key))[0]
+	s.storeOnlyOn(on, "only on one")
+	s.rotOn(id, on, "only on one")
+	return on
+}
+
+func TestDamagedWriteOnAMirroredReplicaDoesNotBlockTheHome(t *testing.T) {
+	runScript(t, 2, 4, func(s *script) {
+		s.damageOnFirstDisk(1)
+		s.nodes[2].crash(disk.KeepAll)
+		s.revive(2)
+		s.await("the slot is taken over", time.Minute, s.nodes[2].target.AllReady)
+		s.wantValue("old", 2)
+	})
+}
+
+// The second disk is in sync for two copies, and rightly lacks the key's record from before the conversion.
+func TestDamagedWriteDuringAConversionTakesNoOlderRecordWithIt(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		r := &rig{Target: s.nodes[1].target, t: s.t}
+		if _, err := r.CreateUpload(s.ctx, s.b, s.key, ais.Attributes{}); err != nil {
+			t.Fatal(err)
+		}
+		s.sleep(2 * stableEvery)
+		s.switchCopies(s.b, 2, time.Minute)
+		s.awaitBackfill(1)
+		s.damageOnFirstDisk(1)
+		s.nodes[1].crash(disk.KeepAll)
+		s.revive(1)
+		s.sleep(townLife)
+		if !slices.ContainsFunc(s.stored(1), func(it volume.Item) bool { return it.Kind == volume.ItemUpload }) {
+			t.Errorf("the acknowledged upload is gone: %+v", s.stored(1))
+		}
+	}, 2)
+}
+
+// A record with two copies can be the rewritten one of an object that had only this copy.
+func TestDamagedRecordDuringAConversionCountsAsLost(t *testing.T) {
+	runScript(t, 2, 1, func(s *script) {
+		s.switchCopies(s.b, 2, time.Minute)
+		s.awaitBackfill(1)
+		s.awaitBackfill(2)
+		s.damageOnFirstDisk(2)
+		s.nodes[2].crash(disk.KeepAll)
+		s.revive(2)
+		if lost := (&wrecker{teller: s.teller}).inspect(); !slices.Contains(lost, s.key) {
+			t.Errorf("the inspection reports the losses %q, want %q", lost, s.key)
+		}
+	}, 2)
+}
+
+// The mirror has lost its last writes.
+func TestDamagedRecordThatOneDiskKnowsAsCommittedStays(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		node := s.nodes[1].target
+		on := s.damageOnFirstDisk(1)
+		newest, err := on.Store().Newest(s.slot(s.key), 2)
+		if err != nil {
+			t.Fatal(err)
+		}
+		on.Store().SetStable(s.slot(s.key), 2, newest)
+		diskHost{node}.Interrupt(s.slot(s.key))
+		node.news.tell()
+		s.sleep(townLife)
+		s.wantReadRefused(1)
 	})
 }
 
