@@ -37,6 +37,7 @@ type diskChecker struct {
 	harmedAt  ais.Stamp // the newest on any disk at that time
 	// deceived is until when a disk may lack records of which its node does not know that. The zero time if none ever did.
 	deceived  time.Time
+	indexed   []earlierImage
 	readAt    map[*diskReader]time.Time
 	takeovers struct { // there is one for each slot, so they share what was read
 		at       time.Time
@@ -102,6 +103,7 @@ func (c *diskChecker) deceive() {
 func (c *diskChecker) recovered() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.indexed = nil
 	end := time.Now().Add(recoveryLag)
 	for s, until := range c.disturbed {
 		if until.After(end) {
@@ -227,7 +229,7 @@ func (c *diskChecker) check(n *nodeState, e safety.Event) error {
 	case safety.ReplicaDropped:
 		err = c.checkDrop(s, e, disks, promises)
 	}
-	return cmp.Or(err, checkReadable(promises, disks), c.checkComplete(promises, disks))
+	return cmp.Or(err, checkReadable(promises, c.withIndexed(disks)), c.checkComplete(promises, disks))
 }
 
 func checkReadable(promises []promise, disks diskImages) error {
@@ -270,7 +272,7 @@ func (c *diskChecker) checkFreed(e safety.Event, disks diskImages, promises []pr
 	if referrers := c.referrers(e, disks); len(referrers) > 0 && !disks.canRebuild(set) {
 		return fmt.Errorf("too few shards of set %s are left, but %v refer to it", e.Volume, referrers)
 	}
-	return checkReadable(promises, disks.without(set))
+	return checkReadable(promises, c.withIndexed(disks.without(set)))
 }
 
 // checkMoved requires that a shard in use still exists. Its new disk may have damage that nobody knows of.

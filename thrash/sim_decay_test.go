@@ -63,6 +63,7 @@ func (f *fault) damage() bool {
 	if f.shape.nodes == 1 { // it has only its tick to notice a lost end while another disk is away
 		<-time.After(3 * time.Second)
 	}
+	f.checker.beforeDamage(f.bay.Disk)
 	hurt := oneOf(f.random, flipBit, zeroStretch, cutOff)
 	for _, file := range volumesOn(f.bay) {
 		if err := hurt(f.bay.Content(), file, f.random); !errors.Is(err, fs.ErrNotExist) { // vacuum may have removed it
