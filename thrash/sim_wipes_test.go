@@ -65,10 +65,13 @@ func (f *fault) forgetDisk() bool {
 	other.awaitNotice()
 	f.wait(f.upTo(time.Second))
 	f.destroyDisk(old.ID)
-	f.say("%s is away, and %s is forgotten: %v", other.bay.Dir(), f.bay.Dir(), f.admin.do(func(ctx context.Context, c *api.Client) error {
-		_, err := c.ForgetMountpath(ctx, f.server.nodeID(), old.ID, true)
-		return err
-	}))
+	f.await("the disk is forgotten", time.Minute, func() error { // the node refuses that until it has recorded the loss
+		return f.admin.do(func(ctx context.Context, c *api.Client) error {
+			_, err := c.ForgetMountpath(ctx, f.server.nodeID(), old.ID, true)
+			return err
+		})
+	})
+	f.say("%s is away, and %s is forgotten", other.bay.Dir(), f.bay.Dir())
 	f.wait(f.upTo(2 * time.Second))
 	other.undo()
 	f.plugIn()
