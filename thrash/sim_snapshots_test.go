@@ -3,6 +3,7 @@
 package thrash
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"testing/synctest"
@@ -21,9 +22,10 @@ type snapshot struct {
 	only      *bay // nil: the whole server
 	saved     map[*simulated.Disk]*disk.Mem
 	installed []*simulated.Disk
-	ticks     []byte // what the node's directory remembered of its disks
-	evident   bool   // the disk has recorded later writes, so the node must report the restore
-	changes   int    // exposure.changes at that time
+	replaces  map[*bay]string // the destroyed mountpaths that the node still listed
+	ticks     []byte          // what the node's directory remembered of its disks
+	evident   bool            // the disk has recorded later writes, so the node must report the restore
+	changes   int             // exposure.changes at that time
 }
 
 func (f *fault) revert() bool { return f.takeSnapshot(f.bay, f.bay.Disk) }
@@ -40,6 +42,10 @@ func (f *fault) takeSnapshot(only *bay, disks ...*simulated.Disk) bool {
 	synctest.Wait() // all disks at the same moment
 	for _, d := range disks {
 		s.saved[d] = d.Snapshot()
+	}
+	s.replaces = map[*bay]string{}
+	for _, b := range f.server.bays {
+		s.replaces[b] = b.replaces
 	}
 	s.ticks, _ = f.server.machine.Root().Content().ReadFile(ticksFile) // a new node has none
 	if f.shape.nodes == 1 || f.oneIn(3) {                              // without peers, only a tick reveals the restore
@@ -118,6 +124,9 @@ func (s *snapshot) putBack() {
 	}
 	for _, b := range s.server.bays {
 		must(b.RemoveFiller())
+		if s.only == nil { // the operator must repeat a replacement that the snapshot does not have
+			b.replaces = cmp.Or(s.replaces[b], b.replaces)
+		}
 	}
 }
 
