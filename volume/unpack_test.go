@@ -24,6 +24,9 @@ func TestCopyingOutOfASetBeginsOnlyIfItFits(t *testing.T) {
 		return s.Take(t.Context(), references, TakeOptions{Held: true})
 	})
 	shard, account := b.s.ShardRefs()[0], b.s.Space()
+	if err := account.Refresh(); err != nil { // the last one may be from before the seal, which frees preallocated space
+		t.Fatal(err)
+	}
 	others, err := account.Reserve(space.Client, account.Room(space.Client)-account.Reserved()/2-shard.Live/2, "others")
 	if err != nil {
 		t.Fatal(err)
