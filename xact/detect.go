@@ -69,7 +69,7 @@ func (s *Scheduler) Found(all []Candidate) { s.found = all }
 
 // Candidates is the work that runners have found and that no job does yet, the most urgent first.
 func (s *Scheduler) Candidates(v *control.View) []Candidate {
-	all, known, upgraded := []Candidate{}, workOf(v), s.upgraded(v)
+	all, known, upgraded := []Candidate{}, workOf(v, 0), s.upgraded(v)
 	for c := range s.candidates(v) {
 		if k, ok := Lookup(c.Kind); ok && !known[workFor(k, c, upgraded)].taken {
 			all = append(all, *c)
@@ -138,7 +138,8 @@ func (w workState) restsUntil(c *Candidate) int64 {
 	return w.rests
 }
 
-func workOf(v *control.View) map[work]workState {
+// workOf leaves out the rest of a job that a wrong clock has dated after wall, which could otherwise last for years.
+func workOf(v *control.View, wall int64) map[work]workState {
 	all := map[work]workState{}
 	for _, x := range v.Xactions() {
 		k, ok := Lookup(x.Kind)
@@ -159,6 +160,9 @@ func workOf(v *control.View) map[work]workState {
 		case x.State == control.XactionCompleted && k.Window > 0: // a job within the window would be a duplicate
 			rest = k.Window + time.Millisecond
 		}
+		if x.Ended-wall > rest.Milliseconds() {
+			rest = 0
+		}
 		state := all[w]
 		if state.taken = state.taken || !x.State.Finished(); rest > 0 && x.State.Finished() {
 			state.rests = max(state.rests, x.Ended+rest.Milliseconds())
@@ -177,7 +181,7 @@ func (s *Scheduler) begin(wall int64, v *control.View, p *pool) control.Command 
 	var best *Candidate
 	var scope control.XactionScope
 	var full []string // kinds that no runner has room for, whatever the bucket
-	known, promised := workOf(v), reservations(v)
+	known, promised := workOf(v, wall), reservations(v)
 	for c := range s.candidates(v) {
 		if best != nil && byUrgency(c, best) >= 0 || c.Scope.Target == 0 && slices.Contains(full, c.Kind) {
 			continue

@@ -162,3 +162,26 @@ func TestRequests(t *testing.T) {
 		t.Errorf("everything, said by an empty prefix: got %+v, %v", x, err)
 	}
 }
+
+func TestAJobThatEndedUnderAWrongClockCausesNoRest(t *testing.T) {
+	r := newRig(t, 1)
+	r.beats[1].Candidates = []Candidate{dead(1, 1, 40, 0)}
+	r.tell()
+	x := r.state.View().Xactions()[0]
+	r.propose(control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionAborted, Time: r.wall() + (400 * 24 * time.Hour).Milliseconds()})
+	r.pass(RestAfter)
+	if got := r.volumes(); len(got) != 1 {
+		t.Errorf("it is not begun again after %s", RestAfter)
+	}
+}
+
+func TestAJobThatEndedUnderAWrongClockHasNoDuplicates(t *testing.T) {
+	k := &job.Kind{Window: 10 * time.Second}
+	for ahead, want := range map[time.Duration]bool{time.Second: true, time.Hour: false} {
+		earlier := &control.Xaction{Kind: Vacuum, State: control.XactionCompleted, Ended: ahead.Milliseconds()}
+		x := &control.Xaction{Kind: Vacuum}
+		if got := duplicateOf(k, x, []*control.Xaction{earlier, x}) != nil; got != want {
+			t.Errorf("the other ended %v ahead: duplicate %v, want %v", ahead, got, want)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -185,7 +186,7 @@ func duplicateOf(k *job.Kind, x *control.Xaction, register []*control.Xaction) *
 		if !other.State.Finished() {
 			return other
 		}
-		recent := x.Created-other.Ended <= k.Window.Milliseconds()
+		recent := time.UnixMilli(x.Created).Sub(time.UnixMilli(other.Ended)).Abs() <= k.Window // either clock may have been wrong
 		if other.State == control.XactionCompleted && x.Key == "" && k.Window > 0 && recent {
 			return other
 		}

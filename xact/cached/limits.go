@@ -63,7 +63,7 @@ func evicting(v *control.View, now time.Time) map[ais.BucketID]bool {
 		if x.Kind != Evict || !job.Automatic(x) || x.State == control.XactionCompleted || x.State == control.XactionDuplicate {
 			continue
 		}
-		if !x.State.Finished() || now.Sub(time.UnixMilli(x.Ended)) < restAfter {
+		if !x.State.Finished() || now.Sub(time.UnixMilli(x.Ended)).Abs() < restAfter {
 			busy[x.Scope.Bucket] = true
 		}
 	}

@@ -108,7 +108,8 @@ func due(v *control.View, now time.Time) []job.Candidate {
 	c := job.Candidate{Kind: Name, Reason: "lifecycle rules run once a day", Detected: today,
 		Parameters: map[string]string{parameterDay: strconv.FormatInt(today, 10), parameterIndex: strconv.FormatInt(newest, 10)}}
 	last := job.LastAutomatic(v, Name)
-	if last == nil || number(last, parameterDay) < today {
+	tomorrow := now.Add(24 * time.Hour).UnixMilli() // a later day is that of a wrong clock
+	if last == nil || number(last, parameterDay) < today || number(last, parameterDay) > tomorrow {
 		return []job.Candidate{c}
 	}
 	retry := number(last, parameterRetry)
@@ -116,7 +117,7 @@ func due(v *control.View, now time.Time) []job.Candidate {
 		retry = last.Ended + retryAfter.Milliseconds()
 	}
 	switch {
-	case retry != 0 && now.UnixMilli() >= retry:
+	case retry != 0 && (now.UnixMilli() >= retry || retry > tomorrow):
 		c.Reason, c.Detected = "an earlier pass failed", retry
 	case newest > number(last, parameterIndex):
 		c.Reason, c.Detected = "buckets with lifecycle rules have changed", now.UnixMilli()

@@ -59,4 +59,7 @@ func TestDue(t *testing.T) {
 	step(midnight.Add(retryAfter-time.Millisecond), "none", 0)
 	step(midnight.Add(retryAfter), "full", completed)
 	step(midnight.Add(3*retryAfter), "none", 0)
+	step(noon.AddDate(1, 0, 0), "full", completed) // under a primary whose clock is wrong
+	step(noon.AddDate(0, 0, 2), "full", completed)
+	step(noon.AddDate(0, 0, 2), "none", 0)
 }

@@ -303,7 +303,8 @@ func (p *progress) restart(lost bool) {
 
 // resting reports whether the last run failed too recently for another.
 func (p *progress) resting(now int64) bool {
-	return p.Failures > 0 && now < p.Ended+backoff(p.Failures, runRetryMax)
+	apart := max(now-p.Ended, p.Ended-now) // the clock may have been ahead
+	return p.Failures > 0 && apart < backoff(p.Failures, runRetryMax)
 }
 
 // hasWork reports whether a job has something to do even if the feed has no new change.
