@@ -15,11 +15,20 @@ const headerLocate = "Ais-Locate"
 
 // offerLocate sets or removes headerLocate.
 func (p *passage) offerLocate(h *fasthttp.RequestHeader) {
-	if p.g.config.OpenLocated != nil && p.ctx.IsGet() && !p.locateFailed {
+	if p.g.config.OpenLocated != nil && p.ctx.IsGet() && !p.locateFailed && !p.g.hasDeputy() {
 		h.Set(headerLocate, "1")
 	} else {
 		h.Del(headerLocate)
 	}
+}
+
+// hasDeputy reports whether this node has withdrawn from service. Its disks may hang, so it must not read its own shards.
+func (g *Gateway) hasDeputy() bool {
+	if g.config.Deputy == nil {
+		return false
+	}
+	_, ok := g.config.Deputy()
+	return ok
 }
 
 // followLocation replaces a body that is a location with the bytes found there. If those cannot be read, it drops the

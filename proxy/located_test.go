@@ -34,10 +34,12 @@ func TestGatewayReadsLocatedObjects(t *testing.T) {
 		shards io.Reader // they hold the object in upper case, to show where each byte came from
 		err    error
 		want   string
+		hung   bool
 	}{
 		"from the shards":      {shards: strings.NewReader(upper), want: upper},
 		"shards unreadable":    {err: broken, want: locatedObject},
 		"shards fail midway":   {shards: io.MultiReader(strings.NewReader(upper[:9]), iotest.ErrReader(broken)), want: upper[:9] + locatedObject[9:]},
+		"gateway's disks hang": {shards: strings.NewReader(upper), hung: true, want: locatedObject},
 		"gateway is no target": {want: locatedObject},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -45,6 +47,7 @@ func TestGatewayReadsLocatedObjects(t *testing.T) {
 				if c.shards == nil && c.err == nil {
 					return
 				}
+				config.Deputy = func() (Home, bool) { return Home{}, c.hung }
 				config.OpenLocated = func(located []byte) (io.ReadCloser, int64, error) {
 					if string(located) != "there" {
 						t.Errorf("location %q", located)
