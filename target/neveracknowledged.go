@@ -69,7 +69,7 @@ func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it replica.
 			continue
 		}
 		held, err := neighbor.Ask(ctx, t.opt.Peers.Look, id, look)
-		if err == nil && held.Word.Whole && nothingAsNew(held.Items, &it) {
+		if err == nil && held.Word.Whole && !neighbor.HasAsNew(held.Items, &it) {
 			return true
 		}
 	}
@@ -85,7 +85,7 @@ func (t *Target) mirrorWithout(slot ais.Slot, it *replica.Item) (*volume.Store, 
 	}
 	for _, mirror := range view.Readers(copies) {
 		held, err := mirror.NameItems(it.Bucket, it.Name)
-		if err == nil && complete(mirror, it.Bucket) == nil && nothingAsNew(itemsOf(held), it) {
+		if err == nil && complete(mirror, it.Bucket) == nil && !neighbor.HasAsNew(itemsOf(held), it) {
 			return mirror, itemsOf(held)
 		}
 	}
@@ -112,12 +112,5 @@ func (m *mending) dropIfAMirrorLacks(ctx context.Context, it *replica.Item) (dro
 			}
 		}
 		return store.DropName(ctx, it.Bucket, it.Name, upTo, records)
-	})
-}
-
-// nothingAsNew reports whether none of some items is another one, or replaces it.
-func nothingAsNew(held []replica.Item, it *replica.Item) bool {
-	return !slices.ContainsFunc(held, func(x replica.Item) bool {
-		return neighbor.KeyOf(&x) == neighbor.KeyOf(it) && !x.Modified.Less(it.Modified)
 	})
 }

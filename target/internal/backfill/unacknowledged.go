@@ -36,10 +36,7 @@ func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *rep
 	if err != nil {
 		return err
 	}
-	sameOrNewer := func(theirs replica.Item) bool {
-		return neighbor.KeyOf(&theirs) == neighbor.KeyOf(it) && !theirs.Modified.Less(it.Modified)
-	}
-	if slices.Contains(held.Word.Pending, it.Modified) || slices.ContainsFunc(held.Items, sameOrNewer) {
+	if slices.Contains(held.Word.Pending, it.Modified) || neighbor.HasAsNew(held.Items, it) {
 		return nil
 	}
 	writers := t.opt.Disks.Writers(t.slot, t.copies)
