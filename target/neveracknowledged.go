@@ -20,11 +20,13 @@ import (
 func (t *Target) withoutUnacknowledged(ctx context.Context, slot ais.Slot, items []volume.Item) (lost []volume.Item, _ error) {
 	for _, it := range items {
 		item := neighbor.ItemOf(&it)
+		if t.committedOnAnyDisk(slot, &item) {
+			lost = append(lost, it)
+			continue
+		}
 		home, _ := t.Map().Home(slot)
 		mirror, _ := t.mirrorWithout(slot, &item)
 		switch {
-		case t.committedOnAnyDisk(slot, &item):
-			lost = append(lost, it)
 		case mirror != nil && home == t.opt.Self: // left to dropIfAMirrorLacks
 		case !t.inSyncPeerLacks(ctx, slot, item):
 			lost = append(lost, it)
