@@ -59,9 +59,12 @@ func (t *transfer) awaitPending(ctx context.Context, on ais.NodeID) error {
 		}
 		awaited = slices.DeleteFunc(awaited, func(write ais.Stamp) bool { return !slices.Contains(still, write) })
 	}
+	if len(awaited) == 0 {
+		return nil
+	}
 	// A write can be stuck on a third node, and look missing here because it has another copy count or was replaced.
 	mayBePart, err := t.holdsOpenUpload()
-	if err != nil || !mayBePart || len(awaited) == 0 {
+	if err != nil || !mayBePart {
 		return err
 	}
 	return ais.Errorf(ais.Unavailable, "slot %d waits for a write that is pending on node %s", t.slot, on)
