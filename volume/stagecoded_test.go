@@ -19,6 +19,7 @@ type arrivals struct {
 	shelf             *shelf
 	sets              []*shelfStripe
 	refused, degraded int // the number of such a set, from 1
+	degradedAtEnd     int // likewise
 	converted         bool
 	now               atomic.Int64
 }
@@ -28,6 +29,7 @@ type shelfStripe struct {
 	id               ais.VolumeID
 	body             []byte
 	degraded, closed bool
+	endsDegraded     bool
 	kept             bool // before it was closed
 }
 
@@ -45,6 +47,7 @@ func (s *shelfStripe) Write(_ context.Context, p []byte) error {
 func (s *shelfStripe) Finish(context.Context) error {
 	s.shelf.mu.Lock()
 	defer s.shelf.mu.Unlock()
+	s.degraded = s.degraded || s.endsDegraded
 	set, _ := s.id.Shard()
 	s.shelf.bodies[s.id], s.shelf.bodies[set.Volume(0)] = append(s.body, make([]byte, stripe.Block)...), s.body[:stripe.Block]
 	return nil
@@ -67,7 +70,7 @@ func (a *arrivals) stage(t *testing.T, data []byte) *Staged {
 				return nil, errors.New("refused")
 			}
 			id, _ := stripe.Of(ais.MakeSetID(uint64(number), 2, 1))
-			a.sets = append(a.sets, &shelfStripe{shelf: a.shelf, id: id, degraded: number == a.degraded})
+			a.sets = append(a.sets, &shelfStripe{shelf: a.shelf, id: id, degraded: number == a.degraded, endsDegraded: number == a.degradedAtEnd})
 			return a.sets[number-1], nil
 		}})
 	_, err := g.ReadFrom(t.Context(), bytes.NewReader(data))
@@ -94,6 +97,7 @@ func TestOnlyCompleteSetsOfTheCurrentCodeStay(t *testing.T) {
 		"second set refused":  {&arrivals{refused: 2}, 2},
 		"first set degraded":  {&arrivals{degraded: 1}, 0},
 		"second set degraded": {&arrivals{degraded: 2}, 2},
+		"degraded at its end": {&arrivals{degradedAtEnd: 2}, 2},
 		"converted":           {&arrivals{converted: true}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
