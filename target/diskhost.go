@@ -109,6 +109,18 @@ func (h diskHost) Rewritten(after, upTo ais.MapVersion) (counts holding.Counts) 
 	return counts
 }
 
+func (h diskHost) Lowered(from, to ais.MapVersion) map[ais.BucketID]int {
+	lowered := map[ais.BucketID]int{}
+	for id := range h.t.opt.histories() {
+		highest := holding.Counts(h.t.opt.countsOf(id, from, to)).Highest()
+		earlier := holding.Counts(h.t.opt.countsOf(id, 0, from)).Highest()
+		if highest < earlier {
+			lowered[id] = highest
+		}
+	}
+	return lowered
+}
+
 func (h diskHost) Converted(counts holding.Counts) (related holding.Counts) {
 	for id := range h.t.opt.histories() {
 		if all := holding.Counts(h.t.opt.countsOf(id, 0, ^ais.MapVersion(0))); all&counts != 0 {

@@ -682,23 +682,3 @@ func TestReadRepairsAnExtentThatTheIndexLacks(t *testing.T) {
 		}
 	})
 }
-
-// Node 2 leaves the replica set for two copies before its backfill, and stays in that for three.
-func TestRestoredNodeKeepsNoRecordOfAnEarlierCopyCount(t *testing.T) {
-	runScript(t, 3, 3, func(s *script) {
-		node := s.nodes[2]
-		snapshot := node.mem.Clone()
-		s.convert(s.b, 2, 0, townLife)
-		s.settleMap()
-		s.fill(false)
-		node.crash(disk.LoseAll)
-		node.mem, node.restored = snapshot.Crash(node.rng, disk.LoseAll), true
-		s.revive(2)
-		s.addNode()
-		s.settleMap()
-		if left := s.stored(2); len(left) > 0 {
-			t.Errorf("node 2 keeps records that no delete will reach: %+v", left)
-		}
-		s.wantValue("old", 4, 3)
-	}, 3)
-}

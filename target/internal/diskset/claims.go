@@ -12,9 +12,6 @@ import (
 	"github.com/ais/ais/volume"
 )
 
-// endOfTime is later than every map.
-const endOfTime = ^ais.MapVersion(0)
-
 // edit gathers the effects on many slots, so that one record serves all that are alike. Nothing else writes a claim or
 // drops a slot. claimWriter.writing is held from the reading of the views to the end of commit.
 type edit struct {
@@ -140,12 +137,7 @@ func (e *edit) dropRecords(ctx context.Context, c change, slots *ais.SlotSet) er
 	opt := e.writer.opt
 	var buckets []ais.BucketID // nil drops all
 	if c.drop != holding.All {
-		settled := e.state.m.Settled()
-		upTo := endOfTime
-		if e.state.common[c.disk].Unsettled {
-			upTo = settled // it has no records of later maps
-		}
-		buckets = opt.Buckets.Within(c.drop, settled, upTo)
+		buckets = opt.Buckets.Within(c.drop, e.state.m.Settled(), e.state.latestRecord(c.disk))
 		if len(buckets) == 0 {
 			return nil // the records are of deleted buckets, which vacuum removes
 		}

@@ -95,10 +95,6 @@ func (st *state) facts(position *cmap.Position, awaited bool, disks []stored) ho
 		// A read sees a bucket's records of all counts, so outdated records affect every count that the bucket has had.
 		affected := st.buckets.Converted(d.Outdated()).Without(d.Claim.Current)
 		d.Held = d.Held.Union(affected)
-
-		// Once they are checked, they stay under their old count until a backfill, which never comes if the node leaves first.
-		converted := st.buckets.Converted(d.Held).Intersect(st.buckets.InUse())
-		d.Rewritten = d.Rewritten.Union(converted.Intersect(d.Claim.Current))
 	}
 	return f
 }

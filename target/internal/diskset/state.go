@@ -69,6 +69,17 @@ func (st *state) unsettled() bool {
 	return slices.ContainsFunc(st.common, func(d holding.Disk) bool { return d.Unsettled })
 }
 
+// endOfTime is later than every map.
+const endOfTime = ^ais.MapVersion(0)
+
+// latestRecord returns the last map of which a disk may have records.
+func (st *state) latestRecord(disk int) ais.MapVersion {
+	if st.common[disk].Unsettled {
+		return st.m.Settled()
+	}
+	return endOfTime
+}
+
 func (st *state) allServing() bool { return !slices.Contains(st.stores, nil) }
 
 // storesChanged reports whether a store has opened or closed since the state was drafted.

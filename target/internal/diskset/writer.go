@@ -3,6 +3,7 @@ package diskset
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -162,23 +163,29 @@ func (w *claimWriter) planStep(st *state, slots []ais.Slot, o holding.Occasion) 
 	}
 	o.InUse = w.opt.Buckets.InUse()
 	e := w.newEdit(st)
-	for v, group := range byView {
+	left := findLeftovers(st, maps.Keys(byView), e.failed)
+	for v, sharing := range byView {
 		occasion := o
 		if v.unmigrated() {
 			occasion.Report = true // an earlier release may have reported this node as in sync
 		}
-		effects := holding.Step(v.Facts, occasion)
-		for disk, effect := range effects {
-			e.add(v, disk, effect, group...)
-		}
-		if slices.ContainsFunc(effects, func(effect holding.Effect) bool { return effect.Verify }) {
-			w.unverified.add(group...)
-			w.opt.Signal.Notify()
-		} else {
-			w.unverified.remove(group...)
+		for _, group := range left.split(v, sharing) {
+			w.addEffects(e, v, holding.Step(group.facts, occasion), group.slots)
 		}
 	}
 	return e
+}
+
+func (w *claimWriter) addEffects(e *edit, v *View, effects []holding.Effect, slots []ais.Slot) {
+	for disk, effect := range effects {
+		e.add(v, disk, effect, slots...)
+	}
+	if slices.ContainsFunc(effects, func(effect holding.Effect) bool { return effect.Verify }) {
+		w.unverified.add(slots...)
+		w.opt.Signal.Notify()
+	} else {
+		w.unverified.remove(slots...)
+	}
 }
 
 // work is what has been done for a slot since its token was taken. Its values must be comparable.

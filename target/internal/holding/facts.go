@@ -30,8 +30,8 @@ type Disk struct {
 	Aim      int    // in the order that the resilver is to establish
 	// Unsettled: it has not yet dropped what the settled map assigns to other nodes.
 	Unsettled bool
-	// Rewritten are the copy counts to which buckets have been converted since it last did, or earlier if it has not
-	// given those counts up. It may hold their older records under other counts.
+	// Rewritten are the copy counts to which buckets have been converted since it last did, or earlier if it still has
+	// objects of such a bucket. It may hold their older records under other counts.
 	Rewritten Counts
 }
 
