@@ -109,16 +109,12 @@ func (h diskHost) Rewritten(after, upTo ais.MapVersion) (counts holding.Counts) 
 	return counts
 }
 
-func (h diskHost) Lowered(from, to ais.MapVersion) map[ais.BucketID]int {
-	lowered := map[ais.BucketID]int{}
+func (h diskHost) EverConverted(from, to ais.MapVersion) map[ais.BucketID]int {
+	highest := map[ais.BucketID]int{}
 	for id := range h.t.opt.histories() {
-		highest := holding.Counts(h.t.opt.countsOf(id, from, to)).Highest()
-		earlier := holding.Counts(h.t.opt.countsOf(id, 0, from)).Highest()
-		if highest < earlier {
-			lowered[id] = highest
-		}
+		highest[id] = holding.Counts(h.t.opt.countsOf(id, from, to)).Highest()
 	}
-	return lowered
+	return highest
 }
 
 func (h diskHost) Converted(counts holding.Counts) (related holding.Counts) {

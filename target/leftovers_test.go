@@ -12,13 +12,18 @@ import (
 	"github.com/ais/ais/target/internal/holding"
 )
 
-// strandOldCount restores node 2 to before a conversion. It leaves the replica set for two copies before its backfill,
-// and stays in that for three.
-func (s *script) strandOldCount() {
+// strandOldCount restores node 2 to before conversions that end with two copies. It leaves the replica set for two
+// copies before its backfill, and stays in that for three.
+func (s *script) strandOldCount(conversions ...int) {
 	node := s.nodes[2]
+	if err := orderOf(node.target, s.slot(s.key))[0].Store().Flush(); err != nil { // a replay would count the records anew
+		s.t.Fatal(err)
+	}
 	snapshot := node.mem.Clone()
-	s.convert(s.b, 2, 0, townLife)
-	s.settleMap()
+	for _, copies := range conversions {
+		s.convert(s.b, copies, 0, townLife)
+		s.settleMap()
+	}
 	s.fill(false)
 	node.crash(disk.LoseAll)
 	node.mem, node.restored = snapshot.Crash(node.rng, disk.LoseAll), true
@@ -33,18 +38,34 @@ func (s *script) wantNoLeftovers(id ais.NodeID) {
 	}
 }
 
+// A second conversion removes the first count from the bucket's history.
 func TestRestoredNodeKeepsNoRecordOfAnEarlierCopyCount(t *testing.T) {
+	for _, conversions := range [][]int{{2}, {1, 2}} {
+		runScript(t, 3, 3, func(s *script) {
+			s.strandOldCount(conversions...)
+			s.settleMap()
+			s.wantNoLeftovers(2)
+			s.wantValue("old", 4, 3)
+		}, 3)
+	}
+}
+
+func TestRestoredNodeKeepsNoEmptyUploadOfAnEarlierCopyCount(t *testing.T) {
 	runScript(t, 3, 3, func(s *script) {
-		s.strandOldCount()
+		s.wantAcknowledged(s.startPut(3, absent))
+		if _, err := s.nodes[3].target.CreateUpload(s.ctx, s.b, s.key, ais.Attributes{}); err != nil {
+			t.Fatal(err)
+		}
+		s.sleep(2 * stableEvery)
+		s.strandOldCount(2)
 		s.settleMap()
 		s.wantNoLeftovers(2)
-		s.wantValue("old", 4, 3)
 	}, 3)
 }
 
 func TestRecordsOfAnEarlierCopyCountGoAfterACrashBeforeTheirDrop(t *testing.T) {
 	runScript(t, 3, 3, func(s *script) {
-		s.strandOldCount()
+		s.strandOldCount(2)
 		s.awaitBackfill(2)
 		s.sleep(townLife) // it reports that
 		s.stall(2)

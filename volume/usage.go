@@ -43,21 +43,6 @@ func (s *Store) RunningUsage(bucket ais.BucketID, slots *ais.SlotSet) (ais.Usage
 	return sum, s.readError(err)
 }
 
-// SlotsWith returns the slots in which a bucket has versions, delete markers or uploaded parts.
-func (s *Store) SlotsWith(bucket ais.BucketID) (*ais.SlotSet, error) {
-	if err := s.enter(); err != nil {
-		return nil, err
-	}
-	defer s.leave()
-	slots := &ais.SlotSet{}
-	prefix := appendBucket(nil, spaceUsage, bucket)
-	err := s.forRange(prefix, successor(bytes.Clone(prefix)), func(key, _ []byte) error {
-		slots.Add(usageAt(key).slot)
-		return nil
-	})
-	return slots, s.readError(err)
-}
-
 func (s *Store) usageRows(bucket ais.BucketID) (kv.Iterator, error) {
 	prefix := appendBucket(nil, spaceUsage, bucket)
 	it, err := s.db.NewIter(prefix, successor(bytes.Clone(prefix)))

@@ -45,7 +45,7 @@ func table() []mutation {
 		{"surplus replicas drop a bucket that has fewer copies", "target", "TestSurplusReplicaDropsTheTombstonesOfAConvertedBucket",
 			"target/diskhost.go", edits{"counts |= 1 << era.Copies": ""}},
 		{"a restored replica drops a bucket that has fewer copies", "target", "TestRestoredNodeKeepsNoRecordOfAnEarlierCopyCount",
-			"target/diskhost.go", edits{"lowered[id] = highest": ""}},
+			"target/diskhost.go", edits{"highest[id] = holding.Counts(": "_ = holding.Counts("}},
 		{"a backfill covers all copy counts of a bucket", "target", "TestOutdatedRecordOfAnEarlierEraIsNotRevived",
 			"target/internal/backfill/slot.go", edits{"range p.opt.Buckets.Mixed(copies)": "range []int{copies}"}},
 		{"a record is not stamped anew if another local disk has a newer one", "target", "TestOutdatedRecordOnASecondDiskIsNotRevived",

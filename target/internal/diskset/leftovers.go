@@ -1,58 +1,66 @@
 package diskset
 
 import (
-	"iter"
 	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/target/internal/holding"
 )
 
-// leftovers are the objects that disks may hold under a copy count from before a conversion. A disk that was restored
+// leftovers are the records that disks may hold under a copy count from before a conversion. A disk that was restored
 // keeps them until a backfill, which never comes if the node leaves the replica set first. Their store counts them for
 // the old count, so the facts of a view do not show that they must go with the new one.
 type leftovers []leftover
 
-// leftover is the slots in which one disk has objects of one bucket that now has fewer copies.
+// leftover is the slots in which one disk has objects or uploads of one converted bucket.
 type leftover struct {
 	disk   int
 	copies int
 	slots  *ais.SlotSet
 }
 
-// findLeftovers reads an index only where a view says that the disk has records, but none with the bucket's count. It
-// notes in failed the disks that cannot tell.
-func findLeftovers(st *state, views iter.Seq[*View], failed []error) leftovers {
+// findLeftovers reads the indexes for the slots in which a leftover would be dropped now. It notes in failed the disks
+// that cannot tell.
+func findLeftovers(st *state, byView map[*View][]ais.Slot, o holding.Occasion, failed []error) leftovers {
+	if st.buckets.Converted(holding.All) == holding.None {
+		return nil
+	}
+	suspects := suspectSlots(byView, o)
 	var found leftovers
 	for disk, store := range st.stores {
-		if store == nil {
-			continue
-		}
-		unheld := unheldCounts(views, disk)
-		for bucket, copies := range st.buckets.Lowered(st.m.Settled(), st.latestRecord(disk)) {
-			if !unheld.Has(copies) {
+		for bucket, copies := range st.buckets.EverConverted(st.m.Settled(), st.latestRecord(disk)) {
+			among := suspects[diskCount{disk: disk, copies: copies}]
+			if among == nil {
 				continue
 			}
-			slots, err := store.SlotsWith(bucket)
+			slots, err := store.SlotsWith(bucket, among)
 			if err != nil {
 				failed[disk] = err
 				break
 			}
-			found = append(found, leftover{disk: disk, copies: copies, slots: slots})
+			if slots.Count() > 0 {
+				found = append(found, leftover{disk: disk, copies: copies, slots: slots})
+			}
 		}
 	}
 	return found
 }
 
-// unheldCounts returns the counts that a disk lacks in some view in which it has records of a higher one.
-func unheldCounts(views iter.Seq[*View], disk int) holding.Counts {
-	unheld := holding.None
-	for v := range views {
-		held := v.Disks[disk].Held
-		lower := holding.All.Without(holding.Above(held.Highest()))
-		unheld = unheld.Union(lower.Without(held))
+type diskCount struct{ disk, copies int }
+
+// suspectSlots returns, for each disk and count, the slots in which the disk would drop that count if it had leftovers.
+func suspectSlots(byView map[*View][]ais.Slot, o holding.Occasion) slotGroups[diskCount] {
+	suspects := slotGroups[diskCount]{}
+	for v, slots := range byView {
+		for disk, counts := range holding.Droppable(v.Facts, o) {
+			for copies := 1; copies <= counts.Highest(); copies++ {
+				if counts.Has(copies) {
+					suspects.add(diskCount{disk: disk, copies: copies}, slots)
+				}
+			}
+		}
 	}
-	return unheld
+	return suspects
 }
 
 // stepGroup is slots for which holding.Step has the same input.

@@ -39,8 +39,8 @@ type Buckets interface {
 	Within(counts holding.Counts, from, to ais.MapVersion) []ais.BucketID
 	// Rewritten returns the counts to which buckets were converted after one settled map and up to another.
 	Rewritten(after, upTo ais.MapVersion) holding.Counts
-	// Lowered returns the buckets that once had more copies than between two maps, with their highest count in that time.
-	Lowered(from, to ais.MapVersion) map[ais.BucketID]int
+	// EverConverted returns the buckets whose policy has ever changed, with their highest count between two maps.
+	EverConverted(from, to ais.MapVersion) map[ais.BucketID]int
 	// Converted returns the counts of the buckets that have ever been converted from or to one of some counts.
 	Converted(counts holding.Counts) holding.Counts
 	// CountOf returns the copy count whose replica set knows a record: its own, unless its bucket no longer uses that.

@@ -3,7 +3,6 @@ package diskset
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -163,7 +162,7 @@ func (w *claimWriter) planStep(st *state, slots []ais.Slot, o holding.Occasion) 
 	}
 	o.InUse = w.opt.Buckets.InUse()
 	e := w.newEdit(st)
-	left := findLeftovers(st, maps.Keys(byView), e.failed)
+	left := findLeftovers(st, byView, o, e.failed)
 	for v, sharing := range byView {
 		occasion := o
 		if v.unmigrated() {

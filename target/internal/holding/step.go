@@ -69,6 +69,22 @@ func Step(f Facts, o Occasion) []Effect {
 	return effects
 }
 
+// Droppable returns, for each disk, the further counts that Step would drop if they were in Disk.Rewritten. It leaves out
+// those above the disk's records, because a disk gives up lower counts first.
+func Droppable(f Facts, o Occasion) []Counts {
+	actual := Step(f, o)
+	f.Disks = slices.Clone(f.Disks)
+	for i := range f.Disks {
+		d := &f.Disks[i]
+		d.Rewritten = All.Without(AtLeast(max(1, d.Held.Highest())))
+	}
+	droppable := make([]Counts, len(f.Disks))
+	for i, e := range Step(f, o) {
+		droppable[i] = e.Drop.Without(actual[i].Drop).Intersect(f.Disks[i].Rewritten)
+	}
+	return droppable
+}
+
 // drop withdraws the claim for some counts and drops their records, if the disk has any.
 func (e *Effect) drop(d *Disk, counts Counts) {
 	mayHold := d.Held.Union(d.Rewritten)
