@@ -168,3 +168,38 @@ func TestRebuildLeavesTheSetsToBeConfirmed(t *testing.T) {
 		}
 	}
 }
+
+// indexOutOfOrder has the index say that it covers a last record, but not yet all before it.
+func (c *script) indexOutOfOrder(last place) {
+	f := c.s.file(last.Volume)
+	c.must(c.s.commitFunc(func(b *batch) error {
+		f.mu.Lock()
+		f.mu.indexedTo = last.Off
+		f.mu.outstanding = []tracked{{span: span{last.Off, last.Off}}, {span: span{last.Off, last.Off + last.Size}, done: true}}
+		f.mu.Unlock()
+		b.touch(f)
+		return nil
+	}))
+	c.must(c.s.flushIndex())
+}
+
+func TestVolumeThatLostARecordIndexedOutOfOrderIsEmptied(t *testing.T) {
+	c := newScript(t)
+	f, _ := c.endWithK()
+	last := c.placeOf("k")
+	c.indexOutOfOrder(last)
+	c.must(c.stop(false))
+	c.must(c.mem.Truncate(f.path, last.Off))
+	c.reopen(false)
+	c.put("k", noise(3, 500))
+
+	found, err := c.inspectNow(c.s.file(f.id))
+	if err != nil || !found.Hurt {
+		t.Fatalf("got %+v, %v, want damage", found, err)
+	}
+	c.discharge(f.id)
+	if c.s.file(f.id) != nil {
+		t.Error("the damaged volume stays")
+	}
+	c.has("first", noise(1, 500))
+}

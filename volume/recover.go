@@ -505,6 +505,9 @@ func (s *Store) endRecovery() error {
 		if f.row.LastUnix == 0 { // a replay cannot tell the time, and a volume without one would never be due for inspection
 			f.row.LastUnix = s.opt.Now()
 		}
+		if f.cut.Load() { // inspection reads what is covered, and must find the lost end
+			f.wholeTo(f.row.End)
+		}
 		s.publishRow(f)
 		if f.late == nil || !f.row.Counted { // otherwise the index has this very row
 			b.touch(f)
