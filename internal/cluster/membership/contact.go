@@ -42,9 +42,10 @@ func (m *Member) missesMembers() bool {
 	return slices.ContainsFunc(m.State.Map().Nodes(), func(other cmap.Node) bool { return other.State != cmap.Out && !present[other.ID] })
 }
 
-// hintAddress records the cluster address that a member has announced, unless the map knows a later incarnation.
+// hintAddress records the cluster address that a member has announced, unless the map knows a later incarnation. A
+// member that the map lacks may be the primary, which this node must answer to get a newer map.
 func (m *Member) hintAddress(id ais.NodeID, epoch ais.Epoch, address string) {
-	if known, ok := m.State.Map().Node(id); ok && known.Epoch <= epoch {
+	if known, ok := m.State.Map().Node(id); !ok || known.Epoch <= epoch {
 		m.Network.Hint(id, address)
 	}
 }
