@@ -112,5 +112,8 @@ type ResilverStatus struct {
 // Resilver returns the status of the newest run.
 func (t *Target) Resilver() ResilverStatus { return ResilverStatus(t.disks.Resilver()) }
 
+// MayResilver reports whether the operator lets slots move between the disks.
+func (t *Target) MayResilver() bool { return diskHost{t}.MayResilver() }
+
 // SetShares has the resilver give some filesystems fewer slots than their sizes call for.
 func (t *Target) SetShares(shares mountpath.Shares) { t.disks.SetShares(shares) }

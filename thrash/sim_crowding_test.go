@@ -51,15 +51,13 @@ func (f *fault) crowdWithoutResilver() bool {
 	f.enableResilver(false)
 	must(f.bay.Fill(false))
 	f.stayAlive(6 * time.Second)
-	f.await("the node goes down", idleMax, func() error {
-		f.changeKeys(0, simulatedKeys)
-		f.wait(20 * time.Second)
+	f.checkContent()
+	f.await("the node is down", 0, func() error {
 		if f.admin.allAlive() == nil {
 			return errors.New("it is alive")
 		}
 		return nil
 	})
-	f.checkContent()
 	must(f.bay.RemoveFiller())
 	f.enableResilver(true)
 	return true

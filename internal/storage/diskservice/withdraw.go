@@ -81,6 +81,7 @@ func (s *Service) blockedDisk(t *target.Target, relief *stall) *mountpath.Path {
 	}
 	moved := t.Resilver()
 	stalled := relief.step(time.Now(), refusing, len(filled) > 0 && !t.AllReady(), moved.Bytes+int64(moved.SlotsDone))
+	stalled = stalled || refusing && !t.MayResilver()
 	if len(filled) > 0 && (len(filled) == len(arrangement.Aim.Members) || s.cramped.Load() || stalled || s.withdrawn.Load()) {
 		return filled[0]
 	}
