@@ -97,6 +97,9 @@ func (e *exposure) slots(copies int) (exposed exposedSlots) {
 	var unavailable ais.SlotSet
 	for _, c := range []comparison{e.running, e.staying} {
 		already := e.assessor.ofSlots(c.before, copies).slots
+		if c.before.nothingAway() {
+			already = &ais.SlotSet{} // their replicas are catching up, which a stop would interrupt
+		}
 		for slot := range e.assessor.ofSlots(c.after.undamaged(), copies).slots.All() {
 			if !already.Has(slot) && mayHold(slot) {
 				unavailable.Add(slot)

@@ -21,7 +21,7 @@ type Impact struct {
 	Assessed bool
 	Buckets  map[ais.BucketID]Bucket // the tolerances without the Removal
 
-	Unavailable map[ais.BucketID]Harm // what can be read now, and not once the Removal has stopped
+	Unavailable map[ais.BucketID]Harm // what can be read now or after a catch-up, and not once the Removal has stopped
 	Lost        map[ais.BucketID]Harm // what the Removal may hold, and nothing else holds in full
 	ReadOnly    []ais.BucketID        // buckets with too few replicas left for a write
 	NoQuorum    bool                  // too few voters are left

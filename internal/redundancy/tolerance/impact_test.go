@@ -89,6 +89,7 @@ func disks(ids ...ais.MountpathID) Removal {
 
 func TestImpact(t *testing.T) {
 	dropShard := func(c *cluster) { c.report(3).Disks[0].Shards = nil }
+	withdrawClaims := func(c *cluster) { c.report(1).Replicas, c.report(2).Replicas = nil, nil }
 	for name, test := range map[string]struct {
 		before        func(*cluster)
 		removal       Removal
@@ -114,6 +115,7 @@ func TestImpact(t *testing.T) {
 		"beside maintenance":                 {func(c *cluster) { c.setState(2, cmap.Maintenance) }, nodes(1), false, true, false, 0},
 		"in maintenance":                     {func(c *cluster) { c.setState(2, cmap.Maintenance) }, nodes(2), true, true, false, 0},
 		"the other copy is damaged":          {func(c *cluster) { c.report(2).Damaged = 1 }, nodes(1), false, false, true, 0},
+		"all replicas are catching up":       {withdrawClaims, nodes(1), false, false, true, 0},
 		"a disk of an older release":         {func(c *cluster) { c.report(1).Older = true; dropShard(c) }, disks(11), false, false, false, 1},
 		"the only voter":                     {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, nodes(1), false, false, false, 0},
 		"all its disks":                      {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, disks(10, 11), false, false, false, 0},

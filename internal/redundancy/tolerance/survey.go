@@ -42,6 +42,13 @@ func (s Survey) silent() (ids []ais.NodeID) {
 	return ids
 }
 
+// nothingAway reports whether all targets have answered, and none waits for a lost disk.
+func (s Survey) nothingAway() bool {
+	awaited := func(d Disk) bool { return d.Offline && readSlots(d.Missed).Count() > 0 }
+	waits := func(r *Report) bool { return r.Older || slices.ContainsFunc(r.Disks, awaited) }
+	return len(s.silent()) == 0 && !slices.ContainsFunc(s.Reports, waits)
+}
+
 // replaced reports whether a target is out, and its slots are on other nodes.
 func (s Survey) replaced(t *cmap.Node) bool {
 	return t.State == cmap.Out && (t.Since <= s.Map.Settled() || !s.Map.WasMember(t.ID))
