@@ -505,7 +505,7 @@ func (s *Store) endRecovery() error {
 		if f.row.LastUnix == 0 { // a replay cannot tell the time, and a volume without one would never be due for inspection
 			f.row.LastUnix = s.opt.Now()
 		}
-		if f.cut.Load() { // inspection reads what is covered, and must find the lost end
+		if f.cut.Load() && !f.unreadable.Load() { // it was replayed; inspection reads what is covered, and must find the lost end
 			f.wholeTo(f.row.End)
 		}
 		s.publishRow(f)
