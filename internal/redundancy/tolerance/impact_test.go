@@ -136,6 +136,16 @@ func TestImpact(t *testing.T) {
 	}
 }
 
+func TestReturnedDiskIsNotAwayWhileItCatchesUp(t *testing.T) {
+	c := newCluster(t, "aaa")
+	returned := &c.report(2).Disks[0]
+	returned.Missed = returned.Shares[0].Slots
+	c.report(1).Replicas, c.report(2).Replicas = nil, nil
+	if got := c.impact(nodes(1)); got.SafeToStop() {
+		t.Errorf("got %+v, want no stop while both replicas catch up", got)
+	}
+}
+
 func TestSilenceIsNeverSafe(t *testing.T) {
 	c := newCluster(t, "aaa")
 	c.silence(3)
