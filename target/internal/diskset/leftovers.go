@@ -49,6 +49,7 @@ func findLeftovers(st *state, byView map[*View][]ais.Slot, o holding.Occasion, f
 type diskCount struct{ disk, copies int }
 
 // suspectSlots returns, for each disk and count, the slots in which the disk would drop that count if it had leftovers.
+// Invariant: each of those disks has an open store, because no other drops anything.
 func suspectSlots(byView map[*View][]ais.Slot, o holding.Occasion) slotGroups[diskCount] {
 	suspects := slotGroups[diskCount]{}
 	for v, slots := range byView {

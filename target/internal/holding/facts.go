@@ -31,7 +31,8 @@ type Disk struct {
 	// Unsettled: it has not yet dropped what the settled map assigns to other nodes.
 	Unsettled bool
 	// Rewritten are the copy counts to which buckets have been converted since it last did, or earlier if it still has
-	// objects or uploads of such a bucket. It may hold their older records under other counts.
+	// objects or uploads of such a bucket. It may hold their older records under other counts. The second kind takes a
+	// look at the index, so only the facts for Step have it, and nothing else may depend on this field.
 	Rewritten Counts
 }
 
