@@ -51,13 +51,15 @@ func (f *fault) crowdWithoutResilver() bool {
 	f.enableResilver(false)
 	must(f.bay.Fill(false))
 	f.stayAlive(6 * time.Second)
-	f.checkContent()
-	f.await("the node is down", 0, func() error {
+	began := time.Now()
+	f.await("the node goes down", serviceMax, func() error {
+		refused := f.tryWrites() // some succeed whenever the node frees a little space
 		if f.admin.allAlive() == nil {
-			return errors.New("it is alive")
+			return errors.Join(errors.New("it is alive"), refused)
 		}
 		return nil
 	})
+	f.checkServiceSince(began)
 	must(f.bay.RemoveFiller())
 	f.enableResilver(true)
 	return true
