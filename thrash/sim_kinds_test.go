@@ -80,6 +80,8 @@ func stepKinds() []stepKind {
 		{nemesisDamage, classDisk, 2, true, (*fault).damage},
 		{nemesisTruncate, classDisk, 5, true, (*fault).truncate},
 		{nemesisRevert, classDisk, 4, true, (*fault).revert},
+		{"revert-and-crash", classDisk, 0, false, (*fault).revertAndCrash},
+		{"revert-and-ask", classDisk, 0, false, (*fault).revertAndAsk},
 		{nemesisRollback, classDisk, 3, true, (*fault).rollback},
 		{nemesisReplace, classDisk, 5, true, (*fault).wipeDisk},
 		{nemesisForget, classDisk, 3, false, (*fault).forgetDisk},
