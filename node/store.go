@@ -62,6 +62,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		WentBack: func(p *mountpath.Path) bool {
 			return n.standing.Restores.WentBack(restore.Mountpath{ID: p.ID, FS: p.FS, Dir: p.Data()})
 		},
+		Returned: n.standing.Restores.Returned,
 		Shards:   n.shards.Reader(context.WithoutCancel(ctx)),
 		Coded:    n.shards.Coded,
 		Coding:   n.shards.Coding,

@@ -46,6 +46,12 @@ func (h diskHost) WentBack(p *mountpath.Path) bool {
 	return h.t.opt.WentBack != nil && h.t.opt.WentBack(p)
 }
 
+func (h diskHost) Returned() {
+	if h.t.opt.Returned != nil {
+		h.t.opt.Returned()
+	}
+}
+
 func (h diskHost) MayResilver() bool { return h.t.opt.Resilvering == nil || h.t.opt.Resilvering() }
 
 func (h diskHost) Placement(m *cmap.Map) *cmap.Memo { return h.t.placement(m) }

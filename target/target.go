@@ -84,6 +84,7 @@ type Options struct {
 	// Vacant reports whether nothing but what the stores keep lies on a mountpath that is to go. Nil: nothing else ever does.
 	Vacant   func(ais.MountpathID) bool
 	WentBack func(*mountpath.Path) bool // reports whether a mountpath returns in an earlier state than it left; may be nil
+	Returned func()                     // is called when a mountpath has begun to serve in a running target; may be nil
 	// Overclaims reports whether the target may lack a last write that only a former replica has. May be nil.
 	Overclaims func() bool
 	// Reborn says that the target has begun a new life within the process, for it has lost something: the map must have

@@ -252,3 +252,7 @@ func (c *Checker) WentBack(p Mountpath) bool {
 	safety.Mark(c.Log, safety.Event{Step: safety.RestoreFound})
 	return true
 }
+
+// Returned gives a mountpath that serves again a new tick. Any finding about it must be durable by now: the next start
+// would repeat that, and outdate the disk after its repair.
+func (c *Checker) Returned() { c.ticker.tick() }

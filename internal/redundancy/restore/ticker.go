@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -23,9 +24,11 @@ type ticker struct {
 	book    *tickBook
 	backlog *backlog
 
+	told map[ais.NodeID][]tick
+
+	mu     sync.Mutex                     // held for tickWaitMax at most
 	count  uint64                         // invariant: no tick of this target in the book has a higher one
 	writes map[ais.MountpathID]*tickWrite // the last on each disk
-	told   map[ais.NodeID][]tick
 }
 
 func newTicker(node *Config, d *Disks, book *tickBook, unchecked *backlog) *ticker {
@@ -57,16 +60,18 @@ func (t *ticker) run(ctx context.Context, file *stateFile) {
 
 // tick writes a new tick to each mountpath that has changed.
 func (t *ticker) tick() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	t.count++
 	var begun []*tickWrite
 	for _, p := range t.disks.Mountpaths() {
 		stats := p.Store.Stats()
 		appended := stats.Live + stats.Dead + stats.Reclaimed
 		ends := p.Store.Ends()
-		if last := t.writes[p.ID]; last != nil && last.covers(appended, ends) {
+		if last := t.writes[p.ID]; last != nil && last.covers(p.Store, appended, ends) {
 			continue
 		}
-		w := &tickWrite{appended: appended, ends: ends, done: make(chan struct{})}
+		w := &tickWrite{store: p.Store, appended: appended, ends: ends, done: make(chan struct{})}
 		t.writes[p.ID] = w
 		begun = append(begun, w)
 		go t.write(w, p, tick{Mountpath: p.ID, Epoch: t.disks.Epoch(), Count: t.count})
@@ -109,6 +114,7 @@ func (t *ticker) tell(ctx context.Context) {
 
 // tickWrite is the write of one tick.
 type tickWrite struct {
+	store    Store // a mountpath that has returned has another, and may have any earlier tick
 	appended int64 // bytes that the store had appended before
 	ends     volume.Ends
 	done     chan struct{}
@@ -116,10 +122,10 @@ type tickWrite struct {
 }
 
 // covers reports whether a mountpath needs no further write now. One that hangs gets no second one.
-func (w *tickWrite) covers(appended int64, ends volume.Ends) bool {
+func (w *tickWrite) covers(store Store, appended int64, ends volume.Ends) bool {
 	select {
 	case <-w.done:
-		return w.durable && w.appended == appended && maps.Equal(w.ends.Unsealed, ends.Unsealed)
+		return w.durable && w.store == store && w.appended == appended && maps.Equal(w.ends.Unsealed, ends.Unsealed)
 	default:
 		return true
 	}

@@ -55,6 +55,7 @@ func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
 	if err != nil {
 		return err
 	}
+	s.opt.Node.Returned()
 	s.claims.scheduleStep()
 	err = s.claims.stepIfDue(ctx)
 	state := s.pauses.end(d, s.opt.Now())

@@ -91,6 +91,8 @@ type Node interface {
 	HoldsShards(ais.MountpathID) bool
 	// WentBack reports whether a returning mountpath is in an earlier state than it was last seen in.
 	WentBack(*mountpath.Path) bool
+	// Returned is called when a mountpath has begun to serve, before a backfill of it can end.
+	Returned()
 	// MayResilver reports whether slots may move between disks now.
 	MayResilver() bool
 }
