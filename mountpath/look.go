@@ -95,12 +95,10 @@ func (op *opening) look(ctx context.Context, dir string) (*finding, error) {
 		lock io.Closer
 	}
 	a, err := within(ctx, op.Patience, func(late answer) { letGo(late.lock) }, func() answer {
-		var lock io.Closer
-		_, err := op.FS.Stat(dataDir(dir))
-		if !errors.Is(err, fs.ErrNotExist) {
-			lock, err = op.lock(dir)
+		if _, err := op.FS.Stat(dataDir(dir)); errors.Is(err, fs.ErrNotExist) {
+			return answer{finding: op.examine(dir)}
 		}
-		f := op.examine(dir)
+		f, lock, err := op.lockAndExamine(dir)
 		switch {
 		case lock != nil || errors.Is(err, fs.ErrNotExist):
 		case isFault(err):
@@ -126,21 +124,22 @@ func (op *opening) look(ctx context.Context, dir string) (*finding, error) {
 	return a.finding, nil
 }
 
-// A lock that is held is tried again. A look that was given up on a hung disk takes it for a moment when the disk returns.
+// A lock that is held is tried again. A look that was given up on a hung disk may hold it until just after the disk returns.
 const (
 	lockTries = 10
 	lockPause = 50 * time.Millisecond
 )
 
-// lock takes the lock of a mountpath.
-func (op *opening) lock(dir string) (io.Closer, error) {
+// lockAndExamine takes the lock of a mountpath, and reads what is there. The error is that of the lock.
+func (op *opening) lockAndExamine(dir string) (*finding, io.Closer, error) {
 	if op.Lock == nil {
-		return unlocked{}, nil
+		return op.examine(dir), unlocked{}, nil
 	}
 	for try := 1; ; try++ {
 		lock, err := op.Lock(lockName(dir))
+		f := op.examine(dir) // at each try, so that none is used up while the disk hangs
 		if err == nil || isFault(err) || try == lockTries {
-			return lock, err
+			return f, lock, err
 		}
 		<-time.After(lockPause)
 	}
@@ -248,11 +247,11 @@ func (op *opening) claim(ctx context.Context, dir string) error {
 		if err != nil || locked {
 			return answer{err: err}
 		}
-		lock, err := op.lock(dir)
+		f, lock, err := op.lockAndExamine(dir)
 		if err != nil {
 			return answer{err: err}
 		}
-		if f := op.examine(dir); f.err != nil || f.identity != nil || f.volumes {
+		if f.err != nil || f.identity != nil || f.volumes {
 			letGo(lock)
 			return answer{err: ais.Errorf(ais.Unavailable, "another process is creating a mountpath here")}
 		}

@@ -50,3 +50,30 @@ func TestChangesDoNotWaitForTheLockOfAHungDisk(t *testing.T) {
 		<-time.After(lockHang)
 	})
 }
+
+// A node can restart within its process. The first start has given up a disk, but still holds the lock while it reads there.
+func TestStartWaitsForTheLockOfAnAbandonedStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		mem := newDisk(t)
+		o := options(mem, "/a", "/b")
+		o.Lock = mem.Lock
+		if err := mustOpen(t, o).Close(); err != nil {
+			t.Fatal(err)
+		}
+		resumes := time.Now().Add(patienceDefault + 5*time.Second)
+		mem.SetHook(func(op disk.Op) error {
+			if op.Name == identityName("/b") {
+				<-time.After(time.Until(resumes))
+			}
+			return nil
+		})
+		if err := mustOpen(t, o).Close(); err != nil {
+			t.Fatal(err)
+		}
+
+		mustOpen(t, o)
+		if time.Now().Before(resumes) {
+			t.Error("the second start has not met the hanging disk")
+		}
+	})
+}
