@@ -57,3 +57,25 @@ func TestJoiningAsOutWaitsForItsLevel(t *testing.T) {
 		}
 	}
 }
+
+// Two joins can be under way at once, if a node asks again while there is no primary. Once alive, a restarted node
+// counts as having lost the writes of every map before its stores exist.
+func TestRepeatedJoinLeavesANodeOut(t *testing.T) {
+	for _, c := range []struct {
+		level uint32
+		seat  ais.SeatID
+		want  cmap.State
+	}{{feature.RepeatedJoins - 1, 1, cmap.Alive}, {feature.RepeatedJoins, 1, cmap.Out}, {feature.RepeatedJoins, 2, cmap.Alive}} {
+		v := NewView()
+		v.level = c.level
+		for _, seat := range []ais.SeatID{1, c.seat} {
+			join := NodeJoin{cmap.Node{ID: 1, Seat: seat, Roles: ais.RoleTarget, Weight: 1, State: cmap.Out, Versions: cmap.Versions{Command: Level}}}
+			if _, err := join.apply(v, 1); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if n, _ := v.Map().Node(1); n.State != c.want {
+			t.Errorf("level %d, seat %d: the node is %s, want %s", c.level, c.seat, n.State, c.want)
+		}
+	}
+}

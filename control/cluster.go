@@ -216,10 +216,19 @@ func (c NodeJoin) apply(next *View, _ ais.ControlIndex) (Result, error) {
 		}
 		next.level = feature.Capacities
 	}
+	if c.repeats(next.nodes) && next.level >= feature.RepeatedJoins {
+		return Result{}, nil
+	}
 	if c.Node.State == cmap.Out && next.level >= feature.JoinOut {
 		return next.moved(next.nodes.JoinOut(c.Node))
 	}
 	return next.moved(next.nodes.Join(c.Node))
+}
+
+// repeats reports whether the node has already joined as out. A second join would make it alive before it has stores.
+func (c NodeJoin) repeats(m *cmap.Map) bool {
+	n, known := m.Node(c.Node.ID)
+	return known && n.State == cmap.Out && c.Node.State == cmap.Out && n.Seat == c.Node.Seat && n.Roles == c.Node.Roles
 }
 
 func (c NodeStart) check() error {

@@ -83,14 +83,15 @@ const (
 
 // Release 0.5.0 has level 14.
 const (
-	AWSPolicies  = 14 // AmazonS3ReadOnlyAccess and AmazonS3FullAccess, which grant nothing on an older node
-	Brokers      = 14 // events go to brokers; an older node would send none, and would not keep their passwords secret
-	CarriedLists = 14 // the locations of a coded body share the sync of its record; an older node would replay the record alone
-	EarlyRelease = 14 // former replicas go before the map settles; an older node would salvage without their successors
-	GrantsUntag  = 14 // a grant to write removes tags; an older node could not revoke it
-	InterimSets  = 14 // a set may have fewer data shards than its policy; an older node would copy it back into the main pool
-	KMS          = 14 // SSE-KMS can use Vault; an older node would encrypt with the cluster's own key
-	Links        = 14 // a node answers probes of links, and reads reports of them; this goes by its own level, not the cluster's
-	LongNames    = 14 // groups and policies have names of up to 128 characters
-	Snapshots    = 14 // undo, snapshots and rollbacks of buckets; an older node would delete the versions that they keep
+	AWSPolicies   = 14 // AmazonS3ReadOnlyAccess and AmazonS3FullAccess, which grant nothing on an older node
+	Brokers       = 14 // events go to brokers; an older node would send none, and would not keep their passwords secret
+	CarriedLists  = 14 // the locations of a coded body share the sync of its record; an older node would replay the record alone
+	EarlyRelease  = 14 // former replicas go before the map settles; an older node would salvage without their successors
+	GrantsUntag   = 14 // a grant to write removes tags; an older node could not revoke it
+	InterimSets   = 14 // a set may have fewer data shards than its policy; an older node would copy it back into the main pool
+	KMS           = 14 // SSE-KMS can use Vault; an older node would encrypt with the cluster's own key
+	Links         = 14 // a node answers probes of links, and reads reports of them; this goes by its own level, not the cluster's
+	LongNames     = 14 // groups and policies have names of up to 128 characters
+	RepeatedJoins = 14 // a repeated join leaves a new node out; an older node would make it alive
+	Snapshots     = 14 // undo, snapshots and rollbacks of buckets; an older node would delete the versions that they keep
 )
