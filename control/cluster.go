@@ -228,7 +228,8 @@ func (c NodeJoin) apply(next *View, _ ais.ControlIndex) (Result, error) {
 // repeats reports whether the node has already joined as out. A second join would make it alive before it has stores.
 func (c NodeJoin) repeats(m *cmap.Map) bool {
 	n, known := m.Node(c.Node.ID)
-	return known && n.State == cmap.Out && c.Node.State == cmap.Out && n.Seat == c.Node.Seat && n.Roles == c.Node.Roles
+	same := known && n.Seat == c.Node.Seat && n.Roles == c.Node.Roles && n.Addresses == c.Node.Addresses
+	return same && n.State == cmap.Out && c.Node.State == cmap.Out
 }
 
 func (c NodeStart) check() error {
