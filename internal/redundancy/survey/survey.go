@@ -299,7 +299,10 @@ func (s *Service) CaughtUp(ctx context.Context, m *cmap.Map) bool {
 	return alive
 }
 
-// mayHoldShards is also true of a node that is still listing its shards, and so counts none.
+// mayHoldShards is also true of a node that is starting or still listing its shards, and so counts none.
 func mayHoldShards(r *api.NodeReport) bool {
-	return r.Shards != nil && (r.Shards.Shards > 0 || r.Shards.Due == nil)
+	if r.Shards == nil {
+		return r.Unready != ""
+	}
+	return r.Shards.Shards > 0 || r.Shards.Due == nil
 }

@@ -22,10 +22,14 @@ func TestLeavingNodeIsEmptyOnlyOnceItHasListedItsShards(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shards := &api.Shards{}
+	var shards *api.Shards
 	s := New(Config{Node: func(context.Context, ais.NodeID) (*api.NodeReport, error) {
-		return &api.NodeReport{CaughtUp: new(m.Version()), Shards: shards}, nil
+		return &api.NodeReport{CaughtUp: new(m.Version()), Shards: shards, Unready: "it has no lease"}, nil
 	}})
+	if s.CaughtUp(t.Context(), m) {
+		t.Error("caught up before the node has checked its disks")
+	}
+	shards = &api.Shards{}
 	if s.CaughtUp(t.Context(), m) {
 		t.Error("caught up before the node has listed its shards")
 	}
