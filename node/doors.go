@@ -163,7 +163,7 @@ func (n *node) followConfig(ctx context.Context) error {
 }
 
 func (n *node) applyConfig(c *control.Config) error {
-	if t, _ := n.holds(); t != nil {
+	if t, _ := n.standing.Unchecked(); t != nil {
 		if err := t.SetConfig(volumeConfig(c)); err != nil {
 			return err
 		}

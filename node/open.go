@@ -41,7 +41,7 @@ func (n *node) open(g *group) error {
 	if err := n.openObjects(g); err != nil {
 		return err
 	}
-	t, _ := n.holds()
+	t, _ := n.standing.Unchecked()
 	n.health.Attach(report.Parts{State: n.state, Stopping: g.ctx, Target: t, Redundancy: n.redundancy, Safety: n.redundancy, Network: connectivity{n.prober, n.member},
 		Local: func() error { return n.local.Ready("", "", true) }, Reachable: func() bool { return len(n.journals.Journals()) > 0 }})
 	g.start("progress of repairs", leavePhase, n.redundancy.Run)

@@ -46,7 +46,7 @@ type Key interface {
 // Store calls use with a key locked, as target.Target.Hold does.
 type Store func(ctx context.Context, b *ais.Bucket, key string, use func(Key) error) error
 
-// OnTarget returns the store of a node's target. open fails until the disks are open.
+// OnTarget returns the store of a node's target. open fails until the disks are open and checked.
 func OnTarget(open func() (*target.Target, error)) Store {
 	return func(ctx context.Context, b *ais.Bucket, key string, use func(Key) error) error {
 		t, err := open()

@@ -31,7 +31,7 @@ type Reporter struct {
 	State   *nodestate.State
 	Replica *consensus.Replica
 	Network *nodenet.Network
-	Target  func() (*target.Target, error) // fails until the stores are open
+	Target  func() (*target.Target, error) // fails until the stores are open and checked
 	Serving func() error                   // fails while the node would hold a request for an object; it does not wait
 	Disks   *diskservice.Service
 	Shards  *shardservice.Service

@@ -34,7 +34,7 @@ type Auditor struct {
 	Network rpc.Caller             // to other nodes
 	Jobs    rpc.Caller             // to the job routes of all nodes, this one included
 	Remote  Replicas               // on other nodes
-	Local   func() (Target, error) // fails until the disks are open, and on a node without any
+	Local   func() (Target, error) // fails until the disks are open and checked, and on a node without any
 	// Totals checks the totals on which surveys rest. It may be nil.
 	Totals func(context.Context) []audit.Finding
 }

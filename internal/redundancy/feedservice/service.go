@@ -33,7 +33,7 @@ var (
 type Service struct {
 	State   *nodestate.State
 	Network rpc.Caller                                             // to other nodes
-	Target  func() (*target.Target, error)                         // fails until the disks are open, and on a node without any
+	Target  func() (*target.Target, error)                         // fails until the disks are open and checked, and on a node without any
 	Update  func(context.Context, ais.Bucket) (*ais.Bucket, error) // refused if the bucket has changed
 	// NeedsAfter returns the position after which a bucket's tombstones are kept, however old they are.
 	NeedsAfter func(*control.View, *ais.Bucket) feed.Position

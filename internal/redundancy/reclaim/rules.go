@@ -28,7 +28,7 @@ type Rules struct {
 	References func(ctx context.Context, shard ais.VolumeID, size int64, visit func(ais.BucketID, volume.Packed) bool) error
 	// Ask returns the Answer of a target for each record, as a replica under a map.
 	Ask func(ctx context.Context, id ais.NodeID, under ais.MapVersion, copies int, records []volume.Packed) ([]byte, error)
-	// Stores returns the stores of this node. It fails until they are open.
+	// Stores returns the stores of this node. It fails until they are open and checked.
 	Stores func() (Stores, error)
 	// Merging reports whether this node is making a set out of others.
 	Merging func(ais.SetID) bool

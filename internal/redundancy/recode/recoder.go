@@ -39,7 +39,7 @@ type Config struct {
 	Shards func(context.Context) volume.Shards
 	Plans  *Plans
 	Pinned func(ais.SetID) bool   // an upload or a download on this node needs the set; may be nil
-	Target func() (Target, error) // fails until the disks are open
+	Target func() (Target, error) // fails until the disks are open and checked
 }
 
 // Sets is the part of coded.Sets that a Recoder uses.

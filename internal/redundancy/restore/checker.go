@@ -46,6 +46,7 @@ type Checker struct {
 	awaited   awaitedList
 	responder atomic.Pointer[responder] // nil while the target's records are no evidence
 	checked   atomic.Bool
+	recorded  atomic.Bool // the findings and doubts of Check
 	serving   atomic.Bool
 	called    chan struct{} // an unchecked peer has shown that it is reachable
 
@@ -168,6 +169,7 @@ func (c *Checker) Run(ctx context.Context, serve func()) error {
 	remembering.Go(func() { c.ticker.run(ctx, c.file(ticksBase)) })
 
 	c.recordDoubts(ctx) // at once: the target runs, and a silent peer delays the next round
+	c.recorded.Store(true)
 	if err := c.checkBacklog(ctx, serve); err != nil {
 		return err
 	}
@@ -220,6 +222,9 @@ func (c *Checker) checkBacklog(ctx context.Context, serve func()) error {
 // Checked reports whether Check has finished its comparisons.
 func (c *Checker) Checked() bool { return c.checked.Load() }
 
+// Trusted reports whether the target has withdrawn what Check has disproved, and no loss has been found since.
+func (c *Checker) Trusted() bool { return c.recorded.Load() && c.responder.Load() != nil }
+
 // Serving reports whether Run has let the target serve.
 func (c *Checker) Serving() bool { return c.serving.Load() }
 
@@ -255,4 +260,8 @@ func (c *Checker) WentBack(p Mountpath) bool {
 
 // Returned gives a mountpath that serves again a new tick. Any finding about it must be durable by now: the next start
 // would repeat that, and outdate the disk after its repair.
-func (c *Checker) Returned() { c.ticker.tick() }
+func (c *Checker) Returned() {
+	if c.responder.Load() != nil { // else the old ticks are the evidence of a finding that is not recorded
+		c.ticker.tick()
+	}
+}

@@ -64,11 +64,13 @@ func (t *ticker) tick() {
 	defer t.mu.Unlock()
 	t.count++
 	var begun []*tickWrite
-	for _, p := range t.disks.Mountpaths() {
+	serving := t.disks.Mountpaths()
+	t.forgetOthers(serving)
+	for _, p := range serving {
 		stats := p.Store.Stats()
 		appended := stats.Live + stats.Dead + stats.Reclaimed
 		ends := p.Store.Ends()
-		if last := t.writes[p.ID]; last != nil && last.covers(p.Store, appended, ends) {
+		if last := t.writes[p.ID]; last != nil && last.covers(appended, ends) {
 			continue
 		}
 		w := &tickWrite{store: p.Store, appended: appended, ends: ends, done: make(chan struct{})}
@@ -84,6 +86,13 @@ func (t *ticker) tick() {
 			return
 		}
 	}
+}
+
+// forgetOthers lets go of the stores that have been closed. A mountpath that returns has another, and may have any tick.
+func (t *ticker) forgetOthers(serving []Mountpath) {
+	maps.DeleteFunc(t.writes, func(_ ais.MountpathID, w *tickWrite) bool {
+		return w.ended() && !slices.ContainsFunc(serving, func(p Mountpath) bool { return p.Store == w.store })
+	})
 }
 
 func (t *ticker) write(w *tickWrite, p Mountpath, next tick) {
@@ -114,7 +123,7 @@ func (t *ticker) tell(ctx context.Context) {
 
 // tickWrite is the write of one tick.
 type tickWrite struct {
-	store    Store // a mountpath that has returned has another, and may have any earlier tick
+	store    Store
 	appended int64 // bytes that the store had appended before
 	ends     volume.Ends
 	done     chan struct{}
@@ -122,11 +131,15 @@ type tickWrite struct {
 }
 
 // covers reports whether a mountpath needs no further write now. One that hangs gets no second one.
-func (w *tickWrite) covers(store Store, appended int64, ends volume.Ends) bool {
+func (w *tickWrite) covers(appended int64, ends volume.Ends) bool {
+	return !w.ended() || w.durable && w.appended == appended && maps.Equal(w.ends.Unsealed, ends.Unsealed)
+}
+
+func (w *tickWrite) ended() bool {
 	select {
 	case <-w.done:
-		return w.durable && w.store == store && w.appended == appended && maps.Equal(w.ends.Unsealed, ends.Unsealed)
-	default:
 		return true
+	default:
+		return false
 	}
 }

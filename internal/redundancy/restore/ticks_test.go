@@ -1,6 +1,7 @@
 package restore
 
 import (
+	"context"
 	"slices"
 	"testing"
 
@@ -201,3 +202,34 @@ func TestATickThatWasNotWrittenIsNotRemembered(t *testing.T) {
 type unwritable struct{ disk.FS }
 
 func (unwritable) WriteFileSync(string, []byte) error { return ais.Errorf(ais.Exhausted, "no space") }
+
+// The target still runs for a moment after a failed Check, and may take a lost mountpath back then.
+func TestAReturnKeepsTheEvidenceOfAnUnrecordedFinding(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.loseUnsharedWrite(false)
+		r.a.open()
+		r.a.epoch++
+		fail := func(context.Context, []ais.MountpathID) error { return context.Canceled }
+		if err := r.a.checker.Check(r.t.Context(), r.a.disks(), false, fail); err == nil || r.a.checker.Trusted() {
+			t.Errorf("got %v and trusted=%t, want an error and no trust", err, r.a.checker.Trusted())
+		}
+		r.a.checker.Returned()
+		r.a.open()
+		r.a.start()
+		r.wantNoticed(r.a)
+	})
+}
+
+func TestALateFindingEndsTheTrust(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.loseUnsharedWrite(true)
+		r.cutOff(true, r.b, r.next)
+		r.a.start()
+		before := r.a.checker.Trusted()
+		r.cutOff(false, r.b, r.next)
+		r.pass(2 * retryLate)
+		if after := r.a.checker.Trusted(); !before || after {
+			t.Errorf("trusted before the finding: %t, and after it: %t", before, after)
+		}
+	})
+}

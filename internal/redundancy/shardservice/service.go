@@ -34,7 +34,7 @@ type Config struct {
 	State    *nodestate.State
 	Network  *nodenet.Network
 	Disks    *mountpath.Set                 // nil on a node that is no target
-	Target   func() (*target.Target, error) // fails until the stores are open
+	Target   func() (*target.Target, error) // fails until the stores are open and checked
 	Reports  func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport
 	Compress func() bool // whether shards are compressed when they move
 	Budget   *pacing.Budget

@@ -32,7 +32,6 @@ type Keeper struct {
 	Log       *slog.Logger
 
 	opened    atomic.Pointer[target.Target]
-	checked   atomic.Bool              // CheckRestore has recorded all that it found
 	sets      *coded.Sets              // set before opened
 	tended    atomic.Pointer[cmap.Map] // of which sets has heard; one that has settled is another
 	confirmed []replica.SlotStamp      // what peers of release 0.2.0 know this target to have stored
@@ -48,11 +47,11 @@ func (k *Keeper) Attach(t *target.Target, sets *coded.Sets) {
 	k.opened.Store(t)
 }
 
-// Target returns the target of this node, once CheckRestore has ended. Before that, a restored disk claims writes that
-// it has lost.
+// Target returns the target of this node, unless it may claim writes that a restored disk is known to have lost, or has
+// yet to look for such a disk.
 func (k *Keeper) Target() (*target.Target, error) {
 	t, err := k.Unchecked()
-	if err == nil && !k.checked.Load() {
+	if err == nil && !k.Restores.Trusted() {
 		return nil, ais.Errorf(ais.Unavailable, "node %s is comparing its disks with the other targets", k.State.Self())
 	}
 	return t, err
@@ -161,7 +160,6 @@ func (k *Keeper) CheckRestore(ctx context.Context, outdating func(context.Contex
 		if err := k.Restores.Check(ctx, disks, restored, record); err != nil {
 			return err
 		}
-		k.checked.Store(true)
 	}
 	if !k.Dir.Restored {
 		return nil

@@ -35,7 +35,7 @@ type Config struct {
 	State   *nodestate.State
 	Network rpc.Caller
 	Disks   *mountpath.Set
-	Target  func() (*target.Target, error) // fails until the stores are open
+	Target  func() (*target.Target, error) // fails until the stores are open and checked
 	Sets    *coded.Sets
 	Reach   func(context.Context, ais.ControlIndex) error
 	Node    func(context.Context, ais.NodeID) (*api.NodeReport, error)
