@@ -121,3 +121,21 @@ func TestHoldersThatCannotRemoveTheirShardsDoNotKeepTellingEachOther(t *testing.
 		t.Errorf("one release has caused %d attempts to remove a shard, want one at each of %d holders", got, len(holders))
 	}
 }
+
+// A node that leaves may take damaged shards with it, but only those that no rebuild can want.
+func TestOnlyDamagedShardsOfFreedSetsAreRemnants(t *testing.T) {
+	n := newTown(t, 3, 1)
+	set := n.encode(1, 2, 1, bodies(1, 2, shard.Align))
+	leaver := n.nodes[3]
+	if leaver.NoneIntact() || leaver.AllAbandoned(t.Context()) {
+		t.Error("an intact shard of a needed set counts as a remnant")
+	}
+	n.nodes[1].home.need(set, false)
+	if !leaver.AllAbandoned(t.Context()) {
+		t.Error("a set that no target needs is not abandoned")
+	}
+	n.nodes[2].stop()
+	if leaver.AllAbandoned(t.Context()) {
+		t.Error("a set is abandoned although a target has not answered")
+	}
+}

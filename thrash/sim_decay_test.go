@@ -9,10 +9,12 @@ import (
 	"errors"
 	"io/fs"
 	"maps"
+	"path"
 	"slices"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/api"
 )
 
 func volumesOn(b *bay) []string { return filesOn(b.Disk, "volumes", ".vol") }
@@ -189,4 +191,26 @@ func (f *fault) rotCopies(chosen map[[32]byte][]record) {
 	}
 	f.exposure.hidden(f.server)
 	f.say("the other copies of records of %s have rotted", f.bay.Dir())
+}
+
+// leaveWithRemnant decommissions a server that has a damaged shard of a set which the others have freed.
+func (f *fault) leaveWithRemnant() bool {
+	defer f.pauseClients()()
+	f.addServer(f.shape.disks).start()
+	f.awaitHealth()
+	f.await("the rebalance is stopped", formMax, func() error { return f.admin.configure("rebalance.enabled", "false") })
+	file := shardsOn(f.bay)[0]
+	content, err := f.bay.Content().ReadFile(file)
+	must(err)
+	f.server.leaving = true
+	f.await("the decommission begins", formMax, func() error { return f.admin.changeNode(f.server.nodeID(), api.Decommission) })
+
+	f.server.cutPower()
+	const unusedSet = "8123456789ab0220" // the header names another
+	must(f.bay.Content().WriteFileSync(path.Join(path.Dir(file), unusedSet+".shard"), content))
+	f.server.start()
+	f.await("the rebalance goes on", formMax, func() error { return f.admin.configure("rebalance.enabled", "true") })
+	f.admin.plan(f.server.name()+" leaves", f.decommission)
+	f.awaitHealth()
+	return true
 }

@@ -21,8 +21,9 @@ func (k *Keeper) leaving() bool {
 
 // mayLeave reports whether no coded set needs this target. A decommission moves nothing off a disk that is out of service,
 // and the operator erases the machine once it has left the map. So such a disk holds it back until a survey has cleared it.
+// So does a damaged shard, which cannot move.
 func (k *Keeper) mayLeave() bool {
-	return k.knownEmpty() || k.dispensable.Load() && k.sets.Vacant()
+	return k.knownEmpty() || k.dispensable.Load() && k.sets.NoneIntact()
 }
 
 // knownEmpty reports whether all disks have been listed, and hold no shard.
@@ -34,7 +35,8 @@ func (k *Keeper) knownEmpty() bool {
 	return k.sets.VacantOn(ids)
 }
 
-// WatchDeparture asks whether the other targets have all data, once only disks out of service keep this one from leaving.
+// WatchDeparture asks whether the other targets have all data, once only disks out of service, or damaged shards of
+// freed sets, keep this one from leaving.
 func (k *Keeper) WatchDeparture(ctx context.Context, dispensable func(context.Context) bool) error {
 	warned := false
 	for ctx.Err() == nil {
@@ -46,7 +48,7 @@ func (k *Keeper) WatchDeparture(ctx context.Context, dispensable func(context.Co
 			continue
 		}
 		began := time.Now()
-		inDoubt := k.sets.Vacant() && !k.knownEmpty()
+		inDoubt := k.sets.NoneIntact() && !k.knownEmpty() && k.sets.AllAbandoned(ctx)
 		cleared := inDoubt && dispensable(ctx)
 		k.dispensable.Store(cleared)
 		if inDoubt && !cleared && !warned {

@@ -36,7 +36,7 @@ type Keeper struct {
 	tended    atomic.Pointer[cmap.Map] // of which sets has heard; one that has settled is another
 	confirmed []replica.SlotStamp      // what peers of release 0.2.0 know this target to have stored
 
-	// dispensable says that the last survey found all data on other targets. It counts only while sets is vacant,
+	// dispensable says that the last survey found all data on other targets. It counts only while no shard here is intact,
 	// because a disk that returns brings its shards back.
 	dispensable atomic.Bool
 }
