@@ -204,9 +204,7 @@ func (b *batch) applyPart(r *format.Record, m *format.Meta, p place, copies uint
 				b.set()
 			}
 			if old.Write == x.Write {
-				if b.adopted {
-					b.unstage([]writeOf{{ID: x.Write}}) // extents that were lost have come again
-				}
+				b.unstage([]writeOf{{ID: x.Write}}) // extents that were lost may have come again
 				return nil
 			}
 			return b.dropWrite(writeOf{x.Write, extentsOf(x.Size)}, x.Write, true)

@@ -259,8 +259,8 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 			}
 			x.Shadows++
 			b.putEntry(bucket, name, at, &x)
-			if e.Kind == rowCommit && c == 0 && b.adopted {
-				b.unstage(writes) // extents that were lost have come again
+			if e.Kind == rowCommit && c == 0 {
+				b.unstage(writes) // extents that were lost may have come again
 				return nil
 			}
 			if e.Kind == rowCommit && !b.usedByOthers(bucket, name, &e) {

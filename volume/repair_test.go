@@ -3,6 +3,8 @@ package volume
 import (
 	"testing"
 	"time"
+
+	"github.com/ais/ais"
 )
 
 // sealVolume ends the volume that small records go to, and returns it.
@@ -65,4 +67,47 @@ func TestRepairDoesNotWaitAfterAFailedVacuum(t *testing.T) {
 	f.retryAt.Store(time.Now().Add(time.Hour).UnixNano())
 	c.repairAll(copies)
 	c.has("small", noise(1, 3000))
+}
+
+// An index that was built after the damage has no row for a lost extent. The repair stages that extent like a new one, and
+// only the repeated record says that it is wanted. A replay must read that record in the same way.
+func TestRepairOfAMissingExtentSurvivesACrash(t *testing.T) {
+	for _, kind := range []ItemKind{ItemEntry, ItemPart} {
+		c := newScript(t)
+		data := noise(1, ais.InlineMax+1)
+		if kind == ItemEntry {
+			c.put("k", data)
+		} else {
+			u, err := c.s.CreateUpload(c.ctx, plainBucket, "k", ais.Attributes{})
+			c.must(err)
+			g, err := c.stage(nameKey{plainBucket, "k"}, data, false)
+			c.must(err)
+			_, err = c.s.PutPart(c.ctx, plainBucket, "k", u.ID, 1, g, ais.ETag{}, ais.Checksum{})
+			c.must(err)
+		}
+		records := c.recordsByKind("k")[kind]
+		o, err := c.s.wireOp(records[len(records)-1])
+		c.must(err)
+		write := o.writes[0].ID
+		extent, err := c.s.ReadExtent(c.ctx, write, 0, false)
+		c.must(err)
+		x, _, err := c.s.extentAt(c.s.db, write, 0)
+		c.must(err)
+		file := c.s.file(x.Place.Volume).path
+		c.must(c.stop(true))
+		c.must(c.mem.Corrupt(file, x.Place.Off+40, 1))
+		c.reopen(true)
+		if _, indexed, _ := c.s.extentAt(c.s.db, write, 0); indexed {
+			t.Fatal("the rebuild has indexed the damaged extent")
+		}
+
+		c.must(c.s.AdoptExtent(c.ctx, write, extent, false))
+		c.must(c.s.SyncWrite(c.ctx, write))
+		c.must(adopt(c.s, false, records...))
+		c.must(c.stop(false))
+		c.reopen(false)
+		if here, err := c.s.HasExtent(write, 0); err != nil || !here {
+			t.Errorf("item kind %v: the repaired extent is gone after a crash (error %v)", kind, err)
+		}
+	}
 }

@@ -301,6 +301,8 @@ func table() []mutation {
 
 		{"concurrent references to a record list it once", "volume", "TestConcurrentTakesListARecordOnce",
 			"volume/claims.go", edits{"c.until[all[i].at] = ended": "c.until[all[i].at] = nil"}},
+		{"a replayed repair keeps its extents", "volume", "TestRepairOfAMissingExtentSurvivesACrash",
+			"volume/batch.go", edits{"if e.Kind == rowCommit && c == 0 {": "if e.Kind == rowCommit && c == 0 && b.adopted {"}},
 
 		// Giving up coded sets.
 		{"reclaim: stores that are not open need every set", "internal/redundancy/reclaim", "TestUnopenedStoresNeedEverySet",
