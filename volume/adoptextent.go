@@ -245,6 +245,24 @@ func (s *Store) isKey(r kv.Reader, key []byte) (bool, error) {
 	return ok, s.indexError(err)
 }
 
+// hasPlacedExtents reports whether a write is staged, or has extents that an entry names. A repair must not stage such
+// a write: if it ended before its record came, the intact extents would be dropped with the new one.
+func (b *batch) hasPlacedExtents(w ais.WriteID) (bool, error) {
+	if staged, err := b.s.isKey(b.r, writeKey(nil, spaceStaged, w)); err != nil || staged {
+		return staged, err
+	}
+	if trashed, err := b.s.isKey(b.r, writeKey(nil, spaceTrash, w)); err != nil || trashed {
+		return false, err
+	}
+	prefix := writeKey(nil, spaceExtent, w)
+	it, err := b.r.NewIter(prefix, successor(bytes.Clone(prefix)))
+	if err != nil {
+		return false, b.s.indexError(err)
+	}
+	found := it.First()
+	return found, b.s.indexError(it.Close())
+}
+
 // stage notes that no entry names a write yet.
 func (b *batch) stage(w ais.WriteID) {
 	b.key = writeKey(b.key[:0], spaceStaged, w)

@@ -259,14 +259,14 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 			}
 			x.Shadows++
 			b.putEntry(bucket, name, at, &x)
-			if e.Kind == rowCommit && c == 0 {
+			if e.Kind != rowCommit {
+				return nil
+			}
+			if c == 0 || b.usedByOthers(bucket, name, &e) {
 				b.unstage(writes) // extents that were lost may have come again
 				return nil
 			}
-			if e.Kind == rowCommit && !b.usedByOthers(bucket, name, &e) {
-				return b.dropWrites(writes, &x)
-			}
-			return nil
+			return b.dropWrites(writes, &x)
 		}
 		e.Shadows = x.Shadows + b.s.shade(x.Place)
 		b.unlive(x.Place, x.Kind == rowTomb)
@@ -555,7 +555,10 @@ func (b *batch) applyExtent(r *format.Record, p place) error {
 			}
 			b.unlive(x.Place, false)
 			known = true // an entry names it already, or it is staged already
+		} else if known, err = b.hasPlacedExtents(r.Write); err != nil {
+			return err
 		}
+		b.key = extentKey(b.key[:0], r.Write, r.Sequence)
 	}
 	x := extentRow{Place: p, PayloadHash: r.PayloadHash, Stored: int64(r.Stored)}
 	b.val = x.append(b.val[:0])

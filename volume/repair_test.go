@@ -69,6 +69,23 @@ func TestRepairDoesNotWaitAfterAFailedVacuum(t *testing.T) {
 	c.has("small", noise(1, 3000))
 }
 
+// loseExtent damages the first extent of a write, and builds an index without it. It returns the intact record.
+func (c *script) loseExtent(write ais.WriteID) []byte {
+	c.t.Helper()
+	extent, err := c.s.ReadExtent(c.ctx, write, 0, false)
+	c.must(err)
+	x, _, err := c.s.extentAt(c.s.db, write, 0)
+	c.must(err)
+	file := c.s.file(x.Place.Volume).path
+	c.must(c.stop(true))
+	c.must(c.mem.Corrupt(file, x.Place.Off+40, 1))
+	c.reopen(true)
+	if _, indexed, _ := c.s.extentAt(c.s.db, write, 0); indexed {
+		c.t.Fatal("the rebuild has indexed the damaged extent")
+	}
+	return extent
+}
+
 // An index that was built after the damage has no row for a lost extent. The repair stages that extent like a new one, and
 // only the repeated record says that it is wanted. A replay must read that record in the same way.
 func TestRepairOfAMissingExtentSurvivesACrash(t *testing.T) {
@@ -89,17 +106,7 @@ func TestRepairOfAMissingExtentSurvivesACrash(t *testing.T) {
 		o, err := c.s.wireOp(records[len(records)-1])
 		c.must(err)
 		write := o.writes[0].ID
-		extent, err := c.s.ReadExtent(c.ctx, write, 0, false)
-		c.must(err)
-		x, _, err := c.s.extentAt(c.s.db, write, 0)
-		c.must(err)
-		file := c.s.file(x.Place.Volume).path
-		c.must(c.stop(true))
-		c.must(c.mem.Corrupt(file, x.Place.Off+40, 1))
-		c.reopen(true)
-		if _, indexed, _ := c.s.extentAt(c.s.db, write, 0); indexed {
-			t.Fatal("the rebuild has indexed the damaged extent")
-		}
+		extent := c.loseExtent(write)
 
 		c.must(c.s.AdoptExtent(c.ctx, write, extent, false))
 		c.must(c.s.SyncWrite(c.ctx, write))
@@ -110,4 +117,58 @@ func TestRepairOfAMissingExtentSurvivesACrash(t *testing.T) {
 			t.Errorf("item kind %v: the repaired extent is gone after a crash (error %v)", kind, err)
 		}
 	}
+}
+
+// The other extents may be the last intact ones, if another copy is damaged elsewhere.
+func TestUnfinishedRepairKeepsTheOtherExtents(t *testing.T) {
+	for _, crash := range []bool{false, true} {
+		c := newScript(t)
+		data := noise(1, ais.ExtentMax+1)
+		c.put("k", data)
+		row, _, err := c.s.rowAt(c.s.db, currentKey(nil, plainBucket, "k"))
+		c.must(err)
+		extent := c.loseExtent(row.First)
+		c.must(c.s.AdoptExtent(c.ctx, row.First, extent, false))
+		c.must(c.s.SyncWrite(c.ctx, row.First))
+		if crash {
+			c.must(c.stop(false))
+			c.reopen(false)
+		} else {
+			c.s.DropWrite(row.First)
+		}
+		c.must(c.s.reap(c.ctx))
+		c.has("k", data)
+	}
+}
+
+// The replay meets the deletion of the repaired version before its repeated record.
+func TestRepairOfSharedExtentsSurvivesTheDeletionOfOneVersion(t *testing.T) {
+	c := newScript(t)
+	data := noise(1, ais.InlineMax+1)
+	first, err := putObject(c.s, plainBucket, "k", data, true)
+	c.must(err)
+	records := c.recordsByKind("k")[ItemEntry]
+	c.must(c.within(nameKey{plainBucket, "k"}, func(tx *Tx) error {
+		_, err := tx.Put(Entry{Reuse: first, Versioned: true})
+		return err
+	}))
+	row, _, err := c.s.rowAt(c.s.db, currentKey(nil, plainBucket, "k"))
+	c.must(err)
+	extent := c.loseExtent(row.First)
+	c.put("opens the volume for the tombstone", nil)
+
+	c.must(c.s.AdoptExtent(c.ctx, row.First, extent, true))
+	c.must(c.s.SyncWrite(c.ctx, row.First))
+	c.s.Adopt(records, AdoptOptions{Cold: true}, c.must)
+	fill := &c.s.fills[c.s.opt.Slot(plainBucket, "k")%fillLanes] // the script runs no such lane
+	c.s.writeGroup(fill, []*op{<-fill.queue})
+	c.must(c.s.commitFunc(func(*batch) error { return nil }))
+	c.must(c.within(nameKey{plainBucket, "k"}, func(tx *Tx) error {
+		_, err := tx.Delete(first.Version, true, c.now)
+		return err
+	}))
+	c.must(c.stop(false))
+	c.reopen(false)
+	c.must(c.s.reap(c.ctx))
+	c.has("k", data)
 }

@@ -302,7 +302,7 @@ func table() []mutation {
 		{"concurrent references to a record list it once", "volume", "TestConcurrentTakesListARecordOnce",
 			"volume/claims.go", edits{"c.until[all[i].at] = ended": "c.until[all[i].at] = nil"}},
 		{"a replayed repair keeps its extents", "volume", "TestRepairOfAMissingExtentSurvivesACrash",
-			"volume/batch.go", edits{"if e.Kind == rowCommit && c == 0 {": "if e.Kind == rowCommit && c == 0 && b.adopted {"}},
+			"volume/batch.go", edits{"if c == 0 || b.usedByOthers(": "if c == 0 && b.adopted || b.usedByOthers("}},
 
 		// Giving up coded sets.
 		{"reclaim: stores that are not open need every set", "internal/redundancy/reclaim", "TestUnopenedStoresNeedEverySet",
