@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/target/internal/neighbor"
 )
@@ -120,5 +121,24 @@ func TestTakeoverRepairsADamagedRecordFromASlowReplica(t *testing.T) {
 		s.links.fetchDelay.Store(int64(neighbor.StateTimeout + time.Second))
 		s.kill(4)
 		s.await("node 3 has taken the slot over", 2*time.Minute, s.nodes[3].target.AllReady)
+	})
+}
+
+// Of two equal records a replay keeps the first, unless the index knows that it is damaged.
+func TestRepairByAReadSurvivesACrash(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.rotLastWrite(2, 2, 100)
+		s.wantValue("only on one", 2)
+		s.nodes[2].crash(disk.LoseAll)
+		s.revive(2)
+
+		store := orderOf(s.nodes[2].target, s.slot(s.key))[0].Store()
+		items, err := store.NameItems(s.b.ID, s.key)
+		if err != nil || len(items) != 1 {
+			t.Fatalf("got %d items and %v, want one", len(items), err)
+		}
+		if _, err := store.Verify(s.ctx, items[0]); err != nil {
+			t.Errorf("the damaged record is in use again: %v", err)
+		}
 	})
 }
