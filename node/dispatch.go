@@ -33,7 +33,7 @@ type jobSystem struct {
 }
 
 func (n *node) openDispatch() {
-	access, disks := n.jobAccess(), adapter.Target{Open: n.holds, Sets: n.shards.Sets}
+	access, disks := n.jobAccess(), adapter.Target{Open: n.standing.Unchecked, Sets: n.shards.Sets}
 	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.shards.Sets}, Local: n.local, Objects: n.everywhere, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
 		Removal: adapter.Removal{Access: access, Buckets: n.buckets}, Starter: adapter.Starter{Access: access}, Chunks: deviceChunks{n.block.Chunks, n.emptiness},
 		Audits: n.cursorFiles(auditsBase), NewID: api.NewXactionID, Cache: n.cache, Space: disks, Time: n.state.Time, Coded: disks.Coded,

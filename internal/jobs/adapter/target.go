@@ -16,7 +16,7 @@ import (
 
 // Target is this node's target as jobs see it. It implements job.Home and the Target of xact.Parts.
 type Target struct {
-	Open func() (*target.Target, error) // fails until the disks are open and checked, and on a node without any
+	Open func() (*target.Target, error) // fails until the disks are open, and on a node without any
 	Sets *coded.Sets
 }
 
