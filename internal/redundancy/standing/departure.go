@@ -48,12 +48,12 @@ func (k *Keeper) WatchDeparture(ctx context.Context, dispensable func(context.Co
 			continue
 		}
 		began := time.Now()
-		inDoubt := k.sets.NoneIntact() && !k.knownEmpty() && k.sets.AllAbandoned(ctx)
-		cleared := inDoubt && dispensable(ctx)
+		inDoubt := k.sets.NoneIntact() && !k.knownEmpty()
+		cleared := inDoubt && dispensable(ctx) && k.sets.AllAbandoned(ctx) // in this order: a backfill may bring references
 		k.dispensable.Store(cleared)
 		if inDoubt && !cleared && !warned {
 			warned = true
-			k.Log.Warn("the decommission waits for data that the other nodes lack: if nothing moves any more, enable the disk that is out of service")
+			k.Log.Warn("the decommission waits for data that the other nodes lack: if nothing moves any more, enable the disk that is out of service, or look for damaged shards")
 		}
 		_ = flow.Sleep(ctx, max(departureAgain, surveyRest*time.Since(began)))
 	}
