@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/target/internal/neighbor"
 )
 
