@@ -123,6 +123,9 @@ func (h *Handler) showStopCheck(impact tolerance.Impact, destroy bool) StopCheck
 const noQuorum = "no majority of the voters would be left, which stops all service"
 
 func whyUnknown(impact tolerance.Impact) string {
+	if impact.Outdated {
+		return "the node that was asked has no lease, or the cluster map is changing"
+	}
 	if impact.Counting && len(impact.Silent) == 0 {
 		return "the coded sets are still being counted"
 	}
@@ -191,7 +194,7 @@ func refuseLoss(view *control.View, impact tolerance.Impact, subject string) err
 	switch {
 	case len(impact.Lost) == 0:
 		return nil
-	case impact.Counting && len(impact.Silent) == 0:
+	case impact.Outdated, impact.Counting && len(impact.Silent) == 0:
 		return ais.Errorf(ais.Unavailable, "cannot tell yet whether %s holds the only copy of some objects, because %s: try again, "+
 			"or use --force to accept the risk", subject, whyUnknown(impact))
 	case !impact.Known():

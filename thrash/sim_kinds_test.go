@@ -64,6 +64,7 @@ func stepKinds() []stepKind {
 		{"bad-link", classNode, 0, false, (*fault).serveThroughBadLink},
 		{"weak-link", classNode, 0, false, (*fault).serveThroughWeakLink},
 		{"needed-link", classNode, 0, false, (*fault).keepLastCopies},
+		{"ask-after-isolation", classNode, 0, false, (*fault).askAfterIsolation},
 
 		{nemesisUnplug, classDisk, 8, true, (*fault).unplug},
 		{nemesisUnplugRot, classDisk, 3, true, (*fault).unplugAndRot},

@@ -181,3 +181,23 @@ func readableOf(promises []promise, disks diskImages) []promise {
 func (all diskImages) besides(q apiclient.StopQuery) diskImages {
 	return all.where(func(d *diskImage) bool { return !d.namedBy(q) })
 }
+
+// askAfterIsolation asks a server that has just been cut off whether the only other target may stop. That one has taken
+// writes alone, under a map that the server does not know yet.
+func (f *fault) askAfterIsolation() bool {
+	defer f.pauseClients()()
+	f.awaitHealth()
+	other := except(f.targets(), f.server)[0]
+	f.cutOff(f.server)
+	f.checkContent()
+	f.undo()
+	f.undo = nil
+
+	f.admin.turn = slices.Index(f.servers, f.server)
+	for _, destroy := range []bool{false, true} {
+		q := queryFor(other, nil)
+		q.Destroy = destroy
+		_ = f.exposure.ask(q) // the checker judges a yes
+	}
+	return true
+}

@@ -28,6 +28,8 @@ type Impact struct {
 	// Presumed says that a coded set is in Unavailable or Lost only because the totals of a large cluster cannot rule
 	// it out. With Counting, a later survey will know more.
 	Presumed, Counting bool
+	// Outdated says that no report was used, because the surveying node may not have the newest map.
+	Outdated bool
 
 	Silent []ais.NodeID // targets that did not answer, and are not removed themselves
 	Repair Repair       // as things are, with the Removal in place
@@ -40,7 +42,7 @@ type Harm struct {
 }
 
 // Known reports whether all targets have answered that are to stay.
-func (i Impact) Known() bool { return i.Assessed && !i.Counting && len(i.Silent) == 0 }
+func (i Impact) Known() bool { return i.Assessed && !i.Outdated && !i.Counting && len(i.Silent) == 0 }
 
 // SafeToStop reports whether reads and writes go on without the Removal.
 func (i Impact) SafeToStop() bool {
