@@ -248,6 +248,9 @@ func (s *Store) isKey(r kv.Reader, key []byte) (bool, error) {
 // hasPlacedExtents reports whether a write is staged, or has extents that an entry names. A repair must not stage such
 // a write: if it ended before its record came, the intact extents would be dropped with the new one.
 func (b *batch) hasPlacedExtents(w ais.WriteID) (bool, error) {
+	if slices.Contains(b.dropped, w) { // the batch may not see its own changes
+		return false, nil
+	}
 	if staged, err := b.s.isKey(b.r, writeKey(nil, spaceStaged, w)); err != nil || staged {
 		return staged, err
 	}

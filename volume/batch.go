@@ -554,8 +554,8 @@ func (b *batch) applyExtent(r *format.Record, p place) error {
 				return err
 			}
 			b.unlive(x.Place, false)
-			known = true // an entry names it already, or it is staged already
-		} else if known, err = b.hasPlacedExtents(r.Write); err != nil {
+		}
+		if known, err = b.hasPlacedExtents(r.Write); err != nil {
 			return err
 		}
 		b.key = extentKey(b.key[:0], r.Write, r.Sequence)

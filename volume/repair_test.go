@@ -172,3 +172,28 @@ func TestRepairOfSharedExtentsSurvivesTheDeletionOfOneVersion(t *testing.T) {
 	c.must(c.s.reap(c.ctx))
 	c.has("k", data)
 }
+
+// A reader keeps the extents of a deleted object in the trash, where the repair of one of them finds them.
+func TestWriteThatIsDeletedDuringItsRepairIsFreed(t *testing.T) {
+	c := newScript(t)
+	c.put("k", noise(1, ais.ExtentMax+1))
+	row, _, err := c.s.rowAt(c.s.db, currentKey(nil, plainBucket, "k"))
+	c.must(err)
+	extent, err := c.s.ReadExtent(c.ctx, row.First, 0, false)
+	c.must(err)
+	x, _, err := c.s.extentAt(c.s.db, row.First, 0)
+	c.must(err)
+	reader, err := c.s.Open(plainBucket, "k", nil)
+	c.must(err)
+	c.s.hurt(c.s.file(x.Place.Volume), span{x.Place.Off, x.Place.Off + x.Place.Size})
+
+	c.must(c.s.AdoptExtent(c.ctx, row.First, extent, false))
+	c.delete("k")
+	c.must(c.s.SyncWrite(c.ctx, row.First))
+	c.must(reader.Close())
+	c.s.DropWrite(row.First)
+	c.must(c.s.reap(c.ctx))
+	if n := c.rowsIn(spaceExtent); n != 0 {
+		t.Errorf("%d extents have leaked", n)
+	}
+}
