@@ -78,20 +78,11 @@ func (t *Target) healed(ctx context.Context, o *operation, err error) bool {
 
 // healRead is heal because of a read, not of an inspection.
 func (t *Target) healRead(ctx context.Context, on *mount, slot ais.Slot) (healed int, err error) {
-	healed, _, err = t.healDurably(ctx, on, slot)
+	healed, _, err = t.heal(ctx, on, slot)
 	t.inspected.of(on.Path.ID, func(x *inspectedMount) {
 		x.found, x.repaired = x.found+int64(healed), x.repaired+int64(healed)
 	})
 	return healed, err
-}
-
-// healDurably is heal for damage that only the memory knows of. A replay would prefer the damaged record to its repair.
-func (t *Target) healDurably(ctx context.Context, on *mount, slot ais.Slot) (healed int, left []volume.Item, err error) {
-	healed, left, err = t.heal(ctx, on, slot)
-	if st := on.Store(); healed > 0 && st != nil {
-		err = errors.Join(err, st.Flush())
-	}
-	return healed, left, err
 }
 
 // mendingReader reads a large object. Where it comes upon damage it has that healed, and goes on behind what the client has got: what was
@@ -147,6 +138,7 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 	if err != nil || len(left) == 0 {
 		return 0, nil, err
 	}
+	defer st.FlushSoon() // a replay would prefer the damaged record, if only the memory knew of the damage
 	lost := len(left)
 	stillLost := stillLostOf(st, slot, left)
 	var silent error

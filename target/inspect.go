@@ -371,7 +371,7 @@ func (t *Target) inspectBucket(ctx context.Context, m *mount, q *InspectRequest,
 
 // healObject heals what was found of one object. The volume in which it lay is dealt with by the next inspection of the mountpath.
 func (t *Target) healObject(ctx context.Context, m *mount, it *volume.Item, p InspectProgress) error {
-	_, left, err := t.healDurably(ctx, m, t.slotOf(it.Bucket, it.Name))
+	_, left, err := t.heal(ctx, m, t.slotOf(it.Bucket, it.Name))
 	if err != nil {
 		return err
 	}

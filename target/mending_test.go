@@ -129,6 +129,7 @@ func TestRepairByAReadSurvivesACrash(t *testing.T) {
 	runScript(t, 2, 2, func(s *script) {
 		s.rotLastWrite(2, 2, 100)
 		s.wantValue("only on one", 2)
+		s.sleep(2 * time.Second)
 		s.nodes[2].crash(disk.LoseAll)
 		s.revive(2)
 
