@@ -33,12 +33,14 @@ const (
 	confirmAgain = 100 * time.Millisecond
 )
 
-// confirmedImpact repeats a survey in which data may only seem at risk because a live target was slow to answer.
+// confirmedImpact repeats a survey in which data may only seem at risk because a live target was slow to answer, or
+// that may have been made under an old map.
 func (h *Handler) confirmedImpact(ctx context.Context, x tolerance.Removal) tolerance.Impact {
 	for try := 1; ; try++ {
 		impact := h.impact(ctx, x)
 		atRisk := len(impact.Unavailable)+len(impact.Lost) > 0
-		if !atRisk || len(impact.Repair.Silent) == 0 || try == confirmTries || flow.Sleep(ctx, confirmAgain) != nil {
+		doubtful := impact.Outdated || atRisk && len(impact.Repair.Silent) > 0
+		if !doubtful || try == confirmTries || flow.Sleep(ctx, confirmAgain) != nil {
 			return impact
 		}
 	}
@@ -124,7 +126,7 @@ const noQuorum = "no majority of the voters would be left, which stops all servi
 
 func whyUnknown(impact tolerance.Impact) string {
 	if impact.Outdated {
-		return "the node that was asked has no lease, or the cluster map is changing"
+		return "the node that was asked may not have the newest cluster map (another node may)"
 	}
 	if impact.Counting && len(impact.Silent) == 0 {
 		return "the coded sets are still being counted"
@@ -192,7 +194,7 @@ func describeOutages(view *control.View, impact tolerance.Impact) (texts []strin
 func refuseLoss(view *control.View, impact tolerance.Impact, subject string) error {
 	losses := strings.Join(bounded(describeLosses(view, impact)), "; ")
 	switch {
-	case len(impact.Lost) == 0:
+	case len(impact.Lost) == 0 && !impact.Outdated:
 		return nil
 	case impact.Outdated, impact.Counting && len(impact.Silent) == 0:
 		return ais.Errorf(ais.Unavailable, "cannot tell yet whether %s holds the only copy of some objects, because %s: try again, "+

@@ -112,6 +112,9 @@ func (h *Handler) absenceCost(r *http.Request, n *cmap.Node, force bool) (warnin
 	}
 	view := h.config.State.View()
 	impact := h.confirmedImpact(r.Context(), tolerance.Removal{Nodes: []ais.NodeID{n.ID}, Temporary: true})
+	if impact.Outdated && !force {
+		return nil, ais.Errorf(ais.Unavailable, "cannot tell whether all buckets stay readable without node %s, because %s: try again, or use --force", n.ID, whyUnknown(impact))
+	}
 	for _, b := range view.Buckets() {
 		_, harmed := impact.Unavailable[b.ID]
 		switch t := impact.Buckets[b.ID]; {

@@ -86,7 +86,7 @@ func (s *Service) release(ctx context.Context, m *cmap.Map, t *cmap.Node) {
 	if _, err := m.Remove(t.ID); err != nil || m.Settled() < t.Since || s.votes(m, t.ID) {
 		return
 	}
-	impact := s.assess(ctx, tolerance.Removal{Nodes: []ais.NodeID{t.ID}}, nil) // the primary may have no lease
+	impact := s.Impact(ctx, tolerance.Removal{Nodes: []ais.NodeID{t.ID}})
 	if impact.Assessed && len(impact.Lost) == 0 && impact.Repair.Rebuild+impact.Repair.Move == 0 {
 		_, _, _ = s.State.Propose(ctx, control.NodeRemove{ID: t.ID}) // Release tries again
 	}

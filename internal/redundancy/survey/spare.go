@@ -12,7 +12,7 @@ import (
 // others lack something.
 func (s *Service) Spare(ctx context.Context, version ais.MapVersion, nodes []ais.NodeID) (bool, error) {
 	before := s.State.Map().Version()
-	impact := s.assess(ctx, tolerance.Removal{Nodes: nodes, Temporary: true}, nil) // the primary may have no lease
+	impact := s.Impact(ctx, tolerance.Removal{Nodes: nodes, Temporary: true})
 	if before != version || s.State.Map().Version() != version {
 		return false, ais.Errorf(ais.StaleMap, "the survey was not made under map %d", version)
 	}
@@ -37,5 +37,5 @@ func spared(impact tolerance.Impact, nodes []ais.NodeID) (bool, error) {
 // Dispensable reports whether the other targets have everything that this one may hold, also on disks out of service.
 func (s *Service) Dispensable(ctx context.Context) bool {
 	impact := s.Impact(ctx, tolerance.Removal{Nodes: []ais.NodeID{s.State.Self()}})
-	return impact.Assessed && len(impact.Lost) == 0
+	return impact.Assessed && !impact.Outdated && len(impact.Lost) == 0
 }

@@ -108,21 +108,6 @@ func askAll[T any](ctx context.Context, ids []ais.NodeID, ask func(context.Conte
 
 // Impact implements api.Safety.
 func (s *Service) Impact(ctx context.Context, x tolerance.Removal) tolerance.Impact {
-	if x.Empty() {
-		return s.assess(ctx, x, nil)
-	}
-	return s.assess(ctx, x, s.knowsMap)
-}
-
-// knowsMap is false on a node that may have been marked down without knowing it. One that has left service gets no lease.
-func (s *Service) knowsMap() bool {
-	self, ok := s.State.Map().Node(s.State.Self())
-	return s.State.Granted() || ok && self.Planned()
-}
-
-// assess makes a survey. If knowsMap is given, it counts on no report unless this node and all that answer have the
-// newest map. The claims under an older one say nothing of the writes since.
-func (s *Service) assess(ctx context.Context, x tolerance.Removal, knowsMap func() bool) tolerance.Impact {
 	older := func(n *cmap.Node) bool { return n.State == cmap.Alive && n.Versions.Command < feature.Holdings }
 	for try := 1; ; try++ {
 		view := s.State.View()
@@ -130,16 +115,11 @@ func (s *Service) assess(ctx context.Context, x tolerance.Removal, knowsMap func
 			return tolerance.Impact{}
 		}
 		found, current := s.inquire(ctx, view, x)
-		current = current && (knowsMap == nil || knowsMap())
 		if !current && try < surveyTries && flow.Sleep(ctx, surveyAgain) == nil {
 			continue
 		}
-		if !current && knowsMap != nil {
-			worst := s.assessor.Impact(tolerance.Survey{Map: found.Map, Question: found.Question}, specs(view), x)
-			worst.Outdated = true
-			return worst
-		}
 		impact := s.assessor.Impact(s.complete(ctx, view, found, x), specs(view), x)
+		impact.Outdated = !x.Empty() && !(current && s.knowsMap(view.Map(), impact))
 		if ctx.Err() == nil {
 			s.progress.note(time.Now(), impact.Repair)
 		}
@@ -148,6 +128,13 @@ func (s *Service) assess(ctx context.Context, x tolerance.Removal, knowsMap func
 		}
 		return impact
 	}
+}
+
+// knowsMap is false on a node that may have missed a map, and with it the writes that others took alone. A node that
+// has left service gets no lease, so all live targets must confirm its map.
+func (s *Service) knowsMap(m *cmap.Map, impact tolerance.Impact) bool {
+	self, ok := m.Node(s.State.Self())
+	return s.State.Granted() || ok && self.Planned() && len(impact.Repair.Silent) == 0
 }
 
 func specs(view *control.View) (all []tolerance.Spec) {

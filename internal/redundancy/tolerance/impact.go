@@ -28,7 +28,7 @@ type Impact struct {
 	// Presumed says that a coded set is in Unavailable or Lost only because the totals of a large cluster cannot rule
 	// it out. With Counting, a later survey will know more.
 	Presumed, Counting bool
-	// Outdated says that no report was used, because the surveying node may not have the newest map.
+	// Outdated says that the surveying node may not have the newest map. The rest then holds only for its own.
 	Outdated bool
 
 	Silent []ais.NodeID // targets that did not answer, and are not removed themselves
