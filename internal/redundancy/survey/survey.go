@@ -119,7 +119,8 @@ func (s *Service) Impact(ctx context.Context, x tolerance.Removal) tolerance.Imp
 			continue
 		}
 		impact := s.assessor.Impact(s.complete(ctx, view, found, x), specs(view), x)
-		impact.Outdated = !x.Empty() && !(current && s.knowsMap(view.Map(), impact))
+		newest := current && s.knowsMap(view.Map(), impact)
+		impact.Outdated = !x.Empty() && !newest
 		if ctx.Err() == nil {
 			s.progress.note(time.Now(), impact.Repair)
 		}
