@@ -247,6 +247,9 @@ func (s *Store) isKey(r kv.Reader, key []byte) (bool, error) {
 
 // hasPlacedExtents reports whether a write is staged, or has extents that an entry names. A repair must not stage such
 // a write: if it ended before its record came, the intact extents would be dropped with the new one.
+//
+// It relies on this: a write with an extent row is staged, in the trash, or named by an entry or a part. Rows that break
+// the rule, such as those that beginAgain has not counted, count as named. They cost space until the index is rebuilt.
 func (b *batch) hasPlacedExtents(w ais.WriteID) (bool, error) {
 	if slices.Contains(b.dropped, w) { // the batch may not see its own changes
 		return false, nil

@@ -46,7 +46,7 @@ type Checker struct {
 	awaited   awaitedList
 	responder atomic.Pointer[responder] // nil while the target's records are no evidence
 	checked   atomic.Bool
-	recorded  atomic.Bool // the findings and doubts of Check
+	recorded  atomic.Bool // Run has tried once to record the doubts of Check
 	serving   atomic.Bool
 	called    chan struct{} // an unchecked peer has shown that it is reachable
 

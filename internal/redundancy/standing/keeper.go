@@ -57,7 +57,8 @@ func (k *Keeper) Target() (*target.Target, error) {
 	return t, err
 }
 
-// Unchecked returns the target as soon as its stores are open, for callers that do not rely on their content.
+// Unchecked returns the target as soon as its stores are open. Its claims must not decide that another node or a shard
+// may go.
 func (k *Keeper) Unchecked() (*target.Target, error) {
 	if t := k.opened.Load(); t != nil {
 		return t, nil
