@@ -365,3 +365,22 @@ func adoptOnFailingDisk(t *testing.T, kind disk.OpKind, cold bool) {
 	b.same(src)
 	b.end()
 }
+
+// The store has forgotten an earlier transfer, whose extents are still staged.
+func TestTransferThatBeginsAgainAndStopsLeavesNoExtent(t *testing.T) {
+	src, b := newSource(t), newCopy(t)
+	defer b.end()
+	g := src.stage("x", noise(1, ais.ExtentMax+1))
+	defer g.Abort()
+	b.adoptExtents(false, src.extents[1])
+	b.s.writes.leave(b.s.writes.adopting(g.Write()))
+
+	b.adoptExtents(false, src.extents[0])
+	b.must(b.s.GiveUp(t.Context(), slotsOf(b.s.opt.Slot(plainBucket, "x")), nil, 1))
+	b.adoptExtents(false, src.extents[0])
+	b.s.DropWrite(g.Write())
+	b.settled()
+	if n := b.rowsIn(spaceExtent); n != 0 {
+		t.Errorf("%d extents have leaked", n)
+	}
+}

@@ -3,6 +3,7 @@ package volume
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"slices"
 	"sync"
 
@@ -23,10 +24,9 @@ type adoptedWrite struct {
 	touched int64
 	first   arrival
 
-	mu    sync.Mutex // held while one is appended, synced or given up; before writeTable.mu and the lanes
-	run   extentRun  // not yet appended
-	ops   []*op      // appended, not yet applied
-	count uint32     // highest sequence that came in this life, and 1
+	mu  sync.Mutex // held while one is appended, synced or given up; before writeTable.mu and the lanes
+	run extentRun  // not yet appended
+	ops []*op      // appended, not yet applied
 }
 
 // arrival says when and for which slot an extent came here: a floor that came later has killed it.
@@ -113,10 +113,14 @@ func (s *Store) AdoptExtent(ctx context.Context, write ais.WriteID, record []byt
 // beginAgain gives up what came of a write before its slot was given up: a crash would take it, and with it
 // the bytes of whatever names it.
 func (s *Store) beginAgain(a *adoptedWrite) error {
+	n, err := s.extentsEnd(s.db, a.id)
+	if err != nil {
+		return s.readError(err)
+	}
 	a.run.drop(s)
-	ops, n := a.ops, a.count
-	a.ops, a.count = nil, 0
-	err := s.giveUpWrite(writeOf{a.id, n}, ops, false)
+	ops := a.ops
+	a.ops = nil
+	err = s.giveUpWrite(writeOf{a.id, n}, ops, false)
 	s.writes.setFirst(a, arrival{})
 	return err
 }
@@ -135,7 +139,6 @@ func (s *Store) appendAdopted(ctx context.Context, a *adoptedWrite, rec *format.
 	if s.writes.firstOf(a.id).lsn == 0 {
 		s.writes.setFirst(a, arrival{r.Slot, r.Bucket, r.LSN})
 	}
-	a.count = max(a.count, r.Sequence+1)
 	r.Key, r.Meta = bytes.Clone(r.Key), bytes.Clone(r.Meta)
 	if !cold {
 		appended, err := a.run.add(s, bufferedExtent{&op{rec: r, adopted: true}, buf})
@@ -248,8 +251,7 @@ func (s *Store) isKey(r kv.Reader, key []byte) (bool, error) {
 // hasPlacedExtents reports whether a write is staged, or has extents that an entry names. A repair must not stage such
 // a write: if it ended before its record came, the intact extents would be dropped with the new one.
 //
-// It relies on this: a write with an extent row is staged, in the trash, or named by an entry or a part. Rows that break
-// the rule, such as those that beginAgain has not counted, count as named. They cost space until the index is rebuilt.
+// It relies on this: a write with an extent row is staged, in the trash, or named by an entry or a part.
 func (b *batch) hasPlacedExtents(w ais.WriteID) (bool, error) {
 	if slices.Contains(b.dropped, w) { // the batch may not see its own changes
 		return false, nil
@@ -260,13 +262,21 @@ func (b *batch) hasPlacedExtents(w ais.WriteID) (bool, error) {
 	if trashed, err := b.s.isKey(b.r, writeKey(nil, spaceTrash, w)); err != nil || trashed {
 		return false, err
 	}
+	end, err := b.s.extentsEnd(b.r, w)
+	return end > 0, err
+}
+
+// extentsEnd returns the sequence after the last extent of a write in the index, or 0 if it has none.
+func (s *Store) extentsEnd(r kv.Reader, w ais.WriteID) (end uint32, err error) {
 	prefix := writeKey(nil, spaceExtent, w)
-	it, err := b.r.NewIter(prefix, successor(bytes.Clone(prefix)))
+	it, err := r.NewIter(prefix, successor(bytes.Clone(prefix)))
 	if err != nil {
-		return false, b.s.indexError(err)
+		return 0, s.indexError(err)
 	}
-	found := it.First()
-	return found, b.s.indexError(it.Close())
+	if it.Last() {
+		end = binary.BigEndian.Uint32(it.Key()[len(prefix):]) + 1
+	}
+	return end, s.indexError(it.Close())
 }
 
 // stage notes that no entry names a write yet.
