@@ -138,7 +138,6 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 	if err != nil || len(left) == 0 {
 		return 0, nil, err
 	}
-	defer st.FlushSoon() // a replay would prefer the damaged record, if only the memory knew of the damage
 	lost := len(left)
 	stillLost := stillLostOf(st, slot, left)
 	var silent error

@@ -124,12 +124,10 @@ func TestTakeoverRepairsADamagedRecordFromASlowReplica(t *testing.T) {
 	})
 }
 
-// Of two equal records a replay keeps the first, unless the index knows that it is damaged.
 func TestRepairByAReadSurvivesACrash(t *testing.T) {
 	runScript(t, 2, 2, func(s *script) {
 		s.rotLastWrite(2, 2, 100)
 		s.wantValue("only on one", 2)
-		s.sleep(2 * time.Second)
 		s.nodes[2].crash(disk.LoseAll)
 		s.revive(2)
 

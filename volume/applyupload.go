@@ -135,7 +135,7 @@ func (b *batch) applyUpload(r *format.Record, m *format.Meta, p place, copies ui
 	if err != nil {
 		return err
 	}
-	if ok && u.State == uploadOpen && u.Modified == r.Modified && u.Place != p && b.s.lost(u.Place) {
+	if ok && u.State == uploadOpen && u.Modified == r.Modified && u.Place != p && b.givesWay(u.Place, p) {
 		b.unlive(u.Place, false)
 		u.Shadows += b.s.shade(u.Place)
 		u.Place, u.LSN = p, r.LSN
@@ -196,7 +196,7 @@ func (b *batch) applyPart(r *format.Record, m *format.Meta, p place, copies uint
 		return err
 	}
 	if had {
-		if c := x.Modified.Compare(old.Modified); c < 0 || c == 0 && !b.s.lost(old.Place) {
+		if c := x.Modified.Compare(old.Modified); c < 0 || c == 0 && !b.givesWay(old.Place, p) {
 			if old.Place != p {
 				old.Shadows++
 				b.key = partKey(b.key[:0], id, m.PartNumber)
@@ -329,7 +329,7 @@ func (b *batch) applyUploadTomb(r *format.Record, m *format.Meta, p place, copie
 		if u.Place == p {
 			return nil
 		}
-		if r.Modified.Compare(u.Modified) <= 0 && !b.s.lost(u.Place) {
+		if r.Modified.Compare(u.Modified) <= 0 && !b.givesWay(u.Place, p) {
 			u.Shadows++
 			b.putUpload(id, &u)
 			return nil

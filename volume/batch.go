@@ -253,7 +253,7 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 	}
 	if at != nowhere {
 		c := e.Modified.Compare(x.Modified)
-		if c < 0 || c == 0 && !b.replaces(e.LSN, x.Place) {
+		if c < 0 || c == 0 && !b.replaces(e.LSN, e.Place, x.Place) {
 			if e.Place == x.Place {
 				return nil
 			}
@@ -550,7 +550,7 @@ func (b *batch) applyExtent(r *format.Record, p place) error {
 			if e := done(); err == nil {
 				err = b.s.indexError(e)
 			}
-			if err != nil || !b.replaces(r.LSN, x.Place) {
+			if err != nil || !b.replaces(r.LSN, p, x.Place) {
 				return err
 			}
 			b.unlive(x.Place, false)

@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -196,4 +197,53 @@ func TestWriteThatIsDeletedDuringItsRepairIsFreed(t *testing.T) {
 	if n := c.rowsIn(spaceExtent); n != 0 {
 		t.Errorf("%d extents have leaked", n)
 	}
+}
+
+// Neither a new index nor one that has lost its last changes knows of the damage, and the damaged record comes first.
+func TestRepairIsPreferredToTheDamagedRecord(t *testing.T) {
+	for _, size := range []int{3000, ais.InlineMax + 1} {
+		for _, rebuild := range []bool{false, true} {
+			t.Run(fmt.Sprintf("size %d, rebuild %t", size, rebuild), func(t *testing.T) {
+				c := newScript(t)
+				data := noise(1, size)
+				c.put("k", data)
+				if f := c.s.large.current; f != nil {
+					c.s.retireFile(f)
+					c.s.large.current = nil
+				}
+				c.sealVolume()
+				c.must(c.s.flushIndex())
+				copies, at := c.keepCopies("k"), c.payloadPlaceOf("k")
+				c.must(c.mem.Corrupt(c.s.file(at.Volume).path, at.Off+int64(at.HeadLen)+1, 1))
+				if _, err := c.s.Verify(c.ctx, c.itemOf("k")); !ais.IsKind(err, ais.Corrupt) {
+					t.Fatalf("got %v, want the damage", err)
+				}
+				c.heal(&Inspected{Slots: c.s.slots.held()}, copies)
+
+				c.must(c.stop(false))
+				c.damage = nil
+				c.reopen(rebuild)
+				c.has("k", data)
+				if len(c.damage) > 0 {
+					t.Errorf("nothing is lost, but the store reports %v", c.damage)
+				}
+				c.repairAll(nil)
+				c.delete("k")
+				c.must(audit(c.s))
+			})
+		}
+	}
+}
+
+// payloadPlaceOf returns the place of a small object, or of the first extent of a large one.
+func (c *script) payloadPlaceOf(name string) place {
+	c.t.Helper()
+	row, _, err := c.s.rowAt(c.s.db, currentKey(nil, plainBucket, name))
+	c.must(err)
+	if row.Kind != rowCommit {
+		return row.Place
+	}
+	x, _, err := c.s.extentAt(c.s.db, row.First, 0)
+	c.must(err)
+	return x.Place
 }

@@ -17,9 +17,9 @@ func listOrder(a, b *found) int {
 	return cmp.Or(cmp.Compare(a.rec.LSN, b.rec.LSN), cmp.Compare(b.rec.Stored, a.rec.Stored))
 }
 
-// replaces reports whether a record in the store's own volumes, with the given LSN, replaces an equal one at old.
-func (b *batch) replaces(lsn ais.LSN, old place) bool {
-	if b.s.lost(old) {
+// replaces reports whether a record at p in the store's own volumes, with the given LSN, replaces an equal one at old.
+func (b *batch) replaces(lsn ais.LSN, p, old place) bool {
+	if b.givesWay(old, p) {
 		return true
 	}
 	if !b.replay || !old.Volume.Coded() {

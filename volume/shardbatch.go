@@ -101,7 +101,7 @@ func (b *batch) applyList(y *format.System, lsn ais.LSN, payload []byte, p place
 		return err
 	}
 	void := released && lsn <= notice.LSN
-	redundant := known && !b.s.lost(old.Place) && !addsHeads(y, &old)
+	redundant := known && !b.givesWay(old.Place, p) && !addsHeads(y, &old)
 	dropped := !known && !b.replay && b.taken == nil // it was being written again when vacuum dropped it
 	if void || redundant || dropped {
 		b.setDeadList(y.Volume, p.Volume, true)

@@ -104,7 +104,7 @@ func (b *batch) applySystem(r *format.Record, payload []byte, p place) error {
 		return err
 	}
 	if ok {
-		if r.LSN < old.LSN || r.LSN == old.LSN && !b.s.lost(old.Place) {
+		if r.LSN < old.LSN || r.LSN == old.LSN && !b.givesWay(old.Place, p) {
 			return nil
 		}
 		b.unlive(old.Place, false)
