@@ -79,6 +79,7 @@ func (f *fleet) layOut(args ...string) *node {
 	}
 	f.whole.Cleanup(func() {
 		n.kill()
+		n.wantNoViolation(f.whole)
 		if f.whole.Failed() {
 			f.whole.Logf("end of the log of the node at %s:\n%s", n.address(), n.logTail(25))
 		}

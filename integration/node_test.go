@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/testport"
 )
 
@@ -60,6 +61,7 @@ func startNodeIn(t testing.TB, dir string, args ...string) *node {
 	n := &node{t: t, dir: dir, port: testport.Take(t, 4), args: args, log: filepath.Join(dir, "log")}
 	t.Cleanup(func() {
 		n.kill()
+		n.wantNoViolation(t)
 		if t.Failed() {
 			t.Logf("end of the node's log:\n%s", n.logTail(25))
 		}
@@ -231,6 +233,12 @@ func (n *node) logText() string {
 		return err.Error()
 	}
 	return string(text)
+}
+
+func (n *node) wantNoViolation(t testing.TB) {
+	if line := safety.FirstViolation(n.logText()); line != "" {
+		t.Errorf("the node at %s has violated an invariant: %s", n.address(), line)
+	}
 }
 
 func (n *node) logTail(lines int) string {

@@ -199,8 +199,9 @@ func difference(a, b []Entry) string {
 	return strings.Join(said, "; ")
 }
 
-// audit runs ais audit, if this ais has it.
+// audit reads the logs, and runs ais audit if this ais has it.
 func (r *run) audit(ctx context.Context) {
+	r.reportInvariants()
 	running := r.fleet.running()
 	if len(running) == 0 || ctx.Err() != nil {
 		return

@@ -30,7 +30,7 @@ func TestRefusalIsLoggedAndReturned(t *testing.T) {
 		t.Errorf("got %v, want an internal error", err)
 	}
 	for _, want := range []string{"level=ERROR", "volume=7", "the volume is empty"} {
-		if !strings.Contains(out.String(), want) {
+		if !strings.Contains(FirstViolation("level=INFO msg=ready\n"+out.String()), want) {
 			t.Errorf("the log %q lacks %q", out.String(), want)
 		}
 	}
