@@ -8,7 +8,7 @@ import (
 )
 
 // The client and all that it imports must stay within this module, avoid system calls, and consist of the same files on
-// every system. Such code builds wherever the standard library does; `make portable` also compiles it.
+// every system. Such code builds wherever the standard library does; `make check` also compiles it.
 func TestClientIsLightAndPortable(t *testing.T) {
 	const module = "github.com/ais/ais"
 	const format = `{{if not .Standard}}{{.ImportPath}} {{.Module.Path}} {{join .IgnoredGoFiles " "}}|{{join .Imports " "}}{{end}}`
