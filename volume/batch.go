@@ -35,6 +35,7 @@ type batch struct {
 	rows    rowChanges
 	listed  vacancy.Changes
 	dropped []ais.WriteID // no new record may refer to them before the batch has ended
+	failing []*file       // a replay could not read them, and does not try again: each attempt may take seconds
 	key     []byte
 	val     []byte
 	scratch []byte

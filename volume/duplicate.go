@@ -1,6 +1,8 @@
 package volume
 
 import (
+	"slices"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume/format"
 )
@@ -17,11 +19,29 @@ func (b *batch) givesWay(old, p place) bool {
 		return false
 	}
 	f := b.s.file(old.Volume)
-	err := f.verify(old)
-	if ais.IsKind(err, ais.Corrupt) { // no event: that would report a loss, and the record is here
-		b.s.hurt(f, span{old.Off, old.Off + old.Size})
+	if slices.Contains(b.failing, f) {
+		return false
 	}
-	return err != nil
+	if b.s.rebuilding { // an inspection reads past the cache, which may still have intact bytes
+		f.dropCache(old)
+	}
+	err := f.verify(old)
+	if ais.IsKind(err, ais.Corrupt) {
+		b.s.hurt(f, span{old.Off, old.Off + old.Size}) // no event: that would report a loss, and the record is here
+		return true
+	}
+	if err != nil {
+		b.failing = append(b.failing, f)
+	}
+	return false
+}
+
+// dropCache advises the kernel to read a place from the disk the next time.
+func (f *file) dropCache(p place) {
+	if h, err := f.reader(); err == nil {
+		_ = h.DropCache(p.Off, p.Size) // advice
+		h.release()
+	}
 }
 
 // verify reads the record at a place, and checks its head and its payload.
