@@ -138,6 +138,7 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 	if err != nil || len(left) == 0 {
 		return 0, nil, err
 	}
+	defer st.FlushSoon() // after a crash, damage that the index has not recorded counts as a loss of unknown records
 	lost := len(left)
 	stillLost := stillLostOf(st, slot, left)
 	var silent error

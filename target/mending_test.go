@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/volume"
 )
 
 // rotUncommitted writes the key at its home, node 4, and damages it on a replica before that learns the commit watermark.
@@ -138,6 +139,33 @@ func TestRepairByAReadSurvivesACrash(t *testing.T) {
 		}
 		if _, err := store.Verify(s.ctx, items[0]); err != nil {
 			t.Errorf("the damaged record is in use again: %v", err)
+		}
+	})
+}
+
+// Unless the index is flushed, a replay finds a gap of unknown records in place of the write.
+func TestDamageThatAReadHasRepairedIsNoLossAfterACrash(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		if _, err := s.nodes[2].target.Put(s.ctx, putRequest(s.b, s.key, content("damaged", 100))); err != nil {
+			t.Fatal(err)
+		}
+		on := orderOf(s.nodes[2].target, s.slot(s.key))[0]
+		config := volume.DefaultConfig()
+		config.VacuumAsked = true // vacuum would flush the index
+		if err := on.Store().SetConfig(config); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := on.Store().CreateUpload(s.ctx, s.b.ID, s.key, ais.Attributes{}); err != nil { // proves that the write was synced
+			t.Fatal(err)
+		}
+		s.rotOn(2, on, "damaged")
+		s.wantValue("damaged", 2)
+		s.sleep(2 * time.Second)
+		s.nodes[2].crash(disk.LoseAll)
+		s.revive(2)
+
+		if loss := orderOf(s.nodes[2].target, s.slot(s.key))[0].Store().LossesAfter(0, &ais.SlotSet{}); loss != 0 {
+			t.Errorf("got a loss at %v, want none", loss)
 		}
 	})
 }

@@ -154,6 +154,9 @@ func (s *Store) flushIndex() error {
 	return nil
 }
 
+// FlushSoon has the index made durable within a second or so. It does not wait.
+func (s *Store) FlushSoon() { s.flushDue.Store(true) }
+
 // Flush makes the index durable.
 func (s *Store) Flush() error {
 	if err := s.enter(); err != nil {

@@ -89,7 +89,8 @@ func (s *Store) keep(last *time.Time) error {
 		}
 	}
 	c := s.config.Load()
-	if n := s.unflushed.Load(); n >= min(c.FlushBytes, s.space.exposedMost()) || s.space.Due() || n > 0 && time.Since(*last) >= c.FlushInterval {
+	asked := s.flushDue.Swap(false)
+	if n := s.unflushed.Load(); asked || n >= min(c.FlushBytes, s.space.exposedMost()) || s.space.Due() || n > 0 && time.Since(*last) >= c.FlushInterval {
 		*last = time.Now()
 		return s.flushIndex()
 	}

@@ -88,8 +88,9 @@ type Store struct {
 	stopping      context.Context
 	beginStopping context.CancelFunc
 
-	listDue atomic.Bool // there is a volume that no list names, or only one older than its notice
-	small   smallLane
+	listDue  atomic.Bool // there is a volume that no list names, or only one older than its notice
+	flushDue atomic.Bool // see FlushSoon
+	small    smallLane
 	// fills take what fills a copy: cold, so that it does not hold up clients. Each has its slots, and one writes while another
 	// syncs.
 	fills [fillLanes]smallLane
