@@ -460,15 +460,18 @@ func (s *Store) poisoned(f *file, cause error) error {
 		s.small.current = nil
 	}
 	if err := s.writeLimitHere(f, limit); err != nil {
-		s.failWithoutLimit(f, limit, errors.Join(cause, err))
+		s.failWithoutLimit(f, errors.Join(cause, err))
 	}
 	return s.diskError(cause)
 }
 
-// failWithoutLimit stops the store. It truncates the volume instead, which needs no space: the next opening could
-// otherwise index records from the page cache that never reach the disk.
-func (s *Store) failWithoutLimit(f *file, limit int64, cause error) {
+func (s *Store) failWithoutLimit(f *file, cause error) {
 	s.fail(fmt.Errorf("volume %s failed and its limit cannot be written: %w", f.id, cause))
+}
+
+// truncatePoisoned removes what the page cache has and the disk may never get. The next opening would index that if
+// the limit is not written.
+func (s *Store) truncatePoisoned(f *file, limit int64) {
 	w, err := s.opt.FS.OpenFile(f.path, disk.ReadWrite)
 	if err == nil {
 		err = errors.Join(w.Truncate(limit), w.Close())
@@ -497,6 +500,7 @@ func (s *Store) dropPoisoned(f *file, cause error) (limit int64) {
 	f.mu.written = limit
 	f.mu.retired = true
 	f.mu.Unlock()
+	s.truncatePoisoned(f, limit) // first, because the event takes the disk out of service
 	s.event(Event{Kind: EventPoisoned, Volume: f.id, Offset: limit, Err: cause})
 	return limit
 }
@@ -574,7 +578,7 @@ func (f *file) isPoisoned() bool {
 func (s *Store) poisonedElsewhere(f *file, cause error) error {
 	limit := s.dropPoisoned(f, cause)
 	if err := s.writeSystem(&format.System{Kind: format.SystemLimit, Volume: f.id, Offset: uint64(limit)}); err != nil {
-		s.failWithoutLimit(f, limit, errors.Join(cause, err))
+		s.failWithoutLimit(f, errors.Join(cause, err))
 	}
 	return s.diskError(cause)
 }
