@@ -180,10 +180,14 @@ func (f *fault) throttle() bool {
 	f.undo = func() {
 		f.admin.plan(c.key, func() error {
 			err := f.admin.configure(c.key, c.normal)
-			if err == nil && c.job != "" {
-				_, err = f.admin.startJob(api.XactionStart{Kind: c.job})
+			if err != nil || c.job == "" {
+				return err
 			}
-			return err
+			// The answer waits longer than answerMax for a silent node, and each repetition would restart the job.
+			return f.admin.doWithin(clusterMax, func(ctx context.Context, client *api.Client) error {
+				_, err := client.StartXaction(ctx, api.XactionStart{Kind: c.job})
+				return err
+			})
 		})
 	}
 	return true
