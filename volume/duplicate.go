@@ -19,33 +19,27 @@ func (b *batch) givesWay(old, p place) bool {
 		return false
 	}
 	f := b.s.file(old.Volume)
-	if slices.Contains(b.failing, f) {
-		return false
-	}
-	if b.s.rebuilding { // an inspection reads past the cache, which may still have intact bytes
-		f.dropCache(old)
-	}
-	err := f.verify(old)
-	if ais.IsKind(err, ais.Corrupt) {
-		b.s.hurt(f, span{old.Off, old.Off + old.Size}) // no event: that would report a loss, and the record is here
-		return true
-	}
-	if err != nil {
+	if !slices.Contains(b.failing, f) {
+		err := f.verify(old, b.s.rebuilding) // an inspection may have found damage that the page cache hides
+		if err == nil {
+			return false
+		}
+		if ais.IsKind(err, ais.Corrupt) {
+			b.s.hurt(f, span{old.Off, old.Off + old.Size}) // no event: that would report a loss, and the record is here
+			return true
+		}
 		b.failing = append(b.failing, f)
 	}
-	return false
+	// The old record is in doubt, so the other wins only if it is known to be intact.
+	other := b.s.file(p.Volume)
+	return other != nil && other.verify(p, b.s.rebuilding) == nil
 }
 
-// dropCache advises the kernel to read a place from the disk the next time.
-func (f *file) dropCache(p place) {
-	if h, err := f.reader(); err == nil {
-		_ = h.DropCache(p.Off, p.Size) // advice
-		h.release()
+// verify reads the record at a place, and checks its head and its payload. Nobody else may be reading the volume.
+func (f *file) verify(p place, pastCache bool) error {
+	if pastCache && !f.uncached.Swap(true) {
+		defer f.uncached.Store(false)
 	}
-}
-
-// verify reads the record at a place, and checks its head and its payload.
-func (f *file) verify(p place) error {
 	buf := make([]byte, p.Size)
 	if err := f.readFull(buf, p.Off); err != nil {
 		return err

@@ -437,7 +437,10 @@ func (s *Store) Verify(ctx context.Context, it Item) (bytes int64, err error) {
 	defer s.leave()
 	read := func(p place) error {
 		if f := s.file(p.Volume); f != nil && f.acquire() {
-			f.dropCache(p)
+			if h, err := f.reader(); err == nil {
+				_ = h.DropCache(p.Off, p.Size) // advice
+				h.release()
+			}
 			f.release()
 		}
 		_, _, err := s.readWire(p)

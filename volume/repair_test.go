@@ -2,10 +2,12 @@ package volume
 
 import (
 	"fmt"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 )
 
 // sealVolume ends the volume that small records go to, and returns it.
@@ -246,4 +248,25 @@ func (c *script) payloadPlaceOf(name string) place {
 	x, _, err := c.s.extentAt(c.s.db, row.First, 0)
 	c.must(err)
 	return x.Place
+}
+
+func TestRepairIsPreferredToARecordThatCannotBeChecked(t *testing.T) {
+	c := newScript(t)
+	data := noise(1, 3000)
+	c.put("k", data)
+	f := c.sealVolume()
+	c.must(c.s.flushIndex())
+	copies, at := c.keepCopies("k"), c.placeOf("k")
+	c.s.hurt(f, span{at.Off, at.Off + at.Size})
+	c.heal(&Inspected{Slots: c.s.slots.held()}, copies)
+	c.must(c.stop(false))
+
+	c.mem.SetHook(func(op disk.Op) error {
+		if op.Kind == disk.OpRead && op.Name == f.path && op.Off == at.Off {
+			return syscall.EACCES
+		}
+		return nil
+	})
+	c.reopen(false)
+	c.has("k", data)
 }
