@@ -3,9 +3,12 @@ package thrash
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 
 	"github.com/ais/ais/internal/redundancy/safety"
 )
+
+var logName = regexp.MustCompile(`^node\d+\.log$`)
 
 // reportInvariants fails the run if any node, also one that has left, has logged a violated invariant.
 func (r *run) reportInvariants() {
@@ -14,7 +17,7 @@ func (r *run) reportInvariants() {
 		r.ledger.violation(&Violation{Kind: Audit, Message: "list the logs: " + err.Error()})
 	}
 	for _, file := range files {
-		if filepath.Ext(file.Name()) != ".log" {
+		if file.IsDir() || !logName.MatchString(file.Name()) {
 			continue
 		}
 		log, err := os.ReadFile(filepath.Join(r.Dir, file.Name()))
