@@ -130,7 +130,7 @@ func (n *node) routes() *transport.Mux {
 	m := transport.NewMux()
 	// Every node keeps a stream to the primary, and its old one may linger after a restart.
 	m.HandleStream(consensus.RouteMessages, transport.Rule{InFlight: 2 * cmap.NodesMax}, func(ctx context.Context, from transport.Peer, s transport.Stream) error {
-		if err := n.state.CheckMember(from); err != nil {
+		if err := n.member.CheckSender(from); err != nil {
 			return err
 		}
 		return consensus.Receive(ctx, from, s, n.dir.Record.Node, n.replica.Deliver)

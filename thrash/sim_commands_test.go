@@ -56,6 +56,24 @@ func (f *fault) join() bool {
 	return true
 }
 
+// outlivePeers keeps a server off until every node that it knows has been replaced.
+func (f *fault) outlivePeers() bool {
+	defer f.pauseClients()()
+	peers := except(f.servers, f.server)
+	f.exposure.beginOutage(f, nil)
+	f.server.cutPower()
+	for range peers {
+		f.addServer(f.shape.disks).start()
+	}
+	for _, peer := range peers {
+		peer.leaving = true
+		f.await(peer.name()+" leaves", recoverMax, f.beside(peer).decommission)
+	}
+	f.server.start()
+	f.await("all nodes and disks serve", idleMax, f.allInService)
+	return true
+}
+
 func (f *fault) decommission() error {
 	if f.server.gone {
 		return nil

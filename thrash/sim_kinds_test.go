@@ -95,6 +95,7 @@ func stepKinds() []stepKind {
 		{"pool", classNode, 3, true, (*fault).changePool},
 		{nemesisJoin, classNode, 2, true, (*fault).join},
 		{"leave-with-remnant", classNode, 0, false, (*fault).leaveWithRemnant},
+		{"outlive-peers", classNode, 0, false, (*fault).outlivePeers},
 		{nemesisMaintenance, classNode, 2, true, (*fault).maintain},
 		{nemesisPrimary, classNode, 1, false, (*fault).movePrimary},
 		{nemesisPolicy, classNode, 3, false, (*fault).changePolicy},

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/gossip"
 	"github.com/ais/ais/internal/cluster/discovery"
+	"github.com/ais/ais/transport"
 	"github.com/ais/ais/transport/join"
 )
 
@@ -24,9 +25,36 @@ func (m *Member) NewFinder() *discovery.Finder {
 	if contacts := m.Dir.Contacts(); len(contacts) > 0 {
 		m.finder = &discovery.Finder{Self: m.Dir.Record.Node, Cluster: m.Dir.Record.Cluster, Missing: m.missesMembers,
 			Ask:   func(ctx context.Context) []discovery.Answer { return m.discovery.AskAll(ctx, contacts, nil) },
-			Found: func(s discovery.Status) { m.hintAddress(s.Node, s.Epoch, s.ClusterAddress) }}
+			Found: m.noteFound}
 	}
 	return m.finder
+}
+
+// noteFound records where a member is. If the map lacks that member, the control state is pulled from it rather than from
+// a stranger whose answer CheckSender would refuse.
+func (m *Member) noteFound(s discovery.Status) {
+	m.hintAddress(s.Node, s.Epoch, s.ClusterAddress)
+	talk := m.talk.Load()
+	if _, listed := m.State.Map().Node(s.Node); listed || talk == nil {
+		return
+	}
+	for _, other := range talk.Members() {
+		if other.Node == s.Node {
+			m.Replica.Deliver(consensus.Heard{From: other.Node, Index: other.Control})
+		}
+	}
+}
+
+// CheckSender is State.CheckMember for the messages that carry the control state. All peers of a node may have been
+// replaced while it was off. Without a lease it therefore accepts a node that has proved the cluster secret at a configured
+// address, as it did when it joined.
+func (m *Member) CheckSender(from transport.Peer) error {
+	_, listed := m.State.Map().Node(from.Node)
+	found := slices.ContainsFunc(m.finder.Members(), func(s discovery.Status) bool { return s.Node == from.Node })
+	if !listed && found && !m.State.Granted() {
+		return nil
+	}
+	return m.State.CheckMember(from)
 }
 
 // missesMembers reports whether the map has a node that gossip does not see. Before gossip runs, that is assumed.

@@ -1,10 +1,15 @@
 package membership
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/discovery"
 	"github.com/ais/ais/internal/testing/nodetest"
+	"github.com/ais/ais/transport"
 )
 
 func TestHintsFindANewNodeButNotAnOldIncarnation(t *testing.T) {
@@ -24,6 +29,37 @@ func TestHintsFindANewNodeButNotAnOldIncarnation(t *testing.T) {
 		m.hintAddress(peer, known.Epoch-1, "old:8001")
 		if host, _ := self.Network.Find(peer); host == "old:8001" {
 			t.Error("an earlier incarnation has replaced the address in the map")
+		}
+	})
+}
+
+func TestStrangerIsHeardOnlyIfItWasFoundAndThereIsNoLease(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		self := nodetest.New(t, 2).Nodes[0]
+		found, other := transport.Peer{Node: 8}, transport.Peer{Node: 9}
+		m := &Member{State: self.State, finder: &discovery.Finder{
+			Missing: func() bool { return true },
+			Found:   func(discovery.Status) {},
+			Ask: func(context.Context) []discovery.Answer {
+				return []discovery.Answer{{Status: discovery.Status{Node: found.Node, Phase: discovery.Member}}}
+			},
+		}}
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+		defer cancel()
+		if err := m.finder.Run(ctx); err != nil {
+			t.Fatal(err)
+		}
+
+		if err := m.CheckSender(found); !ais.IsKind(err, ais.Denied) {
+			t.Errorf("with a lease: got %v, want a refusal", err)
+		}
+		self.Expire()
+		if err := m.CheckSender(found); err != nil {
+			t.Errorf("without a lease: got %v, want nil", err)
+		}
+		if err := m.CheckSender(other); !ais.IsKind(err, ais.Denied) {
+			t.Errorf("a node that was not found: got %v, want a refusal", err)
 		}
 	})
 }
