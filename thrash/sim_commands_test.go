@@ -56,7 +56,7 @@ func (f *fault) join() bool {
 	return true
 }
 
-// outlivePeers keeps a server off until every node that it knows has been replaced.
+// outlivePeers keeps a server off until every node that it knows has been replaced. With variant 1, those still run.
 func (f *fault) outlivePeers() bool {
 	defer f.pauseClients()()
 	peers := except(f.servers, f.server)
@@ -67,17 +67,23 @@ func (f *fault) outlivePeers() bool {
 	}
 	for _, peer := range peers {
 		peer.leaving = true
-		f.await(peer.name()+" leaves", recoverMax, f.beside(peer).decommission)
+		f.await(peer.name()+" leaves", recoverMax, f.beside(peer).leaveMap)
+		f.servers = except(f.servers, peer) // the administrator does not ask it
+		if f.action.variant != 1 {
+			peer.cutPower()
+		}
 	}
+	f.wait(time.Minute) // a removed node passes the state on for as long as it knows a primary
 	f.server.start()
 	f.await("all nodes and disks serve", idleMax, f.allInService)
+	for _, peer := range peers {
+		f.removeServer(peer)
+	}
 	return true
 }
 
-func (f *fault) decommission() error {
-	if f.server.gone {
-		return nil
-	}
+// leaveMap decommissions the server, and leaves it running.
+func (f *fault) leaveMap() error {
 	c, err := f.admin.status()
 	if err != nil {
 		return err
@@ -91,6 +97,16 @@ func (f *fault) decommission() error {
 		err := f.admin.changeNode(f.server.nodeID(), api.Decommission)
 		f.server.dismissed = f.server.dismissed || i >= 0
 		return errors.Join(errors.New("it has not begun"), err)
+	}
+	return nil
+}
+
+func (f *fault) decommission() error {
+	if f.server.gone {
+		return nil
+	}
+	if err := f.leaveMap(); err != nil {
+		return err
 	}
 	f.say("%s has left", f.server.name())
 	if f.checker.isDisturbed(f.server) { // the shards of a disk that is out of service are rebuilt, not moved

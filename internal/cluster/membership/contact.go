@@ -58,9 +58,10 @@ func (m *Member) CheckSender(from transport.Peer) error {
 }
 
 // missesMembers reports whether the map has a node that gossip does not see. Before gossip runs, that is assumed.
+// So it is without a lease, because the nodes that gossip sees may have been removed.
 func (m *Member) missesMembers() bool {
 	talk := m.talk.Load()
-	if talk == nil {
+	if talk == nil || !m.State.Granted() {
 		return true
 	}
 	present := map[ais.NodeID]bool{m.Dir.Record.Node: true}
