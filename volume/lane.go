@@ -472,13 +472,14 @@ func (s *Store) failWithoutLimit(f *file, cause error) {
 // truncatePoisoned removes what the page cache has and the disk may never get. The next opening would index that if
 // the limit is not written. If the disk has left service already, disk.Abandonable has asked the kernel to drop those pages.
 func (s *Store) truncatePoisoned(f *file, limit int64) {
-	size, err := s.opt.FS.Stat(f.path)
-	if err == nil && size <= limit { // zeros would hide that the file is too short
-		return
-	}
 	w, err := s.opt.FS.OpenFile(f.path, disk.ReadWrite)
 	if err == nil {
-		err = errors.Join(w.Truncate(limit), w.Close())
+		var size int64
+		size, err = w.Size()
+		if err == nil && size > limit { // zeros would hide that the file is too short
+			err = w.Truncate(limit)
+		}
+		err = errors.Join(err, w.Close())
 	}
 	if err != nil {
 		s.opt.Logger.Warn("cannot truncate a failed volume", "mountpath", s.opt.Mountpath, "volume", f.id, "err", err)
