@@ -45,7 +45,10 @@ func (t *Table) Choose(changed []string, commit string, budgetSeconds int) []Ver
 
 	shared := slices.IndexFunc(changed, t.concernsAll)
 	turns := 0
-	for _, s := range rotated(others, commit) {
+	if shared < 0 {
+		others = rotated(others, commit)
+	}
+	for _, s := range others {
 		switch {
 		case shared >= 0 && s.Command == "":
 			offer(s, changed[shared]+" changed, which all suites use")

@@ -39,6 +39,18 @@ func TestChangesSelectSuites(t *testing.T) {
 	}
 }
 
+func TestSharedChangeGivesTheBudgetToTheFirstSuites(t *testing.T) {
+	table := loadSample(t)
+	first := table.Suites[slices.IndexFunc(table.Suites, func(s *Suite) bool { return s.seconds > 0 })]
+	for commit := range 20 {
+		for _, v := range table.Choose([]string{"go.mod"}, fmt.Sprint(commit), first.seconds) {
+			if v.Suite == first && !v.Run {
+				t.Errorf("commit %d: %s is left out", commit, first.Name)
+			}
+		}
+	}
+}
+
 func TestEverySuiteGetsATurnWithinTheBudget(t *testing.T) {
 	const budget = 50
 	table := loadSample(t)
