@@ -525,7 +525,8 @@ func (f *finding) entries(r *ais.ListRequest) (list []ais.ListEntry) {
 		if !r.Versions && (i > 0 || row.item.Kind != replica.ItemEntry) {
 			continue
 		}
-		e := ais.ListEntry{Name: f.o.name, Version: row.item.Version, Latest: i == 0, DeleteMarker: row.item.Kind == replica.ItemMarker, Size: row.item.Size}
+		e := ais.ListEntry{Name: f.o.name, Version: row.item.Version, Latest: i == 0, DeleteMarker: row.item.Kind == replica.ItemMarker, Size: row.item.Size,
+			ModifiedUnix: row.modifiedUnix}
 		version := row.item.Version
 		if o, err := f.stat(&version); err == nil {
 			e.Size, e.ModifiedUnix, e.ETag, e.StorageClass, e.Owner = o.Size, o.ModifiedUnix, o.Attributes.ETag, o.Attributes.StorageClass, o.Attributes.Owner

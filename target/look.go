@@ -39,6 +39,8 @@ type foundRow struct {
 	item   replica.Item
 	record replica.Record // nil: the lead store has it
 	object *ais.Object
+	// modifiedUnix is from the index for a row of the lead store. Stat gives no time for a delete marker.
+	modifiedUnix int64
 }
 
 // look asks, for the home whose copy is not whole, all whose word is needed what they hold of a name, and
@@ -478,14 +480,18 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 			return nil, err
 		}
 		f.from = r.from
-		f.rows = append(f.rows, foundRow{item: r.item, record: reply.Records[0][0], object: object})
+		f.rows = append(f.rows, foundRow{item: r.item, record: reply.Records[0][0], object: object, modifiedUnix: object.ModifiedUnix})
 		delete(own, neighbor.KeyOf(&r.item))
 	}
 	for _, it := range own {
 		if it.Kind != replica.ItemEntry && it.Kind != replica.ItemMarker {
 			continue
 		}
-		f.rows = append(f.rows, foundRow{item: *it})
+		h, err := l.o.tx.Head(it.Version)
+		if err != nil {
+			return nil, err
+		}
+		f.rows = append(f.rows, foundRow{item: *it, modifiedUnix: h.Of(it.Version).ModifiedUnix})
 	}
 	slices.SortFunc(f.rows, func(a, b foundRow) int { return b.item.Created.Compare(a.item.Created) })
 	return f, nil
