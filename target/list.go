@@ -129,7 +129,7 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 	if err != nil {
 		return nil, err
 	}
-	var elsewhere *ais.ListPage
+	var elsewhere *foundNames
 	bound, inside, partial := listBound{}, "", false
 	if r.Versions && r.AfterVersion != nil {
 		inside = r.After
@@ -141,22 +141,17 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 			}
 		}
 	}
-	page, err := t.page(ctx, h, r)
+	local := *r
+	if elsewhere != nil && elsewhere.names[inside] {
+		local.AfterVersion = nil // the stores may lack that version, and would then begin the name again
+	}
+	page, err := t.page(ctx, h, &local)
 	if err != nil {
 		return nil, err
 	}
-	if elsewhere != nil && len(elsewhere.Entries) > 0 {
-		hidden := map[string]bool{}
-		for i := range elsewhere.Entries {
-			if e := &elsewhere.Entries[i]; !e.IsPrefix {
-				hidden[e.Name] = true
-			}
-		}
-		page.Entries = slices.DeleteFunc(page.Entries, func(e ais.ListEntry) bool { return !e.IsPrefix && hidden[e.Name] })
-		if r.Tags != nil {
-			dropUnmatched(elsewhere)
-		}
-		page = merge.Pages([]*ais.ListPage{page, elsewhere}, r.Limit)
+	if elsewhere != nil && len(elsewhere.names) > 0 {
+		page.Entries = slices.DeleteFunc(page.Entries, func(e ais.ListEntry) bool { return !e.IsPrefix && elsewhere.names[e.Name] })
+		page = merge.Pages([]*ais.ListPage{page, &elsewhere.ListPage}, r.Limit)
 	}
 	bound.cut(page)
 	page.Partial = partial
@@ -222,9 +217,15 @@ func (b *listBound) cut(p *ais.ListPage) {
 	}
 }
 
+// foundNames is the part of a page that comes from findings. It replaces what the stores list of these names.
+type foundNames struct {
+	ais.ListPage
+	names map[string]bool // also those without an entry
+}
+
 // bringNames finds out which names others hold in slots that are not whole here, and looks at each. What stays
 // elsewhere, large objects, it gives as a page.
-func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b *ais.Bucket, q *replica.ListRaw, r *ais.ListRequest, inside string, bound *listBound) (*ais.ListPage, error) {
+func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b *ais.Bucket, q *replica.ListRaw, r *ais.ListRequest, inside string, bound *listBound) (*foundNames, error) {
 	q.Map, q.Slots, q.Bucket, q.Limit = h.m.Version(), lacks, b.ID, max(q.Limit, 1)
 	names, err := t.rawNames(ctx, h, lacks, q, bound)
 	if err != nil {
@@ -233,7 +234,7 @@ func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b
 	if inside != "" && lacks.Has(t.slotOf(b.ID, inside)) {
 		names = append(names, inside) // the page goes on within it
 	}
-	out := &ais.ListPage{}
+	out := &foundNames{names: map[string]bool{}}
 	var mu sync.Mutex
 	err = flow.Each(ctx, mendAtOnce, names, func(ctx context.Context, name string) error {
 		o, err := t.operate(b, name)
@@ -253,6 +254,7 @@ func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b
 		}
 		mu.Lock()
 		defer mu.Unlock()
+		out.names[name] = true
 		out.Entries = append(out.Entries, entries...)
 		return nil
 	})
@@ -515,13 +517,8 @@ func (f *finding) entries(r *ais.ListRequest) (list []ais.ListEntry) {
 			return nil
 		}
 	}
-	past := f.o.name > r.After
-	for i := range f.rows {
+	for i := f.firstUnlisted(r); i < len(f.rows); i++ {
 		row := &f.rows[i]
-		if !past { // within the versions of the name
-			past = r.Versions && r.AfterVersion != nil && row.item.Version == *r.AfterVersion
-			continue
-		}
 		if !r.Versions && (i > 0 || row.item.Kind != replica.ItemEntry) {
 			continue
 		}
@@ -535,6 +532,25 @@ func (f *finding) entries(r *ais.ListRequest) (list []ais.ListEntry) {
 		list = append(list, e)
 	}
 	return list
+}
+
+// firstUnlisted returns the row at which a listing goes on. As in a store, it begins the name again if the last page has
+// ended at a null version that is gone.
+func (f *finding) firstUnlisted(r *ais.ListRequest) int {
+	if f.o.name > r.After {
+		return 0
+	}
+	if !r.Versions || r.AfterVersion == nil {
+		return len(f.rows)
+	}
+	if r.AfterVersion.IsNull() {
+		return 1 + slices.IndexFunc(f.rows, func(row foundRow) bool { return row.item.Version.IsNull() })
+	}
+	older := slices.IndexFunc(f.rows, func(row foundRow) bool { return row.item.Created.Less(ais.Stamp(*r.AfterVersion)) })
+	if older < 0 {
+		return len(f.rows)
+	}
+	return older
 }
 
 // ListUploads gives one page of the open uploads of a bucket, as List does of objects.

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/ais/ais"
@@ -36,6 +37,53 @@ func TestBackfillingHomeListsTheTimeOfADeleteMarker(t *testing.T) {
 		}
 		if got, want := page.Entries[0], history.Newest().ModifiedUnix; !got.DeleteMarker || got.ModifiedUnix != want {
 			t.Errorf("got %+v, want a marker with the time %d", got, want)
+		}
+	})
+}
+
+// The null version and the next one are on the neighbor, and the current one is on the new home.
+func TestBackfillingHomeListsEachVersionOnce(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		b := *s.b
+		b.Versioning = ais.VersioningEnabled
+		s.b = &b
+		s.wantAcknowledged(s.startPut(2, "second"))
+		s.sleep(2 * stableEvery)
+		s.fill(false)
+		s.addNode()
+		s.wantAcknowledged(s.startPut(3, "third"))
+		after := func(v *ais.VersionID) []ais.ListEntry {
+			request := &ais.ListRequest{Bucket: s.b, Prefix: s.key, Versions: true, Limit: 10}
+			if v != nil {
+				request.After, request.AfterVersion = s.key, v
+			}
+			page, err := s.nodes[3].target.list(s.ctx, s.Newest().Version(), request)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return slices.DeleteFunc(page.Entries, func(e ais.ListEntry) bool { return e.Name != s.key })
+		}
+
+		all := after(nil)
+		if len(all) != 3 {
+			t.Fatalf("got %+v, want three versions", all)
+		}
+		for i := range all {
+			if rest := after(&all[i].Version); !slices.Equal(rest, all[i+1:]) {
+				t.Errorf("after version %d: got %+v, want %+v", i, rest, all[i+1:])
+			}
+		}
+		s.wantAcknowledged(s.startPut(3, "fourth"))
+		short := &ais.ListRequest{Bucket: s.b, Prefix: s.key, Versions: true, Limit: 1, After: s.key, AfterVersion: &all[2].Version}
+		page, err := s.nodes[3].target.list(s.ctx, s.Newest().Version(), short)
+		if err != nil || page.Truncated && page.Next == s.key {
+			t.Errorf("after the last version: got %+v, %v, want the end of the key", page, err)
+		}
+		if _, err := s.nodes[3].target.Delete(s.ctx, &ais.DeleteRequest{Bucket: s.b, Name: s.key, Version: &all[0].Version}); err != nil {
+			t.Fatal(err)
+		}
+		if rest := after(&all[0].Version); len(rest) != 2 {
+			t.Errorf("after a deleted version: got %+v, want the two older ones", rest)
 		}
 	})
 }

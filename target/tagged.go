@@ -7,8 +7,7 @@ import (
 	"github.com/ais/ais"
 )
 
-// tagged returns what a tag search shows of a key whose current version may be on another target. If that version does not match,
-// the entry is a placeholder that hides an outdated local match; dropUnmatched removes it afterwards.
+// tagged returns what a tag search shows of a key whose current version may be on another target.
 func (f *finding) tagged(r *ais.ListRequest) ([]ais.ListEntry, error) {
 	if r.Tags.OfArchive() {
 		return f.archived(r)
@@ -23,12 +22,12 @@ func (f *finding) tagged(r *ais.ListRequest) ([]ais.ListEntry, error) {
 			return entries, nil
 		}
 	}
-	return []ais.ListEntry{{Name: f.o.name, DeleteMarker: true}}, nil
+	return nil, nil
 }
 
 // archived is tagged for a listing by archive state, which covers all versions, in descending order of their ids.
 func (f *finding) archived(r *ais.ListRequest) ([]ais.ListEntry, error) {
-	shown := []ais.ListEntry{{Name: f.o.name, DeleteMarker: true}}
+	var shown []ais.ListEntry
 	for _, e := range f.entries(&ais.ListRequest{Versions: true}) {
 		if e.DeleteMarker || e.Name == r.After && (r.AfterVersion == nil || bytes.Compare(e.Version[:], r.AfterVersion[:]) >= 0) {
 			continue
@@ -43,10 +42,6 @@ func (f *finding) archived(r *ais.ListRequest) ([]ais.ListEntry, error) {
 	}
 	slices.SortFunc(shown, func(a, b ais.ListEntry) int { return bytes.Compare(b.Version[:], a.Version[:]) })
 	return shown, nil
-}
-
-func dropUnmatched(p *ais.ListPage) {
-	p.Entries = slices.DeleteFunc(p.Entries, func(e ais.ListEntry) bool { return e.DeleteMarker })
 }
 
 // HoldsArchived reports whether the index may have a version in an archive state, in a slot of which this target is the
