@@ -1,0 +1,41 @@
+package job
+
+import (
+	"slices"
+
+	"github.com/ais/ais"
+)
+
+// versionOrder keeps the versions of a key descending from page to page. A listing begins a key again if the last page
+// has ended at a null version that was deleted or replaced since. A job would take the current version for an old one.
+type versionOrder struct {
+	last   ais.ListEntry
+	lastID ais.VersionID // the last of that key that is not null; null if there was none
+}
+
+// withoutRepeats takes the next page, and may change it.
+func (o *versionOrder) withoutRepeats(page []ais.ListEntry) []ais.ListEntry {
+	if o.last.Version.IsNull() {
+		page = slices.DeleteFunc(page, o.precedesNull)
+	}
+	for _, e := range page {
+		if e.Name != o.last.Name || !e.Version.IsNull() {
+			o.lastID = e.Version
+		}
+		o.last = e
+	}
+	return page
+}
+
+// precedesNull reports whether an entry is of the same key as the last one, a null version, and is not older.
+func (o *versionOrder) precedesNull(e ais.ListEntry) bool {
+	switch {
+	case e.Name != o.last.Name:
+		return false
+	case e.Version.IsNull():
+		return true
+	case o.lastID.IsNull(): // the id of a null version does not tell its place
+		return e.ModifiedUnix > o.last.ModifiedUnix
+	}
+	return !ais.Stamp(e.Version).Less(ais.Stamp(o.lastID))
+}
