@@ -288,6 +288,8 @@ type DeleteRequest struct {
 	RepeatAfter Stamp
 	// CopyOnly, in a cached bucket, leaves the backend as it is and records no event.
 	CopyOnly bool
+	// Noncurrent makes the delete fail with kind Precondition if Version is the newest. It is not sent between nodes.
+	Noncurrent bool
 }
 
 // DeleteResult says what a delete did. Deleting what is not there is no error.

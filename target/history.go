@@ -97,3 +97,24 @@ func checkNewest(tx *volume.Tx, found *finding, want *ais.Newest) error {
 	}
 	return err
 }
+
+// checkNoncurrent evaluates ais.DeleteRequest.Noncurrent on a locked key.
+func (o *operation) checkNoncurrent(ctx context.Context, t *Target, r *ais.DeleteRequest) error {
+	if !r.Noncurrent || r.Version == nil {
+		return nil
+	}
+	o.brief = true
+	found, err := o.lookLocked(ctx, t)
+	if err != nil {
+		return err
+	}
+	h, err := o.tx.Head(*r.Version)
+	if err != nil {
+		return err
+	}
+	found.addTo(&h)
+	if newest := h.Newest(); newest.Exists() && newest.Version == *r.Version {
+		return ais.NounErrorf(ais.Precondition, ais.NounNewest, "the version is the newest of its key")
+	}
+	return nil
+}

@@ -75,3 +75,25 @@ func TestExpiryStaysBelowAnUnseenWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestExpiryOfAVersionThatBecameCurrentIsRefused(t *testing.T) {
+	r := runningRig(t)
+	b := &ais.Bucket{ID: 1, Versioning: ais.VersioningEnabled}
+	var versions []ais.VersionID
+	for _, value := range []string{"first", "second", "third"} {
+		o, err := r.Put(t.Context(), putRequest(b, "key", []byte(value)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		versions = append(versions, o.Version)
+	}
+	r.delete(b, "key", &versions[2])
+
+	_, err := r.Delete(t.Context(), &ais.DeleteRequest{Bucket: b, Name: "key", Version: &versions[1], Noncurrent: true})
+	wantError(t, "the expiry of the current version", err, ais.Precondition, ais.NounNewest)
+	done, err := r.Delete(t.Context(), &ais.DeleteRequest{Bucket: b, Name: "key", Version: &versions[0], Noncurrent: true})
+	if err != nil || !done.Existed {
+		t.Errorf("the expiry of an older version: got %+v, %v", done, err)
+	}
+	r.want(b, "key", []byte("second"))
+}

@@ -499,6 +499,9 @@ func (t *Target) tryDelete(ctx context.Context, r *ais.DeleteRequest) (ais.Delet
 
 // checkDelete evaluates the condition of a delete, of a version on that version, and whether the version is locked.
 func (t *Target) checkDelete(ctx context.Context, o *operation, tx *volume.Tx, r *ais.DeleteRequest) error {
+	if err := o.checkNoncurrent(ctx, t, r); err != nil {
+		return err
+	}
 	b := t.newest(r.Bucket)
 	_, locks := b.ObjectLock()
 	switch {

@@ -60,6 +60,9 @@ func TestRemovalSparesWhatMayBeCurrent(t *testing.T) {
 		var got []ais.VersionID
 		for _, r := range c.sites.deleted {
 			got = append(got, *r.Version)
+			if want := r.Name == "a"; r.Noncurrent != want {
+				t.Errorf("%s: the removal of %s has Noncurrent = %t", name, r.Version, r.Noncurrent)
+			}
 			if r.Version.IsNull() && r.Condition.Check(&ais.Object{Size: 1, ModifiedUnix: 2000}) == nil {
 				t.Errorf("%s: the removal of a null marker would delete a write that has replaced it", name)
 			}
