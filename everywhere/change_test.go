@@ -199,3 +199,22 @@ func TestABucketThatTheHomeDoesNotKnowYet(t *testing.T) {
 		}
 	})
 }
+
+func TestADeleteIsNotSentWithoutItsCondition(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newRig(t, 3)
+		requests := g.deletes(g.fill(30))
+		for _, r := range requests {
+			r.Noncurrent = true
+		}
+		refused := 0
+		for _, o := range g.stores[0].DeleteAll(t.Context(), requests) {
+			if ais.IsKind(o.Err, ais.Precondition) {
+				refused++
+			}
+		}
+		if left := g.left(); refused == 0 || left != refused {
+			t.Errorf("%d deletes were refused and %d keys are left, want those of the other homes", refused, left)
+		}
+	})
+}

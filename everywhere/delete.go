@@ -80,6 +80,10 @@ func (s *Store) batches(m *cmap.Map, requests []*ais.DeleteRequest, left []int, 
 			done[i].Err = unsent{err}
 			continue
 		}
+		if home != s.config.Self && (r.Noncurrent || r.Condition.IfNewest != nil) { // no message carries these conditions
+			done[i].Err = ais.Errorf(ais.Precondition, "the home of %q has moved to node %s", r.Name, home)
+			continue
+		}
 		b := open[home]
 		if b == nil || len(b.which) == batchMax || b.bytes > batchBytes {
 			b = &batch{home: home}
