@@ -288,7 +288,8 @@ type DeleteRequest struct {
 	RepeatAfter Stamp
 	// CopyOnly, in a cached bucket, leaves the backend as it is and records no event.
 	CopyOnly bool
-	// Noncurrent makes the delete fail with kind Precondition if Version is the newest. It is not sent between nodes.
+	// Noncurrent makes the delete fail with kind Precondition if Version is the newest. No message carries it, so a
+	// node other than the home refuses such a delete, and also one with Condition.IfNewest.
 	Noncurrent bool
 }
 

@@ -39,7 +39,7 @@ type foundRow struct {
 	item   replica.Item
 	record replica.Record // nil: the lead store has it
 	object *ais.Object
-	// modifiedUnix is from the index for a row of the lead store. Stat gives no time for a delete marker.
+	// modifiedUnix is set for every row, because lifecycle rules count from it. Stat gives no time for a delete marker.
 	modifiedUnix int64
 }
 
