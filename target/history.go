@@ -103,18 +103,27 @@ func (o *operation) checkNoncurrent(ctx context.Context, t *Target, r *ais.Delet
 	if !r.Noncurrent || r.Version == nil {
 		return nil
 	}
-	o.brief = true
-	found, err := o.lookLocked(ctx, t)
-	if err != nil {
-		return err
-	}
-	h, err := o.tx.Head(*r.Version)
-	if err != nil {
-		return err
-	}
-	found.addTo(&h)
-	if newest := h.Newest(); newest.Exists() && newest.Version == *r.Version {
+	newest, err := o.isNewest(ctx, t, *r.Version)
+	if err == nil && newest {
 		return ais.NounErrorf(ais.Precondition, ais.NounNewest, "the version is the newest of its key")
 	}
-	return nil
+	return err
+}
+
+// isNewest reports whether a locked key has no version above v. It fetches no records, because an expiry asks this for
+// each of the key's versions.
+func (o *operation) isNewest(ctx context.Context, t *Target, v ais.VersionID) (bool, error) {
+	o.brief = true
+	o.bare = true
+	found, err := o.lookLocked(ctx, t)
+	o.bare = false
+	if err != nil {
+		return false, err
+	}
+	if found != nil {
+		return found.rows[0].item.Version == v, nil
+	}
+	h, err := o.tx.Head(v)
+	newest := h.Newest()
+	return newest.Exists() && newest.Version == v, err
 }

@@ -87,3 +87,48 @@ func TestBackfillingHomeListsEachVersionOnce(t *testing.T) {
 		}
 	})
 }
+
+// splitKey leaves two large versions on the neighbor of the new home, node 3, above and below a small one that is on the home.
+// It returns the three, oldest first.
+func (s *script) splitKey() (versions []*ais.Object) {
+	b := *s.b
+	b.Versioning = ais.VersioningEnabled
+	s.b = &b
+	for _, size := range []int{adoptMost + 1, 100, adoptMost + 1} {
+		o, err := s.nodes[2].target.Put(s.ctx, putRequest(s.b, s.key, content("version", size)))
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		versions = append(versions, o)
+	}
+	s.sleep(2 * stableEvery)
+	s.fill(false)
+	s.addNode()
+	r, err := s.nodes[3].target.Open(s.ctx, s.b, s.key, &versions[1].Version)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	if err := r.Close(); err != nil {
+		s.t.Fatal(err)
+	}
+	return versions
+}
+
+func TestExpiryOnABackfillingHomeFetchesNoRecords(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		versions := s.splitKey()
+		home := s.nodes[3].target
+		s.links.fetchDelay.Store(1) // so that fetches are counted
+
+		_, err := home.Delete(s.ctx, &ais.DeleteRequest{Bucket: s.b, Name: s.key, Version: &versions[2].Version, Noncurrent: true})
+		wantError(t, "the expiry of the current version", err, ais.Precondition, ais.NounNewest)
+		for _, o := range versions[:2] {
+			if _, err := home.Delete(s.ctx, &ais.DeleteRequest{Bucket: s.b, Name: s.key, Version: &o.Version, Noncurrent: true}); err != nil {
+				t.Errorf("the expiry of an older version: %v", err)
+			}
+		}
+		if got := s.links.fetches.Load(); got != 0 {
+			t.Errorf("got %d fetches, want none", got)
+		}
+	})
+}

@@ -464,23 +464,12 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 		return nil, err
 	}
 	for _, r := range l.remote {
-		q := &replica.Fetch{Slot: l.o.s.slot, Items: []replica.Item{r.item}, Bytes: neighbor.FetchBytes}
-		if l.o.brief {
-			q.Bytes = 0
-		}
-		reply, err := l.fetch(ctx, r.from, q)
-		if err != nil {
-			return nil, err
-		}
-		if len(reply.Records) != 1 || len(reply.Records[0]) == 0 {
-			return nil, ais.Errorf(ais.Unavailable, "the object has moved on node %s", r.from)
-		}
-		object, err := volume.RecordObject(reply.Records[0][0])
+		row, err := l.remoteRow(ctx, r)
 		if err != nil {
 			return nil, err
 		}
 		f.from = r.from
-		f.rows = append(f.rows, foundRow{item: r.item, record: reply.Records[0][0], object: object, modifiedUnix: object.ModifiedUnix})
+		f.rows = append(f.rows, row)
 		delete(own, neighbor.KeyOf(&r.item))
 	}
 	for _, it := range own {
@@ -495,6 +484,29 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 	}
 	slices.SortFunc(f.rows, func(a, b foundRow) int { return b.item.Created.Compare(a.item.Created) })
 	return f, nil
+}
+
+// remoteRow costs one call, unless the operation is bare.
+func (l *looking) remoteRow(ctx context.Context, r remoteItem) (foundRow, error) {
+	if l.o.bare {
+		return foundRow{item: r.item}, nil
+	}
+	q := &replica.Fetch{Slot: l.o.s.slot, Items: []replica.Item{r.item}, Bytes: neighbor.FetchBytes}
+	if l.o.brief {
+		q.Bytes = 0
+	}
+	reply, err := l.fetch(ctx, r.from, q)
+	if err != nil {
+		return foundRow{}, err
+	}
+	if len(reply.Records) != 1 || len(reply.Records[0]) == 0 {
+		return foundRow{}, ais.Errorf(ais.Unavailable, "the object has moved on node %s", r.from)
+	}
+	object, err := volume.RecordObject(reply.Records[0][0])
+	if err != nil {
+		return foundRow{}, err
+	}
+	return foundRow{item: r.item, record: reply.Records[0][0], object: object, modifiedUnix: object.ModifiedUnix}, nil
 }
 
 // current is the current version; nil where there is none.

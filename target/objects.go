@@ -28,6 +28,7 @@ type operation struct {
 	guest  bool       // its body is received here for another home
 	newest bool       // it is about the current version alone
 	brief  bool       // it needs metadata only
+	bare   bool       // it needs only the order of the versions, so its finding has no records
 	part   bool       // it commits a part, which need not wait for others
 
 	mirrored bool // lead is another local replica; see avoidSlowDisk
