@@ -30,8 +30,8 @@ func (t *Target) Head(ctx context.Context, b *ais.Bucket, name string, v ais.Ver
 // addTo adds the versions that get-from-neighbor has left on other nodes. f may be nil.
 func (f *finding) addTo(h *siteorder.History) {
 	for i := 0; f != nil && i < len(f.rows); i++ {
-		if o := f.rows[i].object; o != nil {
-			h.Set(siteorder.RecordOf(o))
+		if row := &f.rows[i]; row.record != nil {
+			h.Set(siteorder.RecordOf(row.object))
 		}
 	}
 }

@@ -522,14 +522,10 @@ func (f *finding) entries(r *ais.ListRequest) (list []ais.ListEntry) {
 		if !r.Versions && (i > 0 || row.item.Kind != replica.ItemEntry) {
 			continue
 		}
-		e := ais.ListEntry{Name: f.o.name, Version: row.item.Version, Latest: i == 0, DeleteMarker: row.item.Kind == replica.ItemMarker, Size: row.item.Size,
-			ModifiedUnix: row.modifiedUnix}
-		version := row.item.Version
-		if o, err := f.stat(&version); err == nil {
-			e.Size, e.ModifiedUnix, e.ETag, e.StorageClass, e.Owner = o.Size, o.ModifiedUnix, o.Attributes.ETag, o.Attributes.StorageClass, o.Attributes.Owner
-			e.Checksum, e.Composite = o.Attributes.Checksum.Algorithm, o.Attributes.Checksum.Composite
-		}
-		list = append(list, e)
+		o := row.object
+		list = append(list, ais.ListEntry{Name: f.o.name, Version: row.item.Version, Latest: i == 0, DeleteMarker: row.item.Kind == replica.ItemMarker,
+			Size: o.Size, ModifiedUnix: o.ModifiedUnix, ETag: o.Attributes.ETag, StorageClass: o.Attributes.StorageClass, Owner: o.Attributes.Owner,
+			Checksum: o.Attributes.Checksum.Algorithm, Composite: o.Attributes.Checksum.Composite})
 	}
 	return list
 }

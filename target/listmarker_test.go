@@ -88,6 +88,8 @@ func TestBackfillingHomeListsEachVersionOnce(t *testing.T) {
 	})
 }
 
+const splitType = "text/split"
+
 // splitKey leaves two large versions on the neighbor of the new home, node 3, above and below a small one that is on the home.
 // It returns the three, oldest first.
 func (s *script) splitKey() (versions []*ais.Object) {
@@ -95,7 +97,10 @@ func (s *script) splitKey() (versions []*ais.Object) {
 	b.Versioning = ais.VersioningEnabled
 	s.b = &b
 	for _, size := range []int{adoptMost + 1, 100, adoptMost + 1} {
-		o, err := s.nodes[2].target.Put(s.ctx, putRequest(s.b, s.key, content("version", size)))
+		data := content("version", size)
+		request := putRequest(s.b, s.key, data)
+		request.Seal = func() (ais.Attributes, error) { return ais.Attributes{ETag: tagOf(data), ContentType: splitType}, nil }
+		o, err := s.nodes[2].target.Put(s.ctx, request)
 		if err != nil {
 			s.t.Fatal(err)
 		}
@@ -129,6 +134,19 @@ func TestExpiryOnABackfillingHomeFetchesNoRecords(t *testing.T) {
 		}
 		if got := s.links.fetches.Load(); got != 0 {
 			t.Errorf("got %d fetches, want none", got)
+		}
+	})
+}
+
+func TestBackfillingHomeListsADamagedVersionWithItsETag(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		want := s.splitKey()[1].Attributes.ETag
+		home := s.nodes[3].target
+		s.rotOn(3, orderOf(home, s.slot(s.key))[0], splitType)
+		request := &ais.ListRequest{Bucket: s.b, Prefix: s.key, Versions: true, Limit: 10}
+		page, err := home.list(s.ctx, s.Newest().Version(), request)
+		if err != nil || len(page.Entries) < 2 || page.Entries[1].ETag != want {
+			t.Errorf("got %+v, %v, want the ETag %v in the second entry", page, err, want)
 		}
 	})
 }

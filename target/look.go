@@ -38,9 +38,7 @@ type finding struct {
 type foundRow struct {
 	item   replica.Item
 	record replica.Record // nil: the lead store has it
-	object *ais.Object
-	// modifiedUnix is set for every row, because lifecycle rules count from it. Stat gives no time for a delete marker.
-	modifiedUnix int64
+	object *ais.Object    // without a record, only what the index has
 }
 
 // look asks, for the home whose copy is not whole, all whose word is needed what they hold of a name, and
@@ -476,11 +474,14 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 		if it.Kind != replica.ItemEntry && it.Kind != replica.ItemMarker {
 			continue
 		}
-		h, err := l.o.tx.Head(it.Version)
+		object, err := l.o.tx.Version(it.Version)
 		if err != nil {
 			return nil, err
 		}
-		f.rows = append(f.rows, foundRow{item: *it, modifiedUnix: h.Of(it.Version).ModifiedUnix})
+		if object == nil {
+			return nil, ais.Errorf(ais.Unavailable, "slot %d is changing", l.o.s.slot)
+		}
+		f.rows = append(f.rows, foundRow{item: *it, object: object})
 	}
 	slices.SortFunc(f.rows, func(a, b foundRow) int { return b.item.Created.Compare(a.item.Created) })
 	return f, nil
@@ -506,7 +507,7 @@ func (l *looking) remoteRow(ctx context.Context, r remoteItem) (foundRow, error)
 	if err != nil {
 		return foundRow{}, err
 	}
-	return foundRow{item: r.item, record: reply.Records[0][0], object: object, modifiedUnix: object.ModifiedUnix}, nil
+	return foundRow{item: r.item, record: reply.Records[0][0], object: object}, nil
 }
 
 // current is the current version; nil where there is none.
