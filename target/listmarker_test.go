@@ -138,6 +138,26 @@ func TestExpiryOnABackfillingHomeFetchesNoRecords(t *testing.T) {
 	})
 }
 
+func TestBackfillingHomeCallsNoOlderVersionTheLatest(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		local := &s.splitKey()[1].Version
+		home := s.nodes[3].target
+		if o, err := home.Stat(s.ctx, s.b, s.key, local); err != nil || o.Latest {
+			t.Errorf("Stat: got %+v, %v, want a noncurrent version", o, err)
+		}
+		r, err := home.Open(s.ctx, s.b, s.key, local)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Object().Latest {
+			t.Error("Open: got the latest version, want a noncurrent one")
+		}
+		if err := r.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
 func TestBackfillingHomeListsADamagedVersionWithItsETag(t *testing.T) {
 	runScript(t, 2, 2, func(s *script) {
 		want := s.splitKey()[1].Attributes.ETag

@@ -541,13 +541,14 @@ func (f *finding) stat(v *ais.VersionID) (*ais.Object, error) {
 		return nil, err
 	}
 	row := &f.rows[i]
+	object := new(*row.object)
 	if row.record == nil {
-		version := row.item.Version
-		return f.o.lead.Stat(f.o.bucket.ID, f.o.name, &version)
+		if object, err = f.o.lead.Stat(f.o.bucket.ID, f.o.name, &row.item.Version); err != nil {
+			return nil, err
+		}
 	}
-	object := *row.object
 	object.Latest = i == 0
-	return &object, nil
+	return object, nil
 }
 
 func (f *finding) open(_ context.Context, t *Target, v *ais.VersionID) (ais.ObjectReader, error) {
@@ -557,8 +558,12 @@ func (f *finding) open(_ context.Context, t *Target, v *ais.VersionID) (ais.Obje
 	}
 	row := &f.rows[i]
 	if row.record == nil {
-		version := row.item.Version
-		return f.o.lead.Open(f.o.bucket.ID, f.o.name, &version)
+		r, err := f.o.lead.Open(f.o.bucket.ID, f.o.name, &row.item.Version)
+		if err != nil {
+			return nil, err
+		}
+		r.Object().Latest = i == 0
+		return r, nil
 	}
 	object := *row.object
 	object.Latest = i == 0
