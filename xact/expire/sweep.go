@@ -75,7 +75,9 @@ func (s *sweep) page(ctx context.Context, entries []ais.ListEntry, last bool) (f
 		next := lifecycle.Version{Name: e.Name, Size: e.Size, ModifiedUnix: e.ModifiedUnix, DeleteMarker: e.DeleteMarker, Current: true, Sole: true}
 		sameKey := s.held != nil && s.held.Name == e.Name
 		if sameKey {
-			s.facts.Sole, next.Current, next.Sole, next.SucceededUnix = false, false, false, s.facts.ModifiedUnix
+			s.facts.Sole, next.Current, next.Sole = false, false, false
+			// A version that was written during the listing can follow an older null version.
+			next.SucceededUnix = max(s.facts.ModifiedUnix, e.ModifiedUnix)
 			if !s.facts.Current {
 				next.Newer = s.facts.Newer + 1
 			}

@@ -72,3 +72,19 @@ func TestRemovalSparesWhatMayBeCurrent(t *testing.T) {
 		}
 	}
 }
+
+func TestVersionIsNotNoncurrentBeforeItWasWritten(t *testing.T) {
+	rules, err := lifecycle.Parse([]byte(`<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/>
+		<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration></Rule></LifecycleConfiguration>`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	now := time.Now()
+	page := []ais.ListEntry{{Name: "a", Version: ais.NullVersion, ModifiedUnix: 1000}, {Name: "a", Version: ais.VersionID{1}, ModifiedUnix: now.UnixMilli()}}
+	store := &twoSites{}
+	s := sweep{env: &job.Env{Objects: store, State: control.NewNewest(control.NewView())}, task: job.NewRun(&control.Xaction{Kind: Name}).Task,
+		scan: &job.Scan{Bucket: &ais.Bucket{}}, rules: rules, now: now}
+	if _, err := s.page(t.Context(), page, true); err != nil || len(store.deleted) != 0 {
+		t.Errorf("got %d deletions and %v, want none", len(store.deleted), err)
+	}
+}

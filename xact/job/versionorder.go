@@ -27,15 +27,15 @@ func (o *versionOrder) withoutRepeats(page []ais.ListEntry) []ais.ListEntry {
 	return page
 }
 
-// precedesNull reports whether an entry is of the same key as the last one, a null version, and is not older.
+// precedesNull reports whether an entry is of the same key as the last one, a null version, and is known not to be older.
 func (o *versionOrder) precedesNull(e ais.ListEntry) bool {
 	switch {
 	case e.Name != o.last.Name:
 		return false
 	case e.Version.IsNull():
 		return true
-	case o.lastID.IsNull(): // the id of a null version does not tell its place
-		return e.ModifiedUnix > o.last.ModifiedUnix
+	case o.lastID.IsNull(): // neither its id nor its time tells the place of a null version
+		return false
 	}
 	return !ais.Stamp(e.Version).Less(ais.Stamp(o.lastID))
 }

@@ -25,7 +25,7 @@ func TestKeyThatIsListedAgainKeepsItsOrder(t *testing.T) {
 		{"a4 a3 a-", "a1 b5 b-", "a1 b5 b-"},
 		{"a4 a3 a-", "a5 a4 a3 a1 b5", "a1 b5"},
 		{"a3 a-", "a- a3 a1", "a1"},
-		{"a1 b-", "b5 b1 c-", "b1 c-"},
+		{"a1 b-", "b5 b1 c-", "b5 b1 c-"}, // b5 may be from a clock that was ahead
 		{"a4", "a3 a- a1", "a3 a- a1"},
 	} {
 		var order versionOrder
