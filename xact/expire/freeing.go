@@ -38,7 +38,8 @@ type keyFate struct {
 // unneeded is a version to delete.
 type unneeded struct {
 	*ais.ListEntry
-	key *keyFate
+	key        *keyFate
+	noncurrent bool
 }
 
 // free runs a freeing. Unless it is the only work on the bucket, it leaves the checkpoint to the other work.
@@ -67,13 +68,13 @@ func (f *freeing) page(ctx context.Context, entries []ais.ListEntry, last bool) 
 			return
 		}
 		if !f.key.needs(b, e, f.now) {
-			versions = append(versions, unneeded{e, f.key})
+			versions = append(versions, unneeded{ListEntry: e, key: f.key, noncurrent: true})
 		}
 		if next != nil && next.Name == e.Name {
 			return
 		}
 		if f.key.marker != nil {
-			markers = append(markers, unneeded{f.key.marker, f.key})
+			markers = append(markers, unneeded{ListEntry: f.key.marker, key: f.key})
 		}
 		finished = e.Name
 		f.key = &keyFate{}
@@ -119,7 +120,7 @@ func (f *freeing) delete(ctx context.Context, b *ais.Bucket, all []unneeded) err
 	for batch := range slices.Chunk(all, ais.ListLimitMax) {
 		requests := make([]*ais.DeleteRequest, len(batch))
 		for i, u := range batch {
-			requests[i] = &ais.DeleteRequest{Bucket: b, Name: u.Name, Version: &u.Version}
+			requests[i] = &ais.DeleteRequest{Bucket: b, Name: u.Name, Version: &u.Version, Noncurrent: u.noncurrent}
 		}
 		for i, o := range f.env.Objects.DeleteFor(ctx, f.task.Pass(), requests) {
 			if o.Err != nil {

@@ -22,7 +22,11 @@ type lockingStore struct {
 func (s *lockingStore) DeleteFor(_ context.Context, _ job.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
 	outcomes := make([]ais.DeleteOutcome, len(requests))
 	for i, r := range requests {
-		if name := fmt.Sprint(r.Name, ais.Stamp(*r.Version).Counter()); name == "locked1" {
+		name := fmt.Sprint(r.Name, ais.Stamp(*r.Version).Counter())
+		if !r.Noncurrent {
+			name += "(current)"
+		}
+		if name == "locked1" {
 			outcomes[i].Err = ais.Errorf(ais.Denied, "locked")
 		} else {
 			s.deleted = append(s.deleted, name)
@@ -76,7 +80,7 @@ func TestFreeingAtEveryPageSize(t *testing.T) {
 		return fmt.Sprint(store.deleted)
 	}
 	for size := 1; size <= len(entries); size++ {
-		if got, want := freed(size), "[gone1 gone2 gone3 locked2 pinned1 recent1]"; got != want {
+		if got, want := freed(size), "[gone1 gone2 gone3(current) locked2 pinned1 recent1]"; got != want {
 			t.Errorf("pages of %d: freed %s, want %s", size, got, want)
 		}
 	}
