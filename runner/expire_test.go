@@ -47,6 +47,9 @@ func TestExpire(t *testing.T) {
 		var got []string
 		for _, r := range c.shelf.requests {
 			text := r.Name
+			if r.Noncurrent {
+				t.Errorf("the delete of %s has a condition that cannot be sent to another node", r.Name)
+			}
 			if r.Version != nil {
 				text += fmt.Sprint("#", r.Version[0])
 			} else if r.Condition.IfMatch == nil || *r.Condition.IfSize != 7 || r.Condition.IfModifiedTime == 0 {
