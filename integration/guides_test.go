@@ -247,6 +247,10 @@ func startDevCluster(t *testing.T, bin string, flags ...string) string {
 	t.Cleanup(func() {
 		_ = cmd.Process.Signal(syscall.SIGTERM) // an error means that it has ended already
 		<-ended
+		for i := range 3 {
+			n := &node{t: t, port: port + 10*i, log: filepath.Join(dir, fmt.Sprintf("node%d.log", i))}
+			n.wantNoViolation(t)
+		}
 		if t.Failed() {
 			t.Logf("end of the first node's log:\n%s", first.logTail(15))
 		}

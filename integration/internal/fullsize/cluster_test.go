@@ -18,6 +18,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/testport"
 )
 
@@ -155,6 +156,9 @@ func (c *cluster) remove(t testing.TB) {
 	stop(syscall.SIGKILL, c.nodes...)
 	for _, n := range c.nodes {
 		log := n.log()
+		if line := safety.FirstViolation(log); line != "" {
+			t.Errorf("the node at %s has violated an invariant: %s", n.host(), line)
+		}
 		if t.Failed() && log != "" {
 			_, _ = fmt.Fprintf(os.Stderr, "end of the log of %s:\n%s", n.host(), log[max(0, len(log)-kib):])
 		}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/testing/hdd"
 	"github.com/ais/ais/internal/testing/miniotest"
 	"github.com/ais/ais/internal/testport"
@@ -83,8 +84,11 @@ func newServer(t testing.TB) *server {
 		s.http.CloseIdleConnections()
 		for _, n := range s.nodes {
 			n.stop(syscall.SIGKILL)
+			log := n.log()
+			if line := safety.FirstViolation(log); line != "" {
+				t.Errorf("the node at %s has violated an invariant: %s", n.host(), line)
+			}
 			if t.Failed() {
-				log := n.log()
 				_, _ = fmt.Fprintf(os.Stderr, "end of the log of %s:\n%s", n.host(), log[max(0, len(log)-2*kib):])
 			}
 		}
