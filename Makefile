@@ -275,7 +275,7 @@ bench-full: $(if $(AIS_BIN),,build) ## check that nodes with the metadata of ful
 	@AIS_BIN='$(abspath $(or $(AIS_BIN),$(binary)))' go test -vet=off -timeout 0 -run '^$$' -benchtime 1x \
 		-bench '$(subst $() ,|,$(addprefix Full/,$(ROWS)))' ./integration/internal/fullsize \
 		-rounds $(ROUNDS) -sets $(SETS) -shapes '$(SHAPES)' $(FULL) | sed -uE '/^(goos|goarch|pkg|cpu): | ns\/op$$/d'
-	$(if $(filter . primary,$(ROWS)),@go test -vet=off -run '^$$' -bench PrimaryAtSize -benchtime 30x -count $(ROUNDS) ./consensus)
+	$(if $(filter . primary,$(ROWS)),@for round in $$(seq $(ROUNDS)); do go test -vet=off -run '^$$' -bench PrimaryAtSize -benchtime 30x ./consensus || exit; done)
 
 .PHONY: clean
 clean: ## remove build and benchmark output; keep the data of `make dev`

@@ -22,6 +22,8 @@ const (
 	ticksPerRenewal = ticksPerSecond / 2
 	// growthMax bounds what ten times the nodes cost the primary.
 	growthMax = 12
+	// cpuGrowthMax is the same for CPU time, which also grows with the misses of the processor's caches.
+	cpuGrowthMax = 15
 )
 
 // crowd is one real primary among many scripted nodes. The last of them is dead, and the last but one never gets in
@@ -209,4 +211,7 @@ func BenchmarkPrimaryAtSize(b *testing.B) {
 	b.ReportMetric(spent[0].Seconds()/float64(b.N), "cores/100-nodes")
 	b.ReportMetric(spent[1].Seconds()/float64(b.N), "cores/1000-nodes")
 	b.ReportMetric(float64(spent[1])/float64(spent[0]), "ratio")
+	if spent[1] > cpuGrowthMax*spent[0] {
+		b.Errorf("ten times the nodes take %v in place of %v, want at most %d times as long", spent[1], spent[0], cpuGrowthMax)
+	}
 }
