@@ -74,6 +74,7 @@ tools: ## install the programs that any test runs (by apt, as root); it starts a
 
 .PHONY: quick
 quick: ## run the unit tests of the packages that you changed, and of those that import them; SINCE
+	@.ci/tools base
 	@folders=$$(.ci/affected $(SINCE)); .ci/test --no-suites $$folders
 
 .PHONY: test
