@@ -113,10 +113,10 @@ func (o *operation) checkNoncurrent(ctx context.Context, t *Target, r *ais.Delet
 // isNewest reports whether a locked key has no version above v. It fetches no records, because an expiry asks this for
 // each of the key's versions.
 func (o *operation) isNewest(ctx context.Context, t *Target, v ais.VersionID) (bool, error) {
-	o.brief = true
-	o.bare = true
-	found, err := o.lookLocked(ctx, t)
-	o.bare = false
+	check := *o // a later look of o must still bring small versions here
+	check.brief = true
+	check.bare = true
+	found, err := check.lookLocked(ctx, t)
 	if err != nil {
 		return false, err
 	}

@@ -3,6 +3,7 @@ package target
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 )
@@ -134,6 +135,35 @@ func TestExpiryOnABackfillingHomeFetchesNoRecords(t *testing.T) {
 		}
 		if got := s.links.fetches.Load(); got != 0 {
 			t.Errorf("got %d fetches, want none", got)
+		}
+	})
+}
+
+// With undo the home needs the records, so it brings the small versions here once.
+func TestFreeingOnABackfillingHomeFetchesEachVersionOnce(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		const count = 10
+		s.b = new(s.b.WithUndo(time.Second, time.Now()))
+		var versions []ais.VersionID
+		for range count + 1 {
+			o, err := s.nodes[2].target.Put(s.ctx, putRequest(s.b, s.key, []byte("small")))
+			if err != nil {
+				t.Fatal(err)
+			}
+			versions = append(versions, o.Version)
+		}
+		s.sleep(2*stableEvery + time.Second)
+		s.fill(false)
+		s.addNode()
+		s.links.fetchDelay.Store(1) // so that fetches are counted
+
+		for _, v := range versions[:count] {
+			if _, err := s.nodes[3].target.Delete(s.ctx, &ais.DeleteRequest{Bucket: s.b, Name: s.key, Version: &v, Noncurrent: true}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := s.links.fetches.Load(); got > 2*count {
+			t.Errorf("got %d fetches for %d versions", got, count)
 		}
 	})
 }
