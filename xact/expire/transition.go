@@ -33,6 +33,9 @@ func (s *sweep) transition(ctx context.Context) error {
 		if a.State != 0 || o.ModifiedUnix != e.ModifiedUnix || o.Attributes.ETag != e.ETag {
 			return nil, archive.ErrUnchanged // on its way already, or overwritten since the listing
 		}
+		if o.Latest && !s.facts.Current {
+			return nil, archive.ErrUnchanged // it has become current since the listing
+		}
 		if !replicate.Passed(s.env.State.View(), b, o) {
 			return nil, archive.ErrUnchanged // a stub cannot be replicated, so the next pass decides again
 		}

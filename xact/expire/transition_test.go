@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -68,5 +69,23 @@ func TestRestoresExpireWithoutLifecycleRules(t *testing.T) {
 	run := job.NewRun(&control.Xaction{Kind: Name, Created: tomorrow.AddDate(0, 0, 60).UnixMilli()})
 	if err := (Needs{Store: home}).work(t.Context(), env, run.Task); err != nil || home.object.Attributes.Archive.State != ais.ArchiveRestored {
 		t.Errorf("a job from a primary whose clock is ahead: got %s, %v", home.object.Attributes.Archive.State, err)
+	}
+}
+
+func TestNoncurrentTransitionSparesAVersionThatIsCurrent(t *testing.T) {
+	rules, err := lifecycle.Parse([]byte(`<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/><NoncurrentVersionTransition>
+		<NoncurrentDays>0</NoncurrentDays><StorageClass>GLACIER</StorageClass></NoncurrentVersionTransition></Rule></LifecycleConfiguration>`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := &ais.Bucket{Properties: map[string]string{ais.PropertyArchive: "far/cold/d"}}
+	for _, latest := range []bool{false, true} {
+		home := &restoredHome{object: ais.Object{Name: "k", Size: 1 << 20, Latest: latest}}
+		s := sweep{Needs: Needs{Store: home}, env: &job.Env{State: oneBucket{view: control.NewView()}}, task: job.NewRun(&control.Xaction{Kind: Name}).Task,
+			scan: &job.Scan{Bucket: b}, rules: rules, now: time.Now(), held: &ais.ListEntry{Name: "k"}, facts: lifecycle.Version{Name: "k", Size: 1 << 20}}
+		err := s.transition(t.Context())
+		if queued := home.object.Attributes.Archive != nil; err != nil || queued == latest {
+			t.Errorf("latest %t: got queued %t, %v", latest, queued, err)
+		}
 	}
 }
