@@ -57,7 +57,8 @@ func (n Names) CopyBucket(ctx context.Context, t *Task) error {
 	return copybucket.Kind.Work(ctx, n.env(), t.Task)
 }
 
-// Expire deletes what is due by the lifecycle rules of a bucket.
+// Expire deletes what is due by the lifecycle rules of a bucket. It removes a null delete marker only at the key's home,
+// because no other node can tell that no write has replaced it.
 func (n Names) Expire(ctx context.Context, t *Task) error {
 	n.Objects = anyHome{n.Objects}
 	return expire.Kind.Work(ctx, n.env(), t.Task)
