@@ -5,20 +5,24 @@ import (
 	"os"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// runPatterns has the -run pattern of the only command that builds with a tag, and the file of that command.
-var runPatterns = map[string]struct{ pattern, file string }{
-	"simulation": {"^TestSimulat", "Makefile"},
-	"kubernetes": {"^TestKubernetes", "Makefile"},
-	"ais_next":   {"^TestNote$", ".ci/release-check"},
+// runPatterns describes the only command that builds with a tag: its -run pattern, its package and the file that has it.
+var runPatterns = map[string]struct{ pattern, folder, file string }{
+	"simulation": {"^TestSimulat", "thrash", "Makefile"},
+	"kubernetes": {"^TestKubernetes", "integration", "Makefile"},
+	"ais_next":   {"^TestNote$", "control", ".ci/release-check"},
 }
 
-var buildTag = regexp.MustCompile(`(?m)^//go:build (\w+)`)
+// usualConstraints are met by the run of the unit tests.
+var usualConstraints = []string{"", "linux", "!miniature", "!race", "!ais_next"}
 
-// eachTest passes the build tag that the test's file requires, or "".
+var buildTag = regexp.MustCompile(`(?m)^//go:build (.*)`)
+
+// eachTest passes the build constraint of the test's file, or "".
 func eachTest(t *testing.T, tree fs.FS, visit func(test Test, tag string)) {
 	err := fs.WalkDir(tree, ".", func(file string, entry fs.DirEntry, err error) error {
 		if err != nil {
@@ -54,12 +58,12 @@ func TestEveryTaggedTestHasACommand(t *testing.T) {
 		}
 	}
 	eachTest(t, tree, func(test Test, tag string) {
-		if tag == "" || tag == "linux" {
+		if slices.Contains(usualConstraints, tag) {
 			return
 		}
 		run, known := runPatterns[tag]
-		if !known || !regexp.MustCompile(run.pattern).MatchString(test.Name) {
-			t.Errorf("no command runs %s in %s: with the tag %s, its name must match %q", test.Name, test.File, tag, run.pattern)
+		if !known || path.Dir(test.File) != run.folder || !regexp.MustCompile(run.pattern).MatchString(test.Name) {
+			t.Errorf("no command runs %s in %s with the constraint %q; there are: %v", test.Name, test.File, tag, runPatterns)
 		}
 	})
 }
