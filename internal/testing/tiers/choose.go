@@ -7,10 +7,10 @@ import (
 )
 
 const (
-	// suiteTurns is how many suites run with the budget that a change leaves, although nothing selects them.
+	// suiteTurns is how many suites run although nothing selects them.
 	suiteTurns = 2
-	// firstTurnShare limits the suite that runs whatever has changed to a third of the budget.
-	firstTurnShare = 3
+	// sharedTurnDivisor gives a third of the remaining budget to a turn, after a change that all suites share.
+	sharedTurnDivisor = 3
 )
 
 // Verdict says whether a suite runs for a change, and why.
@@ -20,15 +20,9 @@ type Verdict struct {
 	Why   string
 }
 
-// Choose returns a verdict on every suite. The budget goes first to one suite whose turn it is, so that wide changes
-// do not always leave out the same ones. It then goes to the suites whose own areas changed, to all others if a shared area
-// changed, and to further turns. Suites that always run take none of it.
+// Choose returns a verdict on every suite. The budget goes first to the suites whose own areas changed, then to all
+// others if a shared area changed, and then to those whose turn it is. Suites that always run take none of it.
 func (t *Table) Choose(changed []string, commit string, budgetSeconds int) []Verdict {
-	return t.chooseAfter(t.firstTurn(commit, budgetSeconds/firstTurnShare), changed, commit, budgetSeconds)
-}
-
-// chooseAfter is Choose with the suite of the first turn, which may be nil.
-func (t *Table) chooseAfter(first *Suite, changed []string, commit string, budgetSeconds int) []Verdict {
 	var verdicts []Verdict
 	offer := func(s *Suite, why string) {
 		fits := s.seconds <= budgetSeconds
@@ -40,15 +34,10 @@ func (t *Table) chooseAfter(first *Suite, changed []string, commit string, budge
 		verdicts = append(verdicts, Verdict{Suite: s, Run: fits, Why: why})
 	}
 
-	if first != nil {
-		offer(first, "its turn")
-	}
-
 	var others []*Suite
 	for _, s := range t.Suites {
 		i := slices.IndexFunc(changed, s.checks)
 		switch {
-		case s == first:
 		case s.seconds == 0:
 			offer(s, "always")
 		case i >= 0:
@@ -62,6 +51,8 @@ func (t *Table) chooseAfter(first *Suite, changed []string, commit string, budge
 	turns := 0
 	if shared < 0 {
 		others = rotated(others, commit)
+	} else {
+		others = turnFirst(others, commit, budgetSeconds/sharedTurnDivisor)
 	}
 	for _, s := range others {
 		switch {
@@ -77,13 +68,15 @@ func (t *Table) chooseAfter(first *Suite, changed []string, commit string, budge
 	return verdicts
 }
 
-// firstTurn returns one of the suites that take at most the given time, or nil. None of them always runs.
-func (t *Table) firstTurn(commit string, seconds int) *Suite {
-	short := slices.DeleteFunc(slices.Clone(t.Suites), func(s *Suite) bool { return s.seconds == 0 || s.seconds > seconds })
+// turnFirst moves to the front one suite that takes at most the given time. The last ones would otherwise never run.
+func turnFirst(suites []*Suite, commit string, seconds int) []*Suite {
+	tooLong := func(s *Suite) bool { return s.seconds > seconds || s.Command != "" }
+	short := rotated(slices.DeleteFunc(slices.Clone(suites), tooLong), commit)
 	if len(short) == 0 {
-		return nil
+		return suites
 	}
-	return rotated(short, commit)[0]
+	i := slices.Index(suites, short[0])
+	return slices.Concat(short[:1], suites[:i], suites[i+1:])
 }
 
 // checks reports whether a file is in one of the suite's areas, or is one of its test files.

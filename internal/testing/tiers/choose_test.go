@@ -26,7 +26,7 @@ func TestChangesSelectSuites(t *testing.T) {
 		{"go.mod volume/a.go", 0, "[main]"},
 	} {
 		var got []string
-		verdicts := table.chooseAfter(nil, strings.Fields(c.changed), "commit", c.budget)
+		verdicts := table.Choose(strings.Fields(c.changed), "commit", c.budget)
 		for _, v := range verdicts {
 			if v.Run && v.Why != "its turn" {
 				got = append(got, v.Suite.Name)
@@ -43,12 +43,27 @@ func TestSharedChangeGivesTheBudgetToTheFirstSuites(t *testing.T) {
 	table := loadSample(t)
 	first := table.Suites[slices.IndexFunc(table.Suites, func(s *Suite) bool { return s.seconds > 0 })]
 	for commit := range 20 {
-		for _, v := range table.Choose([]string{"go.mod"}, fmt.Sprint(commit), first.seconds*3/2) { // a third is for the first turn
+		for _, v := range table.Choose([]string{"go.mod"}, fmt.Sprint(commit), first.seconds) {
 			if v.Suite == first && !v.Run {
 				t.Errorf("commit %d: %s is left out", commit, first.Name)
 			}
 		}
 	}
+}
+
+func TestSharedChangeLeavesATurnForTheLastSuite(t *testing.T) {
+	const budget = 120
+	table, err := Load(sampleTree(strings.Replace(sampleTable, "disks 30", "disks 90", 1)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for commit := range 20 {
+		verdicts := table.Choose([]string{"go.mod"}, fmt.Sprint(commit), budget)
+		if slices.ContainsFunc(verdicts, func(v Verdict) bool { return v.Run && v.Suite.Name == "browser" }) {
+			return
+		}
+	}
+	t.Error("the first suites have always taken the whole budget")
 }
 
 func TestEverySuiteGetsATurnWithinTheBudget(t *testing.T) {
@@ -69,23 +84,6 @@ func TestEverySuiteGetsATurnWithinTheBudget(t *testing.T) {
 	}
 	if len(ran) != len(table.Suites) {
 		t.Errorf("only %v had a turn", ran)
-	}
-}
-
-func TestWideChangeLeavesATurn(t *testing.T) {
-	const budget = 90
-	table, err := Load(sampleTree(strings.Replace(sampleTable, "disks 30", "disks 70", 1)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	ran := false
-	for commit := range 20 {
-		for _, v := range table.Choose([]string{"go.mod", "integration/disks_test.go", "s3/a.go"}, fmt.Sprint(commit), budget) {
-			ran = ran || v.Run && v.Suite.Name == "race"
-		}
-	}
-	if !ran {
-		t.Error("the changed suites have always taken the whole budget")
 	}
 }
 
