@@ -35,6 +35,7 @@ type finding struct {
 	rows []foundRow
 }
 
+// foundRow is one version. A bare operation may use only its item, because its remote rows have nothing else.
 type foundRow struct {
 	item   replica.Item
 	record replica.Record // nil: the lead store has it

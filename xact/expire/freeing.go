@@ -39,7 +39,7 @@ type keyFate struct {
 type unneeded struct {
 	*ais.ListEntry
 	key        *keyFate
-	noncurrent bool
+	noncurrent bool // false only for the marker that goes last: undo needs every other newest version
 }
 
 // free runs a freeing. Unless it is the only work on the bucket, it leaves the checkpoint to the other work.
