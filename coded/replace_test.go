@@ -11,8 +11,11 @@ import (
 )
 
 // The first repair cannot fit, and fills the other nodes before the new one joins.
+//
+// The last percent of a disk has to hold many shards, as it does on a real one. The disks of a node end a few shards
+// apart, and a set stays on a shared disk if the others are full.
 func TestNodeIsReplacedInANearlyFullCluster(t *testing.T) {
-	const diskBytes, fileBytes = 2 << 20, 3 * 4096
+	const diskBytes, fileBytes = 12 << 20, 3 * 4096
 	const count = 3
 	synctest.Test(t, func(t *testing.T) {
 		n := newTown(t, count, 0)
