@@ -42,6 +42,9 @@ func (t *Target) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, e
 		t.drop(o)
 		return nil, err
 	}
+	if found != nil {
+		r = found.withLatest(r)
+	}
 	var p *volume.Pending
 	if r.Content != nil {
 		p, err = content.prepare(tx, r)
@@ -56,6 +59,17 @@ func (t *Target) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, e
 		return nil, err
 	}
 	return p.Object, nil
+}
+
+// withLatest returns a request whose Change learns from the finding whether a version is the latest. The store here may
+// lack the newer ones.
+func (f *finding) withLatest(r *ais.AmendRequest) *ais.AmendRequest {
+	informed := *r
+	informed.Change = func(o *ais.Object) (ais.Attributes, error) {
+		o.Latest = o.Version == f.rows[0].item.Version
+		return r.Change(o)
+	}
+	return &informed
 }
 
 // fetchVersion brings a version here whose bytes a look has left elsewhere: the record that names them must be able to

@@ -185,6 +185,15 @@ func TestBackfillingHomeCallsNoOlderVersionTheLatest(t *testing.T) {
 		if err := r.Close(); err != nil {
 			t.Error(err)
 		}
+		o, err := home.Amend(s.ctx, &ais.AmendRequest{Bucket: s.b, Name: s.key, Version: local, Change: func(o *ais.Object) (ais.Attributes, error) {
+			if o.Latest {
+				t.Error("Change: got the latest version, want a noncurrent one")
+			}
+			return o.Attributes, nil
+		}})
+		if err != nil || o.Latest {
+			t.Errorf("Amend: got %+v, %v, want a noncurrent version", o, err)
+		}
 	})
 }
 
