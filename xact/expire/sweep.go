@@ -23,9 +23,10 @@ type sweep struct {
 	other   *otherSite // nil unless it replicates in both directions, or in a ring
 
 	// A version is judged once the next one is known, because a rule may ask whether it is the only one of its key.
-	held      *ais.ListEntry
-	facts     lifecycle.Version // of held
-	successor ais.VersionID     // the next newer version of held, unless that is current
+	held       *ais.ListEntry
+	facts      lifecycle.Version // of held
+	successor  ais.VersionID     // the next newer version of held, unless that is current
+	noncurrent int               // versions of its key so far that are known not to be current
 	// due is deleted only up to the last finished key, so that the listing never continues from a deleted version.
 	due []deletion
 }
@@ -78,9 +79,12 @@ func (s *sweep) page(ctx context.Context, entries []ais.ListEntry, last bool) (f
 			s.facts.Sole, next.Current, next.Sole = false, false, false
 			// A version that was written during the listing can follow an older null version.
 			next.SucceededUnix = max(s.facts.ModifiedUnix, e.ModifiedUnix)
-			if !s.facts.Current {
-				next.Newer = s.facts.Newer + 1
+			next.Newer = s.noncurrent
+			if i > 0 || !s.mayBeCurrent(e) {
+				s.noncurrent++
 			}
+		} else {
+			s.noncurrent = 0
 		}
 		if s.held != nil {
 			if err := s.judge(ctx); err != nil {
@@ -103,6 +107,12 @@ func (s *sweep) page(ctx context.Context, entries []ais.ListEntry, last bool) (f
 		return "", err
 	}
 	return finished, nil
+}
+
+// mayBeCurrent reports whether the first entry of a page may have taken the place of the held version of its key. A listing
+// begins a key again if its last page has ended at a null version that was deleted since.
+func (s *sweep) mayBeCurrent(e *ais.ListEntry) bool {
+	return s.facts.Current && s.held.Version.IsNull() && e.ModifiedUnix > s.held.ModifiedUnix
 }
 
 // judge adds the held version to s.due if a rule expires it, and otherwise applies the transitions.

@@ -32,6 +32,11 @@ func (s *twoSites) HasVersion(_ context.Context, _ *control.View, _ *ais.Bucket,
 
 func (s *twoSites) CaughtUp(context.Context, *control.View, *ais.Bucket) error { return s.behind }
 
+// taskAtHome returns a task as a target runs it, for the keys of its own slots.
+func taskAtHome() *job.Task {
+	return job.ResumeRun(&control.Xaction{Kind: Name}, job.Report{}, &ais.SlotSet{}).Task
+}
+
 func TestRemovalSparesWhatMayBeCurrent(t *testing.T) {
 	rules, err := lifecycle.Parse([]byte(`<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/>
 		<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>
@@ -50,7 +55,7 @@ func TestRemovalSparesWhatMayBeCurrent(t *testing.T) {
 		"cut off":        {twoSites{err: ais.Errorf(ais.Unavailable, "away")}, []ais.VersionID{ais.NullVersion}},
 		"being refilled": {twoSites{there: []ais.VersionID{{3}, {2}, {1}}, behind: ais.Errorf(ais.Unavailable, "behind")}, nil},
 	} {
-		task := job.NewRun(&control.Xaction{Kind: Name}).Task
+		task := taskAtHome()
 		s := sweep{env: &job.Env{Objects: &c.sites, State: control.NewNewest(control.NewView())}, task: task, scan: &job.Scan{Bucket: &ais.Bucket{}}, rules: rules, now: time.Now(),
 			other: &otherSite{Destination: &c.sites, task: task}}
 		s.other.greet(t.Context())
@@ -86,5 +91,33 @@ func TestVersionIsNotNoncurrentBeforeItWasWritten(t *testing.T) {
 		scan: &job.Scan{Bucket: &ais.Bucket{}}, rules: rules, now: now}
 	if _, err := s.page(t.Context(), page, true); err != nil || len(store.deleted) != 0 {
 		t.Errorf("got %d deletions and %v, want none", len(store.deleted), err)
+	}
+}
+
+// A listing begins a key again if its page has ended at a null version that is then deleted.
+func TestVersionWrittenBetweenPagesIsNotCountedAsNoncurrent(t *testing.T) {
+	rules, err := lifecycle.Parse([]byte(`<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/><NoncurrentVersionExpiration>
+		<NoncurrentDays>1</NoncurrentDays><NewerNoncurrentVersions>2</NewerNoncurrentVersions></NoncurrentVersionExpiration></Rule></LifecycleConfiguration>`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	now := time.Now()
+	version := func(id byte, modified int64) ais.ListEntry {
+		return ais.ListEntry{Name: "a", Version: ais.VersionID{id}, ModifiedUnix: modified}
+	}
+	null := ais.ListEntry{Name: "a", Version: ais.NullVersion, ModifiedUnix: 4000}
+	older := []ais.ListEntry{version(3, 3000), version(2, 2000), version(1, 1000)}
+	for _, second := range [][]ais.ListEntry{older, append([]ais.ListEntry{version(5, now.UnixMilli())}, older...)} {
+		store := &twoSites{}
+		s := sweep{env: &job.Env{Objects: store, State: control.NewNewest(control.NewView())}, task: taskAtHome(),
+			scan: &job.Scan{Bucket: &ais.Bucket{}}, rules: rules, now: now}
+		for i, page := range [][]ais.ListEntry{{null}, second} {
+			if _, err := s.page(t.Context(), page, i == 1); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if len(store.deleted) != 1 || *store.deleted[0].Version != (ais.VersionID{1}) {
+			t.Errorf("with %d more versions: got %d deletions, want only that of the oldest", len(second), len(store.deleted))
+		}
 	}
 }
