@@ -58,20 +58,10 @@ func (n Names) CopyBucket(ctx context.Context, t *Task) error {
 }
 
 // Expire deletes what is due by the lifecycle rules of a bucket. It removes a null delete marker only at the key's home,
-// because no other node can tell that no write has replaced it.
+// because no other node can tell that no write has replaced it. Unlike the job of a cluster, it also deletes a noncurrent
+// version that has become current since it was listed.
 func (n Names) Expire(ctx context.Context, t *Task) error {
-	n.Objects = anyHome{n.Objects}
 	return expire.Kind.Work(ctx, n.env(), t.Task)
-}
-
-// anyHome serves an expiry that also lists the keys of other nodes. A delete with Noncurrent would not be sent to them.
-type anyHome struct{ Objects }
-
-func (o anyHome) DeleteFor(ctx context.Context, p xact.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
-	for _, r := range requests {
-		r.Noncurrent = false
-	}
-	return o.Objects.DeleteFor(ctx, p, requests)
 }
 
 func (n Names) env() *job.Env { return &job.Env{Objects: JobObjects{n.Objects}, State: n.State} }

@@ -141,7 +141,7 @@ func (s *sweep) judge(ctx context.Context) error {
 			return s.transition(ctx)
 		}
 		r.Version = new(e.Version)
-		r.Noncurrent = !s.facts.Current // a client may delete the newer versions meanwhile
+		r.Noncurrent = !s.facts.Current && s.task.AtHome() // a client may delete the newer versions meanwhile
 	}
 	// Without an id of its own, the version may be replaced after the listing. The condition also has the home order
 	// a delete marker directly above this version.

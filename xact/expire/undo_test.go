@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -67,10 +68,10 @@ func TestFreeingAtEveryPageSize(t *testing.T) {
 		written("recent", 41, true), written("recent", 40, false), written("recent", 1, false),
 		written("sole", 1, false),
 	}
-	freed := func(size int) string {
+	freed := func(size int, task *job.Task) string {
 		store := &lockingStore{}
 		r.Env.Objects = store
-		f := freeing{env: r.Env, task: job.NewRun(&control.Xaction{}).Task, bucket: b.ID, now: time.Unix(100, 0), key: &keyFate{}}
+		f := freeing{env: r.Env, task: task, bucket: b.ID, now: time.Unix(100, 0), key: &keyFate{}}
 		for i := 0; i < len(entries); i += size {
 			if _, err := f.page(t.Context(), entries[i:min(i+size, len(entries))], i+size >= len(entries)); err != nil {
 				t.Fatal(err)
@@ -80,17 +81,20 @@ func TestFreeingAtEveryPageSize(t *testing.T) {
 		return fmt.Sprint(store.deleted)
 	}
 	for size := 1; size <= len(entries); size++ {
-		if got, want := freed(size), "[gone1 gone2 gone3(current) locked2 pinned1 recent1]"; got != want {
+		if got, want := freed(size, taskAtHome()), "[gone1 gone2 gone3(current) locked2 pinned1 recent1]"; got != want {
 			t.Errorf("pages of %d: freed %s, want %s", size, got, want)
 		}
 	}
+	if got := freed(1, job.NewRun(&control.Xaction{}).Task); strings.Count(got, "(current)") != len(strings.Fields(got)) {
+		t.Errorf("a task for all keys: freed %s, want no condition that cannot be sent to another node", got)
+	}
 	x := r.Apply(control.XactionCreate{Xaction: control.Xaction{ID: "back", Kind: control.RollbackKind, Scope: control.XactionScope{Bucket: b.ID}}}).Xaction
-	if got := freed(2); got != "[]" {
+	if got := freed(2, taskAtHome()); got != "[]" {
 		t.Errorf("freed %s during a rollback", got)
 	}
 	complete(r, x)
 	r.Apply(control.BucketUpdate{Bucket: b.WithUndo(0, time.Unix(100, 0))})
-	if got := freed(2); got != "[]" {
+	if got := freed(2, taskAtHome()); got != "[]" {
 		t.Errorf("freed %s after undo was turned off", got)
 	}
 }

@@ -35,6 +35,14 @@ func (t *Task) Pass() Pass {
 	return Pass{Job: t.told.ID, Token: t.told.Token}
 }
 
+// AtHome reports whether the task covers only keys of which this target is the home. Only then can it use
+// ais.DeleteRequest.Noncurrent, which is not sent to another node.
+func (t *Task) AtHome() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.slots != nil
+}
+
 // Expect sets the total amount of work.
 func (t *Task) Expect(objects, bytes int64) {
 	t.mu.Lock()
