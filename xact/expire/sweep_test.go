@@ -121,3 +121,32 @@ func TestVersionWrittenBetweenPagesIsNotCountedAsNoncurrent(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryJobOfAClusterSparesWhatHasBecomeCurrent(t *testing.T) {
+	rules, err := lifecycle.Parse([]byte(`<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/>
+		<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration></Rule></LifecycleConfiguration>`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct {
+		self ais.NodeID
+		task *job.Task
+		want bool
+	}{
+		"partitioned":          {1, taskAtHome(), true},
+		"leased in an upgrade": {1, job.NewRun(&control.Xaction{Node: 1}).Task, true},
+		"called by a program":  {1, job.NewRun(&control.Xaction{}).Task, false},
+		"run by runner.Names":  {0, job.NewRun(&control.Xaction{Node: 1}).Task, false},
+	} {
+		store := &twoSites{}
+		s := sweep{env: &job.Env{Self: c.self, Objects: store, State: control.NewNewest(control.NewView())}, task: c.task,
+			scan: &job.Scan{Bucket: &ais.Bucket{}}, rules: rules, now: time.Now()}
+		page := []ais.ListEntry{{Name: "a", Version: ais.VersionID{2}}, {Name: "a", Version: ais.VersionID{1}}}
+		if _, err := s.page(t.Context(), page, true); err != nil || len(store.deleted) != 1 {
+			t.Fatalf("%s: got %d deletions and %v, want one", name, len(store.deleted), err)
+		}
+		if got := store.deleted[0].Noncurrent; got != c.want {
+			t.Errorf("%s: got Noncurrent = %t, want %t", name, got, c.want)
+		}
+	}
+}

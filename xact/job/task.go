@@ -35,8 +35,7 @@ func (t *Task) Pass() Pass {
 	return Pass{Job: t.told.ID, Token: t.told.Token}
 }
 
-// AtHome reports whether the task covers only keys of which this target is the home. Only then can it use
-// ais.DeleteRequest.Noncurrent, which is not sent to another node.
+// AtHome reports whether the task covers only keys of which this target is the home.
 func (t *Task) AtHome() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
