@@ -17,10 +17,11 @@ import (
 // adoptedWrite is a write whose extents come from another copy.
 type adoptedWrite struct {
 	id ais.WriteID
-	// gone, busy, due, touched and first are guarded by writeTable.mu.
+	// gone, busy, due, copied, touched and first are guarded by writeTable.mu.
 	gone    bool // out of the table: whoever waited for mu begins anew
 	busy    bool // somebody holds mu, or run or ops is not empty
 	due     bool // its body is complete, and its record should follow at once
+	copied  bool // it comes from a stored object, not from its writer
 	touched int64
 	first   arrival
 

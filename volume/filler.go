@@ -128,6 +128,7 @@ func (f *Filler) addExtent(ctx context.Context, extent []byte) error {
 		return wireError(err)
 	}
 	f.sizeBytes += max(fillItemBytes, len(extent))
+	NewSweep(f.s).NoteCopy(rec.Write)
 	if rec.Type == format.TypeReference {
 		f.references = append(f.references, WalkedItem{Records: [][]byte{bytes.Clone(extent)}})
 		return nil

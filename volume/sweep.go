@@ -43,11 +43,23 @@ func NewSweep(s *Store) Sweep { return Sweep{s: s} }
 // With returns a sweep that also frees the unfinished bodies of writers that have ended.
 func (w Sweep) With(writers Writers) Sweep { return Sweep{w.s, writers} }
 
-// DropAbandoned gives up the extents that no record names, whose writer has ended, and that have been idle for some
-// time. A backfill may be sending such a write; it has to begin again if it pauses for longer. DropAbandoned reports
-// whether it has left any that are not idle.
+// NoteCopy says that an extent of a write is about to come as part of a stored object, as in a backfill.
+func (w Sweep) NoteCopy(write ais.WriteID) { w.s.writes.noteCopy(write, w.s.opt.clusterNow()) }
+
+// DropAbandoned gives up the extents that no record names, whose sender has ended, and that have been idle for some
+// time. It reports whether it has left any that are not idle.
+//
+// The sender of a new body is its writer. That of a copy has ended once no copy at all has come for that time: the record
+// of a multipart object follows its last part, and none comes if the object was deleted meanwhile.
 func (w Sweep) DropAbandoned(idle time.Duration) (left bool) {
-	return w.writers != nil && w.s.dropIdle(idle.Milliseconds(), w.writers.Ended)
+	since := w.s.opt.clusterNow() - idle.Milliseconds()
+	ended := func(write ais.WriteID) bool {
+		if copied, lastCopy := w.s.writes.copyOf(write); copied {
+			return lastCopy <= since
+		}
+		return w.writers.Ended(write)
+	}
+	return w.writers != nil && w.s.dropIdle(idle.Milliseconds(), ended)
 }
 
 // Garbage finishes the removal of dropped slots and dead extents, closes the open volumes that hold garbage, and returns

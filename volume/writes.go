@@ -12,6 +12,8 @@ import (
 type writeTable struct {
 	mu sync.Mutex
 	m  map[ais.WriteID]*writeState
+	// lastCopy is when an extent of a stored object last came, in Unix milliseconds.
+	lastCopy int64
 }
 
 type writeState struct {
@@ -114,6 +116,23 @@ func (t *writeTable) expect(w ais.WriteID, now int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	a.due = true
+}
+
+// noteCopy notes that an extent of a write comes as part of a stored object.
+func (t *writeTable) noteCopy(w ais.WriteID, now int64) {
+	a := t.adopt(w, now)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	a.copied = true
+	t.lastCopy = now
+}
+
+// copyOf reports whether a write is copied, and when an extent of any such write last came.
+func (t *writeTable) copyOf(w ais.WriteID) (copied bool, lastCopy int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	st := t.m[w]
+	return st != nil && st.adopted != nil && st.adopted.copied, t.lastCopy
 }
 
 // adopting gives that state, or nil.

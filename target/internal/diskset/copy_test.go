@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
@@ -28,7 +29,7 @@ func runStore(t *testing.T, mem *disk.Mem) *volume.Store {
 	st, err := volume.Open(t.Context(), volume.Options{FS: mem, Dir: "/", Cluster: 1, Target: 1, Mountpath: 1,
 		Config: volume.DefaultConfig(), Logger: slog.New(slog.DiscardHandler), Clock: volume.NewClock(1, 1, 1, 1),
 		Slot: func(ais.BucketID, string) ais.Slot { return 0 }, Copies: func(ais.BucketID) uint8 { return 1 },
-		Now: func() int64 { return 1 }, Events: func(volume.Event) {}})
+		Now: func() int64 { return time.Now().UnixMilli() }, Events: func(volume.Event) {}})
 	must(t, err)
 	var running sync.WaitGroup
 	running.Go(func() { _ = st.Run(t.Context()) }) // it fails once it is abandoned

@@ -145,6 +145,7 @@ func bringExtents(ctx context.Context, store *volume.Store, w volume.WriteRange,
 		if err != nil {
 			return err
 		}
+		volume.NewSweep(store).NoteCopy(w.Write)
 		if volume.IsReference(extent) {
 			coded.add(store, 0, [][]byte{extent})
 			continue
