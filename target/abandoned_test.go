@@ -55,3 +55,29 @@ func TestBodyOfAnEndedWriterIsFreed(t *testing.T) {
 		})
 	}
 }
+
+// A home sends a replica all parts of a multipart object before its record, whoever has written them.
+func TestResentPartsWaitForTheLastOne(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		const size, parts = ais.BlockSize, 3
+		payload, receiver := content("part", size), s.nodes[1].target
+		for i := range uint64(parts) {
+			r := format.Record{Type: format.TypeExtent, Slot: receiver.slotOf(s.b.ID, s.key), Bucket: s.b.ID, Key: []byte(s.key),
+				Write: ais.MakeWriteID(9, 1, i+1), Stored: size, Logical: size, PayloadHash: format.HashBlock(payload)}
+			head := format.AppendHead(nil, &r)
+			format.Place(head, 0, 0, 0)
+			x := &replica.Extent{Slot: r.Slot, Copies: 2, Epoch: replica.EpochOwed, Write: r.Write, Record: append(head, payload...), Last: true}
+			if err := receiver.Extent(s.ctx, 2, x); err != nil {
+				t.Fatal(err)
+			}
+			s.sleep(abandonedAfter)
+		}
+		var live int64
+		for _, st := range receiver.Stores() {
+			live += st.Stats().Live
+		}
+		if live < parts*size {
+			t.Errorf("the replica has %d live bytes, want %d parts of %d", live, parts, size)
+		}
+	})
+}

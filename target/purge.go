@@ -20,7 +20,7 @@ const purgeEvery = 60 * time.Second
 // idleMost is how long payload of which no record has come is kept. It is far longer than any write waits for copies.
 const idleMost = 24 * time.Hour
 
-// abandonedAfter takes its place if the writer has ended, or if it was copied and no more copies come.
+// abandonedAfter takes its place if the sender has ended.
 const abandonedAfter = 2 * time.Minute
 
 // runPurge lets tombstones go. They are needed by nobody once every copy is whole and has them, and nobody else

@@ -435,6 +435,9 @@ func storeExtent(ctx context.Context, st *volume.Store, x *replica.Extent) (err 
 	case len(x.Record) > 0:
 		err = st.AdoptExtent(ctx, x.Write, x.Record, false)
 	}
+	if err == nil && len(x.Record) > 0 && space.PriorityOf(ctx) >= space.Reclaim { // its record is stamped already
+		volume.NewSweep(st).NoteCopy(x.Write)
+	}
 	if err != nil || !x.Last {
 		return err
 	}

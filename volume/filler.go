@@ -128,13 +128,16 @@ func (f *Filler) addExtent(ctx context.Context, extent []byte) error {
 		return wireError(err)
 	}
 	f.sizeBytes += max(fillItemBytes, len(extent))
-	NewSweep(f.s).NoteCopy(rec.Write)
 	if rec.Type == format.TypeReference {
 		f.references = append(f.references, WalkedItem{Records: [][]byte{bytes.Clone(extent)}})
-		return nil
+	} else {
+		f.writes[rec.Write] = struct{}{}
+		if err := f.s.AdoptExtent(ctx, rec.Write, extent, true); err != nil {
+			return err
+		}
 	}
-	f.writes[rec.Write] = struct{}{}
-	return f.s.AdoptExtent(ctx, rec.Write, extent, true)
+	NewSweep(f.s).NoteCopy(rec.Write)
+	return nil
 }
 
 // appendItems writes those items that the store lacks. No write is large enough to start a writeback, which the

@@ -20,6 +20,8 @@ const (
 	sweepSealPatience = 10 * time.Second
 	// sweepIdle is how long a sweep waits to tell an abandoned body from one that is being copied.
 	sweepIdle = 5 * time.Second
+	// copyPause is how long copies may pause before their unfinished objects have to begin again.
+	copyPause = 5 * time.Minute
 	// Tombstones and the index are worth a wait or a compaction above minorBytes and 1/minorShare of the live bytes.
 	minorBytes = 2 << 20
 	minorShare = 32
@@ -43,16 +45,16 @@ func NewSweep(s *Store) Sweep { return Sweep{s: s} }
 // With returns a sweep that also frees the unfinished bodies of writers that have ended.
 func (w Sweep) With(writers Writers) Sweep { return Sweep{w.s, writers} }
 
-// NoteCopy says that an extent of a write is about to come as part of a stored object, as in a backfill.
+// NoteCopy says that an extent of a write has come as part of a stored object, as in a backfill.
 func (w Sweep) NoteCopy(write ais.WriteID) { w.s.writes.noteCopy(write, w.s.opt.clusterNow()) }
 
 // DropAbandoned gives up the extents that no record names, whose sender has ended, and that have been idle for some
 // time. It reports whether it has left any that are not idle.
 //
-// The sender of a new body is its writer. That of a copy has ended once no copy at all has come for that time: the record
+// The sender of a new body is its writer. That of a copy has ended once no copy at all has come for copyPause: the record
 // of a multipart object follows its last part, and none comes if the object was deleted meanwhile.
 func (w Sweep) DropAbandoned(idle time.Duration) (left bool) {
-	since := w.s.opt.clusterNow() - idle.Milliseconds()
+	since := w.s.opt.clusterNow() - copyPause.Milliseconds()
 	ended := func(write ais.WriteID) bool {
 		if copied, lastCopy := w.s.writes.copyOf(write); copied {
 			return lastCopy <= since

@@ -145,14 +145,12 @@ func bringExtents(ctx context.Context, store *volume.Store, w volume.WriteRange,
 		if err != nil {
 			return err
 		}
-		volume.NewSweep(store).NoteCopy(w.Write)
 		if volume.IsReference(extent) {
 			coded.add(store, 0, [][]byte{extent})
-			continue
-		}
-		if err := store.AdoptExtent(ctx, w.Write, extent, cold); err != nil {
+		} else if err := store.AdoptExtent(ctx, w.Write, extent, cold); err != nil {
 			return err
 		}
+		volume.NewSweep(store).NoteCopy(w.Write)
 	}
 	return coded.store(ctx)
 }

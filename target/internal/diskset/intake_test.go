@@ -50,7 +50,7 @@ func TestCopiedExtentsWaitForTheirRecordAsLongAsTheCopyGoesOn(t *testing.T) {
 }
 
 func checkCopyOfParts(t *testing.T, writers volume.Writers, copyPart func(*testing.T, *volume.Store, ais.WriteID) error) {
-	const idle, parts = 2 * time.Minute, 5
+	const idle, between, parts = 5 * time.Second, 4 * time.Minute, 5 // idle is that of a requested vacuum
 	st := runStore(t, disk.NewMem(disk.Options{}))
 	part := func(i uint64) ais.WriteID { return ais.MakeWriteID(2, 1, i+1) }
 	keptAfter := func(pause time.Duration) (kept uint64) {
@@ -67,11 +67,11 @@ func checkCopyOfParts(t *testing.T, writers volume.Writers, copyPart func(*testi
 	}
 	for i := range uint64(parts) {
 		must(t, copyPart(t, st, part(i)))
-		if got := keptAfter(idle / 2); got != i+1 {
+		if got := keptAfter(between); got != i+1 {
 			t.Fatalf("%d of the first %d parts are kept", got, i+1)
 		}
 	}
-	if got := keptAfter(idle); got != 0 {
+	if got := keptAfter(between); got != 0 {
 		t.Errorf("%d parts are kept after the copy, want none", got)
 	}
 }
