@@ -335,7 +335,8 @@ func (c *diskChecker) checkTombstone(s *server, e safety.Event) error {
 		}
 		for _, r := range d.entries[tombstone.name] {
 			older := r.sameKey(tombstone) && r.kind != format.TypeTombstone && r.stamp.Less(tombstone.stamp)
-			if older && r.in != e.Volume {
+			unnoticed := d.lostItsNotice(r) && !c.undisturbed(s)
+			if older && r.in != e.Volume && !unnoticed {
 				return fmt.Errorf("%v still has the deleted %v of %s in volume %s (below a floor that is gone: %t)",
 					d, r.value, r.name, r.in, d.ever.belowFloor(r))
 			}

@@ -26,7 +26,7 @@ type diskImage struct {
 	purges  []format.Purge
 	volumes []ais.VolumeID
 	facts   diskFacts
-	ever    diskFacts // has the floors of earlier images too
+	ever    diskFacts // has the floors and notices of earlier images too
 }
 
 // diskFacts are the system records of a disk that make other records invalid.
@@ -34,12 +34,14 @@ type diskFacts struct {
 	limits map[ais.VolumeID]int64
 	gone   map[ais.VolumeID]ais.LSN
 	floors []*format.System
+	// notices has the volume in which each record of gone lies.
+	notices map[ais.VolumeID]ais.VolumeID
 }
 
 func newDiskImage(files map[string]*storedFile, known *catalog) *diskImage {
 	d := &diskImage{entries: map[string][]*storedRecord{}, dropped: map[string][]*storedRecord{}, extents: map[extentID][]ais.VolumeID{},
 		refers: map[ais.SetID]bool{}, shards: map[ais.VolumeID]bool{}}
-	facts := diskFacts{limits: map[ais.VolumeID]int64{}, gone: map[ais.VolumeID]ais.LSN{}}
+	facts := diskFacts{limits: map[ais.VolumeID]int64{}, gone: map[ais.VolumeID]ais.LSN{}, notices: map[ais.VolumeID]ais.VolumeID{}}
 	var records []*storedRecord
 	for _, f := range files {
 		if f.shard != 0 {
@@ -82,7 +84,10 @@ func (d *diskImage) addFact(r *storedRecord, facts *diskFacts) {
 	const versionMask = 1<<40 - 1 // the generation is above it
 	switch fact := r.fact; fact.Kind {
 	case format.SystemVolumeGone:
-		facts.gone[fact.Volume] = max(facts.gone[fact.Volume], r.lsn)
+		if r.lsn >= facts.gone[fact.Volume] {
+			facts.gone[fact.Volume] = r.lsn
+			facts.notices[fact.Volume] = r.in
+		}
 	case format.SystemFloors, format.SystemNameFloor:
 		facts.floors = append(facts.floors, fact)
 	case format.SystemPurges:
@@ -124,6 +129,12 @@ func (facts *diskFacts) belowFloor(r *storedRecord) bool {
 		}
 		return floor.Slots.Has(r.slot) && (floor.All || slices.Contains(floor.Buckets, r.bucket))
 	})
+}
+
+// lostItsNotice reports whether a record is valid only because the release of its shard has vanished from a volume that
+// is still there. ais removes such a notice only with its volume, so damage has done that.
+func (d *diskImage) lostItsNotice(r *storedRecord) bool {
+	return r.in.Coded() && r.lsn <= d.ever.gone[r.in] && slices.Contains(d.volumes, d.ever.notices[r.in])
 }
 
 // hasPurged reports whether the disk has recorded that a tombstone may go.

@@ -70,7 +70,7 @@ type diskReader struct {
 	files   map[string]*storedFile
 	changed bool // since image was made
 	image   *diskImage
-	floors  []*format.System // all that it has seen; rot may have destroyed some since
+	ever    diskFacts // the floors and notices that it has seen; damage may have destroyed some since
 }
 
 func newDiskReader(s *server, d *simulated.Disk, known *catalog) *diskReader {
@@ -111,17 +111,27 @@ func (d *diskReader) read() *diskImage {
 		d.image.server = d.server
 		d.image.dir = d.disk.Dir()
 		d.noteFloors(d.image.facts.floors)
-		d.image.ever = diskFacts{floors: d.floors}
+		d.noteNotices(&d.image.facts)
+		d.image.ever = d.ever
 	}
 	return d.image
 }
 
 func (d *diskReader) noteFloors(floors []*format.System) {
 	for _, floor := range floors {
-		if !slices.ContainsFunc(d.floors, func(known *format.System) bool { return known.LSN == floor.LSN && known.Name == floor.Name }) {
-			d.floors = append(d.floors, floor)
+		if !slices.ContainsFunc(d.ever.floors, func(known *format.System) bool { return known.LSN == floor.LSN && known.Name == floor.Name }) {
+			d.ever.floors = append(d.ever.floors, floor)
 		}
 	}
+}
+
+func (d *diskReader) noteNotices(now *diskFacts) {
+	if d.ever.gone == nil {
+		d.ever.gone = map[ais.VolumeID]ais.LSN{}
+		d.ever.notices = map[ais.VolumeID]ais.VolumeID{}
+	}
+	maps.Copy(d.ever.gone, now.gone)
+	maps.Copy(d.ever.notices, now.notices)
 }
 
 // find returns a record in a volume or location list, valid or not, or nil. Unlike read, it is cheap enough for each write.
