@@ -189,6 +189,49 @@ func TestCopyCountsOnTheDiskThatItMovesTo(t *testing.T) {
 	}
 }
 
+// The source removes a shard as soon as its holder has it, which may be just after the answer.
+func TestShardCountsOnTheNodeThatItMovesTo(t *testing.T) {
+	for name, test := range map[string]struct {
+		complete bool
+		change   func(c *cluster, to ais.NodeID)
+		disk     bool
+		safe     bool
+	}{
+		"the node":           {},
+		"one of its disks":   {disk: true},
+		"a complete set":     {complete: true, safe: true},
+		"in maintenance":     {change: func(c *cluster, to ais.NodeID) { c.setState(to, cmap.Maintenance) }, safe: true},
+		"a full disk":        {change: func(c *cluster, to ais.NodeID) { c.report(to).Disks[1].Room = 0 }, disk: true, safe: true},
+		"a draining disk":    {change: func(c *cluster, to ais.NodeID) { c.report(to).Disks[1].Draining = true }, disk: true, safe: true},
+		"after another left": {complete: true, change: giveSecondShard, safe: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, "aaaa")
+			to := c.holders[0]
+			from := 1 + 2 + 3 + 4 - c.holders[0] - c.holders[1] - c.holders[2]
+			c.report(from).Disks[0].Shards, c.report(to).Disks[0].Shards = c.report(to).Disks[0].Shards, nil
+			if !test.complete {
+				c.report(c.holders[2]).Disks[0].Shards = nil
+			}
+			if test.change != nil {
+				test.change(c, to)
+			}
+			x := nodes(to, to)
+			if test.disk {
+				x = disks(c.report(to).Disks[1].ID)
+			}
+			if got := c.impact(x); got.SafeToStop() != test.safe || got.SafeToDestroy() != test.safe {
+				t.Errorf("safe to stop %v, to destroy %v, want %v: %+v", got.SafeToStop(), got.SafeToDestroy(), test.safe, got)
+			}
+		})
+	}
+}
+
+func giveSecondShard(c *cluster, to ais.NodeID) {
+	holder := c.report(c.holders[1])
+	c.report(to).Disks[0].Shards, holder.Disks[0].Shards = holder.Disks[0].Shards, nil
+}
+
 func TestRepair(t *testing.T) {
 	var slot ais.SlotSet
 	slot.Add(7)
