@@ -11,11 +11,10 @@ import (
 type exposure struct {
 	assessor *Assessor
 	removal  Removal
+	arrivals *arrivals
 	// running counts all targets that answered, and staying leaves out the other nodes in maintenance. Data is
 	// unavailable if either loses it. Only running decides on a loss, because a node in maintenance keeps its data.
 	running, staying comparison
-
-	receivers map[ais.NodeID]int // see Survey.receivers
 
 	shards  Shards // those on the removal
 	unseen  bool   // a part of the removal is out of service, and may hold any shard
@@ -35,7 +34,7 @@ type comparison struct {
 }
 
 func newExposure(a *Assessor, s Survey, x Removal) *exposure {
-	e := &exposure{assessor: a, removal: x, receivers: s.receivers(x), shards: Shards{}, byCount: map[int]exposedSlots{}}
+	e := &exposure{assessor: a, removal: x, arrivals: newArrivals(s, x), shards: Shards{}, byCount: map[int]exposedSlots{}}
 	e.unseen, e.failed = s.unseen(x)
 	for _, r := range s.Reports {
 		for _, d := range r.Disks {
@@ -74,11 +73,11 @@ func (e *exposure) of(b Spec) (unavailable, lost Harm) {
 		lost.Slots = max(lost.Slots, slots.unreadable) // their entries may point into sets that no report names
 	}
 	for _, set := range sets {
-		arriving := e.arriving(set)
+		arriving := e.arrivals.of(set)
 		if e.running.breaks(set, arriving) || e.staying.breaks(set, arriving) {
 			unavailable.Sets += rest.weight(set)
 		}
-		mayHold := e.unseen || len(e.shards.locations(set)) > 0 || arriving > 0
+		mayHold := e.unseen || len(e.shards.locations(set)) > 0 || arriving.most > 0
 		if mayHold && !e.running.leavesReadable(set, arriving) {
 			lost.Sets += rest.weight(set)
 		}
@@ -91,52 +90,13 @@ func (e *exposure) of(b Spec) (unavailable, lost Harm) {
 	return unavailable, lost
 }
 
-func (c comparison) breaks(set ais.SetID, arriving int) bool {
+func (c comparison) breaks(set ais.SetID, arriving arrival) bool {
 	return c.shardsBefore.readable(set) && !c.leavesReadable(set, arriving)
 }
 
-func (c comparison) leavesReadable(set ais.SetID, arriving int) bool {
+func (c comparison) leavesReadable(set ais.SetID, arriving arrival) bool {
 	data, _, _ := set.Shape()
-	return len(c.shardsAfter.locations(set))-arriving >= data
-}
-
-// arriving returns how many more shards of a set the removal may hold at any moment, because they are moving there. A
-// node first passes on those that belong elsewhere.
-func (e *exposure) arriving(set ais.SetID) (count int) {
-	if len(e.receivers) == 0 {
-		return 0
-	}
-	holders := e.running.before.Map.Holders(set)
-	for id, most := range e.receivers {
-		coming, leaving := 0, 0
-		for i, holder := range holders {
-			v := set.Volume(i)
-			if at, ok := e.running.shardsAfter[v]; ok && holder == id && at.Node != id {
-				coming++
-			}
-			if e.shards[v].Node == id && holder != id {
-				leaving++
-			}
-		}
-		count += max(0, min(coming, most)-leaving)
-	}
-	return count
-}
-
-// receivers returns the nodes whose removed disks may get shards, and how many of one set.
-func (s Survey) receivers(x Removal) map[ais.NodeID]int {
-	most := map[ais.NodeID]int{}
-	for _, r := range s.Reports {
-		for _, d := range r.Disks {
-			takes := !d.Offline && !d.Draining && d.Room > 0 && s.inState(r.Node, cmap.Alive)
-			if takes && x.hasNode(r.Node) {
-				most[r.Node] = ais.ShardsMax
-			} else if takes && x.hasDisk(r.Node, d) {
-				most[r.Node]++
-			}
-		}
-	}
-	return most
+	return len(c.shardsAfter.locations(set))-arriving.takes(set, c.shardsAfter) >= data
 }
 
 func (e *exposure) slots(copies int) (exposed exposedSlots) {

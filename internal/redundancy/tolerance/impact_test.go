@@ -201,7 +201,7 @@ func TestShardCountsOnTheNodeThatItMovesTo(t *testing.T) {
 		"one of its disks":   {disk: true},
 		"a complete set":     {complete: true, safe: true},
 		"in maintenance":     {change: func(c *cluster, to ais.NodeID) { c.setState(to, cmap.Maintenance) }, safe: true},
-		"a full disk":        {change: func(c *cluster, to ais.NodeID) { c.report(to).Disks[1].Room = 0 }, disk: true, safe: true},
+		"a full disk":        {change: func(c *cluster, to ais.NodeID) { c.report(to).Disks[1].Room, c.report(to).Disks[1].Ample = 0, 0 }, disk: true, safe: true},
 		"a draining disk":    {change: func(c *cluster, to ais.NodeID) { c.report(to).Disks[1].Draining = true }, disk: true, safe: true},
 		"after another left": {complete: true, change: giveSecondShard, safe: true},
 	} {
@@ -230,6 +230,54 @@ func TestShardCountsOnTheNodeThatItMovesTo(t *testing.T) {
 func giveSecondShard(c *cluster, to ais.NodeID) {
 	holder := c.report(c.holders[1])
 	c.report(to).Disks[0].Shards, holder.Disks[0].Shards = holder.Disks[0].Shards, nil
+}
+
+func TestArrivalsFollowThePlanOfTheMoves(t *testing.T) {
+	move := func(c *cluster, from, to ais.NodeID) {
+		c.report(to).Disks[0].Shards, c.report(from).Disks[0].Shards = c.report(from).Disks[0].Shards, nil
+	}
+	fill := func(r *Report) {
+		for i := range r.Disks {
+			r.Disks[i].Room, r.Disks[i].Ample = 1, 0
+		}
+	}
+	for name, test := range map[string]struct {
+		before func(c *cluster, first, second, third, spare ais.NodeID) Removal
+		harmed bool
+	}{
+		"from a draining disk of the same node": {func(c *cluster, first, _, third, _ ais.NodeID) Removal {
+			c.report(third).Disks[0].Shards = nil
+			c.report(first).Disks[0].Draining = true
+			return disks(c.report(first).Disks[1].ID)
+		}, true},
+		"to a node that the map does not name": {func(c *cluster, first, _, third, spare ais.NodeID) Removal {
+			c.report(third).Disks[0].Shards = nil
+			fill(c.report(first))
+			c.report(first).Disks[0].Draining = true
+			return nodes(spare)
+		}, true},
+		"while one moves between two removed nodes": {func(c *cluster, first, second, _, spare ais.NodeID) Removal {
+			move(c, first, spare)
+			move(c, second, first)
+			return nodes(first, second)
+		}, true},
+		"to a node without room for it": {func(c *cluster, first, _, third, spare ais.NodeID) Removal {
+			c.report(third).Disks[0].Shards = nil
+			move(c, first, spare)
+			fill(c.report(first))
+			return nodes(first)
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, "aaaa")
+			c.Sizes = map[ais.NodeID]*Sizes{1: {Shards: []ShardSize{{Set: c.set, Bytes: 1 << 20}}}}
+			h := c.holders
+			got := c.impact(test.before(c, h[0], h[1], h[2], 1+2+3+4-h[0]-h[1]-h[2]))
+			if got.Unavailable[c.spec.ID].Sets > 0 != test.harmed || got.Lost[c.spec.ID].Sets > 0 != test.harmed {
+				t.Errorf("got unavailable %+v and lost %+v, want harm to the set: %t", got.Unavailable, got.Lost, test.harmed)
+			}
+		})
+	}
 }
 
 func TestRepair(t *testing.T) {
