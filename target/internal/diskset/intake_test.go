@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/volume/format"
 )
@@ -54,7 +55,7 @@ func checkCopyOfParts(t *testing.T, writers volume.Writers, copyPart func(*testi
 	st := runStore(t, disk.NewMem(disk.Options{}))
 	part := func(i uint64) ais.WriteID { return ais.MakeWriteID(2, 1, i+1) }
 	keptAfter := func(pause time.Duration) (kept uint64) {
-		time.Sleep(pause)
+		must(t, flow.Sleep(t.Context(), pause))
 		volume.NewSweep(st).With(writers).DropAbandoned(idle)
 		for i := range uint64(parts) {
 			here, err := st.HasExtent(part(i), 0)
