@@ -18,7 +18,7 @@ const (
 	sweepGarbage = 0.10
 	// sweepSealPatience is how long a sweep waits for writes that are under way in a volume that it closes.
 	sweepSealPatience = 10 * time.Second
-	// sweepIdle is how long a sweep waits to tell an abandoned body from one that is being copied.
+	// sweepIdle is how long a sweep waits to tell an abandoned body from one that is still arriving.
 	sweepIdle = 5 * time.Second
 	// copyPause is how long copies may pause before their unfinished objects have to begin again.
 	copyPause = 5 * time.Minute

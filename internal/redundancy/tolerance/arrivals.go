@@ -15,7 +15,7 @@ type arrivals struct {
 	removal Removal
 	files   map[ais.SetID][]shardFile // nil if no part of the removal can get a shard
 	bytes   map[ais.SetID]int64       // of each shard
-	layout  []spread.Node
+	layout  []spread.Node             // nodes and disks in the order of the reports; of overwrites it for each set
 }
 
 // arrival is what may move onto a removal of one set.
