@@ -193,6 +193,7 @@ func adoptAt(m *mount, records []replica.Record, o volume.AdoptOptions, done fun
 }
 
 func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to member, x *replica.Extent) error {
+	x.Slot = slot
 	if to.at != nil {
 		st, err := to.at.Serving()
 		if err != nil {
@@ -200,7 +201,7 @@ func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to m
 		}
 		return storeExtent(ctx, st, x)
 	}
-	if x.Slot, x.Copies, x.Epoch = slot, uint8(tn.copies()), tn.first; space.PriorityOf(ctx) >= space.Reclaim {
+	if x.Copies, x.Epoch = uint8(tn.copies()), tn.first; space.PriorityOf(ctx) >= space.Reclaim {
 		x.Epoch = replica.EpochOwed
 	}
 	return t.opt.Peers.Extent(ctx, to.node, x)

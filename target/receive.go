@@ -436,7 +436,7 @@ func storeExtent(ctx context.Context, st *volume.Store, x *replica.Extent) (err 
 		err = st.AdoptExtent(ctx, x.Write, x.Record, false)
 	}
 	if err == nil && len(x.Record) > 0 && space.PriorityOf(ctx) >= space.Reclaim { // its record is stamped already
-		volume.NewSweep(st).NoteCopy(x.Write)
+		volume.NewSweep(st).NoteCopy(x.Slot, x.Write)
 	}
 	if err != nil || !x.Last {
 		return err

@@ -17,11 +17,12 @@ import (
 // adoptedWrite is a write whose extents come from another copy.
 type adoptedWrite struct {
 	id ais.WriteID
-	// gone, busy, due, copied, touched and first are guarded by writeTable.mu.
-	gone    bool // out of the table: whoever waited for mu begins anew
-	busy    bool // somebody holds mu, or run or ops is not empty
-	due     bool // its body is complete, and its record should follow at once
-	copied  bool // it comes from a stored object, not from its writer
+	// gone, busy, due, copied, slot, touched and first are guarded by writeTable.mu.
+	gone    bool     // out of the table: whoever waited for mu begins anew
+	busy    bool     // somebody holds mu, or run or ops is not empty
+	due     bool     // its body is complete, and its record should follow at once
+	copied  bool     // it comes from a stored object, not from its writer
+	slot    ais.Slot // of that object
 	touched int64
 	first   arrival
 
@@ -330,8 +331,9 @@ func (s *Store) DropWrite(write ais.WriteID) {
 }
 
 // DropIdleWrites gives up adopted extents that no record refers to and to which nothing was added for some
-// milliseconds.
+// milliseconds. The copied parts of an object are not idle while a further part of it arrives.
 func (s *Store) DropIdleWrites(olderThan int64) {
+	s.writes.touchEarlierParts()
 	s.dropIdle(olderThan, func(ais.WriteID) bool { return true })
 }
 

@@ -136,7 +136,7 @@ func (f *Filler) addExtent(ctx context.Context, extent []byte) error {
 			return err
 		}
 	}
-	NewSweep(f.s).NoteCopy(rec.Write)
+	NewSweep(f.s).NoteCopy(rec.Slot, rec.Write)
 	return nil
 }
 

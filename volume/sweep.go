@@ -46,7 +46,9 @@ func NewSweep(s *Store) Sweep { return Sweep{s: s} }
 func (w Sweep) With(writers Writers) Sweep { return Sweep{w.s, writers} }
 
 // NoteCopy says that an extent of a write has come as part of a stored object, as in a backfill.
-func (w Sweep) NoteCopy(write ais.WriteID) { w.s.writes.noteCopy(write, w.s.opt.clusterNow()) }
+func (w Sweep) NoteCopy(slot ais.Slot, write ais.WriteID) {
+	w.s.writes.noteCopy(slot, write, w.s.opt.clusterNow())
+}
 
 // DropAbandoned gives up the extents that no record names, whose sender has ended, and that have been idle for some
 // time. It reports whether it has left any that are not idle.

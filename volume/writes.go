@@ -119,12 +119,31 @@ func (t *writeTable) expect(w ais.WriteID, now int64) {
 }
 
 // noteCopy notes that an extent of a write comes as part of a stored object.
-func (t *writeTable) noteCopy(w ais.WriteID, now int64) {
+func (t *writeTable) noteCopy(slot ais.Slot, w ais.WriteID, now int64) {
 	a := t.adopt(w, now)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	a.copied = true
+	a.slot = slot
 	t.lastCopy = now
+}
+
+// touchEarlierParts makes each copied write as recent as the newest one of its slot. Only the record of a multipart
+// object tells which writes belong together, and it comes last.
+func (t *writeTable) touchEarlierParts() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	var copied []*adoptedWrite
+	newest := map[ais.Slot]int64{}
+	for _, st := range t.m {
+		if a := st.adopted; a != nil && a.copied {
+			copied = append(copied, a)
+			newest[a.slot] = max(newest[a.slot], a.touched)
+		}
+	}
+	for _, a := range copied {
+		a.touched = newest[a.slot]
+	}
 }
 
 // copyOf reports whether a write is copied, and when an extent of any such write last came.

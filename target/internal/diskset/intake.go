@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume"
+	"github.com/ais/ais/volume/format"
 )
 
 // Gain counts copied entries and parts, and their bytes as clients sent them.
@@ -145,12 +146,13 @@ func bringExtents(ctx context.Context, store *volume.Store, w volume.WriteRange,
 		if err != nil {
 			return err
 		}
-		if volume.IsReference(extent) {
+		head, _, err := format.DecodeHead(extent, 0, 0)
+		if err == nil && head.Type == format.TypeReference {
 			coded.add(store, 0, [][]byte{extent})
 		} else if err := store.AdoptExtent(ctx, w.Write, extent, cold); err != nil {
 			return err
 		}
-		volume.NewSweep(store).NoteCopy(w.Write)
+		volume.NewSweep(store).NoteCopy(head.Slot, w.Write)
 	}
 	return coded.store(ctx)
 }

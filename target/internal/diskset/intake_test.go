@@ -18,30 +18,34 @@ type allEnded bool
 
 func (ended allEnded) Ended(ais.WriteID) bool { return bool(ended) }
 
-func onlyExtent(w ais.WriteID) []byte {
+func onlyExtent(slot ais.Slot, w ais.WriteID) []byte {
 	payload := make([]byte, ais.BlockSize)
-	head := format.AppendHead(nil, &format.Record{Type: format.TypeExtent, Bucket: 1, Key: []byte("key"), Write: w,
+	head := format.AppendHead(nil, &format.Record{Type: format.TypeExtent, Slot: slot, Bucket: 1, Key: []byte("key"), Write: w,
 		Stored: ais.BlockSize, Logical: ais.BlockSize, PayloadHash: format.HashBlock(payload)})
 	format.Place(head, 0, 0, 0)
 	return append(head, payload...)
 }
 
+// partCopier copies a part of one extent to a store.
+type partCopier func(*testing.T, *volume.Store, ais.Slot, ais.WriteID)
+
+var partCopiers = map[string]partCopier{
+	"intake": func(t *testing.T, st *volume.Store, slot ais.Slot, w ais.WriteID) {
+		read := func(ais.WriteID, uint32) ([]byte, error) { return onlyExtent(slot, w), nil }
+		must(t, BringWrites(t.Context(), st, []volume.WriteRange{{Write: w, Extents: 1}}, true, read))
+	},
+	"pre-copy": func(t *testing.T, st *volume.Store, slot ais.Slot, w ais.WriteID) {
+		f := volume.NewFiller(st)
+		_, err := f.Add(t.Context(), [][]byte{onlyExtent(slot, w)}, nil)
+		must(t, err)
+		_, err = f.Commit(t.Context())
+		must(t, err)
+	},
+}
+
 // The record of a multipart object follows its last part, and does not come at all if the object is deleted meanwhile.
 func TestCopiedExtentsWaitForTheirRecordAsLongAsTheCopyGoesOn(t *testing.T) {
-	ways := map[string]func(*testing.T, *volume.Store, ais.WriteID) error{
-		"intake": func(t *testing.T, st *volume.Store, w ais.WriteID) error {
-			read := func(ais.WriteID, uint32) ([]byte, error) { return onlyExtent(w), nil }
-			return BringWrites(t.Context(), st, []volume.WriteRange{{Write: w, Extents: 1}}, true, read)
-		},
-		"pre-copy": func(t *testing.T, st *volume.Store, w ais.WriteID) error {
-			f := volume.NewFiller(st)
-			_, err := f.Add(t.Context(), [][]byte{onlyExtent(w)}, nil)
-			must(t, err)
-			_, err = f.Commit(t.Context())
-			return err
-		},
-	}
-	for name, copyPart := range ways {
+	for name, copyPart := range partCopiers {
 		for _, ended := range []allEnded{false, true} {
 			t.Run(fmt.Sprintf("%s, writer ended %t", name, ended), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { checkCopyOfParts(t, ended, copyPart) })
@@ -50,27 +54,40 @@ func TestCopiedExtentsWaitForTheirRecordAsLongAsTheCopyGoesOn(t *testing.T) {
 	}
 }
 
-func checkCopyOfParts(t *testing.T, writers volume.Writers, copyPart func(*testing.T, *volume.Store, ais.WriteID) error) {
-	const idle, between, parts = 5 * time.Second, 4 * time.Minute, 5 // idle is that of a requested vacuum
+func checkCopyOfParts(t *testing.T, writers volume.Writers, copyPart partCopier) {
+	const (
+		idle           = 5 * time.Second // that of a requested vacuum
+		between, parts = 4 * time.Minute, 5
+		idleMost       = 2*between + time.Minute // stands for the day, which the whole copy exceeds
+	)
 	st := runStore(t, disk.NewMem(disk.Options{}))
+	holds := func(w ais.WriteID) bool {
+		here, err := st.HasExtent(w, 0)
+		must(t, err)
+		return here
+	}
 	part := func(i uint64) ais.WriteID { return ais.MakeWriteID(2, 1, i+1) }
 	keptAfter := func(pause time.Duration) (kept uint64) {
 		must(t, flow.Sleep(t.Context(), pause))
+		st.DropIdleWrites(idleMost.Milliseconds())
 		volume.NewSweep(st).With(writers).DropAbandoned(idle)
 		for i := range uint64(parts) {
-			here, err := st.HasExtent(part(i), 0)
-			must(t, err)
-			if here {
+			if holds(part(i)) {
 				kept++
 			}
 		}
 		return kept
 	}
+	abandoned := part(parts)
+	copyPart(t, st, 1, abandoned)
 	for i := range uint64(parts) {
-		must(t, copyPart(t, st, part(i)))
+		copyPart(t, st, 2, part(i))
 		if got := keptAfter(between); got != i+1 {
 			t.Fatalf("%d of the first %d parts are kept", got, i+1)
 		}
+	}
+	if holds(abandoned) {
+		t.Error("the copy keeps an abandoned extent of another slot")
 	}
 	if got := keptAfter(between); got != 0 {
 		t.Errorf("%d parts are kept after the copy, want none", got)
