@@ -153,6 +153,14 @@ func (b *backlog) size() (due, moving int, unsure bool) {
 	return len(b.due) + b.unlisted, b.moving, len(b.unsure) > 0 || b.forgotten || b.paused != 0
 }
 
+// lists reports whether a set is due, or is to be reviewed again, as while a target is away.
+func (b *backlog) lists(set ais.SetID) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	_, due := b.due[set]
+	return due || b.unsure[set]
+}
+
 // examples returns up to limit sets that are due.
 func (b *backlog) examples(limit int) (sets []ais.SetID) {
 	b.mu.Lock()

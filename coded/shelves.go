@@ -411,7 +411,10 @@ func (s *Sets) levelShelf(ctx context.Context, shelf Shelf, interrupted func() b
 
 // levelSome reports whether there was a shard to move.
 func (s *Sets) levelSome(ctx context.Context, sets []ais.SetID, interrupted func() bool) bool {
-	sets = slices.DeleteFunc(sets, func(set ais.SetID) bool { return len(s.misplaced(set, spread.Level, forLevelling)) == 0 })
+	sets = slices.DeleteFunc(sets, func(set ais.SetID) bool {
+		// ok-to-stop foresees every move but these, so they wait while a set may have no shard to spare.
+		return s.backlog.lists(set) || len(s.misplaced(set, spread.Level, forLevelling)) == 0
+	})
 	s.sortByAge(sets)
 	move := func(set ais.SetID) error { return s.settleHere(ctx, set, spread.Level, forLevelling) }
 	if _, err := s.transfer(ctx, localSlots, sets, interrupted, move); err != nil && ctx.Err() == nil {

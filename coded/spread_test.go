@@ -249,6 +249,20 @@ func TestShardsSpreadByThemselves(t *testing.T) {
 	})
 }
 
+// A survey cannot foresee balancing, so it would allow the removal of a disk that a degraded set is about to need.
+func TestIncompleteSetsAreNotBalanced(t *testing.T) {
+	maintained(t, []int{1, 1, 1, 1, 1, 1}, func(t *testing.T, n *town, pass func(time.Duration)) {
+		n.encodeMany(10, bodies(1, 4, shard.Align))
+		n.nodes[2].stop()
+		n.setState(2, cmap.Down)
+		n.attach(1)
+		pass(time.Minute)
+		if got := n.nodes[1].Holdings(); got[1].Shards != 0 {
+			t.Errorf("got %v, want no shard on the new disk", got)
+		}
+	})
+}
+
 // TestShardMovesOnlyOnceItsCopyIsDurable fails each change to the new disk in turn, and restarts the node.
 func TestShardMovesOnlyOnceItsCopyIsDurable(t *testing.T) {
 	for failing, failed := 1, true; failed; failing++ {
