@@ -23,7 +23,7 @@ import (
 
 const (
 	surveyMax   = 2 * time.Second        // the wait for all targets
-	sizesMax    = 700 * time.Millisecond // and for their sizes, on which no decision rests
+	sizesMax    = 700 * time.Millisecond // and for their sizes, without which any room seems enough for a shard
 	censusMax   = 3 * time.Second        // and for a census, which then goes on
 	surveyTries = 3                      // a survey is repeated if the map changes meanwhile
 	surveyAgain = 100 * time.Millisecond // after this pause

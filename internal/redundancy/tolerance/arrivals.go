@@ -26,7 +26,7 @@ type arrival struct {
 
 func newArrivals(s Survey, x Removal) *arrivals {
 	a := &arrivals{survey: s, removal: x}
-	if slices.ContainsFunc(x.involved(), func(id ais.NodeID) bool { return s.inState(id, cmap.Alive) }) {
+	if slices.ContainsFunc(x.involved(), func(id ais.NodeID) bool { return s.report(id) != nil }) {
 		a.files = s.shardFiles()
 		a.bytes = indexSizes(s.Sizes).shards
 		a.layout = s.emptyLayout()
@@ -41,46 +41,79 @@ func (a *arrivals) of(set ais.SetID) (all arrival) {
 	}
 	s.layOut(a.layout, files, a.bytes[set])
 	holders := spread.Place(s.Map, set, a.layout).Holders
-	var present uint32
-	for _, f := range files {
-		present |= 1 << f.shard
-	}
 	for i, r := range s.Reports {
-		one := a.onNode(r, a.layout[i].Disks, holders, present)
-		all.shards |= one.shards
-		all.most += one.most
+		if !a.hasRoom(r, a.layout[i].Disks) {
+			continue
+		}
+		all.add(betweenDisks(a.layout[i].Disks, a.bytes[set]))
+		if s.inState(r.Node, cmap.Alive) {
+			all.add(a.fromOtherNodes(r, a.layout[i].Disks, holders, files))
+		}
 	}
 	return all
 }
 
-// onNode is the arrival on the removed disks of one node.
-func (a *arrivals) onNode(r *Report, disks []spread.Disk, holders []ais.NodeID, present uint32) arrival {
-	var held, kept, assigned uint32
-	receivers := 0
+// hasRoom reports whether a removed disk of a node can take a shard. It may then get any that moves to that node or in it.
+func (a *arrivals) hasRoom(r *Report, disks []spread.Disk) bool {
 	for i, d := range disks {
+		if a.removal.hasDisk(r.Node, r.Disks[i]) && !d.Leaving && (r.Older || d.Room != spread.Full) {
+			return true
+		}
+	}
+	return false
+}
+
+// betweenDisks returns the shards that a node is to put on another of its disks.
+func betweenDisks(disks []spread.Disk, shardBytes int64) (moving arrival) {
+	var held uint32
+	for _, d := range disks {
 		held |= d.Shards
-		if d.Leaving {
-			continue
-		}
-		kept |= d.Shards
-		if d.Room != spread.Full && a.removal.hasDisk(r.Node, r.Disks[i]) {
-			receivers++
+	}
+	for shard := range bits.Len32(held) {
+		if at := spread.Keep(disks, shard, shardBytes); at >= 0 && disks[at].Shards>>shard&1 == 0 {
+			moving.add(arrival{shards: 1 << shard, most: 1})
 		}
 	}
-	if receivers == 0 || !a.survey.inState(r.Node, cmap.Alive) {
-		return arrival{}
-	}
+	return moving
+}
+
+// fromOtherNodes returns the shards that are to move to a node. It never gets more than it ends up with, so each that
+// leaves the removal before makes up for one.
+func (a *arrivals) fromOtherNodes(r *Report, disks []spread.Disk, holders []ais.NodeID, files []shardFile) arrival {
+	var lacking, present, leaving uint32
 	for shard, id := range holders {
 		if id == r.Node {
-			assigned |= 1 << shard
+			lacking |= 1 << shard
 		}
 	}
-	coming := assigned & present &^ kept
-	most := receivers
-	if a.removal.hasNode(r.Node) { // a node never gets more shards than it ends up with
-		most = max(0, bits.OnesCount32(assigned)-bits.OnesCount32(held))
+	for _, f := range files {
+		present |= 1 << f.shard
 	}
+	for i, d := range disks {
+		if a.removal.hasDisk(r.Node, r.Disks[i]) {
+			leaving |= d.Shards
+		}
+		lacking &^= d.Shards
+	}
+	for _, f := range files {
+		at := a.survey.Reports[f.report]
+		if f.shard < len(holders) && holders[f.shard] == at.Node && (at == r || !a.remains(at, f.disk)) {
+			leaving &^= 1 << f.shard
+		}
+	}
+	coming := lacking & present
+	most := max(0, bits.OnesCount32(lacking)-bits.OnesCount32(leaving))
 	return arrival{shards: coming, most: min(most, bits.OnesCount32(coming))}
+}
+
+// remains reports whether a disk is outside the removal, and on a node that is not about to stop.
+func (a *arrivals) remains(r *Report, disk int) bool {
+	return a.survey.inState(r.Node, cmap.Alive) && !a.removal.hasDisk(r.Node, r.Disks[disk])
+}
+
+func (a *arrival) add(more arrival) {
+	a.shards |= more.shards
+	a.most += more.most
 }
 
 // takes returns how many of the shards outside the removal may be inside it at one moment.

@@ -267,6 +267,30 @@ func TestArrivalsFollowThePlanOfTheMoves(t *testing.T) {
 			fill(c.report(first))
 			return nodes(first)
 		}, false},
+		"from a closed disk of the same node": {func(c *cluster, first, _, third, _ ais.NodeID) Removal {
+			c.report(third).Disks[0].Shards = nil
+			closed := &c.report(first).Disks[0]
+			closed.Closed, closed.Room, closed.Ample = true, 0, 0
+			return disks(c.report(first).Disks[1].ID)
+		}, true},
+		"within a node in maintenance": {func(c *cluster, first, _, third, _ ais.NodeID) Removal {
+			c.report(third).Disks[0].Shards = nil
+			c.report(first).Disks[0].Draining = true
+			c.setState(first, cmap.Maintenance)
+			return disks(c.report(first).Disks[1].ID)
+		}, true},
+		"to a node of an older release": {func(c *cluster, first, _, third, spare ais.NodeID) Removal {
+			c.report(third).Disks[0].Shards = nil
+			move(c, first, spare)
+			older := c.report(first)
+			older.Older, older.Disks = true, []Disk{{}}
+			return nodes(first)
+		}, true},
+		"to a disk that another must leave first": {func(c *cluster, first, second, _, spare ais.NodeID) Removal {
+			move(c, first, spare)
+			move(c, second, first)
+			return disks(c.report(first).Disks[0].ID)
+		}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, "aaaa")
@@ -361,5 +385,39 @@ func TestDiskThatLeftBeforeItsMirrorFailedMayHoldTheLastCopy(t *testing.T) {
 		if got := c.impact(disks(12)); got.SafeToDestroy() != drained {
 			t.Errorf("drained %v: %+v is lost", drained, got.Lost)
 		}
+	}
+}
+
+// newWideCluster has one set of 4+2, on the first disks of its holders.
+func newWideCluster(t *testing.T, zones string) *cluster {
+	c := newCluster(t, zones)
+	c.set, c.spec.Policy = ais.MakeSetID(1, 4, 2), ais.Policy{Copies: 2, Data: 4, Parity: 2}
+	for _, r := range c.Reports {
+		r.Sets[c.spec.ID], r.Disks[0].Shards = []ais.SetID{c.set}, nil
+	}
+	c.holders = c.Map.Holders(c.set)
+	for shard, id := range c.holders {
+		c.report(id).Disks[0].Shards = append(c.report(id).Disks[0].Shards, c.set.Volume(shard))
+	}
+	return c
+}
+
+func TestSecondCopyThatLeavesMakesUpForNoArrival(t *testing.T) {
+	c := newWideCluster(t, "aaaaaa")
+	first, second, last := c.report(c.holders[0]), c.report(c.holders[1]), c.report(c.holders[5])
+	last.Disks[0].Shards = first.Disks[0].Shards
+	first.Disks[0].Shards = second.Disks[0].Shards
+	if got := c.impact(nodes(first.Node, second.Node)); got.Lost[c.spec.ID].Sets != 1 {
+		t.Errorf("got lost %+v, want the set", got.Lost)
+	}
+}
+
+func TestTwoShardsMayArriveOnOneDisk(t *testing.T) {
+	c := newWideCluster(t, "aaa")
+	c.report(2).Disks[0].Shards = c.report(2).Disks[0].Shards[:1]
+	c.report(1).Disks[0].Draining = true
+	c.report(1).Disks = append(c.report(1).Disks, Disk{ID: 12, Filesystem: 2}) // full
+	if got := c.impact(disks(c.report(1).Disks[1].ID)); got.Lost[c.spec.ID].Sets != 1 {
+		t.Errorf("got lost %+v, want the set", got.Lost)
 	}
 }

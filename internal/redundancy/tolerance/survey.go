@@ -12,7 +12,7 @@ type Survey struct {
 	Map     *cmap.Map
 	Reports []*Report             // of the targets that answered
 	Voters  map[ais.NodeID]bool   // all that vote, and whether each answered; needed only for a Removal
-	Sizes   map[ais.NodeID]*Sizes // needed only for the bytes of a Repair
+	Sizes   map[ais.NodeID]*Sizes // for the bytes of a Repair, and the room that a moving shard needs
 
 	Question Question // that the reports answer
 	Rest     *Rest    // nil if they list all sets
