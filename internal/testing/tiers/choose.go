@@ -87,8 +87,12 @@ func (s *Suite) checks(file string) bool {
 
 // concernsAll reports whether a file is in a shared area, or is a part of the integration tests that no suite claims.
 func (t *Table) concernsAll(file string) bool {
-	claimed := slices.ContainsFunc(t.Suites, func(s *Suite) bool { return s.checks(file) })
-	return inAreas(t.shared, file) || strings.HasPrefix(file, "integration/") && !claimed
+	return inAreas(t.shared, file) || strings.HasPrefix(file, "integration/") && !t.claims(file)
+}
+
+// claims reports whether any suite checks a file.
+func (t *Table) claims(file string) bool {
+	return slices.ContainsFunc(t.Suites, func(s *Suite) bool { return s.checks(file) })
 }
 
 // inAreas ignores unit tests, because they are no part of the binary.

@@ -100,9 +100,13 @@ func choose(ctx context.Context, table *tiers.Table, base, budget string) (run [
 	if err != nil {
 		return nil, err
 	}
+	reached, err := repository.WithImporters(ctx, table, changed)
+	if err != nil {
+		return nil, err
+	}
 	var left []tiers.Verdict
-	explain("Suites for %d changed files, within %d s:", len(changed), seconds)
-	for _, v := range table.Choose(changed, head, seconds) {
+	explain("Suites for %d changed files, and %d that count as changed by their imports, within %d s:", len(changed), len(reached)-len(changed), seconds)
+	for _, v := range table.Choose(reached, head, seconds) {
 		if !v.Run {
 			left = append(left, v)
 			continue
