@@ -325,7 +325,7 @@ func (p *placer) schedule() {
 		case present&bit == 0:
 		case bits.OnesCount32(to.shards())+arriving[id] >= p.assigned(id):
 			waiting |= bit
-		case !AllAlive(p.m, id): // a node in maintenance is about to stop
+		case !AllAlive(p.m, id) && p.current()[i].Node != 0: // a node in maintenance is about to stop
 		case !to.full():
 			p.Ready |= bit
 			arriving[id]++

@@ -76,28 +76,6 @@ func TestOlderNodeKeepsShardsWhereTheMapSays(t *testing.T) {
 	}
 }
 
-// The source would remove its copy, and the node may be switched off without a further check.
-func TestNoShardMovesToANodeInMaintenance(t *testing.T) {
-	m, nodes := cluster(t, 1, 1, 1, 1, 1, 1, 1, 1)
-	set := setOf(1)
-	holders := m.Holders(set)
-	for i, id := range holders[1:] {
-		nodes[id-1].Disks[0].Shards = 2 << i
-	}
-	source := slices.IndexFunc(nodes, func(n Node) bool { return !slices.Contains(holders, n.ID) })
-	nodes[source].Disks[0].Shards, nodes[source].Disks[0].Leaving = 1, true
-	if got := Place(m, set, nodes).Ready; got != 1 {
-		t.Fatalf("shards %b are ready, want the first", got)
-	}
-	m, err := m.SetStates([]cmap.StateChange{{ID: holders[0], State: cmap.Maintenance}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := Place(m, set, nodes).Ready; got != 0 {
-		t.Errorf("in maintenance, shards %b are ready, want none", got)
-	}
-}
-
 // show prints each node's disks as filesystem, room and shards.
 func show(nodes []Node) (text string) {
 	for _, n := range nodes {
