@@ -41,14 +41,20 @@ func (a *arrivals) of(set ais.SetID) (all arrival) {
 	}
 	s.layOut(a.layout, files, a.bytes[set])
 	holders := spread.Place(s.Map, set, a.layout).Holders
+	var credited uint32
 	for i, r := range s.Reports {
-		if !a.hasRoom(r, a.layout[i].Disks) {
+		disks := a.layout[i].Disks
+		if !a.hasRoom(r, disks) {
 			continue
 		}
-		all.add(betweenDisks(a.layout[i].Disks, a.bytes[set]))
-		if s.inState(r.Node, cmap.Alive) {
-			all.add(a.fromOtherNodes(r, a.layout[i].Disks, holders, files))
-		}
+		// A node never gets more shards than it ends up with, so each that leaves the removal first makes up for one.
+		lacking := lackedBy(a.layout[i], holders)
+		leaving := a.leaving(r, holders, files) &^ credited
+		credited |= leaving
+		coming := lacking & a.sentTo(r, files)
+		most := max(0, bits.OnesCount32(lacking)-bits.OnesCount32(leaving))
+		all.add(arrival{shards: coming, most: min(most, bits.OnesCount32(coming))})
+		all.add(betweenDisks(disks, a.bytes[set]))
 	}
 	return all
 }
@@ -63,52 +69,75 @@ func (a *arrivals) hasRoom(r *Report, disks []spread.Disk) bool {
 	return false
 }
 
-// betweenDisks returns the shards that a node is to put on another of its disks.
-func betweenDisks(disks []spread.Disk, shardBytes int64) (moving arrival) {
-	var held uint32
-	for _, d := range disks {
-		held |= d.Shards
-	}
-	for shard := range bits.Len32(held) {
-		if at := spread.Keep(disks, shard, shardBytes); at >= 0 && disks[at].Shards>>shard&1 == 0 {
-			moving.add(arrival{shards: 1 << shard, most: 1})
-		}
-	}
-	return moving
-}
-
-// fromOtherNodes returns the shards that are to move to a node. It never gets more than it ends up with, so each that
-// leaves the removal before makes up for one.
-func (a *arrivals) fromOtherNodes(r *Report, disks []spread.Disk, holders []ais.NodeID, files []shardFile) arrival {
-	var lacking, present, leaving uint32
+// lackedBy returns the shards that are assigned to a node, and on none of its disks.
+func lackedBy(n spread.Node, holders []ais.NodeID) (lacking uint32) {
 	for shard, id := range holders {
-		if id == r.Node {
+		if id == n.ID {
 			lacking |= 1 << shard
 		}
 	}
-	for _, f := range files {
-		present |= 1 << f.shard
-	}
-	for i, d := range disks {
-		if a.removal.hasDisk(r.Node, r.Disks[i]) {
-			leaving |= d.Shards
-		}
-		lacking &^= d.Shards
-	}
-	for _, f := range files {
-		at := a.survey.Reports[f.report]
-		if f.shard < len(holders) && holders[f.shard] == at.Node && (at == r || !a.remains(at, f.disk)) {
-			leaving &^= 1 << f.shard
-		}
-	}
-	coming := lacking & present
-	most := max(0, bits.OnesCount32(lacking)-bits.OnesCount32(leaving))
-	return arrival{shards: coming, most: min(most, bits.OnesCount32(coming))}
+	return lacking &^ shardsOn(n.Disks)
 }
 
-// remains reports whether a disk is outside the removal, and on a node that is not about to stop.
-func (a *arrivals) remains(r *Report, disk int) bool {
-	return a.survey.inState(r.Node, cmap.Alive) && !a.removal.hasDisk(r.Node, r.Disks[disk])
+func shardsOn(disks []spread.Disk) (all uint32) {
+	for _, d := range disks {
+		all |= d.Shards
+	}
+	return all
+}
+
+// sentTo returns the shards that would be sent to a node if they were its own. One in maintenance gets only those that
+// cannot stay where they are.
+func (a *arrivals) sentTo(r *Report, files []shardFile) uint32 {
+	var present, staying uint32
+	for _, f := range files {
+		present |= 1 << f.shard
+		if !a.survey.leaving(f) {
+			staying |= 1 << f.shard
+		}
+	}
+	if a.survey.inState(r.Node, cmap.Alive) {
+		return present
+	}
+	return present &^ staying
+}
+
+// leaving returns the shards on the removed disks of a node that belong elsewhere. It omits a second copy whose other
+// one is removed or in maintenance too, because the set gains nothing when that goes.
+func (a *arrivals) leaving(r *Report, holders []ais.NodeID, files []shardFile) uint32 {
+	var here, useless uint32
+	for _, f := range files {
+		at := a.survey.Reports[f.report]
+		removed := a.removal.hasDisk(at.Node, at.Disks[f.disk])
+		if at == r && removed {
+			here |= 1 << f.shard
+		}
+		atHolder := f.shard < len(holders) && holders[f.shard] == at.Node
+		if atHolder && (removed || !a.survey.inState(at.Node, cmap.Alive)) {
+			useless |= 1 << f.shard
+		}
+	}
+	return here &^ useless
+}
+
+// betweenDisks returns the shards that a node is to put on another of its disks. Any of them may go first, and so make
+// the move of another needless.
+func betweenDisks(disks []spread.Disk, shardBytes int64) (moving arrival) {
+	after := slices.Clone(disks)
+	for shard := range bits.Len32(shardsOn(disks)) {
+		bit := uint32(1) << shard
+		if to := spread.Keep(disks, shard, shardBytes); to >= 0 && disks[to].Shards&bit == 0 {
+			moving.shards |= bit
+		}
+		if to := spread.Keep(after, shard, shardBytes); to >= 0 && after[to].Shards&bit == 0 {
+			for i := range after {
+				after[i].Shards &^= bit
+			}
+			after[to].Shards |= bit
+			moving.most++
+		}
+	}
+	return moving
 }
 
 func (a *arrival) add(more arrival) {

@@ -11,7 +11,6 @@ import (
 type exposure struct {
 	assessor *Assessor
 	removal  Removal
-	arrivals *arrivals
 	// running counts all targets that answered, and staying leaves out the other nodes in maintenance. Data is
 	// unavailable if either loses it. Only running decides on a loss, because a node in maintenance keeps its data.
 	running, staying comparison
@@ -31,10 +30,11 @@ type exposedSlots struct {
 type comparison struct {
 	before, after             Survey
 	shardsBefore, shardsAfter Shards
+	arrivals                  *arrivals
 }
 
 func newExposure(a *Assessor, s Survey, x Removal) *exposure {
-	e := &exposure{assessor: a, removal: x, arrivals: newArrivals(s, x), shards: Shards{}, byCount: map[int]exposedSlots{}}
+	e := &exposure{assessor: a, removal: x, shards: Shards{}, byCount: map[int]exposedSlots{}}
 	e.unseen, e.failed = s.unseen(x)
 	for _, r := range s.Reports {
 		for _, d := range r.Disks {
@@ -43,13 +43,13 @@ func newExposure(a *Assessor, s Survey, x Removal) *exposure {
 			}
 		}
 	}
-	e.running = e.compare(s)
-	e.staying = e.compare(s.staying(x.involved()...))
+	e.running = e.compare(s, newArrivals(s, x))
+	e.staying = e.compare(s.staying(x.involved()...), newArrivals(s, s.withMaintenance(x)))
 	return e
 }
 
-func (e *exposure) compare(s Survey) comparison {
-	c := comparison{before: s, after: s.without(e.removal), shardsBefore: Locate(s.Reports)}
+func (e *exposure) compare(s Survey, arriving *arrivals) comparison {
+	c := comparison{before: s, after: s.without(e.removal), shardsBefore: Locate(s.Reports), arrivals: arriving}
 	c.shardsAfter = Locate(c.after.Reports)
 	for v := range e.shards {
 		delete(c.shardsAfter, v) // a second copy is the rest of a move, and may be removed at any moment
@@ -73,8 +73,8 @@ func (e *exposure) of(b Spec) (unavailable, lost Harm) {
 		lost.Slots = max(lost.Slots, slots.unreadable) // their entries may point into sets that no report names
 	}
 	for _, set := range sets {
-		arriving := e.arrivals.of(set)
-		if e.running.breaks(set, arriving) || e.staying.breaks(set, arriving) {
+		arriving := e.running.arrivals.of(set)
+		if e.running.breaks(set, arriving) || e.staying.breaks(set, e.staying.arrivals.of(set)) {
 			unavailable.Sets += rest.weight(set)
 		}
 		mayHold := e.unseen || len(e.shards.locations(set)) > 0 || arriving.most > 0

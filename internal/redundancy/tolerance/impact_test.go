@@ -279,6 +279,13 @@ func TestArrivalsFollowThePlanOfTheMoves(t *testing.T) {
 			c.setState(first, cmap.Maintenance)
 			return disks(c.report(first).Disks[1].ID)
 		}, true},
+		"from a draining disk to a node in maintenance": {func(c *cluster, first, _, third, spare ais.NodeID) Removal {
+			c.report(third).Disks[0].Shards = nil
+			move(c, first, spare)
+			c.report(spare).Disks[0].Draining = true
+			c.setState(first, cmap.Maintenance)
+			return nodes(first)
+		}, true},
 		"to a node of an older release": {func(c *cluster, first, _, third, spare ais.NodeID) Removal {
 			c.report(third).Disks[0].Shards = nil
 			move(c, first, spare)
@@ -418,6 +425,46 @@ func TestTwoShardsMayArriveOnOneDisk(t *testing.T) {
 	c.report(1).Disks[0].Draining = true
 	c.report(1).Disks = append(c.report(1).Disks, Disk{ID: 12, Filesystem: 2}) // full
 	if got := c.impact(disks(c.report(1).Disks[1].ID)); got.Lost[c.spec.ID].Sets != 1 {
+		t.Errorf("got lost %+v, want the set", got.Lost)
+	}
+}
+
+func TestShardCountsOnAnotherNodeInMaintenance(t *testing.T) {
+	c := newCluster(t, "aaaa")
+	first := c.report(c.holders[0])
+	spare := c.report(1 + 2 + 3 + 4 - c.holders[0] - c.holders[1] - c.holders[2])
+	spare.Disks[0].Shards, first.Disks[0].Shards = first.Disks[0].Shards, nil
+	c.setState(first.Node, cmap.Maintenance)
+	if got := c.impact(nodes(c.holders[1])); got.Unavailable[c.spec.ID].Sets != 0 {
+		t.Errorf("while the shard stays, got unavailable %+v, want no set", got.Unavailable)
+	}
+	spare.Disks[0].Draining = true
+	if got := c.impact(nodes(c.holders[1])); got.Unavailable[c.spec.ID].Sets != 1 || got.Lost[c.spec.ID].Sets != 0 {
+		t.Errorf("got unavailable %+v and lost %+v, want the set unavailable and not lost", got.Unavailable, got.Lost)
+	}
+}
+
+func TestNewDiskOfACrowdedNodeGetsOneShard(t *testing.T) {
+	c := newWideCluster(t, "a")
+	r := c.report(1)
+	all := r.Disks[0].Shards
+	r.Disks[0].Shards, r.Disks[1].Shards = all[:2], all[2:4]
+	r.Disks = append(r.Disks, Disk{ID: 12, Filesystem: 2, Room: 1 << 30, Ample: 1 << 30, Shards: all[4:]},
+		Disk{ID: 13, Filesystem: 3, Room: 1 << 30, Ample: 1 << 30})
+	if got := c.impact(disks(13)); got.Lost[c.spec.ID].Sets != 0 {
+		t.Errorf("got lost %+v, want no set", got.Lost)
+	}
+}
+
+func TestShardWithTwoStrayCopiesMakesUpForOneArrival(t *testing.T) {
+	c := newWideCluster(t, "aaaaaaaa")
+	first, second := c.report(c.holders[0]), c.report(c.holders[1])
+	spare := slices.DeleteFunc(slices.Clone(c.Reports), func(r *Report) bool { return slices.Contains(c.holders, r.Node) })
+	spare[0].Disks[0].Shards, spare[1].Disks[0].Shards = first.Disks[0].Shards, second.Disks[0].Shards
+	first.Disks[0].Shards = []ais.VolumeID{c.set.Volume(2)}
+	second.Disks[0].Shards = first.Disks[0].Shards
+	c.report(c.holders[5]).Disks[0].Shards = nil
+	if got := c.impact(nodes(first.Node, second.Node)); got.Lost[c.spec.ID].Sets != 1 {
 		t.Errorf("got lost %+v, want the set", got.Lost)
 	}
 }
