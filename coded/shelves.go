@@ -357,7 +357,12 @@ func (s *Sets) verifyAt(ctx context.Context, holder ais.NodeID, v ais.VolumeID) 
 
 // level moves shards between the disks here until these hold them in proportion to their size. It gives way to all
 // other work, and at the given time. It reports whether it has come to the end.
+//
+// ok-to-stop foresees every move but these, so none is made for a set that may lack a shard.
 func (s *Sets) level(ctx context.Context, until time.Time) bool {
+	if !calm(s.opt.Map()) || s.backlog.overflowed(true) { // the backlog does not list all such sets
+		return false
+	}
 	shelves := *s.shelves.Load()
 	for _, shelf := range shelves {
 		shelf.Folder.Measure()
@@ -412,7 +417,6 @@ func (s *Sets) levelShelf(ctx context.Context, shelf Shelf, interrupted func() b
 // levelSome reports whether there was a shard to move.
 func (s *Sets) levelSome(ctx context.Context, sets []ais.SetID, interrupted func() bool) bool {
 	sets = slices.DeleteFunc(sets, func(set ais.SetID) bool {
-		// ok-to-stop foresees every move but these, so they wait while a set may have no shard to spare.
 		return s.backlog.lists(set) || len(s.misplaced(set, spread.Level, forLevelling)) == 0
 	})
 	s.sortByAge(sets)

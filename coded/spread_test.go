@@ -263,6 +263,30 @@ func TestIncompleteSetsAreNotBalanced(t *testing.T) {
 	})
 }
 
+// A target with many shards reviews no set that lacks only those of an absent node.
+func TestUnreviewedSetsAreBalancedOnlyWithAllTargets(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := sized(t, 1, 1, 1, 1, 1, 1)
+		n.encodeMany(10, bodies(1, 4, shard.Align))
+		n.attach(1)
+		movedWith := func(state cmap.State) int {
+			n.setState(2, state)
+			one := n.nodes[1]
+			for len(one.work) > 0 {
+				<-one.work
+			}
+			one.level(t.Context(), time.Now().Add(time.Hour))
+			return int(one.Holdings()[1].Shards)
+		}
+		if got := movedWith(cmap.Down); got != 0 {
+			t.Errorf("%d shards have moved while a target is down, want none", got)
+		}
+		if got := movedWith(cmap.Alive); got != 5 {
+			t.Errorf("%d shards have moved after its return, want 5", got)
+		}
+	})
+}
+
 // TestShardMovesOnlyOnceItsCopyIsDurable fails each change to the new disk in turn, and restarts the node.
 func TestShardMovesOnlyOnceItsCopyIsDurable(t *testing.T) {
 	for failing, failed := 1, true; failed; failing++ {
