@@ -325,7 +325,7 @@ func (p *placer) schedule() {
 		case present&bit == 0:
 		case bits.OnesCount32(to.shards())+arriving[id] >= p.assigned(id):
 			waiting |= bit
-		case !AllAlive(p.m, id) && p.current()[i].Node != 0: // a node in maintenance is about to stop
+		case !AllAlive(p.m, id) && !p.draining(present): // a node in maintenance is about to stop
 		case !to.full():
 			p.Ready |= bit
 			arriving[id]++
@@ -341,6 +341,16 @@ func (p *placer) schedule() {
 		}
 	}
 	p.Holders, p.Shared, p.Full = holders, 0, 0
+}
+
+// draining reports whether one of the present shards cannot stay where it is. It may have to wait for any other move.
+func (p *placer) draining(present uint32) bool {
+	for i, at := range p.current() {
+		if present>>i&1 != 0 && at.Node == 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // keeper returns, of the nodes that have a shard, the one with the fewest shards beyond its number.

@@ -232,3 +232,25 @@ func TestFullNodeGivesBackAShardThatItKeepsForAnother(t *testing.T) {
 		}
 	}
 }
+
+// A shard of the leaving node may have to wait until its holder has passed another on to the node in maintenance.
+func TestDecommissionEndsBesideARunningNodeInMaintenance(t *testing.T) {
+	for seed := range uint64(300) {
+		m, nodes := cluster(t, 1, 1, 1, 1, 1, 1, 1, 1)
+		set := setOf(seed)
+		for i, id := range m.Holders(set) {
+			nodes[id-1].Disks[0].Shards |= 1 << i
+		}
+		m, err := m.SetStates([]cmap.StateChange{{ID: 1, State: cmap.Decommission}, {ID: 2, State: cmap.Maintenance}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		rng := rand.New(rand.NewPCG(seed, 0))
+		for range 30 {
+			step(t, rng, m, set, nodes)
+		}
+		if nodes[0].shards() != 0 {
+			t.Fatalf("seed %d: the leaving node keeps a shard:%s", seed, show(nodes))
+		}
+	}
+}

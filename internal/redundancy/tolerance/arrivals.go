@@ -86,8 +86,8 @@ func shardsOn(disks []spread.Disk) (all uint32) {
 	return all
 }
 
-// sentTo returns the shards that would be sent to a node if they were its own. One in maintenance gets only those that
-// cannot stay where they are.
+// sentTo returns the shards that would be sent to a node if they were its own. One in maintenance gets none unless
+// some shard cannot stay where it is.
 func (a *arrivals) sentTo(r *Report, files []shardFile) uint32 {
 	var present, staying uint32
 	for _, f := range files {
@@ -96,10 +96,10 @@ func (a *arrivals) sentTo(r *Report, files []shardFile) uint32 {
 			staying |= 1 << f.shard
 		}
 	}
-	if a.survey.inState(r.Node, cmap.Alive) {
+	if a.survey.inState(r.Node, cmap.Alive) || staying != present {
 		return present
 	}
-	return present &^ staying
+	return 0
 }
 
 // leaving returns the shards on the removed disks of a node that belong elsewhere. It omits a second copy whose other

@@ -286,6 +286,14 @@ func TestArrivalsFollowThePlanOfTheMoves(t *testing.T) {
 			c.setState(first, cmap.Maintenance)
 			return nodes(first)
 		}, true},
+		"to a node in maintenance, to make room for a drain": {func(c *cluster, first, second, third, spare ais.NodeID) Removal {
+			c.report(third).Disks[0].Shards = nil
+			move(c, second, spare)
+			move(c, first, second)
+			c.report(spare).Disks[0].Draining = true
+			c.setState(first, cmap.Maintenance)
+			return nodes(first)
+		}, true},
 		"to a node of an older release": {func(c *cluster, first, _, third, spare ais.NodeID) Removal {
 			c.report(third).Disks[0].Shards = nil
 			move(c, first, spare)
