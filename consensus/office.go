@@ -362,6 +362,9 @@ func (o *office) verdicts(m *Machine) (changes []cmap.StateChange) {
 	for _, v := range o.judge.Step(m.now, m.Map(), o.grantor) {
 		m.log.Warn("node state changed", "node", v.Node, "state", v.State, "reason", v.Reason)
 		o.why[v.Node] = v.Reason
+		if v.State == cmap.Alive { // it would be shown for a later maintenance
+			delete(o.why, v.Node)
+		}
 		changes = append(changes, cmap.StateChange{ID: v.Node, Epoch: v.Epoch, State: v.State})
 	}
 	return changes
@@ -405,6 +408,7 @@ func (m *Machine) startsDue() (control.Command, bool) {
 		}
 		if n, ok := m.Map().Node(id); ok && !known(&s, n) && s.Epoch >= n.Epoch && s.Seat == n.Seat {
 			c.Starts = append(c.Starts, s)
+			delete(o.why, id)
 		}
 	}
 	clear(o.starts)
