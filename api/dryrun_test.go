@@ -35,3 +35,8 @@ func TestDryRunOfADiskChangeStatesTheCostAndChangesNothing(t *testing.T) {
 		t.Errorf("the node was told %q", s.fleet.disks)
 	}
 }
+
+func TestPlanSaysThatItLeavesOutShards(t *testing.T) {
+	s := startSurveyed(t, "ec=2+1", tolerance.Bucket{Coded: true})
+	s.wantReply(t, "GET", "/v1/cluster/nodes/"+nodeB.String()+"/moves", "", http.StatusOK, "shards of erasure-coded data move too")
+}

@@ -27,6 +27,10 @@ func (h *Handler) plan(ctx context.Context, now, next *cmap.Map) *MovePlan {
 			out.Notes = append(out.Notes, fmt.Sprintf("node %s does not answer and is counted as empty: %v", t.Node, t.Err))
 		}
 	}
+	view := h.config.State.View()
+	if slices.ContainsFunc(view.Buckets(), func(b *ais.Bucket) bool { return view.Policy(b).Data > 0 }) {
+		out.Notes = append(out.Notes, "shards of erasure-coded data move too, and are not counted")
+	}
 	for _, m := range audit.Moves(next, told) {
 		out.Moves = append(out.Moves, Move{Node: m.Node.String(), SlotsIn: int64(m.SlotsIn), ObjectsIn: m.ObjectsIn, BytesIn: m.BytesIn,
 			SlotsOut: int64(m.SlotsOut), ObjectsOut: m.ObjectsOut, BytesOut: m.BytesOut})
