@@ -7,6 +7,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/lease"
 )
 
@@ -125,6 +126,10 @@ func (m *Machine) receiveRenewal(from ais.NodeID, r *Renewal) {
 	}
 	if r.Start != nil && a.ShowsLife() {
 		o.start(m.now, *r.Start, m.Map())
+	}
+	n, ok := m.Map().Node(from)
+	if ok && r.Start == nil && a.ShowsLife() && (n.State == cmap.Maintenance || n.State == cmap.Decommission) {
+		delete(o.why, from) // no verdict ends these states
 	}
 }
 
