@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
@@ -38,5 +39,9 @@ func TestDryRunOfADiskChangeStatesTheCostAndChangesNothing(t *testing.T) {
 
 func TestPlanSaysThatItLeavesOutShards(t *testing.T) {
 	s := startSurveyed(t, "ec=2+1", tolerance.Bucket{Coded: true})
-	s.wantReply(t, "GET", "/v1/cluster/nodes/"+nodeB.String()+"/moves", "", http.StatusOK, "shards of erasure-coded data move too")
+	s.fleet.propose(t, control.ClusterLevel{Level: control.Level})
+	route, note := "/v1/cluster/nodes/"+nodeB.String()+"/moves", "shards of erasure-coded data move too"
+	s.wantReply(t, "GET", route, "", http.StatusOK, note)
+	s.wantReply(t, "PATCH", "/v1/buckets/photos", `{"policy": "copies=2"}`, http.StatusOK, "")
+	s.wantReply(t, "GET", route, "", http.StatusOK, note) // until the conversion ends
 }

@@ -28,7 +28,11 @@ func (h *Handler) plan(ctx context.Context, now, next *cmap.Map) *MovePlan {
 		}
 	}
 	view := h.config.State.View()
-	if slices.ContainsFunc(view.Buckets(), func(b *ais.Bucket) bool { return view.Policy(b).Data > 0 }) {
+	hasShards := func(b *ais.Bucket) bool {
+		history := view.CopyHistories()[b.ID]
+		return view.Policy(b).Data > 0 || history != nil && history.Recode
+	}
+	if slices.ContainsFunc(view.Buckets(), hasShards) {
 		out.Notes = append(out.Notes, "shards of erasure-coded data move too, and are not counted")
 	}
 	for _, m := range audit.Moves(next, told) {
