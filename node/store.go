@@ -59,6 +59,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		AwaitRoom:     n.shards.AwaitRoom,
 		Vacant:        n.shards.Sets.Empty,
 		Overclaims:    n.standing.Restores.Overclaims,
+		OverclaimsTo:  n.standing.Restores.OverclaimsTo,
 		WentBack: func(p *mountpath.Path) bool {
 			return n.standing.Restores.WentBack(restore.Mountpath{ID: p.ID, FS: p.FS, Dir: p.Data()})
 		},

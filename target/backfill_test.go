@@ -1,8 +1,10 @@
 package target
 
 import (
+	"slices"
 	"testing"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/target/internal/backfill"
 )
@@ -29,6 +31,37 @@ func TestBackfillDropsUnacknowledgedRecord(t *testing.T) {
 		s.startPut(3, "unacknowledged")
 		s.kill(3, 1)
 		s.revive(1)
+		s.awaitBackfill(1)
+		s.wantConverged("old", 2, 1)
+	})
+}
+
+// Node 2 may have lost the record, and has yet to find out whether it must give up its claim.
+func TestBackfillDropsNoRecordThatTheHomeMayHaveLost(t *testing.T) {
+	runScript(t, 3, 3, func(s *script) {
+		held := func() (stamps []ais.Stamp) {
+			for _, st := range s.nodes[1].target.Stores() {
+				items, err := st.NameItems(s.b.ID, s.key)
+				if err != nil {
+					t.Fatal(err)
+				}
+				for _, it := range items {
+					stamps = append(stamps, it.Modified)
+				}
+			}
+			return stamps
+		}
+		s.links.drop(writeMessages, 3, 2)
+		s.startPut(3, "not on node 2")
+		before := held()
+		s.kill(3, 1)
+		s.nodes[2].overclaims.Store(true)
+		s.revive(1)
+		s.sleep(2 * fillLater)
+		if got := held(); len(got) == 0 || !slices.Equal(got, before) {
+			t.Errorf("node 1 has the records %v, want %v", got, before)
+		}
+		s.nodes[2].overclaims.Store(false)
 		s.awaitBackfill(1)
 		s.wantConverged("old", 2, 1)
 	})

@@ -130,6 +130,7 @@ func (c *citizen) start() {
 		Logger:       w.logger.With("node", c.id),
 		EarlyRelease: func() bool { return true },
 		Overclaims:   c.overclaims.Load,
+		OverclaimsTo: func(ais.NodeID, ais.Slot) bool { return c.overclaims.Load() },
 
 		BucketOpen:  func(ais.BucketID) error { return nil },
 		Buckets:     func() []*ais.Bucket { return w.bucket },

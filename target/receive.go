@@ -191,9 +191,12 @@ func sameWord(a, b *replica.Word) bool {
 }
 
 // Look tells all that is held of a name.
-func (t *Target) Look(ctx context.Context, _ ais.NodeID, q *replica.Look) (*replica.Held, error) {
+func (t *Target) Look(ctx context.Context, from ais.NodeID, q *replica.Look) (*replica.Held, error) {
 	if err := t.awaitQuestion(ctx, q.Map, q.Copies); err != nil {
 		return nil, err
+	}
+	if t.opt.OverclaimsTo != nil && t.opt.OverclaimsTo(from, q.Slot) { // before the claims are read
+		return nil, ais.Errorf(ais.Unavailable, "this target may have lost the last writes of slot %d", q.Slot)
 	}
 	return t.heldHere(q)
 }

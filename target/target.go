@@ -87,6 +87,8 @@ type Options struct {
 	Returned func()                     // is called when a mountpath has begun to serve in a running target; may be nil
 	// Overclaims reports whether the target may lack a last write that only a former replica has. May be nil.
 	Overclaims func() bool
+	// OverclaimsTo reports whether the target may lack a last write of a slot that a peer has. May be nil.
+	OverclaimsTo func(peer ais.NodeID, slot ais.Slot) bool
 	// Reborn says that the target has begun a new life within the process, for it has lost something: the map must have
 	// it before anybody writes here again. Bereft says that it has no disk left. Neither must block.
 	Reborn func(ais.Epoch)

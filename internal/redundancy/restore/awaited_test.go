@@ -136,3 +136,25 @@ func TestAnAwaitedRecordOfADeadPeerIsDoubtedWhenItReturns(t *testing.T) {
 		})
 	}
 }
+
+// The peer can be marked down and return between two rounds, without a restart.
+func TestAnAwaitedSlotIsNoEvidenceForThePeerUnderANewMap(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.losePower()
+		if r.a.checker.OverclaimsTo(r.b.id, 0) {
+			t.Error("the peer gets no answer although it was in sync under this map")
+		}
+		r.setState(r.b, cmap.Down)
+		r.setState(r.b, cmap.Alive)
+		if !r.a.checker.OverclaimsTo(r.b.id, 0) {
+			t.Error("the peer gets an answer before it was asked again")
+		}
+		if r.a.checker.OverclaimsTo(r.b.id, 1) || r.a.checker.OverclaimsTo(r.b.id+1, 0) {
+			t.Error("another slot or peer gets no answer")
+		}
+		r.pass(2 * retryLate)
+		if r.a.checker.OverclaimsTo(r.b.id, 0) {
+			t.Error("the peer gets no answer after the next rounds")
+		}
+	})
+}

@@ -3,6 +3,7 @@ package restore
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -238,6 +239,18 @@ func (c *Checker) Overclaims() bool {
 		}
 	}
 	return !c.doubts.empty() // last: a visit queues its doubts before it takes the peer from the backlog
+}
+
+// OverclaimsTo is Overclaims for one slot and peer. The peer must not take the lack of a record here as proof that it
+// was never acknowledged: it may have fallen out of sync since it was last asked, and would drop the only copy.
+func (c *Checker) OverclaimsTo(peer ais.NodeID, slot ais.Slot) bool {
+	a, awaits := c.awaited.from(peer)
+	if _, unchecked := c.backlog.startFor(peer); awaits && unchecked && a.asked != c.disks.Map().Version() {
+		if slices.ContainsFunc(a.questions, func(q question) bool { return q.At.Key.Slot == slot }) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(c.doubts.pending(), func(d Doubt) bool { return d.Slot == slot }) // last, as above
 }
 
 // BeforeMap must be called before the target applies a map. It reads no index.
