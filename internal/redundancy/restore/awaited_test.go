@@ -158,3 +158,21 @@ func TestAnAwaitedSlotIsNoEvidenceForThePeerUnderANewMap(t *testing.T) {
 		}
 	})
 }
+
+func TestADoubtedSlotIsNoEvidenceUntilItsClaimHasBeenDealtWith(t *testing.T) {
+	runRig(t, func(r *rig) {
+		var refused []bool
+		r.a.onDoubt = func() error {
+			r.locked(func() { refused = append(refused, r.a.checker.OverclaimsTo(r.b.id+1, 0)) })
+			return ais.Errorf(ais.Exhausted, "the disk is full")
+		}
+		r.losePower()
+		r.displace(1)
+		r.pass(3 * retryLate)
+		r.locked(func() {
+			if len(refused) < 2 || !refused[0] || slices.Contains(refused[1:], true) {
+				t.Errorf("lookups were refused at the attempts: %v, want only at the first of several", refused)
+			}
+		})
+	})
+}

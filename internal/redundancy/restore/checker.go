@@ -243,6 +243,7 @@ func (c *Checker) Overclaims() bool {
 
 // OverclaimsTo is Overclaims for one slot and peer. The peer must not take the lack of a record here as proof that it
 // was never acknowledged: it may have fallen out of sync since it was last asked, and would drop the only copy.
+// A doubt that cannot be recorded does not count, because the slot must stay in service.
 func (c *Checker) OverclaimsTo(peer ais.NodeID, slot ais.Slot) bool {
 	a, awaits := c.awaited.from(peer)
 	if _, unchecked := c.backlog.startFor(peer); awaits && unchecked && a.asked != c.disks.Map().Version() {
@@ -250,7 +251,7 @@ func (c *Checker) OverclaimsTo(peer ais.NodeID, slot ais.Slot) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(c.doubts.pending(), func(d Doubt) bool { return d.Slot == slot }) // last, as above
+	return slices.ContainsFunc(c.doubts.untried(), func(d Doubt) bool { return d.Slot == slot }) // last, as above
 }
 
 // BeforeMap must be called before the target applies a map. It reads no index.

@@ -19,6 +19,7 @@ const DoubtPause = retryLate + 3*statusTimeout
 type doubtQueue struct {
 	mu     sync.Mutex
 	doubts []Doubt
+	tried  int // of the oldest so many, the target has withdrawn its own claims, or has failed to
 }
 
 func (q *doubtQueue) add(d Doubt) {
@@ -36,10 +37,24 @@ func (q *doubtQueue) pending() []Doubt {
 
 func (q *doubtQueue) empty() bool { return len(q.pending()) == 0 }
 
+// untried returns the doubts that recordDoubts has not dealt with yet. The caller must not change them.
+func (q *doubtQueue) untried() []Doubt {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.doubts[q.tried:]
+}
+
+func (q *doubtQueue) setTried(count int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.tried = count
+}
+
 func (q *doubtQueue) removeOldest(count int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.doubts = slices.Clone(q.doubts[count:])
+	q.tried = 0
 }
 
 // recordDoubts withdraws the claims that are in doubt, here and on the nodes that may have copied them. After a failure
@@ -50,6 +65,7 @@ func (c *Checker) recordDoubts(ctx context.Context) {
 		return
 	}
 	ownErr := c.disks.Doubt(ctx, doubts)
+	c.doubts.setTried(len(doubts))
 	heirsErr := c.tellHeirs(ctx, doubts)
 	if err := errors.Join(ownErr, heirsErr); err != nil {
 		c.Log.Warn("cannot record which slots need a backfill", "err", err)

@@ -64,6 +64,7 @@ type machine struct {
 	only    []ais.MountpathID
 	serving bool
 	doubts  []Doubt
+	onDoubt func() error // if set, it decides whether doubts are recorded
 }
 
 func runRig(t *testing.T, steps func(r *rig)) {
@@ -260,6 +261,11 @@ func (n *machine) Outdate(_ context.Context, _ ais.MapVersion, only ...ais.Mount
 }
 
 func (n *machine) Doubt(_ context.Context, doubts []Doubt) error {
+	if n.onDoubt != nil {
+		if err := n.onDoubt(); err != nil {
+			return err
+		}
+	}
 	n.doubts = append(n.doubts, doubts...)
 	return nil
 }
