@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"runtime"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -333,6 +334,12 @@ func adoptOnFailingDisk(t *testing.T, kind disk.OpKind, cold bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The keeper appends the list of volumes in the background, and would take the fault.
+	settled(t, "the volume is listed", func() bool {
+		b.s.systemMu.RLock()
+		defer b.s.systemMu.RUnlock()
+		return slices.Contains(b.s.system.listed, row.Place.Volume)
+	})
 	failing.Store(&b.s.file(row.Place.Volume).path)
 	if err := adopt(b.s, cold, src.writes[1]...); err == nil {
 		t.Error("adopting a record on a failing disk: got no error")
