@@ -8,6 +8,8 @@ type Ends struct {
 	// SealedTo is the newest sealed volume. Each older one that Unsealed omits was sealed too.
 	SealedTo ais.VolumeID
 	Unsealed map[ais.VolumeID]End
+	// LSN is below that of each later record, or 0 if it is unknown.
+	LSN ais.LSN
 }
 
 // End is the durable part of a volume without a footer.
@@ -17,7 +19,12 @@ type End struct {
 }
 
 // Ends returns the current ends. It does not wait for the disk.
-func (s *Store) Ends() Ends { return s.volumes.ends() }
+func (s *Store) Ends() Ends {
+	lsn := s.opt.Clock.LSN() // first, so that it precedes the removal of each volume that has an end
+	ends := s.volumes.ends()
+	ends.LSN = lsn
+	return ends
+}
 
 func (t *volumeTable) ends() Ends {
 	t.mu.Lock()
@@ -28,7 +35,7 @@ func (t *volumeTable) ends() Ends {
 		switch {
 		case row.State == StateSealed, row.State == StateQuarantined && row.Footer > 0:
 			ends.SealedTo = max(ends.SealedTo, f.id)
-		case row.Limit > 0 || row.State == StateUnlinking || row.State == StateMissing:
+		case row.Limit > 0 || f.leaving.Load() || row.State == StateUnlinking || row.State == StateMissing:
 			ends.Unsealed[f.id] = End{}
 		case row.Untorn > 0:
 			ends.Unsealed[f.id] = End{Bytes: row.Untorn, Open: true}
@@ -72,15 +79,16 @@ func (s *Store) FallsShort(before Ends) bool {
 		}
 	}
 	for id, end := range before.Unsealed {
-		if end.Bytes > headerEnd && s.vanishedWithItsList(id) {
+		if end.Bytes > headerEnd && s.vanishedWithItsList(id, before.LSN) {
 			return true
 		}
 	}
 	return false
 }
 
-// vanishedWithItsList reports whether a volume is gone that no list names. The first list to name a small volume lies in it.
-func (s *Store) vanishedWithItsList(id ais.VolumeID) bool {
+// vanishedWithItsList reports whether a volume is gone that existed at an LSN, and that no list names. The first list to
+// name a small volume lies in it.
+func (s *Store) vanishedWithItsList(id ais.VolumeID, existed ais.LSN) bool {
 	if s.file(id) != nil || s.enter() != nil {
 		return false
 	}
@@ -88,6 +96,9 @@ func (s *Store) vanishedWithItsList(id ais.VolumeID) bool {
 	removed, err := s.isKey(s.db, noticeKey(id))
 	s.systemMu.RLock()
 	defer s.systemMu.RUnlock()
+	if existed != 0 && s.system.listLSN > existed { // a later list has replaced the notice of its removal
+		return false
+	}
 	listed := s.system.listed
 	return err == nil && !removed && (len(listed) == 0 || listed[len(listed)-1] < id)
 }

@@ -46,3 +46,31 @@ func TestPowerLossRaisesNoAlarm(t *testing.T) {
 		}
 	}
 }
+
+// A list replaces the notice of a removal, and need not name any newer volume.
+func TestVacuumOfTheNewestVolumeAfterATickRaisesNoAlarm(t *testing.T) {
+	for _, rebuild := range []bool{false, true} {
+		c := newScript(t)
+		c.put("k", noise(1, 500))
+		c.put("large", noise(2, ais.InlineMax+5001))
+		c.keep()
+		files := c.s.fileList()
+		newest := files[len(files)-1]
+		tick := c.s.Ends()
+		if tick.Unsealed[newest.id].Bytes <= headerEnd {
+			t.Fatalf("the tick has %+v of the newest volume, want some records", tick.Unsealed[newest.id])
+		}
+		c.delete("large")
+		c.must(c.s.reap(c.ctx))
+		c.s.retireFile(newest)
+		c.keep()
+		c.vacuum(newest)
+		c.keep()
+
+		d := c.after(disk.KeepAll)
+		d.begin(rebuild)
+		if d.s.FallsShort(tick) {
+			t.Errorf("rebuild %v: got an alarm, want none", rebuild)
+		}
+	}
+}

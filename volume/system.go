@@ -21,6 +21,7 @@ type systemState struct {
 	losses  map[ais.VolumeID]*loss
 	pending []*loss        // found, and in no system record yet
 	listed  []ais.VolumeID // as the newest list has them, in order of id; a newer notice overrides it
+	listLSN ais.LSN        // of that list
 	settled ais.MapVersion
 	made    ais.MapVersion // when the store was made
 	hasMade bool           // a record says so
@@ -238,6 +239,7 @@ func (s *Store) learn(y *format.System, record ais.LSN) (gone [][]byte, keep boo
 		t.made, t.hasMade = y.Version, true
 	case format.SystemVolumeList:
 		t.listed = slices.Sorted(slices.Values(y.Volumes))
+		t.listLSN = record
 	}
 	return gone, keep
 }

@@ -17,7 +17,7 @@ import (
 const tickBase = "tick"
 
 func (p Mountpath) writeTick(own tick, remembered []tick, ends volume.Ends) error {
-	content := tickFile{Ticks: append([]tick{own}, remembered...), SealedTo: ends.SealedTo}
+	content := tickFile{Ticks: append([]tick{own}, remembered...), SealedTo: ends.SealedTo, LSN: ends.LSN}
 	for id, end := range ends.Unsealed {
 		content.Unsealed = append(content.Unsealed, volumeEnd{Volume: id, Bytes: end.Bytes, Open: end.Open})
 	}
@@ -25,7 +25,7 @@ func (p Mountpath) writeTick(own tick, remembered []tick, ends volume.Ends) erro
 }
 
 func (t *tickFile) ends() volume.Ends {
-	ends := volume.Ends{SealedTo: t.SealedTo, Unsealed: map[ais.VolumeID]volume.End{}}
+	ends := volume.Ends{SealedTo: t.SealedTo, Unsealed: map[ais.VolumeID]volume.End{}, LSN: t.LSN}
 	for _, end := range t.Unsealed {
 		ends.Unsealed[end.Volume] = volume.End{Bytes: end.Bytes, Open: end.Open}
 	}

@@ -4,6 +4,7 @@ import "github.com/ais/ais"
 
 //go:generate ../../../.ci/tool msgp -io=false -tests=false -unexported
 //msgp:replace ais.Epoch with:uint32
+//msgp:replace ais.LSN with:uint64
 //msgp:replace ais.MountpathID with:uint64
 //msgp:replace ais.NodeID with:uint64
 //msgp:replace ais.VolumeID with:uint64
@@ -22,6 +23,7 @@ type tickFile struct {
 	// The volume.Ends of its store.
 	SealedTo ais.VolumeID `msg:"sealed_to"`
 	Unsealed []volumeEnd  `msg:"unsealed"`
+	LSN      ais.LSN      `msg:"lsn"` // releases up to 0.4.0 wrote none
 }
 
 type volumeEnd struct {

@@ -179,9 +179,9 @@ func (z tick) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *tickFile) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 3
+	// map header, size 4
 	// string "ticks"
-	o = append(o, 0x83, 0xa5, 0x74, 0x69, 0x63, 0x6b, 0x73)
+	o = append(o, 0x84, 0xa5, 0x74, 0x69, 0x63, 0x6b, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Ticks)))
 	for za0001 := range z.Ticks {
 		// array header, size 3
@@ -203,6 +203,9 @@ func (z *tickFile) MarshalMsg(b []byte) (o []byte, err error) {
 		o = msgp.AppendInt64(o, z.Unsealed[za0002].Bytes)
 		o = msgp.AppendBool(o, z.Unsealed[za0002].Open)
 	}
+	// string "lsn"
+	o = append(o, 0xa3, 0x6c, 0x73, 0x6e)
+	o = msgp.AppendUint64(o, uint64(z.LSN))
 	return
 }
 
@@ -324,6 +327,16 @@ func (z *tickFile) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					return
 				}
 			}
+		case "lsn":
+			{
+				var zb0010 uint64
+				zb0010, bts, err = msgp.ReadUint64Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "LSN")
+					return
+				}
+				z.LSN = ais.LSN(zb0010)
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -338,7 +351,7 @@ func (z *tickFile) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *tickFile) Msgsize() (s int) {
-	s = 1 + 6 + msgp.ArrayHeaderSize + (len(z.Ticks) * (23 + msgp.Uint64Size + msgp.Uint32Size + msgp.Uint64Size)) + 10 + msgp.Uint64Size + 9 + msgp.ArrayHeaderSize + (len(z.Unsealed) * (19 + msgp.Uint64Size + msgp.Int64Size + msgp.BoolSize))
+	s = 1 + 6 + msgp.ArrayHeaderSize + (len(z.Ticks) * (23 + msgp.Uint64Size + msgp.Uint32Size + msgp.Uint64Size)) + 10 + msgp.Uint64Size + 9 + msgp.ArrayHeaderSize + (len(z.Unsealed) * (19 + msgp.Uint64Size + msgp.Int64Size + msgp.BoolSize)) + 4 + msgp.Uint64Size
 	return
 }
 
