@@ -19,17 +19,13 @@ type End struct {
 }
 
 // Ends returns the current ends. It does not wait for the disk.
-func (s *Store) Ends() Ends {
-	lsn := s.opt.Clock.LSN() // first, so that it precedes the removal of each volume that has an end
-	ends := s.volumes.ends()
-	ends.LSN = lsn
-	return ends
-}
+func (s *Store) Ends() Ends { return s.volumes.ends(s.opt.Clock) }
 
-func (t *volumeTable) ends() Ends {
+func (t *volumeTable) ends(clock *Clock) Ends {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	ends := Ends{SealedTo: t.sealedTo, Unsealed: map[ais.VolumeID]End{}}
+	// Taken under the lock, the LSN follows the creation of each volume that gets an end, and precedes its removal.
+	ends := Ends{SealedTo: t.sealedTo, Unsealed: map[ais.VolumeID]End{}, LSN: clock.LSN()}
 	for _, f := range t.ranks[rankActive] {
 		row, _ := f.known()
 		switch {
