@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"sync"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodedir"
+	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/volume"
 )
 
@@ -80,6 +82,10 @@ func (n *node) useStore(ctx context.Context, i int, view *control.View, clock *v
 	})
 	if err != nil {
 		return err
+	}
+	mountpath := restore.Mountpath{ID: p.ID, FS: p.FS, Dir: p.Data(), Store: st}
+	if err := mountpath.RecordLostEnds(); err != nil {
+		return errors.Join(fmt.Errorf("record that its volumes have lost their last records: %w", err), st.Close())
 	}
 	running, stop := context.WithCancel(ctx)
 	var ended sync.WaitGroup

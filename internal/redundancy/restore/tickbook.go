@@ -39,6 +39,16 @@ func (p Mountpath) LostEnds() bool {
 	return err == nil && p.Store.FallsShort(content.ends())
 }
 
+// RecordLostEnds voids the tick if LostEnds holds, so that the next start finds the loss. It must precede each run of a
+// store that no Checker has checked: what the store writes can hide that a volume is gone.
+func (p Mountpath) RecordLostEnds() error {
+	if !p.LostEnds() {
+		return nil
+	}
+	_, remembered := readTicks(p)
+	return p.writeTick(tick{Mountpath: p.ID}, remembered, volume.Ends{})
+}
+
 // readTicks returns the tick of each mountpath, and those that they remember of each other.
 func readTicks(paths ...Mountpath) (own, remembered []tick) {
 	for _, p := range paths {

@@ -233,3 +233,22 @@ func TestALateFindingEndsTheTrust(t *testing.T) {
 		}
 	})
 }
+
+// shortStore has lost the ends of its volumes.
+type shortStore struct{ Store }
+
+func (shortStore) FallsShort(volume.Ends) bool { return true }
+
+func TestRecordedLostEndsAreNoticedWhenTheStoreNoLongerShowsThem(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.pass(2 * tickEvery)
+		r.cutOff(true, r.b, r.next)
+		r.a.crash()
+		p := Mountpath{ID: 1, FS: r.a.data, Dir: "/", Store: shortStore{}}
+		if err := p.RecordLostEnds(); err != nil {
+			t.Fatal(err)
+		}
+		r.a.start()
+		r.wantNoticed(r.a)
+	})
+}
