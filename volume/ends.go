@@ -8,7 +8,8 @@ type Ends struct {
 	// SealedTo is the newest sealed volume. Each older one that Unsealed omits was sealed too.
 	SealedTo ais.VolumeID
 	Unsealed map[ais.VolumeID]End
-	// LSN is below that of each later record, or 0 if it is unknown.
+	// LSN is below that of each later record, or 0 if it is unknown. That includes the notice of the removal of each
+	// volume whose end is not 0.
 	LSN ais.LSN
 }
 

@@ -74,3 +74,27 @@ func TestVacuumOfTheNewestVolumeAfterATickRaisesNoAlarm(t *testing.T) {
 		}
 	}
 }
+
+// The notice is older than such ends, and so may be the list that replaces it.
+func TestVolumeHasNoEndOnceTheNoticeOfItsRemovalIsWritten(t *testing.T) {
+	c := newScript(t)
+	c.put("k", noise(1, 500))
+	id := c.placeOf("k").Volume
+	c.again(true, false) // closes the volume without a footer
+	f := c.s.file(id)
+	if got := c.s.Ends().Unsealed[id]; got.Bytes <= headerEnd {
+		t.Fatalf("the closed volume has the end %+v, want some records", got)
+	}
+	var ends []End
+	c.mem.SetHook(func(op disk.Op) error {
+		if isVolume(op.Name) && op.Kind == disk.OpSync && f.leaving.Load() {
+			ends = append(ends, c.s.Ends().Unsealed[id])
+		}
+		return nil
+	})
+	c.vacuum(f)
+	c.mem.SetHook(nil)
+	if len(ends) == 0 || ends[0] != (End{}) {
+		t.Errorf("got the ends %+v during the removal, want an empty one first", ends)
+	}
+}
