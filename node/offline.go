@@ -18,8 +18,9 @@ import (
 
 // Offline opens the stores of a node that does not run, one mountpath after the other, and hands each
 // to use while it runs. With rebuild the index of each is thrown away first and made anew from the
-// volumes. What the last life left behind is replayed, as at any start; nothing else is changed. A
-// mountpath that cannot be opened does not keep the others from their turn.
+// volumes. What the last life left behind is replayed, as at any start, and the tick of a
+// mountpath that has lost records is voided; nothing else is changed. A mountpath that cannot be
+// opened does not keep the others from their turn.
 func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use func(ctx context.Context, mountpath string, st *volume.Store) error) (err error) {
 	n := &node{cfg: cfg, surroundings: s, machine: s.machine(), log: s.Log}
 	defer func() { err = errors.Join(err, n.close()) }()
