@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
@@ -74,6 +75,25 @@ func (t *Target) healed(ctx context.Context, o *operation, err error) bool {
 	defer cancel()
 	_, _ = t.healRead(ctx, t.disks.Disks()[on], o.s.slot) // the next attempt tells: runHeal or another reader may have been faster
 	return ctx.Err() == nil
+}
+
+// withRepair calls send, which reads records of a slot for other replicas. If that meets damage, it repairs the disks and
+// calls send once more.
+func (t *Target) withRepair(ctx context.Context, slot ais.Slot, mounts []*mount, send func() error) error {
+	if err := send(); !lacking(err) {
+		return err
+	}
+	healing, cancel := context.WithTimeout(ctx, neighbor.StateTimeout) // takeovers wait, and a holder may be down
+	defer cancel()
+	for _, on := range mounts {
+		_, _ = t.healRead(healing, on, slot) // the next attempt tells
+	}
+	if healing.Err() != nil {
+		for _, on := range mounts {
+			t.healLater(on, slot) // a slow holder needs more time
+		}
+	}
+	return send()
 }
 
 // healRead is heal because of a read, not of an inspection.
@@ -143,16 +163,20 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 	stillLost := stillLostOf(st, slot, left)
 	var silent error
 	for _, from := range t.holders(slot, left) {
-		if err := t.healBy(ctx, from, slot, on, left); err != nil {
-			silent = errors.Join(silent, err)
+		unreached := t.healBy(ctx, from, slot, on, left)
+		left, err = stillLost()
+		if err == nil && unreached == nil && len(left) > 0 {
+			unreached = t.healExtentsBy(ctx, from, slot, on, left)
+			left, err = stillLost()
 		}
-		if left, err = stillLost(); err != nil {
+		if err != nil {
 			return lost, nil, err
 		}
 		if len(left) == 0 {
 			safety.Mark(t.opt.Logger, safety.Event{Step: safety.RecordRepaired})
 			return lost, nil, nil
 		}
+		silent = errors.Join(silent, unreached)
 	}
 	for i := range left {
 		switch left[i].Kind {
@@ -240,6 +264,22 @@ func (t *Target) healBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *m
 		}
 	}
 	return silent
+}
+
+// healExtentsBy brings the lost extents of the items whose records are readable here. Extents belong to a write, so a
+// target has them even if its record has another version stamp.
+func (t *Target) healExtentsBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *mount, items []volume.Item) error {
+	for _, it := range itemsOf(items) {
+		st, records, err := readRecords(ctx, []*mount{on}, &it, false)
+		if err != nil || len(records) == 0 {
+			continue
+		}
+		err = diskset.BringPayload(ctx, st, neighbor.Plain(records), true, t.neighbors.Extents(ctx, id, slot))
+		if err != nil && !lacking(err) {
+			return ais.Errorf(ais.KindOf(err), "node %s: %w", id, err)
+		}
+	}
+	return nil
 }
 
 // lacking reports whether an error says that a copy has not what it was asked for, or has it damaged.

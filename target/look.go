@@ -420,22 +420,18 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 	if newest := own[neighbor.KeyOf(it)]; err != nil || newest != nil && it.Modified.Less(newest.Modified) {
 		return err
 	}
-	from, records, err := read()
-	if err != nil || len(records) == 0 {
-		return err
-	}
 	if err := s.bringing(); err != nil {
 		return err
 	}
 	defer t.steady.moved(s.slot, tn.copies())
 	defer s.brought()
 	defer t.flights.end(t.flights.begin(it.Bucket, t.clock))
-	for i := range records {
-		if records[i], err = volume.Restamp(records[i], t.clock.Stamp()); err != nil {
-			return err
-		}
-	}
-	if err := copyAcross(ctx, from, from, records); err != nil {
+	var records []replica.Record
+	err = t.withRepair(ctx, s.slot, mounts, func() (err error) {
+		records, err = t.storeRestamped(ctx, read)
+		return err
+	})
+	if err != nil || len(records) == 0 {
 		return err
 	}
 	fresh := *it
@@ -450,6 +446,20 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 		return err
 	}
 	return nil
+}
+
+// storeRestamped stores the records that read returns again, with new version stamps, and returns them.
+func (t *Target) storeRestamped(ctx context.Context, read func() (*volume.Store, []replica.Record, error)) ([]replica.Record, error) {
+	from, records, err := read()
+	if err != nil || len(records) == 0 {
+		return nil, err
+	}
+	for i := range records {
+		if records[i], err = volume.Restamp(records[i], t.clock.Stamp()); err != nil {
+			return nil, err
+		}
+	}
+	return records, copyAcross(ctx, from, from, records)
 }
 
 // found makes the finding, if something stays elsewhere.

@@ -75,23 +75,9 @@ func (m *mending) pullIntact(ctx context.Context, from ais.NodeID, item []replic
 	return damagedRecord{node: from, cause: damage}
 }
 
-// spread sends an item to the other replicas. If it is damaged here, it is first repaired from another holder.
+// spread sends an item to the other replicas. If it is damaged beyond repair, it may be dropped instead.
 func (m *mending) spread(ctx context.Context, it *replica.Item) error {
 	err := m.t.spread(ctx, m.slot, m.tn, m.mounts, it)
-	if !lacking(err) {
-		return err
-	}
-	healing, cancel := context.WithTimeout(ctx, neighbor.StateTimeout) // other takeovers wait, and a holder may be down
-	defer cancel()
-	for _, on := range m.mounts {
-		_, _ = m.t.healRead(healing, on, m.slot) // the next attempt tells
-	}
-	if healing.Err() != nil {
-		for _, on := range m.mounts {
-			m.t.healLater(on, m.slot) // a slow holder needs more time
-		}
-	}
-	err = m.t.spread(ctx, m.slot, m.tn, m.mounts, it)
 	if !lacking(err) {
 		return err
 	}

@@ -462,8 +462,12 @@ func (c *candidate) uncommitted(ctx context.Context, t *Target, from ais.NodeID,
 	return all, err
 }
 
-// spread puts an item that is held here on every other copy of the group.
+// spread puts an item that is held here on every other copy of the group. If it is damaged here, it is first repaired.
 func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts []*mount, it *replica.Item) error {
+	return t.withRepair(ctx, slot, mounts, func() error { return t.spreadOnce(ctx, slot, tn, mounts, it) })
+}
+
+func (t *Target) spreadOnce(ctx context.Context, slot ais.Slot, tn *tenure, mounts []*mount, it *replica.Item) error {
 	from, records, err := readRecords(ctx, mounts, it, false)
 	if err != nil || len(records) == 0 {
 		return err // none: something newer is here, and on its way or there
