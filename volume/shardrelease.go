@@ -2,7 +2,6 @@ package volume
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -23,8 +22,9 @@ func (s *Store) letGo(shards []ais.VolumeID) error {
 		if err != nil {
 			return s.readError(err)
 		}
-		if row.Live != 0 || row.Count != 0 {
-			return fmt.Errorf("%d bytes in %d records of shard %s are live but unlisted", row.Live, row.Count, id)
+		unused := row.Live == 0 && row.Count == 0
+		if err := safety.Assert(s.opt.Logger, unused, "a shard is released only when no row points into it", "shard", id); err != nil {
+			return err
 		}
 		notices = append(notices, s.systemOp(&format.System{Kind: format.SystemVolumeGone, Volume: id}))
 	}
