@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
@@ -77,23 +76,33 @@ func (t *Target) healed(ctx context.Context, o *operation, err error) bool {
 	return ctx.Err() == nil
 }
 
-// withRepair calls send, which reads records of a slot for other replicas. If that meets damage, it repairs the disks and
-// calls send once more.
+// withRepair calls send, which reads records of a slot for other replicas. While that meets damage that can be repaired
+// soon, it repairs the disks and calls send again.
 func (t *Target) withRepair(ctx context.Context, slot ais.Slot, mounts []*mount, send func() error) error {
-	if err := send(); !lacking(err) {
+	err := send()
+	if !lacking(err) {
 		return err
 	}
 	healing, cancel := context.WithTimeout(ctx, neighbor.StateTimeout) // takeovers wait, and a holder may be down
 	defer cancel()
-	for _, on := range mounts {
-		_, _ = t.healRead(healing, on, slot) // the next attempt tells
+	for again := true; again && lacking(err); {
+		again = t.healAll(healing, slot, mounts)
+		err = send() // also if nothing was repaired, because runHeal may have been faster
 	}
-	if healing.Err() != nil {
-		for _, on := range mounts {
-			t.healLater(on, slot) // a slow holder needs more time
+	return err
+}
+
+// healAll reports whether it has repaired something before ctx ended. After that, runHeal continues.
+func (t *Target) healAll(ctx context.Context, slot ais.Slot, mounts []*mount) bool {
+	total := 0
+	for _, on := range mounts {
+		healed, _ := t.healRead(ctx, on, slot) // the caller's next attempt tells
+		total += healed
+		if ctx.Err() != nil {
+			t.healLater(on, slot)
 		}
 	}
-	return send()
+	return total > 0 && ctx.Err() == nil
 }
 
 // healRead is heal because of a read, not of an inspection.
@@ -270,11 +279,12 @@ func (t *Target) healBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *m
 // target has them even if its record has another version stamp.
 func (t *Target) healExtentsBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *mount, items []volume.Item) error {
 	for _, it := range itemsOf(items) {
-		st, records, err := readRecords(ctx, []*mount{on}, &it, false)
+		_, records, err := readRecords(ctx, []*mount{on}, &it, false)
 		if err != nil || len(records) == 0 {
 			continue
 		}
-		err = diskset.BringPayload(ctx, st, neighbor.Plain(records), true, t.neighbors.Extents(ctx, id, slot))
+		// With the records, because extents that the index did not know stay only if a record follows them.
+		_, err = t.neighbors.Store(ctx, id, slot, []replica.Item{it}, [][]replica.Record{records}, []*mount{on}, true)
 		if err != nil && !lacking(err) {
 			return ais.Errorf(ais.KindOf(err), "node %s: %w", id, err)
 		}

@@ -1,6 +1,8 @@
 package target
 
 import (
+	"bytes"
+	"errors"
 	"testing"
 	"time"
 
@@ -9,8 +11,49 @@ import (
 	"github.com/ais/ais/disk"
 )
 
-// Node 1 stands in for node 2, and has the only intact payload. No replica is in sync afterwards, so the home gives the
-// record a new version stamp, and finds the damage when it sends the payload to node 2.
+// writeWithStandIn writes "precious" to nodes 3 and 1, while node 2 is down. After change, both fail before the write is
+// known to be committed. No replica is in sync then, so the home must give the record a new stamp and send it to node 2.
+func (s *script) writeWithStandIn(size int, change func(body []byte)) (body []byte) {
+	s.t.Helper()
+	s.kill(2)
+	s.fill(false)
+	body = content("precious", size)
+	if _, err := s.nodes[3].target.Put(s.ctx, putRequest(s.b, s.key, body)); err != nil {
+		s.t.Fatal(err)
+	}
+	change(body)
+	s.nodes[3].crash(disk.KeepAll)
+	s.nodes[1].crash(disk.KeepAll)
+	s.setState(cmap.Down, 1, 3)
+	s.revive(2)
+	s.revive(1)
+	s.revive(3)
+	s.await("the slot is taken over", time.Minute, s.nodes[3].target.AllReady)
+	return body
+}
+
+// rotBytes damages the place on a node's first disk where some bytes of a body begin.
+func (s *script) rotBytes(id ais.NodeID, rest []byte) {
+	s.t.Helper()
+	on := orderOf(s.nodes[id].target, s.slot(s.key))[0]
+	if err := on.Store().Flush(); err != nil {
+		s.t.Fatal(err)
+	}
+	s.rotOn(id, on, string(rest[:32]))
+}
+
+// rotExtents damages each extent of a body on node 3.
+func (s *script) rotExtents(body []byte) {
+	for at := 0; at < len(body); at += ais.ExtentMax {
+		s.rotBytes(3, body[at:])
+	}
+}
+
+func (s *script) inspectNode(id ais.NodeID) error {
+	q := InspectRequest{Since: time.Now().Add(time.Hour).UnixMilli(), All: true, Bandwidth: func() int64 { return 0 }}
+	return s.nodes[id].target.Inspect(s.ctx, q, &toldProgress{})
+}
+
 func TestDamagedPayloadIsRepairedWhenItsRecordGetsANewStamp(t *testing.T) {
 	list := func(s *script) {
 		page, err := s.nodes[3].target.list(s.ctx, s.Newest().Version(), &ais.ListRequest{Bucket: s.b, Limit: 10})
@@ -19,33 +62,70 @@ func TestDamagedPayloadIsRepairedWhenItsRecordGetsANewStamp(t *testing.T) {
 		}
 	}
 	for name, meet := range map[string]func(*script){
-		"by a read":     func(s *script) { s.wantValue("only on one", 3) },
+		"by a read":     func(s *script) { s.wantValue("precious", 3) },
 		"by a listing":  list,
 		"by a backfill": func(s *script) { s.settleMap() },
 		"after an inspection that could not repair it": func(s *script) {
 			s.nodes[1].crash(disk.KeepAll)
-			q := InspectRequest{Since: time.Now().Add(time.Hour).UnixMilli(), All: true, Bandwidth: func() int64 { return 0 }}
-			_ = s.nodes[3].target.Inspect(s.ctx, q, &toldProgress{}) // node 1 does not answer
+			_ = s.inspectNode(3) // node 1 does not answer
 			s.revive(1)
 			list(s)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			runScript(t, 3, 2, func(s *script) {
-				s.kill(2)
-				s.fill(false)
-				s.rotLastWrite(3, 3, 300<<10)
-				s.nodes[3].crash(disk.KeepAll)
-				s.nodes[1].crash(disk.KeepAll)
-				s.setState(cmap.Down, 1, 3)
-				s.revive(2)
-				s.revive(1)
-				s.revive(3)
-				s.await("the slot is taken over", time.Minute, s.nodes[3].target.AllReady)
+				s.writeWithStandIn(3*ais.ExtentMax, s.rotExtents)
 				meet(s)
 				s.settleMap()
-				s.wantConverged("only on one", 3, 2)
+				s.wantConverged("precious", 3, 2)
 			})
 		})
 	}
+}
+
+// The rebuilt index has no extent of the write, so the repair stages them. Only node 1, with the old stamp, has them intact.
+func TestRepairOfExtentsAloneSurvivesARestart(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		body := s.writeWithStandIn(300<<10, func([]byte) {})
+		s.wantConverged("precious", 3)
+		s.awaitBackfill(3)
+		s.awaitBackfill(2)
+		s.rotBytes(2, body)
+		s.loseVolumeAndIndex(3, body[:32])
+		if err := s.inspectNode(3); err != nil {
+			t.Fatal(err)
+		}
+		s.settleMap()
+		s.nodes[3].crash(disk.KeepAll)
+		s.revive(3)
+		store := orderOf(s.nodes[3].target, s.slot(s.key))[0].Store()
+		for _, it := range s.stored(3) {
+			if _, err := store.Verify(s.ctx, it); err != nil {
+				t.Error(err)
+			}
+		}
+		s.wantValue("precious", 3)
+	})
+}
+
+// loseVolumeAndIndex restarts a node without its indexes, and without the volumes that contain some bytes.
+func (s *script) loseVolumeAndIndex(id ais.NodeID, contained []byte) {
+	s.t.Helper()
+	node := s.nodes[id]
+	node.crash(disk.KeepAll)
+	var failed error
+	for _, file := range (&wrecker{teller: s.teller}).volumes(node) {
+		all, err := node.mem.ReadFile(file)
+		if bytes.Contains(all, contained) {
+			err = node.mem.Remove(file)
+		}
+		failed = errors.Join(failed, err)
+	}
+	for _, dir := range node.mounts {
+		failed = errors.Join(failed, disk.PebbleFS(node.mem).RemoveAll(dir+"/.ais/index"))
+	}
+	if failed != nil {
+		s.t.Fatal(failed)
+	}
+	s.revive(id)
 }
