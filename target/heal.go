@@ -225,12 +225,13 @@ func stillLostOf(st *volume.Store, slot ais.Slot, items []volume.Item) func() ([
 	}
 }
 
-// pullNewer fetches what in-sync replicas have in place of a record that none of them could supply.
+// pullNewer fetches what in-sync replicas have in place of a record that none of them could supply. It leaves out
+// uncommitted records, which a home may serve only after it has sent them to all replicas.
 func (t *Target) pullNewer(ctx context.Context, slot ais.Slot, on *mount, it *volume.Item) {
 	m, copies := t.cluster.Load(), t.opt.Copies(it.Bucket)
 	for _, id := range slices.DeleteFunc(slices.Clone(m.Group(slot, copies)), func(id ais.NodeID) bool { return id == t.opt.Self }) {
 		if held, err := neighbor.Ask(ctx, t.opt.Peers.Look, id, &replica.Look{Map: m.Version(), Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}); err == nil && held.Word.Whole {
-			newer := slices.DeleteFunc(held.Items, func(x replica.Item) bool { return !it.Modified.Less(x.Modified) })
+			newer := slices.DeleteFunc(held.Items, func(x replica.Item) bool { return !it.Modified.Less(x.Modified) || held.Word.Stable.Less(x.Modified) })
 			for _, stage := range neighbor.Stages(newer) {
 				if _, err := t.neighbors.Pull(ctx, id, slot, stage, []*mount{on}, true); err != nil {
 					break // the caller looks at what is left

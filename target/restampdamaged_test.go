@@ -129,3 +129,29 @@ func (s *script) loseVolumeAndIndex(id ais.NodeID, contained []byte) {
 	}
 	s.revive(id)
 }
+
+// An interrupted write has reached only node 1. The new home, node 4, must not take it in place of its damaged record,
+// because it would serve it without sending it to node 2.
+func TestRepairTakesNoUncommittedNewerRecord(t *testing.T) {
+	runScript(t, 3, 3, func(s *script) {
+		s.fill(false)
+		s.links.drop(scanMessages, 2, 1)
+		s.wantAcknowledged(s.startPut(3, "precious"))
+		s.links.drop(writeMessages, 3, 2)
+		s.startPut(3, "interrupted")
+		s.kill(3)
+		blocked := s.links.drop(writeMessages, 4, 1)
+		s.addNode()
+		s.sleep(townLife)
+		s.wantValue("precious", 4)
+		blocked.lift()
+		s.rotBytes(4, content("precious", 100))
+
+		const fetchDelay = 50 * time.Millisecond
+		s.links.fetchDelay.Store(int64(fetchDelay))
+		time.AfterFunc(fetchDelay/2, func() { s.nodes[2].crash(disk.KeepAll) }) // between its answer and the fetch
+		if got, err := s.readAt(s.ctx, 4, s.b, s.key); err == nil && got != "precious" {
+			t.Errorf("got %q, which node 2 lacks", got)
+		}
+	})
+}
