@@ -264,12 +264,12 @@ func (t *Target) holders(slot ais.Slot, lost []volume.Item) (nodes []ais.NodeID)
 // healBy brings what a target has: all at once, and one by one if it cannot give them all.
 func (t *Target) healBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *mount, items []volume.Item) error {
 	wanted := itemsOf(items)
-	if _, err := t.neighbors.Pull(ctx, id, slot, wanted, []*mount{on}, true); err == nil || ctx.Err() != nil {
+	if err := t.neighbors.Repair(ctx, id, slot, wanted, on); err == nil || ctx.Err() != nil {
 		return err
 	}
 	var silent error
 	for i := range wanted {
-		if _, err := t.neighbors.Pull(ctx, id, slot, wanted[i:i+1], []*mount{on}, true); err != nil && !lacking(err) {
+		if err := t.neighbors.Repair(ctx, id, slot, wanted[i:i+1], on); err != nil && !lacking(err) {
 			silent = ais.Errorf(ais.KindOf(err), "node %s: %w", id, err)
 		}
 	}
@@ -284,8 +284,7 @@ func (t *Target) healExtentsBy(ctx context.Context, id ais.NodeID, slot ais.Slot
 		if err != nil || len(records) == 0 {
 			continue
 		}
-		// With the records, because extents that the index did not know stay only if a record follows them.
-		_, err = t.neighbors.Store(ctx, id, slot, []replica.Item{it}, [][]replica.Record{records}, []*mount{on}, true)
+		err = t.neighbors.RepairExtents(ctx, id, slot, it, records, on)
 		if err != nil && !lacking(err) {
 			return ais.Errorf(ais.KindOf(err), "node %s: %w", id, err)
 		}

@@ -21,6 +21,7 @@ const (
 	scanMessages  messageKind = "scan"
 	wordsMessages messageKind = "words"
 	lookMessages  messageKind = "look"
+	extentReplies messageKind = "extent" // the link is that of the request
 )
 
 // link is the flow of one kind of message from one target to another.
@@ -218,6 +219,14 @@ func (p linkedPeers) Fetch(ctx context.Context, to ais.NodeID, q *replica.Fetch)
 		}
 	}
 	return p.Peers.Fetch(ctx, to, q)
+}
+
+func (p linkedPeers) FetchExtent(ctx context.Context, to ais.NodeID, q *replica.FetchExtent) (*replica.FetchedExtent, error) {
+	extent, err := p.Peers.FetchExtent(ctx, to, q)
+	if b := p.town.links.intercept(link{extentReplies, p.self, to}, func() any { return q }); b != nil && err == nil {
+		err = b.wait(ctx)
+	}
+	return extent, err
 }
 
 func (p linkedPeers) admit(ctx context.Context, kind messageKind, to ais.NodeID, request any) error {

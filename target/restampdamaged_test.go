@@ -155,3 +155,38 @@ func TestRepairTakesNoUncommittedNewerRecord(t *testing.T) {
 		}
 	})
 }
+
+// Node 2 gets the payload of an interrupted write, but not its record. The other replicas get both, and fail. While the
+// home's repair waits for the payload, its backfill drops the record.
+func TestRepairDoesNotBringBackADroppedRecord(t *testing.T) {
+	for name, away := range map[string][]ais.NodeID{"with its own record": {3}, "with that of another replica": {3, 4}} {
+		home := away[len(away)-1]
+		t.Run(name, func(t *testing.T) {
+			runScript(t, int(home), len(away)+1, func(s *script) {
+				s.fill(false)
+				blocked := s.links.drop(writeMessages, home, 2)
+				body := content("interrupted", 300<<10)
+				s.start(func() (string, error) {
+					_, err := s.nodes[home].target.Put(s.ctx, putRequest(s.b, s.key, body))
+					return "", err
+				})
+				s.rotBytes(home, body)
+				s.kill(away...)
+				blocked.lift()
+				s.advanceWatermark()
+				for _, id := range away {
+					s.revive(id)
+				}
+				slow := s.links.hold(extentReplies, home, home-1)
+				inspection := s.start(func() (string, error) { return "", s.inspectNode(home) })
+				if slow.latest() == nil {
+					t.Fatal("the repair fetches no extent")
+				}
+				s.awaitBackfill(home)
+				slow.lift()
+				<-inspection.done
+				s.wantConverged("old", home, 2)
+			})
+		})
+	}
+}

@@ -35,6 +35,8 @@ type AdoptOptions struct {
 	New bool
 	// Class is the disk class of the sync, if Cold is set.
 	Class disktime.Class
+	// Repairs is the item that the records restore. If it has left the store meanwhile, nothing is written.
+	Repairs *Item
 }
 
 func (o AdoptOptions) priority() space.Priority {
@@ -104,7 +106,7 @@ func decodeWire(b []byte) (rec format.Record, headLen int, err error) {
 func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err error) {
 	var ops []*op
 	defer func() {
-		if err != nil {
+		if first == nil {
 			for _, o := range ops {
 				s.release(o, false)
 			}
@@ -140,6 +142,12 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 		}
 		if wanted {
 			ops = append(ops, o)
+		}
+	}
+	// The records have their LSNs, so a floor that comes after this check covers them.
+	if opt.Repairs != nil {
+		if _, present, err := s.itemPlace(opt.Repairs); err != nil || !present {
+			return nil, s.readError(err)
 		}
 	}
 	if len(ops) == 0 {

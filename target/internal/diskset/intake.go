@@ -31,7 +31,8 @@ type Extents func(w ais.WriteID, sequence uint32) ([]byte, error)
 
 // IntakeMode says how records are stored. Its fields are those of volume.AdoptOptions.
 type IntakeMode struct {
-	Cold bool // they fill a replica, and go through the cold lane
+	Cold    bool         // they fill a replica, and go through the cold lane
+	Repairs *volume.Item // they restore this item, unless it has left the store
 }
 
 // Intake stores the records of other disks or nodes, so that they share their syncs. Wait must follow Add. The zero value
@@ -60,7 +61,7 @@ func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, recor
 		// A store without room for data may still take the locations of erasure-coded items.
 		return ais.NounOf(err) == ais.NounSpace && to.Space().TakesLocations()
 	}
-	options := volume.AdoptOptions{Cold: mode.Cold, Class: disktime.Of(ctx), Copies: copies, Priority: space.PriorityOf(ctx)}
+	options := volume.AdoptOptions{Cold: mode.Cold, Class: disktime.Of(ctx), Copies: copies, Priority: space.PriorityOf(ctx), Repairs: mode.Repairs}
 	in.pending.Add(1)
 	to.Adopt(records, options, func(err error) {
 		in.Fail(err)

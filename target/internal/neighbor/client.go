@@ -71,6 +71,17 @@ func (c *Client) ScanAll(ctx context.Context, from ais.NodeID, m *cmap.Map, slot
 // Pull fetches items and stores them on all of some disks. It skips those that a newer record has replaced at the
 // source, which the caller must get in another way. cold is diskset.IntakeMode.Cold.
 func (c *Client) Pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, to []*diskset.Disk, cold bool) (diskset.Gain, error) {
+	return c.pull(ctx, from, slot, items, to, copying(cold))
+}
+
+// modes says how the records of each item are stored.
+type modes func(*volume.Item) diskset.IntakeMode
+
+func copying(cold bool) modes {
+	return func(*volume.Item) diskset.IntakeMode { return diskset.IntakeMode{Cold: cold} }
+}
+
+func (c *Client) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, to []*diskset.Disk, mode modes) (diskset.Gain, error) {
 	var total diskset.Gain
 	var refused error
 	for len(items) > 0 {
@@ -82,7 +93,7 @@ func (c *Client) Pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 		if err != nil {
 			return total, err
 		}
-		gain, err := c.Store(ctx, from, slot, batch, records, to, cold)
+		gain, err := c.store(ctx, from, slot, batch, records, to, mode)
 		total.Add(gain)
 		if !MayContinue(err, to) {
 			return total, err
@@ -117,21 +128,26 @@ func MayContinue(err error, to []*diskset.Disk) bool {
 // Store is Pull for the records of the first items, which have arrived already. It still fetches their extents.
 func (c *Client) Store(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record,
 	to []*diskset.Disk, cold bool) (diskset.Gain, error) {
+	return c.store(ctx, from, slot, items, records, to, copying(cold))
+}
+
+func (c *Client) store(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record,
+	to []*diskset.Disk, mode modes) (diskset.Gain, error) {
 	in := &diskset.Intake{}
-	adopt(ctx, in, items, records, to, diskset.IntakeMode{Cold: cold}, c.Extents(ctx, from, slot))
+	adopt(ctx, in, items, records, to, mode, c.Extents(ctx, from, slot))
 	return in.Gained(), in.Wait(ctx)
 }
 
 // adopt begins to store the records of the first items on all disks.
 func adopt(ctx context.Context, in *diskset.Intake, items []replica.Item, records [][]replica.Record,
-	to []*diskset.Disk, mode diskset.IntakeMode, read diskset.Extents) {
+	to []*diskset.Disk, mode modes, read diskset.Extents) {
 	for i := range records {
 		it := VolumeItem(&items[i])
 		plain := Plain(records[i])
 		for _, d := range to {
 			store, err := d.Serving()
 			in.Fail(err)
-			if err != nil || !in.Add(ctx, store, it.Copies, plain, mode, read) {
+			if err != nil || !in.Add(ctx, store, it.Copies, plain, mode(&it), read) {
 				return
 			}
 		}
