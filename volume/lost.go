@@ -149,7 +149,7 @@ func (s *Store) Restate(ctx context.Context, it Item) error {
 	wire := format.AppendHead(nil, &r)
 	format.Place(wire, 0, 0, 0)
 	done := make(chan error, 1)
-	s.Adopt([][]byte{wire}, AdoptOptions{Copies: it.Copies}, func(err error) { done <- err })
+	s.Adopt([][]byte{wire}, AdoptOptions{Copies: it.Copies, Repairs: &it}, func(err error) { done <- err })
 	select {
 	case err := <-done:
 		return err
