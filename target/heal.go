@@ -172,20 +172,16 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 	stillLost := stillLostOf(st, slot, left)
 	var silent error
 	for _, from := range t.holders(slot, left) {
-		unreached := t.healBy(ctx, from, slot, on, left)
-		left, err = stillLost()
-		if err == nil && unreached == nil && len(left) > 0 {
-			unreached = t.healExtentsBy(ctx, from, slot, on, left)
-			left, err = stillLost()
+		if err := t.healBy(ctx, from, slot, on, left); err != nil {
+			silent = errors.Join(silent, err)
 		}
-		if err != nil {
+		if left, err = stillLost(); err != nil {
 			return lost, nil, err
 		}
 		if len(left) == 0 {
 			safety.Mark(t.opt.Logger, safety.Event{Step: safety.RecordRepaired})
 			return lost, nil, nil
 		}
-		silent = errors.Join(silent, unreached)
 	}
 	for i := range left {
 		switch left[i].Kind {
@@ -261,8 +257,24 @@ func (t *Target) holders(slot ais.Slot, lost []volume.Item) (nodes []ais.NodeID)
 	return nodes
 }
 
-// healBy brings what a target has: all at once, and one by one if it cannot give them all.
+// healBy brings what a target has of some lost items.
 func (t *Target) healBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *mount, items []volume.Item) error {
+	st, err := on.Serving()
+	if err != nil {
+		return err
+	}
+	intact, err := st.WithIntactRecords(items) // first, so that no repaired record is read again
+	if err != nil {
+		return err
+	}
+	if err := t.healRecordsBy(ctx, id, slot, on, items); err != nil {
+		return err
+	}
+	return t.healExtentsBy(ctx, id, slot, on, intact)
+}
+
+// healRecordsBy brings items with their extents: all at once, and one by one if the target cannot give them all.
+func (t *Target) healRecordsBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *mount, items []volume.Item) error {
 	wanted := itemsOf(items)
 	if err := t.neighbors.Repair(ctx, id, slot, wanted, on); err == nil || ctx.Err() != nil {
 		return err
@@ -276,7 +288,7 @@ func (t *Target) healBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *m
 	return silent
 }
 
-// healExtentsBy brings the lost extents of the items whose records are readable here. Extents belong to a write, so a
+// healExtentsBy brings the lost extents of items whose records are intact here. Extents belong to a write, so a
 // target has them even if its record has another version stamp.
 func (t *Target) healExtentsBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *mount, items []volume.Item) error {
 	for _, it := range itemsOf(items) {

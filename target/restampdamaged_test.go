@@ -190,3 +190,25 @@ func TestRepairDoesNotBringBackADroppedRecord(t *testing.T) {
 		})
 	}
 }
+
+// Each read of a bad sector is slow, and counts against the disk.
+func TestRepairDoesNotReadARecordThatIsKnownToBeLost(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.wantAcknowledged(s.startPut(2, "precious"))
+		s.advanceWatermark()
+		s.rotBytes(1, content("precious", 100))
+		s.rotBytes(2, content("precious", 100))
+		if err := s.inspectNode(2); err != nil {
+			t.Fatal(err)
+		}
+		node, slot := s.nodes[2].target, s.slot(s.key)
+		on := orderOf(node, slot)[0]
+		before := on.Store().Stats().Damaged
+		if _, left, err := node.heal(s.ctx, on, slot); err != nil || len(left) != 1 {
+			t.Fatalf("got %+v, %v, want one lost item", left, err)
+		}
+		if got := on.Store().Stats().Damaged - before; got != 0 {
+			t.Errorf("the repair has met the damage %d more times, want 0", got)
+		}
+	})
+}

@@ -39,6 +39,25 @@ func (s *Store) LostItems(slot ais.Slot) (items []Item, err error) {
 	return items, s.readError(err)
 }
 
+// WithIntactRecords returns those of some lost items whose own record is not known to be lost, so that only extents are.
+// It reads only the index.
+func (s *Store) WithIntactRecords(lost []Item) (items []Item, _ error) {
+	if err := s.enter(); err != nil {
+		return nil, err
+	}
+	defer s.leave()
+	for i := range lost {
+		p, present, err := s.itemPlace(&lost[i])
+		if err != nil {
+			return nil, s.readError(err)
+		}
+		if present && !s.lost(p) {
+			items = append(items, lost[i])
+		}
+	}
+	return items, nil
+}
+
 // loggedAmong returns those of the slots that have a row in the slot log. The digests cannot tell, because they do not
 // count closed uploads.
 func (s *Store) loggedAmong(slots *ais.SlotSet) (*ais.SlotSet, error) {
