@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/ais/ais/disk"
 )
@@ -43,7 +42,7 @@ func TestInspectionReportsAnIncompleteObject(t *testing.T) {
 				if !strings.Contains(findings, "is incomplete") {
 					t.Errorf("the deep audit finds %q, want an incomplete object", findings)
 				}
-				q := InspectRequest{Since: time.Now().Add(time.Hour).UnixMilli(), All: true, Bandwidth: func() int64 { return 0 }}
+				q := inspectEverything()
 				if ofBucket {
 					q.Bucket = s.b.ID
 				}

@@ -155,13 +155,17 @@ func (w *wrecker) inspect() (left []string) {
 	w.t.Helper()
 	for _, c := range w.living() {
 		p := &toldProgress{}
-		q := InspectRequest{Since: time.Now().Add(time.Hour).UnixMilli(), All: true, Bandwidth: func() int64 { return 0 }}
-		if err := c.target.Inspect(w.ctx, q, p); err != nil {
+		if err := c.target.Inspect(w.ctx, inspectEverything(), p); err != nil {
 			w.t.Fatalf("inspection of node %d: %v\n%s", c.id, err, w.picture())
 		}
 		left = append(left, p.left...)
 	}
 	return left
+}
+
+// inspectEverything asks for all volumes, at full speed.
+func inspectEverything() InspectRequest {
+	return InspectRequest{Since: time.Now().Add(time.Hour).UnixMilli(), All: true, Bandwidth: func() int64 { return 0 }}
 }
 
 // found sums up what inspections have found and repaired.

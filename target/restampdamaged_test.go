@@ -50,8 +50,7 @@ func (s *script) rotExtents(body []byte) {
 }
 
 func (s *script) inspectNode(id ais.NodeID) error {
-	q := InspectRequest{Since: time.Now().Add(time.Hour).UnixMilli(), All: true, Bandwidth: func() int64 { return 0 }}
-	return s.nodes[id].target.Inspect(s.ctx, q, &toldProgress{})
+	return s.nodes[id].target.Inspect(s.ctx, inspectEverything(), &toldProgress{})
 }
 
 func TestDamagedPayloadIsRepairedWhenItsRecordGetsANewStamp(t *testing.T) {
