@@ -38,6 +38,9 @@ func TestSimulatedFaults(t *testing.T) {
 		}
 	case os.Getenv("AIS_FAULTS") != "":
 		wanted := number(t, "AIS_FAULTS", 0)
+		if wanted < 1 {
+			t.Fatalf("AIS_FAULTS is %d, so no seed would run: want at least 1", wanted)
+		}
 		c.playAll(t, seeds(first, func(uint64) bool { return c.faults() < wanted }))
 	default:
 		c.playAll(t, storedSchedules(t))
