@@ -257,6 +257,11 @@ func levelOf(row *kindRow, c Command) uint32 {
 		}
 		second = c.version() == 2 || namesCopies(c.Bucket.Policy)
 	case ConfigSet:
+		for _, name := range []Name{BucketIgnoreACLs, BucketTrimSlashes, S3CORSOrigins, S3UploadExpiry} {
+			if _, set := c.Values[string(name)]; set {
+				return feature.MinIODefaults
+			}
+		}
 		if c.Values[string(S3VaultKey)] != "" {
 			return feature.KMS
 		}

@@ -19,9 +19,11 @@ const (
 	AuditLogRequests        Name = "audit_log.requests"
 	AuditLogSize            Name = "audit_log.size"
 	BlockPortal             Name = "block.portal"
+	BucketIgnoreACLs        Name = "bucket.ignore_acls"
 	BucketPolicy            Name = "bucket.policy"
 	BucketQuotaBytes        Name = "bucket.quota_bytes"
 	BucketQuotaObjects      Name = "bucket.quota_objects"
+	BucketTrimSlashes       Name = "bucket.trim_slashes"
 	ChecksumVerifyGet       Name = "checksum.verify_get"
 	ClusterBrake            Name = "cluster.brake"
 	ClusterLease            Name = "cluster.lease"
@@ -72,12 +74,14 @@ const (
 	RebalanceMultiplier     Name = "rebalance.multiplier"
 	RebalanceQuiescent      Name = "rebalance.quiescent"
 	ResilverEnabled         Name = "resilver.enabled"
+	S3CORSOrigins           Name = "s3.cors_origins"
 	S3CustomerKeys          Name = "s3.customer_keys"
 	S3Domain                Name = "s3.domain"
 	S3KMSKeys               Name = "s3.kms_keys"
 	S3Ownership             Name = "s3.ownership"
 	S3Region                Name = "s3.region"
 	S3SignatureV2           Name = "s3.signature_v2"
+	S3UploadExpiry          Name = "s3.upload_expiry"
 	S3VaultKey              Name = "s3.vault_key"
 	S3WebsiteDomain         Name = "s3.website_domain"
 	UpgradeFinalizeAfter    Name = "upgrade.finalize_after"
@@ -126,12 +130,16 @@ var settings = [...]Setting{
 		Help: "Disk space for the audit log of a node, and as much again for its request log; the oldest lines are deleted first."},
 	{Name: BlockPortal, Type: TypeText, Scope: ScopeCluster, check: checkPortal,
 		Help: "HOST:PORT of the balancer or virtual IP in front of the iSCSI portals, for discovery and device URLs. If empty, they name one proxy."},
+	{Name: BucketIgnoreACLs, Type: TypeBool, Default: "false", Scope: ScopeCluster,
+		Help: "Give each new bucket acls=ignored, so that an ACL such as public-read is accepted and has no effect, as in MinIO."},
 	{Name: BucketPolicy, Type: TypePolicy, Default: "copies=2", Scope: ScopeCluster,
 		Help: "Redundancy policy of buckets that are created without one: copies=N or ec=K+M. A cluster with one mountpath stores one copy."},
 	{Name: BucketQuotaBytes, Type: TypeSize, Default: "0", Scope: ScopeCluster,
 		Help: "Quota on the bytes of each new bucket; 0 means no limit. Existing buckets keep their quotas."},
 	{Name: BucketQuotaObjects, Type: TypeInt, Default: "0", Scope: ScopeCluster, min: "0",
 		Help: "Quota on the number of objects of each new bucket; 0 means no limit. Existing buckets keep their quotas."},
+	{Name: BucketTrimSlashes, Type: TypeBool, Default: "false", Scope: ScopeCluster,
+		Help: "Give each new bucket trim_slashes=true, so that S3 requests for the key /a mean a, as in MinIO."},
 	{Name: ChecksumVerifyGet, Type: TypeBool, Default: "true", Scope: ScopeNode,
 		Help: "Verify the checksum of every block before sending it. If false, objects are sent with sendfile and clients must verify them."},
 	{Name: ClusterBrake, Type: TypePercent, Default: "33%", Scope: ScopeCluster,
@@ -232,6 +240,8 @@ var settings = [...]Setting{
 		Help: "How long a finished job of any kind stays listed as active."},
 	{Name: ResilverEnabled, Type: TypeBool, Default: "true", Scope: ScopeNode,
 		Help: "Start a resilver automatically when the mountpaths of a target change. 'ais start resilver' works either way."},
+	{Name: S3CORSOrigins, Type: TypeText, Scope: ScopeCluster, check: checkOrigins,
+		Help: "Space-separated origins whose web pages may use the buckets that have no CORS rules. Each can have one * as a wildcard."},
 	{Name: S3CustomerKeys, Type: TypeText, Default: KeysByLocal, Scope: ScopeCluster, check: checkCustomerKeys,
 		Help: "Connections that may carry customer-provided encryption keys (SSE-C): tls, local (TLS or the same machine) or any."},
 	{Name: S3Domain, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkDomainList,
@@ -244,6 +254,8 @@ var settings = [...]Setting{
 		Help: "Region that S3 clients must sign for and that GetBucketLocation returns. Until it is set, any region is accepted."},
 	{Name: S3SignatureV2, Type: TypeBool, Default: "true", Scope: ScopeCluster,
 		Help: "Accept S3 requests signed with AWS Signature Version 2."},
+	{Name: S3UploadExpiry, Type: TypeDuration, Default: "0s", Scope: ScopeCluster, max: "87600h",
+		Help: "Age at which the daily expire job aborts an unfinished multipart upload in any bucket; 0 leaves that to lifecycle rules."},
 	{Name: S3VaultKey, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkVaultKey,
 		Help: "Transit key for SSE-KMS requests that name no key. Once it is set, all new SSE-KMS objects use Vault."},
 	{Name: S3WebsiteDomain, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkDomainList,
@@ -399,6 +411,15 @@ func checkWebhookTokens(s string) error {
 func checkWebhooks(s string) error {
 	_, err := notify.ParseWebhooks(s)
 	return err
+}
+
+func checkOrigins(s string) error {
+	for origin := range strings.FieldsSeq(s) {
+		if strings.Count(origin, "*") > 1 || strings.Contains(origin, ",") {
+			return ais.Errorf(ais.Invalid, "%q is not an origin such as https://*.example.com: separate origins by spaces, and use at most one * in each", origin)
+		}
+	}
+	return nil
 }
 
 func checkDomainList(s string) error {

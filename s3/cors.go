@@ -23,6 +23,28 @@ var bucketCORS = bucketDocument[corsDocument]{
 type corsDocument struct {
 	XMLName xml.Name   `xml:"CORSConfiguration"`
 	Rules   []corsRule `xml:"CORSRule"`
+
+	namesOrigin bool // even "*" answers with the page's origin, which browsers need for requests with credentials
+}
+
+// corsForOrigins returns the rules that let pages of these origins do everything, or nil if there is no origin.
+func corsForOrigins(origins []string) *corsDocument {
+	if len(origins) == 0 {
+		return nil
+	}
+	// Browsers take "*" literally for a request with credentials, so the usual headers are named as well.
+	exposed := []string{"Accept-Ranges", "Content-Disposition", "Content-Encoding", "Content-Range", "Date", "ETag", "Location", "Retry-After",
+		"X-Amz-Bucket-Region", "X-Amz-Request-Id", "X-Amz-Version-Id", "*"}
+	return &corsDocument{namesOrigin: true, Rules: []corsRule{{Origins: origins, Methods: corsMethods[:], Headers: []string{"*"}, Exposed: exposed}}}
+}
+
+// corsOf returns the rules of a bucket, or else those of Config.Origins, or nil.
+func (h *Handler) corsOf(b *ais.Bucket) (*corsDocument, error) {
+	d, err := bucketCORS.parsed(h, b)
+	if d == nil && err == nil {
+		return h.cors, nil
+	}
+	return d, err
 }
 
 type corsRule struct {
@@ -134,7 +156,7 @@ func (d *corsDocument) match(origin, method string, headers []string) (rule *cor
 		if o < 0 || slices.ContainsFunc(headers, func(h string) bool { return !r.allowsHeader(h) }) {
 			continue
 		}
-		if r.Origins[o] == "*" {
+		if r.Origins[o] == "*" && !d.namesOrigin {
 			return r, "*"
 		}
 		return r, origin
@@ -159,11 +181,8 @@ func matchWildcard(pattern, s string) bool {
 // preflight answers the question of a browser whether a page of another origin may send a request. It cannot be
 // signed, so nobody is asked who he is; all that it tells is a rule that he who set it meant for everybody.
 func (r *request) preflight() error {
-	if r.address.resource() == onService {
-		return fail(codeMethodNotAllowed)
-	}
-	var err error
-	if r.bucket, err = r.lookup(r.address.bucket); err != nil {
+	d, err := r.preflightRules()
+	if err != nil {
 		return err
 	}
 	origin := r.header(headerOrigin)
@@ -171,10 +190,6 @@ func (r *request) preflight() error {
 		return failWith(codeBadRequest, "Insufficient information. Origin request header needed.")
 	}
 	method, headers, err := r.readQuestion("null")
-	if err != nil {
-		return err
-	}
-	d, err := bucketCORS.parsed(r.h, r.bucket)
 	if err != nil {
 		return err
 	}
@@ -188,6 +203,24 @@ func (r *request) preflight() error {
 	}
 	r.setCORS(rule, allowed, headers)
 	return nil
+}
+
+// preflightRules finds the rules for a preflight. With Config.Origins, pages may also list and create buckets.
+func (r *request) preflightRules() (_ *corsDocument, err error) {
+	if r.address.resource() == onService {
+		if r.h.cors == nil {
+			return nil, fail(codeMethodNotAllowed)
+		}
+		return r.h.cors, nil
+	}
+	r.bucket, err = r.lookup(r.address.bucket)
+	switch {
+	case err == nil:
+		return r.h.corsOf(r.bucket)
+	case r.h.cors != nil && ais.IsKind(err, ais.NotFound):
+		return r.h.cors, nil
+	}
+	return nil, err
 }
 
 // readQuestion reads the method and the headers, in lower case, that a page wants to use. method is taken where the
@@ -221,14 +254,7 @@ func (r *request) originRefused(method, message string) error {
 
 // tellOrigin adds to an answer, be it an error, what a browser needs to give it to a page of another origin.
 func (r *request) tellOrigin(origin string) {
-	b := r.bucket
-	if b == nil { // the gate was not passed; a page may read that it was refused
-		var err error
-		if b, err = r.h.gate.Readable(r.address.bucket); err != nil {
-			return
-		}
-	}
-	d, err := bucketCORS.parsed(r.h, b)
+	d, err := r.answerRules()
 	if d == nil || err != nil {
 		return
 	}
@@ -239,6 +265,24 @@ func (r *request) tellOrigin(origin string) {
 	if rule, allowed := d.match(origin, method, headers); rule != nil {
 		r.setCORS(rule, allowed, headers)
 	}
+}
+
+// answerRules finds the rules for the answer to any other request than a preflight.
+func (r *request) answerRules() (*corsDocument, error) {
+	if r.bucket != nil {
+		return r.h.corsOf(r.bucket)
+	}
+	if r.address.bucket == "" {
+		return r.h.cors, nil
+	}
+	b, err := r.h.gate.Readable(r.address.bucket) // the gate was not passed; a page may read that it was refused
+	switch {
+	case ais.IsKind(err, ais.NotFound):
+		return r.h.cors, nil
+	case err != nil:
+		return nil, err
+	}
+	return r.h.corsOf(b)
 }
 
 // setCORS sets the headers that an answer to a browser has by a rule.

@@ -109,3 +109,25 @@ func (w *world) preflight(path string, status int, code string, headers ...strin
 	}
 	return got
 }
+
+func TestOriginsApplyWhereThereAreNoRules(t *testing.T) {
+	w := newWorld(t, func(c *Config) { c.Origins = []string{"https://*.example.org"} })
+	bucket := w.bucket("plain-bucket")
+	ask := func(origin string) []string {
+		return []string{"Origin", origin, "Access-Control-Request-Method", "PUT"}
+	}
+	for _, path := range []string{"plain-bucket/key", "missing-bucket", ""} {
+		w.preflight(path, 200, "", ask("https://app.example.org")...)
+		w.preflight(path, 403, "AccessForbidden", ask("https://example.com")...)
+		got := w.send(w.request("GET", "/"+path, "", "Origin", "https://app.example.org"))
+		if origin := got.header.Get("Access-Control-Allow-Origin"); origin != "https://app.example.org" {
+			t.Errorf("GET /%s: got the allowed origin %q, want the page's", path, origin)
+		}
+	}
+	_, err := w.client.PutBucketCors(t.Context(), &awss3.PutBucketCorsInput{Bucket: &bucket, CORSConfiguration: &types.CORSConfiguration{
+		CORSRules: []types.CORSRule{{AllowedMethods: []string{"GET"}, AllowedOrigins: []string{"*"}}}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.preflight("plain-bucket/key", 403, "AccessForbidden", ask("https://app.example.org")...)
+}

@@ -89,6 +89,12 @@ type Config struct {
 	Policy func(name string) string
 	// DefaultQuota returns the quota of a new bucket. Nil: it has none.
 	DefaultQuota func() ais.Quota
+	// IgnoreACLs drops the ACL of a CreateBucket request that does not choose an object ownership.
+	IgnoreACLs bool
+	// Origins are the origins whose pages may use a bucket that has no CORS rules. Each can have one wildcard.
+	Origins []string
+	// Metrics answers unsigned requests for MinIO's metrics paths. Nil: they are refused.
+	Metrics fasthttp.RequestHandler
 	// Region is the region that buckets are in, "us-east-1" if empty.
 	Region string
 	// AnyRegion lets a new bucket name any region.
@@ -110,6 +116,7 @@ type Handler struct {
 	config    Config // without the stores, which are behind gate
 	gate      *gate.Gate
 	fields    map[string]field
+	cors      *corsDocument // for what has no rules of its own; may be nil
 	listeners atomic.Int64
 	router    *router
 	envelopes envelopeCache
@@ -153,6 +160,7 @@ func New(c Config) (*Handler, error) {
 	}
 	h := &Handler{envelopes: newEnvelopeCache(), config: c, router: newRouter(), changes: make(chan struct{}, 1)}
 	h.fields = newFields()
+	h.cors = corsForOrigins(c.Origins)
 	h.gate = gate.New(gate.Config{DefaultQuota: c.DefaultQuota, Objects: c.Objects, Uploads: c.Uploads, Parts: c.Uploads, Buckets: c.Buckets, Amend: c.Objects.Amend,
 		Source: c.Source, PutAnywhere: c.PutAnywhere, DeleteAll: c.DeleteAll, Encrypt: h.Encrypt, Judge: c.Judge, Users: c.Users, Region: c.Region})
 	h.config.Objects, h.config.Uploads, h.config.Buckets, h.config.Source, h.config.DeleteAll = nil, nil, nil, nil, nil
@@ -174,7 +182,7 @@ func (h *Handler) Serve(ctx *fasthttp.RequestCtx) {
 		front.SetFailure(ctx, err)
 		r.fail(failureOf(err))
 	}
-	if origin := r.peek(headerOrigin); len(origin) > 0 && r.address.bucket != "" && !ctx.IsOptions() {
+	if origin := r.peek(headerOrigin); len(origin) > 0 && !ctx.IsOptions() {
 		r.tellOrigin(string(origin))
 	}
 	r.release()

@@ -70,6 +70,7 @@ func hasWork(b *ais.Bucket) bool { return hasRules(b) || hasDeadlines(b) }
 func check(s job.Start) error {
 	b, named := s.View.BucketByID(s.Job.Scope.Bucket)
 	switch {
+	case named && uploadExpiry(s.View, b) > 0, !named && expiresAnyUploads(s.View):
 	case named && hasDeadlines(b), !named && slices.ContainsFunc(s.View.Buckets(), hasDeadlines):
 	case named && !hasEnabledRule(b):
 		return job.Refuse(ais.Precondition, "bucket %q has no enabled lifecycle rule: add one with PutBucketLifecycleConfiguration first", b.Name)
@@ -101,7 +102,7 @@ func due(v *control.View, now time.Time) []job.Candidate {
 			newest = int64(revisionOf(b))
 		}
 	}
-	if newest == 0 {
+	if newest == 0 && !expiresAnyUploads(v) {
 		return nil
 	}
 	today := now.UTC().Truncate(24 * time.Hour).UnixMilli()
@@ -145,8 +146,13 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 		return err
 	}
 	since := ais.ControlIndex(number(t.Job, parameterSince))
-	want := func(b *ais.Bucket) bool { return revisionOf(b) > since && hasWork(b) }
+	want := func(b *ais.Bucket) bool {
+		return revisionOf(b) > since && (hasWork(b) || uploadExpiry(env.State.View(), b) > 0)
+	}
 	return job.EachBucket(ctx, env, t, want, func(scan *job.Scan) error {
+		if err := abortOldUploads(ctx, env, t, scan, now); err != nil {
+			return err
+		}
 		if archives(scan.Bucket) {
 			if err := n.endRestores(ctx, env, t, scan.Bucket, now); err != nil {
 				return err

@@ -61,11 +61,7 @@ func (s *sweep) abort(ctx context.Context, u *ais.Upload) error {
 	if s.rules.Aborts(u.Name, u.InitiatedUnix, s.now) == nil {
 		return nil
 	}
-	if err := s.env.Objects.AbortFor(ctx, s.task.Pass(), s.scan.Bucket, u.Name, u.ID); err != nil && !ais.IsKind(err, ais.NotFound) {
-		return err
-	}
-	s.task.Done(1, 0)
-	return nil
+	return abortUpload(ctx, s.env, s.task, s.scan.Bucket, u)
 }
 
 // page judges the versions of a page, deletes those of finished keys, and returns the last finished key.

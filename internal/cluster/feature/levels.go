@@ -95,3 +95,8 @@ const (
 	RepeatedJoins = 14 // a repeated join leaves a new node out; an older node would make it alive
 	Snapshots     = 14 // undo, snapshots and rollbacks of buckets; an older node would delete the versions that they keep
 )
+
+// Release 0.6.0 has level 15.
+const (
+	MinIODefaults = 15 // the settings that give buckets MinIO's behavior; an older node would ignore them
+)

@@ -108,7 +108,7 @@ func (k *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 // CreateBucket adds a bucket. Other nodes catch up when they miss its name, so it waits for them only if they could find
 // a snapshot under that name instead.
 func (k *Buckets) CreateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Bucket, error) {
-	b, err := k.Table.CreateBucket(ctx, bucket)
+	b, err := k.Table.CreateBucket(ctx, withDefaults(bucket, k.config.State.View().Config()))
 	if _, _, mayHide := ais.SplitSnapshotName(bucket.Name); err == nil && mayHide {
 		k.spread(ctx, b.Revision)
 	}
