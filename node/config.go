@@ -46,6 +46,12 @@ type Config struct {
 	// ISCSIAdvertise is the host:port at which initiators reach the portal, if that is not this node's own address.
 	ISCSIAdvertise string
 
+	// Console is the host:port of a further public port, which opens the console. "": the console is only at
+	// /_console/ of Listen. ConsoleOff: there is no console.
+	Console string
+	// PublicMetrics serves the metrics on the public port without a key, at MinIO's paths.
+	PublicMetrics bool
+
 	// TLSCert and TLSKey are PEM files with the certificate of the public port and its key. Both "": plain HTTP.
 	TLSCert, TLSKey string
 
@@ -78,6 +84,9 @@ type Config struct {
 	LogFormat string // "text" or "json"
 	LogLevel  slog.Level
 }
+
+// ConsoleOff is the value of Config.Console that turns the console off.
+const ConsoleOff = "off"
 
 // How far behind the public port the others lie.
 const (
@@ -154,6 +163,11 @@ func (c *Config) validateAddresses() error {
 			return ais.Errorf(ais.Invalid, "%s: %w", other.name, err)
 		}
 	}
+	if c.hasConsolePort() {
+		if _, _, err := splitAddress(c.Console); err != nil {
+			return ais.Errorf(ais.Invalid, "console: %w", err)
+		}
+	}
 	if err := c.validateISCSI(host, port); err != nil {
 		return err
 	}
@@ -171,6 +185,8 @@ func (c *Config) validateAddresses() error {
 	}
 	return nil
 }
+
+func (c *Config) hasConsolePort() bool { return c.Console != "" && c.Console != ConsoleOff }
 
 // contacts returns the public addresses of the nodes that the configuration names.
 func (c *Config) contacts() []string { return slices.Concat(c.Join, c.Bootstrap) }

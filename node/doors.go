@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/api"
@@ -16,6 +18,7 @@ import (
 	"github.com/ais/ais/internal/cluster/primary"
 	"github.com/ais/ais/internal/cluster/statecopy"
 	"github.com/ais/ais/internal/jobs/sitelink"
+	"github.com/ais/ais/internal/program/observe"
 	"github.com/ais/ais/internal/request/aistore"
 	"github.com/ais/ais/internal/request/console"
 	"github.com/ais/ais/internal/request/events"
@@ -58,6 +61,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
 		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.health.Serving, NodeReady: func() bool { return n.health.Report().Ready }, Policy: n.people.Policy,
 		Roots: n.keys, KMS: n.kms, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Accessed: n.events.Accessed, Webhooks: events.Webhooks(c, n.log),
+		IgnoreACLs: c.Get(control.BucketIgnoreACLs).Bool(), Origins: strings.Fields(c.Get(control.S3CORSOrigins).Text()), Metrics: n.publicMetrics(),
 		Brokers: events.Brokers(c)})
 	if err != nil {
 		return err
@@ -86,6 +90,14 @@ func (n *node) openDoors(c *control.Config) error {
 		Audit:   frontend.Auditing{S3: s3Handler.Audit, API: rest.Audit, Form: s3Handler.AuditForm, Requests: c.Get(control.AuditLogRequests).Bool()},
 		Domains: signatures.Domains, Sites: domains(c, control.S3WebsiteDomain)})
 	return nil
+}
+
+// publicMetrics returns the handler of the metrics on the public port, or nil if they are not public.
+func (n *node) publicMetrics() fasthttp.RequestHandler {
+	if !n.cfg.PublicMetrics {
+		return nil
+	}
+	return observe.ServeMetrics(n.metrics)
 }
 
 // operator implements api.Operator.
@@ -121,6 +133,8 @@ func domains(c *control.Config, name control.Name) []string {
 func (n *node) openFront(g *group) *front.Server {
 	h := n.doors.Front()
 	web := console.New(n.bucketDomains, func() bool { return control.SandboxesPages(n.state.View()) })
+	web.Off = n.cfg.Console == ConsoleOff
+	_, web.Port, _ = splitAddress(n.cfg.Console) // 0 without a port
 	h.S3, h.API = web.Wrap(n.gateway.S3), web.Wrap(aistore.RedirectUploads(n.gateway.API))
 	config := n.frontConfig()
 	config.Observe = (&frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}).Observe

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais/internal/cluster/keyring"
 	"github.com/ais/ais/internal/cluster/membership"
 	"github.com/ais/ais/internal/cluster/nodenet"
+	"github.com/ais/ais/internal/cluster/provision"
 	"github.com/ais/ais/internal/cluster/report"
 	"github.com/ais/ais/internal/cluster/statecopy"
 	"github.com/ais/ais/internal/redundancy/restore"
@@ -49,7 +50,25 @@ func (n *node) open(g *group) error {
 	if t != nil {
 		g.start("departure", leavePhase, func(ctx context.Context) error { return n.standing.WatchDeparture(ctx, n.redundancy.Dispensable) })
 	}
+	if err := n.provision(g); err != nil {
+		return err
+	}
 	return n.openDoors(n.configured())
+}
+
+// provision applies the plan of the surroundings, if there is one.
+func (n *node) provision(g *group) error {
+	plan := n.surroundings.Plan
+	if plan == nil {
+		return nil
+	}
+	p := provision.New(plan, provision.Parts{FS: n.dir.FS, Dir: n.cfg.Dir, State: n.catchup.State(), Await: n.state.Await, Buckets: n.catchup,
+		Keys: n.keys, Node: n.id(), Audit: n.observer.Audit, Log: n.log})
+	if err := p.Apply(g.ctx); err != nil {
+		return err
+	}
+	g.start("folders", frontPhase, p.FollowFolders)
+	return nil
 }
 
 // openDir finds out who this node is and of which cluster, and opens its mountpaths.

@@ -7,11 +7,13 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/listen"
 )
 
 // reservations release the ports that the node holds until the parts that serve them start.
 type reservations struct {
 	public, cluster, gossip, gossipUDP func()
+	console                            func()
 	iscsi                              [2]func()
 }
 
@@ -21,7 +23,11 @@ func (n *node) reservePorts(ctx context.Context) error {
 	for _, port := range []struct {
 		name, address string
 		release       *func()
-	}{{"public", n.cfg.Listen, &r.public}, {"cluster", n.cfg.Cluster, &r.cluster}, {"gossip", n.cfg.Gossip, &r.gossip}} {
+	}{{"public", n.cfg.Listen, &r.public}, {"cluster", n.cfg.Cluster, &r.cluster}, {"gossip", n.cfg.Gossip, &r.gossip},
+		{"console", n.cfg.Console, &r.console}} {
+		if port.release == &r.console && !n.cfg.hasConsolePort() {
+			continue
+		}
 		release, err := n.machine.Network.Reserve(ctx, port.address)
 		if err != nil {
 			return ais.Errorf(ais.Unavailable, "%s port: %w", port.name, err)
@@ -52,6 +58,24 @@ func (n *node) listenPublic(ctx context.Context) (net.Listener, string, error) {
 		return front.ListenOn(ctx, n.machine.Network, n.cfg.Listen, "")
 	}
 	return ln, used, err
+}
+
+// withConsolePort adds the connections of the console's port, if there is one, to those of the public port. The console
+// calls S3 and REST at its own origin, so both ports serve everything. If it fails, it closes public.
+func (n *node) withConsolePort(ctx context.Context, public net.Listener, certificate *front.Certificate) (net.Listener, error) {
+	if !n.cfg.hasConsolePort() {
+		return public, nil
+	}
+	n.release.console()
+	ln, err := n.listen(ctx, n.cfg.Console)
+	if err != nil {
+		_ = public.Close()
+		return nil, ais.Errorf(ais.Unavailable, "console port: %w", err)
+	}
+	if certificate != nil {
+		ln = certificate.ListenBulk(ln)
+	}
+	return listen.Merge(public, ln), nil
 }
 
 // listenEarly opens the public port for the time before the node has a cluster.

@@ -26,6 +26,7 @@ import (
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/primary"
+	"github.com/ais/ais/internal/cluster/provision"
 	"github.com/ais/ais/internal/cluster/report"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/budget"
@@ -68,6 +69,10 @@ type Surroundings struct {
 	AsOwner bool
 	// Machine replaces the disks, network and clocks of this machine in a simulation. Programs leave it nil.
 	Machine *machine.Machine
+	// Plan is what the cluster must have before the public port opens. It may be nil.
+	Plan *provision.Plan
+	// Ready is called when the public port has opened. It may be nil.
+	Ready func()
 }
 
 // Heap is the memory of the process. What a node needs of it grows with the number of its mountpaths.
@@ -164,11 +169,17 @@ func (n *node) openAndServe(g *group) error {
 	if certificate != nil {
 		publicPort = certificate.ListenBulk(publicPort)
 	}
+	if publicPort, err = n.withConsolePort(g.ctx, publicPort, certificate); err != nil {
+		return err
+	}
 	g.start("public port", frontPhase, func(ctx context.Context) error { return server.Run(ctx, publicPort) })
 	g.start("configuration", storePhase, n.followConfig)
 	n.health.SetReady()
 	n.log.Info("ready", "listen", publicPort.Addr(), "tls", certificate != nil, "admin", n.cfg.Admin, "node", n.dir.Record.Node,
 		"congestion", congestion, "memory_bytes", n.shares().Total, "took", time.Since(n.observer.Started).Round(time.Millisecond))
+	if n.surroundings.Ready != nil {
+		n.surroundings.Ready()
+	}
 	return nil
 }
 

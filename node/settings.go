@@ -106,6 +106,8 @@ func directSettings() []Setting {
 			return err
 		})},
 		{Name: "listen", Usage: "public address, for S3 and REST (default: 127.0.0.1:8080)", apply: trimmed(func(c *Config) *string { return &c.Listen })},
+		{Name: "console", Usage: "further public address, which opens the web console, or off for no console (default: only /_console/ of --listen)",
+			apply: trimmed(func(c *Config) *string { return &c.Console })},
 		{Name: "tls-cert", Usage: "PEM certificate that turns on HTTPS on the public port; reloaded when the file changes (default: plain HTTP)",
 			apply: text(func(c *Config) *string { return &c.TLSCert })},
 		{Name: "tls-key", Usage: "PEM private key of --tls-cert", apply: text(func(c *Config) *string { return &c.TLSKey })},
@@ -160,6 +162,8 @@ func directSettings() []Setting {
 			apply: text(func(c *Config) *string { return &c.RootSecretKey })},
 		{Name: "metrics-token", Usage: "bearer token with which Prometheus reads /metrics from another machine (at least 16 characters)", Secret: true,
 			apply: text(func(c *Config) *string { return &c.MetricsToken })},
+		{Name: "public-metrics", Usage: "serve the metrics to anyone at /minio/v2/metrics/cluster on the public port", Switch: true,
+			apply: truth(func(c *Config) *bool { return &c.PublicMetrics })},
 		{Name: "audit-log-dir", Usage: "directory of this node's audit log and request log (default: DIR/audit-log)",
 			apply: text(func(c *Config) *string { return &c.AuditLogDir })},
 		{Name: "log-format", Usage: "text or json (default: text)", apply: one(func(c *Config, v string) error {

@@ -74,6 +74,11 @@ func (h *Handler) refuseMinIO(ctx *fasthttp.RequestCtx, call string) bool {
 			return false
 		}
 	}
+	if h.config.Metrics != nil && ctx.IsGet() && strings.Contains(call, "metrics") && !strings.HasPrefix(call, "admin/") && !strings.HasPrefix(call, "kms/") {
+		front.SetOperation(ctx, "Metrics")
+		h.config.Metrics(ctx)
+		return true
+	}
 	use := "the ais command; 'ais help' lists what it does"
 	for _, c := range minioCalls {
 		if slices.ContainsFunc(strings.Fields(c.words), func(word string) bool { return strings.Contains(call, word) }) {

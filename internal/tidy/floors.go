@@ -169,6 +169,7 @@ var Floors = []Package{
 	{Path: "internal/cluster/statecopy", Floor: 5, Siblings: []string{"consensus"}, Says: "Keeps a copy of the control state on each mountpath."},
 	{Path: "internal/cluster/nodedir", Floor: 5, Siblings: []string{"consensus", "internal/cluster/statecopy"}, Says: "Keeps who a node is in its directory."},
 	{Path: "internal/cluster/membership", Floor: 5, Siblings: []string{"consensus", "internal/cluster/nodedir"}, Says: "Makes a node a member of its cluster."},
+	{Path: "internal/cluster/provision", Floor: 5, Says: "Gives a starting node's cluster what a plan asks for."},
 	{Path: "internal/cluster/primary", Floor: 5, Siblings: []string{"consensus"}, Says: "The primary's calls that do not go through Raft."},
 	{Path: "internal/cluster/report", Floor: 5, Siblings: []string{"admin", "api", "consensus", "target", "internal/cluster/membership", "internal/cluster/primary", "internal/program/observe", "internal/redundancy/shardservice", "internal/storage/diskservice"}, Says: "Tells how a node fares."},
 	{Path: "internal/storage/diskservice", Floor: 5, Siblings: []string{"api", "coded", "consensus", "target", "internal/jobs/adapter", "internal/program/observe"}, Says: "Operates the mountpaths of a running target."},

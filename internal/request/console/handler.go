@@ -16,6 +16,11 @@ const Path = "/_console/"
 
 // Handler serves the console in front of the S3 and REST handlers. It is safe for any number of goroutines.
 type Handler struct {
+	// Off turns the console off. Stored pages keep their restrictions, because other nodes may share the origin.
+	Off bool
+	// Port is the port that is only for the console, or 0. There every unsigned request for / leads to it.
+	Port int
+
 	domains func() []string
 	sandbox func() bool
 	site    func() *site // compressed at the first request
@@ -36,9 +41,9 @@ func (h *Handler) Wrap(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 		case len(ctx.Request.Header.Peek("Service-Worker")) > 0 && !h.isBucketHost(ctx):
 			front.SetOperation(ctx, "Console")
 			ctx.Error("Service workers are allowed only on a bucket's own host name.\n", fasthttp.StatusForbidden)
-		case inside && !h.isBucketHost(ctx):
+		case inside && !h.Off && !h.isBucketHost(ctx):
 			h.serve(ctx, string(name))
-		case leadsToConsole(ctx, path, query) && !h.isBucketHost(ctx):
+		case !h.Off && h.leadsToConsole(ctx, path, query) && !h.isBucketHost(ctx):
 			front.SetOperation(ctx, "Console")
 			ctx.SetStatusCode(fasthttp.StatusFound)
 			ctx.Response.Header.Set("Location", Path)
@@ -76,13 +81,18 @@ func (h *Handler) serve(ctx *fasthttp.RequestCtx, name string) {
 }
 
 // leadsToConsole reports whether a request is for Path without its slash, or is a browser's unsigned request for /.
-func leadsToConsole(ctx *fasthttp.RequestCtx, path, query []byte) bool {
+func (h *Handler) leadsToConsole(ctx *fasthttp.RequestCtx, path, query []byte) bool {
 	if string(path) != "/" && string(path) != Path[:len(Path)-1] || !ctx.IsGet() && !ctx.IsHead() {
 		return false
 	}
 	header := &ctx.Request.Header
 	return string(path) != "/" ||
-		len(query) == 0 && len(header.Peek("Authorization")) == 0 && bytes.Contains(header.Peek("Accept"), []byte("text/html"))
+		len(query) == 0 && len(header.Peek("Authorization")) == 0 && (bytes.Contains(header.Peek("Accept"), []byte("text/html")) || h.onOwnPort(ctx))
+}
+
+func (h *Handler) onOwnPort(ctx *fasthttp.RequestCtx) bool {
+	local, ok := ctx.LocalAddr().(*net.TCPAddr)
+	return ok && h.Port != 0 && local.Port == h.Port
 }
 
 func (h *Handler) isBucketHost(ctx *fasthttp.RequestCtx) bool {

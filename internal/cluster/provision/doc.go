@@ -1,0 +1,13 @@
+// Package provision gives a cluster the root key, settings and buckets that the command line of a node asks for. It
+// runs at every start, before the public port opens, and proposes only what differs.
+//
+// The file provisioned.json in the node's directory remembers what earlier plans have asked for:
+//
+//	{"root_keys": ["admin"], "settings": ["s3.region"], "folders": ["photos"]}
+//
+// With it, a root key or setting that a plan no longer has is removed, those that an operator has made are left alone,
+// and a folder creates its bucket only once. A name is recorded before its key or setting is stored, and dropped after
+// it has been removed, so the next start completes an interrupted one. The file holds no secret.
+//
+// Goroutines: Apply and FollowFolders start none, and must not run at the same time.
+package provision
