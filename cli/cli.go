@@ -8,6 +8,8 @@ import (
 	"os"
 
 	"github.com/spf13/cobra"
+
+	"github.com/ais/ais/cli/internal/minioargs"
 )
 
 // Surroundings is what a command sees of the process it runs in: its streams and its environment.
@@ -16,11 +18,13 @@ type Surroundings struct {
 	Stdout io.Writer
 	Stderr io.Writer
 	Getenv func(string) string
+	// Environ lists the variables as NAME=VALUE. Only 'ais server' needs it; nil lists none.
+	Environ func() []string
 }
 
 // System is the surroundings of this process.
 func System() Surroundings {
-	return Surroundings{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Getenv: os.Getenv}
+	return Surroundings{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Getenv: os.Getenv, Environ: os.Environ}
 }
 
 // Exit codes, for scripts.
@@ -44,7 +48,7 @@ func usagef(format string, args ...any) error {
 // user's Ctrl-C: servers drain, transfers stop.
 func Run(ctx context.Context, s Surroundings, args []string) int {
 	root, g := newRoot(s)
-	root.SetArgs(args)
+	root.SetArgs(minioargs.Normalize(args))
 	root.SetIn(s.Stdin)
 	root.SetOut(s.Stdout)
 	root.SetErr(s.Stderr)
@@ -71,7 +75,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 	}
 	root.SetFlagErrorFunc(flagError)
 	g := newGlobals(s, root.PersistentFlags())
-	addGroup(root, groupSetup, newDev(s), newProfile(s, g), newLogin(s, g), newWhoAmI(s, g), newVersion(s, g))
+	addGroup(root, groupSetup, newServer(s), newDev(s), newProfile(s, g), newLogin(s, g), newWhoAmI(s, g), newVersion(s, g))
 	addGroup(root, groupObjects,
 		newList(s, g), newPut(s, g), newGet(s, g), newCopy(s, g), newMove(s, g), newRemove(s, g),
 		newStat(s, g), newCat(s, g), newFind(s, g), newPresign(s, g), newSync(s, g))

@@ -16,6 +16,10 @@ func newDev(Surroundings) *cobra.Command {
 	return linuxOnly("dev", "Run a cluster on this machine")
 }
 
+func newServer(Surroundings) *cobra.Command {
+	return linuxOnly("server", "Run one node on one directory, as MinIO is started")
+}
+
 func newNode(Surroundings) *cobra.Command {
 	return linuxOnly("node", "Run one node")
 }

@@ -99,7 +99,10 @@ func readNodeConfig(c *cobra.Command, s Surroundings) (node.Config, error) {
 }
 
 func newLogger(w io.Writer, cfg node.Config) *slog.Logger {
-	o := &slog.HandlerOptions{Level: cfg.LogLevel}
+	return newLoggerWith(w, cfg, &slog.HandlerOptions{Level: cfg.LogLevel})
+}
+
+func newLoggerWith(w io.Writer, cfg node.Config, o *slog.HandlerOptions) *slog.Logger {
 	if cfg.LogFormat == "json" {
 		return slog.New(slog.NewJSONHandler(w, o))
 	}

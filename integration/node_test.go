@@ -43,6 +43,8 @@ type node struct {
 	wrap []string // what the process is run by, such as ip netns exec; none: it is run as it is
 	bin  string   // "": the program under test
 
+	command []string // replaces the verb node and all its flags
+
 	cmd   *exec.Cmd
 	ended chan struct{} // closed when the process of cmd has ended
 	log   string        // path
@@ -101,6 +103,9 @@ func (n *node) launch() {
 	}
 	defer log.Close()
 	args := append([]string{"node", "--dir", filepath.Join(n.dir, "data"), "--listen", n.address()}, n.args...)
+	if n.command != nil {
+		args = n.command
+	}
 	bin := n.bin
 	if bin == "" {
 		bin = program

@@ -195,6 +195,8 @@ var Floors = []Package{
 	{Path: "internal/mutants", Floor: 7, Says: "Takes rules out of the code to see that a test notices."},
 	{Path: "cli/internal/manifest", Floor: 6, Says: "Brings the settings of a cluster to what a YAML file says."},
 	{Path: "cli/internal/bugreport", Floor: 6, Says: "Collects the state of a cluster into one archive without secrets."},
+	{Path: "cli/internal/minioargs", Floor: 2, Says: "The syntax of MinIO's command line."},
+	{Path: "cli/internal/minioserver", Floor: 6, Says: "Translates the settings of a MinIO server into those of a node."},
 	{Path: "cli/internal/rollout", Floor: 6, Says: "Replaces the outdated pods of a StatefulSet, one at a time."},
 	{Path: "cli/internal/minioiam", Floor: 2, Says: "Translates MinIO's IAM export without granting more than MinIO did."},
 	{Path: "internal/testing/simulated", Floor: 3, Says: "Machines in memory, on which real nodes run."},

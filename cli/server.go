@@ -1,0 +1,170 @@
+//go:build linux
+
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/ais/ais/cli/internal/minioargs"
+	"github.com/ais/ais/cli/internal/minioserver"
+	"github.com/ais/ais/node"
+)
+
+func newServer(s Surroundings) *cobra.Command {
+	c := &cobra.Command{
+		Use:   "server [DIR]",
+		Short: "Run one node on one directory, as MinIO is started",
+		Long: `Run one node in the foreground, with the flags and MINIO_ variables of a single-drive MinIO server.
+
+The node keeps everything in DIR/.ais.sys. Each empty folder in DIR becomes a bucket.
+
+MINIO_ROOT_USER and MINIO_ROOT_PASSWORD set the root key at every start. Without them, the first
+start generates one and prints it once. The log names each variable that has no effect.
+
+For several disks or nodes, use 'ais node'. Its AIS_ variables work here too.`,
+		Example: `  ais server ./data
+  MINIO_ROOT_USER=admin MINIO_ROOT_PASSWORD=change-me-now ais server /data --console-address :9001`,
+		Args: cobra.ArbitraryArgs, // several drives get an error that shows what to run instead
+		RunE: func(c *cobra.Command, args []string) error {
+			in := minioserver.Input{Args: args, Flags: map[string]string{}, Secrets: "/run/secrets"}
+			c.Flags().Visit(func(f *pflag.Flag) { in.Flags[f.Name] = f.Value.String() })
+			if s.Environ != nil {
+				in.Environ = s.Environ()
+			}
+			return runServer(c.Context(), s, in)
+		},
+	}
+	for _, f := range minioargs.Flags() {
+		if f.Switch {
+			c.Flags().BoolP(f.Name, f.Short, false, f.Usage)
+		} else {
+			c.Flags().StringP(f.Name, f.Short, "", f.Usage)
+		}
+		c.Flags().Lookup(f.Name).Hidden = f.Usage == ""
+	}
+	return c
+}
+
+func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error {
+	server, err := minioserver.Translate(in)
+	if err != nil {
+		return usageError{err}
+	}
+	if err := server.ChoosePorts(ctx); err != nil {
+		return err
+	}
+	cfg, err := readServerConfig(server)
+	if err != nil {
+		return usageError{err}
+	}
+	// The node would create it for its own user alone, but others put folders there.
+	if err := os.MkdirAll(server.Dir, 0o777); err != nil {
+		return err
+	}
+	limitMemory(s, &cfg)
+	log := newServerLogger(s.Stderr, cfg, in.Flags["anonymous"] == "true")
+	for _, ignored := range server.Ignored {
+		log.Warn("setting ignored", "setting", ignored)
+	}
+	server.Plan.Folders = minioserver.NewFolders(server.Dir, log)
+	around := node.Surroundings{Log: log, Announce: s.Stdout, Version: thisBuild().Version, Plan: &server.Plan}
+	if server.Plan.AccessKey != "" {
+		around.Announce = io.Discard // the plan replaces the generated key before the port opens
+	}
+	if in.Flags["quiet"] != "true" && cfg.LogFormat == "text" {
+		around.Ready = sync.OnceFunc(func() { greetServer(s.Stdout, server, cfg) })
+	}
+	return node.Run(ctx, cfg, around)
+}
+
+func readServerConfig(server *minioserver.Server) (node.Config, error) {
+	src := node.Sources{Flags: map[string][]string{}, Getenv: func(name string) string {
+		if strings.HasPrefix(name, "AIS_ROOT_") { // the plan has the root key
+			return ""
+		}
+		return server.Getenv(name)
+	}}
+	for name, value := range server.Node {
+		src.Flags[name] = []string{value}
+	}
+	cfg, err := node.ReadConfig(src)
+	if err == nil && len(cfg.Join)+len(cfg.Bootstrap) > 0 {
+		return cfg, fmt.Errorf("'ais server' creates a cluster of its own: for AIS_JOIN and AIS_BOOTSTRAP, run 'ais node --dir %s'", shellWord(cfg.Dir))
+	}
+	return cfg, err
+}
+
+// privateFields are the fields of the log that --anonymous hides.
+var privateFields = [...]string{"access_key", "bucket", "client", "folder", "key", "name", "object", "remote", "user"}
+
+func newServerLogger(w io.Writer, cfg node.Config, anonymous bool) *slog.Logger {
+	o := &slog.HandlerOptions{Level: cfg.LogLevel}
+	if anonymous {
+		o.ReplaceAttr = func(_ []string, a slog.Attr) slog.Attr {
+			if slices.Contains(privateFields[:], a.Key) {
+				return slog.String(a.Key, "hidden")
+			}
+			return a
+		}
+	}
+	return newLoggerWith(w, cfg, o)
+}
+
+// greetServer prints the links and the next steps.
+func greetServer(w io.Writer, server *minioserver.Server, cfg node.Config) {
+	endpoint := localURL(cfg, cfg.Listen)
+	console := endpoint + "/_console/"
+	switch cfg.Console {
+	case "":
+	case node.ConsoleOff:
+		console = "off"
+	default:
+		console = localURL(cfg, cfg.Console) + "/_console/"
+	}
+	rootKey := "as set in the environment"
+	if server.Plan.AccessKey == "" {
+		rootKey = "shown at the first start; MINIO_ROOT_USER and MINIO_ROOT_PASSWORD replace it"
+	}
+	next := "Sign in to the console with the root key and create a bucket, or use a terminal:"
+	if console == "off" {
+		next = "In another terminal:"
+	}
+	_, _ = fmt.Fprintf(w, `ais is running.
+
+  web console   %s
+  S3 and REST   %s
+  root key      %s
+  data          %s
+
+%s
+
+  export AIS_ENDPOINT=%s AIS_ACCESS_KEY=... AIS_SECRET_KEY=...
+  ais bucket create photos
+  echo hello | ais put - photos/hello.txt
+
+`, console, endpoint, rootKey, server.Dir, next, endpoint)
+}
+
+// localURL returns the URL at which this machine reaches an address that it listens on.
+func localURL(cfg node.Config, address string) string {
+	host, port, _ := net.SplitHostPort(address) // the configuration is valid
+	if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
+		host = "localhost"
+	}
+	if cfg.TLSCert != "" {
+		return "https://" + net.JoinHostPort(host, port)
+	}
+	return "http://" + net.JoinHostPort(host, port)
+}
