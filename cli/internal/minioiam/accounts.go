@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/ais/ais/internal/request/miniopolicy"
 )
 
 // serviceKeys returns the keys of the service accounts, by user.
@@ -45,7 +47,7 @@ func (a serviceAccount) key(name string) (k Key, losses []string, err error) {
 	if err != nil || document == nil {
 		return k, nil, err
 	}
-	translated, losses, err := translate(document)
+	translated, losses, err := miniopolicy.Translate(document)
 	switch {
 	case err != nil:
 		return k, nil, fmt.Errorf("its policy: %w", err)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ais/ais/internal/request/miniopolicy"
 )
 
 // Plan is what to create in ais. All lists are in name order.
@@ -63,6 +65,8 @@ var builtIn = [...]string{"consoleAdmin", "diagnostics", "readonly", "readwrite"
 
 func names[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
+func sorted(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
+
 // Plan translates the export.
 func (e *Export) Plan() *Plan {
 	p, attached := &Plan{}, map[string]bool{}
@@ -107,7 +111,7 @@ func (e *Export) Plan() *Plan {
 		if !attached[name] && slices.Contains(builtIn[:], name) {
 			continue
 		}
-		document, losses, err := translate(e.policies[name])
+		document, losses, err := miniopolicy.Translate(e.policies[name])
 		for _, loss := range losses {
 			p.Note("policy", name, "%s", loss)
 		}

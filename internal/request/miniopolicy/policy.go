@@ -1,4 +1,4 @@
-package minioiam
+package miniopolicy
 
 import (
 	"bytes"
@@ -62,9 +62,9 @@ func (t *translation) lose(format string, args ...any) {
 	t.losses = append(t.losses, fmt.Sprintf("statement %d: ", t.number)+fmt.Sprintf(format, args...))
 }
 
-// translate returns a policy of ais that grants no more than a policy of MinIO, or nil if nothing is left of it, and what
+// Translate returns a policy of ais that grants no more than a policy of MinIO, or nil if nothing is left of it, and what
 // was lost.
-func translate(document []byte) (translated json.RawMessage, losses []string, err error) {
+func Translate(document []byte) (translated json.RawMessage, losses []string, err error) {
 	var source struct {
 		Version, ID string
 		Statement   []statement
