@@ -2196,6 +2196,7 @@ components:
         policies: {type: array, items: {type: string}}
         members: {type: array, items: {type: string}}
         inline: {type: object, additionalProperties: {type: object}, description: Inline policies by name.}
+        disabled: {type: boolean, description: Set by `mc admin group disable`. The members get nothing through the group.}
     GroupChange:
       type: object
       additionalProperties: false

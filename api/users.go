@@ -360,7 +360,7 @@ func (h *Handler) listGroups(w http.ResponseWriter, r *http.Request) error {
 }
 
 func showGroup(v *control.View, g *control.Group) Group {
-	out := Group{Name: g.Name, Policies: append([]string{}, g.Policies...), Members: []string{}, Inline: showInline(g.Inline)}
+	out := Group{Name: g.Name, Policies: append([]string{}, g.Policies...), Members: []string{}, Inline: showInline(g.Inline), Disabled: g.Disabled}
 	for _, u := range v.Users() {
 		if slices.Contains(u.Groups, g.Name) {
 			out.Members = append(out.Members, u.Name)
@@ -384,6 +384,7 @@ func (h *Handler) putGroup(w http.ResponseWriter, r *http.Request) error {
 	g := control.Group{Name: name, Policies: in.Policies}
 	if old, ok := h.config.State.View().Group(name); ok {
 		g.Revision, g.Inline = old.Revision, old.Inline
+		g.Disabled = old.Disabled
 	}
 	g.Inline = changedInline(g.Inline, in.Inline)
 	if _, _, err := h.config.State.Propose(r.Context(), control.GroupPut{Group: g}); err != nil {

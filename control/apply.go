@@ -292,6 +292,9 @@ func (c KeyPut) check() error {
 	if err := k.checkLimits(); err != nil {
 		return err
 	}
+	if err := k.Account.check(); err != nil {
+		return err
+	}
 	if k.Sealed != nil {
 		if k.Secret != "" || len(k.Sealed) > sealBytesMax {
 			return ais.NounErrorf(ais.Invalid, ais.NounKey, "access key %q: give its secret either in plain text or encrypted, in at most %d bytes", k.AccessKey, sealBytesMax)

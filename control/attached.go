@@ -38,10 +38,18 @@ func PoliciesOf(v *View, u *User) (all []AttachedPolicy) {
 		}
 	}
 	add("", u.Policies, u.Inline)
-	for _, name := range u.Groups {
+	for _, name := range ActiveGroups(v, u) {
 		if g, ok := v.Group(name); ok {
 			add(name, g.Policies, g.Inline)
 		}
 	}
 	return all
+}
+
+// ActiveGroups returns the groups of a user that are not disabled.
+func ActiveGroups(v *View, u *User) []string {
+	return slices.DeleteFunc(slices.Clone(u.Groups), func(name string) bool {
+		g, ok := v.Group(name)
+		return ok && g.Disabled
+	})
 }

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ais/ais"
@@ -24,7 +25,7 @@ var knownKinds = [...]kindRow{
 	{KindBucketDelete, 1, 2, true, decodeAs[BucketDelete]},
 	{KindBucketDeleted, 1, 1, true, decodeAs[BucketDeleted]},
 	{KindBucketUndelete, 1, 1, true, decodeAs[BucketUndelete]},
-	{KindKeyPut, 1, 4, true, decodeAs[KeyPut]},
+	{KindKeyPut, 1, 5, true, decodeAs[KeyPut]},
 	{KindKeyDelete, 1, 1, true, decodeAs[KeyDelete]},
 	{KindConfigSet, 1, 1, false, decodeAs[ConfigSet]},
 	{KindConfigUnset, 1, 1, false, decodeAs[ConfigUnset]},
@@ -47,9 +48,9 @@ var knownKinds = [...]kindRow{
 	{KindMapTouch, 1, 1, true, decodeAs[MapTouch]},
 	{KindUserPut, feature.Users, 3, true, decodeAs[UserPut]},
 	{KindUserDelete, feature.Users, 1, true, decodeAs[UserDelete]},
-	{KindGroupPut, feature.Users, 2, true, decodeAs[GroupPut]},
+	{KindGroupPut, feature.Users, 3, true, decodeAs[GroupPut]},
 	{KindGroupDelete, feature.Users, 1, true, decodeAs[GroupDelete]},
-	{KindPolicyPut, feature.Users, 2, true, decodeAs[PolicyPut]},
+	{KindPolicyPut, feature.Users, 3, true, decodeAs[PolicyPut]},
 	{KindPolicyDelete, feature.Users, 1, true, decodeAs[PolicyDelete]},
 	{KindClusterSeal, feature.Users, 1, true, decodeAs[ClusterSeal]},
 	{KindRootPut, feature.Users, 1, true, decodeAs[RootPut]},
@@ -69,7 +70,7 @@ var knownKinds = [...]kindRow{
 	{KindSiteLink, feature.Sites, 1, false, decodeAs[SiteLinkPut]},
 	{KindSiteChange, feature.Sites, 1, true, decodeAs[SiteChange]},
 	{KindDeviceRollback, feature.DeviceRollback, 1, true, decodeAs[DeviceRollback]},
-	{KindKeySwap, feature.Roles, 2, true, decodeAs[KeySwap]},
+	{KindKeySwap, feature.Roles, 3, true, decodeAs[KeySwap]},
 	{KindProviderPut, feature.IdentityProviders, 3, true, decodeAs[ProviderPut]},
 	{KindProviderDelete, feature.IdentityProviders, 1, true, decodeAs[ProviderDelete]},
 	{KindLoginPut, feature.IdentityProviders, 1, true, decodeAs[LoginPut]},
@@ -130,8 +131,12 @@ func (c BucketDelete) version() int {
 	return 1
 }
 
-// version is 2 for a key that belongs to a user, is sealed or switched off, 3 for one with limits, and 4 for one with a parent.
+// version is 2 for a key that belongs to a user, is sealed or switched off, 3 for one with limits, 4 for one with a parent,
+// and 5 for one with a ServiceAccount.
 func (c KeyPut) version() int {
+	if hasAccount(c.Key) {
+		return 5
+	}
 	if hasLineage(c.Key) {
 		return 4
 	}
@@ -174,8 +179,11 @@ func (c LoginUpdate) version() int {
 	return 1
 }
 
-// version is 2 if a key has a parent.
+// version is 2 if a key has a parent, and 3 if one has a ServiceAccount.
 func (c KeySwap) version() int {
+	if slices.ContainsFunc(slices.Concat(c.Old, c.New), hasAccount) {
+		return 3
+	}
 	if slices.ContainsFunc(slices.Concat(c.Old, c.New), hasLineage) {
 		return 2
 	}
@@ -192,6 +200,9 @@ func (c RemotePut) version() int {
 
 // levelOf is the command level that a command needs: that of its kind, or of the newest thing that it says.
 func levelOf(row *kindRow, c Command) uint32 {
+	if minioFeature(c) != "" {
+		return feature.MinIOAdmin
+	}
 	if hasLongName(c) {
 		return feature.LongNames
 	}
@@ -298,7 +309,7 @@ func CheckLevel(v *View, c Command) error {
 	if founds(v, c) {
 		return nil
 	}
-	what := string(c.Kind())
+	what := cmp.Or(minioFeature(c), string(c.Kind()))
 	if hasLongName(c) {
 		what = "a name of more than 64 characters"
 	}

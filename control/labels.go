@@ -78,16 +78,22 @@ func isLabelText(text string, most int) bool {
 	return utf8.ValidString(text) && utf8.RuneCountInString(text) <= most && !strings.ContainsFunc(text, notInXML)
 }
 
-// version is 2 for a group with labels.
+// version is 2 for a group with labels, and 3 for a disabled one.
 func (c GroupPut) version() int {
+	if c.Group.Disabled {
+		return 3
+	}
 	if c.Group.Labels != nil {
 		return 2
 	}
 	return 1
 }
 
-// version is 2 for a policy with labels.
+// version is 2 for a policy with labels, and 3 for one with a source.
 func (c PolicyPut) version() int {
+	if c.Policy.Source != "" {
+		return 3
+	}
 	if c.Policy.Labels != nil {
 		return 2
 	}

@@ -38,6 +38,8 @@ type Group struct {
 	Inline   map[string]string `json:"inline,omitempty"`
 	Labels   *Labels           `json:"labels,omitempty"`
 	Revision ais.ControlIndex  `json:"revision,omitempty"`
+	// Disabled makes the group count as one without members.
+	Disabled bool `json:"disabled,omitempty"`
 }
 
 // PolicyDocument is a policy that users and groups may have.
@@ -46,6 +48,8 @@ type PolicyDocument struct {
 	Document string           `json:"document"`
 	Labels   *Labels          `json:"labels,omitempty"`
 	Revision ais.ControlIndex `json:"revision,omitempty"`
+	// Source is the policy of MinIO from which Document was translated, or "". It has no effect on access.
+	Source string `json:"source,omitempty"`
 }
 
 // Seal is the key that secrets in the state are sealed by, itself sealed by the secret that joins are proved by. The state and
@@ -332,7 +336,7 @@ func (c PolicyPut) check() error {
 		return err
 	}
 	_, err := policy.Parse([]byte(c.Policy.Document))
-	return cmp.Or(err, c.Policy.Labels.check())
+	return cmp.Or(err, c.Policy.Labels.check(), checkSource(c.Policy.Source))
 }
 
 func (c PolicyPut) apply(next *View, at ais.ControlIndex) (Result, error) {

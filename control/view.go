@@ -97,6 +97,8 @@ type Key struct {
 	Superseded bool `json:"superseded,omitempty"`
 	// Replaces names keys that were rotated into this one, oldest first.
 	Replaces []string `json:"replaces,omitempty"`
+
+	Account ServiceAccount `json:"account,omitzero"`
 }
 
 // Deletion says who runs the delete of a bucket.

@@ -99,6 +99,8 @@ type Group struct {
 	Members  []string `json:"members"`
 
 	Inline map[string]json.RawMessage `json:"inline,omitempty"`
+	// Disabled is set by 'mc admin group disable'. The members then get nothing through the group.
+	Disabled bool `json:"disabled,omitempty"`
 }
 
 // GroupChange is what a group is to be.

@@ -99,4 +99,5 @@ const (
 // Release 0.6.0 has level 15.
 const (
 	MinIODefaults = 15 // the settings that give buckets MinIO's behavior; an older node would ignore them
+	MinIOAdmin    = 15 // groups can be disabled, keys have names, and a policy of MinIO is kept beside its translation
 )

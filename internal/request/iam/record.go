@@ -97,7 +97,10 @@ func policyRecord(stored *control.PolicyDocument) *record {
 	e.save = func(w Writer, edited *record) error {
 		p := *stored
 		p.Labels = &edited.labels
-		p.Document = edited.document
+		if edited.document != stored.Document {
+			p.Document = edited.document
+			p.Source = ""
+		}
 		return w.PutPolicy(p)
 	}
 	return e

@@ -11,7 +11,7 @@ import (
 // document that it cannot read.
 func attach(v *control.View, record *control.User, parse func(document string) *policy.Policy) *access.User {
 	u := &access.User{ID: record.ID, Name: record.Name, DisplayName: record.DisplayName, Email: record.Email,
-		Root: record.Name == access.RootName, Disabled: record.Disabled, Groups: record.Groups}
+		Root: record.Name == access.RootName, Disabled: record.Disabled, Groups: control.ActiveGroups(v, record)}
 	if record.Labels != nil {
 		u.Labels = access.NewLabels(record.Name, record.Labels.Path, record.Labels.Tags)
 	}
