@@ -50,16 +50,24 @@ const (
 	withBoth          // if it allows the base and names the action too
 )
 
-// names reports whether a statement applies to an action.
-func (s *statement) names(action string) bool {
-	matches := func(pattern string) bool {
-		pattern = strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(regexp.QuoteMeta(pattern))
-		if s.denies() != (len(s.NotAction) > 0) { // ignoring case is safe only where it restricts
-			pattern = "(?i)" + pattern
-		}
-		matched, _ := regexp.MatchString("^"+pattern+"$", "s3:"+action) // an error is no match
+// names reports whether a statement applies to an action of S3.
+func (s *statement) names(action string) bool { return s.namesQualified("s3:" + action) }
+
+// matcher returns a test for the actions that a pattern matches.
+func matcher(pattern string, ignoreCase bool) func(action string) bool {
+	pattern = strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(regexp.QuoteMeta(pattern))
+	if ignoreCase {
+		pattern = "(?i)" + pattern
+	}
+	return func(action string) bool {
+		matched, _ := regexp.MatchString("^"+pattern+"$", action) // an error is no match
 		return matched
 	}
+}
+
+func (s *statement) namesQualified(action string) bool {
+	restricts := s.denies() != (len(s.NotAction) > 0) // ignoring case is safe only there
+	matches := func(pattern string) bool { return matcher(pattern, restricts)(action) }
 	if len(s.NotAction) > 0 {
 		return !slices.ContainsFunc(s.NotAction, matches)
 	}

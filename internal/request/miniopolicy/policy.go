@@ -22,6 +22,8 @@ type statement struct {
 	Resource    texts                       `json:",omitempty"`
 	NotResource texts                       `json:",omitempty"`
 	Condition   map[string]map[string]texts `json:",omitempty"`
+	// Principal is in the policies that were copied from a bucket. MinIO ignores it.
+	Principal json.RawMessage `json:",omitempty"`
 }
 
 func (s *statement) denies() bool { return s.Effect == "Deny" }
@@ -56,6 +58,8 @@ type translation struct {
 	losses       []string
 	number       int  // of the statement in progress
 	listsBuckets bool // an Allow does
+	serving      bool // for Accept
+	administers  bool // an Allow has all admin: actions
 }
 
 func (t *translation) lose(format string, args ...any) {
@@ -65,6 +69,10 @@ func (t *translation) lose(format string, args ...any) {
 // Translate returns a policy of ais that grants no more than a policy of MinIO, or nil if nothing is left of it, and what
 // was lost.
 func Translate(document []byte) (translated json.RawMessage, losses []string, err error) {
+	return translate(document, translation{})
+}
+
+func translate(document []byte, t translation) (translated json.RawMessage, losses []string, err error) {
 	var source struct {
 		Version, ID string
 		Statement   []statement
@@ -74,7 +82,6 @@ func Translate(document []byte) (translated json.RawMessage, losses []string, er
 	if err := decoder.Decode(&source); err != nil {
 		return nil, nil, err
 	}
-	var t translation
 	for i, s := range source.Statement {
 		t.number = i + 1
 		switch {
@@ -83,8 +90,18 @@ func Translate(document []byte) (translated json.RawMessage, losses []string, er
 		case len(s.Action) > 0 && len(s.NotAction) > 0, len(s.Resource) > 0 && len(s.NotResource) > 0:
 			return nil, nil, fmt.Errorf("statement %d has both an element and its negation", t.number)
 		}
-		t.add(s)
+		s.Principal = nil
+		if t.serving {
+			if err := s.checkActions(); err != nil {
+				return nil, nil, fmt.Errorf("statement %d: %w", t.number, err)
+			}
+			t.addAdministration(&s)
+		}
+		if len(s.Action)+len(s.NotAction) > 0 {
+			t.add(s)
+		}
 	}
+	t.completeAdministration()
 	if t.listsBuckets { // MinIO needs no permission to show the buckets that a user may list, and ais shows no others
 		t.statements = append(t.statements, statement{Effect: "Allow", Action: texts{"s3:ListAllMyBuckets"}, Resource: texts{policy.ResourcePrefix + "*"}})
 	}
