@@ -98,6 +98,11 @@ func (h *Handler) visibleKeys(w http.ResponseWriter, r *http.Request, user strin
 }
 
 func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
+	return h.createKeyOf(w, r, control.ServiceAccount{})
+}
+
+// createKeyOf stores with the key what mc says about it.
+func (h *Handler) createKeyOf(w http.ResponseWriter, r *http.Request, account control.ServiceAccount) error {
 	rights, err := h.keyRightsOf(r)
 	if err != nil {
 		return err
@@ -137,6 +142,10 @@ func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
+	if rights.owner != "" && len(account.Source) > ownPolicyBytesMax {
+		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy of %d bytes: at most %d", len(account.Source), ownPolicyBytesMax)
+	}
+	key.sealed.Account = account
 	var c control.Command = control.KeyPut{Key: key.sealed} // a cluster at any level takes it
 	if rights.owner != "" {
 		c = rights.swap(nil, key.sealed)
@@ -223,6 +232,7 @@ func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
 	}
 	key.sealed.Policy, key.sealed.ExpiryUnix = old.Policy, old.ExpiryUnix
 	key.sealed.Parent = old.Parent
+	key.sealed.Account = old.Account
 	key.sealed.Replaces = rights.from.replaced(old)
 	if old.Login != "" {
 		key.sealed.Login = rights.from.login // that of the old key may have more rights

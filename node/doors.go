@@ -25,6 +25,7 @@ import (
 	"github.com/ais/ais/internal/request/frontend"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/iam"
+	"github.com/ais/ais/internal/request/iam/minioadmin"
 	"github.com/ais/ais/internal/request/member"
 	"github.com/ais/ais/internal/storage/diskservice"
 	"github.com/ais/ais/s3"
@@ -50,6 +51,7 @@ func (n *node) openDoors(c *control.Config) error {
 	}
 	defaultQuota := func() ais.Quota { return n.state.View().Config().DefaultQuota() }
 	var iamService *iam.Service // it needs the REST handler, which needs the S3 handler
+	var minioAdmin *minioadmin.Service
 	s3Handler, err := s3.New(s3.Config{Objects: objects, Uploads: objects, DeleteAll: n.everywhere.DeleteAll, Source: n.everywhere.Open, Buckets: n.catchup, Verifier: verifier,
 		Judge: judge, Users: n.people, Sessions: func(r auth.SessionRequest) (auth.SessionCredential, error) {
 			return auth.NewSession(signatures.ClusterKey, rand.Reader, r)
@@ -57,6 +59,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Identity:    n.providers,
 		PutAnywhere: n.everywhere.Put, TemporaryFile: n.scratch.NewSpill,
 		IAM:         func(c iam.Call) { iamService.Serve(c) },
+		MinIOAdmin:  func(c minioadmin.Call) { minioAdmin.Serve(c) },
 		Replication: (&replicate.ObjectStatus{View: n.state.View}).Of, DefaultQuota: defaultQuota,
 		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
 		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.health.Serving, NodeReady: func() bool { return n.health.Report().Ready }, Policy: n.people.Policy,
@@ -84,6 +87,7 @@ func (n *node) openDoors(c *control.Config) error {
 		return err
 	}
 	iamService = rest.IAM()
+	minioAdmin = rest.MinIOAdmin(verifier)
 	n.batches.SetMembers(member.Reader{Tables: n.members, Decrypt: s3Handler.Decrypt})
 	n.sharer.Configure(c, verifier)
 	n.doors.Store(&frontend.Handlers{S3: s3Handler, API: rest, Verifier: verifier, Jobs: jobGate, Envelopes: s3Handler, KeepAlive: s3Handler.KeepAlive,

@@ -221,6 +221,9 @@ func (g *Gateway) subjectOf(ctx *fasthttp.RequestCtx, d door) subject {
 		return subject{}
 	}
 	s := s3Subject(&h, g.config.Domains())
+	if s.bucket == "minio" && bytes.HasPrefix(h.path, []byte("/minio/admin/v")) && bytes.Contains(header.UserAgent(), []byte("madmin-go")) {
+		return subject{} // a call of mc admin, which any node answers
+	}
 	s.name = g.storedKey(s.bucket, s.name)
 	s.copies = s.copies || ctx.IsPut() && len(header.Peek(headerUnpack)) > 0 // the home is silent for as long
 	return s

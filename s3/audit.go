@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/iam/minioadmin"
 )
 
 // auditedQuery and auditedHeaders are all that the audit log copies from a request's query and header.
@@ -24,6 +25,9 @@ var (
 // Audit describes what a request asks for, without serving it. Unless all is set, it returns nil for a request that is
 // not administrative. Administrative is every write to a bucket or the service that does not store or delete objects.
 func (h *Handler) Audit(ctx *fasthttp.RequestCtx, all bool) *auditlog.Record {
+	if h.servesMinIOAdmin(ctx) && (all || !ctx.IsGet()) {
+		return minioadmin.Describe(ctx)
+	}
 	administrative := !ctx.IsGet() && !ctx.IsHead() && !ctx.IsOptions() && !h.namesObject(ctx)
 	if !administrative && !all {
 		return nil

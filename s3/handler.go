@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/iam"
+	"github.com/ais/ais/internal/request/iam/minioadmin"
 	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/md5lanes"
 	"github.com/ais/ais/internal/request/member"
@@ -63,6 +64,8 @@ type Config struct {
 	Identity *identity.Service
 	// IAM answers a request to the IAM API. Nil: that API is not served.
 	IAM func(iam.Call)
+	// MinIOAdmin answers a call of MinIO's admin API. Nil: all are refused.
+	MinIOAdmin func(minioadmin.Call)
 	// Roots is the keys that objects are encrypted by. Nil: only keys of customers are taken.
 	Roots Roots
 	// KMS is the external key service. Nil: named keys derive from Roots.
@@ -258,6 +261,10 @@ func (r *request) run() (err error) {
 	}
 	if headersOver(header, headersMax) {
 		return &failure{code: codeRequestHeadersTooLarge, detail: []ais.Pair{{Name: "MaxSizeAllowed", Value: itoa(headersMax)}}}
+	}
+	if r.h.servesMinIOAdmin(r.ctx) {
+		r.serveMinIOAdmin()
+		return nil
 	}
 	if r.address, err = parseAddress(header.Host(), r.path, r.h.config.Domains); err != nil {
 		return err

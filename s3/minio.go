@@ -61,18 +61,22 @@ var minioCalls = [...]struct{ words, use string }{
 	{"info", "'ais show cluster'"},
 }
 
-// refuseMinIO answers a call of MinIO's own APIs in the form that mc displays, and reports whether the request was one.
-// For other clients than MinIO's admin library, a bucket named minio takes precedence.
-func (h *Handler) refuseMinIO(ctx *fasthttp.RequestCtx, call string) bool {
+// meansMinIO reports whether a path below /minio/ is no key. For other clients than MinIO's admin library, a bucket named
+// minio takes precedence.
+func (h *Handler) meansMinIO(ctx *fasthttp.RequestCtx) bool {
 	host := ctx.Request.Header.Host()
-	if !slices.ContainsFunc(minioAPIs[:], func(api string) bool { return strings.HasPrefix(call, api) }) ||
-		bucketOfHost(host, h.config.Domains)+bucketOfHost(host, h.config.SiteDomains) != "" {
+	if bucketOfHost(host, h.config.Domains)+bucketOfHost(host, h.config.SiteDomains) != "" {
 		return false
 	}
-	if !bytes.Contains(ctx.UserAgent(), []byte("madmin-go")) {
-		if _, err := h.gate.Bucket("minio"); !ais.IsKind(err, ais.NotFound) {
-			return false
-		}
+	_, err := h.gate.Bucket("minio")
+	return ais.IsKind(err, ais.NotFound) || bytes.Contains(ctx.UserAgent(), []byte("madmin-go"))
+}
+
+// refuseMinIO answers an unsupported call of MinIO's own APIs in the form that mc displays, and reports whether the request
+// was one.
+func (h *Handler) refuseMinIO(ctx *fasthttp.RequestCtx, call string) bool {
+	if !slices.ContainsFunc(minioAPIs[:], func(api string) bool { return strings.HasPrefix(call, api) }) || !h.meansMinIO(ctx) || h.servesMinIOAdmin(ctx) {
+		return false
 	}
 	if h.config.Metrics != nil && ctx.IsGet() && strings.Contains(call, "metrics") && !strings.HasPrefix(call, "admin/") && !strings.HasPrefix(call, "kms/") {
 		front.SetOperation(ctx, "Metrics")

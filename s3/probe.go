@@ -14,7 +14,7 @@ import (
 
 // ServeProbe answers unsigned health checks, and reports whether the request was one: /_healthz and /_readyz, which no
 // bucket can be named, and MinIO's, which `mc ready` and existing load balancers use. The public objects of a bucket
-// named minio take precedence. It also refuses MinIO's other APIs.
+// named minio take precedence. It also refuses the calls of MinIO's other APIs that Serve does not answer.
 func (h *Handler) ServeProbe(ctx *fasthttp.RequestCtx) bool {
 	path, query := front.Target(ctx)
 	if ready := string(path) == "/_readyz"; (ready || string(path) == "/_healthz") && h.config.NodeReady != nil && h.readsNoBucketHost(ctx) {

@@ -132,6 +132,7 @@ var Floors = []Package{
 	{Path: "internal/cluster/kms", Floor: 4, Siblings: []string{"control"}, Says: "The root keys that an external key service wraps."},
 	{Path: "internal/cluster/kms/vault", Floor: 2, Says: "A client of Vault's transit engine."},
 	{Path: "internal/request/iam", Floor: 4, Siblings: []string{"auth", "control", "front", "internal/request/gate"}, Says: "Translates the requests of AWS's IAM API."},
+	{Path: "internal/request/iam/minioadmin", Floor: 4, Siblings: []string{"control", "front", "internal/request/gate", "internal/request/iam"}, Says: "Translates the calls of MinIO's admin API that provisioning scripts use."},
 	{Path: "internal/request/identity", Floor: 4, Siblings: []string{"auth", "control", "internal/jobs/remote"}, Says: "Signs in the users of identity providers."},
 	{Path: "internal/request/users", Floor: 4, Siblings: []string{"auth", "control", "internal/cluster/keyring"}, Says: "Resolves the users of the control state for requests."},
 
