@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
 )
 
@@ -66,7 +67,8 @@ func addAccount(r *request) (any, error) {
 	}
 	key := NewKey{User: user, ID: in.AccessKey, Secret: in.SecretKey, Expires: expiryOf(in.Expiration),
 		Account: control.ServiceAccount{Name: in.Name, Description: cmp.Or(in.Description, in.Comment)}}
-	if !r.admin && generatedID.MatchString(key.ID) && generatedSecret.MatchString(key.Secret) {
+	mayChoose := r.admin && !access.IsExternal(user)
+	if !mayChoose && generatedID.MatchString(key.ID) && generatedSecret.MatchString(key.Secret) {
 		// Only an administrator may choose a key. mc always sends one, and displays that of the reply.
 		key.ID = ""
 		key.Secret = ""

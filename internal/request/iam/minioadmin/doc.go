@@ -6,7 +6,7 @@
 // Like package iam, it stores nothing and has no access rules of its own. MinIO's nouns map as follows.
 //
 //	user             a user, and its access key of the same name
-//	service account  any other access key of a user; those of MinIO's root belong to the user minio-root
+//	service account  any other access key of a user; those of MinIO's root belong to the user root-accounts
 //	policy           its translation by package miniopolicy; minio- precedes a name that is built into ais
 //
 // Bodies with secrets are encrypted with a key that is derived from the caller's secret key:

@@ -12,7 +12,7 @@ import (
 // The service accounts of MinIO's root belong to an administrator that stands in for root. A root key could have no
 // policy or expiry, and would reveal the secrets of all users.
 const (
-	standInName   = "minio-root"
+	standInName   = "root-accounts"
 	standInPolicy = access.RolePrefix + "admin"
 )
 
