@@ -279,7 +279,11 @@ func newUserGroup(s Surroundings, g *globals) *cobra.Command {
 			}
 			t := table{headers: []string{"NAME", "POLICIES", "MEMBERS"}}
 			for _, group := range groups {
-				t.add(group.Name, policyNames(group.Policies, group.Inline), orDash(strings.Join(group.Members, ",")))
+				members := orDash(strings.Join(group.Members, ","))
+				if group.Disabled {
+					members += " (group disabled)"
+				}
+				t.add(group.Name, policyNames(group.Policies, group.Inline), members)
 			}
 			return t.print(s.Stdout, !g.noHeaders)
 		}),
