@@ -152,6 +152,9 @@ func listAccountsByUser(r *request) (any, error) {
 
 func (r *request) listedUsers(v *control.View) (users []string, err error) {
 	if r.Form.Get("all") == "true" {
+		if viewsUsers(r) != nil { // after exactly this message, mc asks for the caller's own keys
+			return nil, accessDenied.errorf(deniedText)
+		}
 		for _, u := range allUsers(v) {
 			users = append(users, u.Name)
 		}

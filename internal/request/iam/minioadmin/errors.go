@@ -31,6 +31,9 @@ const (
 	unavailable     code = "ServiceUnavailable"
 )
 
+// deniedText begins the message of accessDenied.
+const deniedText = "Access Denied."
+
 func (c code) status() int {
 	switch c {
 	case accessDenied:
@@ -87,7 +90,9 @@ func (r *request) sendError(err error) {
 	message := err.Error()
 	switch c {
 	case accessDenied:
-		message = "Access Denied. " + message
+		if message != deniedText {
+			message = deniedText + " " + message
+		}
 	case internalError:
 		r.service.config.Log.Error("request failed", "request", string(front.RequestID(r.HTTP)), "error", err)
 		message = "internal error: search the node's log for this request id"
