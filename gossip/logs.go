@@ -105,7 +105,8 @@ func (w *logWriter) Write(p []byte) (int, error) {
 			w.accuse(id)
 		}
 	default:
-		if w.logger.Enabled(w.ctx, level) && w.mayWrite(time.Now()) {
+		// Debug lines take no token, so that turning them on hides no warning.
+		if level == slog.LevelDebug || w.logger.Enabled(w.ctx, level) && w.mayWrite(time.Now()) {
 			w.logger.Log(w.ctx, level, "gossip library message", "text", message)
 		}
 	}

@@ -132,6 +132,21 @@ func TestHintsDropTheOldest(t *testing.T) {
 	}
 }
 
+func TestDebugLinesHideNoWarning(t *testing.T) {
+	var lines logLines
+	logger := slog.New(slog.NewTextHandler(&lines, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	w := &logWriter{ctx: t.Context(), logger: logger, counts: &counts{}}
+	for i := range 1000 {
+		_, _ = fmt.Fprintf(w, "2026/01/02 03:04:05 [DEBUG] memberlist: detail %d\n", i)
+	}
+	for i := range logLinesBurst {
+		_, _ = fmt.Fprintf(w, "2026/01/02 03:04:05 [WARN] memberlist: warning %d\n", i)
+	}
+	if got := lines.with("warning "); got != logLinesBurst {
+		t.Errorf("%d warnings were written, want %d", got, logLinesBurst)
+	}
+}
+
 func TestLogLinesAreReadAndLimited(t *testing.T) {
 	for line, want := range map[string]struct {
 		level slog.Level
