@@ -54,7 +54,7 @@ func (n *node) openDispatch() {
 			Target: func() (recode.Target, error) { return n.holds() }})
 		parts.Compactor, routes = j.recoder, j.recoder.Routes()
 	}
-	j.Service = dispatch.New(dispatch.Config{State: n.state, Roles: n.cfg.Roles, Epoch: n.epoch, Clock: n.machine.Boot,
+	j.Service = dispatch.New(dispatch.Config{State: n.state, Roles: n.cfg.Roles, Epoch: n.epoch, Clock: n.machine.Boot, Load: n.machine.Load,
 		Primary: func() ais.NodeID { return n.replica.Status().Primary },
 		Network: n.network.ByID(), Guard: n.guard, Cursors: n.cursorFiles(cursorsBase),
 		Kinds: xact.Bind(parts), Routes: routes, Objects: n.everywhere, Home: disks, Access: access, UpdateBucket: n.buckets.UpdateBucket,

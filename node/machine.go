@@ -2,7 +2,13 @@ package node
 
 import (
 	"os"
+	"runtime"
+	"strconv"
+	"strings"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/disk"
@@ -28,5 +34,20 @@ func realMachine() *machine.Machine {
 		Boot:    consensus.BootClock,
 		Lease:   consensus.LeaseClock(),
 		Wall:    time.Now,
+		Load:    loadPerCore,
+		Process: []prometheus.Collector{collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{})},
 	}
+}
+
+func loadPerCore() float64 {
+	text, err := os.ReadFile("/proc/loadavg")
+	if err != nil {
+		return 0
+	}
+	first, _, _ := strings.Cut(string(text), " ")
+	running, err := strconv.ParseFloat(first, 64)
+	if err != nil {
+		return 0
+	}
+	return running / float64(runtime.NumCPU())
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/admin"
@@ -119,6 +118,7 @@ func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) 
 // runOnce runs a node until it stops, for whatever reason.
 func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	n := &node{cfg: cfg, surroundings: s, machine: s.machine(), metrics: newRegistry(s.Version), observer: observe.Service{Started: time.Now(), Messages: observe.NewRing()}}
+	n.metrics.MustRegister(n.machine.Process...)
 	n.log = n.observer.Messages.Tee(s.Log)
 	defer func() { err = errors.Join(err, n.close()) }()
 	if err := n.lock(); err != nil {
@@ -261,7 +261,6 @@ func (n *node) close() error {
 // newRegistry is the metrics of this node alone: a process may run several.
 func newRegistry(version string) *prometheus.Registry {
 	r := prometheus.NewRegistry()
-	r.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	build := prometheus.NewGauge(prometheus.GaugeOpts{Name: "ais_build_info", Help: "Always 1. The label is the version of ais.",
 		ConstLabels: prometheus.Labels{"version": version}})
 	build.Set(1)

@@ -51,7 +51,6 @@ var machineExceptions = map[string]string{
 	"front/certificate.go":                operatorsFile,
 	"internal/jobs/remote/webidentity.go": operatorsFile,
 	"internal/program/typed":              operatorsFile,
-	"internal/jobs/dispatch/load.go":      kernelFigure,
 	"internal/program/budget/memory.go":   kernelFigure,
 	"internal/cluster/nodedir/owner.go":   "it changes the user of an offline command",
 }

@@ -23,7 +23,8 @@ type Config struct {
 	Epoch   func() ais.Epoch
 	Primary func() ais.NodeID // 0 if none is known
 	Clock   func() ais.Instant
-	Network rpc.Caller // to other nodes
+	Load    func() float64 // of the machine, per core
+	Network rpc.Caller     // to other nodes
 	Guard   *xact.Guard
 	Cursors runner.Cursors
 
@@ -146,7 +147,7 @@ func (s *Service) serveReports(context.Context, ais.NodeID, rpc.None) ([]xact.Re
 // describe adds this node's limits, load and free space to a heartbeat.
 func (s *Service) describe(b *xact.Beat) {
 	c := s.config.State.Config()
-	b.Epoch, b.Load, b.Prefers = s.config.Epoch(), load(), c.PreferredTargets()
+	b.Epoch, b.Load, b.Prefers = s.config.Epoch(), s.config.Load(), c.PreferredTargets()
 	b.Limits = xact.Limits{Tasks: int(c.Get(control.JobsTasks).Int()), Memory: s.config.Memory.JobBytes(c.Get(control.JobsMemory).Size())}
 	b.Free = s.config.Free()
 }

@@ -1,4 +1,4 @@
-// Package machine is the one value from which a node gets its disks, network and clocks.
+// Package machine is the one value from which a node gets its disks, network, clocks and load.
 //
 // Package node supplies the real machine, and internal/testing/simulated one in memory. internal/tidy refuses direct
 // access to files, sockets and the boot clock in every package that node imports.

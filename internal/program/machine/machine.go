@@ -4,12 +4,14 @@ import (
 	"io"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/sockets"
 )
 
-// Machine is what a node runs on. All fields are required.
+// Machine is what a node runs on. All fields but Process are required.
 type Machine struct {
 	FS disk.FS
 	// Lock takes a file for this process, until it is closed or the process ends.
@@ -23,6 +25,10 @@ type Machine struct {
 	Lease func() ais.Instant
 	// Wall is the time of day, which may be wrong.
 	Wall func() time.Time
+	// Load is the load average per core, or 0 if the system does not report it.
+	Load func() float64
+	// Process collects the metrics of the process and its runtime.
+	Process []prometheus.Collector
 }
 
 // PipeEnd is one end of a pipe.

@@ -52,6 +52,7 @@ func (p *Process) Machine() *machine.Machine {
 		Boot:    p.bootClock,
 		Lease:   p.bootClock,
 		Wall:    p.host.wall,
+		Load:    func() float64 { return 0 },
 	}
 }
 
