@@ -201,6 +201,7 @@ var Floors = []Package{
 	{Path: "cli/internal/minioserver", Floor: 6, Says: "Translates the settings of a MinIO server into those of a node."},
 	{Path: "cli/internal/rollout", Floor: 6, Says: "Replaces the outdated pods of a StatefulSet, one at a time."},
 	{Path: "cli/internal/minioiam", Floor: 2, Says: "Translates MinIO's IAM export without granting more than MinIO did."},
+	{Path: "internal/testing/overlay", Floor: 1, Says: "Edits the Go runtime so that a scenario repeats exactly."},
 	{Path: "internal/testing/simulated", Floor: 3, Says: "Machines in memory, on which real nodes run."},
 	{Path: "internal/testing/hdd", Floor: 2, Says: "Simulated hard disks that count their work."},
 	{Path: "internal/testing/miniotest", Floor: 2, Says: "A real MinIO server for tests."},

@@ -21,7 +21,8 @@ var letsTimePass [waitReasons]bool
 // stops for good when the holder of a contended mutex waits for a slow disk or peer, as those in Pebble and crypto/tls do.
 //
 // synctest has no setting for this, because a goroutine outside the bubble might hold the mutex. So call it in a process
-// that runs nothing but one bubble, before that starts.
+// that runs one bubble, before that starts. From then on, no other goroutine may take a lock: the bubble would count a wait
+// for it as a deadlock, or let time pass.
 func WaitForMutexesDurably() error {
 	for _, name := range []string{"sync.Mutex.Lock", "sync.RWMutex.RLock", "sync.RWMutex.Lock"} {
 		reason := slices.Index(waitReasonNames[:], name)
