@@ -151,8 +151,11 @@ drills: ## simulate jobs under faults, 1,000 seeds per scenario; replay one with
 	AIS_DRILL_SEEDS=1000 go test -timeout 1h -count=1 -run TestScenarios ./drill
 
 .PHONY: scenarios
-scenarios: ## run whole nodes in memory under faults: the set of CI, or seeds from SEED on until FAULTS have fired
-	AIS_SEED=$(SEED) AIS_FAULTS=$(FAULTS) go test -tags miniature,simulation -ldflags=-checklinkname=0 -vet=off -count=1 -timeout 12h -v -run '^TestSimulat' ./thrash
+scenarios: ## run whole nodes in memory under faults, as CI does; SEED, COUNT, FAULTS, ORDER, ORDERS, TRACE
+	@flags=$$(go run ./internal/testing/overlay bin/_overlay miniature,simulation); \
+	AIS_FRESH=$$(.ci/fresh) AIS_SEED=$(if $(filter file,$(origin SEED)),,$(SEED)) AIS_COUNT=$(COUNT) AIS_FAULTS=$(FAULTS) \
+	AIS_ORDER=$(ORDER) AIS_ORDERS=$(ORDERS) AIS_TRACE='$(TRACE)' \
+		go test $$flags -ldflags=-checklinkname=0 -vet=off -count=1 -timeout 12h -v -run '^TestSimulat' ./thrash
 
 .PHONY: enumerate
 enumerate: ## check the rules for disk failures exhaustively, with FAULTS (1) more faults in each trace than at the full size

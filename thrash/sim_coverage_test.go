@@ -3,8 +3,10 @@
 package thrash
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -86,7 +88,7 @@ func TestSimulationHasAScheduleForEachMark(t *testing.T) {
 func (c *campaign) completeCoverage(t *testing.T) {
 	byMark := schedulesByMark()
 	for _, mark := range slices.Sorted(maps.Keys(byMark)) {
-		s := readSchedule(t, "testdata/"+byMark[mark]+".schedule")
+		s := storedScenario(t, byMark[mark]).schedule
 		c.playUntil(t, mark, c.marks, func(try int) schedule {
 			s.shape.seed += uint64(try)
 			return s
@@ -104,10 +106,10 @@ func (c *campaign) completeCoverage(t *testing.T) {
 
 // storedScheduleWith returns a schedule for a kind of step that no seed draws.
 func storedScheduleWith(t *testing.T, kind string, try int) schedule {
-	for _, s := range storedSchedules(t) {
+	for s := range storedScenarios(t) {
 		if slices.ContainsFunc(s.steps, func(a action) bool { return a.kind == kind }) {
 			s.shape.seed += uint64(try)
-			return s
+			return s.schedule
 		}
 	}
 	t.Fatalf("no schedule in testdata has the step %q", kind)
@@ -120,7 +122,8 @@ func (c *campaign) playUntil(t *testing.T, wanted string, counts map[string]int,
 			t.Errorf("no scenario has reached %q", wanted)
 			return
 		}
-		c.play(t, "for "+wanted, next(try))
+		name := fmt.Sprintf("for-%s-%d", strings.ReplaceAll(wanted, " ", "-"), try)
+		c.play(t, scenario{schedule: next(try), name: name}, c.options.ordersFor(name, 1)[0], name)
 	}
 }
 

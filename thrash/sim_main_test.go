@@ -3,76 +3,85 @@
 package thrash
 
 import (
-	"cmp"
-	"context"
 	"fmt"
 	"iter"
-	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 )
 
-// seedsInCI is how many random scenarios follow the stored ones.
-const seedsInCI = 4
+// scenario is a schedule that is to be played.
+type scenario struct {
+	schedule
+	name   string // of its log
+	source string // the arguments of `make scenarios` that select it; "" if it is stored nowhere
+	orders int    // how many it gets, unless the options say otherwise
+}
 
 // TestSimulatedFaults plays the schedules in testdata and a few seeds, and requires that they reach every mark and kind of
-// fault. With AIS_FAULTS it plays seeds until that many faults have fired, and with AIS_SCHEDULE one file until it fails.
+// fault. The options can ask for more seeds instead, or for one file.
 func TestSimulatedFaults(t *testing.T) {
 	if text := os.Getenv(childVariable); text != "" {
 		playHere(t, text)
 	}
-	c := &campaign{fired: map[string]int{}, marks: map[string]int{}}
-	first := uint64(number(t, "AIS_SEED", 1))
-	switch file := os.Getenv("AIS_SCHEDULE"); {
-	case file != "":
-		s := readSchedule(t, file)
-		for try := 0; try < replayTries && !t.Failed(); try++ {
-			c.play(t, filepath.Base(file), s)
-		}
-	case os.Getenv("AIS_FAULTS") != "":
-		wanted := number(t, "AIS_FAULTS", 0)
-		if wanted < 1 {
-			t.Fatalf("AIS_FAULTS is %d, so no seed would run: want at least 1", wanted)
-		}
-		c.playAll(t, seeds(first, func(uint64) bool { return c.faults() < wanted }))
+	o := readOptions(t)
+	c := &campaign{options: o, fired: map[string]int{}, marks: map[string]int{}}
+	switch {
+	case o.story != "":
+		return
+	case o.schedule != "":
+		c.playAll(t, func(yield func(scenario) bool) { yield(readScenario(t, o.schedule, givenOrders)) })
+	case o.count > 0 || o.faults > 0:
+		c.playAll(t, seeds(o.seed, c.wantsSeed))
 	default:
-		c.playAll(t, storedSchedules(t))
-		c.playAll(t, seeds(first, func(seed uint64) bool { return seed < first+seedsInCI }))
+		c.playAll(t, func(yield func(scenario) bool) {
+			for s := range seeds(o.seed, func(played int) bool { return played < seedsInCI }) { // the longest go first
+				if !yield(s) {
+					return
+				}
+			}
+			storedScenarios(t)(yield)
+		})
 		c.completeCoverage(t)
 	}
 	t.Logf("%d faults in %v of CPU time\nsteps: %v\nmarks: %v", c.faults(), c.cpu.Round(time.Second), c.fired, c.marks)
 }
 
-// seeds yields the scenarios from a seed on, with their names.
-func seeds(first uint64, more func(seed uint64) bool) iter.Seq2[string, schedule] {
-	return func(yield func(string, schedule) bool) {
-		for seed := first; more(seed); seed++ {
-			if !yield(fmt.Sprint("seed ", seed), drawSchedule(seed)) {
+// seeds yields the scenarios from a seed on.
+func seeds(first uint64, more func(played int) bool) iter.Seq[scenario] {
+	return func(yield func(scenario) bool) {
+		for played := 0; more(played); played++ {
+			seed := first + uint64(played)
+			s := scenario{schedule: drawSchedule(seed), name: fmt.Sprint("seed-", seed), source: fmt.Sprintf("SEED=%d COUNT=1", seed), orders: 1}
+			if !yield(s) {
 				return
 			}
 		}
 	}
 }
 
-func storedSchedules(t *testing.T) iter.Seq2[string, schedule] {
+func storedScenarios(t *testing.T) iter.Seq[scenario] {
 	files, err := filepath.Glob("testdata/*.schedule")
 	must(err)
-	all := map[string]schedule{}
-	for _, file := range files {
-		all[filepath.Base(file)] = readSchedule(t, file)
+	return func(yield func(scenario) bool) {
+		for _, file := range files {
+			if !yield(readScenario(t, filepath.Join("thrash", file), storedOrders)) {
+				return
+			}
+		}
 	}
-	return maps.All(all)
 }
 
-func readSchedule(t *testing.T, file string) schedule {
-	text, err := os.ReadFile(file)
+func storedScenario(t *testing.T, name string) scenario {
+	return readScenario(t, "thrash/testdata/"+name+".schedule", storedOrders)
+}
+
+func readScenario(t *testing.T, file string, orders int) scenario {
+	text, err := os.ReadFile(fromRoot(file))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,77 +89,56 @@ func readSchedule(t *testing.T, file string) schedule {
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
-	return s
-}
-
-func number(t *testing.T, variable string, otherwise int) int {
-	n, err := strconv.Atoi(cmp.Or(os.Getenv(variable), strconv.Itoa(otherwise)))
-	if err != nil {
-		t.Fatalf("%s: %v", variable, err)
-	}
-	return n
-}
-
-// reportFailure prints a shortened schedule, and keeps it in a directory with the log of its last failure.
-func reportFailure(t *testing.T, name string, s schedule, failed result) {
-	if failed.Failure == "" {
-		return
-	}
-	dir, err := os.MkdirTemp("", "ais-scenario-")
-	must(err)
-	must(os.WriteFile(filepath.Join(dir, "first-log"), []byte(failed.log), 0o600))
-	must(os.WriteFile(filepath.Join(dir, "first-schedule"), []byte(s.String()), 0o600))
-	events := regexp.MustCompile(`(?m)^.* == .*\n`).FindAllString(failed.log, 1000)
-	t.Errorf("%s: %s\nlogs are in %s\n%s", name, failed.Failure, dir, strings.Join(events, ""))
-	limit := time.Duration(number(t, "AIS_SHORTEN", shortenSeconds)) * time.Second
-	if limit == 0 {
-		return
-	}
-	search, cancel := context.WithTimeout(t.Context(), limit)
-	defer cancel()
-	kind := regexp.MustCompile(`^[^:]*(: waited [^:]*)?`).FindString(failed.Failure)
-	short, confirmed := shorten(search, s, func(s schedule) bool {
-		r := playApart(t.Context(), s)
-		same := strings.HasPrefix(r.Failure, kind)
-		if same {
-			failed = r
-		}
-		return same
-	})
-	must(os.WriteFile(filepath.Join(dir, "schedule"), []byte(short.String()), 0o600))
-	must(os.WriteFile(filepath.Join(dir, "log"), []byte(failed.log), 0o600))
-	t.Logf("%s\nschedule and log are in %s; failed again within %d tries: %t\n%v", failed.Failure, dir, replayTries, confirmed, short)
+	name := strings.TrimSuffix(filepath.Base(file), ".schedule")
+	return scenario{schedule: s, name: name, source: "AIS_SCHEDULE=" + shellWord(file), orders: orders}
 }
 
 // campaign plays scenarios, and sums up what they have reached.
 type campaign struct {
+	options options
+
 	mu    sync.Mutex
 	fired map[string]int
 	marks map[string]int
 	cpu   time.Duration
 }
 
-// playAll plays one scenario on each core, up to the first failure.
-func (c *campaign) playAll(t *testing.T, scenarios iter.Seq2[string, schedule]) {
+func (c *campaign) wantsSeed(played int) bool {
+	o := c.options
+	return (o.count == 0 || played < o.count) && (o.faults == 0 || c.faults() < o.faults)
+}
+
+// playAll plays one scenario on each core. It stops at the first failure, unless a count of seeds was asked for.
+func (c *campaign) playAll(t *testing.T, scenarios iter.Seq[scenario]) {
 	var players sync.WaitGroup
 	defer players.Wait()
 	busy := make(chan struct{}, runtime.GOMAXPROCS(0))
-	for name, s := range scenarios {
-		busy <- struct{}{}
-		if t.Failed() {
-			return
+	busy <- struct{}{} // the next scenario is chosen only once a core is free for it
+	for s := range scenarios {
+		for i, o := range c.options.ordersFor(s.name, s.orders) {
+			if t.Failed() && c.options.count == 0 {
+				return
+			}
+			trace := s.name
+			if i > 0 {
+				trace = fmt.Sprint(s.name, ".order-", o)
+			}
+			players.Go(func() {
+				defer func() { <-busy }()
+				c.play(t, s, o, trace)
+			})
+			busy <- struct{}{}
 		}
-		players.Go(func() {
-			defer func() { <-busy }()
-			c.play(t, name, s)
-		})
 	}
 }
 
-func (c *campaign) play(t *testing.T, name string, s schedule) {
-	r := playApart(t.Context(), s)
-	t.Logf("%s: %d nodes, %v simulated in %v of CPU time", name, s.shape.nodes, r.Simulated.Round(time.Second), r.cpu.Round(100*time.Millisecond))
-	reportFailure(t, name, s, r)
+func (c *campaign) play(t *testing.T, s scenario, o order, trace string) {
+	r := playApart(t.Context(), s.schedule, o)
+	t.Logf("%s, order %d: %d nodes, %v simulated in %v of CPU time", s.name, o, s.shape.nodes, r.Simulated.Round(time.Second), r.cpu.Round(100*time.Millisecond))
+	keepTrace(t, c.options.traces, trace, r)
+	if r.Failure != "" {
+		reportFailure(t, s, o, r)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.cpu += r.cpu

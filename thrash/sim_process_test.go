@@ -7,15 +7,18 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime/debug"
 	"runtime/pprof"
+	"strconv"
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/cryptotest"
 	"testing/synctest"
 	"time"
 
@@ -29,10 +32,36 @@ import (
 
 const (
 	childVariable = "AIS_PLAY" // holds the schedule
+	debugVariable = "AIS_DEBUG"
 	resultPrefix  = "RESULT "
-	hangsAfter    = 10 * time.Minute // of real time
-	spinsAfter    = 30 * time.Second // of CPU time
+
+	hangsAfter = 10 * time.Minute // of real time without progress, or of CPU time in all
+	spinsAfter = 30 * time.Second // of CPU time without progress
+
+	yieldOneIn = 10   // locks, under an even order
+	openFiles  = 4096 // the nodes divide the limit of the process, so it must be the same everywhere
 )
+
+// order seeds all that a scenario's own seed leaves open: which goroutine runs next, and which case a select takes.
+// It is from 1 to orderMax.
+type order int
+
+const orderMax = 1<<31 - 1
+
+// after returns the n-th order after this one.
+func (o order) after(n int) order { return order((int(o)-1+n)%orderMax + 1) }
+
+// yields reports whether a lock may let other goroutines run first.
+func (o order) yields() bool { return o%2 == 0 }
+
+// child describes the process of one scenario.
+type child struct {
+	test  string // the function that plays it
+	input string // the variable with its schedule or story, as NAME=TEXT
+	seed  uint64
+	order order
+	env   []string // further variables, which must not change the run
+}
 
 // result is what came of a scenario.
 type result struct {
@@ -41,80 +70,120 @@ type result struct {
 	Marks     map[string]int
 	Simulated time.Duration
 
-	log string
-	cpu time.Duration
+	log    string // the same in every replay
+	stacks string // of a panic or a stall
+	cpu    time.Duration
 }
 
-// playApart runs a scenario in a new process.
-func playApart(ctx context.Context, s schedule) (r result) {
-	child := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulatedFaults$", "-test.timeout="+hangsAfter.String())
-	child.Env = append(os.Environ(), childVariable+"="+s.String(), "GOMAXPROCS=1", "GOGC=300", "GODEBUG=tlsmlkem=0,madvdontneed=0,gcshrinkstackoff=1")
-	out, err := child.CombinedOutput()
-	log, encoded, _ := bytes.Cut(out, []byte("\n"+resultPrefix))
-	encoded, _, _ = bytes.Cut(encoded, []byte("\n"))
-	if err != nil || json.Unmarshal(encoded, &r) != nil {
-		r.Failure = fmt.Sprintf("crashed: %v: %s", err, regexp.MustCompile(`(?m)^(panic|fatal error): .*`).Find(log))
+// playApart runs a schedule in a new process.
+func playApart(ctx context.Context, s schedule, o order, env ...string) result {
+	return child{test: "TestSimulatedFaults", input: childVariable + "=" + s.String(), seed: s.shape.seed, order: o, env: env}.run(ctx)
+}
+
+func (c child) run(ctx context.Context) (r result) {
+	var stdout, stderr bytes.Buffer
+	process := exec.CommandContext(ctx, os.Args[0], "-test.run=^"+c.test+"$")
+	process.Env = append(os.Environ(), c.input, "GOMAXPROCS=1", "GOGC=300", "GOMEMLIMIT=off", "TZ=UTC", "GODEBUG="+c.runtimeSettings())
+	process.Env = append(process.Env, c.env...)
+	process.Stdout = &stdout
+	process.Stderr = &stderr
+	err := process.Run()
+
+	log, encoded, _ := bytes.Cut(stdout.Bytes(), []byte(resultPrefix+"{"))
+	if err != nil || json.Unmarshal(append([]byte("{"), encoded...), &r) != nil {
+		r.Failure = fmt.Sprintf("crashed: %v: %s", err, regexp.MustCompile(`(?m)^(panic|fatal error): .*`).Find(stderr.Bytes()))
 	}
+	log, _, _ = bytes.Cut(log, []byte("--- FAIL: ")) // package testing reports a panic with its real duration
 	r.log = string(log)
-	if state := child.ProcessState; state != nil {
+	r.stacks = stderr.String()
+	if state := process.ProcessState; state != nil {
 		r.cpu = state.UserTime() + state.SystemTime()
 	}
 	return r
 }
 
-// playHere runs a scenario, prints its result, and ends the process with the nodes in it.
+// runtimeSettings returns the child's GODEBUG. The usual runtime ignores those of internal/testing/overlay.
+func (c child) runtimeSettings() string {
+	yield := 0
+	if c.order.yields() {
+		yield = yieldOneIn
+	}
+	return fmt.Sprintf("tlsmlkem=0,madvdontneed=0,gcshrinkstackoff=1,replayseed=%d,replayorder=%d,replayyield=%d,%s",
+		c.seed%orderMax+1, c.order, yield, os.Getenv("GODEBUG"))
+}
+
+// usualLogLevel is that of the nodes, except after a stall.
+func usualLogLevel() slog.Level {
+	if on, _ := strconv.ParseBool(os.Getenv(debugVariable)); on {
+		return slog.LevelDebug
+	}
+	return slog.LevelInfo
+}
+
+// playHere runs a schedule in the child.
 func playHere(t *testing.T, text string) {
 	s, err := parseSchedule(text)
 	must(err)
+	playInBubble(t, s.shape.seed, func(ctx context.Context, progress *atomic.Int64) result {
+		w := newWorld(ctx, s.shape, os.Stdout)
+		w.progress = progress
+		w.play(s.steps)
+		return w.result()
+	})
+}
+
+// playInBubble runs a scenario in virtual time, prints its result, and ends the process with the nodes in it.
+// The goroutines outside the bubble must take no lock; see simulated.WaitForMutexesDurably.
+func playInBubble(t *testing.T, seed uint64, play func(ctx context.Context, progress *atomic.Int64) result) {
 	must(simulated.WaitForMutexesDurably())
+	must(syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: openFiles, Max: openFiles}))
 	new(fasthttp.ResponseHeader).Header() // starts a goroutine that ticks for ever, which must be outside the bubble
-	startProfile(s.shape.seed)
-	done := make(chan result)
+	cryptotest.SetGlobalRandom(t, seed)
+	profiled := startProfile(seed)
 	var progress atomic.Int64
-	go reportAndExit(done, &progress)
+	go watchProgress(&progress, time.NewTicker(time.Second)) // the first timer of a process takes a lock
 	synctest.Test(t, func(t *testing.T) {
 		must(flow.Sleep(t.Context(), time.Until(time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC))))
-		w := newWorld(t.Context(), s.shape, os.Stdout)
-		w.progress = &progress
-		w.play(s.steps)
-		done <- w.result()
-		<-done // stops the clock, because the channel is from outside the bubble
+		r := play(t.Context(), &progress)
+		turns, trace, stray := simulated.Trace()
+		if stray != "" && !profiled {
+			r.Failure = "harness: " + stray + " has taken a lock outside the bubble"
+		}
+		encoded, err := json.Marshal(r)
+		must(err)
+		_, _ = fmt.Fprintf(os.Stdout, "%d turns, with the trace %016x\n%s%s\n", turns, trace, resultPrefix, encoded)
+		pprof.StopCPUProfile()
+		os.Exit(0)
 	})
 }
 
 // startProfile writes a CPU profile to the directory AIS_PROFILE, if that is set.
-func startProfile(seed uint64) {
+func startProfile(seed uint64) (started bool) {
 	dir := os.Getenv("AIS_PROFILE")
 	if dir == "" {
-		return
+		return false
 	}
-	file, err := os.Create(filepath.Join(dir, fmt.Sprint(seed, ".pprof")))
+	file, err := os.Create(filepath.Join(fromRoot(dir), fmt.Sprint(seed, ".pprof")))
 	must(err)
 	must(pprof.StartCPUProfile(file))
+	return true
 }
 
-// reportAndExit waits outside the bubble. A goroutine that never waits stops the simulated clock, which is a failure too.
-func reportAndExit(done <-chan result, progress *atomic.Int64) {
+// watchProgress runs outside the bubble. A goroutine that never waits stops the simulated clock, which is a failure too.
+func watchProgress(progress *atomic.Int64, ticker *time.Ticker) {
 	var seen int64
-	var seenAt time.Duration
-	for {
-		select {
-		case r := <-done:
-			encoded, err := json.Marshal(r)
-			must(err)
-			_, _ = fmt.Fprintf(os.Stdout, "\n%s%s\n", resultPrefix, encoded)
-			pprof.StopCPUProfile()
-			os.Exit(0)
-		case <-time.After(time.Second):
-		}
+	var seenAtCPU time.Duration
+	seenAt := time.Now()
+	for cpuUsed() < hangsAfter && cpuUsed()-seenAtCPU < spinsAfter && time.Since(seenAt) < hangsAfter {
+		<-ticker.C
 		if progress.Load() != seen {
 			seen = progress.Load()
-			seenAt = cpuUsed()
-		} else if cpuUsed()-seenAt > spinsAfter {
-			debug.SetTraceback("all")
-			panic("the scenario makes no progress")
+			seenAtCPU = cpuUsed()
+			seenAt = time.Now()
 		}
 	}
+	debug.SetTraceback("all")
+	panic("the scenario makes no progress")
 }
 
 func cpuUsed() time.Duration {

@@ -8,56 +8,36 @@ import (
 	"testing"
 )
 
-const (
-	replayTries    = 20 // within which a printed schedule has failed again
-	shortenSeconds = 600
-)
+// shortenOrders is how many orders a shorter schedule gets to fail. Leaving out a step shifts all later choices.
+const shortenOrders = 4
 
-// shorten removes ever smaller runs of steps while the schedule still fails, until search ends. Since a scenario does not replay
-// exactly, it returns the shortest one that then fails once more within replayTries, or else reports false.
-func shorten(search context.Context, s schedule, fails func(schedule) bool) (_ schedule, confirmed bool) {
-	plays := 0
-	failsWithin := func(s schedule, tries int) bool {
-		for range tries {
-			plays++
-			if fails(s) {
-				return true
-			}
-		}
-		return false
-	}
-	if !failsWithin(s, replayTries) {
-		return s, false
-	}
-	tries := min(plays+1, 5) // a rare failure needs more
-	found := []schedule{s}
+// shorten removes ever smaller runs of steps from a schedule that has failed under an order, until search ends.
+// It returns the shortest one that has failed, with the order under which it did.
+func shorten(search context.Context, s schedule, o order, fails func(schedule, order) bool) (schedule, order) {
 	for size := len(s.steps) / 2; size > 0; size /= 2 {
-		for end := len(s.steps); end > 0 && search.Err() == nil; end -= size {
+		for end := len(s.steps); end > 0; end -= size {
 			shorter := schedule{s.shape, slices.Concat(s.steps[:max(end-size, 0)], s.steps[end:])}
-			if failsWithin(shorter, tries) {
-				s = shorter
-				found = append(found, s)
+			for try := 0; try < shortenOrders && search.Err() == nil; try++ {
+				if fails(shorter, o.after(try)) {
+					s = shorter
+					o = o.after(try)
+					break
+				}
 			}
 		}
 	}
-	for _, s := range slices.Backward(found[1:]) {
-		if failsWithin(s, replayTries) {
-			return s, true
-		}
-	}
-	return found[0], true
+	return s, o
 }
 
 func TestSimulationShortensAFailure(t *testing.T) {
 	long := drawSchedule(1)
 	needed := []action{long.steps[7], long.steps[40]}
-	plays := 0
-	short, confirmed := shorten(t.Context(), long, func(s schedule) bool {
-		plays++
-		return plays%2 == 0 && slices.Contains(s.steps, needed[0]) && slices.Contains(s.steps, needed[1])
-	})
+	fails := func(s schedule, o order) bool {
+		return (int(o)+len(s.steps))%3 == 0 && slices.Contains(s.steps, needed[0]) && slices.Contains(s.steps, needed[1])
+	}
+	short, o := shorten(t.Context(), long, 3, fails)
 	read, err := parseSchedule(short.String())
-	if err != nil || !confirmed || read.shape != long.shape || !slices.Equal(read.steps, needed) {
-		t.Errorf("got %v, confirmed %t, error %v; want the steps %v", read, confirmed, err, needed)
+	if err != nil || !fails(read, o) || read.shape != long.shape || !slices.Equal(read.steps, needed) {
+		t.Errorf("got %v under order %d, error %v; want the steps %v under an order that fails", read, o, err, needed)
 	}
 }

@@ -3,25 +3,12 @@
 package thrash
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
-	"regexp"
-	"strconv"
-	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
-
-	"github.com/valyala/fasthttp"
-
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/testing/simulated"
 )
 
 const sitesVariable = "AIS_PLAY_SITES" // holds the story of a child process
@@ -31,9 +18,13 @@ func TestSimulatedSites(t *testing.T) {
 	if text := os.Getenv(sitesVariable); text != "" {
 		playSitesHere(t, text)
 	}
-	first := number(t, "AIS_SEED", 1)
-	for seed := first; seed < first+number(t, "AIS_SITES", 2); seed++ {
-		t.Run(strconv.Itoa(seed), func(t *testing.T) { playSitesApart(t, drawStory(uint64(seed))) })
+	o := readOptions(t)
+	if o.narrow() {
+		return
+	}
+	for i := range uint64(number(t, "AIS_SITES", 0, 2)) {
+		name := fmt.Sprint("sites-", o.seed+i)
+		t.Run(name, func(t *testing.T) { playSitesApart(t, o, name, drawStory(o.seed+i)) })
 	}
 }
 
@@ -48,52 +39,37 @@ func TestSimulatedSiteStories(t *testing.T) {
 		"prune":   "7 1 1 both,ring : write settle backup-east write settle restore-east prune-east",
 		"disks":   "6 1 3 both,one,current : write write settle backup-west write write write settle rewind-west",
 	}
-	if text := os.Getenv("AIS_STORY"); text != "" {
-		stories = map[string]string{"given": text}
+	o := readOptions(t)
+	if o.story != "" {
+		stories = map[string]string{"given": o.story}
+	} else if o.narrow() {
+		return
 	}
 	for name, text := range stories {
-		t.Run(name, func(t *testing.T) { playSitesApart(t, text) })
+		t.Run(name, func(t *testing.T) { playSitesApart(t, o, "sites-"+name, text) })
 	}
 }
 
 // playSitesApart runs a story in a new process, as playApart does with a schedule.
-func playSitesApart(t *testing.T, story string) {
+func playSitesApart(t *testing.T, options options, name, story string) {
 	t.Parallel()
-	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSimulatedSites$", "-test.timeout="+hangsAfter.String())
-	child.Env = append(os.Environ(), sitesVariable+"="+story, "GOMAXPROCS=1", "GOGC=300", "GODEBUG=tlsmlkem=0,madvdontneed=0,gcshrinkstackoff=1")
-	out, err := child.CombinedOutput()
-	log, encoded, _ := bytes.Cut(out, []byte("\n"+resultPrefix))
-	encoded, _, _ = bytes.Cut(encoded, []byte("\n"))
-	var r result
-	if err != nil || json.Unmarshal(encoded, &r) != nil {
-		r.Failure = fmt.Sprintf("crashed: %v: %s", err, regexp.MustCompile(`(?m)^(panic|fatal error): .*`).Find(log))
-	}
-	if state := child.ProcessState; state != nil {
-		t.Logf("%v of CPU time, %d comparisons: %s", (state.UserTime() + state.SystemTime()).Round(100*time.Millisecond), r.Fired["comparison"], story)
-	}
+	o := options.ordersFor(name, 1)[0]
+	r := child{test: "TestSimulatedSites", input: sitesVariable + "=" + story, seed: parseStory(story).seed, order: o}.run(t.Context())
+	t.Logf("order %d: %v of CPU time, %d comparisons: %s", o, r.cpu.Round(100*time.Millisecond), r.Fired["comparison"], story)
+	keepTrace(t, options.traces, name, r)
 	if r.Failure == "" {
 		return
 	}
-	file, err := os.CreateTemp("", "ais-sites-")
+	dir, err := os.MkdirTemp("", "ais-sites-")
 	must(err)
-	_, err = file.Write(log)
-	must(cmp.Or(err, file.Close()))
-	events := regexp.MustCompile(`(?m)^.* == .*\n`).FindAllString(string(log), 1000)
-	t.Errorf("%s\nthe log is in %s\n%s", r.Failure, file.Name(), strings.Join(events, ""))
+	keepTrace(t, dir, name, r)
+	t.Errorf("%s\n%sThe log is in %s.\n%s", r.Failure, eventsOf(r), dir, howToRepeat(t, "AIS_STORY="+shellWord(story), o))
 }
 
-// playSitesHere runs a story, prints its result, and ends the process with the nodes in it.
+// playSitesHere runs a story in the child.
 func playSitesHere(t *testing.T, text string) {
-	must(simulated.WaitForMutexesDurably())
-	new(fasthttp.ResponseHeader).Header() // starts a goroutine that ticks for ever, which must be outside the bubble
-	done := make(chan result)
-	var progress atomic.Int64
-	go reportAndExit(done, &progress)
-	synctest.Test(t, func(t *testing.T) {
-		must(flow.Sleep(t.Context(), time.Until(time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC))))
-		done <- playStory(t.Context(), parseStory(text), &progress)
-		<-done // stops the clock, because the channel is from outside the bubble
-	})
+	s := parseStory(text)
+	playInBubble(t, s.seed, func(ctx context.Context, progress *atomic.Int64) result { return playStory(ctx, s, progress) })
 }
 
 // storyFailure is the panic with which a story ends at its first violation.

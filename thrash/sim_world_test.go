@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"os"
 	"runtime/pprof"
 	"sync"
 	"sync/atomic"
@@ -43,6 +44,7 @@ type world struct {
 	checker      *diskChecker
 	challenger   challenger
 	logLevel     slog.LevelVar
+	began        time.Time
 	versions     *objectLog // nil if there is none
 	cold         *objectLog // likewise
 	undoLog      *undoLog   // likewise
@@ -71,7 +73,8 @@ func newWorld(ctx context.Context, c shape, out io.Writer) *world {
 	r.client = newClient(r.fleet.access, r.fleet.secret, func(i int) string {
 		return fmt.Sprintf("%s.%d:%d", simulatedSubnet, i+1, r.fleet.base+i*portsPerNode)
 	})
-	w := &world{run: r, ctx: ctx, shape: c, network: simulated.NewNetwork()}
+	w := &world{run: r, ctx: ctx, shape: c, network: simulated.NewNetwork(), began: time.Now()}
+	w.logLevel.Set(usualLogLevel())
 	w.admin.world = w
 	w.exposure.world = w
 	w.challenger.world = w
@@ -229,8 +232,8 @@ func (w *world) await(what string, limit time.Duration, condition func() error) 
 func (w *world) showStall() {
 	w.logLevel.Set(slog.LevelDebug)
 	must(flow.Sleep(w.ctx, 2*time.Second))
-	w.logLevel.Set(slog.LevelInfo)
-	must(pprof.Lookup("goroutine").WriteTo(w.Progress, 1))
+	w.logLevel.Set(usualLogLevel())
+	must(pprof.Lookup("goroutine").WriteTo(os.Stderr, 1))
 }
 
 func (w *world) failed() bool {
@@ -299,11 +302,12 @@ type nodeLog struct {
 	name  string
 }
 
+// Write does not read the ordering clock, which would then depend on the number of messages.
 func (l nodeLog) Write(line []byte) (int, error) {
 	if l.alive.Err() != nil {
 		return len(line), nil
 	}
-	_, _ = fmt.Fprintf(l.world.Progress, "%s %s %s", stamp(l.world.now()), l.name, line)
+	_, _ = fmt.Fprintf(l.world.Progress, "%s %s %s", stamp(int64(time.Since(l.world.began))), l.name, line)
 	return len(line), nil
 }
 
