@@ -10,8 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	apiclient "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap"
 )
 
 // exposure keeps the faults within what ais has promised to survive, by asking ais.
@@ -76,6 +78,7 @@ func (e *exposure) reconsider() {
 // beginOutage notes that a disk, or the whole server if b is nil, is about to fail for a while.
 func (e *exposure) beginOutage(f *fault, b *bay) {
 	f.outage = true
+	f.wasOut = e.absenceOf(f.server)
 	if b != nil {
 		e.world.checker.disturb(f.server)
 	}
@@ -89,6 +92,44 @@ func (e *exposure) beginOutage(f *fault, b *bay) {
 	}
 	if !e.exceeded && (len(e.damaged) > 0 || e.ask(q) != nil) {
 		e.exceed()
+	}
+}
+
+// admissionMax is how long the primary may take to admit a node that has reported its start.
+const admissionMax = 500 * time.Millisecond
+
+// absence is a time at which a node was out.
+type absence struct {
+	since ais.MapVersion // 0 if it was not out
+	seen  time.Time
+}
+
+func (e *exposure) absenceOf(s *server) absence {
+	m := e.world.checker.newestMap()
+	if m == nil {
+		return absence{}
+	}
+	for _, n := range m.Targets() {
+		if n.ID.String() == s.nodeID() && n.State == cmap.Out {
+			return absence{since: n.Since, seen: time.Now()}
+		}
+	}
+	return absence{}
+}
+
+// noteAdmissions finds a node that was out when its outage began, but had just reported its start. The primary then admits
+// it, although it is gone. ok-to-stop has answered for a map in which it held no slot, so others may be away with it.
+func (e *exposure) noteAdmissions() {
+	outages := e.world.outages()
+	for _, f := range outages {
+		if f.wasOut.since == 0 || len(outages) == 1 || e.exceeded {
+			continue
+		}
+		e.world.wait(time.Until(f.wasOut.seen.Add(admissionMax)))
+		if e.absenceOf(f.server).since != f.wasOut.since {
+			e.world.say("%s was admitted after its outage began", f.server.name())
+			e.exceed()
+		}
 	}
 }
 

@@ -16,9 +16,10 @@ type fault struct {
 	bay    *bay
 	random *rand.Rand
 
-	holds  any    // no other fault can use this meanwhile
-	outage bool   // the server, or one of its disks, may not serve
-	undo   func() // nil if nothing lasts
+	holds  any     // no other fault can use this meanwhile
+	outage bool    // the server, or one of its disks, may not serve
+	wasOut absence // of the server, when that outage began
+	undo   func()  // nil if nothing lasts
 }
 
 // What a fault can hold, beside a *bay.
@@ -56,6 +57,7 @@ func (w *world) endFault(label int) {
 		return
 	}
 	f := w.lasting[i]
+	w.exposure.noteAdmissions()
 	if f.outage && !w.exposure.exceeded && !w.blind && (f.oneIn(3) || w.shape.filled > 0) {
 		f.checkService()
 	}
