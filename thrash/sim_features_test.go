@@ -48,11 +48,12 @@ func (w *world) checkFeed() {
 
 const (
 	bulkBucket = "bulk"
-	bulkBytes  = 512 << 10
+	// bulkBytes is small enough that chance gives no node much more than its share, as in a real cluster.
+	bulkBytes = 160 << 10
 )
 
-// fillCluster stores zeros, which cost a simulated disk no memory. So few objects can be spread very unevenly, so it
-// ends early if one disk is a tenth fuller than intended.
+// fillCluster stores zeros, which cost a simulated disk no memory. A node's disks get their slots by chance, so it
+// ends early if one is a tenth fuller than intended.
 func (w *world) fillCluster() {
 	w.createBucket(bulkBucket, "copies=2")
 	zeros := make([]byte, bulkBytes)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 )
 
@@ -30,7 +31,24 @@ func (f *fault) renew(destroy func() bool) bool {
 	f.undo()
 	f.undo = nil
 	f.recoverAll()
+	f.say("the largest share of the bulk data is %d %% of a node", f.checker.largestBulkShare())
 	return true
+}
+
+// largestBulkShare returns the most bulk data that the newest map assigns to one node, in percent of its disks.
+func (c *diskChecker) largestBulkShare() int {
+	m := c.newestMap()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	objects := map[ais.NodeID]int{}
+	most := 0
+	for i := range c.world.bulkObjects {
+		for _, id := range m.Group(c.catalog.slots[fmt.Sprint(i)], 2) {
+			objects[id]++
+			most = max(most, objects[id])
+		}
+	}
+	return 100 * most * bulkBytes / (c.world.shape.disks * diskBytes)
 }
 
 // sharesRestored requires that no node has kept the smaller share that it took while a disk was away.
