@@ -35,6 +35,7 @@ func stepKinds() []stepKind {
 		{"ransack", classCheck, 0, false, (*fault).ransack},
 		{"restore-snapshot", classCheck, 0, false, (*fault).restoreSnapshot},
 		{"cross", classCheck, 0, false, (*fault).cross},
+		{"uploads", classCheck, 0, true, (*fault).keepUploading},
 		{"round-trips", classCheck, 0, false, (*fault).countRoundTrips},
 		{"crowd", classCheck, 0, false, (*fault).crowd},
 		{"crowd-stalled", classCheck, 0, false, (*fault).crowdWithoutResilver},

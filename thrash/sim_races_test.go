@@ -60,6 +60,38 @@ func (w *world) crossAt(ctx context.Context, client *worker, node, place int, wr
 	}
 }
 
+// keepUploading has clients make multipart uploads almost without a pause, so that other faults meet them half done.
+func (f *fault) keepUploading() bool {
+	const clients, pauseMax = 6, 300 * time.Millisecond
+	ctx, cancel := context.WithCancel(f.ctx)
+	var running sync.WaitGroup
+	for range clients {
+		f.crossClients++
+		client := newWorker(f.run, 100+f.crossClients)
+		client.client = f.hasty[0].client
+		running.Go(func() {
+			for flow.Sleep(ctx, rand.N(pauseMax)) == nil {
+				f.uploadOnce(ctx, client)
+			}
+		})
+	}
+	f.undo = func() {
+		cancel()
+		running.Wait()
+	}
+	return true
+}
+
+func (w *world) uploadOnce(ctx context.Context, client *worker) {
+	w.idle.RLock()
+	defer w.idle.RUnlock()
+	retries, cancel := context.WithTimeout(ctx, hastyMax)
+	defer cancel()
+	h := w.names.pick(client.random, true)
+	defer h.release()
+	client.multipart(retries, h)
+}
+
 // markTrap pauses a process at its next mark of one kind.
 type markTrap struct {
 	server  *server
