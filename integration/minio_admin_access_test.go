@@ -273,7 +273,9 @@ func TestServiceAccountsStayWithinTheirLimits(t *testing.T) {
 	wide.want(200, "PUT /app/k y")
 	wide.want(403, "GET /other/k\nPUT /mine\nGET /v1/users")
 	ann.addAccount(`"policy":{"Statement":[{"Effect":"Allow","Action":"kms:*"}]}`).want(403, "GET /app/k")
-	ann.want(400, `PUT add-service-account ~{"policy":{"Statements":[]}}`)
+	ann.want(400, `PUT add-service-account ~{"policy":{"Statements":[]}}
+		PUT add-service-account ~{"policy":{"Statement":[]}}
+		POST update-service-account?accessKey=ann-reader ~{"newStatus":"away"}`)
 
 	reader := root.as("ann-reader")
 	root.want(200, `POST update-service-account?accessKey=ann-reader ~{"newStatus":"off"}`)

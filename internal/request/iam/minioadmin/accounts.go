@@ -76,6 +76,9 @@ func addAccount(r *request) (any, error) {
 	if _, isUser := r.view().User(key.ID); isUser && r.admin {
 		return nil, ais.Errorf(ais.Invalid, "access key %q is the name of a user", key.ID)
 	}
+	if isGiven(in.Policy) && isEmptyPolicy(in.Policy) {
+		return nil, ais.Errorf(ais.Invalid, "the policy has no statement: leave it out to give the key the rights of its user")
+	}
 	limit, err := r.translateLimit(in.Policy)
 	if err != nil {
 		return nil, err
@@ -97,7 +100,7 @@ func addAccount(r *request) (any, error) {
 	return map[string]any{"credentials": map[string]any{"accessKey": made.ID, "secretKey": made.Secret, "expiration": showExpiry(stored)}}, nil
 }
 
-// translateLimit translates the policy of a service account. As in MinIO, one without statements limits nothing.
+// translateLimit translates the policy of a service account. As in MinIO, an edit lifts the limit by one without statements.
 func (r *request) translateLimit(document []byte) (translated, error) {
 	if isEmptyPolicy(document) {
 		return translated{}, nil
@@ -132,13 +135,11 @@ type accountChange struct {
 	NewExpiration           *time.Time
 }
 
-func (c *accountChange) hasPolicy() bool {
-	return len(c.NewPolicy) > 0 && string(c.NewPolicy) != "null"
-}
+func isGiven(field json.RawMessage) bool { return len(field) > 0 && string(field) != "null" }
 
 // switchesOnly reports whether the change is one that the key's own user may make.
 func (c *accountChange) switchesOnly() bool {
-	return c.NewSecretKey+c.NewName+c.NewDescription == "" && !c.hasPolicy() && c.NewExpiration == nil
+	return c.NewSecretKey+c.NewName+c.NewDescription == "" && !isGiven(c.NewPolicy) && c.NewExpiration == nil
 }
 
 // accountStatuses says which values of NewStatus disable a key.
@@ -203,7 +204,7 @@ func (r *request) changeAccount(in *accountChange) error {
 		k := *old
 		k.Account.Name = cmp.Or(in.NewName, k.Account.Name)
 		k.Account.Description = cmp.Or(in.NewDescription, k.Account.Description)
-		if in.hasPolicy() {
+		if isGiven(in.NewPolicy) {
 			k.Policy = limit.document
 			k.Account.Source = limit.source
 		}
