@@ -291,6 +291,8 @@ type DeleteRequest struct {
 	// Noncurrent makes the delete fail with kind Precondition if Version is the newest. No message carries it, so a
 	// node other than the home refuses such a delete, and also one with Condition.IfNewest.
 	Noncurrent bool
+	// Freeing marks the delete of a version that undo no longer needs, which has its own event type. No message carries it either.
+	Freeing bool
 }
 
 // DeleteResult says what a delete did. Deleting what is not there is no error.

@@ -80,7 +80,7 @@ func (s *Store) batches(m *cmap.Map, requests []*ais.DeleteRequest, left []int, 
 			done[i].Err = unsent{err}
 			continue
 		}
-		if home != s.config.Self && (r.Noncurrent || r.Condition.IfNewest != nil) { // no message carries these conditions
+		if home != s.config.Self && (r.Noncurrent || r.Freeing || r.Condition.IfNewest != nil) { // no message carries these
 			done[i].Err = ais.Errorf(ais.Precondition, "the home of %q has moved to node %s", r.Name, home)
 			continue
 		}

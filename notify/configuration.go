@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ais/ais"
 )
@@ -63,13 +64,23 @@ const (
 	accessed = "s3:ObjectAccessed:"
 )
 
+// UndoExpired is the event of a version or delete marker that undo has freed. The key itself is unchanged.
+const UndoExpired = undoExpiration + "Delete"
+
+const undoExpiration = "s3:UndoExpiration:"
+
+// WantsUndoExpirations reports whether a bucket may have a rule for UndoExpired.
+func WantsUndoExpirations(b *ais.Bucket) bool {
+	return strings.Contains(b.Properties[Property], "<Event>"+undoExpiration)
+}
+
 // WantsReads reports whether a bucket may have a rule for reads. It is cheap enough for every request.
 func WantsReads(b *ais.Bucket) bool { return strings.Contains(b.Properties[Property], accessed) }
 
 func known(event string) bool {
 	switch event {
 	case CreatedPut, CreatedPost, CreatedCopy, CreatedComplete, "s3:ObjectCreated:*", RemovedDelete, RemovedMarker, "s3:ObjectRemoved:*",
-		AccessedGet, AccessedHead, accessed + "*":
+		AccessedGet, AccessedHead, accessed + "*", UndoExpired, undoExpiration + "*":
 		return true
 	}
 	return false
@@ -212,9 +223,10 @@ func (f FilterRule) matches(key string) bool {
 
 // Webhook is an address that events are posted to.
 type Webhook struct {
-	Name  string
-	URL   string
-	Token string // sent as a bearer token; may be empty
+	Name    string
+	URL     string
+	Token   string        // sent as a bearer token; may be empty
+	Timeout time.Duration // for one event; 0 is a minute
 }
 
 // ParseWebhooks reads NAME=URL, with blanks between them.

@@ -70,7 +70,10 @@ func (e *Event) Metadata() (contentType string, user map[string]string) {
 // Removed is the event of a delete.
 func Removed(r *ais.DeleteRequest, done ais.DeleteResult) Event {
 	e := Event{Name: RemovedDelete, Object: r.Name, Version: done.Version, Stamp: done.Modified}
-	if r.Version == nil && done.DeleteMarker {
+	switch {
+	case r.Freeing:
+		e.Name = UndoExpired
+	case r.Version == nil && done.DeleteMarker:
 		e.Name = RemovedMarker
 	}
 	return e

@@ -27,6 +27,9 @@ func (s *lockingStore) DeleteFor(_ context.Context, _ job.Pass, requests []*ais.
 		if !r.Noncurrent {
 			name += "(current)"
 		}
+		if r.Noncurrent && !r.Freeing {
+			name += "(reported as a removal)"
+		}
 		if name == "locked1" {
 			outcomes[i].Err = ais.Errorf(ais.Denied, "locked")
 		} else {

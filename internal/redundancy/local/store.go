@@ -54,6 +54,10 @@ type Events interface {
 	AdmitComplete(ctx context.Context, r *ais.CompleteRequest) error
 	AdmitDelete(ctx context.Context, r *ais.DeleteRequest, size func() int64) error
 	Deleted(ctx context.Context, r *ais.DeleteRequest, done ais.DeleteResult) error
+	// Watched reports whether a client follows the current objects of a bucket. It is cheap enough for every request.
+	Watched(b *ais.Bucket) bool
+	// CurrentDeleted tells watchers that a delete has changed what a read returns: to an older version, or to nothing (nil).
+	CurrentDeleted(r *ais.DeleteRequest, done ais.DeleteResult, now *ais.Object)
 	// Durable reports whether the events of a bucket must not be lost.
 	Durable(b *ais.Bucket) bool
 }
@@ -274,10 +278,12 @@ func (s *Store) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRes
 		ordered.Ordered = true
 		r = &ordered
 	}
+	before := t.currentBefore(ctx, r)
 	done, err := deleteOnce(ctx, t, r)
 	if done, err = leased(s, done, err); err != nil {
 		return done, err
 	}
+	t.tellWatchers(ctx, r, done, before)
 	return done, t.events.Deleted(ctx, r, done)
 }
 

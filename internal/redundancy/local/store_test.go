@@ -101,6 +101,9 @@ func (f *fakeEvents) AdmitDelete(context.Context, *ais.DeleteRequest, func() int
 	return f.refusal
 }
 
+func (f *fakeEvents) Watched(*ais.Bucket) bool                                         { return false }
+func (f *fakeEvents) CurrentDeleted(*ais.DeleteRequest, ais.DeleteResult, *ais.Object) {}
+
 func (f *fakeEvents) add() error {
 	f.count++
 	return f.err

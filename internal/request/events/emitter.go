@@ -60,7 +60,12 @@ func (e *Emitter) Put(ctx context.Context, r *ais.PutRequest, o *ais.Object) err
 	if !e.wanted(r.Bucket) {
 		return nil
 	}
-	return e.emit(ctx, r.Bucket, notify.Created(putEvent(r), o))
+	return e.created(ctx, r.Bucket, notify.Created(putEvent(r), o))
+}
+
+func (e *Emitter) created(ctx context.Context, b *ais.Bucket, event notify.Event) error {
+	e.journal.Add(b, event, time.Now())
+	return e.emit(ctx, b, event)
 }
 
 func putEvent(r *ais.PutRequest) string {
@@ -78,15 +83,29 @@ func (e *Emitter) Completed(ctx context.Context, b *ais.Bucket, o *ais.Object) e
 	if !e.wanted(b) {
 		return nil
 	}
-	return e.emit(ctx, b, notify.Created(notify.CreatedComplete, o))
+	return e.created(ctx, b, notify.Created(notify.CreatedComplete, o))
 }
 
-// Deleted records a delete.
+// Deleted records a delete for the bucket's rules.
 func (e *Emitter) Deleted(ctx context.Context, r *ais.DeleteRequest, done ais.DeleteResult) error {
-	if !e.wanted(r.Bucket) {
+	if !e.Durable(r.Bucket) {
 		return nil
 	}
 	return e.emit(ctx, r.Bucket, notify.Removed(r, done))
+}
+
+// Watched reports whether a client watches a bucket.
+func (e *Emitter) Watched(b *ais.Bucket) bool { return e.journal.Watched(b, time.Now()) }
+
+// CurrentDeleted records a delete for watchers. They mirror current objects, so an older version that has become
+// current is a new object to them, and no removal.
+func (e *Emitter) CurrentDeleted(r *ais.DeleteRequest, done ais.DeleteResult, now *ais.Object) {
+	event := notify.Removed(r, done)
+	if now != nil {
+		event = notify.Created(notify.CreatedPut, now)
+		event.Stamp = done.Modified
+	}
+	e.journal.Add(r.Bucket, event, time.Now())
 }
 
 // Accessed records a read. Watchers do not get it.
@@ -94,10 +113,9 @@ func (e *Emitter) Accessed(ctx context.Context, b *ais.Bucket, event notify.Even
 	return e.outbox.Keep(ctx, b, e.attributed(ctx, event))
 }
 
-// emit records an admitted change. An event that does not fit takes the space kept for deletes. The change has taken
+// emit stores the event of an admitted change. An event that does not fit takes the space kept for deletes. The change has taken
 // effect, so while this node is its home the event waits for a mountpath that is being reopened or has no block.
 func (e *Emitter) emit(ctx context.Context, b *ais.Bucket, event notify.Event) error {
-	e.journal.Add(b, event, time.Now())
 	event = e.attributed(ctx, event)
 	overdraw := sync.OnceFunc(func() {
 		e.overdrawnAt.Store(new(time.Now()))

@@ -86,6 +86,7 @@ func TestChangesReachTheOutboxAndTheJournal(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	r.CurrentDeleted(&ais.DeleteRequest{Bucket: b}, ais.DeleteResult{}, nil)
 	want := []string{notify.CreatedPut, notify.CreatedPost, notify.CreatedCopy, notify.CreatedComplete, notify.RemovedDelete}
 	watched := r.journal.Read(watch.Poll{Cursor: cursor}, time.Now()).Events
 	if len(watched) != len(want) || len(r.stored) != len(want) {
@@ -94,6 +95,24 @@ func TestChangesReachTheOutboxAndTheJournal(t *testing.T) {
 	for i, name := range want {
 		if watched[i].Name != name || r.stored[i]["eventName"] != name[len("s3:"):] {
 			t.Errorf("got %s and %s, want %s", watched[i].Name, r.stored[i]["eventName"], name)
+		}
+	}
+}
+
+func TestFreeingIsNoRemoval(t *testing.T) {
+	for text, want := range map[string]string{
+		rules: "ObjectRemoved:Delete",
+		strings.Replace(rules, "ObjectRemoved", "UndoExpiration", 1): "UndoExpiration:Delete",
+	} {
+		r := newRig(t)
+		b := r.cluster.CreateBucket("photos", map[string]string{notify.Property: text})
+		for _, freeing := range []bool{false, true} {
+			if err := r.Deleted(t.Context(), &ais.DeleteRequest{Bucket: b, Version: &ais.VersionID{1}, Noncurrent: true, Freeing: freeing}, ais.DeleteResult{}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if len(r.stored) != 1 || r.stored[0]["eventName"] != want {
+			t.Errorf("got %v, want only %s", r.stored, want)
 		}
 	}
 }

@@ -32,6 +32,24 @@ type Journal struct {
 // Active reports whether any bucket may be watched. It takes no lock.
 func (j *Journal) Active() bool { return j.active.Load() }
 
+// Watched reports whether Add would record an event of a bucket.
+func (j *Journal) Watched(b *ais.Bucket, now time.Time) bool {
+	if !j.Active() {
+		return false
+	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.watches(b, now)
+}
+
+func (j *Journal) watches(b *ais.Bucket, now time.Time) bool {
+	if now.After(j.mu.watched[b.ID]) && now.After(j.mu.watched[0]) {
+		j.expire(now)
+		return false
+	}
+	return true
+}
+
 // Add records an event if its bucket is watched.
 func (j *Journal) Add(b *ais.Bucket, e notify.Event, now time.Time) {
 	if !j.Active() {
@@ -39,8 +57,7 @@ func (j *Journal) Add(b *ais.Bucket, e notify.Event, now time.Time) {
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if now.After(j.mu.watched[b.ID]) && now.After(j.mu.watched[0]) {
-		j.expire(now)
+	if !j.watches(b, now) {
 		return
 	}
 	event := Event{Bucket: b.ID, BucketName: b.Name, Name: e.Name, Key: e.Object, ETag: e.ETag, Size: e.Size, Sequencer: hex.EncodeToString(e.Stamp[:]), Time: now}
