@@ -65,6 +65,7 @@ const (
 	InspectPeriod           Name = "inspect.period"
 	NotifyBrokerPasswords   Name = "notify.broker_passwords"
 	NotifyBrokers           Name = "notify.brokers"
+	NotifyWebhookTimeouts   Name = "notify.webhook_timeouts"
 	NotifyWebhookTokens     Name = "notify.webhook_tokens"
 	NotifyWebhooks          Name = "notify.webhooks"
 	RebalanceBandwidth      Name = "rebalance.bandwidth"
@@ -222,6 +223,8 @@ var settings = [...]Setting{
 		Help: "Passwords for the brokers in notify.brokers: NAME=PASSWORD pairs in printable ASCII, separated by spaces."},
 	{Name: NotifyBrokers, Type: TypeText, Scope: ScopeCluster, check: checkBrokers, secret: true, discreet: true,
 		Help: "Kafka, NATS and AMQP brokers for bucket events: NAME=URL pairs separated by spaces, such as orders=kafka://USER@HOST:9092/TOPIC."},
+	{Name: NotifyWebhookTimeouts, Type: TypeText, Scope: ScopeCluster, check: checkWebhookTimeouts,
+		Help: "How long a webhook in notify.webhooks may take for one event: NAME=DURATION pairs separated by spaces, from 1s to 1h. Other webhooks have 1m."},
 	{Name: NotifyWebhookTokens, Type: TypeText, Scope: ScopeCluster, check: checkWebhookTokens, secret: true,
 		Help: "Bearer tokens for the webhooks in notify.webhooks: NAME=TOKEN pairs separated by spaces."},
 	{Name: NotifyWebhooks, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkWebhooks, secret: true,
@@ -400,6 +403,11 @@ func checkCompression(s string) error {
 
 func checkBrokers(s string) error {
 	_, err := notify.ParseBrokers(s)
+	return err
+}
+
+func checkWebhookTimeouts(s string) error {
+	_, err := notify.ParseTimeouts(s)
 	return err
 }
 

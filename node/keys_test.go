@@ -105,6 +105,7 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		}),
 		control.NotifyBrokerPasswords: {test: "integration/broker_test.go:TestBrokerSecrets"},
 		control.NotifyBrokers:         {test: "integration/broker_test.go:TestBrokerKills"},
+		control.NotifyWebhookTimeouts: {test: "internal/request/events/webhooks_test.go:TestWebhooksGetTheirTimeouts"},
 		control.NotifyWebhookTokens:   {test: "internal/request/events/webhooks_test.go:TestWebhooksGetTheirTokens"},
 		control.NotifyWebhooks:        {test: "integration/webhook_test.go:TestWebhookAfterCrash"},
 

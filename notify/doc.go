@@ -18,5 +18,7 @@
 // Whatever was acknowledged is sent, whichever node fails. It is sent twice if an answer was lost, or if the primary failed
 // between publishing and deleting. Nothing is in memory that would be missed after a crash.
 //
+// A Publisher leaves a slow message under way (ErrPending). Its event stays first in its key's line, so the order holds.
+//
 // A Sender owns the goroutines of its Run. An Outbox has none.
 package notify

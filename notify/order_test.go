@@ -249,7 +249,7 @@ func TestConcurrencyFollowsTheWebhook(t *testing.T) {
 	}{
 		{CreatedPut, 3000, 3000, 100 * time.Millisecond, 10 * time.Second, 128, BatchMax}, // eight at a time take 37 s
 		{AccessedGet, 300, 1, 100 * time.Millisecond, 4 * time.Second, 16, BatchMax},
-		{CreatedPut, 300, 300, 2 * time.Second, time.Hour, requestsMin, requestsMin},
+		{CreatedPut, 300, 300, 2 * time.Second, time.Hour, requestsSlow, requestsSlow},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newShop(t)

@@ -24,3 +24,7 @@ type Publisher interface {
 
 // ErrRefused marks an answer that is about the message, and not about the state of the destination.
 var ErrRefused = errors.New("refused")
+
+// ErrPending marks a message that is still under way, so that it delays no other. It is no failure: a later Publish of
+// the same ID returns the result, and does not send the message again.
+var ErrPending = errors.New("not answered yet")

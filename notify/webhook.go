@@ -2,12 +2,14 @@ package notify
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"sync/atomic"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -15,52 +17,161 @@ import (
 )
 
 const (
-	requestsMin = 8 // at a time, to a webhook that is new or strained
-
-	// A receiver that queues requests answers the later the more it gets. Both times are far from a request's timeout.
-	promptAnswer   = time.Second
-	strainedAnswer = 3 * time.Second
+	stragglerWait = 3 * time.Second  // for which a batch waits for a request; a slower one is left under way
+	batchTime     = 10 * time.Second // after which a batch ends at its next result, so that the worker deletes what was delivered
+	resultsMax    = 10_000           // that are kept for a later batch; one that is forgotten causes a repeat
 
 	answerMax = 64 << 10 // bytes of an answer that are read
 )
 
-// poster is the Publisher of a webhook. It doubles the number of concurrent requests while the receiver keeps up with them.
+// errInterrupted marks the messages without a result in a batch that has taken batchTime. They begin the next batch.
+var errInterrupted = errors.New("the batch was interrupted")
+
+// poster is the Publisher of a webhook. Its requests outlast the call of Publish that began them.
 type poster struct {
 	hook     Webhook
 	client   *http.Client
-	requests int
+	timeout  time.Duration
+	ended    chan struct{} // signals the end of a request
+	requests sync.WaitGroup
+
+	mu      sync.Mutex
+	limit   requestLimit
+	running map[string]*request // by message id
+	results map[string]error    // that no Publish has returned yet
+}
+
+type request struct {
+	began  time.Time
+	expiry *time.Timer
+	cancel context.CancelCauseFunc
 }
 
 func newPoster(h Webhook, client *http.Client) *poster {
-	return &poster{hook: h, client: client, requests: requestsMin}
+	return &poster{hook: h, client: client, timeout: cmp.Or(h.Timeout, defaultTimeout), ended: make(chan struct{}, 1),
+		limit: requestsMin, running: map[string]*request{}, results: map[string]error{}}
 }
 
 // Publish implements Publisher.
 func (p *poster) Publish(ctx context.Context, batch []Message) []error {
-	var slow, strained atomic.Bool
-	errs := flow.Map(len(batch), p.requests, func(i int) error {
-		began := time.Now()
-		err := p.post(ctx, batch[i].Body)
-		took := time.Since(began)
-		if took > promptAnswer {
-			slow.Store(true)
+	began := time.Now()
+	for waiting := batch; ctx.Err() == nil; {
+		waiting = p.startSome(ctx, waiting)
+		answered, lastStart := p.progress(batch)
+		grace := stragglerWait - time.Since(lastStart)
+		switch {
+		case len(waiting) > 0 && answered > 0 && time.Since(began) >= batchTime:
+			return p.takeResults(batch, errInterrupted)
+		case len(waiting) > 0:
+			flow.Wait(ctx, p.ended)
+		case grace <= 0:
+			return p.takeResults(batch, ErrPending)
+		default:
+			flow.Pause(ctx, grace, p.ended)
 		}
-		if took > strainedAnswer || err != nil && !errors.Is(err, ErrRefused) {
-			strained.Store(true)
+	}
+	return p.takeResults(batch, ctx.Err())
+}
+
+// startSome begins the requests that the limit allows, and returns the messages that must wait.
+func (p *poster) startSome(ctx context.Context, messages []Message) (waiting []Message) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for i, m := range messages {
+		if _, answered := p.results[m.ID]; answered || p.running[m.ID] != nil {
+			continue
 		}
-		return err
+		if len(p.running) >= int(p.limit) {
+			return messages[i:]
+		}
+		p.start(ctx, m)
+	}
+	return nil
+}
+
+// start needs mu.
+func (p *poster) start(ctx context.Context, m Message) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	expire := func() {
+		cancel(fmt.Errorf("the webhook has not answered within %v; if it needs longer, set notify.webhook_timeouts to %s=DURATION", p.timeout, p.hook.Name))
+	}
+	p.running[m.ID] = &request{began: time.Now(), expiry: time.AfterFunc(p.timeout, expire), cancel: cancel}
+	p.requests.Go(func() {
+		defer cancel(nil)
+		err := p.post(ctx, m.Body)
+		abandoned := err != nil && ctx.Err() != nil
+		if abandoned {
+			err = context.Cause(ctx)
+		}
+		p.finish(m.ID, err, abandoned)
 	})
-	switch {
-	case strained.Load():
-		p.requests = max(p.requests/2, requestsMin)
-	case !slow.Load() && len(batch) > p.requests:
-		p.requests *= 2
+}
+
+func (p *poster) finish(id string, err error, abandoned bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	r := p.running[id]
+	r.expiry.Stop()
+	took := time.Since(r.began)
+	p.limit = p.limit.after(took, p.timeout, err, len(p.running))
+	delete(p.running, id)
+	if !abandoned && took > promptAnswer {
+		p.extendBehind(r)
+	}
+	if len(p.results) >= resultsMax { // their events were given up
+		clear(p.results)
+	}
+	p.results[id] = err
+	flow.Wake(p.ended)
+}
+
+// extendBehind restarts the timeouts of the requests that the receiver may have queued behind an answered one. So
+// a timeout bounds the work on one event, and not the wait that ais itself has caused. Requests that begin together
+// arrive in any order.
+func (p *poster) extendBehind(answered *request) {
+	for _, r := range p.running {
+		if answered.began.Before(r.began.Add(promptAnswer)) {
+			r.expiry.Reset(p.timeout)
+		}
+	}
+}
+
+// progress returns how many messages have a result, and when the latest running request began, or zero.
+func (p *poster) progress(batch []Message) (answered int, lastStart time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, m := range batch {
+		if _, ok := p.results[m.ID]; ok {
+			answered++
+		} else if r := p.running[m.ID]; r != nil && r.began.After(lastStart) {
+			lastStart = r.began
+		}
+	}
+	return answered, lastStart
+}
+
+func (p *poster) takeResults(batch []Message, otherwise error) []error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	errs := slices.Repeat([]error{otherwise}, len(batch))
+	for i, m := range batch {
+		if err, answered := p.results[m.ID]; answered {
+			errs[i] = err
+			delete(p.results, m.ID)
+		}
 	}
 	return errs
 }
 
 // Close implements Publisher. The connections belong to the client.
-func (p *poster) Close() {}
+func (p *poster) Close() {
+	p.mu.Lock()
+	for _, r := range p.running {
+		r.cancel(nil)
+	}
+	p.mu.Unlock()
+	p.requests.Wait()
+}
 
 func (p *poster) post(ctx context.Context, body []byte) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, p.hook.URL, bytes.NewReader(body))

@@ -131,8 +131,9 @@ func (w *window) confirmed(earlier *window) (lines []*line) {
 
 // turn is the events of a line that are in one batch.
 type turn struct {
-	line   *line
-	events []event
+	line       *line
+	events     []event
+	unanswered []event // after the batch
 }
 
 // nextBatch takes the events of the lowest rank from the first lines, until it has limit events or batchBytes.

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -168,7 +169,16 @@ func (w *worker) send(ctx context.Context, b *ais.Bucket, lines []*line, lastTur
 			return o
 		}
 		now := time.Now()
+		var interrupted []*line
 		for i, t := range batch {
+			if errors.Is(errs[i], ErrPending) { // the next round asks again
+				continue
+			}
+			if errors.Is(errs[i], errInterrupted) {
+				t.line.events = slices.Concat(t.unanswered, t.line.events)
+				interrupted = append(interrupted, t.line)
+				continue
+			}
 			if errs[i] == nil {
 				o.sent += len(t.events)
 				delete(w.holds, t.events[0].key)
@@ -190,6 +200,10 @@ func (w *worker) send(ctx context.Context, b *ais.Bucket, lines []*line, lastTur
 				unavailable++
 			}
 		}
+		lines = append(interrupted, lines...)
+		if o.err != nil {
+			w.report(o.err) // the round of a slow destination can take hours
+		}
 		if slices.Contains(errs, nil) {
 			limit = BatchMax
 			failed, unavailable = 0, 0
@@ -204,14 +218,21 @@ func (w *worker) send(ctx context.Context, b *ais.Bucket, lines []*line, lastTur
 	return o
 }
 
-func isOutage(err error) bool { return err != nil && !errors.Is(err, ErrRefused) }
+func isFailure(err error) bool {
+	return err != nil && !errors.Is(err, ErrPending) && !errors.Is(err, errInterrupted)
+}
 
-// deliver publishes a batch and deletes what was acknowledged. It returns an error for each turn.
+func isOutage(err error) bool { return isFailure(err) && !errors.Is(err, ErrRefused) }
+
+// deliver publishes a batch and deletes what was acknowledged. It returns an error for each turn, and notes in the turn
+// which events have neither succeeded nor failed.
 func (w *worker) deliver(ctx context.Context, b *ais.Bucket, batch []turn) []error {
+	var events []event
 	var names []string
 	var turnOf []int
 	for i, t := range batch {
 		for _, e := range t.events {
+			events = append(events, e)
 			names = append(names, e.name)
 			turnOf = append(turnOf, i)
 		}
@@ -219,19 +240,26 @@ func (w *worker) deliver(ctx context.Context, b *ais.Bucket, batch []turn) []err
 	errs := make([]error, len(batch))
 	var deletes []*ais.DeleteRequest
 	var deletedOf []int
+	var failed int64
 	for i, err := range w.publish(ctx, b, names) {
-		if err != nil {
-			errs[turnOf[i]] = fmt.Errorf("event %s: %w", names[i], err)
-			continue
+		t := turnOf[i]
+		switch {
+		case err == nil:
+			deletes = append(deletes, &ais.DeleteRequest{Bucket: b, Name: names[i]})
+			deletedOf = append(deletedOf, t)
+		case isFailure(err):
+			failed++
+			errs[t] = fmt.Errorf("event %s: %w", names[i], err)
+		default:
+			batch[t].unanswered = append(batch[t].unanswered, events[i])
+			errs[t] = cmp.Or(errs[t], err)
 		}
-		deletes = append(deletes, &ais.DeleteRequest{Bucket: b, Name: names[i]})
-		deletedOf = append(deletedOf, turnOf[i])
 	}
 	w.counts.Sent.Add(int64(len(deletes)))
 	if ctx.Err() != nil { // the others were canceled, and have not failed
 		return errs
 	}
-	w.counts.Failed.Add(int64(len(names) - len(deletes)))
+	w.counts.Failed.Add(failed)
 	for i, done := range w.config.Delete(ctx, deletes) {
 		if done.Err != nil {
 			errs[deletedOf[i]] = fmt.Errorf("delete event %s: %w", deletes[i].Name, done.Err)

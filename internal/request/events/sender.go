@@ -18,9 +18,6 @@ import (
 	"github.com/ais/ais/notify"
 )
 
-// webhookTimeout is how long a webhook may take for one event.
-const webhookTimeout = 10 * time.Second
-
 // Webhooks returns the webhooks of a configuration.
 func Webhooks(c *control.Config, log *slog.Logger) []notify.Webhook {
 	hooks, err := notify.ParseWebhooks(c.Get(control.NotifyWebhooks).Text())
@@ -28,8 +25,10 @@ func Webhooks(c *control.Config, log *slog.Logger) []notify.Webhook {
 		log.Error("cannot read the webhook configuration", "err", err)
 	}
 	tokens, _ := notify.ParseTokens(c.Get(control.NotifyWebhookTokens).Text()) // validated likewise
+	timeouts, _ := notify.ParseTimeouts(c.Get(control.NotifyWebhookTimeouts).Text())
 	for i := range hooks {
 		hooks[i].Token = tokens[hooks[i].Name]
+		hooks[i].Timeout = timeouts[hooks[i].Name]
 	}
 	return hooks
 }
@@ -49,7 +48,6 @@ func NewSender(state *nodestate.State, objects *everywhere.Store, network socket
 	client := &http.Client{
 		Transport: &http.Transport{DialContext: sockets.Dialer(network), ForceAttemptHTTP2: true,
 			Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: notify.BatchMax, IdleConnTimeout: time.Minute},
-		Timeout:       webhookTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	return notify.NewSender(notify.SenderConfig{
