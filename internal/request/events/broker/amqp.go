@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	amqp091 "github.com/rabbitmq/amqp091-go"
@@ -17,7 +18,10 @@ import (
 
 const amqpHeartbeat = 10 * time.Second
 
-var errNacked = errors.New("the broker has not accepted the message; a queue may be full")
+var (
+	errNacked  = errors.New("the broker has not accepted the message; a queue may be full")
+	errBlocked = errors.New("the broker blocks publishers")
+)
 
 // amqp publishes persistent messages to an exchange, and waits for their confirmations. A broker also confirms a message
 // that no queue has taken, but returns it first.
@@ -28,6 +32,7 @@ type amqp struct {
 	channel *amqp091.Channel
 	returns chan amqp091.Return // has room for a batch, so the library never waits for it
 	closes  chan *amqp091.Error
+	alarm   atomic.Pointer[amqp091.Blocking] // the broker's last notice
 }
 
 // connectAMQP takes the first server that works.
@@ -55,7 +60,15 @@ func openAMQP(b notify.Broker, socket net.Conn) (session, error) {
 		return nil, err
 	}
 	a := &amqp{exchange: b.Exchange, routingKey: b.Topic, conn: conn}
+	go a.followAlarms(conn.NotifyBlocked(make(chan amqp091.Blocking, 1)))
 	return a, a.openChannel()
+}
+
+// followAlarms ends with the connection. A broker that lacks memory or disk space says so once, and then reads nothing.
+func (a *amqp) followAlarms(notices <-chan amqp091.Blocking) {
+	for notice := range notices {
+		a.alarm.Store(&notice)
+	}
 }
 
 func (a *amqp) openChannel() error {
@@ -107,13 +120,13 @@ func (a *amqp) send(ctx context.Context, batch []notify.Message) []error {
 			errs[i] = cmp.Or(err, errNacked)
 		}
 	}
-	closed := a.whyClosed()
+	stopped := a.whyStopped()
 	returned := a.returned()
 	for i, m := range batch {
 		if reason, ok := returned[m.ID]; ok {
 			errs[i] = refused(fmt.Errorf("no queue is bound for it (%s)", reason))
-		} else if errs[i] != nil && closed != nil {
-			errs[i] = closed
+		} else if errs[i] != nil && stopped != nil {
+			errs[i] = stopped
 		}
 	}
 	return errs
@@ -137,7 +150,10 @@ func (a *amqp) returned() map[string]string {
 	return reasons
 }
 
-func (a *amqp) whyClosed() error {
+func (a *amqp) whyStopped() error {
+	if notice := a.alarm.Load(); notice != nil && notice.Active {
+		return fmt.Errorf("%w: %s", errBlocked, notice.Reason)
+	}
 	if len(a.closes) == 0 {
 		return nil
 	}

@@ -49,11 +49,11 @@ func (p *Publisher) Publish(ctx context.Context, batch []notify.Message) []error
 	}
 	broken := ctx.Err() != nil
 	for i, err := range errs {
-		if err == nil || errors.Is(err, notify.ErrRefused) {
+		if err == nil || errors.Is(err, notify.ErrRefused) || errors.Is(err, notify.ErrPending) {
 			continue
 		}
 		broken = true
-		if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
+		if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) && !errors.Is(err, errBlocked) {
 			errs[i] = fmt.Errorf("%w: %w", cause, err)
 		}
 	}
