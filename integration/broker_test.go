@@ -37,6 +37,23 @@ func eachBroker(t *testing.T, test func(*testing.T, notify.BrokerKind)) {
 	}
 }
 
+// publishAll returns the result of each message. On a busy machine, that takes more than one call.
+func publishAll(t *testing.T, p *broker.Publisher, batch ...notify.Message) []error {
+	errs := p.Publish(t.Context(), batch)
+	eventually(t, hangMax, "each message has a result", func() error {
+		for i := range batch {
+			if errors.Is(errs[i], notify.ErrPending) {
+				errs[i] = p.Publish(t.Context(), batch[i:i+1])[0]
+			}
+			if errors.Is(errs[i], notify.ErrPending) {
+				return errs[i]
+			}
+		}
+		return nil
+	})
+	return errs
+}
+
 // TestBrokerPublishers checks what each kind of broker counts as delivered, over TLS.
 func TestBrokerPublishers(t *testing.T) {
 	eachBroker(t, func(t *testing.T, kind notify.BrokerKind) {
@@ -54,7 +71,7 @@ func TestBrokerPublishers(t *testing.T) {
 		}
 		wantFailure := func(p *broker.Publisher, what string, says ...string) {
 			t.Helper()
-			err := p.Publish(t.Context(), []notify.Message{message(what, "")})[0]
+			err := publishAll(t, p, message(what, ""))[0]
 			t.Logf("%s: %v", what, err)
 			text := strings.ToLower(fmt.Sprint(err))
 			if !slices.ContainsFunc(says, func(s string) bool { return strings.Contains(text, s) }) || strings.Contains(text, "hush") {
@@ -77,7 +94,7 @@ func TestBrokerPublishers(t *testing.T) {
 		for large.Len() < 2*brokerMessageMax {
 			large.WriteString(rand.Text())
 		}
-		errs := p.Publish(t.Context(), []notify.Message{message("0", large.String()), message("1", ""), message("2", large.String()), message("3", "")})
+		errs := publishAll(t, p, message("0", large.String()), message("1", ""), message("2", large.String()), message("3", ""))
 		if !errors.Is(errs[0], notify.ErrRefused) || errs[1] != nil || !errors.Is(errs[2], notify.ErrRefused) || errs[3] != nil {
 			t.Errorf("large and small messages in turn: got %v", errs)
 		}

@@ -43,6 +43,8 @@ type Broker struct {
 	Password string
 	SASL     string // Kafka only
 
+	Compression string // Kafka only: none, gzip, snappy, lz4 or zstd; "" is none
+
 	Topic       string // Kafka's topic, the subject of NATS, or AMQP's routing key
 	Exchange    string // AMQP only; "" is the default exchange
 	VirtualHost string // AMQP only
@@ -150,6 +152,7 @@ func (b *Broker) setTarget(target string, options url.Values) error {
 	case Kafka:
 		b.Topic = target
 		b.SASL = option("sasl")
+		b.Compression = option("compression")
 	case NATS:
 		b.Topic = target
 	case AMQP:
@@ -174,6 +177,8 @@ func (b *Broker) check() error {
 		return errors.New("the path must be a topic of letters, digits, ., - and _")
 	case b.SASL != "" && (b.User == "" || !slices.Contains([]string{SASLPlain, SASLSCRAM256, SASLSCRAM512}, b.SASL)):
 		return errors.New("sasl needs a user, and must be plain, scram-sha-256 or scram-sha-512")
+	case !slices.Contains([]string{"", "none", "gzip", "snappy", "lz4", "zstd"}, b.Compression):
+		return errors.New("compression must be none, gzip, snappy, lz4 or zstd")
 	case b.Kind == NATS && !subjectForm.MatchString(b.Topic):
 		return errors.New("the path must be a subject without wildcards")
 	case b.Kind == AMQP && (b.User == "" || b.Exchange == "" && b.Topic == ""):

@@ -64,7 +64,7 @@ func TestKafkaLogins(t *testing.T) {
 			t.Fatal(err)
 		}
 		p := New(notify.Broker{Kind: notify.Kafka, Servers: cluster.ListenAddrs()[0], Topic: "events", SASL: option, User: "ais", Password: "secret"}, sockets.OS(), nil)
-		if err := p.Publish(t.Context(), []notify.Message{{Body: []byte("{}")}})[0]; err != nil {
+		if err := settle(t, p, []notify.Message{{Body: []byte("{}")}})[0]; err != nil {
 			t.Errorf("%s: %v", method, err)
 		}
 		p.Close()
