@@ -4,7 +4,7 @@
 //
 // A Publisher connects when it has a batch and no session, and drops its session after any failure but a refusal. So no
 // library's limit on reconnections applies, and an unreachable broker costs nothing until there is an event for it.
-// A message counts as delivered only when the broker has acknowledged it.
+// A message counts as delivered only when the broker's reply proves that it is stored.
 //
 // The goroutines of the libraries end with their session.
 package broker
