@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/feature"
+	"github.com/ais/ais/notify"
 )
 
 func TestBrokersWaitForTheFinalizedUpgradeAndAreSecret(t *testing.T) {
@@ -17,5 +18,23 @@ func TestBrokersWaitForTheFinalizedUpgradeAndAreSecret(t *testing.T) {
 		if IsPublicSetting(name) {
 			t.Errorf("%s would be in the audit log, and unsealed on the mountpaths", name)
 		}
+	}
+}
+
+func TestEventOptionsWaitForTheFinalizedUpgrade(t *testing.T) {
+	v := scripted(t, 1)
+	v.level = feature.EventOptions - 1
+	rules := notify.Configuration{Rules: []notify.Rule{{Events: []string{notify.UndoExpired}}}}
+	for _, c := range []Command{
+		ConfigSet{Values: map[string]string{"notify.brokers": "a=kafka://k/events?compression=zstd", "s3.vault_key": "main"}},
+		ConfigSet{Values: map[string]string{"notify.webhook_timeouts": "a=5m"}},
+		BucketUpdate{Bucket: ais.Bucket{Properties: map[string]string{notify.Property: string(rules.Append(nil))}}},
+	} {
+		if err := CheckLevel(v, c); !ais.IsKind(err, ais.Precondition) {
+			t.Errorf("%v: got %v, want a refusal", c, err)
+		}
+	}
+	if err := CheckLevel(v, ConfigSet{Values: map[string]string{"notify.brokers": "a=kafka://k/events"}}); err != nil {
+		t.Errorf("a broker of release 0.5.0: %v", err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/feature"
+	"github.com/ais/ais/notify"
 )
 
 // kindRow is what is known of a kind of command.
@@ -255,11 +256,17 @@ func levelOf(row *kindRow, c Command) uint32 {
 			return feature.Capacities
 		}
 	case BucketCreate:
+		if notify.WantsUndoExpirations(&c.Bucket) {
+			return feature.EventOptions
+		}
 		if c.Bucket.Undo() > 0 {
 			return feature.Snapshots
 		}
 		second = namesCopies(c.Bucket.Policy)
 	case BucketUpdate:
+		if notify.WantsUndoExpirations(&c.Bucket) {
+			return feature.EventOptions
+		}
 		if c.Bucket.Undo() > 0 {
 			return feature.Snapshots
 		}
@@ -273,6 +280,9 @@ func levelOf(row *kindRow, c Command) uint32 {
 				return feature.MinIODefaults
 			}
 		}
+		if _, set := c.Values[string(NotifyWebhookTimeouts)]; set || namesCompression(c.Values[string(NotifyBrokers)]) {
+			return feature.EventOptions
+		}
 		if c.Values[string(S3VaultKey)] != "" {
 			return feature.KMS
 		}
@@ -285,6 +295,12 @@ func levelOf(row *kindRow, c Command) uint32 {
 		return max(row.level, feature.Users)
 	}
 	return row.level
+}
+
+// namesCompression reports whether a list of brokers has an option that would make release 0.5.0 ignore the whole list.
+func namesCompression(text string) bool {
+	brokers, _ := notify.ParseBrokers(text) // Check reports the error
+	return slices.ContainsFunc(brokers, func(b notify.Broker) bool { return b.Compression != "" })
 }
 
 // namesCopies reports whether a policy has erasure coding and says in how many copies hot data lies: nodes of level 1 take that for
