@@ -326,6 +326,14 @@ groups:
           summary: '{{ $value }} nodes cannot use Vault, so SSE-KMS objects become unavailable'
           description: Run `ais show cluster` for the cause.
 
+      - alert: AisVaultTokenExpiring
+        expr: sum by (job) (ais_kms_token_expiring) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The Vault token of {{ $value }} nodes expires within a week'
+          description: Run `ais show cluster` for the time, and put a periodic token into `vault-token-file`.
+
       - alert: AisBlockDeviceDown
         expr: max by (job, state) (ais_block_devices{state=~"unowned|offline"}) > 0
         for: 2m

@@ -399,6 +399,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="AisVaultUnavailable"}', value: 1}
 
+  - name: a Vault token is about to expire
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x20}
+      - {series: 'ais_kms_token_expiring{job="ais", instance="a"}', values: 0x4 1x15}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="AisVaultTokenExpiring"}', value: 1}
+
   - name: a block device has no owner
     interval: 1m
     input_series:

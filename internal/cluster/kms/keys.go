@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -33,6 +34,7 @@ type Keys struct {
 	opened, created *cache
 	failed          *prometheus.CounterVec
 	versions        *prometheus.GaugeVec
+	unrewrapped     atomic.Pointer[error] // why the current or last pass has left a key behind
 
 	mu        sync.Mutex
 	positions map[rootID]int // in View.KMSRoots; hints, because a restored state may have other keys

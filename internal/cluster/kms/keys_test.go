@@ -28,6 +28,9 @@ type rig struct {
 
 	sealed, hung, revoked atomic.Bool
 	version, unwraps      atomic.Int32
+	expiry                atomic.Int64 // Unix time; 0 for none
+	throttled             atomic.Bool  // one call in five seconds passes
+	lastCall              atomic.Int64 // the number of its five seconds
 }
 
 func withRig(t *testing.T, test func(*rig)) {
@@ -99,7 +102,17 @@ func (r *rig) Renew(ctx context.Context) (time.Duration, error) {
 	if r.sealed.Load() {
 		return 0, errors.New("sealed")
 	}
+	if now := time.Now().Unix() / 5; r.throttled.Load() && r.lastCall.Swap(now) == now {
+		return 0, ais.Errorf(ais.Exhausted, "rate limit quota exceeded")
+	}
 	return 0, ctx.Err()
+}
+
+func (r *rig) Expiry() time.Time {
+	if end := r.expiry.Load(); end != 0 {
+		return time.Unix(end, 0)
+	}
+	return time.Time{}
 }
 
 func (r *rig) Generate(ctx context.Context, name string) (string, error) {
@@ -302,6 +315,43 @@ func TestMistypedNamesHideNoKeyThatHasObjects(t *testing.T) {
 		}
 		if notes := k.Notes(); len(notes) != notesMax || !strings.Contains(notes[0], "revoked") {
 			t.Errorf("got the notes %q, want %d, and the revoked key first", notes, notesMax)
+		}
+	})
+}
+
+func TestRewrappingResumesUnderARateLimit(t *testing.T) {
+	withRig(t, func(r *rig) {
+		k := r.start(r)
+		for i := range 30 {
+			r.write(k, fmt.Sprint("key", i))
+		}
+		r.version.Store(1)
+		r.throttled.Store(true)
+		r.apply(control.RootPut{Root: control.Root{Number: 1, Wrapped: []byte("new-key")}})
+		for range 60 {
+			r.pass(time.Second)
+			if notes := fmt.Sprint(k.Notes()); !strings.Contains(notes, "rate limit") || k.Outage() != "" {
+				t.Fatalf("got the notes %s and the outage %q", notes, k.Outage())
+			}
+		}
+		r.pass(15 * time.Minute)
+		for _, root := range r.state.View().KMSRoots() {
+			if root.Wrapped[0] != '1' {
+				t.Errorf("%s is not rewrapped", root.Name)
+			}
+		}
+		if notes := k.Notes(); notes != nil {
+			t.Errorf("afterwards: got the notes %q", notes)
+		}
+	})
+}
+
+func TestANearExpiryIsAnnounced(t *testing.T) {
+	withRig(t, func(r *rig) {
+		k := r.start(r)
+		r.expiry.Store(time.Now().Add(72 * time.Hour).Unix())
+		if notes := fmt.Sprint(k.Notes()); !strings.Contains(notes, "expires at 2000-01-04 00:00 UTC") || !strings.Contains(notes, "-period") {
+			t.Errorf("got the notes %s", notes)
 		}
 	})
 }

@@ -1,6 +1,8 @@
 package kms
 
 import (
+	"fmt"
+
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -26,7 +28,8 @@ func (k *Keys) Outage() string {
 	return err.Error()
 }
 
-// Notes describes settings that do not match, and keys that requests have recently failed to get. It makes no call.
+// Notes describes settings that do not match, a login that ends soon, delayed rewrapping, and keys that requests have
+// recently failed to get. It makes no call.
 func (k *Keys) Notes() (notes []string) {
 	switch {
 	case !k.InUse() || k.Outage() != "":
@@ -35,6 +38,12 @@ func (k *Keys) Notes() (notes []string) {
 		return []string{"objects that were stored with Vault are unavailable: " + errNoService.Error()}
 	case k.Default() == "":
 		notes = append(notes, "new SSE-KMS objects do not use Vault until s3.vault_key is set")
+	}
+	if note := k.link.expiryNote(); note != "" {
+		notes = append(notes, note)
+	}
+	if cause := k.unrewrapped.Load(); cause != nil {
+		notes = append(notes, fmt.Sprintf("not all root keys are rewrapped yet, so retire no version of a KMS key: %v", *cause))
 	}
 	failures := append(k.opened.failures(), k.created.failures()...) // any writer can mistype names, so those come last
 	return append(notes, failures[:min(len(failures), notesMax)]...)
@@ -49,7 +58,14 @@ func (k *Keys) Metrics() []prometheus.Collector {
 		}
 		return 0
 	})
-	return []prometheus.Collector{outage, k.failed, k.versions}
+	expiring := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "ais_kms_token_expiring",
+		Help: "1 if this node's Vault token expires within a week and cannot be extended."}, func() float64 {
+		if k.link.expiry().IsZero() {
+			return 0
+		}
+		return 1
+	})
+	return []prometheus.Collector{outage, expiring, k.failed, k.versions}
 }
 
 func newFailedRequests() *prometheus.CounterVec {

@@ -12,7 +12,10 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/internal/program/typed"
 )
@@ -20,6 +23,10 @@ import (
 const (
 	replyMax     = 1 << 20
 	redirectsMax = 3 // a standby may redirect to the active server
+
+	// A standby answers 412 until it has caught up with a write, such as a login.
+	staleTries = 4
+	stalePause = 250 * time.Millisecond
 )
 
 // server makes single HTTP calls.
@@ -32,17 +39,23 @@ type fields map[string]string
 
 // reply has the fields of all replies that the client reads. Times are in seconds.
 type reply struct {
-	Errors []string
-	Data   struct {
+	Errors   []string
+	Warnings []string
+	Data     struct {
 		Ciphertext  string
 		Plaintext   []byte
 		TTL         int64
 		CreationTTL int64 `json:"creation_ttl"`
 		Renewable   bool
+		Path        string // that has created the token
+		Period      int64
+		Created     int64 `json:"creation_time"`
+		MaxTTL      int64 `json:"explicit_max_ttl"`
 	}
 	Auth struct {
-		Token string `json:"client_token"`
-		TTL   int64  `json:"lease_duration"`
+		Token    string `json:"client_token"`
+		TTL      int64  `json:"lease_duration"`
+		Policies []string
 	}
 }
 
@@ -56,13 +69,24 @@ func (r *refusal) Error() string {
 	return fmt.Sprintf("Vault answers %s with %d: %.300s", r.path, r.status, r.text)
 }
 
-func forbidden(err error) bool {
+func hasStatus(err error, status int) bool {
 	r, ok := errors.AsType[*refusal](err)
-	return ok && r.status == http.StatusForbidden
+	return ok && r.status == status
 }
+
+func forbidden(err error) bool { return hasStatus(err, http.StatusForbidden) }
 
 // call sends a POST, or a GET if in is nil.
 func (s server) call(ctx context.Context, token, path string, in fields) (*reply, error) {
+	for try := 1; ; try++ {
+		out, err := s.callOnce(ctx, token, path, in)
+		if !hasStatus(err, http.StatusPreconditionFailed) || try == staleTries || flow.Sleep(ctx, stalePause) != nil {
+			return out, err
+		}
+	}
+}
+
+func (s server) callOnce(ctx context.Context, token, path string, in fields) (*reply, error) {
 	request, err := s.request(ctx, token, path, in)
 	if err != nil {
 		return nil, err
@@ -85,10 +109,14 @@ func (s server) call(ctx context.Context, token, path string, in fields) (*reply
 	if readable && response.StatusCode == http.StatusOK {
 		return &out, nil
 	}
+	err = &refusal{status: response.StatusCode, path: path, text: oneLine(out.Errors, token, in["secret_id"], in["jwt"])}
 	if len(out.Errors) == 0 {
-		return nil, fmt.Errorf("%s answers %s with %d, but not as Vault does", s.Address, path, response.StatusCode)
+		err = fmt.Errorf("%s answers %s with %d, but not as Vault does", s.Address, path, response.StatusCode)
 	}
-	return nil, &refusal{status: response.StatusCode, path: path, text: oneLine(out.Errors, token, in["secret_id"], in["jwt"])}
+	if response.StatusCode == http.StatusTooManyRequests {
+		return nil, ais.Errorf(ais.Exhausted, "%w", err)
+	}
+	return nil, err
 }
 
 func (s server) request(ctx context.Context, token, path string, in fields) (*http.Request, error) {

@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,30 +20,61 @@ const (
 	podToken   = "/var/run/secrets/kubernetes.io/serviceaccount/token"
 )
 
+const (
+	// Vault locks an AppRole for all nodes after five wrong secret IDs, and forgets those after 15 minutes without one.
+	firstLoginPause = 30 * time.Second
+	laterLoginPause = 16 * time.Minute
+)
+
 // session provides a node's token.
 type session struct {
 	server server
 	log    *slog.Logger
-	turn   chan struct{} // a lock that a context can give up on; it guards issued, and is held during a login
-	issued string        // the token of the last login
+	expiry expiry
+
+	turn    chan struct{} // a lock that a context can give up on; it guards the fields below, and is held during a login
+	issued  string        // the token of the last login
+	refused refusedLogin
 }
 
-// Renew implements kms.Service. A token that reaches its maximum lifetime is replaced by the first call that it fails.
+// refusedLogin is a credential that is not tried again for a while, because that would do harm.
+type refusedLogin struct {
+	proof fields
+	until time.Time
+	err   error
+}
+
+// Renew implements kms.Service. The token of a login that reaches its maximum lifetime is replaced by the first call that it fails.
 func (s *session) Renew(ctx context.Context) (time.Duration, error) {
 	token, about, err := s.verified(ctx)
 	if err != nil {
 		return 0, err
 	}
+	fromFile := s.server.TokenFile != ""
 	left := about.Data.TTL
-	if about.Data.Renewable && left <= about.Data.CreationTTL*2/3 {
-		renewed, err := s.server.call(ctx, token, "auth/token/renew-self", fields{"increment": fmt.Sprint(about.Data.CreationTTL)})
+	probed := fromFile && s.expiry.examine(ctx, s.server, token, about)
+	if about.Data.Renewable && (probed || left <= about.Data.CreationTTL*2/3) {
+		renewed, err := s.server.renew(ctx, token, about.Data.CreationTTL)
 		if err == nil {
 			left = renewed.Auth.TTL
 		} else {
 			s.log.Warn("cannot renew the Vault token", "seconds_left", left, "error", err) // it still works
 		}
+		exhausted := err == nil && left < about.Data.CreationTTL && left <= about.Data.TTL+1
+		if fromFile && (exhausted || forbidden(err)) {
+			s.expiry.set(seconds(left), about)
+		}
 	}
-	return time.Duration(left) * time.Second, nil
+	return seconds(left), nil
+}
+
+// Expiry implements kms.Service.
+func (s *session) Expiry() time.Time { return s.expiry.near() }
+
+func seconds(n int64) time.Duration { return time.Duration(n) * time.Second }
+
+func (s server) renew(ctx context.Context, token string, seconds int64) (*reply, error) {
+	return s.call(ctx, token, "auth/token/renew-self", fields{"increment": fmt.Sprint(seconds)})
 }
 
 // verified returns a token that Vault has just accepted, and its description.
@@ -82,15 +116,41 @@ func (s *session) login(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	repeated := maps.Equal(proof, s.refused.proof)
+	if repeated && time.Now().Before(s.refused.until) {
+		return "", s.refused.err
+	}
 	mount := cmp.Or(strings.Trim(s.server.AuthMount, "/"), method)
 	out, err := s.server.call(ctx, "", "auth/"+mount+"/login", proof)
-	if err != nil {
+	switch {
+	case method == "approle" && hasStatus(err, http.StatusBadRequest) && repeated:
+		return "", s.refuse(proof, laterLoginPause, err)
+	case method == "approle" && hasStatus(err, http.StatusBadRequest):
+		return "", s.refuse(proof, firstLoginPause, err)
+	case err != nil:
 		return "", err
-	}
-	if out.Auth.Token == "" {
+	case out.Auth.Token == "":
 		return "", errors.New("the login to Vault has returned no token")
+	case s.isUseless(ctx, out): // each login leaves a token in Vault
+		return "", s.refuse(proof, 2*firstLoginPause, errors.New("the role's tokens may not call "+lookupPath+": give them Vault's policy named default"))
 	}
+	s.refused = refusedLogin{}
 	return out.Auth.Token, nil
+}
+
+// isUseless reports whether the token of a login can never be verified.
+func (s *session) isUseless(ctx context.Context, login *reply) bool {
+	if len(login.Auth.Policies) == 0 || slices.Contains(login.Auth.Policies, "default") {
+		return false
+	}
+	_, err := s.server.call(ctx, login.Auth.Token, lookupPath, nil)
+	return forbidden(err)
+}
+
+func (s *session) refuse(proof fields, pause time.Duration, cause error) error {
+	err := fmt.Errorf("%w. The node tries this credential again within %v, and a replaced one at once", cause, pause)
+	s.refused = refusedLogin{proof: proof, until: time.Now().Add(pause), err: err}
+	return err
 }
 
 func (s *session) proof() (method string, _ fields, _ error) {
