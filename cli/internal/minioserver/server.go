@@ -50,7 +50,7 @@ func Translate(in Input) (*Server, error) {
 			return nil, err
 		}
 	}
-	for _, step := range []func() error{s.readRootKey, s.readSettings, s.readWebhooks, s.readBuckets, env.refuseWeakening} {
+	for _, step := range []func() error{s.readRootKey, s.readSettings, s.readWebhooks, s.readBuckets, s.refuseWeakening} {
 		if err := step(); err != nil {
 			return nil, err
 		}

@@ -156,7 +156,7 @@ func TestRefusals(t *testing.T) {
 		{start{env: "MINIO_KMS_AUTO_ENCRYPTION=on"}, "unencrypted"},
 		{start{env: "MINIO_IDENTITY_OPENID_CLIENT_ID_SSO=x"}, "ais identity add"},
 		{start{env: "MINIO_IDENTITY_OPENID_ENABLE=off MINIO_IDENTITY_OPENID_ENABLE_SSO=on"}, "ais identity add"},
-		{start{env: "MINIO_POLICY_PLUGIN_URL=http://opa"}, "ais node"},
+		{start{env: "MINIO_POLICY_PLUGIN_URL=http://opa"}, "data/.ais.sys --listen :9000"},
 		{start{env: "MINIO_API_ROOT_ACCESS=off"}, "the root key would work"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
