@@ -14,7 +14,7 @@ export function Tolerance({ of }: { of?: Figures }) {
   if (!of) return <span class="muted">–</span>;
   if (isUnreadable(of)) return <Badge tone="bad">Partly unreadable</Badge>;
   return (
-    <Badge tone={isDegraded(of) || of.disks === 0 ? "warn" : "good"}>
+    <Badge tone={isDegraded(of) ? "warn" : of.disks === 0 ? "plain" : "good"}>
       {of.zones !== undefined && `${plural(of.zones, "zone")}, `}
       {plural(of.nodes, "node")} or {plural(of.disks, "disk")}
     </Badge>

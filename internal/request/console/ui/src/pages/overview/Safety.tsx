@@ -6,6 +6,7 @@ import type { Tone } from "../../ui/Status";
 import { isDegraded, isUnreadable } from "../buckets/Tolerance";
 import { withAddresses } from "../nodes/names";
 import { isServing } from "../nodes/NodeState";
+import { isOneDiskNote } from "./advice";
 
 const icons = { good: ShieldCheck, info: ShieldCheck, plain: ShieldQuestionMark, warn: ShieldAlert, bad: ShieldX };
 
@@ -36,7 +37,7 @@ export function Safety(props: Props) {
         <h2>{title}</h2>
         <p class="muted">{detail}</p>
       </div>
-      {rows.length > 0 && !props.stale && spare === 0 && (
+      {rows.length > 0 && !props.stale && spare === 0 && tone !== "info" && (
         <p class="margin">
           <span class="muted small">The weakest bucket survives</span> <strong>No further failure</strong>
         </p>
@@ -108,6 +109,8 @@ function verdict({ cluster, stale, empty, offline }: Props): [Tone, string, stri
     return ["warn", "Requests keep failing", sentence(withAddresses(failing.slice(failingNote.length), cluster.nodes))];
   if (degraded.length)
     return ["warn", "Redundancy is reduced", `All data is readable. ${named(degraded)} can take fewer failures than configured.`];
+  if (cluster.state === "ok" && !empty && cluster.notes.some(isOneDiskNote))
+    return ["info", "Your data is on one disk", "Keep a backup. A second disk or node adds a copy of every object."];
   if (unprotected.length)
     return ["warn", "Some data has no redundancy", `${named(unprotected)} would lose data if one disk failed.`];
   if (cluster.state !== "ok") return ["warn", "The cluster needs attention", causeOf(cluster)];

@@ -242,6 +242,9 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
   ],
 ];
 
+/** A single disk is no warning. The safety card mentions it. */
+export const isOneDiskNote = (note: string) => note.includes("all data is on one disk");
+
 export function adviceFor(note: string): Advice {
   const row = rows.find(([phrases]) => phrases.some((phrase) => note.includes(phrase)));
   if (!row) return { tone: "info", cause: "Other notes", step: "Check the nodes and running jobs.", page: "nodes" };

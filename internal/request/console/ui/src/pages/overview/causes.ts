@@ -3,7 +3,7 @@ import type { Cluster, ClusterNode, Device } from "../../api/types";
 import { clock, plural } from "../../lib/format";
 import { isDegraded, isUnreadable } from "../buckets/Tolerance";
 import { isServing } from "../nodes/NodeState";
-import { adviceFor, type Advice } from "./advice";
+import { adviceFor, isOneDiskNote, type Advice } from "./advice";
 import { named } from "./Safety";
 
 export interface Warning extends Advice {
@@ -25,6 +25,7 @@ export function warningsOf(cluster: Cluster, offline: Device[], outAfterMs?: num
   const outage = outageOf(cluster, outAfterMs);
   const groups = new Map<string, Warning>();
   for (const note of [...offline.map(({ name, offline }) => `device ${name} is offline: ${offline}`), ...cluster.notes]) {
+    if (isOneDiskNote(note)) continue;
     if (outage?.explains(note)) {
       outage.notes.push(plain(note, cluster));
       continue;
