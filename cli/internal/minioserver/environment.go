@@ -57,6 +57,9 @@ func readEnvironment(environ []string, secrets string) (*environment, error) {
 
 func (e *environment) readSecretFile(name, secrets string) error {
 	path := e.take(name + "_FILE")
+	if secret := defaultSecret(name); path == "" && e.values[name] == "" && secret != "" && isFile(filepath.Join(secrets, secret)) {
+		path = secret
+	}
 	if path == "" {
 		return nil
 	}
@@ -74,6 +77,16 @@ func (e *environment) readSecretFile(name, secrets string) error {
 	}
 	e.values[name] = value
 	return nil
+}
+
+// defaultSecret returns the Docker secret that MinIO's image reads into a variable without being told, or "".
+func defaultSecret(name string) string {
+	return map[string]string{"MINIO_ROOT_USER": "access_key", "MINIO_ROOT_PASSWORD": "secret_key", "MINIO_KMS_SECRET_KEY": "kms_master_key"}[name]
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.IsDir()
 }
 
 func exists(path string) bool {

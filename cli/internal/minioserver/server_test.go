@@ -81,7 +81,8 @@ func TestTranslate(t *testing.T) {
 			files: map[string]string{"secrets/user": "docker\r\n", "pw": "from a file\n"}}, "docker:from a file"},
 		"the variables of MinIO's image": {start{env: root + "MINIO_ROOT_USER_FILE=access_key MINIO_SECRET_KEY_FILE=secret_key " +
 			"MINIO_KMS_SECRET_KEY_FILE=kms_master_key MINIO_CONFIG_ENV_FILE=config.env"}, "admin:password"},
-		"a missing file beside its value": {start{env: root + "MINIO_ROOT_USER_FILE=gone"}, "admin:password; ignored [MINIO_ROOT_USER_FILE]"},
+		"Docker secrets without variables": {start{files: map[string]string{"secrets/access_key": "docker", "secrets/secret_key": "password"}}, "docker:password"},
+		"a missing file beside its value":  {start{env: root + "MINIO_ROOT_USER_FILE=gone"}, "admin:password; ignored [MINIO_ROOT_USER_FILE]"},
 		"a file of variables": {start{args: " ", env: root + "MINIO_CONFIG_ENV_FILE=env", files: map[string]string{
 			"env": "\ufeff# keys\r\nexport MINIO_ROOT_PASSWORD='a#b $c \"d'\r\n\r\nMINIO_VOLUMES = \"/mnt/disk\"\r\nMINIO_OPTS=x"}},
 			`disk; admin:a#b $c "d; ignored [MINIO_OPTS]`},
