@@ -1,7 +1,9 @@
 package volume
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path"
@@ -23,6 +25,7 @@ import (
 const (
 	crashSeedVariable   = "AIS_CRASH_SEED"   // the first life
 	crashPointsVariable = "AIS_CRASH_POINTS" // at least so many crashes
+	freshVariable       = "AIS_FRESH"        // set: further lives, with seeds that follow from it
 	longVariable        = "AIS_LONG"         // set: the long form
 )
 
@@ -40,23 +43,45 @@ func numberFrom(t *testing.T, variable string, or int) int {
 }
 
 func TestDecisive(t *testing.T) {
-	want := testsize.Pick(100, 520)
+	t.Run("crashes", campaign{points: testsize.Pick(100, 520), long: 12_000, fresh: 1, live: liveWithCrashes}.play)
+}
+
+// campaign is a series of lives of one kind.
+type campaign struct {
+	points, long int // of the fixed seeds, at least
+	fresh        int // lives
+	live         func(*world) error
+}
+
+func (c campaign) play(t *testing.T) {
+	want := c.points
 	if os.Getenv(longVariable) != "" {
-		want = 12_000
+		want = c.long
 	}
 	want = numberFrom(t, crashPointsVariable, want)
-	seed := numberFrom(t, crashSeedVariable, 0)
-	points := 0
-	for seed = max(seed, 1); points < want; seed++ {
-		w := newWorld(t, uint64(seed))
-		err := w.run(140)
-		if err != nil {
-			t.Fatalf("%v\nrepeat with %s=%d %s=1", err, crashSeedVariable, seed, crashPointsVariable)
+	lives, points := 0, 0
+	playSeed := func(seed uint64) {
+		w := newWorld(t, seed)
+		if err := c.live(w); err != nil {
+			t.Fatalf("seed %d, step %d: %v\nrepeat with: %s=%d %s=1 go test -run %s ./volume",
+				seed, w.steps, err, crashSeedVariable, seed, crashPointsVariable, t.Name())
 		}
+		lives++
 		points += w.points
 	}
-	t.Logf("%d crashes survived", points)
+	for seed := max(numberFrom(t, crashSeedVariable, 1), 1); points < want; seed++ {
+		playSeed(uint64(seed))
+	}
+	if os.Getenv(freshVariable) != "" && os.Getenv(crashSeedVariable) == "" {
+		first := uint64(numberFrom(t, freshVariable, 0)+1) * 1000
+		for i := range uint64(c.fresh) {
+			playSeed(first + i)
+		}
+	}
+	t.Logf("%d seeds and %d points passed", lives, points)
 }
+
+func liveWithCrashes(w *world) error { return w.run(140) }
 
 // world is one life with the crashes that branch off it.
 type world struct {
@@ -100,7 +125,7 @@ func (w *world) run(steps int) error {
 		case w.swap.Load() && w.swaps(op):
 			w.hooks.Lock()
 			defer w.hooks.Unlock()
-			w.crashAt(op.Kind.String()+" "+op.Name, -1)
+			w.crashAt(op.Kind.String()+" "+op.Name, swapping)
 		}
 		return nil
 	})
@@ -111,7 +136,7 @@ func (w *world) run(steps int) error {
 	for w.steps = range steps {
 		if w.rng.IntN(50) == 0 {
 			if err := w.restart(); err != nil {
-				return fmt.Errorf("seed %d, step %d: %w", w.seed, w.steps, err)
+				return err
 			}
 			continue
 		}
@@ -120,7 +145,7 @@ func (w *world) run(steps int) error {
 			err = w.failed
 		}
 		if err != nil {
-			return fmt.Errorf("seed %d, step %d: %w", w.seed, w.steps, err)
+			return err
 		}
 	}
 	w.mem.SetHook(nil)
@@ -215,24 +240,63 @@ func (w *world) change(op disk.Op) {
 // store makes of it.
 func (w *world) crash(where string) { w.crashAt(where, w.pick.IntN(len(w.snaps)+1)-1) }
 
+// swapping is -1 for crashAt while a new index takes the place of the old one, and Pebble is closed.
+const swapping = -2
+
 // crashAt is crash with one of the older indexes, or with -1 with the index as the crash leaves it.
 func (w *world) crashAt(where string, from int) {
 	if w.failed != nil {
 		return
 	}
 	w.points++
-	mode := []disk.CrashMode{disk.LoseAll, disk.KeepAll, disk.Random, disk.Random}[w.pick.IntN(4)]
-	left := w.mem.Clone().Crash(rand.New(rand.NewPCG(w.pick.Uint64(), 3)), mode)
+	mode, seed := w.crashMode(), w.pick.Uint64()
 	what := fmt.Sprintf("crash %d (before %s, mode %d, index %d of %d)", w.points, where, mode, from, len(w.snaps))
-	if from >= 0 {
-		if err := plant(left, w.snaps[from]); err != nil {
-			w.failed = fmt.Errorf("%s: %w", what, err)
-			return
-		}
+	var left *disk.Mem
+	var err error
+	switch from {
+	case swapping:
+		left = crashed(w.mem, seed, mode)
+	case -1:
+		left, err = crashedWith(w.mem, crashed(w.mem, seed, mode), seed, mode)
+	default:
+		left, err = crashedWith(w.mem, w.snaps[from], seed, mode)
+	}
+	if err != nil {
+		w.failed = fmt.Errorf("%s: %w", what, err)
+		return
 	}
 	if err := w.judge(left); err != nil {
 		w.failed = fmt.Errorf("%s: %w", what, err)
 	}
+}
+
+func (w *world) crashMode() disk.CrashMode {
+	return []disk.CrashMode{disk.LoseAll, disk.KeepAll, disk.Random, disk.Random}[w.pick.IntN(4)]
+}
+
+// crashed is what a crash at this moment leaves of a disk, which itself goes on.
+func crashed(mem *disk.Mem, seed uint64, mode disk.CrashMode) *disk.Mem {
+	return mem.Clone().Crash(rand.New(rand.NewPCG(seed, 3)), mode)
+}
+
+// crashedWith is crashed with the index of another disk. The disk's own indexes are removed first: Pebble changes them in
+// the background, and each unsynced change would shift the random choices for the volumes.
+func crashedWith(mem, index *disk.Mem, seed uint64, mode disk.CrashMode) (*disk.Mem, error) {
+	mem = mem.Clone()
+	for _, dir := range []string{"/mp/.ais/index", "/mp/.ais/" + rebuildName} {
+		names, err := mem.List(dir)
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		for _, name := range names {
+			err = errors.Join(err, mem.Remove(path.Join(dir, name)))
+		}
+		if err := errors.Join(err, mem.SyncDir(dir)); err != nil {
+			return nil, err
+		}
+	}
+	left := crashed(mem, seed, mode)
+	return left, plant(left, index)
 }
 
 // plant puts the index of one disk in the place of another's, durably.
@@ -378,7 +442,8 @@ func (w *world) goOn(toTheEnd bool) error {
 // seen again, not even by a rebuild.
 func (w *world) deleteAll() error {
 	w.watch, w.s.opt.watch = watch{}, watch{}
-	for k, n := range w.m.clone().names {
+	for _, k := range sortedNames(w.m.names) {
+		n := w.m.name(k)
 		for len(n.versions) > 0 {
 			id := n.versions[0].id
 			after := n.without(id)
@@ -426,6 +491,7 @@ func (w *world) emptyAll() (done bool, err error) {
 		return false, err
 	}
 	w.start()
+	w.measure()
 	if err := w.s.finishRecovery(); err != nil {
 		return false, err
 	}

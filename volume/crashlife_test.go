@@ -22,7 +22,7 @@ import (
 )
 
 // life is a store whose goroutines the test drives, on a disk of its own, with the model of what it
-// should hold. All but volleys is done in one goroutine, so that a seed repeats a run.
+// should hold. One thing happens at a time, so that a seed repeats a run.
 type life struct {
 	ctx   context.Context
 	mem   *disk.Mem
@@ -35,7 +35,8 @@ type life struct {
 	traffic *disk.Traffic
 
 	s      *Store
-	volley chan int // how many records the small lane is to take as one group
+	clock  *Clock
+	volley chan volley
 	lane   sync.WaitGroup
 	commit sync.WaitGroup
 	quit   context.CancelFunc
@@ -75,13 +76,8 @@ func (l *life) options(rebuild bool) Options {
 	}
 	return Options{FS: fsys, Dir: "/mp/.ais", Cluster: 1, Target: 2, Mountpath: 3, Clock: NewClock(2, l.epoch, 1, 1),
 		MapVersion: l.mapped,
-		Slot: func(id ais.BucketID, name string) ais.Slot {
-			if l.oneSlot != nil {
-				return *l.oneSlot
-			}
-			return cmap.SlotOf(7, id, name)
-		},
-		Copies: func(ais.BucketID) uint8 { return 1 }, Config: c, Logger: slog.New(slog.DiscardHandler),
+		Slot:       func(id ais.BucketID, name string) ais.Slot { return l.slotOf(nameKey{id, name}) },
+		Copies:     func(ais.BucketID) uint8 { return 1 }, Config: c, Logger: slog.New(slog.DiscardHandler),
 		Events: func(e Event) {
 			if e.Kind == EventIndexBroken && l.halfIndex {
 				return
@@ -101,7 +97,9 @@ func (l *life) options(rebuild bool) Options {
 func (l *life) open(rebuild bool) error {
 	l.epoch++
 	l.damage = nil
-	s, err := Open(l.ctx, l.options(rebuild))
+	opt := l.options(rebuild)
+	l.clock = opt.Clock
+	s, err := Open(l.ctx, opt)
 	if err != nil {
 		return fmt.Errorf("open in epoch %d: %w", l.epoch, err)
 	}
@@ -116,8 +114,9 @@ func (l *life) open(rebuild bool) error {
 func (l *life) start() {
 	ctx, cancel := context.WithCancel(l.ctx)
 	stop := make(chan struct{})
-	l.volley = make(chan int)
+	l.volley = make(chan volley)
 	l.lane.Go(func() { l.runLane(ctx) })
+	l.lane.Go(func() { l.runOrders(ctx) })
 	l.commit.Go(func() { l.s.runCommitter(stop) })
 	l.quit = func() {
 		cancel()
@@ -128,28 +127,79 @@ func (l *life) start() {
 	}
 }
 
+// volley is one group of the small lane. For each operation it gives a channel that is closed if the operation ends
+// without a record. The lane takes the next only when the one before is queued or has ended.
+type volley chan chan struct{}
+
 // runLane is the small lane, except that groups are as large as the test says.
 func (l *life) runLane(ctx context.Context) {
-	var group []*op
 	for {
-		n := 1
 		select {
-		case n = <-l.volley:
+		case v := <-l.volley:
+			l.writeVolley(v)
 		case o := <-l.s.small.queue:
 			l.s.writeGroup(&l.s.small, []*op{o})
-			continue
 		case <-ctx.Done():
 			return
 		}
-		group = group[:0]
-		for len(group) < n {
-			group = append(group, <-l.s.small.queue)
+	}
+}
+
+func (l *life) writeVolley(v volley) {
+	var group []*op
+	for ended := range v {
+		select {
+		case o := <-l.s.small.queue:
+			group = append(group, o)
+		case <-ended:
 		}
-		slices.SortFunc(group, func(a, b *op) int {
-			return cmp.Or(cmp.Compare(a.rec.Bucket, b.rec.Bucket), bytes.Compare(a.rec.Key, b.rec.Key))
-		})
+	}
+	slices.SortFunc(group, func(a, b *op) int {
+		return cmp.Or(cmp.Compare(a.rec.Bucket, b.rec.Bucket), bytes.Compare(a.rec.Key, b.rec.Key))
+	})
+	if len(group) > 0 {
 		l.s.writeGroup(&l.s.small, group)
 	}
+}
+
+// runOrders serves Store.Vacuum and Store.Discharge. It begins no vacuum by itself.
+func (l *life) runOrders(ctx context.Context) {
+	for {
+		select {
+		case o := <-l.s.orders:
+			o.done <- l.s.obey(ctx, o)
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// resume does what the keeper and the vacuum do first in a store that was opened.
+func (l *life) resume() error {
+	l.measure()
+	return errors.Join(l.s.finishRecovery(), l.s.removeRetired())
+}
+
+// upkeep is one round of the keeper.
+func (l *life) upkeep() error {
+	last := time.Now()
+	return l.s.keep(&last)
+}
+
+// sealOpen is Store.SealOpen, with the work of the lanes and the keeper done by hand.
+func (l *life) sealOpen() error {
+	s := l.s
+	s.endAll(slices.DeleteFunc(s.fileList(), func(f *file) bool { return !f.worthEnding() }))
+	s.small.current = s.unlessEnding(s.small.current)
+	s.cold.small = s.unlessEnding(s.cold.small)
+	return l.upkeep()
+}
+
+// measure has vacuum measure its debt now, and not again whenever the wall clock says so: that closes volumes.
+func (l *life) measure() {
+	l.s.cold.measured = time.Time{}
+	l.s.cold.measure(l.s)
+	l.s.cold.measured = time.Now().Add(24 * time.Hour)
 }
 
 // stop ends the life in good order, or (flush false) as a kill does.
@@ -479,20 +529,26 @@ func (l *life) abort(k nameKey, n *modelName) *work {
 	}}
 }
 
-// send does operations on different names at once: their records are one group of the small lane.
+// send does operations on different names at once: their records are one group of the small lane. They draw their
+// stamps in order.
 func (l *life) send(all []*work) error {
-	l.volley <- len(all)
+	v := make(volley)
+	l.volley <- v
 	var wait sync.WaitGroup
 	errs := make([]error, len(all))
 	for i, w := range all {
+		ended := make(chan struct{})
+		v <- ended
 		l.m.begin(w.key, w.after)
 		wait.Go(func() {
+			defer close(ended)
 			var after *modelName
 			if after, errs[i] = w.do(); errs[i] == nil {
 				l.m.end(w.key, after)
 			}
 		})
 	}
+	close(v)
 	wait.Wait()
 	slices.SortFunc(l.records, func(a, b [][]byte) int { return bytes.Compare(a[0], b[0]) })
 	for i, err := range errs {
@@ -518,6 +574,7 @@ func (l *life) someName() nameKey {
 func (l *life) step() error {
 	atomic.AddInt64(&l.now, 1000)
 	l.shelf.free(l.s)
+	l.measure()
 	switch l.rng.IntN(31) {
 	case 29, 30:
 		return l.merge()
@@ -532,8 +589,7 @@ func (l *life) step() error {
 			return err
 		}
 	case 0, 1:
-		last := time.Now()
-		return l.s.keep(&last)
+		return l.upkeep()
 	case 2:
 		return l.s.reap(l.ctx)
 	case 3, 4, 5:
@@ -541,8 +597,7 @@ func (l *life) step() error {
 	case 6:
 		return l.vacuumOne(l.rng.IntN(6))
 	case 7:
-		l.records = nil // they could bring back what is purged
-		return l.s.Purge(l.ctx, everySlot(l.s.opt.Clock.Stamp()))
+		return l.purgeUsed()
 	case 8:
 		atomic.AddInt64(&l.now, uploadKept)
 		return l.s.flushIndex()
@@ -583,6 +638,28 @@ func (l *life) step() error {
 		all = append(all, w)
 	}
 	return l.send(all)
+}
+
+// purgeUsed agrees to the purge of all tombstones so far. It names only the slots that were ever used, which costs less.
+func (l *life) purgeUsed() error {
+	l.records = nil // they could bring back what is purged
+	used := &ais.SlotSet{}
+	for k := range l.m.past {
+		used.Add(l.slotOf(k))
+	}
+	var all []SlotStamp
+	upTo := l.clock.Stamp()
+	for slot := range used.All() {
+		all = append(all, SlotStamp{slot, upTo})
+	}
+	return l.s.Purge(l.ctx, all)
+}
+
+func (l *life) slotOf(k nameKey) ais.Slot {
+	if l.oneSlot != nil {
+		return *l.oneSlot
+	}
+	return cmap.SlotOf(7, k.bucket, k.name)
 }
 
 // hold writes a version that stays pending until release.

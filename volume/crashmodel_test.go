@@ -26,6 +26,12 @@ type nameKey struct {
 	name   string
 }
 
+func sortedNames[V any](m map[nameKey]V) []nameKey {
+	return slices.SortedFunc(maps.Keys(m), func(a, b nameKey) int {
+		return cmp.Or(cmp.Compare(a.bucket, b.bucket), cmp.Compare(a.name, b.name))
+	})
+}
+
 // modelVersion is one version of a name; the id of a write that has not returned is not known.
 type modelVersion struct {
 	id     ais.VersionID
@@ -33,6 +39,7 @@ type modelVersion struct {
 	marker bool
 	data   []byte
 	note   string // an attribute that changes while all else stays
+	err    error  // of kind Corrupt, in what is seen: data is what was served before it
 }
 
 // modelUpload is an open upload.
@@ -40,6 +47,7 @@ type modelUpload struct {
 	id    ais.WriteID
 	known bool
 	parts map[int][]byte
+	errs  map[int]error // by part, as modelVersion.err
 }
 
 // modelName is all that should be seen of a name: versions newest first, uploads in order of id. It is
@@ -131,6 +139,9 @@ func (n *modelName) same(seen *modelName) (learnt *modelName, differs string) {
 		if w.marker != g.marker || w.known && w.id != g.id {
 			return nil, fmt.Sprintf("version %d is %s (marker %v), want %s (marker %v)", i, g.id, g.marker, w.id, w.marker)
 		}
+		if g.err != nil {
+			return nil, fmt.Sprintf("version %d cannot be read: %v", i, g.err)
+		}
 		if w.note != g.note {
 			return nil, fmt.Sprintf("version %d has note %q, want %q", i, g.note, w.note)
 		}
@@ -142,6 +153,9 @@ func (n *modelName) same(seen *modelName) (learnt *modelName, differs string) {
 		w, g := &n.uploads[i], &seen.uploads[i]
 		if w.known && w.id != g.id {
 			return nil, fmt.Sprintf("upload %d is %s, want %s", i, g.id, w.id)
+		}
+		if len(g.errs) > 0 {
+			return nil, fmt.Sprintf("upload %s has parts that cannot be read: %v", g.id, g.errs)
 		}
 		if !maps.EqualFunc(w.parts, g.parts, bytes.Equal) {
 			return nil, fmt.Sprintf("upload %s has parts %v, want %v", g.id, slices.Sorted(maps.Keys(g.parts)), slices.Sorted(maps.Keys(w.parts)))
@@ -155,18 +169,20 @@ type model struct {
 	mu     sync.Mutex
 	names  map[nameKey]*modelName
 	flight map[nameKey]*modelName
+	past   map[nameKey][]*modelName // every state that an operation has aimed at
 	// marks are those of slots, marking what they will be after what is in flight: zero for none.
 	marks, marking map[ais.Slot]Mark
 }
 
 func newModel() *model {
-	return &model{names: map[nameKey]*modelName{}, flight: map[nameKey]*modelName{}}
+	return &model{names: map[nameKey]*modelName{}, flight: map[nameKey]*modelName{}, past: map[nameKey][]*modelName{}}
 }
 
 func (m *model) clone() *model {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return &model{names: maps.Clone(m.names), flight: maps.Clone(m.flight), marks: maps.Clone(m.marks), marking: maps.Clone(m.marking)}
+	return &model{names: maps.Clone(m.names), flight: maps.Clone(m.flight), past: maps.Clone(m.past),
+		marks: maps.Clone(m.marks), marking: maps.Clone(m.marking)}
 }
 
 func (m *model) name(k nameKey) *modelName {
@@ -179,6 +195,7 @@ func (m *model) begin(k nameKey, after *modelName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.flight[k] = after
+	m.past[k] = append(slices.Clip(m.past[k]), after)
 }
 
 // end notes that an operation has returned: from now on only the new state is right.
@@ -201,7 +218,7 @@ func (m *model) resolve(seen map[nameKey]*modelName) error {
 			keys[k] = true
 		}
 	}
-	for k := range keys {
+	for _, k := range sortedNames(keys) {
 		got, differs := m.names[k].same(seen[k])
 		if after, ok := m.flight[k]; ok && differs != "" {
 			var or string
@@ -266,16 +283,9 @@ func observeVersions(s *Store, id ais.BucketID, page int, seen map[nameKey]*mode
 				return fmt.Errorf("list versions: %q version %s: latest is %v as number %d", e.Name, e.Version, e.Latest, len(n.versions))
 			}
 			if !v.marker {
-				if v.data, err = readObject(s, id, e.Name, &e.Version); err != nil {
-					return fmt.Errorf("get %q version %s: %w", e.Name, e.Version, err)
-				}
-				o, err := s.Stat(id, e.Name, &e.Version)
-				if err != nil {
-					return fmt.Errorf("stat %q version %s: %w", e.Name, e.Version, err)
-				}
-				v.note = o.Attributes.CacheControl
-				if int64(len(v.data)) != e.Size {
-					return fmt.Errorf("get %q version %s: %d bytes, the list says %d", e.Name, e.Version, len(v.data), e.Size)
+				v.err = observeVersion(s, id, &e, &v)
+				if v.err != nil && !ais.IsKind(v.err, ais.Corrupt) {
+					return v.err
 				}
 			}
 			n.versions = append(n.versions, v)
@@ -285,6 +295,21 @@ func observeVersions(s *Store, id ais.BucketID, page int, seen map[nameKey]*mode
 		}
 		r.After, r.AfterVersion = p.Next, &p.NextVersion
 	}
+}
+
+func observeVersion(s *Store, id ais.BucketID, e *ais.ListEntry, v *modelVersion) (err error) {
+	if v.data, err = readObject(s, id, e.Name, &e.Version); err != nil {
+		return fmt.Errorf("get %q version %s: %w", e.Name, e.Version, err)
+	}
+	o, err := s.Stat(id, e.Name, &e.Version)
+	if err != nil {
+		return fmt.Errorf("stat %q version %s: %w", e.Name, e.Version, err)
+	}
+	v.note = o.Attributes.CacheControl
+	if int64(len(v.data)) != e.Size {
+		return fmt.Errorf("get %q version %s: %d bytes, the list says %d", e.Name, e.Version, len(v.data), e.Size)
+	}
+	return nil
 }
 
 // observeNames holds the list of current versions to that of all versions.
@@ -324,12 +349,17 @@ func observeUploads(s *Store, id ais.BucketID, page int, seen map[nameKey]*model
 			return fmt.Errorf("list uploads: %w", err)
 		}
 		for _, u := range p.Uploads {
-			g := modelUpload{id: u.ID, known: true, parts: map[int][]byte{}}
+			g := modelUpload{id: u.ID, known: true, parts: map[int][]byte{}, errs: map[int]error{}}
+			var failed error
 			err := s.forParts(s.db, u.ID, 0, func(number uint32, p *partRow) bool {
-				g.parts[int(number)], err = readPart(s, p)
-				return err == nil
+				g.parts[int(number)], failed = readPart(s, p)
+				if ais.IsKind(failed, ais.Corrupt) {
+					g.errs[int(number)] = failed
+					failed = nil
+				}
+				return failed == nil
 			})
-			if err != nil {
+			if err := cmp.Or(err, failed); err != nil {
 				return fmt.Errorf("upload %s of %q: %w", u.ID, u.Name, err)
 			}
 			n := at(seen, nameKey{id, u.Name})

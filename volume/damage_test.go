@@ -203,6 +203,11 @@ func TestFailedSyncOfExtents(t *testing.T) {
 		c.has("good", big)
 		seen, err := observe(c.s, 10)
 		c.must(err)
+		for k, n := range seen {
+			if _, differs := n.same(n); differs != "" {
+				t.Fatalf("name %q: %s", k.name, differs)
+			}
+		}
 		if got := len(seen); got != 1+4-errs {
 			t.Fatalf("got %d names, want %d", got, 1+4-errs)
 		}

@@ -211,7 +211,9 @@ func (s *Store) judgeDamage() error {
 		}
 	}
 	s.systemMu.Lock()
-	s.system.pending = slices.AppendSeq(s.system.pending, maps.Values(losses))
+	for _, id := range slices.Sorted(maps.Keys(losses)) {
+		s.system.pending = append(s.system.pending, losses[id])
+	}
 	s.systemMu.Unlock()
 	s.noteLossesAtOpen()
 	s.opened.Store(true)
