@@ -326,27 +326,25 @@ func TestDamagedExtentWithoutEntryLeavesQuarantine(t *testing.T) {
 	c.must(audit(c.s))
 }
 
-func TestInspectionFindsAnExtentWithoutItsPaddingAfterARebuild(t *testing.T) {
-	c := newScript(t)
-	c.put("large", noise(1, 300_000))
-	row, _, err := c.s.rowAt(c.s.db, currentKey(nil, plainBucket, "large"))
-	c.must(err)
-	extent, _, err := c.s.extentAt(c.s.db, row.First, 0)
-	c.must(err)
-	path := c.s.file(extent.Place.Volume).path
-	c.must(c.stop(true))
-	c.must(c.mem.Truncate(path, extent.Place.Off+extent.Place.Size-1))
-	c.reopen(true)
-
-	hurt := c.inspectAll()
-	if len(hurt) != 1 {
-		t.Fatalf("the inspection finds %d damaged volumes, want 1", len(hurt))
-	}
-	c.discharge(hurt[0].Volume)
-	c.has("large", noise(1, 300_000))
-	report, err := c.s.Check(c.ctx)
-	c.must(err)
-	if len(report.Findings) > 0 {
-		t.Errorf("after the repair, the check finds %+v", report.Findings)
+// A power loss can keep the last extent of a volume without its padding. That is no damage.
+func TestExtentWithoutItsPaddingIsWhole(t *testing.T) {
+	for _, rebuild := range []bool{false, true} {
+		t.Run(fmt.Sprintf("rebuild %t", rebuild), func(t *testing.T) {
+			c := newScript(t)
+			c.put("large", noise(1, 300_000))
+			at := c.payloadPlaceOf("large")
+			path := c.s.file(at.Volume).path
+			c.must(c.stop(false))
+			c.must(c.mem.Truncate(path, at.Off+at.Size-1))
+			c.begin(rebuild)
+			if hurt := c.inspectAll(); len(hurt) > 0 {
+				t.Errorf("the inspection finds damage in volume %s", hurt[0].Volume)
+			}
+			c.again(true, false)
+			c.has("large", noise(1, 300_000))
+			c.keepCopies("large")
+			c.must(c.s.Vacuum(c.ctx, at.Volume, func(int64) {}))
+			c.has("large", noise(1, 300_000))
+		})
 	}
 }

@@ -142,9 +142,14 @@ func (s *Store) adopt(f *file, size int64) {
 		f.row.State = StateClosed
 	}
 	f.row.End, f.row.IndexedTo = format.HeaderSize, format.HeaderSize
+	f.setSize(size)
+	s.addFile(f)
+}
+
+// setSize is for a volume of a past life, while the store opens.
+func (f *file) setSize(size int64) {
 	f.mu.durable, f.mu.written = size, size
 	f.size = size
-	s.addFile(f)
 }
 
 func readHeader(f *file) (format.VolumeHeader, error) {

@@ -319,8 +319,7 @@ type tail struct {
 	lastEpoch bool // no later process has written to the small lane
 }
 
-// tails finds what the index does not cover, makes it durable, and notes its records as outstanding,
-// so that each batch of the replay says exactly what it covers.
+// tails finds what the index does not cover.
 func (s *Store) tails() ([]tail, error) {
 	var l []tail
 	last := s.lastSmallEpoch()
@@ -332,15 +331,13 @@ func (s *Store) tails() ([]tail, error) {
 		if f.row.Limit > 0 {
 			t.to = min(t.to, f.row.Limit)
 		}
-		if t.from < t.to || f.ahead {
+		if t.from < t.to {
+			l = append(l, t)
+		} else if f.ahead {
 			if err := s.makeDurable(f); err != nil {
 				return nil, err
 			}
 		}
-		if t.from >= t.to {
-			continue
-		}
-		l = append(l, t)
 	}
 	return l, nil
 }
@@ -417,8 +414,8 @@ func (f *file) wholeTo(off int64) {
 	}
 }
 
-// surveyTail walks a tail once: it judges the gaps, notes every record as outstanding, and gives the
-// system records.
+// surveyTail walks a tail once and makes it durable. It judges the gaps, gives the system records, and notes every
+// record as outstanding, so that each batch of the replay says exactly what it covers.
 func (s *Store) surveyTail(t *tail) (systems []found, err error) {
 	f := t.f
 	covered := f.row.Above
@@ -434,6 +431,7 @@ func (s *Store) surveyTail(t *tail) (systems []found, err error) {
 			f.mu.Unlock()
 		}
 		f.row.End = max(f.row.End, x.at.To)
+		t.to = max(t.to, x.at.To) // a power loss can leave the last extent without its padding
 		if !done && x.rec.Type == format.TypeSystem {
 			y, err := format.DecodeSystem(x.payload)
 			if err != nil {
@@ -445,6 +443,10 @@ func (s *Store) surveyTail(t *tail) (systems []found, err error) {
 		return nil
 	})
 	if err != nil {
+		return nil, err
+	}
+	f.setSize(max(f.size, t.to))
+	if err := s.makeDurable(f); err != nil {
 		return nil, err
 	}
 	for i := range systems {

@@ -166,9 +166,7 @@ func (f *file) covered(at span) bool {
 // apply applies one record, unless its slot was given up after it came.
 func (r *replayer) apply(f *file, x *found) error {
 	s, rec := r.s, &x.rec
-	if s.rebuilding {
-		f.wholeTo(x.at.To) // beyond the file if its last padding was cut off, which an inspection then finds
-	} else {
+	if !s.rebuilding {
 		f.indexed(x.at)
 	}
 	r.b.touch(f)
