@@ -228,7 +228,7 @@ func (w *rawWalk) showUpload(x *rawSource, slot ais.Slot) error {
 	if err != nil || !ok || u.State != uploadOpen || w.v.drops && w.s.givenUp(slot, u.Bucket, u.LSN) {
 		return err
 	}
-	full, err := w.s.Upload(u.Bucket, u.Name, id)
+	full, err := w.s.listedUpload(u.Bucket, u.Name, id)
 	if ais.IsKind(err, ais.NotFound) {
 		return nil // closed since
 	}

@@ -63,6 +63,19 @@ func (s *Store) Upload(bucket ais.BucketID, name string, id ais.WriteID) (*ais.U
 	return &ais.Upload{ID: id, Bucket: bucket, Name: name, InitiatedUnix: u.Unix, Attributes: m.Attributes}, nil
 }
 
+// listedUpload is Upload for a listing. An upload whose record is damaged has no attributes there, and can be aborted.
+func (s *Store) listedUpload(bucket ais.BucketID, name string, id ais.WriteID) (*ais.Upload, error) {
+	upload, err := s.Upload(bucket, name, id)
+	if !ais.IsKind(err, ais.Corrupt) {
+		return upload, err
+	}
+	u, err := s.openUpload(bucket, name, id)
+	if err != nil {
+		return nil, err
+	}
+	return &ais.Upload{ID: id, Bucket: bucket, Name: name, InitiatedUnix: u.Unix}, nil
+}
+
 // recordAt reads and verifies the head of the record at a place; key and metadata are the caller's.
 func (s *Store) recordAt(p place) (format.Record, error) {
 	f := s.file(p.Volume)
@@ -124,6 +137,7 @@ func (t *Tx) BeginCompletion(ctx context.Context, id ais.WriteID) (*Completion, 
 		var u uploadRow
 		var ok bool
 		u, ok, err = s.uploadAt(s.db, id)
+		err = s.readError(err)
 		if err != nil || !ok || u.State != uploadCompleted || u.Bucket != t.bucket || u.Name != t.name || u.Place.Size == 0 {
 			break
 		}
@@ -139,14 +153,14 @@ func (t *Tx) BeginCompletion(ctx context.Context, id ais.WriteID) (*Completion, 
 	}
 	if err == nil {
 		c.rows = make(map[int]partRow)
-		err = s.forParts(s.db, id, 0, func(n uint32, p *partRow) bool {
+		err = s.readError(s.forParts(s.db, id, 0, func(n uint32, p *partRow) bool {
 			c.rows[int(n)] = *p
 			return true
-		})
+		}))
 	}
 	if err != nil {
 		c.End()
-		return nil, s.readError(err)
+		return nil, err
 	}
 	return c, nil
 }
@@ -258,7 +272,7 @@ func (s *Store) fillUploads(it *vacancy.Cursor, base []byte, r *ais.UploadListRe
 		}
 		var id ais.WriteID
 		copy(id[:], rest)
-		u, err := s.Upload(r.Bucket.ID, string(name), id)
+		u, err := s.listedUpload(r.Bucket.ID, string(name), id)
 		switch {
 		case ais.IsKind(err, ais.NotFound): // closed since the iterator was made
 		case err != nil:
