@@ -96,6 +96,7 @@ func (s *Store) openCounted(bucket ais.BucketID, name string, v *ais.VersionID) 
 		}
 		if errors.Is(err, errMoved) && tries > movesMax { // nothing moves so often: the index has no place for some of it
 			err = ais.Errorf(ais.Corrupt, "the data of %q is not in the index", name)
+			r.Place = place{} // the record that names the data is intact
 		}
 		if !errors.Is(err, errMoved) {
 			return nil, s.corruptRead(&r, bucket, name, err)

@@ -270,3 +270,19 @@ func TestRepairIsPreferredToARecordThatCannotBeChecked(t *testing.T) {
 	c.reopen(false)
 	c.has("k", data)
 }
+
+func TestMissingExtentIsNoDamageToTheVolumeOfItsCommit(t *testing.T) {
+	c := newScript(t)
+	c.put("k", noise(1, ais.InlineMax+1))
+	row, _, err := c.s.rowAt(c.s.db, currentKey(nil, plainBucket, "k"))
+	c.must(err)
+	c.loseExtent(row.First)
+	if _, err := readObject(c.s, plainBucket, "k", nil); !ais.IsKind(err, ais.Corrupt) || len(c.reported(EventCorruptRead)) != 1 {
+		t.Fatalf("got %v and the events %v, want damage that is reported", err, c.damage)
+	}
+	for _, v := range c.s.Inspections() {
+		if v.Volume == row.Place.Volume && v.Hurt {
+			t.Error("the intact volume of the commit record counts as damaged")
+		}
+	}
+}
