@@ -114,7 +114,7 @@ func (s *Store) recoverIndexed(ctx context.Context) error {
 // volume is no reason for that: the index alone knows what was in it.
 func (s *Store) checkMissing() error {
 	for _, f := range s.fileList() {
-		if !f.missing.Load() {
+		if !f.missing.Load() || f.row.Count == 0 {
 			continue
 		}
 		_, ok, done, err := get(s.db, noticeKey(f.id))

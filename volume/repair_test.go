@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/volume/format"
 )
 
 // sealVolume ends the volume that small records go to, and returns it.
@@ -285,4 +286,27 @@ func TestMissingExtentIsNoDamageToTheVolumeOfItsCommit(t *testing.T) {
 			t.Error("the intact volume of the commit record counts as damaged")
 		}
 	}
+}
+
+// A rebuild would forget what else is damaged.
+func TestCrashWhileAMissingVolumeIsRemovedKeepsTheIndex(t *testing.T) {
+	c := newScript(t)
+	c.put("k", noise(1, 500))
+	f := c.sealVolume()
+	c.must(c.stop(true))
+	c.must(c.mem.Remove(f.path))
+	c.reopen(false)
+	c.put("k", noise(2, 500))
+	c.must(c.s.RestateFacts())
+
+	c.must(c.s.Flush()) // as Discharge does before the notice
+	c.must(c.s.writeSystem(&format.System{Kind: format.SystemVolumeGone, Volume: f.id}))
+	c.must(c.stop(false))
+	c.reopen(false)
+	if broken := c.reported(EventIndexBroken); len(broken) > 0 {
+		t.Fatalf("the index is rebuilt: %v", broken[0].Err)
+	}
+	c.repairAll(nil)
+	c.again(true, true)
+	c.has("k", noise(2, 500))
 }
