@@ -20,11 +20,12 @@ import (
 // The decisive test. A store works through a random life; at the syncs, directory syncs and flushes of
 // it, and before other changes of the volumes, the disk crashes (in a copy). The volumes are as they
 // could be left at that moment; the index is as it was after any batch since the last flush on which the
-// store relied. What the store shows when it is opened again must be what the model has.
+// store relied. What the store shows when it is opened again must be what the model has. Lives of a second
+// kind meet damage: see ordeal.
 
 const (
 	crashSeedVariable   = "AIS_CRASH_SEED"   // the first life
-	crashPointsVariable = "AIS_CRASH_POINTS" // at least so many crashes
+	crashPointsVariable = "AIS_CRASH_POINTS" // at least so many crashes, or rounds of damage
 	freshVariable       = "AIS_FRESH"        // set: further lives, with seeds that follow from it
 	longVariable        = "AIS_LONG"         // set: the long form
 )
@@ -44,6 +45,7 @@ func numberFrom(t *testing.T, variable string, or int) int {
 
 func TestDecisive(t *testing.T) {
 	t.Run("crashes", campaign{points: testsize.Pick(100, 520), long: 12_000, fresh: 1, live: liveWithCrashes}.play)
+	t.Run("damage", campaign{points: testsize.Pick(24, 120), long: 6_000, fresh: 16, live: liveWithDamage}.play)
 }
 
 // campaign is a series of lives of one kind.

@@ -13,6 +13,15 @@ import (
 // audit holds an index to the volumes: accounts, digests, shadows, and that every extent has an owner.
 // Nothing may be written meanwhile.
 func audit(s *Store) error {
+	if err := auditSafety(s, true); err != nil {
+		return err
+	}
+	return auditExtents(s)
+}
+
+// auditSafety is audit without the search for leaks. Unless exact is set, a row may have shadows of records that damage
+// has destroyed.
+func auditSafety(s *Store, exact bool) error {
 	for slot, ok := s.drops.first(nil); ok; slot, ok = s.drops.first(nil) {
 		if err := s.clear(slot); err != nil {
 			return err
@@ -27,13 +36,10 @@ func audit(s *Store) error {
 	if err := auditDigests(s); err != nil {
 		return err
 	}
-	if err := auditExtents(s); err != nil {
-		return err
-	}
 	if err := auditNotices(s); err != nil {
 		return err
 	}
-	return auditShadows(s)
+	return auditShadows(s, exact)
 }
 
 // splitEscaped cuts a key of bucket, escaped name and a rest.
@@ -151,7 +157,7 @@ type subject struct {
 }
 
 // auditShadows counts the records of every subject in the volumes, by the definition of row.Shadows.
-func auditShadows(s *Store) error {
+func auditShadows(s *Store, exact bool) error {
 	counts, err := countRecords(s)
 	if err != nil {
 		return err
@@ -162,7 +168,7 @@ func auditShadows(s *Store) error {
 		if at.Size > 0 {
 			n--
 		}
-		if n != int(shadows) {
+		if n > int(shadows) || exact && n < int(shadows) {
 			return fmt.Errorf("shadows of %+v: the row has %d, the volumes %d", k, shadows, n)
 		}
 		return nil

@@ -15,6 +15,7 @@ import (
 type shelf struct {
 	mu     sync.Mutex
 	bodies map[ais.VolumeID][]byte
+	keeps  bool // no set is freed
 }
 
 func newShelf() *shelf { return &shelf{bodies: map[ais.VolumeID][]byte{}} }
@@ -80,7 +81,7 @@ func (h *shelf) free(s *Store) {
 	defer h.mu.Unlock()
 	for v := range h.bodies {
 		set, _ := v.Shard()
-		if !s.Refers([]ais.SetID{set})[0] {
+		if !h.keeps && !s.Refers([]ais.SetID{set})[0] {
 			delete(h.bodies, v)
 		}
 	}
