@@ -45,7 +45,7 @@ func numberFrom(t *testing.T, variable string, or int) int {
 
 func TestDecisive(t *testing.T) {
 	t.Run("crashes", campaign{points: testsize.Pick(100, 520), long: 12_000, fresh: 1, live: liveWithCrashes}.play)
-	t.Run("damage", campaign{points: testsize.Pick(24, 120), long: 6_000, fresh: 16, live: liveWithDamage}.play)
+	t.Run("damage", campaign{points: testsize.Pick(24, 120), long: 6_000, fresh: 8, live: liveWithDamage}.play)
 }
 
 // campaign is a series of lives of one kind.

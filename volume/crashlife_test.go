@@ -187,9 +187,10 @@ func (l *life) upkeep() error {
 }
 
 // sealOpen is Store.SealOpen, with the work of the lanes and the keeper done by hand.
-func (l *life) sealOpen() error {
+// With all set, the little volumes are sealed too.
+func (l *life) sealOpen(all bool) error {
 	s := l.s
-	s.endAll(slices.DeleteFunc(s.fileList(), func(f *file) bool { return !f.worthEnding() }))
+	s.endAll(slices.DeleteFunc(s.fileList(), func(f *file) bool { return !all && !f.worthEnding() }))
 	s.small.current = s.unlessEnding(s.small.current)
 	s.cold.small = s.unlessEnding(s.cold.small)
 	return l.upkeep()

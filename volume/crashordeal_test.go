@@ -79,6 +79,8 @@ func (o *ordeal) work() error {
 			if crash, err = o.crashDuring(3, o.step); crash && err == nil {
 				err = o.wantWhole()
 			}
+		case 3, 4:
+			err = errors.Join(o.release(), o.sealOpen(true))
 		default:
 			err = o.step()
 		}

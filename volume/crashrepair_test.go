@@ -168,7 +168,7 @@ func (o *ordeal) healAndDischarge() error {
 		o.note("discharge of %s", id)
 		later, err := o.s.Discharge(o.ctx, id)
 		if later {
-			if err = o.sealOpen(); err == nil {
+			if err = o.sealOpen(false); err == nil {
 				later, err = o.s.Discharge(o.ctx, id)
 			}
 		}
