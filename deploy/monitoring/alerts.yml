@@ -18,6 +18,15 @@ groups:
           summary: Prometheus cannot scrape {{ $labels.instance }}
           description: Run `ais show cluster`. If the node is alive, check its admin port and the metrics token. Otherwise start it.
 
+      # Prometheus drops the other series of a target that it cannot scrape, so no other rule sees this.
+      - alert: AisClusterUnreachable
+        expr: max by (job) (up{job=~"ais(-.*)?"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus cannot scrape any node of cluster {{ $labels.job }}
+          description: Run `ais show cluster`. If it answers, check the admin ports and the metrics token. Otherwise start the nodes.
+
       - alert: AisNoPrimary
         expr: sum by (job) (ais_is_primary) == 0
         for: 1m

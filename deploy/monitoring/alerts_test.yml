@@ -60,6 +60,7 @@ tests:
   - name: a node dies
     interval: 1m
     input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
       - {series: 'up{job="ais", instance="b"}', values: 0x60}
       - {series: 'ais_nodes{job="ais", instance="a", state="down"}', values: 1x60}
       - {series: 'ais_bucket_tolerance{job="ais", instance="a", bucket="b", unit="nodes"}', values: 0x60}
@@ -79,6 +80,19 @@ tests:
           - {labels: '{alertname="AisNodeUnreachable"}', value: 1}
           - {labels: '{alertname="AisNodeDown"}', value: 1}
           - {labels: '{alertname="AisRedundancyReduced"}', value: 1}
+
+  - name: all nodes die, while another cluster runs
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x9 0x50}
+      - {series: 'up{job="ais", instance="b"}', values: 1x9 0x50}
+      - {series: 'ais_is_primary{job="ais", instance="a"}', values: 1x9 stale}
+      - {series: 'up{job="ais-west", instance="c"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="AisClusterUnreachable", job="ais"}', value: 1}
 
   - name: a clock is behind
     interval: 1m
