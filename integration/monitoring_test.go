@@ -40,6 +40,16 @@ func TestAlertRules(t *testing.T) {
 	}
 }
 
+func TestDashboardShowsBucketsAndPools(t *testing.T) {
+	t.Parallel()
+	queries := strings.Join(dashboardQueries(t), "\n")
+	for _, metric := range []string{"bucket_bytes", "bucket_quota_bytes", "bucket_quota_objects", "pool_free_bytes", "bucket_replication_lag_seconds"} {
+		if !strings.Contains(queries, "ais_"+metric+"{") {
+			t.Errorf("no panel shows ais_%s", metric)
+		}
+	}
+}
+
 // prometheusServer is the address of a running Prometheus.
 type prometheusServer string
 
@@ -120,7 +130,7 @@ func TestMonitoring(t *testing.T) {
 	defer remote.Close()
 	p := startPrometheus(t, targets, remote.Listener.Addr().String(), token)
 
-	// The metrics of buckets, replications, archives, webhooks, pools and status classes exist once there is one of each.
+	// The metrics of buckets, quotas, replications, archives, webhooks, pools and status classes exist once there is one of each.
 	c := newRaw(&node{t: t, port: dev.Nodes[0].Ports.Public})
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer hook.Close()
@@ -142,6 +152,7 @@ func TestMonitoring(t *testing.T) {
 	})
 	c.want(t, 200, "", `PATCH /v1/buckets/source {"replicate":"self/copy"}`)
 	c.want(t, 200, "", `PATCH /v1/buckets/watched {"archive":"self/cold"}`)
+	c.want(t, 200, "", `PATCH /v1/buckets/watched {"quota_bytes":1000000,"quota_objects":1000}`)
 	var state api.Cluster
 	importOK(t, c.rest(t.Context(), "GET", "/v1/cluster", nil, &state))
 	capacity := api.MountpathChange{Path: capacityDir, Pool: api.PoolCapacity}
