@@ -14,7 +14,7 @@ import (
 )
 
 // LockFile takes the lock file of a mountpath for this process, by flock(2): the kernel gives it back
-// when the process ends, however it ends. The file holds the pid, for the message of whoever comes
+// when the process ends, however it ends. The file holds the pid and its namespace, for the message of whoever comes
 // second: that is of kind Unavailable. Close gives the lock back; the file stays.
 func LockFile(name string) (io.Closer, error) {
 	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600)
@@ -50,21 +50,29 @@ func writePid(f pidFile) error {
 	if err := f.Truncate(0); err != nil && !disk.IsFull(err) {
 		return err
 	}
-	if _, err := f.WriteAt([]byte(strconv.Itoa(os.Getpid())+"\n"), 0); !disk.IsFull(err) {
+	if _, err := f.WriteAt([]byte(strconv.Itoa(os.Getpid())+"\n"+pidNamespace()), 0); !disk.IsFull(err) {
 		return err
 	}
 	return nil // the pid is only for a message
 }
 
+// pidNamespace tells containers apart, in each of which the node is process 1. It is "" without /proc.
+func pidNamespace() string {
+	name, _ := os.Readlink("/proc/self/ns/pid")
+	return name
+}
+
 // holder names the process whose pid is in the lock file.
 func holder(f *os.File) string {
-	b := make([]byte, 32)
+	b := make([]byte, 64)
 	n, err := f.ReadAt(b, 0)
-	pid := strings.TrimSpace(string(b[:n]))
+	pid, namespace, _ := strings.Cut(string(b[:n]), "\n")
 	switch {
 	case err != nil && err != io.EOF || pid == "":
 		return "another process"
-	case pid == strconv.Itoa(os.Getpid()):
+	case namespace != "" && namespace != pidNamespace():
+		return "process " + pid + " in another container or PID namespace"
+	case pid == strconv.Itoa(os.Getpid()) && namespace == pidNamespace():
 		return "this process: the same directory was given under another name"
 	}
 	return "process " + pid
