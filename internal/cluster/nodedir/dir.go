@@ -62,7 +62,7 @@ type Dir struct {
 // Lock makes a node's directory and takes it for this process.
 func Lock(c Config) (*Dir, error) {
 	if err := create(c.Machine.FS, c.Path); err != nil {
-		return nil, ais.Errorf(ais.Unavailable, "dir: %w", err)
+		return nil, createError(c.Path, err)
 	}
 	name := filepath.Join(c.Path, "lock")
 	lock, err := c.Machine.Lock(name)

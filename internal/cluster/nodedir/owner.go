@@ -72,14 +72,37 @@ func userName(uid int) string {
 	return strconv.Itoa(uid)
 }
 
+// createError explains why a node's directory could not be made.
+func createError(dir string, err error) error {
+	if !errors.Is(err, fs.ErrPermission) {
+		return ais.Errorf(ais.Unavailable, "dir: %w", err)
+	}
+	return ais.Errorf(ais.Denied, "the user %s cannot create %s: run 'install -d -m 700 -o %d -g %d %s' as root%s",
+		userName(os.Geteuid()), dir, os.Geteuid(), os.Getegid(), dir, containerAdvice)
+}
+
+// containerAdvice follows a command that changes a directory's owner. Docker creates a missing host folder as root.
+const containerAdvice = "; in a container, do that to the host's folder, or name its owner with 'docker run --user'"
+
 // lockError explains why the lock file of a directory could not be taken.
 func lockError(dir, lock string, err error) error {
 	if !errors.Is(err, fs.ErrPermission) {
 		return ais.Errorf(ais.KindOf(err), "another node is running on %s: %w", dir, err)
 	}
-	self := userName(os.Geteuid())
-	if uid, _, ok := fileOwner(lock); ok && uid != os.Geteuid() {
-		return ais.Errorf(ais.Denied, "%s belongs to %s: run ais as that user, or run 'chown -R %s: %s'", lock, userName(uid), self, dir)
+	for _, name := range []string{lock, dir} {
+		if uid, _, ok := fileOwner(name); ok && uid != os.Geteuid() {
+			return ais.Errorf(ais.Denied, "%s belongs to %s: run ais as that user, or run 'chown -R %s %s'%s",
+				name, userName(uid), ownerArgument(), dir, containerAdvice)
+		}
 	}
-	return ais.Errorf(ais.Denied, "the user %s cannot write to %s: %w", self, dir, err)
+	return ais.Errorf(ais.Denied, "the user %s cannot write to %s: %w", userName(os.Geteuid()), dir, err)
+}
+
+// ownerArgument names this process's user and group for chown, which takes "USER:" only for a user with a name.
+func ownerArgument() string {
+	uid := strconv.Itoa(os.Geteuid())
+	if name := userName(os.Geteuid()); name != uid {
+		return name + ":"
+	}
+	return uid + ":" + strconv.Itoa(os.Getegid())
 }
