@@ -1,6 +1,8 @@
 package node
 
 import (
+	"log/slog"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ais/ais/control"
@@ -25,15 +27,24 @@ func (n *node) limits() budget.Limits {
 // openAdmission returns the memory check for client requests.
 func (n *node) openAdmission() *budget.Admission {
 	total, a := n.shares().Total, budget.NewAdmission()
-	if total < n.cfg.Memory {
-		n.log.Warn("memory budget lowered to what the machine or the cgroup has", "configured", n.cfg.Memory, "effective", total)
-	}
+	warnOfLittleMemory(n.log, n.cfg.Memory, total, budget.Memory())
 	n.metrics.MustRegister(
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "ais_memory_budget_bytes",
 			Help: "Memory budget of the node. Compare it with process_resident_memory_bytes."}, func() float64 { return float64(total) }),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "ais_memory_refused_requests_total",
 			Help: "Client requests that got 503 because the memory in use was near the budget."}, func() float64 { return float64(a.Refused()) }))
 	return a
+}
+
+// warnOfLittleMemory compares the budget with the configured one, and with what the process can get.
+func warnOfLittleMemory(log *slog.Logger, configured, total, available int64) {
+	switch {
+	case available < total:
+		log.Warn("the memory limit is below the minimum of a node, so the kernel may kill it under load", "limit_bytes", available,
+			"minimum_bytes", budget.MemoryMin, "hint", "raise the limit of the container or service")
+	case total < configured:
+		log.Warn("memory budget lowered to what the machine or the cgroup has", "configured", configured, "effective", total)
+	}
 }
 
 // openStoreMemory returns the memory that the stores of all mountpaths share.
@@ -108,7 +119,7 @@ func (n *node) capped(key control.Name, most, ample int) int {
 	value := int(n.configured().Get(key).Int())
 	if value > most {
 		limits, log := n.limits(), n.log.Warn
-		if value <= ample { // only the budget is in the way, as it is meant to be
+		if value <= ample || !n.configured().IsSet(key) { // a budget is meant to lower it, and a default to adapt
 			log = n.log.Info
 		}
 		log("setting lowered to fit the open-file and memory limits", "key", key, "configured", value, "effective", most,
