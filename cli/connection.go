@@ -36,6 +36,7 @@ const (
 //  2. the profile named by AIS_PROFILE, or the keys in the environment; to have both is an error
 //  3. the bearer token in the environment
 //  4. the default profile
+//  5. the root key in the environment, as a node's container has it
 //
 // The keys of a profile go to another endpoint than its own only if both --profile and --endpoint are given.
 func (g *globals) resolve() error {
@@ -63,7 +64,7 @@ func (g *globals) resolve() error {
 		return err
 	}
 	if name = cmp.Or(name, file.Default); name == "" {
-		return g.useEnvironment()
+		return g.useRootVariables()
 	}
 	p, err := file.get(name)
 	if err != nil {
@@ -106,6 +107,26 @@ func (g *globals) useEnvironment() (err error) {
 	}
 	g.connection = c
 	return nil
+}
+
+// useRootVariables leaves the keys empty if no pair of variables is complete.
+func (g *globals) useRootVariables() (err error) {
+	isSet := func(name string) bool { return g.getenv(name)+g.getenv(name+"_FILE") != "" }
+	for _, pair := range [][2]string{{"AIS_ROOT_ACCESS_KEY", "AIS_ROOT_SECRET_KEY"}, {"MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD"}} {
+		if !isSet(pair[0]) || !isSet(pair[1]) {
+			continue
+		}
+		c := g.environmentEndpoint(pair[0] + " and " + pair[1])
+		if c.accessKey, err = g.secretVariable(pair[0]); err != nil {
+			return err
+		}
+		if c.secretKey, err = g.secretVariable(pair[1]); err != nil {
+			return err
+		}
+		g.connection = c
+		return nil
+	}
+	return g.useEnvironment()
 }
 
 func (g *globals) useProfile(name string, p profile) error {

@@ -84,7 +84,7 @@ func (c *connection) diagnoseCertificate(err error) string {
 	if c.caCert != "" {
 		return fmt.Sprintf("%s; check that %s holds the CA of this cluster", cause, c.caCert)
 	}
-	if c.keysFrom != environmentKeysName && c.keysFrom != tokenVariable {
+	if strings.HasPrefix(c.keysFrom, "profile ") {
 		return cause + "; pass the cluster's CA with --ca-cert FILE, or save it with 'ais profile add --force --ca-cert FILE'"
 	}
 	return cause + "; pass the cluster's CA with --ca-cert FILE or AIS_CA_CERT"

@@ -26,6 +26,8 @@ A command takes its keys from the first of these that is present:
      Temporary credentials also need AIS_SESSION_TOKEN.
   3. AIS_AUTHN_TOKEN or AIS_AUTHN_TOKEN_FILE, with a token from 'ais key token'.
   4. The default profile, which 'ais profile use' selects.
+  5. The root key that a server was given, as in its container: AIS_ROOT_ACCESS_KEY and
+     AIS_ROOT_SECRET_KEY, or MINIO_ROOT_USER and MINIO_ROOT_PASSWORD, or their _FILE forms.
 
 The keys of a profile are used with another endpoint than its own only if --profile and
 --endpoint are both on the command line. Keys from the environment are used with --endpoint,

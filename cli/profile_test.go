@@ -136,6 +136,24 @@ func TestProfilePrecedence(t *testing.T) {
 	}
 }
 
+func TestRootVariablesComeLast(t *testing.T) {
+	const root = "AIS_ROOT_ACCESS_KEY=R AIS_ROOT_SECRET_KEY_FILE=$DIR/secret "
+	for _, c := range []struct{ profiles, line, want string }{
+		{"", root, "R R-SECRET"},
+		{"", root + "AIS_ACCESS_KEY=E AIS_SECRET_KEY=E-SECRET", "E E-SECRET"},
+		{twoProfiles, root, "P P-SECRET"},
+		{"", "AIS_ROOT_ACCESS_KEY=R", " "},
+	} {
+		h := newProfileHome(t, c.profiles)
+		h.write("secret", "R-SECRET\n")
+		s, _ := h.parse(c.line, "", new(bytes.Buffer))
+		_, g := newRoot(s)
+		if err := g.resolve(); err != nil || g.accessKey+" "+g.secretKey != c.want {
+			t.Errorf("%s: got %s %s, %v; want %s", c.line, g.accessKey, g.secretKey, err, c.want)
+		}
+	}
+}
+
 func TestProfileCommands(t *testing.T) {
 	h := newProfileHome(t, "")
 	h.expect("profile ls --json", "", exitOK, `^\[\]\n$`)
