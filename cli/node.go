@@ -6,7 +6,9 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"os/signal"
 	"runtime/debug"
+	"syscall"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -53,6 +55,7 @@ the runtime's limit, and lowers a budget that is above it.`,
 			if err != nil {
 				return usageError{err}
 			}
+			signal.Ignore(syscall.SIGHUP) // tools send it to ask for a reload, which a node does by itself
 			limitMemory(s, &cfg)
 			err = node.Run(c.Context(), cfg, node.Surroundings{
 				Log: newLogger(s.Stderr, cfg), Announce: s.Stdout, Version: thisBuild().Version})
