@@ -24,6 +24,9 @@ type build struct {
 // release is set by the linker when packages and images are built. It replaces the result of versionOf.
 var release = ""
 
+// revision is the commit. It is set by the linker when the image is built, whose sources have no version control.
+var revision = ""
+
 //go:generate sh -c "v=$(cat VERSION); sed -i \"s/^version: .*/version: ${DOLLAR}v/; s/^appVersion: .*/appVersion: v${DOLLAR}v/\" ../deploy/helm/ais/Chart.yaml"
 
 // nextRelease is the number of the release that this tree is, or will become.
@@ -55,7 +58,7 @@ func thisBuild() build {
 	if !ok {
 		info = new(debug.BuildInfo)
 	}
-	b := build{Version: cmp.Or(release, versionOf(info)), Commit: "unknown", Go: runtime.Version(), System: runtime.GOOS + "/" + runtime.GOARCH}
+	b := build{Version: cmp.Or(release, versionOf(info)), Commit: cmp.Or(revision, "unknown"), Go: runtime.Version(), System: runtime.GOOS + "/" + runtime.GOARCH}
 	for _, s := range info.Settings {
 		switch {
 		case s.Key == "vcs.revision":

@@ -16,6 +16,7 @@ type composeProject struct {
 		Hostname            string
 		Entrypoint, Command []string
 		Environment         map[string]string
+		Ulimits             map[string]any
 		Ports               []struct{ Target int }
 		Volumes, Secrets    []struct{ Source, Target string }
 		Configs             []struct{ Source, Target string }
@@ -42,6 +43,12 @@ func TestDeployCompose(t *testing.T) {
 	var endpoints, volumes []string
 	for i, name := range names {
 		service := project.Services[name]
+		if len(service.Ulimits) > 0 {
+			t.Errorf("%s sets ulimits, so an engine with lower ones cannot start it", name)
+		}
+		if service.Environment["AIS_MEMORY"] == "" {
+			t.Errorf("%s has no memory budget, so it takes half of the machine", name)
+		}
 		c := im.newContainer(t, l, i, service.Hostname)
 		c.command = im.commandLine(service.Entrypoint, service.Command)
 		for key, value := range service.Environment {
@@ -52,9 +59,7 @@ func TestDeployCompose(t *testing.T) {
 				t.Fatalf("two nodes share the volume %s", v.Source)
 			}
 			volumes = append(volumes, v.Source)
-			if slices.Contains(im.writable, v.Target) { // a new volume takes the owner of the image's directory
-				c.mkdir(v.Target, 0o755, im.uid, im.gid)
-			}
+			im.mountVolume(c, v.Target)
 		}
 		for _, s := range service.Secrets {
 			c.writeFile(s.Target, secrets[filepath.Base(project.Secrets[s.Source].File)]+"\n", 0o644, 0)
@@ -65,10 +70,7 @@ func TestDeployCompose(t *testing.T) {
 		endpoints = append(endpoints, fmt.Sprintf("http://%s:%d", l.address(i), service.Ports[0].Target))
 	}
 	for _, c := range nodes {
-		c.await("health check", func() error {
-			_, err := c.exec(im.healthcheck...)
-			return err
-		})
+		c.awaitCommand(im.healthcheck...)
 	}
 
 	// Like a client on the Docker host, this one cannot resolve the names that the nodes advertise.
@@ -79,6 +81,7 @@ func TestDeployCompose(t *testing.T) {
 			t.Fatalf("%s is in cluster %s, want %s", endpoint, got, id)
 		}
 	}
+	nodes[0].mustRun("show", "cluster") // as docker exec does: with the node's own variables
 	client.storeObjects()
 	client.checkObjects(endpoints[1])
 
@@ -93,5 +96,15 @@ func TestDeployCompose(t *testing.T) {
 	job.writeFile("/etc/hosts", hosts, 0o644, 0)
 	if out, err := job.exec(apply.Entrypoint...); err != nil || !strings.Contains(out, "+ bucket data") {
 		t.Errorf("the service apply: %v\n%s", err, out)
+	}
+}
+
+// Older versions refuse the long form of env_file, with an error that names no version.
+func TestDeployComposeStatesItsVersion(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"../deploy/compose/compose.yaml", "../docs/guides/containers.md"} {
+		if !strings.Contains(sourceText(t, name), "Docker Compose 2.24 or later") {
+			t.Errorf("%s does not say which version of Compose it needs", name)
+		}
 	}
 }

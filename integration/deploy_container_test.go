@@ -19,60 +19,6 @@ import (
 	"github.com/ais/ais/api"
 )
 
-// image is the last stage of deploy/Dockerfile. The tests have no container engine, so they run its commands in a
-// chroot with their own network namespace and host name. BusyBox stands in for the base image.
-type image struct {
-	entrypoint, cmd, healthcheck []string
-	env                          []string
-	uid, gid                     int
-	binary                       string   // path of ais in the image
-	writable                     []string // directories that belong to the user
-	files                        string   // host directory with copies of ais and busybox
-}
-
-func readImage(t *testing.T) *image {
-	t.Helper()
-	text, err := os.ReadFile("../deploy/Dockerfile")
-	succeed(t, err)
-	stage := string(text)[strings.LastIndex(string(text), "\nFROM "):]
-	im := &image{files: t.TempDir()}
-	for line := range strings.Lines(stage) {
-		instruction, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
-		fields := strings.Fields(rest)
-		switch instruction {
-		case "ENTRYPOINT":
-			err = json.Unmarshal([]byte(rest), &im.entrypoint)
-		case "CMD":
-			err = json.Unmarshal([]byte(rest), &im.cmd)
-		case "HEALTHCHECK":
-			_, command, _ := strings.Cut(rest, "CMD ")
-			err = json.Unmarshal([]byte(command), &im.healthcheck)
-		case "ENV":
-			im.env = append(im.env, fields...)
-		case "USER":
-			_, err = fmt.Sscanf(rest, "%d:%d", &im.uid, &im.gid)
-		case "COPY":
-			if destination := fields[len(fields)-1]; slices.Contains(fields, "/out/ais") {
-				im.binary = destination
-			} else if strings.Contains(rest, "--chown=") {
-				im.writable = append(im.writable, destination)
-			}
-		case "", "#", "FROM", "VOLUME", "EXPOSE":
-		default:
-			err = errors.New("the test does not model this instruction")
-		}
-		if err != nil {
-			t.Fatalf("Dockerfile: %s: %v", line, err)
-		}
-	}
-	if im.uid == 0 {
-		t.Fatal("the image runs as root")
-	}
-	stdoutOf(t, "install", "-m", "755", program, filepath.Join(im.files, "ais"))
-	stdoutOf(t, "install", "-m", "755", requireProgram(t, "busybox"), im.files)
-	return im
-}
-
 // container is the root directory and the settings of one container. Only its volumes are writable.
 type container struct {
 	t        *testing.T
@@ -90,12 +36,19 @@ func (im *image) newContainer(t *testing.T, l *lan, host int, hostname string) *
 	t.Helper()
 	c := &container{t: t, lan: l, host: host, hostname: hostname, root: t.TempDir(), uid: im.uid, gid: im.gid,
 		env: slices.Clone(im.env)}
-	succeed(t, os.Chmod(c.root, 0o755))
-	for path, file := range map[string]string{im.binary: "ais", "/usr/bin/wget": "busybox"} {
-		c.mkdir(filepath.Dir(path), 0o755, 0, 0)
-		succeed(t, os.Link(filepath.Join(im.files, file), filepath.Join(c.root, path)))
+	stdoutOf(t, "cp", "--archive", "--link", im.root+"/.", c.root)
+	for _, path := range im.volumes { // the test mounts one
+		succeed(t, os.RemoveAll(filepath.Join(c.root, path)))
 	}
 	return c
+}
+
+// mountVolume gives a container a new volume, which takes the owner and mode of the image's directory.
+func (im *image) mountVolume(c *container, path string) {
+	c.t.Helper()
+	var stat syscall.Stat_t
+	succeed(c.t, syscall.Stat(filepath.Join(im.root, path), &stat))
+	c.mkdir(path, os.FileMode(stat.Mode).Perm(), int(stat.Uid), int(stat.Gid))
 }
 
 func (c *container) mkdir(path string, mode os.FileMode, uid, gid int) {

@@ -61,7 +61,7 @@ func (k *kubernetes) watch(object string) (ended func() bool) {
 func startWithRelease(t *testing.T, commit string) (*kubernetes, string) {
 	source := extractRelease(t, commit)
 	released := readImage(t)
-	stdoutOf(t, "install", "-m", "755", buildSource(t, source), released.files)
+	stdoutOf(t, "install", "-m", "755", buildSource(t, source), filepath.Join(released.root, "usr/bin/ais"))
 	return startKubernetes(t, map[string]*image{"released": released, "new": readImage(t)}), filepath.Join(source, "deploy/helm/ais")
 }
 

@@ -96,7 +96,7 @@ jobs:
       - name: Build and push the image
         run: |
           docker buildx build --push --platform linux/amd64,linux/arm64 --file deploy/Dockerfile \
-            --build-arg VERSION="$GITHUB_REF_NAME" --tag "ghcr.io/${GITHUB_REPOSITORY,,}:$GITHUB_REF_NAME" .
+            --build-arg VERSION="$GITHUB_REF_NAME" --build-arg COMMIT="$GITHUB_SHA" --tag "ghcr.io/${GITHUB_REPOSITORY,,}:$GITHUB_REF_NAME" .
       - name: Package and push the chart
         run: |
           sed -i "s|^  repository: \"\"|  repository: ghcr.io/${GITHUB_REPOSITORY,,}|" deploy/helm/ais/values.yaml

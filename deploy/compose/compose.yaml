@@ -1,4 +1,5 @@
 # Three ais nodes on one machine. docs/guides/containers.md shows how to create the files in secrets/.
+# This file needs Docker Compose 2.24 or later.
 name: ais
 
 x-node: &node
@@ -9,11 +10,10 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   stop_grace_period: 2m
-  ulimits:
-    nofile: {soft: 65536, hard: 65536}
   secrets: [cluster-secret, root-access-key, root-secret-key]
   environment:
     AIS_BOOTSTRAP: ais1:8080,ais2:8080,ais3:8080
+    AIS_MEMORY: ${AIS_MEMORY:-1GiB} # of each node; without it, each would take half of the machine
     AIS_CLUSTER_SECRET_FILE: /run/secrets/cluster-secret
     AIS_ROOT_ACCESS_KEY_FILE: /run/secrets/root-access-key
     AIS_ROOT_SECRET_KEY_FILE: /run/secrets/root-secret-key
