@@ -134,7 +134,16 @@ func runDev(ctx context.Context, s Surroundings, o devOptions) error {
 	}
 	defer lock.Close()
 	held, path := nodesIn(dir), filepath.Join(dir, "env")
+	if o.nodes == 0 {
+		o.nodes = max(plannedNodes(dir), held)
+	}
 	if err := o.continueFrom(dir, held, lastPort(path)); err != nil {
+		return err
+	}
+	if err := checkDevPorts(ctx, dir, held, o); err != nil {
+		return err
+	}
+	if err := planNodes(dir, o.nodes); err != nil {
 		return err
 	}
 	if o.mountpaths == 0 {
