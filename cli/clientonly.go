@@ -54,6 +54,10 @@ func forceNewOffline(c *cobra.Command, _ Surroundings, _ string, _ func(question
 	return needsLinux(c.CommandPath() + " --dir")
 }
 
+func resetRoot(c *cobra.Command, _ Surroundings, _ *globals, _ string, _ bool) error {
+	return needsLinux(c.CommandPath())
+}
+
 // linuxOnly returns a command that fails in the same way whatever its arguments are.
 func linuxOnly(name, short string) *cobra.Command {
 	return &cobra.Command{

@@ -17,7 +17,7 @@ func newKey(s Surroundings, g *globals) *cobra.Command {
 		Long: "Manage access keys. Users manage their own keys; other users' keys need a root key or the policy admin.",
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newKeyCreate(s, g), newKeyList(s, g), newKeyRotate(s, g), newKeyToken(s, g), newKeySwitch(s, g, "enable", "Enable access keys", false),
-		newKeySwitch(s, g, "disable", "Disable access keys", true), newKeyRemove(s, g))
+		newKeySwitch(s, g, "disable", "Disable access keys", true), newKeyRemove(s, g), newKeyResetRoot(s, g))
 	return c
 }
 

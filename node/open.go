@@ -156,6 +156,7 @@ func (n *node) openCluster(g *group) error {
 	g.start("deletes of buckets", leavePhase, n.deletes().Own)
 	g.start("snapshots of buckets", leavePhase, n.snapshots.Run)
 	g.start("keys", controlPhase, n.keys.Run)
+	n.startRootReset(g)
 	return nil
 }
 

@@ -27,5 +27,5 @@ func warnOfIgnoredRootKey(cfg *Config, v *control.View, ring *keyring.Ring, log 
 		cause = "the cluster has another secret key for it, which stays valid"
 	}
 	log.Warn("the configured root key is ignored: it counts only when the cluster is created", "access_key", cfg.RootAccessKey, "cause", cause,
-		"hint", "rotate the key with 'ais key create root' and 'ais key rm', then update or remove root-access-key and root-secret-key")
+		"hint", "rotate the key with 'ais key create root' and 'ais key rm', or a lost one with 'ais key reset-root'; then update or remove root-access-key and root-secret-key")
 }

@@ -128,6 +128,7 @@ var Floors = []Package{
 	{Path: "internal/testing/nodetest", Floor: 4, Siblings: []string{"control", "transport", "internal/cluster/nodestate", "internal/cluster/nodenet"}, Says: "A cluster in memory for the tests of a node's parts."},
 	{Path: "internal/testing/jobtest", Floor: 4, Siblings: []string{"control", "internal/testing/nodetest", "xact/job"}, Says: "Runs a kind of job in a test."},
 	{Path: "internal/cluster/upgrade", Floor: 4, Siblings: []string{"control"}, Says: "Decides when the command level of a cluster rises."},
+	{Path: "internal/cluster/rootreset", Floor: 4, Siblings: []string{"control"}, Says: "Replaces the root keys for whoever has a node's directory."},
 	{Path: "internal/cluster/keyring", Floor: 4, Siblings: []string{"control", "internal/cluster/kms"}, Says: "Keeps the keys of a cluster open to its current secret."},
 	{Path: "internal/cluster/kms", Floor: 4, Siblings: []string{"control"}, Says: "The root keys that an external key service wraps."},
 	{Path: "internal/cluster/kms/vault", Floor: 2, Says: "A client of Vault's transit engine."},

@@ -7,6 +7,7 @@
 //	control/                the control log (package raftlog)
 //	tls/                    the node's key and certificates (package authority)
 //	restoring               a sealed copy of the control state, between force-new and the next start
+//	root-key.reset          a request to replace the root keys (package rootreset)
 //	incomplete              JSON: the node at each address of the bootstrap list, until all have joined
 //
 // Each file is replaced whole. A start calls Lock, Guard, Load, Identify, OpenSecret and BeginEpoch, in this order and from

@@ -1,0 +1,51 @@
+package cli
+
+import (
+	"cmp"
+	"os"
+	"os/user"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/access"
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/cluster/nodedir"
+	"github.com/ais/ais/internal/cluster/rootreset"
+)
+
+func resetRoot(_ *cobra.Command, s Surroundings, g *globals, dir string, yes bool) error {
+	record, err := nodedir.ReadRecord(disk.OS(), dir)
+	if err != nil {
+		return err
+	}
+	if record.Node == 0 {
+		return ais.Errorf(ais.NotFound, "no node has run on %s: name the directory that 'ais node' has as --dir", dir)
+	}
+	question := "All root keys of cluster " + record.Cluster.String() + " will stop working when this node next starts."
+	if err := askFor(s, yes, question, "reset-root"); err != nil {
+		return err
+	}
+	by := cmp.Or(s.Getenv("SUDO_USER"), systemUser())
+	if err := nodedir.BecomeOwner(dir, nil); err != nil {
+		return err
+	}
+	r, err := rootreset.Request(disk.OS(), dir, by, time.Now())
+	if err != nil {
+		return err
+	}
+	notice(s.Stderr, "Save the new root key, and restart the node in %s to make it work.", dir)
+	return printNewKey(s, g, &api.AccessKey{AccessKey: r.AccessKey, SecretKey: r.SecretKey, User: access.RootName, Created: r.At})
+}
+
+// systemUser returns the name of this process's user, or else its number.
+func systemUser() string {
+	uid := strconv.Itoa(os.Getuid())
+	if u, err := user.LookupId(uid); err == nil {
+		return u.Username
+	}
+	return uid
+}
