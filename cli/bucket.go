@@ -21,6 +21,7 @@ func newBucket(s Surroundings, g *globals) *cobra.Command {
 	c.AddCommand(newBucketCreate(s, g), newBucketList(s, g), newBucketProps(s, g), newBucketRemove(s, g))
 	c.AddCommand(newBucketSnapshot(s, g), newBucketSnapshots(s, g), newBucketRollback(s, g))
 	c.AddCommand(newBucketAllow(s, g), newBucketRevoke(s, g), newBucketGrants(s, g))
+	c.AddCommand(newBucketPublic(s, g), newBucketPrivate(s, g), newBucketExpire(s, g))
 	return c
 }
 

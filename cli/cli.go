@@ -80,11 +80,13 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 		newList(s, g), newPut(s, g), newGet(s, g), newCopy(s, g), newMove(s, g), newRemove(s, g),
 		newStat(s, g), newCat(s, g), newFind(s, g), newPresign(s, g), newSync(s, g))
 	addGroup(root, groupBuckets,
-		newBucket(s, g), newDiskUsage(s, g), newChanges(s, g), newArchive(s, g), newRemotes(s, g), newBlock(s, g))
+		newBucket(s, g), shortForm("mb", "bucket create", newBucketCreate(s, g)), shortForm("rb", "bucket rm", newBucketRemove(s, g)),
+		newDiskUsage(s, g), newChanges(s, g), newArchive(s, g), newRemotes(s, g), newBlock(s, g))
 	addGroup(root, groupAccess, newUser(s, g), newKey(s, g), newPolicy(s, g), newIdentity(s, g))
 	addGroup(root, groupCluster,
 		newNode(s), newShow(s, g), newTop(s, g), newConfig(s, g), newApply(s, g), newExportManifest(s, g),
-		newCluster(s, g), newStorage(s, g), newVolume(s, g), newAudit(s, g))
+		newCluster(s, g), newStorage(s, g), newVolume(s, g), newAudit(s, g),
+		shortForm("status", "show cluster", newShowCluster(s, g)))
 	addGroup(root, groupJobs, newStart(s, g), newStop(s, g), newWait(s, g), newAdvanced(s, g))
 	addGroup(root, groupTesting, newBench(s, g), newSim(s), newThrash(s, g))
 	root.SetHelpCommandGroupID(groupSetup)

@@ -197,6 +197,7 @@ var Floors = []Package{
 	{Path: "internal/faultfs", Floor: 7, Says: "A mounted filesystem that fails on command."},
 	{Path: "internal/mutants", Floor: 7, Says: "Takes rules out of the code to see that a test notices."},
 	{Path: "cli/internal/manifest", Floor: 6, Says: "Brings the settings of a cluster to what a YAML file says."},
+	{Path: "cli/internal/bucketrules", Floor: 6, Says: "Edits the simple rules in the documents of a bucket."},
 	{Path: "cli/internal/bugreport", Floor: 6, Says: "Collects the state of a cluster into one archive without secrets."},
 	{Path: "cli/internal/minioargs", Floor: 2, Says: "The syntax of MinIO's command line."},
 	{Path: "cli/internal/minioserver", Floor: 6, Says: "Translates the settings of a MinIO server into those of a node."},
