@@ -156,6 +156,13 @@ func (c *container) exec(command ...string) (string, error) {
 	return p.output(), nil
 }
 
+func (c *container) mustRun(args ...string) string {
+	c.t.Helper()
+	out, err := c.exec(append([]string{"ais"}, args...)...)
+	succeed(c.t, err)
+	return out
+}
+
 func (c *container) start() {
 	c.t.Helper()
 	p := c.spawn(c.command)

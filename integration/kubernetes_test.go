@@ -65,13 +65,6 @@ func startWithRelease(t *testing.T, commit string) (*kubernetes, string) {
 	return startKubernetes(t, map[string]*image{"released": released, "new": readImage(t)}), filepath.Join(source, "deploy/helm/ais")
 }
 
-func (c *container) mustRun(args ...string) string {
-	c.t.Helper()
-	out, err := c.exec(append([]string{"ais"}, args...)...)
-	succeed(c.t, err)
-	return out
-}
-
 func (c *container) showCluster() (cluster api.Cluster) {
 	c.t.Helper()
 	succeed(c.t, json.Unmarshal([]byte(c.mustRun("show", "cluster", "--json")), &cluster))
