@@ -87,9 +87,9 @@ func runBuildStage(t *testing.T, build stage) string {
 func (im *image) installBase(t *testing.T) {
 	succeed(t, os.Chmod(im.root, 0o755))
 	stdoutOf(t, "install", "-D", "-m", "755", requireProgram(t, "busybox"), filepath.Join(im.root, "usr/bin/busybox"))
-	symlink(t, "usr/bin", filepath.Join(im.root, "bin"))
+	succeed(t, os.Symlink("usr/bin", filepath.Join(im.root, "bin")))
 	for _, name := range []string{"sh", "wget", "mkdir", "cat", "sleep"} {
-		symlink(t, "busybox", filepath.Join(im.root, "usr/bin", name))
+		succeed(t, os.Symlink("busybox", filepath.Join(im.root, "usr/bin", name)))
 	}
 }
 
