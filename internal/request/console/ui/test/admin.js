@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { button, fill, goTo, open, region, see, submit, topDialog } from "./browser.js";
-import { createBucket, keysOf, put, rest, s3 } from "./cluster.js";
+import { ais, createBucket, endpoint, keysOf, put, rest, s3 } from "./cluster.js";
 
 test("jobs are started and followed, and a failure shows its reason", async (t) => {
   await createBucket("work");
@@ -73,6 +73,30 @@ test("policies, users and keys are managed", async (t) => {
   await button(page, "Remove ada").click();
   await submit(page, {}, "ada");
   await assert.rejects(rest("GET", "/users/ada"), /NotFound/);
+});
+
+test("a new user gets a bucket in one step, and sees the endpoint", async (t) => {
+  await createBucket("existing");
+  const page = await open(t, "access");
+  for (const [Name, Bucket] of [
+    ["nina", "of-nina"],
+    ["omar", "existing"],
+  ]) {
+    await button(page, "Create a user").click();
+    await see(topDialog(page), "Read all buckets");
+    await submit(page, { Name, Bucket, ownbuckets: false });
+    assert.equal(await topDialog(page).getByLabel("Endpoint").inputValue(), endpoint);
+    assert.equal(await topDialog(page).getByLabel("Bucket").inputValue(), Bucket);
+    await button(page, "Done").click();
+    await ais(["policy", "check", Name, "PutObject", `${Bucket}/a`]);
+  }
+  assert.equal((await rest("GET", "/buckets/of-nina")).owner_name, "nina");
+  assert.equal((await rest("GET", "/buckets/existing")).owner_name, "root");
+
+  await button(page, "Create a user").click();
+  await submit(page, { Name: "pia", Bucket: "two..dots" });
+  await see(topDialog(page), "pia has no access to two..dots yet");
+  assert.equal((await topDialog(page).getByLabel("Secret key").inputValue()).length, 40);
 });
 
 test("a setting is validated, changed and reset", async (t) => {

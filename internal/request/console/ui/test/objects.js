@@ -52,6 +52,21 @@ test("a cancelled upload leaves no parts, and a refused one says why", async (t)
   await see(region(page, "Uploads"), /too long/i);
 });
 
+test("a public object has a permanent link", async (t) => {
+  await createBucket("gallery");
+  await put("gallery", "a b#1.txt", "shown");
+  const page = await open(t, "objects/gallery");
+  await button(page, "a b#1.txt").click();
+  await button(page, "Share").click();
+  await see(topDialog(page), "This object is private.");
+  await button(topDialog(page), "Close").click();
+  await ais(["bucket", "public", "gallery"]);
+  await button(page, "Share").click();
+  const link = await page.getByLabel("Permanent link").inputValue();
+  assert.equal(new URL(link).search, "");
+  assert.equal(await (await fetch(link)).text(), "shown");
+});
+
 test("an object is shared, tagged, deleted and restored", async (t) => {
   await createBucket("docs", { versioning: "enabled" });
   await put("docs", "report.txt", "first");

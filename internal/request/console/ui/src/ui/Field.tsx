@@ -81,7 +81,7 @@ export const Select = ({ label, help, options, initial, onChoose, ...rest }: Lab
 
 type CheckProps = Pick<
   InputHTMLAttributes<HTMLInputElement>,
-  "name" | "value" | "required" | "checked" | "defaultChecked" | "onChange"
+  "name" | "value" | "required" | "checked" | "defaultChecked" | "onChange" | "aria-label"
 >;
 
 export const Check = ({ label, help, ...rest }: Labelled & CheckProps) => (
@@ -94,12 +94,29 @@ export const Check = ({ label, help, ...rest }: Labelled & CheckProps) => (
   </label>
 );
 
+interface ChoicesProps {
+  label: string;
+  name: string;
+  all: string[];
+  chosen: string[];
+  /** What the values mean. */
+  about?: ReadonlyMap<string, string>;
+}
+
 /** Several checkboxes with one name. */
-export const Choices = ({ label, name, all, chosen }: { label: string; name: string; all: string[]; chosen: string[] }) => (
+export const Choices = ({ label, name, all, chosen, about }: ChoicesProps) => (
   <fieldset class="choices">
     <legend>{label}</legend>
     {all.map((value) => (
-      <Check key={value} label={value} name={name} value={value} defaultChecked={chosen.includes(value)} />
+      <Check
+        key={value}
+        label={value}
+        help={about?.get(value)}
+        aria-label={value}
+        name={name}
+        value={value}
+        defaultChecked={chosen.includes(value)}
+      />
     ))}
   </fieldset>
 );

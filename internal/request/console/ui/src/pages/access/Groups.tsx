@@ -5,7 +5,7 @@ import { Choices, Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Empty } from "../../ui/States";
 import { Table } from "../../ui/Table";
-import { nameField, namesOf, unused, type Directory } from "./directory";
+import { nameField, namesOf, policyMeanings, unused, type Directory } from "./directory";
 import { EditButton, Names, RemoveButton } from "./Rows";
 
 export function Groups({ directory }: { directory: Directory }) {
@@ -53,7 +53,13 @@ export const GroupEditor = ({ directory, group }: { directory: Directory; group?
     }
   >
     {!group && <Field {...nameField} />}
-    <Choices label="Policies" name="policies" all={namesOf(directory.policies)} chosen={group?.policies ?? []} />
+    <Choices
+      label="Policies"
+      name="policies"
+      all={namesOf(directory.policies)}
+      about={policyMeanings}
+      chosen={group?.policies ?? []}
+    />
     <p class="muted">To add a member, edit the user.</p>
   </FormDialog>
 );

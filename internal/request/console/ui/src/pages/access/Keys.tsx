@@ -195,13 +195,26 @@ export function CreateKey({ directory }: { directory: Directory }) {
   );
 }
 
-export function NewSecret({ user, access_key, secret_key = "" }: Pick<Key, "user" | "access_key" | "secret_key">) {
+interface SecretProps extends Pick<Key, "user" | "access_key" | "secret_key"> {
+  /** The bucket that the user was given. */
+  bucket?: string;
+  problem?: string;
+}
+
+export function NewSecret({ user, access_key, secret_key = "", bucket, problem }: SecretProps) {
   const close = useClose();
   return (
     <Modal title={`New access key of ${user}`} onClose={close}>
       <Notice tone="warn">Copy the secret key now. It cannot be shown again.</Notice>
+      {problem && <Notice tone="bad">{problem}</Notice>}
       <CopyField label="Access key" value={access_key} />
       <CopyField label="Secret key" value={secret_key} />
+      <CopyField
+        label="Endpoint"
+        value={location.origin}
+        help={`For S3 clients, with path-style addresses and the region ${session.value?.temporary.region}.`}
+      />
+      {bucket && <CopyField label="Bucket" value={bucket} />}
       <div class="form-actions">
         <Button kind="primary" onClick={close}>
           Done

@@ -1,5 +1,6 @@
 import { Ban, CirclePlay } from "lucide-preact";
 import { may } from "../../api/caller";
+import { hasStatus } from "../../api/errors";
 import { change, v1 } from "../../api/rest";
 import { session } from "../../api/session";
 import type { Schema } from "../../api/types";
@@ -12,7 +13,8 @@ import { FormDialog } from "../../ui/FormDialog";
 import { describeQuota } from "../../ui/Limit";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
-import { nameField, namesOf, type Directory } from "./directory";
+import { bucketName } from "../buckets/CreateBucket";
+import { nameField, namesOf, policyMeanings, type Directory } from "./directory";
 import { NewSecret } from "./Keys";
 import { EditButton, Names, RemoveButton } from "./Rows";
 import { UserDetail } from "./UserDetail";
@@ -104,6 +106,17 @@ function ToggleButton({ user: { name, disabled } }: { user: Schema["User"] }) {
   return <IconButton icon={disabled ? CirclePlay : Ban} label={`${verb} ${name}`} onClick={() => openDialog(dialog)} />;
 }
 
+/** Makes a user the owner of a new bucket, or lets them read and write one that exists. */
+async function giveBucket(user: string, name: string) {
+  try {
+    await change("POST", v1`/buckets`, { name });
+  } catch (error) {
+    if (!hasStatus(error, 409)) throw error;
+    return change("POST", v1`/buckets/${name}/grants`, { user, read: true, write: true });
+  }
+  return change("PATCH", v1`/buckets/${name}`, { owner: user });
+}
+
 export function UserEditor({ directory, user }: { directory: Directory; user?: Schema["User"] }) {
   async function save(form: Values) {
     const fields = {
@@ -117,7 +130,15 @@ export function UserEditor({ directory, user }: { directory: Directory; user?: S
       return change("PATCH", v1`/users/${user.name}`, { ...fields, ...quota });
     }
     const result = await change<Schema["UserCreated"]>("POST", v1`/users`, { name: form.text("name"), ...fields });
-    openDialog(<NewSecret {...result.data} user={result.data.name} />);
+    const shown = { ...result.data, user: result.data.name };
+    const bucket = form.text("bucket");
+    try {
+      if (bucket) result.warnings.push(...(await giveBucket(shown.user, bucket)).warnings);
+      openDialog(<NewSecret {...shown} bucket={bucket} />);
+    } catch (error) {
+      // The user exists by now, and this is the only time that their secret key can be shown.
+      openDialog(<NewSecret {...shown} problem={`${shown.user} has no access to ${bucket} yet: ${(error as Error).message}`} />);
+    }
     return result;
   }
   return (
@@ -128,6 +149,15 @@ export function UserEditor({ directory, user }: { directory: Directory; user?: S
       onSubmit={save}
     >
       {!user && <Field {...nameField} />}
+      {!user && (
+        <Field
+          label="Bucket"
+          name="bucket"
+          placeholder="Optional"
+          {...bucketName}
+          help="A new bucket is created, and belongs to the user. In an existing one, they may read, write and delete objects."
+        />
+      )}
       <div class="pair">
         <Field label="Display name" name="display" placeholder="Optional" defaultValue={user?.display_name} />
         <Field label="Email" name="email" type="email" placeholder="Optional" defaultValue={user?.email} />
@@ -151,7 +181,13 @@ export function UserEditor({ directory, user }: { directory: Directory; user?: S
           />
         </div>
       )}
-      <Choices label="Policies" name="policies" all={namesOf(directory.policies)} chosen={user?.policies ?? ["ownbuckets"]} />
+      <Choices
+        label="Policies"
+        name="policies"
+        all={namesOf(directory.policies)}
+        about={policyMeanings}
+        chosen={user?.policies ?? ["ownbuckets"]}
+      />
       {directory.groups.length > 0 && (
         <Choices label="Groups" name="groups" all={namesOf(directory.groups)} chosen={user?.groups ?? []} />
       )}

@@ -22,6 +22,19 @@ export type Directory = Awaited<ReturnType<typeof loadDirectory>>;
 
 export const namesOf = (list: { name: string }[]) => list.map(({ name }) => name);
 
+/** What the built-in policies allow. */
+export const policyMeanings = new Map([
+  ["ownbuckets", "Create buckets of their own"],
+  ["readonly", "Read all buckets"],
+  ["writeonly", "Write to all buckets"],
+  ["readwrite", "Read and write all buckets"],
+  ["aws:AmazonS3ReadOnlyAccess", "The same as readonly"],
+  ["aws:AmazonS3FullAccess", "The same as readwrite"],
+  ["monitor", "View the cluster"],
+  ["operator", "Manage nodes, disks and jobs"],
+  ["admin", "Everything but root keys"],
+]);
+
 const rule = "Letters, digits and any of - _ . @ + = ,";
 
 /** The field for the name of a user, group or policy. */

@@ -7,6 +7,9 @@ import { PolicyField } from "./Redundancy";
 
 const nameRule = "3 to 63 lower-case letters, digits, dots and hyphens. It starts and ends with a letter or digit.";
 
+/** The rule for a field that takes the name of a bucket. */
+export const bucketName = { pattern: "[a-z0-9][a-z0-9.\\-]{1,61}[a-z0-9]", title: nameRule };
+
 async function create(form: Values) {
   const result = await change("POST", v1`/buckets`, { name: form.text("name"), policy: form.text("policy") });
   navigate(href("buckets", form.text("name")));
@@ -15,7 +18,7 @@ async function create(form: Values) {
 
 export const CreateBucket = () => (
   <FormDialog title="Create a bucket" submit="Create" done="The bucket was created." onSubmit={create}>
-    <Field label="Name" name="name" required pattern="[a-z0-9][a-z0-9.\-]{1,61}[a-z0-9]" title={nameRule} help={nameRule} />
+    <Field label="Name" name="name" required {...bucketName} help={nameRule} />
     <PolicyField current="" />
   </FormDialog>
 );

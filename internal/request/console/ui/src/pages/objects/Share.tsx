@@ -1,10 +1,12 @@
 import { useState } from "preact/hooks";
+import { hasStatus } from "../../api/errors";
 import type { ObjectRef } from "../../api/objects";
 import { objectPath } from "../../api/s3";
 import { liveSession, session, verify } from "../../api/session";
 import { presignedURL } from "../../api/sigv4";
-import { now } from "../../api/transport";
+import { now, send } from "../../api/transport";
 import { dateTime } from "../../lib/format";
+import { useQuery } from "../../lib/query";
 import { CopyField } from "../../ui/CopyField";
 import { Modal, useClose } from "../../ui/Dialog";
 import { Select } from "../../ui/Field";
@@ -16,6 +18,26 @@ const lifetimes: [seconds: number, label: string][] = [
   [86_400, "1 day"],
   [7 * 86_400, "7 days"],
 ];
+
+/** Shows the plain address of an object if a request without credentials can read it, whatever policy or ACL allows that. */
+function PermanentLink({ object }: { object: ObjectRef }) {
+  const query = useQuery(object.key, async (signal) => {
+    const path = objectPath(object.bucket, object.key);
+    await send({ method: "HEAD", path, signal });
+    return location.origin + path;
+  });
+  if (query.data)
+    return (
+      <CopyField
+        label="Permanent link"
+        value={query.data}
+        help="This object is public. The link works for as long as it stays so."
+      />
+    );
+  return hasStatus(query.error, 403) ? (
+    <p class="muted small">This object is private. A public one also has a permanent link.</p>
+  ) : null;
+}
 
 export function Share({ object }: { object: ObjectRef }) {
   const { accessKey, expires } = session.value!;
@@ -58,6 +80,7 @@ export function Share({ object }: { object: ObjectRef }) {
           )}
         </Form>
       )}
+      <PermanentLink object={object} />
     </Modal>
   );
 }
