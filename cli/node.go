@@ -55,7 +55,7 @@ the runtime's limit, and lowers a budget that is above it.`,
 			if err != nil {
 				return usageError{err}
 			}
-			signal.Ignore(syscall.SIGHUP) // tools send it to ask for a reload, which a node does by itself
+			ignoreHangup()
 			limitMemory(s, &cfg)
 			err = node.Run(c.Context(), cfg, node.Surroundings{
 				Log: newLogger(s.Stderr, cfg), Announce: s.Stdout, Version: thisBuild().Version})
@@ -68,6 +68,9 @@ the runtime's limit, and lowers a budget that is above it.`,
 	nodeFlags(c)
 	return c
 }
+
+// ignoreHangup keeps SIGHUP from ending a node. Tools send it to have certificates reloaded, which a node does by itself.
+func ignoreHangup() { signal.Ignore(syscall.SIGHUP) }
 
 // nodeFlags gives a command a flag for each setting of a node, and one for the file.
 func nodeFlags(c *cobra.Command) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"os/user"
+	"path/filepath"
 	"strconv"
 	"time"
 
@@ -12,18 +13,23 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cli/internal/minioserver"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/nodedir"
 	"github.com/ais/ais/internal/cluster/rootreset"
 )
 
 func resetRoot(_ *cobra.Command, s Surroundings, g *globals, dir string, yes bool) error {
+	state := filepath.Join(dir, minioserver.StateFolder)
+	if _, err := os.Stat(state); err == nil {
+		dir = state
+	}
 	record, err := nodedir.ReadRecord(disk.OS(), dir)
 	if err != nil {
 		return err
 	}
 	if record.Node == 0 {
-		return ais.Errorf(ais.NotFound, "no node has run on %s: name the directory that 'ais node' has as --dir", dir)
+		return ais.Errorf(ais.NotFound, "no node has run on %s: name the directory of 'ais server', or the --dir of 'ais node'", dir)
 	}
 	question := "All root keys of cluster " + record.Cluster.String() + " will stop working when this node next starts."
 	if err := askFor(s, yes, question, "reset-root"); err != nil {
@@ -37,7 +43,7 @@ func resetRoot(_ *cobra.Command, s Surroundings, g *globals, dir string, yes boo
 	if err != nil {
 		return err
 	}
-	notice(s.Stderr, "Save the new root key, and restart the node in %s to make it work.", dir)
+	notice(s.Stderr, "Save the new root key, and restart the node to make it work. To cancel, delete %s.", rootreset.File(dir))
 	return printNewKey(s, g, &api.AccessKey{AccessKey: r.AccessKey, SecretKey: r.SecretKey, User: access.RootName, Created: r.At})
 }
 

@@ -73,6 +73,7 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	if err := os.MkdirAll(server.Dir, 0o777); err != nil {
 		return err
 	}
+	ignoreHangup()
 	limitMemory(s, &cfg)
 	log := newServerLogger(s.Stderr, cfg, in.Flags["anonymous"] == "true")
 	for _, ignored := range server.Ignored {

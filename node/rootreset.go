@@ -17,5 +17,8 @@ func (n *node) startRootReset(g *group) {
 		return
 	}
 	a := &rootreset.Applier{FS: n.machine.FS, Dir: n.cfg.Dir, Node: n.dir.Record.Node, State: n.replica, Audit: n.observer.Audit, Log: n.log}
+	if plan := n.surroundings.Plan; plan != nil {
+		a.Keep = plan.AccessKey
+	}
 	g.start("reset of the root key", leavePhase, func(ctx context.Context) error { return a.Run(ctx, request) })
 }

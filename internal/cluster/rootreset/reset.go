@@ -72,6 +72,7 @@ type Applier struct {
 	FS    disk.FS
 	Dir   string
 	Node  ais.NodeID
+	Keep  string // an access key that is not removed, because every start sets it
 	State control.Proposer
 	Audit *auditlog.Log
 	Log   *slog.Logger
@@ -110,7 +111,7 @@ func (a *Applier) replaceKeys(ctx context.Context, r *Reset) (removed []string, 
 		return nil, err
 	}
 	for _, k := range a.State.View().Keys() {
-		if !k.Root || k.AccessKey == r.AccessKey {
+		if !k.Root || k.AccessKey == r.AccessKey || k.AccessKey == a.Keep {
 			continue
 		}
 		if _, _, err := a.State.Propose(ctx, control.KeyDelete{AccessKey: k.AccessKey}); err != nil && !ais.IsKind(err, ais.NotFound) {
