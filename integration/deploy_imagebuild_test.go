@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,6 +55,17 @@ func readImage(t *testing.T) *image {
 	return im
 }
 
+// readTarget builds a named stage, as docker build does with --target.
+func readTarget(t *testing.T, name string) *image {
+	t.Helper()
+	stages := readStages(t)
+	i := slices.IndexFunc(stages, func(s stage) bool { return strings.HasSuffix(s.from, " AS "+name) })
+	if i < 0 {
+		t.Fatalf("the Dockerfile has no target %s", name)
+	}
+	return buildImage(t, stages[0], stages[i])
+}
+
 func buildImage(t *testing.T, build, final stage) *image {
 	t.Helper()
 	prereq.Root(t, "to give the image's files their owners")
@@ -88,9 +100,19 @@ func (im *image) installBase(t *testing.T) {
 	succeed(t, os.Chmod(im.root, 0o755))
 	stdoutOf(t, "install", "-D", "-m", "755", requireProgram(t, "busybox"), filepath.Join(im.root, "usr/bin/busybox"))
 	succeed(t, os.Symlink("usr/bin", filepath.Join(im.root, "bin")))
-	for _, name := range []string{"sh", "wget", "mkdir", "cat", "sleep"} {
+	stdoutOf(t, "install", "-d", "-m", "1777", filepath.Join(im.root, "tmp"))
+	stdoutOf(t, "install", "-D", "-m", "666", os.DevNull, filepath.Join(im.root, os.DevNull)) // a plain file will do
+	for _, name := range []string{"sh", "wget", "mkdir", "cat", "sleep", "id", "printenv", "sed", "timeout"} {
 		succeed(t, os.Symlink("busybox", filepath.Join(im.root, "usr/bin", name)))
 	}
+}
+
+// installProgram copies a program of the host with its libraries. It stands in for Alpine's package.
+func (im *image) installProgram(t *testing.T, name string) {
+	path := requireProgram(t, name)
+	stdoutOf(t, "install", "-m", "755", path, filepath.Join(im.root, "usr/bin"))
+	libraries := regexp.MustCompile(`/\S+`).FindAllString(stdoutOf(t, "ldd", path), -1)
+	stdoutOf(t, "cp", append([]string{"--parents", "--dereference", "--target-directory", im.root}, libraries...)...)
 }
 
 // apply carries out one instruction. built is the root of the build stage.
@@ -115,6 +137,10 @@ func (im *image) apply(t *testing.T, built, line string) error {
 		stdoutOf(t, "mkdir", "-p", filepath.Join(im.root, rest))
 	case instruction == "COPY" && len(fields) == 3 && fields[0] == "--from=build":
 		im.copyIn(t, filepath.Join(built, fields[1]), fields[2])
+	case strings.HasPrefix(line, "RUN apk add --no-cache "):
+		for _, name := range fields[3:] {
+			im.installProgram(t, name)
+		}
 	case instruction == "EXPOSE":
 	default:
 		return fmt.Errorf("the test does not model this form of %s", instruction)
