@@ -102,7 +102,7 @@ func (im *image) installBase(t *testing.T) {
 	succeed(t, os.Symlink("usr/bin", filepath.Join(im.root, "bin")))
 	stdoutOf(t, "install", "-d", "-m", "1777", filepath.Join(im.root, "tmp"))
 	stdoutOf(t, "install", "-D", "-m", "666", os.DevNull, filepath.Join(im.root, os.DevNull)) // a plain file will do
-	for _, name := range []string{"sh", "wget", "mkdir", "cat", "sleep", "id", "printenv", "sed", "timeout"} {
+	for _, name := range []string{"sh", "wget", "mkdir", "cat", "sleep", "id", "env", "sed", "timeout"} {
 		succeed(t, os.Symlink("busybox", filepath.Join(im.root, "usr/bin", name)))
 	}
 }
