@@ -33,8 +33,8 @@ func checkDevPorts(ctx context.Context, dir string, held int, o devOptions) erro
 	for i := range o.nodes {
 		n := layOut(dir, i, o)
 		err := n.Ports.probe(ctx)
-		if held > 1 && errors.Is(err, syscall.EADDRINUSE) {
-			return ais.Errorf(ais.Unavailable, "node%d did not start: %s; the nodes in %s keep their ports, so stop the program that uses this one", i, err.Error(), dir)
+		if busy, ok := errors.AsType[*net.OpError](err); ok && held > 1 && errors.Is(err, syscall.EADDRINUSE) {
+			return ais.Errorf(ais.Unavailable, "node%d did not start: %s is in use; the nodes in %s keep their ports, so stop the program that uses this one", i, busy.Addr, dir)
 		}
 		if err != nil {
 			return ais.Errorf(ais.Unavailable, "node%d did not start: %w", i, err)
