@@ -25,7 +25,7 @@ func TestUsageErrorsNameCauseAndNextStep(t *testing.T) {
 		"buckte create b --policy ec=4+2":       "did you mean 'ais bucket'?",
 		"bucket list":                           "did you mean 'ais bucket ls'?",
 		"decommission n":                        "did you mean 'ais cluster decommission'?",
-		"key frobnicate":                        "use one of create, disable, enable, ls, rm",
+		"key frobnicate":                        "use one of create, disable, enable, ls, reset-root, rm",
 		"completion bsh":                        "did you mean 'ais completion bash'?",
 		"wait x --timout 1s":                    "unknown flag: --timout: did you mean --timeout?",
 		"bucket ls -json":                       "did you mean --json?",
