@@ -180,6 +180,9 @@ func (l *life) resume() error {
 	return errors.Join(l.s.finishRecovery(), l.s.removeRetired())
 }
 
+// checkLate is the last pass of the late checks, which a store makes by itself some seconds after its start.
+func (l *life) checkLate() { l.s.checkVolumes(l.ctx, true) }
+
 // upkeep is one round of the keeper.
 func (l *life) upkeep() error {
 	last := time.Now()

@@ -347,6 +347,9 @@ func (o *ordeal) boot(rebuild bool, ends Ends) error {
 		o.fellShort = true
 	}
 	o.start()
+	if slices.ContainsFunc(o.injuries, func(x injury) bool { return x.kind == badSector && x.from == 0 }) {
+		o.checkLate() // until then, a header that cannot be read only makes its volume unavailable
+	}
 	return errors.Join(o.resume(), o.wantNoFalseReport())
 }
 
