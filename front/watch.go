@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // waitKind is what a connection's goroutine is blocked on.
@@ -38,13 +40,12 @@ type watchState struct {
 // sees bytes that leave by sendfile, by what the client has acknowledged.
 func (s *Server) watchConns(ctx context.Context) {
 	least := min(s.config.HeaderTimeout, s.config.IdleTimeout, s.config.BodyTimeout, s.config.WriteTimeout)
-	ticker := time.NewTicker(min(max(least/8, 5*time.Millisecond), time.Second))
-	defer ticker.Stop()
+	period := min(max(least/8, 5*time.Millisecond), time.Second)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case now := <-ticker.C:
+		case now := <-flow.Tick(period):
 			s.mu.Lock()
 			for c := range s.conns {
 				s.look(c, now)

@@ -136,7 +136,7 @@ func (s *Sender) Run(ctx context.Context) {
 				workers[d] = background(ctx, w.run)
 			}
 		}
-		if flow.Sleep(ctx, lookEvery) != nil {
+		if !flow.Poll(ctx, lookEvery) {
 			break
 		}
 	}

@@ -27,7 +27,7 @@ func (t *Target) incomplete(mounts []*mount, copies int) bool {
 func (t *Target) runLostShards(ctx context.Context) {
 	for t.opt.SetGone != nil && ctx.Err() == nil {
 		t.relinker.Step(ctx)
-		_ = flow.Sleep(ctx, shardsAgain)
+		flow.Poll(ctx, shardsAgain)
 	}
 }
 

@@ -181,8 +181,6 @@ const (
 // runDropper is the dropper's goroutine: it takes the rows of slots that were given up out of the index, a few
 // at a time.
 func (s *Store) runDropper(ctx context.Context) {
-	tick := time.NewTicker(dropTick)
-	defer tick.Stop()
 	for {
 		for s.drops.left.Load() > 0 && ctx.Err() == nil && s.broken() == nil {
 			var err error
@@ -199,7 +197,7 @@ func (s *Store) runDropper(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-flow.Tick(dropTick):
 		case <-s.drops.wake:
 		}
 	}

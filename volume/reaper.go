@@ -4,16 +4,14 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // runReaper is the reaper's goroutine: it takes the extents of dead entries out of the index, a few at
 // a time, once nobody reads them.
 func (s *Store) runReaper(ctx context.Context) {
-	tick := time.NewTicker(vacuumTick)
-	defer tick.Stop()
 	for {
 		if err := s.reap(ctx); err != nil && ctx.Err() == nil && s.broken() == nil {
 			s.opt.Logger.Error("cannot remove dead extents", "mountpath", s.opt.Mountpath, "err", err)
@@ -21,7 +19,7 @@ func (s *Store) runReaper(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-flow.Tick(vacuumTick):
 		case <-s.reaperWake:
 		}
 	}

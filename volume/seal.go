@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -24,8 +25,6 @@ const trimEvery = 10 * time.Second
 // runKeeper is the keeper's goroutine: it seals full volumes, flushes the index in time, writes the
 // list of volumes, and finishes what recovery left to be written.
 func (s *Store) runKeeper(ctx context.Context) {
-	tick := time.NewTicker(keeperTick)
-	defer tick.Stop()
 	if err := s.finishRecovery(); err != nil {
 		s.opt.Logger.Error("cannot finish recovery", "mountpath", s.opt.Mountpath, "err", err)
 	}
@@ -43,7 +42,7 @@ func (s *Store) runKeeper(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-flow.Tick(keeperTick):
 		case <-s.keeperWake:
 		}
 	}

@@ -3,8 +3,8 @@ package volume
 import (
 	"context"
 	"sync/atomic"
-	"time"
 
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/internal/storage/space"
 )
@@ -78,13 +78,11 @@ func (a *storeSpace) tend() error {
 
 // run tends the account. It is not the keeper's work, because the keeper may be waiting for space.
 func (a *storeSpace) run(ctx context.Context) {
-	tick := time.NewTicker(keeperTick)
-	defer tick.Stop()
 	for failed := false; ; {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-flow.Tick(keeperTick):
 		}
 		err := a.tend()
 		if err == nil && a.s.opt.Space != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
@@ -55,8 +56,6 @@ const uploadKept = 24 * 60 * 60 * 1000
 
 // runVacuum is the vacuum's goroutine.
 func (s *Store) runVacuum(ctx context.Context) {
-	tick := time.NewTicker(vacuumTick)
-	defer tick.Stop()
 	s.cold.tidied = time.Now()
 	for ctx.Err() == nil {
 		err := errors.Join(s.removeRetired(), s.removeLetGo(), s.cold.tend(ctx, s))
@@ -79,7 +78,7 @@ func (s *Store) runVacuum(ctx context.Context) {
 		case o := <-s.orders:
 			o.done <- s.obey(ctx, o)
 		case <-s.cold.wake:
-		case <-tick.C:
+		case <-flow.Tick(vacuumTick):
 		}
 	}
 }

@@ -34,7 +34,7 @@ func marks(b *ais.Bucket) (high, low int64) {
 // watchLimits runs on the primary, and starts a job for each bucket that exceeds its limit.
 func (e *evictor) watchLimits(ctx context.Context, env *job.Env) {
 	retries := map[ais.BucketID]time.Time{}
-	for flow.Sleep(ctx, measureEvery) == nil {
+	for flow.Poll(ctx, measureEvery) {
 		view, now := env.State.View(), time.Now()
 		var limited []*ais.Bucket
 		busy := evicting(view, now)

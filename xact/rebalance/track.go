@@ -31,8 +31,6 @@ type tracker struct {
 
 func (n Needs) track(ctx context.Context, env *job.Env) {
 	t := &tracker{Needs: n, env: env}
-	tick := time.NewTicker(pollEvery)
-	defer tick.Stop()
 	for polled := false; ctx.Err() == nil; {
 		changed, v := env.State.Changed(), env.State.View()
 		c, busy := t.next(ctx, v, polled)
@@ -46,7 +44,7 @@ func (n Needs) track(ctx context.Context, env *job.Env) {
 		}
 		var poll <-chan time.Time
 		if busy {
-			poll = tick.C
+			poll = flow.Tick(pollEvery)
 		}
 		select {
 		case <-changed:

@@ -13,7 +13,7 @@ const watchEvery = 2 * time.Second
 
 // watch runs on the primary until ctx ends.
 func (n Needs) watch(ctx context.Context, env *job.Env) {
-	for flow.Sleep(ctx, watchEvery) == nil {
+	for flow.Poll(ctx, watchEvery) {
 		eraseExpired(ctx, env, n.Time.Earliest())
 	}
 }

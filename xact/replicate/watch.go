@@ -28,7 +28,7 @@ func (n Needs) watchAll(ctx context.Context, env *job.Env) {
 	var destinations sync.WaitGroup // apart, because a remote can hang
 	defer destinations.Wait()
 	destinations.Go(func() { n.watchDestinations(ctx, env) })
-	for flow.Sleep(ctx, watchEvery) == nil {
+	for flow.Poll(ctx, watchEvery) {
 		for _, id := range slices.Sorted(maps.Keys(env.State.View().Replications())) {
 			if err := n.watch(ctx, env, id); err != nil {
 				env.Log.Debug("a replication is not marked as due yet", "bucket", id, "err", err)

@@ -95,7 +95,7 @@ const generationEvery = 500 * time.Millisecond
 // FollowGeneration watches for a newer generation, and stops the node if there is one: it must not go on
 // with the state of the old. It starts again as one that joins.
 func (m *Member) FollowGeneration(ctx context.Context) error {
-	for flow.Sleep(ctx, generationEvery) == nil {
+	for flow.Poll(ctx, generationEvery) {
 		s := m.Replica.Status()
 		if s.Newer <= s.Generation {
 			continue

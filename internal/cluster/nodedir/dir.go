@@ -122,7 +122,7 @@ func (d *Dir) Tend(ctx context.Context) error {
 		if err != nil && !failed {
 			d.Log.Warn("cannot set space aside in the node's directory", "err", err)
 		}
-		if failed = err != nil; flow.Sleep(ctx, time.Second) != nil {
+		if failed = err != nil; !flow.Poll(ctx, time.Second) {
 			return nil
 		}
 	}

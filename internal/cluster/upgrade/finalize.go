@@ -52,7 +52,7 @@ const checkEvery = time.Second
 
 // Run works until ctx ends. The primary runs it.
 func (f Finalizer) Run(ctx context.Context) {
-	for flow.Sleep(ctx, checkEvery) == nil {
+	for flow.Poll(ctx, checkEvery) {
 		if err := f.step(ctx); err != nil && ctx.Err() == nil {
 			f.Log.Warn("cannot schedule or finalize the upgrade", "err", err)
 		}

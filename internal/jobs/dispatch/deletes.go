@@ -37,7 +37,7 @@ func (d Deletes) Orphaned(ctx context.Context) {
 
 // Own rolls back the deletes that this node began and could not finish. Every node runs it until ctx ends.
 func (d Deletes) Own(ctx context.Context) error {
-	for flow.Sleep(ctx, deletesEvery) == nil {
+	for flow.Poll(ctx, deletesEvery) {
 		if err := d.Buckets.EndDeletes(ctx); err != nil && ctx.Err() == nil {
 			d.Log.Info("cannot roll back interrupted bucket deletes yet", "err", err)
 		}

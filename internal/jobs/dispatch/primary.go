@@ -37,8 +37,6 @@ func (s *Service) Schedule(ctx context.Context) {
 	scheduler, wake := xact.NewScheduler(s.config.Clock(), api.NewXactionID), make(chan struct{}, 1)
 	p.set(scheduler, wake)
 	defer p.set(nil, nil)
-	tick := time.NewTicker(scheduleEvery)
-	defer tick.Stop()
 	var due []xact.Candidate
 	var searched *control.View
 	var searchedAt time.Time
@@ -63,7 +61,7 @@ func (s *Service) Schedule(ctx context.Context) {
 		select {
 		case <-changed:
 		case <-wake:
-		case <-tick.C:
+		case <-flow.Tick(scheduleEvery):
 		case <-ctx.Done():
 		}
 	}

@@ -31,7 +31,7 @@ func (s Sender) Run(ctx context.Context) {
 	var all sync.WaitGroup
 	defer all.Wait()
 	running := map[string]context.CancelFunc{}
-	for flow.Sleep(ctx, watchEvery) == nil {
+	for flow.Poll(ctx, watchEvery) {
 		v := s.State.View()
 		for name, stop := range running {
 			if _, on := v.SiteLink(name); !on {

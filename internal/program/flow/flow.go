@@ -20,6 +20,18 @@ func Sleep(ctx context.Context, d time.Duration) error {
 	return nil
 }
 
+// Tick returns a channel that receives at the next multiple of a period. Loops that poll with it wake the process
+// together, which costs an idle node far less than a wakeup for each. All nodes tick together too, so it is not for a loop
+// that always calls other nodes.
+func Tick(period time.Duration) <-chan time.Time {
+	return time.After(period - time.Duration(time.Now().UnixNano())%period)
+}
+
+// Poll waits for a Tick. It reports false if ctx ends first.
+func Poll(ctx context.Context, period time.Duration) bool {
+	return Wait(ctx, Tick(period)) && ctx.Err() == nil
+}
+
 // Wait receives from a channel. It reports false if ctx ends first.
 func Wait[T any](ctx context.Context, c <-chan T) bool {
 	select {

@@ -54,3 +54,19 @@ func TestTheFirstErrorEndsTheOthers(t *testing.T) {
 		t.Errorf("Gather: got %v, want %v", err, broken)
 	}
 }
+
+func TestTicksOfAllPeriodsFallTogether(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		<-time.After(1300 * time.Millisecond)
+		for _, c := range []struct{ period, want time.Duration }{
+			{250 * time.Millisecond, 1500 * time.Millisecond},
+			{time.Second, 2 * time.Second},
+			{time.Second, 3 * time.Second},
+		} {
+			if !Poll(t.Context(), c.period) || time.Since(began) != c.want {
+				t.Errorf("a tick of %v came at %v, want %v", c.period, time.Since(began), c.want)
+			}
+		}
+	})
+}

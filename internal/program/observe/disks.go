@@ -21,7 +21,7 @@ type DiskHistory struct {
 
 // Run samples the counters until ctx ends.
 func (h *DiskHistory) Run(ctx context.Context) error {
-	for flow.Sleep(ctx, sampleEvery) == nil {
+	for flow.Poll(ctx, sampleEvery) {
 		h.sample()
 	}
 	return nil

@@ -28,7 +28,7 @@ func (s *Service) WatchLosses(ctx context.Context, t *target.Target, fsys disk.F
 	if lsn, err := strconv.ParseUint(string(text), 10, 64); err == nil {
 		s.handled.Store(lsn)
 	}
-	for ; ctx.Err() == nil; _ = flow.Sleep(ctx, expireTick) {
+	for ; ctx.Err() == nil; flow.Poll(ctx, expireTick) {
 		handled := ais.LSN(s.handled.Load())
 		slots, last := t.LossesAfter(handled)
 		// A target that is ready has a map of this start, so the node knows every feed that was on before.

@@ -100,7 +100,7 @@ func (s *Service) attempt(ctx context.Context, view *control.View, do func(conte
 
 // Expire advances the state of all feeds until ctx ends. The primary runs it.
 func (s *Service) Expire(ctx context.Context) {
-	for ; ctx.Err() == nil; _ = flow.Sleep(ctx, expireTick) {
+	for ; ctx.Err() == nil; flow.Poll(ctx, expireTick) {
 		view := s.State.View()
 		retention := view.Config().Get(control.FeedRetention).Duration()
 		for _, b := range view.Buckets() {

@@ -167,7 +167,7 @@ func (s *Snapshots) serveDrain(ctx context.Context, _ ais.NodeID, r drainRequest
 // Run ends the freezes that will give no snapshot, until ctx ends. That is always safe: Take then fails.
 func (s *Snapshots) Run(ctx context.Context) error {
 	var thawed ais.ControlIndex // no bucket was frozen at this index
-	for flow.Sleep(ctx, thawEvery) == nil {
+	for flow.Poll(ctx, thawEvery) {
 		view := s.state.View()
 		if view.Index() != thawed && s.thawAbandoned(ctx, view) == 0 {
 			thawed = view.Index()

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/feature"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // outagePeriods is after how many periods without a complete recheck the users of a directory are suspended.
@@ -25,13 +26,11 @@ type schedule struct {
 func (s *Service) Run(ctx context.Context) error {
 	var children sync.WaitGroup
 	defer children.Wait()
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	for schedules := map[string]*schedule{}; ; {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-flow.Tick(time.Second):
 		}
 		kept := map[string]*schedule{}
 		for _, p := range s.config.State.View().Providers() {

@@ -65,7 +65,7 @@ func planShares(all map[string]slotSpace, before map[string]int) mountpath.Share
 
 // RelieveCrowdedDisks has the resilver move slots from a disk that another program fills, and back when it has room.
 func (s *Service) RelieveCrowdedDisks(ctx context.Context, t *target.Target) error {
-	for checks := 0; flow.Sleep(ctx, time.Second) == nil; {
+	for checks := 0; flow.Poll(ctx, time.Second); {
 		all, measured := s.slotSpaces(t)
 		if !measured {
 			continue

@@ -26,7 +26,7 @@ type wear struct {
 // would. The disk stays readable until all its data has moved, so a last copy that cannot be read keeps it in service.
 func (s *Service) DrainFailingDisks(ctx context.Context, t *target.Target) error {
 	var wears map[*mountpath.Path]*wear // a disk that returns is another Path, and is counted anew
-	for flow.Sleep(ctx, failingCheckEvery) == nil {
+	for flow.Poll(ctx, failingCheckEvery) {
 		limit := s.State.Config().Get(control.MountpathIOErrLimit).Int()
 		earlier := wears
 		wears = map[*mountpath.Path]*wear{}

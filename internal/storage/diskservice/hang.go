@@ -52,7 +52,7 @@ func (h *holdUp) step(now time.Time, diskHangs, heldUp bool) bool {
 // after each change of Withdrawn.
 func (s *Service) WatchHangs(ctx context.Context, t *target.Target, changed func()) error {
 	var h holdUp
-	for flow.Sleep(ctx, hangCheckEvery) == nil {
+	for flow.Poll(ctx, hangCheckEvery) {
 		inUse, heldUp := t.Hanging()
 		allHang := s.allHang.Load()
 		unable := h.step(time.Now(), inUse, heldUp) || allHang

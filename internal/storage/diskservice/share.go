@@ -9,14 +9,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
 )
 
 // KeepShare adjusts the node's share of the cluster's data to its disks, until ctx ends.
 func (s *Service) KeepShare(ctx context.Context, t *target.Target) error {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	for {
 		state := s.State.Changed()
 		disks := t.Changed()
@@ -24,7 +23,7 @@ func (s *Service) KeepShare(ctx context.Context, t *target.Target) error {
 		select {
 		case <-state:
 		case <-disks:
-		case <-tick.C:
+		case <-flow.Tick(time.Second):
 		case <-ctx.Done():
 			return nil
 		}

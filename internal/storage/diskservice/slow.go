@@ -43,7 +43,7 @@ func (h *slowness) step(now time.Time, slowsWrites bool) bool {
 // because that can take days and lower the tolerance of coded sets.
 func (s *Service) RelieveSlowDisks(ctx context.Context, t *target.Target) error {
 	histories := map[ais.MountpathID]*slowness{}
-	for flow.Sleep(ctx, time.Second) == nil {
+	for flow.Poll(ctx, time.Second) {
 		for _, p := range s.Disks.Paths() {
 			if histories[p.ID] == nil {
 				histories[p.ID] = &slowness{}

@@ -34,7 +34,7 @@ func (s *Service) otherIsAlive(m *cmap.Map) bool {
 // WatchSpace keeps Withdrawn up to date until ctx ends, and calls changed after each change.
 func (s *Service) WatchSpace(ctx context.Context, t *target.Target, changed func()) error {
 	var relief stall
-	for checks := 0; flow.Sleep(ctx, time.Second) == nil; {
+	for checks := 0; flow.Poll(ctx, time.Second); {
 		blocked := s.blockedDisk(t, &relief)
 		wanted := blocked != nil && s.othersCanStore(ctx)
 		if wanted == s.withdrawn.Load() {

@@ -59,7 +59,11 @@ func (s *Store) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := s.State.Changed()
 		u.step(ctx, time.Now())
-		flow.Pause(ctx, stepEvery, changed)
+		select {
+		case <-changed:
+		case <-flow.Tick(stepEvery):
+		case <-ctx.Done():
+		}
 	}
 	return nil
 }
