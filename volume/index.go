@@ -53,7 +53,7 @@ func (s *Store) openIndex(dir string) (kv.DB, kv.Fuse, error) {
 		FormatMajorVersion:          pebble.FormatColumnarBlocks,
 		Logger:                      quiet{},
 	}
-	o.CompactionConcurrencyRange = func() (int, int) { return 1, 1 }
+	kv.CompactOneAtATime(o)
 	for i := range o.Levels {
 		l := &o.Levels[i]
 		l.FilterPolicy = bloom.FilterPolicy(10)

@@ -91,6 +91,7 @@ func openStore(fsys disk.FS, dir string, logger *slog.Logger) (*store, error) {
 		FormatMajorVersion: databaseFormat,
 		Logger:             databaseLogger{logger},
 	}
+	kv.CompactOneAtATime(o)
 	fuse.Protect(o)
 	name := path.Join(dir, databaseBase)
 	if err := makeDir(fsys, name); err != nil {

@@ -7,6 +7,13 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
+// CompactOneAtATime sets that limit. Pebble's usual scheduler looks ten times a second whether the limit has risen. This is
+// the same one without that timer: the end of each compaction still starts the next.
+func CompactOneAtATime(o *pebble.Options) {
+	o.CompactionConcurrencyRange = func() (int, int) { return 1, 1 }
+	o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
+}
+
 // Wrap returns an open database as a DB.
 func Wrap(db *pebble.DB) DB { return database{db} }
 
