@@ -113,13 +113,16 @@ func (g *Gossip) runAt(parent context.Context, advertise netip.AddrPort) (err er
 	settings.Delegate, settings.Events, settings.Alive, settings.Ping = hooks, events, hooks, hooks
 	g.port.listen()
 	defer g.port.wait()
+	if g.number.Swap(int32(g.port.number())) == 0 {
+		close(g.ready)
+	}
+	if !g.awaitCompany(ctx) {
+		return g.port.Shutdown()
+	}
 	g.list, err = memberlist.Create(settings)
 	if err != nil {
 		g.port.Shutdown()
 		return ais.Errorf(ais.Internal, "gossip: %w", err)
-	}
-	if g.number.Swap(int32(g.port.number())) == 0 {
-		close(g.ready)
 	}
 	g.config.Logger.Info("gossip started", "advertise", advertise)
 
@@ -142,6 +145,22 @@ func (g *Gossip) runAt(parent context.Context, advertise netip.AddrPort) (err er
 	defer g.mu.Unlock()
 	g.mu.roster = newRoster(g.config.Node)
 	return nil
+}
+
+// awaitCompany waits until there is a seed, or another node calls. A sole node so does without the timers of memberlist,
+// which fire twelve times a second. It reports false if ctx ends first.
+func (g *Gossip) awaitCompany(ctx context.Context) bool {
+	for called := false; !called && (g.config.Seeds == nil || len(g.config.Seeds()) == 0); {
+		select {
+		case <-g.port.called:
+			called = true
+		case <-flow.Tick(metaEvery):
+		case <-ctx.Done():
+			return false
+		}
+		_ = g.readMeta() // keepMeta reports an error that lasts
+	}
+	return true
 }
 
 // awaitMove returns when ctx ends, or when the advertised name resolves and no longer to current.

@@ -48,6 +48,7 @@ type port struct {
 	udp     net.PacketConn
 	packets chan *memberlist.Packet
 	accepts chan net.Conn
+	called  chan struct{} // has a signal once a packet or a stream has come
 
 	ctx      context.Context // ends at Shutdown, and with it all dialling
 	cancel   context.CancelFunc
@@ -68,7 +69,7 @@ var _ memberlist.NodeAwareTransport = (*port)(nil)
 func openPort(ctx context.Context, network sockets.Network, bind string, advertise netip.AddrPort, label string, c *counts) (*port, error) {
 	p := &port{
 		network: network, advertise: advertise, counts: c,
-		packets: make(chan *memberlist.Packet), accepts: make(chan net.Conn),
+		packets: make(chan *memberlist.Packet), accepts: make(chan net.Conn), called: make(chan struct{}, 1),
 	}
 	head, err := memberlist.AddLabelHeaderToPacket(nil, label)
 	if err != nil {
@@ -132,6 +133,7 @@ func (p *port) receive() {
 			continue
 		}
 		p.counts.packets.Add(1)
+		flow.Wake(p.called)
 		select {
 		case p.packets <- &memberlist.Packet{Buf: bytes.Clone(buffer[:n]), From: from, Timestamp: now}:
 		case <-p.ctx.Done():
@@ -155,6 +157,7 @@ func (p *port) accept() {
 			conn.Close()
 			continue
 		}
+		flow.Wake(p.called)
 		select {
 		case p.accepts <- s:
 		case <-p.ctx.Done():
