@@ -120,8 +120,8 @@ func (r *Replica) Run(ctx context.Context) (err error) {
 			err = closeErr
 		}
 	}()
-	ticker := time.NewTicker(r.machine.cfg.Tick)
-	defer ticker.Stop()
+	ticks := newMetronome(r.machine.cfg.Tick)
+	defer ticks.stop()
 	r.stand()
 	for range 2 { // a node alone is elected by the second, at once
 		r.machine.Step(r.opt.Clock(), Tick{})
@@ -133,7 +133,8 @@ func (r *Replica) Run(ctx context.Context) (err error) {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-ticker.C:
+		case <-ticks.next(r.machine.mayRest()):
+			ticks.ticked()
 			r.machine.Step(r.opt.Clock(), Tick{})
 			r.stand()
 		case <-r.standing:
