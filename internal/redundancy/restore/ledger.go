@@ -120,6 +120,9 @@ func (l *ledger) beforeMap(next *cmap.Map) {
 // sample reads only memory, and needs no lock.
 func (l *ledger) sample() sample {
 	l.disks.Flush()
+	if m := l.disks.Map(); len(m.Targets()) < 2 { // there is no peer
+		return sample{under: m}
+	}
 	s := sample{held: map[Store][]volume.HeldSlot{}}
 	for _, st := range l.disks.stores() {
 		s.held[st] = st.HeldSlots()
