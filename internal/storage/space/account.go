@@ -82,8 +82,10 @@ type Account struct {
 	ballast    ballast
 	spares     atomic.Int64 // see Spares.Left
 	spareBytes atomic.Int64 // the size with which this process has preallocated all spares
-	debt       debt
-	refusals   refusals
+	// sparesSettled is what Spares.Tend last found, if it had nothing to change.
+	sparesSettled survey
+	debt          debt
+	refusals      refusals
 }
 
 // New returns an account that shares its filesystem with no other.

@@ -32,6 +32,20 @@ type ballast struct {
 
 	mu       sync.Mutex // held while the files change
 	verified int64      // the piece size with which all files were preallocated by this process
+	settled  survey     // as the last Tend found it; zero if that failed, or the files have changed since
+}
+
+// survey is what decides about the files that set space aside. While it stays the same nobody has used the disk, and
+// listing them would only wake it.
+type survey struct {
+	total, free, wanted int64
+	room                bool // for more files
+}
+
+func (a *Account) surveyBallast() survey {
+	wanted := a.ballastWanted()
+	free := a.reported.Load()
+	return survey{total: a.Total(), free: free, wanted: wanted, room: free-a.shared.held.Load() >= 2*wanted}
 }
 
 // ballastFile is one file of the ballast.
@@ -65,13 +79,20 @@ func (a *Account) Tend(indexBytes int64) error {
 	b.tended.Store(true)
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	last := b.settled
+	b.settled = survey{}
+	if last != (survey{}) && a.unusable.Load() == 0 && a.Refresh() == nil && a.surveyBallast() == last {
+		b.settled = last
+		return nil
+	}
 	files, err := a.listBallast()
 	if err != nil {
 		return err
 	}
+	found := a.surveyBallast()
 	piece, wanted := a.piece(), a.ballastWanted()
 	complete := b.verified == piece && a.ballastBytes()+piece > wanted && !slices.ContainsFunc(files, func(f ballastFile) bool { return !f.whole })
-	if !complete && piece > 0 && a.reported.Load()-a.shared.held.Load() >= 2*wanted {
+	if !complete && piece > 0 && found.room {
 		if err = a.complete(files, piece, wanted); err == nil {
 			b.verified = piece
 		}
@@ -85,6 +106,9 @@ func (a *Account) Tend(indexBytes int64) error {
 	}
 	if a.unusable.Swap(0) > 0 {
 		err = errors.Join(err, a.Refresh())
+	}
+	if err == nil && a.surveyBallast() == found { // else the next call looks at what has changed
+		b.settled = found
 	}
 	return err
 }
@@ -190,6 +214,7 @@ func (a *Account) Lend(bytes int64) bool {
 func (a *Account) relieve(bytes, keep int64) (freed bool) {
 	a.ballast.mu.Lock()
 	defer a.ballast.mu.Unlock()
+	a.ballast.settled = survey{}
 	files, err := a.listBallast()
 	if err != nil || len(files) == 0 {
 		return false

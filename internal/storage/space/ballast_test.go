@@ -119,3 +119,39 @@ func TestDebtIsHeldBackUntilItIsPaid(t *testing.T) {
 		t.Errorf("the debt is %d, want what was owed during the flush", a.debtBytes())
 	}
 }
+
+func TestTendingAnUnusedDiskOnlyAsksForItsFreeSpace(t *testing.T) {
+	m := newDisk()
+	a := newAccount(t, new(Accounts), m)
+	tend := func() {
+		must(t, a.Tend(0))
+		must(t, a.Spares().Tend())
+	}
+	for range 3 {
+		tend()
+	}
+	complete := diskFree(t, m)
+	m.SetHook(func(op disk.Op) error {
+		if op.Kind != disk.OpUsage {
+			t.Errorf("got %s of %s, which would wake the disk", op.Kind, op.Name)
+		}
+		return nil
+	})
+	tend()
+	m.SetHook(nil)
+
+	must(t, m.Remove(a.ballastPath("0")))
+	tend()
+	if got := diskFree(t, m); got != complete {
+		t.Errorf("%d bytes are free after a file of the ballast was removed, want %d again", got, complete)
+	}
+	tend()
+	tend()
+	spare, err := a.Spares().Take(System, "/taken", 1) // which leaves the free space as it is
+	must(t, err)
+	must(t, spare.Close())
+	tend()
+	if got, want := diskFree(t, m), complete-a.Spares().SizeBytes(); got != want {
+		t.Errorf("%d bytes are free after a spare was taken, want %d", got, want)
+	}
+}

@@ -63,10 +63,28 @@ func (s Spares) Left(p Priority) bool { return int(s.a.spares.Load()) > s.kept(p
 // Tend replaces those that were taken, while clients have room. It preallocates those that exist too, because files from
 // a backup or a crash may have no blocks. One goroutine at a time calls it.
 func (s Spares) Tend() error {
+	found := s.survey()
+	if found == s.a.sparesSettled {
+		return nil
+	}
+	s.a.sparesSettled = survey{}
+	err := s.complete(found.room)
+	if err == nil && s.survey() == found { // else the next call looks at what has changed
+		s.a.sparesSettled = found
+	}
+	return err
+}
+
+func (s Spares) survey() survey {
+	room := s.a.Room(Client) >= s.a.ballastWanted()+int64(s.wanted())*s.SizeBytes()
+	return survey{total: s.a.Total(), free: s.a.reported.Load(), wanted: int64(s.wanted()) - s.a.spares.Load(), room: room}
+}
+
+func (s Spares) complete(room bool) error {
 	names, err := s.list()
 	size := s.SizeBytes()
 	complete := len(names) >= s.wanted() && s.a.spareBytes.Load() == size
-	if err != nil || complete || s.a.Room(Client) < s.a.ballastWanted()+int64(s.wanted())*size {
+	if err != nil || complete || !room {
 		return err
 	}
 	for _, name := range names {
