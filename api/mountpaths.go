@@ -63,6 +63,9 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	if err := h.checkPool(r.Context(), id, verb, in); err != nil {
 		return err
 	}
+	if (verb == DetachMountpath || verb == DisableMountpath) && !in.Force {
+		h.wakeDisks(r.Context())
+	}
 	if verb == DetachMountpath && !in.Force {
 		if err := h.checkDiskSpared(r, id, in.Path); err != nil {
 			return err

@@ -15,7 +15,9 @@ import (
 
 // Safety says what the cluster can do without, and what it has left to repair.
 type Safety interface {
-	// Impact asks all targets.
+	// WakeDisks has all sleeping disks probed, and returns the targets on which that has failed.
+	WakeDisks(ctx context.Context) (unprobed []ais.NodeID)
+	// Impact asks all targets. Unless the removal is empty, it includes WakeDisks.
 	Impact(ctx context.Context, x tolerance.Removal) tolerance.Impact
 	// RepairRate returns the bytes a second by which the remaining repair has shrunk lately, or 0.
 	RepairRate() int64
@@ -26,6 +28,13 @@ func (h *Handler) impact(ctx context.Context, x tolerance.Removal) tolerance.Imp
 		return tolerance.Impact{}
 	}
 	return h.config.Safety.Impact(ctx, x)
+}
+
+// wakeDisks precedes the checks of a removal, so that they count on no disk that has died in its sleep.
+func (h *Handler) wakeDisks(ctx context.Context) {
+	if h.config.Safety != nil {
+		h.config.Safety.WakeDisks(ctx) // what is drained stays until its new disks have it, so a silent target is no obstacle
+	}
 }
 
 const (

@@ -67,6 +67,7 @@ func (h *Handler) decommissionCost(r *http.Request, n *cmap.Node, force bool) (w
 	if !n.Member() {
 		return nil, nil
 	}
+	h.wakeDisks(r.Context())
 	view := h.config.State.View()
 	if !force {
 		if err := control.CheckSpared(view, n.ID, h.loads(r.Context(), view)); err != nil {

@@ -238,6 +238,30 @@ func TestPatrolFreesUnnoticedGarbageAtAConstantRate(t *testing.T) {
 	})
 }
 
+func TestSleepingDisksGetOneReviewADay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newLargeTown(t)
+		n.nodes[2].opt.Sleepy = func() bool { return true }
+		ctx, stop := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		defer running.Wait()
+		defer stop()
+		running.Go(func() { _ = n.nodes[2].Run(ctx) })
+		<-time.After(tendEvery / 2)
+		garbage := slices.Max(n.sets)
+		n.nodes[1].home.need(garbage, false)
+		before := n.reviewed.Load()
+		<-time.After(sleepyEvery - tendEvery)
+		if got := n.reviewed.Load() - before; got > 0 {
+			t.Errorf("%d sets were reviewed before the day was over", got)
+		}
+		<-time.After(2 * tendEvery)
+		if n.nodes[2].holdsAny(garbage) {
+			t.Error("the garbage is still there after a day")
+		}
+	})
+}
+
 func TestPatrolResumesAfterARestart(t *testing.T) {
 	shelves := *newLargeTown(t).nodes[1].shelves.Load()
 	var before, after patrol

@@ -51,7 +51,9 @@ type Options struct {
 	// Compress reports whether shards are compressed when they are moved or rebuilt. Nil is never.
 	Compress func() bool
 	// Slow reports whether a disk is so slow that clients had better compute its shards from others. Nil is never.
-	Slow   func(ais.MountpathID) bool
+	Slow func(ais.MountpathID) bool
+	// Sleepy reports whether disks of the cluster may sleep. Routine checks then run once a day, at full pace. Nil is never.
+	Sleepy func() bool
 	Logger *slog.Logger // nil logs nothing
 }
 

@@ -21,9 +21,11 @@ import (
 )
 
 const (
-	tendEvery = time.Hour   // after the last time, the totals are compared in any case
-	tendRest  = time.Second // between one time and the next; while work is left, it is tended after twice as long each time, up to
-	restMost  = time.Minute
+	tendEvery = time.Hour // after the last time, the totals are compared in any case
+	// sleepyEvery replaces it and the patrol where disks may sleep: all sets are then reviewed at once.
+	sleepyEvery = 24 * time.Hour
+	tendRest    = time.Second // between one time and the next; while work is left, it is tended after twice as long each time, up to
+	restMost    = time.Minute
 	// restPerSet lengthens the rest after a large review that has moved nothing, to about ten times its work.
 	restPerSet = time.Millisecond
 )
@@ -31,7 +33,8 @@ const (
 // Run tends until ctx ends: sets in which damage was noticed at once, and what differs after a change, and once an hour. What
 // is lost it finds only: Rebuild is called by a job.
 func (s *Sets) Run(ctx context.Context) error {
-	hour := time.Now().Add(tendEvery)
+	routine := time.Now() // when the last routine check began
+	hour := routine.Add(tendEvery)
 	next, rest, uneven := hour, tendRest, false
 	var walk patrol
 	patrolling := time.NewTicker(patrolEvery)
@@ -41,7 +44,9 @@ func (s *Sets) Run(ctx context.Context) error {
 		case <-s.work:
 		case <-time.After(time.Until(next)):
 		case <-patrolling.C:
-			s.Remind(walk.tick(s.opt.Map(), *s.shelves.Load()))
+			if !s.sleepy() {
+				s.Remind(walk.tick(s.opt.Map(), *s.shelves.Load()))
+			}
 			continue
 		case <-ctx.Done():
 			return nil
@@ -49,10 +54,21 @@ func (s *Sets) Run(ctx context.Context) error {
 		if s.changed.Load() {
 			rest = tendRest
 		}
+		if !time.Now().Before(hour) && s.sleepy() && time.Since(routine) < sleepyEvery {
+			later := time.Now().Add(tendEvery)
+			if next.Equal(hour) { // no work is left
+				next = later
+			}
+			hour = later
+		}
 		why := byName
 		if !time.Now().Before(hour) {
 			why = hourly
-			hour = time.Now().Add(tendEvery)
+			if s.sleepy() {
+				why = onRequest
+			}
+			routine = time.Now()
+			hour = routine.Add(tendEvery)
 		} else if s.changed.Load() || !time.Now().Before(next) {
 			why = afterChange
 		}
@@ -80,6 +96,8 @@ func (s *Sets) Run(ctx context.Context) error {
 		}
 	}
 }
+
+func (s *Sets) sleepy() bool { return s.opt.Sleepy != nil && s.opt.Sleepy() }
 
 // calm reports whether no target is away under a map, and no slot is moving.
 func calm(m *cmap.Map) bool {

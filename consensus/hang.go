@@ -20,7 +20,12 @@ const (
 // gives up its leadership, and asks to be marked down.
 func (m *Machine) hung() bool {
 	w := m.unwritten.writing
-	return w != nil && w.took >= logWriteMax || m.published.took >= applyMax
+	return w != nil && m.overdue(w.took, logWriteMax) || m.overdue(m.published.took, applyMax)
+}
+
+// overdue reports whether work on a disk has exceeded a limit, and also the time that a sleeping disk needs to spin up.
+func (m *Machine) overdue(took, limit time.Duration) bool {
+	return took >= limit && took >= limit+m.view.ConfigOf(m.cfg.Node.String()).SpinUp()
 }
 
 // tickDisks counts the time that the driver has spent on its disks.

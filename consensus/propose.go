@@ -23,7 +23,8 @@ func (r *Replica) Propose(ctx context.Context, c control.Command) (ais.ControlIn
 	if err := control.Check(c); err != nil {
 		return 0, control.Result{}, err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, proposeMax, ais.Errorf(ais.Unavailable, "no primary accepted the command within %s", proposeMax))
+	patience := proposeMax + r.View().SpinUp()
+	ctx, cancel := context.WithTimeoutCause(ctx, patience, ais.Errorf(ais.Unavailable, "no primary accepted the command within %s", patience))
 	defer cancel()
 	id := r.opt.NewID()
 	var last error

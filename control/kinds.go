@@ -283,6 +283,9 @@ func levelOf(row *kindRow, c Command) uint32 {
 		if _, set := c.Values[string(NotifyWebhookTimeouts)]; set || namesCompression(c.Values[string(NotifyBrokers)]) {
 			return feature.EventOptions
 		}
+		if c.Values[string(MountpathSleep)] != "" {
+			return feature.SleepingDisks
+		}
 		if c.Values[string(S3VaultKey)] != "" {
 			return feature.KMS
 		}

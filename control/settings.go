@@ -55,6 +55,7 @@ const (
 	MountpathIOErrLimit     Name = "mountpath.io_err_limit"
 	MountpathOutOfSpace     Name = "mountpath.out_of_space"
 	MountpathProbe          Name = "mountpath.probe"
+	MountpathSleep          Name = "mountpath.sleep"
 	MountpathSlow           Name = "mountpath.slow"
 	NetTCPCongestion        Name = "net.tcp_congestion"
 	NetTrustedProxies       Name = "net.trusted_proxies"
@@ -213,6 +214,8 @@ var settings = [...]Setting{
 		Help: "Share of a filesystem that client writes can always fill. The space reserve is at most the remainder."},
 	{Name: MountpathProbe, Type: TypeDuration, Default: "5s", Scope: ScopeNode, min: "1s", max: "1h",
 		Help: "Interval between the health probes of a mountpath. A probe writes, syncs, reads and removes a small file."},
+	{Name: MountpathSleep, Type: TypeDuration, Default: "0s", Scope: ScopeNode, max: "24h",
+		Help: "How long a disk is idle before ais stops probing it, so that it can spin down; 0 means never. Inspection then runs at inspect.bandwidth."},
 	{Name: MountpathSlow, Type: TypeInt, Default: "4", Scope: ScopeNode, check: checkSlow,
 		Help: "Report a disk as slow, and avoid it, while it is this many times slower than its peers (3 to 1000); 0 turns the check off."},
 	{Name: NetTCPCongestion, Type: TypeText, Default: "", Scope: ScopeNode, Restart: true, check: checkCongestion,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Disk is a disk as the checker finds it.
@@ -53,6 +54,8 @@ type Options struct {
 	Pause func(id ais.MountpathID, reason error)
 	// Stopped gets Judge.Stopped and Judge.Frozen at each step. May be nil.
 	Stopped func(stopped, frozen bool)
+	// Asleep is called when a disk has had its last probe, and so is still spinning. It must not block. May be nil.
+	Asleep func()
 }
 
 // Checker probes disks, and does what its judge says.
@@ -63,6 +66,7 @@ type Checker struct {
 	probing map[ais.MountpathID]*probeRun // a goroutine is in a probe of it, and may hang
 	raising map[ais.MountpathID]bool      // a goroutine enables it
 	raised  chan ais.MountpathID
+	wakes   chan chan Wakefulness
 	listed  []Disk // at the last step
 }
 
@@ -77,7 +81,7 @@ const stepEvery = 250 * time.Millisecond
 // New makes a Checker; Run starts it.
 func New(o Options) *Checker {
 	return &Checker{opt: o, judge: NewJudge(o.Config()), ended: make(chan ended), raised: make(chan ais.MountpathID),
-		probing: map[ais.MountpathID]*probeRun{}, raising: map[ais.MountpathID]bool{}}
+		wakes: make(chan chan Wakefulness), probing: map[ais.MountpathID]*probeRun{}, raising: map[ais.MountpathID]bool{}}
 }
 
 // Run looks after the disks until ctx ends. Of its goroutines only probes that hang then are left behind: they end
@@ -88,8 +92,6 @@ func (c *Checker) Run(ctx context.Context) error {
 	over := make(chan struct{})
 	defer close(over)
 	defer c.awaitProbes()
-	steps := time.NewTicker(stepEvery)
-	defer steps.Stop()
 	for {
 		select {
 		case <-ctx.Done():
@@ -105,9 +107,22 @@ func (c *Checker) Run(ctx context.Context) error {
 		case id := <-c.raised:
 			delete(c.raising, id)
 			continue
-		case <-steps.C:
+		case answer := <-c.wakes:
+			answer <- c.judge.Wake(c.opt.Clock())
+		case <-flow.Tick(stepEvery):
 		}
 		c.step(ctx, &raising, over)
+	}
+}
+
+// Wake is Judge.Wake. It waits for Run, but for no disk.
+func (c *Checker) Wake(ctx context.Context) (Wakefulness, error) {
+	answer := make(chan Wakefulness, 1)
+	select {
+	case c.wakes <- answer:
+		return <-answer, nil
+	case <-ctx.Done():
+		return Waking, ais.Errorf(ais.Unavailable, "wake the disks: %w", context.Cause(ctx))
 	}
 }
 
@@ -157,8 +172,12 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 			c.judge.Advanced(now, d.ID)
 		}
 	}
+	naps := c.judge.naps
 	for _, v := range c.judge.Step(now) {
 		c.carryOut(ctx, raising, v)
+	}
+	if c.opt.Asleep != nil && c.judge.naps > naps {
+		c.opt.Asleep()
 	}
 	if c.opt.Stopped != nil {
 		c.opt.Stopped(c.judge.Stopped(now), c.judge.Frozen(now))

@@ -28,6 +28,11 @@
 // A disk is slow if it needs much more time for each request than its peers, however many requests wait. The checker
 // leaves it in service.
 //
+// # Sleeping disks
+//
+// A disk that has moved no data for Config.Sleep gets no probes. Its next use brings one at once, and so do Wake and a peer
+// that stops. Until it has passed that probe, the first Config.SpinUp of its silence do not count.
+//
 // # The way back
 //
 // A disk that is out of service for a fault is probed on, at growing distances. After three good probes in a row it is

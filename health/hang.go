@@ -58,12 +58,16 @@ func (j *Judge) allServing(holds func(*patient) bool) bool {
 
 func (p *patient) stopped(now ais.Instant) bool { return now < p.resumes }
 
-// silence returns for how long a probe has waited while the disk has completed nothing.
+// silence returns for how long a probe has waited while the disk has completed nothing, apart from its time to spin up.
 func (p *patient) silence(now ais.Instant) time.Duration {
 	if !p.probing {
 		return 0
 	}
-	return time.Duration(now - max(p.advanced, p.progressed))
+	since := max(p.advanced, p.progressed)
+	if p.rest.phase == waking {
+		since = max(since, p.rest.spunUp)
+	}
+	return max(0, time.Duration(now-since))
 }
 
 // hang returns for how long a disk has hung, or 0 if it does not.

@@ -16,6 +16,8 @@ type Config struct {
 	Slow       int           // a disk so many times slower than its peers is Slow; 0: none is
 	AutoEnable bool          // a disk that does well again comes back by itself
 	OutAfter   time.Duration // how long a disk that hangs is Paused; 0: it is disabled at once
+	Sleep      time.Duration // a disk that is unused for so long gets no probes; 0: none does
+	SpinUp     time.Duration // how long it may then need to answer
 }
 
 // State is how a disk stands.
@@ -85,6 +87,7 @@ type Judge struct {
 	cfg      Config
 	stepped  ais.Instant // when Step was last called
 	patients []*patient  // by id
+	naps     int         // times that a disk has fallen asleep
 }
 
 // patient is what a judge knows of a disk.
@@ -115,6 +118,7 @@ type patient struct {
 	work   traffic
 	device device
 	speed  speed
+	rest   rest
 
 	good     int           // good probes in a row while it is out of service
 	wait     time.Duration // before the first of them
@@ -135,7 +139,7 @@ func (j *Judge) Follow(now ais.Instant, states map[ais.MountpathID]State) {
 	for id, state := range states {
 		p := j.find(id)
 		if p == nil {
-			p = &patient{id: id, state: state, wait: waitLeast}
+			p = &patient{id: id, state: state, wait: waitLeast, rest: rest{used: now}}
 			if state == Paused {
 				p.pauses = []ais.Instant{now}
 			}
@@ -176,6 +180,7 @@ func (p *patient) enter(now ais.Instant, s State) {
 	p.failures, p.reason, p.good, p.told = 0, nil, 0, false
 	p.speed = speed{slow: p.speed.slow, slowAt: now}
 	p.oldestSince = now
+	p.rest = rest{used: now}
 	p.work.forgive()
 }
 
@@ -188,6 +193,7 @@ func (j *Judge) Step(now ais.Instant) (verdicts []Verdict) {
 		j.stoodStill(gap)
 	}
 	j.stepped = now
+	j.followRest(now)
 	give := func(p *patient, a Action, reason error) {
 		p.ruled, p.ruledAt = true, now
 		verdicts = append(verdicts, Verdict{p.id, a, reason})
@@ -245,6 +251,7 @@ func (j *Judge) stoodStill(gap ais.Instant) {
 		p.progressed += gap
 		p.oldestSince += gap
 		p.work.moved += gap
+		p.rest.spunUp += gap
 	}
 }
 

@@ -20,7 +20,7 @@ type Result struct {
 func (j *Judge) Probes(now ais.Instant) (ids []ais.MountpathID) {
 	doubt := j.doubt(now)
 	for _, p := range j.patients {
-		if p.probing || p.state == Off || p.probed && now-p.ended < ais.Instant(j.pace(now, p, doubt)) {
+		if p.probing || p.state == Off || p.rest.phase == asleep || p.probed && now-p.ended < ais.Instant(j.pace(now, p, doubt)) {
 			continue
 		}
 		p.probing, p.earlier, p.began = true, false, now
@@ -47,7 +47,7 @@ func (j *Judge) pace(now ais.Instant, p *patient, doubt bool) time.Duration {
 	switch {
 	case p.state == Faulty:
 		return min(p.wait<<p.good, waitMost)
-	case p.work.readFailed(): // a bad sector, or a dead disk
+	case p.work.readFailed(), p.rest.phase == waking && p.failures == 0: // a bad sector or a dead disk, or no news for long
 		return min(stepEvery, j.cfg.Probe)
 	case doubt, p.state == Paused, p.failures > 0, p.work.minor > int64(j.cfg.ErrorLimit), p.work.stalled(now), p.device.stalled():
 		return min(quickPace, j.cfg.Probe)
@@ -77,6 +77,9 @@ func (j *Judge) Probed(now ais.Instant, id ais.MountpathID, r Result) bool {
 		p.good++
 	} else {
 		p.good = 0
+	}
+	if r.Fault == disk.NoFault {
+		p.rest.phase = awake
 	}
 	switch {
 	case r.Fault == disk.MajorFault:

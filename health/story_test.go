@@ -52,7 +52,7 @@ const tick = ais.Instant(250 * time.Millisecond)
 
 // TestStories runs testdata/stories: each file is a story. The commands are
 //
-//	disks count=N [slow=N] [probe=D] [limit=N] [out=D] [auto] [counted]
+//	disks count=N [slow=N] [probe=D] [limit=N] [out=D] [sleep=D] [auto] [counted]
 //	                                        the disks 1 to N, all well: a probe takes 10 ms
 //	run for=D                               lets time go by, and tells what happens
 //	disk id=… [takes=D] [hangs|answers] [gives=ERROR] [reads=SIZE] [writes=SIZE] [errors=N] [queue=N] [cached] [stuck=0|1]
@@ -60,6 +60,7 @@ const tick = ais.Instant(250 * time.Millisecond)
 //	broken id=… by=ERROR                    one operation of the traffic fails so
 //	operator id=… to=serving|off            an operator's word
 //	stop for=D                              the process stands still, the disks do not
+//	wake                                    as before a removal; tells how that stands
 //	lose on|off                             verdicts have no effect
 //	state                                   shows the disks, and how many probes there were since it was last shown
 func TestStories(t *testing.T) {
@@ -100,6 +101,8 @@ func (s *story) command(d *datadriven.TestData) {
 		}
 	case "stop":
 		s.now += ais.Instant(span(d, "for"))
+	case "wake":
+		fmt.Fprintln(&s.out, [...]string{"awake", "waking", "hung"}[s.judge.Wake(s.now)])
 	case "lose":
 		s.lost = d.HasArg("on")
 	case "state":
@@ -125,6 +128,10 @@ func (s *story) begin(d *datadriven.TestData) {
 	d.MaybeScanArgs(s.t, "limit", &s.cfg.ErrorLimit)
 	if d.HasArg("out") {
 		s.cfg.OutAfter = span(d, "out")
+	}
+	if d.HasArg("sleep") {
+		s.cfg.Sleep = span(d, "sleep")
+		s.cfg.SpinUp = 20 * time.Second
 	}
 	if d.HasArg("probe") {
 		s.cfg.Probe = span(d, "probe")

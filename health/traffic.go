@@ -48,7 +48,15 @@ func (j *Judge) Worked(now ais.Instant, id ais.MountpathID, w disk.Work) {
 	if timed > 0 && w.Spent-t.now.Spent >= waitedLeast+time.Duration(timed)*cachedMost {
 		p.progressed = now
 	}
+	if differs(t.now, w) {
+		j.use(now, p)
+	}
 	t.now = w
+}
+
+// differs reports whether data has moved, or failed to. Other operations, such as asking for the free space, need no disk.
+func differs(a, b disk.Work) bool {
+	return a.Read != b.Read || a.Written != b.Written || a.Minor != b.Minor || a.Unreadable != b.Unreadable
 }
 
 // forgive forgets the minor faults.

@@ -62,7 +62,10 @@ func TestEnabledMountpathIsWatchedAndKeepsItsSize(t *testing.T) {
 	s := mustOpen(t, options(newDisk(t), "/a", "/b"))
 	size := s.Usage(t.Context(), s.Paths())[1].Total
 	p := loseAndEnable(t, s, s.Paths()[1].ID)
-	if err := p.Verify(); err != nil {
+	if err := p.Verify(); err != nil || p.Traffic.Work().Read > 0 {
+		t.Fatalf("Verify: got %v and %+v, want no error and no read that would keep the disk awake", err, p.Traffic.Work())
+	}
+	if _, err := p.FS.ReadFile(identityName(p.Dir)); err != nil {
 		t.Fatal(err)
 	}
 	if p.Traffic.Work().Read == 0 || p.size.Load() != size {

@@ -45,7 +45,7 @@ type Path struct {
 	filesystem disk.Filesystem   // set before the path is published
 	buffered   bool              // likewise
 	calls      *disk.Abandonable // below FS
-	probeFS    disk.FS           // FS, but it still works after Abandon
+	probeFS    disk.FS           // works after Abandon too, and is not counted: a probe is no use of the disk
 
 	size   atomic.Int64 // of the filesystem in bytes, at the last Set.Usage; 0 before
 	device atomic.Uint64
@@ -92,7 +92,7 @@ func (s *Set) newPath(r *memberRecord) *Path {
 	p := &Path{ID: r.ID, Dir: r.Path, Weight: r.Weight, failed: make(chan struct{})}
 	p.calls = disk.NewAbandonable(s.opt.FS, p.Traffic.Note)
 	p.FS = disk.Watch(p.calls, &p.Traffic)
-	p.probeFS = disk.Watch(s.opt.FS, &p.Traffic)
+	p.probeFS = s.opt.FS
 	return p
 }
 

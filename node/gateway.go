@@ -114,7 +114,7 @@ func (n *node) openReports() {
 		Boot: n.machine.Boot, Serving: n.serving, Jobs: n.dispatch, Faults: n.diagnostics.Faults, Started: n.observer.Started,
 		Backlogs: func() []api.EventBacklog { return events.Backlogs(n.sender) }}
 	n.redundancy = survey.New(survey.Config{State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Sets: n.shards.Sets,
-		Reach: n.catchup.Reach, Node: n.reports.Node, Voters: n.reports.Voters})
+		Reach: n.catchup.Reach, Node: n.reports.Node, Voters: n.reports.Voters, Wake: n.disks.Wake})
 	n.auditor = &auditor.Auditor{Self: n.dir.Record.Node, State: n.state, Network: n.network.ByID(), Jobs: n.dispatch, Remote: n.courier,
 		Local: func() (auditor.Target, error) { return n.holds() }, Totals: n.redundancy.AuditTotals}
 	n.meter = &quota.Meter{State: n.state, Network: n.network.ByID(), Own: func(ctx context.Context, q *target.UsageQuery) (*target.UsageShare, error) {

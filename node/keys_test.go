@@ -97,6 +97,7 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 			return reserve > 100<<20 && reserve <= 150<<20
 		}),
 		control.MountpathProbe: when("7s", func() bool { return diskservice.HealthConfig(n.configured()).Probe == 7*time.Second }),
+		control.MountpathSleep: when("7m", func() bool { return diskservice.HealthConfig(n.configured()).Sleep == 7*time.Minute }),
 		control.MountpathSlow:  when("7", func() bool { return diskservice.HealthConfig(n.configured()).Slow == 7 }),
 
 		control.NetTCPCongestion: when(congestion, func() bool { return n.congestion() == congestion }),

@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
 	"crypto/x509"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/auditlog"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/program/observe"
 	"github.com/ais/ais/internal/request/top"
 	"github.com/ais/ais/transport/authority"
@@ -40,6 +42,20 @@ func (n *node) openObserver(g *group) error {
 		Requests: top.NewTally(n.observer.Self, time.Now()), Disks: &observe.DiskHistory{Read: n.diskWork}}
 	g.start("disk history", lastPhase, n.diagnostics.Disks.Run)
 	return nil
+}
+
+// rehearseScrapes reads what the metrics need of the indexes whenever a disk falls asleep. Later scrapes then find it in
+// memory, and do not wake the disk.
+func (n *node) rehearseScrapes(g *group) {
+	asleep := make(chan struct{}, 1)
+	n.disks.Asleep = func() { flow.Wake(asleep) }
+	g.start("metrics of sleeping disks", leavePhase, func(ctx context.Context) error {
+		for flow.Wait(ctx, asleep) {
+			_, _ = n.meter.Usage(ctx, n.state.Buckets()) // another node may export it
+			n.redundancy.Tolerances(ctx, 0)
+		}
+		return nil
+	})
 }
 
 // diskWork returns the counters of each disk by its path.

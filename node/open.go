@@ -179,6 +179,7 @@ func (n *node) openObjects(g *group) (err error) {
 	if t != nil {
 		// From here on it is Run that closes the stores. The parts of leavePhase end before it does.
 		g.start("target", storePhase, t.Run)
+		n.rehearseScrapes(g)
 		g.start("disk health", controlPhase, func(ctx context.Context) error { return n.disks.CheckHealth(ctx, t, n.metrics, g.ctx.Done()) })
 		g.start("hung disks", leavePhase, func(ctx context.Context) error { return n.disks.WatchHangs(ctx, t, n.replica.StandingChanged) })
 		g.start("failing disks", leavePhase, func(ctx context.Context) error { return n.disks.DrainFailingDisks(ctx, t) })

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
@@ -47,6 +48,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Peers:         n.courier,
 		Lease:         n.state.Lease,
 		LeaseMost:     n.state.LeaseMost,
+		SpinUp:        n.state.SpinUp,
 		Clock:         n.machine.Boot,
 		Latest:        n.state.Time.Latest,
 		Earliest:      n.state.Time.Earliest,
@@ -118,5 +120,8 @@ func volumeConfig(c *control.Config) volume.Config {
 	rest := int64(100 - c.Get(control.MountpathOutOfSpace).Percent())
 	v.ReserveDivisor = (100 + rest - 1) / rest
 	v.StageBuffers = int(max(c.Get(control.LimitsUploadsMemory).Size()/ais.ExtentMax, 1))
+	if sleep := c.Get(control.MountpathSleep).Duration(); sleep > 0 { // a later flush would wake the disk again
+		v.FlushInterval = min(v.FlushInterval, max(sleep/2, time.Second))
+	}
 	return v
 }

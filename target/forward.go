@@ -132,6 +132,7 @@ func (t *Target) forward(ctx context.Context, o *operation, r Received, p *paylo
 		patience = writePatience
 		r.Write, r.Size = p.staged.Write(), p.staged.Size()
 	}
+	patience += t.spinUp()
 	for {
 		began := time.Now()
 		tn, members := t.receivers(o, t.opt.copiesAt(o.bucket.ID, t.cluster.Load().Version()))

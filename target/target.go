@@ -64,6 +64,8 @@ type Options struct {
 	// any lease of the cluster may last.
 	Lease     func() error
 	LeaseMost func() time.Duration
+	// SpinUp is how much longer a replica may take for a write, because its disk may be asleep. Nil is 0.
+	SpinUp func() time.Duration
 	// Clock goes on while the machine sleeps.
 	Clock func() ais.Instant
 	// Accuse reports a target that does not answer a write. It must not block.
@@ -188,7 +190,7 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	t.news.ch = make(chan struct{})
 	t.seal.init(opt.Clock(), opt.Map)
 	t.relinker = relink.New(opt.Self, relinkHost{t}, relinkHost{t}, opt.Logger)
-	t.liveness = liveness.New(t.ping, opt.Accuse)
+	t.liveness = liveness.New(t.ping, opt.Accuse, t.spinUp)
 	t.steady.moves = map[slotClass]struct{}{}
 	t.survey.turn = make(chan struct{}, 1)
 	t.writes.open = make(map[ais.BucketID]int)

@@ -97,7 +97,7 @@ func (n Needs) inspectDue(ctx context.Context, env *job.Env, t *job.Task) error 
 		}
 		began := time.Now()
 		request := job.InspectRequest{Mountpath: id, Since: began.Add(-period() / includeAfter).UnixMilli(),
-			Bandwidth: func() int64 { return pace(disk, period(), limit(env), began) }}
+			Bandwidth: func() int64 { return paceUnder(env.Config(), disk, began) }}
 		if err := n.Volumes.Inspect(ctx, request, progress{t, env}); err != nil {
 			return errors.Join(err, n.inspectShards(ctx, t, request, nil))
 		}

@@ -36,6 +36,15 @@ func repairDue(disk job.Inspection, now time.Time) bool {
 	return disk.Hurt > 0 && now.Sub(time.UnixMilli(disk.HurtSince)) >= damageAgain
 }
 
+// paceUnder is pace by the settings. A disk that may sleep is read as fast as they allow, so that it is idle for longer.
+func paceUnder(c *control.Config, disk job.Inspection, now time.Time) int64 {
+	limit := c.Get(control.InspectBandwidth).Size()
+	if c.Get(control.MountpathSleep).Duration() > 0 {
+		return limit
+	}
+	return pace(disk, c.Get(control.InspectPeriod).Duration(), limit, now)
+}
+
 // pace returns the bytes per second at which a pass that starts now reads a disk. A limit or a result of 0 is no limit.
 func pace(disk job.Inspection, period time.Duration, limit int64, now time.Time) int64 {
 	left := finishBy*period.Seconds() - now.Sub(time.UnixMilli(disk.Oldest)).Seconds()

@@ -101,4 +101,5 @@ const (
 	MinIODefaults = 15 // the settings that give buckets MinIO's behavior; an older node would ignore them
 	MinIOAdmin    = 15 // groups can be disabled, keys have names, and a policy of MinIO is kept beside its translation
 	EventOptions  = 15 // Kafka's compression, the timeouts of webhooks, and rules for the event of undo's freeing
+	SleepingDisks = 15 // mountpath.sleep; an older node would allow a removal without having sleeping disks probed
 )

@@ -40,6 +40,7 @@ type State struct {
 type viewConfig struct {
 	view   *control.View
 	config *control.Config
+	spinUp time.Duration
 }
 
 // New returns the state of node self. clock is the one that the replica's lease deadline refers to.
@@ -58,14 +59,19 @@ func (s *State) LeaseMost() time.Duration {
 }
 
 // Config returns the cluster configuration with this node's overrides.
-func (s *State) Config() *control.Config {
+func (s *State) Config() *control.Config { return s.configured().config }
+
+// SpinUp is control.View.SpinUp, and cheap enough for each request.
+func (s *State) SpinUp() time.Duration { return s.configured().spinUp }
+
+func (s *State) configured() *viewConfig {
 	view := s.View()
 	if c := s.config.Load(); c != nil && c.view == view {
-		return c.config
+		return c
 	}
-	c := &viewConfig{view: view, config: view.ConfigOf(s.self.String())}
+	c := &viewConfig{view: view, config: view.ConfigOf(s.self.String()), spinUp: view.SpinUp()}
 	s.config.Store(c)
-	return c.config
+	return c
 }
 
 // TicketKey returns the key that signs redirects.

@@ -22,14 +22,21 @@ func (r *Recoder) surveyNext(ctx context.Context, more []ais.SetID) ([]*set, err
 	if err := r.readJournals(ctx); err != nil {
 		return nil, err
 	}
-	page, last := r.sweep.page(r.c.Sets)
+	var page []ais.SetID
+	var last bool
+	sweeping := r.c.View().SpinUp() == 0 || !r.sweep.rests()
+	if sweeping {
+		page, last = r.sweep.page(r.c.Sets)
+	}
 	ids := slices.Concat(page, r.watch.next(), r.inTransition(), more)
 	sets, err := r.survey(ctx, ids)
 	if err != nil {
 		return nil, err
 	}
 	r.watch.measured(ids)
-	r.sweep.pass(page, last, sets)
+	if sweeping {
+		r.sweep.pass(page, last, sets)
+	}
 	return sets, nil
 }
 

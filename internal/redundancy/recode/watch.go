@@ -70,6 +70,8 @@ func (w *watch) measured(ids []ais.SetID) {
 const (
 	sweepPage  = 256
 	sweepLeast = 32
+	// sweepRest is the time between two rounds where disks may sleep. Each round then hurries.
+	sweepRest = 24 * time.Hour
 )
 
 // sweep goes round all sets of an owner at a constant rate. It finds what no journal tells of: padding, small sets, sets
@@ -77,6 +79,7 @@ const (
 type sweep struct {
 	from    ais.SetID
 	last    time.Time // of the last page
+	ended   time.Time // of the last round
 	hurries int       // it takes larger pages until it has reached the end so often
 
 	small, smallSoFar int // small sets in the last round, and in this one
@@ -84,6 +87,14 @@ type sweep struct {
 
 // hurry has the sweep see every set soon.
 func (s *sweep) hurry() { s.hurries = 2 }
+
+// rests reports whether a sweep that spares sleeping disks has nothing to do. It begins the next round when that is due.
+func (s *sweep) rests() bool {
+	if time.Since(s.ended) >= sweepRest {
+		s.hurries = max(s.hurries, 1)
+	}
+	return s.hurries == 0
+}
 
 // page returns the next sets, and whether they are the last.
 func (s *sweep) page(sets Sets) (ids []ais.SetID, last bool) {
@@ -111,7 +122,7 @@ func (s *sweep) pass(page []ais.SetID, last bool, measured []*set) {
 		s.from = page[len(page)-1] + 1
 		return
 	}
-	*s = sweep{last: s.last, hurries: max(0, s.hurries-1), small: s.smallSoFar}
+	*s = sweep{last: s.last, ended: s.last, hurries: max(0, s.hurries-1), small: s.smallSoFar}
 }
 
 // crowded reports whether the owner has more than smallKept small sets.

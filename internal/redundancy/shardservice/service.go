@@ -62,7 +62,7 @@ type Service struct {
 func New(c Config) *Service {
 	s := &Service{Config: c, bulk: make(chan struct{}, bulkReaders)}
 	o := coded.Options{Self: c.State.Self(), Network: c.Network, Find: c.Network.Find, Map: c.State.Map, Lease: c.State.Lease,
-		Budget: c.Budget, Compress: c.Compress, Logger: c.Log}
+		Budget: c.Budget, Compress: c.Compress, Sleepy: func() bool { return c.State.SpinUp() > 0 }, Logger: c.Log}
 	s.Rules = &reclaim.Rules{View: c.State.View, Lease: c.State.Lease, Reports: c.Reports,
 		Stores:  func() (reclaim.Stores, error) { return c.Target() },
 		Merging: func(set ais.SetID) bool { return s.Plans.Find(set) != nil },

@@ -42,7 +42,8 @@ type measuredSizes struct {
 
 // Routes returns what other nodes call on a target.
 func (s *Service) Routes() []rpc.Route {
-	return []rpc.Route{holdingsCall.Handle(s.own.serveHoldings), repairCall.Handle(s.own.serveRepair), recountCall.Handle(s.own.serveRecount)}
+	return []rpc.Route{holdingsCall.Handle(s.own.serveHoldings), repairCall.Handle(s.own.serveRepair), recountCall.Handle(s.own.serveRecount),
+		wakeCall.Handle(s.own.serveWake)}
 }
 
 func (h *holder) holdings(q tolerance.Question) (*tolerance.Report, error) {

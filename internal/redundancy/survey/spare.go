@@ -12,7 +12,7 @@ import (
 // others lack something.
 func (s *Service) Spare(ctx context.Context, version ais.MapVersion, nodes []ais.NodeID) (bool, error) {
 	before := s.State.Map().Version()
-	impact := s.Impact(ctx, tolerance.Removal{Nodes: nodes, Temporary: true})
+	impact := s.assess(ctx, tolerance.Removal{Nodes: nodes, Temporary: true}, nil) // a failover waits for no disk
 	if before != version || s.State.Map().Version() != version {
 		return false, ais.Errorf(ais.StaleMap, "the survey was not made under map %d", version)
 	}

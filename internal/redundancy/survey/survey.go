@@ -40,6 +40,7 @@ type Config struct {
 	Reach   func(context.Context, ais.ControlIndex) error
 	Node    func(context.Context, ais.NodeID) (*api.NodeReport, error)
 	Voters  func() []ais.SeatID
+	Wake    func(context.Context) (done bool, err error) // has this node's sleeping disks probed
 }
 
 // Service implements api.Redundancy and api.Safety.
@@ -108,13 +109,21 @@ func askAll[T any](ctx context.Context, ids []ais.NodeID, ask func(context.Conte
 
 // Impact implements api.Safety.
 func (s *Service) Impact(ctx context.Context, x tolerance.Removal) tolerance.Impact {
+	if x.Empty() {
+		return s.assess(ctx, x, nil)
+	}
+	return s.assess(ctx, x, s.WakeDisks(ctx))
+}
+
+// assess is Impact without waking a disk. The unprobed targets count as silent.
+func (s *Service) assess(ctx context.Context, x tolerance.Removal, unprobed []ais.NodeID) tolerance.Impact {
 	older := func(n *cmap.Node) bool { return n.State == cmap.Alive && n.Versions.Command < feature.Holdings }
 	for try := 1; ; try++ {
 		view := s.State.View()
 		if slices.ContainsFunc(view.Map().Targets(), older) {
 			return tolerance.Impact{}
 		}
-		found, current := s.inquire(ctx, view, x)
+		found, current := s.inquire(ctx, view, x, unprobed)
 		if !current && try < surveyTries && flow.Sleep(ctx, surveyAgain) == nil {
 			continue
 		}
@@ -146,8 +155,9 @@ func specs(view *control.View) (all []tolerance.Spec) {
 }
 
 // inquire asks the targets all that a removal calls for. It returns false if a node has another map.
-func (s *Service) inquire(ctx context.Context, view *control.View, x tolerance.Removal) (tolerance.Survey, bool) {
-	first, current := s.collect(ctx, view, running(view.Map().Targets()), s.limits.First(view.Map()))
+func (s *Service) inquire(ctx context.Context, view *control.View, x tolerance.Removal, unprobed []ais.NodeID) (tolerance.Survey, bool) {
+	targets := slices.DeleteFunc(running(view.Map().Targets()), func(id ais.NodeID) bool { return slices.Contains(unprobed, id) })
+	first, current := s.collect(ctx, view, targets, s.limits.First(view.Map()))
 	inquiry := tolerance.Inquiry{Limits: s.limits, Assessor: &s.assessor, Buckets: specs(view), Removal: x, BeginCensus: s.census.begin}
 	inquiry.Ask = func(q tolerance.Question) tolerance.Survey {
 		found, stillCurrent := s.collect(ctx, view, reporters(first), q)

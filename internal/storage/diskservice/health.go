@@ -62,10 +62,11 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 	}
 	s.Disks.Supervise(true)
 	defer s.Disks.Supervise(false)
-	return health.New(health.Options{Disks: patients{s.Disks, t}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
+	checker := health.New(health.Options{Disks: patients{s.Disks, t}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
 		Config: func() health.Config { return HealthConfig(s.State.Config()) },
 		Probed: func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
 		Pause:  t.Pause,
+		Asleep: s.Asleep,
 		Stopped: func(stopped, frozen bool) {
 			s.stopped.Store(stopped)
 			s.allHang.Store(frozen)
@@ -76,7 +77,23 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 		Events: func(v health.Verdict) {
 			verdicts.WithLabelValues(v.Disk.String(), v.Action.String()).Inc()
 			s.noteSpeed(v)
-		}}).Run(ctx)
+		}})
+	s.checker.Store(checker)
+	defer s.checker.Store(nil)
+	return checker.Run(ctx)
+}
+
+// Wake has the sleeping disks of this node probed. It reports whether each has passed or left service, and fails if one hangs.
+func (s *Service) Wake(ctx context.Context) (done bool, err error) {
+	checker := s.checker.Load()
+	if checker == nil {
+		return true, nil // no disk sleeps without it
+	}
+	state, err := checker.Wake(ctx)
+	if state == health.Hung {
+		return false, ais.Errorf(ais.Unavailable, "a disk of node %s does not wake", s.State.Self())
+	}
+	return state == health.Awake, err
 }
 
 func (s *Service) giveUpIfStopping(t *target.Target, stopping <-chan struct{}) {
@@ -100,7 +117,7 @@ func (s *Service) noteSpeed(v health.Verdict) {
 func HealthConfig(c *control.Config) health.Config {
 	return health.Config{Probe: c.Get(control.MountpathProbe).Duration(), ErrorLimit: int(c.Get(control.MountpathIOErrLimit).Int()),
 		Slow: int(c.Get(control.MountpathSlow).Int()), AutoEnable: c.Get(control.MountpathAutoEnable).Bool(),
-		OutAfter: c.Get(control.ClusterOutAfter).Duration()}
+		OutAfter: c.Get(control.ClusterOutAfter).Duration(), Sleep: c.Get(control.MountpathSleep).Duration(), SpinUp: c.SpinUp()}
 }
 
 // Note counts the error of a store's event against its disk, unless the index lies on another. Pebble writes the index

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/health"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/jobs/adapter"
@@ -43,6 +44,7 @@ type Config struct {
 	Sets    *coded.Sets                                                     // may be set later, before the stores open
 	Reports func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport // is set with Sets
 	Changed func()                                                          // is called after each command
+	Asleep  func()                                                          // see health.Options; may be set later, before CheckHealth
 	Log     *slog.Logger
 }
 
@@ -50,6 +52,7 @@ type Config struct {
 type Service struct {
 	Config
 	Weigher   Weigher
+	checker   atomic.Pointer[health.Checker] // while CheckHealth runs
 	probes    probes
 	share     share
 	withdrawn atomic.Bool // see Withdrawn

@@ -23,6 +23,7 @@ const (
 type Watch struct {
 	ping   func(context.Context, ais.NodeID) error
 	report func(ais.NodeID)
+	spinUp func() time.Duration
 	pings  chan ais.NodeID // full: the next Waiting tries again
 
 	mu    sync.Mutex
@@ -36,9 +37,10 @@ type peer struct {
 	doubted bool // a ping was sent after heard
 }
 
-// New returns a Watch. The answer to ping must not wait for a disk, and report must not block.
-func New(ping func(context.Context, ais.NodeID) error, report func(ais.NodeID)) *Watch {
-	return &Watch{ping: ping, report: report, pings: make(chan ais.NodeID, cmap.NodesMax), peers: map[ais.NodeID]peer{}}
+// New returns a Watch. The answer to ping must not wait for a disk, and report must not block. spinUp returns how much
+// longer a write may take because disks sleep.
+func New(ping func(context.Context, ais.NodeID) error, report func(ais.NodeID), spinUp func() time.Duration) *Watch {
+	return &Watch{ping: ping, report: report, spinUp: spinUp, pings: make(chan ais.NodeID, cmap.NodesMax), peers: map[ais.NodeID]peer{}}
 }
 
 // Answered notes that a node has answered a write. An error is an answer too.
@@ -62,7 +64,7 @@ func (w *Watch) failed(id ais.NodeID, waited time.Duration) bool {
 	p := w.peers[id]
 	silent := min(waited, time.Since(p.heard))
 	dead := p.doubted && silent >= reportAfter
-	hung := min(waited, time.Since(p.wrote)) >= queueMax
+	hung := min(waited, time.Since(p.wrote)) >= queueMax+w.spinUp()
 	if silent >= pingAfter && !p.pinging {
 		select {
 		case w.pings <- id:

@@ -22,17 +22,20 @@ func TestFirstReport(t *testing.T) {
 		name   string
 		ping   func(context.Context, ais.NodeID) error
 		writes time.Duration // between its answers to other writes
+		spinUp time.Duration
 		want   time.Duration
 	}{
-		{"dead", dead, never, time.Second},
-		{"frozen", frozen, never, time.Second},
-		{"busy disks", alive, 9 * time.Second, never},
-		{"hung disks", alive, never, 15 * time.Second},
-		{"lost pings", frozen, Interval, never},
+		{"dead", dead, never, 0, time.Second},
+		{"frozen", frozen, never, 0, time.Second},
+		{"busy disks", alive, 9 * time.Second, 0, never},
+		{"hung disks", alive, never, 0, 15 * time.Second},
+		{"hung disks that may sleep", alive, never, 20 * time.Second, 35 * time.Second},
+		{"dead, with disks that may sleep", dead, never, 20 * time.Second, time.Second},
+		{"lost pings", frozen, Interval, 0, never},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			reported := false
-			w := New(c.ping, func(ais.NodeID) { reported = true })
+			w := New(c.ping, func(ais.NodeID) { reported = true }, func() time.Duration { return c.spinUp })
 			go w.Run(t.Context())
 			began := time.Now()
 			for !reported && time.Since(began) < never {

@@ -1,0 +1,62 @@
+package survey
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
+)
+
+// wakeCall has a target probe its sleeping disks. It does not wait for them, so a silent target holds up nobody for long.
+var wakeCall = rpc.Method[rpc.None, wakeAnswer]{Path: "/target/wake", Codec: rpc.JSON}
+
+type wakeAnswer struct {
+	Done bool `json:"done"`
+}
+
+const (
+	wakeAgain = 250 * time.Millisecond
+	wakeMax   = time.Minute // a target gives up a hung disk sooner
+)
+
+func (h *holder) serveWake(ctx context.Context, _ ais.NodeID, _ rpc.None) (wakeAnswer, error) {
+	done, err := h.Wake(ctx)
+	return wakeAnswer{done}, err
+}
+
+// WakeDisks implements api.Safety. A sleeping disk may have died long ago, and its target would still report its content.
+func (s *Service) WakeDisks(ctx context.Context) (unprobed []ais.NodeID) {
+	ctx, cancel := context.WithTimeout(ctx, wakeMax)
+	defer cancel()
+	view := s.State.View()
+	sleepless := func(id ais.NodeID) bool { return view.ConfigOf(id.String()).SpinUp() == 0 }
+	waking := slices.DeleteFunc(running(view.Map().Targets()), sleepless)
+	for len(waking) > 0 {
+		answers := askAll(ctx, waking, s.askWake)
+		var left []ais.NodeID
+		for _, id := range waking {
+			if answers[id] == nil {
+				unprobed = append(unprobed, id)
+			} else if !answers[id].Done {
+				left = append(left, id)
+			}
+		}
+		waking = left
+		if len(waking) > 0 && flow.Sleep(ctx, wakeAgain) != nil {
+			break
+		}
+	}
+	return append(unprobed, waking...)
+}
+
+func (s *Service) askWake(ctx context.Context, id ais.NodeID) (*wakeAnswer, error) {
+	if id == s.State.Self() {
+		answer, err := s.own.serveWake(ctx, id, rpc.None{})
+		return &answer, err
+	}
+	answer, err := wakeCall.Call(ctx, s.Network, id, rpc.None{})
+	return &answer, err
+}
