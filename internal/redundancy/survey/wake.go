@@ -11,20 +11,20 @@ import (
 )
 
 // wakeCall has a target probe its sleeping disks. It does not wait for them, so a silent target holds up nobody for long.
-var wakeCall = rpc.Method[rpc.None, wakeAnswer]{Path: "/target/wake", Codec: rpc.JSON}
-
-type wakeAnswer struct {
-	Done bool `json:"done"`
-}
+// It fails with kind Precondition while a probe is under way.
+var wakeCall = rpc.Method[rpc.None, rpc.None]{Path: "/target/wake"}
 
 const (
 	wakeAgain = 250 * time.Millisecond
 	wakeMax   = time.Minute // a target gives up a hung disk sooner
 )
 
-func (h *holder) serveWake(ctx context.Context, _ ais.NodeID, _ rpc.None) (wakeAnswer, error) {
+func (h *holder) serveWake(ctx context.Context, _ ais.NodeID, _ rpc.None) (rpc.None, error) {
 	done, err := h.Wake(ctx)
-	return wakeAnswer{done}, err
+	if err == nil && !done {
+		err = ais.Errorf(ais.Precondition, "the disks are waking")
+	}
+	return rpc.None{}, err
 }
 
 // WakeDisks implements api.Safety. A sleeping disk may have died long ago, and its target would still report its content.
@@ -40,7 +40,7 @@ func (s *Service) WakeDisks(ctx context.Context) (unprobed []ais.NodeID) {
 		for _, id := range waking {
 			if answers[id] == nil {
 				unprobed = append(unprobed, id)
-			} else if !answers[id].Done {
+			} else if !*answers[id] {
 				left = append(left, id)
 			}
 		}
@@ -52,11 +52,15 @@ func (s *Service) WakeDisks(ctx context.Context) (unprobed []ais.NodeID) {
 	return append(unprobed, waking...)
 }
 
-func (s *Service) askWake(ctx context.Context, id ais.NodeID) (*wakeAnswer, error) {
+// askWake reports whether a target has ended its probes.
+func (s *Service) askWake(ctx context.Context, id ais.NodeID) (*bool, error) {
 	if id == s.State.Self() {
-		answer, err := s.own.serveWake(ctx, id, rpc.None{})
-		return &answer, err
+		done, err := s.Wake(ctx)
+		return &done, err
 	}
-	answer, err := wakeCall.Call(ctx, s.Network, id, rpc.None{})
-	return &answer, err
+	_, err := wakeCall.Call(ctx, s.Network, id, rpc.None{})
+	if ais.IsKind(err, ais.Precondition) {
+		return new(false), nil
+	}
+	return new(true), err
 }
