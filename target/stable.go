@@ -153,11 +153,9 @@ const stableEvery = time.Second
 
 // runStables tells the copies how far the slots of this home are stable.
 func (t *Target) runStables(ctx context.Context) {
-	tick := time.NewTicker(stableEvery)
-	defer tick.Stop()
 	var told *cmap.Map
 	seen := t.cluster.Load()
-	for flow.Wait(ctx, tick.C) {
+	for flow.Poll(ctx, stableEvery) {
 		// Maps come in quick succession, and Apply sends all that is left at once while requests wait. So a map must last a tick.
 		m := t.cluster.Load()
 		if m != told && m == seen {

@@ -74,7 +74,7 @@ func (l *ledger) unlock() { <-l.turn }
 func (l *ledger) run(ctx context.Context, file *stateFile) {
 	wait := saveMin
 	for running := true; running; {
-		running = flow.Pause(ctx, wait, nil)
+		running = flow.Poll(ctx, wait.Round(saveMin))
 		began := time.Now()
 		content := l.changes(file.failing)
 		wait = min(max(saveShare*time.Since(began), saveMin), saveMax)

@@ -49,7 +49,7 @@ func newTicker(node *Config, d *Disks, book *tickBook, unchecked *backlog) *tick
 // run ticks until ctx ends, and then for the last time.
 func (t *ticker) run(ctx context.Context, file *stateFile) {
 	for running := true; running; {
-		running = flow.Pause(ctx, tickEvery, nil)
+		running = flow.Poll(ctx, tickEvery)
 		t.tick()
 		t.tell(context.WithoutCancel(ctx))
 		if content := t.book.changes(t.disks.Map(), file.failing); content != nil {

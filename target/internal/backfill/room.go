@@ -27,7 +27,7 @@ type roomKeeper struct{ opt *Options }
 
 func (k roomKeeper) run(ctx context.Context) {
 	pause := roomEvery
-	for flow.Sleep(ctx, pause) == nil {
+	for flow.Poll(ctx, pause.Round(roomEvery)) {
 		began := time.Now()
 		k.round(ctx)
 		pause = min(max(roomEvery, roomRest*time.Since(began)), roomRestMax)
