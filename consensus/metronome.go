@@ -8,7 +8,7 @@ import (
 
 const (
 	restAfter = 20                     // ticks in a row without another event
-	restTick  = 250 * time.Millisecond // well below stoppedAfter, and the time between two renewals
+	restTick  = 500 * time.Millisecond // below stoppedAfter; the shortest lease is renewed as often
 )
 
 // mayRest reports whether ticks only renew this node's own lease: it is the whole cluster, and waits for no disk.

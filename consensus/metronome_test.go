@@ -20,7 +20,7 @@ func TestMetronomeRestsOnlyWhileNothingHappens(t *testing.T) {
 		for i, c := range []struct {
 			event, mayRest bool
 			want           int
-		}{{false, true, 20}, {false, true, 4}, {true, true, 20}, {false, true, 4}, {false, false, 20}, {false, false, 20}} {
+		}{{false, true, 20}, {false, true, 2}, {true, true, 20}, {false, true, 2}, {false, false, 20}, {false, false, 20}} {
 			if c.event {
 				m.next(c.mayRest)
 			}

@@ -109,7 +109,7 @@ func (c *Checker) Run(ctx context.Context) error {
 			continue
 		case answer := <-c.wakes:
 			answer <- c.judge.Wake(c.opt.Clock())
-		case <-flow.Tick(stepEvery):
+		case <-flow.Tick(c.stepPeriod()):
 		}
 		c.step(ctx, &raising, over)
 	}
@@ -125,6 +125,22 @@ func (c *Checker) Wake(ctx context.Context) (Wakefulness, error) {
 		return Waking, ais.Errorf(ais.Unavailable, "wake the disks: %w", context.Cause(ctx))
 	}
 }
+
+// stepPeriod is longer while all disks serve and none has been needed for a while, so that an idle node wakes less often.
+// No probe is later for it.
+func (c *Checker) stepPeriod() time.Duration {
+	busy := func(p *patient) bool {
+		probeNear := p.rest.phase != asleep && time.Duration(c.judge.stepped-p.ended) >= c.judge.cfg.Probe-2*stepEvery
+		return probeNear || p.state != Serving || p.probing || p.failures > 0 || time.Duration(c.judge.stepped-p.work.used) < idleAfter
+	}
+	if len(c.judge.patients) == 0 || slices.ContainsFunc(c.judge.patients, busy) {
+		return stepEvery
+	}
+	return 2 * stepEvery
+}
+
+// idleAfter is how long a disk must have moved no data for that.
+const idleAfter = 20 * time.Second
 
 // lastPatience is how long Run waits for the last probes.
 const lastPatience = 2 * time.Second

@@ -19,6 +19,7 @@ type traffic struct {
 	now     disk.Work
 	atProbe disk.Work   // when the last probe began
 	moved   ais.Instant // when an operation last ended, or none was under way
+	used    ais.Instant // when data last moved
 
 	minor     int64 // faults within the minute that began at minorFrom, or since they were forgiven
 	minorFrom ais.Instant
@@ -49,6 +50,7 @@ func (j *Judge) Worked(now ais.Instant, id ais.MountpathID, w disk.Work) {
 		p.progressed = now
 	}
 	if differs(t.now, w) {
+		t.used = now
 		j.use(now, p)
 	}
 	t.now = w
