@@ -66,10 +66,15 @@ func list(r *ais.ListRequest, sources int, local bool, late func() bool, fetch f
 // Pages merges pages that sources have given for the same request. It ends where a source that has more has said no
 // more, so it may be shorter than limit.
 func Pages(pages []*ais.ListPage, limit int) *ais.ListPage {
+	return PagesOf(&ais.ListRequest{Limit: limit}, pages)
+}
+
+// PagesOf is Pages for any request, also one for versions.
+func PagesOf(r *ais.ListRequest, pages []*ais.ListPage) *ais.ListPage {
 	if len(pages) == 1 {
 		return pages[0]
 	}
-	m := newListing(&ais.ListRequest{Limit: limit}, len(pages))
+	m := newListing(r, len(pages))
 	for i, p := range pages {
 		_ = m.feed(i, p) // a source that makes no progress ends the page
 	}
@@ -79,10 +84,11 @@ func Pages(pages []*ais.ListPage, limit int) *ais.ListPage {
 // listing is a page of objects that is being made.
 type listing struct {
 	merging[ais.ListEntry, ais.VersionID]
+	byPosition bool
 }
 
 func newListing(r *ais.ListRequest, sources int) *listing {
-	return &listing{newMerging[ais.ListEntry, ais.VersionID](r.Limit, sources)}
+	return &listing{newMerging[ais.ListEntry, ais.VersionID](r.Limit, sources), ByPosition(r)}
 }
 
 // feed gives a source its next page.
@@ -90,7 +96,10 @@ func (m *listing) feed(i int, p *ais.ListPage) error {
 	rows := make([]row[ais.ListEntry], len(p.Entries))
 	for k := range p.Entries {
 		e := &p.Entries[k]
-		rows[k] = row[ais.ListEntry]{name: e.Name, prefix: e.IsPrefix, entry: e}
+		rows[k] = row[ais.ListEntry]{name: e.Name, prefix: e.IsPrefix, entry: e, mark: e.Version}
+		if m.byPosition {
+			rows[k].mark = positionAfter(p, k)
+		}
 	}
 	return m.add(i, rows, p.Truncated, place[ais.VersionID]{name: p.Next, mark: p.NextVersion, set: true})
 }
@@ -105,7 +114,7 @@ func (m *listing) page() *ais.ListPage {
 		p.Entries[i] = *rows[i].entry
 	}
 	if n := len(p.Entries); p.Truncated && n > 0 {
-		p.Next, p.NextVersion = p.Entries[n-1].Name, p.Entries[n-1].Version
+		p.Next, p.NextVersion = rows[n-1].name, rows[n-1].mark
 	}
 	return p
 }

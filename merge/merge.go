@@ -23,6 +23,7 @@ type row[E any] struct {
 	name   string
 	prefix bool // a common prefix: several sources may have it
 	entry  *E
+	mark   ais.VersionID // of a page of objects that ends with this row
 }
 
 // place is where a source goes on: after a name, and of entries of that name after one.

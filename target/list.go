@@ -143,7 +143,7 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 	}
 	local := *r
 	if elsewhere != nil && elsewhere.names[inside] {
-		local.AfterVersion = nil // the stores may lack that version, and would then begin the name again
+		local.AfterVersion = nil // the stores may lack that version, and the finding has all of the key
 	}
 	page, err := t.page(ctx, h, &local)
 	if err != nil {
@@ -151,9 +151,9 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 	}
 	if elsewhere != nil && len(elsewhere.names) > 0 {
 		page.Entries = slices.DeleteFunc(page.Entries, func(e ais.ListEntry) bool { return !e.IsPrefix && elsewhere.names[e.Name] })
-		page = merge.Pages([]*ais.ListPage{page, &elsewhere.ListPage}, r.Limit)
+		page = merge.PagesOf(r, []*ais.ListPage{page, &elsewhere.ListPage})
 	}
-	bound.cut(page)
+	bound.cut(page, r)
 	page.Partial = partial
 	return page, t.current(h)
 }
@@ -199,7 +199,7 @@ func (b *listBound) lower(name string) {
 }
 
 // cut ends a page where a source has said no more.
-func (b *listBound) cut(p *ais.ListPage) {
+func (b *listBound) cut(p *ais.ListPage, r *ais.ListRequest) {
 	if !b.set {
 		return
 	}
@@ -214,6 +214,9 @@ func (b *listBound) cut(p *ais.ListPage) {
 	p.Next, p.NextVersion = b.name, ais.VersionID{} // of which there is nothing to tell
 	if n > 0 {
 		p.Next, p.NextVersion = p.Entries[n-1].Name, p.Entries[n-1].Version
+	}
+	if p.NextVersion.IsNull() && merge.ByPosition(r) {
+		p.NextVersion = merge.EndOfKey()
 	}
 }
 
@@ -530,8 +533,7 @@ func (f *finding) entries(r *ais.ListRequest) (list []ais.ListEntry) {
 	return list
 }
 
-// firstUnlisted returns the row at which a listing goes on. As in a store, it begins the name again if the last page has
-// ended at a null version that is gone.
+// firstUnlisted returns the row at which a listing goes on. As in a store, a null version that is gone counts as the oldest.
 func (f *finding) firstUnlisted(r *ais.ListRequest) int {
 	if f.o.name > r.After {
 		return 0
@@ -540,7 +542,11 @@ func (f *finding) firstUnlisted(r *ais.ListRequest) int {
 		return len(f.rows)
 	}
 	if r.AfterVersion.IsNull() {
-		return 1 + slices.IndexFunc(f.rows, func(row foundRow) bool { return row.item.Version.IsNull() })
+		null := slices.IndexFunc(f.rows, func(row foundRow) bool { return row.item.Version.IsNull() })
+		if null < 0 {
+			return len(f.rows)
+		}
+		return null + 1
 	}
 	older := slices.IndexFunc(f.rows, func(row foundRow) bool { return row.item.Created.Less(ais.Stamp(*r.AfterVersion)) })
 	if older < 0 {

@@ -79,7 +79,7 @@ func (r *rig) listAll(t *rapid.T, q ais.ListRequest) (lines []line) {
 		if len(p.Entries) == 0 || pages > 1000 {
 			t.Fatalf("list %+v: page %d is cut and has %d entries: paging does not end", q, pages, len(p.Entries))
 		}
-		if last := p.Entries[len(p.Entries)-1]; p.Next != last.Name || p.NextVersion != last.Version {
+		if last := p.Entries[len(p.Entries)-1]; p.Next != last.Name || !last.Version.IsNull() && p.NextVersion != last.Version {
 			t.Fatalf("list %+v: next is %q version %s, want the last entry, %q version %s", q, p.Next, p.NextVersion, last.Name, last.Version)
 		}
 		q.After = p.Next

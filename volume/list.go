@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/storage/vacancy"
+	"github.com/ais/ais/merge"
 )
 
 // seeksMax bounds the seeks over common prefixes in one page, so that a page costs about the same
@@ -292,12 +293,8 @@ func (w *versionWalk) seekVersion(name string, v ais.VersionID) error {
 		return err
 	}
 	created := ais.Stamp(v)
-	if at != asCurrent && at != asVersion && v.IsNull() {
-		// The null version at which the page before ended is gone, and its place with it: the name is
-		// begun again, for a version twice is better than one missing.
-		w.seek(name)
-		return nil
-	}
+	// Pages name a position in place of null, but a client may send null. If that version is gone it counts as the oldest, which it was unless
+	// versioning has been suspended. A client that got the newer ones again would take them for older ones.
 	if at == asCurrent || at == asVersion {
 		created = x.Created
 	}
@@ -316,6 +313,7 @@ func (w *versionWalk) fill() error {
 	if r.AfterVersion != nil {
 		shown = r.After
 	}
+	var position ais.VersionID // after the last entry
 	for {
 		name, it, err := w.next()
 		if name == nil {
@@ -325,7 +323,7 @@ func (w *versionWalk) fill() error {
 			w.page.Truncated = true
 			if n := len(w.page.Entries); n > 0 {
 				w.page.Next = w.page.Entries[n-1].Name
-				w.page.NextVersion = w.page.Entries[n-1].Version
+				w.page.NextVersion = position
 			}
 			return nil
 		}
@@ -336,7 +334,7 @@ func (w *versionWalk) fill() error {
 			}
 			if !shown {
 				if w.sieve.spent(name, r) {
-					w.page.Truncated, w.page.Next, w.page.NextVersion = true, string(name), ais.NullVersion
+					w.page.Truncated, w.page.Next, w.page.NextVersion = true, string(name), merge.EndOfKey()
 					return nil
 				}
 				if it == w.ver { // behind all its versions: a page must not end among them
@@ -351,12 +349,15 @@ func (w *versionWalk) fill() error {
 			if !w.fold(prefix) {
 				return nil
 			}
+			position = ais.NullVersion
 			continue
 		}
-		e, err := listEntry(it.Value())
+		x, err := decodeRow(it.Value())
 		if err != nil {
 			return err
 		}
+		position = ais.VersionID(x.Created)
+		e := entryOf(&x)
 		e.Name = string(name)
 		e.Latest = e.Name != shown
 		shown = e.Name

@@ -6,7 +6,7 @@ import (
 	"github.com/ais/ais"
 )
 
-// versionOrder keeps the versions of a key descending from page to page. A listing begins a key again if the last page
+// versionOrder keeps the versions of a key descending from page to page. A target of release 0.5.0 begins a key again if the last page
 // has ended at a null version that was deleted or replaced since. A job would take the current version for an old one.
 // That remains possible if the null version was the key's first entry, so the home must check before a version goes.
 type versionOrder struct {
