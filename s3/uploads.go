@@ -2,6 +2,7 @@ package s3
 
 import (
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/ais/ais"
@@ -76,7 +77,7 @@ func (r *request) listUploads() error {
 	if keyMarker == "" {
 		uploadMarker = "" // alone it counts for nothing
 	}
-	from, err := r.uploadsFrom(l.prefix, keyMarker, uploadMarker)
+	from, err := r.uploadsFrom(l.prefix, l.delimiter, keyMarker, uploadMarker)
 	if err != nil {
 		return err
 	}
@@ -87,7 +88,7 @@ func (r *request) listUploads() error {
 			return err
 		}
 	}
-	if got.Truncated && got.NextUpload.IsZero() {
+	if got.Truncated && slices.Contains(got.Prefixes, got.NextName) {
 		if got.NextUpload, err = r.firstUpload(from, got.NextName); err != nil {
 			return err
 		}
@@ -127,8 +128,9 @@ func (r *request) listUploads() error {
 
 // uploadsFrom says where a list of uploads begins. The upload marker is one of the first name at or behind the key marker
 // that has uploads, which need not be the key marker itself: that may be a common prefix. One that is open under a later
-// name is refused. One that is not found was open once: who aborts uploads page by page must get on.
-func (r *request) uploadsFrom(prefix, keyMarker, uploadMarker string) (ais.UploadListRequest, error) {
+// name is refused. One that is not found was open once: who aborts uploads page by page must get on. Its place under
+// a common prefix is then unknown, so the list goes on after that prefix, which it has shown.
+func (r *request) uploadsFrom(prefix, delimiter, keyMarker, uploadMarker string) (ais.UploadListRequest, error) {
 	from := ais.UploadListRequest{Bucket: r.bucket, Prefix: prefix, AfterName: keyMarker}
 	if uploadMarker == "" {
 		return from, nil
@@ -144,15 +146,24 @@ func (r *request) uploadsFrom(prefix, keyMarker, uploadMarker string) (ais.Uploa
 		return from, err
 	}
 	from.AfterUpload = id
-	for i := range near.Uploads {
-		if u := &near.Uploads[i]; u.ID == id {
-			if u.Name != near.Uploads[0].Name {
-				return from, refused
-			}
-			from.AfterName = u.Name
-		}
+	folded := isCommonPrefix(keyMarker, prefix, delimiter)
+	i := slices.IndexFunc(near.Uploads, func(u ais.Upload) bool { return u.ID == id })
+	switch {
+	case i >= 0 && (near.Uploads[i].Name == near.Uploads[0].Name || folded && strings.HasPrefix(near.Uploads[i].Name, keyMarker)):
+		from.AfterName = near.Uploads[i].Name
+	case i >= 0:
+		return from, refused
+	case folded:
+		from.AfterUpload = ais.WriteID{}
 	}
 	return from, nil
+}
+
+// isCommonPrefix reports whether a listing folds keys into name.
+func isCommonPrefix(name, prefix, delimiter string) bool {
+	rest, under := strings.CutPrefix(name, prefix)
+	_, after, found := strings.Cut(rest, delimiter)
+	return under && delimiter != "" && found && after == ""
 }
 
 // leastUpload is an id before those of all uploads.
