@@ -65,6 +65,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		out.Notes = append(out.Notes, replicationNotes(view)...)
 		out.Notes = append(out.Notes, sitesettings.Notes(view)...)
 		out.Notes = append(out.Notes, deviceNotes(view)...)
+		out.Notes = append(out.Notes, hiddenSnapshotNotes(view)...)
 		out.Notes = append(out.Notes, backlogNotes(primary, caller.Admin() == nil)...)
 	} else {
 		out.Notes = slices.DeleteFunc(out.Notes, func(note string) bool { return strings.HasPrefix(note, diskNote) })

@@ -107,7 +107,11 @@ func snapshotTable(g *globals, bucket string, all []api.BucketSnapshot, sum *api
 			space := r.Snapshots[one.Name]
 			return []int64{space.NoncurrentBytes, space.ExclusiveBytes, space.Size}
 		})
-		cells := append([]string{bucket + "@" + one.Name, moment(one.Created), one.S3Bucket}, figures...)
+		s3Bucket := one.S3Bucket
+		if one.Hidden {
+			s3Bucket = "(hidden)"
+		}
+		cells := append([]string{bucket + "@" + one.Name, moment(one.Created), s3Bucket}, figures...)
 		t.add(cells[:len(t.headers)]...)
 	}
 	return t

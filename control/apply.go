@@ -95,6 +95,9 @@ func (c BucketCreate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if err := checkRetaining(next, &b); err != nil {
 		return Result{}, err
 	}
+	if err := checkNewName(next, &b); err != nil {
+		return Result{}, err
+	}
 	inheritQuota(next, &b)
 	next.byName = slices.Insert(slices.Clone(next.byName), i, &b)
 	next.byID = append(slices.Clone(next.byID), &b) // ids only grow

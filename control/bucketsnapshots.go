@@ -118,6 +118,9 @@ func addSnapshot(v *View, b *ais.Bucket, name string, createdUnix int64) error {
 	if len(b.Snapshots) >= BucketSnapshotsMax {
 		return ais.NounErrorf(ais.Invalid, ais.NounSnapshot, "bucket %q has reached its limit of %d snapshots", b.Name, BucketSnapshotsMax)
 	}
+	if err := checkVisible(v, b, name); err != nil {
+		return err
+	}
 	if err := addCut(v, b); err != nil {
 		return err
 	}

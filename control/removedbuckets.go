@@ -174,6 +174,9 @@ func moveName(v *View, old, b *ais.Bucket) error {
 	if found {
 		return existsError(v.byName[i])
 	}
+	if err := checkNewName(v, b); err != nil {
+		return err
+	}
 	inheritQuota(v, b)
 	v.byName = slices.Insert(slices.Clone(v.byName), i, b)
 	v.byName = slices.DeleteFunc(v.byName, func(x *ais.Bucket) bool { return x == old })

@@ -98,8 +98,9 @@ const (
 
 // Release 0.6.0 has level 15.
 const (
-	MinIODefaults = 15 // the settings that give buckets MinIO's behavior; an older node would ignore them
-	MinIOAdmin    = 15 // groups can be disabled, keys have names, and a policy of MinIO is kept beside its translation
-	EventOptions  = 15 // Kafka's compression, the timeouts of webhooks, and rules for the event of undo's freeing
-	SleepingDisks = 15 // mountpath.sleep; an older node would allow a removal without having sleeping disks probed
+	MinIODefaults    = 15 // the settings that give buckets MinIO's behavior; an older node would ignore them
+	MinIOAdmin       = 15 // groups can be disabled, keys have names, and a policy of MinIO is kept beside its translation
+	EventOptions     = 15 // Kafka's compression, the timeouts of webhooks, and rules for the event of undo's freeing
+	SleepingDisks    = 15 // mountpath.sleep; an older node would allow a removal without having sleeping disks probed
+	VisibleSnapshots = 15 // no bucket has the S3 name of a snapshot; an older node would apply the commands that others refuse
 )
