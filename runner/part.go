@@ -85,6 +85,7 @@ func (p *part) serve(ctx context.Context) {
 		if p.kind.BySlot {
 			changed = p.runner.config.State.Changed()
 		}
+		p.followPhase()
 		if p.hasWork() {
 			if p.pass(ctx); p.kind.BySlot {
 				continue
@@ -96,6 +97,20 @@ func (p *part) serve(ctx context.Context) {
 		case <-ctx.Done():
 		}
 	}
+}
+
+// followPhase starts the part over when its job has entered the second phase.
+func (p *part) followPhase() {
+	x, ok := p.runner.config.State.View().Xaction(p.job.ID)
+	if !ok || !job.InSecondPhase(x) || p.last.SecondPhase {
+		return
+	}
+	p.failure = ""
+	p.slots = nil
+	p.covered = ais.SlotSet{}
+	p.update(func(r *xact.Report) {
+		*r = xact.Report{ID: r.ID, Token: r.Token, Stage: xact.Waiting, Progress: r.Progress, Started: r.Started, SecondPhase: true}
+	})
 }
 
 // detected reports whether the part does what this target's detector finds.

@@ -33,7 +33,8 @@ func newRun(x *control.Xaction) run {
 }
 
 func resume(x *control.Xaction, from xact.Report, slots *ais.SlotSet) run {
-	state := job.Report{ID: from.ID, Token: from.Token, Progress: from.Progress, At: from.At, Left: from.Left, First: from.First, Pulse: from.Pulse}
+	state := job.Report{ID: from.ID, Token: from.Token, Progress: from.Progress, At: from.At, Left: from.Left, First: from.First, Pulse: from.Pulse,
+		SecondPhase: from.SecondPhase}
 	return run{job.ResumeRun(x, state, slots), from}
 }
 

@@ -83,6 +83,8 @@ type Report struct {
 	Why     string         `json:"why,omitempty"`     // what the part waits for, or why it was restarted
 	Started int64          `json:"started,omitempty"` // Unix milliseconds
 	Ended   int64          `json:"ended,omitempty"`
+
+	SecondPhase bool `json:"second_phase,omitempty"` // all but Progress and Started are about the second phase of the job
 }
 
 // Candidate is work that a detector has found.

@@ -131,6 +131,7 @@ func reportOf(b *Beat, id string) Report {
 }
 
 // finish ends a partitioned job once every part that it waits for has ended. Its progress stays out of the Raft log until then.
+// A job with two phases enters the second instead.
 func (s *Scheduler) finish(now ais.Instant, v *control.View, k *job.Kind, x *control.Xaction) *control.XactionUpdate {
 	m, finished := v.Map(), 0
 	nodes := m.Nodes()
@@ -156,6 +157,9 @@ func (s *Scheduler) finish(now ais.Instant, v *control.View, k *job.Kind, x *con
 		if len(failed) > 1 {
 			u.Error += fmt.Sprintf(" (it failed on %d nodes)", len(failed))
 		}
+	} else if x.Parameters[job.ParameterPhased] != "" && !job.InSecondPhase(x) {
+		u.State = control.XactionRunning
+		u.Progress.Checkpoint = job.SecondPhaseCheckpoint
 	}
 	return u
 }
@@ -166,7 +170,7 @@ func (s *Scheduler) partState(now ais.Instant, m *cmap.Map, k *job.Kind, x *cont
 	r := reportOf(beat, x.ID)
 	done = ended(r.Stage)
 	if k.BySlot { // the targets that are alive are the homes of all slots
-		return done && r.Map == m.Version(), n.State == cmap.Alive
+		return done && r.Map == m.Version() && r.SecondPhase == job.InSecondPhase(x), n.State == cmap.Alive
 	}
 	if done && job.Automatic(x) && !n.Still() { // the target resumes its part for work that it has found since
 		done = !slices.ContainsFunc(beat.Candidates, func(c Candidate) bool { return c.Kind == x.Kind })

@@ -49,6 +49,8 @@ type Report struct {
 	Error    string
 	Waits    string // what the work waits for; see Task.Wait
 	Pulse    int64  // grows while the work is alive, even if it changes nothing
+
+	SecondPhase bool // see ParameterPhased
 }
 
 // IDParameter names the parameter that holds the id of the bucket given in another parameter.

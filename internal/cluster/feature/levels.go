@@ -102,5 +102,6 @@ const (
 	MinIOAdmin       = 15 // groups can be disabled, keys have names, and a policy of MinIO is kept beside its translation
 	EventOptions     = 15 // Kafka's compression, the timeouts of webhooks, and rules for the event of undo's freeing
 	SleepingDisks    = 15 // mountpath.sleep; an older node would allow a removal without having sleeping disks probed
+	PhasedJobs       = 15 // a rollback restores on all targets before any deletes; an older node would do both at once
 	VisibleSnapshots = 15 // no bucket has the S3 name of a snapshot; an older node would apply the commands that others refuse
 )
