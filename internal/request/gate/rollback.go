@@ -17,7 +17,8 @@ func (c *Caller) FollowsRollback(b *ais.Bucket, prefix string) bool {
 	return err == nil
 }
 
-// AllowRestore authorizes a new version with the attributes a and the content of an older one.
+// AllowRestore authorizes a new version with the attributes a and the content of an older one. A rollback sends no
+// headers, so it is allowed if any upload of that version would be.
 func (c *Caller) AllowRestore(b *ais.Bucket, source *ais.Object, a *ais.Attributes) error {
 	on := Resource{Bucket: b, Key: source.Name, Remote: true}
 	old := on
@@ -26,5 +27,17 @@ func (c *Caller) AllowRestore(b *ais.Bucket, source *ais.Object, a *ais.Attribut
 		return err
 	}
 	c.arriving = a
-	return c.allowNew(on, a)
+	refusal := c.allowNew(on, a)
+	if !ais.IsKind(refusal, ais.Denied) {
+		return refusal
+	}
+	request := c.facts
+	defer func() { c.facts = request }()
+	for _, headers := range uploadHeaders(a, c.gate.bucketOwner(b)) {
+		c.facts = withHeaders{headers, request}
+		if c.allowNew(on, a) == nil {
+			return nil
+		}
+	}
+	return refusal
 }
