@@ -42,7 +42,7 @@ func (h *Handler) getUsage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, showUsage(b, all[0]))
+	return answer(w, http.StatusOK, showUsage(h.config.State.View(), b, all[0]))
 }
 
 // measuredBucket finds the bucket in the path. It refuses a snapshot, which would get the figures of its source.
@@ -54,11 +54,19 @@ func measuredBucket(g *gate.Gate, r *http.Request) (*ais.Bucket, error) {
 	return b, err
 }
 
-func showUsage(b *ais.Bucket, u ais.BucketUsage) *Usage {
+func showUsage(view *control.View, b *ais.Bucket, u ais.BucketUsage) *Usage {
 	q := b.Quota()
 	return &Usage{Bucket: b.Name, Objects: u.Objects, Versions: u.Versions, DeleteMarkers: u.DeleteMarkers, Bytes: u.Bytes,
-		UploadBytes: u.UploadBytes, ReleasedBytes: u.ReleasedBytes, Approximate: u.Approximate, QuotaBytes: q.Bytes, QuotaObjects: q.Objects, OverQuota: q.Reached(u.Usage),
-		Retains: b.Retains()}
+		UploadBytes: u.UploadBytes, ReleasedBytes: u.ReleasedBytes, Approximate: u.Approximate, QuotaBytes: q.Bytes, QuotaObjects: q.Objects,
+		OverQuota: quotaReached(view, q, []*ais.Bucket{b}, u.Usage), Retains: b.Retains()}
+}
+
+func quotaReached(view *control.View, q ais.Quota, buckets []*ais.Bucket, u ais.Usage) bool {
+	if !q.Reached(u) {
+		return false
+	}
+	u.Bytes -= control.QuotaExempt(view, q, buckets, u, time.Now())
+	return q.Reached(u)
 }
 
 // usagesMax is how long a response that is not mainly about usage waits for it.
@@ -77,7 +85,7 @@ func (h *Handler) usages(ctx context.Context, buckets []*ais.Bucket) map[string]
 	}
 	shown := make(map[string]*Usage, len(buckets))
 	for i, b := range buckets {
-		shown[b.Name] = showUsage(b, all[i])
+		shown[b.Name] = showUsage(h.config.State.View(), b, all[i])
 	}
 	return shown
 }
@@ -113,7 +121,7 @@ func (h *Handler) quotaNotes(ctx context.Context, view *control.View) (notes []s
 			continue
 		}
 		seen[user.ID] = true
-		if u := sumUsage(user, control.BucketsOf(view, user), usages); u != nil && u.OverQuota {
+		if u := sumUsage(view, user, control.BucketsOf(view, user), usages); u != nil && u.OverQuota {
 			notes = append(notes, fmt.Sprintf("user %s is over quota: writes that add to its buckets are refused; see 'ais user show %s'", user.Name, user.Name))
 		}
 	}
@@ -126,20 +134,28 @@ func (h *Handler) userUsage(ctx context.Context, u *control.User) *UserUsage {
 		return nil
 	}
 	owned := control.BucketsOf(h.config.State.View(), u)
-	return sumUsage(u, owned, h.usages(ctx, owned))
+	return sumUsage(h.config.State.View(), u, owned, h.usages(ctx, owned))
 }
 
-func sumUsage(user *control.User, owned []*ais.Bucket, usages map[string]*Usage) *UserUsage {
-	var sum UserUsage
-	for _, b := range owned {
+func sumUsage(view *control.View, user *control.User, owned []*ais.Bucket, usages map[string]*Usage) *UserUsage {
+	total, measured := totalUsage(owned, usages)
+	if !measured {
+		return nil
+	}
+	return &UserUsage{Bytes: total.Bytes + total.UploadBytes, Objects: total.Objects, OverQuota: quotaReached(view, user.Quota(), owned, total),
+		Approximate: slices.ContainsFunc(owned, func(b *ais.Bucket) bool { return usages[b.Name].Approximate })}
+}
+
+// totalUsage adds up what quotas count of some buckets, if all were measured.
+func totalUsage(buckets []*ais.Bucket, usages map[string]*Usage) (total ais.Usage, measured bool) {
+	for _, b := range buckets {
 		u := usages[b.Name]
 		if u == nil {
-			return nil
+			return total, false
 		}
-		sum.Bytes, sum.Objects, sum.Approximate = sum.Bytes+u.Bytes+u.UploadBytes, sum.Objects+u.Objects, sum.Approximate || u.Approximate
+		total.Add(ais.Usage{Objects: u.Objects, Versions: u.Versions, Bytes: u.Bytes, UploadBytes: u.UploadBytes})
 	}
-	sum.OverQuota = user.Quota().Reached(ais.Usage{Bytes: sum.Bytes, Objects: sum.Objects})
-	return &sum
+	return total, true
 }
 
 // quotas applies the limits that the change names.

@@ -3,6 +3,7 @@ package quota
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
@@ -45,7 +46,9 @@ func (q *Quotas) usage(ctx context.Context, l limit) (ais.BucketUsage, error) {
 	if l.owner != nil {
 		buckets = control.BucketsOf(q.View(), l.owner)
 	}
-	return q.Measure(ctx, buckets)
+	u, err := q.Measure(ctx, buckets)
+	u.Bytes -= control.QuotaExempt(q.View(), l.Quota, buckets, u.Usage, time.Now())
+	return u, err
 }
 
 // reservations is the room of one write under each of its limits.
@@ -76,8 +79,12 @@ func (l limit) exceeded(used, g growth) error {
 		subject = fmt.Sprintf("user %q, the bucket's owner, who", l.owner.Name)
 	}
 	figures := fmt.Sprintf("has %d of %d objects", used.objects, l.Objects)
+	remedy := "delete objects, or have the quota raised"
 	if bytes, _ := g.exceeds(l.Quota, used); bytes {
 		figures = fmt.Sprintf("uses %d of %d bytes", used.bytes, l.Bytes)
+		if l.bucket.Retains() {
+			remedy = "undo and snapshots keep deleted objects, so have an administrator raise the quota, shorten undo, remove a snapshot or run 'ais rm --erase'"
+		}
 	}
-	return ais.NounErrorf(ais.Exhausted, ais.NounQuota, "the write would exceed the quota of %s %s: delete objects, or have the quota raised", subject, figures)
+	return ais.NounErrorf(ais.Exhausted, ais.NounQuota, "the write would exceed the quota of %s %s: %s", subject, figures, remedy)
 }
