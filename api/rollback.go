@@ -32,6 +32,7 @@ func startRollback(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	warnings := rollbackWarnings(r.Context(), h, request) // before the job changes the usage
 	id, created, err := h.config.Rollbacks.Start(r.Context(), request)
 	if err != nil {
 		return err
@@ -43,7 +44,7 @@ func startRollback(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	if !h.showJobTo(askedOf(r).caller, x) {
 		x = &Xaction{ID: x.ID, Kind: x.Kind, State: x.State, Created: x.Created}
 	}
-	warn(w, rollbackWarnings(request)...)
+	warn(w, warnings...)
 	if created {
 		return answer(w, http.StatusCreated, x)
 	}
@@ -76,7 +77,10 @@ func previewRollback(h *Handler, w http.ResponseWriter, r *http.Request) error {
 		out.Changes = append(out.Changes, showRollbackChange(c))
 	}
 	if query.Get("after") == "" {
-		warn(w, rollbackWarnings(request)...)
+		warn(w, rollbackWarnings(r.Context(), h, request)...)
+	}
+	if page.Blocker != "" {
+		warn(w, fmt.Sprintf("the rollback deletes nothing while it cannot restore %+.200q", page.Blocker))
 	}
 	return answer(w, http.StatusOK, out)
 }
@@ -105,13 +109,6 @@ func admitRollback(h *Handler, r *http.Request, in Rollback) (*rollback.Request,
 func followsRollback(g *gate.Gate, c *gate.Caller, x *Xaction) bool {
 	b, err := g.Bucket(x.Bucket)
 	return err == nil && x.Kind == rollback.Name && c.FollowsRollback(b, x.Parameters[job.ParameterPrefix])
-}
-
-func rollbackWarnings(r *rollback.Request) []string {
-	if r.Snapshot != "" || r.Bucket.Undo() > 0 {
-		return nil
-	}
-	return []string{fmt.Sprintf("bucket %s has no undo: a version that was deleted for good counts as never written", r.Bucket.Name)}
 }
 
 func showRollbackChange(c rollback.Change) RollbackChange {

@@ -4,6 +4,8 @@
 //
 //	versions of a key -> keyHistory (pure) -> examiner (reads, authorizes) -> a new version or a delete marker
 //
+// The job's first phase only restores. The second, which also deletes, begins once that has succeeded on all targets.
+//
 // A key that already has the wanted content needs nothing, so any part of the job can be repeated. A version above the
 // cut that Service made is never covered. docs/internals/snapshots.md has the argument.
 package rollback

@@ -2,6 +2,8 @@ package rollback
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -90,8 +92,15 @@ func (p *part) change(ctx context.Context, keys []keyHistory) error {
 	x.write = func(ctx context.Context, h *keyHistory, source ais.ObjectReader) error {
 		return p.write(ctx, b, h, source)
 	}
+	onlyRestores := p.task.InFirstPhase()
+	if onlyRestores {
+		keys = slices.DeleteFunc(keys, func(h keyHistory) bool { return !isObject(h.wanted) })
+	}
 	changes, err := x.visitAll(ctx, keys, p.task)
 	for _, c := range changes {
+		if onlyRestores && errors.Is(c.Skipped, errOvertaken) {
+			continue // a client's write does not hold up the deletes; the second phase reports it
+		}
 		if c.Skipped != nil {
 			p.task.Leave(c.Key, c.Skipped)
 		}

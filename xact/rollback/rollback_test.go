@@ -266,3 +266,20 @@ func TestRunningRollbackKeepsVersioningAndExcludesAnother(t *testing.T) {
 		t.Errorf("suspending versioning: got %v, want a refusal", err)
 	}
 }
+
+func TestFirstPhaseOnlyRestores(t *testing.T) {
+	r := newRig(t, 2)
+	r.job.Parameters[job.ParameterPhased] = "true"
+	r.write("written", "later")
+	want := "again=a created=b deleted=a retyped=atext revived=b same=a written=later"
+	if got := r.run(""); got.Stage != job.Done || r.String() != want {
+		t.Errorf("%+v left %s, want success and %s", got, r, want)
+	}
+
+	r = newRig(t, 2)
+	r.job.Parameters[job.ParameterPhased] = "true"
+	r.denied = "written"
+	if got := r.run(""); got.Stage != job.Hopeless || !strings.Contains(r.String(), "created=b") {
+		t.Errorf("%+v left %s, want a failure and no delete", got, r)
+	}
+}

@@ -2,6 +2,7 @@ package rollback
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
@@ -58,6 +59,9 @@ func (s *Service) Start(ctx context.Context, r *Request) (id string, created boo
 		return "", false, err
 	}
 	parameters[parameterBegan] = began.Version().String()
+	if s.State.View().Level() >= feature.PhasedJobs {
+		parameters[job.ParameterPhased] = "true"
+	}
 	x := control.Xaction{ID: s.NewID(), Kind: Name, Scope: control.XactionScope{Bucket: r.Bucket.ID}, Parameters: parameters, Created: s.Time.Now().UnixMilli()}
 	_, _, err = s.State.Propose(ctx, control.XactionCreate{Xaction: x})
 	return x.ID, err == nil, err
@@ -67,6 +71,7 @@ func (s *Service) Start(ctx context.Context, r *Request) (id string, created boo
 type Page struct {
 	Changes []Change
 	Next    string // the key after which to continue; "" at the end
+	Blocker string // the first of Changes that cannot be restored, so that the job would delete nothing; or ""
 }
 
 // Preview examines the keys after a given one. It lists limit versions, and more only to finish one key.
@@ -81,7 +86,12 @@ func (s *Service) Preview(ctx context.Context, r *Request, after string, limit i
 	x := examiner{objects: s.Objects, starter: s.Starter, started: r.Starter, bucket: r.Bucket}
 	x.write = func(context.Context, *keyHistory, ais.ObjectReader) error { return nil }
 	changes, err := x.visitAll(ctx, keys, nil)
-	return &Page{Changes: changes, Next: next}, err
+	page := &Page{Changes: changes, Next: next}
+	blocker := slices.IndexFunc(changes, func(c Change) bool { return c.Version != nil && c.Skipped != nil })
+	if blocker >= 0 && s.State.View().Level() >= feature.PhasedJobs {
+		page.Blocker = changes[blocker].Key
+	}
+	return page, err
 }
 
 func (s *Service) differing(ctx context.Context, r *Request, after string, limit int) (keys []keyHistory, next string, err error) {

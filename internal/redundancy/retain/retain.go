@@ -64,7 +64,7 @@ func (v Version) CheckDelete(b *ais.Bucket, now time.Time, erase bool) error {
 	case erase || !v.Undoable(b, now):
 		return nil
 	case v.Next == nil:
-		return ais.NounErrorf(ais.Denied, ais.NounRetained, "bucket %q has undo, so the newest version of a key cannot be deleted by its id"+howToErase, b.Name)
+		return ais.NounErrorf(ais.Denied, ais.NounRetained, "bucket %q has undo, so the newest version of a key cannot be deleted by its id; 'ais bucket rollback' brings back an older one"+howToErase, b.Name)
 	}
 	until := b.UndoEnd(v.Next.ModifiedUnix).UTC().Format(time.RFC3339)
 	return ais.NounErrorf(ais.Denied, ais.NounRetained, "bucket %q has undo, which keeps the version until %s"+howToErase, b.Name, until)
