@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/replicate"
@@ -51,14 +52,14 @@ func (c *BucketChange) setArchive(view *control.View, b *ais.Bucket) (warnings [
 	properties := map[string]string{}
 	maps.Copy(properties, b.Properties)
 	b.Properties = properties
-	switch wanted {
-	case "", "off":
+	switch {
+	case typed.Off(wanted):
 		if old == "" {
 			return nil, nil
 		}
 		properties[ais.PropertyArchiveClosing] = "true"
 		return []string{"the archived objects are being brought back, which needs space for them; then the archive is removed"}, nil
-	case "external":
+	case wanted == "external":
 		wanted = ais.ArchiveExternal
 	}
 	if err := view.RequireDataServices("archiving"); err != nil {

@@ -3,6 +3,7 @@ package api
 import (
 	"crypto/rand"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -93,8 +94,11 @@ func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string)
 		if err != nil {
 			return err
 		}
-		if set[name], err = control.NormalizeSetting(name, text); err != nil {
+		if set[name], err = control.NormalizeChange(name, text, storedSetting(h.config.State.View().ConfigOf(node), name)); err != nil {
 			return err
+		}
+		if plain, _ := control.NormalizeSetting(name, text); typed.Off(text) && plain != set[name] {
+			warn(w, fmt.Sprintf("%s already has the value %s, which an earlier release stored as a name: reset the setting to turn it off", name, text))
 		}
 	}
 	var commands []control.Command
@@ -110,6 +114,14 @@ func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string)
 		}
 	}
 	return h.answerConfig(w, r, node)
+}
+
+// storedSetting returns the value of a key, or "" if it is unknown or not set.
+func storedSetting(c *control.Config, name string) string {
+	if !c.IsSet(control.Name(name)) {
+		return ""
+	}
+	return c.Get(control.Name(name)).String()
 }
 
 // createToken makes a bearer token for whoever signed the request with a secret key: a token begets

@@ -25,7 +25,7 @@ func setUndo(caller *gate.Caller, view *control.View, b *ais.Bucket, text *strin
 	case period == 0:
 		warnings = append(warnings, fmt.Sprintf("bucket %s still has versioning, and its noncurrent versions are no longer freed by undo", b.Name))
 	case b.Undo() == 0 && b.Versioning != ais.VersioningOff:
-		warnings = append(warnings, fmt.Sprintf("the existing noncurrent versions of bucket %s will be freed after %s", b.Name, control.FormatUndo(period)))
+		warnings = append(warnings, fmt.Sprintf("the existing noncurrent versions of bucket %s will be freed after %s, even if a lifecycle rule keeps them longer", b.Name, control.FormatUndo(period)))
 	}
 	*b = caller.WithUndo(b, period)
 	return warnings, nil

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -247,7 +246,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 
 // unlessNone returns the value of a property, which is empty if it turns the property off.
 func unlessNone(value string) *string {
-	if slices.Contains([]string{"none", "off", "false"}, strings.ToLower(strings.TrimSpace(value))) {
+	if typed.Off(value) {
 		value = ""
 	}
 	return &value

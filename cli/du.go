@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 func newDiskUsage(s Surroundings, g *globals) *cobra.Command {
@@ -178,9 +179,9 @@ func quotaCell(g *globals, u *api.Usage) string {
 	return orDash(strings.Join(limits, ", "))
 }
 
-// parseQuota reads the value of a quota property with parse. An empty value, 0 and "none" remove the limit.
+// parseQuota reads the value of a quota property with parse. 0 and the words for "off" remove the limit.
 func parseQuota(key, value string, parse func(string) (int64, error)) (*int64, error) {
-	if value = strings.TrimSpace(value); value == "" || strings.EqualFold(value, "none") {
+	if typed.Off(value) {
 		return new(int64), nil
 	}
 	n, err := parse(value)

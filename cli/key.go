@@ -87,16 +87,11 @@ func parseKeyExpiry(c *cobra.Command, text string) (*time.Time, error) {
 	if !c.Flags().Changed("expires") {
 		return nil, nil
 	}
-	for _, layout := range [...]string{time.RFC3339, time.DateOnly} {
-		if at, err := time.Parse(layout, text); err == nil {
-			return &at, nil
-		}
+	at, err := typed.Future(text, time.Now())
+	if err != nil {
+		return nil, usagef("--expires %w", err)
 	}
-	life, err := typed.Duration(text)
-	if err != nil || life <= 0 {
-		return nil, usagef("--expires %q: want a duration such as 30d, a date such as 2030-01-31, or an RFC 3339 time", text)
-	}
-	return new(time.Now().Add(life)), nil
+	return &at, nil
 }
 
 func printNewKey(s Surroundings, g *globals, k *api.AccessKey) error {

@@ -30,7 +30,8 @@ func newBucketRollback(s Surroundings, g *globals) *cobra.Command {
 		Long: `Return the objects of a versioned bucket to a snapshot or a time, and wait for the job that does it.
 
 A rollback only adds versions and delete markers, so another one can undo it. It leaves the keys that are written after it
-began. If it has to skip keys, the command lists them and fails. The job continues after Ctrl-C.`,
+began. If it has to skip keys, the command lists them and fails. It deletes nothing unless it can restore every key.
+The job continues after Ctrl-C.`,
 		Example:           "  ais bucket rollback photos@monday --dry-run\n  ais bucket rollback photos --to 2h --prefix trips/\n  ais bucket rollback photos --to '2026-03-01 14:00'",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeArgs(g, completeReadable),
@@ -46,7 +47,7 @@ began. If it has to skip keys, the command lists them and fails. The job continu
 			return v.run(c.Context())
 		}),
 	}
-	c.Flags().StringVar(&to, "to", "", "an age such as 2h, a local time such as '2026-03-01 14:00', or a time in RFC 3339")
+	c.Flags().StringVar(&to, "to", "", "an age such as 2h, yesterday, a local time such as '2026-03-01 14:00', or a time as mc, git, rclone or HTTP print it")
 	c.Flags().StringVar(&prefix, "prefix", "", "only the keys with this prefix")
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "list what would change")
 	return c
@@ -62,26 +63,11 @@ func parseRollback(arg, to string, now time.Time) (bucket string, r api.Rollback
 		bucket, r.Snapshot, err = parseBucketSnapshot(arg)
 		return bucket, r, err
 	}
-	if r.To, err = parsePast(to, now); err != nil {
-		return "", r, err
+	if r.To, err = typed.Past(to, now); err != nil {
+		return "", r, usagef("--to %w", err)
 	}
 	bucket, err = parseBucket(arg)
 	return bucket, r, err
-}
-
-// parsePast reads an age or a time. A time without a zone is local, as listings show it.
-func parsePast(text string, now time.Time) (time.Time, error) {
-	text = strings.TrimSpace(text)
-	for _, layout := range [...]string{time.DateTime + "Z07:00", time.DateTime + "Z0700", "2006-01-02 15:04Z07:00", time.DateTime, "2006-01-02 15:04", time.DateOnly} {
-		if t, err := time.ParseInLocation(layout, strings.Replace(text, "T", " ", 1), now.Location()); err == nil {
-			return t, nil
-		}
-	}
-	age, err := typed.Duration(strings.TrimSuffix(text, " ago"))
-	if err != nil || age <= 0 {
-		return time.Time{}, usagef("--to %q: want an age such as 2h, or a time such as '2026-03-01 14:00' or 2026-03-01T14:00:00Z", text)
-	}
-	return now.Add(-age), nil
 }
 
 func (v *rollbackView) explain(err error) error {

@@ -2,6 +2,7 @@ package control
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/ais/ais"
@@ -332,5 +333,19 @@ func CheckLevel(v *View, c Command) error {
 	if hasLongName(c) {
 		what = "a name of more than 64 characters"
 	}
+	if set, ok := c.(ConfigSet); ok {
+		what = newestSetting(&row, set)
+	}
 	return feature.Require(v.level, levelOf(&row, c), what)
+}
+
+// newestSetting returns the key of c whose value needs the highest level.
+func newestSetting(row *kindRow, c ConfigSet) string {
+	level := levelOf(row, c)
+	for _, name := range slices.Sorted(maps.Keys(c.Values)) {
+		if levelOf(row, ConfigSet{Values: map[string]string{name: c.Values[name]}}) == level {
+			return "this value of " + name
+		}
+	}
+	return string(c.Kind())
 }

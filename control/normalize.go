@@ -1,8 +1,10 @@
 package control
 
 import (
+	"fmt"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,16 +16,24 @@ import (
 // It returns an error if the key is unknown or the value is not valid for it.
 //
 // The stored form is deliberately narrower. Every node checks it when it applies the command, so nodes of
-// all releases must agree on it. A value that is already in that form is returned unchanged.
-func NormalizeSetting(name, text string) (string, error) {
+// all releases must agree on it. A number that is already in that form is returned unchanged.
+func NormalizeSetting(name, text string) (string, error) { return NormalizeChange(name, text, "") }
+
+// NormalizeChange is NormalizeSetting for a key that has the value stored. What text repeats of that value keeps its meaning.
+func NormalizeChange(name, text, stored string) (string, error) {
 	s, err := settingFor("", name)
 	if err != nil {
 		return "", err
 	}
-	if _, err := s.parse(text); err == nil {
+	if _, err := s.parse(text); err == nil && (s.Type != TypeText || text == stored) {
 		return text, nil
 	}
-	if text, err = s.normalize(strings.TrimSpace(text)); err != nil {
+	if s.Type == TypeText {
+		text, err = s.normalizeText(strings.TrimSpace(text), stored)
+	} else {
+		text, err = s.normalize(strings.TrimSpace(text))
+	}
+	if err != nil {
 		return "", ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %w", name, err)
 	}
 	if _, err := s.parse(text); err != nil {
@@ -32,6 +42,9 @@ func NormalizeSetting(name, text string) (string, error) {
 	return text, nil
 }
 
+// IsStoredForm reports whether a key can have a value, even if NormalizeSetting refuses it as ambiguous.
+func IsStoredForm(name, text string) bool { return checkSetting("", name, text) == nil }
+
 // CheckSettingName returns an error, which suggests a similar key, if there is no configuration key of this name.
 func CheckSettingName(name string) error {
 	_, err := settingFor("", name)
@@ -39,6 +52,10 @@ func CheckSettingName(name string) error {
 }
 
 func (s *Setting) normalize(text string) (string, error) {
+	zeroIsOff := []Name{BucketQuotaBytes, BucketQuotaObjects, MountpathSlow, UpgradeFinalizeAfter}
+	if text != "" && typed.Off(text) && slices.Contains(zeroIsOff, s.Name) {
+		return "0", nil
+	}
 	switch s.Type {
 	case TypeBool:
 		b, err := typed.Bool(text)
@@ -62,11 +79,27 @@ func (s *Setting) normalize(text string) (string, error) {
 	case TypePolicy:
 		return NormalizePolicy(text), nil
 	}
+	return text, nil
+}
+
+func (s *Setting) normalizeText(text, stored string) (string, error) {
+	if text != "" && typed.Off(text) {
+		switch {
+		case s.Name == S3KMSKeys:
+			return "", fmt.Errorf("%q is ambiguous: list the names of the keys, or reset the setting to allow any", text)
+		case s.Name == RebalanceCompression:
+			return "never", nil
+		case s.Default == "":
+			return "", nil
+		}
+	}
 	switch s.Name {
+	case S3KMSKeys:
+		return strings.Join(typed.Words(text), " "), nil
 	case NetTCPCongestion, RebalanceCompression, S3CustomerKeys, S3Region:
 		return strings.ToLower(text), nil
 	case S3Domain, S3WebsiteDomain:
-		return strings.Join(strings.Fields(strings.ReplaceAll(strings.ToLower(text), ",", " ")), " "), nil
+		return strings.Join(typed.Words(strings.ToLower(text)), " "), nil
 	case S3Ownership:
 		for _, name := range ownerships {
 			if strings.EqualFold(text, name) {
@@ -74,7 +107,7 @@ func (s *Setting) normalize(text string) (string, error) {
 			}
 		}
 	case NetTrustedProxies:
-		ranges := strings.Fields(strings.ReplaceAll(text, ",", " "))
+		ranges := typed.Words(text)
 		for i := range ranges {
 			if a, err := netip.ParseAddr(ranges[i]); err == nil && a.Zone() == "" {
 				ranges[i] = netip.PrefixFrom(a, a.BitLen()).String()
@@ -82,7 +115,11 @@ func (s *Setting) normalize(text string) (string, error) {
 		}
 		return strings.Join(ranges, ","), nil
 	}
-	return text, nil
+	if s.check == nil || !strings.Contains(text, "=") {
+		return text, nil
+	}
+	pairs, err := typed.Pairs(text, strings.Fields(stored), func(pair string) bool { return s.check(pair) == nil })
+	return strings.Join(pairs, " "), err
 }
 
 var policySeparator = regexp.MustCompile(`\s*([=+,])\s*`)

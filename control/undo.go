@@ -1,9 +1,7 @@
 package control
 
 import (
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/ais/ais"
@@ -17,7 +15,7 @@ const (
 
 // ParseUndo reads the period of a bucket's undo, such as "7d". It returns 0 for "off".
 func ParseUndo(text string) (time.Duration, error) {
-	if slices.Contains([]string{"", "off", "none", "false", "no"}, strings.ToLower(strings.TrimSpace(text))) {
+	if typed.Off(text) {
 		return 0, nil
 	}
 	period, err := typed.Duration(text)

@@ -94,7 +94,7 @@ func parseUndo(text string) (string, error) {
 }
 
 func parseObjectLock(text string) (string, error) {
-	if saysNone(text) {
+	if typed.Off(text) {
 		return "", nil
 	}
 	if on, _ := typed.Bool(text); on {
@@ -105,7 +105,7 @@ func parseObjectLock(text string) (string, error) {
 }
 
 func parseLocation(text string) (string, error) {
-	if saysNone(text) {
+	if typed.Off(text) {
 		return "", nil
 	}
 	at, err := remote.ParseLocation(strings.TrimSuffix(text, "/"))
@@ -116,7 +116,7 @@ func parseLocation(text string) (string, error) {
 }
 
 func parseMaxAge(text string) (string, error) {
-	if saysNone(text) {
+	if typed.Off(text) {
 		return "", nil
 	}
 	age, err := typed.Duration(text)
@@ -244,6 +244,9 @@ func checkUndo(p *planner, want, old *resource) {
 	}
 	if final("backend") != "" {
 		p.refuse("undo", "a bucket with a backend cannot have undo")
+	}
+	if old.text("undo") == "" && old.text("versioning") != "off" {
+		p.note("bucket %s: undo will free its noncurrent versions after %s, even if a lifecycle rule keeps them longer", want.name, final("undo"))
 	}
 	want.values["versioning"] = "enabled"
 }

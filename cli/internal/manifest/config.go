@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -45,7 +46,7 @@ func (f *File) parseConfig(k *kind, section entry) {
 	if section.value.Kind != yaml.MappingNode {
 		f.fail(section.line, "config: want keys with values, such as 'cluster.out_after: 30m'")
 	}
-	r := &resource{line: section.line, values: map[string]any{}, lines: map[string]int{}}
+	r := &resource{line: section.line, values: map[string]any{}, lines: map[string]int{}, doubts: map[string][]problem{}}
 	var walk func(prefix string, n *yaml.Node)
 	walk = func(prefix string, n *yaml.Node) {
 		for _, e := range entries(n) {
@@ -73,14 +74,19 @@ func settingParser(s control.Setting) parser {
 			return given, err
 		}
 		text, err := control.NormalizeSetting(string(s.Name), given.value)
-		if err != nil {
+		if control.IsStoredForm(string(s.Name), given.value) {
+			text = given.value // the cluster may have it; otherwise checkConfig normalizes it
+		} else if err != nil {
 			return nil, err
 		}
-		if redact(s.Name, text) != text {
-			return secret{value: text}, nil
+		if err != nil {
+			err = doubtError{err}
 		}
-		value, err := control.ParseValue(s.Type, text)
-		return setting(value.String()), err
+		if redact(s.Name, text) != text {
+			return secret{value: given.value}, err // with the quotes that settle the meaning of a comma
+		}
+		value, invalid := control.ParseValue(s.Type, text)
+		return setting(value.String()), cmp.Or(invalid, err)
 	}
 }
 
@@ -121,6 +127,11 @@ func checkConfig(_ context.Context, p *planner, want, have *resource) bool {
 		}
 	}
 	for _, f := range p.kind.fields {
+		if given, ok := want.values[f.name].(setting); ok && given != have.values[f.name] {
+			if text, err := control.NormalizeSetting(f.name, string(given)); err == nil { // the parser has recorded the error
+				want.values[f.name] = setting(text)
+			}
+		}
 		if why := want.secret(f.name).missing; why != "" && !have.has(f.name) {
 			p.note("config: %s is not set: %s", f.name, why)
 		}

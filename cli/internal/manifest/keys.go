@@ -2,7 +2,6 @@ package manifest
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -108,12 +107,9 @@ func readKeys(ctx context.Context, c *api.Client, _ func(string) bool) (all []*r
 }
 
 func parseExpiry(text string) (time.Time, error) {
-	t, err := time.Parse(time.RFC3339, text)
+	t, err := typed.Time(text, time.UTC)
 	if err != nil {
-		t, err = time.Parse(time.DateOnly, text)
-	}
-	if err != nil {
-		return t, fmt.Errorf("%q: want a date in UTC, such as 2030-01-31, or a time, such as 2030-01-31T12:00:00Z", text)
+		return t, err
 	}
 	return t.UTC().Truncate(time.Second), nil
 }

@@ -156,3 +156,19 @@ func TestCostIsLinear(t *testing.T) {
 		t.Errorf("got %d bytes for 50 users, and %d for 500", small, large)
 	}
 }
+
+func TestStoredSettingsKeepTheirMeaning(t *testing.T) {
+	t.Parallel()
+	const joined = "a=http://h/a,b=http://h/b"
+	cluster := replies{"/v1/config": `{"settings": [{"name": "s3.vault_key", "value": "none", "set": true},
+		{"name": "notify.webhooks", "value": "` + joined + `", "set": true}]}`}
+	for file, want := range map[string]string{
+		"{s3.vault_key: none, notify.webhooks: '" + joined + "'}":  "+ group g",
+		"{s3.vault_key: off, notify.webhooks: '" + joined + "'}":   "~ config",
+		"{s3.vault_key: none, notify.webhooks: 'c" + joined + "'}": "f:1: config: notify.webhooks: ",
+	} {
+		if got := cluster.prune(t, "root", "config: "+file+"\ngroups: [{name: g}]"); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: got %q, want %q", file, got, want)
+		}
+	}
+}

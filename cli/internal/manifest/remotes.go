@@ -61,7 +61,7 @@ func keepRemote(ctx context.Context, p *planner, have *resource) string {
 
 func parseCertificates(f *File, n *yaml.Node) (any, error) {
 	text, err := parseText(f, n)
-	if err != nil || saysNone(text) {
+	if err != nil || typed.Off(text) {
 		return "", err
 	}
 	return remote.Certificates(text)
@@ -69,7 +69,7 @@ func parseCertificates(f *File, n *yaml.Node) (any, error) {
 
 func optionalURL(normalize func(string) (string, error)) func(string) (string, error) {
 	return func(text string) (string, error) {
-		if saysNone(text) {
+		if typed.Off(text) {
 			return "", nil
 		}
 		return normalize(text)

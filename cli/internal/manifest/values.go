@@ -43,11 +43,6 @@ func scalar[T any](parse func(string) (T, error)) parser {
 
 func verbatim(text string) (string, error) { return text, nil }
 
-// saysNone reports whether a text turns a setting off.
-func saysNone(text string) bool {
-	return slices.Contains([]string{"", "none", "off", "false", "no"}, strings.ToLower(text))
-}
-
 // size is a number of bytes that prints with a unit.
 type size int64
 
@@ -61,7 +56,7 @@ func (s size) MarshalYAML() (any, error) {
 
 func limit[T ~int64](parse func(string) (int64, error)) parser {
 	return scalar(func(text string) (T, error) {
-		if saysNone(text) {
+		if typed.Off(text) {
 			return 0, nil
 		}
 		n, err := parse(text)
@@ -147,7 +142,7 @@ func checkPolicy(p *policy.Policy, err error) error {
 // orNone lets the word none remove a setting.
 func orNone(parse parser) parser {
 	return func(f *File, n *yaml.Node) (any, error) {
-		if n.Kind == yaml.ScalarNode && saysNone(n.Value) || n.Kind != yaml.ScalarNode && len(n.Content) == 0 {
+		if n.Kind == yaml.ScalarNode && typed.Off(n.Value) || n.Kind != yaml.ScalarNode && len(n.Content) == 0 {
 			return nil, nil
 		}
 		return parse(f, n)

@@ -1,6 +1,6 @@
 // Package typed reads values and text files as people type and save them.
 //
-// It is the one place that decides what 7d, 10G, True or a byte order mark means, for flags,
+// It is the one place that decides what 7d, 10G, True, off, yesterday, a comma or a byte order mark means, for flags,
 // configuration, job parameters and request bodies alike. Input with more than one plausible meaning
 // is refused with an error that says what to write instead.
 //
