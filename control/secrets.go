@@ -9,7 +9,8 @@ import (
 // Secrets that the state holds sealed stay in it. Job errors that quote a URL are dropped, because a webhook's URL can
 // contain a token.
 func (v *View) SplitSecrets() (public *View, secrets []Command) {
-	next := *v
+	rest, settings := SplitSecretSettings(v)
+	next := *rest
 	next.secrets, next.keys = nil, nil
 	if v.secrets != nil {
 		secrets = append(secrets, ClusterSecrets{*v.secrets})
@@ -21,6 +22,13 @@ func (v *View) SplitSecrets() (public *View, secrets []Command) {
 			secrets = append(secrets, KeyPut{Key: *k})
 		}
 	}
+	next.usage = rest.usageAfter(&next)
+	return &next, append(secrets, settings...)
+}
+
+// SplitSecretSettings is SplitSecrets for the settings alone, such as the passwords of brokers.
+func SplitSecretSettings(v *View) (public *View, secrets []Command) {
+	next := *v
 	for i := range settings {
 		name := string(settings[i].Name)
 		if value, ok := v.set[""][name]; ok && settings[i].secret {

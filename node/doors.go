@@ -72,7 +72,7 @@ func (n *node) openDoors(c *control.Config) error {
 	jobGate := gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: s3Handler.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region,
 		DefaultQuota: defaultQuota, Time: n.state.Time})
 	rest, err := api.New(api.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
-		Peers: &n.reports, Network: connectivity{n.prober, n.member}, Jobs: jobs{n}, Redundancy: n.redundancy, Safety: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
+		Peers: &n.reports, Network: connectivity{n.prober, n.member}, Jobs: jobs{n}, Redundancy: n.redundancy, Safety: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys, n.dir.ClusterSecret().Current}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
 		Archives: n.everywhere,
 		Caches:   n.cache,
 		History:  &n.observer, Diagnostics: &n.diagnostics, Snapshots: n.snapshots, Rollbacks: n.rollbacks(),
@@ -108,14 +108,17 @@ func (n *node) publicMetrics() fasthttp.RequestHandler {
 type operator struct {
 	*primary.Calls
 	*diskservice.Service
-	keys *keyring.Ring
+	keys   *keyring.Ring
+	secret string // of the cluster
 }
 
 // NewKey implements api.Operator.
 func (o operator) NewKey(ctx context.Context) error { return o.keys.AddRoot(ctx) }
 
 // Export implements api.Operator.
-func (o operator) Export(context.Context) ([]byte, error) { return statecopy.Export(o.Replica) }
+func (o operator) Export(context.Context) ([]byte, error) {
+	return statecopy.Export(o.Replica, o.secret)
+}
 
 // customerKeys is the least channel by which keys of customers may come.
 func customerKeys(c *control.Config) front.Channel {

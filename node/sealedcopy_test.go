@@ -13,6 +13,8 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
+	"github.com/ais/ais/internal/cluster/keyring"
+	"github.com/ais/ais/internal/cluster/statecopy"
 )
 
 const testWebhook = "orders=http://user:webhook-password@127.0.0.1:1/events"
@@ -24,7 +26,7 @@ func mustSucceed(t *testing.T, err error) {
 	}
 }
 
-// exported returns an export, which is also what the first release wrote to a mountpath, and the state in it.
+// exported returns an export and the state in it, without what is sealed.
 func (r *running) exported() ([]byte, *control.View) {
 	r.t.Helper()
 	file, err := r.client.Export(r.t.Context())
@@ -32,6 +34,29 @@ func (r *running) exported() ([]byte, *control.View) {
 	s, err := raftlog.DecodeFile(file)
 	mustSucceed(r.t, err)
 	view, err := control.DecodeSnapshot(s.Data)
+	mustSucceed(r.t, err)
+	return file, view
+}
+
+// unsealedExport is exported with all secrets in plain text, as the first release wrote the state to a mountpath.
+func (r *running) unsealedExport(secret string) ([]byte, *control.View) {
+	r.t.Helper()
+	file, view := r.exported()
+	s, err := raftlog.DecodeFile(file)
+	mustSucceed(r.t, err)
+	if s.Sealed == nil {
+		return file, view
+	}
+	commands, err := statecopy.Unseal(keyring.Secret{Current: secret}, s.Sealed)
+	mustSucceed(r.t, err)
+	for _, c := range commands {
+		view, _, err = view.ApplyEntry(view.Index()+1, c)
+		mustSucceed(r.t, err)
+	}
+	s.Sealed = nil
+	s.Data, err = control.EncodeSnapshot(view)
+	mustSucceed(r.t, err)
+	file, err = raftlog.EncodeFile(s)
 	mustSucceed(r.t, err)
 	return file, view
 }
@@ -47,7 +72,7 @@ func TestNoSecretStaysOnAMountpath(t *testing.T) {
 	t.Parallel()
 	cfg := aside(t, "node")
 	n := startWithWebhook(t, cfg)
-	plain, view := n.exported()
+	plain, view := n.unsealedExport(cfg.Secret)
 	id := view.Map().Nodes()[0].ID.String()
 	_, err := n.client.ChangeMountpath(t.Context(), id, api.DisableMountpath, api.MountpathChange{Path: cfg.Mountpaths[1], Force: true})
 	mustSucceed(t, err)
@@ -87,7 +112,7 @@ func TestRestoreFromASealedCopy(t *testing.T) {
 			cfg := aside(t, "node")
 			n := startWithWebhook(t, cfg)
 			n.bucket("photos")
-			_, before := n.exported()
+			_, before := n.unsealedExport(cfg.Secret)
 			n.stop()
 			mustSucceed(t, os.RemoveAll(cfg.Dir))
 			secret := cfg.Secret
@@ -103,13 +128,50 @@ func TestRestoreFromASealedCopy(t *testing.T) {
 			start(t, cfg).stop()
 			n = start(t, cfg)
 			defer n.stop()
-			_, after := n.exported()
+			_, after := n.unsealedExport(secret)
 			if _, ok := after.Bucket("photos"); !ok {
 				t.Error("the bucket is gone")
 			}
 			keys, hooks := reflect.DeepEqual(before.Secrets(), after.Secrets()), after.Config().Get(control.NotifyWebhooks).Text() == testWebhook
 			if keys == lost || hooks == lost {
 				t.Errorf("cluster keys restored: %v, webhooks restored: %v, want %v", keys, hooks, !lost)
+			}
+		})
+	}
+}
+
+func TestExportSealsTheSecretsOfOtherSystems(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"with the secret": false, "with another": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			cfg := aside(t, "node")
+			n := startWithWebhook(t, cfg)
+			_, err := n.client.ChangeConfig(t.Context(), api.SettingsChange{"cluster.lease": new("2s"), "notify.broker_passwords": new("a=broker-password")})
+			mustSucceed(t, err)
+			file, err := n.client.Export(t.Context())
+			mustSucceed(t, err)
+			if bytes.Contains(file, []byte("broker-password")) || bytes.Contains(file, []byte("webhook-password")) {
+				t.Error("the export has a password in plain text")
+			}
+			_, before := n.unsealedExport(cfg.Secret)
+			n.stop()
+
+			saved := filepath.Join(t.TempDir(), "saved")
+			mustSucceed(t, os.WriteFile(saved, file, 0o600))
+			mustSucceed(t, os.RemoveAll(cfg.Dir))
+			mustSucceed(t, ForceNew(t.Context(), cfg, discarded(), saved))
+			if lost {
+				cfg.Secret = "another cluster secret"
+			}
+			n = start(t, cfg)
+			defer n.stop()
+			_, after := n.unsealedExport(cfg.Secret)
+			if !reflect.DeepEqual(before.Secrets(), after.Secrets()) {
+				t.Error("the cluster's own keys were not restored")
+			}
+			if restored := after.Config().Get(control.NotifyBrokerPasswords).Text() == "a=broker-password"; restored == lost {
+				t.Errorf("password restored: %v, want %v", restored, !lost)
 			}
 		})
 	}

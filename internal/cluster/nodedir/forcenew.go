@@ -134,13 +134,21 @@ func (d *Dir) restoreSecrets(secretLost bool) error {
 	if err != nil {
 		return err
 	}
-	if d.EmptyLog() || len(d.Boot.Entries) > 0 || view.Secrets() != nil {
+	saved, err := control.DecodeSnapshot(s.Data)
+	if err != nil {
+		return err
+	}
+	begun := view.Map().Generation() > saved.Map().Generation() && d.Boot.Snapshot.Term == s.Term+1
+	if d.EmptyLog() || len(d.Boot.Entries) > 0 || !begun {
 		return d.Machine.FS.Remove(name) // they were restored before a crash, or force-new did not finish
 	}
 	commands, err := statecopy.Unseal(d.ClusterSecret(), s.Sealed)
+	kept := filepath.Join(d.Path, unopenedBase)
 	switch {
+	case err != nil && saved.Secrets() != nil: // an export, which seals only settings
+		d.Log.Warn("restored without the cluster secret of the export: the notify.* settings are unset", "copy", kept)
+		return d.Machine.FS.Rename(name, kept)
 	case err != nil && secretLost:
-		kept := filepath.Join(d.Path, unopenedBase)
 		d.Log.Warn("restored without the cluster secret: the root key and the CA are replaced, and the notify.* settings are unset", "copy", kept)
 		return d.Machine.FS.Rename(name, kept)
 	case err != nil:

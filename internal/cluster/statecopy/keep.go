@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
@@ -177,9 +178,18 @@ func snapshotOf(r *consensus.Replica, view *control.View) (raftlog.Snapshot, err
 	return s, nil
 }
 
-// Export returns the newest state as a snapshot file, with its secrets unsealed.
-func Export(r *consensus.Replica) ([]byte, error) {
-	s, err := snapshotOf(r, r.View())
+// Export returns the newest state as a snapshot file. The cluster's own keys are plain in it, so that it can be restored
+// without the cluster secret. The secrets of other systems are sealed with that secret, as those of remotes are.
+func Export(r *consensus.Replica, secret string) ([]byte, error) {
+	view := r.View()
+	var secrets []control.Command
+	if view.Level() >= feature.SealedExports {
+		view, secrets = control.SplitSecretSettings(view)
+	}
+	s, err := snapshotOf(r, view)
+	if err == nil && len(secrets) > 0 {
+		s.Sealed, err = (&copyEncoder{secret: secret}).seal(secrets)
+	}
 	if err != nil {
 		return nil, err
 	}
