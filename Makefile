@@ -12,8 +12,12 @@ export RAPID_SEED ?= 1
 # Version control stamps the binary where it works; a source archive builds as well.
 vcs := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo auto || echo false)
 binary := bin/ais
-# The targets that `make help` lists first.
-everyday := build dev quick test lint generate
+
+# KIND selects what a target does. `make bench KIND=hdd` runs the variable bench.hdd, which is below its target.
+KIND ?=
+kinds = $(sort $(patsubst $@.%,%,$(filter $@.%,$(.VARIABLES))))
+# The argument is the default kind.
+recipe = $(or $($@.$(or $(KIND),$1)),$(error KIND must be one of: $(kinds)))
 
 # FUZZTIME is how long each fuzz target runs under `make fuzz`.
 FUZZTIME ?= 10m
@@ -25,25 +29,29 @@ SINCE ?=
 MUTANTS ?=
 # SUITES are those of `make suite`, from .ci/suites.
 SUITES ?=
+# TESTS begins the names that `make integration` runs, after "Test". With LONG=1 they have their largest size.
+TESTS ?=
+LONG ?=
 # STEPS are those of `make release-check`; `.ci/release-check --list` names them.
 STEPS ?=
-# SEED, DURATION, NODES, CLIENTS, NEMESES are those of `make thrash`.
+# SEED, DURATION, NODES, CLIENTS, NEMESES are those of `make thrash`. DISK_SIZE is that of its kind space.
 SEED ?= 1
 DURATION ?= 2h
 NODES ?= 5
 CLIENTS ?= 16
 NEMESES ?= all
-# BENCH is what `make bench` and `make figures` hand to `ais bench suite` and `ais bench cluster`.
+DISK_SIZE ?= 256MiB
+# BENCH is what `make bench` hands to `ais bench suite`, or with the kind cluster to `ais bench cluster`.
 BENCH ?=
 # COMPARE is what `make compare` hands to `ais bench compare`.
 COMPARE ?=
-# ROWS selects benchmarks of `make bench-hdd`, such as 'download repair/ec', or of `make bench-full`, such as 'cluster coded-disk'.
-# ROUNDS repeats each, and HDD and FULL have further flags.
+# ROWS selects benchmarks of the kind hdd, such as 'download repair/ec', or of the kind full, such as 'cluster coded-disk'.
+# ROUNDS repeats each, HDD and FULL have further flags, and AIS_BIN names another program to measure.
 ROWS ?= .
 ROUNDS ?= 3
 HDD ?=
 FULL ?=
-# SETS is the size of the larger cluster of `make bench-full`, and SHAPES what it holds.
+# SETS is the size of the larger cluster of the kind full, and SHAPES what it holds.
 SETS ?= 100000
 SHAPES ?= small,large,parts,copies
 # PLATFORMS are those that `make dist` builds for. Its VERSION, such as v1.2.3, comes from cli/VERSION by default.
@@ -51,26 +59,15 @@ PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .PHONY: help
 help: ## list the targets
-	@show() { for name; do printf '  %-14s %s\n' "$$name" "$$(sed -n "s/^$$name:.*## //p" Makefile)"; done; }; \
-		echo 'Everyday targets:'; show $(everyday); \
-		echo; echo 'Other targets:'; show $(filter-out $(everyday),$(sort $(shell sed -n 's/^\.PHONY: //p' Makefile)))
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' Makefile
 
 .PHONY: build
 build: ## build bin/ais, static
 	go build -trimpath -buildvcs=$(vcs) -ldflags '-s -w' -o $(binary) ./cmd/ais
 
-.PHONY: dist
-dist: ## build archives, .deb and .rpm packages and checksums in dist/; PLATFORMS, VERSION
-	rm -rf dist
-	deploy/dist dist $(PLATFORMS)
-
 .PHONY: dev
 dev: build ## run ais on this machine and show how to use it; Ctrl-C stops it
 	$(binary) dev
-
-.PHONY: tools
-tools: ## install the programs that any test runs (by apt, as root); it starts and enables no service
-	@.ci/tools
 
 .PHONY: quick
 quick: ## run the unit tests of the packages that you changed, and of those that import them; SINCE
@@ -82,44 +79,6 @@ test: ## run the unit tests, and each main path on real processes with aws and r
 	@.ci/tools base
 	@.ci/test --units --suites main
 
-.PHONY: suite
-suite: ## run SUITES of integration tests, such as 'disks clients'; without SUITES, list them
-	@.ci/suite $(SUITES)
-
-.PHONY: release-check
-release-check: ## run all that a release must pass, at the full size; takes hours; STEPS
-	@.ci/release-check $(STEPS)
-
-.PHONY: race
-race: ## run the unit tests, then a cluster under faults, with the race detector
-	.ci/race all
-
-.PHONY: race-short
-race-short: ## run the unit tests of the data path with the race detector
-	.ci/race short
-
-.PHONY: timings
-timings: tools ## check the limits on failover time, latency and memory; needs a quiet machine
-	AIS_FULL=1 go test -p 1 -timeout 3h -run '^$$' -bench '^BenchmarkTiming' -benchtime 1x \
-		$$(grep -rl --include='*_test.go' '^func BenchmarkTiming' . | xargs dirname | sort -u)
-
-.PHONY: compat
-compat: ## check the Go API, the interfaces and an upgrade against every release
-	AIS_FULL=1 .ci/apidiff
-	AIS_FULL=1 go test -timeout 2h -count=1 -v -run '^TestCompat' ./integration
-
-.PHONY: generate
-generate: ## regenerate the message encoders and the reference pages
-	go generate ./...
-
-.PHONY: console
-console: ## rebuild the web console's committed files from its sources; needs Node.js
-	.ci/console build
-
-.PHONY: console-check
-console-check: ## type-check and lint the web console, and check that its committed files are current
-	.ci/console check
-
 .PHONY: lint
 lint: ## run vet on all files, and golangci-lint on those added after release 0.1.0
 	.ci/lint
@@ -130,25 +89,30 @@ check: ## run vet, gofmt and the repository checks, and type-check the command f
 	@out=$$(gofmt -l . | sed '/node_modules/d'); [ -z "$$out" ] || { echo "not formatted:"; echo "$$out"; exit 1; }
 	go test -count=1 ./internal/tidy
 
-.PHONY: fuzz
-fuzz: ## run every fuzz target for FUZZTIME (10m) each
-	@.ci/fuzz $(FUZZTIME)
+.PHONY: generate
+generate: ## regenerate the message encoders and the reference pages
+	go generate ./...
 
-.PHONY: fuzz-short
-fuzz-short: ## run every fuzz target for five seconds
-	@.ci/fuzz 5s
+.PHONY: console
+console: ## rebuild the web console's committed files, or check them; needs Node.js; KIND: build, check
+	$(call recipe,build)
 
-.PHONY: crash
-crash: ## crash the storage engine at more than 10,000 points and verify recovery; slow
-	AIS_LONG=1 go test -timeout 2h -count=1 -v -run 'Crash|Decisive' ./volume/... ./mountpath ./target
+console.build = .ci/console build
+console.check = .ci/console check
 
-.PHONY: sim
-sim: ## simulate SEEDS (2,000) clusters under faults; a failing seed is replayed by 'ais sim --seed N'
-	AIS_SIM_SEEDS=$(SEEDS) go test -timeout 12h -count=1 ./sim
+.PHONY: tools
+tools: ## install the programs that any test runs (by apt, as root); it starts and enables no service
+	@.ci/tools
 
-.PHONY: drills
-drills: ## simulate jobs under faults, 1,000 seeds per scenario; replay one with 'ais sim --scenario NAME --seed N'
-	AIS_DRILL_SEEDS=1000 go test -timeout 1h -count=1 -run TestScenarios ./drill
+.PHONY: suite
+suite: ## run SUITES of integration tests, such as 'disks clients'; without SUITES, list them
+	@.ci/suite $(SUITES)
+
+.PHONY: integration
+integration: ## run integration TESTS at the full size, such as Cluster, Kill, Client or Compat; LONG
+	$(if $(TESTS),,$(error TESTS must begin the names of some tests, as Cluster does for TestClusterLife))
+	@.ci/tools
+	$(if $(LONG),AIS_LONG,AIS_FULL)=1 go test -timeout 6h -count=1 -v -run '^Test$(TESTS)' ./integration
 
 .PHONY: scenarios
 scenarios: ## run whole nodes in memory under faults, as CI does; SEED, COUNT, FAULTS, ORDER, ORDERS, TRACE
@@ -157,129 +121,89 @@ scenarios: ## run whole nodes in memory under faults, as CI does; SEED, COUNT, F
 	AIS_ORDER=$(ORDER) AIS_ORDERS=$(ORDERS) AIS_TRACE='$(TRACE)' \
 		go test $$flags -ldflags=-checklinkname=0 -vet=off -count=1 -timeout 12h -v -run '^TestSimulat' ./thrash
 
-.PHONY: enumerate
-enumerate: ## check the rules for disk failures exhaustively, with FAULTS (1) more faults in each trace than at the full size
-	AIS_FULL=1 AIS_FAULTS=$(or $(FAULTS),1) go test -count=1 -timeout 6h -v ./target/internal/holding
+.PHONY: sim
+sim: ## check a model that repeats exactly; KIND: control (SEEDS), jobs, replication (FAULTS), store
+	$(call recipe,control)
+
+# 'ais sim --seed N' replays a failure.
+sim.control = AIS_SIM_SEEDS=$(SEEDS) go test -timeout 12h -count=1 ./sim
+# 'ais sim --scenario NAME --seed N' replays a failure.
+sim.jobs = AIS_DRILL_SEEDS=1000 go test -timeout 1h -count=1 -run TestScenarios ./drill
+# Each trace gets FAULTS (1) more faults than at the full size.
+sim.replication = AIS_FULL=1 AIS_FAULTS=$(or $(FAULTS),1) go test -count=1 -timeout 6h -v ./target/internal/holding
+# More than 10,000 crash points.
+sim.store = AIS_LONG=1 go test -timeout 2h -count=1 -v -run 'Crash|Decisive' ./volume/... ./mountpath ./target
 
 .PHONY: mutants
 mutants: ## mutation test: disable each replication safeguard in turn and check that a test fails; SINCE, MUTANTS
 	GOGC=400 AIS_MUTANTS=all AIS_MUTANTS_SINCE=$(SINCE) AIS_MUTANTS_MAX=$(MUTANTS) go test -vet=off -run '^TestMutants$$' -count=1 -timeout 2h -v ./internal/mutants
 
-.PHONY: cluster
-cluster: build ## test real clusters with kills, partitions, forged joins and rolling restarts
-	AIS_FULL=1 go test -timeout 30m -count=1 -v -run '^TestCluster' ./integration
-
-.PHONY: cluster-long
-cluster-long: build ## run the cluster tests with 100 kills of the primary, 50 nodes and a one-minute pause
-	AIS_LONG=1 go test -timeout 3h -count=1 -v -run '^TestCluster' ./integration
-
-.PHONY: kubernetes
-kubernetes: tools ## install, upgrade and drain the Helm chart under Kubernetes' own controllers; needs root, downloads 150 MB
-	command -v kube-apiserver || [ -x bin/_tools/kubernetes/bin/kube-apiserver ] || \
-		micromamba create -q -y -p "$(CURDIR)/bin/_tools/kubernetes" -c conda-forge kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd=3.4.16
-	AIS_FULL=1 PATH="$$PATH:$(CURDIR)/bin/_tools/kubernetes/bin" go test -tags kubernetes -timeout 30m -count=1 -v -run '^TestKubernetes' ./integration
-
-.PHONY: kill9
-kill9: ## kill a real node under load repeatedly, also while slots move between its disks
-	AIS_FULL=1 go test -timeout 15m -count=1 -v -run '^TestKill' ./integration
-
-.PHONY: kill9-long
-kill9-long: ## run the kill9 tests with 100 kills of each kind
-	AIS_LONG=1 go test -timeout 2h -count=1 -v -run '^TestKill' ./integration
-
-.PHONY: clients
-clients: tools ## upload and download 1,000 files and one of 1 GiB with each real S3 client
-	AIS_FULL=1 go test -timeout 30m -count=1 -v -run '^TestClient' ./integration
-
-.PHONY: clients-long
-clients-long: tools ## run the client tests with 10,000 files and one of 5 GiB
-	AIS_LONG=1 go test -timeout 6h -count=1 -v -run '^TestClient' ./integration
-
-.PHONY: failover
-failover: tools ## run pyarrow, s5cmd, boto3 and rclone ten times each while another node is killed or stopped
-	CI=1 AIS_LONG=1 go test -timeout 1h -count=1 -parallel 3 -v -run '^TestApplicationsOutliveANode$$' ./integration
-
 .PHONY: thrash
-thrash: build ## run a real cluster under load and faults for DURATION (2h); SEED, NODES, CLIENTS, NEMESES (fault kinds)
-	$(binary) thrash --seed $(SEED) --duration $(DURATION) --nodes $(NODES) --clients $(CLIENTS) --nemeses '$(NEMESES)'
+thrash: build ## run a real cluster under load and faults; KIND: long (DURATION, NEMESES), short, space, sites; SEED
+	$(call recipe,long)
 
-DISK_SIZE ?= 256MiB
+thrash = $(binary) thrash --seed $(SEED)
+thrash.long = $(thrash) --duration $(DURATION) --nodes $(NODES) --clients $(CLIENTS) --nemeses '$(NEMESES)'
+thrash.short = $(thrash) --duration 100s --devices 2 --nemeses kill,stop,partition,join
+# Small clusters on loop devices; needs root.
+thrash.space = for shape in '1 3 copies=2' '3 2 copies=2' '2 2 ec=2+2' '1 6 ec=4+2' '3 2 ec=4+2'; do set -- $$shape; \
+	$(thrash) --disk-size $(DISK_SIZE) --nodes $$1 --mountpaths $$2 --policy $$3; done
+thrash.sites = $(thrash) --two-sites --duration 5m --nodes 3 --clients 8 --think 50ms
 
-.PHONY: thrash-space
-thrash-space: build ## fill, empty, convert and repair small clusters on loop devices of DISK_SIZE (256MiB); needs root
-	set -e; for shape in '1 3 copies=2' '3 2 copies=2' '2 2 ec=2+2' '1 6 ec=4+2' '3 2 ec=4+2'; do set -- $$shape; \
-		$(binary) thrash --seed $(SEED) --disk-size $(DISK_SIZE) --nodes $$1 --mountpaths $$2 --policy $$3; done
+.PHONY: race
+race: ## run the unit tests and a cluster with the race detector; KIND: all, units, cluster, short
+	.ci/race $(or $(KIND),all)
 
-.PHONY: thrash-sites
-thrash-sites: build ## write at two sites for five minutes while nodes die and the link breaks; they must end equal; SEED
-	$(binary) thrash --two-sites --seed $(SEED) --duration 5m --nodes 3 --clients 8 --think 50ms
+.PHONY: fuzz
+fuzz: ## run every fuzz target for FUZZTIME (10m) each
+	@.ci/fuzz $(FUZZTIME)
 
-.PHONY: thrash-ci
-thrash-ci: build ## run the short thrash test of CI (under three minutes): kills, stops, partitions, joins
-	$(binary) thrash --seed $(SEED) --duration 100s --devices 2 --nemeses kill,stop,partition,join
+.PHONY: release-check
+release-check: ## run all that a release must pass, at the full size; takes hours; STEPS
+	@.ci/release-check $(STEPS)
 
 .PHONY: bench
-bench: build ## measure a node on this machine's disk: throughput, latency, server CPU
-	.ci/bench $(BENCH)
+bench: $(if $(AIS_BIN),,build) ## measure a node on this machine, or another KIND, such as cluster, block, hdd, full or timings
+	$(call recipe,node)
+
+# The arguments are a pattern of names, -benchtime, and variables for the environment.
+measure = .ci/tools && $3 go test -v -timeout 1h -run '^$$' -bench '^Benchmark$1' -benchtime $2 ./integration
+# The arguments are the benchmark whose ROWS run, its folder in integration/internal, and its flags.
+measure_rows = AIS_BIN='$(abspath $(or $(AIS_BIN),$(binary)))' go test -vet=off -timeout 0 -run '^$$' -benchtime 1x \
+	-bench '$(subst $() ,|,$(addprefix $1/,$(ROWS)))' ./integration/internal/$2 -rounds $(ROUNDS) $3 | \
+	sed -uE '/^(goos|goarch|pkg|cpu): | ns\/op$$/d'
+
+bench.node = .ci/bench $(BENCH)
+# A join, a leave, a loss and a restart, with 100,000 objects.
+bench.cluster = $(binary) bench cluster $(BENCH)
+bench.batch = $(call measure,Batch,1x)
+bench.block = $(call measure,ISCSI,1x)
+bench.brokers = $(call measure,Broker,1x)
+bench.cache = $(call measure,Cache,6x)
+bench.far = $(call measure,Far,3x,AIS_FULL=1)
+bench.sites = $(call measure,ReplicationLag,1x)
+bench.snapshots = $(call measure,Snapshots,1x)
+bench.vacuum = $(call measure,SustainedOverwrites,1x)
+bench.vault = $(call measure,Vault,1x)
+bench.hdd = @$(call measure_rows,HDD,harddisk,$(HDD))
+define bench.full
+@$(call measure_rows,Full,fullsize,-sets $(SETS) -shapes '$(SHAPES)' $(FULL))
+$(if $(filter . primary,$(ROWS)),@for round in $$(seq $(ROUNDS)); do go test -vet=off -run '^$$' -bench PrimaryAtSize -benchtime 30x ./consensus || exit; done)
+endef
+# The limits on failover time, latency and memory; needs a quiet machine.
+bench.timings = .ci/tools && AIS_FULL=1 go test -p 1 -timeout 3h -run '^$$' -bench '^BenchmarkTiming' -benchtime 1x \
+	$$(grep -rl --include='*_test.go' '^func BenchmarkTiming' . | xargs dirname | sort -u)
 
 .PHONY: compare
-compare: build ## measure ais beside MinIO, Garage and SeaweedFS (about 35 minutes); writes bin/compare.md and bin/compare.svg
+compare: build ## measure ais beside MinIO, Garage and SeaweedFS (about 35 minutes); writes bin/compare.md and .svg
 	@.ci/peers
 	go build -o bin/_tools/peers/bin/bare ./cli/internal/compare/bare
 	.ci/isolated $(binary) bench compare --minio-host 192.0.2.1 --chart bin/compare.svg $(COMPARE) | tee bin/compare.md
 
-.PHONY: figures
-figures: build ## measure a cluster on this machine: a join, a leave, a loss, a restart, with 100,000 objects (some minutes)
-	$(binary) bench cluster $(BENCH)
-
-.PHONY: bench-block
-bench-block: tools ## measure a block device beside tgt (as root, with Debian's tgt), on three nodes, and across a failover
-	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkISCSI' -benchtime 1x ./integration
-
-.PHONY: bench-sites
-bench-sites: tools ## measure the replication lag between two sites at half the PUT rate (two minutes)
-	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkReplicationLag' -benchtime 1x ./integration
-
-.PHONY: bench-cache
-bench-cache: tools ## measure warm reads of a cached bucket beside an ordinary one, and cold reads beside MinIO itself, also at 1 Gbit/s
-	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkCache' -benchtime 6x ./integration
-
-.PHONY: bench-far
-bench-far: tools ## measure replication, archiving and cached writes beside rclone, over 1 Gbit/s and 50 ms (two minutes)
-	AIS_FULL=1 go test -v -timeout 1h -run '^$$' -bench '^BenchmarkFar' -benchtime 3x ./integration
-
-.PHONY: bench-batch
-bench-batch: tools ## measure batches and members of shards against single GETs (two minutes, 3 GB of disk)
-	go test -timeout 1h -run '^$$' -bench '^BenchmarkBatch' -benchtime 1x ./integration
-
-.PHONY: bench-vault
-bench-vault: tools ## measure SSE-KMS with Vault against SSE-S3 (one minute)
-	go test -v -run '^$$' -bench '^BenchmarkVault' -benchtime 1x ./integration
-
-.PHONY: bench-brokers
-bench-brokers: tools ## measure how fast events drain to Kafka, NATS and AMQP, and PUTs while the broker is dead (six minutes)
-	go test -v -timeout 30m -run '^$$' -bench '^BenchmarkBroker' -benchtime 1x ./integration
-
-.PHONY: bench-snapshots
-bench-snapshots: ## measure taking and reading snapshots of buckets, and listings beside them (seven minutes)
-	go test -timeout 1h -run '^$$' -bench '^BenchmarkSnapshots' -benchtime 1x ./integration
-
-.PHONY: bench-vacuum
-bench-vacuum: tools ## measure disk use under sustained overwrites of a device and of objects
-	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkSustainedOverwrites' -benchtime 1x ./integration
-
-.PHONY: bench-hdd
-bench-hdd: $(if $(AIS_BIN),,build) ## measure repairs and requests on simulated hard disks, beside MinIO; needs root; ROWS, ROUNDS, AIS_BIN
-	@AIS_BIN='$(abspath $(or $(AIS_BIN),$(binary)))' go test -vet=off -timeout 0 -run '^$$' -benchtime 1x \
-		-bench '$(subst $() ,|,$(addprefix HDD/,$(ROWS)))' ./integration/internal/harddisk -rounds $(ROUNDS) $(HDD) | \
-		sed -uE '/^(goos|goarch|pkg|cpu): | ns\/op$$/d'
-
-.PHONY: bench-full
-bench-full: $(if $(AIS_BIN),,build) ## check that nodes with the metadata of full disks cost no more than with a tenth; ROWS, SETS, SHAPES, ROUNDS, AIS_BIN
-	@AIS_BIN='$(abspath $(or $(AIS_BIN),$(binary)))' go test -vet=off -timeout 0 -run '^$$' -benchtime 1x \
-		-bench '$(subst $() ,|,$(addprefix Full/,$(ROWS)))' ./integration/internal/fullsize \
-		-rounds $(ROUNDS) -sets $(SETS) -shapes '$(SHAPES)' $(FULL) | sed -uE '/^(goos|goarch|pkg|cpu): | ns\/op$$/d'
-	$(if $(filter . primary,$(ROWS)),@for round in $$(seq $(ROUNDS)); do go test -vet=off -run '^$$' -bench PrimaryAtSize -benchtime 30x ./consensus || exit; done)
+.PHONY: dist
+dist: ## build archives, .deb and .rpm packages and checksums in dist/; PLATFORMS, VERSION
+	rm -rf dist
+	deploy/dist dist $(PLATFORMS)
 
 .PHONY: clean
 clean: ## remove build and benchmark output; keep the data of `make dev`

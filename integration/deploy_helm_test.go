@@ -304,7 +304,7 @@ func TestDeployHelmValues(t *testing.T) {
 	}
 }
 
-// 'make kubernetes' tests what the controllers make of these objects.
+// 'make suite SUITES=kubernetes' tests what the controllers make of these objects.
 func TestDeployHelmLeavesRestartsToTheRollout(t *testing.T) {
 	t.Parallel()
 	for strategy, want := range map[string]bool{"RollingUpdate": true, "Managed": true, "OnDelete": false} {

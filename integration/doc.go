@@ -14,7 +14,7 @@
 // attacks a cluster knows more than users do: the wire, and the authority's key.
 //
 // Tests assert outcomes and wait on conditions; their deadline, hangMax, only detects hangs. Limits on time and
-// memory are in the benchmarks of timing_test.go, which run the same scenarios (`make timings`).
+// memory are in the benchmarks of timing_test.go, which run the same scenarios (`make bench KIND=timings`).
 //
 // .ci/suites assigns every test to a suite. `make test` runs the suite "main", and .ci/run adds those that a change selects.
 //

@@ -1,6 +1,7 @@
 package tidy
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -239,6 +240,8 @@ var a = 1
 			"-- a.md --\n## The `b_c`?\n## X\n## X\n```sh\n# code\n```\n", CheckAnchors, []string{"README.md #code", "README.md #gone"}},
 		{"make", "-- Makefile --\nbuild: x ## builds\nV := 1\nx:\n-- README.md --\n    make build\n`make gone` make sure\n",
 			CheckMake, []string{"Makefile x has no line", "README.md gone"}},
+		{"make help", "-- Makefile --\nwide: ## " + strings.Repeat("x", helpColumnsMax) + "\n" + manyTargets(helpLinesMax),
+			CheckMake, []string{"Makefile wide exceeds", "Makefile more than"}},
 		{"dependencies", `-- go.mod --
 module m
 require (
@@ -288,4 +291,11 @@ import _ "a.org/b"
 func matches(problem, line string) bool {
 	where, words, _ := strings.Cut(line, " ")
 	return strings.HasPrefix(problem, where+": ") && strings.Contains(problem, words)
+}
+
+func manyTargets(count int) (makefile string) {
+	for i := range count {
+		makefile += fmt.Sprintf("t%d: ## runs\n", i)
+	}
+	return makefile
 }

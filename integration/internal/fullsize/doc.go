@@ -2,5 +2,5 @@
 //
 // The nodes get the metadata of full disks without the payload. The generator writes only the stored format of release
 // 0.4.0, and the program under test indexes it, so AIS_BIN can name that release or any later one.
-// `make bench-full` runs BenchmarkFull. docs/internals/testing.md has the method.
+// `make bench KIND=full` runs BenchmarkFull. docs/internals/testing.md has the method.
 package fullsize

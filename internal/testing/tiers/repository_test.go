@@ -13,7 +13,7 @@ import (
 // runPatterns describes the only command that builds with a tag: its -run pattern, its package and the file that has it.
 var runPatterns = map[string]struct{ pattern, folder, file string }{
 	"simulation": {"^TestSimulat", "thrash", "Makefile"},
-	"kubernetes": {"^TestKubernetes", "integration", "Makefile"},
+	"kubernetes": {"^TestKubernetes", "integration", ".ci/kubernetes"},
 	"ais_next":   {"^TestNote$", "control", ".ci/release-check"},
 }
 
