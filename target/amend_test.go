@@ -116,16 +116,7 @@ func TestAmendChangesAttributesAlone(t *testing.T) {
 // TestAmendAtANewHome: the bytes of a large object lie elsewhere still when its attributes change.
 func TestAmendAtANewHome(t *testing.T) {
 	tell(t, 3, 2, townKeys(1), func(s *teller) {
-		s.history.mint("large")
-		data := content("large", 2*adoptMost)
-		called := s.history.now()
-		sent, err := s.c.write(s.b, "k0", func(ctx context.Context, t *Target) error {
-			q := putRequest(s.b, "k0", data)
-			q.Seal = func() (ais.Attributes, error) { return ais.Attributes{ETag: tagOf([]byte("large"))}, nil }
-			_, err := t.Put(ctx, q)
-			return err
-		})
-		s.c.outcome(act{key: "b1/k0", kind: "put", value: "large"}, called, sent, err)
+		s.putSized("k0", "large", 2*adoptMost)
 		s.fill(false)
 		s.joinAsHome("k0")
 		amend := func(tag string) {

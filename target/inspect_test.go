@@ -2,7 +2,6 @@ package target
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -13,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/volume"
 )
 
@@ -27,20 +25,8 @@ type wrecker struct {
 func (w *wrecker) store(name string, size int) {
 	w.t.Helper()
 	value := fmt.Sprintf("%s-%d", name, w.rng.Uint32())
-	w.history.mint(value)
-	data := content(value, size)
-	called := w.history.now()
-	sent, err := w.c.write(w.b, name, func(ctx context.Context, t *Target) error {
-		q := putRequest(w.b, name, data)
-		q.Seal = func() (ais.Attributes, error) { return ais.Attributes{ETag: tagOf([]byte(value))}, nil }
-		_, err := t.Put(ctx, q)
-		return err
-	})
-	w.c.outcome(act{key: w.b.Name + "/" + name, kind: "put", value: value}, called, sent, err)
-	if err != nil {
-		w.t.Fatalf("put %s: %v", name, err)
-	}
-	w.values[name] = data
+	w.putSized(name, value, size)
+	w.values[name] = content(value, size)
 }
 
 // volumes are the files in which a target keeps objects.

@@ -4,6 +4,7 @@ package target
 
 import (
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -86,10 +87,13 @@ func TestBackfillFromASourceWithoutBulkScans(t *testing.T) {
 func TestReadsDoNotUndoWritesBesideThem(t *testing.T) {
 	tell(t, 2, 2, townKeys(1), func(s *teller) {
 		for round := range 5 {
-			s.put("k0", fmt.Sprint("old", round))
+			old := fmt.Sprint("old", round)
+			newer := fmt.Sprint("new", round, "-")
+			s.put("k0", old)
 			s.fill(false)
 			c := s.joinAsHome("k0")
 			var wg sync.WaitGroup
+			var acknowledged atomic.Bool
 			for i := range 4 {
 				x := *s
 				x.c = s.client(i, 7)
@@ -97,17 +101,25 @@ func TestReadsDoNotUndoWritesBesideThem(t *testing.T) {
 				reader := s.client(i, 8) // a client belongs to one goroutine
 				reader.lag = 0
 				wg.Go(func() {
-					called := s.history.now()
-					if v, err := reader.read(s.b, "k0"); err == nil {
-						s.history.add(i, act{key: "b1/k0", kind: "get"}, called, told{value: v})
+					if v, err := reader.read(s.b, "k0"); err == nil && v != old && !strings.HasPrefix(v, newer) {
+						s.t.Errorf("round %d: got %q during the writes", round, v)
 					}
 				})
-				wg.Go(func() { _ = x.tryPut("k0", fmt.Sprint("new", round, i), ais.Condition{}, "") })
+				wg.Go(func() {
+					if x.tryPut("k0", fmt.Sprint(newer, i), ais.Condition{}) == nil {
+						acknowledged.Store(true)
+					}
+				})
 			}
 			wg.Wait()
 			s.fill(true)
 			s.settled()
+			last := s.get("k0")
+			if !strings.HasPrefix(last, newer) && (acknowledged.Load() || last != old) {
+				s.t.Fatalf("round %d: got %q after the writes", round, last)
+			}
 			s.leaveInOrder(c)
+			s.want("k0", last)
 		}
 	})
 }

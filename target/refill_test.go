@@ -162,23 +162,13 @@ func TestStageOfAnOverwrittenStub(t *testing.T) {
 // TestStubsAtANewHome lists and stages a stub at a home that has not been backfilled.
 func TestStubsAtANewHome(t *testing.T) {
 	tell(t, 3, 2, townKeys(1), func(s *teller) {
-		s.history.mint("large")
 		data := content("large", 2*adoptMost)
-		do := func(what string, step func(context.Context, *Target) error) (sent bool) {
-			sent, err := s.c.write(s.b, "k0", step)
-			if err != nil {
+		do := func(what string, step func(context.Context, *Target) error) {
+			if _, err := s.c.write(s.b, "k0", step); err != nil {
 				s.t.Fatalf("%s: %v", what, err)
 			}
-			return sent
 		}
-		called := s.history.now()
-		sent := do("put", func(ctx context.Context, t *Target) error {
-			q := putRequest(s.b, "k0", data)
-			q.Seal = func() (ais.Attributes, error) { return ais.Attributes{ETag: tagOf([]byte("large"))}, nil }
-			_, err := t.Put(ctx, q)
-			return err
-		})
-		s.c.outcome(act{key: "b1/k0", kind: "put", value: "large"}, called, sent, nil)
+		s.putSized("k0", "large", len(data))
 		do("release", func(ctx context.Context, t *Target) error {
 			_, err := t.Amend(ctx, &ais.AmendRequest{Bucket: s.b, Name: "k0", Change: inState(ais.ArchiveRestoring, data)})
 			return err

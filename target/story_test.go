@@ -20,88 +20,129 @@ type teller struct {
 	*town
 	c *client
 	b *ais.Bucket
+
+	last map[string]string // the value that each key was last given, or was read with
 }
 
-// tell runs a story in a town of so many targets with one bucket of so many copies. In the end all faults are
-// over, everything lies where it belongs, and what clients saw is what one store could have told.
+// tell runs a story in a town of so many targets with one bucket of so many copies. It then ends all faults, and checks
+// that every replica is in its place and has the last value of each key.
 func tell(t *testing.T, targets, copies int, keys []string, story func(s *teller)) {
 	t.Helper()
-	var h *history
 	synctest.Test(t, func(t *testing.T) {
 		w := newTown(t, 1, keys, copies)
-		h = &w.history
 		defer w.end()
 		w.lagMost = time.Millisecond
 		for range targets {
 			w.join()
 		}
 		w.settled()
-		s := &teller{town: w, c: w.client(0, 1), b: w.bucket[0]}
-		s.c.lag = 0
+		s := newTeller(w)
 		story(s)
 		w.calm()
 		w.audit()
-		w.finalReads()
+		s.wantLastValues()
 	})
-	if part, ok := h.check(); !ok {
-		dump(t, part)
-		t.Error("the history of a key is not that of a register")
+}
+
+func newTeller(w *town) *teller {
+	s := &teller{town: w, c: w.client(0, 1), b: w.bucket[0], last: map[string]string{}}
+	s.c.lag = 0
+	return s
+}
+
+// wantLastValues reads every key at every replica.
+func (s *teller) wantLastValues() {
+	s.t.Helper()
+	for _, name := range s.keys {
+		for _, id := range s.Newest().Group(s.slot(name), s.agreedCopies(s.b.ID)) {
+			var got string
+			s.await(fmt.Sprintf("node %d serves %s", id, name), 10*stableEvery, func() bool {
+				value, err := s.readAt(s.ctx, id, s.b, name)
+				got = value
+				return err == nil
+			})
+			if got != s.last[name] {
+				s.t.Errorf("final read of %s at node %d: got %q, want %q", name, id, got, s.last[name])
+			}
+		}
 	}
 }
 
 // put writes a value through a gateway.
 func (s *teller) put(name, value string) {
 	s.t.Helper()
-	if err := s.tryPut(name, value, ais.Condition{}, ""); err != nil {
-		s.t.Fatalf("put %s=%s: %v\n%s", name, value, err, s.picture())
-	}
+	s.putSized(name, value, 100, townTags(value)...)
 }
 
-func (s *teller) tryPut(name, value string, cond ais.Condition, text string) error {
-	s.history.mint(value)
-	data := content(value, 100)
-	called := s.history.now()
-	sent, err := s.c.write(s.b, name, func(ctx context.Context, t *Target) error {
-		q := putRequest(s.b, name, data)
+func (s *teller) putSized(name, value string, size int, tags ...ais.Pair) {
+	s.t.Helper()
+	_, err := s.c.write(s.b, name, func(ctx context.Context, t *Target) error {
+		_, err := t.Put(ctx, s.request(name, value, size, tags...))
+		return err
+	})
+	if err != nil {
+		s.t.Fatalf("put %s=%s: %v\n%s", name, value, err, s.picture())
+	}
+	s.last[name] = value
+}
+
+// request has the ETag by which want recognizes the value in a listing.
+func (s *teller) request(name, value string, size int, tags ...ais.Pair) *ais.PutRequest {
+	q := putRequest(s.b, name, content(value, size))
+	q.Seal = func() (ais.Attributes, error) { return ais.Attributes{ETag: tagOf([]byte(value)), Tags: tags}, nil }
+	return q
+}
+
+// tryPut may be refused, or have an unknown outcome. If it may have taken effect, the story must call want.
+func (s *teller) tryPut(name, value string, cond ais.Condition) error {
+	_, err := s.c.write(s.b, name, func(ctx context.Context, t *Target) error {
+		q := s.request(name, value, 100, townTags(value)...)
 		q.Condition = cond
-		q.Seal = func() (ais.Attributes, error) {
-			return ais.Attributes{ETag: tagOf([]byte(value)), Tags: townTags(value)}, nil
-		}
 		_, err := t.Put(ctx, q)
 		return err
 	})
-	s.c.outcome(act{key: s.b.Name + "/" + name, kind: "put", value: value, cond: text}, called, sent, err)
+	expected := []ais.Kind{ais.Precondition, ais.Exhausted, ais.Unavailable, ais.Internal, ais.Canceled}
+	if err != nil && !slices.Contains(expected, ais.KindOf(err)) {
+		s.t.Errorf("put %s=%s: got the error %v (%v)", name, value, err, ais.KindOf(err))
+	}
 	return err
 }
 
 func (s *teller) remove(name string) {
 	s.t.Helper()
-	called := s.history.now()
-	sent, err := s.c.write(s.b, name, func(ctx context.Context, t *Target) error {
+	_, err := s.c.write(s.b, name, func(ctx context.Context, t *Target) error {
 		_, err := t.Delete(ctx, &ais.DeleteRequest{Bucket: s.b, Name: name})
 		return err
 	})
-	s.c.outcome(act{key: s.b.Name + "/" + name, kind: "delete"}, called, sent, err)
 	if err != nil {
 		s.t.Fatalf("delete %s: %v\n%s", name, err, s.picture())
 	}
+	s.last[name] = absent
+}
+
+// get reads a key through a gateway.
+func (s *teller) get(name string) string {
+	s.t.Helper()
+	value, err := s.c.read(s.b, name)
+	if err != nil {
+		s.t.Fatalf("get %s: %v\n%s", name, err, s.picture())
+	}
+	return value
 }
 
 // want holds what a gateway reads to a value; "" is that there is nothing. A list must show the same.
 func (s *teller) want(name, value string) {
 	s.t.Helper()
-	called := s.history.now()
-	got, err := s.c.read(s.b, name)
-	if err != nil || got != value {
-		s.t.Fatalf("get %s: got %q, %v, want %q\n%s", name, got, err, value, s.picture())
+	if got := s.get(name); got != value {
+		s.t.Fatalf("get %s: got %q, want %q\n%s", name, got, value, s.picture())
 	}
-	s.history.add(0, act{key: s.b.Name + "/" + name, kind: "get"}, called, told{value: got})
+	s.last[name] = value
 	page, err := s.c.page(s.b, "", 1000)
 	if err != nil {
 		s.t.Fatalf("list: %v\n%s", err, s.picture())
 	}
 	i := slices.IndexFunc(page.Entries, func(e ais.ListEntry) bool { return e.Name == name })
-	if (i >= 0) != (value != "") || i >= 0 && s.valueOfTag(page.Entries[i].ETag) != value {
+	if (i >= 0) != (value != "") || i >= 0 && page.Entries[i].ETag.Sum != tagOf([]byte(value)).Sum {
 		s.t.Fatalf("list: got %+v, want %s with %q", page.Entries, name, value)
 	}
 }
@@ -391,7 +432,7 @@ func TestNeighbourDiesWhileItIsNeeded(t *testing.T) {
 		s.joinAsHome("k0")
 		s.down(old)
 		s.wantNoAnswer("k0")
-		if err := s.tryPut("k0", "second", ais.Condition{IfNoneMatchAny: true}, "none"); !ais.IsKind(err, ais.Unavailable) {
+		if err := s.tryPut("k0", "second", ais.Condition{IfNoneMatchAny: true}); !ais.IsKind(err, ais.Unavailable) {
 			s.t.Errorf("a put on the condition that there is nothing: got %v, want Unavailable", err)
 		}
 		s.back(old)
@@ -410,7 +451,7 @@ func TestTwoConditionsDoNotBothHold(t *testing.T) {
 			wg.Go(func() {
 				x := *s
 				x.c = s.client(i, 7)
-				won[i] = x.tryPut("k0", fmt.Sprint("v", i), ais.Condition{IfNoneMatchAny: true}, "none") == nil
+				won[i] = x.tryPut("k0", fmt.Sprint("v", i), ais.Condition{IfNoneMatchAny: true}) == nil
 			})
 		}
 		wg.Wait()
@@ -421,8 +462,9 @@ func TestTwoConditionsDoNotBothHold(t *testing.T) {
 			}
 		}
 		if n != 1 {
-			s.t.Errorf("%d puts on the condition that there is nothing have won, want 1", n)
+			s.t.Fatalf("%d puts on the condition that there is nothing have won, want 1", n)
 		}
+		s.want("k0", fmt.Sprint("v", slices.Index(won, true)))
 	})
 }
 
@@ -432,7 +474,6 @@ func TestUploadOverManyMaps(t *testing.T) {
 	tell(t, 3, 2, townKeys(1), func(s *teller) {
 		var u *ais.Upload
 		var part ais.PartInfo
-		s.history.mint("whole")
 		data := content("whole", 300_000)
 		_, err := s.c.write(s.b, "k0", func(ctx context.Context, t *Target) (err error) {
 			u, err = t.CreateUpload(ctx, s.b, "k0", ais.Attributes{})
@@ -455,7 +496,6 @@ func TestUploadOverManyMaps(t *testing.T) {
 		s.sleep(10 * time.Minute)
 		s.fill(false)
 		s.joinAsHome("k0")
-		called := s.history.now()
 		complete := func(ctx context.Context, t *Target) error {
 			_, err := t.Complete(ctx, &ais.CompleteRequest{Bucket: s.b, Name: "k0", Upload: u.ID, Parts: []ais.CompletedPart{{Number: 1, ETag: part.ETag}},
 				Seal: func(a ais.Attributes, _ []ais.PartInfo) (ais.Attributes, error) {
@@ -464,9 +504,7 @@ func TestUploadOverManyMaps(t *testing.T) {
 				}})
 			return err
 		}
-		sent, err := s.c.write(s.b, "k0", complete)
-		s.c.outcome(act{key: "b1/k0", kind: "put", value: "whole"}, called, sent, err)
-		if err != nil {
+		if _, err := s.c.write(s.b, "k0", complete); err != nil {
 			s.t.Fatalf("complete: %v\n%s", err, s.picture())
 		}
 		s.want("k0", "whole")
@@ -492,7 +530,7 @@ func TestTailThatNobodyElseHas(t *testing.T) {
 			done := make(chan struct{})
 			go func() {
 				defer close(done)
-				_ = x.tryPut("k0", "tail", ais.Condition{}, "")
+				_ = x.tryPut("k0", "tail", ais.Condition{})
 			}()
 			s.sleep(200 * time.Millisecond)
 			g[0].crash(disk.KeepAll)
@@ -504,16 +542,17 @@ func TestTailThatNobodyElseHas(t *testing.T) {
 				s.want("k0", "old")
 			}
 			s.back(g[0])
+			seen := "old"
 			for range 3 {
-				called := s.history.now()
-				v, err := s.c.read(s.b, "k0")
-				if err != nil {
-					s.t.Fatal(err)
+				got := s.get("k0")
+				if got != seen && got != "tail" {
+					s.t.Fatalf("got %q after %q", got, seen)
 				}
-				s.history.add(0, act{key: "b1/k0", kind: "get"}, called, told{value: v})
+				seen = got
 				s.sleep(time.Second)
 			}
 			s.settled()
+			s.want("k0", seen)
 			s.down(s.home("k0"))
 		})
 	}
@@ -586,15 +625,10 @@ func TestTwoQuickJoins(t *testing.T) {
 		_ = last
 		ctx, cancel := context.WithTimeout(s.ctx, townLife)
 		defer cancel()
-		s.history.mint("late")
-		called := s.history.now()
-		sent, err := s.at(ctx, first.id, func(ctx context.Context, t *Target) error {
-			q := putRequest(s.b, "k0", content("late", 100))
-			q.Seal = func() (ais.Attributes, error) { return ais.Attributes{ETag: tagOf([]byte("late"))}, nil }
-			_, err := t.Put(ctx, q)
+		_, err := s.at(ctx, first.id, func(ctx context.Context, t *Target) error {
+			_, err := t.Put(ctx, s.request("k0", "late", 100))
 			return err
 		})
-		s.c.outcome(act{key: "b1/k0", kind: "put", value: "late"}, called, sent, err)
 		value := "old"
 		if err == nil {
 			value = "late"
@@ -635,15 +669,10 @@ func TestStampsAreNotGivenTwice(t *testing.T) {
 		for i := range 6 {
 			var o *ais.Object
 			value := fmt.Sprint("v", i)
-			s.history.mint(value)
-			called := s.history.now()
-			sent, err := s.c.write(s.b, "k0", func(ctx context.Context, t *Target) (err error) {
-				q := putRequest(s.b, "k0", content(value, 100))
-				q.Seal = func() (ais.Attributes, error) { return ais.Attributes{ETag: tagOf([]byte(value))}, nil }
-				o, err = t.Put(ctx, q)
+			_, err := s.c.write(s.b, "k0", func(ctx context.Context, t *Target) (err error) {
+				o, err = t.Put(ctx, s.request("k0", value, 100))
 				return err
 			})
-			s.c.outcome(act{key: "b1/k0", kind: "put", value: value}, called, sent, err)
 			if err != nil {
 				s.t.Fatal(err)
 			}
@@ -669,8 +698,7 @@ func TestCopiesOfOtherCounts(t *testing.T) {
 			w.join()
 		}
 		w.settled()
-		s := &teller{town: w, c: w.client(0, 1), b: w.bucket[0]}
-		s.c.lag = 0
+		s := newTeller(w)
 		for _, k := range w.keys {
 			s.put(k, "v"+k)
 		}

@@ -47,7 +47,6 @@ type town struct {
 	frozen   bool          // nobody is judged
 	waits    bool          // a map is not settled, nor cut
 	asked    func()        // called when a target asks how to fill, if it is set
-	history  history
 
 	// Set before the first node joins:
 	capacity   int64                                                         // of each filesystem; 0 is unlimited

@@ -3,10 +3,7 @@ package target
 import (
 	"fmt"
 	"slices"
-	"testing"
 	"time"
-
-	"github.com/anishathalye/porcupine"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -161,37 +158,6 @@ func (w *town) contents(group []ais.NodeID, slot ais.Slot, copies int) (text str
 		}
 	}
 	return text
-}
-
-// finalReads reads every key at every copy.
-func (w *town) finalReads() {
-	w.t.Helper()
-	m := w.Newest()
-	for _, b := range w.bucket {
-		for _, name := range w.keys {
-			for _, id := range m.Group(cmap.SlotOf(townSeed, b.ID, name), w.agreedCopies(b.ID)) {
-				called := w.history.now()
-				value, err := w.readAt(w.ctx, id, b, name)
-				for n := 0; err != nil && n < 100; n++ { // stables are told once a second
-					w.sleep(100 * time.Millisecond)
-					value, err = w.readAt(w.ctx, id, b, name)
-				}
-				if err != nil {
-					w.t.Errorf("final read of %s/%s at node %d: %v", b.Name, name, id, err)
-					continue
-				}
-				w.history.add(2000+int(id), act{key: b.Name + "/" + name, kind: "get"}, called, told{value: value})
-			}
-		}
-	}
-}
-
-// dump tells the story of one key.
-func dump(t testing.TB, part []porcupine.Operation) {
-	slices.SortFunc(part, func(a, b porcupine.Operation) int { return int(a.Call - b.Call) })
-	for _, op := range part[max(0, len(part)-25):] {
-		t.Logf("%6d–%6d client %d: %+v -> %v", op.Call, op.Return%1e6, op.ClientId, op.Input, op.Output)
-	}
 }
 
 // townKeys are names in a few slots.

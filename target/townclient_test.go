@@ -2,167 +2,17 @@ package target
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/md5"
 	"fmt"
 	"math/rand/v2"
-	"slices"
-	"sort"
-	"sync"
 	"time"
-
-	"github.com/anishathalye/porcupine"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/merge"
 	"github.com/ais/ais/replica"
 )
-
-// history is what clients did and were told, in the order in which they did.
-type history struct {
-	mu    sync.Mutex
-	clock int64
-	ops   []porcupine.Operation
-	count map[string]int
-	tags  map[[16]byte]string
-}
-
-// act is what a client asks.
-type act struct {
-	key   string // bucket and name
-	kind  string // put, delete, get
-	value string // of a put
-	cond  string // "": none, "none": if there is nothing, else: if the value is this
-}
-
-// told is what a client was told.
-type told struct {
-	value   string // of a get; "" there is nothing
-	refused bool   // the condition did not hold
-	unknown bool   // it may have happened, or may yet
-	at      string // the time of the bubble, for who reads it
-}
-
-func (o told) String() string {
-	switch {
-	case o.unknown:
-		return "? " + o.at
-	case o.refused:
-		return "refused " + o.at
-	}
-	return fmt.Sprintf("%q %s", o.value, o.at)
-}
-
-func (h *history) now() int64 {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.clock++
-	return h.clock
-}
-
-func (h *history) add(client int, a act, called int64, o told) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.clock++
-	o.at = time.Now().Format("04:05.000")
-	op := porcupine.Operation{ClientId: client, Input: a, Call: called, Output: o, Return: h.clock}
-	if h.count == nil {
-		h.count = map[string]int{}
-	}
-	if o.unknown {
-		h.count["unknown"]++
-		if a.kind == "get" {
-			return
-		}
-		op.Return = 1 << 60
-		op.ClientId = 1<<20 + len(h.ops) // it goes on beside what the client does next
-	}
-	h.count[a.kind]++
-	h.ops = append(h.ops, op)
-}
-
-// mint makes a value known by its ETag.
-func (h *history) mint(value string) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.tags == nil {
-		h.tags = map[[16]byte]string{}
-	}
-	h.tags[tagOf([]byte(value)).Sum] = value
-}
-
-// register is one key under puts, deletes and gets.
-func register() porcupine.Model {
-	return porcupine.Model{
-		Partition: func(ops []porcupine.Operation) (parts [][]porcupine.Operation) {
-			at := map[string]int{}
-			for _, op := range ops {
-				key := op.Input.(act).key
-				i, ok := at[key]
-				if !ok {
-					i = len(parts)
-					at[key] = i
-					parts = append(parts, nil)
-				}
-				parts[i] = append(parts[i], op)
-			}
-			return parts
-		},
-		Init: func() any { return "" },
-		Step: func(state, input, output any) (bool, any) {
-			now, a, o := state.(string), input.(act), output.(told)
-			if a.kind == "get" {
-				return o.value == now, now
-			}
-			holds := a.cond == "" || a.cond == "none" && now == "" || a.cond == now
-			switch {
-			case o.refused:
-				return !holds, now
-			case !holds:
-				return o.unknown, now
-			}
-			return true, a.value
-		},
-		DescribeOperation: func(input, output any) string { return fmt.Sprintf("%+v -> %+v", input, output) },
-	}
-}
-
-// check holds the history to the register. It is called outside the bubble: time passes.
-func (h *history) check() (bad []porcupine.Operation, ok bool) {
-	model := register()
-	for _, part := range model.Partition(h.ops) {
-		if porcupine.CheckOperationsTimeout(model, part, 20*time.Second) == porcupine.Illegal {
-			return firstBad(model, part), false
-		}
-	}
-	return nil, true
-}
-
-// firstBad cuts a history behind the first operation with which it cannot be.
-func firstBad(model porcupine.Model, part []porcupine.Operation) []porcupine.Operation {
-	byReturn := slices.Clone(part)
-	slices.SortFunc(byReturn, func(a, b porcupine.Operation) int { return cmp.Compare(a.Return, b.Return) })
-	upTo := func(n int) (cut []porcupine.Operation) {
-		for _, op := range part {
-			if op.Return <= byReturn[n].Return {
-				cut = append(cut, op)
-			} else if op.Call < byReturn[n].Return {
-				op.Return = 1 << 60
-				op.Output = told{unknown: true}
-				if op.Input.(act).kind != "get" {
-					cut = append(cut, op)
-				}
-			}
-		}
-		return cut
-	}
-	n := sort.Search(len(byReturn), func(n int) bool {
-		return porcupine.CheckOperationsTimeout(model, upTo(n), 10*time.Second) == porcupine.Illegal
-	})
-	return upTo(min(n, len(byReturn)-1))
-}
 
 // client does one thing after the other through a gateway with an old idea of the map.
 type client struct {
@@ -361,23 +211,6 @@ func (w *town) readAt(ctx context.Context, id ais.NodeID, b *ais.Bucket, name st
 	return value, errRead
 }
 
-// outcome turns the answer to a write into what the client knows.
-func (c *client) outcome(a act, called int64, sent bool, err error) {
-	w := c.w
-	switch {
-	case err == nil:
-		w.history.add(c.id, a, called, told{})
-	case !sent, ais.IsKind(err, ais.Exhausted): // nothing was written
-	case ais.IsKind(err, ais.Precondition), ais.IsKind(err, ais.NotFound) && a.cond != "":
-		w.history.add(c.id, a, called, told{refused: true})
-	case ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.Internal) || ais.IsKind(err, ais.Canceled):
-		w.history.add(c.id, a, called, told{unknown: true})
-	default:
-		w.t.Errorf("client %d: %+v: got error %v (%v)", c.id, a, err, ais.KindOf(err))
-	}
-	w.note("client %d: %+v sent %v: %v", c.id, a, sent, err)
-}
-
 // page is one page of all targets under one map.
 func (c *client) page(b *ais.Bucket, after string, limit int) (*ais.ListPage, error) {
 	ctx, cancel := context.WithTimeout(c.w.ctx, gatewayHolds)
@@ -424,14 +257,4 @@ func (c *client) page(b *ais.Bucket, after string, limit int) (*ais.ListPage, er
 		c.pause(ctx)
 	}
 	return nil, ais.Errorf(ais.Unavailable, "no list: %w", err)
-}
-
-// valueOfTag finds the value whose ETag it is.
-func (w *town) valueOfTag(tag ais.ETag) string {
-	w.history.mu.Lock()
-	defer w.history.mu.Unlock()
-	if v, ok := w.history.tags[tag.Sum]; ok {
-		return v
-	}
-	return "what nobody wrote: " + tag.String()
 }

@@ -139,22 +139,7 @@ func TestUsageWhileTheHomeIsBackfilled(t *testing.T) {
 func TestTagSearchWhileTheHomeIsBackfilled(t *testing.T) {
 	for _, size := range []int{100, adoptMost + 1} {
 		tell(t, 3, 2, townKeys(1), func(s *teller) {
-			put := func(value, colour string) {
-				s.history.mint(value)
-				called := s.history.now()
-				sent, err := s.c.write(s.b, "k0", func(ctx context.Context, t *Target) error {
-					q := putRequest(s.b, "k0", content(value, size))
-					q.Seal = func() (ais.Attributes, error) {
-						return ais.Attributes{ETag: tagOf([]byte(value)), Tags: []ais.Pair{{Name: "colour", Value: colour}}}, nil
-					}
-					_, err := t.Put(ctx, q)
-					return err
-				})
-				s.c.outcome(act{key: s.b.Name + "/k0", kind: "put", value: value}, called, sent, err)
-				if err != nil {
-					t.Fatal(err)
-				}
-			}
+			put := func(value, colour string) { s.putSized("k0", value, size, ais.Pair{Name: "colour", Value: colour}) }
 			want := func(when, colour string, n int) {
 				var found []ais.ListEntry
 				s.await("the home answers a search", time.Minute, func() bool {
