@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/uncommitted"
 )
 
 // compareAgain is how long copies are left alone that differ, before it is looked whether they still do: a write may be on its way.
@@ -187,7 +188,7 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 				}
 			}
 		}
-		for _, it := range neighbor.InOrder(newest) {
+		for _, it := range uncommitted.InOrder(newest) {
 			k := neighbor.KeyOf(it)
 			gone := it.Kind == replica.ItemTombstone || it.Kind == replica.ItemClosed
 			behind := slices.ContainsFunc(copies, func(x copyOfSlot) bool {

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/uncommitted"
 	"github.com/ais/ais/volume"
 )
 
@@ -228,7 +229,7 @@ func (t *Target) pullNewer(ctx context.Context, slot ais.Slot, on *mount, it *vo
 	for _, id := range slices.DeleteFunc(slices.Clone(m.Group(slot, copies)), func(id ais.NodeID) bool { return id == t.opt.Self }) {
 		if held, err := neighbor.Ask(ctx, t.opt.Peers.Look, id, &replica.Look{Map: m.Version(), Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}); err == nil && held.Word.Whole {
 			newer := slices.DeleteFunc(held.Items, func(x replica.Item) bool { return !it.Modified.Less(x.Modified) || held.Word.Stable.Less(x.Modified) })
-			for _, stage := range neighbor.Stages(newer) {
+			for _, stage := range uncommitted.Stages(newer) {
 				if _, err := t.neighbors.Pull(ctx, id, slot, stage, []*mount{on}, true); err != nil {
 					break // the caller looks at what is left
 				}

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/uncommitted"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/volume/format"
 )
@@ -333,7 +334,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 		return true, l.dropStale(ctx, stale)
 	}
 	leave := l.o.brief || l.o.newest && len(best) == 1 && l.t.backfill.Copying() && l.t.reads.note(l.o.name)
-	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return neighbor.Compare(best[a].item, best[b].item) }) {
+	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return uncommitted.Compare(best[a].item, best[b].item) }) {
 		b, sure := best[k], stable[k]
 		if b.from != 0 && l.o.brief && b.item.Kind == replica.ItemPart {
 			l.partial = true

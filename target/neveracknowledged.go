@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/uncommitted"
 	"github.com/ais/ais/volume"
 )
 
@@ -71,7 +72,7 @@ func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it replica.
 			continue
 		}
 		held, err := neighbor.Ask(ctx, t.opt.Peers.Look, id, look)
-		if err == nil && held.Word.Whole && !neighbor.HasAsNew(held.Items, &it) {
+		if err == nil && held.Word.Whole && !uncommitted.HasAsNew(held.Items, &it) {
 			return true
 		}
 	}
@@ -87,7 +88,7 @@ func (t *Target) mirrorWithout(slot ais.Slot, it *replica.Item) (*volume.Store, 
 	}
 	for _, mirror := range view.Readers(copies) {
 		held, err := mirror.NameItems(it.Bucket, it.Name)
-		if err == nil && complete(mirror, it.Bucket) == nil && !neighbor.HasAsNew(itemsOf(held), it) {
+		if err == nil && complete(mirror, it.Bucket) == nil && !uncommitted.HasAsNew(itemsOf(held), it) {
 			return mirror, itemsOf(held)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/uncommitted"
 	"github.com/ais/ais/volume"
 )
 
@@ -439,7 +440,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 		}
 	}
 	m := mending{t: t, slot: c.s.slot, tn: tn, mounts: mounts, from: from, quiet: c.own == nil}
-	for _, stage := range neighbor.Stages(items) {
+	for _, stage := range uncommitted.Stages(items) {
 		if err := m.replicate(ctx, stage); err != nil {
 			return err
 		}

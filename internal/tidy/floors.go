@@ -92,6 +92,7 @@ var Floors = []Package{
 	{Path: "internal/redundancy/restore", Floor: 3, Says: "Detects that a node or one of its disks has gone back in time."},
 
 	{Path: "target/internal/holding", Floor: 3, Says: "Decides what a disk may claim of a slot."},
+	{Path: "target/internal/uncommitted", Floor: 3, Says: "Decides on the records that only some replicas may have."},
 	{Path: "internal/redundancy/pacing", Floor: 2, Says: "Keeps the repairs of a node within one budget."},
 	{Path: "internal/redundancy/precopy", Floor: 3, Says: "Copies the records of many slots in disk order."},
 	{Path: "mountpath", Floor: 3, Says: "The disks of a target: identity, health, capacity, which disk a slot lies on."},

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/uncommitted"
 )
 
 // homeCopy is the backfill of a slot on its home: from an in-sync replica, or else from one witness of each replica
@@ -99,7 +100,7 @@ func (h *homeCopy) finish(ctx context.Context, t *transfer, takeover ais.Stamp) 
 			return err
 		}
 	}
-	for _, it := range neighbor.InOrder(t.have) {
+	for _, it := range uncommitted.InOrder(t.have) {
 		switch {
 		case !h.committed[neighbor.KeyOf(it)].Less(it.Modified) || own(it):
 		case h.inSync != 0:

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/uncommitted"
 )
 
 // transfer is the backfill of one slot for one copy count.
@@ -129,11 +130,10 @@ func (t *transfer) scan(ctx context.Context, from ais.NodeID) error {
 }
 
 // postponeClosings takes the uncommitted records that close uploads out of items, of which the first have come with their
-// records. They must wait for all others: see neighbor.Stages. The committed ones need not, because every witness has
-// their COMMITs, and they may free the space that the backfill needs.
+// records.
 func postponeClosings(items []replica.Item, records [][]replica.Record, watermark ais.Stamp) (now []replica.Item, given [][]replica.Record, later []replica.Item) {
 	for i, it := range items {
-		if neighbor.IsClosing(it) && watermark.Less(it.Modified) {
+		if uncommitted.Postponed(it, watermark) {
 			later = append(later, it)
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/uncommitted"
 	"github.com/ais/ais/volume"
 )
 
@@ -14,9 +15,8 @@ import (
 // That replica was scanned last. It then fetches the writes that such items may have hidden, also in an earlier pass.
 func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, keep func(*replica.Item) bool) error {
 	mayLack := len(t.word.Pending) > 0
-	for _, it := range slices.Backward(neighbor.InOrder(t.have)) { // a closing record must not outlast its COMMIT
-		listed := !t.seen[neighbor.KeyOf(it)].Less(it.Modified)
-		if listed || slices.Contains(t.word.Pending, it.Modified) || keep(it) {
+	for _, it := range slices.Backward(uncommitted.InOrder(t.have)) { // a closing record must not outlast its COMMIT
+		if !uncommitted.Suspect(it, t.seen[neighbor.KeyOf(it)], &t.word) || keep(it) {
 			continue
 		}
 		if err := t.dropIfUnknown(ctx, inSync, it); err != nil {
@@ -36,7 +36,7 @@ func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *rep
 	if err != nil {
 		return err
 	}
-	if slices.Contains(held.Word.Pending, it.Modified) || neighbor.HasAsNew(held.Items, it) {
+	if !uncommitted.Denies(held, it) {
 		return nil
 	}
 	writers := t.opt.Disks.Writers(t.slot, t.copies)

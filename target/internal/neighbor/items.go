@@ -1,8 +1,6 @@
 package neighbor
 
 import (
-	"slices"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
@@ -24,11 +22,6 @@ func VolumeItem(i *replica.Item) volume.Item {
 // KeyOf returns what an item has in common with those that it replaces.
 func KeyOf(i *replica.Item) diskset.ItemKey {
 	return diskset.ItemKey{Bucket: i.Bucket, Name: i.Name, Version: i.Version, Upload: i.Upload, Part: i.Part}
-}
-
-// HasAsNew reports whether one of some items is another one, or replaces it.
-func HasAsNew(held []replica.Item, it *replica.Item) bool {
-	return slices.ContainsFunc(held, func(x replica.Item) bool { return KeyOf(&x) == KeyOf(it) && !x.Modified.Less(it.Modified) })
 }
 
 // Plain returns records as a store takes them. They share their bytes.

@@ -1,12 +1,12 @@
-package neighbor
+package uncommitted
 
 import (
 	"cmp"
 	"maps"
 	"slices"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/diskset"
 )
 
 // The record that closes a completed upload is an item of its own, and answers a repeated completion. A replica that
@@ -29,7 +29,7 @@ func Compare(a, b replica.Item) int {
 }
 
 // InOrder returns items in the order of Compare.
-func InOrder(items map[diskset.ItemKey]*replica.Item) []*replica.Item {
+func InOrder[K comparable](items map[K]*replica.Item) []*replica.Item {
 	return slices.SortedFunc(maps.Values(items), func(a, b *replica.Item) int { return Compare(*a, *b) })
 }
 
@@ -41,4 +41,10 @@ func Stages(items []replica.Item) [2][]replica.Item {
 		first = len(sorted)
 	}
 	return [2][]replica.Item{sorted[:first], sorted[first:]}
+}
+
+// Postponed reports whether an item of a scan must wait for all others. A committed closing record need not, because
+// every witness has its COMMIT, and it may free the space that a backfill needs.
+func Postponed(it replica.Item, watermark ais.Stamp) bool {
+	return IsClosing(it) && watermark.Less(it.Modified)
 }
