@@ -180,7 +180,7 @@ func (t *Target) word(slot ais.Slot, copies int) (replica.Word, *diskset.View) {
 		}
 	}
 	for _, x := range s.writes {
-		w.Pending = append(w.Pending, x.pending.Modified())
+		w.Pending = append(w.Pending, x.pending.Stamps()...)
 	}
 	return w, view
 }

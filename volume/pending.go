@@ -67,6 +67,14 @@ func (p *Pending) Modified() ais.Stamp {
 	return m
 }
 
+// Stamps returns the stamp of each record. A completion has two.
+func (p *Pending) Stamps() (all []ais.Stamp) {
+	for x := p.o; x != nil; x = x.also {
+		all = append(all, x.rec.Modified)
+	}
+	return all
+}
+
 // Write makes the records durable here; they stay pending. After an error the outcome is unknown, unless
 // IsUnwritten says otherwise, and the Pending is done with.
 func (p *Pending) Write() error {

@@ -1,0 +1,66 @@
+package target
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/volume"
+)
+
+// The enumeration in package holding has found the traces of these tests.
+
+func (s *script) createUpload(home ais.NodeID) *ais.Upload {
+	s.t.Helper()
+	u, err := s.nodes[home].target.CreateUpload(s.ctx, s.b, s.key, ais.Attributes{})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return u
+}
+
+func (s *script) putPart(home ais.NodeID, u *ais.Upload, size int64) {
+	s.t.Helper()
+	r := &rig{Target: s.nodes[home].target, t: s.t}
+	r.putPart(s.b, u, 1, size, 'a')
+}
+
+// stampOf returns the stamp of the key's record of a kind on a node.
+func (s *script) stampOf(id ais.NodeID, kind volume.ItemKind) ais.Stamp {
+	s.t.Helper()
+	items := s.stored(id)
+	i := slices.IndexFunc(items, func(it volume.Item) bool { return it.Kind == kind })
+	if i < 0 {
+		s.t.Fatalf("node %d has %+v, want a record of kind %d", id, items, kind)
+	}
+	return items[i].Modified
+}
+
+// returnBehind has a node miss a write of another key, and return without a backfill.
+func (s *script) returnBehind(id ais.NodeID) {
+	s.t.Helper()
+	s.kill(id)
+	s.advanceWatermark()
+	s.fill(false)
+	s.revive(id)
+}
+
+// Node 2 has confirmed the completion, and backfills while that waits for node 1.
+func TestBackfillKeepsTheCommitOfAPendingCompletion(t *testing.T) {
+	runScript(t, 3, 3, func(s *script) {
+		u := s.createUpload(3)
+		s.putPart(3, u, 3)
+		s.returnBehind(2)
+		slow := s.links.hold(writeMessages, 3, 1)
+		complete := s.start(func() (string, error) {
+			_, err := s.nodes[3].target.Complete(s.ctx, completion(s.b, u, [2]byte{1, 'a'}))
+			return "", err
+		})
+		s.awaitBackfill(2)
+		slow.lift()
+		s.wantAcknowledged(complete)
+		if got, want := s.stampOf(2, volume.ItemEntry), s.stampOf(3, volume.ItemEntry); got != want {
+			t.Errorf("node 2 is in sync with the object of %v, want that of the completion, %v", got, want)
+		}
+	})
+}
