@@ -64,3 +64,21 @@ func TestBackfillKeepsTheCommitOfAPendingCompletion(t *testing.T) {
 		}
 	})
 }
+
+// Node 1 has only stood in, so it has the acknowledged part but not its upload.
+func TestPartIsFoundOnAWitnessThatLacksItsUpload(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		const oldSize, newSize = 3, 4
+		u := s.createUpload(3)
+		s.putPart(3, u, oldSize)
+		s.fill(false)
+		s.kill(3)
+		s.putPart(2, u, newSize)
+		s.revive(3)
+		s.kill(2)
+		page, err := s.nodes[3].target.ListParts(s.ctx, s.b, s.key, u.ID, 0, 10)
+		if err != nil || len(page.Parts) != 1 || page.Parts[0].Size != newSize {
+			t.Errorf("got %+v, %v, want the part of %d bytes", page, err, newSize)
+		}
+	})
+}

@@ -161,6 +161,9 @@ func (s *Store) NameItems(bucket ais.BucketID, name string) ([]Item, error) {
 	}
 	snap := s.db.NewSnapshot()
 	rows, err := s.rowsOf(snap, bucket, name)
+	if err == nil {
+		err = s.unopenedRows(snap, bucket, name, &rows)
+	}
 	if e := snap.Close(); err == nil {
 		err = s.indexError(e)
 	}
@@ -169,7 +172,9 @@ func (s *Store) NameItems(bucket ais.BucketID, name string) ([]Item, error) {
 	}
 	var l []Item
 	for i := range rows {
-		l = append(l, rows[i].item())
+		if rows[i].kind != logUpload || rows[i].upload.State != uploadUnknown {
+			l = append(l, rows[i].item())
+		}
 	}
 	return l, nil
 }

@@ -16,7 +16,7 @@ import (
 // IsClosing reports whether an item is the record that closes an upload.
 func IsClosing(it replica.Item) bool { return it.Kind == replica.ItemClosed }
 
-// Compare orders items for copying them one by one. Parts follow their upload, because a store lists them only with it.
+// Compare orders items for copying them one by one. Parts follow their upload, because clients see them only with it.
 func Compare(a, b replica.Item) int {
 	switch {
 	case IsClosing(a) == IsClosing(b):
