@@ -193,7 +193,8 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 			gone := it.Kind == replica.ItemTombstone || it.Kind == replica.ItemClosed
 			behind := slices.ContainsFunc(copies, func(x copyOfSlot) bool {
 				has, ok := x.items[k]
-				return !ok && !gone || ok && has.Modified.Less(it.Modified)
+				_, open := x.items[itemKey{Bucket: k.Bucket, Name: k.Name, Upload: k.Upload}]
+				return k.Closing && open || !ok && !gone || ok && has.Modified.Less(it.Modified)
 			})
 			if !behind {
 				continue

@@ -82,3 +82,31 @@ func TestPartIsFoundOnAWitnessThatLacksItsUpload(t *testing.T) {
 		}
 	})
 }
+
+// Only node 3 has the abort. Meanwhile the upload gets a newer stamp, which does not reopen it in node 3's store.
+func TestRestampedUploadDoesNotHideAnUnacknowledgedAbort(t *testing.T) {
+	for name, backfills := range map[string]bool{"get-from-neighbor": false, "backfill": true} {
+		t.Run(name, func(t *testing.T) {
+			runScript(t, 3, 2, func(s *script) {
+				u := s.createUpload(3)
+				lost := s.links.drop(writeMessages, 3, 2)
+				s.start(func() (string, error) { return "", s.nodes[3].target.Abort(s.ctx, s.b, s.key, u.ID) })
+				s.kill(3, 2)
+				lost.lift()
+				s.revive(2)
+				s.awaitBackfill(2)
+				s.fill(false)
+				s.revive(3)
+				if !s.stampOf(3, volume.ItemClosed).Less(s.stampOf(2, volume.ItemUpload)) {
+					t.Fatal("the upload was not restamped")
+				}
+				if backfills {
+					s.awaitBackfill(3)
+				}
+				if _, err := s.nodes[3].target.ListParts(s.ctx, s.b, s.key, u.ID, 0, 10); err != nil || s.holds(3, volume.ItemClosed) {
+					t.Errorf("got %v from %+v, want the upload open, as on node 2", err, s.stored(3))
+				}
+			})
+		})
+	}
+}

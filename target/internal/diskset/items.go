@@ -56,6 +56,7 @@ type ItemKey struct {
 	Version ais.VersionID
 	Upload  ais.WriteID
 	Part    uint32
+	Closing bool // no UPLOAD replaces the record that closes it, whatever its stamp
 }
 
 func keyOf(it *volume.Item) ItemKey {

@@ -21,7 +21,7 @@ func VolumeItem(i *replica.Item) volume.Item {
 
 // KeyOf returns what an item has in common with those that it replaces.
 func KeyOf(i *replica.Item) diskset.ItemKey {
-	return diskset.ItemKey{Bucket: i.Bucket, Name: i.Name, Version: i.Version, Upload: i.Upload, Part: i.Part}
+	return diskset.ItemKey{Bucket: i.Bucket, Name: i.Name, Version: i.Version, Upload: i.Upload, Part: i.Part, Closing: i.Kind == replica.ItemClosed}
 }
 
 // Plain returns records as a store takes them. They share their bytes.

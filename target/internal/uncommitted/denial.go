@@ -14,7 +14,7 @@ func HasAsNew(held []replica.Item, it *replica.Item) bool {
 
 func sameKey(a, b *replica.Item) bool {
 	sameObject := a.Bucket == b.Bucket && a.Name == b.Name && a.Version == b.Version
-	return sameObject && a.Upload == b.Upload && a.Part == b.Part
+	return sameObject && a.Upload == b.Upload && a.Part == b.Part && IsClosing(*a) == IsClosing(*b)
 }
 
 // Suspect reports whether a scan has neither listed an item nor shown it as pending. listed is the stamp that the scan
