@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/volume"
 )
 
@@ -109,4 +110,20 @@ func TestRestampedUploadDoesNotHideAnUnacknowledgedAbort(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A new stamp would outrank the unacknowledged COMMIT of an absent node, but not its closing record.
+func TestReadDoesNotRestampWhatTheHomeKnowsToBeCommitted(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		before := s.stampOf(2, volume.ItemEntry)
+		s.fill(false)
+		s.kill(3)
+		s.setState(cmap.Down, 2)
+		s.setState(cmap.Alive, 2)
+		s.sleep(townLife)
+		s.wantValue("old", 2)
+		if got := s.stampOf(2, volume.ItemEntry); got != before {
+			t.Errorf("got the stamp %v, want still %v", got, before)
+		}
+	})
 }

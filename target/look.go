@@ -289,6 +289,12 @@ func (l *looking) ownTenure(it *replica.Item) bool {
 	return it.Modified.Epoch() == l.t.clock.Epoch() && l.since.Less(it.Modified)
 }
 
+// committedHere reports whether the lead store knows that one of its items is on the whole replica set.
+func (l *looking) committedHere(it *replica.Item) bool {
+	current := int(it.Copies) == l.o.copies && !l.view.Outdated.Has(l.o.copies)
+	return current && !l.o.lead.Stable(l.o.s.slot, it.Copies).Less(it.Modified)
+}
+
 // bring brings here what is newest, and puts on the whole group what may not be. If it had to take away what was
 // here it says so: then all is looked at again.
 func (l *looking) bring(ctx context.Context) (again bool, err error) {
@@ -319,7 +325,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 			stale = append(stale, *it)
 			continue
 		}
-		consider(0, it, l.ownTenure(it))
+		consider(0, it, l.ownTenure(it) || l.committedHere(it))
 	}
 	for i, a := range l.answers {
 		if l.whole >= 0 && i != l.whole {
