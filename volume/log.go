@@ -150,7 +150,7 @@ func rowItem(bucket ais.BucketID, name string, x *row) Item {
 }
 
 // NameItems gives all that the store holds of a name: versions newest first, tombstones, open uploads with
-// their parts, closed uploads.
+// their parts, closed uploads, and parts whose upload is not here.
 func (s *Store) NameItems(bucket ais.BucketID, name string) ([]Item, error) {
 	if err := s.enter(); err != nil {
 		return nil, err
