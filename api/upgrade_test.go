@@ -45,7 +45,7 @@ func TestTheStatusSaysWhetherAnUpgradeCanBeUndone(t *testing.T) {
 
 	restart(control.Level)
 	s.fleet.propose(t, control.SetUpgradeDate(time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)))
-	wantStatus(api.UpgradeReversible, "can go back to release 0.4.0 until 2030-01-08 12:00 UTC")
+	wantStatus(api.UpgradeReversible, "can go back to release "+feature.PreviousRelease+" until 2030-01-08 12:00 UTC")
 	if status, _, body := s.raw(t, "PATCH", "/v1/config", `{"upgrade.completed_at":null}`, nil); status != 400 {
 		t.Errorf("clear the date as a setting: got %d %s, want 400", status, body)
 	}

@@ -42,3 +42,13 @@ func (d *releaseData) storeAWSNames() {
 		compatCall("DELETE "+v.key, "").as("ZREADER").wantStatus("403 AccessDenied"),
 	)
 }
+
+// storeUntagGrant gives a user a grant to write, which includes the removal of tags.
+func (d *releaseData) storeUntagGrant() {
+	d.configure("PUT /untagged", "")
+	v, _ := d.put("/untagged/key", 1000)
+	d.createUser("ZWRITER", `"name": "z-writer", "policies": []`)
+	d.configure("POST /v1/buckets/untagged/grants", `{"user": "z-writer", "write": true}`)
+	d.expect(compatCall("DELETE "+v.key+"?tagging", "").as("ZWRITER").wantStatus("204"))
+	d.snapshot("GET /v1/buckets/untagged/grants", `user = "z-writer"`)
+}

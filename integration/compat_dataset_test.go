@@ -75,6 +75,11 @@ func compatKinds() []compatKind {
 		{levelOfRelease5, levelOfRelease4, (*releaseData).storeACLModes},
 		{levelOfRelease5, levelOfRelease4, (*releaseData).storeMFADelete},
 		{levelOfRelease5, feature.LongNames, (*releaseData).storeAWSNames},
+		{levelOfRelease5, feature.GrantsUntag, (*releaseData).storeUntagGrant},
+		{levelOfRelease5, feature.Snapshots, (*releaseData).storeUndo},
+		{levelOfRelease5, feature.Snapshots, (*releaseData).storeRemoved},
+		{levelOfRelease5, feature.KMS, (*releaseData).storeVaultKey},
+		{levelOfRelease5, feature.Brokers, (*releaseData).storeBroker},
 	}
 }
 
@@ -85,6 +90,7 @@ type releaseData struct {
 	client  *raw
 	far     *node // another cluster, which stays at the release
 	portals map[*node]string
+	vault   []string     // the flags with which nodes use it
 	fixture *fixtureSite // nil unless the data goes into a fixture or comes from one
 
 	writer  string // the program that has stored the kinds
@@ -94,6 +100,7 @@ type releaseData struct {
 	stages  int    // calls of verify
 
 	checks      []compatCheck
+	steps       []compatCheck          // they change the data, so only a fixture runs them
 	snapshots   map[string]compatCheck // by request line
 	packed      []compatCheck          // reads of the erasure-coded objects
 	packedBytes int64
@@ -143,6 +150,12 @@ func (d *releaseData) equip(n *node) {
 	}
 	if d.release >= levelOfRelease4 {
 		n.args = append(n.args, "--allow-shared-filesystem", "--capacity-mountpath", n.disk(0))
+	}
+	if d.release >= levelOfRelease5 {
+		if d.vault == nil {
+			d.vault = d.imitateVault()
+		}
+		n.args = append(n.args, d.vault...)
 	}
 }
 

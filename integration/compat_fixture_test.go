@@ -63,7 +63,7 @@ func TestCompatStoredData(t *testing.T) {
 					t.Errorf("%s: got %s, want %s", target, got, want)
 				}
 			}
-			d.fleet.awaitUpgrade("reversible", feature.Automatic)
+			d.fleet.awaitUpgrade("reversible", max(saved.Level, feature.Automatic))
 			d.configure("PATCH /v1/config", `{"upgrade.finalize_after": "2s"}`)
 			d.fleet.awaitUpgrade("finalized", control.Level)
 			d.verifyParity()
@@ -166,6 +166,9 @@ func writeDataFixture(t *testing.T, commit string) {
 	d.storeUpTo(d.release)
 	saved := d.describe()
 	saved.IndexVersion = indexVersion(t, source)
+	if d.release >= feature.InterimSets {
+		saved.Checks = append(saved.Checks, saveChecks(d.storeInterimSet())...)
+	}
 
 	dir := t.TempDir()
 	writeJSON(t, filepath.Join(dir, "data.json"), saved)
@@ -173,7 +176,7 @@ func writeDataFixture(t *testing.T, commit string) {
 	if d.far != nil {
 		nodes = append(slices.Clone(nodes), d.far)
 	}
-	for _, n := range nodes {
+	for _, n := range d.fleet.up() {
 		n.signal(syscall.SIGKILL)
 	}
 	for i, n := range nodes {
@@ -184,10 +187,21 @@ func writeDataFixture(t *testing.T, commit string) {
 	importOK(t, compat.Pack(dir, fixturePath(t, commit, "data.tar.zst")))
 }
 
+// storeInterimSet kills a node and stores an object without it. It comes last, because the set is replaced when the node returns.
+func (d *releaseData) storeInterimSet() []compatCheck {
+	f := d.fleet
+	f.nodes[2].kill()
+	f.awaitState(compatWait, f.nodes[0], f.id(f.nodes[2]), "down")
+	earlier := len(d.striped)
+	d.putStriped("/striped/interim")
+	return d.striped[earlier:]
+}
+
 // describe returns the checks of the stored data, which the release itself must pass.
 func (d *releaseData) describe() *savedData {
 	first := d.fleet.nodes[0]
-	var checks, steps []compatCheck
+	var checks []compatCheck
+	steps := slices.Clone(d.steps)
 	d.observe = func(n *node, c compatCheck) {
 		if n == first {
 			checks = append(checks, c)

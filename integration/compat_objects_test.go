@@ -28,9 +28,9 @@ func (d *releaseData) storeStriped() {
 func (d *releaseData) putStriped(path string, headers ...string) {
 	const counter = "ais_coded_sets_striped_total"
 	eventually(d.t, compatWait, path+" is striped", func() error {
-		before := sumSeries(d.fleet.nodes, counter)
+		before := sumSeries(d.fleet.up(), counter)
 		v, _ := d.put(path, 4<<20+3, headers...)
-		if sumSeries(d.fleet.nodes, counter) == before {
+		if sumSeries(d.fleet.up(), counter) == before {
 			return errors.New("it was replicated")
 		}
 		d.striped = append(d.striped, compatCall("GET "+path, "").wantContent(v))

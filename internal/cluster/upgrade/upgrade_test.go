@@ -100,7 +100,7 @@ func TestANewClusterHasEverythingAtOnce(t *testing.T) {
 }
 
 func TestTheLevelIsHeldAfterAnUpgradeFromEveryRelease(t *testing.T) {
-	for _, release := range []uint32{2, 5, 11, 13} {
+	for _, release := range []uint32{2, 5, 11, 13, 14} {
 		c := found(t, release, 0)
 		c.upgrade(1, 2)
 		c.want(InProgress, release)
@@ -110,12 +110,31 @@ func TestTheLevelIsHeldAfterAnUpgradeFromEveryRelease(t *testing.T) {
 		}
 
 		c.upgrade(3)
-		c.want(Reversible, previous)
+		c.want(Reversible, max(release, previous))
 		if raised, err := Finalize(t.Context(), c); !raised || err != nil {
 			t.Errorf("got %v, %v, want the level raised", raised, err)
 		}
 		c.want(Finalized, control.Level)
 	}
+}
+
+// The upgrade to the previous release may still be reversible when the next one begins.
+func TestAnUpgradeThatWasNeverFinalizedIsFinalizedWithTheNext(t *testing.T) {
+	c := found(t, previous, 0)
+	c.record(control.Level-1, 1, 2, 3)
+	c.apply(control.SetUpgradeDate(c.now))
+	c.upgrade(1, 2)
+	c.pass(2 * week)
+	c.want(InProgress, previous)
+
+	c.upgrade(3)
+	c.pass(week - time.Second)
+	c.want(Reversible, previous)
+	if got := StatusOf(c.View()).Previous; got != feature.PreviousRelease {
+		t.Errorf("nodes can go back to %q, want %q", got, feature.PreviousRelease)
+	}
+	c.pass(time.Second)
+	c.want(Finalized, control.Level)
 }
 
 func TestAnUpgradeIsFinalizedAWeekAfterItsLastNode(t *testing.T) {
