@@ -189,7 +189,9 @@ func (t *transfer) noteListed(items []replica.Item) (lacking []replica.Item) {
 		key := neighbor.KeyOf(it)
 		t.seen[key] = it.Modified
 		own, ok := t.have[key]
-		if !ok || own.Modified.Less(it.Modified) {
+		key.Closing = true
+		closedHere := it.Kind == replica.ItemUpload && t.have[key] != nil // the store would ignore it
+		if !closedHere && (!ok || own.Modified.Less(it.Modified)) {
 			lacking = append(lacking, *it)
 		}
 	}
