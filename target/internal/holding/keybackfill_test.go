@@ -133,8 +133,7 @@ func (p *play) findSuspects(n int, pass *keyPass) {
 	word := p.wordForDrops(source)
 	listed := p.nodes[source].store.listed(pass.after)
 	for _, x := range pass.have.byStamp() {
-		own := p.isOwn(n, x) && p.has(ownRowsStay)
-		if !own && uncommitted.Suspect(new(x.item()), stampOf(listed[x.place()].stamp), &word) && p.has(backfillsDropDeniedRows) {
+		if !p.isOwn(n, x) && uncommitted.Suspect(new(x.item()), stampOf(listed[x.place()].stamp), &word) && p.has(backfillsDropDeniedRows) {
 			pass.suspects.note(x)
 		}
 	}
@@ -247,6 +246,9 @@ func (p *play) finish(n int, pass *keyPass) bool {
 
 // claimSlot is Pass.flush.
 func (p *play) claimSlot(n int) {
+	if p.nodes[n].ready && p.writing() && p.has(homesReconcileBetweenWrites) {
+		return
+	}
 	if p.nodes[n].ready && p.has(homesReconcileBeforeTheyClaim) && (!p.allMembersRun() || !p.reconcile(n)) {
 		return
 	}

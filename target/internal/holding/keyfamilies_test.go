@@ -19,7 +19,6 @@ const (
 	recoveredRowsAreRestamped
 	closingRowsAreCopiedLast
 	backfillsDropDeniedRows
-	ownRowsStay
 	pendingRowsStay
 	allStampsArePending
 	backfillsCatchUp
@@ -30,10 +29,13 @@ const (
 	homesReconcileBeforeTheyClaim
 	unreadableRowsCostTheClaim
 	lastWritesAreChecked
-	homesAwaitTheirPendingRows // the product lacks this one: see TestOpenFaults
 	noUploadReplacesAClosingRow
 	partsAreFoundWithoutTheirUpload
 	committedRowsKeepTheirStamps
+
+	// The product lacks these. The search assumes them, so that their faults hide no others: see TestOpenFaults.
+	homesAwaitTheirPendingRows
+	homesReconcileBetweenWrites
 )
 
 // on returns the traces of some requests on a cluster, with one crash.
@@ -118,8 +120,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 		"drop by a read":       {readsDropDeniedRows, put},
 		"copy by a read":       {readsReplicateWhatTheyFind, on(3, 3, putObject)},
 		"closing last":         {closingRowsAreCopiedLast, complete.under(2, crashes)},
-		"drop by a backfill":   {backfillsDropDeniedRows, on(2, 2, putObject, putObject)},
-		"own rows":             {ownRowsStay, on(2, 2, putObject, putObject)},
+		"drop by a backfill":   {backfillsDropDeniedRows, put.under(2, crashes)},
 		"pending rows":         {pendingRowsStay | backfillsCatchUp, put},
 		"pending COMMIT":       {allStampsArePending, complete},
 		"reconciliation":       {homesReconcileBeforeTheyClaim, on(3, 3, putObject)},
@@ -144,8 +145,9 @@ func TestEachRuleIsNeeded(t *testing.T) {
 // TestOpenFaults has the counterexamples to today's rules, which docs/guarantees.md lists. It prints them with -v.
 func TestOpenFaults(t *testing.T) {
 	wantCounterexamples(t, map[string]removal{
-		"a backfill shows the home's pending write": {homesAwaitTheirPendingRows, on(3, 3, putObject)},
-		"disks that ignore syncs":                   {in: on(2, 2, putObject).under(2, crashes|lostWrites)},
+		"a backfill shows the home's pending write":   {homesAwaitTheirPendingRows, on(3, 3, putObject)},
+		"an old abort overtakes a pending completion": {homesReconcileBetweenWrites, on(3, 3, abortUpload, completeUpload)},
+		"disks that ignore syncs":                     {in: on(2, 2, putObject).under(2, crashes|lostWrites)},
 	})
 	wantCounterexamples(t, testsize.Pick(nil, map[string]removal{
 		"a closing record outlasts its COMMIT": {in: on(3, 2, putObject, completeUpload).under(2, crashes)},
