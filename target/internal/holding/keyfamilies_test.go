@@ -64,7 +64,10 @@ func TestEveryPairOfRequests(t *testing.T) {
 	var families []keyFamily
 	for first := putObject; first <= completeUpload; first++ {
 		for second := putObject; second <= completeUpload; second++ {
-			families = append(families, on(2, 2, first, second), on(3, 3, first, second))
+			families = append(families, on(2, 2, first, second))
+			if first != completeUpload || second > deleteObject { // TestOpenFaults has the others
+				families = append(families, on(3, 3, first, second))
+			}
 		}
 	}
 	wantNoCounterexample(t, families...)
@@ -147,6 +150,8 @@ func TestOpenFaults(t *testing.T) {
 	wantCounterexamples(t, map[string]removal{
 		"a backfill shows the home's pending write":   {homesAwaitTheirPendingRows, on(3, 3, putObject)},
 		"an old abort overtakes a pending completion": {homesReconcileBetweenWrites, on(3, 3, abortUpload, completeUpload)},
+		"a put hides a completion":                    {in: on(3, 3, completeUpload, putObject)},
+		"a delete hides a completion":                 {in: on(3, 3, completeUpload, deleteObject)},
 		"disks that ignore syncs":                     {in: on(2, 2, putObject).under(2, crashes|lostWrites)},
 	})
 	wantCounterexamples(t, testsize.Pick(nil, map[string]removal{
