@@ -35,6 +35,7 @@ type Config struct {
 	Jobs        Jobs
 	Redundancy  Redundancy // optional; without it no tolerance is reported
 	Safety      Safety     // optional; without it nothing is known to be safe to stop
+	Waker       Waker      // optional; without it no disk is woken before a removal
 	Network     Network    // optional
 	Meter       Meter      // optional; without it no usage is reported
 	Operator    Operator

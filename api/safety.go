@@ -15,12 +15,16 @@ import (
 
 // Safety says what the cluster can do without, and what it has left to repair.
 type Safety interface {
-	// WakeDisks has all sleeping disks probed, and returns the targets on which that has failed.
-	WakeDisks(ctx context.Context) (unprobed []ais.NodeID)
-	// Impact asks all targets. Unless the removal is empty, it includes WakeDisks.
+	// Impact asks all targets. Unless the removal is empty, they probe their sleeping disks first.
 	Impact(ctx context.Context, x tolerance.Removal) tolerance.Impact
 	// RepairRate returns the bytes a second by which the remaining repair has shrunk lately, or 0.
 	RepairRate() int64
+}
+
+// Waker finds the disks that have died in their sleep.
+type Waker interface {
+	// WakeDisks has all sleeping disks probed, and returns the targets on which that has failed.
+	WakeDisks(ctx context.Context) (unprobed []ais.NodeID)
 }
 
 func (h *Handler) impact(ctx context.Context, x tolerance.Removal) tolerance.Impact {
@@ -32,8 +36,8 @@ func (h *Handler) impact(ctx context.Context, x tolerance.Removal) tolerance.Imp
 
 // wakeDisks precedes the checks of a removal, so that they count on no disk that has died in its sleep.
 func (h *Handler) wakeDisks(ctx context.Context) {
-	if h.config.Safety != nil {
-		h.config.Safety.WakeDisks(ctx) // what is drained stays until its new disks have it, so a silent target is no obstacle
+	if h.config.Waker != nil {
+		h.config.Waker.WakeDisks(ctx) // what is drained stays until its new disks have it, so a silent target is no obstacle
 	}
 }
 

@@ -65,8 +65,6 @@ func (s *surveys) Impact(_ context.Context, x tolerance.Removal) tolerance.Impac
 
 func (s *surveys) RepairRate() int64 { return 100 }
 
-func (s *surveys) WakeDisks(context.Context) []ais.NodeID { return nil }
-
 func (s *surveys) Tolerances(context.Context, ais.NodeID) map[ais.BucketID]tolerance.Bucket {
 	panic("the handler asks Impact")
 }

@@ -73,6 +73,7 @@ func (n *node) openDoors(c *control.Config) error {
 		DefaultQuota: defaultQuota, Time: n.state.Time})
 	rest, err := api.New(api.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
 		Peers: &n.reports, Network: connectivity{n.prober, n.member}, Jobs: jobs{n}, Redundancy: n.redundancy, Safety: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys, n.dir.ClusterSecret().Current}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
+		Waker:    n.redundancy,
 		Archives: n.everywhere,
 		Caches:   n.cache,
 		History:  &n.observer, Diagnostics: &n.diagnostics, Snapshots: n.snapshots, Rollbacks: n.rollbacks(),

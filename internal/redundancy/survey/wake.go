@@ -27,7 +27,7 @@ func (h *holder) serveWake(ctx context.Context, _ ais.NodeID, _ rpc.None) (rpc.N
 	return rpc.None{}, err
 }
 
-// WakeDisks implements api.Safety. A sleeping disk may have died long ago, and its target would still report its content.
+// WakeDisks implements api.Waker. A sleeping disk may have died long ago, and its target would still report its content.
 func (s *Service) WakeDisks(ctx context.Context) (unprobed []ais.NodeID) {
 	ctx, cancel := context.WithTimeout(ctx, wakeMax)
 	defer cancel()
