@@ -134,5 +134,5 @@ func checkDir(dir string) error {
 	case has("node.json") && has("control"):
 		return ais.Errorf(ais.Precondition, "%s is the directory of a node: run 'ais node --dir %[1]s', or give 'ais server' the directory that holds %s", dir, StateFolder)
 	}
-	return nil
+	return refuseMounts(dir)
 }

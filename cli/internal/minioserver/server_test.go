@@ -137,6 +137,7 @@ func TestRefusals(t *testing.T) {
 		{start{args: "https://n:9100/d"}, "--listen 0.0.0.0:9100"},
 		{start{files: map[string]string{"data/.minio.sys/format.json": ""}}, "ais start import"},
 		{start{files: map[string]string{"data/node.json": "", "data/control/": ""}}, "ais node --dir"},
+		{start{args: "/"}, "is a mount point"}, // at least /proc is one
 		{start{files: map[string]string{"data": ""}}, "not a directory"},
 		{start{env: "MINIO_ROOT_USER=admin"}, "only one of MINIO_ROOT_USER and MINIO_ROOT_PASSWORD"},
 		{start{env: "MINIO_ROOT_USER=admin MINIO_ROOT_PASSWORD=short"}, "MINIO_ROOT_PASSWORD has 5 characters"},
