@@ -18,8 +18,8 @@ import (
 const StateFolder = ".ais.sys"
 
 var (
-	// ellipsis matches MinIO's ranges, and their usual misspelling with two dots.
-	ellipsis = regexp.MustCompile(`\{(\w+)\.{2,}(\w+)\}`)
+	// ellipsis matches MinIO's ranges, and their usual misspellings: two dots, and the one character that editors make of three.
+	ellipsis = regexp.MustCompile(`\{(\w+)(?:\.{2,}|…)(\w+)\}`)
 	isURL    = regexp.MustCompile(`(?i)^[a-z][a-z0-9]*://`)
 )
 

@@ -130,6 +130,7 @@ func TestRefusals(t *testing.T) {
 		{start{args: "/a /b"}, "ais node --dir /var/lib/ais --listen 0.0.0.0:9000 --mountpath /a --mountpath /b"},
 		{start{args: "disk{1...3}"}, "--mountpath disk1 --mountpath disk2 --mountpath disk3"},
 		{start{args: "disk{09..10}"}, "--mountpath disk09 --mountpath disk10"},
+		{start{args: "disk{1…2}"}, "--mountpath disk1 --mountpath disk2"},
 		{start{args: "disk{a...f}"}, "several drives"},
 		{start{args: "d{1...999}{1...999}{1...999}{1...99999999999999999999}"}, "several drives"},
 		{start{env: "MINIO_VOLUMES=/mnt/d{1...2}"}, "--mountpath /mnt/d1 --mountpath /mnt/d2"},
