@@ -17,6 +17,13 @@ func newSharedTown(t *testing.T) *town {
 	return w
 }
 
+func TestIgnoreACLsDropsTheOwnershipOfANewBucket(t *testing.T) {
+	w := newTown(t, func(c *Config) { c.IgnoreACLs = true })
+	w.tell(`
+		alice PUT /site X-Amz-Acl:public-read X-Amz-Object-Ownership:ObjectWriter = 200
+		nobody GET /site = 403 AccessDenied`)
+}
+
 func TestAPublicObjectLeavesItsBucketAlone(t *testing.T) {
 	for name, publish := range map[string]func(*town){
 		"upload": func(w *town) { w.tell("alice PUT /shared/logo X-Amz-Acl:public-read <<x = 200") },

@@ -251,7 +251,7 @@ func (r *request) newBucketAccess(b *ais.Bucket) error {
 		return err
 	}
 	switch {
-	case ownership == "" && r.h.config.IgnoreACLs:
+	case r.h.config.IgnoreACLs:
 		return nil
 	case ownership == access.BucketOwnerEnforced && acl != nil:
 		return fail(codeInvalidBucketACL)

@@ -92,7 +92,7 @@ type Config struct {
 	Policy func(name string) string
 	// DefaultQuota returns the quota of a new bucket. Nil: it has none.
 	DefaultQuota func() ais.Quota
-	// IgnoreACLs drops the ACL of a CreateBucket request that does not choose an object ownership.
+	// IgnoreACLs drops the ACL and the object ownership of a CreateBucket request.
 	IgnoreACLs bool
 	// Origins are the origins whose pages may use a bucket that has no CORS rules. Each can have one wildcard.
 	Origins []string
