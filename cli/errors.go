@@ -22,7 +22,7 @@ func explain(err error, g *globals) string {
 	case diagnosis != "":
 		return diagnosis
 	case errors.Is(err, syscall.EADDRINUSE):
-		return message + ": another program listens there; choose another --listen (ais node) or --port (ais dev)"
+		return message + ": another program listens there; choose another --listen (ais node), --address or --console-address (ais server), or --port (ais dev)"
 	case ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == ais.NounBucket:
 		return strings.TrimSuffix(message, "\n") + "; 'ais bucket ls' lists the buckets"
 	case isAccessDenied(err):
