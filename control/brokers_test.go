@@ -1,7 +1,9 @@
 package control
 
 import (
+	"context"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/feature"
@@ -36,5 +38,27 @@ func TestEventOptionsWaitForTheFinalizedUpgrade(t *testing.T) {
 	}
 	if err := CheckLevel(v, ConfigSet{Values: map[string]string{"notify.brokers": "a=kafka://k/events"}}); err != nil {
 		t.Errorf("a broker of release 0.5.0: %v", err)
+	}
+}
+
+// earlierPrimary accepts every command, as a primary does that knows no level for its content.
+type earlierPrimary struct{ *Memory }
+
+func (earlierPrimary) Propose(context.Context, Command) (ais.ControlIndex, Result, error) {
+	return 1, Result{}, nil
+}
+
+func TestANewEventTypeDoesNotReachAnEarlierPrimary(t *testing.T) {
+	v := scripted(t, 1)
+	v.level = feature.EventOptions - 1
+	buckets := NewBuckets(earlierPrimary{NewMemory(v)}, nil, time.Now)
+	b := ais.Bucket{Name: "photos"}
+	if _, err := buckets.UpdateBucket(t.Context(), b); err != nil {
+		t.Fatalf("without a rule: %v", err)
+	}
+	rules := notify.Configuration{Rules: []notify.Rule{{Events: []string{notify.UndoExpired}}}}
+	b.Properties = map[string]string{notify.Property: string(rules.Append(nil))}
+	if _, err := buckets.UpdateBucket(t.Context(), b); !ais.IsKind(err, ais.Precondition) {
+		t.Errorf("got %v, want a refusal", err)
 	}
 }

@@ -103,6 +103,9 @@ func (b *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 			update.Bucket.Name, update.Rename = old.Name, bucket.Name
 		}
 	}
+	if err := CheckLevel(view, update); err != nil { // a primary of an earlier release would store what it does not know
+		return nil, err
+	}
 	if err := CheckState(b.state.View(), update); err != nil {
 		return nil, err
 	}
