@@ -52,7 +52,7 @@ func CheckSettingName(name string) error {
 }
 
 func (s *Setting) normalize(text string) (string, error) {
-	zeroIsOff := []Name{BucketQuotaBytes, BucketQuotaObjects, MountpathSlow, UpgradeFinalizeAfter}
+	zeroIsOff := []Name{BucketQuotaBytes, BucketQuotaObjects, MountpathSleep, MountpathSlow, S3UploadExpiry, UpgradeFinalizeAfter}
 	if text != "" && typed.Off(text) && slices.Contains(zeroIsOff, s.Name) {
 		return "0", nil
 	}

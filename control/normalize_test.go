@@ -46,6 +46,7 @@ func TestListsAndWordsForOff(t *testing.T) {
 		{"s3.vault_key", "off", ""}, {"s3.vault_key", " None", ""}, {"s3.vault_key", "office", "office"}, {"s3.domain", "none", ""},
 		{"notify.webhooks", "off", ""}, {"net.trusted_proxies", "no", ""}, {"bucket.quota_bytes", "none", "0"},
 		{"rebalance.compression", "off", "never"}, {"s3.ownership", "none", "none"},
+		{"mountpath.sleep", "off", "0"}, {"s3.upload_expiry", "none", "0"},
 		{"s3.kms_keys", "none", refused}, {"cluster.brake", "off", refused}, {"s3.kms_keys", "A, b", "A b"},
 
 		{"notify.webhooks", "a=http://h/a\nb=http://h/b", "a=http://h/a b=http://h/b"},
