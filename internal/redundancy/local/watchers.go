@@ -35,8 +35,8 @@ func (t *attached) currentBefore(ctx context.Context, r *ais.DeleteRequest) curr
 }
 
 // tellWatchers reports a finished delete if it has changed the current object. The key is not locked between the reads,
-// but a write that comes between them has its own event. In doubt, the delete of a version is no removal: a mirror would
-// delete a live file.
+// so a delete of the key may have removed a write that came after the first. In doubt that is a removal, because the key
+// is gone either way. The delete of a version is none: a mirror would delete a live file.
 func (t *attached) tellWatchers(ctx context.Context, r *ais.DeleteRequest, done ais.DeleteResult, before current) {
 	if !t.concernsWatchers(r) {
 		return
@@ -46,8 +46,9 @@ func (t *attached) tellWatchers(ctx context.Context, r *ais.DeleteRequest, done 
 		after = t.currentOf(ctx, r)
 	}
 	unchanged := before.object != nil && after.object != nil && before.object.Version == after.object.Version
+	mayHaveExisted := !before.absent || r.Version == nil && done.Existed
 	switch {
-	case after.absent && !before.absent:
+	case after.absent && mayHaveExisted:
 		t.events.CurrentDeleted(r, done, nil)
 	case after.object != nil && !unchanged:
 		t.events.CurrentDeleted(r, done, after.object)

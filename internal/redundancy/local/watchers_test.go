@@ -12,6 +12,7 @@ import (
 type changingKey struct {
 	Target
 	now, after byte
+	existed    bool // what the delete reports
 }
 
 const (
@@ -31,7 +32,7 @@ func (k *changingKey) Stat(context.Context, *ais.Bucket, string, *ais.VersionID)
 
 func (k *changingKey) Delete(context.Context, *ais.DeleteRequest) (ais.DeleteResult, error) {
 	k.now = k.after
-	return ais.DeleteResult{}, nil
+	return ais.DeleteResult{Existed: k.existed}, nil
 }
 
 // keyWatcher is the events of a changingKey.
@@ -77,6 +78,17 @@ func TestWatchersHearOnlyOfTheCurrentObject(t *testing.T) {
 		test.request.Bucket = &ais.Bucket{}
 		if _, err := r.Delete(t.Context(), &test.request); err != nil || w.heard != test.want || w.count != 1 {
 			t.Errorf("%s: watchers heard %q, want %q; %d events for rules; error %v", name, w.heard, test.want, w.count, err)
+		}
+	}
+}
+
+func TestWatchersHearOfADeleteThatAWriteHasOvertaken(t *testing.T) {
+	for want, version := range map[string]*ais.VersionID{"removed": nil, "": {9}} {
+		r := newRig(t)
+		var w keyWatcher
+		r.Attach(&changingKey{now: absent, after: absent, existed: true}, &w)
+		if _, err := r.Delete(t.Context(), &ais.DeleteRequest{Bucket: &ais.Bucket{}, Version: version}); err != nil || w.heard != want {
+			t.Errorf("version %v: watchers heard %q, want %q; error %v", version, w.heard, want, err)
 		}
 	}
 }
