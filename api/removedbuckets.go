@@ -113,7 +113,7 @@ func undeleteBucket(h *Handler, w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	_, result, err := h.config.State.Propose(r.Context(), control.BucketRestore{ID: b.ID, Revision: b.Revision, Name: name, TimeUnix: caller.Now().UnixMilli()})
-	if ais.IsKind(err, ais.Exists) {
+	if _, taken := h.config.State.View().Bucket(name); taken && ais.IsKind(err, ais.Exists) {
 		return ais.NounErrorf(ais.Exists, ais.NounBucket, "another bucket has the name %q: rename it with 'ais bucket props %s name=NEW', or choose a name with --as", name, name)
 	}
 	if err != nil {
