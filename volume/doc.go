@@ -36,8 +36,9 @@
 //	R2  Applying is a maximum by version, in whatever order records come (batch.mergeEntry).
 //	R3  Nothing is destroyed before the index state that no longer needs it is flushed
 //	    (Store.removeRetired, vacuumRun.truncate).
-//	R4  No fact lies in the index only: floors, marks, losses, purges, limits and the list of volumes are
-//	    records too (system.go).
+//	R4  Floors, marks, losses, purges, limits and the list of volumes are records too (system.go), so a
+//	    rebuild restores them. It cannot restore which objects a damaged or missing volume held: only the
+//	    index knows that, so recovery keeps it. Commit watermarks have a copy in a file of their own.
 //
 // Floors (floor.go, dropname.go) say what was given up: of slots, of buckets in slots, of one name. What came
 // before a floor is dead at once; its rows go later, and at the latest when somebody touches the slot, so

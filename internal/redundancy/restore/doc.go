@@ -6,7 +6,7 @@
 //	Durable state has a position that only rises. Once a position is durable, it is remembered somewhere else.
 //	State that starts below a remembered position has gone back.
 //
-// A crash loses nothing durable, so it never looks like a restore. Positions are remembered in the background, so no
+// A crash loses nothing durable, so it normally passes the checks. Positions are remembered in the background, so no
 // write waits for that. Three things can go back separately:
 //
 //	state    position                remembered by                            rules              driver
