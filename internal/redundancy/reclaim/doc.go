@@ -3,5 +3,5 @@
 //
 // Package coded runs the protocol that frees a set, and knows nothing of buckets, replicas or disks. The rules here
 // supply that knowledge. Each keeps the set when in doubt. They hold no state, and do no I/O except through the
-// functions of Rules. docs/internals/coding.md lists them.
+// functions of Rules. docs/internals/coding.md has the protocol.
 package reclaim
