@@ -40,9 +40,11 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.AuditLogSize:     {test: "node/observe_test.go:TestAuditLogSettings"},
 
 		control.BlockPortal:        {test: "api/devices_test.go:TestDeviceURLsNameThePortalSetting"},
+		control.BucketIgnoreACLs:   when("true", func() bool { return n.newBucket().ACLs == "ignored" }),
 		control.BucketPolicy:       when("copies=1", func() bool { return n.newBucket().Policy == "copies=1" }),
 		control.BucketQuotaBytes:   when("7MiB", func() bool { return n.newBucket().QuotaBytes == 7<<20 }),
 		control.BucketQuotaObjects: when("7", func() bool { return n.newBucket().QuotaObjects == 7 }),
+		control.BucketTrimSlashes:  when("true", func() bool { return n.newBucket().TrimSlashes }),
 		control.ChecksumVerifyGet:  when("false", func() bool { return !stores().VerifyGet }),
 
 		control.ClusterBrake:    {test: "consensus/settings_test.go:TestOutAfterAndBrakeApplyAtOnce"},
@@ -118,6 +120,9 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.RebalanceQuiescent:     {from: "24h", value: "0s", holds: func() bool { return !n.listsFinishedJobAsActive() }},
 		control.ResilverEnabled:        when("false", func() bool { return !n.dispatch.Resilvering() }),
 
+		control.S3CORSOrigins: when("https://app.test", func() bool {
+			return n.s3("GET /photos", "Origin: https://app.test").header.Get("Access-Control-Allow-Origin") == "https://app.test"
+		}),
 		control.S3CustomerKeys: when("tls", func() bool { return n.s3("PUT /photos/key", customerKey).says(insecure) }),
 		control.S3Domain:       when("s3.test", func() bool { return n.s3("GET "+restPath, "Host: photos.s3.test").says("NoSuchKey") }),
 		control.S3KMSKeys: when("one two", func() bool {
@@ -132,6 +137,7 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 			// The signature is wrong, which gets 403 where version 2 is accepted.
 			return n.s3("GET /", "Date: "+time.Now().UTC().Format(http.TimeFormat), "Authorization: AWS "+testKey+":"+strings.Repeat("A", 27)+"=").status == http.StatusBadRequest
 		}),
+		control.S3UploadExpiry: {test: "xact/expire/uploads_test.go:TestUploadExpiry"},
 		control.S3WebsiteDomain: when("site.test", func() bool {
 			return n.s3("GET "+restPath, "Host: photos.site.test").says("NoSuchWebsiteConfiguration")
 		}),
