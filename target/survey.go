@@ -90,7 +90,7 @@ func (t *Target) describeDisks(listing diskset.Listing) (disks []tolerance.Disk)
 		d := tolerance.Disk{ID: p.ID, Shares: listing.Shares[p.ID], Offline: !state.Readable() || p.Err() != nil}
 		d.Drained = d.Offline && m.Drained.Load()
 		if st := m.Store(); st != nil {
-			d.Damaged = st.InspectionSummary(0).MayLack
+			d.Damaged = st.InspectionSummary(0).MayLack || t.disks.MayPointIntoFreedSets(m)
 		}
 		d.Draining = state == mountpath.Disabling || state == mountpath.Detaching
 		if missed := a.MissedOf(p.ID); missed != nil {

@@ -48,7 +48,7 @@ type Report struct {
 	Backlogs []Backlog
 	Sets     map[ais.BucketID][]ais.SetID // that its entries point into
 	Lost     map[ais.BucketID]int         // damaged objects that no replica could repair
-	Damaged  int                          // disks with damage that awaits its repair, or with unchecked volumes
+	Damaged  int                          // disks with damage that awaits its repair, or with unchecked volumes or references
 	// Older marks a release up to 0.3.0. It reports no Backlogs, and its Disks are filesystems with only their shards.
 	Older bool
 

@@ -23,6 +23,7 @@ type Disk struct {
 	ended     chan struct{}      // closed when the store has ended
 	unflushed atomic.Bool        // records were copied to it since claimWriter.flushCopies
 	marking   longLock           // held while revivals writes or removes its file
+	revived   atomic.Bool        // revivals has written that file or tried to, and has not removed it
 	// kept are the slots that it had before a pause, until the resilver begins to copy them. See move.catchesUp.
 	kept sharedSlots
 

@@ -2,6 +2,7 @@ package diskset
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -44,6 +45,15 @@ func (r *relinks) confirmed(d *Disk, slot ais.Slot, counts holding.Counts) bool 
 	f := r.last.Load()
 	current := f != nil && f.revivals == begun && f.examined.Has(slot)
 	return current && !f.left[placed{d.Path.ID, slot}].Overlaps(counts)
+}
+
+// MayPointIntoFreedSets reports whether a disk has revived records whose references to coded sets are not confirmed yet.
+func (s *Set) MayPointIntoFreedSets(d *Disk) bool {
+	store := d.Store()
+	if store == nil || !d.revived.Load() || len(store.CodedTotals()) == 0 {
+		return false
+	}
+	return slices.ContainsFunc(s.opt.Scope, func(slot ais.Slot) bool { return !s.refs.confirmed(d, slot, holding.All) })
 }
 
 // repair replaces the records of some slots that point into sets which cannot be confirmed. It does nothing unless

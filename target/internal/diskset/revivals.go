@@ -40,6 +40,7 @@ func (r *revivals) remove(d *Disk, count uint64) {
 	d.marking.Lock()
 	defer d.marking.Unlock()
 	if d.Store() != nil && r.begun.Load() == count { // in this order, because a revival begins before its store serves
+		d.revived.Store(false)
 		_ = d.Path.FS.Remove(revivedFile(d.Path)) // a file that stays costs one needless repair
 	}
 }
@@ -55,6 +56,7 @@ func (r *revivals) awaitRemoval(d *Disk) {
 func (r *revivals) write(d *Disk) {
 	d.marking.Lock()
 	defer d.marking.Unlock()
+	d.revived.Store(true)
 	p := d.Path
 	_, err := p.FS.Stat(revivedFile(p))
 	if err == nil {

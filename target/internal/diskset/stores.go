@@ -55,6 +55,7 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 	if awaitsRelink(d.Path) {
 		end := r.revivals.begin()
 		defer end()
+		d.revived.Store(true)
 	}
 	d.lastOpen.Store(store)
 	d.store.Store(store)
