@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -44,44 +45,56 @@ func TestReference(t *testing.T) {
 func commandReference() string {
 	all := documentedCommands()
 	node := slices.IndexFunc(all, func(c *cobra.Command) bool { return c.CommandPath() == "ais node" })
-	nodeFlags := ownFlags(all[node]) // node.md describes them
-	page := []string{"", "## Global flags", "", flagTable(ownFlags(all[0])), "", "## Commands"}
+	flags := flagLists{nodeSettings: ownFlags(all[node]), firstUse: map[flagHelp]*cobra.Command{}}
+	blocks := []string{"## Global flags", flags.of(all[0]), "## Commands"}
 	for _, group := range all[0].Groups() {
-		page = append(page, "", "### "+group.ID, "", commandTable(all[0], group.ID))
+		blocks = append(blocks, "### "+group.ID, commandTable(all[0], group.ID))
 	}
 	for _, c := range all[1:] {
 		heading := "### "
 		if c.Parent() == c.Root() {
 			heading = "## "
 		}
-		page = append(page, "", heading+c.CommandPath())
-		if !c.HasAvailableSubCommands() || len(ownFlags(c)) > 0 {
-			page = append(page, "", fenced(strings.Join(usageLines(c), "\n")))
-		}
-		for _, p := range paragraphs(c) {
-			if indented(p) {
-				page = append(page, "", fenced(p))
-			} else {
-				page = append(page, "", markdown(p))
-			}
-		}
-		if c.HasAvailableSubCommands() {
-			page = append(page, "", subcommandLinks(c))
-		}
-		flags := ownFlags(c)
-		others := slices.DeleteFunc(slices.Clone(flags), func(f flagHelp) bool { return slices.Contains(nodeFlags, f) })
-		if len(flags)-len(others) == len(nodeFlags) {
-			page = append(page, "", "It takes `--config` and the flags of all [node settings](node.md#settings).")
-			flags = others
-		}
-		if len(flags) > 0 {
-			page = append(page, "", flagTable(flags))
-		}
-		if c.Example != "" {
-			page = append(page, "", "Examples:", "", fenced(c.Example))
+		blocks = append(blocks, heading+c.CommandPath(), synopsis(c))
+		blocks = append(blocks, description(c)...)
+		blocks = append(blocks, subcommandLinks(c), flags.of(c), examples(c))
+	}
+	blocks = slices.DeleteFunc(blocks, func(block string) bool { return block == "" })
+	return "\n" + strings.Join(blocks, "\n\n") + "\n"
+}
+
+// synopsis returns the forms of c, or nothing if they only repeat its heading.
+func synopsis(c *cobra.Command) string {
+	forms := usageLines(c)
+	if slices.Equal(forms, []string{c.CommandPath()}) {
+		return ""
+	}
+	return "`" + strings.Join(forms, "` or `") + "`"
+}
+
+// description returns the help text of c, or nothing for a group of commands whose text is in the index.
+func description(c *cobra.Command) (blocks []string) {
+	if c.Parent() == c.Root() && c.Long == "" && c.HasAvailableSubCommands() {
+		return nil
+	}
+	for _, p := range paragraphs(c) {
+		if indented(p) {
+			blocks = append(blocks, fenced(p))
+		} else {
+			blocks = append(blocks, markdown(p))
 		}
 	}
-	return strings.Join(page, "\n") + "\n"
+	return blocks
+}
+
+// examples returns those examples of c that add something to its heading.
+func examples(c *cobra.Command) string {
+	lines := slices.DeleteFunc(strings.Split(c.Example, "\n"), func(line string) bool { return strings.TrimSpace(line) == c.CommandPath() })
+	text := strings.Join(lines, "\n")
+	if text == "" {
+		return ""
+	}
+	return fenced(text)
 }
 
 // commandTable lists the subcommands of c in one group. Only those of the root have groups.
@@ -102,15 +115,45 @@ func subcommandLinks(c *cobra.Command) string {
 	for _, sub := range subcommands(c) {
 		links = append(links, fmt.Sprintf("[`%s`](#%s)", sub.Name(), pageName(sub)))
 	}
+	if len(links) == 0 {
+		return ""
+	}
 	return "Commands: " + strings.Join(links, ", ") + "."
 }
 
-func flagTable(flags []flagHelp) string {
-	rows := []string{"| Flag | Description |", "|---|---|"}
-	for _, f := range flags {
-		rows = append(rows, fmt.Sprintf("| `%s` | %s |", strings.ReplaceAll(f.form, "|", `\|`), markdown(strings.ReplaceAll(f.text, "\n", " "))))
+// flagLists renders the flags of each command. Where several are those of an earlier command, it links to that.
+type flagLists struct {
+	nodeSettings []flagHelp // node.md describes them
+	firstUse     map[flagHelp]*cobra.Command
+}
+
+func (l flagLists) of(c *cobra.Command) string {
+	var items []string
+	flags := ownFlags(c)
+	others := slices.DeleteFunc(slices.Clone(flags), func(f flagHelp) bool { return slices.Contains(l.nodeSettings, f) })
+	if len(flags)-len(others) == len(l.nodeSettings) {
+		items = append(items, "- `--config` and all [node settings](node.md#settings)")
+		flags = others
 	}
-	return strings.Join(rows, "\n")
+	forms := map[*cobra.Command][]string{}
+	for _, f := range flags {
+		first := cmp.Or(l.firstUse[f], c)
+		l.firstUse[f] = first
+		forms[first] = append(forms[first], "`"+f.form+"`")
+	}
+	var links []string
+	for _, f := range flags {
+		first := l.firstUse[f]
+		if first == c || len(forms[first]) == 1 {
+			items = append(items, fmt.Sprintf("- `%s`: %s", f.form, markdown(strings.ReplaceAll(f.text, "\n", " "))))
+			continue
+		}
+		link := fmt.Sprintf("- %s: see [`%s`](#%s)", strings.Join(forms[first], ", "), first.CommandPath(), pageName(first))
+		if !slices.Contains(links, link) {
+			links = append(links, link)
+		}
+	}
+	return strings.Join(append(items, links...), "\n")
 }
 
 func configReference() string {
