@@ -26,8 +26,9 @@ const metricsIntro = `# Metrics
 Each node serves these metrics at ` + "`/metrics`" + ` on its admin port, together with the standard ` + "`go_*` and `process_*`" + ` metrics.
 [Monitoring](../guides/monitor.md) explains scraping and alerts, and the [glossary](glossary.md) defines the terms.
 
-Counters restart from 0 with the node. Metrics about disks, storage and backfill exist only on targets. The label ` + "`mountpath`" + ` is
-the id of a disk. A series for a bucket, an operation, a webhook or an event may appear only once there is one.
+Counters restart from 0 with the node. Metrics about disks, storage and rebalances exist only on targets, and ` + "`ais_bucket_*`" + ` only on
+voters: the proxies that elect the primary. The label ` + "`mountpath`" + ` is the id of a disk.
+A series for a bucket, an operation, a webhook or an event may appear only once there is one.
 `
 
 // metricSections groups metrics by the word after "ais_". The first section takes all that no other lists.
@@ -80,23 +81,33 @@ func metricRows(t *testing.T, registry *prometheus.Registry, types map[string]st
 		if m == nil {
 			t.Fatalf("cannot parse %s", desc)
 		}
-		name, kind := m[1], "gauge"
+		name := m[1]
 		if !strings.HasPrefix(name, "ais_") {
 			continue
 		}
-		if strings.HasSuffix(name, "_total") {
-			kind = "counter"
-		}
 		help, err := strconv.Unquote(m[2])
 		mustSucceed(t, err)
+		if strings.HasPrefix(name, "ais_bucket_") {
+			help = strings.TrimSuffix(help, " Only voters report it.") // the introduction says so
+		}
 		var labels []string
 		for label := range strings.FieldsFuncSeq(m[3]+","+m[4], func(c rune) bool { return c == ',' }) {
 			label, _, _ = strings.Cut(label, "=")
 			labels = append(labels, "`"+label+"`")
 		}
-		rows[name] = fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, cmp.Or(types[name], kind), strings.Join(labels, ", "), help)
+		rows[name] = fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, cmp.Or(types[name], typeByName(name)), strings.Join(labels, ", "), help)
 	}
 	return rows
+}
+
+func typeByName(name string) string {
+	switch {
+	case strings.HasSuffix(name, "_total"):
+		return "counter"
+	case strings.HasSuffix(name, "_duration_seconds"):
+		return "histogram"
+	}
+	return "gauge"
 }
 
 func metricsPage(rows map[string]string) string {
