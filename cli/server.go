@@ -38,6 +38,9 @@ For several disks or nodes, use 'ais node'. Its AIS_ variables work here too.`,
   MINIO_ROOT_USER=admin MINIO_ROOT_PASSWORD=change-me-now ais server /data --console-address :9001`,
 		Args: cobra.ArbitraryArgs, // several drives get an error that shows what to run instead
 		RunE: func(c *cobra.Command, args []string) error {
+			if slices.Equal(args, []string{"help"}) { // as in MinIO; ./help names a directory
+				return c.Help()
+			}
 			in := minioserver.Input{Args: args, Flags: map[string]string{}, Secrets: "/run/secrets"}
 			c.Flags().Visit(func(f *pflag.Flag) { in.Flags[f.Name] = f.Value.String() })
 			if s.Environ != nil {
