@@ -5,16 +5,21 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // hang makes the first disk of the key answer nothing, until end is called. The store has just flushed its index.
+// The caller has until the next whole second. The keeper then waits for the mutex of a hung write, which stops the clock.
 func (s *script) hang(id ais.NodeID) (_ *mount, end func()) {
+	<-flow.Tick(time.Second)
+	synctest.Wait()
 	node := s.nodes[id]
 	hung := orderOf(node.target, s.slot(s.key))[0]
 	if err := hung.Store().Flush(); err != nil {
