@@ -88,7 +88,7 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 		around.Announce = io.Discard // the plan replaces the generated key before the port opens
 	}
 	if in.Flags["quiet"] != "true" && cfg.LogFormat == "text" {
-		around.Ready = sync.OnceFunc(func() { greetServer(s.Stdout, server, cfg) })
+		around.Greeter = greeting(sync.OnceFunc(func() { greetServer(s.Stdout, server, cfg) }))
 	}
 	return node.Run(ctx, cfg, around)
 }
@@ -125,6 +125,11 @@ func newServerLogger(w io.Writer, cfg node.Config, anonymous bool) *slog.Logger 
 	}
 	return newLoggerWith(w, cfg, o)
 }
+
+// greeting is a function as a node.Greeter.
+type greeting func()
+
+func (g greeting) Greet() { g() }
 
 // greetServer prints the links and the next steps.
 func greetServer(w io.Writer, server *minioserver.Server, cfg node.Config) {

@@ -70,8 +70,14 @@ type Surroundings struct {
 	Machine *machine.Machine
 	// Plan is what the cluster must have before the public port opens. It may be nil.
 	Plan *provision.Plan
-	// Ready is called when the public port has opened. It may be nil.
-	Ready func()
+	// Greeter may be nil.
+	Greeter Greeter
+}
+
+// Greeter tells a person how to use a node.
+type Greeter interface {
+	// Greet is called whenever the public port has opened.
+	Greet()
 }
 
 // Heap is the memory of the process. What a node needs of it grows with the number of its mountpaths.
@@ -177,8 +183,8 @@ func (n *node) openAndServe(g *group) error {
 	n.health.SetReady()
 	n.log.Info("ready", "listen", publicPort.Addr(), "tls", certificate != nil, "admin", n.cfg.Admin, "node", n.dir.Record.Node,
 		"congestion", congestion, "memory_bytes", n.shares().Total, "took", time.Since(n.observer.Started).Round(time.Millisecond))
-	if n.surroundings.Ready != nil {
-		n.surroundings.Ready()
+	if n.surroundings.Greeter != nil {
+		n.surroundings.Greeter.Greet()
 	}
 	return nil
 }
