@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -223,13 +224,10 @@ func jsonNames(t *testing.T, source string) compat.Inventory {
 	t.Helper()
 	tag := regexp.MustCompile("`json:\"(\\w[^\",]*)")
 	found := compat.Inventory{}
-	for _, subsystem := range []string{"admin", "bench", "cli", "cmap", "notify", "internal/auditlog"} {
-		folder := subsystem
-		if moved := "internal/program/auditlog"; subsystem == "internal/auditlog" {
-			if _, err := os.Stat(filepath.Join(source, moved)); err == nil {
-				folder = moved
-			}
-		}
+	movedFrom := map[string]string{"internal/program/auditlog": "internal/auditlog", "internal/request/miniopolicy": "cli"}
+	folders := []string{"admin", "bench", "cli", "cmap", "notify", "internal/auditlog"}
+	for _, folder := range slices.AppendSeq(folders, maps.Keys(movedFrom)) {
+		subsystem := cmp.Or(movedFrom[folder], folder)
 		if _, err := os.Stat(filepath.Join(source, folder)); errors.Is(err, fs.ErrNotExist) {
 			continue // a later release added it; if it was removed, its names are reported as missing
 		}
