@@ -94,7 +94,7 @@ func (s *Setting) normalizeText(text, stored string) (string, error) {
 		}
 	}
 	switch s.Name {
-	case S3KMSKeys:
+	case S3KMSKeys, NotifyWebhookTimeouts:
 		return strings.Join(typed.Words(text), " "), nil
 	case NetTCPCongestion, RebalanceCompression, S3CustomerKeys, S3Region:
 		return strings.ToLower(text), nil

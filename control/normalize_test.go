@@ -59,6 +59,9 @@ func TestListsAndWordsForOff(t *testing.T) {
 		{"notify.broker_passwords", "a=hunter2,b=hunter3", refused},
 		{"notify.broker_passwords", `a=hunter2,x b="q" c=y,`, `a=hunter2,x b="q" c=y,`},
 		{"notify.broker_passwords", `a="hunter2,b=c"`, "a=hunter2,b=c"},
+		{"notify.webhook_timeouts", "a=1m,b=2m", "a=1m b=2m"},
+		{"notify.webhook_timeouts", "a=1m, b=2m", "a=1m b=2m"},
+		{"notify.webhook_timeouts", "a=1,5m", refused},
 		{"limits.user_requests", "ann=10,*=20", refused},
 		{"limits.user_requests", "cn=ann,dc=org=10", "cn=ann,dc=org=10"},
 	} {

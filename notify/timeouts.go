@@ -11,14 +11,14 @@ import (
 // defaultTimeout is how long a webhook may take for one event, unless it has its own timeout.
 const defaultTimeout = time.Minute
 
-// ParseTimeouts reads the timeouts of webhooks: NAME=DURATION, with blanks between them.
+// ParseTimeouts reads the timeouts of webhooks: NAME=DURATION, with blanks or commas between them.
 func ParseTimeouts(text string) (map[string]time.Duration, error) {
 	timeouts := map[string]time.Duration{}
-	for field := range strings.FieldsSeq(text) {
+	for _, field := range typed.Words(text) {
 		name, value, _ := strings.Cut(field, "=")
 		timeout, err := typed.Duration(value)
 		if name == "" || err != nil || timeout < time.Second || timeout > time.Hour {
-			return nil, ais.Errorf(ais.Invalid, "%.80q: want NAME=DURATION from 1s to 1h, such as scanner=5m, with spaces between several", field)
+			return nil, ais.Errorf(ais.Invalid, "%.80q: want NAME=DURATION from 1s to 1h, such as scanner=5m", field)
 		}
 		if timeouts[name] != 0 {
 			return nil, ais.Errorf(ais.Invalid, "webhook %.80q is listed twice", name)

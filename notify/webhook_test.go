@@ -155,11 +155,11 @@ func TestAnEventThatHangsDelaysNoOtherKey(t *testing.T) {
 }
 
 func TestParseTimeouts(t *testing.T) {
-	got, err := ParseTimeouts("a=90s  b=1h")
+	got, err := ParseTimeouts("a=90s,  b=1h")
 	if err != nil || len(got) != 2 || got["a"] != 90*time.Second || got["b"] != time.Hour {
 		t.Errorf("got %v, %v", got, err)
 	}
-	for _, text := range []string{"5m", "=5m", "a=", "a=soon", "a=0", "a=2h", "a=1m a=2m", "a=1m,b=2m"} {
+	for _, text := range []string{"5m", "=5m", "a=", "a=soon", "a=0", "a=2h", "a=1m a=2m", "a=1,5m"} {
 		if _, err := ParseTimeouts(text); !ais.IsKind(err, ais.Invalid) {
 			t.Errorf("%q: got %v", text, err)
 		}
