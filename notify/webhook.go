@@ -39,6 +39,10 @@ type poster struct {
 	limit   requestLimit
 	running map[string]*request // by message id
 	results map[string]error    // that no Publish has returned yet
+
+	// Messages that have timed out are repeated one at a time, so that those which always hang leave room for others.
+	timedOut  map[string]bool // forgotten once a repeat is answered
+	repeating string          // the id of the repeat that is running, or ""
 }
 
 type request struct {
@@ -49,7 +53,7 @@ type request struct {
 
 func newPoster(h Webhook, client *http.Client) *poster {
 	return &poster{hook: h, client: client, timeout: cmp.Or(h.Timeout, defaultTimeout), ended: make(chan struct{}, 1),
-		limit: requestsMin, running: map[string]*request{}, results: map[string]error{}}
+		limit: requestsMin, running: map[string]*request{}, results: map[string]error{}, timedOut: map[string]bool{}}
 }
 
 // Publish implements Publisher.
@@ -73,7 +77,7 @@ func (p *poster) Publish(ctx context.Context, batch []Message) []error {
 	return p.takeResults(batch, ctx.Err())
 }
 
-// startSome begins the requests that the limit allows, and returns the messages that must wait.
+// startSome begins the requests that the limit allows, and returns the messages that wait for room.
 func (p *poster) startSome(ctx context.Context, messages []Message) (waiting []Message) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -81,8 +85,14 @@ func (p *poster) startSome(ctx context.Context, messages []Message) (waiting []M
 		if _, answered := p.results[m.ID]; answered || p.running[m.ID] != nil {
 			continue
 		}
+		if p.timedOut[m.ID] && p.repeating != "" {
+			continue
+		}
 		if len(p.running) >= int(p.limit) {
 			return messages[i:]
+		}
+		if p.timedOut[m.ID] {
+			p.repeating = m.ID
 		}
 		p.start(ctx, m)
 	}
@@ -122,7 +132,22 @@ func (p *poster) finish(id string, err error, abandoned bool) {
 		clear(p.results)
 	}
 	p.results[id] = err
+	p.noteTimeout(id, abandoned)
 	flow.Wake(p.ended)
+}
+
+// noteTimeout records whether a request that has ended was abandoned. It needs mu.
+func (p *poster) noteTimeout(id string, abandoned bool) {
+	wasRepeat := id == p.repeating
+	if wasRepeat {
+		p.repeating = ""
+	}
+	if wasRepeat && !abandoned || len(p.timedOut) >= resultsMax {
+		clear(p.timedOut)
+	}
+	if abandoned {
+		p.timedOut[id] = true
+	}
 }
 
 // extendBehind restarts the timeouts of the requests that the receiver may have queued behind an answered one. So

@@ -154,6 +154,48 @@ func TestAnEventThatHangsDelaysNoOtherKey(t *testing.T) {
 	})
 }
 
+func TestRepeatsOfEventsThatHangLeaveRoomForOtherKeys(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newShop(t)
+		for i := range 3 * requestsMin {
+			s.keep(CreatedPut, fmt.Sprint("hangs", i))
+		}
+		startWorkshop(s, 1000, 0, func(key string) time.Duration {
+			if strings.HasPrefix(key, "hangs") {
+				return 24 * time.Hour
+			}
+			return time.Millisecond
+		})
+		s.countsAfter(10 * defaultTimeout) // each has timed out
+		for i := range int64(100) {
+			s.keep(CreatedPut, fmt.Sprint(i))
+			if got := s.countsAfter(stragglerWait + 2*lookEvery).Sent.Load(); got != i+1 {
+				t.Fatalf("%d of %d events were sent", got, i+1)
+			}
+		}
+	})
+}
+
+func TestEventsThatHaveTimedOutArriveOnceTheWebhookRecovers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newShop(t)
+		for i := range 20 {
+			s.keep(CreatedPut, fmt.Sprint(i))
+		}
+		const outage = 10 * defaultTimeout
+		recovery := time.Now().Add(outage)
+		startWorkshop(s, 1000, 0, func(string) time.Duration {
+			if time.Now().Before(recovery) {
+				return 24 * time.Hour
+			}
+			return time.Millisecond
+		})
+		if got := s.countsAfter(outage + defaultTimeout + 2*pauseMax).Sent.Load(); got != 20 {
+			t.Errorf("%d of 20 events were sent", got)
+		}
+	})
+}
+
 func TestParseTimeouts(t *testing.T) {
 	got, err := ParseTimeouts("a=90s,  b=1h")
 	if err != nil || len(got) != 2 || got["a"] != 90*time.Second || got["b"] != time.Hour {
