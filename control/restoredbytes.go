@@ -30,11 +30,10 @@ func QuotaExempt(v *View, q ais.Quota, buckets []*ais.Bucket, u ais.Usage, now t
 			continue
 		}
 		b := buckets[i]
-		snapshot, err := b.Snapshot(x.Parameters[RollbackSnapshot])
 		switch {
-		case !x.State.Finished() || now.Sub(time.UnixMilli(x.Ended)) < b.Undo()+freeingDelay:
+		case undoKeepsOriginals(b, x, now):
 			exempt += x.Progress.Bytes
-		case err == nil && snapshot.CreatedUnix <= x.Created:
+		case snapshotKeepsOriginals(b, x):
 			lasting[b.ID] = max(lasting[b.ID], x.Progress.Bytes)
 		}
 	}
@@ -42,4 +41,25 @@ func QuotaExempt(v *View, q ais.Quota, buckets []*ais.Bucket, u ais.Usage, now t
 		exempt += bytes
 	}
 	return min(exempt, q.Bytes, u.Bytes)
+}
+
+// ExemptsFromQuota reports whether QuotaExempt still needs the record of a job.
+func ExemptsFromQuota(v *View, x *Xaction, now time.Time) bool {
+	if x.Kind != RollbackKind || x.Progress.Bytes == 0 {
+		return false
+	}
+	b, ok := v.BucketByID(x.Scope.Bucket)
+	if !ok || b.Quota().Bytes == 0 && v.LimitedOwner(b) == nil {
+		return false
+	}
+	return undoKeepsOriginals(b, x, now) || snapshotKeepsOriginals(b, x)
+}
+
+func undoKeepsOriginals(b *ais.Bucket, rollback *Xaction, now time.Time) bool {
+	return !rollback.State.Finished() || now.Sub(time.UnixMilli(rollback.Ended)) < b.Undo()+freeingDelay
+}
+
+func snapshotKeepsOriginals(b *ais.Bucket, rollback *Xaction) bool {
+	snapshot, err := b.Snapshot(rollback.Parameters[RollbackSnapshot])
+	return err == nil && snapshot.CreatedUnix <= rollback.Created
 }

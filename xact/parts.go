@@ -115,6 +115,10 @@ func (t Tally) Final(x *control.Xaction) *control.Progress {
 	}
 	slices.SortFunc(record.Parts, func(a, b Part) int { return cmp.Compare(a.Node, b.Node) })
 	final := t.Progress
+	if job.InSecondPhase(x) { // the report of a node that has died since the first phase may be lost
+		final.Objects = max(final.Objects, x.Progress.Objects)
+		final.Bytes = max(final.Bytes, x.Progress.Bytes)
+	}
 	final.Checkpoint = mustJSON(record)
 	return &final
 }

@@ -111,7 +111,7 @@ func (s *Scheduler) Next(now ais.Instant, wall int64, v *control.View) control.C
 	if c := s.begin(wall, v, runners); c != nil {
 		return c
 	}
-	return trim(v)
+	return trim(v, time.UnixMilli(wall))
 }
 
 // follow brings what is known of jobs in line with the register.

@@ -14,5 +14,8 @@ func InSecondPhase(x *control.Xaction) bool { return x.Progress.Checkpoint == Se
 
 // InFirstPhase reports whether the task's job has two phases, and this run belongs to the first.
 func (t *Task) InFirstPhase() bool {
-	return t.Job.Parameters[ParameterPhased] != "" && !t.report().SecondPhase
+	return t.Job.Parameters[ParameterPhased] != "" && !t.InSecondPhase()
 }
+
+// InSecondPhase reports whether this run belongs to the second phase of its job.
+func (t *Task) InSecondPhase() bool { return t.report().SecondPhase }

@@ -36,6 +36,7 @@ type examiner struct {
 	started map[string]string
 	bucket  *ais.Bucket
 	write   writer
+	found   func(size int64) // is told of a key that has got its wanted content since the start; may be nil
 }
 
 // Change is what a rollback does to one key.
@@ -103,7 +104,11 @@ func (x *examiner) restore(ctx context.Context, h *keyHistory) (changed bool, er
 	}
 	defer func() { _ = source.Close() }() // it was only read
 	o := source.Object()
-	if equal, err := x.isCurrent(ctx, h, o); equal || err != nil {
+	equal, err := x.isCurrent(ctx, h, o)
+	if equal && h.overtaken() && x.found != nil {
+		x.found(o.Size)
+	}
+	if equal || err != nil {
 		return false, err
 	}
 	if h.overtaken() {

@@ -96,6 +96,10 @@ func (p *part) change(ctx context.Context, keys []keyHistory) error {
 	if onlyRestores {
 		keys = slices.DeleteFunc(keys, func(h keyHistory) bool { return !isObject(h.wanted) })
 	}
+	if !p.task.InSecondPhase() {
+		// A crash loses the last counts of a run. Quotas exempt these bytes, so twice is better than never.
+		x.found = func(size int64) { p.task.Done(0, size) }
+	}
 	changes, err := x.visitAll(ctx, keys, p.task)
 	for _, c := range changes {
 		if onlyRestores && errors.Is(c.Skipped, errOvertaken) {

@@ -283,3 +283,13 @@ func TestFirstPhaseOnlyRestores(t *testing.T) {
 		t.Errorf("%+v left %s, want a failure and no delete", got, r)
 	}
 }
+
+// The bytes are what a quota does not count.
+func TestRunThatRepeatsALostOneReportsItsBytes(t *testing.T) {
+	r := newRig(t, 2)
+	r.job.Parameters[job.ParameterPhased] = "true"
+	lost := r.run("")
+	if got := r.run(""); lost.Progress.Bytes != 3 || got.Progress.Bytes != 3 {
+		t.Errorf("got %+v and then %+v, want 3 bytes in each", lost.Progress, got.Progress)
+	}
+}
