@@ -41,6 +41,7 @@ test("a bucket gets undo and a snapshot, is rolled back, removed and undeleted",
   await button(topDialog(page), "Close").click();
   await page.getByRole("link", { name: "← ledger" }).click();
 
+  await rest("PATCH", "/buckets/ledger", { quota_bytes: 1_000_000, quota_objects: 100 });
   await button(page, "Roll back to monday").click();
   await submit(page, { "Key prefix": "2026/" });
   await topDialog(page)
@@ -48,6 +49,10 @@ test("a bucket gets undo and a snapshot, is rolled back, removed and undeleted",
     .waitFor();
   await topDialog(page)
     .getByRole("row", { name: /2026\/new\.txt Delete/ })
+    .waitFor();
+  await see(topDialog(page), "The quota of bucket ledger will be full if the rollback restores");
+  await topDialog(page)
+    .getByText(/^The quota of bucket ledger will be full if the rollback adds \d+ objects or more/)
     .waitFor();
   assert.equal(await read("ledger", "2026/a.txt"), "overwritten");
   await submit(page, {}, "ledger");

@@ -19,15 +19,25 @@ export async function get<T>(path: string, signal?: AbortSignal, query?: Paramet
   return JSON.parse((await call({ method: "GET", path, query, signal })).text);
 }
 
+/** The browser joins repeated headers with commas, so warnings are told apart by how they begin. */
+const nextWarning =
+  /, (?=while node |without node |node \w+ is left |the tolerance |and \d+ more |the quota of |the rollback |lifecycle rule )/;
+
+const warningsOf = (headers: Headers) => headers.get("ais-warning")?.split(nextWarning) ?? [];
+
+/** Reads what a change would do, with its warnings. */
+export async function getPreview<T>(path: string, signal?: AbortSignal, query?: Parameters) {
+  const reply = await call({ method: "GET", path, query, signal });
+  return { data: JSON.parse(reply.text) as T, warnings: warningsOf(reply.headers) };
+}
+
 /** Sends a change. A string body is sent as it is. The warnings state what the change costs. */
 export async function change<T = unknown>(method: string, path: string, body?: object | string, query?: Parameters) {
   const reply = await call({ method, path, query, body: typeof body === "object" ? JSON.stringify(body) : body });
-  const warnings = reply.headers.get("ais-warning");
   return {
     status: reply.status,
     data: (reply.text ? JSON.parse(reply.text) : undefined) as T,
-    // The browser joins repeated headers with commas.
-    warnings: warnings?.split(/, (?=while node |without node |node \w+ is left |the tolerance |and \d+ more )/) ?? [],
+    warnings: warningsOf(reply.headers),
   };
 }
 

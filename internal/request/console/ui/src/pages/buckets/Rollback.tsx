@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { change, get, v1 } from "../../api/rest";
+import { change, getPreview, v1 } from "../../api/rest";
 import type { Job, Schema } from "../../api/types";
 import { href, navigate } from "../../app/router";
 import { bytes, count, instant, plural, sentence } from "../../lib/format";
@@ -20,6 +20,8 @@ type Change = Schema["RollbackChange"];
 /** Unless the user asks for all, a preview reads this many pages. */
 const glancePages = 10;
 const shownMax = 10;
+/** Each page can name another key that cannot be restored. */
+const warningsMax = 20;
 
 /** Asks where to return to, and then shows what would change. Without a snapshot it asks for a time. */
 export function Rollback({ bucket, snapshot }: BucketProps & { snapshot?: string }) {
@@ -37,12 +39,13 @@ export function Rollback({ bucket, snapshot }: BucketProps & { snapshot?: string
   );
 }
 
-/** Counts the changes, and keeps the first of them. */
+/** Counts the changes, and keeps the first changes and warnings. */
 async function summarize(path: string, goal: Goal, pagesMax: number, signal: AbortSignal) {
-  const summary = { restore: 0, delete: 0, skip: 0, shown: [] as Change[], truncated: true };
+  const summary = { restore: 0, delete: 0, skip: 0, shown: [] as Change[], warnings: [] as string[], truncated: true };
   let after: string | undefined;
   for (let pages = 0; summary.truncated && pages < pagesMax; pages++) {
-    const page = await get<Schema["RollbackPage"]>(path, signal, { ...goal, after });
+    const { data: page, warnings } = await getPreview<Schema["RollbackPage"]>(path, signal, { ...goal, after });
+    summary.warnings = [...summary.warnings, ...warnings].slice(0, warningsMax);
     for (const { action } of page.changes) summary[action]++;
     summary.shown = [...summary.shown, ...page.changes].slice(0, shownMax);
     summary.truncated = page.truncated;
@@ -51,7 +54,7 @@ async function summarize(path: string, goal: Goal, pagesMax: number, signal: Abo
   return summary;
 }
 
-function Preview({ bucket: { name, undo }, goal }: BucketProps & { goal: Goal }) {
+function Preview({ bucket: { name }, goal }: BucketProps & { goal: Goal }) {
   const path = v1`/buckets/${name}/rollback`;
   const [pagesMax, setPagesMax] = useState(glancePages);
   const query = useQuery(String(pagesMax), (signal) => summarize(path, goal, pagesMax, signal));
@@ -68,12 +71,16 @@ function Preview({ bucket: { name, undo }, goal }: BucketProps & { goal: Goal })
       }}
     >
       <p>A rollback only adds versions and delete markers, so another one can undo it.</p>
-      {goal.to && !undo && (
-        <Notice tone="warn">The bucket has no undo, so a version that was deleted for good counts as never written.</Notice>
-      )}
       <Loaded query={query}>
         {(summary) => (
           <>
+            {summary.warnings.length > 0 && (
+              <Notice tone="warn">
+                {summary.warnings.map((warning) => (
+                  <p key={warning}>{sentence(warning)}</p>
+                ))}
+              </Notice>
+            )}
             <div class="row wrap">
               <p class="strong grow" role="status">
                 {summary.truncated && "So far: "}
