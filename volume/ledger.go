@@ -91,8 +91,3 @@ func (l Ledger) Write(_ context.Context, claim string, slots *ais.SlotSet) error
 	defer l.s.leave()
 	return l.s.writeSystem(&format.System{Kind: format.SystemClaims, Claim: claim, Slots: slots})
 }
-
-func (t *systemState) learnClaims(y *format.System, record ais.LSN) (gone [][]byte, keep bool) {
-	replaced := t.ledger.take(fact{record: record, lsn: record, claim: y.Claim}, y.Slots.All(), nil)
-	return factKeys(nil, without(replaced, record), format.SystemClaims), t.ledger.has(record)
-}

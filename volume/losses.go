@@ -1,11 +1,6 @@
 package volume
 
-import (
-	"maps"
-	"slices"
-
-	"github.com/ais/ais"
-)
+import "github.com/ais/ais"
 
 // LossesAfter adds to slots those that may have lost keys through damage that was found after an LSN. It returns the
 // LSN of the last finding, or after if there is none. Findings outlast restarts.
@@ -23,17 +18,4 @@ func (s *Store) LossesAfter(after ais.LSN, slots *ais.SlotSet) ais.LSN {
 		}
 	}
 	return last
-}
-
-func (t *systemState) allLosses() []*loss {
-	return append(slices.Collect(maps.Values(t.losses)), t.pending...)
-}
-
-// noteLossesAtOpen ends the findings of recovery.
-func (s *Store) noteLossesAtOpen() {
-	s.systemMu.Lock()
-	defer s.systemMu.Unlock()
-	for _, l := range s.system.allLosses() {
-		s.system.lossAtOpen = max(s.system.lossAtOpen, l.lsn)
-	}
 }

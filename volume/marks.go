@@ -18,9 +18,6 @@ type Mark struct {
 	Doubt bool
 }
 
-// markDoubt is the bit of Doubt beside Above, as a record has it.
-const markDoubt = 0x80
-
 // SetMarks marks slots whole, durably, in one record. A mark takes the place of the one before, and dies
 // with GiveUp of the slot and with damage to what the store holds of it.
 func (s *Store) SetMarks(ctx context.Context, m Mark, slots *ais.SlotSet) error {
@@ -40,20 +37,6 @@ func (s *Store) Mark(slot ais.Slot) (m Mark, ok bool) {
 	s.systemMu.RLock()
 	defer s.systemMu.RUnlock()
 	return s.mark(slot)
-}
-
-// mark is Mark for a caller that holds systemMu.
-func (s *Store) mark(slot ais.Slot) (m Mark, ok bool) {
-	f := s.system.marks.get(slot)
-	if f == nil {
-		return Mark{}, false
-	}
-	for _, l := range s.system.pending {
-		if f.lsn < l.lsn && l.slots.Has(slot) {
-			return Mark{}, false
-		}
-	}
-	return Mark{Version: f.version, Above: f.above &^ markDoubt, Doubt: f.above&markDoubt != 0}, true
 }
 
 // Since is the map version from which on nothing that came of the slot was lost here: that at which the store
@@ -96,52 +79,6 @@ func (s *Store) SetSettled(ctx context.Context, v ais.MapVersion) error {
 		return nil
 	}
 	return s.writeSystem(&format.System{Kind: format.SystemSettled, Version: v})
-}
-
-// learnMarks takes marks into memory, but of slots that were given up or damaged after them.
-func (t *systemState) learnMarks(y *format.System, record ais.LSN) (gone [][]byte, keep bool) {
-	l := t.marks.take(fact{record: record, lsn: record, version: y.Version, above: y.Above}, y.Slots.All(), func(slot ais.Slot) bool {
-		if f := t.floors.get(slot); f != nil && f.lsn > record {
-			return false
-		}
-		for _, x := range t.losses {
-			if x.lsn > record && x.slots.Has(slot) {
-				return false
-			}
-		}
-		return true
-	})
-	return factKeys(nil, without(l, record), format.SystemMarks), t.marks.has(record)
-}
-
-// voidMarks drops the marks of slots that were made before an LSN, and gives the keys of the records that say
-// nothing any more.
-func (t *systemState) voidMarks(slots *ais.SlotSet, before ais.LSN) [][]byte {
-	var l []ais.LSN
-	for slot := range slots.All() {
-		if f := t.marks.get(slot); f != nil && f.lsn < before {
-			l = t.marks.drop(slot, l)
-		}
-	}
-	return factKeys(nil, l, format.SystemMarks)
-}
-
-// loss is what was lost with a volume: marks of the slots that are older are void, and only what came under
-// version or a later map is sure to be here.
-type loss struct {
-	volume  ais.VolumeID
-	lsn     ais.LSN
-	version ais.MapVersion
-	slots   *ais.SlotSet
-}
-
-// learnLoss takes a loss that is on disk into memory.
-func (t *systemState) learnLoss(l *loss) (gone [][]byte) {
-	if old := t.losses[l.volume]; old == nil || old.lsn < l.lsn {
-		t.losses[l.volume] = l
-	}
-	t.pending = slices.DeleteFunc(t.pending, func(p *loss) bool { return p.volume == l.volume && p.lsn <= l.lsn })
-	return t.voidMarks(l.slots, l.lsn)
 }
 
 // damage is a range of a volume that was found bad: to 0 is to its end.

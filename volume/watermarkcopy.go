@@ -108,16 +108,6 @@ func (s *Store) restoreWatermarks() {
 	}
 }
 
-// floorOf returns the LSN at which the whole slot was last given up, or 0.
-func (s *Store) floorOf(slot ais.Slot) ais.LSN {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	if f := s.system.floors.get(slot); f != nil {
-		return f.lsn
-	}
-	return 0
-}
-
 // withWatermark returns the slots that have entries and a watermark, in order.
 func (t *slotTable) withWatermark() (slots []slotKey) {
 	t.mu.Lock()

@@ -1,0 +1,172 @@
+package volume
+
+import (
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/volume/format"
+)
+
+// narrowFloor says that records of some buckets in some slots, below an LSN, were given up.
+type narrowFloor struct {
+	record, lsn ais.LSN
+	slots       *ais.SlotSet
+	buckets     []ais.BucketID
+}
+
+// nameFloor says that records of one name below an LSN, stamped up to upTo, are dead.
+type nameFloor struct {
+	record, lsn ais.LSN
+	upTo        ais.Stamp
+}
+
+// learnFloor notes that slots were given up. Marks of them that are older die.
+func (t *systemState) learnFloor(s *Store, y *format.System, record ais.LSN) (gone [][]byte, keep bool) {
+	floorKinds := []format.SystemKind{format.SystemFloor, format.SystemFloors}
+	if y.All {
+		l := t.floors.take(fact{record: record, lsn: y.LSN, version: y.Version}, y.Slots.All(), nil)
+		keep = t.floors.has(record)
+		gone = factKeys(gone, without(l, record), floorKinds...)
+		gone = append(gone, t.voidMarks(y.Slots, y.LSN)...)
+		for k, l := range t.names {
+			if slot := s.opt.Slot(k.bucket, k.name); y.Slots.Has(slot) {
+				l = slices.DeleteFunc(l, func(n nameFloor) bool {
+					if n.lsn >= y.LSN {
+						return false
+					}
+					gone = factKeys(gone, []ais.LSN{n.record}, format.SystemNameFloor)
+					return true
+				})
+				if t.names[k] = l; len(l) == 0 {
+					delete(t.names, k)
+				}
+			}
+		}
+	} else if !slices.ContainsFunc(t.narrow, func(n narrowFloor) bool { return n.record == record }) {
+		t.narrow = append(t.narrow, narrowFloor{record, y.LSN, y.Slots, y.Buckets})
+	}
+	var superfluous []ais.LSN
+	var narrow []narrowFloor
+	for i := range t.narrow {
+		if n := &t.narrow[i]; t.covered(n) {
+			superfluous = append(superfluous, n.record)
+		} else {
+			narrow = append(narrow, *n)
+		}
+	}
+	t.narrow = narrow
+	if !y.All {
+		keep = !slices.Contains(superfluous, record)
+	}
+	return factKeys(gone, without(superfluous, record), floorKinds...), keep
+}
+
+// covered reports whether newer floors say all that a narrow one says.
+func (t *systemState) covered(n *narrowFloor) bool {
+	by := func(o *narrowFloor) bool {
+		if o.lsn <= n.lsn {
+			return false
+		}
+		for _, id := range n.buckets {
+			if !slices.Contains(o.buckets, id) {
+				return false
+			}
+		}
+		return subset(n.slots, o.slots)
+	}
+	for i := range t.narrow {
+		if by(&t.narrow[i]) {
+			return true
+		}
+	}
+	for slot := range n.slots.All() {
+		if f := t.floors.get(slot); f == nil || f.lsn < n.lsn {
+			return false
+		}
+	}
+	return true
+}
+
+// subset reports whether all of a is in b.
+func subset(a, b *ais.SlotSet) bool {
+	for i := range a {
+		if a[i]&^b[i] != 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// learnNameFloor notes that records of a name are dead.
+func (t *systemState) learnNameFloor(s *Store, y *format.System, record ais.LSN, gone *[][]byte) (keep bool) {
+	if f := t.floors.get(s.opt.Slot(y.Bucket, y.Name)); f != nil && f.lsn > y.LSN {
+		return false
+	}
+	k := latchKey{y.Bucket, y.Name}
+	l := t.names[k]
+	for i := range l {
+		if l[i].record == record {
+			return true
+		}
+		if l[i].lsn > y.LSN && l[i].upTo.Compare(y.UpTo) >= 0 {
+			return false
+		}
+	}
+	l = slices.DeleteFunc(l, func(n nameFloor) bool {
+		if n.lsn > y.LSN || n.upTo.Compare(y.UpTo) > 0 {
+			return false
+		}
+		*gone = factKeys(*gone, []ais.LSN{n.record}, format.SystemNameFloor)
+		return true
+	})
+	t.names[k] = append(l, nameFloor{record, y.LSN, y.UpTo})
+	return true
+}
+
+// givenUp reports whether what came with an LSN lies below a floor of its slot, or of its bucket in it.
+func (s *Store) givenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
+	s.systemMu.RLock()
+	defer s.systemMu.RUnlock()
+	return s.system.givenUp(slot, bucket, lsn)
+}
+
+func (t *systemState) givenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
+	if f := t.floors.get(slot); f != nil && lsn < f.lsn {
+		return true
+	}
+	for i := range t.narrow {
+		if n := &t.narrow[i]; lsn < n.lsn && n.slots.Has(slot) && slices.Contains(n.buckets, bucket) {
+			return true
+		}
+	}
+	return false
+}
+
+// below is dead of an entry, upload or part.
+func (s *Store) below(slot ais.Slot, bucket ais.BucketID, name []byte, lsn ais.LSN, modified ais.Stamp) bool {
+	s.systemMu.RLock()
+	defer s.systemMu.RUnlock()
+	t := &s.system
+	if t.givenUp(slot, bucket, lsn) {
+		return true
+	}
+	if len(t.names) == 0 {
+		return false
+	}
+	for _, n := range t.names[latchKey{bucket, string(name)}] {
+		if lsn < n.lsn && modified.Compare(n.upTo) <= 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// floorOf returns the LSN at which the whole slot was last given up, or 0.
+func (s *Store) floorOf(slot ais.Slot) ais.LSN {
+	s.systemMu.RLock()
+	defer s.systemMu.RUnlock()
+	if f := s.system.floors.get(slot); f != nil {
+		return f.lsn
+	}
+	return 0
+}
