@@ -336,9 +336,7 @@ func adoptOnFailingDisk(t *testing.T, kind disk.OpKind, cold bool) {
 	}
 	// The keeper appends the list of volumes in the background, and would take the fault.
 	settled(t, "the volume is listed", func() bool {
-		b.s.systemMu.RLock()
-		defer b.s.systemMu.RUnlock()
-		return slices.Contains(b.s.system.listed, row.Place.Volume)
+		return slices.Contains(b.s.facts.List().Volumes, row.Place.Volume)
 	})
 	failing.Store(&b.s.file(row.Place.Volume).path)
 	if err := adopt(b.s, cold, src.writes[1]...); err == nil {

@@ -39,7 +39,7 @@ type arrival struct {
 }
 
 // isDead reports whether the slot was given up since.
-func (s *Store) isDead(x arrival) bool { return x.lsn != 0 && s.givenUp(x.slot, x.bucket, x.lsn) }
+func (s *Store) isDead(x arrival) bool { return x.lsn != 0 && s.facts.GivenUp(x.slot, x.bucket, x.lsn) }
 
 // lockAdopted gives the state of a write with its lock held; unlock must follow.
 func (s *Store) lockAdopted(w ais.WriteID) *adoptedWrite {

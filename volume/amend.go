@@ -61,7 +61,7 @@ func (t *Tx) prepareAmend(v *ais.VersionID, content *Content, change func(*ais.O
 	if err := t.form(o, amendPriority(&object.Attributes, o, content != nil)); err != nil {
 		return nil, err
 	}
-	if s.givenUp(t.slot, t.bucket, x.LSN) {
+	if s.facts.GivenUp(t.slot, t.bucket, x.LSN) {
 		s.abandon(o)
 		return nil, ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath during the request", t.slot)
 	}

@@ -47,7 +47,7 @@ func (s *Store) listArchived(r *ais.ListRequest, keep func(ais.Slot) bool) (page
 			if err != nil {
 				return nil, err
 			}
-			if sieve.drops && s.givenUp(slot, bucket, x.LSN) {
+			if sieve.drops && s.facts.GivenUp(slot, bucket, x.LSN) {
 				continue
 			}
 			if page.Truncated = len(page.Entries) == r.Limit; page.Truncated {

@@ -82,7 +82,7 @@ func (s *Store) Changes(bucket ais.BucketID, after feed.Position, limit int, kee
 		if x, err = s.describe(snap, bucket, &e); err != nil {
 			break
 		}
-		if !dropping || !s.givenUp(e.Position.Slot(), bucket, x.LSN) {
+		if !dropping || !s.facts.GivenUp(e.Position.Slot(), bucket, x.LSN) {
 			run.Entries = append(run.Entries, e)
 		}
 	}

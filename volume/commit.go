@@ -181,7 +181,7 @@ func (b *batch) applyOp(o *op) error {
 	b.adopted, b.taken, b.held = o.adopted, o.taken, o.held
 	var err error
 	switch {
-	case o.rec.Type != format.TypeSystem && !o.received && b.s.givenUp(o.rec.Slot, o.rec.Bucket, o.rec.LSN):
+	case o.rec.Type != format.TypeSystem && !o.received && b.s.facts.GivenUp(o.rec.Slot, o.rec.Bucket, o.rec.LSN):
 		err = ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath during the request", o.rec.Slot)
 	case b.s.dead(&o.rec): // it came before a floor of its name, so a replay would not apply it either
 	default:

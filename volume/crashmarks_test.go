@@ -80,7 +80,7 @@ func (m *model) endMarks() {
 func (m *model) resolveMarks(s *Store) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if len(s.system.losses)+len(s.system.pending) > 0 {
+	if s.LossesAfter(0, &ais.SlotSet{}) != 0 {
 		return nil
 	}
 	for slot, want := range m.marks {

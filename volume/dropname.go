@@ -142,7 +142,7 @@ func (b *batch) dropName(bucket ais.BucketID, name string) error {
 	var uploads []*logged // last, when it is known which of their parts stay
 	for i := range rows {
 		l := &rows[i]
-		if !b.s.below(slot, bucket, []byte(name), l.lsn(), l.modified()) {
+		if !b.s.facts.Dead(slot, bucket, []byte(name), l.lsn(), l.modified()) {
 			continue
 		}
 		if l.kind == logUpload {

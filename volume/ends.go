@@ -1,6 +1,9 @@
 package volume
 
-import "github.com/ais/ais"
+import (
+
+	"github.com/ais/ais"
+)
 
 // Ends says how far the volumes of a store were durable at one moment. A volume that has lost its last records looks like
 // one whose last write was torn, and the index knows better only after a flush. Ends that were kept elsewhere tell the two apart.
@@ -91,12 +94,11 @@ func (s *Store) vanishedWithItsList(id ais.VolumeID, existed ais.LSN) bool {
 	}
 	defer s.leave()
 	removed, err := s.isKey(s.db, noticeKey(id))
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	if existed != 0 && s.system.listLSN > existed { // a later list has replaced the notice of its removal
+	list := s.facts.List()
+	if existed != 0 && list.LSN > existed { // a later list has replaced the notice of its removal
 		return false
 	}
-	listed := s.system.listed
+	listed := list.Volumes
 	return err == nil && !removed && (len(listed) == 0 || listed[len(listed)-1] < id)
 }
 

@@ -14,6 +14,11 @@ type narrowFloor struct {
 	buckets     []ais.BucketID
 }
 
+type bucketName struct {
+	bucket ais.BucketID
+	name   string
+}
+
 // nameFloor says that records of one name below an LSN, stamped up to upTo, are dead.
 type nameFloor struct {
 	record, lsn ais.LSN
@@ -21,20 +26,20 @@ type nameFloor struct {
 }
 
 // learnFloor notes that slots were given up. Marks of them that are older die.
-func (t *systemState) learnFloor(s *Store, y *format.System, record ais.LSN) (gone [][]byte, keep bool) {
+func (t *factTable) learnFloor(y *format.System, record ais.LSN) (gone []factRecord, keep bool) {
 	floorKinds := []format.SystemKind{format.SystemFloor, format.SystemFloors}
 	if y.All {
 		l := t.floors.take(fact{record: record, lsn: y.LSN, version: y.Version}, y.Slots.All(), nil)
 		keep = t.floors.has(record)
-		gone = factKeys(gone, without(l, record), floorKinds...)
+		gone = appendRecords(gone, without(l, record), floorKinds...)
 		gone = append(gone, t.voidMarks(y.Slots, y.LSN)...)
 		for k, l := range t.names {
-			if slot := s.opt.Slot(k.bucket, k.name); y.Slots.Has(slot) {
+			if slot := t.slotOf(k.bucket, k.name); y.Slots.Has(slot) {
 				l = slices.DeleteFunc(l, func(n nameFloor) bool {
 					if n.lsn >= y.LSN {
 						return false
 					}
-					gone = factKeys(gone, []ais.LSN{n.record}, format.SystemNameFloor)
+					gone = appendRecords(gone, []ais.LSN{n.record}, format.SystemNameFloor)
 					return true
 				})
 				if t.names[k] = l; len(l) == 0 {
@@ -58,11 +63,11 @@ func (t *systemState) learnFloor(s *Store, y *format.System, record ais.LSN) (go
 	if !y.All {
 		keep = !slices.Contains(superfluous, record)
 	}
-	return factKeys(gone, without(superfluous, record), floorKinds...), keep
+	return appendRecords(gone, without(superfluous, record), floorKinds...), keep
 }
 
 // covered reports whether newer floors say all that a narrow one says.
-func (t *systemState) covered(n *narrowFloor) bool {
+func (t *factTable) covered(n *narrowFloor) bool {
 	by := func(o *narrowFloor) bool {
 		if o.lsn <= n.lsn {
 			return false
@@ -98,11 +103,11 @@ func subset(a, b *ais.SlotSet) bool {
 }
 
 // learnNameFloor notes that records of a name are dead.
-func (t *systemState) learnNameFloor(s *Store, y *format.System, record ais.LSN, gone *[][]byte) (keep bool) {
-	if f := t.floors.get(s.opt.Slot(y.Bucket, y.Name)); f != nil && f.lsn > y.LSN {
+func (t *factTable) learnNameFloor(y *format.System, record ais.LSN, gone *[]factRecord) (keep bool) {
+	if f := t.floors.get(t.slotOf(y.Bucket, y.Name)); f != nil && f.lsn > y.LSN {
 		return false
 	}
-	k := latchKey{y.Bucket, y.Name}
+	k := bucketName{y.Bucket, y.Name}
 	l := t.names[k]
 	for i := range l {
 		if l[i].record == record {
@@ -116,21 +121,21 @@ func (t *systemState) learnNameFloor(s *Store, y *format.System, record ais.LSN,
 		if n.lsn > y.LSN || n.upTo.Compare(y.UpTo) > 0 {
 			return false
 		}
-		*gone = factKeys(*gone, []ais.LSN{n.record}, format.SystemNameFloor)
+		*gone = appendRecords(*gone, []ais.LSN{n.record}, format.SystemNameFloor)
 		return true
 	})
 	t.names[k] = append(l, nameFloor{record, y.LSN, y.UpTo})
 	return true
 }
 
-// givenUp reports whether what came with an LSN lies below a floor of its slot, or of its bucket in it.
-func (s *Store) givenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	return s.system.givenUp(slot, bucket, lsn)
+// GivenUp reports whether what came with an LSN lies below a floor of its slot, or of its bucket in it.
+func (t *factTable) GivenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	return t.givenUp(slot, bucket, lsn)
 }
 
-func (t *systemState) givenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
+func (t *factTable) givenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
 	if f := t.floors.get(slot); f != nil && lsn < f.lsn {
 		return true
 	}
@@ -142,18 +147,17 @@ func (t *systemState) givenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) b
 	return false
 }
 
-// below is dead of an entry, upload or part.
-func (s *Store) below(slot ais.Slot, bucket ais.BucketID, name []byte, lsn ais.LSN, modified ais.Stamp) bool {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	t := &s.system
+// Dead reports whether an entry, upload or part lies below a floor: of its slot, of its bucket in it, or of its name.
+func (t *factTable) Dead(slot ais.Slot, bucket ais.BucketID, name []byte, lsn ais.LSN, modified ais.Stamp) bool {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
 	if t.givenUp(slot, bucket, lsn) {
 		return true
 	}
 	if len(t.names) == 0 {
 		return false
 	}
-	for _, n := range t.names[latchKey{bucket, string(name)}] {
+	for _, n := range t.names[bucketName{bucket, string(name)}] {
 		if lsn < n.lsn && modified.Compare(n.upTo) <= 0 {
 			return true
 		}
@@ -161,11 +165,11 @@ func (s *Store) below(slot ais.Slot, bucket ais.BucketID, name []byte, lsn ais.L
 	return false
 }
 
-// floorOf returns the LSN at which the whole slot was last given up, or 0.
-func (s *Store) floorOf(slot ais.Slot) ais.LSN {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	if f := s.system.floors.get(slot); f != nil {
+// Floor returns the LSN at which the whole slot was last given up, or 0.
+func (t *factTable) Floor(slot ais.Slot) ais.LSN {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	if f := t.floors.get(slot); f != nil {
 		return f.lsn
 	}
 	return 0

@@ -6,10 +6,10 @@ import (
 	"github.com/ais/ais"
 )
 
-// facts keeps, for each slot, the newest fact of one kind about it: a floor, a mark, a purge. One system record
+// bySlot keeps, for each slot, the newest fact of one kind about it: a floor, a mark, a purge. One system record
 // states facts about many slots, so a slot has the number of its fact only: 4 bytes, and nothing at all while
-// no slot has one. It is guarded by systemMu.
-type facts struct {
+// no slot has one. It is guarded by factTable.mu.
+type bySlot struct {
 	of   []uint32 // by slot: where its fact lies in all; 0: none
 	all  []fact   // all[0] is nobody's
 	free []uint32
@@ -35,8 +35,8 @@ func (f *fact) newer(than *fact) bool {
 	return f.lsn > than.lsn
 }
 
-// get gives the fact of a slot, or nil. It is valid while systemMu is held.
-func (f *facts) get(slot ais.Slot) *fact {
+// get gives the fact of a slot, or nil. It is valid while factTable.mu is held.
+func (f *bySlot) get(slot ais.Slot) *fact {
 	if f.of == nil || f.of[slot] == 0 {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (f *facts) get(slot ais.Slot) *fact {
 
 // take gives a fact to all slots of a set that accept wants, unless they have a newer one. It returns the
 // records that have become superfluous: that of x among them if no slot takes it.
-func (f *facts) take(x fact, slots iter.Seq[ais.Slot], accept func(ais.Slot) bool) (gone []ais.LSN) {
+func (f *bySlot) take(x fact, slots iter.Seq[ais.Slot], accept func(ais.Slot) bool) (gone []ais.LSN) {
 	if f.of == nil {
 		f.of = make([]uint32, ais.Slots)
 		f.all = make([]fact, 1)
@@ -77,7 +77,7 @@ func (f *facts) take(x fact, slots iter.Seq[ais.Slot], accept func(ais.Slot) boo
 }
 
 // drop takes the fact of a slot away, and adds its record to gone if it was the last.
-func (f *facts) drop(slot ais.Slot, gone []ais.LSN) []ais.LSN {
+func (f *bySlot) drop(slot ais.Slot, gone []ais.LSN) []ais.LSN {
 	if f.of == nil || f.of[slot] == 0 {
 		return gone
 	}
@@ -90,7 +90,7 @@ func (f *facts) drop(slot ais.Slot, gone []ais.LSN) []ais.LSN {
 	return f.release(x.record, gone)
 }
 
-func (f *facts) release(record ais.LSN, gone []ais.LSN) []ais.LSN {
+func (f *bySlot) release(record ais.LSN, gone []ais.LSN) []ais.LSN {
 	if f.recs[record]--; f.recs[record] > 0 {
 		return gone
 	}
@@ -99,10 +99,10 @@ func (f *facts) release(record ais.LSN, gone []ais.LSN) []ais.LSN {
 }
 
 // has reports whether a record has the newest fact of any slot.
-func (f *facts) has(record ais.LSN) bool { return f.recs[record] > 0 }
+func (f *bySlot) has(record ais.LSN) bool { return f.recs[record] > 0 }
 
 // least gives the lowest stamp of some slots: zero if one has none.
-func (f *facts) least(slots *ais.SlotSet) (upTo ais.Stamp) {
+func (f *bySlot) least(slots *ais.SlotSet) (upTo ais.Stamp) {
 	first := true
 	for slot := range slots.All() {
 		x := f.get(slot)

@@ -5,68 +5,121 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-// markDoubt is the bit of Doubt beside Above, as a record has it.
-const markDoubt = 0x80
+// slotMark says that a slot is in sync as of a map version.
+type slotMark struct {
+	Version ais.MapVersion
+	Above   uint8 // as in format.System
+}
+
+// slotClaim is the target's claim for a slot, and the damage that may contradict it.
+type slotClaim struct {
+	Text       string         // empty if none was ever written
+	Damage     ais.LSN        // of the last loss in the slot, or 0
+	IntactFrom ais.MapVersion // what arrived under this map or a later one was not lost
+}
 
 // learnMarks takes marks into memory, but of slots that were given up or damaged after them.
-func (t *systemState) learnMarks(y *format.System, record ais.LSN) (gone [][]byte, keep bool) {
+func (t *factTable) learnMarks(y *format.System, record ais.LSN) (gone []factRecord, keep bool) {
 	l := t.marks.take(fact{record: record, lsn: record, version: y.Version, above: y.Above}, y.Slots.All(), func(slot ais.Slot) bool {
 		if f := t.floors.get(slot); f != nil && f.lsn > record {
 			return false
 		}
 		for _, x := range t.losses {
-			if x.lsn > record && x.slots.Has(slot) {
+			if x.LSN > record && x.Slots.Has(slot) {
 				return false
 			}
 		}
 		return true
 	})
-	return factKeys(nil, without(l, record), format.SystemMarks), t.marks.has(record)
+	return appendRecords(nil, without(l, record), format.SystemMarks), t.marks.has(record)
 }
 
-// voidMarks drops the marks of slots that were made before an LSN, and gives the keys of the records that say
+// voidMarks drops the marks of slots that were made before an LSN, and gives the records that say
 // nothing any more.
-func (t *systemState) voidMarks(slots *ais.SlotSet, before ais.LSN) [][]byte {
+func (t *factTable) voidMarks(slots *ais.SlotSet, before ais.LSN) []factRecord {
 	var l []ais.LSN
 	for slot := range slots.All() {
 		if f := t.marks.get(slot); f != nil && f.lsn < before {
 			l = t.marks.drop(slot, l)
 		}
 	}
-	return factKeys(nil, l, format.SystemMarks)
+	return appendRecords(nil, l, format.SystemMarks)
 }
 
-// mark is Mark for a caller that holds systemMu.
-func (s *Store) mark(slot ais.Slot) (m Mark, ok bool) {
-	f := s.system.marks.get(slot)
-	if f == nil {
-		return Mark{}, false
-	}
-	for _, l := range s.system.pending {
-		if f.lsn < l.lsn && l.slots.Has(slot) {
-			return Mark{}, false
+// Mark returns the mark of a slot, unless a floor or a loss has voided it.
+func (t *factTable) Mark(slot ais.Slot) (m slotMark, ok bool) {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	return t.mark(slot)
+}
+
+// AddMarked adds the slots that have a mark to a set.
+func (t *factTable) AddMarked(slots *ais.SlotSet) {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	for slot := range ais.Slots {
+		if _, ok := t.mark(ais.Slot(slot)); ok {
+			slots.Add(ais.Slot(slot))
 		}
 	}
-	return Mark{Version: f.version, Above: f.above &^ markDoubt, Doubt: f.above&markDoubt != 0}, true
 }
 
-func (t *systemState) learnClaims(y *format.System, record ais.LSN) (gone [][]byte, keep bool) {
+func (t *factTable) mark(slot ais.Slot) (m slotMark, ok bool) {
+	f := t.marks.get(slot)
+	if f == nil {
+		return slotMark{}, false
+	}
+	for _, l := range t.pending {
+		if f.lsn < l.LSN && l.Slots.Has(slot) {
+			return slotMark{}, false
+		}
+	}
+	return slotMark{Version: f.version, Above: f.above}, true
+}
+
+func (t *factTable) learnClaims(y *format.System, record ais.LSN) (gone []factRecord, keep bool) {
 	replaced := t.ledger.take(fact{record: record, lsn: record, claim: y.Claim}, y.Slots.All(), nil)
-	return factKeys(nil, without(replaced, record), format.SystemClaims), t.ledger.has(record)
+	return appendRecords(nil, without(replaced, record), format.SystemClaims), t.ledger.has(record)
 }
 
-func (t *systemState) learnPurges(l []format.Purge, record ais.LSN) (gone [][]byte, keep bool) {
+// Claim returns the newest claim for a slot.
+func (t *factTable) Claim(slot ais.Slot) (c slotClaim) {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	if f := t.ledger.get(slot); f != nil {
+		c.Text = f.claim
+	}
+	if len(t.losses)+len(t.pending) == 0 {
+		return c
+	}
+	for _, l := range t.allLosses() {
+		if l.Slots.Has(slot) {
+			c.Damage = max(c.Damage, l.LSN)
+			c.IntactFrom = max(c.IntactFrom, l.Version)
+		}
+	}
+	return c
+}
+
+func (t *factTable) learnPurges(l []format.Purge, record ais.LSN) (gone []factRecord, keep bool) {
 	var records []ais.LSN
 	for i := range l {
 		records = append(records, t.purges.take(fact{record: record, lsn: record, upTo: l[i].UpTo}, slotRange(l[i].From, l[i].To), nil)...)
 	}
-	return factKeys(gone, without(records, record), format.SystemPurge, format.SystemPurges), t.purges.has(record)
+	return appendRecords(gone, without(records, record), format.SystemPurge, format.SystemPurges), t.purges.has(record)
 }
 
-// purgeable reports whether the purge of a tombstone is agreed.
-func (s *Store) purgeable(slot ais.Slot, modified ais.Stamp) bool {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	p := s.system.purges.get(slot)
+// Purgeable reports whether the purge of a tombstone is agreed.
+func (t *factTable) Purgeable(slot ais.Slot, modified ais.Stamp) bool {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	p := t.purges.get(slot)
 	return p != nil && modified.Compare(p.upTo) <= 0
+}
+
+// PurgedTo returns the stamp up to which purges are agreed in all of some slots.
+func (t *factTable) PurgedTo(slots *ais.SlotSet) ais.Stamp {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	return t.purges.least(slots)
 }

@@ -2,49 +2,66 @@ package volume
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume/format"
 )
 
-// systemState is what the system records of a mountpath say, kept in memory and in the index. The
-// committer writes it; systemMu guards it for readers.
-type systemState struct {
-	floors  facts         // of all buckets
+// factTable is what the system records of one store say. It is safe for concurrent use.
+type factTable struct {
+	slotOf func(ais.BucketID, string) ais.Slot
+
+	mu      sync.RWMutex  // a leaf; it guards all that follows
+	floors  bySlot        // of all buckets
 	narrow  []narrowFloor // of some buckets
-	names   map[latchKey][]nameFloor
-	marks   facts
-	ledger  facts
-	purges  facts
-	losses  map[ais.VolumeID]*loss
-	pending []*loss        // found, and in no system record yet
-	listed  []ais.VolumeID // as the newest list has them, in order of id; a newer notice overrides it
-	listLSN ais.LSN        // of that list
+	names   map[bucketName][]nameFloor
+	marks   bySlot
+	ledger  bySlot
+	purges  bySlot
+	losses  map[ais.VolumeID]*foundLoss
+	pending []*foundLoss // found, and in no system record yet
+	list    volumeList
 	settled ais.MapVersion
 	made    ais.MapVersion // when the store was made
-	hasMade bool           // a record says so
+	madeLSN ais.LSN        // of the record that says so
+	hasMade bool           // there is such a record
 
 	lossAtOpen ais.LSN // of the last loss that was known when the store had opened
 }
 
-func newSystemState(made ais.MapVersion) systemState {
-	return systemState{names: make(map[latchKey][]nameFloor), losses: make(map[ais.VolumeID]*loss), made: made}
+// factRecord identifies a system record.
+type factRecord struct {
+	Kind format.SystemKind
+	LSN  ais.LSN
 }
 
-// learn takes a system record into memory. It returns the keys of records that say nothing any more, and
-// whether this one says anything.
-func (s *Store) learn(y *format.System, record ais.LSN) (gone [][]byte, keep bool) {
-	s.systemMu.Lock()
-	defer s.systemMu.Unlock()
-	t := &s.system
+// volumeList is the newest list of volumes. A newer notice of a removal overrides it.
+type volumeList struct {
+	Volumes []ais.VolumeID // in order of id; read-only
+	LSN     ais.LSN
+}
+
+// newFactTable returns an empty table. now is the map version at which the store counts as made, unless a record says otherwise.
+// slotOf must be a pure function.
+func newFactTable(now ais.MapVersion, slotOf func(ais.BucketID, string) ais.Slot) *factTable {
+	return &factTable{slotOf: slotOf, names: make(map[bucketName][]nameFloor), losses: make(map[ais.VolumeID]*foundLoss), made: now}
+}
+
+// Apply takes a durable system record into the table, which keeps y's sets and lists. It returns the records that say nothing
+// any more, and whether this one says anything. It does not report those that it replaces by subject: a list of volumes, the
+// loss of one volume, settled and made.
+func (t *factTable) Apply(y *format.System, record ais.LSN) (gone []factRecord, keep bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	keep = true
 	switch y.Kind {
 	case format.SystemFloor:
 		slots := &ais.SlotSet{}
 		slots.Add(y.Slot)
-		gone, keep = t.learnFloor(s, &format.System{Kind: y.Kind, All: y.All, Buckets: y.Buckets, LSN: y.LSN, Slots: slots}, record)
+		gone, keep = t.learnFloor(&format.System{Kind: y.Kind, All: y.All, Buckets: y.Buckets, LSN: y.LSN, Slots: slots}, record)
 	case format.SystemFloors:
-		gone, keep = t.learnFloor(s, y, record)
+		gone, keep = t.learnFloor(y, record)
 	case format.SystemPurge:
 		gone, keep = t.learnPurges([]format.Purge{{From: y.From, To: y.To, UpTo: y.UpTo}}, record)
 	case format.SystemPurges:
@@ -54,26 +71,55 @@ func (s *Store) learn(y *format.System, record ais.LSN) (gone [][]byte, keep boo
 	case format.SystemClaims:
 		gone, keep = t.learnClaims(y, record)
 	case format.SystemLoss:
-		gone = t.learnLoss(&loss{volume: y.Volume, lsn: y.LSN, version: y.Version, slots: y.Slots})
+		gone = t.learnLoss(&foundLoss{Volume: y.Volume, LSN: y.LSN, Version: y.Version, Slots: y.Slots})
 	case format.SystemNameFloor:
-		keep = t.learnNameFloor(s, y, record, &gone)
+		keep = t.learnNameFloor(y, record, &gone)
 	case format.SystemSettled:
 		t.settled = max(t.settled, y.Version)
 	case format.SystemMade:
-		t.made, t.hasMade = y.Version, true
+		if record >= t.madeLSN {
+			t.made = y.Version
+			t.madeLSN = record
+			t.hasMade = true
+		}
 	case format.SystemVolumeList:
-		t.listed = slices.Sorted(slices.Values(y.Volumes))
-		t.listLSN = record
+		if record >= t.list.LSN {
+			t.list = volumeList{Volumes: slices.Sorted(slices.Values(y.Volumes)), LSN: record}
+		}
 	}
 	return gone, keep
 }
 
-// factKeys gives the keys of records of facts, that of a fact of either kind: old volumes have kinds of their
-// own for a fact about one slot or range.
-func factKeys(gone [][]byte, records []ais.LSN, kinds ...format.SystemKind) [][]byte {
+// List returns the newest list of volumes.
+func (t *factTable) List() volumeList {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	return t.list
+}
+
+// Settled returns the newest map of which all slots were given up that it assigns elsewhere, or 0.
+func (t *factTable) Settled() ais.MapVersion {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	return t.settled
+}
+
+// UnwrittenMade returns the record of when the store was made, or nil if there is one already.
+func (t *factTable) UnwrittenMade() *format.System {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	if t.hasMade {
+		return nil
+	}
+	return &format.System{Kind: format.SystemMade, Version: t.made}
+}
+
+// appendRecords appends each record under every kind that it may have: old volumes have kinds of their own for a fact about
+// one slot or range.
+func appendRecords(gone []factRecord, records []ais.LSN, kinds ...format.SystemKind) []factRecord {
 	for _, lsn := range records {
 		for _, k := range kinds {
-			gone = append(gone, systemKey(nil, &format.System{Kind: k}, lsn))
+			gone = append(gone, factRecord{Kind: k, LSN: lsn})
 		}
 	}
 	return gone

@@ -471,7 +471,7 @@ func (b *batch) belowFloor(slot ais.Slot, v []byte) (bool, error) {
 	if err != nil || !ok {
 		return ok, err
 	}
-	return b.s.below(slot, l.bucket, []byte(l.name), l.lsn(), l.modified()), nil
+	return b.s.facts.Dead(slot, l.bucket, []byte(l.name), l.lsn(), l.modified()), nil
 }
 
 // dropLogged takes one entry, upload or part out of the index.

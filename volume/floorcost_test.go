@@ -75,7 +75,7 @@ func TestSlotIsEmptyWhenItsRowsAreGone(t *testing.T) {
 	var list *sieve
 	err = b.s.commitFunc(func(batch *batch) error { // the dropper waits behind it
 		y := format.System{Kind: format.SystemFloors, All: true, LSN: b.s.opt.Clock.LSN(), Version: 2, Slots: slots}
-		b.s.learn(&y, y.LSN)
+		b.s.facts.Apply(&y, y.LSN)
 		batch.startDrop(slots, true, y.LSN)
 		list = b.s.newSieve(testBucket, nil)
 		if err := batch.dropWhole(slot); err != nil {

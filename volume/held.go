@@ -53,13 +53,7 @@ func (s *Store) kept() *ais.SlotSet {
 // Occupied are the slots of which the store holds anything that was not given up, or that are marked here.
 func (s *Store) Occupied() *ais.SlotSet {
 	all := s.kept()
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	for slot := range ais.Slots {
-		if _, ok := s.mark(ais.Slot(slot)); ok {
-			all.Add(ais.Slot(slot))
-		}
-	}
+	s.facts.AddMarked(all)
 	return all
 }
 

@@ -27,22 +27,9 @@ type LedgerEntry struct {
 
 // Entry returns the entry of a slot.
 func (l Ledger) Entry(slot ais.Slot) (e LedgerEntry) {
-	e.Counts = l.counts(slot)
-	l.s.systemMu.RLock()
-	defer l.s.systemMu.RUnlock()
-	t := &l.s.system
-	if f := t.ledger.get(slot); f != nil {
-		e.Claim = f.claim
-	}
-	if len(t.losses)+len(t.pending) == 0 {
-		return e
-	}
-	for _, x := range t.allLosses() {
-		if x.slots.Has(slot) {
-			e.Damage, e.IntactFrom = max(e.Damage, x.lsn), max(e.IntactFrom, x.version)
-		}
-	}
-	return e
+	counts := l.counts(slot)
+	c := l.s.facts.Claim(slot)
+	return LedgerEntry{Claim: c.Text, Damage: c.Damage, IntactFrom: c.IntactFrom, Counts: counts}
 }
 
 func (l Ledger) counts(slot ais.Slot) (counts uint32) {

@@ -57,7 +57,7 @@ func (v *sieve) shows(name, value []byte) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if v.s.givenUp(slot, v.bucket, x.LSN) { // not the floor of the name: its successor may be newer than this iterator
+	if v.s.facts.GivenUp(slot, v.bucket, x.LSN) { // not the floor of the name: its successor may be newer than this iterator
 		v.skips++
 		return false, nil
 	}

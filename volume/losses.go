@@ -7,15 +7,5 @@ import "github.com/ais/ais"
 //
 // A write that fails while the store is open is a finding without slots, because it loses no acknowledged key.
 func (s *Store) LossesAfter(after ais.LSN, slots *ais.SlotSet) ais.LSN {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	last := after
-	for _, l := range s.system.allLosses() {
-		if last = max(last, l.lsn); after < l.lsn && l.lsn <= s.system.lossAtOpen {
-			for i, word := range l.slots {
-				slots[i] |= word
-			}
-		}
-	}
-	return last
+	return s.facts.LossesAfter(after, slots)
 }

@@ -18,6 +18,9 @@ type Mark struct {
 	Doubt bool
 }
 
+// markDoubt is the bit of Doubt beside Above, as a record has it.
+const markDoubt = 0x80
+
 // SetMarks marks slots whole, durably, in one record. A mark takes the place of the one before, and dies
 // with GiveUp of the slot and with damage to what the store holds of it.
 func (s *Store) SetMarks(ctx context.Context, m Mark, slots *ais.SlotSet) error {
@@ -34,38 +37,19 @@ func (s *Store) SetMarks(ctx context.Context, m Mark, slots *ais.SlotSet) error 
 
 // Mark gives the mark of a slot; ok is false if it is not whole here.
 func (s *Store) Mark(slot ais.Slot) (m Mark, ok bool) {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	return s.mark(slot)
+	x, ok := s.facts.Mark(slot)
+	return Mark{Version: x.Version, Above: x.Above &^ markDoubt, Doubt: x.Above&markDoubt != 0}, ok
 }
 
 // Since is the map version from which on nothing that came of the slot was lost here: that at which the store
 // was made, at which the slot was given up, or the one after that under which damage was found.
 func (s *Store) Since(slot ais.Slot) ais.MapVersion {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	v := s.system.made
-	if f := s.system.floors.get(slot); f != nil {
-		v = max(v, f.version)
-	}
-	for _, l := range s.system.losses {
-		if l.slots.Has(slot) {
-			v = max(v, l.version)
-		}
-	}
-	for _, l := range s.system.pending {
-		if l.slots.Has(slot) {
-			v = max(v, l.version)
-		}
-	}
-	return v
+	return s.facts.Since(slot)
 }
 
 // LastSettled is the newest settled map of which SetSettled has returned; 0: none.
 func (s *Store) LastSettled() ais.MapVersion {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	return s.system.settled
+	return s.facts.Settled()
 }
 
 // SetSettled notes durably that all that a settled map gives up has been given up. An older one than is known
@@ -129,7 +113,7 @@ func (s *Store) judgeDamage() error {
 	found := slices.Collect(maps.Keys(s.damaged))
 	unrecorded := maps.Clone(s.unrecorded)
 	s.damageMu.Unlock()
-	losses := map[ais.VolumeID]*loss{}
+	losses := map[ais.VolumeID]*foundLoss{}
 	for _, d := range found {
 		if !unrecorded[d] {
 			if f := s.file(d.volume); f != nil && d.to > 0 {
@@ -139,29 +123,28 @@ func (s *Store) judgeDamage() error {
 		}
 		l := s.lossOf(d)
 		if earlier := losses[d.volume]; earlier != nil {
-			for i, word := range earlier.slots {
-				l.slots[i] |= word
+			for i, word := range earlier.Slots {
+				l.Slots[i] |= word
 			}
 		}
-		if l.slots.Count() > 0 {
+		if l.Slots.Count() > 0 {
 			losses[d.volume] = l
 		}
 	}
-	s.systemMu.Lock()
+	var byVolume []*foundLoss
 	for _, id := range slices.Sorted(maps.Keys(losses)) {
-		s.system.pending = append(s.system.pending, losses[id])
+		byVolume = append(byVolume, losses[id])
 	}
-	s.systemMu.Unlock()
-	s.noteLossesAtOpen()
+	s.facts.Opened(byVolume)
 	s.opened.Store(true)
 	return nil
 }
 
 // lossOf is what is lost with a damaged range: the slots of the records there, if the volume's table says
 // so, else all slots.
-func (s *Store) lossOf(d damage) *loss {
+func (s *Store) lossOf(d damage) *foundLoss {
 	now := max(s.opt.MapVersion, s.opt.Clock.now())
-	return &loss{volume: d.volume, lsn: s.opt.Clock.LSN(), version: now + 1, slots: s.slotsAt(d)}
+	return &foundLoss{Volume: d.volume, LSN: s.opt.Clock.LSN(), Version: now + 1, Slots: s.slotsAt(d)}
 }
 
 // tableOf gives the table of a volume's records: from its footer, or from memory while it is being filled.
@@ -182,41 +165,18 @@ func (s *Store) tableOf(id ais.VolumeID) ([]format.FooterEntry, bool) {
 
 // writeLosses makes what was found durable: the newest of a volume with all that was lost of it before.
 func (s *Store) writeLosses() error {
-	for {
-		s.systemMu.RLock()
-		var y *format.System
-		if len(s.system.pending) > 0 {
-			p := s.system.pending[0]
-			y = &format.System{Kind: format.SystemLoss, Volume: p.volume, Slots: &ais.SlotSet{}}
-			if old := s.system.losses[p.volume]; old != nil {
-				*y.Slots = *old.slots
-			}
-			for _, x := range s.system.pending {
-				if x.volume == p.volume {
-					y.LSN, y.Version = max(y.LSN, x.lsn), max(y.Version, x.version)
-					for i := range y.Slots {
-						y.Slots[i] |= x.slots[i]
-					}
-				}
-			}
-		}
-		s.systemMu.RUnlock()
-		if y == nil {
-			return s.dropUnrecorded()
-		}
+	for y := s.facts.UnwrittenLoss(); y != nil; y = s.facts.UnwrittenLoss() {
 		if err := s.writeSystem(y); err != nil {
 			return err
 		}
 	}
+	return s.dropUnrecorded()
 }
 
 // writeMade notes the map version at which the store was taken into use, once.
 func (s *Store) writeMade() error {
-	s.systemMu.RLock()
-	y := &format.System{Kind: format.SystemMade, Version: s.system.made}
-	has := s.system.hasMade
-	s.systemMu.RUnlock()
-	if has {
+	y := s.facts.UnwrittenMade()
+	if y == nil {
 		return nil
 	}
 	return s.writeSystem(y)

@@ -196,7 +196,7 @@ func TestMarksOutlastAFailedSync(t *testing.T) {
 
 // 65,536 marks in memory are a table of numbers and one fact a record.
 func TestFactsAreCompact(t *testing.T) {
-	var f facts
+	var f bySlot
 	all := slotRange(0, ais.Slots-1)
 	var gone []ais.LSN
 	for lsn := ais.LSN(1); lsn <= 100; lsn++ {

@@ -71,7 +71,7 @@ func (s *Store) LoseKeys(set ais.SetID) error {
 	}
 	defer s.leave()
 	l := s.lossOf(damage{}) // of no volume, so of all slots
-	err := s.writeSystem(&format.System{Kind: format.SystemLoss, Volume: set.Volume(0), LSN: l.lsn, Version: l.version, Slots: l.slots})
+	err := s.writeSystem(&format.System{Kind: format.SystemLoss, Volume: set.Volume(0), LSN: l.LSN, Version: l.Version, Slots: l.Slots})
 	if err == nil {
 		s.event(Event{Kind: EventMissing, Volume: set.Volume(0)})
 	}

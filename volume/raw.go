@@ -207,7 +207,7 @@ func (w *rawWalk) show(x *rawSource, slot ais.Slot) error {
 	if err != nil {
 		return err
 	}
-	if w.v.drops && w.s.givenUp(slot, w.r.Bucket, row.LSN) {
+	if w.v.drops && w.s.facts.GivenUp(slot, w.r.Bucket, row.LSN) {
 		return nil
 	}
 	e := RawEntry{Item: rowItem(w.r.Bucket, w.last, &row)}
@@ -225,7 +225,7 @@ func (w *rawWalk) showUpload(x *rawSource, slot ais.Slot) error {
 	}
 	id := ais.WriteID(x.rest)
 	u, ok, err := w.s.uploadAt(w.snap, id)
-	if err != nil || !ok || u.State != uploadOpen || w.v.drops && w.s.givenUp(slot, u.Bucket, u.LSN) {
+	if err != nil || !ok || u.State != uploadOpen || w.v.drops && w.s.facts.GivenUp(slot, u.Bucket, u.LSN) {
 		return err
 	}
 	full, err := w.s.listedUpload(u.Bucket, u.Name, id)

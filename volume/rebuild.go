@@ -144,9 +144,7 @@ func removeDir(on disk.FS, dir string) error {
 
 // noteMissing compares the volumes with the newest list of them that any volume holds.
 func (s *Store) noteMissing() error {
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	for _, id := range s.system.listed {
+	for _, id := range s.facts.List().Volumes {
 		if s.file(id) != nil {
 			continue
 		}

@@ -39,7 +39,7 @@ func (t *Tx) prepareReuse(o *op, source *ais.Object) (*Pending, error) {
 	if err := t.form(o, space.Client); err != nil {
 		return nil, err
 	}
-	if s.givenUp(t.slot, t.bucket, x.LSN) {
+	if s.facts.GivenUp(t.slot, t.bucket, x.LSN) {
 		s.abandon(o)
 		return nil, ErrNotReusable
 	}

@@ -110,7 +110,7 @@ func (t *Tx) PrepareRewrite(ctx context.Context, it Item) (*Pending, error) {
 	if err := t.form(o, space.Restore); err != nil {
 		return nil, err
 	}
-	if t.s.givenUp(t.slot, t.bucket, read) {
+	if t.s.facts.GivenUp(t.slot, t.bucket, read) {
 		t.s.abandon(o)
 		return nil, ais.Errorf(ais.StaleMap, "slot %d has left this mountpath", t.slot)
 	}

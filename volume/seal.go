@@ -262,9 +262,7 @@ func (f *file) staying() bool {
 // reviewVolumeList makes a list due if a rebuild would not miss some volume: no list names it, or it has stayed after
 // the notice of its removal. Otherwise a start writes none, because that takes a new volume, and the disk may be full.
 func (s *Store) reviewVolumeList() error {
-	s.systemMu.RLock()
-	listed := s.system.listed
-	s.systemMu.RUnlock()
+	listed := s.facts.List().Volumes
 	for _, f := range s.fileList() {
 		noticed, err := s.isKey(s.db, noticeKey(f.id))
 		if err != nil {

@@ -21,7 +21,7 @@ import (
 // Store is the objects on one disk. Open recovers it, Run serves until its context ends; calls that
 // write wait for Run. It is safe for concurrent use.
 //
-// Lock order: placing, then a latch, then adoptedWrite.mu, then largeLane.mu, then file.mu; writes.mu, filesMu, systemMu,
+// Lock order: placing, then a latch, then adoptedWrite.mu, then largeLane.mu, then file.mu; writes.mu, filesMu,
 // drops.mu, damageMu, slots.mu, pins.mu, shards.mu, holds.mu and failure.mu are leaves: nothing is locked while one is held.
 // volumes.mu comes before file.shown, and nothing else.
 type Store struct {
@@ -53,9 +53,8 @@ type Store struct {
 
 	deferred deferredLists // each counts in taking
 
-	systemMu sync.RWMutex
-	system   systemState
-	drops    *drops
+	facts *factTable // only the committer applies records
+	drops *drops
 
 	unclosed []unclosedUpload // found when the store was opened; the keeper deals with them
 
@@ -190,7 +189,8 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	s.opt.Index.FS = disk.RetryShortage(cmp.Or(opt.Index.FS, opt.FS), opt.Logger, func() { s.handles.shrink(0) })
 	s.handles.fs, s.handles.limit = s.opt.FS, s.opt.volumeFiles
 	s.handles.witness = opt.Witness
-	s.system, s.drops, s.damaged = newSystemState(opt.MapVersion), newDrops(), make(map[damage]bool)
+	s.facts = newFactTable(opt.MapVersion, opt.Slot)
+	s.drops, s.damaged = newDrops(), make(map[damage]bool)
 	s.tags.reset()
 	s.config.Store(&opt.Config)
 	s.space.s = s

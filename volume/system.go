@@ -73,9 +73,9 @@ func (b *batch) applySystem(r *format.Record, payload []byte, p place) error {
 		}
 		b.unlive(old.Place, false)
 	}
-	gone, keep := b.s.learn(&y, r.LSN)
-	for _, k := range gone {
-		if err := b.dropSystem(k); err != nil {
+	gone, keep := b.s.facts.Apply(&y, r.LSN)
+	for _, x := range gone {
+		if err := b.dropSystem(systemKey(nil, &format.System{Kind: x.Kind}, x.LSN)); err != nil {
 			return err
 		}
 	}
@@ -176,7 +176,7 @@ func (s *Store) dead(r *format.Record) bool {
 	if r.Type == format.TypeSystem || r.Type == format.TypeExtent {
 		return false
 	}
-	return s.below(r.Slot, r.Bucket, r.Key, r.LSN, r.Modified)
+	return s.facts.Dead(r.Slot, r.Bucket, r.Key, r.LSN, r.Modified)
 }
 
 // loadSystem reads the system rows into memory, except those about data shards.
@@ -190,7 +190,7 @@ func (s *Store) loadSystem() error {
 		if err != nil {
 			return err
 		}
-		s.learn(&y, x.LSN)
+		s.facts.Apply(&y, x.LSN)
 		return nil
 	}
 	kind := func(k format.SystemKind) []byte { return []byte{spaceSystem, byte(k)} }

@@ -16,7 +16,7 @@ func (s *Store) listTagged(r *ais.ListRequest, keep func(ais.Slot) bool) (*ais.L
 	q := &tagSearch{sieve: s.newSieve(bucket, keep), filter: *r.Tags, prefix: r.Prefix, after: r.After, limit: r.Limit}
 	err := q.run(func(snap kv.Reader, name string) (bool, error) {
 		x, ok, err := s.rowAt(snap, currentKey(nil, bucket, name))
-		if err != nil || !ok || q.drops && s.givenUp(s.opt.Slot(bucket, name), bucket, x.LSN) {
+		if err != nil || !ok || q.drops && s.facts.GivenUp(s.opt.Slot(bucket, name), bucket, x.LSN) {
 			return false, err
 		}
 		tags, err := s.tagsOf(snap, bucket, name, x.version())

@@ -94,9 +94,7 @@ func (s *Store) accountedFor(d damage) bool {
 	if f == nil {
 		return false
 	}
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	return f.knows(d) || f.unreadable.Load() && s.system.losses[d.volume] != nil
+	return f.knows(d) || f.unreadable.Load() && s.facts.HasLossRecord(d.volume)
 }
 
 // dropUnrecorded removes the file, once all losses have their records.

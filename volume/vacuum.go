@@ -130,10 +130,7 @@ func (s *Store) vacuumCandidate() *file {
 
 // purgedTo is up to which stamp the tombstones of all slots may go of which anything is held.
 func (s *Store) purgedTo() ais.Stamp {
-	held := s.slots.held()
-	s.systemMu.RLock()
-	defer s.systemMu.RUnlock()
-	return s.system.purges.least(held)
+	return s.facts.PurgedTo(s.slots.held())
 }
 
 // SlotStamp is a stamp of one slot.

@@ -91,7 +91,7 @@ func (m *move) listedAgain() bool { return m.raised && m.from.Volume.Coded() }
 // record of its key lies in any volume, and none lies uncounted in a part-vacuumed one. It is asked
 // before a record is copied: a copy that the index forgot would be a record that no shadow counts.
 func (s *Store) mayLeave(r kv.Reader, m *move, src *file) bool {
-	if m.rec.Type != format.TypeTombstone || !s.purgeable(m.rec.Slot, m.rec.Modified) || s.retains(m) {
+	if m.rec.Type != format.TypeTombstone || !s.facts.Purgeable(m.rec.Slot, m.rec.Modified) || s.retains(m) {
 		return false
 	}
 	if m.isUploadTomb() {
@@ -135,7 +135,7 @@ func (b *batch) letGo(m *move) error {
 		return err
 	}
 	log := b.s.opt.Logger
-	unneeded := x.Shadows == 0 && b.s.purgeable(rec.Slot, x.Modified)
+	unneeded := x.Shadows == 0 && b.s.facts.Purgeable(rec.Slot, x.Modified)
 	if safety.Assert(log, unneeded, "a tombstone leaves only after its purge is agreed and the older records are gone", "slot", rec.Slot) != nil {
 		return nil // it stays live, and is copied
 	}

@@ -44,7 +44,7 @@ func (c *vacuumState) census(ctx context.Context, s *Store, age time.Duration) (
 	_, next.volumes = s.volumes.totals()
 	held := s.taking.Load() > 0 || s.holdsTombs(nil)
 	count := func(slot ais.Slot, modified ais.Stamp, at place, needed bool) error {
-		if !s.purgeable(slot, modified) {
+		if !s.facts.Purgeable(slot, modified) {
 			next.unpurged += at.Size
 		} else if !needed && !held {
 			next.leaving[at.Volume] += at.Size

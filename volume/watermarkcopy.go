@@ -77,7 +77,7 @@ func (s *Store) encodeWatermarks() []byte {
 		watermark := s.Stable(k.slot, k.copies)
 		content = binary.LittleEndian.AppendUint16(content, uint16(k.slot))
 		content = append(content, k.copies)
-		content = binary.LittleEndian.AppendUint64(content, uint64(s.floorOf(k.slot)))
+		content = binary.LittleEndian.AppendUint64(content, uint64(s.facts.Floor(k.slot)))
 		content = append(content, watermark[:]...)
 	}
 	binary.LittleEndian.PutUint64(content, xxh3.Hash(content[watermarkHashBytes:]))
@@ -102,7 +102,7 @@ func (s *Store) restoreWatermarks() {
 		slot := ais.Slot(binary.LittleEndian.Uint16(d.take(2)))
 		copies := d.byte()
 		floor := ais.LSN(d.uint64())
-		if floor == s.floorOf(slot) && !damaged.Has(slot) {
+		if floor == s.facts.Floor(slot) && !damaged.Has(slot) {
 			s.SetStable(slot, copies, d.stamp())
 		}
 	}
