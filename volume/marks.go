@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/facts"
 )
 
 // Mark says of a slot that it is whole here as of a map version, for all counts of copies above Above.
@@ -113,7 +114,7 @@ func (s *Store) judgeDamage() error {
 	found := slices.Collect(maps.Keys(s.damaged))
 	unrecorded := maps.Clone(s.unrecorded)
 	s.damageMu.Unlock()
-	losses := map[ais.VolumeID]*foundLoss{}
+	losses := map[ais.VolumeID]*facts.Loss{}
 	for _, d := range found {
 		if !unrecorded[d] {
 			if f := s.file(d.volume); f != nil && d.to > 0 {
@@ -131,7 +132,7 @@ func (s *Store) judgeDamage() error {
 			losses[d.volume] = l
 		}
 	}
-	var byVolume []*foundLoss
+	var byVolume []*facts.Loss
 	for _, id := range slices.Sorted(maps.Keys(losses)) {
 		byVolume = append(byVolume, losses[id])
 	}
@@ -142,9 +143,9 @@ func (s *Store) judgeDamage() error {
 
 // lossOf is what is lost with a damaged range: the slots of the records there, if the volume's table says
 // so, else all slots.
-func (s *Store) lossOf(d damage) *foundLoss {
+func (s *Store) lossOf(d damage) *facts.Loss {
 	now := max(s.opt.MapVersion, s.opt.Clock.now())
-	return &foundLoss{Volume: d.volume, LSN: s.opt.Clock.LSN(), Version: now + 1, Slots: s.slotsAt(d)}
+	return &facts.Loss{Volume: d.volume, LSN: s.opt.Clock.LSN(), Version: now + 1, Slots: s.slotsAt(d)}
 }
 
 // tableOf gives the table of a volume's records: from its footer, or from memory while it is being filled.

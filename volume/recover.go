@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/facts"
 )
 
 // recover makes the index say what the volumes say. With the index there, only the tails that it does
@@ -51,7 +52,7 @@ func (s *Store) abandonIndex() {
 	s.failure.mu.Unlock()
 	s.failed.Store(false)
 	s.slots = newSlotTable()
-	s.facts = newFactTable(s.opt.MapVersion, s.opt.Slot)
+	s.facts = facts.New(s.opt.MapVersion, s.opt.Slot)
 	s.drops = newDrops()
 	clear(s.versioned)
 	clear(s.buried)

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/internal/storage/vacancy"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/facts"
 )
 
 // Store is the objects on one disk. Open recovers it, Run serves until its context ends; calls that
@@ -53,7 +54,7 @@ type Store struct {
 
 	deferred deferredLists // each counts in taking
 
-	facts *factTable // only the committer applies records
+	facts *facts.Table // only the committer applies records
 	drops *drops
 
 	unclosed []unclosedUpload // found when the store was opened; the keeper deals with them
@@ -189,7 +190,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	s.opt.Index.FS = disk.RetryShortage(cmp.Or(opt.Index.FS, opt.FS), opt.Logger, func() { s.handles.shrink(0) })
 	s.handles.fs, s.handles.limit = s.opt.FS, s.opt.volumeFiles
 	s.handles.witness = opt.Witness
-	s.facts = newFactTable(opt.MapVersion, opt.Slot)
+	s.facts = facts.New(opt.MapVersion, opt.Slot)
 	s.drops, s.damaged = newDrops(), make(map[damage]bool)
 	s.tags.reset()
 	s.config.Store(&opt.Config)

@@ -1,4 +1,4 @@
-package volume
+package facts
 
 import (
 	"slices"
@@ -8,8 +8,8 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-// factTable is what the system records of one store say. It is safe for concurrent use.
-type factTable struct {
+// Table is what the system records of one store say. It is safe for concurrent use.
+type Table struct {
 	slotOf func(ais.BucketID, string) ais.Slot
 
 	mu      sync.RWMutex  // a leaf; it guards all that follows
@@ -19,9 +19,9 @@ type factTable struct {
 	marks   bySlot
 	ledger  bySlot
 	purges  bySlot
-	losses  map[ais.VolumeID]*foundLoss
-	pending []*foundLoss // found, and in no system record yet
-	list    volumeList
+	losses  map[ais.VolumeID]*Loss
+	pending []*Loss // found, and in no system record yet
+	list    VolumeList
 	settled ais.MapVersion
 	made    ais.MapVersion // when the store was made
 	madeLSN ais.LSN        // of the record that says so
@@ -30,28 +30,28 @@ type factTable struct {
 	lossAtOpen ais.LSN // of the last loss that was known when the store had opened
 }
 
-// factRecord identifies a system record.
-type factRecord struct {
+// Record identifies a system record.
+type Record struct {
 	Kind format.SystemKind
 	LSN  ais.LSN
 }
 
-// volumeList is the newest list of volumes. A newer notice of a removal overrides it.
-type volumeList struct {
+// VolumeList is the newest list of volumes. A newer notice of a removal overrides it.
+type VolumeList struct {
 	Volumes []ais.VolumeID // in order of id; read-only
 	LSN     ais.LSN
 }
 
-// newFactTable returns an empty table. now is the map version at which the store counts as made, unless a record says otherwise.
+// New returns an empty table. now is the map version at which the store counts as made, unless a record says otherwise.
 // slotOf must be a pure function.
-func newFactTable(now ais.MapVersion, slotOf func(ais.BucketID, string) ais.Slot) *factTable {
-	return &factTable{slotOf: slotOf, names: make(map[bucketName][]nameFloor), losses: make(map[ais.VolumeID]*foundLoss), made: now}
+func New(now ais.MapVersion, slotOf func(ais.BucketID, string) ais.Slot) *Table {
+	return &Table{slotOf: slotOf, names: make(map[bucketName][]nameFloor), losses: make(map[ais.VolumeID]*Loss), made: now}
 }
 
 // Apply takes a durable system record into the table, which keeps y's sets and lists. It returns the records that say nothing
 // any more, and whether this one says anything. It does not report those that it replaces by subject: a list of volumes, the
 // loss of one volume, settled and made.
-func (t *factTable) Apply(y *format.System, record ais.LSN) (gone []factRecord, keep bool) {
+func (t *Table) Apply(y *format.System, record ais.LSN) (gone []Record, keep bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	keep = true
@@ -71,7 +71,7 @@ func (t *factTable) Apply(y *format.System, record ais.LSN) (gone []factRecord, 
 	case format.SystemClaims:
 		gone, keep = t.learnClaims(y, record)
 	case format.SystemLoss:
-		gone = t.learnLoss(&foundLoss{Volume: y.Volume, LSN: y.LSN, Version: y.Version, Slots: y.Slots})
+		gone = t.learnLoss(&Loss{Volume: y.Volume, LSN: y.LSN, Version: y.Version, Slots: y.Slots})
 	case format.SystemNameFloor:
 		keep = t.learnNameFloor(y, record, &gone)
 	case format.SystemSettled:
@@ -84,28 +84,28 @@ func (t *factTable) Apply(y *format.System, record ais.LSN) (gone []factRecord, 
 		}
 	case format.SystemVolumeList:
 		if record >= t.list.LSN {
-			t.list = volumeList{Volumes: slices.Sorted(slices.Values(y.Volumes)), LSN: record}
+			t.list = VolumeList{Volumes: slices.Sorted(slices.Values(y.Volumes)), LSN: record}
 		}
 	}
 	return gone, keep
 }
 
 // List returns the newest list of volumes.
-func (t *factTable) List() volumeList {
+func (t *Table) List() VolumeList {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	return t.list
 }
 
 // Settled returns the newest map of which all slots were given up that it assigns elsewhere, or 0.
-func (t *factTable) Settled() ais.MapVersion {
+func (t *Table) Settled() ais.MapVersion {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	return t.settled
 }
 
 // UnwrittenMade returns the record of when the store was made, or nil if there is one already.
-func (t *factTable) UnwrittenMade() *format.System {
+func (t *Table) UnwrittenMade() *format.System {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	if t.hasMade {
@@ -116,10 +116,10 @@ func (t *factTable) UnwrittenMade() *format.System {
 
 // appendRecords appends each record under every kind that it may have: old volumes have kinds of their own for a fact about
 // one slot or range.
-func appendRecords(gone []factRecord, records []ais.LSN, kinds ...format.SystemKind) []factRecord {
+func appendRecords(gone []Record, records []ais.LSN, kinds ...format.SystemKind) []Record {
 	for _, lsn := range records {
 		for _, k := range kinds {
-			gone = append(gone, factRecord{Kind: k, LSN: lsn})
+			gone = append(gone, Record{Kind: k, LSN: lsn})
 		}
 	}
 	return gone

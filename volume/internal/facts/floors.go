@@ -1,4 +1,4 @@
-package volume
+package facts
 
 import (
 	"slices"
@@ -26,7 +26,7 @@ type nameFloor struct {
 }
 
 // learnFloor notes that slots were given up. Marks of them that are older die.
-func (t *factTable) learnFloor(y *format.System, record ais.LSN) (gone []factRecord, keep bool) {
+func (t *Table) learnFloor(y *format.System, record ais.LSN) (gone []Record, keep bool) {
 	floorKinds := []format.SystemKind{format.SystemFloor, format.SystemFloors}
 	if y.All {
 		l := t.floors.take(fact{record: record, lsn: y.LSN, version: y.Version}, y.Slots.All(), nil)
@@ -67,7 +67,7 @@ func (t *factTable) learnFloor(y *format.System, record ais.LSN) (gone []factRec
 }
 
 // covered reports whether newer floors say all that a narrow one says.
-func (t *factTable) covered(n *narrowFloor) bool {
+func (t *Table) covered(n *narrowFloor) bool {
 	by := func(o *narrowFloor) bool {
 		if o.lsn <= n.lsn {
 			return false
@@ -103,7 +103,7 @@ func subset(a, b *ais.SlotSet) bool {
 }
 
 // learnNameFloor notes that records of a name are dead.
-func (t *factTable) learnNameFloor(y *format.System, record ais.LSN, gone *[]factRecord) (keep bool) {
+func (t *Table) learnNameFloor(y *format.System, record ais.LSN, gone *[]Record) (keep bool) {
 	if f := t.floors.get(t.slotOf(y.Bucket, y.Name)); f != nil && f.lsn > y.LSN {
 		return false
 	}
@@ -129,13 +129,13 @@ func (t *factTable) learnNameFloor(y *format.System, record ais.LSN, gone *[]fac
 }
 
 // GivenUp reports whether what came with an LSN lies below a floor of its slot, or of its bucket in it.
-func (t *factTable) GivenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
+func (t *Table) GivenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	return t.givenUp(slot, bucket, lsn)
 }
 
-func (t *factTable) givenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
+func (t *Table) givenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
 	if f := t.floors.get(slot); f != nil && lsn < f.lsn {
 		return true
 	}
@@ -148,7 +148,7 @@ func (t *factTable) givenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) boo
 }
 
 // Dead reports whether an entry, upload or part lies below a floor: of its slot, of its bucket in it, or of its name.
-func (t *factTable) Dead(slot ais.Slot, bucket ais.BucketID, name []byte, lsn ais.LSN, modified ais.Stamp) bool {
+func (t *Table) Dead(slot ais.Slot, bucket ais.BucketID, name []byte, lsn ais.LSN, modified ais.Stamp) bool {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	if t.givenUp(slot, bucket, lsn) {
@@ -166,7 +166,7 @@ func (t *factTable) Dead(slot ais.Slot, bucket ais.BucketID, name []byte, lsn ai
 }
 
 // Floor returns the LSN at which the whole slot was last given up, or 0.
-func (t *factTable) Floor(slot ais.Slot) ais.LSN {
+func (t *Table) Floor(slot ais.Slot) ais.LSN {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	if f := t.floors.get(slot); f != nil {

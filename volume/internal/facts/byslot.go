@@ -1,4 +1,4 @@
-package volume
+package facts
 
 import (
 	"iter"
@@ -8,7 +8,7 @@ import (
 
 // bySlot keeps, for each slot, the newest fact of one kind about it: a floor, a mark, a purge. One system record
 // states facts about many slots, so a slot has the number of its fact only: 4 bytes, and nothing at all while
-// no slot has one. It is guarded by factTable.mu.
+// no slot has one. It is guarded by Table.mu.
 type bySlot struct {
 	of   []uint32 // by slot: where its fact lies in all; 0: none
 	all  []fact   // all[0] is nobody's
@@ -35,7 +35,7 @@ func (f *fact) newer(than *fact) bool {
 	return f.lsn > than.lsn
 }
 
-// get gives the fact of a slot, or nil. It is valid while factTable.mu is held.
+// get gives the fact of a slot, or nil. It is valid while Table.mu is held.
 func (f *bySlot) get(slot ais.Slot) *fact {
 	if f.of == nil || f.of[slot] == 0 {
 		return nil

@@ -1,4 +1,4 @@
-package volume
+package facts
 
 import (
 	"maps"
@@ -8,9 +8,9 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-// foundLoss is what was lost with a volume: marks of the slots that are older are void, and only what came under
+// Loss is what was lost with a volume: marks of the slots that are older are void, and only what came under
 // Version or a later map is sure to be here.
-type foundLoss struct {
+type Loss struct {
 	Volume  ais.VolumeID
 	LSN     ais.LSN
 	Version ais.MapVersion
@@ -18,20 +18,20 @@ type foundLoss struct {
 }
 
 // learnLoss takes a loss that is on disk into memory.
-func (t *factTable) learnLoss(l *foundLoss) (gone []factRecord) {
+func (t *Table) learnLoss(l *Loss) (gone []Record) {
 	if old := t.losses[l.Volume]; old == nil || old.LSN < l.LSN {
 		t.losses[l.Volume] = l
 	}
-	t.pending = slices.DeleteFunc(t.pending, func(p *foundLoss) bool { return p.Volume == l.Volume && p.LSN <= l.LSN })
+	t.pending = slices.DeleteFunc(t.pending, func(p *Loss) bool { return p.Volume == l.Volume && p.LSN <= l.LSN })
 	return t.voidMarks(l.Slots, l.LSN)
 }
 
-func (t *factTable) allLosses() []*foundLoss {
+func (t *Table) allLosses() []*Loss {
 	return append(slices.Collect(maps.Values(t.losses)), t.pending...)
 }
 
 // Opened ends recovery, with the losses that it has found. They count at once. UnwrittenLoss returns their records.
-func (t *factTable) Opened(found []*foundLoss) {
+func (t *Table) Opened(found []*Loss) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.pending = append(t.pending, found...)
@@ -42,7 +42,7 @@ func (t *factTable) Opened(found []*foundLoss) {
 
 // UnwrittenLoss returns the next loss record that is due, or nil. It includes all that was lost of its volume before, and
 // stays due until it is applied.
-func (t *factTable) UnwrittenLoss() *format.System {
+func (t *Table) UnwrittenLoss() *format.System {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	if len(t.pending) == 0 {
@@ -63,7 +63,7 @@ func (t *factTable) UnwrittenLoss() *format.System {
 }
 
 // HasLossRecord reports whether the loss of a volume is durable.
-func (t *factTable) HasLossRecord(volume ais.VolumeID) bool {
+func (t *Table) HasLossRecord(volume ais.VolumeID) bool {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	return t.losses[volume] != nil
@@ -71,7 +71,7 @@ func (t *factTable) HasLossRecord(volume ais.VolumeID) bool {
 
 // LossesAfter adds to slots those of the losses after an LSN that were known when the store had opened. It returns the LSN
 // of the last loss, or after if that is higher.
-func (t *factTable) LossesAfter(after ais.LSN, slots *ais.SlotSet) ais.LSN {
+func (t *Table) LossesAfter(after ais.LSN, slots *ais.SlotSet) ais.LSN {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	last := after
@@ -85,7 +85,7 @@ func (t *factTable) LossesAfter(after ais.LSN, slots *ais.SlotSet) ais.LSN {
 }
 
 // Since returns the map version from which on nothing that came of a slot was lost or given up.
-func (t *factTable) Since(slot ais.Slot) ais.MapVersion {
+func (t *Table) Since(slot ais.Slot) ais.MapVersion {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	v := t.made
