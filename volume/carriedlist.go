@@ -186,7 +186,7 @@ func mayCarry(r *format.Record, m *format.Meta, writes []writeOf) bool {
 // afterTear reports whether a record lies behind a write that the last crash has torn. It was then in the last group, whose
 // sync never ended. A rebuild also meets older tears, but the records that were kept behind those have been served since.
 func (t *tail) afterTear(x *found) bool {
-	return t.lastEpoch && slices.ContainsFunc(t.gaps, func(g gap) bool { return !g.damage && g.to <= x.at.From })
+	return t.lastEpoch && slices.ContainsFunc(t.gaps, func(g gap) bool { return !g.Damage && g.To <= x.at.From })
 }
 
 // lastSmallEpoch returns the last boot epoch in which the small lane has begun a volume.

@@ -1,8 +1,8 @@
 package volume
 
 import (
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/volume/internal/evidence"
 )
 
 // Ends says how far the volumes of a store were durable at one moment. A volume that has lost its last records looks like
@@ -49,7 +49,7 @@ func (t *volumeTable) ends(clock *Clock) Ends {
 // untornTo is where the first gap of a scan begins, or the end of the scan.
 func untornTo(gaps []gap, end int64) int64 {
 	if len(gaps) > 0 {
-		return gaps[0].from
+		return gaps[0].From
 	}
 	return end
 }
@@ -65,52 +65,58 @@ func (s *Store) learnUntorn(f *file, untorn int64) error {
 	})
 }
 
-// keepsItsEnd reports whether a volume has no footer, no known damage, and no reason to become shorter.
-func (r *volRow) keepsItsEnd() bool {
-	return (r.State == StateOpen || r.State == StateClosed) && r.Limit == 0
+// evidence returns what a row says about its volume's existence and end.
+func (v *volRow) evidence() *evidence.Row {
+	return &evidence.Row{
+		Unlinking:   v.State == StateUnlinking,
+		Records:     v.Count,
+		IndexedTo:   coveredTo(v),
+		KeepsItsEnd: (v.State == StateOpen || v.State == StateClosed) && v.Limit == 0,
+		Untorn:      v.Untorn,
+	}
+}
+
+// of returns what the ends say about one volume.
+func (e Ends) of(id ais.VolumeID) evidence.Tick {
+	end, unsealed := e.Unsealed[id]
+	return evidence.Tick{Unsealed: unsealed, Bytes: end.Bytes, Untorn: end.Open, SealedTo: e.SealedTo, LSN: e.LSN}
 }
 
 // FallsShort reports whether the store was opened with less than it had before, apart from the damage that it knows.
 func (s *Store) FallsShort(before Ends) bool {
 	for _, f := range s.volumes.active() {
-		row, _ := f.known()
-		if row.keepsItsEnd() && f.size > 0 && f.fallsShort(&row, before) {
+		if f.fallsShort(before) {
 			return true
 		}
 	}
-	for id, end := range before.Unsealed {
-		if end.Bytes > headerEnd && s.vanishedWithItsList(id, before.LSN) {
+	for id := range before.Unsealed {
+		if s.vanished(id, before) {
 			return true
 		}
 	}
 	return false
 }
 
-// vanishedWithItsList reports whether a volume is gone that existed at an LSN, and that no list names. The first list to
-// name a small volume lies in it.
-func (s *Store) vanishedWithItsList(id ais.VolumeID, existed ais.LSN) bool {
+// vanished is FallsShort for a volume that the store may not know.
+func (s *Store) vanished(id ais.VolumeID, before Ends) bool {
 	if s.file(id) != nil || s.enter() != nil {
 		return false
 	}
 	defer s.leave()
-	removed, err := s.isKey(s.db, noticeKey(id))
-	list := s.facts.List()
-	if existed != 0 && list.LSN > existed { // a later list has replaced the notice of its removal
+	gone, err := s.isKey(s.db, noticeKey(id)) // before the list, which may replace the notice
+	if err != nil {
 		return false
 	}
-	listed := list.Volumes
-	return err == nil && !removed && (len(listed) == 0 || listed[len(listed)-1] < id)
+	return evidence.Weigh(evidence.Volume{ID: id, List: s.facts.List(), Gone: gone, Tick: before.of(id)}).FallsShort
 }
 
-// fallsShort is FallsShort for a volume of a past life.
-func (f *file) fallsShort(row *volRow, before Ends) bool {
-	if end, listed := before.Unsealed[f.id]; listed {
-		tornWithin := end.Open && row.Untorn > 0 && row.Untorn < end.Bytes
-		return f.size < end.Bytes || tornWithin
+// fallsShort is FallsShort for a volume that the store knows.
+func (f *file) fallsShort(before Ends) bool {
+	row, _ := f.known()
+	known := evidence.Volume{ID: f.id, File: &evidence.File{Size: f.size}, Row: row.evidence(), Tick: before.of(f.id)}
+	if evidence.Weigh(known).NeedsFooter {
+		sealed, err := f.hasFooter()
+		known.File.NoFooter = err == nil && !sealed
 	}
-	if f.id > before.SealedTo {
-		return false
-	}
-	sealed, err := f.hasFooter() // the index may be older than the footer
-	return err == nil && !sealed
+	return evidence.Weigh(known).FallsShort
 }

@@ -72,17 +72,6 @@ func joinSpans(all []span, near int64) (joined []span) {
 	return joined
 }
 
-// knows reports whether the index, as the store was opened with it, tells of every record that lay in a damaged range.
-func (f *file) knows(d damage) bool {
-	switch {
-	case f.missing.Load():
-		return f.toldTo > 0
-	case f.unreadable.Load():
-		return f.toldTo > 0 && f.toldTo >= f.size
-	}
-	return d.from < f.toldTo
-}
-
 // limitCut writes down how long the volumes were whose files were found too short: an index that is made anew would take what
 // is left of such a file for all that there ever was.
 func (s *Store) limitCut() error {

@@ -223,8 +223,8 @@ func (v *inspector) read(ctx context.Context) error {
 	v.bad = append(v.bad, w.bad...) // a record verifies in spite of a bad sector if that held zeros
 	for _, g := range gaps {
 		// Of other gaps nobody was told that anything lies there, unless the index points into them.
-		if g.damage || v.found.Records < v.row.Count {
-			v.bad = append(v.bad, span{g.from, g.to})
+		if g.Damage || v.found.Records < v.row.Count {
+			v.bad = append(v.bad, span{g.From, g.To})
 		}
 	}
 	return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/evidence"
 )
 
 const (
@@ -98,7 +99,8 @@ func (f *file) endCheck(placeID ais.VolumeID, size int64, headerErr error) {
 			f.unreadable.Store(true)
 			found = append(found, badHeader(f.id, headerErr))
 		}
-		if size < f.size {
+		verdict := evidence.Weigh(evidence.Volume{ID: f.id, File: &evidence.File{Size: size}, Row: &evidence.Row{IndexedTo: f.size}})
+		if verdict.CutFrom > 0 {
 			f.cut.Store(true)
 			s.hurt(f, span{size, f.size})
 			found = append(found, cutShort(f.id, size, f.size))

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/volume/internal/evidence"
 )
 
 // RevivedName is an empty file in Options.Dir. It says that the store may point into coded sets which were freed. A rebuild
@@ -144,7 +145,8 @@ func removeDir(on disk.FS, dir string) error {
 
 // noteMissing compares the volumes with the newest list of them that any volume holds.
 func (s *Store) noteMissing() error {
-	for _, id := range s.facts.List().Volumes {
+	list := s.facts.List()
+	for _, id := range list.Volumes {
 		if s.file(id) != nil {
 			continue
 		}
@@ -152,7 +154,7 @@ func (s *Store) noteMissing() error {
 		if err != nil {
 			return err
 		}
-		if removed {
+		if evidence.Weigh(evidence.Volume{ID: id, List: list, Gone: removed}).Fate != evidence.Missing {
 			continue
 		}
 		f := newFile(&s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, 0)

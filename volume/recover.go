@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/evidence"
 	"github.com/ais/ais/volume/internal/facts"
 )
 
@@ -116,17 +117,14 @@ func (s *Store) recoverIndexed(ctx context.Context) error {
 // volume is no reason for that: the index alone knows what was in it.
 func (s *Store) checkMissing() error {
 	for _, f := range s.fileList() {
-		if !f.missing.Load() || f.row.Count == 0 {
+		if !f.missing.Load() {
 			continue
 		}
-		_, ok, done, err := get(s.db, noticeKey(f.id))
+		gone, err := s.isKey(s.db, noticeKey(f.id))
 		if err != nil {
-			return s.indexError(err)
+			return err
 		}
-		if ok {
-			if err := done(); err != nil {
-				return s.indexError(err)
-			}
+		if evidence.Weigh(evidence.Volume{ID: f.id, Row: f.row.evidence(), Gone: gone}).Fate == evidence.IndexOutdated {
 			return s.indexError(fmt.Errorf("it refers to volume %s, which was deliberately removed", f.id))
 		}
 	}
@@ -222,7 +220,7 @@ func (s *Store) forVolumes(fn func(ais.VolumeID, volRow) error) error {
 func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	f := s.files[id]
 	if f == nil {
-		if row.State == StateUnlinking {
+		if evidence.Weigh(evidence.Volume{ID: id, Row: row.evidence()}).Fate == evidence.Absent {
 			return nil // endRecovery drops the row
 		}
 		// The index was flushed before any file was removed on purpose, so this one is lost. The index is
@@ -253,17 +251,18 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	f.mu.indexedTo = row.IndexedTo
 	// The row's end may count what was given up before it was synced, and is gone.
 	f.row.End = coveredTo(&row)
-	if end := f.row.End; f.size < end {
+	verdict := evidence.Weigh(evidence.Volume{ID: id, File: &evidence.File{Size: f.size}, Row: row.evidence()})
+	if verdict.CutFrom > 0 {
 		f.row.State = StateQuarantined
 		f.cut.Store(true)
-		s.event(cutShort(id, f.size, end))
+		s.event(cutShort(id, f.size, verdict.CutFrom))
 	}
 	return nil
 }
 
 // cover takes over what the row of a volume that was closed says of it.
 func (f *file) cover(row *volRow) {
-	// Nothing is appended to a volume with known damage. For one without a header, knows compares with the file's size.
+	// Nothing is appended to a volume with known damage. For one without a header, evidence.Weigh compares with the file's size.
 	if row.State != StateOpen || len(row.Bad) > 0 || f.unreadable.Load() {
 		f.toldTo = row.IndexedTo
 	}
@@ -465,12 +464,12 @@ func (s *Store) surveyTail(t *tail) (systems []found, err error) {
 // judgeGaps reports what a scan found between records.
 func (s *Store) judgeGaps(f *file, gaps []gap) {
 	for _, g := range gaps {
-		e := Event{Kind: EventTornTail, Volume: f.id, Offset: g.from, Bytes: g.to - g.from}
-		if g.damage {
+		e := Event{Kind: EventTornTail, Volume: f.id, Offset: g.From, Bytes: g.To - g.From}
+		if g.Damage {
 			e.Kind = EventDamage
 			e.Err = errors.New("previously synced data is no longer a valid record")
 			f.row.State = StateQuarantined
-			s.hurt(f, span{g.from, g.to}) // its records cast no shadows, even if vacuum can read them
+			s.hurt(f, span{g.From, g.To}) // its records cast no shadows, even if vacuum can read them
 		}
 		s.event(e)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/evidence"
 )
 
 // replayer applies scanned records in batches.
@@ -47,12 +48,13 @@ func (r *replayer) systems(l []found) error {
 	for i := range r.tails {
 		t := &r.tails[i]
 		if limit, ok := limits[t.f.id]; ok {
-			if limit > t.f.size {
+			verdict := t.weighLimit(limit)
+			if verdict.CutFrom > 0 {
 				s := r.s
 				s.event(Event{Kind: EventDamage, Volume: t.f.id, Offset: t.f.size, Bytes: limit - t.f.size,
 					Err: fmt.Errorf("the file ends at %d, but had records up to %d", t.f.size, limit)})
 			}
-			r.s.judgeGaps(t.f, t.tornBefore(limit))
+			r.s.judgeGaps(t.f, slices.DeleteFunc(verdict.Gaps, func(g gap) bool { return !g.Damage }))
 			t.to = min(t.to, limit)
 			t.f.row.Limit = limit
 			t.f.cutAt(limit)
@@ -85,14 +87,15 @@ func (r *replayer) systems(l []found) error {
 	return nil
 }
 
-// tornBefore returns as damage the gaps that looked like torn writes, but begin before a limit. All bytes there were durable.
-func (t *tail) tornBefore(limit int64) (damaged []gap) {
+// weighLimit compares a limit with the size of the file, and with the gaps that have looked like torn writes so far.
+func (t *tail) weighLimit(limit int64) evidence.Verdict {
+	seen := evidence.File{Size: t.f.size}
 	for _, g := range t.gaps {
-		if !g.damage && g.from < limit {
-			damaged = append(damaged, gap{from: g.from, to: min(g.to, limit), damage: true})
+		if !g.Damage {
+			seen.Gaps = append(seen.Gaps, evidence.Gap{From: g.From, To: g.To})
 		}
 	}
-	return damaged
+	return evidence.Weigh(evidence.Volume{ID: t.f.id, File: &seen, Limit: limit})
 }
 
 // cutAt forgets what lies behind a limit.
@@ -135,9 +138,9 @@ func (r *replayer) run(ctx context.Context, of func(format.Type) bool) error {
 // them. The next attempt to open the store either reads them or reports them.
 func (t *tail) checkGaps(gaps []gap) error {
 	for _, g := range gaps {
-		surveyed := slices.ContainsFunc(t.gaps, func(known gap) bool { return known.from <= g.from && g.to <= known.to })
-		if g.damage && !surveyed {
-			return ais.Errorf(ais.Unavailable, "volume %s: %d bytes at %d became unreadable during recovery", t.f.id, g.to-g.from, g.from)
+		surveyed := slices.ContainsFunc(t.gaps, func(known gap) bool { return known.From <= g.From && g.To <= known.To })
+		if g.Damage && !surveyed {
+			return ais.Errorf(ais.Unavailable, "volume %s: %d bytes at %d became unreadable during recovery", t.f.id, g.To-g.From, g.From)
 		}
 	}
 	return nil

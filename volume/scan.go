@@ -3,10 +3,12 @@ package volume
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/evidence"
 )
 
 // found is one valid record of a scan. Key, metadata and payload alias the scanner's buffer: they are
@@ -22,10 +24,7 @@ type found struct {
 }
 
 // gap is a range in which no valid record lies.
-type gap struct {
-	from, to int64
-	damage   bool // a later record says that bytes in it were durable
-}
+type gap = evidence.JudgedGap
 
 // scan walks the records of a volume from an offset to the end of what counts, and calls fn for each
 // valid one. Where no valid record lies it looks ahead on the alignment, and keeps what comes behind:
@@ -45,49 +44,46 @@ func (f *file) scan(from, to int64, payloads bool, fn func(*found) error) (gaps 
 // scan is file.scan of what a window is on.
 func (w *window) scan(from int64, payloads bool, fn func(*found) error) (gaps []gap, err error) {
 	f, to := w.f, w.to
-	var open *gap
+	seen := evidence.File{Size: to}
+	var open *evidence.Gap
 	for off := from; off < to; {
 		rec, payload, err := w.record(off, payloads)
 		if errors.Is(err, format.ErrUnknown) {
-			return gaps, fmt.Errorf("volume %s: record at %d: %w", f.id, off, err)
+			return nil, fmt.Errorf("volume %s: record at %d: %w", f.id, off, err)
 		}
 		if err != nil && !errors.Is(err, errNoRecord) {
-			return gaps, err
+			return nil, err
 		}
 		if err != nil {
 			if open == nil {
-				gaps = append(gaps, gap{from: off, to: to})
-				open = &gaps[len(gaps)-1]
+				seen.Gaps = append(seen.Gaps, evidence.Gap{From: off, To: to})
+				open = &seen.Gaps[len(seen.Gaps)-1]
 			}
 			next, err := w.candidate(off + format.Align)
 			if err != nil {
-				return gaps, err
+				return nil, err
 			}
 			off = next
 			continue
 		}
 		torn := open != nil
 		if torn {
-			open.to = off
+			open.To = off
 			open = nil
 		}
-		for i := range gaps {
-			if int64(rec.DurableTo) > gaps[i].from {
-				gaps[i].damage = true
-			}
+		for i := range seen.Gaps {
+			seen.Gaps[i].DurableTo = max(seen.Gaps[i].DurableTo, int64(rec.DurableTo))
 		}
 		at := span{off, off + footprint(rec.Type, f.class, rec.Size())}
 		if err := fn(&found{rec: rec, at: at, payload: payload, torn: torn}); err != nil {
-			return gaps, err
+			return nil, err
 		}
 		off = at.To
 	}
-	for i := range gaps {
-		for _, b := range w.bad {
-			gaps[i].damage = gaps[i].damage || b.From < gaps[i].to && gaps[i].from < b.To
-		}
+	for i, g := range seen.Gaps {
+		seen.Gaps[i].Unreadable = slices.ContainsFunc(w.bad, func(b span) bool { return b.From < g.To && g.From < b.To })
 	}
-	return gaps, nil
+	return evidence.Weigh(evidence.Volume{ID: f.id, File: &seen}).Gaps, nil
 }
 
 // errNoRecord: nothing valid lies at an offset.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io/fs"
-	"maps"
 	"path"
 	"strings"
 
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/volume/internal/evidence"
 )
 
 // unrecordedName is the file that carries damage from the recovery that finds it to the record of its loss, which a store
@@ -71,9 +71,9 @@ func parseUnrecorded(text []byte) (found []damage, ok bool) {
 func (s *Store) keepUnrecorded() error {
 	s.damageMu.Lock()
 	defer s.damageMu.Unlock()
-	all := maps.Clone(s.unrecorded)
+	all := map[damage]bool{}
 	for d := range s.damaged {
-		if !s.accountedFor(d) {
+		if s.hidesKeys(d) {
 			all[d] = true
 		}
 	}
@@ -87,14 +87,17 @@ func (s *Store) keepUnrecorded() error {
 	return nil
 }
 
-// accountedFor reports whether the index tells what lay in a damaged range. Every opening finds a bad header again: what
-// the index lacks of such a volume is in its loss record, if it has one.
-func (s *Store) accountedFor(d damage) bool {
-	f := s.file(d.volume)
-	if f == nil {
-		return false
+// hidesKeys reports whether a damaged range needs a loss record. The caller holds damageMu.
+func (s *Store) hidesKeys(d damage) bool {
+	known := evidence.Volume{ID: d.volume}
+	known.Damage = &evidence.Damage{From: d.from, Unrecorded: s.unrecorded[d], LossRecord: s.facts.HasLossRecord(d.volume)}
+	if f := s.file(d.volume); f != nil {
+		known.Row = &evidence.Row{ToldTo: f.toldTo}
+		if !f.missing.Load() {
+			known.File = &evidence.File{Size: f.size, HeaderDamaged: f.unreadable.Load()}
+		}
 	}
-	return f.knows(d) || f.unreadable.Load() && s.facts.HasLossRecord(d.volume)
+	return evidence.Weigh(known).HidesKeys
 }
 
 // dropUnrecorded removes the file, once all losses have their records.

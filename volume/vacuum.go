@@ -232,8 +232,8 @@ func (v *vacuumRun) walk(ctx context.Context) error {
 		return err
 	}
 	for _, g := range gaps {
-		if g.damage {
-			s.event(Event{Kind: EventDamage, Volume: f.id, Offset: g.from, Bytes: g.to - g.from, Err: errors.New("found by vacuum")})
+		if g.Damage {
+			s.event(Event{Kind: EventDamage, Volume: f.id, Offset: g.From, Bytes: g.To - g.From, Err: errors.New("found by vacuum")})
 		}
 	}
 	if left, _ := f.known(); left.Count == 0 {

@@ -33,6 +33,7 @@ var Floors = []Package{
 	{Path: "disk", Floor: 1, Says: "Files as the engine needs them: a real disk, one in memory that can crash."},
 	{Path: "volume/format", Floor: 1, Says: "The bytes of volumes on disk."},
 	{Path: "volume/internal/facts", Floor: 1, Siblings: []string{"volume/format"}, Says: "What the system records of a store say."},
+	{Path: "volume/internal/evidence", Floor: 1, Siblings: []string{"volume/format", "volume/internal/facts"}, Says: "Decides whether a volume has lost anything."},
 	{Path: "checksum", Floor: 1, Says: "The digests that S3 clients send, computed while bytes stream by."},
 	{Path: "cmap", Floor: 1, Says: "The cluster map as an immutable value."},
 	{Path: "internal/redundancy/safety", Floor: 1, Siblings: []string{"cmap"}, Says: "Accompanies the steps that cannot be undone."},
