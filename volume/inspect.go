@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"slices"
 
@@ -273,21 +272,6 @@ func (v *inspector) vanished() error {
 	}
 	f.missing.Store(true)
 	return s.setState(f, StateMissing)
-}
-
-// readPast reads past the page cache, where the filesystem has that.
-func (f *file) readPast(h disk.File, p []byte, off int64) error {
-	n, err := disk.ReadUnaligned(disk.As(h, disktime.Upkeep), p, off)
-	if f.hasBadSector(err) {
-		n, err = f.readAgain(disktime.Upkeep, p, off)
-	}
-	switch {
-	case n == len(p):
-		return nil
-	case err == nil || err == io.EOF:
-		return ais.Errorf(ais.Unavailable, "the file shrank while it was being read")
-	}
-	return err
 }
 
 // record holds the index to one record.

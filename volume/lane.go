@@ -83,8 +83,6 @@ type smallLane struct {
 	linger   time.Duration // how long the next group waits for each further record
 }
 
-var zeros [largeAlign]byte
-
 // runSmallLane is the goroutine of the small lane, or of a fill lane. When ctx ends it refuses what still
 // waits.
 func (s *Store) runSmallLane(ctx context.Context, l *smallLane) {
@@ -302,87 +300,6 @@ var errNoRoom = errors.New("no space left on the disk")
 // IsUnwritten reports whether an error of Pending.Write means that the disk was full before any byte was written.
 func IsUnwritten(err error) bool { return errors.Is(err, errNoRoom) }
 
-// room reports whether a volume takes need bytes more: it is full at size, or when it has passed sealAt
-// bytes. The first record always has room.
-func (f *file) room(need, size, sealAt int64) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.mu.poisoned != nil || f.bad.Load() != nil || f.ending.Load() {
-		return false
-	}
-	return f.mu.written == format.HeaderSize || f.mu.written+need <= size && f.mu.written < sealAt
-}
-
-func (f *file) endOfAppends() int64 {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.mu.written
-}
-
-// appendOps writes the records of ops, and their companions, one behind the other. The caller is the
-// only writer of the volume.
-func (f *file) appendOps(ops []*op, iov *[][]byte, size int64) error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.mu.writing == nil || f.mu.poisoned != nil {
-		return fmt.Errorf("volume %s accepts no more writes", f.id)
-	}
-	v := (*iov)[:0]
-	start := f.mu.written
-	off, urgent := start, false
-	for _, o := range ops {
-		urgent = urgent || !o.adds
-		for x := o; x != nil; x = x.also {
-			n := footprint(x.rec.Type, f.class, x.rec.Size())
-			x.file, x.at = f, span{off, off + n}
-			format.Place(x.head, f.placeID, off, uint64(f.mu.durable))
-			v = append(v, x.head)
-			used := int64(len(x.head))
-			if len(x.payload) > 0 {
-				v = append(v, x.toWrite())
-				used += int64(len(x.payload))
-			}
-			if len(x.table) > 0 {
-				v = append(v, x.table)
-				used += int64(len(x.table))
-			}
-			if pad := n - used; pad > 0 {
-				v = append(v, zeros[:pad])
-			}
-			off += n
-		}
-	}
-	*iov = v
-	var relieve func(int64) bool
-	if urgent {
-		relieve = f.space.Yield
-	} else if f.class == format.ClassSmall {
-		relieve = f.space.Lend
-	}
-	if err := f.reserve(off, size, relieve); err != nil {
-		return errors.Join(errNoRoom, err)
-	}
-	if err := writeOverlapped(f.mu.writing, v, start); err != nil {
-		return fmt.Errorf("volume %s: append %d bytes at %d: %w", f.id, off-start, start, err)
-	}
-	for i := range v {
-		v[i] = nil
-	}
-	for _, o := range ops {
-		for x := o; x != nil; x = x.also {
-			f.track(x.at)
-			f.note(&x.rec, x.at)
-		}
-	}
-	return nil
-}
-
-// note remembers a record for the footer; the caller holds mu.
-func (f *file) note(r *format.Record, at span) {
-	f.mu.footer = append(f.mu.footer, format.FooterEntry{Slot: r.Slot, Type: r.Type, Flags: uint8(r.Flags),
-		Offset64: uint32(at.From / format.Align), Size64: uint32(r.Size() / format.Align)})
-}
-
 // createFile makes a volume: its header and its directory entry are durable when it returns.
 func (s *Store) createFile(class format.Class, direct bool) (*file, error) {
 	flags := disk.Create
@@ -571,12 +488,6 @@ func (s *Store) submit(o *op) error {
 
 // writeSystem writes a system record through the small lane; it is synced and indexed on return.
 func (s *Store) writeSystem(y *format.System) error { return s.submit(s.systemOp(y)) }
-
-func (f *file) isPoisoned() bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.mu.poisoned != nil
-}
 
 // poisonedElsewhere is poisoned for volumes that the small lane does not write: their limit goes
 // through it.

@@ -2,15 +2,12 @@ package volume
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
@@ -71,22 +68,6 @@ func (f *file) check(class disktime.Class) error {
 func (s *Store) mayBeLost(p place) bool {
 	f := s.file(p.Volume)
 	return f != nil && f.check(disktime.Client) != nil || s.lost(p)
-}
-
-// readStart returns what the file has of its header, and its size. It displaces no handle of a reader.
-func (f *file) readStart(class disktime.Class) (header []byte, size int64, err error) {
-	h, err := f.handles.fs.OpenFile(f.path, disk.ReadOnly)
-	if err != nil {
-		return nil, 0, err
-	}
-	defer func() { _ = h.Close() }() // it was only read
-	header = make([]byte, format.HeaderSize)
-	n, err := f.readAt(h, class, header, 0)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, 0, err
-	}
-	size, err = h.Size()
-	return header[:n], size, err
 }
 
 // endCheck notes a result. Of concurrent checks the first counts.

@@ -403,18 +403,6 @@ func (s *Store) replay(ctx context.Context) error {
 	return s.indexError(b.commit())
 }
 
-// wholeTo notes that nothing to be indexed is left before an offset: what lies there and is no record
-// is dead bytes, and not looked at again.
-func (f *file) wholeTo(off int64) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.advance()
-	if len(f.mu.outstanding) == 0 {
-		f.mu.indexedTo = max(f.mu.indexedTo, off)
-		f.row.End = max(f.row.End, off)
-	}
-}
-
 // surveyTail walks a tail once and makes it durable. It judges the gaps, gives the system records, and notes every
 // record as outstanding, so that each batch of the replay says exactly what it covers.
 func (s *Store) surveyTail(t *tail) (systems []found, err error) {

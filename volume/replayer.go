@@ -98,18 +98,6 @@ func (t *tail) weighLimit(limit int64) evidence.Verdict {
 	return evidence.Weigh(evidence.Volume{ID: t.f.id, File: &seen, Limit: limit})
 }
 
-// cutAt forgets what lies behind a limit.
-func (f *file) cutAt(limit int64) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	n := 0
-	for n < len(f.mu.outstanding) && f.mu.outstanding[n].To <= limit {
-		n++
-	}
-	f.mu.outstanding = f.mu.outstanding[:n]
-	f.row.End = min(f.row.End, max(limit, format.HeaderSize))
-}
-
 // run applies the records of the types that `of` accepts, in all tails.
 func (r *replayer) run(ctx context.Context, of func(format.Type) bool) error {
 	for i := range r.tails {
@@ -144,26 +132,6 @@ func (t *tail) checkGaps(gaps []gap) error {
 		}
 	}
 	return nil
-}
-
-// covered reports whether a scanned record is indexed already.
-func (f *file) covered(at span) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for lo, hi := 0, len(f.mu.outstanding); ; {
-		if lo >= hi {
-			return true // before the first outstanding one
-		}
-		m := (lo + hi) / 2
-		switch t := &f.mu.outstanding[m]; {
-		case t.From == at.From:
-			return t.done
-		case t.From < at.From:
-			lo = m + 1
-		default:
-			hi = m
-		}
-	}
 }
 
 // apply applies one record, unless its slot was given up after it came.

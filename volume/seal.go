@@ -96,19 +96,6 @@ func (s *Store) keep(last *time.Time) error {
 	return nil
 }
 
-// abandonedTail reports whether nothing is left to do in a full volume but to sync what was given up
-// before anybody asked for its sync.
-func (f *file) abandonedTail() bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for i := range f.mu.outstanding {
-		if !f.mu.outstanding[i].done {
-			return false
-		}
-	}
-	return len(f.mu.outstanding) > 0
-}
-
 // indexTail syncs such a volume, so that all of it is indexed.
 func (s *Store) indexTail(f *file) error {
 	if err := f.syncTo(f.endOfAppends()); err != nil {

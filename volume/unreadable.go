@@ -3,7 +3,9 @@ package volume
 import (
 	"errors"
 	"fmt"
+	"io"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
@@ -50,4 +52,35 @@ func (f *file) readAgain(class disktime.Class, p []byte, off int64) (int, error)
 		f.uncached.Store(true)
 	}
 	return n, err
+}
+
+// readStart returns what the file has of its header, and its size. It displaces no handle of a reader.
+func (f *file) readStart(class disktime.Class) (header []byte, size int64, err error) {
+	h, err := f.handles.fs.OpenFile(f.path, disk.ReadOnly)
+	if err != nil {
+		return nil, 0, err
+	}
+	defer func() { _ = h.Close() }() // it was only read
+	header = make([]byte, format.HeaderSize)
+	n, err := f.readAt(h, class, header, 0)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, 0, err
+	}
+	size, err = h.Size()
+	return header[:n], size, err
+}
+
+// readPast reads past the page cache, where the filesystem has that.
+func (f *file) readPast(h disk.File, p []byte, off int64) error {
+	n, err := disk.ReadUnaligned(disk.As(h, disktime.Upkeep), p, off)
+	if f.hasBadSector(err) {
+		n, err = f.readAgain(disktime.Upkeep, p, off)
+	}
+	switch {
+	case n == len(p):
+		return nil
+	case err == nil || err == io.EOF:
+		return ais.Errorf(ais.Unavailable, "the file shrank while it was being read")
+	}
+	return err
 }

@@ -28,18 +28,6 @@ const (
 // errGap means that bytes at the end of a volume are no records. The index may point into them.
 var errGap = errors.New("the end of the volume has a gap")
 
-// acquireAt is acquire for a reader of the record at an offset.
-func (f *file) acquireAt(off int64) bool {
-	if !f.acquire() {
-		return false
-	}
-	if end := f.shortTo.Load(); end > 0 && off >= end {
-		f.release()
-		return false
-	}
-	return true
-}
-
 // shorten empties the end of the volume until the rest is small enough to be copied as a whole, or cannot be shortened.
 func (v *vacuumRun) shorten(ctx context.Context) error {
 	s, f := v.s, v.f

@@ -28,8 +28,6 @@ func placeOfEntry(f *file, e format.FooterEntry) place {
 	return place{Volume: f.id, Off: offsetOfEntry(e), Size: int64(e.Size64) * format.Align}
 }
 
-func offsetOfEntry(e format.FooterEntry) int64 { return int64(e.Offset64) * format.Align }
-
 // entriesIn lists the first records in a part of a volume, in order, and returns where the others begin. reachBytes
 // bounds the part that it takes from a table. A scan has its own bound, because it must not stop inside a record.
 func (f *file) entriesIn(class disktime.Class, part span, reachBytes int64) (entries []format.FooterEntry, next int64) {
@@ -46,18 +44,6 @@ func (f *file) entriesIn(class disktime.Class, part span, reachBytes int64) (ent
 		return cutTable(table, near)
 	}
 	return f.scanEntries(class, part)
-}
-
-// cutTable is entriesIn for a table in order of offset.
-func cutTable(table []format.FooterEntry, part span) (entries []format.FooterEntry, next int64) {
-	compare := func(e format.FooterEntry, off int64) int { return cmp.Compare(offsetOfEntry(e), off) }
-	first, _ := slices.BinarySearchFunc(table, part.From, compare)
-	end, _ := slices.BinarySearchFunc(table, part.To, compare)
-	entries = table[first:end]
-	if len(entries) > entriesMax {
-		return entries[:entriesMax], offsetOfEntry(entries[entriesMax])
-	}
-	return entries, part.To
 }
 
 // sealedTable returns the footer's entries in order of offset, or nil if there is no readable footer.
