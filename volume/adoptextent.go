@@ -150,7 +150,7 @@ func (s *Store) appendAdopted(ctx context.Context, a *adoptedWrite, rec *format.
 	defer s.buffers.give(buf)
 	s.fillLarge.mu.Lock()
 	if s.fillLarge.current != nil {
-		s.fillLarge.current.writeAs(disktime.Of(ctx))
+		s.fillLarge.current.data.WriteAs(disktime.Of(ctx))
 	}
 	f, at, err := s.appendExtent(&s.fillLarge, buf, &r)
 	s.fillLarge.mu.Unlock()
@@ -185,7 +185,7 @@ func (s *Store) settleAdopted(a *adoptedWrite) error {
 		return err
 	}
 	for _, o := range a.ops {
-		if err := o.file.syncTo(o.at.To); err != nil {
+		if err := o.file.data.SyncTo(o.at.To); err != nil {
 			err = s.poisonedElsewhere(o.file, err)
 			if e := s.forget(a); e != nil {
 				return e

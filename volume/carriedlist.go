@@ -227,7 +227,7 @@ func (s *Store) erase(f *file, off int64) error {
 	if err != nil {
 		return fmt.Errorf("volume %s: open: %w", f.id, err)
 	}
-	_, err = w.WriteAt(zeros[:format.Align], off)
+	_, err = w.WriteAt(make([]byte, format.Align), off)
 	if err == nil {
 		err = w.Sync()
 	}

@@ -3,6 +3,7 @@ package volume
 import (
 	"bytes"
 	"context"
+	"errors"
 	"maps"
 	"math/rand/v2"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/stripe"
+	"github.com/ais/ais/volume/format"
 )
 
 // carrier is a store that carries lists. Its key "a" has a replicated version.
@@ -254,9 +256,13 @@ func TestRebuildKeepsARecordBehindAnOldTear(t *testing.T) {
 // commitBehindATear leaves a gap where the first record of the COMMIT's group would be.
 func (c *carrier) commitBehindATear(g *Staged) {
 	f := c.s.small.current
-	f.mu.Lock()
-	f.mu.written += 1024
-	f.mu.Unlock()
+	torn := c.s.systemOp(&format.System{Kind: format.SystemSettled})
+	c.must(f.appendOps([]*op{torn}, new(recordGroup), c.s.volumeSize()))
+	f.data.Indexed(torn.at) // so that the index does not wait for it
+	w, err := c.s.opt.FS.OpenFile(f.path, disk.ReadWrite)
+	c.must(err)
+	_, err = w.WriteAt(make([]byte, torn.at.To-torn.at.From), torn.at.From)
+	c.must(errors.Join(err, w.Close()))
 	c.must(c.commitAsHome(g))
 }
 

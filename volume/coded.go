@@ -69,9 +69,7 @@ func (shardFile) Close() error               { return nil }
 
 // codedFile returns a file that reads a data shard. It has no state, and pins nothing: see acquire.
 func (s *Store) codedFile(id ais.VolumeID) *file {
-	f := newFile(&s.handles, "", id, id, format.ClassShard)
-	f.reading.Store(newHandle(shardFile{shards: s.opt.Shards, id: id}))
-	return f
+	return newShardFile(s.handles, s.opt.Shards, id)
 }
 
 // taken is a record of a data shard that is held here from now on.

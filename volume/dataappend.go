@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -13,106 +14,197 @@ import (
 // other records never share a large or cold volume, so nothing but padding lies between records.
 func footprint(t format.Type, c format.Class, size int64) int64 {
 	if t == format.TypeExtent && c != format.ClassSmall {
-		return (size + largeAlign - 1) &^ (largeAlign - 1)
+		return (size + disk.Alignment - 1) &^ (disk.Alignment - 1)
 	}
 	return size
 }
 
-var zeros [largeAlign]byte
+var zeros [disk.Alignment]byte
 
-// room reports whether a volume takes need bytes more: it is full at size, or when it has passed sealAt
+// appendOutcome says how far an append has come.
+type appendOutcome uint8
+
+const (
+	outcomeAppended appendOutcome = iota // the records are in the file, and durable after SyncTo
+	outcomeRefused                       // the file is closed or poisoned
+	outcomeNoRoom                        // space could not be reserved; nothing was written, and the file can still be used
+	outcomeFailed                        // any part may have been written: the caller must call CutAtDurable
+)
+
+// ballastUse says what an append may do with the ballast of a full disk.
+type ballastUse uint8
+
+const (
+	keepBallast   ballastUse = iota
+	borrowBallast            // see space.Account.Lend
+	takeBallast              // see space.Account.Yield
+)
+
+// recordGroup is records that share one write. Its zero value is empty, and Reset keeps its memory.
+type recordGroup struct {
+	records []groupRecord
+	iov     [][]byte
+}
+
+type groupRecord struct {
+	head, payload, table []byte
+	entry                format.FooterEntry
+	size                 int64
+	at                   dataSpan
+}
+
+// Add adds a record. Append changes its head, and does not keep any of the slices.
+func (g *recordGroup) Add(r *format.Record, head, payload, table []byte) {
+	g.records = append(g.records, groupRecord{head: head, payload: payload, table: table, entry: footerEntry(r), size: r.Size()})
+}
+
+// Place returns where Append has placed record i.
+func (g *recordGroup) Place(i int) dataSpan { return g.records[i].at }
+
+// Reset empties the group.
+func (g *recordGroup) Reset() {
+	clear(g.records)
+	g.records = g.records[:0]
+}
+
+// directExtent is a record at the start of an aligned buffer, padded to its footprint.
+type directExtent struct {
+	Record *format.Record
+	Buffer []byte
+	At     dataSpan // set by AppendDirect
+}
+
+// Begin makes an empty file a volume: it writes and syncs the header. After an error the caller closes w.
+func (f *dataFile) Begin(w disk.File, h *format.VolumeHeader, account *space.Account) error {
+	f.placeID = h.PlaceID()
+	f.class = h.Class
+	f.space = account
+	f.mu.writing = w
+	f.prealloc.Store(format.HeaderSize)
+	head := disk.AlignedBuffer(format.HeaderSize)
+	copy(head, h.Encode())
+	if _, err := w.WriteAt(head, 0); err != nil {
+		return err
+	}
+	return w.Sync()
+}
+
+// Room reports whether a volume takes need bytes more: it is full at size, or when it has passed sealAt
 // bytes. The first record always has room.
-func (f *file) room(need, size, sealAt int64) bool {
+func (f *dataFile) Room(need, size, sealAt int64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.mu.poisoned != nil || f.bad.Load() != nil || f.ending.Load() {
+	if f.mu.poisoned != nil || f.bad.Load() != nil {
 		return false
 	}
 	return f.mu.written == format.HeaderSize || f.mu.written+need <= size && f.mu.written < sealAt
 }
 
-func (f *file) endOfAppends() int64 {
+// End returns the end of the last append.
+func (f *dataFile) End() int64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.mu.written
 }
 
-// appendOps writes the records of ops, and their companions, one behind the other. The caller is the
-// only writer of the volume.
-func (f *file) appendOps(ops []*op, iov *[][]byte, size int64) error {
+// Append writes the records of a group one behind the other, through the page cache. size is that of a full volume.
+func (f *dataFile) Append(g *recordGroup, size int64, ballast ballastUse) (appendOutcome, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.writing == nil || f.mu.poisoned != nil {
-		return fmt.Errorf("volume %s accepts no more writes", f.id)
+		return outcomeRefused, fmt.Errorf("volume %s accepts no more writes", f.id)
 	}
-	v := (*iov)[:0]
+	v := g.iov[:0]
 	start := f.mu.written
-	off, urgent := start, false
-	for _, o := range ops {
-		urgent = urgent || !o.adds
-		for x := o; x != nil; x = x.also {
-			n := footprint(x.rec.Type, f.class, x.rec.Size())
-			x.file, x.at = f, span{off, off + n}
-			format.Place(x.head, f.placeID, off, uint64(f.mu.durable))
-			v = append(v, x.head)
-			used := int64(len(x.head))
-			if len(x.payload) > 0 {
-				v = append(v, x.toWrite())
-				used += int64(len(x.payload))
-			}
-			if len(x.table) > 0 {
-				v = append(v, x.table)
-				used += int64(len(x.table))
-			}
-			if pad := n - used; pad > 0 {
-				v = append(v, zeros[:pad])
-			}
-			off += n
+	off := start
+	for i := range g.records {
+		x := &g.records[i]
+		n := footprint(x.entry.Type, f.class, x.size)
+		x.at = dataSpan{off, off + n}
+		format.Place(x.head, f.placeID, off, uint64(f.mu.durable))
+		v = append(v, x.head)
+		if len(x.payload) > 0 {
+			v = append(v, x.payload)
 		}
+		if len(x.table) > 0 {
+			v = append(v, x.table)
+		}
+		if pad := n - int64(len(x.head)+len(x.payload)+len(x.table)); pad > 0 {
+			v = append(v, zeros[:pad])
+		}
+		off += n
 	}
-	*iov = v
-	var relieve func(int64) bool
-	if urgent {
-		relieve = f.space.Yield
-	} else if f.class == format.ClassSmall {
-		relieve = f.space.Lend
-	}
-	if err := f.reserve(off, size, relieve); err != nil {
-		return errors.Join(errNoRoom, err)
+	g.iov = v
+	if err := f.reserve(off, size, ballast); err != nil {
+		return outcomeNoRoom, err
 	}
 	if err := writeOverlapped(f.mu.writing, v, start); err != nil {
-		return fmt.Errorf("volume %s: append %d bytes at %d: %w", f.id, off-start, start, err)
+		return outcomeFailed, fmt.Errorf("volume %s: append %d bytes at %d: %w", f.id, off-start, start, err)
 	}
-	for i := range v {
-		v[i] = nil
+	clear(v)
+	for i := range g.records {
+		f.track(g.records[i].entry, g.records[i].at)
 	}
-	for _, o := range ops {
-		for x := o; x != nil; x = x.also {
-			f.track(x.at)
-			f.note(&x.rec, x.at)
-		}
-	}
-	return nil
+	return outcomeAppended, nil
 }
 
-// note remembers a record for the footer; the caller holds mu.
-func (f *file) note(r *format.Record, at span) {
-	f.mu.footer = append(f.mu.footer, format.FooterEntry{Slot: r.Slot, Type: r.Type, Flags: uint8(r.Flags),
-		Offset64: uint32(at.From / format.Align), Size64: uint32(r.Size() / format.Align)})
+// AppendDirect is Append for a file that is written past the page cache. Others can sync it during the write.
+func (f *dataFile) AppendDirect(extents []directExtent, size int64, ballast ballastUse) (appendOutcome, error) {
+	var n int64
+	for _, x := range extents {
+		n += int64(len(x.Buffer))
+	}
+	f.mu.Lock()
+	if f.mu.writing == nil || f.mu.poisoned != nil {
+		f.mu.Unlock()
+		return outcomeRefused, fmt.Errorf("volume %s accepts no more writes", f.id)
+	}
+	off := f.mu.written
+	if err := f.reserve(off+n, size, ballast); err != nil {
+		f.mu.Unlock()
+		return outcomeNoRoom, err
+	}
+	w := f.mu.writing
+	vector := make([][]byte, len(extents))
+	next := off
+	for i := range extents {
+		x := &extents[i]
+		format.Place(x.Buffer[:x.Record.HeadLen()], f.placeID, next, uint64(f.mu.durable))
+		vector[i] = x.Buffer
+		x.At = dataSpan{next, next + int64(len(x.Buffer))}
+		next = x.At.To
+	}
+	f.mu.Unlock()
+	if _, err := w.WriteVec(vector, off); err != nil {
+		return outcomeFailed, fmt.Errorf("volume %s: write extent at %d: %w", f.id, off, err)
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, x := range extents {
+		f.track(footerEntry(x.Record), x.At)
+	}
+	return outcomeAppended, nil
+}
+
+// footerEntry returns the entry of a record, without its offset.
+func footerEntry(r *format.Record) format.FooterEntry {
+	return format.FooterEntry{Slot: r.Slot, Type: r.Type, Flags: uint8(r.Flags), Size64: uint32(r.Size() / format.Align)}
 }
 
 // track notes an appended record; the caller holds mu.
-func (f *file) track(s span) {
-	f.mu.outstanding = append(f.mu.outstanding, tracked{span: s})
-	f.mu.written = s.To
+func (f *dataFile) track(entry format.FooterEntry, at dataSpan) {
+	f.mu.outstanding = append(f.mu.outstanding, tracked{dataSpan: at})
+	f.mu.written = at.To
+	entry.Offset64 = uint32(at.From / format.Align)
+	f.mu.footer = append(f.mu.footer, entry)
 }
 
 // preallocStep is how far ahead of the appends space is reserved at most.
 const preallocStep = 64 << 20
 
 // reserve preallocates in steps, so that out-of-space comes here and not from a write; the caller
-// holds the lane. size is that of a full volume. relieve, unless nil, frees bytes of the ballast.
-func (f *file) reserve(end, size int64, relieve func(int64) bool) error {
+// holds mu. size is that of a full volume.
+func (f *dataFile) reserve(end, size int64, ballast ballastUse) error {
 	from := f.prealloc.Load()
 	if from >= end {
 		return nil
@@ -127,7 +219,7 @@ func (f *file) reserve(end, size int64, relieve func(int64) bool) error {
 			return nil
 		case to > end: // a smaller step may still fit
 			to = end
-		case relieve != nil && disk.IsFull(err) && relieve(need):
+		case disk.IsFull(err) && f.relieve(ballast, need):
 			need = min(2*max(need, disk.Alignment), preallocStep) // the filesystem may want more than the data
 		default:
 			return errors.Join(fmt.Errorf("volume %s: preallocate to %d: %w", f.id, end, err), f.space.Refresh())
@@ -135,18 +227,54 @@ func (f *file) reserve(end, size int64, relieve func(int64) bool) error {
 	}
 }
 
-// writeAs sets the class of the appends and syncs from now on.
-func (f *file) writeAs(class disktime.Class) {
+// relieve frees bytes of the ballast, and reports whether it could.
+func (f *dataFile) relieve(ballast ballastUse, bytes int64) bool {
+	switch ballast {
+	case borrowBallast:
+		return f.space.Lend(bytes)
+	case takeBallast:
+		return f.space.Yield(bytes)
+	}
+	return false
+}
+
+// Reserved returns the offset up to which space is reserved. It does not wait for the disk.
+func (f *dataFile) Reserved() int64 { return f.prealloc.Load() }
+
+// KeepSpace notes that the file was made from a spare of some size. Trim leaves it that space.
+func (f *dataFile) KeepSpace(size int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if !f.mu.retired { // the keeper seals without the lock
+	f.prealloc.Store(size) // a filesystem may refuse to preallocate even what the file has
+	f.mu.spare = true
+}
+
+// Trim gives back the space that is reserved behind the end. It must not run beside AppendDirect.
+func (f *dataFile) Trim() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.mu.writing == nil || f.mu.poisoned != nil || f.mu.spare || f.prealloc.Load() <= f.mu.written {
+		return nil
+	}
+	if err := f.mu.writing.Truncate(f.mu.written); err != nil {
+		return err
+	}
+	f.prealloc.Store(f.mu.written)
+	return nil
+}
+
+// WriteAs sets the class of the appends and syncs from now on.
+func (f *dataFile) WriteAs(class disktime.Class) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !f.mu.retired { // Seal writes without the lock
 		f.mu.writing = disk.As(f.mu.writing, class)
 	}
 }
 
-// writeBack starts writing what was appended to the disk, so that the sync behind it has little left to
+// WriteBack starts writing what was appended to the disk, so that the sync behind it has little left to
 // wait for, and others' syncs are not held up. It is advice: errors show at the sync.
-func (f *file) writeBack(from, to int64) {
+func (f *dataFile) WriteBack(from, to int64) {
 	f.mu.Lock()
 	w := f.mu.writing
 	f.mu.Unlock()

@@ -7,12 +7,27 @@ import (
 )
 
 type tracked struct {
-	span
+	dataSpan
 	done bool
 }
 
-// indexedIfKnown is indexed for a record that a poisoned volume may have forgotten.
-func (f *file) indexedIfKnown(s span) bool {
+// indexCoverage is the durable records that the index covers.
+type indexCoverage struct {
+	To      int64      // all before this offset
+	Above   []dataSpan // and these
+	Writing bool       // this process has written the file, and not closed it yet
+}
+
+// Found notes a record that recovery has scanned, and whether the index covers it. Records come in order of offset.
+func (f *dataFile) Found(at dataSpan, indexed bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.mu.outstanding = append(f.mu.outstanding, tracked{dataSpan: at, done: indexed})
+}
+
+// Indexed notes that the index covers a record, alive or dead. It returns false for one that is not outstanding, as after
+// CutAtDurable.
+func (f *dataFile) Indexed(s dataSpan) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	i, found := slices.BinarySearchFunc(f.mu.outstanding, s.From, func(t tracked, off int64) int {
@@ -22,13 +37,12 @@ func (f *file) indexedIfKnown(s span) bool {
 		return false
 	}
 	f.mu.outstanding[i].done = true
-	f.row.End = max(f.row.End, s.To)
 	f.advance()
 	return true
 }
 
 // advance moves indexedTo over what is indexed and durable; the caller holds mu.
-func (f *file) advance() {
+func (f *dataFile) advance() {
 	n := 0
 	for n < len(f.mu.outstanding) && f.mu.outstanding[n].done && f.mu.outstanding[n].To <= f.mu.durable {
 		f.mu.indexedTo = f.mu.outstanding[n].To
@@ -40,16 +54,35 @@ func (f *file) advance() {
 	}
 }
 
-// allIndexed reports whether nothing is appended, pending or unsynced any more.
-func (f *file) allIndexed() bool {
+// Coverage returns what the index covers at this moment. It reuses the memory of above.
+func (f *dataFile) Coverage(above []dataSpan) indexCoverage {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.advance()
+	above = above[:0]
+	for _, t := range f.mu.outstanding {
+		if !t.done || t.To > f.mu.durable {
+			continue
+		}
+		if n := len(above); n > 0 && above[n-1].To == t.From {
+			above[n-1].To = t.To
+		} else {
+			above = append(above, t.dataSpan)
+		}
+	}
+	return indexCoverage{To: f.mu.indexedTo, Above: above, Writing: f.mu.writing != nil}
+}
+
+// AllIndexed reports whether nothing is appended, pending or unsynced any more.
+func (f *dataFile) AllIndexed() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return len(f.mu.outstanding) == 0
 }
 
-// abandonedTail reports whether nothing is left to do in a full volume but to sync what was given up
+// AbandonedTail reports whether nothing is left to do in a full volume but to sync what was given up
 // before anybody asked for its sync.
-func (f *file) abandonedTail() bool {
+func (f *dataFile) AbandonedTail() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for i := range f.mu.outstanding {
@@ -60,20 +93,21 @@ func (f *file) abandonedTail() bool {
 	return len(f.mu.outstanding) > 0
 }
 
-// wholeTo notes that nothing to be indexed is left before an offset: what lies there and is no record
-// is dead bytes, and not looked at again.
-func (f *file) wholeTo(off int64) {
+// SkipTo counts the bytes before an offset that are no records as covered. It does nothing, and returns false, while a record
+// is outstanding.
+func (f *dataFile) SkipTo(off int64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.advance()
-	if len(f.mu.outstanding) == 0 {
-		f.mu.indexedTo = max(f.mu.indexedTo, off)
-		f.row.End = max(f.row.End, off)
+	if len(f.mu.outstanding) > 0 {
+		return false
 	}
+	f.mu.indexedTo = max(f.mu.indexedTo, off)
+	return true
 }
 
-// covered reports whether a scanned record is indexed already.
-func (f *file) covered(at span) bool {
+// Covered reports whether a scanned record is indexed already.
+func (f *dataFile) Covered(at dataSpan) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for lo, hi := 0, len(f.mu.outstanding); ; {
@@ -92,14 +126,34 @@ func (f *file) covered(at span) bool {
 	}
 }
 
-// cutAt forgets what lies behind a limit.
-func (f *file) cutAt(limit int64) {
+// ForgetAfter forgets the outstanding records that end behind a limit.
+func (f *dataFile) ForgetAfter(limit int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.forgetAfter(limit)
+}
+
+func (f *dataFile) forgetAfter(limit int64) {
 	n := 0
 	for n < len(f.mu.outstanding) && f.mu.outstanding[n].To <= limit {
 		n++
 	}
 	f.mu.outstanding = f.mu.outstanding[:n]
-	f.row.End = min(f.row.End, max(limit, format.HeaderSize))
+}
+
+// IndexEndsAt says how far the index covers a file without outstanding records: as recovery has read it, or as vacuum has
+// shortened it.
+func (f *dataFile) IndexEndsAt(off int64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.mu.indexedTo = off
+}
+
+// ForgetIndex takes back what an index has said of the file, its damage included.
+func (f *dataFile) ForgetIndex() {
+	f.bad.Store(nil)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.mu.outstanding = nil
+	f.mu.indexedTo = format.HeaderSize
 }

@@ -5,26 +5,47 @@ import (
 	"slices"
 )
 
-// isBad reports whether damage is known in a place.
-func (f *file) isBad(p place) bool {
+// Damaged reports whether any damage is known.
+func (f *dataFile) Damaged() bool { return f.bad.Load() != nil }
+
+// Damage returns the ranges in which damage is known, in order. They are read-only.
+func (f *dataFile) Damage() []dataSpan {
+	if l := f.bad.Load(); l != nil {
+		return *l
+	}
+	return nil
+}
+
+// DamagedAt reports whether damage is known in size bytes from an offset, or at the offset if size is 0.
+func (f *dataFile) DamagedAt(off, size int64) bool {
 	l := f.bad.Load()
 	if l == nil {
 		return false
 	}
-	i, _ := slices.BinarySearchFunc(*l, p.Off, func(b span, off int64) int { return cmp.Compare(b.To, off+1) })
-	return i < len(*l) && (*l)[i].From < p.Off+max(p.Size, 1)
+	i, _ := slices.BinarySearchFunc(*l, off, func(b dataSpan, off int64) int { return cmp.Compare(b.To, off+1) })
+	return i < len(*l) && (*l)[i].From < off+max(size, 1)
 }
+
+// AddDamage notes damage in a range. The file has no Room from now on.
+func (f *dataFile) AddDamage(at dataSpan) {
+	f.damageMu.Lock()
+	defer f.damageMu.Unlock()
+	f.setBad(append(slices.Clone(f.Damage()), at))
+}
+
+// RestoreDamage replaces the known damage by that of the index. It is for recovery.
+func (f *dataFile) RestoreDamage(all []dataSpan) { f.setBad(slices.Clone(all)) }
 
 // badMax bounds the ranges that are kept of a volume: beyond it those that are nearest are joined, and more is taken from others.
 const badMax = 4096
 
 // setBad replaces what is known of the damage in a volume.
-func (f *file) setBad(all []span) {
+func (f *dataFile) setBad(all []dataSpan) {
 	if len(all) == 0 {
 		f.bad.Store(nil)
 		return
 	}
-	slices.SortFunc(all, func(a, b span) int { return cmp.Compare(a.From, b.From) })
+	slices.SortFunc(all, func(a, b dataSpan) int { return cmp.Compare(a.From, b.From) })
 	near := int64(0)
 	joined := joinSpans(all, near)
 	for len(joined) > badMax {
@@ -35,7 +56,7 @@ func (f *file) setBad(all []span) {
 }
 
 // joinSpans joins sorted ranges that are no further apart than near.
-func joinSpans(all []span, near int64) (joined []span) {
+func joinSpans(all []dataSpan, near int64) (joined []dataSpan) {
 	for _, x := range all {
 		if n := len(joined); n > 0 && x.From <= joined[n-1].To+near {
 			joined[n-1].To = max(joined[n-1].To, x.To)

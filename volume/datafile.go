@@ -1,32 +1,104 @@
 package volume
 
-// acquire pins the volume for reading; false if it is going or gone, and the index knows a newer place.
-func (f *file) acquire() bool {
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/volume/format"
+)
+
+// dataSpan is a range of a volume, from the start of a record to its end with padding.
+type dataSpan = struct{ From, To int64 }
+
+// dataFile is the file of one volume. It is safe for concurrent use, but only one goroutine at a time may append.
+//
+// Lock order: mu, then handleCache.mu. damageMu is a leaf.
+type dataFile struct {
+	id      ais.VolumeID
+	path    string
+	handles *handleCache
+	shard   bool
+
+	// Begin sets these.
+	placeID ais.VolumeID
+	class   format.Class
+	space   *space.Account
+
+	// readers are counted so that an unlink waits for them.
+	refs    atomic.Int64
+	gone    atomic.Bool
+	idle    chan struct{} // closed when gone and the last reader has left
+	shortTo atomic.Int64  // if not 0, the file may be truncated here
+
+	reading atomic.Pointer[handle]
+	// uncached: it has a bad sector. The page cache would retry that for each read nearby, which takes a disk seconds.
+	uncached atomic.Bool
+	// prealloc: space is reserved to here. Whoever may append changes it.
+	prealloc atomic.Int64
+
+	mu struct {
+		sync.Mutex
+		writing  disk.File // nil once nothing is appended any more
+		written  int64     // end of the last append
+		spare    bool      // it was one of space.Spares, and keeps its space while it is idle
+		syncing  bool
+		synced   sync.Cond
+		durable  int64 // all before it survives a power loss
+		poisoned error // a write or sync failed: no byte is written or synced again
+		// outstanding are the records appended and not yet indexed, or indexed behind one that is not,
+		// in order of offset. indexedTo is where the first begins.
+		outstanding []tracked
+		indexedTo   int64
+		footer      []format.FooterEntry
+		retired     bool // full: to be sealed once all is indexed
+	}
+
+	damageMu sync.Mutex                 // serializes AddDamage; unlike mu, it is not held during I/O
+	bad      atomic.Pointer[[]dataSpan] // ranges in which damage is known, in order
+}
+
+// newDataFile returns a volume's file, as if it had only a header. It does no I/O. Begin or Recovered follows.
+func newDataFile(handles *handleCache, id ais.VolumeID, path string) *dataFile {
+	f := &dataFile{id: id, path: path, handles: handles, idle: make(chan struct{})}
+	f.mu.synced.L = &f.mu
+	f.mu.indexedTo = format.HeaderSize
+	f.mu.written = format.HeaderSize
+	f.mu.durable = format.HeaderSize
+	return f
+}
+
+// shardDataFile returns a file that reads a data shard through r.
+func shardDataFile(handles *handleCache, id ais.VolumeID, r disk.File) *dataFile {
+	f := newDataFile(handles, id, "")
+	f.shard = true
+	f.reading.Store(newHandle(r))
+	return f
+}
+
+// Recovered takes over a volume of an earlier process, to which nothing is appended any more. Recovery syncs it.
+func (f *dataFile) Recovered(size int64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.mu.durable = size
+	f.mu.written = size
+}
+
+// Acquire pins the file for a reader of the record at an offset. It fails if that part of the file is going or gone.
+func (f *dataFile) Acquire(off int64) bool {
 	f.refs.Add(1)
-	if f.gone.Load() || f.missing.Load() {
-		f.release()
+	end := f.shortTo.Load()
+	if f.gone.Load() || end > 0 && off >= end {
+		f.Release()
 		return false
 	}
 	return true
 }
 
-// acquireAt is acquire for a reader of the record at an offset.
-func (f *file) acquireAt(off int64) bool {
-	if !f.acquire() {
-		return false
-	}
-	if end := f.shortTo.Load(); end > 0 && off >= end {
-		f.release()
-		return false
-	}
-	return true
-}
-
-func (f *file) release() {
-	if f.pinnedIn != nil {
-		f.pinnedIn.shards.unpin(f.id)
-		return
-	}
+// Release ends a successful Acquire.
+func (f *dataFile) Release() {
 	if f.refs.Add(-1) == 0 && f.gone.Load() {
 		f.mu.Lock()
 		select {
@@ -38,15 +110,35 @@ func (f *file) release() {
 	}
 }
 
-// retire makes acquire fail; idle is closed once the last reader has left.
-func (f *file) retire() {
+// WithdrawFrom makes Acquire fail from an offset on. The file may be truncated there once HasReaders is false.
+func (f *dataFile) WithdrawFrom(off int64) { f.shortTo.Store(off) }
+
+// HasReaders reports whether the file is pinned.
+func (f *dataFile) HasReaders() bool { return f.refs.Load() > 0 }
+
+// Withdraw makes Acquire fail. The file may be removed once Idle is true.
+func (f *dataFile) Withdraw() {
 	f.refs.Add(1)
 	f.gone.Store(true)
-	f.release()
+	f.Release()
 }
 
-func (f *file) close() error {
-	err := f.closeWriting()
+// Withdrawn reports whether Withdraw was called.
+func (f *dataFile) Withdrawn() bool { return f.gone.Load() }
+
+// Idle reports whether the file is withdrawn, and its last reader has left.
+func (f *dataFile) Idle() bool {
+	select {
+	case <-f.idle:
+		return true
+	default:
+		return false
+	}
+}
+
+// Close gives both descriptors back. A reader that has a handle keeps it.
+func (f *dataFile) Close() error {
+	err := f.CloseWriting()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.handles.remove(f)

@@ -3,16 +3,18 @@ package volume
 import (
 	"fmt"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/volume/format"
 )
 
-// syncTo makes all up to off durable. Callers that come while a sync runs share the next one. After
+// SyncTo makes all up to off durable. Callers that come while a sync runs share the next one. After
 // a failure the volume is poisoned: every later call fails, and the descriptor is not synced again.
-func (f *file) syncTo(off int64) error { return f.syncAs(disktime.Client, off) }
+func (f *dataFile) SyncTo(off int64) error { return f.SyncAs(disktime.Client, off) }
 
-// syncAs is syncTo in a class. With Client, that of writeAs applies.
-func (f *file) syncAs(class disktime.Class, off int64) error {
+// SyncAs is SyncTo in a class. With Client, that of WriteAs applies.
+func (f *dataFile) SyncAs(class disktime.Class, off int64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for {
@@ -45,8 +47,8 @@ func (f *file) syncAs(class disktime.Class, off int64) error {
 	}
 }
 
-// poison forbids all further writes and syncs.
-func (f *file) poison(err error) {
+// Poison forbids all further writes and syncs.
+func (f *dataFile) Poison(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.poisoned == nil {
@@ -54,14 +56,96 @@ func (f *file) poison(err error) {
 	}
 }
 
-func (f *file) isPoisoned() bool {
+// Poisoned reports whether writes and syncs are forbidden.
+func (f *dataFile) Poisoned() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.mu.poisoned != nil
 }
 
-// closeWriting gives the descriptor for writing back.
-func (f *file) closeWriting() error {
+// CutAtDurable poisons and retires the file, forgets the records that are not durable, and returns where the others end. A sync
+// under way is waited for: what it makes durable counts, for its writers are told so. The bytes stay in the file.
+func (f *dataFile) CutAtDurable(cause error) (limit int64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.mu.poisoned == nil {
+		f.mu.poisoned = cause
+	}
+	for f.mu.syncing {
+		f.mu.synced.Wait()
+	}
+	limit = f.mu.durable
+	f.forgetAfter(limit)
+	f.mu.written = limit
+	f.mu.retired = true
+	return limit
+}
+
+// Retire says that nothing will be appended any more.
+func (f *dataFile) Retire() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.mu.retired = true
+}
+
+// dueStep is what a retired file waits for.
+type dueStep uint8
+
+const (
+	nothingDue dueStep = iota
+	sealDue            // Seal, once AllIndexed is true, and then CloseWriting
+	closeDue           // CloseWriting, because it is poisoned
+)
+
+// Due returns the next step in the ending of the file.
+func (f *dataFile) Due() dueStep {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch {
+	case !f.mu.retired || f.mu.writing == nil:
+		return nothingDue
+	case f.mu.poisoned != nil:
+		return closeDue
+	}
+	return sealDue
+}
+
+// Seal writes the footer behind the last record of a retired file, cuts the file there, and syncs it. It returns the footer's
+// place in any case. After an error the caller must call CutAtDurable.
+func (f *dataFile) Seal(lsn ais.LSN) (dataSpan, error) {
+	f.mu.Lock()
+	entries, off := f.mu.footer, f.mu.written
+	f.mu.footer = nil
+	f.mu.Unlock()
+	payload := format.AppendFooter(nil, entries)
+	r := format.Record{Type: format.TypeFooter, LSN: lsn, Stored: uint64(len(payload)), Logical: uint64(len(payload))}
+	var table []byte
+	r.PayloadHash, table = format.HashPayload(payload, nil)
+	size := footprint(r.Type, f.class, r.Size())
+	buf := disk.AlignedBuffer(int((size + disk.Alignment - 1) &^ (disk.Alignment - 1)))
+	head := format.AppendHead(buf[:0], &r)
+	format.Place(head, f.placeID, off, uint64(off))
+	n := len(head)
+	n += copy(buf[n:], payload)
+	copy(buf[n:], table)
+	if f.class == format.ClassSmall {
+		buf = buf[:size]
+	}
+	at := dataSpan{off, off + size}
+	if _, err := f.mu.writing.WriteAt(buf, off); err != nil {
+		return at, fmt.Errorf("footer: %w", err)
+	}
+	if err := f.mu.writing.Truncate(at.To); err != nil {
+		return at, fmt.Errorf("truncate: %w", err)
+	}
+	f.mu.Lock()
+	f.mu.written = at.To
+	f.mu.Unlock()
+	return at, f.SyncTo(at.To)
+}
+
+// CloseWriting gives the descriptor for writing back.
+func (f *dataFile) CloseWriting() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.writing == nil {

@@ -7,10 +7,29 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
+// entriesMax bounds the table entries that one step of a walk examines.
+const entriesMax = 32 << 10
+
+// Table returns a copy of the entries that will make the footer. ok is false if the file is not open for writing.
+func (f *dataFile) Table() (entries []format.FooterEntry, ok bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Clone(f.mu.footer), f.mu.writing != nil
+}
+
+// TableIn is cutTable of those entries. ok is false if the file has none, or is being sealed or closed.
+func (f *dataFile) TableIn(part dataSpan) (entries []format.FooterEntry, next int64, ok bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	entries, next = cutTable(f.mu.footer, part)
+	return slices.Clone(entries), next, f.mu.writing != nil && f.mu.footer != nil
+}
+
+// offsetOfEntry returns where the record of an entry begins.
 func offsetOfEntry(e format.FooterEntry) int64 { return int64(e.Offset64) * format.Align }
 
-// cutTable is entriesIn for a table in order of offset.
-func cutTable(table []format.FooterEntry, part span) (entries []format.FooterEntry, next int64) {
+// cutTable returns the first entries in a part of a volume, and where the others begin. The table is in order of offset.
+func cutTable(table []format.FooterEntry, part dataSpan) (entries []format.FooterEntry, next int64) {
 	compare := func(e format.FooterEntry, off int64) int { return cmp.Compare(offsetOfEntry(e), off) }
 	first, _ := slices.BinarySearchFunc(table, part.From, compare)
 	end, _ := slices.BinarySearchFunc(table, part.To, compare)

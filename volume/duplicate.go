@@ -37,8 +37,9 @@ func (b *batch) givesWay(old, p place) bool {
 
 // verify reads the record at a place, and checks its head and its payload. Nobody else may be reading the volume.
 func (f *file) verify(p place, pastCache bool) error {
-	if pastCache && !f.uncached.Swap(true) {
-		defer f.uncached.Store(false)
+	if pastCache {
+		restore := f.data.BypassCache()
+		defer restore()
 	}
 	buf := make([]byte, p.Size)
 	if err := f.readFull(buf, p.Off); err != nil {

@@ -9,7 +9,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/disktime"
-	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -17,71 +16,43 @@ import (
 // written past the page cache.
 const largeAlign = disk.Alignment
 
-// file is one volume. Lock order: largeLane.mu, then file.mu.
+// file is one volume as the store knows it: its row in the index, and the work that it needs. data has the file itself.
 type file struct {
 	id      ais.VolumeID
 	placeID ais.VolumeID // what record checksums take for the volume: see format.VolumeHeader.PlaceID
 	class   format.Class
 	path    string
-	handles *handleCache
-	space   *space.Account // of a volume that is written
+	data    *dataFile
 
 	pinnedIn *Store // of a data shard that Store.acquire has returned
 
-	// readers are counted so that an unlink waits for them.
-	refs atomic.Int64
-	gone atomic.Bool
 	// leaving: a notice that it is removed is being written; no list of volumes names it any more.
 	leaving atomic.Bool
 	// missing: the index knows the volume and the file is not there.
 	missing atomic.Bool
 	// mended: an inspection of this process has repaired what it could of the known damage.
 	mended atomic.Bool
-	idle   chan struct{} // closed when gone and the last reader has left
 
 	late *lateCheck // nil unless Open took the volume from the index alone; placeID is then set by check
 
-	reading atomic.Pointer[handle]
-	table   atomic.Pointer[[]format.FooterEntry] // in order of offset, while a walk reads the volume
-	// uncached: it has a bad sector. The page cache would retry that for each read nearby, which takes a disk seconds.
-	uncached atomic.Bool
-	// prealloc: space is reserved to here. Whoever may append changes it.
-	prealloc atomic.Int64
+	table atomic.Pointer[[]format.FooterEntry] // in order of offset, while a walk reads the volume
 
-	mu struct {
-		sync.Mutex
-		writing  disk.File // nil once nothing is appended any more
-		written  int64     // end of the last append
-		spare    bool      // it was one of space.Spares, and keeps its space while it is idle
-		syncing  bool
-		synced   *sync.Cond
-		durable  int64 // all before it survives a power loss
-		poisoned error // a write or sync failed: no byte is written or synced again
-		// outstanding are the records appended and not yet indexed, or indexed behind one that is not,
-		// in order of offset. indexedTo is where the first begins.
-		outstanding []tracked
-		indexedTo   int64
-		footer      []format.FooterEntry
-		retired     bool // full: to be sealed once all is indexed
-	}
 	// shown is the row as last written, with its dead bytes, for everybody but the committer. Its lock is never held
-	// while the disk is waited for, as mu is: who only looks must not hang with a disk.
+	// while the disk is waited for, as that of data is: who only looks must not hang with a disk.
 	shown struct {
 		sync.Mutex
 		row  volRow
 		dead int64
 	}
 
-	bad    atomic.Pointer[[]span] // ranges in which damage is known, in order: hurt.go
-	toldTo int64                  // up to here the index told of all that lay here when the store was opened, and nothing lay behind; else 0
-	cut    atomic.Bool            // the file was shorter than that
+	toldTo int64       // up to here the index told of all that lay here when the store was opened, and nothing lay behind; else 0
+	cut    atomic.Bool // the file was shorter than that
 
 	ending     atomic.Bool  // its lane is to close it
-	shortTo    atomic.Int64 // if not 0, the file may be truncated here: vacuumtail.go
 	retryAt    atomic.Int64 // Unix nanoseconds before which it is not vacuumed again, after a failure
 	retained   retainedTombs
 	tombsSince int64       // of a cold volume: counters.unshadowed when it was made, else -1
-	grouped    bool        // records are appended under mu, and not past the page cache
+	grouped    bool        // records are appended through the page cache, under the lock of data
 	size       int64       // of the file when it was opened, for volumes of a past life
 	unreadable atomic.Bool // its header is damaged: no record of it can be verified
 	ahead      bool        // a past life was still appending to it, with space reserved ahead
@@ -93,13 +64,44 @@ type file struct {
 }
 
 func newFile(handles *handleCache, path string, id, placeID ais.VolumeID, class format.Class) *file {
-	f := &file{id: id, placeID: placeID, class: class, path: path, handles: handles, idle: make(chan struct{})}
-	f.mu.synced = sync.NewCond(&f.mu)
-	f.tombsSince = -1
-	f.mu.indexedTo = format.HeaderSize
-	f.mu.written = format.HeaderSize
-	f.mu.durable = format.HeaderSize
-	return f
+	return &file{id: id, placeID: placeID, class: class, path: path, data: newDataFile(handles, id, path), tombsSince: -1}
+}
+
+// newShardFile returns a file that reads a data shard.
+func newShardFile(handles *handleCache, shards Shards, id ais.VolumeID) *file {
+	data := shardDataFile(handles, id, shardFile{shards: shards, id: id})
+	return &file{id: id, placeID: id, class: format.ClassShard, data: data, tombsSince: -1}
+}
+
+// acquire pins the volume for reading; false if it is going or gone, and the index knows a newer place.
+func (f *file) acquire() bool { return f.acquireAt(0) }
+
+// acquireAt is acquire for a reader of the record at an offset.
+func (f *file) acquireAt(off int64) bool {
+	if !f.data.Acquire(off) {
+		return false
+	}
+	if f.missing.Load() {
+		f.release()
+		return false
+	}
+	return true
+}
+
+func (f *file) release() {
+	if f.pinnedIn != nil {
+		f.pinnedIn.shards.unpin(f.id)
+		return
+	}
+	f.data.Release()
+}
+
+// reader returns the volume's handle, which the caller releases. It checks the volume first: see lateCheck.
+func (f *file) reader() (*handle, error) {
+	if err := f.check(disktime.Client); err != nil {
+		return nil, err
+	}
+	return f.data.Open()
 }
 
 // readFull reads exactly len(p) bytes; a file that ends before is damage, for the index says that
@@ -111,8 +113,8 @@ func (f *file) readFullAs(class disktime.Class, p []byte, off int64) error {
 	if err != nil {
 		return err
 	}
-	n, err := f.readAt(r.File, class, p, off)
-	r.release()
+	n, err := f.data.ReadAt(r.File, class, p, off)
+	r.Release()
 	if n == len(p) {
 		return nil
 	}
@@ -120,7 +122,7 @@ func (f *file) readFullAs(class disktime.Class, p []byte, off int64) error {
 		return ais.Errorf(ais.Corrupt, "volume %s ends at %d, before a record at %d", f.id, off+int64(n), off)
 	}
 	kind := ais.Unavailable
-	if f.hasBadSector(err) {
+	if f.data.HasBadSector(err) {
 		kind = ais.Corrupt
 	}
 	return f.orMoved(ais.Errorf(kind, "volume %s: read %d bytes at %d: %w", f.id, len(p), off, err))
@@ -132,7 +134,7 @@ func (f *file) load(class disktime.Class, ranges ...disk.Range) {
 	if err != nil {
 		return
 	}
-	defer r.release()
+	defer r.Release()
 	disk.Load(disk.As(r.File, class), ranges...)
 }
 
@@ -144,29 +146,32 @@ func (f *file) indexed(s span) {
 	}
 }
 
+// indexedIfKnown is indexed for a record that a poisoned volume may have forgotten.
+func (f *file) indexedIfKnown(s span) bool {
+	if !f.data.Indexed(s) {
+		return false
+	}
+	f.row.End = max(f.row.End, s.To)
+	return true
+}
+
+// wholeTo notes that nothing to be indexed is left before an offset: what lies there and is no record
+// is dead bytes, and not looked at again.
+func (f *file) wholeTo(off int64) {
+	if f.data.SkipTo(off) {
+		f.row.End = max(f.row.End, off)
+	}
+}
+
 // rowNow gives the row with what is indexed at this moment, for the batch that is being made.
 func (f *file) rowNow() *volRow {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.advance()
-	f.row.IndexedTo = f.mu.indexedTo
-	if f.mu.writing != nil {
-		f.row.Untorn = f.row.IndexedTo
+	covered := f.data.Coverage(f.row.Above)
+	f.row.IndexedTo = covered.To
+	f.row.Above = covered.Above
+	if covered.Writing {
+		f.row.Untorn = covered.To
 	}
-	f.row.Above = f.row.Above[:0]
-	for _, t := range f.mu.outstanding {
-		if !t.done || t.To > f.mu.durable {
-			continue
-		}
-		if n := len(f.row.Above); n > 0 && f.row.Above[n-1].To == t.From {
-			f.row.Above[n-1].To = t.To
-		} else {
-			f.row.Above = append(f.row.Above, t.span)
-		}
-	}
-	if f.row.Bad = nil; f.bad.Load() != nil {
-		f.row.Bad = *f.bad.Load()
-	}
+	f.row.Bad = f.data.Damage()
 	f.shown.Lock()
 	defer f.shown.Unlock()
 	f.shown.row = f.row

@@ -221,8 +221,8 @@ func (f *Filler) write(class disktime.Class, ops []*op) error {
 		}
 		lane.current = created
 	}
-	lane.current.writeAs(class)
-	err := lane.current.appendOps(ops, new([][]byte), s.volumeSize())
+	lane.current.data.WriteAs(class)
+	err := lane.current.appendOps(ops, new(recordGroup), s.volumeSize())
 	if err == nil || errors.Is(err, errNoRoom) {
 		return s.diskError(err)
 	}
@@ -293,7 +293,7 @@ func (f *Filler) index(class disktime.Class) (gained Filled, failure error) {
 		var gain Filled
 		for _, it := range group {
 			o := it.first
-			err := o.file.syncAs(class, o.at.From+o.chainSize())
+			err := o.file.data.SyncAs(class, o.at.From+o.chainSize())
 			if err == nil {
 				durable = append(durable, o)
 				gain.add(it.gain)

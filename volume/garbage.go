@@ -231,7 +231,7 @@ func (s *Store) ordered(ctx context.Context, o *vacuumOrder) (*file, error) {
 		return s.codedFile(o.volume), nil
 	}
 	f := s.file(o.volume)
-	if f == nil || f.gone.Load() {
+	if f == nil || f.data.Withdrawn() {
 		return nil, nil
 	}
 	if o.hurt {
@@ -244,10 +244,10 @@ func (s *Store) ordered(ctx context.Context, o *vacuumOrder) (*file, error) {
 	}
 	f.retryAt.Store(0)
 	row, _ := f.known()
-	if o.hurt && (row.State == StateOpen || !f.allIndexed()) {
+	if o.hurt && (row.State == StateOpen || !f.data.AllIndexed()) {
 		return nil, errOpen
 	}
-	if !f.vacuumable(&row) && !(o.hurt && (f.missing.Load() || f.unreadable.Load()) && f.allIndexed()) {
+	if !f.vacuumable(&row) && !(o.hurt && (f.missing.Load() || f.unreadable.Load()) && f.data.AllIndexed()) {
 		return nil, ais.Errorf(ais.Precondition, "volume %s is %s: it cannot be vacuumed now", f.id, row.State)
 	}
 	return f, nil

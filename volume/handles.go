@@ -7,13 +7,12 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // handle is a volume opened for reading. It is closed when the volume and all readers have released it.
 type handle struct {
 	disk.File
-	refs  atomic.Int64  // readers, plus one while file.reading points here; never rises from 0
+	refs  atomic.Int64  // readers, plus one while dataFile.reading points here; never rises from 0
 	used  atomic.Bool   // read since the cache last considered evicting it
 	entry *list.Element // in handleCache.open, guarded by its mu; nil if the cache does not manage it
 }
@@ -36,32 +35,36 @@ func (h *handle) acquire() bool {
 	return false
 }
 
-func (h *handle) release() {
+// Release ends the use of a handle that Open has returned.
+func (h *handle) Release() {
 	if h.refs.Add(-1) == 0 {
 		_ = h.Close() // it was only read
 	}
 }
 
 // handleCache bounds the volumes that a store keeps open for reading, with second-chance eviction. Reading a volume that
-// is open takes no lock. Lock order: file.mu, then mu.
+// is open takes no lock. Lock order: dataFile.mu, then mu.
 type handleCache struct {
 	fs      disk.FS
-	witness string // Options.Witness
+	witness string
 	limit   func() int
 	sending atomic.Int64 // sendfile calls: each holds a handle for as long as its client takes
 	sendMax atomic.Int64
 
 	mu   sync.Mutex
-	open list.List // of *file, the next candidate for eviction first
+	open list.List // of *dataFile, the next candidate for eviction first
 }
 
-// reader returns the volume's handle, which the caller releases.
-func (f *file) reader() (*handle, error) {
+// newHandleCache returns a cache of at most limit() handles. witness, unless it is empty, is another file on the disk: while that
+// cannot be read either, an error is an outage and no damage.
+func newHandleCache(fs disk.FS, witness string, limit func() int) *handleCache {
+	return &handleCache{fs: fs, witness: witness, limit: limit}
+}
+
+// Open returns the volume's handle, which the caller releases.
+func (f *dataFile) Open() (*handle, error) {
 	if h := f.reading.Load(); h != nil && h.acquire() {
 		return h, nil
-	}
-	if err := f.check(disktime.Client); err != nil {
-		return nil, err
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -71,8 +74,14 @@ func (f *file) reader() (*handle, error) {
 	return f.handles.add(f)
 }
 
+// BeginSend reports whether a reader may keep its handle for as long as a client takes. EndSend follows in either case.
+func (f *dataFile) BeginSend() bool { return f.handles.sending.Add(1) <= f.handles.sendMax.Load() }
+
+// EndSend ends BeginSend.
+func (f *dataFile) EndSend() { f.handles.sending.Add(-1) }
+
 // add opens a volume that has no handle, and acquires the handle for the caller.
-func (c *handleCache) add(f *file) (*handle, error) {
+func (c *handleCache) add(f *dataFile) (*handle, error) {
 	r, err := c.fs.OpenFile(f.path, disk.ReadOnly)
 	if err != nil {
 		return nil, ais.Errorf(ais.Unavailable, "volume %s: open: %w", f.id, err) // another copy may be readable
@@ -84,16 +93,16 @@ func (c *handleCache) add(f *file) (*handle, error) {
 	h.entry = c.open.PushBack(f)
 	f.reading.Store(h)
 	c.mu.Unlock()
-	c.shrink(limit)
+	c.Shrink(limit)
 	return h, nil
 }
 
-// shrink evicts handles until at most keep are left.
-func (c *handleCache) shrink(keep int) {
+// Shrink evicts handles until at most keep are left.
+func (c *handleCache) Shrink(keep int) {
 	var evicted []*handle
 	c.mu.Lock()
 	for chances := c.open.Len(); c.open.Len() > keep; chances-- {
-		f := c.open.Front().Value.(*file)
+		f := c.open.Front().Value.(*dataFile)
 		h := f.reading.Load()
 		if h.used.Swap(false) && chances > 0 {
 			c.open.MoveToBack(h.entry)
@@ -105,12 +114,13 @@ func (c *handleCache) shrink(keep int) {
 	}
 	c.mu.Unlock()
 	for _, h := range evicted {
-		h.release()
+		h.Release()
 	}
 }
 
-// pin exempts a volume from eviction, and reports whether it is open.
-func (c *handleCache) pin(f *file) bool {
+// KeepOpen exempts the file from eviction, and reports whether it is open.
+func (f *dataFile) KeepOpen() bool {
+	c := f.handles
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h := f.reading.Load()
@@ -119,13 +129,13 @@ func (c *handleCache) pin(f *file) bool {
 }
 
 // remove takes a volume's handle away.
-func (c *handleCache) remove(f *file) {
+func (c *handleCache) remove(f *dataFile) {
 	c.mu.Lock()
 	h := f.reading.Swap(nil)
 	c.unlist(h)
 	c.mu.Unlock()
 	if h != nil {
-		h.release()
+		h.Release()
 	}
 }
 

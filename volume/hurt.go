@@ -1,8 +1,6 @@
 package volume
 
 import (
-	"slices"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume/format"
 )
@@ -15,19 +13,16 @@ import (
 //
 // Damage where the index does not reach, or that an index made anew has found, may hide names: see noteDamage.
 
+// isBad reports whether damage is known in a place.
+func (f *file) isBad(p place) bool { return f.data.DamagedAt(p.Off, p.Size) }
+
 // hurt notes damage in a range of a volume.
 func (s *Store) hurt(f *file, at span) {
 	defer s.volumes.update(f)
-	s.damageMu.Lock()
-	defer s.damageMu.Unlock()
 	if !f.isBad(place{Off: at.From}) {
 		f.mended.Store(false)
 	}
-	var all []span
-	if l := f.bad.Load(); l != nil {
-		all = slices.Clone(*l)
-	}
-	f.setBad(append(all, at))
+	f.data.AddDamage(at)
 }
 
 // limitCut writes down how long the volumes were whose files were found too short: an index that is made anew would take what

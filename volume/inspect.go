@@ -58,11 +58,11 @@ func (s *Store) Inspections() []Inspection {
 func (f *file) inspection() (Inspection, bool) {
 	unchecked := f.unchecked() // first, so that a check that ends meanwhile shows its damage
 	row, _ := f.known()
-	if f.gone.Load() || row.State == StateUnlinking {
+	if f.data.Withdrawn() || row.State == StateUnlinking {
 		return Inspection{}, false
 	}
 	out := row.State == StateQuarantined || row.State == StateMissing || f.unreadable.Load() || f.cut.Load()
-	hurt, mended := out || f.bad.Load() != nil, f.mended.Load()
+	hurt, mended := out || f.data.Damaged(), f.mended.Load()
 	return Inspection{Volume: f.id, Checked: row.Checked, Since: max(row.Checked, row.LastUnix), Bytes: row.End, Records: row.Count, Open: row.State == StateOpen,
 		Hurt: hurt, Pending: hurt && !mended, Lacking: out && !mended && row.Count > 0, Unchecked: unchecked}, true
 }
@@ -72,7 +72,7 @@ func (s *Store) SetChecked(id ais.VolumeID) error {
 	return s.commitFunc(func(b *batch) error {
 		if f := s.file(id); f != nil && f.row.State != StateUnlinking {
 			f.row.Checked = s.opt.Now()
-			f.mended.Store(f.row.State == StateQuarantined || f.row.State == StateMissing || f.bad.Load() != nil)
+			f.mended.Store(f.row.State == StateQuarantined || f.row.State == StateMissing || f.data.Damaged())
 			b.touch(f)
 		}
 		return nil
@@ -192,7 +192,7 @@ func (v *inspector) read(ctx context.Context) error {
 			v.bad = append(v.bad, span{size, to})
 			w.to = size
 		}
-		w.read = func(p []byte, off int64) error { return f.readPast(h, p, off) }
+		w.read = func(p []byte, off int64) error { return f.data.ReadPast(h, p, off) }
 		sound, err := f.soundHeader(h)
 		if err != nil {
 			return err
@@ -250,7 +250,7 @@ func (v *inspector) retryHeader() error {
 // soundHeader reports whether a volume's header can be read from the disk.
 func (f *file) soundHeader(h disk.File) (bool, error) {
 	b := make([]byte, format.HeaderSize)
-	err := f.readPast(h, b, 0)
+	err := f.data.ReadPast(h, b, 0)
 	if isOutage(err) {
 		return false, err
 	}
@@ -265,8 +265,8 @@ func (v *inspector) vanished() error {
 	f, s := v.f, v.s
 	err := fmt.Errorf("its file is missing")
 	s.event(Event{Kind: EventMissing, Volume: f.id, Bytes: v.row.Live, Err: err})
-	f.poison(err) // whatever is written to it would be lost with the next start
-	if s.handles.pin(f) {
+	f.data.Poison(err) // whatever is written to it would be lost with the next start
+	if f.data.KeepOpen() {
 		v.found.Hurt = true
 		return nil
 	}
@@ -369,7 +369,7 @@ func (v *inspector) judge() error {
 	}
 	found.Slots = logged
 	// Recovery may have put the volume into quarantine for a read error that has passed.
-	found.Hurt = found.Hurt || whole || f.bad.Load() != nil || v.row.State == StateQuarantined
+	found.Hurt = found.Hurt || whole || f.data.Damaged() || v.row.State == StateQuarantined
 	if !found.Hurt {
 		return nil
 	}
@@ -423,7 +423,7 @@ func (s *Store) Verify(ctx context.Context, it Item) (bytes int64, err error) {
 		if f := s.file(p.Volume); f != nil && f.acquire() {
 			if h, err := f.reader(); err == nil {
 				_ = h.DropCache(p.Off, p.Size) // advice
-				h.release()
+				h.Release()
 			}
 			f.release()
 		}

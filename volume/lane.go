@@ -76,7 +76,7 @@ type smallLane struct {
 	current  *file
 	wake     chan struct{} // current may be ending
 	hurried  int           // groups for which it does not give way to others
-	iov      [][]byte
+	records  recordGroup
 	group    []*op
 	cost     disktime.Cost // of a group
 	quickest atomic.Int64  // cost.Least, for other goroutines
@@ -272,13 +272,13 @@ func (s *Store) appendGroup(l *smallLane, group []*op) error {
 		l.current = f
 	}
 	f := l.current
-	if err := f.appendOps(group, &l.iov, s.volumeSize()); err != nil {
+	if err := f.appendOps(group, &l.records, s.volumeSize()); err != nil {
 		if errors.Is(err, errNoRoom) {
 			return s.diskError(err)
 		}
 		return s.laneFailed(l, err)
 	}
-	if err := f.syncAs(class, f.endOfAppends()); err != nil {
+	if err := f.data.SyncAs(class, f.data.End()); err != nil {
 		return s.laneFailed(l, err)
 	}
 	return nil
@@ -299,6 +299,45 @@ var errNoRoom = errors.New("no space left on the disk")
 
 // IsUnwritten reports whether an error of Pending.Write means that the disk was full before any byte was written.
 func IsUnwritten(err error) bool { return errors.Is(err, errNoRoom) }
+
+// room reports whether a lane may append need bytes more to a volume.
+func (f *file) room(need, size, sealAt int64) bool {
+	return f.data.Room(need, size, sealAt) && !f.ending.Load()
+}
+
+// appendOps writes the records of ops, and their companions, one behind the other. The caller is the
+// only writer of the volume, and lends an empty group.
+func (f *file) appendOps(ops []*op, group *recordGroup, size int64) error {
+	defer group.Reset()
+	ballast := keepBallast
+	if f.class == format.ClassSmall {
+		ballast = borrowBallast
+	}
+	for _, o := range ops {
+		if !o.adds {
+			ballast = takeBallast
+		}
+		for x := o; x != nil; x = x.also {
+			group.Add(&x.rec, x.head, x.toWrite(), x.table)
+		}
+	}
+	outcome, err := f.data.Append(group, size, ballast)
+	if outcome == outcomeRefused {
+		return err
+	}
+	i := 0
+	for _, o := range ops {
+		for x := o; x != nil; x = x.also {
+			x.file = f
+			x.at = group.Place(i)
+			i++
+		}
+	}
+	if outcome == outcomeNoRoom {
+		return errors.Join(errNoRoom, err)
+	}
+	return err
+}
 
 // createFile makes a volume: its header and its directory entry are durable when it returns.
 func (s *Store) createFile(class format.Class, direct bool) (*file, error) {
@@ -323,20 +362,15 @@ func (s *Store) createFileWith(class format.Class, direct bool, create func(name
 	if err != nil {
 		return nil, s.diskError(fmt.Errorf("volume %s: create: %w", id, err))
 	}
-	f := newFile(&s.handles, name, id, h.PlaceID(), class)
+	f := newFile(s.handles, name, id, h.PlaceID(), class)
 	if class == format.ClassCold {
 		f.tombsSince = s.counters.unshadowed.Load()
 	}
 	f.row = volRow{State: StateOpen, Class: class, End: format.HeaderSize, IndexedTo: format.HeaderSize, LastUnix: s.opt.Now()}
-	f.grouped, f.space = !direct, s.Space()
-	f.mu.writing = w
-	f.prealloc.Store(format.HeaderSize)
-	head := disk.AlignedBuffer(format.HeaderSize)
-	copy(head, h.Encode())
-	if _, err = w.WriteAt(head, 0); err == nil {
-		if err = w.Sync(); err == nil {
-			err = s.opt.FS.SyncDir(s.volumesDir())
-		}
+	f.grouped = !direct
+	err = f.data.Begin(w, &h, s.Space())
+	if err == nil {
+		err = s.opt.FS.SyncDir(s.volumesDir())
 	}
 	if err != nil {
 		err = errors.Join(err, w.Close(), s.opt.FS.Remove(name))
@@ -362,9 +396,7 @@ func (s *Store) diskError(err error) error {
 
 // retireFile ends the appends to a volume that is full; the keeper seals it once all is indexed.
 func (s *Store) retireFile(f *file) {
-	f.mu.Lock()
-	f.mu.retired = true
-	f.mu.Unlock()
+	f.data.Retire()
 	s.wakeKeeper()
 }
 
@@ -403,25 +435,9 @@ func (s *Store) truncatePoisoned(f *file, limit int64) {
 	}
 }
 
-// dropPoisoned cuts a volume at what is durable, and gives that offset. A sync under way is waited for:
-// what it makes durable counts, for its writers are told so.
+// dropPoisoned cuts a volume at what is durable, and gives that offset.
 func (s *Store) dropPoisoned(f *file, cause error) (limit int64) {
-	f.mu.Lock()
-	if f.mu.poisoned == nil {
-		f.mu.poisoned = cause
-	}
-	for f.mu.syncing {
-		f.mu.synced.Wait()
-	}
-	limit = f.mu.durable
-	n := 0
-	for n < len(f.mu.outstanding) && f.mu.outstanding[n].To <= limit {
-		n++
-	}
-	f.mu.outstanding = f.mu.outstanding[:n]
-	f.mu.written = limit
-	f.mu.retired = true
-	f.mu.Unlock()
+	limit = f.data.CutAtDurable(cause)
 	s.truncatePoisoned(f, limit) // first, because the event takes the disk out of service
 	s.event(Event{Kind: EventPoisoned, Volume: f.id, Offset: limit, Err: cause})
 	return limit
@@ -434,12 +450,11 @@ func (s *Store) writeLimitHere(f *file, limit int64) error {
 		return err
 	}
 	o := s.systemOp(&format.System{Kind: format.SystemLimit, Volume: f.id, Offset: uint64(limit)})
-	var iov [][]byte
-	if err := nf.appendOps([]*op{o}, &iov, s.volumeSize()); err != nil {
+	if err := nf.appendOps([]*op{o}, new(recordGroup), s.volumeSize()); err != nil {
 		s.dropPoisoned(nf, err)
 		return err
 	}
-	if err := nf.syncTo(nf.endOfAppends()); err != nil {
+	if err := nf.data.SyncTo(nf.data.End()); err != nil {
 		s.dropPoisoned(nf, err)
 		return err
 	}

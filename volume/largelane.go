@@ -1,7 +1,7 @@
 package volume
 
 import (
-	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/ais/ais/volume/format"
@@ -13,6 +13,7 @@ type largeLane struct {
 	mu      sync.Mutex
 	current *file
 	class   format.Class
+	writing []directExtent // empty between writes, and kept for its memory
 }
 
 // bufferedExtent is an extent at the start of an aligned buffer, padded, with its head not yet placed.
@@ -39,7 +40,7 @@ func (s *Store) appendExtents(l *largeLane, extents []bufferedExtent) error {
 		if err := s.makeRoom(l, extents[0].footprint()); err != nil {
 			return err
 		}
-		end := l.current.endOfAppends() + extents[0].footprint()
+		end := l.current.data.End() + extents[0].footprint()
 		n := 1
 		for ; n < len(extents) && end < s.sealSize() && end+extents[n].footprint() <= s.volumeSize(); n++ {
 			end += extents[n].footprint()
@@ -57,7 +58,7 @@ func (s *Store) makeRoom(l *largeLane, n int64) error {
 	if err := s.broken(); err != nil {
 		return err
 	}
-	if l.current != nil && (!l.current.room(n, s.volumeSize(), s.sealSize()) || l.current.isPoisoned()) {
+	if l.current != nil && (!l.current.room(n, s.volumeSize(), s.sealSize()) || l.current.data.Poisoned()) {
 		s.retireFile(l.current)
 		l.current = nil
 	}
@@ -72,47 +73,29 @@ func (s *Store) makeRoom(l *largeLane, n int64) error {
 }
 
 func (s *Store) writeExtents(l *largeLane, extents []bufferedExtent) error {
-	var n int64
 	for _, x := range extents {
-		n += x.footprint()
+		l.writing = append(l.writing, directExtent{Record: &x.rec, Buffer: x.buf[:x.footprint()]})
+	}
+	defer func() { l.writing = slices.Delete(l.writing, 0, len(l.writing)) }()
+	ballast := keepBallast
+	if l == &s.cold.large {
+		ballast = takeBallast
 	}
 	f := l.current
-	f.mu.Lock()
-	if f.mu.writing == nil || f.mu.poisoned != nil {
-		f.mu.Unlock()
+	outcome, err := f.data.AppendDirect(l.writing, s.volumeSize(), ballast)
+	switch outcome {
+	case outcomeRefused:
 		l.current = nil
-		return fmt.Errorf("volume %s accepts no more writes", f.id)
-	}
-	off := f.mu.written
-	var relieve func(int64) bool
-	if l == &s.cold.large {
-		relieve = f.space.Yield
-	}
-	if err := f.reserve(off+n, s.volumeSize(), relieve); err != nil {
-		f.mu.Unlock()
+		return err
+	case outcomeNoRoom:
 		return s.diskError(err)
-	}
-	w := f.mu.writing
-	vector := make([][]byte, len(extents))
-	next := off
-	for i, x := range extents {
-		format.Place(x.buf[:x.rec.HeadLen()], f.placeID, next, uint64(f.mu.durable))
-		vector[i] = x.buf[:x.footprint()]
-		x.at = span{next, next + x.footprint()}
-		next = x.at.To
-	}
-	f.mu.Unlock()
-	if _, err := w.WriteVec(vector, off); err != nil {
-		err = fmt.Errorf("volume %s: write extent at %d: %w", f.id, off, err)
+	case outcomeFailed:
 		l.current = nil
 		return s.poisonedElsewhere(f, err)
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for _, x := range extents {
+	for i, x := range extents {
 		x.file = f
-		f.track(x.at)
-		f.note(&x.rec, x.at)
+		x.at = l.writing[i].At
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func (f *file) check(class disktime.Class) error {
 		return nil
 	}
 	s := f.late.s
-	raw, size, err := f.readStart(class)
+	raw, size, err := f.data.ReadStart(class)
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "volume %s: header: %w", f.id, err)
 	}

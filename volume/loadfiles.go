@@ -65,7 +65,7 @@ func (s *Store) loadAllFiles() error {
 		}
 		s.dropFile(f)
 		s.unloaded = append(s.unloaded, f.id)
-		if err := f.close(); err != nil {
+		if err := f.data.Close(); err != nil {
 			return err
 		}
 	}
@@ -76,7 +76,7 @@ func (s *Store) loadUnloaded(trusted map[ais.VolumeID]volRow) error {
 	for _, id := range s.unloaded {
 		row, ok := trusted[id]
 		if ok {
-			f := newFile(&s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, row.Class)
+			f := newFile(s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, row.Class)
 			f.late = &lateCheck{s: s}
 			s.adopt(f, coveredTo(&row))
 		} else if err := s.loadFile(id); err != nil {
@@ -94,7 +94,7 @@ func (s *Store) loadFile(id ais.VolumeID) error {
 		return fmt.Errorf("volume %s: %w", id, err)
 	}
 	if size <= format.HeaderSize {
-		f := newFile(&s.handles, name, id, 0, 0)
+		f := newFile(s.handles, name, id, 0, 0)
 		h, err := readHeader(f)
 		switch {
 		case err == nil:
@@ -102,23 +102,23 @@ func (s *Store) loadFile(id ais.VolumeID) error {
 			s.adopt(f, size)
 			return s.makeDurable(f) // its header may be in the page cache only
 		case ais.IsKind(err, ais.Invalid), isOutage(err):
-			return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.close())
+			return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.data.Close())
 		}
 		// Its making was cut off. Nothing was ever appended, for that waits for the synced header.
-		return errors.Join(f.close(), s.opt.FS.Remove(name), s.opt.FS.SyncDir(s.volumesDir()))
+		return errors.Join(f.data.Close(), s.opt.FS.Remove(name), s.opt.FS.SyncDir(s.volumesDir()))
 	}
-	f := newFile(&s.handles, name, id, 0, 0)
+	f := newFile(s.handles, name, id, 0, 0)
 	h, err := readHeader(f)
 	switch {
 	case ais.IsKind(err, ais.Invalid), isOutage(err):
-		return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.close())
+		return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.data.Close())
 	case err != nil:
 		s.event(badHeader(id, err))
 		f.row.State = StateQuarantined
 		f.unreadable.Store(true)
 	default:
 		if err := s.checkOwner(id, &h); err != nil {
-			return errors.Join(err, f.close())
+			return errors.Join(err, f.data.Close())
 		}
 		f.placeID, f.class = h.PlaceID(), h.Class
 	}
@@ -148,7 +148,7 @@ func (s *Store) adopt(f *file, size int64) {
 
 // setSize is for a volume of a past life, while the store opens.
 func (f *file) setSize(size int64) {
-	f.mu.durable, f.mu.written = size, size
+	f.data.Recovered(size)
 	f.size = size
 }
 

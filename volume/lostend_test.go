@@ -173,10 +173,9 @@ func TestRebuildLeavesTheSetsToBeConfirmed(t *testing.T) {
 func (c *script) indexOutOfOrder(last place) {
 	f := c.s.file(last.Volume)
 	c.must(c.s.commitFunc(func(b *batch) error {
-		f.mu.Lock()
-		f.mu.indexedTo = last.Off
-		f.mu.outstanding = []tracked{{span: span{last.Off, last.Off}}, {span: span{last.Off, last.Off + last.Size}, done: true}}
-		f.mu.Unlock()
+		f.data.IndexEndsAt(last.Off)
+		f.data.Found(span{last.Off, last.Off}, false)
+		f.data.Found(span{last.Off, last.Off + last.Size}, true)
 		b.touch(f)
 		return nil
 	}))

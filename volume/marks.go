@@ -154,9 +154,7 @@ func (s *Store) tableOf(id ais.VolumeID) ([]format.FooterEntry, bool) {
 	if f == nil || f.unreadable.Load() || f.missing.Load() {
 		return nil, false
 	}
-	f.mu.Lock()
-	entries, live := slices.Clone(f.mu.footer), f.mu.writing != nil
-	f.mu.Unlock()
+	entries, live := f.data.Table()
 	if live {
 		return entries, true
 	}

@@ -14,8 +14,8 @@ func writeOverlapped(w disk.File, buffers [][]byte, off int64) error {
 				return err
 			}
 			end := off + int64(size)
-			from := off &^ (largeAlign - 1)
-			_ = w.Writeback(from, end&^(largeAlign-1)-from) // errors show at the sync; the last page is not complete yet
+			from := off &^ (disk.Alignment - 1)
+			_ = w.Writeback(from, end&^(disk.Alignment-1)-from) // errors show at the sync; the last page is not complete yet
 			off, size, first = end, 0, i
 		}
 		size += len(b)

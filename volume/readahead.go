@@ -180,7 +180,7 @@ func (f *file) worthLoading(r disk.Range) bool {
 	if err != nil {
 		return false
 	}
-	defer h.release()
+	defer h.Release()
 	_, paged := h.Fd()
 	return paged && (!disk.Cached(h.File, r.Off) || !disk.Cached(h.File, r.Off+r.Size-1))
 }

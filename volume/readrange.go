@@ -169,10 +169,10 @@ func (f *file) sendfile(conn *net.TCPConn, off, n int64) (left int64, err error)
 	if err != nil {
 		return n, err
 	}
-	defer r.release()
-	defer f.handles.sending.Add(-1)
+	defer r.Release()
+	defer f.data.EndSend()
 	fd, ok := r.Fd()
-	if f.handles.sending.Add(1) > f.handles.sendMax.Load() || !ok {
+	if !f.data.BeginSend() || !ok {
 		return n, nil
 	}
 	raw, err := conn.SyscallConn()

@@ -90,14 +90,10 @@ func (f *file) forget() {
 	f.row = volRow{State: StateClosed, Class: f.class, End: headerEnd, IndexedTo: headerEnd}
 	f.toldTo = 0
 	f.cut.Store(false)
-	f.bad.Store(nil)
 	if f.unreadable.Load() {
 		f.row.State = StateQuarantined
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.mu.outstanding = nil
-	f.mu.indexedTo = headerEnd
+	f.data.ForgetIndex()
 }
 
 // swapIndex puts a finished index in the place of the old one, and opens it there.
@@ -157,7 +153,7 @@ func (s *Store) noteMissing() error {
 		if evidence.Weigh(evidence.Volume{ID: id, List: list, Gone: removed}).Fate != evidence.Missing {
 			continue
 		}
-		f := newFile(&s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, 0)
+		f := newFile(s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, 0)
 		f.row = volRow{State: StateMissing, End: headerEnd, IndexedTo: headerEnd}
 		f.missing.Store(true)
 		s.addFile(f)

@@ -225,11 +225,11 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 		}
 		// The index was flushed before any file was removed on purpose, so this one is lost. The index is
 		// all that still knows what lay in it: a rebuild would answer "not found" for that.
-		f = newFile(&s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, row.Class)
+		f = newFile(s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, row.Class)
 		f.row = row
 		f.row.State = StateMissing
 		f.missing.Store(true)
-		f.mu.indexedTo = row.IndexedTo
+		f.data.IndexEndsAt(row.IndexedTo)
 		f.cover(&row)
 		s.addFile(f)
 		s.event(Event{Kind: EventMissing, Volume: id, Bytes: row.Live, Err: errors.New("it is in the index but missing from the disk")})
@@ -248,7 +248,7 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	}
 	row.Class = f.class
 	f.row = row
-	f.mu.indexedTo = row.IndexedTo
+	f.data.IndexEndsAt(row.IndexedTo)
 	// The row's end may count what was given up before it was synced, and is gone.
 	f.row.End = coveredTo(&row)
 	verdict := evidence.Weigh(evidence.Volume{ID: id, File: &evidence.File{Size: f.size}, Row: row.evidence()})
@@ -266,7 +266,7 @@ func (f *file) cover(row *volRow) {
 	if row.State != StateOpen || len(row.Bad) > 0 || f.unreadable.Load() {
 		f.toldTo = row.IndexedTo
 	}
-	f.setBad(slices.Clone(row.Bad))
+	f.data.RestoreDamage(row.Bad)
 }
 
 // coveredTo is the end of the last record that the index covers.
@@ -415,9 +415,7 @@ func (s *Store) surveyTail(t *tail) (systems []found, err error) {
 			done = done || c.From <= x.at.From && x.at.To <= c.To
 		}
 		if !s.rebuilding {
-			f.mu.Lock()
-			f.mu.outstanding = append(f.mu.outstanding, tracked{span: x.at, done: done})
-			f.mu.Unlock()
+			f.data.Found(x.at, done)
 		}
 		f.row.End = max(f.row.End, x.at.To)
 		t.to = max(t.to, x.at.To) // a power loss can leave the last extent without its padding

@@ -57,7 +57,8 @@ func (r *replayer) systems(l []found) error {
 			r.s.judgeGaps(t.f, slices.DeleteFunc(verdict.Gaps, func(g gap) bool { return !g.Damage }))
 			t.to = min(t.to, limit)
 			t.f.row.Limit = limit
-			t.f.cutAt(limit)
+			t.f.row.End = min(t.f.row.End, max(limit, headerEnd))
+			t.f.data.ForgetAfter(limit)
 		}
 	}
 	if err := r.s.keepUnrecorded(); err != nil {
@@ -103,7 +104,7 @@ func (r *replayer) run(ctx context.Context, of func(format.Type) bool) error {
 	for i := range r.tails {
 		t := &r.tails[i]
 		gaps, err := t.f.scan(t.from, t.to, t.payloads, func(x *found) error {
-			if !of(x.rec.Type) || !r.s.rebuilding && t.f.covered(x.at) {
+			if !of(x.rec.Type) || !r.s.rebuilding && t.f.data.Covered(x.at) {
 				return nil
 			}
 			if err := ctx.Err(); err != nil {

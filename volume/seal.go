@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume/format"
 )
@@ -54,21 +53,18 @@ func (s *Store) keep(last *time.Time) error {
 		return err
 	}
 	for _, f := range s.volumes.active() {
-		f.mu.Lock()
-		due := f.mu.retired && f.mu.poisoned == nil && f.mu.writing != nil
-		done := f.mu.retired && f.mu.poisoned != nil && f.mu.writing != nil
-		f.mu.Unlock()
-		if due && f.abandonedTail() {
+		due := f.data.Due()
+		if due == sealDue && f.data.AbandonedTail() {
 			if err := s.indexTail(f); err != nil {
 				return err
 			}
 		}
 		switch {
-		case done:
-			if err := errors.Join(f.closeWriting(), s.setState(f, StateClosed)); err != nil {
+		case due == closeDue:
+			if err := errors.Join(f.data.CloseWriting(), s.setState(f, StateClosed)); err != nil {
 				return err
 			}
-		case due && f.allIndexed():
+		case due == sealDue && f.data.AllIndexed():
 			if err := s.seal(f); err != nil {
 				return err
 			}
@@ -96,9 +92,9 @@ func (s *Store) keep(last *time.Time) error {
 	return nil
 }
 
-// indexTail syncs such a volume, so that all of it is indexed.
+// indexTail syncs a full volume whose last records were given up, so that all of it is indexed.
 func (s *Store) indexTail(f *file) error {
-	if err := f.syncTo(f.endOfAppends()); err != nil {
+	if err := f.data.SyncTo(f.data.End()); err != nil {
 		return s.poisonedElsewhere(f, err)
 	}
 	return s.commitFunc(func(b *batch) error {
@@ -119,51 +115,22 @@ func (s *Store) setState(f *file, to State) error {
 // seal ends a full volume: its footer behind the last record, the file cut to its end, synced. All of
 // it is indexed, and nobody appends to it any more.
 func (s *Store) seal(f *file) error {
-	f.mu.Lock()
-	entries, off := f.mu.footer, f.mu.written
-	f.mu.footer = nil
-	f.mu.Unlock()
-	payload := format.AppendFooter(nil, entries)
-	r := format.Record{Type: format.TypeFooter, LSN: s.opt.Clock.LSN(), Stored: uint64(len(payload)), Logical: uint64(len(payload))}
-	var table []byte
-	r.PayloadHash, table = format.HashPayload(payload, nil)
-	size := footprint(r.Type, f.class, r.Size())
-	buf := disk.AlignedBuffer(int((size + largeAlign - 1) &^ (largeAlign - 1)))
-	head := format.AppendHead(buf[:0], &r)
-	format.Place(head, f.placeID, off, uint64(off))
-	n := len(head)
-	n += copy(buf[n:], payload)
-	copy(buf[n:], table)
-	if f.class == format.ClassSmall {
-		buf = buf[:size]
-	}
-	err := func() error {
-		if _, err := f.mu.writing.WriteAt(buf, off); err != nil {
-			return fmt.Errorf("footer: %w", err)
-		}
-		if err := f.mu.writing.Truncate(off + size); err != nil {
-			return fmt.Errorf("truncate: %w", err)
-		}
-		f.mu.Lock()
-		f.mu.written = off + size
-		f.mu.Unlock()
-		return f.syncTo(off + size)
-	}()
+	footer, err := f.data.Seal(s.opt.Clock.LSN())
 	if err != nil {
 		// The records are synced and indexed; the volume stays closed, without a footer.
 		limit := s.dropPoisoned(f, fmt.Errorf("volume %s: seal: %w", f.id, err))
-		if e := s.writeSystem(&format.System{Kind: format.SystemLimit, Volume: f.id, Offset: uint64(min(limit, off))}); e != nil {
+		if e := s.writeSystem(&format.System{Kind: format.SystemLimit, Volume: f.id, Offset: uint64(min(limit, footer.From))}); e != nil {
 			s.fail(errors.Join(err, e))
 		}
-		return errors.Join(err, f.closeWriting(), s.setState(f, StateClosed))
+		return errors.Join(err, f.data.CloseWriting(), s.setState(f, StateClosed))
 	}
-	if err := f.closeWriting(); err != nil {
+	if err := f.data.CloseWriting(); err != nil {
 		return fmt.Errorf("volume %s: close: %w", f.id, err)
 	}
 	return s.commitFunc(func(b *batch) error {
 		f.row.State = StateSealed
-		f.row.Footer = size
-		f.wholeTo(off + size)
+		f.row.Footer = footer.To - footer.From
+		f.wholeTo(footer.To)
 		b.touch(f)
 		return nil
 	})
@@ -177,10 +144,7 @@ func (f *file) hasFooter() (bool, error) {
 
 // readFooter gives the table of a volume, or nil if it has none.
 func (f *file) readFooter() ([]format.FooterEntry, error) {
-	f.mu.Lock()
-	size := max(f.size, f.mu.written)
-	f.mu.Unlock()
-	payload, err := f.footerAt(size)
+	payload, err := f.footerAt(max(f.size, f.data.End()))
 	if err != nil || payload == nil {
 		return nil, err
 	}

@@ -103,4 +103,4 @@ func (s *Store) unlessEnding(f *file) *file {
 }
 
 // worthEnding reports whether an open volume is closed on request. A damaged one must be, before it can be emptied.
-func (f *file) worthEnding() bool { return f.endOfAppends() >= worthSealing || f.bad.Load() != nil }
+func (f *file) worthEnding() bool { return f.data.End() >= worthSealing || f.data.Damaged() }

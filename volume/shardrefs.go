@@ -92,8 +92,7 @@ func walkShard(shards Shards, v ais.VolumeID, size int64, visit func(rec *format
 	if err != nil {
 		return err
 	}
-	f := newFile(nil, "", v, v, format.ClassShard)
-	f.reading.Store(newHandle(shardFile{shards: shards, id: v}))
+	f := newShardFile(nil, shards, v)
 	w := &window{f: f, to: headerEnd + size, size: windowSize, strict: true}
 	for off := int64(headerEnd); off < w.to; {
 		rec, _, err := w.record(off, false)

@@ -128,7 +128,7 @@ func TestAdmittedWritesUseHalfOfTheBallast(t *testing.T) {
 	}
 	b.hog(0) // the ballast has 1 MiB
 	for i, want := range []error{nil, errNoRoom} {
-		if err := f.appendOps(admitted[i:i+1], new([][]byte), b.s.volumeSize()); !errors.Is(err, want) {
+		if err := f.appendOps(admitted[i:i+1], new(recordGroup), b.s.volumeSize()); !errors.Is(err, want) {
 			t.Errorf("write %d: got %v, want %v", i, err, want)
 		}
 	}

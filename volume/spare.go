@@ -29,10 +29,7 @@ func (s *Store) continueInSpare(group []*op) bool {
 	if err != nil {
 		return false
 	}
-	f.mu.Lock()
-	f.prealloc.Store(s.space.Spares().SizeBytes()) // a filesystem may refuse to preallocate even what the file has
-	f.mu.spare = true
-	f.mu.Unlock()
+	f.data.KeepSpace(s.space.Spares().SizeBytes())
 	if s.small.current != nil {
 		s.retireFile(s.small.current)
 	}

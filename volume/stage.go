@@ -192,7 +192,7 @@ func (g *Staged) settle() error {
 		return err
 	}
 	for _, o := range g.ops {
-		if err := o.file.syncTo(o.at.To); err != nil {
+		if err := o.file.data.SyncTo(o.at.To); err != nil {
 			return g.s.poisonedElsewhere(o.file, err)
 		}
 	}

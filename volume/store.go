@@ -22,7 +22,7 @@ import (
 // Store is the objects on one disk. Open recovers it, Run serves until its context ends; calls that
 // write wait for Run. It is safe for concurrent use.
 //
-// Lock order: placing, then a latch, then adoptedWrite.mu, then largeLane.mu, then file.mu; writes.mu, filesMu,
+// Lock order: placing, then a latch, then adoptedWrite.mu, then largeLane.mu, then the lock of file.data; writes.mu, filesMu,
 // drops.mu, damageMu, slots.mu, pins.mu, shards.mu, holds.mu and failure.mu are leaves: nothing is locked while one is held.
 // volumes.mu comes before file.shown, and nothing else.
 type Store struct {
@@ -37,7 +37,7 @@ type Store struct {
 	gaps      *vacancy.Table // of the listed key spaces of db
 	partLists *partListCache
 
-	handles handleCache
+	handles *handleCache
 	filesMu sync.RWMutex
 	files   map[ais.VolumeID]*file
 	volumes volumeTable // of files
@@ -186,10 +186,9 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		told:         tellings{all: make(map[*op]func(error))},
 		buffers:      newStageBuffers(opt.stageBuffers()),
 	}
-	s.opt.FS = disk.RetryShortage(opt.FS, opt.Logger, func() { s.handles.shrink(0) })
-	s.opt.Index.FS = disk.RetryShortage(cmp.Or(opt.Index.FS, opt.FS), opt.Logger, func() { s.handles.shrink(0) })
-	s.handles.fs, s.handles.limit = s.opt.FS, s.opt.volumeFiles
-	s.handles.witness = opt.Witness
+	s.opt.FS = disk.RetryShortage(opt.FS, opt.Logger, func() { s.handles.Shrink(0) })
+	s.opt.Index.FS = disk.RetryShortage(cmp.Or(opt.Index.FS, opt.FS), opt.Logger, func() { s.handles.Shrink(0) })
+	s.handles = newHandleCache(s.opt.FS, opt.Witness, s.opt.volumeFiles)
 	s.facts = facts.New(opt.MapVersion, opt.Slot)
 	s.drops, s.damaged = newDrops(), make(map[damage]bool)
 	s.tags.reset()
@@ -353,7 +352,7 @@ func (s *Store) closeAll() {
 	s.filesMu.Lock()
 	defer s.filesMu.Unlock()
 	for _, f := range s.files {
-		if err := f.close(); err != nil {
+		if err := f.data.Close(); err != nil {
 			s.opt.Logger.Warn("cannot close a volume", "volume", f.id, "err", err)
 		}
 	}

@@ -84,10 +84,7 @@ func (c *script) sealAll() {
 func (c *script) keep() {
 	c.t.Helper()
 	for _, f := range c.s.fileList() {
-		f.mu.Lock()
-		due := f.mu.retired && f.mu.poisoned == nil && f.mu.writing != nil
-		f.mu.Unlock()
-		if due && f.allIndexed() {
+		if f.data.Due() == sealDue && f.data.AllIndexed() {
 			c.must(c.s.seal(f))
 		}
 	}
@@ -351,7 +348,7 @@ func TestTornCompletionLeavesTheUploadOpen(t *testing.T) {
 	id := c.uploadOf("m")
 	c.must(c.s.flushIndex())
 	f := c.s.small.current
-	from := f.endOfAppends()
+	from := f.data.End()
 	c.completeUpload("m", id)
 	c.must(c.stop(false))
 	c.must(c.mem.Corrupt(f.path, from+8, 1)) // as a torn write leaves it: nobody was told
@@ -383,11 +380,11 @@ func TestCompletionCutBehindItsCommit(t *testing.T) {
 	id := c.uploadOf("m")
 	c.must(c.s.flushIndex())
 	f := c.s.small.current
-	from := f.endOfAppends()
+	from := f.data.End()
 	c.completeUpload("m", id)
 	c.must(c.stop(false))
 	var at int64
-	_, err := f.scan(from, f.endOfAppends(), true, func(x *found) error {
+	_, err := f.scan(from, f.data.End(), true, func(x *found) error {
 		if x.rec.Type == format.TypeTombstone {
 			at = x.at.From
 		}

@@ -35,14 +35,7 @@ func (s *Store) trim(f *file, idle time.Duration) {
 	if row.State != StateOpen || s.opt.Now()-row.LastUnix < idle.Milliseconds() {
 		return
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.mu.writing == nil || f.mu.poisoned != nil || f.mu.spare || f.prealloc.Load() <= f.mu.written {
-		return
-	}
-	if err := f.mu.writing.Truncate(f.mu.written); err != nil {
+	if err := f.data.Trim(); err != nil {
 		s.opt.Logger.Warn("cannot release preallocated space", "volume", f.id, "err", err)
-		return
 	}
-	f.prealloc.Store(f.mu.written)
 }

@@ -20,19 +20,19 @@ func isOutage(err error) bool {
 	return errors.Is(err, errOutage) || errors.Is(err, disk.ErrAbandoned)
 }
 
-// hasBadSector reports whether the error of a read is damage to this volume. That of a shard is its holder's to repair.
-func (f *file) hasBadSector(err error) bool {
-	return err != nil && f.class != format.ClassShard && disk.IsUnreadable(err) && !isOutage(err)
+// HasBadSector reports whether the error of a read is damage to this volume. That of a shard is its holder's to repair.
+func (f *dataFile) HasBadSector(err error) bool {
+	return err != nil && !f.shard && disk.IsUnreadable(err) && !isOutage(err)
 }
 
-// readAt reads through an open handle, and confirms a read error.
-func (f *file) readAt(h disk.File, class disktime.Class, p []byte, off int64) (n int, err error) {
+// ReadAt reads through an open handle, and confirms a read error.
+func (f *dataFile) ReadAt(h disk.File, class disktime.Class, p []byte, off int64) (n int, err error) {
 	if f.uncached.Load() {
 		n, err = disk.ReadUncached(f.handles.fs, f.path, class, p, off)
 	} else {
 		n, err = disk.As(h, class).ReadAt(p, off)
 	}
-	if f.hasBadSector(err) {
+	if f.HasBadSector(err) {
 		return f.readAgain(class, p, off)
 	}
 	return n, err
@@ -40,7 +40,7 @@ func (f *file) readAt(h disk.File, class disktime.Class, p []byte, off int64) (n
 
 // readAgain repeats a failed read past the page cache, because the error may have passed, or belong to a neighbouring
 // sector. It reads the witness first: in the other order, an outage that ended between the two would count as damage.
-func (f *file) readAgain(class disktime.Class, p []byte, off int64) (int, error) {
+func (f *dataFile) readAgain(class disktime.Class, p []byte, off int64) (int, error) {
 	if f.handles.witness != "" {
 		_, err := disk.ReadUncached(f.handles.fs, f.handles.witness, class, make([]byte, 1), 0)
 		if err != nil {
@@ -48,21 +48,21 @@ func (f *file) readAgain(class disktime.Class, p []byte, off int64) (int, error)
 		}
 	}
 	n, err := disk.ReadUncached(f.handles.fs, f.path, class, p, off)
-	if f.hasBadSector(err) {
+	if f.HasBadSector(err) {
 		f.uncached.Store(true)
 	}
 	return n, err
 }
 
-// readStart returns what the file has of its header, and its size. It displaces no handle of a reader.
-func (f *file) readStart(class disktime.Class) (header []byte, size int64, err error) {
+// ReadStart returns what the file has of its header, and its size. It displaces no handle of a reader.
+func (f *dataFile) ReadStart(class disktime.Class) (header []byte, size int64, err error) {
 	h, err := f.handles.fs.OpenFile(f.path, disk.ReadOnly)
 	if err != nil {
 		return nil, 0, err
 	}
 	defer func() { _ = h.Close() }() // it was only read
 	header = make([]byte, format.HeaderSize)
-	n, err := f.readAt(h, class, header, 0)
+	n, err := f.ReadAt(h, class, header, 0)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, 0, err
 	}
@@ -70,10 +70,10 @@ func (f *file) readStart(class disktime.Class) (header []byte, size int64, err e
 	return header[:n], size, err
 }
 
-// readPast reads past the page cache, where the filesystem has that.
-func (f *file) readPast(h disk.File, p []byte, off int64) error {
+// ReadPast reads past the page cache, where the filesystem has that.
+func (f *dataFile) ReadPast(h disk.File, p []byte, off int64) error {
 	n, err := disk.ReadUnaligned(disk.As(h, disktime.Upkeep), p, off)
-	if f.hasBadSector(err) {
+	if f.HasBadSector(err) {
 		n, err = f.readAgain(disktime.Upkeep, p, off)
 	}
 	switch {
@@ -83,4 +83,12 @@ func (f *file) readPast(h disk.File, p []byte, off int64) error {
 		return ais.Errorf(ais.Unavailable, "the file shrank while it was being read")
 	}
 	return err
+}
+
+// BypassCache has ReadAt read past the page cache until restore is called. No other goroutine may read the file meanwhile.
+func (f *dataFile) BypassCache() (restore func()) {
+	if f.uncached.Swap(true) {
+		return func() {}
+	}
+	return func() { f.uncached.Store(false) }
 }

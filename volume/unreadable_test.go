@@ -133,8 +133,8 @@ func withSpoiledEnd(t *testing.T) *script {
 	c.put("before", noise(1, 5000))
 	c.put("last", noise(2, 5000))
 	f := c.s.file(c.placeOf("last").Volume)
-	sector := f.endOfAppends() &^ (disk.Alignment - 1)
-	if sector == f.endOfAppends() {
+	sector := f.data.End() &^ (disk.Alignment - 1)
+	if sector == f.data.End() {
 		t.Fatal("the volume ends with a whole sector")
 	}
 	c.mem.SetHook(func(op disk.Op) error {

@@ -85,10 +85,10 @@ func (s *Store) runVacuum(ctx context.Context) {
 
 // closed reports whether a volume is readable, nothing is appended to it any more, and all of it is indexed.
 func (f *file) closed(row *volRow) bool {
-	if f.gone.Load() || f.missing.Load() || f.unreadable.Load() || row.State != StateSealed && row.State != StateClosed {
+	if f.data.Withdrawn() || f.missing.Load() || f.unreadable.Load() || row.State != StateSealed && row.State != StateClosed {
 		return false
 	}
-	return f.allIndexed()
+	return f.data.AllIndexed()
 }
 
 func (f *file) resting() bool { return time.Now().UnixNano() < f.retryAt.Load() }
@@ -222,7 +222,7 @@ func (v *vacuumRun) walk(ctx context.Context) error {
 	if row.Limit > 0 {
 		to = min(to, row.Limit)
 	}
-	if f.bad.Load() != nil { // it may have been cut
+	if f.data.Damaged() { // it may have been cut
 		if size, err := s.opt.FS.Stat(f.path); err == nil {
 			to = min(to, size)
 		}
@@ -324,18 +324,16 @@ func (s *Store) removeRetired() error {
 		if err := safety.Assert(s.opt.Logger, row.Count == 0, "a volume is removed only when no row points into it", "volume", f.id); err != nil {
 			return err
 		}
-		if !f.gone.Load() {
+		if !f.data.Withdrawn() {
 			if err := s.flushIndex(); err != nil { // rule R3
 				return err
 			}
-			f.retire()
+			f.data.Withdraw()
 		}
-		select {
-		case <-f.idle:
-		default:
+		if !f.data.Idle() {
 			continue
 		}
-		if err := f.close(); err != nil {
+		if err := f.data.Close(); err != nil {
 			return fmt.Errorf("volume %s: close: %w", f.id, err)
 		}
 		if err := s.opt.FS.Remove(f.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -457,7 +455,7 @@ func (v *vacuumRun) writeHeld() error {
 		return nil
 	}
 	c := &s.cold
-	if c.small != nil && (!c.small.room(v.held, s.volumeSize(), s.sealSize()) || c.small.isPoisoned()) {
+	if c.small != nil && (!c.small.room(v.held, s.volumeSize(), s.sealSize()) || c.small.data.Poisoned()) {
 		s.retireFile(c.small)
 		c.small = nil
 	}
@@ -468,8 +466,8 @@ func (v *vacuumRun) writeHeld() error {
 		}
 		c.small = f
 	}
-	c.small.writeAs(c.class)
-	if err := c.small.appendOps(v.ops, &c.iov, s.volumeSize()); err != nil {
+	c.small.data.WriteAs(c.class)
+	if err := c.small.appendOps(v.ops, &c.group, s.volumeSize()); err != nil {
 		if errors.Is(err, errNoRoom) {
 			return s.diskError(err)
 		}
@@ -477,7 +475,7 @@ func (v *vacuumRun) writeHeld() error {
 		c.small = nil
 		return s.poisonedElsewhere(f, err)
 	}
-	c.small.writeBack(v.ops[0].at.From, v.ops[len(v.ops)-1].at.To)
+	c.small.data.WriteBack(v.ops[0].at.From, v.ops[len(v.ops)-1].at.To)
 	for i, o := range v.ops {
 		mv := &v.moves[v.opFrom[i]]
 		mv.file, mv.at = o.file, o.at
@@ -505,7 +503,7 @@ func (v *vacuumRun) copyExtent(x *found) error {
 	if err != nil {
 		return err
 	}
-	f.writeAs(s.cold.class)
+	f.data.WriteAs(s.cold.class)
 	mv.file, mv.at = f, at
 	mv.to = place{Volume: f.id, Off: at.From, Size: at.To - at.From, HeadLen: mv.from.HeadLen}
 	v.bytes += n
@@ -520,7 +518,7 @@ func (v *vacuumRun) forget() error {
 	v.s.cold.throttle.lift()
 	for i := range moves {
 		if f := moves[i].file; f != nil {
-			if err := f.syncTo(moves[i].at.To); err != nil {
+			if err := f.data.SyncTo(moves[i].at.To); err != nil {
 				if err := v.s.poisonedElsewhere(f, err); v.s.broken() != nil {
 					return err
 				}
@@ -590,7 +588,7 @@ func (v *vacuumRun) syncCopies() error {
 	}
 	for i := range v.moves {
 		if f := v.moves[i].file; f != nil {
-			if err := f.syncTo(v.moves[i].at.To); err != nil {
+			if err := f.data.SyncTo(v.moves[i].at.To); err != nil {
 				return v.s.poisonedElsewhere(f, err)
 			}
 		}

@@ -118,7 +118,7 @@ func (s *Store) holdsTombs(src *file) bool {
 func (s *Store) uncounted(src *file) *file {
 	return s.volumes.findActive(func(f *file) bool {
 		row, _ := f.known()
-		damaged := row.State == StateQuarantined || f.missing.Load() || f.unreadable.Load() || f.bad.Load() != nil
+		damaged := row.State == StateQuarantined || f.missing.Load() || f.unreadable.Load() || f.data.Damaged()
 		return damaged || f != src && row.VacuumTo > 0
 	})
 }

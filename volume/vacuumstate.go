@@ -25,7 +25,7 @@ type vacuumState struct {
 	// The cold lanes, into which vacuum writes.
 	small *file
 	large largeLane
-	iov   [][]byte
+	group recordGroup
 
 	wake     chan struct{}
 	debt     debt

@@ -46,7 +46,7 @@ func (v *vacuumRun) shorten(ctx context.Context) error {
 		}
 		row, _ := f.known()
 		room := s.space.Room(space.Reclaim)
-		if row.Live <= max(negligibleLive, min(scratch, safeRoom(room))) || f.bad.Load() != nil {
+		if row.Live <= max(negligibleLive, min(scratch, safeRoom(room))) || f.data.Damaged() {
 			return v.truncate(ctx)
 		}
 		if s.cold.emptied >= scratch || room < vacuumBytes {
@@ -186,9 +186,7 @@ func (v *vacuumRun) repointLast(b *batch) error {
 			}
 		}
 		v.moves = v.moves[:len(v.moves)-1]
-		f.mu.Lock()
-		f.mu.indexedTo = m.from.Off
-		f.mu.Unlock()
+		f.data.IndexEndsAt(m.from.Off)
 		f.row.End, f.row.Limit, f.row.Footer, f.row.VacuumTo = m.from.Off, m.from.Off, 0, max(f.row.VacuumTo, headerEnd)
 		if f.row.State == StateSealed {
 			f.row.State = StateClosed
@@ -212,8 +210,8 @@ func (v *vacuumRun) truncate(ctx context.Context) error {
 	if err := s.flushIndex(); err != nil { // rule R3
 		return err
 	}
-	f.shortTo.Store(row.End)
-	for began := time.Now(); f.refs.Load() > 0; {
+	f.data.WithdrawFrom(row.End)
+	for began := time.Now(); f.data.HasReaders(); {
 		if time.Since(began) > readersPatience || ctx.Err() != nil {
 			return nil
 		}

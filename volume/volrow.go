@@ -38,7 +38,7 @@ func (s State) String() string {
 }
 
 // span is a range of a volume, from the start of a record to its end with padding.
-type span struct{ From, To int64 }
+type span = dataSpan
 
 // volRow is what the index knows of a volume.
 type volRow struct {

@@ -103,7 +103,7 @@ func (t *volumeTable) entryOf(f *file) tableEntry {
 	case StateSealed:
 		t.sealedTo = max(t.sealedTo, f.id)
 	}
-	damaged := f.bad.Load() != nil || f.unreadable.Load() || f.cut.Load() || f.missing.Load()
+	damaged := f.data.Damaged() || f.unreadable.Load() || f.cut.Load() || f.missing.Load()
 	if damaged || !row.trustworthy() {
 		return e
 	}
@@ -232,7 +232,7 @@ func (t *volumeTable) fileBytes() int64 {
 		switch row.State {
 		case StateMissing:
 		case StateOpen:
-			bytes += max(row.End, f.prealloc.Load())
+			bytes += max(row.End, f.data.Reserved())
 		default:
 			bytes += row.End
 		}

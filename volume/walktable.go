@@ -11,12 +11,8 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-const (
-	// entriesMax bounds the table entries that one step of a walk examines.
-	entriesMax = 32 << 10
-	// tableKept is how long a walk that has stopped can keep a table in memory.
-	tableKept = 30 * time.Second
-)
+// tableKept is how long a walk that has stopped can keep a table in memory.
+const tableKept = 30 * time.Second
 
 // walkable reports whether a volume may have live records other than extents.
 func (f *file) walkable() bool {
@@ -32,11 +28,7 @@ func placeOfEntry(f *file, e format.FooterEntry) place {
 // bounds the part that it takes from a table. A scan has its own bound, because it must not stop inside a record.
 func (f *file) entriesIn(class disktime.Class, part span, reachBytes int64) (entries []format.FooterEntry, next int64) {
 	near := span{part.From, min(part.To, part.From+reachBytes)}
-	f.mu.Lock()
-	open := f.mu.writing != nil && f.mu.footer != nil
-	entries, next = cutTable(f.mu.footer, near)
-	entries = slices.Clone(entries)
-	f.mu.Unlock()
+	entries, next, open := f.data.TableIn(near)
 	if open {
 		return entries, next
 	}
