@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // adoptedWrite is a write whose extents come from another copy.
@@ -137,7 +138,7 @@ func (s *Store) appendAdopted(ctx context.Context, a *adoptedWrite, rec *format.
 	r.LSN = s.opt.Clock.LSN()
 	end := len(format.AppendHead(buf[:0], &r))
 	end += copy(buf[end:], payload)
-	clear(buf[end:footprint(format.TypeExtent, format.ClassLarge, r.Size())])
+	clear(buf[end:files.Footprint(format.TypeExtent, format.ClassLarge, r.Size())])
 	if s.writes.firstOf(a.id).lsn == 0 {
 		s.writes.setFirst(a, arrival{r.Slot, r.Bucket, r.LSN})
 	}

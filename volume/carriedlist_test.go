@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/stripe"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // carrier is a store that carries lists. Its key "a" has a replicated version.
@@ -257,7 +258,7 @@ func TestRebuildKeepsARecordBehindAnOldTear(t *testing.T) {
 func (c *carrier) commitBehindATear(g *Staged) {
 	f := c.s.small.current
 	torn := c.s.systemOp(&format.System{Kind: format.SystemSettled})
-	c.must(f.appendOps([]*op{torn}, new(recordGroup), c.s.volumeSize()))
+	c.must(f.appendOps([]*op{torn}, new(files.Group), c.s.volumeSize()))
 	f.data.Indexed(torn.at) // so that the index does not wait for it
 	w, err := c.s.opt.FS.OpenFile(f.path, disk.ReadWrite)
 	c.must(err)

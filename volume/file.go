@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // largeAlign is the boundary on which extents start in large and cold volumes, so that they can be
@@ -22,7 +23,7 @@ type file struct {
 	placeID ais.VolumeID // what record checksums take for the volume: see format.VolumeHeader.PlaceID
 	class   format.Class
 	path    string
-	data    *dataFile
+	data    *files.File
 
 	pinnedIn *Store // of a data shard that Store.acquire has returned
 
@@ -63,13 +64,13 @@ type file struct {
 	entry tableEntry
 }
 
-func newFile(handles *handleCache, path string, id, placeID ais.VolumeID, class format.Class) *file {
-	return &file{id: id, placeID: placeID, class: class, path: path, data: newDataFile(handles, id, path), tombsSince: -1}
+func newFile(handles *files.Cache, path string, id, placeID ais.VolumeID, class format.Class) *file {
+	return &file{id: id, placeID: placeID, class: class, path: path, data: files.New(handles, id, path), tombsSince: -1}
 }
 
 // newShardFile returns a file that reads a data shard.
-func newShardFile(handles *handleCache, shards Shards, id ais.VolumeID) *file {
-	data := shardDataFile(handles, id, shardFile{shards: shards, id: id})
+func newShardFile(handles *files.Cache, shards Shards, id ais.VolumeID) *file {
+	data := files.Shard(handles, id, shardFile{shards: shards, id: id})
 	return &file{id: id, placeID: id, class: format.ClassShard, data: data, tombsSince: -1}
 }
 
@@ -97,7 +98,7 @@ func (f *file) release() {
 }
 
 // reader returns the volume's handle, which the caller releases. It checks the volume first: see lateCheck.
-func (f *file) reader() (*handle, error) {
+func (f *file) reader() (*files.Handle, error) {
 	if err := f.check(disktime.Client); err != nil {
 		return nil, err
 	}

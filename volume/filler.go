@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 const (
@@ -156,7 +157,7 @@ func (f *Filler) appendItems(class disktime.Class, items []WalkedItem) error {
 		}
 		group = append(group, appendedItem{first: first, gain: it.gain()})
 		groupBytes += first.chainSize()
-		if groupBytes >= overlapBytes/2 {
+		if groupBytes >= files.OverlapBytes/2 {
 			if err := f.appendGroup(class, group); err != nil {
 				return err
 			}
@@ -222,7 +223,7 @@ func (f *Filler) write(class disktime.Class, ops []*op) error {
 		lane.current = created
 	}
 	lane.current.data.WriteAs(class)
-	err := lane.current.appendOps(ops, new(recordGroup), s.volumeSize())
+	err := lane.current.appendOps(ops, new(files.Group), s.volumeSize())
 	if err == nil || errors.Is(err, errNoRoom) {
 		return s.diskError(err)
 	}

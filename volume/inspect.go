@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // Inspected is what reading a whole volume has found.
@@ -251,7 +252,7 @@ func (v *inspector) retryHeader() error {
 func (f *file) soundHeader(h disk.File) (bool, error) {
 	b := make([]byte, format.HeaderSize)
 	err := f.data.ReadPast(h, b, 0)
-	if isOutage(err) {
+	if files.IsOutage(err) {
 		return false, err
 	}
 	if err == nil {

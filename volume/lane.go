@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // op is one record on its way: formed, appended, synced, applied to the index. Whoever made it waits
@@ -76,7 +77,7 @@ type smallLane struct {
 	current  *file
 	wake     chan struct{} // current may be ending
 	hurried  int           // groups for which it does not give way to others
-	records  recordGroup
+	records  files.Group
 	group    []*op
 	cost     disktime.Cost // of a group
 	quickest atomic.Int64  // cost.Least, for other goroutines
@@ -307,22 +308,22 @@ func (f *file) room(need, size, sealAt int64) bool {
 
 // appendOps writes the records of ops, and their companions, one behind the other. The caller is the
 // only writer of the volume, and lends an empty group.
-func (f *file) appendOps(ops []*op, group *recordGroup, size int64) error {
+func (f *file) appendOps(ops []*op, group *files.Group, size int64) error {
 	defer group.Reset()
-	ballast := keepBallast
+	ballast := files.KeepBallast
 	if f.class == format.ClassSmall {
-		ballast = borrowBallast
+		ballast = files.BorrowBallast
 	}
 	for _, o := range ops {
 		if !o.adds {
-			ballast = takeBallast
+			ballast = files.TakeBallast
 		}
 		for x := o; x != nil; x = x.also {
 			group.Add(&x.rec, x.head, x.toWrite(), x.table)
 		}
 	}
 	outcome, err := f.data.Append(group, size, ballast)
-	if outcome == outcomeRefused {
+	if outcome == files.Refused {
 		return err
 	}
 	i := 0
@@ -333,7 +334,7 @@ func (f *file) appendOps(ops []*op, group *recordGroup, size int64) error {
 			i++
 		}
 	}
-	if outcome == outcomeNoRoom {
+	if outcome == files.NoRoom {
 		return errors.Join(errNoRoom, err)
 	}
 	return err
@@ -450,7 +451,7 @@ func (s *Store) writeLimitHere(f *file, limit int64) error {
 		return err
 	}
 	o := s.systemOp(&format.System{Kind: format.SystemLimit, Volume: f.id, Offset: uint64(limit)})
-	if err := nf.appendOps([]*op{o}, new(recordGroup), s.volumeSize()); err != nil {
+	if err := nf.appendOps([]*op{o}, new(files.Group), s.volumeSize()); err != nil {
 		s.dropPoisoned(nf, err)
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // largeLane is a volume into which extents are written past the page cache. A writer fills its
@@ -13,7 +14,7 @@ type largeLane struct {
 	mu      sync.Mutex
 	current *file
 	class   format.Class
-	writing []directExtent // empty between writes, and kept for its memory
+	writing []files.Extent // empty between writes, and kept for its memory
 }
 
 // bufferedExtent is an extent at the start of an aligned buffer, padded, with its head not yet placed.
@@ -23,7 +24,7 @@ type bufferedExtent struct {
 }
 
 func (x bufferedExtent) footprint() int64 {
-	return footprint(format.TypeExtent, format.ClassLarge, x.rec.Size())
+	return files.Footprint(format.TypeExtent, format.ClassLarge, x.rec.Size())
 }
 
 // appendExtent writes one record of n bytes, padded to the boundary, that begins at the start of the
@@ -74,22 +75,22 @@ func (s *Store) makeRoom(l *largeLane, n int64) error {
 
 func (s *Store) writeExtents(l *largeLane, extents []bufferedExtent) error {
 	for _, x := range extents {
-		l.writing = append(l.writing, directExtent{Record: &x.rec, Buffer: x.buf[:x.footprint()]})
+		l.writing = append(l.writing, files.Extent{Record: &x.rec, Buffer: x.buf[:x.footprint()]})
 	}
 	defer func() { l.writing = slices.Delete(l.writing, 0, len(l.writing)) }()
-	ballast := keepBallast
+	ballast := files.KeepBallast
 	if l == &s.cold.large {
-		ballast = takeBallast
+		ballast = files.TakeBallast
 	}
 	f := l.current
 	outcome, err := f.data.AppendDirect(l.writing, s.volumeSize(), ballast)
 	switch outcome {
-	case outcomeRefused:
+	case files.Refused:
 		l.current = nil
 		return err
-	case outcomeNoRoom:
+	case files.NoRoom:
 		return s.diskError(err)
-	case outcomeFailed:
+	case files.Failed:
 		l.current = nil
 		return s.poisonedElsewhere(f, err)
 	}

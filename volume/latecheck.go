@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
 	"github.com/ais/ais/volume/internal/evidence"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 const (
@@ -122,7 +123,7 @@ func (s *Store) checkVolumes(ctx context.Context, last bool) {
 		if ctx.Err() != nil || s.broken() != nil {
 			return
 		}
-		if err != nil && last && !isOutage(err) {
+		if err != nil && last && !files.IsOutage(err) {
 			f.endCheck(0, f.size, err)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // loadFiles finds the volumes and reads the headers of the newest.
@@ -101,7 +102,7 @@ func (s *Store) loadFile(id ais.VolumeID) error {
 			f.placeID, f.class = h.PlaceID(), h.Class
 			s.adopt(f, size)
 			return s.makeDurable(f) // its header may be in the page cache only
-		case ais.IsKind(err, ais.Invalid), isOutage(err):
+		case ais.IsKind(err, ais.Invalid), files.IsOutage(err):
 			return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.data.Close())
 		}
 		// Its making was cut off. Nothing was ever appended, for that waits for the synced header.
@@ -110,7 +111,7 @@ func (s *Store) loadFile(id ais.VolumeID) error {
 	f := newFile(s.handles, name, id, 0, 0)
 	h, err := readHeader(f)
 	switch {
-	case ais.IsKind(err, ais.Invalid), isOutage(err):
+	case ais.IsKind(err, ais.Invalid), files.IsOutage(err):
 		return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.data.Close())
 	case err != nil:
 		s.event(badHeader(id, err))

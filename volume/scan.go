@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/volume/format"
 	"github.com/ais/ais/volume/internal/evidence"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // found is one valid record of a scan. Key, metadata and payload alias the scanner's buffer: they are
@@ -74,7 +75,7 @@ func (w *window) scan(from int64, payloads bool, fn func(*found) error) (gaps []
 		for i := range seen.Gaps {
 			seen.Gaps[i].DurableTo = max(seen.Gaps[i].DurableTo, int64(rec.DurableTo))
 		}
-		at := span{off, off + footprint(rec.Type, f.class, rec.Size())}
+		at := span{off, off + files.Footprint(rec.Type, f.class, rec.Size())}
 		if err := fn(&found{rec: rec, at: at, payload: payload, torn: torn}); err != nil {
 			return nil, err
 		}
@@ -129,7 +130,7 @@ func (w *window) need(off int64, n int) ([]byte, error) {
 	w.from = off
 	err := w.fill(w.buf, off)
 	cutShort := ais.IsKind(err, ais.Corrupt) && !disk.IsUnreadable(err)
-	if err != nil && !w.strict && !cutShort && !isOutage(err) {
+	if err != nil && !w.strict && !cutShort && !files.IsOutage(err) {
 		err = w.readAround(off)
 	}
 	if err != nil {
@@ -147,7 +148,7 @@ func (w *window) readAround(off int64) error {
 		toSectorEnd := int(disk.Alignment - off%disk.Alignment)
 		p := rest[:min(toSectorEnd, len(rest))]
 		err := w.fill(p, off)
-		if isOutage(err) {
+		if files.IsOutage(err) {
 			return err
 		}
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // headerEnd is the offset of a volume's first record.
@@ -54,17 +55,17 @@ func (s *Store) keep(last *time.Time) error {
 	}
 	for _, f := range s.volumes.active() {
 		due := f.data.Due()
-		if due == sealDue && f.data.AbandonedTail() {
+		if due == files.SealDue && f.data.AbandonedTail() {
 			if err := s.indexTail(f); err != nil {
 				return err
 			}
 		}
 		switch {
-		case due == closeDue:
+		case due == files.CloseDue:
 			if err := errors.Join(f.data.CloseWriting(), s.setState(f, StateClosed)); err != nil {
 				return err
 			}
-		case due == sealDue && f.data.AllIndexed():
+		case due == files.SealDue && f.data.AllIndexed():
 			if err := s.seal(f); err != nil {
 				return err
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // fullBench is a store on a small disk that another program fills.
@@ -128,7 +129,7 @@ func TestAdmittedWritesUseHalfOfTheBallast(t *testing.T) {
 	}
 	b.hog(0) // the ballast has 1 MiB
 	for i, want := range []error{nil, errNoRoom} {
-		if err := f.appendOps(admitted[i:i+1], new(recordGroup), b.s.volumeSize()); !errors.Is(err, want) {
+		if err := f.appendOps(admitted[i:i+1], new(files.Group), b.s.volumeSize()); !errors.Is(err, want) {
 			t.Errorf("write %d: got %v, want %v", i, err, want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // stageBuffer holds a full extent: its head, its payload, its block table, padding.
@@ -137,7 +138,7 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	format.AppendHead(buf[:0], &r)
 	end := head + n
 	end += copy(buf[end:], hasher.table)
-	clear(buf[end:footprint(format.TypeExtent, format.ClassLarge, r.Size())])
+	clear(buf[end:files.Footprint(format.TypeExtent, format.ClassLarge, r.Size())])
 	if run := g.openRun(ctx); run != nil {
 		e = run.add(ctx, &r, buf)
 		s.buffers.give(buf)

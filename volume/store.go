@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/internal/storage/vacancy"
 	"github.com/ais/ais/volume/format"
 	"github.com/ais/ais/volume/internal/facts"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // Store is the objects on one disk. Open recovers it, Run serves until its context ends; calls that
@@ -37,7 +38,7 @@ type Store struct {
 	gaps      *vacancy.Table // of the listed key spaces of db
 	partLists *partListCache
 
-	handles *handleCache
+	handles *files.Cache
 	filesMu sync.RWMutex
 	files   map[ais.VolumeID]*file
 	volumes volumeTable // of files
@@ -145,7 +146,7 @@ func Open(ctx context.Context, opt Options) (*Store, error) {
 		opt.Index.Dir = opt.Index.Refuge
 	}
 	s, err := openStore(ctx, opt)
-	if errors.Is(err, errOutage) { // not Unavailable, for which callers wait
+	if errors.Is(err, files.ErrOutage) { // not Unavailable, for which callers wait
 		return nil, ais.Errorf(ais.Internal, "%w", err)
 	}
 	if opt.Index.Dir == "" || !IsIndexError(err) || ctx.Err() != nil {
@@ -188,7 +189,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	}
 	s.opt.FS = disk.RetryShortage(opt.FS, opt.Logger, func() { s.handles.Shrink(0) })
 	s.opt.Index.FS = disk.RetryShortage(cmp.Or(opt.Index.FS, opt.FS), opt.Logger, func() { s.handles.Shrink(0) })
-	s.handles = newHandleCache(s.opt.FS, opt.Witness, s.opt.volumeFiles)
+	s.handles = files.NewCache(s.opt.FS, opt.Witness, s.opt.volumeFiles)
 	s.facts = facts.New(opt.MapVersion, opt.Slot)
 	s.drops, s.damaged = newDrops(), make(map[damage]bool)
 	s.tags.reset()

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // script is a life that a test writes by hand.
@@ -84,7 +85,7 @@ func (c *script) sealAll() {
 func (c *script) keep() {
 	c.t.Helper()
 	for _, f := range c.s.fileList() {
-		if f.data.Due() == sealDue && f.data.AllIndexed() {
+		if f.data.Due() == files.SealDue && f.data.AllIndexed() {
 			c.must(c.s.seal(f))
 		}
 	}

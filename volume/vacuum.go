@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // Vacuum empties a volume: it walks its records, copies the live ones as they are (same version, LSN
@@ -490,7 +491,7 @@ func (v *vacuumRun) writeHeld() error {
 func (v *vacuumRun) copyExtent(x *found) error {
 	s := v.s
 	mv := &v.moves[len(v.moves)-1]
-	n := footprint(format.TypeExtent, format.ClassCold, mv.rec.Size())
+	n := files.Footprint(format.TypeExtent, format.ClassCold, mv.rec.Size())
 	buf := disk.AlignedBuffer(int(n))
 	head := format.AppendHead(buf[:0], &mv.rec)
 	k := len(head)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 const (
@@ -25,7 +26,7 @@ type vacuumState struct {
 	// The cold lanes, into which vacuum writes.
 	small *file
 	large largeLane
-	group recordGroup
+	group files.Group
 
 	wake     chan struct{}
 	debt     debt

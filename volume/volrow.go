@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // State is where a volume stands in its life.
@@ -38,7 +39,7 @@ func (s State) String() string {
 }
 
 // span is a range of a volume, from the start of a record to its end with padding.
-type span = dataSpan
+type span = files.Span
 
 // volRow is what the index knows of a volume.
 type volRow struct {

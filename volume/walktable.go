@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/volume/internal/files"
 )
 
 // tableKept is how long a walk that has stopped can keep a table in memory.
@@ -21,7 +22,7 @@ func (f *file) walkable() bool {
 }
 
 func placeOfEntry(f *file, e format.FooterEntry) place {
-	return place{Volume: f.id, Off: offsetOfEntry(e), Size: int64(e.Size64) * format.Align}
+	return place{Volume: f.id, Off: files.OffsetOf(e), Size: int64(e.Size64) * format.Align}
 }
 
 // entriesIn lists the first records in a part of a volume, in order, and returns where the others begin. reachBytes
@@ -33,7 +34,7 @@ func (f *file) entriesIn(class disktime.Class, part span, reachBytes int64) (ent
 		return entries, next
 	}
 	if table := f.sealedTable(class); table != nil {
-		return cutTable(table, near)
+		return files.CutTable(table, near)
 	}
 	return f.scanEntries(class, part)
 }

@@ -34,6 +34,7 @@ var Floors = []Package{
 	{Path: "volume/format", Floor: 1, Says: "The bytes of volumes on disk."},
 	{Path: "volume/internal/facts", Floor: 1, Siblings: []string{"volume/format"}, Says: "What the system records of a store say."},
 	{Path: "volume/internal/evidence", Floor: 1, Siblings: []string{"volume/format", "volume/internal/facts"}, Says: "Decides whether a volume has lost anything."},
+	{Path: "volume/internal/files", Floor: 1, Siblings: []string{"disk", "volume/format", "internal/storage/space"}, Says: "The state of each volume's file."},
 	{Path: "checksum", Floor: 1, Says: "The digests that S3 clients send, computed while bytes stream by."},
 	{Path: "cmap", Floor: 1, Says: "The cluster map as an immutable value."},
 	{Path: "internal/redundancy/safety", Floor: 1, Siblings: []string{"cmap"}, Says: "Accompanies the steps that cannot be undone."},

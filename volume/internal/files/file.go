@@ -1,4 +1,4 @@
-package volume
+package files
 
 import (
 	"sync"
@@ -10,16 +10,16 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-// dataSpan is a range of a volume, from the start of a record to its end with padding.
-type dataSpan = struct{ From, To int64 }
+// Span is a range of a volume, from the start of a record to its end with padding.
+type Span = struct{ From, To int64 }
 
-// dataFile is the file of one volume. It is safe for concurrent use, but only one goroutine at a time may append.
+// File is the file of one volume. It is safe for concurrent use, but only one goroutine at a time may append.
 //
-// Lock order: mu, then handleCache.mu. damageMu is a leaf.
-type dataFile struct {
+// Lock order: mu, then Cache.mu. damageMu is a leaf.
+type File struct {
 	id      ais.VolumeID
 	path    string
-	handles *handleCache
+	handles *Cache
 	shard   bool
 
 	// Begin sets these.
@@ -33,7 +33,7 @@ type dataFile struct {
 	idle    chan struct{} // closed when gone and the last reader has left
 	shortTo atomic.Int64  // if not 0, the file may be truncated here
 
-	reading atomic.Pointer[handle]
+	reading atomic.Pointer[Handle]
 	// uncached: it has a bad sector. The page cache would retry that for each read nearby, which takes a disk seconds.
 	uncached atomic.Bool
 	// prealloc: space is reserved to here. Whoever may append changes it.
@@ -56,13 +56,13 @@ type dataFile struct {
 		retired     bool // full: to be sealed once all is indexed
 	}
 
-	damageMu sync.Mutex                 // serializes AddDamage; unlike mu, it is not held during I/O
-	bad      atomic.Pointer[[]dataSpan] // ranges in which damage is known, in order
+	damageMu sync.Mutex             // serializes AddDamage; unlike mu, it is not held during I/O
+	bad      atomic.Pointer[[]Span] // ranges in which damage is known, in order
 }
 
-// newDataFile returns a volume's file, as if it had only a header. It does no I/O. Begin or Recovered follows.
-func newDataFile(handles *handleCache, id ais.VolumeID, path string) *dataFile {
-	f := &dataFile{id: id, path: path, handles: handles, idle: make(chan struct{})}
+// New returns a volume's file, as if it had only a header. It does no I/O. Begin or Recovered follows.
+func New(handles *Cache, id ais.VolumeID, path string) *File {
+	f := &File{id: id, path: path, handles: handles, idle: make(chan struct{})}
 	f.mu.synced.L = &f.mu
 	f.mu.indexedTo = format.HeaderSize
 	f.mu.written = format.HeaderSize
@@ -70,16 +70,16 @@ func newDataFile(handles *handleCache, id ais.VolumeID, path string) *dataFile {
 	return f
 }
 
-// shardDataFile returns a file that reads a data shard through r.
-func shardDataFile(handles *handleCache, id ais.VolumeID, r disk.File) *dataFile {
-	f := newDataFile(handles, id, "")
+// Shard returns a file that reads a data shard through r.
+func Shard(handles *Cache, id ais.VolumeID, r disk.File) *File {
+	f := New(handles, id, "")
 	f.shard = true
 	f.reading.Store(newHandle(r))
 	return f
 }
 
 // Recovered takes over a volume of an earlier process, to which nothing is appended any more. Recovery syncs it.
-func (f *dataFile) Recovered(size int64) {
+func (f *File) Recovered(size int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.mu.durable = size
@@ -87,7 +87,7 @@ func (f *dataFile) Recovered(size int64) {
 }
 
 // Acquire pins the file for a reader of the record at an offset. It fails if that part of the file is going or gone.
-func (f *dataFile) Acquire(off int64) bool {
+func (f *File) Acquire(off int64) bool {
 	f.refs.Add(1)
 	end := f.shortTo.Load()
 	if f.gone.Load() || end > 0 && off >= end {
@@ -98,7 +98,7 @@ func (f *dataFile) Acquire(off int64) bool {
 }
 
 // Release ends a successful Acquire.
-func (f *dataFile) Release() {
+func (f *File) Release() {
 	if f.refs.Add(-1) == 0 && f.gone.Load() {
 		f.mu.Lock()
 		select {
@@ -111,23 +111,23 @@ func (f *dataFile) Release() {
 }
 
 // WithdrawFrom makes Acquire fail from an offset on. The file may be truncated there once HasReaders is false.
-func (f *dataFile) WithdrawFrom(off int64) { f.shortTo.Store(off) }
+func (f *File) WithdrawFrom(off int64) { f.shortTo.Store(off) }
 
 // HasReaders reports whether the file is pinned.
-func (f *dataFile) HasReaders() bool { return f.refs.Load() > 0 }
+func (f *File) HasReaders() bool { return f.refs.Load() > 0 }
 
 // Withdraw makes Acquire fail. The file may be removed once Idle is true.
-func (f *dataFile) Withdraw() {
+func (f *File) Withdraw() {
 	f.refs.Add(1)
 	f.gone.Store(true)
 	f.Release()
 }
 
 // Withdrawn reports whether Withdraw was called.
-func (f *dataFile) Withdrawn() bool { return f.gone.Load() }
+func (f *File) Withdrawn() bool { return f.gone.Load() }
 
 // Idle reports whether the file is withdrawn, and its last reader has left.
-func (f *dataFile) Idle() bool {
+func (f *File) Idle() bool {
 	select {
 	case <-f.idle:
 		return true
@@ -137,7 +137,7 @@ func (f *dataFile) Idle() bool {
 }
 
 // Close gives both descriptors back. A reader that has a handle keeps it.
-func (f *dataFile) Close() error {
+func (f *File) Close() error {
 	err := f.CloseWriting()
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -1,4 +1,4 @@
-package volume
+package files
 
 import (
 	"errors"
@@ -11,22 +11,22 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-// errOutage means that the whole disk fails reads, perhaps only for a moment. That says nothing about a volume. An index
+// ErrOutage means that the whole disk fails reads, perhaps only for a moment. That says nothing about a volume. An index
 // that was built from such reads would lack records, and vacuum would then remove them and their extents.
-var errOutage = errors.New("the disk fails all reads")
+var ErrOutage = errors.New("the disk fails all reads")
 
-// isOutage reports whether a read has failed because of the whole disk.
-func isOutage(err error) bool {
-	return errors.Is(err, errOutage) || errors.Is(err, disk.ErrAbandoned)
+// IsOutage reports whether a read has failed because of the whole disk.
+func IsOutage(err error) bool {
+	return errors.Is(err, ErrOutage) || errors.Is(err, disk.ErrAbandoned)
 }
 
 // HasBadSector reports whether the error of a read is damage to this volume. That of a shard is its holder's to repair.
-func (f *dataFile) HasBadSector(err error) bool {
-	return err != nil && !f.shard && disk.IsUnreadable(err) && !isOutage(err)
+func (f *File) HasBadSector(err error) bool {
+	return err != nil && !f.shard && disk.IsUnreadable(err) && !IsOutage(err)
 }
 
 // ReadAt reads through an open handle, and confirms a read error.
-func (f *dataFile) ReadAt(h disk.File, class disktime.Class, p []byte, off int64) (n int, err error) {
+func (f *File) ReadAt(h disk.File, class disktime.Class, p []byte, off int64) (n int, err error) {
 	if f.uncached.Load() {
 		n, err = disk.ReadUncached(f.handles.fs, f.path, class, p, off)
 	} else {
@@ -40,11 +40,11 @@ func (f *dataFile) ReadAt(h disk.File, class disktime.Class, p []byte, off int64
 
 // readAgain repeats a failed read past the page cache, because the error may have passed, or belong to a neighbouring
 // sector. It reads the witness first: in the other order, an outage that ended between the two would count as damage.
-func (f *dataFile) readAgain(class disktime.Class, p []byte, off int64) (int, error) {
+func (f *File) readAgain(class disktime.Class, p []byte, off int64) (int, error) {
 	if f.handles.witness != "" {
 		_, err := disk.ReadUncached(f.handles.fs, f.handles.witness, class, make([]byte, 1), 0)
 		if err != nil {
-			return 0, fmt.Errorf("%w: %w", errOutage, err)
+			return 0, fmt.Errorf("%w: %w", ErrOutage, err)
 		}
 	}
 	n, err := disk.ReadUncached(f.handles.fs, f.path, class, p, off)
@@ -55,7 +55,7 @@ func (f *dataFile) readAgain(class disktime.Class, p []byte, off int64) (int, er
 }
 
 // ReadStart returns what the file has of its header, and its size. It displaces no handle of a reader.
-func (f *dataFile) ReadStart(class disktime.Class) (header []byte, size int64, err error) {
+func (f *File) ReadStart(class disktime.Class) (header []byte, size int64, err error) {
 	h, err := f.handles.fs.OpenFile(f.path, disk.ReadOnly)
 	if err != nil {
 		return nil, 0, err
@@ -71,7 +71,7 @@ func (f *dataFile) ReadStart(class disktime.Class) (header []byte, size int64, e
 }
 
 // ReadPast reads past the page cache, where the filesystem has that.
-func (f *dataFile) ReadPast(h disk.File, p []byte, off int64) error {
+func (f *File) ReadPast(h disk.File, p []byte, off int64) error {
 	n, err := disk.ReadUnaligned(disk.As(h, disktime.Upkeep), p, off)
 	if f.HasBadSector(err) {
 		n, err = f.readAgain(disktime.Upkeep, p, off)
@@ -86,7 +86,7 @@ func (f *dataFile) ReadPast(h disk.File, p []byte, off int64) error {
 }
 
 // BypassCache has ReadAt read past the page cache until restore is called. No other goroutine may read the file meanwhile.
-func (f *dataFile) BypassCache() (restore func()) {
+func (f *File) BypassCache() (restore func()) {
 	if f.uncached.Swap(true) {
 		return func() {}
 	}

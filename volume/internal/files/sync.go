@@ -1,4 +1,4 @@
-package volume
+package files
 
 import (
 	"fmt"
@@ -11,10 +11,10 @@ import (
 
 // SyncTo makes all up to off durable. Callers that come while a sync runs share the next one. After
 // a failure the volume is poisoned: every later call fails, and the descriptor is not synced again.
-func (f *dataFile) SyncTo(off int64) error { return f.SyncAs(disktime.Client, off) }
+func (f *File) SyncTo(off int64) error { return f.SyncAs(disktime.Client, off) }
 
 // SyncAs is SyncTo in a class. With Client, that of WriteAs applies.
-func (f *dataFile) SyncAs(class disktime.Class, off int64) error {
+func (f *File) SyncAs(class disktime.Class, off int64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for {
@@ -48,7 +48,7 @@ func (f *dataFile) SyncAs(class disktime.Class, off int64) error {
 }
 
 // Poison forbids all further writes and syncs.
-func (f *dataFile) Poison(err error) {
+func (f *File) Poison(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.poisoned == nil {
@@ -57,7 +57,7 @@ func (f *dataFile) Poison(err error) {
 }
 
 // Poisoned reports whether writes and syncs are forbidden.
-func (f *dataFile) Poisoned() bool {
+func (f *File) Poisoned() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.mu.poisoned != nil
@@ -65,7 +65,7 @@ func (f *dataFile) Poisoned() bool {
 
 // CutAtDurable poisons and retires the file, forgets the records that are not durable, and returns where the others end. A sync
 // under way is waited for: what it makes durable counts, for its writers are told so. The bytes stay in the file.
-func (f *dataFile) CutAtDurable(cause error) (limit int64) {
+func (f *File) CutAtDurable(cause error) (limit int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.poisoned == nil {
@@ -82,37 +82,37 @@ func (f *dataFile) CutAtDurable(cause error) (limit int64) {
 }
 
 // Retire says that nothing will be appended any more.
-func (f *dataFile) Retire() {
+func (f *File) Retire() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.mu.retired = true
 }
 
-// dueStep is what a retired file waits for.
-type dueStep uint8
+// Step is what a retired file waits for.
+type Step uint8
 
 const (
-	nothingDue dueStep = iota
-	sealDue            // Seal, once AllIndexed is true, and then CloseWriting
-	closeDue           // CloseWriting, because it is poisoned
+	NothingDue Step = iota
+	SealDue         // Seal, once AllIndexed is true, and then CloseWriting
+	CloseDue        // CloseWriting, because it is poisoned
 )
 
 // Due returns the next step in the ending of the file.
-func (f *dataFile) Due() dueStep {
+func (f *File) Due() Step {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
 	case !f.mu.retired || f.mu.writing == nil:
-		return nothingDue
+		return NothingDue
 	case f.mu.poisoned != nil:
-		return closeDue
+		return CloseDue
 	}
-	return sealDue
+	return SealDue
 }
 
 // Seal writes the footer behind the last record of a retired file, cuts the file there, and syncs it. It returns the footer's
 // place in any case. After an error the caller must call CutAtDurable.
-func (f *dataFile) Seal(lsn ais.LSN) (dataSpan, error) {
+func (f *File) Seal(lsn ais.LSN) (Span, error) {
 	f.mu.Lock()
 	entries, off := f.mu.footer, f.mu.written
 	f.mu.footer = nil
@@ -121,7 +121,7 @@ func (f *dataFile) Seal(lsn ais.LSN) (dataSpan, error) {
 	r := format.Record{Type: format.TypeFooter, LSN: lsn, Stored: uint64(len(payload)), Logical: uint64(len(payload))}
 	var table []byte
 	r.PayloadHash, table = format.HashPayload(payload, nil)
-	size := footprint(r.Type, f.class, r.Size())
+	size := Footprint(r.Type, f.class, r.Size())
 	buf := disk.AlignedBuffer(int((size + disk.Alignment - 1) &^ (disk.Alignment - 1)))
 	head := format.AppendHead(buf[:0], &r)
 	format.Place(head, f.placeID, off, uint64(off))
@@ -131,7 +131,7 @@ func (f *dataFile) Seal(lsn ais.LSN) (dataSpan, error) {
 	if f.class == format.ClassSmall {
 		buf = buf[:size]
 	}
-	at := dataSpan{off, off + size}
+	at := Span{off, off + size}
 	if _, err := f.mu.writing.WriteAt(buf, off); err != nil {
 		return at, fmt.Errorf("footer: %w", err)
 	}
@@ -145,7 +145,7 @@ func (f *dataFile) Seal(lsn ais.LSN) (dataSpan, error) {
 }
 
 // CloseWriting gives the descriptor for writing back.
-func (f *dataFile) CloseWriting() error {
+func (f *File) CloseWriting() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.writing == nil {

@@ -1,4 +1,4 @@
-package volume
+package files
 
 import (
 	"errors"
@@ -10,9 +10,9 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-// footprint is the bytes that a record takes on a volume of a class, padding included. Extents and
+// Footprint is the bytes that a record takes on a volume of a class, padding included. Extents and
 // other records never share a large or cold volume, so nothing but padding lies between records.
-func footprint(t format.Type, c format.Class, size int64) int64 {
+func Footprint(t format.Type, c format.Class, size int64) int64 {
 	if t == format.TypeExtent && c != format.ClassSmall {
 		return (size + disk.Alignment - 1) &^ (disk.Alignment - 1)
 	}
@@ -21,27 +21,27 @@ func footprint(t format.Type, c format.Class, size int64) int64 {
 
 var zeros [disk.Alignment]byte
 
-// appendOutcome says how far an append has come.
-type appendOutcome uint8
+// Outcome says how far an append has come.
+type Outcome uint8
 
 const (
-	outcomeAppended appendOutcome = iota // the records are in the file, and durable after SyncTo
-	outcomeRefused                       // the file is closed or poisoned
-	outcomeNoRoom                        // space could not be reserved; nothing was written, and the file can still be used
-	outcomeFailed                        // any part may have been written: the caller must call CutAtDurable
+	Appended Outcome = iota // the records are in the file, and durable after SyncTo
+	Refused                 // the file is closed or poisoned
+	NoRoom                  // space could not be reserved; nothing was written, and the file can still be used
+	Failed                  // any part may have been written: the caller must call CutAtDurable
 )
 
-// ballastUse says what an append may do with the ballast of a full disk.
-type ballastUse uint8
+// Ballast says what an append may do with the ballast of a full disk.
+type Ballast uint8
 
 const (
-	keepBallast   ballastUse = iota
-	borrowBallast            // see space.Account.Lend
-	takeBallast              // see space.Account.Yield
+	KeepBallast   Ballast = iota
+	BorrowBallast         // see space.Account.Lend
+	TakeBallast           // see space.Account.Yield
 )
 
-// recordGroup is records that share one write. Its zero value is empty, and Reset keeps its memory.
-type recordGroup struct {
+// Group is records that share one write. Its zero value is empty, and Reset keeps its memory.
+type Group struct {
 	records []groupRecord
 	iov     [][]byte
 }
@@ -50,32 +50,32 @@ type groupRecord struct {
 	head, payload, table []byte
 	entry                format.FooterEntry
 	size                 int64
-	at                   dataSpan
+	at                   Span
 }
 
 // Add adds a record. Append changes its head, and does not keep any of the slices.
-func (g *recordGroup) Add(r *format.Record, head, payload, table []byte) {
+func (g *Group) Add(r *format.Record, head, payload, table []byte) {
 	g.records = append(g.records, groupRecord{head: head, payload: payload, table: table, entry: footerEntry(r), size: r.Size()})
 }
 
 // Place returns where Append has placed record i.
-func (g *recordGroup) Place(i int) dataSpan { return g.records[i].at }
+func (g *Group) Place(i int) Span { return g.records[i].at }
 
 // Reset empties the group.
-func (g *recordGroup) Reset() {
+func (g *Group) Reset() {
 	clear(g.records)
 	g.records = g.records[:0]
 }
 
-// directExtent is a record at the start of an aligned buffer, padded to its footprint.
-type directExtent struct {
+// Extent is a record at the start of an aligned buffer, padded to its footprint.
+type Extent struct {
 	Record *format.Record
 	Buffer []byte
-	At     dataSpan // set by AppendDirect
+	At     Span // set by AppendDirect
 }
 
 // Begin makes an empty file a volume: it writes and syncs the header. After an error the caller closes w.
-func (f *dataFile) Begin(w disk.File, h *format.VolumeHeader, account *space.Account) error {
+func (f *File) Begin(w disk.File, h *format.VolumeHeader, account *space.Account) error {
 	f.placeID = h.PlaceID()
 	f.class = h.Class
 	f.space = account
@@ -91,7 +91,7 @@ func (f *dataFile) Begin(w disk.File, h *format.VolumeHeader, account *space.Acc
 
 // Room reports whether a volume takes need bytes more: it is full at size, or when it has passed sealAt
 // bytes. The first record always has room.
-func (f *dataFile) Room(need, size, sealAt int64) bool {
+func (f *File) Room(need, size, sealAt int64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.poisoned != nil || f.bad.Load() != nil {
@@ -101,26 +101,26 @@ func (f *dataFile) Room(need, size, sealAt int64) bool {
 }
 
 // End returns the end of the last append.
-func (f *dataFile) End() int64 {
+func (f *File) End() int64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.mu.written
 }
 
 // Append writes the records of a group one behind the other, through the page cache. size is that of a full volume.
-func (f *dataFile) Append(g *recordGroup, size int64, ballast ballastUse) (appendOutcome, error) {
+func (f *File) Append(g *Group, size int64, ballast Ballast) (Outcome, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.writing == nil || f.mu.poisoned != nil {
-		return outcomeRefused, fmt.Errorf("volume %s accepts no more writes", f.id)
+		return Refused, fmt.Errorf("volume %s accepts no more writes", f.id)
 	}
 	v := g.iov[:0]
 	start := f.mu.written
 	off := start
 	for i := range g.records {
 		x := &g.records[i]
-		n := footprint(x.entry.Type, f.class, x.size)
-		x.at = dataSpan{off, off + n}
+		n := Footprint(x.entry.Type, f.class, x.size)
+		x.at = Span{off, off + n}
 		format.Place(x.head, f.placeID, off, uint64(f.mu.durable))
 		v = append(v, x.head)
 		if len(x.payload) > 0 {
@@ -136,20 +136,20 @@ func (f *dataFile) Append(g *recordGroup, size int64, ballast ballastUse) (appen
 	}
 	g.iov = v
 	if err := f.reserve(off, size, ballast); err != nil {
-		return outcomeNoRoom, err
+		return NoRoom, err
 	}
 	if err := writeOverlapped(f.mu.writing, v, start); err != nil {
-		return outcomeFailed, fmt.Errorf("volume %s: append %d bytes at %d: %w", f.id, off-start, start, err)
+		return Failed, fmt.Errorf("volume %s: append %d bytes at %d: %w", f.id, off-start, start, err)
 	}
 	clear(v)
 	for i := range g.records {
 		f.track(g.records[i].entry, g.records[i].at)
 	}
-	return outcomeAppended, nil
+	return Appended, nil
 }
 
 // AppendDirect is Append for a file that is written past the page cache. Others can sync it during the write.
-func (f *dataFile) AppendDirect(extents []directExtent, size int64, ballast ballastUse) (appendOutcome, error) {
+func (f *File) AppendDirect(extents []Extent, size int64, ballast Ballast) (Outcome, error) {
 	var n int64
 	for _, x := range extents {
 		n += int64(len(x.Buffer))
@@ -157,12 +157,12 @@ func (f *dataFile) AppendDirect(extents []directExtent, size int64, ballast ball
 	f.mu.Lock()
 	if f.mu.writing == nil || f.mu.poisoned != nil {
 		f.mu.Unlock()
-		return outcomeRefused, fmt.Errorf("volume %s accepts no more writes", f.id)
+		return Refused, fmt.Errorf("volume %s accepts no more writes", f.id)
 	}
 	off := f.mu.written
 	if err := f.reserve(off+n, size, ballast); err != nil {
 		f.mu.Unlock()
-		return outcomeNoRoom, err
+		return NoRoom, err
 	}
 	w := f.mu.writing
 	vector := make([][]byte, len(extents))
@@ -171,19 +171,19 @@ func (f *dataFile) AppendDirect(extents []directExtent, size int64, ballast ball
 		x := &extents[i]
 		format.Place(x.Buffer[:x.Record.HeadLen()], f.placeID, next, uint64(f.mu.durable))
 		vector[i] = x.Buffer
-		x.At = dataSpan{next, next + int64(len(x.Buffer))}
+		x.At = Span{next, next + int64(len(x.Buffer))}
 		next = x.At.To
 	}
 	f.mu.Unlock()
 	if _, err := w.WriteVec(vector, off); err != nil {
-		return outcomeFailed, fmt.Errorf("volume %s: write extent at %d: %w", f.id, off, err)
+		return Failed, fmt.Errorf("volume %s: write extent at %d: %w", f.id, off, err)
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, x := range extents {
 		f.track(footerEntry(x.Record), x.At)
 	}
-	return outcomeAppended, nil
+	return Appended, nil
 }
 
 // footerEntry returns the entry of a record, without its offset.
@@ -192,8 +192,8 @@ func footerEntry(r *format.Record) format.FooterEntry {
 }
 
 // track notes an appended record; the caller holds mu.
-func (f *dataFile) track(entry format.FooterEntry, at dataSpan) {
-	f.mu.outstanding = append(f.mu.outstanding, tracked{dataSpan: at})
+func (f *File) track(entry format.FooterEntry, at Span) {
+	f.mu.outstanding = append(f.mu.outstanding, tracked{Span: at})
 	f.mu.written = at.To
 	entry.Offset64 = uint32(at.From / format.Align)
 	f.mu.footer = append(f.mu.footer, entry)
@@ -204,7 +204,7 @@ const preallocStep = 64 << 20
 
 // reserve preallocates in steps, so that out-of-space comes here and not from a write; the caller
 // holds mu. size is that of a full volume.
-func (f *dataFile) reserve(end, size int64, ballast ballastUse) error {
+func (f *File) reserve(end, size int64, ballast Ballast) error {
 	from := f.prealloc.Load()
 	if from >= end {
 		return nil
@@ -228,21 +228,21 @@ func (f *dataFile) reserve(end, size int64, ballast ballastUse) error {
 }
 
 // relieve frees bytes of the ballast, and reports whether it could.
-func (f *dataFile) relieve(ballast ballastUse, bytes int64) bool {
+func (f *File) relieve(ballast Ballast, bytes int64) bool {
 	switch ballast {
-	case borrowBallast:
+	case BorrowBallast:
 		return f.space.Lend(bytes)
-	case takeBallast:
+	case TakeBallast:
 		return f.space.Yield(bytes)
 	}
 	return false
 }
 
 // Reserved returns the offset up to which space is reserved. It does not wait for the disk.
-func (f *dataFile) Reserved() int64 { return f.prealloc.Load() }
+func (f *File) Reserved() int64 { return f.prealloc.Load() }
 
 // KeepSpace notes that the file was made from a spare of some size. Trim leaves it that space.
-func (f *dataFile) KeepSpace(size int64) {
+func (f *File) KeepSpace(size int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.prealloc.Store(size) // a filesystem may refuse to preallocate even what the file has
@@ -250,7 +250,7 @@ func (f *dataFile) KeepSpace(size int64) {
 }
 
 // Trim gives back the space that is reserved behind the end. It must not run beside AppendDirect.
-func (f *dataFile) Trim() error {
+func (f *File) Trim() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.writing == nil || f.mu.poisoned != nil || f.mu.spare || f.prealloc.Load() <= f.mu.written {
@@ -264,7 +264,7 @@ func (f *dataFile) Trim() error {
 }
 
 // WriteAs sets the class of the appends and syncs from now on.
-func (f *dataFile) WriteAs(class disktime.Class) {
+func (f *File) WriteAs(class disktime.Class) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !f.mu.retired { // Seal writes without the lock
@@ -274,7 +274,7 @@ func (f *dataFile) WriteAs(class disktime.Class) {
 
 // WriteBack starts writing what was appended to the disk, so that the sync behind it has little left to
 // wait for, and others' syncs are not held up. It is advice: errors show at the sync.
-func (f *dataFile) WriteBack(from, to int64) {
+func (f *File) WriteBack(from, to int64) {
 	f.mu.Lock()
 	w := f.mu.writing
 	f.mu.Unlock()

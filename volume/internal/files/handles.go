@@ -1,4 +1,4 @@
-package volume
+package files
 
 import (
 	"container/list"
@@ -9,21 +9,21 @@ import (
 	"github.com/ais/ais/disk"
 )
 
-// handle is a volume opened for reading. It is closed when the volume and all readers have released it.
-type handle struct {
+// Handle is a volume opened for reading. It is closed when the volume and all readers have released it.
+type Handle struct {
 	disk.File
-	refs  atomic.Int64  // readers, plus one while dataFile.reading points here; never rises from 0
+	refs  atomic.Int64  // readers, plus one while File.reading points here; never rises from 0
 	used  atomic.Bool   // read since the cache last considered evicting it
-	entry *list.Element // in handleCache.open, guarded by its mu; nil if the cache does not manage it
+	entry *list.Element // in Cache.open, guarded by its mu; nil if the cache does not manage it
 }
 
-func newHandle(f disk.File) *handle {
-	h := &handle{File: f}
+func newHandle(f disk.File) *Handle {
+	h := &Handle{File: f}
 	h.refs.Store(1)
 	return h
 }
 
-func (h *handle) acquire() bool {
+func (h *Handle) acquire() bool {
 	for n := h.refs.Load(); n > 0; n = h.refs.Load() {
 		if h.refs.CompareAndSwap(n, n+1) {
 			if !h.used.Load() {
@@ -36,15 +36,15 @@ func (h *handle) acquire() bool {
 }
 
 // Release ends the use of a handle that Open has returned.
-func (h *handle) Release() {
+func (h *Handle) Release() {
 	if h.refs.Add(-1) == 0 {
 		_ = h.Close() // it was only read
 	}
 }
 
-// handleCache bounds the volumes that a store keeps open for reading, with second-chance eviction. Reading a volume that
-// is open takes no lock. Lock order: dataFile.mu, then mu.
-type handleCache struct {
+// Cache bounds the volumes that a store keeps open for reading, with second-chance eviction. Reading a volume that
+// is open takes no lock. Lock order: File.mu, then mu.
+type Cache struct {
 	fs      disk.FS
 	witness string
 	limit   func() int
@@ -52,17 +52,17 @@ type handleCache struct {
 	sendMax atomic.Int64
 
 	mu   sync.Mutex
-	open list.List // of *dataFile, the next candidate for eviction first
+	open list.List // of *File, the next candidate for eviction first
 }
 
-// newHandleCache returns a cache of at most limit() handles. witness, unless it is empty, is another file on the disk: while that
+// NewCache returns a cache of at most limit() handles. witness, unless it is empty, is another file on the disk: while that
 // cannot be read either, an error is an outage and no damage.
-func newHandleCache(fs disk.FS, witness string, limit func() int) *handleCache {
-	return &handleCache{fs: fs, witness: witness, limit: limit}
+func NewCache(fs disk.FS, witness string, limit func() int) *Cache {
+	return &Cache{fs: fs, witness: witness, limit: limit}
 }
 
 // Open returns the volume's handle, which the caller releases.
-func (f *dataFile) Open() (*handle, error) {
+func (f *File) Open() (*Handle, error) {
 	if h := f.reading.Load(); h != nil && h.acquire() {
 		return h, nil
 	}
@@ -75,13 +75,13 @@ func (f *dataFile) Open() (*handle, error) {
 }
 
 // BeginSend reports whether a reader may keep its handle for as long as a client takes. EndSend follows in either case.
-func (f *dataFile) BeginSend() bool { return f.handles.sending.Add(1) <= f.handles.sendMax.Load() }
+func (f *File) BeginSend() bool { return f.handles.sending.Add(1) <= f.handles.sendMax.Load() }
 
 // EndSend ends BeginSend.
-func (f *dataFile) EndSend() { f.handles.sending.Add(-1) }
+func (f *File) EndSend() { f.handles.sending.Add(-1) }
 
 // add opens a volume that has no handle, and acquires the handle for the caller.
-func (c *handleCache) add(f *dataFile) (*handle, error) {
+func (c *Cache) add(f *File) (*Handle, error) {
 	r, err := c.fs.OpenFile(f.path, disk.ReadOnly)
 	if err != nil {
 		return nil, ais.Errorf(ais.Unavailable, "volume %s: open: %w", f.id, err) // another copy may be readable
@@ -98,11 +98,11 @@ func (c *handleCache) add(f *dataFile) (*handle, error) {
 }
 
 // Shrink evicts handles until at most keep are left.
-func (c *handleCache) Shrink(keep int) {
-	var evicted []*handle
+func (c *Cache) Shrink(keep int) {
+	var evicted []*Handle
 	c.mu.Lock()
 	for chances := c.open.Len(); c.open.Len() > keep; chances-- {
-		f := c.open.Front().Value.(*dataFile)
+		f := c.open.Front().Value.(*File)
 		h := f.reading.Load()
 		if h.used.Swap(false) && chances > 0 {
 			c.open.MoveToBack(h.entry)
@@ -119,7 +119,7 @@ func (c *handleCache) Shrink(keep int) {
 }
 
 // KeepOpen exempts the file from eviction, and reports whether it is open.
-func (f *dataFile) KeepOpen() bool {
+func (f *File) KeepOpen() bool {
 	c := f.handles
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -129,7 +129,7 @@ func (f *dataFile) KeepOpen() bool {
 }
 
 // remove takes a volume's handle away.
-func (c *handleCache) remove(f *dataFile) {
+func (c *Cache) remove(f *File) {
 	c.mu.Lock()
 	h := f.reading.Swap(nil)
 	c.unlist(h)
@@ -139,7 +139,7 @@ func (c *handleCache) remove(f *dataFile) {
 	}
 }
 
-func (c *handleCache) unlist(h *handle) {
+func (c *Cache) unlist(h *Handle) {
 	if h != nil && h.entry != nil {
 		c.open.Remove(h.entry)
 		h.entry = nil

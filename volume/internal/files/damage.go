@@ -1,4 +1,4 @@
-package volume
+package files
 
 import (
 	"cmp"
@@ -6,10 +6,10 @@ import (
 )
 
 // Damaged reports whether any damage is known.
-func (f *dataFile) Damaged() bool { return f.bad.Load() != nil }
+func (f *File) Damaged() bool { return f.bad.Load() != nil }
 
 // Damage returns the ranges in which damage is known, in order. They are read-only.
-func (f *dataFile) Damage() []dataSpan {
+func (f *File) Damage() []Span {
 	if l := f.bad.Load(); l != nil {
 		return *l
 	}
@@ -17,35 +17,35 @@ func (f *dataFile) Damage() []dataSpan {
 }
 
 // DamagedAt reports whether damage is known in size bytes from an offset, or at the offset if size is 0.
-func (f *dataFile) DamagedAt(off, size int64) bool {
+func (f *File) DamagedAt(off, size int64) bool {
 	l := f.bad.Load()
 	if l == nil {
 		return false
 	}
-	i, _ := slices.BinarySearchFunc(*l, off, func(b dataSpan, off int64) int { return cmp.Compare(b.To, off+1) })
+	i, _ := slices.BinarySearchFunc(*l, off, func(b Span, off int64) int { return cmp.Compare(b.To, off+1) })
 	return i < len(*l) && (*l)[i].From < off+max(size, 1)
 }
 
 // AddDamage notes damage in a range. The file has no Room from now on.
-func (f *dataFile) AddDamage(at dataSpan) {
+func (f *File) AddDamage(at Span) {
 	f.damageMu.Lock()
 	defer f.damageMu.Unlock()
 	f.setBad(append(slices.Clone(f.Damage()), at))
 }
 
 // RestoreDamage replaces the known damage by that of the index. It is for recovery.
-func (f *dataFile) RestoreDamage(all []dataSpan) { f.setBad(slices.Clone(all)) }
+func (f *File) RestoreDamage(all []Span) { f.setBad(slices.Clone(all)) }
 
 // badMax bounds the ranges that are kept of a volume: beyond it those that are nearest are joined, and more is taken from others.
 const badMax = 4096
 
 // setBad replaces what is known of the damage in a volume.
-func (f *dataFile) setBad(all []dataSpan) {
+func (f *File) setBad(all []Span) {
 	if len(all) == 0 {
 		f.bad.Store(nil)
 		return
 	}
-	slices.SortFunc(all, func(a, b dataSpan) int { return cmp.Compare(a.From, b.From) })
+	slices.SortFunc(all, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
 	near := int64(0)
 	joined := joinSpans(all, near)
 	for len(joined) > badMax {
@@ -56,7 +56,7 @@ func (f *dataFile) setBad(all []dataSpan) {
 }
 
 // joinSpans joins sorted ranges that are no further apart than near.
-func joinSpans(all []dataSpan, near int64) (joined []dataSpan) {
+func joinSpans(all []Span, near int64) (joined []Span) {
 	for _, x := range all {
 		if n := len(joined); n > 0 && x.From <= joined[n-1].To+near {
 			joined[n-1].To = max(joined[n-1].To, x.To)

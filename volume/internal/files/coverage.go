@@ -1,4 +1,4 @@
-package volume
+package files
 
 import (
 	"slices"
@@ -7,27 +7,27 @@ import (
 )
 
 type tracked struct {
-	dataSpan
+	Span
 	done bool
 }
 
-// indexCoverage is the durable records that the index covers.
-type indexCoverage struct {
-	To      int64      // all before this offset
-	Above   []dataSpan // and these
-	Writing bool       // this process has written the file, and not closed it yet
+// Coverage is the durable records that the index covers.
+type Coverage struct {
+	To      int64  // all before this offset
+	Above   []Span // and these
+	Writing bool   // this process has written the file, and not closed it yet
 }
 
 // Found notes a record that recovery has scanned, and whether the index covers it. Records come in order of offset.
-func (f *dataFile) Found(at dataSpan, indexed bool) {
+func (f *File) Found(at Span, indexed bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.mu.outstanding = append(f.mu.outstanding, tracked{dataSpan: at, done: indexed})
+	f.mu.outstanding = append(f.mu.outstanding, tracked{Span: at, done: indexed})
 }
 
 // Indexed notes that the index covers a record, alive or dead. It returns false for one that is not outstanding, as after
 // CutAtDurable.
-func (f *dataFile) Indexed(s dataSpan) bool {
+func (f *File) Indexed(s Span) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	i, found := slices.BinarySearchFunc(f.mu.outstanding, s.From, func(t tracked, off int64) int {
@@ -42,7 +42,7 @@ func (f *dataFile) Indexed(s dataSpan) bool {
 }
 
 // advance moves indexedTo over what is indexed and durable; the caller holds mu.
-func (f *dataFile) advance() {
+func (f *File) advance() {
 	n := 0
 	for n < len(f.mu.outstanding) && f.mu.outstanding[n].done && f.mu.outstanding[n].To <= f.mu.durable {
 		f.mu.indexedTo = f.mu.outstanding[n].To
@@ -55,7 +55,7 @@ func (f *dataFile) advance() {
 }
 
 // Coverage returns what the index covers at this moment. It reuses the memory of above.
-func (f *dataFile) Coverage(above []dataSpan) indexCoverage {
+func (f *File) Coverage(above []Span) Coverage {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.advance()
@@ -67,14 +67,14 @@ func (f *dataFile) Coverage(above []dataSpan) indexCoverage {
 		if n := len(above); n > 0 && above[n-1].To == t.From {
 			above[n-1].To = t.To
 		} else {
-			above = append(above, t.dataSpan)
+			above = append(above, t.Span)
 		}
 	}
-	return indexCoverage{To: f.mu.indexedTo, Above: above, Writing: f.mu.writing != nil}
+	return Coverage{To: f.mu.indexedTo, Above: above, Writing: f.mu.writing != nil}
 }
 
 // AllIndexed reports whether nothing is appended, pending or unsynced any more.
-func (f *dataFile) AllIndexed() bool {
+func (f *File) AllIndexed() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return len(f.mu.outstanding) == 0
@@ -82,7 +82,7 @@ func (f *dataFile) AllIndexed() bool {
 
 // AbandonedTail reports whether nothing is left to do in a full volume but to sync what was given up
 // before anybody asked for its sync.
-func (f *dataFile) AbandonedTail() bool {
+func (f *File) AbandonedTail() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for i := range f.mu.outstanding {
@@ -95,7 +95,7 @@ func (f *dataFile) AbandonedTail() bool {
 
 // SkipTo counts the bytes before an offset that are no records as covered. It does nothing, and returns false, while a record
 // is outstanding.
-func (f *dataFile) SkipTo(off int64) bool {
+func (f *File) SkipTo(off int64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.advance()
@@ -107,7 +107,7 @@ func (f *dataFile) SkipTo(off int64) bool {
 }
 
 // Covered reports whether a scanned record is indexed already.
-func (f *dataFile) Covered(at dataSpan) bool {
+func (f *File) Covered(at Span) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for lo, hi := 0, len(f.mu.outstanding); ; {
@@ -127,13 +127,13 @@ func (f *dataFile) Covered(at dataSpan) bool {
 }
 
 // ForgetAfter forgets the outstanding records that end behind a limit.
-func (f *dataFile) ForgetAfter(limit int64) {
+func (f *File) ForgetAfter(limit int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.forgetAfter(limit)
 }
 
-func (f *dataFile) forgetAfter(limit int64) {
+func (f *File) forgetAfter(limit int64) {
 	n := 0
 	for n < len(f.mu.outstanding) && f.mu.outstanding[n].To <= limit {
 		n++
@@ -143,14 +143,14 @@ func (f *dataFile) forgetAfter(limit int64) {
 
 // IndexEndsAt says how far the index covers a file without outstanding records: as recovery has read it, or as vacuum has
 // shortened it.
-func (f *dataFile) IndexEndsAt(off int64) {
+func (f *File) IndexEndsAt(off int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.mu.indexedTo = off
 }
 
 // ForgetIndex takes back what an index has said of the file, its damage included.
-func (f *dataFile) ForgetIndex() {
+func (f *File) ForgetIndex() {
 	f.bad.Store(nil)
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -1,15 +1,15 @@
-package volume
+package files
 
 import "github.com/ais/ais/disk"
 
-// overlapBytes is how much of a large append is copied into the page cache before the disk is told to start on it.
-const overlapBytes = 512 << 10
+// OverlapBytes is how much of a large append is copied into the page cache before the disk is told to start on it.
+const OverlapBytes = 512 << 10
 
 // writeOverlapped is WriteVec for bytes that will be synced. The disk writes the earlier ones while the later ones are copied.
 func writeOverlapped(w disk.File, buffers [][]byte, off int64) error {
 	size, first := 0, 0
 	for i, b := range buffers {
-		if size >= overlapBytes {
+		if size >= OverlapBytes {
 			if _, err := w.WriteVec(buffers[first:i], off); err != nil {
 				return err
 			}

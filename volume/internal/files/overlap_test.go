@@ -1,7 +1,8 @@
-package volume
+package files
 
 import (
 	"bytes"
+	"math/rand/v2"
 	"testing"
 
 	"github.com/ais/ais/disk"
@@ -10,11 +11,11 @@ import (
 // writebacks records the ranges whose writing was started early.
 type writebacks struct {
 	disk.File
-	ranges []span
+	ranges []Span
 }
 
 func (w *writebacks) Writeback(off, size int64) error {
-	w.ranges = append(w.ranges, span{off, off + size})
+	w.ranges = append(w.ranges, Span{off, off + size})
 	return nil
 }
 
@@ -32,7 +33,13 @@ func TestLargeAppendStartsTheDiskEarly(t *testing.T) {
 	if _, err := f.ReadAt(got, at); err != nil || !bytes.Equal(got, data) {
 		t.Errorf("the file has other bytes (%v)", err)
 	}
-	if len(w.ranges) != 2 || w.ranges[0] != (span{4096, 602112}) || w.ranges[1] != (span{602112, 1204224}) {
+	if len(w.ranges) != 2 || w.ranges[0] != (Span{4096, 602112}) || w.ranges[1] != (Span{602112, 1204224}) {
 		t.Errorf("got the ranges %v, want the whole pages of the first two pairs of pieces", w.ranges)
 	}
+}
+
+func noise(seed byte, n int) []byte {
+	b := make([]byte, n)
+	_, _ = rand.NewChaCha8([32]byte{seed}).Read(b) // it cannot fail
+	return b
 }
