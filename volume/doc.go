@@ -53,6 +53,11 @@
 //
 // # What is in memory
 //
+// Two packages own state that the store reaches only through their operations: internal/facts has what the system records
+// say, and internal/files has each volume's descriptors, durable end, coverage and damage. internal/evidence decides for
+// recovery whether a volume is missing, short or damaged. The lanes stay here, because the limit of a failed volume is a
+// record that goes through a lane and the committer.
+//
 // Each volume has a small structure, and volumeTable sums and ranks them, so that no timer or probe visits all. A data shard
 // has only its row in the index (shardRow). The batch that changes rows also writes their totals and the lists of pending
 // work, of which shardTable holds a bounded part. Recount verifies all of that.
