@@ -82,7 +82,7 @@ func (f Feed) Part(ctx context.Context, b *ais.Bucket, q feed.Query) (part feed.
 
 func (f Feed) awaitFlights(ctx context.Context, b ais.BucketID, until feed.Position) feed.Position {
 	for end := time.Now().Add(flightPatience); ; _ = flow.Sleep(ctx, flightPoll) {
-		if safe := f.Target.flights.safe(b, until); safe == until || ctx.Err() != nil || time.Now().After(end) {
+		if safe := f.Target.flights.Safe(b, until); safe == until || ctx.Err() != nil || time.Now().After(end) {
 			return safe
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/liveness"
+	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/volume"
 )
 
@@ -40,7 +41,7 @@ type write struct {
 	tn      *tenure // in which it is counted; guarded by s.mu
 	former  *tenure // in which it is also counted while it is handed to a new home; guarded by s.mu
 	keys    nameKey
-	flight  flightID
+	flight  slots.FlightID
 	lead    *volume.Store // where it is pending
 	pending *volume.Pending
 	records []replica.Record // see wire
@@ -185,7 +186,7 @@ func (w *write) sameLives() bool {
 // forget ends the operation. s.mu is held.
 func (w *write) forget() {
 	w.round.Store(-1)
-	w.t.flights.end(w.flight)
+	w.t.flights.End(w.flight)
 	w.s.writes = slices.DeleteFunc(w.s.writes, func(x *write) bool { return x == w })
 	w.s.leave(w.tn)
 	if w.former != nil {

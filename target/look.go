@@ -432,7 +432,7 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 	}
 	defer t.steady.moved(s.slot, tn.copies())
 	defer s.brought()
-	defer t.flights.end(t.flights.begin(it.Bucket, t.clock))
+	defer t.flights.End(t.flights.Begin(it.Bucket, t.clock))
 	var records []replica.Record
 	err = t.withRepair(ctx, s.slot, mounts, func() (err error) {
 		records, err = t.storeRestamped(ctx, read)

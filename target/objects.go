@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/volume"
 )
 
@@ -19,17 +20,17 @@ type operation struct {
 	s      *slotState
 	m      *cmap.Map
 	lead   *volume.Store
-	tn     *tenure    // from stamping on: it is counted
-	flight flightID   // from stamping on
-	tx     *volume.Tx // who has the latch of the name, at lead
-	role   role       // in which this target was when it was asked
-	since  ais.Stamp  // and of what tenure, as a home
-	staged bool       // its body lies on the mountpath of lead
-	guest  bool       // its body is received here for another home
-	newest bool       // it is about the current version alone
-	brief  bool       // it needs metadata only
-	bare   bool       // it needs only the order of the versions, so its finding has no records
-	part   bool       // it commits a part, which need not wait for others
+	tn     *tenure        // from stamping on: it is counted
+	flight slots.FlightID // from stamping on
+	tx     *volume.Tx     // who has the latch of the name, at lead
+	role   role           // in which this target was when it was asked
+	since  ais.Stamp      // and of what tenure, as a home
+	staged bool           // its body lies on the mountpath of lead
+	guest  bool           // its body is received here for another home
+	newest bool           // it is about the current version alone
+	brief  bool           // it needs metadata only
+	bare   bool           // it needs only the order of the versions, so its finding has no records
+	part   bool           // it commits a part, which need not wait for others
 
 	mirrored bool // lead is another local replica; see avoidSlowDisk
 

@@ -35,7 +35,7 @@ func (t *Target) stamping(ctx context.Context, o *operation) (moved bool, err er
 	}
 	o.tn = s.tenure(t.opt.copiesAt(o.bucket.ID, s.m.Version()))
 	o.tn.ops++
-	o.flight = t.flights.begin(o.bucket.ID, t.clock)
+	o.flight = t.flights.Begin(o.bucket.ID, t.clock)
 	return false, nil
 }
 
@@ -85,5 +85,5 @@ func (t *Target) drop(o *operation) {
 	o.s.mu.Lock()
 	defer o.s.mu.Unlock()
 	o.s.leave(o.tn)
-	t.flights.end(o.flight)
+	t.flights.End(o.flight)
 }

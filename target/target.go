@@ -19,6 +19,7 @@ import (
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/liveness"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/volume"
 )
 
@@ -119,7 +120,7 @@ type Options struct {
 // Target holds the objects of one machine, and its part of the copies of a cluster. Open recovers it, Run serves
 // until its context ends. It is safe for concurrent use.
 type Target struct {
-	memos memos
+	memos slots.Memos
 
 	opt    Options
 	clock  *volume.Clock
@@ -139,7 +140,7 @@ type Target struct {
 
 	seal      sealing
 	untaken   untaken
-	flights   flights
+	flights   slots.Flights
 	backfill  *backfill.Runner
 	reads     firstReads
 	walkedAt  atomic.Uint64 // the last map version under which this target was the source of a pre-copy

@@ -266,7 +266,7 @@ func table() []mutation {
 		{"feed: a page raises the counter of every home", "target", "TestFeedRaisesTheCounterOfASlowHome",
 			"target/feed.go", edits{"t.clock.Raise(q.Until.Stamp().Counter())": "t.clock.Raise(0)"}},
 		{"feed: a page ends before a write in flight", "target", "TestFeedEndsBeforeAWriteInFlight",
-			"target/flights.go", edits{"if x.bucket == bucket {": "if false && x.bucket == bucket {"}},
+			"target/internal/slots/flights.go", edits{"if x.bucket == bucket {": "if false && x.bucket == bucket {"}},
 		{"feed: a page reports a key that has moved past its watermark", "target", "TestFeedReportsAKeyThatIsRewrittenDuringAPage",
 			"internal/redundancy/feed/read.go", edits{"if g.safe != g.until {": "if true {"}},
 		// Two checks cover each other, so the mutant answers for no slot in place of both.
@@ -293,7 +293,7 @@ func table() []mutation {
 		{"feed: a page waits while marks are written", "target", "TestFeedWaitsForATakeoverAtTheEndOfABackfill",
 			"target/feed.go", edits{"t.backfill.Claiming():": "false:"}},
 		{"feed: a restamped record is a write in flight", "target", "TestFeedReportsARepairOfTheHome",
-			"target/look.go", edits{"defer t.flights.end(t.flights.begin(it.Bucket, t.clock))": ""}},
+			"target/look.go", edits{"defer t.flights.End(t.flights.Begin(it.Bucket, t.clock))": ""}},
 		{"feed: vacuum keeps the tombstones that a feed needs", "target", "TestFeedKeepsTombstonesUntilItsCursorsExpire",
 			"volume/vacuumapply.go", edits{" || s.retains(m) {": " {"}},
 		{"feed: the end of a feed is not sampled during a backfill", "target", "TestFeedOfABackfillingHomeHasTheChangesOfItsNeighbors",

@@ -1,4 +1,4 @@
-package target
+package slots
 
 import (
 	"sync"
@@ -8,49 +8,52 @@ import (
 	"github.com/ais/ais/volume"
 )
 
-// flights are the writes of this home whose outcome is not decided. The change feed must not pass them.
+// Flights are the writes of this home whose outcome is not decided. The change feed must not pass them.
 //
 // A flight begins before its record gets a version stamp. It ends when the record is in the index and on all replicas,
 // when nothing was written, or after the slot has been marked for a new takeover.
-type flights struct {
+type Flights struct {
 	mu   sync.Mutex // taken after slotState.mu
-	last flightID
-	open map[flightID]flight
+	last FlightID
+	open map[FlightID]flight
 }
 
-type flightID uint64
+// FlightID grows with each flight.
+type FlightID uint64
 
 type flight struct {
 	bucket ais.BucketID
 	after  ais.Stamp // its records get later positions
 }
 
-func (f *flights) begin(bucket ais.BucketID, clock *volume.Clock) flightID {
+// Begin starts a flight, whose records the clock has yet to stamp.
+func (f *Flights) Begin(bucket ais.BucketID, clock *volume.Clock) FlightID {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.open == nil {
-		f.open = map[flightID]flight{}
+		f.open = map[FlightID]flight{}
 	}
 	f.last++
 	f.open[f.last] = flight{bucket, clock.Peek()}
 	return f.last
 }
 
-func (f *flights) end(id flightID) {
+// End ends a flight.
+func (f *Flights) End(id FlightID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.open, id)
 }
 
-// newest returns the id of the flight that has begun last.
-func (f *flights) newest() flightID {
+// Newest returns the id of the flight that has begun last.
+func (f *Flights) Newest() FlightID {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.last
 }
 
-// anyUpTo reports whether a bucket has a flight that began no later than another.
-func (f *flights) anyUpTo(bucket ais.BucketID, last flightID) bool {
+// AnyUpTo reports whether a bucket has a flight that began no later than another.
+func (f *Flights) AnyUpTo(bucket ais.BucketID, last FlightID) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for id, x := range f.open {
@@ -61,8 +64,8 @@ func (f *flights) anyUpTo(bucket ais.BucketID, last flightID) bool {
 	return false
 }
 
-// safe returns the last position, at most until, that no flight of a bucket can get.
-func (f *flights) safe(bucket ais.BucketID, until feed.Position) feed.Position {
+// Safe returns the last position, at most until, that no flight of a bucket can get.
+func (f *Flights) Safe(bucket ais.BucketID, until feed.Position) feed.Position {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, x := range f.open {
