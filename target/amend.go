@@ -84,7 +84,7 @@ func (t *Target) fetchVersion(ctx context.Context, o *operation, found *finding,
 	}
 	ctx, cancel := context.WithTimeout(ctx, bringPatience)
 	defer cancel()
-	_, err = t.neighbors.Pull(ctx, found.from, o.s.slot, []replica.Item{found.rows[i].item}, t.disks.Replicas(o.s.slot, o.copies), false)
+	_, err = t.neighbors.Pull(ctx, found.from, o.s.ID(), []replica.Item{found.rows[i].item}, t.disks.Replicas(o.s.ID(), o.copies), false)
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "%q has not been backfilled to this node yet: %w", o.name, err)
 	}

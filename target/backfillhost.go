@@ -25,7 +25,7 @@ func (h backfillHost) newRunner(peers Peers) *backfill.Runner {
 		Self: t.opt.Self, Scope: t.scope, Settings: h.settings, Logger: t.opt.Logger, Now: t.opt.Now,
 		Disks: t.disks, Budget: t.budget,
 		Neighbors: t.neighbors, Peers: t.opt.Peers, Scanner: scanner, Precopy: source, Successors: successors,
-		Cluster: h, Buckets: h, Slots: h, Home: h, Signal: diskHost{t},
+		Cluster: h, Buckets: h, Slots: t.slots, Home: h, Replicator: h, Signal: diskHost{t},
 	})
 }
 
@@ -54,14 +54,6 @@ func (h backfillHost) Mixed(copies int) []int { return h.t.withMixed(copies) }
 
 func (h backfillHost) Copies(b ais.BucketID) int { return h.t.opt.Copies(b) }
 
-func (h backfillHost) Slot(slot ais.Slot) backfill.Slot { return backfillSlot{h.t, h.t.slots.at(slot)} }
-
-func (h backfillHost) ReleaseOldMap(slot ais.Slot) {
-	if s := h.t.slots[slot].Load(); s != nil {
-		h.t.lock(s).mu.Unlock()
-	}
-}
-
 func (h backfillHost) StampedSince(takeover ais.Stamp, it *replica.Item) bool {
 	l := looking{t: h.t, since: takeover}
 	return l.ownTenure(it)
@@ -76,45 +68,15 @@ func (h backfillHost) Reconcile(ctx context.Context, m *cmap.Map, above map[ais.
 }
 
 func (h backfillHost) Advance(slot ais.Slot, counts []int, since ais.Stamp) {
-	h.t.advance(slot, counts, since)
+	if interrupted := h.t.slots.At(slot).CommitBackfill(counts, since); interrupted {
+		h.t.news.tell()
+	}
 }
 
-// backfillSlot is a backfill.Slot.
-type backfillSlot struct {
-	t *Target
-	s *slotState
+func (h backfillHost) Replicate(ctx context.Context, tn *tenure, disks []*mount, it *replica.Item) error {
+	return h.t.spread(ctx, tn.Standing().Slot, tn, disks, it)
 }
 
-func (b backfillSlot) Lock() { b.s.mu.Lock() }
-
-func (b backfillSlot) Unlock() { b.s.mu.Unlock() }
-
-func (b backfillSlot) Refresh() backfill.SlotState {
-	b.t.refresh(b.s)
-	return b.State()
-}
-
-func (b backfillSlot) State() backfill.SlotState {
-	return backfill.SlotState{Map: b.s.m, Home: b.s.home(), Rank: b.t.index(b.s), Ready: b.s.ready, Since: b.s.since}
-}
-
-func (b backfillSlot) Tenure(copies int) backfill.Tenure {
-	return backfillTenure{b.t, b.s, b.s.tenure(copies)}
-}
-
-// backfillTenure is a backfill.Tenure.
-type backfillTenure struct {
-	t  *Target
-	s  *slotState
-	tn *tenure
-}
-
-func (b backfillTenure) Standing() *replica.Standing { return b.tn.standing() }
-
-func (b backfillTenure) Replicate(ctx context.Context, disks []*mount, it *replica.Item) error {
-	return b.t.spread(ctx, b.s.slot, b.tn, disks, it)
-}
-
-func (b backfillTenure) Restamp(ctx context.Context, disks []*mount, it *replica.Item) error {
-	return b.t.writeAnew(ctx, b.s, b.tn, disks, it, false)
+func (h backfillHost) Restamp(ctx context.Context, tn *tenure, disks []*mount, it *replica.Item) error {
+	return h.t.writeAnew(ctx, h.t.slots.At(tn.Standing().Slot), tn, disks, it, false)
 }

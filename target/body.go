@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -83,9 +82,7 @@ func (p *payload) release() {
 		p.buf = nil
 	}
 	if p.on != nil {
-		p.on.s.mu.Lock()
-		p.on.s.staged--
-		p.on.s.mu.Unlock()
+		p.on.s.Unstage()
 		p.on = nil
 	}
 	switch {
@@ -140,9 +137,9 @@ func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size in
 		coding = t.opt.Coding(o.bucket.ID, size)
 	}
 	p.staged.Code(coding)
-	if o.guest && !p.relay.tn.standing().Has(t.opt.Self) && !p.staged.BeginCoding(ctx) { // it would store a needless copy
+	if o.guest && !p.relay.tn.Standing().Has(t.opt.Self) && !p.staged.BeginCoding(ctx) { // it would store a needless copy
 		p.release()
-		return p, ais.Errorf(ais.StaleMap, "this target is not a replica of slot %d", o.s.slot)
+		return p, ais.Errorf(ais.StaleMap, "this target is not a replica of slot %d", o.s.ID())
 	}
 	if o.begin != nil {
 		o.begin(p.staged.Write())
@@ -184,21 +181,13 @@ func (s *source) Read(p []byte) (n int, err error) {
 
 // stage has the slot of an operation stay on its mountpath while a body comes.
 func (t *Target) stage(ctx context.Context, o *operation) error {
-	o.s.mu.Lock()
-	defer o.s.mu.Unlock()
-	for o.s.shift != nil {
-		shift := o.s.shift
-		o.s.mu.Unlock()
-		flow.Wait(ctx, shift)
-		o.s.mu.Lock()
-		if ctx.Err() != nil {
-			return ais.Errorf(ais.Canceled, "slot %d is moving to another mountpath: %w", o.s.slot, ctx.Err())
-		}
-	}
-	if _, err := t.moved(o); err != nil {
+	moved, err := o.s.Stage(ctx, o.lead, o.copies)
+	if err != nil {
 		return err
 	}
-	o.s.staged++
+	if moved != nil {
+		o.lead = moved
+	}
 	o.staged = true
 	return nil
 }
@@ -217,7 +206,7 @@ type relay struct {
 }
 
 func (t *Target) newRelay(ctx context.Context, o *operation) *relay {
-	r := &relay{ctx: ctx, t: t, slot: o.s.slot, failed: map[member]bool{}}
+	r := &relay{ctx: ctx, t: t, slot: o.s.ID(), failed: map[member]bool{}}
 	r.tn, r.to = t.receivers(o, t.opt.copiesAt(o.bucket.ID, t.cluster.Load().Version()))
 	return r
 }
@@ -258,7 +247,7 @@ func (r *relay) last(g *volume.Staged) (err error) {
 			wg.Go(func() { errs[i] = r.end(g, r.tn, to) })
 		}
 	}
-	if r.tn.standing().Has(r.t.opt.Self) {
+	if r.tn.Standing().Has(r.t.opt.Self) {
 		err = g.Index(r.ctx)
 	}
 	wg.Wait()

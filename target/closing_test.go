@@ -132,7 +132,7 @@ func TestClosingRecordIsNotCopiedWithoutItsCommit(t *testing.T) {
 		},
 		"inspection": func(s *script) ais.NodeID {
 			home := s.nodes[2].target
-			c := &candidate{s: home.slots.at(s.slot(s.key)), m: home.Map(), classes: []int{2}, whole: []ais.NodeID{1}}
+			c := &candidate{s: home.slots.At(s.slot(s.key)), m: home.Map(), classes: []int{2}, whole: []ais.NodeID{1}}
 			for range orderTries {
 				if err := home.reconcile(context.Background(), c); !ais.IsKind(err, ais.Corrupt) {
 					s.t.Fatalf("got %v, want the damage", err)

@@ -12,12 +12,6 @@ import (
 	"github.com/ais/ais/volume"
 )
 
-// member is one that must have a write: a node, or further local copies of this one.
-type member struct {
-	node ais.NodeID
-	at   *mount // of a further local copy
-}
-
 // delivery is the state of a write at one member.
 type delivery struct {
 	to     member
@@ -28,6 +22,9 @@ type delivery struct {
 	wait   time.Duration // after a failure
 	again  time.Time     // when that wait ends
 }
+
+// due reports whether the member neither has the write nor is being sent it.
+func (d delivery) due() bool { return !d.held && !d.sent }
 
 // at returns the delivery to a member. It is valid until the next call.
 func (w *write) at(to member) *delivery {
@@ -44,36 +41,23 @@ type ack struct {
 	err   error
 }
 
-// members are those that must have the write, beside the lead store. s.mu is held.
-func (w *write) members() (all []member) {
-	for _, id := range w.tn.standing().Group() {
-		if id != w.t.opt.Self {
-			all = append(all, member{node: id})
+// send sends the write to all who lack it. It reports who must have it.
+func (w *write) send() []member {
+	sent := make([]member, 0, ais.CopiesMax) // stays on the stack
+	for _, d := range w.deliveries {
+		if !d.due() {
+			sent = append(sent, d.to)
 		}
 	}
-	if w.tn.standing().Has(w.t.opt.Self) {
-		for _, mount := range w.t.disks.Writers(w.s.slot, w.tn.copies()) {
-			if mount.Store() != w.lead {
-				all = append(all, member{at: mount})
-			}
-		}
+	all, header, due := w.stamped.Dispatch(w.lead, sent)
+	if due {
+		w.sendTo(all, header)
 	}
 	return all
 }
 
-// send sends the write to all who lack it. It reports who must have it.
-func (w *write) send() []member { return w.sendTo((*write).members) }
-
-// sendTo is send for some members, which it chooses while s.mu is held.
-func (w *write) sendTo(choose func(*write) []member) (all []member) {
-	w.s.mu.Lock()
-	if all = choose(w); !slices.ContainsFunc(all, func(m member) bool { d := w.at(m); return !d.held && !d.sent }) {
-		w.s.mu.Unlock()
-		return all
-	}
-	msg := replica.Write{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Epoch: w.t.epochFor(w.tn.standing(), w.keys.bucket), Incarnation: w.t.clock.Epoch(),
-		Stable: w.t.stableAtHome(w.lead, w.s.slot, w.tn.copies())}
-	w.s.mu.Unlock()
+// sendTo adds the records to a message, and sends it to those of some members that lack it.
+func (w *write) sendTo(all []member, msg replica.Write) {
 	msg.Records = w.wire()
 	if w.acks == nil {
 		w.acks = make(chan *ack, 4*(ais.CopiesMax+1))
@@ -88,26 +72,25 @@ func (w *write) sendTo(choose func(*write) []member) (all []member) {
 		if d.silent.IsZero() {
 			d.silent = now
 		}
-		round := w.round.Load()
+		round := w.stamped.Round()
 		done := func(err error) {
-			if w.round.Load() == round { // else nobody may take it
+			if w.stamped.Round() == round { // else nobody may take it
 				w.acks <- &ack{to, round, err}
 			}
 		}
-		if to.at != nil {
-			adoptAt(to.at, w.records, volume.AdoptOptions{Copies: msg.Copies, Overdraw: true}, done)
+		if to.Disk != nil {
+			adoptAt(to.Disk, w.records, volume.AdoptOptions{Copies: msg.Copies, Overdraw: true}, done)
 			continue
 		}
-		w.t.opt.Peers.Write(to.node, &msg, done)
+		w.t.opt.Peers.Write(to.Node, &msg, done)
 	}
-	return all
 }
 
 // noteSilent has the nodes checked that owe an answer.
 func (w *write) noteSilent(all []member) {
 	for _, to := range all {
-		if since := w.at(to).silent; to.node != 0 && !since.IsZero() {
-			w.t.liveness.Waiting(to.node, since)
+		if since := w.at(to).silent; to.Node != 0 && !since.IsZero() {
+			w.t.liveness.Waiting(to.Node, since)
 		}
 	}
 }
@@ -120,21 +103,21 @@ func (t *Target) ping(ctx context.Context, id ais.NodeID) error {
 
 // answered takes the answer of a copy. An error is for the client.
 func (w *write) answered(ctx context.Context, a *ack) error {
-	if a.round != w.round.Load() {
+	if a.round != w.stamped.Round() {
 		return nil
 	}
 	d := w.at(a.from)
 	d.sent = false
 	if ais.NounOf(a.err) != ais.NounNode {
 		d.silent = time.Time{}
-		w.t.liveness.Answered(a.from.node)
+		w.t.liveness.Answered(a.from.Node)
 	}
 	if a.err == nil {
 		d.held = true
 		return nil
 	}
 	if ais.IsKind(a.err, ais.Precondition) && ais.NounOf(a.err) == ais.NounPayload {
-		err := w.t.givePayload(ctx, w.s.slot, w.tn, a.from, w.lead, w.records)
+		err := w.t.givePayload(ctx, w.s.ID(), w.stamped.Tenure(), a.from, w.lead, w.records)
 		if err == nil {
 			w.resent = true
 			return nil // and it is sent again
@@ -146,9 +129,9 @@ func (w *write) answered(ctx context.Context, a *ack) error {
 	d.wait = min(max(2*d.wait, resendFirst), resendLongest)
 	d.again = time.Now().Add(d.wait)
 	if ais.IsKind(a.err, ais.Exhausted) {
-		if w.t.full.Refused(a.from.node, w.pending.Priority(), d.short); !d.short {
+		if w.t.full.Refused(a.from.Node, w.pending.Priority(), d.short); !d.short {
 			d.short = true
-		} else if !w.full.Swap(true) && w.pending.Priority() != space.System { // a delete needs little room, and waits for it
+		} else if w.stamped.MarkFull() && w.pending.Priority() != space.System { // a delete needs little room, and waits for it
 			return a.err
 		}
 	}
@@ -194,15 +177,15 @@ func adoptAt(m *mount, records []replica.Record, o volume.AdoptOptions, done fun
 
 func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to member, x *replica.Extent) error {
 	x.Slot = slot
-	if to.at != nil {
-		st, err := to.at.Serving()
+	if to.Disk != nil {
+		st, err := to.Disk.Serving()
 		if err != nil {
 			return err
 		}
 		return storeExtent(ctx, st, x)
 	}
-	if x.Copies, x.Epoch = uint8(tn.copies()), tn.first; space.PriorityOf(ctx) >= space.Reclaim {
+	if x.Copies, x.Epoch = uint8(tn.Copies()), tn.FirstEpoch(); space.PriorityOf(ctx) >= space.Reclaim {
 		x.Epoch = replica.EpochOwed
 	}
-	return t.opt.Peers.Extent(ctx, to.node, x)
+	return t.opt.Peers.Extent(ctx, to.Node, x)
 }

@@ -2,12 +2,9 @@ package target
 
 import (
 	"context"
-	"slices"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
@@ -143,12 +140,7 @@ func (h diskHost) Incomplete(st *volume.Store, copies int) bool {
 	return st != nil && st.Incomplete(func(b ais.BucketID) bool { return copies == 0 || h.t.liveCounts(b)&(1<<copies) != 0 })
 }
 
-func (h diskHost) Interrupt(slot ais.Slot) {
-	if s := h.t.slots[slot].Load(); s != nil {
-		h.t.unready(h.t.lock(s))
-		s.mu.Unlock()
-	}
-}
+func (h diskHost) Interrupt(slot ais.Slot) { h.t.slots.Interrupt(slot) }
 
 func (h diskHost) Heal(ctx context.Context, m *mount, slot ais.Slot) error {
 	_, err := h.t.healRead(ctx, m, slot)
@@ -163,45 +155,13 @@ func (h diskHost) WhileMarked(ctx context.Context, repair func(store *volume.Sto
 }
 
 func (h diskHost) Watermark(lead *volume.Store, slot ais.Slot, copies int) ais.Stamp {
-	defer h.t.lockSlot(slot).mu.Unlock()
-	return h.t.stableAtHome(lead, slot, copies)
+	return h.t.slots.At(slot).Watermark(lead, copies)
 }
 
-// freezePatience is how long writers may keep a slot from switching its disks.
-const freezePatience = 100 * time.Millisecond
-
-func (h diskHost) Freeze(ctx context.Context, slots []ais.Slot) (frozen []ais.Slot, thaw func()) {
-	gate := make(chan struct{})
-	set := func(slot ais.Slot, to chan struct{}) {
-		s := h.t.lockSlot(slot)
-		defer s.mu.Unlock()
-		s.shift = to
-	}
-	for _, slot := range slots {
-		set(slot, gate)
-	}
-	end := time.Now().Add(freezePatience)
-	frozen = slices.DeleteFunc(slices.Clone(slots), func(slot ais.Slot) bool {
-		for !h.idle(slot) {
-			if !time.Now().Before(end) || ctx.Err() != nil {
-				set(slot, nil)
-				return true
-			}
-			_ = flow.Sleep(ctx, time.Millisecond)
-		}
-		return false
-	})
+func (h diskHost) Freeze(ctx context.Context, moving []ais.Slot) ([]ais.Slot, func()) {
+	frozen, thaw := h.t.slots.Freeze(ctx, moving)
 	return frozen, func() {
-		for _, slot := range frozen {
-			set(slot, nil)
-		}
-		close(gate)
+		thaw()
 		h.t.news.tell()
 	}
-}
-
-func (h diskHost) idle(slot ais.Slot) bool {
-	s := h.t.lockSlot(slot)
-	defer s.mu.Unlock()
-	return (s.home() != h.t.opt.Self || s.ready || s.parked) && s.staged+len(s.writes)+len(s.received) == 0 && !s.busy()
 }

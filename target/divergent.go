@@ -70,10 +70,10 @@ func (t *Target) repairDifferences(ctx context.Context, c *candidate, seen map[a
 	if err != nil {
 		return err
 	}
-	t.inspected.of(t.disks.View(c.s.slot, 1).LeadDisk(1).Path.ID, func(x *inspectedMount) {
+	t.inspected.of(t.disks.View(c.s.ID(), 1).LeadDisk(1).Path.ID, func(x *inspectedMount) {
 		x.found, x.repaired = x.found+int64(stay), x.repaired+int64(max(0, stay-len(left)))
 	})
-	t.opt.Logger.Warn("replicas of a slot differed", "slot", c.s.slot, "objects", stay, "left", len(left))
+	t.opt.Logger.Warn("replicas of a slot differed", "slot", c.s.ID(), "objects", stay, "left", len(left))
 	return nil
 }
 
@@ -82,16 +82,16 @@ func (t *Target) suspects(ctx context.Context, mounts []*mount) (found []*candid
 	m, most, classes := t.cluster.Load(), mostOf(t.classes()), t.classes()
 	var all []*candidate
 	for _, slot := range t.scope {
-		s := t.lockSlot(slot)
-		if s.m == m && s.home() == t.opt.Self && s.ready && t.wholeFor(slot, 0, classes) && slices.Contains(mounts, t.disks.View(slot, 1).LeadDisk(1)) {
+		s := t.slots.At(slot)
+		state, view := s.Inspect(most)
+		if state.ReadyUnder(m) && wholeIn(view, 0, classes) && slices.Contains(mounts, view.LeadDisk(1)) {
 			all = append(all, &candidate{s: s, m: m, st: t.standingOf(m, slot, most), classes: classes})
 		}
-		s.mu.Unlock()
 	}
 	t.askStates(ctx, m, all)
 	for _, c := range all {
 		for _, class := range classes {
-			states, err := t.statesOf(c, class, t.disks.Replicas(c.s.slot, class))
+			states, err := t.statesOf(c, class, t.disks.Replicas(c.s.ID(), class))
 			if err != nil {
 				return nil, err
 			}
@@ -113,25 +113,25 @@ type copyOfSlot struct {
 
 // copiesOf lists the whole copies of a slot for one count of copies, that of the home's first mountpath before the others.
 func (t *Target) copiesOf(ctx context.Context, c *candidate, class int) (all []copyOfSlot, err error) {
-	if !slices.Contains(c.m.Group(c.s.slot, class), t.opt.Self) {
+	if !slices.Contains(c.m.Group(c.s.ID(), class), t.opt.Self) {
 		return nil, nil
 	}
-	for _, mount := range t.disks.Replicas(c.s.slot, class) {
+	for _, mount := range t.disks.Replicas(c.s.ID(), class) {
 		st, err := mount.Serving()
 		if err != nil {
 			return nil, err
 		}
 		x := copyOfSlot{node: t.opt.Self, mount: mount, items: map[itemKey]*replica.Item{}}
-		if err := neighbor.LogAfter(st, c.s.slot, class, ais.Stamp{}, x.items); err != nil {
+		if err := neighbor.LogAfter(st, c.s.ID(), class, ais.Stamp{}, x.items); err != nil {
 			return nil, err
 		}
 		all = append(all, x)
 	}
-	for _, id := range c.m.Group(c.s.slot, class) {
+	for _, id := range c.m.Group(c.s.ID(), class) {
 		if id == t.opt.Self || !slices.Contains(c.whole, id) {
 			continue
 		}
-		items, err := t.neighbors.ScanAll(ctx, id, c.m, c.s.slot, class, ais.Stamp{}, func(w *replica.Word) bool { return w.Whole })
+		items, err := t.neighbors.ScanAll(ctx, id, c.m, c.s.ID(), class, ais.Stamp{}, func(w *replica.Word) bool { return w.Whole })
 		if err != nil {
 			return nil, err
 		}
@@ -155,7 +155,7 @@ func (t *Target) differences(ctx context.Context, c *candidate) (map[audit.Diffe
 				listed[i].Items = append(listed[i].Items, *it)
 			}
 		}
-		for _, d := range audit.Compare(c.s.slot, listed) {
+		for _, d := range audit.Compare(c.s.ID(), listed) {
 			found[d] = true
 		}
 	}
@@ -164,22 +164,20 @@ func (t *Target) differences(ctx context.Context, c *candidate) (map[audit.Diffe
 
 // reconcile puts what is newest on all copies of a slot.
 func (t *Target) reconcile(ctx context.Context, c *candidate) error {
-	if err := c.s.bringing(); err != nil {
+	if err := c.s.BeginRepair(); err != nil {
 		return err
 	}
-	defer c.s.brought()
+	defer c.s.EndRepair()
 	for _, class := range c.classes {
 		copies, err := t.copiesOf(ctx, c, class)
 		if err != nil || len(copies) == 0 {
 			return err
 		}
-		t.lock(c.s)
-		tn, fresh := c.s.tenure(class), c.s.m == c.m
-		c.s.mu.Unlock()
-		if !fresh {
-			return ais.Errorf(ais.StaleMap, "a newer cluster map exists")
+		tn, err := c.s.TenureUnder(c.m, class)
+		if err != nil {
+			return err
 		}
-		mounts := t.disks.Replicas(c.s.slot, class)
+		mounts := t.disks.Replicas(c.s.ID(), class)
 		newest, from := map[itemKey]*replica.Item{}, map[itemKey]ais.NodeID{}
 		for _, x := range copies {
 			for k, it := range x.items {
@@ -206,11 +204,11 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 				continue
 			}
 			if from[k] != t.opt.Self {
-				if _, err := t.neighbors.Pull(space.Raise(ctx, space.Restore), from[k], c.s.slot, []replica.Item{*it}, mounts, false); err != nil {
+				if _, err := t.neighbors.Pull(space.Raise(ctx, space.Restore), from[k], c.s.ID(), []replica.Item{*it}, mounts, false); err != nil {
 					return err
 				}
 			}
-			if err := t.spread(ctx, c.s.slot, tn, mounts, it); err != nil {
+			if err := t.spread(ctx, c.s.ID(), tn, mounts, it); err != nil {
 				return err
 			}
 		}

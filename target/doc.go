@@ -9,9 +9,9 @@
 //	Put ─ slot ─┤                                    ├─ latch, condition, stamp ─► volume.Store
 //	            └ large body: extents, synced, then ─┘
 //
-// Its parts are in internal, and none of them sees a Target: diskset owns the stores, holding decides on their claims,
-// backfill brings replicas in sync, neighbor reads from other replicas, pacing slows background work, and liveness
-// watches the peers.
+// Its parts are in internal, and none of them sees a Target: slots owns the state of the replication protocol, diskset
+// owns the stores, holding decides on their claims, backfill brings replicas in sync, neighbor reads from other replicas,
+// pacing slows background work, and liveness watches the peers.
 //
 // Goroutines: requests run on their callers'. Run starts one for the store of each mountpath, and these loops:
 //
@@ -29,9 +29,8 @@
 //	disks.Run       records lost disks, and resilvers
 //
 // Locks: applying is held while a map is applied. The latch of a key (volume.Tx) orders its writes and its
-// get-from-neighbor, and is taken before slotState.mu. That guards the protocol's state of one slot, and is taken before
-// the mutexes of seal, untaken, steady and news. writes counts the requests that change a bucket, so that Empty can wait
-// for those that were let in before the bucket was marked as going.
+// get-from-neighbor, and is taken before any call of package slots, which keeps its locks to itself. writes counts the
+// requests that change a bucket, so that Empty can wait for those that were let in before the bucket was marked as going.
 //
 // What survives a crash: everything that a call has returned without error for.
 package target

@@ -40,10 +40,7 @@ func (o *Options) countsOf(b ais.BucketID, from, to ais.MapVersion) (counts uint
 	return counts
 }
 
-// liveCounts is countsOf since the settled map: until the next one, a returning replica may hold older records.
-func (t *Target) liveCounts(b ais.BucketID) uint32 {
-	return t.opt.countsOf(b, t.cluster.Load().Settled(), ^ais.MapVersion(0))
-}
+func (t *Target) liveCounts(b ais.BucketID) uint32 { return bucketCounts{&t.opt, t.cluster}.live(b) }
 
 // classes returns the copy counts in use, lowest first. A bucket is known here before any later map is.
 func (t *Target) classes() []int {
@@ -97,22 +94,9 @@ func (t *Target) withMixed(class int) []int {
 
 // epochFor returns the epoch for a write. It is never before the bucket's era, so that a replica accepts the record
 // only once it knows which copy count to replay it with.
-func (t *Target) epochFor(st *replica.Standing, b ais.BucketID) ais.MapVersion {
-	if h := t.opt.histories()[b]; h != nil {
+func (o *Options) epochFor(st *replica.Standing, b ais.BucketID) ais.MapVersion {
+	if h := o.histories()[b]; h != nil {
 		return max(st.Epoch(), min(h.Last().Since, st.Map.Version()))
 	}
 	return st.Epoch()
-}
-
-// tenureBeside returns the tenure of another copy count, provided that tn has not ended.
-func (t *Target) tenureBeside(s *slotState, tn *tenure, copies int) (*tenure, error) {
-	if copies == tn.copies() {
-		return tn, nil
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if t.refresh(s); s.tenure(tn.copies()) != tn {
-		return nil, ais.Errorf(ais.Unavailable, "the replica set of slot %d has changed", s.slot)
-	}
-	return s.tenure(copies), nil
 }

@@ -12,9 +12,7 @@ import (
 // over again, which brings the record to all of them if any has it.
 func (w *write) abandon(ctx context.Context) {
 	w.failed = true
-	w.s.mu.Lock()
-	w.t.unready(w.s)
-	w.s.mu.Unlock()
+	w.s.Interrupt()
 	w.pending.Abandon() // only now, or the commit watermark could pass the record
 
 	ctx, cancel := context.WithTimeout(ctx, writePatience)
@@ -34,7 +32,7 @@ func (w *write) awaitDeliveries(ctx context.Context) bool {
 			w.giveIn()
 			return true
 		}
-		w.sendTo((*write).unanswered)
+		w.resend()
 		select {
 		case a := <-w.acks:
 			w.noteFate(a)
@@ -49,19 +47,21 @@ func (w *write) awaitDeliveries(ctx context.Context) bool {
 // forgetFenced drops the deliveries to other nodes if the slot epoch has changed. They refuse the record once they have
 // the new map, and a takeover waits for that.
 func (w *write) forgetFenced() {
-	w.t.lock(w.s)
-	defer w.s.mu.Unlock()
-	if w.s.tenure(w.tn.copies()) != w.tn {
-		w.deliveries = slices.DeleteFunc(w.deliveries, func(d delivery) bool { return d.to.at == nil })
+	if !w.stamped.TenureLasts() {
+		w.deliveries = slices.DeleteFunc(w.deliveries, func(d delivery) bool { return d.to.Disk == nil })
 	}
 }
 
-// unanswered returns the members for which a failed write waits.
-func (w *write) unanswered() (all []member) {
+// resend sends a failed write to those of the members that it waits for whose delivery has failed.
+func (w *write) resend() {
+	if !slices.ContainsFunc(w.deliveries, delivery.due) {
+		return
+	}
+	var all []member
 	for _, d := range w.deliveries {
 		all = append(all, d.to)
 	}
-	return all
+	w.sendTo(all, w.stamped.Header(w.lead))
 }
 
 // noteFate drops a delivery that the member has answered. After an error of the network the record may yet arrive, so it

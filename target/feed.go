@@ -47,7 +47,7 @@ func (f Feed) Part(ctx context.Context, b *ais.Bucket, q feed.Query) (part feed.
 	part.Safe = f.awaitFlights(ctx, b.ID, q.Until)
 
 	// Only now: a write that has failed ends its flight after it has marked its slot for a takeover.
-	interruptions, arrangement, stores := t.untaken.interruptions.Load(), t.disks.Arrangement(), t.disks.Stores()
+	interruptions, arrangement, stores := t.slots.Interruptions(), t.disks.Arrangement(), t.disks.Stores()
 	if !t.AllReady() {
 		return part, ais.Errorf(ais.Unavailable, "change feed: node %s is taking over slots", t.opt.Self)
 	}
@@ -70,7 +70,7 @@ func (f Feed) Part(ctx context.Context, b *ais.Bucket, q feed.Query) (part feed.
 	if err != nil {
 		return part, err
 	}
-	if t.untaken.interruptions.Load() != interruptions || t.disks.Arrangement() != arrangement || !slices.Equal(stores, t.disks.Stores()) {
+	if t.slots.Interruptions() != interruptions || t.disks.Arrangement() != arrangement || !slices.Equal(stores, t.disks.Stores()) {
 		return part, ais.Errorf(ais.Unavailable, "change feed: slots of node %s have moved during the read", t.opt.Self)
 	}
 	if err := t.current(h); err != nil {
@@ -82,7 +82,7 @@ func (f Feed) Part(ctx context.Context, b *ais.Bucket, q feed.Query) (part feed.
 
 func (f Feed) awaitFlights(ctx context.Context, b ais.BucketID, until feed.Position) feed.Position {
 	for end := time.Now().Add(flightPatience); ; _ = flow.Sleep(ctx, flightPoll) {
-		if safe := f.Target.flights.Safe(b, until); safe == until || ctx.Err() != nil || time.Now().After(end) {
+		if safe := f.Target.slots.Flights.Safe(b, until); safe == until || ctx.Err() != nil || time.Now().After(end) {
 			return safe
 		}
 	}

@@ -220,15 +220,13 @@ func TestFeedReportsARepairOfTheHome(t *testing.T) {
 		home := s.nodes[2]
 		(&wrecker{teller: s.teller}).forget(home, s.key)
 		s.wantMirrored(f, absent)
-		slot, syncing, resume := home.target.slots.at(s.slot(s.key)), make(chan struct{}, 1), make(chan struct{})
+		clock, syncing, resume := home.target.clock, make(chan struct{}, 1), make(chan struct{})
+		before := clock.Peek()
 		home.mem.SetHook(func(op disk.Op) error {
 			if op.Kind != disk.OpSync || !strings.HasSuffix(op.Name, ".vol") {
 				return nil
 			}
-			slot.mu.Lock()
-			restamping := slot.anew > 1
-			slot.mu.Unlock()
-			if restamping {
+			if restamping := clock.Peek() != before; restamping {
 				select {
 				case syncing <- struct{}{}:
 				default:

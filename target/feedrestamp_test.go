@@ -54,19 +54,20 @@ func TestFeedWaitsForATakeoverAtTheEndOfABackfill(t *testing.T) {
 		s.wantValue("old", 4)
 		home, slot, slots := s.nodes[4].target, s.slot(s.key), &ais.SlotSet{}
 		slots.Add(slot)
-		slots.Add(slot - 1)
 		pass := home.backfill.NewPass(s.ctx, home.Map(), slots, func() {})
-		earlier, syncing := home.slots.at(slot-1), make(chan struct{})
-		signal := sync.OnceFunc(func() { close(syncing) })
+		syncing := make(chan struct{})
+		signal := sync.OnceFunc(func() {
+			home.news.mu.Lock() // stops the flush when it announces the marks
+			close(syncing)
+		})
 		onVolumeSync(s.nodes[4], func() error { signal(); return nil })
 
-		earlier.mu.Lock() // stops the flush after the marks are written
-		s.all.Go(func() { pass.Claim(s.ctx, map[ais.Slot]int{slot: 0, slot - 1: 0}, nil) })
+		s.all.Go(func() { pass.Claim(s.ctx, map[ais.Slot]int{slot: 0}, nil) })
 		for <-syncing; !home.disks.View(slot, 3).InSync.Has(3); {
 			runtime.Gosched()
 		}
 		part, err := Feed{Target: home}.Part(s.ctx, s.b, feed.Query{Map: home.Map().Version(), Bucket: s.b.ID, Limit: 10, Until: feed.Watermark(home.clock.Stamp())})
-		earlier.mu.Unlock()
+		home.news.mu.Unlock()
 		if !ais.IsKind(err, ais.Unavailable) {
 			t.Errorf("got %+v, %v, want no part before the takeover", part, err)
 		}

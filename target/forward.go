@@ -46,7 +46,7 @@ func (o *operation) admit(t *Target, size int64) error {
 	if err == nil || t.opt.Receives == nil || t.beginning() != nil {
 		return err
 	}
-	if home, ok := o.m.Home(o.s.slot); ok && home != t.opt.Self && t.opt.Receives(o.bucket.Name, o.name, size) {
+	if home, ok := o.m.Home(o.s.ID()); ok && home != t.opt.Self && t.opt.Receives(o.bucket.Name, o.name, size) {
 		o.guest = true
 		return nil
 	}
@@ -142,18 +142,18 @@ func (t *Target) forward(ctx context.Context, o *operation, r Received, p *paylo
 		switch {
 		case err != nil:
 			err = notDone(err)
-		case tn.standing().Home() == 0:
-			err = ais.Errorf(ais.StaleMap, "slot %d has no home", o.s.slot)
-		case tn.standing().Home() == t.opt.Self:
+		case tn.Standing().Home() == 0:
+			err = ais.Errorf(ais.StaleMap, "slot %d has no home", o.s.ID())
+		case tn.Standing().Home() == t.opt.Self:
 			done, err = t.Commit(ctx, o.bucket, &r)
 		default:
-			done, err = t.opt.Forward(ctx, tn.standing().Home(), &r)
+			done, err = t.opt.Forward(ctx, tn.Standing().Home(), &r)
 			if ais.IsKind(err, ais.StaleMap) && ais.NounOf(err) == ais.NounNode {
 				return done, err // the home runs an older release
 			}
 		}
 		if p.relay != nil && ais.NounOf(err) == ais.NounPayload {
-			p.relay.failed[member{node: tn.standing().Home()}] = true
+			p.relay.failed[member{Node: tn.Standing().Home()}] = true
 			err = ais.Errorf(ais.StaleMap, "%w", err)
 		}
 		if !ais.IsKind(err, ais.StaleMap) {
@@ -179,19 +179,19 @@ func (p *payload) sendMissing(ctx context.Context, o *operation, tn *tenure, mem
 			r.to, r.failed[to] = append(r.to, to), true
 		}
 		if r.failed[to] {
-			x := transfer{t: p.t, slot: o.s.slot, tn: tn, from: o.lead, to: to, first: p.staged.Coded()}
+			x := transfer{t: p.t, slot: o.s.ID(), tn: tn, from: o.lead, to: to, first: p.staged.Coded()}
 			err := x.send(ctx, []volume.WriteRange{p.staged.Range()})
 			if err == nil && x.first > 0 {
 				err = r.end(p.staged, tn, to)
 			}
 			// The home reports any other member that does not answer, and sends it what it lacks.
-			if err != nil && (to.node == tn.standing().Home() || ais.IsKind(err, ais.Exhausted)) {
+			if err != nil && (to.Node == tn.Standing().Home() || ais.IsKind(err, ais.Exhausted)) {
 				return err
 			}
 			r.failed[to] = err != nil
 		}
 	}
-	if tn.standing().Has(p.t.opt.Self) {
+	if tn.Standing().Has(p.t.opt.Self) {
 		return p.staged.Index(ctx)
 	}
 	return nil

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
@@ -37,22 +35,16 @@ func (t *Target) spinUp() time.Duration {
 // write is a stamped entry on its way to the whole group. It is driven by one goroutine at a time.
 type write struct {
 	t       *Target
-	s       *slotState
-	tn      *tenure // in which it is counted; guarded by s.mu
-	former  *tenure // in which it is also counted while it is handed to a new home; guarded by s.mu
-	keys    nameKey
-	flight  slots.FlightID
+	s       *slots.Slot
+	stamped slots.Write   // its part of the slot's state
 	lead    *volume.Store // where it is pending
 	pending *volume.Pending
 	records []replica.Record // see wire
 
 	acks       chan *ack
 	deliveries []delivery
-	round      atomic.Int64 // grows with each tenure: answers of earlier ones do not count; -1: it has ended
-	m          *cmap.Map    // the last that sameLives has seen; guarded by s.mu
-	failed     bool         // lead could not store it; see abandon
-	full       atomic.Bool  // a copy has no room
-	resent     bool         // a copy was sent the payload
+	failed     bool // lead could not store it; see abandon
+	resent     bool // a copy was sent the payload
 }
 
 // commit brings a stamped entry to the whole group and makes it visible. When it returns nil the entry is
@@ -65,8 +57,8 @@ type write struct {
 // Exhausted or StaleMap: another may have become the home since the entry was stamped, and nobody stamps under a map of which it is
 // not. Afterwards it is of neither kind.
 func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p *volume.Pending, taken func()) error {
-	w := &write{t: t, s: o.s, tn: o.tn, flight: o.flight, keys: nameKey{o.bucket.ID, o.name}, lead: lead, pending: p}
-	if err := w.enlist(ctx); err != nil {
+	w := &write{t: t, s: o.s, lead: lead, pending: p}
+	if err := w.enlist(ctx, o); err != nil {
 		p.Abandon()
 		t.drop(o)
 		return err
@@ -77,9 +69,7 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	err := p.TryWrite()
 	if len(w.deliveries) == 0 && volume.IsUnwritten(err) {
 		p.Abandon()
-		w.s.mu.Lock()
-		defer w.s.mu.Unlock()
-		w.forget()
+		w.stamped.End()
 		return err
 	}
 	if taken(); err != nil {
@@ -104,15 +94,15 @@ func (w *write) detach() {
 	select {
 	case w.t.stuck <- w:
 	default:
-		w.t.opt.Logger.Warn("too many writes are waiting for unresponsive replicas", "slot", w.s.slot)
+		w.t.opt.Logger.Warn("too many writes are waiting for unresponsive replicas", "slot", w.s.ID())
 		w.giveIn()
 	}
 }
 
 func (w *write) markAcknowledged() {
-	st := w.tn.standing()
-	safety.Mark(w.t.opt.Logger, safety.Event{Step: safety.WriteAcknowledged, Map: st.Map, Slot: w.s.slot, Copies: st.Copies,
-		Entry: safety.Entry{Bucket: w.keys.bucket, Name: w.keys.name, Modified: w.pending.Modified()}})
+	st, key := w.stamped.Tenure().Standing(), w.stamped.Key()
+	safety.Mark(w.t.opt.Logger, safety.Event{Step: safety.WriteAcknowledged, Map: st.Map, Slot: w.s.ID(), Copies: st.Copies,
+		Entry: safety.Entry{Bucket: key.Bucket, Name: key.Name, Modified: w.pending.Modified()}})
 }
 
 // outcomeUnknown replaces the kinds that would say that nothing was done.
@@ -134,64 +124,27 @@ func (w *write) wire() []replica.Record {
 }
 
 // enlist has the slot know of a write that was stamped, if this target is the home still and the replicas have room.
-func (w *write) enlist(ctx context.Context) error {
-	if err := w.checkRoom(ctx); err != nil {
+func (w *write) enlist(ctx context.Context, o *operation) error {
+	if err := w.checkRoom(ctx, o.permit); err != nil {
 		return err
 	}
-	w.t.lock(w.s)
-	defer w.s.mu.Unlock()
-	stamp, m := w.pending.Modified(), w.s.m
-	stamped := replica.MomentOf(ais.Generation(stamp.Generation()), ais.MapVersion(stamp.MapVersion()))
-	if home := w.s.home(); home != w.t.opt.Self || !w.s.ready || stamped > replica.MomentOf(m.Generation(), m.Version()) {
-		return ais.Errorf(ais.StaleMap, "slot %d moved during the request", w.s.slot)
-	}
-	if w.tn.copies() != w.t.opt.copiesAt(w.keys.bucket, m.Version()) {
-		return ais.Errorf(ais.StaleMap, "the copy count of the bucket has changed")
-	}
-	w.s.writes = append(w.s.writes, w)
-	w.sameLives()
-	return nil
+	return w.stamped.Enlist(o.permit, o.key(), w.pending)
 }
 
 // checkRoom asks the replicas that were full lately.
-func (w *write) checkRoom(ctx context.Context) (err error) {
+func (w *write) checkRoom(ctx context.Context, permit slots.Permit) (err error) {
 	if w.t.full.Trusted() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(space.Raise(ctx, w.pending.Priority()), roomPatience)
 	defer cancel()
-	w.s.mu.Lock()
-	all := w.members()
-	w.s.mu.Unlock()
+	tn, all := permit.Members(w.lead)
 	for _, to := range all {
-		err = cmp.Or(err, w.t.full.Check(to.node, w.pending.Priority(), func() error {
-			return w.t.giveExtent(ctx, w.s.slot, w.tn, to, &replica.Extent{Write: w.t.clock.Write(), Last: true})
+		err = cmp.Or(err, w.t.full.Check(to.Node, w.pending.Priority(), func() error {
+			return w.t.giveExtent(ctx, w.s.ID(), tn, to, &replica.Extent{Write: w.t.clock.Write(), Last: true})
 		}))
 	}
 	return err
-}
-
-// sameLives reports whether the members of the group are the processes that they were, and notes them. s.mu is held,
-// and the slot fresh.
-func (w *write) sameLives() bool {
-	before := w.m
-	w.m = w.s.m
-	return before == nil || before == w.m || !slices.ContainsFunc(w.tn.standing().Group(), func(id ais.NodeID) bool {
-		was, known := before.Node(id)
-		now, ok := w.m.Node(id)
-		return known && ok && was.Epoch != now.Epoch
-	})
-}
-
-// forget ends the operation. s.mu is held.
-func (w *write) forget() {
-	w.round.Store(-1)
-	w.t.flights.End(w.flight)
-	w.s.writes = slices.DeleteFunc(w.s.writes, func(x *write) bool { return x == w })
-	w.s.leave(w.tn)
-	if w.former != nil {
-		w.s.leave(w.former)
-	}
 }
 
 // drive goes on until the write is on the whole group (done, nil), is out of this target's hands (done, an
@@ -227,37 +180,20 @@ func (w *write) drive(ctx context.Context) (done bool, err error) {
 			w.noteSilent(all)
 		case <-ctx.Done():
 			w.noteSilent(all) // the turns of runStuck end before the first tick
-			return false, ais.Errorf(ais.Unavailable, "a replica of slot %d did not respond; write outcome unknown", w.s.slot)
+			return false, ais.Errorf(ais.Unavailable, "a replica of slot %d did not respond; write outcome unknown", w.s.ID())
 		}
 	}
 }
 
 // follow moves the write into the newest tenure of its slot. It reports whether this target still is the home.
 func (w *write) follow() bool {
-	w.t.lock(w.s)
-	defer w.s.mu.Unlock()
-	home := w.s.home()
-	now := w.s.tenure(w.tn.copies())
-	moved := now != w.tn
-	if moved {
-		now.ops++
-		if home == w.t.opt.Self {
-			w.s.leave(w.tn)
-		} else {
-			// The seal must wait for the handoff. Until it ends the record is in no index here, so
-			// the new home would take over and backfill without it.
-			w.former = w.tn
-		}
-		w.tn = now
-	}
-	if !w.sameLives() || moved {
-		// What a copy had under an older map, or in an earlier life, it may have lost, or dropped, since.
-		w.round.Add(1)
+	home, newRound := w.stamped.Follow()
+	if newRound {
 		for i, d := range w.deliveries {
 			w.deliveries[i] = delivery{to: d.to, short: d.short}
 		}
 	}
-	return home == w.t.opt.Self && w.s.ready
+	return home
 }
 
 // complete ends the write if all have it, in the tenure in which it is counted.
@@ -265,36 +201,24 @@ func (w *write) complete(all []member) bool {
 	if slices.ContainsFunc(all, func(m member) bool { return !w.at(m).held }) {
 		return false
 	}
-	w.t.lock(w.s)
-	defer w.s.mu.Unlock()
-	if w.s.home() != w.t.opt.Self || !w.s.ready || w.s.tenure(w.tn.copies()) != w.tn || w.s.m != w.m {
-		return false // there is a newer map: all is looked at again
-	}
-	w.tn.open = w.tn.open || w.t.mayTakeOver(w.tn.standing())
-	return w.tn.open
+	return w.stamped.MayAcknowledge()
 }
 
 // release makes the write visible and ends it.
 func (w *write) release() error {
 	err := w.pending.Release()
-	w.s.mu.Lock()
-	w.forget()
-	w.s.mu.Unlock()
-	w.t.steady.moved(w.s.slot, w.tn.copies())
+	w.stamped.End()
+	w.t.slots.Watermarks.Moved(w.s.ID(), w.stamped.Tenure().Copies())
 	return err
 }
 
 // giveIn ends a write that is out of this target's hands: the entry stays here above what is stable, and
 // whoever is or becomes the home puts it on the whole group before anybody sees it.
 func (w *write) giveIn() {
-	w.s.mu.Lock()
-	w.t.unready(w.s)
-	w.s.mu.Unlock()
+	w.s.Interrupt()
 	if err := w.pending.Release(); err != nil {
-		w.t.opt.Logger.Debug("cannot index an unfinished write", "slot", w.s.slot, "err", err)
+		w.t.opt.Logger.Debug("cannot index an unfinished write", "slot", w.s.ID(), "err", err)
 	}
-	w.s.mu.Lock()
-	w.forget()
-	w.s.mu.Unlock()
+	w.stamped.End()
 	w.t.news.tell()
 }

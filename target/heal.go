@@ -73,7 +73,7 @@ func (t *Target) healed(ctx context.Context, o *operation, err error) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, healPatience)
 	defer cancel()
-	_, _ = t.healRead(ctx, t.disks.Disks()[on], o.s.slot) // the next attempt tells: runHeal or another reader may have been faster
+	_, _ = t.healRead(ctx, t.disks.Disks()[on], o.s.ID()) // the next attempt tells: runHeal or another reader may have been faster
 	return ctx.Err() == nil
 }
 

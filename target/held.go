@@ -65,7 +65,7 @@ func (t *Target) Hold(ctx context.Context, b *ais.Bucket, name string, use func(
 func (t *Target) holdOnce(ctx context.Context, o *operation, use func(*Held) error) error {
 	tx, found, err := t.hold(ctx, o)
 	if err != nil {
-		if o.waitsForSpace() {
+		if o.s.WaitsForSpace(o.key()) {
 			return ais.Errorf(ais.Exhausted, "an earlier write is waiting for space on a replica")
 		}
 		return err
@@ -86,30 +86,23 @@ func (t *Target) holdOnce(ctx context.Context, o *operation, use func(*Held) err
 	return err
 }
 
-func (o *operation) waitsForSpace() bool {
-	o.s.mu.Lock()
-	defer o.s.mu.Unlock()
-	return o.s.ready && slices.ContainsFunc(o.s.writes, func(w *write) bool { return w.keys == nameKey{o.bucket.ID, o.name} && w.full.Load() })
-}
-
 // spreadUncommitted completes get-from-neighbor at a backfilling home. That asks one in-sync replica, but another may
 // hold an interrupted write, which the end of the backfill would make visible after a client has read the older value.
 // It reports whether this home has adopted a record.
 func (t *Target) spreadUncommitted(ctx context.Context, o *operation) (adopted bool, err error) {
-	t.lock(o.s)
-	whole, tn, l := t.disks.InSync(o.s.slot, o.copies), o.s.tenure(o.copies), looking{t: t, since: o.s.since}
-	o.s.mu.Unlock()
-	st := tn.standing()
-	if whole || len(st.Group()) < 3 {
+	tn, since, backfilling := o.s.Backfilling(o.copies)
+	l := looking{t: t, since: since}
+	st := tn.Standing()
+	if !backfilling || len(st.Group()) < 3 {
 		return false, nil
 	}
-	mounts := t.disks.Replicas(o.s.slot, o.copies)
+	mounts := t.disks.Replicas(o.s.ID(), o.copies)
 	for _, id := range st.Group() {
 		if id == t.opt.Self {
 			continue
 		}
 		call, cancel := context.WithTimeout(ctx, lookPatience)
-		held, err := t.opt.Peers.Look(call, id, &replica.Look{Map: st.Map.Version(), Slot: o.s.slot, Copies: uint8(o.copies), Bucket: o.bucket.ID, Name: o.name})
+		held, err := t.opt.Peers.Look(call, id, &replica.Look{Map: st.Map.Version(), Slot: o.s.ID(), Copies: uint8(o.copies), Bucket: o.bucket.ID, Name: o.name})
 		cancel()
 		if err != nil {
 			return false, err
@@ -138,32 +131,27 @@ func (t *Target) spreadFrom(ctx context.Context, o *operation, tn *tenure, mount
 		return false, err
 	}
 	ctx = space.Raise(ctx, space.Reclaim)
-	if err := o.s.bringing(); err != nil {
+	if err := o.s.BeginRepair(); err != nil {
 		return false, err
 	}
-	defer t.steady.moved(o.s.slot, o.copies)
-	defer o.s.brought()
+	defer t.slots.Watermarks.Moved(o.s.ID(), o.copies)
+	defer o.s.EndRepair()
 	ctx, cancel := context.WithTimeout(ctx, bringPatience)
 	defer cancel()
 	if pulled = have == nil || have.Modified != it.Modified; pulled {
-		if _, err := t.neighbors.Pull(ctx, from, o.s.slot, []replica.Item{it}, mounts, false); err != nil {
+		if _, err := t.neighbors.Pull(ctx, from, o.s.ID(), []replica.Item{it}, mounts, false); err != nil {
 			return false, err
 		}
 	}
-	return pulled, t.spread(ctx, o.s.slot, tn, mounts, &it)
+	return pulled, t.spread(ctx, o.s.ID(), tn, mounts, &it)
 }
 
 // Settled reports whether no node outside the replica set can hold a record of the key. Otherwise the absence of a
 // layer is not final: only a write or a tombstone overrides such a record.
-func (h *Held) Settled() bool {
-	s := h.o.s
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return h.t.disks.InSync(s.slot, h.o.copies) && s.m.Settled() == s.m.Version()
-}
+func (h *Held) Settled() bool { return h.o.s.Settled(h.o.copies) }
 
 // InSync reports whether this home has every acknowledged write of the slot.
-func (h *Held) InSync() bool { return h.t.disks.InSync(h.o.s.slot, h.o.copies) }
+func (h *Held) InSync() bool { return h.t.disks.InSync(h.o.s.ID(), h.o.copies) }
 
 // Top returns the newest layer, and false if the key has none.
 func (h *Held) Top() (Layer, bool, error) {

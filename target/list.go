@@ -18,13 +18,14 @@ import (
 
 // homed is which slots this target is the home of, under one map.
 type homed struct {
-	m       *cmap.Map
-	version uint64 // of the disks
-	all     ais.SlotSet
-	mu      sync.Mutex
-	on      map[int]leading      // by count of copies
-	lacks   map[int]*ais.SlotSet // by count of copies: those that are not whole here
-	said    map[int][]rawReply   // by count of copies: with these words of others they can be listed
+	m             *cmap.Map
+	version       uint64 // of the disks
+	interruptions uint64 // of the slots, before they were found ready
+	all           ais.SlotSet
+	mu            sync.Mutex
+	on            map[int]leading      // by count of copies
+	lacks         map[int]*ais.SlotSet // by count of copies: those that are not whole here
+	said          map[int][]rawReply   // by count of copies: with these words of others they can be listed
 }
 
 // leading is which slots are read from each mountpath.
@@ -39,19 +40,16 @@ func (t *Target) homes(version ais.MapVersion) (*homed, error) {
 	if m.Version() != version {
 		return nil, ais.Errorf(ais.StaleMap, "the listing uses map version %d, but this target uses %d", version, m.Version())
 	}
-	disks := t.disks.Version()
-	if h := t.homedNow.Load(); h != nil && h.m == m && h.version == disks {
+	disks, interruptions := t.disks.Version(), t.slots.Interruptions()
+	if h := t.homedNow.Load(); h != nil && h.m == m && h.version == disks && h.interruptions == interruptions {
 		return h, nil
 	}
-	h := &homed{m: m, version: disks, lacks: map[int]*ais.SlotSet{}, on: map[int]leading{}, said: map[int][]rawReply{}}
+	h := &homed{m: m, version: disks, interruptions: interruptions, lacks: map[int]*ais.SlotSet{}, on: map[int]leading{}, said: map[int][]rawReply{}}
 	for _, slot := range t.scope {
 		if home, ok := m.Home(slot); !ok || home != t.opt.Self {
 			continue
 		}
-		s := t.lockSlot(slot)
-		ready := s.ready && s.m == m
-		s.mu.Unlock()
-		if !ready {
+		if !t.slots.At(slot).State().ReadyUnder(m) {
 			return nil, ais.Errorf(ais.Unavailable, "slot %d is being taken over", slot)
 		}
 		h.all.Add(slot)
@@ -297,9 +295,7 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []ra
 		return nil
 	}
 	for slot := range lacks.All() {
-		s := t.lockSlot(slot)
-		st := s.tenure(copies).standing()
-		s.mu.Unlock()
+		st := t.slots.At(slot).Tenure(copies).Standing()
 		inquiry := replica.NewInquiry(st)
 		inquiry.Answer(t.opt.Self, neighbor.OwnWords(t.disks.View(slot, copies), st, t.opt.Self))
 		for _, r := range replies {

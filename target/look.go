@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/target/internal/uncommitted"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/volume/format"
@@ -53,24 +54,10 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	if err := complete(o.lead, o.bucket.ID); err != nil {
 		return nil, err
 	}
-	key := nameKey{o.bucket.ID, o.name}
-	t.lock(o.s)
-	switch home := o.s.home(); {
-	case home != t.opt.Self:
-		o.s.mu.Unlock()
-		return nil, ais.Errorf(ais.StaleMap, "the home of slot %d is node %s", o.s.slot, home)
-	case !o.s.ready:
-		o.s.mu.Unlock()
-		return nil, ais.Errorf(ais.Unavailable, "slot %d is being taken over", o.s.slot)
+	tn, st, since, err := o.s.BeginLook(o.key(), o.lead, o.copies)
+	if tn == nil {
+		return nil, err
 	}
-	_, known := o.s.looked[key]
-	if known && o.s.lookedIn == o.lead || t.disks.InSync(o.s.slot, o.copies) {
-		o.s.mu.Unlock()
-		return nil, nil
-	}
-	tn, since := o.s.tenure(o.copies), o.s.since
-	st := tn.standing()
-	o.s.mu.Unlock()
 	if o.newest = o.newest && !t.newest(o.bucket).Paired(); o.newest { // else Created says nothing about maps and homes
 		if own, err := t.newestHere(o, since); own || err != nil {
 			return nil, err
@@ -92,8 +79,8 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		return nil, ais.Errorf(ais.StaleMap, "parts of %q are still being replicated", o.name)
 	}
 
-	mounts := t.disks.Replicas(o.s.slot, o.copies)
-	l := looking{t: t, o: o, tn: tn, st: st, view: t.disks.View(o.s.slot, o.copies), mounts: mounts, since: since}
+	mounts := t.disks.Replicas(o.s.ID(), o.copies)
+	l := looking{t: t, o: o, tn: tn, st: st, view: t.disks.View(o.s.ID(), o.copies), mounts: mounts, since: since}
 	own, err := l.leadItems()
 	if err != nil {
 		return nil, err
@@ -107,7 +94,7 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		}
 		return nil, err
 	}
-	if err := o.s.bringing(); err != nil {
+	if err := o.s.BeginRepair(); err != nil {
 		return nil, err
 	}
 	brings, cancel := context.WithTimeout(ctx, bringPatience)
@@ -122,8 +109,8 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		}
 	}
 	cancel()
-	o.s.brought()
-	t.steady.moved(o.s.slot, o.copies)
+	o.s.EndRepair()
+	t.slots.Watermarks.Moved(o.s.ID(), o.copies)
 	if ais.IsKind(err, ais.NotFound) { // of an extent or a set, so the object exists
 		return nil, ais.Errorf(ais.Unavailable, "cannot fetch %q from another replica: %w", o.name, err)
 	}
@@ -137,16 +124,8 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	t.lock(o.s)
-	defer o.s.mu.Unlock()
-	if o.s.tenure(o.copies) != tn || !o.s.ready {
-		return nil, ais.Errorf(ais.Unavailable, "slot %d moved during the request", o.s.slot)
-	}
-	if found == nil && !l.partial {
-		if len(o.s.looked) >= lookedMax || o.s.looked == nil || o.s.lookedIn != o.lead {
-			o.s.looked, o.s.lookedIn = map[nameKey]struct{}{}, o.lead
-		}
-		o.s.looked[key] = struct{}{}
+	if err := o.s.EndLook(tn, o.key(), o.lead, found == nil && !l.partial); err != nil {
+		return nil, err
 	}
 	return found, nil
 }
@@ -173,18 +152,6 @@ func (t *Target) newestHere(o *operation, since ais.Stamp) (bool, error) {
 		}
 	}
 	return newest.Epoch() == t.clock.Epoch() && since.Less(newest), nil
-}
-
-// bringing notes that something is brought here that is not on every copy: nothing becomes stable meanwhile, and the slot
-// stays on its mountpath. Who ends it takes one off anew.
-func (s *slotState) bringing() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.shift != nil {
-		return ais.Errorf(ais.Unavailable, "slot %d is moving to another mountpath", s.slot)
-	}
-	s.anew++
-	return nil
 }
 
 // ownItems is what the copies here hold of a name.
@@ -239,12 +206,12 @@ func (l *looking) leadItems() (map[itemKey]*replica.Item, error) {
 
 // ask asks copies until every group of the chain has had a witness. The other disks of this target come first.
 func (l *looking) ask(ctx context.Context) error {
-	self, question := l.t.opt.Self, &replica.Look{Map: l.st.Map.Version(), Slot: l.o.s.slot, Copies: uint8(l.o.copies), Bucket: l.o.bucket.ID, Name: l.o.name}
+	self, question := l.t.opt.Self, &replica.Look{Map: l.st.Map.Version(), Slot: l.o.s.ID(), Copies: uint8(l.o.copies), Bucket: l.o.bucket.ID, Name: l.o.name}
 	l.whole = -1
 	if slices.ContainsFunc(l.view.Readers(l.o.copies), func(st *volume.Store) bool { return st != l.o.lead }) {
 		held, err := l.t.heldHere(question)
 		if err == nil && !slices.Equal(held.Word.Groups, neighbor.OwnWords(l.view, l.st, self)) {
-			err = ais.Errorf(ais.Unavailable, "slot %d is changing", l.o.s.slot)
+			err = ais.Errorf(ais.Unavailable, "slot %d is changing", l.o.s.ID())
 		}
 		if err != nil {
 			l.view = nil
@@ -261,9 +228,9 @@ func (l *looking) ask(ctx context.Context) error {
 		case l.t.serves(q.Inquiry, l.o.copies) && (l.whole >= 0 || !l.view.Outdated.Has(l.o.copies)): // only a whole copy can tell which outdated records are dead
 			return nil
 		case last == nil:
-			return neighbor.NoWitness(l.t.disks, l.t.opt.Self, l.o.s.slot)
+			return neighbor.NoWitness(l.t.disks, l.t.opt.Self, l.o.s.ID())
 		default:
-			return ais.Errorf(ais.Unavailable, "slot %d: some required replicas are unreachable: %w", l.o.s.slot, last)
+			return ais.Errorf(ais.Unavailable, "slot %d: some required replicas are unreachable: %w", l.o.s.ID(), last)
 		}
 		asked[next] = true
 		call, cancel := context.WithTimeout(ctx, lookPatience)
@@ -292,7 +259,7 @@ func (l *looking) ownTenure(it *replica.Item) bool {
 // committedHere reports whether the lead store knows that one of its items is on the whole replica set.
 func (l *looking) committedHere(it *replica.Item) bool {
 	current := int(it.Copies) == l.o.copies && !l.view.Outdated.Has(l.o.copies)
-	return current && !l.o.lead.Stable(l.o.s.slot, it.Copies).Less(it.Modified)
+	return current && !l.o.lead.Stable(l.o.s.ID(), it.Copies).Less(it.Modified)
 }
 
 // bring brings here what is newest, and puts on the whole group what may not be. If it had to take away what was
@@ -351,7 +318,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 			if sure && b.item.Kind == replica.ItemEntry {
 				need = space.Client
 			}
-			switch _, err := l.t.neighbors.Pull(space.Raise(ctx, need), b.from, l.o.s.slot, []replica.Item{b.item}, l.mounts, false); {
+			switch _, err := l.t.neighbors.Pull(space.Raise(ctx, need), b.from, l.o.s.ID(), []replica.Item{b.item}, l.mounts, false); {
 			case ais.IsKind(err, ais.Exhausted) && need == space.Client:
 				l.remote = append(l.remote, b) // it is read where it lies
 			case ais.IsKind(err, ais.Exhausted):
@@ -367,7 +334,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 		}
 		it := b.item
 		if l.whole >= 0 {
-			if err := l.t.spread(ctx, l.o.s.slot, l.tn, l.mounts, &it); err != nil {
+			if err := l.t.spread(ctx, l.o.s.ID(), l.tn, l.mounts, &it); err != nil {
 				return false, err
 			}
 			continue
@@ -388,7 +355,7 @@ func (l *looking) dropStale(ctx context.Context, stale []replica.Item) error {
 			upTo = stale[i].Modified
 		}
 	}
-	return l.t.neighbors.Replace(ctx, a.from, l.o.s.slot, l.t.disks.Writers(l.o.s.slot, l.o.copies), a.held.Items, func(st *volume.Store, records [][]byte) error {
+	return l.t.neighbors.Replace(ctx, a.from, l.o.s.ID(), l.t.disks.Writers(l.o.s.ID(), l.o.copies), a.held.Items, func(st *volume.Store, records [][]byte) error {
 		if st == l.o.lead { // whose latch this look has
 			return l.o.tx.DropName(upTo, records)
 		}
@@ -399,17 +366,17 @@ func (l *looking) dropStale(ctx context.Context, stale []replica.Item) error {
 // writeAnew stamps an item anew, as the home, and brings it to the whole group: it may lie on some copies only, and
 // its old stamp lies behind what others know to be everywhere. It is ordered among the writes of the name by the
 // name's latch, which the caller may have: else the new stamp could outdo a write that was acknowledged meanwhile.
-func (t *Target) writeAnew(ctx context.Context, s *slotState, tn *tenure, mounts []*mount, it *replica.Item, latched bool) error {
+func (t *Target) writeAnew(ctx context.Context, s *slots.Slot, tn *tenure, mounts []*mount, it *replica.Item, latched bool) error {
 	return t.writeAnewFrom(ctx, s, tn, mounts, it, latched, func() (*volume.Store, []replica.Record, error) {
 		return readRecords(ctx, mounts, it, false)
 	})
 }
 
 // writeAnewFrom is writeAnew for the records that read returns, with the store that has their payload.
-func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mounts []*mount, it *replica.Item, latched bool,
+func (t *Target) writeAnewFrom(ctx context.Context, s *slots.Slot, tn *tenure, mounts []*mount, it *replica.Item, latched bool,
 	read func() (*volume.Store, []replica.Record, error)) error {
 	if !latched {
-		lead, err := t.disks.Lead(s.slot, tn.copies())
+		lead, err := t.disks.Lead(s.ID(), tn.Copies())
 		if err != nil {
 			return err
 		}
@@ -419,7 +386,7 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 		}
 		defer tx.End()
 	}
-	if err := t.unstuck(s, nameKey{it.Bucket, it.Name}); err != nil {
+	if err := s.CheckNoWrite(slots.Key{Bucket: it.Bucket, Name: it.Name}); err != nil {
 		return err
 	}
 	// A record of another era may lie on a mountpath that its successor was not written to.
@@ -427,14 +394,14 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 	if newest := own[neighbor.KeyOf(it)]; err != nil || newest != nil && it.Modified.Less(newest.Modified) {
 		return err
 	}
-	if err := s.bringing(); err != nil {
+	if err := s.BeginRepair(); err != nil {
 		return err
 	}
-	defer t.steady.moved(s.slot, tn.copies())
-	defer s.brought()
-	defer t.flights.End(t.flights.Begin(it.Bucket, t.clock))
+	defer t.slots.Watermarks.Moved(s.ID(), tn.Copies())
+	defer s.EndRepair()
+	defer t.slots.Flights.End(t.slots.Flights.Begin(it.Bucket, t.clock))
 	var records []replica.Record
-	err = t.withRepair(ctx, s.slot, mounts, func() (err error) {
+	err = t.withRepair(ctx, s.ID(), mounts, func() (err error) {
 		records, err = t.storeRestamped(ctx, read)
 		return err
 	})
@@ -445,10 +412,8 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 	if h, _, err := format.DecodeHead(records[0], 0, 0); err == nil {
 		fresh.Modified = h.Modified
 	}
-	if err := t.spread(ctx, s.slot, tn, mounts, &fresh); err != nil {
-		s.mu.Lock()
-		t.unready(s) // it looks as if this home had finished it
-		s.mu.Unlock()
+	if err := t.spread(ctx, s.ID(), tn, mounts, &fresh); err != nil {
+		s.Interrupt() // it looks as if this home had finished it
 		t.news.tell()
 		return err
 	}
@@ -497,7 +462,7 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 			return nil, err
 		}
 		if object == nil {
-			return nil, ais.Errorf(ais.Unavailable, "slot %d is changing", l.o.s.slot)
+			return nil, ais.Errorf(ais.Unavailable, "slot %d is changing", l.o.s.ID())
 		}
 		f.rows = append(f.rows, foundRow{item: *it, object: object})
 	}
@@ -510,7 +475,7 @@ func (l *looking) remoteRow(ctx context.Context, r remoteItem) (foundRow, error)
 	if l.o.bare {
 		return foundRow{item: r.item}, nil
 	}
-	q := &replica.Fetch{Slot: l.o.s.slot, Items: []replica.Item{r.item}, Bytes: neighbor.FetchBytes}
+	q := &replica.Fetch{Slot: l.o.s.ID(), Items: []replica.Item{r.item}, Bytes: neighbor.FetchBytes}
 	if l.o.brief {
 		q.Bytes = 0
 	}
@@ -585,5 +550,5 @@ func (f *finding) open(_ context.Context, t *Target, v *ais.VersionID) (ais.Obje
 	}
 	object := *row.object
 	object.Latest = i == 0
-	return newRemoteReader(t, f.from, f.o.s.slot, &object, row.record)
+	return newRemoteReader(t, f.from, f.o.s.ID(), &object, row.record)
 }

@@ -33,7 +33,7 @@ func (l *looking) whileSourcesAreUp(ctx context.Context, fetch func(context.Cont
 	err := fetch(ctx)
 	cancel()
 	if wentDown := <-watched; wentDown && err != nil {
-		return ais.Errorf(ais.Unavailable, "a replica of slot %d went down during the request", l.o.s.slot)
+		return ais.Errorf(ais.Unavailable, "a replica of slot %d went down during the request", l.o.s.ID())
 	}
 	return err
 }

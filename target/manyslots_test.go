@@ -63,7 +63,7 @@ func TestComparingSlotsDoesNotVisitBucketsPerSlot(t *testing.T) {
 		var candidates []*candidate
 		for slot := range ais.Slot(slots) {
 			lacking.Add(slot)
-			candidates = append(candidates, &candidate{s: node.slots.at(slot), m: m, st: replica.Stand(m, slot, 2), classes: []int{2}})
+			candidates = append(candidates, &candidate{s: node.slots.At(slot), m: m, st: replica.Stand(m, slot, 2), classes: []int{2}})
 		}
 		node.askStates(s.ctx, m, candidates)
 		for _, c := range candidates {

@@ -62,7 +62,7 @@ func (m *mending) pullIntact(ctx context.Context, from ais.NodeID, item []replic
 	if !lacking(damage) {
 		return damage
 	}
-	for _, id := range m.tn.standing().Group() {
+	for _, id := range m.tn.Standing().Group() {
 		if id == from {
 			continue
 		}

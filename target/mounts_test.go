@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target/internal/slots"
 )
 
 // filled is a running rig with objects, small and large ones, and what they are.
@@ -199,10 +200,11 @@ func TestDiskIsLostAndComesBack(t *testing.T) {
 			continue
 		}
 		missed++
-		s := r.slots.at(r.slotOf(b.ID, name))
-		s.mu.Lock() // others were asked before, and what they had came to the disk that is lost
-		s.looked, s.lookedIn = map[nameKey]struct{}{{b.ID, name}: {}}, gone
-		s.mu.Unlock()
+		s := r.slots.At(r.slotOf(b.ID, name))
+		// Others were asked before, and what they had came to the disk that is lost.
+		if err := s.EndLook(s.Tenure(1), slots.Key{Bucket: b.ID, Name: name}, gone, true); err != nil {
+			t.Fatal(err)
+		}
 		_, err := r.read(b, name, nil)
 		wantError(t, "get of what lay on the lost disk", err, ais.Unavailable, ais.NounLost)
 		switch missed % 3 {

@@ -17,20 +17,19 @@ type operation struct {
 	bucket *ais.Bucket
 	name   string
 	copies int
-	s      *slotState
+	s      *slots.Slot
 	m      *cmap.Map
 	lead   *volume.Store
-	tn     *tenure        // from stamping on: it is counted
-	flight slots.FlightID // from stamping on
-	tx     *volume.Tx     // who has the latch of the name, at lead
-	role   role           // in which this target was when it was asked
-	since  ais.Stamp      // and of what tenure, as a home
-	staged bool           // its body lies on the mountpath of lead
-	guest  bool           // its body is received here for another home
-	newest bool           // it is about the current version alone
-	brief  bool           // it needs metadata only
-	bare   bool           // it needs only the order of the versions, so its finding has no records
-	part   bool           // it commits a part, which need not wait for others
+	permit slots.Permit // from stamping on
+	tx     *volume.Tx   // who has the latch of the name, at lead
+	role   slots.Role   // in which this target was when it was asked
+	since  ais.Stamp    // and of what tenure, as a home
+	staged bool         // its body lies on the mountpath of lead
+	guest  bool         // its body is received here for another home
+	newest bool         // it is about the current version alone
+	brief  bool         // it needs metadata only
+	bare   bool         // it needs only the order of the versions, so its finding has no records
+	part   bool         // it commits a part, which need not wait for others
 
 	mirrored bool // lead is another local replica; see avoidSlowDisk
 
@@ -39,23 +38,19 @@ type operation struct {
 
 // operate finds where a name lies. write: it is about to be changed, or asked what only the home can say.
 func (t *Target) operate(b *ais.Bucket, name string) (*operation, error) {
-	o := &operation{bucket: b, name: name, copies: t.opt.Copies(b.ID), s: t.slots.at(t.slotOf(b.ID, name))}
-	t.lock(o.s)
-	o.m = o.s.m
-	o.s.mu.Unlock()
+	o := &operation{bucket: b, name: name, copies: t.opt.Copies(b.ID), s: t.slots.At(t.slotOf(b.ID, name))}
+	o.m = o.s.Map()
 	var err error
-	o.lead, err = t.disks.Lead(o.s.slot, o.copies)
+	o.lead, err = t.disks.Lead(o.s.ID(), o.copies)
 	return o, err
 }
 
+func (o *operation) key() slots.Key { return slots.Key{Bucket: o.bucket.ID, Name: o.name} }
+
 // moved finds out whether the slot of an operation lies on another mountpath now, and goes there.
 func (t *Target) moved(o *operation) (bool, error) {
-	view := t.disks.View(o.s.slot, o.copies)
-	if view.Serves(o.lead, o.copies) {
-		return false, nil
-	}
-	lead, err := view.LeadDisk(o.copies).Serving()
-	if err != nil {
+	lead, err := o.s.Moved(o.lead, o.copies)
+	if lead == nil {
 		return false, err
 	}
 	o.lead = lead
@@ -140,10 +135,11 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 
 // orders says why this target may not order writes of a name now: before a body is read for nothing.
 func (t *Target) orders(o *operation) error {
-	expired := t.opt.Lease()
-	t.lock(o.s)
-	defer o.s.mu.Unlock()
-	return t.mayWrite(o.s, o.bucket, expired)
+	expired, err := t.leaseForWrite()
+	if err != nil {
+		return err
+	}
+	return o.s.MayWrite(o.bucket, expired)
 }
 
 // put checks the condition, stamps the entry, as a new version if the bucket now has them, and brings it to the group.
@@ -184,7 +180,7 @@ func (o *operation) prepare(ctx context.Context, t *Target, c *ais.Condition, e 
 
 // lookLocked is look for a change that depends on the state of its locked key.
 func (o *operation) lookLocked(ctx context.Context, t *Target) (*finding, error) {
-	if err := t.unstuck(o.s, nameKey{o.bucket.ID, o.name}); err != nil {
+	if err := o.s.CheckNoWrite(o.key()); err != nil {
 		return nil, err
 	}
 	return t.look(ctx, o)
@@ -219,18 +215,6 @@ func (t *Target) check(ctx context.Context, o *operation, tx *volume.Tx, c *ais.
 		return err
 	}
 	return c.Check(cur)
-}
-
-// unstuck refuses what depends on a write of the name whose outcome is open.
-func (t *Target) unstuck(s *slotState, key nameKey) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, w := range s.writes {
-		if w.keys == key {
-			return ais.Errorf(ais.Unavailable, "a write of this key is still being replicated")
-		}
-	}
-	return nil
 }
 
 // Open opens an object version; the caller closes the reader.
@@ -329,12 +313,12 @@ func (t *Target) answer(ctx context.Context, o *operation) (*finding, error) {
 	if err := t.stand(o); err != nil {
 		return nil, err
 	}
-	if o.role == asFiller && o.mirrored {
+	if o.role == slots.BackfillingHome && o.mirrored {
 		if err := o.useLead(t); err != nil {
 			return nil, err
 		}
 	}
-	if o.role == asFiller {
+	if o.role == slots.BackfillingHome {
 		return t.look(ctx, o)
 	}
 	return nil, nil
@@ -355,51 +339,32 @@ func (t *Target) still(o *operation) (moved bool, err error) {
 		return false, err
 	}
 	switch {
-	case role == asCopy && o.role == asCopy:
+	case role == slots.InSyncReplica && o.role == slots.InSyncReplica:
 		return false, t.unwritten(o)
-	case role == asCopy || o.role == asCopy || since != o.since || role == asHome && o.role == asFiller:
-		return false, ais.Errorf(ais.StaleMap, "slot %d moved during the request", o.s.slot)
+	case role == slots.InSyncReplica || o.role == slots.InSyncReplica || since != o.since || role == slots.InSyncHome && o.role == slots.BackfillingHome:
+		return false, ais.Errorf(ais.StaleMap, "slot %d moved during the request", o.s.ID())
 	}
 	return false, nil
 }
-
-// role is in which capacity this target answers for a name.
-type role uint8
-
-const (
-	asHome   role = 1 // whole: it knows
-	asFiller role = 2 // the home, not whole: it asks
-	asCopy   role = 3 // another whole copy: it knows what is not under way
-)
 
 // stand finds the role of this target for a name now.
 func (t *Target) stand(o *operation) error {
 	if err := cmp.Or(t.beginning(), complete(o.lead, o.bucket.ID)); err != nil {
 		return err
 	}
-	t.lock(o.s)
-	defer o.s.mu.Unlock()
-	o.since = o.s.since
-	whole := t.disks.InSync(o.s.slot, o.copies)
-	switch home := o.s.home(); {
-	case home == t.opt.Self && !o.s.ready:
-		return ais.Errorf(ais.Unavailable, "slot %d is being taken over", o.s.slot)
-	case home == t.opt.Self && whole:
-		o.role = asHome
-	case home == t.opt.Self:
-		o.role = asFiller
-	case whole && t.index(o.s) < o.copies:
-		o.role = asCopy
-	default:
-		return ais.Errorf(ais.StaleMap, "the home of slot %d is node %s", o.s.slot, home)
+	role, since, err := o.s.Role(o.copies)
+	o.since = since
+	if err != nil {
+		return err
 	}
+	o.role = role
 	return nil
 }
 
 // unwritten is nil if all that is here of a name is on the whole group. Acknowledging needs the whole group, so a
 // whole copy has all that was ever acknowledged; of the rest only the home knows what becomes of it.
 func (t *Target) unwritten(o *operation) error {
-	if o.lead.AllStable(o.s.slot) {
+	if o.lead.AllStable(o.s.ID()) {
 		return nil
 	}
 	items, err := o.lead.NameItems(o.bucket.ID, o.name)
@@ -407,7 +372,7 @@ func (t *Target) unwritten(o *operation) error {
 		return err
 	}
 	for i := range items {
-		stable := o.lead.Stable(o.s.slot, items[i].Copies)
+		stable := o.lead.Stable(o.s.ID(), items[i].Copies)
 		if stable.Less(items[i].Modified) {
 			return ais.Errorf(ais.StaleMap, "a write of this key may be in progress: only its home can answer")
 		}
@@ -424,7 +389,7 @@ func (t *Target) Ready(b *ais.Bucket, name string, write bool) error {
 	if write {
 		return t.orders(o)
 	}
-	if err := t.stand(o); err != nil || o.role != asCopy {
+	if err := t.stand(o); err != nil || o.role != slots.InSyncReplica {
 		return err
 	}
 	return t.unwritten(o)
@@ -479,10 +444,8 @@ func (t *Target) tryDelete(ctx context.Context, r *ais.DeleteRequest) (ais.Delet
 		t.drop(o)
 		return none, err
 	}
-	o.s.mu.Lock()
 	// Where not all is here, or something is under way, the tombstone is needed to outdo what is not seen.
-	always := r.Ordered || !t.disks.InSync(o.s.slot, o.copies) || len(o.s.writes) > 0 || o.s.m.Settled() != o.s.m.Version()
-	o.s.mu.Unlock()
+	always := r.Ordered || o.s.NeedsTombstone(o.copies)
 	always = always || complete(o.lead, o.bucket.ID) != nil
 	p, existed, err := tx.PrepareRankedDelete(version, always, now, rank)
 	if err != nil || p == nil {

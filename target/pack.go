@@ -261,9 +261,8 @@ func (h *homeSlots) judge(slot ais.Slot) bool {
 	if t.disks.View(slot, h.copies).LeadDisk(h.copies) != h.on {
 		return false
 	}
-	s := t.lockSlot(slot)
-	defer s.mu.Unlock()
-	return s.home() == t.opt.Self && s.m == h.m && s.ready && t.disks.InSync(slot, h.copies)
+	state, view := t.slots.At(slot).Inspect(h.copies)
+	return state.ReadyUnder(h.m) && view.InSync.Has(h.copies)
 }
 
 // ReadPlanned reads from a data shard that is planned here, at an offset of the file that it becomes. It is NotFound where the plan

@@ -94,17 +94,16 @@ func (t *Target) purgeable(ctx context.Context, m *cmap.Map) *ais.SlotSet {
 			allowed.Add(slot)
 			continue
 		}
-		s, st := t.slots.at(slot), t.standingOf(m, slot, mostOf(classes))
-		t.lock(s)
-		if len(st.Chain) == 1 && len(st.Group()) == st.Copies && st.Has(t.opt.Self) && t.disks.View(slot, st.Copies).Lacks(countSet(classes)) == 0 {
+		s, st := t.slots.At(slot), t.standingOf(m, slot, mostOf(classes))
+		_, view := s.Inspect(st.Copies)
+		if len(st.Chain) == 1 && len(st.Group()) == st.Copies && st.Has(t.opt.Self) && view.Lacks(countSet(classes)) == 0 {
 			unchanged = append(unchanged, &candidate{s: s, m: m, st: st})
 		}
-		s.mu.Unlock()
 	}
 	t.askStates(ctx, m, unchanged)
 	for _, c := range unchanged {
 		if len(c.whole) == c.st.Copies-1 {
-			allowed.Add(c.s.slot)
+			allowed.Add(c.s.ID())
 		}
 	}
 	return allowed
@@ -121,12 +120,7 @@ func (t *Target) stableNow(m *cmap.Map) {
 			if home, ok := m.Home(h.Slot); !ok || home != t.opt.Self {
 				continue
 			}
-			s := t.lockSlot(h.Slot)
-			if s.m == m && s.ready && len(s.writes) == 0 && !s.busy() && t.disks.InSync(s.slot, int(h.Copies)) {
-				t.disks.View(h.Slot, int(h.Copies)).SetWatermark(h.Slot, int(h.Copies), t.clock.Stamp())
-				t.steady.moved(h.Slot, int(h.Copies))
-			}
-			s.mu.Unlock()
+			t.slots.At(h.Slot).CommitNow(m, int(h.Copies))
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/volume"
 )
 
@@ -23,38 +24,22 @@ const mapPatience = 2 * time.Second
 
 // Write applies what the home of a slot, or one that was its home, has stamped.
 func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
-	s := t.lockSlot(w.Slot)
-	if err := t.mayReceive(s, from, w); err != nil {
-		s.mu.Unlock()
+	receipt, mounts, err := t.receive(from, w)
+	if err != nil {
 		done(err)
 		return
 	}
-	tn := s.tenure(int(w.Copies))
-	tn.ops++
-	r := &receipt{from: from, incarnation: w.Incarnation, ended: make(chan struct{})}
-	s.received = append(s.received, r)
-	mounts := t.disks.Writers(w.Slot, int(w.Copies))
-	s.mu.Unlock()
 	if !w.HandedOn {
 		safety.Mark(t.opt.Logger, safety.Event{Step: safety.WriteAccepted, Node: from, Slot: w.Slot, Copies: int(w.Copies), Epoch: w.Epoch, Incarnation: w.Incarnation})
 		t.disks.View(w.Slot, int(w.Copies)).SetWatermark(w.Slot, int(w.Copies), w.Stable)
 	}
 	t.budget.Served()
 	began := time.Now()
-	left, first := len(mounts), error(nil) // guarded by s.mu
 	end := func(err error) {
-		s.mu.Lock()
-		if err != nil && first == nil {
-			first = err
-		}
-		if left--; left > 0 {
-			s.mu.Unlock()
+		last, first := receipt.Applied(err)
+		if !last {
 			return
 		}
-		s.received = slices.DeleteFunc(s.received, func(x *receipt) bool { return x == r })
-		close(r.ended)
-		s.leave(tn)
-		s.mu.Unlock()
 		if first == nil {
 			t.budget.Wrote(time.Since(began))
 		}
@@ -65,35 +50,14 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 	}
 }
 
-// mayReceive says why a write may not be applied. s.mu is held, and the slot fresh: nothing that was sent under
-// an older epoch gets past a newer map.
-func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) error {
+func (t *Target) receive(from ais.NodeID, w *replica.Write) (*slots.Receipt, []*mount, error) {
 	if len(w.Records) == 0 || w.Copies == 0 || w.Copies > ais.CopiesMax {
-		return ais.Errorf(ais.Invalid, "invalid write: %d records for %d copies", len(w.Records), w.Copies)
+		return nil, nil, ais.Errorf(ais.Invalid, "invalid write: %d records for %d copies", len(w.Records), w.Copies)
 	}
 	if err := t.beginning(); err != nil {
-		return err
+		return nil, nil, err
 	}
-	if t.disks.Unborn(s.m) || s.shift != nil {
-		return ais.Errorf(ais.Unavailable, "slot %d is moving to another mountpath", s.slot)
-	}
-	tn := s.tenure(int(w.Copies))
-	node, ok := s.m.Node(from)
-	switch {
-	case w.Epoch > s.m.Version() || ok && w.Incarnation > node.Epoch:
-		return ais.NounErrorf(ais.Unavailable, nounMap, "this target has not received map version %d yet", w.Epoch)
-	case w.Epoch < tn.first:
-		return ais.Errorf(ais.StaleMap, "write from epoch %d rejected: slot %d is in epoch %d", w.Epoch, s.slot, tn.standing().Epoch())
-	case !ok || w.Incarnation < node.Epoch:
-		return ais.Errorf(ais.StaleMap, "write from incarnation %d of node %s rejected: that incarnation has ended", w.Incarnation, from)
-	case !tn.standing().Has(t.opt.Self):
-		return ais.Errorf(ais.StaleMap, "this target is not a replica of slot %d", s.slot)
-	case !w.HandedOn && tn.standing().Home() != from:
-		return ais.Errorf(ais.StaleMap, "node %s is not the home of slot %d", from, s.slot)
-	case w.HandedOn && tn.standing().Home() == t.opt.Self && (s.ready || t.mayTakeOver(t.standingOf(s.m, s.slot, mostOf(t.classes())))):
-		return ais.Errorf(ais.StaleMap, "this target already serves slot %d", s.slot)
-	}
-	return nil
+	return t.slots.At(w.Slot).Receive(from, w)
 }
 
 // Extent stores an extent of a write whose record will follow.
@@ -123,11 +87,7 @@ func (t *Target) Stable(from ais.NodeID, l *replica.Stable) {
 		if x.Copies == 0 || x.Copies > ais.CopiesMax {
 			continue
 		}
-		s := t.lockSlot(x.Slot)
-		tn := s.tenure(int(x.Copies))
-		ok := tn.standing().Home() == from && tn.standing().Has(t.opt.Self) && x.Epoch >= tn.first && x.Epoch <= s.m.Version()
-		s.mu.Unlock()
-		if ok {
+		if t.slots.At(x.Slot).AcceptsWatermark(from, x) {
 			t.disks.View(x.Slot, int(x.Copies)).SetWatermark(x.Slot, int(x.Copies), x.Stamp)
 		}
 	}
@@ -167,22 +127,7 @@ func (t *Target) Seal(ctx context.Context, _ ais.NodeID, q *replica.Seal) (*repl
 
 // word is what this target may say of a slot.
 func (t *Target) word(slot ais.Slot, copies int) (replica.Word, *diskset.View) {
-	s := t.lockSlot(slot)
-	defer s.mu.Unlock()
-	tn := s.tenure(copies)
-	view := t.disks.View(slot, copies)
-	w := replica.Word{Map: s.m.Version(), Cut: s.m.Cut(), Groups: neighbor.OwnWords(view, tn.standing(), t.opt.Self)}
-	w.Home = s.home() == t.opt.Self && s.ready
-	w.Whole = view.InSync.Has(copies) && t.index(s) < copies
-	for _, st := range view.Readers(copies) {
-		if w.Stable.Less(st.Stable(slot, uint8(copies))) {
-			w.Stable = st.Stable(slot, uint8(copies))
-		}
-	}
-	for _, x := range s.writes {
-		w.Pending = append(w.Pending, x.pending.Stamps()...)
-	}
-	return w, view
+	return t.slots.At(slot).Word(copies)
 }
 
 // sameWord reports whether two words allow the same: what was read between them may be told.
@@ -364,28 +309,12 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 	m, life := t.cluster.Load(), t.disks.Arrangement().Epoch
 	out.Map = m.Version()
 	for slot := range q.Slots.All() {
-		s := t.lockSlot(slot)
-		if s.m != m {
-			s.mu.Unlock()
-			return nil, ais.Errorf(ais.Unavailable, "a newer cluster map exists")
+		state, view, err := t.slots.At(slot).InspectFor(ctx, from, m, mostOf(classes))
+		if err != nil {
+			return nil, err
 		}
-		place := t.index(s)
-		whole := t.wholeFor(slot, place, classes)
-		var ends []chan struct{}
-		node, _ := m.Node(from)
-		for _, r := range s.received {
-			// What an older process of the asker has sent is applied or refused before the new one is told.
-			if r.from == from && node != nil && r.incarnation < node.Epoch {
-				ends = append(ends, r.ended)
-			}
-		}
-		s.mu.Unlock()
-		for _, end := range ends {
-			if !flow.Wait(ctx, end) {
-				return nil, ais.Errorf(ais.Canceled, "%w", ctx.Err())
-			}
-		}
-		if read := t.addStates(out, slot); !whole || !read || !t.wholeFor(slot, place, classes) || t.incomplete(t.disks.Holders(slot), 0) {
+		whole := wholeIn(view, state.Rank, classes)
+		if read := t.addStates(out, slot); !whole || !read || !t.wholeFor(slot, state.Rank, classes) || t.incomplete(t.disks.Holders(slot), 0) {
 			out.Lacking.Add(slot)
 		}
 	}

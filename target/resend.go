@@ -55,7 +55,7 @@ func (w *write) drivePatiently(ctx context.Context) (done bool, err error) {
 		turn, cancel := context.WithTimeout(ctx, writePatience+w.t.spinUp())
 		done, err = w.drive(turn)
 		cancel()
-		if done || !w.resent || w.full.Load() {
+		if done || !w.resent || w.stamped.Full() {
 			break
 		}
 	}
@@ -97,8 +97,5 @@ func (x *transfer) send(ctx context.Context, writes []volume.WriteRange) error {
 
 // receivers returns the current tenure of a copy count and its members other than the operation's lead store.
 func (t *Target) receivers(o *operation, copies int) (*tenure, []member) {
-	t.lock(o.s)
-	defer o.s.mu.Unlock()
-	w := write{t: t, s: o.s, tn: o.s.tenure(copies), lead: o.lead}
-	return w.tn, w.members()
+	return o.s.Members(copies, o.lead)
 }

@@ -41,7 +41,7 @@ func (v restoreView) Rewritten(copies int, since ais.MapVersion) bool {
 }
 
 func (v restoreView) Epoch() ais.Epoch { return v.t.clock.Epoch() }
-func (v restoreView) Flush()           { v.t.tellStables(v.t.steady.count()) }
+func (v restoreView) Flush()           { v.t.tellStables(v.t.slots.Watermarks.Due()) }
 
 func (v restoreView) Mountpaths() (all []restore.Mountpath) {
 	for d, st := range v.t.disks.Serving() {

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/volume"
 )
 
@@ -33,7 +34,7 @@ func (t *Target) Rewrite(ctx context.Context, b *ais.Bucket, slots *ais.SlotSet)
 	}
 	r := rewriting{t: t, bucket: b, era: h.Last(), until: time.Now().Add(rewriteTurn), coded: h.Recode}
 	_ = flow.Each(ctx, rewriteWorkers, slices.Collect(slots.All()), func(ctx context.Context, slot ais.Slot) error {
-		done, err := r.slot(ctx, t.slots.at(slot))
+		done, err := r.slot(ctx, t.slots.At(slot))
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		if done {
@@ -60,28 +61,17 @@ type rewriting struct {
 }
 
 // source returns the store whose index has all of the bucket's older records in a slot, or nil, and the home's tenure.
-func (r *rewriting) source(s *slotState) (*volume.Store, ais.Stamp) {
-	copies := r.t.opt.Copies(r.bucket.ID)
-	r.t.lock(s)
-	defer s.mu.Unlock()
-	older := func(w *write) bool { return ais.MapVersion(w.pending.Modified().MapVersion()) < r.era.Since }
-	if !s.ready || s.m.Version() < r.era.Since || !r.t.disks.InSync(s.slot, copies) || slices.ContainsFunc(s.writes, older) {
-		return nil, s.since
-	}
-	lead, err := r.t.disks.Lead(s.slot, copies)
-	if err != nil || complete(lead, r.bucket.ID) != nil {
-		return nil, s.since
-	}
-	return lead, s.since
+func (r *rewriting) source(s *slots.Slot) (*volume.Store, ais.Stamp) {
+	return s.StoreBefore(r.era.Since, r.bucket.ID, r.t.opt.Copies(r.bucket.ID))
 }
 
-func (r *rewriting) slot(ctx context.Context, s *slotState) (done bool, err error) {
+func (r *rewriting) slot(ctx context.Context, s *slots.Slot) (done bool, err error) {
 	for time.Now().Before(r.until) {
 		lead, since := r.source(s)
 		if lead == nil {
 			return false, nil
 		}
-		items, err := lead.ItemsBefore(s.slot, r.bucket.ID, r.era.Since, rewritePage)
+		items, err := lead.ItemsBefore(s.ID(), r.bucket.ID, r.era.Since, rewritePage)
 		if err != nil {
 			return false, err
 		}
@@ -156,10 +146,10 @@ func (r *rewriting) sendExtents(ctx context.Context, o *operation, it *volume.It
 	_, have := r.t.receivers(o, int(it.Copies))
 	tn, all := r.t.receivers(o, r.era.Copies)
 	for _, to := range all {
-		if slices.Contains(have, to) && len(tn.standing().Group()) == r.era.Copies { // or a node has more local copies
+		if slices.Contains(have, to) && len(tn.Standing().Group()) == r.era.Copies { // or a node has more local copies
 			continue
 		}
-		x := transfer{t: r.t, slot: o.s.slot, tn: tn, from: o.lead, to: to, references: true, sent: func(n int) error {
+		x := transfer{t: r.t, slot: o.s.ID(), tn: tn, from: o.lead, to: to, references: true, sent: func(n int) error {
 			r.t.budget.Spend(int64(n))
 			return r.t.budget.Wait(disktime.With(ctx, disktime.Move))
 		}}

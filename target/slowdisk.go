@@ -33,7 +33,7 @@ func (t *Target) Bypassed(id ais.MountpathID) bool { return t.disks.Bypassed(id)
 // avoidSlowDisk lets a read use another local replica if the lead disk is slow. Like a replica on another node, that disk
 // answers only for a key whose records are all committed.
 func (o *operation) avoidSlowDisk(t *Target) {
-	mirror := t.disks.View(o.s.slot, o.copies).FasterMirror(o.copies)
+	mirror := t.disks.View(o.s.ID(), o.copies).FasterMirror(o.copies)
 	if mirror != nil && complete(mirror, o.bucket.ID) == nil {
 		o.lead = mirror
 		o.mirrored = true
@@ -43,6 +43,6 @@ func (o *operation) avoidSlowDisk(t *Target) {
 // useLead undoes avoidSlowDisk.
 func (o *operation) useLead(t *Target) (err error) {
 	o.mirrored = false
-	o.lead, err = t.disks.Lead(o.s.slot, o.copies)
+	o.lead, err = t.disks.Lead(o.s.ID(), o.copies)
 	return err
 }

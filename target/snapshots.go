@@ -17,7 +17,7 @@ const drainPoll = time.Millisecond
 
 // Drain waits until the writes that a frozen bucket had in progress have ended.
 func (t *Target) Drain(ctx context.Context, b *ais.Bucket) error {
-	for last := t.flights.Newest(); t.flights.AnyUpTo(b.ID, last); {
+	for last := t.slots.Flights.Newest(); t.slots.Flights.AnyUpTo(b.ID, last); {
 		if flow.Sleep(ctx, drainPoll) != nil {
 			return ais.Errorf(ais.Unavailable, "a write to bucket %s is still being replicated", b.Name)
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/target/internal/uncommitted"
 	"github.com/ais/ais/volume"
 )
@@ -40,7 +41,11 @@ func mostOf(classes []int) int {
 
 // wholeFor reports whether the copy here is whole for those of some counts of copies that include a place.
 func (t *Target) wholeFor(slot ais.Slot, place int, classes []int) bool {
-	return holding.Above(place)&countSet(classes)&^t.disks.View(slot, mostOf(classes)).InSync == 0
+	return wholeIn(t.disks.View(slot, mostOf(classes)), place, classes)
+}
+
+func wholeIn(view *diskset.View, place int, classes []int) bool {
+	return view.InSync.HasAll(holding.Above(place).Intersect(countSet(classes)))
 }
 
 // runTakeover makes this target ready to serve the slots it is the home of.
@@ -55,64 +60,12 @@ func (t *Target) runTakeover(ctx context.Context) {
 	}
 }
 
-// untaken are the slots that this target is the home of, under one map, and does not serve.
-type untaken struct {
-	mu    sync.Mutex
-	m     *cmap.Map
-	slots ais.SlotSet
-	count int
-
-	interruptions atomic.Uint64 // counts the calls of unready
-}
-
-// under gives the slots under a map. When there is a newer one, or the word of more time is needed, all are looked at.
-func (u *untaken) under(t *Target, m *cmap.Map) []ais.Slot {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.m != m {
-		u.m, u.slots, u.count = m, ais.SlotSet{}, 0
-		for _, slot := range t.scope {
-			if home, ok := m.Home(slot); ok && home == t.opt.Self {
-				u.slots.Add(slot)
-				u.count++
-			}
-		}
-	}
-	return slices.Collect(u.slots.All())
-}
-
-func (u *untaken) done(m *cmap.Map, slot ais.Slot) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.m == m && u.slots.Has(slot) {
-		u.count--
-		u.slots.Remove(slot)
-	}
-}
-
 // AllReady reports whether this target serves all the slots that it is the home of.
-func (t *Target) AllReady() bool {
-	t.untaken.mu.Lock()
-	defer t.untaken.mu.Unlock()
-	return t.begun.Load() && t.untaken.m == t.cluster.Load() && t.untaken.count == 0
-}
-
-// unready has a slot taken over anew. s.mu is held.
-func (t *Target) unready(s *slotState) {
-	s.ready, s.looked = false, nil
-	t.untaken.mu.Lock()
-	defer t.untaken.mu.Unlock()
-	if s.home() == t.opt.Self && !t.untaken.slots.Has(s.slot) {
-		t.untaken.slots.Add(s.slot)
-		t.untaken.count++
-	}
-	t.homedNow.Store(nil)
-	t.untaken.interruptions.Add(1)
-}
+func (t *Target) AllReady() bool { return t.begun.Load() && t.slots.AllReady() }
 
 // candidate is a slot to be taken over.
 type candidate struct {
-	s     *slotState
+	s     *slots.Slot
 	m     *cmap.Map
 	st    *replica.Standing // for the highest count of copies
 	since ais.Stamp         // when this process last began to serve the slot
@@ -130,53 +83,31 @@ type candidate struct {
 // takeOver takes over what can be taken over now, and returns how many slots are left.
 func (t *Target) takeOver(ctx context.Context) (left int) {
 	m := t.cluster.Load()
-	most, classes := mostOf(t.classes()), t.classes()
+	inUse := countSet(t.classes())
 	if me, ok := m.Node(t.opt.Self); !ok || me.Epoch != t.clock.Epoch() || t.Sealed() < m.Version() {
 		// What began under older maps may yet change what is here; and others refuse what the process before this
 		// one has sent only once the map says that there is a new one.
 		return 1
 	}
 	var all []*candidate
-	for _, slot := range t.untaken.under(t, m) {
-		s := t.lockSlot(slot)
-		if s.m != m {
-			s.mu.Unlock()
-			return 1 // there is a newer one
-		}
-		if home := s.home(); s.ready || home != t.opt.Self {
-			t.untaken.done(m, slot)
-		} else {
+	for _, slot := range t.slots.Untaken(m) {
+		s := t.slots.At(slot)
+		switch takeover := s.BeginTakeover(m, inUse); takeover.Stage {
+		case slots.MapChanged:
+			return 1
+		case slots.Waiting:
 			left++
-			// What is under way from the time before ends first.
-			if c := (&candidate{s: s, m: m, st: t.standingOf(m, s.slot, most)}); len(s.writes)+len(s.received)+s.anew == 0 && s.shift == nil && t.mayTakeOver(c.st) {
-				s.parked = false
-				c.classes = countList(uint32(t.disks.View(slot, most).InSync & countSet(classes)))
-				if len(c.classes) == 0 && len(classes) > 0 {
-					t.makeReady(c) // it asks others before it answers
-					safety.Mark(t.opt.Logger, safety.Event{Step: safety.Takeover, Map: m, Slot: slot})
-					left--
-				} else {
-					all = append(all, c)
-				}
-			}
+		case slots.Reconciling:
+			left++
+			all = append(all, &candidate{s: s, m: m, st: takeover.Standing, classes: countList(uint32(takeover.InSync))})
+		case slots.Done:
 		}
-		s.mu.Unlock()
 	}
 	if len(all) == 0 {
 		return left
 	}
 	t.askStates(ctx, m, all)
 	return left - t.settleCandidates(ctx, all)
-}
-
-// makeReady opens a slot. s.mu is held, and the slot fresh.
-func (t *Target) makeReady(c *candidate) bool {
-	if c.s.m != c.m {
-		return false
-	}
-	c.s.ready, c.s.since, c.s.looked = true, t.clock.Stamp(), nil
-	t.untaken.done(c.m, c.s.slot)
-	return true
 }
 
 // askStates asks the other members how the slots stand with them.
@@ -196,8 +127,8 @@ func (t *Target) askStates(ctx context.Context, m *cmap.Map, all []*candidate) {
 			slots := &ais.SlotSet{}
 			bySlot := make(map[ais.Slot]*candidate, len(part))
 			for _, c := range part {
-				slots.Add(c.s.slot)
-				bySlot[c.s.slot] = c
+				slots.Add(c.s.ID())
+				bySlot[c.s.ID()] = c
 			}
 			call, cancel := context.WithTimeout(ctx, neighbor.StateTimeout)
 			reply, err := t.opt.Peers.States(call, id, &replica.States{Map: m.Version(), Slots: slots})
@@ -252,15 +183,11 @@ func (t *Target) settleCandidates(ctx context.Context, all []*candidate) int {
 
 // park notes a failed takeover. Damage may need an operator, who is warned once under each map.
 func (t *Target) park(c *candidate, err error) {
-	t.opt.Logger.Debug("cannot take over a slot yet", "slot", c.s.slot, "err", err)
-	c.s.mu.Lock()
-	defer c.s.mu.Unlock()
-	c.s.parked = true
+	t.opt.Logger.Debug("cannot take over a slot yet", "slot", c.s.ID(), "err", err)
 	var damage damagedRecord
-	if errors.As(err, &damage) && c.s.warnedUnder != c.m.Version() {
-		c.s.warnedUnder = c.m.Version()
+	if c.s.Park(c.m, errors.As(err, &damage)) {
 		t.opt.Logger.Warn("cannot take over a slot: a record is damaged, and no intact replica is reachable",
-			"slot", c.s.slot, "holder", damage.node, "err", damage.cause)
+			"slot", c.s.ID(), "holder", damage.node, "err", damage.cause)
 	}
 }
 
@@ -273,33 +200,32 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int
 	most, classes := mostOf(t.classes()), t.classes()
 	var all []*candidate
 	for _, slot := range slices.Sorted(maps.Keys(filled)) {
-		s := t.lockSlot(slot)
-		switch home := s.home(); {
-		case s.m != m:
-		case home != t.opt.Self, !s.ready:
+		s := t.slots.At(slot)
+		switch state := s.State(); {
+		case state.Map != m:
+		case !state.Ready:
 			done[slot] = ais.Stamp{}
 		default:
 			c := &candidate{s: s, m: m, st: t.standingOf(m, slot, most), classes: classes}
 			c.classes = slices.DeleteFunc(slices.Clone(classes), func(class int) bool { return class <= filled[slot] })
-			l := looking{t: t, since: s.since}
-			c.own, c.since = l.ownTenure, s.since
+			l := looking{t: t, since: state.Since}
+			c.own, c.since = l.ownTenure, state.Since
 			all = append(all, c)
 		}
-		s.mu.Unlock()
 	}
 	t.askStates(ctx, m, all)
 	for _, c := range all {
 		if len(c.states) < len(c.st.Group())-1 {
-			failed(fmt.Errorf("slot %d: not all of its replicas %v answer", c.s.slot, c.st.Group()))
+			failed(fmt.Errorf("slot %d: not all of its replicas %v answer", c.s.ID(), c.st.Group()))
 			continue
 		}
 		if !t.equalEverywhere(c) {
 			if err := t.mend(ctx, c); err != nil {
-				failed(fmt.Errorf("slot %d: reconcile its replicas: %w", c.s.slot, err))
+				failed(fmt.Errorf("slot %d: reconcile its replicas: %w", c.s.ID(), err))
 				continue
 			}
 		}
-		done[c.s.slot] = c.since
+		done[c.s.ID()] = c.since
 	}
 	return done
 }
@@ -307,25 +233,18 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int
 // open makes a slot ready. All that it holds is on the whole group, and is said to be stable a little later: that takes a look
 // into the index, for which clients need not wait.
 func (t *Target) open(c *candidate) bool {
-	t.lock(c.s)
-	defer c.s.mu.Unlock()
-	if !t.makeReady(c) {
-		return false
-	}
-	safety.Mark(t.opt.Logger, safety.Event{Step: safety.Takeover, Map: c.m, Slot: c.s.slot, InSync: c.oneClass && len(c.classes) == 1})
-	t.steady.taken(taking{c.s, c.s.since, c.classes})
-	return true
+	return c.s.FinishTakeover(c.m, c.classes, c.oneClass && len(c.classes) == 1)
 }
 
 // equalEverywhere reports whether nothing need be brought to anybody: no whole copy holds anything that may not be
 // on the whole group, or all copies are whole and hold the same.
 func (t *Target) equalEverywhere(c *candidate) bool {
 	for _, class := range c.classes {
-		group := c.m.Group(c.s.slot, class)
+		group := c.m.Group(c.s.ID(), class)
 		if !slices.Contains(group, t.opt.Self) {
 			continue
 		}
-		mounts := t.disks.Writers(c.s.slot, class)
+		mounts := t.disks.Writers(c.s.ID(), class)
 		all, err := t.statesOf(c, class, mounts)
 		if err != nil {
 			return false
@@ -349,9 +268,9 @@ func (t *Target) allStable(c *candidate, class int, mounts []*mount, all []repli
 		if err != nil {
 			return false, err
 		}
-		all[i].Stable = t.disks.Committed(st, c.s.slot, class)
+		all[i].Stable = t.disks.Committed(st, c.s.ID(), class)
 		if all[i].Count > 0 {
-			if all[i].Newest, err = st.Newest(c.s.slot, uint8(class)); err != nil {
+			if all[i].Newest, err = st.Newest(c.s.ID(), uint8(class)); err != nil {
 				return false, err
 			}
 		}
@@ -366,10 +285,10 @@ func (t *Target) statesOf(c *candidate, class int, mounts []*mount) (all []repli
 		if err != nil {
 			return nil, err
 		}
-		d := st.SlotDigest(c.s.slot, uint8(class))
-		all = append(all, replica.SlotState{Sum: d.Sum, Count: d.Count, Stable: st.Stable(c.s.slot, uint8(class))})
+		d := st.SlotDigest(c.s.ID(), uint8(class))
+		all = append(all, replica.SlotState{Sum: d.Sum, Count: d.Count, Stable: st.Stable(c.s.ID(), uint8(class))})
 	}
-	group := c.m.Group(c.s.slot, class)
+	group := c.m.Group(c.s.ID(), class)
 	for id := range c.states {
 		if slices.Contains(group, id) && t.mayBeWhole(c, id) {
 			all = append(all, neighbor.StateOf(c.states[id], class))
@@ -395,27 +314,24 @@ func (t *Target) mend(ctx context.Context, c *candidate) error {
 }
 
 func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
-	t.lock(c.s)
-	fresh := c.s.m == c.m
-	tn := c.s.tenure(class)
-	c.s.mu.Unlock()
-	if !fresh {
-		return ais.Errorf(ais.StaleMap, "a newer cluster map exists")
+	tn, err := c.s.TenureUnder(c.m, class)
+	if err != nil {
+		return err
 	}
-	mounts := t.disks.Writers(c.s.slot, class)
+	mounts := t.disks.Writers(c.s.ID(), class)
 	have := map[itemKey]*replica.Item{}
 	for _, mount := range mounts {
 		st, err := mount.Serving()
 		if err != nil {
 			return err
 		}
-		if err := neighbor.LogAfter(st, c.s.slot, class, t.disks.Committed(st, c.s.slot, class), have); err != nil {
+		if err := neighbor.LogAfter(st, c.s.ID(), class, t.disks.Committed(st, c.s.ID(), class), have); err != nil {
 			return err
 		}
 	}
 	from := map[itemKey]ais.NodeID{} // of the items that must be fetched
 	for _, id := range slices.Sorted(maps.Keys(c.states)) {
-		if !tn.standing().Has(id) || !t.mayBeWhole(c, id) {
+		if !tn.Standing().Has(id) || !t.mayBeWhole(c, id) {
 			continue
 		}
 		items, err := c.uncommitted(ctx, t, id, class)
@@ -439,7 +355,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 			items = append(items, *it)
 		}
 	}
-	m := mending{t: t, slot: c.s.slot, tn: tn, mounts: mounts, from: from, quiet: c.own == nil}
+	m := mending{t: t, slot: c.s.ID(), tn: tn, mounts: mounts, from: from, quiet: c.own == nil}
 	for _, stage := range uncommitted.Stages(items) {
 		if err := m.replicate(ctx, stage); err != nil {
 			return err
@@ -452,7 +368,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 // those are left to its backfill.
 func (c *candidate) uncommitted(ctx context.Context, t *Target, from ais.NodeID, class int) ([]replica.Item, error) {
 	pages, lacks := 0, false
-	all, err := t.neighbors.ScanAll(ctx, from, c.m, c.s.slot, class, neighbor.StateOf(c.states[from], class).Stable, func(w *replica.Word) bool {
+	all, err := t.neighbors.ScanAll(ctx, from, c.m, c.s.ID(), class, neighbor.StateOf(c.states[from], class).Stable, func(w *replica.Word) bool {
 		pages++
 		lacks = !w.Whole && pages == 1 && !slices.Contains(c.whole, from)
 		return w.Whole
@@ -474,12 +390,12 @@ func (t *Target) spreadOnce(ctx context.Context, slot ais.Slot, tn *tenure, moun
 		return err // none: something newer is here, and on its way or there
 	}
 	if t.opt.histories()[it.Bucket] != nil {
-		if tn, err = t.tenureBeside(t.slots.at(slot), tn, t.opt.copiesAt(it.Bucket, ais.MapVersion(it.Modified.MapVersion()))); err != nil {
+		if tn, err = t.slots.At(slot).TenureBeside(tn, t.opt.copiesAt(it.Bucket, ais.MapVersion(it.Modified.MapVersion()))); err != nil {
 			return err
 		}
 	}
-	msg := &replica.Write{Slot: slot, Copies: uint8(tn.copies()), Epoch: t.epochFor(tn.standing(), it.Bucket), Incarnation: t.clock.Epoch(), Records: records}
-	for _, m := range t.disks.Writers(slot, tn.copies()) {
+	msg := &replica.Write{Slot: slot, Copies: uint8(tn.Copies()), Epoch: t.opt.epochFor(tn.Standing(), it.Bucket), Incarnation: t.clock.Epoch(), Records: records}
+	for _, m := range t.disks.Writers(slot, tn.Copies()) {
 		st, err := m.Serving()
 		if err != nil {
 			return err
@@ -491,13 +407,13 @@ func (t *Target) spreadOnce(ctx context.Context, slot ais.Slot, tn *tenure, moun
 			return err
 		}
 	}
-	for _, id := range tn.standing().Group() {
+	for _, id := range tn.Standing().Group() {
 		if id == t.opt.Self {
 			continue
 		}
 		err := t.deliver(ctx, id, msg)
 		if ais.IsKind(err, ais.Precondition) && ais.NounOf(err) == ais.NounPayload {
-			if err = t.givePayload(ctx, slot, tn, member{node: id}, from, records); err == nil {
+			if err = t.givePayload(ctx, slot, tn, member{Node: id}, from, records); err == nil {
 				err = t.deliver(ctx, id, msg)
 			}
 		}

@@ -120,8 +120,6 @@ type Options struct {
 // Target holds the objects of one machine, and its part of the copies of a cluster. Open recovers it, Run serves
 // until its context ends. It is safe for concurrent use.
 type Target struct {
-	memos slots.Memos
-
 	opt    Options
 	clock  *volume.Clock
 	disks  *diskset.Set
@@ -132,15 +130,13 @@ type Target struct {
 	life     context.Context // of what no caller ends
 	begun    atomic.Bool     // what was to be given up at the start is
 	applying chan struct{}   // holds an item while a map is applied, which may take long
-	cluster  atomic.Pointer[cmap.Map]
-	slots    *slotTable
+	cluster  *slots.Maps
+	slots    *slots.Table
 	scope    []ais.Slot    // all of them
 	inUse    atomic.Uint32 // the counts of copies when this target looked last
 	news     news          // a newer map, or whatever somebody may wait for
 
-	seal      sealing
-	untaken   untaken
-	flights   slots.Flights
+	seal      *slots.Seal
 	backfill  *backfill.Runner
 	reads     firstReads
 	walkedAt  atomic.Uint64 // the last map version under which this target was the source of a pre-copy
@@ -157,7 +153,6 @@ type Target struct {
 	survey    slotSurvey
 	hurts     chan hurt
 	inspected inspecting
-	steady    stables
 	homedNow  atomic.Pointer[homed]
 	spokenNow atomic.Pointer[spoken]
 }
@@ -177,7 +172,7 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	if opt.Latest == nil {
 		opt.Latest = opt.Now
 	}
-	t := &Target{opt: opt, life: context.WithoutCancel(ctx), slots: &slotTable{}, stuck: make(chan *write, stuckMax), hurts: make(chan hurt, hurtsMax),
+	t := &Target{opt: opt, life: context.WithoutCancel(ctx), stuck: make(chan *write, stuckMax), hurts: make(chan hurt, hurtsMax),
 		applying: make(chan struct{}, 1),
 		clock:    volume.NewClock(opt.Disks.Target(), opt.Disks.Epoch(), uint16(opt.Map.Generation()), uint64(opt.Map.Version()))}
 	t.scope = opt.few
@@ -187,12 +182,11 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 			t.scope[i] = ais.Slot(i)
 		}
 	}
-	t.cluster.Store(opt.Map)
+	t.cluster = slots.NewMaps(opt.Self, opt.Map)
 	t.news.ch = make(chan struct{})
-	t.seal.init(opt.Clock(), opt.Map)
+	t.seal = slots.NewSeal(opt.Self, leaseTimes{&t.opt}, opt.Map)
 	t.relinker = relink.New(opt.Self, relinkHost{t}, relinkHost{t}, opt.Logger)
 	t.liveness = liveness.New(t.ping, opt.Accuse, t.spinUp)
-	t.steady.moves = map[slotClass]struct{}{}
 	t.survey.turn = make(chan struct{}, 1)
 	t.writes.open = make(map[ais.BucketID]int)
 	t.writes.left = sync.NewCond(&t.writes.mu)
@@ -207,6 +201,10 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	if t.disks, err = (diskHost{t}).open(ctx); err != nil {
 		return nil, err
 	}
+	t.slots = slots.New(slots.Options{
+		Self: opt.Self, Scope: t.scope, Maps: t.cluster, Seal: t.seal, Clock: t.clock, Disks: t.disks,
+		Buckets: bucketCounts{&t.opt, t.cluster}, Logger: opt.Logger,
+	})
 	t.backfill = backfillHost{t}.newRunner(opt.Peers)
 	return t, nil
 }

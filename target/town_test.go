@@ -376,8 +376,8 @@ func withKnownRanks(m *cmap.Map) *cmap.Map {
 // disksPicture is how the slots lie on the mountpaths, for a failure.
 func (t *Target) disksPicture() (text string) {
 	for _, slot := range t.scope {
-		v, s := t.disks.View(slot, 1), t.slots.at(slot)
-		text += fmt.Sprintf("\n  slot %d: in sync %b, outdated %b, awaited %t, ready %t, %+v", slot, v.InSync&0xe, v.Outdated, v.Awaited, s.ready, v.Position.Periods)
+		v, s := t.disks.View(slot, 1), t.slots.At(slot).State()
+		text += fmt.Sprintf("\n  slot %d: in sync %b, outdated %b, awaited %t, ready %t, %+v", slot, v.InSync&0xe, v.Outdated, v.Awaited, s.Ready, v.Position.Periods)
 		for _, d := range v.Disks {
 			text += fmt.Sprintf("\n    %+v", d)
 		}

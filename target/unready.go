@@ -8,11 +8,9 @@ func (t *Target) Unready() (n int) {
 		if home, ok := m.Home(slot); !ok || home != t.opt.Self {
 			continue
 		}
-		s := t.lockSlot(slot)
-		if !s.ready {
+		if !t.slots.At(slot).State().Ready {
 			n++
 		}
-		s.mu.Unlock()
 	}
 	return n
 }

@@ -60,7 +60,7 @@ func (l *looking) currentHere(ctx context.Context) bool {
 	if written <= l.st.Chain[0].Version || l.st.Chain[0].Version == 0 {
 		return false
 	}
-	return l.ownTenure(&current) || !l.o.lead.Stable(l.o.s.slot, current.Copies).Less(current.Modified) ||
+	return l.ownTenure(&current) || !l.o.lead.Stable(l.o.s.ID(), current.Copies).Less(current.Modified) ||
 		l.t.writeAnew(ctx, l.o.s, l.tn, l.mounts, &current, true) == nil
 }
 

@@ -98,27 +98,8 @@ func (t *Target) Quiesce(ctx context.Context, b *ais.Bucket) error {
 	if err := ctx.Err(); err != nil {
 		return ais.Errorf(ais.Canceled, "waiting for writes of bucket %s: %w", b.Name, err)
 	}
-	if t.stuckIn(b.ID) {
+	if t.slots.Writing(b.ID) {
 		return ais.Errorf(ais.Unavailable, "a write to bucket %s is still being replicated", b.Name)
 	}
 	return nil
-}
-
-// stuckIn reports whether writes of a bucket go on without their clients.
-func (t *Target) stuckIn(b ais.BucketID) bool {
-	for i := range t.slots {
-		s := t.slots[i].Load()
-		if s == nil {
-			continue
-		}
-		s.mu.Lock()
-		for _, w := range s.writes {
-			if w.keys.bucket == b {
-				s.mu.Unlock()
-				return true
-			}
-		}
-		s.mu.Unlock()
-	}
-	return false
 }

@@ -7,7 +7,7 @@ func snapshotsTable() []mutation {
 		{"snapshots: a frozen bucket stamps no write", "target", "TestFrozenWriteFollowsTheSnapshot",
 			"target/objects.go", edits{"if b.Freeze == nil {": "if true {"}},
 		{"snapshots: a drain waits for stamped writes", "target", "TestDrainWaitsForAWriteThatItsClientHasLeft",
-			target, edits{"t.flights.AnyUpTo(b.ID, last)": "false && last > 0"}},
+			target, edits{"t.slots.Flights.AnyUpTo(b.ID, last)": "false && last > 0"}},
 		{"snapshots: a later write is above the cut", "target", "TestSnapshotsStayAsTheBucketWas",
 			target, edits{"cut.Lift(stamp)": "stamp"}},
 		{"snapshots: a write waits for the map of the cut", "target", "TestNoWriteUnderAnOlderMapThanTheSnapshot",

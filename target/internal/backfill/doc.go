@@ -11,8 +11,7 @@
 //
 // Goroutines: Run is one loop. A Pass adds workers and a watcher of the map, which all end before it does.
 //
-// Locks: a Slot is locked only to read its state and views, never during a call to a peer. The mutexes of progress and
-// of copiedSlots are taken last.
+// Locks: the mutexes of progress and of copiedSlots are taken last.
 //
 // A crash loses the progress figures. Records and claims are durable, so the next pass does only what is left.
 package backfill

@@ -31,10 +31,7 @@ func (h *homeCopy) run(ctx context.Context) error {
 		}
 		h.inquiries = append(h.inquiries, neighbor.NewInquiry(h.opt.Disks.View(h.slot, t.copies), t.st, h.opt.Self))
 	}
-	locked := h.opt.Slots.Slot(h.slot)
-	locked.Lock()
-	state := locked.State()
-	locked.Unlock()
+	state := h.opt.Slots.At(h.slot).LastState()
 	if !state.Ready {
 		return ais.Errorf(ais.Unavailable, "slot %d is being taken over", h.slot)
 	}
@@ -104,9 +101,9 @@ func (h *homeCopy) finish(ctx context.Context, t *transfer, takeover ais.Stamp) 
 		switch {
 		case !h.committed[neighbor.KeyOf(it)].Less(it.Modified) || own(it):
 		case h.inSync != 0:
-			err = t.tenure.Replicate(ctx, t.disks, it)
+			err = h.opt.Replicator.Replicate(ctx, t.tenure, t.disks, it)
 		default:
-			err = t.tenure.Restamp(ctx, t.disks, it)
+			err = h.opt.Replicator.Restamp(ctx, t.tenure, t.disks, it)
 		}
 		if err != nil {
 			return err

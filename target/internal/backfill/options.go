@@ -3,7 +3,6 @@ package backfill
 import (
 	"context"
 	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -13,6 +12,7 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/volume"
 )
 
@@ -25,6 +25,7 @@ type Options struct {
 	Now      func() time.Time
 
 	Disks  *diskset.Set
+	Slots  *slots.Table
 	Budget *pacing.Budget
 
 	Neighbors *neighbor.Client
@@ -34,11 +35,11 @@ type Options struct {
 
 	Successors Successors // may be nil
 
-	Cluster Cluster
-	Buckets Buckets
-	Slots   Slots
-	Home    Home
-	Signal  diskset.Signal
+	Cluster    Cluster
+	Buckets    Buckets
+	Home       Home
+	Replicator Replicator
+	Signal     diskset.Signal
 }
 
 // Settings are the rebalance settings at one moment.
@@ -93,51 +94,21 @@ type Buckets interface {
 	Copies(ais.BucketID) int
 }
 
-// Slots is the state of the replication protocol.
-type Slots interface {
-	// Slot returns a slot without locking it.
-	Slot(ais.Slot) Slot
-	// ReleaseOldMap refreshes a slot if it was ever used, or it would keep an old map in memory.
-	ReleaseOldMap(ais.Slot)
-}
-
-// Slot is the protocol's state of one slot. Refresh, State and Tenure need its lock.
-type Slot interface {
-	sync.Locker
-	// Refresh brings the slot up to the newest map.
-	Refresh() SlotState
-	// State returns the state as of the last refresh by any goroutine.
-	State() SlotState
-	// Tenure returns the tenure of a copy count under the map of State.
-	Tenure(copies int) Tenure
-}
-
-// SlotState is how a slot stands at this target under one map.
-type SlotState struct {
-	Map   *cmap.Map
-	Home  ais.NodeID // 0 if no replica is alive
-	Rank  int        // of this target, which holds the copy counts above it
-	Ready bool       // this target is the home, and has taken the slot over
-	Since ais.Stamp  // when it did
-}
-
-// Tenure is a period in which a slot's replica set stays the same. Replicas refuse the writes of one that has ended.
-type Tenure interface {
-	Standing() *replica.Standing
-	// Replicate sends an item of the local disks to all other replicas.
-	Replicate(ctx context.Context, disks []*diskset.Disk, it *replica.Item) error
+// Replicator sends items of the local disks to all other replicas of a tenure. They refuse if that has ended.
+type Replicator interface {
+	Replicate(ctx context.Context, tn *slots.Tenure, disks []*diskset.Disk, it *replica.Item) error
 	// Restamp is Replicate with a new stamp.
-	Restamp(ctx context.Context, disks []*diskset.Disk, it *replica.Item) error
+	Restamp(ctx context.Context, tn *slots.Tenure, disks []*diskset.Disk, it *replica.Item) error
 }
 
-// Home is the target as the replica that orders a slot's writes. The caller holds no lock.
+// Home is the target as the replica that orders a slot's writes.
 type Home interface {
 	// StampedSince reports whether this target has stamped an item after a takeover.
 	StampedSince(takeover ais.Stamp, it *replica.Item) bool
 	// NeedsNewStamps reports whether a store has uncommitted records that readers of a change feed may have passed.
 	NeedsNewStamps(store *volume.Store, slot ais.Slot, copies int) bool
 	// Reconcile makes the replicas of slots agree, each for the copy counts above a number. It returns the slots that
-	// may be claimed, with their SlotState.Since, or zero if this target does not serve them.
+	// may be claimed, with their slots.State.Since, or zero if this target does not serve them.
 	Reconcile(ctx context.Context, m *cmap.Map, above map[ais.Slot]int, failed func(error)) map[ais.Slot]ais.Stamp
 	// Advance moves the commit watermarks of a claimed slot, or repeats its takeover if there was one after Reconcile.
 	Advance(slot ais.Slot, counts []int, since ais.Stamp)

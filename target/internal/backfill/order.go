@@ -71,22 +71,19 @@ func (o order) askOldHolders(ctx context.Context, due *ais.SlotSet, counts []int
 }
 
 func (o order) workOf(slot ais.Slot, counts []int, oldHolders neighbor.Answers) slotWork {
-	locked := o.opt.Slots.Slot(slot)
-	locked.Lock()
-	defer locked.Unlock()
-	state := locked.Refresh()
+	state := o.opt.Slots.At(slot).Survey(counts)
 	isHome := state.Home == o.opt.Self
 	work := slotWork{class: disktime.Move, takingOver: isHome && !state.Ready}
 	if state.Map != o.m {
 		return work
 	}
-	above := max(state.Rank, o.opt.Disks.View(slot, 1).Unfilled(countSet(counts)))
-	for _, copies := range counts {
-		v := o.opt.Disks.View(slot, copies)
+	above := max(state.Rank, state.View.Unfilled(countSet(counts)))
+	for i, copies := range counts {
+		v := state.Counts[i].View
 		if copies <= above || v.Full.Has(copies) {
 			continue
 		}
-		st := locked.Tenure(copies).Standing()
+		st := state.Counts[i].Standing
 		work.class = min(work.class, o.urgency(v, st, oldHolders))
 		task := precopy.Task{
 			Log:        precopy.Log{Slot: slot, Copies: uint8(copies)},

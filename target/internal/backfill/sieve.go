@@ -61,25 +61,20 @@ func (s sieve) sift(ctx context.Context, slots []ais.Slot) (empty, rest []ais.Sl
 
 // queries returns none if the slot must be copied by itself.
 func (s sieve) queries(slot ais.Slot, counts []int) []query {
-	locked := s.opt.Slots.Slot(slot)
-	locked.Lock()
-	defer locked.Unlock()
-	state := locked.Refresh()
+	state, emptyHome := s.opt.Slots.At(slot).SurveyEmpty(counts)
 	isHome := state.Home == s.opt.Self
-	if state.Map != s.m || state.Home == 0 || isHome && !state.Ready {
+	if state.Map != s.m || state.Home == 0 || isHome && !emptyHome {
 		return nil
 	}
-	if v := s.opt.Disks.View(slot, 1); v.Awaited && v.Unfilled(countSet(counts)) > 0 {
+	if v := state.View; v.Awaited && v.Unfilled(countSet(counts)) > 0 {
 		return nil
 	}
 	var all []query
-	for _, copies := range counts {
-		v := s.opt.Disks.View(slot, copies)
-		st := locked.Tenure(copies).Standing()
+	for i, copies := range counts {
+		v := state.Counts[i].View
+		st := state.Counts[i].Standing
 		switch {
 		case copies <= state.Rank:
-		case isHome && !neighbor.HoldsNothing(s.opt.Disks.Holders(slot), slot, copies):
-			return nil
 		case v.InSync.Has(copies):
 		case isHome:
 			all = append(all, query{st: st, inquiry: neighbor.NewInquiry(v, st, s.opt.Self)})

@@ -13,11 +13,8 @@ import (
 // wait for an absent node or disk. pages may be nil.
 func (p *Pass) CopySlot(ctx context.Context, slot ais.Slot, pages firstPages) (above int, err error) {
 	counts := p.opt.Buckets.Counts()
-	locked := p.opt.Slots.Slot(slot)
-	locked.Lock()
-	state := locked.Refresh()
-	above = p.opt.Disks.View(slot, 1).Unfilled(countSet(counts))
-	locked.Unlock()
+	state, view := p.opt.Slots.At(slot).Inspect(1)
+	above = view.Unfilled(countSet(counts))
 	if state.Map != p.m {
 		return 0, ais.Errorf(ais.StaleMap, "a newer cluster map exists")
 	}
@@ -53,12 +50,9 @@ func (p *Pass) copyFromPeers(ctx context.Context, slot ais.Slot, counts []int, p
 }
 
 func (p *Pass) newTransfer(slot ais.Slot, copies int, pages firstPages) *transfer {
-	locked := p.opt.Slots.Slot(slot)
-	locked.Lock()
-	defer locked.Unlock()
-	tenure := locked.Tenure(copies)
+	tenure, st, disks := p.opt.Slots.At(slot).Destination(copies)
 	return &transfer{
 		opt: p.opt, progress: p.progress, m: p.m, slot: slot, copies: copies,
-		tenure: tenure, st: tenure.Standing(), disks: p.opt.Disks.Replicas(slot, copies), pages: pages,
+		tenure: tenure, st: st, disks: disks, pages: pages,
 	}
 }

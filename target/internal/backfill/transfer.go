@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/target/internal/uncommitted"
 )
 
@@ -22,7 +23,7 @@ type transfer struct {
 	m        *cmap.Map
 	slot     ais.Slot
 	copies   int
-	tenure   Tenure
+	tenure   *slots.Tenure
 	st       *replica.Standing
 	disks    []*diskset.Disk
 	pages    firstPages

@@ -13,7 +13,7 @@ import (
 // A flight begins before its record gets a version stamp. It ends when the record is in the index and on all replicas,
 // when nothing was written, or after the slot has been marked for a new takeover.
 type Flights struct {
-	mu   sync.Mutex // taken after slotState.mu
+	mu   sync.Mutex // taken after Slot.mu
 	last FlightID
 	open map[FlightID]flight
 }

@@ -7,10 +7,10 @@ import (
 )
 
 func TestMapsOfOneVersionKeepTheirMemos(t *testing.T) {
-	var ms Memos
+	var ms memos
 	first, second := cmap.New(1), cmap.New(1)
-	kept := ms.Of(first, 1)
-	if ms.Of(second, 1).Map() != second || ms.Of(first, 1) != kept {
+	kept := ms.of(first, 1)
+	if ms.of(second, 1).Map() != second || ms.of(first, 1) != kept {
 		t.Error("one map has replaced the memo of the other")
 	}
 }
