@@ -356,6 +356,9 @@ func (l *looking) dropStale(ctx context.Context, stale []replica.Item) error {
 		}
 	}
 	return l.t.neighbors.Replace(ctx, a.from, l.o.s.ID(), l.t.disks.Writers(l.o.s.ID(), l.o.copies), a.held.Items, func(st *volume.Store, records [][]byte) error {
+		if err := l.o.s.AssertMayDrop(upTo, l.st.Map); err != nil {
+			return err
+		}
 		if st == l.o.lead { // whose latch this look has
 			return l.o.tx.DropName(upTo, records)
 		}

@@ -114,6 +114,9 @@ func (m *mending) dropIfAMirrorLacks(ctx context.Context, it *replica.Item) (dro
 				upTo = other.Modified
 			}
 		}
+		if err := m.t.slots.At(m.slot).AssertMayDrop(upTo, m.tn.Standing().Map); err != nil {
+			return err
+		}
 		return store.DropName(ctx, it.Bucket, it.Name, upTo, records)
 	})
 }

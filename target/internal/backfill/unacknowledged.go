@@ -41,6 +41,9 @@ func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *rep
 	}
 	writers := t.opt.Disks.Writers(t.slot, t.copies)
 	return t.opt.Neighbors.Replace(ctx, inSync, t.slot, writers, held.Items, func(store *volume.Store, records [][]byte) error {
+		if err := t.opt.Slots.At(t.slot).AssertMayDrop(it.Modified, t.m); err != nil {
+			return err
+		}
 		return store.DropName(ctx, it.Bucket, it.Name, it.Modified, records)
 	})
 }

@@ -56,7 +56,10 @@ func (ms *memos) of(m *cmap.Map, self ais.NodeID) *cmap.Memo {
 }
 
 // stampedAfter reports whether a stamp was given under a newer map than m.
-func stampedAfter(stamp ais.Stamp, m *cmap.Map) bool {
-	stamped := replica.MomentOf(ais.Generation(stamp.Generation()), ais.MapVersion(stamp.MapVersion()))
-	return stamped > replica.MomentOf(m.Generation(), m.Version())
+func stampedAfter(stamp ais.Stamp, m *cmap.Map) bool { return momentOf(stamp) > momentOfMap(m) }
+
+func momentOf(stamp ais.Stamp) replica.Moment {
+	return replica.MomentOf(ais.Generation(stamp.Generation()), ais.MapVersion(stamp.MapVersion()))
 }
+
+func momentOfMap(m *cmap.Map) replica.Moment { return replica.MomentOf(m.Generation(), m.Version()) }

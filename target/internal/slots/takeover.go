@@ -56,7 +56,9 @@ func (s *Slot) BeginTakeover(m *cmap.Map, inUse holding.Counts) Takeover {
 	if inSync != holding.None || inUse == holding.None {
 		return Takeover{Stage: Reconciling, Standing: st, InSync: inSync}
 	}
-	s.makeReady(false) // a backfilling home asks its neighbors before it answers
+	if !s.makeReady(false) { // a backfilling home asks its neighbors before it answers
+		return Takeover{Stage: Waiting}
+	}
 	return Takeover{Stage: Done}
 }
 
@@ -66,20 +68,33 @@ func (s *Slot) BeginTakeover(m *cmap.Map, inUse holding.Counts) Takeover {
 func (s *Slot) FinishTakeover(m *cmap.Map, counts []int, allInSync bool) bool {
 	s.lock()
 	defer s.mu.Unlock()
-	if s.m != m {
+	if s.m != m || !s.makeReady(allInSync) {
 		return false
 	}
-	s.makeReady(allInSync)
 	s.t.Watermarks.taken(Taking{s, s.since, counts})
 	return true
 }
 
-func (s *Slot) makeReady(allInSync bool) {
+func (s *Slot) makeReady(allInSync bool) bool {
+	since := s.t.opt.Clock.Stamp()
+	if s.assertMayServe(since) != nil {
+		return false
+	}
 	s.ready = true
-	s.since = s.t.opt.Clock.Stamp()
+	s.since = since
 	s.looked = nil
 	s.t.untaken.done(s.m, s.id)
 	safety.Mark(s.t.opt.Logger, safety.Event{Step: safety.Takeover, Map: s.m, Slot: s.id, InSync: allInSync})
+	return true
+}
+
+// assertMayServe asks the map itself, not the slot's copy of its placement. A stamp of an older map would lose against
+// the writes of earlier homes, and an unfinished write would be in no index that the takeover has compared.
+func (s *Slot) assertMayServe(since ais.Stamp) error {
+	home, _ := s.m.Home(s.id)
+	holds := home == s.t.opt.Self && momentOf(since) >= momentOfMap(s.m) && len(s.writes) == 0
+	return safety.Assert(s.t.opt.Logger, holds, "a slot is taken over only by its home, with stamps of that map and no unfinished write",
+		"slot", s.id, "home", home, "map", s.m.Version(), "stamp", since, "writes", len(s.writes))
 }
 
 // Park notes that a takeover has failed. If damage is the cause, it asks for a warning once under each map.
