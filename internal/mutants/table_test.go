@@ -162,7 +162,7 @@ func table() []mutation {
 		{"restore check: a voter does not start from a log that is older than its disks", "node", "TestADirectoryOlderThanTheDisksIsRefused",
 			"internal/cluster/statecopy/newer.go", edits{"s.Index <= uint64(known)": "true"}},
 		{"vacuum: truncation waits for readers", "volume", "TestTruncationWaitsForReaders",
-			"volume/vacuumtail.go", edits{"f.refs.Load() > 0": "false"}},
+			"volume/vacuumtail.go", edits{"f.data.HasReaders()": "false"}},
 		{"block: a chunk is not read beside an unfinished write", "target", "TestHoldWaitsForAnUnfinishedWrite",
 			"target/internal/slots/write.go", edits{"if w.key == key {": "if false && w.key == key {"}},
 		{"block: a backfilling home asks every in-sync replica for a chunk", "target", "TestHoldShowsNoValueThatABackfillReplaces",
