@@ -116,6 +116,9 @@ func (p *play) scan(n, source int, pass *keyPass) bool {
 			now = append(now, x)
 		}
 	}
+	if p.tries(completionsAreOneItem) {
+		now, later = later, now
+	}
 	for _, x := range slices.Concat(now, later) {
 		if !p.copyRow(source, n, x) {
 			return false
@@ -197,7 +200,7 @@ func (p *play) advance(n int, pass *keyPass) bool {
 	source := int(pass.source)
 	switch pass.stage {
 	case askAgain:
-		return p.ask(source, pass)
+		return p.offer(n, source) && p.ask(n, source, pass)
 	case dropDenied:
 		replaced := p.replace(n, pass.upTo, pass.replacement)
 		p.nextSuspect(pass)
@@ -215,14 +218,14 @@ func (p *play) advance(n int, pass *keyPass) bool {
 }
 
 // ask is transfer.dropIfUnknown, for the last suspect. So a closing row does not outlast its COMMIT.
-func (p *play) ask(source int, pass *keyPass) bool {
-	rows := pass.suspects.inOrder()
+func (p *play) ask(n, source int, pass *keyPass) bool {
+	rows := p.inOrder(pass.suspects)
 	x := rows[len(rows)-1]
 	pass.suspects[x.place()] = row{}
 	p.nextSuspect(pass)
 	if p.denies(source, x) {
 		pass.stage = dropDenied
-		pass.upTo = x.stamp
+		pass.upTo = p.lastStampOf(n, x)
 		pass.replacement = p.named(source)
 	}
 	return p.inSync(source)
@@ -231,7 +234,7 @@ func (p *play) ask(source int, pass *keyPass) bool {
 // finish is the end of transfer.fromHome, or homeCopy.finish.
 func (p *play) finish(n int, pass *keyPass) bool {
 	if n == p.home() && p.has(homesReplicateWhatTheyBackfill) {
-		for _, x := range pass.have.inOrder() {
+		for _, x := range p.inOrder(pass.have) {
 			if !p.secure(n, x, pass.committed, pass.inSync) {
 				return false
 			}
@@ -255,5 +258,8 @@ func (p *play) claimSlot(n int) {
 	v := p.verdict(n)
 	p.nodes[n].claim = p.claim(v.Backfilled(0, v.Unfilled(1<<p.copies)))
 	p.nodes[n].looked = false
+	if p.tries(holdersOfferRows) {
+		p.nodes[n].earlier = keyStore{}
+	}
 	p.step(n, p.cluster.version, false)
 }

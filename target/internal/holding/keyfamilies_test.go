@@ -6,7 +6,7 @@ import (
 	"github.com/ais/ais/internal/testing/testsize"
 )
 
-// rule is a set of the safety rules of the enumeration of one key. To try a new design, add its rules and remove others.
+// rule is a set of the safety rules of the enumeration of one key. To try a new design, add a proposal and remove rules.
 type rule uint32
 
 const (

@@ -11,12 +11,13 @@ import (
 type keyFaults uint8
 
 const (
-	crashes        keyFaults = 1 << iota
-	cutOffs                  // the node returns without a restart
-	lostWatermarks           // a crash sets the watermark back to before the upload
-	lostWrites               // a crash loses the last synced records
-	unreadableRows           // a record that was never acknowledged is damaged
-	markedOut                // an absent node is replaced. This does not count as a fault
+	crashes           keyFaults = 1 << iota
+	cutOffs                     // the node returns without a restart
+	lostWatermarks              // a crash sets the watermark back to before the upload
+	lostWrites                  // a crash loses the last synced records
+	unconfirmedLosses           // the last fault loses a new write, while all nodes run and a replica backfills. Reads go on
+	unreadableRows              // a record that was never acknowledged is damaged
+	markedOut                   // an absent node is replaced. This does not count as a fault
 )
 
 // stop ends a node's work. The map does not show that yet.
@@ -60,6 +61,18 @@ func (p *play) loseWrite(n int) {
 	}
 	x.store = x.earlier
 	x.earlier = keyStore{}
+}
+
+// loseUnconfirmedWrite is loseWrite where only the check of the last writes can help, and has all that it needs.
+func (p *play) loseUnconfirmedWrite(n int) {
+	stopped := func(x keyNode) bool { return !x.running }
+	backfills := func(peer int) bool { return peer != n && !p.inSync(peer) }
+	switch {
+	case p.faults+1 < p.faultsMax, slices.ContainsFunc(p.nodes[:p.nodeCount], stopped):
+	case p.writing(), p.nodes[n].store[objectPlace].under != p.cluster.version:
+	case slices.ContainsFunc(p.members(), backfills):
+		p.loseWrite(n)
+	}
 }
 
 func (p *play) damage(n int) {
@@ -113,7 +126,13 @@ func (p *play) start(n int) {
 	}
 	x.running = true
 	p.step(n, p.cluster.version, false)
-	if !x.cutOff && p.has(lastWritesAreChecked) {
+	if !x.cutOff && p.tries(holdersOfferRows) {
+		p.restarted = p.cluster.version + 1
+		if home, serves := p.servingHome(); serves {
+			p.resign(home)
+		}
+	}
+	if !x.cutOff && (p.has(lastWritesAreChecked) || p.tries(holdersOfferRows)) {
 		x.started = p.cluster.version + 1
 		x.unchecked = (1<<p.nodeCount - 1) &^ (1 << n)
 	}
@@ -141,7 +160,8 @@ func (p *play) checkLastWrites(n, peer int, late bool) {
 		version, member := p.atStake(n, peer, theirs)
 		confirmed := theirs.stamp <= p.nodes[peer].watermark // the product then even takes all records for outdated
 		leftToTakeover := member && !late && !confirmed && p.inSync(peer)
-		if version != 0 && !leftToTakeover && !uncommitted.HasAsNew(mine, new(theirs.item())) {
+		checked := confirmed || p.has(lastWritesAreChecked)
+		if version != 0 && checked && !leftToTakeover && !uncommitted.HasAsNew(mine, new(theirs.item())) {
 			p.doubtWithHeirs(n, version)
 		}
 	}

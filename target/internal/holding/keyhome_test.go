@@ -59,13 +59,16 @@ func (p *play) deliver(n int) {
 	if p.inSync(home) {
 		p.tell(n, p.nodes[home].watermark)
 	}
+	if p.refuses(n) {
+		return
+	}
 	p.pending.confirmed |= 1 << n
 	p.adopt(n, p.pending.records())
 }
 
 // acknowledge ends the pending write, if all replicas confirm it.
 func (p *play) acknowledge() {
-	if !p.writing() || !p.allMembersRun() {
+	if !p.writing() || !p.allMembersRun() || slices.ContainsFunc(p.members(), p.refuses) {
 		return
 	}
 	for _, n := range p.members() {
@@ -119,6 +122,11 @@ func (p *play) takeOver() {
 		return
 	}
 	p.open(home)
+	for n := range p.nodeCount {
+		if p.tries(takeoversCollectRows) {
+			p.offerToHome(n)
+		}
+	}
 }
 
 func (p *play) open(home int) {
@@ -187,7 +195,11 @@ func (p *play) restamp(home int, x row) bool {
 	if !p.has(recoveredRowsAreRestamped) {
 		return p.spread(home, x)
 	}
-	records := p.nodes[home].store.records(x)
+	return p.writeAnew(home, p.nodes[home].store.records(p.itemOf(home, x)))
+}
+
+// writeAnew stores records on the home and on all replicas, with new stamps.
+func (p *play) writeAnew(home int, records []row) bool {
 	if isDamaged(records) || !p.allMembersRun() {
 		return false
 	}
@@ -261,7 +273,7 @@ func (p *play) lookUp(home int) bool {
 			}
 		}
 	}
-	for _, found := range best.inOrder() {
+	for _, found := range p.inOrder(best) {
 		if !p.copyRow(from[found.place()], home, found) {
 			return false
 		}
@@ -286,6 +298,9 @@ func (p *play) secure(home int, x row, committed [places]uint8, sourceInSync boo
 
 // dropStale is looking.dropStale.
 func (p *play) dropStale(home, source int) bool {
+	if !p.offer(home, source) {
+		return false
+	}
 	upTo := uint8(0)
 	for _, x := range p.named(home).byStamp() {
 		if !p.isOwn(home, x) && p.denies(source, x) {
@@ -311,8 +326,9 @@ func (p *play) replace(n int, upTo uint8, by keyStore) bool {
 	s := p.nodes[n].store
 	p.adopt(n, records)
 	s.drop(upTo)
-	for _, x := range records {
-		s.adopt(x)
+	p.nodes[n].hidden.drop(upTo)
+	for _, x := range slices.Concat(p.nodes[n].hidden.byStamp(), records) {
+		p.storeRow(&s, x)
 	}
 	p.put(n, s)
 	return true

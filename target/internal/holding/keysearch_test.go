@@ -15,7 +15,8 @@ type keyFamily struct {
 	script            []request
 	kinds             keyFaults
 	faultsMax         uint8
-	without           rule // the rules that are removed
+	without           rule     // the rules that are removed
+	with              proposal // and those that are added
 }
 
 func (f keyFamily) has(r rule) bool { return f.without&r == 0 }
@@ -70,6 +71,9 @@ func (f keyFamily) events() []keyEvent {
 		add("finds damage", keyEvent{}, (*play).repair)
 		add("starts", keyEvent{}, (*play).start)
 		add("is marked down", keyEvent{}, func(p *play, n int) { p.mark(n, cmap.Down) })
+		if f.tries(holdersOfferRows) {
+			add("offers its rows", keyEvent{}, func(p *play, n int) { p.offerToHome(n) })
+		}
 		if f.kinds&markedOut != 0 {
 			add("is marked out", keyEvent{}, func(p *play, n int) { p.mark(n, cmap.Out) })
 		}
@@ -78,6 +82,7 @@ func (f keyFamily) events() []keyEvent {
 		addFault("is cut off", cutOffs, (*play).cutOff)
 		addFault("crashes and loses its watermark", lostWatermarks, (*play).loseWatermark)
 		addFault("crashes and loses its last write", lostWrites, (*play).loseWrite)
+		addFault("crashes and loses the new write", unconfirmedLosses, (*play).loseUnconfirmedWrite)
 		addFault("gets a damaged record", unreadableRows, (*play).damage)
 	}
 	return all

@@ -19,6 +19,7 @@ type keyNode struct {
 	store     keyStore
 	watermark uint8
 	settled   uint8    // the settled map that its disk has applied
+	hidden    keyStore // only for partsStayUntilCommitted
 	earlier   keyStore // the store before its last change, if the family loses writes
 
 	// A crash loses the rest.
@@ -48,14 +49,15 @@ func (w *pendingWrite) records() []row {
 
 // keyWorld is a state of the enumeration.
 type keyWorld struct {
-	nodes    [sizeMax]keyNode
-	cluster  *cluster
-	outcomes *outcomes
-	pending  pendingWrite
-	clock    uint8 // the last stamp. A new home's stamps exceed all earlier ones, so one clock serves all nodes
-	requests uint8 // begun so far
-	faults   uint8
-	hopeless bool // a fault has followed damage, so the key may need an operator
+	nodes     [sizeMax]keyNode
+	cluster   *cluster
+	outcomes  *outcomes
+	pending   pendingWrite
+	clock     uint8 // the last stamp. A new home's stamps exceed all earlier ones, so one clock serves all nodes
+	requests  uint8 // begun so far
+	faults    uint8
+	restarted uint8 // the map version of the last restart, only for holdersOfferRows
+	hopeless  bool  // a fault has followed damage, so the key may need an operator
 }
 
 // The stamps with which a trace begins.
@@ -177,7 +179,7 @@ func (p *play) put(n int, s keyStore) {
 	if x.store == s {
 		return
 	}
-	if p.kinds&lostWrites != 0 {
+	if p.kinds&(lostWrites|unconfirmedLosses) != 0 {
 		x.earlier = x.store
 	}
 	x.store = s
@@ -189,14 +191,15 @@ func (p *play) put(n int, s keyStore) {
 func (p *play) adopt(n int, records []row) {
 	s := p.nodes[n].store
 	for _, x := range records {
-		s.adopt(x)
+		p.storeRow(&s, x)
 	}
+	p.hide(n, records)
 	p.put(n, s)
 }
 
 // copyRow copies an item to a node, and reports whether the source could read it.
 func (p *play) copyRow(from, to int, x row) bool {
-	records := p.nodes[from].store.records(x)
+	records := p.itemRecords(from, x)
 	if isDamaged(records) {
 		return false
 	}
@@ -215,7 +218,13 @@ func (p *play) stamp(x row) row {
 	return x
 }
 
-func (p *play) raiseWatermark(n int, to uint8) { p.nodes[n].watermark = max(p.nodes[n].watermark, to) }
+func (p *play) raiseWatermark(n int, to uint8) {
+	x := &p.nodes[n]
+	x.watermark = max(x.watermark, to)
+	if closing := x.store[closingPlace]; closing.kind != noRow && closing.stamp <= x.watermark {
+		x.hidden = keyStore{}
+	}
+}
 
 // tell offers a replica the commit watermark.
 func (p *play) tell(n int, watermark uint8) {
@@ -230,6 +239,7 @@ func (p *play) step(n int, last uint8, report bool) {
 	e := p.effects(p.verdict(n), Occasion{InUse: 1 << p.copies, Next: moment(last + 1), Report: report})[0]
 	if e.drop.Has(p.copies) {
 		x.store = keyStore{}
+		x.hidden = keyStore{}
 		x.earlier = keyStore{}
 		x.watermark = 0
 	}
@@ -285,6 +295,9 @@ func (p *play) settle() {
 	}
 	behind := func(n int) bool { return !p.nodes[n].running || p.verdict(n).Lacks(1<<p.copies) != 0 }
 	if m.Settled() == m.Version() || len(alive) == 0 || slices.ContainsFunc(alive, behind) || p.changed(p.cluster, change{verb: "settle"}) == nil {
+		return
+	}
+	if slices.ContainsFunc(alive, p.mustOffer) {
 		return
 	}
 	for _, n := range alive {
