@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"path"
+	"slices"
 	"sync/atomic"
 
 	"github.com/ais/ais/mountpath"
@@ -26,6 +27,14 @@ func (r *revivals) begin(disks ...*Disk) (end func()) {
 		r.write(d)
 	}
 	return func() { r.ended.Add(1) }
+}
+
+// resume is the revival of a disk that a start finds returning. The identity enables a disk before its file is written.
+func (r *revivals) resume(d *Disk, a *mountpath.Arrangement) {
+	if slices.Contains(a.Returning, d.Path.ID) {
+		end := r.begin(d)
+		end()
+	}
 }
 
 // awaitsRelink reports whether an index rebuild or an earlier process has left a revival.

@@ -75,6 +75,7 @@ func Open(ctx context.Context, opt Options) (*Set, error) {
 		}
 		if store := disks[i].Store(); store != nil {
 			disks[i].loadProgress(store, opt.Paths.Epoch())
+			s.revivals.resume(disks[i], opt.Paths.Arrangement())
 		}
 	})
 	if err := errors.Join(errs...); err != nil && ctx.Err() != nil { // an interrupted start says nothing about a disk
