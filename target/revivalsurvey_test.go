@@ -2,8 +2,10 @@ package target
 
 import (
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/tolerance"
@@ -57,5 +59,26 @@ func TestReturnedDiskMakesNoNodeDispensableBeforeItHasLeftFreedSets(t *testing.T
 		if lost := c.lostWithout(other); lost != (tolerance.Harm{}) {
 			t.Errorf("after the repair: got %+v lost, want nothing", lost)
 		}
+	})
+}
+
+// No replica has the coded objects any more, so no repair succeeds. The disk must still count for all other objects.
+func TestLostSetsDoNotKeepAReturnedDiskCountedAsFailed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var resilvering atomic.Bool
+		resilvering.Store(true)
+		c := newSoleNode(t, true, &resilvering)
+		defer c.end()
+		node := c.nodes[1].target
+		returning := orderOf(node, c.slot(c.keys[0]))[0].Path.ID
+		c.loseDisk(1, returning)
+		c.rest()
+		c.removeAllShards()
+		c.must(node.Enable(c.ctx, returning, ""))
+		c.coder(1).arrange()
+		c.settled()
+		c.await("no disk awaits a check", time.Minute, func() bool {
+			return !slices.ContainsFunc(node.disks.Disks(), node.disks.MayPointIntoFreedSets)
+		})
 	})
 }

@@ -63,7 +63,8 @@ type Relinker struct {
 
 	// Only the goroutine that calls Step uses these.
 	revivals    uint64 // that are repaired
-	unfinished  bool   // the repair after a return has left records
+	finalFor    uint64 // the revivals that had ended before the last final repair
+	unfinished  bool   // the last repair has left records
 	warnedUnder ais.MapVersion
 }
 
@@ -103,12 +104,22 @@ func (r *Relinker) Step(ctx context.Context) {
 			r.warnOnce(m, err)
 		}
 	case scheduled && inSync && settled:
-		_, err := r.repair(ctx)
-		if err == nil {
-			r.unfinished = false
-			r.revivals = revivals
-			r.target.Relinked(revivals)
-		}
+		final, err := r.repair(ctx)
+		r.finishRevivals(revivals, final, err)
+	}
+}
+
+// finishRevivals lets the disks count again once no replica can supply what is left. Those records are still tried again.
+// One final repair does not prove that, because the replica with the intact copy may have stopped during it.
+func (r *Relinker) finishRevivals(revivals uint64, final bool, repairErr error) {
+	finalAgain := final && r.finalFor == revivals
+	if final {
+		r.finalFor = revivals
+	}
+	r.unfinished = repairErr != nil
+	if revivals != r.revivals && (repairErr == nil || finalAgain) {
+		r.revivals = revivals
+		r.target.Relinked(revivals)
 	}
 }
 
