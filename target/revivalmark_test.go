@@ -106,6 +106,12 @@ func TestDiskDoesNotReturnWhileTheEndOfARepairHangsOnIt(t *testing.T) {
 				leave(r, m)
 				_ = flow.Sleep(t.Context(), time.Minute)
 				failing.Store(false)
+				_ = r.Enable(t.Context(), m.Path.ID, "") // a failed store ends only after the removal, so this may be a no-op
+				if r.disks.Disks()[r.index("/mnt/b")] != m {
+					t.Error("the disk has returned during the removal")
+				}
+				r.Pause(m.Path.ID, errors.New("a call hangs"))
+				synctest.Wait()
 				if err := r.Enable(t.Context(), m.Path.ID, ""); err == nil || !strings.Contains(err.Error(), "unfinished operations") {
 					t.Errorf("enable during the removal: got %v, want a refusal for unfinished operations", err)
 				}

@@ -37,6 +37,9 @@ const (
 	spaceDeadListIn byte = 0x57 // volume, shard → nothing: the same
 	spaceCountedEnd byte = 0x58
 
+	// Releases up to 0.5.0 ignore this space.
+	spaceConfirmation byte = 0x01 // → whether the references to coded sets are confirmed
+
 	// The spaces from spaceDerived on are new in index version 3; migrateIndex fills them.
 	spaceDerived    byte = 0x60
 	spaceUsage      byte = 0x60 // bucket, slot → usage

@@ -16,10 +16,6 @@ import (
 	"github.com/ais/ais/volume/internal/evidence"
 )
 
-// RevivedName is an empty file in Options.Dir. It says that the store may point into coded sets which were freed. A rebuild
-// writes it, because a record that replaced a location list can be lost without a sign. Whoever confirms the sets removes it.
-const RevivedName = "revived"
-
 // rebuild makes the index from the volumes alone, beside the old one, and swaps by rename: a crash
 // anywhere leaves the old index, or none, and the next start begins again.
 func (s *Store) rebuild(ctx context.Context) error {
@@ -75,7 +71,7 @@ func (s *Store) rebuild(ctx context.Context) error {
 	if err := s.endRecovery(); err != nil {
 		return err
 	}
-	if err := s.writeFile(path.Join(s.opt.Dir, RevivedName), nil); err != nil {
+	if err := s.writeRevivedFile(); err != nil {
 		return err
 	}
 	if err := s.swapIndex(fresh); err != nil {

@@ -63,6 +63,7 @@ func (s *Store) abandonIndex() {
 	s.cold.removals = nil
 	s.tags.reset()
 	s.uncoded = newUncodedTable()
+	s.confirmed.Store(false)
 }
 
 // recoverIndexed opens the index and replays the tails.
@@ -106,6 +107,9 @@ func (s *Store) recoverIndexed(ctx context.Context) error {
 		return err
 	}
 	if err := s.noteMissing(); err != nil {
+		return err
+	}
+	if err := s.loadConfirmation(); err != nil {
 		return err
 	}
 	return s.endRecovery()

@@ -45,6 +45,8 @@ type Store struct {
 	shards  *shardTable
 	holds   setHolds
 
+	confirmed atomic.Bool // see SetsConfirmed
+
 	unloaded    []ais.VolumeID // while the store opens: in the directory, and not yet in files
 	coldReaders atomic.Int64   // calls of WriteRange that have missed the page cache
 

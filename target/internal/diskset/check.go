@@ -33,8 +33,11 @@ func (s *Set) Check(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, copies
 		passed = append(passed, extension{slot: slot, token: t, work: checked{copies: copies}})
 	}
 	if len(passed) > 0 {
-		end := s.revivals.begin(s.servingDisks()...)
+		end := s.revivals.begin()
 		defer end()
+		if err := s.doubtSets(ctx); err != nil {
+			return err
+		}
 	}
 	usable, claimErr := s.claims.extend(ctx, passed)
 	for _, slot := range usable {

@@ -22,8 +22,6 @@ type Disk struct {
 	stop      context.CancelFunc // ends the store; nil before it runs
 	ended     chan struct{}      // closed when the store has ended
 	unflushed atomic.Bool        // records were copied to it since claimWriter.flushCopies
-	marking   longLock           // held while revivals writes or removes its file
-	revived   atomic.Bool        // revivals has written that file or tried to, and has not removed it
 	// kept are the slots that it had before a pause, until the resilver begins to copy them. See move.catchesUp.
 	kept sharedSlots
 
@@ -33,7 +31,7 @@ type Disk struct {
 }
 
 func newDisk(p *mountpath.Path) *Disk {
-	return &Disk{Path: p, ended: make(chan struct{}), marking: newLongLock(),
+	return &Disk{Path: p, ended: make(chan struct{}),
 		backfilled: precopy.NewProgress("backfill"), resilvered: precopy.NewProgress("resilver")}
 }
 

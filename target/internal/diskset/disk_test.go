@@ -37,7 +37,7 @@ func TestNoStoreOpensWhereItsDiskIsAway(t *testing.T) {
 	paths, err := mountpath.Open(t.Context(), mountpath.Options{FS: mem, Paths: []string{"/mnt/a"}, Record: "/target.json", Cluster: 1, Logger: log})
 	must(t, err)
 	resources := testResources{fs: mem, paths: paths, log: log}
-	s := newSet(&Options{Logger: log, Config: volume.DefaultConfig(), Resources: resources, Signal: noSignal{}})
+	s := newSet(&Options{Paths: paths, Logger: log, Config: volume.DefaultConfig(), Resources: resources, Signal: noSignal{}})
 	st, err := s.stores.open(t.Context(), newDisk(paths.Paths()[0]), keepIndex)
 	must(t, err)
 	must(t, st.Close())

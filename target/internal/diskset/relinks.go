@@ -50,7 +50,7 @@ func (r *relinks) confirmed(d *Disk, slot ais.Slot, counts holding.Counts) bool 
 // MayPointIntoFreedSets reports whether a disk has revived records whose references to coded sets are not confirmed yet.
 func (s *Set) MayPointIntoFreedSets(d *Disk) bool {
 	store := d.Store()
-	if store == nil || !d.revived.Load() || len(store.CodedTotals()) == 0 {
+	if store == nil || store.SetsConfirmed() || len(store.CodedTotals()) == 0 {
 		return false
 	}
 	return slices.ContainsFunc(s.opt.Scope, func(slot ais.Slot) bool { return !s.refs.confirmed(d, slot, holding.All) })

@@ -15,17 +15,17 @@ type dutyRules uint
 
 const (
 	marksReturn    dutyRules = 1 << iota // a running process marks a disk that it enables
-	marksReturning                       // so does each opening of a disk that is returning (revivals.resume)
+	marksReturning                       // so does each opening of a disk that is returning
 	marksCheck                           // outdated records are marked before they become usable
 	yieldsToLater                        // a repair records nothing if a later revival has begun
 
 	marksRebuild     // a rebuild writes the file
 	removesIfServing // the file of a closed store stays
-	writeWaits       // Disk.marking
-	openWaits        // awaitRemoval
+	writeWaits       // a write of the file waits for its removal
+	openWaits        // and so does the opening of a store
 
 	usesRow
-	admitsFlushed // a disk counts as returning until its row is durable
+	admitsFlushed // a disk counts as returning until its row is durable; volume.Open sees to that
 	checksFlushed // and records stay outdated until then
 
 	fullDisks // the file cannot always be written

@@ -1,7 +1,9 @@
 package diskset
 
 import (
+	"context"
 	"log/slog"
+	"path"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -14,7 +16,41 @@ import (
 	"github.com/ais/ais/volume"
 )
 
-// newRevivedSet has two open stores, and a revival of both that awaits its repair.
+func revivedFile(p *mountpath.Path) string { return path.Join(p.Data(), volume.RevivedName) }
+
+// awaitsRelink reports whether the next process would confirm the sets of a disk, also if it is of release 0.5.0.
+func awaitsRelink(p *mountpath.Path) bool {
+	_, err := p.FS.Stat(revivedFile(p))
+	return err == nil
+}
+
+// serve runs the store of a disk until stopStore, or the end of the test.
+func serve(t *testing.T, d *Disk) {
+	ctx, stop := context.WithCancel(context.Background())
+	store := d.Store()
+	d.stop = stop
+	go func() {
+		defer close(d.ended)
+		_ = store.Run(ctx) // some tests make the disk fail
+	}()
+	t.Cleanup(func() { stopStore(d) })
+}
+
+func stopStore(d *Disk) {
+	d.stop()
+	<-d.ended
+	d.store.Store(nil)
+}
+
+func revive(t *testing.T, s *Set) {
+	end := s.revivals.begin()
+	defer end()
+	if err := s.doubtSets(t.Context()); err != nil {
+		t.Error(err)
+	}
+}
+
+// newRevivedSet has two running stores, and a revival of both that awaits its repair.
 func newRevivedSet(t *testing.T) (*Set, *disk.Mem) {
 	mem := disk.NewMem(disk.Options{})
 	log := slog.New(slog.DiscardHandler)
@@ -23,14 +59,15 @@ func newRevivedSet(t *testing.T) (*Set, *disk.Mem) {
 	paths, err := mountpath.Open(t.Context(), mountpath.Options{FS: mem, Paths: []string{"/mnt/a", "/mnt/b"}, Record: "/target.json", Cluster: 1,
 		Logger: log, AllowSharedFilesystem: true})
 	must(t, err)
-	s := newSet(&Options{Logger: log, Config: volume.DefaultConfig(), Resources: testResources{fs: mem, paths: paths, log: log}, Signal: noSignal{}})
+	s := newSet(&Options{Paths: paths, Logger: log, Config: volume.DefaultConfig(), Resources: testResources{fs: mem, paths: paths, log: log}, Signal: noSignal{}})
 	disks := []*Disk{newDisk(paths.Paths()[0]), newDisk(paths.Paths()[1])}
 	s.views.published.Store(&state{layout: &layout{disks: disks}})
 	for _, d := range s.Disks() {
 		_, err := s.stores.open(t.Context(), d, keepIndex)
 		must(t, err)
+		serve(t, d)
 	}
-	s.revivals.begin(s.servingDisks()...)()
+	revive(t, s)
 	return s, mem
 }
 
@@ -55,8 +92,8 @@ func TestEarlierRepairLeavesTheRevivalOfARebuild(t *testing.T) {
 	repaired := s.Revivals()
 	repair.Go(func() { s.Relinked(repaired) })
 	<-hangs
-	must(t, rebuilt.store.Swap(nil).Close())
-	_, err := s.stores.open(t.Context(), rebuilt, rebuildIndex)
+	stopStore(rebuilt)
+	store, err := s.stores.open(t.Context(), rebuilt, rebuildIndex)
 	must(t, err)
 
 	if s.Revivals() == repaired {
@@ -65,10 +102,25 @@ func TestEarlierRepairLeavesTheRevivalOfARebuild(t *testing.T) {
 	if !awaitsRelink(rebuilt.Path) {
 		t.Error("the next process does not confirm the coded sets of the rebuilt index")
 	}
-	must(t, closeStores(s.Disks()))
+	must(t, store.Close())
 }
 
-// Records are in use once begin has returned, so the process may end at any moment after that.
+func TestRepairConfirmsNothingAfterALaterRevival(t *testing.T) {
+	s, _ := newRevivedSet(t)
+	repaired := s.Revivals()
+	revive(t, s)
+	store := s.Stores()[0]
+	s.Relinked(repaired)
+	if store.SetsConfirmed() {
+		t.Error("the earlier repair has confirmed the sets")
+	}
+	s.Relinked(s.Revivals())
+	if !store.SetsConfirmed() {
+		t.Error("the later repair has not confirmed the sets")
+	}
+}
+
+// Records are in use once doubtSets has returned, so the process may end at any moment after that.
 func TestRevivalThatBeginsDuringAHungRemovalSurvivesAKill(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, mem := newRevivedSet(t)
@@ -88,7 +140,7 @@ func TestRevivalThatBeginsDuringAHungRemovalSurvivesAKill(t *testing.T) {
 		running.Go(func() { s.Relinked(s.Revivals()) })
 		synctest.Wait()
 		running.Go(func() {
-			s.revivals.begin(s.servingDisks()...)
+			revive(t, s)
 			killed.Store(true)
 		})
 		synctest.Wait()
@@ -99,6 +151,5 @@ func TestRevivalThatBeginsDuringAHungRemovalSurvivesAKill(t *testing.T) {
 		if !awaitsRelink(slow.Path) {
 			t.Error("the next process does not confirm the coded sets of the disk")
 		}
-		must(t, closeStores(s.Disks()))
 	})
 }

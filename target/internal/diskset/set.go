@@ -41,7 +41,7 @@ func newSet(opt *Options) *Set {
 	s := &Set{opt: opt, arranging: newLongLock()}
 	s.views = &views{opt: opt}
 	s.claims = &claimWriter{opt: opt, views: s.views, writing: newLongLock(), mapping: newLongLock()}
-	s.revivals = &revivals{log: opt.Logger}
+	s.revivals = &revivals{}
 	s.refs = &relinks{opt: opt, views: s.views, revivals: s.revivals, repairing: newLongLock()}
 	s.stores = &storeRunner{opt: opt, views: s.views, claims: s.claims, revivals: s.revivals}
 	s.stores.config.Store(&opt.Config)
@@ -75,7 +75,6 @@ func Open(ctx context.Context, opt Options) (*Set, error) {
 		}
 		if store := disks[i].Store(); store != nil {
 			disks[i].loadProgress(store, opt.Paths.Epoch())
-			s.revivals.resume(disks[i], opt.Paths.Arrangement())
 		}
 	})
 	if err := errors.Join(errs...); err != nil && ctx.Err() != nil { // an interrupted start says nothing about a disk

@@ -3,6 +3,7 @@ package diskset
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 
 	"github.com/ais/ais"
@@ -36,11 +37,11 @@ const (
 
 // open opens the store of a disk, and makes the disk serve it.
 func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volume.Store, error) {
-	r.revivals.awaitRemoval(d)
 	o := r.opt.Resources.StoreOptions(d)
 	config := r.config.Load()
 	o.Config = *config
 	o.Rebuild = mode == rebuildIndex
+	o.Revived = slices.Contains(r.opt.Paths.Arrangement().Returning, d.Path.ID)
 	o.Events = r.watchDamage(o.Events)
 	store, err := r.openPatiently(ctx, d, o)
 	if err != nil {
@@ -52,10 +53,9 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 	if mode == rebuildIndex && d.lostEnds(store) { // it returns like any lost disk, and is compared then
 		return nil, errors.Join(ais.Errorf(ais.Corrupt, "its volumes have lost their last records"), store.Close())
 	}
-	if awaitsRelink(d.Path) {
+	if !store.SetsConfirmed() {
 		end := r.revivals.begin()
 		defer end()
-		d.revived.Store(true)
 	}
 	d.lastOpen.Store(store)
 	d.store.Store(store)
@@ -78,7 +78,6 @@ func (r *storeRunner) openAndLaunch(ctx context.Context, p *mountpath.Path, outd
 			_, err = r.open(ctx, d, keepIndex)
 		}
 		if err == nil {
-			r.revivals.write(d) // here, because the disk may hang
 			shorter = d.lostEnds(d.Store()) || endsEarlier(d.Store(), earlier)
 		}
 		opened <- err
