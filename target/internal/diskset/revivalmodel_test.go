@@ -105,7 +105,7 @@ func (r dutyRules) mark(name string, s dutyState) []dutyStep {
 }
 
 func (r dutyRules) mayOpen(s dutyState) bool {
-	return !s.serving && !s.lost && !(s.removing && r.has(openWaits))
+	return !s.serving && !s.lost && (!s.removing || !r.has(openWaits))
 }
 
 func (r dutyRules) open(s dutyState) []dutyStep {
