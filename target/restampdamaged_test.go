@@ -190,17 +190,18 @@ func TestRepairDoesNotBringBackADroppedRecord(t *testing.T) {
 	}
 }
 
-// Each read of a bad sector is slow, and counts against the disk.
+// Each read of a bad sector is slow, and counts against the disk. The repair is not that of the home, which would make
+// the other node repair too, and ask for the record.
 func TestRepairDoesNotReadARecordThatIsKnownToBeLost(t *testing.T) {
 	runScript(t, 2, 2, func(s *script) {
 		s.wantAcknowledged(s.startPut(2, "precious"))
 		s.advanceWatermark()
 		s.rotBytes(1, content("precious", 100))
 		s.rotBytes(2, content("precious", 100))
-		if err := s.inspectNode(2); err != nil {
+		if err := s.inspectNode(1); err != nil {
 			t.Fatal(err)
 		}
-		node, slot := s.nodes[2].target, s.slot(s.key)
+		node, slot := s.nodes[1].target, s.slot(s.key)
 		on := orderOf(node, slot)[0]
 		before := on.Store().Stats().Damaged
 		if _, left, err := node.heal(s.ctx, on, slot); err != nil || len(left) != 1 {
