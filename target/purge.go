@@ -23,6 +23,10 @@ const idleMost = 24 * time.Hour
 // abandonedAfter takes its place if the sender has ended.
 const abandonedAfter = 2 * time.Minute
 
+// advanceRounds is for how many rounds after a new tombstone or map a home advances its watermarks. Some tombstones are
+// still not covered then, because the stamps of other homes can be higher. Going on would only keep the disks busy.
+const advanceRounds = 3
+
 // runPurge lets tombstones go. They are needed by nobody once every copy is whole and has them, and nobody else
 // holds anything of the slot: see purgeable.
 func (t *Target) runPurge(ctx context.Context) {
@@ -45,6 +49,9 @@ func (t *Target) runPurge(ctx context.Context) {
 type watermarks struct {
 	under  ais.MapVersion
 	stamps map[slotClass]ais.Stamp
+
+	added  uint64 // the tombstones that the stores had got
+	rounds int    // since that count or the map has changed
 }
 
 // purgeRound purges up to the watermarks of the last round, and returns those for the next. Without tombstones it visits
@@ -62,7 +69,16 @@ func (t *Target) purgeRound(ctx context.Context, last watermarks) watermarks {
 	if last.under == m.Version() {
 		t.purge(ctx, m, last.stamps)
 	}
-	t.stableNow(m)
+	next := watermarks{under: m.Version()}
+	for _, st := range t.disks.Stores() {
+		next.added += st.TombstonesAdded()
+	}
+	if next.under == last.under && next.added == last.added {
+		next.rounds = last.rounds + 1
+	}
+	if next.rounds < advanceRounds {
+		t.stableNow(m)
+	}
 	stamps := map[slotClass]ais.Stamp{}
 	for _, st := range t.disks.Stores() {
 		for _, h := range st.HeldSlots() {
@@ -73,7 +89,8 @@ func (t *Target) purgeRound(ctx context.Context, last watermarks) watermarks {
 			}
 		}
 	}
-	return watermarks{m.Version(), stamps}
+	next.stamps = stamps
+	return next
 }
 
 // purgeable returns the slots in which no disk can hold a record without also holding its committed tombstone. That

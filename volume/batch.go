@@ -433,6 +433,7 @@ func (b *batch) enlive(p place, tomb bool, modified ais.Stamp) {
 	f.row.Count++
 	if tomb {
 		f.row.Tombs += p.Size
+		b.s.counters.tombstones.Add(1)
 		if f.row.NewestTomb.Less(modified) {
 			f.row.NewestTomb = modified
 		}

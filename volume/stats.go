@@ -57,5 +57,8 @@ func (s *Store) Volumes() []VolumeInfo {
 	return l
 }
 
+// TombstonesAdded counts the tombstones that volumes have got since the store opened.
+func (s *Store) TombstonesAdded() uint64 { return s.counters.tombstones.Load() }
+
 // Tombstones is the bytes of tombstones that no agreed purge covers.
 func (s *Store) Tombstones() int64 { return s.volumes.tombsAfter(s.purgedTo()) }

@@ -137,7 +137,8 @@ type Store struct {
 // counters are what Stats reports.
 type counters struct {
 	vacuumed, reclaimed, torn, damaged atomic.Int64
-	unshadowed                         atomic.Int64 // volumes vacuumed whose going may let tombstones go
+	unshadowed                         atomic.Int64  // volumes vacuumed whose going may let tombstones go
+	tombstones                         atomic.Uint64 // see Store.TombstonesAdded
 }
 
 // Open opens the store at opt.Dir, replays what the index lacks, and rebuilds the index if it is gone

@@ -155,7 +155,8 @@ func (s *Store) Purge(ctx context.Context, l []SlotStamp) error {
 		}
 		y.Purges = append(y.Purges, format.Purge{From: x.Slot, To: x.Slot, UpTo: x.UpTo})
 	}
-	if len(y.Purges) == 0 {
+	isNew := func(x SlotStamp) bool { return !s.facts.Purgeable(x.Slot, x.UpTo) }
+	if !slices.ContainsFunc(l, isNew) {
 		return nil
 	}
 	return s.writeSystem(y)
