@@ -177,7 +177,7 @@ func (s *Store) loadIndex(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.loadSystem(), s.loadDrops(), s.loadDeferred()); err != nil {
+	if err := errors.Join(s.loadSystem(), s.loadDrops(), s.keepRefilled(), s.loadDeferred()); err != nil {
 		return err
 	}
 	if err := s.keepUnrecorded(); err != nil {
