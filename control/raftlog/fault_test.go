@@ -3,6 +3,7 @@ package raftlog
 import (
 	"fmt"
 	"math/rand/v2"
+	"sync/atomic"
 	"syscall"
 	"testing"
 
@@ -98,22 +99,30 @@ func TestDiskFailsWhileOpening(t *testing.T) {
 	failures := 0
 	for step := int64(1); ; step++ {
 		m := start.Clone()
+		var read atomic.Bool
 		m.SetHook(func(op disk.Op) error {
 			if op.Seq == step {
+				read.Store(op.Kind == disk.OpRead)
 				return syscall.EIO
 			}
 			return nil
 		})
-		got, _, err := openAndClose(m)
+		got, boot, err := openAndClose(m)
 		if all, _ := m.Ops(); all < step {
 			break
 		}
 		failures++
-		switch {
-		case err == nil && got != want.String():
+		// The database also reads in the background. If that fails after Open has returned, Close reports a failing disk.
+		opened := boot != nil
+		kind := ais.Unavailable
+		if read.Load() && !opened {
+			kind = ais.Corrupt
+		}
+		if opened && got != want.String() {
 			t.Errorf("EIO at operation %d: got\n%s\nwant\n%s", step, got, want)
-		case err != nil && !ais.IsKind(err, ais.Unavailable):
-			t.Errorf("EIO at operation %d: got kind %s, %v, want Unavailable", step, ais.KindOf(err), err)
+		}
+		if err != nil && !ais.IsKind(err, kind) {
+			t.Errorf("EIO at operation %d: got kind %s, %v, want %s", step, ais.KindOf(err), err, kind)
 		}
 		m.SetHook(nil)
 		if got, _, err := openAndClose(m.Clone().Crash(nil, disk.LoseAll)); err != nil || got != want.String() {
