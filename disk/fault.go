@@ -2,6 +2,8 @@ package disk
 
 import (
 	"errors"
+	"io/fs"
+	"os"
 	"slices"
 	"syscall"
 )
@@ -46,4 +48,15 @@ func FaultOf(err error) Fault {
 		return MajorFault
 	}
 	return MinorFault
+}
+
+// FailedFile returns the name in an error of the filesystem, or "".
+func FailedFile(err error) string {
+	if failed, ok := errors.AsType[*fs.PathError](err); ok {
+		return failed.Path
+	}
+	if failed, ok := errors.AsType[*os.LinkError](err); ok {
+		return failed.New
+	}
+	return ""
 }

@@ -102,10 +102,10 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 		case errors.As(err, &newer):
 			err = nodedir.LeaveGeneration(cfg.dir(s.machine(), s.Log), newer.Newer)
 		default:
-			return err
+			return nodedir.Explain(cfg.dir(s.machine(), s.Log), err)
 		}
 		if err != nil {
-			return err
+			return nodedir.Explain(cfg.dir(s.machine(), s.Log), err)
 		}
 	}
 }

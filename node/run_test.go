@@ -60,6 +60,11 @@ type running struct {
 
 // start runs a node and waits until it is ready.
 func start(t *testing.T, cfg Config) *running {
+	return startIn(t, cfg, Surroundings{Log: slog.New(slog.DiscardHandler)})
+}
+
+// startIn is start with the log and the machine of s.
+func startIn(t *testing.T, cfg Config, s Surroundings) *running {
 	client, err := api.NewClient(api.ClientOptions{Endpoint: "http://" + cfg.Listen, AccessKey: testKey, Secret: testSecret})
 	if err != nil {
 		t.Fatal(err)
@@ -68,7 +73,7 @@ func start(t *testing.T, cfg Config) *running {
 	var ctx context.Context
 	ctx, r.cancel = context.WithCancel(context.Background())
 	go func() {
-		r.ended <- Run(ctx, cfg, Surroundings{Log: slog.New(slog.DiscardHandler), Announce: r.said, Version: "test", Heap: &r.heap})
+		r.ended <- Run(ctx, cfg, Surroundings{Log: s.Log, Machine: s.Machine, Announce: r.said, Version: "test", Heap: &r.heap})
 	}()
 	r.awaitReady()
 	return r

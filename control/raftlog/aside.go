@@ -169,7 +169,7 @@ func settleReset(fsys disk.FS, dir string) error {
 		var whole bool
 		_, whole, err = readPromise(fsys, dir+resetSuffix)
 		switch {
-		case err != nil && !ais.IsKind(err, ais.Corrupt): // a promise that is not readable is none
+		case err != nil && !ais.IsKind(err, ais.Corrupt) && !disk.IsUnreadable(err): // a promise that is not readable is none
 		case whole:
 			err = finishReset(fsys, dir)
 		default:

@@ -11,14 +11,22 @@ import (
 	"github.com/ais/ais/disk"
 )
 
+// kindOfFault is Corrupt for a bad sector. After any other error the disk fails, and the log is not damaged.
+func kindOfFault(err error) ais.Kind {
+	if disk.IsUnreadable(err) {
+		return ais.Corrupt
+	}
+	return ais.Unavailable
+}
+
 // faulty runs batches on a disk whose hook fails operations, until a write fails. It gives how many
 // were written; -1 if the log did not open.
 func faulty(t *testing.T, where string, m *disk.Mem, batches []Batch) (written int) {
 	t.Helper()
 	l, _, err := Open(options(m))
 	if err != nil {
-		if !ais.IsKind(err, ais.Unavailable) {
-			t.Errorf("%s: open: got kind %s, %v, want Unavailable: the disk fails, the log is not damaged", where, ais.KindOf(err), err)
+		if want := kindOfFault(err); !ais.IsKind(err, want) {
+			t.Errorf("%s: open: got kind %s, %v, want %s", where, ais.KindOf(err), err, want)
 		}
 		return -1
 	}
@@ -93,7 +101,7 @@ func TestDiskFailsAtEveryOperation(t *testing.T) {
 	}
 }
 
-// A log that was there opens or says that the disk fails, whichever operation of the opening does.
+// A log that was there opens, or reports a bad sector or a failing disk, whichever operation of the opening does.
 func TestDiskFailsWhileOpening(t *testing.T) {
 	start, want := wrote(t, 3, true)
 	failures := 0

@@ -69,9 +69,17 @@ type Log struct {
 }
 
 // Open reads the log in o.Dir, or makes one. It starts nothing. Errors are of kind Corrupt where the
-// log is damaged or is behind what it promised, Invalid where a newer ais wrote it, Unavailable where
-// the disk fails or another process has the log.
+// log is damaged, has a bad sector or is behind what it promised, Invalid where a newer ais wrote it,
+// Unavailable where the disk fails otherwise or another process has the log.
 func Open(o Options) (*Log, *Boot, error) {
+	l, boot, err := open(o)
+	if disk.IsUnreadable(err) {
+		return nil, nil, ais.Errorf(ais.Corrupt, "%w", err)
+	}
+	return l, boot, err
+}
+
+func open(o Options) (*Log, *Boot, error) {
 	if o.Random == nil {
 		o.Random = rand.Reader
 	}

@@ -52,11 +52,12 @@ type Dir struct {
 	Disks    *mountpath.Set // nil on a node that is no target
 	Restored bool           // an earlier start found that the node was restored
 
-	lock     io.Closer
-	secret   string
-	life     atomic.Uint32  // the epoch that began while the process ran; 0: none
-	accounts space.Accounts // of the directory and of the mountpaths
-	account  *space.Account
+	lock         io.Closer
+	secret       string
+	recordDamage error          // why the stored record counts as lost; nil if it is intact or absent
+	life         atomic.Uint32  // the epoch that began while the process ran; 0: none
+	accounts     space.Accounts // of the directory and of the mountpaths
+	account      *space.Account
 }
 
 // Lock makes a node's directory and takes it for this process.
@@ -131,20 +132,30 @@ func (d *Dir) Tend(ctx context.Context) error {
 // Load reads the record and opens the control log. A damaged log is set aside if others can give this node the state
 // again: it costs the node its vote, and nobody any data. A node alone has nobody to ask, and stops.
 func (d *Dir) Load() (err error) {
-	if d.Record, err = ReadRecord(d.Machine.FS, d.Path); err != nil {
+	if err := d.loadRecord(); err != nil {
 		return err
 	}
 	d.Stored = d.Record
 	d.RaftLog, d.Boot, err = raftlog.Open(d.logOptions())
-	if ais.IsKind(err, ais.Corrupt) && (len(d.Join) > 0 || len(d.Bootstrap) > 1 || len(d.Record.Peers) > 0) {
-		aside, asideErr := raftlog.SetAside(d.FS, logDir(d.Path))
-		if asideErr != nil {
-			return asideErr
-		}
-		d.Log.Error("the control log is damaged: setting it aside and rejoining as a non-voter", "aside", aside, "err", err)
-		d.RaftLog, d.Boot, err = raftlog.Open(d.logOptions())
+	if !ais.IsKind(err, ais.Corrupt) {
+		return err
 	}
+	if !d.knowsOthers() {
+		return ais.Errorf(ais.Corrupt, "%w; pass --join to get the control state from another node, or restore it with "+
+			"'ais cluster force-new --dir %s --snapshot FILE'; each mountpath has a copy in .ais/control", err, d.Path)
+	}
+	aside, asideErr := raftlog.SetAside(d.FS, logDir(d.Path))
+	if asideErr != nil {
+		return asideErr
+	}
+	d.Log.Error("the control log is damaged: setting it aside and rejoining as a non-voter", "aside", aside, "err", err)
+	d.RaftLog, d.Boot, err = raftlog.Open(d.logOptions())
 	return err
+}
+
+// knowsOthers reports whether the configuration or the record names a node other than this one.
+func (d *Dir) knowsOthers() bool {
+	return len(d.Join) > 0 || len(d.Bootstrap) > 1 || len(d.Record.Peers) > 0
 }
 
 func logDir(dir string) string { return filepath.Join(dir, "control") }
@@ -164,7 +175,7 @@ func (d *Dir) Joining() bool { return d.EmptyLog() && !d.Record.Forming }
 func (d *Dir) EmptyLog() bool { return d.Boot.Snapshot.Index == 0 && len(d.Boot.Entries) == 0 }
 
 // Identify finds out who this node is: by its record, by its control log, by its mountpaths, in this
-// order; or it becomes somebody new.
+// order; or it becomes somebody new. See identifyAfterDamage for a record that is damaged.
 func (d *Dir) Identify(ctx context.Context) error {
 	if err := d.IdentifyByState(ctx); err != nil {
 		return err
@@ -193,6 +204,13 @@ func (d *Dir) Identify(ctx context.Context) error {
 
 // IdentifyByState fills the record from the log and the mountpaths where there was none.
 func (d *Dir) IdentifyByState(ctx context.Context) error {
+	if err := d.identifyByLogAndDisks(ctx); err != nil || d.recordDamage == nil {
+		return err
+	}
+	return d.identifyAfterDamage()
+}
+
+func (d *Dir) identifyByLogAndDisks(ctx context.Context) error {
 	if d.Record.Node != 0 && d.Record.Cluster != 0 {
 		return nil
 	}

@@ -10,6 +10,9 @@
 //	root-key.reset          a request to replace the root keys (package rootreset)
 //	incomplete              JSON: the node at each address of the bootstrap list, until all have joined
 //
+// A file that has a bad sector or does not decode is damaged. The start treats it as lost if the other nodes, the mountpaths or
+// the configuration can supply it, and otherwise fails with the remedy. No other error changes a file.
+//
 // Each file is replaced whole. A start calls Lock, Guard, Load, Identify, OpenSecret and BeginEpoch, in this order and from
 // one goroutine. If it is killed after any of them, the next start succeeds.
 package nodedir

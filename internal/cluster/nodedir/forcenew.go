@@ -48,7 +48,7 @@ func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, chec
 		return err
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
-	if d.Record, err = ReadRecord(c.Machine.FS, d.Path); err != nil {
+	if err := d.loadRecord(); err != nil {
 		return err
 	}
 	view, term, err := d.lastState(ctx, saved)
@@ -127,6 +127,8 @@ func (d *Dir) restoreSecrets(secretLost bool) error {
 	s, err := raftlog.ReadSnapshot(d.Machine.FS, name)
 	if ais.IsKind(err, ais.NotFound) {
 		return nil
+	} else if damaged(err) {
+		return ais.Errorf(ais.Corrupt, "%w; run 'ais cluster force-new' with the same snapshot again", err)
 	} else if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 )
 
 // BecomeOwner makes a process of root go on as the user who runs the node, so that the node can open the files that an
@@ -86,6 +87,9 @@ const containerAdvice = "; in a container, do that to the host's folder, or name
 
 // lockError explains why the lock file of a directory could not be taken.
 func lockError(dir, lock string, err error) error {
+	if disk.FaultOf(err) == disk.MajorFault {
+		return err
+	}
 	if !errors.Is(err, fs.ErrPermission) {
 		return ais.Errorf(ais.KindOf(err), "another node is running on %s: %w", dir, err)
 	}

@@ -47,11 +47,14 @@ func ReadRecord(fsys disk.FS, dir string) (Record, error) {
 	if err != nil {
 		return Record{}, ais.Errorf(ais.Unavailable, "%s: %w", name, err)
 	}
+	if !json.Valid(b) {
+		return Record{}, ais.Errorf(ais.Corrupt, "%s is not readable: %.200q", name, b)
+	}
 	var r Record
 	decoder := json.NewDecoder(bytes.NewReader(b))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&r); err != nil || r.Format != recordFormat || r.Node == 0 {
-		return Record{}, ais.Errorf(ais.Corrupt, "%s is not readable: %.200q", name, b)
+		return Record{}, ais.Errorf(ais.Invalid, "%s has an unknown format; run the release that wrote it, or empty the file to have it rebuilt: %.200q", name, b)
 	}
 	return r, nil
 }

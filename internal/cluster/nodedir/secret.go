@@ -23,7 +23,10 @@ const (
 // cluster generates one. With the secret known, it completes a restore from a sealed copy.
 func (d *Dir) OpenSecret() error {
 	stored, err := d.readSecretFile(secretBase)
-	if err != nil {
+	if damaged(err) && strings.TrimSpace(d.Secret) == "" {
+		return ais.Errorf(ais.Corrupt, "%w; set AIS_CLUSTER_SECRET or AIS_CLUSTER_SECRET_FILE, or replace the file with DIR/%s of another node", err, secretBase)
+	}
+	if err := d.setAsideIfDamaged(secretBase, err); err != nil {
 		return err
 	}
 	secret, generated := d.Secret, false
@@ -80,7 +83,7 @@ func (d *Dir) keepFormer(secret string) error {
 		return nil
 	}
 	before, err := d.readSecretFile(formerSecretBase)
-	if err != nil {
+	if err := d.setAsideIfDamaged(formerSecretBase, err); err != nil {
 		return err
 	}
 	if strings.Contains(secret, "\n") {

@@ -31,10 +31,13 @@ func readRecord(fsys disk.FS, dir string) (*record, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return r, nil
 	}
-	if err != nil {
+	if err != nil && !disk.IsUnreadable(err) {
 		return nil, ais.Errorf(ais.Unavailable, "%w", err)
 	}
-	if err := json.Unmarshal(stored, r); err != nil {
+	if err == nil {
+		err = json.Unmarshal(stored, r)
+	}
+	if err != nil {
 		return nil, ais.Errorf(ais.Corrupt, "%s is damaged: remove it, and check the root keys with 'ais key ls' after the next start: %w", r.name, err)
 	}
 	r.stored = stored

@@ -48,19 +48,23 @@ func (e Error) Save(files disk.FS, dir string) error {
 	return nil
 }
 
-// Saved returns the incarnation that Error.Save has kept, and whether there is a finding.
+// Saved returns the incarnation that Error.Save has kept, and whether there is a finding. A damaged file is a finding
+// without an incarnation: the other nodes report theirs again if this start reuses one.
 func Saved(files disk.FS, dir string) (used ais.Epoch, found bool, err error) {
 	name := filepath.Join(dir, findingBase)
 	content, err := files.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, false, nil
 	}
+	if disk.IsUnreadable(err) {
+		return 0, true, nil
+	}
 	if err != nil {
-		return 0, false, ais.Errorf(ais.Corrupt, "%s: %w", name, err)
+		return 0, false, ais.Errorf(ais.Unavailable, "%s: %w", name, err)
 	}
 	number, err := strconv.ParseUint(string(content), 10, 32)
 	if err != nil {
-		return 0, false, ais.Errorf(ais.Corrupt, "%s: %w", name, err)
+		return 0, true, nil
 	}
 	return ais.Epoch(number), true, nil
 }

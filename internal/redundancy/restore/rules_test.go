@@ -160,6 +160,12 @@ func TestFindingIsKeptUntilForgotten(t *testing.T) {
 	if used, found, err := Saved(files, "/"); used != 5 || !found || err != nil {
 		t.Errorf("got %d, %v, %v, want 5", used, found, err)
 	}
+	if err := files.WriteFileSync("/"+findingBase, []byte{0}); err != nil {
+		t.Fatal(err)
+	}
+	if _, found, err := Saved(files, "/"); !found || err != nil {
+		t.Errorf("a damaged file: got %v, %v, want a finding", found, err)
+	}
 	if err := Forget(files, "/"); err != nil {
 		t.Fatal(err)
 	}
