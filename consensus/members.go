@@ -15,6 +15,7 @@ import (
 type seat struct {
 	id      ais.SeatID
 	node    ais.NodeID
+	zone    string
 	present bool // a member of Raft
 	votes   bool // now
 	fits    bool // may vote: a proxy that is to stay
@@ -22,6 +23,8 @@ type seat struct {
 	healthy bool // alive in the map, and heard of lately
 	near    bool // has nearly the whole log
 	wanted  bool // asked for as the next primary
+	answers bool // heard within the last few heartbeats
+	proven  bool // alive in the map, and past its probation
 }
 
 // voterPatience is how long a voter may be silent before another takes its place, if there is another.
@@ -60,7 +63,6 @@ func plan(seats []seat, gone []ais.SeatID, self ais.SeatID) *raftpb.ConfChangeV2
 	ranked = slices.DeleteFunc(ranked, func(s seat) bool {
 		return !s.fits && !s.departs || !s.present || !s.votes && !(s.healthy && s.near)
 	})
-	slices.SortStableFunc(ranked, func(a, b seat) int { return a.rank(self) - b.rank(self) })
 	want := votersFor(fit)
 	if slices.ContainsFunc(seats, func(s seat) bool { return s.departs }) {
 		want++
@@ -71,10 +73,7 @@ func plan(seats []seat, gone []ais.SeatID, self ais.SeatID) *raftpb.ConfChangeV2
 			want = voting
 		}
 	}
-	voters := map[ais.SeatID]bool{}
-	for _, s := range ranked[:min(want, len(ranked))] {
-		voters[s.id] = true
-	}
+	voters := chooseVoters(ranked, want, self)
 	var changes []*raftpb.ConfChangeSingle
 	add := func(kind raftpb.ConfChangeType, id ais.SeatID) {
 		number := uint64(id)
@@ -151,8 +150,11 @@ func (m *Machine) planMembers() {
 		}
 	}
 	change := plan(seats, gone, m.seat)
+	if change == nil && o.handover == 0 {
+		change = spreadVote(seats, m.seat)
+	}
 	if change == nil {
-		if votersComplete(seats, m.seat) {
+		if votersComplete(seats, m.seat) && votersSpread(seats, m.seat) {
 			o.steady = membership{m.Map(), m.conf}
 		}
 		m.finishHandover()
@@ -212,11 +214,13 @@ func (m *Machine) seatFacts() (seats []seat, gone []ais.SeatID) {
 		}
 		p, present := progress[n.Seat]
 		heard := m.heardLately(n.Seat)
-		seats = append(seats, seat{id: n.Seat, node: n.ID, present: present,
+		seats = append(seats, seat{id: n.Seat, node: n.ID, zone: n.Zone, present: present,
 			votes:   slices.Contains(m.conf.GetVoters(), uint64(n.Seat)),
 			fits:    n.Roles.Has(ais.RoleProxy) && n.State != cmap.Out && n.State != cmap.Decommission,
 			healthy: present && heard && (n.State == cmap.Alive || n.State == cmap.Maintenance),
 			near:    p.State == tracker.StateReplicate && p.Match > 0 && p.Match+nearEntries >= last,
+			answers: n.Seat == m.seat || m.now-m.office.heard[n.Seat] < answerWithin,
+			proven:  n.State == cmap.Alive && m.office.proven(m.now, n.Seat),
 			wanted:  n.ID == m.office.handover})
 		delete(progress, n.Seat)
 	}

@@ -50,6 +50,7 @@ type office struct {
 	seen      map[ais.NodeID]ais.Instant // when a node's renewal came last
 	stands    map[ais.NodeID]standing    // how a target stands with its slots
 	heard     map[ais.SeatID]ais.Instant // when Raft had a message from the seat
+	contact   map[ais.SeatID]ais.Instant // since when those have come without a gap
 	snapshots map[ais.SeatID]ais.Instant // on their way since
 
 	pendingBytes int         // of the commands proposed in this term and not yet applied
@@ -125,6 +126,7 @@ func (m *Machine) enterOffice() {
 	o := &office{term: m.term, starts: map[ais.NodeID]cmap.Start{}, why: map[ais.NodeID]string{}, seen: map[ais.NodeID]ais.Instant{}, stands: map[ais.NodeID]standing{},
 		heard: map[ais.SeatID]ais.Instant{}, snapshots: map[ais.SeatID]ais.Instant{}, beaten: map[ais.SeatID]bool{}}
 	o.elected = m.now
+	o.contact = map[ais.SeatID]ais.Instant{}
 	for seat := range m.seats {
 		o.heard[seat] = m.now // nobody is silent yet
 	}

@@ -81,7 +81,7 @@ func (m *Machine) receiveRaft(from ais.NodeID, msg *raftpb.Message) {
 		return
 	}
 	if m.office != nil {
-		m.office.heard[sender] = m.now
+		m.office.noteHeard(m.now, sender)
 	}
 	if t := ais.Term(msg.GetTerm()); t != 0 && t < m.term {
 		m.refuse("older term")

@@ -3,9 +3,11 @@ package sim
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 )
 
@@ -60,6 +62,25 @@ func (w *world) missing() string {
 			return fmt.Sprintf("%s is %s", n.name, d.State)
 		} else if d.State == cmap.Alive && n.lease <= n.now() {
 			return n.name + " has no lease"
+		}
+	}
+	return w.crowdedZone(p)
+}
+
+// crowdedZone names a proxy that should have got a vote from a zone with two more than its own; "" if there is none.
+func (w *world) crowdedZone(primary *node) string {
+	voters := primary.machine.Status().Voters
+	votes := map[string]int{}
+	most := 0
+	for _, id := range voters {
+		zone := w.node(id).zone
+		votes[zone]++
+		most = max(most, votes[zone])
+	}
+	for _, d := range primary.view.Map().Nodes() {
+		eligible := d.Roles.Has(ais.RoleProxy) && d.State == cmap.Alive && w.node(d.ID).wanted
+		if eligible && !slices.Contains(voters, d.ID) && votes[d.Zone]+2 <= most {
+			return fmt.Sprintf("%s has no vote, although the zones have %v", w.node(d.ID).name, votes)
 		}
 	}
 	return ""
