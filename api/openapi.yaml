@@ -2853,7 +2853,7 @@ components:
       properties:
         nodes: {type: integer}
         disks: {type: integer}
-        promised_nodes: {type: integer}
+        promised_nodes: {type: integer, description: The node failures that the policy survives on the cluster's targets. Those that are down or out count.}
         promised_disks: {type: integer}
         zones: {type: integer, description: The same for whole zones. Absent unless the targets are in several zones.}
         promised_zones: {type: integer, description: The zone failures that the policy survives with the cluster's zones.}

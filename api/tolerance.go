@@ -126,10 +126,8 @@ func (c *Cluster) addTolerances(view *control.View, all map[ais.BucketID]toleran
 	}
 }
 
-// auditTolerances adds a finding for each degraded bucket. It is only a remark if the cluster is too small for the
-// policy and the bucket still survives the loss of a node. Shards that could be placed better always fail the audit.
+// auditTolerances adds a finding for each degraded bucket, and for shards that could be placed better.
 func auditTolerances(view *control.View, all map[ais.BucketID]tolerance.Bucket, v *audit.Verdict) {
-	targets := len(view.Map().Members())
 	for _, b := range view.Buckets() {
 		t := all[b.ID]
 		if t.Improvable != nil {
@@ -138,14 +136,9 @@ func auditTolerances(view *control.View, all map[ais.BucketID]tolerance.Bucket, 
 					"by themselves; if it lasts, run 'ais start rebuild', and free space on the disks that 'ais show job rebuild' names", b.Name, plural(n, "coded set"))
 			}
 		}
-		if !t.Degraded() {
-			continue
+		if t.Degraded() {
+			v.Add(audit.Wrong, audit.RuleTolerance, "%s", shortfall(view, b, &t))
 		}
-		severity := audit.Wrong
-		if !t.Unreadable() && t.Now.Nodes > 0 && t.Now.Zones >= t.Promised.Zones && tolerance.Achievable(view.Policy(b), targets) < t.Promised.Nodes {
-			severity = audit.Remark
-		}
-		v.Add(severity, audit.RuleTolerance, "%s", shortfall(view, b, &t))
 	}
 }
 

@@ -23,7 +23,7 @@ type metrics struct {
 
 func toleranceDescs() (now, promised, unreadable *prometheus.Desc) {
 	return prometheus.NewDesc("ais_bucket_tolerance", "Zones, nodes or disks that can fail now without making any part of the bucket unreadable. Only voters report it.", []string{"bucket", "unit"}, nil),
-		prometheus.NewDesc("ais_bucket_tolerance_promised", "Zone, node or disk failures that the bucket's policy is meant to survive. Only voters report it.", []string{"bucket", "unit"}, nil),
+		prometheus.NewDesc("ais_bucket_tolerance_promised", "Zone, node or disk failures that the bucket's policy survives when all nodes and disks work. Only voters report it.", []string{"bucket", "unit"}, nil),
 		prometheus.NewDesc("ais_bucket_unreadable", "Slots, coded sets or objects of the bucket that cannot be read. Only voters report it.", []string{"bucket", "unit"}, nil)
 }
 

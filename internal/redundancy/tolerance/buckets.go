@@ -17,7 +17,7 @@ type Bucket struct {
 	// Slots, Sets and Objects count what is unreadable.
 	Slots, Sets, Objects int
 	Coded                bool // some of the data is in coded sets
-	Zoned                bool // the members are in several zones; else the figures for zones are 0
+	Zoned                bool // the targets are in several zones; else the figures for zones are 0
 	// Improvable counts the sets whose shards could be placed better. It is slow, and may be nil.
 	Improvable func() int
 }
@@ -110,12 +110,9 @@ func (s Shards) lackingOne(sets []ais.SetID) Shards {
 // Assess returns a function that gives the tolerance of a bucket of which so many replicas hold every entry. Nodes in
 // maintenance may be switched off at any time, so they add no tolerance.
 func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
-	staying, disks := s.staying(), 0
-	for _, r := range s.Reports {
-		disks += len(r.filesystems())
-	}
-	shards, slots, unreadable, alone := Locate(staying.Reports), map[int]Result{}, map[int]int{}, len(s.Map.Targets()) == 1
-	zones := Zones(s.Map)
+	staying := s.staying()
+	shards, slots, unreadable := Locate(staying.Reports), map[int]Result{}, map[int]int{}
+	owned := s.hardware()
 	running := sync.OnceValue(func() Shards { return Locate(s.Reports) })
 	typical := s.ofTypicalSets(shards)
 	return func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
@@ -135,14 +132,14 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 			now = now.Min(typical(code))
 		}
 		b := Bucket{Now: Failures{max(now.Nodes, 0), max(now.Disks, 0), max(now.Zones, 0)},
-			Promised: Failures{Promise(policy), Promise(policy), AchievableZones(policy, zones)}, Zoned: len(zones) > 1,
+			Promised: owned.promise(policy), Zoned: len(owned.zones) > 1,
 			Improvable: func() int { return shards.Improvable(s.Map, staying.Reports, sets) },
 			Slots:      unreadable[copies], Sets: coded.Unreadable, Coded: len(sets)+len(codes) > 0}
+		if b.Coded {
+			b.Promised.Disks = min(b.Promised.Disks, owned.disksOfSets(policy))
+		}
 		if b.Sets > 0 { // a node in maintenance serves its shards for as long as it runs
 			b.Sets = running().unreadable(sets, s.Rest)
-		}
-		if alone { // a single machine promises what its disks can give
-			b.Promised = b.Promised.Min(Failures{Disks: max(disks-1, 0)})
 		}
 		for _, r := range s.Reports {
 			b.Objects = max(b.Objects, r.Lost[id])

@@ -48,17 +48,24 @@ func Achievable(p ais.Policy, targets int) int {
 	if p.Data == 0 || targets == 0 {
 		return nodes
 	}
-	perNode := make([]int, min(targets, p.Data+p.Parity))
+	return min(nodes, survivesDealt(p, targets))
+}
+
+// survivesDealt returns how many holders may fail if the shards of a set are dealt to them in turn.
+func survivesDealt(p ais.Policy, holders int) int {
+	held := make([]int, min(holders, p.Data+p.Parity))
 	for shard := range p.Data + p.Parity {
-		perNode[shard%len(perNode)]++
+		held[shard%len(held)]++
 	}
-	return min(nodes, spread.Survives(perNode, p.Parity))
+	return spread.Survives(held, p.Parity)
 }
 
 // Zones returns the number of members in each zone of a map.
-func Zones(m *cmap.Map) (sizes []int) {
+func Zones(m *cmap.Map) []int { return zoneSizes(m.Members()) }
+
+func zoneSizes(nodes []*cmap.Node) (sizes []int) {
 	positions := map[string]int{}
-	for _, n := range m.Members() {
+	for _, n := range nodes {
 		if _, seen := positions[n.Zone]; !seen {
 			positions[n.Zone], sizes = len(sizes), append(sizes, 0)
 		}
