@@ -165,6 +165,7 @@ func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
 	if !healthy {
 		out.State = StateDegraded
 	}
+	out.addQuorum(m, s)
 	out.addClocks(s.nodes)
 	out.addUpgrade(view)
 	out.addFailingRequests(s.nodes)

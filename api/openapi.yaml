@@ -2860,6 +2860,15 @@ components:
         unreadable_slots: {type: integer}
         unreadable_sets: {type: integer}
         unreadable_objects: {type: integer}
+    Quorum:
+      description: How many more nodes, or alternatively zones, can fail and leave a majority of the voters.
+      type: object
+      additionalProperties: false
+      required: [voters, nodes]
+      properties:
+        voters: {type: integer, description: The number of voters. Those that are away count too.}
+        nodes: {type: integer}
+        zones: {type: integer, description: Absent unless the targets or the voters are in several zones.}
     BucketTolerance:
       type: object
       additionalProperties: false
@@ -2998,6 +3007,7 @@ components:
               enum: [idle, elected, barrier, fencing, serving, stopping, unknown]
               description: The cluster accepts changes in the state `serving`. The state is `unknown` if no primary responds.
         map: {$ref: "#/components/schemas/MapSummary"}
+        quorum: {$ref: "#/components/schemas/Quorum"}
         rebalance:
           type: object
           description: The running or most recent rebalance; absent if the job table has none.

@@ -141,6 +141,8 @@ type Cluster struct {
 	Nodes     []Node            `json:"nodes"`
 	Notes     []string          `json:"notes"` // what the operator should know
 	Buckets   []BucketTolerance `json:"buckets,omitempty"`
+	// Quorum is absent in the replies of release 0.5.0 and earlier.
+	Quorum *Quorum `json:"quorum,omitempty"`
 	// Repair is absent while a target runs a release that cannot report it.
 	Repair *Repair `json:"repair,omitempty"`
 	// Pools is absent in a cluster without capacity disks.

@@ -34,6 +34,14 @@ func addZoneTolerance(t *table, all []*api.Tolerance) {
 	}
 }
 
+func describeQuorum(q *api.Quorum) string {
+	text := "tolerates the loss of " + count(int64(q.Nodes), "node")
+	if q.Zones != nil {
+		text += " or " + count(int64(*q.Zones), "zone")
+	}
+	return text
+}
+
 func printTolerances(s Surroundings, rows []api.BucketTolerance) error {
 	if len(rows) == 0 {
 		return nil

@@ -17,3 +17,14 @@ func TestZoneToleranceIsShownOnlyWithZones(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestQuorumNamesZonesOnlyIfThereAreSeveral(t *testing.T) {
+	for want, q := range map[string]*api.Quorum{
+		"tolerates the loss of 1 node":            {Voters: 3, Nodes: 1},
+		"tolerates the loss of 2 nodes or 1 zone": {Voters: 5, Nodes: 2, Zones: new(1)},
+	} {
+		if got := describeQuorum(q); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -61,6 +61,13 @@ type Tolerance struct {
 	UnreadableObjects int `json:"unreadable_objects,omitempty"`
 }
 
+// Quorum is how many nodes, or else how many zones, may fail now and leave a majority of the voters.
+type Quorum struct {
+	Voters int  `json:"voters"` // working or not
+	Nodes  int  `json:"nodes"`
+	Zones  *int `json:"zones,omitempty"` // absent unless the targets or the voters are in several zones
+}
+
 // BucketTolerance is a row of the cluster's status or of an audit.
 type BucketTolerance struct {
 	Bucket    string    `json:"bucket"`

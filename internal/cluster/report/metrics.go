@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/gossip"
 	"github.com/ais/ais/internal/cluster/membership"
 	"github.com/ais/ais/internal/program/observe"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/term"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/transport/join"
@@ -42,6 +43,13 @@ func (r *Reporter) Metrics(postman *consensus.Postman, member *membership.Member
 			}
 			for state := cmap.Alive; state <= cmap.Decommission; state++ {
 				emit(float64(states[state]), state.String())
+			}
+		}),
+		observe.Series("ais_quorum_tolerance", "Nodes or zones that can fail now and leave a majority of the voters, by this node's cluster map.", []string{"unit"}, func(emit func(float64, ...string)) {
+			q := tolerance.OfQuorum(r.State.Map(), r.Voters(), nil)
+			emit(float64(q.Nodes), "nodes")
+			if q.Zoned {
+				emit(float64(q.Zones), "zones")
 			}
 		}),
 		observe.Series("ais_messages_refused_total", "Control messages from other nodes that this node rejected, by reason.", []string{"reason"}, func(emit func(float64, ...string)) {

@@ -154,6 +154,13 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
   ],
   [["is the only voter"], "warn", "The cluster stops if one particular node fails", "Run at least three proxies."],
   [
+    ["losing that majority"],
+    "warn",
+    "The cluster stops if one particular zone fails",
+    "Bring back or add proxies in other zones. It takes three zones.",
+    "nodes",
+  ],
+  [
     ["different versions of ais", "an upgrade is in progress"],
     "info",
     "An upgrade is unfinished, so new features are off",
