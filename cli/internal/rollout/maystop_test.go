@@ -62,15 +62,23 @@ func TestMayStop(t *testing.T) {
 	}
 }
 
-func TestClusterThatIsTooSmallForItsPolicyRolls(t *testing.T) {
-	for nodes, want := range []bool{false, true} {
-		status := &client.Cluster{State: "degraded", Primary: "one", Buckets: []client.BucketTolerance{{Tolerance: client.Tolerance{Nodes: nodes, PromisedNodes: 2}}}}
-		if err := healthy(status); (err == nil) != want {
-			t.Errorf("with a tolerance of %d nodes: %v", nodes, err)
-		}
-		status.Nodes = []client.Node{{State: "down", Vote: true}}
-		if healthy(status) == nil {
-			t.Error("a cluster with a voter down counts as healthy")
+func TestOlderReleaseThatIsTooSmallForItsPolicyRolls(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*client.Cluster)
+		want   bool
+	}{
+		"ec=4+2 on three nodes": {func(*client.Cluster) {}, true},
+		"no node to spare":      {func(s *client.Cluster) { s.Buckets[0].Tolerance.Nodes = 0 }, false},
+		"a voter is down":       {func(s *client.Cluster) { s.Nodes = []client.Node{{State: "down", Vote: true}} }, false},
+		"a later release":       {func(s *client.Cluster) { s.Quorum = &client.Quorum{Voters: 3, Nodes: 1} }, false},
+	} {
+		status := &client.Cluster{State: "degraded", Primary: "one", Buckets: []client.BucketTolerance{
+			{Policy: "ec=4+2", Tolerance: client.Tolerance{Nodes: 1, PromisedNodes: 2}},
+			{Policy: "copies=1"},
+		}}
+		c.change(status)
+		if err := healthy(status); (err == nil) != c.want {
+			t.Errorf("%s: got %v, want a stop: %t", name, err, c.want)
 		}
 	}
 }
