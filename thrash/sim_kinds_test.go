@@ -62,6 +62,8 @@ func stepKinds() []stepKind {
 		{"clock", classNode, 1, true, (*fault).misadjustClock},
 		{"renew-node", classNode, 0, false, (*fault).renewNode},
 		{"lasting", classNode, 1, false, (*fault).serveThrough},
+		{"lose-zone", classNode, 0, false, (*fault).serveThroughZoneLoss},
+		{"distance", classNode, 0, false, (*fault).separateZones},
 		{"bad-link", classNode, 0, false, (*fault).serveThroughBadLink},
 		{"weak-link", classNode, 0, false, (*fault).serveThroughWeakLink},
 		{"needed-link", classNode, 0, false, (*fault).keepLastCopies},

@@ -29,6 +29,7 @@ type shape struct {
 	cold     bool   // it begins with cold coded data and tombstones
 	aged     bool   // and their purge is agreed
 	undo     bool   // it has a bucket with undo and snapshots
+	zoned    bool   // its nodes are in three zones
 }
 
 // action is one step. Most start a fault, which lasts until the step "end" with the same label.
@@ -69,6 +70,9 @@ func (s schedule) String() string {
 	if c.undo {
 		text += undoSuffix
 	}
+	if c.zoned {
+		text += zonedSuffix
+	}
 	text += "\n"
 	for _, a := range s.steps {
 		text += a.String() + "\n"
@@ -101,6 +105,7 @@ func parseSchedule(text string) (s schedule, err error) {
 }
 
 func parseShape(line string) (c shape, err error) {
+	line, c.zoned = strings.CutSuffix(line, zonedSuffix)
 	line, c.undo = strings.CutSuffix(line, undoSuffix)
 	line, c.aged = strings.CutSuffix(line, agedSuffix)
 	line, c.cold = strings.CutSuffix(line, coldSuffix)

@@ -82,6 +82,7 @@ func (s *server) config() node.Config {
 	c := node.Default()
 	c.Dir = stateDir
 	c.Memory = memoryBytes
+	c.Zone = s.zone()
 	c.Listen = s.public()
 	c.Secret = f.joining
 	c.MetricsToken = f.joining

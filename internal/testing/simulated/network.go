@@ -47,24 +47,53 @@ type Network struct {
 	mu        sync.Mutex
 	powered   map[netip.Addr]bool
 	links     map[route]Link
+	distances map[route]time.Duration // included in the delay of each link
+	carried   map[route]int64         // bytes of TCP
 	listeners map[netip.AddrPort]*listener
 	mailboxes map[netip.AddrPort]*mailbox
 	conns     map[*conn]bool
 	lastPort  uint16
+	tap       func(from, to netip.AddrPort, written []byte)
 }
 
 // NewNetwork returns a network without hosts.
 func NewNetwork() *Network {
-	return &Network{powered: map[netip.Addr]bool{}, links: map[route]Link{}, listeners: map[netip.AddrPort]*listener{},
-		mailboxes: map[netip.AddrPort]*mailbox{}, conns: map[*conn]bool{}}
+	return &Network{powered: map[netip.Addr]bool{}, links: map[route]Link{}, carried: map[route]int64{}, listeners: map[netip.AddrPort]*listener{},
+		mailboxes: map[netip.AddrPort]*mailbox{}, conns: map[*conn]bool{}, distances: map[route]time.Duration{}}
+}
+
+// Tap shows every write to a TCP connection to a function, which must not use the network.
+func (n *Network) Tap(show func(from, to netip.AddrPort, written []byte)) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.tap = show
 }
 
 // SetLink changes one direction between two hosts.
 func (n *Network) SetLink(from, to netip.Addr, l Link) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	l.Delay += n.distances[route{from, to}]
 	n.links[route{from, to}] = l
 	n.changed()
+}
+
+// SetDistance gives one direction between two hosts a delay that adds to that of any Link.
+func (n *Network) SetDistance(from, to netip.Addr, delay time.Duration) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	way := route{from, to}
+	l := n.links[way]
+	l.Delay += delay - n.distances[way]
+	n.links[way] = l
+	n.distances[way] = delay
+}
+
+// Carried returns how many bytes one host has sent to another by TCP.
+func (n *Network) Carried(from, to netip.Addr) int64 {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.carried[route{from, to}]
 }
 
 func (n *Network) powerOff(ip netip.Addr) {
