@@ -83,7 +83,7 @@ func playApart(ctx context.Context, s schedule, o order, env ...string) result {
 func (c child) run(ctx context.Context) (r result) {
 	var stdout, stderr bytes.Buffer
 	process := exec.CommandContext(ctx, os.Args[0], "-test.run=^"+c.test+"$")
-	process.Env = append(os.Environ(), c.input, "GOMAXPROCS=1", "GOGC=300", "GOMEMLIMIT=off", "TZ=UTC", "GODEBUG="+c.runtimeSettings())
+	process.Env = append(c.environment(), c.input)
 	process.Env = append(process.Env, c.env...)
 	process.Stdout = &stdout
 	process.Stderr = &stderr
@@ -100,6 +100,22 @@ func (c child) run(ctx context.Context) (r result) {
 		r.cpu = state.UserTime() + state.SystemTime()
 	}
 	return r
+}
+
+func (c child) environment() []string {
+	return append(os.Environ(), "GOMAXPROCS=1", "GOGC=300", "GOMEMLIMIT=off", "TZ=UTC", "GODEBUG="+c.runtimeSettings())
+}
+
+// DirectedEnvironment is for a test that has no schedule, and runs in a child of its own. It gives the child an order of this
+// run. wanted is false if the options select certain scenarios.
+func DirectedEnvironment(t *testing.T) (env []string, wanted bool) {
+	o := readOptions(t)
+	if o.narrow() || o.faults > 0 {
+		return nil, false
+	}
+	c := child{seed: 1, order: o.ordersFor(t.Name(), 1)[0]}
+	t.Logf("order %d", c.order)
+	return c.environment(), true
 }
 
 // runtimeSettings returns the child's GODEBUG. The usual runtime ignores those of internal/testing/overlay.

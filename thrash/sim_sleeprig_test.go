@@ -18,6 +18,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"testing/cryptotest"
 	"testing/synctest"
 	"time"
 
@@ -27,6 +28,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/testing/simulated"
 	"github.com/ais/ais/node"
+	"github.com/ais/ais/thrash"
 )
 
 const (
@@ -105,9 +107,13 @@ type home struct {
 // atHome runs a test in a process of its own, in virtual time. The bucket "photos" has the policy.
 func atHome(t *testing.T, nodes, disksEach int, policy string, test func(*testing.T, *home)) {
 	if os.Getenv(homeVariable) == "" {
+		env, wanted := thrash.DirectedEnvironment(t)
+		if !wanted {
+			return
+		}
 		t.Parallel()
 		child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.timeout=20m", "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$")
-		child.Env = append(os.Environ(), homeVariable+"=1", "GOMAXPROCS=1", "GOGC=300")
+		child.Env = append(env, homeVariable+"=1")
 		if out, err := child.CombinedOutput(); err != nil {
 			t.Errorf("%v:\n%s", err, out)
 		}
@@ -115,6 +121,7 @@ func atHome(t *testing.T, nodes, disksEach int, policy string, test func(*testin
 	}
 	check(t, simulated.WaitForMutexesDurably())
 	new(fasthttp.ResponseHeader).Header() // starts a goroutine that ticks for ever, which must be outside the bubble
+	cryptotest.SetGlobalRandom(t, 1)
 	synctest.Test(t, func(t *testing.T) {
 		defer func() {
 			if t.Failed() {
