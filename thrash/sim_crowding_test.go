@@ -53,7 +53,8 @@ func (f *fault) crowdWithoutResilver() bool {
 	f.stayAlive(6 * time.Second)
 	began := time.Now()
 	f.await("the node goes down", serviceMax, func() error {
-		refused := f.tryWrites() // some succeed whenever the node frees a little space
+		// The hot keys alone may all be on other disks. Some writes succeed whenever the node frees a little space.
+		refused := f.tryWritesOf(hotKeys + simulatedKeys)
 		if f.admin.allAlive() == nil {
 			return errors.Join(errors.New("it is alive"), refused)
 		}

@@ -183,8 +183,11 @@ func (w *world) listKeys() (entries []Entry, err error) {
 }
 
 // tryWrites writes the hot keys once.
-func (w *world) tryWrites() error {
-	failures := make([]error, hotKeys)
+func (w *world) tryWrites() error { return w.tryWritesOf(hotKeys) }
+
+// tryWritesOf writes so many keys once, beginning with the hot ones.
+func (w *world) tryWritesOf(count int) error {
+	failures := make([]error, count)
 	w.burst(w.probers, len(failures), func(ctx context.Context, prober *worker, i int) {
 		h := w.names.holdPlace(i)
 		defer h.release()
