@@ -30,8 +30,10 @@ func withoutHeads(y *format.System, payload []byte) []byte {
 }
 
 // readHeads returns the records that the location list at p names.
-func (s *Store) readHeads(p place) ([]taken, error) {
-	w := &window{f: s.file(p.Volume), to: p.Off + p.Size, size: int(p.Size), strict: true}
+func (s *Store) readHeads(p place) ([]taken, error) { return s.readHeadsIn(s.file(p.Volume), p) }
+
+func (s *Store) readHeadsIn(f *file, p place) ([]taken, error) {
+	w := &window{f: f, to: p.Off + p.Size, size: int(p.Size), strict: true}
 	list, payload, err := w.record(p.Off, true)
 	if err != nil {
 		return nil, err

@@ -15,6 +15,7 @@ type Memory struct {
 	indexBytes, uploadBytes int64
 	rows                    *rowCache
 	partLists               *partListCache
+	rebuilds                chan struct{} // has an item for each index rebuild that runs
 
 	mu    sync.Mutex
 	cache kv.Cache // nil before the first store opens, and after Close
@@ -22,7 +23,7 @@ type Memory struct {
 
 // NewMemory returns the memory for any number of stores. indexBytes is for index blocks, rows and memtables.
 func NewMemory(indexBytes, uploadBytes int64) *Memory {
-	return &Memory{indexBytes: indexBytes, uploadBytes: uploadBytes,
+	return &Memory{indexBytes: indexBytes, uploadBytes: uploadBytes, rebuilds: make(chan struct{}, max(1, indexBytes/rebuildIndexBytes)),
 		rows: newRowCache(indexBytes / 32 * 10), partLists: newPartListCache(indexBytes / 32)} // the row filters get 1/32
 }
 

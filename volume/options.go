@@ -123,6 +123,8 @@ type Options struct {
 	Index IndexDevice
 	// Rebuild: throw the index away and make it anew from the volumes.
 	Rebuild bool
+	// Progress, if set, follows one call of Open.
+	Progress *Progress
 	// Revived says that coded sets may have been freed without this store. Open then has the effect of Store.DoubtSets.
 	Revived bool
 	// Now gives Unix milliseconds, for display and for the age of volumes.

@@ -19,6 +19,11 @@ import (
 // rebuild makes the index from the volumes alone, beside the old one, and swaps by rename: a crash
 // anywhere leaves the old index, or none, and the next start begins again.
 func (s *Store) rebuild(ctx context.Context) error {
+	endTurn, err := s.awaitRebuildTurn(ctx)
+	if err != nil {
+		return err
+	}
+	defer endTurn()
 	if err := s.loadAllFiles(); err != nil {
 		return err
 	}
@@ -41,7 +46,7 @@ func (s *Store) rebuild(ctx context.Context) error {
 		}
 		f.forget()
 	}
-	if err := s.findSealed(); err != nil {
+	if err := s.findSealed(ctx); err != nil {
 		return err
 	}
 	db, fuse, err := s.openIndex(fresh)
@@ -160,11 +165,15 @@ func (s *Store) noteMissing() error {
 
 // findSealed looks for the footer of every volume: a sealed one was whole and synced when it was
 // written, so that heads are enough to index it.
-func (s *Store) findSealed() error {
+func (s *Store) findSealed(ctx context.Context) error {
 	for _, f := range s.fileList() {
 		if f.unreadable.Load() || f.size <= headerEnd {
 			continue
 		}
+		if err := interrupted(ctx); err != nil {
+			return err
+		}
+		s.opt.Progress.step()
 		sealed, err := f.hasFooter()
 		if err != nil {
 			return err

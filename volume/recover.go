@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -289,6 +288,7 @@ func (s *Store) forRange(lower, upper []byte, fn func(k, v []byte) error) error 
 		return s.indexError(err)
 	}
 	for valid := it.First(); valid && err == nil; valid = it.Next() {
+		s.opt.Progress.step()
 		err = fn(it.Key(), it.Value())
 	}
 	if err == nil {
@@ -368,7 +368,7 @@ func (s *Store) makeDurable(f *file) error {
 	return nil
 }
 
-// replayBatch is how many records are applied in one index batch.
+// replayBatch is how many records are applied in one index batch, those in location lists included.
 const replayBatch = 4096
 
 // replay applies what the volumes have and the index lacks: system records first, for they say what is
@@ -381,23 +381,23 @@ func (s *Store) replay(ctx context.Context) error {
 	b := s.newBatch(true)
 	defer b.close()
 	b.replay = true
-	var systems []found
+	r := newReplayer(s, b, tails)
 	for i := range tails {
-		more, err := s.surveyTail(&tails[i])
-		if err != nil {
+		if err := r.survey(ctx, &tails[i]); err != nil {
 			return err
 		}
-		systems = append(systems, more...)
 	}
-	postponeEmptied(tails, systems)
-	r := &replayer{s: s, b: b, tails: tails}
-	if err := r.systems(systems); err != nil {
+	r.postponeEmptied()
+	if err := r.applySystems(); err != nil {
 		return err
 	}
-	if err := r.run(ctx, func(t format.Type) bool { return t == format.TypeExtent }); err != nil {
+	if err := r.applyLists(ctx); err != nil {
 		return err
 	}
-	if err := r.run(ctx, func(t format.Type) bool { return t != format.TypeExtent && t != format.TypeSystem }); err != nil {
+	if err := r.run(ctx, passExtents, func(t format.Type) bool { return t == format.TypeExtent }); err != nil {
+		return err
+	}
+	if err := r.run(ctx, passEntries, func(t format.Type) bool { return t != format.TypeExtent && t != format.TypeSystem }); err != nil {
 		return err
 	}
 	for i := range tails {
@@ -407,13 +407,17 @@ func (s *Store) replay(ctx context.Context) error {
 	return s.indexError(b.commit())
 }
 
-// surveyTail walks a tail once and makes it durable. It judges the gaps, gives the system records, and notes every
+// survey walks a tail once and makes it durable. It judges the gaps, keeps the system records, and notes every
 // record as outstanding, so that each batch of the replay says exactly what it covers.
-func (s *Store) surveyTail(t *tail) (systems []found, err error) {
+func (r *replayer) survey(ctx context.Context, t *tail) error {
+	s := r.s
 	f := t.f
 	covered := f.row.Above
 	f.row.Above = nil
 	gaps, err := f.scan(t.from, t.to, t.payloads, func(x *found) error {
+		if err := r.advance(ctx, passSurvey, t, x); err != nil {
+			return err
+		}
 		done := false
 		for _, c := range covered {
 			done = done || c.From <= x.at.From && x.at.To <= c.To
@@ -424,31 +428,23 @@ func (s *Store) surveyTail(t *tail) (systems []found, err error) {
 		f.row.End = max(f.row.End, x.at.To)
 		t.to = max(t.to, x.at.To) // a power loss can leave the last extent without its padding
 		if !done && x.rec.Type == format.TypeSystem {
-			y, err := format.DecodeSystem(x.payload)
-			if err != nil {
-				return err
-			}
-			systems = append(systems, found{rec: x.rec, at: x.at, payload: slices.Clone(withoutHeads(&y, x.payload))})
-			systems[len(systems)-1].rec.Key, systems[len(systems)-1].rec.Meta = nil, nil
+			return r.keep(f, x)
 		}
 		return nil
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	f.setSize(max(f.size, t.to))
 	if err := s.makeDurable(f); err != nil {
-		return nil, err
-	}
-	for i := range systems {
-		systems[i].file = f
+		return err
 	}
 	t.gaps = gaps
 	if t.from == headerEnd || t.from == f.row.Untorn { // otherwise an earlier recovery has surveyed the tail
 		f.row.Untorn = untornTo(gaps, t.to)
 	}
 	s.judgeGaps(f, gaps)
-	return systems, nil
+	return nil
 }
 
 // judgeGaps reports what a scan found between records.

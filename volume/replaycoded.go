@@ -13,8 +13,8 @@ import (
 
 // listOrder is the order in which location lists are replayed. Of two copies of a list, the one with heads is longer, and
 // comes first.
-func listOrder(a, b *found) int {
-	return cmp.Or(cmp.Compare(a.rec.LSN, b.rec.LSN), cmp.Compare(b.rec.Stored, a.rec.Stored))
+func listOrder(a, b listRef) int {
+	return cmp.Or(cmp.Compare(a.lsn, b.lsn), cmp.Compare(b.stored, a.stored))
 }
 
 // replaces reports whether a record at p in the store's own volumes, with the given LSN, replaces an equal one at old.

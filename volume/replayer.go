@@ -15,12 +15,78 @@ type replayer struct {
 	s     *Store
 	b     *batch
 	tails []tail
-	n     int
+	n     int // records in the batch
+
+	systems []found   // without the location lists
+	lists   []listRef // a full disk has gigabytes of them, so each is read again when it is applied
+
+	totalBytes int64 // of the tails
+	passed     struct {
+		pass      int
+		tail      *tail
+		doneBytes int64 // of the tails before that one
+	}
+}
+
+// listRef is where a location list lies, and what decides on its order.
+type listRef struct {
+	file   *file
+	at     span
+	lsn    ais.LSN
+	stored uint64
+}
+
+func newReplayer(s *Store, b *batch, tails []tail) *replayer {
+	r := &replayer{s: s, b: b, tails: tails}
+	for i := range tails {
+		r.totalBytes += tails[i].to - tails[i].from
+	}
+	return r
+}
+
+// advance reports that a pass has reached a record, and fails if ctx has ended.
+func (r *replayer) advance(ctx context.Context, pass int, t *tail, x *found) error {
+	at := &r.passed
+	switch {
+	case at.pass != pass || at.tail == nil:
+		at.doneBytes = 0
+	case at.tail != t:
+		at.doneBytes += at.tail.to - at.tail.from
+	}
+	at.pass = pass
+	at.tail = t
+	r.s.opt.Progress.reach(pass, at.doneBytes+x.at.From-t.from, r.totalBytes)
+	return interrupted(ctx)
+}
+
+func interrupted(ctx context.Context) error {
+	if err := ctx.Err(); err != nil {
+		return ais.Errorf(ais.Canceled, "recovery: %w", err)
+	}
+	return nil
+}
+
+// keep remembers a system record of the survey.
+func (r *replayer) keep(f *file, x *found) error {
+	y, err := format.DecodeSystem(x.payload)
+	if err != nil {
+		return err
+	}
+	if y.Kind == format.SystemPlaces {
+		r.lists = append(r.lists, listRef{file: f, at: x.at, lsn: x.rec.LSN, stored: x.rec.Stored})
+		return nil
+	}
+	kept := found{rec: x.rec, at: x.at, payload: slices.Clone(x.payload), file: f}
+	kept.rec.Key = nil
+	kept.rec.Meta = nil
+	r.systems = append(r.systems, kept)
+	return nil
 }
 
 // postponeEmptied has the volumes replayed last whose removal was interrupted after its notice. Of two equal records the
 // first stays, and the loss of a volume with a notice would not be reported.
-func postponeEmptied(tails []tail, systems []found) {
+func (r *replayer) postponeEmptied() {
+	systems := r.systems
 	rank := map[ais.VolumeID]int{}
 	for i := range systems {
 		y, err := format.DecodeSystem(systems[i].payload)
@@ -28,13 +94,15 @@ func postponeEmptied(tails []tail, systems []found) {
 			rank[y.Volume] = 1
 		}
 	}
-	slices.SortStableFunc(tails, func(a, b tail) int { return rank[a.f.id] - rank[b.f.id] })
+	slices.SortStableFunc(r.tails, func(a, b tail) int { return rank[a.f.id] - rank[b.f.id] })
 	slices.SortStableFunc(systems, func(a, b found) int { return rank[a.file.id] - rank[b.file.id] })
+	slices.SortStableFunc(r.lists, func(a, b listRef) int { return rank[a.file.id] - rank[b.file.id] })
 }
 
-// systems applies system records: first limits, which say how much of a volume counts, then all that
+// applySystems applies system records: first limits, which say how much of a volume counts, then all that
 // lie within their own volume's limit.
-func (r *replayer) systems(l []found) error {
+func (r *replayer) applySystems() error {
+	l := r.systems
 	limits := make(map[ais.VolumeID]int64)
 	for i := range l {
 		y, err := format.DecodeSystem(l[i].payload)
@@ -64,28 +132,53 @@ func (r *replayer) systems(l []found) error {
 	if err := r.s.keepUnrecorded(); err != nil {
 		return err
 	}
-	// Lists of places come last: what they name is judged by all that is known of floors, and of shards that were let go.
-	var lists []*found
 	for i := range l {
 		x := &l[i]
-		if x.file.row.Limit > 0 && x.at.To > x.file.row.Limit {
+		if beyondLimit(x.file, x.at) {
 			continue
 		}
-		if y, err := format.DecodeSystem(x.payload); err == nil && y.Kind == format.SystemPlaces {
-			lists = append(lists, x)
-			continue
-		}
-		if err := r.apply(x.file, x); err != nil {
-			return err
-		}
-	}
-	slices.SortStableFunc(lists, listOrder)
-	for _, x := range lists {
+		r.s.opt.Progress.step()
 		if err := r.apply(x.file, x); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func beyondLimit(f *file, at span) bool { return f.row.Limit > 0 && at.To > f.row.Limit }
+
+// applyLists follows applySystems: what a list names is judged by all that is known of floors, and of shards that were let go.
+func (r *replayer) applyLists(ctx context.Context) error {
+	slices.SortStableFunc(r.lists, listOrder)
+	for i, list := range r.lists {
+		if err := interrupted(ctx); err != nil {
+			return err
+		}
+		r.s.opt.Progress.reach(passLists, int64(i), int64(len(r.lists)))
+		if beyondLimit(list.file, list.at) {
+			continue
+		}
+		if err := r.applyList(list); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *replayer) applyList(list listRef) error {
+	w := &window{f: list.file, to: list.at.To, size: int(list.at.To - list.at.From), strict: true}
+	rec, payload, err := w.record(list.at.From, true)
+	if err != nil {
+		return fmt.Errorf("volume %s: location list at %d: %w", list.file.id, list.at.From, err)
+	}
+	y, err := format.DecodeSystem(payload)
+	if err != nil {
+		return err
+	}
+	r.n += len(y.Places)
+	rec.Key = nil
+	rec.Meta = nil
+	return r.apply(list.file, &found{rec: rec, at: list.at, payload: withoutHeads(&y, payload)})
 }
 
 // weighLimit compares a limit with the size of the file, and with the gaps that have looked like torn writes so far.
@@ -100,15 +193,15 @@ func (t *tail) weighLimit(limit int64) evidence.Verdict {
 }
 
 // run applies the records of the types that `of` accepts, in all tails.
-func (r *replayer) run(ctx context.Context, of func(format.Type) bool) error {
+func (r *replayer) run(ctx context.Context, pass int, of func(format.Type) bool) error {
 	for i := range r.tails {
 		t := &r.tails[i]
 		gaps, err := t.f.scan(t.from, t.to, t.payloads, func(x *found) error {
+			if err := r.advance(ctx, pass, t, x); err != nil {
+				return err
+			}
 			if !of(x.rec.Type) || !r.s.rebuilding && t.f.data.Covered(x.at) {
 				return nil
-			}
-			if err := ctx.Err(); err != nil {
-				return ais.Errorf(ais.Canceled, "recovery: %w", err)
 			}
 			x.afterTear = t.afterTear(x)
 			return r.apply(t.f, x)
@@ -175,7 +268,8 @@ func (r *replayer) apply(f *file, x *found) error {
 	if err != nil {
 		return err
 	}
-	if r.n++; r.n%replayBatch == 0 {
+	if r.n++; r.n >= replayBatch {
+		r.n = 0
 		if err := r.b.commit(); err != nil {
 			return s.indexError(err)
 		}

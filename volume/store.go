@@ -168,6 +168,9 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	if opt.Shards == nil {
 		opt.Shards = noShards{}
 	}
+	if opt.Progress == nil {
+		opt.Progress = &Progress{}
+	}
 	s := &Store{opt: opt, files: make(map[ais.VolumeID]*file),
 		shards:       newShardTable(),
 		versioned:    make(map[ais.BucketID]bool),
