@@ -201,7 +201,7 @@ func (s *survey) show(n *surveyed) Node {
 		out.Started = new(n.report.Started.UTC())
 		out.Map, out.Control = int64(n.report.Map), int64(n.report.Control)
 		out.Whole, out.Lacking = int64(n.report.Whole), n.report.lacking()
-		out.Mountpaths = append(out.Mountpaths, n.report.Mountpaths...)
+		out.Mountpaths = append(out.Mountpaths, n.report.shownDisks()...)
 		out.Shards = n.report.Shards
 	}
 	return out
@@ -237,9 +237,9 @@ func (s *survey) notes(view *control.View) []string {
 		if n.report.Map < m.Version() {
 			note("node %s has map version %d; the newest is %d", n.ID, n.report.Map, m.Version())
 		}
-		for _, p := range n.report.Mountpaths {
+		for _, p := range n.report.shownDisks() {
 			if text := p.note(); text != "" {
-				note(diskNote+"%s of node %s is %s: %s", p.Path, n.ID, p.State, text)
+				note(diskNote+"%s of node %s is %s: %s", p.Path, n.ID, p.notedState(), text)
 			}
 		}
 	}

@@ -28,7 +28,7 @@ func (h *Handler) getMountpaths(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	disks := showDisksTo(askedOf(r).caller, report.Mountpaths)
+	disks := showDisksTo(askedOf(r).caller, report.shownDisks())
 	if slices.ContainsFunc(disks, func(m Mountpath) bool { return m.offline() }) {
 		addMissedShards(disks, h.impact(r.Context(), tolerance.Removal{}).Repair)
 	}
@@ -118,13 +118,32 @@ func (h *Handler) previewMountpath(w http.ResponseWriter, r *http.Request, id ai
 	return answer(w, http.StatusOK, Mountpaths{Mountpaths: report.Mountpaths})
 }
 
+func (r *NodeReport) shownDisks() []Mountpath {
+	if len(r.Starting) > 0 {
+		return r.Starting
+	}
+	return r.Mountpaths
+}
+
+// notedState does not call a disk lost that is reopening, because the remedy for a lost one is to replace it.
+func (m *Mountpath) notedState() string {
+	if m.Paused && m.Reopening != nil {
+		return "paused"
+	}
+	return m.State
+}
+
 // note is what an operator should know of a disk; "" is nothing.
 func (m *Mountpath) note() string {
 	var says []string
-	if m.State == StateLost && m.Error != "" {
+	if m.Reopening != nil {
+		says = append(says, m.Reopening.String())
+	} else if m.State == StateLost && m.Error != "" {
 		says = append(says, m.Error)
 	}
-	if m.Paused {
+	if m.Paused && m.Reopening != nil {
+		says = append(says, "it returns by itself unless it makes no progress for cluster.out_after")
+	} else if m.Paused {
 		says = append(says, "it returns by itself if it responds within cluster.out_after, and is rebuilt otherwise")
 	}
 	if m.Slow {

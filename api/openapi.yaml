@@ -3448,9 +3448,19 @@ components:
         inspection: {$ref: "#/components/schemas/Inspection"}
         full: {type: boolean, description: Writes are refused for lack of space.}
         slow: {type: boolean, description: "The disk serves, but reads use other copies where they can."}
-        paused: {type: boolean, description: "The disk is lost because it hangs. It returns by itself, and is not rebuilt before cluster.out_after."}
+        paused: {type: boolean, description: "The disk is lost because it hangs or is reopening. It returns by itself, and is not rebuilt before cluster.out_after."}
+        reopening: {$ref: "#/components/schemas/Reopening"}
         pool: {type: string, enum: [main, capacity], description: "Absent for a node that runs release 0.3.0 or older, whose disks are all in the main pool."}
         shortage: {type: string, description: "The work that waits for space on the disk, with the bytes that it needs."}
+    Reopening:
+      type: object
+      description: Why a disk that works does not serve. Present only while it rebuilds its index, or waits until its store can open.
+      additionalProperties: false
+      required: [phase, reason, percent]
+      properties:
+        phase: {type: string, enum: [queued, rebuilding, stalled, waiting], description: "A rebuild is queued behind others, runs, or makes no progress; or the store is waiting for space or shards."}
+        reason: {type: string, description: The error that made it necessary.}
+        percent: {type: integer, format: int64, description: An estimate of how much of the rebuild is done.}
     Inspection:
       type: object
       description: The progress of the background verification of a mountpath. Absent if the mountpath is out of service.

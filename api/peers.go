@@ -31,6 +31,8 @@ type NodeReport struct {
 	Map        ais.MapVersion   `json:"map"`     // applied
 	Control    ais.ControlIndex `json:"control"` // applied
 	Mountpaths []Mountpath      `json:"mountpaths"`
+	// Starting are the disks for which a start waits. They are only shown: decisions rely on Mountpaths being empty then.
+	Starting []Mountpath `json:"starting,omitempty"`
 	// Of a target: the newest map under which it is whole, 0 for none; and how it fares in the newest rebalance,
 	// nil if it has nothing to do with one.
 	Whole     ais.MapVersion   `json:"whole,omitempty"`

@@ -191,6 +191,9 @@ func showDisksTo(c *gate.Caller, disks []Mountpath) []Mountpath {
 	}
 	for i := range shown {
 		p := &shown[i]
+		if p.Reopening != nil {
+			p.Reopening = &Reopening{Phase: p.Reopening.Phase, Percent: p.Reopening.Percent}
+		}
 		if p.Path, p.Error, p.Shortage = "", "", ""; p.Inspection != nil {
 			p.Inspection = new(*p.Inspection)
 			p.Inspection.Objects, p.Inspection.Warning = nil, ""

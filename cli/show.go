@@ -261,6 +261,10 @@ func printStorage(s Surroundings, g *globals, nodes []api.Node) error {
 // describeTrouble is what is wrong with a disk.
 func describeTrouble(m *api.Mountpath) string {
 	switch {
+	case m.Reopening != nil && m.Paused:
+		return "paused: " + m.Reopening.String()
+	case m.Reopening != nil:
+		return m.Reopening.String()
 	case m.Paused:
 		return "paused: the disk hangs, and is expected back"
 	case m.Slow && m.Error == "":

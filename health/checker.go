@@ -27,6 +27,8 @@ type Disk struct {
 	OldestCall int64
 	// Buffered: direct I/O does not work.
 	Buffered bool
+	// Opening: it is Paused until its store has opened. Advancing: that makes progress.
+	Opening, Advancing bool
 }
 
 // Disks are those that the checker looks after.
@@ -184,6 +186,7 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 		}
 		c.judge.Counted(now, d.ID, d.Activity)
 		c.judge.Pending(now, d.ID, d.OldestCall)
+		c.judge.Opens(now, d.ID, d.Opening, d.Advancing)
 		if run := c.probing[d.ID]; run != nil && run.advanced() {
 			c.judge.Advanced(now, d.ID)
 		}

@@ -15,7 +15,7 @@
 //   - A disk that gives EIO and the like, in a probe or for anything but a read; that is read-only; that gives back other
 //     bytes than were written; whose directory is gone, or holds another identity: at once.
 //   - One with too many minor errors, once a probe fails; without them after three probes that fail in a row.
-//   - One that stays paused for Config.OutAfter, or pauses too often.
+//   - One that stays paused for Config.OutAfter, or pauses too often. The progress of an index rebuild restarts that time.
 //
 // Neither load nor slowness disables a disk, and a full disk is not sick. A failed read only makes a probe due.
 //

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -19,6 +20,9 @@ const (
 	stoppedAfter = 3 * time.Second
 	resumedAfter = 5 * time.Second
 
+	// returnMax is how long a disk may need to return once its store has opened, however short Config.OutAfter is.
+	returnMax = time.Minute
+
 	// A disk that pauses more than pausesMax times within pausesSpan has failed.
 	pausesMax  = 5
 	pausesSpan = 24 * time.Hour
@@ -36,6 +40,18 @@ func (j *Judge) Pending(now ais.Instant, id ais.MountpathID, oldestCall int64) {
 	if p := j.find(id); p != nil && p.oldestCall != oldestCall {
 		p.oldestCall = oldestCall
 		p.oldestSince = now
+	}
+}
+
+// Opens notes Disk.Opening and Disk.Advancing. It is to be called before each Step.
+func (j *Judge) Opens(now ais.Instant, id ais.MountpathID, opening, advancing bool) {
+	p := j.find(id)
+	if p == nil {
+		return
+	}
+	p.opening = opening
+	if advancing {
+		p.excused = now
 	}
 }
 
@@ -112,10 +128,16 @@ func (p *patient) workedDuringHang(now ais.Instant, hung *patient) bool {
 // ruleOnPause ends the pause of a disk that responds again, or has taken too long.
 func (j *Judge) ruleOnPause(now ais.Instant, p *patient) (Action, error) {
 	began := p.pauses[len(p.pauses)-1]
+	overdue := now-began >= ais.Instant(j.cfg.OutAfter)
+	if p.excused >= began && p.excused != 0 {
+		overdue = now-p.excused >= ais.Instant(max(j.cfg.OutAfter, returnMax))
+	}
 	switch {
-	case now-began >= ais.Instant(j.cfg.OutAfter):
+	case overdue && p.opening:
+		return Disable, errors.New("its store has stopped making progress in opening")
+	case overdue:
 		return Disable, fmt.Errorf("the disk has not returned within %v", j.cfg.OutAfter)
-	case p.good >= goodProbes && p.oldestCall == 0:
+	case p.good >= goodProbes && p.oldestCall == 0 && !p.opening:
 		return Enable, fmt.Errorf("it responds again after %v", time.Duration(now-began).Round(time.Second))
 	}
 	return 0, nil

@@ -111,6 +111,9 @@ type patient struct {
 	progressed ais.Instant   // when the disk last completed something that had to wait for it
 	pauses     []ais.Instant // when the recent ones began. Invariant: not empty while it is Paused
 
+	opening bool        // see Disk.Opening
+	excused ais.Instant // when that last made progress
+
 	resumes     ais.Instant // until when it counts as stopped
 	oldestCall  int64       // see Disk.OldestCall
 	oldestSince ais.Instant // since when that call is the oldest

@@ -49,7 +49,7 @@ func (j *Judge) pace(now ais.Instant, p *patient, doubt bool) time.Duration {
 		return min(p.wait<<p.good, waitMost)
 	case p.work.readFailed(), p.rest.phase == waking && p.failures == 0: // a bad sector or a dead disk, or no news for long
 		return min(stepEvery, j.cfg.Probe)
-	case doubt, p.state == Paused, p.failures > 0, p.work.minor > int64(j.cfg.ErrorLimit), p.work.stalled(now), p.device.stalled():
+	case doubt, p.state == Paused && !p.opening, p.failures > 0, p.work.minor > int64(j.cfg.ErrorLimit), p.work.stalled(now), p.device.stalled():
 		return min(quickPace, j.cfg.Probe)
 	}
 	return j.cfg.Probe

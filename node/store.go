@@ -65,6 +65,10 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		WentBack: func(p *mountpath.Path) bool {
 			return n.standing.Restores.WentBack(restore.Mountpath{ID: p.ID, FS: p.FS, Dir: p.Data()})
 		},
+		Reopens: func(p *mountpath.Path, status *target.Reopening) {
+			n.disks.NoteReopening(p, status)
+			n.replica.StandingChanged()
+		},
 		Returned: n.standing.Restores.Returned,
 		Shards:   n.shards.Reader(context.WithoutCancel(ctx)),
 		Coded:    n.shards.Coded,

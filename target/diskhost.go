@@ -49,6 +49,12 @@ func (h diskHost) Returned() {
 	}
 }
 
+func (h diskHost) Reopens(p *mountpath.Path, status *diskset.Reopening) {
+	if h.t.opt.Reopens != nil {
+		h.t.opt.Reopens(p, (*Reopening)(status))
+	}
+}
+
 func (h diskHost) MayResilver() bool { return h.t.opt.Resilvering == nil || h.t.opt.Resilvering() }
 
 func (h diskHost) Placement(m *cmap.Map) *cmap.Memo { return h.t.placement(m) }

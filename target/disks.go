@@ -63,6 +63,17 @@ func (t *Target) Hanging() (diskHangs, heldUp bool) {
 	return true, t.Sealed() < t.Map().Version() || !t.AllReady() || !t.disks.CanPin()
 }
 
+// Reopening describes a store that rebuilds its index, or waits for space or shards.
+type Reopening struct {
+	Reason error
+	// Rebuilds: the index is being rebuilt. Queued: that waits for other rebuilds.
+	Rebuilds, Queued bool
+	Percent          int
+	// Overdue: requests should no longer wait for it, so it is Paused as soon as another disk can stand in.
+	// Stalled: it has made no progress for minutes.
+	Overdue, Paused, Stalled bool
+}
+
 // MountStatus is the state of one mountpath.
 type MountStatus struct {
 	Path  *mountpath.Path

@@ -88,6 +88,9 @@ type Options struct {
 	Vacant   func(ais.MountpathID) bool
 	WentBack func(*mountpath.Path) bool // reports whether a mountpath returns in an earlier state than it left; may be nil
 	Returned func()                     // is called when a mountpath has begun to serve in a running target; may be nil
+	// Reopens is called each second for a mountpath whose store is slow to open, and with nil when an opening has ended.
+	// A mountpath that was paused meanwhile then waits for Enable. It must not block, and may be nil.
+	Reopens func(*mountpath.Path, *Reopening)
 	// Overclaims reports whether the target may lack a last write that only a former replica has. May be nil.
 	Overclaims func() bool
 	// OverclaimsTo reports whether the target may lack a last write of a slot that a peer has. May be nil.

@@ -265,8 +265,10 @@ type Mountpath struct {
 	Inspection *Inspection `json:"inspection,omitempty"`
 	// Slow: the disk serves, but reads use other copies where they can.
 	Slow bool `json:"slow,omitempty"`
-	// Paused: the disk is lost because it hangs. It returns by itself, and is not rebuilt before cluster.out_after.
+	// Paused: the disk is lost because it hangs or is Reopening. It returns by itself, and is not rebuilt before cluster.out_after.
 	Paused bool `json:"paused,omitempty"`
+	// Reopening is nil unless the disk rebuilds its index, or waits until its store can open.
+	Reopening *Reopening `json:"reopening,omitempty"`
 	// Pool is PoolMain or PoolCapacity. Releases up to 0.3.0 leave it out, and have only the main pool.
 	Pool string `json:"pool,omitempty"`
 }

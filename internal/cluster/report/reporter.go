@@ -115,6 +115,7 @@ func (r *Reporter) nodeReport(ctx context.Context) *api.NodeReport {
 	out.Faults = r.Faults()
 	t, _ := r.Target()
 	if t == nil {
+		out.Starting = r.Disks.ReportStarting()
 		return out
 	}
 	out.Whole, out.CaughtUp, out.Writing = t.WholeUnder(), new(t.CaughtUp()), t.Writing()

@@ -48,14 +48,15 @@ func (h *holdUp) step(now time.Time, diskHangs, heldUp bool) bool {
 	return now.Before(h.until)
 }
 
-// WatchHangs withdraws the node while hung disks keep it from serving and other nodes can serve instead. It calls changed
-// after each change of Withdrawn.
+// WatchHangs withdraws the node while hung disks or the lack of any store keep it from serving, and other nodes can serve
+// instead. It calls changed after each change of Withdrawn.
 func (s *Service) WatchHangs(ctx context.Context, t *target.Target, changed func()) error {
 	var h holdUp
 	for flow.Poll(ctx, hangCheckEvery) {
 		inUse, heldUp := t.Hanging()
 		allHang := s.allHang.Load()
-		unable := h.step(time.Now(), inUse, heldUp) || allHang
+		lacksStores := s.lacksStores()
+		unable := h.step(time.Now(), inUse, heldUp) || allHang || lacksStores
 		before := s.frozen.Load()
 		frozen := unable && s.otherIsAlive(s.State.Map()) && (before || s.otherDisksRun(ctx))
 		if frozen == before {
@@ -63,9 +64,12 @@ func (s *Service) WatchHangs(ctx context.Context, t *target.Target, changed func
 		}
 		s.frozen.Store(frozen)
 		changed()
-		if frozen {
+		switch {
+		case frozen && lacksStores:
+			s.Log.Error("this node has no open store, so it goes down and others stand in")
+		case frozen:
 			s.Log.Error("a hung disk keeps this node from serving, so it goes down and others stand in", "all_disks", allHang)
-		} else {
+		default:
 			s.Log.Info("this node returns to service")
 		}
 	}

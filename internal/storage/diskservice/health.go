@@ -17,8 +17,9 @@ import (
 
 // patients implements health.Disks: it shows the checker the mountpaths of this target.
 type patients struct {
-	disks  *mountpath.Set
-	target *target.Target
+	disks      *mountpath.Set
+	target     *target.Target
+	reopenings *reopenings
 }
 
 // List implements health.Disks.
@@ -31,6 +32,9 @@ func (n patients) List() (all []health.Disk) {
 			d.State = health.Serving
 		case slices.Contains(n.target.Paused(), p.ID):
 			d.State = health.Paused
+			reopening := n.reopenings.of(p.ID)
+			d.Opening = reopening != nil
+			d.Advancing = reopening != nil && !reopening.Stalled
 		case state.Readable(), state == mountpath.Lost:
 			d.State = health.Faulty
 		}
@@ -62,7 +66,7 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 	}
 	s.Disks.Supervise(true)
 	defer s.Disks.Supervise(false)
-	checker := health.New(health.Options{Disks: patients{s.Disks, t}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
+	checker := health.New(health.Options{Disks: patients{s.Disks, t, &s.reopenings}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
 		Config: func() health.Config { return HealthConfig(s.State.Config()) },
 		Probed: func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
 		Pause:  t.Pause,

@@ -51,15 +51,16 @@ type Config struct {
 // Service is the mountpaths of one node. On a node that is no target it only passes commands on.
 type Service struct {
 	Config
-	Weigher   Weigher
-	checker   atomic.Pointer[health.Checker] // while CheckHealth runs
-	probes    probes
-	share     share
-	withdrawn atomic.Bool // see Withdrawn
-	frozen    atomic.Bool // likewise
-	cramped   atomic.Bool // the slots of a crowded disk do not fit on the others
-	stopped   atomic.Bool // see Stopped
-	allHang   atomic.Bool // health.Judge.Frozen
+	Weigher    Weigher
+	checker    atomic.Pointer[health.Checker] // while CheckHealth runs
+	probes     probes
+	share      share
+	reopenings reopenings
+	withdrawn  atomic.Bool // see Withdrawn
+	frozen     atomic.Bool // likewise
+	cramped    atomic.Bool // the slots of a crowded disk do not fit on the others
+	stopped    atomic.Bool // see Stopped
+	allHang    atomic.Bool // health.Judge.Frozen
 }
 
 // Routes returns what other nodes call.
@@ -152,6 +153,7 @@ func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath 
 		m.Full = st.Err == nil && m.Total > 0 && (st.Stats.Free < m.Reserved || st.Stats.Refusing && st.Stats.Free < 2*m.Reserved+ais.ExtentMax)
 		m.Slow = p.Slow()
 		m.Paused = st.Err != nil && slices.Contains(t.Paused(), p.ID)
+		m.Reopening = s.describeReopening(p.ID)
 		m.Shortage = waitingForSpace(p.Space)
 		if st.Err != nil {
 			if m.Error = st.Err.Error(); p.State().Readable() && p.Err() != nil { // not while its store is reopened

@@ -22,6 +22,10 @@ type Disk struct {
 	stop      context.CancelFunc // ends the store; nil before it runs
 	ended     chan struct{}      // closed when the store has ended
 	unflushed atomic.Bool        // records were copied to it since claimWriter.flushCopies
+
+	absence  *absence // shared with the Disk that stands for this one in the layout, if its store opened too late
+	unopened bool     // this is that Disk. The end of the opening closes ended
+
 	// kept are the slots that it had before a pause, until the resilver begins to copy them. See move.catchesUp.
 	kept sharedSlots
 
@@ -31,7 +35,7 @@ type Disk struct {
 }
 
 func newDisk(p *mountpath.Path) *Disk {
-	return &Disk{Path: p, ended: make(chan struct{}),
+	return &Disk{Path: p, ended: make(chan struct{}), absence: &absence{},
 		backfilled: precopy.NewProgress("backfill"), resilvered: precopy.NewProgress("resilver")}
 }
 
@@ -76,5 +80,7 @@ func (d *Disk) abandon() {
 	if store := d.lastOpen.Load(); store != nil {
 		store.Abandon(d.Path.Err())
 	}
-	d.Path.Abandon()
+	if !d.absence.opens.Load() {
+		d.Path.Abandon()
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"strings"
 	"testing"
 
 	"github.com/ais/ais"
@@ -30,6 +31,27 @@ type noSignal struct{}
 func (noSignal) Changed() <-chan struct{} { return nil }
 func (noSignal) Notify()                  {}
 
+type noNode struct{ Node }
+
+func (noNode) Reopens(*mountpath.Path, *Reopening) {}
+
+// indexError returns what ends a store whose index has broken.
+func indexError(t *testing.T) error {
+	t.Helper()
+	mem := disk.NewMem(disk.Options{})
+	mem.SetHook(func(op disk.Op) error {
+		if strings.Contains(op.Name, "index") && op.Kind == disk.OpCreate {
+			return errors.New("the index fails")
+		}
+		return nil
+	})
+	_, err := volume.Open(t.Context(), volume.Options{FS: mem, Dir: "/store", Config: volume.DefaultConfig(), Logger: slog.New(slog.DiscardHandler)})
+	if !volume.IsIndexError(err) {
+		t.Fatalf("got %v, want an error of the index", err)
+	}
+	return err
+}
+
 // A store that opened where its disk is missing would hold nothing, and say so.
 func TestNoStoreOpensWhereItsDiskIsAway(t *testing.T) {
 	mem, log := disk.NewMem(disk.Options{}), slog.New(slog.DiscardHandler)
@@ -37,14 +59,15 @@ func TestNoStoreOpensWhereItsDiskIsAway(t *testing.T) {
 	paths, err := mountpath.Open(t.Context(), mountpath.Options{FS: mem, Paths: []string{"/mnt/a"}, Record: "/target.json", Cluster: 1, Logger: log})
 	must(t, err)
 	resources := testResources{fs: mem, paths: paths, log: log}
-	s := newSet(&Options{Paths: paths, Logger: log, Config: volume.DefaultConfig(), Resources: resources, Signal: noSignal{}})
-	st, err := s.stores.open(t.Context(), newDisk(paths.Paths()[0]), keepIndex)
+	s := newSet(&Options{Paths: paths, Logger: log, Config: volume.DefaultConfig(), Resources: resources, Signal: noSignal{}, Node: noNode{}})
+	st, err := s.stores.open(t.Context(), newDisk(paths.Paths()[0]), nil)
 	must(t, err)
 	must(t, st.Close())
 	must(t, mem.Rename("/mnt/a", "/mnt/aside"))
+	causes := map[bool]error{true: indexError(t)}
 	for _, rebuild := range []bool{true, false} {
 		d := newDisk(paths.Paths()[0])
-		if _, err := s.stores.open(t.Context(), d, indexMode(rebuild)); err == nil || d.Store() != nil {
+		if _, err := s.stores.open(t.Context(), d, causes[rebuild]); err == nil || d.Store() != nil {
 			t.Errorf("a store was opened where no disk is, rebuild %t", rebuild)
 		}
 		if names, err := mem.List("/mnt/a"); rebuild && err == nil {
@@ -61,8 +84,8 @@ func TestInterruptedStartDisablesNoDisk(t *testing.T) {
 	paths, err := mountpath.Open(t.Context(), mountpath.Options{FS: mem, Paths: []string{"/mnt/a"}, Record: "/target.json", Cluster: 1, Logger: log})
 	must(t, err)
 	path := paths.Paths()[0]
-	opt := Options{Paths: paths, Logger: log, Config: volume.DefaultConfig(), Resources: testResources{fs: mem, paths: paths, log: log}, Signal: noSignal{}}
-	st, err := newSet(&opt).stores.open(t.Context(), newDisk(path), keepIndex)
+	opt := Options{Paths: paths, Logger: log, Config: volume.DefaultConfig(), Resources: testResources{fs: mem, paths: paths, log: log}, Signal: noSignal{}, Node: noNode{}}
+	st, err := newSet(&opt).stores.open(t.Context(), newDisk(path), nil)
 	must(t, err)
 	running, end := context.WithCancel(t.Context())
 	ended := make(chan error, 1)

@@ -9,14 +9,14 @@
 //
 //	views        the map and the layout in use, and the View of each slot
 //	claimWriter  writes claims and drops records, through an edit
-//	storeRunner  opens the stores, and opens them again after a fault
+//	pauses       the lost disks that are expected back, whose slots are not backfilled, and the slow ones
+//	storeRunner  opens the stores, also after a fault, and pauses a disk for which that takes long
 //	relinks      repairs what revived disks have in freed coded sets, before they become in sync
 //	standIns     fills the disks that stand in for an absent node
-//	pauses       the lost disks that are expected back, whose slots are not backfilled, and the slow ones
 //	losses       records that a disk is lost, and when it is no longer needed
 //	resilver     moves slots to their assigned disks, and retires drained ones
 //
-// Goroutines: Start starts one for each store. Run starts one for losses and one for the resilver, which has workers.
+// Goroutines: Start starts one for each store, and an opening has one that watches it. Run starts one for losses and one for the resilver, which has workers.
 //
 // Locks, in order: arranging for a change of the disks, which may take minutes; claimWriter.writing while claims or the
 // order of a slot change; claimWriter.mapping, with which that also keeps the map; claimWriter.reading, which readers of

@@ -3,6 +3,7 @@ package diskset
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/safety"
@@ -52,6 +53,9 @@ func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
 	defer end()
 	s.restoreWatermarks(d)
 	s.views.rearrange(d)
+	if d.absence.opens.Load() {
+		return nil // it is paused, and returns when its store has opened
+	}
 	if err != nil {
 		return err
 	}
@@ -139,6 +143,9 @@ func (s *Set) enable(ctx context.Context, id ais.MountpathID, dir string) error 
 	if err != nil {
 		return err
 	}
+	if old.absence.opens.Load() {
+		return ais.Errorf(ais.Unavailable, "%w; it returns by itself", old.Path.Err())
+	}
 	if !old.recordedLive() && !old.hasEnded() {
 		return ais.Errorf(ais.Unavailable, "mountpath %s still has unfinished operations: its disk is not responding", old.Path.Dir)
 	}
@@ -165,6 +172,9 @@ func (s *Set) reenable(ctx context.Context, lost []*Disk) {
 		loss := s.Arrangement().MissedOf(d.Path.ID)
 		if err := s.enable(ctx, d.Path.ID, ""); err != nil {
 			s.opt.Logger.Warn("cannot re-enable a lost mountpath", "mountpath", d.Path.Dir, "err", err)
+			continue
+		}
+		if slices.Contains(s.Paused(), d.Path.ID) {
 			continue
 		}
 		if loss != nil {

@@ -93,6 +93,8 @@ type Node interface {
 	WentBack(*mountpath.Path) bool
 	// Returned is called when a mountpath has begun to serve, before a backfill of it can end.
 	Returned()
+	// Reopens reports a store that is slow to open, and with nil that an opening has ended.
+	Reopens(*mountpath.Path, *Reopening)
 	// MayResilver reports whether slots may move between disks now.
 	MayResilver() bool
 }

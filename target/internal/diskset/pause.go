@@ -27,6 +27,7 @@ type pause struct {
 	state    mountpath.State // before it
 	slots    *ais.SlotSet    // in which the disk had a role; never changed in place
 	recorded bool            // the loss is, so slots is complete
+	unseen   bool            // this process had never opened its store, so it may have outdated records
 	returned time.Time       // zero until its store is open again
 	bypass   *bypass         // nil unless the disk was paused for being slow, and is not to get its slots back yet
 }
@@ -63,9 +64,13 @@ func (s *Set) Paused() []ais.MountpathID {
 	return away
 }
 
-// Hanging reports whether the store of a disk that is out of service is still in use.
+// Hanging reports whether the store of a disk that is out of service is still in use. One that makes progress in
+// opening is not.
 func (s *Set) Hanging() bool {
-	return slices.ContainsFunc(s.Disks(), func(d *Disk) bool { return !d.inService() && !d.hasEnded() })
+	return slices.ContainsFunc(s.Disks(), func(d *Disk) bool {
+		advances := d.absence.opens.Load() && !d.absence.stalled.Load()
+		return !d.inService() && !d.hasEnded() && !advances
+	})
 }
 
 // Postpone removes the slots whose backfill waits for a paused disk, and reports whether there were any. After its
@@ -94,9 +99,10 @@ func (s *Set) restoreWatermarks(d *Disk) {
 	if !slices.Contains(s.Paused(), d.Path.ID) {
 		return
 	}
-	before := find(s.Disks(), d.Path.ID).lastOpen.Load()
+	earlier := find(s.Disks(), d.Path.ID)
+	before := earlier.lastOpen.Load()
 	store := d.Store()
-	if before == nil || store == nil {
+	if before == nil || store == nil || earlier.absence.rebuilt.Load() { // a rebuild may have missed records
 		return
 	}
 	for _, held := range store.HeldSlots() {
@@ -106,10 +112,17 @@ func (s *Set) restoreWatermarks(d *Disk) {
 
 // giveUp ends the pause of a disk that has not returned.
 func (s *Set) giveUp(id ais.MountpathID) {
-	s.pauses.mu.Lock()
-	delete(s.pauses.byDisk, id)
-	s.pauses.mu.Unlock()
+	s.pauses.remove(id)
+	if d := find(s.Disks(), id); d != nil {
+		d.stopOpening()
+	}
 	s.opt.Signal.Notify()
+}
+
+func (ps *pauses) remove(id ais.MountpathID) {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	delete(ps.byDisk, id)
 }
 
 // begin keeps the slots of an earlier pause, which the disk may not have got back yet.
@@ -119,6 +132,7 @@ func (ps *pauses) begin(id ais.MountpathID, state mountpath.State, b *bypass) {
 	p := pause{state: state, slots: &ais.SlotSet{}, bypass: b}
 	if earlier, ok := ps.byDisk[id]; ok {
 		p.slots = earlier.slots
+		p.unseen = earlier.unseen
 		if earlier.away() {
 			p.state = earlier.state
 		}
@@ -137,10 +151,15 @@ func (ps *pauses) resume(loss *mountpath.Missed, now time.Time) {
 // record notes the slots of a disk whose loss is being recorded, if it has paused.
 func (ps *pauses) record(st *state, d *Disk, scope []ais.Slot) {
 	slots := &ais.SlotSet{}
+	neverOpened := d.lastOpen.Load() == nil
+	missed := st.arrangement.MissedOf(d.Path.ID)
 	for _, slot := range scope {
 		v := st.view(slot)
 		disk := st.index(d)
 		if v.hasRole(disk) && v.Disks[disk].Outdated() == holding.None { // outdated records may point into freed sets
+			slots.Add(slot)
+		}
+		if neverOpened && missed != nil && missed.Slots.Has(slot) && v.stored[disk].aim == 0 { // a restart has ended its last pause
 			slots.Add(slot)
 		}
 	}
@@ -151,8 +170,9 @@ func (ps *pauses) record(st *state, d *Disk, scope []ais.Slot) {
 		delete(ps.byDisk, d.Path.ID) // this loss is a failure, during or after the return
 		return
 	}
+	unseen := p.unseen || neverOpened && p.slots.Count() == 0
 	addAll(slots, p.slots)
-	ps.byDisk[d.Path.ID] = pause{state: p.state, slots: slots, recorded: true, bypass: p.bypass}
+	ps.byDisk[d.Path.ID] = pause{state: p.state, slots: slots, recorded: true, unseen: unseen, bypass: p.bypass}
 }
 
 // end notes that a disk serves again, and returns the state that it should have. If it was expected until now, it keeps
@@ -164,7 +184,10 @@ func (ps *pauses) end(d *Disk, now time.Time) mountpath.State {
 	if !ok || !p.recorded || !p.away() {
 		return mountpath.Enabled
 	}
-	d.kept.add(slices.Collect(p.slots.All())...)
+	if !p.unseen {
+		d.kept.add(slices.Collect(p.slots.All())...)
+	}
+	p.unseen = false
 	p.returned = now
 	ps.byDisk[d.Path.ID] = p
 	return p.state

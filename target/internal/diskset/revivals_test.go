@@ -59,11 +59,11 @@ func newRevivedSet(t *testing.T) (*Set, *disk.Mem) {
 	paths, err := mountpath.Open(t.Context(), mountpath.Options{FS: mem, Paths: []string{"/mnt/a", "/mnt/b"}, Record: "/target.json", Cluster: 1,
 		Logger: log, AllowSharedFilesystem: true})
 	must(t, err)
-	s := newSet(&Options{Paths: paths, Logger: log, Config: volume.DefaultConfig(), Resources: testResources{fs: mem, paths: paths, log: log}, Signal: noSignal{}})
+	s := newSet(&Options{Paths: paths, Logger: log, Config: volume.DefaultConfig(), Resources: testResources{fs: mem, paths: paths, log: log}, Signal: noSignal{}, Node: noNode{}})
 	disks := []*Disk{newDisk(paths.Paths()[0]), newDisk(paths.Paths()[1])}
 	s.views.published.Store(&state{layout: &layout{disks: disks}})
 	for _, d := range s.Disks() {
-		_, err := s.stores.open(t.Context(), d, keepIndex)
+		_, err := s.stores.open(t.Context(), d, nil)
 		must(t, err)
 		serve(t, d)
 	}
@@ -93,7 +93,7 @@ func TestEarlierRepairLeavesTheRevivalOfARebuild(t *testing.T) {
 	repair.Go(func() { s.Relinked(repaired) })
 	<-hangs
 	stopStore(rebuilt)
-	store, err := s.stores.open(t.Context(), rebuilt, rebuildIndex)
+	store, err := s.stores.open(t.Context(), rebuilt, indexError(t))
 	must(t, err)
 
 	if s.Revivals() == repaired {

@@ -43,10 +43,10 @@ func newSet(opt *Options) *Set {
 	s.claims = &claimWriter{opt: opt, views: s.views, writing: newLongLock(), mapping: newLongLock()}
 	s.revivals = &revivals{}
 	s.refs = &relinks{opt: opt, views: s.views, revivals: s.revivals, repairing: newLongLock()}
-	s.stores = &storeRunner{opt: opt, views: s.views, claims: s.claims, revivals: s.revivals}
+	s.pauses = &pauses{byDisk: map[ais.MountpathID]pause{}}
+	s.stores = &storeRunner{opt: opt, views: s.views, claims: s.claims, revivals: s.revivals, pauses: s.pauses}
 	s.stores.config.Store(&opt.Config)
 	s.standIns = &standIns{opt: opt, views: s.views, claims: s.claims}
-	s.pauses = &pauses{byDisk: map[ais.MountpathID]pause{}}
 	s.losses = &losses{opt: opt, arranging: s.arranging, views: s.views, claims: s.claims, standIns: s.standIns, pauses: s.pauses}
 	s.resilver = &resilver{
 		opt:       opt,
@@ -62,19 +62,18 @@ func newSet(opt *Options) *Set {
 	return s
 }
 
-// Open opens the stores of all mountpaths that are there. One that cannot be opened is disabled if another can serve.
+// Open opens the stores of all mountpaths that are there. One that cannot be opened is disabled if another can serve,
+// and one that has a long index rebuild before it is paused.
 func Open(ctx context.Context, opt Options) (*Set, error) {
 	s := newSet(&opt)
 	paths := opt.Paths.Paths()
 	disks := make([]*Disk, len(paths))
 	errs := make([]error, len(paths))
 	flow.All(flow.Unlimited, paths, func(i int, p *mountpath.Path) {
-		disks[i] = newDisk(p)
+		d := newDisk(p)
+		disks[i] = d
 		if p.Err() == nil {
-			_, errs[i] = s.stores.open(ctx, disks[i], keepIndex)
-		}
-		if store := disks[i].Store(); store != nil {
-			disks[i].loadProgress(store, opt.Paths.Epoch())
+			disks[i], errs[i] = s.stores.openUnlessFailed(ctx, d, func(store *volume.Store) { d.loadProgress(store, opt.Paths.Epoch()) })
 		}
 	})
 	if err := errors.Join(errs...); err != nil && ctx.Err() != nil { // an interrupted start says nothing about a disk
@@ -82,7 +81,7 @@ func Open(ctx context.Context, opt Options) (*Set, error) {
 	}
 	failure := ais.Errorf(ais.Unavailable, "no mountpath is in service")
 	for i, d := range disks {
-		if errs[i] != nil {
+		if errs[i] != nil && !d.absence.opens.Load() {
 			s.stores.disable(d, errs[i])
 			failure = fmt.Errorf("no mountpath can be opened: %s: %w", d.Path.Dir, errs[i])
 		}
@@ -97,6 +96,7 @@ func Open(ctx context.Context, opt Options) (*Set, error) {
 
 func closeStores(disks []*Disk) (err error) {
 	for _, d := range disks {
+		d.stopOpening()
 		if store := d.Store(); store != nil {
 			err = errors.Join(err, store.Close())
 		}

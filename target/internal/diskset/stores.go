@@ -19,38 +19,35 @@ type storeRunner struct {
 	views    *views
 	claims   *claimWriter
 	revivals *revivals
+	pauses   *pauses
 
-	config atomic.Pointer[volume.Config]
+	config    atomic.Pointer[volume.Config]
+	anyOpened atomic.Bool
 
 	// Guarded by the arranging lock, and nil before start.
 	lifetime context.Context // of all stores
 	cancel   context.CancelFunc
 }
 
-// indexMode says how a store is opened.
-type indexMode bool
-
-const (
-	keepIndex    indexMode = false
-	rebuildIndex indexMode = true
-)
-
-// open opens the store of a disk, and makes the disk serve it.
-func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volume.Store, error) {
+// open opens the store of a disk, and makes the disk serve it. cause is why its last store has ended, or nil.
+func (r *storeRunner) open(ctx context.Context, d *Disk, cause error) (*volume.Store, error) {
 	o := r.opt.Resources.StoreOptions(d)
 	config := r.config.Load()
 	o.Config = *config
-	o.Rebuild = mode == rebuildIndex
+	o.Rebuild = volume.IsIndexError(cause)
+	if d.absence.onMountpath.Load() {
+		o.Index.Dir = ""
+	}
 	o.Revived = slices.Contains(r.opt.Paths.Arrangement().Returning, d.Path.ID)
 	o.Events = r.watchDamage(o.Events)
-	store, err := r.openPatiently(ctx, d, o)
+	store, err := (&opening{runner: r, disk: d}).run(ctx, o, cause)
 	if err != nil {
 		return nil, err
 	}
 	if err := d.Path.Verify(); err != nil { // the disk may have been taken away meanwhile
 		return nil, errors.Join(ais.Errorf(ais.Unavailable, "its identity: %w", err), store.Close())
 	}
-	if mode == rebuildIndex && d.lostEnds(store) { // it returns like any lost disk, and is compared then
+	if o.Rebuild && d.lostEnds(store) { // it returns like any lost disk, and is compared then
 		return nil, errors.Join(ais.Errorf(ais.Corrupt, "its volumes have lost their last records"), store.Close())
 	}
 	if !store.SetsConfirmed() {
@@ -59,43 +56,37 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 	}
 	d.lastOpen.Store(store)
 	d.store.Store(store)
+	r.anyOpened.Store(true)
 	if newest := r.config.Load(); newest != config { // setConfig did not see this store
 		return store, store.SetConfig(*newest)
 	}
 	return store, nil
 }
 
-// openAndLaunch opens and runs the store of a mountpath, or disables it. The arranging lock is held, so it stops waiting
-// when the mountpath is taken out of service. It calls outdate first if the volumes have lost their ends.
-func (r *storeRunner) openAndLaunch(ctx context.Context, p *mountpath.Path, outdate func() error) (*Disk, error) {
-	d := newDisk(p)
-	earlier := find(r.views.layout().disks, p.ID)
+// openUnlessFailed is the first open of a disk. It stops waiting when the mountpath is taken out of service, and then
+// returns another Disk, because d may yet get a store, which must not serve. It calls inspect if the store has opened.
+func (r *storeRunner) openUnlessFailed(ctx context.Context, d *Disk, inspect func(*volume.Store)) (*Disk, error) {
+	p := d.Path
 	opened := make(chan error, 1)
-	var shorter bool // set before opened
 	go func() {
 		err := p.Err()
 		if err == nil {
-			_, err = r.open(ctx, d, keepIndex)
+			_, err = r.open(ctx, d, nil)
 		}
 		if err == nil {
-			shorter = d.lostEnds(d.Store()) || endsEarlier(d.Store(), earlier)
+			inspect(d.Store())
 		}
 		opened <- err
 	}()
 	select {
 	case err := <-opened:
-		if shorter {
-			err = outdate()
-		}
-		if err != nil {
-			p.Disable(err)
-		}
-		r.launch(d)
 		return d, err
 	case <-p.Failed():
 	}
 
-	unopened := newDisk(p) // d may yet get a store, which must not serve
+	unopened := newDisk(p)
+	unopened.unopened = true
+	unopened.absence = d.absence
 	go func() {
 		defer close(unopened.ended)
 		<-opened
@@ -104,6 +95,28 @@ func (r *storeRunner) openAndLaunch(ctx context.Context, p *mountpath.Path, outd
 		}
 	}()
 	return unopened, p.Err()
+}
+
+// openAndLaunch opens and runs the store of a mountpath, or disables or pauses it. The arranging lock is held. It calls
+// outdate first if the volumes have lost their ends.
+func (r *storeRunner) openAndLaunch(ctx context.Context, p *mountpath.Path, outdate func() error) (*Disk, error) {
+	fresh := newDisk(p)
+	earlier := find(r.views.layout().disks, p.ID)
+	if earlier != nil {
+		fresh.absence.onMountpath.Store(earlier.absence.onMountpath.Load())
+	}
+	var shorter bool // valid only without an error
+	d, err := r.openUnlessFailed(ctx, fresh, func(store *volume.Store) {
+		shorter = fresh.lostEnds(store) || endsEarlier(store, earlier)
+	})
+	if err == nil && shorter {
+		err = outdate()
+	}
+	if err != nil {
+		p.Disable(err)
+	}
+	r.launch(d)
+	return d, err
 }
 
 // endsEarlier reports whether a returned store is shorter than this process has seen it. That covers the writes since
@@ -131,20 +144,6 @@ func (r *storeRunner) watchDamage(next func(volume.Event)) func(volume.Event) {
 	}
 }
 
-// openPatiently waits for space, and for shards: what a store has to replay may be on nodes that are starting too.
-func (r *storeRunner) openPatiently(ctx context.Context, d *Disk, o volume.Options) (*volume.Store, error) {
-	for {
-		store, err := volume.Open(ctx, o)
-		lacksShards := o.Shards != nil && ais.IsKind(err, ais.Unavailable)
-		temporary := disk.IsFull(err) || lacksShards
-		if !temporary || ctx.Err() != nil || !d.inService() {
-			return store, err
-		}
-		r.opt.Logger.Warn("mountpath is waiting for space or for shards of coded sets", "mountpath", d.Path.Dir, "err", err)
-		_ = flow.Sleep(ctx, retryAfter)
-	}
-}
-
 // start runs the stores that are open, until stop. The arranging lock is held.
 func (r *storeRunner) start(ctx context.Context) {
 	r.lifetime, r.cancel = context.WithCancel(context.WithoutCancel(ctx))
@@ -165,6 +164,7 @@ func (r *storeRunner) checkStarted() error {
 func (r *storeRunner) stop() {
 	r.cancel()
 	for _, d := range r.views.layout().disks {
+		d.stopOpening()
 		select {
 		case <-d.ended:
 		case <-d.Path.Failed(): // a disk that hangs may do so for ever
@@ -177,6 +177,9 @@ func (r *storeRunner) stopped() bool { return r.lifetime != nil && r.lifetime.Er
 
 // launch runs the store of a disk, if it has one. The arranging lock is held.
 func (r *storeRunner) launch(d *Disk) {
+	if d.unopened {
+		return
+	}
 	store := d.Store()
 	if store == nil {
 		close(d.ended)
@@ -210,7 +213,7 @@ func (r *storeRunner) run(ctx context.Context, d *Disk, store *volume.Store) {
 		var err error
 		store, err = r.reopen(ctx, d, store, cause)
 		if err != nil {
-			if ctx.Err() == nil {
+			if ctx.Err() == nil && !errors.Is(err, errPaused) {
 				r.disable(d, err)
 			}
 			return
@@ -228,10 +231,10 @@ func (r *storeRunner) reopen(ctx context.Context, d *Disk, ended *volume.Store, 
 	switch {
 	case volume.IsIndexError(cause):
 		r.opt.Logger.Warn("the index is corrupt and will be rebuilt", "mountpath", d.Path.Dir, "err", cause)
-		return r.open(ctx, d, rebuildIndex)
+		return r.open(ctx, d, cause)
 	case disk.IsFull(cause):
 		_ = flow.Sleep(ctx, retryAfter)
-		return r.open(ctx, d, keepIndex)
+		return r.open(ctx, d, cause)
 	default:
 		return ended, cause
 	}

@@ -103,6 +103,8 @@ func (buckets) Highest() int                                              { retu
 
 // diskHost is what disks need as long as none fails and no bucket is converted.
 type diskHost struct {
+	diskset.Node // only Reopens is called
+
 	opt   *Options
 	paths *mountpath.Set
 }
@@ -211,3 +213,5 @@ func (r *rig) wantNoPermit(why string) {
 	_, err := r.beginWrite()
 	r.wantKind(why, err, ais.StaleMap)
 }
+
+func (diskHost) Reopens(*mountpath.Path, *diskset.Reopening) {}

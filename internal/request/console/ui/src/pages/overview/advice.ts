@@ -13,6 +13,27 @@ export interface Advice {
 // The first row with a phrase that the note contains applies.
 const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: string][] = [
   [
+    ["rebuilding its index", "its index rebuild waits", "is not marked out while its index rebuild"],
+    "warn",
+    "A disk is rebuilding its index",
+    "Wait: it returns by itself. A restart of its node begins the rebuild again.",
+    "nodes",
+  ],
+  [
+    ["its index rebuild has stalled"],
+    "bad",
+    "A disk makes no progress in rebuilding its index",
+    "Check the disk, and replace it if it is failing.",
+    "nodes",
+  ],
+  [
+    ["its store cannot open yet"],
+    "warn",
+    "A disk waits for free space or for other nodes",
+    "Free space on the disk, or bring back the nodes that are down.",
+    "nodes",
+  ],
+  [
     ["events for", "events fail for"],
     "warn",
     "Events cannot be delivered to a webhook or broker",
