@@ -27,6 +27,7 @@ import (
 //	6     node that is accused; version 2 only
 //	7     array of 2: origin, and an array of links, each an array of 4: node, epoch, state, bytes per second;
 //	      version 2 only, and only for receivers with feature.Links
+//	8     the sender, which is rebuilding an index; version 2 only, and only with feature.RebuildingNodes
 //
 // Version 2 is used only where it must be, and for receivers that know it (cmap.Versions.Wire). Sender and
 // receiver are not in a message: the transport knows both.
@@ -42,6 +43,7 @@ const (
 	kindPull    = 5
 	kindAccuse  = 6
 	kindLinks   = 7
+	kindRebuild = 8
 )
 
 // EncodeMessage gives the bytes of a message.
@@ -86,6 +88,8 @@ func EncodeMessage(m *Message) ([]byte, error) {
 	case m.Pull != nil:
 		b = msgp.AppendArrayHeader(msgp.AppendUint(b, kindPull), 2)
 		return msgp.AppendUint64(msgp.AppendUint64(b, uint64(m.Pull.Seat)), uint64(m.Pull.After)), nil
+	case m.Accuse != nil && m.Accuse.Rebuilding:
+		return msgp.AppendUint64(msgp.AppendUint(b, kindRebuild), uint64(m.Accuse.Node)), nil
 	case m.Accuse != nil:
 		return msgp.AppendUint64(msgp.AppendUint(b, kindAccuse), uint64(m.Accuse.Node)), nil
 	case m.Links != nil:
@@ -180,8 +184,8 @@ func DecodeMessage(b []byte) (*Message, error) {
 		r.array(2)
 		m.Pull = &Pull{Seat: ais.SeatID(read(r, msgp.ReadUint64Bytes))}
 		m.Pull.After = ais.ControlIndex(read(r, msgp.ReadUint64Bytes))
-	case kindAccuse:
-		m.Accuse = &Accuse{Node: ais.NodeID(read(r, msgp.ReadUint64Bytes))}
+	case kindAccuse, kindRebuild:
+		m.Accuse = &Accuse{Node: ais.NodeID(read(r, msgp.ReadUint64Bytes)), Rebuilding: kind == kindRebuild}
 	case kindLinks:
 		m.Links = r.links()
 	default:

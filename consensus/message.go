@@ -59,6 +59,8 @@ type Pull struct {
 // A restarted target names itself while it opens its stores; older primaries ignore that.
 type Accuse struct {
 	Node ais.NodeID
+	// Rebuilding is Stands.Rebuilding of a sender that is down. It asks not to be marked out.
+	Rebuilding bool
 }
 
 // Event is something that a machine is told. Step takes one at a time.
@@ -122,6 +124,8 @@ type (
 		Opening bool
 		// Withdrawn says that the target cannot store. It reports itself as failed, so that others stand in.
 		Withdrawn bool
+		// Rebuilding says that the target has no store until an index rebuild ends, which makes progress.
+		Rebuilding bool
 	}
 
 	// Probed is the end of the primary's own write probe of a node.

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/lease"
 )
 
@@ -22,6 +23,9 @@ func (m *Machine) renew() {
 		return
 	}
 	m.renewAt = m.now + min(renewEvery, ais.Instant(m.grantLife()/renewalsPerGrant))
+	if m.stands.Rebuilding && self.State == cmap.Down && m.view.Level() >= feature.RebuildingNodes {
+		m.send(Message{To: primary, Accuse: &Accuse{Node: m.cfg.Node, Rebuilding: true}})
+	}
 	hung := m.hung() && primary != m.cfg.Node // a primary resigns first
 	if hung || m.staysAway(primary, self) || m.stands.Withdrawn && !self.Planned() {
 		if self.State == cmap.Alive && m.reads(primary, 2) {

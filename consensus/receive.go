@@ -164,6 +164,10 @@ func (m *Machine) receiveAccuse(from ais.NodeID, a *Accuse) {
 		m.refuse("accusation to a node that is not primary")
 		return
 	}
+	if a.Rebuilding {
+		m.office.judge.Rebuilds(m.now, from)
+		return
+	}
 	if a.Node == from {
 		m.office.judge.Absent(from)
 		return

@@ -30,6 +30,16 @@ func (j *Judge) Absent(id ais.NodeID) {
 	}
 }
 
+// excuseMin is the shortest time for which a call of Rebuilds counts. It covers the rest of a start.
+const excuseMin = time.Minute
+
+// Rebuilds notes that a node is down for an index rebuild that makes progress. It is to be repeated while that lasts.
+func (j *Judge) Rebuilds(now ais.Instant, id ais.NodeID) {
+	if n := j.nodes[id]; n != nil {
+		n.excusedUntil = now + ais.Instant(max(j.cfg.OutAfter, excuseMin))
+	}
+}
+
 // GaveBack notes that a process gives its lease back, because it is about to end.
 func (j *Judge) GaveBack(_ ais.Instant, id ais.NodeID, epoch ais.Epoch) {
 	n := j.nodes[id]

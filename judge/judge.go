@@ -86,6 +86,8 @@ type node struct {
 	since   ais.Instant // when it first saw it in this state as this incarnation
 	fell    ais.Instant // when it first saw it down, the last time; counts in Down, and in Out if judged
 
+	excusedUntil ais.Instant // it is not put out before, because it was rebuilding an index
+
 	renewed      ais.Instant // when a process of renewedEpoch last asked for a lease
 	renewedEpoch ais.Epoch
 	inTerm       bool // it has renewed with this primary; else the two above mean nothing

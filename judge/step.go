@@ -191,6 +191,10 @@ func (j *Judge) judgeDown(now ais.Instant, n *node, nodes []*node, may bool) (cm
 	if !may || now-n.fell < ais.Instant(j.cfg.OutAfter) {
 		return cmap.Down, ""
 	}
+	if now < n.excusedUntil {
+		j.hold("node %s is not marked out while its index rebuild makes progress", n.id)
+		return cmap.Down, ""
+	}
 	reason := fmt.Sprintf("down for %s", j.cfg.OutAfter)
 	if !n.target {
 		if n.inTerm && now-n.renewed < ais.Instant(j.cfg.OutAfter) {

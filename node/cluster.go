@@ -53,7 +53,7 @@ func (n *node) startReplica(g *group) (err error) {
 	weigher.State, weigher.Changed = n.state, n.replica.StandingChanged
 	n.disks.Config = diskservice.Config{Machine: n.machine, State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.standing.Unchecked, Changed: n.fitHeap, Log: n.log}
 	n.primary = primary.Calls{Self: self, Replica: n.replica, Network: n.network.ByID(), Disks: n.disks.Probe, Stop: g.fail, Log: n.log}
-	n.standing = standing.Keeper{Dir: n.dir, Replica: n.replica, State: n.state, Weight: weigher.Weight, Withdrawn: n.disks.Withdrawn, Log: n.log,
+	n.standing = standing.Keeper{Dir: n.dir, Replica: n.replica, State: n.state, Weight: weigher.Weight, Withdrawn: n.disks.Withdrawn, Rebuilding: n.disks.Rebuilding, Log: n.log,
 		Restores: restore.NewChecker(restore.Config{FS: n.dir.FS, Dir: n.cfg.Dir, Network: n.network.ByID(), Reach: n.state.Reach, Lease: n.state.Lease, Log: n.log,
 			Index: func() ais.ControlIndex { return n.replica.View().Index() }})}
 	n.guard = xact.NewGuard(n.replica)

@@ -101,6 +101,7 @@ const (
 	MinIODefaults    = 15 // the settings that give buckets MinIO's behavior; an older node would ignore them
 	MinIOAdmin       = 15 // groups can be disabled, keys have names, and a policy of MinIO is kept beside its translation
 	EventOptions     = 15 // Kafka's compression, the timeouts of webhooks, and rules for the event of undo's freeing
+	RebuildingNodes  = 15 // a node that is down for an index rebuild asks not to be marked out; an older primary would refuse the message
 	SleepingDisks    = 15 // mountpath.sleep; an older node would allow a removal without having sleeping disks probed
 	PhasedJobs       = 15 // a rollback restores on all targets before any deletes; an older node would do both at once
 	SealedExports    = 15 // an export encrypts the settings that hold secrets; an older node would restore it without them

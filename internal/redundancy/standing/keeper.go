@@ -23,13 +23,14 @@ import (
 
 // Keeper is the standing of one node, which need not be a target.
 type Keeper struct {
-	Dir       *nodedir.Dir
-	Replica   *consensus.Replica
-	State     *nodestate.State
-	Restores  *restore.Checker
-	Weight    func() uint32 // see consensus.Stands
-	Withdrawn func() bool   // likewise
-	Log       *slog.Logger
+	Dir        *nodedir.Dir
+	Replica    *consensus.Replica
+	State      *nodestate.State
+	Restores   *restore.Checker
+	Weight     func() uint32 // see consensus.Stands
+	Withdrawn  func() bool   // likewise
+	Rebuilding func() bool   // likewise
+	Log        *slog.Logger
 
 	opened    atomic.Pointer[target.Target]
 	sets      *coded.Sets              // set before opened
@@ -86,13 +87,14 @@ func (k *Keeper) Stands() consensus.Stands {
 	t := k.opened.Load()
 	switch {
 	case k.Dir.Roles.Has(ais.RoleTarget) && (t == nil || !k.Restores.Checked()):
-		return consensus.Stands{Opening: true}
+		return consensus.Stands{Opening: true, Rebuilding: k.Rebuilding()}
 	case t == nil:
 		v := k.Replica.View().Map().Version()
 		return consensus.Stands{Whole: v, Sealed: v}
 	}
 	life := k.Dir.Epoch() // what is said below may be of a later life, which is told then
 	s := consensus.Stands{Whole: settleable(t, k.Restores, t.Map().Settled()), Sealed: t.Sealed(), Life: life, Weight: k.Weight(), Withdrawn: k.Withdrawn()}
+	s.Rebuilding = k.Rebuilding()
 	if k.leaving() && (!k.mayLeave() || t.Writing()) {
 		s.Sealed = 0 // it is needed until its shards of coded sets have moved, too, and its uploads have ended
 	}
