@@ -91,6 +91,7 @@ func stepKinds() []stepKind {
 		{nemesisForget, classDisk, 3, false, (*fault).forgetDisk},
 		{"renew-disk", classDisk, 0, false, (*fault).renewDisk},
 		{"index", classDisk, 3, false, (*fault).loseIndex},
+		{"slow-rebuild", classDisk, 0, false, (*fault).outlastRebuild},
 		{nemesisLose, classDisk, 2, true, (*fault).wipeNode},
 
 		{"drain", classNode, 3, true, (*fault).drain},

@@ -52,7 +52,8 @@ func (w *world) preferReadyNode() {
 
 // lastingFaults are those that a healthy cluster must serve through, selected by the variant of the step "lasting".
 func lastingFaults() []func(*fault) bool {
-	return []func(*fault) bool{(*fault).kill, (*fault).cutPower, (*fault).freeze, (*fault).isolate, (*fault).unplug, (*fault).pauseDisk}
+	return []func(*fault) bool{(*fault).kill, (*fault).cutPower, (*fault).freeze, (*fault).isolate, (*fault).unplug, (*fault).pauseDisk,
+		(*fault).startWithSlowRebuild}
 }
 
 // serveThrough gives a healthy cluster one fault, and requires service from its onset for as long as it lasts. It takes no

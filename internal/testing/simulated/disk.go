@@ -18,11 +18,12 @@ const syncTime = 2 * time.Millisecond
 type Disk struct {
 	Bad BadSectors
 
-	dir     string
-	content atomic.Pointer[disk.Mem]
-	delay   atomic.Int64                  // added to each read, write and sync
-	resumed atomic.Pointer[chan struct{}] // closed at the end of the last pause; nil before the first
-	failure atomic.Pointer[failure]
+	dir       string
+	content   atomic.Pointer[disk.Mem]
+	delay     atomic.Int64                  // added to each read, write and sync
+	resumed   atomic.Pointer[chan struct{}] // closed at the end of the last pause; nil before the first
+	failure   atomic.Pointer[failure]
+	hindrance atomic.Pointer[Hindrance]
 
 	greedy    atomic.Bool  // see Fill
 	fillerEnd atomic.Int64 // the offset at which that program continues
@@ -79,6 +80,24 @@ func (d *Disk) fails(op disk.Op) bool {
 
 // SetDelay makes the disk slow, or with 0 healthy again.
 func (d *Disk) SetDelay(delay time.Duration) { d.delay.Store(int64(delay)) }
+
+// Hindrance returns how much longer an operation takes, and its error.
+type Hindrance func(disk.Op) (time.Duration, error)
+
+// Hinder passes every operation to h, until it is called with nil.
+func (d *Disk) Hinder(h Hindrance) { d.hindrance.Store(&h) }
+
+func (d *Disk) hinder(ctx context.Context, op disk.Op) error {
+	h := d.hindrance.Load()
+	if h == nil || *h == nil {
+		return nil
+	}
+	delay, err := (*h)(op)
+	if delay > 0 {
+		_ = flow.Sleep(ctx, delay) // the caller notices the end
+	}
+	return err
+}
 
 // Pause makes reads, writes and syncs hang until resume is called.
 func (d *Disk) Pause() (resume func()) {

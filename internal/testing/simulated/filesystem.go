@@ -33,6 +33,9 @@ func (f filesystem) before(op disk.Op, m mount) error {
 		f.process.countSync(op.Name)
 	}
 	m.disk.awaitResume(f.process.ctx, op.Kind)
+	if err := m.disk.hinder(f.process.ctx, op); err != nil {
+		return err
+	}
 	if duration := m.disk.timeFor(op.Kind); duration > 0 {
 		_ = flow.Sleep(f.process.ctx, duration) // proceed notices the end
 	}
