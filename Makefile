@@ -189,6 +189,7 @@ bench.hdd = @$(call measure_rows,HDD,harddisk,$(HDD))
 define bench.full
 @$(call measure_rows,Full,fullsize,-sets $(SETS) -shapes '$(SHAPES)' $(FULL))
 $(if $(filter . primary,$(ROWS)),@for round in $$(seq $(ROUNDS)); do go test -vet=off -run '^$$' -bench PrimaryAtSize -benchtime 30x ./consensus || exit; done)
+$(if $(filter . index,$(ROWS)),@go test -vet=off -timeout 0 -run '^$$' -bench IndexAtSize -benchtime 1x ./volume)
 endef
 # The limits on failover time, latency and memory; needs a quiet machine.
 bench.timings = .ci/tools && AIS_FULL=1 go test -p 1 -timeout 3h -run '^$$' -bench '^BenchmarkTiming' -benchtime 1x \

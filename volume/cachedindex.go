@@ -19,10 +19,13 @@ type cachedIndex struct {
 	*rowCache
 	secret [highwayhash.Size]byte
 	filter *rowFilter
+	// filteredMax is the number of entries up to which the Bloom filters of the last level fit into the block cache.
+	filteredMax uint64
 }
 
-func newCachedIndex(c *rowCache, filterBytes int64) cachedIndex {
+func newCachedIndex(c *rowCache, filterBytes, blockBytes int64) cachedIndex {
 	x := cachedIndex{rowCache: c, filter: newRowFilter(filterBytes)}
+	x.filteredMax = uint64(blockBytes) / tableFilterShare * 8 / tableFilterBits
 	_, _ = rand.Read(x.secret[:]) // it never fails
 	return x
 }
@@ -61,8 +64,14 @@ func (s *Store) readRow(r kv.Reader, key []byte, room *cachedRow) ([]byte, error
 	return value, err
 }
 
+// copyRow reads a row from the tables. Pebble loads the filter of a table whole, and one of the last level has the size
+// of a hundred blocks. Those filters are therefore used only while they stay in the cache.
 func (s *Store) copyRow(r kv.Reader, key []byte, room *cachedRow) ([]byte, error) {
-	v, closer, err := r.Probe(bytes.Clone(key)) // so that a hit leaves the key on the stack
+	lookup := kv.Reader.Probe
+	if s.slots.entries() > s.rows.filteredMax {
+		lookup = kv.Reader.Get
+	}
+	v, closer, err := lookup(r, bytes.Clone(key)) // so that a hit leaves the key on the stack
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, nil
 	}

@@ -28,25 +28,17 @@ func (quiet) Infof(string, ...any)  {}
 func (quiet) Errorf(string, ...any) {}
 func (quiet) Fatalf(string, ...any) {}
 
-// openIndex opens the index at dir, which is made if it is not there.
-func (s *Store) openIndex(dir string) (kv.DB, kv.Fuse, error) {
-	files := s.place.fs
-	if !s.place.separate { // from a full device the index moves to the mountpath
-		files = s.space.Guard(files, "the index", s.opt.Logger, s.stopping.Done())
-	}
-	fuse := disk.NewFuse(tableTailFS{disk.PebbleFS(files)}, func(err error) { s.indexBlew(err) })
-	cache, memtable := s.opt.indexMemory()
-	defer cache.Unref()
-	s.rows = newCachedIndex(s.opt.rowCache(), s.opt.rowFilterBytes())
-	// MaxOpenFiles cannot go below 64 tables.
-	tables := s.opt.indexFiles()
-	open := pebble.NewFileCache(min(1+tables/64, runtime.GOMAXPROCS(0)), tables)
-	defer open.Unref()
+const (
+	tableFilterBits = 10 // for each key
+	// tableFilterShare is the part of the block cache that filters may fill. Memtables take up to 3/10, and a cache
+	// has parts among which such large blocks are spread unevenly.
+	tableFilterShare = 4
+)
+
+// indexOptions returns those that do not depend on the store.
+func indexOptions() *pebble.Options {
 	o := &pebble.Options{
-		FileCache:                   open,
-		Cache:                       cache.(*pebble.Cache),
 		DisableWAL:                  true, // the volumes are the log
-		MemTableSize:                uint64(memtable),
 		MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold:       4,
 		LBaseMaxBytes:               8 << 20, // a few flushes, however small, rewrite this whole level
@@ -56,11 +48,32 @@ func (s *Store) openIndex(dir string) (kv.DB, kv.Fuse, error) {
 	kv.CompactOneAtATime(o)
 	for i := range o.Levels {
 		l := &o.Levels[i]
-		l.FilterPolicy = bloom.FilterPolicy(10)
+		l.FilterPolicy = bloom.FilterPolicy(tableFilterBits)
 		l.FilterType = pebble.TableFilter
 		l.BlockSize = 4 << 10 // unpacked for each row that is not cached: most, of many millions
 		l.Compression = func() *sstable.CompressionProfile { return sstable.SnappyCompression }
 	}
+	return o
+}
+
+// openIndex opens the index at dir, which is made if it is not there.
+func (s *Store) openIndex(dir string) (kv.DB, kv.Fuse, error) {
+	files := s.place.fs
+	if !s.place.separate { // from a full device the index moves to the mountpath
+		files = s.space.Guard(files, "the index", s.opt.Logger, s.stopping.Done())
+	}
+	fuse := disk.NewFuse(tableTailFS{disk.PebbleFS(files)}, func(err error) { s.indexBlew(err) })
+	cache, memtable := s.opt.indexMemory()
+	defer cache.Unref()
+	s.rows = newCachedIndex(s.opt.rowCache(), s.opt.rowFilterBytes(), s.opt.blockCacheBytes())
+	// MaxOpenFiles cannot go below 64 tables.
+	tables := s.opt.indexFiles()
+	open := pebble.NewFileCache(min(1+tables/64, runtime.GOMAXPROCS(0)), tables)
+	defer open.Unref()
+	o := indexOptions()
+	o.FileCache = open
+	o.Cache = cache.(*pebble.Cache)
+	o.MemTableSize = uint64(memtable)
 	fuse.Protect(o)
 	if !s.place.separate {
 		o.FS = compactionFS{o.FS, s.Space(), &s.space.compactions}

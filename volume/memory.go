@@ -32,11 +32,14 @@ func (m *Memory) indexCache() kv.Cache {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.cache == nil {
-		m.cache = pebble.NewCache(m.indexBytes / 16 * 9) // of 10/16: Pebble does not count its entries, or the allocator's rounding
+		m.cache = pebble.NewCache(m.cacheBytes())
 	}
 	m.cache.Ref()
 	return m.cache
 }
+
+// cacheBytes is 9/16 instead of 10/16, because Pebble does not count its entries, or the allocator's rounding.
+func (m *Memory) cacheBytes() int64 { return m.indexBytes / 16 * 9 }
 
 // memtableBytes leaves most of the cache for blocks while each store has its usual two memtables, and some when all have
 // the five of a write stall.

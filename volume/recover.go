@@ -199,6 +199,7 @@ func (s *Store) loadIndex(ctx context.Context) error {
 		key := slotKey{ais.Slot(binary.BigEndian.Uint16(k[1:])), k[3]}
 		s.slots.digests[key] = &slotState{Digest: d, newest: d.Stable}
 		s.slots.noteCount(key, d.Count)
+		s.slots.total.Add(d.Count)
 		return nil
 	})
 	if err != nil {

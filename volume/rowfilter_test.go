@@ -67,7 +67,7 @@ func TestAbsentKeysReadNoBlocksOfTheLastLevel(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.end()
-	b.startWith(func(o *Options) { o.Memory = NewMemory(32*8, 1<<20) }) // too small for a row filter
+	b.startWith(func(o *Options) { o.Memory = NewMemory(64*8, 1<<20) }) // too small for a row filter, but not for those of the tables
 	defer b.end()
 	for i := range keys {
 		b.wantNone(fmt.Sprintf("k%03d", 2*i+1))

@@ -39,6 +39,14 @@ func (o *Options) indexMemory() (kv.Cache, int64) {
 	return o.Memory.indexCache(), min(o.Config.IndexMemtable, o.Memory.memtableBytes(o.stores()))
 }
 
+// blockCacheBytes returns the store's share of the index cache.
+func (o *Options) blockCacheBytes() int64 {
+	if o.Memory == nil {
+		return o.Config.IndexCache
+	}
+	return o.Memory.cacheBytes() / int64(o.stores())
+}
+
 func (o *Options) rowCache() *rowCache {
 	if o.Memory == nil {
 		return newRowCache(o.Config.IndexCache / 2)

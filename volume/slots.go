@@ -36,6 +36,7 @@ type slotTable struct {
 	inflight map[slotKey][]ais.Stamp // stamps drawn here whose records are in no index yet
 	filled   [1 << 8]*ais.SlotSet    // by count of copies: the slots whose digest counts anything
 	counts   atomic.Uint32           // bit c: digests has, or had, something for c copies; read without mu
+	total    atomic.Uint64           // the sum of the counts of all digests; read without mu
 	// Closed uploads have rows in the slot logs, but no part in the digests.
 	closedBefore bool // the index had some when it was opened
 	raised       bool // takeCommitted may find a slot
@@ -175,6 +176,7 @@ func (t *slotTable) change(k slotKey, hash [2]uint64, modified ais.Stamp, sign i
 		st.Sum[0] += hash[0]
 		st.Sum[1] += hash[1]
 		st.Count++
+		t.total.Add(1)
 		if only := st.Count == 1 && !st.closed && !t.closedBefore; only || !modified.Less(st.newest) {
 			st.bounded = st.bounded || only
 			st.newest, st.exact = modified, st.bounded
@@ -184,6 +186,7 @@ func (t *slotTable) change(k slotKey, hash [2]uint64, modified ais.Stamp, sign i
 		st.Sum[0] -= hash[0]
 		st.Sum[1] -= hash[1]
 		st.Count--
+		t.total.Add(^uint64(0))
 	}
 	if st.Count <= 1 {
 		t.noteCount(k, st.Count)
@@ -194,14 +197,7 @@ func (t *slotTable) change(k slotKey, hash [2]uint64, modified ais.Stamp, sign i
 }
 
 // entries counts those of all slots.
-func (t *slotTable) entries() (n uint64) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, st := range t.digests {
-		n += st.Count
-	}
-	return n
-}
+func (t *slotTable) entries() uint64 { return t.total.Load() }
 
 // settle returns the digest to be written.
 func (t *slotTable) settle(k slotKey) Digest {
