@@ -229,7 +229,7 @@ func (s *Store) newestVersion(r kv.Reader, bucket ais.BucketID, name string, exc
 		return row{}, false, nil
 	}
 	lower := versionPrefix(nil, bucket, name)
-	it, err := r.NewIter(lower, successor(bytes.Clone(lower)))
+	it, err := s.openVersions(r, lower, successor(bytes.Clone(lower)))
 	if err != nil {
 		return row{}, false, s.indexError(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/siteorder"
 	"github.com/ais/ais/internal/storage/kv"
+	"github.com/ais/ais/internal/storage/vacancy"
 )
 
 // lookupAt finds the newest version of a key below a cut. A delete marker counts as no object.
@@ -52,46 +53,74 @@ func (s *Store) versionBelow(r kv.Reader, bucket ais.BucketID, name string, stam
 }
 
 // noncurrentBelow is versionBelow without the current version.
-func (s *Store) noncurrentBelow(r kv.Reader, bucket ais.BucketID, name string, stamp ais.Stamp) (row, bool, error) {
+func (s *Store) noncurrentBelow(r kv.Reader, bucket ais.BucketID, name string, stamp ais.Stamp) (x row, found bool, err error) {
 	lower := append(versionKey(nil, bucket, name, stamp), 0)
-	return s.edgeRow(r, lower, successor(versionPrefix(nil, bucket, name)), kv.Iterator.First)
-}
-
-// versionAbove finds the oldest version or delete marker that was created after a stamp.
-func (s *Store) versionAbove(r kv.Reader, bucket ais.BucketID, name string, stamp ais.Stamp) (row, bool, error) {
-	x, found, err := s.edgeRow(r, versionPrefix(nil, bucket, name), versionKey(nil, bucket, name, stamp), kv.Iterator.Last)
-	if err != nil || found {
-		return x, found, err
-	}
-	current, found, err := s.rowAt(r, currentKey(nil, bucket, name))
-	return current, found && stamp.Less(current.Created), err
-}
-
-// edgeRow reads the row at one end of a range of keys.
-func (s *Store) edgeRow(r kv.Reader, lower, upper []byte, end func(kv.Iterator) bool) (x row, found bool, err error) {
-	it, err := r.NewIter(lower, upper)
+	it, err := s.openVersions(r, lower, successor(versionPrefix(nil, bucket, name)))
 	if err != nil {
 		return x, false, s.indexError(err)
 	}
-	found = end(it)
+	found = it.First()
 	if found {
 		x, err = decodeRow(it.Value())
 	}
 	return x, found, cmp.Or(err, s.indexError(it.Close()))
 }
 
+// versionCursor is a kv.Iterator or a vacancy.Cursor.
+type versionCursor interface {
+	First() bool
+	Next() bool
+	Value() []byte
+	Close() error
+}
+
+// openVersions opens a range of noncurrent versions. In the present index it skips those that were deleted.
+func (s *Store) openVersions(r kv.Reader, lower, upper []byte) (versionCursor, error) {
+	if r == kv.Reader(s.db) {
+		return s.gaps.Open(s.db, lower, upper)
+	}
+	return r.NewIter(lower, upper)
+}
+
+// neighbors finds the versions or delete markers that were created just before and just after a stamp. A row that does
+// not exist is zero. Its cursors skip the versions that a purge has left behind on either side.
+func (s *Store) neighbors(bucket ais.BucketID, name string, stamp ais.Stamp) (below, above row, err error) {
+	key, prefix := currentKey(nil, bucket, name), versionPrefix(nil, bucket, name)
+	current, older, err := s.gaps.OpenPair(s.db, vacancy.Range{Lower: key, Upper: append(bytes.Clone(key), 0)},
+		vacancy.Range{Lower: prefix, Upper: successor(bytes.Clone(prefix))})
+	if err != nil {
+		return below, above, s.indexError(err)
+	}
+	take := func(c *vacancy.Cursor, found bool) (x row) {
+		failed := s.indexError(c.Error())
+		if found {
+			x, failed = decodeRow(c.Value())
+		}
+		err = cmp.Or(err, failed)
+		return x
+	}
+	at := versionKey(nil, bucket, name, stamp)
+	above = take(older, older.SeekLT(at))
+	below = take(older, older.SeekGE(append(at, 0)))
+	switch newest := take(current, current.First()); {
+	case newest.Created.IsZero():
+	case newest.Created.Less(stamp):
+		below = newest
+	case stamp.Less(newest.Created) && above.Created.IsZero():
+		above = newest
+	}
+	return below, above, cmp.Or(err, s.indexError(current.Close()), s.indexError(older.Close()))
+}
+
 // Around returns the versions and delete markers of the key that were created just before and just after a stamp.
 func (t *Tx) Around(created ais.Stamp) (h siteorder.History, err error) {
-	snap := t.s.db.NewSnapshot()
-	below, found, errBelow := t.s.versionBelow(snap, t.bucket, t.name, created)
-	if found {
-		h.Set(below.record())
+	below, above, err := t.s.neighbors(t.bucket, t.name, created)
+	for _, x := range []row{below, above} {
+		if !x.Created.IsZero() {
+			h.Set(x.record())
+		}
 	}
-	above, found, errAbove := t.s.versionAbove(snap, t.bucket, t.name, created)
-	if found {
-		h.Set(above.record())
-	}
-	return h, t.s.readError(cmp.Or(errBelow, errAbove, t.s.indexError(snap.Close())))
+	return h, t.s.readError(err)
 }
 
 // fillAt is versionWalk.fill for a listing of the keys as they were at a cut.

@@ -24,9 +24,11 @@ type Iterator interface {
 	First() bool
 	Last() bool
 	Next() bool
+	Prev() bool
 	SeekGE(key []byte) bool
 	NextWithLimit(limit []byte) pebble.IterValidityState
 	SeekGEWithLimit(key, limit []byte) pebble.IterValidityState
+	SeekLTWithLimit(key, limit []byte) pebble.IterValidityState
 	Valid() bool
 	Key() []byte
 	Value() []byte

@@ -13,7 +13,7 @@ import (
 // seekSteps is the cost of a seek, in steps. A move that costs as much as two seeks has found a gap.
 const seekSteps = 8
 
-// Cursor is a forward iterator that skips gaps. It is for one goroutine.
+// Cursor is an iterator that skips gaps. It is for one goroutine.
 type Cursor struct {
 	table        *Table
 	it           kv.Iterator
@@ -123,19 +123,51 @@ func (c *Cursor) move(seek bool) bool {
 	before := c.steps
 	c.steps = c.it.Stats().ForwardStepCount[pebble.InternalIterCall]
 	if c.steps-before+jumps*seekSteps >= 2*seekSteps {
-		c.noteGap()
+		end := c.upper
+		if c.valid {
+			end = c.it.Key()
+		}
+		c.noteGap(c.from, end)
 	}
 	return c.valid
 }
 
-// noteGap remembers the range that the last move has passed.
-func (c *Cursor) noteGap() {
-	end := c.upper
-	if c.valid {
-		end = c.it.Key()
+// SeekLT moves to the last key below key, which is within the bounds. Only a seek may follow it. It does not skip the
+// gaps that a forward move has passed.
+func (c *Cursor) SeekLT(key []byte) bool {
+	_, to := c.known.overlapping(c.lower, key)
+	before := c.it.Stats().ReverseStepCount[pebble.InternalIterCall]
+	at, behind, jumps, state := key, c.known[:to], 0, pebble.IterAtLimit
+	for state == pebble.IterAtLimit {
+		for len(behind) > 0 && bytes.Compare(behind[len(behind)-1].upper, at) >= 0 {
+			at, behind = behind[len(behind)-1].lower, behind[:len(behind)-1]
+			jumps++
+		}
+		var limit []byte
+		if len(behind) > 0 {
+			limit = behind[len(behind)-1].upper
+		}
+		state = pebble.IterExhausted
+		if bytes.Compare(at, c.lower) > 0 {
+			state = c.it.SeekLTWithLimit(at, limit)
+		}
+		at = limit
 	}
-	if c.it.Error() == nil && len(c.found) < gapsMax && bytes.Compare(c.from, end) < 0 {
-		c.found = c.found.add(gap{lower: bytes.Clone(c.from), upper: bytes.Clone(end)})
+	c.valid = state == pebble.IterValid
+	if c.it.Stats().ReverseStepCount[pebble.InternalIterCall]-before+jumps*seekSteps >= 2*seekSteps {
+		start := c.lower
+		if c.valid {
+			start = slices.Concat(c.it.Key(), []byte{0})
+		}
+		c.noteGap(start, key)
+	}
+	return c.valid
+}
+
+// noteGap remembers a range that the last move has passed.
+func (c *Cursor) noteGap(lower, upper []byte) {
+	if c.it.Error() == nil && len(c.found) < gapsMax && bytes.Compare(lower, upper) < 0 {
+		c.found = c.found.add(gap{lower: bytes.Clone(lower), upper: bytes.Clone(upper)})
 	}
 }
 
@@ -153,7 +185,9 @@ func (c *Cursor) Error() error { return c.it.Error() }
 
 // Close gives the table the gaps that the cursor has found.
 func (c *Cursor) Close() error {
-	c.table.steps.Add(int64(c.steps + c.it.Stats().ForwardSeekCount[pebble.InternalIterCall]))
+	const inner = pebble.InternalIterCall
+	stats := c.it.Stats()
+	c.table.steps.Add(int64(c.steps + stats.ForwardSeekCount[inner] + stats.ReverseSeekCount[inner] + stats.ReverseStepCount[inner]))
 	c.table.learn(c)
 	return c.it.Close()
 }

@@ -82,6 +82,11 @@ func TestCursorEqualsIterator(t *testing.T) {
 			it, err := x.db.NewIter(lower, upper)
 			x.must(err)
 			open = append(open, func() {
+				at := slices.MinFunc([][]byte{key(from + random.IntN(keys)), upper}, slices.Compare)
+				last := it.SeekLTWithLimit(at, nil) == pebble.IterValid
+				if got := c.SeekLT(at); got != last || got && !slices.Equal(c.Key(), it.Key()) {
+					t.Fatalf("seed %d, below %q: got %q, %v, want %q, %v", seed, at, c.Key(), got, it.Key(), last)
+				}
 				for got, want := c.First(), it.First(); got || want; {
 					if got != want || !slices.Equal(c.Key(), it.Key()) {
 						t.Fatalf("seed %d: got %q, %v, want %q, %v", seed, c.Key(), got, it.Key(), want)
