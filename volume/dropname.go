@@ -135,9 +135,6 @@ func (b *batch) dropName(bucket ais.BucketID, name string) error {
 	if err != nil {
 		return err
 	}
-	if err := b.s.unopenedRows(b.r, bucket, name, &rows); err != nil {
-		return err
-	}
 	slot := b.s.opt.Slot(bucket, name)
 	var uploads []*logged // last, when it is known which of their parts stay
 	for i := range rows {
@@ -161,7 +158,7 @@ func (b *batch) dropName(bucket ais.BucketID, name string) error {
 	return b.liftCurrent(bucket, name)
 }
 
-// unopenedRows appends what rowsOf leaves out: the uploads of a name whose UPLOAD is not here, and their parts.
+// unopenedRows appends the uploads of a name whose UPLOAD is not here, and their parts.
 func (s *Store) unopenedRows(r kv.Reader, bucket ais.BucketID, name string, l *[]logged) error {
 	return s.forPrefix(r, unclosedUploads.prefix(), func(k, _ []byte) error {
 		id := ais.WriteID(k[2:])

@@ -30,11 +30,12 @@ func (s *Store) History(bucket ais.BucketID, name string) (h siteorder.History, 
 	}
 	snap := s.db.NewSnapshot()
 	rows, err := s.rowsOf(snap, bucket, name)
+	s.counters.nameRows.Add(int64(len(rows)))
 	for i := range rows {
-		switch l := &rows[i]; l.kind {
-		case logEntry:
+		switch l := &rows[i]; {
+		case l.kind == logEntry:
 			h.Records = append(h.Records, l.row.record())
-		case logUpload:
+		case l.kind == logUpload && l.upload.State != uploadUnknown:
 			h.Uploads = append(h.Uploads, l.id)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/ais/ais"
 )
 
-// Key spaces of the index. The first byte of a key names its space; docs/internals/disk-format.md has the
-// table. Names are the last part of a key, or escaped, so that byte order is name order everywhere.
+// Key spaces of the index. The first byte of a key names its space.
+// Names are the last part of a key, or escaped, so that byte order is name order everywhere.
 const (
 	spaceMeta     byte = 0x00 // format version of the index
 	spaceCurrent  byte = 0x10 // bucket, name → row of the current version

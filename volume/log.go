@@ -150,8 +150,14 @@ func rowItem(bucket ais.BucketID, name string, x *row) Item {
 }
 
 // NameItems gives all that the store holds of a name: versions newest first, tombstones, open uploads with
-// their parts, closed uploads, and parts whose upload is not here.
+// their parts, closed uploads, and parts whose upload is not here. A name can have any number of versions, so requests
+// use NamePage or ItemsLike.
 func (s *Store) NameItems(bucket ais.BucketID, name string) ([]Item, error) {
+	return s.itemsOfName(bucket, name, func(snap kv.Reader) ([]logged, error) { return s.rowsOf(snap, bucket, name) })
+}
+
+// itemsOfName gives the rows of a name that read finds in a snapshot.
+func (s *Store) itemsOfName(bucket ais.BucketID, name string, read func(snap kv.Reader) ([]logged, error)) ([]Item, error) {
 	if err := s.enter(); err != nil {
 		return nil, err
 	}
@@ -160,10 +166,8 @@ func (s *Store) NameItems(bucket ais.BucketID, name string) ([]Item, error) {
 		return nil, err
 	}
 	snap := s.db.NewSnapshot()
-	rows, err := s.rowsOf(snap, bucket, name)
-	if err == nil {
-		err = s.unopenedRows(snap, bucket, name, &rows)
-	}
+	rows, err := read(snap)
+	s.counters.nameRows.Add(int64(len(rows)))
 	if e := snap.Close(); err == nil {
 		err = s.indexError(e)
 	}
@@ -205,18 +209,27 @@ func (s *Store) rowsOf(r kv.Reader, bucket ais.BucketID, name string) (l []logge
 			return nil, err
 		}
 	}
+	uploads, err := s.uploadsOf(r, bucket, name)
+	return append(l, uploads...), err
+}
+
+// uploadsOf gives the rows of the uploads of a name, and of their parts.
+func (s *Store) uploadsOf(snap kv.Reader, bucket ais.BucketID, name string) (rows []logged, err error) {
 	uploads := func(kind, space byte) error {
-		return s.forPrefix(r, appendEscaped(appendBucket(nil, space, bucket), name), func(k, _ []byte) error {
+		return s.forPrefix(snap, appendEscaped(appendBucket(nil, space, bucket), name), func(k, _ []byte) error {
 			if len(k) < 16 {
 				return ais.Errorf(ais.Corrupt, "cannot decode upload key %x", k)
 			}
-			return s.uploadRows(r, kind, ais.WriteID(k[len(k)-16:]), &l)
+			return s.uploadRows(snap, kind, ais.WriteID(k[len(k)-16:]), &rows)
 		})
 	}
-	if err := uploads(logUpload, spaceUpload); err != nil {
-		return nil, err
+	if err = uploads(logUpload, spaceUpload); err == nil {
+		err = uploads(logClosed, spaceClosed)
 	}
-	return l, uploads(logClosed, spaceClosed)
+	if err == nil {
+		err = s.unopenedRows(snap, bucket, name, &rows)
+	}
+	return rows, err
 }
 
 // uploadRows appends the row of an upload, and of an open one those of its parts.

@@ -14,6 +14,7 @@ type RawListRequest struct {
 	After    string              // names behind it
 	Versions bool                // all versions and delete markers; else of each name the newest of them
 	Uploads  bool                // open uploads instead of entries
+	OneRow   bool                // only one row of each name, which need not be its newest
 	Limit    int                 // names
 	Keep     func(ais.Slot) bool // only names in these slots; nil: all
 	Tags     *ais.TagFilter      // only the names of which a version may match, without their rows
@@ -154,13 +155,18 @@ func (w *rawWalk) fill() error {
 		slot := w.s.opt.Slot(w.r.Bucket, w.last)
 		if w.r.Keep != nil && !w.r.Keep(slot) {
 			w.v.skips++
-			if err := w.pass(name, nil); err != nil {
+			if err := w.pass(name, func(*rawSource) (bool, error) { return false, nil }); err != nil {
 				return err
 			}
 			continue
 		}
 		n := len(w.entries)
-		if err := w.pass(name, func(x *rawSource) error { return w.show(x, slot) }); err != nil {
+		if err := w.pass(name, func(x *rawSource) (bool, error) {
+			if w.r.OneRow && len(w.entries) > n {
+				return false, nil
+			}
+			return true, w.show(x, slot)
+		}); err != nil {
 			return err
 		}
 		if len(w.entries) > n {
@@ -172,25 +178,19 @@ func (w *rawWalk) fill() error {
 	}
 }
 
-// pass goes behind a name in all sources, and calls fn for each of its rows; nil passes over them.
-func (w *rawWalk) pass(name []byte, fn func(*rawSource) error) error {
+// pass goes behind a name in all sources, and calls fn for its rows in each until fn declines one.
+func (w *rawWalk) pass(name []byte, fn func(*rawSource) (taken bool, _ error)) error {
 	for _, x := range w.sources {
-		if x.name == nil || !bytes.Equal(x.name, name) {
-			continue
-		}
-		if fn == nil && x.space != spaceCurrent {
-			if err := x.at(x.it.SeekGE(successor(appendEscaped(bytes.Clone(x.base), string(name))))); err != nil {
-				return err
-			}
-			continue
-		}
 		for x.name != nil && bytes.Equal(x.name, name) {
-			if fn != nil {
-				if err := fn(x); err != nil {
-					return err
-				}
+			taken, err := fn(x)
+			switch {
+			case err != nil:
+			case taken || x.space == spaceCurrent:
+				err = x.at(x.it.Next())
+			default:
+				err = x.at(x.it.SeekGE(successor(appendEscaped(bytes.Clone(x.base), string(name)))))
 			}
-			if err := x.at(x.it.Next()); err != nil {
+			if err != nil {
 				return err
 			}
 		}
@@ -203,6 +203,7 @@ func (w *rawWalk) show(x *rawSource, slot ais.Slot) error {
 	if x.space == spaceUpload {
 		return w.showUpload(x, slot)
 	}
+	w.s.counters.nameRows.Add(1)
 	row, err := decodeRow(x.it.Value())
 	if err != nil {
 		return err

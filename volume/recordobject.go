@@ -21,7 +21,7 @@ func RecordObject(record []byte) (*ais.Object, error) {
 	}
 	r := newRow(&h, &m, place{}, 0)
 	o := r.object(h.Bucket, string(h.Key))
-	o.Attributes = m.Attributes
+	o.Attributes, o.PartCount = m.Attributes, int(m.PartCount)
 	return o, nil
 }
 
@@ -52,10 +52,17 @@ func RecordPayload(record []byte) (inline []byte, parts []RecordPart, err error)
 	if err != nil {
 		return nil, nil, wireError(err)
 	}
+	return nil, recordParts(list), nil
+}
+
+// RecordParts gives where the payload lies, as RecordPayload does.
+func (rd *Reader) RecordParts() []RecordPart { return recordParts(rd.parts) }
+
+func recordParts(list []format.CommitPart) (parts []RecordPart) {
 	for i := range list {
 		p := &list[i]
 		parts = append(parts, RecordPart{Write: p.Write, ExtentSize: int64(p.ExtentSize), Size: int64(p.Size), Number: int(p.Number),
 			ETag: p.ETag, Checksum: p.Checksum})
 	}
-	return nil, parts, nil
+	return parts
 }

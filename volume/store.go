@@ -139,6 +139,7 @@ type counters struct {
 	vacuumed, reclaimed, torn, damaged atomic.Int64
 	unshadowed                         atomic.Int64  // volumes vacuumed whose going may let tombstones go
 	tombstones                         atomic.Uint64 // see Store.TombstonesAdded
+	nameRows                           atomic.Int64  // see Store.NameRowsRead
 }
 
 // Open opens the store at opt.Dir, replays what the index lacks, and rebuilds the index if it is gone
