@@ -125,7 +125,8 @@ func (facts *diskFacts) belowFloor(r *storedRecord) bool {
 		case r.lsn >= floor.LSN:
 			return false
 		case floor.Kind == format.SystemNameFloor:
-			return r.bucket == floor.Bucket && r.name == floor.Name && !floor.UpTo.Less(r.stamp)
+			meant := !floor.OfVersion || r.isEntry() && r.version == floor.VersionID
+			return meant && r.bucket == floor.Bucket && r.name == floor.Name && !floor.UpTo.Less(r.stamp)
 		}
 		return floor.Slots.Has(r.slot) && (floor.All || slices.Contains(floor.Buckets, r.bucket))
 	})

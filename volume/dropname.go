@@ -27,7 +27,12 @@ func (s *Store) DropName(ctx context.Context, bucket ais.BucketID, name string, 
 
 // DropName is Store.DropName for who has the latch of the name.
 func (t *Tx) DropName(upTo ais.Stamp, records [][]byte) error {
-	s, bucket, name := t.s, t.bucket, t.name
+	return t.drop(format.System{UpTo: upTo}, records)
+}
+
+// drop writes a floor of the name, of which y has the extent, and the records that take the place of the dead.
+func (t *Tx) drop(y format.System, records [][]byte) error {
+	s, bucket, name, upTo := t.s, t.bucket, t.name, y.UpTo
 	covers := func(r *format.Record) bool {
 		return r.Bucket == bucket && string(r.Key) == name && !upTo.Less(r.Modified)
 	}
@@ -43,7 +48,8 @@ func (t *Tx) DropName(upTo ais.Stamp, records [][]byte) error {
 			return err
 		}
 	}
-	floor := s.systemOpAt(&format.System{Kind: format.SystemNameFloor, Bucket: bucket, Name: name, LSN: lsn, UpTo: upTo}, lsn)
+	y.Kind, y.Bucket, y.Name, y.LSN = format.SystemNameFloor, bucket, name, lsn
+	floor := s.systemOpAt(&y, lsn)
 	floor.hold = true
 	if err := s.submit(floor); err != nil {
 		s.giveBack(first)

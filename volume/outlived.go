@@ -21,7 +21,7 @@ func (s *Store) outlivedBy(r kv.Reader, m *move) (ais.LSN, error) {
 	if err != nil {
 		return 0, s.readError(err)
 	}
-	if at == nowhere || x.Place != m.from || s.facts.Dead(rec.Slot, rec.Bucket, rec.Key, x.LSN, x.Modified) {
+	if at == nowhere || x.Place != m.from || s.deadRow(rec.Slot, rec.Bucket, rec.Key, &x) {
 		return 0, nil
 	}
 	return x.LSN, nil

@@ -101,6 +101,9 @@ func (b *batch) takeEffect(y *format.System, record ais.LSN) error {
 	case format.SystemFloors:
 		b.startDrop(y.Slots, y.All, record)
 	case format.SystemNameFloor:
+		if y.OfVersion {
+			return b.dropVersion(y.Bucket, y.Name, y.VersionID)
+		}
 		return b.dropName(y.Bucket, y.Name)
 	case format.SystemVolumeGone:
 		if y.Volume.Coded() {
@@ -176,7 +179,7 @@ func (s *Store) dead(r *format.Record) bool {
 	if r.Type == format.TypeSystem || r.Type == format.TypeExtent {
 		return false
 	}
-	return s.facts.Dead(r.Slot, r.Bucket, r.Key, r.LSN, r.Modified)
+	return s.facts.Dead(r.Slot, r.Bucket, r.Key, r.LSN, r.Modified) || s.ofDeadVersion(r)
 }
 
 // loadSystem reads the system rows into memory, except those about data shards.

@@ -47,12 +47,16 @@ func appendFact(dst []byte, s *System) []byte {
 		dst = le.AppendUint64(dst, uint64(s.Version))
 		return appendSlots(dst, s.Slots)
 	case SystemNameFloor:
-		dst = appendSystemHead(dst, s.Kind, false, 0)
+		dst = appendSystemHead(dst, s.Kind, s.OfVersion, 0)
 		dst = le.AppendUint64(dst, uint64(s.LSN))
 		dst = append(dst, s.UpTo[:]...)
 		dst = le.AppendUint64(dst, uint64(s.Bucket))
 		dst = le.AppendUint64(dst, uint64(len(s.Name)))
-		return append(dst, s.Name...)
+		dst = append(dst, s.Name...)
+		if s.OfVersion {
+			dst = append(dst, s.VersionID[:]...)
+		}
+		return dst
 	case SystemSettled, SystemMade:
 		dst = appendSystemHead(dst, s.Kind, false, 0)
 		return le.AppendUint64(dst, uint64(s.Version))
@@ -141,7 +145,7 @@ func decodeFact(b []byte) (System, error) {
 	le := binary.LittleEndian
 	s := System{Kind: SystemKind(le.Uint16(b))}
 	flags, count := le.Uint16(b[2:]), uint64(le.Uint32(b[4:]))
-	if flags > systemFlag || flags != 0 && s.Kind != SystemFloors && s.Kind != SystemPlaces {
+	if flags > systemFlag || flags != 0 && s.Kind != SystemFloors && s.Kind != SystemPlaces && s.Kind != SystemNameFloor {
 		return System{}, unknownf("system record of kind %d with flags %#x", s.Kind, flags)
 	}
 	r := factReader{b: b[systemHead:]}
@@ -172,6 +176,9 @@ func decodeFact(b []byte) (System, error) {
 	case SystemNameFloor:
 		s.LSN, s.UpTo, s.Bucket = ais.LSN(r.uint64()), r.stamp(), ais.BucketID(r.uint64())
 		s.Name = string(r.take(r.uint64()))
+		if flags == systemFlag {
+			s.OfVersion, s.VersionID = true, ais.VersionID(r.stamp())
+		}
 		r.bad = r.bad || len(s.Name) > ais.NameMax
 	case SystemSettled, SystemMade:
 		s.Version = ais.MapVersion(r.uint64())

@@ -96,6 +96,7 @@ func sampleSystems() map[string]System {
 		"marks":         {Kind: SystemMarks, Version: 12, Above: 1, Slots: sampleSlots()},
 		"loss":          {Kind: SystemLoss, Volume: sampleVolume, LSN: ais.MakeLSN(7, 59), Version: 13, Slots: sampleSlots()},
 		"name-floor":    {Kind: SystemNameFloor, Bucket: 12, Name: "photos/ü.jpg", LSN: ais.MakeLSN(7, 60), UpTo: sampleStamp},
+		"version-floor": {Kind: SystemNameFloor, Bucket: 12, Name: "a", LSN: ais.MakeLSN(7, 61), UpTo: sampleStamp, OfVersion: true, VersionID: ais.VersionID{15: 9}},
 		"settled":       {Kind: SystemSettled, Version: 12},
 		"made":          {Kind: SystemMade, Version: 3},
 	}

@@ -148,6 +148,9 @@ func drawFact(t *rapid.T, y *System) {
 	case SystemNameFloor:
 		y.Version, y.LSN, y.UpTo, y.Bucket = 0, lsn(), stamp(), ais.BucketID(rapid.Uint64().Draw(t, "bucket"))
 		y.Name = rapid.StringN(0, 40, 200).Draw(t, "name")
+		if y.OfVersion = rapid.Bool().Draw(t, "of a version"); y.OfVersion {
+			y.VersionID = ais.VersionID(stamp())
+		}
 	case SystemPlaces:
 		y.Version, y.Bucket = 0, ais.BucketID(rapid.Uint64().Draw(t, "bucket"))
 		y.Volume = ais.MakeSetID(rapid.Uint64().Draw(t, "set"), 4, 2).Volume(rapid.IntRange(0, 31).Draw(t, "shard"))

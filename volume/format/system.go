@@ -75,6 +75,9 @@ type System struct {
 	// of all records.
 	Bucket ais.BucketID
 	Name   string
+	// OfVersion limits a SystemNameFloor to the entries, delete markers and tombstones of VersionID.
+	OfVersion bool
+	VersionID ais.VersionID
 }
 
 // Purge says up to which stamp tombstones of the slots From to To, inclusive, are no longer needed.
@@ -86,7 +89,7 @@ type Purge struct {
 // systemHead is the length in bytes of what every kind begins with: kind, flags, count.
 const systemHead = 8
 
-// systemFlag is All of a floor, and HasHeads of a location list.
+// systemFlag is All of a floor, OfVersion of a floor of a name, and HasHeads of a location list.
 const systemFlag = 1
 
 // AppendSystem appends the payload of a SYSTEM record. It panics if the kind is unknown.

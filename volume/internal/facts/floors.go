@@ -23,6 +23,17 @@ type bucketName struct {
 type nameFloor struct {
 	record, lsn ais.LSN
 	upTo        ais.Stamp
+	ofVersion   bool // only those of version
+	version     ais.VersionID
+}
+
+// includes reports whether n is about all the stamps and versions that another floor is about.
+func (n *nameFloor) includes(other *nameFloor) bool {
+	return n.upTo.Compare(other.upTo) >= 0 && (!n.ofVersion || other.ofVersion && n.version == other.version)
+}
+
+func (n *nameFloor) reaches(lsn ais.LSN, modified ais.Stamp) bool {
+	return lsn < n.lsn && modified.Compare(n.upTo) <= 0
 }
 
 // learnFloor notes that slots were given up. Marks of them that are older die.
@@ -109,22 +120,23 @@ func (t *Table) learnNameFloor(y *format.System, record ais.LSN, gone *[]Record)
 	}
 	k := bucketName{y.Bucket, y.Name}
 	l := t.names[k]
+	floor := nameFloor{record, y.LSN, y.UpTo, y.OfVersion, y.VersionID}
 	for i := range l {
 		if l[i].record == record {
 			return true
 		}
-		if l[i].lsn > y.LSN && l[i].upTo.Compare(y.UpTo) >= 0 {
+		if l[i].lsn > y.LSN && l[i].includes(&floor) {
 			return false
 		}
 	}
 	l = slices.DeleteFunc(l, func(n nameFloor) bool {
-		if n.lsn > y.LSN || n.upTo.Compare(y.UpTo) > 0 {
+		if n.lsn > y.LSN || !floor.includes(&n) {
 			return false
 		}
 		*gone = appendRecords(*gone, []ais.LSN{n.record}, format.SystemNameFloor)
 		return true
 	})
-	t.names[k] = append(l, nameFloor{record, y.LSN, y.UpTo})
+	t.names[k] = append(l, floor)
 	return true
 }
 
@@ -148,6 +160,7 @@ func (t *Table) givenUp(slot ais.Slot, bucket ais.BucketID, lsn ais.LSN) bool {
 }
 
 // Dead reports whether an entry, upload or part lies below a floor: of its slot, of its bucket in it, or of its name.
+// The floors of single versions are left to DeadVersions.
 func (t *Table) Dead(slot ais.Slot, bucket ais.BucketID, name []byte, lsn ais.LSN, modified ais.Stamp) bool {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -158,11 +171,26 @@ func (t *Table) Dead(slot ais.Slot, bucket ais.BucketID, name []byte, lsn ais.LS
 		return false
 	}
 	for _, n := range t.names[bucketName{bucket, string(name)}] {
-		if lsn < n.lsn && modified.Compare(n.upTo) <= 0 {
+		if !n.ofVersion && n.reaches(lsn, modified) {
 			return true
 		}
 	}
 	return false
+}
+
+// DeadVersions returns the version ids of a name for which a record with this LSN and stamp lies below a floor of the version.
+func (t *Table) DeadVersions(bucket ais.BucketID, name []byte, lsn ais.LSN, modified ais.Stamp) (versions []ais.VersionID) {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	if len(t.names) == 0 {
+		return nil
+	}
+	for _, n := range t.names[bucketName{bucket, string(name)}] {
+		if n.ofVersion && n.reaches(lsn, modified) {
+			versions = append(versions, n.version)
+		}
+	}
+	return versions
 }
 
 // Floor returns the LSN at which the whole slot was last given up, or 0.

@@ -80,6 +80,8 @@ func drawHistory(t *rapid.T) (h history) {
 			y.Bucket = bucket.Draw(t, "bucket")
 			y.Name = rapid.SampledFrom(names).Draw(t, "name")
 			y.UpTo = upTo.Draw(t, "up to")
+			y.VersionID[0] = rapid.ByteRange(0, 2).Draw(t, "version")
+			y.OfVersion = !y.VersionID.IsNull()
 		case format.SystemVolumeList:
 			y.Volumes = []ais.VolumeID{ais.VolumeID(i + 1), 0}
 		}
@@ -146,7 +148,10 @@ func (h history) answers(table *Table) (all []string) {
 	h.entries(func(bucket ais.BucketID, name string, lsn ais.LSN, modified ais.Stamp) {
 		if slot := slotOf(bucket, name); table.Dead(slot, bucket, []byte(name), lsn, modified) {
 			say("dead", bucket, name, lsn, modified, table.GivenUp(slot, bucket, lsn))
+			return
 		}
+		versions := table.DeadVersions(bucket, []byte(name), lsn, modified)
+		say("versions", slices.Contains(versions, ais.VersionID{1}), slices.Contains(versions, ais.VersionID{2}))
 	})
 	return all
 }
@@ -178,7 +183,7 @@ func kills(y format.System, bucket ais.BucketID, name string, lsn ais.LSN, modif
 	case format.SystemFloor, format.SystemFloors:
 		return lsn < y.LSN && y.Slots.Has(slotOf(bucket, name)) && (y.All || slices.Contains(y.Buckets, bucket))
 	case format.SystemNameFloor:
-		return lsn < y.LSN && y.Bucket == bucket && y.Name == name && !y.UpTo.Less(modified)
+		return !y.OfVersion && lsn < y.LSN && y.Bucket == bucket && y.Name == name && !y.UpTo.Less(modified)
 	}
 	return false
 }
