@@ -35,7 +35,7 @@ func (c *Courier) Seal(ctx context.Context, to ais.NodeID, q *replica.Seal) (*re
 	return sealCall.Call(ctx, caller{c}, to, q)
 }
 
-// Look asks a node for all that it holds of a name.
+// Look asks a node for what it holds of a name.
 func (c *Courier) Look(ctx context.Context, to ais.NodeID, q *replica.Look) (*replica.Held, error) {
 	return lookCall.Call(ctx, caller{c}, to, q)
 }

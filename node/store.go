@@ -42,6 +42,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		BareLists:     n.shards.Rules.BareLists,
 		CarryLists:    n.shards.CarryLists,
 		EarlyRelease:  func() bool { return n.state.View().Level() >= feature.EarlyRelease },
+		PagedLooks:    func() bool { return n.state.View().Level() >= feature.PagedLooks },
 		SetGone:       n.shards.Rules.Gone,
 		SetFreed:      n.shards.Rules.Freed,
 		SetsConfirmed: n.shards.Sets.Confirmed,

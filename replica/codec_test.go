@@ -91,6 +91,8 @@ func codecs() []codec {
 		of("ScannedSlots", &ScannedSlots{Busy: true, Pages: []Scanned{
 			{Word: sampleWord(), Items: []Item{sampleItem(ItemMarker)}, More: true, Records: [][]Record{{Record("put")}}}, {Word: sampleWord()}}},
 			drawScannedSlots, (*ScannedSlots).AppendTo, DecodeScannedSlots),
+		of("Look for a page", &Look{Map: 7, Slot: 0x1234, Copies: 3, Bucket: 5, Name: "a/ü", Limit: 2, From: stamp(9), Uploads: true}, drawLook, (*Look).AppendTo, DecodeLook),
+		of("Held page", &Held{Word: sampleWord(), Items: []Item{sampleItem(ItemEntry)}, Rest: stamp(4), Above: stamp(13)}, drawHeld, (*Held).AppendTo, DecodeHeld),
 	}
 }
 
@@ -259,6 +261,11 @@ func FuzzDecode(f *testing.F) {
 func TestSamplesAreFull(t *testing.T) {
 	// These are left out. A target always lists what it stores, so CopiesOnly does not travel.
 	set := map[string]bool{"Bucket.Properties": true, "ScannedSlots.Release": true, "ListRequest.CopiesOnly": true, "ListPage.Partial": true}
+	// The buffers of an extent stay in their process, and its plain range only directs the sender.
+	set["Extent.Lent"] = true
+	set["Extent.Given"] = true
+	set["Extent.PlainFrom"] = true
+	set["Extent.PlainTo"] = true
 	// A target takes the snapshots of a bucket from its own control state.
 	for _, field := range []string{"Snapshots", "Cut", "Freeze", "Unsnapshotted", "At"} {
 		set["Bucket."+field] = true

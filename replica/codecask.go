@@ -93,31 +93,69 @@ func DecodeSealed(b []byte) (*Sealed, error) {
 	return decoded(s, d.end("sealed"))
 }
 
+// codecPaged is the version of a Look for a page, and of a Held with bounds. Their further fields come last.
+const codecPaged = 2
+
+func versionOfLook(paged bool) byte {
+	if paged {
+		return codecPaged
+	}
+	return codecVersion
+}
+
+// decodeLook begins a Look or a Held.
+func decodeLook(b []byte) (d *decoder, paged bool) {
+	if len(b) > 0 && b[0] == codecPaged {
+		return &decoder{b: b[1:]}, true
+	}
+	return decode(b), false
+}
+
 // AppendTo appends the bytes of l.
 func (l *Look) AppendTo(b []byte) []byte {
-	b = appendU64(append(b, codecVersion), uint64(l.Map))
+	paged := l.Limit > 0
+	b = appendU64(append(b, versionOfLook(paged)), uint64(l.Map))
 	b = append(appendU16(b, uint16(l.Slot)), l.Copies)
-	return appendBlob(appendU64(b, uint64(l.Bucket)), l.Name)
+	b = appendBlob(appendU64(b, uint64(l.Bucket)), l.Name)
+	if !paged {
+		return b
+	}
+	b = append(appendU32(b, uint32(l.Limit)), l.From[:]...)
+	return append(b, bit(l.Uploads, 1))
 }
 
 // DecodeLook reads what Look.AppendTo gives.
 func DecodeLook(b []byte) (*Look, error) {
-	d := decode(b)
+	d, paged := decodeLook(b)
 	l := &Look{
 		Map: ais.MapVersion(d.u64()), Slot: ais.Slot(d.u16()), Copies: d.u8(), Bucket: ais.BucketID(d.u64()), Name: d.text(),
+	}
+	if paged {
+		l.Limit, l.From, l.Uploads = int(d.u32()), d.id16(), d.bool()
+	}
+	if paged && (l.Limit < 1 || l.Limit > ScanMax) {
+		d.fail(ais.Errorf(ais.Invalid, "page of %d rows: want 1 to %d", l.Limit, ScanMax))
 	}
 	return decoded(l, d.end("look"))
 }
 
 // AppendTo appends the bytes of h.
 func (h *Held) AppendTo(b []byte) []byte {
-	return appendItems(h.Word.appendTo(append(b, codecVersion)), h.Items)
+	paged := !h.Rest.IsZero() || !h.Above.IsZero()
+	b = appendItems(h.Word.appendTo(append(b, versionOfLook(paged))), h.Items)
+	if !paged {
+		return b
+	}
+	return append(append(b, h.Rest[:]...), h.Above[:]...)
 }
 
 // DecodeHeld reads what Held.AppendTo gives.
 func DecodeHeld(b []byte) (*Held, error) {
-	d := decode(b)
+	d, paged := decodeLook(b)
 	h := &Held{Word: d.word(), Items: d.items()}
+	if paged {
+		h.Rest, h.Above = d.id16(), d.id16()
+	}
 	return decoded(h, d.end("held"))
 }
 

@@ -82,13 +82,18 @@ type Seal struct{ Map ais.MapVersion }
 // Sealed answers Seal.
 type Sealed struct{ Map ais.MapVersion }
 
-// Look asks a copy for all that it holds of a name.
+// Look asks a copy for all that it holds of a name, or for one page of that.
 type Look struct {
 	Map    ais.MapVersion // the asker's: the copy answers once it has applied that
 	Slot   ais.Slot
 	Copies uint8
 	Bucket ais.BucketID
 	Name   string
+	// Limit, unless it is 0, asks for a page: the null version, and so many rows of the other version ids from From down.
+	// A zero From is above all. Uploads come only if they are asked for, or if the page has all versions.
+	Limit   int
+	From    ais.Stamp
+	Uploads bool
 }
 
 // Word is for which groups of the asker's chain a copy may speak, and how far its slot was stable.
@@ -109,6 +114,8 @@ type Word struct {
 type Held struct {
 	Word  Word
 	Items []Item
+	Rest  ais.Stamp // the highest version id below the page; zero if there is none
+	Above ais.Stamp // when the oldest version or delete marker above the page was created; zero if there is none
 }
 
 // Scan asks for a page of what a copy holds of a slot, in order of Modified.

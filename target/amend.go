@@ -33,6 +33,7 @@ func (t *Target) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, e
 		return nil, err
 	}
 	defer t.leave(r.Bucket.ID)
+	o.need = needVersion(r.Version)
 	tx, found, err := t.hold(ctx, o)
 	if err != nil {
 		return nil, err
@@ -84,7 +85,7 @@ func (t *Target) fetchVersion(ctx context.Context, o *operation, found *finding,
 	}
 	ctx, cancel := context.WithTimeout(ctx, bringPatience)
 	defer cancel()
-	_, err = t.neighbors.Pull(ctx, found.from, o.s.ID(), []replica.Item{found.rows[i].item}, t.disks.Replicas(o.s.ID(), o.copies), false)
+	_, err = t.neighbors.Pull(ctx, found.rows[i].from, o.s.ID(), []replica.Item{found.rows[i].item}, t.disks.Replicas(o.s.ID(), o.copies), false)
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "%q has not been backfilled to this node yet: %w", o.name, err)
 	}

@@ -33,8 +33,9 @@ func (h backfillHost) settings() backfill.Settings {
 	f := h.t.opt.Filling()
 	return backfill.Settings{
 		Enabled: f.Enabled, Aborted: f.Aborted, Multiplier: max(1, f.Multiplier),
-		Release: h.t.opt.EarlyRelease != nil && h.t.opt.EarlyRelease(),
-		Calls:   neighbor.CallSettings{Compress: f.Compress, Timeout: f.SourceTimeout},
+		Release:    h.t.opt.EarlyRelease != nil && h.t.opt.EarlyRelease(),
+		PagedLooks: h.t.pagesLooks(),
+		Calls:      neighbor.CallSettings{Compress: f.Compress, Timeout: f.SourceTimeout},
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/courier"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/testing/testsize"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/volume"
@@ -90,7 +91,7 @@ func townConfig() volume.Config {
 	c := volume.DefaultConfig()
 	c.VolumeSize = 4 << 20
 	c.IndexMemtable = 1 << 20
-	c.IndexCache = 1 << 20
+	c.IndexCache = testsize.Pick[int64](1<<20, 64<<20) // for the filters of a key with 100,000 versions
 	c.StageBuffers = 4
 	return c
 }
@@ -129,6 +130,7 @@ func (c *citizen) start() {
 	options := Options{Self: c.id, Disks: paths, Seed: townSeed, Map: known, Volume: townConfig(), few: w.few,
 		Logger:       w.logger.With("node", c.id),
 		EarlyRelease: func() bool { return true },
+		PagedLooks:   func() bool { return true },
 		Overclaims:   c.overclaims.Load,
 		OverclaimsTo: func(ais.NodeID, ais.Slot) bool { return c.overclaims.Load() },
 

@@ -128,12 +128,12 @@ func (f Feed) resolve(ctx context.Context, b *ais.Bucket, e *feed.Entry) (visibl
 	if err != nil {
 		return false, err
 	}
-	o.brief = true
+	o.brief, o.need = true, needVersion(&e.Version)
 	found, err := t.look(ctx, o)
 	if err != nil {
 		return false, err
 	}
-	items, err := o.lead.NameItems(b.ID, e.Name)
+	items, err := o.lead.ItemsLike(volume.Item{Bucket: b.ID, Name: e.Name, Version: e.Version})
 	if err != nil {
 		return false, err
 	}

@@ -227,7 +227,7 @@ func stillLostOf(st *volume.Store, slot ais.Slot, items []volume.Item) func() ([
 func (t *Target) pullNewer(ctx context.Context, slot ais.Slot, on *mount, it *volume.Item) {
 	m, copies := t.cluster.Load(), t.opt.Copies(it.Bucket)
 	for _, id := range slices.DeleteFunc(slices.Clone(m.Group(slot, copies)), func(id ais.NodeID) bool { return id == t.opt.Self }) {
-		if held, err := neighbor.Ask(ctx, t.opt.Peers.Look, id, &replica.Look{Map: m.Version(), Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}); err == nil && held.Word.Whole {
+		if held, err := t.lookLike(ctx, id, slot, copies, m.Version(), new(neighbor.ItemOf(it))); err == nil && held.Word.Whole {
 			newer := slices.DeleteFunc(held.Items, func(x replica.Item) bool { return !it.Modified.Less(x.Modified) || held.Word.Stable.Less(x.Modified) })
 			for _, stage := range uncommitted.Stages(newer) {
 				if _, err := t.neighbors.Pull(ctx, id, slot, stage, []*mount{on}, true); err != nil {

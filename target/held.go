@@ -9,7 +9,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/volume"
 )
 
@@ -63,6 +62,7 @@ func (t *Target) Hold(ctx context.Context, b *ais.Bucket, name string, use func(
 }
 
 func (t *Target) holdOnce(ctx context.Context, o *operation, use func(*Held) error) error {
+	o.need.all = true // a key has one layer for each snapshot at most
 	tx, found, err := t.hold(ctx, o)
 	if err != nil {
 		if o.s.WaitsForSpace(o.key()) {
@@ -125,8 +125,7 @@ func (t *Target) spreadUncommitted(ctx context.Context, o *operation) (adopted b
 
 // spreadFrom copies a record of another replica to all replicas, unless a newer one is here.
 func (t *Target) spreadFrom(ctx context.Context, o *operation, tn *tenure, mounts []*mount, from ais.NodeID, it replica.Item) (pulled bool, err error) {
-	own, err := ownItems(mounts, it.Bucket, it.Name)
-	have := own[neighbor.KeyOf(&it)]
+	have, err := ownItem(mounts, &it)
 	if err != nil || have != nil && it.Modified.Less(have.Modified) {
 		return false, err
 	}

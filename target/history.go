@@ -11,7 +11,7 @@ import (
 
 // History returns the versions, tombstones and open uploads of a key.
 func (t *Target) History(ctx context.Context, b *ais.Bucket, name string) (siteorder.History, error) {
-	return readMetadata(ctx, t, b, name, false, func(o *operation, found *finding) (siteorder.History, error) {
+	return readMetadata(ctx, t, b, name, need{all: true}, func(o *operation, found *finding) (siteorder.History, error) {
 		h, err := o.lead.History(b.ID, name)
 		found.addTo(&h)
 		return h, err
@@ -20,7 +20,7 @@ func (t *Target) History(ctx context.Context, b *ais.Bucket, name string) (siteo
 
 // Head returns the part of History that concerns one version: its record, the newest record, and the open uploads.
 func (t *Target) Head(ctx context.Context, b *ais.Bucket, name string, v ais.VersionID) (siteorder.History, error) {
-	return readMetadata(ctx, t, b, name, false, func(o *operation, found *finding) (siteorder.History, error) {
+	return readMetadata(ctx, t, b, name, need{anchored: true, at: v, uploads: true}, func(o *operation, found *finding) (siteorder.History, error) {
 		h, err := o.lead.Head(b.ID, name, v)
 		found.addTo(&h)
 		return h, err
@@ -62,14 +62,16 @@ func (o *operation) order(ctx context.Context, t *Target, a *ais.Arrival, what o
 		}
 		return liftedStamp(t, b.Cut)
 	}
-	o.brief = true
-	found, err := o.lookLocked(ctx, t)
-	if err != nil {
-		return created, notDone(err)
-	}
 	v := ais.NullVersion
 	if a != nil {
 		v = a.Version
+	}
+	o.brief = true
+	check := *o // a later look of o has its own need
+	check.need = needVersion(&v)
+	found, err := check.lookLocked(ctx, t)
+	if err != nil {
+		return created, notDone(err)
 	}
 	h, err := o.tx.Head(v)
 	switch found.addTo(&h); {
@@ -116,6 +118,7 @@ func (o *operation) isNewest(ctx context.Context, t *Target, v ais.VersionID) (b
 	check := *o // a later look of o must still bring small versions here
 	check.brief = true
 	check.bare = true
+	check.need = need{}
 	found, err := check.lookLocked(ctx, t)
 	if err != nil {
 		return false, err

@@ -343,27 +343,45 @@ func (t *Target) inspectBucket(ctx context.Context, m *mount, q *InspectRequest,
 		if err != nil {
 			return err
 		}
-		entries, next, more, err := st.ListRaw(volume.RawListRequest{Bucket: q.Bucket, After: after, Versions: true, Limit: bucketPage})
+		entries, next, more, err := st.ListRaw(volume.RawListRequest{Bucket: q.Bucket, After: after, OneRow: true, Limit: bucketPage})
 		if err != nil {
 			return err
 		}
 		for i := range entries {
-			it := entries[i].Item
-			n, err := st.Verify(ctx, it)
-			if err != nil && !ais.IsKind(err, ais.Corrupt) {
+			if err := t.inspectName(ctx, m, st, &entries[i].Item, pace, p); err != nil {
 				return err
 			}
+		}
+		if after = next; !more {
+			return nil
+		}
+	}
+}
+
+// inspectName reads the versions and tombstones of an item's name, page by page.
+func (t *Target) inspectName(ctx context.Context, m *mount, st *volume.Store, of *volume.Item, pace *pacer, p InspectProgress) error {
+	for from := (ais.Stamp{}); ; {
+		page, err := st.NamePage(volume.NamePageRequest{Bucket: of.Bucket, Name: of.Name, From: from, Limit: bucketPage})
+		if err != nil {
+			return err
+		}
+		for _, it := range page.Items {
+			if !it.Upload.IsZero() || it.Version.IsNull() && !from.IsZero() {
+				continue
+			}
+			n, err := st.Verify(ctx, it)
+			if ais.IsKind(err, ais.Corrupt) {
+				err = t.healObject(ctx, m, &it, p)
+			}
 			if err != nil {
-				if err := t.healObject(ctx, m, &it, p); err != nil {
-					return err
-				}
+				return err
 			}
 			p.Done(1, n)
 			if err := pace.wait(ctx, n); err != nil {
 				return err
 			}
 		}
-		if after = next; !more {
+		if from = page.Rest; from.IsZero() {
 			return nil
 		}
 	}

@@ -141,7 +141,7 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 	}
 	local := *r
 	if elsewhere != nil && elsewhere.names[inside] {
-		local.AfterVersion = nil // the stores may lack that version, and the finding has all of the key
+		local.AfterVersion = nil // the stores may lack that version, and the finding has all that the page needs of the key
 	}
 	page, err := t.page(ctx, h, &local)
 	if err != nil {
@@ -237,12 +237,12 @@ func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b
 	}
 	out := &foundNames{names: map[string]bool{}}
 	var mu sync.Mutex
-	err = flow.Each(ctx, mendAtOnce, names, func(ctx context.Context, name string) error {
+	lookAt := func(ctx context.Context, name string) error {
 		o, err := t.operate(b, name)
 		if err != nil {
 			return err
 		}
-		o.brief = true
+		o.brief, o.need = true, needListed(r, name)
 		found, err := t.look(ctx, o)
 		if err != nil || found == nil || r == nil {
 			return err
@@ -250,7 +250,7 @@ func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b
 		var entries []ais.ListEntry
 		if r.Tags == nil {
 			entries = found.at(r.At).entries(r)
-		} else if entries, err = found.tagged(r); err != nil {
+		} else if entries, err = found.tagged(ctx, r); err != nil {
 			return err
 		}
 		mu.Lock()
@@ -258,13 +258,33 @@ func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b
 		out.names[name] = true
 		out.Entries = append(out.Entries, entries...)
 		return nil
-	})
-	if err != nil {
-		return nil, err
+	}
+	atOnce := max(len(names), 1)
+	if r != nil && r.Versions { // a few names may fill the page
+		atOnce = mendAtOnce
+	}
+	slices.Sort(names)
+	for some := range slices.Chunk(slices.Compact(names), atOnce) {
+		if err := flow.Each(ctx, mendAtOnce, some, lookAt); err != nil {
+			return nil, err
+		}
+		if r != nil && countVersions(out.Entries) > r.Limit {
+			break // the page ends among these
+		}
 	}
 	slices.SortStableFunc(out.Entries, func(a, b ais.ListEntry) int { return strings.Compare(a.Name, b.Name) })
 	out.Entries = slices.CompactFunc(out.Entries, func(a, b ais.ListEntry) bool { return a.IsPrefix && b.IsPrefix && a.Name == b.Name })
 	return out, nil
+}
+
+// countVersions counts the entries that are not common prefixes, which may be repeated.
+func countVersions(entries []ais.ListEntry) (count int) {
+	for i := range entries {
+		if !entries[i].IsPrefix {
+			count++
+		}
+	}
+	return count
 }
 
 // rawReply is what another target has told of names.
@@ -451,7 +471,7 @@ func (k *spoken) of(t *Target, slots, whole *ais.SlotSet) (words []replica.SlotW
 	return words
 }
 
-// ListRaw tells all that is held of a bucket in some slots. Outdated records are listed only to this target itself: its
+// ListRaw tells the names that are held of a bucket in some slots. Outdated records are listed only to this target itself: its
 // page is read from a store that may have them, so it must look at their keys first.
 func (t *Target) ListRaw(ctx context.Context, from ais.NodeID, q *replica.ListRaw) (*replica.RawList, error) {
 	if err := t.awaitMap(ctx, q.Map); err != nil {
@@ -471,7 +491,7 @@ func (t *Target) ListRaw(ctx context.Context, from ais.NodeID, q *replica.ListRa
 		}
 		keep := func(slot ais.Slot) bool { return q.Slots.Has(slot) && (own || spoken.reads(t, slot, st)) }
 		entries, next, more, err := st.ListRaw(volume.RawListRequest{Bucket: q.Bucket, Prefix: q.Prefix, After: q.After, Versions: q.Versions,
-			Uploads: q.Uploads, Limit: q.Limit, Keep: keep, Tags: q.Tags})
+			Uploads: q.Uploads, OneRow: true, Limit: q.Limit, Keep: keep, Tags: q.Tags})
 		if err != nil {
 			return nil, err
 		}

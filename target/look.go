@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -30,16 +31,17 @@ const adoptMost = 1 << 20
 
 // finding is what a look has found of a name beside what the lead store holds: large objects elsewhere.
 type finding struct {
-	t    *Target
-	o    *operation
-	from ais.NodeID
-	// rows are the entries and markers of the name, newest first; records of those that lie elsewhere.
+	t *Target
+	o *operation
+	// rows are the entries and markers of the name, newest first; records of those that lie elsewhere. Of a name with
+	// many versions they are the newest, and those that the operation needs; the lead store may be wrong about the others.
 	rows []foundRow
 }
 
 // foundRow is one version. A bare operation may use only its item, because its remote rows have nothing else.
 type foundRow struct {
 	item   replica.Item
+	from   ais.NodeID     // of the record
 	record replica.Record // nil: the lead store has it
 	object *ais.Object    // without a record, only what the index has
 }
@@ -63,6 +65,13 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 			return nil, err
 		}
 	}
+	top, err := o.knownTop()
+	if err != nil {
+		return nil, err
+	}
+	if top.newest != nil && o.need == (need{}) {
+		return &finding{t: t, o: o, rows: []foundRow{*top.newest}}, nil
+	}
 	if o.tx == nil {
 		// One look of a name at a time, and none beside a write of it: what a look has brought here counts for others
 		// only once it is on every copy.
@@ -81,30 +90,99 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 
 	mounts := t.disks.Replicas(o.s.ID(), o.copies)
 	l := looking{t: t, o: o, tn: tn, st: st, view: t.disks.View(o.s.ID(), o.copies), mounts: mounts, since: since}
-	own, err := l.leadItems()
-	if err != nil {
+	l.question = replica.Look{Map: st.Map.Version(), Slot: o.s.ID(), Copies: uint8(o.copies), Bucket: o.bucket.ID, Name: o.name}
+	found, here, err := l.run(ctx, top)
+	switch {
+	case errors.Is(err, errLookAgain):
+		return t.look(ctx, o)
+	case errors.Is(err, errCurrentHere):
+		return nil, nil
+	case err != nil:
 		return nil, err
 	}
-	l.own = own
-	err = l.ask(ctx)
-	t.lookups.note(err)
-	if err != nil {
-		if o.newest && l.view != nil && l.currentHere(ctx) {
-			return nil, nil
+	if err := o.s.EndLook(tn, o.key(), o.lead, here); err != nil {
+		return nil, err
+	}
+	return found, nil
+}
+
+// Ends of a look that are no failures.
+var (
+	errLookAgain   = errors.New("the look has changed the key, and must be repeated")
+	errCurrentHere = errors.New("no witness has answered, but the current version is here")
+)
+
+// run looks page by page if it can, and otherwise at the whole name.
+func (l looking) run(ctx context.Context, top knownTop) (*finding, slots.Looked, error) {
+	if l.t.pagesLooks() && !l.o.need.all {
+		found, here, err := (&pagedLook{base: l, rows: map[ais.VersionID]remoteItem{}}).run(ctx, top)
+		if !errors.Is(err, errWholeName) {
+			return found, here, err
 		}
-		return nil, err
 	}
+	if err := l.gather(ctx); err != nil {
+		return nil, slots.Looked{}, err
+	}
+	return l.takeAll(ctx)
+}
+
+// gather puts the question to the lead store and to the witnesses.
+func (l *looking) gather(ctx context.Context) (err error) {
+	if l.own, err = heldIn(l.o.lead, &l.question); err != nil {
+		return err
+	}
+	err = l.ask(ctx)
+	l.t.lookups.note(err)
+	if err != nil && l.o.newest && l.question.From.IsZero() && l.view != nil && l.currentHere(ctx) {
+		return errCurrentHere
+	}
+	return err
+}
+
+// takeAll ends a look whose answers have all of the name.
+func (l *looking) takeAll(ctx context.Context) (found *finding, here slots.Looked, err error) {
+	if err := l.resolve(ctx, l.merge()); err != nil {
+		return nil, here, err
+	}
+	if len(l.remote) == 0 {
+		return nil, slots.Looked{All: !l.partial}, nil
+	}
+	own, err := heldIn(l.o.lead, &replica.Look{Bucket: l.o.bucket.ID, Name: l.o.name})
+	if err != nil {
+		return nil, here, err
+	}
+	rows := map[ais.VersionID]remoteItem{}
+	for _, it := range own.Items {
+		if isVersion(&it) {
+			rows[it.Version] = remoteItem{item: it}
+		}
+	}
+	for _, r := range l.remote {
+		rows[r.item.Version] = r
+	}
+	found, err = l.found(ctx, rows)
+	return found, here, err
+}
+
+// isVersion reports whether an item is an entry or a delete marker.
+func isVersion(it *replica.Item) bool {
+	return it.Kind == replica.ItemEntry || it.Kind == replica.ItemMarker
+}
+
+// resolve is bring, counted as a repair of the slot and limited in time.
+func (l *looking) resolve(ctx context.Context, m merged) error {
+	t, o := l.t, l.o
 	if err := o.s.BeginRepair(); err != nil {
-		return nil, err
+		return err
 	}
 	brings, cancel := context.WithTimeout(ctx, bringPatience)
 	again := false
-	err = l.whileSourcesAreUp(brings, func(ctx context.Context) (err error) {
-		again, err = l.bring(ctx)
+	err := l.whileSourcesAreUp(brings, func(ctx context.Context) (err error) {
+		again, err = l.bring(ctx, m)
 		return err
 	})
 	if err != nil && brings.Err() != nil && ctx.Err() == nil {
-		if now, e := l.leadItems(); e == nil && len(now) > len(own) {
+		if now, e := heldIn(o.lead, &l.question); e == nil && len(now.Items) > len(l.own.Items) {
 			again, err = true, nil
 		}
 	}
@@ -112,66 +190,53 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	o.s.EndRepair()
 	t.slots.Watermarks.Moved(o.s.ID(), o.copies)
 	if ais.IsKind(err, ais.NotFound) { // of an extent or a set, so the object exists
-		return nil, ais.Errorf(ais.Unavailable, "cannot fetch %q from another replica: %w", o.name, err)
+		return ais.Errorf(ais.Unavailable, "cannot fetch %q from another replica: %w", o.name, err)
 	}
-	if err != nil {
-		return nil, err
+	if err == nil && again {
+		return errLookAgain
 	}
-	if again {
-		return t.look(ctx, o)
-	}
-	found, err := l.found(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if err := o.s.EndLook(tn, o.key(), o.lead, found == nil && !l.partial); err != nil {
-		return nil, err
-	}
-	return found, nil
+	return err
 }
 
 // newestHere reports whether this home has stamped the current version of a name, or its delete, since it serves: whatever
 // others know of it is older.
 func (t *Target) newestHere(o *operation, since ais.Stamp) (bool, error) {
-	items, err := o.lead.NameItems(o.bucket.ID, o.name)
+	current, _, err := o.lead.IndexedVersion(o.bucket.ID, o.name, nil)
 	if err != nil {
 		return false, err
 	}
-	var newest ais.Stamp
-	for i := range items {
-		switch it := &items[i]; it.Kind {
-		case volume.ItemEntry, volume.ItemMarker:
-			if newest.Less(it.Created) {
-				newest = it.Created
-			}
-		case volume.ItemTombstone:
-			// Without the latch, this may be a tombstone that writeAnew has not yet replicated.
-			if o.tx != nil && o.bucket.Versioning == ais.VersioningOff && newest.Less(it.Modified) {
-				newest = it.Modified
-			}
+	newest := current.Created
+	// Without the latch, a tombstone may be one that writeAnew has not yet replicated.
+	if o.tx != nil && o.bucket.Versioning == ais.VersioningOff {
+		null, err := o.lead.ItemsLike(volume.Item{Bucket: o.bucket.ID, Name: o.name})
+		if err != nil {
+			return false, err
+		}
+		if len(null) > 0 && null[0].Kind == volume.ItemTombstone && newest.Less(null[0].Modified) {
+			newest = null[0].Modified
 		}
 	}
 	return newest.Epoch() == t.clock.Epoch() && since.Less(newest), nil
 }
 
-// ownItems is what the copies here hold of a name.
-func ownItems(mounts []*mount, bucket ais.BucketID, name string) (map[itemKey]*replica.Item, error) {
+// ownItem is the newest record that the copies here hold under the key of an item, or nil.
+func ownItem(mounts []*mount, it *replica.Item) (*replica.Item, error) {
 	var lists [][]replica.Item
 	for _, m := range mounts {
 		st, err := m.Serving()
 		if err != nil {
 			return nil, err
 		}
-		items, err := st.NameItems(bucket, name)
+		items, err := st.ItemsLike(neighbor.VolumeItem(it))
 		if err != nil {
 			return nil, err
 		}
 		lists = append(lists, itemsOf(items))
 	}
-	return newestOf(lists...), nil
+	return newestOf(lists...)[neighbor.KeyOf(it)], nil
 }
 
-// looking is one look.
+// looking is one question of a look, with its answers.
 type looking struct {
 	t      *Target
 	o      *operation
@@ -179,13 +244,14 @@ type looking struct {
 	st     *replica.Standing
 	view   *diskset.View
 	mounts []*mount
-	own    map[itemKey]*replica.Item
 	since  ais.Stamp // what this target has stamped later, it has stamped as the home
 
-	answers []lookAnswer
-	whole   int // index of the answer of a whole copy; -1: none
-	remote  []remoteItem
-	partial bool // parts of uploads were left where they are
+	question replica.Look
+	own      *replica.Held // the answer of the lead store, without a word
+	answers  []lookAnswer
+	whole    int // index of the answer of a whole copy; -1: none
+	remote   []remoteItem
+	partial  bool // parts of uploads were left where they are
 }
 
 type lookAnswer struct {
@@ -198,15 +264,9 @@ type remoteItem struct {
 	from ais.NodeID
 }
 
-// leadItems is what the lead store holds of the name.
-func (l *looking) leadItems() (map[itemKey]*replica.Item, error) {
-	items, err := l.o.lead.NameItems(l.o.bucket.ID, l.o.name)
-	return newestOf(itemsOf(items)), err
-}
-
 // ask asks copies until every group of the chain has had a witness. The other disks of this target come first.
 func (l *looking) ask(ctx context.Context) error {
-	self, question := l.t.opt.Self, &replica.Look{Map: l.st.Map.Version(), Slot: l.o.s.ID(), Copies: uint8(l.o.copies), Bucket: l.o.bucket.ID, Name: l.o.name}
+	self, question := l.t.opt.Self, &l.question
 	l.whole = -1
 	if slices.ContainsFunc(l.view.Readers(l.o.copies), func(st *volume.Store) bool { return st != l.o.lead }) {
 		held, err := l.t.heldHere(question)
@@ -262,11 +322,17 @@ func (l *looking) committedHere(it *replica.Item) bool {
 	return current && !l.o.lead.Stable(l.o.s.ID(), it.Copies).Less(it.Modified)
 }
 
-// bring brings here what is newest, and puts on the whole group what may not be. If it had to take away what was
-// here it says so: then all is looked at again.
-func (l *looking) bring(ctx context.Context) (again bool, err error) {
+// merged is what the answers to a question say together.
+type merged struct {
+	best   map[itemKey]remoteItem // from is 0 if the lead store has the item
+	stable map[itemKey]bool       // the copy where the item was found knows it to be on the whole group
+	stale  []replica.Item         // of the lead store, and never acknowledged
+	alone  bool                   // the answers have only a part of the name, so each stale item is dropped by itself
+}
+
+func (l *looking) merge() merged {
 	best := map[itemKey]remoteItem{}
-	stable := map[itemKey]bool{} // the copy where the item was found knows it to be on the whole group
+	stable := map[itemKey]bool{}
 	consider := func(from ais.NodeID, it *replica.Item, sure bool) {
 		k := neighbor.KeyOf(it)
 		old, ok := best[k]
@@ -287,7 +353,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 			truth[neighbor.KeyOf(&it)] = it.Modified
 		}
 	}
-	for _, it := range l.own {
+	for _, it := range newestOf(l.own.Items) {
 		if l.whole >= 0 && !l.ownTenure(it) && truth[neighbor.KeyOf(it)].Less(it.Modified) {
 			stale = append(stale, *it)
 			continue
@@ -303,12 +369,31 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 			consider(a.from, it, int(it.Copies) == l.o.copies && !a.held.Word.Stable.Less(it.Modified))
 		}
 	}
-	if len(stale) > 0 {
-		return true, l.dropStale(ctx, stale)
+	return merged{best: best, stable: stable, stale: stale}
+}
+
+// bring brings here what is newest, and puts on the whole group what may not be. If it had to take away what was
+// here it says so: then all is looked at again.
+func (l *looking) bring(ctx context.Context, m merged) (again bool, err error) {
+	if len(m.stale) > 0 && m.alone {
+		return true, l.dropVersions(ctx, m.stale)
 	}
+	if len(m.stale) > 0 {
+		return true, l.dropStale(ctx, m.stale)
+	}
+	if err := l.bringTombstones(ctx, m); err != nil {
+		return false, err
+	}
+	best, stable := m.best, m.stable
 	leave := l.o.brief || l.o.newest && len(best) == 1 && l.t.backfill.Copying() && l.t.reads.note(l.o.name)
 	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return uncommitted.Compare(best[a].item, best[b].item) }) {
 		b, sure := best[k], stable[k]
+		if sure && b.item.Kind == replica.ItemTombstone {
+			continue
+		}
+		if !sure {
+			l.o.s.ForgetLook(l.o.key())
+		}
 		if b.from != 0 && l.o.brief && b.item.Kind == replica.ItemPart {
 			l.partial = true
 			continue
@@ -322,7 +407,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 			case ais.IsKind(err, ais.Exhausted) && need == space.Client:
 				l.remote = append(l.remote, b) // it is read where it lies
 			case ais.IsKind(err, ais.Exhausted):
-				return false, ais.Errorf(ais.Unavailable, "no space to fetch %q from another replica: %w", b.item.Name, err)
+				return false, errNoSpaceToFetch(l.o.name, err)
 			case err != nil:
 				return false, err
 			}
@@ -344,6 +429,31 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 		}
 	}
 	return false, nil
+}
+
+// bringTombstones brings the committed tombstones together: a purge leaves long runs of them.
+func (l *looking) bringTombstones(ctx context.Context, m merged) error {
+	lists := map[ais.NodeID][]replica.Item{}
+	for k, b := range m.best {
+		if b.from != 0 && m.stable[k] && b.item.Kind == replica.ItemTombstone {
+			lists[b.from] = append(lists[b.from], b.item)
+		}
+	}
+	for _, from := range slices.Sorted(maps.Keys(lists)) {
+		slices.SortFunc(lists[from], uncommitted.Compare)
+		_, err := l.t.neighbors.Pull(space.Raise(ctx, space.Reclaim), from, l.o.s.ID(), lists[from], l.mounts, false)
+		if ais.IsKind(err, ais.Exhausted) {
+			return errNoSpaceToFetch(l.o.name, err)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func errNoSpaceToFetch(name string, cause error) error {
+	return ais.Errorf(ais.Unavailable, "no space to fetch %q from another replica: %w", name, cause)
 }
 
 // dropStale takes out of the copies here what was never acknowledged: a whole copy does not have it.
@@ -393,8 +503,7 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slots.Slot, tn *tenure, m
 		return err
 	}
 	// A record of another era may lie on a mountpath that its successor was not written to.
-	own, err := ownItems(mounts, it.Bucket, it.Name)
-	if newest := own[neighbor.KeyOf(it)]; err != nil || newest != nil && it.Modified.Less(newest.Modified) {
+	if newest, err := ownItem(mounts, it); err != nil || newest != nil && it.Modified.Less(newest.Modified) {
 		return err
 	}
 	if err := s.BeginRepair(); err != nil {
@@ -404,7 +513,7 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slots.Slot, tn *tenure, m
 	defer s.EndRepair()
 	defer t.slots.Flights.End(t.slots.Flights.Begin(it.Bucket, t.clock))
 	var records []replica.Record
-	err = t.withRepair(ctx, s.ID(), mounts, func() (err error) {
+	err := t.withRepair(ctx, s.ID(), mounts, func() (err error) {
 		records, err = t.storeRestamped(ctx, read)
 		return err
 	})
@@ -437,40 +546,30 @@ func (t *Target) storeRestamped(ctx context.Context, read func() (*volume.Store,
 	return records, copyAcross(ctx, from, from, records)
 }
 
-// found makes the finding, if something stays elsewhere.
-func (l *looking) found(ctx context.Context) (*finding, error) {
-	if len(l.remote) == 0 {
-		return nil, nil
-	}
-	f := &finding{t: l.t, o: l.o, from: l.remote[0].from}
-	own, err := l.leadItems()
-	if err != nil {
-		return nil, err
-	}
-	for _, r := range l.remote {
-		row, err := l.remoteRow(ctx, r)
+// found makes the finding of some versions. Those from node 0 are in the lead store.
+func (l *looking) found(ctx context.Context, versions map[ais.VersionID]remoteItem) (*finding, error) {
+	f := &finding{t: l.t, o: l.o}
+	newestFirst := func(a, b remoteItem) int { return b.item.Created.Compare(a.item.Created) }
+	for _, r := range slices.SortedFunc(maps.Values(versions), newestFirst) {
+		read := l.remoteRow
+		if r.from == 0 {
+			read = l.localRow
+		}
+		row, err := read(ctx, r)
 		if err != nil {
 			return nil, err
 		}
-		f.from = r.from
 		f.rows = append(f.rows, row)
-		delete(own, neighbor.KeyOf(&r.item))
 	}
-	for _, it := range own {
-		if it.Kind != replica.ItemEntry && it.Kind != replica.ItemMarker {
-			continue
-		}
-		object, err := l.o.tx.Version(it.Version)
-		if err != nil {
-			return nil, err
-		}
-		if object == nil {
-			return nil, ais.Errorf(ais.Unavailable, "slot %d is changing", l.o.s.ID())
-		}
-		f.rows = append(f.rows, foundRow{item: *it, object: object})
-	}
-	slices.SortFunc(f.rows, func(a, b foundRow) int { return b.item.Created.Compare(a.item.Created) })
 	return f, nil
+}
+
+func (l *looking) localRow(_ context.Context, r remoteItem) (foundRow, error) {
+	object, err := l.o.tx.Version(r.item.Version)
+	if err == nil && object == nil {
+		err = ais.Errorf(ais.Unavailable, "slot %d is changing", l.o.s.ID())
+	}
+	return foundRow{item: r.item, object: object}, err
 }
 
 // remoteRow costs one call, unless the operation is bare.
@@ -493,16 +592,31 @@ func (l *looking) remoteRow(ctx context.Context, r remoteItem) (foundRow, error)
 	if err != nil {
 		return foundRow{}, err
 	}
-	return foundRow{item: r.item, record: reply.Records[0][0], object: object}, nil
+	return foundRow{item: r.item, from: r.from, record: reply.Records[0][0], object: object}, nil
 }
 
-// current is the current version; nil where there is none.
+// current is the current version; nil where there is none. It may have only the attributes of the index.
 func (f *finding) current() *ais.Object {
-	o, err := f.stat(nil)
-	if err != nil {
+	if f.rows[0].item.Kind != replica.ItemEntry {
 		return nil
 	}
-	return o
+	object := *f.rows[0].object
+	object.Latest = true
+	return &object
+}
+
+// isRemote reports whether a version was left on another node. f may be nil.
+func (f *finding) isRemote(v ais.VersionID) bool {
+	return f != nil && slices.ContainsFunc(f.rows, func(row foundRow) bool { return row.item.Version == v && row.record != nil })
+}
+
+// overtaken turns the error for a row of the finding into one that is retried, if that was the current version and has
+// been deleted since the look.
+func overtaken(v *ais.VersionID, err error) error {
+	if v == nil && ais.NounOf(err) == ais.NounVersion {
+		return ais.Errorf(ais.StaleMap, "the current version was deleted during the request")
+	}
+	return err
 }
 
 // row finds a version; nil the current one.
@@ -521,7 +635,7 @@ func (f *finding) row(v *ais.VersionID) (int, error) {
 	return 0, ais.NounErrorf(ais.NotFound, ais.NounVersion, "object %q has no version %s", f.o.name, v)
 }
 
-func (f *finding) stat(v *ais.VersionID) (*ais.Object, error) {
+func (f *finding) stat(ctx context.Context, v *ais.VersionID) (*ais.Object, error) {
 	i, err := f.row(v)
 	if err != nil {
 		return nil, err
@@ -537,7 +651,7 @@ func (f *finding) stat(v *ais.VersionID) (*ais.Object, error) {
 	return object, nil
 }
 
-func (f *finding) open(_ context.Context, t *Target, v *ais.VersionID) (ais.ObjectReader, error) {
+func (f *finding) open(ctx context.Context, t *Target, v *ais.VersionID) (ais.ObjectReader, error) {
 	i, err := f.row(v)
 	if err != nil {
 		return nil, err
@@ -553,5 +667,5 @@ func (f *finding) open(_ context.Context, t *Target, v *ais.VersionID) (ais.Obje
 	}
 	object := *row.object
 	object.Latest = i == 0
-	return newRemoteReader(t, f.from, f.o.s.ID(), &object, row.record)
+	return newRemoteReader(t, row.from, f.o.s.ID(), &object, row.record)
 }

@@ -202,7 +202,7 @@ func TestDiskIsLostAndComesBack(t *testing.T) {
 		missed++
 		s := r.slots.At(r.slotOf(b.ID, name))
 		// Others were asked before, and what they had came to the disk that is lost.
-		if err := s.EndLook(s.Tenure(1), slots.Key{Bucket: b.ID, Name: name}, gone, true); err != nil {
+		if err := s.EndLook(s.Tenure(1), slots.Key{Bucket: b.ID, Name: name}, gone, slots.Looked{All: true}); err != nil {
 			t.Fatal(err)
 		}
 		_, err := r.read(b, name, nil)

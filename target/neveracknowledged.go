@@ -26,7 +26,7 @@ func (t *Target) withoutUnacknowledged(ctx context.Context, slot ais.Slot, items
 			continue
 		}
 		home, _ := t.Map().Home(slot)
-		mirror, _ := t.mirrorWithout(slot, &item)
+		mirror := t.mirrorWithout(slot, &item)
 		switch {
 		case mirror != nil && home == t.opt.Self: // left to dropIfAMirrorLacks
 		case !t.inSyncPeerLacks(ctx, slot, item):
@@ -66,12 +66,11 @@ func (t *Target) leaveSync(ctx context.Context, slot ais.Slot, copies int) error
 func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it replica.Item) bool {
 	m := t.cluster.Load()
 	copies := t.fewestCopies(&it)
-	look := &replica.Look{Map: m.Version(), Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}
 	for _, id := range m.Group(slot, copies) {
 		if id == t.opt.Self {
 			continue
 		}
-		held, err := neighbor.Ask(ctx, t.opt.Peers.Look, id, look)
+		held, err := t.lookLike(ctx, id, slot, copies, m.Version(), &it)
 		if err == nil && held.Word.Whole && !uncommitted.HasAsNew(held.Items, &it) {
 			return true
 		}
@@ -79,31 +78,35 @@ func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it replica.
 	return false
 }
 
-// mirrorWithout returns a local store that is in sync and lacks an item, and what it has of the key. It may be nil.
-func (t *Target) mirrorWithout(slot ais.Slot, it *replica.Item) (*volume.Store, []replica.Item) {
+// mirrorWithout returns a local store that is in sync and lacks an item, or nil.
+func (t *Target) mirrorWithout(slot ais.Slot, it *replica.Item) *volume.Store {
 	copies := t.fewestCopies(it)
 	view := t.disks.View(slot, int(it.Copies))
 	if !view.InSync.Has(copies) || !view.InSync.Has(int(it.Copies)) {
-		return nil, nil
+		return nil
 	}
 	for _, mirror := range view.Readers(copies) {
-		held, err := mirror.NameItems(it.Bucket, it.Name)
+		held, err := mirror.ItemsLike(neighbor.VolumeItem(it))
 		if err == nil && complete(mirror, it.Bucket) == nil && !uncommitted.HasAsNew(itemsOf(held), it) {
-			return mirror, itemsOf(held)
+			return mirror
 		}
 	}
-	return nil, nil
+	return nil
 }
 
 // dropIfAMirrorLacks gives all of the home's disks the key of an unreadable item as an in-sync one without the item has it.
 // A backfill cannot do that, because it only adds what another local disk has.
 func (m *mending) dropIfAMirrorLacks(ctx context.Context, it *replica.Item) (dropped bool, _ error) {
-	mirror, held := m.t.mirrorWithout(m.slot, it)
+	mirror := m.t.mirrorWithout(m.slot, it)
 	if mirror == nil || !m.quiet || m.t.committedOnAnyDisk(m.slot, it) {
 		return false, nil
 	}
+	held, err := mirror.NameItems(it.Bucket, it.Name)
+	if err != nil {
+		return true, err
+	}
 	others := slices.DeleteFunc(slices.Clone(m.mounts), func(on *mount) bool { return on.Store() == mirror })
-	return true, m.t.neighbors.Replace(ctx, m.t.opt.Self, m.slot, others, held, func(store *volume.Store, records [][]byte) error {
+	return true, m.t.neighbors.Replace(ctx, m.t.opt.Self, m.slot, others, itemsOf(held), func(store *volume.Store, records [][]byte) error {
 		here, err := store.NameItems(it.Bucket, it.Name)
 		if err != nil {
 			return err

@@ -26,6 +26,7 @@ type operation struct {
 	since  ais.Stamp    // and of what tenure, as a home
 	staged bool         // its body lies on the mountpath of lead
 	guest  bool         // its body is received here for another home
+	need   need         // of a look
 	newest bool         // it is about the current version alone
 	brief  bool         // it needs metadata only
 	bare   bool         // it needs only the order of the versions, so its finding has no records
@@ -235,7 +236,7 @@ func (t *Target) openVersion(ctx context.Context, b *ais.Bucket, name string, v 
 	if err != nil {
 		return nil, err
 	}
-	o.newest = v == nil
+	o.newest, o.need = v == nil, needVersion(v)
 	o.avoidSlowDisk(t)
 	for tried := false; ; {
 		found, err := t.answer(ctx, o)
@@ -269,9 +270,9 @@ func (t *Target) openVersion(ctx context.Context, b *ais.Bucket, name string, v 
 
 // Stat gives an object version without its bytes.
 func (t *Target) Stat(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (*ais.Object, error) {
-	x, err := readMetadata(ctx, t, b, name, v == nil, func(o *operation, found *finding) (*ais.Object, error) {
+	x, err := readMetadata(ctx, t, b, name, needVersion(v), func(o *operation, found *finding) (*ais.Object, error) {
 		if found != nil {
-			return found.stat(v)
+			return found.stat(ctx, v)
 		}
 		return o.lead.Stat(b.ID, name, v)
 	})
@@ -281,13 +282,13 @@ func (t *Target) Stat(ctx context.Context, b *ais.Bucket, name string, v *ais.Ve
 	return x, err
 }
 
-// readMetadata calls read until its result may be given to a client. newest is that of the operation.
-func readMetadata[T any](ctx context.Context, t *Target, b *ais.Bucket, name string, newest bool, read func(*operation, *finding) (T, error)) (none T, _ error) {
+// readMetadata calls read until its result may be given to a client.
+func readMetadata[T any](ctx context.Context, t *Target, b *ais.Bucket, name string, n need, read func(*operation, *finding) (T, error)) (none T, _ error) {
 	o, err := t.operate(b, name)
 	if err != nil {
 		return none, err
 	}
-	o.newest, o.brief = newest, true
+	o.need, o.newest, o.brief = n, n == need{}, true
 	o.avoidSlowDisk(t)
 	for tried := false; ; {
 		found, err := t.answer(ctx, o)
@@ -364,20 +365,11 @@ func (t *Target) stand(o *operation) error {
 // unwritten is nil if all that is here of a name is on the whole group. Acknowledging needs the whole group, so a
 // whole copy has all that was ever acknowledged; of the rest only the home knows what becomes of it.
 func (t *Target) unwritten(o *operation) error {
-	if o.lead.AllStable(o.s.ID()) {
-		return nil
+	stable, err := o.lead.NameStable(o.bucket.ID, o.name)
+	if err == nil && !stable {
+		return ais.Errorf(ais.StaleMap, "a write of this key may be in progress: only its home can answer")
 	}
-	items, err := o.lead.NameItems(o.bucket.ID, o.name)
-	if err != nil {
-		return err
-	}
-	for i := range items {
-		stable := o.lead.Stable(o.s.ID(), items[i].Copies)
-		if stable.Less(items[i].Modified) {
-			return ais.Errorf(ais.StaleMap, "a write of this key may be in progress: only its home can answer")
-		}
-	}
-	return nil
+	return err
 }
 
 // Ready is nil if this target would answer for a name now.
@@ -436,6 +428,7 @@ func (t *Target) tryDelete(ctx context.Context, r *ais.DeleteRequest) (ais.Delet
 	}
 	defer tx.End()
 	o.tx, o.newest = tx, r.CopyOnly && r.Version == nil // a stand-in may drop the copies that it has made
+	o.need = need{anchored: r.Version != nil, at: version}
 	rank, err := o.order(ctx, t, r.Condition.Arrival, asDeletion)
 	if err == nil && r.Condition.Arrival == nil {
 		err = t.checkDelete(ctx, o, tx, r)
@@ -475,6 +468,7 @@ func (t *Target) checkDelete(ctx context.Context, o *operation, tx *volume.Tx, r
 	case r.Version == nil || r.Condition.IsZero() && !locks && !b.Retains():
 		return t.check(ctx, o, tx, &r.Condition)
 	}
+	o.need.neighbors = b.Retains()
 	found, err := o.lookLocked(ctx, t)
 	if err != nil {
 		return err
@@ -489,8 +483,8 @@ func (t *Target) checkDelete(ctx context.Context, o *operation, tx *volume.Tx, r
 	}
 	var x *ais.Object
 	switch {
-	case found != nil:
-		x, err = found.stat(r.Version)
+	case found.isRemote(*r.Version):
+		x, err = found.stat(ctx, r.Version)
 	case locks: // which the index does not tell
 		x, err = o.lead.Stat(o.bucket.ID, o.name, r.Version)
 	default:

@@ -135,7 +135,7 @@ func sameWord(a, b *replica.Word) bool {
 	return a.Map == b.Map && a.Cut == b.Cut && a.Whole == b.Whole && slices.Equal(a.Groups, b.Groups)
 }
 
-// Look tells all that is held of a name.
+// Look tells what is held of a name.
 func (t *Target) Look(ctx context.Context, from ais.NodeID, q *replica.Look) (*replica.Held, error) {
 	if err := t.awaitQuestion(ctx, q.Map, q.Copies); err != nil {
 		return nil, err
@@ -151,13 +151,15 @@ func (t *Target) heldHere(q *replica.Look) (*replica.Held, error) {
 	defer t.disks.Unpin()
 	for range 3 {
 		before, view := t.word(q.Slot, int(q.Copies))
+		var answers []*replica.Held
 		var lists [][]replica.Item
 		for _, st := range view.Readers(int(q.Copies)) {
-			items, err := st.NameItems(q.Bucket, q.Name)
+			held, err := heldIn(st, q)
 			if err = cmp.Or(err, complete(st, q.Bucket)); err != nil {
 				return nil, err
 			}
-			lists = append(lists, itemsOf(items))
+			answers = append(answers, held)
+			lists = append(lists, held.Items)
 		}
 		after, _ := t.word(q.Slot, int(q.Copies))
 		if !sameWord(&before, &after) {
@@ -165,8 +167,11 @@ func (t *Target) heldHere(q *replica.Look) (*replica.Held, error) {
 		}
 		after.Stable = before.Stable
 		h := &replica.Held{Word: after}
+		h.Rest, h.Above = boundsOf(answers)
 		for _, it := range newestOf(lists...) {
-			h.Items = append(h.Items, *it)
+			if inPage(it, h.Rest) || !it.Upload.IsZero() && (q.Uploads || h.Rest.IsZero()) {
+				h.Items = append(h.Items, *it)
+			}
 		}
 		slices.SortFunc(h.Items, func(a, b replica.Item) int { return a.Modified.Compare(b.Modified) })
 		return h, nil

@@ -106,6 +106,7 @@ func (r *rewriting) item(ctx context.Context, it *volume.Item) error {
 		t.healed(ctx, o, err) // for the next attempt
 		return err
 	}
+	o.need.all = true // no look follows, unless the slot has ceased to be in sync just now
 	tx, _, err := t.hold(ctx, o)
 	if err != nil {
 		return err

@@ -2,19 +2,20 @@ package target
 
 import (
 	"bytes"
+	"context"
 	"slices"
 
 	"github.com/ais/ais"
 )
 
 // tagged returns what a tag search shows of a key whose current version may be on another target.
-func (f *finding) tagged(r *ais.ListRequest) ([]ais.ListEntry, error) {
+func (f *finding) tagged(ctx context.Context, r *ais.ListRequest) ([]ais.ListEntry, error) {
 	if r.Tags.OfArchive() {
-		return f.archived(r)
+		return f.archived(ctx, r)
 	}
 	entries := f.entries(r)
 	if len(entries) > 0 {
-		o, err := f.stat(&entries[0].Version)
+		o, err := f.stat(ctx, &entries[0].Version)
 		if err != nil && !ais.IsKind(err, ais.NotFound) {
 			return nil, err
 		}
@@ -26,13 +27,13 @@ func (f *finding) tagged(r *ais.ListRequest) ([]ais.ListEntry, error) {
 }
 
 // archived is tagged for a listing by archive state, which covers all versions, in descending order of their ids.
-func (f *finding) archived(r *ais.ListRequest) ([]ais.ListEntry, error) {
+func (f *finding) archived(ctx context.Context, r *ais.ListRequest) ([]ais.ListEntry, error) {
 	var shown []ais.ListEntry
 	for _, e := range f.entries(&ais.ListRequest{Versions: true}) {
 		if e.DeleteMarker || e.Name == r.After && (r.AfterVersion == nil || bytes.Compare(e.Version[:], r.AfterVersion[:]) >= 0) {
 			continue
 		}
-		o, err := f.stat(&e.Version)
+		o, err := f.stat(ctx, &e.Version)
 		if err != nil && !ais.IsKind(err, ais.NotFound) {
 			return nil, err
 		}

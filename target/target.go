@@ -56,6 +56,8 @@ type Options struct {
 	CarryLists func() bool
 	// EarlyRelease reports whether a target that is short of space may drop former replicas before the map settles. May be nil.
 	EarlyRelease func() bool
+	// PagedLooks reports whether all targets answer a replica.Look for a page, and stores may drop single versions. May be nil.
+	PagedLooks func() bool
 	// SetGone reports whether a coded set can never be read again. If it is nil, unreadable shards of bare lists delay Open.
 	// SetFreed, which is optional, reports whether the other targets have removed a set because they needed it no more.
 	SetGone, SetFreed func(context.Context, ais.SetID) bool

@@ -60,7 +60,7 @@ func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo,
 	if err := o.admit(t, r.Size); err != nil {
 		return none, err
 	}
-	o.brief = true
+	o.brief, o.need = true, needUpload(r.Upload)
 	for moved := !o.guest; moved; { // where the slot does not lie any more there is no upload either
 		if _, err := t.answer(ctx, o); err != nil {
 			return none, notDone(err)
@@ -97,7 +97,7 @@ func (t *Target) putPart(ctx context.Context, o *operation, r *Received, p *payl
 		return ais.PartInfo{}, err
 	}
 	defer tx.End()
-	o.tx, o.brief = tx, true
+	o.tx, o.brief, o.need = tx, true, needUpload(r.Upload)
 	// The slot may be on another disk or node than when the body began, and the upload may not have followed yet.
 	found, err := t.look(ctx, o)
 	if err != nil {
@@ -121,6 +121,7 @@ func (t *Target) ListParts(ctx context.Context, b *ais.Bucket, name string, id a
 	if err != nil {
 		return nil, err
 	}
+	o.need = needUpload(id)
 	var u *ais.Upload
 	var parts []ais.PartInfo
 	var more bool
@@ -170,6 +171,7 @@ func (t *Target) Abort(ctx context.Context, b *ais.Bucket, name string, id ais.W
 	if err != nil {
 		return err
 	}
+	o.need = needUpload(id)
 	tx, _, err := t.hold(ctx, o)
 	if err != nil {
 		return err
@@ -194,6 +196,7 @@ func (t *Target) Complete(ctx context.Context, r *ais.CompleteRequest) (*ais.Obj
 	if err != nil {
 		return nil, err
 	}
+	o.need = needUpload(r.Upload)
 	tx, _, err := t.hold(ctx, o)
 	if err != nil {
 		return nil, err

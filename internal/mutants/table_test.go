@@ -19,7 +19,7 @@ func table() []mutation {
 		{"a takeover compares the mirrors of a replica", "target", "TestTakeoverReachesTheMirrorOfAReplica",
 			"target/slotstate.go", edits{"if differ && ": "if false && differ && "}},
 		{"a replica serves only committed records", "target", "TestReplicaDoesNotServeUncommittedWrite",
-			"target/objects.go", edits{"if stable.Less(items[i].Modified) {": "if false && stable.Less(items[i].Modified) {"}},
+			"target/objects.go", edits{"if err == nil && !stable {": "if false && !stable {"}},
 		{"a write needs the minimum number of copies", "target", "TestWriteNeedsMinimumCopies",
 			"target/internal/slots/permit.go", edits{"have < want &&": "false && have < want &&"}},
 		{"a condition waits for an unfinished write of its key", "target", "TestConditionWaitsForUnfinishedWrite",

@@ -103,6 +103,7 @@ const (
 	EventOptions     = 15 // Kafka's compression, the timeouts of webhooks, and rules for the event of undo's freeing
 	RebuildingNodes  = 15 // a node that is down for an index rebuild asks not to be marked out; an older primary would refuse the message
 	SleepingDisks    = 15 // mountpath.sleep; an older node would allow a removal without having sleeping disks probed
+	PagedLooks       = 15 // get-from-neighbor asks for a page of a key, and single versions are dropped; an older node would refuse the request, and the store
 	PhasedJobs       = 15 // a rollback restores on all targets before any deletes; an older node would do both at once
 	SealedExports    = 15 // an export encrypts the settings that hold secrets; an older node would restore it without them
 	VisibleSnapshots = 15 // no bucket has the S3 name of a snapshot; an older node would apply the commands that others refuse

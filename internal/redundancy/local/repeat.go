@@ -13,7 +13,7 @@ func deleteOnce(ctx context.Context, t Target, r *ais.DeleteRequest) (ais.Delete
 		return t.Delete(ctx, r)
 	}
 	if r.Version == nil && r.Condition.IsZero() && r.Bucket.Versioning == ais.VersioningEnabled {
-		history, err := t.History(ctx, r.Bucket, r.Name)
+		history, err := t.Head(ctx, r.Bucket, r.Name, ais.NullVersion)
 		if err != nil {
 			return ais.DeleteResult{}, err
 		}

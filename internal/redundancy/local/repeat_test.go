@@ -14,7 +14,7 @@ type markedTarget struct {
 	marker ais.VersionID
 }
 
-func (m markedTarget) History(context.Context, *ais.Bucket, string) (siteorder.History, error) {
+func (m markedTarget) Head(context.Context, *ais.Bucket, string, ais.VersionID) (siteorder.History, error) {
 	return siteorder.History{Records: []siteorder.Record{{Kind: siteorder.Marker, Version: m.marker, Created: ais.Stamp(m.marker), Modified: ais.Stamp{3}}}}, nil
 }
 

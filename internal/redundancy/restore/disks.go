@@ -75,6 +75,6 @@ type Store interface {
 	SlotDigest(slot ais.Slot, copies uint8) volume.Digest
 	Newest(slot ais.Slot, copies uint8) (ais.Stamp, error)
 	Log(slot ais.Slot, copies uint8, after ais.Stamp, limit int) ([]volume.Item, bool, error)
-	NameItems(bucket ais.BucketID, name string) ([]volume.Item, error)
+	ItemsLike(volume.Item) ([]volume.Item, error)
 	Incomplete(of func(ais.BucketID) bool) bool
 }

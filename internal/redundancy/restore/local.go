@@ -75,7 +75,7 @@ func (l local) lacks(theirs record) (bool, error) {
 	}
 	var mine []record
 	for _, st := range stores {
-		items, err := st.NameItems(theirs.Key.Bucket, theirs.Key.Name)
+		items, err := st.ItemsLike(volume.Item{Bucket: theirs.Key.Bucket, Name: theirs.Key.Name, Version: theirs.Key.Version, Upload: theirs.Key.Upload})
 		if err != nil {
 			return false, err
 		}

@@ -377,8 +377,8 @@ func (n *machine) Log(_ ais.Slot, _ uint8, after ais.Stamp, limit int) ([]volume
 	return items[:min(limit, len(items))], len(items) > limit, nil
 }
 
-func (n *machine) NameItems(_ ais.BucketID, name string) ([]volume.Item, error) {
-	return slices.DeleteFunc(slices.Clone(n.now().items), func(it volume.Item) bool { return it.Name != name }), nil
+func (n *machine) ItemsLike(like volume.Item) ([]volume.Item, error) {
+	return slices.DeleteFunc(slices.Clone(n.now().items), func(it volume.Item) bool { return it.Name != like.Name || it.Version != like.Version }), nil
 }
 
 func (n *machine) Incomplete(func(ais.BucketID) bool) bool { return n.incomplete }

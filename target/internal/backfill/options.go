@@ -47,6 +47,7 @@ type Settings struct {
 	Enabled    bool
 	Aborted    bool // by an operator, for the current map
 	Release    bool // former replicas may be dropped before the map settles
+	PagedLooks bool // a look may ask for a page of a key, and a store may drop one version
 	Multiplier int  // at least 1
 	Calls      neighbor.CallSettings
 }

@@ -202,6 +202,8 @@ func (t *transfer) noteListed(items []replica.Item) (lacking []replica.Item) {
 // fetch stores items, of which the first may have come with their records. The scan continues after a refusal, and
 // ends after an error.
 func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []replica.Item, records [][]replica.Record) (refusal, err error) {
+	t.forgetLooks(items)
+	defer t.forgetLooks(items) // a look may have ended meanwhile
 	began := time.Now()
 	given := min(len(records), len(items))
 	gain, err := t.opt.Neighbors.Store(ctx, from, t.slot, items[:given], records[:given], t.disks, true)
@@ -220,6 +222,16 @@ func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []replica.I
 		t.pullReadable(ctx, from, items)
 	}
 	return nil, err
+}
+
+// forgetLooks keeps a home from serving uncommitted items, which its earlier looks may not have found, before they are on
+// all replicas.
+func (t *transfer) forgetLooks(items []replica.Item) {
+	for i := range items {
+		if it := &items[i]; t.word.Stable.Less(it.Modified) {
+			t.opt.Slots.At(t.slot).ForgetLook(slots.Key{Bucket: it.Bucket, Name: it.Name})
+		}
+	}
 }
 
 func (t *transfer) received(gain diskset.Gain) {

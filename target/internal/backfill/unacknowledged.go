@@ -32,26 +32,36 @@ func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, ke
 
 // dropIfUnknown asks again before it drops an item, which may have reached the other replica since the scan.
 func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *replica.Item) error {
-	held, err := t.look(ctx, inSync, it)
+	writers := t.opt.Disks.Writers(t.slot, t.copies)
+	alone := t.opt.Settings().PagedLooks && neighbor.DropsAlone(ctx, writers, it)
+	held, err := t.look(ctx, inSync, it, alone)
 	if err != nil {
 		return err
 	}
 	if !uncommitted.Denies(held, it) {
 		return nil
 	}
-	writers := t.opt.Disks.Writers(t.slot, t.copies)
+	if alone {
+		held.Items = neighbor.OfVersion(held.Items, it.Version)
+	}
 	return t.opt.Neighbors.Replace(ctx, inSync, t.slot, writers, held.Items, func(store *volume.Store, records [][]byte) error {
 		if err := t.opt.Slots.At(t.slot).AssertMayDrop(it.Modified, t.m); err != nil {
 			return err
+		}
+		if alone {
+			return store.DropVersion(ctx, neighbor.VolumeItem(it), records)
 		}
 		return store.DropName(ctx, it.Bucket, it.Name, it.Modified, records)
 	})
 }
 
-// look returns what an in-sync replica has of an item's key.
-func (t *transfer) look(ctx context.Context, inSync ais.NodeID, it *replica.Item) (*replica.Held, error) {
+// look returns what an in-sync replica has of an item's key, or with alone at least of its version.
+func (t *transfer) look(ctx context.Context, inSync ais.NodeID, it *replica.Item, alone bool) (*replica.Held, error) {
 	copies := min(t.copies, t.opt.Buckets.Copies(it.Bucket))
 	q := &replica.Look{Map: t.m.Version(), Slot: t.slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}
+	if alone {
+		q.From, q.Limit = ais.Stamp(it.Version), 1
+	}
 	held, err := neighbor.Ask(ctx, t.opt.Peers.Look, inSync, q)
 	if err != nil {
 		return nil, err

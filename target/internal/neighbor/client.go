@@ -178,7 +178,7 @@ func (c *Client) Replace(ctx context.Context, from ais.NodeID, slot ais.Slot, di
 	swap func(store *volume.Store, records [][]byte) error) error {
 	var records [][]byte
 	for len(items) > 0 {
-		fetched, err := c.fetch(ctx, from, &replica.Fetch{Slot: slot, Items: items, Bytes: FetchBytes})
+		fetched, err := c.fetch(ctx, from, &replica.Fetch{Slot: slot, Items: items[:min(len(items), fetchItems)], Bytes: FetchBytes})
 		if err != nil {
 			return err
 		}

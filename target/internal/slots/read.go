@@ -52,30 +52,53 @@ func (s *Slot) BeginLook(key Key, lead *volume.Store, copies int) (_ *Tenure, _ 
 	if !s.ready {
 		return nil, nil, since, s.errNotReady(ais.Unavailable)
 	}
-	_, known := s.looked[key]
-	if known && s.lookedIn == lead || s.inSync(copies) {
+	if s.looked[key].All && s.lookedIn == lead || s.inSync(copies) {
 		return nil, nil, since, nil
 	}
 	tn := s.tenure(copies)
 	return tn, tn.Standing(), s.since, nil
 }
 
-// EndLook says why the result of get-from-neighbor must not be used. If all records of the key are now in the lead
-// store, the key needs no other look until the next takeover.
-func (s *Slot) EndLook(tn *Tenure, key Key, lead *volume.Store, allHere bool) error {
+// Looked says which records of a key get-from-neighbor has brought to the lead store. The zero value says none.
+type Looked struct {
+	All   bool
+	Above ais.Stamp // unless it is zero: the null version, and every version id above it
+}
+
+// Looked returns what EndLook has noted of a key since the takeover.
+func (s *Slot) Looked(key Key, lead *volume.Store) Looked {
+	s.lock()
+	defer s.mu.Unlock()
+	if s.lookedIn != lead {
+		return Looked{}
+	}
+	return s.looked[key]
+}
+
+// ForgetLook makes the next read of a key ask again. It is for whoever gives the lead store a record that other replicas
+// may lack, which no client may see yet.
+func (s *Slot) ForgetLook(key Key) {
+	s.lock()
+	defer s.mu.Unlock()
+	delete(s.looked, key)
+}
+
+// EndLook says why the result of get-from-neighbor must not be used. What is now in the lead store needs no other look
+// until the next takeover.
+func (s *Slot) EndLook(tn *Tenure, key Key, lead *volume.Store, here Looked) error {
 	s.lock()
 	defer s.mu.Unlock()
 	if !s.lasts(tn) || !s.ready {
 		return ais.Errorf(ais.Unavailable, "slot %d moved during the request", s.id)
 	}
-	if !allHere {
+	if here == (Looked{}) {
 		return nil
 	}
 	if len(s.looked) >= lookedMax || s.looked == nil || s.lookedIn != lead {
-		s.looked = map[Key]struct{}{}
+		s.looked = map[Key]Looked{}
 		s.lookedIn = lead
 	}
-	s.looked[key] = struct{}{}
+	s.looked[key] = here
 	return nil
 }
 

@@ -39,7 +39,7 @@ type Slot struct {
 	staged   int        // between Stage and Unstage
 
 	// looked has the keys for which get-from-neighbor has run since the takeover. What it found is only in lookedIn.
-	looked   map[Key]struct{}
+	looked   map[Key]Looked
 	lookedIn *volume.Store
 
 	frozen chan struct{} // set while the slot changes its disk, and closed afterwards

@@ -122,7 +122,7 @@ func TestLookIsForgottenAtATakeover(t *testing.T) {
 		if !looks() {
 			r.Fatal("a backfilling home does not look")
 		}
-		r.succeeds(r.EndLook(r.Tenure(copies), r.key, r.lead, true))
+		r.succeeds(r.EndLook(r.Tenure(copies), r.key, r.lead, Looked{All: true}))
 		if looks() {
 			r.Error("it looks twice for a key")
 		}

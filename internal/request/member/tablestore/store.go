@@ -46,7 +46,7 @@ type Keys interface {
 
 // Index says which versions a disk has. *volume.Store is one.
 type Index interface {
-	History(bucket ais.BucketID, key string) (siteorder.History, error)
+	Head(bucket ais.BucketID, key string, v ais.VersionID) (siteorder.History, error)
 	Stat(bucket ais.BucketID, key string, v *ais.VersionID) (*ais.Object, error)
 	SlotDigest(slot ais.Slot, copies uint8) volume.Digest
 }

@@ -80,7 +80,7 @@ func (r *rig) index(ais.MapVersion, ais.Slot, int) Index {
 	return r
 }
 
-func (r *rig) History(_ ais.BucketID, key string) (h siteorder.History, _ error) {
+func (r *rig) Head(_ ais.BucketID, key string, _ ais.VersionID) (h siteorder.History, _ error) {
 	r.lookups.Add(1)
 	for _, o := range r.objects {
 		if o.Name == key {

@@ -205,7 +205,7 @@ func (s *Store) isGone(view *control.View, b *ais.Bucket, name fileName, e *entr
 	if sum == e.slotSum && sum != [2]uint64{} {
 		return false
 	}
-	history, err := index.History(b.ID, e.id.key)
+	history, err := index.Head(b.ID, e.id.key, e.id.Version)
 	if err != nil {
 		return false
 	}
