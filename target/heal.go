@@ -3,7 +3,6 @@ package target
 import (
 	"context"
 	"errors"
-	"io"
 	"slices"
 	"time"
 
@@ -48,7 +47,7 @@ func (t *Target) healForHome(from ais.NodeID, slot ais.Slot, err error) {
 	}
 }
 
-// runHeal heals what was found damaged in the middle of a read: the client was cut off, and asks again.
+// runHeal heals what reads have found damaged.
 func (t *Target) runHeal(ctx context.Context) {
 	for {
 		select {
@@ -67,14 +66,24 @@ func (t *Target) healed(ctx context.Context, o *operation, err error) bool {
 	if !ais.IsKind(err, ais.Corrupt) {
 		return false
 	}
-	on := slices.IndexFunc(t.disks.Disks(), func(m *mount) bool { return m.Store() == o.lead })
-	if on < 0 {
+	on := t.mountOf(o.lead)
+	if on == nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, healPatience)
 	defer cancel()
-	_, _ = t.healRead(ctx, t.disks.Disks()[on], o.s.ID()) // the next attempt tells: runHeal or another reader may have been faster
+	_, _ = t.healRead(ctx, on, o.s.ID()) // the next attempt tells: runHeal or another reader may have been faster
 	return ctx.Err() == nil
+}
+
+// mountOf returns the mountpath of a store, or nil if that is out of service.
+func (t *Target) mountOf(st *volume.Store) *mount {
+	for _, m := range t.disks.Disks() {
+		if m.Store() == st {
+			return m
+		}
+	}
+	return nil
 }
 
 // withRepair calls send, which reads records of a slot for other replicas. While that meets damage that can be repaired
@@ -113,47 +122,6 @@ func (t *Target) healRead(ctx context.Context, on *mount, slot ais.Slot) (healed
 		x.found, x.repaired = x.found+int64(healed), x.repaired+int64(healed)
 	})
 	return healed, err
-}
-
-// mendingReader reads a large object. Where it comes upon damage it has that healed, and goes on behind what the client has got: what was
-// sent was verified.
-type mendingReader struct {
-	*volume.Reader
-	t *Target
-	o *operation
-	b *ais.Bucket
-}
-
-// sentWriter counts what has gone through.
-type sentWriter struct {
-	io.Writer
-	sent int64
-}
-
-func (w *sentWriter) Write(p []byte) (int, error) {
-	n, err := w.Writer.Write(p)
-	w.sent += int64(n)
-	return n, err
-}
-
-// WriteRange implements ais.ObjectReader.
-func (r *mendingReader) WriteRange(ctx context.Context, w io.Writer, offset, size int64) error {
-	out := &sentWriter{Writer: w}
-	err := r.Reader.WriteRange(ctx, out, offset, size)
-	for before := int64(-1); ais.IsKind(err, ais.Corrupt) && out.sent > before && r.t.healed(ctx, r.o, err); {
-		before = out.sent
-		version := r.Object().Version
-		next, e := r.o.lead.Open(r.b.ID, r.Object().Name, &version)
-		if e != nil || next.Object().Modified != r.Object().Modified {
-			if e == nil {
-				_ = next.Close() // it is another object by now
-			}
-			return err
-		}
-		err = next.WriteRange(ctx, out, offset+out.sent, size-out.sent)
-		_ = next.Close() // it only gives back what it holds
-	}
-	return err
 }
 
 // heal puts in the place of what a mountpath holds of a slot, and cannot read, what another copy has: another mountpath of this

@@ -224,7 +224,16 @@ func (h *Held) read(ctx context.Context, v *ais.VersionID, use func([]byte)) err
 			return r.Close()
 		}
 	}
-	return h.o.lead.ReadInline(h.o.bucket.ID, h.o.name, v, use)
+	err := h.o.lead.ReadInline(h.o.bucket.ID, h.o.name, v, use)
+	if !ais.IsKind(err, ais.Corrupt) {
+		return err
+	}
+	r, err := h.t.openIntact(ctx, h.o, v, err)
+	if err != nil {
+		return err
+	}
+	use(r.Inline())
+	return r.Close()
 }
 
 // Put stores a layer of at most ais.InlineMax bytes on all replicas. After an error the layer may still be stored, but

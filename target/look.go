@@ -643,8 +643,8 @@ func (f *finding) stat(ctx context.Context, v *ais.VersionID) (*ais.Object, erro
 	row := &f.rows[i]
 	object := new(*row.object)
 	if row.record == nil {
-		if object, err = f.o.lead.Stat(f.o.bucket.ID, f.o.name, &row.item.Version); err != nil {
-			return nil, err
+		if object, err = f.t.statStored(ctx, f.o, &row.item.Version); err != nil {
+			return nil, overtaken(v, err)
 		}
 	}
 	object.Latest = i == 0
@@ -658,9 +658,9 @@ func (f *finding) open(ctx context.Context, t *Target, v *ais.VersionID) (ais.Ob
 	}
 	row := &f.rows[i]
 	if row.record == nil {
-		r, err := f.o.lead.Open(f.o.bucket.ID, f.o.name, &row.item.Version)
+		r, err := t.openStored(ctx, f.o, &row.item.Version)
 		if err != nil {
-			return nil, err
+			return nil, overtaken(v, err)
 		}
 		r.Object().Latest = i == 0
 		return r, nil

@@ -129,6 +129,11 @@ func TestRepairByAReadSurvivesACrash(t *testing.T) {
 	runScript(t, 2, 2, func(s *script) {
 		s.rotLastWrite(2, 2, 100)
 		s.wantValue("only on one", 2)
+		s.await("the repair that follows the read has ended", time.Second, func() bool {
+			slot := s.slot(s.key)
+			lost, err := orderOf(s.nodes[2].target, slot)[0].Store().LostItems(slot)
+			return err == nil && len(lost) == 0
+		})
 		s.nodes[2].crash(disk.LoseAll)
 		s.revive(2)
 

@@ -243,10 +243,12 @@ func (t *Target) openVersion(ctx context.Context, b *ais.Bucket, name string, v 
 		if err != nil {
 			return nil, err
 		}
+		var r ais.ObjectReader
 		if found != nil {
-			return found.open(ctx, t, v)
+			r, err = found.open(ctx, t, v)
+		} else {
+			r, err = t.openStored(ctx, o, v)
 		}
-		r, err := o.lead.Open(b.ID, name, v)
 		moved, e := t.still(o)
 		if err == nil && (moved || e != nil) {
 			_ = r.Close() // nothing was read
@@ -258,12 +260,8 @@ func (t *Target) openVersion(ctx context.Context, b *ais.Bucket, name string, v 
 			continue
 		case err != nil && !tried && t.healed(ctx, o, err):
 			tried = true
-		case err != nil:
-			return nil, err
-		case r.Inline() == nil && r.Object().Size > 0 && t.disks.Config().VerifyGet:
-			return &mendingReader{Reader: r, t: t, o: o, b: b}, nil
 		default:
-			return r, nil
+			return r, err
 		}
 	}
 }
@@ -274,7 +272,7 @@ func (t *Target) Stat(ctx context.Context, b *ais.Bucket, name string, v *ais.Ve
 		if found != nil {
 			return found.stat(ctx, v)
 		}
-		return o.lead.Stat(b.ID, name, v)
+		return t.statStored(ctx, o, v)
 	})
 	if gone := checkCut(t, b, ais.CutOf(v)); gone != nil {
 		return nil, gone
@@ -486,7 +484,7 @@ func (t *Target) checkDelete(ctx context.Context, o *operation, tx *volume.Tx, r
 	case found.isRemote(*r.Version):
 		x, err = found.stat(ctx, r.Version)
 	case locks: // which the index does not tell
-		x, err = o.lead.Stat(o.bucket.ID, o.name, r.Version)
+		x, err = t.statStored(ctx, o, r.Version)
 	default:
 		x, err = tx.Version(*r.Version)
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
@@ -19,6 +20,7 @@ type remoteReader struct {
 	object *ais.Object
 	inline []byte
 	parts  []volume.RecordPart
+	damage error // of the local copy, for which this one stands in; the error for an extent that no target supplies
 }
 
 func newRemoteReader(t *Target, from ais.NodeID, slot ais.Slot, o *ais.Object, record replica.Record) (*remoteReader, error) {
@@ -52,6 +54,15 @@ func (r *remoteReader) Part(n int) (offset, size int64, ok bool) {
 		offset += r.parts[i].Size
 	}
 	return 0, 0, false
+}
+
+// PartChecksum returns the checksum of one part of a multipart object.
+func (r *remoteReader) PartChecksum(n int) (sum ais.Checksum, ok bool) {
+	i := slices.IndexFunc(r.parts, func(p volume.RecordPart) bool { return p.Number == n })
+	if i < 0 {
+		return sum, false
+	}
+	return r.parts[i].Checksum, true
 }
 
 // Parts are the parts of a multipart object.
@@ -99,6 +110,9 @@ func (r *remoteReader) writePart(ctx context.Context, w io.Writer, p *volume.Rec
 	for size > 0 {
 		seq := offset / p.ExtentSize
 		x, err := r.fetch(ctx, &replica.FetchExtent{Slot: r.slot, Write: p.Write, Sequence: uint32(seq)})
+		if err != nil && r.damage != nil && ctx.Err() == nil {
+			return r.damage
+		}
 		if ais.IsKind(err, ais.NotFound) { // of the object that is no word
 			err = ais.Errorf(ais.Unavailable, "node %s no longer holds the object: %w", r.from, err)
 		}
