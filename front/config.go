@@ -33,7 +33,7 @@ type Config struct {
 	Share func(ctx *fasthttp.RequestCtx, api bool, connections int) (Turn, error)
 	// Now gives the time for Began. Nil: the machine's.
 	Now func() time.Time
-	// KeepAlive is called for every S3 POST and every S3 request without a body, and returns nil unless the request may take long. May be nil.
+	// KeepAlive is called for every S3 request, and returns nil unless the request may take long. May be nil.
 	KeepAlive func(*fasthttp.RequestCtx) *KeepAlive
 	// KeepAliveAPI is the same for every request below /v1. May be nil.
 	KeepAliveAPI func(*fasthttp.RequestCtx) *KeepAlive

@@ -126,9 +126,18 @@ func (e *earlyReply) finish(reply *fasthttp.Response) {
 	}
 	if reply.BodyWriteTo(&body) == nil && (succeeded || e.ErrorInBody) {
 		_, _ = e.conn.Write(e.rest(&reply.Header, body.Bytes())) // the connection ends either way
+	} else if e.PadHeader {
+		_, _ = e.conn.Write(brokenHeaderLine())
 	}
 	reply.SetConnectionClose()
 	e.conn.request.replied = true
+}
+
+// brokenHeaderLine is too long for Python's http.client, and malformed for other parsers. Some take the end of the
+// connection for the end of the header, and a client that reads no body would then see only status 200.
+func brokenHeaderLine() []byte {
+	const pythonLineMax = 64 << 10
+	return append([]byte("\r\n"), bytes.Repeat([]byte("!"), pythonLineMax+1)...)
 }
 
 func (e *earlyReply) rest(header *fasthttp.ResponseHeader, body []byte) (b []byte) {

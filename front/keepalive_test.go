@@ -2,6 +2,7 @@ package front_test
 
 import (
 	"bufio"
+	"errors"
 	"io"
 	"net/http"
 	"reflect"
@@ -63,7 +64,7 @@ func TestASlowReplyIsKeptAlive(t *testing.T) {
 			if test.body == "" {
 				c.say("PUT /b/o HTTP/1.1\r\nHost: h\r\n\r\n")
 			} else {
-				c.say("POST /b/o HTTP/1.1\r\nHost: h\r\nContent-Length: 8\r\n\r\n" + test.body[:4])
+				c.say("PUT /b/o HTTP/1.1\r\nHost: h\r\nContent-Length: 8\r\n\r\n" + test.body[:4])
 				<-time.After(2 * time.Second)
 				c.say(test.body[4:])
 			}
@@ -73,6 +74,9 @@ func TestASlowReplyIsKeptAlive(t *testing.T) {
 			if err == nil {
 				body, err = io.ReadAll(r.Body)
 				_ = r.Body.Close()
+			}
+			if test.keep.PadHeader && errors.Is(err, io.ErrUnexpectedEOF) {
+				t.Errorf("%s: the header only ends, which some clients accept", name)
 			}
 			if (err != nil) != (test.want == 0) {
 				t.Fatalf("%s: got %q, %v", name, body, err)

@@ -100,7 +100,7 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 		}
 		s.handlers.API(ctx)
 	default:
-		if (f.size == 0 || ctx.IsPost()) && s.config.KeepAlive != nil {
+		if s.config.KeepAlive != nil {
 			c.keepAlive(&ctx.Request.Header, s.config.KeepAlive(ctx))
 		}
 		s.handlers.S3(ctx)

@@ -44,12 +44,26 @@ func (u bulkUpload) serve() error {
 	if err != nil {
 		return err
 	}
+	r.body.begin(r, want, ais.ChecksumNone)
+	if earlier := r.h.bulk.find(u.id()); earlier != nil {
+		err = u.await(earlier)
+	} else {
+		err = u.unpack()
+	}
+	if err != nil {
+		return err
+	}
+	r.setETag(ais.ETag{Sum: r.body.etag})
+	return nil
+}
+
+func (u bulkUpload) unpack() error {
+	r := u.r
 	file, err := r.h.config.TemporaryFile()
 	if err != nil {
 		return err
 	}
 	defer func() { _ = file.Close() }() // its content is no longer needed
-	r.body.begin(r, want, ais.ChecksumNone)
 	spool, err := tarspool.Fill(file, &r.body, u.authorize)
 	if err != nil {
 		return err
@@ -57,11 +71,7 @@ func (u bulkUpload) serve() error {
 	if err := r.body.finish(); err != nil {
 		return err
 	}
-	if err := u.storeAll(spool); err != nil {
-		return err
-	}
-	r.setETag(ais.ETag{Sum: r.body.etag})
-	return nil
+	return r.h.bulk.run(u.id(), r.body.etag, func() error { return u.storeAll(spool) })
 }
 
 func (u bulkUpload) checkRequest() error {

@@ -134,11 +134,15 @@ func TestTheCppSDKIsKeptAliveDuringAFailover(t *testing.T) {
 		ctx.Request.SetRequestURI(target)
 		ctx.Request.Header.SetUserAgent("aws-sdk-go/1.44")
 		empties := request == "DELETE /bucket"
-		if k := h.KeepAlive(&ctx); (k != nil) != empties || empties && (k.Interim || k.ErrorInBody || !k.PadHeader || k.After != keepAliveOther) {
+		deletes := request == "POST /bucket?delete"
+		if k := h.KeepAlive(&ctx); deletes && (k == nil || !k.PadHeader || k.ErrorInBody || k.After != keepAliveLate) {
+			t.Errorf("%s: another SDK got %+v, want a padded header that a failure cuts", request, k)
+		}
+		if k := h.KeepAlive(&ctx); (k != nil) != (empties || deletes) || empties && (k.Interim || k.ErrorInBody || !k.PadHeader || k.After != keepAliveOther) {
 			t.Errorf("%s: another SDK got %+v, want a padded header after a failover's time: %t", request, k, empties)
 		}
 		ctx.Request.Header.SetUserAgent("minio-go/v7")
-		if k := h.KeepAlive(&ctx); (k != nil) != empties || empties && !k.Interim {
+		if k := h.KeepAlive(&ctx); (k != nil) != (empties || deletes) || empties && !k.Interim {
 			t.Errorf("%s: a client that needs the real status got %+v", request, k)
 		}
 		ctx.Request.Header.SetUserAgent("aws-sdk-cpp/1.11")

@@ -123,6 +123,7 @@ type Handler struct {
 	listeners atomic.Int64
 	router    *router
 	envelopes envelopeCache
+	bulk      bulkAttempts
 	id2       []byte
 	requests  sync.Pool // *request
 	pages     sync.Pool // *page

@@ -16,10 +16,14 @@ import (
 const (
 	keepAliveSDK   = 1500 * time.Millisecond // the AWS SDK for C++ gives up after 3 s of silence
 	keepAliveOther = 12 * time.Second        // longer than a request waits for a home, so that a failover still ends in 503
+	keepAliveLate  = 25 * time.Second        // for a request whose error is worth waiting for; the AWS SDK for Java waits 30 s
 )
 
 // KeepAlive implements front.Config.KeepAlive.
 func (h *Handler) KeepAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
+	if ctx.IsPut() && !switchedOff(ctx.Request.Header.Peek(headerUnpack)) {
+		return keepBulkAlive(ctx)
+	}
 	if ctx.IsPut() || ctx.IsPost() {
 		if k := h.keepCopyAlive(ctx); k != nil {
 			return k
@@ -29,11 +33,28 @@ func (h *Handler) KeepAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
 		// It aborts any number of uploads. Only the SDKs of AWS take status 200 for 204. A failure cuts the header.
 		return &front.KeepAlive{After: keepAliveOther, Interim: !isAWSSDK(ctx), PadHeader: true, NoContent: "<Result/>"}
 	}
+	if ctx.IsPost() && !isCppSDK(ctx) && h.operationOf(ctx) == "DeleteObjects" {
+		// A key can need a read of its own, or a request to a backend. A failure cuts the header.
+		return &front.KeepAlive{After: keepAliveLate, PadHeader: true}
+	}
 	if !isCppSDK(ctx) || !waitsForFailover(h.operationOf(ctx)) {
 		return nil
 	}
 	// A failure cuts the reply: an SDK that overlooked an error document would see an empty listing.
 	return &front.KeepAlive{After: keepAliveSDK, Header: h.earlyHeader(ctx), Prolog: xmlHeader, Trailers: true, NoContent: "<Result/>"}
+}
+
+// keepBulkAlive pads the header, because clients take a complete header with status 200 for the success of a PutObject.
+// minio-go limits the time to the end of the header, so it keeps the real status, and its retries wait: see bulkAttempts.
+func keepBulkAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
+	if isMinioGo(ctx) {
+		return nil
+	}
+	return &front.KeepAlive{After: keepAliveLate, PadHeader: true}
+}
+
+func isMinioGo(ctx *fasthttp.RequestCtx) bool {
+	return bytes.Contains(ctx.UserAgent(), []byte("minio-go/"))
 }
 
 // isAWSSDK reports whether the client is one of the SDKs of AWS.
