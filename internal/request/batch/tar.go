@@ -18,8 +18,9 @@ const ErrorName = "__error__"
 
 const (
 	blockBytes  = 512
-	bufferBytes = 1 << 20   // what Start reads
-	flushBytes  = 256 << 10 // few enough to stay in the processor's cache
+	bufferBytes = 1 << 20     // what Start reads
+	flushBytes  = 256 << 10   // few enough to stay in the processor's cache
+	flushEvery  = time.Second // so that slow entries do not leave the client without bytes
 )
 
 var zeros [2 * blockBytes]byte
@@ -35,6 +36,7 @@ type tarWriter struct {
 	left    int64 // content of the current file that has not been written yet
 	padding int   // due after it
 	written int64
+	flushed time.Time
 	err     error // of w
 }
 
@@ -74,7 +76,7 @@ func (t *tarWriter) Write(p []byte) (int, error) {
 	for rest := p; len(rest) > 0; {
 		n := len(rest)
 		if t.w != nil {
-			if len(t.buffer) >= flushBytes {
+			if len(t.buffer) >= flushBytes || time.Since(t.flushed) >= flushEvery {
 				if err := t.flush(); err != nil {
 					return len(p) - len(rest), err
 				}
@@ -93,6 +95,7 @@ func (t *tarWriter) flush() error {
 		t.written += int64(n)
 	}
 	t.buffer = t.buffer[:0]
+	t.flushed = time.Now()
 	return t.err
 }
 
