@@ -11,10 +11,13 @@ import (
 
 // A set is compacted when more than vacuum.garbage of it is waste. These lower thresholds apply in special cases.
 const (
-	wasteThorough = 0.10 // in a requested vacuum, and for a set that has not changed for idleAfter
+	wasteThorough = 0.10 // in a requested vacuum
 	wasteShort    = 0.04 // while a disk of the owner is short of space
-	idleAfter     = 10 * time.Minute
 )
+
+// idleAfter is how long a set without deletes must be unchanged before it is replaced. Until then, replicas may still
+// be pointing their rows into it.
+const idleAfter = 10 * time.Minute
 
 // Every set costs files and index rows, and every part of an upload makes one. Merging writes the data a
 // second time, so an owner merges small sets only while it has many.
@@ -182,9 +185,9 @@ func (r *rules) threshold(s *set) float64 {
 	switch {
 	case r.short && deleted:
 		return min(r.garbage, wasteShort)
-	case r.thorough || r.now.Sub(s.changed) >= idleAfter:
+	case r.thorough:
 		return min(r.garbage, wasteThorough)
-	case deleted:
+	case deleted || r.now.Sub(s.changed) >= idleAfter:
 		return r.garbage
 	}
 	return 1 // a new set has only padding, and may be merged with the next ones

@@ -282,17 +282,14 @@ func TestGarbageBecomesDueByItself(t *testing.T) {
 			return reason != ""
 		}
 		r.delete(func(i int) bool { return i < 2 })
-		if dueAfter(idleAfter / 2) {
-			t.Error("a sixth of garbage is due at once")
-		}
-		if !dueAfter(idleAfter/2 + 2*surveyMost) {
-			t.Error("idle garbage is not due")
-		}
-		if r.must(r.compact(pack.CompactRequest{})); dueAfter(surveyMost) {
-			t.Error("the new set is due")
+		if dueAfter(3 * idleAfter) {
+			t.Error("a sixth of garbage is due")
 		}
 		if r.delete(func(i int) bool { return i < 6 }); !dueAfter(surveyMost) {
 			t.Error("garbage above vacuum.garbage is not due")
+		}
+		if r.must(r.compact(pack.CompactRequest{})); dueAfter(3 * idleAfter) {
+			t.Error("the new set is due")
 		}
 	})
 }
