@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
@@ -176,6 +177,7 @@ func placesKey(b []byte, v ais.VolumeID) []byte {
 }
 
 // readPlaces reads listed records off their shard, heads only, and calls fn for each. Key and metadata are fn's to keep.
+// It costs seeks on other nodes, so it is for the lists that lack heads: see recordsOf.
 func (s *Store) readPlaces(y *format.System, lsn ais.LSN, fn func(w *window, x *taken) error) error {
 	f := s.codedFile(y.Volume)
 	w := &window{f: f, to: int64(y.End) * format.Align, size: windowSize, strict: true}
@@ -213,17 +215,31 @@ func (s *Store) unpack(ctx context.Context, id ais.VolumeID) error {
 	if err := s.emptyShard(ctx, id); err != nil {
 		return err
 	}
-	emptied := []ais.VolumeID{id}
-	for _, other := range s.shards.dueEmpties() { // a deleted object leaves a stripe for each part: they share the flush
-		if other != id && len(emptied) < releasedAtOnce && stripe.Is(other) && s.emptyShard(ctx, other) == nil {
+	return s.letGo(s.joinEmpties(ctx, id))
+}
+
+// Bounds of the shards that share the flushes of one release. Whoever has asked for the first sees no progress meanwhile.
+const (
+	releasedAtOnce = 256
+	releaseTurn    = 5 * time.Second
+)
+
+// joinEmpties returns an emptied shard, and others without live records that it has emptied too. Vacuum comes back to
+// one that fails or is interrupted.
+func (s *Store) joinEmpties(ctx context.Context, first ais.VolumeID) []ais.VolumeID {
+	ctx, cancel := context.WithTimeout(ctx, releaseTurn)
+	defer cancel()
+	emptied := []ais.VolumeID{first}
+	for _, other := range s.shards.dueEmpties() {
+		if len(emptied) == releasedAtOnce || ctx.Err() != nil {
+			break
+		}
+		if other != first && s.emptyShard(ctx, other) == nil {
 			emptied = append(emptied, other)
 		}
 	}
-	return s.letGo(emptied)
+	return emptied
 }
-
-// releasedAtOnce is how many shards are released with one flush of the index.
-const releasedAtOnce = 256
 
 // beginRelease reserves the space for the live records of a shard. From then on nothing more of it is listed.
 func (s *Store) beginRelease(id ais.VolumeID, p space.Priority) (space.Reservation, error) {
@@ -269,7 +285,7 @@ func (s *Store) emptyShard(ctx context.Context, id ais.VolumeID) error {
 	if err != nil {
 		return s.readError(err)
 	}
-	// Dead records are read only to take their shadows off the tombstones, and extents cast none. If they are
+	// The heads of dead records serve only to take their shadows off the tombstones, and extents cast none. If they are
 	// unreadable, those tombstones stay: that costs less than keeping the set, or the remains of a freed one.
 	skipDead := s.shards.isLost(id) || stripe.Is(id)
 	for _, key := range lists {
@@ -345,37 +361,12 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte, written fun
 	if err != nil {
 		return err
 	}
+	listed, err := s.recordsOf(&y, &x)
+	if err != nil {
+		return err
+	}
 	run := &vacuumRun{s: s, f: f}
-	var bytes, copied int64
-	err = s.readPlaces(&y, x.LSN, func(w *window, t *taken) error {
-		bytes += t.at.Size
-		mv := move{rec: t.rec, meta: t.meta, from: t.at}
-		if err := s.raiseAboveFloors(&mv); err != nil {
-			return err
-		}
-		live, err := s.pointsAt(s.db, &mv)
-		if err != nil {
-			return s.readError(err)
-		}
-		run.moves = append(run.moves, mv)
-		if !live {
-			return nil
-		}
-		_, payload, err := w.record(t.at.Off, true)
-		if err != nil {
-			return ais.Errorf(ais.Corrupt, "the payload at offset %d is corrupt: %w", t.at.Off, err)
-		}
-		copied += t.at.Size
-		found := &found{rec: t.rec, payload: payload, at: span{t.at.Off, t.at.Off + t.at.Size}}
-		if t.rec.Type == format.TypeExtent {
-			return run.copyExtent(found)
-		}
-		run.hold(found)
-		if run.held >= coldGroup {
-			return run.writeHeld()
-		}
-		return nil
-	})
+	copied, err := run.takeListed(listed)
 	if err == nil {
 		err = run.syncCopies()
 	}
@@ -387,8 +378,8 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte, written fun
 			if err := b.applyMove(&run.moves[i], f); err != nil {
 				return err
 			}
+			b.shard(f.id).VacuumTo += run.moves[i].from.Size
 		}
-		b.shard(f.id).VacuumTo += bytes
 		return b.dropSystem(key)
 	})
 	if err == nil {
@@ -400,6 +391,11 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte, written fun
 
 // forLists calls fn with each list of places whose key has a prefix.
 func (s *Store) forLists(prefix []byte, fn func(*format.System, ais.LSN) error) error {
+	return s.forListRows(prefix, func(y *format.System, row *systemRow) error { return fn(y, row.LSN) })
+}
+
+// forListRows is forLists with the index row of each list.
+func (s *Store) forListRows(prefix []byte, fn func(*format.System, *systemRow) error) error {
 	it, err := s.db.NewIter(prefix, successor(slices.Clone(prefix)))
 	if err != nil {
 		return s.indexError(err)
@@ -409,7 +405,7 @@ func (s *Store) forLists(prefix []byte, fn func(*format.System, ais.LSN) error) 
 		var y format.System
 		if x, err = decodeSystemRow(it.Value()); err == nil {
 			if y, err = format.DecodeSystem(x.Payload); err == nil {
-				err = fn(&y, x.LSN)
+				err = fn(&y, &x)
 			}
 		}
 	}

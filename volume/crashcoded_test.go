@@ -153,7 +153,7 @@ func (l *life) merge() error {
 		return err
 	}
 	for _, g := range l.s.codedGarbage() {
-		if err := l.s.vacuum(l.ctx, l.s.codedFile(g.Volume)); err != nil {
+		if err := l.s.obey(l.ctx, &vacuumOrder{ctx: l.ctx, volume: g.Volume}); err != nil { // an earlier one may have taken it along
 			return err
 		}
 	}

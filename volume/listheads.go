@@ -1,12 +1,14 @@
 package volume
 
 import (
+	"slices"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
 )
 
-// A location list has the heads of the records that it names, so recovery reads no shard.
+// A location list has the heads of the records that it names, so recovery and the release of a shard read no shard.
 
 func (s *Store) writesHeads() bool { return s.opt.BareLists == nil || !s.opt.BareLists() }
 
@@ -19,7 +21,7 @@ func recordsOfList(list []taken) []format.Record {
 }
 
 // withoutHeads returns the payload of a system record as the index keeps it. Heads stay in the volumes: every start reads
-// all system rows, and a rebuild has all system records in memory.
+// all system rows.
 func withoutHeads(y *format.System, payload []byte) []byte {
 	if len(y.Heads) == 0 {
 		return payload
@@ -27,6 +29,25 @@ func withoutHeads(y *format.System, payload []byte) []byte {
 	short := *y
 	short.Heads = nil
 	return format.AppendSystem(nil, &short)
+}
+
+// recordsOf returns the records at y.Places, which are some or all of an indexed location list. It reads their heads
+// from the shard only if the list is bare or unreadable, or vacuum has just moved it.
+func (s *Store) recordsOf(y *format.System, list *systemRow) ([]taken, error) {
+	f := s.file(list.Place.Volume)
+	if !y.HasHeads || f == nil || !f.acquireAt(list.Place.Off) {
+		return s.readList(y, list.LSN)
+	}
+	all, err := s.readHeadsIn(f, list.Place)
+	f.release()
+	all = slices.DeleteFunc(all, func(x taken) bool {
+		_, asked := slices.BinarySearch(y.Places, uint32(x.at.Off/format.Align))
+		return !asked || x.at.Volume != y.Volume || x.rec.LSN != list.LSN
+	})
+	if err != nil || len(all) != len(y.Places) {
+		return s.readList(y, list.LSN)
+	}
+	return all, nil
 }
 
 // readHeads returns the records that the location list at p names.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume/format"
@@ -11,6 +12,10 @@ import (
 
 // runMax bounds the stretch of a shard that a Merge reads at once, unless one record is longer.
 const runMax = 128 << 10
+
+// referencesKept bounds the bytes of references that a Merge keeps from reading its records. That is enough for 100,000
+// records with short keys. The heads of any others are read a second time.
+const referencesKept = 24 << 20
 
 // ShardRecord locates a record in a data shard.
 type ShardRecord struct {
@@ -28,12 +33,15 @@ type Merge struct {
 	bodies [][]run
 	fill   bodyFill
 	last   []recent
+	kept   atomic.Int64 // bytes of references that runs have asked to keep
 }
 
 // run is a sequence of records that are close together in one shard, and adjacent in the new one.
 type run struct {
 	records  []ShardRecord
 	to, size int64
+	// references is those of all records, or nil. The lock of the body's recent guards it.
+	references []Packed
 }
 
 // NewMerge lays out a set. It sorts the records and keeps them; a record may be given more than once.
@@ -98,9 +106,9 @@ func (m *Merge) ReadAt(shard int, b []byte, off int64) error {
 		return ais.Errorf(ais.Invalid, "%d bytes at offset %d of shard %d are outside the plan", len(b), off, shard)
 	}
 	body, last := m.bodies[shard], &m.last[shard]
-	i, _ := slices.BinarySearchFunc(body, off+1, func(r run, end int64) int { return cmp.Compare(r.to+r.size, end) })
 	last.Lock()
 	defer last.Unlock()
+	i, _ := slices.BinarySearchFunc(body, off+1, func(r run, end int64) int { return cmp.Compare(r.to+r.size, end) })
 	for ; i < len(body) && len(b) > 0; i++ {
 		if last.to != body[i].to {
 			if err := m.load(shard, &body[i], last); err != nil {
@@ -118,15 +126,20 @@ func (m *Merge) ReadAt(shard int, b []byte, off int64) error {
 func (m *Merge) load(shard int, r *run, into *recent) (err error) {
 	into.to = 0
 	end := int64(0)
+	var references []Packed
 	into.buf, err = m.read(r, into.buf, true, func(x *ShardRecord, rec *format.Record, b []byte, to int64) error {
 		if err := format.VerifyPayload(rec, b[x.HeadLen:]); err != nil {
 			return ais.Errorf(ais.Corrupt, "shard %s: record at %d: %w", x.Shard, x.Off, err)
 		}
+		references = append(references, m.reference(shard, x, rec, to))
 		format.Place(b[:x.HeadLen], m.set.Volume(shard), to, uint64(to))
 		return nil
 	})
 	if err != nil {
 		return err
+	}
+	if r.references == nil && m.kept.Add(int64(sizeOfPacked(references))) <= referencesKept {
+		r.references = references
 	}
 	for _, x := range r.records {
 		from := x.Off - r.records[0].Off
@@ -164,23 +177,48 @@ func (m *Merge) read(r *run, buf []byte, payloads bool, visit func(x *ShardRecor
 	return buf, nil
 }
 
+// reference returns the reference to a record at its new offset.
+func (m *Merge) reference(shard int, x *ShardRecord, rec *format.Record, to int64) Packed {
+	at := place{Volume: m.set.Volume(shard), Off: to, Size: x.Size, HeadLen: int(x.HeadLen)}
+	return Packed{Slot: rec.Slot, Reference: referenceTo(rec, at)}
+}
+
+func sizeOfPacked(all []Packed) (bytes int) {
+	for _, x := range all {
+		bytes += len(x.Reference)
+	}
+	return bytes
+}
+
+// referencesOf returns the references of a run. It reads the heads unless load has kept them.
+func (m *Merge) referencesOf(shard int, r *run) ([]Packed, error) {
+	m.last[shard].Lock()
+	all := r.references
+	m.last[shard].Unlock()
+	if all != nil {
+		return all, nil
+	}
+	_, err := m.read(r, nil, false, func(x *ShardRecord, rec *format.Record, _ []byte, to int64) error {
+		all = append(all, m.reference(shard, x, rec, to))
+		return nil
+	})
+	return all, err
+}
+
 // References is like Plan.References. Each call of fn gets about so many bytes of references.
 func (m *Merge) References(ctx context.Context, bytes int, fn func([]Packed) error) (err error) {
 	var (
 		batch []Packed
 		held  int
-		buf   []byte
 	)
 	for shard, body := range m.bodies {
 		for i := range body {
 			if err := ctx.Err(); err != nil {
 				return ais.Errorf(ais.Canceled, "report erasure-coded records: %w", err)
 			}
-			buf, err = m.read(&body[i], buf, false, func(x *ShardRecord, rec *format.Record, _ []byte, to int64) error {
-				reference := referenceTo(rec, place{Volume: m.set.Volume(shard), Off: to, Size: x.Size, HeadLen: int(x.HeadLen)})
-				batch, held = append(batch, Packed{Slot: rec.Slot, Reference: reference}), held+len(reference)
-				return nil
-			})
+			more, err := m.referencesOf(shard, &body[i])
+			batch = append(batch, more...)
+			held += sizeOfPacked(more)
 			if err == nil && held >= bytes {
 				err = fn(batch)
 				batch, held = nil, 0

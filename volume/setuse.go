@@ -59,7 +59,7 @@ func (s *Store) LiveIn(ctx context.Context, shard ais.VolumeID, from, to int64) 
 	if err != nil || row.Count == 0 {
 		return nil, s.readError(err)
 	}
-	err = s.forLists(placesKey(nil, shard), func(y *format.System, lsn ais.LSN) error {
+	err = s.forListRows(placesKey(nil, shard), func(y *format.System, list *systemRow) error {
 		if err := ctx.Err(); err != nil {
 			return ais.Errorf(ais.Canceled, "list the records of shard %s: %w", shard, err)
 		}
@@ -67,13 +67,20 @@ func (s *Store) LiveIn(ctx context.Context, shard ais.VolumeID, from, to int64) 
 		if len(y.Places) == 0 {
 			return nil
 		}
-		return s.readPlaces(y, lsn, func(_ *window, x *taken) error {
+		listed, err := s.recordsOf(y, list)
+		if err != nil {
+			return err
+		}
+		for _, x := range listed {
 			ok, err := s.pointsAt(s.db, &move{rec: x.rec, meta: x.meta, from: x.at})
+			if err != nil {
+				return s.readError(err)
+			}
 			if ok {
 				live = append(live, ShardRecord{Shard: shard, Off: x.at.Off, Size: x.at.Size, HeadLen: int32(x.at.HeadLen), Slot: x.rec.Slot})
 			}
-			return s.readError(err)
-		})
+		}
+		return nil
 	})
 	return live, err
 }

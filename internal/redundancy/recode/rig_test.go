@@ -46,6 +46,8 @@ type rig struct {
 	sets     map[ais.SetID][][]byte
 	made     uint64
 	capacity int64
+	reads    int                                                   // of shards
+	read     int64                                                 // their bytes
 	stall    chan struct{}                                         // if set, the next read of a shard waits for it
 	grown    bool                                                  // a set was stored as one that takes more than it frees
 	fault    func(ais.NodeID, string) (delivered bool, lost error) // decides about each call, if set
@@ -345,6 +347,8 @@ func (r *rig) ReadShard(v ais.VolumeID, p []byte, off int64) error {
 	if r.sets[set] == nil {
 		return ais.Errorf(ais.Unavailable, "set %s is freed", set)
 	}
+	r.reads++
+	r.read += int64(len(p))
 	copy(p, r.sets[set][i][off-shard.HeaderSize:])
 	return nil
 }
