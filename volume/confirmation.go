@@ -29,7 +29,9 @@ func (s *Store) SetsConfirmed() bool { return s.confirmed.Load() }
 // ConfirmSets records that the references to coded sets are repaired, if current returns true. That call and the change
 // are one step for DoubtSets, so current must not block. A crash may undo the change.
 func (s *Store) ConfirmSets(current func() bool) error {
-	defer s.FlushSoon()
+	if !s.SetsConfirmed() {
+		defer s.FlushSoon()
+	}
 	return s.commitFunc(func(b *batch) error {
 		if current() {
 			b.setConfirmation(setsConfirmed)

@@ -40,6 +40,16 @@ func TestSetsStayConfirmedUntilARebuild(t *testing.T) {
 	c.wantConfirmed("after a repair and a start", true)
 }
 
+func TestConfirmingAgainFlushesNothing(t *testing.T) {
+	c := newScript(t)
+	c.put("k", noise(1, 500))
+	c.must(c.s.ConfirmSets(func() bool { return true }))
+	if c.s.flushDue.Load() {
+		t.Error("got a flush of the index, want none for a store that was confirmed")
+	}
+	c.wantConfirmed("after the repair", true)
+}
+
 func TestDoubtSurvivesAPowerLossWithoutRoomForTheFile(t *testing.T) {
 	c := newScript(t)
 	c.put("k", noise(1, 500))
