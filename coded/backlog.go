@@ -9,7 +9,8 @@ import (
 	"github.com/ais/ais"
 )
 
-// listMost bounds each list of sets that maintenance keeps. What does not fit is found again by a pass over all sets.
+// listMost bounds each list of sets that maintenance keeps. What does not fit is found again: an incomplete set by
+// a comparison of the totals, and any other by a pass over all sets.
 const listMost = 1 << 16
 
 // verdict is the result of the review of a set. The zero value leaves nothing to do.
@@ -18,6 +19,11 @@ type verdict struct {
 	moving    bool // and that includes a move from here which can begin
 	inherited bool // its first shard is lost and has no room, and its next is here
 	unsure    bool // a node or a disk was away, so the set has to be reviewed again
+
+	incomplete bool // it is due because it lacks a shard, and the totals show that
+	sifted     bool // and reviewSifted is enough for it
+
+	rebuilder ais.NodeID // another node that is to compute its lost shards, or 0
 }
 
 // backlog is the sets of this node that maintenance is not finished with.
@@ -33,12 +39,17 @@ type backlog struct {
 	forgotten bool // so has a set that was to be reviewed
 	lossy     bool // so has a set that is to be rebuilt
 
+	incomplete map[ais.SetID]bool // those in due that are; true: sifted. They have a bound of their own.
+	missed     int                // incomplete sets that did not fit since the last search for them began
+	unsearched bool               // that search has not come to its end
+
 	advancing bool      // the last check has moved shards
 	paused    ais.SetID // where a pass goes on that has stopped for its moves, or 0
 }
 
 func newBacklog() *backlog {
-	return &backlog{most: listMost, due: map[ais.SetID]bool{}, inherited: map[ais.SetID]bool{}, unsure: map[ais.SetID]bool{}}
+	return &backlog{most: listMost, due: map[ais.SetID]bool{}, inherited: map[ais.SetID]bool{}, unsure: map[ais.SetID]bool{},
+		incomplete: map[ais.SetID]bool{}}
 }
 
 // record replaces what is known of a set.
@@ -51,15 +62,25 @@ func (b *backlog) record(set ais.SetID, v verdict) {
 	delete(b.due, set)
 	delete(b.inherited, set)
 	delete(b.unsure, set)
+	delete(b.incomplete, set)
+	listed := len(b.due) - len(b.incomplete)
+	if v.incomplete {
+		listed = len(b.incomplete)
+	}
 	switch {
-	case v.due && len(b.due) < b.most:
+	case v.due && listed < b.most:
 		b.due[set] = v.moving
+		if v.incomplete {
+			b.incomplete[set] = v.sifted
+		}
 		if v.moving {
 			b.moving++
 		}
 		if v.inherited {
 			b.inherited[set] = true
 		}
+	case v.incomplete:
+		b.missed++
 	case v.due:
 		b.unlisted++
 	case v.unsure && len(b.unsure) < b.most:
@@ -88,6 +109,34 @@ func (b *backlog) overflowed(calm bool) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.unlisted > 0 || b.paused != 0 || b.forgotten && calm
+}
+
+// missesLosses reports whether there may be incomplete sets that no list has.
+func (b *backlog) missesLosses() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.missed > 0 || b.unsearched
+}
+
+// beginSearch is called before a round that finds all incomplete sets, and endSearch once it has.
+func (b *backlog) beginSearch() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.missed = 0
+	b.unsearched = true
+}
+
+func (b *backlog) endSearch() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.unsearched = false
+}
+
+// isSifted reports whether a set is due, and reviewSifted is enough for it.
+func (b *backlog) isSifted(set ais.SetID) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.incomplete[set]
 }
 
 // beginPass is called before all sets are reviewed.
@@ -150,7 +199,7 @@ func (b *backlog) sets() []ais.SetID {
 func (b *backlog) size() (due, moving int, unsure bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return len(b.due) + b.unlisted, b.moving, len(b.unsure) > 0 || b.forgotten || b.paused != 0
+	return len(b.due) + b.unlisted + b.missed, b.moving, len(b.unsure) > 0 || b.forgotten || b.paused != 0
 }
 
 // lists reports whether a set is due, or is to be reviewed again, as while a target is away.

@@ -27,6 +27,18 @@ const (
 	allSets
 )
 
+// scope is which sets a round of maintenance reviews.
+type scope struct {
+	named  []ais.SetID
+	others extent
+	// suspects have lost more shards than the totals can name, so they are asked which: see sift.
+	suspects []ais.NodeID
+	// complete says that the round finds all incomplete sets.
+	complete bool
+	// keepers says whom a review has to ask. Nil is all targets.
+	keepers *keepers
+}
+
 // errUncompared asks for another comparison.
 var errUncompared = errors.New("not all targets have given their totals")
 
@@ -44,6 +56,7 @@ type comparer struct {
 	disks     map[ais.NodeID]uint64 // and with which disks
 	epochs    map[ais.NodeID]uint64 // in which every loss of a target has been looked for
 	compared  uint64                // and under which placement
+	suspect   ais.NodeID            // the one target that the last large loss was traced to, or 0
 	waiting   time.Time             // since when it has waited for absent targets
 }
 
@@ -56,8 +69,9 @@ type totalsOf struct {
 }
 
 // compare returns the incomplete sets of the cluster, and which others this node has to review. If the incomplete ones
-// are too many, that is all, unless it has done so since the last loss and need not be thorough.
-func (c *comparer) compare(ctx context.Context, m *cmap.Map, thorough bool) ([]ais.SetID, extent, error) {
+// are too many, it returns where to look for them, unless it has done so since the last loss and need not be thorough.
+// unfinished says that the last search has not listed them all.
+func (c *comparer) compare(ctx context.Context, m *cmap.Map, thorough, unfinished bool) (scope, error) {
 	away := slices.DeleteFunc(m.Members(), func(n *cmap.Node) bool { return !n.Still() })
 	var q tally.Question
 	if len(away) == 1 {
@@ -65,12 +79,13 @@ func (c *comparer) compare(ctx context.Context, m *cmap.Map, thorough bool) ([]a
 	}
 	found := c.collect(ctx, m, q)
 	if found.older {
-		return nil, allSets, nil
+		return scope{others: allSets}, nil
 	}
-	others := c.noteDisks(m, found)
+	next := scope{others: c.noteDisks(m, found)}
 	if !found.counted(m) {
-		return nil, others, errUncompared
+		return next, errUncompared
 	}
+	next.keepers = keepersOf(m, found)
 	sets, ok := found.incomplete()
 	if !ok && len(found.absent) <= 1 {
 		q = tally.Question{Wide: true}
@@ -83,21 +98,64 @@ func (c *comparer) compare(ctx context.Context, m *cmap.Map, thorough bool) ([]a
 	if found.late {
 		err = errUncompared
 	}
+	fresh := thorough || c.mayHaveLost(found)
 	switch {
 	case ok:
-	case !thorough && !c.mayHaveLost(found):
-		return nil, others, err
+		next.named = sets
+	case !fresh && !unfinished:
+		return next, err
 	case len(found.absent) > 0 && c.isPatient():
-		return nil, others, errUncompared
+		return next, errUncompared
+	case c.compared != 0 && c.compared != c.placement: // shards have other holders now
+		next.others = allSets
 	default:
-		others = allSets
+		next.named, next.suspects = c.trace(ctx, m, found)
+		if own := found.nodes[c.self]; fresh && (own == nil || !own.Usual()) { // it may have second copies
+			next.others = unusualSets
+		}
 	}
+	next.complete = true
+	c.noteCompared(found, q.Without)
+	return next, err
+}
+
+// noteCompared notes that the losses of the targets that have answered are being looked for, except those of one.
+func (c *comparer) noteCompared(found totalsOf, without ais.NodeID) {
 	c.waiting = time.Time{}
 	c.compared = c.placement
+	clear(c.epochs)
 	for id, t := range found.nodes {
 		c.epochs[id] = t.Epoch
 	}
-	return sets, others, err
+	delete(c.epochs, without)
+}
+
+// tracedMost bounds the targets that trace tries. Each costs a question to all.
+const tracedMost = 3
+
+// trace looks for the one target without whose shards the totals can name the incomplete sets, and returns those sets
+// and that target. If there is none, every target that has answered is a suspect. So it is for that target itself,
+// because the totals then hide the sets of which only its own shards are left.
+func (c *comparer) trace(ctx context.Context, m *cmap.Map, found totalsOf) (named []ais.SetID, suspects []ais.NodeID) {
+	answered := slices.Sorted(maps.Keys(found.nodes))
+	likely := slices.DeleteFunc(slices.Clone(answered), func(id ais.NodeID) bool {
+		return id != c.suspect && c.epochs[id] == found.nodes[id].Epoch
+	})
+	if len(found.absent) > 0 || len(likely) > tracedMost {
+		return nil, answered
+	}
+	for _, id := range likely {
+		sets, ok := c.collect(ctx, m, tally.Question{Wide: true, Without: id}).incomplete()
+		if !ok {
+			continue
+		}
+		c.suspect = id
+		if id == c.self {
+			return sets, answered
+		}
+		return sets, []ais.NodeID{id}
+	}
+	return nil, answered
 }
 
 func (c *comparer) collect(ctx context.Context, m *cmap.Map, q tally.Question) totalsOf {

@@ -30,10 +30,13 @@ const largeSets = 2500
 
 func shardFile(v ais.VolumeID) string { return "/.ais/shards/" + v.String() + ".shard" }
 
-func newLargeTown(t *testing.T) *largeTown {
-	n := &largeTown{town: newTown(t, 3, 2)}
+func newLargeTown(t *testing.T) *largeTown { return newTownOfSets(t, 3, largeSets) }
+
+// newTownOfSets is a largeTown of another size.
+func newTownOfSets(t *testing.T, targets, sets int) *largeTown {
+	n := &largeTown{town: newTown(t, targets, 2)}
 	rng := rand.New(rand.NewPCG(1, 2))
-	for at := range largeSets {
+	for at := range sets {
 		set := ais.MakeSetID(rng.Uint64(), 2, 1)
 		n.sets = append(n.sets, set)
 		n.nodes[1].home.need(set, true)
@@ -45,7 +48,7 @@ func newLargeTown(t *testing.T) *largeTown {
 			n.must(f.Close())
 		}
 	}
-	for id := range ais.NodeID(3) {
+	for id := range ais.NodeID(targets) {
 		n.nodes[id+1].arrange(t, -1)
 	}
 	n.nodes[1].opt.Home = counting{n.nodes[1].home, &n.reviewed}
@@ -112,18 +115,6 @@ func TestRestartReviewsOnlyWhatDiffers(t *testing.T) {
 	n.setState(3, cmap.Alive)
 	if got := n.check(1, 2, 3); got != 2 || n.lacking() != 1 {
 		t.Errorf("after a file was deleted, %d sets were reviewed and %d wait for a rebuild; want that one, by both other holders", got, n.lacking())
-	}
-}
-
-func TestLargeLossIsFoundByOnePass(t *testing.T) {
-	n := newLargeTown(t)
-	n.check(1, 2, 3)
-	n.deleteOffline(3, n.sets[:2000]...)
-	if got := n.check(1, 2); got < 2*largeSets || n.lacking() != 2000 {
-		t.Errorf("%d sets were reviewed, and %d wait for a rebuild; want all, and 2000", got, n.lacking())
-	}
-	if got := n.check(1); got != 2000 {
-		t.Errorf("the next round has reviewed %d sets, want only the 2000 that are due", got)
 	}
 }
 

@@ -86,6 +86,7 @@ type Sets struct {
 	counter  counter
 	comparer comparer // guarded by tending
 	backlog  *backlog
+	keepers  atomic.Pointer[keepers] // nil unless the last check has compared the totals
 
 	announced *quota // the calls of announceReads
 

@@ -360,7 +360,7 @@ func (s *Sets) verifyAt(ctx context.Context, holder ais.NodeID, v ais.VolumeID) 
 //
 // ok-to-stop foresees every move but these, so none is made for a set that may lack a shard.
 func (s *Sets) level(ctx context.Context, until time.Time) bool {
-	if !calm(s.opt.Map()) || s.backlog.overflowed(true) { // the backlog does not list all such sets
+	if !calm(s.opt.Map()) || s.backlog.overflowed(true) || s.backlog.missesLosses() { // the backlog does not list all such sets
 		return false
 	}
 	shelves := *s.shelves.Load()

@@ -42,22 +42,52 @@ type stock struct {
 
 // takeStock asks the targets what they have of some sets, and where they have room. With only, it asks only those.
 func (s *Sets) takeStock(ctx context.Context, m *cmap.Map, sets []ais.SetID, why purpose, only func(ais.NodeID) bool) *stock {
-	var mu sync.Mutex
-	held, found := map[ais.NodeID][]had{}, &stock{survey: &survey{}, disks: map[ais.NodeID][]diskState{}}
-	found.missing = eachTarget(m, func(id ais.NodeID) error {
+	return s.takeStockAt(ctx, m, sets, why, func(id ais.NodeID) []int {
 		if only != nil && !only(id) {
 			return nil
 		}
-		a, err := s.disksOf(ctx, id, disksQuestion{sets, uint8(why)})
-		older, all := ais.IsKind(err, ais.NotFound), []had(nil)
+		return positions(len(sets))
+	})
+}
+
+// positions returns the numbers below count. It is never nil.
+func positions(count int) []int {
+	all := make([]int, count)
+	for i := range all {
+		all[i] = i
+	}
+	return all
+}
+
+// takeStockAt asks each target about the sets at the ascending positions that asked returns, and counts it as having
+// nothing of the others. For nil it leaves the target out.
+func (s *Sets) takeStockAt(ctx context.Context, m *cmap.Map, sets []ais.SetID, why purpose, asked func(ais.NodeID) []int) *stock {
+	var mu sync.Mutex
+	held, found := map[ais.NodeID][]had{}, &stock{survey: &survey{}, disks: map[ais.NodeID][]diskState{}}
+	found.missing = eachTarget(m, func(id ais.NodeID) error {
+		places := asked(id)
+		if places == nil {
+			return nil
+		}
+		some := make([]ais.SetID, len(places))
+		for i, at := range places {
+			some[i] = sets[at]
+		}
+		a, err := s.disksOf(ctx, id, disksQuestion{some, uint8(why)})
+		older, answers := ais.IsKind(err, ais.NotFound), []had(nil)
 		if older {
-			all, err = s.have(ctx, id, sets)
+			answers, err = s.have(ctx, id, some)
 		} else if err == nil {
-			all, err = a.had(len(sets))
+			answers, err = a.had(len(some))
 		}
 		if err != nil {
 			return err
 		}
+		all := make([]had, len(sets))
+		for i, at := range places {
+			all[at] = answers[i]
+		}
+		a.renumber(places)
 		mu.Lock()
 		defer mu.Unlock()
 		if held[id] = all; !older {
@@ -121,6 +151,15 @@ func (a *disksAnswer) had(sets int) ([]had, error) {
 		}
 	}
 	return all, nil
+}
+
+// renumber replaces each position in the question by its element of places.
+func (a *disksAnswer) renumber(places []int) {
+	for _, d := range a.Disks {
+		for i, at := range d.Sets {
+			d.Sets[i] = uint32(places[at])
+		}
+	}
 }
 
 // with returns the disk as it is for a set of which it has some shards, whose files have so many bytes.

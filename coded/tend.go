@@ -146,22 +146,17 @@ func (s *Sets) tendSets(ctx context.Context, why occasion) (reviewed int, err er
 		return 0, endedBy(ctx)
 	}
 	began := time.Now()
-	if why != byName && (s.changed.Load() || s.backlog.overflowed(false)) {
+	if why != byName && (s.changed.Load() || s.backlog.overflowed(false) || s.backlog.missesLosses()) {
 		s.checked.Store(false)
 		s.changed.Store(false)
 	}
 	s.tellReleased(ctx)
-	named, others, uncompared := s.choose(ctx, why)
+	next, uncompared := s.choose(ctx, why)
 	f := findings{tell: map[ais.NodeID][]ais.SetID{}}
-	var failed error
-	full := func() bool { return max(len(f.move), len(f.shift)) >= s.backlog.most }
-	for sets := range s.batches(named, others, full) {
-		failed = cmp.Or(failed, s.review(ctx, sets, &f))
-		if ctx.Err() != nil {
-			s.backlog.forget()
-			return reviewed, endedBy(ctx)
-		}
-		reviewed += len(sets)
+	reviewed, failed := s.reviewAll(ctx, next, &f)
+	if ctx.Err() != nil {
+		s.backlog.forget()
+		return reviewed, endedBy(ctx)
 	}
 	if why != byName {
 		s.checked.Store(failed == nil && uncompared == nil && s.backlog.pausedAt() == 0)
@@ -182,28 +177,72 @@ func (s *Sets) tendSets(ctx context.Context, why occasion) (reviewed int, err er
 }
 
 // choose returns the sets that an occasion calls for, apart from the hurt ones.
-func (s *Sets) choose(ctx context.Context, why occasion) (named []ais.SetID, others extent, err error) {
+func (s *Sets) choose(ctx context.Context, why occasion) (next scope, err error) {
 	if why == byName {
-		return nil, noSets, nil
+		return scope{}, nil
 	}
 	if s.opened() != nil {
-		return nil, noSets, errUncompared
+		return scope{}, errUncompared
 	}
 	m := s.opt.Map()
 	s.counter.finish(ctx)
-	others = allSets
+	next.others = allSets
 	overflowed := s.backlog.overflowed(calm(m))
 	if why != onRequest && !fitOnePage(*s.shelves.Load()) && (!overflowed || s.backlog.mayPause()) {
-		named, others, err = s.comparer.compare(ctx, m, why == hourly)
+		next, err = s.comparer.compare(ctx, m, why == hourly, s.backlog.missesLosses())
 	}
+	s.keepers.Store(next.keepers)
 	if overflowed {
-		others = max(others, furtherSets)
+		next.others = max(next.others, furtherSets)
 	}
-	if others == allSets || others == furtherSets && s.backlog.pausedAt() == 0 {
+	if next.others == allSets || next.others == furtherSets && s.backlog.pausedAt() == 0 {
 		s.backlog.beginPass()
 	}
-	named = slices.DeleteFunc(named, func(set ais.SetID) bool { return !s.holdsAny(set) })
-	return append(named, s.backlog.sets()...), others, err
+	next.complete = next.complete || next.others == allSets
+	next.named = slices.DeleteFunc(next.named, func(set ais.SetID) bool { return !s.holdsAny(set) })
+	next.named = append(next.named, s.backlog.sets()...)
+	return next, err
+}
+
+// reviewAll reviews the sets of a scope and the hurt ones, until ctx ends. It returns how many, and the first error.
+func (s *Sets) reviewAll(ctx context.Context, next scope, f *findings) (reviewed int, failed error) {
+	run := func(review func(context.Context, []ais.SetID, *findings) error, all []ais.SetID) {
+		slices.Sort(all)
+		for sets := range slices.Chunk(slices.Compact(all), setsAtOnce) {
+			if ctx.Err() == nil {
+				failed = cmp.Or(failed, review(ctx, sets, f))
+				reviewed += len(sets)
+			}
+		}
+	}
+	runSifted := func(sets []ais.SetID) {
+		run(s.reviewSifted, sets)
+		run(s.review, s.takeHurt())
+	}
+	if next.complete {
+		s.backlog.beginSearch()
+	}
+	var sifted, named []ais.SetID
+	for _, set := range next.named {
+		if next.others != allSets && s.backlog.isSifted(set) {
+			sifted = append(sifted, set)
+		} else {
+			named = append(named, set)
+		}
+	}
+	full := func() bool { return max(len(f.move), len(f.shift)) >= s.backlog.most }
+	for sets := range s.batches(named, next.others, full) {
+		run(s.review, sets)
+		if ctx.Err() != nil {
+			return reviewed, failed
+		}
+	}
+	runSifted(slices.DeleteFunc(sifted, func(set ais.SetID) bool { return !s.backlog.isSifted(set) })) // it was hurt meanwhile
+	unanswered := s.sift(ctx, next.suspects, runSifted)
+	if next.complete && unanswered == nil && ctx.Err() == nil {
+		s.backlog.endSearch()
+	}
+	return reviewed, cmp.Or(failed, unanswered)
 }
 
 // batches returns the named sets and the others for review, a few at a time. Sets that are hurt meanwhile do not wait
@@ -292,11 +331,18 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 	if len(needed) == 0 {
 		return err
 	}
-	found := s.takeStock(ctx, m, needed, forRepair, nil)
+	found := s.stockOf(ctx, m, needed)
 	unsure := !calm(m) || len(found.missing)+len(found.paused) > 0
 	for at, set := range needed {
 		v, lacking := s.judge(m, found, at, set, f)
-		v.unsure = unsure || slices.Contains(doubted, set)
+		v.unsure = unsure
+		if slices.Contains(doubted, set) { // it may be garbage, which no sift would free
+			v.unsure = true
+			v.incomplete = false
+		}
+		if v.rebuilder != 0 {
+			f.tell[v.rebuilder] = appendUpTo(f.tell[v.rebuilder], toldMost, set)
+		}
 		s.record(set, v)
 		data, parity, _ := set.Shape()
 		s.noteLacking(set, parity-found.unavailable(at, data+parity), lacking)
@@ -334,13 +380,14 @@ func (s *Sets) judge(m *cmap.Map, found *stock, at int, set ais.SetID, f *findin
 		v.moving = true
 		f.shift = appendUpTo(f.shift, s.backlog.most, set)
 	}
+	v.incomplete = t.lost != 0 && !v.moving
 	t.awaitDisks(found.paused, m.Holders(set), plan.Holders)
 	switch t.await(m, plan.Holders); {
 	case t.lost == 0:
 	case !t.enough(set): // it may be what is left of a freed set; the tolerance report shows a real loss
 	case t.lost&^plan.Full == 0: // a job could only wait, and would hold up those that make room
 	case t.tell != 0:
-		f.tell[t.tell] = appendUpTo(f.tell[t.tell], toldMost, set)
+		v.rebuilder = t.tell
 	default:
 		lacking = true
 	}
@@ -444,7 +491,7 @@ func (s *Sets) passOn(ctx context.Context, set ais.SetID) (failed error) {
 // todo finds out what this node is to do about a set now.
 func (s *Sets) todo(ctx context.Context, set ais.SetID) (spread.Plan, todo, *stock) {
 	m := s.opt.Map()
-	found := s.takeStock(ctx, m, []ais.SetID{set}, forRepair, nil)
+	found := s.stockOf(ctx, m, []ais.SetID{set})
 	plan := spread.Place(m, set, found.of(0, s.bytesOf(set)))
 	t := decide(s.opt.Self, plan.Holders, found.survey, 0)
 	t.await(m, plan.Holders)
