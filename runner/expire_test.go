@@ -2,6 +2,7 @@ package runner
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -21,6 +22,17 @@ const rules = `<LifecycleConfiguration xmlns="http://s3.amazonaws.com/doc/2006-0
 <Rule><ID>c</ID><Filter><And><Prefix>tagged/</Prefix><Tag><Key>k</Key><Value>v</Value></Tag></And></Filter><Status>Enabled</Status><Expiration><Days>1</Days></Expiration></Rule>
 <Rule><ID>d</ID><Filter><Prefix></Prefix></Filter><Status>Enabled</Status><AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload></Rule>
 </LifecycleConfiguration>`
+
+// tagged returns, in order, the keys that have all tags of a filter.
+func (s *shelf) tagged(filter ais.TagFilter) (names []string) {
+	for name, tags := range s.tags {
+		if !slices.ContainsFunc(filter, func(tag ais.Pair) bool { return !slices.Contains(tags, tag) }) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
 
 // TestExpire: what is due goes, by the version that was judged, over the ends of pages.
 func TestExpire(t *testing.T) {

@@ -85,7 +85,11 @@ func (s *shelf) List(_ context.Context, r *ais.ListRequest) (*ais.ListPage, erro
 		return s.listVersions(r), nil
 	}
 	p := &ais.ListPage{}
-	for _, name := range s.names[r.Bucket.ID] {
+	names := s.names[r.Bucket.ID]
+	if r.Tags != nil {
+		names = s.tagged(*r.Tags)
+	}
+	for _, name := range names {
 		if name <= r.After || !strings.HasPrefix(name, r.Prefix) {
 			continue
 		}

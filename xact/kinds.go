@@ -107,7 +107,7 @@ func Bind(p Parts) []job.Kind {
 		device.NewTrim(devices),
 		ec.New(ec.Needs{Convert: converts, Volumes: p.Target, Pressed: p.Pressed}),
 		cached.NewEvict(caches),
-		expire.New(expire.Needs{Store: p.Local, Destination: replicate.Needs{Remote: p.Remote}, Time: p.Time}),
+		expire.New(expire.Needs{Store: p.Local, Metadata: p.Local, Destination: replicate.Needs{Remote: p.Remote}, Time: p.Time}),
 		expire.NewUndo(expire.UndoNeeds{Usage: p.Usage, NewID: p.NewID, Time: p.Time}),
 		importbucket.New(importbucket.Needs{Store: p.Local, Rules: p.Gate, Remote: p.Remote}),
 		inspect.New(inspect.Needs{Volumes: p.Target, Shards: p.Sets}),

@@ -20,6 +20,8 @@ const Name = "expire"
 // Needs is what the kind needs from its node.
 type Needs struct {
 	Store Store
+	// Metadata gives the tags of a version without reading its content. Nil: the version is opened.
+	Metadata Metadata
 	// Destination is needed to expire the versions of a bucket that replicates in both directions. Nil: it is not asked.
 	Destination Destination
 	// Time is the cluster time. Nil: the machine's.
@@ -29,6 +31,11 @@ type Needs struct {
 // Store changes the archive state of the versions of which this target is the home.
 type Store interface {
 	Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, error)
+}
+
+// Metadata describes the versions of which this target is the home.
+type Metadata interface {
+	Stat(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (*ais.Object, error)
 }
 
 // New returns the kind. It covers all buckets with one job a day, and the changed buckets with one more after a change.
@@ -176,7 +183,7 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 		status, err := replicate.StatusOf(view, scan.Bucket, now)
 		getsBack := err == nil && (status.TwoWay || status.Ring)
 		if scan.Bucket.Paired() {
-			s.sources = &sources{env: env, task: t, bucket: scan.Bucket, getsBack: getsBack, now: now}
+			s.sources = &sources{Needs: n, env: env, task: t, bucket: scan.Bucket, getsBack: getsBack, now: now}
 			if peer, current := replicate.PeerOf(view, scan.Bucket); !current {
 				s.sources.peer = peer
 			}

@@ -18,6 +18,7 @@ const senderGrace = 10 * time.Second
 // sources are the buckets from which a paired bucket has got versions. Each version is expired by one site, from which
 // the result is replicated. Here it could expire twice, or by a tag or a history that has changed at its source.
 type sources struct {
+	Needs
 	env      *job.Env
 	task     *job.Task
 	bucket   *ais.Bucket
@@ -36,16 +37,15 @@ func (s *sources) expire(ctx context.Context, e *ais.ListEntry) (bool, error) {
 	case s.peer == 0 && len(s.receipts()) == 0:
 		return false, nil
 	}
-	s.task.Pulse()
-	r, err := s.env.Objects.Open(ctx, s.bucket, e.Name, &e.Version)
+	a, err := s.attributes(ctx, s.env, s.task, s.bucket, e)
 	if ais.IsKind(err, ais.NotFound) {
 		return true, nil
 	} else if err != nil {
 		return false, err
 	}
-	source := siteorder.LineageOf(&r.Object().Attributes).Source
-	if err := r.Close(); err != nil || source == 0 {
-		return false, err
+	source := siteorder.LineageOf(&a).Source
+	if source == 0 {
+		return false, nil
 	}
 	if source == s.peer && s.getsBack {
 		return true, nil

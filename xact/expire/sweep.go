@@ -22,6 +22,8 @@ type sweep struct {
 	sources *sources   // nil unless the bucket is paired
 	other   *otherSite // nil unless it replicates in both directions, or in a ring
 
+	searches []*tagSearch // one for each rule with tags
+
 	// A version is judged once the next one is known, because a rule may ask whether it is the only one of its key.
 	held       *ais.ListEntry
 	facts      lifecycle.Version // of held
@@ -44,6 +46,7 @@ func (s *sweep) run(ctx context.Context) error {
 			return err
 		}
 	}
+	s.searches = newTagSearches(s.rules)
 	prefixes := s.rules.Prefixes()
 	if archives(s.scan.Bucket) {
 		prefixes = s.rules.ArchivePrefixes()
@@ -114,19 +117,19 @@ func (s *sweep) mayBeCurrent(e *ais.ListEntry) bool {
 // judge adds the held version to s.due if a rule expires it, and otherwise applies the transitions.
 func (s *sweep) judge(ctx context.Context) error {
 	e, b := s.held, s.scan.Bucket
-	if s.rules.Tagged(e.Name) && !e.DeleteMarker {
-		r, err := s.env.Objects.Open(ctx, b, e.Name, &e.Version)
+	needed, err := s.needsTags(ctx)
+	if err != nil {
+		return err
+	}
+	if needed {
+		a, err := s.attributes(ctx, s.env, s.task, b, e)
 		if ais.IsKind(err, ais.NotFound) {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		s.facts.Tags = r.Object().Attributes.Tags
-		if err := r.Close(); err != nil {
-			return err
-		}
-		s.task.Pulse()
+		s.facts.Tags = a.Tags
 	}
 	r := &ais.DeleteRequest{Bucket: b, Name: e.Name}
 	switch verdict, _ := s.rules.Judge(&s.facts, s.now); verdict {

@@ -18,14 +18,7 @@ func archives(b *ais.Bucket) bool { return b.Archive() != "" && !b.ArchiveClosin
 // transition queues the held version for the archive if a rule wants that. The archive job or an agent moves it.
 func (s *sweep) transition(ctx context.Context) error {
 	e, b := s.held, s.scan.Bucket
-	if !archives(b) || archive.IsClass(e.StorageClass) {
-		return nil
-	}
-	minSize := int64(lifecycle.SmallObject)
-	if b.Properties[lifecycle.SizeProperty] != "" {
-		minSize = 0
-	}
-	class := s.rules.Archives(&s.facts, minSize, s.now)
+	class := s.archiveClass(s.rules, &s.facts)
 	if class == "" {
 		return nil
 	}
@@ -41,6 +34,19 @@ func (s *sweep) transition(ctx context.Context) error {
 		}
 		return archive.Request(b, class)(o, a)
 	})
+}
+
+// archiveClass returns the class to which rules move the held version, given its facts, or "".
+func (s *sweep) archiveClass(rules *lifecycle.Configuration, facts *lifecycle.Version) string {
+	b := s.scan.Bucket
+	if !archives(b) || archive.IsClass(s.held.StorageClass) {
+		return ""
+	}
+	minSize := int64(lifecycle.SmallObject)
+	if b.Properties[lifecycle.SizeProperty] != "" {
+		minSize = 0
+	}
+	return rules.Archives(facts, minSize, s.now)
 }
 
 // endRestores releases the restored versions whose time is over.

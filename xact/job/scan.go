@@ -74,6 +74,12 @@ func (s *Scan) Noncurrent(ctx context.Context, visit func(page []ais.ListEntry, 
 	return s.pages(ctx, ais.ListRequest{Bucket: s.Bucket, After: s.After, Versions: true, Noncurrent: true, Limit: ais.ListLimitMax}, visit)
 }
 
+// Tagged returns one page of the keys whose current version has some tags. It does not move the checkpoint.
+func (s *Scan) Tagged(ctx context.Context, tags ais.TagFilter, prefix, after string, limit int) (*ais.ListPage, error) {
+	defer s.task.Pulse()
+	return s.list(ctx, &ais.ListRequest{Bucket: s.Bucket, Prefix: prefix, After: after, Tags: &tags, CopiesOnly: true, Limit: limit})
+}
+
 func (s *Scan) pages(ctx context.Context, list ais.ListRequest, visit func([]ais.ListEntry, bool) (string, error)) error {
 	var order versionOrder
 	for more := true; more; {
