@@ -55,19 +55,34 @@ func (t *Target) DropPack(set ais.SetID) { t.packs.Drop(set) }
 
 // Packable is how many live bytes lie in idle volumes that may have something of a bucket to be packed, and in how many.
 func (t *Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int, bytes int64) {
+	for _, x := range t.packable(bucket, idle) {
+		volumes++
+		bytes += x.Live
+	}
+	return volumes, bytes
+}
+
+// LongestIdle returns for how long the oldest of the volumes that Packable counts has been idle.
+func (t *Target) LongestIdle(bucket ais.BucketID, idle time.Duration) (longest time.Duration) {
+	for _, x := range t.packable(bucket, idle) {
+		longest = max(longest, x.Idle)
+	}
+	return longest
+}
+
+func (t *Target) packable(bucket ais.BucketID, idle time.Duration) (all []volume.Packable) {
 	m := t.cluster.Load()
 	if idle >= 0 && t.CaughtUp() != m.Version() { // slots that are being backfilled would be passed over
-		return 0, 0
+		return nil
 	}
 	for mount, st := range t.disks.Serving() {
 		for v, x := range st.Uncoded(bucket, idle, idle < 0) {
 			if !t.packs.Looked(bucket, mount.Path.ID, v, m.Version()) {
-				volumes++
-				bytes += x.Live
+				all = append(all, x)
 			}
 		}
 	}
-	return volumes, bytes
+	return all
 }
 
 // Pack plans a set of what is cold in a bucket, of slots whose home this target is.

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -94,6 +95,17 @@ func TestCodingIsDueOnlyForTheBucketsOwnRecords(t *testing.T) {
 		}
 		if own, empty := due(c.b.ID), due(c.b.ID+100); own == 0 || empty != 0 {
 			t.Errorf("%d volumes are due for the bucket with the objects, and %d for an empty one", own, empty)
+		}
+		longestIdle := func(bucket ais.BucketID) (longest time.Duration) {
+			for _, node := range c.running() {
+				longest = max(longest, node.target.LongestIdle(bucket, AllClosed))
+			}
+			return longest
+		}
+		before := longestIdle(c.b.ID)
+		<-time.After(time.Second)
+		if own, empty := longestIdle(c.b.ID), longestIdle(c.b.ID+100); own != before+time.Second || empty != 0 {
+			t.Errorf("a second after %v, the objects have waited for %v, and an empty bucket for %v", before, own, empty)
 		}
 	})
 }

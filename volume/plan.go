@@ -76,6 +76,8 @@ func (s *Store) packable(f *file, o *PlanOptions) bool {
 type Packable struct {
 	Live  int64 // bytes
 	Moved bool  // vacuum has written it, or what fills copies
+
+	Idle time.Duration // since its last record
 }
 
 // Vacuuming reports whether something live is being moved out of a volume of the store's own.
@@ -101,7 +103,8 @@ func (s *Store) packableOf(files []*file, idle time.Duration, all bool) map[ais.
 	for _, f := range files {
 		if s.packable(f, &o) {
 			row, _ := f.known()
-			found[f.id] = Packable{Live: row.Live, Moved: f.class == format.ClassCold}
+			found[f.id] = Packable{Live: row.Live, Moved: f.class == format.ClassCold,
+				Idle: time.Duration(s.opt.Now()-row.LastUnix) * time.Millisecond}
 		}
 	}
 	return found

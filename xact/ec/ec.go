@@ -22,6 +22,8 @@ type Needs struct {
 	Volumes Volumes
 	// Pressed reports whether this target needs the space of its replicas too soon to wait for ec.idle. May be nil.
 	Pressed func() bool
+	// LongestIdle returns for how long the oldest volume that Volumes.Packable counts has been idle. May be nil.
+	LongestIdle func(bucket ais.BucketID, idle time.Duration) time.Duration
 }
 
 // Volumes finds this target's objects that wait for erasure coding.
@@ -74,16 +76,32 @@ func check(s job.Start) error {
 
 func (n Needs) pressed() bool { return n.Pressed != nil && n.Pressed() }
 
+// The priority rises by one for each priorityStep that data has waited beyond ec.idle. It stays below that of a target
+// whose main pool is filling, and so below that of every repair.
+const (
+	priorityStep    = 15 * time.Minute
+	pressedPriority = 100
+)
+
+func (n Needs) priority(bucket ais.BucketID, idle time.Duration) int {
+	if idle == pack.AllClosed {
+		return pressedPriority
+	}
+	if n.LongestIdle == nil {
+		return 0
+	}
+	waited := max(0, n.LongestIdle(bucket, idle)-idle)
+	return int(min(waited/priorityStep, pressedPriority-1))
+}
+
 func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 	view, idle := env.State.View(), env.Config().Get(control.ECIdle).Duration()
 	parameters := map[string]string{parameterCold: "true"}
-	priority := 0
 	kind := "idle full volumes"
 	pressed := n.pressed()
 	if pressed {
 		idle = pack.AllClosed
 		parameters[job.ParameterUrgent] = "true" // the job then takes every closed volume, on all homes
-		priority = 100
 		kind = "the main pool is filling; closed volumes"
 	}
 	interim := pressed && n.Convert.Coder.MakesInterimSets(view)
@@ -101,7 +119,7 @@ func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 		}
 		if volumes, bytes := n.Volumes.Packable(b.ID, idle); volumes > 0 {
 			found = append(found, job.Candidate{Kind: Name, Scope: control.XactionScope{Bucket: b.ID}, Parameters: parameters,
-				Priority: priority, Reason: fmt.Sprintf("%s: %d with %d MiB", kind, volumes, bytes>>20)})
+				Priority: n.priority(b.ID, idle), Reason: fmt.Sprintf("%s: %d with %d MiB", kind, volumes, bytes>>20)})
 		}
 	}
 	if len(found) <= candidatesMax {

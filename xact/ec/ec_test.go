@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/internal/testing/jobtest"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/rebuild"
 )
 
 // targets has idle volumes in every bucket. It records the plans that it is asked for, and finds nothing for them.
@@ -75,5 +76,22 @@ func TestOnlyARequestedJobTakesFreshVolumes(t *testing.T) {
 	first, second := uint64(ids[0]), uint64(ids[1])
 	if want := (map[string]int{fmt.Sprint(first, false): 3, fmt.Sprint(first, true): 3, fmt.Sprint(second, true): 3}); !reflect.DeepEqual(s.plans, want) {
 		t.Errorf("got the plans %v, want %v", s.plans, want)
+	}
+}
+
+func TestPriorityGrowsWithTheWait(t *testing.T) {
+	r, s, _, _ := setUp(t, 1)
+	priority := func(waited time.Duration, pressed bool) int {
+		k := New(Needs{Convert: convert.Needs{Coder: pack.Coder{Sets: s, Home: s}}, Volumes: s, Pressed: func() bool { return pressed },
+			LongestIdle: func(_ ais.BucketID, idle time.Duration) time.Duration { return idle + waited }})
+		return k.Detect(r.Env, time.Now())[0].Priority
+	}
+	for waited, want := range map[time.Duration]int{-time.Hour: 0, 0: 0, time.Hour: 4, 12 * time.Hour: 48, 1000 * time.Hour: 99} {
+		if got := priority(waited, false); got != want {
+			t.Errorf("after %v: got the priority %d, want %d", waited, got, want)
+		}
+	}
+	if got := priority(0, true); got != 100 || got >= rebuild.Priority-ais.ShardsMax {
+		t.Errorf("a filling main pool has the priority %d, want 100, which is below that of a rebuild", got)
 	}
 }

@@ -132,6 +132,15 @@ func (s Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int, 
 	return t.Packable(bucket, idle)
 }
 
+// LongestIdle implements ec.Needs.LongestIdle.
+func (s Target) LongestIdle(bucket ais.BucketID, idle time.Duration) time.Duration {
+	t, err := s.Open()
+	if err != nil {
+		return 0
+	}
+	return t.LongestIdle(bucket, idle)
+}
+
 func (s Target) Pack(ctx context.Context, r job.PackRequest) (job.PackPlan, error) {
 	t, err := s.Open()
 	if err != nil {
