@@ -26,6 +26,11 @@ func unknownAdminAction(g glob) bool {
 	return strings.HasPrefix(g.text, AdminPrefix) && !slices.ContainsFunc(adminActions, func(a string) bool { return matchGlob(g.text, AdminPrefix+a) })
 }
 
+// HasDeny reports whether any statement is a Deny.
+func (p *Policy) HasDeny() bool {
+	return slices.ContainsFunc(p.statements, func(s statement) bool { return s.deny })
+}
+
 // Unrestricted reports whether some policies together allow every action on every resource: they have no Deny, and
 // allow "s3:*", "ais:*" and "ais-admin:*" without a condition. Nothing that another policy allows is then beyond them.
 func Unrestricted(policies ...*Policy) bool {

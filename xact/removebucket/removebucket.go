@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/clustertime"
+	"github.com/ais/ais/internal/cluster/feature"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
@@ -28,7 +30,12 @@ type Needs struct {
 	Removal Removal
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
+	// Usage gives the job its totals. Without it the runner counts the keys, and deletes them itself.
+	Usage *Usage // a pointer keeps Needs comparable
 }
+
+// Usage counts what some buckets hold.
+type Usage func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
 
 // Removal deletes buckets on behalf of the identity that started a job.
 type Removal interface {
@@ -36,6 +43,12 @@ type Removal interface {
 	AllowRemoval(ctx context.Context, x *control.Xaction, b *ais.Bucket, versions []ais.ListEntry, uploads []ais.Upload) error
 	// DeleteBucket deletes an empty bucket. The error is of kind Exists if it is not empty.
 	DeleteBucket(ctx context.Context, name string) error
+}
+
+// Unrestricted is an optional method of a Removal. Without it, every key is authorized before the first is deleted.
+type Unrestricted interface {
+	// MayDeleteAll reports whether no key of a bucket can be denied to the identity that started a job.
+	MayDeleteAll(ctx context.Context, x *control.Xaction, b *ais.Bucket) bool
 }
 
 // New returns the kind. It deletes a bucket with the permissions of the identity that started the job. It is not exclusive: other jobs on
@@ -46,7 +59,7 @@ func New(n Needs) job.Kind {
 		Way: job.Leased, Scope: job.OfBucket, Startable: true,
 		Urgent: true, RemovesBucket: true,
 		Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
-		Check: check, Due: due, Watch: n.watch, Work: n.work,
+		Check: check, Due: due, Watch: n.watch, Work: n.work, Routes: n.routes,
 	}
 }
 
@@ -65,6 +78,7 @@ type cursor struct {
 	Version  *ais.VersionID `json:"version,omitempty"`
 	Objects  int64          `json:"objects,omitempty"` // counted by all first passes
 	Bytes    int64          `json:"bytes,omitempty"`
+	Pages    int64          `json:"pages,omitempty"` // deleted by the homes; the scheduler takes a change for progress
 }
 
 // removal is one run of the job.
@@ -72,11 +86,19 @@ type removal struct {
 	Needs
 	env  *job.Env
 	task *job.Task
+	keys lister
 	at   cursor
+	mu   sync.Mutex // guards at while the homes work
+}
+
+// lister lists a whole bucket, or one target's part of it.
+type lister interface {
+	List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error)
+	ListUploads(ctx context.Context, r *ais.UploadListRequest) (*ais.UploadPage, error)
 }
 
 func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
-	r := &removal{Needs: n, env: env, task: t}
+	r := &removal{Needs: n, env: env, task: t, keys: env.Objects}
 	if json.Unmarshal([]byte(t.At), &r.at) != nil {
 		r.at = cursor{}
 	}
@@ -89,15 +111,11 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 
 func (r *removal) run(ctx context.Context) error {
 	for {
-		if !r.at.Deleting {
-			if err := r.pass(ctx, r.count, r.countUploads); err != nil {
-				return err
-			}
-			r.task.Expect(r.at.Objects, r.at.Bytes)
-			r.at.Deleting, r.at.Key, r.at.Version = true, "", nil
-			r.checkpoint()
+		empty := r.emptyAlone
+		if r.env.State.View().Level() >= feature.RemovalAtHomes && r.Usage != nil {
+			empty = r.emptyAtHomes
 		}
-		if err := r.pass(ctx, r.delete, r.abort); err != nil {
+		if err := empty(ctx); err != nil {
 			return err
 		}
 		err := r.deleteBucket(ctx)
@@ -108,6 +126,25 @@ func (r *removal) run(ctx context.Context) error {
 		r.at = cursor{Round: r.at.Round + 1, Objects: r.at.Objects, Bytes: r.at.Bytes}
 		r.checkpoint()
 	}
+}
+
+// emptyAlone lists the whole bucket twice on this node.
+func (r *removal) emptyAlone(ctx context.Context) error {
+	if !r.at.Deleting {
+		if err := r.pass(ctx, r.count, r.countUploads); err != nil {
+			return err
+		}
+		r.task.Expect(r.at.Objects, r.at.Bytes)
+		r.beginDeleting()
+	}
+	return r.pass(ctx, r.delete, r.abort)
+}
+
+func (r *removal) beginDeleting() {
+	r.at.Deleting = true
+	r.at.Key = ""
+	r.at.Version = nil
+	r.checkpoint()
 }
 
 // bucket returns the bucket with its current name and policy.
@@ -141,13 +178,17 @@ func (r *removal) pass(ctx context.Context, versions visitor[ais.ListEntry], upl
 			return err
 		}
 	}
+	return r.allUploads(ctx, uploads)
+}
+
+func (r *removal) allUploads(ctx context.Context, uploads visitor[ais.Upload]) error {
 	b, err := r.bucket()
 	if err != nil {
 		return err
 	}
 	list := ais.UploadListRequest{Bucket: b, Limit: ais.ListLimitMax}
 	for {
-		page, err := r.env.Objects.ListUploads(ctx, &list)
+		page, err := r.keys.ListUploads(ctx, &list)
 		if err != nil {
 			return err
 		}
@@ -168,7 +209,7 @@ func (r *removal) nextVersions(ctx context.Context, visit visitor[ais.ListEntry]
 	if err != nil {
 		return false, err
 	}
-	page, err := r.env.Objects.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, CopiesOnly: true, After: r.at.Key, AfterVersion: r.at.Version, Limit: ais.ListLimitMax})
+	page, err := r.keys.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, CopiesOnly: true, After: r.at.Key, AfterVersion: r.at.Version, Limit: ais.ListLimitMax})
 	if err != nil {
 		return false, err
 	}
@@ -197,11 +238,20 @@ func (r *removal) countUploads(_ context.Context, _ *ais.Bucket, page []ais.Uplo
 	return nil
 }
 
+// stopReplication keeps the deletes from reaching the remote copy.
+func (r *removal) stopReplication(ctx context.Context, b *ais.Bucket) error {
+	if b.ReplicatesTo() == "" {
+		return nil
+	}
+	if _, err := r.env.UpdateBucket(ctx, b.WithReplication("")); err != nil {
+		return ais.Errorf(ais.Unavailable, "turn off the replication of bucket %q: %w", b.Name, err)
+	}
+	return nil
+}
+
 func (r *removal) delete(ctx context.Context, b *ais.Bucket, page []ais.ListEntry) (failed error) {
-	if b.ReplicatesTo() != "" { // these deletes must not reach the remote copy
-		if _, err := r.env.UpdateBucket(ctx, b.WithReplication("")); err != nil {
-			return ais.Errorf(ais.Unavailable, "turn off the replication of bucket %q: %w", b.Name, err)
-		}
+	if err := r.stopReplication(ctx, b); err != nil {
+		return err
 	}
 	requests := make([]*ais.DeleteRequest, len(page))
 	for i := range page {

@@ -105,6 +105,8 @@ const (
 	SleepingDisks    = 15 // mountpath.sleep; an older node would allow a removal without having sleeping disks probed
 	PagedLooks       = 15 // get-from-neighbor asks for a page of a key, and single versions are dropped; an older node would refuse the request, and the store
 	PhasedJobs       = 15 // a rollback restores on all targets before any deletes; an older node would do both at once
+	PlainData        = 15 // cluster.encrypt_data; an older node would let an operator reset it, and its status would not show it
+	RemovalAtHomes   = 15 // each target empties its own part of a bucket that is being removed
 	SealedExports    = 15 // an export encrypts the settings that hold secrets; an older node would restore it without them
 	VisibleSnapshots = 15 // no bucket has the S3 name of a snapshot; an older node would apply the commands that others refuse
 )

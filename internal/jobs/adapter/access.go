@@ -85,12 +85,23 @@ type Removal struct {
 
 // AllowRemoval uses the starter's current policies, so that a new Deny or a revoked key stops a running job.
 func (r Removal) AllowRemoval(ctx context.Context, x *control.Xaction, b *ais.Bucket, versions []ais.ListEntry, uploads []ais.Upload) error {
-	c, err := r.Access.caller(ctx, x.Parameters)
+	c, err := r.starter(ctx, x)
 	if err != nil {
 		return err
 	}
-	if err := c.BecomeStarter(x.Parameters); err != nil {
-		return err
-	}
 	return c.AllowRemoval(b, versions, uploads)
+}
+
+// MayDeleteAll implements removebucket.Unrestricted.
+func (r Removal) MayDeleteAll(ctx context.Context, x *control.Xaction, b *ais.Bucket) bool {
+	c, err := r.starter(ctx, x)
+	return err == nil && c.MayDeleteAll(b)
+}
+
+func (r Removal) starter(ctx context.Context, x *control.Xaction) (*gate.Caller, error) {
+	c, err := r.Access.caller(ctx, x.Parameters)
+	if err != nil {
+		return nil, err
+	}
+	return c, c.BecomeStarter(x.Parameters)
 }

@@ -124,3 +124,43 @@ func TestLongRequestsAndJobsEndWithTheirKey(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyWhoCannotBeDeniedAKeyMayDeleteAll(t *testing.T) {
+	const (
+		allow = `"Effect": "Allow", "Action": "*", "Resource": "arn:aws:s3:::b/some*"`
+		deny  = `"Effect": "Deny", "Action": "s3:DeleteObject", "Resource": "arn:aws:s3:::b/kept"`
+	)
+	for _, c := range []struct {
+		user, policy, key, session, bucket string
+		want                               bool
+	}{
+		{user: "root", want: true},
+		{user: "root", bucket: allow, want: true},
+		{user: "root", bucket: deny},
+		{user: "root", session: allow},
+		{user: "owner", want: true},
+		{user: "owner", policy: allow, want: true},
+		{user: "owner", policy: deny},
+		{user: "owner", bucket: deny},
+		{user: "owner", key: allow},
+		{user: "owner", session: allow},
+		{user: "other", policy: allow},
+		{user: "other", policy: "admin", want: true},
+	} {
+		u := &access.User{ID: c.user, Name: c.user, Root: c.user == "root", Limit: access.KeyLimit{Policy: parsed(t, c.key)}}
+		if c.policy != "" {
+			u.Policies = []*policy.Policy{parsed(t, c.policy)}
+		}
+		id := auth.Identity{User: u}
+		if c.session != "" {
+			id.Session = &auth.Session{Policy: parsed(t, c.session)}
+		}
+		b := &ais.Bucket{ID: 1, Name: "b", Owner: "owner"}
+		if c.bucket != "" {
+			b.Properties = map[string]string{access.PolicyProperty: `{"Statement": {"Principal": "*", ` + c.bucket + `}}`}
+		}
+		if got := callerOf(t, id, userTable{}, ais.Quota{}).MayDeleteAll(b); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}

@@ -3,10 +3,11 @@ package gate
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/access"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/policy"
 )
 
 // Removal says what is deleted together with a bucket.
@@ -33,6 +34,18 @@ func (c *Caller) AllowRemoval(b *ais.Bucket, versions []ais.ListEntry, uploads [
 		return err
 	}
 	return c.allowAborts(b, uploads)
+}
+
+// MayDeleteAll reports whether the caller owns a bucket or is an administrator, and no policy could deny it a key.
+// It only spares a search for such a key: it authorizes nothing.
+func (c *Caller) MayDeleteAll(b *ais.Bucket) bool {
+	rules, err := c.gate.config.Judge.Rules(b)
+	if err != nil || rules.Policy != nil && rules.Policy.HasDeny() {
+		return false
+	}
+	u := c.identity.User
+	owns := u != nil && u.ID == b.Owner && len(c.narrowing()) == 0 && !slices.ContainsFunc(u.Policies, (*policy.Policy).HasDeny)
+	return owns || c.unrestricted()
 }
 
 // DeleteBucket deletes a bucket within the request. The error is of kind Exists if it is not empty.
@@ -120,7 +133,7 @@ func (c *Caller) deleteVersions(b *ais.Bucket) error {
 }
 
 func (c *Caller) allowEmptying(b *ais.Bucket) error {
-	if c.identity.Root && b.Properties[access.PolicyProperty] == "" {
+	if c.MayDeleteAll(b) {
 		return nil
 	}
 	if err := c.eachVersionPage(b, ais.ListLimitMax, func(page []ais.ListEntry) error { return c.allowPurge(b, page) }); err != nil {
