@@ -135,7 +135,7 @@ func (c *cluster) start(t testing.TB, nodes ...*node) {
 	slices.Sort(hosts)
 	c.http.CloseIdleConnections()
 	for _, n := range nodes {
-		cmd := c.command(append([]string{"node", "--bootstrap", strings.Join(hosts, ",")}, n.flags()...)...)
+		cmd := c.command(append([]string{"node", "--allow-shared-filesystem", "--bootstrap", strings.Join(hosts, ",")}, n.flags()...)...)
 		cmd.Env = append(cmd.Env, fmt.Sprint("GODEBUG=memprofilerate=", heapSampling))
 		n.launch(t, cmd)
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -26,6 +27,8 @@ type generator struct {
 
 	coded, copies bucket
 	policy        ais.Policy // of coded
+
+	spared *generatedDisk // if set, it gets no replica and no shard
 
 	made inventory
 }
@@ -89,7 +92,7 @@ func (g *generator) newObject(b *bucket, number int, size int64, suits func(repl
 		binary.LittleEndian.PutUint64(suffix[:], g.random.Uint64())
 		key = hex.AppendEncode(key[:prefix], suffix[:])
 		slot := cmap.SlotOf(seed, b.id, string(key))
-		if int(slot) < len(b.replicas) && suits(b.replicas[slot]) {
+		if int(slot) < len(b.replicas) && suits(b.replicas[slot]) && !slices.Contains(b.replicas[slot], g.spared) {
 			return g.stamp(b, format.Record{Bucket: b.id, Slot: slot, Key: key, Logical: uint64(size)})
 		}
 	}
@@ -140,7 +143,12 @@ func (o *object) commit(parts ...format.CommitPart) {
 }
 
 func (g *generator) newSet() ais.SetID {
-	return ais.MakeSetID(g.random.Uint64(), g.policy.Data, g.policy.Parity)
+	for {
+		set := ais.MakeSetID(g.random.Uint64(), g.policy.Data, g.policy.Parity)
+		if g.spared == nil || !slices.Contains(g.view.Map().Holders(set), g.spared.identity.node()) {
+			return set
+		}
+	}
 }
 
 func (g *generator) refer(d *generatedDisk, volume ais.VolumeID, records []placed) {

@@ -25,6 +25,7 @@ var (
 	sets       = flag.Int("sets", 100_000, "coded sets of the larger cluster")
 	shapeNames = flag.String("shapes", "small,large,parts,copies", "what the clusters hold")
 	diskShare  = flag.Float64("disk", 1, "the larger disk, as a part of a full one")
+	lostShards = flag.Int("lost", 1200, "shards on the dead disk; beyond about 1,000, the nodes stop listing the incomplete sets")
 	filledSets = flag.Int("filled", 0, "if not 0, compare a generated cluster of so many sets with one that is filled through S3")
 	idleTime   = flag.Duration("idle", 5*time.Second, "length of each measurement of idle nodes")
 	earlier    = flag.String("from", "", "program that forms the clusters and indexes their data, such as that of a release")
@@ -35,13 +36,14 @@ var (
 const surveyReuse = 5 * time.Second
 
 func BenchmarkFull(b *testing.B) {
-	if *rounds < 1 || *sets < 100 || *diskShare < 0.001 || *filledSets < 0 || *idleTime < surveyReuse {
-		b.Fatalf("want -rounds of at least 1, -sets of at least 100, -disk of at least 0.001, -filled of at least 0, and -idle of at least %s", surveyReuse)
+	if *rounds < 1 || *sets < 100 || *lostShards < 10 || *diskShare < 0.001 || *filledSets < 0 || *idleTime < surveyReuse {
+		b.Fatalf("want -rounds of at least 1, -sets of at least 100, -lost of at least 10, -disk of at least 0.001, -filled of at least 0, and -idle of at least %s", surveyReuse)
 	}
 	shapes, err := parseShapes(strings.Split(*shapeNames, ","))
 	must(b, err)
 	printHeading(b)
 	b.Run("cluster", func(b *testing.B) { benchmarkClusters(b, shapes) })
+	b.Run("dead-disk", benchmarkDeadDisk)
 	b.Run("coded-disk", benchmarkCodedDisk)
 	b.Run("copies-disk", benchmarkCopiesDisk)
 	b.Run("replaced", benchmarkReplaced)

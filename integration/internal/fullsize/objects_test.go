@@ -60,6 +60,14 @@ func (c *cluster) deleteHalf(t testing.TB, o objects) {
 	})
 }
 
+// deleteQuarter deletes every second object that deleteHalf has left.
+func (c *cluster) deleteQuarter(t testing.TB, o objects) {
+	each(t, o.count/4, func(i int) error {
+		_, err := c.s3(http.MethodDelete, o.path(4*i+1), nil)
+		return err
+	})
+}
+
 func each(t testing.TB, count int, request func(i int) error) {
 	numbers := make([]int, count)
 	for i := range numbers {

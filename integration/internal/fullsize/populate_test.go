@@ -64,6 +64,17 @@ func (c *cluster) rebuildIndexes(t testing.TB, p *population) {
 
 // checkUntouched fails if the nodes have lost, freed or repaired generated data, which would void the figures.
 func (c *cluster) checkUntouched(t testing.TB, p population) {
+	c.checkKept(t, p)
+	m := c.metrics(t, c.nodes...)
+	for _, name := range []string{"ais_store_damaged_total", "ais_coded_shards_mended_total", "ais_coded_shards_moved_total"} {
+		if m.get(t, name) != 0 {
+			t.Fatalf("%s is %v, want 0", name, m[name])
+		}
+	}
+}
+
+// checkKept fails if the nodes have fewer shards or objects than were generated.
+func (c *cluster) checkKept(t testing.TB, p population) {
 	shards := 0
 	for _, n := range c.nodes {
 		shards += n.files(t, "shards")
@@ -79,11 +90,5 @@ func (c *cluster) checkUntouched(t testing.TB, p population) {
 	}
 	if objects < p.objects {
 		t.Fatalf("%d of %d generated objects are left", objects, p.objects)
-	}
-	m := c.metrics(t, c.nodes...)
-	for _, name := range []string{"ais_store_damaged_total", "ais_coded_shards_mended_total", "ais_coded_shards_moved_total"} {
-		if m.get(t, name) != 0 {
-			t.Fatalf("%s is %v, want 0", name, m[name])
-		}
 	}
 }

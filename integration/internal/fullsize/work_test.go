@@ -1,6 +1,7 @@
 package fullsize
 
 import (
+	"errors"
 	"fmt"
 	"syscall"
 	"testing"
@@ -55,9 +56,28 @@ func (c *cluster) measureCoding(t testing.TB, figures *column) {
 	figures.add(row{name: "a set that is coded, KiB of index writes", limit: steady, floor: 4}, float64(indexBytes)/kib/sets)
 
 	read := after.since(t, before, "ais_mountpath_read_bytes_total") / after.since(t, before, "ais_coded_encoded_bytes_total")
-	const readBack = float64(dataShards+parityShards) / dataShards // each holder verifies its new shard
-	figures.add(row{name: "bytes that the ec job reads for each that it codes"}, read)
-	figures.add(row{name: "the same, without verifying the new shards", most: 2}, read-readBack)
+	figures.add(row{name: "bytes that the ec job reads for each that it codes", most: 2}, read)
+}
+
+// measureCodedDeletes deletes half of the objects that measureRequests has left, now that they are coded, and has their
+// sets compacted.
+func (c *cluster) measureCodedDeletes(t testing.TB, figures *column, o objects) {
+	deleted := float64(o.count / 4)
+	spent := c.measure(t, func() { c.deleteQuarter(t, o) })
+	figures.add(row{name: "a DELETE of a coded object, CPU ms", limit: steady}, spent.millisEach(deleted))
+
+	before := c.metrics(t, c.nodes...)
+	spent = c.measure(t, func() {
+		c.await(t, "a coded set to be freed", func() error {
+			c.runJob(t, "vacuum", "")
+			if c.metrics(t, c.nodes...).since(t, before, "ais_coded_shards_freed_total") == 0 {
+				return errors.New("vacuum has freed no shard")
+			}
+			return nil
+		})
+	})
+	figures.add(row{name: "vacuum of coded sets, CPU ms for each deleted object", limit: steady}, spent.millisEach(deleted))
+	figures.add(row{name: "the same, KiB between nodes"}, float64(spent.traffic)/kib/deleted)
 }
 
 // measureCrash kills the last node, and writes objects that it has to fetch when it returns.
@@ -94,10 +114,9 @@ func (c *cluster) measureRounds(t testing.TB, figures *column, spread int) {
 		c.measureRequests(t, figures, o)
 		c.measureVacuum(t, figures, o)
 		c.measureCoding(t, figures)
+		c.measureCodedDeletes(t, figures, o)
 		progress(t, "measured requests and jobs")
 		c.measureCrash(t, figures, objects{name: fmt.Sprint("missed", round), count: 1000, size: 100, spread: spread})
 		progress(t, "finished round %d", round+1)
 	}
-	spent := c.measure(t, func() { c.runJob(t, "vacuum", "") })
-	figures.add(row{name: "a requested vacuum, which surveys every set, CPU s (once)"}, spent.cpu.Seconds())
 }
