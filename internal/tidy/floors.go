@@ -52,6 +52,7 @@ var Floors = []Package{
 	{Path: "lifecycle", Floor: 1, Siblings: []string{"internal/jobs/archive"}, Says: "Which objects are due to go by the rules of their bucket."},
 	{Path: "notify", Floor: 1, Says: "Tells other systems what became of objects, at least once."},
 	{Path: "internal/request/syntax", Floor: 1, Says: "Reads the text forms of requests."},
+	{Path: "internal/request/minioenvelope", Floor: 1, Says: "The encryption of MinIO's admin API."},
 	{Path: "internal/request/miniopolicy", Floor: 1, Siblings: []string{"policy"}, Says: "Translates MinIO's policies without granting more than MinIO would."},
 	{Path: "internal/request/trace", Floor: 1, Says: "Describes one client request."},
 	{Path: "internal/request/top", Floor: 1, Siblings: []string{"internal/request/trace"}, Says: "Sums up the last minute of a node's requests in fixed memory."},

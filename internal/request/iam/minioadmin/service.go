@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/iam"
+	"github.com/ais/ais/internal/request/minioenvelope"
 )
 
 // Call is a request whose SigV4 header has been verified. Its Form is the query.
@@ -51,8 +52,8 @@ type request struct {
 	service  *Service
 	backend  Backend
 	audit    *auditlog.Record
-	admin    bool      // the caller has gate.Administer; only calls that change something ask
-	envelope *envelope // of the request, if that was encrypted
+	admin    bool                    // the caller has gate.Administer; only calls that change something ask
+	envelope *minioenvelope.Envelope // of the request, if that was encrypted
 }
 
 // Serve answers a request for which Serves is true.
@@ -98,14 +99,14 @@ func (r *request) run(rt route) (err error) {
 }
 
 func (r *request) decrypt() error {
-	salt, a, err := readHeader(r.Body)
+	salt, a, err := minioenvelope.ReadHeader(r.Body)
 	if err != nil {
 		return err
 	}
 	if r.envelope, err = r.derive(salt, a); err != nil {
 		return err
 	}
-	r.Body, err = r.envelope.open(r.Body)
+	r.Body, err = r.envelope.Open(r.Body)
 	return err
 }
 
@@ -116,18 +117,18 @@ var knowsPBKDF2 = regexp.MustCompile(`madmin-go/[2-9]`)
 // encrypt reuses the key of the request, so it cannot fail after a change.
 func (r *request) encrypt(body []byte) (_ []byte, err error) {
 	if r.envelope == nil {
-		a := argon2AES
+		a := minioenvelope.Argon2AES
 		if knowsPBKDF2.Match(r.HTTP.UserAgent()) {
-			a = pbkdf2AES
+			a = minioenvelope.PBKDF2AES
 		}
-		if r.envelope, err = r.derive(randomBytes(saltBytes), a); err != nil {
+		if r.envelope, err = r.derive(minioenvelope.RandomBytes(minioenvelope.SaltBytes), a); err != nil {
 			return nil, err
 		}
 	}
-	return r.envelope.seal(body), nil
+	return r.envelope.Seal(body), nil
 }
 
-func (r *request) derive(salt []byte, a algorithm) (*envelope, error) {
+func (r *request) derive(salt []byte, a minioenvelope.Algorithm) (*minioenvelope.Envelope, error) {
 	var token []byte
 	if r.Identity.Session != nil {
 		token = bytes.TrimSpace(r.HTTP.Request.Header.Peek("X-Amz-Security-Token"))

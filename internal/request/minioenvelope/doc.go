@@ -1,0 +1,2 @@
+// Package minioenvelope encrypts and decrypts the bodies of MinIO's admin API.
+package minioenvelope
