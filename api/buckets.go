@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/importmark"
 	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/internal/request/gate"
 )
@@ -30,6 +31,7 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
 		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
 		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo(), TrimSlashes: gate.TrimsSlashes(b),
+		Import: b.Properties[ais.PropertyImport], Imported: b.Properties[importmark.PropertyImported],
 		Backend: b.Backend(), BackendSize: b.BackendSize(), BackendMaxAge: showMaxAge(b), Ownership: ownership, ACLs: acls,
 		Undo: control.FormatUndo(b.Undo())}
 }

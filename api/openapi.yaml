@@ -2568,6 +2568,8 @@ components:
         trim_slashes: {type: boolean, description: S3 requests ignore the leading slashes of a key.}
         ownership: {type: string, enum: [BucketOwnerEnforced, BucketOwnerPreferred, ObjectWriter], description: The object ownership that is in force.}
         acls: {type: string, enum: [auto, enabled, disabled, ignored], description: "What the bucket does with ACLs. With `auto`, those of objects apply, and the bucket's owner owns every object."}
+        import: {type: string, description: The source of an import that keeps the bucket read-only.}
+        imported: {type: string, description: The source of an import that has ended.}
         replicate: {type: string, description: "The destination of the bucket's replication, as `REMOTE/BUCKET[/PREFIX]`. Absent if there is none."}
         converting: {type: boolean, description: Stored objects are still being converted to a changed policy.}
         tolerance: {$ref: "#/components/schemas/Tolerance"}

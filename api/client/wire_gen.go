@@ -47,6 +47,9 @@ type Bucket struct {
 	// Ownership is S3's object ownership. ACLs is "auto", "enabled", "disabled" or "ignored".
 	Ownership string `json:"ownership,omitempty"`
 	ACLs      string `json:"acls,omitempty"`
+	// Import is the REMOTE/BUCKET[/PREFIX] of an import that keeps the bucket read-only. Imported is that of one that has ended.
+	Import   string `json:"import,omitempty"`
+	Imported string `json:"imported,omitempty"`
 }
 
 // CacheFigures count the work of a cached bucket, on the nodes that answer and since each of them started.

@@ -36,6 +36,7 @@ var Floors = []Package{
 	{Path: "volume/internal/evidence", Floor: 1, Siblings: []string{"volume/format", "volume/internal/facts"}, Says: "Decides whether a volume has lost anything."},
 	{Path: "volume/internal/files", Floor: 1, Siblings: []string{"disk", "volume/format", "internal/storage/space"}, Says: "The state of each volume's file."},
 	{Path: "checksum", Floor: 1, Says: "The digests that S3 clients send, computed while bytes stream by."},
+	{Path: "internal/jobs/importmark", Floor: 1, Says: "The mark by which an imported version names its source."},
 	{Path: "cmap", Floor: 1, Says: "The cluster map as an immutable value."},
 	{Path: "internal/redundancy/safety", Floor: 1, Siblings: []string{"cmap"}, Says: "Accompanies the steps that cannot be undone."},
 	{Path: "internal/redundancy/stripe", Floor: 1, Says: "The layout of a coded set that is written while its records arrive."},

@@ -8,6 +8,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/feature"
+	"github.com/ais/ais/internal/jobs/importmark"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
@@ -21,6 +23,8 @@ const (
 	ParameterFinal   = "final"
 	ParameterRelease = "release"
 	ParameterForce   = "force"
+	ParameterMirror  = "mirror"
+	ParameterSuspend = "suspend"
 )
 
 // propertyEnded holds the id of the job that ended a bucket's import.
@@ -35,6 +39,8 @@ func New(n Needs) job.Kind {
 			{Name: control.RemoteParameter, Says: "the source, as REMOTE/BUCKET or REMOTE/BUCKET/PREFIX", Required: true, Leading: "REMOTE/BUCKET[/PREFIX]"},
 			{Name: ParameterFinal, Says: "also apply the source's deletions, and then make the bucket writable", Flag: true},
 			{Name: ParameterRelease, Says: "copy nothing, and make the bucket writable as it is", Flag: true},
+			{Name: ParameterMirror, Says: "also apply the source's deletions, and leave the bucket read-only", Flag: true},
+			{Name: ParameterSuspend, Says: "suspend versioning when the bucket becomes writable", Flag: true},
 			{Name: ParameterForce, Says: "start although an earlier import into the bucket has ended", Flag: true},
 		},
 		Exclusive: true, Authorized: true,
@@ -44,6 +50,9 @@ func New(n Needs) job.Kind {
 }
 
 func option(x *control.Xaction, name string) bool { return x.Parameters[name] == "true" }
+
+// ends reports whether a job is to make its bucket writable.
+func ends(x *control.Xaction) bool { return option(x, ParameterFinal) || option(x, ParameterRelease) }
 
 func sourceOf(x *control.Xaction) (remote.Location, error) {
 	return remote.ParseLocation(x.Parameters[control.RemoteParameter])
@@ -62,6 +71,17 @@ func check(s job.Start) error {
 	}
 	if option(s.Job, ParameterFinal) && option(s.Job, ParameterRelease) {
 		return job.Refuse(ais.Invalid, "import: final and release exclude each other")
+	}
+	if option(s.Job, ParameterMirror) && ends(s.Job) {
+		return job.Refuse(ais.Invalid, "import: mirror excludes final and release")
+	}
+	if option(s.Job, ParameterSuspend) && !ends(s.Job) {
+		return job.Refuse(ais.Invalid, "import: suspend needs final or release")
+	}
+	if option(s.Job, ParameterMirror) || option(s.Job, ParameterSuspend) {
+		if err := feature.Require(s.View.Level(), feature.ServerImports, "an import with mirror or suspend"); err != nil {
+			return err
+		}
 	}
 	b, _ := s.View.BucketByID(s.Job.Scope.Bucket)
 	return mayRun(s.Job, b, at)
@@ -108,12 +128,16 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 	if err := p.discardUploads(ctx); err != nil {
 		return err
 	}
-	if !option(t.Job, ParameterRelease) && (!p.final || t.Left() > 0) {
+	if !option(t.Job, ParameterRelease) && (!ends(t.Job) || t.Left() > 0) {
 		return nil
 	}
 	return p.updateBucket(ctx, func(b *ais.Bucket) error {
 		delete(b.Properties, ais.PropertyImport)
 		b.Properties[propertyEnded] = t.Job.ID
+		b.Properties[importmark.PropertyImported] = at.String()
+		if _, locks := b.ObjectLock(); option(t.Job, ParameterSuspend) && b.Versioning == ais.VersioningEnabled && !locks {
+			b.Versioning = ais.VersioningSuspended
+		}
 		return nil
 	})
 }
@@ -151,6 +175,7 @@ func (p *pass) begin(ctx context.Context) error {
 			access.SetACLMode(b, access.ACLsIgnored)
 		}
 		delete(b.Properties, propertyEnded)
+		delete(b.Properties, importmark.PropertyImported)
 		b.Properties[ais.PropertyImport] = p.source.at.String()
 		if p.source.versioned {
 			b.Versioning = ais.VersioningEnabled

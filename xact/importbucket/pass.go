@@ -33,15 +33,16 @@ type pass struct {
 	env    *job.Env
 	task   *job.Task
 	source *source
-	bucket *ais.Bucket // changes only while no worker runs
-	final  bool
+	bucket *ais.Bucket             // changes only while no worker runs
+	final  bool                    // it applies the deletions of the source
 	stop   context.CancelCauseFunc // ends run
 
 	progress atomic.Int64 // when a step last succeeded, in Unix nanoseconds
 }
 
 func (n Needs) newPass(env *job.Env, t *job.Task, at remote.Location, b *ais.Bucket) *pass {
-	return &pass{env: env, task: t, source: &source{Needs: n, env: env, at: at}, bucket: b, final: option(t.Job, ParameterFinal)}
+	return &pass{env: env, task: t, source: &source{Needs: n, env: env, at: at}, bucket: b,
+		final: option(t.Job, ParameterFinal) || option(t.Job, ParameterMirror)}
 }
 
 // run works through the keys after the checkpoint.

@@ -108,5 +108,6 @@ const (
 	PlainData        = 15 // cluster.encrypt_data; an older node would let an operator reset it, and its status would not show it
 	RemovalAtHomes   = 15 // each target empties its own part of a bucket that is being removed
 	SealedExports    = 15 // an export encrypts the settings that hold secrets; an older node would restore it without them
+	ServerImports    = 15 // an import can apply deletions without ending; an older node would ignore that option
 	VisibleSnapshots = 15 // no bucket has the S3 name of a snapshot; an older node would apply the commands that others refuse
 )

@@ -21,7 +21,7 @@ func (c *Caller) checkImport(action string, b *ais.Bucket) error {
 	switch action {
 	case PutObject, DeleteObject, "s3:DeleteObjectVersion", PutVersioning, putRetention, putLegalHold,
 		putTagging, "s3:PutObjectVersionTagging", "s3:DeleteObjectTagging", "s3:DeleteObjectVersionTagging":
-		return ais.NounErrorf(ais.Denied, ais.NounPolicy, "bucket %q is read-only until its import ends ('ais start import' with --final or --release)", b.Name)
+		return ais.NounErrorf(ais.Denied, ais.NounPolicy, "bucket %q is read-only until its import ends ('ais import' with --final, or for one bucket 'ais start import' with --final or --release)", b.Name)
 	}
 	return nil
 }
