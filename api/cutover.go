@@ -15,7 +15,7 @@ import (
 // cutoverChanges names the behaviour of an import's source that applications may rely on, and that the bucket lacks.
 func (h *Handler) cutoverChanges(c *gate.Caller, source remote.Survey, b *ais.Bucket) (warnings []string) {
 	if source.Versioned {
-		warnings = append(warnings, "imported versions get new version ids: an id that an application has stored will find nothing")
+		warnings = append(warnings, "imported versions get new version ids: the old ids still find them, except those of delete markers")
 	}
 	if minio := source.HidesKeys; !minio {
 		return warnings

@@ -67,11 +67,9 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 			return err
 		}
 		if v := args.Get("version"); v != "" || ctx.IsDelete() && args.Has("version") {
-			id, err := ais.ParseVersionID(v)
-			if err != nil {
+			if err := r.readVersion(v); err != nil {
 				return err
 			}
-			r.version = &id
 		}
 	}
 	if ctx.IsHead() {

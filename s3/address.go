@@ -127,6 +127,7 @@ func unhex(c byte) byte {
 type copySource struct {
 	address
 	version *ais.VersionID // nil: the current one
+	id      string         // of the version, as the client has sent it
 }
 
 // parseCopySource reads x-amz-copy-source: bucket/key or /bucket/key, percent-encoded, and perhaps
@@ -158,11 +159,11 @@ func parseCopySource(header string) (copySource, error) {
 	if err := checkKey(key); err != nil {
 		return copySource{}, err
 	}
-	src := copySource{address: address{bucket, key}}
+	src := copySource{address: address{bucket, key}, id: version}
 	if version != "" {
 		v, err := parseVersion(version)
 		if err != nil {
-			return copySource{}, err
+			return src, err
 		}
 		src.version = &v
 	}

@@ -226,7 +226,7 @@ func (r *request) readTarget(t *deleteTarget) (*ais.DeleteRequest, error) {
 	}
 	request := &ais.DeleteRequest{Bucket: r.bucket, Name: gate.StoredKey(r.bucket, t.Key), Bypass: r.bypasses()}
 	if t.VersionID != "" {
-		v, err := parseVersion(t.VersionID)
+		v, err := r.versionIn(r.bucket, request.Name, t.VersionID)
 		if err != nil {
 			return nil, err
 		}

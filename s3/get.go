@@ -23,7 +23,7 @@ func (r *request) readVersion() (*ais.VersionID, error) {
 	if id == "" {
 		return nil, failArgument("Version id cannot be the empty string", "versionId", "")
 	}
-	v, err := parseVersion(id)
+	v, err := r.versionIn(r.bucket, r.address.key, id)
 	if err != nil {
 		return nil, err
 	}

@@ -111,7 +111,7 @@ func (h *Handler) keepCopyAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
 		return nil
 	default:
 		from, err := parseCopySource(string(source))
-		if err != nil {
+		if err != nil && !isMissingVersion(err) { // it may be the id of an imported version
 			return nil
 		}
 		describesSource = h.describesObjects(from.bucket)

@@ -22,5 +22,11 @@ func (h *Handler) storedKey(a address) string {
 func (r *request) readCopySource() (copySource, error) {
 	src, err := parseCopySource(r.encodedCopySource())
 	src.key = r.h.storedKey(src.address)
+	if src.id == "" {
+		return src, err
+	}
+	b, _ := r.h.gate.Readable(src.bucket) // the operation reports an error
+	v, err := r.versionIn(b, src.key, src.id)
+	src.version = &v
 	return src, err
 }

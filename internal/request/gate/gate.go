@@ -80,11 +80,14 @@ type Config struct {
 }
 
 // Gate guards a store.
-type Gate struct{ config Config }
+type Gate struct {
+	config Config
+	oldIDs oldIDCache
+}
 
 // New returns a gate.
 func New(c Config) *Gate {
-	g := &Gate{c}
+	g := &Gate{config: c}
 	if c.Source == nil {
 		g.config.Source = c.Objects.Open
 	}

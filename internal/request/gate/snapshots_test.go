@@ -18,7 +18,7 @@ func TestReloadKeepsToOneSnapshot(t *testing.T) {
 		return &ais.Bucket{ID: 1, Name: "docs", At: &ais.Snapshot{Name: "one", Cut: ais.Cut{Number: cut}}}
 	}
 	now := at(2)
-	g := &Gate{Config{Buckets: namedBuckets{named: map[string]*ais.Bucket{"docs": {ID: 1}, "docs--one": {ID: 2}, "docs@one": now}}}}
+	g := &Gate{config: Config{Buckets: namedBuckets{named: map[string]*ais.Bucket{"docs": {ID: 1}, "docs--one": {ID: 2}, "docs@one": now}}}}
 	if b, err := g.Reload(at(2)); b != now || err != nil {
 		t.Errorf("the same snapshot: got %+v, error %v", b, err)
 	}
