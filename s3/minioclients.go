@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/request/miniopolicy"
 )
 
 // Where one of MinIO's SDKs depends on a difference between MinIO and AWS, it gets MinIO's behaviour.
@@ -33,4 +35,15 @@ func (r *request) fillEmptyFilters() {
 	if r.comesFrom("minio-py/") {
 		r.ctx.SetBody(bytes.ReplaceAll(r.ctx.Response.Body(), []byte("<Filter></Filter>"), []byte("<Filter><Prefix></Prefix></Filter>")))
 	}
+}
+
+// getBucketPolicy shows minio-go a policy from MinIO in the form that `mc anonymous set` can change.
+func (r *request) getBucketPolicy() error {
+	if err := bucketPolicy.get(r); err != nil || !r.comesFrom("minio-go/") {
+		return err
+	}
+	if document, ok := miniopolicy.Editable(r.ctx.Response.Body()); ok {
+		r.ctx.SetBody(document)
+	}
+	return nil
 }

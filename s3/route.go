@@ -100,7 +100,7 @@ var operations = [...]operation{
 	{name: "GetBucketTagging", method: methodGet, on: onBucket, sub: "tagging", serve: bucketTagging.get},
 	{name: "PutBucketTagging", method: methodPut, on: onBucket, sub: "tagging", serve: (*request).putBucketTagging},
 	{name: "DeleteBucketTagging", method: methodDelete, on: onBucket, sub: "tagging", serve: bucketTagging.remove},
-	{name: "GetBucketPolicy", method: methodGet, on: onBucket, sub: "policy", serve: bucketPolicy.get},
+	{name: "GetBucketPolicy", method: methodGet, on: onBucket, sub: "policy", serve: (*request).getBucketPolicy},
 	{name: "PutBucketPolicy", method: methodPut, on: onBucket, sub: "policy", serve: bucketPolicy.put},
 	{name: "DeleteBucketPolicy", method: methodDelete, on: onBucket, sub: "policy", serve: bucketPolicy.remove},
 	{name: "GetBucketPolicyStatus", method: methodGet, on: onBucket, sub: "policyStatus", serve: (*request).getBucketPolicyStatus},

@@ -28,12 +28,23 @@ type statement struct {
 
 func (s *statement) denies() bool { return s.Effect == "Deny" }
 
+func (s *statement) checkForm() error {
+	switch {
+	case s.Effect != "Allow" && !s.denies(), len(s.Action) == 0 && len(s.NotAction) == 0:
+		return errors.New("has no valid Effect or no Action")
+	case len(s.Action) > 0 && len(s.NotAction) > 0, len(s.Resource) > 0 && len(s.NotResource) > 0:
+		return errors.New("has both an element and its negation")
+	}
+	return nil
+}
+
 // texts is a value or a list of values.
 type texts []string
 
 func (t *texts) UnmarshalJSON(b []byte) error {
 	items := []json.RawMessage{b}
 	if b[0] == '[' {
+		items = nil // or decoding would overwrite b
 		if err := json.Unmarshal(b, &items); err != nil {
 			return err
 		}
@@ -59,6 +70,7 @@ type translation struct {
 	number       int  // of the statement in progress
 	listsBuckets bool // an Allow does
 	serving      bool // for Accept
+	anonymous    bool // for TranslateBucket
 	administers  bool // an Allow has all admin: actions
 }
 
@@ -84,11 +96,8 @@ func translate(document []byte, t translation) (translated json.RawMessage, loss
 	}
 	for i, s := range source.Statement {
 		t.number = i + 1
-		switch {
-		case s.Effect != "Allow" && !s.denies(), len(s.Action) == 0 && len(s.NotAction) == 0:
-			return nil, nil, fmt.Errorf("statement %d has no valid Effect or no Action", t.number)
-		case len(s.Action) > 0 && len(s.NotAction) > 0, len(s.Resource) > 0 && len(s.NotResource) > 0:
-			return nil, nil, fmt.Errorf("statement %d has both an element and its negation", t.number)
+		if err := s.checkForm(); err != nil {
+			return nil, nil, fmt.Errorf("statement %d %w", t.number, err)
 		}
 		s.Principal = nil
 		if t.serving {
@@ -146,7 +155,7 @@ func (t *translation) add(s statement) {
 		return
 	}
 	t.listsBuckets = t.listsBuckets || s.listsBuckets()
-	if s.grantsWholeBuckets() {
+	if s.grantsWholeBuckets() && !t.anonymous {
 		s.Action = texts{"s3:*"}
 		t.statements = append(t.statements, s)
 		return
@@ -199,7 +208,7 @@ func (t *translation) conditions(s *statement) bool {
 	for _, operator := range slices.Sorted(maps.Keys(s.Condition)) {
 		tests := s.Condition[operator]
 		for _, key := range slices.Sorted(maps.Keys(tests)) {
-			switch known := commonKeys.MatchString(key); {
+			switch known := commonKeys.MatchString(key) && !t.namesVersions(operator, key, tests[key]); {
 			case hasNoForeignVariable(tests[key]) && known:
 			case hasNoForeignVariable(tests[key]) && strings.EqualFold(key, "aws:userid") && tests["aws:username"] == nil:
 				tests["aws:username"] = tests[key]
@@ -217,6 +226,12 @@ func (t *translation) conditions(s *statement) bool {
 		}
 	}
 	return true
+}
+
+// namesVersions reports whether a condition compares version ids, which an import changes.
+func (t *translation) namesVersions(operator, key string, values texts) bool {
+	particular := func(value string) bool { return value != "" && value != "*" }
+	return !t.serving && strings.EqualFold(key, "s3:versionid") && operator != "Null" && slices.ContainsFunc(values, particular)
 }
 
 func hasNoForeignVariable(values texts) bool { return !slices.ContainsFunc(values, hasForeignVariable) }
