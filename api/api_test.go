@@ -128,6 +128,7 @@ func TestDocument(t *testing.T) {
 	visitUsers(t, s, c)
 	visitUsage(t, s, c)
 	visitRemotes(t, s)
+	visitRemoteServer(t, s)
 	visitIdentity(t, s)
 	visitReplication(t, s, c)
 	visitArchive(t, s, c)

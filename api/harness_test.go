@@ -99,7 +99,7 @@ func startWith(t *testing.T, redundancy api.Redundancy) *service {
 	h, err := api.New(api.Config{Objects: s.store, Uploads: s.store, Buckets: s.buckets, State: primary{s.state},
 		Peers: s.fleet, Jobs: s.fleet, Redundancy: s.redundancy, Safety: safetyOf(s.redundancy), Meter: fixedMeter{}, Operator: s.fleet, Joiner: s.fleet, Verifier: verifier, Credentials: keys{s.state},
 		Identity: identity.New(identity.Config{Network: sockets.OS(), State: s.state, Now: time.Now, Log: log}),
-		Judge:    access.NewJudge(access.BucketOwnerEnforced), Users: keys{s.state}, Secrets: keys{s.state}, Encryption: flipping{}, Observer: echoObserver{}, History: echoObserver{}, Diagnostics: echoObserver{}, Feed: fixedFeed{}, Remotes: anyRemote{}, Devices: usedDevices{s.state}, Log: log,
+		Judge:    access.NewJudge(access.BucketOwnerEnforced), Users: keys{s.state}, Secrets: keys{s.state}, Encryption: flipping{}, Observer: echoObserver{}, History: echoObserver{}, Diagnostics: echoObserver{}, Feed: fixedFeed{}, Remotes: anyRemote{s.state.View}, Devices: usedDevices{s.state}, Log: log,
 		Snapshots: recordedSnapshots{s.state}, Rollbacks: newRollbacks(s.state)})
 	if err != nil {
 		t.Fatalf("handler: %v", err)

@@ -1671,6 +1671,62 @@ paths:
       responses:
         "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Error"}
+  /v1/remotes/{remote}/buckets:
+    parameters:
+      - {name: remote, in: path, required: true, schema: {type: string}}
+    get:
+      tags: [remotes]
+      operationId: listRemoteBuckets
+      summary: List the buckets of a remote
+      description: Requires `ais-admin:Administer`.
+      responses:
+        "200":
+          description: What the remote has answered.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemoteBucketList"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/remotes/{remote}/buckets/{source}:
+    parameters:
+      - {name: remote, in: path, required: true, schema: {type: string}}
+      - {name: source, in: path, required: true, schema: {type: string}}
+    get:
+      tags: [remotes]
+      operationId: getRemoteBucket
+      summary: Read the settings of a bucket of a remote
+      description: Requires `ais-admin:Administer`.
+      responses:
+        "200":
+          description: What the remote has answered.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemoteBucket"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/remotes/{remote}/buckets/{source}/versions:
+    parameters:
+      - {name: remote, in: path, required: true, schema: {type: string}}
+      - {name: source, in: path, required: true, schema: {type: string}}
+    get:
+      tags: [remotes]
+      operationId: listRemoteVersions
+      summary: List what an import would copy
+      description: Requires `ais-admin:Administer`.
+      parameters:
+        - {name: cursor, in: query, schema: {type: string}, description: The field `next` of the previous page.}
+      responses:
+        "200":
+          description: What the remote has answered.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemoteVersionPage"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/remotes/{remote}/users:
+    parameters:
+      - {name: remote, in: path, required: true, schema: {type: string}}
+    get:
+      tags: [remotes]
+      operationId: getRemoteUsers
+      summary: Export the users and keys of a MinIO server
+      description: Requires a root key. The remote's own secret key is removed.
+      responses:
+        "200":
+          description: What the remote has answered.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemoteUsers"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/remotes/{remote}/settings:
     parameters:
       - {name: remote, in: path, required: true, schema: {type: string}}
@@ -2460,6 +2516,42 @@ components:
       required: [sealed]
       properties:
         sealed: {type: string, format: byte, description: "A message between clusters, encrypted under the secret key of the request."}
+    RemoteBucketList:
+      type: object
+      required: [buckets, minio]
+      properties:
+        buckets: {type: array, items: {type: string}}
+        minio: {type: boolean}
+    RemoteBucket:
+      type: object
+      required: [settings, unreadable, omissions]
+      properties:
+        settings: {type: object, additionalProperties: {type: string}, description: "The remote's documents, by S3 subresource. MinIO's quota is `quota`."}
+        unreadable: {type: object, additionalProperties: {type: string}, description: Why other settings cannot be read.}
+        omissions: {type: array, items: {type: string}, description: What an import cannot read of the objects.}
+    RemoteVersionPage:
+      type: object
+      required: [versions]
+      properties:
+        versions: {type: array, items: {$ref: "#/components/schemas/RemoteVersion"}}
+        next: {type: string, description: The cursor of the next page.}
+    RemoteVersion:
+      type: object
+      required: [name, size, modified]
+      properties:
+        name: {type: string}
+        size: {type: integer, format: int64}
+        modified: {type: string, format: date-time}
+        deleted: {type: boolean}
+        storage_class: {type: string, description: Absent for STANDARD.}
+        obstacle: {type: string, description: Why it cannot be imported.}
+    RemoteUsers:
+      type: object
+      required: [export]
+      properties:
+        export: {type: string, format: byte, description: The zip file that `mc admin cluster iam export` writes.}
+        root: {type: string, description: "The parent of root's service accounts, if the remote has root's key."}
+        withheld: {type: string, description: "The account whose secret was removed, because it is the remote's own."}
     RemoteList:
       type: object
       additionalProperties: false

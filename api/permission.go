@@ -108,7 +108,7 @@ var routeActions = map[string]string{
 // rootRoutes reveal secret keys, or can bring back revoked ones. No policy allows them.
 var rootRoutes = map[string]bool{
 	"GET /v1/cluster/export": true, "POST /v1/cluster/force-new": true, "GET /v1/site-settings": true, "POST /v1/site-settings": true,
-	"PUT /v1/remotes/{remote}/settings": true, "DELETE /v1/remotes/{remote}/settings": true,
+	"PUT /v1/remotes/{remote}/settings": true, "DELETE /v1/remotes/{remote}/settings": true, "GET /v1/remotes/{remote}/users": true,
 }
 
 func allowRoute(c *gate.Caller, name string) error {

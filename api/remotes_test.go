@@ -11,7 +11,7 @@ import (
 )
 
 // anyRemote accepts every remote.
-type anyRemote struct{}
+type anyRemote struct{ view func() *control.View }
 
 func (anyRemote) Define(_ context.Context, r control.Remote, _, _ string) (control.Remote, error) {
 	r.Sealed = []byte("sealed")

@@ -69,3 +69,39 @@ type SiteSettingsRequest struct {
 	Overwrite []string `json:"overwrite,omitempty"` // items to take over from the remote, or "all"
 	Force     bool     `json:"force,omitempty"`     // send although this cluster was restored from an older state
 }
+
+// RemoteBucketList is the buckets that the keys of a remote may see.
+type RemoteBucketList struct {
+	Buckets []string `json:"buckets"`
+	MinIO   bool     `json:"minio"`
+}
+
+// RemoteBucket is the settings of a bucket of a remote.
+type RemoteBucket struct {
+	Settings   map[string]string `json:"settings"`   // the remote's documents, by S3 subresource; MinIO's quota is "quota"
+	Unreadable map[string]string `json:"unreadable"` // the reasons, by the same names
+	Omissions  []string          `json:"omissions"`  // what an import cannot read of the objects
+}
+
+// RemoteVersionPage is a part of what an import would copy. It has all versions of its keys.
+type RemoteVersionPage struct {
+	Versions []RemoteVersion `json:"versions"`
+	Next     string          `json:"next,omitempty"` // the cursor of the next page
+}
+
+// RemoteVersion is a version or delete marker of a remote.
+type RemoteVersion struct {
+	Name         string    `json:"name"`
+	Size         int64     `json:"size"`
+	Modified     time.Time `json:"modified"`
+	Deleted      bool      `json:"deleted,omitempty"`
+	StorageClass string    `json:"storage_class,omitempty"` // unless it is STANDARD
+	Obstacle     string    `json:"obstacle,omitempty"`      // why it cannot be imported
+}
+
+// RemoteUsers is the users, groups, policies and keys of a MinIO server, with their secrets.
+type RemoteUsers struct {
+	Export   []byte `json:"export"`             // the zip file that 'mc admin cluster iam export' writes
+	Root     string `json:"root,omitempty"`     // the parent of root's service accounts in it, if the remote has root's key
+	Withheld string `json:"withheld,omitempty"` // the account whose secret was removed, because it is the remote's own
+}

@@ -48,3 +48,40 @@ func (l SiteLink) Stop(ctx context.Context) error {
 }
 
 func (l SiteLink) path() string { return "/v1/remotes/" + url.PathEscape(l.Remote) + "/settings" }
+
+// RemoteServer reads a remote through the cluster, with the remote's keys.
+type RemoteServer struct {
+	Client *Client
+	Remote string
+}
+
+// Buckets returns the names of its buckets.
+func (s RemoteServer) Buckets(ctx context.Context) (*RemoteBucketList, error) {
+	out := new(RemoteBucketList)
+	return out, s.get(ctx, "/buckets", nil, out)
+}
+
+// Bucket returns the settings of one of its buckets.
+func (s RemoteServer) Bucket(ctx context.Context, name string) (*RemoteBucket, error) {
+	out := new(RemoteBucket)
+	return out, s.get(ctx, "/buckets/"+url.PathEscape(name), nil, out)
+}
+
+// Versions returns a page of what an import would copy. The cursor of the first page is "".
+func (s RemoteServer) Versions(ctx context.Context, bucket, cursor string) (*RemoteVersionPage, error) {
+	out, query := new(RemoteVersionPage), url.Values{}
+	if cursor != "" {
+		query.Set("cursor", cursor)
+	}
+	return out, s.get(ctx, "/buckets/"+url.PathEscape(bucket)+"/versions", query, out)
+}
+
+// Users returns the IAM export of a MinIO server. It needs a root key.
+func (s RemoteServer) Users(ctx context.Context) (*RemoteUsers, error) {
+	out := new(RemoteUsers)
+	return out, s.get(ctx, "/users", nil, out)
+}
+
+func (s RemoteServer) get(ctx context.Context, path string, query url.Values, out any) error {
+	return s.Client.json(ctx, http.MethodGet, "/v1/remotes/"+url.PathEscape(s.Remote)+path, query, nil, out)
+}
