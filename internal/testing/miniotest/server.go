@@ -1,6 +1,7 @@
 package miniotest
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"net/http"
@@ -26,6 +27,7 @@ type Server struct {
 	Client               *minio.Client
 
 	t       testing.TB
+	options Options
 	address string
 	dir     string
 	process *exec.Cmd
@@ -36,22 +38,43 @@ type Server struct {
 // Program returns the path of a program that .ci/tools installs from conda-forge: "minio", or its client "mc".
 func Program(t testing.TB, name string) string {
 	t.Helper()
+	return programOf(t, newest, name)
+}
+
+// newest is the release that most tests use.
+const newest = "minio"
+
+func programOf(t testing.TB, release, name string) string {
+	t.Helper()
 	for dir, _ := os.Getwd(); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if path, err := exec.LookPath(filepath.Join(dir, "bin", "_tools", "minio", "bin", name)); err == nil {
+		if path, err := exec.LookPath(filepath.Join(dir, "bin", "_tools", release, "bin", name)); err == nil {
 			return path
 		}
 	}
 	path, err := exec.LookPath(name)
-	if err != nil {
-		prereq.Missing(t, "MinIO's program "+name)
+	if err != nil || release != newest {
+		prereq.Missing(t, "the program "+name+" of "+release)
 	}
 	return path
+}
+
+// Options choose a server.
+type Options struct {
+	Release string   // its folder in bin/_tools, such as "minio-2023"; "" is the newest
+	NoKMS   bool     // it has no SSE-S3, and does not encrypt its own settings
+	Env     []string // further variables
 }
 
 // Start starts a server and waits until it is ready. The end of the test stops it.
 func Start(t testing.TB) *Server {
 	t.Helper()
-	s := &Server{t: t, AccessKey: "minio-root", SecretKey: rand.Text(), dir: t.TempDir(), address: fmt.Sprint("127.0.0.1:", testport.Take(t, 1))}
+	return StartWith(t, Options{})
+}
+
+// StartWith is Start with options.
+func StartWith(t testing.TB, o Options) *Server {
+	t.Helper()
+	s := &Server{t: t, options: o, AccessKey: "minio-root", SecretKey: rand.Text(), dir: t.TempDir(), address: fmt.Sprint("127.0.0.1:", testport.Take(t, 1))}
 	s.URL = "http://" + s.address
 	transport := &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: 64}
 	var err error
@@ -90,10 +113,13 @@ func (s *Server) Restart() {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	process := exec.Command(Program(s.t, "minio"), "server", "--quiet", "--address", s.address, s.Drive())
+	process := exec.Command(programOf(s.t, cmp.Or(s.options.Release, newest), "minio"), "server", "--quiet", "--address", s.address, s.Drive())
 	process.Env = []string{"HOME=" + s.dir, "MINIO_ROOT_USER=" + s.AccessKey, "MINIO_ROOT_PASSWORD=" + s.SecretKey,
-		"MINIO_UPDATE=off", "MINIO_BROWSER=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_CI_CD=1", // the last allows a drive on the root disk
-		"MINIO_KMS_SECRET_KEY=test:MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY="}
+		"MINIO_UPDATE=off", "MINIO_BROWSER=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_CI_CD=1"} // the last allows a drive on the root disk
+	if !s.options.NoKMS {
+		process.Env = append(process.Env, "MINIO_KMS_SECRET_KEY=test:MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=")
+	}
+	process.Env = append(process.Env, s.options.Env...)
 	process.Stdout, process.Stderr = log, log
 	process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := process.Start(); err != nil {
