@@ -81,7 +81,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 		newStat(s, g), newCat(s, g), newFind(s, g), newPresign(s, g), newSync(s, g))
 	addGroup(root, groupBuckets,
 		newBucket(s, g), shortForm("mb", "bucket create", newBucketCreate(s, g)), shortForm("rb", "bucket rm", newBucketRemove(s, g)),
-		newDiskUsage(s, g), newChanges(s, g), newArchive(s, g), newRemotes(s, g), newBlock(s, g))
+		newDiskUsage(s, g), newChanges(s, g), newArchive(s, g), newRemotes(s, g), newImport(s, g), newBlock(s, g))
 	addGroup(root, groupAccess, newUser(s, g), newKey(s, g), newPolicy(s, g), newIdentity(s, g))
 	addGroup(root, groupCluster,
 		newNode(s), newShow(s, g), newTop(s, g), newConfig(s, g), newApply(s, g), newExportManifest(s, g),

@@ -213,6 +213,7 @@ var Floors = []Package{
 		Says: "Copies the drive of MinIO on which a server is started."},
 	{Path: "cli/internal/minioargs", Floor: 2, Says: "The syntax of MinIO's command line."},
 	{Path: "cli/internal/minioserver", Floor: 6, Says: "Translates the settings of a MinIO server into those of a node."},
+	{Path: "cli/internal/serverimport", Floor: 6, Says: "Moves a whole server into a cluster."},
 	{Path: "cli/internal/rollout", Floor: 6, Says: "Replaces the outdated pods of a StatefulSet, one at a time."},
 	{Path: "cli/internal/minioiam", Floor: 2, Says: "Translates MinIO's IAM export without granting more than MinIO did."},
 	{Path: "internal/testing/overlay", Floor: 1, Says: "Edits the Go runtime so that a scenario repeats exactly."},

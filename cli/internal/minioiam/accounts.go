@@ -15,7 +15,7 @@ func (e *Export) serviceKeys(p *Plan) map[string][]Key {
 	keys := map[string][]Key{}
 	for _, name := range names(e.accounts) {
 		a := e.accounts[name]
-		if _, isUser := e.users[a.Parent]; !isUser {
+		if _, isUser := e.users[a.Parent]; !isUser && (e.Root == "" || a.Parent != e.Root) {
 			p.Note("key", name, "not imported: it belongs to %s, which is MinIO's root or an external identity", a.Parent)
 			continue
 		}

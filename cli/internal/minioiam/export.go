@@ -20,6 +20,9 @@ const BytesMax = 256 << 20
 
 // Export is the content of the zip file that 'mc admin cluster iam export' writes.
 type Export struct {
+	// Root is the access key of MinIO's root, or "" if it is unknown. The export does not tell root from an external identity.
+	Root string
+
 	policies map[string]json.RawMessage
 	users    map[string]struct{ SecretKey, Status string }
 	groups   map[string]struct {
@@ -45,6 +48,25 @@ func ReadZip(b []byte) (*Export, error) {
 		return nil, fmt.Errorf("not a complete zip file, as 'mc admin cluster iam export' writes it: %w", err)
 	}
 	return Read(archive)
+}
+
+// ReadFiles reads an export from its files, by names such as users.json.
+func ReadFiles(files map[string][]byte) (*Export, error) {
+	var b bytes.Buffer
+	archive := zip.NewWriter(&b)
+	for name, content := range files {
+		file, err := archive.CreateHeader(&zip.FileHeader{Name: name})
+		if err == nil {
+			_, err = file.Write(content)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if err := archive.Close(); err != nil {
+		return nil, err
+	}
+	return ReadZip(b.Bytes())
 }
 
 // Read reads an export that may be anywhere in a tree of files.

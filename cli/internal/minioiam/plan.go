@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais/internal/request/miniopolicy"
 )
 
-// Plan is what to create in ais. All lists are in name order.
+// Plan is what to create in ais.
 type Plan struct {
 	Policies []Policy
 	Groups   []Group
@@ -67,8 +67,34 @@ func names[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) 
 
 func sorted(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 
+// PlanWithRoot is Plan for an export whose Root may be known. Root's service accounts become the keys of an ordinary user
+// of the given name, who may do everything with buckets and objects and administers nothing.
+func (e *Export) PlanWithRoot(standIn string) *Plan {
+	p, accountsOf := e.plan()
+	keys := accountsOf[e.Root]
+	if _, isUser := e.users[e.Root]; isUser || len(keys) == 0 {
+		return p
+	}
+	for e.policies[standIn] != nil || e.users[standIn].Status != "" || e.accounts[standIn].Parent != "" {
+		standIn += "-keys"
+	}
+	document, _, _ := miniopolicy.Translate([]byte(miniopolicy.BuiltIn["readwrite"])) // it loses nothing
+	p.Policies = append(p.Policies, Policy{Name: standIn, Document: document})
+	p.Users = append(p.Users, User{Name: standIn, Policies: []string{standIn}, Keys: keys})
+	for _, key := range keys {
+		p.Note("key", key.Access, "it was a service account of root, and now belongs to %s, who administers nothing", standIn)
+	}
+	return p
+}
+
 // Plan translates the export.
 func (e *Export) Plan() *Plan {
+	p, _ := e.plan()
+	return p
+}
+
+// plan also returns the keys of the service accounts, by parent.
+func (e *Export) plan() (*Plan, map[string][]Key) {
 	p, attached := &Plan{}, map[string]bool{}
 	policiesOf := func(kind, name, list string) (found []string) {
 		for _, policy := range sorted(strings.Split(list, ",")) {
@@ -102,6 +128,9 @@ func (e *Export) Plan() *Plan {
 		}
 		if u.Keys[0].Secret == "" {
 			p.Note("user", name, "not imported: the export has no secret key for it")
+			for _, key := range accountsOf[name] {
+				p.Note("key", key.Access, "not imported: its user %s is not", name)
+			}
 			continue
 		}
 		p.Users = append(p.Users, u)
@@ -121,7 +150,7 @@ func (e *Export) Plan() *Plan {
 		}
 		p.Policies = append(p.Policies, Policy{name, document, err != nil})
 	}
-	return p
+	return p, accountsOf
 }
 
 func (e *Export) noteExternal(p *Plan) {

@@ -1,0 +1,12 @@
+// Package serverimport moves a whole server into a cluster: buckets, their settings, and users.
+//
+//	remote ── Read ──┐
+//	                 ├── Inventory ── Run ── Report
+//	another reader ──┘
+//
+// Run uses only the public APIs, and leaves the objects to import jobs. It keeps no state of its own: each step compares the
+// cluster with the inventory, so a run that was killed is simply repeated. A bucket becomes writable in its last step, and
+// no later run changes it.
+//
+// Nobody gets access that the source did not give. What cannot be translated makes the result stricter, and is a Note.
+package serverimport
