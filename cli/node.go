@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ais/ais/cli/internal/takeover"
 	"github.com/ais/ais/internal/cluster/membership"
 	"github.com/ais/ais/internal/program/budget"
 	"github.com/ais/ais/internal/program/typed"
@@ -57,8 +58,10 @@ the runtime's limit, and lowers a budget that is above it.`,
 			}
 			ignoreHangup()
 			limitMemory(s, &cfg)
+			log := newLogger(s.Stderr, cfg)
+			takeover.Warn(log, cfg)
 			err = node.Run(c.Context(), cfg, node.Surroundings{
-				Log: newLogger(s.Stderr, cfg), Announce: s.Stdout, Version: thisBuild().Version})
+				Log: log, Announce: s.Stdout, Version: thisBuild().Version})
 			if removed, ok := errors.AsType[membership.RemovedError](err); ok {
 				return usageError{removed} // the service is not restarted after this exit status
 			}

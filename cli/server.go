@@ -19,6 +19,7 @@ import (
 
 	"github.com/ais/ais/cli/internal/minioargs"
 	"github.com/ais/ais/cli/internal/minioserver"
+	"github.com/ais/ais/cli/internal/takeover"
 	"github.com/ais/ais/node"
 )
 
@@ -29,6 +30,9 @@ func newServer(s Surroundings) *cobra.Command {
 		Long: `Run one node in the foreground, with the flags and MINIO_ variables of a single-drive MinIO server.
 
 The node keeps everything in DIR/.ais.sys. Each empty folder in DIR becomes a bucket.
+
+If DIR is the drive of a stopped MinIO, the first start copies its buckets and users. It changes
+none of MinIO's files, and the server is not ready until the copy ends.
 
 MINIO_ROOT_USER and MINIO_ROOT_PASSWORD set the root key at every start. Without them, the first
 start generates one and prints it once. The log names each variable that has no effect.
@@ -65,32 +69,56 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	if err != nil {
 		return usageError{err}
 	}
-	if err := server.ChoosePorts(ctx); err != nil {
-		return err
-	}
-	cfg, err := readServerConfig(server)
+	cfg, err := configureServer(ctx, s, server)
 	if err != nil {
-		return usageError{err}
+		return err
 	}
 	// The node would create it for its own user alone, but others put folders there.
 	if err := os.MkdirAll(server.Dir, 0o777); err != nil {
 		return err
 	}
 	ignoreHangup()
-	limitMemory(s, &cfg)
 	log := newServerLogger(s.Stderr, cfg, in.Flags["anonymous"] == "true")
 	for _, ignored := range server.Ignored {
 		log.Warn("setting ignored", "setting", ignored)
 	}
-	server.Plan.Folders = minioserver.NewFolders(server.Dir, log)
 	around := node.Surroundings{Log: log, Announce: s.Stdout, Version: thisBuild().Version, Plan: &server.Plan}
 	if server.Plan.AccessKey != "" {
 		around.Announce = io.Discard // the plan replaces the generated key before the port opens
 	}
+	onDrive := takeover.Server{Dir: server.Dir, Config: cfg, Around: around}
+	ofMinIO, err := takeover.Run(ctx, onDrive)
+	if ctx.Err() != nil {
+		return nil // an ordinary stop
+	}
+	if err == nil && ofMinIO != nil { // a takeover may have lasted for hours, in which other programs have taken ports
+		cfg, err = configureServer(ctx, s, server)
+	}
+	if err != nil {
+		return err
+	}
+	server.Plan.Folders = minioserver.NewFolders(server.Dir, log, ofMinIO...)
 	if in.Flags["quiet"] != "true" && cfg.LogFormat == "text" {
 		around.Greeter = greeting(sync.OnceFunc(func() { greetServer(s.Stdout, server, cfg) }))
 	}
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	watching.Go(func() { takeover.Watch(ctx, onDrive) })
 	return node.Run(ctx, cfg, around)
+}
+
+func configureServer(ctx context.Context, s Surroundings, server *minioserver.Server) (node.Config, error) {
+	if err := server.ChoosePorts(ctx); err != nil {
+		return node.Config{}, err
+	}
+	cfg, err := readServerConfig(server)
+	if err != nil {
+		return cfg, usageError{err}
+	}
+	limitMemory(s, &cfg)
+	return cfg, nil
 }
 
 func readServerConfig(server *minioserver.Server) (node.Config, error) {
@@ -111,7 +139,7 @@ func readServerConfig(server *minioserver.Server) (node.Config, error) {
 }
 
 // privateFields are the fields of the log that --anonymous hides.
-var privateFields = [...]string{"access_key", "bucket", "client", "folder", "key", "name", "object", "remote", "user"}
+var privateFields = [...]string{"access_key", "bucket", "client", "delete_with", "folder", "key", "name", "object", "remote", "user"}
 
 func newServerLogger(w io.Writer, cfg node.Config, anonymous bool) *slog.Logger {
 	o := &slog.HandlerOptions{Level: cfg.LogLevel}

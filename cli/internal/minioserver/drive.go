@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cli/internal/miniodrive"
 )
 
 // StateFolder is the folder in DIR that holds all state and data. No bucket name begins with a dot.
@@ -48,8 +49,19 @@ func (s *Server) readDrive(in *Input) (err error) {
 }
 
 func refuseDrives(drives []string) error {
+	paths := expand(drives)
 	return ais.Errorf(ais.Invalid, "'ais server' takes one directory, but %s names several drives. For them, run:\n\n"+
-		"  ais node --dir /var/lib/ais --listen 0.0.0.0:9000%s", strings.Join(drives, " "), mountpathFlags(expand(drives)))
+		"  ais node --dir /var/lib/ais --listen 0.0.0.0:9000%s%s", strings.Join(drives, " "), mountpathFlags(paths), importAdvice(paths...))
+}
+
+// importAdvice follows a suggested `ais node`, if one of its directories holds MinIO's data.
+func importAdvice(dirs ...string) string {
+	i := slices.IndexFunc(dirs, miniodrive.Holds)
+	if i < 0 {
+		return ""
+	}
+	return "\n\nThat node would start empty: " + dirs[i] + " holds MinIO's data, which 'ais node' does not read. " +
+		"To move the data, run the node on other directories and ports beside MinIO, and use 'ais import REMOTE'"
 }
 
 func refuseURLs(drives []string) error {
@@ -74,8 +86,8 @@ func refuseURLs(drives []string) error {
 		hosts = []string{"HOST:9000", "..."}
 	}
 	return ais.Errorf(ais.Invalid, "'ais server' runs one node on one directory, and takes no URLs. For a cluster, run this on each host, with the same AIS_CLUSTER_SECRET:\n\n"+
-		"  ais node --dir /var/lib/ais --listen 0.0.0.0:%s --advertise THIS_HOST --bootstrap %s%s",
-		hosts[0][strings.LastIndex(hosts[0], ":")+1:], strings.Join(hosts, ","), mountpathFlags(paths))
+		"  ais node --dir /var/lib/ais --listen 0.0.0.0:%s --advertise THIS_HOST --bootstrap %s%s%s",
+		hosts[0][strings.LastIndex(hosts[0], ":")+1:], strings.Join(hosts, ","), mountpathFlags(paths), importAdvice(paths...))
 }
 
 func mountpathFlags(paths []string) string {
@@ -124,13 +136,8 @@ func checkDir(dir string) error {
 	switch {
 	case has(".") && !isDir(dir):
 		return ais.Errorf(ais.Invalid, "%s is not a directory", dir)
-	case has(".minio.sys"):
-		return ais.Errorf(ais.Precondition, "%s holds MinIO's data (.minio.sys), which ais cannot read. Nothing has been changed.\n"+
-			"To keep the data, run MinIO on this directory, run 'ais server' on a new one with another --address, and import each bucket:\n\n"+
-			"  ais remote add old http://MINIO_HOST:9000\n"+
-			"  ais bucket create BUCKET\n"+
-			"  ais start import old/BUCKET BUCKET --final --progress\n\n"+
-			"To start without the data, give 'ais server' a new directory or volume", dir)
+	case has("node.json") && has(".minio.sys"):
+		return ais.Errorf(ais.Precondition, "%s holds both a node and MinIO's data: run 'ais node --dir %[1]s', and then 'ais import --drive %[1]s'", dir)
 	case has("node.json") && has("control"):
 		return ais.Errorf(ais.Precondition, "%s is the directory of a node: run 'ais node --dir %[1]s', or give 'ais server' the directory that holds %s", dir, StateFolder)
 	}

@@ -19,13 +19,14 @@ import (
 // Folders implements provision.Folders. It is not safe for concurrent use.
 type Folders struct {
 	dir    string
+	except []string
 	log    *slog.Logger
 	logged map[string]bool
 }
 
-// NewFolders returns the folders in dir. The log gets the name of each one that cannot become a bucket, once.
-func NewFolders(dir string, log *slog.Logger) *Folders {
-	return &Folders{dir: dir, log: log}
+// NewFolders returns the folders in dir, except some. The log gets the name of each one that cannot become a bucket, once.
+func NewFolders(dir string, log *slog.Logger, except ...string) *Folders {
+	return &Folders{dir: dir, except: except, log: log}
 }
 
 // Scan implements provision.Folders.
@@ -44,7 +45,7 @@ func (f *Folders) Scan() (all, empty []string, err error) {
 	for _, e := range entries {
 		name := e.Name()
 		path := filepath.Join(f.dir, name)
-		if strings.HasPrefix(name, ".") || name == "lost+found" || !isDir(path) {
+		if strings.HasPrefix(name, ".") || name == "lost+found" || slices.Contains(f.except, name) || !isDir(path) {
 			continue
 		}
 		if !isBucketName(name) {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"path/filepath"
+	"syscall"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
@@ -24,18 +25,30 @@ func (s *Server) ChoosePorts(ctx context.Context) error {
 	if s.Getenv("AIS_CLUSTER") == "" {
 		s.Node["cluster-advertise"] = "127.0.0.1"
 	}
-	for setting, variable := range map[string]string{"cluster": "AIS_CLUSTER", "gossip": "AIS_GOSSIP", "admin": "AIS_ADMIN"} {
-		if s.Getenv(variable) != "" {
-			continue
+	variables := map[string]string{"cluster": "AIS_CLUSTER", "gossip": "AIS_GOSSIP", "admin": "AIS_ADMIN"}
+	addresses, err := LoopbackAddresses(ctx, len(variables))
+	if err != nil {
+		return err
+	}
+	for setting, variable := range variables {
+		if s.Getenv(variable) == "" {
+			s.Node[setting] = addresses[0]
+			addresses = addresses[1:]
 		}
-		ln, err := freePort(ctx)
-		if err != nil {
-			return ais.Errorf(ais.Unavailable, "%s port: %w", setting, err)
-		}
-		defer func() { _ = ln.Close() }() // only at the end, so that the ports differ
-		s.Node[setting] = ln.Addr().String()
 	}
 	return nil
+}
+
+// LoopbackAddresses returns different addresses to listen on. Until ctx ends, the kernel chooses their TCP ports for nobody else.
+func LoopbackAddresses(ctx context.Context, count int) (addresses []string, _ error) {
+	for range count {
+		address, err := freeAddress(ctx)
+		if err != nil {
+			return nil, ais.Errorf(ais.Unavailable, "internal port: %w", err)
+		}
+		addresses = append(addresses, address)
+	}
+	return addresses, nil
 }
 
 // checkAlone refuses a node that has peers, which could not reach its ports.
@@ -49,22 +62,40 @@ func (s *Server) checkAlone() error {
 		"  ais node --dir %s --listen 0.0.0.0:9000 --advertise THIS_HOST", len(record.Peers)+1, dir)
 }
 
-// freePort listens on a loopback port that is free for UDP too.
-func freePort(ctx context.Context) (net.Listener, error) {
+// freeAddress holds a loopback port that is free for UDP too.
+func freeAddress(ctx context.Context) (string, error) {
 	var config net.ListenConfig
 	for tries := 1; ; tries++ {
-		ln, err := config.Listen(ctx, "tcp", "127.0.0.1:0")
+		address, err := holdPort(ctx)
 		if err != nil {
-			return nil, err
+			return "", err
 		}
-		udp, err := config.ListenPacket(ctx, "udp", ln.Addr().String())
+		udp, err := config.ListenPacket(ctx, "udp", address)
 		if err == nil {
-			_ = udp.Close()
-			return ln, nil
+			return address, udp.Close()
 		}
-		_ = ln.Close()
 		if tries == 16 {
-			return nil, fmt.Errorf("no port is free for TCP and UDP: %w", err)
+			return "", fmt.Errorf("no port is free for TCP and UDP: %w", err)
 		}
 	}
+}
+
+// holdPort binds a TCP socket until ctx ends. The socket does not listen, so SO_REUSEADDR lets a listener share its port.
+func holdPort(ctx context.Context) (string, error) {
+	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return "", err
+	}
+	defer context.AfterFunc(ctx, func() { _ = syscall.Close(fd) }) // deferred, so that it cannot run before the calls below
+	if err := syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err != nil {
+		return "", err
+	}
+	if err := syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil {
+		return "", err
+	}
+	bound, err := syscall.Getsockname(fd)
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprint("127.0.0.1:", bound.(*syscall.SockaddrInet4).Port), nil
 }

@@ -32,7 +32,7 @@ func (s *Server) refuseWeakening() error {
 			for prefix := range strings.FieldsSeq(p.prefixes) {
 				if strings.HasPrefix(name, prefix) && (prefix != "MINIO_CONFIG" || name == prefix) {
 					return ais.Errorf(ais.Invalid, "%s is not supported, and without it %s. Instead, %s.\nRemove the variable, or run:\n\n"+
-						"  ais node --dir %s --listen %s", name, p.loses, p.instead, s.Node["dir"], s.Node["listen"])
+						"  ais node --dir %s --listen %s%s", name, p.loses, p.instead, s.Node["dir"], s.Node["listen"], importAdvice(s.Dir))
 				}
 			}
 		}
