@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"sync"
 	"testing"
+	"testing/synctest"
 )
 
 func randomBytes(n int) []byte {
@@ -35,10 +36,12 @@ func TestEveryNumberOfUploads(t *testing.T) {
 		for at := 0; at < size; at += piece {
 			for i, d := range digests {
 				d.Add(data[i+at:][:piece])
+				g.mu.Lock()
 				most = max(most, g.chunks)
+				g.mu.Unlock()
 			}
 		}
-		if shared := hasVectors() && uploads > 1; most > backlogsMax || shared != (most > 0) {
+		if shared := hasVectors() || uploads == 1; most > backlogsMax || shared != (most > 0) {
 			t.Errorf("%d uploads held up to %d chunks", uploads, most)
 		}
 		for i, d := range digests {
@@ -89,6 +92,82 @@ func TestAnUploadOutlastsTheOthers(t *testing.T) {
 		t.Errorf("got %x, want %x", got, want)
 	}
 	wantEmpty(t, g)
+}
+
+// heldMD5 hashes only while its gate is open.
+type heldMD5 struct {
+	resumable
+	gate chan struct{}
+}
+
+func (h heldMD5) Write(p []byte) (int, error) {
+	<-h.gate
+	return h.resumable.Write(p)
+}
+
+// holdAfter returns a digest that is alone, has hashed the first bytes, and hashes no more until open is called.
+func holdAfter(g *Group, first []byte) (d *Digest, open func()) {
+	d = g.New()
+	d.Add(first)
+	gate := make(chan struct{})
+	d.md5 = heldMD5{d.md5, gate}
+	return d, func() { close(gate) }
+}
+
+func TestLoneUploadRunsAheadOfItsMD5(t *testing.T) {
+	data := randomBytes(8 << 20)
+	for _, joined := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			g := NewGroup()
+			d, open := holdAfter(g, data[:asideFrom])
+			if g.chunks != 0 {
+				t.Errorf("a short body has a backlog of %d chunks", g.chunks)
+			}
+			var upload sync.WaitGroup
+			upload.Go(func() { d.Add(data[asideFrom:]) })
+			synctest.Wait()
+			if g.chunks != backlogMax+1 || !d.swept {
+				t.Errorf("the upload waits with %d chunks, want %d", g.chunks, backlogMax+1)
+			}
+			other := g.New()
+			if joined {
+				other.Add(data[:1<<20])
+			}
+			open()
+			upload.Wait()
+			if got, want := d.Sum(), md5.Sum(data); got != want {
+				t.Errorf("got %x, want %x", got, want)
+			}
+			if got, want := other.Sum(), md5.Sum(data[:other.size]); got != want {
+				t.Errorf("the other upload: got %x, want %x", got, want)
+			}
+			wantEmpty(t, g)
+		})
+	}
+}
+
+func TestResetWaitsForTheGoroutineOfALoneUpload(t *testing.T) {
+	data := randomBytes(3 << 20)
+	synctest.Test(t, func(t *testing.T) {
+		g := NewGroup()
+		d, open := holdAfter(g, data[:asideFrom])
+		d.Add(data[asideFrom:])
+		synctest.Wait()
+		reset := false
+		go func() {
+			d.Reset()
+			reset = true
+		}()
+		if synctest.Wait(); reset {
+			t.Error("Reset has returned while the backlog was being hashed")
+		}
+		open()
+		synctest.Wait()
+		if got, want := d.Sum(), md5.Sum(nil); got != want {
+			t.Errorf("got %x, want %x", got, want)
+		}
+		wantEmpty(t, g)
+	})
 }
 
 func BenchmarkUploads(b *testing.B) {

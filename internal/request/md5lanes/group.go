@@ -15,6 +15,10 @@ const (
 	membersMax  = 32 // further uploads hash alone
 	backlogMax  = 24 // chunks of one upload; more than an extent, which arrives in one burst
 	backlogsMax = 64 // chunks of all
+
+	// An upload that is alone gets a goroutine for its MD5 after asideFrom bytes. Each hand-over is of asideChunks.
+	asideFrom   = 1 << 20
+	asideChunks = 8
 )
 
 // state is the four words of MD5 for each lane.
@@ -37,18 +41,18 @@ func NewGroup() *Group {
 
 // shares reports whether the next chunk of a digest goes to its backlog.
 func (g *Group) shares(d *Digest) bool {
-	if !hasVectors() {
-		return false
-	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if !d.joined && len(g.members) < membersMax {
 		g.members, d.joined = append(g.members, d), true
 	}
-	if len(g.members) == 1 {
-		g.drain(d)
+	inLanes := d.joined && !g.alone(d) && hasVectors()
+	aside := g.alone(d) && d.size >= asideFrom
+	if inLanes || aside {
+		return true
 	}
-	return d.joined && len(g.members) > 1
+	g.drain(d)
+	return false
 }
 
 // add takes a chunk over.
@@ -57,9 +61,33 @@ func (g *Group) add(d *Digest, chunk []byte) {
 	defer g.mu.Unlock()
 	d.backlog = append(d.backlog, chunk)
 	g.chunks++
+	if g.alone(d) && !d.swept && len(d.backlog) >= asideChunks {
+		d.swept = true
+		go g.hashAside(d)
+	}
 	for len(d.backlog) > backlogMax || len(d.backlog) > 0 && g.chunks > backlogsMax {
 		g.advance(d)
 	}
+}
+
+// hashAside is a sweep that lasts while an upload is alone and has a backlog.
+func (g *Group) hashAside(d *Digest) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for g.alone(d) && len(d.backlog) > 0 {
+		chunks := d.backlog[:min(len(d.backlog), asideChunks)]
+		g.mu.Unlock()
+		for _, chunk := range chunks {
+			_, _ = d.md5.Write(chunk) // it never fails
+		}
+		g.mu.Lock()
+		for range chunks {
+			g.pop(d)
+		}
+		g.advanced.Broadcast()
+	}
+	d.swept = false
+	g.advanced.Broadcast()
 }
 
 // finish hashes the backlog of a digest, and ends its membership.
@@ -84,6 +112,8 @@ func (g *Group) abandon(d *Digest) {
 }
 
 // The methods below run with g.mu held.
+
+func (g *Group) alone(d *Digest) bool { return d.joined && len(g.members) == 1 }
 
 func (g *Group) remove(d *Digest) {
 	g.members, d.joined = slices.DeleteFunc(g.members, func(m *Digest) bool { return m == d }), false
@@ -110,7 +140,7 @@ func (g *Group) advance(d *Digest) {
 	digests, chunks := append(make([]*Digest, 0, lanes), d), append(make([][]byte, 0, lanes), d.backlog[0])
 	d.swept = true
 	for _, m := range g.members {
-		if len(digests) < lanes && len(m.backlog) > 0 && !m.swept {
+		if hasVectors() && len(digests) < lanes && len(m.backlog) > 0 && !m.swept {
 			digests, chunks, m.swept = append(digests, m), append(chunks, m.backlog[0]), true
 		}
 	}
