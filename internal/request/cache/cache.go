@@ -39,7 +39,7 @@ type Cache struct {
 	config   Config
 	home     atomic.Pointer[home] // nil until Wrap, and on a node that is no target
 	counters sync.Map             // ais.BucketID to *counters
-	spare    atomic.Int64         // what is left of Config.WindowBytes
+	memory   windowMemory
 
 	life context.Context // of fills, which outlast the request that began them
 	stop context.CancelFunc
@@ -53,7 +53,7 @@ type Cache struct {
 func New(ctx context.Context, config Config) *Cache {
 	c := &Cache{config: config}
 	c.life, c.stop = context.WithCancel(context.WithoutCancel(ctx))
-	c.spare.Store(config.WindowBytes)
+	c.memory.spare.Store(config.WindowBytes)
 	return c
 }
 

@@ -48,7 +48,9 @@ func (h *home) join(ctx context.Context, b *ais.Bucket, key string, replace bool
 		return nil, err
 	}
 	f := &fill{home: h, at: at, key: key, opened: make(chan struct{}), settled: make(chan struct{})}
-	f.window.spare, f.window.readers, f.window.storing = &h.cache.spare, 1, true
+	f.window.memory = &h.cache.memory
+	f.window.readers = 1
+	f.window.storing = true
 	downloading, cancel := context.WithCancel(h.cache.life)
 	storing, abandon := context.WithCancel(downloading)
 	f.cancel, f.abandon = cancel, abandon
@@ -183,26 +185,50 @@ func (f *fill) download(ctx context.Context, reply *remote.Object) error {
 	if err != nil {
 		return f.at.interrupted(f.key, err)
 	}
-	for left := f.object.Size; left > 0; {
-		chunk, err := f.window.grow(ctx)
-		if err != nil {
-			return err
-		}
-		for len(chunk) > 0 {
-			n, err := reply.Body.Read(chunk)
-			f.window.change(func() { f.window.head += int64(n) })
-			f.at.count.fetchedBytes.Add(int64(n))
-			_, _ = verifier.Write(chunk[:n]) // it never fails
-			if chunk, left = chunk[n:], left-int64(n); err != nil && left > 0 {
-				return f.at.interrupted(f.key, err)
-			}
-		}
+	if err := f.receiveAndHash(ctx, reply.Body, verifier); err != nil {
+		return err
 	}
 	switch err := verifier.Check(ctx); {
 	case ais.IsKind(err, ais.Corrupt):
 		return f.at.damaged(f.key, "does not match its checksum or ETag")
 	case err != nil:
 		return f.at.interrupted(f.key, err)
+	}
+	return nil
+}
+
+// receiveAndHash does both at once, unless the object is too small to gain from that.
+func (f *fill) receiveAndHash(ctx context.Context, body io.Reader, digest io.Writer) error {
+	if f.object.Size <= chunkBytes {
+		if err := f.receive(ctx, body); err != nil {
+			return err
+		}
+		return f.window.hash(ctx, digest)
+	}
+	hashed := make(chan error, 1)
+	go func() { hashed <- f.window.hash(ctx, digest) }()
+	err := f.receive(ctx, body)
+	if err != nil {
+		f.window.change(func() { f.window.err = err }) // ends the hashing
+	}
+	return cmp.Or(err, <-hashed)
+}
+
+// receive reads the whole object into the window.
+func (f *fill) receive(ctx context.Context, body io.Reader) error {
+	for left := f.object.Size; left > 0; {
+		chunk, err := f.window.grow(ctx)
+		if err != nil {
+			return err
+		}
+		for len(chunk) > 0 {
+			n, err := body.Read(chunk)
+			f.window.change(func() { f.window.head += int64(n) })
+			f.at.count.fetchedBytes.Add(int64(n))
+			if chunk, left = chunk[n:], left-int64(n); err != nil && left > 0 {
+				return f.at.interrupted(f.key, err)
+			}
+		}
 	}
 	return nil
 }

@@ -69,10 +69,10 @@ func (r *reader) WriteRange(ctx context.Context, w io.Writer, offset, size int64
 		if r.copy != nil {
 			return r.copy.WriteRange(ctx, w, offset, end-offset)
 		}
-		p, err := f.window.read(ctx, offset, false)
+		have, err := f.window.read(ctx, offset, forClient)
 		switch behind := errors.Is(err, errBehind); {
 		case err == nil:
-			if offset+int64(len(p)) == f.object.Size && f.object.Size <= settleBytes {
+			if offset+int64(len(have.bytes)) == f.object.Size && f.object.Size <= settleBytes {
 				flow.Pause(ctx, settleMax, f.settled)
 			}
 		case !behind && !errors.Is(err, errAhead):
@@ -80,12 +80,14 @@ func (r *reader) WriteRange(ctx context.Context, w io.Writer, offset, size int64
 		case r.openCopy(ctx, behind && inOrder):
 			continue
 		default:
-			if p, err = r.readRemote(ctx, offset, end, continues); err != nil {
+			if have.bytes, err = r.readRemote(ctx, offset, end, continues); err != nil {
 				return err
 			}
 		}
-		p = p[:min(int64(len(p)), end-offset)]
-		if _, err := w.Write(p); err != nil {
+		p := have.bytes[:min(int64(len(have.bytes)), end-offset)]
+		_, err = w.Write(p)
+		have.release()
+		if err != nil {
 			return err
 		}
 		offset += int64(len(p))

@@ -3,8 +3,8 @@ package cache
 import (
 	"context"
 	"errors"
+	"io"
 	"sync"
-	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
@@ -16,6 +16,8 @@ const (
 	chunksMax  = 256 // of one window
 	// nearBytes is how far ahead of a download a reader waits for it.
 	nearBytes = 4 << 20
+	// unhashedMax is how far a download runs ahead of its digest. The bytes are then still in the processor's cache.
+	unhashedMax = 2 << 20
 )
 
 // The places where a window cannot serve a reader.
@@ -24,28 +26,49 @@ var (
 	errAhead  = errors.New("the download is far from these bytes")
 )
 
-// window holds the newest bytes of a download for the store and for any number of readers.
+// consumer is who reads from a window.
+type consumer int
+
+const (
+	forClient consumer = iota
+	forStore
+	forDigest
+)
+
+// window holds the newest bytes of a download for its digest, for the store and for any number of readers.
 //
 //	0 ········ start ───── chunks ───── head ········ size
 //
 // While the object is stored the download keeps pace with the store, and never waits for a reader. After that it keeps pace
-// with the fastest reader. Nobody gets the last byte before the digest has been verified.
+// with the fastest reader. It always keeps pace with the digest, and nobody else gets the last byte before that is verified.
 type window struct {
-	spare *atomic.Int64 // the memory that all windows borrow from
+	memory *windowMemory
 
 	mu                sync.Mutex
-	changed           chan struct{} // nil while nobody waits
-	chunks            [][]byte      // bytes below head never change, so readers use them without mu
+	grown, passed     signal   // consumers wait for the first, and the download for the second
+	chunks            []*chunk // bytes below head never change, so consumers use them without mu
 	borrowed          int
 	start, head, size int64
 	verified          bool
 	err               error
 
-	storing        bool
-	stored, demand int64 // the offsets that the store and the fastest reader have asked for
-	readers        int
-	closed         bool // the download is not needed any more
-	ended          bool // the fill has ended
+	storing                bool
+	hashed, stored, demand int64 // the offsets that the digest, the store and the fastest reader have asked for
+	readers                int
+	closed                 bool // the download is not needed any more
+	ended                  bool // the fill has ended
+}
+
+// signal wakes those who wait for a change. The window's lock guards it.
+type signal struct {
+	changed chan struct{} // nil while nobody waits
+}
+
+func (s *signal) wake() {
+	if s.changed != nil {
+		close(s.changed)
+		s.changed = nil
+	}
 }
 
 // change runs do under the lock, and wakes all who wait.
@@ -53,25 +76,19 @@ func (w *window) change(do func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	do()
-	w.wake()
+	w.grown.wake()
+	w.passed.wake()
 	if w.ended && w.readers == 0 {
 		w.trim(0)
 	}
 }
 
-func (w *window) wake() {
-	if w.changed != nil {
-		close(w.changed)
-		w.changed = nil
+// wait releases mu until the next signal.
+func (w *window) wait(ctx context.Context, s *signal) error {
+	if s.changed == nil {
+		s.changed = make(chan struct{})
 	}
-}
-
-// wait releases mu until the next change.
-func (w *window) wait(ctx context.Context) error {
-	if w.changed == nil {
-		w.changed = make(chan struct{})
-	}
-	changed := w.changed
+	changed := s.changed
 	w.mu.Unlock()
 	defer w.mu.Lock()
 	if !flow.Wait(ctx, changed) {
@@ -85,27 +102,28 @@ func (w *window) trim(keep int) {
 	for len(w.chunks) > keep {
 		w.drop()
 	}
-	w.spare.Add(int64(w.borrowed) * chunkBytes)
+	w.memory.spare.Add(int64(w.borrowed) * chunkBytes)
 	w.borrowed = 0
 }
 
 func (w *window) drop() {
-	w.start += int64(len(w.chunks[0]))
+	w.start = min(w.start+chunkBytes, w.size)
+	w.chunks[0].release()
 	w.chunks[0], w.chunks = nil, w.chunks[1:]
 }
 
-// grow waits for room, and returns the chunk for the bytes from head on.
+// grow waits for room, and returns the buffer for the bytes from head on.
 func (w *window) grow(ctx context.Context) ([]byte, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for !w.makeRoom() {
-		if err := w.wait(ctx); err != nil {
+		if err := w.wait(ctx, &w.passed); err != nil {
 			return nil, err
 		}
 	}
-	chunk := make([]byte, min(chunkBytes, w.size-w.head))
-	w.chunks = append(w.chunks, chunk)
-	return chunk, nil
+	c := w.memory.newChunk(w.size)
+	w.chunks = append(w.chunks, c)
+	return c.bytes[:min(chunkBytes, w.size-w.head)], nil
 }
 
 func (w *window) makeRoom() bool {
@@ -118,9 +136,11 @@ func (w *window) makeRoom() bool {
 		return true
 	case !w.storing && w.head >= passed+ownChunks*chunkBytes:
 		return false
+	case w.head >= w.hashed+unhashedMax:
+		return false
 	case len(w.chunks) < chunksMax && w.borrow():
 		return true
-	case w.start+chunkBytes > passed:
+	case w.start+chunkBytes > min(passed, w.hashed):
 		return false
 	}
 	w.drop()
@@ -128,47 +148,67 @@ func (w *window) makeRoom() bool {
 }
 
 func (w *window) borrow() bool {
-	if w.spare.Add(-chunkBytes) < 0 {
-		w.spare.Add(chunkBytes)
+	if w.memory.spare.Add(-chunkBytes) < 0 {
+		w.memory.spare.Add(chunkBytes)
 		return false
 	}
 	w.borrowed++
 	return true
 }
 
-// read waits for the bytes at an offset, and returns at least one.
-func (w *window) read(ctx context.Context, offset int64, forStore bool) ([]byte, error) {
+// read waits for the bytes at an offset, and returns at least one. The caller releases them.
+func (w *window) read(ctx context.Context, offset int64, who consumer) (view, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {
-	case forStore:
+	case who == forDigest:
+		w.hashed = offset
+	case who == forStore:
 		w.stored = offset
 	case offset > w.head+nearBytes && w.err == nil:
-		return nil, errAhead
+		return view{}, errAhead
 	default:
 		w.demand = max(w.demand, offset)
 	}
-	w.wake()
+	if offset%chunkBytes == 0 || who == forClient && !w.storing { // nothing else makes room
+		w.passed.wake()
+	}
 	for {
 		end := w.head
-		if !w.verified {
+		if !w.verified && who != forDigest {
 			if end = min(end, w.size-1); w.size <= ais.InlineMax {
 				end = 0 // so a damaged small object gets an error status
 			}
 		}
 		switch {
 		case w.err != nil:
-			return nil, w.err
+			return view{}, w.err
 		case offset < w.start:
-			return nil, errBehind
+			return view{}, errBehind
 		case offset < end:
-			p := w.chunks[(offset-w.start)/chunkBytes][(offset-w.start)%chunkBytes:]
-			return p[:min(int64(len(p)), end-offset)], nil
+			c := w.chunks[(offset-w.start)/chunkBytes]
+			c.users.Add(1)
+			p := c.bytes[(offset-w.start)%chunkBytes:]
+			return view{p[:min(int64(len(p)), end-offset)], c}, nil
 		}
-		if err := w.wait(ctx); err != nil {
-			return nil, err
+		if err := w.wait(ctx, &w.grown); err != nil {
+			return view{}, err
 		}
 	}
+}
+
+// hash writes the whole download to a digest, which never fails.
+func (w *window) hash(ctx context.Context, digest io.Writer) error {
+	for offset := int64(0); offset < w.size; {
+		have, err := w.read(ctx, offset, forDigest)
+		if err != nil {
+			return err
+		}
+		_, _ = digest.Write(have.bytes)
+		offset += int64(len(have.bytes))
+		have.release()
+	}
+	return nil
 }
 
 // windowBody reads a window from its start, for the store.
@@ -179,8 +219,9 @@ type windowBody struct {
 }
 
 func (b *windowBody) Read(p []byte) (int, error) {
-	have, err := b.window.read(b.ctx, b.offset, true)
-	n := copy(p, have)
+	have, err := b.window.read(b.ctx, b.offset, forStore)
+	defer have.release()
+	n := copy(p, have.bytes)
 	b.offset += int64(n)
 	return n, err
 }
