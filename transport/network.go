@@ -82,6 +82,8 @@ type Rule struct {
 	InFlight int
 	// ReuseReplies says that a call's handler keeps no reference to its reply, so the buffer can be recycled once it is sent.
 	ReuseReplies bool
+	// ReuseRequests says that a call's handler and its reply keep no reference to the request, so that buffer can be recycled.
+	ReuseRequests bool
 }
 
 // FrameBytesMax bounds the payload of a frame, and HeaderBytesMax its header.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/valyala/fasthttp"
 )
 
@@ -109,6 +110,9 @@ func (s *server) serveCall(ctx *fasthttp.RequestCtx, c *accepted, r *route) {
 		refuse(&ctx.Response, err)
 		return
 	}
+	if r.rule.ReuseRequests {
+		defer bufpool.Put(request)
+	}
 	call := s.calls
 	if d, ok := parseTimeout(ctx.Request.Header.Peek(headerTimeout)); ok {
 		var cancel context.CancelFunc
@@ -137,7 +141,12 @@ func readRequest(ctx *fasthttp.RequestCtx, r *route) ([]byte, error) {
 	case size > most:
 		return nil, ais.Errorf(ais.Exhausted, "%s: request of %d bytes: at most %d", r.path, size, most)
 	}
-	request := make([]byte, size)
+	var request []byte
+	if r.rule.ReuseRequests {
+		request = bufpool.Get(size)
+	} else {
+		request = make([]byte, size)
+	}
 	if size > 0 {
 		if _, err := io.ReadFull(ctx.RequestBodyStream(), request); err != nil {
 			return nil, ais.Errorf(ais.Unavailable, "%s: request: %w", r.path, unexpected(err))

@@ -25,7 +25,7 @@ import (
 // Config is what a Service is made of.
 type Config struct {
 	State   *nodestate.State
-	Network rpc.Caller
+	Network rpc.RoomCaller
 	Epoch   func() ais.Epoch
 	Store   chunk.Store
 	// TookOver reports whether this node's target serves all its slots under a map.

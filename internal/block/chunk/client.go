@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/program/flow"
 )
 
@@ -29,7 +30,7 @@ const (
 // Client reaches the chunks on all nodes.
 type Client struct {
 	State   *nodestate.State
-	Network rpc.Caller
+	Network rpc.RoomCaller
 	Home    *Home
 	// Report tells the primary about a target that does not answer. It must not block.
 	Report func(ais.NodeID)
@@ -118,7 +119,7 @@ func (c *Client) reachable(ctx context.Context, a *attempt, r *request) bool {
 	homes := c.byHome(r)
 	for ; len(a.silent) > 0; a.silent = a.silent[1:] {
 		if id := a.silent[0]; homes[id] != nil {
-			if _, err := c.call(ctx, id, pingMax, request{}); err != nil {
+			if _, err := c.call(ctx, c.Network, id, pingMax, request{}); err != nil {
 				return false
 			}
 		}
@@ -181,23 +182,30 @@ func (c *Client) byHome(r *request) map[ais.NodeID][]int {
 func (c *Client) scatter(ctx context.Context, r *request) (silent []ais.NodeID) {
 	var mu sync.Mutex
 	var sending sync.WaitGroup
-	for home, places := range c.byHome(r) {
+	send := func(home ais.NodeID, places []int) {
 		batch := *r
 		batch.Ops = make([]op, len(places))
 		for i, place := range places {
 			batch.Ops[i] = r.Ops[place]
 		}
-		sending.Go(func() {
-			answered := c.sendTo(ctx, home, &batch)
-			mu.Lock()
-			defer mu.Unlock()
-			for i, place := range places {
-				r.Ops[place] = batch.Ops[i]
-			}
-			if !answered {
-				silent = append(silent, home)
-			}
-		})
+		answered := c.sendTo(ctx, home, &batch)
+		mu.Lock()
+		defer mu.Unlock()
+		for i, place := range places {
+			r.Ops[place] = batch.Ops[i]
+		}
+		if !answered {
+			silent = append(silent, home)
+		}
+	}
+	homes, self := c.byHome(r), c.State.Self()
+	for home, places := range homes {
+		if home != self {
+			sending.Go(func() { send(home, places) })
+		}
+	}
+	if places := homes[self]; places != nil {
+		send(self, places) // a new goroutine would have to grow its stack for the store
 	}
 	sending.Wait()
 	return silent
@@ -218,7 +226,9 @@ func (c *Client) sendTo(ctx context.Context, home ais.NodeID, r *request) (answe
 		c.Home.do(ctx, r)
 		return true
 	}
-	answer, err := c.call(ctx, home, callMax, *r)
+	room := bufpool.Get(r.replyRoom())
+	defer bufpool.Put(room)
+	answer, err := c.call(ctx, intoRoom{c.Network, room}, home, callMax, *r)
 	if err == nil && len(answer.Results) != len(r.Ops) {
 		err = errors.New("wrong number of results")
 	}
@@ -237,7 +247,7 @@ func (c *Client) sendTo(ctx context.Context, home ais.NodeID, r *request) (answe
 }
 
 // call gives up after a time, or as soon as the map says that the node serves nothing.
-func (c *Client) call(ctx context.Context, to ais.NodeID, limit time.Duration, r request) (reply, error) {
+func (c *Client) call(ctx context.Context, via rpc.Caller, to ais.NodeID, limit time.Duration, r request) (reply, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	watch := time.AfterFunc(watchAfter, func() {
@@ -248,9 +258,9 @@ func (c *Client) call(ctx context.Context, to ais.NodeID, limit time.Duration, r
 		cancel()
 	})
 	defer watch.Stop()
-	answer, err := chunksCall.Call(ctx, c.Network, to, r)
+	answer, err := chunksCall.Call(ctx, via, to, pooledRequest{r})
 	if err != nil && len(r.Ops) == 0 && !errors.Is(ctx.Err(), context.Canceled) {
 		c.Report(to)
 	}
-	return answer, err
+	return answer.reply, err
 }

@@ -9,13 +9,11 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
-	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"
 )
-
-var chunksCall = rpc.Method[request, reply]{Path: "/block/chunks", Rule: rpc.Rule{MaxBytes: requestBytesMax, InFlight: requestsMax}}
 
 // nounToken marks the refusal of an outdated token.
 const nounToken ais.Noun = "token"
@@ -109,16 +107,19 @@ func (h *Home) Serve(m *transport.Mux) {
 	h.state.Handle(m, doubtsCall.Handle(h.serveDoubts), chunksCall.Handle(h.serve))
 }
 
-func (h *Home) serve(ctx context.Context, _ ais.NodeID, r request) (reply, error) {
+func (h *Home) serve(ctx context.Context, _ ais.NodeID, q pooledRequest) (pooledReply, error) {
+	r := q.request
 	var total int64
 	for i := range r.Ops {
 		total += int64(r.Ops[i].Length)
 	}
 	if len(r.Ops) > opsMax || r.Verb == verbRead && total > requestBytesMax {
-		return reply{}, ais.Errorf(ais.Invalid, "a request for %d chunks and %d bytes is too large", len(r.Ops), total)
+		return pooledReply{}, ais.Errorf(ais.Invalid, "a request for %d chunks and %d bytes is too large", len(r.Ops), total)
 	}
+	var content []byte
 	if r.Verb == verbRead {
-		room := make([]byte, total)
+		content = bufpool.Get(int(total))
+		room := content
 		for i := range r.Ops {
 			o := &r.Ops[i]
 			o.into, room = room[:o.Length], room[o.Length:]
@@ -134,7 +135,7 @@ func (h *Home) serve(ctx context.Context, _ ais.NodeID, r request) (reply, error
 			results[i] = result{Allocated: true, Data: o.into}
 		}
 	}
-	return reply{results}, nil
+	return pooledReply{reply{results}, content}, nil
 }
 
 // do works on all chunks of a request and leaves the outcomes in its ops.

@@ -55,7 +55,7 @@ type op struct {
 // patch is bytes at an offset within a chunk.
 type patch struct {
 	Offset uint32
-	Data   []byte
+	Data   []byte `msg:",zerocopy"`
 }
 
 type reply struct {
@@ -65,7 +65,7 @@ type reply struct {
 // result is the outcome of one op. It has failed if Message is set.
 type result struct {
 	Allocated bool
-	Data      []byte
+	Data      []byte `msg:",zerocopy"`
 	Kind      uint8
 	Noun      string
 	Message   string

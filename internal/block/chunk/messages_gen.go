@@ -207,7 +207,7 @@ func (z *op) UnmarshalMsg(bts []byte) (o []byte, err error) {
 			err = msgp.WrapError(err, "Patches", za0001, "Offset")
 			return
 		}
-		z.Patches[za0001].Data, bts, err = msgp.ReadBytesBytes(bts, z.Patches[za0001].Data)
+		z.Patches[za0001].Data, bts, err = msgp.ReadBytesZC(bts)
 		if err != nil {
 			err = msgp.WrapError(err, "Patches", za0001, "Data")
 			return
@@ -253,7 +253,7 @@ func (z *patch) UnmarshalMsg(bts []byte) (o []byte, err error) {
 		err = msgp.WrapError(err, "Offset")
 		return
 	}
-	z.Data, bts, err = msgp.ReadBytesBytes(bts, z.Data)
+	z.Data, bts, err = msgp.ReadBytesZC(bts)
 	if err != nil {
 		err = msgp.WrapError(err, "Data")
 		return
@@ -516,7 +516,7 @@ func (z *result) UnmarshalMsg(bts []byte) (o []byte, err error) {
 		err = msgp.WrapError(err, "Allocated")
 		return
 	}
-	z.Data, bts, err = msgp.ReadBytesBytes(bts, z.Data)
+	z.Data, bts, err = msgp.ReadBytesZC(bts)
 	if err != nil {
 		err = msgp.WrapError(err, "Data")
 		return

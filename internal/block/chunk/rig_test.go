@@ -123,6 +123,12 @@ func (r *rig) locked(do func()) {
 	do()
 }
 
+// CallInto implements rpc.RoomCaller.
+func (r *rig) CallInto(ctx context.Context, to ais.NodeID, path string, b, room []byte) ([]byte, error) {
+	answer, err := r.Call(ctx, to, path, bytes.Clone(b))
+	return append(room[:0], answer...), err
+}
+
 // Call implements rpc.Caller.
 func (r *rig) Call(ctx context.Context, to ais.NodeID, path string, b []byte) ([]byte, error) {
 	if path == doubtsCall.Path {

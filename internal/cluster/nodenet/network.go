@@ -89,7 +89,7 @@ func (n *Network) DoShort(ctx context.Context, to transport.Address, req *fastht
 }
 
 // ByID returns the network as a caller of nodes by id. A node that the book does not have is Unavailable.
-func (n *Network) ByID() rpc.Caller { return byID{n} }
+func (n *Network) ByID() rpc.RoomCaller { return byID{n} }
 
 type byID struct{ network *Network }
 
@@ -99,4 +99,12 @@ func (c byID) Call(ctx context.Context, id ais.NodeID, route string, request []b
 		return nil, err
 	}
 	return c.network.Call(ctx, to, route, request)
+}
+
+func (c byID) CallInto(ctx context.Context, id ais.NodeID, route string, request, room []byte) ([]byte, error) {
+	to, err := c.network.Address(id)
+	if err != nil {
+		return nil, err
+	}
+	return c.network.CallInto(ctx, to, route, request, room)
 }

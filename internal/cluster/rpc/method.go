@@ -23,10 +23,11 @@ type Method[Q, R any] struct {
 
 // Rule says who may call a method, and how much. It is a transport.Rule, which has the defaults.
 type Rule struct {
-	Roles        ais.Roles // one of them is enough; 0 allows all
-	MaxBytes     int       // of a request
-	InFlight     int
-	ReuseReplies bool // encoded replies go to the buffer pool once they are sent
+	Roles         ais.Roles // one of them is enough; 0 allows all
+	MaxBytes      int       // of a request
+	InFlight      int
+	ReuseReplies  bool // encoded replies go to the buffer pool once they are sent
+	ReuseRequests bool // encoded requests go there once they are served
 }
 
 // None is an empty request or reply.
@@ -35,6 +36,13 @@ type None struct{}
 // Caller delivers a request to a node and returns its reply. It never sends a request twice.
 type Caller interface {
 	Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error)
+}
+
+// RoomCaller is a Caller that can read a reply into memory of the caller.
+type RoomCaller interface {
+	Caller
+	// CallInto is transport.Endpoint.CallInto: a call with little room shares a connection with others.
+	CallInto(ctx context.Context, to ais.NodeID, route string, request, room []byte) ([]byte, error)
 }
 
 // CallerFunc is a function that implements Caller.
