@@ -48,8 +48,8 @@
 //
 // # Ends
 //
-// A home that dies in the middle of a reply costs the client its connection: a short body never looks
-// whole. A client that goes away in the middle of a body, either way, ends the request at the home. While the home
+// If a home dies in the middle of a reply, another replica sends the rest, or the connection is closed: a short body never
+// looks whole. A client that goes away in the middle of a body, either way, ends the request at the home. While the home
 // thinks, or a request is held, nobody watches the client's connection: Config.Answer and Config.Hold bound it.
 //
 // Goroutines: a request is served by that of its connection; a read that several nodes may answer has one for

@@ -104,7 +104,7 @@ type Limits struct {
 
 // DefaultLimits are what a node runs with.
 func DefaultLimits() Limits {
-	return Limits{Hold: 10 * time.Second, Held: 1024, Strangers: 64, Retry: 20 * time.Millisecond, Longer: 200 * time.Millisecond,
+	return Limits{Hold: 10 * time.Second, Held: 1024, Strangers: 64, Retry: 2 * time.Millisecond, Longer: 200 * time.Millisecond,
 		Answer: 2 * time.Minute, AskBytes: 1 << 20, Patience: 250 * time.Millisecond, Doubt: time.Second,
 		KeepBytes: 128 << 10, Kept: 256}
 }

@@ -22,6 +22,7 @@ type passage struct {
 	client  clientBody
 
 	began time.Time     // of holding; zero if it was not held
+	held  time.Duration // from began to the last attempt
 	slot  chan struct{} // where it has its place while it is held
 	pause time.Duration
 
@@ -50,6 +51,7 @@ func (p *passage) run() {
 			p.g.refuse(p.ctx, p.door, fasthttp.StatusServiceUnavailable, message)
 			return
 		}
+		p.held = time.Since(p.began)
 	}
 }
 
@@ -165,6 +167,7 @@ func (p *passage) release() {
 	if !p.began.IsZero() {
 		<-p.slot
 		p.g.metrics.holding.Dec()
+		p.g.metrics.holds.Observe(p.held.Seconds())
 	}
 }
 

@@ -89,6 +89,9 @@ func TestRestartOfHomeFailsNothing(t *testing.T) {
 			if n := gateway.counted("holding"); n != 0 {
 				t.Errorf("%v are still counted as held", n)
 			}
+			if timed, held := gateway.counted("hold_seconds"), gateway.counted("held"); timed != held {
+				t.Errorf("%v holds were timed, want %v", timed, held)
+			}
 			for i := range 5 {
 				what := fmt.Sprintf("s3 DELETE /bbb/n%d", i)
 				if n := gateway.served(what) + home.served(what); n != 1 {

@@ -61,3 +61,12 @@ func TestLongBodiesLeaveHalfOfTheBudget(t *testing.T) {
 		t.Errorf("%d shares are still in use", got)
 	}
 }
+
+func TestKeptBodyIsReceivedWithoutAQuestion(t *testing.T) {
+	gateway, home, _ := pair(t, func(c *Config) { c.Receives = func(string, string, int64) bool { return true } })
+	from(t, "kept whole", gateway.do("PUT", "/bbb/n", strings.Repeat("x", 1<<20)), gateway)
+	from(t, "too long to keep", gateway.do("PUT", "/bbb/n", strings.Repeat("x", 1<<20+1)), gateway)
+	if gateway.counted("asked") != 1 || home.served("") != 0 {
+		t.Errorf("the home was asked %v times and served %d requests, want 1 and 0", gateway.counted("asked"), home.served(""))
+	}
+}

@@ -6,6 +6,7 @@ import "github.com/prometheus/client_golang/prometheus"
 type metrics struct {
 	vec       *prometheus.CounterVec
 	holding   prometheus.Gauge
+	holds     prometheus.Histogram
 	passed    prometheus.Counter // answered by another node
 	redirect  prometheus.Counter // answered by 307
 	held      prometheus.Counter // had to wait, whatever came of it
@@ -27,6 +28,10 @@ func newMetrics() *metrics {
 		holding: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "ais_gateway_holding", Help: "Requests waiting for the responsible node to become available.",
 		}),
+		holds: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name: "ais_gateway_hold_seconds", Help: "Time from the first refusal of a held request to its last attempt.",
+			Buckets: []float64{0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 1, 10},
+		}),
 	}
 	for name, counter := range map[string]*prometheus.Counter{
 		"passed": &m.passed, "redirected": &m.redirect, "held": &m.held, "asked": &m.asked, "failed": &m.failed,
@@ -41,10 +46,12 @@ func newMetrics() *metrics {
 func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
 	m.vec.Describe(ch)
 	m.holding.Describe(ch)
+	m.holds.Describe(ch)
 }
 
 // Collect implements prometheus.Collector.
 func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 	m.vec.Collect(ch)
 	m.holding.Collect(ch)
+	m.holds.Collect(ch)
 }

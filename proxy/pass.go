@@ -44,9 +44,9 @@ func (p *passage) passOn(home Home) (answered bool) {
 			p.blame(home, err)
 			return p.refusedBusy(err)
 		}
-		if p.receives() && p.here() {
-			return true
-		}
+	}
+	if p.receives() && p.here() {
+		return true
 	}
 	a := p.attempt(front.Context(p.ctx))
 	p.client.attempt = a
@@ -120,7 +120,7 @@ func (p *passage) asksFirst(home Home) bool {
 	limits := &p.g.config.Limits
 	long := size < 0 || size > limits.AskBytes || size > int64(limits.KeepBytes) && !p.keepsAll()
 	unsure := home.Doubtful || p.g.doubted(home.Node) || p.g.silences.of(home.Node) > 0
-	return long || p.receives() || unsure
+	return long || unsure
 }
 
 // ask asks a home whether it would serve the request.

@@ -481,7 +481,7 @@ func (n *node) counted(event string) (value float64) {
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
 			if f.GetName() == "ais_gateway_"+event {
-				return m.GetGauge().GetValue()
+				return m.GetGauge().GetValue() + float64(m.GetHistogram().GetSampleCount())
 			}
 			for _, l := range m.GetLabel() {
 				if l.GetValue() == event {

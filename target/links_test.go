@@ -36,9 +36,10 @@ type links struct {
 	fetches    atomic.Int64 // delayed fetches that have begun
 	fetchDelay atomic.Int64 // the time.Duration that each fetch takes
 
-	singleScans atomic.Bool // sources do not know ScanSlots and LocateLogs, as in the first release
-	editPage    atomic.Pointer[func(context.Context, *precopy.Page)]
-	refuseCall  atomic.Pointer[func(context.Context) bool]
+	singleScans  atomic.Bool // sources do not know ScanSlots and LocateLogs, as in the first release
+	editPage     atomic.Pointer[func(context.Context, *precopy.Page)]
+	beforeStates atomic.Pointer[func(from ais.NodeID, q *replica.States) error]
+	refuseCall   atomic.Pointer[func(context.Context) bool]
 
 	mu      sync.Mutex
 	blocked map[link]*blockage
@@ -198,6 +199,15 @@ func (p linkedPeers) Words(ctx context.Context, to ais.NodeID, q *replica.Words)
 		return nil, err
 	}
 	return p.Peers.Words(ctx, to, q)
+}
+
+func (p linkedPeers) States(ctx context.Context, to ais.NodeID, q *replica.States) (*replica.Stated, error) {
+	if before := p.town.links.beforeStates.Load(); before != nil {
+		if err := (*before)(p.self, q); err != nil {
+			return nil, err
+		}
+	}
+	return p.Peers.States(ctx, to, q)
 }
 
 func (p linkedPeers) Look(ctx context.Context, to ais.NodeID, q *replica.Look) (*replica.Held, error) {

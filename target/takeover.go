@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -28,7 +27,6 @@ import (
 const (
 	takeoverAgain = 50 * time.Millisecond // slots that could not be taken over are looked at again
 	statesAtOnce  = 8192                  // slots of one question
-	mendAtOnce    = 16                    // slots that differ among copies, mended side by side
 )
 
 // mostOf is the highest of some counts of copies, at least 1.
@@ -52,10 +50,10 @@ func wholeIn(view *diskset.View, place int, classes []int) bool {
 func (t *Target) runTakeover(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := t.news.next()
-		if t.takeOver(ctx) > 0 {
-			flow.Pause(ctx, takeoverAgain, changed)
-		} else {
+		if t.takeOver(ctx) {
 			flow.Wait(ctx, changed)
+		} else {
+			flow.Pause(ctx, takeoverAgain, changed)
 		}
 	}
 }
@@ -80,34 +78,14 @@ type candidate struct {
 	own func(*replica.Item) bool
 }
 
-// takeOver takes over what can be taken over now, and returns how many slots are left.
-func (t *Target) takeOver(ctx context.Context) (left int) {
-	m := t.cluster.Load()
-	inUse := countSet(t.classes())
-	if me, ok := m.Node(t.opt.Self); !ok || me.Epoch != t.clock.Epoch() || t.Sealed() < m.Version() {
-		// What began under older maps may yet change what is here; and others refuse what the process before this
-		// one has sent only once the map says that there is a new one.
-		return 1
+// mayTakeOverUnder reports whether takeovers may begin. Until this target is quiesced, what began under older maps may yet
+// change what is here; and others refuse what the process before this one has sent only once the map says that there is a new one.
+func (t *Target) mayTakeOverUnder(m *cmap.Map) bool {
+	me, ok := m.Node(t.opt.Self)
+	if !ok || me.Epoch != t.clock.Epoch() {
+		return false
 	}
-	var all []*candidate
-	for _, slot := range t.slots.Untaken(m) {
-		s := t.slots.At(slot)
-		switch takeover := s.BeginTakeover(m, inUse); takeover.Stage {
-		case slots.MapChanged:
-			return 1
-		case slots.Waiting:
-			left++
-		case slots.Reconciling:
-			left++
-			all = append(all, &candidate{s: s, m: m, st: takeover.Standing, classes: countList(uint32(takeover.InSync))})
-		case slots.Done:
-		}
-	}
-	if len(all) == 0 {
-		return left
-	}
-	t.askStates(ctx, m, all)
-	return left - t.settleCandidates(ctx, all)
+	return t.Sealed() >= m.Version()
 }
 
 // askStates asks the other members how the slots stand with them.
@@ -157,28 +135,13 @@ func (t *Target) askStates(ctx context.Context, m *cmap.Map, all []*candidate) {
 	}
 }
 
-// settleCandidates makes those slots ready of which all has been said, and returns how many.
-func (t *Target) settleCandidates(ctx context.Context, all []*candidate) int {
-	var opened atomic.Int64
-	var differing []*candidate
-	for _, c := range all {
-		switch {
-		case len(c.states) < len(c.st.Group())-1: // somebody has not answered
-		case !t.equalEverywhere(c):
-			differing = append(differing, c)
-		case t.open(c):
-			opened.Add(1)
-		}
+// mendAndOpen makes a slot ready whose replicas differ, or parks it.
+func (t *Target) mendAndOpen(ctx context.Context, c *candidate) {
+	if err := t.mend(ctx, c); err != nil {
+		t.park(c, err)
+	} else if t.open(c) {
+		safety.Mark(t.opt.Logger, safety.Event{Step: safety.TakeoverRepaired})
 	}
-	flow.All(mendAtOnce, differing, func(_ int, c *candidate) {
-		if err := t.mend(ctx, c); err != nil {
-			t.park(c, err)
-		} else if t.open(c) {
-			safety.Mark(t.opt.Logger, safety.Event{Step: safety.TakeoverRepaired})
-			opened.Add(1)
-		}
-	})
-	return int(opened.Load())
 }
 
 // park notes a failed takeover. Damage may need an operator, who is warned once under each map.

@@ -214,7 +214,7 @@ func table() []mutation {
 		{"a backfill passes over a damaged record that was replaced", "target", "TestBackfillPassesOverARottenRecordThatWasReplaced",
 			"target/heal.go", edits{"t.pullNewer(ctx, slot, on, &left[i])": "_ = i"}},
 		{"a home reconciles the replicas before it serves", "target", "TestTakeoverReconcilesReplicas",
-			"target/takeover.go", edits{"case !t.equalEverywhere(c):": "case false:"}},
+			"target/takeoverpass.go", edits{"case !p.t.equalEverywhere(c):": "case false:"}},
 		{"a replica that left the replica set is no longer in sync", "target", "TestReturningHomeIsNotInSync",
 			"target/internal/holding/facts.go", edits{"inSync = inSync.Intersect(f.coversPeriod(spans, i))": "_, _ = spans, i"}},
 

@@ -48,7 +48,7 @@ func (s *Slot) mayWrite(b *ais.Bucket, expired error) error {
 		return s.errNotHome()
 	}
 	if !s.ready {
-		return s.errNotReady(ais.StaleMap) // nothing was done: it may be asked again
+		return s.refuseUnready(ais.StaleMap) // nothing was done: it may be asked again
 	}
 	if expired != nil {
 		return ais.Errorf(ais.StaleMap, "%w", expired) // the next home can take the body

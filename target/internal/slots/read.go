@@ -27,7 +27,7 @@ func (s *Slot) Role(copies int) (_ Role, since ais.Stamp, _ error) {
 	inSync := s.inSync(copies)
 	switch home := s.isHome(); {
 	case home && !s.ready:
-		return 0, s.since, s.errNotReady(ais.Unavailable)
+		return 0, s.since, s.refuseUnready(ais.Unavailable)
 	case home && inSync:
 		return InSyncHome, s.since, nil
 	case home:
@@ -50,7 +50,7 @@ func (s *Slot) BeginLook(key Key, lead *volume.Store, copies int) (_ *Tenure, _ 
 		return nil, nil, since, s.errNotHome()
 	}
 	if !s.ready {
-		return nil, nil, since, s.errNotReady(ais.Unavailable)
+		return nil, nil, since, s.refuseUnready(ais.Unavailable)
 	}
 	if s.looked[key].All && s.lookedIn == lead || s.inSync(copies) {
 		return nil, nil, since, nil

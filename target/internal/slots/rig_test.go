@@ -80,7 +80,7 @@ func (r *rig) start() {
 	host := diskHost{opt: &r.opt, paths: paths}
 	r.opt.Disks = must(diskset.Open(r.Context(), diskset.Options{
 		Self: self, Paths: paths, Map: m, Clock: r.opt.Clock, Scope: r.opt.Scope, Config: config, Logger: log, Now: time.Now,
-		Budget: pacing.New(func() pacing.Limits { return pacing.Limits{} }), Buckets: host, Resources: host, Signal: host,
+		Budget: pacing.New(func() pacing.Limits { return pacing.Limits{} }), Buckets: host, Resources: host, Signal: host, Node: host,
 	}))
 	r.Cleanup(r.opt.Disks.Start(context.WithoutCancel(r.Context())))
 	r.table = New(r.opt)

@@ -137,7 +137,9 @@ func (s *Slot) errNotHome() error {
 	return ais.Errorf(ais.StaleMap, "the home of slot %d is node %s", s.id, s.home())
 }
 
-func (s *Slot) errNotReady(kind ais.Kind) error {
+// refuseUnready turns a request away, and has the slot taken over before those that nobody waits for.
+func (s *Slot) refuseUnready(kind ais.Kind) error {
+	s.t.untaken.await(s.id)
 	return ais.Errorf(kind, "slot %d is being taken over", s.id)
 }
 

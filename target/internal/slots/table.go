@@ -51,6 +51,7 @@ type Table struct {
 // New returns a table in which no slot is ready.
 func New(opt Options) *Table {
 	t := &Table{opt: opt}
+	t.untaken.refused = make(chan struct{}, 1)
 	t.Watermarks.t = t
 	t.Watermarks.due = map[slotCount]struct{}{}
 	return t

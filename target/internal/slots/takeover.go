@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
@@ -33,7 +34,7 @@ const (
 )
 
 // BeginTakeover advances the takeover of a slot for the copy counts in use. The target must be quiesced under m, and m
-// must have its incarnation. Only one goroutine may take slots over.
+// must have its incarnation. A slot must not have two takeovers at once.
 func (s *Slot) BeginTakeover(m *cmap.Map, inUse holding.Counts) Takeover {
 	s.lock()
 	defer s.mu.Unlock()
@@ -141,6 +142,9 @@ type untaken struct {
 	m     *cmap.Map
 	slots ais.SlotSet
 	count int // invariant: the size of slots
+	// awaited has the slots for which a request was refused, until their takeover is done. It only orders the takeovers.
+	awaited ais.SlotSet
+	refused chan struct{} // woken when awaited grows
 
 	interruptions atomic.Uint64
 }
@@ -164,6 +168,17 @@ func (t *Table) Untaken(m *cmap.Map) []ais.Slot {
 	return slices.Collect(u.slots.All())
 }
 
+// Awaited returns the slots that requests wait for.
+func (t *Table) Awaited() ais.SlotSet {
+	u := &t.untaken
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.awaited
+}
+
+// Refused wakes its one receiver when a request begins to wait for another slot.
+func (t *Table) Refused() <-chan struct{} { return t.untaken.refused }
+
 // AllReady reports whether this target serves all slots whose home it is.
 func (t *Table) AllReady() bool {
 	u := &t.untaken
@@ -175,9 +190,19 @@ func (t *Table) AllReady() bool {
 // Interruptions grows whenever a slot ceases to be ready.
 func (t *Table) Interruptions() uint64 { return t.untaken.interruptions.Load() }
 
+func (u *untaken) await(slot ais.Slot) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if !u.awaited.Has(slot) {
+		u.awaited.Add(slot)
+		flow.Wake(u.refused)
+	}
+}
+
 func (u *untaken) done(m *cmap.Map, slot ais.Slot) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+	u.awaited.Remove(slot)
 	if u.m == m && u.slots.Has(slot) {
 		u.count--
 		u.slots.Remove(slot)
