@@ -70,9 +70,10 @@ func indexCacheMetrics(m *volume.Memory) []prometheus.Collector {
 	}
 }
 
-// courierConfig fits the replication streams to the budget.
+// courierConfig fits the replication streams to the cores and the budget.
 func (n *node) courierConfig() courier.Config {
 	c, stream := courier.Default(), n.shares().Stream
+	c.Streams = n.shares().Streams(n.machine.Cores, len(n.state.View().Map().Targets())-1, c.PendingBytes)
 	c.PendingBytes, c.TakenBytes = int(min(int64(c.PendingBytes), stream)), int(min(int64(c.TakenBytes), 2*stream))
 	return c
 }

@@ -35,6 +35,7 @@ func realMachine() *machine.Machine {
 		Lease:   consensus.LeaseClock(),
 		Wall:    time.Now,
 		Load:    loadPerCore,
+		Cores:   runtime.GOMAXPROCS(0),
 		Process: []prometheus.Collector{collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{})},
 	}
 }

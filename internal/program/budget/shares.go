@@ -45,6 +45,20 @@ func Divide(total int64) Shares {
 // ShardTables returns the size of the cache that locates the files inside tar and zip objects.
 func (s Shares) ShardTables() int64 { return min(s.Total/16, 1<<30) }
 
+// Bounds of Streams. One stream moves about 4 Gbit/s.
+const (
+	streamsMin = 2
+	streamsMax = 8
+)
+
+// Streams returns how many streams carry extents to each of so many peers: together one for each core. Further streams,
+// of pendingBytes each, must fit into the share of the first streamsMin.
+func (s Shares) Streams(cores, peers, pendingBytes int) int {
+	busy := cores / max(peers, 1)
+	affordable := int(streamsMin * s.Stream / int64(pendingBytes))
+	return max(streamsMin, min(busy, affordable, streamsMax))
+}
+
 // JobBytes limits the setting jobs.memory. The zero Shares limit nothing.
 func (s Shares) JobBytes(setting int64) int64 { return min(setting, cmp.Or(s.Jobs, setting)) }
 

@@ -34,6 +34,26 @@ func TestSharesLimitSettings(t *testing.T) {
 	}
 }
 
+func TestStreamsFollowTheCores(t *testing.T) {
+	const gib = 1 << 30
+	for _, c := range []struct {
+		memory             int64
+		cores, peers, want int
+	}{
+		{64 * gib, 2, 2, 2},
+		{64 * gib, 12, 2, 6},
+		{64 * gib, 128, 2, 8},
+		{64 * gib, 4, -1, 4},
+		{64 * gib, 32, 100, 2},
+		{4 * gib, 32, 2, 4},
+		{MemoryMin, 32, 2, 2},
+	} {
+		if got := Divide(c.memory).Streams(c.cores, c.peers, 16<<20); got != c.want {
+			t.Errorf("%+v: got %d streams", c, got)
+		}
+	}
+}
+
 func TestAdmissionFollowsTheLiveHeap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		heap := heapSample{limit: 1000}

@@ -27,6 +27,8 @@ type Machine struct {
 	Wall func() time.Time
 	// Load is the load average per core, or 0 if the system does not report it.
 	Load func() float64
+	// Cores is how many the process may use.
+	Cores int
 	// Process collects the metrics of the process and its runtime.
 	Process []prometheus.Collector
 }

@@ -53,6 +53,7 @@ func (p *Process) Machine() *machine.Machine {
 		Lease:   p.bootClock,
 		Wall:    p.host.wall,
 		Load:    func() float64 { return 0 },
+		Cores:   2,
 	}
 }
 
