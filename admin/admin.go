@@ -60,6 +60,8 @@ func New(opt Options) *Server {
 	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
+	mux.Handle("GET /debug/pprof/mutex", newMutexProfile())
+	mux.Handle("GET /debug/pprof/block", newBlockProfile())
 	s.handler = s.guard(mux)
 	return s
 }
