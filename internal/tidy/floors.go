@@ -23,7 +23,7 @@ var Floors = []Package{
 	{Path: "internal/program/sockets", Floor: 1, Says: "The network of a machine."},
 	{Path: "internal/program/flow", Floor: 0, Says: "Waits for time or for parallel calls."},
 	{Path: "internal/program/bufpool", Floor: 0, Says: "Recycles byte buffers."},
-	{Path: "internal/program/bulktls", Floor: 0, Siblings: []string{"internal/program/bufpool", "internal/program/rawtcp"}, Says: "TLS connections that move many records in one system call."},
+	{Path: "internal/program/bulktls", Floor: 0, Siblings: []string{"internal/program/bufpool", "internal/program/rawtcp"}, Says: "TLS connections that move many records in one system call, or plain bytes between them."},
 	{Path: "internal/program/lru", Floor: 0, Says: "Keeps recently used values within a bound in bytes."},
 	{Path: "internal/storage/kv", Floor: 0, Says: "The part of Pebble that an index uses."},
 	{Path: "internal/storage/disktime", Floor: 0, Says: "Shares the time of one disk between its users."},

@@ -26,10 +26,7 @@ type Conn struct {
 
 // New wraps a socket. side is tls.Client or tls.Server.
 func New(nc net.Conn, side func(net.Conn, *tls.Config) *tls.Conn, config *tls.Config) *Conn {
-	s := &socket{Conn: rawtcp.Wrap(nc), bare: nc}
-	if tcp, ok := nc.(*net.TCPConn); ok {
-		s.raw, _ = tcp.SyscallConn() // without it there is no reading ahead
-	}
+	s := newSocket(nc)
 	return &Conn{Conn: side(s, config), socket: s}
 }
 
@@ -73,6 +70,14 @@ type socket struct {
 	held    []byte // from bufpool; nil between writes
 }
 
+func newSocket(nc net.Conn) *socket {
+	s := &socket{Conn: rawtcp.Wrap(nc), bare: nc}
+	if tcp, ok := nc.(*net.TCPConn); ok {
+		s.raw, _ = tcp.SyscallConn() // without it there is no reading ahead
+	}
+	return s
+}
+
 func (s *socket) hold(on bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -98,6 +103,27 @@ func (s *socket) Write(p []byte) (int, error) {
 		return 0, err
 	}
 	return len(p), nil
+}
+
+// writeBoth writes first and then, in one system call if it can. Nothing may be held.
+func (s *socket) writeBoth(first, then []byte) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if tcp, ok := s.Conn.(*rawtcp.Conn); ok {
+		_, err := tcp.WriteBoth(first, then)
+		return err
+	}
+	_, err := (&net.Buffers{first, then}).WriteTo(s.Conn)
+	return err
+}
+
+// readDirect is Read for bytes that are not worth reading ahead, because p is where they stay.
+func (s *socket) readDirect(p []byte) (int, error) {
+	s.bulk = false
+	if s.ahead != nil {
+		return s.Read(p)
+	}
+	return s.Conn.Read(p)
 }
 
 func (s *socket) Read(p []byte) (int, error) {

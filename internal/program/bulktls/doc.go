@@ -1,2 +1,3 @@
-// Package bulktls is a TLS connection that moves many records in one system call. It starts no goroutine.
+// Package bulktls is a TLS connection that moves many records in one system call, and can carry plain bytes between
+// them. It starts no goroutine.
 package bulktls
