@@ -22,6 +22,7 @@ type accepted struct {
 	impatient bool          // reading is but to clear the way
 	unread    bool          // the peer may still be sending when the connection is closed
 	expects   bool          // the peer waits for 100 Continue
+	invites   bool          // that will say that the body is plain
 	forwards  bool          // it carries forwarded requests
 	upgraded  *upgrade      // the connection becomes this stream, which sets its own deadlines
 	worker    *trunkWorker  // set if the requests come from a trunk
@@ -41,8 +42,7 @@ func (c *accepted) Read(p []byte) (int, error) {
 		return c.Conn.Read(p)
 	}
 	if c.expects {
-		c.expects = false
-		if _, err := io.WriteString(c, "HTTP/1.1 100 Continue\r\n\r\n"); err != nil {
+		if err := c.sayContinue(); err != nil {
 			return 0, err
 		}
 	}
@@ -83,17 +83,31 @@ func (c *accepted) Read(p []byte) (int, error) {
 	return n, err
 }
 
+func (c *accepted) sayContinue() error {
+	answer := "HTTP/1.1 100 Continue\r\n"
+	if c.invites {
+		answer += headerPlain + ": 1\r\n"
+	}
+	c.expects = false
+	_, err := io.WriteString(c, answer+"\r\n")
+	return err
+}
+
 func (c *accepted) Write(p []byte) (int, error) {
-	if c.upgraded == nil {
-		var deadline time.Time
-		if !c.forwards {
-			deadline = time.Now().Add(c.server.config.StallTimeout)
-		}
-		if err := c.Conn.SetWriteDeadline(deadline); err != nil {
-			return 0, err
-		}
+	if err := c.extendWrite(); err != nil {
+		return 0, err
 	}
 	return c.Conn.Write(p)
+}
+
+func (c *accepted) extendWrite() error {
+	switch {
+	case c.upgraded != nil:
+		return nil
+	case c.forwards:
+		return c.Conn.SetWriteDeadline(time.Time{})
+	}
+	return c.Conn.SetWriteDeadline(time.Now().Add(c.server.config.StallTimeout))
 }
 
 // begin and end stand around the handler of a request.

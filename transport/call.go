@@ -101,7 +101,7 @@ func appendCallHeader(ctx context.Context, b []byte, route string, size int) []b
 		ms := max(time.Until(deadline).Milliseconds(), 1)
 		b = strconv.AppendInt(append(b, "\r\n"+headerTimeout+": "...), min(ms, 1<<30), 10)
 	}
-	return append(b, "\r\n\r\n"...)
+	return append(appendPlainHeader(ctx, b), "\r\n\r\n"...)
 }
 
 // isRefusal reports whether err has a kind, so that it is not of the network.
@@ -168,6 +168,7 @@ func (e *Endpoint) Open(ctx context.Context, to Address, route string) (Stream, 
 		return nil, networkError(ctx, to, err)
 	}
 	s := newStream(d.Conn, d.reader, d.peer, &e.config, FrameBytesMax, room)
+	s.plain = e.plain
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.closed {

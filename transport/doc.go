@@ -18,6 +18,8 @@
 // DoShort and short calls of CallInto share one connection to each peer, the trunk, and fall back to the pool whenever it has not
 // served a request.
 //
+// Bytes that a user marks with a Span travel outside TLS while Options.Plain says so. All others stay inside.
+//
 // Memory is the same Endpoint over pipes in the process: one implementation of calls, streams and limits, two
 // of what lies below (links), so one suite of tests holds for both. Its faults act on bytes under way, as a
 // network's do, per direction. Under testing/synctest its clock is the bubble's. There, handlers of HTTP must not use

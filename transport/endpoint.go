@@ -22,6 +22,8 @@ type Options struct {
 	Logger *slog.Logger // nil logs nothing
 	// Sockets replaces the network of the operating system in a simulation.
 	Sockets sockets.Network
+	// Plain reports whether this node sends marked bytes outside TLS just now; see Span. It must not block. nil: it never does.
+	Plain func() bool
 }
 
 // Endpoint is a node's end of the network: it serves a Mux and reaches other endpoints.
@@ -29,6 +31,7 @@ type Endpoint struct {
 	config   Config
 	mux      *Mux
 	admit    func(Peer) error
+	plain    plainSwitch
 	log      *slog.Logger
 	self     Peer
 	links    links
@@ -61,7 +64,7 @@ func newEndpoint(self Peer, l links, o Options) (*Endpoint, error) {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	return &Endpoint{
-		config: o.Config, mux: o.Mux, admit: o.Admit, log: o.Logger, self: self, links: l,
+		config: o.Config, mux: o.Mux, admit: o.Admit, plain: o.Plain, log: o.Logger, self: self, links: l,
 		client: client{pools: map[errand]*pool{}, conns: map[*dialed]struct{}{},
 			trunks: map[Address]*trunk{}, opening: map[*trunk]context.CancelFunc{}},
 	}, nil

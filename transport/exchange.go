@@ -21,7 +21,7 @@ type interrupter interface{ Interrupt() (resume func()) }
 // is sent; good says that the connection can be used again.
 func (l *lease) exchange(req *fasthttp.Request, resp *fasthttp.Response) (good bool, err error) {
 	size := req.Header.ContentLength()
-	expect := req.IsBodyStream() && size != 0 && req.MayContinue()
+	expect := req.IsBodyStream() && size != 0 && (req.MayContinue() || size >= invitedFrom && l.e.plain.on())
 	l.writeHeader(req, expect)
 	if !req.IsBodyStream() {
 		_, _ = l.writer.Write(req.Body())
@@ -34,6 +34,7 @@ func (l *lease) exchange(req *fasthttp.Request, resp *fasthttp.Response) (good b
 		}
 		return true, readHeader(l.reader, &resp.Header)
 	}
+	invited := false
 	if expect {
 		if err := l.writer.Flush(); err != nil {
 			return false, err
@@ -44,8 +45,9 @@ func (l *lease) exchange(req *fasthttp.Request, resp *fasthttp.Response) (good b
 		if resp.StatusCode() != fasthttp.StatusContinue {
 			return true, nil
 		}
+		invited = string(resp.Header.Peek(headerPlain)) == "1"
 	}
-	return l.exchangeBody(req.BodyStream(), size, resp)
+	return l.exchangeBody(l.bodyWriter(invited), req.BodyStream(), size, resp)
 }
 
 // writeHeader buffers the header of a request. The path gets the prefix of HTTP routes. The writer keeps any error.
@@ -62,8 +64,9 @@ func (l *lease) writeHeader(req *fasthttp.Request, expect bool) {
 func copyForwarded(h *fasthttp.RequestHeader, req *fasthttp.Request, expect bool) {
 	req.Header.CopyTo(h)
 	h.SetRequestURI(httpPrefix + string(req.Header.RequestURI()))
-	if !expect {
-		h.Del("Expect")
+	h.Del("Expect")
+	if expect {
+		h.Set("Expect", "100-continue")
 	}
 	h.ResetConnectionClose()
 	h.Del("Connection")
@@ -80,10 +83,10 @@ func copyForwarded(h *fasthttp.RequestHeader, req *fasthttp.Request, expect bool
 }
 
 // exchangeBody sends a body while it waits for the header of the answer.
-func (l *lease) exchangeBody(body io.Reader, size int, resp *fasthttp.Response) (good bool, err error) {
+func (l *lease) exchangeBody(to io.Writer, body io.Reader, size int, resp *fasthttp.Response) (good bool, err error) {
 	sent := make(chan error, 1)
 	go func() {
-		err := sendBody(l.writer, &source{body}, size)
+		err := sendBody(l.writer, to, &source{body}, size)
 		if err != nil {
 			l.sendFailed(err)
 		}
@@ -122,7 +125,8 @@ func (l *lease) sendFailed(err error) {
 }
 
 // sendBody flushes after every read, so that the peer sees a slow client make progress. A negative size means chunked.
-func sendBody(w *bufio.Writer, body io.Reader, size int) error {
+// A body of known size is written to w by way of to.
+func sendBody(w *bufio.Writer, to io.Writer, body io.Reader, size int) error {
 	if size < 0 {
 		if _, err := io.Copy(chunkWriter{w}, body); err != nil {
 			return err
@@ -133,7 +137,9 @@ func sendBody(w *bufio.Writer, body io.Reader, size int) error {
 	defer bufpool.Put(buf)
 	for left := size; left > 0; {
 		n, err := body.Read(buf[:min(left, len(buf))])
-		_, _ = w.Write(buf[:n])
+		if _, err := to.Write(buf[:n]); err != nil {
+			return err
+		}
 		if err := w.Flush(); err != nil {
 			return err
 		}

@@ -21,7 +21,7 @@ func TestOlderNodeDetectsBrokenChunks(t *testing.T) {
 			l := lease{dialed: &dialed{writer: bufio.NewWriter(&wire)}}
 			l.writeHeader(&sent, false)
 			_ = l.writer.Flush()
-			_ = sendBody(l.writer, sent.BodyStream(), -1)
+			_ = sendBody(l.writer, l.writer, sent.BodyStream(), -1)
 			r := bufio.NewReader(&wire)
 			if received.Header.Read(r) != nil || received.ContinueReadBodyStream(r, prefetch) != nil {
 				t.Fatal("malformed request")

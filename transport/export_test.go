@@ -18,9 +18,14 @@ func (m *Memory) DialForTest(ctx context.Context, from string, self Peer, to str
 
 // UserTimeoutForTest returns TCP_USER_TIMEOUT of a handler's connection.
 func UserTimeoutForTest(nc net.Conn) (ms int, err error) {
-	raw, err := nc.(*accepted).Conn.(*bulktls.Conn).NetConn().(*net.TCPConn).SyscallConn()
+	raw, err := nc.(*accepted).Conn.(*bulktls.Mixed).NetConn().(*net.TCPConn).SyscallConn()
 	if err == nil {
 		_ = raw.Control(func(fd uintptr) { ms, err = unix.GetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT) })
 	}
 	return ms, err
+}
+
+// OfferOnlyFirstProtocolForTest makes the endpoint dial as release 0.5.0 does.
+func (e *Endpoint) OfferOnlyFirstProtocolForTest() {
+	e.links.(*tlsLinks).client.NextProtos = []string{protocolWire}
 }

@@ -36,6 +36,7 @@ func (c *accepted) restoreBody(req *fasthttp.Request) {
 	size, _ := strconv.Atoi(string(expect)) // no number, nothing deferred
 	req.Header.Del("Expect")
 	c.expects = size > 0 || size == -1
+	c.invites = false
 	if size > 0 {
 		req.SetBodyStream(&sized{r: c, left: int64(size)}, size) // the peer waits, so fasthttp has buffered none of it
 	}
@@ -48,7 +49,7 @@ func (c *accepted) followClient() {
 		return
 	}
 	c.forwards = true
-	if tc, ok := c.Conn.(*bulktls.Conn); ok {
+	if tc, ok := c.Conn.(*bulktls.Mixed); ok {
 		if tcp, ok := tc.NetConn().(*net.TCPConn); ok {
 			if raw, err := tcp.SyscallConn(); err == nil {
 				_ = setUserTimeout(raw, 0) // it also expires on a live peer's zero window

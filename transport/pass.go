@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bulktls"
 	"github.com/valyala/fasthttp"
 )
 
@@ -20,6 +21,9 @@ func (e *Endpoint) Do(ctx context.Context, to Address, req *fasthttp.Request, re
 	l, err := e.borrow(ctx, errand{to: to, passed: true})
 	if err != nil {
 		return err
+	}
+	if m, ok := l.Conn.(*bulktls.Mixed); ok {
+		m.VerifyFirst() // the caller passes the reply on while it arrives
 	}
 	good, err := l.exchange(req, resp)
 	if err != nil {

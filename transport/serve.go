@@ -127,7 +127,12 @@ func (s *server) serveCall(ctx *fasthttp.RequestCtx, c *accepted, r *route) {
 		refuse(&ctx.Response, err)
 		return
 	}
-	ctx.Response.SetBodyRaw(reply)
+	plain := parsePlainHeader(ctx.Request.Header.Peek(headerPlain)).Within(0, len(reply))
+	if plain.worthwhile() && c.worker == nil && s.plain.on() {
+		ctx.Response.SetBodyStream(&mixedReply{conn: c, body: reply, plain: plain}, len(reply))
+	} else {
+		ctx.Response.SetBodyRaw(reply)
+	}
 	if r.rule.ReuseReplies {
 		c.reply = reply
 	}
@@ -188,7 +193,7 @@ func (s *server) serveStream(c *accepted, nc net.Conn) {
 		"\r\n"+headerWindow+": "+strconv.Itoa(s.config.Window)+"\r\n\r\n"...)
 	ctx, cancel := context.WithCancel(s.streams)
 	defer cancel()
-	st.onEnd = cancel
+	st.onEnd, st.plain = cancel, s.plain
 	st.start()
 	err := r.stream(ctx, c.peer, st)
 	if s.streams.Err() != nil && err != nil {

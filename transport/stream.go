@@ -18,6 +18,7 @@ type stream struct {
 	conn      net.Conn
 	reader    *bufio.Reader
 	peer      Peer
+	plain     plainSwitch
 	keepAlive time.Duration
 	most      int            // payload of a frame that may come
 	window    uint64         // of this end: what it takes in
@@ -474,12 +475,17 @@ func (s *stream) nextBytes(timer *time.Timer) ([]byte, *loan, bool) {
 // writeChunk is how much the network must take in one deadline.
 const writeChunk = 256 << 10
 
-func (s *stream) write(b []byte) error {
+// write sends bytes inside TLS, unless they are marked as plain.
+func (s *stream) write(b []byte, marked bool) error {
+	var plain plainSwitch
+	if marked {
+		plain = s.plain
+	}
 	for len(b) > 0 {
 		if err := s.conn.SetWriteDeadline(time.Now().Add(deadAfter * s.keepAlive)); err != nil {
 			return err
 		}
-		n, err := s.conn.Write(b[:min(len(b), writeChunk)])
+		n, err := plain.write(s.conn, b[:min(len(b), writeChunk)])
 		if err != nil {
 			return err
 		}

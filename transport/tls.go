@@ -31,7 +31,7 @@ func New(id authority.Identity, o Options) (*Endpoint, error) {
 	certificate := tls.Certificate{Certificate: [][]byte{id.Certificate}, PrivateKey: id.Key}
 	base := tls.Config{
 		MinVersion:   tls.VersionTLS13,
-		NextProtos:   []string{protocolWire},
+		NextProtos:   []string{protocolMixed, protocolWire},
 		Certificates: []tls.Certificate{certificate},
 
 		DynamicRecordSizingDisabled: true,
@@ -68,7 +68,7 @@ type tlsLinks struct {
 
 // verify says who is at the other end. It is asked for resumed sessions as for new ones.
 func (l *tlsLinks) verify(cs tls.ConnectionState) (Peer, error) {
-	if cs.NegotiatedProtocol != protocolWire {
+	if cs.NegotiatedProtocol != protocolWire && cs.NegotiatedProtocol != protocolMixed {
 		return Peer{}, ais.Errorf(ais.Denied, "the peer does not speak %s", protocolWire)
 	}
 	return l.trust.Verify(rawChain(cs.PeerCertificates))
@@ -104,12 +104,23 @@ func (l *tlsLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error)
 		}
 		return err
 	}
-	tc := bulktls.New(nc, tls.Client, config)
-	if err := tc.HandshakeContext(ctx); err != nil {
+	tc := bulktls.NewMixed(nc, tls.Client, config)
+	if err := shakeHands(ctx, tc); err != nil {
 		_ = nc.Close()
 		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: %w", to, err)
 	}
 	return tc, peer, nil
+}
+
+// shakeHands lets the connection mix whatever Options.Plain says now, because it may outlast a change.
+func shakeHands(ctx context.Context, tc *bulktls.Mixed) error {
+	if err := tc.HandshakeContext(ctx); err != nil {
+		return err
+	}
+	if tc.ConnectionState().NegotiatedProtocol == protocolMixed {
+		tc.Mix()
+	}
+	return nil
 }
 
 // limitSilence sets TCP_USER_TIMEOUT: without it, bytes to a dead machine are sent again for a quarter of an hour.
@@ -130,8 +141,8 @@ func (l *tlsLinks) welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, er
 			_ = limitSilence("", "", raw)
 		}
 	}
-	tc := bulktls.New(nc, tls.Server, l.server)
-	if err := tc.HandshakeContext(ctx); err != nil {
+	tc := bulktls.NewMixed(nc, tls.Server, l.server)
+	if err := shakeHands(ctx, tc); err != nil {
 		return nil, Peer{}, err
 	}
 	peer, err := l.verify(tc.ConnectionState())
@@ -140,7 +151,7 @@ func (l *tlsLinks) welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, er
 
 // quiet looks into the socket: between two requests there is nothing in it, not even the end.
 func (l *tlsLinks) quiet(nc net.Conn) bool {
-	tc, ok := nc.(*bulktls.Conn)
+	tc, ok := nc.(*bulktls.Mixed)
 	if !ok || tc.Buffered() {
 		return false
 	}

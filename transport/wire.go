@@ -23,11 +23,15 @@ const (
 	headerError   = "Ais-Error"   // "1": the body is a wire error of this package, not a handler's reply
 	headerTimeout = "Ais-Timeout" // milliseconds that the asker of a call waits
 	headerWindow  = "Ais-Window"  // bytes of frames that the sender of this header takes in
+	headerPlain   = "Ais-Plain"   // of a call: the Span of the reply that is plain. Of 100 Continue, "1": the body is
 	upgradeToken  = "ais-stream/1"
 )
 
-// protocolWire is the version of all of it, agreed upon by ALPN: nodes without a common one do not talk.
-const protocolWire = "ais/1"
+// The versions of all of it, agreed upon by ALPN: nodes without a common one do not talk.
+const (
+	protocolWire  = "ais/1"
+	protocolMixed = "ais/2" // the same over bulktls.Mixed
+)
 
 // statusOf is for people who watch the wire; programs read the kind in the body.
 func statusOf(k ais.Kind) int {
