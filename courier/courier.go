@@ -22,7 +22,6 @@ type Courier struct {
 	find    AddressBook
 	log     *slog.Logger
 	running sync.WaitGroup // carriers of lanes; added to under the lane's mu while it is not stopped
-	records sync.Pool      // *[]byte: buffers for the large records of queued extents
 
 	mu    sync.Mutex                        // guards what follows; taken before that of a lane
 	run   func(carry func(context.Context)) // nil before Run
@@ -145,7 +144,7 @@ func (c *Courier) Write(to ais.NodeID, w *replica.Write, done func(error)) {
 // returns when there is room for it on its way (Config.PendingBytes, as long as ctx lets it), and with Last when all of the write
 // is durable there. An error of an earlier extent of the write comes with a later call for it, that of Last
 // at the latest; then the write is to be sent anew or dropped. Drop never waits. x and its record are copied
-// before Extent returns.
+// before Extent returns, or x.Lent is held until the record is sent or the stream breaks.
 func (c *Courier) Extent(ctx context.Context, to ais.NodeID, x *replica.Extent) error {
 	if len(x.Record) > ParcelMax-extentHead {
 		return ais.Errorf(ais.Exhausted, "extent of %d bytes: at most %d", len(x.Record), ParcelMax-extentHead)

@@ -23,6 +23,9 @@
 // ctx, each in its turn, and Stable is dropped. A session holds Config.TakenBytes that its Receiver has not answered; then it
 // reads no more, and the sender's lane fills. Questions have the bounds of their routes.
 //
+// Buffers: a lane holds the buffer of a lent extent until the stream has taken the record or has broken, so the lender never
+// waits. A session gives the buffer of an extent to an ExtentBorrower. The last user of a buffer frees it.
+//
 // Locks: Courier.mu, then lane.mu. A session has its own. None is held over I/O, nor over a call of done or of a Receiver.
 //
 // Nothing here survives a crash. The bytes of a stream are drawn in docs/internals/replication.md.

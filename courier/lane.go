@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
@@ -44,8 +45,9 @@ type lane struct {
 // load is bytes to be sent: a chunk of small parcels, which may still grow, or one large record.
 type load struct {
 	bytes  []byte
-	pooled *[]byte // set for a large record: not appended to, returned to Courier.records once sent
-	lastID uint64  // of the newest item that ends in it; 0: none does
+	buffer *bufpool.Shared // set for a large record: not appended to, released once sent or given up
+	lastID uint64          // of the newest item that ends in it; 0: none does
+	plain  transport.Span  // of bytes
 }
 
 // item is a parcel that is not answered.
@@ -202,7 +204,7 @@ func (l *lane) add(size int, within time.Duration, done func(error)) (id uint64)
 // chunk gives the load to append a parcel of so many bytes to. l.mu is held.
 func (l *lane) chunk(size int) *load {
 	if n := len(l.queue); n > 0 {
-		if last := &l.queue[n-1]; last.pooled == nil && len(last.bytes)+size <= chunkMost {
+		if last := &l.queue[n-1]; last.buffer == nil && len(last.bytes)+size <= chunkMost {
 			return last
 		}
 	}
@@ -330,6 +332,7 @@ func (l *lane) send(ctx context.Context, s transport.Stream) error {
 		}
 		for i := range loads {
 			if err := l.sendLoad(ctx, s, &loads[i]); err != nil {
+				discard(loads[i:])
 				return err
 			}
 		}
@@ -339,20 +342,26 @@ func (l *lane) send(ctx context.Context, s transport.Stream) error {
 func (l *lane) sendLoad(ctx context.Context, s transport.Stream, x *load) error {
 	for b := x.bytes; len(b) > 0; {
 		n := min(len(b), transport.FrameBytesMax)
-		if err := transport.SendBulk(ctx, s, b[:n]); err != nil {
+		if err := transport.SendMixed(ctx, s, b[:n], x.plain.Within(len(x.bytes)-len(b), n)); err != nil {
 			return err
 		}
 		b = b[n:]
 	}
+	x.buffer.Release()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.sentID = max(l.sentID, x.lastID)
-	if x.pooled != nil {
-		l.c.records.Put(x.pooled)
-	} else if cap(x.bytes) <= 2*chunkMost && len(l.spare) < spareMost {
+	if x.buffer == nil && cap(x.bytes) <= 2*chunkMost && len(l.spare) < spareMost {
 		l.spare = append(l.spare, x.bytes[:0])
 	}
 	return nil
+}
+
+// discard releases the buffers of loads that will not be sent. No stream reads them any more.
+func discard(loads []load) {
+	for i := range loads {
+		loads[i].buffer.Release()
+	}
 }
 
 // take gives all that is queued, in the place of loads that were sent.
@@ -438,6 +447,7 @@ func (l *lane) settle(all []answer) {
 // fail tells all that wait or are under way that the stream has broken.
 func (l *lane) fail(err error) {
 	l.mu.Lock()
+	unsent := l.queue
 	l.queue, l.spare = nil, nil
 	lost := l.items
 	l.items = map[uint64]*item{}
@@ -446,6 +456,7 @@ func (l *lane) fail(err error) {
 	}
 	l.letWaitersIn()
 	l.mu.Unlock()
+	discard(unsent)
 	for _, x := range lost {
 		x.done(err)
 	}

@@ -36,8 +36,8 @@ type Receiver interface {
 	ListUploads(ctx context.Context, from ais.NodeID, q *replica.ListHomed) (*ais.UploadPage, error)
 }
 
-// ExtentBorrower marks a Receiver that keeps no reference to an extent after Extent has returned, so that its buffer can
-// be reused.
+// ExtentBorrower marks a Receiver that keeps no reference to an extent after Extent has returned, unless it holds
+// Extent.Given. The buffer is then reused.
 type ExtentBorrower interface{ BorrowsExtents() }
 
 // SlotScanner is implemented by a Receiver that also answers RouteScanSlots.

@@ -37,8 +37,6 @@ type stacked struct {
 	x    *replica.Extent
 	id   uint64
 	size int
-
-	buffer []byte // goes back to bufpool when the extent is stored; may be nil
 }
 
 // Bounds of a session beside Config.TakenBytes; while one is reached nothing is read.
@@ -123,11 +121,10 @@ func (s *session) handle(ctx context.Context, p *parcel) error {
 			s.answer(id, size, err)
 			return nil
 		}
-		next := stacked{x: x, id: id, size: size}
-		if _, borrows := s.receiver.(ExtentBorrower); borrows && p.own {
-			next.buffer = p.body
+		if _, borrows := s.receiver.(ExtentBorrower); borrows {
+			x.Given = p.record
 		}
-		s.stack(ctx, next)
+		s.stack(ctx, stacked{x: x, id: id, size: size})
 	case parcelStable:
 		x, err := replica.DecodeStable(p.body)
 		if err != nil {
@@ -248,6 +245,6 @@ func (s *session) store(ctx context.Context, write ais.WriteID, of *stack) {
 		of.waiting = of.waiting[1:]
 		s.mu.Unlock()
 		s.answer(x.id, x.size, s.receiver.Extent(ctx, s.from, x.x))
-		bufpool.Put(x.buffer)
+		x.x.Given.Release()
 	}
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/transport"
 )
 
 // extentHead is the bytes of an Extent without its record.
@@ -19,21 +21,24 @@ type trail struct {
 // extent sends one extent.
 func (l *lane) extent(ctx context.Context, x *replica.Extent) error {
 	size := parcelHead + extentHead + len(x.Record)
-	large := l.c.copyLarge(x.Record) // before the lock, which the carrier needs
-	l.mu.Lock()
 	if x.Drop {
+		l.mu.Lock()
 		defer l.mu.Unlock()
 		return l.drop(x, size)
 	}
+	large := largeLoad(x) // before the lock, which the carrier needs
+	l.mu.Lock()
 	if err := l.letIn(ctx, size); err != nil {
 		l.mu.Unlock()
+		large.buffer.Release()
 		return err
 	}
 	if t := l.trails[x.Write]; t != nil && t.err != nil {
-		defer l.mu.Unlock()
 		l.release(size)
 		err := t.err
 		l.forget(x.Write)
+		l.mu.Unlock()
+		large.buffer.Release()
 		return err
 	}
 	var last chan error
@@ -68,21 +73,28 @@ func (l *lane) drop(x *replica.Extent, size int) error {
 	return nil
 }
 
-// copyLarge copies a large record into a pooled buffer. It returns nil for a small one, which is copied into a chunk.
-func (c *Courier) copyLarge(record []byte) *[]byte {
-	if len(record) < largeFrom {
-		return nil
+// lendFrom is the size from which a lent record is not copied. A smaller one would hold a buffer of over twice the bytes
+// that Config.PendingBytes counts for it.
+const lendFrom = ais.ExtentMax / 2
+
+// largeLoad returns a large record from replica.LentFrom on, in a buffer that the caller must release or queue. The load of a
+// small record is empty.
+func largeLoad(x *replica.Extent) load {
+	if len(x.Record) < largeFrom {
+		return load{}
 	}
-	b, ok := c.records.Get().(*[]byte)
-	if !ok {
-		b = new([]byte)
+	rest := x.Record[replica.LentFrom:]
+	if x.Lent != nil && len(x.Record) >= lendFrom {
+		x.Lent.Hold()
+		return load{bytes: rest, buffer: x.Lent}
 	}
-	*b = append((*b)[:0], record...)
-	return b
+	copied := bufpool.Get(len(rest))
+	copy(copied, rest)
+	return load{bytes: copied, buffer: bufpool.Share(copied, bufpool.Put)}
 }
 
-// queueExtent puts an extent in the queue and keeps no reference to it; large is from copyLarge. l.mu is held.
-func (l *lane) queueExtent(x *replica.Extent, large *[]byte, size int, last chan<- error) {
+// queueExtent puts an extent in the queue and keeps no reference to it; large is from largeLoad. l.mu is held.
+func (l *lane) queueExtent(x *replica.Extent, large load, size int, last chan<- error) {
 	t := l.trails[x.Write]
 	if t == nil {
 		t = &trail{}
@@ -95,12 +107,14 @@ func (l *lane) queueExtent(x *replica.Extent, large *[]byte, size int, last chan
 	}
 	write := x.Write
 	id := l.add(size, within, func(err error) { l.extentDone(write, t, err, last) })
-	chunk := l.chunk(parcelHead + extentHead)
+	chunk := l.chunk(size - len(large.bytes))
 	chunk.bytes = x.AppendHead(appendHead(chunk.bytes, parcelExtent, id, size-parcelHead))
-	if large != nil {
-		l.queue = append(l.queue, load{bytes: *large, pooled: large, lastID: id})
+	chunk.bytes = append(chunk.bytes, x.Record[:len(x.Record)-len(large.bytes)]...)
+	if large.buffer != nil {
+		large.lastID = id
+		large.plain = transport.Span{From: x.PlainFrom, To: x.PlainTo}.Within(replica.LentFrom, len(large.bytes))
+		l.queue = append(l.queue, large)
 	} else {
-		chunk.bytes = append(chunk.bytes, x.Record...)
 		chunk.lastID = id
 	}
 	l.poke()

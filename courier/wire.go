@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/bufpool"
 )
 
@@ -33,7 +34,9 @@ type parcel struct {
 	kind parcelKind
 	id   uint64
 	body []byte
-	own  bool // the body is a buffer from bufpool
+	own  bool // the body is in a buffer from bufpool
+
+	record *bufpool.Shared // that buffer, from the record on, if the parcel is an extent
 }
 
 // appendHead appends what stands before a body of so many bytes.
@@ -48,6 +51,8 @@ type joiner struct {
 	body []byte // of one whose head is there; its length is the size
 	have int    // bytes of body that have come
 	most int    // bytes of a body
+
+	record *bufpool.Shared // see parcel
 }
 
 // next takes the first parcel of *piece, or all of it where the parcel goes on in the next one; then ok is false.
@@ -74,7 +79,7 @@ func (j *joiner) next(piece *[]byte) (p parcel, ok bool, err error) {
 		if err != nil {
 			return parcel{}, false, err
 		}
-		j.body, j.have = bufpool.Get(size), 0
+		j.begin(size)
 	}
 	n := copy(j.body[j.have:], b)
 	j.have, *piece = j.have+n, b[n:]
@@ -83,8 +88,22 @@ func (j *joiner) next(piece *[]byte) (p parcel, ok bool, err error) {
 	}
 	p = whole(j.head, j.body)
 	p.own = true
-	j.head, j.body = j.head[:0], nil
+	p.record = j.record
+	j.head, j.body, j.record = j.head[:0], nil, nil
 	return p, true, nil
+}
+
+// begin finds a buffer for a body. The record of an extent starts at a page of it, and has room for padding, so that a
+// store can write it with direct I/O from where it is.
+func (j *joiner) begin(size int) {
+	j.have = 0
+	if parcelKind(j.head[4]) != parcelExtent {
+		j.body = bufpool.Get(size)
+		return
+	}
+	whole := bufpool.Get(disk.Alignment + size + disk.Alignment)
+	j.body = whole[disk.Alignment-extentHead:][:size]
+	j.record = bufpool.Share(whole[disk.Alignment:], func([]byte) { bufpool.Put(whole) })
 }
 
 func (j *joiner) size(head []byte) (int, error) {

@@ -1,6 +1,9 @@
 package replica
 
-import "github.com/ais/ais"
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
+)
 
 // Record is one record of a volume on its way: its head, key, metadata, payload and block table, as they lie on
 // disk at offset 0 of volume 0. Hashes are those of the writer, so damage on the way shows.
@@ -35,7 +38,18 @@ type Extent struct {
 	Last   bool   // no more of this write follow: make all of it durable
 	Drop   bool   // the write is given up; no Record
 	Record Record // of type EXTENT
+
+	// The buffers are optional, begin with Record, and are not part of the message. Whoever is called with the Extent may
+	// hold them beyond that call, instead of copying Record.
+	Lent  *bufpool.Shared // the sender's, to be read only
+	Given *bufpool.Shared // the receiver's, for one store to change and write
+
+	// Record[PlainFrom:PlainTo] is payload that may travel outside TLS. That is not part of the message either.
+	PlainFrom, PlainTo int
 }
+
+// LentFrom is the offset from which on a lent record stays unchanged. The lender still places the head before it.
+const LentFrom = 4 << 10
 
 // Stable tells a copy how far slots are on their whole groups.
 type Stable struct{ Slots []SlotStamp }

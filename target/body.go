@@ -8,8 +8,10 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
+	"github.com/ais/ais/volume/format"
 )
 
 // tinyBody is the size of the smaller of the two buffers for bodies that go into one record.
@@ -131,7 +133,7 @@ func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size in
 	}
 	p.on = o
 	p.relay = t.newRelay(ctx, o)
-	p.staged = o.lead.StageTee(o.bucket.ID, o.name, p.relay.extent)
+	p.staged = o.lead.StageLending(o.bucket.ID, o.name, p.relay.extent)
 	var coding *volume.Coding
 	if t.opt.Coding != nil {
 		coding = t.opt.Coding(o.bucket.ID, size)
@@ -149,7 +151,7 @@ func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size in
 	if coding == nil {
 		gate.next = ais.ExtentMax // the request has waited for the first
 	}
-	got, err := p.staged.ReadFrom(ctx, gate)
+	got, err := p.staged.Receive(ctx, gate)
 	if err == nil && size >= 0 && got < size {
 		err = io.ErrUnexpectedEOF
 	}
@@ -203,19 +205,20 @@ type relay struct {
 	to     []member
 	failed map[member]bool
 	sent   bool
+	plain  bool // operation.unencrypted
 }
 
 func (t *Target) newRelay(ctx context.Context, o *operation) *relay {
-	r := &relay{ctx: ctx, t: t, slot: o.s.ID(), failed: map[member]bool{}}
+	r := &relay{ctx: ctx, t: t, slot: o.s.ID(), failed: map[member]bool{}, plain: o.unencrypted}
 	r.tn, r.to = t.receivers(o, t.opt.copiesAt(o.bucket.ID, t.cluster.Load().Version()))
 	return r
 }
 
 // extent passes one extent on. The error is that of a copy that has no room.
-func (r *relay) extent(write ais.WriteID, sequence uint32, record []byte) error {
+func (r *relay) extent(write ais.WriteID, record []byte, buffer *bufpool.Shared) error {
 	r.sent = true
 	for _, to := range r.to {
-		if err := r.give(to, &replica.Extent{Write: write, Record: record}); err != nil {
+		if err := r.give(to, &replica.Extent{Write: write, Record: record, Lent: buffer}); err != nil {
 			return err
 		}
 	}
@@ -234,21 +237,34 @@ func (r *relay) give(to member, x *replica.Extent) error {
 	return nil
 }
 
-// last waits until the copies have all extents, or their locations, durably. The error is that of the lead store, or of
-// a copy that has no room.
-func (r *relay) last(g *volume.Staged) (err error) {
+// markPayload lets the payload of an extent travel outside TLS, but neither its head nor its block table.
+func markPayload(x *replica.Extent) {
+	if record, headLen, err := format.DecodeHead(x.Record, 0, 0); err == nil {
+		x.PlainFrom, x.PlainTo = headLen, headLen+int(record.Stored)
+	}
+}
+
+// last waits until the lead store and the copies have all extents, or their locations, durably. They all sync at once.
+// The error is that of the lead store, or of a copy that has no room.
+func (r *relay) last(g *volume.Staged) error {
 	if r.sent = g.Size() > 0; !r.sent {
 		return nil
 	}
+	ctx, cancel := context.WithCancel(r.ctx)
+	defer cancel()
 	var wg sync.WaitGroup
 	errs := make([]error, len(r.to))
 	for i, to := range r.to {
 		if !r.failed[to] {
-			wg.Go(func() { errs[i] = r.end(g, r.tn, to) })
+			wg.Go(func() { errs[i] = r.end(ctx, g, r.tn, to) })
 		}
 	}
-	if r.tn.Standing().Has(r.t.opt.Self) {
-		err = g.Index(r.ctx)
+	err := g.Sync()
+	if err == nil && r.tn.Standing().Has(r.t.opt.Self) {
+		err = g.Index(ctx)
+	}
+	if err != nil {
+		cancel() // the body is given up, whatever the copies answer
 	}
 	wg.Wait()
 	for i, to := range r.to {
@@ -261,21 +277,21 @@ func (r *relay) last(g *volume.Staged) (err error) {
 }
 
 // end sends a copy the locations of the coded extents, and waits until all that it was sent is durable.
-func (r *relay) end(g *volume.Staged, tn *tenure, to member) error {
+func (r *relay) end(ctx context.Context, g *volume.Staged, tn *tenure, to member) error {
 	for list := range g.Locations() {
-		if err := r.t.giveExtent(r.ctx, r.slot, tn, to, &replica.Extent{Write: g.Write(), Record: list}); err != nil {
+		if err := r.t.giveExtent(ctx, r.slot, tn, to, &replica.Extent{Write: g.Write(), Record: list}); err != nil {
 			return err
 		}
 	}
-	return r.t.giveExtent(r.ctx, r.slot, tn, to, &replica.Extent{Write: g.Write(), Last: true})
+	return r.t.giveExtent(ctx, r.slot, tn, to, &replica.Extent{Write: g.Write(), Last: true})
 }
 
-// drop tells the other copies that nothing will name the extents.
+// drop tells the other copies that nothing will name the extents. One that has failed to answer may have some too.
 func (r *relay) drop(write ais.WriteID) {
 	if r == nil || !r.sent {
 		return
 	}
 	for _, to := range r.to {
-		_ = r.give(to, &replica.Extent{Write: write, Drop: true}) // who does not hear it finds out when it starts
+		_ = r.t.giveExtent(r.ctx, r.slot, r.tn, to, &replica.Extent{Write: write, Drop: true}) // who does not hear it finds out when it starts
 	}
 }

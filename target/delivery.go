@@ -182,7 +182,7 @@ func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to m
 		if err != nil {
 			return err
 		}
-		return storeExtent(ctx, st, x)
+		return storeExtent(ctx, st, x, nil)
 	}
 	if x.Copies, x.Epoch = uint8(tn.Copies()), tn.FirstEpoch(); space.PriorityOf(ctx) >= space.Reclaim {
 		x.Epoch = replica.EpochOwed

@@ -182,7 +182,7 @@ func (p *payload) sendMissing(ctx context.Context, o *operation, tn *tenure, mem
 			x := transfer{t: p.t, slot: o.s.ID(), tn: tn, from: o.lead, to: to, first: p.staged.Coded()}
 			err := x.send(ctx, []volume.WriteRange{p.staged.Range()})
 			if err == nil && x.first > 0 {
-				err = r.end(p.staged, tn, to)
+				err = r.end(ctx, p.staged, tn, to)
 			}
 			// The home reports any other member that does not answer, and sends it what it lacks.
 			if err != nil && (to.Node == tn.Standing().Home() || ais.IsKind(err, ais.Exhausted)) {

@@ -34,7 +34,8 @@ type operation struct {
 
 	mirrored bool // lead is another local replica; see avoidSlowDisk
 
-	begin func(ais.WriteID) // ais.PartRequest.Begin
+	begin       func(ais.WriteID) // ais.PartRequest.Begin
+	unencrypted bool              // ais.PutRequest.Unencrypted
 }
 
 // operate finds where a name lies. write: it is about to be changed, or asked what only the home can say.

@@ -12,7 +12,7 @@ type Peers interface {
 	// Write brings records to a copy. done is called once, from another goroutine: nil when they are durable
 	// there. After Unavailable they may be there or not.
 	Write(to ais.NodeID, w *replica.Write, done func(error))
-	// Extent must not keep x or its record after it returns: the caller reuses the buffer.
+	// Extent must not keep x or its record after it returns, unless it holds x.Lent: the caller reuses the buffer.
 	Extent(ctx context.Context, to ais.NodeID, x *replica.Extent) error
 	Stable(to ais.NodeID, s *replica.Stable)
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/safety"
 	"github.com/ais/ais/internal/storage/space"
@@ -68,12 +69,17 @@ func (t *Target) Extent(ctx context.Context, _ ais.NodeID, x *replica.Extent) er
 	if x.Copies == 0 || x.Copies > ais.CopiesMax {
 		return ais.Errorf(ais.Invalid, "extent has invalid copy count %d", x.Copies)
 	}
-	for _, mount := range t.disks.Writers(x.Slot, int(x.Copies)) {
+	mounts := t.disks.Writers(x.Slot, int(x.Copies))
+	for i, mount := range mounts {
 		st, err := mount.Serving()
 		if err != nil {
 			return err
 		}
-		if err := storeExtent(ctx, st, x); err != nil {
+		var given *bufpool.Shared
+		if i == len(mounts)-1 { // a store changes the record in it
+			given = x.Given
+		}
+		if err := storeExtent(ctx, st, x, given); err != nil {
 			return err
 		}
 	}
@@ -357,7 +363,7 @@ func (t *Target) addStates(out *replica.Stated, slot ais.Slot) bool {
 
 // storeExtent stores an extent of a write whose record will follow. The end of a body, which has no extent, is refused if
 // the disk has no room for its priority: the home has not sent the record yet, and can still give the write up.
-func storeExtent(ctx context.Context, st *volume.Store, x *replica.Extent) (err error) {
+func storeExtent(ctx context.Context, st *volume.Store, x *replica.Extent, given *bufpool.Shared) (err error) {
 	if x.Epoch == replica.EpochOwed {
 		ctx = space.Raise(ctx, space.Reclaim)
 	}
@@ -370,7 +376,7 @@ func storeExtent(ctx context.Context, st *volume.Store, x *replica.Extent) (err 
 	case volume.IsReference(x.Record):
 		err = st.Take(ctx, [][]byte{x.Record}, volume.TakeOptions{})
 	case len(x.Record) > 0:
-		err = st.AdoptExtent(ctx, x.Write, x.Record, false)
+		err = st.AdoptExtentIn(ctx, x.Write, x.Record, given)
 	}
 	if err == nil && len(x.Record) > 0 && space.PriorityOf(ctx) >= space.Reclaim { // its record is stamped already
 		volume.NewSweep(st).NoteCopy(x.Slot, x.Write)

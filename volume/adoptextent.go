@@ -8,6 +8,8 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/internal/storage/space"
@@ -63,7 +65,17 @@ func (s *Store) unlockAdopted(a *adoptedWrite) {
 // It is not durable before SyncWrite. One that is here already is no error, and no second copy of it is
 // made. An extent that does not verify is Corrupt.
 func (s *Store) AdoptExtent(ctx context.Context, write ais.WriteID, record []byte, cold bool) error {
-	rec, n, err := decodeWire(record)
+	return s.adoptExtent(ctx, write, record, nil, cold)
+}
+
+// AdoptExtentIn is AdoptExtent for a record at the start of a given buffer, which may be nil. The store may change the
+// buffer, and hold it until the extent is written.
+func (s *Store) AdoptExtentIn(ctx context.Context, write ais.WriteID, record []byte, given *bufpool.Shared) error {
+	return s.adoptExtent(ctx, write, record, given, false)
+}
+
+func (s *Store) adoptExtent(ctx context.Context, write ais.WriteID, record []byte, given *bufpool.Shared, cold bool) error {
+	rec, _, err := decodeWire(record)
 	if err != nil {
 		return err
 	}
@@ -103,7 +115,10 @@ func (s *Store) AdoptExtent(ctx context.Context, write ais.WriteID, record []byt
 	if err != nil {
 		return err
 	}
-	err = s.appendAdopted(ctx, a, &rec, record[n:], cold)
+	buf, err := s.bufferWith(ctx, &rec, record, given)
+	if err == nil {
+		err = s.appendAdopted(ctx, a, &rec, buf, cold)
+	}
 	if room.Release(); err != nil {
 		return err
 	}
@@ -128,17 +143,30 @@ func (s *Store) beginAgain(a *adoptedWrite) error {
 	return err
 }
 
-// appendAdopted gives an extent a place. payload has the block table behind it.
-func (s *Store) appendAdopted(ctx context.Context, a *adoptedWrite, rec *format.Record, payload []byte, cold bool) error {
-	buf, err := s.buffers.take(ctx)
-	if err != nil {
-		return err
+// bufferWith takes a buffer that has an extent and its padding. That is the given one if it is fit for direct I/O.
+func (s *Store) bufferWith(ctx context.Context, rec *format.Record, record []byte, given *bufpool.Shared) (buf *bufpool.Shared, err error) {
+	padded := int(files.Footprint(format.TypeExtent, format.ClassLarge, rec.Size()))
+	inPlace := given != nil && len(given.Bytes()) >= padded && &given.Bytes()[0] == &record[0] && disk.AddressAligned(record)
+	if inPlace {
+		buf, err = s.buffers.takeGiven(ctx, given)
+	} else {
+		buf, err = s.buffers.take(ctx)
 	}
+	if err != nil {
+		return nil, err
+	}
+	if !inPlace {
+		copy(buf.Bytes(), record)
+	}
+	clear(buf.Bytes()[len(record):padded])
+	return buf, nil
+}
+
+// appendAdopted gives an extent a place. It takes over the buffer.
+func (s *Store) appendAdopted(ctx context.Context, a *adoptedWrite, rec *format.Record, buf *bufpool.Shared, cold bool) error {
 	r := *rec
 	r.LSN = s.opt.Clock.LSN()
-	end := len(format.AppendHead(buf[:0], &r))
-	end += copy(buf[end:], payload)
-	clear(buf[end:files.Footprint(format.TypeExtent, format.ClassLarge, r.Size())])
+	format.AppendHead(buf.Bytes()[:0], &r)
 	if s.writes.firstOf(a.id).lsn == 0 {
 		s.writes.setFirst(a, arrival{r.Slot, r.Bucket, r.LSN})
 	}
@@ -153,7 +181,7 @@ func (s *Store) appendAdopted(ctx context.Context, a *adoptedWrite, rec *format.
 	if s.fillLarge.current != nil {
 		s.fillLarge.current.data.WriteAs(disktime.Of(ctx))
 	}
-	f, at, err := s.appendExtent(&s.fillLarge, buf, &r)
+	f, at, err := s.appendExtent(&s.fillLarge, buf.Bytes(), &r)
 	s.fillLarge.mu.Unlock()
 	if err != nil {
 		return err

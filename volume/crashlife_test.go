@@ -739,7 +739,7 @@ func (l *life) giveUpBody() error {
 		return err
 	}
 	if l.rng.IntN(2) == 0 {
-		if err := g.settle(); err != nil {
+		if err := g.Sync(); err != nil {
 			return err
 		}
 	}

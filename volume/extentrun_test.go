@@ -64,7 +64,7 @@ func TestConcurrentUploadsStayInRuns(t *testing.T) {
 	replica := largeBench(t, disk.NewMem(disk.Options{}))
 	all := home.stageInTurns(replica.s, 3, 2*runExtents+2)
 	for _, g := range all {
-		home.must(g.settle())
+		home.must(g.Sync())
 		home.must(replica.s.SyncWrite(t.Context(), g.write))
 		if here, there := home.seeksOf(g), replica.seeksOf(g); here != 3 || there != 3 {
 			t.Errorf("the body is in %d places, and in %d on the replica, want 3", here, there)

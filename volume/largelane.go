@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/volume/format"
 	"github.com/ais/ais/volume/internal/files"
 )
@@ -20,7 +21,7 @@ type largeLane struct {
 // bufferedExtent is an extent at the start of an aligned buffer, padded, with its head not yet placed.
 type bufferedExtent struct {
 	*op
-	buf []byte
+	buf *bufpool.Shared
 }
 
 func (x bufferedExtent) footprint() int64 {
@@ -31,7 +32,7 @@ func (x bufferedExtent) footprint() int64 {
 // aligned buffer buf, with its head not yet placed. The caller holds the lane.
 func (s *Store) appendExtent(l *largeLane, buf []byte, r *format.Record) (*file, span, error) {
 	o := &op{rec: *r}
-	err := s.appendExtents(l, []bufferedExtent{{o, buf}})
+	err := s.appendExtents(l, []bufferedExtent{{o, bufpool.Share(buf, nil)}})
 	return o.file, o.at, err
 }
 
@@ -75,7 +76,7 @@ func (s *Store) makeRoom(l *largeLane, n int64) error {
 
 func (s *Store) writeExtents(l *largeLane, extents []bufferedExtent) error {
 	for _, x := range extents {
-		l.writing = append(l.writing, files.Extent{Record: &x.rec, Buffer: x.buf[:x.footprint()]})
+		l.writing = append(l.writing, files.Extent{Record: &x.rec, Buffer: x.buf.Bytes()[:x.footprint()]})
 	}
 	defer func() { l.writing = slices.Delete(l.writing, 0, len(l.writing)) }()
 	ballast := files.KeepBallast

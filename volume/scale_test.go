@@ -363,7 +363,7 @@ func sparseObject(t testing.TB, s *Store, name string, size int64) int64 {
 			g.size += ais.ExtentMax
 			g.sequence++
 		}
-		if err := g.settle(); err != nil {
+		if err := g.Sync(); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := s.PutPart(ctx, testBucket, name, u.ID, n, g, ais.ETag{}, ais.Checksum{}); err != nil {

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 	"github.com/ais/ais/volume/internal/files"
@@ -36,7 +37,7 @@ type Staged struct {
 	err      error // the store takes no more writes
 	first    arrival
 	coded    codedBody
-	tee      func(write ais.WriteID, sequence uint32, record []byte) error
+	tee      func(write ais.WriteID, record []byte, buffer *bufpool.Shared) error
 }
 
 // Stage begins the payload of an object (or part) of that name.
@@ -54,14 +55,31 @@ func (s *Store) Stage(bucket ais.BucketID, name string) *Staged {
 // appended here. The record is valid until tee returns; an error of it ends the body.
 func (s *Store) StageTee(bucket ais.BucketID, name string, tee func(write ais.WriteID, sequence uint32, record []byte) error) *Staged {
 	g := s.Stage(bucket, name)
+	g.tee = func(write ais.WriteID, record []byte, _ *bufpool.Shared) error { return tee(write, g.sequence, record) }
+	return g
+}
+
+// StageLending is StageTee for a tee that may hold the record's buffer, and read the record after it has returned. The
+// store then changes only the record's head.
+func (s *Store) StageLending(bucket ais.BucketID, name string, tee func(write ais.WriteID, record []byte, buffer *bufpool.Shared) error) *Staged {
+	g := s.Stage(bucket, name)
 	g.tee = tee
 	return g
 }
 
-// ReadFrom stages the bytes of body to its end. On success they are durable. On failure, or if the
+// ReadFrom is Receive and then Sync: on success the bytes are durable.
+func (g *Staged) ReadFrom(ctx context.Context, body io.Reader) (int64, error) {
+	size, err := g.Receive(ctx, body)
+	if err != nil {
+		return size, err
+	}
+	return size, g.Sync()
+}
+
+// Receive stages the bytes of body to its end. No entry can name them before Sync. On failure, or if the
 // entry is not written in the end, call Abort. Only io.EOF itself ends a body: an error that wraps it,
 // as of a connection that was closed, is passed on.
-func (g *Staged) ReadFrom(ctx context.Context, body io.Reader) (int64, error) {
+func (g *Staged) Receive(ctx context.Context, body io.Reader) (int64, error) {
 	if g.err != nil {
 		return 0, g.err
 	}
@@ -70,16 +88,13 @@ func (g *Staged) ReadFrom(ctx context.Context, body io.Reader) (int64, error) {
 		if err == nil {
 			err = g.settleRun(ctx, more)
 		}
-		if err != nil {
+		if err != nil || !more {
 			return g.size, err
 		}
-		if len(g.ops) >= syncEvery || !more {
-			if err := g.settle(); err != nil {
+		if len(g.ops) >= syncEvery {
+			if err := g.Sync(); err != nil {
 				return g.size, err
 			}
-		}
-		if !more {
-			return g.size, nil
 		}
 	}
 }
@@ -114,10 +129,11 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 		}
 		defer func() { <-s.buffers.received }()
 	}
-	buf, e := s.buffers.take(ctx)
+	buffer, e := s.buffers.take(ctx)
 	if e != nil {
 		return false, e
 	}
+	buf := buffer.Bytes()
 	r := format.Record{Type: format.TypeExtent, Slot: g.slot, Bucket: g.bucket, Write: g.write, Sequence: g.sequence}
 	head := r.HeadLen()
 	var hasher payloadHasher
@@ -130,7 +146,7 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 		hasher.advance(buf[head : head+n])
 	}
 	if err != nil && err != io.EOF {
-		s.buffers.give(buf)
+		s.buffers.give(buffer)
 		return false, err
 	}
 	r.Stored, r.Logical, r.LSN = uint64(n), uint64(n), s.opt.Clock.LSN()
@@ -141,9 +157,9 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	clear(buf[end:files.Footprint(format.TypeExtent, format.ClassLarge, r.Size())])
 	if run := g.openRun(ctx); run != nil {
 		e = run.add(ctx, &r, buf)
-		s.buffers.give(buf)
+		s.buffers.give(buffer)
 	} else {
-		e = g.replicate(&r, buf, end)
+		e = g.replicate(&r, buffer, end)
 	}
 	if e != nil {
 		return false, e
@@ -153,13 +169,13 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	return err == nil, nil
 }
 
-// replicate gives the extent in buf[:end], which is padded, to the tee and to the run. It takes over the buffer.
-func (g *Staged) replicate(r *format.Record, buf []byte, end int) error {
+// replicate gives the extent that ends at end in buf, which is padded, to the tee and to the run. It takes over the buffer.
+func (g *Staged) replicate(r *format.Record, buf *bufpool.Shared, end int) error {
 	room, err := g.s.space.admit(space.Client, int64(r.Stored))
 	defer room.Release()
 	if err == nil && g.tee != nil {
-		format.Place(buf[:r.HeadLen()], 0, 0, 0)
-		err = g.tee(g.write, g.sequence, buf[:end])
+		format.Place(buf.Bytes()[:r.HeadLen()], 0, 0, 0)
+		err = g.tee(g.write, buf.Bytes()[:end], buf)
 	}
 	if err != nil {
 		g.s.buffers.give(buf)
@@ -185,8 +201,8 @@ func fillPiece(body io.Reader, piece []byte) (n int, err error) {
 	return n, err
 }
 
-// settle makes what was appended durable and indexes it.
-func (g *Staged) settle() error {
+// Sync makes what was received durable and indexes it.
+func (g *Staged) Sync() error {
 	appended, err := g.run.flush(g.s)
 	g.ops = append(g.ops, appended...)
 	if err != nil || len(g.ops) == 0 {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/bufpool"
 )
 
 // stageBuffers are the buffers in which extents are made ready. There is a bound; who finds none free
@@ -14,6 +15,9 @@ import (
 //
 // Uploads take a token of receiving or of received first. Together those are fewer than permits, so that slow clients
 // cannot hold up complete extents, and neither can hold up the extents that other replicas send.
+//
+// A permit lasts while the store needs the buffer. A borrower may hold it longer, within bounds of its own, so that a
+// slow replica holds up no other write.
 type stageBuffers struct {
 	permits   chan struct{}
 	receiving chan struct{} // buffers that fill at the pace of a client
@@ -42,25 +46,44 @@ func takeToken(ctx context.Context, tokens chan<- struct{}) error {
 }
 
 // take waits for a buffer of stageBuffer bytes, or for the end of ctx.
-func (b *stageBuffers) take(ctx context.Context) ([]byte, error) {
+func (b *stageBuffers) take(ctx context.Context) (*bufpool.Shared, error) {
 	if err := takeToken(ctx, b.permits); err != nil {
 		return nil, err
 	}
+	return bufpool.Share(b.warmest(), b.recycle), nil
+}
+
+// takeGiven is take for a buffer that has its extent already.
+func (b *stageBuffers) takeGiven(ctx context.Context, given *bufpool.Shared) (*bufpool.Shared, error) {
+	if err := takeToken(ctx, b.permits); err != nil {
+		return nil, err
+	}
+	given.Hold()
+	return given, nil
+}
+
+func (b *stageBuffers) warmest() []byte {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if n := len(b.free); n > 0 {
 		buf := b.free[n-1]
 		b.free = b.free[:n-1]
 		b.unused = min(b.unused, n-1)
-		return buf, nil
+		return buf
 	}
-	return disk.AlignedBuffer(stageBuffer), nil
+	return disk.AlignedBuffer(stageBuffer)
 }
 
-func (b *stageBuffers) give(buf []byte) {
+func (b *stageBuffers) recycle(buf []byte) {
 	b.mu.Lock()
-	b.free = append(b.free, buf)
-	b.mu.Unlock()
+	defer b.mu.Unlock()
+	if len(b.free) < cap(b.permits) {
+		b.free = append(b.free, buf)
+	}
+}
+
+func (b *stageBuffers) give(buf *bufpool.Shared) {
+	buf.Release()
 	<-b.permits
 }
 
@@ -78,7 +101,7 @@ func (b *stageBuffers) hold() bool {
 	}
 }
 
-func (b *stageBuffers) giveHeld(buf []byte) {
+func (b *stageBuffers) giveHeld(buf *bufpool.Shared) {
 	b.give(buf)
 	<-b.receiving
 }

@@ -142,7 +142,7 @@ func (g *Staged) replicateRun(ctx context.Context) error {
 			return err
 		}
 	}
-	return g.settle()
+	return g.Sync()
 }
 
 // Stored says that some store has a durable record that names the coded extents. The holders then need not be asked to
@@ -167,7 +167,7 @@ func (c *codedBody) close() {
 // locationsMagic begins a list of locations. The rest is REFERENCE records of one length, in wire form.
 const locationsMagic = "ais-loc\n"
 
-// Locations returns a list for TakeLocations for each coded set. It may run beside Index and itself.
+// Locations returns a list for TakeLocations for each coded set. It may run beside Sync, Index and itself.
 func (g *Staged) Locations() iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for _, run := range g.coded.sets {
@@ -204,8 +204,11 @@ func (g *Staged) Index(ctx context.Context) error {
 	return nil
 }
 
-// checkHere refuses a record that would name extents that the store has given up, or knows nothing of.
+// checkHere refuses a record that would name extents that the store has given up, has not synced, or knows nothing of.
 func (g *Staged) checkHere() error {
+	if g != nil && len(g.ops)+len(g.run.held) > 0 {
+		return ais.Errorf(ais.Internal, "the extents of write %s are not synced", g.write)
+	}
 	if g != nil && g.s.isDead(g.first) {
 		return ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath while the body was being received", g.slot)
 	}

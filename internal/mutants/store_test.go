@@ -18,5 +18,11 @@ func storeTable() []mutation {
 			notices, edits{"if unread != nil {": "if false {"}},
 		{"store: a notice waits for the volumes of an earlier release", "volume", "TestNoticesOfAnEarlierReleaseWaitForAllItsVolumes",
 			notices, edits{"r.after < oldest": "0 < oldest"}},
+		{"store: an entry needs synced extents", "volume", "TestEntryNeedsSyncedExtents",
+			"volume/stagecoded.go", edits{"len(g.ops)+len(g.run.held) > 0": "false"}},
+		{"store: a commit waits for the extents of the other copies", "target", "TestCommitWaitsForBothExtents",
+			"target/body.go", edits{"\twg.Wait()\n": ""}},
+		{"store: all copies sync their extents at once", "target", "TestUploadWaitsForTwoSyncsInARow",
+			"target/body.go", edits{"p.staged.Receive(": "p.staged.ReadFrom("}},
 	}
 }

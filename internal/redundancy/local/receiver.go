@@ -61,7 +61,7 @@ func (r Receiver) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 	t.Write(from, w, done)
 }
 
-// BorrowsExtents implements courier.ExtentBorrower: a store copies each extent into a buffer of its own.
+// BorrowsExtents implements courier.ExtentBorrower: a store copies each extent, or holds its buffer.
 func (Receiver) BorrowsExtents() {}
 
 // Extent implements courier.Receiver.
