@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	rowsLeast    = 4       // of a body that is striped: the last row may be mostly padding
-	receiveLeast = 4 << 20 // bytes from which on a hop of the body costs more than the call that commits it
+	rowsLeast    = 4         // of a body that is striped: the last row may be mostly padding
+	receiveLeast = 256 << 10 // bytes from which on a hop of the body costs more than the call that commits it
 )
 
 // Coded implements target.Options.Coded.

@@ -114,6 +114,7 @@ func (c *conn) Write(b []byte) (int, error) {
 }
 
 func (c *conn) send(b []byte) {
+	c.carried[c.route()] += int64(len(b))
 	link := c.links[c.route()]
 	delay, lost := link.transit()
 	if !link.fits(len(b)) {
@@ -128,6 +129,9 @@ func (c *conn) send(b []byte) {
 	}
 	c.peer.incoming = append(c.peer.incoming, segment{time.Now().Add(delay), bytes.Clone(b)})
 	c.peer.incomingBytes += len(b)
+	if c.tap != nil {
+		c.tap(c.local, c.remote, b)
+	}
 	c.peer.reader.wakeAt(c.peer.incoming[0].arrives)
 }
 
