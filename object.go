@@ -236,6 +236,9 @@ type PutRequest struct {
 	Declared *Attributes
 	// OverQuota stores the object whatever the quotas say. It is not sent between nodes.
 	OverQuota bool
+	// Unencrypted vouches that Body is a client's data under no server-side encryption. It may then travel between nodes
+	// outside TLS. Whoever encrypts Body afterwards must clear it.
+	Unencrypted bool
 }
 
 // Reuse says that a version of the same key already holds the content of a PutRequest. The new version may then refer to
@@ -385,6 +388,8 @@ type PartRequest struct {
 	Seal  func() (ETag, Checksum, error)
 	// Forwarded is set by the store if another target committed the write, under its own lease.
 	Forwarded bool
+	// Unencrypted is as in PutRequest.
+	Unencrypted bool
 }
 
 // CompletedPart is one line of a completion: what the client believes the part to be.

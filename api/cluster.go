@@ -170,6 +170,7 @@ func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
 	out.addUpgrade(view)
 	out.addFailingRequests(s.nodes)
 	out.Pools = poolsOf(out.Nodes)
+	out.PlainData = !view.Config().Get(control.ClusterEncryptData).Bool()
 	return out
 }
 

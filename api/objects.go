@@ -211,7 +211,7 @@ func (h *Handler) putObject(r *objectRequest) error {
 		return err
 	}
 
-	o, err := r.who.caller.Put(&ais.PutRequest{
+	put := &ais.PutRequest{
 		Bucket:    r.bucket,
 		Name:      r.name,
 		Size:      size,
@@ -222,7 +222,12 @@ func (h *Handler) putObject(r *objectRequest) error {
 			attributes.ETag, err = b.finish()
 			return attributes, err
 		},
-	}, &attributes)
+		Unencrypted: true, // Put applies the bucket's default
+	}
+	if !r.who.payload.Chunked() {
+		front.InvitePlain(r.ctx, &put.Unencrypted)
+	}
+	o, err := r.who.caller.Put(put, &attributes)
 	if err != nil {
 		return err
 	}

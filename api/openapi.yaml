@@ -3116,6 +3116,7 @@ components:
         repair: {$ref: "#/components/schemas/Repair"}
         upgrade: {$ref: "#/components/schemas/Upgrade"}
         pools: {type: array, items: {$ref: "#/components/schemas/Pool"}, description: Absent in a cluster without capacity disks.}
+        plain_data: {type: boolean, description: "True while `cluster.encrypt_data` is false, so that object data travels between nodes outside TLS; absent otherwise."}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         notes: {type: array, items: {type: string}, description: Warnings for the operator.}
         buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: "Requires `ais-admin:ViewCluster`."}

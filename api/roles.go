@@ -59,7 +59,8 @@ var tuningKeys = [...]string{"checksum.", "cluster.", "ec.", "inspect.", "jobs."
 
 func allowSetting(c *gate.Caller, name string) error {
 	begins := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
-	if slices.ContainsFunc(tuningKeys[:], begins) && !begins("limits.user_") || control.CheckSettingName(name) != nil {
+	guarded := begins("limits.user_") || name == string(control.ClusterEncryptData)
+	if slices.ContainsFunc(tuningKeys[:], begins) && !guarded || control.CheckSettingName(name) != nil {
 		return nil
 	}
 	if err := c.Admin(); err != nil {

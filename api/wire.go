@@ -152,6 +152,8 @@ type Cluster struct {
 	Pools []Pool `json:"pools,omitempty"`
 	// Upgrade is absent in the replies of release 0.4.0 and earlier.
 	Upgrade *Upgrade `json:"upgrade,omitempty"`
+	// PlainData is true while cluster.encrypt_data is false: object data travels between nodes outside TLS.
+	PlainData bool `json:"plain_data,omitempty"`
 	// Links are up to 100 links between nodes: the broken ones, and then the slow ones, the slowest first.
 	Links []Link `json:"links,omitempty"`
 }

@@ -73,6 +73,12 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 	printLabelled(s.Stdout, "cluster", cluster.ID+" is "+cluster.State)
 	printLabelled(s.Stdout, "primary", describePrimary(cluster))
 	printLabelled(s.Stdout, "map", describeMap(cluster.Map))
+	if cluster.Quorum != nil {
+		printLabelled(s.Stdout, "quorum", describeQuorum(cluster.Quorum))
+	}
+	if cluster.PlainData {
+		printLabelled(s.Stdout, "network", "object data is not encrypted between nodes (cluster.encrypt_data=false)")
+	}
 	for _, text := range describeRepair(g, cluster.Repair) {
 		printLabelled(s.Stdout, "repair", g.hosts.annotate(text))
 	}

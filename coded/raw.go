@@ -36,17 +36,18 @@ func (s *Sets) rawSpan(ctx context.Context, to ais.NodeID, q span, into room) ([
 	}
 	request := shardRead{span: q, raw: true, class: disktime.Of(ctx)}.append(nil)
 	var reply []byte
+	marked := transport.WithPlainReply(ctx, plainPart(ctx, q))
 	switch network, ok := s.opt.Network.(intoCaller); {
 	case !ok:
 		reply, err = s.opt.Network.Call(ctx, address, readCall.Path, request)
 	case len(into) == 1:
-		if reply, err = network.CallInto(ctx, address, readCall.Path, request, into[0]); err == nil && len(reply) == q.size && &reply[0] == &into[0][0] {
+		if reply, err = network.CallInto(marked, address, readCall.Path, request, into[0]); err == nil && len(reply) == q.size && &reply[0] == &into[0][0] {
 			return nil, nil
 		}
 	case q.size <= transport.ShortBytesMax: // sharing a connection saves more than the copy costs
-		reply, err = network.CallInto(ctx, address, readCall.Path, request, bufpool.Get(q.size))
+		reply, err = network.CallInto(marked, address, readCall.Path, request, bufpool.Get(q.size))
 	default:
-		if err = network.CallScattered(ctx, address, readCall.Path, request, into); err == nil {
+		if err = network.CallScattered(marked, address, readCall.Path, request, into); err == nil {
 			return nil, nil
 		}
 	}

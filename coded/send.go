@@ -76,10 +76,12 @@ func (t *thereSink) place(ctx context.Context, o order) error {
 // answered reports whether the holder replies to an order before the body is sent.
 func (o order) answered(compressed bool) bool { return compressed || o.purpose != unstated }
 
-func (t *thereSink) Write(ctx context.Context, p []byte) error {
+func (t *thereSink) Write(ctx context.Context, p []byte) error { return t.write(ctx, p, nil) }
+
+func (t *thereSink) write(ctx context.Context, p []byte, plain []transport.Span) error {
 	defer bufpool.Put(p)
 	if !t.compressed {
-		return t.wrap(transport.SendBulk(ctx, t.stream, p))
+		return t.wrap(transport.SendMixed(ctx, t.stream, p, plain...))
 	}
 	method, block := compress.Encode(p)
 	return t.wrap(t.stream.Send(ctx, []byte{method}, block))

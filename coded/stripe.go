@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/spread"
 	"github.com/ais/ais/internal/redundancy/stripe"
+	"github.com/ais/ais/transport"
 )
 
 const (
@@ -34,7 +35,8 @@ type StripeWriter struct {
 	left   int64  // bytes that Write may still be given
 	unsent int64  // bytes of each body
 	carry  []byte // less than a row, not sent yet
-	kept   bool   // see Keep
+	marks  stripeMarks
+	kept   bool // see Keep
 
 	// One step runs while the caller receives the next bytes. It owns sinks, failed and broken until it has ended.
 	sending  sync.WaitGroup
@@ -94,10 +96,14 @@ func (w *StripeWriter) Volume() ais.VolumeID {
 func (w *StripeWriter) Degraded() bool { return w.degraded.Load() }
 
 // Write appends to the stripe. It does not keep p.
-func (w *StripeWriter) Write(ctx context.Context, p []byte) error {
+func (w *StripeWriter) Write(ctx context.Context, p []byte) error { return w.WritePlain(ctx, p, 0, 0) }
+
+// WritePlain is Write for bytes of which p[from:to] is plain, as in transport.Span.
+func (w *StripeWriter) WritePlain(ctx context.Context, p []byte, from, to int) error {
 	if w.left -= int64(len(p)); w.left < 0 {
 		return ais.Errorf(ais.Invalid, "coded set %s: %d bytes more than announced", w.set, -w.left)
 	}
+	w.marks.add(w.width, len(p), transport.Span{From: from, To: to})
 	row := int(w.width) * stripe.Block
 	for len(w.carry)+len(p) >= row {
 		rows := min((len(w.carry)+len(p))/row, windowMost/stripe.Block)
@@ -133,8 +139,9 @@ func (w *StripeWriter) send(ctx context.Context, p []byte, size int) error {
 	if w.sending.Wait(); w.broken != nil {
 		return w.broken
 	}
+	plain := w.marks.take(w.width, size)
 	w.sending.Go(func() {
-		w.broken = w.each(ctx, func(ctx context.Context, i int, to sink) error { return to.Write(ctx, shards[i]) })
+		w.broken = w.each(ctx, func(ctx context.Context, i int, to sink) error { return writeMixed(ctx, to, shards[i], plain) })
 	})
 	return nil
 }

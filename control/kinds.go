@@ -284,6 +284,9 @@ func levelOf(row *kindRow, c Command) uint32 {
 		if _, set := c.Values[string(NotifyWebhookTimeouts)]; set || namesCompression(c.Values[string(NotifyBrokers)]) {
 			return feature.EventOptions
 		}
+		if _, set := c.Values[string(ClusterEncryptData)]; set {
+			return feature.PlainData
+		}
 		if c.Values[string(MountpathSleep)] != "" {
 			return feature.SleepingDisks
 		}

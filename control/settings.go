@@ -26,6 +26,7 @@ const (
 	BucketTrimSlashes       Name = "bucket.trim_slashes"
 	ChecksumVerifyGet       Name = "checksum.verify_get"
 	ClusterBrake            Name = "cluster.brake"
+	ClusterEncryptData      Name = "cluster.encrypt_data"
 	ClusterLease            Name = "cluster.lease"
 	ClusterOutAfter         Name = "cluster.out_after"
 	ConsoleSandbox          Name = "console.sandbox"
@@ -146,6 +147,8 @@ var settings = [...]Setting{
 		Help: "Verify the checksum of every block before sending it. If false, objects are sent with sendfile and clients must verify them."},
 	{Name: ClusterBrake, Type: TypePercent, Default: "33%", Scope: ScopeCluster,
 		Help: "If more than this share of the targets, and at least two, go down within cluster.out_after, none is marked out automatically."},
+	{Name: ClusterEncryptData, Type: TypeBool, Default: "true", Scope: ScopeCluster,
+		Help: "Encrypt object data between nodes. If false, anyone on that network can read and forge large objects without server-side encryption. The role operator cannot change it."},
 	{Name: ClusterLease, Type: TypeDuration, Default: "6s", Scope: ScopeCluster, min: "2s", max: "1m",
 		Help: "Duration of a target's lease. A target that does not renew it in time is marked down, and other targets serve its slots."},
 	{Name: ClusterOutAfter, Type: TypeDuration, Default: "10m", Scope: ScopeCluster, min: "1s",

@@ -29,6 +29,7 @@ type Body struct {
 	other      io.Reader // where the request did not come through a Server
 	undeclared bool      // other has no length in its header
 	kept       kept
+	invitation invitation
 }
 
 // directRead is the size from which a read goes straight from the socket to the caller's slice
@@ -157,6 +158,7 @@ func (b *Body) readOther(p []byte) (int, error) {
 		b.err = io.EOF
 		return 0, io.EOF
 	}
+	b.invitation.settle()
 	n, err := b.other.Read(p)
 	b.left -= int64(n)
 	if err == io.EOF && b.size >= 0 && b.left > 0 {

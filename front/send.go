@@ -73,7 +73,7 @@ func (s *sendStream) WriteTo(w io.Writer) (int64, error) {
 		return int64(n), err
 	}
 	if !buffered || s.conn == nil {
-		if err := s.object.WriteRange(s.ctx, w, s.offset, s.size); err != nil {
+		if err := s.object.WriteRange(s.ctx, s.forwardedWriter(w), s.offset, s.size); err != nil {
 			return 0, err
 		}
 		return s.size, nil

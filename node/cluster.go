@@ -108,7 +108,8 @@ func (n *node) startEndpoint(g *group, id *authority.Identity) error {
 	if err := n.showIdentity(id); err != nil {
 		return err
 	}
-	endpoint, err := transport.New(*id, transport.Options{Config: n.transportConfig(), Mux: n.routes(), Sockets: n.machine.Network, Logger: n.log})
+	endpoint, err := transport.New(*id, transport.Options{Config: n.transportConfig(), Mux: n.routes(), Sockets: n.machine.Network, Logger: n.log,
+		Plain: func() bool { return !n.state.View().Config().Get(control.ClusterEncryptData).Bool() }})
 	if err != nil {
 		return err
 	}

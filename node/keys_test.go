@@ -47,9 +47,10 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.BucketTrimSlashes:  when("true", func() bool { return n.newBucket().TrimSlashes }),
 		control.ChecksumVerifyGet:  when("false", func() bool { return !stores().VerifyGet }),
 
-		control.ClusterBrake:    {test: "consensus/settings_test.go:TestOutAfterAndBrakeApplyAtOnce"},
-		control.ClusterLease:    when("1m", func() bool { return n.leaseLeft() > 6*time.Second }),
-		control.ClusterOutAfter: {test: "consensus/settings_test.go:TestOutAfterAndBrakeApplyAtOnce"},
+		control.ClusterBrake:       {test: "consensus/settings_test.go:TestOutAfterAndBrakeApplyAtOnce"},
+		control.ClusterEncryptData: {test: "node/plaindata_test.go:TestPlainData"},
+		control.ClusterLease:       when("1m", func() bool { return n.leaseLeft() > 6*time.Second }),
+		control.ClusterOutAfter:    {test: "consensus/settings_test.go:TestOutAfterAndBrakeApplyAtOnce"},
 
 		control.ConsoleSandbox: when("true", func() bool { return strings.HasPrefix(n.s3("GET /").header.Get("Content-Security-Policy"), "sandbox") }),
 

@@ -136,7 +136,7 @@ func (r *request) uploadPart() error {
 		r.body.also = checksum.New(kept)
 	}
 	body, begin := encryption.part(&r.body)
-	part, err := r.caller.PutPart(&ais.PartRequest{
+	put := &ais.PartRequest{
 		Bucket: r.bucket, Name: r.address.key, Upload: id, Number: number, Size: size, Begin: begin, Body: body,
 		Seal: func() (ais.ETag, ais.Checksum, error) {
 			err := r.body.finish()
@@ -146,7 +146,9 @@ func (r *request) uploadPart() error {
 			}
 			return encryption.tag(ais.ETag{Sum: r.body.etag}), sum, err
 		},
-	})
+	}
+	r.markUnencrypted(&put.Unencrypted, encryption)
+	part, err := r.caller.PutPart(put)
 	if err != nil {
 		return r.uploading(err)
 	}

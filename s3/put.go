@@ -52,7 +52,9 @@ func (r *request) putObject() error {
 	defer encryption.end()
 	r.body.begin(r, want, ais.ChecksumCRC64NVME) // as AWS does, where the client has none
 	copy(attributes.ETag.Sum[:], want.md5)       // a cached bucket passes it on
-	o, err := r.caller.Put(r.newPut(size, &attributes, encryption), &attributes)
+	put := r.newPut(size, &attributes, encryption)
+	r.markUnencrypted(&put.Unencrypted, encryption)
+	o, err := r.caller.Put(put, &attributes)
 	if err != nil {
 		return r.writing(err)
 	}
@@ -63,6 +65,14 @@ func (r *request) putObject() error {
 	encryption.tell(r)
 	r.setExpiration(o)
 	return nil
+}
+
+// markUnencrypted sets the field Unencrypted of a write whose bytes are the request's body.
+func (r *request) markUnencrypted(field *bool, e *encryption) {
+	*field = e == nil && !r.bucket.Cached()
+	if r.upload.from == nil && !r.payload.Chunked() {
+		front.InvitePlain(r.ctx, field)
+	}
 }
 
 // newPut returns the write of r.body, which has begun. Its Seal completes the attributes.

@@ -138,6 +138,9 @@ func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size in
 	if t.opt.Coding != nil {
 		coding = t.opt.Coding(o.bucket.ID, size)
 	}
+	if coding != nil {
+		coding.Unencrypted = o.unencrypted
+	}
 	p.staged.Code(coding)
 	if o.guest && !p.relay.tn.Standing().Has(t.opt.Self) && !p.staged.BeginCoding(ctx) { // it would store a needless copy
 		p.release()
@@ -228,6 +231,9 @@ func (r *relay) extent(write ais.WriteID, record []byte, buffer *bufpool.Shared)
 func (r *relay) give(to member, x *replica.Extent) error {
 	if r.failed[to] {
 		return nil
+	}
+	if r.plain {
+		markPayload(x)
 	}
 	err := r.t.giveExtent(r.ctx, r.slot, r.tn, to, x)
 	if ais.IsKind(err, ais.Exhausted) {

@@ -121,6 +121,7 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 			return made, err
 		}
 	}
+	o.unencrypted = r.Unencrypted
 	p, err := t.read(ctx, o, r.Body, r.Size, false)
 	if err != nil {
 		return nil, err

@@ -75,6 +75,7 @@ func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo,
 		return none, err
 	}
 	o.begin = r.Begin
+	o.unencrypted = r.Unencrypted
 	p, err := t.read(ctx, o, r.Body, r.Size, true)
 	if err != nil {
 		return none, err

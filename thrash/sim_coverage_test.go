@@ -72,6 +72,7 @@ func schedulesByMark() map[string]string {
 		string(safety.WriteAccepted):     "failovers",
 		string(safety.WriteAcknowledged): "failovers",
 		string(safety.DisksJudged):       "failovers",
+		plainValueSeen:                   "plain-data",
 		stopRefused:                      "unsettled-pair",
 	}
 }

@@ -31,6 +31,7 @@ func stepKinds() []stepKind {
 		{"add-cold", classCheck, 3, false, (*fault).addCold},
 		{"delete-cold", classCheck, 3, false, (*fault).deleteCold},
 		{"age", classCheck, 1, false, (*fault).age},
+		{"encryption", classCheck, 1, false, (*fault).switchEncryption},
 		{"snapshot", classCheck, 0, false, (*fault).snapshotBucket},
 		{"ransack", classCheck, 0, false, (*fault).ransack},
 		{"restore-snapshot", classCheck, 0, false, (*fault).restoreSnapshot},

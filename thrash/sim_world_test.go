@@ -43,6 +43,7 @@ type world struct {
 	exposure     exposure
 	checker      *diskChecker
 	challenger   challenger
+	tap          wiretap
 	logLevel     slog.LevelVar
 	began        time.Time
 	versions     *objectLog // nil if there is none
@@ -75,6 +76,7 @@ func newWorld(ctx context.Context, c shape, out io.Writer) *world {
 	})
 	w := &world{run: r, ctx: ctx, shape: c, network: simulated.NewNetwork(), began: time.Now()}
 	w.logLevel.Set(usualLogLevel())
+	w.network.Tap(w.overhear)
 	w.admin.world = w
 	w.exposure.world = w
 	w.challenger.world = w
@@ -127,7 +129,7 @@ func (w *world) play(steps []action) {
 	w.endFaults()
 	endLoad()
 	clients.Wait()
-	for _, check := range []func(){w.awaitHealth, w.checkContent, w.checkBulk, w.checkFeed, w.checkRedundancy, w.checkPools, w.checkGarbage} {
+	for _, check := range []func(){w.awaitHealth, w.checkContent, w.checkBulk, w.checkFeed, w.checkRedundancy, w.checkPools, w.checkGarbage, w.checkWire} {
 		if !w.failed() {
 			check()
 		}

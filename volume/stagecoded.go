@@ -21,6 +21,8 @@ type Coding struct {
 	Open func(ctx context.Context, bytes int64) (Stripe, error)
 	// Current reports whether the sets may still be used. If not, the whole body is replicated.
 	Current func() bool
+	// Unencrypted is as in ais.PutRequest.
+	Unencrypted bool
 }
 
 // Stripe is a coded set that is being written. *coded.StripeWriter is one, and describes the methods.
@@ -53,6 +55,7 @@ type codedRun struct {
 	first, end uint32  // sequence numbers
 	extents    []piece // those written so far
 	next       int64   // offset
+	plain      bool    // Coding.Unencrypted
 }
 
 // Code has the body erasure-coded as far as the cluster can take complete sets. A nil Coding changes nothing. It must
@@ -88,7 +91,7 @@ func (g *Staged) openRun(ctx context.Context) *codedRun {
 	}
 	set, err := c.Open(ctx, size)
 	if c.ended = err != nil; !c.ended {
-		c.open = &codedRun{Stripe: set, first: g.sequence, end: g.sequence + extentsOf(left), next: headerEnd}
+		c.open = &codedRun{Stripe: set, first: g.sequence, end: g.sequence + extentsOf(left), next: headerEnd, plain: c.Unencrypted}
 		c.sets = append(c.sets, c.open)
 	}
 	return c.open
@@ -99,7 +102,7 @@ func (c *codedRun) add(ctx context.Context, r *format.Record, buf []byte) error 
 	format.Place(buf[:r.HeadLen()], c.Volume(), c.next, uint64(c.next))
 	c.extents = append(c.extents, piece{Shard: c.Volume(), Payload: c.next + int64(r.HeadLen()), Stored: int64(r.Stored), Hash: r.PayloadHash, Size: int64(r.Stored)})
 	c.next += r.Size()
-	return c.Write(ctx, buf[:r.Size()])
+	return c.writeRecord(ctx, r, buf[:r.Size()])
 }
 
 // settleRun finishes the open set once it is complete or has lost a holder. Only complete sets of the bucket's code stay.

@@ -137,6 +137,12 @@ func (p packed) As(class disktime.Class) volume.Shards {
 	return p
 }
 
+// Plain implements volume.PlainShards.
+func (p packed) Plain(v ais.VolumeID, from, to int64) volume.Shards {
+	p.ctx = coded.WithPlain(p.ctx, v, from, to)
+	return p
+}
+
 // Pin implements volume.BulkShards.
 func (p packed) Pin(set ais.SetID) (unpin func()) { return p.sets.Pins.Pin(set) }
 

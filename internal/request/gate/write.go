@@ -96,6 +96,8 @@ func (c *Caller) allowCompare(on Resource, k *ais.Condition) error {
 // Admit applies the bucket's rules to a write that is already authorized. See Put for a.
 func (c *Caller) Admit(r *ais.PutRequest, a *ais.Attributes) error {
 	r.Declared = a
+	unencrypted := r.Unencrypted
+	r.Unencrypted = false // until the bucket's rules are known
 	if err := checkReachable(r.Bucket, r.Name); err != nil {
 		return err
 	}
@@ -103,8 +105,12 @@ func (c *Caller) Admit(r *ais.PutRequest, a *ais.Attributes) error {
 		return err
 	}
 	body, finish, err := c.gate.config.Encrypt(c.ctx, r.Bucket, r.Body)
-	if err != nil || body == r.Body {
+	if err != nil {
 		return err
+	}
+	if body == r.Body {
+		r.Unencrypted = unencrypted
+		return nil
 	}
 	seal := r.Seal
 	r.Reuse = nil // the stored bytes are not encrypted
