@@ -3,11 +3,8 @@ package volume
 import (
 	"encoding/binary"
 	"io"
-	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/bufpool"
-	"github.com/ais/ais/volume/format"
 )
 
 // locateMax is the longest range that Locate describes. Its description fits into a short reply between nodes.
@@ -30,33 +27,29 @@ func (rd *Reader) Locate(offset, size int64) []byte {
 		return nil
 	}
 	var located []byte
-	parts, offset := rd.from(offset)
-	for i := 0; i < len(parts) && size > 0; i++ {
-		part := &parts[i]
-		for offset < int64(part.Size) && size > 0 {
-			x, ok := rd.codedExtent(part.Write, uint32(offset/int64(part.ExtentSize)))
-			from := offset % int64(part.ExtentSize)
-			if !ok || from >= x.Stored {
-				return nil
-			}
-			p := piece{x.Place.Volume, x.Place.Off + int64(x.Place.HeadLen), x.Stored, x.PayloadHash, from, min(size, x.Stored-from)}
-			located, _ = binary.Append(located, binary.LittleEndian, &p) // it has a fixed size
-			offset, size = offset+p.Size, size-p.Size
+	for size > 0 {
+		p, ok := rd.pieceAt(offset, size)
+		if !ok {
+			return nil
 		}
-		offset -= int64(part.Size)
-	}
-	if size > 0 {
-		return nil
+		located, _ = binary.Append(located, binary.LittleEndian, &p) // it has a fixed size
+		offset += p.Size
+		size -= p.Size
 	}
 	return located
 }
 
-func (rd *Reader) codedExtent(w ais.WriteID, sequence uint32) (extentRow, bool) {
-	if int(sequence) < len(rd.extents) {
-		return rd.extents[sequence], rd.extents[sequence].Place.Volume.Coded()
+// pieceAt returns the first piece of a range of the object, if that is in a coded set.
+func (rd *Reader) pieceAt(offset, size int64) (piece, bool) {
+	if size <= 0 {
+		return piece{}, false
 	}
-	x, ok, _ := rd.s.extentAt(rd.s.db, w, sequence) // the ordinary read reports an error
-	return x, ok && x.Place.Volume.Coded()
+	x, in, ok := rd.extentOf(offset)
+	return x.piece(in, min(size, x.Stored-in)), ok && x.Place.Volume.Coded()
+}
+
+func (x *extentRow) piece(from, size int64) piece {
+	return piece{x.Place.Volume, x.Place.Off + int64(x.Place.HeadLen), x.Stored, x.PayloadHash, from, size}
 }
 
 // OpenLocated returns the bytes that Locate has described, and their number. It reads the first of them before it returns.
@@ -74,6 +67,7 @@ func OpenLocated(shards Shards, located []byte) (io.ReadCloser, int64, error) {
 		size += p.Size
 	}
 	r := newLocatedReader(shards, pieces)
+	r.ahead.plain = true                  // Locate describes no encrypted object
 	if b, ok := shards.(BulkShards); ok { // the object may be deleted during the download
 		for _, p := range pieces {
 			set, _ := p.Shard.Shard()
@@ -95,100 +89,69 @@ type BulkShards interface {
 	Pin(set ais.SetID) (unpin func())
 }
 
+// locatedReader reads pieces one after another.
 type locatedReader struct {
-	shards Shards
-	pieces []piece       // what is still to be read
-	table  *format.Table // of pieces[0]; nil until it is read
-	buf    []byte
-	ready  []byte   // the part of buf that is verified and unread
-	held   []func() // give back what BulkShards has granted
+	current *pieceReader
+	pieces  []piece // those after current
+	ahead   prefetcher
+	held    []func() // give back what BulkShards has granted
 }
 
 // newLocatedReader takes pieces over.
 func newLocatedReader(shards Shards, pieces []piece) *locatedReader {
-	r, size := &locatedReader{shards: shards, pieces: pieces}, readChunk
-	if b, ok := shards.(BulkShards); ok && slices.ContainsFunc(pieces, func(p piece) bool { return p.Size > readChunk }) {
-		if release := b.Bulk(); release != nil {
-			size, r.held = ais.ExtentMax, append(r.held, release)
-		}
-	}
-	r.buf = bufpool.Get(size + tableMax)
-	return r
+	return &locatedReader{current: &pieceReader{}, pieces: pieces, ahead: prefetcher{shards: shards}}
 }
-
-// tableMax is room for the block table of an extent.
-const tableMax = 4 << 10
 
 // WriteTo saves the copy that Read makes.
 func (r *locatedReader) WriteTo(w io.Writer) (sent int64, err error) {
-	for err == nil {
-		if len(r.ready) > 0 {
-			n, err := w.Write(r.ready)
-			if sent, r.ready = sent+int64(n), r.ready[n:]; err != nil {
-				return sent, ais.Errorf(ais.Canceled, "send: %w", err)
-			}
+	for {
+		n, err := r.current.sendTo(w)
+		sent += n
+		if err != nil || len(r.pieces) == 0 {
+			return sent, err
 		}
-		if len(r.pieces) == 0 {
-			break
+		if err := r.fill(); err != nil {
+			return sent, err
 		}
-		err = r.fill()
 	}
-	return sent, err
 }
 
 func (r *locatedReader) Read(p []byte) (int, error) {
-	if len(r.ready) == 0 {
-		if err := r.fill(); err != nil {
-			return 0, err
-		}
+	if err := r.fill(); err != nil {
+		return 0, err
 	}
-	n := copy(p, r.ready)
-	r.ready = r.ready[n:]
+	n := copy(p, r.current.ready)
+	r.current.ready = r.current.ready[n:]
 	return n, nil
 }
 
-// fill reads and verifies the next blocks. If they reach the end of the payload, the block table comes with them.
+// fill makes some bytes ready.
 func (r *locatedReader) fill() error {
+	if !r.current.ended() {
+		return r.current.fill()
+	}
 	if len(r.pieces) == 0 {
 		return io.EOF
 	}
-	p := &r.pieces[0]
-	start := p.From - p.From%ais.BlockSize
-	end := min(start+int64(len(r.buf)-tableMax), (p.From+p.Size+ais.BlockSize-1)/ais.BlockSize*ais.BlockSize, p.Stored)
-	record := format.Record{Stored: uint64(p.Stored), PayloadHash: p.Hash}
-	parse := func(raw []byte) error {
-		table, err := format.ParseTable(&record, raw)
-		if err == nil {
-			r.table = &table
-		}
-		return err
-	}
-	chunk := r.buf[:end-start]
-	read, together := chunk, r.table == nil && end == p.Stored
-	if together {
-		read = r.buf[:len(chunk)+record.TableLen()]
-	} else if r.table == nil {
-		raw := make([]byte, record.TableLen())
-		if err := readShardChecked(r.shards, p.Shard, raw, p.Payload+p.Stored, func() error { return parse(raw) }); err != nil {
-			return err
-		}
-	}
-	err := readShardChecked(r.shards, p.Shard, read, p.Payload+start, func() error {
-		if together {
-			if err := parse(read[len(chunk):]); err != nil {
-				return err
-			}
-		}
-		return verifyBlocks(r.table, start, chunk)
-	})
+	r.current.close()
+	next, err := r.ahead.open(r.pieces[0], r.following)
 	if err != nil {
 		return err
 	}
-	r.ready = chunk[p.From-start : min(p.From+p.Size, end)-start]
-	if p.From, p.Size = p.From+int64(len(r.ready)), p.Size-int64(len(r.ready)); p.Size == 0 {
-		r.pieces, r.table = r.pieces[1:], nil
-	}
+	r.current = next
+	r.pieces = r.pieces[1:]
 	return nil
+}
+
+// following returns the piece that begins so many bytes after the one that fill opens.
+func (r *locatedReader) following(skip int64) (piece, bool) {
+	for _, p := range r.pieces[1:] {
+		if skip == 0 {
+			return p, true
+		}
+		skip -= p.Size
+	}
+	return piece{}, false
 }
 
 func (r *locatedReader) Close() error {
@@ -197,9 +160,11 @@ func (r *locatedReader) Close() error {
 }
 
 func (r *locatedReader) release() {
-	bufpool.Put(r.buf)
+	r.current.close()
+	r.ahead.close()
 	for _, release := range r.held {
 		release()
 	}
-	*r = locatedReader{}
+	r.pieces = nil
+	r.held = nil
 }

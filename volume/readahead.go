@@ -43,12 +43,15 @@ type readAhead struct {
 
 	window int64      // bytes of a load; 0 until the read has missed the cache
 	next   chan int64 // gets the end of the load that runs in the background; nil if none does
+
+	coded prefetcher // for the extents that are in coded sets instead
 }
 
 func (rd *Reader) readAhead(class disktime.Class, offset, size int64) readAhead {
 	end := offset + size
 	streak := rd.streak.extend(offset, size)
-	return readAhead{rd: rd, class: class, offset: offset, end: end, limit: min(end+streak, rd.object.Size)}
+	return readAhead{rd: rd, class: class, offset: offset, end: end, limit: min(end+streak, rd.object.Size),
+		coded: prefetcher{shards: rd.s.opt.Shards, plain: rd.Unencrypted()}}
 }
 
 // reach precedes the read of the next bytes of the range, which are in a volume.
@@ -86,8 +89,14 @@ func (a *readAhead) chooseWindow() {
 	}
 }
 
-// close waits for the load in the background.
+// following returns the piece that begins so many bytes after those that reach was last called for.
+func (a *readAhead) following(skip int64) (piece, bool) {
+	return a.rd.pieceAt(a.offset+skip, a.end-a.offset-skip)
+}
+
+// close waits for the reads in the background.
 func (a *readAhead) close() {
+	a.coded.close()
 	if a.next != nil {
 		<-a.next
 	}
@@ -124,8 +133,8 @@ func (a *readAhead) load(from int64) int64 {
 // that the next one begins with a run.
 func (a *readAhead) plan(from int64) (all []stretch, to int64) {
 	for to = from; to < min(a.limit, from+a.window); {
-		x, in, ok := a.rd.localExtentAt(to)
-		if !ok {
+		x, in, ok := a.rd.extentOf(to)
+		if !ok || x.Place.Volume.Coded() {
 			break
 		}
 		size := min(a.limit-to, x.Stored-in)
@@ -158,8 +167,8 @@ func appendStretch(all []stretch, next stretch) []stretch {
 	return all
 }
 
-// localExtentAt returns the extent with an offset of the object, and the offset in it, if that extent is in a volume.
-func (rd *Reader) localExtentAt(offset int64) (x extentRow, in int64, ok bool) {
+// extentOf returns the extent with an offset of the object, and the offset in it.
+func (rd *Reader) extentOf(offset int64) (x extentRow, in int64, ok bool) {
 	parts, offset := rd.from(offset)
 	if len(parts) == 0 || offset >= int64(parts[0].Size) {
 		return x, 0, false
@@ -171,7 +180,7 @@ func (rd *Reader) localExtentAt(offset int64) (x extentRow, in int64, ok bool) {
 	} else {
 		x, _, _ = rd.s.extentAt(rd.s.db, parts[0].Write, uint32(sequence)) // the read itself reports an error
 	}
-	return x, in, in < x.Stored && !x.Place.Volume.Coded()
+	return x, in, in < x.Stored
 }
 
 // worthLoading reports whether the volume is read through the page cache, and an end of the range is not there.

@@ -96,7 +96,23 @@ func (rd *Reader) writeExtent(w io.Writer, ahead *readAhead, p *format.CommitPar
 			n = left
 		}
 	}
+	if f.id.Coded() && rd.s.config.Load().VerifyGet {
+		return rd.corrupt(&x, sendCoded(w, ahead, &x, in, n))
+	}
 	return rd.corrupt(&x, rd.sendVerified(f, w, &x, in, n))
+}
+
+// sendCoded is sendVerified for an extent in a coded set.
+func sendCoded(w io.Writer, ahead *readAhead, x *extentRow, in, n int64) error {
+	r, err := ahead.coded.open(x.piece(in, n), ahead.following)
+	if err == nil {
+		defer r.close()
+		_, err = r.sendTo(w)
+	}
+	if err != nil {
+		return fmt.Errorf("volume %s: extent at %d: %w", x.Place.Volume, x.Place.Off, err)
+	}
+	return nil
 }
 
 func (rd *Reader) corrupt(x *extentRow, err error) error {
@@ -112,14 +128,6 @@ func (rd *Reader) sendVerified(f *file, w io.Writer, x *extentRow, in, n int64) 
 	verify := rd.s.config.Load().VerifyGet
 	rec := format.Record{Stored: uint64(x.Stored), PayloadHash: x.PayloadHash}
 	payload := x.Place.Off + int64(x.Place.HeadLen)
-	if verify && f.id.Coded() {
-		r := newLocatedReader(rd.s.opt.Shards, []piece{{f.id, payload, x.Stored, x.PayloadHash, in, n}})
-		defer r.release()
-		if _, err := r.WriteTo(w); err != nil {
-			return fmt.Errorf("volume %s: extent at %d: %w", f.id, x.Place.Off, err)
-		}
-		return nil
-	}
 	buf := bufpool.Get(readChunk)
 	defer bufpool.Put(buf)
 	var table format.Table

@@ -131,6 +131,14 @@ func (p packed) Bulk() (release func()) {
 	}
 }
 
+// Spare is Bulk for a read ahead. With many downloads the node is busy without those.
+func (p packed) Spare() (release func()) {
+	if len(p.bulk) >= bulkReaders/4 {
+		return nil
+	}
+	return p.Bulk()
+}
+
 // As returns the reader for a class of disk time.
 func (p packed) As(class disktime.Class) volume.Shards {
 	p.ctx = disktime.With(p.ctx, class)
