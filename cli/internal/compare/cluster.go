@@ -117,12 +117,24 @@ func (c *cluster) trust(certificate string) error {
 	return err
 }
 
+func (c *cluster) launch(ctx context.Context) error {
+	switch {
+	case c.isAIS():
+		return c.startAIS(ctx)
+	case strings.HasPrefix(c.product, "minio"):
+		return c.startMinIO(ctx)
+	case c.product == "garage":
+		return c.startGarage(ctx)
+	case c.product == "weed":
+		return c.startSeaweedFS(ctx)
+	default:
+		return c.startFloor(ctx)
+	}
+}
+
 // start returns when the system has stored objects over all of its connections.
 func (c *cluster) start(ctx context.Context) error {
-	start := map[string]func(context.Context) error{"ais": c.startAIS, "aisec": c.startAIS, "aisectls": c.startAIS,
-		"miniod": c.startMinIO, "miniodtls": c.startMinIO,
-		"minio": c.startMinIO, "garage": c.startGarage, "weed": c.startSeaweedFS, "bare": c.startFloor, "barec": c.startFloor}[c.product]
-	if err := start(ctx); err != nil {
+	if err := c.launch(ctx); err != nil {
 		return err
 	}
 	// SeaweedFS creates its volumes on first use.

@@ -43,7 +43,7 @@ const nodesMax = 8
 // Default returns the options of the published comparison.
 func Default() Options {
 	o := Options{Peers: "bin/_tools/peers/bin", Dir: ".", Port: 19000, Rounds: 3, Duration: 3 * time.Second, Progress: io.Discard, MinIOHost: net.IPv4(127, 0, 0, 1),
-		Systems: []string{"ais1", "minio1", "ais3", "miniod3", "garage3", "weed3", "aisec3", "aisectls3", "miniodtls3", "bare1", "bare3", "barec3"}}
+		Systems: []string{"ais1", "minio1", "ais3", "miniod3", "garage3", "weed3", "aisec3", "aisplain3", "aisecplain3", "aisectls3", "miniodtls3", "bare1", "bare3", "barec3"}}
 	for _, r := range rows {
 		o.Rows = append(o.Rows, r.name)
 	}
@@ -95,11 +95,15 @@ type system struct {
 
 var products = map[string]string{"ais": "ais", "aisec": "ais, erasure-coded", "minio": "MinIO", "garage": "Garage", "weed": "SeaweedFS",
 	"miniod": "MinIO cluster", "aisectls": "ais, coded, HTTPS", "miniodtls": "MinIO cluster, HTTPS",
+	"aisplain": "ais, plain", "aisecplain": "ais, coded, plain",
 	"bare": "the bare server", "barec": "the bare server"}
 
 func (s system) String() string { return s.product + strconv.Itoa(s.nodes) }
 
-func (s system) isAIS() bool { return s.product == "ais" || s.isCoded() }
+func (s system) isAIS() bool { return strings.HasPrefix(s.product, "ais") }
+
+// isPlain reports whether the system is ais with cluster.encrypt_data=false.
+func (s system) isPlain() bool { return strings.HasSuffix(s.product, "plain") }
 
 func (s system) isCoded() bool { return strings.HasPrefix(s.product, "aisec") }
 
@@ -115,7 +119,7 @@ func parseSystem(name string) (system, error) {
 	s := system{product, nodes}
 	switch {
 	case err != nil || products[product] == "" || nodes < 1 || nodes > nodesMax || s.String() != name:
-		return s, ais.Errorf(ais.Invalid, "system %q: want ais, aisec, aisectls, minio, miniod, miniodtls, garage, weed, bare or barec, followed by 1 to %d nodes, such as ais3", name, nodesMax)
+		return s, ais.Errorf(ais.Invalid, "system %q: want ais, aisplain, aisec, aisecplain, aisectls, minio, miniod, miniodtls, garage, weed, bare or barec, followed by 1 to %d nodes, such as ais3", name, nodesMax)
 	case (s.isCoded() || s.isMinIOCluster()) && nodes < 3:
 		return s, ais.Errorf(ais.Invalid, "system %s: ec=2+1 needs at least three nodes", name)
 	}

@@ -67,6 +67,19 @@ func TestHTTPSIsComparedWithHTTPS(t *testing.T) {
 	}
 }
 
+func TestPlainDataHasTablesOfItsOwn(t *testing.T) {
+	r := exampleResult(t)
+	for product, rate := range map[string]float64{"miniod": 1500, "aisplain": 15000, "aisecplain": 7500} {
+		r.systems = append(r.systems, system{product, 3})
+		r.Samples = append(r.Samples, Sample{product + "3", "get-4KiB", &bench.Report{OpsPerSecond: rate}})
+	}
+	for _, want := range []string{"3 nodes, plain data", "| 15,000 | 3,000 SeaweedFS |", "| 7,500 | 1,500 | 5.00 |", "| 12,000 | 3,000 SeaweedFS |"} {
+		if got := r.Markdown(); !strings.Contains(got, want) {
+			t.Errorf("%q is missing from\n%s", want, got)
+		}
+	}
+}
+
 func TestFloorTables(t *testing.T) {
 	r := exampleResult(t)
 	chart := r.SVG()

@@ -71,10 +71,12 @@ func (r *Result) Markdown() string {
 		number(median(r.DiskMBPerSecond)), number(slices.Min(r.DiskMBPerSecond)), number(slices.Max(r.DiskMBPerSecond)))
 	for _, s := range r.systems {
 		switch s.product {
-		case "ais":
+		case "ais", "aisplain":
 			out += r.againstPeers(s) + r.againstDisk(s)
 		case "aisec":
 			out += r.againstMinIO(s, system{"miniod", s.nodes}) + r.againstCopies(s)
+		case "aisecplain":
+			out += r.againstMinIO(s, system{"miniod", s.nodes})
 		case "aisectls":
 			out += r.againstMinIO(s, system{"miniodtls", s.nodes})
 		case "bare":
@@ -84,6 +86,14 @@ func (r *Result) Markdown() string {
 		}
 	}
 	return out + r.allFigures()
+}
+
+// title begins the heading of a table about ais.
+func (s system) title() string {
+	if s.isPlain() {
+		return counted(s.nodes, "node") + ", plain data"
+	}
+	return counted(s.nodes, "node")
 }
 
 func (r *Result) againstPeers(s system) string {
@@ -108,7 +118,7 @@ func (r *Result) againstPeers(s system) string {
 		}
 		lines = append(lines, line)
 	}
-	return table(counted(s.nodes, "node"), header, lines)
+	return table(s.title(), header, lines)
 }
 
 // againstDisk relates large writes to the disk, which takes all copies.
@@ -133,7 +143,7 @@ func (r *Result) againstMinIO(s, minio system) string {
 			lines = append(lines, []string{of.title(), number(f.rate), number(peer.rate), ratio(f.rate, peer.rate), duration(f.cpu), duration(peer.cpu)})
 		}
 	}
-	return table(counted(s.nodes, "node")+", `ec=2+1` against a "+products[minio.product],
+	return table(s.title()+", `ec=2+1` against a "+products[minio.product],
 		[]string{"operation", "ais ops/s", "MinIO ops/s", "ratio", "ais CPU per op", "MinIO CPU per op"}, lines)
 }
 

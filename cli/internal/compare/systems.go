@@ -41,6 +41,11 @@ func (c *cluster) startAIS(ctx context.Context) error {
 	for _, n := range described.Nodes {
 		c.pids = append(c.pids, n.PID)
 	}
+	if c.isPlain() {
+		if _, err := c.callWhenUp(ctx, "config", "cluster", "cluster.encrypt_data=false"); err != nil {
+			return err
+		}
+	}
 	if _, err := c.callWhenUp(ctx, "wait", "rebalance"); err != nil || !c.isCoded() {
 		return err
 	}
