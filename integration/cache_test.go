@@ -370,10 +370,12 @@ func (g *gigabitBody) Read(p []byte) (int, error) {
 
 func (r *cacheRig) measureCold(b *testing.B, bucket string, direct *minio.Client) (ratio float64) {
 	var took [2]time.Duration
+	var cpu time.Duration
 	for round := 0; b.Loop(); round++ {
 		key := rand.Text() // a repeated run must not find a copy
 		r.seed(key, 64<<20)
 		for _, which := range [2]int{round % 2, 1 - round%2} {
+			before := r.cpu()
 			began := time.Now()
 			status, err := r.read([2]*minio.Client{r.local, direct}[which], [2]string{bucket, "source"}[which], [2]string{key, "data/" + key}[which], io.Discard)
 			if took[which] += time.Since(began); status != http.StatusOK || err != nil {
@@ -381,10 +383,12 @@ func (r *cacheRig) measureCold(b *testing.B, bucket string, direct *minio.Client
 			}
 			if which == 0 { // so that the copy is stored before the next measurement
 				r.ais("start", "prefetch", bucket, "--names", key, "--progress")
+				cpu += r.cpu() - before
 			}
 		}
 	}
 	b.ReportMetric(float64(took[1].Milliseconds())/float64(b.N), "direct-ms")
+	b.ReportMetric(float64(cpu.Milliseconds())/float64(b.N), "miss-cpu-ms")
 	ratio = float64(took[0]) / float64(took[1])
 	b.ReportMetric(ratio, "cold/direct")
 	return ratio

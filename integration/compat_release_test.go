@@ -2,6 +2,7 @@ package integration
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -36,6 +37,14 @@ func releasedCommits(t testing.TB) (commits []string) {
 func previousRelease(t testing.TB) (commit string) {
 	all := releasedCommits(t)
 	return all[len(all)-1]
+}
+
+// baseProgram returns the binary that a benchmark compares with: AIS_BASE_BIN, or a build of AIS_BASE_COMMIT or else of commit.
+func baseProgram(t testing.TB, commit string) string {
+	if bin := os.Getenv("AIS_BASE_BIN"); bin != "" {
+		return bin
+	}
+	return buildSource(t, extractRelease(t, cmp.Or(os.Getenv("AIS_BASE_COMMIT"), commit)))
 }
 
 // releaseVersion returns the number that .ci/releases has in the line above a commit.

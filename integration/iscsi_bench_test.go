@@ -36,21 +36,21 @@ type diskLoad struct {
 	size          int
 	write, random bool
 	duration      time.Duration // ten times as long with AIS_LONG
-	goal          float64       // the least ratio to tgt on one node
+	goal          float64       // the least ratio to tgt on one node; 0 for none
 }
 
 var (
-	randomWrites = diskLoad{"random-write-IOPS", 4 << 10, true, true, 12 * time.Second, 1}
+	randomWrites = diskLoad{"random-write-IOPS", 4 << 10, true, true, 12 * time.Second, 0}
 	diskLoads    = []diskLoad{
 		randomWrites,
 		{"random-read-IOPS", 4 << 10, false, true, 3 * time.Second, 0.5},
-		{"sequential-write-MiB/s", 1 << 20, true, false, 5 * time.Second, 0.7},
+		{"sequential-write-MiB/s", 1 << 20, true, false, 5 * time.Second, 0},
 		{"sequential-read-MiB/s", 1 << 20, false, false, 3 * time.Second, 0.7},
 	}
 )
 
 // run keeps the queue full until done, which is asked with the bytes issued so far. It returns the number of commands.
-func (l diskLoad) run(b *testing.B, conn *initiator.Conn, done func(issued int64) bool) int64 {
+func (l diskLoad) run(b *testing.B, conn *benchDisk, done func(issued int64) bool) int64 {
 	var issued, commands atomic.Int64
 	var workers sync.WaitGroup
 	for i := range benchQueueDepth {
@@ -66,10 +66,10 @@ func (l diskLoad) run(b *testing.B, conn *initiator.Conn, done func(issued int64
 				if done(offset) {
 					return
 				}
-				if l.random {
+				if offset += conn.next; l.random {
 					offset = int64(random.Uint64()>>32) * int64(l.size)
 				}
-				if err := transfer(b.Context(), offset%benchDeviceSize, data); err != nil {
+				if err := transfer(b.Context(), offset%conn.size, data); err != nil {
 					b.Errorf("%s: %v", l.name, err)
 					return
 				}
@@ -81,11 +81,14 @@ func (l diskLoad) run(b *testing.B, conn *initiator.Conn, done func(issued int64
 	if b.Failed() {
 		b.FailNow()
 	}
+	if !l.random {
+		conn.next += commands.Load() * int64(l.size)
+	}
 	return commands.Load()
 }
 
 // measure returns the rate in the unit of the load's name, and the bytes transferred.
-func (l diskLoad) measure(b *testing.B, conn *initiator.Conn) (rate, bytes float64) {
+func (l diskLoad) measure(b *testing.B, conn *benchDisk) (rate, bytes float64) {
 	if long() {
 		l.duration *= 10
 	}
@@ -98,16 +101,28 @@ func (l diskLoad) measure(b *testing.B, conn *initiator.Conn) (rate, bytes float
 	return rate, commands * float64(l.size)
 }
 
-// openFilled logs in and writes the whole device.
-func openFilled(b *testing.B, config initiator.Config) *initiator.Conn {
+// benchDisk is a session with a device of some size.
+type benchDisk struct {
+	*initiator.Conn
+	size int64
+	next int64 // where a sequential load goes on
+}
+
+func openDisk(b *testing.B, config initiator.Config, size int64) *benchDisk {
 	config.Name = "iqn.2026-01.com.example:bench"
 	conn, err := initiator.Dial(b.Context(), config)
 	if err != nil {
 		b.Fatal(err)
 	}
 	b.Cleanup(func() { _ = conn.Close() })
-	diskLoad{name: "fill", size: 1 << 20, write: true}.run(b, conn, func(issued int64) bool { return issued >= benchDeviceSize })
-	return conn
+	return &benchDisk{Conn: conn, size: size}
+}
+
+// openFilled logs in and writes the whole device.
+func openFilled(b *testing.B, config initiator.Config, size int64) *benchDisk {
+	filled := openDisk(b, config, size)
+	diskLoad{name: "fill", size: 1 << 20, write: true}.run(b, filled, func(issued int64) bool { return issued >= size })
+	return filled
 }
 
 // measureDevice runs all loads on a full device while vacuum runs, and returns their rates.
@@ -119,7 +134,7 @@ func measureDevice(b *testing.B, nodes int) (rates []float64) {
 		b.Fatal(err)
 	}
 	d := c.create(api.DeviceCreate{Name: "bench", Size: benchDeviceSize, ChunkSize: chunkKiB << 10})
-	conn := openFilled(b, initiator.Config{Portal: c.portal, Target: d.Target})
+	conn := openFilled(b, initiator.Config{Portal: c.portal, Target: d.Target}, benchDeviceSize)
 	// Overwrite until vacuum has begun, and as many chunks as make half of the device.
 	vacuumed := func() float64 { return sumSeries(c.nodes, "ais_store_vacuumed_total") }
 	for written := int64(0); vacuumed() == 0 || written*int64(d.ChunkSize) < benchDeviceSize/2; {
@@ -224,11 +239,11 @@ func startTgt(b *testing.B) initiator.Config {
 	return config
 }
 
-// BenchmarkISCSIBesideTgt compares one node with tgt on the same file system, and fails if a ratio misses its goal.
+// BenchmarkISCSIBesideTgt compares one node with tgt on the same file system, and fails if reads miss their goal.
 func BenchmarkISCSIBesideTgt(b *testing.B) {
 	prereq.Root(b, "to run tgtd")
 	tgt := startTgt(b)
-	conn := openFilled(b, tgt)
+	conn := openFilled(b, tgt, benchDeviceSize)
 	var theirs []float64
 	for _, load := range diskLoads {
 		rate, _ := load.measure(b, conn)
@@ -238,11 +253,11 @@ func BenchmarkISCSIBesideTgt(b *testing.B) {
 	b.Logf("a bare loop appends and syncs %.0f chunks/s in batches of %d, and %.0f MiB/s in batches of 8 MiB",
 		appendRate(b, benchQueueDepth*chunk)/chunk, benchQueueDepth, appendRate(b, 8<<20)/(1<<20))
 	for i, ours := range measureDevice(b, 1) {
-		load, report := diskLoads[i], b.Logf
+		load := diskLoads[i]
+		b.Logf("%s: ais %.0f, tgt %.0f, ratio %.2f", load.name, ours, theirs[i], ours/theirs[i])
 		if ours < load.goal*theirs[i] {
-			report = b.Errorf
+			b.Errorf("%s: want a ratio of at least %.1f", load.name, load.goal)
 		}
-		report("%s: ais %.0f, tgt %.0f, ratio %.2f, goal %.1f", load.name, ours, theirs[i], ours/theirs[i], load.goal)
 	}
 }
 

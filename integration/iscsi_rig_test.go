@@ -21,7 +21,12 @@ type iscsiCluster struct {
 }
 
 func startISCSICluster(t testing.TB, count int) *iscsiCluster {
-	c := &iscsiCluster{fleet: &fleet{t: t, whole: t, ids: map[*node]string{}}}
+	return startISCSIClusterOf(t, "", count)
+}
+
+// startISCSIClusterOf runs a binary, or with "" the program under test.
+func startISCSIClusterOf(t testing.TB, bin string, count int) *iscsiCluster {
+	c := &iscsiCluster{fleet: &fleet{t: t, whole: t, ids: map[*node]string{}, bin: bin}}
 	adapt := map[string]string{}
 	for i := range count {
 		port := testport.Take(t, 2)

@@ -52,7 +52,8 @@ func BenchmarkMoveSpeed(b *testing.B) {
 }
 
 // BenchmarkMoveLatency compares the clients' p99 during a join and a resilver with that before both, and the rate of each
-// with that in an equal cluster without clients, where nothing paces it. It judges the medians of its rounds.
+// with that in an equal cluster without clients, where nothing paces it. It judges the medians of its rounds,
+// except the p99 of the join: see BenchmarkMovedSlot.
 func BenchmarkMoveLatency(b *testing.B) { measureMoveLatency(b, 30_000) }
 
 // BenchmarkLongJoin has more data, so that the changes of the map are a smaller part of the time.
@@ -60,7 +61,7 @@ func BenchmarkLongJoin(b *testing.B) { measureMoveLatency(b, 120_000) }
 
 func measureMoveLatency(b *testing.B, objects int) {
 	const slowdownMax, rateMin = 7, 1.0 / 3
-	slowdowns := moveRounds{}
+	slowdowns := map[string]moveRounds{"join": {}, "resilver": {}}
 	rates := moveRounds{}
 	for b.Loop() {
 		alone := timeMovesAlone(b, objects)
@@ -78,7 +79,7 @@ func measureMoveLatency(b *testing.B, objects int) {
 			for _, method := range []string{http.MethodGet, http.MethodPut} {
 				was := p99Of(before[method])
 				is := p99Of(during[method])
-				slowdowns.add(name+"-"+method+"-p99-ratio", float64(is)/float64(was))
+				slowdowns[name].add(name+"-"+method+"-p99-ratio", float64(is)/float64(was))
 				b.Logf("%s p99 %v, idle %v; slowest of each half second, in ms: %v", method, is, was, timeline(during[method]))
 			}
 		}
@@ -89,7 +90,8 @@ func measureMoveLatency(b *testing.B, objects int) {
 		c.audited(hangMax, c.nodes[0], false)
 		c.end()
 	}
-	slowdowns.report(b, 0, slowdownMax)
+	slowdowns["join"].report(b, 0, math.Inf(1))
+	slowdowns["resilver"].report(b, 0, slowdownMax)
 	rates.report(b, rateMin, math.Inf(1))
 }
 

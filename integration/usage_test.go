@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -101,14 +100,13 @@ func (d *releaseData) verifyIndexesConverted() {
 	}
 }
 
-// BenchmarkPutCPU compares the CPU time per 4 KiB PUT with that of the commit in AIS_BASE_COMMIT, or of the last release. The
+// BenchmarkPutCPU compares the CPU time per 4 KiB PUT with that of the last release, or another baseProgram. The
 // bucket has no quota and the objects have no tags. Each iteration loads one node of each build, in alternating order.
 func BenchmarkPutCPU(b *testing.B) {
 	const clients, each, ratioMax = 16, 400, 1.05
-	releases := releasedCommits(b)
-	base := cmp.Or(os.Getenv("AIS_BASE_COMMIT"), releases[len(releases)-1])
+	base := baseProgram(b, previousRelease(b))
 	var nodes []*node
-	for _, bin := range []string{buildSource(b, extractRelease(b, base)), program} {
+	for _, bin := range []string{base, program} {
 		f := &fleet{t: b, whole: b, ids: map[*node]string{}}
 		n := f.layOut()
 		n.bin = bin

@@ -22,7 +22,7 @@ func BenchmarkSustainedOverwrites(b *testing.B) {
 	b.Run("device", func(b *testing.B) {
 		c := startISCSICluster(b, 1)
 		d := c.create(api.DeviceCreate{Name: "bench", Size: benchDeviceSize})
-		conn := openFilled(b, initiator.Config{Portal: c.portal, Target: d.Target})
+		conn := openFilled(b, initiator.Config{Portal: c.portal, Target: d.Target}, benchDeviceSize)
 		measureOverwrites(b, c.fleet, func(bytes int64) {
 			randomWrites.run(b, conn, func(issued int64) bool { return issued/int64(randomWrites.size)*int64(d.ChunkSize) >= bytes })
 		})
