@@ -17,7 +17,11 @@ import (
 // healPatience bounds how long a reader waits until what is damaged here has come from another copy.
 const healPatience = 10 * time.Second
 
-// hurtsMax bounds the names that wait to be healed because a read of them was cut off. Of more the next read, or an inspection, sees
+// healRounds is how often each holder is asked before an item counts as lost. A repair replaces only known damage, and
+// the repair of an extent may be the first to find that the record which names it is damaged too.
+const healRounds = 2
+
+// hurtsMax bounds the slots that wait to be healed because a read has met damage. Of more the next read, or an inspection, sees
 // to it.
 const hurtsMax = 64
 
@@ -140,16 +144,18 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 	lost := len(left)
 	stillLost := stillLostOf(st, slot, left)
 	var silent error
-	for _, from := range t.holders(slot, left) {
-		if err := t.healBy(ctx, from, slot, on, left); err != nil {
-			silent = errors.Join(silent, err)
-		}
-		if left, err = stillLost(); err != nil {
-			return lost, nil, err
-		}
-		if len(left) == 0 {
-			safety.Mark(t.opt.Logger, safety.Event{Step: safety.RecordRepaired})
-			return lost, nil, nil
+	for round := 0; round < healRounds && silent == nil; round++ {
+		for _, from := range t.holders(slot, left) {
+			if err := t.healBy(ctx, from, slot, on, left); err != nil {
+				silent = errors.Join(silent, err)
+			}
+			if left, err = stillLost(); err != nil {
+				return lost, nil, err
+			}
+			if len(left) == 0 {
+				safety.Mark(t.opt.Logger, safety.Event{Step: safety.RecordRepaired})
+				return lost, nil, nil
+			}
 		}
 	}
 	for i := range left {

@@ -2,6 +2,7 @@ package target
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/volume"
+	"github.com/ais/ais/volume/format"
 )
 
 // wrecker damages what targets of a town hold, never both copies of anything.
@@ -271,4 +273,60 @@ func TestRepairedObjectLeavesTheListOfLostOnes(t *testing.T) {
 			}
 		}
 	})
+}
+
+// The extents and the record of a large object lie in two volumes, which an inspection reads one after the other.
+func TestInspectRepairsAnObjectThatIsDamagedInTwoVolumes(t *testing.T) {
+	keys := townKeys(1)
+	for _, order := range []int{1, -1} {
+		tell(t, 2, 2, keys, func(s *teller) {
+			w := &wrecker{teller: s, rng: rand.New(rand.NewPCG(9, 9)), values: map[string][]byte{}}
+			w.store(keys[0], 400_000)
+			node := w.living()[0]
+			if files := w.rotAllRecords(node); files != 2 {
+				t.Fatalf("damaged %d volumes, want 2", files)
+			}
+			disk := node.target.disks.Holders(node.target.slotOf(s.b.ID, keys[0]))[0]
+			volumes := disk.Store().Inspections()
+			slices.SortFunc(volumes, func(a, b volume.Inspection) int { return order * cmp.Compare(a.Volume, b.Volume) })
+			request, progress := inspectEverything(), &toldProgress{}
+			for _, v := range volumes {
+				if err := node.target.inspectVolume(w.ctx, disk, v, &request, progress); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if len(progress.left) > 0 {
+				t.Errorf("got the lost objects %q, want none", progress.left)
+			}
+			w.sound("after the inspection")
+		})
+	}
+}
+
+// rotAllRecords flips a bit in the head of each extent and commit record of a target, and returns in how many volumes.
+func (w *wrecker) rotAllRecords(c *citizen) (files int) {
+	for _, file := range w.volumes(c) {
+		all, err := c.mem.ReadFile(file)
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		header, err := format.DecodeVolumeHeader(all)
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		damaged := false
+		for at := 0; at < len(all); at += format.Align {
+			if r, _, err := format.DecodeHead(all[at:], header.PlaceID(), int64(at)); err != nil || r.Type != format.TypeExtent && r.Type != format.TypeCommit {
+				continue
+			}
+			if err := c.mem.Corrupt(file, int64(at+40), 1); err != nil {
+				w.t.Fatal(err)
+			}
+			damaged = true
+		}
+		if damaged {
+			files++
+		}
+	}
+	return files
 }
