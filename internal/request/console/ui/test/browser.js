@@ -64,7 +64,15 @@ export const see = (scope, text) => scope.getByText(text).first().waitFor();
 export const button = (scope, name) => scope.getByRole("button", { name, exact: true });
 export const region = (scope, name) => scope.getByRole("region", { name, exact: true });
 export const topDialog = (page) => page.getByRole("dialog").last();
-export const goTo = (page, title) => page.getByRole("navigation", { name: "Pages" }).getByRole("link", { name: title }).click();
+
+/** Opens a page from the menu, and waits until it has replaced the previous one. */
+export async function goTo(page, title) {
+  const link = page
+    .getByRole("navigation", { name: "Pages", includeHidden: true })
+    .getByRole("link", { name: title, includeHidden: true });
+  await link.click();
+  await link.and(page.locator("[aria-current]")).waitFor({ state: "attached" });
+}
 
 /** Fills in the fields of the top dialog by their labels. */
 export async function fill(page, fields) {
