@@ -88,6 +88,8 @@ func TestStoreRecoversFromAnotherProgramsFilling(t *testing.T) {
 	}
 	for life := range 3 {
 		b.end()
+		// A store makes its spares in its first second. Deletes need them if the program takes what was freed for a vacuum.
+		b.must(b.s.Space().Spares().Tend())
 		b.hog(0)
 		b.begin(true)
 		b.hog(0)
