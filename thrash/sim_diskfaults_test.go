@@ -126,6 +126,16 @@ func (f *fault) fillUp() bool {
 	return true
 }
 
+// refillDisks lets the programs of fillUp take what vacuum has freed. A disk that has regained half of its reserve cannot
+// be told from one that clients have filled, so its node would stay in service and refuse writes.
+func (w *world) refillDisks() {
+	for _, f := range w.lasting {
+		if f.action.kind == nemesisFull {
+			f.bay.TakeFreeSpace()
+		}
+	}
+}
+
 // loseIndex restarts a node without the index of a disk, so that the volumes alone must give the same state.
 func (f *fault) loseIndex() bool {
 	if !f.take(processOf{f.server}) {

@@ -29,7 +29,13 @@ func (w *world) checkServiceSince(began time.Time) {
 		return err
 	})
 	if !w.outOfRoom() {
-		require("writes succeed", w.tryWrites)
+		require("writes succeed", func() error {
+			err := w.tryWrites()
+			if err != nil {
+				w.refillDisks()
+			}
+			return err
+		})
 	}
 	for _, log := range w.objectLogs() {
 		require("every object in "+log.bucket+" can be read", log.check)

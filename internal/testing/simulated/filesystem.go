@@ -43,7 +43,7 @@ func (f filesystem) before(op disk.Op, m mount) error {
 		return nil // it writes to a discarded copy
 	}
 	if m.disk.greedy.Load() {
-		m.disk.takeFreeSpace()
+		m.disk.TakeFreeSpace()
 	}
 	if m.disk.Content() != m.content || m.disk.fails(op) || m.disk.Bad.fail(op) {
 		return syscall.EIO

@@ -19,11 +19,12 @@ func (d *Disk) Fill(greedy bool) error {
 		return err
 	}
 	d.greedy.Store(greedy)
-	d.takeFreeSpace()
+	d.TakeFreeSpace()
 	return errors.Join(file.Sync(), file.Close(), content.SyncDir(d.dir))
 }
 
-func (d *Disk) takeFreeSpace() {
+// TakeFreeSpace lets the program of Fill take what is free now.
+func (d *Disk) TakeFreeSpace() {
 	content := d.Content()
 	file, err := content.OpenFile(d.fillerName(), disk.ReadWrite)
 	if err != nil {
