@@ -29,6 +29,6 @@
 // cluster has to come right within a time: a primary, one state on all nodes, a lease for every target, an
 // answer to every client.
 //
-// docs/internals/simulation.md says how to run it and what each checker holds. Nothing here survives anything, and
+// docs/internals/simulation.md says how to run it. Nothing here survives anything, and
 // nothing outside of the process is touched.
 package sim

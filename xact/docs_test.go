@@ -21,8 +21,4 @@ func TestTheManualMatchesTheCode(t *testing.T) {
 			t.Errorf("docs/jobs.md has no row for the %s kind %s", k.Way, k.Name)
 		}
 	}
-	_, example, _ := strings.Cut(read("../docs/internals/jobs.md"), "```go\n")
-	if example, _, _ = strings.Cut(example, "```"); example == "" || !strings.Contains(read("job/example_test.go"), example) {
-		t.Error("the example in docs/internals/jobs.md differs from job/example_test.go")
-	}
 }

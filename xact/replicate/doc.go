@@ -10,5 +10,21 @@
 // Everything that survives a crash is in control.Replication: the cursor, the keys to retry, and the parts of the feed
 // to read again. Work after the last commit is repeated. One goroutine owns that state; orders only return outcomes.
 // What survives a restore of the destination is what its receipt says.
-// docs/internals/replicate.md has the safety argument.
+// docs/internals/replicate.md has the protocol.
+//
+// # Safety
+//
+// Each item is a hazard, and what protects against it.
+//
+//   - An old tombstone outlives a lost object. The deletion must be newer than the copy's mark, and than the
+//     replication's first page.
+//   - Recovery gives an old tombstone a new stamp. A forced forget or detach, and force-new, change the feed's epoch or
+//     generation. No deletion counts until the full pass that follows has ended.
+//   - Removing the bucket deletes every key. The removal first ends the replication. A runner commits between reading
+//     deletions and sending them, which then fails.
+//   - A listing is empty, cut off or out of order. Only pruning lists, and it deletes only listed keys that have no
+//     object. It needs --force for an empty bucket, and after a loss.
+//   - A request lands after a later one. Tokens cannot fence a remote. After a takeover, or a write without an answer,
+//     the feed is read again 15 minutes later, when S3 refuses the old signature. A request that is delayed for longer,
+//     or behind a gateway that has answered, needs --resync.
 package replicate

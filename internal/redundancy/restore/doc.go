@@ -18,8 +18,7 @@
 // A tick cannot replace the slots' positions: it trails the writes by up to tickEvery. Those cannot replace the tick
 // either, because they need a peer that had the writes. A tick is stored with the ends of the disk's volumes, and counts
 // only while the volumes reach those.
-// docs/internals/redundancy.md lists each check with the loss that only it sees. That includes two whose rules are
-// in other packages, Claims.Rewound and statecopy.CheckNewer.
+// Two checks have their rules in other packages: Claims.Rewound and statecopy.CheckNewer.
 //
 // The package repairs nothing. A proven loss is a finding, and the node withdraws all claims of the disk with
 // Claims.Outdate. A missing record that may never have been acknowledged is a Doubt, which costs one slot its claim to
@@ -51,4 +50,21 @@
 //	restored    a finding that the mountpaths have not recorded yet: the highest incarnation used, in decimal
 //
 // A Checker starts no goroutine that outlives the call of Check or Run, except a write to a disk that hangs.
+//
+// # The checks
+//
+// Each item is a check, its position with the place where that is remembered, and the loss that only it sees.
+//
+//   - Node, incarnation: the number of the start, in the cluster map. The entire node went back past a start, so the
+//     peers' ticks look like those of the new start.
+//   - Node, control log: the last index, on the peers and in the disks' copies of the control state. The directory went
+//     back on all voters, or on a node that is or was the only one. No Raft leader knows better.
+//   - Disk, tick: a counter that rises every 2 s while the disk is written, in the node's directory, on its other disks
+//     and on up to four targets. No peer had the writes, as with copies=1. Or the disk returns to a running node.
+//   - Disk, claim: the last map that the disk claims, as the start of the placement history. No peer had the writes,
+//     and there is no usable tick: release 0.2.0 wrote none, or the file is damaged.
+//   - Slot, confirmed records: the newest committed record, in a file on each other replica. The disk kept its tick,
+//     but lost committed writes or deletes.
+//   - Slot, last records: the records themselves, on the members of each replica set that the target claims. The disk
+//     kept its tick, and no peer has a confirmation: the peer is not in sync, or a backfill brought the records.
 package restore
