@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -20,6 +21,8 @@ var updateReference = flag.Bool("update", false, "rewrite the generated parts of
 
 // generatedMark separates the written introduction of a reference page from the generated rest.
 const generatedMark = "<!-- The rest of this page is generated from the code by `make generate`. Do not edit it. -->\n"
+
+var flagName = regexp.MustCompile(`--\S+`)
 
 func TestReference(t *testing.T) {
 	for name, generated := range map[string]string{"cli.md": commandReference(), "config.md": configReference()} {
@@ -57,10 +60,28 @@ func commandReference() string {
 		}
 		blocks = append(blocks, heading+c.CommandPath(), synopsis(c))
 		blocks = append(blocks, description(c)...)
+		if forContributors(c) {
+			blocks = append(blocks, flagNames(c))
+			continue
+		}
 		blocks = append(blocks, subcommandLinks(c), flags.of(c), examples(c))
 	}
 	blocks = slices.DeleteFunc(blocks, func(block string) bool { return block == "" })
 	return "\n" + strings.Join(blocks, "\n\n") + "\n"
+}
+
+// forContributors reports whether c tests ais itself. Users do not look up its flags.
+func forContributors(c *cobra.Command) bool {
+	return slices.Contains([]string{"ais bench cluster", "ais bench compare", "ais sim", "ais thrash"}, c.CommandPath())
+}
+
+// flagNames leaves the description of the flags of c to its help.
+func flagNames(c *cobra.Command) string {
+	var names []string
+	for _, f := range ownFlags(c) {
+		names = append(names, "`"+flagName.FindString(f.form)+"`")
+	}
+	return "`--help` describes " + strings.Join(names, ", ") + "."
 }
 
 // synopsis returns the forms of c, or nothing if they only repeat its heading.
@@ -76,6 +97,9 @@ func synopsis(c *cobra.Command) string {
 func description(c *cobra.Command) (blocks []string) {
 	if c.Parent() == c.Root() && c.Long == "" && c.HasAvailableSubCommands() {
 		return nil
+	}
+	if c.Parent().CommandPath() == "ais completion" { // Cobra's own text, nearly the same for each shell
+		return []string{markdown(c.Short) + ". `--help` says how to load it."}
 	}
 	for _, p := range paragraphs(c) {
 		if indented(p) {

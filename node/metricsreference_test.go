@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"flag"
 	"fmt"
 	"maps"
@@ -24,8 +23,9 @@ const metricsIntro = `# Metrics
 <!-- Generated from the code by "make generate". Do not edit. -->
 
 Each node serves these metrics at ` + "`/metrics`" + ` on its admin port, together with the standard ` + "`go_*` and `process_*`" + ` metrics.
-[Monitoring](../guides/monitor.md) explains scraping and alerts, and the [glossary](glossary.md) defines the terms.
+[Monitoring](../guides/monitor.md) explains scraping and alerts. [Concepts](../concepts.md) and the [glossary](glossary.md) define the terms.
 
+A name that ends in ` + "`_total`" + ` is a counter, one in ` + "`_duration_seconds`" + ` a histogram, and any other a gauge unless noted. Labels are in braces.
 Counters restart from 0 with the node. Metrics about disks, storage and rebalances exist only on targets, and ` + "`ais_bucket_*`" + ` only on
 voters: the proxies that elect the primary. The label ` + "`mountpath`" + ` is the id of a disk.
 A series for a bucket, an operation, a webhook or an event may appear only once there is one.
@@ -69,7 +69,7 @@ func TestMetricsReference(t *testing.T) {
 	}
 }
 
-// metricRows returns a table row for each metric of ais, by name. A metric without samples gets its type from its name.
+// metricRows returns a table row for each metric of ais, by name. A row states the type only if the name does not tell it.
 func metricRows(t *testing.T, registry *prometheus.Registry, types map[string]string) map[string]string {
 	descs := make(chan *prometheus.Desc, 10000)
 	registry.Describe(descs)
@@ -93,9 +93,16 @@ func metricRows(t *testing.T, registry *prometheus.Registry, types map[string]st
 		var labels []string
 		for label := range strings.FieldsFuncSeq(m[3]+","+m[4], func(c rune) bool { return c == ',' }) {
 			label, _, _ = strings.Cut(label, "=")
-			labels = append(labels, "`"+label+"`")
+			labels = append(labels, label)
 		}
-		rows[name] = fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, cmp.Or(types[name], typeByName(name)), strings.Join(labels, ", "), help)
+		if got := types[name]; got != "" && got != typeByName(name) {
+			help += " It is a " + got + "."
+		}
+		series := name
+		if len(labels) > 0 {
+			series += "{" + strings.Join(labels, ",") + "}"
+		}
+		rows[name] = fmt.Sprintf("| `%s` | %s |\n", series, help)
 	}
 	return rows
 }
@@ -118,7 +125,7 @@ func metricsPage(rows map[string]string) string {
 	}
 	page := metricsIntro
 	for i, s := range metricSections {
-		page += "\n## " + s[0] + "\n\n| metric | type | labels | meaning |\n|---|---|---|---|\n" + tables[i]
+		page += "\n## " + s[0] + "\n\n| metric | meaning |\n|---|---|\n" + tables[i]
 	}
 	return page
 }

@@ -3,6 +3,7 @@ package s3
 import (
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 )
 
@@ -13,12 +14,13 @@ func TestPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	told := map[Operation]string{}
-	for _, row := range regexp.MustCompile(`(?m)^\| ([A-Z]\w+) \| (yes|no) \|.*\|$`).FindAllSubmatch(page, -1) {
-		name := Operation(row[1])
-		if told[name] != "" {
-			t.Errorf("%s is told twice", name)
+	for _, row := range regexp.MustCompile(`(?m)^\| ([A-Z][\w, ]+) \| (yes|no) \|.*\|$`).FindAllSubmatch(page, -1) {
+		for name := range strings.SplitSeq(string(row[1]), ", ") {
+			if told[Operation(name)] != "" {
+				t.Errorf("%s is told twice", name)
+			}
+			told[Operation(name)] = string(row[2])
 		}
-		told[name] = string(row[2])
 	}
 	for i := range operations {
 		op := &operations[i]
