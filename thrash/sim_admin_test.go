@@ -21,6 +21,8 @@ type administrator struct {
 	world  *world
 	turn   int // selects the node that is asked
 	chores []chore
+
+	unanswered []throttling // may take effect at any time
 }
 
 // chore is a command that is repeated until it succeeds.

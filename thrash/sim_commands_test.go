@@ -198,31 +198,3 @@ func (f *fault) rebootAtRareSync() {
 	f.server.cutPower()
 	f.server.start()
 }
-
-// throttle slows or holds repairs, which on real disks take much longer than the faults around them.
-func (f *fault) throttle() bool {
-	type change struct{ key, slow, normal, job string }
-	c := oneOf(f.random,
-		change{"rebalance.bandwidth", "64KiB", "0", ""},
-		change{"rebalance.enabled", "false", "true", xact.Rebalance},
-		change{"resilver.enabled", "false", "true", xact.Resilver})
-	if !f.take(setting(c.key)) {
-		return false
-	}
-	f.say("%s=%s", c.key, c.slow)
-	f.admin.plan(c.key, func() error { return f.admin.configure(c.key, c.slow) })
-	f.undo = func() {
-		f.admin.plan(c.key, func() error {
-			err := f.admin.configure(c.key, c.normal)
-			if err != nil || c.job == "" {
-				return err
-			}
-			// The answer waits longer than answerMax for a silent node, and each repetition would restart the job.
-			return f.admin.doWithin(clusterMax, func(ctx context.Context, client *api.Client) error {
-				_, err := client.StartXaction(ctx, api.XactionStart{Kind: c.job})
-				return err
-			})
-		})
-	}
-	return true
-}

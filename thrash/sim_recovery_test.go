@@ -88,7 +88,7 @@ func (w *world) inService(s *server, n api.Node) (err error) {
 }
 
 func (w *world) repaired() error {
-	if err := cmp.Or(w.admin.idle(), w.allInService()); err != nil {
+	if err := cmp.Or(w.admin.liftLate(), w.admin.idle(), w.allInService()); err != nil {
 		return err
 	}
 	return w.repairDone()
