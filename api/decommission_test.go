@@ -1,12 +1,15 @@
 package api_test
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
 // TestDecommissionIsRefusedWithNumbers: unless it is forced, the others must be able to do without the node.
@@ -50,5 +53,18 @@ func TestDecommissionNeedsRoom(t *testing.T) {
 	delete(s.fleet.silent, nodeA)
 	if _, err := c.ChangeNode(ctx, nodeB.String(), api.Decommission); err != nil {
 		t.Errorf("there is room: %v", err)
+	}
+}
+
+func TestDecommissionWaitsForAConversionUnlessTheNodeIsDown(t *testing.T) {
+	s := startSurveyed(t, "ec=1+1", tolerance.Bucket{Coded: true})
+	s.fleet.propose(t, control.ClusterLevel{Level: control.Level})
+	s.wantReply(t, "PATCH", "/v1/buckets/photos", `{"policy":"copies=1","force":true}`, http.StatusOK, "copies=1")
+	route := "/v1/cluster/nodes/" + nodeB.String() + "/decommission"
+	s.wantReply(t, "POST", route, "", http.StatusPreconditionFailed, "wait for its convert job")
+	s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Down}}})
+	s.wantReply(t, "POST", route, "", http.StatusOK, "")
+	if n, _ := s.state.View().Map().Node(nodeB); n.State != cmap.Decommission {
+		t.Errorf("the node that was down is %s", n.State)
 	}
 }

@@ -83,11 +83,13 @@ func (h *Handler) decommissionCost(r *http.Request, n *cmap.Node, force bool) (w
 		}
 	}
 	now, targets := h.tolerances(r.Context()), len(view.Map().Members())
+	awaitsConversions := !force && n.State != cmap.Down // no conversion can end until a node that is down returns or leaves
 	for _, b := range view.Buckets() {
 		policy := view.Policy(b)
 		t, known := now[b.ID]
-		if h := view.CopyHistories()[b.ID]; h != nil && h.Recode && t.Coded && !force {
-			return nil, ais.Errorf(ais.Precondition, "bucket %q still has coded sets of its previous policy: wait for its convert job, or use --force", b.Name)
+		if h := view.CopyHistories()[b.ID]; h != nil && h.Recode && t.Coded && awaitsConversions {
+			return nil, ais.Errorf(ais.Precondition, "bucket %q still has coded sets of its previous policy: wait for its convert job, "+
+				"which needs all targets in service, or use --force", b.Name)
 		}
 		if known && !t.Coded {
 			policy = ais.Policy{Copies: policy.Copies}
