@@ -107,21 +107,15 @@ func (s *Store) commitOps(b *batch, ops []*op) {
 	}
 }
 
-// mustSeeItself reports whether a batch of ops has to read its own writes: a companion reads what its record
-// has written, no latch keeps system records of one subject apart, and none is held for adopted records or parts.
+// mustSeeItself reports whether a batch of ops has to read its own writes: a companion reads what its record has
+// written, and so may a system record or a second record of one name. The latch does not keep those apart: none is held
+// for adopted records, for parts, or for a write that is released after its request has ended.
 func (s *Store) mustSeeItself(ops []*op) bool {
-	unlatched := false
+	clear(s.namesInBatch)
 	for _, o := range ops {
 		if o.also != nil || o.rec.Type == format.TypeSystem {
 			return true
 		}
-		unlatched = unlatched || o.adopted && o.rec.Type != format.TypeExtent || o.rec.Type == format.TypePart
-	}
-	if !unlatched {
-		return false
-	}
-	clear(s.namesInBatch)
-	for _, o := range ops {
 		if o.rec.Type == format.TypeExtent {
 			continue
 		}

@@ -39,6 +39,30 @@ func TestOtherWritesWaitForPassedParts(t *testing.T) {
 	tx.End()
 }
 
+func TestOlderWriteOfANameLosesInOneBatch(t *testing.T) {
+	c := newScript(t)
+	c.put("k", []byte("first"))
+	write := func(value string) *op {
+		tx, err := c.s.Begin(c.ctx, plainBucket, "k")
+		c.must(err)
+		defer tx.End()
+		p, err := tx.Prepare(Entry{Payload: []byte(value)})
+		c.must(err)
+		c.must(p.Write())
+		c.s.takePending(p.o)
+		return p.o
+	}
+	older := write("older")
+	newer := write("the newer")
+	c.must(c.s.apply([]*op{newer, older}))
+	got, err := c.s.Stat(plainBucket, "k", nil)
+	c.must(err)
+	if want := int64(len("the newer")); got.Size != want {
+		t.Errorf("got a value of %d bytes, want the newer one of %d", got.Size, want)
+	}
+	c.must(c.s.CheckAccount())
+}
+
 func TestPartsOfOneNumberInOneBatch(t *testing.T) {
 	c := newScript(t)
 	u, err := c.s.CreateUpload(c.ctx, plainBucket, "k", ais.Attributes{})
