@@ -72,7 +72,7 @@ func shardsTable() []mutation {
 		{"a write of a key waits for its parts", "volume", "TestOtherWritesWaitForPassedParts",
 			"volume/partflight.go", edits{"if ended == nil {": "if ended == nil || true {"}},
 		{"two parts of one number see each other", "volume", "TestPartsOfOneNumberInOneBatch",
-			"volume/commit.go", edits{" || o.rec.Type == format.TypePart": ""}},
+			"volume/commit.go", edits{"if o.rec.Type == format.TypeExtent {": "if o.rec.Type == format.TypeExtent || o.rec.Type == format.TypePart {"}},
 		{"shards: a read looks beyond a holder that is down", "coded", "TestShardsOfAFullNodeAreFoundAndFreed",
 			"coded/read.go", edits{"|| !slices.Equal(now.nodes, thought.nodes)": ""}},
 	}
