@@ -44,9 +44,11 @@ func (s *Sets) describeDisks(r *tolerance.Report, q tolerance.Question) {
 			if len(listed) > limit {
 				break
 			}
-			if !one.Damaged {
-				set, _ := one.Volume.Shard()
-				listed[set] = true
+			set, _ := one.Volume.Shard()
+			listed[set] = true
+			if one.Damaged {
+				d.DamagedShards = append(d.DamagedShards, one.Volume)
+			} else {
 				d.Shards = append(d.Shards, one.Volume)
 			}
 		}

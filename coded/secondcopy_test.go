@@ -2,10 +2,12 @@ package coded
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/spread"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
@@ -77,5 +79,23 @@ func TestShardThatStaysOnItsDiskIsNotRead(t *testing.T) {
 	n.rot(one, shelf.Mountpath, v) // a read would fail
 	if err := one.shift(t.Context(), v, spread.Keep, forRepair); err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestReportNamesADamagedShardApart(t *testing.T) {
+	n := newTown(t, 3, 1)
+	set := n.encode(1, 2, 1, bodies(1, 2, testSize))
+	v, one := set.Volume(0), n.nodes[n.cluster.Load().Holders(set)[0]]
+	n.rot(one, 1, v)
+	shelf, _ := one.shelfOf(v)
+	if err := shelf.Folder.Verify(t.Context(), v, nil); err == nil {
+		t.Fatal("the damage was not found")
+	}
+	r := &tolerance.Report{Disks: []tolerance.Disk{{ID: 1}}}
+	if err := one.Answer(r, tolerance.Question{}); err != nil {
+		t.Fatal(err)
+	}
+	if d := r.Disks[0]; len(d.Shards) != 0 || !slices.Equal(d.DamagedShards, []ais.VolumeID{v}) {
+		t.Errorf("got the intact shards %v and the damaged ones %v, want only %v as damaged", d.Shards, d.DamagedShards, v)
 	}
 }

@@ -15,9 +15,10 @@ type exposure struct {
 	// unavailable if either loses it. Only running decides on a loss, because a node in maintenance keeps its data.
 	running, staying comparison
 
-	shards  Shards // those on the removal
-	unseen  bool   // a part of the removal is out of service, and may hold any shard
-	failed  bool   // and its slots count, so it may hold the intact copy of a damaged object
+	shards  Shards             // those on the removal
+	damaged map[ais.SetID]bool // the sets of which it has a damaged shard
+	unseen  bool               // a part of the removal is out of service, and may hold any shard
+	failed  bool               // and its slots count, so it may hold the intact copy of a damaged object
 	byCount map[int]exposedSlots
 }
 
@@ -34,12 +35,17 @@ type comparison struct {
 }
 
 func newExposure(a *Assessor, s Survey, x Removal) *exposure {
-	e := &exposure{assessor: a, removal: x, shards: Shards{}, byCount: map[int]exposedSlots{}}
+	e := &exposure{assessor: a, removal: x, shards: Shards{}, damaged: map[ais.SetID]bool{}, byCount: map[int]exposedSlots{}}
 	e.unseen, e.failed = s.unseen(x)
 	for _, r := range s.Reports {
 		for _, d := range r.Disks {
-			if x.hasDisk(r.Node, d) {
-				e.shards.add(r.Node, d)
+			if !x.hasDisk(r.Node, d) {
+				continue
+			}
+			e.shards.add(r.Node, d)
+			for _, v := range d.DamagedShards {
+				set, _ := v.Shard()
+				e.damaged[set] = true
 			}
 		}
 	}
@@ -69,7 +75,7 @@ func (e *exposure) of(b Spec) (unavailable, lost Harm) {
 	sets := SetsOf(e.running.before.Reports, b.ID)
 	rest := e.running.before.Rest
 	coded := b.Policy.Data > 0 || len(sets) > 0 || len(e.running.before.codes(b.ID)) > 0
-	if coded && (e.unseen || len(e.shards) > 0 || rest != nil) {
+	if coded && (e.unseen || len(e.shards) > 0 || len(e.damaged) > 0 || rest != nil) {
 		lost.Slots = max(lost.Slots, slots.unreadable) // their entries may point into sets that no report names
 	}
 	for _, set := range sets {
@@ -77,7 +83,7 @@ func (e *exposure) of(b Spec) (unavailable, lost Harm) {
 		if e.running.breaks(set, arriving) || e.staying.breaks(set, e.staying.arrivals.of(set)) {
 			unavailable.Sets += rest.weight(set)
 		}
-		mayHold := e.unseen || len(e.shards.locations(set)) > 0 || arriving.most > 0
+		mayHold := e.unseen || len(e.shards.locations(set)) > 0 || e.damaged[set] || arriving.most > 0
 		if mayHold && !e.running.leavesReadable(set, arriving) {
 			lost.Sets += rest.weight(set)
 		}

@@ -30,6 +30,9 @@ type Disk struct {
 	Closed     bool           `msg:"closed,omitempty"` // see spread.Disk
 	Room       int64          `msg:"room"`             // bytes that a repair may write
 	Ample      int64          `msg:"ample"`            // bytes that it may write without crowding out new objects
+
+	// DamagedShards count for no tolerance, but a repair may need their other blocks, or read them after all.
+	DamagedShards []ais.VolumeID `msg:"damaged_shards,omitempty"`
 }
 
 // Share is slots of which a disk holds the same part, for buckets with one copy count.

@@ -90,12 +90,16 @@ func (z *Backlog) Msgsize() (s int) {
 func (z *Disk) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// check for omitted fields
-	zb0001Len := uint32(12)
-	var zb0001Mask uint16 /* 12 bits */
+	zb0001Len := uint32(13)
+	var zb0001Mask uint16 /* 13 bits */
 	_ = zb0001Mask
 	if z.Closed == false {
 		zb0001Len--
 		zb0001Mask |= 0x200
+	}
+	if z.DamagedShards == nil {
+		zb0001Len--
+		zb0001Mask |= 0x1000
 	}
 	// variable map header, size zb0001Len
 	o = append(o, 0x80|uint8(zb0001Len))
@@ -155,6 +159,14 @@ func (z *Disk) MarshalMsg(b []byte) (o []byte, err error) {
 		// string "ample"
 		o = append(o, 0xa5, 0x61, 0x6d, 0x70, 0x6c, 0x65)
 		o = msgp.AppendInt64(o, z.Ample)
+		if (zb0001Mask & 0x1000) == 0 { // if not omitted
+			// string "damaged_shards"
+			o = append(o, 0xae, 0x64, 0x61, 0x6d, 0x61, 0x67, 0x65, 0x64, 0x5f, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
+			o = msgp.AppendArrayHeader(o, uint32(len(z.DamagedShards)))
+			for za0003 := range z.DamagedShards {
+				o = msgp.AppendUint64(o, uint64(z.DamagedShards[za0003]))
+			}
+		}
 	}
 	return
 }
@@ -318,6 +330,29 @@ func (z *Disk) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Ample")
 				return
 			}
+		case "damaged_shards":
+			var zb0007 uint32
+			zb0007, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "DamagedShards")
+				return
+			}
+			if cap(z.DamagedShards) >= int(zb0007) {
+				z.DamagedShards = (z.DamagedShards)[:zb0007]
+			} else {
+				z.DamagedShards = make([]ais.VolumeID, zb0007)
+			}
+			for za0003 := range z.DamagedShards {
+				{
+					var zb0008 uint64
+					zb0008, bts, err = msgp.ReadUint64Bytes(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "DamagedShards", za0003)
+						return
+					}
+					z.DamagedShards[za0003] = ais.VolumeID(zb0008)
+				}
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -336,7 +371,7 @@ func (z *Disk) Msgsize() (s int) {
 	for za0001 := range z.Shares {
 		s += 1 + 7 + msgp.IntSize + 6 + msgp.BytesPrefixSize + len(z.Shares[za0001].Parts) + 6 + msgp.BytesPrefixSize + len(z.Shares[za0001].Slots)
 	}
-	s += 7 + msgp.BytesPrefixSize + len(z.Missed) + 11 + msgp.IntSize + 7 + msgp.ArrayHeaderSize + (len(z.Shards) * (msgp.Uint64Size)) + 7 + msgp.BoolSize + 5 + msgp.Int64Size + 6 + msgp.Int64Size
+	s += 7 + msgp.BytesPrefixSize + len(z.Missed) + 11 + msgp.IntSize + 7 + msgp.ArrayHeaderSize + (len(z.Shards) * (msgp.Uint64Size)) + 7 + msgp.BoolSize + 5 + msgp.Int64Size + 6 + msgp.Int64Size + 15 + msgp.ArrayHeaderSize + (len(z.DamagedShards) * (msgp.Uint64Size))
 	return
 }
 

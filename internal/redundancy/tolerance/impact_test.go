@@ -89,6 +89,10 @@ func disks(ids ...ais.MountpathID) Removal {
 
 func TestImpact(t *testing.T) {
 	dropShard := func(c *cluster) { c.report(3).Disks[0].Shards = nil }
+	damageShard := func(c *cluster) {
+		d := &c.report(1).Disks[0]
+		d.Shards, d.DamagedShards = nil, d.Shards
+	}
 	withdrawClaims := func(c *cluster) { c.report(1).Replicas, c.report(2).Replicas = nil, nil }
 	for name, test := range map[string]struct {
 		before        func(*cluster)
@@ -103,6 +107,8 @@ func TestImpact(t *testing.T) {
 		"disks with the same slots":          {nil, disks(11, 21), false, false, true, 0},
 		"a shard is not rebuilt":             {dropShard, disks(10), false, false, false, 1},
 		"but not on this disk":               {dropShard, disks(11), true, true, false, 0},
+		"a damaged shard":                    {damageShard, disks(10), true, true, false, 0},
+		"one that a repair needs":            {func(c *cluster) { damageShard(c); dropShard(c) }, disks(10), true, false, false, 1},
 		"a failed disk":                      {func(c *cluster) { c.fail(1) }, disks(10), true, true, false, 0},
 		"its copies":                         {func(c *cluster) { c.fail(1) }, disks(20), false, false, true, 1},
 		"one of two failed disks":            {func(c *cluster) { c.fail(1); c.fail(2) }, disks(10), true, false, true, 1},

@@ -25,6 +25,7 @@ func (r *Report) Unlist() {
 	clear(r.Sets)
 	for i := range r.Disks {
 		r.Disks[i].Shards = nil
+		r.Disks[i].DamagedShards = nil
 	}
 }
 
