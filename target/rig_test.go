@@ -31,7 +31,7 @@ type rig struct {
 	lastID atomic.Uint64 // ids are counted, so that every run deals the slots alike
 	closed sync.Map      // ais.BucketID: takes no writes
 	events chan mountEvent
-	said   chan string // what was logged
+	log    *logbook
 	reborn chan ais.Epoch
 	bereft chan error
 	// unavailable names a mountpath to be taken out of service before the target opens; "" none.
@@ -61,7 +61,7 @@ func newRig(t testing.TB, capacity int64) *rig {
 	c.IndexCache = 1 << 20
 	c.StageBuffers = 4
 	r := &rig{t: t, config: c, mem: disk.NewMem(disk.Options{Capacity: capacity}),
-		events: make(chan mountEvent, 4096), said: make(chan string, 4096), reborn: make(chan ais.Epoch, 64), bereft: make(chan error, 64)}
+		events: make(chan mountEvent, 4096), log: newLogbook(), reborn: make(chan ais.Epoch, 64), bereft: make(chan error, 64)}
 	if err := r.mem.MkdirAll("/node"); err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +96,7 @@ func (r *rig) start() {
 		first = r.cluster
 	}
 	target, err := Open(context.Background(), Options{Self: rigNode, Disks: paths, Seed: 7, Map: first, Volume: r.config,
-		Logger: slog.New(listener{r.said}), BucketOpen: r.bucketOpen, Bucket: r.bucket, AwaitThaw: r.awaitThaw,
+		Logger: slog.New(r.log), BucketOpen: r.bucketOpen, Bucket: r.bucket, AwaitThaw: r.awaitThaw,
 		Buckets:     func() []*ais.Bucket { return []*ais.Bucket{{ID: 1}} },
 		Copies:      func(ais.BucketID) int { return max(r.copies, 1) },
 		Peers:       nobody{},
@@ -267,33 +267,12 @@ func (r *rig) bucketOpen(b ais.BucketID) error {
 	return nil
 }
 
-// awaitLog waits until a message has been logged.
+// awaitLog waits until a message has been logged once more than it was waited for.
 func (r *rig) awaitLog(message string) {
 	r.t.Helper()
-	for {
-		select {
-		case got := <-r.said:
-			if got == message {
-				return
-			}
-		case <-r.t.Context().Done():
-			r.t.Fatalf("the test ended before %q was logged", message)
-		}
+	if !r.log.await(message, time.Minute) {
+		r.t.Fatalf("%q was not logged", message)
 	}
-}
-
-// listener is a slog.Handler that passes messages on; what nobody takes is dropped.
-type listener struct{ said chan string }
-
-func (listener) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.LevelDebug }
-func (l listener) WithAttrs([]slog.Attr) slog.Handler         { return l }
-func (l listener) WithGroup(string) slog.Handler              { return l }
-func (l listener) Handle(_ context.Context, r slog.Record) error {
-	select {
-	case l.said <- r.Message:
-	default:
-	}
-	return nil
 }
 
 // orderOf returns the disks of a target in the order of a slot.
