@@ -61,9 +61,9 @@ func (r *removal) passAtHomes(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		err = r.env.WhileUp(ctx, r.task, homes, func(ctx context.Context) error {
-			return flow.Each(ctx, flow.Unlimited, homes, func(ctx context.Context, home ais.NodeID) error {
-				return r.passAt(ctx, home, m.Version())
+		err = flow.Each(ctx, flow.Unlimited, homes, func(pass context.Context, home ais.NodeID) error {
+			return r.env.WhileUp(ctx, r.task, []ais.NodeID{home}, func(ctx context.Context) error {
+				return r.passAt(ctx, home, m.Version(), pass.Err)
 			})
 		})
 		if !isTemporary(err) || !r.outdated(m.Version()) || ctx.Err() != nil {
@@ -84,11 +84,12 @@ func homesOf(m *cmap.Map) ([]ais.NodeID, error) {
 	return slices.Sorted(maps.Keys(homes)), nil
 }
 
-// passAt takes one target through its part.
-func (r *removal) passAt(ctx context.Context, home ais.NodeID, version ais.MapVersion) error {
+// passAt takes one target through its part. The failure of another one stops it only between pages, because what a page
+// has deleted is known from its reply alone.
+func (r *removal) passAt(ctx context.Context, home ais.NodeID, version ais.MapVersion, stopped func() error) error {
 	pass := r.task.Pass()
 	o := order{Job: pass.Job, Token: pass.Token, Map: uint64(version), Deleting: r.at.Deleting}
-	for {
+	for stopped() == nil {
 		done, err := r.send(ctx, home, o)
 		if err != nil {
 			return err
@@ -99,6 +100,7 @@ func (r *removal) passAt(ctx context.Context, home ais.NodeID, version ais.MapVe
 		}
 		o.After = done.Next
 	}
+	return stopped()
 }
 
 func (r *removal) account(done result) {

@@ -6,12 +6,14 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/testing/nodetest"
 	"github.com/ais/ais/xact/job"
 )
@@ -33,6 +35,7 @@ type spread struct {
 	restricted     bool
 	denied, locked string                    // keys
 	called         func(to ais.NodeID) error // before each call, with mu held
+	replyTime      map[ais.NodeID]time.Duration
 
 	mu      sync.Mutex
 	keys    []string // in order
@@ -175,7 +178,11 @@ func (s *spread) Call(ctx context.Context, to ais.NodeID, route string, request 
 	if err != nil {
 		return nil, err
 	}
-	return rpc.Local(ctx, s.kind().Routes(s.env(to)), to, route, request)
+	reply, err := rpc.Local(ctx, s.kind().Routes(s.env(to)), to, route, request)
+	if wait := s.replyTime[to]; wait > 0 && flow.Sleep(ctx, wait) != nil {
+		return nil, ais.Errorf(ais.Canceled, "the caller has left")
+	}
+	return reply, err
 }
 
 func (s *spread) run(ctx context.Context, from job.Report) job.Report {
@@ -227,6 +234,31 @@ func TestLockedVersionKeepsTheBucket(t *testing.T) {
 	}
 }
 
+// killAt makes a target die at one of its calls, counted from 1.
+func (s *spread) killAt(dying ais.NodeID, call int) {
+	calls := 0
+	s.called = func(to ais.NodeID) error {
+		if to != dying {
+			return nil
+		}
+		calls++
+		if calls < call {
+			return nil
+		}
+		s.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: dying, State: cmap.Down}}})
+		return ais.Errorf(ais.Unavailable, "connection refused")
+	}
+}
+
+func TestPagesOfOthersCountWhenATargetDies(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSpread(t)
+		s.replyTime = map[ais.NodeID]time.Duration{1: 2 * time.Second, 2: time.Millisecond, 3: 2 * time.Second}
+		s.killAt(2, 2)
+		s.wantRemoved(t, s.run(t.Context(), job.Report{}))
+	})
+}
+
 // The keys of a dead target move to homes that may have passed them.
 func TestTargetDiesAtAnyCall(t *testing.T) {
 	for _, denied := range []bool{false, true} {
@@ -238,18 +270,7 @@ func TestTargetDiesAtAnyCall(t *testing.T) {
 				s.restricted = true
 				s.denied = own[len(own)-1]
 			}
-			calls := 0
-			s.called = func(to ais.NodeID) error {
-				if to != dying {
-					return nil
-				}
-				calls++
-				if calls < diesAt {
-					return nil
-				}
-				s.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: dying, State: cmap.Down}}})
-				return ais.Errorf(ais.Unavailable, "connection refused")
-			}
+			s.killAt(dying, diesAt)
 			r := s.run(t.Context(), job.Report{})
 			if !denied {
 				s.wantRemoved(t, r)
