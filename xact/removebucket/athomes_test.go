@@ -35,6 +35,7 @@ type spread struct {
 	restricted     bool
 	denied, locked string                    // keys
 	called         func(to ais.NodeID) error // before each call, with mu held
+	deleted        func()                    // after each batch, with mu held
 	replyTime      map[ais.NodeID]time.Duration
 
 	mu      sync.Mutex
@@ -55,7 +56,7 @@ type spreadTarget struct {
 type spreadHome spreadTarget
 
 func newSpread(t *testing.T) *spread {
-	s := &spread{Cluster: nodetest.New(t, targets), called: func(ais.NodeID) error { return nil }}
+	s := &spread{Cluster: nodetest.New(t, targets), called: func(ais.NodeID) error { return nil }, deleted: func() {}}
 	s.bucket = s.CreateBucket("photos", nil)
 	s.buckets = control.NewBuckets(s.Nodes[0], s, time.Now)
 	s.job = &control.Xaction{ID: "0123456789abcdef", Kind: Name, Scope: control.XactionScope{Bucket: s.bucket.ID}, Created: 1}
@@ -133,6 +134,7 @@ func (t spreadTarget) DeleteFor(_ context.Context, _ job.Pass, requests []*ais.D
 		}
 		t.keys = slices.DeleteFunc(t.keys, func(key string) bool { return key == r.Name })
 	}
+	t.deleted()
 	return done
 }
 
@@ -257,6 +259,18 @@ func TestPagesOfOthersCountWhenATargetDies(t *testing.T) {
 		s.killAt(2, 2)
 		s.wantRemoved(t, s.run(t.Context(), job.Report{}))
 	})
+}
+
+func TestPageCountsAlthoughTheMapChangesBehindIt(t *testing.T) {
+	for changeAt := 1; changeAt <= newSpread(t).pages(); changeAt++ {
+		s := newSpread(t)
+		s.deleted = func() {
+			if s.counted.batches == changeAt {
+				s.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: 2, State: cmap.Down}}})
+			}
+		}
+		s.wantRemoved(t, s.run(t.Context(), job.Report{}))
+	}
 }
 
 // The keys of a dead target move to homes that may have passed them.

@@ -37,7 +37,6 @@ func (n Needs) carryOut(ctx context.Context, env *job.Env, o order) (result, err
 		r.at.Key = o.After.Key
 		r.at.Version = new(ais.VersionID(o.After.Version))
 	}
-	var done result
 	versions := func(ctx context.Context, b *ais.Bucket, page []ais.ListEntry) error {
 		if !o.Deleting {
 			return nil
@@ -48,20 +47,25 @@ func (n Needs) carryOut(ctx context.Context, env *job.Env, o order) (result, err
 		if !o.Deleting {
 			return nil
 		}
-		done.Uploads += int64(len(page))
 		return r.abort(ctx, b, page)
 	}
 	more, err := r.nextVersions(ctx, versions)
-	if err != nil {
-		return result{}, err
-	}
-	if more {
-		done.More = true
-		done.Next = position{Key: r.at.Key, Version: *r.at.Version}
-	} else {
+	deleted, _, _ := run.Sum()
+	if err == nil && !more {
 		err = r.allUploads(ctx, uploads)
 	}
+
+	done := result{More: more}
 	done.Objects, done.Bytes, _ = run.Sum()
+	done.Uploads = done.Objects - deleted
+	if more {
+		done.Next = position{Key: r.at.Key, Version: *r.at.Version}
+	}
+	if isTemporary(err) && done.Objects > 0 { // an error would hide the counts; the repeated order meets it again
+		done.More = true
+		done.Next = o.After
+		return done, nil
+	}
 	return done, err
 }
 

@@ -24,5 +24,5 @@ type result struct {
 	Next    position `msg:"next"`
 	Objects int64    `msg:"objects"` // deleted versions and aborted uploads
 	Bytes   int64    `msg:"bytes"`
-	Uploads int64    `msg:"uploads"` // found
+	Uploads int64    `msg:"uploads"` // the aborted ones alone
 }
