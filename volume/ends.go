@@ -35,7 +35,7 @@ func (t *volumeTable) ends(clock *Clock) Ends {
 		switch {
 		case row.State == StateSealed, row.State == StateQuarantined && row.Footer > 0:
 			ends.SealedTo = max(ends.SealedTo, f.id)
-		case row.Limit > 0 || f.leaving.Load() || row.State == StateUnlinking || row.State == StateMissing:
+		case row.Limit > 0 || f.leaving.Load() || row.State == StateUnlinking:
 			ends.Unsealed[f.id] = End{}
 		case row.Untorn > 0:
 			ends.Unsealed[f.id] = End{Bytes: row.Untorn, Open: true}

@@ -81,3 +81,27 @@ func TestEndOfAClosedVolumeOutlastsRestarts(t *testing.T) {
 		}
 	}
 }
+
+// The only list that names the newest volume lies in it, so once it is lost only the index and the ends know of it.
+func TestMissingVolumeOutlastsARebuild(t *testing.T) {
+	c := newScript(t)
+	c.put("first", noise(1, 500))
+	c.newVolume()
+	c.put("lost", noise(2, 500))
+	path := c.s.file(c.placeOf("lost").Volume).path
+	c.must(c.stop(true))
+	c.must(c.mem.Remove(path))
+	c.reopen(false)
+
+	ends := c.s.Ends()
+	c.must(c.stop(true))
+	c.reopen(false)
+	if c.s.FallsShort(ends) {
+		t.Error("the store falls short, although its index knows what the volume held")
+	}
+	c.must(c.stop(true))
+	c.reopen(true)
+	if !c.s.FallsShort(ends) {
+		t.Error("the rebuilt index lacks the volume's records, and nothing tells")
+	}
+}
