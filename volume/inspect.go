@@ -144,7 +144,7 @@ type inspector struct {
 	untorn    int64 // see volRow.Untorn
 	live      int64 // bytes of records that the index points at
 	bad       []span
-	slots     *ais.SlotSet // of objects whose extents the index does not have
+	slots     *ais.SlotSet // of records that verify and cannot be used
 	forgotten []move       // records of entries that the index lacks
 }
 
@@ -213,7 +213,7 @@ func (v *inspector) read(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return ais.Errorf(ais.Canceled, "inspection of volume %s: %w", f.id, context.Cause(ctx))
 		}
-		return v.record(x)
+		return v.record(x, w)
 	})
 	if err != nil {
 		return err
@@ -276,7 +276,7 @@ func (v *inspector) vanished() error {
 }
 
 // record holds the index to one record.
-func (v *inspector) record(x *found) error {
+func (v *inspector) record(x *found, w *window) error {
 	s, rec := v.s, &x.rec
 	meta, err := format.DecodeMeta(rec.Meta)
 	if err != nil {
@@ -299,7 +299,7 @@ func (v *inspector) record(x *found) error {
 			v.found.Hurt = true
 		}
 		missing, err := s.missingExtents(v.snap, rec, x.payload)
-		if missing > 0 {
+		if missing > 0 || v.f.isBad(m.from) || overlapsAny(x.at, v.bad) || overlapsAny(x.at, w.bad) { // reads refuse it, although it verifies
 			v.slots.Add(rec.Slot)
 		}
 		return err

@@ -348,3 +348,20 @@ func TestExtentWithoutItsPaddingIsWhole(t *testing.T) {
 		})
 	}
 }
+
+// Reads refuse a record that touches known damage, so it must be replaced even if all its bytes are there.
+func TestRecordThatVerifiesInDamageIsReplaced(t *testing.T) {
+	c := newScript(t)
+	c.put("large", noise(1, 300_000))
+	copies := c.keepCopies("large")
+	at := c.payloadPlaceOf("large")
+	c.must(c.mem.Truncate(c.s.file(at.Volume).path, at.Off+at.Size-1))
+	hurt := c.inspectAll()
+	if len(hurt) != 1 {
+		t.Fatalf("the inspection finds damage in %d volumes, want 1", len(hurt))
+	}
+	if healed := c.heal(&hurt[0], copies); !slices.Equal(healed, []string{"large"}) {
+		t.Errorf("%q were replaced, want the object", healed)
+	}
+	c.has("large", noise(1, 300_000))
+}

@@ -82,7 +82,7 @@ func (w *window) scan(from int64, payloads bool, fn func(*found) error) (gaps []
 		off = at.To
 	}
 	for i, g := range seen.Gaps {
-		seen.Gaps[i].Unreadable = slices.ContainsFunc(w.bad, func(b span) bool { return b.From < g.To && g.From < b.To })
+		seen.Gaps[i].Unreadable = overlapsAny(span{g.From, g.To}, w.bad)
 	}
 	return evidence.Weigh(evidence.Volume{ID: f.id, File: &seen}).Gaps, nil
 }
@@ -138,6 +138,10 @@ func (w *window) need(off int64, n int) ([]byte, error) {
 		return nil, err
 	}
 	return w.buf[:n], nil
+}
+
+func overlapsAny(at span, others []span) bool {
+	return slices.ContainsFunc(others, func(o span) bool { return o.From < at.To && at.From < o.To })
 }
 
 // readAround fills the window where the disk cannot read all of it: what cannot be read becomes zeros,
