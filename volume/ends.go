@@ -18,7 +18,7 @@ type Ends struct {
 
 // End is the durable part of a volume without a footer.
 type End struct {
-	Bytes int64 // 0 if the volume may become shorter
+	Bytes int64 // 0 if the volume is being removed
 	Open  bool  // no write in it was torn: this process has written all of it, or recovery has read it
 }
 
@@ -35,8 +35,10 @@ func (t *volumeTable) ends(clock *Clock) Ends {
 		switch {
 		case row.State == StateSealed, row.State == StateQuarantined && row.Footer > 0:
 			ends.SealedTo = max(ends.SealedTo, f.id)
-		case row.Limit > 0 || f.leaving.Load() || row.State == StateUnlinking:
+		case f.leaving.Load() || row.State == StateUnlinking:
 			ends.Unsealed[f.id] = End{}
+		case row.Limit > 0: // only a rebuilt index is held to it, and may take a later shortening for a loss
+			ends.Unsealed[f.id] = End{Bytes: min(row.Limit, row.IndexedTo)}
 		case row.Untorn > 0:
 			ends.Unsealed[f.id] = End{Bytes: row.Untorn, Open: true}
 		default:

@@ -202,3 +202,29 @@ func TestVolumeThatLostARecordIndexedOutOfOrderIsEmptied(t *testing.T) {
 	}
 	c.has("first", noise(1, 500))
 }
+
+// No record states the limit of a volume that vacuum has shortened.
+func TestRebuildNoticesTheLostEndOfAShortenedVolume(t *testing.T) {
+	for _, cut := range []bool{false, true} {
+		c := newScript(t)
+		f, _ := c.endWithK()
+		k := c.placeOf("k")
+		c.put("moved", noise(3, 500))
+		moved := c.placeOf("moved")
+		c.newVolume()
+		c.keep()
+		c.must(c.shortenPart(f, moved.Size, true))
+		if size, _ := c.mem.Stat(f.path); size != moved.Off {
+			t.Fatalf("the volume ends at %d, want %d", size, moved.Off)
+		}
+		tick := c.s.Ends()
+		c.must(c.stop(true))
+		if cut {
+			c.must(c.mem.Truncate(f.path, k.Off))
+		}
+		c.reopen(true)
+		if got := c.s.FallsShort(tick); got != cut {
+			t.Errorf("FallsShort is %t, want %t", got, cut)
+		}
+	}
+}
