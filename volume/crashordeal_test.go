@@ -234,7 +234,8 @@ func (o *ordeal) changeSubject() error {
 	w, keepsData := o.changeOf(k, x)
 	o.m.begin(k, w.after)
 	after, err := w.do()
-	if keepsData && o.harm.subjects[x] && ais.IsKind(err, ais.Corrupt) {
+	lacksData := ais.IsKind(err, ais.Corrupt) || ais.NounOf(err) == ais.NounPayload // the latter asks a sender for the extents
+	if keepsData && o.harm.subjects[x] && lacksData {
 		o.m.end(k, before)
 		return nil
 	}
