@@ -185,6 +185,10 @@ func harmOf(hit, all []*stored, names []nameKey, slotOf func(nameKey) ais.Slot) 
 		}
 	}
 	for _, r := range all {
+		closes := r.Type == format.TypeCommit && !r.meta.Upload.IsZero()
+		if closes && slices.Contains(hit, r) { // even if its object has been replaced
+			h.subjects[subject{upload: r.meta.Upload}] = true
+		}
 		k := subjectOf(&r.Record, &r.meta)
 		if stamp, ok := newest[k]; !ok || stamp != r.Modified || r.Type == format.TypeExtent {
 			continue
@@ -197,7 +201,7 @@ func harmOf(hit, all []*stored, names []nameKey, slotOf func(nameKey) ais.Slot) 
 			continue
 		}
 		h.subjects[k] = true
-		if r.Type == format.TypeCommit && !r.meta.Upload.IsZero() {
+		if closes {
 			h.subjects[subject{upload: r.meta.Upload}] = true
 		}
 	}

@@ -109,10 +109,12 @@ func (o *ordeal) injure() error {
 		}
 		return err
 	}
-	if running {
-		return inflict()
+	if !running {
+		return o.restartAround(inflict)
 	}
-	return o.restartAround(inflict)
+	err = inflict()
+	o.checkBadHeaders()
+	return err
 }
 
 // aim draws the injuries, and works out what may follow from them.
@@ -348,10 +350,15 @@ func (o *ordeal) boot(rebuild bool, ends Ends) error {
 		o.fellShort = true
 	}
 	o.start()
-	if slices.ContainsFunc(o.injuries, func(x injury) bool { return x.kind == badSector && x.from == 0 }) {
-		o.checkLate() // until then, a header that cannot be read only makes its volume unavailable
-	}
+	o.checkBadHeaders()
 	return errors.Join(o.resume(), o.wantNoFalseReport())
+}
+
+// checkBadHeaders ends the late checks. Until then, a header that cannot be read only makes its volume unavailable.
+func (o *ordeal) checkBadHeaders() {
+	if slices.ContainsFunc(o.injuries, func(x injury) bool { return x.kind == badSector && x.from == 0 }) {
+		o.checkLate()
+	}
 }
 
 func (o *ordeal) hook(op disk.Op) error {
