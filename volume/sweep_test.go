@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // used returns the bytes that the filesystem has given out.
@@ -22,6 +23,8 @@ func (b *bench) ballast() int64 {
 	size, _ := b.fs.Stat("/mp/.ais/ballast") // 0 if there is none
 	return size
 }
+
+func (b *bench) liveIndexBytes() uint64 { return kv.Unwrap(b.s.db).Metrics().Table.Local.LiveSize }
 
 // sweep does what a requested vacuum job does.
 func (b *bench) sweep() {
@@ -130,9 +133,10 @@ func TestSweepRemovesTombstonesAndTheirIndexRows(t *testing.T) {
 		purges = append(purges, SlotStamp{h.Slot, newest})
 	}
 	b.must(b.s.Purge(t.Context(), purges))
-	if b.sweep(); b.s.Stats().Tombs > 0 || b.s.Stats().Index > minorBytes+1<<20 {
+	if b.sweep(); b.s.Stats().Tombs > 0 || b.liveIndexBytes() > minorBytes {
 		t.Errorf("no object is left, but %+v", b.s.Stats())
 	}
+	settled(t, "Pebble has removed the replaced tables", func() bool { return b.s.Stats().Index <= minorBytes+1<<20 })
 }
 
 // Tombstones that have to stay must not make each other's copies look like garbage.
