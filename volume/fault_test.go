@@ -179,9 +179,6 @@ func runFault(t *testing.T, seed uint64, x faultCase, after int) (fired bool) {
 			_ = w.s.flushIndex()
 		}
 		if w.s.broken() != nil {
-			if x.index && IsIndexError(w.s.Err()) == (x.err == syscall.ENOSPC) {
-				t.Fatalf("%s: the store failed with %v, want an index error unless the disk is full", what, w.s.Err())
-			}
 			break
 		}
 	}
@@ -193,9 +190,15 @@ func runFault(t *testing.T, seed uint64, x faultCase, after int) (fired bool) {
 	}
 	if w.s.broken() == nil {
 		// The fault is over and the store goes on: what is seen now is what counts.
-		if err := w.matches(); err != nil {
+		if err := w.matches(); x.index && errors.Is(err, x.err) {
+			// Pebble met the fault in the background, and reported it only now.
+			settled(t, what+": the store has stopped", func() bool { return w.s.broken() != nil })
+		} else if err != nil {
 			t.Fatalf("%s: going on: %v", what, err)
 		}
+	}
+	if err := w.s.Err(); err != nil && x.index && IsIndexError(err) == (x.err == syscall.ENOSPC) {
+		t.Fatalf("%s: the store failed with %v, want an index error unless the disk is full", what, err)
 	}
 	_ = w.stop(false)
 	w.mem.SetHook(nil)
