@@ -153,13 +153,13 @@ func playHere(t *testing.T, text string) {
 func playInBubble(t *testing.T, seed uint64, play func(ctx context.Context, progress *atomic.Int64) result) {
 	must(simulated.WaitForMutexesDurably())
 	must(syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: openFiles, Max: openFiles}))
-	new(fasthttp.ResponseHeader).Header() // starts a goroutine that ticks for ever, which must be outside the bubble
 	cryptotest.SetGlobalRandom(t, seed)
 	profiled := startProfile(seed)
 	var progress atomic.Int64
 	go watchProgress(&progress, time.NewTicker(time.Second)) // the first timer of a process takes a lock
 	synctest.Test(t, func(t *testing.T) {
 		must(flow.Sleep(t.Context(), time.Until(time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC))))
+		new(fasthttp.ResponseHeader).Header() // starts the clock of the Date header, which must not tick through the years before
 		r := play(t.Context(), &progress)
 		turns, trace, stray := simulated.Trace()
 		if stray != "" && !profiled {

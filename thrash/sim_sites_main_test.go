@@ -38,6 +38,7 @@ func TestSimulatedSiteStories(t *testing.T) {
 		"refill":  "5 1 1 ring : write settle backup-east failover keep-all settle days restore-east expire",
 		"prune":   "7 1 1 both,ring : write settle backup-east write settle restore-east prune-east",
 		"disks":   "6 1 3 both,one,current : write write settle backup-west write write write settle rewind-west",
+		"ages":    "8 1 1 plain,current : write backup-east days days write write settle restore-east write write settle",
 	}
 	o := readOptions(t)
 	if o.story != "" {
