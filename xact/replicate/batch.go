@@ -32,7 +32,7 @@ func (r *run) newOrder(from rewind, again bool) order {
 	if r.Mode != modeVersions {
 		return o
 	}
-	o.Peer, o.Mutual, o.Again, o.Overwrite = uint64(r.Peer), r.Mutual, again, from.Overwrite
+	o.Peer, o.Mutual, o.Again, o.Overwrite = uint64(r.Peer), r.getsBack(), again, from.Overwrite
 	o.ReturnUpTo = r.DeletesAfter
 	if again {
 		o.ReturnUpTo = feed.End()

@@ -16,7 +16,7 @@ type order struct {
 
 	// The rest is for a paired bucket.
 	Peer      uint64 `msg:"peer"`
-	Mutual    bool   `msg:"mutual"` // the destination replicates to this bucket
+	Mutual    bool   `msg:"mutual"` // the destination replicates to this bucket, directly or through others
 	Again     bool   `msg:"again"`  // the destination may have the versions, so their bytes wait until it asks
 	Overwrite bool   `msg:"overwrite"`
 	// ReturnUpTo is the feed.Position up to which versions that came from the destination are offered too.
