@@ -74,6 +74,7 @@ func (h *share) begin(ctx context.Context, s *Service) {
 	degraded := slices.ContainsFunc(s.Disks.Paths(), func(p *mountpath.Path) bool { return p.State() != mountpath.Enabled })
 	s.Weigher.Begin(ctx) // an estimated size is never announced
 	size := *s.Weigher.size.Load()
+	degraded = degraded || size.Estimated // a missing disk is still enabled until its loss is recorded
 	m := s.State.Map()
 	h.weighed = time.Now()
 	h.epoch = s.Disks.Epoch()
