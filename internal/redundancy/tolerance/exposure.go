@@ -72,6 +72,9 @@ func (e *exposure) of(b Spec) (unavailable, lost Harm) {
 	}
 	unavailable.Slots = slots.unavailable
 	lost.Slots = slots.lost
+	if stale := e.running.staleReplicas(b); len(stale) > 0 {
+		lost.Slots = e.lostSlots(e.running.after.except(stale), b.Copies)
+	}
 	sets := SetsOf(e.running.before.Reports, b.ID)
 	rest := e.running.before.Rest
 	coded := b.Policy.Data > 0 || len(sets) > 0 || len(e.running.before.codes(b.ID)) > 0
@@ -94,6 +97,29 @@ func (e *exposure) of(b Spec) (unavailable, lost Harm) {
 		}
 	}
 	return unavailable, lost
+}
+
+// staleReplicas returns the targets that point into an unreadable set which some replica does not use. That one may have
+// the only intact copy: a disk that goes back unnoticed keeps its stamps, but its sets may have been freed.
+func (c comparison) staleReplicas(b Spec) map[ais.NodeID]bool {
+	referrers := map[ais.SetID][]ais.NodeID{}
+	for _, r := range c.before.Reports {
+		for _, set := range r.Sets[b.ID] {
+			if !c.shardsBefore.readable(set) {
+				referrers[set] = append(referrers[set], r.Node)
+			}
+		}
+	}
+	stale := map[ais.NodeID]bool{}
+	for _, nodes := range referrers {
+		if len(nodes) >= b.Copies {
+			continue
+		}
+		for _, id := range nodes {
+			stale[id] = true
+		}
+	}
+	return stale
 }
 
 func (c comparison) breaks(set ais.SetID, arriving arrival) bool {
@@ -121,12 +147,19 @@ func (e *exposure) slots(copies int) (exposed exposedSlots) {
 	}
 	exposed.unavailable = unavailable.Count()
 	exposed.unreadable = e.assessor.ofSlots(e.running.after, copies).Unreadable
-	for slot := range e.assessor.ofSlots(e.running.after.undamaged(), copies).slots.All() {
+	exposed.lost = e.lostSlots(e.running.after, copies)
+	return exposed
+}
+
+// lostSlots counts the slots that the removal may hold, and that the rest of the cluster cannot restore.
+func (e *exposure) lostSlots(rest Survey, copies int) (lost int) {
+	mayHold := e.mayHold(copies)
+	for slot := range e.assessor.ofSlots(rest.undamaged(), copies).slots.All() {
 		if mayHold(slot) {
-			exposed.lost++
+			lost++
 		}
 	}
-	return exposed
+	return lost
 }
 
 // mayHold returns a function that reports whether the removal may hold any write of a slot.

@@ -93,6 +93,9 @@ func TestImpact(t *testing.T) {
 		d := &c.report(1).Disks[0]
 		d.Shards, d.DamagedShards = nil, d.Shards
 	}
+	referToFreedSet := func(c *cluster) {
+		c.report(2).Sets[1] = []ais.SetID{c.set, ais.MakeSetID(2, 2, 1)}
+	}
 	withdrawClaims := func(c *cluster) { c.report(1).Replicas, c.report(2).Replicas = nil, nil }
 	for name, test := range map[string]struct {
 		before        func(*cluster)
@@ -121,6 +124,8 @@ func TestImpact(t *testing.T) {
 		"beside maintenance":                 {func(c *cluster) { c.setState(2, cmap.Maintenance) }, nodes(1), false, true, false, 0},
 		"in maintenance":                     {func(c *cluster) { c.setState(2, cmap.Maintenance) }, nodes(2), true, true, false, 0},
 		"the other copy is damaged":          {func(c *cluster) { c.report(2).Damaged = 1 }, nodes(1), false, false, true, 0},
+		"the other copy is in a freed set":   {referToFreedSet, disks(11), true, false, true, 0},
+		"the copy in that set":               {referToFreedSet, nodes(2), true, true, false, 0},
 		"all replicas are catching up":       {withdrawClaims, nodes(1), false, false, true, 0},
 		"a disk of an older release":         {func(c *cluster) { c.report(1).Older = true; dropShard(c) }, disks(11), false, false, false, 1},
 		"the only voter":                     {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, nodes(1), false, false, false, 0},

@@ -76,6 +76,16 @@ func (s Survey) staying(except ...ais.NodeID) Survey {
 	})
 }
 
+// except leaves out the reports of some nodes.
+func (s Survey) except(nodes map[ais.NodeID]bool) Survey {
+	return s.edit(func(r *Report) *Report {
+		if nodes[r.Node] {
+			return nil
+		}
+		return r
+	})
+}
+
 // undamaged counts each disk with unrepaired damage as one that has failed, because the damage may be in any slot.
 func (s Survey) undamaged() Survey {
 	return s.edit(func(r *Report) *Report {
