@@ -9,6 +9,7 @@ func removalTable() []mutation {
 	return []mutation{
 		rule("silence is not safe", "TestSilenceIsNeverSafe", "impact.go", " && len(i.Silent) == 0", ""),
 		rule("a disk out of service may hold any shard", "TestImpact", "exposure.go", "mayHold := e.unseen ||", "mayHold :="),
+		rule("a replica that points into a freed set is no copy", "TestImpact", "exposure.go", "len(stale) > 0 {", "len(stale) < 0 {"),
 		rule("a set that is not listed is presumed to depend on it", "TestTotalsAreNeverLessCautiousThanTheLists", "impact.go", "if possible && harm.Sets == 0 {", "if false && possible {"),
 		rule("totals do not outlast a loss", "TestLossAfterTheTotalsVoidsThem", "inquiry.go", "if r.balance.epochs != s.epochs() {", "if false {"),
 		rule("only a census shows a set without shards", "TestFailedDiskIsGivenUpOnlyAfterACensus", "rest.go", "!unseen && s.seesAll(code)", "true"),
