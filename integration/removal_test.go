@@ -2,6 +2,7 @@ package integration
 
 import (
 	"fmt"
+	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -107,6 +108,14 @@ func TestStoppedNodesKeepTheirShardsDuringADecommission(t *testing.T) {
 	awaitTolerance(t, n, "coded", 1)
 }
 
+// shardNames returns the names of a mountpath's shard files that begin with a prefix.
+func shardNames(t *testing.T, mountpath, prefix string) []string {
+	t.Helper()
+	names, err := fs.Glob(os.DirFS(filepath.Join(mountpath, ".ais", "shards")), prefix+"*.shard")
+	importOK(t, err)
+	return names
+}
+
 func TestDecommissionWaitsForAFailedDiskWithLastShards(t *testing.T) {
 	t.Parallel()
 	f := startFleet(t, 1)
@@ -124,14 +133,16 @@ func TestDecommissionWaitsForAFailedDiskWithLastShards(t *testing.T) {
 		}
 		return nil
 	})
+	wantCLI(t, n, "", "config", "node", f.id(n), "rebalance.bandwidth=1KiB") // so that it rebuilds no shard of the stopped node
 	other.stop()
-	shards, err := filepath.Glob(filepath.Join(other.mountpath(), ".ais", "shards", "*.shard"))
-	if err != nil || len(shards) == 0 {
-		t.Fatalf("got the shards %v (%v), want some", shards, err)
-	}
-	for _, shard := range shards {
-		if err := os.Remove(shard); err != nil {
-			t.Fatal(err)
+	for _, needed := range shardNames(t, failed, "") {
+		set := needed[:len(needed)-len("0.shard")]
+		// The first node may have moved its shard to the stopped one, so the survivor can be on either.
+		survivor := append(shardNames(t, n.mountpath(), set), shardNames(t, other.mountpath(), set)...)[0]
+		for _, name := range shardNames(t, other.mountpath(), set) {
+			if name != survivor {
+				importOK(t, os.Remove(filepath.Join(other.mountpath(), ".ais", "shards", name)))
+			}
 		}
 	}
 	wantCLI(t, n, "", "storage", "mountpath", "disable", id, failed, "--force")
@@ -152,6 +163,7 @@ func TestDecommissionWaitsForAFailedDiskWithLastShards(t *testing.T) {
 	wantRefusal(t, n, "", "wait", "rebalance", "--timeout=3s")
 	stays()
 	wantCLI(t, n, "", "storage", "mountpath", "enable", id, failed)
+	wantCLI(t, n, "", "config", "node", f.id(n), "rebalance.bandwidth=0")
 	eventually(t, hangMax, "it has left the map", func() error {
 		if c := clusterOf(t, n); len(c.Nodes) != 2 {
 			return fmt.Errorf("%d nodes, repair %+v, notes %q", len(c.Nodes), c.Repair, c.Notes)
