@@ -87,7 +87,7 @@ lint: ## run vet on all files, and golangci-lint on those added after release 0.
 check: ## run vet, gofmt and the repository checks, and type-check the command for macOS and Windows
 	go vet -tags simulation ./...
 	@out=$$(gofmt -l . | sed '/node_modules/d'); [ -z "$$out" ] || { echo "not formatted:"; echo "$$out"; exit 1; }
-	go test -count=1 ./internal/tidy
+	go test -count=1 ./test/tidy
 
 .PHONY: generate
 generate: ## regenerate the message encoders and the reference pages
@@ -112,31 +112,31 @@ suite: ## run SUITES of integration tests, such as 'disks clients'; without SUIT
 integration: ## run integration TESTS at the full size, such as Cluster, Kill, Client or Compat; LONG
 	$(if $(TESTS),,$(error TESTS must begin the names of some tests, as Cluster does for TestClusterLife))
 	@.ci/tools
-	$(if $(LONG),AIS_LONG,AIS_FULL)=1 go test -timeout 6h -count=1 -v -run '^Test$(TESTS)' ./integration
+	$(if $(LONG),AIS_LONG,AIS_FULL)=1 go test -timeout 6h -count=1 -v -run '^Test$(TESTS)' ./test/integration
 
 .PHONY: scenarios
 scenarios: ## run whole nodes in memory under faults, as CI does; SEED, COUNT, FAULTS, ORDER, ORDERS, TRACE
-	@flags=$$(go run ./internal/testing/overlay bin/_overlay miniature,simulation); \
+	@flags=$$(go run ./test/overlay bin/_overlay miniature,simulation); \
 	AIS_FRESH=$$(.ci/fresh) AIS_SEED=$(if $(filter file,$(origin SEED)),,$(SEED)) AIS_COUNT=$(COUNT) AIS_FAULTS=$(FAULTS) \
 	AIS_ORDER=$(ORDER) AIS_ORDERS=$(ORDERS) AIS_TRACE='$(TRACE)' \
-		go test $$flags -ldflags=-checklinkname=0 -vet=off -count=1 -timeout 12h -v -run '^TestSimulat' ./thrash
+		go test $$flags -ldflags=-checklinkname=0 -vet=off -count=1 -timeout 12h -v -run '^TestSimulat' ./cli/thrash
 
 .PHONY: sim
 sim: ## check a model that repeats exactly; KIND: control (SEEDS), jobs, replication (FAULTS), store
 	$(call recipe,control)
 
 # 'ais sim --seed N' replays a failure.
-sim.control = AIS_SIM_SEEDS=$(SEEDS) go test -timeout 12h -count=1 ./sim
+sim.control = AIS_SIM_SEEDS=$(SEEDS) go test -timeout 12h -count=1 ./cli/controlsim
 # 'ais sim --scenario NAME --seed N' replays a failure.
-sim.jobs = AIS_DRILL_SEEDS=1000 go test -timeout 1h -count=1 -run TestScenarios ./drill
+sim.jobs = AIS_DRILL_SEEDS=1000 go test -timeout 1h -count=1 -run TestScenarios ./cli/jobsim
 # Each trace gets FAULTS (1) more faults than at the full size.
-sim.replication = AIS_FULL=1 AIS_FAULTS=$(or $(FAULTS),1) go test -count=1 -timeout 6h -v ./target/internal/holding
+sim.replication = AIS_FULL=1 AIS_FAULTS=$(or $(FAULTS),1) go test -count=1 -timeout 6h -v ./target/internal/claims
 # More than 10,000 crash points.
-sim.store = AIS_LONG=1 go test -timeout 2h -count=1 -v -run 'Crash|Decisive' ./volume/... ./mountpath ./target
+sim.store = AIS_LONG=1 go test -timeout 2h -count=1 -v -run 'Crash|Decisive' ./mountpath/volume/... ./mountpath ./target
 
 .PHONY: mutants
 mutants: ## mutation test: disable each replication safeguard in turn and check that a test fails; SINCE, MUTANTS
-	GOGC=400 AIS_MUTANTS=all AIS_MUTANTS_SINCE=$(SINCE) AIS_MUTANTS_MAX=$(MUTANTS) go test -vet=off -run '^TestMutants$$' -count=1 -timeout 2h -v ./internal/mutants
+	GOGC=400 AIS_MUTANTS=all AIS_MUTANTS_SINCE=$(SINCE) AIS_MUTANTS_MAX=$(MUTANTS) go test -vet=off -run '^TestMutants$$' -count=1 -timeout 2h -v ./test/mutants
 
 .PHONY: thrash
 thrash: build ## run a real cluster under load and faults; KIND: long (DURATION, NEMESES), short, space, sites; SEED
@@ -167,10 +167,10 @@ bench: $(if $(AIS_BIN),,build) ## measure a node on this machine, or another KIN
 	$(call recipe,node)
 
 # The arguments are a pattern of names, -benchtime, and variables for the environment.
-measure = .ci/tools && $3 go test -v -timeout 1h -run '^$$' -bench '^Benchmark$1' -benchtime $2 ./integration
-# The arguments are the benchmark whose ROWS run, its folder in integration/internal, and its flags.
+measure = .ci/tools && $3 go test -v -timeout 1h -run '^$$' -bench '^Benchmark$1' -benchtime $2 ./test/integration
+# The arguments are the benchmark whose ROWS run, its folder in test/integration/internal, and its flags.
 measure_rows = AIS_BIN='$(abspath $(or $(AIS_BIN),$(binary)))' go test -vet=off -timeout 0 -run '^$$' -benchtime 1x \
-	-bench '$(subst $() ,|,$(addprefix $1/,$(ROWS)))' ./integration/internal/$2 -rounds $(ROUNDS) $3 | \
+	-bench '$(subst $() ,|,$(addprefix $1/,$(ROWS)))' ./test/integration/internal/$2 -rounds $(ROUNDS) $3 | \
 	sed -uE '/^(goos|goarch|pkg|cpu): | ns\/op$$/d'
 
 bench.node = .ci/bench $(BENCH)
@@ -189,8 +189,8 @@ bench.vault = $(call measure,Vault,1x)
 bench.hdd = @$(call measure_rows,HDD,harddisk,$(HDD))
 define bench.full
 @$(call measure_rows,Full,fullsize,-sets $(SETS) -shapes '$(SHAPES)' $(FULL))
-$(if $(filter . primary,$(ROWS)),@for round in $$(seq $(ROUNDS)); do go test -vet=off -run '^$$' -bench PrimaryAtSize -benchtime 30x ./consensus || exit; done)
-$(if $(filter . index,$(ROWS)),@go test -vet=off -timeout 0 -run '^$$' -bench IndexAtSize -benchtime 1x ./volume)
+$(if $(filter . primary,$(ROWS)),@for round in $$(seq $(ROUNDS)); do go test -vet=off -run '^$$' -bench PrimaryAtSize -benchtime 30x ./cmap/consensus || exit; done)
+$(if $(filter . index,$(ROWS)),@go test -vet=off -timeout 0 -run '^$$' -bench IndexAtSize -benchtime 1x ./mountpath/volume)
 endef
 # The limits on failover time, latency and memory; needs a quiet machine.
 bench.timings = .ci/tools && AIS_FULL=1 go test -p 1 -timeout 3h -run '^$$' -bench '^BenchmarkTiming' -benchtime 1x \
@@ -199,7 +199,7 @@ bench.timings = .ci/tools && AIS_FULL=1 go test -p 1 -timeout 3h -run '^$$' -ben
 .PHONY: compare
 compare: build ## measure ais beside MinIO, Garage and SeaweedFS (about 40 minutes); writes bin/compare.md and .svg
 	@.ci/peers
-	go build -o bin/_tools/peers/bin/bare ./cli/internal/compare/bare
+	go build -o bin/_tools/peers/bin/bare ./cli/bench/compare/bare
 	.ci/isolated $(binary) bench compare --minio-host 192.0.2.1 --chart bin/compare.svg $(COMPARE) | tee bin/compare.md
 
 .PHONY: dist

@@ -1,18 +1,9 @@
 package api
 
-import (
-	_ "embed"
-
-	"github.com/valyala/fasthttp"
-)
+import _ "embed"
 
 //go:embed openapi.yaml
 var document string
 
-// Document is the OpenAPI document of the API.
+// Document returns the OpenAPI document.
 func Document() string { return document }
-
-func sendDocument(ctx *fasthttp.RequestCtx) {
-	ctx.Response.Header.SetContentType("application/yaml")
-	ctx.Response.SetBodyString(document)
-}

@@ -13,15 +13,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cli/internal/manifest"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cli/internal/apply"
+	"github.com/ais/ais/internal/flow"
 )
 
 func newApply(s Surroundings, g *globals) *cobra.Command {
 	var name string
 	var dryRun bool
 	var wait time.Duration
-	var o manifest.Options
+	var o apply.Options
 	c := &cobra.Command{
 		Use:   "apply -f FILE",
 		Short: "Bring buckets, users, policies and configuration to what a YAML file says",
@@ -44,12 +44,12 @@ The whole file is checked before anything changes. What the file leaves out stay
 			if err := awaitPrimary(c.Context(), r, wait); err != nil {
 				return err
 			}
-			plan, err := manifest.NewPlan(c.Context(), r.Client, file, o)
+			plan, err := apply.NewPlan(c.Context(), r.Client, file, o)
 			if err != nil {
 				return explainManifest(err)
 			}
-			report := applyReport{DryRun: dryRun, Changes: []manifest.Change{}, Notes: append([]string{}, plan.Notes...)}
-			done := func(change manifest.Change) {
+			report := applyReport{DryRun: dryRun, Changes: []apply.Change{}, Notes: append([]string{}, plan.Notes...)}
+			done := func(change apply.Change) {
 				if report.Changes = append(report.Changes, change); !g.json {
 					notice(s.Stdout, "%s", escapeMessage(strings.Join(change.Lines(), "\n")))
 				}
@@ -90,8 +90,8 @@ func awaitPrimary(ctx context.Context, r *remote, longest time.Duration) error {
 	return nil
 }
 
-func readManifest(s Surroundings, name string) (_ *manifest.File, err error) {
-	source := manifest.Source{Name: name, Dir: filepath.Dir(name), Getenv: s.Getenv}
+func readManifest(s Surroundings, name string) (_ *apply.File, err error) {
+	source := apply.Source{Name: name, Dir: filepath.Dir(name), Getenv: s.Getenv}
 	switch name {
 	case "":
 		return nil, usagef("name the file with -f FILE")
@@ -104,11 +104,11 @@ func readManifest(s Surroundings, name string) (_ *manifest.File, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return manifest.Parse(source)
+	return apply.Parse(source)
 }
 
 func explainManifest(err error) error {
-	if e, ok := errors.AsType[*manifest.Error](err); ok {
+	if e, ok := errors.AsType[*apply.Error](err); ok {
 		return fmt.Errorf("nothing was changed, because the file has %s:\n%w", count(int64(len(e.Lines)), "error"), e)
 	}
 	return err
@@ -116,9 +116,9 @@ func explainManifest(err error) error {
 
 // applyReport is the output of 'ais apply --json'.
 type applyReport struct {
-	DryRun  bool              `json:"dry_run"`
-	Changes []manifest.Change `json:"changes"`
-	Notes   []string          `json:"notes"`
+	DryRun  bool           `json:"dry_run"`
+	Changes []apply.Change `json:"changes"`
+	Notes   []string       `json:"notes"`
 }
 
 func (r *applyReport) print(s Surroundings, g *globals, complete bool) error {
@@ -149,7 +149,7 @@ place of each secret it names a variable. For a backup with secrets, see 'ais cl
 		Example: "  ais export > cluster.yaml",
 		Args:    cobra.NoArgs,
 		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
-			text, err := manifest.Export(c.Context(), r.Client, g.json)
+			text, err := apply.Export(c.Context(), r.Client, g.json)
 			if err == nil {
 				_, err = s.Stdout.Write(text)
 			}

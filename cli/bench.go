@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ais/ais/bench"
+	"github.com/ais/ais/cli/bench"
 )
 
 func newBench(s Surroundings, g *globals) *cobra.Command {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/thrash"
+	"github.com/ais/ais/cli/thrash"
 )
 
 func newBenchCluster(s Surroundings, g *globals) *cobra.Command {

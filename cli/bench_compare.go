@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/cli/internal/compare"
+	"github.com/ais/ais/cli/bench/compare"
 )
 
 func newBenchCompare(s Surroundings, g *globals) *cobra.Command {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 func newBucket(s Surroundings, g *globals) *cobra.Command {
@@ -187,19 +187,19 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 		case "policy":
 			change.Policy = &value
 		case "min_copies":
-			n, err := typed.Int(value)
+			n, err := userinput.Int(value)
 			if err != nil {
 				return change, usagef("min_copies: %w", err)
 			}
 			change.MinCopies = new(int(n))
 		case "feed":
-			on, err := typed.Bool(value)
+			on, err := userinput.Bool(value)
 			if err != nil {
 				return change, usagef("feed: %w", err)
 			}
 			change.Feed = &on
 		case "trim_slashes":
-			on, err := typed.Bool(value)
+			on, err := userinput.Bool(value)
 			if err != nil {
 				return change, usagef("trim_slashes: %w", err)
 			}
@@ -213,7 +213,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 		case "backend_max_age":
 			change.BackendMaxAge = unlessNone(value)
 		case "backend_size":
-			if change.BackendSize, err = parseQuota(key, value, typed.Size); err != nil {
+			if change.BackendSize, err = parseQuota(key, value, userinput.Size); err != nil {
 				return change, err
 			}
 		case "archive":
@@ -225,11 +225,11 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 		case "object_lock":
 			change.ObjectLock = &value
 		case "quota_bytes":
-			if change.QuotaBytes, err = parseQuota(key, value, typed.Size); err != nil {
+			if change.QuotaBytes, err = parseQuota(key, value, userinput.Size); err != nil {
 				return change, err
 			}
 		case "quota_objects":
-			if change.QuotaObjects, err = parseQuota(key, value, typed.Int); err != nil {
+			if change.QuotaObjects, err = parseQuota(key, value, userinput.Int); err != nil {
 				return change, err
 			}
 		default:
@@ -238,7 +238,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}
-			return change, usagef("unknown bucket property %q%s", key, typed.Suggest(key, known, "use one of "+strings.Join(known, ", ")))
+			return change, usagef("unknown bucket property %q%s", key, userinput.Suggest(key, known, "use one of "+strings.Join(known, ", ")))
 		}
 	}
 	return change, nil
@@ -246,7 +246,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 
 // unlessNone returns the value of a property, which is empty if it turns the property off.
 func unlessNone(value string) *string {
-	if typed.Off(value) {
+	if userinput.Off(value) {
 		value = ""
 	}
 	return &value

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/cli/internal/minioargs"
+	"github.com/ais/ais/cli/internal/minio/minioargs"
 )
 
 // Surroundings is what a command sees of the process it runs in: its streams and its environment.

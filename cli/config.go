@@ -11,7 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 func newConfig(s Surroundings, g *globals) *cobra.Command {
@@ -143,7 +143,7 @@ func newShowConfig(s Surroundings, g *globals) *cobra.Command {
 				}
 				if settings = section(settings, args[1]); len(settings) == 0 {
 					return ais.NounErrorf(ais.NotFound, ais.NounConfig, "no configuration key or section %q%s", args[1],
-						typed.Suggest(args[1], known, "'ais show config cluster' lists them"))
+						userinput.Suggest(args[1], known, "'ais show config cluster' lists them"))
 				}
 			}
 			if g.json {

@@ -21,7 +21,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/budget"
+	"github.com/ais/ais/internal/resources"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -157,7 +157,7 @@ func runDev(ctx context.Context, s Surroundings, o devOptions) error {
 	if err != nil {
 		return err
 	}
-	d := &dev{surroundings: s, dir: dir, env: env, tls: certificate, memory: max(budget.NodeMemory(o.memory)/int64(o.nodes), budget.MemoryMin)}
+	d := &dev{surroundings: s, dir: dir, env: env, tls: certificate, memory: max(resources.NodeMemory(o.memory)/int64(o.nodes), resources.MemoryMin)}
 	// Until the nodes are ready there is no cluster to describe.
 	if err := os.Remove(d.clusterFile()); err != nil && !os.IsNotExist(err) {
 		return err

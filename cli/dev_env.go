@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // devEnv is what DIR/env holds: all that a client needs, and what makes a machine a member.
@@ -44,10 +44,10 @@ func (e *devEnv) variables() []struct {
 // environment gives root keys), and writes the file with the endpoint of this run and the certificate
 // that it shows.
 func readOrMakeEnv(path, endpoint, certificate string, getenv func(string) string) (devEnv, error) {
-	e := devEnv{AccessKey: typed.Variable(getenv("AIS_ROOT_ACCESS_KEY")), SecretKey: typed.Variable(getenv("AIS_ROOT_SECRET_KEY")),
+	e := devEnv{AccessKey: userinput.Variable(getenv("AIS_ROOT_ACCESS_KEY")), SecretKey: userinput.Variable(getenv("AIS_ROOT_SECRET_KEY")),
 		ClusterSecret: getenv("AIS_CLUSTER_SECRET")}
 	if b, err := os.ReadFile(path); err == nil {
-		e = parseEnv(string(typed.Text(b)))
+		e = parseEnv(string(userinput.Text(b)))
 	} else if !os.IsNotExist(err) {
 		return e, err
 	}
@@ -70,7 +70,7 @@ func lastPort(path string) int {
 	if err != nil {
 		return 0
 	}
-	e := parseEnv(string(typed.Text(b)))
+	e := parseEnv(string(userinput.Text(b)))
 	u, err := url.Parse(e.Endpoint)
 	if err != nil {
 		return 0

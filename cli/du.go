@@ -10,7 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 func newDiskUsage(s Surroundings, g *globals) *cobra.Command {
@@ -181,7 +181,7 @@ func quotaCell(g *globals, u *api.Usage) string {
 
 // parseQuota reads the value of a quota property with parse. 0 and the words for "off" remove the limit.
 func parseQuota(key, value string, parse func(string) (int64, error)) (*int64, error) {
-	if typed.Off(value) {
+	if userinput.Off(value) {
 		return new(int64), nil
 	}
 	n, err := parse(value)

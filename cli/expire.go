@@ -8,7 +8,7 @@ import (
 
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cli/internal/bucketrules"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 func newBucketExpire(s Surroundings, g *globals) *cobra.Command {
@@ -81,7 +81,7 @@ func parseDays(text string) (int, error) {
 	if text != "" && *unlessNone(text) == "" {
 		return 0, nil
 	}
-	age, err := typed.Duration(text)
+	age, err := userinput.Duration(text)
 	if err != nil || age < day || age%day != 0 {
 		return 0, usagef("%q: want a whole number of days, such as 30d, or off", text)
 	}

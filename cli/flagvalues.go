@@ -8,21 +8,21 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // acceptTypedValues lets the duration, boolean and integer flags of c and of all commands below it
-// take the forms of package typed, such as 7d and yes.
+// take the forms of package userinput, such as 7d and yes.
 func acceptTypedValues(c *cobra.Command) {
 	wrap := func(f *pflag.Flag) {
 		switch f.Value.Type() {
 		case "duration":
-			f.Value = typedFlag{f.Value, canonical(typed.Duration)}
+			f.Value = typedFlag{f.Value, canonical(userinput.Duration)}
 			f.DefValue = shortDuration(f.DefValue)
 		case "bool":
-			f.Value = typedFlag{f.Value, canonical(typed.Bool)}
+			f.Value = typedFlag{f.Value, canonical(userinput.Bool)}
 		case "int", "int32", "int64", "uint", "uint16", "uint32", "uint64":
-			f.Value = typedFlag{f.Value, canonical(typed.Int)}
+			f.Value = typedFlag{f.Value, canonical(userinput.Int)}
 		}
 	}
 	// Until cobra parses a command line, the two sets are disjoint and hold no inherited flags.
@@ -70,7 +70,7 @@ func shortDuration(s string) string {
 
 // parseBytes reads the value of a size flag.
 func parseBytes(s string) (int64, error) {
-	n, err := typed.Size(s)
+	n, err := userinput.Size(s)
 	if f, e := strconv.ParseFloat(s, 64); err != nil && e == nil && f >= 0 && f <= 1<<62 {
 		return int64(f), nil // released flags round a bare fraction down
 	}

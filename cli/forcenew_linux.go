@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/node"
+	"github.com/ais/ais/ais/node"
 )
 
 // forceNewOffline starts a new generation in the directory of a stopped node.

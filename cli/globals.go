@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // globals is what every command takes.
@@ -32,7 +32,7 @@ const (
 
 func newGlobals(s Surroundings, f *pflag.FlagSet) *globals {
 	g := &globals{units: unitsIEC, flags: f,
-		getenv: func(name string) string { return typed.Variable(s.Getenv(name)) }}
+		getenv: func(name string) string { return userinput.Variable(s.Getenv(name)) }}
 	g.warnings = escapingWriter{s.Stderr, func(text string) string { return escapeMessage(g.hosts.annotate(text)) }}
 	f.BoolVar(&g.json, "json", false, "print JSON")
 	f.BoolVar(&g.noHeaders, "no-headers", false, "print tables without headers")

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/cli/internal/serverimport"
+	"github.com/ais/ais/cli/internal/minio/serverimport"
 )
 
 // importLineEvery is the least time between two lines about the same step.

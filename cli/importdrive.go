@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cli/internal/driveimport"
-	"github.com/ais/ais/cli/internal/drivesource"
-	"github.com/ais/ais/cli/internal/miniodrive"
-	"github.com/ais/ais/cli/internal/serverimport"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/cli/internal/minio/driveimport"
+	"github.com/ais/ais/cli/internal/minio/drivesource"
+	"github.com/ais/ais/cli/internal/minio/miniodrive"
+	"github.com/ais/ais/cli/internal/minio/serverimport"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // driveFlags are the flags of 'ais import --drive'.
@@ -41,7 +41,7 @@ func importDrive(ctx context.Context, s Surroundings, g *globals, flags driveFla
 		return err
 	}
 	defer func() { _ = drive.Close() }()
-	m := &driveimport.Import{Drive: drive, Client: r.Client, Root: typed.Variable(s.Getenv("MINIO_ROOT_USER")),
+	m := &driveimport.Import{Drive: drive, Client: r.Client, Root: userinput.Variable(s.Getenv("MINIO_ROOT_USER")),
 		AcceptDifferences: o.AcceptDifferences, Progress: importProgress(s, g), Checked: walkProgress(s, g, "checking for changes")}
 	if m.Address, err = driveAddress(ctx, r, g.endpoint, flags.listen); err != nil {
 		return err

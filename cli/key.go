@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 func newKey(s Surroundings, g *globals) *cobra.Command {
@@ -87,7 +87,7 @@ func parseKeyExpiry(c *cobra.Command, text string) (*time.Time, error) {
 	if !c.Flags().Changed("expires") {
 		return nil, nil
 	}
-	at, err := typed.Future(text, time.Now())
+	at, err := userinput.Future(text, time.Now())
 	if err != nil {
 		return nil, usagef("--expires %w", err)
 	}

@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ais/ais/cli/internal/takeover"
-	"github.com/ais/ais/internal/cluster/membership"
-	"github.com/ais/ais/internal/program/budget"
-	"github.com/ais/ais/internal/program/typed"
-	"github.com/ais/ais/node"
+	"github.com/ais/ais/ais/membership"
+	"github.com/ais/ais/ais/node"
+	"github.com/ais/ais/cli/internal/minio/firststart"
+	"github.com/ais/ais/internal/resources"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // newNode makes the flags from node's own table of settings, so that flag, variable and key of a
@@ -59,7 +59,7 @@ the runtime's limit, and lowers a budget that is above it.`,
 			ignoreHangup()
 			limitMemory(s, &cfg)
 			log := newLogger(s.Stderr, cfg)
-			takeover.Warn(log, cfg)
+			firststart.Warn(log, cfg)
 			err = node.Run(c.Context(), cfg, node.Surroundings{
 				Log: log, Announce: s.Stdout, Version: thisBuild().Version})
 			if removed, ok := errors.AsType[membership.RemovedError](err); ok {
@@ -93,7 +93,7 @@ func nodeFlags(c *cobra.Command) {
 
 // readNodeConfig gathers the sources of a node's configuration.
 func readNodeConfig(c *cobra.Command, s Surroundings) (node.Config, error) {
-	src := node.Sources{Flags: map[string][]string{}, Getenv: s.Getenv, File: typed.Variable(s.Getenv("AIS_CONFIG"))}
+	src := node.Sources{Flags: map[string][]string{}, Getenv: s.Getenv, File: userinput.Variable(s.Getenv("AIS_CONFIG"))}
 	c.Flags().Visit(func(f *pflag.Flag) { // those that were given, the global ones too
 		if v, ok := f.Value.(pflag.SliceValue); ok {
 			src.Flags[f.Name] = v.GetSlice()
@@ -121,10 +121,10 @@ func newLoggerWith(w io.Writer, cfg node.Config, o *slog.HandlerOptions) *slog.L
 // limitMemory sets the Go runtime's limit from the node's budget. GOMEMLIMIT overrides that limit. It then bounds the
 // budget, because with caches above the limit the process would do little but collect garbage.
 func limitMemory(s Surroundings, cfg *node.Config) {
-	total := budget.NodeMemory(cfg.Memory)
+	total := resources.NodeMemory(cfg.Memory)
 	if s.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(budget.Divide(total).Runtime)
+		debug.SetMemoryLimit(resources.Divide(total).Runtime)
 	} else if limit := debug.SetMemoryLimit(-1); limit < total {
-		cfg.Memory = max(limit, budget.MemoryMin)
+		cfg.Memory = max(limit, resources.MemoryMin)
 	}
 }

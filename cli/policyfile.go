@@ -5,7 +5,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // readPolicyFile reads a policy document from a file, or from standard input if the name is "-".
@@ -20,8 +20,8 @@ func readPolicyFile(s Surroundings, name string) (document []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	document = typed.Text(document)
-	if err := typed.CheckJSON(document); err != nil {
+	document = userinput.Text(document)
+	if err := userinput.CheckJSON(document); err != nil {
 		return nil, usagef("%s: %w", name, err)
 	}
 	var exported struct {

@@ -21,7 +21,7 @@ import (
 	"testing/synctest"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/testport"
+	"github.com/ais/ais/test/testport"
 )
 
 // profileHome is a configuration directory in which commands run. All secret keys in these tests contain "SECRET".

@@ -17,7 +17,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // profile is a saved endpoint with the keys for it.
@@ -68,7 +68,7 @@ func profilePath(system string, getenv func(string) string) string {
 // readProfiles reads the profile file. A missing file has no profiles.
 func readProfiles(path string) (*profileFile, error) {
 	f := &profileFile{path: path, Profiles: map[string]profile{}}
-	text, err := typed.ReadFile(path)
+	text, err := userinput.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
 	}
@@ -110,7 +110,7 @@ func (f *profileFile) has(name string) error {
 	if len(f.Profiles) == 0 {
 		next = "create it with 'ais profile add'"
 	}
-	return ais.Errorf(ais.NotFound, "there is no profile %q%s", name, typed.Suggest(name, f.names(), next))
+	return ais.Errorf(ais.NotFound, "there is no profile %q%s", name, userinput.Suggest(name, f.names(), next))
 }
 
 // get returns a profile that is ready for use.

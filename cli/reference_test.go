@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 var updateReference = flag.Bool("update", false, "rewrite the generated parts of the reference pages")

@@ -10,7 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 )
 
 // describeRepair returns one line on the work that is left, or none.

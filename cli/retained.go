@@ -7,7 +7,7 @@ import (
 	"time"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 )
 
 // Without --scan, a command reads at most glancePages of each bucket, and for glanceMax in all.

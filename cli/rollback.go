@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // rollbackView is one run of 'ais bucket rollback'.
@@ -63,7 +63,7 @@ func parseRollback(arg, to string, now time.Time) (bucket string, r api.Rollback
 		bucket, r.Snapshot, err = parseBucketSnapshot(arg)
 		return bucket, r, err
 	}
-	if r.To, err = typed.Past(to, now); err != nil {
+	if r.To, err = userinput.Past(to, now); err != nil {
 		return "", r, usagef("--to %w", err)
 	}
 	bucket, err = parseBucket(arg)

@@ -11,12 +11,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/access"
+	"github.com/ais/ais/ais/nodedir"
+	"github.com/ais/ais/ais/rootreset"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cli/internal/minioserver"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/cluster/nodedir"
-	"github.com/ais/ais/internal/cluster/rootreset"
+	"github.com/ais/ais/cli/internal/minio/minioserver"
+	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/disk"
 )
 
 func resetRoot(_ *cobra.Command, s Surroundings, g *globals, dir string, yes bool) error {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/auth"
 )
 
 // scriptS3 is `s3 METHOD PATH|URL BODY|@FILE [HEADER:VALUE...]`. It sends a request as another tool would and prints

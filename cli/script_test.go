@@ -19,7 +19,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/testport"
+	"github.com/ais/ais/test/testport"
 )
 
 // The test binary is also the program: called as "ais" it runs one command line and ends. So the

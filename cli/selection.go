@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/template"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/braces"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // selection holds the flags of get that name objects and members one by one.
@@ -75,7 +75,7 @@ type selected struct{ name, member string }
 func (s *selection) lines(stdin io.Reader) (iter.Seq[selected], error) {
 	switch {
 	case s.template != "":
-		t, err := template.Parse(s.template)
+		t, err := braces.Parse(s.template)
 		if err != nil {
 			return nil, usageError{err}
 		}
@@ -105,7 +105,7 @@ func readSelection(r io.Reader) (iter.Seq[selected], error) {
 		return nil, fmt.Errorf("read the list: %w", err)
 	}
 	return func(yield func(selected) bool) {
-		for line := range strings.SplitSeq(string(typed.Text(text)), "\n") {
+		for line := range strings.SplitSeq(string(userinput.Text(text)), "\n") {
 			if name, member, _ := strings.Cut(line, "\t"); line != "" && !yield(selected{name, member}) {
 				return
 			}

@@ -17,10 +17,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ais/ais/cli/internal/minioargs"
-	"github.com/ais/ais/cli/internal/minioserver"
-	"github.com/ais/ais/cli/internal/takeover"
-	"github.com/ais/ais/node"
+	"github.com/ais/ais/ais/node"
+	"github.com/ais/ais/cli/internal/minio/firststart"
+	"github.com/ais/ais/cli/internal/minio/minioargs"
+	"github.com/ais/ais/cli/internal/minio/minioserver"
 )
 
 func newServer(s Surroundings) *cobra.Command {
@@ -86,8 +86,8 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	if server.Plan.AccessKey != "" {
 		around.Announce = io.Discard // the plan replaces the generated key before the port opens
 	}
-	onDrive := takeover.Server{Dir: server.Dir, Config: cfg, Around: around}
-	ofMinIO, err := takeover.Run(ctx, onDrive)
+	onDrive := firststart.Server{Dir: server.Dir, Config: cfg, Around: around}
+	ofMinIO, err := firststart.Run(ctx, onDrive)
 	if ctx.Err() != nil {
 		return nil // an ordinary stop
 	}
@@ -105,7 +105,7 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	defer watching.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	watching.Go(func() { takeover.Watch(ctx, onDrive) })
+	watching.Go(func() { firststart.Watch(ctx, onDrive) })
 	return node.Run(ctx, cfg, around)
 }
 

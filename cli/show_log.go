@@ -17,8 +17,8 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/auditlog"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/auditlog"
+	"github.com/ais/ais/internal/flow"
 )
 
 // logPoll is how often --follow asks a node whose log has nothing new.

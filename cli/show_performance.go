@@ -12,7 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 )
 
 func newShowPerformance(s Surroundings, g *globals) *cobra.Command {

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/userinput"
 )
 
 const siteSettingsPoll = 200 * time.Millisecond
@@ -30,7 +30,7 @@ the other cluster as it is. Without either, the command shows the status.`,
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			on, switches := false, len(args) == 2
 			if switches {
-				if on, err = typed.Bool(args[1]); err != nil {
+				if on, err = userinput.Bool(args[1]); err != nil {
 					return usagef("%q is neither on nor off", args[1])
 				}
 			}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/userinput"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )
@@ -151,14 +151,14 @@ func jobHint(name string) string {
 	if _, isKind := xact.Lookup(name); isKind {
 		return ""
 	}
-	return typed.Suggest(name, kindNames(), "'ais show job' lists the jobs")
+	return userinput.Suggest(name, kindNames(), "'ais show job' lists the jobs")
 }
 
 // readStart parses a kind with its arguments. bucket is the value of --bucket.
 func readStart(args []string, bucket string) (*job.Kind, api.XactionStart, error) {
 	start := api.XactionStart{Kind: args[0], Bucket: bucket, Parameters: map[string]string{}}
 	k, ok := xact.Lookup(args[0])
-	if nearest := typed.Nearest(args[0], kindNames()); !ok && nearest != "" {
+	if nearest := userinput.Nearest(args[0], kindNames()); !ok && nearest != "" {
 		return nil, start, usagef("unknown job kind %q: did you mean %q?", args[0], nearest)
 	}
 	if !ok || !k.Startable {

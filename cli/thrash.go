@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/thrash"
+	"github.com/ais/ais/cli/thrash"
 )
 
 func newThrash(s Surroundings, g *globals) *cobra.Command {

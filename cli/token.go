@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 func newKeyToken(s Surroundings, g *globals) *cobra.Command {
@@ -20,7 +20,7 @@ The S3 API takes no tokens, so 'ais stat', 'ais presign' and copies between buck
 		Example: "  export AIS_AUTHN_TOKEN=$(ais key token --life 30d)",
 		Args:    cobra.NoArgs,
 		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
-			d, err := typed.Duration(life)
+			d, err := userinput.Duration(life)
 			if err != nil || d <= 0 {
 				return usagef("--life %q: want a duration such as 12h or 30d", life)
 			}

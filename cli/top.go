@@ -14,7 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 )
 
 const (

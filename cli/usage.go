@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // markUsage makes the argument errors of c and of all commands below it usage errors that name the argument.
@@ -95,7 +95,7 @@ func unknownCommand(c *cobra.Command, name string) error {
 			paths = append(paths, "'"+other.CommandPath()+"'")
 		}
 	}
-	if nearest := typed.Nearest(meant, names); nearest != "" && len(paths) == 0 {
+	if nearest := userinput.Nearest(meant, names); nearest != "" && len(paths) == 0 {
 		paths = append(paths, "'"+c.CommandPath()+" "+nearest+"'")
 	}
 	if len(paths) == 0 || len(paths) > 3 {
@@ -134,7 +134,7 @@ func flagError(c *cobra.Command, err error) error {
 		if letters := unknown.GetSpecifiedShortnames(); letters != "" { // -json for --json
 			name, _, _ = strings.Cut(letters, "=")
 		}
-		if nearest := typed.Nearest(name, names); nearest != "" {
+		if nearest := userinput.Nearest(name, names); nearest != "" {
 			return usagef("%w: did you mean --%s?", err, nearest)
 		}
 	}

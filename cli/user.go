@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/access"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/access"
 )
 
 func newUser(s Surroundings, g *globals) *cobra.Command {

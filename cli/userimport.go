@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/cli/internal/minioiam"
-	"github.com/ais/ais/cli/internal/serverimport"
+	"github.com/ais/ais/cli/internal/minio/minioiam"
+	"github.com/ais/ais/cli/internal/minio/serverimport"
 )
 
 func newUserImport(s Surroundings, g *globals) *cobra.Command {

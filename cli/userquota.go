@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/userinput"
 )
 
 func addUserQuotaFlags(c *cobra.Command) {
@@ -22,10 +22,10 @@ func userQuotaFlags(c *cobra.Command) (bytes, objects *int64, err error) {
 		}
 		return nil, nil
 	}
-	if bytes, err = read("quota-bytes", typed.Size); err != nil {
+	if bytes, err = read("quota-bytes", userinput.Size); err != nil {
 		return nil, nil, err
 	}
-	objects, err = read("quota-objects", typed.Int)
+	objects, err = read("quota-objects", userinput.Int)
 	return bytes, objects, err
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/node"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/ais/node"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 func newVolume(s Surroundings, g *globals) *cobra.Command {

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/testing/testsize"
+	"github.com/ais/ais/test/testsize"
 )
 
 func encode(t testing.TB, m *Map) []byte {

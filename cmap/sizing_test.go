@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/storage/balance"
+	"github.com/ais/ais/mountpath/balance"
 )
 
 // BenchmarkSizing reports the figures of docs/sizing.md: how much more than the mean the fullest target and the fullest

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 func must(t *testing.T, err error) {

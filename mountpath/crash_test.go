@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // crashes does something on a disk, and gives what power losses at every change of the disk would have left.

@@ -3,7 +3,7 @@ package mountpath
 import (
 	"time"
 
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // busyPatience bounds the wait for a disk that completes other requests, as one under a frozen filesystem can.

@@ -5,7 +5,7 @@ import (
 	"context"
 	"path"
 
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // directBase is the scratch file of tryDirect.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/storage/balance"
+	"github.com/ais/ais/mountpath/balance"
 )
 
 // Evener plans the pins that fill a target's filesystems evenly. One goroutine at a time uses it.

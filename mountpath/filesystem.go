@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"path"
 
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // Filesystem is equal for the mountpaths in service that one disk failure would take together: directories and bind

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // datasets shows /a1 and /a2 as datasets of the pool "a", and /b1 as one of the pool "b". Dataset N uses N GiB, and

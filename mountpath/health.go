@@ -3,7 +3,7 @@ package mountpath
 import (
 	"time"
 
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // supervisedPatience bounds the wait for a supervised mountpath. The supervisor disables none if all of them hang.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/disk/disktime"
 )
 
 // pool opens files below /pool for direct I/O and then refuses to write them, as mergerfs does.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // InDataFolder reports whether an existing directory is the folder that ais owns on some mountpath, or lies below one.

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // world is a target that keeps to what package mountpath asks of one, on disks that fail, vanish, change places and come back.

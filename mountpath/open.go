@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/space"
 )
 
 // patienceDefault is how long a mountpath may take to answer at the start.

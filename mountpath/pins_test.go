@@ -10,7 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 func orderIn(l *Layout, slot ais.Slot) (order []ais.MountpathID) {

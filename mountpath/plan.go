@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // finding is what was found at one path.

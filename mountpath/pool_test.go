@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // pooledOptions are those of a main disk and two capacity disks.

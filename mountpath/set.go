@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/space"
 )
 
 // Set is the mountpaths of a target. It is safe for concurrent use: changes (change.go, leave.go) come one after the other,

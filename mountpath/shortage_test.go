@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 func TestShortageDisablesNoMountpath(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // A directory without volumes can be attached as a new mountpath, which would take what else is left for its own.

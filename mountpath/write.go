@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/space"
 )
 
 // place is a file that an identity goes to: target.json, whose id is 0, or the identity of a member.

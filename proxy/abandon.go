@@ -8,7 +8,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 )
 
 // These multiply Limits.Doubt.

@@ -13,7 +13,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 )
 
 // watchedCall forwards a request to node 2, which the map replaces at failover and which answers it after a minute. That

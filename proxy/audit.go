@@ -5,7 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/internal/program/auditlog"
+	"github.com/ais/ais/internal/auditlog"
 )
 
 // The gateway logs a request, but the home authorizes it, and so reports its decisions in the reply.

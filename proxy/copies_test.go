@@ -11,7 +11,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 // trio is a gateway that holds nothing, the home of all names, and a copy of them.
@@ -158,8 +158,8 @@ func TestAnAnswerThatTurnsOutNotToBeTheirs(t *testing.T) {
 		left.Store(times)
 		n.instead(func(ctx *fasthttp.RequestCtx) {
 			if left.Add(-1) >= 0 {
-				_, _ = io.ReadAll(front.RequestBody(ctx)) // it reads all of the body before it finds out
-				front.SetFailure(ctx, ais.Errorf(kind, "the map has changed"))
+				_, _ = io.ReadAll(httpserver.RequestBody(ctx)) // it reads all of the body before it finds out
+				httpserver.SetFailure(ctx, ais.Errorf(kind, "the map has changed"))
 				ctx.Response.Header.Set("X-Refused", "yes")
 				ctx.SetStatusCode(503)
 				ctx.SetBodyString("refused")

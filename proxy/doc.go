@@ -24,7 +24,7 @@
 //	Ais-Client: <address>
 //	Ais-Request: <request id> trace [audit]
 //
-// The second says how the client is connected to the gateway (front.Channel), the third from which IP address.
+// The second says how the client is connected to the gateway (httpserver.Channel), the third from which IP address.
 // door is s3 or api, mode is serve or ask. "expect" says that the client sent Expect: 100-continue, which the
 // home puts back before it verifies: between the nodes that header says that the body has not arrived yet.
 // "form" has the name, percent-encoded, where
@@ -41,8 +41,8 @@
 //
 // A request that nobody serves just now (the home restarts, has no lease, cannot be reached, or the map is
 // about to change) waits here for at most Config.Hold, and is tried again whenever the map changes
-// and every 50 to 200 ms. So does one that a door has refused before anything was done (front.Failure). Of a body
-// the beginning is kept while it is read (front.Body.Keep), so a request is held unless more of it was read. One that
+// and every 50 to 200 ms. So does one that a door has refused before anything was done (httpserver.Failure). Of a body
+// the beginning is kept while it is read (httpserver.Body.Keep), so a request is held unless more of it was read. One that
 // changes something is tried again only if it surely was not acted upon. At most Limits.Held wait that
 // are signed, and Limits.Strangers others; more get 503 with Retry-After at once.
 //

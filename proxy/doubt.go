@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/transport"
 )
 
 // doubts are the nodes that did not do well of late. The zero value is ready.

@@ -6,8 +6,8 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/form"
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/proxy/postform"
 )
 
 // formSubject finds out about which name a form is that a browser posts to a bucket: that is a field of the form, so its
@@ -18,9 +18,9 @@ func (g *Gateway) formSubject(ctx *fasthttp.RequestCtx) subject {
 	if bucket == "" || !bytes.HasPrefix(bytes.ToLower(kind), []byte("multipart/form-data")) {
 		return subject{}
 	}
-	body := front.RequestBody(ctx)
-	body.Keep(nil, form.ReadMax)
-	f, err := form.Read(string(kind), body)
+	body := httpserver.RequestBody(ctx)
+	body.Keep(nil, postform.ReadMax)
+	f, err := postform.Read(string(kind), body)
 	if !body.Rewind() || err != nil || ais.CheckName(f.Key()) != nil {
 		return subject{}
 	}
@@ -33,7 +33,7 @@ func (g *Gateway) formSubject(ctx *fasthttp.RequestCtx) subject {
 // bucketAlone is the bucket of a request that names no object; "" if it does, or names none.
 func (g *Gateway) bucketAlone(ctx *fasthttp.RequestCtx) string {
 	h := head{host: ctx.Request.Header.Host()}
-	h.path, _ = front.Target(ctx)
+	h.path, _ = httpserver.Target(ctx)
 	bucket, name, ok := h.split(g.config.Domains())
 	if !ok || name != "" {
 		return ""

@@ -12,9 +12,9 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
-	"github.com/ais/ais/form"
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/proxy/postform"
 )
 
 // Verifier finds out who asks. *auth.Verifier is one.
@@ -37,7 +37,7 @@ type Config struct {
 	// DoShort, if set, replaces Do for requests whose body is in memory and whose reply is probably short. transport's
 	// Endpoint.DoShort is one.
 	DoShort Do
-	// OpenLocated, if set, opens the bytes that a front.Locator on another node has described, and returns their number.
+	// OpenLocated, if set, opens the bytes that a httpserver.Locator on another node has described, and returns their number.
 	OpenLocated func(located []byte) (io.ReadCloser, int64, error)
 
 	// Ready is nil if this node would serve a request for a name just now: as its home, or a read as one
@@ -60,13 +60,13 @@ type Config struct {
 	Behind func()
 
 	// Doors are this node's own. They see requests about objects that this node answers, and all others.
-	Doors front.Handlers
+	Doors httpserver.Handlers
 	// Domains are the names under which buckets have host names of their own.
 	Domains func() []string
 	// Sites are the names under which buckets are read as web sites, by whatever node is asked. Nil: none.
 	Sites func() []string
 	// Form is shown the fields of a browser upload that may be forwarded. Nil: none is.
-	Form func(*fasthttp.RequestCtx, *form.Form)
+	Form func(*fasthttp.RequestCtx, *postform.Form)
 	// Verifier and TicketKey are those of the doors. A TicketKey of no bytes: no client is redirected.
 	Verifier  func() Verifier
 	TicketKey func() []byte
@@ -153,10 +153,10 @@ func (g *Gateway) API(ctx *fasthttp.RequestCtx) {
 func (g *Gateway) serve(ctx *fasthttp.RequestCtx, d door) {
 	if home, ok := g.config.Places.Sole(); ok && home.Node == g.config.Self && g.config.Ready("", "", true) == nil {
 		g.local(ctx, d)
-		if !unserved(ctx) || !front.RequestBody(ctx).Rewind() {
+		if !unserved(ctx) || !httpserver.RequestBody(ctx).Rewind() {
 			return
 		}
-		front.Again(ctx) // it was ready for what there was before
+		httpserver.Again(ctx) // it was ready for what there was before
 	}
 	subject := g.subjectOf(ctx, d)
 	if !subject.named() && d == doorS3 && ctx.IsPost() {
@@ -167,7 +167,7 @@ func (g *Gateway) serve(ctx *fasthttp.RequestCtx, d door) {
 		g.askDeputy(ctx, d)
 		return
 	}
-	p := passage{g: g, ctx: ctx, door: d, subject: subject, client: clientBody{body: front.RequestBody(ctx)}}
+	p := passage{g: g, ctx: ctx, door: d, subject: subject, client: clientBody{body: httpserver.RequestBody(ctx)}}
 	p.run()
 }
 
@@ -176,12 +176,12 @@ func (g *Gateway) askDeputy(ctx *fasthttp.RequestCtx, d door) {
 	if g.config.Deputy == nil || !unserved(ctx) {
 		return
 	}
-	p := passage{g: g, ctx: ctx, door: d, client: clientBody{body: front.RequestBody(ctx)}}
+	p := passage{g: g, ctx: ctx, door: d, client: clientBody{body: httpserver.RequestBody(ctx)}}
 	deputy, ok := g.config.Deputy()
 	if !ok || !p.safe() || p.client.body.Size() != 0 {
 		return
 	}
-	front.Again(ctx)
+	httpserver.Again(ctx)
 	if !p.passOn(deputy) {
 		g.refuse(ctx, d, fasthttp.StatusServiceUnavailable, messageNobody)
 	}
@@ -190,10 +190,10 @@ func (g *Gateway) askDeputy(ctx *fasthttp.RequestCtx, d door) {
 // uploadsWithoutLength reports a REST upload that any node refuses. An older home would store an empty object. Other
 // PUTs, such as the archive steps, need no body and belong to the home.
 func uploadsWithoutLength(ctx *fasthttp.RequestCtx) bool {
-	if !ctx.IsPut() || front.RequestBody(ctx).Declared() {
+	if !ctx.IsPut() || httpserver.RequestBody(ctx).Declared() {
 		return false
 	}
-	path, _ := front.Target(ctx)
+	path, _ := httpserver.Target(ctx)
 	return bytes.HasPrefix(path, []byte(objectsPrefix))
 }
 
@@ -203,7 +203,7 @@ func (g *Gateway) local(ctx *fasthttp.RequestCtx, d door) {
 	serve(ctx)
 }
 
-func (g *Gateway) handlers(d door) (fasthttp.RequestHandler, front.ErrorBody) {
+func (g *Gateway) handlers(d door) (fasthttp.RequestHandler, httpserver.ErrorBody) {
 	if d == doorAPI {
 		return g.config.Doors.API, g.config.Doors.APIError
 	}
@@ -213,7 +213,7 @@ func (g *Gateway) handlers(d door) (fasthttp.RequestHandler, front.ErrorBody) {
 func (g *Gateway) subjectOf(ctx *fasthttp.RequestCtx, d door) subject {
 	header := &ctx.Request.Header
 	h := head{method: header.Method(), host: header.Host(), copySource: header.Peek("X-Amz-Copy-Source")}
-	h.path, h.query = front.Target(ctx)
+	h.path, h.query = httpserver.Target(ctx)
 	if d == doorAPI {
 		return apiSubject(&h)
 	}
@@ -232,7 +232,7 @@ func (g *Gateway) subjectOf(ctx *fasthttp.RequestCtx, d door) subject {
 // refuse answers with an error in the words of the door.
 func (g *Gateway) refuse(ctx *fasthttp.RequestCtx, d door, status int, message string) {
 	_, word := g.handlers(d)
-	ctx.Response.Header.SetBytesV("X-Amz-Request-Id", front.RequestID(ctx))
+	ctx.Response.Header.SetBytesV("X-Amz-Request-Id", httpserver.RequestID(ctx))
 	ctx.Response.SetStatusCode(status)
 	if status == fasthttp.StatusServiceUnavailable {
 		ctx.Response.Header.Set("Retry-After", "1")
@@ -243,7 +243,7 @@ func (g *Gateway) refuse(ctx *fasthttp.RequestCtx, d door, status int, message s
 		ctx.Response.SetBodyString(message + "\n")
 		return
 	}
-	contentType, body := word(status, message, string(front.RequestID(ctx)))
+	contentType, body := word(status, message, string(httpserver.RequestID(ctx)))
 	ctx.Response.Header.SetContentType(contentType)
 	ctx.Response.SetBodyRaw(body)
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
-	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/request/trace"
+	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/trace"
 )
 
 // passage is one request about objects on its way to whoever answers it.
@@ -77,7 +77,7 @@ func (p *passage) addsMarker() bool {
 	if p.door != doorS3 || !p.ctx.IsDelete() || p.g.config.Deletes == nil || len(p.ctx.Request.Header.Peek("If-Match")) > 0 {
 		return false
 	}
-	_, query := front.Target(p.ctx)
+	_, query := httpserver.Target(p.ctx)
 	for name := range parameters(query) {
 		if name == "versionId" || name == "uploadId" || name == "tagging" {
 			return false
@@ -110,7 +110,7 @@ func (p *passage) here() bool {
 	if !unserved(p.ctx) || !p.client.body.Rewind() {
 		return true
 	}
-	front.Again(p.ctx)
+	httpserver.Again(p.ctx)
 	return false
 }
 
@@ -118,7 +118,7 @@ func (p *passage) here() bool {
 // be served elsewhere, or later. What changes something is unserved only by a kind that says so; what just
 // reads, whenever it was refused for now. Where only an operator can help the client is told at once.
 func unserved(ctx *fasthttp.RequestCtx) bool {
-	err := front.Failure(ctx)
+	err := httpserver.Failure(ctx)
 	if err == nil || ais.NounOf(err) == ais.NounLost || ais.NounOf(err) == ais.NounBackend {
 		return false
 	}
@@ -155,7 +155,7 @@ func (p *passage) hold(changed <-chan struct{}) string {
 	select {
 	case <-timer.C:
 	case <-changed:
-	case <-front.Context(p.ctx).Done():
+	case <-httpserver.Context(p.ctx).Done():
 		return messageNobody
 	}
 	return ""
@@ -177,7 +177,7 @@ func (p *passage) signed() bool {
 }
 
 func (p *passage) authenticate() (auth.Identity, auth.Payload, error) {
-	path, query := front.Target(p.ctx)
+	path, query := httpserver.Target(p.ctx)
 	return p.g.config.Verifier().Authenticate(&auth.Request{
 		Method:        p.ctx.Method(),
 		RawPath:       path,
@@ -185,7 +185,7 @@ func (p *passage) authenticate() (auth.Identity, auth.Payload, error) {
 		Host:          p.ctx.Request.Header.Host(),
 		ContentLength: p.client.body.Size(),
 		Headers:       &p.ctx.Request.Header,
-		Now:           front.Began(p.ctx),
+		Now:           httpserver.Began(p.ctx),
 	})
 }
 

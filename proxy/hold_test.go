@@ -11,8 +11,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/front"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/transport"
 )
 
 // later runs a request and gives its answer when there is one.
@@ -204,7 +204,7 @@ func TestSilentHomeIsGivenUp(t *testing.T) {
 	gateway, home, _ := pair(t, func(c *Config) { c.Limits.Answer, c.Limits.Hold = 50*time.Millisecond, time.Millisecond })
 	freed := make(chan struct{})
 	home.instead(func(ctx *fasthttp.RequestCtx) {
-		_, _ = io.Copy(io.Discard, front.RequestBody(ctx))
+		_, _ = io.Copy(io.Discard, httpserver.RequestBody(ctx))
 		<-freed
 	})
 	t.Cleanup(func() { close(freed) })

@@ -3,7 +3,7 @@ package proxy
 import (
 	"sync"
 
-	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/bufpool"
 )
 
 // keepBudget bounds the memory of kept bodies. It counts shares of Limits.KeepBytes.

@@ -9,7 +9,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 func (n *node) sharesUsed() int {
@@ -20,7 +20,7 @@ func (n *node) sharesUsed() int {
 
 func keptBodyGoesToTheNextHome(t *testing.T) {
 	gateway, home, next, b := trio(t)
-	next.instead(func(ctx *fasthttp.RequestCtx) { _, _ = io.Copy(ctx, front.RequestBody(ctx)) })
+	next.instead(func(ctx *fasthttp.RequestCtx) { _, _ = io.Copy(ctx, httpserver.RequestBody(ctx)) })
 	var body strings.Builder
 	for i := range 1 << 17 {
 		fmt.Fprintf(&body, "%8d", i)
@@ -29,9 +29,9 @@ func keptBodyGoesToTheNextHome(t *testing.T) {
 		b.set("", home.home())
 		gateway.gateway.noted(home.id, true)
 		home.instead(func(ctx *fasthttp.RequestCtx) {
-			_, _ = io.CopyN(io.Discard, front.RequestBody(ctx), read)
+			_, _ = io.CopyN(io.Discard, httpserver.RequestBody(ctx), read)
 			b.set("", next.home())
-			front.SetFailure(ctx, ais.Errorf(ais.StaleMap, "the map has changed"))
+			httpserver.SetFailure(ctx, ais.Errorf(ais.StaleMap, "the map has changed"))
 		})
 		a := gateway.do("PUT", "/bbb/n", body.String())
 		if a.status != 200 || a.body != body.String() {

@@ -5,8 +5,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/front"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/transport"
 )
 
 // headerLocate tells the serving node that the gateway can read coded sets itself. The bytes of an erasure-coded object
@@ -35,10 +35,10 @@ func (g *Gateway) hasDeputy() bool {
 // reply and reports false. The next attempt then leaves the read, and the wording of its error, to the serving node.
 func (p *passage) followLocation(r *reply) bool {
 	h := &r.resp.Header
-	if len(h.Peek(front.HeaderLocated)) == 0 {
+	if len(h.Peek(httpserver.HeaderLocated)) == 0 {
 		return true
 	}
-	if h.Del(front.HeaderLocated); h.StatusCode()/100 != 2 || p.g.config.OpenLocated == nil {
+	if h.Del(httpserver.HeaderLocated); h.StatusCode()/100 != 2 || p.g.config.OpenLocated == nil {
 		return true
 	}
 	located, err := io.ReadAll(io.LimitReader(r.resp.BodyStream(), transport.ShortBytesMax))
@@ -59,7 +59,7 @@ func (p *passage) followLocation(r *reply) bool {
 	return true
 }
 
-// Push implements front.Pusher for bytes from shards. If those fail, the next Read continues from another node.
+// Push implements httpserver.Pusher for bytes from shards. If those fail, the next Read continues from another node.
 func (d *download) Push(w io.Writer) (int64, error) {
 	r := d.source
 	if r.located == nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 const locatedObject = "the bytes of the object"
@@ -57,10 +57,10 @@ func TestGatewayReadsLocatedObjects(t *testing.T) {
 			})
 			home.instead(func(ctx *fasthttp.RequestCtx) {
 				ctx.Response.Header.Set("ETag", `"1"`)
-				front.SendObject(ctx, codedObject{}, 0, int64(len(locatedObject)))
+				httpserver.SendObject(ctx, codedObject{}, 0, int64(len(locatedObject)))
 			})
 			a := gateway.do("GET", "/bbb/n", "", headerLocate, "1") // a client's header has no effect
-			if a.status != 200 || a.body != c.want || a.header.Get(front.HeaderLocated) != "" {
+			if a.status != 200 || a.body != c.want || a.header.Get(httpserver.HeaderLocated) != "" {
 				t.Errorf("got %d, %q, %v, %v; want %q", a.status, a.body, a.err, a.header, c.want)
 			}
 		})

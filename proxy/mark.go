@@ -8,7 +8,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 // Headers between gateway and home.
@@ -36,7 +36,7 @@ func moveHeader(h *fasthttp.RequestHeader, from, to string) {
 }
 
 // channels are the values of headerChannel. Whoever does not know the header has a client on an open network.
-var channels = [...]string{front.ChannelOpen: "open", front.ChannelLocal: "local", front.ChannelEncrypted: "encrypted"}
+var channels = [...]string{httpserver.ChannelOpen: "open", httpserver.ChannelLocal: "local", httpserver.ChannelEncrypted: "encrypted"}
 
 // Values of headerNotServed.
 const (

@@ -14,7 +14,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 // TestOverTransport runs the scenarios of this file, which depend on the real network between nodes.
@@ -53,7 +53,7 @@ func refusalNeedsNoBody(t *testing.T) {
 
 func slowUploadIsRelayed(t *testing.T) {
 	gateway, home, _ := pair(t)
-	home.instead(func(ctx *fasthttp.RequestCtx) { _, _ = io.CopyN(ctx, front.RequestBody(ctx), 2) })
+	home.instead(func(ctx *fasthttp.RequestCtx) { _, _ = io.CopyN(ctx, httpserver.RequestBody(ctx), 2) })
 	for _, rest := range []string{"Content-Length: 5\r\n\r\nhe", "Transfer-Encoding: chunked\r\n\r\n2\r\nhe\r\n"} {
 		if got, err := io.ReadAll(raw(t, gateway.public, putLine+rest).Body); string(got) != "he" {
 			t.Errorf("%q: the home read %q, %v; want what has been sent so far", rest, got, err)
@@ -65,7 +65,7 @@ func interruptedUploadIsSentAgain(t *testing.T) {
 	gateway, home, _ := pair(t)
 	home.instead(func(ctx *fasthttp.RequestCtx) {
 		home.instead(nil)
-		front.SetFailure(ctx, ais.Errorf(ais.StaleMap, "not now"))
+		httpserver.SetFailure(ctx, ais.Errorf(ais.StaleMap, "not now"))
 	})
 	conn := newest(t, gateway.public, putLine+"Content-Length: 5\r\n\r\nhe")
 	eventually(t, "sent again", func() bool { return home.served("") == 2 })
@@ -78,7 +78,7 @@ func interruptedUploadIsSentAgain(t *testing.T) {
 func truncatedUploadIsAnswered(t *testing.T) {
 	gateway, home, _ := pair(t)
 	home.instead(func(ctx *fasthttp.RequestCtx) {
-		if _, err := io.Copy(ctx, front.RequestBody(ctx)); errors.Is(err, io.ErrUnexpectedEOF) {
+		if _, err := io.Copy(ctx, httpserver.RequestBody(ctx)); errors.Is(err, io.ErrUnexpectedEOF) {
 			ctx.SetStatusCode(418)
 		}
 	})
@@ -119,9 +119,9 @@ func requestIDAndPanic(t *testing.T) {
 		t.Errorf("a panic at the home: got %d, %v, want 500", a.status, a.err)
 	}
 	home.instead(func(ctx *fasthttp.RequestCtx) {
-		ctx.Response.Header.SetBytesV("X-Amz-Request-Id", front.RequestID(ctx))
-		ctx.SetBody(front.RequestID(ctx))
-		if front.Context(ctx).Done() == nil {
+		ctx.Response.Header.SetBytesV("X-Amz-Request-Id", httpserver.RequestID(ctx))
+		ctx.SetBody(httpserver.RequestID(ctx))
+		if httpserver.Context(ctx).Done() == nil {
 			t.Error("the request's context does not end with the node")
 		}
 	})

@@ -11,15 +11,15 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/program/bufpool"
-	"github.com/ais/ais/internal/request/trace"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/trace"
+	"github.com/ais/ais/internal/transport"
 )
 
 // clientBody is the body of the client's request as Do reads it.
 type clientBody struct {
-	body    *front.Body
+	body    *httpserver.Body
 	attempt *attempt
 }
 
@@ -48,7 +48,7 @@ func (p *passage) passOn(home Home) (answered bool) {
 	if p.receives() && p.here() {
 		return true
 	}
-	a := p.attempt(front.Context(p.ctx))
+	a := p.attempt(httpserver.Context(p.ctx))
 	p.client.attempt = a
 	p.record().Forward(home.Node)
 	req, resp := fasthttp.AcquireRequest(), acquireAnswer()
@@ -125,7 +125,7 @@ func (p *passage) asksFirst(home Home) bool {
 
 // ask asks a home whether it would serve the request.
 func (p *passage) ask(home Home) (good bool, err error) {
-	a := p.attempt(front.Context(p.ctx))
+	a := p.attempt(httpserver.Context(p.ctx))
 	defer a.end()
 	req, resp := fasthttp.AcquireRequest(), fasthttp.AcquireResponse()
 	defer fasthttp.ReleaseRequest(req)
@@ -236,7 +236,7 @@ func dropHopByHop(h *fasthttp.ResponseHeader) {
 // fill makes req the client's request, but for its body.
 func (p *passage) fill(req *fasthttp.Request, ask bool) {
 	from, to := &p.ctx.Request.Header, &req.Header
-	path, query := front.Target(p.ctx)
+	path, query := httpserver.Target(p.ctx)
 	from.CopyTo(to)
 	to.SetNoDefaultContentType(true) // an object without a type stays without
 	for _, h := range renamedHeaders {
@@ -260,7 +260,7 @@ func (p *passage) fill(req *fasthttp.Request, ask bool) {
 	to.Del(headerUnlessSlow)
 	to.Set(headerPassed, m.String())
 	p.offerLocate(to)
-	to.Set(headerChannel, channels[front.ChannelOf(p.ctx)])
+	to.Set(headerChannel, channels[httpserver.ChannelOf(p.ctx)])
 	askForTrace(p.ctx, to)
 	askForAudit(p.ctx, to)
 	to.Set(headerClient, p.ctx.RemoteIP().String())
@@ -296,7 +296,7 @@ func (p *passage) give(r *reply) {
 		p.ctx.SetConnectionClose()
 	}
 	if len(to.Header.Peek("X-Amz-Request-Id")) > 0 {
-		to.Header.SetBytesV("X-Amz-Request-Id", front.RequestID(p.ctx)) // that of the log here
+		to.Header.SetBytesV("X-Amz-Request-Id", httpserver.RequestID(p.ctx)) // that of the log here
 	}
 	size := r.resp.Header.ContentLength()
 	if p.ctx.IsHead() || bodyless(r.resp) {
@@ -308,7 +308,7 @@ func (p *passage) give(r *reply) {
 		return
 	}
 	if r.left = size; p.resumable(r) {
-		front.Relay(p.ctx, &download{ctx: front.Context(p.ctx), p: *p, source: r, size: size}, size)
+		httpserver.Relay(p.ctx, &download{ctx: httpserver.Context(p.ctx), p: *p, source: r, size: size}, size)
 		return
 	}
 	to.ImmediateHeaderFlush = size < 0 // the first event of a stream may be far off

@@ -15,7 +15,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 // pair is a gateway and the home of everything.
@@ -266,7 +266,7 @@ func TestManyNamesAreServedWhereTheyCome(t *testing.T) {
 func TestUndeclaredLengthIsRefused(t *testing.T) {
 	gateway, home, _ := pair(t)
 	needsLength := func(ctx *fasthttp.RequestCtx) {
-		if !front.RequestBody(ctx).Declared() {
+		if !httpserver.RequestBody(ctx).Declared() {
 			ctx.SetStatusCode(411)
 		}
 	}
@@ -362,7 +362,7 @@ func TestClientGoesAwayWhileItSends(t *testing.T) {
 	gateway, home, _ := pair(t)
 	got := make(chan error, 1)
 	home.instead(func(ctx *fasthttp.RequestCtx) {
-		_, err := io.Copy(io.Discard, front.RequestBody(ctx))
+		_, err := io.Copy(io.Discard, httpserver.RequestBody(ctx))
 		got <- err
 	})
 	for name, text := range map[string]string{

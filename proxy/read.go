@@ -6,8 +6,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/front"
-	"github.com/ais/ais/hedge"
+	"github.com/ais/ais/internal/hedge"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 // A gateway that has further replicas to ask sends headerUnlessSlow. A node whose disk is slow then answers notServedSlow.
@@ -70,10 +70,10 @@ func (p *passage) passToAny(nodes []Home) bool {
 	defer fasthttp.ReleaseRequest(whole)
 	p.fill(whole, false)
 	whole.Header.Set(headerUnlessSlow, "1")
-	answer, errs := p.race(front.Context(p.ctx), nodes, whole)
+	answer, errs := p.race(httpserver.Context(p.ctx), nodes, whole)
 	if errors.Is(errors.Join(errs...), errSlowDisk) {
 		whole.Header.Del(headerUnlessSlow)
-		answer, errs = p.race(front.Context(p.ctx), nodes, whole)
+		answer, errs = p.race(httpserver.Context(p.ctx), nodes, whole)
 	}
 	for _, i := range answer.Late {
 		p.g.late(nodes[i].Node)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 // Receive serves a request that another node has passed on. It is to be mounted where only nodes of the
@@ -27,7 +27,7 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 		defer reportTrace(ctx, record)
 	}
 	id := restoreRequest(ctx, m)
-	p := passage{g: g, ctx: ctx, door: m.door, subject: g.subjectOf(ctx, m.door), client: clientBody{body: front.RequestBody(ctx)}}
+	p := passage{g: g, ctx: ctx, door: m.door, subject: g.subjectOf(ctx, m.door), client: clientBody{body: httpserver.RequestBody(ctx)}}
 	if m.form != "" {
 		p.subject = subject{bucket: g.bucketAlone(ctx), name: m.form, form: true}
 	}
@@ -49,10 +49,10 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 		return
 	}
 	if m.began != 0 && ctx.IsGet() {
-		front.Resume(ctx, front.Resumption{Skip: m.skip, Began: time.Unix(m.began, 0)})
+		httpserver.Resume(ctx, httpserver.Resumption{Skip: m.skip, Began: time.Unix(m.began, 0)})
 	}
 	serve, word := g.handlers(m.door)
-	front.ServeForwarded(ctx, id, serve, word, g.config.Log)
+	httpserver.ServeForwarded(ctx, id, serve, word, g.config.Log)
 	if unserved(ctx) {
 		g.metrics.unready.Inc()
 		ctx.Response.ResetBody()
@@ -66,7 +66,7 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 func restoreRequest(ctx *fasthttp.RequestCtx, m mark) (id [16]byte) {
 	header := &ctx.Request.Header
 	if c := slices.Index(channels[:], string(header.Peek(headerChannel))); c >= 0 {
-		front.SetChannel(ctx, front.Channel(c))
+		httpserver.SetChannel(ctx, httpserver.Channel(c))
 	}
 	ctx.SetRemoteAddr(nil) // fasthttp keeps that of the connection's previous request
 	if ip := net.ParseIP(string(header.Peek(headerClient))); ip != nil {
@@ -74,7 +74,7 @@ func restoreRequest(ctx *fasthttp.RequestCtx, m mark) (id [16]byte) {
 	}
 	copy(id[:], header.Peek(headerRequest))
 	if len(header.Peek(headerLocate)) > 0 {
-		front.AllowLocated(ctx)
+		httpserver.AllowLocated(ctx)
 	}
 	for _, name := range [...]string{headerLocate, headerUnlessSlow, headerPassed, headerChannel, headerClient, headerRequest, "Expect"} {
 		header.Del(name)

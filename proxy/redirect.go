@@ -7,9 +7,9 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/auth"
-	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/userinput"
 )
 
 // redirect sends a client of the REST API to the home of an object, with a ticket in place of its
@@ -18,7 +18,7 @@ func (p *passage) redirect(home Home) bool {
 	if p.door != doorAPI || home.Public == "" || home.Doubtful || p.g.doubted(home.Node) || !p.followsRedirect() {
 		return false
 	}
-	path, query := front.Target(p.ctx)
+	path, query := httpserver.Target(p.ctx)
 	key := p.g.config.TicketKey()
 	if len(key) == 0 || bytes.HasPrefix(p.ctx.Request.Header.Peek("X-Amz-Content-Sha256"), []byte("STREAMING-")) {
 		return false // signed chunks end with the signature: a ticket could not check them
@@ -38,7 +38,7 @@ func (p *passage) redirect(home Home) bool {
 		}
 	}
 
-	ticket, err := auth.NewTicket(key, identity.AccessKey, p.ctx.Method(), path, query, front.Began(p.ctx))
+	ticket, err := auth.NewTicket(key, identity.AccessKey, p.ctx.Method(), path, query, httpserver.Began(p.ctx))
 	if err != nil {
 		return false
 	}
@@ -52,14 +52,14 @@ func (p *passage) redirect(home Home) bool {
 // sendRedirect sends a client to the public address of a node. The query has a ticket.
 func (g *Gateway) sendRedirect(ctx *fasthttp.RequestCtx, address string, path, query []byte) {
 	scheme := "http://"
-	if front.ChannelOf(ctx) == front.ChannelEncrypted {
+	if httpserver.ChannelOf(ctx) == httpserver.ChannelEncrypted {
 		scheme = "https://" // the public ports of a cluster are alike
 	}
 	ctx.Response.SetStatusCode(fasthttp.StatusTemporaryRedirect)
 	ctx.Response.Header.SetBytesV("Location", slices.Concat([]byte(scheme+address), path, []byte("?"), query))
 	ctx.Response.Header.Set("Cache-Control", "no-store") // the ticket stands for the client
 	g.metrics.redirect.Inc()
-	front.SetOperation(ctx, "redirect")
+	httpserver.SetOperation(ctx, "redirect")
 }
 
 // followsRedirect reports whether the client can be expected to follow a redirect to another node.
@@ -71,7 +71,7 @@ func (p *passage) followsRedirect() bool {
 	}
 	// Without -L, curl takes a 307 for success, and a write would be lost unnoticed.
 	follows := p.ctx.IsGet() || p.ctx.IsHead() || !bytes.HasPrefix(p.ctx.UserAgent(), []byte("curl/"))
-	_, query := front.Target(p.ctx)
+	_, query := httpserver.Target(p.ctx)
 	for name, value := range parameters(query) {
 		if name == auth.TicketParameter {
 			return false // it has followed a redirect
@@ -85,12 +85,12 @@ func (p *passage) followsRedirect() bool {
 		if name != "redirect" {
 			continue
 		}
-		if wanted, err := typed.Bool(value); err == nil {
+		if wanted, err := userinput.Bool(value); err == nil {
 			if !wanted {
 				return false
 			}
 			follows = true
 		}
 	}
-	return follows && !front.Proxied(p.ctx)
+	return follows && !httpserver.Proxied(p.ctx)
 }

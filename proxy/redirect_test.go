@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/auth"
 )
 
 func TestRedirectCarriesTicket(t *testing.T) {

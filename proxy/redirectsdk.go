@@ -11,8 +11,8 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 // AIStore's Python SDK has no option against redirects, so a read is redirected only to a home that the client has
@@ -125,7 +125,7 @@ func (p *passage) sdkQuery(home Home, query []byte) ([]byte, bool) {
 // continueTrial does this node's step of a trial, and reports whether that has answered the request. The ticket
 // vouches for the address to which the client is sent back.
 func (g *Gateway) continueTrial(ctx *fasthttp.RequestCtx) (answered bool) {
-	path, query := front.Target(ctx)
+	path, query := httpserver.Target(ctx)
 	if !bytes.Contains(query, []byte(TrialParameter)) {
 		return false
 	}
@@ -135,7 +135,7 @@ func (g *Gateway) continueTrial(ctx *fasthttp.RequestCtx) (answered bool) {
 	if err != nil {
 		return false
 	}
-	p := passage{g: g, ctx: ctx, client: clientBody{body: front.RequestBody(ctx)}}
+	p := passage{g: g, ctx: ctx, client: clientBody{body: httpserver.RequestBody(ctx)}}
 	identity, _, err := p.authenticate()
 	if err != nil || identity.Kind != auth.Ticket {
 		return false
@@ -151,7 +151,7 @@ func (g *Gateway) continueTrial(ctx *fasthttp.RequestCtx) (answered bool) {
 // addressed reports whether the Host of a request is a HOST:PORT. Clients leave out the scheme's default port.
 func addressed(ctx *fasthttp.RequestCtx, address string) bool {
 	host, port := string(ctx.Request.Header.Host()), ":80"
-	if front.ChannelOf(ctx) == front.ChannelEncrypted {
+	if httpserver.ChannelOf(ctx) == httpserver.ChannelEncrypted {
 		port = ":443"
 	}
 	return address != "" && (strings.EqualFold(host, address) || strings.EqualFold(host+port, address))

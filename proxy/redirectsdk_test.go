@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/auth"
 )
 
 const sdkRead = "/v1/objects/bbb/a%20b?provider=ais&archpath="

@@ -9,8 +9,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 // stallMax is how long a node may send nothing in the middle of an object before another replica is asked.
@@ -82,7 +82,7 @@ func (d *download) resume() bool {
 	var req fasthttp.Request
 	p.locateFailed = true
 	p.fill(&req, false)
-	req.Header.Set(headerPassed, mark{door: p.door, skip: int64(d.size - d.source.left), began: front.Began(p.ctx).Unix()}.String())
+	req.Header.Set(headerPassed, mark{door: p.door, skip: int64(d.size - d.source.left), began: httpserver.Began(p.ctx).Unix()}.String())
 	ctx, cancel := context.WithCancel(d.ctx)
 	giveUp := time.AfterFunc(p.g.config.Limits.Hold, cancel)
 	defer giveUp.Stop()

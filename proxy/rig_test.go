@@ -22,10 +22,10 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
-	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/request/trace"
-	"github.com/ais/ais/transport/authority"
+	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/trace"
+	"github.com/ais/ais/internal/transport/clusterca"
 )
 
 // TestMain fails if a test leaves a goroutine behind. fasthttp's clock, which renders the Date header,
@@ -44,7 +44,7 @@ type board struct {
 	homes   map[string]Home // by name; "" is of all others
 	copies  map[string][]Home
 	changed chan struct{}
-	ca      *authority.Authority // of the real network; nil until it is used
+	ca      *clusterca.Authority // of the real network; nil until it is used
 }
 
 func newBoard() *board { return &board{homes: map[string]Home{}, changed: make(chan struct{})} }
@@ -171,7 +171,7 @@ func start(t testing.TB, id ais.NodeID, b *board, change ...func(*Config)) *node
 			}
 			return nil
 		},
-		Doors: front.Handlers{
+		Doors: httpserver.Handlers{
 			S3:  func(ctx *fasthttp.RequestCtx) { n.serve(ctx, "s3") },
 			API: func(ctx *fasthttp.RequestCtx) { n.serve(ctx, "api") }, S3Error: word, APIError: word},
 		Domains:      func() []string { return []string{"s3.test"} },
@@ -189,16 +189,16 @@ func start(t testing.TB, id ais.NodeID, b *board, change ...func(*Config)) *node
 	if n.gateway, err = New(config); err != nil {
 		t.Fatal(err)
 	}
-	limits := front.Default()
+	limits := httpserver.Default()
 	limits.Domains, limits.DrainTimeout = []string{"s3.test"}, 100*time.Millisecond
-	limits.KeepAlive = func(ctx *fasthttp.RequestCtx) *front.KeepAlive {
+	limits.KeepAlive = func(ctx *fasthttp.RequestCtx) *httpserver.KeepAlive {
 		if len(ctx.Request.Header.Peek("Keep-Me-Alive")) == 0 {
 			return nil
 		}
-		return &front.KeepAlive{After: time.Millisecond}
+		return &httpserver.KeepAlive{After: time.Millisecond}
 	}
 	limits.Finished = func(r *trace.Record) { n.record.Store(new(*r)) }
-	server := front.New(limits, front.Handlers{S3: n.gateway.S3, API: n.gateway.API}, config.Log)
+	server := httpserver.New(limits, httpserver.Handlers{S3: n.gateway.S3, API: n.gateway.API}, config.Log)
 	ln := listen(t, "127.0.0.1:0")
 	n.public = ln.Addr().String()
 	ctx, stop := context.WithCancel(context.Background())
@@ -295,15 +295,15 @@ func (n *node) instead(f func(*fasthttp.RequestCtx)) {
 
 // echo answers with all that it sees of a request.
 func (n *node) echo(ctx *fasthttp.RequestCtx) {
-	path, query := front.Target(ctx)
+	path, query := httpserver.Target(ctx)
 	identity, _, err := n.verify.Authenticate(&auth.Request{Method: ctx.Method(), RawPath: path, RawQuery: query,
-		Host: ctx.Request.Header.Host(), ContentLength: front.RequestBody(ctx).Size(), Headers: &ctx.Request.Header, Now: ctx.Time()})
+		Host: ctx.Request.Header.Host(), ContentLength: httpserver.RequestBody(ctx).Size(), Headers: &ctx.Request.Header, Now: ctx.Time()})
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %s\nidentity %s %s %v\n", ctx.Method(), ctx.Request.Header.RequestURI(), identity.Kind, identity.AccessKey, err)
 	for name, value := range ctx.Request.Header.All() {
 		fmt.Fprintf(&b, "%s: %s\n", name, value)
 	}
-	body, err := io.ReadAll(front.RequestBody(ctx))
+	body, err := io.ReadAll(httpserver.RequestBody(ctx))
 	fmt.Fprintf(&b, "body %d %q %v\n", len(body), body[:min(len(body), 40)], err)
 	ctx.Response.Header.Set("X-Node", n.id.String())
 	ctx.SetBodyString(b.String())

@@ -7,8 +7,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/internal/program/bufpool"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/transport"
 )
 
 // smallBodyWait is how long the gateway waits for the rest of a small body. A slower client's body is streamed, so that
@@ -40,7 +40,7 @@ func (p *passage) smallBody() []byte {
 }
 
 // takeCompletion keeps the body of a CompleteMultipartUpload before any home asks for it. The client is kept alive
-// only from the end of its body (front.KeepAlive), and it needs that most while there is no home.
+// only from the end of its body (httpserver.KeepAlive), and it needs that most while there is no home.
 func (p *passage) takeCompletion() {
 	if !p.subject.atHome || !p.ctx.IsPost() {
 		return

@@ -10,9 +10,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/access"
-	"github.com/ais/ais/auth"
-	"github.com/ais/ais/s3"
+	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/proxy/s3"
 )
 
 func TestSubjectsOfS3(t *testing.T) {

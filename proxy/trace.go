@@ -6,8 +6,8 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/request/trace"
+	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/trace"
 )
 
 // The gateway counts a request, but the home parses and authenticates it, and so reports on it in the reply.
@@ -19,7 +19,7 @@ const (
 
 // askForTrace gives the home the id of the request, and asks for its report.
 func askForTrace(ctx *fasthttp.RequestCtx, to *fasthttp.RequestHeader) {
-	to.Set(headerRequest, string(front.RequestID(ctx))+traceWord)
+	to.Set(headerRequest, string(httpserver.RequestID(ctx))+traceWord)
 }
 
 // beginTrace gives a forwarded request a record if its gateway has asked for a report. Otherwise it returns nil.
@@ -28,7 +28,7 @@ func beginTrace(ctx *fasthttp.RequestCtx) *trace.Record {
 		return nil
 	}
 	record := &trace.Record{}
-	front.AttachRecord(ctx, record)
+	httpserver.AttachRecord(ctx, record)
 	return record
 }
 
@@ -44,7 +44,7 @@ func (p *passage) takeTrace(r *reply) {
 	r.resp.Header.Del(headerTrace)
 }
 
-func (p *passage) record() *trace.Record { return front.RecordOf(p.ctx) }
+func (p *passage) record() *trace.Record { return httpserver.RecordOf(p.ctx) }
 
 // blame records that a node has not served the request. Without an error, it has declined.
 func (p *passage) blame(node Home, err error) {

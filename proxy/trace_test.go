@@ -7,8 +7,8 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/request/trace"
+	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/trace"
 )
 
 func TestRecordOfAForwardedRequest(t *testing.T) {
@@ -31,9 +31,9 @@ func TestRecordOfAForwardedRequest(t *testing.T) {
 	}
 
 	home.instead(func(ctx *fasthttp.RequestCtx) {
-		front.SetOperation(ctx, "PutObject")
-		front.RecordOf(ctx).SetUser("ann")
-		front.SetFailure(ctx, ais.Errorf(ais.Exhausted, "disk full"))
+		httpserver.SetOperation(ctx, "PutObject")
+		httpserver.RecordOf(ctx).SetUser("ann")
+		httpserver.SetFailure(ctx, ais.Errorf(ais.Exhausted, "disk full"))
 		ctx.SetStatusCode(fasthttp.StatusInsufficientStorage)
 	})
 	if r := put(trace.NoSpace); r.Operation != "PutObject" || r.User != "ann" || r.Route != trace.Forwarded || r.Failure.Detail() != "disk full" {

@@ -12,8 +12,8 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/transport"
-	"github.com/ais/ais/transport/authority"
+	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/clusterca"
 )
 
 // TestOverTransport repeats the tests of two nodes over the real network between nodes, TLS and all.
@@ -72,7 +72,7 @@ func (p *tlsPort) doShort(ctx context.Context, to Home, req *fasthttp.Request, r
 func (n *node) openTransport(address string) {
 	n.t.Helper()
 	self := transport.Peer{Node: n.id, Roles: ais.RoleProxy | ais.RoleTarget, Cluster: 1}
-	key, err := authority.NewKey(rand.Reader)
+	key, err := clusterca.NewKey(rand.Reader)
 	if err != nil {
 		n.t.Fatal(err)
 	}
@@ -85,7 +85,7 @@ func (n *node) openTransport(address string) {
 	mux.HandleHTTP("/", transport.Rule{InFlight: 4096}, func(ctx *fasthttp.RequestCtx, _ transport.Peer) { n.gateway.Receive(ctx) })
 	config := transport.Default()
 	config.DrainTimeout = 0
-	e, err := transport.New(authority.Identity{CA: ca.Certificate(), Certificate: certificate, Key: key},
+	e, err := transport.New(clusterca.Identity{CA: ca.Certificate(), Certificate: certificate, Key: key},
 		transport.Options{Config: config, Mux: mux, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		n.t.Fatal(err)
@@ -108,12 +108,12 @@ func (n *node) openTransport(address string) {
 	n.mu.Unlock()
 }
 
-func (b *board) authority(t testing.TB) *authority.Authority {
+func (b *board) authority(t testing.TB) *clusterca.Authority {
 	t.Helper()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.ca == nil {
-		ca, err := authority.New(rand.Reader, 1)
+		ca, err := clusterca.New(rand.Reader, 1)
 		if err != nil {
 			t.Fatal(err)
 		}

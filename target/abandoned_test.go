@@ -5,9 +5,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/volume/format"
+	"github.com/ais/ais/target/replica"
 )
 
 func TestBodyOfAnEndedWriterIsFreed(t *testing.T) {

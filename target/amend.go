@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // Amend changes the attributes of one version, and nothing else of it, unless it releases or stages the content.

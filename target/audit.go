@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/audit"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/audit"
 )
 
 // Audit says how each mountpath stands. With deep every record of every store is read and verified, one

@@ -5,11 +5,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/precopy"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/backfill"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/precopy"
+	"github.com/ais/ais/target/replica"
 )
 
 // backfillHost is what the backfill needs of its target: the interfaces of backfill.Options.

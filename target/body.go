@@ -8,10 +8,10 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/bufpool"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
-	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/mountpath/volume/format"
+	"github.com/ais/ais/target/replica"
 )
 
 // tinyBody is the size of the smaller of the two buffers for bodies that go into one record.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/transport"
 )
 
 func (c *citizen) plainCounts() (set uint32) {

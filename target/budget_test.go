@@ -8,10 +8,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/pacing"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/target/pacing"
+	"github.com/ais/ais/target/replica"
 )
 
 func TestAResilverWaitsForTheBandwidthOfItsNode(t *testing.T) {

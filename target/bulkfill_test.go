@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/precopy"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/precopy"
+	"github.com/ais/ais/target/replica"
 )
 
 // joinWithManySlots lets a second node copy one object in each of many slots, and returns how many scans that took.

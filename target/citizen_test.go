@@ -12,13 +12,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/courier"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/testing/testsize"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/transport"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/peers"
+	"github.com/ais/ais/test/testsize"
 )
 
 // citizen is one target of a town, over its process lives.
@@ -124,7 +124,7 @@ func (c *citizen) start() {
 	mux := transport.NewMux()
 	end, err := w.net.Endpoint(c.host, transport.Peer{Node: c.id, Roles: ais.RoleTarget, Cluster: 1}, transport.Options{Config: transport.Default(), Mux: mux})
 	fail(err)
-	carrier, err := courier.New(courier.Default(), end, func(id ais.NodeID) (string, bool) { return fmt.Sprintf("node%d:1", id), true }, nil)
+	carrier, err := peers.New(peers.Default(), end, func(id ais.NodeID) (string, bool) { return fmt.Sprintf("node%d:1", id), true }, nil)
 	fail(err)
 	began, epoch, died := time.Now(), paths.Epoch(), make(chan struct{})
 	options := Options{Self: c.id, Disks: paths, Seed: townSeed, Map: known, Volume: townConfig(), few: w.few,

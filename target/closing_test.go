@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
-	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/mountpath/volume/format"
+	"github.com/ais/ais/target/replica"
 )
 
 // orderTries is how often a step is repeated, so that an order that is left to chance would show.

@@ -2,8 +2,8 @@ package target
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/restore"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/restorecheck"
 )
 
 // ReplicasOf calls the method Replicas.
@@ -16,7 +16,7 @@ func ReplicasOf(t *Target, under ais.MapVersion, slot ais.Slot, copies int) (sto
 // RestoreDisks calls the method RestoreDisks.
 //
 // Deprecated: use [Target.RestoreDisks].
-func RestoreDisks(t *Target) *restore.Disks {
+func RestoreDisks(t *Target) *restorecheck.Disks {
 	return t.RestoreDisks()
 }
 

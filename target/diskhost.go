@@ -6,10 +6,10 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // diskHost is what a target's disks need of it: the interfaces of diskset.Options.
@@ -91,25 +91,25 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 
 func (h diskHost) Multiplier() int { return max(1, h.t.opt.Filling().Multiplier) }
 
-func (h diskHost) InUse() holding.Counts { return countSet(h.t.classes()) }
+func (h diskHost) InUse() claims.Counts { return countSet(h.t.classes()) }
 
-func countSet(classes []int) (counts holding.Counts) {
+func countSet(classes []int) (counts claims.Counts) {
 	for _, c := range classes {
 		counts |= 1 << c
 	}
 	return counts
 }
 
-func (h diskHost) Within(counts holding.Counts, from, to ais.MapVersion) (ids []ais.BucketID) {
+func (h diskHost) Within(counts claims.Counts, from, to ais.MapVersion) (ids []ais.BucketID) {
 	for _, b := range h.t.opt.Buckets() {
-		if holding.Counts(h.t.opt.countsOf(b.ID, from, to))&^counts == 0 {
+		if claims.Counts(h.t.opt.countsOf(b.ID, from, to))&^counts == 0 {
 			ids = append(ids, b.ID)
 		}
 	}
 	return ids
 }
 
-func (h diskHost) Rewritten(after, upTo ais.MapVersion) (counts holding.Counts) {
+func (h diskHost) Rewritten(after, upTo ais.MapVersion) (counts claims.Counts) {
 	for _, history := range h.t.opt.histories() {
 		if era := history.Live(upTo)[0]; era.Done > after {
 			counts |= 1 << era.Copies
@@ -121,14 +121,14 @@ func (h diskHost) Rewritten(after, upTo ais.MapVersion) (counts holding.Counts) 
 func (h diskHost) EverConverted(from, to ais.MapVersion) map[ais.BucketID]int {
 	highest := map[ais.BucketID]int{}
 	for id := range h.t.opt.histories() {
-		highest[id] = holding.Counts(h.t.opt.countsOf(id, from, to)).Highest()
+		highest[id] = claims.Counts(h.t.opt.countsOf(id, from, to)).Highest()
 	}
 	return highest
 }
 
-func (h diskHost) Converted(counts holding.Counts) (related holding.Counts) {
+func (h diskHost) Converted(counts claims.Counts) (related claims.Counts) {
 	for id := range h.t.opt.histories() {
-		if all := holding.Counts(h.t.opt.countsOf(id, 0, ^ais.MapVersion(0))); all&counts != 0 {
+		if all := claims.Counts(h.t.opt.countsOf(id, 0, ^ais.MapVersion(0))); all&counts != 0 {
 			related |= all
 		}
 	}

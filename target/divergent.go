@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/audit"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/storage/space"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/target/audit"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/uncommitted"
+	"github.com/ais/ais/target/replica"
 )
 
 // compareAgain is how long copies are left alone that differ, before it is looked whether they still do: a write may be on its way.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
-// The enumeration in package holding has found the traces of these tests.
+// The enumeration in package claims has found the traces of these tests.
 
 func (s *script) createUpload(home ais.NodeID) *ais.Upload {
 	s.t.Helper()

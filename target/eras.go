@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
 // While a bucket's copy count changes, its records belong to several eras (ais.CopyHistory). Each record is

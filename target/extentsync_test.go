@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
 )
 
 // uploadSize is one extent that is large enough to be lent.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // failNextSync makes one sync of a volume fail, on the disk that has a position in the key's order.

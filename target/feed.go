@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/flow"
 )
 
 // A page waits so long for the writes in flight before its watermark, and then ends before them.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/feed"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
 )
 
 // These tests cover the rules of the change feed, in the order of docs/internals/feed.md.

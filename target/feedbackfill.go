@@ -8,11 +8,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/feed"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // A home that is backfilling learns from all targets which keys have changed, and from get-from-neighbor what to report.

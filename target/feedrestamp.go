@@ -4,12 +4,12 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/storage/space"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/slots"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // Readers of a change feed may have passed the position of a record that no home has served. Such a record must get a

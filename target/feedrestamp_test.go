@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/disk"
 )
 
 // These tests make a record visible whose position no home has served.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/target/replica"
 )
 
 // These tests deliver a record after the cluster has moved on without it. A replica that accepted

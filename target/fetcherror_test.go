@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // An empty disk is asked last, and must not turn the answer of the first into "no replica has it". A disk that points

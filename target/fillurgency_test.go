@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/internal/disk/disktime"
 )
 
 // Neither old holder can restore the slot: node 1 has left its replica set, and node 3 waits for the new home.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
 )
 
 // forward is Options.Forward in a town.

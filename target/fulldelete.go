@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // A store on a full disk may stop and open again to make room. A delete that it interrupts may already be on the other

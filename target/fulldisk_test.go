@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // fillDisk has another program take the disk of a node, but for half of the reserve.

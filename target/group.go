@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/safety"
-	"github.com/ais/ais/internal/storage/space"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/cmap/invariant"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/liveness"
 	"github.com/ais/ais/target/internal/slots"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // Patience of a write that is on its way to the group.
@@ -101,8 +101,8 @@ func (w *write) detach() {
 
 func (w *write) markAcknowledged() {
 	st, key := w.stamped.Tenure().Standing(), w.stamped.Key()
-	safety.Mark(w.t.opt.Logger, safety.Event{Step: safety.WriteAcknowledged, Map: st.Map, Slot: w.s.ID(), Copies: st.Copies,
-		Entry: safety.Entry{Bucket: key.Bucket, Name: key.Name, Modified: w.pending.Modified()}})
+	invariant.Mark(w.t.opt.Logger, invariant.Event{Step: invariant.WriteAcknowledged, Map: st.Map, Slot: w.s.ID(), Copies: st.Copies,
+		Entry: invariant.Entry{Bucket: key.Bucket, Name: key.Name, Modified: w.pending.Modified()}})
 }
 
 // outcomeUnknown replaces the kinds that would say that nothing was done.

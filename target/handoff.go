@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/target/internal/slots"
+	"github.com/ais/ais/target/replica"
 )
 
 // handOn gives the write to the new group of its slot. The new home goes first: once it serves it takes nothing

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/replica"
 )
 
 // hang makes the first disk of the key answer nothing, until end is called. The store has just flushed its index.

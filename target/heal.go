@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/safety"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/cmap/invariant"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/uncommitted"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // healPatience bounds how long a reader waits until what is damaged here has come from another copy.
@@ -153,7 +153,7 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 				return lost, nil, err
 			}
 			if len(left) == 0 {
-				safety.Mark(t.opt.Logger, safety.Event{Step: safety.RecordRepaired})
+				invariant.Mark(t.opt.Logger, invariant.Event{Step: invariant.RecordRepaired})
 				return lost, nil, nil
 			}
 		}

@@ -5,8 +5,8 @@ import (
 	"math/rand/v2"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/siteorder"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/siteorder"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // History returns the versions, tombstones and open uploads of a key.

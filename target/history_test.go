@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/siteorder"
+	"github.com/ais/ais/internal/siteorder"
 )
 
 // pair makes the bucket a paired one with versioning, and returns the condition for a version from another site.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 func TestInspectionReportsAnIncompleteObject(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/volume"
-	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/mountpath/volume/format"
 )
 
 // wrecker damages what targets of a town hold, never both copies of anything.

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // A read that meets damage takes the bytes from another copy, and leaves the repair to runHeal. The local index alone

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // refuseRepairs fills the disk of a node to its last byte.

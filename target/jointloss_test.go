@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // soleNodeWithThreeDisks replaces node 1 by node 2, and returns its disks in the order of the slot.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/tolerance"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/target/tolerance"
 )
 
 type noProgress struct{}

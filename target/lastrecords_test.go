@@ -10,15 +10,15 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/internal/redundancy/restore"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/target/restorecheck"
 )
 
 // checkerNetwork lets one node call the checkers of others.
 type checkerNetwork struct {
 	from     ais.NodeID
-	checkers map[ais.NodeID]*restore.Checker
+	checkers map[ais.NodeID]*restorecheck.Checker
 }
 
 func (n checkerNetwork) Call(ctx context.Context, to ais.NodeID, path string, request []byte) ([]byte, error) {
@@ -34,7 +34,7 @@ func (n checkerNetwork) Call(ctx context.Context, to ais.NodeID, path string, re
 
 // checkAgainst compares a target with its live peers, as its node does at a start.
 func (s *script) checkAgainst(id ais.NodeID, peers ...ais.NodeID) {
-	checkers := map[ais.NodeID]*restore.Checker{}
+	checkers := map[ais.NodeID]*restorecheck.Checker{}
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
 	for _, id := range append(peers, id) {
@@ -46,11 +46,11 @@ func (s *script) checkAgainst(id ais.NodeID, peers ...ais.NodeID) {
 }
 
 // checkAtStart gives a node a new checker, which must find no restore.
-func (s *script) checkAtStart(checkers map[ais.NodeID]*restore.Checker, id ais.NodeID) {
+func (s *script) checkAtStart(checkers map[ais.NodeID]*restorecheck.Checker, id ais.NodeID) {
 	s.t.Helper()
-	checkers[id] = restore.NewChecker(restore.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Network: checkerNetwork{id, checkers}, Log: slog.New(slog.DiscardHandler),
+	checkers[id] = restorecheck.NewChecker(restorecheck.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Network: checkerNetwork{id, checkers}, Log: slog.New(slog.DiscardHandler),
 		Index: func() ais.ControlIndex { return 0 }, Reach: func(context.Context, ais.ControlIndex) error { return nil }, Lease: func() error { return nil }})
-	err := checkers[id].Check(s.ctx, s.nodes[id].target.RestoreDisks(), false, func(context.Context, []ais.MountpathID) error { return restore.Error{} })
+	err := checkers[id].Check(s.ctx, s.nodes[id].target.RestoreDisks(), false, func(context.Context, []ais.MountpathID) error { return restorecheck.Error{} })
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -58,9 +58,9 @@ func (s *script) checkAtStart(checkers map[ais.NodeID]*restore.Checker, id ais.N
 
 // noticesAlone reports whether the checks of a start find a restore on the only target of a cluster.
 func (s *script) noticesAlone(t *Target) bool {
-	checker := restore.NewChecker(restore.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Log: slog.New(slog.DiscardHandler)})
-	err := checker.Check(s.ctx, t.RestoreDisks(), false, func(context.Context, []ais.MountpathID) error { return restore.Error{} })
-	return errors.Is(err, restore.Error{})
+	checker := restorecheck.NewChecker(restorecheck.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Log: slog.New(slog.DiscardHandler)})
+	err := checker.Check(s.ctx, t.RestoreDisks(), false, func(context.Context, []ais.MountpathID) error { return restorecheck.Error{} })
+	return errors.Is(err, restorecheck.Error{})
 }
 
 // Node 1 stands in for node 2. It has no commit watermark that could prove the loss on node 3.
@@ -187,7 +187,7 @@ func TestLostLastRecordComesBackFromADisplacedReplica(t *testing.T) {
 		home.mem = snapshot.Crash(home.rng, disk.LoseAll)
 		s.stall(3)
 		home.start()
-		checkers := map[ais.NodeID]*restore.Checker{}
+		checkers := map[ais.NodeID]*restorecheck.Checker{}
 		for id := range ais.NodeID(3) {
 			s.checkAtStart(checkers, id+1)
 		}

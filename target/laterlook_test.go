@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
 // readDuringLateRestamp lets a first read miss node 2, and with it the write that is stranded there. bring makes the home

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/safety"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/cmap/invariant"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // strandOldCount restores node 2 to before conversions that end with two copies. It leaves the replica set for two
@@ -73,8 +73,8 @@ func TestRecordsOfAnEarlierCopyCountGoAfterACrashBeforeTheirDrop(t *testing.T) {
 
 		slot := s.slot(s.key)
 		ledger := orderOf(s.nodes[2].target, slot)[0].Store().Ledger()
-		withdrawn := holding.Decode(ledger.Entry(slot).Claim)
-		withdrawn.Current = withdrawn.Current.Intersect(holding.AtLeast(3))
+		withdrawn := claims.Decode(ledger.Entry(slot).Claim)
+		withdrawn.Current = withdrawn.Current.Intersect(claims.AtLeast(3))
 		var slots ais.SlotSet
 		slots.Add(slot)
 		if err := ledger.Write(s.ctx, withdrawn.Encode(), &slots); err != nil {
@@ -105,7 +105,7 @@ func (c *dropCounter) WithAttrs([]slog.Attr) slog.Handler       { return c }
 func (c *dropCounter) WithGroup(string) slog.Handler            { return c }
 
 func (c *dropCounter) Handle(_ context.Context, r slog.Record) error {
-	if e, ok := safety.EventOf(r); ok && e.Step == safety.ReplicaDropped {
+	if e, ok := invariant.EventOf(r); ok && e.Step == invariant.ReplicaDropped {
 		c.drops.Add(1)
 	}
 	return nil

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/precopy"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/backfill"
+	"github.com/ais/ais/target/precopy"
+	"github.com/ais/ais/target/replica"
 )
 
 // messageKind names a method of Peers that a test can intercept.

@@ -9,11 +9,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/merge"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/listmerge"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // homed is which slots this target is the home of, under one map.
@@ -149,7 +149,7 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 	}
 	if elsewhere != nil && len(elsewhere.names) > 0 {
 		page.Entries = slices.DeleteFunc(page.Entries, func(e ais.ListEntry) bool { return !e.IsPrefix && elsewhere.names[e.Name] })
-		page = merge.PagesOf(r, []*ais.ListPage{page, &elsewhere.ListPage})
+		page = listmerge.PagesOf(r, []*ais.ListPage{page, &elsewhere.ListPage})
 	}
 	bound.cut(page, r)
 	page.Partial = partial
@@ -164,7 +164,7 @@ func (t *Target) page(ctx context.Context, h *homed, r *ais.ListRequest) (*ais.L
 	if err != nil {
 		return nil, err
 	}
-	return merge.ListLocal(r, slices.Collect(maps.Keys(leads)), func(st *volume.Store, r *ais.ListRequest) (*ais.ListPage, error) {
+	return listmerge.ListLocal(r, slices.Collect(maps.Keys(leads)), func(st *volume.Store, r *ais.ListRequest) (*ais.ListPage, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, ais.Errorf(ais.Canceled, "list: %w", err)
 		}
@@ -213,8 +213,8 @@ func (b *listBound) cut(p *ais.ListPage, r *ais.ListRequest) {
 	if n > 0 {
 		p.Next, p.NextVersion = p.Entries[n-1].Name, p.Entries[n-1].Version
 	}
-	if p.NextVersion.IsNull() && merge.ByPosition(r) {
-		p.NextVersion = merge.EndOfKey()
+	if p.NextVersion.IsNull() && listmerge.ByPosition(r) {
+		p.NextVersion = listmerge.EndOfKey()
 	}
 }
 
@@ -600,7 +600,7 @@ func (t *Target) listUploads(ctx context.Context, version ais.MapVersion, r *ais
 	if err != nil {
 		return nil, err
 	}
-	page, err := merge.UploadsLocal(r, slices.Collect(maps.Keys(leads)), func(st *volume.Store, r *ais.UploadListRequest) (*ais.UploadPage, error) {
+	page, err := listmerge.UploadsLocal(r, slices.Collect(maps.Keys(leads)), func(st *volume.Store, r *ais.UploadListRequest) (*ais.UploadPage, error) {
 		return st.Uploads(r, leads[st].Has)
 	})
 	if err != nil {

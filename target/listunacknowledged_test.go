@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/replica"
 )
 
 // The home had written the key to its own disk only. Its backfill will drop it, so no listing may show it before.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // wantReported lets time pass, and checks whether a node was reported meanwhile.

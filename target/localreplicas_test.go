@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // Node 1 has the second copy on its second disk until node 2 joins. A bucket with four copies keeps that disk a replica.
@@ -50,7 +50,7 @@ func TestSoleNodeReplacesAVoidMark(t *testing.T) {
 		s.loseFirstDisk(1)
 		var slots ais.SlotSet
 		slots.Add(s.slot(s.key))
-		if err := orderOf(s.nodes[1].target, s.slot(s.key))[0].Store().Ledger().Write(s.ctx, holding.Claim{Current: holding.All}.Encode(), &slots); err != nil {
+		if err := orderOf(s.nodes[1].target, s.slot(s.key))[0].Store().Ledger().Write(s.ctx, claims.Claim{Current: claims.All}.Encode(), &slots); err != nil {
 			t.Fatal(err)
 		}
 		s.change((*cmap.Map).Touch)

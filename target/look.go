@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/storage/space"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/mountpath/volume/format"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/target/internal/uncommitted"
-	"github.com/ais/ais/volume"
-	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/target/replica"
 )
 
 // lookPatience is how long one copy is waited for in a look, before another is asked.

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/slots"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // The replicas of each version id are reconciled independently of the others. So a look resolves only the ranges of ids that its

@@ -6,8 +6,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/target/replica"
 )
 
 // fetch asks a source for records. The map does not show a node as down that is being decommissioned, so it has a limit too.

@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
 )
 
 // volumeSizes returns the size of each volume file of a node.

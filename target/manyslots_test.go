@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/backfill"
+	"github.com/ais/ais/target/replica"
 )
 
 // One lost message must not make a backfill scan thousands of empty slots one by one.

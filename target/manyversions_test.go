@@ -11,8 +11,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/retain"
-	"github.com/ais/ais/internal/testing/testsize"
+	"github.com/ais/ais/target/retain"
+	"github.com/ais/ais/test/testsize"
 )
 
 func (s *script) must(err error) {

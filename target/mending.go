@@ -7,8 +7,8 @@ import (
 	"fmt"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/replica"
 )
 
 // mending copies the uncommitted items of a slot, for one copy count, to all of its replicas.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
 )
 
 // rotUncommitted writes the key at its home, node 4, and damages it on a replica before that learns the commit watermark.

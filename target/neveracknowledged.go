@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/restore"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/uncommitted"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
+	"github.com/ais/ais/target/restorecheck"
 )
 
 // A crash can leave a record on only some replicas. If it is damaged there, no takeover can copy it to the others.
@@ -60,7 +60,7 @@ func (t *Target) leaveSync(ctx context.Context, slot ais.Slot, copies int) error
 		return nil
 	}
 	present := replica.MomentOf(view.Map.Generation(), view.Map.Version())
-	return t.disks.Doubt(ctx, []restore.Doubt{{Slot: slot, Copies: copies, Map: present}})
+	return t.disks.Doubt(ctx, []restorecheck.Doubt{{Slot: slot, Copies: copies, Map: present}})
 }
 
 func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it replica.Item) bool {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // The replicas crash when only one of them has stored a write, and that copy is damaged.

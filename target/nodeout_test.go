@@ -13,11 +13,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/storage/space"
-	"github.com/ais/ais/transport"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 const codedKeys = 24

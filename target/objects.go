@@ -7,9 +7,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/slots"
-	"github.com/ais/ais/volume"
 )
 
 // operation is one operation on a name.

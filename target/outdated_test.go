@@ -12,12 +12,12 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/tolerance"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/transport"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/tolerance"
 )
 
 // dropKey removes every record of the key from a node's first disk, as a purge does, or a disk that loses its last records.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/coded"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/target/erasure"
 )
 
 // storeSmall writes an object for each of the first keys.
@@ -46,7 +46,7 @@ func TestCommittingASetFlushesNoIndex(t *testing.T) {
 		set := c.coder(id).NewSet(2, 1)
 		plan, err := home.Pack(c.ctx, PackRequest{Run: "run", Bucket: c.b.ID, Set: set, Size: 4 << 20, All: true})
 		c.must(err)
-		c.must(c.coder(id).Encode(c.ctx, coded.Plan{Set: set, Home: id, Size: plan.Size}, nil))
+		c.must(c.coder(id).Encode(c.ctx, erasure.Plan{Set: set, Home: id, Size: plan.Size}, nil))
 		var tables atomic.Int32
 		for _, node := range c.running() {
 			node.mem.SetHook(func(op disk.Op) error {

@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
-// Peers carries messages to the other targets. *courier.Courier is it.
+// Peers carries messages to the other targets. *peers.Courier is it.
 type Peers interface {
 	// Write brings records to a copy. done is called once, from another goroutine: nil when they are durable
 	// there. After Unavailable they may be there or not.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath"
 )
 

@@ -3,7 +3,7 @@ package target
 import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
 // placement returns the memo of a map.

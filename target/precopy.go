@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/precopy"
+	"github.com/ais/ais/target/precopy"
 )
 
 // LocateLogs tells a backfilling node which disks hold some slots.

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/precopy"
-	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/disk/disktime"
+	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/target/internal/backfill"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/target/precopy"
 )
 
 // watchClasses returns a function that lists the classes of the pages that a node has received since this call, without repetitions.

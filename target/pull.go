@@ -3,10 +3,10 @@ package target
 import (
 	"context"
 
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 func itemsOf(l []volume.Item) []replica.Item {

@@ -8,9 +8,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/safety"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/cmap/invariant"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // Rhythm of purges. What is purged was stable at least one round before: a message that was under way then has
@@ -154,7 +154,7 @@ func (t *Target) purge(ctx context.Context, m *cmap.Map, upTo map[slotClass]ais.
 		if v.IsZero() {
 			continue
 		}
-		if safety.Assert(t.opt.Logger, keptItsHome(m, slot), "tombstones are purged only in a slot that has not moved since the settled map", "slot", slot) != nil {
+		if invariant.Assert(t.opt.Logger, keptItsHome(m, slot), "tombstones are purged only in a slot that has not moved since the settled map", "slot", slot) != nil {
 			return
 		}
 		list = append(list, volume.SlotStamp{Slot: slot, UpTo: v})
@@ -165,7 +165,7 @@ func (t *Target) purge(ctx context.Context, m *cmap.Map, upTo map[slotClass]ais.
 		}
 		err := st.Purge(ctx, list)
 		if err == nil {
-			safety.Mark(t.opt.Logger, safety.Event{Step: safety.PurgeAgreed, Mountpath: disk.Path.ID, Map: m, UpTo: least})
+			invariant.Mark(t.opt.Logger, invariant.Event{Step: invariant.PurgeAgreed, Mountpath: disk.Path.ID, Map: m, UpTo: least})
 		} else if ctx.Err() == nil && st.Err() == nil {
 			t.opt.Logger.Error("cannot purge tombstones", "err", err)
 		}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/pacing"
+	"github.com/ais/ais/target/pacing"
 )
 
 // Filling says how copies are filled, and whether now.

@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/bufpool"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/safety"
-	"github.com/ais/ais/internal/storage/space"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/cmap/invariant"
+	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/slots"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // What peers send and ask. Target implements the courier's Receiver.
@@ -31,7 +31,7 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 		return
 	}
 	if !w.HandedOn {
-		safety.Mark(t.opt.Logger, safety.Event{Step: safety.WriteAccepted, Node: from, Slot: w.Slot, Copies: int(w.Copies), Epoch: w.Epoch, Incarnation: w.Incarnation})
+		invariant.Mark(t.opt.Logger, invariant.Event{Step: invariant.WriteAccepted, Node: from, Slot: w.Slot, Copies: int(w.Copies), Epoch: w.Epoch, Incarnation: w.Incarnation})
 		t.disks.View(w.Slot, int(w.Copies)).SetWatermark(w.Slot, int(w.Copies), w.Stable)
 	}
 	t.budget.Served()

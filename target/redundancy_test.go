@@ -8,9 +8,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // In a script, nodes with odd numbers have two disks.

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/tally"
-	"github.com/ais/ais/internal/redundancy/tolerance"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/erasure/tally"
+	"github.com/ais/ais/target/tolerance"
 )
 
 // AddReferences adds to a report the codes that each bucket uses here, and the sets that a question asks for. A disk

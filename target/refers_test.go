@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // The loss is durable, and the views still have the old order of the disks, while the successor writes its claims.

@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // refill is the content of a stub between its arrival and the record that names it.

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/sse"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/sse"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // remoteReader reads an object whose bytes lie on another target. It is for one goroutine.

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // servesAgain is what Run logs once a mountpath whose index broke is back.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
 // Replaces returns the words of those slots whose former replicas this target no longer needs. Each of them meets the

@@ -6,8 +6,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/restore"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
+	"github.com/ais/ais/target/restorecheck"
 )
 
 // wantReplica gives the nodes ample time to drop the key, and checks whether they still have it.
@@ -125,7 +125,7 @@ func TestSalvageWaitsForTheLostDisksOfSuccessors(t *testing.T) {
 // A trimmed history does not show why a member of the settled replica set lacks the slot.
 func TestDroppedReplicaIsNotTakenForARestoredOne(t *testing.T) {
 	runScript(t, 3, 2, func(s *script) {
-		checkers := map[ais.NodeID]*restore.Checker{}
+		checkers := map[ais.NodeID]*restorecheck.Checker{}
 		s.checkAtStart(checkers, 2)
 		s.checkAtStart(checkers, 3) // node 2 notes what node 3 has confirmed
 		s.setState(cmap.Decommission, 3)
@@ -148,8 +148,8 @@ func TestWaitingDropDelaysNoMap(t *testing.T) {
 		m := former.Map()
 		_, end := s.hang(1)
 		defer end()
-		doubt := restore.Doubt{Slot: s.slot(s.key), Copies: 2, Map: replica.MomentOf(m.Generation(), m.Settled())}
-		s.start(func() (string, error) { return "", former.disks.Doubt(s.ctx, []restore.Doubt{doubt}) })
+		doubt := restorecheck.Doubt{Slot: s.slot(s.key), Copies: 2, Map: replica.MomentOf(m.Generation(), m.Settled())}
+		s.start(func() (string, error) { return "", former.disks.Doubt(s.ctx, []restorecheck.Doubt{doubt}) })
 		s.start(func() (string, error) { return "", former.disks.Release(s.ctx, m, []ais.Slot{doubt.Slot}) })
 		s.addNode()
 		if got, want := former.Map().Version(), s.Newest().Version(); got != want {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 )
 
 // writeWithStandIn writes "precious" to nodes 3 and 1, while node 2 is down. After change, both fail before the write is

@@ -6,21 +6,21 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/restore"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/replica"
+	"github.com/ais/ais/target/restorecheck"
 )
 
 // RestoreDisks returns the view of a target with which its node detects a restore from a snapshot.
-func (t *Target) RestoreDisks() *restore.Disks {
+func (t *Target) RestoreDisks() *restorecheck.Disks {
 	v := restoreView{t}
-	return &restore.Disks{Self: t.opt.Self, Slots: t.scope, Placement: v, Storage: v, Claims: v}
+	return &restorecheck.Disks{Self: t.opt.Self, Slots: t.scope, Placement: v, Storage: v, Claims: v}
 }
 
-// restoreView implements the interfaces of restore.Disks.
+// restoreView implements the interfaces of restorecheck.Disks.
 type restoreView struct{ t *Target }
 
 func (v restoreView) Map() *cmap.Map { return v.t.Map() }
@@ -37,26 +37,26 @@ func (v restoreView) Kept(b ais.BucketID, stamped ais.MapVersion) bool {
 
 func (v restoreView) Rewritten(copies int, since ais.MapVersion) bool {
 	counts := diskHost(v).Rewritten(since, ^ais.MapVersion(0))
-	return counts&^holding.Above(copies-1) != 0
+	return counts&^claims.Above(copies-1) != 0
 }
 
 func (v restoreView) Epoch() ais.Epoch { return v.t.clock.Epoch() }
 func (v restoreView) Flush()           { v.t.tellStables(v.t.slots.Watermarks.Due()) }
 
-func (v restoreView) Mountpaths() (all []restore.Mountpath) {
+func (v restoreView) Mountpaths() (all []restorecheck.Mountpath) {
 	for d, st := range v.t.disks.Serving() {
-		all = append(all, restore.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: st})
+		all = append(all, restorecheck.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: st})
 	}
 	return all
 }
 
-func (v restoreView) Stores(slot ais.Slot, copies int) ([]restore.Store, error) {
+func (v restoreView) Stores(slot ais.Slot, copies int) ([]restorecheck.Store, error) {
 	view := v.t.disks.View(slot, copies)
 	lead, err := view.LeadDisk(copies).Serving()
 	if err != nil {
 		return nil, err
 	}
-	stores := []restore.Store{lead}
+	stores := []restorecheck.Store{lead}
 	if view.InSync.Has(copies) {
 		return stores, nil
 	}
@@ -90,7 +90,7 @@ func (v restoreView) Outdate(ctx context.Context, upTo ais.MapVersion, only ...a
 	return v.t.disks.Restored(ctx, upTo, only...)
 }
 
-func (v restoreView) Doubt(ctx context.Context, doubts []restore.Doubt) error {
+func (v restoreView) Doubt(ctx context.Context, doubts []restorecheck.Doubt) error {
 	for {
 		changed := v.t.Changed()
 		if v.t.begun.Load() {

@@ -5,8 +5,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // These tests check that a deleted object stays deleted.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/transport"
-	"github.com/ais/ais/volume"
 )
 
 // restartWithResilverSwitch restarts a node with a resilver that runs only while the switch is on, as it is at first.

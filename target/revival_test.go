@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
 )
 
 // newSoleNode is a node with four disks and some erasure-coded objects. Unless gone is set, no set is ever known to be

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/tolerance"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/target/tolerance"
 )
 
 // The identity says that the disk is enabled before its store opens, and the process ends in between.

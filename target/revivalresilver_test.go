@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
 )
 
 // The restored disk has the same stamps as the drained one, so the resilver finds nothing to copy.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/tolerance"
+	"github.com/ais/ais/target/tolerance"
 )
 
 // lostWithout returns what ok-to-stop --destroy calls lost without a node. The slots that the town does not use count as safe.

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/internal/disk/disktime"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/slots"
-	"github.com/ais/ais/volume"
 )
 
 const (

@@ -15,10 +15,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // rig is a target on three mountpaths of a disk in memory: it runs, and can be stopped and opened as

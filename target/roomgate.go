@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // roomGate asks for room before each extent of a body. At those offsets the store holds none of its shared buffers, so

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 func TestEachReplicatedExtentWaitsForRoom(t *testing.T) {

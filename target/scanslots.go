@@ -5,11 +5,11 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/bufpool"
-	"github.com/ais/ais/internal/storage/disktime"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/disk/disktime"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // Bounds of ScanSlots.

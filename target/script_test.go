@@ -10,8 +10,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/target/replica"
 )
 
 // script is a town with one slot in which the test makes every map change and addresses every request.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/safety"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/cmap/invariant"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/target/replica"
 )
 
 // Apply goes by a newer map. When it returns no operation begins under an older one, and what a map that was
@@ -31,7 +31,7 @@ func (t *Target) Apply(m *cmap.Map) error {
 	}
 	err := t.disks.Apply(t.life, m, t.begun.Load())
 	t.slots.Apply(m)
-	safety.Mark(t.opt.Logger, safety.Event{Step: safety.MapApplied, Node: t.opt.Self, Map: m})
+	invariant.Mark(t.opt.Logger, invariant.Event{Step: invariant.MapApplied, Node: t.opt.Self, Map: m})
 	if histories {
 		t.BucketsChanged() // or end one
 	}

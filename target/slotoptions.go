@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/slots"
+	"github.com/ais/ais/target/replica"
 )
 
 // The nouns of package slots.

@@ -2,8 +2,8 @@ package target
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/tolerance"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/tolerance"
 )
 
 // SlotSizes returns the replicated bytes of each slot on each disk in service.

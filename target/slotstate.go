@@ -2,8 +2,8 @@ package target
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // stateOn returns the state of a slot on the first of a node's stores. If they may differ in an uncommitted record, its

@@ -9,8 +9,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/tolerance"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/target/tolerance"
 )
 
 // smallCluster is a script whose nodes also hold coded sets.

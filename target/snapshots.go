@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/retain"
-	"github.com/ais/ais/internal/redundancy/siteorder"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/siteorder"
+	"github.com/ais/ais/target/replica"
+	"github.com/ais/ais/target/retain"
 )
 
 // drainPoll is how often Drain looks at the writes, which mostly end within one sync.

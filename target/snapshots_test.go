@@ -13,7 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
 func withSnapshot(b ais.Bucket, m *cmap.Map) *ais.Bucket {

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/compress"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/target/compress"
 	"github.com/ais/ais/target/internal/backfill"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/target/replica"
 )
 
 func TestBackfillLeavesASilentSource(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // TestFullDiskRecovers fills the disk under all mountpaths. Then puts are Exhausted, all else goes on,

@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/packing"
-	"github.com/ais/ais/internal/testing/testsize"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/target/internal/packing"
+	"github.com/ais/ais/test/testsize"
 )
 
 // spaceCycle is three nodes with two mountpaths each, on filesystems that a few dozen objects fill.

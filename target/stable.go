@@ -6,8 +6,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/pacing"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/target/pacing"
 )
 
 type slotClass struct {

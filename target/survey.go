@@ -5,9 +5,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/tolerance"
 )
 
 type slotSurvey struct {

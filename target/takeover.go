@@ -11,16 +11,16 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/safety"
-	"github.com/ais/ais/internal/storage/space"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/cmap/invariant"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/target/internal/uncommitted"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // Rhythm of takeovers.
@@ -43,7 +43,7 @@ func (t *Target) wholeFor(slot ais.Slot, place int, classes []int) bool {
 }
 
 func wholeIn(view *diskset.View, place int, classes []int) bool {
-	return view.InSync.HasAll(holding.Above(place).Intersect(countSet(classes)))
+	return view.InSync.HasAll(claims.Above(place).Intersect(countSet(classes)))
 }
 
 // runTakeover makes this target ready to serve the slots it is the home of.
@@ -140,7 +140,7 @@ func (t *Target) mendAndOpen(ctx context.Context, c *candidate) {
 	if err := t.mend(ctx, c); err != nil {
 		t.park(c, err)
 	} else if t.open(c) {
-		safety.Mark(t.opt.Logger, safety.Event{Step: safety.TakeoverRepaired})
+		invariant.Mark(t.opt.Logger, invariant.Event{Step: invariant.TakeoverRepaired})
 	}
 }
 

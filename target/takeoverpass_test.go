@@ -10,7 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
 // runManySlots runs steps in a town with three copies that node 3 has left. Node 1 must ask node 2 about the slots in moved,

@@ -9,18 +9,18 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/pacing"
-	"github.com/ais/ais/internal/redundancy/packing"
-	"github.com/ais/ais/internal/redundancy/relink"
-	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/backfill"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/liveness"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/packing"
+	"github.com/ais/ais/target/internal/relink"
 	"github.com/ais/ais/target/internal/slots"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/pacing"
 )
 
 // Options makes a Target.

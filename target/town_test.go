@@ -13,9 +13,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/cluster/feature"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/transport"
 )
 
 // A town is real targets on crashable disks, joined by real couriers over a network in memory, in one bubble of

@@ -10,8 +10,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/merge"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/listmerge"
+	"github.com/ais/ais/target/replica"
 )
 
 // client does one thing after the other through a gateway with an old idea of the map.
@@ -249,7 +249,7 @@ func (c *client) page(b *ais.Bucket, after string, limit int) (*ais.ListPage, er
 			pages = append(pages, p)
 		}
 		if err == nil && len(pages) > 0 {
-			return merge.Pages(pages, limit), nil
+			return listmerge.Pages(pages, limit), nil
 		}
 		if err != nil && !ais.IsKind(err, ais.Unavailable) && !ais.IsKind(err, ais.StaleMap) {
 			c.w.t.Errorf("list of %s: %v (%v)", b.Name, err, ais.KindOf(err))

@@ -8,16 +8,16 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/coded"
+	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/shard"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/mountpath/shard"
+	"github.com/ais/ais/target/erasure"
 )
 
 // townCoder is a citizen's part in coded sets, for one process life. It is wired as package node does it, but it
 // maintains its shards only when the test says so.
 type townCoder struct {
-	*coded.Sets
+	*erasure.Sets
 	c     *citizen
 	disks *mountpath.Set
 
@@ -27,7 +27,7 @@ type townCoder struct {
 
 func newTownCoder(c *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) *townCoder {
 	x := &townCoder{c: c, disks: o.Disks, folders: map[*mountpath.Path]*shard.Folder{}}
-	x.Sets = coded.New(coded.Options{Self: c.id, Network: end, Lease: o.Lease, Home: x, Map: c.w.Newest,
+	x.Sets = erasure.New(erasure.Options{Self: c.id, Network: end, Lease: o.Lease, Home: x, Map: c.w.Newest,
 		Find: func(id ais.NodeID) (string, bool) { return fmt.Sprintf("node%d:1", id), true }})
 	x.Serve(mux, func(transport.Peer) error { return nil })
 	x.arrange()
@@ -38,7 +38,7 @@ func newTownCoder(c *citizen, o *Options, mux *transport.Mux, end *transport.End
 func (x *townCoder) arrange() {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	var shelves []coded.Shelf
+	var shelves []erasure.Shelf
 	for _, p := range x.disks.Paths() {
 		if !p.State().Readable() || p.Err() != nil {
 			continue
@@ -51,7 +51,7 @@ func (x *townCoder) arrange() {
 			}
 			x.folders[p] = f
 		}
-		shelves = append(shelves, coded.Shelf{Mountpath: p.ID, Folder: x.folders[p]})
+		shelves = append(shelves, erasure.Shelf{Mountpath: p.ID, Folder: x.folders[p]})
 	}
 	x.Arrange(shelves)
 }
@@ -76,7 +76,7 @@ func (x *townCoder) pack(ctx context.Context, b ais.BucketID, p ais.Policy) {
 		if err != nil || plan.Size == 0 {
 			return
 		}
-		if x.Encode(ctx, coded.Plan{Set: set, Home: x.c.id, Size: plan.Size}, nil) != nil || t.CommitPack(ctx, set) != nil {
+		if x.Encode(ctx, erasure.Plan{Set: set, Home: x.c.id, Size: plan.Size}, nil) != nil || t.CommitPack(ctx, set) != nil {
 			t.DropPack(set)
 			return
 		}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/cmap/feed"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/transport"
+	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/target/replica"
 )
 
 // withoutExtents are peers that have lost the store with a payload since they sent its record.

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // CreateUpload opens a multipart upload.

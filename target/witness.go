@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/replica"
 )
 
 // serves reports whether clients may be answered from an inquiry. A salvage will not do while records move between copy

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/replica"
 )
 
 // Words tells what this target may say of slots, and of which it holds nothing.

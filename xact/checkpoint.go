@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 // Checkpoint is the position of a leased job, as stored in Progress.Checkpoint.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/job"
 )
 

@@ -3,7 +3,7 @@ package xact
 import (
 	"time"
 
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 // estimateMax keeps the estimate of a job that has barely moved within the range of a Duration.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 func TestEstimate(t *testing.T) {

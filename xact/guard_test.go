@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 // TestGuard: the newest token acts, an older one does not, and a new runner waits until what the old one has begun here

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 // A detector that still reports what a job has just done must not fill the history with duplicates.

@@ -8,10 +8,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/cluster/clustertime"
-	"github.com/ais/ais/internal/jobs/pack"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/cmap/clustertime"
+	"github.com/ais/ais/internal/userinput"
 	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/audit"
 	"github.com/ais/ais/xact/cached"
@@ -25,8 +23,10 @@ import (
 	"github.com/ais/ais/xact/importbucket"
 	"github.com/ais/ais/xact/inspect"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/pack"
 	"github.com/ais/ais/xact/rebalance"
 	"github.com/ais/ais/xact/rebuild"
+	"github.com/ais/ais/xact/remote"
 	"github.com/ais/ais/xact/removebucket"
 	"github.com/ais/ais/xact/replicate"
 	"github.com/ais/ais/xact/resilver"
@@ -80,7 +80,7 @@ type Parts struct {
 	LongestIdle func(bucket ais.BucketID, idle time.Duration) time.Duration
 	// Rollback is all that its kind needs.
 	Rollback rollback.Needs
-	// Interim is coded.Sets.InterimSet. May be nil.
+	// Interim is erasure.Sets.InterimSet. May be nil.
 	Interim func(ctx context.Context, data, parity int, weaker bool) (ais.SetID, error)
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
@@ -158,5 +158,5 @@ func startable(name string) (*job.Kind, error) {
 		}
 	}
 	return nil, job.Refuse(ais.Invalid, "cannot start a job of kind %.100q%s", name,
-		typed.Suggest(name, names, "use one of "+strings.Join(names, ", ")))
+		userinput.Suggest(name, names, "use one of "+strings.Join(names, ", ")))
 }

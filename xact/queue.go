@@ -3,7 +3,7 @@ package xact
 import (
 	"strings"
 
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/replicate"
 )
 

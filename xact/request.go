@@ -10,8 +10,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/userinput"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -95,7 +95,7 @@ func checkParameterNames(k *job.Kind, given map[string]string) error {
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		if !slices.Contains(known, name) {
 			return job.Refuse(ais.Invalid, "%s has no parameter %.100q%s", k.Name, name,
-				typed.Suggest(name, known, "it takes "+cmp.Or(strings.Join(known, ", "), "none")))
+				userinput.Suggest(name, known, "it takes "+cmp.Or(strings.Join(known, ", "), "none")))
 		}
 	}
 	return nil

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/lifecycle"
 	"github.com/ais/ais/xact/removebucket"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 // rig is a register with a scheduler, a clock that is set by hand, and runners that say what they are told to.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 // BenchmarkTimingDecision measures a scheduler decision that finds nothing to do, which examines everything, for 1,000

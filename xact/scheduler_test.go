@@ -9,7 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 func deleteIn(bucket, prefix string) Request {

@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/auth"
 )
 
 // ObjectVersion names a version of an object. An empty Version is the current one.

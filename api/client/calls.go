@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/auth"
 )
 
 func objectPath(bucket, name string) string {

@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/internal/flow"
 )
 
 // Client speaks to the REST API. It is safe for any number of goroutines. Errors are *ais.Error, of

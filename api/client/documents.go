@@ -9,7 +9,7 @@ import (
 	"net/url"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/auth"
 )
 
 // BucketDocument is one S3 subresource of a bucket, such as its lifecycle rules, in the form in which S3 has it.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/testport"
+	"github.com/ais/ais/test/testport"
 )
 
 // TestMain gives the examples a real node. It is a separate process, so that even the tests of this package import no

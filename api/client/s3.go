@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/auth"
 )
 
 // Copies, tags, encryption details and presigned URLs exist only in the S3 API, which the same port serves.

@@ -1,4 +1,4 @@
-// Code generated from api/wire.go by "go generate ./api"; DO NOT EDIT.
+// Code generated from proxy/restapi/wire.go by "go generate ./proxy/restapi"; DO NOT EDIT.
 
 package client
 

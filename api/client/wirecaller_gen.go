@@ -1,4 +1,4 @@
-// Code generated from api/wirecaller.go by "go generate ./api"; DO NOT EDIT.
+// Code generated from proxy/restapi/wirecaller.go by "go generate ./proxy/restapi"; DO NOT EDIT.
 
 package client
 

@@ -1,4 +1,4 @@
-// Code generated from api/wirecluster.go by "go generate ./api"; DO NOT EDIT.
+// Code generated from proxy/restapi/wirecluster.go by "go generate ./proxy/restapi"; DO NOT EDIT.
 
 package client
 

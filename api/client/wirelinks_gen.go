@@ -1,4 +1,4 @@
-// Code generated from api/wirelinks.go by "go generate ./api"; DO NOT EDIT.
+// Code generated from proxy/restapi/wirelinks.go by "go generate ./proxy/restapi"; DO NOT EDIT.
 
 package client
 

@@ -1,4 +1,4 @@
-// Code generated from api/wiremembers.go by "go generate ./api"; DO NOT EDIT.
+// Code generated from proxy/restapi/wiremembers.go by "go generate ./proxy/restapi"; DO NOT EDIT.
 
 package client
 

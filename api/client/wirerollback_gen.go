@@ -1,4 +1,4 @@
-// Code generated from api/wirerollback.go by "go generate ./api"; DO NOT EDIT.
+// Code generated from proxy/restapi/wirerollback.go by "go generate ./proxy/restapi"; DO NOT EDIT.
 
 package client
 

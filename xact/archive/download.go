@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/xact/remote"
 )
 
 // verify reads a copy and compares it with the hash of the stored bytes.

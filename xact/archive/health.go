@@ -11,8 +11,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact/job"
 )
 

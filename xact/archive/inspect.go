@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/feature"
-	steps "github.com/ais/ais/internal/jobs/archive"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/internal/flow"
+	steps "github.com/ais/ais/internal/lifecycle/archivestate"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/remote"
 )
 
 const (

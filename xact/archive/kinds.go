@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/clustertime"
-	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/cmap/clustertime"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/remote"
 )
 
 // The names of the kinds.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	steps "github.com/ais/ais/internal/jobs/archive"
+	steps "github.com/ais/ais/internal/lifecycle/archivestate"
 	"github.com/ais/ais/xact/job"
 )
 

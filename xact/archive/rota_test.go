@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/testing/jobtest"
+	"github.com/ais/ais/test/jobtest"
 )
 
 // countingIndex has versions in one bucket.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	steps "github.com/ais/ais/internal/jobs/archive"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
+	steps "github.com/ais/ais/internal/lifecycle/archivestate"
 	"github.com/ais/ais/xact/job"
 )
 

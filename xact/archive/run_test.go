@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	steps "github.com/ais/ais/internal/jobs/archive"
-	"github.com/ais/ais/internal/testing/jobtest"
+	"github.com/ais/ais/cmap/control"
+	steps "github.com/ais/ais/internal/lifecycle/archivestate"
+	"github.com/ais/ais/test/jobtest"
 	"github.com/ais/ais/xact/job"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	steps "github.com/ais/ais/internal/jobs/archive"
-	"github.com/ais/ais/internal/jobs/remote"
+	steps "github.com/ais/ais/internal/lifecycle/archivestate"
+	"github.com/ais/ais/xact/remote"
 )
 
 // A copy is stored as DIRECTORY/LOCATOR.VERSION.KEY, so that the cleanup finds its version from a listing. KEY is in URL-safe

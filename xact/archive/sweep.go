@@ -5,9 +5,9 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	steps "github.com/ais/ais/internal/jobs/archive"
-	"github.com/ais/ais/internal/jobs/remote"
+	steps "github.com/ais/ais/internal/lifecycle/archivestate"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/remote"
 )
 
 // sweepBatch is how many unused copies are deleted after one check that the bucket has lost no data.

@@ -7,7 +7,7 @@ import (
 	"net/http"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/xact/remote"
 )
 
 // singleMax is the size above which a copy is uploaded in parts.

@@ -8,9 +8,9 @@ import (
 	"testing/synctest"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/internal/testing/nodetest"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/test/nodetest"
 	"github.com/ais/ais/xact/job"
 )
 

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/xact/job"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 func TestExcessTakesTheLowestRanks(t *testing.T) {

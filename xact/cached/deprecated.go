@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/readcount"
+	"github.com/ais/ais/xact/cached/readcount"
 )
 
 // ParameterForget is accepted by evict, and changes nothing.

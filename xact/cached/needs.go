@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/readcount"
+	"github.com/ais/ais/xact/cached/readcount"
 )
 
 // Needs is what the kinds need from their node.

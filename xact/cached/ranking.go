@@ -6,9 +6,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/internal/jobs/readcount"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/xact/cached/readcount"
 	"github.com/ais/ais/xact/job"
 )
 

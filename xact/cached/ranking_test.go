@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/readcount"
+	"github.com/ais/ais/xact/cached/readcount"
 )
 
 // room is the limit of a modelBucket, and 80 % of a dataset.

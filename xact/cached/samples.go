@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/xact/job"
 )
 

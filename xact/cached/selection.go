@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/program/template"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/braces"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -28,7 +28,7 @@ func selecting(more ...job.Parameter) []job.Parameter {
 // selection is the keys of a job. Only a prefix needs a listing.
 type selection struct {
 	prefix   string // of all its keys
-	template *template.Template
+	template *braces.Template
 	names    []string // sorted
 }
 
@@ -38,7 +38,7 @@ func selectionOf(x *control.Xaction) (s selection, err error) {
 	case prefix+pattern+names != cmp.Or(prefix, pattern, names):
 		return s, job.Refuse(ais.Invalid, "%s takes only one of prefix, template and names", x.Kind)
 	case pattern != "":
-		if s.template, err = template.Parse(pattern); err == nil {
+		if s.template, err = braces.Parse(pattern); err == nil {
 			s.prefix = s.template.Prefix()
 		}
 		return s, err

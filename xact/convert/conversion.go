@@ -11,10 +11,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/pack"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/pack"
 )
 
 const (

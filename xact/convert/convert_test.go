@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/testing/jobtest"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/test/jobtest"
 	"github.com/ais/ais/xact/job"
 )
 

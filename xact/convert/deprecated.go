@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/pack"
 )
 
 func needsOf(e *job.Env) Needs {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/internal/jobs/pack"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/pack"
 )
 
 // replaceTurn is how long a target begins further sets before it reports its progress.

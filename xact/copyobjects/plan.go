@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/feature"
-	"github.com/ais/ais/internal/program/template"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/internal/braces"
 	"github.com/ais/ais/xact/cached"
 	"github.com/ais/ais/xact/job"
 )
@@ -33,10 +33,10 @@ const (
 
 // plan is the parameters of a job.
 type plan struct {
-	prefix   string             // of all selected keys
-	template *template.Template // may be nil
-	names    []string           // sorted; nil if the source must be listed
-	required bool               // a key that the source lacks is a failure
+	prefix   string           // of all selected keys
+	template *braces.Template // may be nil
+	names    []string         // sorted; nil if the source must be listed
+	required bool             // a key that the source lacks is a failure
 
 	prepend    string
 	extensions map[string]string
@@ -62,7 +62,7 @@ func planOf(parameters map[string]string) (p plan, err error) {
 		p.names = slices.Compact(slices.Sorted(strings.SplitSeq(strings.TrimSuffix(names, "\n"), "\n")))
 		p.required = !p.sync
 	case pattern != "":
-		p.template, err = template.Parse(pattern)
+		p.template, err = braces.Parse(pattern)
 		if err != nil {
 			return p, err
 		}

@@ -1,9 +1,9 @@
 package ec
 
 import (
-	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/pack"
 )
 
 // Kind takes its needs from the deprecated fields of job.Env.

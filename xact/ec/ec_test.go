@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/pack"
-	"github.com/ais/ais/internal/testing/jobtest"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/test/jobtest"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/pack"
 	"github.com/ais/ais/xact/rebuild"
 )
 

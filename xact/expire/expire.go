@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/clustertime"
-	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/cmap/clustertime"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/lifecycle"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/replicate"
 )

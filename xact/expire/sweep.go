@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/retain"
-	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/internal/lifecycle"
+	"github.com/ais/ais/target/retain"
 	"github.com/ais/ais/xact/job"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/internal/lifecycle"
 	"github.com/ais/ais/xact/job"
 )
 

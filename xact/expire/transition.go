@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/archive"
-	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/internal/lifecycle"
+	"github.com/ais/ais/internal/lifecycle/archivestate"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/replicate"
 )
@@ -24,22 +24,22 @@ func (s *sweep) transition(ctx context.Context) error {
 	}
 	return s.apply(ctx, s.task, b, e, func(o *ais.Object, a ais.Archive) (*ais.Archive, error) {
 		if a.State != 0 || o.ModifiedUnix != e.ModifiedUnix || o.Attributes.ETag != e.ETag {
-			return nil, archive.ErrUnchanged // on its way already, or overwritten since the listing
+			return nil, archivestate.ErrUnchanged // on its way already, or overwritten since the listing
 		}
 		if o.Latest && !s.facts.Current {
-			return nil, archive.ErrUnchanged // it has become current since the listing
+			return nil, archivestate.ErrUnchanged // it has become current since the listing
 		}
 		if !replicate.Passed(s.env.State.View(), b, o) {
-			return nil, archive.ErrUnchanged // a stub cannot be replicated, so the next pass decides again
+			return nil, archivestate.ErrUnchanged // a stub cannot be replicated, so the next pass decides again
 		}
-		return archive.Request(b, class)(o, a)
+		return archivestate.Request(b, class)(o, a)
 	})
 }
 
 // archiveClass returns the class to which rules move the held version, given its facts, or "".
 func (s *sweep) archiveClass(rules *lifecycle.Configuration, facts *lifecycle.Version) string {
 	b := s.scan.Bucket
-	if !archives(b) || archive.IsClass(s.held.StorageClass) {
+	if !archives(b) || archivestate.IsClass(s.held.StorageClass) {
 		return ""
 	}
 	minSize := int64(lifecycle.SmallObject)
@@ -52,17 +52,17 @@ func (s *sweep) archiveClass(rules *lifecycle.Configuration, facts *lifecycle.Ve
 // endRestores releases the restored versions whose time is over.
 func (n Needs) endRestores(ctx context.Context, env *job.Env, t *job.Task, b *ais.Bucket, now time.Time) error {
 	return job.EachArchived(ctx, env, b, ais.ArchiveRestored, func(e *ais.ListEntry) error {
-		return n.apply(ctx, t, b, e, archive.Expire(b, now))
+		return n.apply(ctx, t, b, e, archivestate.Expire(b, now))
 	})
 }
 
-func (n Needs) apply(ctx context.Context, t *job.Task, b *ais.Bucket, e *ais.ListEntry, step archive.Step) error {
+func (n Needs) apply(ctx context.Context, t *job.Task, b *ais.Bucket, e *ais.ListEntry, step archivestate.Step) error {
 	t.Pulse()
 	_, err := n.Store.Amend(ctx, &ais.AmendRequest{Bucket: b, Name: e.Name, Version: &e.Version, Change: step.Change})
 	switch {
 	case err == nil:
 		t.Done(1, 0)
-	case errors.Is(err, archive.ErrUnchanged), archive.Overtaken(err):
+	case errors.Is(err, archivestate.ErrUnchanged), archivestate.Overtaken(err):
 	case job.General(err):
 		return err
 	default:

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/lifecycle"
 	"github.com/ais/ais/xact/job"
 )
 

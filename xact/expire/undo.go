@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/clustertime"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cmap/clustertime"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact/job"
 )
 

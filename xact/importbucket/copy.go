@@ -9,8 +9,8 @@ import (
 	"net/http"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/sse"
+	"github.com/ais/ais/internal/sse"
+	"github.com/ais/ais/xact/remote"
 )
 
 // throttleBytes is how much a download reads before it asks jobs.bandwidth.

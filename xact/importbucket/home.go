@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/xact/job"
 )
 

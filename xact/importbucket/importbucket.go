@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/access"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/feature"
-	"github.com/ais/ais/internal/jobs/importmark"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/importmark"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/remote"
 )
 
 // Name is the name of the kind.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/xact/remote"
 )
 
 // rereadsMax is how often a key is listed again because the source contradicts its listing.

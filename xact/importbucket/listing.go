@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/xact/remote"
 )
 
 // history is all versions of a key, oldest first.

@@ -1,8 +1,8 @@
 package importbucket
 
 import (
-	"github.com/ais/ais/internal/jobs/importmark"
-	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/importmark"
+	"github.com/ais/ais/xact/remote"
 )
 
 // mark is an importmark.Mark for the locations and versions of this package.

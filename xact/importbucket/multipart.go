@@ -12,9 +12,9 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/checksum"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/sse"
+	"github.com/ais/ais/internal/checksum"
+	"github.com/ais/ais/internal/sse"
+	"github.com/ais/ais/xact/remote"
 )
 
 // partsAtOnce is how many parts of one object are copied at the same time.

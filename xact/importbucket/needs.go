@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/sse"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/sse"
+	"github.com/ais/ais/xact/remote"
 )
 
 // Needs is what the kind needs from its node.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/job"
 )
 

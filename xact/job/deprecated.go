@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/sse"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/sse"
 )
 
 // FromEnv returns a kind that is constructed anew, from the Env of each call. It keeps the kinds working that were

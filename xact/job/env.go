@@ -9,10 +9,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/xact/remote"
 )
 
 // Env is what a node offers to every kind. A node has one, which must not be copied. It gains no fields: a kind that needs

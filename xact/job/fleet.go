@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 // Tracker takes the place of Work in a fleet kind. The targets do such work by themselves, and the kind records it.

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
 )
 
 // recheckEvery is how often waiting work reads its limit again and shows that it is alive.

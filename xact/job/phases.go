@@ -1,6 +1,6 @@
 package job
 
-import "github.com/ais/ais/control"
+import "github.com/ais/ais/cmap/control"
 
 // ParameterPhased makes a job of a kind that goes by slots cover them twice. The second phase begins once the first has
 // succeeded for all slots. It needs feature.PhasedJobs.

@@ -4,8 +4,8 @@ import (
 	"strconv"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/feature"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 )
 
 // Pass accompanies every change that a job makes. The node that owns the data refuses a pass that is out of date.

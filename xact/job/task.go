@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
 )
 
 // Task is one run of a job on this node, as its work function sees it. Its methods are safe for concurrent use.

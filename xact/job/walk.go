@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 )
 
 // countedPages is how many pages Walk counts before it starts. It counts the rest beside the work.

@@ -1,7 +1,7 @@
 package rebalance
 
 import (
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/job"
 )
 

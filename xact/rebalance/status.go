@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/xact/job"
 )
 

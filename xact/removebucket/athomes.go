@@ -8,8 +8,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
 )
 
 // A target that does not serve is asked again every retryPause, for at most retryTime: it returns, or is marked down.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/testing/jobtest"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/test/jobtest"
 )
 
 func TestRemovedBucketIsKeptForItsPeriod(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/xact/job"
 )
 

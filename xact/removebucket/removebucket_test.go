@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/testing/nodetest"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/test/nodetest"
 	"github.com/ais/ais/xact/job"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/cmap/feed"
 )
 
 const (

@@ -9,10 +9,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/cluster/feature"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/xact/remote"
 )
 
 // A key whose home is away or changes is ordered again so often.

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/jobs/sitelink"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/xact/remote"
+	"github.com/ais/ais/xact/replicate/sitelink"
 )
 
 // destination is where the copies are. Its methods take local keys, and return errors that have a kind.

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/sitelink"
-	"github.com/ais/ais/internal/redundancy/siteorder"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/siteorder"
+	"github.com/ais/ais/xact/replicate/sitelink"
 )
 
 // HasVersion reports whether the paired destination of a bucket has a version or delete marker. It changes nothing there.

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/xact/remote"
 )
 
 // hidden returns the outcome for a key that the destination stores, but omits from its listings or lets hide others.

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/cmap/feed"
 )
 
 // nounSkipped marks an outcome that a retry cannot change. The key is replicated again when it changes.

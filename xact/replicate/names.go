@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/xact/remote"
 )
 
 // nounForeignKey marks a key under which the destination cannot hold a copy.

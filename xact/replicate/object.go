@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/xact/remote"
 )
 
 const (

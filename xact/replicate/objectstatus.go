@@ -4,8 +4,8 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/redundancy/siteorder"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/siteorder"
 )
 
 // ObjectStatus tells how far the replication of single versions is. It is safe for concurrent use.

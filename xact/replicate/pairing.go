@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/feature"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/jobs/sitelink"
-	"github.com/ais/ais/internal/redundancy/feed"
-	"github.com/ais/ais/internal/redundancy/siteorder"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/siteorder"
+	"github.com/ais/ais/xact/remote"
+	"github.com/ais/ais/xact/replicate/sitelink"
 )
 
 // What a replication copies. That is decided when it first reaches its destination.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/redundancy/feed"
-	"github.com/ais/ais/internal/redundancy/siteorder"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/siteorder"
 )
 
 // Bounds of what the control state holds for one bucket.

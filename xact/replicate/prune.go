@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/archive"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/lifecycle/archivestate"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/remote"
 )
 
 // checkpointBegun starts the checkpoint of a job whose options have taken effect. The last pruned key follows it.
@@ -47,7 +47,7 @@ func (r *run) prune(ctx context.Context) (busy bool, err error) {
 	}
 	// An archive copy is the only one of its object, whichever cluster wrote it and under whichever name of this store.
 	absent, err := r.absent(ctx, s, slices.DeleteFunc(slices.Clone(entries), func(e remote.Entry) bool {
-		return archive.IsCopy(d.key(e.Key)) || r.backlog.has(e.Key)
+		return archivestate.IsCopy(d.key(e.Key)) || r.backlog.has(e.Key)
 	}))
 	if err == nil && len(absent) > 0 {
 		err = r.confirmPrune(ctx)

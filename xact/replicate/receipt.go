@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/jobs/sitelink"
-	"github.com/ais/ais/internal/redundancy/feed"
-	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/lifecycle"
+	"github.com/ais/ais/xact/remote"
+	"github.com/ais/ais/xact/replicate/sitelink"
 )
 
 // receiptTries bounds the renewals in a row that the destination may find outdated.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/sitelink"
-	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/xact/replicate/sitelink"
 )
 
 func TestTheReceiptOverrulesTheSender(t *testing.T) {

@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/redundancy/siteorder"
-	"github.com/ais/ais/sse"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/siteorder"
+	"github.com/ais/ais/internal/sse"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/remote"
 )
 
 // Name is the name of the kind.

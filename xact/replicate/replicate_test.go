@@ -16,11 +16,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/program/sockets"
-	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/sockets"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/remote"
 )
 
 // site is a replicated bucket with at most one object, and a destination with at most one copy.

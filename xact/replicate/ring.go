@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/sitelink"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/xact/replicate/sitelink"
 )
 
 // Each site on a route waits less long for the rest than the one before it.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/remote"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 const (

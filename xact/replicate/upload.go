@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/sse"
+	"github.com/ais/ais/internal/sse"
+	"github.com/ais/ais/xact/remote"
 )
 
 // singleMax is the size above which an object that has no parts is sent in parts.

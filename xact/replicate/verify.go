@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/sitelink"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/xact/replicate/sitelink"
 )
 
 // laggingAfter is the lag from which the other site no longer applies its lifecycle rules.

@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/sitelink"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/feed"
-	"github.com/ais/ais/internal/redundancy/siteorder"
-	"github.com/ais/ais/sse"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/siteorder"
+	"github.com/ais/ais/internal/sse"
+	"github.com/ais/ais/xact/replicate/sitelink"
 )
 
 // pairedSender carries out an order for a paired bucket.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 )
 
 func TestJobFailsOnceItsTargetIsReplaced(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/job"
 )
 

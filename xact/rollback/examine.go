@@ -5,7 +5,7 @@ import (
 	"reflect"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact/job"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/clustertime"
-	"github.com/ais/ais/internal/cluster/feature"
+	"github.com/ais/ais/cmap/clustertime"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/xact/job"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/testing/jobtest"
+	"github.com/ais/ais/test/jobtest"
 	"github.com/ais/ais/xact/job"
 )
 

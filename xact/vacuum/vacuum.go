@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/pack"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/ec"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/pack"
 )
 
 // Name is the name of the kind.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/pack"
-	"github.com/ais/ais/internal/testing/jobtest"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/test/jobtest"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/pack"
 )
 
 // volumes is one disk. A volume with an error stays.

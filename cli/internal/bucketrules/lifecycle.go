@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/internal/lifecycle"
 )
 
 // Expiry is what a lifecycle rule deletes. A number of days is 0 for never.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/policy"
+	"github.com/ais/ais/internal/policy"
 )
 
 // PublicPrefix lets anyone download the objects whose keys begin with Prefix.

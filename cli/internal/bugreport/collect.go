@@ -11,7 +11,7 @@ import (
 	"time"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // backlog is what a target lacks under one map.
@@ -37,21 +37,21 @@ func (r *Runner) findBacklog(ctx context.Context, m *cmap.Map) backlog {
 			found.outdated = append(found.outdated, slot)
 		}
 		lacks := v.Lacks(inUse)
-		if lacks == holding.None {
+		if lacks == claims.None {
 			continue
 		}
 		found.lacking = true
-		if !outdated && v.Position.Rank < most && lacks.Overlaps(holding.Above(v.Unfilled(inUse))) {
+		if !outdated && v.Position.Rank < most && lacks.Overlaps(claims.Above(v.Unfilled(inUse))) {
 			found.due.Add(slot)
 		}
 	}
 	return found
 }
 
-func countSet(counts []int) holding.Counts {
-	set := holding.None
+func countSet(counts []int) claims.Counts {
+	set := claims.None
 	for _, copies := range counts {
-		set = set.Union(holding.Only(copies))
+		set = set.Union(claims.Only(copies))
 	}
 	return set
 }

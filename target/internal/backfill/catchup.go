@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/replica"
 )
 
 // pendingPolls bounds how often a transfer waits RetrySoon for pending writes, so that a stuck one holds up no other slot.

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/replica"
 )
 
 // firstPages are the delayed replies to the first scans of one slot, without records.

@@ -5,10 +5,10 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/uncommitted"
+	"github.com/ais/ais/target/replica"
 )
 
 // homeCopy is the backfill of a slot on its home: from an in-sync replica, or else from one witness of each replica

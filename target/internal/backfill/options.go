@@ -7,13 +7,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/pacing"
-	"github.com/ais/ais/internal/redundancy/precopy"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/slots"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/pacing"
+	"github.com/ais/ais/target/precopy"
+	"github.com/ais/ais/target/replica"
 )
 
 // Options makes a Runner. All fields are required, unless they say otherwise.

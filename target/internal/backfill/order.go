@@ -6,11 +6,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/precopy"
-	"github.com/ais/ais/internal/storage/disktime"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/disk/disktime"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/precopy"
+	"github.com/ais/ais/target/replica"
 )
 
 // order decides how urgent each slot is, and from where it is pre-copied.

@@ -7,10 +7,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // outdatedCheck compares the outdated records of one copy count with a witness of each slot's first replica set.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/pacing"
-	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/pacing"
+	"github.com/ais/ais/target/precopy"
 )
 
 // precopySource reaches the sources of a pre-copy, this target included, and applies the rebalance settings.

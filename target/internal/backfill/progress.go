@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/precopy"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/precopy"
 )
 
 // Status is the progress of a run, which is the backfill under one map version. It converts to target.RebalanceStatus.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/space"
 	"github.com/ais/ais/target/internal/diskset"
 )
 

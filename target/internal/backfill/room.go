@@ -7,10 +7,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
 )
 
 const (
@@ -110,12 +110,12 @@ func (k roomKeeper) formerReplicas(m *cmap.Map) map[ais.Slot][]successor {
 }
 
 // successors returns none unless every count has enough.
-func (k roomKeeper) successors(m *cmap.Map, slot ais.Slot, counts holding.Counts) (all []successor) {
+func (k roomKeeper) successors(m *cmap.Map, slot ais.Slot, counts claims.Counts) (all []successor) {
 	for copies := 1; copies <= counts.Highest(); copies++ {
 		if !counts.Has(copies) {
 			continue
 		}
-		nodes, enough := holding.Successors(k.opt.Cluster.Standing(m, slot, copies))
+		nodes, enough := claims.Successors(k.opt.Cluster.Standing(m, slot, copies))
 		if !enough {
 			return nil
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/target/internal/neighbor"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/replica"
 )
 
 // sieve asks homes and witnesses about many slots at once. After many map changes no replica of a slot may be in sync,

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // CopySlot fetches all that this target lacks of a slot, for the copy counts above the one that it returns. The others
@@ -29,7 +29,7 @@ func (p *Pass) CopySlot(ctx context.Context, slot ais.Slot, pages firstPages) (a
 
 // copyFromPeers continues after a failure, so that buckets with other copy counts are still replicated.
 func (p *Pass) copyFromPeers(ctx context.Context, slot ais.Slot, counts []int, pages firstPages) (failed error) {
-	covered := holding.None
+	covered := claims.None
 	for _, copies := range counts {
 		t := p.newTransfer(slot, copies, pages)
 		switch {
@@ -39,7 +39,7 @@ func (p *Pass) copyFromPeers(ctx context.Context, slot ais.Slot, counts []int, p
 			home := homeCopy{opt: p.opt, slot: slot}
 			for _, mixed := range p.opt.Buckets.Mixed(copies) {
 				home.transfers = append(home.transfers, p.newTransfer(slot, mixed, pages))
-				covered = covered.Union(holding.Only(mixed))
+				covered = covered.Union(claims.Only(mixed))
 			}
 			failed = cmp.Or(failed, home.run(ctx))
 		default:

@@ -8,12 +8,12 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/pacing"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/target/internal/uncommitted"
+	"github.com/ais/ais/target/pacing"
+	"github.com/ais/ais/target/replica"
 )
 
 // transfer is the backfill of one slot for one copy count.

@@ -5,10 +5,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ais/ais/internal/redundancy/pacing"
-	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/internal/disk/disktime"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/pacing"
 )
 
 func TestBackfillIsChargedOnlyForWhatArrives(t *testing.T) {

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/uncommitted"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // dropUnacknowledged removes the local items that an in-sync replica neither has nor is writing, except those to keep.

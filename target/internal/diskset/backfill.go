@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // Backfill is one pass of a backfill over some slots, under one map.
@@ -62,7 +62,7 @@ func (b *Backfill) confirmed(v *View, slot ais.Slot) bool {
 // backfilled is the work of a backfill.
 type backfilled struct{ above int }
 
-func (b backfilled) claim(v *View, disk int) holding.Claim { return v.Backfilled(disk, b.above) }
+func (b backfilled) claim(v *View, disk int) claims.Claim { return v.Backfilled(disk, b.above) }
 
 // Level is the local part of a slot's backfill: it copies to each disk that is to hold a replica what the others have.
 // It goes on after a failed copy, because a later disk may have the record that replaces an unreadable one.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // bypass prolongs the pause of a slow disk beyond its return. The disk is then a source for its slots: its records count,
@@ -65,7 +65,7 @@ func (st *state) othersTakeWrites(d *Disk) bool {
 // copiedElsewhere reports whether each record of a disk is on another node too, and on no other disk of this one. Beside
 // a local mirror, the records of a disk that has missed writes would no longer count.
 func (st *state) copiedElsewhere(d *Disk) bool {
-	held := holding.Counts(st.stores[st.index(d)].HeldCounts())
+	held := claims.Counts(st.stores[st.index(d)].HeldCounts())
 	return !held.Has(1) && st.most <= len(st.m.Members())
 }
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
+	"github.com/ais/ais/target/replica"
 )
 
 // Witness finds a node that is a witness of a slot's first replica set, and returns how to list its items. It returns nil
@@ -53,9 +53,9 @@ func (s *Set) Check(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, copies
 // checked is the work of a slotCheck.
 type checked struct{ copies int }
 
-func (c checked) claim(v *View, disk int) holding.Claim {
+func (c checked) claim(v *View, disk int) claims.Claim {
 	d := &v.Disks[disk]
-	return d.Claim.Checked(d.Held.Intersect(holding.Only(c.copies)))
+	return d.Claim.Checked(d.Held.Intersect(claims.Only(c.copies)))
 }
 
 // slotCheck compares the outdated records of one slot and copy count with a witness.

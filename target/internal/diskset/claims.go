@@ -6,10 +6,10 @@ import (
 	"log/slog"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/safety"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/cmap/invariant"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // edit gathers the effects on many slots, so that one record serves all that are alike. Nothing else writes a claim or
@@ -30,7 +30,7 @@ type edit struct {
 type change struct {
 	disk  int
 	claim string
-	drop  holding.Counts
+	drop  claims.Counts
 }
 
 func (w *claimWriter) newEdit(st *state) *edit {
@@ -45,7 +45,7 @@ func (w *claimWriter) newEdit(st *state) *edit {
 }
 
 // add adds the effect on one disk of slots that share a view. It leaves out claims that are stored already.
-func (e *edit) add(v *View, disk int, effect holding.Effect, slots ...ais.Slot) {
+func (e *edit) add(v *View, disk int, effect claims.Effect, slots ...ais.Slot) {
 	if !v.Disks[disk].Readable {
 		return
 	}
@@ -54,7 +54,7 @@ func (e *edit) add(v *View, disk int, effect holding.Effect, slots ...ais.Slot) 
 		return
 	}
 	onDisk := v.stored[disk].Claim
-	if effect.Drop != holding.None {
+	if effect.Drop != claims.None {
 		before := effect.Before.Encode()
 		if before != onDisk {
 			e.withdrawals.add(change{disk: disk, claim: before}, slots)
@@ -69,21 +69,21 @@ func (e *edit) add(v *View, disk int, effect holding.Effect, slots ...ais.Slot) 
 }
 
 // assertSafe states what must hold of every effect. A disk for which it does not is left as it is.
-func (e *edit) assertSafe(v *View, disk int, effect holding.Effect) error {
+func (e *edit) assertSafe(v *View, disk int, effect claims.Effect) error {
 	log := e.writer.opt.Logger
 	dir := slog.String("mountpath", v.disk(disk).Path.Dir)
 	if v.store(disk) != e.state.stores[disk] {
-		return safety.Assert(log, false, "an effect reaches the store for which it was decided", dir)
+		return invariant.Assert(log, false, "an effect reaches the store for which it was decided", dir)
 	}
 	if effect.DropsClaimed() {
-		return safety.Assert(log, false, "a disk withdraws its claim before it drops records", dir, "effect", effect)
+		return invariant.Assert(log, false, "a disk withdraws its claim before it drops records", dir, "effect", effect)
 	}
 	return nil
 }
 
 // setClaim adds an effect that drops nothing.
-func (e *edit) setClaim(v *View, disk int, claim holding.Claim, slots ...ais.Slot) {
-	e.add(v, disk, holding.Effect{After: claim}, slots...)
+func (e *edit) setClaim(v *View, disk int, claim claims.Claim, slots ...ais.Slot) {
+	e.add(v, disk, claims.Effect{After: claim}, slots...)
 }
 
 // commit carries out the effects, even if ctx ends.
@@ -136,7 +136,7 @@ func (e *edit) writeClaim(ctx context.Context, c change, slots *ais.SlotSet) err
 func (e *edit) dropRecords(ctx context.Context, c change, slots *ais.SlotSet) error {
 	opt := e.writer.opt
 	var buckets []ais.BucketID // nil drops all
-	if c.drop != holding.All {
+	if c.drop != claims.All {
 		buckets = opt.Buckets.Within(c.drop, e.state.m.Settled(), e.state.latestRecord(c.disk))
 		if len(buckets) == 0 {
 			return nil // the records are of deleted buckets, which vacuum removes
@@ -145,7 +145,7 @@ func (e *edit) dropRecords(ctx context.Context, c change, slots *ais.SlotSet) er
 	if err := e.state.stores[c.disk].GiveUp(ctx, slots, buckets, opt.Clock.Moment()); err != nil {
 		return err
 	}
-	safety.Mark(opt.Logger, safety.Event{Step: safety.ReplicaDropped, Mountpath: e.state.live[c.disk].Path.ID, Map: e.state.m, Slots: slots})
+	invariant.Mark(opt.Logger, invariant.Event{Step: invariant.ReplicaDropped, Mountpath: e.state.live[c.disk].Path.ID, Map: e.state.m, Slots: slots})
 	return nil
 }
 

@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // knownDamageMax bounds a knownDamage. With one more place, it forgets the others.

@@ -3,7 +3,7 @@ package diskset
 import (
 	"testing"
 
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 func TestKnownDamageWakesNobody(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/precopy"
 )
 
 // Disk is one mountpath with its store. A mountpath that returns to service gets a new Disk.

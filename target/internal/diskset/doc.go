@@ -1,9 +1,9 @@
 // Package diskset owns the stores of a target. It opens and closes them, moves slots between them, and alone writes
-// their claims and drops their slots. It decides none of that: it gathers facts, and does what package holding says.
+// their claims and drops their slots. It decides none of that: it gathers facts, and does what package claims says.
 //
 //	mountpath.Set ─► layout ─┐
-//	ledger of each store ────┼─► holding.Facts ─► View ─► the target reads and writes through it
-//	cluster map ─────────────┘                      └───► holding.Step ─► withdraw claims, drop, write claims
+//	ledger of each store ────┼─► claims.Facts ─► View ─► the target reads and writes through it
+//	cluster map ─────────────┘                      └───► claims.Step ─► withdraw claims, drop, write claims
 //
 // A Set has these parts. Each has its own state, and uses only those before it:
 //

@@ -6,9 +6,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
+	"github.com/ais/ais/target/replica"
 )
 
 // stored is what the store and the identity of one disk say about a slot.
@@ -16,7 +16,7 @@ type stored struct {
 	volume.LedgerEntry
 	position  int
 	aim       int
-	marked    holding.Marked // invariant: zero if there is a claim
+	marked    claims.Marked  // invariant: zero if there is a claim
 	returning bool           // the disk has missed writes, and its claim does not say so
 	lostAt    replica.Moment // invariant: 0 unless it is returning and its records are needed
 }
@@ -47,12 +47,12 @@ func (st *state) read(d *Disk, slot ais.Slot) stored {
 		x.returning = true
 		// A later settled map allowed tombstones to be purged, and a later restore has undone what the disk claims.
 		lostAt := replica.Moment(loss.Since)
-		if lostAt >= st.settled() && lostAt > restored && lostAt != holding.Forever {
+		if lostAt >= st.settled() && lostAt > restored && lostAt != claims.Forever {
 			x.lostAt = lostAt
 		}
 	}
 	if !x.hasClaim() {
-		x.marked = holding.Marked{
+		x.marked = claims.Marked{
 			Copy:     readMark(store, slot),
 			Unused:   st.unused,
 			Returned: x.returning,
@@ -65,7 +65,7 @@ func (st *state) read(d *Disk, slot ais.Slot) stored {
 
 // capPosition maps all positions that are too late for any role to one, so that more slots share a view.
 func (st *state) capPosition(position int) int {
-	if position == holding.Unplaced {
+	if position == claims.Unplaced {
 		return position
 	}
 	return min(position, st.most)
@@ -82,14 +82,14 @@ func readMark(store *volume.Store, slot ais.Slot) replica.Copy {
 	}
 }
 
-// facts returns the input of package holding for one slot.
-func (st *state) facts(position *cmap.Position, awaited bool, disks []stored) holding.Facts {
-	f := holding.Facts{Map: st.m, Position: position, Most: st.most, Awaited: awaited, Disks: slices.Clone(st.common)}
+// facts returns the input of package claims for one slot.
+func (st *state) facts(position *cmap.Position, awaited bool, disks []stored) claims.Facts {
+	f := claims.Facts{Map: st.m, Position: position, Most: st.most, Awaited: awaited, Disks: slices.Clone(st.common)}
 	for i, x := range disks {
 		d := &f.Disks[i]
 		d.Position = x.position
 		d.Aim = x.aim
-		d.Held = holding.Counts(x.Counts)
+		d.Held = claims.Counts(x.Counts)
 		d.Claim = x.trueClaim(&f, d)
 
 		// A read sees a bucket's records of all counts, so outdated records affect every count that the bucket has had.
@@ -100,10 +100,10 @@ func (st *state) facts(position *cmap.Position, awaited bool, disks []stored) ho
 }
 
 // trueClaim returns the stored claim, less what damage or an absence has made untrue since it was written.
-func (x *stored) trueClaim(f *holding.Facts, d *holding.Disk) holding.Claim {
-	claim := holding.Decode(x.Claim)
+func (x *stored) trueClaim(f *claims.Facts, d *claims.Disk) claims.Claim {
+	claim := claims.Decode(x.Claim)
 	if !x.hasClaim() && d.Readable {
-		claim = holding.Migrate(f, d, x.marked)
+		claim = claims.Migrate(f, d, x.marked)
 		claim.Damage = x.Damage // the mark allows for it
 	}
 	claim = claim.Damaged(x.Damage, replica.Moment(x.IntactFrom))

@@ -7,10 +7,10 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/storage/disktime"
-	"github.com/ais/ais/internal/storage/space"
-	"github.com/ais/ais/volume"
-	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/internal/disk/disktime"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/mountpath/volume/format"
 )
 
 // Gain counts copied entries and parts, and their bytes as clients sent them.

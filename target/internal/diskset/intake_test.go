@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/volume"
-	"github.com/ais/ais/volume/format"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/mountpath/volume/format"
 )
 
 // allEnded is volume.Writers with one answer.

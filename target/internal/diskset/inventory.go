@@ -5,16 +5,16 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/tolerance"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
+	"github.com/ais/ais/target/replica"
+	"github.com/ais/ais/target/tolerance"
 )
 
 // Inventory sorts the slots of one copy count by how the disks hold them, for a tolerance.Report.
 type Inventory struct {
 	self   ais.NodeID
 	copies int
-	inUse  holding.Counts
+	inUse  claims.Counts
 
 	replicas slotGroups[string] // by tolerance.Replicas.Disks
 	shares   slotGroups[share]

@@ -2,8 +2,8 @@ package diskset
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // pageItems is the size of one page of a slot's log.

@@ -2,27 +2,27 @@ package diskset
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/safety"
+	"github.com/ais/ais/cmap/invariant"
 )
 
 // MarkJudgement tells an observer which disks count as in sync. In production it does nothing.
 func (s *Set) MarkJudgement() { s.views.markJudgement() }
 
 func (vs *views) markJudgement() {
-	if !safety.Observed(vs.opt.Logger) || !vs.started.Load() {
+	if !invariant.Observed(vs.opt.Logger) || !vs.started.Load() {
 		return
 	}
 	for {
 		version := vs.currentVersion()
-		event := safety.Event{Step: safety.DisksJudged, Map: vs.current().m, Synced: vs.syncedSlots()}
+		event := invariant.Event{Step: invariant.DisksJudged, Map: vs.current().m, Synced: vs.syncedSlots()}
 		if vs.currentVersion() == version {
-			safety.Mark(vs.opt.Logger, event)
+			invariant.Mark(vs.opt.Logger, event)
 			return
 		}
 	}
 }
 
-// syncedSlots returns safety.Event.Synced.
+// syncedSlots returns invariant.Event.Synced.
 func (vs *views) syncedSlots() map[ais.MountpathID]*ais.SlotSet {
 	synced := map[ais.MountpathID]*ais.SlotSet{}
 	for d := range vs.serving() {

@@ -5,8 +5,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
+	"github.com/ais/ais/target/replica"
 )
 
 // layout is an arrangement with its disks. It never changes.
@@ -89,7 +89,7 @@ func (l *layout) lastLoss(slot ais.Slot) replica.Moment {
 			last = max(last, replica.Moment(loss.Since))
 		}
 	}
-	return min(last, holding.Forever-1) // a span begins after it
+	return min(last, claims.Forever-1) // a span begins after it
 }
 
 // lastRestore returns the last map whose writes a restore has undone on a disk, or 0.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // leftovers are the records that disks may hold under a copy count from before a conversion. A disk that was restored
@@ -21,8 +21,8 @@ type leftover struct {
 
 // findLeftovers reads the indexes for the slots in which a leftover would be dropped now. It notes in failed the disks
 // that cannot tell.
-func findLeftovers(st *state, byView map[*View][]ais.Slot, o holding.Occasion, failed []error) leftovers {
-	if st.buckets.Converted(holding.All) == holding.None {
+func findLeftovers(st *state, byView map[*View][]ais.Slot, o claims.Occasion, failed []error) leftovers {
+	if st.buckets.Converted(claims.All) == claims.None {
 		return nil
 	}
 	suspects := suspectSlots(byView, o)
@@ -50,10 +50,10 @@ type diskCount struct{ disk, copies int }
 
 // suspectSlots returns, for each disk and count, the slots in which the disk would drop that count if it had leftovers.
 // Invariant: each of those disks has an open store, because no other drops anything.
-func suspectSlots(byView map[*View][]ais.Slot, o holding.Occasion) slotGroups[diskCount] {
+func suspectSlots(byView map[*View][]ais.Slot, o claims.Occasion) slotGroups[diskCount] {
 	suspects := slotGroups[diskCount]{}
 	for v, slots := range byView {
-		for disk, counts := range holding.Droppable(v.Facts, o) {
+		for disk, counts := range claims.Droppable(v.Facts, o) {
 			for copies := 1; copies <= counts.Highest(); copies++ {
 				if counts.Has(copies) {
 					suspects.add(diskCount{disk: disk, copies: copies}, slots)
@@ -64,9 +64,9 @@ func suspectSlots(byView map[*View][]ais.Slot, o holding.Occasion) slotGroups[di
 	return suspects
 }
 
-// stepGroup is slots for which holding.Step has the same input.
+// stepGroup is slots for which claims.Step has the same input.
 type stepGroup struct {
-	facts holding.Facts
+	facts claims.Facts
 	slots []ais.Slot
 }
 
@@ -88,15 +88,15 @@ func (l leftovers) split(v *View, slots []ais.Slot) []stepGroup {
 	return groups
 }
 
-func (l leftovers) addedTo(f holding.Facts, slot ais.Slot) holding.Facts {
+func (l leftovers) addedTo(f claims.Facts, slot ais.Slot) claims.Facts {
 	f.Disks = slices.Clone(f.Disks)
 	for _, x := range l {
 		if x.slots.Has(slot) {
 			d := &f.Disks[x.disk]
-			d.Rewritten = d.Rewritten.Union(holding.Only(x.copies))
+			d.Rewritten = d.Rewritten.Union(claims.Only(x.copies))
 		}
 	}
 	return f
 }
 
-func sameRewritten(a, b holding.Disk) bool { return a.Rewritten == b.Rewritten }
+func sameRewritten(a, b claims.Disk) bool { return a.Rewritten == b.Rewritten }

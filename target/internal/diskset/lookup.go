@@ -2,7 +2,7 @@ package diskset
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // The methods in this file are on the request path. They allocate nothing while a slot's View is cached.

@@ -8,10 +8,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
+	"github.com/ais/ais/target/replica"
 )
 
 // losses gives the slots of failed disks to the others, and ends the record of a loss when it is made good. A disk has
@@ -117,7 +117,7 @@ func (l *losses) record(ctx context.Context) error {
 
 	// The successors must be open before they get writes, so the layout is published after the step.
 	after := l.views.draftLayout()
-	err = l.claims.stepAll(ctx, l.views.draft(before.m, after), holding.Occasion{Next: replica.Moment(lostAt) + 1})
+	err = l.claims.stepAll(ctx, l.views.draft(before.m, after), claims.Occasion{Next: replica.Moment(lostAt) + 1})
 	l.views.publishLayout(after)
 	for _, d := range failed {
 		l.views.interruptWrites(before, d)
@@ -220,7 +220,7 @@ func (l *losses) clearRecovered(ctx context.Context) error {
 // recoveredSlots returns the slots to which a lost disk can add nothing. It has no write of a map after its loss.
 func (l *losses) recoveredSlots(loss mountpath.Missed) *ais.SlotSet {
 	inUse := l.opt.Buckets.InUse()
-	missing := map[*View]holding.Counts{}
+	missing := map[*View]claims.Counts{}
 	recovered := &ais.SlotSet{}
 	for slot := range loss.Slots.All() {
 		v := l.views.of(slot, 1)

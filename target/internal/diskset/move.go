@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // move is a slot on its way to the disks of the aim. Each of its parts is durable before the next:
@@ -20,7 +20,7 @@ import (
 type move struct {
 	slot      ais.Slot
 	view      *View // invariant: all its disks serve, and have claims
-	transfers []holding.Transfer
+	transfers []claims.Transfer
 }
 
 // planner remembers holding's plan for each view.
@@ -28,7 +28,7 @@ type planner map[*View]plan
 
 type plan struct {
 	possible  bool
-	transfers []holding.Transfer
+	transfers []claims.Transfer
 }
 
 // move returns nil if the slot cannot move now.
@@ -55,11 +55,11 @@ func (v *View) plan() plan {
 	return plan{possible: true, transfers: transfers}
 }
 
-func (m *move) copier(t holding.Transfer) copier { return m.view.copier(t.From, t.To) }
+func (m *move) copier(t claims.Transfer) copier { return m.view.copier(t.From, t.To) }
 
 // logs yields each transfer with each copy count of which one of its stores has any records.
-func (m *move) logs() iter.Seq2[holding.Transfer, int] {
-	return func(yield func(holding.Transfer, int) bool) {
+func (m *move) logs() iter.Seq2[claims.Transfer, int] {
+	return func(yield func(claims.Transfer, int) bool) {
 		for _, t := range m.transfers {
 			c := m.copier(t)
 			for copies := 1; copies <= ais.CopiesMax; copies++ {
@@ -74,24 +74,24 @@ func (m *move) logs() iter.Seq2[holding.Transfer, int] {
 
 // holdsCount reports whether a store has records of a copy count now, in any slot.
 func holdsCount(store *volume.Store, copies int) bool {
-	return holding.Counts(store.HeldCounts()).Has(copies)
+	return claims.Counts(store.HeldCounts()).Has(copies)
 }
 
 // dropsRecords reports whether the move replaces records, which may be the last intact copy.
 func (m *move) dropsRecords() bool {
-	occupied := func(t holding.Transfer) bool { return t.Exact && m.view.Disks[t.To].Held.Overlaps(t.Counts) }
-	return m.view.Replaced() != holding.None || slices.ContainsFunc(m.transfers, occupied)
+	occupied := func(t claims.Transfer) bool { return t.Exact && m.view.Disks[t.To].Held.Overlaps(t.Counts) }
+	return m.view.Replaced() != claims.None || slices.ContainsFunc(m.transfers, occupied)
 }
 
 // inPlace reports whether the destination of a transfer keeps the records that it has, and gets only the others.
-func inPlace(t holding.Transfer) bool { return !t.Exact }
+func inPlace(t claims.Transfer) bool { return !t.Exact }
 
 // resumes reports whether all records that the move would replace are its own earlier copies.
 func (m *move) resumes() bool {
 	for i := range m.view.Disks {
 		d := &m.view.Disks[i]
-		occupied := func(t holding.Transfer) bool { return t.To == i && t.Exact && d.Held.Overlaps(t.Counts) }
-		replaced := d.Outdated() != holding.None || slices.ContainsFunc(m.transfers, occupied)
+		occupied := func(t claims.Transfer) bool { return t.To == i && t.Exact && d.Held.Overlaps(t.Counts) }
+		replaced := d.Outdated() != claims.None || slices.ContainsFunc(m.transfers, occupied)
 		if replaced && !m.view.disk(i).resilvered.Has(m.slot) {
 			return false
 		}

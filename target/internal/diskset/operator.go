@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/safety"
+	"github.com/ais/ais/cmap/invariant"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -45,7 +45,7 @@ func (s *Set) SetShares(shares mountpath.Shares) {
 func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
 	d, err := s.stores.openAndLaunch(ctx, p, func() error {
 		s.opt.Logger.Warn("the disks may lack acknowledged writes: a mountpath has returned with shorter volumes", "mountpath", p.Dir)
-		safety.Mark(s.opt.Logger, safety.Event{Step: safety.RestoreFound})
+		invariant.Mark(s.opt.Logger, invariant.Event{Step: invariant.RestoreFound})
 		s.giveUp(p.ID)
 		return s.opt.Paths.Outdate(s.opt.Clock.Moment(), p.ID)
 	})

@@ -7,10 +7,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/pacing"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
+	"github.com/ais/ais/target/pacing"
 )
 
 // Options makes a Set. All fields are required.
@@ -34,15 +34,15 @@ type Options struct {
 
 // Buckets tells which copy counts the buckets have.
 type Buckets interface {
-	InUse() holding.Counts
+	InUse() claims.Counts
 	// Within returns the buckets that use no other counts between two maps.
-	Within(counts holding.Counts, from, to ais.MapVersion) []ais.BucketID
+	Within(counts claims.Counts, from, to ais.MapVersion) []ais.BucketID
 	// Rewritten returns the counts to which buckets were converted after one settled map and up to another.
-	Rewritten(after, upTo ais.MapVersion) holding.Counts
+	Rewritten(after, upTo ais.MapVersion) claims.Counts
 	// EverConverted returns the buckets whose policy has ever changed, with their highest count between two maps.
 	EverConverted(from, to ais.MapVersion) map[ais.BucketID]int
 	// Converted returns the counts of the buckets that have ever been converted from or to one of some counts.
-	Converted(counts holding.Counts) holding.Counts
+	Converted(counts claims.Counts) claims.Counts
 	// CountOf returns the copy count whose replica set knows a record: its own, unless its bucket no longer uses that.
 	CountOf(*volume.Item) int
 	// Incomplete reports whether a store may lack keys of a count, or of any if it is 0, because shards are unreadable.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/pacing"
-	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/internal/disk/disktime"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/target/pacing"
 )
 
 // The batches are shares of all slots, so that a build with few slots still takes several.

@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/precopy"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/precopy"
 )
 
 // precopy copies, in disk order, the slots that replace no records. It returns the slots to continue with.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // switchBatch is the slots that switch together. Invariant: their writes are blocked, and their new disks have all
@@ -74,7 +74,7 @@ func (p *pass) copyLast(ctx context.Context, m *move) error {
 	for t, copies := range m.logs() {
 		to := m.view.disk(t.To)
 		kept := inPlace(t) && m.view.Disks[t.To].Held.Has(copies)
-		if kept && !p.refs.confirmed(to, m.slot, holding.Only(copies)) {
+		if kept && !p.refs.confirmed(to, m.slot, claims.Only(copies)) {
 			return ais.Errorf(ais.Unavailable, "slot %d on mountpath %s points into coded sets that are not confirmed", m.slot, to.Path.Dir)
 		}
 		c := m.copier(t)
@@ -113,7 +113,7 @@ func (p *pass) commitSwitch(ctx context.Context, batch *switchBatch) error {
 func (p *pass) release(ctx context.Context, batch *switchBatch) {
 	st := p.views.publishLayout(p.views.draftLayout())
 	p.views.invalidate(&batch.slots)
-	err := p.claims.step(ctx, st, slices.Collect(batch.slots.All()), holding.Occasion{Next: st.next(), Verified: true})
+	err := p.claims.step(ctx, st, slices.Collect(batch.slots.All()), claims.Occasion{Next: st.next(), Verified: true})
 	p.claims.logFailure(ctx, err)
 
 	inUse := p.opt.Buckets.InUse()

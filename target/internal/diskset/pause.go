@@ -8,7 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // reclaimPatience bounds how long a backfill waits for the resilver to give a slot back to a disk that has paused.
@@ -156,7 +156,7 @@ func (ps *pauses) record(st *state, d *Disk, scope []ais.Slot) {
 	for _, slot := range scope {
 		v := st.view(slot)
 		disk := st.index(d)
-		if v.hasRole(disk) && v.Disks[disk].Outdated() == holding.None { // outdated records may point into freed sets
+		if v.hasRole(disk) && v.Disks[disk].Outdated() == claims.None { // outdated records may point into freed sets
 			slots.Add(slot)
 		}
 		if neverOpened && missed != nil && missed.Slots.Has(slot) && v.stored[disk].aim == 0 { // a restart has ended its last pause
@@ -225,13 +225,13 @@ func (ps *pauses) current(now time.Time) []pause {
 func (m *move) catchesUp() bool {
 	for i := range m.view.Disks {
 		outdated := m.view.Disks[i].Outdated()
-		compared := holding.None
+		compared := claims.None
 		for _, t := range m.transfers {
 			if t.To == i && t.Exact {
 				compared = compared.Union(t.Counts)
 			}
 		}
-		if outdated == holding.None && !m.view.Disks[i].Held.Overlaps(compared) {
+		if outdated == claims.None && !m.view.Disks[i].Held.Overlaps(compared) {
 			continue
 		}
 		kept := &m.view.disk(i).kept

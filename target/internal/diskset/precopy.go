@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/pacing"
-	"github.com/ais/ais/internal/redundancy/precopy"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/pacing"
+	"github.com/ais/ais/target/precopy"
 )
 
 // Source returns the disks as the source of a pre-copy.

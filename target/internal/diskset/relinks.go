@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // relinks keeps a revived disk from becoming in sync while it points into coded sets that were freed. Its stamps
@@ -27,7 +27,7 @@ type findings struct {
 	revivals uint64 // that had ended before they began
 	at       time.Time
 	examined ais.SlotSet
-	left     map[placed]holding.Counts // records that another copy may yet replace
+	left     map[placed]claims.Counts // records that another copy may yet replace
 }
 
 // placed is a slot on one disk.
@@ -37,9 +37,9 @@ type placed struct {
 }
 
 // confirmed reports whether a disk's records of some counts may take the place of other copies.
-func (r *relinks) confirmed(d *Disk, slot ais.Slot, counts holding.Counts) bool {
+func (r *relinks) confirmed(d *Disk, slot ais.Slot, counts claims.Counts) bool {
 	begun := r.revivals.begun.Load()
-	if begun == 0 || counts == holding.None {
+	if begun == 0 || counts == claims.None {
 		return true
 	}
 	f := r.last.Load()
@@ -53,7 +53,7 @@ func (s *Set) MayPointIntoFreedSets(d *Disk) bool {
 	if store == nil || store.SetsConfirmed() || len(store.CodedTotals()) == 0 {
 		return false
 	}
-	return slices.ContainsFunc(s.opt.Scope, func(slot ais.Slot) bool { return !s.refs.confirmed(d, slot, holding.All) })
+	return slices.ContainsFunc(s.opt.Scope, func(slot ais.Slot) bool { return !s.refs.confirmed(d, slot, claims.All) })
 }
 
 // repair replaces the records of some slots that point into sets which cannot be confirmed. It does nothing unless
@@ -109,25 +109,25 @@ func (r *relinks) repairSlot(ctx context.Context, store *volume.Store, slot ais.
 		at := placed{v.disk(i).Path.ID, slot}
 		// If all copies point into a set that is gone, every attempt fails, and no copy is worth keeping.
 		// While a set may return, no answer is final: the intact copy may be in that set.
-		failedAgain := old.left[at] != holding.None && !ais.IsKind(err, ais.Exhausted)
+		failedAgain := old.left[at] != claims.None && !ais.IsKind(err, ais.Exhausted)
 		if gone && (err == nil || failedAgain) {
 			continue
 		}
 		lost := lostCounts(store, slot)
-		if lost != holding.None {
+		if lost != claims.None {
 			next.left[at] = lost
 		}
 	}
 }
 
-func lostCounts(store *volume.Store, slot ais.Slot) holding.Counts {
+func lostCounts(store *volume.Store, slot ais.Slot) claims.Counts {
 	items, err := store.LostItems(slot)
 	if err != nil {
-		return holding.All
+		return claims.All
 	}
-	counts := holding.None
+	counts := claims.None
 	for i := range items {
-		counts = counts.Union(holding.Only(int(items[i].Copies)))
+		counts = counts.Union(claims.Only(int(items[i].Copies)))
 	}
 	return counts
 }
@@ -153,7 +153,7 @@ func (f *findings) due(slots *ais.SlotSet) *ais.SlotSet {
 
 // without returns a copy in which nothing is left of some slots.
 func (f *findings) without(slots *ais.SlotSet) *findings {
-	rest := &findings{examined: f.examined, left: map[placed]holding.Counts{}}
+	rest := &findings{examined: f.examined, left: map[placed]claims.Counts{}}
 	for at, counts := range f.left {
 		if !slots.Has(at.slot) {
 			rest.left[at] = counts

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 const (

@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/restore"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
+	"github.com/ais/ais/target/replica"
+	"github.com/ais/ais/target/restorecheck"
 )
 
 // Restored declares that some disks, or all, may lack writes made under maps up to a version. Their records become outdated.
@@ -42,8 +42,8 @@ func (s *Set) Rewound() []ais.MountpathID {
 }
 
 // Doubt withdraws the claims of all disks to maps of which they may have lost a write. It follows Start.
-func (s *Set) Doubt(ctx context.Context, doubts []restore.Doubt) error {
-	bySlot := map[ais.Slot][]restore.Doubt{}
+func (s *Set) Doubt(ctx context.Context, doubts []restorecheck.Doubt) error {
+	bySlot := map[ais.Slot][]restorecheck.Doubt{}
 	for _, doubt := range doubts {
 		bySlot[doubt.Slot] = append(bySlot[doubt.Slot], doubt)
 	}
@@ -57,7 +57,7 @@ func (s *Set) Doubt(ctx context.Context, doubts []restore.Doubt) error {
 		for disk := range v.Disks {
 			claim := v.Disks[disk].Claim
 			for _, doubt := range ofSlot {
-				claim = claim.Doubted(holding.Only(int(doubt.Copies)), doubt.Map)
+				claim = claim.Doubted(claims.Only(int(doubt.Copies)), doubt.Map)
 			}
 			e.setClaim(v, disk, claim, slot)
 		}
@@ -70,14 +70,14 @@ func (s *Set) Doubt(ctx context.Context, doubts []restore.Doubt) error {
 	return err
 }
 
-// pauseAfterDoubt returns once the last call of Doubt is restore.DoubtPause ago.
+// pauseAfterDoubt returns once the last call of Doubt is restorecheck.DoubtPause ago.
 func (s *Set) pauseAfterDoubt(ctx context.Context) {
 	for ctx.Err() == nil {
 		last := s.lastDoubt.Load()
 		if last == nil {
 			return
 		}
-		remaining := restore.DoubtPause - time.Since(*last)
+		remaining := restorecheck.DoubtPause - time.Since(*last)
 		if remaining <= 0 {
 			return
 		}
@@ -87,5 +87,5 @@ func (s *Set) pauseAfterDoubt(ctx context.Context) {
 
 // lostEnds reports whether a store that was just opened is shorter than its disk remembers it.
 func (d *Disk) lostEnds(store *volume.Store) bool {
-	return restore.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: store}.LostEnds()
+	return restorecheck.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: store}.LostEnds()
 }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"sync/atomic"
 
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 )
 
 // revivals counts how often records have come back into use. For the next process, each store records whether its

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 func revivedFile(p *mountpath.Path) string { return path.Join(p.Data(), volume.RevivedName) }

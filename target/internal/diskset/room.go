@@ -5,7 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // Holdings is View with the records that the disks have now. It is slower, because it is not cached.
@@ -32,7 +32,7 @@ func (s *Set) Release(ctx context.Context, m *cmap.Map, slots []ais.Slot) error 
 		}
 		d.backfilled.Save(st.stores[i])
 	}
-	return w.step(ctx, st, slots, holding.Occasion{Next: st.next(), Replaced: true})
+	return w.step(ctx, st, slots, claims.Occasion{Next: st.next(), Replaced: true})
 }
 
 // EstimateRest tells the account of each disk how many bytes backfill and resilver have yet to bring.
@@ -56,7 +56,7 @@ func (s *Set) EstimateRest() {
 // slotTally counts the slots of one disk. It leaves out the empty ones, which a repair finishes first.
 type slotTally struct{ complete, lacking int64 }
 
-func (t *slotTally) add(v *holding.Verdict, disk int, inUse holding.Counts) {
+func (t *slotTally) add(v *claims.Verdict, disk int, inUse claims.Counts) {
 	due := v.Roles[disk].Lacks().Union(v.Gains(disk))
 	switch {
 	case due.Overlaps(v.Member.Intersect(inUse)):

@@ -4,16 +4,16 @@ import (
 	"testing"
 
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 func TestEmptySlotsDoNotLowerTheEstimateOfARepair(t *testing.T) {
-	two := holding.Only(2)
+	two := claims.Only(2)
 	var tally slotTally
-	add := func(slots int, held, inSync holding.Counts) {
-		v := &holding.Verdict{
-			Facts:  holding.Facts{Position: &cmap.Position{}, Disks: []holding.Disk{{Held: held}}},
-			Roles:  []holding.Role{{Replica: holding.All, InSync: inSync}},
+	add := func(slots int, held, inSync claims.Counts) {
+		v := &claims.Verdict{
+			Facts:  claims.Facts{Position: &cmap.Position{}, Disks: []claims.Disk{{Held: held}}},
+			Roles:  []claims.Role{{Replica: claims.All, InSync: inSync}},
 			Member: two,
 		}
 		for range slots {
@@ -21,8 +21,8 @@ func TestEmptySlotsDoNotLowerTheEstimateOfARepair(t *testing.T) {
 		}
 	}
 	add(4, two, two)
-	add(100, holding.None, two)
-	add(2, holding.None, holding.None)
+	add(100, claims.None, two)
+	add(2, claims.None, claims.None)
 	if got := tally.lackingBytes(4000); got != 2000 {
 		t.Errorf("got %d lacking bytes, want 2000", got)
 	}

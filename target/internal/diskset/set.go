@@ -11,9 +11,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // retryAfter is the pause before failed work is repeated.

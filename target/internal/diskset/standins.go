@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // standIns fills the disks that stand in for an absent node, if they have missed a record of its absence.
@@ -97,11 +97,11 @@ func (v *View) copyToStandIns(ctx context.Context, slot ais.Slot, copies int) er
 // standInsFilled is the work of copyToStandIns.
 type standInsFilled struct{ copies int }
 
-func (f standInsFilled) claim(v *View, disk int) holding.Claim {
+func (f standInsFilled) claim(v *View, disk int) claims.Claim {
 	own := v.Disks[disk].Claim
 	if v.Behind(disk, f.copies) == 0 {
 		return own
 	}
 	lead := v.Disks[v.Lead(f.copies)].Claim
-	return own.Copied(lead, holding.Only(f.copies))
+	return own.Copied(lead, claims.Only(f.copies))
 }

@@ -6,9 +6,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
+	"github.com/ais/ais/target/replica"
 )
 
 // state is what the views of all slots have in common. Only its cache of views changes.
@@ -23,7 +23,7 @@ type state struct {
 	most    int             // the highest copy count that its views answer for
 	unused  bool            // the target's first process has yet to start
 	stores  []*volume.Store // nil for a disk that does not serve
-	common  []holding.Disk  // the facts that are the same for all slots
+	common  []claims.Disk   // the facts that are the same for all slots
 
 	forAllCounts func() *state // widen, computed once
 
@@ -32,8 +32,8 @@ type state struct {
 }
 
 // commonFacts returns an entry of state.common.
-func (st *state) commonFacts(store *volume.Store) holding.Disk {
-	facts := holding.Disk{Readable: store != nil}
+func (st *state) commonFacts(store *volume.Store) claims.Disk {
+	facts := claims.Disk{Readable: store != nil}
 	if facts.Readable && st.m.Settled() > 0 {
 		applied := replica.Moment(store.LastSettled())
 		facts.Unsettled = applied < st.settled()
@@ -66,7 +66,7 @@ func (st *state) next() replica.Moment { return replica.MomentOf(st.m.Generation
 
 // unsettled reports whether a disk has yet to apply the settled map.
 func (st *state) unsettled() bool {
-	return slices.ContainsFunc(st.common, func(d holding.Disk) bool { return d.Unsettled })
+	return slices.ContainsFunc(st.common, func(d claims.Disk) bool { return d.Unsettled })
 }
 
 // endOfTime is later than every map.
@@ -111,7 +111,7 @@ func (st *state) view(slot ais.Slot) *View {
 	if v != nil {
 		return v
 	}
-	verdict := holding.Judge(st.facts(position, awaited != nil, disks))
+	verdict := claims.Judge(st.facts(position, awaited != nil, disks))
 	v = newView(st, verdict, awaited, slices.Clone(disks))
 	st.mu.Lock()
 	st.shared[string(key)] = v

@@ -7,10 +7,10 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // storeRunner opens and runs the store of each disk.

@@ -5,14 +5,14 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // View is how a slot stands on the disks at one moment. It never changes, and slots with equal facts share it. The
 // slices that it returns must not be changed.
 type View struct {
-	*holding.Verdict
+	*claims.Verdict
 	Lost *Disk // a disk that is awaited. Invariant: nil exactly if Awaited is false
 
 	state   *state
@@ -29,7 +29,7 @@ type route struct {
 	readers  []*volume.Store
 }
 
-func newView(st *state, verdict *holding.Verdict, lost *Disk, disks []stored) *View {
+func newView(st *state, verdict *claims.Verdict, lost *Disk, disks []stored) *View {
 	v := &View{Verdict: verdict, Lost: lost, state: st, stored: disks, routes: make([]route, st.most+1)}
 	order := make([]int, len(disks))
 	for i := range order {
@@ -37,7 +37,7 @@ func newView(st *state, verdict *holding.Verdict, lost *Disk, disks []stored) *V
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(disks[a].position, disks[b].position) })
 	for _, i := range order {
-		if v.hasRole(i) || v.Disks[i].Held != holding.None {
+		if v.hasRole(i) || v.Disks[i].Held != claims.None {
 			v.holders = append(v.holders, v.disk(i))
 		}
 	}
@@ -129,7 +129,7 @@ func (v *View) store(i int) *volume.Store { return v.state.stores[i] }
 func (v *View) copier(from, to int) copier { return copier{from: v.store(from), to: v.store(to)} }
 
 // hasRole reports whether a disk is written or read for any copy count.
-func (v *View) hasRole(i int) bool { return v.Roles[i].Write.Union(v.Roles[i].Read) != holding.None }
+func (v *View) hasRole(i int) bool { return v.Roles[i].Write.Union(v.Roles[i].Read) != claims.None }
 
 // unmigrated reports whether a store has no claim for the slot yet. The order of its disks must not change then.
 func (v *View) unmigrated() bool {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // views holds the state that is in use, and the last View of each slot. Lock order: building, publishing.
@@ -156,7 +156,7 @@ func (vs *views) interruptWrites(st *state, d *Disk) {
 		return
 	}
 	for _, slot := range vs.opt.Scope {
-		if st.view(slot).Roles[i].Write != holding.None {
+		if st.view(slot).Roles[i].Write != claims.None {
 			vs.opt.Slots.Interrupt(slot)
 		}
 	}

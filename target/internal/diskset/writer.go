@@ -10,8 +10,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 // flushPatience bounds the wait for the flush of one disk, which may hang.
@@ -52,7 +52,7 @@ func (w *claimWriter) applyMap(ctx context.Context, m *cmap.Map) error {
 	} else {
 		st = w.views.publishMap(m)
 	}
-	err := w.stepAll(ctx, st, holding.Occasion{Next: old.next()})
+	err := w.stepAll(ctx, st, claims.Occasion{Next: old.next()})
 	if st.unsettled() {
 		return err
 	}
@@ -88,7 +88,7 @@ func (w *claimWriter) report(ctx context.Context, m *cmap.Map) error {
 	if !sameMap || st.anyReturning() || !st.allServing() {
 		return ais.Errorf(ais.Unavailable, "the map or the mountpaths have changed")
 	}
-	return w.stepAll(ctx, st, holding.Occasion{Next: st.next(), Report: true})
+	return w.stepAll(ctx, st, claims.Occasion{Next: st.next(), Report: true})
 }
 
 // flushCopies makes the indexes cover what was copied to their disks. No later record proves that the last copies were
@@ -121,7 +121,7 @@ func (w *claimWriter) stepIfDue(ctx context.Context) error {
 	w.writing.Lock()
 	defer w.writing.Unlock()
 	st := w.views.refresh()
-	if err := w.stepAll(ctx, st, holding.Occasion{Next: st.next()}); err != nil {
+	if err := w.stepAll(ctx, st, claims.Occasion{Next: st.next()}); err != nil {
 		return err
 	}
 	if !anyReturning {
@@ -141,20 +141,20 @@ func (w *claimWriter) stepIfDue(ctx context.Context) error {
 }
 
 // stepAll is step for all slots, after which the disks agree with the settled map. w.writing is held.
-func (w *claimWriter) stepAll(ctx context.Context, st *state, o holding.Occasion) error {
+func (w *claimWriter) stepAll(ctx context.Context, st *state, o claims.Occasion) error {
 	e := w.planStep(st, w.opt.Scope, o)
 	stepErr := e.commit(ctx)
 	settleErr := e.markSettled(ctx)
 	return errors.Join(settleErr, stepErr)
 }
 
-// step carries out holding.Step on slots. w.writing is held.
-func (w *claimWriter) step(ctx context.Context, st *state, slots []ais.Slot, o holding.Occasion) error {
+// step carries out claims.Step on slots. w.writing is held.
+func (w *claimWriter) step(ctx context.Context, st *state, slots []ais.Slot, o claims.Occasion) error {
 	return w.planStep(st, slots, o).commit(ctx)
 }
 
-// planStep returns the effects of holding.Step, and notes which slots must be verified. It sets o.InUse itself.
-func (w *claimWriter) planStep(st *state, slots []ais.Slot, o holding.Occasion) *edit {
+// planStep returns the effects of claims.Step, and notes which slots must be verified. It sets o.InUse itself.
+func (w *claimWriter) planStep(st *state, slots []ais.Slot, o claims.Occasion) *edit {
 	byView := map[*View][]ais.Slot{}
 	for _, slot := range slots {
 		v := st.view(slot)
@@ -169,17 +169,17 @@ func (w *claimWriter) planStep(st *state, slots []ais.Slot, o holding.Occasion) 
 			occasion.Report = true // an earlier release may have reported this node as in sync
 		}
 		for _, group := range left.split(v, sharing) {
-			w.addEffects(e, v, holding.Step(group.facts, occasion), group.slots)
+			w.addEffects(e, v, claims.Step(group.facts, occasion), group.slots)
 		}
 	}
 	return e
 }
 
-func (w *claimWriter) addEffects(e *edit, v *View, effects []holding.Effect, slots []ais.Slot) {
+func (w *claimWriter) addEffects(e *edit, v *View, effects []claims.Effect, slots []ais.Slot) {
 	for disk, effect := range effects {
 		e.add(v, disk, effect, slots...)
 	}
-	if slices.ContainsFunc(effects, func(effect holding.Effect) bool { return effect.Verify }) {
+	if slices.ContainsFunc(effects, func(effect claims.Effect) bool { return effect.Verify }) {
 		w.unverified.add(slots...)
 		w.opt.Signal.Notify()
 	} else {
@@ -190,7 +190,7 @@ func (w *claimWriter) addEffects(e *edit, v *View, effects []holding.Effect, slo
 // work is what has been done for a slot since its token was taken. Its values must be comparable.
 type work interface {
 	// claim returns what a disk may claim because of it.
-	claim(v *View, disk int) holding.Claim
+	claim(v *View, disk int) claims.Claim
 }
 
 // extension asks for a slot's claims to be extended.
@@ -232,7 +232,7 @@ func (w *claimWriter) extend(ctx context.Context, extensions []extension) ([]ais
 	if err := e.commit(ctx); err != nil {
 		return extended, err
 	}
-	return extended, w.step(ctx, st, extended, holding.Occasion{Next: st.next()})
+	return extended, w.step(ctx, st, extended, claims.Occasion{Next: st.next()})
 }
 
 // awaitReaders returns when no reader has a view from before the call pinned.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/replica"
 )
 
 // DropsAlone reports whether some disks can drop an item and keep the rest of its key. That holds for a numbered version,

@@ -8,11 +8,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/pacing"
-	"github.com/ais/ais/internal/storage/space"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/pacing"
+	"github.com/ais/ais/target/replica"
 )
 
 // Bounds of one call.

@@ -3,8 +3,8 @@ package neighbor
 import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/replica"
 )
 
 // Inquiry is a home's search for a witness of each replica set. What its own disks claim from before they were lost

@@ -2,9 +2,9 @@ package neighbor
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // ItemOf converts an item of a store to its form on the wire.

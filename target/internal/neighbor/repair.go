@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // Repair is Pull for items that a disk has but cannot read. It leaves out those that the disk drops meanwhile.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/compress"
+	"github.com/ais/ais/target/compress"
 )
 
 // ErrSilent marks the failure of a call to a source that has not answered within CallSettings.Timeout.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/target/replica"
 )
 
 // addressee is a node, and the copy count that it is asked about.

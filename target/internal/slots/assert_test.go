@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 func (r *rig) wantViolation(what string, step func()) {

@@ -3,7 +3,7 @@ package slots
 import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/safety"
+	"github.com/ais/ais/cmap/invariant"
 )
 
 // AssertMayDrop precedes the drop of a key's records up to a stamp, which an in-sync replica lacked under a map. The
@@ -13,7 +13,7 @@ func (s *Slot) AssertMayDrop(upTo ais.Stamp, lackedUnder *cmap.Map) error {
 	s.lock()
 	defer s.mu.Unlock()
 	own := s.ready && upTo.Epoch() == s.t.opt.Clock.Epoch() && s.since.Less(upTo)
-	return safety.Assert(s.t.opt.Logger, !own && !stampedAfter(upTo, lackedUnder),
+	return invariant.Assert(s.t.opt.Logger, !own && !stampedAfter(upTo, lackedUnder),
 		"a key is dropped only up to a stamp from before the takeover, and from no newer map than that of its witness",
 		"slot", s.id, "stamp", upTo, "map", lackedUnder.Version(), "takeover", s.since)
 }

@@ -4,8 +4,8 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/redundancy/feed"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // Flights are the writes of this home whose outcome is not decided. The change feed must not pass them.

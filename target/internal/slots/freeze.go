@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // freezePatience is how long writers may keep a slot from switching its disks.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
 // Maps is the cluster map that a target uses, and a cache of placements. Only Table.Apply replaces the map.

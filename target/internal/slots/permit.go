@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // Permit allows one write to be stamped. It is counted in its tenure and has a flight, until Drop or Write.End.

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // Role is the capacity in which this target answers a read.

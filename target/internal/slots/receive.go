@@ -6,9 +6,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/replica"
 )
 
 // NounMap marks the error of a receiver that has not applied the sender's map yet.

@@ -10,13 +10,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/redundancy/pacing"
+	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/claims"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/pacing"
+	"github.com/ais/ais/target/replica"
 )
 
 const (
@@ -109,16 +109,16 @@ type diskHost struct {
 	paths *mountpath.Set
 }
 
-func (diskHost) InUse() holding.Counts                                                { return holding.Only(copies) }
-func (diskHost) Within(holding.Counts, ais.MapVersion, ais.MapVersion) []ais.BucketID { return nil }
-func (diskHost) Rewritten(_, _ ais.MapVersion) holding.Counts                         { return holding.None }
-func (diskHost) EverConverted(_, _ ais.MapVersion) map[ais.BucketID]int               { return nil }
-func (diskHost) Converted(holding.Counts) holding.Counts                              { return holding.None }
-func (diskHost) CountOf(*volume.Item) int                                             { return copies }
-func (diskHost) Incomplete(*volume.Store, int) bool                                   { return false }
-func (diskHost) Multiplier() int                                                      { return 1 }
-func (diskHost) Changed() <-chan struct{}                                             { return nil }
-func (diskHost) Notify()                                                              {}
+func (diskHost) InUse() claims.Counts                                                { return claims.Only(copies) }
+func (diskHost) Within(claims.Counts, ais.MapVersion, ais.MapVersion) []ais.BucketID { return nil }
+func (diskHost) Rewritten(_, _ ais.MapVersion) claims.Counts                         { return claims.None }
+func (diskHost) EverConverted(_, _ ais.MapVersion) map[ais.BucketID]int              { return nil }
+func (diskHost) Converted(claims.Counts) claims.Counts                               { return claims.None }
+func (diskHost) CountOf(*volume.Item) int                                            { return copies }
+func (diskHost) Incomplete(*volume.Store, int) bool                                  { return false }
+func (diskHost) Multiplier() int                                                     { return 1 }
+func (diskHost) Changed() <-chan struct{}                                            { return nil }
+func (diskHost) Notify()                                                             {}
 
 func (h diskHost) Placement(m *cmap.Map) *cmap.Memo { return h.opt.Maps.Placement(m) }
 
@@ -146,7 +146,7 @@ func (r *rig) setState(id ais.NodeID, state cmap.State) {
 func (r *rig) takeOver() Stage {
 	m := r.newest()
 	r.table.Untaken(m)
-	stage := r.BeginTakeover(m, holding.Only(copies)).Stage
+	stage := r.BeginTakeover(m, claims.Only(copies)).Stage
 	if stage == Reconciling && r.FinishTakeover(m, []int{copies}, true) {
 		return Done
 	}

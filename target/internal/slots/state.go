@@ -3,9 +3,9 @@ package slots
 import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/replica"
 )
 
 // State is how a slot stood at one moment. Background work plans with it; it permits nothing.

@@ -7,10 +7,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/safety"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/cmap/invariant"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/target/internal/claims"
+	"github.com/ais/ais/target/replica"
 )
 
 // Takeover is the result of BeginTakeover.
@@ -19,7 +19,7 @@ type Takeover struct {
 
 	// Only while Reconciling:
 	Standing *replica.Standing // for the highest copy count
-	InSync   holding.Counts    // the copy counts to reconcile
+	InSync   claims.Counts     // the copy counts to reconcile
 }
 
 // Stage is how far a takeover has come.
@@ -35,7 +35,7 @@ const (
 
 // BeginTakeover advances the takeover of a slot for the copy counts in use. The target must be quiesced under m, and m
 // must have its incarnation. A slot must not have two takeovers at once.
-func (s *Slot) BeginTakeover(m *cmap.Map, inUse holding.Counts) Takeover {
+func (s *Slot) BeginTakeover(m *cmap.Map, inUse claims.Counts) Takeover {
 	s.lock()
 	defer s.mu.Unlock()
 	opt := &s.t.opt
@@ -54,7 +54,7 @@ func (s *Slot) BeginTakeover(m *cmap.Map, inUse holding.Counts) Takeover {
 	}
 	s.parked = false
 	inSync := opt.Disks.View(s.id, most).InSync.Intersect(inUse)
-	if inSync != holding.None || inUse == holding.None {
+	if inSync != claims.None || inUse == claims.None {
 		return Takeover{Stage: Reconciling, Standing: st, InSync: inSync}
 	}
 	if !s.makeReady(false) { // a backfilling home asks its neighbors before it answers
@@ -85,7 +85,7 @@ func (s *Slot) makeReady(allInSync bool) bool {
 	s.since = since
 	s.looked = nil
 	s.t.untaken.done(s.m, s.id)
-	safety.Mark(s.t.opt.Logger, safety.Event{Step: safety.Takeover, Map: s.m, Slot: s.id, InSync: allInSync})
+	invariant.Mark(s.t.opt.Logger, invariant.Event{Step: invariant.Takeover, Map: s.m, Slot: s.id, InSync: allInSync})
 	return true
 }
 
@@ -94,7 +94,7 @@ func (s *Slot) makeReady(allInSync bool) bool {
 func (s *Slot) assertMayServe(since ais.Stamp) error {
 	home, _ := s.m.Home(s.id)
 	holds := home == s.t.opt.Self && momentOf(since) >= momentOfMap(s.m) && len(s.writes) == 0
-	return safety.Assert(s.t.opt.Logger, holds, "a slot is taken over only by its home, with stamps of that map and no unfinished write",
+	return invariant.Assert(s.t.opt.Logger, holds, "a slot is taken over only by its home, with stamps of that map and no unfinished write",
 		"slot", s.id, "home", home, "map", s.m.Version(), "stamp", since, "writes", len(s.writes))
 }
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/claims"
 )
 
 func TestOnlyAReadyHomeStamps(t *testing.T) {
@@ -71,7 +71,7 @@ func TestTakeoverEndsWithItsMap(t *testing.T) {
 	run(t, func(r *rig) {
 		old := r.newest()
 		r.setState(other, cmap.Down)
-		if stage := r.BeginTakeover(old, holding.Only(copies)).Stage; stage != MapChanged {
+		if stage := r.BeginTakeover(old, claims.Only(copies)).Stage; stage != MapChanged {
 			r.Errorf("got stage %d, want MapChanged", stage)
 		}
 		if r.FinishTakeover(old, nil, false) || r.State().Ready {

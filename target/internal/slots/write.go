@@ -6,8 +6,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/replica"
 )
 
 // Records are the stamped records of a write, such as a volume.Pending.

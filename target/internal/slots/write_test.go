@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
 func TestPermitExpiresWithReadiness(t *testing.T) {

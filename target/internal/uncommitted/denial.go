@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
 // HasAsNew reports whether one of some items is another one, or replaces it.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/replica"
 )
 
 // The record that closes a completed upload is an item of its own, and answers a repeated completion. A replica that

@@ -1,0 +1,18 @@
+// Package nodedir keeps who a node is in the node's directory, and decides at a start whether the node is new, is known, or
+// has lost its state. It talks to no other node.
+//
+//	lock                    held for as long as the process uses the directory
+//	node.json               the node's ids, its epoch and its peers (Record)
+//	secret, secret.before   the cluster secret, and those that it replaced
+//	control/                the control log (package raftlog)
+//	tls/                    the node's key and certificates (package clusterca)
+//	restoring               a sealed copy of the control state, between force-new and the next start
+//	root-key.reset          a request to replace the root keys (package rootreset)
+//	incomplete              JSON: the node at each address of the bootstrap list, until all have joined
+//
+// A file that has a bad sector or does not decode is damaged. The start treats it as lost if the other nodes, the mountpaths or
+// the configuration can supply it, and otherwise fails with the remedy. No other error changes a file.
+//
+// Each file is replaced whole. A start calls Lock, Guard, Load, Identify, OpenSecret and BeginEpoch, in this order and from
+// one goroutine. If it is killed after any of them, the next start succeeds.
+package nodedir

@@ -1,0 +1,86 @@
+//go:build linux
+
+package firststart
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cli/internal/minio/driveimport"
+	"github.com/ais/ais/cli/internal/minio/miniodrive"
+	"github.com/ais/ais/cli/internal/minio/serverimport"
+	"github.com/ais/ais/internal/disk"
+)
+
+const (
+	recordBase = "takeover.json"
+	nodeFile   = "node.json" // a node has started in the directory that has it
+)
+
+type record struct {
+	Finished bool             `json:"finished"`
+	Drive    miniodrive.State `json:"drive"`
+	Buckets  []string         `json:"buckets"`
+	// Notes name what has not carried over. They outlast a kill, after which a finished bucket is not looked at again.
+	Notes   []serverimport.Note `json:"notes"`
+	Lacking bool                `json:"lacking,omitempty"` // some objects are among them
+	// Shrunk says that the drive has lost files since the takeover, at a time when MinIO may have run.
+	Shrunk bool `json:"shrunk,omitempty"`
+}
+
+// readRecord returns nil if no takeover has begun.
+func readRecord(dir string) (*record, error) {
+	name := filepath.Join(dir, recordBase)
+	text, err := disk.OS().ReadFile(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	r := &record{}
+	if err := json.Unmarshal(text, r); err != nil {
+		return nil, ais.Errorf(ais.Corrupt, `%s is damaged. If the takeover of MinIO's drive has finished, replace its content with {"finished": true}: %w`, name, err)
+	}
+	return r, nil
+}
+
+func (r *record) save(dir string) error {
+	text, err := json.MarshalIndent(r, "", " ")
+	if err != nil {
+		return err
+	}
+	fsys := disk.OS()
+	if err := fsys.MkdirAll(dir); err != nil {
+		return err
+	}
+	if err := fsys.SyncDir(filepath.Dir(dir)); err != nil {
+		return err
+	}
+	return fsys.WriteFileSync(filepath.Join(dir, recordBase), text)
+}
+
+// note takes the notes of a result. It keeps the earlier ones if the result does not cover all buckets.
+func (r *record) note(result *driveimport.Result) {
+	if len(result.Earlier) == 0 {
+		r.Notes = nil
+		r.Lacking = false
+	}
+	r.Lacking = r.Lacking || result.Lacking
+	notes := slices.Concat(r.Notes, result.Notes)
+	for _, b := range result.Buckets {
+		for _, problem := range b.Problems {
+			notes = append(notes, serverimport.Note{Kind: "bucket", Name: b.Name, Reason: problem})
+		}
+	}
+	seen := map[serverimport.Note]bool{}
+	r.Notes = slices.DeleteFunc(notes, func(n serverimport.Note) bool {
+		again := seen[n]
+		seen[n] = true
+		return again
+	})
+}

@@ -1,0 +1,207 @@
+package serverimport
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/notify"
+	"github.com/ais/ais/xact/importbucket"
+)
+
+// plan is an inventory compared with the cluster.
+type plan struct {
+	Options
+	client *api.Client
+	source *Inventory
+	meter  *meter
+	config map[control.Name]string
+
+	buckets []*bucketImport
+	earlier []string // the buckets of the source that are already writable here
+	users   UserReport
+	notes   notes
+
+	needed, free int64
+	oneCopy      int64 // needed without redundancy
+}
+
+func newPlan(ctx context.Context, c *api.Client, source *Inventory, o Options) (*plan, error) {
+	p := &plan{Options: o, client: c, source: source, meter: newMeter(o.Progress, len(source.Buckets)), users: newUserReport()}
+	if err := p.readCluster(ctx); err != nil {
+		return nil, err
+	}
+	if err := p.awaitCutovers(ctx); err != nil {
+		return nil, err
+	}
+	existing, err := c.Buckets(ctx)
+	if err != nil {
+		return nil, err
+	}
+	local := map[string]*api.Bucket{}
+	for i, b := range existing {
+		local[b.Name] = &existing[i]
+	}
+	for i, from := range source.Buckets {
+		b, err := p.planBucket(ctx, &source.Buckets[i], local[from.Name])
+		if err != nil {
+			return nil, err
+		}
+		p.buckets = append(p.buckets, b)
+		if b.State != Skipped {
+			delete(local, from.Name)
+		}
+	}
+	delete(local, notify.Bucket)
+	for name, b := range local {
+		if b.Import == p.Remote+"/"+name {
+			p.notes.add("bucket", name, "the source no longer shows it, and it stays read-only here: remove it, or end its import with 'ais start import %s %s --release'", b.Import, name)
+		}
+	}
+	if len(local) > 0 && source.IAM != nil {
+		p.notes.add("server", p.Remote, "a policy that names all buckets, such as readwrite, also covers the other buckets of this cluster (%d)", len(local))
+	}
+	p.noteServer()
+	return p, nil
+}
+
+// awaitCutovers waits for the jobs of a killed run that make buckets writable. Such a bucket must not be prepared again.
+func (p *plan) awaitCutovers(ctx context.Context) error {
+	jobs, err := p.client.Xactions(ctx, importbucket.Name)
+	if err != nil || p.DryRun {
+		return err
+	}
+	for _, x := range jobs {
+		ours := strings.HasPrefix(x.Parameters[control.RemoteParameter], p.Remote+"/")
+		if !ours || x.Ended != nil || x.Parameters[importbucket.ParameterRelease] == "" {
+			continue
+		}
+		if _, err := await(ctx, p.client, x.ID, func(*api.Xaction) {}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p *plan) readCluster(ctx context.Context) error {
+	settings, err := p.client.Config(ctx)
+	if err != nil {
+		return err
+	}
+	p.config = map[control.Name]string{}
+	for _, s := range settings {
+		p.config[control.Name(s.Name)] = s.Value
+	}
+	cluster, err := p.client.Cluster(ctx)
+	if err != nil {
+		return err
+	}
+	disks := 0
+	for _, n := range cluster.Nodes {
+		for _, m := range n.Mountpaths {
+			p.free += max(m.Free-m.Reserved, 0) / int64(max(m.Sharing, 1))
+			if m.Total > 0 {
+				disks++
+			}
+		}
+	}
+	if disks == 0 {
+		return ais.Errorf(ais.Unavailable, "no disk of the cluster reports its capacity")
+	}
+	return nil
+}
+
+// planBucket decides what becomes of a bucket. local is nil if the cluster has none of its name.
+func (p *plan) planBucket(ctx context.Context, from *Bucket, local *api.Bucket) (*bucketImport, error) {
+	b := &bucketImport{plan: p, from: p.Remote + "/" + from.Name,
+		BucketReport: BucketReport{Name: from.Name, State: Planned, Versions: from.Versions, Markers: from.Markers, Bytes: from.Bytes, Settings: []Setting{}}}
+	if local != nil && local.Imported == b.from {
+		b.State = Done
+		p.earlier = append(p.earlier, b.Name)
+		return b, nil
+	}
+	obstacle, err := b.obstacle(ctx, local)
+	if obstacle != "" || err != nil {
+		b.State = Skipped
+		b.notes.add("bucket", b.Name, "not imported: %s", obstacle)
+		return b, err
+	}
+	b.want = translate(from, p.source.MinIO, p.config)
+	b.notes = b.want.notes
+	b.Settings = b.want.carried()
+	redundancy := p.config[control.BucketPolicy]
+	if local != nil {
+		redundancy = local.Policy
+		b.noteOwner(local)
+		b.copied = min(cmp.Or(local.Usage, &api.Usage{}).Bytes, b.Bytes)
+	}
+	p.oneCopy += b.Bytes - b.copied
+	p.needed += withRedundancy(b.Bytes-b.copied, redundancy)
+	p.meter.now.Bytes += b.copied
+	p.meter.now.BytesTotal += b.Bytes
+	return b, nil
+}
+
+// obstacle says why a bucket cannot be imported, or returns "". The source's policies must not apply to other data.
+func (b *bucketImport) obstacle(ctx context.Context, local *api.Bucket) (string, error) {
+	if err := ais.CheckBucketName(b.Name); err != nil {
+		return err.Error(), nil
+	}
+	switch {
+	case b.Name == notify.Bucket:
+		return "ais reserves its name", nil
+	case local == nil, local.Import == b.from:
+		return "", nil
+	case local.Import != "":
+		return "the bucket of this name is being imported from " + local.Import, nil
+	case local.Imported != "":
+		return "the bucket of this name was imported from " + local.Imported, nil
+	case local.Backend != "", local.Undo != "":
+		return "the bucket of this name has a backend or undo", nil
+	}
+	page, err := b.plan.client.List(ctx, b.Name, api.ListQuery{Versions: true, Limit: 1})
+	if err != nil || len(page.Objects) == 0 {
+		return "", err
+	}
+	return "the bucket of this name has objects; copy it under another name with 'ais start import'", nil
+}
+
+func (b *bucketImport) noteOwner(local *api.Bucket) {
+	if local.OwnerName != "" && local.OwnerName != "root" {
+		b.notes.add("bucket", b.Name, "it belongs to %s in ais, who has full access to it", local.OwnerName)
+	}
+}
+
+func withRedundancy(bytes int64, text string) int64 {
+	policy, _ := ais.ParsePolicy(control.NormalizePolicy(text)) // an unknown one counts as one copy
+	if policy.Data > 0 {
+		return bytes + bytes/int64(policy.Data)*int64(policy.Parity)
+	}
+	return bytes * int64(max(policy.Copies, 1))
+}
+
+// noteServer names what no import carries over.
+func (p *plan) noteServer() {
+	note := func(text string) { p.notes.add("server", p.Remote, "%s", text) }
+	note("unfinished multipart uploads are not copied")
+	if slices.ContainsFunc(p.source.Buckets, func(b Bucket) bool { return b.Markers > 0 }) {
+		note("delete markers get new version ids, and their old ids find nothing")
+	}
+	if p.needed > p.free {
+		note("the cluster has less free space than the import needs")
+	}
+	if !p.source.MinIO {
+		return
+	}
+	note("its root key, temporary keys and configuration, such as identity providers, event destinations, tiers and KMS keys, are not copied")
+	if strings.TrimSpace(p.config[control.S3CORSOrigins]) == "" {
+		note("by default MinIO allows web pages of any origin; for the same, run: ais config cluster s3.cors_origins='*'")
+	}
+	if expiry := p.config[control.S3UploadExpiry]; expiry == "" || expiry == "0" || expiry == "0s" {
+		note("by default MinIO removes abandoned uploads after a day; for the same, run: ais config cluster s3.upload_expiry=24h")
+	}
+}

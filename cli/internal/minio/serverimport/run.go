@@ -1,0 +1,129 @@
+package serverimport
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/flow"
+)
+
+const bucketsAtOnce = 4
+
+// Options say what Run does.
+type Options struct {
+	// Remote names the remote that serves the objects. It must answer what an import job asks.
+	Remote string
+	// DryRun changes nothing, and asks the remote nothing.
+	DryRun bool
+	// Final also applies the source's deletions, compares both sides, and makes each bucket that is equal writable.
+	Final bool
+	// AcceptDifferences makes a bucket writable although some of its objects could not be copied. It needs Final.
+	AcceptDifferences bool
+	// Progress may be nil. It is called by one goroutine at a time.
+	Progress func(Progress)
+}
+
+// Report is the plan, and what became of it.
+type Report struct {
+	Buckets []*BucketReport `json:"buckets"`
+	UserReport
+	// Needed is the disk space for what is not yet copied, with its redundancy. Free is what clients can still use.
+	Needed int64 `json:"needed_bytes"`
+	Free   int64 `json:"free_bytes"`
+	// Earlier names the buckets that an earlier run has made writable. This one has neither copied nor compared them.
+	Earlier []string `json:"earlier,omitempty"`
+}
+
+// BucketReport describes one bucket of the source.
+type BucketReport struct {
+	Name     string    `json:"name"`
+	State    State     `json:"state"`
+	Versions int64     `json:"versions"`
+	Markers  int64     `json:"delete_markers"`
+	Bytes    int64     `json:"bytes"`
+	Settings []Setting `json:"settings"` // that carry over, wholly or in part
+	// Problems say what could not be copied, and name the first keys that differ.
+	Problems []string `json:"problems,omitempty"`
+}
+
+// State is how far the import of a bucket is.
+type State string
+
+// The states of a bucket.
+const (
+	Planned    State = "planned"
+	Skipped    State = "skipped"    // a Note says why
+	Copied     State = "copied"     // it is read-only until a final run
+	Incomplete State = "incomplete" // it has Problems, and is read-only
+	Done       State = "done"       // it is writable, by this run or an earlier one
+)
+
+// Run plans an import and carries it out. After any failure or kill it can be called again.
+//
+// With an error it may also return a report. If the error is of kind Precondition, some buckets are Incomplete; if it is of kind
+// Exhausted, the data cannot fit and nothing was changed.
+func Run(ctx context.Context, c *api.Client, source *Inventory, o Options) (*Report, error) {
+	p, err := persist(ctx, func(ctx context.Context) (*plan, error) { return newPlan(ctx, c, source, o) })
+	if err != nil {
+		return nil, err
+	}
+	err = p.carryOut(ctx)
+	return p.report(), err
+}
+
+func (p *plan) carryOut(ctx context.Context) error {
+	if !p.DryRun && p.oneCopy > p.free {
+		return ais.Errorf(ais.Exhausted, "the import needs %d MiB, and the cluster has %d MiB free: add a disk or a node", p.needed>>20, p.free>>20)
+	}
+	if err := insist(ctx, p.importUsers); err != nil {
+		return fmt.Errorf("import the users: %w", err)
+	}
+	if p.DryRun {
+		return nil
+	}
+	err := flow.Each(ctx, bucketsAtOnce, p.buckets, func(ctx context.Context, b *bucketImport) error {
+		if err := b.run(ctx); err != nil {
+			return fmt.Errorf("bucket %s: %w", b.Name, err)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(p.buckets, func(b *bucketImport) bool { return b.State == Incomplete }); i >= 0 {
+		return ais.Errorf(ais.Precondition, "bucket %s is incomplete: %s", p.buckets[i].Name, p.buckets[i].Problems[0])
+	}
+	return nil
+}
+
+func (p *plan) importUsers(ctx context.Context) error {
+	if p.source.IAM == nil {
+		return nil
+	}
+	p.meter.change(StepUsers, "", nil)
+	m := newUserImport(p.client, p.source.IAM.PlanWithRoot(p.Remote+"-root"), p.DryRun)
+	m.remote = p.Remote
+	m.cutOver = len(p.earlier) > 0
+	err := m.apply(ctx)
+	p.users = m.UserReport
+	return err
+}
+
+func (p *plan) report() *Report {
+	r := &Report{Buckets: []*BucketReport{}, UserReport: p.users, Needed: p.needed, Free: p.free, Earlier: p.earlier}
+	r.Notes = slices.Concat(p.source.Notes, p.notes, r.Notes)
+	for _, b := range p.buckets {
+		r.Buckets = append(r.Buckets, &b.BucketReport)
+		r.Notes = append(r.Notes, b.notes...)
+	}
+	sortNotes(r.Notes)
+	return r
+}
+
+func sortNotes(all []Note) {
+	slices.SortStableFunc(all, func(a, b Note) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name)) })
+}

@@ -1,0 +1,319 @@
+package serverimport
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cli/internal/minio/minioiam"
+	"github.com/ais/ais/cmap/control"
+)
+
+// UserReport says what became of an IAM export.
+type UserReport struct {
+	Users    []string          `json:"users"`
+	Groups   map[string]string `json:"groups"`   // the name in ais, by the name in MinIO
+	Policies map[string]string `json:"policies"` // likewise
+	Notes    []Note            `json:"notes"`
+}
+
+func newUserReport() UserReport {
+	return UserReport{Users: []string{}, Groups: map[string]string{}, Policies: map[string]string{}}
+}
+
+// ImportUsers imports an export by itself. Unlike Run it removes nothing, and changes no group or policy.
+func ImportUsers(ctx context.Context, c *api.Client, export *minioiam.Export, dry bool) (*UserReport, error) {
+	m := newUserImport(c, export.Plan(), dry)
+	return &m.UserReport, m.apply(ctx)
+}
+
+// userImport carries out the plan for an IAM export.
+type userImport struct {
+	UserReport
+	client  *api.Client
+	plan    *minioiam.Plan
+	dry     bool
+	remote  string // of the import of a whole server, or ""
+	cutOver bool
+	// failed holds "policy NAME" and "group NAME" for those that are not as in MinIO. They may deny something, so their
+	// users get no access.
+	failed map[string]bool
+	own    map[string]bool // likewise, what earlier imports from the remote have created
+}
+
+func newUserImport(c *api.Client, plan *minioiam.Plan, dry bool) *userImport {
+	return &userImport{UserReport: newUserReport(), client: c, plan: plan, dry: dry, failed: map[string]bool{}, own: map[string]bool{}}
+}
+
+func (m *userImport) apply(ctx context.Context) error {
+	if m.remote != "" {
+		if proceed, err := m.catchUp(ctx); err != nil || !proceed {
+			return err
+		}
+	}
+	for _, step := range []func(context.Context) error{m.importPolicies, m.importGroups, m.importUsers, m.prune} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	m.Notes = append([]Note{}, m.plan.Notes...)
+	sortNotes(m.Notes)
+	return nil
+}
+
+// write makes a change. A dry run only checks the command that would make it.
+func (m *userImport) write(command control.Command, change func() error) error {
+	if m.dry {
+		return control.Check(command)
+	}
+	return change()
+}
+
+// refused notes that the cluster does not accept one item. It returns any other error.
+func (m *userImport) refused(kind, name string, err error) error {
+	if !ais.IsKind(err, ais.Invalid) && !ais.IsKind(err, ais.Exists) {
+		return err
+	}
+	m.failed[kind+" "+name] = true
+	m.plan.Note(kind, name, "not imported: %v", err)
+	return nil
+}
+
+// place stores content under the first name that is free, already has it or is the import's own, so that nothing else changes its meaning.
+func (m *userImport) place(kind, name, content string, existing, placed map[string]string, put func(name string) error) error {
+	sum := sha256.Sum256([]byte(content))
+	for _, candidate := range []string{name, "minio-" + name, fmt.Sprintf("minio-%s-%x", name, sum[:4])} {
+		old, taken := existing[candidate]
+		own := m.own[kind+" "+candidate]
+		if taken && old != content && !own {
+			continue
+		}
+		delete(m.own, kind+" "+candidate)
+		if !taken || old != content {
+			if err := put(candidate); err != nil {
+				return m.refused(kind, name, err)
+			}
+		}
+		if existing[candidate], placed[name] = content, candidate; candidate != name {
+			m.plan.Note(kind, name, "imported as %s, because ais has a different %s of this name", candidate, kind)
+		}
+		return nil
+	}
+	return m.refused(kind, name, ais.Errorf(ais.Exists, "its name is taken"))
+}
+
+func (m *userImport) importPolicies(ctx context.Context) error {
+	all, err := m.client.Policies(ctx)
+	if err != nil {
+		return err
+	}
+	existing := map[string]string{}
+	for _, p := range all {
+		compact, err := json.Marshal(p.Document)
+		if err != nil {
+			return err
+		}
+		existing[p.Name] = string(compact)
+		if m.remote != "" && strings.HasPrefix(string(compact), m.policyStart()) {
+			m.own["policy "+p.Name] = true
+		}
+	}
+	for _, p := range m.plan.Policies {
+		if m.failed["policy "+p.Name] = p.Broken; p.Document == nil {
+			continue
+		}
+		document := m.marked(p.Document)
+		put := func(name string) error {
+			command := control.PolicyPut{Policy: control.PolicyDocument{Name: name, Document: string(document)}}
+			return m.write(command, func() error { _, err := m.client.PutPolicy(ctx, name, document); return err })
+		}
+		if err := m.place("policy", p.Name, string(document), existing, m.Policies, put); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// renamed returns the names in ais of policies or groups, and the first that has failed.
+func (m *userImport) renamed(kind string, names []string, placed map[string]string) (found []string, failed string) {
+	found = []string{}
+	for _, name := range names {
+		if m.failed[kind+" "+name] {
+			return []string{}, kind + " " + name
+		}
+		if placed[name] != "" {
+			found = append(found, placed[name])
+		}
+	}
+	slices.Sort(found)
+	return slices.Compact(found), ""
+}
+
+func (m *userImport) importGroups(ctx context.Context) error {
+	all, err := m.client.Groups(ctx)
+	if err != nil {
+		return err
+	}
+	existing := map[string]string{}
+	for _, g := range all {
+		existing[g.Name] = fmt.Sprint(slices.Sorted(slices.Values(g.Policies)))
+	}
+	for _, g := range m.plan.Groups {
+		policies, failed := m.renamed("policy", g.Policies, m.Policies)
+		if failed != "" {
+			err = m.refused("group", g.Name, ais.Errorf(ais.Invalid, "it depends on %s", failed))
+		} else {
+			put := func(name string) error {
+				command := control.GroupPut{Group: control.Group{Name: name, Policies: policies}}
+				return m.write(command, func() error { _, err := m.client.PutGroup(ctx, name, policies); return err })
+			}
+			err = m.place("group", g.Name, fmt.Sprint(policies), existing, m.Groups, put)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// importedID is the canonical id of an imported user. It tells a later import which users are its own.
+func importedID(name string) string {
+	return fmt.Sprintf("%x", sha256.Sum256([]byte("minio user "+name)))
+}
+
+func (m *userImport) importUsers(ctx context.Context) error {
+	all, err := m.client.Users(ctx)
+	if err != nil {
+		return err
+	}
+	existing, owners := map[string]*api.User{}, map[string]string{}
+	for i, u := range all {
+		existing[u.Name] = &all[i]
+		for _, key := range u.Keys {
+			owners[key] = u.Name
+		}
+	}
+	for _, u := range m.plan.Users {
+		old := existing[u.Name]
+		delete(existing, u.Name)
+		switch {
+		case old != nil && (old.ID != importedID(u.Name) || m.ofAnotherRemote(old)):
+			err = ais.Errorf(ais.Exists, "ais has another user of this name")
+		case cmp.Or(owners[u.Name], u.Name) != u.Name:
+			err = ais.Errorf(ais.Exists, "its access key belongs to %s in ais", owners[u.Name])
+		default:
+			err = m.importUser(ctx, u, old, owners)
+		}
+		if err == nil {
+			m.Users = append(m.Users, u.Name)
+		} else if err := m.refused("user", u.Name, err); err != nil {
+			return err
+		}
+	}
+	for name, u := range existing {
+		if u.ID == importedID(name) && !strings.HasPrefix(u.DisplayName, name+importedFrom) {
+			m.plan.Note("user", name, "it is from an earlier import and not in this export; remove it with 'ais user rm' if it is obsolete")
+		}
+	}
+	return nil
+}
+
+// importUser gives a user its permissions last, so that a key which is to be disabled never has any.
+func (m *userImport) importUser(ctx context.Context, u minioiam.User, old *api.User, owners map[string]string) (err error) {
+	policies, failedPolicy := m.renamed("policy", u.Policies, m.Policies)
+	groups, failedGroup := m.renamed("group", u.Groups, m.Groups)
+	failed := cmp.Or(failedPolicy, failedGroup)
+	if failed != "" {
+		policies, groups = []string{}, []string{}
+		m.plan.Note("user", u.Name, "its keys are disabled and it has no policies, because it depends on %s", failed)
+	}
+	if old != nil && !m.ownsUser(old) {
+		for _, key := range old.Keys {
+			if !slices.ContainsFunc(u.Keys, func(k minioiam.Key) bool { return k.Access == key }) {
+				m.plan.Note("key", key, "%s has it in ais but not from this export; remove it with 'ais key rm' if it is obsolete", u.Name)
+			}
+		}
+	}
+	if m.dry {
+		return m.checkUser(u, control.User{Name: u.Name, ID: importedID(u.Name), Policies: policies, Groups: groups}, owners)
+	}
+	err = m.resetUser(ctx, u, old)
+	for _, key := range u.Keys {
+		if err == nil && (key.Access != u.Name || old != nil) {
+			if err = m.putKey(ctx, u.Name, key, owners); err != nil {
+				err = m.refused("key", key.Access, err)
+				continue
+			}
+		}
+		if err == nil && (key.Disabled || failed != "") {
+			_, err = m.client.SwitchAccessKey(ctx, key.Access, true)
+		}
+	}
+	if err == nil {
+		_, err = m.client.ChangeUser(ctx, u.Name, api.UserChange{Policies: &policies, Groups: &groups})
+	}
+	return err
+}
+
+// checkUser finds what the cluster would refuse of a user and its keys.
+func (m *userImport) checkUser(u minioiam.User, stored control.User, owners map[string]string) error {
+	if err := control.Check(control.UserPut{User: stored}); err != nil {
+		return err
+	}
+	for _, key := range u.Keys {
+		err := control.Check(control.KeyPut{Key: control.Key{AccessKey: key.Access, Secret: key.Secret, User: u.Name}})
+		if owner := cmp.Or(owners[key.Access], u.Name); owner != u.Name && !m.own["user "+owner] {
+			err = ais.Errorf(ais.Exists, "it belongs to %s in ais", owner)
+		}
+		if err != nil && key.Access == u.Name {
+			return err
+		}
+		if err == nil {
+			continue
+		}
+		if err := m.refused("key", key.Access, err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// resetUser leaves a user without permissions. A new one gets only the key of its own name, if it has that.
+func (m *userImport) resetUser(ctx context.Context, u minioiam.User, old *api.User) error {
+	none := []string{}
+	if old != nil {
+		change := api.UserChange{Policies: &none, Groups: &none}
+		if m.remote != "" {
+			change.DisplayName = new(m.displayName(u.Name))
+		}
+		_, err := m.client.ChangeUser(ctx, u.Name, change)
+		return err
+	}
+	create := api.UserCreate{Name: u.Name, ID: importedID(u.Name), DisplayName: m.displayName(u.Name), Policies: &none}
+	if u.Keys[0].Access == u.Name {
+		create.AccessKey = u.Keys[0].Access
+		create.SecretKey = u.Keys[0].Secret
+	}
+	created, err := m.client.CreateUser(ctx, create)
+	if err != nil || create.AccessKey != "" {
+		return err
+	}
+	return m.client.DeleteAccessKey(ctx, created.AccessKey)
+}
+
+// putKey creates a key. One that the user has already is replaced, because its secret cannot be compared.
+func (m *userImport) putKey(ctx context.Context, user string, key minioiam.Key, owners map[string]string) error {
+	if owners[key.Access] == user {
+		if err := m.client.DeleteAccessKey(ctx, key.Access); err != nil {
+			return err
+		}
+	}
+	_, err := m.client.CreateAccessKey(ctx, api.AccessKeyCreate{User: user, AccessKey: key.Access, SecretKey: key.Secret, Expires: key.Expires, Policy: key.Policy})
+	return err
+}

@@ -1,0 +1,243 @@
+//go:build simulation
+
+package thrash
+
+import (
+	"cmp"
+	"context"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/ais/ais/proxy/restapi"
+)
+
+// recoverMax covers the longest delay of a node's return, and the rest of a job that has failed.
+const recoverMax = 12 * time.Minute
+
+// idleMax is how long a cluster without faults may take for a request or a note.
+const idleMax = 3 * time.Minute
+
+func (f *fault) recover() bool {
+	f.recoverAll()
+	return true
+}
+
+// recoverAll ends all faults and waits for full redundancy.
+func (w *world) recoverAll() {
+	w.endFaults()
+	defer w.pauseClients()()
+	w.awaitHealth()
+}
+
+// awaitHealth requires that full redundancy returns. The administrator only puts back what is out of service, and inspects.
+func (w *world) awaitHealth() {
+	w.await("all nodes and disks serve", recoverMax, w.allInService)
+	w.exposure.inspectDamage()
+	w.await("full redundancy returns", recoverMax, w.repaired)
+	if w.undoLog != nil {
+		w.await("the rollback completes", recoverMax, w.undoLog.followRollback)
+	}
+	w.exposure.exceeded = false
+	w.exposure.thinned = false
+	w.checker.checkAllInSync(false)
+	w.checker.recovered()
+	w.say("the cluster has recovered")
+}
+
+func (w *world) allInService() error {
+	c, err := w.admin.status()
+	if err != nil {
+		return err
+	}
+	for _, s := range w.servers {
+		i := slices.IndexFunc(c.Nodes, func(n restapi.Node) bool { return n.ID == s.nodeID() })
+		if i < 0 {
+			return fmt.Errorf("%s is not in the map", s.name())
+		}
+		err = errors.Join(err, w.inService(s, c.Nodes[i]))
+	}
+	if err != nil {
+		return errors.Join(err, w.admin.idle(), fmt.Errorf("notes: %q", c.Notes))
+	}
+	return nil
+}
+
+// inService also undoes what came late: a command whose answer was lost, or the verdict on a disk that hung.
+func (w *world) inService(s *server, n restapi.Node) (err error) {
+	if n.State == "maintenance" {
+		w.admin.activate(s)
+	}
+	if n.State != "alive" && !s.leaving {
+		err = fmt.Errorf("%s is %s: %s", s.name(), n.State, n.Why)
+	}
+	for _, b := range s.bays {
+		serves := func(m restapi.Mountpath) bool {
+			return m.Path == b.Dir() && m.State == restapi.StateEnabled && m.Error == "" && m.Pool == b.pool()
+		}
+		if !slices.ContainsFunc(n.Mountpaths, serves) {
+			w.admin.putInService(s, b)
+			err = fmt.Errorf("%s%s does not serve", s.name(), b.Dir())
+		}
+	}
+	return err
+}
+
+func (w *world) repaired() error {
+	if err := cmp.Or(w.admin.liftLate(), w.admin.idle(), w.allInService()); err != nil {
+		return err
+	}
+	return w.repairDone()
+}
+
+func (w *world) repairDone() error {
+	c, err := w.admin.status()
+	if err != nil {
+		return err
+	}
+	if c.Repair == nil || !c.Repair.Done {
+		return fmt.Errorf("the repair is not done: %+v: %s: %q", c.Repair, describeUsage(c.Nodes), c.Notes)
+	}
+	return w.protected(c)
+}
+
+func describeUsage(nodes []restapi.Node) (text string) {
+	for _, n := range nodes {
+		text += " " + n.ID
+		for _, m := range n.Mountpaths {
+			text += fmt.Sprintf(" %s=%dMiB", m.Path, m.Used>>20)
+		}
+	}
+	return "used" + text
+}
+
+// checkRedundancy requires that conversions end, and that every copy and shard is intact and in its place.
+func (w *world) checkRedundancy() {
+	w.await("the shares return", recoverMax, w.sharesRestored)
+	w.await("the conversions end", recoverMax, w.converted)
+	w.await("the deep audit passes", recoverMax, func() error {
+		return w.admin.doWithin(time.Minute, func(ctx context.Context, c *restapi.Client) error {
+			audit, err := c.Audit(ctx, true)
+			if err == nil && !audit.Proven {
+				err = fmt.Errorf("%+v", audit.Findings)
+			}
+			return err
+		})
+	})
+	w.checker.checkAllInSync(true)
+	w.say("the audit has passed")
+}
+
+func (w *world) converted() error {
+	return w.admin.do(func(ctx context.Context, c *restapi.Client) error {
+		buckets, err := c.Buckets(ctx)
+		for _, b := range buckets {
+			if b.Converting {
+				return fmt.Errorf("%s does not follow %s yet", b.Name, b.Policy)
+			}
+		}
+		return err
+	})
+}
+
+// checkGarbage deletes everything, and requires that the space returns without a command.
+func (w *world) checkGarbage() {
+	w.emptying.Store(true)
+	w.await("everything is deleted", idleMax, w.deleteEverything)
+	if w.undoLog != nil {
+		w.undoLog.empty()
+	}
+	w.await("the space returns", recoverMax, w.spaceReturned)
+	for _, s := range w.targets() { // so little data does not fill the open volumes, but a restart seals them
+		s.kill()
+		s.start()
+	}
+	w.await("the deleted values leave the disks", recoverMax, w.valuesGone)
+}
+
+// valuesGone allows for the few that lie in volumes with too little garbage for a vacuum.
+func (w *world) valuesGone() error {
+	for _, s := range w.servers {
+		for _, b := range s.bays {
+			var left int64
+			for _, records := range payloads(b) {
+				left += records[0].size
+			}
+			if left > 128<<10 {
+				return fmt.Errorf("%s%s still has %d bytes of them", s.name(), b.Dir(), left)
+			}
+		}
+	}
+	return nil
+}
+
+// emptyBytes is what an empty disk may use for its index and its open volumes, which are not vacuumed.
+const emptyBytes = 5 << 20
+
+func (w *world) spaceReturned() error {
+	c, err := w.admin.status()
+	if err != nil {
+		return err
+	}
+	for _, n := range c.Nodes {
+		if n.Shards != nil && n.Shards.Shards > 0 {
+			return fmt.Errorf("node %s has %d shards; the disks have %v", n.ID, n.Shards.Shards, w.shardFiles())
+		}
+		for _, m := range n.Mountpaths {
+			if m.Used > emptyBytes {
+				return fmt.Errorf("node %s uses %d bytes of %s", n.ID, m.Used, m.Path)
+			}
+		}
+	}
+	return nil
+}
+
+func (w *world) shardFiles() (files []string) {
+	for _, s := range w.servers {
+		for _, b := range s.bays {
+			for _, file := range shardsOn(b) {
+				files = append(files, s.name()+file)
+			}
+		}
+	}
+	return files
+}
+
+func (w *world) deleteEverything() error {
+	r, err := w.send(&call{method: http.MethodGet, path: "/" + w.bucket, query: "uploads="})
+	if err != nil {
+		return err
+	}
+	var open struct {
+		Upload []struct {
+			Key string
+			ID  string `xml:"UploadId"`
+		}
+	}
+	must(xml.Unmarshal(r.body, &open))
+	remove := func(bucket, key, query string) {
+		_, failure := w.send(&call{method: http.MethodDelete, path: "/" + bucket + "/" + key, query: query})
+		err = cmp.Or(err, failure)
+	}
+	for _, u := range open.Upload {
+		remove(w.bucket, u.Key, "uploadId="+url.QueryEscape(u.ID))
+	}
+	for name := range w.names.every() {
+		remove(w.bucket, name, "")
+	}
+	for i := range w.bulkObjects {
+		remove(bulkBucket, fmt.Sprint(i), "")
+	}
+	for _, log := range w.objectLogs() {
+		versions, failure := log.list()
+		err = cmp.Or(err, failure)
+		for v := range versions {
+			remove(log.bucket, v.key, v.query())
+		}
+	}
+	return err
+}

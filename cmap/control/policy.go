@@ -1,0 +1,91 @@
+package control
+
+import (
+	"cmp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/feature"
+)
+
+// copiesUnsaid is how many copies a bucket has that names no policy. It is for ever: the objects of such a
+// bucket lie by it. New buckets always name one, see Buckets.CreateBucket.
+const copiesUnsaid = 2
+
+// Copies is how many copies a bucket's objects have; of a policy with erasure coding, how many they have
+// until they are coded. During a policy change it is the lowest count that any record may have.
+func (v *View) Copies(b *ais.Bucket) int {
+	if h := v.histories[b.ID]; h != nil {
+		return h.Least()
+	}
+	return copiesOf(b.Policy)
+}
+
+// Policy is how a bucket's objects are protected.
+func (v *View) Policy(b *ais.Bucket) ais.Policy {
+	p, err := ais.ParsePolicy(b.Policy)
+	if err != nil {
+		return ais.Policy{Copies: copiesUnsaid}
+	}
+	return p
+}
+
+func copiesOf(policy string) int {
+	p, err := ais.ParsePolicy(policy)
+	if err != nil {
+		return copiesUnsaid // "", which is the one that check lets through
+	}
+	return p.Copies
+}
+
+// MinCopies is how many copies must be there for a write to be taken: the bucket's own number, or one of up
+// to two copies and one less than all of more.
+func (v *View) MinCopies(b *ais.Bucket) int {
+	if b.MinCopies > 0 {
+		return b.MinCopies
+	}
+	return max(1, v.Copies(b)-1)
+}
+
+// CopiesMost is the most copies that any bucket has, or a new one would get.
+func (v *View) CopiesMost() int {
+	most := v.config.Get(BucketPolicy).Policy().Copies
+	for c, buckets := range v.usage.copies {
+		if buckets > 0 {
+			most = max(most, c)
+		}
+	}
+	return most
+}
+
+// CheckState reports why c must not be proposed in the state of v, though the state could take it. A bucket
+// keeps the number of its copies until every node can convert it. It keeps its object lock, too, and
+// then its versions.
+func CheckState(v *View, c Command) error {
+	if set, ok := c.(ConfigSet); ok {
+		return cmp.Or(v.checkDomains(set), v.checkUnderstood(set))
+	}
+	if put, ok := c.(PolicyPut); ok && len(v.QualifyRole(put.Policy.Name)) > 0 {
+		return ais.NounErrorf(ais.Precondition, ais.NounUser, "policy %q: another request has just attached the role of this name; try again", put.Policy.Name)
+	}
+	update, ok := c.(BucketUpdate)
+	if !ok {
+		return nil
+	}
+	old, ok := v.BucketByID(update.Bucket.ID)
+	if !ok {
+		return nil // the state will say so
+	}
+	if err := CheckBackend(v, &update.Bucket); err != nil {
+		return err
+	}
+	if _, locks := old.ObjectLock(); locks {
+		if _, still := update.Bucket.ObjectLock(); !still || update.Bucket.Versioning != ais.VersioningEnabled {
+			return ais.NounErrorf(ais.Invalid, ais.NounLock, "bucket %q has object lock: neither object lock nor versioning can be switched off", old.Name)
+		}
+	}
+	if was, is := copiesOf(old.Policy), copiesOf(update.Bucket.Policy); was != is && v.level < feature.CopyCountChanges {
+		return ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q has %d copies: their number cannot be changed to %d until every node has been upgraded",
+			old.Name, was, is)
+	}
+	return nil
+}

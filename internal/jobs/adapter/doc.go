@@ -1,2 +1,0 @@
-// Package adapter gives a node's target, coded sets and gate the interfaces that the kinds of jobs declare.
-package adapter

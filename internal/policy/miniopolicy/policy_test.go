@@ -1,0 +1,52 @@
+package miniopolicy
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ais/ais/internal/policy"
+)
+
+func TestTranslate(t *testing.T) {
+	const all = `{"Effect":"Allow","Action":"s3:*","Resource":"@*"},`
+	for _, c := range []struct {
+		statements      string
+		allows, refuses []string // action and resource
+		loses           bool
+	}{
+		{`{"Effect":"Allow","Action":"s3:*","Resource":["@b","@b/*"]}`, []string{"CreateBucket b", "PutObjectAcl b/k"}, []string{"GetObject c/k"}, false},
+		{`{"Effect":"Allow","Action":"s3:*","Resource":"@b/home/*"}`, []string{"PutObject b/home/k"}, []string{"PutObjectAcl b/home/k", "ListBucket b"}, true},
+		{`{"Effect":"Allow","NotAction":"s3:Delete*","Resource":"@*"}`, []string{"GetObjectVersion b/k"}, []string{"DeleteObject b/k", "CreateBucket b"}, true},
+		{`{"Effect":"Allow","Action":"s3:ListBucket","Resource":["@*-logs","@*-logs/*","@b"]}`, []string{"ListBucket b"}, []string{"ListBucket a-logs"}, true},
+		{`{"Effect":"Allow","Action":"s3:ListBucket","NotResource":"@b/*"}`, []string{"ListBucket c"}, []string{"ListBucket b"}, false},
+		{`{"Effect":"Allow","Action":"s3:GetObject","NotResource":"@b/${jwt:sub}/*"}`, []string{"GetObject c/k"}, []string{"GetObject b/x/k"}, true},
+		{`{"Effect":"Allow","Action":"s3:GetObject","Resource":"@*","Condition":{"StringNotEquals":{"jwt:groups":"x"}}}`, nil, []string{"GetObject b/k"}, true},
+		{`{"Effect":"Allow","Action":"s3:ListBucket","Resource":"@b/"}`, []string{"ListBucket b", "ListAllMyBuckets *"}, []string{"ListBucket c"}, false},
+		{`{"Effect":"Allow","Action":"s3:*","Resource":"@b*/"}`, nil, []string{"GetObject b/k"}, true},
+		{`{"Effect":"Allow","Action":"s3:PutObject","Resource":"@b/*"}`, []string{"PutObject b/k"}, []string{"PutObjectTagging b/k", "ListAllMyBuckets *"}, true},
+		{`{"Effect":"Allow","Action":["admin:*"]}`, nil, []string{"GetObject b/k"}, true},
+		{all + `{"Effect":"Deny","Action":"s3:GetObject","Resource":"@b/${ldap:user}/*"}`, []string{"GetObject b/k"}, []string{"GetObjectVersion b/x/k"}, true},
+		{all + `{"Effect":"Deny","Action":"s3:PutBucketPolicy","Resource":"@b"}`, []string{"PutObject b/k"}, []string{"PutBucketAcl b"}, false},
+		{all + `{"Effect":"Deny","Action":"s3:PutObject","Resource":"@*","Condition":{"StringEquals":{"aws:userid":"alice"}}}`, nil, []string{"PutObject b/k"}, false},
+		{all + `{"Effect":"Deny","Action":"s3:PutObject","Resource":"@*","Condition":{"StringEquals":{"aws:groups":"x"}}}`, nil, []string{"PutObject b/k"}, true},
+		{all + `{"Effect":"Deny","Action":"s3:PutObject","Resource":"@*","Condition":{"Bool":{"aws:SecureTransport":[true]}}}`, []string{"PutObject b/k"}, nil, false},
+	} {
+		document, losses, err := Translate([]byte(`{"Statement":[` + strings.ReplaceAll(c.statements, "@", policy.ResourcePrefix) + `]}`))
+		if err != nil || (len(losses) > 0) != c.loses {
+			t.Errorf("%s: got %v and the losses %q", c.statements, err, losses)
+		}
+		allowed := func(request string) bool {
+			p, err := policy.Parse(document)
+			action, resource, _ := strings.Cut(request, " ")
+			return err == nil && p.Evaluate(&policy.Request{Action: "s3:" + action, Resource: policy.ResourcePrefix + resource,
+				Value: func(key string) []string { return map[string][]string{"aws:username": {"alice"}}[key] }}) == policy.Allow
+		}
+		for want, requests := range map[bool][]string{true: c.allows, false: c.refuses} {
+			for _, request := range requests {
+				if allowed(request) != want {
+					t.Errorf("%s: %s: want allowed = %t by %s", c.statements, request, want, document)
+				}
+			}
+		}
+	}
+}

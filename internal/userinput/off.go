@@ -1,0 +1,12 @@
+package userinput
+
+import "strings"
+
+// Off reports whether a value turns a setting off: it is empty, or off, none, no, false or disabled in any case.
+func Off(s string) bool {
+	switch strings.ToLower(strings.TrimSpace(s)) {
+	case "", "off", "none", "no", "false", "disabled":
+		return true
+	}
+	return false
+}

@@ -1,0 +1,52 @@
+package clusterstore
+
+import (
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/feature"
+)
+
+// attempts decides which deletes of a batch are sent again, and in which form.
+type attempts struct {
+	next    []*ais.DeleteRequest
+	unknown []bool      // an attempt may have been applied
+	before  []ais.Stamp // of the home, from before the first such attempt
+	repeats bool        // every target recognizes a repeat
+}
+
+func newAttempts(requests []*ais.DeleteRequest, m *cmap.Map, stamps bool) *attempts {
+	a := &attempts{next: slices.Clone(requests), unknown: make([]bool, len(requests)), before: make([]ais.Stamp, len(requests)), repeats: stamps}
+	for _, n := range m.Members() {
+		a.repeats = a.repeats && n.Versions.Command >= feature.RepeatedDeletes
+	}
+	for i, r := range requests {
+		if !a.repeats && !r.RepeatAfter.IsZero() {
+			a.mark(i, ais.Stamp{})
+		}
+	}
+	return a
+}
+
+func (a *attempts) mark(i int, after ais.Stamp) {
+	r := *a.next[i]
+	r.RepeatAfter, a.next[i] = after, &r
+}
+
+// final reports whether o ends delete i. A refusal says that nothing was deleted, so after an attempt that may have been
+// applied it becomes Unavailable.
+func (a *attempts) final(i int, o *ais.DeleteOutcome) bool {
+	switch {
+	case o.Err == nil:
+	case undone(o.Err):
+		return false
+	case passing(o.Err) && a.repeats && ais.NounOf(o.Err) != ais.NounLost:
+		a.unknown[i] = true
+		a.mark(i, a.before[i])
+		return false
+	case a.unknown[i] && (ais.IsKind(o.Err, ais.Precondition) || ais.IsKind(o.Err, ais.NotFound) || ais.IsKind(o.Err, ais.Exhausted)):
+		o.Err = ais.Errorf(ais.Unavailable, "delete outcome unknown: %w", o.Err)
+	}
+	return true
+}

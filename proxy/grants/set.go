@@ -1,0 +1,151 @@
+package grants
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/policy"
+)
+
+// Rights is Read, Write or both.
+type Rights uint8
+
+// The rights of a grant.
+const (
+	Read Rights = 1 << iota
+	Write
+)
+
+// Grant gives a principal rights on the keys that begin with a prefix.
+type Grant struct {
+	Principal string
+	Prefix    string
+	Rights    Rights
+}
+
+// Set is the policy of a bucket, divided into grants and other statements.
+type Set struct {
+	bucket   *ais.Bucket
+	grants   []Grant
+	others   []json.RawMessage
+	untags   bool // grants are written with scope.untags
+	outdated bool // a grant was read without it
+}
+
+// Of reads the policy of a bucket in a cluster at a command level. It refuses a doubtful one, which could lose a Deny
+// when it is written again.
+func Of(b *ais.Bucket, level uint32) (*Set, error) {
+	set := &Set{bucket: b, untags: level >= feature.GrantsUntag}
+	document := b.Properties[access.PolicyProperty]
+	if err := check(document, b.Name); err != nil {
+		return nil, ais.NounErrorf(ais.Invalid, ais.NounPolicy, "correct the policy of bucket %q first: %w", b.Name, err)
+	}
+	for list := policy.Statements(document); len(list) > 0; {
+		s, principals := readPair(list, b.Name)
+		if len(principals) == 0 || slices.Contains(principals, "*") {
+			set.others = append(set.others, list[0])
+			list = list[1:]
+			continue
+		}
+		for _, principal := range principals {
+			if !strings.HasPrefix(principal, access.RemovedPrefix) {
+				set.Allow(Grant{Principal: principal, Prefix: s.prefix, Rights: s.rights})
+			}
+		}
+		if set.untags && !s.untags && s.rights&Write != 0 {
+			set.outdated = true
+		}
+		list = list[2:]
+	}
+	return set, nil
+}
+
+func check(document, bucket string) error {
+	if document == "" {
+		return nil
+	}
+	p, err := policy.ParseBucket([]byte(document), bucket, nil)
+	if err != nil {
+		return err
+	}
+	return p.Check()
+}
+
+// Grants returns the grants.
+func (s *Set) Grants() []Grant { return slices.Clone(s.grants) }
+
+// Outdated reports whether a grant has the form of an earlier release, which Bucket replaces.
+func (s *Set) Outdated() bool { return s.outdated }
+
+// Allow adds rights, and returns those that are new.
+func (s *Set) Allow(g Grant) (added []Grant) {
+	i := slices.IndexFunc(s.grants, func(old Grant) bool { return old.Principal == g.Principal && old.Prefix == g.Prefix })
+	if i < 0 {
+		s.grants = append(s.grants, g)
+		return []Grant{g}
+	}
+	g.Rights &^= s.grants[i].Rights
+	if g.Rights == 0 {
+		return nil
+	}
+	s.grants[i].Rights |= g.Rights
+	return []Grant{g}
+}
+
+// Revoke takes rights from the grants of some principals at and below a prefix, and returns what it took.
+func (s *Set) Revoke(is func(principal string) bool, prefix string, rights Rights) (taken []Grant) {
+	for i, g := range s.grants {
+		g.Rights &= rights
+		if g.Rights != 0 && is(g.Principal) && strings.HasPrefix(g.Prefix, prefix) {
+			s.grants[i].Rights &^= rights
+			taken = append(taken, g)
+		}
+	}
+	s.grants = slices.DeleteFunc(s.grants, func(g Grant) bool { return g.Rights == 0 })
+	return taken
+}
+
+// Bucket returns the bucket with the changed policy, at the revision that Of has read.
+func (s *Set) Bucket() (ais.Bucket, error) {
+	b := *s.bucket
+	document, err := s.document()
+	if err != nil {
+		return b, err
+	}
+	if len(document) > policy.DocumentMax {
+		return b, ais.NounErrorf(ais.Invalid, ais.NounPolicy,
+			"the policy of bucket %q would exceed %d bytes: grant to groups, or give everyone a folder by a policy with ${aws:username}", b.Name, policy.DocumentMax)
+	}
+	b.Properties = map[string]string{}
+	maps.Copy(b.Properties, s.bucket.Properties)
+	b.Properties[access.PolicyProperty] = document
+	if document == "" {
+		delete(b.Properties, access.PolicyProperty)
+	}
+	return b, check(document, b.Name)
+}
+
+func (s *Set) document() (_ string, err error) {
+	var scopes []scope
+	principals := map[scope][]string{}
+	for _, g := range s.grants {
+		one := scope{g.Prefix, g.Rights, s.untags}
+		if principals[one] == nil {
+			scopes = append(scopes, one)
+		}
+		principals[one] = append(principals[one], g.Principal)
+	}
+	list := slices.Clone(s.others)
+	for _, one := range scopes {
+		list, err = one.appendPair(list, s.bucket.Name, principals[one])
+		if err != nil {
+			return "", err
+		}
+	}
+	return policy.WithStatements(s.bucket.Properties[access.PolicyProperty], list), nil
+}

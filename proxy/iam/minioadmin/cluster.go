@@ -1,0 +1,128 @@
+package minioadmin
+
+import (
+	"cmp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/notify"
+)
+
+// quota is that of a bucket. Older clients know only Quota, and newer ones prefer Size.
+type quota struct {
+	Quota    int64  `json:"quota"`
+	Size     int64  `json:"size"`
+	Rate     int64  `json:"rate"`
+	Requests int64  `json:"requests"`
+	Type     string `json:"quotatype,omitempty"`
+}
+
+const hardQuota = "hard"
+
+func setQuota(r *request) error {
+	bucket, err := r.parameter("bucket")
+	if err != nil {
+		return err
+	}
+	var in quota
+	if err := r.read(&in); err != nil {
+		return err
+	}
+	r.auditDocument(r.Body)
+	if in.Rate != 0 || in.Requests != 0 || cmp.Or(in.Type, hardQuota) != hardQuota {
+		return ais.Errorf(ais.Invalid, "only a hard quota of bytes is supported")
+	}
+	return noSuchBucket.ifKind(ais.NotFound, r.backend.SetQuota(bucket, cmp.Or(in.Size, in.Quota)))
+}
+
+func getQuota(r *request) (any, error) {
+	bucket, err := r.parameter("bucket")
+	if err != nil {
+		return nil, err
+	}
+	bytes, err := r.backend.Quota(bucket)
+	out := quota{Quota: bytes, Size: bytes}
+	if bytes > 0 {
+		out.Type = hardQuota
+	}
+	return out, noSuchBucket.ifKind(ais.NotFound, err)
+}
+
+// object is a JSON object.
+type object = map[string]any
+
+// describeCluster shows the cluster as one pool with one set of all disks. Its parity is 0, because each bucket has its own
+// redundancy.
+func describeCluster(r *request) (any, error) {
+	targets, err := r.backend.Targets()
+	if err != nil {
+		return nil, err
+	}
+	network := object{}
+	for _, t := range targets {
+		network[t.Address] = showOnline(t.Online)
+	}
+	var disks diskTotals
+	servers := []object{}
+	for _, t := range targets {
+		drives := []object{}
+		for _, d := range t.Disks {
+			drives = append(drives, disks.add(d))
+		}
+		servers = append(servers, object{"state": showOnline(t.Online), "endpoint": t.Address, "uptime": int64(t.Uptime.Seconds()),
+			"version": t.Version, "network": network, "drives": drives, "poolNumber": 1, "poolNumbers": []int{1}})
+	}
+	usage, err := r.backend.Usage()
+	counted := func(field string, n int64) object {
+		if err != nil { // the state of the nodes matters most when some cannot count
+			return object{"error": err.Error()}
+		}
+		return object{field: n}
+	}
+	set := object{"id": 0, "rawUsage": disks.usedBytes, "rawCapacity": disks.totalBytes, "usage": usage.Bytes,
+		"objectsCount": usage.Objects, "versionsCount": usage.Versions, "deleteMarkersCount": usage.DeleteMarkers}
+	v := r.view()
+	return object{"mode": "online", "deploymentID": v.Cluster().ID.String(), "servers": servers,
+		"buckets": object{"count": countBuckets(v)}, "objects": counted("count", usage.Objects), "versions": counted("count", usage.Versions),
+		"deletemarkers": counted("count", usage.DeleteMarkers), "usage": counted("size", usage.Bytes),
+		"backend": object{"backendType": "Erasure", "onlineDisks": disks.online, "offlineDisks": disks.count - disks.online,
+			"totalSets": []int{1}, "totalDrivesPerSet": []int{disks.count}},
+		"pools": object{"0": object{"0": set}}}, nil
+}
+
+func countBuckets(v *control.View) (n int) {
+	for _, b := range v.Buckets() {
+		if b.Name != notify.Bucket && !b.Deleting {
+			n++
+		}
+	}
+	return n
+}
+
+func showOnline(online bool) string {
+	if online {
+		return "online"
+	}
+	return "offline"
+}
+
+// diskTotals sums up the disks that have been shown.
+type diskTotals struct {
+	count, online         int
+	totalBytes, usedBytes int64
+}
+
+// add counts a disk, and returns it as mc reads it.
+func (t *diskTotals) add(d Disk) object {
+	used := d.TotalBytes - d.FreeBytes
+	shown := object{"endpoint": d.Path, "path": d.Path, "uuid": d.ID, "state": "offline", "totalspace": d.TotalBytes, "usedspace": used,
+		"availspace": d.FreeBytes, "pool_index": 0, "set_index": 0, "disk_index": t.count}
+	if d.Online {
+		shown["state"] = "ok"
+		t.online++
+	}
+	t.count++
+	t.totalBytes += d.TotalBytes
+	t.usedBytes += used
+	return shown
+}

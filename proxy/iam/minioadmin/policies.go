@@ -1,0 +1,173 @@
+package minioadmin
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"strings"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/internal/policy"
+	"github.com/ais/ais/internal/policy/miniopolicy"
+	"github.com/ais/ais/internal/userinput"
+)
+
+// translated is a policy of MinIO as ais stores it.
+type translated struct {
+	document string
+	source   string // "" until the upgrade is finalized; mc then shows the document
+	losses   []string
+}
+
+func (r *request) translate(text []byte) (translated, error) {
+	text = userinput.Text(text)
+	if err := userinput.CheckJSON(text); err != nil {
+		return translated{}, malformedPolicy.errorf("policy document: %w", err)
+	}
+	var source bytes.Buffer
+	if err := json.Compact(&source, text); err != nil {
+		return translated{}, err
+	}
+	if source.Len() > policy.DocumentMax {
+		return translated{}, malformedPolicy.errorf("policy of %d bytes: at most %d", source.Len(), policy.DocumentMax)
+	}
+	document, losses, err := miniopolicy.Accept(source.Bytes())
+	if err != nil {
+		return translated{}, malformedPolicy.errorf("policy document: %w", err)
+	}
+	t := translated{document: string(document), losses: losses}
+	if r.view().Level() >= feature.MinIOAdmin {
+		t.source = source.String()
+	}
+	return t, r.backend.CheckDocument(t.document)
+}
+
+// logLosses is the only report of them, because mc displays no warnings.
+func (r *request) logLosses(t translated, kind, name string) {
+	if len(t.losses) > 0 && r.admin {
+		r.service.config.Log.Warn("a policy from mc admin allows less than in MinIO", kind, name, "differences", strings.Join(t.losses, "; "))
+	}
+}
+
+// isEmptyPolicy reports whether a document is absent or has no statements.
+func isEmptyPolicy(document []byte) bool {
+	var parsed struct {
+		Version, ID string
+		Statement   []json.RawMessage
+	}
+	decoder := json.NewDecoder(bytes.NewReader(document))
+	decoder.DisallowUnknownFields() // a misspelled Statement must not lift a key's limit
+	return len(document) == 0 || decoder.Decode(&parsed) == nil && len(parsed.Statement) == 0
+}
+
+// sourceOf returns what mc shows as a policy, or "" if there is none of that name.
+func sourceOf(v *control.View, shown string) string {
+	name := storedName(v, shown)
+	if p, ok := v.PolicyDocument(name); ok {
+		return cmp.Or(p.Source, p.Document)
+	}
+	return cmp.Or(miniopolicy.BuiltIn[shown], v.NamedPolicy(name))
+}
+
+func missingPolicy(name string) error {
+	return noSuchPolicy.errorf("The canned policy does not exist: %.128q", name)
+}
+
+func addPolicy(r *request) error {
+	name, err := r.parameter("name")
+	if err != nil {
+		return err
+	}
+	r.auditDocument(r.Body)
+	if strings.ContainsAny(name, ",:") {
+		return ais.Errorf(ais.Invalid, "policy %.128q: the name must have no comma or colon", name)
+	}
+	if isEmptyPolicy(r.Body) {
+		return ais.Errorf(ais.Invalid, "the policy has no statement")
+	}
+	t, err := r.translate(r.Body)
+	if err != nil {
+		return err
+	}
+	err = r.edit(func(v *control.View) error {
+		p := control.PolicyDocument{Name: storedName(v, name), Document: t.document, Source: t.source}
+		if old, ok := v.PolicyDocument(p.Name); ok {
+			p.Revision = old.Revision
+		}
+		return r.backend.PutPolicy(p)
+	})
+	if err == nil {
+		r.logLosses(t, "policy", name)
+	}
+	return err
+}
+
+// storeBuiltIn stores a built-in policy of MinIO before its first use. It ignores any other name.
+func (r *request) storeBuiltIn(shown string) error {
+	name := storedName(r.view(), shown)
+	if _, stored := r.view().PolicyDocument(name); stored || miniopolicy.BuiltIn[shown] == "" {
+		return nil
+	}
+	t, err := r.translate([]byte(miniopolicy.BuiltIn[shown]))
+	if err != nil {
+		return err
+	}
+	err = r.backend.PutPolicy(control.PolicyDocument{Name: name, Document: t.document, Source: t.source})
+	if ais.IsKind(err, ais.Exists) {
+		return nil
+	}
+	return err
+}
+
+// removePolicy succeeds for a policy that does not exist, as in MinIO.
+func removePolicy(r *request) error {
+	shown, err := r.parameter("name")
+	if err != nil {
+		return err
+	}
+	v := r.view()
+	name := storedName(v, shown)
+	_, stored := v.PolicyDocument(name)
+	switch {
+	case miniopolicy.BuiltIn[shown] != "", !stored && v.NamedPolicy(name) != "":
+		return ais.Errorf(ais.Invalid, "policy %q is built in and cannot be removed", shown)
+	case !stored:
+		return nil
+	}
+	return policyInUse.ifKind(ais.Precondition, r.backend.DeletePolicy(name))
+}
+
+func describePolicy(r *request) (any, error) {
+	name, err := r.parameter("name")
+	if err != nil {
+		return nil, err
+	}
+	v := r.view()
+	if err := r.backend.AllowRead("policy", storedName(v, name)); err != nil {
+		return nil, err
+	}
+	document := json.RawMessage(sourceOf(v, name))
+	switch {
+	case len(document) == 0:
+		return nil, missingPolicy(name)
+	case r.Form.Get("v") != "2":
+		return document, nil
+	}
+	return map[string]any{"PolicyName": name, "Policy": document}, nil
+}
+
+func listPolicies(r *request) (any, error) {
+	v := r.view()
+	shown := map[string]json.RawMessage{}
+	for name, document := range miniopolicy.BuiltIn {
+		shown[name] = json.RawMessage(document)
+	}
+	var stored []string
+	for _, p := range v.PolicyDocuments() {
+		shown[shownName(v, p.Name)] = json.RawMessage(cmp.Or(p.Source, p.Document))
+		stored = append(stored, p.Name)
+	}
+	return shown, r.backend.AllowList("policy", stored)
+}

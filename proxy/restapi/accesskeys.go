@@ -1,0 +1,350 @@
+package restapi
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/proxy/gate"
+)
+
+func keyUser(k *control.Key) string {
+	if k.Root {
+		return access.RootName
+	}
+	return k.User
+}
+
+func keyExpired(k *control.Key, now time.Time) bool {
+	return k.ExpiryUnix != 0 && now.UnixMilli() >= k.ExpiryUnix
+}
+
+func showKey(v *control.View, k *control.Key, now time.Time) AccessKey {
+	out := AccessKey{AccessKey: k.AccessKey, User: keyUser(k), Disabled: k.Disabled, Created: time.UnixMilli(k.CreatedUnix).UTC(),
+		Expires: instant(k.ExpiryUnix), Expired: keyExpired(k, now), Parent: k.Parent}
+	u, ok := v.User(k.User)
+	if p, external := control.ProviderOf(v, k.User); external {
+		out.Provider = p.Name
+		u, ok = control.ExternalUser(v, k.User)
+	}
+	out.Suspended = ok && u.Disabled || control.KeySuspended(v, k)
+	if l, ok := control.FindLogin(v, k.Login); ok && l.Suspended() {
+		out.Suspended = true
+	}
+	if len(k.Replaces) > 0 {
+		out.Replaces = &k.Replaces
+	}
+	if k.Policy != "" {
+		out.Policy = new(json.RawMessage(k.Policy))
+	}
+	return out
+}
+
+func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
+	query, err := readQuery(r, "user", "all")
+	if err != nil {
+		return err
+	}
+	all, err := readBool(query, "all")
+	if err != nil {
+		return err
+	}
+	keys, err := h.visibleKeys(w, r, query.Get("user"), all)
+	if err != nil {
+		return err
+	}
+	for _, k := range keys {
+		if err := h.notDenied(r, "user", k.User, "iam:ListAccessKeys"); err != nil {
+			return err
+		}
+	}
+	return answer(w, http.StatusOK, AccessKeyList{Keys: keys})
+}
+
+// visibleKeys returns the keys of a user, or for "" all that the caller may see. all adds those of providers' users.
+func (h *Handler) visibleKeys(w http.ResponseWriter, r *http.Request, user string, all bool) ([]AccessKey, error) {
+	view := h.config.State.View()
+	if refusal := askedOf(r).caller.May(gate.ViewUsers); refusal != nil {
+		rights, err := h.keyRightsOf(r)
+		if err != nil {
+			return nil, err
+		}
+		if user = cmp.Or(user, rights.owner); user != rights.owner {
+			return nil, refusal
+		}
+	} else if user != "" {
+		if u, err := control.FindUser(view, user); err != nil {
+			warn(w, err.Error()) // released programs expect an empty list
+		} else {
+			user = u.Name
+		}
+	}
+	keys := []AccessKey{}
+	for _, k := range view.Keys() {
+		if user == "" && (all || k.Login == "") || user == keyUser(k) {
+			keys = append(keys, showKey(view, k, askedOf(r).at))
+		}
+	}
+	addSuccessors(view, keys, askedOf(r).at)
+	return keys, nil
+}
+
+func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
+	return h.createKeyOf(w, r, control.ServiceAccount{})
+}
+
+// createKeyOf stores with the key what mc says about it.
+func (h *Handler) createKeyOf(w http.ResponseWriter, r *http.Request, account control.ServiceAccount) error {
+	rights, err := h.keyRightsOf(r)
+	if err != nil {
+		return err
+	}
+	var in AccessKeyCreate
+	if err := readInto(r, &in); err != nil {
+		return err
+	}
+	if in.User, err = rights.userNamed(in.User); err != nil {
+		return err
+	}
+	if rights, err = rights.issuing(in.User); err != nil {
+		return err
+	}
+	if err := h.notDenied(r, "user", in.User, "iam:CreateAccessKey"); err != nil {
+		return err
+	}
+	if rights.owner != "" && (in.AccessKey != "" || in.SecretKey != "") { // a bucket policy may name another user by that text
+		return ais.NounErrorf(ais.Denied, ais.NounKey, "only an administrator may choose an access key or a secret key")
+	}
+	key, err := h.makeKey(r, in.User, in.AccessKey, in.SecretKey)
+	if err != nil {
+		return err
+	}
+	if in.User == rights.identity.User.Name && in.AccessKey == "" { // a chosen key is an administrator's declaration
+		key.sealed.Parent = rights.from.parent()
+	}
+	if access.IsExternal(in.User) {
+		key.sealed.Login = rights.from.login
+		key.sealed.ExpiryUnix = rights.latestExpiry().UnixMilli()
+	}
+	if err := rights.setExpiry(&key.sealed, in.Expires); err != nil {
+		return err
+	}
+	if in.Policy != nil {
+		if key.sealed.Policy, err = h.keyPolicy(w, rights, *in.Policy); err != nil {
+			return err
+		}
+	}
+	if rights.owner != "" && len(account.Source) > ownPolicyBytesMax {
+		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy of %d bytes: at most %d", len(account.Source), ownPolicyBytesMax)
+	}
+	key.sealed.Account = account
+	var c control.Command = control.KeyPut{Key: key.sealed} // a cluster at any level takes it
+	if rights.owner != "" {
+		c = rights.swap(nil, key.sealed)
+	}
+	return h.issueKey(w, r, rights, key, c)
+}
+
+// makeKey is newKey for any user, also root.
+func (h *Handler) makeKey(r *http.Request, user, accessKey, secret string) (madeKey, error) {
+	key, err := h.newKey(r, user, accessKey, secret)
+	if user == access.RootName {
+		key.sealed.User, key.sealed.Root = "", true
+	}
+	return key, err
+}
+
+func (h *Handler) keyPolicy(w http.ResponseWriter, rights keyRights, document []byte) (string, error) {
+	if err := h.checkDocument(w, document); err != nil {
+		return "", err
+	}
+	var compact bytes.Buffer
+	if err := json.Compact(&compact, document); err != nil {
+		return "", ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy: %w", err)
+	}
+	if rights.owner != "" && compact.Len() > ownPolicyBytesMax {
+		return "", ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy of %d bytes: at most %d", compact.Len(), ownPolicyBytesMax)
+	}
+	return compact.String(), nil
+}
+
+// issueKey proposes a command that adds a key, and answers with the key and its secret.
+func (h *Handler) issueKey(w http.ResponseWriter, r *http.Request, rights keyRights, key madeKey, c control.Command) error {
+	if err := rights.allowIssue(&key.sealed); err != nil {
+		return err
+	}
+	if err := h.propose(r, c); err != nil {
+		return err
+	}
+	out := showKey(rights.view, &key.sealed, rights.at)
+	out.SecretKey = key.secret
+	return answer(w, http.StatusCreated, out)
+}
+
+// rotateKey replaces a key by a new one with the same limits.
+func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
+	rights, err := h.keyRightsOf(r)
+	if err != nil {
+		return err
+	}
+	var in AccessKeyRotation
+	if _, err = readQuery(r); err == nil && r.ContentLength > 0 {
+		err = readBody(r, &in)
+	}
+	if err != nil {
+		return err
+	}
+	grace, err := userinput.Duration(cmp.Or(in.Grace, "0s"))
+	if err != nil || grace < 0 {
+		return ais.Errorf(ais.Invalid, "grace %.40q: want a duration such as 1h", in.Grace)
+	}
+	old, err := rights.find(chi.URLParam(r, "key"))
+	switch {
+	case err != nil:
+		return err
+	case old.Disabled:
+		return ais.NounErrorf(ais.Precondition, ais.NounKey, "access key %q is disabled: create a new key instead", old.AccessKey)
+	case keyExpired(old, rights.at) && in.Expires == nil:
+		return ais.NounErrorf(ais.Invalid, ais.NounKey, "access key %q has expired: give an expiry for the new key", old.AccessKey)
+	case old.Root && grace > 0:
+		return ais.NounErrorf(ais.Invalid, ais.NounKey, "a root key cannot expire: create another one, and remove this one later")
+	}
+	if err := h.notDenied(r, "user", keyUser(old), "iam:CreateAccessKey", "iam:DeleteAccessKey"); err != nil {
+		return err
+	}
+	if err := rights.checkUnnamed(old); err != nil {
+		return err
+	}
+	if rights, err = rights.issuing(keyUser(old)); err != nil {
+		return err
+	}
+	key, err := h.makeKey(r, keyUser(old), "", "")
+	if err != nil {
+		return err
+	}
+	key.sealed.Policy, key.sealed.ExpiryUnix = old.Policy, old.ExpiryUnix
+	key.sealed.Parent = old.Parent
+	key.sealed.Account = old.Account
+	key.sealed.Replaces = rights.from.replaced(old)
+	if old.Login != "" {
+		key.sealed.Login = rights.from.login // that of the old key may have more rights
+	}
+	if err := rights.setExpiry(&key.sealed, in.Expires); err != nil {
+		return err
+	}
+	replacements := []control.Key{key.sealed}
+	if kept, end := *old, rights.at.Add(grace); grace > 0 {
+		if !keyExpired(old, end) {
+			kept.ExpiryUnix = end.UnixMilli()
+		}
+		replacements = append(replacements, kept)
+	}
+	if n := len(rights.from.descendants(old)); n > 0 {
+		warn(w, "a rotation keeps the "+plural(n, "key")+" created with "+old.AccessKey+": after a leak, check 'ais key ls'")
+	}
+	c := rights.from.handOver(rights.swap(old, replacements...), old, key.sealed.AccessKey)
+	return h.issueKey(w, r, rights, key, c)
+}
+
+func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
+	rights, err := h.keyRightsOf(r)
+	if err != nil {
+		return err
+	}
+	cascade, err := readCascade(r)
+	if err != nil {
+		return err
+	}
+	var in struct { // AccessKeyChange, in which an absent field would enable the key
+		Disabled *bool `json:"disabled"`
+	}
+	if err := readBody(r, &in); err != nil {
+		return err
+	}
+	if cascade != nil && (in.Disabled == nil || !*in.Disabled) {
+		return ais.Errorf(ais.Invalid, "cascade applies only to disabling a key")
+	}
+	old, err := rights.find(chi.URLParam(r, "key"))
+	if err != nil {
+		return err
+	}
+	if err := h.notDenied(r, "user", keyUser(old), "iam:UpdateAccessKey"); err != nil {
+		return err
+	}
+	if in.Disabled == nil || rights.owner != "" && *in.Disabled == old.Disabled && cascade == nil {
+		return answer(w, http.StatusOK, showKey(rights.view, old, rights.at))
+	}
+	retired := rights.retire(old, cascade)
+	k := *old
+	k.Disabled, k.DisabledByOwner = *in.Disabled, *in.Disabled && rights.owner != ""
+	k.Superseded = k.Disabled && retired.kept
+	var c control.Command = rights.swap(old, k)
+	switch {
+	case rights.owner == "":
+		c = control.KeyPut{Key: k}
+	case old.Disabled && !old.DisabledByOwner:
+		err = ais.NounErrorf(ais.Denied, ais.NounKey, "access key %q was disabled by an administrator", k.AccessKey)
+	case k.Disabled:
+		err = rights.allowRetiring(retired)
+	default:
+		err = rights.allowIssue(&k)
+	}
+	if err != nil {
+		return err
+	}
+	if err := h.propose(r, c); err != nil {
+		return err
+	}
+	out := showKey(rights.view, &k, rights.at)
+	if k.Disabled {
+		warn(w, retired.disablingNotes()...)
+		warn(w, retired.escapeNotes()...)
+	} else if out.Suspended {
+		warn(w, "the key stays suspended until its user, and the key with which it was created, are enabled")
+	}
+	return answer(w, http.StatusOK, out)
+}
+
+func (h *Handler) deleteKey(w http.ResponseWriter, r *http.Request) error {
+	rights, err := h.keyRightsOf(r)
+	if err != nil {
+		return err
+	}
+	cascade, err := readCascade(r)
+	if err != nil {
+		return err
+	}
+	old, err := rights.find(chi.URLParam(r, "key"))
+	if err != nil {
+		return err
+	}
+	if err := h.notDenied(r, "user", keyUser(old), "iam:DeleteAccessKey"); err != nil {
+		return err
+	}
+	retired := rights.retire(old, cascade)
+	if err := rights.allowRetiring(retired); err != nil {
+		return err
+	}
+	var c control.Command = rights.swap(old)
+	switch {
+	case retired.kept:
+		c = rights.from.handOver(rights.swap(old), old, retired.heir)
+	case rights.owner == "":
+		c = control.KeyDelete{AccessKey: old.AccessKey}
+	}
+	if err := h.propose(r, c); err != nil {
+		return err
+	}
+	warn(w, retired.removalNotes()...)
+	warn(w, retired.escapeNotes()...)
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}

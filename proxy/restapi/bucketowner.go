@@ -1,0 +1,47 @@
+package restapi
+
+import (
+	"context"
+	"maps"
+	"net/http"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/proxy/gate"
+)
+
+// newOwner returns the canonical id of the user who is to own a bucket, or "" if the owner stays.
+func (c *BucketChange) newOwner(w http.ResponseWriter, caller *gate.Caller, view *control.View, b *ais.Bucket) (string, error) {
+	if c.Owner == nil {
+		return "", nil
+	}
+	if caller.AllowAsRoot(b) != nil { // before anything is said about the users
+		return "", ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the owner of a bucket")
+	}
+	u, warning, err := control.FindGrantee(view, *c.Owner)
+	switch {
+	case err != nil:
+		return "", ais.NounErrorf(ais.Invalid, ais.NounUser, "owner: %w", err)
+	case u.ID == b.Owner:
+		return "", nil
+	case warning != "":
+		warn(w, warning)
+	}
+	return u.ID, control.CheckLevel(view, control.BucketUpdate{Owner: u.ID})
+}
+
+// giveBucket changes the owner of a bucket. The old owner's grants in its ACL go to the new one.
+func giveBucket(ctx context.Context, c *Config, b ais.Bucket, owner string) (*ais.Bucket, error) {
+	if acl, err := access.ParseACL(b.Properties[access.ACLProperty]); err == nil && len(acl) > 0 {
+		for i := range acl {
+			if acl[i].To == b.Owner {
+				acl[i].To = owner
+			}
+		}
+		b.Properties = maps.Clone(b.Properties) // which others read
+		b.Properties[access.ACLProperty] = acl.String()
+	}
+	_, result, err := c.State.Propose(ctx, control.BucketUpdate{Bucket: b, Owner: owner})
+	return result.Bucket, err
+}

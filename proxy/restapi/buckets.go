@@ -1,0 +1,326 @@
+package restapi
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/importmark"
+	"github.com/ais/ais/proxy/gate"
+	"github.com/ais/ais/target/tolerance"
+)
+
+// show gives the wire form of a bucket.
+func (h *Handler) show(b *ais.Bucket) Bucket {
+	policy := b.Policy
+	if policy == "" {
+		policy = h.config.State.View().Config().Get(control.BucketPolicy).String()
+	}
+	archive, archiveState := showArchive(h.config.State.View(), b)
+	ownership, acls := showOwnership(h.gate, b)
+	return Bucket{Archive: archive, ArchiveState: archiveState, OwnerName: h.gate.OwnerName(b), Public: h.gate.Public(b),
+		ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.RequestName(), Created: time.UnixMilli(b.CreatedUnix).UTC(),
+		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
+		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
+		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo(), TrimSlashes: gate.TrimsSlashes(b),
+		Import: b.Properties[ais.PropertyImport], Imported: b.Properties[importmark.PropertyImported],
+		Backend: b.Backend(), BackendSize: b.BackendSize(), BackendMaxAge: showMaxAge(b), Ownership: ownership, ACLs: acls,
+		Undo: control.FormatUndo(b.Undo())}
+}
+
+// versioningNames are the states of versioning.
+var versioningNames = [...]string{ais.VersioningOff: "off", ais.VersioningEnabled: "enabled", ais.VersioningSuspended: "suspended"}
+
+func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
+	query, err := readQuery(r, "after", "limit", "mine")
+	if err != nil {
+		return err
+	}
+	limit, err := readLimit(query.Get("limit"))
+	if err != nil {
+		return err
+	}
+	page, after := BucketPage{Buckets: []Bucket{}}, query.Get("after")
+	mine, err := readBool(query, "mine")
+	if err != nil {
+		return err
+	}
+	list := askedOf(r).caller.DescribedBuckets
+	if mine {
+		list = askedOf(r).caller.OwnBuckets
+	}
+	buckets, err := list()
+	if err != nil {
+		return err
+	}
+	var listed, measured []*ais.Bucket
+	for _, b := range buckets {
+		if b.Name <= after {
+			continue
+		}
+		if len(listed) == limit {
+			page.Next = listed[limit-1].Name
+			break
+		}
+		if listed = append(listed, b); askedOf(r).caller.AllowDescribe(b) == nil {
+			measured = append(measured, b)
+		}
+	}
+	tolerances, usages := h.figures(r.Context(), measured)
+	for _, b := range listed {
+		shown := h.show(b)
+		shown.Tolerance, shown.Usage = showTolerance(tolerances, b.ID), usages[b.Name]
+		page.Buckets = append(page.Buckets, shown)
+	}
+	return answer(w, http.StatusOK, page)
+}
+
+func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
+	var in BucketCreate
+	if err := readInto(r, &in); err != nil {
+		return err
+	}
+	if err := ais.CheckBucketName(in.Name); err != nil {
+		return err
+	}
+	in.Policy = control.NormalizePolicy(in.Policy)
+	if err := checkPolicy(in.Policy, in.MinCopies); err != nil {
+		return err
+	}
+	wanted := ais.Bucket{Name: in.Name, Policy: in.Policy, MinCopies: in.MinCopies}
+	if _, err := setUndo(askedOf(r).caller, h.config.State.View(), &wanted, &in.Undo); err != nil {
+		return err
+	}
+	b, err := askedOf(r).caller.CreateBucket(wanted)
+	if err != nil {
+		return err
+	}
+	warn(w, policyLimits(h.config.State.View(), b)...)
+	if in.Policy != "" && tolerance.Promise(h.config.State.View().Policy(b)) == 0 {
+		warn(w, fmt.Sprintf("with %s, bucket %s loses data when any one disk fails", in.Policy, b.Name))
+	}
+	w.Header().Set("Location", bucketPath(b.Name))
+	return answer(w, http.StatusCreated, h.show(b))
+}
+
+func checkPolicy(policy string, minCopies int) error {
+	if policy != "" {
+		if _, err := ais.ParsePolicy(policy); err != nil {
+			return err
+		}
+	}
+	if minCopies < 0 || minCopies > ais.CopiesMax {
+		return ais.Errorf(ais.Invalid, "min_copies %d: want 0 to %d", minCopies, ais.CopiesMax)
+	}
+	return nil
+}
+
+func (h *Handler) getBucket(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	b, err := h.gate.Readable(bucketOfSegment(chi.URLParam(r, "bucket")))
+	if err != nil {
+		return err
+	}
+	if err := askedOf(r).caller.AllowDescribe(b); err != nil {
+		return err
+	}
+	shown := h.show(b)
+	if b.At != nil { // the figures would be those of its source
+		return answer(w, http.StatusOK, shown)
+	}
+	tolerances, usages := h.figures(r.Context(), []*ais.Bucket{b})
+	shown.Tolerance, shown.Usage = showTolerance(tolerances, b.ID), usages[b.Name]
+	shown.Cache = cacheFigures(r.Context(), h.config.Caches, b)
+	return answer(w, http.StatusOK, shown)
+}
+
+// changeTries is how often a change is begun again that another one has overtaken.
+const changeTries = 5
+
+func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
+	var in BucketChange
+	if err := readInto(r, &in); err != nil {
+		return err
+	}
+	for try := 1; ; try++ {
+		old, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
+		if err != nil {
+			return err
+		}
+		for _, action := range in.actions() {
+			if err := askedOf(r).caller.Precheck(action, gate.Resource{Bucket: old}); err != nil {
+				return err
+			}
+		}
+		if in.Archive != nil { // before anything is said about the remotes
+			if err := askedOf(r).caller.Admin(); err != nil {
+				return err
+			}
+		}
+		if in == (BucketChange{Force: in.Force}) {
+			return answer(w, http.StatusOK, h.show(old))
+		}
+		b, view := *old, h.config.State.View()
+		if in.Name != nil {
+			if err := ais.CheckBucketName(*in.Name); err != nil {
+				return err
+			}
+			b.Name = *in.Name
+		}
+		if in.Policy != nil {
+			b.Policy = view.FullPolicy(cmp.Or(control.NormalizePolicy(*in.Policy), view.Config().Get(control.BucketPolicy).String()))
+		}
+		if in.MinCopies != nil {
+			b.MinCopies = *in.MinCopies
+		}
+		if err := checkPolicy(b.Policy, b.MinCopies); err != nil {
+			return err
+		}
+		freed, err := setUndo(askedOf(r).caller, view, &b, in.Undo)
+		if err != nil {
+			return err
+		}
+		if err := in.versions(&b); err != nil {
+			return err
+		}
+		owner, err := in.newOwner(w, askedOf(r).caller, view, old)
+		if err != nil {
+			return err
+		}
+		if err := in.setFeed(view, &b); err != nil {
+			return err
+		}
+		if err := in.quotas(view, &b); err != nil {
+			return err
+		}
+		if err := in.setBackend(r, view, &b); err != nil {
+			return err
+		}
+		if err := in.setTrimSlashes(askedOf(r).caller, view, old, &b); err != nil {
+			return err
+		}
+		lapsed, err := in.setACLMode(h.gate, old, &b)
+		if err != nil {
+			return err
+		}
+		if err := h.setReplication(r, &in, view, &b); err != nil {
+			return err
+		}
+		warnings, err := policyCost(view, old, &b, in.Force)
+		if err != nil {
+			return err
+		}
+		if err := h.checkFitsMainPool(r.Context(), view, old, &b, in.Force); err != nil {
+			return err
+		}
+		notes, err := in.setArchive(view, &b)
+		if err != nil {
+			return err
+		}
+		if err := h.checkBackend(r, old, &b, in.Force); err != nil {
+			return err
+		}
+		if err := h.probeArchive(r, old, &b, in.Force); err != nil {
+			return err
+		}
+		limits, err := prepareReplication(r.Context(), &h.config, old, &b, in.Force)
+		if err != nil {
+			return err
+		}
+		warnings = slices.Concat(warnings, notes, limits, lapsed, freed)
+		changed, err := askedOf(r).caller.UpdateBucket(old, b, in.actions()...)
+		if err == nil && owner != "" {
+			changed, err = giveBucket(r.Context(), &h.config, *changed, owner)
+		}
+		if err == nil {
+			warn(w, warnings...)
+			return answer(w, http.StatusOK, h.show(changed))
+		}
+		if !ais.IsKind(err, ais.Precondition) || try == changeTries {
+			return err
+		}
+	}
+}
+
+// versions changes what a bucket keeps of its objects, and for how long.
+func (c *BucketChange) versions(b *ais.Bucket) error {
+	if c.Versioning != nil {
+		state := slices.Index(versioningNames[:], versioningName(*c.Versioning))
+		if state < 0 || ais.Versioning(state) == ais.VersioningOff && b.Versioning != ais.VersioningOff {
+			return ais.Errorf(ais.Invalid, "versioning %q: want enabled or suspended", *c.Versioning)
+		}
+		b.Versioning = ais.Versioning(state)
+	}
+	if c.ObjectLock == nil {
+		return nil
+	}
+	lock, err := readObjectLock(*c.ObjectLock)
+	if err != nil {
+		return err
+	}
+	if b.Versioning != ais.VersioningEnabled {
+		return ais.Errorf(ais.Invalid, "object lock needs versioning=enabled")
+	}
+	b.Properties = maps.Clone(b.Properties) // which others read
+	if b.Properties == nil {
+		b.Properties = map[string]string{}
+	}
+	b.Properties[ais.PropertyObjectLock] = lock.String()
+	return nil
+}
+
+func (h *Handler) deleteBucket(w http.ResponseWriter, r *http.Request) error {
+	query, err := readQuery(r, "force")
+	if err != nil {
+		return err
+	}
+	force, err := readBool(query, "force")
+	if err != nil {
+		return err
+	}
+	name := chi.URLParam(r, "bucket")
+	b, err := h.gate.Bucket(name)
+	if err != nil {
+		return err
+	}
+	if force {
+		err = h.forceDelete(r.Context(), askedOf(r).caller, b)
+	} else {
+		err = askedOf(r).caller.DeleteBucket(b, gate.IfEmpty)
+	}
+	if err != nil {
+		return err
+	}
+	if control.OutlastsRemoval(b) {
+		warn(w, fmt.Sprintf("the data of bucket %s is kept for %s: 'ais bucket undelete %s' brings it back", name, control.FormatUndo(b.Undo()), name))
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// actions returns the permissions that the named fields need.
+func (c *BucketChange) actions() (actions []string) {
+	if c.Versioning != nil {
+		actions = append(actions, gate.PutVersioning)
+	}
+	if c.ObjectLock != nil {
+		actions = append(actions, gate.PutLock)
+	}
+	if c.ACLs != nil {
+		actions = append(actions, gate.PutOwnership)
+	}
+	if c.Name != nil || c.Policy != nil || c.MinCopies != nil || c.Feed != nil || c.TrimSlashes != nil || len(actions) == 0 {
+		actions = append(actions, gate.ChangeBucket)
+	}
+	return actions
+}

@@ -1,0 +1,300 @@
+package restapi
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/proxy/gate"
+	"github.com/ais/ais/target/audit"
+	"github.com/ais/ais/target/tolerance"
+	"github.com/ais/ais/xact/replicate/sitesettings"
+)
+
+// Asking the nodes.
+const (
+	askMax = 2 * time.Second // for the answer of one node
+	asksIn = 16              // under way at a time
+)
+
+func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	view := h.config.State.View()
+	var out *Cluster
+	var primary *PrimaryReport
+	var asking sync.WaitGroup
+	asking.Go(func() {
+		s := h.steadySurvey(r.Context(), view.Map())
+		primary = s.primary
+		out = s.cluster(r.Context(), view)
+		out.addLinks(h.knownLinks(view.Map(), s.primary))
+		h.addFormation(out, view.Map())
+	})
+	var keys []audit.Finding
+	asking.Go(func() {
+		ctx, cancel := context.WithTimeout(r.Context(), askMax)
+		defer cancel()
+		keys = h.keyFindings(ctx)
+	})
+	caller := askedOf(r).caller
+	monitors := caller.May(gate.ViewCluster) == nil
+	var overQuota, archives []string
+	if monitors {
+		asking.Go(func() { overQuota = h.quotaNotes(r.Context(), view) })
+		asking.Go(func() { archives = archiveNotes(r.Context(), view, h.config.Archives) })
+	}
+	impact := h.impact(r.Context(), tolerance.Removal{})
+	asking.Wait()
+	out.Repair = h.showRepair(impact)
+	out.Notes = append(out.Notes, repairNotes(impact.Repair)...)
+	out.addKeyFindings(keys, monitors)
+	out.Notes = append(append(out.Notes, archives...), overQuota...)
+	out.addTolerances(view, impact.Buckets, monitors)
+	if monitors {
+		out.Notes = append(out.Notes, h.doubts.notes(view)...)
+		out.Notes = append(out.Notes, replicationNotes(view)...)
+		out.Notes = append(out.Notes, sitesettings.Notes(view)...)
+		out.Notes = append(out.Notes, deviceNotes(view)...)
+		out.Notes = append(out.Notes, hiddenSnapshotNotes(view)...)
+		out.Notes = append(out.Notes, backlogNotes(primary, caller.Admin() == nil)...)
+	} else {
+		out.Notes = slices.DeleteFunc(out.Notes, func(note string) bool { return strings.HasPrefix(note, diskNote) })
+	}
+	for i := range out.Nodes {
+		out.Nodes[i].Mountpaths = showDisksTo(caller, out.Nodes[i].Mountpaths)
+		addMissedShards(out.Nodes[i].Mountpaths, impact.Repair)
+	}
+	return answer(w, http.StatusOK, out)
+}
+
+// survey is what the nodes have said.
+type survey struct {
+	summary *RebalanceSummary // of the newest rebalance
+	waiting string            // what that waits for
+
+	self    ais.NodeID
+	voters  []ais.SeatID
+	primary *PrimaryReport // nil: it does not answer
+	lost    error          // why not
+	nodes   []surveyed     // in the order of the map
+}
+
+type surveyed struct {
+	*cmap.Node
+	report *NodeReport // nil: it was not asked, or does not answer
+	err    error       // why not; nil if it was not asked
+}
+
+// survey asks the primary and every node that may answer, all at the same time.
+func (h *Handler) survey(ctx context.Context, m *cmap.Map) *survey {
+	ctx, cancel := context.WithTimeout(ctx, askMax)
+	defer cancel()
+	peers := h.config.Peers
+	s := &survey{self: peers.Self(), voters: peers.Voters(), nodes: make([]surveyed, len(m.Nodes()))}
+	var asks sync.WaitGroup
+	defer asks.Wait()
+	asks.Go(func() { s.primary, s.lost = peers.Primary(ctx) })
+	turn := make(chan struct{}, asksIn)
+	for i := range m.Nodes() {
+		n := &s.nodes[i]
+		n.Node = &m.Nodes()[i]
+		if n.State == cmap.Down || n.State == cmap.Out {
+			continue // to wait for them would make every call as slow as this one may be
+		}
+		turn <- struct{}{}
+		asks.Go(func() {
+			n.report, n.err = peers.Node(ctx, n.ID)
+			<-turn
+		})
+	}
+	return s
+}
+
+// steadySurvey repeats a survey for up to a second if unready nodes are its only fault. Every new map makes the targets
+// take over their slots, which is no news unless it lasts.
+func (h *Handler) steadySurvey(ctx context.Context, m *cmap.Map) *survey {
+	s := h.survey(ctx, m)
+	for _, pause := range []time.Duration{50 * time.Millisecond, 250 * time.Millisecond, 700 * time.Millisecond} {
+		silent := s.primary == nil || slices.ContainsFunc(s.nodes, func(n surveyed) bool { return n.err != nil })
+		if silent || !slices.ContainsFunc(s.nodes, surveyed.unready) || flow.Sleep(ctx, pause) != nil {
+			break
+		}
+		s = h.survey(ctx, m)
+	}
+	return s
+}
+
+// unready reports whether a node that is alive in the map does not serve.
+func (n surveyed) unready() bool {
+	return n.State == cmap.Alive && n.report != nil && n.report.Unready != ""
+}
+
+// cluster puts together what the control state has and what the nodes have said.
+func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
+	s.summary, s.waiting = s.rebalance(ctx, view, time.Now())
+	m := view.Map()
+	out := &Cluster{ID: view.Cluster().ID.String(), State: StateOK, Term: Term{State: StateUnknown}, Map: summary(m),
+		Rebalance: s.summary, Nodes: []Node{}, Notes: s.notes(view)}
+	if s.primary != nil {
+		out.Primary, out.Term = s.primary.Node.String(), Term{Number: int64(s.primary.Term), State: s.primary.State}
+	}
+	healthy := s.primary != nil
+	for i := range s.nodes {
+		n := &s.nodes[i]
+		healthy = healthy && n.err == nil && !n.unready() && (n.State == cmap.Alive || n.State == cmap.Out)
+		if n.ID == s.self {
+			out.Version = n.Versions.Program
+		}
+		shown := s.show(n)
+		shown.Runner = s.showRunner(view, n.ID)
+		for _, p := range shown.Mountpaths {
+			healthy = healthy && p.State != StateLost && p.Missed == 0 && p.Failed == 0 && !p.Full
+		}
+		out.Nodes = append(out.Nodes, shown)
+	}
+	if !healthy {
+		out.State = StateDegraded
+	}
+	out.addQuorum(m, s)
+	out.addClocks(s.nodes)
+	out.addUpgrade(view)
+	out.addFailingRequests(s.nodes)
+	out.Pools = poolsOf(out.Nodes)
+	out.PlainData = !view.Config().Get(control.ClusterEncryptData).Bool()
+	return out
+}
+
+func summary(m *cmap.Map) MapSummary {
+	return MapSummary{Generation: int64(m.Generation()), Version: int64(m.Version()), Settled: int64(m.Settled()), Cut: int64(m.Cut())}
+}
+
+// show gives the wire form of a node.
+func (s *survey) show(n *surveyed) Node {
+	out := Node{ID: n.ID.String(), Roles: n.Roles.List(), Zone: n.Zone, Weight: int64(n.Weight), State: n.State.String(),
+		Epoch: int64(n.Epoch), Seat: n.Seat.String(), Vote: slices.Contains(s.voters, n.Seat), Version: n.Versions.Program,
+		Addresses:  Addresses{Public: n.Addresses.Public, Cluster: n.Addresses.Cluster, Gossip: n.Addresses.Gossip},
+		Mountpaths: []Mountpath{}}
+	if s.primary != nil {
+		for _, g := range s.primary.Nodes {
+			if g.Node != n.ID {
+				continue
+			}
+			out.Why = g.Why
+			if !g.Seen.IsZero() {
+				out.Seen = new(g.Seen.UTC())
+			}
+			if g.Lease > 0 {
+				out.Lease = g.Lease.Round(100 * time.Millisecond).String()
+			}
+		}
+	}
+	if n.report != nil {
+		out.Started = new(n.report.Started.UTC())
+		out.Map, out.Control = int64(n.report.Map), int64(n.report.Control)
+		out.Whole, out.Lacking = int64(n.report.Whole), n.report.lacking()
+		out.Mountpaths = append(out.Mountpaths, n.report.shownDisks()...)
+		out.Shards = n.report.Shards
+	}
+	return out
+}
+
+// diskNote begins the notes that name the path of a disk.
+const diskNote = "mountpath "
+
+// notes is what the operator should know, the most pressing first.
+func (s *survey) notes(view *control.View) []string {
+	m, notes := view.Map(), []string{}
+	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
+	if s.primary == nil {
+		note("no primary answers (%v): objects are served until the leases expire, and the cluster accepts no changes", s.lost)
+	} else {
+		notes = append(notes, s.primary.Notes...)
+	}
+	programs := map[string]bool{}
+	for i := range s.nodes {
+		n := &s.nodes[i]
+		if n.err != nil {
+			note("node %s is %s and does not answer: %v", n.ID, n.State, n.err)
+		}
+		if n.unready() && s.primary != nil {
+			note("node %s does not serve objects yet: %s", n.ID, n.report.Unready)
+		}
+		if n.State == cmap.Alive {
+			programs[n.Versions.Program] = true
+		}
+		if n.report == nil {
+			continue
+		}
+		if n.report.Map < m.Version() {
+			note("node %s has map version %d; the newest is %d", n.ID, n.report.Map, m.Version())
+		}
+		for _, p := range n.report.shownDisks() {
+			if text := p.note(); text != "" {
+				note(diskNote+"%s of node %s is %s: %s", p.Path, n.ID, p.notedState(), text)
+			}
+		}
+	}
+	if len(programs) > 1 {
+		note("the nodes run %d different versions of ais: new features stay off until all are upgraded", len(programs))
+	}
+	if m.Settled() == 0 {
+		note("no map has settled yet in generation %d, which was started by force-new", m.Generation())
+	}
+	return append(notes, slices.Concat(s.settling(view), s.copies(view), s.poolNotes(view), s.shortfallNotes(view), s.soleVoter(m))...)
+}
+
+func plural(n int, word string) string {
+	if n == 1 {
+		return "1 " + word
+	}
+	if strings.HasSuffix(word, "y") && !strings.HasSuffix(word, "ey") {
+		return fmt.Sprintf("%d %sies", n, word[:len(word)-1])
+	}
+	return fmt.Sprintf("%d %ss", n, word)
+}
+
+// getMap answers with the map that a node goes by, whole: this node's, or that of the one that is
+// named.
+func (h *Handler) getMap(w http.ResponseWriter, r *http.Request) error {
+	query, err := readQuery(r, "node", "capacities")
+	if err != nil {
+		return err
+	}
+	m := h.config.State.View().Map()
+	if name := query.Get("node"); name != "" {
+		id, err := h.nodeNamed(name)
+		if err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(r.Context(), askMax)
+		defer cancel()
+		if m, err = h.config.Peers.Map(ctx, id); err != nil {
+			return err
+		}
+	}
+	if query.Get("capacities") != "true" {
+		m = m.WithoutCapacities() // the clients of earlier releases refuse a map with unknown fields
+	}
+	return answer(w, http.StatusOK, m)
+}
+
+// nodeNamed finds a node of the map by its id.
+func (h *Handler) nodeNamed(name string) (ais.NodeID, error) {
+	id, err := ais.ParseNodeID(name)
+	if err == nil {
+		if _, ok := h.config.State.View().Map().Node(id); ok {
+			return id, nil
+		}
+	}
+	return 0, ais.Errorf(ais.NotFound, "there is no node %q", name)
+}

@@ -1,0 +1,82 @@
+package restapi
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/flow"
+)
+
+// Observer reads the counters and the logs of any node.
+type Observer interface {
+	Counters(ctx context.Context, id ais.NodeID) (NodeCounters, error)
+	Log(ctx context.Context, id ais.NodeID, q LogQuery) (LogPage, error)
+}
+
+// observedMax bounds the nodes that one request for counters asks at once.
+const observedMax = 64
+
+func (h *Handler) getPerformance(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	if h.config.Observer == nil {
+		return noRoute(r.Method, r.URL.Path)
+	}
+	nodes := h.config.State.View().Map().Nodes()
+	out := Performance{Nodes: make([]NodeCounters, len(nodes))}
+	flow.All(observedMax, nodes, func(i int, _ cmap.Node) {
+		counters, err := h.countersOf(r.Context(), nodes[i].ID, nodes[i].State)
+		if err != nil {
+			counters = NodeCounters{Error: err.Error()}
+		}
+		counters.Node = nodes[i].ID.String()
+		out.Nodes[i] = counters
+	})
+	return answer(w, http.StatusOK, out)
+}
+
+func (h *Handler) countersOf(ctx context.Context, id ais.NodeID, state cmap.State) (NodeCounters, error) {
+	if state == cmap.Down || state == cmap.Out {
+		return NodeCounters{}, ais.Errorf(ais.Unavailable, "the node is %s", state)
+	}
+	ctx, cancel := context.WithTimeout(ctx, askMax)
+	defer cancel()
+	return h.config.Observer.Counters(ctx, id)
+}
+
+func (h *Handler) getLog(w http.ResponseWriter, r *http.Request) error {
+	query, err := readQuery(r, "log", "severity", "limit", "cursor")
+	if err != nil {
+		return err
+	}
+	q := LogQuery{Log: query.Get("log"), Severity: query.Get("severity"), Cursor: query.Get("cursor")}
+	if q.Limit, err = readLimit(query.Get("limit")); err != nil {
+		return err
+	}
+	if !slices.Contains([]string{"", LogNode, LogAudit, LogRequests}, q.Log) {
+		return ais.Errorf(ais.Invalid, "log=%.40q: use node, audit or requests", q.Log)
+	}
+	if !slices.Contains([]string{"", "debug", "info", "warn", "error"}, q.Severity) {
+		return ais.Errorf(ais.Invalid, "severity=%.40q: use debug, info, warn or error", q.Severity)
+	}
+	id, err := h.nodeNamed(chi.URLParam(r, "node"))
+	if err != nil {
+		return err
+	}
+	if h.config.Observer == nil {
+		return noRoute(r.Method, r.URL.Path)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), askMax)
+	defer cancel()
+	page, err := h.config.Observer.Log(ctx, id, q)
+	if err != nil {
+		return err
+	}
+	return answer(w, http.StatusOK, page)
+}

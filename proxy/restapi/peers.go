@@ -1,0 +1,114 @@
+package restapi
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/links"
+	"github.com/ais/ais/xact"
+)
+
+// Peers asks the nodes of the cluster for what the control state does not hold: how they fare now.
+// Each call may go over the network and ends with its context.
+type Peers interface {
+	// Self is this node.
+	Self() ais.NodeID
+	// Voters is the seats that vote on the control state, as this node knows them.
+	Voters() []ais.SeatID
+	// Primary asks the primary. Unavailable where there is none that answers.
+	Primary(ctx context.Context) (*PrimaryReport, error)
+	// Node asks a node for what it says of itself.
+	Node(ctx context.Context, id ais.NodeID) (*NodeReport, error)
+	// Map asks a node for the map that it goes by.
+	Map(ctx context.Context, id ais.NodeID) (*cmap.Map, error)
+}
+
+// NodeReport is what a node says of itself. It travels as JSON.
+type NodeReport struct {
+	Started    time.Time        `json:"started"`
+	Map        ais.MapVersion   `json:"map"`     // applied
+	Control    ais.ControlIndex `json:"control"` // applied
+	Mountpaths []Mountpath      `json:"mountpaths"`
+	// Starting are the disks for which a start waits. They are only shown: decisions rely on Mountpaths being empty then.
+	Starting []Mountpath `json:"starting,omitempty"`
+	// Of a target: the newest map under which it is whole, 0 for none; and how it fares in the newest rebalance,
+	// nil if it has nothing to do with one.
+	Whole     ais.MapVersion   `json:"whole,omitempty"`
+	Rebalance *RebalanceStatus `json:"rebalance,omitempty"`
+	Resilver  *ResilverStatus  `json:"resilver,omitempty"` // the newest run; nil if there was none in this life
+	Shards    *Shards          `json:"shards,omitempty"`
+	// CaughtUp is the map version under which the target has nothing to backfill, or 0. Older releases omit it.
+	CaughtUp *ais.MapVersion `json:"caught_up,omitempty"`
+	Writing  bool            `json:"writing,omitempty"` // uploads are in progress there
+	// Faults is absent in the reports of older releases.
+	Faults *RequestFaults `json:"faults,omitempty"`
+	// Unready says why the node would hold a request for an object now. Older releases omit it.
+	Unready string `json:"unready,omitempty"`
+	// ClockSkew is how far the node's clock is ahead of the cluster time, or with ClockTie, of as many other clocks.
+	ClockSkew time.Duration `json:"clock_skew,omitempty"`
+	ClockTie  bool          `json:"clock_tie,omitempty"`
+}
+
+// CaughtUpWith reports whether a target has nothing to backfill under a map version.
+func (r *NodeReport) CaughtUpWith(v ais.MapVersion) bool {
+	if r.CaughtUp != nil {
+		return *r.CaughtUp == v
+	}
+	return r.Map == v && (r.Whole == v || r.Rebalance != nil && !r.Rebalance.End.IsZero() && !r.Rebalance.Aborted)
+}
+
+// PrimaryReport is what the primary says of its term and of the other nodes. It travels as JSON.
+type PrimaryReport struct {
+	Node  ais.NodeID `json:"node"` // itself
+	Term  ais.Term   `json:"term"`
+	State string     `json:"state"` // of its term: "elected", "barrier", "fencing", "serving" or "stopping"
+	Notes []string   `json:"notes"` // why a node is not judged: the brake, a grace, a wait after falls
+	Nodes []Sighting `json:"nodes"`
+	// What the scheduler of jobs has heard, and what waits for a runner.
+	Runners    []RunnerReport   `json:"runners,omitempty"`
+	Candidates []xact.Candidate `json:"candidates,omitempty"`
+	// Waiting says why each pending job has not started, by job id.
+	Waiting map[string]string `json:"waiting,omitempty"`
+	// Links are those that are broken or slow. Older releases omit them.
+	Links []links.Link `json:"links,omitempty"`
+	// Backlogs are those of the webhooks and brokers that fail. Older releases omit them.
+	Backlogs []EventBacklog `json:"backlogs,omitempty"`
+}
+
+// RunnerReport is what a runner said last.
+type RunnerReport struct {
+	Seen time.Time `json:"seen"`
+	Beat xact.Beat `json:"beat"`
+}
+
+// Sighting is what the primary knows of a node.
+type Sighting struct {
+	Node  ais.NodeID    `json:"node"`
+	Seen  time.Time     `json:"seen"`  // when it last renewed; zero if not in this term
+	Lease time.Duration `json:"lease"` // what is left of its lease, in nanoseconds; 0 is none
+	Why   string        `json:"why"`   // the reason of its state; "" is none
+}
+
+// Operator does what no command of the control state can.
+type Operator interface {
+	// SetPrimary hands the primary's term over to a node, and returns when that one serves.
+	SetPrimary(ctx context.Context, id ais.NodeID) error
+	// ForceNew starts a new generation with this node as the only one that votes: for the survivor of
+	// a majority that is lost for ever.
+	ForceNew(ctx context.Context) error
+	// ChangeMountpath does something about a disk of a node, and gives all that it has then.
+	ChangeMountpath(ctx context.Context, id ais.NodeID, verb MountpathVerb, c MountpathChange) ([]Mountpath, error)
+	// Export gives the whole control state as this node has it, secrets included: a snapshot file.
+	Export(ctx context.Context) ([]byte, error)
+	// NewKey has new objects encrypted under a new root key. Those that there are keep theirs.
+	NewKey(ctx context.Context) error
+}
+
+// Joiner is the cluster's side of the handshake by which a machine becomes a node. The handshake
+// proves both sides to each other, so its requests carry no access key.
+type Joiner interface {
+	// Join answers one message of remote ("10.0.0.7:51234"), which came at now.
+	Join(ctx context.Context, now time.Time, remote string, body []byte) (status int, reply []byte)
+}

@@ -1,0 +1,151 @@
+package restapi
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/proxy/gate"
+	"github.com/ais/ais/target/audit"
+	"github.com/ais/ais/target/tolerance"
+)
+
+// plan says what a rebalance to the map next would move, by what the targets hold now.
+func (h *Handler) plan(ctx context.Context, now, next *cmap.Map) *MovePlan {
+	told := h.config.Jobs.Told(ctx, now)
+	out := &MovePlan{Map: summary(now), Moves: []Move{}, Notes: []string{}}
+	for _, t := range told {
+		if t.Err != nil {
+			out.Notes = append(out.Notes, fmt.Sprintf("node %s does not answer and is counted as empty: %v", t.Node, t.Err))
+		}
+	}
+	view := h.config.State.View()
+	hasShards := func(b *ais.Bucket) bool {
+		history := view.CopyHistories()[b.ID]
+		return view.Policy(b).Data > 0 || history != nil && history.Recode
+	}
+	if slices.ContainsFunc(view.Buckets(), hasShards) {
+		out.Notes = append(out.Notes, "shards of erasure-coded data move too, and are not counted")
+	}
+	for _, m := range audit.Moves(next, told) {
+		out.Moves = append(out.Moves, Move{Node: m.Node.String(), SlotsIn: int64(m.SlotsIn), ObjectsIn: m.ObjectsIn, BytesIn: m.BytesIn,
+			SlotsOut: int64(m.SlotsOut), ObjectsOut: m.ObjectsOut, BytesOut: m.BytesOut})
+	}
+	return out
+}
+
+// getMoves says what would move if a node were decommissioned.
+func (h *Handler) getMoves(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	id, err := h.nodeNamed(chi.URLParam(r, "node"))
+	if err != nil {
+		return err
+	}
+	now := h.config.State.View().Map()
+	next := now
+	if n, ok := now.Node(id); ok && n.State != cmap.Decommission {
+		if err := checkSpared(now, n); err != nil {
+			return err
+		}
+		if askedOf(r).caller.May(gate.ViewCluster) == nil {
+			warnings, refusal := h.decommissionCost(r, n, false)
+			if refusal != nil {
+				warn(w, "decommission needs --force: "+refusal.Error())
+				warnings, _ = h.decommissionCost(r, n, true) // with force it refuses nothing
+			}
+			warn(w, warnings...)
+		}
+		if next, err = now.SetStates([]cmap.StateChange{{ID: id, State: cmap.Decommission}}); err != nil {
+			return err
+		}
+	}
+	return answer(w, http.StatusOK, h.plan(r.Context(), now, next))
+}
+
+// getLosses says what may be lost for ever if a node is forgotten.
+func (h *Handler) getLosses(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	id, err := h.nodeNamed(chi.URLParam(r, "node"))
+	if err != nil {
+		return err
+	}
+	view := h.config.State.View()
+	out := Losses{Buckets: []BucketLoss{}}
+	impact := h.confirmedImpact(r.Context(), nodeRemoval(id))
+	if !impact.Assessed {
+		impact.Lost = lossesByMap(view, id)
+	}
+	for _, loss := range showHarm(view, impact.Lost) {
+		out.Slots = max(out.Slots, loss.Slots)
+		if h.mayList(askedOf(r).caller, loss.Bucket) {
+			out.Buckets = append(out.Buckets, loss)
+		}
+	}
+	return answer(w, http.StatusOK, out)
+}
+
+// lossesByMap stands in for the survey, which release 0.1.0 does not answer.
+func lossesByMap(view *control.View, id ais.NodeID) map[ais.BucketID]tolerance.Harm {
+	lost := map[ais.BucketID]tolerance.Harm{}
+	for _, l := range audit.Losses(view.Map(), id, CopyCounts(view)) {
+		for _, b := range view.Buckets() {
+			if view.Copies(b) == int(l.Copies) {
+				lost[b.ID] = tolerance.Harm{Slots: l.Slots}
+			}
+		}
+	}
+	return lost
+}
+
+// CopyCounts is the numbers of copies that the buckets have, each once, in order.
+func CopyCounts(view *control.View) []uint8 {
+	counts := map[uint8]bool{}
+	for _, b := range view.Buckets() {
+		counts[uint8(view.Copies(b))] = true
+	}
+	return slices.Sorted(maps.Keys(counts))
+}
+
+// audit proves where everything lies.
+func (h *Handler) audit(w http.ResponseWriter, r *http.Request) error {
+	query, err := readQuery(r, "deep")
+	if err != nil {
+		return err
+	}
+	deep, err := readBool(query, "deep")
+	if err != nil {
+		return err
+	}
+	m, v, err := h.config.Jobs.Audit(askedOf(r).caller.Attended(), deep)
+	if err != nil {
+		return err
+	}
+	view, tolerances := h.config.State.View(), h.tolerances(r.Context())
+	auditTolerances(view, tolerances, v)
+	v.Findings = append(v.Findings, h.keyFindings(r.Context())...)
+	p := &v.Proof
+	out := Audit{Buckets: toleranceRows(view, tolerances),
+		Map: summary(m), Proven: !audit.Failed(v.Findings), Deep: deep, Findings: []AuditFinding{}, Began: askedOf(r).at.UTC(), Ended: time.Now().UTC(),
+		Targets: int64(p.Targets), Slots: int64(p.Slots), Copies: p.Copies, Entries: p.Entries, Compared: int64(p.Compared),
+		Volumes: int64(p.Volumes), Records: p.Records, Bytes: p.Bytes}
+	for _, f := range v.Findings {
+		shown := AuditFinding{Severity: f.Severity.String(), Rule: f.Rule, Text: f.Text}
+		if f.Node != ais.NodeID(0) {
+			shown.Node = f.Node.String()
+		}
+		out.Findings = append(out.Findings, shown)
+	}
+	return answer(w, http.StatusOK, out)
+}

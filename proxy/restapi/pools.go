@@ -1,0 +1,229 @@
+package restapi
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/target/erasure/spread"
+	"github.com/ais/ais/target/tolerance"
+)
+
+func (m Mountpath) inCapacityPool() bool { return m.Pool == PoolCapacity }
+
+// pooled is mountpath.Arrangement.Pooled for the reported disks of a node.
+func pooled(disks []Mountpath) bool {
+	return slices.ContainsFunc(disks, func(m Mountpath) bool {
+		return m.inCapacityPool() && (m.State == StateEnabled || m.State == StateLost)
+	})
+}
+
+// shardPool returns the disks of a node that are in the pool for its shards.
+func shardPool(disks []Mountpath) []Mountpath {
+	if !pooled(disks) {
+		return disks
+	}
+	return slices.DeleteFunc(slices.Clone(disks), func(m Mountpath) bool { return !m.inCapacityPool() })
+}
+
+func countEnabled(disks []Mountpath) (count int) {
+	for _, m := range disks {
+		if m.State == StateEnabled {
+			count++
+		}
+	}
+	return count
+}
+
+func enabledMain(disks []Mountpath) int {
+	return countEnabled(slices.DeleteFunc(slices.Clone(disks), Mountpath.inCapacityPool))
+}
+
+// slotPool returns the disks of a node that are in the pool for its slots.
+func slotPool(disks []Mountpath) []Mountpath {
+	if enabledMain(disks) == 0 {
+		return disks
+	}
+	return slices.DeleteFunc(slices.Clone(disks), Mountpath.inCapacityPool)
+}
+
+// diskCounts are the enabled disks of some nodes that take slots, and those that take shards.
+type diskCounts struct{ forSlots, forShards int }
+
+func (c *diskCounts) add(disksOfNode []Mountpath) {
+	c.forSlots += countEnabled(slotPool(disksOfNode))
+	c.forShards += countEnabled(shardPool(disksOfNode))
+}
+
+// survives reports whether a policy survives the loss of a disk, if each disk counts as a target.
+func (c diskCounts) survives(policy ais.Policy) bool {
+	entries := tolerance.Achievable(ais.Policy{Copies: policy.Copies}, c.forSlots)
+	return entries > 0 && (policy.Data == 0 || tolerance.Achievable(policy, c.forShards) > 0)
+}
+
+// poolsOf returns Cluster.Pools. Mountpaths of both pools on one filesystem divide its space.
+func poolsOf(nodes []Node) []Pool {
+	main := Pool{Name: PoolMain}
+	capacity := Pool{Name: PoolCapacity}
+	anyCapacity := false
+	for _, n := range nodes {
+		for _, m := range n.Mountpaths {
+			pool := &main
+			if m.inCapacityPool() {
+				pool = &capacity
+				anyCapacity = true
+			}
+			if m.State != StateEnabled {
+				continue
+			}
+			sharing := int64(max(m.Sharing, 1))
+			pool.Mountpaths++
+			pool.Total += m.Total / sharing
+			pool.Free += m.Free / sharing
+			pool.Reserved += m.Reserved / sharing
+			pool.Used += m.Used
+		}
+	}
+	if !anyCapacity {
+		return nil
+	}
+	return []Pool{main, capacity}
+}
+
+// checkPool refuses a pool that the verb or the node has no use for. An older node would ignore it.
+func (h *Handler) checkPool(ctx context.Context, node ais.NodeID, verb MountpathVerb, in MountpathChange) error {
+	switch {
+	case in.Pool == "" && verb != PoolMountpath:
+		return nil
+	case verb != PoolMountpath && verb != AttachMountpath:
+		return ais.Errorf(ais.Invalid, "pool: only attach and pool take one")
+	case in.Pool != PoolMain && in.Pool != PoolCapacity:
+		return ais.Errorf(ais.Invalid, "unknown pool %.40q: use main or capacity", in.Pool)
+	case in.Pool == PoolMain && verb == AttachMountpath:
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, confirmTries*askMax)
+	defer cancel()
+	report, err := h.config.Peers.Node(ctx, node)
+	switch {
+	case err != nil:
+		return err
+	case len(report.Mountpaths) == 0:
+		return ais.Errorf(ais.Unavailable, "node %s has no disks open", node)
+	case report.Mountpaths[0].Pool == "":
+		return ais.Errorf(ais.Precondition, "node %s runs a release without storage pools: upgrade it first", node)
+	}
+	return nil
+}
+
+// checkFitsMainPool refuses a change from erasure coding to copies for which the main pool has no room. The conversion
+// would fill it, and stop the writes to all buckets. What cannot be measured is taken to fit.
+func (h *Handler) checkFitsMainPool(ctx context.Context, view *control.View, old, changed *ais.Bucket, force bool) error {
+	was := view.Policy(old)
+	is := view.Policy(changed)
+	if force || was.Data == 0 || is.Data > 0 {
+		return nil
+	}
+	var shards, room int64
+	for _, n := range h.survey(ctx, view.Map()).nodes {
+		if !n.Member() {
+			continue
+		}
+		if n.report == nil {
+			return nil
+		}
+		for _, m := range n.report.Mountpaths {
+			if m.inCapacityPool() {
+				shards += m.Used
+			}
+		}
+		for _, m := range slotPool(n.report.Mountpaths) {
+			if m.State == StateEnabled {
+				room += max(m.Free-m.Reserved, 0) / int64(max(m.Sharing, 1))
+			}
+		}
+	}
+	if shards == 0 {
+		return nil
+	}
+	usage := h.usages(ctx, []*ais.Bucket{old})[old.Name]
+	if usage == nil {
+		return nil
+	}
+	needs := min(usage.Bytes+usage.UploadBytes, shards) * int64(is.Copies)
+	if needs <= room {
+		return nil
+	}
+	return ais.NounErrorf(ais.Precondition, ais.NounBucket, "with %s, bucket %q needs about %s in the main pool, which has less room, "+
+		"and writes to all buckets would fail: add main disks or delete objects first, or use --force", changed.Policy, old.Name, control.FormatSize(needs))
+}
+
+// poolCost is diskCost for a node with a capacity pool.
+func poolCost(view *control.View, node ais.NodeID, disks []Mountpath) (warnings []string) {
+	main := enabledMain(disks)
+	capacity := countEnabled(shardPool(disks))
+	targets := max(len(view.Map().Members()), 1)
+	if main == 0 {
+		warnings = append(warnings, withoutMainPool(node))
+	}
+	for _, b := range view.Buckets() {
+		policy := view.Policy(b)
+		copies := (policy.Copies + targets - 1) / targets
+		shards := (policy.Data + policy.Parity + targets - 1) / targets
+		if main > 0 && main < copies {
+			warnings = append(warnings, fmt.Sprintf("node %s has %s, and bucket %s (%s) needs %d there: it survives fewer disk failures",
+				node, plural(main, "main disk"), b.Name, policy, copies))
+		}
+		if capacity < shards {
+			warnings = append(warnings, fmt.Sprintf("node %s has %s, and bucket %s (%s) needs %d there: new objects may stay replicated, "+
+				"and the shards of a disk that leaves may have to share one", node, plural(capacity, "capacity disk"), b.Name, policy, shards))
+		}
+	}
+	return warnings
+}
+
+func withoutMainPool(node ais.NodeID) string {
+	return fmt.Sprintf("node %s has no main disk in service, so its capacity disks hold its indexes and new objects. Attach or enable a main disk", node)
+}
+
+// poolNotes says where the pools are too small. It is empty in a cluster without capacity disks.
+func (s *survey) poolNotes(view *control.View) (notes []string) {
+	var nodes []spread.Node
+	anyPooled := false
+	complete := true
+	for _, n := range s.nodes {
+		if !n.Member() {
+			continue
+		}
+		if n.State != cmap.Alive || n.report == nil || len(n.report.Mountpaths) == 0 {
+			complete = false
+			continue
+		}
+		disks := n.report.Mountpaths
+		anyPooled = anyPooled || pooled(disks)
+		nodes = append(nodes, spread.Empty(n.ID, countEnabled(shardPool(disks))))
+		if pooled(disks) && enabledMain(disks) == 0 {
+			notes = append(notes, withoutMainPool(n.ID))
+		}
+	}
+	if !anyPooled || !complete {
+		return notes
+	}
+	seen := map[ais.Policy]bool{}
+	for _, b := range view.Buckets() {
+		policy := view.Policy(b)
+		if policy.Data == 0 || seen[policy] {
+			continue
+		}
+		seen[policy] = true
+		if _, err := spread.PlaceNew(view.Map(), ais.MakeSetID(1, policy.Data, policy.Parity), nodes); err != nil {
+			notes = append(notes, fmt.Sprintf("too few capacity disks for %s: each of its %d shards needs one, evenly over the nodes. "+
+				"New objects get a narrower code or stay replicated, which takes more space. Add capacity disks, or change the policy",
+				policy, policy.Data+policy.Parity))
+		}
+	}
+	return notes
+}

@@ -1,0 +1,34 @@
+package restapi
+
+import (
+	"fmt"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/target/tolerance"
+)
+
+// addQuorum adds the tolerance of the voters, and a note if the cluster cannot do without one of its zones.
+func (c *Cluster) addQuorum(m *cmap.Map, s *survey) {
+	var silent []ais.NodeID
+	for _, n := range s.nodes {
+		if n.err != nil {
+			silent = append(silent, n.ID)
+		}
+	}
+	q := tolerance.OfQuorum(m, s.voters, silent)
+	c.Quorum = &Quorum{Voters: len(s.voters), Nodes: q.Nodes}
+	if !q.Zoned {
+		return
+	}
+	c.Quorum.Zones = &q.Zones
+	if len(s.voters) == 1 || 2*q.Votes <= len(s.voters) { // a sole voter has a note of its own
+		return
+	}
+	holder := fmt.Sprintf("zone %s has", q.Largest)
+	if q.Largest == "" {
+		holder = "the nodes without a zone have"
+	}
+	c.Notes = append(c.Notes, fmt.Sprintf("%s %d of the %d votes: losing that majority stops all service. "+
+		"Votes move by themselves once other zones have enough working proxies", holder, q.Votes, len(s.voters)))
+}

@@ -1,0 +1,61 @@
+package restapi
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/access"
+)
+
+// strangers finds the principals of bucket policies that mean no known user, so that no Deny is ignored in silence.
+type strangers struct {
+	index ais.ControlIndex // the View.GrantIndex of found
+	found []string
+	names map[*ais.Bucket][]string // so that each revision is parsed once
+}
+
+func (s *strangers) notes(view *control.View) []string {
+	if s.index == view.GrantIndex() {
+		return s.found
+	}
+	next := strangers{index: view.GrantIndex(), names: map[*ais.Bucket][]string{}}
+	resolver := control.NewResolver(view)
+	for _, b := range view.Buckets() {
+		names, ok := s.names[b]
+		if !ok {
+			names = principalsOf(b)
+		}
+		next.names[b] = names
+		for _, name := range names {
+			if reason := whyStranger(view, resolver, name); reason != "" {
+				next.found = append(next.found, fmt.Sprintf("a principal in the policy of bucket %s has no effect: %s", b.Name, reason))
+				break
+			}
+		}
+	}
+	*s = next
+	return s.found
+}
+
+// whyStranger returns "" for a principal that means somebody, or that is not meant to.
+func whyStranger(view *control.View, resolver *control.Resolver, principal string) string {
+	if k, ok := view.Key(principal); ok {
+		if k.Disabled || control.KeySuspended(view, k) {
+			return fmt.Sprintf("access key %q is disabled", principal)
+		}
+		return ""
+	}
+	group, isGroup := strings.CutPrefix(principal, access.GroupPrefix)
+	_, hasGroup := view.Group(group)
+	foreign := strings.HasPrefix(access.NameOf(principal), "arn:") && !strings.Contains(principal, "::"+access.Account+":")
+	if isGroup && hasGroup || foreign || strings.HasPrefix(principal, access.RemovedPrefix) {
+		return ""
+	}
+	_, warning, err := resolver.Grantee(principal)
+	if err != nil {
+		return err.Error()
+	}
+	return warning
+}

@@ -1,0 +1,161 @@
+package restapi
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/target/audit"
+	"github.com/ais/ais/target/tolerance"
+)
+
+// Redundancy measures the cluster's redundancy by asking all targets.
+type Redundancy interface {
+	// Tolerances returns each bucket's tolerance as it would be without a node, or as it is if that is 0. The result
+	// is nil while some target runs a release that cannot report it.
+	//
+	// Deprecated: use Safety.Impact.
+	Tolerances(ctx context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket
+	// RecentTolerances may return a result of Tolerances that is a few seconds old. It returns nil if ctx ends first.
+	RecentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket
+	// CaughtUp reports whether a target is away and the others have nothing left to move under a map.
+	CaughtUp(ctx context.Context, m *cmap.Map) bool
+}
+
+// bucketNotesMax bounds the notes and warnings about single buckets in one response.
+const bucketNotesMax = 10
+
+func showTolerance(all map[ais.BucketID]tolerance.Bucket, id ais.BucketID) *Tolerance {
+	t, ok := all[id]
+	if !ok {
+		return nil
+	}
+	shown := &Tolerance{Nodes: t.Now.Nodes, Disks: t.Now.Disks, PromisedNodes: t.Promised.Nodes, PromisedDisks: t.Promised.Disks,
+		UnreadableSlots: t.Slots, UnreadableSets: t.Sets, UnreadableObjects: t.Objects}
+	if t.Zoned {
+		shown.Zones, shown.PromisedZones = &t.Now.Zones, &t.Promised.Zones
+	}
+	return shown
+}
+
+func (h *Handler) tolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket {
+	return h.impact(ctx, tolerance.Removal{}).Buckets
+}
+
+// recentTolerancesMax is how long a request for buckets waits for their tolerance before it is answered without.
+const recentTolerancesMax = 3 * time.Second
+
+func (h *Handler) recentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket {
+	if h.config.Redundancy == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, recentTolerancesMax)
+	defer cancel()
+	return h.config.Redundancy.RecentTolerances(ctx)
+}
+
+func toleranceRows(view *control.View, all map[ais.BucketID]tolerance.Bucket) (rows []BucketTolerance) {
+	for _, b := range view.Buckets() {
+		if t := showTolerance(all, b.ID); t != nil {
+			rows = append(rows, BucketTolerance{b.Name, view.Policy(b).String(), *t})
+		}
+	}
+	return rows
+}
+
+// shortfall describes a degraded bucket.
+func shortfall(view *control.View, b *ais.Bucket, t *tolerance.Bucket) string {
+	if t.Unreadable() {
+		return fmt.Sprintf("bucket %s is partly unreadable: %s", b.Name, unreadable(t))
+	}
+	text := fmt.Sprintf("bucket %s survives the loss of %s; %s promises %s", b.Name, failures(t.Now, t.Zoned), view.Policy(b), failures(t.Promised, t.Zoned))
+	if view.Converting(b) {
+		text += " once its convert job has finished"
+	}
+	return text
+}
+
+func failures(f tolerance.Failures, zoned bool) string {
+	text := plural(f.Nodes, "node") + " or " + plural(f.Disks, "disk")
+	if zoned {
+		return plural(f.Zones, "zone") + ", " + text
+	}
+	return text
+}
+
+func unreadable(t *tolerance.Bucket) string {
+	var parts []string
+	if t.Slots > 0 {
+		parts = append(parts, fmt.Sprintf("no reachable disk has all writes of %d of its %d slots", t.Slots, ais.Slots))
+	}
+	if t.Sets > 0 {
+		parts = append(parts, "too few shards are reachable for "+plural(t.Sets, "coded set"))
+	}
+	if t.Objects > 0 {
+		parts = append(parts, "no intact copy is left of "+plural(t.Objects, "object"))
+	}
+	return strings.Join(parts, "; ")
+}
+
+func bounded(notes []string) []string {
+	if more := len(notes) - bucketNotesMax; more > 0 {
+		return append(notes[:bucketNotesMax], fmt.Sprintf("and %d more like these; see 'ais bucket ls'", more))
+	}
+	return notes
+}
+
+// addTolerances completes the status of a cluster. Only root keys learn the names of buckets from it.
+func (c *Cluster) addTolerances(view *control.View, all map[ais.BucketID]tolerance.Bucket, root bool) {
+	var urgent, notes []string
+	for _, b := range view.Buckets() {
+		switch t := all[b.ID]; {
+		case t.Unreadable():
+			c.State, urgent = StateDegraded, append(urgent, shortfall(view, b, &t))
+		case t.Degraded():
+			c.State, notes = StateDegraded, append(notes, shortfall(view, b, &t))
+		}
+	}
+	if root {
+		c.Buckets = toleranceRows(view, all)
+		c.Notes = append(c.Notes, bounded(append(urgent, notes...))...)
+	}
+}
+
+// auditTolerances adds a finding for each degraded bucket, and for shards that could be placed better.
+func auditTolerances(view *control.View, all map[ais.BucketID]tolerance.Bucket, v *audit.Verdict) {
+	for _, b := range view.Buckets() {
+		t := all[b.ID]
+		if t.Improvable != nil {
+			if n := t.Improvable(); n > 0 {
+				v.Add(audit.Wrong, audit.RuleTolerance, "bucket %s has %s whose shards are missing or could be spread better. The targets repair that "+
+					"by themselves; if it lasts, run 'ais start rebuild', and free space on the disks that 'ais show job rebuild' names", b.Name, plural(n, "coded set"))
+			}
+		}
+		if t.Degraded() {
+			v.Add(audit.Wrong, audit.RuleTolerance, "%s", shortfall(view, b, &t))
+		}
+	}
+}
+
+// soleVoter warns when one node of several decides whether the cluster works at all.
+func (s *survey) soleVoter(m *cmap.Map) []string {
+	proxies := slices.DeleteFunc(slices.Clone(m.Nodes()), func(n cmap.Node) bool { return !n.Roles.Has(ais.RoleProxy) })
+	if len(s.voters) != 1 || len(m.Members()) < 2 || len(proxies) > 2 {
+		return nil
+	}
+	voter, ok := m.BySeat(s.voters[0])
+	if !ok {
+		return nil
+	}
+	fix := "a third proxy fixes this, and needs"
+	if len(proxies) == 1 {
+		fix = "a second and a third proxy fix this, and need"
+	}
+	return []string{fmt.Sprintf("node %s is the only voter: losing it stops all service; %s no disks ('ais node --roles proxy --dir DIR --join %s')",
+		voter.ID, fix, voter.Addresses.Public)}
+}

@@ -1,0 +1,40 @@
+package restapi
+
+import (
+	"maps"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/proxy/gate"
+)
+
+// setTrimSlashes applies the change to b, the new state of old, whose backend is already set.
+func (c *BucketChange) setTrimSlashes(caller *gate.Caller, view *control.View, old, b *ais.Bucket) error {
+	if c.TrimSlashes != nil {
+		properties := map[string]string{}
+		maps.Copy(properties, b.Properties)
+		delete(properties, gate.TrimSlashesProperty)
+		if *c.TrimSlashes {
+			properties[gate.TrimSlashesProperty] = "true"
+		}
+		b.Properties = properties
+	}
+	return checkTrimSlashes(caller, view, old, b)
+}
+
+// checkTrimSlashes refuses b, the new state of old, if it has the property and cannot have it.
+func checkTrimSlashes(caller *gate.Caller, view *control.View, old, b *ais.Bucket) error {
+	switch {
+	case !gate.TrimsSlashes(b):
+		return nil
+	case b.Cached():
+		return ais.Errorf(ais.Invalid, "bucket %q cannot have both a backend and trim_slashes", b.Name)
+	case gate.TrimsSlashes(old):
+		return nil
+	}
+	if err := feature.Require(view.Level(), feature.TrimSlashes, "trim_slashes"); err != nil {
+		return err
+	}
+	return caller.CheckTrimmable(old)
+}

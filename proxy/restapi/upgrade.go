@@ -1,0 +1,42 @@
+package restapi
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/upgrade"
+)
+
+func (h *Handler) finalizeUpgrade(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	raised, err := upgrade.Finalize(r.Context(), h.config.State)
+	if err != nil {
+		return err
+	}
+	return answer(w, http.StatusOK, Finalization{Changed: raised})
+}
+
+// addUpgrade says whether the nodes can go back.
+func (c *Cluster) addUpgrade(view *control.View) {
+	s := upgrade.StatusOf(view)
+	switch s.Phase {
+	case upgrade.Finalized:
+		c.Upgrade = &Upgrade{State: UpgradeFinalized}
+	case upgrade.InProgress:
+		c.Upgrade = &Upgrade{State: UpgradeInProgress, Previous: s.Previous}
+		c.Notes = append(c.Notes, fmt.Sprintf("an upgrade is in progress, and nodes can still go back to release %s. Not upgraded yet: %s",
+			s.Previous, s.OlderNodes()))
+	default:
+		c.Upgrade = &Upgrade{State: UpgradeReversible, Previous: s.Previous}
+		until := ""
+		if !s.FinalizeAt.IsZero() {
+			c.Upgrade.FinalizeAt = &s.FinalizeAt
+			until = " until " + s.FinalizeAt.Format("2006-01-02 15:04 MST")
+		}
+		c.Notes = append(c.Notes, fmt.Sprintf("all nodes are upgraded, and can go back to release %s%s. 'ais cluster finalize' ends that and enables all new features",
+			s.Previous, until))
+	}
+}

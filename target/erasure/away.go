@@ -1,0 +1,68 @@
+package erasure
+
+import (
+	"context"
+	"math/bits"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/disk/disktime"
+)
+
+// awayMayNeed reports whether one of the targets that cannot be asked may have entries that point into a set.
+func (s *Sets) awayMayNeed(ctx context.Context, m *cmap.Map, away []ais.NodeID, set ais.SetID) bool {
+	if len(away) == 0 {
+		return false
+	}
+	_, parity, _ := set.Shape()
+	size, err := s.sizeOf(disktime.Upkeep, set)
+	if s.opt.MayRefer == nil || err != nil || len(away) > parity {
+		return true
+	}
+	if may, err := s.opt.MayRefer(ctx, m, away, set, size); err == nil {
+		return may
+	}
+	// Other holders may have freed their shards already. No entry that points into the set is current: it would have
+	// parity + 1 replicas, and one of them would have answered.
+	return !s.Short(ctx, set)
+}
+
+// OutMayNeed reports whether a set would stay for a target that is out, even if no other referred to it.
+func (s *Sets) OutMayNeed(ctx context.Context, set ais.SetID) bool {
+	m := s.opt.Map()
+	return s.awayMayNeed(ctx, m, m.OutUnsettled(), set)
+}
+
+// Short reports whether a set has too few shards to be read, even if the targets that do not answer have theirs.
+func (s *Sets) Short(ctx context.Context, set ais.SetID) bool {
+	m := s.opt.Map()
+	answers, present := s.survey(ctx, m, []ais.SetID{set}), uint32(0)
+	for _, had := range answers.had {
+		present |= had[0].whole | had[0].damaged
+	}
+	for i, id := range m.Holders(set) {
+		if n, _ := m.Node(id); slices.Contains(answers.missing, id) || n.State != cmap.Alive {
+			present |= 1 << i
+		}
+	}
+	data, _, _ := set.Shape()
+	return bits.OnesCount32(present) < data && !slices.ContainsFunc(answers.missing, func(id ais.NodeID) bool {
+		n, _ := m.Node(id)
+		return !n.Still()
+	})
+}
+
+// Intact lists the undamaged shards on each filesystem in service.
+func (s *Sets) Intact() (byDisk [][]ais.VolumeID) {
+	positions := map[string]int{}
+	for _, shelf := range *s.shelves.Load() {
+		intact := slices.DeleteFunc(slices.Clone(shelf.Folder.List()), shelf.Folder.Damaged)
+		if i, shared := positions[shelf.Filesystem]; shared && shelf.Filesystem != "" {
+			byDisk[i] = append(byDisk[i], intact...)
+		} else {
+			positions[shelf.Filesystem], byDisk = len(byDisk), append(byDisk, intact)
+		}
+	}
+	return byDisk
+}

@@ -1,0 +1,56 @@
+package restorecheck
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/rpc"
+)
+
+// recallCall returns a Recollection of the calling node.
+var recallCall = rpc.Method[[]byte, Recollection]{Path: "/node/recall", Request: rpc.Bytes(), Codec: rpc.JSON}
+
+const (
+	recallRequest = "compares"  // release 0.2.0 sends an empty one
+	recallMax     = time.Second // the wait for peers at a start
+)
+
+// Recall asks the nodes at some addresses about this one. Those that are down or have no such route are omitted.
+func Recall(ctx context.Context, hosts []string, at func(host string) rpc.Caller) []Recollection {
+	ctx, cancel := context.WithTimeout(ctx, recallMax)
+	defer cancel()
+	replies := flow.Map(len(hosts), flow.Unlimited, func(i int) []Recollection {
+		r, err := recallCall.Call(ctx, at(hosts[i]), 0, []byte(recallRequest))
+		if err != nil {
+			return nil
+		}
+		return []Recollection{r}
+	})
+	return slices.Concat(replies...)
+}
+
+// Probe asks a peer as Recall does, and returns only the error.
+func Probe(ctx context.Context, peer rpc.Caller) error {
+	_, err := recallCall.Call(ctx, peer, 0, []byte(recallRequest))
+	return err
+}
+
+// RecallRoute answers Recall. state returns this node's map, its control index and the voters.
+func (c *Checker) RecallRoute(state func() (*cmap.Map, ais.ControlIndex, []ais.SeatID)) rpc.Route {
+	return recallCall.Handle(func(ctx context.Context, from ais.NodeID, request []byte) (Recollection, error) {
+		m, index, voters := state()
+		r := Recollection{Generation: m.Generation(), Index: index, Voters: voters}
+		if caller, ok := m.Node(from); ok {
+			r.Epoch = caller.Epoch
+			r.Seat = caller.Seat
+		}
+		if string(request) != recallRequest {
+			r.Confirmed = c.recallConfirmed(ctx, from)
+		}
+		return r, nil
+	})
+}

@@ -1,0 +1,262 @@
+package integration
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ais/ais/proxy/restapi"
+	"github.com/ais/ais/test/integration/internal/compat"
+)
+
+// publicInterface is what programs can use of one build.
+type publicInterface struct {
+	facts   map[string]compat.Inventory // by category, without REST
+	openAPI string
+}
+
+// TestCompatInterface checks that every name of every release still exists. The names come from fixtures, which the
+// full size compares with builds of the releases.
+func TestCompatInterface(t *testing.T) {
+	t.Parallel()
+	current := readInterface(t, workingTree, "")
+	for _, commit := range releasedCommits(t) {
+		t.Run(releaseVersion(t, commit), func(t *testing.T) {
+			if *updateFixtures {
+				readInterface(t, extractRelease(t, commit), "").save(t, commit)
+			}
+			released := loadInterface(t, commit)
+			for category, err := range released.breaks(t, current) {
+				t.Errorf("%s: %v", category, err)
+			}
+			if full() && !reflect.DeepEqual(released, readInterface(t, extractRelease(t, commit), "")) {
+				t.Error("the fixture differs from a build of the release")
+			}
+		})
+	}
+}
+
+// breaks returns, by category, what a later build has taken from the users of a release.
+func (p *publicInterface) breaks(t *testing.T, later *publicInterface) map[string]error {
+	found := map[string]error{}
+	for category, facts := range p.facts {
+		found[category] = compat.Check(facts, later.facts[category])
+	}
+	before, after := p.rest(t), later.rest(t)
+	found["REST"] = errors.Join(compat.Check(before.Facts, after.Facts), compat.CheckInputs(before, after))
+	maps.DeleteFunc(found, func(_ string, err error) bool { return err == nil })
+	return found
+}
+
+func (p *publicInterface) rest(t *testing.T) *compat.API {
+	parsed, err := compat.ParseAPI([]byte(p.openAPI))
+	importOK(t, err)
+	return parsed
+}
+
+func (p *publicInterface) save(t *testing.T, commit string) {
+	dir := t.TempDir()
+	writeJSON(t, filepath.Join(dir, "names.json"), p.facts)
+	writeFile(t, filepath.Join(dir, "openapi.yaml"), strings.NewReader(p.openAPI))
+	importOK(t, compat.Pack(dir, fixturePath(t, commit, "interface.tar.zst")))
+}
+
+func loadInterface(t *testing.T, commit string) *publicInterface {
+	dir := unpackFixture(t, commit, "interface.tar.zst")
+	p := &publicInterface{openAPI: sourceText(t, dir, "openapi.yaml")}
+	importOK(t, json.Unmarshal([]byte(sourceText(t, dir, "names.json")), &p.facts))
+	return p
+}
+
+// TestCompatDetectsRemovals edits the source of the first release and checks that each lost name is reported.
+// At the default size it edits the fixture instead, which checks the comparison but not how the names are found.
+func TestCompatDetectsRemovals(t *testing.T) {
+	t.Parallel()
+	edits := []struct {
+		category, fact string
+		file, from, to string
+		compatible     bool
+	}{
+		{"commands", "ais sim", "cli/cli.go", "newSim(s), ", "", false},
+		{"commands", "ais audit", "cli/audit.go", `"audit",`, `"verify", Aliases: []string{"audit"}, Hidden: true,`, true},
+		{"flags", "ais ls --no-headers", "cli/globals.go", `"no-headers"`, `"bare"`, false},
+		{"flags", "ais ls -d", "cli/ls.go", `"d",`, `"",`, false},
+		{"flags", "ais audit --deep", "cli/audit.go", "return c\n", `c.Flags().MarkDeprecated("deep", "old"); return c` + "\n", true},
+		{"environment", "AIS_CONFIG", "cli/node.go", `"AIS_CONFIG"`, `"AIS_FILE"`, false},
+		{"environment", "AIS_ZONE", "ais/node/settings.go", `"zone"`, `"rack"`, false},
+		{"node config", "log-format", "ais/node/settings.go", `"log-format"`, `"log-style"`, false},
+		{"cluster config", "ec.idle", "cmap/control/settings.go", `"ec.idle"`, `"ec.idle_time"`, false},
+		{"REST", "POST /v1/tokens", "api/openapi.yaml", "/v1/tokens:", "/v1/sessions:", false},
+		{"REST", "GET /v1/cluster/audit query deep", "api/openapi.yaml", "name: deep", "name: full", false},
+		{"REST", "POST /v1/buckets request application/json $.min_copies", "api/openapi.yaml", "min_copies", "quorum", false},
+		{"JSON names", "cli latest", "cli/remote.go", `json:"latest`, `json:"newest`, false},
+		{"metrics", "ais_events_failed_total", "node/notify.go", "ais_events_failed_total", "ais_events_errors_total", false},
+		{"metrics", "ais_nodes label state", "node/clustermetrics.go", `[]string{"state"}`, `[]string{"status"}`, false},
+	}
+	commit := releasedCommits(t)[0]
+	released, edited := loadInterface(t, commit), loadInterface(t, commit)
+	if full() {
+		source := extractRelease(t, commit)
+		for _, e := range edits {
+			writeFile(t, filepath.Join(source, e.file), editedSource(t, filepath.Join(source, e.file), e.from, e.to))
+		}
+		edited = readInterface(t, source, fmt.Sprint(edits))
+	} else {
+		for _, e := range edits {
+			if e.category == "REST" {
+				edited.openAPI = strings.ReplaceAll(edited.openAPI, e.from, e.to)
+			} else if !e.compatible {
+				delete(edited.facts[e.category], e.fact)
+			}
+		}
+	}
+	breaks := released.breaks(t, edited)
+	for _, e := range edits {
+		if e.compatible && !released.facts[e.category][e.fact] {
+			t.Errorf("%s: the inventory of the release lacks %q", e.category, e.fact)
+		}
+		reported := slices.Contains(strings.Split(fmt.Sprint(breaks[e.category]), "\n"), e.fact)
+		if reported == e.compatible {
+			t.Errorf("%s: %q reported as removed: got %t, want %t", e.category, e.fact, reported, !e.compatible)
+		}
+	}
+}
+
+// editedSource returns the content of a file with a text replaced. The text must occur in it.
+func editedSource(t *testing.T, path, from, to string) *strings.Reader {
+	t.Helper()
+	text := sourceText(t, path)
+	if !strings.Contains(text, from) {
+		t.Fatalf("%s does not contain %q", path, from)
+	}
+	return strings.NewReader(strings.ReplaceAll(text, from, to))
+}
+
+// buildInstrumented builds ais with the files of testdata/compat, without changing the source directory.
+func buildInstrumented(t *testing.T, source, edits string) string {
+	t.Helper()
+	probes, err := filepath.Abs("testdata/compat")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	patched, overlay := filepath.Join(dir, "run.go"), filepath.Join(dir, "overlay.json")
+	writeFile(t, patched, editedSource(t, filepath.Join(source, "ais/node/run.go"), "prometheus.NewRegistry()", "compatRegistry()"))
+	text, err := json.Marshal(map[string]map[string]string{"Replace": {
+		"cli/compat_probe.go":  filepath.Join(probes, "cli.go"),
+		"node/compat_probe.go": filepath.Join(probes, "node.go"),
+		"ais/node/run.go":      patched,
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, overlay, strings.NewReader(string(text)))
+	if source == workingTree {
+		bin, err := buildWorkingTree("ais-instrumented", "-overlay", overlay)
+		importOK(t, err)
+		return bin
+	}
+	changes := edits + sourceText(t, probes, "cli.go") + sourceText(t, probes, "node.go") + sourceText(t, patched)
+	return buildOnce(t, source, changes, "-overlay", overlay)
+}
+
+// readInterface builds a source directory and queries the binary and a node that runs it.
+// edits describes how the directory of a release was changed.
+func readInterface(t *testing.T, source, edits string) *publicInterface {
+	t.Helper()
+	bin, p := buildInstrumented(t, source, edits), &publicInterface{}
+	err := json.Unmarshal(outputIn(t, source, bin, "compat-inventory"), &p.facts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := startFleetOf(t, bin, 1).nodes[0]
+	defer n.kill()
+	c := newRaw(n)
+	p.openAPI = string(compatCall("GET /v1/openapi.yaml", "").must(t, c).body)
+	p.facts["cluster config"] = clusterConfigKeys(t, c)
+	p.facts["metrics"] = registeredMetrics(n)
+	p.facts["JSON names"] = jsonNames(t, source)
+	return p
+}
+
+func clusterConfigKeys(t *testing.T, c *raw) compat.Inventory {
+	t.Helper()
+	var all restapi.Settings
+	if err := json.Unmarshal(compatCall("GET /v1/config", "").must(t, c).body, &all); err != nil {
+		t.Fatal(err)
+	}
+	keys := compat.Inventory{}
+	for _, s := range all.Settings {
+		keys[s.Name] = true
+		keys.Addf("%s type %s", s.Name, s.Type)
+		if s.Scope == "node" {
+			keys.Addf("%s can be set per node", s.Name)
+		}
+	}
+	return keys
+}
+
+// registeredMetrics reads the descriptors that testdata/compat/node.go exports.
+func registeredMetrics(n *node) compat.Inventory {
+	descriptor := regexp.MustCompile(`fqName: \\"(ais_\w+).*variableLabels: \{(.*?)\}`)
+	metrics := compat.Inventory{}
+	for _, m := range descriptor.FindAllStringSubmatch(n.metrics(), -1) {
+		metrics[m[1]] = true
+		for label := range strings.FieldsFuncSeq(m[2], func(r rune) bool { return r == ',' }) {
+			metrics.Addf("%s label %s", m[1], label)
+		}
+	}
+	return metrics
+}
+
+// jsonNames lists the struct tags behind output that has no OpenAPI schema, such as --json and webhook events.
+func jsonNames(t *testing.T, source string) compat.Inventory {
+	t.Helper()
+	tag := regexp.MustCompile("`json:\"(\\w[^\",]*)")
+	found := compat.Inventory{}
+	movedFrom := map[string]string{"internal/auditlog": "internal/auditlog", "internal/policy/miniopolicy": "cli"}
+	folders := []string{"admin", "bench", "cli", "cmap", "notify", "internal/auditlog"}
+	for _, folder := range slices.AppendSeq(folders, maps.Keys(movedFrom)) {
+		subsystem := cmp.Or(movedFrom[folder], folder)
+		if _, err := os.Stat(filepath.Join(source, folder)); errors.Is(err, fs.ErrNotExist) {
+			continue // a later release added it; if it was removed, its names are reported as missing
+		}
+		for _, file := range regularFiles(t, filepath.Join(source, folder)) {
+			if filepath.Ext(file) != ".go" || strings.HasSuffix(file, "_test.go") {
+				continue
+			}
+			for _, m := range tag.FindAllStringSubmatch(sourceText(t, source, folder, file), -1) {
+				found.Addf("%s %s", subsystem, m[1])
+			}
+		}
+	}
+	return found
+}
+
+// TestCompatFormatTable checks that the last documented version of each format is the one in the code.
+func TestCompatFormatTable(t *testing.T) {
+	row := regexp.MustCompile("(?m)^\\| ([^|]+) \\| (\\d+) \\| `[0-9a-f]{7,40}` \\| `(\\w+)` in `(\\S+)` \\|$")
+	newest := map[string][]string{}
+	for _, m := range row.FindAllStringSubmatch(sourceText(t, workingTree, "docs/compatibility.md"), -1) {
+		newest[m[1]] = m[2:]
+	}
+	if len(newest) == 0 {
+		t.Fatal("docs/compatibility.md lists no format versions")
+	}
+	for format, cells := range newest {
+		version, constant, file := cells[0], cells[1], cells[2]
+		if !regexp.MustCompile(`\b` + constant + ` += ` + version + `\b`).MatchString(sourceText(t, workingTree, file)) {
+			t.Errorf("%s: %s in %s is not %s: update docs/compatibility.md", format, constant, file, version)
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package integration
+
+import (
+	"testing"
+
+	"github.com/ais/ais/proxy/block/initiator"
+	"github.com/ais/ais/proxy/restapi"
+)
+
+// cpuLoad is a load with its limit on CPU time.
+type cpuLoad struct {
+	diskLoad
+	disks    []*benchDisk // of the base, and of this build
+	commands int64        // in one turn
+	ratioMax float64      // to release 0.5.0
+}
+
+// BenchmarkISCSICPU compares the CPU time of three nodes for each command with that of baseProgram. Both clusters run all the
+// time, and get the same commands in alternating turns. Writes fill a thin device, because the work of vacuum differs too
+// much between runs.
+func BenchmarkISCSICPU(b *testing.B) {
+	const filledSize, thinSize, turns = 128 << 20, 1 << 40, 4
+	const release050 = "f57bbd3f89316f9eef3dea7e4883631de6ebf27d"
+	var clusters []*iscsiCluster
+	var filled, thin []*benchDisk
+	for _, bin := range []string{baseProgram(b, release050), program} {
+		c := startISCSIClusterOf(b, bin, 3)
+		create := func(name string, size int64) initiator.Config {
+			return initiator.Config{Portal: c.portal, Target: c.create(restapi.DeviceCreate{Name: name, Size: size}).Target}
+		}
+		clusters = append(clusters, c)
+		thin = append(thin, openDisk(b, create("thin", thinSize), thinSize))
+		filled = append(filled, openFilled(b, create("filled", filledSize), filledSize))
+	}
+	spent := func(i int) float64 { return moveCluster{clusters[i].fleet}.cpuSeconds() }
+	for _, load := range []cpuLoad{
+		{diskLoad{name: "random-read-4KiB", size: 4 << 10, random: true}, filled, 8192, 0.7},
+		{diskLoad{name: "sequential-read-1MiB", size: 1 << 20}, filled, 256, 0.6},
+		{diskLoad{name: "sequential-write-1MiB", size: 1 << 20, write: true}, thin, 64, 0.75},
+	} {
+		b.Run(load.name, func(b *testing.B) {
+			turn := func(i int) float64 {
+				return float64(load.run(b, load.disks[i], func(issued int64) bool { return issued >= load.commands*int64(load.size) }))
+			}
+			turn(0) // to warm up
+			turn(1)
+			before := [2]float64{spent(0), spent(1)}
+			var commands [2]float64
+			for b.Loop() {
+				for n := range 2 * turns {
+					i := (n + 1) / 2 % 2 // 0, 1, 1, 0, and again
+					commands[i] += turn(i)
+				}
+			}
+			base := (spent(0) - before[0]) / commands[0]
+			ours := (spent(1) - before[1]) / commands[1]
+			b.ReportMetric(ours/base, "cpu-ratio")
+			b.Logf("%.0f µs of CPU for each command, and %.0f in the base: ratio %.2f", 1e6*ours, 1e6*base, ours/base)
+			if ours/base > load.ratioMax {
+				b.Errorf("want a ratio of at most %.2f", load.ratioMax)
+			}
+		})
+	}
+}

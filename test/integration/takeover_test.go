@@ -1,0 +1,295 @@
+package integration
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+
+	"github.com/ais/ais/test/miniotest"
+	"github.com/ais/ais/test/testsize"
+)
+
+// takeoverRig is a drive that MinIO has filled, and a server on it. AIS_MINIO names the releases.
+type takeoverRig struct {
+	*fleet
+	source *minioFixture
+	server *node
+	root   *minio.Client
+	copies int // keys under extra/copy/
+}
+
+func TestTakeover(t *testing.T) {
+	t.Parallel()
+	// Most of the time goes to the pause of a job after a kill, so all releases run at once, however few cores there are.
+	var running sync.WaitGroup
+	for _, release := range minioReleases() {
+		running.Go(func() {
+			t.Run(release, func(t *testing.T) { takeOverRelease(t, release) })
+		})
+	}
+	running.Wait()
+}
+
+func takeOverRelease(t *testing.T, release string) {
+	kills := testsize.Pick(2, 100)
+	r := newTakeoverRig(t, release)
+	notes := r.importFromAnotherDisk(t)
+	r.copies = kills * 50
+	copyKeys(t, filepath.Join(r.source.Drive(), "extra", "copy"), r.copies)
+	files := minioFiles(t, r.source.Drive())
+	r.interrupt(t, kills)
+	r.server.startServer()
+	r.source.compare(r.root, notes)
+	r.wantExtra(t, r.root)
+	wantTexts(t, r.server.logText(), "name=extra/rotten", "name=extra/torn", "WITHOUT SOME OBJECTS", "rm -r .minio.sys empty extra history locked paused plain")
+	if strings.Contains(r.server.logText(), "not served") || !maps.Equal(minioFiles(t, r.source.Drive()), files) {
+		t.Error("MinIO's folders were taken for the server's, or its files have changed")
+	}
+	r.run(t, "MinIO starts again", r.restartMinIO)
+	r.run(t, "MinIO writes", r.writeWithMinIO)
+	r.run(t, "MinIO's files are deleted", r.deleteMinIOsFiles)
+}
+
+// newTakeoverRig adds the bucket "extra", with what only the drive shows: a hidden key and damage.
+func newTakeoverRig(t *testing.T, release string) *takeoverRig {
+	s := startMinIOFixture(t, release, "")
+	s.record()
+	importOK(t, s.Client.MakeBucket(t.Context(), "extra", minio.MakeBucketOptions{ObjectLocking: true}))
+	for _, key := range []string{"report/q1", "report", "torn", "copy/0"} {
+		importPut(t, s.Client, "extra", key, "content of "+key, minio.PutObjectOptions{})
+	}
+	importPutParts(t, s.Client, "extra", "gaps", minio.PutObjectOptions{}, 2, 5)
+	importPut(t, s.Client, "extra", "rotten", strings.Repeat("x", 3<<20), minio.PutObjectOptions{})
+	importPut(t, s.Client, "extra", "rotten", "content of rotten", minio.PutObjectOptions{})
+	s.Kill()
+	extra := filepath.Join(s.Drive(), "extra")
+	parts, err := filepath.Glob(filepath.Join(extra, "rotten", "*", "part.1"))
+	importOK(t, err)
+	importOK(t, os.Truncate(parts[0], 2<<20))
+	importOK(t, os.Truncate(filepath.Join(extra, "torn", "xl.meta"), 100))
+	f, n := layOutTakeover(t, s.Server)
+	return &takeoverRig{fleet: f, source: s, server: n, root: importClient(t, n.address(), s.AccessKey, s.SecretKey), copies: 1}
+}
+
+func layOutTakeover(t testing.TB, s *miniotest.Server) (*fleet, *node) {
+	f := &fleet{t: t, whole: t, ids: map[*node]string{}}
+	n := f.layOut()
+	n.command = []string{"server", s.Drive(), "--address", n.address()}
+	n.env = serverVariables(n, s.AccessKey, s.SecretKey)
+	return f, n
+}
+
+// copyKeys gives a folder of a drive the keys up to count, as copies of its small object 0.
+func copyKeys(t testing.TB, folder string, count int) {
+	meta, err := os.ReadFile(filepath.Join(folder, "0", "xl.meta"))
+	importOK(t, err)
+	for i := 1; i < count; i++ {
+		dir := filepath.Join(folder, fmt.Sprint(i))
+		importOK(t, os.Mkdir(dir, 0o755))
+		importOK(t, os.WriteFile(filepath.Join(dir, "xl.meta"), meta, 0o644))
+	}
+}
+
+// minioFiles describes everything in a drive except the folder of ais.
+func minioFiles(t *testing.T, drive string) map[string]string {
+	files := map[string]string{}
+	importOK(t, filepath.WalkDir(drive, func(path string, e fs.DirEntry, err error) error {
+		if err != nil || path == drive {
+			return err
+		}
+		if path == filepath.Join(drive, ".ais.sys") {
+			return fs.SkipDir
+		}
+		info, err := e.Info()
+		importOK(t, err)
+		var content []byte
+		if !e.IsDir() {
+			content, err = os.ReadFile(path)
+		}
+		files[path] = fmt.Sprintf("%v %v %x", info.Mode(), info.ModTime(), sha256.Sum256(content))
+		return err
+	}))
+	return files
+}
+
+func wantTexts(t *testing.T, got string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(got, part) {
+			t.Errorf("%q is missing in:\n%s", part, got[max(len(got)-6000, 0):])
+		}
+	}
+}
+
+// importFromAnotherDisk runs 'ais import --drive', and returns the notes of its dry run.
+func (r *takeoverRig) importFromAnotherDisk(t *testing.T) []importNote {
+	f := startFleet(t, 1)
+	other := newImportRig(t, f, f.nodes[0])
+	defer f.nodes[0].kill()
+	args, env := []string{"import", "--drive", r.source.Drive()}, []string{"MINIO_ROOT_USER=" + r.source.AccessKey}
+	out, _, err := other.command("", env, append(args, "--dry-run", "--json")...)
+	importOK(t, err)
+	var plan struct{ Notes []importNote }
+	importOK(t, json.Unmarshal([]byte(out), &plan))
+	wantTexts(t, out, "extra/torn")
+	if buckets, err := other.local.ListBuckets(t.Context()); err != nil || len(buckets) > 0 {
+		t.Errorf("after the dry run: got buckets %v, error %v", buckets, err)
+	}
+	files := minioFiles(t, r.source.Drive())
+	out, _, err = other.command("", env, args...)
+	if !maps.Equal(minioFiles(t, r.source.Drive()), files) {
+		t.Error("the import has changed MinIO's files")
+	}
+	wantTexts(t, fmt.Sprint(out, err), "extra/torn", "extra/rotten", "some objects were not imported")
+	r.source.compare(other.local, plan.Notes)
+	r.wantExtra(t, other.local)
+	if remotes := other.ais("remote", "ls"); strings.Contains(remotes, "minio-") {
+		t.Errorf("the remote was left:\n%s", remotes)
+	}
+	return plan.Notes
+}
+
+func (r *takeoverRig) wantExtra(t *testing.T, c *minio.Client) {
+	var others []string
+	copies := 0
+	for o := range c.ListObjectsIter(t.Context(), "extra", minio.ListObjectsOptions{Recursive: true, WithVersions: true}) {
+		importOK(t, o.Err)
+		if strings.HasPrefix(o.Key, "copy/") {
+			copies++
+		} else {
+			others = append(others, fmt.Sprint(o.Key, " ", o.Size, " ", o.ETag[32:]))
+		}
+	}
+	if want := []string{"gaps 5243880 -2", "report 17 ", "report/q1 20 ", "rotten 17 "}; copies != r.copies || !slices.Equal(others, want) {
+		t.Errorf("got %d copies and %q, want %d and %q", copies, others, r.copies, want)
+	}
+	body, err := c.GetObject(t.Context(), "extra", "report/q1", minio.GetObjectOptions{})
+	importOK(t, err)
+	if got, err := io.ReadAll(body); err != nil || string(got) != "content of report/q1" {
+		t.Errorf("the hidden key: got %q, error %v", got, err)
+	}
+}
+
+var privatePort = regexp.MustCompile(`msg=ready during=takeover listen=(\S+)`)
+
+// interrupt kills the server as soon as a start has copied further keys, and every fourth time at a random moment.
+func (r *takeoverRig) interrupt(t *testing.T, kills int) {
+	var keys []string
+	for i := range r.copies {
+		keys = append(keys, fmt.Sprint("/extra/copy/", i))
+	}
+	slices.Sort(keys)
+	importOK(t, os.WriteFile(r.server.log, nil, 0o644))
+	advanced := 0
+	for kill := range kills {
+		logged := len(r.server.logText())
+		r.server.launch()
+		deadline := time.Now().Add(rand.N(3 * time.Second))
+		var private fixtureClient
+		has := func(key string) bool {
+			status, _ := private.send(http.MethodHead, key, "")
+			return status == http.StatusOK
+		}
+		eventually(t, hangMax, "the takeover advances", func() error {
+			if !r.server.running() {
+				t.Fatalf("the server has ended before kill %d:\n%s", kill, r.server.logTail(40))
+			}
+			port := privatePort.FindStringSubmatch(r.server.logText()[logged:])
+			switch {
+			case kill%4 == 3 && time.Now().After(deadline):
+				return nil
+			case port == nil:
+				return errUnlike
+			case private.address == "":
+				private = fixtureClient{t, port[1], r.source.AccessKey, r.source.SecretKey}
+				r.wantNotReady(t)
+				for len(keys) > 0 && has(keys[0]) {
+					keys = keys[min(32, len(keys)):]
+				}
+			}
+			if len(keys) > 0 && !has(keys[0]) {
+				return errUnlike
+			}
+			advanced += min(len(keys), 1)
+			return nil
+		})
+		r.server.kill()
+	}
+	t.Logf("%d of %d kills came just after a key was copied", advanced, kills)
+}
+
+func (r *takeoverRig) wantNotReady(t *testing.T) {
+	wantUnsigned(t, 200, "GET", r.server.url()+"/minio/health/live")
+	wantUnsigned(t, 503, "GET", r.server.url()+"/minio/health/ready")
+	wantUnsigned(t, 503, "GET", r.server.url()+"/plain/public/a")
+	wantTexts(t, string(wantUnsigned(t, 503, "GET", r.server.url()+"/_console/", "Accept", "text/html").body), "MinIO's drive")
+}
+
+func (r *takeoverRig) restartMinIO(t *testing.T) {
+	importOK(t, r.root.RemoveObject(t.Context(), "plain", "private", minio.RemoveObjectOptions{}))
+	importOK(t, r.root.RemoveBucket(t.Context(), "empty"))
+	r.server.stop()
+	r.source.Restart()
+	buckets, err := r.source.Client.ListBuckets(t.Context())
+	if err != nil || len(buckets) != len(r.source.histories)+1 {
+		t.Errorf("MinIO lists %v, error %v", buckets, err)
+	}
+	if got := importHistory(t, r.source.Client, "history"); !slices.Equal(got, r.source.histories["history"]) {
+		t.Errorf("MinIO has %q", got)
+	}
+	r.source.Kill()
+	r.wantNoRepetition(t)
+	if strings.Contains(r.server.logText(), "has lost files") {
+		t.Error("a start of MinIO counts as a change")
+	}
+}
+
+// wantNoRepetition starts the server, which must not bring back what was deleted in it.
+func (r *takeoverRig) wantNoRepetition(t *testing.T) {
+	r.server.startServer()
+	defer r.server.stop()
+	wantUnsigned(t, 200, "GET", r.server.url()+"/plain/public/a")
+	for _, target := range []string{"/plain/private", "/empty"} {
+		if status, _ := (fixtureClient{t, r.server.address(), r.source.AccessKey, r.source.SecretKey}).send(http.MethodGet, target, ""); status != http.StatusNotFound {
+			t.Errorf("%s: got %d, want it to stay deleted", target, status)
+		}
+	}
+}
+
+func (r *takeoverRig) writeWithMinIO(t *testing.T) {
+	r.source.Restart()
+	importPut(t, r.source.Client, "plain", "later", "later", minio.PutObjectOptions{})
+	r.source.Kill()
+	r.server.launch()
+	eventually(t, hangMax, "the server refuses to start", func() error {
+		if r.server.running() {
+			return errUnlike
+		}
+		return nil
+	})
+	wantTexts(t, r.server.logTail(8), "MinIO has written to")
+}
+
+func (r *takeoverRig) deleteMinIOsFiles(t *testing.T) {
+	for _, names := range [][]string{{"plain/later", "plain/public", "history"}, {".minio.sys/format.json"}, {".minio.sys", "plain", "extra"}} {
+		for _, name := range names {
+			importOK(t, os.RemoveAll(filepath.Join(r.source.Drive(), name)))
+		}
+		r.wantNoRepetition(t)
+	}
+}

@@ -1,0 +1,28 @@
+package mutants
+
+// storeTable is the rules by which a store keeps and forgets its references to data shards.
+func storeTable() []mutation {
+	const refers, notices = "mountpath/volume/refers.go", "mountpath/volume/notices.go"
+	return []mutation{
+		{"store: a set is noted before it is confirmed", "mountpath/volume", "TestAStoreRefersToASetBeforeItConfirmsIt",
+			refers, edits{"h.sets[set] > 0": "h.sets[set] < 0"}},
+		{"store: an unreadable index needs every set", "mountpath/volume", "TestAStoreThatCannotReadItsIndexRefersToAllSets",
+			refers, edits{"[]bool{true}": "[]bool{false}"}},
+		{"store: a reader keeps its set", "mountpath/volume", "TestAReaderKeepsItsReleasedShard",
+			"mountpath/volume/shardtable.go", edits{"stage == releaseEnded && t.pins[id] == 0": "stage == releaseEnded"}},
+		{"store: totals are not trusted after an earlier release", "mountpath/volume", "TestTotalsAreCountedAgainAfterAnEarlierRelease",
+			"mountpath/volume/recover.go", edits{"counted = counted && row.Counted": "counted = row.Counted"}},
+		{"store: a notice outlives the lists that it voids", "mountpath/volume", "TestANoticeStaysAsLongAsItsList",
+			notices, edits{"needed = true": "needed = false"}},
+		{"store: a notice waits for an unreadable volume", "mountpath/volume", "TestANoticeWaitsForAVolumeThatARebuildCouldNotRead",
+			notices, edits{"if unread != nil {": "if false {"}},
+		{"store: a notice waits for the volumes of an earlier release", "mountpath/volume", "TestNoticesOfAnEarlierReleaseWaitForAllItsVolumes",
+			notices, edits{"r.after < oldest": "0 < oldest"}},
+		{"store: an entry needs synced extents", "mountpath/volume", "TestEntryNeedsSyncedExtents",
+			"mountpath/volume/stagecoded.go", edits{"len(g.ops)+len(g.run.held) > 0": "false"}},
+		{"store: a commit waits for the extents of the other copies", "target", "TestCommitWaitsForBothExtents",
+			"target/body.go", edits{"\twg.Wait()\n": ""}},
+		{"store: all copies sync their extents at once", "target", "TestUploadWaitsForTwoSyncsInARow",
+			"target/body.go", edits{"p.staged.Receive(": "p.staged.ReadFrom("}},
+	}
+}
