@@ -2,16 +2,16 @@ package feature
 
 const (
 	// Newest is the level of this release. All features of one release share one level.
-	Newest = 15
+	Newest = 16
 
 	// Automatic is the highest level that an upgraded cluster reaches without being finalized: that of release 0.4.0.
 	Automatic = 13
 
 	// Release is the first release with the level Newest.
-	Release = "0.6.0"
+	Release = "0.7.0"
 
 	// PreviousRelease is the release that can open all that a cluster stores below the level Newest.
-	PreviousRelease = "0.5.0"
+	PreviousRelease = "0.6.0"
 )
 
 // Release 0.1.0 has level 2.
