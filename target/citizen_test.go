@@ -166,7 +166,7 @@ func (c *citizen) start() {
 	fail(err)
 	if c.restored {
 		c.restored = false
-		fail(target.Restored(ctx, known.Version()))
+		fail(target.disks.Restored(ctx, known.Version()))
 	}
 	if len(c.rewound) > 0 {
 		fail(target.RestoreDisks().Outdate(ctx, known.Version(), c.rewound...))

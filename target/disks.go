@@ -13,12 +13,7 @@ import (
 // mount is one mountpath with its store.
 type mount = diskset.Disk
 
-// Attach takes a new directory into use. Slots move there in the background.
-func (t *Target) Attach(ctx context.Context, dir string) (ais.MountpathID, error) {
-	return t.AttachTo(ctx, dir, mountpath.Main)
-}
-
-// AttachTo is Attach for either pool.
+// AttachTo takes a new directory into use. Slots move there in the background.
 func (t *Target) AttachTo(ctx context.Context, dir string, pool mountpath.Pool) (ais.MountpathID, error) {
 	return t.disks.Attach(ctx, dir, pool)
 }

@@ -2,13 +2,15 @@ package target
 
 import (
 	"testing"
+
+	"github.com/ais/ais/mountpath"
 )
 
 // A run that continued would bring the figures of the stopped job into the next one.
 func TestAStopEndsTheResilverRun(t *testing.T) {
 	r, _, _ := filled(t, 50)
 	r.resilverOnce.Store(true)
-	if _, err := r.Attach(t.Context(), "/mnt/d"); err != nil {
+	if _, err := r.AttachTo(t.Context(), "/mnt/d", mountpath.Main); err != nil {
 		t.Fatal(err)
 	}
 	for changed := r.Changed(); r.Resilver().End.IsZero(); changed = r.Changed() {

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/replica"
 )
@@ -99,7 +100,7 @@ func TestResilverGoesOnAfterItsSourceHangs(t *testing.T) {
 	runScript(t, 1, 2, func(s *script) {
 		node, resilvering := s.restartWithResilverSwitch(1)
 		resilvering.Store(false)
-		if _, err := node.Attach(s.ctx, "/mnt/spare"); err != nil {
+		if _, err := node.AttachTo(s.ctx, "/mnt/spare", mountpath.Main); err != nil {
 			t.Fatal(err)
 		}
 		if err := node.Retire(s.ctx, orderOf(node, s.slot(s.key))[1].Path.ID, false, false); err != nil {

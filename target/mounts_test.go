@@ -74,7 +74,7 @@ func TestAttachAndDetachWhileServing(t *testing.T) {
 			}
 		}
 	}()
-	id, err := r.Attach(ctx, "/mnt/d")
+	id, err := r.AttachTo(ctx, "/mnt/d", mountpath.Main)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -261,7 +261,7 @@ func TestDiskIsBackBesideANewOne(t *testing.T) {
 		all[x] = []byte("new")
 		r.put(b, x, all[x])
 	}
-	if _, err := r.Attach(ctx, "/mnt/d"); err != nil {
+	if _, err := r.AttachTo(ctx, "/mnt/d", mountpath.Main); err != nil {
 		t.Fatal(err)
 	}
 	r.unavailable = ""

@@ -364,7 +364,7 @@ func repairFromSpareDisk(t *testing.T, drained bool) {
 		if err := s.nodes[1].mem.MkdirAll("/mnt/new"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := node.Attach(s.ctx, "/mnt/new"); err != nil {
+		if _, err := node.AttachTo(s.ctx, "/mnt/new", mountpath.Main); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
@@ -406,7 +406,7 @@ func TestRottenCopyIsNotForgottenInACrash(t *testing.T) {
 		if err := node.mem.MkdirAll("/mnt/new"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := node.target.Attach(s.ctx, "/mnt/new"); err != nil {
+		if _, err := node.target.AttachTo(s.ctx, "/mnt/new", mountpath.Main); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)

@@ -168,7 +168,7 @@ func TestPausedMirrorGetsOnlyWhatItMissed(t *testing.T) {
 			runScript(t, 1, 2, func(s *script) {
 				node := s.nodes[1].target
 				if spare {
-					if _, err := node.Attach(s.ctx, "/mnt/spare"); err != nil {
+					if _, err := node.AttachTo(s.ctx, "/mnt/spare", mountpath.Main); err != nil {
 						t.Fatal(err)
 					}
 					s.sleep(townLife)

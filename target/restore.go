@@ -101,21 +101,3 @@ func (v restoreView) Doubt(ctx context.Context, doubts []restorecheck.Doubt) err
 		}
 	}
 }
-
-// Confirmed returns the last committed records that a peer is known to have stored.
-//
-// Deprecated: A node compares its disks with its peers by itself.
-func (t *Target) Confirmed(id ais.NodeID) []replica.SlotStamp { return t.RestoreDisks().Confirmed(id) }
-
-// LostConfirmed reports whether a slot that is marked as in sync lacks one of the records that peers got from Confirmed.
-//
-// Deprecated: A node compares its disks with its peers by itself.
-func (t *Target) LostConfirmed(records []replica.SlotStamp) bool {
-	return t.RestoreDisks().LostConfirmed(records)
-}
-
-// Restored declares that the disks may lack writes made under maps up to a version. Every slot is then compared in
-// full with the other replicas, and the local records count only where no other replica is left. Call it before Run.
-func (t *Target) Restored(ctx context.Context, upTo ais.MapVersion) error {
-	return t.disks.Restored(ctx, upTo)
-}

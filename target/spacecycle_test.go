@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/packing"
 	"github.com/ais/ais/test/testsize"
 )
@@ -201,7 +202,7 @@ func (c *spaceCycle) replaceDisk(id ais.NodeID) {
 	c.rest()
 	c.must(node.target.Forget(c.ctx, old.ID))
 	c.must(disk.PebbleFS(node.mem).RemoveAll(old.Data()))
-	_, err := node.target.Attach(c.ctx, old.Dir)
+	_, err := node.target.AttachTo(c.ctx, old.Dir, mountpath.Main)
 	c.must(err)
 	c.settled()
 	c.rest()

@@ -73,8 +73,6 @@ type Options struct {
 	Clock func() ais.Instant
 	// Accuse reports a target that does not answer a write. It must not block.
 	Accuse func(ais.NodeID)
-	// Deprecated: Behind is never called. A newer map arrives by itself.
-	Behind func(ais.MapVersion)
 	// Shards reads what is packed; nil: nothing is. Hot is as in volume.Options.
 	Shards volume.Shards
 	Hot    func(ais.BucketID, ais.SetID) bool

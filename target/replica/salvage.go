@@ -12,7 +12,7 @@ import (
 // ends by salvage: it asks every target that may hold any of the slot's records. Former replicas also waive once they have
 // dropped the slot, so a salvage waits for the lost disks of all later replicas too.
 
-// Waive adds to the result of Words that whatever the copy lacks is lost for good. The waiver is one more element,
+// Waive adds to the words of a copy that whatever the copy lacks is lost for good. The waiver is one more element,
 // which older releases ignore.
 func Waive(words []bool) []bool { return append(words, true) }
 

@@ -65,14 +65,6 @@ func (s *Standing) Before(self ais.NodeID) (nodes []ais.NodeID) {
 	return nodes
 }
 
-// end is the last version in which group i of the chain stood; that of the map for the last group.
-func (s *Standing) end(i int) ais.MapVersion {
-	if i+1 < len(s.Chain) {
-		return s.Chain[i+1].Version - 1
-	}
-	return s.Map.Version()
-}
-
 // Moment is a version of the map in a generation of the control state, as one number that only grows.
 type Moment uint64
 
@@ -105,30 +97,6 @@ type Copy struct {
 // none is an index behind all counts of copies: that of a target that is in no group.
 const none = ais.CopiesMax
 
-// Reach is the count of copies above which a copy is whole under the map of m: 0 for all counts, CopiesMax for
-// none. place gives the place of the copy among those of the slot in a group of the chain, or CopiesMax if it
-// is not there.
-//
-// A copy stays whole for a count as long as it is among so many in every map since it was marked.
-//
-// Deprecated: a target judges the claims of its disks, and reads marks only to convert them.
-func Reach(m *cmap.Map, ranks []cmap.Group, c Copy, place func(cmap.Group) int) int {
-	if c.Whole == 0 || c.Doubt || c.Whole.Generation() != m.Generation() {
-		return none
-	}
-	reach := int(c.Above)
-	for i := range ranks {
-		if i+1 < len(ranks) && ranks[i+1].Version <= c.Whole.Version() {
-			continue // it was over before the copy was marked
-		}
-		if ranks[i].Version == 0 {
-			return none // what a generation began from, nobody is sure of
-		}
-		reach = max(reach, place(ranks[i]))
-	}
-	return min(reach, none)
-}
-
 // PlaceOf gives the place of a node in a group.
 func PlaceOf(id ais.NodeID) func(cmap.Group) int {
 	return func(g cmap.Group) int {
@@ -137,36 +105,6 @@ func PlaceOf(id ais.NodeID) func(cmap.Group) int {
 		}
 		return none
 	}
-}
-
-// Words are the groups of a chain of which a copy is a witness: it has all that a group ever acknowledged.
-//
-// A member of the group is one if it has lost nothing since: a late member of the first group, too, if it was
-// marked whole under it. A copy that was whole as of a map has what all groups before had.
-//
-// Deprecated: a target judges the claims of its disks, and reads marks only to convert them.
-func (s *Standing) Words(self ais.NodeID, c Copy) []bool {
-	words := make([]bool, len(s.Chain))
-	marked := c.Whole != 0 && c.Whole.Generation() == s.Map.Generation() && s.Copies > int(c.Above)
-	for i := range s.Chain {
-		g := &s.Chain[i]
-		member := slices.Contains(g.Nodes, self)
-		switch {
-		case g.Version == 0:
-			words[i] = member
-		case marked && s.end(i) <= c.Whole.Version() && i+1 < len(s.Chain):
-			words[i] = true
-		case marked && member:
-			words[i] = true
-		case member && (c.Since == 0 || i > 0 && MomentOf(s.Map.Generation(), g.Version) > c.Since):
-			words[i] = true
-		}
-		// A mark holds as long as the copy is in every group from it on.
-		if marked && !member && !(i+1 < len(s.Chain) && s.end(i) <= c.Whole.Version()) {
-			marked = false
-		}
-	}
-	return words
 }
 
 // Inquiry gathers the words of copies until an answer about a slot is final.
