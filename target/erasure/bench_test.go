@@ -69,7 +69,7 @@ func alone(b *testing.B, h Home, mountpaths int) *Sets {
 			b.Fatal(err)
 		}
 		b.Cleanup(f.Close)
-		shelves = append(shelves, Shelf{Mountpath: ais.MountpathID(i + 1), Weight: 1, Folder: f})
+		shelves = append(shelves, Shelf{Mountpath: ais.MountpathID(i + 1), Folder: f})
 	}
 	s.Arrange(shelves)
 	return s

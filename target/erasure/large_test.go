@@ -156,7 +156,7 @@ func TestPassPausesForItsMoves(t *testing.T) {
 		t.Error("the number of due sets is known in the middle of a pass")
 	}
 
-	led := slices.Min(one.Led()) // the pass is beyond it
+	led := one.LedFrom(0, 1)[0] // the pass is beyond it
 	n.deleteOffline(3, led)
 	n.check(1)
 	if n.lacking() != 1 {
@@ -343,13 +343,15 @@ func TestDamageBeginsANewEpoch(t *testing.T) {
 	}
 }
 
-func TestLedFromPagesThroughLed(t *testing.T) {
-	one := newLargeTown(t).nodes[1]
+func TestLedFromPagesThroughTheLedSets(t *testing.T) {
+	n := newLargeTown(t)
+	one := n.nodes[1]
+	want := slices.DeleteFunc(slices.Sorted(slices.Values(n.sets)), func(set ais.SetID) bool { return !one.Leads(set) })
 	var got []ais.SetID
 	for page := one.LedFrom(0, 100); len(page) > 0; page = one.LedFrom(page[len(page)-1]+1, 100) {
 		got = append(got, page...)
 	}
-	if want := slices.Sorted(slices.Values(one.Led())); !slices.Equal(got, want) || len(got) == 0 || !one.Leads(got[0]) {
+	if !slices.Equal(got, want) || len(got) == 0 {
 		t.Errorf("got %d sets, want %d", len(got), len(want))
 	}
 }

@@ -2,24 +2,14 @@ package erasure
 
 import (
 	"context"
-	"math"
 	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk/disktime"
 )
 
-// Led returns the sets whose first shard is on this node. Of a set whose rebuild waits for room, that is the first
-// shard that is left. A set may appear twice.
-func (s *Sets) Led() (sets []ais.SetID) {
-	sets = s.backlog.inheritedSets()
-	for _, shelf := range *s.shelves.Load() {
-		sets = appendLed(sets, shelf, 0, math.MaxInt)
-	}
-	return sets
-}
-
-// LedFrom is a page of Led in order of id: up to limit sets whose ids are at least from. A shorter page is the last.
+// LedFrom returns a page of the sets that this node leads, in order of id: up to limit sets whose ids are at least from.
+// A shorter page is the last.
 func (s *Sets) LedFrom(from ais.SetID, limit int) []ais.SetID {
 	sets := slices.DeleteFunc(s.backlog.inheritedSets(), func(set ais.SetID) bool { return set < from })
 	for _, shelf := range *s.shelves.Load() {
@@ -44,7 +34,8 @@ func appendLed(sets []ais.SetID, shelf Shelf, from ais.SetID, limit int) []ais.S
 	return sets
 }
 
-// Leads reports whether a set is among Led.
+// Leads reports whether the first shard of a set is on this node. Of a set whose rebuild waits for room, that is the
+// first shard that is left.
 func (s *Sets) Leads(set ais.SetID) bool {
 	_, first := s.shelfOf(set.Volume(0))
 	return first || s.backlog.inherits(set)

@@ -96,10 +96,7 @@ func (s *Sets) totalsFor(r *tolerance.Report, q tally.Question) *tally.Totals {
 	return t
 }
 
-// ShardSizes returns the size of each shard on this node.
-func (s *Sets) ShardSizes() []tolerance.ShardSize { return s.ShardSizesIn(tolerance.Everything()) }
-
-// ShardSizesIn is ShardSizes for the sets in some ranges.
+// ShardSizesIn returns the size of each shard on this node whose set is in some ranges.
 func (s *Sets) ShardSizesIn(ranges []tolerance.Range) (all []tolerance.ShardSize) {
 	for _, shelf := range *s.shelves.Load() {
 		for one := range shardsIn(shelf.Folder, ranges) {

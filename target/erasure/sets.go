@@ -107,7 +107,6 @@ type Sets struct {
 // Shelf is the folder of a mountpath of this node.
 type Shelf struct {
 	Mountpath ais.MountpathID
-	Weight    uint32 // Deprecated: shards are spread by the size that the folder's account reports.
 	Folder    *shard.Folder
 	Leaving   bool // it gets no more shards, and Tend moves away what is there
 
