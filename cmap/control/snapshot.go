@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais/cmap"
 )
 
-// snapshotFormat is the format of snapshots that are written; those of format 1 are read too.
+// snapshotFormat is the format of snapshots. No release wrote format 1.
 const snapshotFormat = 2
 
 // snapshot is the whole state as JSON, in one spelling, so that equal states have equal bytes.
@@ -64,17 +64,6 @@ type snapshot struct {
 	nextState
 }
 
-// snapshot1 is format 1, of a node that runs alone.
-type snapshot1 struct {
-	Format  int               `json:"format"`
-	Index   ais.ControlIndex  `json:"index"`
-	Term    uint64            `json:"term"` // always 1
-	Cluster Cluster           `json:"cluster"`
-	Buckets []*ais.Bucket     `json:"buckets"`
-	Keys    []*Key            `json:"keys"`
-	Config  map[string]values `json:"config"`
-}
-
 // EncodeSnapshot is the state as bytes: equal states have equal bytes.
 func EncodeSnapshot(v *View) ([]byte, error) {
 	s := snapshot{
@@ -125,7 +114,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 	return b, nil
 }
 
-// DecodeSnapshot reads what EncodeSnapshot gives, and format 1, and holds it to what every state keeps
+// DecodeSnapshot reads what EncodeSnapshot gives, and holds it to what every state keeps
 // to. The error is of kind Corrupt, or Invalid where a newer ais wrote it.
 func DecodeSnapshot(b []byte) (*View, error) {
 	var head struct {
@@ -136,28 +125,17 @@ func DecodeSnapshot(b []byte) (*View, error) {
 	} else if err := json.Unmarshal(b, &head); err != nil {
 		return nil, ais.Errorf(ais.Corrupt, "control: snapshot is not readable: %w", err)
 	}
-	s := &snapshot{}
-	var err error
-	switch head.Format {
-	case 1:
-		var old snapshot1
-		err = unmarshal(b, &old)
-		s.raise(&old)
-	case snapshotFormat:
-		err = unmarshal(b, s)
-	default:
+	if head.Format < snapshotFormat {
+		return nil, ais.Errorf(ais.Invalid, "control: snapshot has format %d, which no release of ais wrote", head.Format)
+	}
+	if head.Format > snapshotFormat {
 		return nil, ais.Errorf(ais.Invalid, "control: snapshot has format %d, this ais supports up to %d: a newer ais wrote it", head.Format, snapshotFormat)
 	}
-	if err != nil {
+	s := &snapshot{}
+	if err := unmarshal(b, s); err != nil {
 		return nil, ais.Errorf(ais.Corrupt, "control: snapshot is not readable: %w", err)
 	}
 	return s.view()
-}
-
-// raise fills s with a state of format 1.
-func (s *snapshot) raise(old *snapshot1) {
-	s.Index, s.GrantIndex, s.Level, s.Map = old.Index, old.Index, 1, cmap.New(1)
-	s.Cluster, s.Buckets, s.Keys, s.Config = old.Cluster, old.Buckets, old.Keys, old.Config
 }
 
 // view is the state that s describes, if it can be.

@@ -29,30 +29,6 @@ func TestSnapshotGolden(t *testing.T) {
 	}
 }
 
-// A state of format 1 has all that it had, and an empty map.
-func TestSnapshotFormat1(t *testing.T) {
-	empty, err := DecodeSnapshot(file(t, "empty-1.json"))
-	if err != nil || !bytes.Equal(stateBytes(t, empty), stateBytes(t, NewView())) {
-		t.Errorf("the empty snapshot of format 1: got %+v, %v, want the empty state", empty, err)
-	}
-	v, err := DecodeSnapshot(file(t, "snapshot-1.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := scripted(t, len(script()))
-	want.setConfig("n1", want.set[testNode.String()]) // a node had any name then
-	want.setConfig(testNode.String(), nil)
-	if got := stateBytes(t, v); !bytes.Equal(got, stateBytes(t, want)) {
-		t.Errorf("the snapshot of format 1: got\n%s\nwant\n%s", got, stateBytes(t, want))
-	}
-	if v.Index() != 20 || v.GrantIndex() != 20 || v.Level() != 1 || v.Map().Version() != 1 || v.Secrets() != nil {
-		t.Errorf("the snapshot of format 1: index %d, grant index %d, level %d, map %d", v.Index(), v.GrantIndex(), v.Level(), v.Map().Version())
-	}
-	if next, _, err := v.Apply(21, BucketUndelete{ID: 15, Revision: 20}); err != nil || len(next.Buckets()) != 2 {
-		t.Errorf("it does not go on: %v", err)
-	}
-}
-
 func TestSnapshotRefuses(t *testing.T) {
 	good := string(file(t, "snapshot-2.json"))
 	for _, c := range []struct {
@@ -99,9 +75,6 @@ func FuzzDecodeSnapshot(f *testing.F) {
 		if b, err := EncodeSnapshot(scripted(f, n)); err == nil {
 			f.Add(b)
 		}
-	}
-	for _, name := range []string{"snapshot-1.json", "empty-1.json"} {
-		f.Add(file(f, name))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		v, err := DecodeSnapshot(b)

@@ -42,7 +42,6 @@ const (
 	MalformedTrailer       Reason = 26 // trailers that cannot be read, or are not those announced
 
 	MalformedForm Reason = 27 // the fields that say who signed a form cannot be read, or their scope is not ours
-	SmallChunk    Reason = 28 // Deprecated: chunks of any size are accepted.
 	UnknownScheme Reason = 29 // the Authorization header has a scheme that nobody knows, or none
 	// UnsignedStream: chunks are signed, and the request is not.
 	UnsignedStream Reason = 30
@@ -105,8 +104,6 @@ func (r Reason) Error() string {
 		return "malformed trailer"
 	case MalformedForm:
 		return "malformed form"
-	case SmallChunk:
-		return "small chunk"
 	case UnknownScheme:
 		return "unknown scheme"
 	case UnsignedStream:
@@ -123,7 +120,7 @@ func (r Reason) kind() (ais.Kind, ais.Noun) {
 		return ais.Invalid, ""
 	case UnknownAccessKey:
 		return ais.Denied, ais.NounKey
-	case PayloadMismatch, IncompleteBody, OverlongBody, MissingLength, MalformedChunk, MalformedTrailer, SmallChunk:
+	case PayloadMismatch, IncompleteBody, OverlongBody, MissingLength, MalformedChunk, MalformedTrailer:
 		return ais.Invalid, ais.NounBody
 	}
 	return ais.Denied, ""

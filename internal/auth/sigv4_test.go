@@ -344,7 +344,7 @@ func TestErrorKinds(t *testing.T) {
 		if k := ais.KindOf(err); k != ais.Denied && k != ais.Invalid {
 			t.Errorf("%v is of kind %v, want Denied or Invalid", r, k)
 		}
-		if strings.HasPrefix(r.Error(), "Reason(") && r != 14 { // 14 is used no more
+		if strings.HasPrefix(r.Error(), "Reason(") && r != 14 && r != 28 { // those are used no more
 			t.Errorf("reason %d has no text", r)
 		}
 	}
