@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target"
 )
 
@@ -69,9 +69,9 @@ func (s *Service) drainFailing(ctx context.Context, t *target.Target, p *mountpa
 
 // drain is a proposal to empty one disk of a node.
 type drain struct {
-	disk       restapi.Mountpath
-	receivers  []restapi.Mountpath // the sound disks of its pool, one for each other filesystem
-	moving     bool                // the node is moving or restoring other data
+	disk       api.Mountpath
+	receivers  []api.Mountpath // the sound disks of its pool, one for each other filesystem
+	moving     bool            // the node is moving or restoring other data
 	targets    int
 	policies   []ais.Policy // of all buckets
 	holdsCopy  bool         // its pool holds replicas
@@ -84,7 +84,7 @@ func (s *Service) planDrain(ctx context.Context, t *target.Target, p *mountpath.
 	for _, b := range view.Buckets() {
 		d.policies = append(d.policies, view.Policy(b))
 	}
-	reports := map[string]restapi.Mountpath{}
+	reports := map[string]api.Mountpath{}
 	for _, m := range s.Report(ctx, t) {
 		reports[m.ID] = m
 		d.moving = d.moving || m.Paused || m.Missed > 0 || m.State == mountpath.Disabling.String() || m.State == mountpath.Detaching.String()
@@ -96,7 +96,7 @@ func (s *Service) planDrain(ctx context.Context, t *target.Target, p *mountpath.
 	}
 	for _, other := range s.Disks.Paths() {
 		m := reports[other.ID.String()]
-		if m.State == restapi.StateEnabled && m.Error == "" && other.Pool() == p.Pool() && !taken[other.Filesystem()] {
+		if m.State == api.StateEnabled && m.Error == "" && other.Pool() == p.Pool() && !taken[other.Filesystem()] {
 			taken[other.Filesystem()] = true
 			d.receivers = append(d.receivers, m)
 		}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 func TestFailingDiskIsDrainedOnlyWhereThatCostsNothing(t *testing.T) {
@@ -24,7 +24,7 @@ func TestFailingDiskIsDrainedOnlyWhereThatCostsNothing(t *testing.T) {
 		{"no room left for clients", func(d *drain) { d.disk.Used++ }, "does not fit"},
 		{"another disk is moving", func(d *drain) { d.moving = true }, "another disk"},
 	} {
-		d := drain{disk: restapi.Mountpath{Used: 450}, receivers: []restapi.Mountpath{{Total: 1000, Free: 600, Reserved: 50}},
+		d := drain{disk: api.Mountpath{Used: 450}, receivers: []api.Mountpath{{Total: 1000, Free: 600, Reserved: 50}},
 			targets: 3, policies: []ais.Policy{{Copies: 2}}, holdsCopy: true, holdsShard: true}
 		c.change(&d)
 		if got := fmt.Sprint(d.obstacle()); !strings.Contains(got, c.want) {

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target"
 )
 
@@ -66,9 +66,9 @@ func capacityOfOthers(m *cmap.Map, self ais.NodeID) (sum int64) {
 }
 
 // roomOn returns the bytes that can be planned with on the enabled disks of a node.
-func roomOn(disks ...restapi.Mountpath) (room float64) {
+func roomOn(disks ...api.Mountpath) (room float64) {
 	for _, d := range disks {
-		if d.State == restapi.StateEnabled {
+		if d.State == api.StateEnabled {
 			room += float64(max(0, d.Free-d.Reserved-d.Total/sparePart)) / float64(max(d.Sharing, 1))
 		}
 	}
@@ -76,7 +76,7 @@ func roomOn(disks ...restapi.Mountpath) (room float64) {
 }
 
 // peerDisks returns the disks of each other target that is alive and answers.
-func (s *Service) peerDisks(ctx context.Context, m *cmap.Map) (peers [][]restapi.Mountpath) {
+func (s *Service) peerDisks(ctx context.Context, m *cmap.Map) (peers [][]api.Mountpath) {
 	for id, report := range s.Reports(ctx, m) {
 		n, ok := m.Node(id)
 		if ok && n.State == cmap.Alive && id != s.State.Self() {

@@ -3,7 +3,7 @@ package diskservice
 import (
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 func TestShareThatANodeKeeps(t *testing.T) {
@@ -29,12 +29,12 @@ func TestShareThatANodeKeeps(t *testing.T) {
 }
 
 func TestNoNodeWithdrawsFromAFullCluster(t *testing.T) {
-	roomy := []restapi.Mountpath{{State: restapi.StateEnabled, Free: 50, Reserved: 10}, {State: restapi.StateLost}}
-	full := []restapi.Mountpath{roomy[0], {State: restapi.StateEnabled, Free: 12, Reserved: 10}}
-	if !mostHaveRoom([][]restapi.Mountpath{roomy, full}) {
+	roomy := []api.Mountpath{{State: api.StateEnabled, Free: 50, Reserved: 10}, {State: api.StateLost}}
+	full := []api.Mountpath{roomy[0], {State: api.StateEnabled, Free: 12, Reserved: 10}}
+	if !mostHaveRoom([][]api.Mountpath{roomy, full}) {
 		t.Error("one of two peers has room, and does not stand in")
 	}
-	if mostHaveRoom([][]restapi.Mountpath{roomy, full, full}) {
+	if mostHaveRoom([][]api.Mountpath{roomy, full, full}) {
 		t.Error("full peers are to stand in")
 	}
 }

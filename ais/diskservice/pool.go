@@ -5,10 +5,10 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/space"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target"
 )
 
@@ -17,8 +17,8 @@ func poolNamed(name string) (pool mountpath.Pool, err error) {
 	return pool, err
 }
 
-func attach(ctx context.Context, t *target.Target, c restapi.MountpathChange) error {
-	pool, err := poolNamed(cmp.Or(c.Pool, restapi.PoolMain))
+func attach(ctx context.Context, t *target.Target, c api.MountpathChange) error {
+	pool, err := poolNamed(cmp.Or(c.Pool, api.PoolMain))
 	if err != nil {
 		return err
 	}
@@ -26,7 +26,7 @@ func attach(ctx context.Context, t *target.Target, c restapi.MountpathChange) er
 	return err
 }
 
-func (s *Service) setPool(ctx context.Context, t *target.Target, p *mountpath.Path, c restapi.MountpathChange) error {
+func (s *Service) setPool(ctx context.Context, t *target.Target, p *mountpath.Path, c api.MountpathChange) error {
 	pool, err := poolNamed(c.Pool)
 	if err != nil {
 		return err

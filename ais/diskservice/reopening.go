@@ -4,8 +4,8 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target"
 )
 
@@ -64,36 +64,36 @@ func (s *Service) Rebuilding() bool {
 }
 
 // ReportStarting returns restapi.NodeReport.Starting.
-func (s *Service) ReportStarting() []restapi.Mountpath {
-	var all []restapi.Mountpath
+func (s *Service) ReportStarting() []api.Mountpath {
+	var all []api.Mountpath
 	if !s.lacksStores() {
 		return all
 	}
 	for _, p := range s.Disks.Paths() {
 		if reopening := s.describeReopening(p.ID); reopening != nil {
-			all = append(all, restapi.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Pool: p.Pool().String(),
+			all = append(all, api.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Pool: p.Pool().String(),
 				Error: "the node is starting", Reopening: reopening})
 		}
 	}
 	return all
 }
 
-func (s *Service) describeReopening(id ais.MountpathID) *restapi.Reopening {
+func (s *Service) describeReopening(id ais.MountpathID) *api.Reopening {
 	status := s.reopenings.of(id)
 	if status == nil {
 		return nil
 	}
-	out := &restapi.Reopening{Reason: status.Reason.Error(), Percent: int64(status.Percent)}
+	out := &api.Reopening{Reason: status.Reason.Error(), Percent: int64(status.Percent)}
 	switch {
 	case !status.Rebuilds:
-		out.Phase = restapi.ReopeningWaiting
+		out.Phase = api.ReopeningWaiting
 		out.Percent = 0
 	case status.Queued:
-		out.Phase = restapi.ReopeningQueued
+		out.Phase = api.ReopeningQueued
 	case status.Stalled:
-		out.Phase = restapi.ReopeningStalled
+		out.Phase = api.ReopeningStalled
 	default:
-		out.Phase = restapi.ReopeningRebuilding
+		out.Phase = api.ReopeningRebuilding
 	}
 	return out
 }

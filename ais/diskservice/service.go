@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/jobneeds"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/nodestate"
@@ -27,11 +28,11 @@ import (
 	"github.com/ais/ais/xact/inspect"
 )
 
-var mountpathCall = rpc.Method[mountpathOrder, []restapi.Mountpath]{Path: "/node/mountpath", Codec: rpc.JSON}
+var mountpathCall = rpc.Method[mountpathOrder, []api.Mountpath]{Path: "/node/mountpath", Codec: rpc.JSON}
 
 type mountpathOrder struct {
-	Verb restapi.MountpathVerb `json:"verb"`
-	restapi.MountpathChange
+	Verb api.MountpathVerb `json:"verb"`
+	api.MountpathChange
 }
 
 // Config is what a Service needs of its node.
@@ -65,14 +66,14 @@ type Service struct {
 
 // Routes returns what other nodes call.
 func (s *Service) Routes() []rpc.Route {
-	change := mountpathCall.Handle(func(ctx context.Context, _ ais.NodeID, order mountpathOrder) ([]restapi.Mountpath, error) {
+	change := mountpathCall.Handle(func(ctx context.Context, _ ais.NodeID, order mountpathOrder) ([]api.Mountpath, error) {
 		return s.change(ctx, &order)
 	})
 	return []rpc.Route{change, runningCall.Handle(s.serveRunning)}
 }
 
 // ChangeMountpath implements restapi.Operator.
-func (s *Service) ChangeMountpath(ctx context.Context, id ais.NodeID, verb restapi.MountpathVerb, c restapi.MountpathChange) ([]restapi.Mountpath, error) {
+func (s *Service) ChangeMountpath(ctx context.Context, id ais.NodeID, verb api.MountpathVerb, c api.MountpathChange) ([]api.Mountpath, error) {
 	order := mountpathOrder{verb, c}
 	if id == s.State.Self() {
 		return s.change(ctx, &order)
@@ -80,13 +81,13 @@ func (s *Service) ChangeMountpath(ctx context.Context, id ais.NodeID, verb resta
 	return mountpathCall.Call(ctx, s.Network, id, order)
 }
 
-func (s *Service) change(ctx context.Context, order *mountpathOrder) ([]restapi.Mountpath, error) {
+func (s *Service) change(ctx context.Context, order *mountpathOrder) ([]api.Mountpath, error) {
 	t, err := s.Target()
 	if err != nil {
 		return nil, err
 	}
 	ctx = context.WithoutCancel(ctx) // whoever asked may go, and it is done all the same
-	if order.Verb == restapi.AttachMountpath {
+	if order.Verb == api.AttachMountpath {
 		err = attach(ctx, t, order.MountpathChange)
 	} else {
 		var p *mountpath.Path
@@ -94,13 +95,13 @@ func (s *Service) change(ctx context.Context, order *mountpathOrder) ([]restapi.
 			return nil, err
 		}
 		switch order.Verb {
-		case restapi.DetachMountpath, restapi.DisableMountpath:
-			err = t.Retire(ctx, p.ID, order.Verb == restapi.DetachMountpath, order.Force)
-		case restapi.EnableMountpath:
+		case api.DetachMountpath, api.DisableMountpath:
+			err = t.Retire(ctx, p.ID, order.Verb == api.DetachMountpath, order.Force)
+		case api.EnableMountpath:
 			err = t.Enable(ctx, p.ID, order.At)
-		case restapi.PoolMountpath:
+		case api.PoolMountpath:
 			err = s.setPool(ctx, t, p, order.MountpathChange)
-		case restapi.ForgetMountpath:
+		case api.ForgetMountpath:
 			if order.Force || p.State().Readable() { // the latter is refused
 				err = t.Forget(ctx, p.ID)
 			} else {
@@ -130,17 +131,17 @@ func (s *Service) mountpathNamed(name string) (*mountpath.Path, error) {
 }
 
 // Report says how the disks of a target stand. It looks at them.
-func (s *Service) Report(ctx context.Context, t *target.Target) []restapi.Mountpath {
+func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath {
 	stores := t.Status()
 	paths := make([]*mountpath.Path, len(stores))
 	for i := range stores {
 		paths[i] = stores[i].Path
 	}
-	all := make([]restapi.Mountpath, len(paths))
+	all := make([]api.Mountpath, len(paths))
 	usage := s.Disks.Usage(ctx, paths)
 	for i, p := range paths {
 		st := &stores[i]
-		m := restapi.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Pool: p.Pool().String(), Total: usage[i].Total, Free: usage[i].Free, Sharing: usage[i].Sharing,
+		m := api.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Pool: p.Pool().String(), Total: usage[i].Total, Free: usage[i].Free, Sharing: usage[i].Sharing,
 			Used: st.Stats.Live + st.Stats.Dead + st.Stats.Index, Reserved: st.Stats.Reserve,
 			Leaving: int64(st.Leaving), Waiting: int64(st.Waiting), Failed: int64(st.Failed), Missed: int64(st.Missed)}
 		if shards := s.Sets.Folder(p.ID); shards != nil {
@@ -178,15 +179,15 @@ func waitingForSpace(a *space.Account) string {
 }
 
 // reportInspections puts into mountpaths how their inspection stands.
-func (s *Service) reportInspections(t *target.Target, all []restapi.Mountpath) {
+func (s *Service) reportInspections(t *target.Target, all []api.Mountpath) {
 	for _, st := range t.Inspections(time.Now().Add(-s.State.Config().Get(control.InspectPeriod).Duration()).UnixMilli()) {
-		out := &restapi.Inspection{Volumes: int64(st.Volumes), Checked: int64(st.Fresh), Bytes: st.Bytes, Found: st.Found, Repaired: st.Repaired,
+		out := &api.Inspection{Volumes: int64(st.Volumes), Checked: int64(st.Fresh), Bytes: st.Bytes, Found: st.Found, Repaired: st.Repaired,
 			Unrepairable: int64(len(st.Lost)) + st.LostMore, Warning: inspect.Warning(jobneeds.InspectionOf(&st, s.Sets), s.State.Config(), time.Now())}
 		if st.Oldest > 0 {
 			out.Oldest = time.UnixMilli(st.Oldest).UTC()
 		}
 		for _, x := range st.Lost {
-			o := restapi.LostObject{Bucket: s.bucketName(x.Bucket), Name: x.Name}
+			o := api.LostObject{Bucket: s.bucketName(x.Bucket), Name: x.Name}
 			if !x.Version.IsNull() {
 				o.Version = x.Version.String()
 			}

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/space"
 	"github.com/ais/ais/mountpath/volume"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target"
 )
 
@@ -150,9 +150,9 @@ func (s *Service) othersCanStore(ctx context.Context) bool {
 }
 
 // mostHaveRoom reports whether at least half of the nodes have room on all their enabled disks.
-func mostHaveRoom(nodes [][]restapi.Mountpath) bool {
-	full := func(d restapi.Mountpath) bool {
-		return d.State == restapi.StateEnabled && (d.Full || d.Free < 2*d.Reserved)
+func mostHaveRoom(nodes [][]api.Mountpath) bool {
+	full := func(d api.Mountpath) bool {
+		return d.State == api.StateEnabled && (d.Full || d.Free < 2*d.Reserved)
 	}
 	roomy := 0
 	for _, disks := range nodes {

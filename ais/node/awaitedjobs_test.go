@@ -11,12 +11,12 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/xact/job"
 )
 
 // lastJob returns the newest job of a kind once it is in a state.
-func (r *running) lastJob(kind, state string) *restapi.Xaction {
+func (r *running) lastJob(kind, state string) *api.Xaction {
 	r.t.Helper()
 	_, view := r.exported()
 	for _, x := range slices.Backward(view.Xactions()) {
@@ -51,30 +51,30 @@ func TestRequestsThatAwaitJobs(t *testing.T) {
 	cfg := testConfig(t, t.TempDir())
 	r, ctx := start(t, cfg), t.Context()
 	defer r.stop()
-	_, err := r.client.ChangeConfig(ctx, restapi.SettingsChange{"jobs.tasks": new("0")})
+	_, err := r.client.ChangeConfig(ctx, api.SettingsChange{"jobs.tasks": new("0")})
 	mustSucceed(t, err)
 	for _, name := range []string{"forced", "started", "kept"} {
-		_, err := r.client.CreateBucket(ctx, restapi.BucketCreate{Name: name, Policy: "copies=1"})
+		_, err := r.client.CreateBucket(ctx, api.BucketCreate{Name: name, Policy: "copies=1"})
 		mustSucceed(t, err)
-		_, err = r.client.ChangeBucket(ctx, name, restapi.BucketChange{Versioning: new("enabled")})
+		_, err = r.client.ChangeBucket(ctx, name, api.BucketChange{Versioning: new("enabled")})
 		mustSucceed(t, err)
 		for i := range 4 {
 			r.put(name, fmt.Sprint("key", i/2), fmt.Sprint("content ", i, " of ", name))
 		}
 	}
-	r.cluster("that is upgraded and in sync", func(c *restapi.Cluster) bool {
+	r.cluster("that is upgraded and in sync", func(c *api.Cluster) bool {
 		_, view := r.exported()
 		return job.Upgraded(view) && c.Nodes[0].Whole == c.Map.Version
 	})
 
 	mustSucceed(t, r.client.DeleteBucket(ctx, "forced", true))
-	if _, err := r.client.List(ctx, "forced", restapi.ListQuery{}); !ais.IsKind(err, ais.NotFound) {
+	if _, err := r.client.List(ctx, "forced", api.ListQuery{}); !ais.IsKind(err, ais.NotFound) {
 		t.Errorf("the removed bucket: got %v, want NotFound", err)
 	}
 	if x := r.lastJob("remove-bucket", "completed"); x.Bucket != "forced" || x.Objects != 4 || x.ObjectsTotal != 4 {
 		t.Errorf("got %+v, want 4 versions of the bucket forced", x)
 	}
-	x, err := r.client.StartXaction(ctx, restapi.XactionStart{Kind: "remove-bucket", Bucket: "started"})
+	x, err := r.client.StartXaction(ctx, api.XactionStart{Kind: "remove-bucket", Bucket: "started"})
 	mustSucceed(t, err)
 	if x = r.await(x.ID, "completed"); x.Bucket != "started" || x.Objects != 4 {
 		t.Errorf("got %+v, want 4 versions of the bucket started", x)
@@ -90,7 +90,7 @@ func TestRequestsThatAwaitJobs(t *testing.T) {
 	}
 	a, err = r.client.Audit(ctx, true)
 	mustSucceed(t, err)
-	named := slices.ContainsFunc(a.Findings, func(f restapi.AuditFinding) bool { return f.Rule == "records" && strings.Contains(f.Text, `"key1"`) })
+	named := slices.ContainsFunc(a.Findings, func(f api.AuditFinding) bool { return f.Rule == "records" && strings.Contains(f.Text, `"key1"`) })
 	if x := r.lastJob("audit", "failed"); a.Proven || !named || !strings.Contains(x.Error, `"key1"`) {
 		t.Errorf("got %+v from job %+v, want both to name key1", a, x)
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // The primary is the only target. Its clock disagrees with that of the gateway from the start, so no majority helps.
@@ -44,7 +44,7 @@ func TestOneWrongClock(t *testing.T) {
 		gateway.eventually("a note that the clock is "+says, func() bool {
 			c := call(gateway, gateway.client.Cluster)
 			seen := home.state.Time.Latest().Sub(time.Now().Add(max(d, 0)).Round(0)).Abs() < time.Hour
-			return seen && c.State == restapi.StateDegraded && slices.ContainsFunc(c.Notes, func(note string) bool {
+			return seen && c.State == api.StateDegraded && slices.ContainsFunc(c.Notes, func(note string) bool {
 				return strings.HasPrefix(note, fmt.Sprintf("the clock of node %s is %s", home.id(), says))
 			})
 		})

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 func TestClusterMetrics(t *testing.T) {
@@ -17,7 +17,7 @@ func TestClusterMetrics(t *testing.T) {
 	cfg.Join = []string{first.cfg.Listen}
 	second := start(t, cfg)
 	defer second.stop()
-	c := second.cluster("of two live nodes", func(c *restapi.Cluster) bool {
+	c := second.cluster("of two live nodes", func(c *api.Cluster) bool {
 		return len(c.Nodes) == 2 && c.Nodes[0].Started != nil && c.Nodes[1].Started != nil
 	})
 	_, text := second.admin("/metrics")

@@ -13,13 +13,13 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/raftlog"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath/volume"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // aside is a node whose mountpaths lie beside its directory, so that the directory can be lost alone.
@@ -52,7 +52,7 @@ func readCopy(t *testing.T, name string) *control.View {
 
 func (r *running) bucket(name string) {
 	r.t.Helper()
-	if _, err := r.client.CreateBucket(r.t.Context(), restapi.BucketCreate{Name: name}); err != nil {
+	if _, err := r.client.CreateBucket(r.t.Context(), api.BucketCreate{Name: name}); err != nil {
 		r.t.Fatal(err)
 	}
 }
@@ -82,7 +82,7 @@ func (r *running) getS3(bucket, name string) string {
 }
 
 // cluster is what the node shows, once ok holds of it.
-func (r *running) cluster(what string, ok func(*restapi.Cluster) bool) *restapi.Cluster {
+func (r *running) cluster(what string, ok func(*api.Cluster) bool) *api.Cluster {
 	r.t.Helper()
 	again := time.NewTicker(10 * time.Millisecond)
 	defer again.Stop()
@@ -160,12 +160,12 @@ func TestForceNewFromACopy(t *testing.T) {
 			cfg := aside(t, "node")
 			n := start(t, cfg)
 			lease := "2s"
-			if _, err := n.client.ChangeConfig(t.Context(), restapi.SettingsChange{"cluster.lease": &lease}); err != nil {
+			if _, err := n.client.ChangeConfig(t.Context(), api.SettingsChange{"cluster.lease": &lease}); err != nil {
 				t.Fatal(err)
 			}
 			n.bucket("photos")
 			n.put("photos", "a", "some bytes")
-			before := n.cluster("there", func(*restapi.Cluster) bool { return true })
+			before := n.cluster("there", func(*api.Cluster) bool { return true })
 			snapshot := copyOn(cfg.Mountpaths[1])
 			if from == "export" {
 				b, err := n.client.Export(t.Context())
@@ -192,7 +192,7 @@ func TestForceNewFromACopy(t *testing.T) {
 			if got := n.get("photos", "a"); got != "some bytes" {
 				t.Errorf("after force-new: %q", got)
 			}
-			after := n.cluster("there", func(c *restapi.Cluster) bool { return c.Primary != "" })
+			after := n.cluster("there", func(c *api.Cluster) bool { return c.Primary != "" })
 			if after.ID != before.ID || after.Nodes[0].ID != before.Nodes[0].ID || after.Map.Generation != 2 || len(after.Nodes) != 1 {
 				t.Errorf("got cluster %s of nodes %+v, generation %d; want the same as before (%s, %s), generation 2",
 					after.ID, after.Nodes, after.Map.Generation, before.ID, before.Nodes[0].ID)
@@ -217,31 +217,31 @@ func TestALostDirectoryComesBackWithoutAVote(t *testing.T) {
 	defer nodes[1].stop()
 	first.bucket("photos")
 	first.put("photos", "a", "some bytes")
-	votes := func(c *restapi.Cluster) int {
-		return len(slices.DeleteFunc(slices.Clone(c.Nodes), func(n restapi.Node) bool { return !n.Vote }))
+	votes := func(c *api.Cluster) int {
+		return len(slices.DeleteFunc(slices.Clone(c.Nodes), func(n api.Node) bool { return !n.Vote }))
 	}
-	of := func(c *restapi.Cluster) restapi.Node {
-		i := slices.IndexFunc(c.Nodes, func(n restapi.Node) bool { return n.Addresses.Public == lost.cfg.Listen })
+	of := func(c *api.Cluster) api.Node {
+		i := slices.IndexFunc(c.Nodes, func(n api.Node) bool { return n.Addresses.Public == lost.cfg.Listen })
 		if i < 0 {
 			t.Fatalf("no node at %s in %+v", lost.cfg.Listen, c.Nodes)
 		}
 		return c.Nodes[i]
 	}
-	before := of(first.cluster("of three voters", func(c *restapi.Cluster) bool { return votes(c) == 3 }))
+	before := of(first.cluster("of three voters", func(c *api.Cluster) bool { return votes(c) == 3 }))
 	lost.stop()
 	if err := os.RemoveAll(lost.cfg.Dir); err != nil {
 		t.Fatal(err)
 	}
 	lost = start(t, lost.cfg)
 	defer lost.stop()
-	after := first.cluster("of three live nodes", func(c *restapi.Cluster) bool { return of(c).State == cmap.Alive.String() && of(c).Started != nil })
+	after := first.cluster("of three live nodes", func(c *api.Cluster) bool { return of(c).State == cmap.Alive.String() && of(c).Started != nil })
 	if got := of(after); got.ID != before.ID || got.Seat == before.Seat || got.Epoch <= before.Epoch || len(after.Nodes) != 3 {
 		t.Errorf("came back as %+v, was %+v: want the same node, another seat, a later epoch", got, before)
 	}
 	if got := lost.getS3("photos", "a"); got != "some bytes" {
 		t.Errorf("asked there: %q", got)
 	}
-	first.cluster("of three voters again", func(c *restapi.Cluster) bool { return votes(c) == 3 && of(c).Vote })
+	first.cluster("of three voters again", func(c *api.Cluster) bool { return votes(c) == 3 && of(c).Vote })
 }
 
 // TestOfflineAfterACluster opens the stores of a stopped node by its control log, as 'ais volume' does.

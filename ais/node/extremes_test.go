@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // With every setting at the lowest or the highest value that it accepts, a node starts and lets the change be undone.
@@ -22,7 +22,7 @@ func TestExtremeSettingsCanBeUndone(t *testing.T) {
 	for _, end := range []string{"lowest", "highest"} {
 		t.Run(end, func(t *testing.T) {
 			t.Parallel()
-			set, unset := restapi.SettingsChange{}, restapi.SettingsChange{}
+			set, unset := api.SettingsChange{}, api.SettingsChange{}
 			for _, s := range control.Settings() {
 				name, values := string(s.Name), strings.Fields(ascending[s.Type])
 				if end == "lowest" {
@@ -38,7 +38,7 @@ func TestExtremeSettingsCanBeUndone(t *testing.T) {
 				}
 			}
 			cfg := testConfig(t, t.TempDir())
-			for _, change := range []restapi.SettingsChange{set, unset} {
+			for _, change := range []api.SettingsChange{set, unset} {
 				n := start(t, cfg)
 				_, err := n.client.ChangeConfig(t.Context(), change)
 				n.stop()

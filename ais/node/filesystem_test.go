@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/loopfs"
 )
 
@@ -37,7 +37,7 @@ func TestOneFilesystemCountsOnce(t *testing.T) {
 				cfg.AllowSharedFilesystem = false
 				r = start(t, cfg)
 				loopfs.Run(t, "btrfs", "subvolume", "create", shared+"/c")
-				_, err := r.client.ChangeMountpath(t.Context(), r.node().ID, restapi.AttachMountpath, restapi.MountpathChange{Path: shared + "/c"})
+				_, err := r.client.ChangeMountpath(t.Context(), r.node().ID, api.AttachMountpath, api.MountpathChange{Path: shared + "/c"})
 				if err == nil || !strings.Contains(err.Error(), "same filesystem") {
 					t.Errorf("attach of a third subvolume: got %v, want a refusal", err)
 				}
@@ -49,7 +49,7 @@ func TestOneFilesystemCountsOnce(t *testing.T) {
 			r.wantFilesystems(1)
 
 			// Some slots keep both copies on the shared filesystem, so the second one adds no tolerance.
-			if _, err := r.client.ChangeMountpath(t.Context(), r.node().ID, restapi.AttachMountpath, restapi.MountpathChange{Path: other}); err != nil {
+			if _, err := r.client.ChangeMountpath(t.Context(), r.node().ID, api.AttachMountpath, api.MountpathChange{Path: other}); err != nil {
 				t.Fatal(err)
 			}
 			r.wantFilesystems(2)
@@ -57,14 +57,14 @@ func TestOneFilesystemCountsOnce(t *testing.T) {
 	}
 }
 
-func (r *running) node() restapi.Node {
-	return r.cluster("answers", func(*restapi.Cluster) bool { return true }).Nodes[0]
+func (r *running) node() api.Node {
+	return r.cluster("answers", func(*api.Cluster) bool { return true }).Nodes[0]
 }
 
 // wantFilesystems checks the capacity, and that a bucket with two copies survives no disk failure.
 func (r *running) wantFilesystems(count int) {
 	r.t.Helper()
-	c := r.cluster("shows a tolerance", func(c *restapi.Cluster) bool {
+	c := r.cluster("shows a tolerance", func(c *api.Cluster) bool {
 		for _, m := range c.Nodes[0].Mountpaths {
 			if m.Leaving > 0 {
 				return false

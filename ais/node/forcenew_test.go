@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 func TestForceNewIsRefusedWhileAPeerKnowsAPrimary(t *testing.T) {
@@ -27,7 +27,7 @@ func TestForceNewIsRefusedWhileAPeerKnowsAPrimary(t *testing.T) {
 	defer runBeside(t, other)()
 	defer r.client.Close()
 	var id string
-	r.cluster("naming the cause", func(c *restapi.Cluster) bool {
+	r.cluster("naming the cause", func(c *api.Cluster) bool {
 		id = c.ID
 		return slices.ContainsFunc(c.Notes, func(note string) bool { return strings.Contains(note, "does not reach this node") })
 	})

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // listedPair returns two nodes with the same bootstrap list. The first is the founder.
@@ -47,15 +47,15 @@ func TestAHalfFormedClusterIsDegraded(t *testing.T) {
 	mustSucceed(t, err)
 	notes := strings.Join(c.Notes, "\n")
 	named := strings.Contains(notes, other.Listen) && strings.Contains(notes, "cannot reach the cluster port 127.0.0.2:")
-	if c.State != restapi.StateDegraded || !named {
+	if c.State != api.StateDegraded || !named {
 		t.Errorf("the cluster is %s, with the notes\n%s", c.State, notes)
 	}
 	r.stop()
 
 	r = start(t, founder)
 	defer r.stop()
-	r.cluster("complete", func(c *restapi.Cluster) bool {
+	r.cluster("complete", func(c *api.Cluster) bool {
 		_, err := os.Stat(filepath.Join(founder.Dir, "incomplete"))
-		return c.State == restapi.StateOK && os.IsNotExist(err)
+		return c.State == api.StateOK && os.IsNotExist(err)
 	})
 }

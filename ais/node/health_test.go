@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // unsignedStatus sends a GET with the given Host and header fields, and returns its status.
@@ -31,14 +31,14 @@ func TestHealthChecksAndMetricsToken(t *testing.T) {
 	cfg.MetricsToken = "token-of-some-length"
 	n := start(t, cfg)
 	defer n.stop()
-	if _, err := n.client.ChangeConfig(t.Context(), restapi.SettingsChange{"s3.domain": new("s3.test")}); err != nil {
+	if _, err := n.client.ChangeConfig(t.Context(), api.SettingsChange{"s3.domain": new("s3.test")}); err != nil {
 		t.Fatal(err)
 	}
-	n.cluster("serving /_readyz of a bucket's host as a key", func(*restapi.Cluster) bool {
+	n.cluster("serving /_readyz of a bucket's host as a key", func(*api.Cluster) bool {
 		return unsignedStatus(t, cfg.Listen, "/_readyz", "photos.s3.test", nil) != 200
 	})
 	for _, path := range []string{"/_healthz", "/_readyz"} {
-		n.cluster("answering "+path, func(*restapi.Cluster) bool { return unsignedStatus(t, cfg.Listen, path, "s3.test", nil) == 200 })
+		n.cluster("answering "+path, func(*api.Cluster) bool { return unsignedStatus(t, cfg.Listen, path, "s3.test", nil) == 200 })
 	}
 	// The admin port treats a request for a DNS name as remote.
 	if got := unsignedStatus(t, cfg.Admin, "/metrics", "node.test", nil); got != 403 {

@@ -18,7 +18,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api/client"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 const iamDocument = `{"Statement": {"Effect":"Allow","Action":"s3:GetObject","Resource":"arn:aws:s3:::a+b/*"}}`
@@ -87,7 +86,7 @@ func TestIAM(t *testing.T) {
 		"mistyped": {AccessKeyID: testKey, SecretAccessKey: "wrong"},
 	}}
 	c.awaitTakeover()
-	c.cluster("at the newest command level", func(*restapi.Cluster) bool {
+	c.cluster("at the newest command level", func(*client.Cluster) bool {
 		return !strings.HasPrefix(c.ask("root", "CreateGroup&GroupName=team&Path=/g/"), "503")
 	})
 	c.checkRecords()
@@ -182,7 +181,7 @@ func (c iamClient) checkBadInput() {
 }
 
 func (c iamClient) checkLabelsOutliveREST() {
-	if _, err := c.client.ChangeUser(c.t.Context(), "ann", restapi.UserChange{DisplayName: new("Ann")}); err != nil {
+	if _, err := c.client.ChangeUser(c.t.Context(), "ann", client.UserChange{DisplayName: new("Ann")}); err != nil {
 		c.t.Error(err)
 	}
 	if _, err := c.client.PutGroup(c.t.Context(), "team", []string{"p"}); err != nil {
@@ -247,7 +246,7 @@ func (c iamClient) checkDenials() {
 		root CreateUser&UserName=eve&Path=/guests/&Tags.member.1.Key=kind&Tags.member.1.Value=external 200
 		root AttachUserPolicy&UserName=eve&PolicyArn=ARN/monitor 200`)
 	key := c.addKey("eve")
-	rest, err := restapi.NewClient(restapi.ClientOptions{Endpoint: "http://" + c.cfg.Listen, AccessKey: key.AccessKeyID, Secret: key.SecretAccessKey,
+	rest, err := client.New(client.Options{Endpoint: "http://" + c.cfg.Listen, AccessKey: key.AccessKeyID, Secret: key.SecretAccessKey,
 		Transport: &http.Transport{DisableKeepAlives: true}})
 	if err != nil {
 		c.t.Fatal(err)
@@ -266,7 +265,7 @@ func (c iamClient) checkDenials() {
 		eve GetGroup&GroupName=team 403 explicit
 		eve ListUsers 200
 		eve UpdateAccessKey&Status=Active&AccessKeyId=` + key.AccessKeyID + ` 200`)
-	refused(rest.CreateAccessKey(ctx, restapi.AccessKeyCreate{}))
+	refused(rest.CreateAccessKey(ctx, client.AccessKeyCreate{}))
 	refused(rest.RotateAccessKey(ctx, key.AccessKeyID, client.AccessKeyRotation{}))
 	refused(rest.AccessKeys(ctx, ""))
 	refused(rest.Groups(ctx))

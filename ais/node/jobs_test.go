@@ -3,20 +3,20 @@ package node
 import (
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // TestANodeAloneIsProven: what one node holds is where it should be, and every record of it can be read.
 func TestANodeAloneIsProven(t *testing.T) {
 	n := start(t, testConfig(t, t.TempDir()))
 	defer n.stop()
-	if _, err := n.client.CreateBucket(t.Context(), restapi.BucketCreate{Name: "photos", Policy: "copies=1"}); err != nil {
+	if _, err := n.client.CreateBucket(t.Context(), api.BucketCreate{Name: "photos", Policy: "copies=1"}); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"a", "b", "c"} {
 		n.put("photos", name, name)
 	}
-	n.cluster("that is whole", func(c *restapi.Cluster) bool { return c.Nodes[0].Whole == c.Map.Version })
+	n.cluster("that is whole", func(c *api.Cluster) bool { return c.Nodes[0].Whole == c.Map.Version })
 	a, err := n.client.Audit(t.Context(), true)
 	if err != nil {
 		t.Fatal(err)

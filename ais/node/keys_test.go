@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/ais/ais/ais/diskservice"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/mountpath/volume"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // keyEffect shows the effect of one configuration key. It has either value and holds, or test.
@@ -156,8 +156,8 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 func TestEveryConfigKeyHasAnEffect(t *testing.T) {
 	t.Parallel()
 	n := openKeyNode(t, (*node).openAndServe)
-	call(n, func(ctx context.Context) (*restapi.Bucket, error) {
-		return n.client.CreateBucket(ctx, restapi.BucketCreate{Name: "photos"})
+	call(n, func(ctx context.Context) (*api.Bucket, error) {
+		return n.client.CreateBucket(ctx, api.BucketCreate{Name: "photos"})
 	})
 	effects := keyEffects(n)
 	for _, s := range control.Settings() {

@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/consensus"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/rpc"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/xact/inspect"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/pack"
@@ -29,7 +29,7 @@ import (
 type keyNode struct {
 	*node
 	t           *testing.T // the test or subtest that is running
-	client      *restapi.Client
+	client      *api.Client
 	bucketsMade int
 	finishedJob string
 }
@@ -40,7 +40,7 @@ func openKeyNode(t *testing.T, open func(*node, *group) error, adjust ...func(*n
 	for _, f := range adjust {
 		f(n)
 	}
-	client, err := restapi.NewClient(restapi.ClientOptions{Endpoint: "http://" + n.cfg.Listen, AccessKey: testKey, Secret: testSecret})
+	client, err := api.New(api.Options{Endpoint: "http://" + n.cfg.Listen, AccessKey: testKey, Secret: testSecret})
 	mustSucceed(t, err)
 	t.Cleanup(func() {
 		client.Close()
@@ -86,11 +86,11 @@ func call[T any](n *keyNode, request func(context.Context) (T, error)) (reply T)
 // set changes a key in the narrowest scope that it allows. "" unsets it.
 func (n *keyNode) set(s control.Setting, value string) {
 	n.t.Helper()
-	change := restapi.SettingsChange{string(s.Name): &value}
+	change := api.SettingsChange{string(s.Name): &value}
 	if value == "" {
 		change[string(s.Name)] = nil
 	}
-	call(n, func(ctx context.Context) ([]restapi.Setting, error) {
+	call(n, func(ctx context.Context) ([]api.Setting, error) {
 		if s.Scope == control.ScopeNode {
 			return n.client.ChangeNodeConfig(ctx, n.id(), change)
 		}
@@ -130,10 +130,10 @@ func (n *keyNode) s3(line string, headers ...string) s3Reply {
 	return s3Reply{reply.StatusCode, string(body), reply.Header}
 }
 
-func (n *keyNode) newBucket() *restapi.Bucket {
-	return call(n, func(ctx context.Context) (*restapi.Bucket, error) {
+func (n *keyNode) newBucket() *api.Bucket {
+	return call(n, func(ctx context.Context) (*api.Bucket, error) {
 		n.bucketsMade++
-		return n.client.CreateBucket(ctx, restapi.BucketCreate{Name: fmt.Sprint("bucket-", n.bucketsMade)})
+		return n.client.CreateBucket(ctx, api.BucketCreate{Name: fmt.Sprint("bucket-", n.bucketsMade)})
 	})
 }
 
@@ -142,11 +142,11 @@ func (n *keyNode) leaseLeft() time.Duration {
 }
 
 // runner returns what the scheduler knows of the node from its heartbeats.
-func (n *keyNode) runner() restapi.Runner {
+func (n *keyNode) runner() api.Runner {
 	if r := call(n, n.client.Cluster).Nodes[0].Runner; r != nil {
 		return *r
 	}
-	return restapi.Runner{}
+	return api.Runner{}
 }
 
 // congestion returns the congestion control that the public port would get at the next start.
@@ -160,16 +160,16 @@ func (n *keyNode) congestion() string {
 
 func (n *keyNode) listsFinishedJobAsActive() bool {
 	if n.finishedJob == "" {
-		n.finishedJob = call(n, func(ctx context.Context) (*restapi.Xaction, error) {
-			return n.client.StartXaction(ctx, restapi.XactionStart{Kind: control.KindRebalance})
+		n.finishedJob = call(n, func(ctx context.Context) (*api.Xaction, error) {
+			return n.client.StartXaction(ctx, api.XactionStart{Kind: control.KindRebalance})
 		}).ID
 		n.eventually("the job to finish", func() bool {
 			x, ok := n.state.View().Xaction(n.finishedJob)
 			return ok && x.State.Finished()
 		})
 	}
-	return len(call(n, func(ctx context.Context) (*restapi.Xactions, error) {
-		return n.client.Register(ctx, restapi.XactionQuery{Kind: control.KindRebalance, State: "active"})
+	return len(call(n, func(ctx context.Context) (*api.Xactions, error) {
+		return n.client.Register(ctx, api.XactionQuery{Kind: control.KindRebalance, State: "active"})
 	}).Xactions) > 0
 }
 

@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/xact"
 )
 
 func (r *running) names(bucket string) (names []string) {
 	r.t.Helper()
-	page, err := r.client.List(r.t.Context(), bucket, restapi.ListQuery{})
+	page, err := r.client.List(r.t.Context(), bucket, api.ListQuery{})
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -25,7 +25,7 @@ func TestJobsAreDone(t *testing.T) {
 	r := start(t, testConfig(t, t.TempDir()))
 	defer r.stop()
 	for _, name := range []string{"photos", "copies"} {
-		if _, err := r.client.CreateBucket(t.Context(), restapi.BucketCreate{Name: name, Policy: "copies=1"}); err != nil {
+		if _, err := r.client.CreateBucket(t.Context(), api.BucketCreate{Name: name, Policy: "copies=1"}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -34,7 +34,7 @@ func TestJobsAreDone(t *testing.T) {
 		r.put("photos", fmt.Sprintf("b/%02d", i), "b")
 	}
 	r.put("copies", "a/07", "old")
-	do := func(s restapi.XactionStart) *restapi.Xaction {
+	do := func(s api.XactionStart) *api.Xaction {
 		t.Helper()
 		x, err := r.client.StartXaction(t.Context(), s)
 		if err != nil {
@@ -42,15 +42,15 @@ func TestJobsAreDone(t *testing.T) {
 		}
 		return r.await(x.ID, "completed")
 	}
-	x := do(restapi.XactionStart{Kind: xact.CopyBucket, Bucket: "photos", Parameters: map[string]string{"to": "copies", "prefix": "a/"}})
+	x := do(api.XactionStart{Kind: xact.CopyBucket, Bucket: "photos", Parameters: map[string]string{"to": "copies", "prefix": "a/"}})
 	if got := r.names("copies"); x.Objects < 19 || x.ObjectsTotal != 20 || len(got) != 20 || got[0] != "a/00" {
 		t.Errorf("copy: got %+v, names %q, want those below a/", x, got)
 	}
-	x = do(restapi.XactionStart{Kind: xact.DeletePrefix, Bucket: "photos", Parameters: map[string]string{"prefix": "a/"}})
+	x = do(api.XactionStart{Kind: xact.DeletePrefix, Bucket: "photos", Parameters: map[string]string{"prefix": "a/"}})
 	if got := r.names("photos"); x.Objects != 20 || len(got) != 20 || got[0] != "b/00" {
 		t.Errorf("delete: got %+v, names %q, want those below b/ left", x, got)
 	}
-	c := r.cluster("whose runner is known", func(c *restapi.Cluster) bool { return c.Nodes[0].Runner != nil })
+	c := r.cluster("whose runner is known", func(c *api.Cluster) bool { return c.Nodes[0].Runner != nil })
 	if n := c.Nodes[0].Runner; n.Tasks != 2 || n.Speeds[xact.DeletePrefix].Ended != 1 {
 		t.Errorf("runner: got %+v", n)
 	}

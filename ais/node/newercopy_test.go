@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 func TestADirectoryOlderThanTheDisksIsRefused(t *testing.T) {
@@ -21,7 +21,7 @@ func TestADirectoryOlderThanTheDisksIsRefused(t *testing.T) {
 	}
 	cfg, backup := aside(t, "node"), filepath.Join(t.TempDir(), "backup")
 	n := start(t, cfg)
-	_, err := n.client.ChangeConfig(t.Context(), restapi.SettingsChange{"cluster.lease": new("2s")})
+	_, err := n.client.ChangeConfig(t.Context(), api.SettingsChange{"cluster.lease": new("2s")})
 	must(err)
 	n.stop()
 	must(os.CopyFS(backup, os.DirFS(filepath.Join(cfg.Dir, "control"))))

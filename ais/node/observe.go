@@ -12,12 +12,12 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/observe"
 	"github.com/ais/ais/ais/observe/top"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/transport/clusterca"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // auditLogBase is the default directory of the audit log, in the node's own directory.
@@ -35,7 +35,7 @@ func (n *node) openObserver(g *group) error {
 		return log
 	}
 	n.observer.Self, n.observer.Network = n.dir.Record.Node, n.network.ByID()
-	n.observer.Audit, n.observer.Requests = open(restapi.LogAudit), open(restapi.LogRequests)
+	n.observer.Audit, n.observer.Requests = open(api.LogAudit), open(api.LogRequests)
 	g.start("request history", lastPhase, n.observer.Record)
 	n.metrics.MustRegister(n.observer.Metrics())
 	n.diagnostics = observe.Diagnostics{Self: n.observer.Self, Network: n.observer.Network, Metrics: n.metrics,

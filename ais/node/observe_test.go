@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 func TestAuditLogSettings(t *testing.T) {
@@ -19,11 +19,11 @@ func TestAuditLogSettings(t *testing.T) {
 	n := start(t, cfg)
 	defer n.stop()
 	unsignedStatus(t, cfg.Listen, "/unlogged/key", "node", nil)
-	if _, err := n.client.ChangeConfig(t.Context(), restapi.SettingsChange{string(control.AuditLogRequests): new("true"), string(control.AuditLogSize): new("8MiB")}); err != nil {
+	if _, err := n.client.ChangeConfig(t.Context(), api.SettingsChange{string(control.AuditLogRequests): new("true"), string(control.AuditLogSize): new("8MiB")}); err != nil {
 		t.Fatal(err)
 	}
 	first := filepath.Join(cfg.AuditLogDir, "requests-000001.jsonl")
-	n.cluster("rotating its request log", func(*restapi.Cluster) bool {
+	n.cluster("rotating its request log", func(*api.Cluster) bool {
 		for range 50 {
 			unsignedStatus(t, cfg.Listen, "/logged/"+strings.Repeat("%01", 1000), "node", http.Header{})
 		}

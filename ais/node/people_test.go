@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // TestUsersOutliveASecret: a user works after a start, also where the cluster's secret was changed, and what lies on disk does
@@ -15,7 +15,7 @@ func TestUsersOutliveASecret(t *testing.T) {
 	cfg := testConfig(t, t.TempDir())
 	cfg.Secret = "the first secret of it"
 	n := start(t, cfg)
-	create := restapi.UserCreate{Name: "alice", AccessKey: "ALICE", SecretKey: "the-secret-of-alice"}
+	create := api.UserCreate{Name: "alice", AccessKey: "ALICE", SecretKey: "the-secret-of-alice"}
 	again := time.NewTicker(10 * time.Millisecond)
 	defer again.Stop()
 	for {
@@ -28,11 +28,11 @@ func TestUsersOutliveASecret(t *testing.T) {
 		}
 		<-again.C
 	}
-	alice, err := restapi.NewClient(restapi.ClientOptions{Endpoint: "http://" + cfg.Listen, AccessKey: "ALICE", Secret: "the-secret-of-alice"})
+	alice, err := api.New(api.Options{Endpoint: "http://" + cfg.Listen, AccessKey: "ALICE", Secret: "the-secret-of-alice"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := alice.CreateBucket(t.Context(), restapi.BucketCreate{Name: "alices"}); err != nil {
+	if _, err := alice.CreateBucket(t.Context(), api.BucketCreate{Name: "alices"}); err != nil {
 		t.Errorf("alice makes a bucket: %v", err)
 	}
 	if state, err := n.client.Export(t.Context()); err != nil || !strings.Contains(string(state), "ALICE") || strings.Contains(string(state), "the-secret-of-alice") {

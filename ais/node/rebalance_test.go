@@ -4,12 +4,12 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // await asks for a job until it is in a state.
-func (r *running) await(id, state string) *restapi.Xaction {
+func (r *running) await(id, state string) *api.Xaction {
 	r.t.Helper()
 	again := time.NewTicker(10 * time.Millisecond)
 	defer again.Stop()
@@ -34,12 +34,12 @@ func TestARebalanceThatIsAskedFor(t *testing.T) {
 	if before, err := r.client.Xactions(t.Context(), control.KindRebalance); err != nil || len(before) != 0 {
 		t.Fatalf("a node alone has rebalances from the start: %+v, %v", before, err)
 	}
-	x, err := r.client.StartXaction(t.Context(), restapi.XactionStart{Kind: control.KindRebalance})
+	x, err := r.client.StartXaction(t.Context(), api.XactionStart{Kind: control.KindRebalance})
 	if err != nil {
 		t.Fatal(err)
 	}
 	done := r.await(x.ID, "completed")
-	c := r.cluster("settled", func(c *restapi.Cluster) bool { return c.Map.Settled == c.Map.Version })
+	c := r.cluster("settled", func(c *api.Cluster) bool { return c.Map.Settled == c.Map.Version })
 	if want := control.RebalanceID(3); c.Map.Version != 3 || x.ID != want || done.Started == nil || done.Ended == nil {
 		t.Errorf("map %d, job %+v, want map 3 settled and %s begun and ended", c.Map.Version, done, want)
 	}

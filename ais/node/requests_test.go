@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/trace"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 func TestForwardedRequestKeepsItsOperation(t *testing.T) {
@@ -17,7 +17,7 @@ func TestForwardedRequestKeepsItsOperation(t *testing.T) {
 	defer home.stop()
 	home.bucket("photos")
 	home.put("photos", "key", "text")
-	_, err := home.client.ChangeConfig(t.Context(), restapi.SettingsChange{string(control.AuditLogRequests): new("true")})
+	_, err := home.client.ChangeConfig(t.Context(), api.SettingsChange{string(control.AuditLogRequests): new("true")})
 	mustSucceed(t, err)
 	cfg := aside(t, "node")
 	cfg.Join = []string{home.cfg.Listen}
@@ -34,7 +34,7 @@ func TestForwardedRequestKeepsItsOperation(t *testing.T) {
 		`ais_client_requests_total{class="4xx",front="api",operation="GET /v1/objects"} 1`,
 		`ais_front_requests_total{class="4xx",front="api",operation="passed on"} 1`,
 	} {
-		gateway.cluster("counting "+want, func(*restapi.Cluster) bool {
+		gateway.cluster("counting "+want, func(*api.Cluster) bool {
 			_, text := gateway.admin("/metrics")
 			return strings.Contains(text, want+"\n")
 		})
@@ -42,10 +42,10 @@ func TestForwardedRequestKeepsItsOperation(t *testing.T) {
 	if _, text := home.admin("/metrics"); strings.Contains(text, "GetObject") {
 		t.Error("the home has counted the request too")
 	}
-	gateway.cluster("logging what the request waited for", func(c *restapi.Cluster) bool {
+	gateway.cluster("logging what the request waited for", func(c *api.Cluster) bool {
 		var lines strings.Builder
 		for _, n := range c.Nodes {
-			page, err := gateway.client.Log(t.Context(), n.ID, restapi.LogQuery{Log: restapi.LogRequests})
+			page, err := gateway.client.Log(t.Context(), n.ID, api.LogQuery{Log: api.LogRequests})
 			if err != nil {
 				return false
 			}
@@ -64,7 +64,7 @@ func TestFailingRequestsReachTheStatusButNotReadiness(t *testing.T) {
 			n.diagnostics.Finished(&trace.Record{Start: time.Now().Add(-age * 10 * time.Second), Failure: trace.Failure{Cause: trace.NoSpace}})
 		}
 		c := call(n, n.client.Cluster)
-		warns := c.State == restapi.StateDegraded && strings.Contains(strings.Join(c.Notes, "\n"), "most often because node "+n.id())
+		warns := c.State == api.StateDegraded && strings.Contains(strings.Join(c.Notes, "\n"), "most often because node "+n.id())
 		return warns && n.health.Report().Ready
 	})
 }

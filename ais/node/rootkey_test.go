@@ -7,13 +7,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 func TestAChangedRootKeyIsReported(t *testing.T) {
 	cfg := testConfig(t, t.TempDir())
 	n := start(t, cfg)
-	added, err := n.client.CreateAccessKey(t.Context(), restapi.AccessKeyCreate{User: "root"})
+	added, err := n.client.CreateAccessKey(t.Context(), api.AccessKeyCreate{User: "root"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,9 +18,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/auth"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/testport"
 )
 
@@ -52,7 +52,7 @@ type running struct {
 	heap   fittedHeap
 	t      *testing.T
 	cfg    Config
-	client *restapi.Client
+	client *api.Client
 	said   *bytes.Buffer // what a person must see; read it after stop
 	cancel context.CancelFunc
 	ended  chan error
@@ -65,7 +65,7 @@ func start(t *testing.T, cfg Config) *running {
 
 // startIn is start with the log and the machine of s.
 func startIn(t *testing.T, cfg Config, s Surroundings) *running {
-	client, err := restapi.NewClient(restapi.ClientOptions{Endpoint: "http://" + cfg.Listen, AccessKey: testKey, Secret: testSecret})
+	client, err := api.New(api.Options{Endpoint: "http://" + cfg.Listen, AccessKey: testKey, Secret: testSecret})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,7 +124,7 @@ func (r *running) stop() {
 // awaitTakeover waits until the node serves all its slots. It reports ready before that, and holds a request for 10 s only.
 func (r *running) awaitTakeover() {
 	r.t.Helper()
-	r.cluster("serving all its slots", func(*restapi.Cluster) bool {
+	r.cluster("serving all its slots", func(*api.Cluster) bool {
 		_, metrics := r.admin("/metrics")
 		return strings.Contains(metrics, "\nais_takeover_slots 0\n")
 	})
@@ -156,7 +156,7 @@ func (r *running) get(bucket, name string) string {
 func TestANodeKeepsWhatItWasGiven(t *testing.T) {
 	dir := t.TempDir()
 	n := start(t, testConfig(t, dir))
-	if _, err := n.client.CreateBucket(t.Context(), restapi.BucketCreate{Name: "photos"}); err != nil {
+	if _, err := n.client.CreateBucket(t.Context(), api.BucketCreate{Name: "photos"}); err != nil {
 		t.Fatal(err)
 	}
 	large := strings.Repeat("0123456789abcdef", 1<<18)
@@ -193,7 +193,7 @@ func TestManyNodesInOneProcess(t *testing.T) {
 		wg.Go(func() {
 			defer n.stop()
 			bucket := "bucket-" + strconv.Itoa(i)
-			if _, err := n.client.CreateBucket(t.Context(), restapi.BucketCreate{Name: bucket}); err != nil {
+			if _, err := n.client.CreateBucket(t.Context(), api.BucketCreate{Name: bucket}); err != nil {
 				t.Errorf("node %d: %v", i, err)
 				return
 			}
@@ -213,7 +213,7 @@ func TestAChangeOfConfigurationIsFollowed(t *testing.T) {
 	n := start(t, testConfig(t, t.TempDir()))
 	defer n.stop()
 	region := "eu-north-7"
-	if _, err := n.client.ChangeConfig(t.Context(), restapi.SettingsChange{"s3.region": &region}); err != nil {
+	if _, err := n.client.ChangeConfig(t.Context(), api.SettingsChange{"s3.region": &region}); err != nil {
 		t.Fatal(err)
 	}
 	listIn := func(region string) int {
@@ -249,7 +249,7 @@ func TestAChangeOfConfigurationIsFollowed(t *testing.T) {
 func TestAdminPort(t *testing.T) {
 	n := start(t, testConfig(t, t.TempDir()))
 	defer n.stop()
-	if _, err := n.client.CreateBucket(t.Context(), restapi.BucketCreate{Name: "photos"}); err != nil {
+	if _, err := n.client.CreateBucket(t.Context(), api.BucketCreate{Name: "photos"}); err != nil {
 		t.Fatal(err)
 	}
 	n.put("photos", "a", "x")

@@ -11,10 +11,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/statecopy"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/keyring"
 	"github.com/ais/ais/cmap/raftlog"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 const testWebhook = "orders=http://user:webhook-password@127.0.0.1:1/events"
@@ -63,7 +63,7 @@ func (r *running) unsealedExport(secret string) ([]byte, *control.View) {
 
 func startWithWebhook(t *testing.T, cfg Config) *running {
 	n := start(t, cfg)
-	_, err := n.client.ChangeConfig(t.Context(), restapi.SettingsChange{"notify.webhooks": new(testWebhook)})
+	_, err := n.client.ChangeConfig(t.Context(), api.SettingsChange{"notify.webhooks": new(testWebhook)})
 	mustSucceed(t, err)
 	return n
 }
@@ -74,7 +74,7 @@ func TestNoSecretStaysOnAMountpath(t *testing.T) {
 	n := startWithWebhook(t, cfg)
 	plain, view := n.unsealedExport(cfg.Secret)
 	id := view.Map().Nodes()[0].ID.String()
-	_, err := n.client.ChangeMountpath(t.Context(), id, restapi.DisableMountpath, restapi.MountpathChange{Path: cfg.Mountpaths[1], Force: true})
+	_, err := n.client.ChangeMountpath(t.Context(), id, api.DisableMountpath, api.MountpathChange{Path: cfg.Mountpaths[1], Force: true})
 	mustSucceed(t, err)
 	n.stop()
 	for _, m := range cfg.Mountpaths {
@@ -82,7 +82,7 @@ func TestNoSecretStaysOnAMountpath(t *testing.T) {
 		mustSucceed(t, os.WriteFile(copyOn(m)+".tmp", plain, 0o600))
 	}
 	n = start(t, cfg)
-	n.cluster("rid of the copy on the disabled disk", func(*restapi.Cluster) bool {
+	n.cluster("rid of the copy on the disabled disk", func(*api.Cluster) bool {
 		b, _ := os.ReadFile(copyOn(cfg.Mountpaths[1]))
 		return !bytes.Equal(b, plain)
 	})
@@ -147,7 +147,7 @@ func TestExportSealsTheSecretsOfOtherSystems(t *testing.T) {
 			t.Parallel()
 			cfg := aside(t, "node")
 			n := startWithWebhook(t, cfg)
-			_, err := n.client.ChangeConfig(t.Context(), restapi.SettingsChange{"cluster.lease": new("2s"), "notify.broker_passwords": new("a=broker-password")})
+			_, err := n.client.ChangeConfig(t.Context(), api.SettingsChange{"cluster.lease": new("2s"), "notify.broker_passwords": new("a=broker-password")})
 			mustSucceed(t, err)
 			file, err := n.client.Export(t.Context())
 			mustSucceed(t, err)

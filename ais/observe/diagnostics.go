@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/observe/top"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/internal/trace"
@@ -45,7 +46,7 @@ func (d *Diagnostics) Faults() *restapi.RequestFaults {
 	f := d.Requests.Faults(time.Now())
 	out := &restapi.RequestFaults{Requests: f.Requests, Failed: f.Failed, Ages: f.Ages}
 	for _, cause := range f.Causes {
-		out.Causes = append(out.Causes, restapi.FailureCause{Cause: cause.Cause, Requests: cause.Requests})
+		out.Causes = append(out.Causes, api.FailureCause{Cause: cause.Cause, Requests: cause.Requests})
 	}
 	return out
 }
@@ -57,7 +58,7 @@ func (d *Diagnostics) summary() top.Summary {
 }
 
 // Top implements restapi.Diagnostics.
-func (d *Diagnostics) Top(ctx context.Context, nodes []ais.NodeID) restapi.Top {
+func (d *Diagnostics) Top(ctx context.Context, nodes []ais.NodeID) api.Top {
 	parts := make([]top.Summary, len(nodes))
 	errs := make([]error, len(nodes))
 	flow.All(askedMax, nodes, func(i int, id ais.NodeID) {
@@ -77,7 +78,7 @@ func (d *Diagnostics) Top(ctx context.Context, nodes []ais.NodeID) restapi.Top {
 }
 
 // rank joins the summaries of nodes.
-func rank(nodes []ais.NodeID, parts []top.Summary) (out restapi.Top) {
+func rank(nodes []ais.NodeID, parts []top.Summary) (out api.Top) {
 	var all top.Summary
 	for i, part := range parts {
 		out.Seconds = max(out.Seconds, part.Seconds)
@@ -88,34 +89,34 @@ func rank(nodes []ais.NodeID, parts []top.Summary) (out restapi.Top) {
 		out.Disks = append(out.Disks, loads(nodes[i].String(), part.Disks)...)
 		out.Links = append(out.Links, loads(nodes[i].String(), part.Peers)...)
 		for _, r := range part.Slowest {
-			out.Requests = append(out.Requests, restapi.SlowRequest(r))
+			out.Requests = append(out.Requests, api.SlowRequest(r))
 		}
 		for _, f := range part.Failures {
-			out.Failures = append(out.Failures, restapi.FailureCause(f))
+			out.Failures = append(out.Failures, api.FailureCause(f))
 		}
 	}
-	mean := func(l restapi.Load) float64 { return l.MeanSeconds }
+	mean := func(l api.Load) float64 { return l.MeanSeconds }
 	out.Total = load("", top.Row{Name: "total", Counts: all.Total})
 	out.Users = loads("", top.Busiest(all.Users, top.Shown))
 	out.Buckets = loads("", top.Busiest(all.Buckets, top.Shown))
 	out.Clients = loads("", top.Busiest(all.Clients, top.Shown))
 	out.Disks = top.Greatest(out.Disks, top.Shown, mean)
 	out.Links = top.Greatest(out.Links, top.Shown, mean)
-	out.Requests = top.Greatest(out.Requests, top.Shown, func(r restapi.SlowRequest) float64 { return r.Seconds })
-	out.Failures = top.Greatest(out.Failures, top.Shown, func(f restapi.FailureCause) int64 { return f.Requests })
+	out.Requests = top.Greatest(out.Requests, top.Shown, func(r api.SlowRequest) float64 { return r.Seconds })
+	out.Failures = top.Greatest(out.Failures, top.Shown, func(f api.FailureCause) int64 { return f.Requests })
 	return out
 }
 
-func loads(node string, rows []top.Row) []restapi.Load {
-	out := make([]restapi.Load, len(rows))
+func loads(node string, rows []top.Row) []api.Load {
+	out := make([]api.Load, len(rows))
 	for i, r := range rows {
 		out[i] = load(node, r)
 	}
 	return out
 }
 
-func load(node string, r top.Row) restapi.Load {
+func load(node string, r top.Row) api.Load {
 	c := &r.Counts
-	return restapi.Load{Name: r.Name, Node: node, Requests: c.Requests, Errors: c.Errors, ReceivedBytes: c.ReceivedBytes, SentBytes: c.SentBytes,
+	return api.Load{Name: r.Name, Node: node, Requests: c.Requests, Errors: c.Errors, ReceivedBytes: c.ReceivedBytes, SentBytes: c.SentBytes,
 		MeanSeconds: c.Mean().Seconds()}
 }

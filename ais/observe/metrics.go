@@ -5,8 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/auditlog"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // Certificate exports when a certificate expires. Its name is the value of the label "certificate".
@@ -18,7 +18,7 @@ func Certificate(name string, expiry func() time.Time) prometheus.Collector {
 
 // Metrics exports the counts of the audit logs.
 func (s *Service) Metrics() prometheus.Collector {
-	return &auditMetrics{logs: map[string]*auditlog.Log{restapi.LogAudit: s.Audit, restapi.LogRequests: s.Requests},
+	return &auditMetrics{logs: map[string]*auditlog.Log{api.LogAudit: s.Audit, api.LogRequests: s.Requests},
 		written: prometheus.NewDesc("ais_audit_log_lines_total", "Lines written to the audit log (audit) or the request log (requests).", []string{"log"}, nil),
 		dropped: prometheus.NewDesc("ais_audit_log_dropped_total", "Lines lost because the disk was too slow (queue_full) or a write failed (write_error).",
 			[]string{"log", "reason"}, nil),

@@ -9,20 +9,20 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/rpc"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 var runtimeMethod = rpc.Method[rpc.None, nodeRuntime]{Path: "/node/runtime"}
 
 // Runtime implements restapi.Diagnostics.
-func (d *Diagnostics) Runtime(ctx context.Context, id ais.NodeID) (restapi.NodeRuntime, error) {
+func (d *Diagnostics) Runtime(ctx context.Context, id ais.NodeID) (api.NodeRuntime, error) {
 	if id == d.Self {
 		own, err := d.runtime()
-		return restapi.NodeRuntime(own), err
+		return api.NodeRuntime(own), err
 	}
 	other, err := runtimeMethod.Call(ctx, d.Network, id, rpc.None{})
-	return restapi.NodeRuntime(other), err
+	return api.NodeRuntime(other), err
 }
 
 func (d *Diagnostics) runtime() (nodeRuntime, error) {

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/rpc"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 var (
@@ -41,17 +41,17 @@ func (s *Service) Routes() []rpc.Route {
 }
 
 // Counters implements restapi.Observer.
-func (s *Service) Counters(ctx context.Context, id ais.NodeID) (out restapi.NodeCounters, err error) {
+func (s *Service) Counters(ctx context.Context, id ais.NodeID) (out api.NodeCounters, err error) {
 	var c counters
 	if id == s.Self {
 		c, err = s.counters()
 	} else {
 		c, err = countersMethod.Call(ctx, s.Network, id, rpc.None{})
 	}
-	out = restapi.NodeCounters{Started: c.Started, UptimeSeconds: c.UptimeSeconds, Requests: c.Requests, ClientErrors: c.ClientErrors,
+	out = api.NodeCounters{Started: c.Started, UptimeSeconds: c.UptimeSeconds, Requests: c.Requests, ClientErrors: c.ClientErrors,
 		ServerErrors: c.ServerErrors, ReceivedBytes: c.ReceivedBytes, SentBytes: c.SentBytes, LatencySeconds: c.Seconds}
 	for _, l := range c.Latency {
-		out.Latency = append(out.Latency, restapi.LatencyBucket(l))
+		out.Latency = append(out.Latency, api.LatencyBucket(l))
 	}
 	return out, err
 }
@@ -63,16 +63,16 @@ func (s *Service) Time(ctx context.Context, id ais.NodeID) (time.Time, error) {
 }
 
 // Log implements restapi.Observer.
-func (s *Service) Log(ctx context.Context, id ais.NodeID, q restapi.LogQuery) (out restapi.LogPage, err error) {
+func (s *Service) Log(ctx context.Context, id ais.NodeID, q api.LogQuery) (out api.LogPage, err error) {
 	var page logPage
 	if id == s.Self {
 		page, err = s.log(logQuery(q))
 	} else {
 		page, err = logMethod.Call(ctx, s.Network, id, logQuery(q))
 	}
-	out = restapi.LogPage{Entries: []restapi.LogEntry{}, Cursor: page.Cursor, More: page.More, Missed: page.Missed}
+	out = api.LogPage{Entries: []api.LogEntry{}, Cursor: page.Cursor, More: page.More, Missed: page.Missed}
 	for _, e := range page.Entries {
-		out.Entries = append(out.Entries, restapi.LogEntry(e))
+		out.Entries = append(out.Entries, api.LogEntry(e))
 	}
 	return out, err
 }
@@ -109,13 +109,13 @@ func (s *Service) log(q logQuery) (logPage, error) {
 			return logPage{}, ais.Errorf(ais.Invalid, "severity: %w", err)
 		}
 	}
-	if q.Limit < 1 || q.Limit > restapi.LogLimitMax {
-		q.Limit = restapi.LogLimitMax
+	if q.Limit < 1 || q.Limit > api.LogLimitMax {
+		q.Limit = api.LogLimitMax
 	}
 	switch q.Log {
-	case restapi.LogAudit:
+	case api.LogAudit:
 		return readRecords(s.Audit, q, least)
-	case restapi.LogRequests:
+	case api.LogRequests:
 		return readRecords(s.Requests, q, least)
 	}
 	page, err := s.Messages.Read(q.Cursor, q.Limit, least)

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/diskservice"
 	"github.com/ais/ais/ais/shardservice"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/consensus"
 	"github.com/ais/ais/cmap/control"
@@ -107,7 +108,7 @@ func ask[R any](ctx context.Context, via *nodenet.Network, id ais.NodeID, m rpc.
 // nodeReport is what this node says of itself. It looks at disks.
 func (r *Reporter) nodeReport(ctx context.Context) *restapi.NodeReport {
 	view := r.Replica.View()
-	out := &restapi.NodeReport{Started: r.Started.UTC(), Map: view.Map().Version(), Control: view.Index(), Mountpaths: []restapi.Mountpath{}}
+	out := &restapi.NodeReport{Started: r.Started.UTC(), Map: view.Map().Version(), Control: view.Index(), Mountpaths: []api.Mountpath{}}
 	out.ClockSkew, out.ClockTie = r.State.Time.Skew()
 	if err := r.Serving(); err != nil {
 		out.Unready = err.Error()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/observe"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/nodenet"
 	"github.com/ais/ais/cmap/nodestate"
@@ -240,8 +241,8 @@ func (s *Service) Close() error {
 }
 
 // Report says what lies here of coded sets.
-func (s *Service) Report() *restapi.Shards {
-	out := &restapi.Shards{}
+func (s *Service) Report() *api.Shards {
+	out := &api.Shards{}
 	for _, h := range s.Sets.Holdings() {
 		out.Shards += int64(h.Shards)
 	}

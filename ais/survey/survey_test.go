@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/proxy/restapi"
 )
@@ -22,14 +23,14 @@ func TestLeavingNodeIsEmptyOnlyOnceItHasListedItsShards(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var shards *restapi.Shards
+	var shards *api.Shards
 	s := New(Config{Node: func(context.Context, ais.NodeID) (*restapi.NodeReport, error) {
 		return &restapi.NodeReport{CaughtUp: new(m.Version()), Shards: shards, Unready: "it has no lease"}, nil
 	}})
 	if s.CaughtUp(t.Context(), m) {
 		t.Error("caught up before the node has checked its disks")
 	}
-	shards = &restapi.Shards{}
+	shards = &api.Shards{}
 	if s.CaughtUp(t.Context(), m) {
 		t.Error("caught up before the node has listed its shards")
 	}

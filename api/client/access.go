@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+
+	"github.com/ais/ais/internal/restwire"
 )
 
 // AccessQuery asks whether a user has a permission.
@@ -30,18 +32,18 @@ func (c *Client) CheckAccess(ctx context.Context, q AccessQuery) (*AccessCheck, 
 // Grants returns the grants in the policy of a bucket.
 func (c *Client) Grants(ctx context.Context, bucket string) ([]Grant, error) {
 	var out GrantList
-	err := c.json(ctx, http.MethodGet, bucketPath(bucket)+"/grants", nil, nil, &out)
+	err := c.json(ctx, http.MethodGet, restwire.BucketPath(bucket)+"/grants", nil, nil, &out)
 	return out.Grants, err
 }
 
 // Allow adds a grant to the policy of a bucket.
 func (c *Client) Allow(ctx context.Context, bucket string, g Grant) (*GrantResult, error) {
 	out := new(GrantResult)
-	return out, c.json(ctx, http.MethodPost, bucketPath(bucket)+"/grants", nil, g, out)
+	return out, c.json(ctx, http.MethodPost, restwire.BucketPath(bucket)+"/grants", nil, g, out)
 }
 
 // Revoke takes the rights of g from its holder's grants at and below its prefix.
 func (c *Client) Revoke(ctx context.Context, bucket string, g Grant) (*GrantResult, error) {
 	out := new(GrantResult)
-	return out, c.json(ctx, http.MethodPost, bucketPath(bucket)+"/grants/revoke", nil, g, out)
+	return out, c.json(ctx, http.MethodPost, restwire.BucketPath(bucket)+"/grants/revoke", nil, g, out)
 }

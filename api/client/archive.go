@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/internal/restwire"
 )
 
 // ObjectVersion names a version of an object. An empty Version is the current one.
@@ -36,7 +37,7 @@ func (c *Client) ListArchive(ctx context.Context, bucket, state string, q ListQu
 	if state != "" {
 		query.Set("state", state)
 	}
-	return page, c.json(ctx, http.MethodGet, bucketPath(bucket)+"/archive", query, nil, page)
+	return page, c.json(ctx, http.MethodGet, restwire.BucketPath(bucket)+"/archive", query, nil, page)
 }
 
 // ArchiveState returns the archive state of a version.

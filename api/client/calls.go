@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/internal/restwire"
 )
 
 func objectPath(bucket, name string) string {
@@ -34,7 +35,7 @@ func (c *Client) Buckets(ctx context.Context) (all []Bucket, err error) {
 // Bucket gives one bucket.
 func (c *Client) Bucket(ctx context.Context, name string) (*Bucket, error) {
 	b := new(Bucket)
-	return b, c.json(ctx, http.MethodGet, bucketPath(name), nil, nil, b)
+	return b, c.json(ctx, http.MethodGet, restwire.BucketPath(name), nil, nil, b)
 }
 
 // CreateBucket makes a bucket: kind Exists if the name is taken.
@@ -46,7 +47,7 @@ func (c *Client) CreateBucket(ctx context.Context, create BucketCreate) (*Bucket
 // ChangeBucket changes properties of a bucket.
 func (c *Client) ChangeBucket(ctx context.Context, name string, change BucketChange) (*Bucket, error) {
 	b := new(Bucket)
-	return b, c.json(ctx, http.MethodPatch, bucketPath(name), nil, change, b)
+	return b, c.json(ctx, http.MethodPatch, restwire.BucketPath(name), nil, change, b)
 }
 
 // DeleteBucket removes a bucket: kind Exists if it is not empty, unless force has it emptied first.
@@ -55,7 +56,7 @@ func (c *Client) DeleteBucket(ctx context.Context, name string, force bool) erro
 	if force {
 		query = url.Values{"force": {"true"}}
 	}
-	return c.json(ctx, http.MethodDelete, bucketPath(name), query, nil, nil)
+	return c.json(ctx, http.MethodDelete, restwire.BucketPath(name), query, nil, nil)
 }
 
 // ListQuery says which names to list.
@@ -115,7 +116,7 @@ func (c *Client) Put(ctx context.Context, bucket, name string, body io.Reader, s
 			k.header.Set(name, value)
 		}
 		for name, value := range o.Metadata {
-			k.header.Set(metadataPrefix+name, value)
+			k.header.Set(restwire.MetadataPrefix+name, value)
 		}
 		setCondition(k.header, o.IfMatch, o.IfNoneMatch)
 	}
@@ -205,7 +206,7 @@ func (c *Client) Delete(ctx context.Context, bucket, name, version string) error
 // objectOf reads the headers of a reply about an object.
 func objectOf(name string, resp *http.Response) *Object {
 	o := &Object{Name: name, Size: resp.ContentLength, ETag: strings.Trim(resp.Header.Get("ETag"), `"`),
-		Version: resp.Header.Get(versionHeader), Headers: map[string]string{}, Metadata: map[string]string{}}
+		Version: resp.Header.Get(restwire.VersionHeader), Headers: map[string]string{}, Metadata: map[string]string{}}
 	o.Modified, _ = time.Parse(http.TimeFormat, resp.Header.Get("Last-Modified"))
 	if _, size, ok := strings.Cut(resp.Header.Get("Content-Range"), "/"); ok {
 		if n, err := strconv.ParseInt(size, 10, 64); err == nil {
@@ -213,13 +214,13 @@ func objectOf(name string, resp *http.Response) *Object {
 		}
 	}
 	for name, values := range resp.Header {
-		if rest, ok := strings.CutPrefix(name, metadataPrefix); ok {
+		if rest, ok := strings.CutPrefix(name, restwire.MetadataPrefix); ok {
 			o.Metadata[strings.ToLower(rest)] = values[0]
 		}
 	}
-	for _, h := range keptHeaders {
-		if v := resp.Header.Get(h.name); v != "" {
-			o.Headers[h.name] = v
+	for _, h := range restwire.KeptHeaders {
+		if v := resp.Header.Get(h.Name); v != "" {
+			o.Headers[h.Name] = v
 		}
 	}
 	return o
@@ -227,9 +228,9 @@ func objectOf(name string, resp *http.Response) *Object {
 
 func decodeReply(resp *http.Response, out any) error {
 	defer closeBody(resp)
-	b, err := io.ReadAll(io.LimitReader(resp.Body, controlMax))
+	b, err := io.ReadAll(io.LimitReader(resp.Body, restwire.ControlMax))
 	if err == nil {
-		err = decodeStrict(b, out, false)
+		err = restwire.DecodeStrict(b, out, false)
 	}
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "read the reply: %w", err)

@@ -21,6 +21,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/restwire"
 )
 
 // Client speaks to the REST API. It is safe for any number of goroutines. Errors are *ais.Error, of
@@ -346,7 +347,7 @@ func replyError(resp *http.Response, k *call) error {
 		return s3Error(resp, b)
 	}
 	var reply ErrorReply
-	kind, message := kindOfStatus(resp.StatusCode), ""
+	kind, message := restwire.KindOfStatus(resp.StatusCode), ""
 	if json.Unmarshal(b, &reply) == nil {
 		message = reply.Error.Message
 		if named, ok := kindNamed(reply.Error.Kind); ok {

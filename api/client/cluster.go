@@ -7,6 +7,7 @@ import (
 	"net/url"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/restwire"
 )
 
 func nodePath(node, rest string) string { return "/v1/nodes/" + url.PathEscape(node) + rest }
@@ -57,7 +58,7 @@ func (c *Client) Export(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	defer closeBody(resp)
-	b, err := io.ReadAll(io.LimitReader(resp.Body, replyMax))
+	b, err := io.ReadAll(io.LimitReader(resp.Body, restwire.ReplyMax))
 	if err != nil {
 		return nil, ais.Errorf(ais.Unavailable, "export: read the reply: %w", err)
 	}

@@ -13,5 +13,5 @@
 //
 // A Client is safe for concurrent use. It sets no time limit on a request: use the context.
 //
-// The files wire*_gen.go are generated from package api, which defines the wire format.
+// The files wire*.go define the bodies of requests and replies, which the server uses too.
 package client

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/internal/restwire"
 )
 
 // BucketDocument is one S3 subresource of a bucket, such as its lifecycle rules, in the form in which S3 has it.
@@ -57,7 +58,7 @@ func (d BucketDocument) send(ctx context.Context, method string, body []byte) ([
 		return nil, err
 	}
 	defer closeBody(resp)
-	text, err := io.ReadAll(io.LimitReader(resp.Body, controlMax))
+	text, err := io.ReadAll(io.LimitReader(resp.Body, restwire.ControlMax))
 	if err != nil {
 		return nil, ais.Errorf(ais.Unavailable, "read the reply: %w", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/restwire"
 )
 
 // eventMax is the size of the largest event that a client reads, in bytes.
@@ -25,7 +26,7 @@ func readEvents(r io.Reader, each func(*Xaction)) (last *Xaction, err error) {
 		case string(name) == "event":
 			event = string(data)
 			continue
-		case event == eventError:
+		case event == restwire.EventError:
 			var reply ErrorReply
 			if err := json.Unmarshal(data, &reply); err != nil {
 				return nil, ais.Errorf(ais.Unavailable, "read events: %w", err)
@@ -38,7 +39,7 @@ func readEvents(r io.Reader, each func(*Xaction)) (last *Xaction, err error) {
 			return nil, ais.Errorf(ais.Unavailable, "read events: %w", err)
 		}
 		each(x)
-		if event == eventEnd {
+		if event == restwire.EventEnd {
 			return x, nil
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+
+	"github.com/ais/ais/internal/restwire"
 )
 
 // Changes returns the page of a bucket's change feed after a cursor. The empty cursor starts with all that the bucket
@@ -18,5 +20,5 @@ func (c *Client) Changes(ctx context.Context, bucket, cursor string, limit int) 
 		query.Set("limit", strconv.Itoa(limit))
 	}
 	page := new(ChangePage)
-	return page, c.json(ctx, http.MethodGet, bucketPath(bucket)+"/changes", query, nil, page)
+	return page, c.json(ctx, http.MethodGet, restwire.BucketPath(bucket)+"/changes", query, nil, page)
 }

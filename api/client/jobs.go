@@ -4,9 +4,11 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+
+	"github.com/ais/ais/internal/restwire"
 )
 
-func xactionPath(id string) string { return xactionsPrefix + url.PathEscape(id) }
+func xactionPath(id string) string { return restwire.XactionsPrefix + url.PathEscape(id) }
 
 // XactionQuery says which jobs are wanted; empty fields want all.
 type XactionQuery struct {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/internal/restwire"
 )
 
 // Copies, tags, encryption details and presigned URLs exist only in the S3 API, which the same port serves.
@@ -92,13 +93,13 @@ func (r *s3Refusal) Error() string { return r.Code + ": " + r.Message }
 func s3Error(resp *http.Response, body []byte) error {
 	status, refusal := resp.StatusCode, new(s3Refusal)
 	if xml.Unmarshal(body, refusal) != nil || refusal.Message == "" {
-		e := &ais.Error{Kind: kindOfStatus(status), Message: strings.ToLower(http.StatusText(status))}
+		e := &ais.Error{Kind: restwire.KindOfStatus(status), Message: strings.ToLower(http.StatusText(status))}
 		if resp.Header.Get("X-Amz-Request-Id") == "" {
 			e.Err = &ForeignResponseError{Status: status}
 		}
 		return e
 	}
-	e := &ais.Error{Kind: kindOfStatus(status), Message: strings.TrimSuffix(refusal.Message, "."), Err: refusal}
+	e := &ais.Error{Kind: restwire.KindOfStatus(status), Message: strings.TrimSuffix(refusal.Message, "."), Err: refusal}
 	switch refusal.Code {
 	case "NoSuchBucket":
 		e.Noun = ais.NounBucket

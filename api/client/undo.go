@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"net/url"
 	"time"
+
+	"github.com/ais/ais/internal/restwire"
 )
 
 // Undo has the calls for what the undo of buckets keeps.
@@ -27,18 +29,18 @@ func (u Undo) RemovedBuckets(ctx context.Context) ([]RemovedBucket, error) {
 // UndeleteBucket brings back a removed bucket. The error is of kind Exists if its name is taken.
 func (u Undo) UndeleteBucket(ctx context.Context, name string, which BucketUndelete) (*Bucket, error) {
 	b := new(Bucket)
-	return b, u.Client.json(ctx, http.MethodPost, bucketPath(name)+"/undelete", nil, which, b)
+	return b, u.Client.json(ctx, http.MethodPost, restwire.BucketPath(name)+"/undelete", nil, which, b)
 }
 
 // EraseBucket gives up a removed bucket, whose data a job then deletes. Only an administrator may.
 func (u Undo) EraseBucket(ctx context.Context, name string, which BucketErase) error {
-	return u.Client.json(ctx, http.MethodPost, bucketPath(name)+"/erase", nil, which, nil)
+	return u.Client.json(ctx, http.MethodPost, restwire.BucketPath(name)+"/erase", nil, which, nil)
 }
 
 // Rollback starts the job that returns a bucket to a snapshot or a time, or returns it if it is running.
 func (u Undo) Rollback(ctx context.Context, bucket string, r Rollback) (*Xaction, error) {
 	x := new(Xaction)
-	return x, u.Client.json(ctx, http.MethodPost, bucketPath(bucket)+"/rollback", nil, r, x)
+	return x, u.Client.json(ctx, http.MethodPost, restwire.BucketPath(bucket)+"/rollback", nil, r, x)
 }
 
 // PreviewRollback returns one page of what a rollback would change. after is "", or Next of the previous page.
@@ -51,5 +53,5 @@ func (u Undo) PreviewRollback(ctx context.Context, bucket string, r Rollback, af
 		query.Set("to", r.To.UTC().Format(time.RFC3339Nano))
 	}
 	page := new(RollbackPage)
-	return page, u.Client.json(ctx, http.MethodGet, bucketPath(bucket)+"/rollback", query, nil, page)
+	return page, u.Client.json(ctx, http.MethodGet, restwire.BucketPath(bucket)+"/rollback", query, nil, page)
 }

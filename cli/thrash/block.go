@@ -13,7 +13,6 @@ import (
 	rest "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/proxy/block/initiator"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 const (
@@ -71,7 +70,7 @@ func (r *run) createDevices(ctx context.Context) error {
 		h := &host{run: r, random: rand.New(rand.NewPCG(r.Seed, 0xb10c+uint64(i))), content: newSectors(r.number+uint32(i), cells*cellSectors, &r.fleet.absences)}
 		// Three copies have failure cases that two do not.
 		create := rest.DeviceCreate{Name: fmt.Sprintf("thrash-%d", i), Size: cells * cellSectors * sectorSize, Copies: 2 + i%2, ChunkSize: chunkSectors * sectorSize}
-		err := r.until(ctx, formMax, "a block device", func(*restapi.Cluster) error {
+		err := r.until(ctx, formMax, "a block device", func(*rest.Cluster) error {
 			return r.administer(ctx, func(ctx context.Context, c *rest.Client) error {
 				d, err := c.CreateDevice(ctx, create)
 				if ais.IsKind(err, ais.Exists) {
@@ -244,7 +243,7 @@ func (h *host) readAll(ctx context.Context, target string, content *sectors) err
 
 // finish checks the device and its snapshot in the healed cluster.
 func (h *host) finish(ctx context.Context) {
-	err := h.until(ctx, healMax, "device "+h.device.Name+" can be read", func(*restapi.Cluster) error {
+	err := h.until(ctx, healMax, "device "+h.device.Name+" can be read", func(*rest.Cluster) error {
 		if err := h.readAll(ctx, h.device.Target, h.content); err != nil || h.snapshot == nil {
 			return err
 		}

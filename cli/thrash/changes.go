@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // Faults that change which nodes there are, and what is done about their rebalance.
@@ -101,7 +101,7 @@ func (s *scheduler) leave(c chance) func(load, whole context.Context) {
 		began := time.Now()
 		s.ledger.event("%s leaves", m.name())
 		// It is waited for beyond the load: what has begun to leave must be able to end it.
-		gone := func(c *restapi.Cluster) error { return hasLeft(c, id) }
+		gone := func(c *api.Cluster) error { return hasLeft(c, id) }
 		err := s.until(whole, leaveUnderFaults, m.name()+" is gone", gone)
 		if err != nil { // a node leaves only when a map settles, which a steady stream of faults can prevent
 			s.overdue.Add(1)
@@ -111,7 +111,7 @@ func (s *scheduler) leave(c chance) func(load, whole context.Context) {
 		if err != nil {
 			if whole.Err() == nil {
 				s.ledger.violation(&Violation{Kind: Unhealed, Message: fmt.Sprintf("decommission: %v", err)})
-				_ = s.verb(whole, id, restapi.Activate) // it stays
+				_ = s.verb(whole, id, api.Activate) // it stays
 			}
 			return
 		}
@@ -130,8 +130,8 @@ func (s *scheduler) decommission(ctx context.Context, id string) error {
 		return errors.New("it has never been ready")
 	}
 	var refusal error
-	err := s.retry(ctx, func(ctx context.Context, c *restapi.Client) error {
-		_, err := c.ChangeNode(ctx, id, restapi.Decommission)
+	err := s.retry(ctx, func(ctx context.Context, c *api.Client) error {
+		_, err := c.ChangeNode(ctx, id, api.Decommission)
 		if ais.IsKind(err, ais.Precondition) || ais.IsKind(err, ais.NotFound) {
 			refusal, err = err, nil
 		}
@@ -146,7 +146,7 @@ func (s *scheduler) decommission(ctx context.Context, id string) error {
 // leaving reports whether a node leaves though whoever asked for it got no answer: what was asked may take
 // effect a while later.
 func (s *scheduler) leaving(ctx context.Context, id string) bool {
-	err := s.until(ctx, verbLateMax, "it leaves", func(c *restapi.Cluster) error {
+	err := s.until(ctx, verbLateMax, "it leaves", func(c *api.Cluster) error {
 		for _, n := range c.Nodes {
 			if n.ID == id && n.State != "decommission" && n.State != "out" {
 				return fmt.Errorf("it is %s", n.State)
@@ -158,7 +158,7 @@ func (s *scheduler) leaving(ctx context.Context, id string) bool {
 }
 
 // hasLeft has no objection if a node has left for good.
-func hasLeft(c *restapi.Cluster, id string) error {
+func hasLeft(c *api.Cluster, id string) error {
 	for _, n := range c.Nodes {
 		if n.ID == id && n.State != "out" {
 			return fmt.Errorf("it is %s: %s", n.State, n.Why)
@@ -189,9 +189,9 @@ func (s *scheduler) lose(load, whole context.Context, c chance, m *member) error
 	if err := s.launch(whole, m); err != nil {
 		s.ledger.event("%v", err)
 	}
-	return s.until(whole, wholeMax, m.name()+" has left", func(cluster *restapi.Cluster) error {
+	return s.until(whole, wholeMax, m.name()+" has left", func(cluster *api.Cluster) error {
 		if c.flavour < 50 {
-			_ = s.operate(whole, func(client *restapi.Client) error { _, err := client.ForceForget(whole, old); return err }) // refused until it is down
+			_ = s.operate(whole, func(client *api.Client) error { _, err := client.ForceForget(whole, old); return err }) // refused until it is down
 		}
 		return hasLeft(cluster, old)
 	})
@@ -200,7 +200,7 @@ func (s *scheduler) lose(load, whole context.Context, c chance, m *member) error
 // certain waits a while until all nodes are alive and the cluster survives a failure, now and a moment ago.
 func (s *scheduler) certain(ctx context.Context) error {
 	since := time.Now()
-	return s.until(ctx, certainMax, "full redundancy", func(c *restapi.Cluster) error {
+	return s.until(ctx, certainMax, "full redundancy", func(c *api.Cluster) error {
 		if err := errors.Join(s.protected(c), allAlive(c, len(s.fleet.members()))); err != nil {
 			since = time.Now()
 			return err
@@ -212,8 +212,8 @@ func (s *scheduler) certain(ctx context.Context) error {
 	})
 }
 
-func (r *run) verb(ctx context.Context, id string, verb restapi.NodeVerb) error {
-	return r.operate(ctx, func(c *restapi.Client) error {
+func (r *run) verb(ctx context.Context, id string, verb api.NodeVerb) error {
+	return r.operate(ctx, func(c *api.Client) error {
 		one, cancel := context.WithTimeout(ctx, clusterMax)
 		defer cancel()
 		_, err := c.ChangeNode(one, id, verb)
@@ -234,7 +234,7 @@ func (s *scheduler) handOver(load context.Context, c chance) {
 		s.skipped(nemesisPrimary)
 		return
 	}
-	if err := s.verb(load, id, restapi.MakePrimary); err != nil {
+	if err := s.verb(load, id, api.MakePrimary); err != nil {
 		s.skipped(nemesisPrimary)
 		return
 	}
@@ -298,7 +298,7 @@ func (s *scheduler) startAborted(ctx context.Context) {
 
 // rebalance is the id of the one that runs; "" if there is none.
 func (r *run) rebalance(ctx context.Context) (id string, err error) {
-	err = r.operate(ctx, func(c *restapi.Client) error {
+	err = r.operate(ctx, func(c *api.Client) error {
 		all, err := c.Xactions(ctx, "rebalance")
 		for _, x := range all {
 			if x.State == "running" {

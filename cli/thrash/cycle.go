@@ -16,8 +16,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/xact"
 )
 
@@ -110,15 +110,15 @@ func (c *cycle) noDiskLost() error {
 }
 
 // await repeats a check until it passes.
-func (c *cycle) await(ctx context.Context, what string, check func(*restapi.Client) error) error {
-	return c.until(ctx, c.patience(), what, func(*restapi.Cluster) error { return c.operate(ctx, check) })
+func (c *cycle) await(ctx context.Context, what string, check func(*api.Client) error) error {
+	return c.until(ctx, c.patience(), what, func(*api.Cluster) error { return c.operate(ctx, check) })
 }
 
 // job runs a job of its own to its end. One that was already running may have looked too early.
-func (c *cycle) job(ctx context.Context, start restapi.XactionStart) error {
-	var job *restapi.Xaction
-	err := c.await(ctx, "the "+start.Kind+" job ends", func(client *restapi.Client) (err error) {
-		var next *restapi.Xaction
+func (c *cycle) job(ctx context.Context, start api.XactionStart) error {
+	var job *api.Xaction
+	err := c.await(ctx, "the "+start.Kind+" job ends", func(client *api.Client) (err error) {
+		var next *api.Xaction
 		if job == nil || job.Ended != nil {
 			start.Key = crand.Text()
 			next, err = client.StartXaction(ctx, start)
@@ -142,11 +142,11 @@ func (c *cycle) job(ctx context.Context, start restapi.XactionStart) error {
 // tidy erasure-codes the bucket if its policy says so, and vacuums.
 func (c *cycle) tidy(ctx context.Context) error {
 	if c.policy.Data > 0 {
-		if err := c.job(ctx, restapi.XactionStart{Kind: xact.EC, Bucket: c.bucket}); err != nil {
+		if err := c.job(ctx, api.XactionStart{Kind: xact.EC, Bucket: c.bucket}); err != nil {
 			return err
 		}
 	}
-	return c.job(ctx, restapi.XactionStart{Kind: xact.Vacuum})
+	return c.job(ctx, api.XactionStart{Kind: xact.Vacuum})
 }
 
 // fillUp fills the cluster, and again as long as coding and vacuum make room.
@@ -233,7 +233,7 @@ func (c *cycle) awaitPromise(ctx context.Context) error {
 	if shards := c.policy.Data + c.policy.Parity; c.policy.Data > 0 {
 		nodes = c.policy.Parity / ((shards + c.Nodes - 1) / c.Nodes)
 	}
-	return c.until(ctx, c.patience(), "the promised tolerance returns", func(status *restapi.Cluster) error {
+	return c.until(ctx, c.patience(), "the promised tolerance returns", func(status *api.Cluster) error {
 		for _, b := range status.Buckets {
 			if t := b.Tolerance; t.Nodes < min(nodes, c.Nodes-1) || t.Disks < t.PromisedDisks {
 				return fmt.Errorf("the tolerance is %+v: %q", t, status.Notes)
@@ -273,8 +273,8 @@ func (c *cycle) convert(ctx context.Context, to ais.Policy, mustEnd bool) error 
 	policy := to.String()
 	c.ledger.event("the policy becomes %s", policy)
 	c.ledger.fault(nemesisPolicy, func(f *Fault) { f.Done++ })
-	err := c.operate(ctx, func(client *restapi.Client) error {
-		_, err := client.ChangeBucket(ctx, c.bucket, restapi.BucketChange{Policy: &policy})
+	err := c.operate(ctx, func(client *api.Client) error {
+		_, err := client.ChangeBucket(ctx, c.bucket, api.BucketChange{Policy: &policy})
 		return err
 	})
 	if err != nil {
@@ -282,7 +282,7 @@ func (c *cycle) convert(ctx context.Context, to ais.Policy, mustEnd bool) error 
 	}
 	c.policy = to
 	working, stalled := time.Now(), false
-	err = c.await(ctx, "the conversion ends", func(client *restapi.Client) error {
+	err = c.await(ctx, "the conversion ends", func(client *api.Client) error {
 		b, err := client.Bucket(ctx, c.bucket)
 		if err != nil || !b.Converting {
 			return err
@@ -320,10 +320,10 @@ func (c *cycle) replaceDisk(ctx context.Context) error {
 	}
 	c.destroyed++
 	c.ledger.fault(nemesisReplace, func(f *Fault) { f.Done++ })
-	err := c.await(ctx, "no slot misses the disk", func(client *restapi.Client) error {
+	err := c.await(ctx, "no slot misses the disk", func(client *api.Client) error {
 		disks, err := client.Mountpaths(ctx, c.fleet.idOf(m))
 		for _, d := range disks {
-			if d.Path == dir && (d.State != restapi.StateLost || d.Missed > 0) {
+			if d.Path == dir && (d.State != api.StateLost || d.Missed > 0) {
 				return fmt.Errorf("%+v", d)
 			}
 		}
@@ -332,10 +332,10 @@ func (c *cycle) replaceDisk(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.disk(ctx, m, restapi.DetachMountpath, dir), c.rooms.mount(ctx, dir, c.DiskSize)); err != nil {
+	if err := errors.Join(s.disk(ctx, m, api.DetachMountpath, dir), c.rooms.mount(ctx, dir, c.DiskSize)); err != nil {
 		return err
 	}
-	if err := errors.Join(s.disk(ctx, m, restapi.AttachMountpath, dir), c.job(ctx, restapi.XactionStart{Kind: xact.Resilver})); err != nil {
+	if err := errors.Join(s.disk(ctx, m, api.AttachMountpath, dir), c.job(ctx, api.XactionStart{Kind: xact.Resilver})); err != nil {
 		return err
 	}
 	return c.reclaim(ctx)

@@ -11,9 +11,9 @@ import (
 	"path/filepath"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/xact"
 )
 
@@ -85,14 +85,14 @@ func (s *scheduler) damage(c chance) func(load, whole context.Context) {
 func (s *scheduler) inspect(ctx context.Context, m *member) error {
 	ctx, cancel := context.WithTimeout(ctx, wholeMax)
 	defer cancel()
-	var job *restapi.Xaction
+	var job *api.Xaction
 	for job == nil || job.Ended == nil {
-		err := s.operate(ctx, func(c *restapi.Client) (err error) {
+		err := s.operate(ctx, func(c *api.Client) (err error) {
 			if job != nil {
 				job, err = c.Xaction(ctx, job.ID)
 				return err
 			}
-			job, err = c.StartXaction(ctx, restapi.XactionStart{Kind: xact.Inspect, Key: crand.Text(), Parameters: map[string]string{xact.ParameterTarget: s.fleet.idOf(m)}})
+			job, err = c.StartXaction(ctx, api.XactionStart{Kind: xact.Inspect, Key: crand.Text(), Parameters: map[string]string{xact.ParameterTarget: s.fleet.idOf(m)}})
 			return err
 		})
 		if err != nil || job.DuplicateOf != "" { // of one that may have looked before there was damage

@@ -12,9 +12,9 @@ import (
 	"syscall"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/xact"
 )
 
@@ -76,7 +76,7 @@ func (f *diskFault) unplug(load, whole context.Context) error {
 		if err := os.Rename(f.dir, aside); err != nil {
 			return err
 		}
-		err = f.awaitDisk(whole, "lost", func(d restapi.Mountpath) bool { return d.State == restapi.StateLost })
+		err = f.awaitDisk(whole, "lost", func(d api.Mountpath) bool { return d.State == api.StateLost })
 		f.write(load, whole)
 		if crash {
 			f.crash(whole)
@@ -179,17 +179,17 @@ func (f *diskFault) replace(load, whole context.Context) error {
 	}
 	f.write(load, whole)
 	f.read(whole)
-	if err := f.awaitDisk(whole, "lost with no slot missed", func(d restapi.Mountpath) bool { return d.State == restapi.StateLost && d.Missed == 0 }); err != nil {
+	if err := f.awaitDisk(whole, "lost with no slot missed", func(d api.Mountpath) bool { return d.State == api.StateLost && d.Missed == 0 }); err != nil {
 		return err
 	}
-	if err := f.disk(whole, f.node, restapi.DetachMountpath, f.dir); err != nil {
+	if err := f.disk(whole, f.node, api.DetachMountpath, f.dir); err != nil {
 		return err
 	}
 	if err := errors.Join(os.RemoveAll(dead), os.RemoveAll(f.dir), os.Mkdir(f.dir, 0o700)); err != nil {
 		return err
 	}
 	f.event("is replaced")
-	return f.finish(whole, f.disk(whole, f.node, restapi.AttachMountpath, f.dir))
+	return f.finish(whole, f.disk(whole, f.node, api.AttachMountpath, f.dir))
 }
 
 func (f *diskFault) event(format string, args ...any) {
@@ -209,14 +209,14 @@ func (f *diskFault) crashProtected(ctx context.Context) error {
 		f.idle.Lock()
 		defer f.idle.Unlock()
 		f.ledger.event("the clients pause until a new map has settled")
-		if err := f.until(ctx, wholeMax, "the map", func(c *restapi.Cluster) error { after = c.Map.Version; return nil }); err != nil {
+		if err := f.until(ctx, wholeMax, "the map", func(c *api.Cluster) error { after = c.Map.Version; return nil }); err != nil {
 			return err
 		}
 		if err := f.startRebalance(ctx); err != nil {
 			return err
 		}
 	}
-	err := f.until(ctx, wholeMax, "full redundancy", func(c *restapi.Cluster) error {
+	err := f.until(ctx, wholeMax, "full redundancy", func(c *api.Cluster) error {
 		if c.Map.Version <= after {
 			return fmt.Errorf("the map still has version %d", c.Map.Version)
 		}
@@ -264,19 +264,19 @@ func (f *diskFault) finish(ctx context.Context, earlier error) error {
 		return earlier
 	}
 	var refusal error
-	err := f.awaitDisk(ctx, "in service", func(d restapi.Mountpath) bool {
-		if d.State == restapi.StateLost {
-			refusal = f.operate(ctx, func(c *restapi.Client) error {
-				_, err := c.ChangeMountpath(ctx, f.fleet.idOf(f.node), restapi.EnableMountpath, restapi.MountpathChange{Path: f.dir})
+	err := f.awaitDisk(ctx, "in service", func(d api.Mountpath) bool {
+		if d.State == api.StateLost {
+			refusal = f.operate(ctx, func(c *api.Client) error {
+				_, err := c.ChangeMountpath(ctx, f.fleet.idOf(f.node), api.EnableMountpath, api.MountpathChange{Path: f.dir})
 				return err
 			})
 		}
-		return d.State == restapi.StateEnabled && d.Error == ""
+		return d.State == api.StateEnabled && d.Error == ""
 	})
 	if err != nil {
 		return errors.Join(err, refusal)
 	}
-	if err := f.until(ctx, healMax, "all nodes are alive", func(c *restapi.Cluster) error { return allAlive(c, len(f.fleet.members())) }); err != nil {
+	if err := f.until(ctx, healMax, "all nodes are alive", func(c *api.Cluster) error { return allAlive(c, len(f.fleet.members())) }); err != nil {
 		return err
 	}
 	f.read(ctx)
@@ -284,10 +284,10 @@ func (f *diskFault) finish(ctx context.Context, earlier error) error {
 }
 
 // awaitDisk waits until the node's report of the disk meets a condition.
-func (f *diskFault) awaitDisk(ctx context.Context, want string, ok func(restapi.Mountpath) bool) error {
-	return f.retry(ctx, func(ctx context.Context, c *restapi.Client) error {
+func (f *diskFault) awaitDisk(ctx context.Context, want string, ok func(api.Mountpath) bool) error {
+	return f.retry(ctx, func(ctx context.Context, c *api.Client) error {
 		disks, err := c.Mountpaths(ctx, f.fleet.idOf(f.node))
-		if err == nil && !slices.ContainsFunc(disks, func(d restapi.Mountpath) bool { return d.Path == f.dir && ok(d) }) {
+		if err == nil && !slices.ContainsFunc(disks, func(d api.Mountpath) bool { return d.Path == f.dir && ok(d) }) {
 			err = fmt.Errorf("the disk is not %s: %+v", want, disks)
 		}
 		return err
@@ -301,8 +301,8 @@ func (f *diskFault) holdingBackfill(ctx context.Context, hold bool, do func() er
 		return do()
 	}
 	enable := func(value string) error {
-		return f.retry(ctx, func(ctx context.Context, c *restapi.Client) error {
-			_, err := c.ChangeConfig(ctx, restapi.SettingsChange{"rebalance.enabled": &value})
+		return f.retry(ctx, func(ctx context.Context, c *api.Client) error {
+			_, err := c.ChangeConfig(ctx, api.SettingsChange{"rebalance.enabled": &value})
 			return err
 		})
 	}
@@ -317,8 +317,8 @@ func (f *diskFault) holdingBackfill(ctx context.Context, hold bool, do func() er
 }
 
 func (f *diskFault) startRebalance(ctx context.Context) error {
-	return f.retry(ctx, func(ctx context.Context, c *restapi.Client) error {
-		_, err := c.StartXaction(ctx, restapi.XactionStart{Kind: xact.Rebalance})
+	return f.retry(ctx, func(ctx context.Context, c *api.Client) error {
+		_, err := c.StartXaction(ctx, api.XactionStart{Kind: xact.Rebalance})
 		return err
 	})
 }

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // disks takes a new disk of a node into use by command, has the oldest emptied and taken out, and then has one of
@@ -24,20 +24,20 @@ func (s *scheduler) disks(load, whole context.Context, c chance, m *member) erro
 		return err
 	}
 	s.ledger.event("%s gets another disk, and its first is disabled for %v", m.name(), round(c.span))
-	if err := s.disk(whole, m, restapi.AttachMountpath, fresh); err != nil {
+	if err := s.disk(whole, m, api.AttachMountpath, fresh); err != nil {
 		return err
 	}
 	_ = flow.Sleep(load, c.span/2)
-	if err := s.disk(whole, m, restapi.DisableMountpath, m.mountpath()); err != nil {
+	if err := s.disk(whole, m, api.DisableMountpath, m.mountpath()); err != nil {
 		return err
 	}
 	_ = flow.Sleep(load, c.span)
 	// Whatever has begun is ended: the node has a disk to which slots are dealt in any case.
-	if err := s.disk(whole, m, restapi.EnableMountpath, m.mountpath()); err != nil {
+	if err := s.disk(whole, m, api.EnableMountpath, m.mountpath()); err != nil {
 		return err
 	}
 	if c.flavour < 70 || m.grown.Swap(true) {
-		return s.disk(whole, m, restapi.DetachMountpath, fresh)
+		return s.disk(whole, m, api.DetachMountpath, fresh)
 	}
 	return nil
 }
@@ -46,15 +46,15 @@ func (s *scheduler) disks(load, whole context.Context, c chance, m *member) erro
 const diskMax = 2 * time.Minute
 
 // disk does something about a disk of a node, as often as needed: an answer may be lost, and nodes may be away.
-func (s *scheduler) disk(ctx context.Context, m *member, verb restapi.MountpathVerb, path string) error {
+func (s *scheduler) disk(ctx context.Context, m *member, verb api.MountpathVerb, path string) error {
 	ctx, cancel := context.WithTimeout(ctx, diskMax)
 	defer cancel()
 	for {
-		err := s.operate(ctx, func(c *restapi.Client) error {
-			_, err := c.ChangeMountpath(ctx, s.fleet.idOf(m), verb, restapi.MountpathChange{Path: path})
+		err := s.operate(ctx, func(c *api.Client) error {
+			_, err := c.ChangeMountpath(ctx, s.fleet.idOf(m), verb, api.MountpathChange{Path: path})
 			return err
 		})
-		if err == nil || verb == restapi.AttachMountpath && ais.IsKind(err, ais.Exists) || verb == restapi.DetachMountpath && ais.IsKind(err, ais.NotFound) {
+		if err == nil || verb == api.AttachMountpath && ais.IsKind(err, ais.Exists) || verb == api.DetachMountpath && ais.IsKind(err, ais.NotFound) {
 			return nil
 		}
 		if flow.Sleep(ctx, askEvery) != nil {
@@ -65,9 +65,9 @@ func (s *scheduler) disk(ctx context.Context, m *member, verb restapi.MountpathV
 
 // otherDiskServes returns nil if a node has another disk in service. A node exits when it loses its last one.
 func (s *scheduler) otherDiskServes(ctx context.Context, m *member, dir string) error {
-	return s.operate(ctx, func(c *restapi.Client) error {
+	return s.operate(ctx, func(c *api.Client) error {
 		disks, err := c.Mountpaths(ctx, s.fleet.idOf(m))
-		if err == nil && !slices.ContainsFunc(disks, func(d restapi.Mountpath) bool { return d.Path != dir && d.State == "enabled" && d.Error == "" }) {
+		if err == nil && !slices.ContainsFunc(disks, func(d api.Mountpath) bool { return d.Path != dir && d.State == "enabled" && d.Error == "" }) {
 			err = errors.New("it has no other disk in service")
 		}
 		return err
@@ -97,5 +97,5 @@ func (s *scheduler) unmount(load, whole context.Context, c chance, m *member) er
 	if err := os.Rename(aside, dir); err != nil {
 		return err
 	}
-	return s.disk(whole, m, restapi.EnableMountpath, dir)
+	return s.disk(whole, m, api.EnableMountpath, dir)
 }

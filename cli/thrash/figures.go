@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // FigureOptions say what is measured.
@@ -138,19 +138,19 @@ func (m *measuring) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := m.until(ctx, formMax, "all nodes are alive", func(c *restapi.Cluster) error { return allAlive(c, m.Options.Nodes) }); err != nil {
+	if err := m.until(ctx, formMax, "all nodes are alive", func(c *api.Cluster) error { return allAlive(c, m.Options.Nodes) }); err != nil {
 		return err
 	}
-	change := restapi.SettingsChange{}
+	change := api.SettingsChange{}
 	for _, s := range append([]string{"cluster.out_after=" + m.OutAfter.String()}, m.Settings...) {
 		key, value, _ := strings.Cut(s, "=")
 		change[key] = &value
 	}
-	err := m.operate(ctx, func(c *restapi.Client) error {
+	err := m.operate(ctx, func(c *api.Client) error {
 		if _, err := c.ChangeConfig(ctx, change); err != nil {
 			return err
 		}
-		_, err := c.CreateBucket(ctx, restapi.BucketCreate{Name: m.bucket, Policy: fmt.Sprintf("copies=%d", m.Copies)})
+		_, err := c.CreateBucket(ctx, api.BucketCreate{Name: m.bucket, Policy: fmt.Sprintf("copies=%d", m.Copies)})
 		return err
 	})
 	if err != nil {
@@ -182,7 +182,7 @@ func (m *measuring) light(writes int, through []*member) *steady {
 }
 
 // change does something that changes the map and waits until it is settled.
-func (m *measuring) change(ctx context.Context, do func() error, gone func(*restapi.Cluster) error) (*Move, error) {
+func (m *measuring) change(ctx context.Context, do func() error, gone func(*api.Cluster) error) (*Move, error) {
 	before, err := m.cluster(ctx)
 	if err != nil {
 		return nil, err
@@ -194,7 +194,7 @@ func (m *measuring) change(ctx context.Context, do func() error, gone func(*rest
 		return nil, err
 	}
 	move := &Move{Made: time.Since(began).Seconds()}
-	err = m.await(ctx, func(c *restapi.Cluster) error {
+	err = m.await(ctx, func(c *api.Cluster) error {
 		if c.Map.Version <= before.Map.Version {
 			return errors.New("the map is the old one")
 		}
@@ -213,7 +213,7 @@ func (m *measuring) change(ctx context.Context, do func() error, gone func(*rest
 }
 
 // await is until, asked more often.
-func (m *measuring) await(ctx context.Context, ok func(*restapi.Cluster) error) error {
+func (m *measuring) await(ctx context.Context, ok func(*api.Cluster) error) error {
 	ctx, cancel := context.WithTimeout(ctx, changeMax)
 	defer cancel()
 	return awaitCluster(ctx, finePoll, m.cluster, ok)
@@ -221,7 +221,7 @@ func (m *measuring) await(ctx context.Context, ok func(*restapi.Cluster) error) 
 
 // moved adds up what the rebalances behind a map version have moved.
 func (m *measuring) moved(ctx context.Context, after int64, move *Move) error {
-	if err := m.await(ctx, func(c *restapi.Cluster) error { // the targets have no end times before that
+	if err := m.await(ctx, func(c *api.Cluster) error { // the targets have no end times before that
 		if r := c.Rebalance; r != nil && (r.State == "pending" || r.State == "running") {
 			return fmt.Errorf("rebalance %s is %s", r.ID, r.State)
 		}
@@ -229,14 +229,14 @@ func (m *measuring) moved(ctx context.Context, after int64, move *Move) error {
 	}); err != nil {
 		return err
 	}
-	return m.operate(ctx, func(c *restapi.Client) error {
+	return m.operate(ctx, func(c *api.Client) error {
 		all, err := c.Xactions(ctx, "rebalance")
 		if err != nil {
 			return err
 		}
 		move.Targets = map[string]*Part{}
 		for _, x := range all {
-			if v, ok := restapi.RebalanceVersion(x.ID); ok && int64(v) > after {
+			if v, ok := api.RebalanceVersion(x.ID); ok && int64(v) > after {
 				move.add(&x)
 			}
 		}
@@ -247,7 +247,7 @@ func (m *measuring) moved(ctx context.Context, after int64, move *Move) error {
 // join adds a target while no client asks for anything.
 func (m *measuring) join(ctx context.Context) error {
 	n := m.fleet.add()
-	move, err := m.change(ctx, func() error { return m.launch(ctx, n) }, func(*restapi.Cluster) error { return nil })
+	move, err := m.change(ctx, func() error { return m.launch(ctx, n) }, func(*api.Cluster) error { return nil })
 	if err != nil {
 		return fmt.Errorf("join: %w", err)
 	}
@@ -264,7 +264,7 @@ func (m *measuring) leave(ctx context.Context) error {
 	id := m.fleet.idOf(n)
 	var move *Move
 	served, err := m.light(0, members[:len(members)-1]).during(ctx, func() (err error) {
-		move, err = m.change(ctx, func() error { return m.verb(ctx, id, restapi.Decommission) }, func(c *restapi.Cluster) error { return hasLeft(c, id) })
+		move, err = m.change(ctx, func() error { return m.verb(ctx, id, api.Decommission) }, func(c *api.Cluster) error { return hasLeft(c, id) })
 		return err
 	})
 	if err != nil {
@@ -303,12 +303,12 @@ func (m *measuring) fall(ctx context.Context) error {
 		defer side.Wait()
 		var accepted times
 		side.Go(func() { accepted = m.probe(ctx, others, keys, began) })
-		err := m.await(ctx, func(c *restapi.Cluster) error { return isDown(c, id) })
+		err := m.await(ctx, func(c *api.Cluster) error { return isDown(c, id) })
 		loss.Down = time.Since(began).Seconds()
 		side.Wait()
 		loss.WritesFirst, loss.Writes = accepted.quantile(0).Seconds(), accepted.quantile(1).Seconds()
 		if err == nil {
-			err = m.await(ctx, func(c *restapi.Cluster) error {
+			err = m.await(ctx, func(c *api.Cluster) error {
 				if err := hasLeft(c, id); err != nil {
 					return err
 				}
@@ -335,7 +335,7 @@ func (m *measuring) fall(ctx context.Context) error {
 	return nil
 }
 
-func isDown(c *restapi.Cluster, id string) error {
+func isDown(c *api.Cluster, id string) error {
 	for _, n := range c.Nodes {
 		if n.ID == id && n.State != "alive" {
 			return nil

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // Figures is what was measured. What is nil was not come to.
@@ -86,7 +86,7 @@ func newFigures(o *FigureOptions) *Figures {
 }
 
 // add takes in what the targets did in one rebalance.
-func (v *Move) add(x *restapi.Xaction) {
+func (v *Move) add(x *api.Xaction) {
 	for _, p := range x.Parts {
 		t := v.Targets[p.Node]
 		if t == nil {
@@ -189,7 +189,7 @@ func (m *measuring) prove(ctx context.Context) error {
 	var wrong []string
 	end := time.Now().Add(time.Minute) // what is given up goes in the background
 	for {
-		err := m.operate(ctx, func(c *restapi.Client) error {
+		err := m.operate(ctx, func(c *api.Client) error {
 			wrong = nil
 			a, err := c.Audit(ctx, false)
 			if err != nil {

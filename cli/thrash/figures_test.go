@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 func TestQuantile(t *testing.T) {
@@ -27,11 +27,11 @@ func TestQuantile(t *testing.T) {
 func TestMove(t *testing.T) {
 	at := func(s int) *time.Time { m := time.Unix(int64(s), 0); return &m }
 	v := Move{Targets: map[string]*Part{}, CPU: 1600}
-	v.add(&restapi.Xaction{Parts: []restapi.XactionPart{
+	v.add(&api.Xaction{Parts: []api.XactionPart{
 		{Node: "new", ObjectsReceived: 3, BytesReceived: 30, Started: at(10), Ended: at(12)},
 		{Node: "idle", Started: at(1), Ended: at(90)},
 	}})
-	v.add(&restapi.Xaction{Parts: []restapi.XactionPart{
+	v.add(&api.Xaction{Parts: []api.XactionPart{
 		{Node: "new", ObjectsReceived: 4, BytesReceived: 40, Started: at(12), Ended: at(14)},
 		{Node: "old", ObjectsReceived: 1, BytesReceived: 10, ObjectsSent: 5, Started: at(12), Ended: at(13)},
 	}})

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // followEvery is the follower's pause when it has caught up, or has got no answer.
@@ -30,8 +30,8 @@ type follower struct {
 
 // newFollower turns the feed on. It returns nil if the program under test has none.
 func (r *run) newFollower(ctx context.Context) (*follower, error) {
-	enable := func(c *restapi.Client) error {
-		_, err := c.ChangeBucket(ctx, r.bucket, restapi.BucketChange{Feed: new(true)})
+	enable := func(c *api.Client) error {
+		_, err := c.ChangeBucket(ctx, r.bucket, api.BucketChange{Feed: new(true)})
 		return err
 	}
 	err := r.operate(ctx, enable)
@@ -57,7 +57,7 @@ func (f *follower) follow(ctx context.Context) {
 }
 
 // read asks a random node for the next page and applies it. It returns nil if there is no answer.
-func (f *follower) read(ctx context.Context) *restapi.ChangePage {
+func (f *follower) read(ctx context.Context) *api.ChangePage {
 	members := f.fleet.members()
 	node, limit := members[f.random.IntN(len(members))].index, 1+f.random.IntN(100)
 	r, err := f.client.do(ctx, node, &call{method: http.MethodGet, path: "/v1/buckets/" + f.bucket + "/changes",
@@ -74,7 +74,7 @@ func (f *follower) read(ctx context.Context) *restapi.ChangePage {
 		clear(f.mirror)
 		return nil
 	}
-	page := &restapi.ChangePage{}
+	page := &api.ChangePage{}
 	if r.status != http.StatusOK || json.Unmarshal(r.body, page) != nil || page.Cursor == "" || len(page.Changes) > limit {
 		f.failed = true
 		f.ledger.violation(&Violation{Kind: Disagree, Message: fmt.Sprintf("node %d answers cursor %q of the change feed with %d: %.300s", node, f.cursor, r.status, r.body)})

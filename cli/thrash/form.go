@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 const (
@@ -35,10 +35,10 @@ func (r *run) form(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := r.until(ctx, formMax, "all nodes are alive", func(c *restapi.Cluster) error { return allAlive(c, r.Nodes) }); err != nil {
+	if err := r.until(ctx, formMax, "all nodes are alive", func(c *api.Cluster) error { return allAlive(c, r.Nodes) }); err != nil {
 		return err
 	}
-	change := restapi.SettingsChange{}
+	change := api.SettingsChange{}
 	for _, s := range settings {
 		change[s.key] = &s.value
 	}
@@ -47,7 +47,7 @@ func (r *run) form(ctx context.Context) error {
 		change["mountpath.probe"] = &probe
 	}
 	if r.DiskSize == 0 { // the space cycle tests the defaults
-		if err := r.operate(ctx, func(c *restapi.Client) error { _, err := c.ChangeConfig(ctx, change); return err }); err != nil {
+		if err := r.operate(ctx, func(c *api.Client) error { _, err := c.ChangeConfig(ctx, change); return err }); err != nil {
 			return fmt.Errorf("configure the cluster: %w", err)
 		}
 	}
@@ -58,8 +58,8 @@ func (r *run) form(ctx context.Context) error {
 			policy = "ec=1+1"
 		}
 	}
-	err := r.operate(ctx, func(c *restapi.Client) error {
-		_, err := c.CreateBucket(ctx, restapi.BucketCreate{Name: r.bucket, Policy: policy})
+	err := r.operate(ctx, func(c *api.Client) error {
+		_, err := c.CreateBucket(ctx, api.BucketCreate{Name: r.bucket, Policy: policy})
 		return err
 	})
 	if err != nil && !ais.IsKind(err, ais.Exists) {
@@ -93,7 +93,7 @@ func (r *run) awaitBucket(ctx context.Context, m *member) error {
 	}
 }
 
-func allAlive(c *restapi.Cluster, want int) error {
+func allAlive(c *api.Cluster, want int) error {
 	alive := 0
 	var not []string
 	for _, n := range c.Nodes {
@@ -110,13 +110,13 @@ func allAlive(c *restapi.Cluster, want int) error {
 }
 
 // operator is a client of the REST API at one node.
-func (r *run) operator(m *member) (*restapi.Client, error) {
-	return restapi.NewClient(restapi.ClientOptions{Endpoint: "http://" + m.listen(publicPort), AccessKey: r.fleet.access, Secret: r.fleet.secret})
+func (r *run) operator(m *member) (*api.Client, error) {
+	return api.New(api.Options{Endpoint: "http://" + m.listen(publicPort), AccessKey: r.fleet.access, Secret: r.fleet.secret})
 }
 
 // operate does something to the cluster by whichever node does it. It is not done by several where one has
 // refused it for good.
-func (r *run) operate(ctx context.Context, do func(*restapi.Client) error) error {
+func (r *run) operate(ctx context.Context, do func(*api.Client) error) error {
 	last := errors.New("no node is running")
 	for _, m := range r.fleet.running() {
 		c, err := r.operator(m)
@@ -134,11 +134,11 @@ func (r *run) operate(ctx context.Context, do func(*restapi.Client) error) error
 }
 
 // until asks for the state of the cluster until ok has no objection.
-func (r *run) until(ctx context.Context, most time.Duration, what string, ok func(*restapi.Cluster) error) error {
+func (r *run) until(ctx context.Context, most time.Duration, what string, ok func(*api.Cluster) error) error {
 	ctx, cancel := context.WithTimeout(ctx, most)
 	defer cancel()
 	rest := time.Duration(0)
-	ask := func(ctx context.Context) (*restapi.Cluster, error) {
+	ask := func(ctx context.Context) (*api.Cluster, error) {
 		_ = flow.Sleep(ctx, rest)
 		began := time.Now()
 		c, err := r.cluster(ctx)
@@ -158,7 +158,7 @@ func restAfter(began time.Time) time.Duration {
 
 // awaitCluster asks for the state of the cluster until ok has no objection, or ctx ends: then the error is the last
 // objection.
-func awaitCluster(ctx context.Context, every time.Duration, ask func(context.Context) (*restapi.Cluster, error), ok func(*restapi.Cluster) error) error {
+func awaitCluster(ctx context.Context, every time.Duration, ask func(context.Context) (*api.Cluster, error), ok func(*api.Cluster) error) error {
 	last := errors.New("not asked")
 	for {
 		c, err := ask(ctx)
@@ -181,8 +181,8 @@ func awaitCluster(ctx context.Context, every time.Duration, ask func(context.Con
 const clusterMax = 5 * time.Second
 
 // cluster is the state of the cluster as some node sees it.
-func (r *run) cluster(ctx context.Context) (c *restapi.Cluster, err error) {
-	err = r.operate(ctx, func(client *restapi.Client) error {
+func (r *run) cluster(ctx context.Context) (c *api.Cluster, err error) {
+	err = r.operate(ctx, func(client *api.Client) error {
 		one, cancel := context.WithTimeout(ctx, clusterMax)
 		defer cancel()
 		c, err = client.Cluster(one)
@@ -200,13 +200,11 @@ func (r *run) watch(ctx context.Context) {
 	for began := time.Now(); flow.Sleep(ctx, restAfter(began)) == nil; {
 		began = time.Now()
 		asked := r.fleet.absences.now()
-		var m *cmap.Map
-		err := r.operate(ctx, func(c *restapi.Client) error {
+		m := new(cmap.Map)
+		err := r.operate(ctx, func(c *api.Client) error {
 			one, cancel := context.WithTimeout(ctx, clusterMax)
 			defer cancel()
-			var err error
-			m, err = c.Map(one, "")
-			return err
+			return c.DecodeMap(one, "", m)
 		})
 		if err != nil {
 			continue

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // Bounds of what comes after the faults.
@@ -74,7 +74,7 @@ func (r *run) heal(ctx context.Context) error {
 		}
 	}
 	want := len(r.fleet.members())
-	return r.until(ctx, healMax, "all nodes are alive again", func(c *restapi.Cluster) error { return allAlive(c, want) })
+	return r.until(ctx, healMax, "all nodes are alive again", func(c *api.Cluster) error { return allAlive(c, want) })
 }
 
 // awaitSettled waits until every copy is whole under the newest map.
@@ -85,7 +85,7 @@ func (r *run) awaitSettled(ctx context.Context) error {
 	return r.until(ctx, settleMax, "every replica is in sync under the newest map", settled)
 }
 
-func settled(c *restapi.Cluster) error {
+func settled(c *api.Cluster) error {
 	if c.Map.Settled != c.Map.Version {
 		return fmt.Errorf("the map has version %d, and %d is settled: %s", c.Map.Version, c.Map.Settled, strings.Join(c.Notes, "; "))
 	}

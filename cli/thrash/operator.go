@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // Faults that an operator causes or has to act on.
@@ -25,11 +25,11 @@ const (
 )
 
 // retry repeats a request until it succeeds, for up to diskMax.
-func (s *scheduler) retry(ctx context.Context, do func(context.Context, *restapi.Client) error) error {
+func (s *scheduler) retry(ctx context.Context, do func(context.Context, *api.Client) error) error {
 	ctx, cancel := context.WithTimeout(ctx, diskMax)
 	defer cancel()
 	for {
-		if err := s.operate(ctx, func(c *restapi.Client) error { return do(ctx, c) }); err == nil || flow.Sleep(ctx, askEvery) != nil {
+		if err := s.operate(ctx, func(c *api.Client) error { return do(ctx, c) }); err == nil || flow.Sleep(ctx, askEvery) != nil {
 			return err
 		}
 	}
@@ -40,7 +40,7 @@ func (s *scheduler) maintenance(load, whole context.Context, c chance, m *member
 	id := s.fleet.idOf(m)
 	m.lateMaintenance.Store(false)
 	s.ledger.event("%s is in maintenance for %v", m.name(), round(c.span))
-	err := s.operate(whole, func(c *restapi.Client) error { // forced, because the last fault may not have healed yet
+	err := s.operate(whole, func(c *api.Client) error { // forced, because the last fault may not have healed yet
 		ctx, cancel := context.WithTimeout(whole, verbLateMax)
 		defer cancel()
 		_, err := c.ForceMaintenance(ctx, id)
@@ -54,8 +54,8 @@ func (s *scheduler) maintenance(load, whole context.Context, c chance, m *member
 		_ = flow.Sleep(whole, verbLateMax) // it may still take effect
 		defer m.lateMaintenance.Store(true)
 	}
-	return errors.Join(err, s.retry(whole, func(ctx context.Context, c *restapi.Client) error {
-		_, err := c.ChangeNode(ctx, id, restapi.Activate)
+	return errors.Join(err, s.retry(whole, func(ctx context.Context, c *api.Client) error {
+		_, err := c.ChangeNode(ctx, id, api.Activate)
 		return err
 	}), s.fleet.awaitReady(whole, m, readyMax))
 }
@@ -65,7 +65,7 @@ func (r *run) endLateMaintenance(ctx context.Context, now *cmap.Map) {
 	for _, m := range r.fleet.members() {
 		id := r.fleet.idOf(m)
 		if m.lateMaintenance.Load() && slices.ContainsFunc(now.Nodes(), func(n cmap.Node) bool { return n.ID.String() == id && n.State == cmap.Maintenance }) {
-			err := r.operate(ctx, func(c *restapi.Client) error { _, err := c.ChangeNode(ctx, id, restapi.Activate); return err })
+			err := r.operate(ctx, func(c *api.Client) error { _, err := c.ChangeNode(ctx, id, api.Activate); return err })
 			r.ledger.event("%s went into maintenance late, and is activated: %v", m.name(), err)
 		}
 	}
@@ -75,7 +75,7 @@ func (r *run) endLateMaintenance(ctx context.Context, now *cmap.Map) {
 func (s *scheduler) out(load, whole context.Context, c chance, m *member) error {
 	s.ledger.event("%s is off until it is out, and for %v more", m.name(), round(c.span))
 	s.fleet.end(whole, m, syscall.SIGKILL, time.Minute)
-	err := s.until(whole, outMax, m.name()+" is out", func(c *restapi.Cluster) error { return hasLeft(c, s.fleet.idOf(m)) })
+	err := s.until(whole, outMax, m.name()+" is out", func(c *api.Cluster) error { return hasLeft(c, s.fleet.idOf(m)) })
 	_ = flow.Sleep(load, c.span)
 	return errors.Join(err, s.restart(whole, m))
 }
@@ -84,14 +84,14 @@ func (s *scheduler) out(load, whole context.Context, c chance, m *member) error 
 func (s *scheduler) policy(load context.Context, c chance) {
 	policies := []string{"copies=2", "copies=3", "ec=1+1", "ec=2+1"}[:min(s.Nodes+1, 4)]
 	var next string
-	err := s.operate(load, func(client *restapi.Client) error {
+	err := s.operate(load, func(client *api.Client) error {
 		b, err := client.Bucket(load, s.bucket)
 		if err != nil {
 			return err
 		}
 		others := slices.DeleteFunc(slices.Clone(policies), func(p string) bool { return p == b.Policy })
 		next = others[c.flavour%len(others)]
-		_, err = client.ChangeBucket(load, s.bucket, restapi.BucketChange{Policy: &next})
+		_, err = client.ChangeBucket(load, s.bucket, api.BucketChange{Policy: &next})
 		return err
 	})
 	if err != nil {
@@ -109,7 +109,7 @@ func (s *scheduler) forget(_, whole context.Context, _ chance, m *member) error 
 	if err := os.Rename(dir, dir+".dead"); err != nil {
 		return err
 	}
-	err := s.retry(whole, func(ctx context.Context, c *restapi.Client) error {
+	err := s.retry(whole, func(ctx context.Context, c *api.Client) error {
 		if _, err := c.ForgetMountpath(ctx, id, dir, true); !ais.IsKind(err, ais.NotFound) {
 			return err
 		}
@@ -118,7 +118,7 @@ func (s *scheduler) forget(_, whole context.Context, _ chance, m *member) error 
 	if err = errors.Join(err, os.RemoveAll(dir+".dead"), os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
 		return err
 	}
-	return s.disk(whole, m, restapi.AttachMountpath, dir)
+	return s.disk(whole, m, api.AttachMountpath, dir)
 }
 
 // rollback takes a snapshot of a running node and later restarts the node from it.
@@ -213,12 +213,12 @@ func (s *scheduler) soleVoter(ctx context.Context, m *member) bool {
 	if err != nil {
 		return true
 	}
-	voters := slices.DeleteFunc(c.Nodes, func(n restapi.Node) bool { return !n.Vote })
-	return len(voters) < 3 && slices.ContainsFunc(voters, func(n restapi.Node) bool { return n.ID == s.fleet.idOf(m) })
+	voters := slices.DeleteFunc(c.Nodes, func(n api.Node) bool { return !n.Vote })
+	return len(voters) < 3 && slices.ContainsFunc(voters, func(n api.Node) bool { return n.ID == s.fleet.idOf(m) })
 }
 
 // protected has no objection if the map is settled and every bucket is reported to survive one failure.
-func (r *run) protected(c *restapi.Cluster) error {
+func (r *run) protected(c *api.Cluster) error {
 	for _, b := range c.Buckets {
 		if t := b.Tolerance; t.Nodes < min(t.PromisedNodes, 1) || t.Disks < min(t.PromisedDisks, 1) {
 			return fmt.Errorf("bucket %s has no tolerance: %q", b.Bucket, c.Notes)
@@ -229,8 +229,8 @@ func (r *run) protected(c *restapi.Cluster) error {
 
 // awaitConversion waits until the bucket follows its policy and has its redundancy back.
 func (r *run) awaitConversion(ctx context.Context) {
-	err := r.until(ctx, wholeMax, "the bucket follows its policy", func(*restapi.Cluster) error {
-		return r.operate(ctx, func(c *restapi.Client) error {
+	err := r.until(ctx, wholeMax, "the bucket follows its policy", func(*api.Cluster) error {
+		return r.operate(ctx, func(c *api.Client) error {
 			b, err := c.Bucket(ctx, r.bucket)
 			if err == nil && b.Converting {
 				err = errors.New("it is being converted")

@@ -3,19 +3,19 @@ package thrash
 import (
 	"context"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/xact"
 )
 
 // pack has all that lies in the bucket packed into coded sets, or a node read and verify all that it has.
 func (s *scheduler) pack(load context.Context, c chance) {
-	start := restapi.XactionStart{Kind: xact.EC, Bucket: s.bucket}
+	start := api.XactionStart{Kind: xact.EC, Bucket: s.bucket}
 	if running := s.fleet.running(); c.flavour < 30 && len(running) > 0 {
 		id := s.fleet.idOf(running[int(c.node%uint32(len(running)))])
-		start = restapi.XactionStart{Kind: xact.Inspect, Parameters: map[string]string{xact.ParameterTarget: id}}
+		start = api.XactionStart{Kind: xact.Inspect, Parameters: map[string]string{xact.ParameterTarget: id}}
 	}
-	var job *restapi.Xaction
-	err := s.operate(load, func(c *restapi.Client) (err error) { job, err = c.StartXaction(load, start); return err })
+	var job *api.Xaction
+	err := s.operate(load, func(c *api.Client) (err error) { job, err = c.StartXaction(load, start); return err })
 	if err != nil {
 		s.skipped(c.nemesis)
 		return

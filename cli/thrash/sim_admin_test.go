@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/disk"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/xact"
 )
 
@@ -35,7 +35,7 @@ type chore struct {
 // answerMax is short, because the scenario waits. A command without an answer may still take effect.
 const answerMax = 900 * time.Millisecond
 
-type command func(context.Context, *restapi.Client) error
+type command func(context.Context, *api.Client) error
 
 // do sends a command to one node, and the next to another if that does not answer.
 func (a *administrator) do(send command) error { return a.doWithin(answerMax, send) }
@@ -46,7 +46,7 @@ func (a *administrator) doWithin(limit time.Duration, send command) error {
 	if len(servers) == 0 {
 		return errors.New("no node is reachable")
 	}
-	client, err := restapi.NewClient(restapi.ClientOptions{Endpoint: "http://" + servers[a.turn%len(servers)].public(),
+	client, err := api.New(api.Options{Endpoint: "http://" + servers[a.turn%len(servers)].public(),
 		AccessKey: w.fleet.access, Secret: w.fleet.secret, Transport: w.client.http.Transport})
 	must(err)
 	ctx, cancel := context.WithTimeout(w.ctx, limit)
@@ -81,8 +81,8 @@ func (a *administrator) idle() (err error) {
 	return err
 }
 
-func (a *administrator) status() (cluster *restapi.Cluster, err error) {
-	err = a.doWithin(clusterMax, func(ctx context.Context, c *restapi.Client) error {
+func (a *administrator) status() (cluster *api.Cluster, err error) {
+	err = a.doWithin(clusterMax, func(ctx context.Context, c *api.Client) error {
 		cluster, err = c.Cluster(ctx)
 		return err
 	})
@@ -99,27 +99,27 @@ func (a *administrator) allAlive() error {
 
 // configure takes keys and values in turn.
 func (a *administrator) configure(pairs ...string) error {
-	change := restapi.SettingsChange{}
+	change := api.SettingsChange{}
 	for pair := range slices.Chunk(pairs, 2) {
 		change[pair[0]] = &pair[1]
 	}
-	return a.do(func(ctx context.Context, c *restapi.Client) error {
+	return a.do(func(ctx context.Context, c *api.Client) error {
 		_, err := c.ChangeConfig(ctx, change)
 		return err
 	})
 }
 
-func (a *administrator) changeNode(id string, verb restapi.NodeVerb) error {
-	return a.doWithin(clusterMax, func(ctx context.Context, c *restapi.Client) error {
+func (a *administrator) changeNode(id string, verb api.NodeVerb) error {
+	return a.doWithin(clusterMax, func(ctx context.Context, c *api.Client) error {
 		_, err := c.ChangeNode(ctx, id, verb)
 		return err
 	})
 }
 
-func (a *administrator) changeDisk(s *server, verb restapi.MountpathVerb, name string) error {
+func (a *administrator) changeDisk(s *server, verb api.MountpathVerb, name string) error {
 	a.world.checker.disturb(s)
-	err := a.doWithin(clusterMax, func(ctx context.Context, c *restapi.Client) error {
-		if verb == restapi.ForgetMountpath {
+	err := a.doWithin(clusterMax, func(ctx context.Context, c *api.Client) error {
+		if verb == api.ForgetMountpath {
 			_, err := c.ForgetMountpath(ctx, s.nodeID(), name, false)
 			return err
 		}
@@ -130,8 +130,8 @@ func (a *administrator) changeDisk(s *server, verb restapi.MountpathVerb, name s
 	return err
 }
 
-func (a *administrator) startJob(start restapi.XactionStart) (job *restapi.Xaction, err error) {
-	err = a.do(func(ctx context.Context, c *restapi.Client) error {
+func (a *administrator) startJob(start api.XactionStart) (job *api.Xaction, err error) {
+	err = a.do(func(ctx context.Context, c *api.Client) error {
 		job, err = c.StartXaction(ctx, start)
 		return err
 	})
@@ -139,14 +139,14 @@ func (a *administrator) startJob(start restapi.XactionStart) (job *restapi.Xacti
 }
 
 // mountpath returns what a node reports of a bay. It is zero if the node has no mountpath there.
-func (a *administrator) mountpath(s *server, b *bay) (found restapi.Mountpath, err error) {
+func (a *administrator) mountpath(s *server, b *bay) (found api.Mountpath, err error) {
 	if !a.world.reachable(s) {
 		return found, errors.New("the node is away")
 	}
 	// With a disk out of service the answer includes a survey, which waits longer than answerMax for a silent node.
-	err = a.doWithin(clusterMax, func(ctx context.Context, c *restapi.Client) error {
+	err = a.doWithin(clusterMax, func(ctx context.Context, c *api.Client) error {
 		all, err := c.Mountpaths(ctx, s.nodeID())
-		if i := slices.IndexFunc(all, func(m restapi.Mountpath) bool { return m.Path == b.Dir() }); i >= 0 {
+		if i := slices.IndexFunc(all, func(m api.Mountpath) bool { return m.Path == b.Dir() }); i >= 0 {
 			found = all[i]
 		}
 		return err
@@ -165,23 +165,23 @@ func (a *administrator) putInService(s *server, b *bay) {
 		case err != nil:
 			return err
 		case m.ID == "":
-			err = a.changeDisk(s, restapi.AttachMountpath, b.Dir())
+			err = a.changeDisk(s, api.AttachMountpath, b.Dir())
 			if data := b.Dir() + "/.ais"; err != nil && strings.Contains(err.Error(), "remove "+data) {
 				must(disk.PebbleFS(b.Content()).RemoveAll(data))
 			}
 		case m.ID == b.replaces:
-			err = a.changeDisk(s, restapi.ForgetMountpath, m.ID)
+			err = a.changeDisk(s, api.ForgetMountpath, m.ID)
 			overdue := !b.rejoined.IsZero() && time.Since(b.rejoined) > idleMax
 			if ais.IsKind(err, ais.Precondition) && overdue && len(a.world.lasting) == 0 {
 				err = a.forceForgetDisk(s, m.ID)
 			}
-		case m.State != restapi.StateEnabled || m.Error != "":
-			err = a.changeDisk(s, restapi.EnableMountpath, b.Dir())
+		case m.State != api.StateEnabled || m.Error != "":
+			err = a.changeDisk(s, api.EnableMountpath, b.Dir())
 			if err != nil && strings.Contains(err.Error(), "or replace it") { // a snapshot from before it was attached
 				b.replaces = m.ID
 			}
 		case m.Pool != b.pool():
-			err = a.changeDisk(s, restapi.PoolMountpath, b.Dir())
+			err = a.changeDisk(s, api.PoolMountpath, b.Dir())
 		default:
 			b.replaces = ""
 			return nil
@@ -194,7 +194,7 @@ func (a *administrator) putInService(s *server, b *bay) {
 // can tell that the disk accepted no write then. It did not, so nothing may be lost.
 func (a *administrator) forceForgetDisk(s *server, id string) error {
 	a.world.say("%s of %s is forgotten by force", id, s.name())
-	return a.doWithin(clusterMax, func(ctx context.Context, c *restapi.Client) error {
+	return a.doWithin(clusterMax, func(ctx context.Context, c *api.Client) error {
 		_, err := c.ForgetMountpath(ctx, s.nodeID(), id, true)
 		return err
 	})
@@ -206,18 +206,18 @@ func serviceChore(s *server, b *bay) string { return s.name() + b.Dir() + " serv
 func (a *administrator) forget(id string) {
 	began := time.Now()
 	a.plan(id+" is forgotten", func() error {
-		err := a.changeNode(id, restapi.Forget)
+		err := a.changeNode(id, api.Forget)
 		switch {
 		case ais.IsKind(err, ais.NotFound):
 			return nil
 		case ais.IsKind(err, ais.Precondition) && time.Since(began) > idleMax && a.mayForceForget():
 			a.world.say("%s is forgotten by force", id)
-			return a.doWithin(clusterMax, func(ctx context.Context, c *restapi.Client) error {
+			return a.doWithin(clusterMax, func(ctx context.Context, c *api.Client) error {
 				_, err := c.ForceForget(ctx, id)
 				return err
 			})
 		case ais.IsKind(err, ais.Precondition):
-			return errors.Join(err, a.changeNode(id, restapi.Decommission))
+			return errors.Join(err, a.changeNode(id, api.Decommission))
 		}
 		return err
 	})
@@ -232,7 +232,7 @@ func (a *administrator) mayForceForget() bool {
 
 // inspect plans an inspection that begins after now, and calls done when one has repaired everything.
 func (a *administrator) inspect(s *server, done func()) {
-	var job *restapi.Xaction
+	var job *api.Xaction
 	began := time.Now()
 	a.plan(s.name()+" is inspected", func() (err error) {
 		if s.gone {
@@ -240,13 +240,13 @@ func (a *administrator) inspect(s *server, done func()) {
 			return nil
 		}
 		if job == nil || job.Ended != nil || job.DuplicateOf != "" {
-			job, err = a.startJob(restapi.XactionStart{Kind: xact.Inspect, Key: fmt.Sprint(a.world.now()), Parameters: map[string]string{xact.ParameterTarget: s.nodeID()}})
+			job, err = a.startJob(api.XactionStart{Kind: xact.Inspect, Key: fmt.Sprint(a.world.now()), Parameters: map[string]string{xact.ParameterTarget: s.nodeID()}})
 			if err != nil {
 				job = nil
 			}
 			return errors.Join(errors.New("it has to start"), err)
 		}
-		return a.do(func(ctx context.Context, c *restapi.Client) error {
+		return a.do(func(ctx context.Context, c *api.Client) error {
 			now, err := c.Xaction(ctx, job.ID)
 			if err != nil {
 				return err

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/xact"
 )
 
@@ -41,7 +41,7 @@ func (w *world) preload() {
 	w.awaitHealth()
 	for range 2 {
 		w.writeCold(w.probers)
-		w.await("the cold bucket is erasure-coded", formMax, func() error { return w.runJob(restapi.XactionStart{Kind: xact.EC, Bucket: coldBucket}) })
+		w.await("the cold bucket is erasure-coded", formMax, func() error { return w.runJob(api.XactionStart{Kind: xact.EC, Bucket: coldBucket}) })
 	}
 	w.removeCold(w.probers, func(i, _ int) bool { return i%5 == 4 })
 	if w.shape.aged {
@@ -88,7 +88,7 @@ func (f *fault) addCold() bool {
 		return false
 	}
 	f.writeCold(f.hasty)
-	_, _ = f.admin.startJob(restapi.XactionStart{Kind: xact.EC, Bucket: coldBucket}) // a fault may prevent that
+	_, _ = f.admin.startJob(api.XactionStart{Kind: xact.EC, Bucket: coldBucket}) // a fault may prevent that
 	return true
 }
 
@@ -110,7 +110,7 @@ func (f *fault) deleteCold() bool {
 }
 
 func (w *world) vacuum() {
-	_, _ = w.admin.startJob(restapi.XactionStart{Kind: xact.Vacuum}) // a fault may prevent that
+	_, _ = w.admin.startJob(api.XactionStart{Kind: xact.Vacuum}) // a fault may prevent that
 }
 
 // age deletes objects, and lets the cluster free their sets and purge their tombstones as far as the present faults allow.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/xact"
 )
 
@@ -17,8 +17,8 @@ func (f *fault) drain() bool {
 	if f.bay.away || f.bay.drained || f.bay.replaces != "" || f.server.disksPresent() < 2 || len(f.exposure.damaged) > 0 {
 		return false
 	}
-	verb := oneOf(f.random, restapi.DisableMountpath, restapi.DisableMountpath, restapi.DetachMountpath)
-	if verb == restapi.DetachMountpath {
+	verb := oneOf(f.random, api.DisableMountpath, api.DisableMountpath, api.DetachMountpath)
+	if verb == api.DetachMountpath {
 		f.exposure.changes++ // it returns as another mountpath
 	}
 	if f.admin.changeDisk(f.server, verb, f.bay.Dir()) != nil {
@@ -88,13 +88,13 @@ func (f *fault) leaveMap() error {
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(c.Nodes, func(n restapi.Node) bool { return n.ID == f.server.nodeID() })
+	i := slices.IndexFunc(c.Nodes, func(n api.Node) bool { return n.ID == f.server.nodeID() })
 	switch {
 	case i >= 0 && c.Nodes[i].State == "decommission":
 		f.server.dismissed = true
 		return errors.New("it is being drained")
 	case i >= 0 || !f.server.dismissed:
-		err := f.admin.changeNode(f.server.nodeID(), restapi.Decommission)
+		err := f.admin.changeNode(f.server.nodeID(), api.Decommission)
 		f.server.dismissed = f.server.dismissed || i >= 0
 		return errors.Join(errors.New("it has not begun"), err)
 	}
@@ -118,7 +118,7 @@ func (f *fault) decommission() error {
 
 // maintain stops a node as the manual describes.
 func (f *fault) maintain() bool {
-	if f.shape.nodes == 1 || f.server.leaving || !f.takeAway(processOf{f.server}) || f.admin.changeNode(f.server.nodeID(), restapi.Maintain) != nil {
+	if f.shape.nodes == 1 || f.server.leaving || !f.takeAway(processOf{f.server}) || f.admin.changeNode(f.server.nodeID(), api.Maintain) != nil {
 		return false
 	}
 	f.server.shutDown()
@@ -134,12 +134,12 @@ func (a *administrator) activate(s *server) {
 		if s.gone || s.leaving {
 			return nil
 		}
-		return a.changeNode(s.nodeID(), restapi.Activate)
+		return a.changeNode(s.nodeID(), api.Activate)
 	})
 }
 
 func (f *fault) movePrimary() bool {
-	return f.shape.nodes > 1 && f.admin.changeNode(f.server.nodeID(), restapi.MakePrimary) == nil
+	return f.shape.nodes > 1 && f.admin.changeNode(f.server.nodeID(), api.MakePrimary) == nil
 }
 
 func (f *fault) anyBucket() string {
@@ -164,15 +164,15 @@ func (f *fault) changePolicy() bool {
 		f.exposure.exceed()
 	}
 	defer f.maybeCrash()
-	return f.admin.do(func(ctx context.Context, c *restapi.Client) error {
-		_, err := c.ChangeBucket(ctx, bucket, restapi.BucketChange{Policy: &policy})
+	return f.admin.do(func(ctx context.Context, c *api.Client) error {
+		_, err := c.ChangeBucket(ctx, bucket, api.BucketChange{Policy: &policy})
 		return err
 	}) == nil
 }
 
 func (f *fault) startJob() bool {
-	encode := restapi.XactionStart{Kind: xact.EC, Bucket: f.anyBucket()}
-	_, err := f.admin.startJob(oneOf(f.random, encode, encode, restapi.XactionStart{Kind: xact.Vacuum}))
+	encode := api.XactionStart{Kind: xact.EC, Bucket: f.anyBucket()}
+	_, err := f.admin.startJob(oneOf(f.random, encode, encode, api.XactionStart{Kind: xact.Vacuum}))
 	f.maybeCrash()
 	return err == nil
 }

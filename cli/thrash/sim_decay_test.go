@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 func volumesOn(b *bay) []string { return filesOn(b.Disk, "volumes", ".vol") }
@@ -203,7 +203,7 @@ func (f *fault) leaveWithRemnant() bool {
 	content, err := f.bay.Content().ReadFile(file)
 	must(err)
 	f.server.leaving = true
-	f.await("the decommission begins", formMax, func() error { return f.admin.changeNode(f.server.nodeID(), restapi.Decommission) })
+	f.await("the decommission begins", formMax, func() error { return f.admin.changeNode(f.server.nodeID(), api.Decommission) })
 
 	f.server.cutPower()
 	const unusedSet = "8123456789ab0220" // the header names another

@@ -13,7 +13,6 @@ import (
 	"github.com/ais/ais"
 	apiclient "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // exposure keeps the faults within what ais has promised to survive, by asking ais.
@@ -34,7 +33,7 @@ type exposure struct {
 // ask has no objection if ok-to-stop has none.
 func (e *exposure) ask(q apiclient.StopQuery) error {
 	asked := e.world.now()
-	return e.world.admin.do(func(ctx context.Context, c *restapi.Client) error {
+	return e.world.admin.do(func(ctx context.Context, c *apiclient.Client) error {
 		answer, err := c.OKToStop(ctx, q)
 		if err != nil {
 			return err
@@ -62,7 +61,7 @@ func (e *exposure) reconsider() {
 	if !e.exceeded || len(w.outages()) > 0 || len(e.damaged) > 0 {
 		return
 	}
-	err := w.admin.do(func(ctx context.Context, client *restapi.Client) error {
+	err := w.admin.do(func(ctx context.Context, client *apiclient.Client) error {
 		c, err := client.Cluster(ctx)
 		if err != nil {
 			return err

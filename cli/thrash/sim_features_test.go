@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // addExpiry lets objects expire at an age that only a wrong clock can claim.
@@ -24,8 +24,8 @@ func (w *world) addExpiry() {
 
 func (w *world) followFeed() {
 	w.await("the change feed is turned on", formMax, func() error {
-		return w.admin.do(func(ctx context.Context, c *restapi.Client) error {
-			_, err := c.ChangeBucket(ctx, w.bucket, restapi.BucketChange{Feed: new(true)})
+		return w.admin.do(func(ctx context.Context, c *api.Client) error {
+			_, err := c.ChangeBucket(ctx, w.bucket, api.BucketChange{Feed: new(true)})
 			return err
 		})
 	})

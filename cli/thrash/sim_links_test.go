@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/simulated"
 )
 
@@ -58,7 +58,7 @@ type linkTrial struct {
 	linkDefect
 	ends   []*server // the faulty server, and its peer if there is only one
 	others []*server
-	before *restapi.Cluster
+	before *api.Cluster
 }
 
 // beginLinkTrial returns nil if the cluster does not get healthy.
@@ -164,9 +164,9 @@ func (f *fault) keepLastCopies() bool {
 }
 
 // statusShows asks a node whose links work.
-func (t *linkTrial) statusShows(checks ...func(*restapi.Cluster) error) func() error {
+func (t *linkTrial) statusShows(checks ...func(*api.Cluster) error) func() error {
 	return func() error {
-		client, err := restapi.NewClient(restapi.ClientOptions{Endpoint: "http://" + t.others[len(t.others)-1].public(),
+		client, err := api.New(api.Options{Endpoint: "http://" + t.others[len(t.others)-1].public(),
 			AccessKey: t.fleet.access, Secret: t.fleet.secret, Transport: t.client.http.Transport})
 		must(err)
 		c, err := client.Cluster(t.ctx)
@@ -183,8 +183,8 @@ func (t *linkTrial) statusShows(checks ...func(*restapi.Cluster) error) func() e
 }
 
 // changedStates counts map versions, so that it also sees a node that has gone and returned.
-func (t *linkTrial) changedStates(want int64) func(*restapi.Cluster) error {
-	return func(c *restapi.Cluster) error {
+func (t *linkTrial) changedStates(want int64) func(*api.Cluster) error {
+	return func(c *api.Cluster) error {
 		if got := c.Map.Version - t.before.Map.Version; got != want {
 			return fmt.Errorf("the map has changed %d times, want %d", got, want)
 		}
@@ -193,8 +193,8 @@ func (t *linkTrial) changedStates(want int64) func(*restapi.Cluster) error {
 }
 
 // namedLink requires a link at the faulty server, and a note with its port.
-func (t *linkTrial) namedLink(words string) func(*restapi.Cluster) error {
-	return func(c *restapi.Cluster) error {
+func (t *linkTrial) namedLink(words string) func(*api.Cluster) error {
+	return func(c *api.Cluster) error {
 		for _, l := range c.Links {
 			faulty := l.From == t.server.nodeID() || l.To == t.server.nodeID()
 			names := func(note string) bool { return strings.Contains(note, l.ToAddress) && strings.Contains(note, words) }

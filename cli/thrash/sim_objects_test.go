@@ -11,7 +11,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 const versionsBucket = "versions"
@@ -54,8 +54,8 @@ func (w *world) objectLogs() []*objectLog { return except([]*objectLog{w.version
 func (w *world) createVersionsBucket() {
 	w.createBucket(versionsBucket, w.shape.versions)
 	w.await("versioning is enabled", formMax, func() error {
-		return w.admin.do(func(ctx context.Context, c *restapi.Client) error {
-			_, err := c.ChangeBucket(ctx, versionsBucket, restapi.BucketChange{Versioning: new("enabled")})
+		return w.admin.do(func(ctx context.Context, c *api.Client) error {
+			_, err := c.ChangeBucket(ctx, versionsBucket, api.BucketChange{Versioning: new("enabled")})
 			return err
 		})
 	})

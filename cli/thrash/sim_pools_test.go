@@ -18,8 +18,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/node"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/simulated"
 	"github.com/ais/ais/xact"
 )
@@ -31,9 +31,9 @@ func (c shape) allowsPools() bool { return c.nodes >= 3 && c.filled == 0 }
 
 func (b *bay) pool() string {
 	if b.capacity {
-		return restapi.PoolCapacity
+		return api.PoolCapacity
 	}
-	return restapi.PoolMain
+	return api.PoolMain
 }
 
 // formPools gives a new server of a pooled cluster its main disk, which is the last. Several capacity disks are
@@ -73,9 +73,9 @@ func (s *server) bayAt(dir string) *bay {
 }
 
 // changeOf returns the request for a mountpath.
-func (s *server) changeOf(verb restapi.MountpathVerb, name string) restapi.MountpathChange {
-	change := restapi.MountpathChange{Path: name}
-	if verb == restapi.AttachMountpath || verb == restapi.PoolMountpath {
+func (s *server) changeOf(verb api.MountpathVerb, name string) api.MountpathChange {
+	change := api.MountpathChange{Path: name}
+	if verb == api.AttachMountpath || verb == api.PoolMountpath {
 		change.Pool = s.bayAt(name).pool()
 	}
 	return change
@@ -147,14 +147,14 @@ func (s *server) metric(series string) (float64, error) {
 }
 
 // runJob returns the refusal of a job, or waits until it has completed.
-func (w *world) runJob(start restapi.XactionStart) error {
+func (w *world) runJob(start api.XactionStart) error {
 	start.Key = fmt.Sprint(w.now())
 	job, err := w.admin.startJob(start)
 	if err != nil {
 		return err
 	}
 	w.await("a job completes", recoverMax, func() error {
-		return w.admin.do(func(ctx context.Context, c *restapi.Client) error {
+		return w.admin.do(func(ctx context.Context, c *api.Client) error {
 			now, err := c.Xaction(ctx, cmp.Or(job.DuplicateOf, job.ID))
 			if err == nil && now.State != "completed" {
 				err = fmt.Errorf("%s is %s: %s", now.Kind, now.State, now.Error)
@@ -166,7 +166,7 @@ func (w *world) runJob(start restapi.XactionStart) error {
 }
 
 func (w *world) encode() error {
-	return w.runJob(restapi.XactionStart{Kind: xact.EC, Bucket: w.bucket})
+	return w.runJob(api.XactionStart{Kind: xact.EC, Bucket: w.bucket})
 }
 
 // awaitNote waits until the status has a note with some words.
@@ -384,7 +384,7 @@ func (f *fault) awaitFullForm() bool {
 		return err
 	})
 	f.await("the bucket is deleted", idleMax, func() error {
-		return f.admin.doWithin(time.Minute, func(ctx context.Context, c *restapi.Client) error { return c.DeleteBucket(ctx, bulkBucket, true) })
+		return f.admin.doWithin(time.Minute, func(ctx context.Context, c *api.Client) error { return c.DeleteBucket(ctx, bulkBucket, true) })
 	})
 	return true
 }

@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/disk"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 const (
@@ -108,7 +108,7 @@ func (f *fault) outlastRebuild() bool {
 	f.endFaults()
 	f.await("the disk returns by itself", recoverMax, func() error {
 		m, err := f.admin.mountpath(f.server, f.bay)
-		if err == nil && (m.State != restapi.StateEnabled || m.Error != "") {
+		if err == nil && (m.State != api.StateEnabled || m.Error != "") {
 			return fmt.Errorf("it is %s: %s", m.State, m.Error)
 		}
 		return err
@@ -127,7 +127,7 @@ func (f *fault) showsRebuild() error {
 		}
 	}
 	m, err := f.admin.mountpath(f.server, f.bay)
-	rebuilds := m.Reopening != nil && m.Reopening.Phase == restapi.ReopeningRebuilding
+	rebuilds := m.Reopening != nil && m.Reopening.Phase == api.ReopeningRebuilding
 	if err == nil && (!rebuilds || m.Paused != (len(f.server.bays) > 1)) {
 		return fmt.Errorf("the disk is %+v", m)
 	}

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // recoverMax covers the longest delay of a node's return, and the rest of a job that has failed.
@@ -55,7 +55,7 @@ func (w *world) allInService() error {
 		return err
 	}
 	for _, s := range w.servers {
-		i := slices.IndexFunc(c.Nodes, func(n restapi.Node) bool { return n.ID == s.nodeID() })
+		i := slices.IndexFunc(c.Nodes, func(n api.Node) bool { return n.ID == s.nodeID() })
 		if i < 0 {
 			return fmt.Errorf("%s is not in the map", s.name())
 		}
@@ -68,7 +68,7 @@ func (w *world) allInService() error {
 }
 
 // inService also undoes what came late: a command whose answer was lost, or the verdict on a disk that hung.
-func (w *world) inService(s *server, n restapi.Node) (err error) {
+func (w *world) inService(s *server, n api.Node) (err error) {
 	if n.State == "maintenance" {
 		w.admin.activate(s)
 	}
@@ -76,8 +76,8 @@ func (w *world) inService(s *server, n restapi.Node) (err error) {
 		err = fmt.Errorf("%s is %s: %s", s.name(), n.State, n.Why)
 	}
 	for _, b := range s.bays {
-		serves := func(m restapi.Mountpath) bool {
-			return m.Path == b.Dir() && m.State == restapi.StateEnabled && m.Error == "" && m.Pool == b.pool()
+		serves := func(m api.Mountpath) bool {
+			return m.Path == b.Dir() && m.State == api.StateEnabled && m.Error == "" && m.Pool == b.pool()
 		}
 		if !slices.ContainsFunc(n.Mountpaths, serves) {
 			w.admin.putInService(s, b)
@@ -105,7 +105,7 @@ func (w *world) repairDone() error {
 	return w.protected(c)
 }
 
-func describeUsage(nodes []restapi.Node) (text string) {
+func describeUsage(nodes []api.Node) (text string) {
 	for _, n := range nodes {
 		text += " " + n.ID
 		for _, m := range n.Mountpaths {
@@ -120,7 +120,7 @@ func (w *world) checkRedundancy() {
 	w.await("the shares return", recoverMax, w.sharesRestored)
 	w.await("the conversions end", recoverMax, w.converted)
 	w.await("the deep audit passes", recoverMax, func() error {
-		return w.admin.doWithin(time.Minute, func(ctx context.Context, c *restapi.Client) error {
+		return w.admin.doWithin(time.Minute, func(ctx context.Context, c *api.Client) error {
 			audit, err := c.Audit(ctx, true)
 			if err == nil && !audit.Proven {
 				err = fmt.Errorf("%+v", audit.Findings)
@@ -133,7 +133,7 @@ func (w *world) checkRedundancy() {
 }
 
 func (w *world) converted() error {
-	return w.admin.do(func(ctx context.Context, c *restapi.Client) error {
+	return w.admin.do(func(ctx context.Context, c *api.Client) error {
 		buckets, err := c.Buckets(ctx)
 		for _, b := range buckets {
 			if b.Converting {

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // spoilData makes a sector unreadable in a volume of a disk, and one in a shard if it has any.
@@ -36,7 +36,7 @@ func (f *fault) wearOut() bool {
 	f.serveUntil(mountpath.Disabled.String())
 	f.await("the limit is the default", formMax, func() error { return f.admin.configure("mountpath.io_err_limit", "10") })
 	f.admin.putInService(f.server, f.bay)
-	f.serveUntil(restapi.StateEnabled)
+	f.serveUntil(api.StateEnabled)
 	f.undo()
 	f.undo = nil
 	return true
@@ -46,7 +46,7 @@ func (f *fault) wearOut() bool {
 func (f *fault) serveUntil(state string) {
 	f.await("the disk is "+state, idleMax, func() error {
 		m, err := f.admin.mountpath(f.server, f.bay)
-		if m.State == restapi.StateLost {
+		if m.State == api.StateLost {
 			f.ledger.violation(&Violation{Kind: Unhealed, Message: "bad sectors have cost a disk: " + m.Error})
 		}
 		f.checkContent()

@@ -11,7 +11,6 @@ import (
 
 	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/disk"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 type household struct {
@@ -87,7 +86,7 @@ func TestSimulatedSpinUpFailsNoRequest(t *testing.T) {
 			{"large PUT", func() error { return h.put("large", 9<<20) }},
 			{"GET", func() error { return h.get("large") }},
 			{"DELETE", func() error { return h.Delete(ctx, "photos", "small", "") }},
-			{"new bucket", func() error { _, err := h.CreateBucket(ctx, restapi.BucketCreate{Name: "films"}); return err }},
+			{"new bucket", func() error { _, err := h.CreateBucket(ctx, client.BucketCreate{Name: "films"}); return err }},
 			{"removal of a bucket", func() error { return h.DeleteBucket(ctx, "films", false) }},
 		} {
 			h.fallAsleep()
@@ -159,19 +158,19 @@ func TestSimulatedRemovalsProbeSleepingDisks(t *testing.T) {
 	atHome(t, 2, 2, "copies=2", func(t *testing.T, h *home) {
 		ctx, other := t.Context(), h.nodes[1]
 		check(t, h.put("key", 100))
-		retire := func(verb restapi.MountpathVerb, path string, force bool) func() {
-			return func() { _, _ = h.ChangeMountpath(ctx, other, verb, restapi.MountpathChange{Path: path, Force: force}) }
+		retire := func(verb client.MountpathVerb, path string, force bool) func() {
+			return func() { _, _ = h.ChangeMountpath(ctx, other, verb, client.MountpathChange{Path: path, Force: force}) }
 		}
 		for _, removal := range []struct {
 			name string
 			ask  func()
 		}{
 			{"ok-to-stop", func() { _, _ = h.OKToStop(ctx, client.StopQuery{Nodes: []string{other}}) }},
-			{"decommission", func() { _, _ = h.ChangeNode(ctx, other, restapi.Decommission) }},
+			{"decommission", func() { _, _ = h.ChangeNode(ctx, other, client.Decommission) }},
 			{"forget", func() { _, _ = h.ForceForget(ctx, other) }},
-			{"detach", retire(restapi.DetachMountpath, "/none", false)},
-			{"disable", retire(restapi.DisableMountpath, "/none", false)},
-			{"forced disable", retire(restapi.DisableMountpath, "/disk1/data", true)},
+			{"detach", retire(client.DetachMountpath, "/none", false)},
+			{"disable", retire(client.DisableMountpath, "/none", false)},
+			{"forced disable", retire(client.DisableMountpath, "/disk1/data", true)},
 		} {
 			h.fallAsleep()
 			removal.ask()

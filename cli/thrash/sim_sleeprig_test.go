@@ -25,9 +25,9 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais/ais/node"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cli/thrash"
 	"github.com/ais/ais/internal/disk"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/simulated"
 )
 
@@ -95,7 +95,7 @@ func (s *spindle) change(do func()) {
 
 // home is a cluster on spindles. Each node keeps its directory on its first one.
 type home struct {
-	*restapi.Client
+	*api.Client
 	t        *testing.T
 	http     *http.Client
 	configs  []node.Config
@@ -153,7 +153,7 @@ func newHome(t *testing.T, nodes, disksEach int, policy string) *home {
 		return outside.Dial(ctx, net.Dialer{}, protocol, address)
 	}}}
 	var err error
-	h.Client, err = restapi.NewClient(restapi.ClientOptions{Endpoint: "http://127.77.0.1:8000", AccessKey: homeKey, Secret: homeSecret, Transport: h})
+	h.Client, err = api.New(api.Options{Endpoint: "http://127.77.0.1:8000", AccessKey: homeKey, Secret: homeSecret, Transport: h})
 	check(t, err)
 	for i := range nodes {
 		h.start(network.NewHost(netip.AddrFrom4([4]byte{127, 77, 0, byte(i + 1)})), disksEach)
@@ -170,7 +170,7 @@ func newHome(t *testing.T, nodes, disksEach int, policy string) *home {
 		}
 	}
 	h.set("mountpath.sleep", "1m")
-	_, err = h.CreateBucket(t.Context(), restapi.BucketCreate{Name: "photos", Policy: policy})
+	_, err = h.CreateBucket(t.Context(), api.BucketCreate{Name: "photos", Policy: policy})
 	check(t, err)
 	pass(20 * time.Second)
 	h.strict = true
@@ -227,7 +227,7 @@ func (h *home) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func (h *home) set(key, value string) {
 	h.t.Helper()
-	_, err := h.ChangeConfig(h.t.Context(), restapi.SettingsChange{key: &value})
+	_, err := h.ChangeConfig(h.t.Context(), api.SettingsChange{key: &value})
 	check(h.t, err)
 }
 

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	apiclient "github.com/ais/ais/api/client"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // A challenge puts those questions to ok-to-stop to which the disks say no. A false yes would seldom show otherwise,
@@ -50,14 +49,14 @@ func (c *challenger) use(pause time.Duration) {
 	if len(questions) == 0 {
 		return
 	}
-	_ = w.admin.doWithin(min(pause, challengeMax), func(ctx context.Context, client *restapi.Client) error { // no answer is no yes
+	_ = w.admin.doWithin(min(pause, challengeMax), func(ctx context.Context, client *apiclient.Client) error { // no answer is no yes
 		return c.ask(ctx, client, questions)
 	})
 }
 
 // ask expects a no to each question. Where data is unreadable already, stopping more may change nothing, and only the
 // destruction of a last copy is certain to be refused.
-func (c *challenger) ask(ctx context.Context, client *restapi.Client, questions []apiclient.StopQuery) error {
+func (c *challenger) ask(ctx context.Context, client *apiclient.Client, questions []apiclient.StopQuery) error {
 	w := c.world
 	cluster, err := client.Cluster(ctx)
 	if err != nil {
@@ -90,7 +89,7 @@ func (c *challenger) ask(ctx context.Context, client *restapi.Client, questions 
 	return nil
 }
 
-func allReadable(c *restapi.Cluster) bool {
+func allReadable(c *apiclient.Cluster) bool {
 	for _, b := range c.Buckets {
 		if t := b.Tolerance; t.UnreadableSlots+t.UnreadableSets+t.UnreadableObjects > 0 {
 			return false

@@ -6,7 +6,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/xact"
 )
 
@@ -41,8 +41,8 @@ func (a *administrator) lift(t throttling) {
 			return err
 		}
 		// The answer waits longer than answerMax for a silent node, and each repetition would restart the job.
-		return a.doWithin(clusterMax, func(ctx context.Context, client *restapi.Client) error {
-			_, err := client.StartXaction(ctx, restapi.XactionStart{Kind: t.job})
+		return a.doWithin(clusterMax, func(ctx context.Context, client *api.Client) error {
+			_, err := client.StartXaction(ctx, api.XactionStart{Kind: t.job})
 			return err
 		})
 	})
@@ -54,7 +54,7 @@ func (a *administrator) liftLate() error {
 		return nil
 	}
 	values := map[string]string{}
-	err := a.do(func(ctx context.Context, c *restapi.Client) error {
+	err := a.do(func(ctx context.Context, c *api.Client) error {
 		settings, err := c.Config(ctx)
 		for _, s := range settings {
 			values[s.Name] = s.Value

@@ -15,8 +15,8 @@ import (
 	"sync"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/xact"
 )
 
@@ -153,7 +153,7 @@ func (f *fault) ransack() bool {
 	f.burst(f.hasty, len(all), func(ctx context.Context, prober *worker, i int) {
 		_, _ = prober.client.do(ctx, f.anyNode(), versions.call(http.MethodDelete, versionName{all[i].Key, all[i].ID})) // most are refused
 	})
-	_, _ = f.admin.startJob(restapi.XactionStart{Kind: xact.EC, Bucket: undoBucket}) // a fault may prevent that
+	_, _ = f.admin.startJob(api.XactionStart{Kind: xact.EC, Bucket: undoBucket}) // a fault may prevent that
 	f.vacuum()
 	return err == nil
 }
@@ -192,7 +192,7 @@ func (f *fault) restoreSnapshot() bool {
 		f.say("the rollback may not have begun: %v", err)
 		return false
 	}
-	var job restapi.Xaction
+	var job api.Xaction
 	must(json.Unmarshal(r.body, &job))
 	u.rolling.job = job.ID
 	u.rolling.started = f.now()
@@ -206,7 +206,7 @@ func (u *undoLog) followRollback() error {
 	if u.rolling == nil || u.rolling.job == "" {
 		return nil
 	}
-	return u.world.admin.do(func(ctx context.Context, c *restapi.Client) error {
+	return u.world.admin.do(func(ctx context.Context, c *api.Client) error {
 		job, err := c.Xaction(ctx, u.rolling.job)
 		if err != nil {
 			return err
@@ -320,7 +320,7 @@ func (u *undoLog) empty() {
 			_, failure := w.send(&call{method: http.MethodDelete, path: path})
 			err = cmp.Or(err, failure)
 		}
-		var list restapi.BucketSnapshotList
+		var list api.BucketSnapshotList
 		must(json.Unmarshal(r.body, &list))
 		for _, s := range list.Snapshots {
 			remove(undoPath + "/snapshots/" + s.Name)

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/simulated"
 )
 
@@ -34,7 +34,7 @@ func (f *fault) wipeDisk() bool {
 // awaitsAdmission reports whether the map has the server, which answers, as down or out.
 func (f *fault) awaitsAdmission() bool {
 	c, err := f.admin.status()
-	return err == nil && slices.ContainsFunc(c.Nodes, func(n restapi.Node) bool {
+	return err == nil && slices.ContainsFunc(c.Nodes, func(n api.Node) bool {
 		return n.ID == f.server.nodeID() && (n.State == "down" || n.State == "out")
 	})
 }
@@ -66,7 +66,7 @@ func (f *fault) forgetDisk() bool {
 	f.wait(f.upTo(time.Second))
 	f.destroyDisk(old.ID)
 	f.await("the disk is forgotten", time.Minute, func() error { // the node refuses that until it has recorded the loss
-		return f.admin.do(func(ctx context.Context, c *restapi.Client) error {
+		return f.admin.do(func(ctx context.Context, c *api.Client) error {
 			_, err := c.ForgetMountpath(ctx, f.server.nodeID(), old.ID, true)
 			return err
 		})
@@ -101,7 +101,7 @@ func (f *fault) awaitNotice() {
 			return nil
 		}
 		m, err := f.admin.mountpath(f.server, f.bay)
-		if err != nil || m.ID == "" || m.State == restapi.StateLost || m.State == "disabled" {
+		if err != nil || m.ID == "" || m.State == api.StateLost || m.State == "disabled" {
 			return nil
 		}
 		return errors.New("it is in service")

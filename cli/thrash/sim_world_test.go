@@ -17,10 +17,10 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/invariant"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath/volume"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/simulated"
 )
 
@@ -187,8 +187,8 @@ func (w *world) checkFirstTolerance() {
 
 func (w *world) createBucket(name, policy string) {
 	w.await("a bucket is created", formMax, func() error {
-		return w.admin.do(func(ctx context.Context, c *restapi.Client) error {
-			_, err := c.CreateBucket(ctx, restapi.BucketCreate{Name: name, Policy: policy})
+		return w.admin.do(func(ctx context.Context, c *api.Client) error {
+			_, err := c.CreateBucket(ctx, api.BucketCreate{Name: name, Policy: policy})
 			return err
 		})
 	})

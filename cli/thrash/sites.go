@@ -14,7 +14,6 @@ import (
 
 	apiclient "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 const (
@@ -91,17 +90,17 @@ func (r *run) twoSites(ctx context.Context) (err error) {
 func (p *sitePair) pair(ctx context.Context) (err error) {
 	for i, s := range p.sites {
 		to := p.sites[1-i]
-		err = errors.Join(err, s.operate(ctx, func(c *restapi.Client) error {
+		err = errors.Join(err, s.operate(ctx, func(c *apiclient.Client) error {
 			_, remote := c.CreateRemote(ctx, apiclient.RemoteCreate{Name: "other", URL: to.link.url, AccessKey: to.fleet.access, SecretKey: to.fleet.secret})
-			_, created := c.CreateBucket(ctx, restapi.BucketCreate{Name: versionedBucket, Policy: "copies=2"})
-			_, changed := c.ChangeBucket(ctx, versionedBucket, restapi.BucketChange{Versioning: new("enabled")})
+			_, created := c.CreateBucket(ctx, apiclient.BucketCreate{Name: versionedBucket, Policy: "copies=2"})
+			_, changed := c.ChangeBucket(ctx, versionedBucket, apiclient.BucketChange{Versioning: new("enabled")})
 			return errors.Join(remote, created, changed)
 		}))
 	}
 	for _, s := range p.sites {
 		for _, bucket := range pairedBuckets() {
-			err = errors.Join(err, s.operate(ctx, func(c *restapi.Client) error {
-				_, err := c.ChangeBucket(ctx, bucket, restapi.BucketChange{Replicate: new("other/" + bucket)})
+			err = errors.Join(err, s.operate(ctx, func(c *apiclient.Client) error {
+				_, err := c.ChangeBucket(ctx, bucket, apiclient.BucketChange{Replicate: new("other/" + bucket)})
 				return err
 			}))
 		}
@@ -166,7 +165,7 @@ func (p *sitePair) judge(ctx context.Context) (err error) {
 		s.link.awaitLate(ctx)
 	}
 	for _, s := range p.sites {
-		if err := s.until(ctx, settleMax, s.name+" is synced", func(*restapi.Cluster) error { return s.synced(ctx) }); err != nil {
+		if err := s.until(ctx, settleMax, s.name+" is synced", func(*apiclient.Cluster) error { return s.synced(ctx) }); err != nil {
 			return err
 		}
 		p.ledger.event("%s is synced", s.name)
@@ -189,7 +188,7 @@ func (p *sitePair) judge(ctx context.Context) (err error) {
 }
 
 func (s *site) synced(ctx context.Context) error {
-	return s.operate(ctx, func(c *restapi.Client) error {
+	return s.operate(ctx, func(c *apiclient.Client) error {
 		for _, bucket := range pairedBuckets() {
 			if status, err := c.Replication(ctx, bucket); err != nil {
 				return err

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/internal/rpc"
@@ -19,7 +20,6 @@ import (
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/proxy/block/chunk"
 	"github.com/ais/ais/proxy/block/iscsi"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // Config is what a Service is made of.
@@ -140,14 +140,14 @@ const statusMax = 2 * time.Second
 
 // Sessions asks the owner of a device for its sessions. The owner first applies the device's record, so after an answer
 // its requests carry at least the record's token. A device without a live owner has no sessions.
-func (s *Service) Sessions(ctx context.Context, d *control.Device) ([]restapi.DeviceSession, error) {
+func (s *Service) Sessions(ctx context.Context, d *control.Device) ([]api.DeviceSession, error) {
 	if _, ok := s.config.State.View().OwnerOf(d); !ok {
 		return nil, nil
 	}
 	answer, err := s.askOwner(ctx, d, true)
-	sessions := make([]restapi.DeviceSession, len(answer.Sessions))
+	sessions := make([]api.DeviceSession, len(answer.Sessions))
 	for i, one := range answer.Sessions {
-		sessions[i] = restapi.DeviceSession{Target: one.Target, Initiator: one.Initiator, Remote: one.Remote, Since: time.UnixMilli(one.Since).UTC()}
+		sessions[i] = api.DeviceSession{Target: one.Target, Initiator: one.Initiator, Remote: one.Remote, Since: time.UnixMilli(one.Since).UTC()}
 	}
 	return sessions, err
 }

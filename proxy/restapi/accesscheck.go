@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
@@ -39,13 +40,13 @@ func (h *Handler) checkAccess(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if who.barred != "" {
-		return answer(w, http.StatusOK, AccessCheck{User: who.name, Action: action, Source: sourceCredentials, By: "authentication: " + who.barred})
+		return answer(w, http.StatusOK, api.AccessCheck{User: who.name, Action: action, Source: sourceCredentials, By: "authentication: " + who.barred})
 	}
 	v, err := inquiry.Decide(action, on)
 	if err != nil {
 		return err
 	}
-	out := AccessCheck{Allowed: v.Allowed, User: who.name, Action: action, Source: string(v.Reason.Source), By: v.Reason.String()}
+	out := api.AccessCheck{Allowed: v.Allowed, User: who.name, Action: action, Source: string(v.Reason.Source), By: v.Reason.String()}
 	switch {
 	case v.Reason.Statement != nil:
 		out.Statement = v.Reason.Statement.Text
@@ -55,7 +56,7 @@ func (h *Handler) checkAccess(w http.ResponseWriter, r *http.Request) error {
 		out.By = "default: no policy denies it"
 	}
 	for _, c := range v.Conditions {
-		out.Conditions = append(out.Conditions, ConditionValue(c))
+		out.Conditions = append(out.Conditions, api.ConditionValue(c))
 	}
 	warn(w, who.warnings...)
 	return answer(w, http.StatusOK, out)

@@ -10,6 +10,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/userinput"
@@ -27,8 +28,8 @@ func keyExpired(k *control.Key, now time.Time) bool {
 	return k.ExpiryUnix != 0 && now.UnixMilli() >= k.ExpiryUnix
 }
 
-func showKey(v *control.View, k *control.Key, now time.Time) AccessKey {
-	out := AccessKey{AccessKey: k.AccessKey, User: keyUser(k), Disabled: k.Disabled, Created: time.UnixMilli(k.CreatedUnix).UTC(),
+func showKey(v *control.View, k *control.Key, now time.Time) api.AccessKey {
+	out := api.AccessKey{AccessKey: k.AccessKey, User: keyUser(k), Disabled: k.Disabled, Created: time.UnixMilli(k.CreatedUnix).UTC(),
 		Expires: instant(k.ExpiryUnix), Expired: keyExpired(k, now), Parent: k.Parent}
 	u, ok := v.User(k.User)
 	if p, external := control.ProviderOf(v, k.User); external {
@@ -66,11 +67,11 @@ func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	return answer(w, http.StatusOK, AccessKeyList{Keys: keys})
+	return answer(w, http.StatusOK, api.AccessKeyList{Keys: keys})
 }
 
 // visibleKeys returns the keys of a user, or for "" all that the caller may see. all adds those of providers' users.
-func (h *Handler) visibleKeys(w http.ResponseWriter, r *http.Request, user string, all bool) ([]AccessKey, error) {
+func (h *Handler) visibleKeys(w http.ResponseWriter, r *http.Request, user string, all bool) ([]api.AccessKey, error) {
 	view := h.config.State.View()
 	if refusal := askedOf(r).caller.May(gate.ViewUsers); refusal != nil {
 		rights, err := h.keyRightsOf(r)
@@ -87,7 +88,7 @@ func (h *Handler) visibleKeys(w http.ResponseWriter, r *http.Request, user strin
 			user = u.Name
 		}
 	}
-	keys := []AccessKey{}
+	keys := []api.AccessKey{}
 	for _, k := range view.Keys() {
 		if user == "" && (all || k.Login == "") || user == keyUser(k) {
 			keys = append(keys, showKey(view, k, askedOf(r).at))
@@ -107,7 +108,7 @@ func (h *Handler) createKeyOf(w http.ResponseWriter, r *http.Request, account co
 	if err != nil {
 		return err
 	}
-	var in AccessKeyCreate
+	var in api.AccessKeyCreate
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -195,7 +196,7 @@ func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	var in AccessKeyRotation
+	var in api.AccessKeyRotation
 	if _, err = readQuery(r); err == nil && r.ContentLength > 0 {
 		err = readBody(r, &in)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/proxy/gate"
 )
@@ -21,7 +22,7 @@ func showOwnership(g *gate.Gate, b *ais.Bucket) (ownership, acls string) {
 }
 
 // setACLMode applies the change to b, the new state of old.
-func (c *BucketChange) setACLMode(g *gate.Gate, old, b *ais.Bucket) (warnings []string, _ error) {
+func setACLMode(c *api.BucketChange, g *gate.Gate, old, b *ais.Bucket) (warnings []string, _ error) {
 	if c.ACLs == nil {
 		return nil, nil
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/restwire"
 	"github.com/ais/ais/internal/userinput"
 	"github.com/ais/ais/proxy/gate"
 )
@@ -61,7 +62,7 @@ func (h *Handler) adapt(ctx *fasthttp.RequestCtx, who *asked, path, query []byte
 	httpserver.SetOperation(ctx, operationOf(r.Method, routing.RoutePattern()))
 	auditExchange(ctx, content, w)
 	if w.overflow {
-		return ais.Errorf(ais.Internal, "the reply to %s %s has more than %d bytes", r.Method, path, replyMax)
+		return ais.Errorf(ais.Internal, "the reply to %s %s has more than %d bytes", r.Method, path, restwire.ReplyMax)
 	}
 	ctx.SetStatusCode(w.status)
 	for name, values := range w.header {
@@ -86,7 +87,7 @@ func operationOf(method, pattern string) string {
 
 // readControl reads the body of a control request and checks it against the signature.
 func readControl(ctx *fasthttp.RequestCtx, who *asked) ([]byte, error) {
-	return readLimited(ctx, who, controlMax)
+	return readLimited(ctx, who, restwire.ControlMax)
 }
 
 func readLimited(ctx *fasthttp.RequestCtx, who *asked, limit int64) ([]byte, error) {
@@ -126,7 +127,7 @@ func (w *buffered) WriteHeader(status int) {
 
 func (w *buffered) Write(p []byte) (int, error) {
 	w.wrote = true
-	if w.overflow = w.overflow || w.body.Len()+len(p) > replyMax; w.overflow {
+	if w.overflow = w.overflow || w.body.Len()+len(p) > restwire.ReplyMax; w.overflow {
 		return 0, errors.New("the reply is too large")
 	}
 	return w.body.Write(p)
@@ -156,7 +157,7 @@ func readBody(r *http.Request, v any) error {
 		return err
 	}
 	b = userinput.Text(b)
-	if err = decodeStrict(b, v, true); err != nil {
+	if err = restwire.DecodeStrict(b, v, true); err != nil {
 		err = explainJSON(b, v, err)
 	} else {
 		err = checkRepeated(b)

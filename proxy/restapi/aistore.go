@@ -16,6 +16,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/httpserver"
@@ -77,7 +78,7 @@ func (call routeCall) serve(ctx context.Context, h *Handler, out any) error {
 		return err
 	}
 	if call.warn != nil {
-		call.warn(w.header.Values(HeaderWarning))
+		call.warn(w.header.Values(api.HeaderWarning))
 	}
 	if out == nil {
 		return nil
@@ -110,7 +111,7 @@ func (a aistoreCluster) Usage(ctx context.Context, b *ais.Bucket) (ais.BucketUsa
 }
 
 func (a aistoreCluster) Capacity(ctx context.Context, c *gate.Caller) (total int64, err error) {
-	var status Cluster
+	var status api.Cluster
 	err = routeCall{route: route{http.MethodGet, "/v1/cluster", (*Handler).getCluster}}.do(ctx, a.h, c, &status)
 	for _, n := range status.Nodes {
 		for _, p := range n.Mountpaths {
@@ -126,14 +127,14 @@ func (a aistoreCluster) RemoveBucket(ctx context.Context, c *gate.Caller, b *ais
 
 func (a aistoreCluster) RenameBucket(ctx context.Context, c *gate.Caller, b *ais.Bucket, name string) error {
 	change := route{http.MethodPatch, "/v1/buckets/{bucket}", (*Handler).changeBucket}
-	return routeCall{route: change, variable: b.Name, body: BucketChange{Name: &name}}.do(ctx, a.h, c, new(Bucket))
+	return routeCall{route: change, variable: b.Name, body: api.BucketChange{Name: &name}}.do(ctx, a.h, c, new(api.Bucket))
 }
 
 // aistoreNodes implements aistore.Nodes.
 type aistoreNodes struct{ h *Handler }
 
 func (a aistoreNodes) Log(ctx context.Context, c *gate.Caller, node, severity string) (text []byte, err error) {
-	var page LogPage
+	var page api.LogPage
 	get := route{http.MethodGet, "/v1/nodes/{node}/log", (*Handler).getLog}
 	err = routeCall{route: get, variable: node, query: url.Values{"severity": {severity}}}.do(ctx, a.h, c, &page)
 	for _, e := range page.Entries {

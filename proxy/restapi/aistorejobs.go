@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/proxy/aistore"
@@ -26,9 +27,9 @@ func (a aistoreJobs) Start(ctx context.Context, c *gate.Caller, kind, bucket str
 	if kind == cached.Evict && bucket == "" {
 		return a.startRelief(ctx, c)
 	}
-	var started Xaction
+	var started api.Xaction
 	start := route{http.MethodPost, "/v1/xactions", (*Handler).startXaction}
-	err := routeCall{route: start, body: XactionStart{Kind: kind, Bucket: bucket, Parameters: parameters}}.do(ctx, a.h, c, &started)
+	err := routeCall{route: start, body: api.XactionStart{Kind: kind, Bucket: bucket, Parameters: parameters}}.do(ctx, a.h, c, &started)
 	return started.ID, err
 }
 
@@ -76,7 +77,7 @@ func (a aistoreJobs) Stop(ctx context.Context, c *gate.Caller, id string) error 
 	x = original(a.h.config.State.View(), x)
 	stop := route{http.MethodPost, "/v1/xactions/{id}/stop", (*Handler).stopXaction}
 	call := routeCall{route: stop, variable: x.ID, permitted: startedCopy(c, x)}
-	return call.do(ctx, a.h, c, new(Xaction))
+	return call.do(ctx, a.h, c, new(api.Xaction))
 }
 
 func startedCopy(c *gate.Caller, x *control.Xaction) bool {

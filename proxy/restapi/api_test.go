@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais"
 	contract "github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/proxy/restapi"
 )
 
@@ -33,14 +34,14 @@ func TestDocument(t *testing.T) {
 	c := s.client(t, rootKey, rootSecret)
 	ctx := t.Context()
 
-	b, err := c.CreateBucket(ctx, restapi.BucketCreate{Name: "photos", Policy: "copies=3"})
+	b, err := c.CreateBucket(ctx, api.BucketCreate{Name: "photos", Policy: "copies=3"})
 	if err != nil || b.Name != "photos" || b.Policy != "copies=3" || b.Owner != rootKey || b.ID == "" || b.Created.IsZero() {
 		t.Fatalf("create: got %+v, %v", b, err)
 	}
-	_, err = c.CreateBucket(ctx, restapi.BucketCreate{Name: "photos"})
+	_, err = c.CreateBucket(ctx, api.BucketCreate{Name: "photos"})
 	wantKind(t, "create again", err, ais.Exists)
 	one, policy := 1, "ec=4+2"
-	if b, err = c.ChangeBucket(ctx, "photos", restapi.BucketChange{Policy: &policy, MinCopies: &one}); err != nil || b.Policy != policy || b.MinCopies != 1 {
+	if b, err = c.ChangeBucket(ctx, "photos", api.BucketChange{Policy: &policy, MinCopies: &one}); err != nil || b.Policy != policy || b.MinCopies != 1 {
 		t.Errorf("change: got %+v, %v; want policy %s, min_copies 1", b, err, policy)
 	}
 	if b, err = c.Bucket(ctx, "photos"); err != nil || b.Policy != policy {
@@ -52,7 +53,7 @@ func TestDocument(t *testing.T) {
 		t.Errorf("list: got %+v, %v; want photos", all, err)
 	}
 
-	put, err := c.Put(ctx, "photos", "a/b.txt", strings.NewReader("hello"), 5, &restapi.PutOptions{
+	put, err := c.Put(ctx, "photos", "a/b.txt", strings.NewReader("hello"), 5, &api.PutOptions{
 		Headers: map[string]string{"Content-Type": "text/plain"}, Metadata: map[string]string{"colour": "red"}})
 	if err != nil || put.Size != 5 || put.ETag != "5d41402abc4b2a76b9719d911017c592" {
 		t.Fatalf("put: got %+v, %v; want 5 bytes with the MD5 of hello", put, err)
@@ -61,7 +62,7 @@ func TestDocument(t *testing.T) {
 	if err != nil || got.Size != 5 || got.ETag != put.ETag || got.Headers["Content-Type"] != "text/plain" || got.Metadata["colour"] != "red" || got.Modified.IsZero() {
 		t.Errorf("stat: got %+v, %v", got, err)
 	}
-	_, body, err := c.Get(ctx, "photos", "a/b.txt", &restapi.GetOptions{Offset: 1, Size: 3})
+	_, body, err := c.Get(ctx, "photos", "a/b.txt", &api.GetOptions{Offset: 1, Size: 3})
 	if err != nil {
 		t.Fatalf("get: %v", err)
 	}
@@ -69,7 +70,7 @@ func TestDocument(t *testing.T) {
 		t.Errorf("get a range: got %q, %v; want \"ell\"", b, err)
 	}
 	body.Close()
-	page, err := c.List(ctx, "photos", restapi.ListQuery{Delimiter: "/"})
+	page, err := c.List(ctx, "photos", api.ListQuery{Delimiter: "/"})
 	if err != nil || len(page.Objects) != 0 || !slices.Equal(page.Prefixes, []string{"a/"}) {
 		t.Errorf("list: got %+v, %v; want the prefix a/", page, err)
 	}
@@ -106,15 +107,15 @@ func TestDocument(t *testing.T) {
 	wantKind(t, "mountpaths of no node", err, ais.NotFound)
 
 	value := "64MiB"
-	settings, err := c.ChangeConfig(ctx, restapi.SettingsChange{"volume.size": &value})
+	settings, err := c.ChangeConfig(ctx, api.SettingsChange{"volume.size": &value})
 	if err != nil {
 		t.Fatalf("change configuration: %v", err)
 	}
-	i := slices.IndexFunc(settings, func(s restapi.Setting) bool { return s.Name == "volume.size" })
+	i := slices.IndexFunc(settings, func(s api.Setting) bool { return s.Name == "volume.size" })
 	if i < 0 || settings[i].Value != value || !settings[i].Set || settings[i].Default != "1GiB" || settings[i].Description == "" {
 		t.Errorf("volume.size: got %+v", settings)
 	}
-	if settings, err = c.ChangeConfig(ctx, restapi.SettingsChange{"volume.size": nil}); err != nil || settings[i].Value != "1GiB" || settings[i].Set {
+	if settings, err = c.ChangeConfig(ctx, api.SettingsChange{"volume.size": nil}); err != nil || settings[i].Value != "1GiB" || settings[i].Set {
 		t.Errorf("volume.size unset: got %+v, %v; want the default", settings[i], err)
 	}
 	if settings, err = c.Config(ctx); err != nil || len(settings) < 10 {
@@ -183,7 +184,7 @@ func TestRoutesAreDocumented(t *testing.T) {
 
 func TestErrors(t *testing.T) {
 	s := start(t)
-	if _, err := s.client(t, rootKey, rootSecret).CreateBucket(t.Context(), restapi.BucketCreate{Name: "bbb"}); err != nil {
+	if _, err := s.client(t, rootKey, rootSecret).CreateBucket(t.Context(), api.BucketCreate{Name: "bbb"}); err != nil {
 		t.Fatal(err)
 	}
 	anonymous := func(r *http.Request) { r.Header.Del("Authorization") }
@@ -254,7 +255,7 @@ func TestErrors(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			status, header, body := s.raw(t, test.method, test.target, test.body, test.change)
-			var reply restapi.ErrorReply
+			var reply api.ErrorReply
 			if err := json.Unmarshal([]byte(body), &reply); err != nil {
 				t.Fatalf("got %d %q, want JSON: %v", status, body, err)
 			}
@@ -279,7 +280,7 @@ func TestErrors(t *testing.T) {
 func TestStoreErrors(t *testing.T) {
 	s := start(t)
 	c := s.client(t, rootKey, rootSecret)
-	if _, err := c.CreateBucket(t.Context(), restapi.BucketCreate{Name: "bbb"}); err != nil {
+	if _, err := c.CreateBucket(t.Context(), api.BucketCreate{Name: "bbb"}); err != nil {
 		t.Fatal(err)
 	}
 	for kind, want := range map[ais.Kind]int{ais.Internal: 500, ais.Corrupt: 500, ais.Unavailable: 503, ais.StaleMap: 503,
@@ -308,7 +309,7 @@ func TestStoreErrors(t *testing.T) {
 func TestNames(t *testing.T) {
 	s := start(t)
 	c := s.client(t, rootKey, rootSecret)
-	if _, err := c.CreateBucket(t.Context(), restapi.BucketCreate{Name: "bbb"}); err != nil {
+	if _, err := c.CreateBucket(t.Context(), api.BucketCreate{Name: "bbb"}); err != nil {
 		t.Fatal(err)
 	}
 	names := []string{"a", "a//b", "../x", "/lead", "trail/", ".", "..", "a b", "a+b", "a%2Fb", "a%b", "é", "日本", "a?b=c", "a#b",
@@ -331,7 +332,7 @@ func TestNames(t *testing.T) {
 	slices.Sort(names)
 	var listed []string
 	for after := ""; ; {
-		page, err := c.List(t.Context(), "bbb", restapi.ListQuery{After: after, Limit: 5})
+		page, err := c.List(t.Context(), "bbb", api.ListQuery{After: after, Limit: 5})
 		if err != nil {
 			t.Fatalf("list after %q: %v", after, err)
 		}
@@ -358,7 +359,7 @@ func TestNames(t *testing.T) {
 func TestForcedDelete(t *testing.T) {
 	s := start(t)
 	c := s.client(t, rootKey, rootSecret)
-	if _, err := c.CreateBucket(t.Context(), restapi.BucketCreate{Name: "bbb"}); err != nil {
+	if _, err := c.CreateBucket(t.Context(), api.BucketCreate{Name: "bbb"}); err != nil {
 		t.Fatal(err)
 	}
 	b, err := s.buckets.Bucket("bbb")
@@ -388,17 +389,17 @@ func TestForcedDelete(t *testing.T) {
 func TestConditionsAndRanges(t *testing.T) {
 	s := start(t)
 	c := s.client(t, rootKey, rootSecret)
-	if _, err := c.CreateBucket(t.Context(), restapi.BucketCreate{Name: "bbb"}); err != nil {
+	if _, err := c.CreateBucket(t.Context(), api.BucketCreate{Name: "bbb"}); err != nil {
 		t.Fatal(err)
 	}
 	const data = "0123456789"
-	put, err := c.Put(t.Context(), "bbb", "n", strings.NewReader(data), 10, &restapi.PutOptions{IfNoneMatch: "*"})
+	put, err := c.Put(t.Context(), "bbb", "n", strings.NewReader(data), 10, &api.PutOptions{IfNoneMatch: "*"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = c.Put(t.Context(), "bbb", "n", strings.NewReader(data), 10, &restapi.PutOptions{IfNoneMatch: "*"})
+	_, err = c.Put(t.Context(), "bbb", "n", strings.NewReader(data), 10, &api.PutOptions{IfNoneMatch: "*"})
 	wantKind(t, "put where one is", err, ais.Precondition)
-	if _, err = c.Put(t.Context(), "bbb", "n", strings.NewReader(data), 10, &restapi.PutOptions{IfMatch: put.ETag}); err != nil {
+	if _, err = c.Put(t.Context(), "bbb", "n", strings.NewReader(data), 10, &api.PutOptions{IfMatch: put.ETag}); err != nil {
 		t.Errorf("put with the right If-Match: %v", err)
 	}
 	quoted := `"` + put.ETag + `"`
@@ -483,14 +484,14 @@ func TestTokens(t *testing.T) {
 	if status, _, _ := s.raw(t, "POST", "/v1/tokens", "", bearer); status != 403 {
 		t.Errorf("token by token: got %d, want 403", status)
 	}
-	_, err = c.ChangeConfig(t.Context(), restapi.SettingsChange{"volume.size": nil})
+	_, err = c.ChangeConfig(t.Context(), api.SettingsChange{"volume.size": nil})
 	wantKind(t, "configuration without a root key", err, ais.Denied)
 }
 
 func TestLargeAndStreamedObjects(t *testing.T) {
 	s := start(t)
 	c := s.client(t, rootKey, rootSecret)
-	if _, err := c.CreateBucket(t.Context(), restapi.BucketCreate{Name: "bbb"}); err != nil {
+	if _, err := c.CreateBucket(t.Context(), api.BucketCreate{Name: "bbb"}); err != nil {
 		t.Fatal(err)
 	}
 	data := bytes.Repeat([]byte("0123456789abcdef"), 300_000)

@@ -16,6 +16,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/lifecycle/archivestate"
 	"github.com/ais/ais/proxy/gate"
@@ -54,9 +55,9 @@ func (h *Handler) listArchive(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := ArchivePage{Objects: make([]ArchiveEntry, len(page.Entries))}
+	out := api.ArchivePage{Objects: make([]api.ArchiveEntry, len(page.Entries))}
 	for i, e := range page.Entries {
-		out.Objects[i] = ArchiveEntry{Name: e.Name, Version: e.Version.String(), Size: e.Size, Modified: time.UnixMilli(e.ModifiedUnix).UTC()}
+		out.Objects[i] = api.ArchiveEntry{Name: e.Name, Version: e.Version.String(), Size: e.Size, Modified: time.UnixMilli(e.ModifiedUnix).UTC()}
 	}
 	if page.Truncated {
 		out.Next, out.NextVersion = page.Next, page.NextVersion.String()
@@ -186,9 +187,9 @@ func (h *Handler) archiveStep(r *objectRequest, on gate.Resource, args url.Value
 	return c.ConfirmCopy(on, locator, [sha256.Size]byte(sum))
 }
 
-func showArchived(o *ais.Object) ArchivedObject {
+func showArchived(o *ais.Object) api.ArchivedObject {
 	a := cmp.Or(o.Attributes.Archive, &ais.Archive{})
-	shown := ArchivedObject{Name: o.Name, Version: o.Version.String(), ID: archiveID(o), Size: o.Size, State: a.State.String(),
+	shown := api.ArchivedObject{Name: o.Name, Version: o.Version.String(), ID: archiveID(o), Size: o.Size, State: a.State.String(),
 		Class: a.Class, Locator: a.Locator, Error: a.Error}
 	if a.Verified() {
 		shown.SHA256 = hex.EncodeToString(a.SHA256[:])

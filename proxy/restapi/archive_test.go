@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // Amend keeps the bytes of a stub, and takes staged content unverified.
@@ -32,8 +32,8 @@ func (m *memory) Amend(_ context.Context, r *ais.AmendRequest) (*ais.Object, err
 	return &next.object, nil
 }
 
-func visitArchive(t *testing.T, s *service, c *restapi.Client) {
-	if _, err := c.CreateBucket(t.Context(), restapi.BucketCreate{Name: "vault"}); err != nil {
+func visitArchive(t *testing.T, s *service, c *api.Client) {
+	if _, err := c.CreateBucket(t.Context(), api.BucketCreate{Name: "vault"}); err != nil {
 		t.Fatal(err)
 	}
 	const bucket, object = "/v1/buckets/vault", "/v1/archive/vault/k"

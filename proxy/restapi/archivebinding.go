@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/lifecycle"
 	"github.com/ais/ais/internal/userinput"
@@ -44,7 +45,7 @@ func archiveNotes(ctx context.Context, view *control.View, objects archive.Liste
 }
 
 // setArchive gives a bucket an archive, or begins to remove it. It returns what the operator should know.
-func (c *BucketChange) setArchive(view *control.View, b *ais.Bucket) (warnings []string, err error) {
+func setArchive(c *api.BucketChange, view *control.View, b *ais.Bucket) (warnings []string, err error) {
 	if c.Archive == nil {
 		return nil, nil
 	}

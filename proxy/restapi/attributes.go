@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/restwire"
 )
 
 const (
@@ -18,8 +19,8 @@ const (
 func (r *objectRequest) readAttributes() (ais.Attributes, error) {
 	a := ais.Attributes{}
 	header := &r.ctx.Request.Header
-	for _, h := range keptHeaders {
-		*h.of(&a) = string(joined(header, h.name))
+	for _, h := range restwire.KeptHeaders {
+		*h.Of(&a) = string(joined(header, h.Name))
 	}
 	if r.who.payload.Chunked() { // the framing is not part of the object
 		var rest []string
@@ -32,7 +33,7 @@ func (r *objectRequest) readAttributes() (ais.Attributes, error) {
 	}
 	size := 0
 	for name, value := range header.All() {
-		rest, ok := strings.CutPrefix(string(name), metadataPrefix)
+		rest, ok := strings.CutPrefix(string(name), restwire.MetadataPrefix)
 		if !ok || rest == "" {
 			continue
 		}

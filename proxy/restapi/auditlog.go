@@ -11,6 +11,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/httpserver"
@@ -105,7 +106,7 @@ func auditExchange(ctx *fasthttp.RequestCtx, body []byte, w *buffered) {
 		})
 	}
 	if record.Operation == "POST /v1/buckets" {
-		var create BucketCreate
+		var create api.BucketCreate
 		if json.Unmarshal(body, &create) == nil {
 			record.Bucket = auditlog.Clip(create.Name, ais.BucketMax)
 		}

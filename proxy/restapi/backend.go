@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/userinput"
 	"github.com/ais/ais/xact/remote"
@@ -29,15 +30,15 @@ func showMaxAge(b *ais.Bucket) string {
 	return ""
 }
 
-func cacheFigures(ctx context.Context, caches Caches, b *ais.Bucket) *CacheFigures {
+func cacheFigures(ctx context.Context, caches Caches, b *ais.Bucket) *api.CacheFigures {
 	if caches == nil || !b.Cached() {
 		return nil
 	}
-	return new(CacheFigures(caches.Figures(ctx, b)))
+	return new(api.CacheFigures(caches.Figures(ctx, b)))
 }
 
 // setBackend applies the properties of a cache that the change names.
-func (c *BucketChange) setBackend(r *http.Request, view *control.View, b *ais.Bucket) error {
+func setBackend(c *api.BucketChange, r *http.Request, view *control.View, b *ais.Bucket) error {
 	if c.Backend == nil && c.BackendSize == nil && c.BackendMaxAge == nil {
 		return nil
 	}

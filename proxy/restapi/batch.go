@@ -9,7 +9,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/restwire"
 	"github.com/ais/ais/internal/userinput"
 	"github.com/ais/ais/proxy/batch"
 )
@@ -57,22 +59,22 @@ func (h *Handler) serveBatch(who *asked, query []byte) error {
 	return nil
 }
 
-func decodeBatch(body []byte) (*BatchRequest, error) {
+func decodeBatch(body []byte) (*api.BatchRequest, error) {
 	if !utf8.Valid(body) { // the decoder would turn such a key into another
 		return nil, errors.New("not valid UTF-8")
 	}
-	var request BatchRequest
+	var request api.BatchRequest
 	var err error
-	if bytes.Count(body, []byte{','}) >= BatchEntriesMax {
+	if bytes.Count(body, []byte{','}) >= api.BatchEntriesMax {
 		err = checkEntryCount(body)
 	}
 	if err == nil {
-		err = decodeStrict(body, &request, true)
+		err = restwire.DecodeStrict(body, &request, true)
 	}
 	if err != nil {
 		return nil, explainJSON(body, new(struct { // for the names of all fields
-			BatchRequest
-			BatchEntry
+			api.BatchRequest
+			api.BatchEntry
 		}), err)
 	}
 	return &request, checkRepeated(body)
@@ -84,8 +86,8 @@ func checkEntryCount(body []byte) error {
 	if err := json.Unmarshal(body, &counted); err != nil {
 		return err
 	}
-	if len(counted.Entries) > BatchEntriesMax {
-		return fmt.Errorf("%d entries, but a batch has at most %d", len(counted.Entries), BatchEntriesMax)
+	if len(counted.Entries) > api.BatchEntriesMax {
+		return fmt.Errorf("%d entries, but a batch has at most %d", len(counted.Entries), api.BatchEntriesMax)
 	}
 	return checkRepeated(body)
 }

@@ -6,13 +6,14 @@ import (
 	"net/http"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/proxy/gate"
 )
 
 // newOwner returns the canonical id of the user who is to own a bucket, or "" if the owner stays.
-func (c *BucketChange) newOwner(w http.ResponseWriter, caller *gate.Caller, view *control.View, b *ais.Bucket) (string, error) {
+func newOwner(c *api.BucketChange, w http.ResponseWriter, caller *gate.Caller, view *control.View, b *ais.Bucket) (string, error) {
 	if c.Owner == nil {
 		return "", nil
 	}

@@ -12,21 +12,23 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/importmark"
+	"github.com/ais/ais/internal/restwire"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/target/tolerance"
 )
 
 // show gives the wire form of a bucket.
-func (h *Handler) show(b *ais.Bucket) Bucket {
+func (h *Handler) show(b *ais.Bucket) api.Bucket {
 	policy := b.Policy
 	if policy == "" {
 		policy = h.config.State.View().Config().Get(control.BucketPolicy).String()
 	}
 	archive, archiveState := showArchive(h.config.State.View(), b)
 	ownership, acls := showOwnership(h.gate, b)
-	return Bucket{Archive: archive, ArchiveState: archiveState, OwnerName: h.gate.OwnerName(b), Public: h.gate.Public(b),
+	return api.Bucket{Archive: archive, ArchiveState: archiveState, OwnerName: h.gate.OwnerName(b), Public: h.gate.Public(b),
 		ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.RequestName(), Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
 		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
@@ -48,7 +50,7 @@ func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	page, after := BucketPage{Buckets: []Bucket{}}, query.Get("after")
+	page, after := api.BucketPage{Buckets: []api.Bucket{}}, query.Get("after")
 	mine, err := readBool(query, "mine")
 	if err != nil {
 		return err
@@ -84,7 +86,7 @@ func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
-	var in BucketCreate
+	var in api.BucketCreate
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -107,7 +109,7 @@ func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
 	if in.Policy != "" && tolerance.Promise(h.config.State.View().Policy(b)) == 0 {
 		warn(w, fmt.Sprintf("with %s, bucket %s loses data when any one disk fails", in.Policy, b.Name))
 	}
-	w.Header().Set("Location", bucketPath(b.Name))
+	w.Header().Set("Location", restwire.BucketPath(b.Name))
 	return answer(w, http.StatusCreated, h.show(b))
 }
 
@@ -148,7 +150,7 @@ func (h *Handler) getBucket(w http.ResponseWriter, r *http.Request) error {
 const changeTries = 5
 
 func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
-	var in BucketChange
+	var in api.BucketChange
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -157,7 +159,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		for _, action := range in.actions() {
+		for _, action := range actionsOfChange(&in) {
 			if err := askedOf(r).caller.Precheck(action, gate.Resource{Bucket: old}); err != nil {
 				return err
 			}
@@ -167,7 +169,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 				return err
 			}
 		}
-		if in == (BucketChange{Force: in.Force}) {
+		if in == (api.BucketChange{Force: in.Force}) {
 			return answer(w, http.StatusOK, h.show(old))
 		}
 		b, view := *old, h.config.State.View()
@@ -190,26 +192,26 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		if err := in.versions(&b); err != nil {
+		if err := setVersions(&in, &b); err != nil {
 			return err
 		}
-		owner, err := in.newOwner(w, askedOf(r).caller, view, old)
+		owner, err := newOwner(&in, w, askedOf(r).caller, view, old)
 		if err != nil {
 			return err
 		}
-		if err := in.setFeed(view, &b); err != nil {
+		if err := setFeed(&in, view, &b); err != nil {
 			return err
 		}
-		if err := in.quotas(view, &b); err != nil {
+		if err := setQuotas(&in, view, &b); err != nil {
 			return err
 		}
-		if err := in.setBackend(r, view, &b); err != nil {
+		if err := setBackend(&in, r, view, &b); err != nil {
 			return err
 		}
-		if err := in.setTrimSlashes(askedOf(r).caller, view, old, &b); err != nil {
+		if err := setTrimSlashes(&in, askedOf(r).caller, view, old, &b); err != nil {
 			return err
 		}
-		lapsed, err := in.setACLMode(h.gate, old, &b)
+		lapsed, err := setACLMode(&in, h.gate, old, &b)
 		if err != nil {
 			return err
 		}
@@ -223,7 +225,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := h.checkFitsMainPool(r.Context(), view, old, &b, in.Force); err != nil {
 			return err
 		}
-		notes, err := in.setArchive(view, &b)
+		notes, err := setArchive(&in, view, &b)
 		if err != nil {
 			return err
 		}
@@ -238,7 +240,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		warnings = slices.Concat(warnings, notes, limits, lapsed, freed)
-		changed, err := askedOf(r).caller.UpdateBucket(old, b, in.actions()...)
+		changed, err := askedOf(r).caller.UpdateBucket(old, b, actionsOfChange(&in)...)
 		if err == nil && owner != "" {
 			changed, err = giveBucket(r.Context(), &h.config, *changed, owner)
 		}
@@ -252,8 +254,8 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 	}
 }
 
-// versions changes what a bucket keeps of its objects, and for how long.
-func (c *BucketChange) versions(b *ais.Bucket) error {
+// setVersions changes what a bucket keeps of its objects, and for how long.
+func setVersions(c *api.BucketChange, b *ais.Bucket) error {
 	if c.Versioning != nil {
 		state := slices.Index(versioningNames[:], versioningName(*c.Versioning))
 		if state < 0 || ais.Versioning(state) == ais.VersioningOff && b.Versioning != ais.VersioningOff {
@@ -308,8 +310,8 @@ func (h *Handler) deleteBucket(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// actions returns the permissions that the named fields need.
-func (c *BucketChange) actions() (actions []string) {
+// actionsOfChange returns the permissions that the named fields need.
+func actionsOfChange(c *api.BucketChange) (actions []string) {
 	if c.Versioning != nil {
 		actions = append(actions, gate.PutVersioning)
 	}

@@ -3,6 +3,8 @@ package restapi
 import (
 	"fmt"
 	"time"
+
+	api "github.com/ais/ais/api/client"
 )
 
 const (
@@ -11,7 +13,7 @@ const (
 )
 
 // addClocks adds a note for each node whose clock is off.
-func (c *Cluster) addClocks(nodes []surveyed) {
+func addClocks(c *api.Cluster, nodes []surveyed) {
 	for _, n := range nodes {
 		if n.report == nil || n.report.ClockSkew.Abs() < skewNoted {
 			continue
@@ -28,7 +30,7 @@ func (c *Cluster) addClocks(nodes []surveyed) {
 		c.Notes = append(c.Notes, fmt.Sprintf("the clock of node %s is %s %s %s: check its time synchronization",
 			n.ID, skewText(skew.Abs()), direction, reference))
 		if skew.Abs() >= skewDegrades {
-			c.State = StateDegraded
+			c.State = api.StateDegraded
 		}
 	}
 }

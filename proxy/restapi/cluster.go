@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
@@ -30,14 +31,14 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	view := h.config.State.View()
-	var out *Cluster
+	var out *api.Cluster
 	var primary *PrimaryReport
 	var asking sync.WaitGroup
 	asking.Go(func() {
 		s := h.steadySurvey(r.Context(), view.Map())
 		primary = s.primary
 		out = s.cluster(r.Context(), view)
-		out.addLinks(h.knownLinks(view.Map(), s.primary))
+		addLinks(out, h.knownLinks(view.Map(), s.primary))
 		h.addFormation(out, view.Map())
 	})
 	var keys []audit.Finding
@@ -57,9 +58,9 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	asking.Wait()
 	out.Repair = h.showRepair(impact)
 	out.Notes = append(out.Notes, repairNotes(impact.Repair)...)
-	out.addKeyFindings(keys, monitors)
+	addKeyFindings(out, keys, monitors)
 	out.Notes = append(append(out.Notes, archives...), overQuota...)
-	out.addTolerances(view, impact.Buckets, monitors)
+	addTolerances(out, view, impact.Buckets, monitors)
 	if monitors {
 		out.Notes = append(out.Notes, h.doubts.notes(view)...)
 		out.Notes = append(out.Notes, replicationNotes(view)...)
@@ -79,8 +80,8 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 
 // survey is what the nodes have said.
 type survey struct {
-	summary *RebalanceSummary // of the newest rebalance
-	waiting string            // what that waits for
+	summary *api.RebalanceSummary // of the newest rebalance
+	waiting string                // what that waits for
 
 	self    ais.NodeID
 	voters  []ais.SeatID
@@ -140,13 +141,13 @@ func (n surveyed) unready() bool {
 }
 
 // cluster puts together what the control state has and what the nodes have said.
-func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
+func (s *survey) cluster(ctx context.Context, view *control.View) *api.Cluster {
 	s.summary, s.waiting = s.rebalance(ctx, view, time.Now())
 	m := view.Map()
-	out := &Cluster{ID: view.Cluster().ID.String(), State: StateOK, Term: Term{State: StateUnknown}, Map: summary(m),
-		Rebalance: s.summary, Nodes: []Node{}, Notes: s.notes(view)}
+	out := &api.Cluster{ID: view.Cluster().ID.String(), State: api.StateOK, Term: api.Term{State: api.StateUnknown}, Map: summary(m),
+		Rebalance: s.summary, Nodes: []api.Node{}, Notes: s.notes(view)}
 	if s.primary != nil {
-		out.Primary, out.Term = s.primary.Node.String(), Term{Number: int64(s.primary.Term), State: s.primary.State}
+		out.Primary, out.Term = s.primary.Node.String(), api.Term{Number: int64(s.primary.Term), State: s.primary.State}
 	}
 	healthy := s.primary != nil
 	for i := range s.nodes {
@@ -158,32 +159,32 @@ func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
 		shown := s.show(n)
 		shown.Runner = s.showRunner(view, n.ID)
 		for _, p := range shown.Mountpaths {
-			healthy = healthy && p.State != StateLost && p.Missed == 0 && p.Failed == 0 && !p.Full
+			healthy = healthy && p.State != api.StateLost && p.Missed == 0 && p.Failed == 0 && !p.Full
 		}
 		out.Nodes = append(out.Nodes, shown)
 	}
 	if !healthy {
-		out.State = StateDegraded
+		out.State = api.StateDegraded
 	}
-	out.addQuorum(m, s)
-	out.addClocks(s.nodes)
-	out.addUpgrade(view)
-	out.addFailingRequests(s.nodes)
+	addQuorum(out, m, s)
+	addClocks(out, s.nodes)
+	addUpgrade(out, view)
+	addFailingRequests(out, s.nodes)
 	out.Pools = poolsOf(out.Nodes)
 	out.PlainData = !view.Config().Get(control.ClusterEncryptData).Bool()
 	return out
 }
 
-func summary(m *cmap.Map) MapSummary {
-	return MapSummary{Generation: int64(m.Generation()), Version: int64(m.Version()), Settled: int64(m.Settled()), Cut: int64(m.Cut())}
+func summary(m *cmap.Map) api.MapSummary {
+	return api.MapSummary{Generation: int64(m.Generation()), Version: int64(m.Version()), Settled: int64(m.Settled()), Cut: int64(m.Cut())}
 }
 
 // show gives the wire form of a node.
-func (s *survey) show(n *surveyed) Node {
-	out := Node{ID: n.ID.String(), Roles: n.Roles.List(), Zone: n.Zone, Weight: int64(n.Weight), State: n.State.String(),
+func (s *survey) show(n *surveyed) api.Node {
+	out := api.Node{ID: n.ID.String(), Roles: n.Roles.List(), Zone: n.Zone, Weight: int64(n.Weight), State: n.State.String(),
 		Epoch: int64(n.Epoch), Seat: n.Seat.String(), Vote: slices.Contains(s.voters, n.Seat), Version: n.Versions.Program,
-		Addresses:  Addresses{Public: n.Addresses.Public, Cluster: n.Addresses.Cluster, Gossip: n.Addresses.Gossip},
-		Mountpaths: []Mountpath{}}
+		Addresses:  api.Addresses{Public: n.Addresses.Public, Cluster: n.Addresses.Cluster, Gossip: n.Addresses.Gossip},
+		Mountpaths: []api.Mountpath{}}
 	if s.primary != nil {
 		for _, g := range s.primary.Nodes {
 			if g.Node != n.ID {
@@ -239,8 +240,8 @@ func (s *survey) notes(view *control.View) []string {
 			note("node %s has map version %d; the newest is %d", n.ID, n.report.Map, m.Version())
 		}
 		for _, p := range n.report.shownDisks() {
-			if text := p.note(); text != "" {
-				note(diskNote+"%s of node %s is %s: %s", p.Path, n.ID, p.notedState(), text)
+			if text := mountpathNote(&p); text != "" {
+				note(diskNote+"%s of node %s is %s: %s", p.Path, n.ID, notedState(&p), text)
 			}
 		}
 	}

@@ -8,24 +8,25 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/restapi"
 )
 
 // visitCluster goes through the routes of the cluster, for TestDocument.
-func visitCluster(t *testing.T, s *service, c *restapi.Client) {
+func visitCluster(t *testing.T, s *service, c *api.Client) {
 	ctx := t.Context()
-	m, err := c.Map(ctx, "")
+	m, err := mapOf(t, c, "")
 	if err != nil || len(m.Nodes()) != 3 || m.Version() != s.state.View().Map().Version() {
 		t.Fatalf("map: got %+v, %v; want that of the state, with 3 nodes", m, err)
 	}
 	b := nodeB.String()
 	for _, step := range []struct {
-		verb restapi.NodeVerb
+		verb api.NodeVerb
 		want cmap.State
-	}{{restapi.Maintain, cmap.Maintenance}, {restapi.Maintain, cmap.Maintenance}, {restapi.Activate, cmap.Alive}, {restapi.Decommission, cmap.Decommission},
-		{restapi.Activate, cmap.Alive}} {
+	}{{api.Maintain, cmap.Maintenance}, {api.Maintain, cmap.Maintenance}, {api.Activate, cmap.Alive}, {api.Decommission, cmap.Decommission},
+		{api.Activate, cmap.Alive}} {
 		changed, err := c.ChangeNode(ctx, b, step.verb)
 		if err != nil {
 			t.Fatalf("%s: %v", step.verb, err)
@@ -35,13 +36,13 @@ func visitCluster(t *testing.T, s *service, c *restapi.Client) {
 			t.Errorf("%s: node is %s, reply says map %d; want %s, map %d", step.verb, n.State, changed.Map.Version, step.want, now.Version())
 		}
 	}
-	if _, err := c.ChangeNode(ctx, b, restapi.MakePrimary); err != nil || s.fleet.primary != nodeB {
+	if _, err := c.ChangeNode(ctx, b, api.MakePrimary); err != nil || s.fleet.primary != nodeB {
 		t.Errorf("primary: got %v, primary %s; want %s", err, s.fleet.primary, nodeB)
 	}
-	if _, err := c.ChangeNode(ctx, nodeC.String(), restapi.Decommission); err != nil {
+	if _, err := c.ChangeNode(ctx, nodeC.String(), api.Decommission); err != nil {
 		t.Errorf("decommission a proxy: %v", err)
 	}
-	if _, err := c.ChangeNode(ctx, nodeC.String(), restapi.Forget); err != nil {
+	if _, err := c.ChangeNode(ctx, nodeC.String(), api.Forget); err != nil {
 		t.Errorf("forget a proxy: %v", err)
 	}
 	if _, ok := s.state.View().Map().Node(nodeC); ok {
@@ -86,9 +87,9 @@ func visitCluster(t *testing.T, s *service, c *restapi.Client) {
 	}
 }
 
-func visitMountpaths(t *testing.T, s *service, c *restapi.Client) {
+func visitMountpaths(t *testing.T, s *service, c *api.Client) {
 	ctx, b := t.Context(), nodeB.String()
-	all, err := c.ChangeMountpath(ctx, b, restapi.DetachMountpath, restapi.MountpathChange{Path: "/data", Force: true})
+	all, err := c.ChangeMountpath(ctx, b, api.DetachMountpath, api.MountpathChange{Path: "/data", Force: true})
 	if err != nil || len(all) != 1 || all[0].Leaving != 7 {
 		t.Errorf("detach: got %+v, %v", all, err)
 	}
@@ -106,18 +107,18 @@ func visitMountpaths(t *testing.T, s *service, c *restapi.Client) {
 	if _, ok := s.state.View().Map().Node(nodeB); !ok {
 		t.Error("the node was forgotten with its mountpath")
 	}
-	_, err = c.ChangeMountpath(ctx, b, restapi.EnableMountpath, restapi.MountpathChange{})
+	_, err = c.ChangeMountpath(ctx, b, api.EnableMountpath, api.MountpathChange{})
 	wantKind(t, "no path", err, ais.Invalid)
 }
 
-func visitNodeConfig(t *testing.T, s *service, c *restapi.Client) {
+func visitNodeConfig(t *testing.T, s *service, c *api.Client) {
 	ctx, value := t.Context(), "64MiB"
-	settings, err := c.ChangeNodeConfig(ctx, nodeB.String(), restapi.SettingsChange{"volume.size": &value})
+	settings, err := c.ChangeNodeConfig(ctx, nodeB.String(), api.SettingsChange{"volume.size": &value})
 	if err != nil {
 		t.Fatalf("change configuration of a node: %v", err)
 	}
-	of := func(settings []restapi.Setting) restapi.Setting {
-		i := slices.IndexFunc(settings, func(s restapi.Setting) bool { return s.Name == "volume.size" })
+	of := func(settings []api.Setting) api.Setting {
+		i := slices.IndexFunc(settings, func(s api.Setting) bool { return s.Name == "volume.size" })
 		if i < 0 {
 			t.Fatalf("no volume.size among %d settings", len(settings))
 		}
@@ -132,10 +133,10 @@ func visitNodeConfig(t *testing.T, s *service, c *restapi.Client) {
 	if settings, err = c.NodeConfig(ctx, nodeA.String()); err != nil || of(settings).Set {
 		t.Errorf("volume.size of another node: got %+v, %v; want it untouched", of(settings), err)
 	}
-	if settings, err = c.ChangeNodeConfig(ctx, nodeB.String(), restapi.SettingsChange{"volume.size": nil}); err != nil || of(settings).Set {
+	if settings, err = c.ChangeNodeConfig(ctx, nodeB.String(), api.SettingsChange{"volume.size": nil}); err != nil || of(settings).Set {
 		t.Errorf("volume.size of the node unset: got %+v, %v", of(settings), err)
 	}
-	_, err = c.ChangeNodeConfig(ctx, nodeB.String(), restapi.SettingsChange{"s3.region": &value})
+	_, err = c.ChangeNodeConfig(ctx, nodeB.String(), api.SettingsChange{"s3.region": &value})
 	wantKind(t, "a key of the cluster on a node", err, ais.Invalid)
 }
 
@@ -147,10 +148,10 @@ func TestClusterShown(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got.Primary != nodeA.String() || got.Term != (restapi.Term{Number: 5, State: "serving"}) || got.State != restapi.StateOK || got.Version != "v1" {
+	if got.Primary != nodeA.String() || got.Term != (api.Term{Number: 5, State: "serving"}) || got.State != api.StateOK || got.Version != "v1" {
 		t.Errorf("got primary %s, %+v, %s, %s", got.Primary, got.Term, got.State, got.Version)
 	}
-	if m := s.state.View().Map(); got.Map != (restapi.MapSummary{Generation: 1, Version: int64(m.Version()), Settled: int64(m.Settled()), Cut: int64(m.Cut())}) {
+	if m := s.state.View().Map(); got.Map != (api.MapSummary{Generation: 1, Version: int64(m.Version()), Settled: int64(m.Settled()), Cut: int64(m.Cut())}) {
 		t.Errorf("map: got %+v, want that of the state", got.Map)
 	}
 	a, b, p := got.Nodes[0], got.Nodes[1], got.Nodes[2]
@@ -178,64 +179,64 @@ func TestClusterInTrouble(t *testing.T) {
 		note    string
 	}{
 		"no primary": {func(_ *testing.T, s *service) { s.fleet.leaderless = errors.New("nobody has a majority") },
-			restapi.StateDegraded, "no primary answers (nobody has a majority)"},
+			api.StateDegraded, "no primary answers (nobody has a majority)"},
 		"a silent node": {func(_ *testing.T, s *service) { s.fleet.silent[nodeB] = errors.New("refused") },
-			restapi.StateDegraded, "node " + nodeB.String() + " is alive and does not answer: refused"},
+			api.StateDegraded, "node " + nodeB.String() + " is alive and does not answer: refused"},
 		"a node that does not serve yet": {func(_ *testing.T, s *service) { s.fleet.unready = 100 },
-			restapi.StateDegraded, "node " + nodeB.String() + " does not serve objects yet: slots are being taken over"},
-		"a short takeover": {func(_ *testing.T, s *service) { s.fleet.unready = 1 }, restapi.StateOK, ""},
+			api.StateDegraded, "node " + nodeB.String() + " does not serve objects yet: slots are being taken over"},
+		"a short takeover": {func(_ *testing.T, s *service) { s.fleet.unready = 1 }, api.StateOK, ""},
 		"a node that is down": {func(t *testing.T, s *service) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Down}}})
-		}, restapi.StateDegraded, "nobody is judged"},
+		}, api.StateDegraded, "nobody is judged"},
 		"a node behind": {func(t *testing.T, s *service) {
 			s.fleet.behind[nodeB] = old(s)
 			s.fleet.propose(t, control.NodeZone{ID: nodeA, Zone: "r3"})
-		}, restapi.StateOK, "has map version"},
+		}, api.StateOK, "has map version"},
 		"a bad disk": {func(_ *testing.T, s *service) { s.fleet.disabled = true },
-			restapi.StateDegraded, "mountpath /data of node " + nodeB.String() + " is lost: input/output error"},
+			api.StateDegraded, "mountpath /data of node " + nodeB.String() + " is lost: input/output error"},
 		"too few places": {func(t *testing.T, s *service) {
 			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"bucket.policy": "copies=3"}})
-		}, restapi.StateOK, "2 mountpaths in all, so an object has 2 copies, fewer than the policy (copies=3) requires"},
+		}, api.StateOK, "2 mountpaths in all, so an object has 2 copies, fewer than the policy (copies=3) requires"},
 		"too few places beside a capacity disk": {func(t *testing.T, s *service) {
 			s.fleet.pooled = true
 			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"bucket.policy": "copies=3"}})
-		}, restapi.StateOK, "2 main mountpaths in all, so an object has 2 copies, fewer than the policy (copies=3) requires. Add main disks or nodes"},
+		}, api.StateOK, "2 main mountpaths in all, so an object has 2 copies, fewer than the policy (copies=3) requires. Add main disks or nodes"},
 		"one target left": {func(t *testing.T, s *service) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Out}}})
-		}, restapi.StateOK, "1 mountpath in all, so an object has 1 copy, fewer than the policy (copies=2) requires"},
+		}, api.StateOK, "1 mountpath in all, so an object has 1 copy, fewer than the policy (copies=2) requires"},
 		"the other disks are on a node that is down": {func(t *testing.T, s *service) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Down}}})
-		}, restapi.StateDegraded, "1 of 2 targets alive, with 1 mountpath in service: new objects cannot get all copies"},
+		}, api.StateDegraded, "1 of 2 targets alive, with 1 mountpath in service: new objects cannot get all copies"},
 		"rebalance disabled": {func(t *testing.T, s *service) {
 			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"rebalance.enabled": "false"}})
 			s.fleet.propose(t, control.NodeZone{ID: nodeA, Zone: "r3"})
-		}, restapi.StateOK, "rebalance.enabled is false: nothing moves"},
+		}, api.StateOK, "rebalance.enabled is false: nothing moves"},
 		"rebalance stopped": {func(t *testing.T, s *service) {
-			x, err := s.client(t, rootKey, rootSecret).StartXaction(t.Context(), restapi.XactionStart{Kind: "rebalance"})
+			x, err := s.client(t, rootKey, rootSecret).StartXaction(t.Context(), api.XactionStart{Kind: "rebalance"})
 			if err == nil {
 				_, err = s.client(t, rootKey, rootSecret).StopXaction(t.Context(), x.ID)
 			}
 			if err != nil {
 				t.Fatal(err)
 			}
-		}, restapi.StateOK, "was stopped: objects that have not moved are read from their old location"},
+		}, api.StateOK, "was stopped: objects that have not moved are read from their old location"},
 		"rebalance running": {func(t *testing.T, s *service) {
-			x, err := s.client(t, rootKey, rootSecret).StartXaction(t.Context(), restapi.XactionStart{Kind: "rebalance"})
+			x, err := s.client(t, rootKey, rootSecret).StartXaction(t.Context(), api.XactionStart{Kind: "rebalance"})
 			if err != nil {
 				t.Fatal(err)
 			}
-			v, _ := restapi.RebalanceVersion(x.ID)
+			v, _ := api.RebalanceVersion(x.ID)
 			s.fleet.running = &restapi.RebalanceStatus{Version: v, SlotsTotal: 100, SlotsDone: 25}
-		}, restapi.StateOK, "is running: 25%, 150 slots lacking, until "},
+		}, api.StateOK, "is running: 25%, 150 slots lacking, until "},
 		"two programs": {func(t *testing.T, s *service) {
 			n, _ := old(s).Node(nodeB)
 			v := n.Versions
 			v.Program = "v2"
 			s.fleet.propose(t, control.NodeStart{Starts: []cmap.Start{{ID: nodeB, Epoch: 4, Seat: n.Seat, Addresses: n.Addresses, Versions: v, Weight: n.Weight}}})
-		}, restapi.StateOK, "2 different versions"},
+		}, api.StateOK, "2 different versions"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
@@ -269,21 +270,21 @@ func TestNodeVerbsRefused(t *testing.T) {
 	for name, test := range map[string]struct {
 		before []control.Command
 		node   string
-		verb   restapi.NodeVerb
+		verb   api.NodeVerb
 		kind   ais.Kind
 		says   string
 	}{
-		"nobody":                     {nil, "0000000000000001", restapi.Maintain, ais.NotFound, "there is no node"},
-		"no id":                      {nil, "aa", restapi.Maintain, ais.NotFound, "there is no node"},
-		"maintain the last":          {[]control.Command{down(nodeB)}, nodeA.String(), restapi.Maintain, ais.Precondition, "last target"},
-		"decommission the last":      {[]control.Command{down(nodeB)}, nodeA.String(), restapi.Decommission, ais.Precondition, "last target"},
-		"maintain what goes":         {[]control.Command{one(nodeB, cmap.Decommission)}, nodeB.String(), restapi.Maintain, ais.Precondition, "cannot enter maintenance"},
-		"activate what is down":      {[]control.Command{down(nodeB)}, nodeB.String(), restapi.Activate, ais.Precondition, "start it, and it returns"},
-		"activate what is out":       {[]control.Command{one(nodeB, cmap.Out)}, nodeB.String(), restapi.Activate, ais.Precondition, "start it, and it returns"},
-		"forget the living":          {nil, nodeB.String(), restapi.Forget, ais.Precondition, "decommission it first"},
-		"forget who may hold data":   {[]control.Command{control.MapSettle{Version: 4}, one(nodeB, cmap.Decommission)}, nodeB.String(), restapi.Forget, ais.Precondition, "run 'ais wait rebalance' first"},
-		"a primary that is no proxy": {[]control.Command{control.NodeJoin{Node: cmap.Node{ID: 0xdd, Seat: 0xd, Roles: ais.RoleWorker, Versions: cmap.Versions{Command: control.Level}}}}, "00000000000000dd", restapi.MakePrimary, ais.Precondition, "only proxies vote"},
-		"a primary that is down":     {[]control.Command{down(nodeB)}, nodeB.String(), restapi.MakePrimary, ais.Precondition, "must be alive"},
+		"nobody":                     {nil, "0000000000000001", api.Maintain, ais.NotFound, "there is no node"},
+		"no id":                      {nil, "aa", api.Maintain, ais.NotFound, "there is no node"},
+		"maintain the last":          {[]control.Command{down(nodeB)}, nodeA.String(), api.Maintain, ais.Precondition, "last target"},
+		"decommission the last":      {[]control.Command{down(nodeB)}, nodeA.String(), api.Decommission, ais.Precondition, "last target"},
+		"maintain what goes":         {[]control.Command{one(nodeB, cmap.Decommission)}, nodeB.String(), api.Maintain, ais.Precondition, "cannot enter maintenance"},
+		"activate what is down":      {[]control.Command{down(nodeB)}, nodeB.String(), api.Activate, ais.Precondition, "start it, and it returns"},
+		"activate what is out":       {[]control.Command{one(nodeB, cmap.Out)}, nodeB.String(), api.Activate, ais.Precondition, "start it, and it returns"},
+		"forget the living":          {nil, nodeB.String(), api.Forget, ais.Precondition, "decommission it first"},
+		"forget who may hold data":   {[]control.Command{control.MapSettle{Version: 4}, one(nodeB, cmap.Decommission)}, nodeB.String(), api.Forget, ais.Precondition, "run 'ais wait rebalance' first"},
+		"a primary that is no proxy": {[]control.Command{control.NodeJoin{Node: cmap.Node{ID: 0xdd, Seat: 0xd, Roles: ais.RoleWorker, Versions: cmap.Versions{Command: control.Level}}}}, "00000000000000dd", api.MakePrimary, ais.Precondition, "only proxies vote"},
+		"a primary that is down":     {[]control.Command{down(nodeB)}, nodeB.String(), api.MakePrimary, ais.Precondition, "must be alive"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
@@ -296,7 +297,7 @@ func TestNodeVerbsRefused(t *testing.T) {
 			if err != nil && !strings.Contains(err.Error(), test.says) {
 				t.Errorf("got %q, want it to say %q", err, test.says)
 			}
-			refused := test.verb == restapi.Forget && test.says != "decommission it first" // by the state, which counts the attempt
+			refused := test.verb == api.Forget && test.says != "decommission it first" // by the state, which counts the attempt
 			if got := s.state.View().Index(); got != index && !refused || s.fleet.primary != nodeA {
 				t.Errorf("after the refusal: index %d, want %d; primary %s", got, index, s.fleet.primary)
 			}
@@ -309,7 +310,7 @@ func TestRootOnly(t *testing.T) {
 	s := start(t)
 	c, ctx := s.client(t, otherKey, otherSecret), t.Context()
 	index := s.state.View().Index()
-	for _, verb := range []restapi.NodeVerb{restapi.Maintain, restapi.Activate, restapi.Decommission, restapi.MakePrimary, restapi.Forget} {
+	for _, verb := range []api.NodeVerb{api.Maintain, api.Activate, api.Decommission, api.MakePrimary, api.Forget} {
 		_, err := c.ChangeNode(ctx, nodeB.String(), verb)
 		wantKind(t, string(verb), err, ais.Denied)
 	}
@@ -319,9 +320,9 @@ func TestRootOnly(t *testing.T) {
 	wantKind(t, "new key", err, ais.Denied)
 	_, err = c.Export(ctx)
 	wantKind(t, "export", err, ais.Denied)
-	_, err = c.ChangeNodeConfig(ctx, nodeB.String(), restapi.SettingsChange{"volume.size": nil})
+	_, err = c.ChangeNodeConfig(ctx, nodeB.String(), api.SettingsChange{"volume.size": nil})
 	wantKind(t, "configuration of a node", err, ais.Denied)
-	_, err = c.StartXaction(ctx, restapi.XactionStart{Kind: "rebalance"})
+	_, err = c.StartXaction(ctx, api.XactionStart{Kind: "rebalance"})
 	wantKind(t, "start", err, ais.Denied)
 	_, err = c.PlanXaction(ctx, "rebalance")
 	wantKind(t, "dry run", err, ais.Denied)
@@ -331,7 +332,7 @@ func TestRootOnly(t *testing.T) {
 	wantKind(t, "forget by force", err, ais.Denied)
 	_, err = c.Audit(ctx, false)
 	wantKind(t, "audit", err, ais.Denied)
-	_, err = c.ChangeMountpath(ctx, nodeB.String(), restapi.AttachMountpath, restapi.MountpathChange{Path: "/d"})
+	_, err = c.ChangeMountpath(ctx, nodeB.String(), api.AttachMountpath, api.MountpathChange{Path: "/d"})
 	wantKind(t, "attach", err, ais.Denied)
 	_, err = c.ForgetMountpath(ctx, nodeB.String(), "/data", true)
 	wantKind(t, "forget a mountpath", err, ais.Denied)
@@ -340,7 +341,7 @@ func TestRootOnly(t *testing.T) {
 	if s.state.View().Index() != index || s.fleet.forced != 0 || s.fleet.primary != nodeA {
 		t.Errorf("something was changed")
 	}
-	if m, err := c.Map(ctx, nodeB.String()); err != nil || m.Version() == 0 {
+	if m, err := mapOf(t, c, nodeB.String()); err != nil || m.Version() == 0 {
 		t.Errorf("map of a node: %v", err)
 	}
 }
@@ -351,11 +352,11 @@ func TestMapOfANode(t *testing.T) {
 	c := s.client(t, rootKey, rootSecret)
 	s.fleet.behind[nodeB] = s.state.View().Map()
 	s.fleet.propose(t, control.NodeZone{ID: nodeA, Zone: "r3"})
-	mine, err := c.Map(t.Context(), "")
+	mine, err := mapOf(t, c, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	its, err := c.Map(t.Context(), nodeB.String())
+	its, err := mapOf(t, c, nodeB.String())
 	if err != nil || its.Version() != mine.Version()-1 {
 		t.Fatalf("map of the node behind: got %v, %v; want one version less than %d", its, err, mine.Version())
 	}
@@ -406,4 +407,9 @@ func TestJoinIsBounded(t *testing.T) {
 	if status, _, _ := s.raw(t, "GET", "/v1/join", "", anonymous); status != 401 {
 		t.Errorf("GET: got %d, want 401", status)
 	}
+}
+
+func mapOf(t *testing.T, c *api.Client, node string) (*cmap.Map, error) {
+	m := new(cmap.Map)
+	return m, c.DecodeMap(t.Context(), node, m)
 }

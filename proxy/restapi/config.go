@@ -12,6 +12,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/auth"
@@ -48,7 +49,7 @@ func (h *Handler) answerConfig(w http.ResponseWriter, r *http.Request, node stri
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	c, out := h.config.State.View().ConfigOf(node), Settings{Settings: []Setting{}}
+	c, out := h.config.State.View().ConfigOf(node), api.Settings{Settings: []api.Setting{}}
 	for _, s := range control.Settings() {
 		value := c.Get(s.Name).String()
 		if s.Name == control.NotifyWebhooks {
@@ -58,7 +59,7 @@ func (h *Handler) answerConfig(w http.ResponseWriter, r *http.Request, node stri
 		if s.Name == control.NotifyWebhookTokens || s.Name == control.NotifyBrokerPasswords || hidesBrokers {
 			value = notify.Redact(value, true)
 		}
-		out.Settings = append(out.Settings, Setting{Name: string(s.Name), Value: value, Default: s.Default,
+		out.Settings = append(out.Settings, api.Setting{Name: string(s.Name), Value: value, Default: s.Default,
 			Set: c.IsSet(s.Name), AtStart: s.Restart, Type: s.Type.String(), Scope: s.Scope.String(), Description: s.Help})
 	}
 	return answer(w, http.StatusOK, out)
@@ -130,7 +131,7 @@ func (h *Handler) createToken(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	var in TokenRequest
+	var in api.TokenRequest
 	if r.ContentLength > 0 {
 		if err := readInto(r, &in); err != nil {
 			return err
@@ -159,7 +160,7 @@ func (h *Handler) createToken(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return answer(w, http.StatusCreated, Token{Token: token, Expires: expires.UTC()})
+	return answer(w, http.StatusCreated, api.Token{Token: token, Expires: expires.UTC()})
 }
 
 func newToken(c *Config, who auth.Identity, expires time.Time) (string, error) {

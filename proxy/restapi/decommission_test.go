@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -20,10 +20,10 @@ func TestDecommissionIsRefusedWithNumbers(t *testing.T) {
 		n, _ := s.state.View().Map().Node(nodeB)
 		return n.State
 	}
-	if _, err := c.CreateBucket(ctx, restapi.BucketCreate{Name: "photos", Policy: "copies=2"}); err != nil {
+	if _, err := c.CreateBucket(ctx, api.BucketCreate{Name: "photos", Policy: "copies=2"}); err != nil {
 		t.Fatal(err)
 	}
-	_, err := c.ChangeNode(ctx, nodeB.String(), restapi.Decommission)
+	_, err := c.ChangeNode(ctx, nodeB.String(), api.Decommission)
 	if wantKind(t, "one of two targets", err, ais.Precondition); err != nil && !strings.Contains(err.Error(), `leave 1 targets alive, but bucket "photos" requires 2 copies`) {
 		t.Errorf("got %q, want it to count", err)
 	}
@@ -33,7 +33,7 @@ func TestDecommissionIsRefusedWithNumbers(t *testing.T) {
 	if _, err := c.ForceDecommission(ctx, nodeB.String()); err != nil || state() != cmap.Decommission {
 		t.Errorf("forced: %v, and the node is %s", err, state())
 	}
-	if _, err := c.ChangeNode(ctx, nodeB.String(), restapi.Decommission); err != nil {
+	if _, err := c.ChangeNode(ctx, nodeB.String(), api.Decommission); err != nil {
 		t.Errorf("once more, as after a reply that was lost: %v", err)
 	}
 }
@@ -42,16 +42,16 @@ func TestDecommissionIsRefusedWithNumbers(t *testing.T) {
 func TestDecommissionNeedsRoom(t *testing.T) {
 	s := start(t)
 	c, ctx := s.client(t, rootKey, rootSecret), t.Context()
-	if _, err := c.CreateBucket(ctx, restapi.BucketCreate{Name: "photos", Policy: "copies=1"}); err != nil {
+	if _, err := c.CreateBucket(ctx, api.BucketCreate{Name: "photos", Policy: "copies=1"}); err != nil {
 		t.Fatal(err)
 	}
 	s.fleet.silent[nodeA] = ais.Errorf(ais.Unavailable, "no answer")
-	_, err := c.ChangeNode(ctx, nodeB.String(), restapi.Decommission)
+	_, err := c.ChangeNode(ctx, nodeB.String(), api.Decommission)
 	if wantKind(t, "nobody else says that it has room", err, ais.Precondition); err != nil && !strings.Contains(err.Error(), "holds 1073741824 bytes, but the other targets have room for only 0") {
 		t.Errorf("got %q, want it to count bytes", err)
 	}
 	delete(s.fleet.silent, nodeA)
-	if _, err := c.ChangeNode(ctx, nodeB.String(), restapi.Decommission); err != nil {
+	if _, err := c.ChangeNode(ctx, nodeB.String(), api.Decommission); err != nil {
 		t.Errorf("there is room: %v", err)
 	}
 }

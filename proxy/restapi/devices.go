@@ -14,6 +14,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/target/tolerance"
@@ -26,7 +27,7 @@ type Devices interface {
 	// Reseal returns the sealed secret of a device for another serial number.
 	Reseal(ctx context.Context, from *control.Device, serial string) ([]byte, error)
 	// Sessions asks the owner of a device, which first applies the device's record.
-	Sessions(ctx context.Context, d *control.Device) ([]DeviceSession, error)
+	Sessions(ctx context.Context, d *control.Device) ([]api.DeviceSession, error)
 }
 
 const (
@@ -56,7 +57,7 @@ func portalFor(v *control.View, d *control.Device) (portal string) {
 	return portal
 }
 
-func showDevice(v *control.View, d *control.Device) Device {
+func showDevice(v *control.View, d *control.Device) api.Device {
 	portal := portalFor(v, d)
 	url := func(s *control.DeviceSnapshot) string {
 		if portal == "" {
@@ -64,9 +65,9 @@ func showDevice(v *control.View, d *control.Device) Device {
 		}
 		return "iscsi://" + portal + "/" + d.Target(s) + "/0"
 	}
-	out := Device{Name: d.Name, State: string(d.State), Offline: d.Offline, Size: d.Size, ChunkSize: d.ChunkSize, Serial: d.Serial,
+	out := api.Device{Name: d.Name, State: string(d.State), Offline: d.Offline, Size: d.Size, ChunkSize: d.ChunkSize, Serial: d.Serial,
 		Created: time.UnixMilli(d.CreatedUnix).UTC(), Target: d.Target(nil), URL: url(nil),
-		Initiators: append([]string{}, d.Access.Initiators...), CHAPUser: d.Access.CHAPUser, Snapshots: []DeviceSnapshot{}}
+		Initiators: append([]string{}, d.Access.Initiators...), CHAPUser: d.Access.CHAPUser, Snapshots: []api.DeviceSnapshot{}}
 	if d.Offline != "" && d.State != control.DeviceRemoving {
 		out.State = "offline"
 	}
@@ -78,7 +79,7 @@ func showDevice(v *control.View, d *control.Device) Device {
 	}
 	for i := range d.Snapshots {
 		s := &d.Snapshots[i]
-		out.Snapshots = append(out.Snapshots, DeviceSnapshot{Name: s.Name, Size: s.Size, Created: time.UnixMilli(s.CreatedUnix).UTC(), Target: d.Target(s), URL: url(s)})
+		out.Snapshots = append(out.Snapshots, api.DeviceSnapshot{Name: s.Name, Size: s.Size, Created: time.UnixMilli(s.CreatedUnix).UTC(), Target: d.Target(s), URL: url(s)})
 	}
 	if d.Source != nil {
 		if from, err := v.DeviceByID(d.Source.Device); err == nil {
@@ -90,12 +91,12 @@ func showDevice(v *control.View, d *control.Device) Device {
 }
 
 // showDevices adds the space that the devices use.
-func (h *Handler) showDevices(ctx context.Context, v *control.View, devices ...*control.Device) []Device {
+func (h *Handler) showDevices(ctx context.Context, v *control.View, devices ...*control.Device) []api.Device {
 	buckets := make([]*ais.Bucket, len(devices))
 	for i, d := range devices {
 		buckets[i], _ = v.BucketByID(d.ID)
 	}
-	usages, shown := h.usages(ctx, buckets), make([]Device, len(devices))
+	usages, shown := h.usages(ctx, buckets), make([]api.Device, len(devices))
 	for i, d := range devices {
 		shown[i] = showDevice(v, d)
 		if u := usages[buckets[i].Name]; u != nil {
@@ -111,8 +112,8 @@ func (h *Handler) listDevices(w http.ResponseWriter, r *http.Request) error {
 	}
 	v := h.config.State.View()
 	all := h.showDevices(r.Context(), v, v.Devices()...)
-	slices.SortFunc(all, func(a, b Device) int { return cmp.Compare(a.Name, b.Name) })
-	return answer(w, http.StatusOK, DeviceList{Devices: all})
+	slices.SortFunc(all, func(a, b api.Device) int { return cmp.Compare(a.Name, b.Name) })
+	return answer(w, http.StatusOK, api.DeviceList{Devices: all})
 }
 
 // deviceOf finds the device of a request's path.
@@ -163,7 +164,7 @@ func (h *Handler) answerDevice(w http.ResponseWriter, status int, id ais.BucketI
 }
 
 func (h *Handler) createDevice(w http.ResponseWriter, r *http.Request) error {
-	var in DeviceCreate
+	var in api.DeviceCreate
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -200,7 +201,7 @@ func (h *Handler) createDevice(w http.ResponseWriter, r *http.Request) error {
 	return h.answerDevice(w, http.StatusCreated, result.Bucket.ID)
 }
 
-func (h *Handler) defineDevice(ctx context.Context, v *control.View, in *DeviceCreate) (c control.DeviceCreate, err error) {
+func (h *Handler) defineDevice(ctx context.Context, v *control.View, in *api.DeviceCreate) (c control.DeviceCreate, err error) {
 	var serial [8]byte
 	_, _ = rand.Read(serial[:]) // never fails
 	c = control.DeviceCreate{Name: in.Name, Serial: hex.EncodeToString(serial[:]), Size: in.Size, CreatedUnix: time.Now().UnixMilli(),
@@ -270,7 +271,7 @@ func (h *Handler) awaitDevice(ctx context.Context, id ais.BucketID, limit time.D
 }
 
 func (h *Handler) changeDevice(w http.ResponseWriter, r *http.Request) error {
-	var in DeviceChange
+	var in api.DeviceChange
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -297,7 +298,7 @@ func (h *Handler) changeDevice(w http.ResponseWriter, r *http.Request) error {
 }
 
 // updateDevice applies a change of size or access. It fails with Precondition if d is not the current record.
-func (h *Handler) updateDevice(r *http.Request, d *control.Device, in *DeviceChange) error {
+func (h *Handler) updateDevice(r *http.Request, d *control.Device, in *api.DeviceChange) error {
 	update := control.DeviceUpdate{ID: d.ID, Revision: d.Revision, Size: *cmp.Or(in.Size, &d.Size), Access: d.Access}
 	if in.Initiators != nil {
 		update.Access.Initiators = initiatorNames(*in.Initiators)
@@ -352,7 +353,7 @@ func (h *Handler) checkUnused(r *http.Request, d *control.Device, s *control.Dev
 }
 
 func (h *Handler) createSnapshot(w http.ResponseWriter, r *http.Request) error {
-	var in DeviceSnapshotCreate
+	var in api.DeviceSnapshotCreate
 	if err := readInto(r, &in); err != nil {
 		return err
 	}

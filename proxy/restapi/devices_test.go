@@ -11,7 +11,6 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -34,8 +33,8 @@ func (usedDevices) Reseal(_ context.Context, _ *control.Device, serial string) (
 	return []byte(serial), nil
 }
 
-func (usedDevices) Sessions(_ context.Context, d *control.Device) ([]restapi.DeviceSession, error) {
-	return []restapi.DeviceSession{{Initiator: "iqn.host", Remote: "host:1", Target: d.Target(nil)}}, nil
+func (usedDevices) Sessions(_ context.Context, d *control.Device) ([]client.DeviceSession, error) {
+	return []client.DeviceSession{{Initiator: "iqn.host", Remote: "host:1", Target: d.Target(nil)}}, nil
 }
 
 func (s *service) enableDevices(t *testing.T) {
@@ -79,7 +78,7 @@ func visitDevices(t *testing.T, s *service) {
 		{"GET", "/vm", "", 200, `"state":"removing"`},
 	} {
 		status, header, body := s.raw(t, c.method, "/v1/devices"+c.path, c.body, nil)
-		if said := header.Get(restapi.HeaderWarning) + body; status != c.status || !strings.Contains(said, c.says) || strings.Contains(said, "hidden") {
+		if said := header.Get(client.HeaderWarning) + body; status != c.status || !strings.Contains(said, c.says) || strings.Contains(said, "hidden") {
 			t.Errorf("%+v: got %d %s", c, status, said)
 		}
 	}

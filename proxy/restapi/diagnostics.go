@@ -8,13 +8,14 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 )
 
 // Diagnostics reads what helps to find a fault.
 type Diagnostics interface {
-	Top(ctx context.Context, nodes []ais.NodeID) Top
-	Runtime(ctx context.Context, id ais.NodeID) (NodeRuntime, error)
+	Top(ctx context.Context, nodes []ais.NodeID) api.Top
+	Runtime(ctx context.Context, id ais.NodeID) (api.NodeRuntime, error)
 }
 
 func (h *Handler) getTop(w http.ResponseWriter, r *http.Request) error {

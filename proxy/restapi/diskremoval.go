@@ -7,13 +7,14 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/target/tolerance"
 )
 
 // namedDisk is a mountpath as its node reports it.
 type namedDisk struct {
-	Mountpath
+	api.Mountpath
 	node ais.NodeID
 	id   ais.MountpathID
 }
@@ -29,7 +30,7 @@ func (h *Handler) diskNamed(ctx context.Context, node ais.NodeID, name string) (
 	if len(report.Mountpaths) == 0 && report.Unready != "" {
 		return nil, ais.Errorf(ais.Unavailable, "node %s has not opened its disks yet", node)
 	}
-	i := slices.IndexFunc(report.Mountpaths, func(m Mountpath) bool { return m.Path == filepath.Clean(name) || m.ID == name })
+	i := slices.IndexFunc(report.Mountpaths, func(m api.Mountpath) bool { return m.Path == filepath.Clean(name) || m.ID == name })
 	if i < 0 {
 		return nil, ais.Errorf(ais.NotFound, "node %s has no mountpath %q; 'ais show storage %s' lists them", node, name, node)
 	}
@@ -61,7 +62,7 @@ func (h *Handler) offlineImpact(ctx context.Context, disk *namedDisk) (impact to
 // checkOfflineDisk refuses to give up a disk that is out of service and may hold a last copy.
 func (h *Handler) checkOfflineDisk(ctx context.Context, node ais.NodeID, name string) error {
 	disk, err := h.diskNamed(ctx, node, name)
-	if err != nil || !disk.offline() {
+	if err != nil || !isOffline(&disk.Mountpath) {
 		return err
 	}
 	impact, _ := h.offlineImpact(ctx, disk)
@@ -77,7 +78,7 @@ func (h *Handler) checkOfflineDisks(ctx context.Context, node ais.NodeID) error 
 		return nil // a silent node stays in the map for as long as it may be needed
 	}
 	for _, m := range report.Mountpaths {
-		if !m.offline() {
+		if !isOffline(&m) {
 			continue
 		}
 		if err := h.checkOfflineDisk(ctx, node, m.ID); err != nil {
@@ -88,8 +89,8 @@ func (h *Handler) checkOfflineDisks(ctx context.Context, node ais.NodeID) error 
 }
 
 // forgetDisk takes a disk that is out of service off its node's list. Giving up a last copy must be forced.
-func (h *Handler) forgetDisk(w http.ResponseWriter, r *http.Request, disk *namedDisk, in MountpathChange) ([]Mountpath, error) {
-	if !disk.offline() {
+func (h *Handler) forgetDisk(w http.ResponseWriter, r *http.Request, disk *namedDisk, in api.MountpathChange) ([]api.Mountpath, error) {
+	if !isOffline(&disk.Mountpath) {
 		return nil, ais.Errorf(ais.Precondition, "mountpath %s is %s: detach it", disk.Path, disk.State)
 	}
 	view := h.config.State.View()
@@ -105,16 +106,16 @@ func (h *Handler) forgetDisk(w http.ResponseWriter, r *http.Request, disk *named
 	// The node knows only its own disks, so its check counts only where the survey cannot replace it.
 	in.Force = in.Force || exact
 	in.Path = disk.ID
-	return h.config.Operator.ChangeMountpath(r.Context(), disk.node, ForgetMountpath, in)
+	return h.config.Operator.ChangeMountpath(r.Context(), disk.node, api.ForgetMountpath, in)
 }
 
 // retireDisk disables or detaches a disk. Without force, one in service is drained first, so nothing can be lost.
-func (h *Handler) retireDisk(w http.ResponseWriter, r *http.Request, node ais.NodeID, verb MountpathVerb, in MountpathChange) ([]Mountpath, error) {
+func (h *Handler) retireDisk(w http.ResponseWriter, r *http.Request, node ais.NodeID, verb api.MountpathVerb, in api.MountpathChange) ([]api.Mountpath, error) {
 	disk, err := h.diskNamed(r.Context(), node, in.Path)
 	if err != nil {
 		return nil, err
 	}
-	if disk.offline() && verb == DetachMountpath {
+	if isOffline(&disk.Mountpath) && verb == api.DetachMountpath {
 		return h.forgetDisk(w, r, disk, in)
 	}
 	if in.Force {

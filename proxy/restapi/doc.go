@@ -1,6 +1,5 @@
-// Package restapi is the REST API: its wire types and routes. openapi.yaml is the reference: the
-// tests hold the server to it, route by route. The Go client is package api/client; Client adapts it to the
-// types of this package.
+// Package restapi is the server of the REST API. api/openapi.yaml is the reference: the tests hold
+// the server to it, route by route. Package api/client defines the wire types.
 //
 //	front ─ /v1… ─→ Serve ─┬─ signature, token ─┬─ objects, listings: on the connection itself ─→ Objects
 //	                       │                    └─ all else: chi, bodies up to 1 MiB ─┬─→ Buckets, State
@@ -20,7 +19,5 @@
 //
 // Goroutines: none that outlive a request; emptying a bucket and asking the nodes run a bounded number
 // beside its own.
-// Handler and Client hold no lock. Nothing here survives a crash, and nothing needs to.
+// Handler holds no lock. Nothing here survives a crash, and nothing needs to.
 package restapi
-
-//go:generate sh copywire.sh

@@ -10,7 +10,9 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/restwire"
 )
 
 // Nouns of errors that only this package makes.
@@ -76,7 +78,7 @@ func statusOf(err error) int {
 
 // word says an error as the API does: status and body. What is the operator's business goes to the log
 // and not to the client.
-func (h *Handler) word(err error, method, resource, requestID string) (status int, reply ErrorReply) {
+func (h *Handler) word(err error, method, resource, requestID string) (status int, reply api.ErrorReply) {
 	status = statusOf(err)
 	kind := ais.KindOf(err)
 	if status == http.StatusBadRequest && kind == ais.Internal {
@@ -91,7 +93,7 @@ func (h *Handler) word(err error, method, resource, requestID string) (status in
 			message = "the object is damaged: search the node's log for this request id"
 		}
 	}
-	return status, ErrorReply{ErrorDetail{Kind: kind.String(), Message: message, Resource: resource, RequestID: requestID}}
+	return status, api.ErrorReply{Error: api.ErrorDetail{Kind: kind.String(), Message: message, Resource: resource, RequestID: requestID}}
 }
 
 // reply answers with an error on the connection itself.
@@ -138,5 +140,5 @@ func mustJSON(v any) []byte {
 
 // ErrorBody words an error that was found outside of this package, for httpserver.Handlers.
 func (h *Handler) ErrorBody(status int, message, requestID string) (contentType string, body []byte) {
-	return contentJSON, mustJSON(ErrorReply{ErrorDetail{Kind: kindOfStatus(status).String(), Message: message, RequestID: requestID}})
+	return contentJSON, mustJSON(api.ErrorReply{Error: api.ErrorDetail{Kind: restwire.KindOfStatus(status).String(), Message: message, RequestID: requestID}})
 }

@@ -10,9 +10,11 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/restwire"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -36,7 +38,7 @@ func (h *Handler) events(ctx *fasthttp.RequestCtx, who *asked, id string, query 
 	ctx.SetStatusCode(fasthttp.StatusOK)
 	ctx.Response.Header.SetContentType("text/event-stream")
 	ctx.Response.Header.Set("Cache-Control", "no-store")
-	ctx.Response.SetBodyStream(&eventStream{handler: h, caller: who.caller, request: ctx, ctx: httpserver.Context(ctx), id: id, resource: xactionsPrefix + id}, -1)
+	ctx.Response.SetBodyStream(&eventStream{handler: h, caller: who.caller, request: ctx, ctx: httpserver.Context(ctx), id: id, resource: restwire.XactionsPrefix + id}, -1)
 	return nil
 }
 
@@ -83,13 +85,13 @@ func (s *eventStream) look() {
 	}
 	if err != nil {
 		s.ended = true
-		s.say(eventError, mustJSON(ErrorReply{Error: ErrorDetail{Kind: ais.KindOf(err).String(), Message: err.Error(), Resource: s.resource,
+		s.say(restwire.EventError, mustJSON(api.ErrorReply{Error: api.ErrorDetail{Kind: ais.KindOf(err).String(), Message: err.Error(), Resource: s.resource,
 			RequestID: string(httpserver.RequestID(s.request))}}))
 		return
 	}
-	data, event := mustJSON(x), eventProgress
+	data, event := mustJSON(x), restwire.EventProgress
 	if xactionEnded(x) {
-		s.ended, event = true, eventEnd
+		s.ended, event = true, restwire.EventEnd
 	}
 	s.quiet += eventsEvery
 	switch {
@@ -107,7 +109,7 @@ func (s *eventStream) say(event string, data []byte) {
 }
 
 // xactionEnded reports whether a job is in a last state.
-func xactionEnded(x *Xaction) bool {
+func xactionEnded(x *api.Xaction) bool {
 	var state control.XactionState
 	return state.UnmarshalText([]byte(x.State)) == nil && state.Finished()
 }

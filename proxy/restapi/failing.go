@@ -3,14 +3,16 @@ package restapi
 import (
 	"fmt"
 	"slices"
+
+	api "github.com/ais/ais/api/client"
 )
 
 // RequestFaults counts the requests of a node's last minute, and those that have failed through the cluster's fault.
 type RequestFaults struct {
-	Requests int64          `json:"requests"`
-	Failed   int64          `json:"failed,omitempty"`
-	Ages     []int          `json:"ages,omitempty"` // of the intervals of ten seconds with a failure; 0 is the current one
-	Causes   []FailureCause `json:"causes,omitempty"`
+	Requests int64              `json:"requests"`
+	Failed   int64              `json:"failed,omitempty"`
+	Ages     []int              `json:"ages,omitempty"` // of the intervals of ten seconds with a failure; 0 is the current one
+	Causes   []api.FailureCause `json:"causes,omitempty"`
 }
 
 const (
@@ -21,7 +23,7 @@ const (
 )
 
 // addFailingRequests degrades a cluster in which requests keep failing. It has no effect on readiness.
-func (c *Cluster) addFailingRequests(nodes []surveyed) {
+func addFailingRequests(c *api.Cluster, nodes []surveyed) {
 	var requests, failed int64
 	var commonest string
 	ages := map[int]bool{}
@@ -50,7 +52,7 @@ func (c *Cluster) addFailingRequests(nodes []surveyed) {
 	if len(ages) < failingIntervals || !ongoing {
 		return
 	}
-	c.State = StateDegraded
+	c.State = api.StateDegraded
 	note := fmt.Sprintf("requests keep failing: %d of %d in the last minute, most often because %s", failed, requests, commonest)
 	c.Notes = slices.Insert(c.Notes, 0, note)
 }

@@ -3,11 +3,13 @@ package restapi
 import (
 	"strings"
 	"testing"
+
+	api "github.com/ais/ais/api/client"
 )
 
 func TestFailingRequestsDegradeTheCluster(t *testing.T) {
 	node := func(failed, requests int64, cause string, ages ...int) surveyed {
-		faults := &RequestFaults{Requests: requests, Failed: failed, Ages: ages, Causes: []FailureCause{{Cause: cause, Requests: failed}}}
+		faults := &RequestFaults{Requests: requests, Failed: failed, Ages: ages, Causes: []api.FailureCause{{Cause: cause, Requests: failed}}}
 		return surveyed{report: &NodeReport{Faults: faults}}
 	}
 	for name, test := range map[string]struct {
@@ -23,9 +25,9 @@ func TestFailingRequestsDegradeTheCluster(t *testing.T) {
 		"spread by a balancer": {[]surveyed{node(2, 10, "y", 0), node(3, 10, "x", 1), node(2, 10, "y", 2)},
 			"requests keep failing: 7 of 30 in the last minute, most often because y"},
 	} {
-		c := Cluster{State: StateOK}
-		c.addFailingRequests(test.nodes)
-		if got := strings.Join(c.Notes, "\n"); got != test.want || (c.State == StateOK) != (test.want == "") {
+		c := api.Cluster{State: api.StateOK}
+		addFailingRequests(&c, test.nodes)
+		if got := strings.Join(c.Notes, "\n"); got != test.want || (c.State == api.StateOK) != (test.want == "") {
 			t.Errorf("%s: got %s with %q, want %q", name, c.State, got, test.want)
 		}
 	}

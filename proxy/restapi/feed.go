@@ -8,6 +8,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feed"
 	"github.com/ais/ais/target/tolerance"
@@ -33,15 +34,15 @@ func (h *Handler) getChanges(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := ChangePage{Changes: make([]Change, len(page.Changes)), Cursor: page.Cursor, More: page.More}
+	out := api.ChangePage{Changes: make([]api.Change, len(page.Changes)), Cursor: page.Cursor, More: page.More}
 	for i := range page.Changes {
 		out.Changes[i] = showChange(&page.Changes[i])
 	}
 	return answer(w, http.StatusOK, out)
 }
 
-func showChange(c *ais.Change) Change {
-	shown := Change{Name: c.Name, Deleted: c.Deleted, Event: changeEvents[c.Kind]}
+func showChange(c *ais.Change) api.Change {
+	shown := api.Change{Name: c.Name, Deleted: c.Deleted, Event: changeEvents[c.Kind]}
 	if !c.Version.IsNull() {
 		shown.Version = c.Version.String()
 	}
@@ -55,7 +56,7 @@ func showChange(c *ais.Change) Change {
 }
 
 // setFeed turns the change feed on or off.
-func (c *BucketChange) setFeed(view *control.View, b *ais.Bucket) error {
+func setFeed(c *api.BucketChange, view *control.View, b *ais.Bucket) error {
 	if c.Feed == nil {
 		return nil
 	}

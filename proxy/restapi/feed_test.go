@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -55,10 +55,10 @@ func TestChanges(t *testing.T) {
 	if _, err := other.Changes(t.Context(), "photos", "", 0); !ais.IsKind(err, ais.Denied) {
 		t.Errorf("another user reads the feed: got %v, want Denied", err)
 	}
-	if _, err := other.ChangeBucket(t.Context(), "photos", restapi.BucketChange{Feed: new(false)}); !ais.IsKind(err, ais.Denied) {
+	if _, err := other.ChangeBucket(t.Context(), "photos", api.BucketChange{Feed: new(false)}); !ais.IsKind(err, ais.Denied) {
 		t.Errorf("another user turns the feed off: got %v, want Denied", err)
 	}
-	if _, err := other.CreateBucket(t.Context(), restapi.BucketCreate{Name: "own"}); err != nil {
+	if _, err := other.CreateBucket(t.Context(), api.BucketCreate{Name: "own"}); err != nil {
 		t.Fatal(err)
 	}
 	if page, err := other.Changes(t.Context(), "own", "", 0); err != nil || len(page.Changes) != 2 || !strings.HasPrefix(page.Changes[1].CurrentVersion, "02") {

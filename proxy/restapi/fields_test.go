@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/proxy/restapi"
@@ -14,7 +15,7 @@ import (
 
 func TestEveryRouteRefusesUnknownParameters(t *testing.T) {
 	s := start(t)
-	if _, err := s.client(t, rootKey, rootSecret).CreateBucket(t.Context(), restapi.BucketCreate{Name: "bucket"}); err != nil {
+	if _, err := s.client(t, rootKey, rootSecret).CreateBucket(t.Context(), api.BucketCreate{Name: "bucket"}); err != nil {
 		t.Fatal(err)
 	}
 	node := s.state.View().Map().Nodes()[0].ID.String()
@@ -70,7 +71,7 @@ func TestWritesApplyAllFieldsOrFail(t *testing.T) {
 		}
 	}
 	status, header, _ := s.raw(t, "PUT", "/v1/policies/typo", `{"Statement":{"Effect":"Deny","Action":"s3:DeleteObjects","Resource":"*"}}`, nil)
-	if got := header.Get(restapi.HeaderWarning); status != 200 || !strings.Contains(got, "s3:deleteobjects") {
+	if got := header.Get(api.HeaderWarning); status != 200 || !strings.Contains(got, "s3:deleteobjects") {
 		t.Errorf("a policy with an unknown action: got %d and the warning %q", status, got)
 	}
 }

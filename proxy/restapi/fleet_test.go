@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/restapi"
@@ -117,19 +118,19 @@ func (f *fleet) Node(_ context.Context, id ais.NodeID) (*restapi.NodeReport, err
 		r.Map = m.Version()
 	}
 	if n, ok := view.Map().Node(id); ok && n.IsTarget() {
-		p := restapi.Mountpath{ID: "00000000000000b0", Path: "/data", State: restapi.StateEnabled, Total: 1 << 40, Free: 1 << 39, Used: 1 << 30, Sharing: 1}
+		p := api.Mountpath{ID: "00000000000000b0", Path: "/data", State: api.StateEnabled, Total: 1 << 40, Free: 1 << 39, Used: 1 << 30, Sharing: 1}
 		if id == nodeB && f.disabled {
-			p.State, p.Error = restapi.StateLost, "input/output error"
+			p.State, p.Error = api.StateLost, "input/output error"
 		}
 		if f.full {
 			p.Reserved = p.Free
 		}
 		r.Mountpaths = append(r.Mountpaths, p)
 		if id == nodeB && f.spare {
-			r.Mountpaths = append(r.Mountpaths, restapi.Mountpath{ID: "00000000000000b2", Path: "/spare", State: restapi.StateEnabled})
+			r.Mountpaths = append(r.Mountpaths, api.Mountpath{ID: "00000000000000b2", Path: "/spare", State: api.StateEnabled})
 		}
 		if id == nodeB && f.pooled {
-			r.Mountpaths = append(r.Mountpaths, restapi.Mountpath{ID: "00000000000000b3", Path: "/hdd", State: restapi.StateEnabled, Pool: restapi.PoolCapacity,
+			r.Mountpaths = append(r.Mountpaths, api.Mountpath{ID: "00000000000000b3", Path: "/hdd", State: api.StateEnabled, Pool: api.PoolCapacity,
 				Free: 1 << 39, Used: 1 << 30})
 		}
 		r.Rebalance = f.running
@@ -195,14 +196,14 @@ func (f *fleet) SetPrimary(_ context.Context, id ais.NodeID) error {
 	return nil
 }
 
-func (f *fleet) ChangeMountpath(_ context.Context, id ais.NodeID, verb restapi.MountpathVerb, c restapi.MountpathChange) ([]restapi.Mountpath, error) {
+func (f *fleet) ChangeMountpath(_ context.Context, id ais.NodeID, verb api.MountpathVerb, c api.MountpathChange) ([]api.Mountpath, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if err := f.silent[id]; err != nil {
 		return nil, err
 	}
 	f.disks = append(f.disks, fmt.Sprintf("%s %s %+v", id, verb, c))
-	return []restapi.Mountpath{{ID: "00000000000000b1", Path: c.Path, State: "detaching", Leaving: 7, Failed: 1}}, nil
+	return []api.Mountpath{{ID: "00000000000000b1", Path: c.Path, State: "detaching", Leaving: 7, Failed: 1}}, nil
 }
 
 func (f *fleet) ForceNew(context.Context) error {

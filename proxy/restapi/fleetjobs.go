@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact"
@@ -54,7 +55,7 @@ func (h *Handler) targets() job.Targets {
 }
 
 // addFleet adds the targets' parts to the fleet jobs among all.
-func (h *Handler) addFleet(ctx context.Context, view *control.View, all []*control.Xaction, out []Xaction, now time.Time) {
+func (h *Handler) addFleet(ctx context.Context, view *control.View, all []*control.Xaction, out []api.Xaction, now time.Time) {
 	flow.All(flow.Unlimited, all, func(i int, x *control.Xaction) {
 		if trackerOf(x.Kind) == nil {
 			return
@@ -68,7 +69,7 @@ func (h *Handler) addFleet(ctx context.Context, view *control.View, all []*contr
 	})
 }
 
-func showShare(p job.Share) XactionPart {
+func showShare(p job.Share) api.XactionPart {
 	state := control.XactionPending.String()
 	switch p.Stage {
 	case job.Working:
@@ -78,9 +79,9 @@ func showShare(p job.Share) XactionPart {
 	case job.Stopped:
 		state = control.XactionAborted.String()
 	case job.Silent:
-		state = StateUnknown
+		state = api.StateUnknown
 	}
-	return XactionPart{Node: p.Node.String(), State: state, ObjectsReceived: p.Objects, BytesReceived: p.Bytes, ObjectsSent: p.ObjectsSent,
+	return api.XactionPart{Node: p.Node.String(), State: state, ObjectsReceived: p.Objects, BytesReceived: p.Bytes, ObjectsSent: p.ObjectsSent,
 		BytesSent: p.BytesSent, Slots: p.Slots, SlotsTotal: p.SlotsTotal, Started: instant(p.Started), Ended: instant(p.Ended), Error: p.Why}
 }
 

@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/proxy/restapi"
 )
 
 func TestAStoppedRebalanceNeverChanges(t *testing.T) {
 	s := start(t)
 	c, ctx := s.client(t, rootKey, rootSecret), t.Context()
-	x, err := c.StartXaction(ctx, restapi.XactionStart{Kind: "rebalance"})
+	x, err := c.StartXaction(ctx, api.XactionStart{Kind: "rebalance"})
 	if err != nil {
 		t.Fatal(err)
 	}

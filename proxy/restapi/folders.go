@@ -1,6 +1,10 @@
 package restapi
 
-import "net/http"
+import (
+	"net/http"
+
+	api "github.com/ais/ais/api/client"
+)
 
 // listFolders tells callers where to begin if they may not list what contains their folders.
 func (h *Handler) listFolders(w http.ResponseWriter, r *http.Request) error {
@@ -11,9 +15,9 @@ func (h *Handler) listFolders(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := FolderList{Folders: []Folder{}}
+	out := api.FolderList{Folders: []api.Folder{}}
 	for _, f := range folders {
-		out.Folders = append(out.Folders, Folder(f))
+		out.Folders = append(out.Folders, api.Folder(f))
 	}
 	return answer(w, http.StatusOK, out)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/proxy/gate"
@@ -19,10 +20,10 @@ type grantReview struct {
 	asker     *gate.Caller
 	seesUsers bool // the asker may learn the policies of users, and the members of groups
 	bucket    *ais.Bucket
-	grant     Grant
+	grant     api.Grant
 }
 
-func newGrantReview(r *http.Request, b *ais.Bucket, g Grant) grantReview {
+func newGrantReview(r *http.Request, b *ais.Bucket, g api.Grant) grantReview {
 	asker := askedOf(r).caller
 	return grantReview{asker: asker, seesUsers: asker.May(gate.ViewUsers) == nil, bucket: b, grant: g}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
@@ -33,7 +34,7 @@ func (h *Handler) listGrants(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, GrantList{Grants: showGrants(h.config.Users, set.Grants())})
+	return answer(w, http.StatusOK, api.GrantList{Grants: showGrants(h.config.Users, set.Grants())})
 }
 
 func (h *Handler) allowGrant(w http.ResponseWriter, r *http.Request) error {
@@ -51,7 +52,7 @@ func (h *Handler) allowGrant(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return false, err
 		}
-		added = set.Allow(grants.Grant{Principal: to.principal, Prefix: in.Prefix, Rights: in.rights()})
+		added = set.Allow(grants.Grant{Principal: to.principal, Prefix: in.Prefix, Rights: rightsOfGrant(in)})
 		return len(added) > 0 || set.Outdated(), nil
 	})
 	if err != nil {
@@ -62,7 +63,7 @@ func (h *Handler) allowGrant(w http.ResponseWriter, r *http.Request) error {
 	}
 	warn(w, to.warnings...)
 	warn(w, newGrantReview(r, b, in).obstacles(to.user)...)
-	return answer(w, http.StatusOK, GrantResult{Changed: showGrants(h.config.Users, added)})
+	return answer(w, http.StatusOK, api.GrantResult{Changed: showGrants(h.config.Users, added)})
 }
 
 func (h *Handler) revokeGrant(w http.ResponseWriter, r *http.Request) error {
@@ -80,7 +81,7 @@ func (h *Handler) revokeGrant(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return false, err
 		}
-		taken = set.Revoke(from.is, in.Prefix, in.rights())
+		taken = set.Revoke(from.is, in.Prefix, rightsOfGrant(in))
 		return len(taken) > 0, nil
 	})
 	if err != nil {
@@ -97,17 +98,17 @@ func (h *Handler) revokeGrant(w http.ResponseWriter, r *http.Request) error {
 		remaining = append(remaining, owned...)
 		warn(w, doubt...)
 	}
-	return answer(w, http.StatusOK, GrantResult{Changed: showGrants(h.config.Users, taken), Remaining: remaining})
+	return answer(w, http.StatusOK, api.GrantResult{Changed: showGrants(h.config.Users, taken), Remaining: remaining})
 }
 
-func readGrant(r *http.Request) (g Grant, err error) {
+func readGrant(r *http.Request) (g api.Grant, err error) {
 	if err := readInto(r, &g); err != nil {
 		return g, err
 	}
 	switch {
 	case (g.User == "") == (g.Group == ""):
 		err = ais.Errorf(ais.Invalid, "name either a user or a group")
-	case g.rights() == 0:
+	case rightsOfGrant(g) == 0:
 		err = ais.Errorf(ais.Invalid, "set read, write or both")
 	case g.Prefix != "":
 		err = ais.CheckName(g.Prefix)
@@ -115,7 +116,7 @@ func readGrant(r *http.Request) (g Grant, err error) {
 	return g, err
 }
 
-func (g Grant) rights() (rights grants.Rights) {
+func rightsOfGrant(g api.Grant) (rights grants.Rights) {
 	if g.Read {
 		rights |= grants.Read
 	}
@@ -174,7 +175,7 @@ func (g grantee) is(principal string) bool {
 	return principal == g.principal || !strings.HasPrefix(principal, access.GroupPrefix) && g.user.Is(principal)
 }
 
-func (h *Handler) findGrantee(g Grant) (grantee, error) {
+func (h *Handler) findGrantee(g api.Grant) (grantee, error) {
 	view := h.config.State.View()
 	if g.Group != "" {
 		if view.Level() < feature.Principals {
@@ -194,10 +195,10 @@ func (h *Handler) findGrantee(g Grant) (grantee, error) {
 	return to, err
 }
 
-func showGrants(known access.Users, list []grants.Grant) []Grant {
-	shown := []Grant{}
+func showGrants(known access.Users, list []grants.Grant) []api.Grant {
+	shown := []api.Grant{}
 	for _, g := range list {
-		one := Grant{Prefix: g.Prefix, Read: g.Rights&grants.Read != 0, Write: g.Rights&grants.Write != 0}
+		one := api.Grant{Prefix: g.Prefix, Read: g.Rights&grants.Read != 0, Write: g.Rights&grants.Write != 0}
 		if group, ok := strings.CutPrefix(g.Principal, access.GroupPrefix); ok {
 			one.Group = group
 		} else if u, ok := known.User(g.Principal); ok {

@@ -18,6 +18,7 @@ import (
 	"github.com/getkin/kin-openapi/routers"
 
 	contract "github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/auth"
@@ -125,9 +126,9 @@ func startWith(t *testing.T, redundancy restapi.Redundancy) *service {
 	return s
 }
 
-func (s *service) client(t *testing.T, key, secret string) *restapi.Client {
+func (s *service) client(t *testing.T, key, secret string) *api.Client {
 	t.Helper()
-	c, err := restapi.NewClient(restapi.ClientOptions{Endpoint: s.endpoint, AccessKey: key, Secret: secret, Transport: s.http})
+	c, err := api.New(api.Options{Endpoint: s.endpoint, AccessKey: key, Secret: secret, Transport: s.http})
 	if err != nil {
 		t.Fatalf("client: %v", err)
 	}

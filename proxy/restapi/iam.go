@@ -6,6 +6,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/proxy/gate"
@@ -33,7 +34,7 @@ func newIAMBackend(h *Handler, c iam.Call) *iamBackend {
 }
 
 func (b *iamBackend) CreateUser(name string, labels *control.Labels) error {
-	u, err := b.h.newUser(b.r, UserCreate{Name: name, Policies: new([]string)})
+	u, err := b.h.newUser(b.r, api.UserCreate{Name: name, Policies: new([]string)})
 	if err != nil {
 		return err
 	}
@@ -42,7 +43,7 @@ func (b *iamBackend) CreateUser(name string, labels *control.Labels) error {
 }
 
 func (b *iamBackend) PutUser(u control.User) error {
-	c, err := b.h.userCommand(b.r, u, UserChange{})
+	c, err := b.h.userCommand(b.r, u, api.UserChange{})
 	if err != nil {
 		return err
 	}
@@ -63,7 +64,7 @@ func (b *iamBackend) PutPolicy(p control.PolicyDocument) error {
 func (b *iamBackend) CheckDocument(document string) error {
 	w := &buffered{header: http.Header{}}
 	err := b.h.checkDocument(w, []byte(document))
-	b.warn(w.header.Values(HeaderWarning))
+	b.warn(w.header.Values(api.HeaderWarning))
 	return err
 }
 
@@ -89,20 +90,20 @@ func (b *iamBackend) ListKeys(user string) (keys []iam.Key, err error) {
 }
 
 func (b *iamBackend) CreateKey(user string) (iam.Key, error) {
-	var k AccessKey
-	err := b.serve(routeCall{route: route{http.MethodPost, "/v1/keys", (*Handler).createKey}, body: AccessKeyCreate{User: user}}, &k)
+	var k api.AccessKey
+	err := b.serve(routeCall{route: route{http.MethodPost, "/v1/keys", (*Handler).createKey}, body: api.AccessKeyCreate{User: user}}, &k)
 	return iamKey(k), err
 }
 
 func (b *iamBackend) DisableKey(id string, disabled bool) error {
-	return b.serve(routeCall{route: route{http.MethodPatch, "/v1/keys/{key}", (*Handler).changeKey}, variable: id, body: AccessKeyChange{Disabled: disabled}}, nil)
+	return b.serve(routeCall{route: route{http.MethodPatch, "/v1/keys/{key}", (*Handler).changeKey}, variable: id, body: api.AccessKeyChange{Disabled: disabled}}, nil)
 }
 
 func (b *iamBackend) DeleteKey(id string) error {
 	return b.serve(routeCall{route: route{http.MethodDelete, "/v1/keys/{key}", (*Handler).deleteKey}, variable: id}, nil)
 }
 
-func iamKey(k AccessKey) iam.Key {
+func iamKey(k api.AccessKey) iam.Key {
 	return iam.Key{ID: k.AccessKey, Secret: k.SecretKey, User: k.User, Inactive: k.Disabled || k.Suspended || k.Expired, Created: k.Created}
 }
 

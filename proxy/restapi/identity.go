@@ -1,6 +1,7 @@
 package restapi
 
 import (
+	"encoding/json"
 	"net/http"
 	"slices"
 	"time"
@@ -8,18 +9,27 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 )
 
-func showProvider(v *control.View, p *control.Provider, now time.Time) IdentityProvider {
+// sameJSON converts between the settings of a provider in the API and in the control state, which have one JSON form.
+func sameJSON[To any](from any) (to To) {
+	if err := json.Unmarshal(mustJSON(from), &to); err != nil {
+		panic(err)
+	}
+	return to
+}
+
+func showProvider(v *control.View, p *control.Provider, now time.Time) api.IdentityProvider {
 	names := map[string]bool{}
 	for _, l := range v.Logins() {
 		if l.Provider == p.Name && l.ExpiryUnix > now.UnixMilli() {
 			names[l.Name] = true
 		}
 	}
-	return IdentityProvider{Name: p.Name, IdentitySettings: convert[IdentitySettings](p.ProviderSettings), HasSecret: p.Sealed != nil,
+	return api.IdentityProvider{Name: p.Name, IdentitySettings: sameJSON[api.IdentitySettings](p.ProviderSettings), HasSecret: p.Sealed != nil,
 		SignedIn: len(names), Created: time.UnixMilli(p.CreatedUnix).UTC()}
 }
 
@@ -27,7 +37,7 @@ func (h *Handler) listProviders(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	view, out := h.config.State.View(), IdentityProviderList{Providers: []IdentityProvider{}}
+	view, out := h.config.State.View(), api.IdentityProviderList{Providers: []api.IdentityProvider{}}
 	for _, p := range view.Providers() {
 		out.Providers = append(out.Providers, showProvider(view, p, askedOf(r).at))
 	}
@@ -35,7 +45,7 @@ func (h *Handler) listProviders(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) createProvider(w http.ResponseWriter, r *http.Request) error {
-	var in IdentityProviderCreate
+	var in api.IdentityProviderCreate
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -43,7 +53,7 @@ func (h *Handler) createProvider(w http.ResponseWriter, r *http.Request) error {
 		return noRoute(r.Method, r.URL.Path)
 	}
 	view := h.config.State.View()
-	p := control.Provider{Name: in.Name, ProviderSettings: convert[control.ProviderSettings](in.IdentitySettings), CreatedUnix: askedOf(r).at.UnixMilli()}
+	p := control.Provider{Name: in.Name, ProviderSettings: sameJSON[control.ProviderSettings](in.IdentitySettings), CreatedUnix: askedOf(r).at.UnixMilli()}
 	if err := control.CheckLevel(view, control.ProviderPut{Provider: p}); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/restapi"
@@ -32,16 +33,16 @@ func (p primary) Propose(ctx context.Context, c control.Command) (ais.ControlInd
 }
 
 // visitJobs goes through the routes of jobs and audits, for TestDocument.
-func visitJobs(t *testing.T, s *service, c *restapi.Client) {
+func visitJobs(t *testing.T, s *service, c *api.Client) {
 	ctx := t.Context()
-	x, err := c.StartXaction(ctx, restapi.XactionStart{Kind: "rebalance"})
+	x, err := c.StartXaction(ctx, api.XactionStart{Kind: "rebalance"})
 	if err != nil || x.State != "running" || x.ID != control.RebalanceID(s.state.View().Map().Version()) {
 		t.Fatalf("start: got %+v, %v; want it running under the newest map", x, err)
 	}
 	if len(x.Parts) != 2 || x.Parts[0].State != "pending" {
 		t.Errorf("parts: got %+v, want two targets that have not begun", x.Parts)
 	}
-	if r, err := c.Register(ctx, restapi.XactionQuery{Kind: "rebalance", State: "active", Node: nodeB.String()}); err != nil || len(r.Xactions) != 1 ||
+	if r, err := c.Register(ctx, api.XactionQuery{Kind: "rebalance", State: "active", Node: nodeB.String()}); err != nil || len(r.Xactions) != 1 ||
 		r.Map.Version != int64(s.state.View().Map().Version()) {
 		t.Errorf("active rebalances: got %+v, %v; want the one that runs", r, err)
 	}
@@ -54,11 +55,11 @@ func visitJobs(t *testing.T, s *service, c *restapi.Client) {
 	_, err = c.StopXaction(ctx, "g99999")
 	wantKind(t, "stop what is not there", err, ais.NotFound)
 	var seen []string
-	last, err := c.WatchXaction(ctx, x.ID, func(x *restapi.Xaction) { seen = append(seen, x.State) })
+	last, err := c.WatchXaction(ctx, x.ID, func(x *api.Xaction) { seen = append(seen, x.State) })
 	if err != nil || last == nil || last.State != "aborted" || !slices.Equal(seen, []string{"aborted"}) {
 		t.Errorf("events of what has ended: got %+v, %v, %q; want one", last, err, seen)
 	}
-	_, err = c.WatchXaction(ctx, "g99999", func(*restapi.Xaction) {})
+	_, err = c.WatchXaction(ctx, "g99999", func(*api.Xaction) {})
 	wantKind(t, "events of what is not there", err, ais.NotFound)
 	if p, err := c.PlanXaction(ctx, "rebalance"); err != nil || len(p.Moves) != 2 || p.Moves[0].SlotsIn != 0 {
 		t.Errorf("dry run: got %+v, %v; want two targets, and nothing to move", p, err)
@@ -79,7 +80,7 @@ func TestRebalanceShown(t *testing.T) {
 	s := start(t)
 	c, ctx := s.client(t, rootKey, rootSecret), t.Context()
 	began := time.UnixMilli(1700000000000)
-	x, err := c.StartXaction(ctx, restapi.XactionStart{Kind: "rebalance"})
+	x, err := c.StartXaction(ctx, api.XactionStart{Kind: "rebalance"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,18 +117,18 @@ func TestRebalanceShown(t *testing.T) {
 func TestEventsFollow(t *testing.T) {
 	s := start(t)
 	c, ctx := s.client(t, rootKey, rootSecret), t.Context()
-	x, err := c.StartXaction(ctx, restapi.XactionStart{Kind: "rebalance"})
+	x, err := c.StartXaction(ctx, api.XactionStart{Kind: "rebalance"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	// The transport of the tests reads a reply whole, so this client has its own.
-	own, err := restapi.NewClient(restapi.ClientOptions{Endpoint: s.endpoint, AccessKey: rootKey, Secret: rootSecret})
+	own, err := api.New(api.Options{Endpoint: s.endpoint, AccessKey: rootKey, Secret: rootSecret})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer own.Close()
 	var states []string
-	last, err := own.WatchXaction(ctx, x.ID, func(x *restapi.Xaction) {
+	last, err := own.WatchXaction(ctx, x.ID, func(x *api.Xaction) {
 		states = append(states, x.State)
 		if len(states) == 1 {
 			if _, err := c.StopXaction(ctx, x.ID); err != nil {
@@ -143,14 +144,14 @@ func TestEventsFollow(t *testing.T) {
 func TestStartRefused(t *testing.T) {
 	s := start(t)
 	c, ctx := s.client(t, rootKey, rootSecret), t.Context()
-	_, err := c.StartXaction(ctx, restapi.XactionStart{Kind: "dance"})
+	_, err := c.StartXaction(ctx, api.XactionStart{Kind: "dance"})
 	wantKind(t, "a kind that is none", err, ais.Invalid)
 	off := "false"
-	if _, err := c.ChangeConfig(ctx, restapi.SettingsChange{"rebalance.enabled": &off}); err != nil {
+	if _, err := c.ChangeConfig(ctx, api.SettingsChange{"rebalance.enabled": &off}); err != nil {
 		t.Fatal(err)
 	}
 	before := s.state.View().Map().Version()
-	if _, err = c.StartXaction(ctx, restapi.XactionStart{Kind: "rebalance"}); !ais.IsKind(err, ais.Precondition) || !strings.Contains(err.Error(), "rebalance.enabled") {
+	if _, err = c.StartXaction(ctx, api.XactionStart{Kind: "rebalance"}); !ais.IsKind(err, ais.Precondition) || !strings.Contains(err.Error(), "rebalance.enabled") {
 		t.Errorf("while disabled: got %v, want Precondition with the key", err)
 	}
 	if now := s.state.View().Map().Version(); now != before {
@@ -180,7 +181,7 @@ func TestPlanCounts(t *testing.T) {
 func TestForgetByForce(t *testing.T) {
 	s := start(t)
 	c, ctx := s.client(t, rootKey, rootSecret), t.Context()
-	if _, err := c.CreateBucket(ctx, restapi.BucketCreate{Name: "single", Policy: "copies=1"}); err != nil {
+	if _, err := c.CreateBucket(ctx, api.BucketCreate{Name: "single", Policy: "copies=1"}); err != nil {
 		t.Fatal(err)
 	}
 	_, err := c.ForceForget(ctx, nodeB.String())
@@ -207,7 +208,7 @@ func TestAuditShown(t *testing.T) {
 	if err != nil || a.Proven || a.Deep || len(a.Findings) != 2 || a.Targets != 2 || a.Slots != 9 {
 		t.Fatalf("got %+v, %v; want two findings, not proven", a, err)
 	}
-	if f := a.Findings[0]; f != (restapi.AuditFinding{Severity: "wrong", Rule: "digest", Node: nodeB.String(), Text: "they differ"}) {
+	if f := a.Findings[0]; f != (api.AuditFinding{Severity: "wrong", Rule: "digest", Node: nodeB.String(), Text: "they differ"}) {
 		t.Errorf("got %+v", f)
 	}
 	if f := a.Findings[1]; f.Node != "" || f.Severity != "remark" {

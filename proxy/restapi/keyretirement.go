@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 )
 
@@ -96,7 +97,7 @@ func successorOf(view *control.View, keys []*control.Key, old *control.Key, now 
 }
 
 // addSuccessors sets AccessKey.Successor in a listing.
-func addSuccessors(view *control.View, listed []AccessKey, now time.Time) {
+func addSuccessors(view *control.View, listed []api.AccessKey, now time.Time) {
 	byUser := map[string][]*control.Key{}
 	isParent := map[string]bool{}
 	for _, k := range view.Keys() {

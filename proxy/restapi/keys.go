@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/target/audit"
 )
 
@@ -22,16 +23,16 @@ func (h *Handler) keyFindings(ctx context.Context) []audit.Finding {
 
 // addKeyFindings adds a note for each finding. Only a missing key degrades the cluster: operators wait for "ok" between
 // the restarts of a rolling change of the secret.
-func (c *Cluster) addKeyFindings(findings []audit.Finding, monitors bool) {
+func addKeyFindings(c *api.Cluster, findings []audit.Finding, monitors bool) {
 	for _, f := range findings {
-		if f.Rule == audit.RuleAsked && slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.ID == f.Node.String() && n.Started == nil }) {
+		if f.Rule == audit.RuleAsked && slices.ContainsFunc(c.Nodes, func(n api.Node) bool { return n.ID == f.Node.String() && n.Started == nil }) {
 			continue // a note says already that the node does not answer
 		}
 		if monitors || f.Rule != audit.RuleKMS { // those name other users' keys
 			c.Notes = append(c.Notes, f.Text)
 		}
 		if f.Severity == audit.Wrong {
-			c.State = StateDegraded
+			c.State = api.StateDegraded
 		}
 	}
 }

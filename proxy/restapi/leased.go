@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact"
@@ -31,7 +32,7 @@ func NewXactionID() string {
 }
 
 // startLeased puts a job of any kind into the register. That there is one of the same key is no error: it is the answer.
-func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *XactionStart) error {
+func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *api.XactionStart) error {
 	disks := func(id ais.NodeID) ([]ais.MountpathID, bool) {
 		ctx, cancel := context.WithTimeout(r.Context(), askMax)
 		defer cancel()
@@ -118,7 +119,7 @@ func (h *Handler) askRunners(ctx context.Context, all []*control.Xaction) map[xa
 }
 
 // addLeased puts into a job what its runner says, or the register where it has none, and what follows from that.
-func addLeased(out *Xaction, x *control.Xaction, reports map[xact.Pass]xact.Report, now time.Time) {
+func addLeased(out *api.Xaction, x *control.Xaction, reports map[xact.Pass]xact.Report, now time.Time) {
 	p, c := x.Progress, xact.CheckpointOf(x)
 	if r, ok := reports[xact.Pass{Job: x.ID, Token: x.Token}]; ok && !x.State.Finished() {
 		p, c.Left, c.First, out.Waiting = r.Progress, r.Left, r.First, r.Why
@@ -152,25 +153,25 @@ func addLeased(out *Xaction, x *control.Xaction, reports map[xact.Pass]xact.Repo
 func perSecond(n int64, d time.Duration) int64 { return int64(float64(n) / d.Seconds()) }
 
 // candidates is the work that was found and waits for a runner.
-func (h *Handler) candidates(ctx context.Context, view *control.View) ([]Candidate, error) {
+func (h *Handler) candidates(ctx context.Context, view *control.View) ([]api.Candidate, error) {
 	ctx, cancel := context.WithTimeout(ctx, askMax)
 	defer cancel()
 	r, err := h.config.Peers.Primary(ctx)
 	if err != nil {
 		return nil, err
 	}
-	all := []Candidate{}
+	all := []api.Candidate{}
 	for i := range r.Candidates {
 		c := &r.Candidates[i]
 		shown := showXaction(view, &control.Xaction{Scope: c.Scope})
-		all = append(all, Candidate{Kind: c.Kind, Bucket: shown.Bucket, Target: shown.Target, Mountpath: shown.Mountpath, Volume: shown.Volume,
+		all = append(all, api.Candidate{Kind: c.Kind, Bucket: shown.Bucket, Target: shown.Target, Mountpath: shown.Mountpath, Volume: shown.Volume,
 			Reason: c.Reason, Priority: int64(c.Priority), Detected: time.UnixMilli(c.Detected).UTC()})
 	}
 	return all, nil
 }
 
 // showRunner gives the wire form of what a runner has said.
-func (s *survey) showRunner(view *control.View, id ais.NodeID) *Runner {
+func (s *survey) showRunner(view *control.View, id ais.NodeID) *api.Runner {
 	if s.primary == nil {
 		return nil
 	}
@@ -179,8 +180,8 @@ func (s *survey) showRunner(view *control.View, id ais.NodeID) *Runner {
 		return nil
 	}
 	b := &s.primary.Runners[i].Beat
-	out := &Runner{Kinds: append([]string{}, b.Kinds...), Tasks: int64(b.Limits.Tasks), Memory: b.Limits.Memory, Load: b.Load, Jobs: int64(len(b.Jobs)),
-		Near: []string{}, Seen: s.primary.Runners[i].Seen, Speeds: map[string]Speed{}}
+	out := &api.Runner{Kinds: append([]string{}, b.Kinds...), Tasks: int64(b.Limits.Tasks), Memory: b.Limits.Memory, Load: b.Load, Jobs: int64(len(b.Jobs)),
+		Near: []string{}, Seen: s.primary.Runners[i].Seen, Speeds: map[string]api.Speed{}}
 	preferred := b.Prefers
 	if len(preferred) == 0 {
 		preferred = xact.Preferred(view.Map(), id)
@@ -189,7 +190,7 @@ func (s *survey) showRunner(view *control.View, id ais.NodeID) *Runner {
 		out.Near = append(out.Near, near.String())
 	}
 	for kind, sp := range b.Speeds {
-		shown := Speed{Ended: sp.Ended, Failed: sp.Failed}
+		shown := api.Speed{Ended: sp.Ended, Failed: sp.Failed}
 		if spent := time.Duration(sp.Seconds * float64(time.Second)); spent > 0 {
 			shown.ObjectsPerSecond, shown.BytesPerSecond = perSecond(sp.Objects, spent), perSecond(sp.Bytes, spent)
 		}
@@ -203,12 +204,12 @@ func (h *Handler) getKinds(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	out := XactionKinds{Kinds: []XactionKind{}}
+	out := api.XactionKinds{Kinds: []api.XactionKind{}}
 	for _, k := range xact.All() {
-		shown := XactionKind{Name: k.Name, Says: k.Says, Way: k.Way.String(), Scope: k.Scope.String(), Startable: k.Startable,
-			BucketOptional: k.BucketOptional, Parameters: []XactionParameter{}}
+		shown := api.XactionKind{Name: k.Name, Says: k.Says, Way: k.Way.String(), Scope: k.Scope.String(), Startable: k.Startable,
+			BucketOptional: k.BucketOptional, Parameters: []api.XactionParameter{}}
 		for _, p := range k.Parameters {
-			shown.Parameters = append(shown.Parameters, XactionParameter{Name: p.Name, Says: p.Says, Required: p.Required, Flag: p.Flag, List: p.List})
+			shown.Parameters = append(shown.Parameters, api.XactionParameter{Name: p.Name, Says: p.Says, Required: p.Required, Flag: p.Flag, List: p.List})
 		}
 		out.Kinds = append(out.Kinds, shown)
 	}

@@ -6,15 +6,16 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/xact"
 )
 
 // visitLeased goes through what is about jobs that one runner does, for TestDocument.
-func visitLeased(t *testing.T, s *service, c *restapi.Client) {
+func visitLeased(t *testing.T, s *service, c *api.Client) {
 	kinds, err := c.XactionKinds(t.Context())
-	if err != nil || !slices.ContainsFunc(kinds, func(k restapi.XactionKind) bool {
+	if err != nil || !slices.ContainsFunc(kinds, func(k api.XactionKind) bool {
 		return k.Name == xact.DeletePrefix && k.Startable && len(k.Parameters) == 1
 	}) {
 		t.Errorf("kinds: got %+v, %v", kinds, err)
@@ -41,10 +42,10 @@ func (s *service) update(t *testing.T, id string, u control.XactionUpdate) {
 func TestALeasedJob(t *testing.T) {
 	s := start(t)
 	c, ctx := s.client(t, rootKey, rootSecret), t.Context()
-	if _, err := c.CreateBucket(ctx, restapi.BucketCreate{Name: "photos"}); err != nil {
+	if _, err := c.CreateBucket(ctx, api.BucketCreate{Name: "photos"}); err != nil {
 		t.Fatal(err)
 	}
-	ask := restapi.XactionStart{Kind: xact.DeletePrefix, Key: "k", Bucket: "photos", Parameters: map[string]string{"prefix": "a/"}}
+	ask := api.XactionStart{Kind: xact.DeletePrefix, Key: "k", Bucket: "photos", Parameters: map[string]string{"prefix": "a/"}}
 	x, err := c.StartXaction(ctx, ask)
 	if err != nil || x.State != "pending" || x.Bucket != "photos" || x.Parameters["prefix"] != "a/" || len(x.ID) != 9 {
 		t.Fatalf("start: got %+v, %v", x, err)
@@ -83,7 +84,7 @@ func TestCandidatesAndRunners(t *testing.T) {
 		Runners: []restapi.RunnerReport{{Seen: seen, Beat: xact.Beat{Node: nodeB, Kinds: []string{xact.Vacuum}, Limits: xact.Limits{Tasks: 2, Memory: 1 << 20}, Load: 0.5,
 			Speeds: map[string]xact.Speed{xact.Vacuum: {Ended: 3, Failed: 1, Seconds: 2, Objects: 100}}}}}}
 	s.fleet.mu.Unlock()
-	r, err := c.Register(ctx, restapi.XactionQuery{Candidates: true})
+	r, err := c.Register(ctx, api.XactionQuery{Candidates: true})
 	if err != nil || len(r.Candidates) != 1 || r.Candidates[0].Target != nodeB.String() || r.Candidates[0].Reason != "half of it is dead" || !r.Candidates[0].Detected.Equal(seen) {
 		t.Errorf("candidates: got %+v, %v", r.Candidates, err)
 	}
@@ -95,7 +96,7 @@ func TestCandidatesAndRunners(t *testing.T) {
 		t.Errorf("a node that was not heard of is a runner: %+v", cluster.Nodes[0].Runner)
 	}
 	got := cluster.Nodes[1].Runner
-	if got == nil || got.Tasks != 2 || !got.Seen.Equal(seen) || got.Speeds[xact.Vacuum] != (restapi.Speed{Ended: 3, Failed: 1, ObjectsPerSecond: 50}) ||
+	if got == nil || got.Tasks != 2 || !got.Seen.Equal(seen) || got.Speeds[xact.Vacuum] != (api.Speed{Ended: 3, Failed: 1, ObjectsPerSecond: 50}) ||
 		!slices.Equal(got.Near, []string{nodeB.String()}) {
 		t.Errorf("runner: got %+v", got)
 	}

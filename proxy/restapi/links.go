@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/links"
 )
@@ -67,13 +68,13 @@ func isOut(m *cmap.Map, id ais.NodeID) bool {
 }
 
 // addLinks puts the notes on links first, because they explain the others.
-func (c *Cluster) addLinks(known []knownLink) {
+func addLinks(c *api.Cluster, known []knownLink) {
 	if slices.ContainsFunc(known, knownLink.Broken) {
-		c.State = StateDegraded
+		c.State = api.StateDegraded
 	}
 	c.Notes = slices.Insert(c.Notes, 0, linkNotes(known)...)
 	for _, l := range known[:min(len(known), linksShown)] {
-		c.Links = append(c.Links, Link{From: l.From.String(), To: l.To.String(), FromAddress: l.from.Addresses.Cluster,
+		c.Links = append(c.Links, api.Link{From: l.From.String(), To: l.To.String(), FromAddress: l.from.Addresses.Cluster,
 			ToAddress: l.to.Addresses.Cluster, State: l.State.String(), BytesPerSecond: l.BytesPerSecond})
 	}
 }
@@ -106,7 +107,7 @@ func linkNotes(known []knownLink) (notes []string) {
 }
 
 // checkLinks withdraws the consent to stop nodes if some that remain cannot reach each other.
-func (h *Handler) checkLinks(ctx context.Context, check *StopCheck, stopping []ais.NodeID) {
+func (h *Handler) checkLinks(ctx context.Context, check *api.StopCheck, stopping []ais.NodeID) {
 	ctx, cancel := context.WithTimeout(ctx, askMax)
 	defer cancel()
 	primary, _ := h.config.Peers.Primary(ctx) // without it, this node's own links count
@@ -115,7 +116,7 @@ func (h *Handler) checkLinks(ctx context.Context, check *StopCheck, stopping []a
 	})
 	if len(remaining) > 0 {
 		check.OK = false
-		check.Verdict = VerdictUnsafe
+		check.Verdict = api.VerdictUnsafe
 		check.Reasons = append(check.Reasons, linkNotes(remaining)...)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/proxy/identity"
 )
@@ -20,17 +21,17 @@ func (h *Handler) listLoginChoices(w http.ResponseWriter, r *http.Request) error
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	out := LoginChoices{Providers: []LoginChoice{}}
+	out := api.LoginChoices{Providers: []api.LoginChoice{}}
 	for _, p := range h.config.State.View().Providers() {
 		if p.ServesPeople() {
-			out.Providers = append(out.Providers, LoginChoice{Name: p.Name, Kind: p.Kind})
+			out.Providers = append(out.Providers, api.LoginChoice{Name: p.Name, Kind: p.Kind})
 		}
 	}
 	return answer(w, http.StatusOK, out)
 }
 
 func (h *Handler) beginLogin(w http.ResponseWriter, r *http.Request) error {
-	var in LoginBegin
+	var in api.LoginBegin
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -41,11 +42,11 @@ func (h *Handler) beginLogin(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, LoginStart(start))
+	return answer(w, http.StatusOK, api.LoginStart(start))
 }
 
 func (h *Handler) completeLogin(w http.ResponseWriter, r *http.Request) error {
-	var in LoginProof
+	var in api.LoginProof
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -58,17 +59,17 @@ func (h *Handler) completeLogin(w http.ResponseWriter, r *http.Request) error {
 	record := auditlog.From(askedOf(r).facts.ctx)
 	s, err := h.config.Identity.SignIn(r.Context(), identity.Proof{Provider: in.Provider, Code: in.Code, Verifier: in.Verifier,
 		RedirectURI: in.RedirectURI, DeviceCode: in.DeviceCode, Username: in.Username, Password: in.Password}, identity.Terms{})
-	if state := map[ais.Noun]string{identity.NounPending: LoginPending, identity.NounSlowDown: LoginSlowDown}[ais.NounOf(err)]; state != "" {
+	if state := map[ais.Noun]string{identity.NounPending: api.LoginPending, identity.NounSlowDown: api.LoginSlowDown}[ais.NounOf(err)]; state != "" {
 		if record != nil {
 			record.Administrative = false // a poll changes nothing
 		}
-		return answer(w, http.StatusOK, Login{State: state})
+		return answer(w, http.StatusOK, api.Login{State: state})
 	}
 	identity.Audit(record, s, err)
 	if err != nil {
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return answer(w, http.StatusOK, Login{State: LoginDone, User: s.User(), DisplayName: s.Login.DisplayName,
+	return answer(w, http.StatusOK, api.Login{State: api.LoginDone, User: s.User(), DisplayName: s.Login.DisplayName,
 		AccessKey: s.AccessKey, SecretKey: s.Secret, SessionToken: s.Token, Expires: s.Expiry.UTC()})
 }

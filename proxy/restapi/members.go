@@ -6,6 +6,7 @@ import (
 	"net/url"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/proxy/member"
@@ -64,7 +65,7 @@ func listMembers(members member.Reader, r *objectRequest, shard gate.Resource) e
 		}
 		var line []byte
 		for m := range table.All() {
-			encoded, _ := json.Marshal(Member(m)) // a string and a number cannot fail
+			encoded, _ := json.Marshal(api.Member(m)) // a string and a number cannot fail
 			if _, err := w.Write(append(line, encoded...)); err != nil {
 				return err
 			}

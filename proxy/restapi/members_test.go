@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais/api/client"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // zipOf returns an uncompressed zip of names and contents, given in turn.
@@ -89,7 +88,7 @@ func TestMembers(t *testing.T) {
 	if got, err := client.Members(t.Context(), c, "shards", "s", ""); err != nil || !slices.Equal(got, []client.Member{{Name: "a b/ü.txt", Size: 10}, {Name: "empty"}}) {
 		t.Errorf("list: got %v, %v", got, err)
 	}
-	o, body, err := s.client(t, rootKey, rootSecret).Get(t.Context(), "shards", "s", &restapi.GetOptions{Member: "a b/ü.txt", Offset: 2, Size: 3})
+	o, body, err := s.client(t, rootKey, rootSecret).Get(t.Context(), "shards", "s", &client.GetOptions{Member: "a b/ü.txt", Offset: 2, Size: 3})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/auth"
@@ -58,17 +59,17 @@ func (b minioBackend) AllowListKeys(user string) error {
 }
 
 func (b minioBackend) AddUser(name, secret string, disabled bool) error {
-	in := UserCreate{Name: name, Policies: &[]string{}, AccessKey: name, SecretKey: secret, Disabled: disabled}
+	in := api.UserCreate{Name: name, Policies: &[]string{}, AccessKey: name, SecretKey: secret, Disabled: disabled}
 	return b.serve(routeCall{route: route{http.MethodPost, "/v1/users", (*Handler).createUser}, body: in}, nil)
 }
 
 func (b minioBackend) AddKey(k minioadmin.NewKey) (iam.Key, error) {
-	in := AccessKeyCreate{User: k.User, AccessKey: k.ID, SecretKey: k.Secret, Expires: k.Expires}
+	in := api.AccessKeyCreate{User: k.User, AccessKey: k.ID, SecretKey: k.Secret, Expires: k.Expires}
 	if k.Policy != "" {
 		in.Policy = new(json.RawMessage(k.Policy))
 	}
 	create := func(h *Handler, w http.ResponseWriter, r *http.Request) error { return h.createKeyOf(w, r, k.Account) }
-	var made AccessKey
+	var made api.AccessKey
 	err := b.serve(routeCall{route: route{http.MethodPost, "/v1/keys", create}, body: in}, &made)
 	return iamKey(made), err
 }
@@ -107,11 +108,11 @@ func (b minioBackend) Quota(name string) (int64, error) {
 
 func (b minioBackend) SetQuota(bucket string, bytes int64) error {
 	change := route{http.MethodPatch, "/v1/buckets/{bucket}", (*Handler).changeBucket}
-	return b.serve(routeCall{route: change, variable: bucket, body: BucketChange{QuotaBytes: &bytes}}, nil)
+	return b.serve(routeCall{route: change, variable: bucket, body: api.BucketChange{QuotaBytes: &bytes}}, nil)
 }
 
 func (b minioBackend) Targets() (targets []minioadmin.Target, err error) {
-	var status Cluster
+	var status api.Cluster
 	if err := b.serve(routeCall{route: route{http.MethodGet, "/v1/cluster", (*Handler).getCluster}}, &status); err != nil {
 		return nil, err
 	}
@@ -123,7 +124,7 @@ func (b minioBackend) Targets() (targets []minioadmin.Target, err error) {
 	return targets, nil
 }
 
-func minioTarget(n Node, now time.Time) minioadmin.Target {
+func minioTarget(n api.Node, now time.Time) minioadmin.Target {
 	t := minioadmin.Target{Address: n.Addresses.Public, Version: n.Version, Online: n.State == cmap.Alive.String()}
 	t.Uptime = max(0, now.Sub(*cmp.Or(n.Started, &now)))
 	for _, p := range n.Mountpaths {

@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -29,10 +30,10 @@ func (h *Handler) getMountpaths(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	disks := showDisksTo(askedOf(r).caller, report.shownDisks())
-	if slices.ContainsFunc(disks, func(m Mountpath) bool { return m.offline() }) {
+	if slices.ContainsFunc(disks, func(m api.Mountpath) bool { return isOffline(&m) }) {
 		addMissedShards(disks, h.impact(r.Context(), tolerance.Removal{}).Repair)
 	}
-	return answer(w, http.StatusOK, Mountpaths{Mountpaths: disks})
+	return answer(w, http.StatusOK, api.Mountpaths{Mountpaths: disks})
 }
 
 // changeMountpath has a node do something about one of its disks.
@@ -49,11 +50,11 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	verb := MountpathVerb(chi.URLParam(r, "verb"))
-	if !slices.Contains([]MountpathVerb{AttachMountpath, DetachMountpath, DisableMountpath, EnableMountpath, PoolMountpath}, verb) {
+	verb := api.MountpathVerb(chi.URLParam(r, "verb"))
+	if !slices.Contains([]api.MountpathVerb{api.AttachMountpath, api.DetachMountpath, api.DisableMountpath, api.EnableMountpath, api.PoolMountpath}, verb) {
 		return ais.Errorf(ais.NotFound, "unknown mountpath operation %.40q: use attach, detach, disable, enable or pool", verb)
 	}
-	var in MountpathChange
+	var in api.MountpathChange
 	if err := readBody(r, &in); err != nil {
 		return err
 	}
@@ -63,10 +64,10 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	if err := h.checkPool(r.Context(), id, verb, in); err != nil {
 		return err
 	}
-	if (verb == DetachMountpath || verb == DisableMountpath) && !in.Force {
+	if (verb == api.DetachMountpath || verb == api.DisableMountpath) && !in.Force {
 		h.wakeDisks(r.Context())
 	}
-	if verb == DetachMountpath && !in.Force {
+	if verb == api.DetachMountpath && !in.Force {
 		if err := h.checkDiskSpared(r, id, in.Path); err != nil {
 			return err
 		}
@@ -74,8 +75,8 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	if dryRun {
 		return h.previewMountpath(w, r, id, verb, in)
 	}
-	var all []Mountpath
-	retires := verb == DetachMountpath || verb == DisableMountpath
+	var all []api.Mountpath
+	retires := verb == api.DetachMountpath || verb == api.DisableMountpath
 	if retires {
 		all, err = h.retireDisk(w, r, id, verb, in)
 	} else {
@@ -84,15 +85,15 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	if retires || verb == PoolMountpath || in.Pool == PoolCapacity {
+	if retires || verb == api.PoolMountpath || in.Pool == api.PoolCapacity {
 		warn(w, diskCost(h.config.State.View(), id, all)...)
 	}
-	return answer(w, http.StatusOK, Mountpaths{Mountpaths: append([]Mountpath{}, all...)})
+	return answer(w, http.StatusOK, api.Mountpaths{Mountpaths: append([]api.Mountpath{}, all...)})
 }
 
 // previewMountpath answers a dry run with the node's disks as they are, and with the warnings of the change.
-func (h *Handler) previewMountpath(w http.ResponseWriter, r *http.Request, id ais.NodeID, verb MountpathVerb, in MountpathChange) error {
-	if verb != DetachMountpath && verb != DisableMountpath || in.Force {
+func (h *Handler) previewMountpath(w http.ResponseWriter, r *http.Request, id ais.NodeID, verb api.MountpathVerb, in api.MountpathChange) error {
+	if verb != api.DetachMountpath && verb != api.DisableMountpath || in.Force {
 		return ais.Errorf(ais.Invalid, "dry_run is supported only for detach and disable, without force")
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), askMax)
@@ -101,24 +102,24 @@ func (h *Handler) previewMountpath(w http.ResponseWriter, r *http.Request, id ai
 	if err != nil {
 		return err
 	}
-	left := slices.DeleteFunc(slices.Clone(report.Mountpaths), func(m Mountpath) bool { return m.Path == filepath.Clean(in.Path) || m.ID == in.Path })
-	enabled := func(m Mountpath) bool { return m.State == StateEnabled }
+	left := slices.DeleteFunc(slices.Clone(report.Mountpaths), func(m api.Mountpath) bool { return m.Path == filepath.Clean(in.Path) || m.ID == in.Path })
+	enabled := func(m api.Mountpath) bool { return m.State == api.StateEnabled }
 	switch {
 	case len(left) == len(report.Mountpaths):
 		return ais.Errorf(ais.NotFound, "node %s has no mountpath %q", id, in.Path)
 	case slices.ContainsFunc(report.Mountpaths, enabled) && !slices.ContainsFunc(left, enabled):
 		return ais.Errorf(ais.Precondition, "mountpath %s is the last disk in service on node %s: attach another first", in.Path, id)
 	}
-	if verb == DetachMountpath {
+	if verb == api.DetachMountpath {
 		if err := h.checkOfflineDisk(r.Context(), id, in.Path); err != nil {
 			return err
 		}
 	}
 	warn(w, diskCost(h.config.State.View(), id, left)...)
-	return answer(w, http.StatusOK, Mountpaths{Mountpaths: report.Mountpaths})
+	return answer(w, http.StatusOK, api.Mountpaths{Mountpaths: report.Mountpaths})
 }
 
-func (r *NodeReport) shownDisks() []Mountpath {
+func (r *NodeReport) shownDisks() []api.Mountpath {
 	if len(r.Starting) > 0 {
 		return r.Starting
 	}
@@ -126,19 +127,19 @@ func (r *NodeReport) shownDisks() []Mountpath {
 }
 
 // notedState does not call a disk lost that is reopening, because the remedy for a lost one is to replace it.
-func (m *Mountpath) notedState() string {
+func notedState(m *api.Mountpath) string {
 	if m.Paused && m.Reopening != nil {
 		return "paused"
 	}
 	return m.State
 }
 
-// note is what an operator should know of a disk; "" is nothing.
-func (m *Mountpath) note() string {
+// mountpathNote is what an operator should know of a disk; "" is nothing.
+func mountpathNote(m *api.Mountpath) string {
 	var says []string
 	if m.Reopening != nil {
 		says = append(says, m.Reopening.String())
-	} else if m.State == StateLost && m.Error != "" {
+	} else if m.State == api.StateLost && m.Error != "" {
 		says = append(says, m.Error)
 	}
 	if m.Paused && m.Reopening != nil {
@@ -149,7 +150,7 @@ func (m *Mountpath) note() string {
 	if m.Slow {
 		says = append(says, "it is slow, so reads use other copies; check the disk, and replace it if this lasts")
 	}
-	if m.Full && m.Pool == PoolCapacity {
+	if m.Full && m.Pool == api.PoolCapacity {
 		says = append(says, "it is full, so new objects may stay replicated in the main pool")
 	} else if m.Full {
 		says = append(says, "it is full, and writes are refused for lack of space")
@@ -160,7 +161,7 @@ func (m *Mountpath) note() string {
 	if m.Missed > 0 {
 		says = append(says, fmt.Sprintf("%s not yet in sync on another disk of the node", plural(int(m.Missed), "slot")))
 	}
-	if m.Leaving > 0 && m.State != StateEnabled {
+	if m.Leaving > 0 && m.State != api.StateEnabled {
 		says = append(says, plural(int(m.Leaving-m.LeavingShards), "slot")+" and "+plural(int(m.LeavingShards), "shard")+" still to move")
 	}
 	if m.Waiting > 0 {

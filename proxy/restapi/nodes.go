@@ -7,6 +7,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 )
@@ -24,7 +25,7 @@ func (h *Handler) changeAsked(w http.ResponseWriter, r *http.Request, do func() 
 	if err := do(); err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, Changed{Map: summary(h.config.State.View().Map())})
+	return answer(w, http.StatusOK, api.Changed{Map: summary(h.config.State.View().Map())})
 }
 
 // changeNode is change for one node of the map.
@@ -137,7 +138,7 @@ func (h *Handler) loads(ctx context.Context, view *control.View) (loads []contro
 		full := view.ConfigOf(n.ID.String()).Get(control.MountpathOutOfSpace).Percent()
 		for _, p := range n.report.Mountpaths {
 			l.Used += p.Used
-			if p.State == StateEnabled {
+			if p.State == api.StateEnabled {
 				// Mountpaths of one filesystem share its room.
 				kept := max(p.Total/100*int64(100-full), p.Reserved+p.Total/16) // a repair leaves that to clients
 				l.Room += max(p.Free-kept, 0) / int64(max(p.Sharing, 1))
@@ -188,7 +189,7 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 		if mountpath := query.Get("mountpath"); mountpath != "" { // a disk of it alone
 			disk, err := h.diskNamed(r.Context(), n.ID, mountpath)
 			if err == nil {
-				_, err = h.forgetDisk(w, r, disk, MountpathChange{Force: force})
+				_, err = h.forgetDisk(w, r, disk, api.MountpathChange{Force: force})
 			}
 			return err
 		}
@@ -240,7 +241,7 @@ func (h *Handler) makePrimary(w http.ResponseWriter, r *http.Request) error {
 // forceNew starts a new generation. It asks for the cluster's id, so that nobody does it by mistake.
 func (h *Handler) forceNew(w http.ResponseWriter, r *http.Request) error {
 	return h.change(w, r, func() error {
-		var in ForceNew
+		var in api.ForceNew
 		if err := readInto(r, &in); err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/restwire"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -151,7 +152,7 @@ func (r *objectRequest) describe(o *ais.Object) (span, error) {
 	var date [len(http.TimeFormat)]byte
 	reply.SetBytesV("Last-Modified", time.UnixMilli(o.ModifiedUnix).UTC().AppendFormat(date[:0], http.TimeFormat))
 	if !o.Version.IsNull() {
-		reply.Set(versionHeader, o.Version.String())
+		reply.Set(restwire.VersionHeader, o.Version.String())
 	}
 	condition := readCondition(&r.ctx.Request.Header)
 	if err := condition.Check(o); err != nil {
@@ -176,13 +177,13 @@ func (r *objectRequest) describe(o *ais.Object) (span, error) {
 		}
 	}
 	reply.Set("Accept-Ranges", "bytes")
-	for _, h := range keptHeaders {
-		if v := *h.of(&o.Attributes); v != "" {
-			reply.Set(h.name, v)
+	for _, h := range restwire.KeptHeaders {
+		if v := *h.Of(&o.Attributes); v != "" {
+			reply.Set(h.Name, v)
 		}
 	}
 	for _, p := range o.Attributes.User {
-		reply.Set(metadataPrefix+p.Name, p.Value)
+		reply.Set(restwire.MetadataPrefix+p.Name, p.Value)
 	}
 	return piece, nil
 }

@@ -8,14 +8,15 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/flow"
 )
 
 // Observer reads the counters and the logs of any node.
 type Observer interface {
-	Counters(ctx context.Context, id ais.NodeID) (NodeCounters, error)
-	Log(ctx context.Context, id ais.NodeID, q LogQuery) (LogPage, error)
+	Counters(ctx context.Context, id ais.NodeID) (api.NodeCounters, error)
+	Log(ctx context.Context, id ais.NodeID, q api.LogQuery) (api.LogPage, error)
 }
 
 // observedMax bounds the nodes that one request for counters asks at once.
@@ -29,11 +30,11 @@ func (h *Handler) getPerformance(w http.ResponseWriter, r *http.Request) error {
 		return noRoute(r.Method, r.URL.Path)
 	}
 	nodes := h.config.State.View().Map().Nodes()
-	out := Performance{Nodes: make([]NodeCounters, len(nodes))}
+	out := api.Performance{Nodes: make([]api.NodeCounters, len(nodes))}
 	flow.All(observedMax, nodes, func(i int, _ cmap.Node) {
 		counters, err := h.countersOf(r.Context(), nodes[i].ID, nodes[i].State)
 		if err != nil {
-			counters = NodeCounters{Error: err.Error()}
+			counters = api.NodeCounters{Error: err.Error()}
 		}
 		counters.Node = nodes[i].ID.String()
 		out.Nodes[i] = counters
@@ -41,9 +42,9 @@ func (h *Handler) getPerformance(w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusOK, out)
 }
 
-func (h *Handler) countersOf(ctx context.Context, id ais.NodeID, state cmap.State) (NodeCounters, error) {
+func (h *Handler) countersOf(ctx context.Context, id ais.NodeID, state cmap.State) (api.NodeCounters, error) {
 	if state == cmap.Down || state == cmap.Out {
-		return NodeCounters{}, ais.Errorf(ais.Unavailable, "the node is %s", state)
+		return api.NodeCounters{}, ais.Errorf(ais.Unavailable, "the node is %s", state)
 	}
 	ctx, cancel := context.WithTimeout(ctx, askMax)
 	defer cancel()
@@ -55,11 +56,11 @@ func (h *Handler) getLog(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	q := LogQuery{Log: query.Get("log"), Severity: query.Get("severity"), Cursor: query.Get("cursor")}
+	q := api.LogQuery{Log: query.Get("log"), Severity: query.Get("severity"), Cursor: query.Get("cursor")}
 	if q.Limit, err = readLimit(query.Get("limit")); err != nil {
 		return err
 	}
-	if !slices.Contains([]string{"", LogNode, LogAudit, LogRequests}, q.Log) {
+	if !slices.Contains([]string{"", api.LogNode, api.LogAudit, api.LogRequests}, q.Log) {
 		return ais.Errorf(ais.Invalid, "log=%.40q: use node, audit or requests", q.Log)
 	}
 	if !slices.Contains([]string{"", "debug", "info", "warn", "error"}, q.Severity) {

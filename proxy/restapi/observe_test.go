@@ -9,22 +9,23 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/proxy/restapi"
 )
 
 // echoObserver returns the query as the cursor. Node B gives no counters.
 type echoObserver struct{}
 
-func (echoObserver) Counters(_ context.Context, id ais.NodeID) (restapi.NodeCounters, error) {
+func (echoObserver) Counters(_ context.Context, id ais.NodeID) (api.NodeCounters, error) {
 	if id == nodeB {
-		return restapi.NodeCounters{}, ais.Errorf(ais.Unavailable, "unreachable")
+		return api.NodeCounters{}, ais.Errorf(ais.Unavailable, "unreachable")
 	}
-	return restapi.NodeCounters{Started: time.Now(), Requests: 7, Latency: []restapi.LatencyBucket{{UpToSeconds: 1, Requests: 7}}}, nil
+	return api.NodeCounters{Started: time.Now(), Requests: 7, Latency: []api.LatencyBucket{{UpToSeconds: 1, Requests: 7}}}, nil
 }
 
-func (echoObserver) Log(_ context.Context, _ ais.NodeID, q restapi.LogQuery) (restapi.LogPage, error) {
-	return restapi.LogPage{Cursor: fmt.Sprint(q), More: true, Missed: true,
-		Entries: []restapi.LogEntry{{Message: "m", Fields: map[string]string{"a": "b"}}, {Record: json.RawMessage(`{"status":200}`)}}}, nil
+func (echoObserver) Log(_ context.Context, _ ais.NodeID, q api.LogQuery) (api.LogPage, error) {
+	return api.LogPage{Cursor: fmt.Sprint(q), More: true, Missed: true,
+		Entries: []api.LogEntry{{Message: "m", Fields: map[string]string{"a": "b"}}, {Record: json.RawMessage(`{"status":200}`)}}}, nil
 }
 
 // History returns the span as the interval.
@@ -42,7 +43,7 @@ func visitHistory(t *testing.T, s *service) {
 }
 
 // visitObserver goes through the routes of counters and logs, for TestDocument.
-func visitObserver(t *testing.T, c *restapi.Client) {
+func visitObserver(t *testing.T, c *api.Client) {
 	p, err := c.Performance(t.Context())
 	if err != nil || len(p.Nodes) < 2 {
 		t.Fatalf("performance: got %+v, %v", p, err)
@@ -52,7 +53,7 @@ func visitObserver(t *testing.T, c *restapi.Client) {
 			t.Errorf("performance: got %+v", n)
 		}
 	}
-	q := restapi.LogQuery{Log: restapi.LogAudit, Severity: "warn", Limit: 5, Cursor: "1-2"}
+	q := api.LogQuery{Log: api.LogAudit, Severity: "warn", Limit: 5, Cursor: "1-2"}
 	if page, err := c.Log(t.Context(), nodeB.String(), q); err != nil || page.Cursor != fmt.Sprint(q) || len(page.Entries) != 2 {
 		t.Errorf("log: got %+v, %v", page, err)
 	}
@@ -60,14 +61,14 @@ func visitObserver(t *testing.T, c *restapi.Client) {
 	wantKind(t, "log of no node", err, ais.NotFound)
 }
 
-func (echoObserver) Top(context.Context, []ais.NodeID) restapi.Top {
-	loads := []restapi.Load{{Name: "ann", Node: "n"}}
-	return restapi.Top{Users: loads, Buckets: loads, Clients: loads, Disks: loads, Links: loads,
-		Requests: []restapi.SlowRequest{{}}, Failures: []restapi.FailureCause{{Example: "e"}}}
+func (echoObserver) Top(context.Context, []ais.NodeID) api.Top {
+	loads := []api.Load{{Name: "ann", Node: "n"}}
+	return api.Top{Users: loads, Buckets: loads, Clients: loads, Disks: loads, Links: loads,
+		Requests: []api.SlowRequest{{}}, Failures: []api.FailureCause{{Example: "e"}}}
 }
 
-func (echoObserver) Runtime(_ context.Context, id ais.NodeID) (restapi.NodeRuntime, error) {
-	return restapi.NodeRuntime{Metrics: "of " + id.String()}, nil
+func (echoObserver) Runtime(_ context.Context, id ais.NodeID) (api.NodeRuntime, error) {
+	return api.NodeRuntime{Metrics: "of " + id.String()}, nil
 }
 
 func visitDiagnostics(t *testing.T, s *service) {

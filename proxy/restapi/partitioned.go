@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact"
 )
@@ -29,10 +30,10 @@ func DisksForShards(ctx context.Context, peers Peers, id ais.NodeID) ([]ais.Moun
 	return enabledIDs(shardPool(report.Mountpaths)), nil
 }
 
-func enabledIDs(all []Mountpath) (disks []ais.MountpathID) {
+func enabledIDs(all []api.Mountpath) (disks []ais.MountpathID) {
 	for _, m := range all {
 		var disk ais.MountpathID
-		if m.State == StateEnabled && disk.UnmarshalText([]byte(m.ID)) == nil {
+		if m.State == api.StateEnabled && disk.UnmarshalText([]byte(m.ID)) == nil {
 			disks = append(disks, disk)
 		}
 	}
@@ -58,7 +59,7 @@ func tally(view *control.View, x *control.Xaction, r *PrimaryReport) xact.Tally 
 }
 
 // addPartitioned adds the parts of a partitioned job: from its record if it has ended, and otherwise from the heartbeats.
-func addPartitioned(out *Xaction, view *control.View, x *control.Xaction, primary func() (*PrimaryReport, error), now time.Time) {
+func addPartitioned(out *api.Xaction, view *control.View, x *control.Xaction, primary func() (*PrimaryReport, error), now time.Time) {
 	if x.State.Finished() {
 		addLeased(out, x, nil, now)
 		out.Parts = showParts(xact.RecordedParts(x), x.State)
@@ -75,7 +76,7 @@ func addPartitioned(out *Xaction, view *control.View, x *control.Xaction, primar
 	out.Parts = showParts(t.Parts, x.State)
 	if err != nil {
 		for i := range out.Parts {
-			out.Parts[i].State, out.Parts[i].Error = StateUnknown, "the primary cannot be asked: "+err.Error()
+			out.Parts[i].State, out.Parts[i].Error = api.StateUnknown, "the primary cannot be asked: "+err.Error()
 		}
 		return
 	}
@@ -85,7 +86,7 @@ func addPartitioned(out *Xaction, view *control.View, x *control.Xaction, primar
 	}
 }
 
-func showParts(parts []xact.Part, overall control.XactionState) (shown []XactionPart) {
+func showParts(parts []xact.Part, overall control.XactionState) (shown []api.XactionPart) {
 	for _, p := range parts {
 		state := control.XactionPending
 		switch p.Stage {
@@ -100,7 +101,7 @@ func showParts(parts []xact.Part, overall control.XactionState) (shown []Xaction
 				p.Why = "skipped: " + p.Why
 			}
 		}
-		shown = append(shown, XactionPart{Node: p.Node.String(), State: state.String(), Objects: p.Objects, Bytes: p.Bytes,
+		shown = append(shown, api.XactionPart{Node: p.Node.String(), State: state.String(), Objects: p.Objects, Bytes: p.Bytes,
 			Started: instant(p.Started), Ended: instant(p.Ended), Error: p.Why})
 	}
 	return shown

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/links"
 	"github.com/ais/ais/xact"
@@ -30,15 +31,15 @@ type NodeReport struct {
 	Started    time.Time        `json:"started"`
 	Map        ais.MapVersion   `json:"map"`     // applied
 	Control    ais.ControlIndex `json:"control"` // applied
-	Mountpaths []Mountpath      `json:"mountpaths"`
+	Mountpaths []api.Mountpath  `json:"mountpaths"`
 	// Starting are the disks for which a start waits. They are only shown: decisions rely on Mountpaths being empty then.
-	Starting []Mountpath `json:"starting,omitempty"`
+	Starting []api.Mountpath `json:"starting,omitempty"`
 	// Of a target: the newest map under which it is whole, 0 for none; and how it fares in the newest rebalance,
 	// nil if it has nothing to do with one.
 	Whole     ais.MapVersion   `json:"whole,omitempty"`
 	Rebalance *RebalanceStatus `json:"rebalance,omitempty"`
 	Resilver  *ResilverStatus  `json:"resilver,omitempty"` // the newest run; nil if there was none in this life
-	Shards    *Shards          `json:"shards,omitempty"`
+	Shards    *api.Shards      `json:"shards,omitempty"`
 	// CaughtUp is the map version under which the target has nothing to backfill, or 0. Older releases omit it.
 	CaughtUp *ais.MapVersion `json:"caught_up,omitempty"`
 	Writing  bool            `json:"writing,omitempty"` // uploads are in progress there
@@ -99,7 +100,7 @@ type Operator interface {
 	// a majority that is lost for ever.
 	ForceNew(ctx context.Context) error
 	// ChangeMountpath does something about a disk of a node, and gives all that it has then.
-	ChangeMountpath(ctx context.Context, id ais.NodeID, verb MountpathVerb, c MountpathChange) ([]Mountpath, error)
+	ChangeMountpath(ctx context.Context, id ais.NodeID, verb api.MountpathVerb, c api.MountpathChange) ([]api.Mountpath, error)
 	// Export gives the whole control state as this node has it, secrets included: a snapshot file.
 	Export(ctx context.Context) ([]byte, error)
 	// NewKey has new objects encrypted under a new root key. Those that there are keep theirs.

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/httpserver"
@@ -161,7 +162,7 @@ func (h *Handler) mayList(c *gate.Caller, bucket string) bool {
 }
 
 // showJobTo reports whether a caller may see a job, and removes what may name keys or other buckets.
-func (h *Handler) showJobTo(c *gate.Caller, x *Xaction) bool {
+func (h *Handler) showJobTo(c *gate.Caller, x *api.Xaction) bool {
 	if c.May(gate.ViewCluster) == nil {
 		return true
 	}
@@ -184,15 +185,15 @@ func (h *Handler) showJobTo(c *gate.Caller, x *Xaction) bool {
 }
 
 // showDisksTo returns a copy of disks. Paths, the texts that may quote them, and the keys of damaged objects need ViewCluster.
-func showDisksTo(c *gate.Caller, disks []Mountpath) []Mountpath {
-	shown := append([]Mountpath{}, disks...)
+func showDisksTo(c *gate.Caller, disks []api.Mountpath) []api.Mountpath {
+	shown := append([]api.Mountpath{}, disks...)
 	if c.May(gate.ViewCluster) == nil {
 		return shown
 	}
 	for i := range shown {
 		p := &shown[i]
 		if p.Reopening != nil {
-			p.Reopening = &Reopening{Phase: p.Reopening.Phase, Percent: p.Reopening.Percent}
+			p.Reopening = &api.Reopening{Phase: p.Reopening.Phase, Percent: p.Reopening.Percent}
 		}
 		if p.Path, p.Error, p.Shortage = "", "", ""; p.Inspection != nil {
 			p.Inspection = new(*p.Inspection)

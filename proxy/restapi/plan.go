@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/gate"
@@ -19,9 +20,9 @@ import (
 )
 
 // plan says what a rebalance to the map next would move, by what the targets hold now.
-func (h *Handler) plan(ctx context.Context, now, next *cmap.Map) *MovePlan {
+func (h *Handler) plan(ctx context.Context, now, next *cmap.Map) *api.MovePlan {
 	told := h.config.Jobs.Told(ctx, now)
-	out := &MovePlan{Map: summary(now), Moves: []Move{}, Notes: []string{}}
+	out := &api.MovePlan{Map: summary(now), Moves: []api.Move{}, Notes: []string{}}
 	for _, t := range told {
 		if t.Err != nil {
 			out.Notes = append(out.Notes, fmt.Sprintf("node %s does not answer and is counted as empty: %v", t.Node, t.Err))
@@ -36,7 +37,7 @@ func (h *Handler) plan(ctx context.Context, now, next *cmap.Map) *MovePlan {
 		out.Notes = append(out.Notes, "shards of erasure-coded data move too, and are not counted")
 	}
 	for _, m := range audit.Moves(next, told) {
-		out.Moves = append(out.Moves, Move{Node: m.Node.String(), SlotsIn: int64(m.SlotsIn), ObjectsIn: m.ObjectsIn, BytesIn: m.BytesIn,
+		out.Moves = append(out.Moves, api.Move{Node: m.Node.String(), SlotsIn: int64(m.SlotsIn), ObjectsIn: m.ObjectsIn, BytesIn: m.BytesIn,
 			SlotsOut: int64(m.SlotsOut), ObjectsOut: m.ObjectsOut, BytesOut: m.BytesOut})
 	}
 	return out
@@ -82,7 +83,7 @@ func (h *Handler) getLosses(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	view := h.config.State.View()
-	out := Losses{Buckets: []BucketLoss{}}
+	out := api.Losses{Buckets: []api.BucketLoss{}}
 	impact := h.confirmedImpact(r.Context(), nodeRemoval(id))
 	if !impact.Assessed {
 		impact.Lost = lossesByMap(view, id)
@@ -136,12 +137,12 @@ func (h *Handler) audit(w http.ResponseWriter, r *http.Request) error {
 	auditTolerances(view, tolerances, v)
 	v.Findings = append(v.Findings, h.keyFindings(r.Context())...)
 	p := &v.Proof
-	out := Audit{Buckets: toleranceRows(view, tolerances),
-		Map: summary(m), Proven: !audit.Failed(v.Findings), Deep: deep, Findings: []AuditFinding{}, Began: askedOf(r).at.UTC(), Ended: time.Now().UTC(),
+	out := api.Audit{Buckets: toleranceRows(view, tolerances),
+		Map: summary(m), Proven: !audit.Failed(v.Findings), Deep: deep, Findings: []api.AuditFinding{}, Began: askedOf(r).at.UTC(), Ended: time.Now().UTC(),
 		Targets: int64(p.Targets), Slots: int64(p.Slots), Copies: p.Copies, Entries: p.Entries, Compared: int64(p.Compared),
 		Volumes: int64(p.Volumes), Records: p.Records, Bytes: p.Bytes}
 	for _, f := range v.Findings {
-		shown := AuditFinding{Severity: f.Severity.String(), Rule: f.Rule, Text: f.Text}
+		shown := api.AuditFinding{Severity: f.Severity.String(), Rule: f.Rule, Text: f.Text}
 		if f.Node != ais.NodeID(0) {
 			shown.Node = f.Node.String()
 		}

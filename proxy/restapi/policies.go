@@ -12,6 +12,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/userinput"
@@ -21,26 +22,26 @@ func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	out := PolicyList{Policies: []PolicyDocument{}}
+	out := api.PolicyList{Policies: []api.PolicyDocument{}}
 	for _, name := range slices.Sorted(maps.Keys(access.Canned)) {
-		out.Policies = append(out.Policies, PolicyDocument{name, json.RawMessage(access.Canned[name]), true})
+		out.Policies = append(out.Policies, api.PolicyDocument{Name: name, Document: json.RawMessage(access.Canned[name]), Canned: true})
 	}
 	view := h.config.State.View()
 	for _, name := range slices.Sorted(maps.Keys(access.Roles)) {
 		if !view.IsRole(name) {
 			name = access.RolePrefix + name
 		}
-		out.Policies = append(out.Policies, PolicyDocument{name, json.RawMessage(access.Role(name)), true})
+		out.Policies = append(out.Policies, api.PolicyDocument{Name: name, Document: json.RawMessage(access.Role(name)), Canned: true})
 	}
 	for _, name := range slices.Sorted(maps.Keys(access.AWSPolicies)) {
 		if document := view.NamedPolicy(name); document != "" {
-			out.Policies = append(out.Policies, PolicyDocument{name, json.RawMessage(document), true})
+			out.Policies = append(out.Policies, api.PolicyDocument{Name: name, Document: json.RawMessage(document), Canned: true})
 		}
 	}
 	for _, p := range view.PolicyDocuments() {
-		out.Policies = append(out.Policies, PolicyDocument{p.Name, json.RawMessage(p.Document), false})
+		out.Policies = append(out.Policies, api.PolicyDocument{Name: p.Name, Document: json.RawMessage(p.Document)})
 	}
-	if err := allowListing(h, r, "iam:ListPolicies", "policy", out.Policies, func(p PolicyDocument) string { return p.Name }); err != nil {
+	if err := allowListing(h, r, "iam:ListPolicies", "policy", out.Policies, func(p api.PolicyDocument) string { return p.Name }); err != nil {
 		return err
 	}
 	return answer(w, http.StatusOK, out)
@@ -58,13 +59,13 @@ func (h *Handler) getPolicy(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if document := builtInPolicy(h.config.State.View(), name); document != "" {
-		return answer(w, http.StatusOK, PolicyDocument{name, json.RawMessage(document), true})
+		return answer(w, http.StatusOK, api.PolicyDocument{Name: name, Document: json.RawMessage(document), Canned: true})
 	}
 	p, ok := h.config.State.View().PolicyDocument(name)
 	if !ok {
 		return ais.NounErrorf(ais.NotFound, ais.NounUser, "policy %q does not exist", name)
 	}
-	return answer(w, http.StatusOK, PolicyDocument{name, json.RawMessage(p.Document), false})
+	return answer(w, http.StatusOK, api.PolicyDocument{Name: name, Document: json.RawMessage(p.Document)})
 }
 
 func builtInPolicy(v *control.View, name string) string {

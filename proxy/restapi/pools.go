@@ -6,54 +6,55 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/target/erasure/spread"
 	"github.com/ais/ais/target/tolerance"
 )
 
-func (m Mountpath) inCapacityPool() bool { return m.Pool == PoolCapacity }
+func inCapacityPool(m api.Mountpath) bool { return m.Pool == api.PoolCapacity }
 
 // pooled is mountpath.Arrangement.Pooled for the reported disks of a node.
-func pooled(disks []Mountpath) bool {
-	return slices.ContainsFunc(disks, func(m Mountpath) bool {
-		return m.inCapacityPool() && (m.State == StateEnabled || m.State == StateLost)
+func pooled(disks []api.Mountpath) bool {
+	return slices.ContainsFunc(disks, func(m api.Mountpath) bool {
+		return inCapacityPool(m) && (m.State == api.StateEnabled || m.State == api.StateLost)
 	})
 }
 
 // shardPool returns the disks of a node that are in the pool for its shards.
-func shardPool(disks []Mountpath) []Mountpath {
+func shardPool(disks []api.Mountpath) []api.Mountpath {
 	if !pooled(disks) {
 		return disks
 	}
-	return slices.DeleteFunc(slices.Clone(disks), func(m Mountpath) bool { return !m.inCapacityPool() })
+	return slices.DeleteFunc(slices.Clone(disks), func(m api.Mountpath) bool { return !inCapacityPool(m) })
 }
 
-func countEnabled(disks []Mountpath) (count int) {
+func countEnabled(disks []api.Mountpath) (count int) {
 	for _, m := range disks {
-		if m.State == StateEnabled {
+		if m.State == api.StateEnabled {
 			count++
 		}
 	}
 	return count
 }
 
-func enabledMain(disks []Mountpath) int {
-	return countEnabled(slices.DeleteFunc(slices.Clone(disks), Mountpath.inCapacityPool))
+func enabledMain(disks []api.Mountpath) int {
+	return countEnabled(slices.DeleteFunc(slices.Clone(disks), inCapacityPool))
 }
 
 // slotPool returns the disks of a node that are in the pool for its slots.
-func slotPool(disks []Mountpath) []Mountpath {
+func slotPool(disks []api.Mountpath) []api.Mountpath {
 	if enabledMain(disks) == 0 {
 		return disks
 	}
-	return slices.DeleteFunc(slices.Clone(disks), Mountpath.inCapacityPool)
+	return slices.DeleteFunc(slices.Clone(disks), inCapacityPool)
 }
 
 // diskCounts are the enabled disks of some nodes that take slots, and those that take shards.
 type diskCounts struct{ forSlots, forShards int }
 
-func (c *diskCounts) add(disksOfNode []Mountpath) {
+func (c *diskCounts) add(disksOfNode []api.Mountpath) {
 	c.forSlots += countEnabled(slotPool(disksOfNode))
 	c.forShards += countEnabled(shardPool(disksOfNode))
 }
@@ -65,18 +66,18 @@ func (c diskCounts) survives(policy ais.Policy) bool {
 }
 
 // poolsOf returns Cluster.Pools. Mountpaths of both pools on one filesystem divide its space.
-func poolsOf(nodes []Node) []Pool {
-	main := Pool{Name: PoolMain}
-	capacity := Pool{Name: PoolCapacity}
+func poolsOf(nodes []api.Node) []api.Pool {
+	main := api.Pool{Name: api.PoolMain}
+	capacity := api.Pool{Name: api.PoolCapacity}
 	anyCapacity := false
 	for _, n := range nodes {
 		for _, m := range n.Mountpaths {
 			pool := &main
-			if m.inCapacityPool() {
+			if inCapacityPool(m) {
 				pool = &capacity
 				anyCapacity = true
 			}
-			if m.State != StateEnabled {
+			if m.State != api.StateEnabled {
 				continue
 			}
 			sharing := int64(max(m.Sharing, 1))
@@ -90,19 +91,19 @@ func poolsOf(nodes []Node) []Pool {
 	if !anyCapacity {
 		return nil
 	}
-	return []Pool{main, capacity}
+	return []api.Pool{main, capacity}
 }
 
 // checkPool refuses a pool that the verb or the node has no use for. An older node would ignore it.
-func (h *Handler) checkPool(ctx context.Context, node ais.NodeID, verb MountpathVerb, in MountpathChange) error {
+func (h *Handler) checkPool(ctx context.Context, node ais.NodeID, verb api.MountpathVerb, in api.MountpathChange) error {
 	switch {
-	case in.Pool == "" && verb != PoolMountpath:
+	case in.Pool == "" && verb != api.PoolMountpath:
 		return nil
-	case verb != PoolMountpath && verb != AttachMountpath:
+	case verb != api.PoolMountpath && verb != api.AttachMountpath:
 		return ais.Errorf(ais.Invalid, "pool: only attach and pool take one")
-	case in.Pool != PoolMain && in.Pool != PoolCapacity:
+	case in.Pool != api.PoolMain && in.Pool != api.PoolCapacity:
 		return ais.Errorf(ais.Invalid, "unknown pool %.40q: use main or capacity", in.Pool)
-	case in.Pool == PoolMain && verb == AttachMountpath:
+	case in.Pool == api.PoolMain && verb == api.AttachMountpath:
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, confirmTries*askMax)
@@ -136,12 +137,12 @@ func (h *Handler) checkFitsMainPool(ctx context.Context, view *control.View, old
 			return nil
 		}
 		for _, m := range n.report.Mountpaths {
-			if m.inCapacityPool() {
+			if inCapacityPool(m) {
 				shards += m.Used
 			}
 		}
 		for _, m := range slotPool(n.report.Mountpaths) {
-			if m.State == StateEnabled {
+			if m.State == api.StateEnabled {
 				room += max(m.Free-m.Reserved, 0) / int64(max(m.Sharing, 1))
 			}
 		}
@@ -162,7 +163,7 @@ func (h *Handler) checkFitsMainPool(ctx context.Context, view *control.View, old
 }
 
 // poolCost is diskCost for a node with a capacity pool.
-func poolCost(view *control.View, node ais.NodeID, disks []Mountpath) (warnings []string) {
+func poolCost(view *control.View, node ais.NodeID, disks []api.Mountpath) (warnings []string) {
 	main := enabledMain(disks)
 	capacity := countEnabled(shardPool(disks))
 	targets := max(len(view.Map().Members()), 1)

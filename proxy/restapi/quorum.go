@@ -4,12 +4,13 @@ import (
 	"fmt"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/target/tolerance"
 )
 
 // addQuorum adds the tolerance of the voters, and a note if the cluster cannot do without one of its zones.
-func (c *Cluster) addQuorum(m *cmap.Map, s *survey) {
+func addQuorum(c *api.Cluster, m *cmap.Map, s *survey) {
 	var silent []ais.NodeID
 	for _, n := range s.nodes {
 		if n.err != nil {
@@ -17,7 +18,7 @@ func (c *Cluster) addQuorum(m *cmap.Map, s *survey) {
 		}
 	}
 	q := tolerance.OfQuorum(m, s.voters, silent)
-	c.Quorum = &Quorum{Voters: len(s.voters), Nodes: q.Nodes}
+	c.Quorum = &api.Quorum{Voters: len(s.voters), Nodes: q.Nodes}
 	if !q.Zoned {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 )
 
@@ -36,8 +37,8 @@ func TestStatusHasTheQuorumsTolerance(t *testing.T) {
 		if c.silent {
 			s.nodes = []surveyed{{Node: &m.Nodes()[0], err: errors.New("no answer")}}
 		}
-		var got Cluster
-		got.addQuorum(m, s)
+		var got api.Cluster
+		addQuorum(&got, m, s)
 		spare := absent
 		if got.Quorum.Zones != nil {
 			spare = *got.Quorum.Zones

@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/job"
 )
 
 // rebalance is the rebalance that runs, or ran last, in a few words, and what it waits for; nil where the register has none.
-func (s *survey) rebalance(ctx context.Context, view *control.View, now time.Time) (*RebalanceSummary, string) {
+func (s *survey) rebalance(ctx context.Context, view *control.View, now time.Time) (*api.RebalanceSummary, string) {
 	id, _ := view.Rebalance()
 	x, ok := view.Xaction(id)
 	if !ok {
@@ -21,7 +22,7 @@ func (s *survey) rebalance(ctx context.Context, view *control.View, now time.Tim
 	}
 	found := surveyJob(ctx, view, x, job.Targets{Backfills: s.backfills})
 	slots, total := found.Slots()
-	out := &RebalanceSummary{ID: id, State: x.State.String(), Lacking: max(total-slots, 0)}
+	out := &api.RebalanceSummary{ID: id, State: x.State.String(), Lacking: max(total-slots, 0)}
 	out.Percent, out.EstimatedEnd = progress(x, found, now)
 	return out, found.Waiting
 }

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // gateway answers requests for objects by a redirect to where, unless they say redirect=false; the
@@ -98,12 +98,12 @@ func TestClientFollowsToTheHome(t *testing.T) {
 			if g.where = home.URL; test.unreachable {
 				home.Close()
 			}
-			c, err := restapi.NewClient(restapi.ClientOptions{Endpoint: first.URL, AccessKey: rootKey, Secret: rootSecret})
+			c, err := api.New(api.Options{Endpoint: first.URL, AccessKey: rootKey, Secret: rootSecret})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer c.Close()
-			o, err := c.Put(t.Context(), "bbb", "a b/n", test.body, test.size, &restapi.PutOptions{Metadata: map[string]string{"a": "1"}})
+			o, err := c.Put(t.Context(), "bbb", "a b/n", test.body, test.size, &api.PutOptions{Metadata: map[string]string{"a": "1"}})
 			if err != nil {
 				t.Fatalf("put: %v", err)
 			}
@@ -122,7 +122,7 @@ func TestClientFollowsToTheHome(t *testing.T) {
 func TestControlErrorsReadAsTheyAre(t *testing.T) {
 	s := start(t)
 	c := s.client(t, rootKey, rootSecret)
-	_, err := c.ChangeNode(t.Context(), nodeB.String(), restapi.Forget)
+	_, err := c.ChangeNode(t.Context(), nodeB.String(), api.Forget)
 	if want := "node " + nodeB.String() + " is alive: decommission it first, and wait until its data has moved"; err == nil || err.Error() != want {
 		t.Errorf("got %v, want %q", err, want)
 	}

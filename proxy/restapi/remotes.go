@@ -10,6 +10,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/remote"
 )
@@ -24,8 +25,8 @@ type fullRemotes interface {
 	DefineWith(ctx context.Context, r control.Remote, keys remote.Keys) (control.Remote, error)
 }
 
-func showRemote(v *control.View, r *control.Remote) Remote {
-	return Remote{Name: r.Name, URL: r.URL, Region: r.Region, CA: r.CA, Created: time.UnixMilli(r.CreatedUnix).UTC(),
+func showRemote(v *control.View, r *control.Remote) api.Remote {
+	return api.Remote{Name: r.Name, URL: r.URL, Region: r.Region, CA: r.CA, Created: time.UnixMilli(r.CreatedUnix).UTC(),
 		UsedBy: append([]string{}, v.RemoteUsers(r.Name)...), Anonymous: r.Anonymous, HasSessionToken: r.HasSessionToken,
 		WebIdentityFile: r.WebIdentityFile, RoleARN: r.RoleARN, STSURL: r.STSURL, VirtualHost: r.VirtualHost, Proxy: r.Proxy, HasProxyLogin: r.HasProxyLogin}
 }
@@ -34,7 +35,7 @@ func (h *Handler) listRemotes(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	view, out := h.config.State.View(), RemoteList{Remotes: []Remote{}}
+	view, out := h.config.State.View(), api.RemoteList{Remotes: []api.Remote{}}
 	for _, one := range view.Remotes() {
 		out.Remotes = append(out.Remotes, showRemote(view, one))
 	}
@@ -42,7 +43,7 @@ func (h *Handler) listRemotes(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
-	var in RemoteCreate
+	var in api.RemoteCreate
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -81,7 +82,7 @@ func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusCreated, showRemote(h.config.State.View(), &remote))
 }
 
-func (h *Handler) defineRemote(ctx context.Context, r control.Remote, in *RemoteCreate) (control.Remote, error) {
+func (h *Handler) defineRemote(ctx context.Context, r control.Remote, in *api.RemoteCreate) (control.Remote, error) {
 	if remotes, full := h.config.Remotes.(fullRemotes); full {
 		return remotes.DefineWith(ctx, r, remote.Keys{Access: in.AccessKey, Secret: in.SecretKey, Token: in.SessionToken, ProxyLogin: in.ProxyLogin})
 	}

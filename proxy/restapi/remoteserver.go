@@ -8,6 +8,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/xact/remote"
 )
@@ -59,7 +60,7 @@ func (h *Handler) listRemoteBuckets(w http.ResponseWriter, r *http.Request) erro
 	if err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, RemoteBucketList{Buckets: append([]string{}, names...), MinIO: minio})
+	return answer(w, http.StatusOK, api.RemoteBucketList{Buckets: append([]string{}, names...), MinIO: minio})
 }
 
 func (h *Handler) getRemoteBucket(w http.ResponseWriter, r *http.Request) error {
@@ -74,7 +75,7 @@ func (h *Handler) getRemoteBucket(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	out := RemoteBucket{Omissions: append([]string{}, found.Omissions()...)}
+	out := api.RemoteBucket{Omissions: append([]string{}, found.Omissions()...)}
 	if out.Settings, out.Unreadable, err = b.Settings(r.Context()); err != nil {
 		return err
 	}
@@ -94,7 +95,7 @@ func (h *Handler) listRemoteVersions(w http.ResponseWriter, r *http.Request) err
 	if err != nil {
 		return err
 	}
-	page, last := RemoteVersionPage{Versions: []RemoteVersion{}}, after
+	page, last := api.RemoteVersionPage{Versions: []api.RemoteVersion{}}, after
 	for e, err := range b.List(r.Context(), remote.Query{After: after, Versions: kind == cursorVersions, Details: true}) {
 		if err != nil {
 			return err
@@ -126,8 +127,8 @@ func readRemoteCursor(ctx context.Context, b remote.Bucket, cursor string) (kind
 	return cursorObjects, "", err
 }
 
-func showRemoteVersion(e *remote.Entry) RemoteVersion {
-	v := RemoteVersion{Name: e.Key, Modified: e.Modified, Deleted: e.Marker, Obstacle: e.Obstacle()}
+func showRemoteVersion(e *remote.Entry) api.RemoteVersion {
+	v := api.RemoteVersion{Name: e.Key, Modified: e.Modified, Deleted: e.Marker, Obstacle: e.Obstacle()}
 	if !e.Marker {
 		v.Size = e.Size
 	}
@@ -150,5 +151,5 @@ func (h *Handler) getRemoteUsers(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return answer(w, http.StatusOK, RemoteUsers(*export))
+	return answer(w, http.StatusOK, api.RemoteUsers(*export))
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/xact"
@@ -113,7 +114,7 @@ func awaitRemoval(ctx context.Context, state job.State, x *control.Xaction) erro
 }
 
 // ofRemovedBucket reports whether a job shows the name of a bucket that is gone, which another bucket may have by now.
-func (h *Handler) ofRemovedBucket(shown *Xaction) bool {
+func (h *Handler) ofRemovedBucket(shown *api.Xaction) bool {
 	if shown.Kind != removebucket.Name {
 		return false
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/gate"
 )
@@ -85,21 +86,23 @@ func listRemovedBuckets(h *Handler, w http.ResponseWriter, r *http.Request) erro
 		return err
 	}
 	usages := h.usages(r.Context(), buckets)
-	list := RemovedBucketList{Buckets: []RemovedBucket{}}
+	list := api.RemovedBucketList{Buckets: []api.RemovedBucket{}}
 	for _, b := range buckets {
-		shown := RemovedBucket{ID: strconv.FormatUint(uint64(b.ID), 10), Name: control.FormerName(b), OwnerName: h.gate.OwnerName(b),
+		shown := api.RemovedBucket{ID: strconv.FormatUint(uint64(b.ID), 10), Name: control.FormerName(b), OwnerName: h.gate.OwnerName(b),
 			Created: time.UnixMilli(b.CreatedUnix).UTC(), Removed: control.RemovedAt(b).UTC(), Usage: usages[b.Name]}
 		if control.IsRestorable(b) {
 			shown.KeptUntil = control.RestorableUntil(b).UTC()
 		}
 		list.Buckets = append(list.Buckets, shown)
 	}
-	slices.SortFunc(list.Buckets, func(a, b RemovedBucket) int { return cmp.Or(cmp.Compare(a.Name, b.Name), a.Removed.Compare(b.Removed)) })
+	slices.SortFunc(list.Buckets, func(a, b api.RemovedBucket) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), a.Removed.Compare(b.Removed))
+	})
 	return answer(w, http.StatusOK, list)
 }
 
 func undeleteBucket(h *Handler, w http.ResponseWriter, r *http.Request) error {
-	var in BucketUndelete
+	var in api.BucketUndelete
 	if err := readOptional(r, &in); err != nil {
 		return err
 	}
@@ -123,7 +126,7 @@ func undeleteBucket(h *Handler, w http.ResponseWriter, r *http.Request) error {
 }
 
 func eraseBucket(h *Handler, w http.ResponseWriter, r *http.Request) error {
-	var in BucketErase
+	var in api.BucketErase
 	if err := readOptional(r, &in); err != nil {
 		return err
 	}

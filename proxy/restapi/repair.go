@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -13,12 +14,12 @@ import (
 const estimateMax = 100 * 365 * 24 * time.Hour
 
 // showRepair returns nil if nothing is known.
-func (h *Handler) showRepair(impact tolerance.Impact) *Repair {
+func (h *Handler) showRepair(impact tolerance.Impact) *api.Repair {
 	if !impact.Assessed {
 		return nil
 	}
 	r := impact.Repair
-	out := &Repair{Done: r.Done(), BackfillSlots: int64(r.Backfill), ResilverSlots: int64(r.Resilver),
+	out := &api.Repair{Done: r.Done(), BackfillSlots: int64(r.Backfill), ResilverSlots: int64(r.Resilver),
 		MissingShards: int64(r.Rebuild), BlockedShards: int64(r.Blocked), MovingShards: int64(r.Move), Bytes: r.Bytes, Silent: nodeNames(r.Silent)}
 	if rate := h.config.Safety.RepairRate(); rate > 0 && r.Bytes > 0 {
 		out.BytesPerSecond = rate
@@ -34,17 +35,17 @@ func repairNotes(r tolerance.Repair) (notes []string) {
 	return notes
 }
 
-func (m *Mountpath) offline() bool { return m.State == StateLost || m.State == stateDisabled }
+func isOffline(m *api.Mountpath) bool { return m.State == api.StateLost || m.State == stateDisabled }
 
 const stateDisabled = "disabled"
 
 // addMissedShards counts the cluster's missing shards for each disk that left service undrained, because no record says
 // which of them held a shard.
-func addMissedShards(disks []Mountpath, r tolerance.Repair) {
+func addMissedShards(disks []api.Mountpath, r tolerance.Repair) {
 	for i := range disks {
 		m := &disks[i]
 		drained := slices.ContainsFunc(r.Drained, func(id ais.MountpathID) bool { return id.String() == m.ID })
-		if m.offline() && !drained {
+		if isOffline(m) && !drained {
 			m.MissedShards = int64(r.Rebuild + r.Unrecoverable)
 			m.Missed += m.MissedShards
 		}

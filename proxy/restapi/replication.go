@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feed"
 	"github.com/ais/ais/proxy/gate"
@@ -78,10 +79,10 @@ func (h *Handler) completeReplication(ctx context.Context, view *control.View, b
 	}
 }
 
-func showReplication(b *ais.Bucket, s *replicate.Status, root bool) ReplicationStatus {
-	out := ReplicationStatus{Bucket: b.Name, Destination: b.ReplicatesTo(), State: s.State(), LagSeconds: int64(s.Lag / time.Second),
+func showReplication(b *ais.Bucket, s *replicate.Status, root bool) api.ReplicationStatus {
+	out := api.ReplicationStatus{Bucket: b.Name, Destination: b.ReplicatesTo(), State: s.State(), LagSeconds: int64(s.Lag / time.Second),
 		Pending: s.Changes, PendingMore: s.ChangesMore, PendingDeletions: s.Deletions, WaitsFor: s.WaitsFor,
-		Failed: []ReplicationKey{}, FailedMore: s.FailedMore, Skipped: []ReplicationKey{}, SkippedMore: s.SkippedMore,
+		Failed: []api.ReplicationKey{}, FailedMore: s.FailedMore, Skipped: []api.ReplicationKey{}, SkippedMore: s.SkippedMore,
 		LastError: s.LastError, LastErrorTime: s.LastErrorTime, PruneNeeded: s.PruneNeeded, DataLost: s.DataLost,
 		Mode: s.Mode, ModeReason: s.ModeReason, TwoWay: s.TwoWay}
 	const withheld = "the reason is shown to administrators only" // it can name the address of the remote
@@ -89,10 +90,10 @@ func showReplication(b *ais.Bucket, s *replicate.Status, root bool) ReplicationS
 		if !root {
 			k.Reason = withheld
 		}
-		out.Failed = append(out.Failed, ReplicationKey(k))
+		out.Failed = append(out.Failed, api.ReplicationKey(k))
 	}
 	for _, k := range s.Skipped {
-		out.Skipped = append(out.Skipped, ReplicationKey(k))
+		out.Skipped = append(out.Skipped, api.ReplicationKey(k))
 	}
 	if !root && out.LastError != "" {
 		out.LastError = withheld
@@ -101,7 +102,7 @@ func showReplication(b *ais.Bucket, s *replicate.Status, root bool) ReplicationS
 }
 
 // setReplication sets or removes the destination of a bucket, and keeps the change feed on while it has one.
-func (h *Handler) setReplication(r *http.Request, c *BucketChange, view *control.View, b *ais.Bucket) error {
+func (h *Handler) setReplication(r *http.Request, c *api.BucketChange, view *control.View, b *ais.Bucket) error {
 	if c.Replicate != nil {
 		if err := askedOf(r).caller.AllowAsRoot(b); err != nil { // before the remote is asked
 			return ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the replication of a bucket")

@@ -5,13 +5,13 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // visitReplication needs the newest command level.
-func visitReplication(t *testing.T, s *service, c *restapi.Client) {
+func visitReplication(t *testing.T, s *service, c *api.Client) {
 	for _, name := range []string{"copied", "second"} {
-		if _, err := c.CreateBucket(t.Context(), restapi.BucketCreate{Name: name}); err != nil {
+		if _, err := c.CreateBucket(t.Context(), api.BucketCreate{Name: name}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/target/retain"
 )
@@ -68,14 +69,14 @@ func parseRetainedCursor(text string) (ais.ListEntry, error) {
 	return ais.ListEntry{Name: name, Version: version, ModifiedUnix: modifiedUnix}, nil
 }
 
-func showRetained(b *ais.Bucket, space retain.Space, sizes bool) Retained {
-	shown := Retained{NoncurrentBytes: space.NoncurrentBytes, UndoBytes: space.UndoBytes, SnapshotBytes: space.SnapshotBytes, Snapshots: map[string]SnapshotSpace{}}
+func showRetained(b *ais.Bucket, space retain.Space, sizes bool) api.Retained {
+	shown := api.Retained{NoncurrentBytes: space.NoncurrentBytes, UndoBytes: space.UndoBytes, SnapshotBytes: space.SnapshotBytes, Snapshots: map[string]api.SnapshotSpace{}}
 	for i, s := range space.Snapshots {
-		one := SnapshotSpace{NoncurrentBytes: s.NoncurrentBytes, ExclusiveBytes: s.ExclusiveBytes}
+		one := api.SnapshotSpace{NoncurrentBytes: s.NoncurrentBytes, ExclusiveBytes: s.ExclusiveBytes}
 		if sizes { // otherwise the listing has skipped most of its objects
 			one.Size = s.Bytes
 		}
-		if one != (SnapshotSpace{}) {
+		if one != (api.SnapshotSpace{}) {
 			shown.Snapshots[b.Snapshots[i].Name] = one
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/proxy/gate"
@@ -18,7 +19,7 @@ func (h *Handler) whoAmI(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	who, view := askedOf(r), h.config.State.View()
-	out := Caller{AccessKey: who.identity.AccessKey, Root: who.identity.Root, Actions: who.caller.Actions()}
+	out := api.Caller{AccessKey: who.identity.AccessKey, Root: who.identity.Root, Actions: who.caller.Actions()}
 	if u := who.identity.User; u != nil {
 		out.User, out.ID, out.ARN = u.Name, u.ID, u.ARN()
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/rollback"
@@ -21,7 +22,7 @@ type Rollbacks interface {
 }
 
 func startRollback(h *Handler, w http.ResponseWriter, r *http.Request) error {
-	var in Rollback
+	var in api.Rollback
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
@@ -42,7 +43,7 @@ func startRollback(h *Handler, w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if !h.showJobTo(askedOf(r).caller, x) {
-		x = &Xaction{ID: x.ID, Kind: x.Kind, State: x.State, Created: x.Created}
+		x = &api.Xaction{ID: x.ID, Kind: x.Kind, State: x.State, Created: x.Created}
 	}
 	warn(w, warnings...)
 	if created {
@@ -60,7 +61,7 @@ func previewRollback(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	in := Rollback{Snapshot: query.Get("snapshot"), Prefix: query.Get("prefix")}
+	in := api.Rollback{Snapshot: query.Get("snapshot"), Prefix: query.Get("prefix")}
 	if to := query.Get("to"); to != "" && in.To.UnmarshalText([]byte(to)) != nil {
 		return ais.Errorf(ais.Invalid, "to=%.100s: want a time such as 2026-03-01T14:00:00Z", to)
 	}
@@ -72,7 +73,7 @@ func previewRollback(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := RollbackPage{Changes: []RollbackChange{}, Truncated: page.Next != "", Next: page.Next}
+	out := api.RollbackPage{Changes: []api.RollbackChange{}, Truncated: page.Next != "", Next: page.Next}
 	for _, c := range page.Changes {
 		out.Changes = append(out.Changes, showRollbackChange(c))
 	}
@@ -85,7 +86,7 @@ func previewRollback(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusOK, out)
 }
 
-func admitRollback(h *Handler, r *http.Request, in Rollback) (*rollback.Request, error) {
+func admitRollback(h *Handler, r *http.Request, in api.Rollback) (*rollback.Request, error) {
 	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
 	if err != nil {
 		return nil, err
@@ -106,13 +107,13 @@ func admitRollback(h *Handler, r *http.Request, in Rollback) (*rollback.Request,
 }
 
 // followsRollback reports whether a job is a rollback that the caller may see without the right to list the whole bucket.
-func followsRollback(g *gate.Gate, c *gate.Caller, x *Xaction) bool {
+func followsRollback(g *gate.Gate, c *gate.Caller, x *api.Xaction) bool {
 	b, err := g.Bucket(x.Bucket)
 	return err == nil && x.Kind == rollback.Name && c.FollowsRollback(b, x.Parameters[job.ParameterPrefix])
 }
 
-func showRollbackChange(c rollback.Change) RollbackChange {
-	out := RollbackChange{Name: c.Key, Action: "delete"}
+func showRollbackChange(c rollback.Change) api.RollbackChange {
+	out := api.RollbackChange{Name: c.Key, Action: "delete"}
 	if v := c.Version; v != nil {
 		out.Action = "restore"
 		out.Version = v.Version.String()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/target/tolerance"
@@ -91,7 +92,7 @@ func (h *Handler) checkStop(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return answer(w, http.StatusOK, h.showStopCheck(tolerance.Impact{Silent: []ais.NodeID{id}}, destroy))
 		}
-		if name == query.Get("node") && disk.offline() && disk.Missed == 0 { // the only disk, which an older node can judge too
+		if name == query.Get("node") && isOffline(&disk.Mountpath) && disk.Missed == 0 { // the only disk, which an older node can judge too
 			impact, _ := h.offlineImpact(r.Context(), disk)
 			return answer(w, http.StatusOK, h.showStopCheck(impact, destroy))
 		}
@@ -104,21 +105,21 @@ func (h *Handler) checkStop(w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusOK, check)
 }
 
-func (h *Handler) showStopCheck(impact tolerance.Impact, destroy bool) StopCheck {
+func (h *Handler) showStopCheck(impact tolerance.Impact, destroy bool) api.StopCheck {
 	view := h.config.State.View()
-	out := StopCheck{OK: impact.SafeToStop(), Reasons: []string{}, Repair: h.showRepair(impact),
+	out := api.StopCheck{OK: impact.SafeToStop(), Reasons: []string{}, Repair: h.showRepair(impact),
 		Unavailable: showHarm(view, impact.Unavailable), Lost: showHarm(view, impact.Lost)}
 	if destroy {
 		out.OK = impact.SafeToDestroy()
 	}
 	switch {
 	case out.OK:
-		out.Verdict = VerdictSafe
+		out.Verdict = api.VerdictSafe
 		return out
 	case impact.Known():
-		out.Verdict = VerdictUnsafe
+		out.Verdict = api.VerdictUnsafe
 	default:
-		out.Verdict = VerdictUnknown
+		out.Verdict = api.VerdictUnknown
 		out.Reasons = append(out.Reasons, whyUnknown(impact))
 	}
 	if impact.Presumed && !impact.Counting {
@@ -160,17 +161,17 @@ func nodeNames(ids []ais.NodeID) (names []string) {
 	return names
 }
 
-func showHarm(view *control.View, all map[ais.BucketID]tolerance.Harm) []BucketLoss {
-	shown := []BucketLoss{}
+func showHarm(view *control.View, all map[ais.BucketID]tolerance.Harm) []api.BucketLoss {
+	shown := []api.BucketLoss{}
 	for _, b := range view.Buckets() {
 		if harm, ok := all[b.ID]; ok {
-			shown = append(shown, BucketLoss{Bucket: b.Name, Slots: int64(harm.Slots), Sets: int64(harm.Sets), Objects: int64(harm.Objects)})
+			shown = append(shown, api.BucketLoss{Bucket: b.Name, Slots: int64(harm.Slots), Sets: int64(harm.Sets), Objects: int64(harm.Objects)})
 		}
 	}
 	return shown
 }
 
-func describeHarm(harm BucketLoss) string {
+func describeHarm(harm api.BucketLoss) string {
 	var parts []string
 	if harm.Slots > 0 {
 		parts = append(parts, plural(int(harm.Slots), "slot"))

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/mountpath/space"
@@ -40,19 +41,19 @@ func RepairShortfalls(view *control.View, reports map[ais.NodeID]*NodeReport) ma
 		}
 	}
 	main, capacity := tolerance.Shortfalls(members, policies)
-	return map[string]tolerance.Shortfall{PoolMain: main, PoolCapacity: capacity}
+	return map[string]tolerance.Shortfall{api.PoolMain: main, api.PoolCapacity: capacity}
 }
 
 // spaceOf adds up the disks of a node. Without a main disk in service, they are one pool.
-func spaceOf(disks []Mountpath) tolerance.Space {
+func spaceOf(disks []api.Mountpath) tolerance.Space {
 	s := tolerance.Space{SlotDisks: countEnabled(slotPool(disks)), Pooled: pooled(disks) && enabledMain(disks) > 0}
 	for _, d := range disks {
 		pool := &s.Main
-		if s.Pooled && d.inCapacityPool() {
+		if s.Pooled && inCapacityPool(d) {
 			pool = &s.Capacity
 		}
 		pool.Used += d.Used
-		if d.State == StateEnabled {
+		if d.State == api.StateEnabled {
 			room := d.Free - d.Reserved - space.HeadroomOf(d.Total)
 			pool.Room += max(room, 0) / int64(max(d.Sharing, 1))
 		}
@@ -71,7 +72,7 @@ func (s *survey) shortfallNotes(view *control.View) (notes []string) {
 		}
 	}
 	shortfalls := RepairShortfalls(view, reports)
-	for _, pool := range []string{PoolMain, PoolCapacity} {
+	for _, pool := range []string{api.PoolMain, api.PoolCapacity} {
 		worst := shortfalls[pool]
 		if worst.Bytes == 0 {
 			continue

@@ -6,6 +6,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/xact/remote"
@@ -21,20 +22,20 @@ func (h *Handler) getSiteSettings(w http.ResponseWriter, r *http.Request) error 
 		return err
 	}
 	state, last := sitesettings.StatusOf(view, name)
-	return answer(w, http.StatusOK, SiteSettings{Remote: name, State: state, Error: last.Error, FailingSince: last.Since,
+	return answer(w, http.StatusOK, api.SiteSettings{Remote: name, State: state, Error: last.Error, FailingSince: last.Since,
 		Failed: showSiteFindings(last.Failed), FailedCount: last.Failed.Count, Skipped: showSiteFindings(last.Skipped), SkippedCount: last.Skipped.Count})
 }
 
-func showSiteFindings(all sitesettings.Findings) []SiteFinding {
-	shown := []SiteFinding{}
+func showSiteFindings(all sitesettings.Findings) []api.SiteFinding {
+	shown := []api.SiteFinding{}
 	for _, f := range all.First {
-		shown = append(shown, SiteFinding(f))
+		shown = append(shown, api.SiteFinding(f))
 	}
 	return shown
 }
 
 func (h *Handler) startSiteSettings(w http.ResponseWriter, r *http.Request) error {
-	var in SiteSettingsRequest
+	var in api.SiteSettingsRequest
 	if err := readInto(r, &in); err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 )
 
@@ -23,7 +24,7 @@ func (h *Handler) listBucketSnapshots(w http.ResponseWriter, r *http.Request) er
 	if err != nil {
 		return err
 	}
-	list := BucketSnapshotList{Snapshots: []BucketSnapshot{}}
+	list := api.BucketSnapshotList{Snapshots: []api.BucketSnapshot{}}
 	for _, s := range snapshots {
 		list.Snapshots = append(list.Snapshots, showSnapshot(h.config.State.View(), b, s))
 	}
@@ -31,7 +32,7 @@ func (h *Handler) listBucketSnapshots(w http.ResponseWriter, r *http.Request) er
 }
 
 func (h *Handler) createBucketSnapshot(w http.ResponseWriter, r *http.Request) error {
-	var in BucketSnapshotCreate
+	var in api.BucketSnapshotCreate
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -65,9 +66,9 @@ func (h *Handler) deleteBucketSnapshot(w http.ResponseWriter, r *http.Request) e
 	return nil
 }
 
-func showSnapshot(view *control.View, b *ais.Bucket, s ais.Snapshot) BucketSnapshot {
+func showSnapshot(view *control.View, b *ais.Bucket, s ais.Snapshot) api.BucketSnapshot {
 	name := b.Name + ais.SnapshotSeparator + s.Name
-	return BucketSnapshot{Name: s.Name, Created: time.UnixMilli(s.CreatedUnix).UTC(), S3Bucket: name, Hidden: control.SnapshotHidden(view, b, s.Name)}
+	return api.BucketSnapshot{Name: s.Name, Created: time.UnixMilli(s.CreatedUnix).UTC(), S3Bucket: name, Hidden: control.SnapshotHidden(view, b, s.Name)}
 }
 
 // hiddenSnapshotNotes names the snapshots that S3 clients cannot read.

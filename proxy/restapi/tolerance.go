@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/target/audit"
@@ -30,12 +31,12 @@ type Redundancy interface {
 // bucketNotesMax bounds the notes and warnings about single buckets in one response.
 const bucketNotesMax = 10
 
-func showTolerance(all map[ais.BucketID]tolerance.Bucket, id ais.BucketID) *Tolerance {
+func showTolerance(all map[ais.BucketID]tolerance.Bucket, id ais.BucketID) *api.Tolerance {
 	t, ok := all[id]
 	if !ok {
 		return nil
 	}
-	shown := &Tolerance{Nodes: t.Now.Nodes, Disks: t.Now.Disks, PromisedNodes: t.Promised.Nodes, PromisedDisks: t.Promised.Disks,
+	shown := &api.Tolerance{Nodes: t.Now.Nodes, Disks: t.Now.Disks, PromisedNodes: t.Promised.Nodes, PromisedDisks: t.Promised.Disks,
 		UnreadableSlots: t.Slots, UnreadableSets: t.Sets, UnreadableObjects: t.Objects}
 	if t.Zoned {
 		shown.Zones, shown.PromisedZones = &t.Now.Zones, &t.Promised.Zones
@@ -59,10 +60,10 @@ func (h *Handler) recentTolerances(ctx context.Context) map[ais.BucketID]toleran
 	return h.config.Redundancy.RecentTolerances(ctx)
 }
 
-func toleranceRows(view *control.View, all map[ais.BucketID]tolerance.Bucket) (rows []BucketTolerance) {
+func toleranceRows(view *control.View, all map[ais.BucketID]tolerance.Bucket) (rows []api.BucketTolerance) {
 	for _, b := range view.Buckets() {
 		if t := showTolerance(all, b.ID); t != nil {
-			rows = append(rows, BucketTolerance{b.Name, view.Policy(b).String(), *t})
+			rows = append(rows, api.BucketTolerance{Bucket: b.Name, Policy: view.Policy(b).String(), Tolerance: *t})
 		}
 	}
 	return rows
@@ -110,14 +111,14 @@ func bounded(notes []string) []string {
 }
 
 // addTolerances completes the status of a cluster. Only root keys learn the names of buckets from it.
-func (c *Cluster) addTolerances(view *control.View, all map[ais.BucketID]tolerance.Bucket, root bool) {
+func addTolerances(c *api.Cluster, view *control.View, all map[ais.BucketID]tolerance.Bucket, root bool) {
 	var urgent, notes []string
 	for _, b := range view.Buckets() {
 		switch t := all[b.ID]; {
 		case t.Unreadable():
-			c.State, urgent = StateDegraded, append(urgent, shortfall(view, b, &t))
+			c.State, urgent = api.StateDegraded, append(urgent, shortfall(view, b, &t))
 		case t.Degraded():
-			c.State, notes = StateDegraded, append(notes, shortfall(view, b, &t))
+			c.State, notes = api.StateDegraded, append(notes, shortfall(view, b, &t))
 		}
 	}
 	if root {

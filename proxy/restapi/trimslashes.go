@@ -4,13 +4,14 @@ import (
 	"maps"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/proxy/gate"
 )
 
 // setTrimSlashes applies the change to b, the new state of old, whose backend is already set.
-func (c *BucketChange) setTrimSlashes(caller *gate.Caller, view *control.View, old, b *ais.Bucket) error {
+func setTrimSlashes(c *api.BucketChange, caller *gate.Caller, view *control.View, old, b *ais.Bucket) error {
 	if c.TrimSlashes != nil {
 		properties := map[string]string{}
 		maps.Copy(properties, b.Properties)

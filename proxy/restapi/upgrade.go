@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/upgrade"
 )
@@ -16,21 +17,21 @@ func (h *Handler) finalizeUpgrade(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, Finalization{Changed: raised})
+	return answer(w, http.StatusOK, api.Finalization{Changed: raised})
 }
 
 // addUpgrade says whether the nodes can go back.
-func (c *Cluster) addUpgrade(view *control.View) {
+func addUpgrade(c *api.Cluster, view *control.View) {
 	s := upgrade.StatusOf(view)
 	switch s.Phase {
 	case upgrade.Finalized:
-		c.Upgrade = &Upgrade{State: UpgradeFinalized}
+		c.Upgrade = &api.Upgrade{State: api.UpgradeFinalized}
 	case upgrade.InProgress:
-		c.Upgrade = &Upgrade{State: UpgradeInProgress, Previous: s.Previous}
+		c.Upgrade = &api.Upgrade{State: api.UpgradeInProgress, Previous: s.Previous}
 		c.Notes = append(c.Notes, fmt.Sprintf("an upgrade is in progress, and nodes can still go back to release %s. Not upgraded yet: %s",
 			s.Previous, s.OlderNodes()))
 	default:
-		c.Upgrade = &Upgrade{State: UpgradeReversible, Previous: s.Previous}
+		c.Upgrade = &api.Upgrade{State: api.UpgradeReversible, Previous: s.Previous}
 		until := ""
 		if !s.FinalizeAt.IsZero() {
 			c.Upgrade.FinalizeAt = &s.FinalizeAt

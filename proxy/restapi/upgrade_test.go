@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 func TestTheStatusSaysWhetherAnUpgradeCanBeUndone(t *testing.T) {
@@ -27,7 +27,7 @@ func TestTheStatusSaysWhetherAnUpgradeCanBeUndone(t *testing.T) {
 			t.Fatal(err)
 		}
 		noted := slices.ContainsFunc(c.Notes, func(text string) bool { return strings.Contains(text, note) })
-		if c.Upgrade.State != state || noted == (state == restapi.UpgradeFinalized) {
+		if c.Upgrade.State != state || noted == (state == api.UpgradeFinalized) {
 			t.Errorf("got %+v and the notes %q, want the state %q", c.Upgrade, c.Notes, state)
 		}
 	}
@@ -40,17 +40,17 @@ func TestTheStatusSaysWhetherAnUpgradeCanBeUndone(t *testing.T) {
 
 	s.fleet.propose(t, control.ClusterLevel{Level: feature.Automatic})
 	restart(feature.Automatic)
-	wantStatus(restapi.UpgradeInProgress, "Not upgraded yet: "+nodeB.String())
+	wantStatus(api.UpgradeInProgress, "Not upgraded yet: "+nodeB.String())
 	wantFinalize(412, nodeB.String())
 
 	restart(control.Level)
 	s.fleet.propose(t, control.SetUpgradeDate(time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)))
-	wantStatus(restapi.UpgradeReversible, "can go back to release "+feature.PreviousRelease+" until 2030-01-08 12:00 UTC")
+	wantStatus(api.UpgradeReversible, "can go back to release "+feature.PreviousRelease+" until 2030-01-08 12:00 UTC")
 	if status, _, body := s.raw(t, "PATCH", "/v1/config", `{"upgrade.completed_at":null}`, nil); status != 400 {
 		t.Errorf("clear the date as a setting: got %d %s, want 400", status, body)
 	}
 
 	wantFinalize(200, `"changed":true`)
-	wantStatus(restapi.UpgradeFinalized, "go back")
+	wantStatus(api.UpgradeFinalized, "go back")
 	wantFinalize(200, `"changed":false`)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/target/tolerance"
@@ -54,9 +55,9 @@ func measuredBucket(g *gate.Gate, r *http.Request) (*ais.Bucket, error) {
 	return b, err
 }
 
-func showUsage(view *control.View, b *ais.Bucket, u ais.BucketUsage) *Usage {
+func showUsage(view *control.View, b *ais.Bucket, u ais.BucketUsage) *api.Usage {
 	q := b.Quota()
-	return &Usage{Bucket: b.Name, Objects: u.Objects, Versions: u.Versions, DeleteMarkers: u.DeleteMarkers, Bytes: u.Bytes,
+	return &api.Usage{Bucket: b.Name, Objects: u.Objects, Versions: u.Versions, DeleteMarkers: u.DeleteMarkers, Bytes: u.Bytes,
 		UploadBytes: u.UploadBytes, ReleasedBytes: u.ReleasedBytes, Approximate: u.Approximate, QuotaBytes: q.Bytes, QuotaObjects: q.Objects,
 		OverQuota: quotaReached(view, q, []*ais.Bucket{b}, u.Usage), Retains: b.Retains()}
 }
@@ -73,7 +74,7 @@ func quotaReached(view *control.View, q ais.Quota, buckets []*ais.Bucket, u ais.
 const usagesMax = 3 * time.Second
 
 // usages returns the usage of buckets by name, or nothing if it cannot be had in time.
-func (h *Handler) usages(ctx context.Context, buckets []*ais.Bucket) map[string]*Usage {
+func (h *Handler) usages(ctx context.Context, buckets []*ais.Bucket) map[string]*api.Usage {
 	if h.config.Meter == nil || len(buckets) == 0 {
 		return nil
 	}
@@ -83,7 +84,7 @@ func (h *Handler) usages(ctx context.Context, buckets []*ais.Bucket) map[string]
 	if err != nil {
 		return nil
 	}
-	shown := make(map[string]*Usage, len(buckets))
+	shown := make(map[string]*api.Usage, len(buckets))
 	for i, b := range buckets {
 		shown[b.Name] = showUsage(h.config.State.View(), b, all[i])
 	}
@@ -91,7 +92,7 @@ func (h *Handler) usages(ctx context.Context, buckets []*ais.Bucket) map[string]
 }
 
 // figures asks the targets for the tolerance of all buckets and the usage of some, at the same time.
-func (h *Handler) figures(ctx context.Context, buckets []*ais.Bucket) (tolerances map[ais.BucketID]tolerance.Bucket, usages map[string]*Usage) {
+func (h *Handler) figures(ctx context.Context, buckets []*ais.Bucket) (tolerances map[ais.BucketID]tolerance.Bucket, usages map[string]*api.Usage) {
 	var asking sync.WaitGroup
 	asking.Go(func() { usages = h.usages(ctx, buckets) })
 	tolerances = h.recentTolerances(ctx)
@@ -129,7 +130,7 @@ func (h *Handler) quotaNotes(ctx context.Context, view *control.View) (notes []s
 }
 
 // userUsage returns nil for a user without a quota, or if the usage cannot be had in time.
-func (h *Handler) userUsage(ctx context.Context, u *control.User) *UserUsage {
+func (h *Handler) userUsage(ctx context.Context, u *control.User) *api.UserUsage {
 	if u.Quota() == (ais.Quota{}) {
 		return nil
 	}
@@ -137,17 +138,17 @@ func (h *Handler) userUsage(ctx context.Context, u *control.User) *UserUsage {
 	return sumUsage(h.config.State.View(), u, owned, h.usages(ctx, owned))
 }
 
-func sumUsage(view *control.View, user *control.User, owned []*ais.Bucket, usages map[string]*Usage) *UserUsage {
+func sumUsage(view *control.View, user *control.User, owned []*ais.Bucket, usages map[string]*api.Usage) *api.UserUsage {
 	total, measured := totalUsage(owned, usages)
 	if !measured {
 		return nil
 	}
-	return &UserUsage{Bytes: total.Bytes + total.UploadBytes, Objects: total.Objects, OverQuota: quotaReached(view, user.Quota(), owned, total),
+	return &api.UserUsage{Bytes: total.Bytes + total.UploadBytes, Objects: total.Objects, OverQuota: quotaReached(view, user.Quota(), owned, total),
 		Approximate: slices.ContainsFunc(owned, func(b *ais.Bucket) bool { return usages[b.Name].Approximate })}
 }
 
 // totalUsage adds up what quotas count of some buckets, if all were measured.
-func totalUsage(buckets []*ais.Bucket, usages map[string]*Usage) (total ais.Usage, measured bool) {
+func totalUsage(buckets []*ais.Bucket, usages map[string]*api.Usage) (total ais.Usage, measured bool) {
 	for _, b := range buckets {
 		u := usages[b.Name]
 		if u == nil {
@@ -158,8 +159,8 @@ func totalUsage(buckets []*ais.Bucket, usages map[string]*Usage) (total ais.Usag
 	return total, true
 }
 
-// quotas applies the limits that the change names.
-func (c *BucketChange) quotas(view *control.View, b *ais.Bucket) error {
+// setQuotas applies the limits that the change names.
+func setQuotas(c *api.BucketChange, view *control.View, b *ais.Bucket) error {
 	for property, limit := range map[string]*int64{ais.PropertyQuotaBytes: c.QuotaBytes, ais.PropertyQuotaObjects: c.QuotaObjects} {
 		if limit == nil {
 			continue

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/feature"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // fixedMeter finds the same in every bucket.
@@ -22,17 +22,17 @@ func (fixedMeter) Usage(_ context.Context, buckets []*ais.Bucket) (all []ais.Buc
 }
 
 // visitUsage needs the newest command level.
-func visitUsage(t *testing.T, s *service, c *restapi.Client) {
+func visitUsage(t *testing.T, s *service, c *api.Client) {
 	t.Helper()
-	if _, err := c.CreateBucket(t.Context(), restapi.BucketCreate{Name: "measured"}); err != nil {
+	if _, err := c.CreateBucket(t.Context(), api.BucketCreate{Name: "measured"}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.ChangeBucket(t.Context(), "measured", restapi.BucketChange{QuotaBytes: new(int64(9)), QuotaObjects: new(int64(7))}); err != nil {
+	if _, err := c.ChangeBucket(t.Context(), "measured", api.BucketChange{QuotaBytes: new(int64(9)), QuotaObjects: new(int64(7))}); err != nil {
 		t.Fatal(err)
 	}
-	want := restapi.Usage{Bucket: "measured", Objects: 1, Versions: 2, DeleteMarkers: 3, Bytes: 4, UploadBytes: 5, Approximate: true,
+	want := api.Usage{Bucket: "measured", Objects: 1, Versions: 2, DeleteMarkers: 3, Bytes: 4, UploadBytes: 5, Approximate: true,
 		QuotaBytes: 9, QuotaObjects: 7, OverQuota: true}
-	var got restapi.Usage
+	var got api.Usage
 	status, _, body := s.raw(t, http.MethodGet, "/v1/buckets/measured/usage", "", nil)
 	if err := json.Unmarshal([]byte(body), &got); err != nil || got != want {
 		t.Errorf("usage: got %d %s, want %+v", status, body, want)

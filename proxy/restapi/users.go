@@ -14,6 +14,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 )
@@ -51,7 +52,7 @@ func (h *Handler) listUsers(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	v, out := h.config.State.View(), UserList{Users: []User{}}
+	v, out := h.config.State.View(), api.UserList{Users: []api.User{}}
 	users := v.Users()
 	if _, ok := v.User(access.RootName); !ok {
 		users = append([]*control.User{control.RootUser(v)}, users...)
@@ -108,7 +109,7 @@ func (h *Handler) checkNames(groups, policies []string) error {
 }
 
 func (h *Handler) createUser(w http.ResponseWriter, r *http.Request) error {
-	var in UserCreate
+	var in api.UserCreate
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -128,11 +129,11 @@ func (h *Handler) createUser(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set("Location", "/v1/users/"+u.Name)
 	made := newUserView(h.config.State.View(), askedOf(r).at).summary(&u)
-	return answer(w, http.StatusCreated, UserCreated{User: made, AccessKey: key.sealed.AccessKey, SecretKey: key.secret})
+	return answer(w, http.StatusCreated, api.UserCreated{User: made, AccessKey: key.sealed.AccessKey, SecretKey: key.secret})
 }
 
 // newUser returns the record of a user that the caller may create.
-func (h *Handler) newUser(r *http.Request, in UserCreate) (control.User, error) {
+func (h *Handler) newUser(r *http.Request, in api.UserCreate) (control.User, error) {
 	u := control.User{Name: in.Name, ID: in.ID, DisplayName: in.DisplayName, Email: in.Email, Groups: in.Groups, Disabled: in.Disabled,
 		Policies: []string{access.OwnBuckets}, CreatedUnix: askedOf(r).at.UnixMilli(), QuotaBytes: in.QuotaBytes, QuotaObjects: in.QuotaObjects}
 	if in.Name == access.RootName {
@@ -197,7 +198,7 @@ func (h *Handler) newKey(r *http.Request, user, accessKey, secret string) (madeK
 }
 
 func (h *Handler) changeUser(w http.ResponseWriter, r *http.Request) error {
-	var in UserChange
+	var in api.UserChange
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -239,14 +240,14 @@ func (h *Handler) answerChangedUser(w http.ResponseWriter, r *http.Request, name
 }
 
 // userCommand returns the command for a change.
-func (h *Handler) userCommand(r *http.Request, u control.User, in UserChange) (control.Command, error) {
+func (h *Handler) userCommand(r *http.Request, u control.User, in api.UserChange) (control.Command, error) {
 	if access.IsExternal(u.Name) {
-		if in.Disabled == nil || !reflect.DeepEqual(in, UserChange{Disabled: in.Disabled, Force: in.Force}) {
+		if in.Disabled == nil || !reflect.DeepEqual(in, api.UserChange{Disabled: in.Disabled, Force: in.Force}) {
 			return nil, ais.NounErrorf(ais.Invalid, ais.NounUser, "user %q can only be disabled or enabled: the rest comes from its identity provider", u.Name)
 		}
 		return control.SignOnSwitch{Name: u.Name, Disabled: *in.Disabled}, nil
 	}
-	if err := in.apply(&u); err != nil {
+	if err := applyUserChange(&in, &u); err != nil {
 		return nil, err
 	}
 	if err := h.checkNames(u.Groups, u.Policies); err != nil {
@@ -267,7 +268,7 @@ func (h *Handler) checkInlineChange(w http.ResponseWriter, change map[string]jso
 	return nil
 }
 
-func (c *UserChange) apply(u *control.User) error {
+func applyUserChange(c *api.UserChange, u *control.User) error {
 	root := u.Name == access.RootName
 	if !root && c.ID != nil && *c.ID != u.ID {
 		return ais.NounErrorf(ais.Invalid, ais.NounUser, "user %q: the canonical ID cannot be changed, because it identifies the owner of buckets and objects", u.Name)
@@ -349,7 +350,7 @@ func (h *Handler) listGroups(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	v, out := h.config.State.View(), GroupList{Groups: []Group{}}
+	v, out := h.config.State.View(), api.GroupList{Groups: []api.Group{}}
 	if err := allowListing(h, r, "iam:ListGroups", "group", v.Groups(), func(g *control.Group) string { return g.Name }); err != nil {
 		return err
 	}
@@ -359,8 +360,8 @@ func (h *Handler) listGroups(w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusOK, out)
 }
 
-func showGroup(v *control.View, g *control.Group) Group {
-	out := Group{Name: g.Name, Policies: append([]string{}, g.Policies...), Members: []string{}, Inline: showInline(g.Inline), Disabled: g.Disabled}
+func showGroup(v *control.View, g *control.Group) api.Group {
+	out := api.Group{Name: g.Name, Policies: append([]string{}, g.Policies...), Members: []string{}, Inline: showInline(g.Inline), Disabled: g.Disabled}
 	for _, u := range v.Users() {
 		if slices.Contains(u.Groups, g.Name) {
 			out.Members = append(out.Members, u.Name)
@@ -370,7 +371,7 @@ func showGroup(v *control.View, g *control.Group) Group {
 }
 
 func (h *Handler) putGroup(w http.ResponseWriter, r *http.Request) error {
-	var in GroupChange
+	var in api.GroupChange
 	if err := readInto(r, &in); err != nil {
 		return err
 	}

@@ -11,11 +11,10 @@ import (
 	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // visitUsers is the life of a user, by the client.
-func visitUsers(t *testing.T, s *service, c *restapi.Client) {
+func visitUsers(t *testing.T, s *service, c *client.Client) {
 	t.Helper()
 	ctx := t.Context()
 	if s.state.View().Level() < control.Level {
@@ -26,15 +25,15 @@ func visitUsers(t *testing.T, s *service, c *restapi.Client) {
 	if _, err := s.client(t, otherKey, otherSecret).Users(ctx); !ais.IsKind(err, ais.Denied) {
 		t.Errorf("users shown to who has no root key: %v", err)
 	}
-	made, err := c.CreateUser(ctx, restapi.UserCreate{Name: "alice", Email: "alice@example.org", AccessKey: "ALICE", SecretKey: "alice-secret"})
+	made, err := c.CreateUser(ctx, client.UserCreate{Name: "alice", Email: "alice@example.org", AccessKey: "ALICE", SecretKey: "alice-secret"})
 	if err != nil || len(made.ID) != 64 || made.DisplayName != "alice" || !slices.Equal(made.Policies, []string{access.OwnBuckets}) ||
 		made.AccessKey != "ALICE" || made.SecretKey != "alice-secret" || !slices.Equal(made.Keys, []string{"ALICE"}) {
 		t.Fatalf("alice made: %+v, %v", made, err)
 	}
-	if drawn, err := c.CreateUser(ctx, restapi.UserCreate{Name: "bob", ID: "b2", Policies: &[]string{}}); err != nil || drawn.ID != "b2" || len(drawn.SecretKey) != 40 || len(drawn.Policies) != 0 {
+	if drawn, err := c.CreateUser(ctx, client.UserCreate{Name: "bob", ID: "b2", Policies: &[]string{}}); err != nil || drawn.ID != "b2" || len(drawn.SecretKey) != 40 || len(drawn.Policies) != 0 {
 		t.Errorf("bob made: %+v, %v", drawn, err)
 	}
-	for what, create := range map[string]restapi.UserCreate{
+	for what, create := range map[string]client.UserCreate{
 		"alice again":         {Name: "alice"},
 		"root":                {Name: "root"},
 		"an id that is taken": {Name: "carol", ID: "b2"},
@@ -44,7 +43,7 @@ func visitUsers(t *testing.T, s *service, c *restapi.Client) {
 			t.Errorf("%s: got %v, want kind Exists", what, err)
 		}
 	}
-	if _, err := c.CreateUser(ctx, restapi.UserCreate{Name: "carol", Policies: &[]string{"nothing"}}); !ais.IsKind(err, ais.Invalid) {
+	if _, err := c.CreateUser(ctx, client.UserCreate{Name: "carol", Policies: &[]string{"nothing"}}); !ais.IsKind(err, ais.Invalid) {
 		t.Errorf("a policy that there is not: %v", err)
 	}
 
@@ -62,7 +61,7 @@ func visitUsers(t *testing.T, s *service, c *restapi.Client) {
 		t.Errorf("group: %v", err)
 	}
 	groups, inline := []string{"staff"}, map[string]json.RawMessage{"own": look}
-	if u, err := c.ChangeUser(ctx, "alice", restapi.UserChange{Groups: &groups, Inline: inline}); err != nil || !slices.Equal(u.Groups, groups) || len(u.Inline) != 1 {
+	if u, err := c.ChangeUser(ctx, "alice", client.UserChange{Groups: &groups, Inline: inline}); err != nil || !slices.Equal(u.Groups, groups) || len(u.Inline) != 1 {
 		t.Errorf("alice changed: %+v, %v", u, err)
 	}
 	if got, err := c.Groups(ctx); err != nil || len(got) != 1 || !slices.Equal(got[0].Members, []string{"alice"}) {
@@ -72,14 +71,14 @@ func visitUsers(t *testing.T, s *service, c *restapi.Client) {
 		t.Errorf("a group with members removed: %v", err)
 	}
 	id := strings.Repeat("0", 64)
-	if _, err := c.ChangeUser(ctx, "alice", restapi.UserChange{ID: &id}); !ais.IsKind(err, ais.Invalid) {
+	if _, err := c.ChangeUser(ctx, "alice", client.UserChange{ID: &id}); !ais.IsKind(err, ais.Invalid) {
 		t.Errorf("another id for alice: %v", err)
 	}
-	if u, err := c.ChangeUser(ctx, "root", restapi.UserChange{ID: &id}); err != nil || u.ID != id {
+	if u, err := c.ChangeUser(ctx, "root", client.UserChange{ID: &id}); err != nil || u.ID != id {
 		t.Errorf("another id for root: %+v, %v", u, err)
 	}
 
-	key, err := c.CreateAccessKey(ctx, restapi.AccessKeyCreate{User: "alice"})
+	key, err := c.CreateAccessKey(ctx, client.AccessKeyCreate{User: "alice"})
 	if err != nil || key.User != "alice" || key.SecretKey == "" {
 		t.Fatalf("a second key: %+v, %v", key, err)
 	}
@@ -94,7 +93,7 @@ func visitUsers(t *testing.T, s *service, c *restapi.Client) {
 		t.Errorf("by a key that is switched off: %v", err)
 	}
 	end := time.Now().Add(time.Hour).Truncate(time.Second)
-	limited, err := c.CreateAccessKey(ctx, restapi.AccessKeyCreate{User: "alice", Expires: &end, Policy: &look})
+	limited, err := c.CreateAccessKey(ctx, client.AccessKeyCreate{User: "alice", Expires: &end, Policy: &look})
 	if err != nil {
 		t.Fatalf("a key with limits: %v", err)
 	}
@@ -102,7 +101,7 @@ func visitUsers(t *testing.T, s *service, c *restapi.Client) {
 		k.Policy == nil || k.Expires == nil || !k.Expires.Equal(end) {
 		t.Errorf("rotated: %+v, %v, want another key with the same limits", k, err)
 	}
-	if u, err := c.ChangeUser(ctx, "alice", restapi.UserChange{QuotaBytes: new(int64(7))}); err != nil || u.QuotaBytes != 7 || u.Usage == nil {
+	if u, err := c.ChangeUser(ctx, "alice", client.UserChange{QuotaBytes: new(int64(7))}); err != nil || u.QuotaBytes != 7 || u.Usage == nil {
 		t.Errorf("a quota: %+v, %v", u, err)
 	}
 	if folders, err := c.Folders(ctx); err != nil || len(folders) != 0 {
@@ -144,8 +143,8 @@ func visitUsers(t *testing.T, s *service, c *restapi.Client) {
 func TestRules(t *testing.T) {
 	s := start(t)
 	root, other, ctx := s.client(t, rootKey, rootSecret), s.client(t, otherKey, otherSecret), t.Context()
-	for c, name := range map[*restapi.Client]string{root: "root-bucket", other: "other-bucket"} {
-		if _, err := c.CreateBucket(ctx, restapi.BucketCreate{Name: name}); err != nil {
+	for c, name := range map[*client.Client]string{root: "root-bucket", other: "other-bucket"} {
+		if _, err := c.CreateBucket(ctx, client.BucketCreate{Name: name}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -156,9 +155,9 @@ func TestRules(t *testing.T) {
 		t.Errorf("buckets that root sees: %d, %v, want all", len(all), err)
 	}
 	for what, err := range map[string]error{
-		"list":   func() error { _, err := other.List(ctx, "root-bucket", restapi.ListQuery{}); return err }(),
+		"list":   func() error { _, err := other.List(ctx, "root-bucket", client.ListQuery{}); return err }(),
 		"show":   func() error { _, err := other.Bucket(ctx, "root-bucket"); return err }(),
-		"change": func() error { _, err := other.ChangeBucket(ctx, "root-bucket", restapi.BucketChange{}); return err }(),
+		"change": func() error { _, err := other.ChangeBucket(ctx, "root-bucket", client.BucketChange{}); return err }(),
 		"delete": other.DeleteBucket(ctx, "root-bucket", false),
 		"empty":  other.DeleteBucket(ctx, "root-bucket", true),
 	} {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
@@ -38,8 +39,8 @@ func (v userView) principal(u *control.User) *access.User {
 		IgnoresCase: external && p.Kind == control.ProviderLDAP}
 }
 
-func (v userView) summary(u *control.User) User {
-	out := User{Name: u.Name, ID: u.ID, DisplayName: u.DisplayName, Email: u.Email, ARN: v.principal(u).ARN(),
+func (v userView) summary(u *control.User) api.User {
+	out := api.User{Name: u.Name, ID: u.ID, DisplayName: u.DisplayName, Email: u.Email, ARN: v.principal(u).ARN(),
 		Groups: append([]string{}, u.Groups...), Policies: append([]string{}, u.Policies...), Inline: showInline(u.Inline),
 		Keys: append([]string{}, v.keys[u.Name]...), Created: instant(u.CreatedUnix), QuotaBytes: u.QuotaBytes, QuotaObjects: u.QuotaObjects,
 		Disabled: u.Disabled, SignedIn: v.signedIn[u.Name]}
@@ -53,10 +54,10 @@ func (v userView) summary(u *control.User) User {
 }
 
 // details adds everything that applies to the user.
-func (v userView) details(u *control.User) User {
+func (v userView) details(u *control.User) api.User {
 	out := v.summary(u)
 	for _, p := range control.PoliciesOf(v.view, u) {
-		out.Applied = append(out.Applied, AppliedPolicy{Name: p.Name, Group: p.Group, Inline: p.Inline, Document: json.RawMessage(p.Document)})
+		out.Applied = append(out.Applied, api.AppliedPolicy{Name: p.Name, Group: p.Group, Inline: p.Inline, Document: json.RawMessage(p.Document)})
 	}
 	who := v.principal(u)
 	for _, b := range v.view.Buckets() {

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/target/tolerance"
@@ -16,7 +17,7 @@ import (
 
 func warn(w http.ResponseWriter, warnings ...string) {
 	for _, text := range bounded(warnings) {
-		w.Header().Add(HeaderWarning, text)
+		w.Header().Add(api.HeaderWarning, text)
 	}
 }
 
@@ -170,7 +171,7 @@ func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string)
 		before.add(left)
 		if n.ID == node {
 			own = countEnabled(left)
-			left = slices.DeleteFunc(slices.Clone(left), func(m Mountpath) bool { return m.Path == filepath.Clean(path) || m.ID == path })
+			left = slices.DeleteFunc(slices.Clone(left), func(m api.Mountpath) bool { return m.Path == filepath.Clean(path) || m.ID == path })
 			enabled = countEnabled(left) < own
 		}
 		after.add(left)
@@ -196,14 +197,14 @@ func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string)
 }
 
 // diskCost warns when a node is left with fewer disks than it has copies or shards of a bucket to hold.
-func diskCost(view *control.View, node ais.NodeID, left []Mountpath) (warnings []string) {
+func diskCost(view *control.View, node ais.NodeID, left []api.Mountpath) (warnings []string) {
 	if pooled(left) {
 		return poolCost(view, node, left)
 	}
 	disks, targets := 0, max(len(view.Map().Members()), 1)
 	var room, leaving int64
 	for i := range left {
-		if left[i].State == StateEnabled {
+		if left[i].State == api.StateEnabled {
 			disks++
 			room += left[i].Free - left[i].Reserved
 		} else if left[i].LeavingShards > 0 {

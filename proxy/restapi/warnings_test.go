@@ -7,13 +7,13 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target/tolerance"
 )
 
-// surveys is an restapi.Redundancy and an restapi.Safety that reports the same for every bucket.
+// surveys is a restapi.Redundancy and a restapi.Safety that reports the same for every bucket.
 type surveys struct {
 	state   chan *control.Memory // holds the state, and serves as the lock of without
 	now     tolerance.Bucket
@@ -83,7 +83,7 @@ func startSurveyed(t *testing.T, policy string, now tolerance.Bucket, without ..
 	r := &surveys{state: make(chan *control.Memory, 1), now: now, without: without}
 	s := startWith(t, r)
 	r.state <- s.state
-	if _, err := s.client(t, rootKey, rootSecret).CreateBucket(t.Context(), restapi.BucketCreate{Name: "photos", Policy: policy}); err != nil {
+	if _, err := s.client(t, rootKey, rootSecret).CreateBucket(t.Context(), api.BucketCreate{Name: "photos", Policy: policy}); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -93,7 +93,7 @@ func startSurveyed(t *testing.T, policy string, now tolerance.Bucket, without ..
 func (s *service) wantReply(t *testing.T, method, target, body string, want int, text string) {
 	t.Helper()
 	status, header, reply := s.raw(t, method, target, body, nil)
-	if said := strings.Join(header.Values(restapi.HeaderWarning), "\n") + "\n" + reply; status != want || !strings.Contains(said, text) {
+	if said := strings.Join(header.Values(api.HeaderWarning), "\n") + "\n" + reply; status != want || !strings.Contains(said, text) {
 		t.Errorf("%s %s %s: got %d %q, want %d and %q", method, target, body, status, said, want, text)
 	}
 }

@@ -12,7 +12,9 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/restwire"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
@@ -60,7 +62,7 @@ func (h *Handler) getXactions(w http.ResponseWriter, r *http.Request) error {
 			wanted = append(wanted, x)
 		}
 	}
-	out := Xactions{Xactions: []Xaction{}, Map: summary(view.Map())}
+	out := api.Xactions{Xactions: []api.Xaction{}, Map: summary(view.Map())}
 	out.CaughtUp = query.Get("kind") == xact.Rebalance && h.config.Redundancy != nil && h.config.Redundancy.CaughtUp(r.Context(), view.Map())
 	for _, x := range h.showXactions(r.Context(), view, wanted, now) {
 		if (node == "" || concerns(&x, node)) && h.showJobTo(askedOf(r).caller, &x) {
@@ -92,8 +94,8 @@ func unknownFilter(name, value string, known []string) error {
 }
 
 // concerns reports whether a node runs a job or a part of it, or is what it is about.
-func concerns(x *Xaction, node string) bool {
-	return x.Node == node || x.Target == node || slices.ContainsFunc(x.Parts, func(p XactionPart) bool { return p.Node == node })
+func concerns(x *api.Xaction, node string) bool {
+	return x.Node == node || x.Target == node || slices.ContainsFunc(x.Parts, func(p api.XactionPart) bool { return p.Node == node })
 }
 
 func (h *Handler) getXaction(w http.ResponseWriter, r *http.Request) error {
@@ -111,7 +113,7 @@ func (h *Handler) getXaction(w http.ResponseWriter, r *http.Request) error {
 }
 
 // xactionNamed gives a job as it is now.
-func (h *Handler) xactionNamed(ctx context.Context, id string, now time.Time) (*Xaction, error) {
+func (h *Handler) xactionNamed(ctx context.Context, id string, now time.Time) (*api.Xaction, error) {
 	view := h.config.State.View()
 	x, ok := view.Xaction(id)
 	if !ok {
@@ -129,7 +131,7 @@ func (h *Handler) startXaction(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	var in XactionStart
+	var in api.XactionStart
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
@@ -178,7 +180,7 @@ func (h *Handler) stopXaction(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		if !h.showJobTo(askedOf(r).caller, out) {
-			out = &Xaction{ID: out.ID, Kind: out.Kind, State: out.State, Created: out.Created}
+			out = &api.Xaction{ID: out.ID, Kind: out.Kind, State: out.State, Created: out.Created}
 		}
 		return answer(w, http.StatusOK, out)
 	}
@@ -188,9 +190,9 @@ func (h *Handler) stopXaction(w http.ResponseWriter, r *http.Request) error {
 const stopTries = 8
 
 // showXactions gives the wire form of jobs, with what the targets say of their parts.
-func (h *Handler) showXactions(ctx context.Context, view *control.View, all []*control.Xaction, now time.Time) []Xaction {
+func (h *Handler) showXactions(ctx context.Context, view *control.View, all []*control.Xaction, now time.Time) []api.Xaction {
 	reports := h.askRunners(ctx, all)
-	out, primary := make([]Xaction, len(all)), h.scheduled(ctx)
+	out, primary := make([]api.Xaction, len(all)), h.scheduled(ctx)
 	for i, x := range all {
 		out[i] = showXaction(view, x)
 		switch k, ok := xact.Lookup(x.Kind); {
@@ -211,8 +213,8 @@ func (h *Handler) showXactions(ctx context.Context, view *control.View, all []*c
 }
 
 // showXaction gives the wire form of what the register has of an xaction.
-func showXaction(view *control.View, x *control.Xaction) Xaction {
-	out := Xaction{ID: x.ID, Kind: x.Kind, State: x.State.String(), Parameters: x.Parameters,
+func showXaction(view *control.View, x *control.Xaction) api.Xaction {
+	out := api.Xaction{ID: x.ID, Kind: x.Kind, State: x.State.String(), Parameters: x.Parameters,
 		Objects: x.Progress.Objects, Bytes: x.Progress.Bytes, ObjectsTotal: x.Progress.ObjectsTotal, BytesTotal: x.Progress.BytesTotal,
 		Created: time.UnixMilli(x.Created).UTC(), Started: instant(x.Started), Ended: instant(x.Ended), Error: x.Error}
 	if x.State == control.XactionCompleted {
@@ -257,7 +259,7 @@ func instant(unix int64) *time.Time {
 
 // eventsOf recognises GET /v1/xactions/{id}/events.
 func eventsOf(path string) (id string, ok bool) {
-	rest, ok := strings.CutPrefix(path, xactionsPrefix)
+	rest, ok := strings.CutPrefix(path, restwire.XactionsPrefix)
 	if !ok {
 		return "", false
 	}

@@ -21,7 +21,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api/client"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/miniotest"
 )
 
@@ -87,7 +86,7 @@ func (r archiveRig) restore(versions ...client.ObjectVersion) {
 // job runs a job, which must fail with an error that contains failure, or complete if that is empty.
 func (r archiveRig) job(failure string, args ...string) {
 	r.t.Helper()
-	var x restapi.Xaction
+	var x client.Xaction
 	eventually(r.t, jobWait, "the job starts", func() error {
 		importOK(r.t, json.Unmarshal([]byte(r.ais(append([]string{"start", "--json"}, args...)...)), &x))
 		if x.State == "duplicate" {

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // putInParts uploads a value in parts of 8 MiB, each through another node.
@@ -68,7 +68,7 @@ func TestCodingOnArrival(t *testing.T) {
 	f := startFleet(t, 3)
 	f.awaitSettled(agreeMax)
 	c := newRaw(f.nodes[0])
-	if err := c.rest(t.Context(), "POST", "/v1/buckets", restapi.BucketCreate{Name: bucket, Policy: "ec=2+1"}, nil); err != nil {
+	if err := c.rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: bucket, Policy: "ec=2+1"}, nil); err != nil {
 		t.Fatal(err)
 	}
 	some := func(prefix string) (l []value) {
@@ -147,7 +147,7 @@ func TestCodingOnArrival(t *testing.T) {
 		}
 		c.empty(t, bucket)
 		for _, body := range downloads {
-			f.awaitJob(f.nodes[0], f.startJob(f.nodes[0], restapi.XactionStart{Kind: "vacuum"}).ID, "is done", completed)
+			f.awaitJob(f.nodes[0], f.startJob(f.nodes[0], api.XactionStart{Kind: "vacuum"}).ID, "is done", completed)
 			if err := values[4].check(body); err != nil {
 				t.Error(err)
 			}

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"testing"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/proxy/restapi"
 )
@@ -152,9 +153,9 @@ func TestAuditLog(t *testing.T) {
 		wantCLI(t, home, "PutObject /audited/key", "show", "log", "--requests", "-n", "1000")
 		wantCLI(t, home, "TOTAL", "show", "performance", "--interval", "10ms")
 		eventually(t, hangMax, "the gateway's counters show the refusals", func() error {
-			var p restapi.Performance
+			var p api.Performance
 			err := newRaw(home).rest(t.Context(), "GET", "/v1/cluster/performance", nil, &p)
-			if !slices.ContainsFunc(p.Nodes, func(c restapi.NodeCounters) bool {
+			if !slices.ContainsFunc(p.Nodes, func(c api.NodeCounters) bool {
 				return c.Node == f.id(gateway) && c.ClientErrors > 80 && c.SentBytes > 0
 			}) {
 				return fmt.Errorf("got %+v: %w", p, err)
@@ -196,8 +197,8 @@ func auditDetails(t *testing.T, gateway, home *node) {
 	check(root, 200, enableVersions, nil, "Enabled")
 	check(root, 200, `PATCH /v1/config {"notify.webhooks":"hook=http://`+home.portAddress(3)+`/?token=hunter2","jobs.tasks":"3"}`, nil, `"jobs.tasks":"3"`, "[redacted]")
 	check(root, 201, `POST /v1/users {"name":"ann","access_key":"annkey","secret_key":"hunter2-hunter2"}`, nil, `"name":"ann"`)
-	var key restapi.AccessKey
-	var token restapi.Token
+	var key api.AccessKey
+	var token api.Token
 	if json.Unmarshal(check(root, 201, `POST /v1/keys {"user":"root"}`, nil, `"reply":{"access_key":"`).body, &key) != nil ||
 		json.Unmarshal(check(root, 201, "POST /v1/tokens", nil, `"user":"root"`).body, &token) != nil {
 		t.Fatal("malformed reply")

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // TestUnequalDisksFillEvenly fills real filesystems until the first 507. AIS_BALANCE_ALL=1 adds further clusters.
@@ -82,7 +82,7 @@ func fillUnequalDisks(t *testing.T, copies int, nodes [][]int64) {
 	}
 	writers.Wait()
 
-	var cluster restapi.Cluster
+	var cluster api.Cluster
 	if err := c.rest(t.Context(), "GET", "/v1/cluster", nil, &cluster); err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/testport"
 )
 
@@ -204,7 +204,7 @@ func TestLoadBalancers(t *testing.T) {
 	last.start()
 	awaitOutput("ais/node3 is UP")
 
-	eventually(t, hangMax, "maintenance starts", func() error { return verb(t.Context(), first, f.id(last), restapi.Maintain) })
+	eventually(t, hangMax, "maintenance starts", func() error { return verb(t.Context(), first, f.id(last), api.Maintain) })
 	eventually(t, hangMax, "the node is not ready", func() error {
 		if err := last.ready(); err == nil || !strings.Contains(err.Error(), "in state maintenance") {
 			return fmt.Errorf("/readyz: %w", err)

@@ -19,7 +19,6 @@ import (
 
 	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/cli/bench"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // batchRig is three nodes, of which the first takes all requests.
@@ -36,7 +35,7 @@ func startBatchRig(b *testing.B) *batchRig {
 	r.awaitSettled(agreeMax)
 	r.root = newRaw(r.nodes[0])
 	r.root.want(b, http.StatusCreated, batchBucket, `POST /v1/buckets {"name": "@", "policy": "copies=2"}`)
-	var token restapi.Token
+	var token client.Token
 	if err := r.root.rest(b.Context(), "POST", "/v1/tokens", struct{}{}, &token); err != nil {
 		b.Fatal(err)
 	}

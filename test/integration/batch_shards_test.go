@@ -18,7 +18,6 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"github.com/ais/ais/api/client"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // tableFiles returns the stored tables of members.
@@ -135,7 +134,7 @@ func TestStoredTablesOfMembers(t *testing.T) {
 
 	f.run(t, "they outlast erasure coding, a rebalance and a restart", func(t *testing.T) {
 		root.want(t, 200, "coded", `PATCH /v1/buckets/@ {"policy":"ec=2+1"}`)
-		f.awaitJob(f.nodes[0], f.startJob(f.nodes[0], restapi.XactionStart{Kind: "ec", Bucket: "coded"}).ID, "is done", completed)
+		f.awaitJob(f.nodes[0], f.startJob(f.nodes[0], client.XactionStart{Kind: "ec", Bucket: "coded"}).ID, "is done", completed)
 		if len(f.shardFiles("*.shard")) == 0 {
 			t.Fatal("nothing was erasure-coded")
 		}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api/client"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // batchItem is an entry with the content that it must return.
@@ -152,7 +151,7 @@ func TestBatch(t *testing.T) {
 		datasets[bucket] = storeSamples(t, root, bucket)
 	}
 	root.want(t, 200, "coded", `PATCH /v1/buckets/@ {"policy":"ec=2+1"}`)
-	if x := f.awaitJob(gateway, f.startJob(gateway, restapi.XactionStart{Kind: "ec", Bucket: "coded"}).ID, "is done", completed); len(shardsOf(t, targets[0])) == 0 {
+	if x := f.awaitJob(gateway, f.startJob(gateway, client.XactionStart{Kind: "ec", Bucket: "coded"}).ID, "is done", completed); len(shardsOf(t, targets[0])) == 0 {
 		t.Fatalf("nothing was erasure-coded: %+v", x)
 	}
 	all := slices.Concat(datasets["plain"], datasets["encrypted"], datasets["versioned"], datasets["coded"])

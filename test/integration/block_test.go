@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/proxy/block/initiator"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // TestBlockCommands takes a device through its life with the CLI. It has more chunks than a page of a listing.
@@ -26,7 +26,7 @@ func TestBlockCommands(t *testing.T) {
 		}
 		return out
 	}
-	show := func(args ...string) (d restapi.Device) {
+	show := func(args ...string) (d api.Device) {
 		t.Helper()
 		if err := json.Unmarshal(run(append(args, "--json")...), &d); err != nil {
 			t.Fatal(err)
@@ -75,7 +75,7 @@ func TestBlockCommands(t *testing.T) {
 		})
 	}
 
-	vm := c.create(restapi.DeviceCreate{Name: "vm", Size: size, ChunkSize: 4096})
+	vm := c.create(api.DeviceCreate{Name: "vm", Size: size, ChunkSize: 4096})
 	fill(vm.Target, 1)
 	snapshot := show("snapshot", "vm@one").Snapshots[0]
 	fill(vm.Target, 2)
@@ -93,7 +93,7 @@ func TestBlockCommands(t *testing.T) {
 	run("rollback", "vm@two", "--force")
 	run("rm", "vm@two")
 
-	thin := c.create(restapi.DeviceCreate{Name: "thin", Size: 16 << 40}) // a visit of each chunk would take hours
+	thin := c.create(api.DeviceCreate{Name: "thin", Size: 16 << 40}) // a visit of each chunk would take hours
 	with(thin.Target, func(conn *initiator.Conn) error { return conn.Write(ctx, thin.Size-512, bytes.Repeat([]byte{1}, 512)) })
 	run("clone", "thin", "thin-copy")
 	awaitUsed("thin-copy", int64(thin.ChunkSize))

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // shelves are the folders of shards of a node.
@@ -125,7 +125,7 @@ func flipAnywhere(t testing.TB, n *node, count int) {
 // inspect has a node inspect itself.
 func (f *fleet) inspect(n *node) {
 	f.t.Helper()
-	x := f.startJob(f.nodes[0], restapi.XactionStart{Kind: "inspect", Parameters: map[string]string{"target": f.id(n)}})
+	x := f.startJob(f.nodes[0], api.XactionStart{Kind: "inspect", Parameters: map[string]string{"target": f.id(n)}})
 	f.awaitJob(f.nodes[0], x.ID, "is done", completed)
 }
 
@@ -155,7 +155,7 @@ func damageCodedSets(t testing.TB, lease string) {
 	f.set(map[string]string{"cluster.lease": lease, "ec.set_size": "16MiB"})
 	f.awaitSettled(agreeMax)
 	asked := newRaw(f.nodes[0])
-	if err := asked.rest(t.Context(), "POST", "/v1/buckets", restapi.BucketCreate{Name: "cold", Policy: "copies=2"}, nil); err != nil {
+	if err := asked.rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: "cold", Policy: "copies=2"}, nil); err != nil {
 		t.Fatal(err)
 	}
 	policy := func(t testing.TB, to string) {
@@ -201,13 +201,13 @@ func damageCodedSets(t testing.TB, lease string) {
 
 	f.step(t, "they are packed", func(t testing.TB) {
 		policy(t, "ec=2+1")
-		x := f.startJob(f.nodes[0], restapi.XactionStart{Kind: "ec", Bucket: "cold"})
+		x := f.startJob(f.nodes[0], api.XactionStart{Kind: "ec", Bucket: "cold"})
 		x = f.awaitJob(f.nodes[0], x.ID, "is done", completed)
 		if shards = len(shardsOf(t, f.nodes[1])); x.Objects == 0 || shards == 0 {
 			t.Fatalf("%d records were packed into sets of which the node has %d shards", x.Objects, shards)
 		}
 		all(t, f.nodes...)
-		f.awaitJob(f.nodes[0], f.startJob(f.nodes[0], restapi.XactionStart{Kind: "vacuum"}).ID, "is done", completed)
+		f.awaitJob(f.nodes[0], f.startJob(f.nodes[0], api.XactionStart{Kind: "vacuum"}).ID, "is done", completed)
 		shards = len(shardsOf(t, f.nodes[1]))
 		eventually(t, jobWait, "the used bytes of a disk include its shards", func() error {
 			c, err := cluster(t.Context(), f.nodes[0])

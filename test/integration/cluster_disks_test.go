@@ -14,7 +14,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // TestClusterSyncsTreeWhileDisksFail runs aws s3 sync against three nodes of two disks while disks leave, rot and
@@ -124,7 +124,7 @@ func storeOutdatedTree(t *testing.T, n *node, bucket, tree string) {
 func (f *fleet) unplug(n *node, disk int) {
 	f.t.Helper()
 	importOK(f.t, os.Rename(n.disk(disk), n.disk(disk)+".away"))
-	eventually(f.t, hangMax, "the disk is lost", func() error { return f.diskIs(n, disk, restapi.StateLost) })
+	eventually(f.t, hangMax, "the disk is lost", func() error { return f.diskIs(n, disk, api.StateLost) })
 }
 
 func (f *fleet) plugIn(n *node, disk int) {
@@ -136,7 +136,7 @@ func (f *fleet) plugIn(n *node, disk int) {
 func (f *fleet) enable(n *node, disk int) {
 	f.t.Helper()
 	eventually(f.t, hangMax, "the disk is in service", func() error {
-		err := f.diskIs(n, disk, restapi.StateEnabled)
+		err := f.diskIs(n, disk, api.StateEnabled)
 		if err != nil {
 			out, _ := tryCLI(f.t, n, "storage", "mountpath", "enable", f.id(n), n.disk(disk)) // the next poll shows the result
 			err = fmt.Errorf("%w; enable: %s", err, out)
@@ -146,9 +146,9 @@ func (f *fleet) enable(n *node, disk int) {
 }
 
 func (f *fleet) diskIs(n *node, disk int, state string) error {
-	var all restapi.Mountpaths
+	var all api.Mountpaths
 	err := quick(n, hangMax).rest(f.t.Context(), "GET", "/v1/nodes/"+f.id(n)+"/mountpaths", nil, &all)
-	if err == nil && !slices.ContainsFunc(all.Mountpaths, func(m restapi.Mountpath) bool { return m.Path == n.disk(disk) && m.State == state }) {
+	if err == nil && !slices.ContainsFunc(all.Mountpaths, func(m api.Mountpath) bool { return m.Path == n.disk(disk) && m.State == state }) {
 		err = fmt.Errorf("the node has %+v", all.Mountpaths)
 	}
 	return err

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // untilInterrupted fills a bucket and calls round, which runs a job on it and injects a fault. If the job finished
@@ -30,10 +30,10 @@ func (f *fleet) untilInterrupted(t testing.TB, prefix string, round func(bucket 
 }
 
 // startUntilProgress starts a job and waits until it has processed an object.
-func (f *fleet) startUntilProgress(s restapi.XactionStart) *restapi.Xaction {
+func (f *fleet) startUntilProgress(s api.XactionStart) *api.Xaction {
 	f.t.Helper()
 	id := f.startJob(f.nodes[0], s).ID
-	return f.awaitJob(f.nodes[0], id, "is under way", func(x *restapi.Xaction) bool { return x.Objects > 0 && x.Node != "" })
+	return f.awaitJob(f.nodes[0], id, "is under way", func(x *api.Xaction) bool { return x.Objects > 0 && x.Node != "" })
 }
 
 // interruptRunner takes away the node that runs a copy. Another node must complete the job.
@@ -41,7 +41,7 @@ func (f *fleet) interruptRunner(t testing.TB, prefix string, interrupt, restore 
 	f.untilInterrupted(t, prefix, func(bucket string, count int) bool {
 		to := bucket + "-copy"
 		newRaw(f.nodes[0]).makeBucket(t, to)
-		x := f.startUntilProgress(restapi.XactionStart{Kind: "copy-bucket", Bucket: bucket, Parameters: map[string]string{"to": to}})
+		x := f.startUntilProgress(api.XactionStart{Kind: "copy-bucket", Bucket: bucket, Parameters: map[string]string{"to": to}})
 		if completed(x) {
 			return false
 		}
@@ -61,8 +61,8 @@ func (f *fleet) interruptRunner(t testing.TB, prefix string, interrupt, restore 
 
 // interruptPrimary kills the primary during a deletion. Its successor must complete that job and accept another.
 func (f *fleet) interruptPrimary(t testing.TB) {
-	deletion := func(bucket, prefix string) restapi.XactionStart {
-		return restapi.XactionStart{Kind: "delete-prefix", Bucket: bucket, Parameters: map[string]string{"prefix": prefix}}
+	deletion := func(bucket, prefix string) api.XactionStart {
+		return api.XactionStart{Kind: "delete-prefix", Bucket: bucket, Parameters: map[string]string{"prefix": prefix}}
 	}
 	f.untilInterrupted(t, "deleted", func(bucket string, _ int) bool {
 		other := bucket + "-other"

@@ -10,16 +10,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // jobWait is how long a job may take whose runner is lost: that has to be noticed first.
 const jobWait = hangMax
 
 // startJob asks a node for a job.
-func (f *fleet) startJob(asked *node, s restapi.XactionStart) *restapi.Xaction {
+func (f *fleet) startJob(asked *node, s api.XactionStart) *api.Xaction {
 	f.t.Helper()
-	x := &restapi.Xaction{}
+	x := &api.Xaction{}
 	if s.Key == "" {
 		s.Key = rand.Text() // a repeated request returns the same job
 	}
@@ -31,12 +31,12 @@ func (f *fleet) startJob(asked *node, s restapi.XactionStart) *restapi.Xaction {
 }
 
 // awaitJob waits until ok holds of a job.
-func (f *fleet) awaitJob(asked *node, id, what string, ok func(*restapi.Xaction) bool) *restapi.Xaction {
+func (f *fleet) awaitJob(asked *node, id, what string, ok func(*api.Xaction) bool) *api.Xaction {
 	f.t.Helper()
-	x := &restapi.Xaction{}
+	x := &api.Xaction{}
 	defer recordSince(f.t, "job-s", time.Now())
 	eventually(f.t, jobWait, "job "+id+" "+what, func() error {
-		*x = restapi.Xaction{}
+		*x = api.Xaction{}
 		if err := quick(asked, hangMax).rest(f.t.Context(), "GET", "/v1/xactions/"+id, nil, x); err != nil {
 			return err
 		}
@@ -51,7 +51,7 @@ func (f *fleet) awaitJob(asked *node, id, what string, ok func(*restapi.Xaction)
 	return x
 }
 
-func completed(x *restapi.Xaction) bool { return x.State == "completed" }
+func completed(x *api.Xaction) bool { return x.State == "completed" }
 
 // fillBucket puts small objects below a/, and one beside.
 func (f *fleet) fillBucket(bucket string, count int) {
@@ -79,14 +79,14 @@ func (f *fleet) fillBucket(bucket string, count int) {
 
 // namesIn counts the names of a bucket.
 func namesIn(ctx context.Context, n *node, bucket string) (count int, err error) {
-	c, err := restapi.NewClient(restapi.ClientOptions{Endpoint: n.url(), AccessKey: rootKey, Secret: rootSecret, Region: region})
+	c, err := api.New(api.Options{Endpoint: n.url(), AccessKey: rootKey, Secret: rootSecret, Region: region})
 	if err != nil {
 		return 0, err
 	}
 	defer c.Close()
 	after := ""
 	for {
-		page, err := c.List(ctx, bucket, restapi.ListQuery{After: after})
+		page, err := c.List(ctx, bucket, api.ListQuery{After: after})
 		if err != nil {
 			return 0, err
 		}
@@ -125,8 +125,8 @@ func disturbJobs(t testing.TB, lease string) {
 		if err := quick(f.nodes[0], hangMax).rest(t.Context(), "PATCH", "/v1/nodes/"+id+"/config", map[string]string{"jobs.tasks": "2"}, nil); err != nil {
 			t.Fatal(err)
 		}
-		x := f.startJob(f.nodes[0], restapi.XactionStart{Kind: "delete-prefix", Bucket: "photos", Parameters: map[string]string{"prefix": "a/"}})
-		x = f.awaitJob(f.nodes[0], x.ID, "is given to the worker", func(x *restapi.Xaction) bool { return x.Node == id })
+		x := f.startJob(f.nodes[0], api.XactionStart{Kind: "delete-prefix", Bucket: "photos", Parameters: map[string]string{"prefix": "a/"}})
+		x = f.awaitJob(f.nodes[0], x.ID, "is given to the worker", func(x *api.Xaction) bool { return x.Node == id })
 		t.Logf("the worker had its first job %v after it was started", time.Since(began).Round(time.Millisecond))
 		f.awaitJob(f.nodes[0], x.ID, "is done", completed)
 		wantKeyCount(t, f.nodes[0], "photos", 1)
@@ -185,7 +185,7 @@ func (f *fleet) inspectDamage(t testing.TB) {
 	if f.inspected(t, hurt) == 0 {
 		t.Error("nothing was found")
 	}
-	a := &restapi.Audit{}
+	a := &api.Audit{}
 	if err := quick(f.nodes[0], hangMax).rest(t.Context(), "GET", "/v1/cluster/audit?deep=true", nil, a); err != nil {
 		t.Fatal(err)
 	}

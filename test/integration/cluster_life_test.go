@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // TestClusterLife takes a cluster through what happens to clusters: it forms, grows, loses nodes in every
@@ -38,9 +38,9 @@ func TestClusterLife(t *testing.T) {
 	f.run(t, "maintenance", func(t *testing.T) {
 		id := f.id(f.nodes[2])
 		for i, to := range []struct {
-			verb restapi.NodeVerb
+			verb api.NodeVerb
 			want string
-		}{{restapi.Maintain, "maintenance"}, {restapi.Activate, "alive"}} {
+		}{{api.Maintain, "maintenance"}, {api.Activate, "alive"}} {
 			if err := verb(t.Context(), f.nodes[i], id, to.verb); err != nil {
 				t.Fatal(err)
 			}
@@ -134,7 +134,7 @@ func leaveGracefully(t testing.TB, f *fleet) {
 }
 
 // identityOf is a node as the map has it.
-func identityOf(f *fleet, asked, n *node) restapi.Node {
+func identityOf(f *fleet, asked, n *node) api.Node {
 	f.t.Helper()
 	c, err := cluster(f.t.Context(), asked)
 	if err != nil {
@@ -153,17 +153,17 @@ func seenOnAll(t testing.TB, f *fleet) {
 	for i, n := range f.nodes {
 		byS3, byREST := fmt.Sprintf("by-s3-%d", i), fmt.Sprintf("by-rest-%d", i)
 		newRaw(n).makeBucket(t, byS3)
-		if err := newRaw(n).rest(t.Context(), "POST", "/v1/buckets", restapi.BucketCreate{Name: byREST}, nil); err != nil {
+		if err := newRaw(n).rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: byREST}, nil); err != nil {
 			t.Fatal(err)
 		}
 		made = append(made, byS3, byREST)
 		size := fmt.Sprintf("%dMiB", 64+i)
-		if err := newRaw(n).rest(t.Context(), "PATCH", "/v1/config", restapi.SettingsChange{"volume.size": &size}, nil); err != nil {
+		if err := newRaw(n).rest(t.Context(), "PATCH", "/v1/config", api.SettingsChange{"volume.size": &size}, nil); err != nil {
 			t.Fatal(err)
 		}
 		timed(t, "visible-s", func() {
 			f.everywhere(hangMax, "the setting is there", func(n *node) error {
-				var all restapi.Settings
+				var all api.Settings
 				if err := newRaw(n).rest(t.Context(), "GET", "/v1/config", nil, &all); err != nil {
 					return err
 				}
@@ -199,17 +199,17 @@ func decommission(t *testing.T, f *fleet) {
 	asked := f.nodes[1]
 	f.awaitSettled(hangMax)
 	f.set(map[string]string{"rebalance.enabled": "false"}) // or the node may be drained and removed before the checks
-	if err := verb(t.Context(), asked, id, restapi.Forget); err == nil {
+	if err := verb(t.Context(), asked, id, api.Forget); err == nil {
 		t.Errorf("a node that is alive was forgotten")
 	}
-	if err := verb(t.Context(), asked, id, restapi.Decommission); err != nil {
+	if err := verb(t.Context(), asked, id, api.Decommission); err != nil {
 		t.Fatal(err)
 	}
 	f.awaitState(agreeMax, asked, id, "decommission")
-	if err := verb(t.Context(), asked, id, restapi.Forget); err == nil || !strings.Contains(err.Error(), "412") {
+	if err := verb(t.Context(), asked, id, api.Forget); err == nil || !strings.Contains(err.Error(), "412") {
 		t.Errorf("forget the node that holds the objects: got %v, want a refusal (412)", err)
 	}
-	if err := verb(t.Context(), asked, id, restapi.Activate); err != nil {
+	if err := verb(t.Context(), asked, id, api.Activate); err != nil {
 		t.Fatal(err)
 	}
 	f.agree(agreeMax)

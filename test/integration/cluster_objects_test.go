@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // keeper writes objects, each under a name of its own and until it is acknowledged, and reads back what was
@@ -178,7 +178,7 @@ func (f *fleet) proven(limit time.Duration, asked *node) {
 func (f *fleet) audited(limit time.Duration, asked *node, deep bool) {
 	f.t.Helper()
 	eventually(f.t, limit, "an audit proves all copies", func() error {
-		a := new(restapi.Audit)
+		a := new(api.Audit)
 		if err := quick(asked, hangMax).rest(f.t.Context(), "GET", "/v1/cluster/audit?deep="+strconv.FormatBool(deep), nil, a); err != nil {
 			return err
 		}
@@ -194,11 +194,11 @@ func (f *fleet) audited(limit time.Duration, asked *node, deep bool) {
 
 func (f *fleet) set(values map[string]string) {
 	f.t.Helper()
-	change := restapi.SettingsChange{}
+	change := api.SettingsChange{}
 	for k, v := range values {
 		change[k] = &v
 	}
-	client, err := restapi.NewClient(restapi.ClientOptions{Endpoint: f.nodes[0].url(), AccessKey: rootKey, Secret: rootSecret, Region: region})
+	client, err := api.New(api.Options{Endpoint: f.nodes[0].url(), AccessKey: rootKey, Secret: rootSecret, Region: region})
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -220,7 +220,7 @@ func outliveNodes(t testing.TB, lease string) {
 	f.set(map[string]string{"cluster.lease": lease, "cluster.out_after": "1m"})
 	c := newRaw(f.nodes[0])
 	c.makeBucket(t, "two")
-	if err := c.rest(t.Context(), "POST", "/v1/buckets", restapi.BucketCreate{Name: "three", Policy: "copies=3"}, nil); err != nil {
+	if err := c.rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: "three", Policy: "copies=3"}, nil); err != nil {
 		t.Fatal(err)
 	}
 	f.awaitSettled(hangMax) // until then some slots need every node
@@ -249,7 +249,7 @@ func outliveNodes(t testing.TB, lease string) {
 	f.step(t, "one leaves for good", func(t testing.TB) {
 		leaves := f.nodes[1]
 		id := f.id(leaves)
-		if err := verb(t.Context(), f.nodes[0], id, restapi.Decommission); err != nil {
+		if err := verb(t.Context(), f.nodes[0], id, api.Decommission); err != nil {
 			t.Fatal(err)
 		}
 		timed(t, "settle-s", func() { f.awaitSettled(hangMax) }) // nearly all slots are empty: one by one they took 40 s

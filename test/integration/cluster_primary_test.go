@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // TestClusterKillPrimary kills the primary with SIGKILL again and again while clients want changes of the
@@ -84,7 +84,7 @@ func startSetter(t testing.TB, nodes []*node) *setter {
 			s.mu.Lock()
 			s.tried = i
 			s.mu.Unlock()
-			err := quick(nodes[i%len(nodes)], tryMax).rest(ctx, "PATCH", "/v1/config", restapi.SettingsChange{setterKey: &value}, nil)
+			err := quick(nodes[i%len(nodes)], tryMax).rest(ctx, "PATCH", "/v1/config", api.SettingsChange{setterKey: &value}, nil)
 			if err == nil {
 				s.mu.Lock()
 				s.acked = i
@@ -105,7 +105,7 @@ func startSetter(t testing.TB, nodes []*node) *setter {
 
 // check reports whether a node has the last value that was acknowledged, or a later one that was tried.
 func (s *setter) check(ctx context.Context, n *node) error {
-	var all restapi.Settings
+	var all api.Settings
 	if err := quick(n, hangMax).rest(ctx, "GET", "/v1/config", nil, &all); err != nil {
 		return err
 	}
@@ -205,7 +205,7 @@ func stopPrimary(t testing.TB) {
 		t.Fatal(err)
 	}
 	one := 1
-	if err := quick(others[1], hangMax).rest(t.Context(), "PATCH", "/v1/buckets/changed", restapi.BucketChange{MinCopies: &one}, nil); err != nil {
+	if err := quick(others[1], hangMax).rest(t.Context(), "PATCH", "/v1/buckets/changed", api.BucketChange{MinCopies: &one}, nil); err != nil {
 		t.Fatal(err)
 	}
 	answers := askStopped(t, old, 20)
@@ -222,7 +222,7 @@ func stopPrimary(t testing.TB) {
 	versions.check(t)
 	f.haveAll(ws)
 	f.everywhere(agreeMax, "what was changed stays so", func(n *node) error {
-		var b restapi.Bucket
+		var b api.Bucket
 		if err := quick(n, hangMax).rest(t.Context(), "GET", "/v1/buckets/changed", nil, &b); err != nil {
 			return err
 		}
@@ -234,7 +234,7 @@ func stopPrimary(t testing.TB) {
 }
 
 // awaitSuccessor waits until another node than old serves as primary, and returns the cluster's state.
-func (f *fleet) awaitSuccessor(asked, old *node) (state *restapi.Cluster) {
+func (f *fleet) awaitSuccessor(asked, old *node) (state *api.Cluster) {
 	f.t.Helper()
 	eventually(f.t, hangMax, "another node is primary", func() (err error) {
 		state, err = cluster(f.t.Context(), asked)
@@ -248,7 +248,7 @@ func (f *fleet) awaitSuccessor(asked, old *node) (state *restapi.Cluster) {
 
 // checkSuccessor compares the states before and after a former primary returned: leadership changes only with a
 // later term. A late heartbeat can start one at any time, so only the benchmarks require the same primary.
-func checkSuccessor(t testing.TB, before, after *restapi.Cluster) {
+func checkSuccessor(t testing.TB, before, after *api.Cluster) {
 	t.Helper()
 	changes := int64(0)
 	if after.Primary != before.Primary {

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // TestClusterRoom copies a bucket of which a second copy has no room. The job rests and says why, the bucket it reads stays
@@ -48,8 +48,8 @@ func copyWithoutRoom(t testing.TB) {
 	}
 
 	began := time.Now()
-	x := f.startJob(f.nodes[1], restapi.XactionStart{Kind: "copy-bucket", Bucket: "photos", Parameters: map[string]string{"to": "copies"}})
-	x = f.awaitJob(f.nodes[1], x.ID, "meets a full disk", func(x *restapi.Xaction) bool { return strings.Contains(x.Why, "is full") || completed(x) })
+	x := f.startJob(f.nodes[1], api.XactionStart{Kind: "copy-bucket", Bucket: "photos", Parameters: map[string]string{"to": "copies"}})
+	x = f.awaitJob(f.nodes[1], x.ID, "meets a full disk", func(x *api.Xaction) bool { return strings.Contains(x.Why, "is full") || completed(x) })
 	if completed(x) {
 		t.Fatalf("it was done although there is no room: %+v", x)
 	}

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 const (
@@ -30,7 +30,7 @@ func newVault(f *fleet) *vault {
 	v, n := &vault{fleet: f}, f.nodes[0]
 	newRaw(n).makeBucket(f.t, "vault")
 	eventually(f.t, hangMax, "a user is created", func() error {
-		return newRaw(n).rest(f.t.Context(), http.MethodPost, "/v1/users", restapi.UserCreate{Name: "alice", AccessKey: "ALICE", SecretKey: compatSecret("ALICE")}, nil)
+		return newRaw(n).rest(f.t.Context(), http.MethodPost, "/v1/users", api.UserCreate{Name: "alice", AccessKey: "ALICE", SecretKey: compatSecret("ALICE")}, nil)
 	})
 	v.putUnderNewKey(n)
 	return v
@@ -96,14 +96,14 @@ func (v *vault) awaitKeys(n *node, state, text string) {
 		if err != nil {
 			return err
 		}
-		var audit restapi.Audit
+		var audit api.Audit
 		if err := c.rest(v.t.Context(), http.MethodGet, "/v1/cluster/audit", nil, &audit); err != nil {
 			return err
 		}
 		noted := slices.ContainsFunc(status.Notes, func(note string) bool {
 			return strings.Contains(note, "cluster secret") && strings.Contains(note, text)
 		})
-		found := slices.ContainsFunc(audit.Findings, func(f restapi.AuditFinding) bool { return f.Rule == "keys" && strings.Contains(f.Text, text) })
+		found := slices.ContainsFunc(audit.Findings, func(f api.AuditFinding) bool { return f.Rule == "keys" && strings.Contains(f.Text, text) })
 		if want := text != ""; status.State != state || noted != want || found != want || audit.Proven == want {
 			return fmt.Errorf("the state is %s with the notes %q; the audit finds %v", status.State, status.Notes, audit.Findings)
 		}
@@ -135,7 +135,7 @@ func TestClusterChangesItsSecretNodeByNode(t *testing.T) {
 	v.awaitVoters(hangMax, a, 3)
 
 	a.crashInto(secondSecret)
-	v.awaitKeys(b, restapi.StateOK, "differs")
+	v.awaitKeys(b, api.StateOK, "differs")
 	if err := newRaw(a).rest(t.Context(), http.MethodPost, "/v1/cluster/new-key", nil, nil); err == nil || !strings.Contains(err.Error(), "differs") {
 		t.Fatalf("a key that other nodes could not open: got %v, want a refusal", err)
 	}
@@ -146,7 +146,7 @@ func TestClusterChangesItsSecretNodeByNode(t *testing.T) {
 		n.crashInto(thirdSecret)
 	}
 	c.crashInto(thirdSecret)
-	v.awaitKeys(a, restapi.StateOK, "")
+	v.awaitKeys(a, api.StateOK, "")
 	v.putUnderNewKey(b)
 
 	for _, n := range v.nodes {
@@ -159,7 +159,7 @@ func TestClusterChangesItsSecretNodeByNode(t *testing.T) {
 	c.kill()
 	c.forgetData("secret")
 	c.crashInto(clusterSecret)
-	v.awaitKeys(a, restapi.StateDegraded, "node "+v.id(c)+" cannot open the sealing key, encryption root key 1, encryption root key 2")
+	v.awaitKeys(a, api.StateDegraded, "node "+v.id(c)+" cannot open the sealing key, encryption root key 1, encryption root key 2")
 }
 
 func TestClusterIsRestoredFromAnExportAndTheCurrentSecret(t *testing.T) {
@@ -167,7 +167,7 @@ func TestClusterIsRestoredFromAnExportAndTheCurrentSecret(t *testing.T) {
 	v := newVault(startFleet(t, 1))
 	n := v.nodes[0]
 	n.crashInto(secondSecret)
-	v.awaitKeys(n, restapi.StateOK, "")
+	v.awaitKeys(n, api.StateOK, "")
 	v.restoreFromExport(n)
 	v.awaitReadable(n)
 }
@@ -193,13 +193,13 @@ func upgradeAfterSecretChanges(t *testing.T) {
 		joined.bin = realProgram
 		joined.start()
 		if commandLevel(t, source) < levelOfRelease3 {
-			v.awaitKeys(joined, restapi.StateDegraded, "node "+v.id(joined)+" cannot open encryption root key 1, encryption root key 2")
+			v.awaitKeys(joined, api.StateDegraded, "node "+v.id(joined)+" cannot open encryption root key 1, encryption root key 2")
 		}
 
 		old.stop()
 		old.bin = realProgram
 		old.start()
-		v.awaitKeys(joined, restapi.StateOK, "")
+		v.awaitKeys(joined, api.StateOK, "")
 		old.kill()
 		old.forgetData("secret.before")
 		old.start()

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // TestClusterPublication: every node of many holds a new version of the map after it was agreed upon.
@@ -31,11 +31,11 @@ func publishMaps(t testing.TB) {
 	t.Logf("%d nodes after %v", nodes, time.Since(began).Round(time.Millisecond))
 
 	for i := range changes {
-		what := restapi.Maintain
+		what := api.Maintain
 		if i%2 == 1 {
-			what = restapi.Activate
+			what = api.Activate
 		}
-		var changed restapi.Changed
+		var changed api.Changed
 		id := f.id(f.nodes[3+i/2%(nodes-3)])
 		if err := quick(f.nodes[i%3], hangMax).rest(t.Context(), "POST", "/v1/cluster/nodes/"+id+"/"+string(what), nil, &changed); err != nil {
 			t.Fatal(err)

@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/testport"
 )
 
@@ -303,19 +303,19 @@ func mapOf(ctx context.Context, n *node) (*cmap.Map, error) {
 }
 
 // cluster is the state of the cluster as a node sees it.
-func cluster(ctx context.Context, n *node) (*restapi.Cluster, error) {
-	c := new(restapi.Cluster)
+func cluster(ctx context.Context, n *node) (*api.Cluster, error) {
+	c := new(api.Cluster)
 	return c, quick(n, hangMax).rest(ctx, "GET", "/v1/cluster", nil, c)
 }
 
 // agree waits until all nodes that run are alive in one and the same map, and a primary serves; it gives
 // what the first of them says then.
-func (f *fleet) agree(limit time.Duration) *restapi.Cluster {
+func (f *fleet) agree(limit time.Duration) *api.Cluster {
 	f.t.Helper()
 	return f.agreeOn(limit, f.up())
 }
 
-func (f *fleet) agreeOn(limit time.Duration, nodes []*node) (state *restapi.Cluster) {
+func (f *fleet) agreeOn(limit time.Duration, nodes []*node) (state *api.Cluster) {
 	f.t.Helper()
 	defer recordSince(f.t, "agree-s", time.Now())
 	for _, n := range nodes {
@@ -380,7 +380,7 @@ func (f *fleet) logBackfill() {
 	}
 }
 
-func shownNode(c *restapi.Cluster, id string) *restapi.Node {
+func shownNode(c *api.Cluster, id string) *api.Node {
 	for i := range c.Nodes {
 		if c.Nodes[i].ID == id {
 			return &c.Nodes[i]
@@ -390,7 +390,7 @@ func shownNode(c *restapi.Cluster, id string) *restapi.Node {
 }
 
 // voters is how many nodes vote.
-func voters(c *restapi.Cluster) (count int) {
+func voters(c *api.Cluster) (count int) {
 	for _, n := range c.Nodes {
 		if n.Vote {
 			count++
@@ -453,7 +453,7 @@ func (f *fleet) makePrimary(n *node) {
 		if f.primary(hangMax, f.nodes[0]) == n {
 			return nil
 		}
-		if err := verb(f.t.Context(), f.nodes[0], f.id(n), restapi.MakePrimary); err != nil {
+		if err := verb(f.t.Context(), f.nodes[0], f.id(n), api.MakePrimary); err != nil {
 			f.t.Fatal(err)
 		}
 		return errors.New("another node is")
@@ -461,7 +461,7 @@ func (f *fleet) makePrimary(n *node) {
 }
 
 // verb asks a node to do something about another one.
-func verb(ctx context.Context, asked *node, id string, what restapi.NodeVerb) error {
+func verb(ctx context.Context, asked *node, id string, what api.NodeVerb) error {
 	return quick(asked, hangMax).rest(ctx, "POST", "/v1/cluster/nodes/"+id+"/"+string(what), nil, nil)
 }
 
@@ -475,7 +475,7 @@ func hasBuckets(ctx context.Context, n *node, want []string) error {
 		if err != nil {
 			return err
 		}
-		var page restapi.BucketPage
+		var page api.BucketPage
 		if r.status != http.StatusOK {
 			return fmt.Errorf("list buckets: %v", r)
 		}

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"slices"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/proxy/block/initiator"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/testport"
 )
 
@@ -63,7 +63,7 @@ func (b *compatDevices) rollBack(n *node) {
 	b.write(n, b.device, 60<<10, 512)
 }
 
-func (b *compatDevices) ready(name string) (device restapi.Device) {
+func (b *compatDevices) ready(name string) (device api.Device) {
 	b.t.Helper()
 	b.await(b.fleet.nodes[0], compatCall("GET /v1/devices/"+name, "").satisfies(func(r reply) error {
 		if err := json.Unmarshal(r.body, &device); err != nil || device.State != "ready" {

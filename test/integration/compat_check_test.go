@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/integration/internal/compat"
 )
 
@@ -23,7 +23,7 @@ type compatCheck struct {
 type compatWant struct {
 	Status  string           `json:",omitempty"` // optionally with an S3 error code, such as "403 AccessDenied"
 	Content string           `json:",omitempty"` // see contentOf
-	Setting *restapi.Setting `json:",omitempty"` // its name and value
+	Setting *api.Setting     `json:",omitempty"` // its name and value
 	Facts   compat.Inventory `json:",omitempty"` // see responseFacts
 
 	// mentions marks the facts that every release must show. An older release than the writer may lack the fields of others.
@@ -102,11 +102,11 @@ func (w compatWant) check(r reply) error {
 }
 
 func (w compatWant) checkSetting(r reply) error {
-	var got restapi.Settings
+	var got api.Settings
 	if err := json.Unmarshal(r.body, &got); err != nil {
 		return err
 	}
-	isSet := func(s restapi.Setting) bool { return s.Name == w.Setting.Name && s.Value == w.Setting.Value && s.Set }
+	isSet := func(s api.Setting) bool { return s.Name == w.Setting.Name && s.Value == w.Setting.Value && s.Set }
 	if !slices.ContainsFunc(got.Settings, isSet) {
 		return fmt.Errorf("%s is not set to %s", w.Setting.Name, w.Setting.Value)
 	}

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/feature"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // The command levels of the releases tell which features they have.
@@ -109,13 +109,13 @@ type releaseData struct {
 	features    []compatFeature // none for release 0.1.0
 	load        *upgradeLoad    // nil while no client writes
 
-	oldIndex bool                     // the release wrote an older index format
-	usage    map[string]restapi.Usage // by bucket, the figures that its listings do not show
+	oldIndex bool                 // the release wrote an older index format
+	usage    map[string]api.Usage // by bucket, the figures that its listings do not show
 	observe  func(*node, compatCheck)
 }
 
 func newReleaseData(t *testing.T, release int) *releaseData {
-	return &releaseData{t: t, release: release, portals: map[*node]string{}, snapshots: map[string]compatCheck{}, usage: map[string]restapi.Usage{}}
+	return &releaseData{t: t, release: release, portals: map[*node]string{}, snapshots: map[string]compatCheck{}, usage: map[string]api.Usage{}}
 }
 
 // storeReleaseData builds a release, starts three nodes of it and fills them.
@@ -248,7 +248,7 @@ func (d *releaseData) storeConfig() {
 		{"/v1/nodes/" + d.fleet.id(d.fleet.nodes[1]) + "/config", "ec.idle", "2h"},
 	} {
 		d.configure("PATCH "+c.path, fmt.Sprintf("{%q: %q}", c.key, c.value))
-		d.expect(compatCheck{request: compatCall("GET "+c.path, ""), want: compatWant{Setting: &restapi.Setting{Name: c.key, Value: c.value}}})
+		d.expect(compatCheck{request: compatCall("GET "+c.path, ""), want: compatWant{Setting: &api.Setting{Name: c.key, Value: c.value}}})
 	}
 }
 
@@ -273,7 +273,7 @@ func (d *releaseData) encodePacked() {
 			v, _ := d.put(fmt.Sprintf("/packed/ballast-%d", i), 70_000)
 			d.do("DELETE "+v.key, "")
 		}
-		f.awaitJob(n, f.startJob(n, restapi.XactionStart{Kind: "ec", Bucket: "packed"}).ID, "completes", completed)
+		f.awaitJob(n, f.startJob(n, api.XactionStart{Kind: "ec", Bucket: "packed"}).ID, "completes", completed)
 		for _, through := range f.nodes {
 			err = errors.Join(err, d.readFromShards(through))
 		}

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // compatFeature is stored state that must also keep working. Its checks in releaseData only read it.
@@ -45,7 +45,7 @@ func (d *releaseData) await(n *node, c compatCheck) {
 
 // storeQuotas fills two buckets. Each refused write would fit if the stored usage were lost.
 func (d *releaseData) storeQuotas() {
-	for bucket, usage := range map[string]restapi.Usage{
+	for bucket, usage := range map[string]api.Usage{
 		"quota-bytes":   {QuotaBytes: 5000},
 		"quota-objects": {QuotaObjects: 1, OverQuota: true},
 	} {
@@ -114,7 +114,7 @@ func (f *compatFeed) verify(n *node) {
 	again.c, again.objects = newRaw(n), maps.Clone(again.objects)
 	changes := again.read()
 	for _, key := range f.changed {
-		if !slices.ContainsFunc(changes, func(c restapi.Change) bool { return "/feed/"+c.Name == key }) {
+		if !slices.ContainsFunc(changes, func(c api.Change) bool { return "/feed/"+c.Name == key }) {
 			f.t.Errorf("node at %s: the changes after the release's cursor lack %s", n.address(), key)
 		}
 	}
@@ -186,7 +186,7 @@ func (d *releaseData) countReleased(bucket string, sign int64, parts ...value) {
 func (a *compatArchive) use(n *node) {
 	f := a.fleet
 	eventually(a.t, compatWait, "the archive is cleaned", func() error {
-		x := f.startJob(n, restapi.XactionStart{Kind: "archive-clean", Bucket: "archive"})
+		x := f.startJob(n, api.XactionStart{Kind: "archive-clean", Bucket: "archive"})
 		if x.State == "duplicate" {
 			return fmt.Errorf("got %+v", x)
 		}

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // compatFiles is real files in a replicated and in an erasure-coded bucket: the source of a release, and a part of its program.
@@ -33,7 +33,7 @@ func (d *releaseData) storeFiles(source, bin string) {
 	for i := range 12 {
 		f.write(d.client, fmt.Sprint("bin/ais.", i), executable[i<<20:][:sized(200<<10, 1<<20)])
 	}
-	f.runJob(d.fleet.nodes[0], restapi.XactionStart{Kind: "ec", Bucket: "coded-files"})
+	f.runJob(d.fleet.nodes[0], api.XactionStart{Kind: "ec", Bucket: "coded-files"})
 	d.add(f)
 }
 
@@ -62,18 +62,18 @@ func (f *compatFiles) use(n *node) {
 	}
 	before := f.volumes()
 	eventually(f.t, compatWait, "vacuum has removed a volume", func() error {
-		f.runJob(n, restapi.XactionStart{Kind: "vacuum"})
+		f.runJob(n, api.XactionStart{Kind: "vacuum"})
 		after := f.volumes()
 		if !slices.ContainsFunc(before, func(name string) bool { return !slices.Contains(after, name) }) {
 			return errors.New("all are left")
 		}
 		return nil
 	})
-	f.runJob(n, restapi.XactionStart{Kind: "ec", Bucket: "coded-files"})
+	f.runJob(n, api.XactionStart{Kind: "ec", Bucket: "coded-files"})
 	f.encodePacked() // vacuum may have moved its objects back to replicas
 }
 
-func (f *compatFiles) runJob(n *node, start restapi.XactionStart) {
+func (f *compatFiles) runJob(n *node, start api.XactionStart) {
 	eventually(f.t, compatWait, "the job "+start.Kind+" has run", func() error {
 		x := f.fleet.startJob(n, start)
 		if x.State == "duplicate" {

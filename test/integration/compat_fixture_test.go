@@ -12,9 +12,9 @@ import (
 	"syscall"
 	"testing"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/integration/internal/compat"
 )
 
@@ -127,7 +127,7 @@ type savedData struct {
 	Checks, Packed      []savedCheck
 	Steps               []savedCheck // they change the data, so they run once, in order
 	PackedBytes         int64
-	Usage               map[string]restapi.Usage
+	Usage               map[string]api.Usage
 	Devices             map[string]string // the content by iSCSI target
 }
 

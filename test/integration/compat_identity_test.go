@@ -13,7 +13,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc/oidctest"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // storeRoles stores a user with a role, and one with a full quota whose key is rotated.
@@ -22,7 +22,7 @@ func (d *releaseData) storeRoles() {
 	d.createUser("TENANT", `"name": "tenant", "quota_objects": 1`)
 	d.configure("PUT /tenant", "")
 	v, _ := d.put("/tenant/first", 1000)
-	var rotated restapi.AccessKey
+	var rotated api.AccessKey
 	importOK(d.t, json.Unmarshal(d.do("POST /v1/keys/TENANT/rotate", fmt.Sprintf(`{"grace": "%dh"}`, 24*compatDays)).body, &rotated))
 	d.configure("PATCH /v1/buckets/tenant", `{"owner": "tenant"}`)
 	get := compatCall("GET "+v.key, "")
@@ -112,7 +112,7 @@ func (d *releaseData) storeDisabled() {
 	get := compatCall("GET "+v.key, "")
 	d.createUser("ABSENT", `"name": "absent", "policies": ["readonly"]`)
 	d.createUser("PARENT", `"name": "parent", "policies": ["readonly"]`)
-	var child restapi.AccessKey
+	var child api.AccessKey
 	importOK(d.t, json.Unmarshal(compatCall("POST /v1/keys", `{"user": "parent"}`).as("PARENT").must(d.t, d.client).body, &child))
 	asChild := get.with(credentials.Value{AccessKeyID: child.AccessKey, SecretAccessKey: child.SecretKey})
 	d.runChecks(d.fleet.nodes[0], []compatCheck{get.as("ABSENT").wantContent(v), asChild.wantContent(v)})

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/integration/internal/compat"
 )
 
@@ -191,7 +191,7 @@ func readInterface(t *testing.T, source, edits string) *publicInterface {
 
 func clusterConfigKeys(t *testing.T, c *raw) compat.Inventory {
 	t.Helper()
-	var all restapi.Settings
+	var all api.Settings
 	if err := json.Unmarshal(compatCall("GET /v1/config", "").must(t, c).body, &all); err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // storeStriped stores bodies that are erasure-coded as they arrive.
@@ -138,7 +138,7 @@ func (c *compatCache) verify(n *node) {
 		return
 	}
 	eventually(c.t, compatWait, "the placeholder is deleted", func() error {
-		var b restapi.Bucket
+		var b api.Bucket
 		err := c.client.rest(c.t.Context(), http.MethodGet, "/v1/buckets/cached", nil, &b)
 		if err == nil && (b.Usage == nil || b.Usage.Objects != copies) {
 			err = fmt.Errorf("got the usage %+v, want %d objects", b.Usage, copies)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // ssd is the number of the disk that a node gains. Its hard disks are 0 and 1.
@@ -33,7 +33,7 @@ func (p compatPools) verify(n *node) {
 		shards, err := filepath.Glob(filepath.Join(m.Path, ".ais", "shards", "*.shard"))
 		importOK(p.t, err)
 		isCapacity := m.Path == n.disk(0)
-		if isCapacity != (m.Pool == restapi.PoolCapacity) || isCapacity != (len(shards) > 0) {
+		if isCapacity != (m.Pool == api.PoolCapacity) || isCapacity != (len(shards) > 0) {
 			p.t.Errorf("%s is in the %s pool with %d shards", m.Path, m.Pool, len(shards))
 		}
 	}
@@ -140,7 +140,7 @@ func (f *fleet) replaceDisk(n *node, disk int) {
 	})
 }
 
-func (f *fleet) awaitRepair() (state *restapi.Cluster) {
+func (f *fleet) awaitRepair() (state *api.Cluster) {
 	f.t.Helper()
 	eventually(f.t, compatWait, "nothing is left to repair or move", func() (err error) {
 		state, err = cluster(f.t.Context(), f.nodes[0])
@@ -163,7 +163,7 @@ func (f *fleet) awaitPools() {
 			shards, err := filepath.Glob(filepath.Join(m.Path, ".ais", "shards", "*.shard"))
 			importOK(f.t, err)
 			isSSD := m.Path == n.disk(ssd)
-			if isSSD != (m.Pool == restapi.PoolMain) || isSSD && len(shards) > 0 || m.Leaving > 0 {
+			if isSSD != (m.Pool == api.PoolMain) || isSSD && len(shards) > 0 || m.Leaving > 0 {
 				f.t.Errorf("%s is in the %s pool with %d shards, and %d slots have to leave it", m.Path, m.Pool, len(shards), m.Leaving)
 			}
 		}

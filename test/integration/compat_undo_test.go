@@ -3,14 +3,14 @@ package integration
 import (
 	"fmt"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // createWithUndo creates a bucket that frees nothing while a fixture is in use.
 func (d *releaseData) createWithUndo(bucket string) {
 	const longest = "3650d"
 	d.configure("POST /v1/buckets", fmt.Sprintf(`{"name": %q, "undo": %q}`, bucket, longest))
-	d.usage[bucket] = restapi.Usage{Retains: true}
+	d.usage[bucket] = api.Usage{Retains: true}
 }
 
 // storeUndo takes a snapshot, changes every key, takes another, and rolls back to the first.

@@ -9,9 +9,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cli/bench"
 	"github.com/ais/ais/proxy/block/initiator"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // BenchmarkCostOfDisks compares the CPU time of an operation on a node with 12 disks and on a node with one.
@@ -93,7 +93,7 @@ func BenchmarkCostOfDevices(b *testing.B) {
 	}
 	for _, row := range []struct{ size, chunks int64 }{{1 << 40, 256}, {10 << 40, 256}, {1 << 40, 2560}} {
 		name := fmt.Sprintf("%dtib-%d-chunks", row.size>>40, row.chunks)
-		d := c.create(restapi.DeviceCreate{Name: name, Size: row.size})
+		d := c.create(api.DeviceCreate{Name: name, Size: row.size})
 		conn, err := initiator.Dial(b.Context(), initiator.Config{Portal: c.portal, Target: d.Target, Name: "iqn.2026-01.com.example:test"})
 		for i, chunk := int64(0), int64(d.ChunkSize); i < row.chunks && err == nil; i++ {
 			err = conn.Write(b.Context(), row.size/chunk/row.chunks*i*chunk, make([]byte, chunk))
@@ -102,7 +102,7 @@ func BenchmarkCostOfDevices(b *testing.B) {
 			b.Fatal(err)
 		}
 		_ = conn.Close()
-		c.call("POST", "/"+name+"/snapshots", restapi.DeviceSnapshotCreate{Name: "s"})
+		c.call("POST", "/"+name+"/snapshots", api.DeviceSnapshotCreate{Name: "s"})
 		b.Run(name, func(b *testing.B) {
 			millis := map[string]float64{}
 			for b.Loop() {

@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // container is the root directory and the settings of one container. Only its volumes are writable.
@@ -206,16 +206,16 @@ func (im *image) newClient(t *testing.T, l *lan, host int, endpoint string) *con
 // awaitCluster waits until the endpoint reports a healthy cluster of three voters, and returns its id.
 func (c *container) awaitCluster(endpoint string) string {
 	c.t.Helper()
-	var cluster restapi.Cluster
+	var cluster api.Cluster
 	eventually(c.t, hangMax, endpoint+" is in a cluster of three voters", func() error {
 		text, err := c.exec("ais", "--endpoint", endpoint, "show", "cluster", "--json")
 		if err != nil {
 			return err
 		}
-		cluster = restapi.Cluster{}
+		cluster = api.Cluster{}
 		succeed(c.t, json.Unmarshal([]byte(text), &cluster))
 		if cluster.State != "ok" || len(cluster.Nodes) != 3 ||
-			slices.ContainsFunc(cluster.Nodes, func(n restapi.Node) bool { return !n.Vote }) {
+			slices.ContainsFunc(cluster.Nodes, func(n api.Node) bool { return !n.Vote }) {
 			return errors.New(text)
 		}
 		return nil

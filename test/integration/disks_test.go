@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/faultfs"
 )
 
@@ -47,21 +47,21 @@ func startShelf(t *testing.T, count int) *shelf {
 // makeBucket makes a bucket with so many copies of each object, on different disks.
 func (s *shelf) makeBucket(c *raw, name string, copies int) {
 	s.t.Helper()
-	want := restapi.BucketCreate{Name: name, Policy: "copies=" + strconv.Itoa(copies)}
+	want := api.BucketCreate{Name: name, Policy: "copies=" + strconv.Itoa(copies)}
 	if err := c.rest(s.t.Context(), "POST", "/v1/buckets", want, nil); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
 // mountpath returns what the node says of a disk.
-func (s *shelf) mountpath(i int) (restapi.Mountpath, error) {
-	var all restapi.Mountpaths
+func (s *shelf) mountpath(i int) (api.Mountpath, error) {
+	var all api.Mountpaths
 	if err := newRaw(s.nodes[0]).rest(s.t.Context(), "GET", "/v1/nodes/"+s.id(s.nodes[0])+"/mountpaths", nil, &all); err != nil {
-		return restapi.Mountpath{}, err
+		return api.Mountpath{}, err
 	}
-	at := slices.IndexFunc(all.Mountpaths, func(m restapi.Mountpath) bool { return m.Path == s.paths[i] })
+	at := slices.IndexFunc(all.Mountpaths, func(m api.Mountpath) bool { return m.Path == s.paths[i] })
 	if at < 0 {
-		return restapi.Mountpath{}, fmt.Errorf("%s is not among %v", s.paths[i], all.Mountpaths)
+		return api.Mountpath{}, fmt.Errorf("%s is not among %v", s.paths[i], all.Mountpaths)
 	}
 	return all.Mountpaths[at], nil
 }
@@ -69,10 +69,10 @@ func (s *shelf) mountpath(i int) (restapi.Mountpath, error) {
 // serves says whether a disk is in service, by what the node says.
 func (s *shelf) serves(i int) (bool, error) {
 	m, err := s.mountpath(i)
-	return m.State == restapi.StateEnabled, err
+	return m.State == api.StateEnabled, err
 }
 
-func (s *shelf) awaitDisk(i int, what string, is func(restapi.Mountpath) bool) {
+func (s *shelf) awaitDisk(i int, what string, is func(api.Mountpath) bool) {
 	s.t.Helper()
 	eventually(s.t, hangMax, s.paths[i]+" is "+what, func() error {
 		m, err := s.mountpath(i)
@@ -111,12 +111,12 @@ func failDisks(t *testing.T) {
 	s.disks[0].Set(faultfs.Fault{Ops: faultfs.All, Error: syscall.EIO})
 	s.disks[1].Set(faultfs.Fault{Ops: faultfs.All, Hang: true})
 	s.disks[2].Set(faultfs.Fault{Ops: faultfs.All, Delay: 400 * time.Millisecond})
-	s.awaitDisk(0, "lost", func(m restapi.Mountpath) bool { return m.State == restapi.StateLost && !m.Paused })
-	s.awaitDisk(1, "paused", func(m restapi.Mountpath) bool { return m.State == restapi.StateLost && m.Paused })
-	s.awaitDisk(2, "slow", func(m restapi.Mountpath) bool { return m.State == restapi.StateEnabled && m.Slow })
+	s.awaitDisk(0, "lost", func(m api.Mountpath) bool { return m.State == api.StateLost && !m.Paused })
+	s.awaitDisk(1, "paused", func(m api.Mountpath) bool { return m.State == api.StateLost && m.Paused })
+	s.awaitDisk(2, "slow", func(m api.Mountpath) bool { return m.State == api.StateEnabled && m.Slow })
 	s.disks[1].Set()
 	s.disks[2].Set()
-	s.awaitDisk(1, "back", func(m restapi.Mountpath) bool { return m.State == restapi.StateEnabled && m.Error == "" })
+	s.awaitDisk(1, "back", func(m api.Mountpath) bool { return m.State == api.StateEnabled && m.Error == "" })
 	s.wantServing(2)
 	s.wantServing(3)
 	s.wantServing(4)

@@ -18,7 +18,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // feedMirror has the sizes and ETags of a bucket's objects from its change feed alone.
@@ -39,10 +39,10 @@ func followFeed(t testing.TB, c *raw, bucket string) *feedMirror {
 }
 
 // read returns the changes since the last call.
-func (f *feedMirror) read() (all []restapi.Change) {
+func (f *feedMirror) read() (all []api.Change) {
 	f.t.Helper()
 	for more := true; more; {
-		var page restapi.ChangePage
+		var page api.ChangePage
 		importOK(f.t, json.Unmarshal(f.c.want(f.t, 200, f.bucket, "GET /v1/buckets/@/changes?cursor="+f.cursor).body, &page))
 		for _, c := range page.Changes {
 			if f.objects[c.Name] = fmt.Sprint(c.Size, " ", c.ETag); c.Deleted {

@@ -22,7 +22,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 	"github.com/minio/minio-go/v7/pkg/signer"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/miniotest"
 )
 
@@ -115,15 +115,15 @@ func (r *importRig) addRemote(name, url, key, secret string) {
 
 func (r *importRig) start(args ...string) string {
 	r.t.Helper()
-	var x restapi.Xaction
+	var x api.Xaction
 	importOK(r.t, json.Unmarshal([]byte(r.ais(append([]string{"start", "import", "--json"}, args...)...)), &x))
 	return x.ID
 }
 
 // finish waits for a job, which must fail with an error that contains failure, or complete if that is empty.
-func (r *importRig) finish(id, failure string) *restapi.Xaction {
+func (r *importRig) finish(id, failure string) *api.Xaction {
 	r.t.Helper()
-	x := r.awaitJob(r.asked, id, "ends", func(x *restapi.Xaction) bool { return completed(x) || x.State == "failed" })
+	x := r.awaitJob(r.asked, id, "ends", func(x *api.Xaction) bool { return completed(x) || x.State == "failed" })
 	if completed(x) != (failure == "") || failure != "" && !strings.Contains(x.Error, failure) {
 		r.t.Fatalf("the import is %s with the error %q, want %q", x.State, x.Error, failure)
 	}

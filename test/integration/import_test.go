@@ -18,7 +18,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/sse"
 	"github.com/minio/minio-go/v7/pkg/tags"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/miniotest"
 )
 
@@ -224,7 +224,7 @@ func (m minioImport) destinations(t *testing.T) {
 	importOK(t, m.local.SetBucketEncryption(t.Context(), "limited", sse.NewConfigurationSSES3()))
 	m.ais("bucket", "props", "limited", "quota_bytes=100Ki")
 	id := m.start("old/"+bucket, "limited", "--final")
-	m.awaitJob(m.asked, id, "meets the quota", func(x *restapi.Xaction) bool { return strings.Contains(x.Why, "quota") })
+	m.awaitJob(m.asked, id, "meets the quota", func(x *api.Xaction) bool { return strings.Contains(x.Why, "quota") })
 	m.refuses("read-only", "put", "-", "limited/new")
 	m.ais("bucket", "props", "limited", "quota_bytes=none")
 	m.finish(id, "")

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/proxy/block/initiator"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/prereq"
 	"github.com/ais/ais/test/testport"
 )
@@ -133,7 +133,7 @@ func measureDevice(b *testing.B, nodes int) (rates []float64) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	d := c.create(restapi.DeviceCreate{Name: "bench", Size: benchDeviceSize, ChunkSize: chunkKiB << 10})
+	d := c.create(api.DeviceCreate{Name: "bench", Size: benchDeviceSize, ChunkSize: chunkKiB << 10})
 	conn := openFilled(b, initiator.Config{Portal: c.portal, Target: d.Target}, benchDeviceSize)
 	// Overwrite until vacuum has begun, and as many chunks as make half of the device.
 	vacuumed := func() float64 { return sumSeries(c.nodes, "ais_store_vacuumed_total") }
@@ -269,7 +269,7 @@ func BenchmarkISCSIThreeNodes(b *testing.B) { measureDevice(b, 3) }
 func BenchmarkISCSIFailover(b *testing.B) {
 	measure(b, func(t testing.TB) {
 		c := startISCSICluster(t, 3)
-		d := c.create(restapi.DeviceCreate{Name: "bench", Size: benchDeviceSize})
+		d := c.create(api.DeviceCreate{Name: "bench", Size: benchDeviceSize})
 		write := startQEMUWriter(t, d.URL)
 		for _, figure := range []string{"resume-s", "resume-primary-s"} {
 			owner := c.byID(c.served(d.Name).Owner)

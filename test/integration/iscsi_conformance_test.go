@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // permittedSkips are the tests of iscsi-test-cu that may skip all or part of their work, by name or by suite.
@@ -38,7 +38,7 @@ func TestISCSIConformance(t *testing.T) {
 	}
 	var urls [len(shares)]string
 	for i := range urls {
-		urls[i] = c.create(restapi.DeviceCreate{Name: fmt.Sprint("disk", i), Size: 1 << 30}).URL
+		urls[i] = c.create(api.DeviceCreate{Name: fmt.Sprint("disk", i), Size: 1 << 30}).URL
 	}
 	var passed atomic.Int64
 	var running sync.WaitGroup
@@ -52,7 +52,7 @@ func TestISCSIConformance(t *testing.T) {
 	runConformance(t, urls[0], "iSCSI.iSCSIResiduals", nil)
 
 	// On a snapshot, the read-only test may skip nothing but its attempt at ORWRITE.
-	snapshot := c.call("POST", "/disk0/snapshots", restapi.DeviceSnapshotCreate{Name: "frozen"}).Snapshots[0]
+	snapshot := c.call("POST", "/disk0/snapshots", api.DeviceSnapshotCreate{Name: "frozen"}).Snapshots[0]
 	out := runISCSIProgram(t, "iscsi-test-cu", "--dataloss", "--test", "LINUX.ReadOnly", snapshot.URL)
 	if passed, _ := judgeConformance(strings.ReplaceAll(out, "    [SKIPPED] ORWRITE is not implemented.\n", ""), nil); passed != 1 {
 		t.Errorf("the snapshot is not read-only:\n%s", out)

@@ -3,8 +3,8 @@ package integration
 import (
 	"testing"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/proxy/block/initiator"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // cpuLoad is a load with its limit on CPU time.
@@ -26,7 +26,7 @@ func BenchmarkISCSICPU(b *testing.B) {
 	for _, bin := range []string{baseProgram(b, release050), program} {
 		c := startISCSIClusterOf(b, bin, 3)
 		create := func(name string, size int64) initiator.Config {
-			return initiator.Config{Portal: c.portal, Target: c.create(restapi.DeviceCreate{Name: name, Size: size}).Target}
+			return initiator.Config{Portal: c.portal, Target: c.create(api.DeviceCreate{Name: name, Size: size}).Target}
 		}
 		clusters = append(clusters, c)
 		thin = append(thin, openDisk(b, create("thin", thinSize), thinSize))

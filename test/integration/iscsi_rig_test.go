@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/testport"
 )
 
@@ -64,7 +64,7 @@ func awaitListener(t testing.TB, address string) {
 }
 
 // call makes a REST request about devices at a running node.
-func (c *iscsiCluster) call(method, path string, in any) (d restapi.Device) {
+func (c *iscsiCluster) call(method, path string, in any) (d api.Device) {
 	c.t.Helper()
 	if err := quick(c.up()[0], hangMax).rest(c.t.Context(), method, "/v1/devices"+path, in, &d); err != nil {
 		c.t.Fatal(err)
@@ -72,14 +72,14 @@ func (c *iscsiCluster) call(method, path string, in any) (d restapi.Device) {
 	return d
 }
 
-func (c *iscsiCluster) create(create restapi.DeviceCreate) restapi.Device {
+func (c *iscsiCluster) create(create api.DeviceCreate) api.Device {
 	c.t.Helper()
 	c.call("POST", "", create)
 	return c.served(create.Name)
 }
 
 // served waits until all running nodes show the same running node as the owner of a device.
-func (c *iscsiCluster) served(name string) (d restapi.Device) {
+func (c *iscsiCluster) served(name string) (d api.Device) {
 	c.t.Helper()
 	eventually(c.t, hangMax, "device "+name+" has an owner", func() error {
 		for i, n := range c.up() {

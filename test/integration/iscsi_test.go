@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/testport"
 )
 
@@ -24,7 +24,7 @@ func TestISCSIThroughABalancer(t *testing.T) {
 
 func (c *iscsiCluster) checkAccessRules(t *testing.T) {
 	const allowed, stranger = "iqn.2026-01.com.example:allowed", "iqn.2026-01.com.example:stranger"
-	d := c.create(restapi.DeviceCreate{Name: "locked", Size: 1 << 20, Initiators: []string{allowed}, CHAPUser: "host", CHAPSecret: "the-right-secret"})
+	d := c.create(api.DeviceCreate{Name: "locked", Size: 1 << 20, Initiators: []string{allowed}, CHAPUser: "host", CHAPSecret: "the-right-secret"})
 	for _, login := range []struct{ initiator, credentials, want string }{
 		{allowed, "host%the-right-secret@", "Vendor:AIS"},
 		{allowed, "host%the-wrong-secret@", "Authentication failure"},
@@ -59,7 +59,7 @@ func TestISCSIDiscoveryNamesTheAdvertisedPortal(t *testing.T) {
 	own := fmt.Sprint("127.0.0.1:", port)
 	c.layOut("--iscsi-portal", own, "--iscsi-access", fmt.Sprint("127.0.0.1:", port+1), "--iscsi-advertise", c.portal).start()
 	c.know()
-	d := c.create(restapi.DeviceCreate{Name: "disk", Size: 1 << 20}) // checks its URL
+	d := c.create(api.DeviceCreate{Name: "disk", Size: 1 << 20}) // checks its URL
 	discover := func(want string) {
 		if out := runISCSIProgram(t, "iscsi-ls", "iscsi://"+own); !strings.Contains(out, "Target:"+d.Target+" Portal:"+want+",1") {
 			t.Errorf("got %q, want the portal %s", out, want)
@@ -90,12 +90,12 @@ func makeExt4Image(t *testing.T) string {
 func (c *iscsiCluster) checkImageSurvivesKill(t *testing.T) {
 	image, copied := makeExt4Image(t), filepath.Join(t.TempDir(), "copied")
 	// On a busy machine the copy may end before the kill. That proves nothing, so it is repeated.
-	var d restapi.Device
+	var d api.Device
 	for attempt, interrupted := 0, false; !interrupted; attempt++ {
 		if attempt == 5 {
 			t.Fatal("no copy was interrupted")
 		}
-		d = c.create(restapi.DeviceCreate{Name: fmt.Sprint("vm", attempt), Size: ext4ImageSize})
+		d = c.create(api.DeviceCreate{Name: fmt.Sprint("vm", attempt), Size: ext4ImageSize})
 		interrupted = c.copyAndKillOwner(t, image, d)
 	}
 	runISCSIProgram(t, "qemu-img", "convert", "-f", "raw", "-O", "raw", d.URL, copied)
@@ -106,7 +106,7 @@ func (c *iscsiCluster) checkImageSurvivesKill(t *testing.T) {
 }
 
 // copyAndKillOwner reports whether another node took over part of the copy. If so, the owner stays dead.
-func (c *iscsiCluster) copyAndKillOwner(t *testing.T, image string, d restapi.Device) bool {
+func (c *iscsiCluster) copyAndKillOwner(t *testing.T, image string, d api.Device) bool {
 	written := func(nodes ...*node) float64 {
 		return sumSeries(nodes, "ais_block_bytes_total", `class="write"`, `device="`+d.Name+`"`)
 	}

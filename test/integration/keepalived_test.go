@@ -12,16 +12,16 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/proxy/block/initiator"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // TestKeepalived moves the shipped virtual address off a node that runs but is not ready, and off a machine that has gone.
 func TestKeepalived(t *testing.T) {
 	aloneIfFull(t)
 	c := startVirtualCluster(t)
-	c.target = c.create(restapi.DeviceCreate{Name: "disk", Size: 1 << 20}).Target
-	c.post(c.nodes[0], "/v1/buckets", restapi.BucketCreate{Name: "data"})
+	c.target = c.create(api.DeviceCreate{Name: "disk", Size: 1 << 20}).Target
+	c.post(c.nodes[0], "/v1/buckets", api.BucketCreate{Name: "data"})
 	first := c.awaitHolder(nil)
 	c.use(0)
 

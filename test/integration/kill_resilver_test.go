@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // TestKillResilver kills the node again and again while slots move among its disks, under load. After each start it goes on
@@ -37,7 +37,7 @@ func TestKillResilver(t *testing.T) {
 	n := f.nodes[0]
 	c := newRaw(n)
 	c.makeBucket(t, "kill")
-	if err := c.rest(t.Context(), "POST", "/v1/buckets", restapi.BucketCreate{Name: "still", Policy: "copies=1"}, nil); err != nil {
+	if err := c.rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: "still", Policy: "copies=1"}, nil); err != nil {
 		t.Fatal(err)
 	}
 	still := make([]value, count)
@@ -61,13 +61,13 @@ func TestKillResilver(t *testing.T) {
 		workers = append(workers, newWorker(c, "kill", i, keys, seed))
 	}
 	// The first two disks stay; the third comes and goes.
-	verbs := []restapi.MountpathVerb{restapi.AttachMountpath, restapi.DisableMountpath, restapi.EnableMountpath, restapi.DetachMountpath}
+	verbs := []api.MountpathVerb{api.AttachMountpath, api.DisableMountpath, api.EnableMountpath, api.DetachMountpath}
 	// A resilver may finish before the kill. If too many do, further kills follow without a delay.
 	hit, hitsLeast, k := 0, max(1, kills/4), 0
 	for ; k < kills || hit < hitsLeast && k < kills+20*hitsLeast; k++ {
 		verb := verbs[k%len(verbs)]
 		eventually(t, hangMax, fmt.Sprintf("%s is taken", verb), func() error {
-			return c.rest(t.Context(), "POST", "/v1/nodes/"+f.id(n)+"/mountpaths/"+string(verb), restapi.MountpathChange{Path: paths[2]}, nil)
+			return c.rest(t.Context(), "POST", "/v1/nodes/"+f.id(n)+"/mountpaths/"+string(verb), api.MountpathChange{Path: paths[2]}, nil)
 		})
 		life := time.Duration(random.IntN(1500)) * time.Millisecond
 		if k >= kills {
@@ -102,7 +102,7 @@ func TestKillResilver(t *testing.T) {
 
 // moving is how many slots of a node do not lie on the disks on which they are to lie.
 func (f *fleet) moving(n *node) (slots int64, err error) {
-	var all restapi.Mountpaths
+	var all api.Mountpaths
 	err = newRaw(n).rest(f.t.Context(), "GET", "/v1/nodes/"+f.id(n)+"/mountpaths", nil, &all)
 	for _, m := range all.Mountpaths {
 		if slots += m.Leaving; m.State == "detaching" || m.State == "disabling" {

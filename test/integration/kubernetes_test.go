@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 const (
@@ -65,7 +65,7 @@ func startWithRelease(t *testing.T, commit string) (*kubernetes, string) {
 	return startKubernetes(t, map[string]*image{"released": released, "new": readImage(t)}), filepath.Join(source, "deploy/helm/ais")
 }
 
-func (c *container) showCluster() (cluster restapi.Cluster) {
+func (c *container) showCluster() (cluster api.Cluster) {
 	c.t.Helper()
 	succeed(c.t, json.Unmarshal([]byte(c.mustRun("show", "cluster", "--json")), &cluster))
 	return cluster

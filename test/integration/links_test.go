@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // TestLinkFaults gives the kernel's network the faults that the simulation imitates. Only the simulation checks
@@ -89,7 +89,7 @@ func (c *linkedCluster) serveThrough(fault linkFault) {
 		if err != nil {
 			return err
 		}
-		if state := shownNode(status, c.id(unready[0])).State; state != "down" || status.State != restapi.StateDegraded {
+		if state := shownNode(status, c.id(unready[0])).State; state != "down" || status.State != api.StateDegraded {
 			return fmt.Errorf("the node is %s, and the cluster is %s", state, status.State)
 		}
 		return errors.Join(namesLink(status, c.id(unready[0]), fault.state), c.serves(ready[0]), c.serves(ready[1]))
@@ -107,7 +107,7 @@ func (c *linkedCluster) nameSlowLink(host int) {
 }
 
 // namesLink requires a link of a node in a state, and a note with its host and port.
-func namesLink(status *restapi.Cluster, id, state string) error {
+func namesLink(status *api.Cluster, id, state string) error {
 	for _, l := range status.Links {
 		noted := slices.ContainsFunc(status.Notes, func(note string) bool { return strings.Contains(note, l.ToAddress) })
 		if l.State == state && (l.From == id || l.To == id) && noted {

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/testport"
 )
 
@@ -147,15 +147,15 @@ func TestMonitoring(t *testing.T) {
 	c.makeBucket(t, "copy")
 	c.makeBucket(t, "cold")
 	eventually(t, hangMax, "the cluster accepts remotes", func() error {
-		self := restapi.RemoteCreate{Name: "self", URL: fmt.Sprint("http://127.0.0.1:", dev.Nodes[0].Ports.Public), AccessKey: rootKey, SecretKey: rootSecret, Force: true}
+		self := api.RemoteCreate{Name: "self", URL: fmt.Sprint("http://127.0.0.1:", dev.Nodes[0].Ports.Public), AccessKey: rootKey, SecretKey: rootSecret, Force: true}
 		return c.rest(t.Context(), "POST", "/v1/remotes", self, nil)
 	})
 	c.want(t, 200, "", `PATCH /v1/buckets/source {"replicate":"self/copy"}`)
 	c.want(t, 200, "", `PATCH /v1/buckets/watched {"archive":"self/cold"}`)
 	c.want(t, 200, "", `PATCH /v1/buckets/watched {"quota_bytes":1000000,"quota_objects":1000}`)
-	var state restapi.Cluster
+	var state api.Cluster
 	importOK(t, c.rest(t.Context(), "GET", "/v1/cluster", nil, &state))
-	capacity := restapi.MountpathChange{Path: capacityDir, Pool: restapi.PoolCapacity}
+	capacity := api.MountpathChange{Path: capacityDir, Pool: api.PoolCapacity}
 	importOK(t, c.rest(t.Context(), "POST", "/v1/nodes/"+state.Nodes[0].ID+"/mountpaths/attach", capacity, nil))
 	c.want(t, 501, "watched", "GET /@?analytics")
 	c.want(t, 200, "watched", "PUT /@/key text")

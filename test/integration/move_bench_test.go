@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cli/bench"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // The objects are a quarter each of 4, 8, 12 and 16 KiB, with two copies.
@@ -179,13 +179,13 @@ func (c moveCluster) rebalance() {
 	n.start()
 	client := newRaw(c.nodes[0])
 	c.poll(func() bool {
-		var jobs restapi.Xactions // as `ais wait rebalance` does: the status surveys all slots of all nodes
+		var jobs api.Xactions // as `ais wait rebalance` does: the status surveys all slots of all nodes
 		if client.rest(c.t.Context(), "GET", "/v1/xactions?kind=rebalance", nil, &jobs) != nil || jobs.Map.Settled != jobs.Map.Version {
 			return false
 		}
-		var state restapi.Cluster
+		var state api.Cluster
 		return client.rest(c.t.Context(), "GET", "/v1/cluster", nil, &state) == nil && len(state.Nodes) == 4 && state.Map.Settled == state.Map.Version &&
-			!slices.ContainsFunc(state.Nodes, func(n restapi.Node) bool { return n.State != "alive" })
+			!slices.ContainsFunc(state.Nodes, func(n api.Node) bool { return n.State != "alive" })
 	})
 }
 
@@ -196,7 +196,7 @@ func (c moveCluster) resilver() {
 	if err := os.Mkdir(path, 0o700); err != nil {
 		c.t.Fatal(err)
 	}
-	if err := newRaw(n).rest(c.t.Context(), "POST", "/v1/nodes/"+c.id(n)+"/mountpaths/"+string(restapi.AttachMountpath), restapi.MountpathChange{Path: path}, nil); err != nil {
+	if err := newRaw(n).rest(c.t.Context(), "POST", "/v1/nodes/"+c.id(n)+"/mountpaths/"+string(api.AttachMountpath), api.MountpathChange{Path: path}, nil); err != nil {
 		c.t.Fatal(err)
 	}
 	c.poll(func() bool {

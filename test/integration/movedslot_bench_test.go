@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // BenchmarkMovedSlot fails if a gateway holds a request for more than 20 ms while a node enters maintenance, returns or joins.
@@ -27,11 +27,11 @@ func BenchmarkMovedSlot(b *testing.B) {
 				b.Errorf("%s: want no request held for more than 20 ms", name)
 			}
 		}
-		order := func(what restapi.NodeVerb) func() {
+		order := func(what api.NodeVerb) func() {
 			return func() { importOK(b, verb(b.Context(), c.nodes[0], c.id(c.nodes[2]), what)) }
 		}
-		measure("maintenance", order(restapi.Maintain))
-		measure("return", order(restapi.Activate))
+		measure("maintenance", order(api.Maintain))
+		measure("return", order(api.Activate))
 		c.awaitSettled(hangMax)
 		measure("join", c.rebalance)
 		c.end()

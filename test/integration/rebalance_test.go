@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // TestRebalanceByHand moves data with rebalance.enabled=false, and holds the dry run and the record to what moved.
@@ -24,12 +24,12 @@ func TestRebalanceByHand(t *testing.T) {
 			t.Fatalf("ais %q: %v\n%s", args, err, out)
 		}
 	}
-	var plan restapi.MovePlan
-	var started, repeated, done restapi.Xaction
+	var plan api.MovePlan
+	var started, repeated, done api.Xaction
 	read(&plan, "start", "rebalance", "--dry-run")
 	read(&started, "start", "rebalance", "--key", "once")
 	read(&done, "wait", "rebalance")
-	var planned restapi.Move
+	var planned api.Move
 	var sent int64
 	for i, m := range plan.Moves {
 		planned.ObjectsIn, planned.BytesIn, sent = planned.ObjectsIn+m.ObjectsIn, planned.BytesIn+m.BytesIn, sent+done.Parts[i].ObjectsSent

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // tryCLI runs the command line against a node and returns all its output.
@@ -44,10 +44,10 @@ func wantRefusal(t testing.TB, n *node, text string, args ...string) {
 }
 
 // awaitTolerance waits until a bucket follows its policy and survives so many node failures.
-func awaitTolerance(t testing.TB, n *node, bucket string, nodes int) (b restapi.Bucket) {
+func awaitTolerance(t testing.TB, n *node, bucket string, nodes int) (b api.Bucket) {
 	t.Helper()
 	eventually(t, hangMax, fmt.Sprintf("%s survives the loss of %d nodes", bucket, nodes), func() error {
-		b = restapi.Bucket{}
+		b = api.Bucket{}
 		if err := newRaw(n).rest(t.Context(), http.MethodGet, "/v1/buckets/"+bucket, nil, &b); err != nil {
 			return err
 		}
@@ -102,11 +102,11 @@ func TestPolicyChangesKeepObjects(t *testing.T) {
 	t.Parallel()
 	d := storeDataset(t, program, levelOfRelease1)
 	f, n := d.fleet, d.fleet.nodes[0]
-	var page restapi.BucketPage
+	var page api.BucketPage
 	if err := d.client.rest(t.Context(), http.MethodGet, "/v1/buckets", nil, &page); err != nil {
 		t.Fatal(err)
 	}
-	buckets := slices.DeleteFunc(page.Buckets, func(b restapi.Bucket) bool { return b.Name == "packed" })
+	buckets := slices.DeleteFunc(page.Buckets, func(b api.Bucket) bool { return b.Name == "packed" })
 	wantRefusal(t, n, "--force", "bucket", "props", "objects", "policy=copies=1")
 	for i, step := range []struct {
 		policy, warning string

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // storeCoded fills a bucket with objects that are erasure-coded as they arrive.
@@ -26,7 +26,7 @@ func (f *fleet) storeCoded(bucket string, count int) (values []value) {
 	return values
 }
 
-func clusterOf(t testing.TB, n *node) (c restapi.Cluster) {
+func clusterOf(t testing.TB, n *node) (c api.Cluster) {
 	t.Helper()
 	if err := newRaw(n).rest(t.Context(), http.MethodGet, "/v1/cluster", nil, &c); err != nil {
 		t.Fatal(err)

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // A target is killed as the removal begins, and returns when the name belongs to a new bucket.
@@ -19,7 +19,7 @@ func TestRemovalOfABucketOutlastsAKilledTarget(t *testing.T) {
 	for i := range small {
 		c.put(t, bucket, fmt.Sprint("small", i), []byte("x"))
 	}
-	id := f.startJob(n, restapi.XactionStart{Kind: "remove-bucket", Bucket: bucket}).ID
+	id := f.startJob(n, api.XactionStart{Kind: "remove-bucket", Bucket: bucket}).ID
 	away.kill()
 	f.awaitJob(n, id, "completes", completed)
 	c.makeBucket(t, bucket)
@@ -28,7 +28,7 @@ func TestRemovalOfABucketOutlastsAKilledTarget(t *testing.T) {
 	f.awaitSettled(hangMax)
 	wantKeyCount(t, away, bucket, 0)
 	eventually(t, hangMax, "the shards are freed", func() error {
-		f.awaitJob(n, f.startJob(n, restapi.XactionStart{Kind: "vacuum"}).ID, "completes", completed)
+		f.awaitJob(n, f.startJob(n, api.XactionStart{Kind: "vacuum"}).ID, "completes", completed)
 		if bytes := f.shardBytes(); bytes > 0 {
 			return fmt.Errorf("they have %d bytes", bytes)
 		}

@@ -19,7 +19,6 @@ import (
 	"github.com/minio/minio-go/v7/pkg/tags"
 
 	apiclient "github.com/ais/ais/api/client"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/miniotest"
 )
 
@@ -46,14 +45,14 @@ func (r replicateRig) put(bucket, body string, keys ...string) {
 // flush runs a job, which must fail with an error that contains failure, or complete if that is empty.
 func (r replicateRig) flush(failure string, args ...string) {
 	r.t.Helper()
-	var x restapi.Xaction
+	var x apiclient.Xaction
 	importOK(r.t, json.Unmarshal([]byte(r.ais(append([]string{"start", "replicate", "--json"}, args...)...)), &x))
 	r.finish(x.ID, failure)
 }
 
 func (r replicateRig) await(bucket, what string, ok func(apiclient.ReplicationStatus) bool) (s apiclient.ReplicationStatus) {
 	r.t.Helper()
-	c, err := restapi.NewClient(restapi.ClientOptions{Endpoint: r.asked.url(), AccessKey: rootKey, Secret: rootSecret, Region: region})
+	c, err := apiclient.New(apiclient.Options{Endpoint: r.asked.url(), AccessKey: rootKey, Secret: rootSecret, Region: region})
 	importOK(r.t, err)
 	defer c.Close()
 	eventually(r.t, hangMax, "the replication "+what, func() error {
@@ -222,12 +221,12 @@ func (m minioReplica) contents(t *testing.T) {
 	m.wantEqual(bucket)
 
 	m.ais("user", "create", "user", "--policy", "readwrite", "--access-key", "USERKEY", "--secret-key", "user-secret")
-	user, err := restapi.NewClient(restapi.ClientOptions{Endpoint: m.asked.url(), AccessKey: "USERKEY", Secret: "user-secret", Region: region})
+	user, err := apiclient.New(apiclient.Options{Endpoint: m.asked.url(), AccessKey: "USERKEY", Secret: "user-secret", Region: region})
 	importOK(t, err)
 	defer user.Close()
-	_, err = user.CreateBucket(ctx, restapi.BucketCreate{Name: "users"})
+	_, err = user.CreateBucket(ctx, apiclient.BucketCreate{Name: "users"})
 	importOK(t, err)
-	if _, err := user.ChangeBucket(ctx, "users", restapi.BucketChange{Replicate: new("second/other")}); err == nil || !strings.Contains(err.Error(), "only a root key") {
+	if _, err := user.ChangeBucket(ctx, "users", apiclient.BucketChange{Replicate: new("second/other")}); err == nil || !strings.Contains(err.Error(), "only a root key") {
 		t.Errorf("an owner sets a destination: got %v", err)
 	}
 	m.refuses("in use", "remote", "rm", "second")
@@ -427,7 +426,7 @@ func TestReplicateToAnotherCluster(t *testing.T) {
 	second.asked.kill()
 	r.ais("rm", bucket+"/deleted")
 	r.put(bucket, "second", "new")
-	var before restapi.ChangePage
+	var before apiclient.ChangePage
 	importOK(t, json.Unmarshal(newRaw(r.asked).must(t, call{method: "GET", path: "/v1/buckets/plain/changes"}).body, &before))
 	f.set(map[string]string{"feed.retention": "1s"})
 	eventually(t, hangMax, "the cursor of a bucket without replication expires", func() error {

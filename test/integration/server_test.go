@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // layOutServer returns the first node of a fleet as 'ais server' on its folder "volume". It does not start it.
@@ -124,7 +124,7 @@ func TestServer(t *testing.T) {
 			t.Error("the log has a secret")
 		}
 		state, err := cluster(t.Context(), n)
-		if err != nil || state.State != restapi.StateOK || len(state.Notes) != 1 || !strings.Contains(state.Notes[0], "on one disk") {
+		if err != nil || state.State != api.StateOK || len(state.Notes) != 1 || !strings.Contains(state.Notes[0], "on one disk") {
 			t.Errorf("got %+v, error %v, want the state ok with one note", state, err)
 		}
 		if a := state.Nodes[0].Addresses; !strings.HasPrefix(a.Cluster, "127.0.0.1:") || !strings.HasPrefix(a.Gossip, "127.0.0.1:") {
@@ -146,7 +146,7 @@ func TestServer(t *testing.T) {
 	f.run(t, "a new bucket is like MinIO's", func(t *testing.T) {
 		publicRead := http.Header{"X-Amz-Acl": {"public-read"}}
 		c.must(t, call{method: "PUT", path: "/fresh", header: publicRead})
-		importOK(t, c.rest(t.Context(), "POST", "/v1/buckets", restapi.BucketCreate{Name: "rest"}, nil))
+		importOK(t, c.rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: "rest"}, nil))
 		for _, bucket := range []string{"/fresh", "/rest", "/made"} {
 			c.must(t, call{method: "PUT", path: bucket + "//key", header: publicRead})
 			c.must(t, call{method: "GET", path: bucket + "/key"})

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // startSmallDisks starts three nodes with two disks of 64 MiB each, and stores objects of 128 KiB in the bucket photos.
@@ -79,15 +79,15 @@ func TestDiskIsDrainedToOtherNodes(t *testing.T) {
 	n := f.nodes[0]
 	c := newRaw(n)
 	route := "/v1/nodes/" + f.id(n) + "/mountpaths"
-	disk := restapi.MountpathChange{Path: filepath.Join(disks[0], "m")}
+	disk := api.MountpathChange{Path: filepath.Join(disks[0], "m")}
 	change := func(verb string) {
 		eventually(t, hangMax, verb, func() error { return c.rest(t.Context(), http.MethodPost, route+"/"+verb, disk, nil) })
 	}
 	change("disable")
 	photos = append(photos, putPhotos(t, n, "new", 10)...)
-	await := func(what string, is func(restapi.Mountpath) bool) {
+	await := func(what string, is func(api.Mountpath) bool) {
 		eventually(t, hangMax, what, func() error {
-			var all restapi.Mountpaths
+			var all api.Mountpaths
 			err := c.rest(t.Context(), http.MethodGet, route, nil, &all)
 			for _, d := range all.Mountpaths {
 				if d.Path == disk.Path && is(d) {
@@ -97,7 +97,7 @@ func TestDiskIsDrainedToOtherNodes(t *testing.T) {
 			return fmt.Errorf("got %+v, error %v", all, err)
 		})
 	}
-	await("the disk is drained", func(d restapi.Mountpath) bool { return d.State == "disabled" })
+	await("the disk is drained", func(d api.Mountpath) bool { return d.State == "disabled" })
 	change("detach")
 	wantCLI(t, n, "", "wait", "rebalance")
 	wantCLI(t, n, "", "config", "cluster", "rebalance.enabled=false")
@@ -112,10 +112,10 @@ func TestDiskIsDrainedToOtherNodes(t *testing.T) {
 	disk.Path = filepath.Join(disks[1], "m")
 	change("disable")
 	wantCLI(t, n, "", "config", "cluster", "rebalance.enabled=true")
-	await("the other disk is drained", func(d restapi.Mountpath) bool { return d.State == "disabled" })
+	await("the other disk is drained", func(d api.Mountpath) bool { return d.State == "disabled" })
 	wantCLI(t, n, "", "wait", "rebalance")
 	change("enable")
-	await("the disk has most of its 32 MiB again", func(d restapi.Mountpath) bool { return d.Used > 22<<20 })
+	await("the disk has most of its 32 MiB again", func(d api.Mountpath) bool { return d.Used > 22<<20 })
 	awaitPhotos(t, n, photos)
 }
 

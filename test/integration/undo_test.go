@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 const encryptByDefault = `<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256</SSEAlgorithm>` +
@@ -18,8 +18,8 @@ const encryptByDefault = `<ServerSideEncryptionConfiguration><Rule><ApplyServerS
 func codeAll(f *fleet, bucket string) {
 	f.t.Helper()
 	n := f.nodes[0]
-	f.awaitJob(n, f.startJob(n, restapi.XactionStart{Kind: "ec", Bucket: bucket}).ID, "is done", completed)
-	f.awaitJob(n, f.startJob(n, restapi.XactionStart{Kind: "vacuum"}).ID, "is done", completed)
+	f.awaitJob(n, f.startJob(n, api.XactionStart{Kind: "ec", Bucket: bucket}).ID, "is done", completed)
+	f.awaitJob(n, f.startJob(n, api.XactionStart{Kind: "vacuum"}).ID, "is done", completed)
 	if len(shardsOf(f.t, n)) == 0 {
 		f.t.Fatal("nothing was coded")
 	}
@@ -27,8 +27,8 @@ func codeAll(f *fleet, bucket string) {
 
 func startRollback(f *fleet, bucket, snapshot string) string {
 	f.t.Helper()
-	var x restapi.Xaction
-	if err := newRaw(f.nodes[0]).rest(f.t.Context(), "POST", "/v1/buckets/"+bucket+"/rollback", restapi.Rollback{Snapshot: snapshot}, &x); err != nil {
+	var x api.Xaction
+	if err := newRaw(f.nodes[0]).rest(f.t.Context(), "POST", "/v1/buckets/"+bucket+"/rollback", api.Rollback{Snapshot: snapshot}, &x); err != nil {
 		f.t.Fatal(err)
 	}
 	return x.ID

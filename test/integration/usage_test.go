@@ -12,14 +12,14 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // verifyUsageAndTags checks the counters and the tag index that an upgraded cluster derives from the data of a release.
 func (d *releaseData) verifyUsageAndTags() {
 	ctx, versions := d.t.Context(), importClient(d.t, d.fleet.nodes[0].address(), rootKey, rootSecret)
 	eventually(d.t, compatWait, "usage and tag search agree with the listings", func() error {
-		var buckets restapi.BucketPage
+		var buckets api.BucketPage
 		if err := d.client.rest(ctx, http.MethodGet, "/v1/buckets", nil, &buckets); err != nil {
 			return err
 		}
@@ -53,7 +53,7 @@ func (d *releaseData) verifyUsageAndTags() {
 				return fmt.Errorf("bucket %s: usage %+v, want %+v", b.Name, b.Usage, want)
 			}
 		}
-		var found restapi.ObjectPage
+		var found api.ObjectPage
 		if err := d.client.rest(ctx, http.MethodGet, "/v1/buckets/objects/objects?tag=team%3Dstorage", nil, &found); err != nil {
 			return err
 		}
@@ -80,7 +80,7 @@ func uploadBytes(ctx context.Context, c minio.Core, bucket string) (sum int64, e
 
 // verifyFeeds checks that the feed of each bucket reports the objects of a release.
 func (d *releaseData) verifyFeeds() {
-	var buckets restapi.BucketPage
+	var buckets api.BucketPage
 	importOK(d.t, json.Unmarshal(d.client.want(d.t, 200, "", "GET /v1/buckets").body, &buckets))
 	for _, b := range buckets.Buckets {
 		if b.Backend != "" { // it can have no feed

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/proxy/block/initiator"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // BenchmarkSustainedOverwrites overwrites 1 GiB at random on one node with default settings. It fails if the mountpath
@@ -21,7 +21,7 @@ import (
 func BenchmarkSustainedOverwrites(b *testing.B) {
 	b.Run("device", func(b *testing.B) {
 		c := startISCSICluster(b, 1)
-		d := c.create(restapi.DeviceCreate{Name: "bench", Size: benchDeviceSize})
+		d := c.create(api.DeviceCreate{Name: "bench", Size: benchDeviceSize})
 		conn := openFilled(b, initiator.Config{Portal: c.portal, Target: d.Target}, benchDeviceSize)
 		measureOverwrites(b, c.fleet, func(bytes int64) {
 			randomWrites.run(b, conn, func(issued int64) bool { return issued/int64(randomWrites.size)*int64(d.ChunkSize) >= bytes })

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 func TestRequestedVacuumFreesOpenAndYoungVolumes(t *testing.T) {
@@ -22,7 +22,7 @@ func TestRequestedVacuumFreesOpenAndYoungVolumes(t *testing.T) {
 	for i := range objects / 2 {
 		c.must(t, call{method: "DELETE", path: fmt.Sprint("/files/", i)})
 	}
-	f.awaitJob(n, f.startJob(n, restapi.XactionStart{Kind: "vacuum"}).ID, "completes", completed)
+	f.awaitJob(n, f.startJob(n, api.XactionStart{Kind: "vacuum"}).ID, "completes", completed)
 	const live = objects / 2 * size
 	if used := allocatedBytes(filepath.Join(n.mountpath(), ".ais", "volumes")); used > live*6/5+2<<20 {
 		t.Errorf("the volumes take %d bytes for %d live ones", used, live)
@@ -41,16 +41,16 @@ func TestVacuumFreesABucketThatWasRemovedWhileTheNodeWasAway(t *testing.T) {
 	for i := range objects {
 		c.put(t, "files", fmt.Sprint(i), make([]byte, size))
 	}
-	move := func(what restapi.NodeVerb) {
+	move := func(what api.NodeVerb) {
 		eventually(t, hangMax, string(what), func() error { return verb(t.Context(), n, f.id(away), what) })
 	}
-	move(restapi.Maintain)
+	move(api.Maintain)
 	eventually(t, hangMax, "the bucket is removed", func() error {
 		return quick(n, hangMax).rest(t.Context(), "DELETE", "/v1/buckets/files?force=true", nil, nil)
 	})
-	move(restapi.Activate)
+	move(api.Activate)
 	f.awaitSettled(hangMax)
-	f.awaitJob(n, f.startJob(n, restapi.XactionStart{Kind: "vacuum"}).ID, "completes", completed)
+	f.awaitJob(n, f.startJob(n, api.XactionStart{Kind: "vacuum"}).ID, "completes", completed)
 	if used := allocatedBytes(filepath.Join(away.mountpath(), ".ais", "volumes")); used > 2<<20 {
 		t.Errorf("the volumes take %d bytes, and no bucket is left", used)
 	}

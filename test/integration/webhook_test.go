@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ais/ais/proxy/restapi"
+	api "github.com/ais/ais/api/client"
 )
 
 // TestWebhookAfterCrash: what was acknowledged is told, though the node is killed right after, and the webhook was not there.
@@ -36,7 +36,7 @@ func notifyAfterCrash(t testing.TB) {
 	n := startNode(t)
 	c := newRaw(n)
 	address := "orders=" + hook.URL
-	if err := c.rest(t.Context(), "PATCH", "/v1/config", restapi.SettingsChange{"notify.webhooks": &address}, nil); err != nil {
+	if err := c.rest(t.Context(), "PATCH", "/v1/config", api.SettingsChange{"notify.webhooks": &address}, nil); err != nil {
 		t.Fatal(err)
 	}
 	c.makeBucket(t, "told")

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
@@ -125,7 +126,7 @@ func (r *Rules) Freed(ctx context.Context, set ais.SetID) bool {
 }
 
 // goneFrom reports whether too few shards of a set exist, and no disk of some targets must be awaited.
-func (r *Rules) goneFrom(ctx context.Context, m *cmap.Map, targets []*cmap.Node, set ais.SetID, awaited func(restapi.Mountpath) bool) bool {
+func (r *Rules) goneFrom(ctx context.Context, m *cmap.Map, targets []*cmap.Node, set ais.SetID, awaited func(api.Mountpath) bool) bool {
 	if r.Lease() != nil || !r.Sets.Short(ctx, set) {
 		return false
 	}
@@ -133,7 +134,7 @@ func (r *Rules) goneFrom(ctx context.Context, m *cmap.Map, targets []*cmap.Node,
 }
 
 // allDisksServe reports whether every target has answered, has opened its disks, and has none that is awaited.
-func allDisksServe(targets []*cmap.Node, reports map[ais.NodeID]*restapi.NodeReport, awaited func(restapi.Mountpath) bool) bool {
+func allDisksServe(targets []*cmap.Node, reports map[ais.NodeID]*restapi.NodeReport, awaited func(api.Mountpath) bool) bool {
 	for _, t := range targets {
 		report := reports[t.ID]
 		if report == nil {
@@ -147,10 +148,10 @@ func allDisksServe(targets []*cmap.Node, reports map[ais.NodeID]*restapi.NodeRep
 }
 
 // mayHaveShards reports whether a disk could bring shards back. A disabled one has some if it was forced out.
-func mayHaveShards(p restapi.Mountpath) bool { return p.State != restapi.StateEnabled }
+func mayHaveShards(p api.Mountpath) bool { return p.State != api.StateEnabled }
 
 // mayHaveEntries reports whether a disk could bring back entries that its target lacks.
-func mayHaveEntries(p restapi.Mountpath) bool {
+func mayHaveEntries(p api.Mountpath) bool {
 	if p.State == "disabled" {
 		return p.Missed > 0
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/restapi"
@@ -37,7 +38,7 @@ const merged ais.SetID = 9 // the set that the node is making
 func newRig(t *testing.T) *rig {
 	r := &rig{Cluster: nodetest.New(t, 5), set: ais.MakeSetID(1<<20, 2, 1), reports: map[ais.NodeID]*restapi.NodeReport{}}
 	for _, n := range r.Nodes {
-		r.reports[n.Peer.Node] = &restapi.NodeReport{Mountpaths: []restapi.Mountpath{{State: restapi.StateEnabled}, {State: restapi.StateEnabled}}}
+		r.reports[n.Peer.Node] = &restapi.NodeReport{Mountpaths: []api.Mountpath{{State: api.StateEnabled}, {State: api.StateEnabled}}}
 	}
 	r.Rules = &Rules{View: r.Nodes[0].View, Lease: r.Nodes[0].State.Lease, Sets: r, Walk: r.walk, References: r.references, Merging: func(set ais.SetID) bool { return set == merged },
 		Abandoned: func(context.Context, ais.SetID) bool { return !r.needed },
@@ -140,7 +141,7 @@ func TestSetIsGoneOnlyIfNoShardCanReturn(t *testing.T) {
 		"a disk returns meanwhile":      func(r *rig) { r.short = []bool{true, false} },
 		"a target does not answer":      func(r *rig) { delete(r.reports, 4) },
 		"a target is opening its disks": func(r *rig) { r.reports[4].Mountpaths = nil },
-		"a disk is lost":                func(r *rig) { r.reports[4].Mountpaths[1].State = restapi.StateLost },
+		"a disk is lost":                func(r *rig) { r.reports[4].Mountpaths[1].State = api.StateLost },
 	} {
 		r := newRig(t)
 		r.short = []bool{true, true}
@@ -164,7 +165,7 @@ func TestSetIsFreedAlthoughATargetIsOut(t *testing.T) {
 		"another target needs it":  func(r *rig) { r.needed = true },
 		"it has enough shards":     func(r *rig) { r.short = []bool{false, false} },
 		"a target does not answer": func(r *rig) { delete(r.reports, 4) },
-		"a disk is lost":           func(r *rig) { r.reports[4].Mountpaths[1].State = restapi.StateLost },
+		"a disk is lost":           func(r *rig) { r.reports[4].Mountpaths[1].State = api.StateLost },
 		"no second replica":        func(r *rig) { putOut(r, 2, 3, 4) },
 	} {
 		r := newRig(t)
@@ -181,7 +182,7 @@ func TestSetIsFreedAlthoughADiskIsDisabled(t *testing.T) {
 	for missed, want := range map[int64]bool{0: true, 1: false} {
 		r := newRig(t)
 		r.short = []bool{true, true, true, true}
-		r.reports[4].Mountpaths[1] = restapi.Mountpath{State: "disabled", Missed: missed}
+		r.reports[4].Mountpaths[1] = api.Mountpath{State: "disabled", Missed: missed}
 		if got := r.Freed(t.Context(), r.set); got != want {
 			t.Errorf("with %d missed slots: freed is %t, want %t", missed, got, want)
 		}
