@@ -132,13 +132,6 @@ func (r *memberRecord) hold(held *ais.SlotSet, since ais.MapVersion) {
 	r.Held, r.Since = all.AppendTo(nil), since // maps only grow: since is the newest, or not known
 }
 
-// recovered notes that slots are whole here: what lost mountpaths held of them nobody needs any more.
-func (id *identity) recovered(slots *ais.SlotSet) {
-	for i := range id.Mountpaths {
-		id.Mountpaths[i].recovered(slots)
-	}
-}
-
 func (r *memberRecord) recovered(slots *ais.SlotSet) {
 	if len(r.Held) == 0 {
 		return

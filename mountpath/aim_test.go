@@ -131,8 +131,8 @@ func TestLostTwice(t *testing.T) {
 	if err != nil || !held.Has(1) || !held.Has(2) || held.Count() != 2 || id.member(1).Since != 0 {
 		t.Errorf("held %d slots since %d (%v), want both, and no map known", held.Count(), id.member(1).Since, err)
 	}
-	id.recovered(one)
-	id.recovered(two)
+	id.member(1).recovered(one)
+	id.member(1).recovered(two)
 	if r := id.member(1); r.Held != nil || r.Since != 0 {
 		t.Errorf("all is whole: it held %x since %d, want nothing", r.Held, r.Since)
 	}

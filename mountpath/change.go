@@ -255,17 +255,3 @@ func (s *Set) Moved(_ context.Context, by *Arrangement, slots *ais.SlotSet) erro
 	}
 	return s.change(nil, func(next *identity) error { next.moved(slots); return nil })
 }
-
-// Recovered notes that slots are whole here: nobody needs any more what lost mountpaths held of them. by is an arrangement
-// from before that was found out. If a mountpath was lost since, it is refused with kind Precondition.
-func (s *Set) Recovered(_ context.Context, by *Arrangement, slots *ais.SlotSet) error {
-	s.changing.Lock()
-	defer s.changing.Unlock()
-	if by.losses != s.Arrangement().losses {
-		return ais.Errorf(ais.Precondition, "another mountpath has failed: the slots may no longer be in sync")
-	}
-	if len(s.Arrangement().Missed) == 0 {
-		return nil
-	}
-	return s.change(nil, func(next *identity) error { next.recovered(slots); return nil })
-}

@@ -128,7 +128,7 @@ func TestLoseThenEnable(t *testing.T) {
 	o.Lock = m.Lock
 	s := mustOpen(t, o)
 	two := s.Paths()[1]
-	before, old := homes(s), s.Arrangement()
+	before := homes(s)
 	epoch, err := s.Lose(t.Context(), map[ais.MountpathID]*ais.SlotSet{two.ID: someSlots()}, 7, true)
 	must(t, err)
 	if epoch != 2 || s.Epoch() != 2 || two.Err() == nil || two.State() != Lost {
@@ -139,7 +139,6 @@ func TestLoseThenEnable(t *testing.T) {
 			t.Fatalf("slot %d lay on %s and lies on %s: want only those of %s elsewhere", slot, before[slot], id, two.ID)
 		}
 	}
-	wantKind(t, s.Recovered(t.Context(), old, allSlots()), ais.Precondition, "another mountpath has failed")
 	wantKind(t, s.Retire(t.Context(), two.ID, true), ais.Precondition, "lost")
 	_, err = s.Enable(t.Context(), two.ID, "/d9")
 	wantKind(t, err, ais.Unavailable, "not at /d9")
@@ -162,7 +161,7 @@ func TestLoseThenEnable(t *testing.T) {
 	must(t, s.Retire(t.Context(), two.ID, false))
 	must(t, s.Moved(t.Context(), s.Arrangement(), allSlots()))
 	wantKind(t, s.Retired(t.Context(), two.ID), ais.Precondition) // what it held may lie nowhere else
-	must(t, s.Recovered(t.Context(), s.Arrangement(), allSlots()))
+	must(t, s.Settled(t.Context()))
 	must(t, s.Retired(t.Context(), two.ID))
 	wantKind(t, s.Forget(t.Context(), s.Paths()[0].ID), ais.Precondition, "detach")
 	must(t, s.Forget(t.Context(), two.ID))

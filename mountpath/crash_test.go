@@ -131,7 +131,7 @@ func TestCrashOfAChange(t *testing.T) {
 		"enable":             {disable, move, retired, enable},
 		"lose":               {attach, lose},
 		"lose, and back":     {lose, enable},
-		"recovered":          {lose, enable, func(s *Set) error { return s.Recovered(ctx, s.Arrangement(), someSlots()) }},
+		"settled":            {lose, enable, func(s *Set) error { return s.Settled(ctx) }},
 		"forget":             {lose, func(s *Set) error { return s.Forget(ctx, second(s)) }},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -62,10 +62,7 @@ func (s *Set) update(f func(*identity)) error {
 // Probe writes the identities again. A mountpath that does not take its own is disabled.
 func (s *Set) Probe() error { return s.update(func(*identity) {}) }
 
-// Restored records that all mountpaths may lack writes made up to a map, as volume.Mark counts maps.
-func (s *Set) Restored(_ context.Context, since ais.MapVersion) error { return s.Outdate(since) }
-
-// Outdate is Restored for some mountpaths, or for all if none is named.
+// Outdate records that some mountpaths, or all if none is named, may lack writes made up to a map, as volume.Mark counts maps.
 func (s *Set) Outdate(since ais.MapVersion, only ...ais.MountpathID) error {
 	var all ais.SlotSet
 	for slot := range ais.Slots {
@@ -93,13 +90,6 @@ func (s *Set) Admitted(_ context.Context, ids []ais.MountpathID) error {
 			r.Returning = r.Returning && !slices.Contains(ids, r.ID)
 		}
 	})
-}
-
-// Mirroring records that no slot has changed its mountpaths after a map. Lose and Moved clear the record.
-//
-// Deprecated: each store records since when it gets a slot's writes, and a target ignores this record.
-func (s *Set) Mirroring(_ context.Context, after ais.MapVersion) error {
-	return s.update(func(id *identity) { id.Mirrored = after })
 }
 
 // Settled clears all records of losses and of mirroring, because every replica is in sync again.

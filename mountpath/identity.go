@@ -32,7 +32,7 @@ type identity struct {
 	Pins       []pinRecord       `json:"pins,omitempty"`     // of the aim; those of a member that is not enabled apply when it is again
 	Earlier    []earlierRecord   `json:"earlier,omitempty"`  // by which layouts some slots lie still
 	Detached   []string          `json:"detached,omitempty"` // places that were taken out by command, though a start may name them
-	Mirrored   ais.MapVersion    `json:"mirrored,omitempty"` // see Set.Mirroring
+	Mirrored   ais.MapVersion    `json:"mirrored,omitempty"` // only earlier releases set it; the checksum covers it
 	Forgotten  []forgottenRecord `json:"forgotten,omitempty"`
 	Checksum   string            `json:"crc32c"` // of the file with "crc32c": "", 8 hexadecimal digits
 }

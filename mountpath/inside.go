@@ -8,10 +8,7 @@ import (
 	"github.com/ais/ais/internal/disk"
 )
 
-// InDataFolder reports whether an existing directory is the folder that ais owns on some mountpath, or lies below one.
-func InDataFolder(dir string) bool { return InDataFolderOn(disk.OS(), dir) }
-
-// InDataFolderOn is InDataFolder on any filesystem.
+// InDataFolderOn reports whether an existing directory is the folder that ais owns on some mountpath, or lies below one.
 func InDataFolderOn(fsys disk.FS, dir string) bool {
 	dir, err := filepath.Abs(dir)
 	if err == nil {

@@ -90,8 +90,6 @@ type Arrangement struct {
 	Missed []Missed
 	// Forgotten are losses that are final. They name a mountpath only if it alone was restored, and are kept until Set.Settled.
 	Forgotten []Missed
-	// Mirrored is what Set.Mirroring has recorded, or 0.
-	Mirrored ais.MapVersion
 	// Returning are the mountpaths that were enabled again or restored, until Set.Admitted.
 	Returning []ais.MountpathID
 	// Pooled: the target has a capacity mountpath that is enabled or lost.
@@ -114,8 +112,6 @@ type Missed struct {
 	// Since: whatever came under a later map than this came to the others. The highest number there is where
 	// nobody has said yet.
 	Since ais.MapVersion
-	// Mirrored: writes that were mirrored under later maps than this are on the slot's next mountpath. 0 is unknown.
-	Mirrored ais.MapVersion
 	// Restored: the remaining mountpaths are outdated too.
 	Restored bool
 }

@@ -257,7 +257,9 @@ func (w *world) recover(a *Arrangement) {
 			done.Add(slot)
 		}
 	}
-	w.say("recovered %d: %v", done.Count(), w.s.Recovered(w.t.Context(), a, done))
+	if !slices.ContainsFunc(w.slots, func(slot ais.Slot) bool { return !done.Has(slot) }) {
+		w.say("settled: %v", w.s.Settled(w.t.Context()))
+	}
 	p := a.Paths[w.rng.IntN(len(a.Paths))]
 	if p.State().Readable() || w.rng.IntN(2) > 0 {
 		return

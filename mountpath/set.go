@@ -132,13 +132,12 @@ func (s *Set) arrange(paths []*Path) {
 		if since == 0 {
 			since = ^ais.MapVersion(0)
 		}
-		a.Missed = append(a.Missed, Missed{Mountpath: r.ID, Slots: slots, Since: since, Mirrored: r.Mirrored})
+		a.Missed = append(a.Missed, Missed{Mountpath: r.ID, Slots: slots, Since: since})
 	}
 	for _, l := range s.id.lyings() {
 		a.Earlier = append(a.Earlier, Earlier{Layout: s.layout(l.members, l.pins, &made), Slots: l.slots})
 	}
 	a.Forgotten, _ = s.id.forgotten() // check has read them
-	a.Mirrored = s.id.Mirrored
 	a.Pooled = s.id.pooled()
 	s.now.Store(a)
 

@@ -44,7 +44,7 @@ func (x *townCoder) arrange() {
 			continue
 		}
 		if x.folders[p] == nil {
-			o := shard.Options{FS: p.FS, Dir: p.Data(), Cluster: 1, Space: p.Space, Reserve: func(int64) int64 { return 0 }}
+			o := shard.Options{FS: p.FS, Dir: p.Data(), Cluster: 1, Space: p.Space}
 			f, err := shard.Open(o)
 			if err != nil {
 				panic(err)

@@ -6,6 +6,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath/shard"
+	"github.com/ais/ais/mountpath/space"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/target/erasure"
 )
@@ -19,10 +20,10 @@ func TestShardsCountInTheInspectionOfADisk(t *testing.T) {
 	}
 	m := disk.NewMem(disk.Options{})
 	must(m.MkdirAll("/d"))
-	f, err := shard.Open(shard.Options{FS: m, Dir: "/d", Cluster: 1, Reserve: func(int64) int64 { return 0 }})
+	f, err := shard.Open(shard.Options{FS: m, Dir: "/d", Cluster: 1})
 	must(err)
 	defer f.Close()
-	w, err := f.Create(ais.MakeSetID(1, 2, 1).Volume(0), 4096)
+	w, err := f.CreateFor(space.Client, "a shard", ais.MakeSetID(1, 2, 1).Volume(0), 4096)
 	must(err)
 	must(w.Write(make([]byte, 4096)))
 	must(w.Finish(t.Context()))

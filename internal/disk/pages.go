@@ -79,10 +79,7 @@ func (pool *pagePool) make(content []byte) *page {
 
 // A file's pages are in chunks of chunkPages; a chunk is a list of runs of the same page. What is in
 // no run is a hole.
-const (
-	chunkPages = 512
-	chunkBytes = chunkPages * pageSize
-)
+const chunkPages = 512
 
 type run struct {
 	from, to int32 // pages of the chunk, to exclusive

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/disk/disktime"
 )
 
 // startAndMeasure opens a folder and asks for all that maintenance needs of each shard. It returns how many
@@ -25,7 +26,7 @@ func startAndMeasure(t *testing.T, m *disk.Mem, shards int) int64 {
 	defer f.Close()
 	f.Measure()
 	for i := range shards {
-		h, err := f.Header(nth(i))
+		h, err := f.HeaderAs(disktime.Client, nth(i))
 		if err != nil || h.Size != bodyOf(i) || f.Size(nth(i)) != h.FileSize() || f.Written(nth(i)) < 0 {
 			t.Fatalf("shard %d: got %+v, %v and a file of %d bytes", i, h, err, f.Size(nth(i)))
 		}

@@ -24,7 +24,7 @@ func (t *Table) Checksum(v ais.VolumeID) uint64 {
 
 func checksumOf(table []byte) uint64 { return binary.LittleEndian.Uint64(table[len(table)-hashSize:]) }
 
-// Checksum returns the Table.Checksum that a shard was stored with. Errors are those of ReadAt.
+// Checksum returns the Table.Checksum that a shard was stored with. Errors are those of ReadAs.
 func (f *Folder) Checksum(class disktime.Class, v ais.VolumeID) (uint64, error) {
 	for {
 		sum, err := f.tryChecksum(class, v)

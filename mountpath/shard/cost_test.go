@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/disk/disktime"
+	"github.com/ais/ais/mountpath/space"
 )
 
 // finishTogether has n shards arrive while a commit is in progress, and returns the results of their Finish.
@@ -22,7 +23,7 @@ func finishTogether(t *testing.T, f *Folder, n int, body []byte, ofNewSet bool, 
 	errs := make([]error, n)
 	var writers sync.WaitGroup
 	for i := range n {
-		w, err := f.Create(nth(i), int64(len(body)))
+		w, err := f.CreateFor(space.Client, "a shard", nth(i), int64(len(body)))
 		if err != nil || w.Write(body) != nil {
 			t.Fatalf("cannot begin shard %d: %v", i, err)
 		}
@@ -102,7 +103,7 @@ func TestGroupWaitsInProportionToItsSyncs(t *testing.T) {
 			body := make([]byte, Align)
 			write(t, f, nth(0), body)
 			write(t, f, nth(1), body)
-			other, err := f.Create(nth(2), Align)
+			other, err := f.CreateFor(space.Client, "a shard", nth(2), Align)
 			if err != nil || other.Write(body) != nil {
 				t.Fatalf("cannot begin the other shard: %v", err)
 			}
@@ -150,11 +151,14 @@ func TestFailedRunFailsTheShardAndKeepsNothing(t *testing.T) {
 
 func TestUnwrittenShardHoldsItsSpace(t *testing.T) {
 	f := openOn(t, disk.NewMem(disk.Options{Capacity: 4 << 20}))
-	w, err := f.Create(nth(0), 2<<20)
+	w, err := f.CreateFor(space.Client, "a shard", nth(0), 2<<20)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(f.Space().Refresh(), f.Room(2<<20)); !ais.IsKind(err, ais.Exhausted) {
+	if err := f.Space().Refresh(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := f.CreateFor(space.Client, "a shard", nth(1), 2<<20); !ais.IsKind(err, ais.Exhausted) {
 		t.Errorf("beside the writer: got %v, want Exhausted", err)
 	}
 	w.Abort()
@@ -223,7 +227,7 @@ func TestFinishedShardHasItsNameAfterAPowerLoss(t *testing.T) {
 func TestRawReadOfAKnownShardSkipsTheHeader(t *testing.T) {
 	m, f := durableFolder(t)
 	seen := trace(m)
-	if err := f.ReadRawAt(nth(100), make([]byte, 100), HeaderSize); err != nil || seen.String() != "r" {
+	if err := f.ReadAs(disktime.Client, nth(100), [][]byte{make([]byte, 100)}, HeaderSize, false); err != nil || seen.String() != "r" {
 		t.Errorf("got %v and the operations %s, want one read", err, seen)
 	}
 }

@@ -4,7 +4,7 @@
 // It does not know why a shard is here, nor what is in it: which node holds which shard, and what is computed from what, is
 // package erasure's. docs/internals/disk-format.md draws the bytes.
 //
-//	Create ─ Write … Write ─ Finish ─▶ <volume id>.shard ─▶ ReadAt, Verify ─▶ Remove
+//	CreateFor ─ Take … Take ─ Finish ─▶ <volume id>.shard ─▶ ReadAs, Verify ─▶ Remove
 //	   └───────── <volume id>.tmp ──────────┘
 //
 // What survives a crash: a shard of which Finish has returned nil, whole, under its final name. The next start removes

@@ -25,10 +25,6 @@ type Options struct {
 	Cluster ais.ClusterID
 	// Space is the account of the mountpath. Nil makes one.
 	Space *space.Account
-	// Reserve is how many bytes Create leaves free of a filesystem of so many, if Space is nil.
-	//
-	// Deprecated: set Space.
-	Reserve func(total int64) int64
 	// OpenFiles returns how many files may stay open. If it is nil, or returns more, the limit is 256.
 	OpenFiles func() int
 	// SlotsInPlace reports whether no slot is on its way to the disk. It must not block. Nil is never.
@@ -120,9 +116,6 @@ func newFolder(o Options) *Folder {
 	o.FS = disk.RetryShortage(o.FS, nil, nil)
 	if o.Space == nil {
 		o.Space = space.New(o.FS, o.Dir)
-		if o.Reserve != nil {
-			o.Space.SetReserve(o.Reserve)
-		}
 	}
 	f := &Folder{opt: o, dir: path.Join(o.Dir, folderBase), files: map[ais.VolumeID]*file{}, busy: map[ais.VolumeID]struct{}{}, open: map[*file]struct{}{}}
 	f.scratch.New = func() any { b := make([]byte, BlockSize); return &b }
@@ -163,15 +156,6 @@ func (f *Folder) Has(v ais.VolumeID) bool {
 	return here
 }
 
-// Taken reports whether a shard is here, or is being written or removed.
-func (f *Folder) Taken(v ais.VolumeID) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	_, busy := f.busy[v]
-	_, here := f.index.get(v)
-	return busy || here
-}
-
 // Idle reports whether nothing is being written or removed.
 func (f *Folder) Idle() bool {
 	f.mu.Lock()
@@ -194,12 +178,7 @@ func (f *Folder) Len() int {
 	return f.index.count
 }
 
-// Header gives what a shard says of itself.
-func (f *Folder) Header(v ais.VolumeID) (Header, error) {
-	return f.HeaderAs(disktime.Client, v)
-}
-
-// HeaderAs is Header for a class of work. It asks the disk only if the catalog lacks the size of the body.
+// HeaderAs returns the header of a shard, for a class of work. It asks the disk only if the catalog lacks the size of the body.
 func (f *Folder) HeaderAs(class disktime.Class, v ais.VolumeID) (Header, error) {
 	r, err := f.find(v)
 	if err == nil && !r.exact {

@@ -15,18 +15,9 @@ import (
 	"github.com/ais/ais/mountpath/volume/format"
 )
 
-// ReadAt reads len(p) bytes of a shard from an offset, which counts from the start of the file and lies in the body. All that
-// it gives was verified. Errors: NotFound where the shard is not here, Corrupt where the disk does not give what was written.
-func (f *Folder) ReadAt(v ais.VolumeID, p []byte, off int64) error {
-	return f.ReadAs(disktime.Client, v, [][]byte{p}, off, true)
-}
-
-// ReadRawAt is ReadAt without verification, for a caller that has checksums of its own.
-func (f *Folder) ReadRawAt(v ais.VolumeID, p []byte, off int64) error {
-	return f.ReadAs(disktime.Client, v, [][]byte{p}, off, false)
-}
-
-// ReadAs is ReadAt or ReadRawAt for a class of work. It reads one range into several buffers.
+// ReadAs reads one range of a shard into several buffers, for a class of work. The offset counts from the start of the
+// file and lies in the body. Only a caller that has checksums of its own may leave the bytes unverified.
+// Errors: NotFound where the shard is not here, Corrupt where the disk does not give what was written.
 func (f *Folder) ReadAs(class disktime.Class, v ais.VolumeID, into [][]byte, off int64, verified bool) error {
 	if class != disktime.Client {
 		f.examine(v) // the sweeper needs its age
@@ -176,7 +167,7 @@ func checkBlocks(b, want []byte, first int64) error {
 }
 
 // Verify reads a whole shard off the disk and holds it to its table, and that to its own hash. read, if not nil, hears how many
-// bytes were read since it was called last. Errors are those of ReadAt.
+// bytes were read since it was called last. Errors are those of ReadAs.
 func (f *Folder) Verify(ctx context.Context, v ais.VolumeID, read func(bytes int64)) error {
 	return f.verifyAs(disktime.Of(ctx), v, func(bytes int64) error {
 		if read != nil {

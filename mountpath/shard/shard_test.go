@@ -10,12 +10,16 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/disk/disktime"
+	"github.com/ais/ais/mountpath/space"
 )
 
 const testDir = "/d/.ais"
 
 func options(m disk.FS) Options {
-	return Options{FS: m, Dir: testDir, Cluster: 9, Reserve: func(int64) int64 { return 1 << 20 }}
+	account := space.New(m, testDir)
+	account.SetReserve(func(int64) int64 { return 1 << 20 })
+	return Options{FS: m, Dir: testDir, Cluster: 9, Space: account}
 }
 
 func openOn(t testing.TB, m disk.FS) *Folder {
@@ -41,7 +45,7 @@ func random(seed uint64, size int) []byte {
 }
 
 func tryWrite(ctx context.Context, f *Folder, v ais.VolumeID, body []byte) error {
-	w, err := f.Create(v, int64(len(body)))
+	w, err := f.CreateFor(space.Client, "a shard", v, int64(len(body)))
 	if err != nil {
 		return err
 	}
@@ -284,4 +288,18 @@ func TestOpenFilesFollowTheBudget(t *testing.T) {
 			t.Errorf("%v with %d open files, want at most 2", err, len(f.open))
 		}
 	}
+}
+
+// Taken reports whether a shard is here, or is being written or removed.
+func (f *Folder) Taken(v ais.VolumeID) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	_, busy := f.busy[v]
+	_, here := f.index.get(v)
+	return busy || here
+}
+
+// ReadAt is a verified read of a client.
+func (f *Folder) ReadAt(v ais.VolumeID, p []byte, off int64) error {
+	return f.ReadAs(disktime.Client, v, [][]byte{p}, off, true)
 }

@@ -106,12 +106,3 @@ func (f *Folder) headroom(p space.Priority) int64 {
 	}
 	return min(f.opt.Space.Total()/64, f.opt.Space.Reserved()/4)
 }
-
-// Room is nil if Create would accept a body of so many bytes; else Exhausted.
-//
-// Deprecated: use RoomFor.
-func (f *Folder) Room(body int64) error {
-	r, err := f.opt.Space.Reserve(space.Client, (&Header{Size: body}).FileSize(), "a shard")
-	r.Release()
-	return err
-}

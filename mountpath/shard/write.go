@@ -57,11 +57,6 @@ type run struct {
 	pieces   [][]byte
 }
 
-// Create is CreateFor with the priority of a client.
-func (f *Folder) Create(v ais.VolumeID, size int64) (*Writer, error) {
-	return f.CreateFor(space.Client, "a shard", v, size)
-}
-
 // CreateFor begins a shard for the work that who names. Its cluster is that of the folder. It is Exists where the shard is
 // here already and not damaged, or is being written; Exhausted where the account of the disk refuses it.
 func (f *Folder) CreateFor(p space.Priority, who string, v ais.VolumeID, size int64) (*Writer, error) {

@@ -1,11 +1,9 @@
 package space
 
 import (
-	"context"
 	"fmt"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/ais/ais/internal/disk"
 )
@@ -22,7 +20,6 @@ const (
 
 const (
 	refreshBytes = 16 << 20 // written between two questions to the filesystem, at most 1/256 of it
-	waitPause    = time.Second
 )
 
 // floor returns the bytes that a priority below System leaves free.
@@ -192,21 +189,6 @@ func (a *Account) Refuses(p Priority, who string) error {
 	r, err := a.Reserve(p, 1, who)
 	r.Release()
 	return err
-}
-
-// Wait is Reserve, repeated until the bytes fit. If ctx ends first, it returns the last refusal.
-func (a *Account) Wait(ctx context.Context, p Priority, bytes int64, who string) (Reservation, error) {
-	for {
-		r, err := a.Reserve(p, bytes, who)
-		if !isShortage(err) {
-			return r, err
-		}
-		select {
-		case <-time.After(waitPause):
-		case <-ctx.Done():
-			return r, err
-		}
-	}
 }
 
 // Reservation is space that is set aside. It must not be copied once in use, and is for one goroutine at a time.

@@ -1,7 +1,6 @@
 package space
 
 import (
-	"context"
 	"errors"
 	"sync"
 	"sync/atomic"
@@ -97,22 +96,23 @@ func TestWaitingWorkIsListedUntilItFits(t *testing.T) {
 		a := newAccount(t, new(Accounts), m)
 		occupy(t, m, "/other", 60*mib)
 		must(t, a.Refresh())
-		done := make(chan error)
-		go func() {
-			_, err := a.Wait(t.Context(), Restore, mib, "a backfill")
-			done <- err
-		}()
-		short, cancel := context.WithTimeout(t.Context(), time.Second)
-		defer cancel()
-		if _, err := a.Wait(short, Client, mib, "an import"); !ais.IsKind(err, ais.Exhausted) {
-			t.Fatalf("a wait that was given up: got %v, want kind Exhausted", err)
+		refuse := func(p Priority, who string) {
+			if _, err := a.Reserve(p, mib, who); !ais.IsKind(err, ais.Exhausted) {
+				t.Fatalf("%s: got %v, want kind Exhausted", who, err)
+			}
 		}
-		<-time.After(2 * shortageKept)
+		refuse(Client, "an import") // which gives up
+		for range 4 {
+			<-time.After(shortageKept / 2)
+			refuse(Restore, "a backfill")
+		}
 		if got := a.Shortages(); len(got) != 1 || got[0].Who != "a backfill" {
 			t.Fatalf("got the shortages %v, want that of the backfill", got)
 		}
 		must(t, m.Remove("/other"))
-		if must(t, <-done); len(a.Shortages()) > 0 {
+		must(t, a.Refresh())
+		_, err := a.Reserve(Restore, mib, "a backfill")
+		if must(t, err); len(a.Shortages()) > 0 {
 			t.Fatalf("got the shortages %v, want none", a.Shortages())
 		}
 	})

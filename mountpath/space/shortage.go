@@ -1,7 +1,6 @@
 package space
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -30,11 +29,6 @@ type Shortage struct {
 
 func (s *Shortage) Error() string {
 	return fmt.Sprintf("%s needs %d bytes on %s, which has %d bytes free, %d of them reserved", s.Who, s.Need, s.Disk, s.Free, s.Free-s.Room)
-}
-
-func isShortage(err error) bool {
-	_, is := errors.AsType[*Shortage](err)
-	return is
 }
 
 func (a *Account) refuse(p Priority, bytes int64, who string) error {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath/volume/format"
 )
@@ -248,4 +249,13 @@ func shown(t testing.TB, s *Store) string {
 		}
 	}
 	return out.String()
+}
+
+// StageTee is StageLending for a tee that needs the number of each extent, and keeps no buffer.
+func (s *Store) StageTee(bucket ais.BucketID, name string, tee func(write ais.WriteID, sequence uint32, record []byte) error) *Staged {
+	var g *Staged
+	g = s.StageLending(bucket, name, func(write ais.WriteID, record []byte, _ *bufpool.Shared) error {
+		return tee(write, g.sequence, record)
+	})
+	return g
 }

@@ -50,13 +50,6 @@ func (s *Store) kept() *ais.SlotSet {
 	return all
 }
 
-// Occupied are the slots of which the store holds anything that was not given up, or that are marked here.
-func (s *Store) Occupied() *ais.SlotSet {
-	all := s.kept()
-	s.facts.AddMarked(all)
-	return all
-}
-
 // held gives the slots of which anything is held.
 func (t *slotTable) held() *ais.SlotSet {
 	t.mu.Lock()

@@ -15,8 +15,8 @@ func TestWhatIsHeldIsKnownAtOnce(t *testing.T) {
 	defer b.end()
 	compactIndex(t, b.s)
 	held := b.s.HeldSlots()
-	if len(held) < 2500 || b.s.Occupied().Count() != len(held) {
-		t.Fatalf("%d slots are held of 3000 objects, and %d occupied", len(held), b.s.Occupied().Count())
+	if len(held) < 2500 || b.s.kept().Count() != len(held) {
+		t.Fatalf("%d slots are held of 3000 objects, and %d occupied", len(held), b.s.kept().Count())
 	}
 	if n := blocksRead(b.s, func() { lookUpEach(t, b.s, held) }); n < int64(len(held)) {
 		t.Fatalf("%d index lookups count as %d block reads", len(held), n)

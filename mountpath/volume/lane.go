@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"path"
 	"runtime"
-	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -72,16 +71,15 @@ const laneQueue = 1024
 // smallLane appends small records: whoever waits shares one write, one sync and one index batch. Its
 // goroutine alone owns current.
 type smallLane struct {
-	class    format.Class
-	queue    chan *op
-	current  *file
-	wake     chan struct{} // current may be ending
-	hurried  int           // groups for which it does not give way to others
-	records  files.Group
-	group    []*op
-	cost     disktime.Cost // of a group
-	quickest atomic.Int64  // cost.Least, for other goroutines
-	linger   time.Duration // how long the next group waits for each further record
+	class   format.Class
+	queue   chan *op
+	current *file
+	wake    chan struct{} // current may be ending
+	hurried int           // groups for which it does not give way to others
+	records files.Group
+	group   []*op
+	cost    disktime.Cost // of a group
+	linger  time.Duration // how long the next group waits for each further record
 }
 
 // runSmallLane is the goroutine of the small lane, or of a fill lane. When ctx ends it refuses what still

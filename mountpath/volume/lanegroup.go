@@ -46,7 +46,6 @@ func (l *smallLane) next(deadline time.Time) *op {
 // planLinger follows the sync of a group. A lone writer never waits.
 func (l *smallLane) planLinger(took time.Duration) {
 	l.cost.Note(took)
-	l.quickest.Store(int64(l.cost.Least()))
 	l.linger = 0
 	if concurrent := len(l.group)+len(l.queue) > 1; concurrent {
 		l.linger = min(l.cost.Least()/lingerDivisor, lingerMax).Round(time.Millisecond) // timers are no finer

@@ -22,21 +22,8 @@ type Mark struct {
 // markDoubt is the bit of Doubt beside Above, as a record has it.
 const markDoubt = 0x80
 
-// SetMarks marks slots whole, durably, in one record. A mark takes the place of the one before, and dies
+// Mark gives the mark of a slot; ok is false if it is not whole here. A mark takes the place of the one before, and dies
 // with GiveUp of the slot and with damage to what the store holds of it.
-func (s *Store) SetMarks(ctx context.Context, m Mark, slots *ais.SlotSet) error {
-	if err := s.enter(); err != nil {
-		return err
-	}
-	defer s.leave()
-	above := m.Above
-	if m.Doubt {
-		above |= markDoubt
-	}
-	return s.writeSystem(&format.System{Kind: format.SystemMarks, Version: m.Version, Above: above, Slots: slots})
-}
-
-// Mark gives the mark of a slot; ok is false if it is not whole here.
 func (s *Store) Mark(slot ais.Slot) (m Mark, ok bool) {
 	x, ok := s.facts.Mark(slot)
 	return Mark{Version: x.Version, Above: x.Above &^ markDoubt, Doubt: x.Above&markDoubt != 0}, ok

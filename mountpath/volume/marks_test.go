@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"context"
 	"fmt"
 	"syscall"
 	"testing"
@@ -192,4 +193,17 @@ func TestMarksOutlastAFailedSync(t *testing.T) {
 		c.must(c.s.writeLosses())
 		c.again(true, false)
 	}
+}
+
+// SetMarks writes a record of marks, as earlier releases did.
+func (s *Store) SetMarks(ctx context.Context, m Mark, slots *ais.SlotSet) error {
+	if err := s.enter(); err != nil {
+		return err
+	}
+	defer s.leave()
+	above := m.Above
+	if m.Doubt {
+		above |= markDoubt
+	}
+	return s.writeSystem(&format.System{Kind: format.SystemMarks, Version: m.Version, Above: above, Slots: slots})
 }

@@ -22,7 +22,6 @@ type Config struct {
 	IndexMemtable  int64         // bytes of a memtable; it is flushed when full
 	FlushInterval  time.Duration // the index is flushed at least so often, if it has changed
 	FlushBytes     int64         // and when so many bytes of volumes are indexed and not flushed
-	LargeLanes     int           // Deprecated: it has no effect, because all uploads share one volume.
 	StageBuffers   int           // buffers of 2 MiB for bodies on their way in; further bodies are spooled
 	ReserveDivisor int64         // the space reserve is at most 1/ReserveDivisor of the filesystem
 }
@@ -31,7 +30,7 @@ type Config struct {
 func DefaultConfig() Config {
 	return Config{VolumeSize: 1 << 30, SealAt: 0.95, VacuumGarbage: 0.30, VacuumMinAge: 0, VerifyGet: true,
 		IndexCache: 64 << 20, IndexMemtable: 64 << 20, FlushInterval: 5 * time.Minute, FlushBytes: 2 << 30,
-		LargeLanes: 4, StageBuffers: 64, ReserveDivisor: 10}
+		StageBuffers: 64, ReserveDivisor: 10}
 }
 
 // Validate reports the first setting that cannot work.
@@ -44,8 +43,6 @@ func (c *Config) Validate() error {
 		return bad("volume.seal_at", "want a fraction above 0 and at most 1")
 	case c.VacuumGarbage <= 0 || c.VacuumGarbage > 1:
 		return bad("vacuum.garbage", "want a fraction above 0 and at most 1")
-	case c.LargeLanes < 1 || c.LargeLanes > 64:
-		return bad("large lanes", "want 1 to 64")
 	case c.StageBuffers < 1:
 		return bad("stage buffers", "want at least 1")
 	case c.IndexMemtable < 1<<20 || c.IndexCache < 0 || c.FlushBytes < 1<<20 || c.FlushInterval <= 0:

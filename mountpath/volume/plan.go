@@ -80,21 +80,9 @@ type Packable struct {
 	Idle time.Duration // since its last record
 }
 
-// Vacuuming reports whether something live is being moved out of a volume of the store's own.
-//
-// Deprecated: it visits all volumes. Use [Store.VacuumingUncoded].
-func (s *Store) Vacuuming() bool { return slices.ContainsFunc(s.fileList(), (*file).beingVacuumed) }
-
 func (f *file) beingVacuumed() bool {
 	row, _ := f.known()
 	return f.vacuumable(&row) && row.VacuumTo > 0 && row.Live > 0
-}
-
-// Packable gives the volumes that Plan would look at for some bucket.
-//
-// Deprecated: it visits all volumes. Use [Store.Uncoded].
-func (s *Store) Packable(idle time.Duration, all bool) map[ais.VolumeID]Packable {
-	return s.packableOf(s.fileList(), idle, all)
 }
 
 func (s *Store) packableOf(files []*file, idle time.Duration, all bool) map[ais.VolumeID]Packable {

@@ -49,7 +49,7 @@ func TestRefilledSlotIsHeldAfterAnInterruptedDrop(t *testing.T) {
 	if s.Dropping() != 1 {
 		t.Fatalf("got %d slots to drop, want 1", s.Dropping())
 	}
-	if s.Ledger().Entry(slot).Counts == 0 || !s.Occupied().Has(slot) {
+	if s.Ledger().Entry(slot).Counts == 0 || !s.kept().Has(slot) {
 		t.Error("the slot counts as empty")
 	}
 }

@@ -16,8 +16,6 @@ type place struct {
 	HeadLen int
 }
 
-const placeLen = 8 + 4 + 4 + 3
-
 // Offsets and sizes are stored in units of the record alignment, so 32 bits reach 256 GiB.
 func (p place) append(b []byte) []byte {
 	b = binary.LittleEndian.AppendUint64(b, uint64(p.Volume))

@@ -110,16 +110,3 @@ func walkShard(shards Shards, v ais.VolumeID, size int64, visit func(rec *format
 	}
 	return nil
 }
-
-// VolumeOf returns the volume or data shard that holds an item's record, or 0 if the item has been replaced.
-func (s *Store) VolumeOf(it Item) (ais.VolumeID, error) {
-	if err := s.enter(); err != nil {
-		return 0, err
-	}
-	defer s.leave()
-	p, ok, err := s.itemPlace(&it)
-	if !ok {
-		return 0, s.readError(err)
-	}
-	return p.Volume, nil
-}

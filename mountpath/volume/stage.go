@@ -51,16 +51,9 @@ func (s *Store) Stage(bucket ais.BucketID, name string) *Staged {
 	return g
 }
 
-// StageTee is Stage for a body that other copies get too: tee is given each extent in wire form before it is
-// appended here. The record is valid until tee returns; an error of it ends the body.
-func (s *Store) StageTee(bucket ais.BucketID, name string, tee func(write ais.WriteID, sequence uint32, record []byte) error) *Staged {
-	g := s.Stage(bucket, name)
-	g.tee = func(write ais.WriteID, record []byte, _ *bufpool.Shared) error { return tee(write, g.sequence, record) }
-	return g
-}
-
-// StageLending is StageTee for a tee that may hold the record's buffer, and read the record after it has returned. The
-// store then changes only the record's head.
+// StageLending is Stage for a body that other copies get too: tee is given each extent in wire form before it is
+// appended here, and an error of it ends the body. tee may hold the record's buffer, and read the record after it has
+// returned. The store then changes only the record's head.
 func (s *Store) StageLending(bucket ais.BucketID, name string, tee func(write ais.WriteID, record []byte, buffer *bufpool.Shared) error) *Staged {
 	g := s.Stage(bucket, name)
 	g.tee = tee

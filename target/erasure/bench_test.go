@@ -64,7 +64,7 @@ func alone(b *testing.B, h Home, mountpaths int) *Sets {
 	s := New(Options{Self: 1, Map: func() *cmap.Map { return m }, Lease: func() error { return nil }, Home: h})
 	var shelves []Shelf
 	for i := range mountpaths {
-		f, err := shard.Open(shard.Options{FS: disk.OS(), Dir: b.TempDir(), Cluster: testCluster, Reserve: func(int64) int64 { return 0 }})
+		f, err := shard.Open(shard.Options{FS: disk.OS(), Dir: b.TempDir(), Cluster: testCluster})
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -129,7 +129,7 @@ func (one *member) arrange(t testing.TB, leaving int) {
 		if err := m.MkdirAll("/.ais"); err != nil {
 			t.Fatal(err)
 		}
-		f, err := shard.Open(shard.Options{FS: m, Dir: "/.ais", Cluster: testCluster, Reserve: func(int64) int64 { return 0 }})
+		f, err := shard.Open(shard.Options{FS: m, Dir: "/.ais", Cluster: testCluster})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -53,17 +53,6 @@ func (t *Table) Mark(slot ais.Slot) (m Mark, ok bool) {
 	return t.mark(slot)
 }
 
-// AddMarked adds the slots that have a mark to a set.
-func (t *Table) AddMarked(slots *ais.SlotSet) {
-	t.mu.RLock()
-	defer t.mu.RUnlock()
-	for slot := range ais.Slots {
-		if _, ok := t.mark(ais.Slot(slot)); ok {
-			slots.Add(ais.Slot(slot))
-		}
-	}
-}
-
 func (t *Table) mark(slot ais.Slot) (m Mark, ok bool) {
 	f := t.marks.get(slot)
 	if f == nil {

@@ -243,3 +243,14 @@ func TestDeadDoesNotAllocate(t *testing.T) {
 		t.Errorf("got %v allocations, want 0", n)
 	}
 }
+
+// AddMarked adds the slots that have a mark to a set.
+func (t *Table) AddMarked(slots *ais.SlotSet) {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	for slot := range ais.Slots {
+		if _, ok := t.mark(ais.Slot(slot)); ok {
+			slots.Add(ais.Slot(slot))
+		}
+	}
+}
