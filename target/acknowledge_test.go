@@ -67,7 +67,7 @@ func TestAckFromEarlierIncarnationIsDiscarded(t *testing.T) {
 		lost := s.links.drop(writeMessages, 3, 2)
 		put := s.startPut(3, "new")
 		node := s.nodes[1].target
-		node.Fail(orderOf(node, s.slot(s.key))[0].Path.ID, errors.New("disk failed"))
+		node.Disks().Fail(orderOf(node, s.slot(s.key))[0].Path.ID, errors.New("disk failed"))
 		s.sleep(townLife)
 		s.awaitBackfill(1)
 		lost.lift()

@@ -32,15 +32,15 @@ func TestAResilverWaitsForTheBandwidthOfItsNode(t *testing.T) {
 		budget.Spend(1 << 30) // as a move of shards does
 		_, to := s.pinToSecondDisk(1)
 		s.sleep(townLife)
-		if got := node.Resilver(); got.Objects != 0 || got.Start.IsZero() || !got.End.IsZero() {
+		if got := node.Disks().Resilver(); got.Objects != 0 || got.Start.IsZero() || !got.End.IsZero() {
 			t.Fatalf("got %+v, want a run that waits", got)
 		}
 		leaving := func(m MountStatus) bool { return m.Leaving > 0 }
-		if full, brief := node.Status(), node.BriefStatus(); !slices.ContainsFunc(full, leaving) || slices.ContainsFunc(brief, leaving) || len(brief) != len(full) {
+		if full, brief := node.Disks().Status(), node.Disks().BriefStatus(); !slices.ContainsFunc(full, leaving) || slices.ContainsFunc(brief, leaving) || len(brief) != len(full) {
 			t.Errorf("got the status %+v and the brief one %+v, want leaving slots counted only in the first", full, brief)
 		}
 		stopped.Store(true)
-		s.await("the waiting resilver has stopped", time.Minute, func() bool { return !node.Resilver().End.IsZero() })
+		s.await("the waiting resilver has stopped", time.Minute, func() bool { return !node.Disks().Resilver().End.IsZero() })
 
 		stopped.Store(false)
 		bandwidth.Store(0)

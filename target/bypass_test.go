@@ -68,7 +68,7 @@ func TestBypassedDiskCatchesUpWhenItIsNoLongerSlow(t *testing.T) {
 		slow.SetSlow(false)
 		s.settleMap()
 		backfill, _ := node.Rebalance(s.Newest().Version())
-		if backfill.ObjRcv+node.Resilver().Objects != 0 || orderOf(node, s.slot(s.key))[0].Path != slow {
+		if backfill.ObjRcv+node.Disks().Resilver().Objects != 0 || orderOf(node, s.slot(s.key))[0].Path != slow {
 			t.Errorf("the disk has not got its slot back without a copy\n%s", s.picture())
 		}
 		s.wantBothKeys(3)
@@ -104,7 +104,7 @@ func TestBypassKeepsEveryCopy(t *testing.T) {
 func TestBypassedDiskIsDrained(t *testing.T) {
 	runScript(t, 3, 2, func(s *script) {
 		slow := s.bypass()
-		if err := s.nodes[3].target.Retire(s.ctx, slow.ID, false, false); err != nil {
+		if err := s.nodes[3].target.Disks().Retire(s.ctx, slow.ID, false, false); err != nil {
 			t.Fatal(err)
 		}
 		s.settleMap()

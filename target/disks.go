@@ -13,50 +13,50 @@ import (
 // mount is one mountpath with its store.
 type mount = diskset.Disk
 
-// AttachTo takes a new directory into use. Slots move there in the background.
-func (t *Target) AttachTo(ctx context.Context, dir string, pool mountpath.Pool) (ais.MountpathID, error) {
-	return t.disks.Attach(ctx, dir, pool)
+// Disks operates the mountpaths of a target, and reports their state. It is safe for concurrent use.
+type Disks struct {
+	set         *diskset.Set
+	mayResilver func() bool
+}
+
+// Disks returns the target's mountpaths.
+func (t *Target) Disks() Disks { return Disks{set: t.disks, mayResilver: diskHost{t}.MayResilver} }
+
+// Attach takes a new directory into use. Slots move there in the background.
+func (d Disks) Attach(ctx context.Context, dir string, pool mountpath.Pool) (ais.MountpathID, error) {
+	return d.set.Attach(ctx, dir, pool)
 }
 
 // SetPool puts a mountpath into a pool. Slots move in the background.
-func (t *Target) SetPool(ctx context.Context, id ais.MountpathID, pool mountpath.Pool) error {
-	return t.disks.SetPool(ctx, id, pool)
+func (d Disks) SetPool(ctx context.Context, id ais.MountpathID, pool mountpath.Pool) error {
+	return d.set.SetPool(ctx, id, pool)
 }
 
 // Retire empties a mountpath, and then takes it out of service: for as long as it is disabled, or for good. What would be
 // lost with it is refused, unless it is to go by force: then it goes at once, as if its disk had died.
-func (t *Target) Retire(ctx context.Context, id ais.MountpathID, detach, force bool) error {
-	return t.disks.Retire(ctx, id, detach, force)
+func (d Disks) Retire(ctx context.Context, id ais.MountpathID, detach, force bool) error {
+	return d.set.Retire(ctx, id, detach, force)
 }
 
 // Enable takes a mountpath into service again: at dir, if that is not "".
-func (t *Target) Enable(ctx context.Context, id ais.MountpathID, dir string) error {
-	return t.disks.Enable(ctx, id, dir)
+func (d Disks) Enable(ctx context.Context, id ais.MountpathID, dir string) error {
+	return d.set.Enable(ctx, id, dir)
 }
 
 // Forget accepts that what a lost mountpath held is gone, unless another disk or node has it.
-func (t *Target) Forget(ctx context.Context, id ais.MountpathID) error {
-	return t.disks.Forget(ctx, id)
+func (d Disks) Forget(ctx context.Context, id ais.MountpathID) error {
+	return d.set.Forget(ctx, id)
 }
 
 // Fail takes a mountpath out of service at once, and ends all waits for it, also if its disk never answers.
-func (t *Target) Fail(id ais.MountpathID, reason error) { t.disks.Fail(id, reason) }
+func (d Disks) Fail(id ais.MountpathID, reason error) { d.set.Fail(id, reason) }
 
 // Pause is Fail for a disk that hangs. Other disks stand in, but its contents are not rebuilt, and after Enable it gets
 // only what it has missed. Fail gives it up.
-func (t *Target) Pause(id ais.MountpathID, reason error) { t.disks.Pause(id, reason) }
+func (d Disks) Pause(id ais.MountpathID, reason error) { d.set.Pause(id, reason) }
 
 // Paused returns the mountpaths that Pause has taken out of service, and that are still expected back.
-func (t *Target) Paused() []ais.MountpathID { return t.disks.Paused() }
-
-// Hanging reports whether the store of a disk that is out of service is still in use, and whether the target is held up
-// meanwhile: it has not followed the newest map, or other nodes cannot read from it. It does not wait for any disk.
-func (t *Target) Hanging() (diskHangs, heldUp bool) {
-	if !t.disks.Hanging() {
-		return false, false
-	}
-	return true, t.Sealed() < t.Map().Version() || !t.AllReady() || !t.disks.CanPin()
-}
+func (d Disks) Paused() []ais.MountpathID { return d.set.Paused() }
 
 // Reopening describes a store that rebuilds its index, or waits for space or shards.
 type Reopening struct {
@@ -83,10 +83,10 @@ type MountStatus struct {
 }
 
 // Status gives the state of all mountpaths.
-func (t *Target) Status() (all []MountStatus) { return mountStatuses(t.disks.Status()) }
+func (d Disks) Status() (all []MountStatus) { return mountStatuses(d.set.Status()) }
 
 // BriefStatus is Status without Leaving, Waiting and Failed. It looks at no slot, so it suits probes and periodic work.
-func (t *Target) BriefStatus() []MountStatus { return mountStatuses(t.disks.BriefStatus()) }
+func (d Disks) BriefStatus() []MountStatus { return mountStatuses(d.set.BriefStatus()) }
 
 func mountStatuses(disks []diskset.DiskStatus) (all []MountStatus) {
 	for _, s := range disks {
@@ -96,7 +96,7 @@ func mountStatuses(disks []diskset.DiskStatus) (all []MountStatus) {
 }
 
 // Astray reports whether some slots are not on their assigned mountpaths.
-func (t *Target) Astray() bool { return len(t.disks.Arrangement().Earlier) > 0 }
+func (d Disks) Astray() bool { return len(d.set.Arrangement().Earlier) > 0 }
 
 // ResilverStatus is how slots move among the mountpaths of this target.
 type ResilverStatus struct {
@@ -116,10 +116,10 @@ type ResilverStatus struct {
 }
 
 // Resilver returns the status of the newest run.
-func (t *Target) Resilver() ResilverStatus { return ResilverStatus(t.disks.Resilver()) }
+func (d Disks) Resilver() ResilverStatus { return ResilverStatus(d.set.Resilver()) }
 
 // MayResilver reports whether the operator lets slots move between the disks.
-func (t *Target) MayResilver() bool { return diskHost{t}.MayResilver() }
+func (d Disks) MayResilver() bool { return d.mayResilver() }
 
 // SetShares has the resilver give some filesystems fewer slots than their sizes call for.
-func (t *Target) SetShares(shares mountpath.Shares) { t.disks.SetShares(shares) }
+func (d Disks) SetShares(shares mountpath.Shares) { d.set.SetShares(shares) }

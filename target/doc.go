@@ -10,8 +10,8 @@
 //	            └ large body: extents, synced, then ─┘
 //
 // Its parts are in internal, and none of them sees a Target: slots owns the state of the replication protocol, diskset
-// owns the stores, holding decides on their claims, backfill brings replicas in sync, neighbor reads from other replicas,
-// pacing slows background work, and liveness watches the peers.
+// owns the stores, claims decides on their claims, backfill brings replicas in sync, neighbor reads from other replicas,
+// and liveness watches the peers. Beside them, packing plans coded sets, and pacing slows background work.
 //
 // Goroutines: requests run on their callers'. Run starts one for the store of each mountpath, and these loops:
 //

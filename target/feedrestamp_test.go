@@ -30,7 +30,7 @@ func TestFeedReportsARecordThatOnlyAWitnessHad(t *testing.T) {
 		f := s.follow()
 		s.enableFeed(f, 1)
 		s.fill(false)
-		if err := s.nodes[1].target.Enable(s.ctx, s.loseFirstDisk(1), ""); err != nil {
+		if err := s.nodes[1].target.Disks().Enable(s.ctx, s.loseFirstDisk(1), ""); err != nil {
 			t.Fatal(err)
 		}
 		s.step()

@@ -20,7 +20,7 @@ func TestEmptyDiskDoesNotHideThatAnExtentIsUnavailable(t *testing.T) {
 		node := c.nodes[1].target
 		c.locked(func() { c.waits = true })
 		c.coder(1).Arrange(nil) // without the shards, the next disk of each slot stays empty
-		node.Fail(orderOf(node, c.slot(c.keys[0]))[1].Path.ID, errors.New("the test fails it"))
+		node.Disks().Fail(orderOf(node, c.slot(c.keys[0]))[1].Path.ID, errors.New("the test fails it"))
 		c.sleep(townLife)
 
 		asked := 0

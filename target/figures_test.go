@@ -10,19 +10,19 @@ import (
 func TestAStopEndsTheResilverRun(t *testing.T) {
 	r, _, _ := filled(t, 50)
 	r.resilverOnce.Store(true)
-	if _, err := r.AttachTo(t.Context(), "/mnt/d", mountpath.Main); err != nil {
+	if _, err := r.Disks().Attach(t.Context(), "/mnt/d", mountpath.Main); err != nil {
 		t.Fatal(err)
 	}
-	for changed := r.Changed(); r.Resilver().End.IsZero(); changed = r.Changed() {
+	for changed := r.Changed(); r.Disks().Resilver().End.IsZero(); changed = r.Changed() {
 		<-changed
 	}
-	if !r.Astray() {
+	if !r.Disks().Astray() {
 		t.Fatal("all slots have moved, so the test proves nothing")
 	}
-	first := r.Resilver()
+	first := r.Disks().Resilver()
 	r.resilverOnce.Store(false)
 	r.awaitMoves()
-	if second := r.Resilver(); second.Run != first.Run+1 {
+	if second := r.Disks().Resilver(); second.Run != first.Run+1 {
 		t.Errorf("got run %d after run %d, want a new one", second.Run, first.Run)
 	}
 }

@@ -20,7 +20,7 @@ func (s *script) fillDisk(id ais.NodeID) {
 	u, _ := mem.Usage("/")
 	f, err := mem.OpenFile("/hog", disk.Create)
 	if err == nil {
-		err = errors.Join(f.Preallocate(0, u.Free-s.nodes[id].target.Status()[0].Stats.Reserve/2), f.Sync(), f.Close(), mem.SyncDir("/"))
+		err = errors.Join(f.Preallocate(0, u.Free-s.nodes[id].target.Disks().Status()[0].Stats.Reserve/2), f.Sync(), f.Close(), mem.SyncDir("/"))
 	}
 	if err != nil {
 		s.t.Fatal(err)
@@ -68,7 +68,7 @@ func TestTakeoverFinishesAWriteOnAFullReplica(t *testing.T) {
 			s.revive(2)
 			s.sleep(townLife)
 			s.wantValue("new", 2)
-			if stats := s.nodes[1].target.Status()[0].Stats; stats.Free >= stats.Reserve {
+			if stats := s.nodes[1].target.Disks().Status()[0].Stats; stats.Free >= stats.Reserve {
 				t.Fatalf("the replica is not full: %+v", stats)
 			}
 			s.wantAcknowledged(s.startPut(2, absent))
@@ -93,7 +93,7 @@ func TestDiskIsNotLostForLackOfSpace(t *testing.T) {
 		s.sleep(townLife)
 		full.Store(false)
 		s.sleep(4 * townLife)
-		if err := node.target.Status()[0].Err; err != nil || node.target.clock.Epoch() != epoch {
+		if err := node.target.Disks().Status()[0].Err; err != nil || node.target.clock.Epoch() != epoch {
 			t.Fatalf("got the disk's error %v in incarnation %d, want none in %d", err, node.target.clock.Epoch(), epoch)
 		}
 		s.wantValue("old", 2)

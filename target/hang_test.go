@@ -73,7 +73,7 @@ func TestDiskThatHangsForEverHoldsNothingUp(t *testing.T) {
 					t.Fatalf("%s has not reached the disk", name)
 				}
 
-				node.Pause(hung.Path.ID, errors.New("it hangs"))
+				node.Disks().Pause(hung.Path.ID, errors.New("it hangs"))
 				s.sleep(2 * townLife)
 				select {
 				case <-waiting.done:
@@ -82,11 +82,11 @@ func TestDiskThatHangsForEverHoldsNothingUp(t *testing.T) {
 				}
 				s.wantValue("old", id)
 				s.wantAcknowledged(s.startPut(id, "new"))
-				if err := node.Enable(s.ctx, hung.Path.ID, ""); err == nil {
+				if err := node.Disks().Enable(s.ctx, hung.Path.ID, ""); err == nil {
 					t.Errorf("node %d, %s: the disk has returned before its operations have ended", id, name)
 				}
 
-				node.Fail(hung.Path.ID, errors.New("it has not returned"))
+				node.Disks().Fail(hung.Path.ID, errors.New("it has not returned"))
 				s.addNode()
 				s.settleMap()
 				s.wantValue("new", id)
@@ -100,10 +100,10 @@ func TestResilverGoesOnAfterItsSourceHangs(t *testing.T) {
 	runScript(t, 1, 2, func(s *script) {
 		node, resilvering := s.restartWithResilverSwitch(1)
 		resilvering.Store(false)
-		if _, err := node.AttachTo(s.ctx, "/mnt/spare", mountpath.Main); err != nil {
+		if _, err := node.Disks().Attach(s.ctx, "/mnt/spare", mountpath.Main); err != nil {
 			t.Fatal(err)
 		}
-		if err := node.Retire(s.ctx, orderOf(node, s.slot(s.key))[1].Path.ID, false, false); err != nil {
+		if err := node.Disks().Retire(s.ctx, orderOf(node, s.slot(s.key))[1].Path.ID, false, false); err != nil {
 			t.Fatal(err)
 		}
 		hung, end := s.hang(1)
@@ -111,10 +111,10 @@ func TestResilverGoesOnAfterItsSourceHangs(t *testing.T) {
 		resilvering.Store(true)
 		s.await("the resilver reads the disk", time.Minute, func() bool { return hung.Path.OldestCall() != 0 })
 
-		node.Fail(hung.Path.ID, errors.New("it hangs"))
+		node.Disks().Fail(hung.Path.ID, errors.New("it hangs"))
 		s.sleep(townLife)
 		s.settleMap()
-		s.await("the resilver has ended", time.Minute, func() bool { return !node.Astray() && !node.disks.Resilvering() })
+		s.await("the resilver has ended", time.Minute, func() bool { return !node.Disks().Astray() && !node.disks.Resilvering() })
 		s.wantValue("old", 1)
 	})
 }

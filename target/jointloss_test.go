@@ -63,7 +63,7 @@ func TestLostDiskIsNotAwaitedForLaterWrites(t *testing.T) {
 		}
 		node.news.tell()
 		s.sleep(townLife)
-		node.Fail(order[2].Path.ID, errors.New("the test fails it"))
+		node.Disks().Fail(order[2].Path.ID, errors.New("the test fails it"))
 		s.failBelow()
 		s.enable(2, order[0].Path.ID)
 		s.sleep(townLife)

@@ -18,7 +18,7 @@ func TestClosedStoreDoesNotVouchForAListing(t *testing.T) {
 			t.Fatalf("with the store open: %+v, %v", list, err)
 		}
 		s.fill(false) // or the other disk may have the key before the listing begins
-		node.Fail(orderOf(node, slot)[0].Path.ID, errors.New("the test fails it"))
+		node.Disks().Fail(orderOf(node, slot)[0].Path.ID, errors.New("the test fails it"))
 		if list, err := node.ListRaw(s.ctx, 2, q); err == nil && list.Whole.Has(slot) {
 			t.Errorf("with the store closed, the node vouches for a listing of %d keys", len(list.Entries))
 		}

@@ -256,7 +256,7 @@ func TestMountpathOutOfService(t *testing.T) {
 	_, err = r.Empty(ctx, &ais.Bucket{ID: 2})
 	wantError(t, "empty", err, ais.Unavailable, ais.NounLost)
 	serving := 0
-	for i, s := range r.Status() {
+	for i, s := range r.Disks().Status() {
 		if (s.Err != nil) != (i == gone) {
 			t.Errorf("status of %s: got error %v", s.Path.Dir, s.Err)
 		}

@@ -80,11 +80,11 @@ func TestPromotedDiskVouchesForCopyCountsThatComeLater(t *testing.T) {
 func (s *script) giveUpSecondDiskOnce() {
 	node := s.nodes[1].target
 	second := orderOf(node, s.slot(s.key))[1].Path.ID
-	if err := node.Retire(s.ctx, second, false, false); err != nil {
+	if err := node.Disks().Retire(s.ctx, second, false, false); err != nil {
 		s.t.Fatal(err)
 	}
 	s.sleep(2 * fillLater)
-	if err := node.Enable(s.ctx, second, ""); err != nil {
+	if err := node.Disks().Enable(s.ctx, second, ""); err != nil {
 		s.t.Fatal(err)
 	}
 	s.sleep(2 * fillLater)

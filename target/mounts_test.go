@@ -74,24 +74,24 @@ func TestAttachAndDetachWhileServing(t *testing.T) {
 			}
 		}
 	}()
-	id, err := r.AttachTo(ctx, "/mnt/d", mountpath.Main)
+	id, err := r.Disks().Attach(ctx, "/mnt/d", mountpath.Main)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.awaitMoves()
-	if s := r.Resilver(); s.SlotsDone == 0 || s.Objects == 0 {
+	if s := r.Disks().Resilver(); s.SlotsDone == 0 || s.Objects == 0 {
 		t.Errorf("after a mountpath was attached: %+v, want slots and objects moved", s)
 	}
 	if held := r.slotsLedBy(id); held < ais.Slots/5 || held > ais.Slots/3 {
 		t.Errorf("the new one of four mountpaths has %d slots, want about a quarter", held)
 	}
 	a := r.disks.Disks()[r.index("/mnt/a")].Path.ID
-	if err := r.Retire(ctx, a, true, false); err != nil {
+	if err := r.Disks().Retire(ctx, a, true, false); err != nil {
 		t.Fatal(err)
 	}
 	r.awaitGone(a)
 	r.occupied.Store(1)
-	if err := r.Retire(ctx, id, false, false); err != nil {
+	if err := r.Disks().Retire(ctx, id, false, false); err != nil {
 		t.Fatal(err)
 	}
 	r.awaitState(id, mountpath.Disabled)
@@ -106,7 +106,7 @@ func TestAttachAndDetachWhileServing(t *testing.T) {
 	if names, err := r.mem.List("/mnt/a"); err != nil || len(names) != 0 {
 		t.Errorf("the detached mountpath holds %v (%v), want nothing", names, err)
 	}
-	if err := r.Enable(ctx, id, ""); err != nil {
+	if err := r.Disks().Enable(ctx, id, ""); err != nil {
 		t.Fatal(err)
 	}
 	r.awaitMoves()
@@ -167,7 +167,7 @@ func TestDetachByForce(t *testing.T) {
 		}
 		r.awaitMoves()
 		id := r.disks.Disks()[r.index("/mnt/b")].Path.ID
-		if err := r.Retire(ctx, id, true, true); err != nil {
+		if err := r.Disks().Retire(ctx, id, true, true); err != nil {
 			t.Fatal(err)
 		}
 		if listed := mountOf(r.Target, id) != nil; listed != (copies == 1) {
@@ -189,7 +189,7 @@ func TestDiskIsLostAndComesBack(t *testing.T) {
 	ctx := context.Background()
 	lost := r.disks.Disks()[r.index("/mnt/b")]
 	gone := lost.Store()
-	r.Fail(lost.Path.ID, errors.New("pulled out by the test"))
+	r.Disks().Fail(lost.Path.ID, errors.New("pulled out by the test"))
 	r.unavailable = "/mnt/b" // so the target is never whole
 	r.awaitState(lost.Path.ID, mountpath.Lost)
 	r.awaitReady()
@@ -219,13 +219,13 @@ func TestDiskIsLostAndComesBack(t *testing.T) {
 	if missed < 20 {
 		t.Fatalf("%d of 150 objects lay on one of three disks", missed)
 	}
-	if s := r.Status()[r.index("/mnt/b")]; s.Missed < missed || s.Err == nil {
+	if s := r.Disks().Status()[r.index("/mnt/b")]; s.Missed < missed || s.Err == nil {
 		t.Errorf("status of the lost one: %+v, want at least %d slots missed", s, missed)
 	}
-	err := r.Retire(ctx, lost.Path.ID, true, false)
+	err := r.Disks().Retire(ctx, lost.Path.ID, true, false)
 	wantError(t, "detach of a lost mountpath that others need", err, ais.Precondition, "")
 	r.unavailable = ""
-	if err := r.Enable(ctx, lost.Path.ID, ""); err != nil {
+	if err := r.Disks().Enable(ctx, lost.Path.ID, ""); err != nil {
 		t.Fatal(err)
 	}
 	r.awaitMoves()
@@ -253,7 +253,7 @@ func TestDiskIsBackBesideANewOne(t *testing.T) {
 		r.put(b, name, body)
 	}
 	lost := r.disks.Disks()[r.index("/mnt/b")]
-	r.Fail(lost.Path.ID, errors.New("pulled out by the test"))
+	r.Disks().Fail(lost.Path.ID, errors.New("pulled out by the test"))
 	r.unavailable = "/mnt/b" // so the target is never whole
 	r.awaitState(lost.Path.ID, mountpath.Lost)
 	r.awaitReady()
@@ -261,11 +261,11 @@ func TestDiskIsBackBesideANewOne(t *testing.T) {
 		all[x] = []byte("new")
 		r.put(b, x, all[x])
 	}
-	if _, err := r.AttachTo(ctx, "/mnt/d", mountpath.Main); err != nil {
+	if _, err := r.Disks().Attach(ctx, "/mnt/d", mountpath.Main); err != nil {
 		t.Fatal(err)
 	}
 	r.unavailable = ""
-	if err := r.Enable(ctx, lost.Path.ID, ""); err != nil {
+	if err := r.Disks().Enable(ctx, lost.Path.ID, ""); err != nil {
 		t.Fatal(err)
 	}
 	r.awaitMoves()
@@ -281,7 +281,7 @@ func TestDiskThatTakesNoChange(t *testing.T) {
 	m.Path.Disable(errors.New("its identity cannot be written"))
 	r.news.tell()
 	r.awaitState(m.Path.ID, mountpath.Lost)
-	for r.Enable(t.Context(), m.Path.ID, "") != nil { // until its store has ended
+	for r.Disks().Enable(t.Context(), m.Path.ID, "") != nil { // until its store has ended
 		<-r.Changed()
 	}
 }

@@ -30,7 +30,7 @@ func (s *script) dropKey(id ais.NodeID) {
 
 func (s *script) enable(node ais.NodeID, id ais.MountpathID) {
 	s.t.Helper()
-	if err := s.nodes[node].target.Enable(s.ctx, id, ""); err != nil {
+	if err := s.nodes[node].target.Disks().Enable(s.ctx, id, ""); err != nil {
 		s.t.Fatal(err)
 	}
 	s.step()
@@ -71,7 +71,7 @@ func (s *script) strandOutdatedDisk() ais.MountpathID {
 
 func TestOutdatedDiskIsKeptAsTheLastCopy(t *testing.T) {
 	runScript(t, 1, 2, func(s *script) {
-		if err := s.nodes[1].target.Forget(s.ctx, s.strandOutdatedDisk()); err != nil {
+		if err := s.nodes[1].target.Disks().Forget(s.ctx, s.strandOutdatedDisk()); err != nil {
 			t.Fatal(err)
 		}
 		s.settleMap()
@@ -91,12 +91,12 @@ func TestSlotsOfAForgottenDiskWaitForOneThatWasLostEarlier(t *testing.T) {
 			pair := slices.Clone(orderOf(node, s.slot(s.key))[:2])
 			s.fill(false) // or the second disk could be copied before it fails
 			for _, d := range pair {
-				node.Fail(d.Path.ID, errors.New("the test fails it"))
+				node.Disks().Fail(d.Path.ID, errors.New("the test fails it"))
 				s.sleep(townLife)
 			}
 			s.fill(true)
 			for _, d := range pair {
-				if err := node.Forget(s.ctx, d.Path.ID); err != nil {
+				if err := node.Disks().Forget(s.ctx, d.Path.ID); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -105,7 +105,7 @@ func TestSlotsOfAForgottenDiskWaitForOneThatWasLostEarlier(t *testing.T) {
 			want := "old"
 			if returns {
 				s.enable(2, earlier)
-			} else if want = absent; node.Forget(s.ctx, earlier) != nil {
+			} else if want = absent; node.Disks().Forget(s.ctx, earlier) != nil {
 				t.Fatal("the earlier disk cannot be forgotten")
 			}
 			s.settleMap()
@@ -157,7 +157,7 @@ func TestToleranceCountsOnlyDisksThatAreInSync(t *testing.T) {
 		s.addNode()
 		s.settleMap()
 		s.fill(false)
-		s.nodes[3].target.Fail(orderOf(s.nodes[3].target, s.slot(s.key))[1].Path.ID, errors.New("the test fails it"))
+		s.nodes[3].target.Disks().Fail(orderOf(s.nodes[3].target, s.slot(s.key))[1].Path.ID, errors.New("the test fails it"))
 		s.sleep(townLife)
 		var slots ais.SlotSet
 		slots.Add(s.slot(s.key))
@@ -208,7 +208,7 @@ func TestResilverCopiesWhatIsWrittenJustBeforeTheSwitch(t *testing.T) {
 		node := s.nodes[1].target
 		first := orderOf(node, s.slot(s.key))[0]
 		writing.Store(true)
-		if err := node.Retire(s.ctx, first.Path.ID, false, false); err != nil {
+		if err := node.Disks().Retire(s.ctx, first.Path.ID, false, false); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
@@ -305,7 +305,7 @@ func TestSalvageDuringAConversionHidesNoKey(t *testing.T) {
 	runScript(t, 3, 2, func(s *script) {
 		s.switchCopies(s.b, 1, townLife)
 		s.fill(false)
-		if err := s.nodes[3].target.Forget(s.ctx, s.loseFirstDisk(3)); err != nil {
+		if err := s.nodes[3].target.Disks().Forget(s.ctx, s.loseFirstDisk(3)); err != nil {
 			t.Fatal(err)
 		}
 		s.step()
@@ -364,7 +364,7 @@ func repairFromSpareDisk(t *testing.T, drained bool) {
 		if err := s.nodes[1].mem.MkdirAll("/mnt/new"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := node.AttachTo(s.ctx, "/mnt/new", mountpath.Main); err != nil {
+		if _, err := node.Disks().Attach(s.ctx, "/mnt/new", mountpath.Main); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
@@ -381,7 +381,7 @@ func repairFromSpareDisk(t *testing.T, drained bool) {
 		}
 		s.enable(1, first) // the target takes up the new arrangement
 		if drained {
-			if err := node.Retire(s.ctx, first, false, false); err != nil {
+			if err := node.Disks().Retire(s.ctx, first, false, false); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -406,7 +406,7 @@ func TestRottenCopyIsNotForgottenInACrash(t *testing.T) {
 		if err := node.mem.MkdirAll("/mnt/new"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := node.target.AttachTo(s.ctx, "/mnt/new", mountpath.Main); err != nil {
+		if _, err := node.target.Disks().Attach(s.ctx, "/mnt/new", mountpath.Main); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
@@ -581,7 +581,7 @@ func TestOutdatedDiskRepairsEveryExtent(t *testing.T) {
 		s.enable(1, first)
 		s.sleep(2 * fillLater)
 		if lead := orderOf(node, s.slot(s.key))[0]; lead.Path.ID != first {
-			t.Errorf("the slot cannot be copied back to its disk: %s", node.Resilver().Err)
+			t.Errorf("the slot cannot be copied back to its disk: %s", node.Disks().Resilver().Err)
 		}
 	})
 }
@@ -601,7 +601,7 @@ func TestMissingExtentIsRepairedForACopyBetweenDisks(t *testing.T) {
 		s.settleMap()
 		s.sleep(2 * fillLater)
 		if node := s.nodes[3].target; orderOf(node, s.slot(s.key))[0].Path.ID != first {
-			t.Errorf("the slot cannot be copied back to its disk: %s", node.Resilver().Err)
+			t.Errorf("the slot cannot be copied back to its disk: %s", node.Disks().Resilver().Err)
 		}
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/target/erasure"
+	"github.com/ais/ais/target/packing"
 )
 
 // storeSmall writes an object for each of the first keys.
@@ -44,7 +45,7 @@ func TestCommittingASetFlushesNoIndex(t *testing.T) {
 		id, _ := c.Newest().Home(c.slot(c.keys[0]))
 		home := c.nodes[id].target
 		set := c.coder(id).NewSet(2, 1)
-		plan, err := home.Pack(c.ctx, PackRequest{Run: "run", Bucket: c.b.ID, Set: set, Size: 4 << 20, All: true})
+		plan, err := home.Packer().Plan(c.ctx, packing.Request{Run: "run", Bucket: c.b.ID, Set: set, Size: 4 << 20, All: true})
 		c.must(err)
 		c.must(c.coder(id).Encode(c.ctx, erasure.Plan{Set: set, Home: id, Size: plan.Size}, nil))
 		var tables atomic.Int32
@@ -56,7 +57,7 @@ func TestCommittingASetFlushesNoIndex(t *testing.T) {
 				return nil
 			})
 		}
-		c.must(home.CommitPack(c.ctx, set))
+		c.must(home.Packer().Commit(c.ctx, set))
 		if got := tables.Load(); got != 0 {
 			t.Errorf("%d index tables were written, want none", got)
 		}
@@ -86,9 +87,9 @@ func TestCodingIsDueOnlyForTheBucketsOwnRecords(t *testing.T) {
 				for _, st := range node.target.Stores() {
 					c.must(st.SealOpen(c.ctx, false))
 				}
-				node.target.Packable(bucket, AllClosed) // the first call has the records listed
+				node.target.Packer().Packable(bucket, packing.AllClosed) // the first call has the records listed
 				synctest.Wait()
-				n, _ := node.target.Packable(bucket, AllClosed)
+				n, _ := node.target.Packer().Packable(bucket, packing.AllClosed)
 				volumes += n
 			}
 			return volumes
@@ -98,7 +99,7 @@ func TestCodingIsDueOnlyForTheBucketsOwnRecords(t *testing.T) {
 		}
 		longestIdle := func(bucket ais.BucketID) (longest time.Duration) {
 			for _, node := range c.running() {
-				longest = max(longest, node.target.LongestIdle(bucket, AllClosed))
+				longest = max(longest, node.target.Packer().LongestIdle(bucket, packing.AllClosed))
 			}
 			return longest
 		}
@@ -126,7 +127,7 @@ func TestNewHomeCodesWhatTheOldOneHasLeft(t *testing.T) {
 		c.rest()
 		planned := 0
 		for _, node := range c.running() {
-			plan, err := node.target.Pack(c.ctx, PackRequest{Run: "next", Bucket: c.b.ID, Set: ais.MakeSetID(1, 2, 1), Size: 4 << 20, All: true})
+			plan, err := node.target.Packer().Plan(c.ctx, packing.Request{Run: "next", Bucket: c.b.ID, Set: ais.MakeSetID(1, 2, 1), Size: 4 << 20, All: true})
 			c.must(err)
 			planned += plan.Records
 		}
@@ -197,19 +198,19 @@ func TestUrgentCodingGoesOnDuringABackfill(t *testing.T) {
 		for _, st := range home.Stores() {
 			c.must(st.SealOpen(c.ctx, false))
 		}
-		request := PackRequest{Run: "run", Bucket: c.b.ID, Set: ais.MakeSetID(1, 1, 1), Size: 4 << 20}
-		if _, err := home.Pack(c.ctx, request); !ais.IsKind(err, ais.StaleMap) {
+		request := packing.Request{Run: "run", Bucket: c.b.ID, Set: ais.MakeSetID(1, 1, 1), Size: 4 << 20}
+		if _, err := home.Packer().Plan(c.ctx, request); !ais.IsKind(err, ais.StaleMap) {
 			t.Fatalf("an ordinary job got %v, want it to wait", err)
 		}
-		request.Idle = AllClosed
+		request.Idle = packing.AllClosed
 		planned := 0
-		for more := true; more; home.DropPack(request.Set) {
-			plan, err := home.Pack(c.ctx, request)
+		for more := true; more; home.Packer().Drop(request.Set) {
+			plan, err := home.Packer().Plan(c.ctx, request)
 			c.must(err)
 			planned += plan.Records
 			more = plan.Size > 0
 		}
-		if due, _ := home.Packable(c.b.ID, AllClosed); planned == 0 || due == 0 {
+		if due, _ := home.Packer().Packable(c.b.ID, packing.AllClosed); planned == 0 || due == 0 {
 			t.Errorf("%d records were planned, and %d volumes stay due for the other slots; want some of each", planned, due)
 		}
 	})
@@ -223,11 +224,11 @@ func TestARetryDropsThePlanOfItsJob(t *testing.T) {
 		id, _ := c.Newest().Home(c.slot(c.keys[0]))
 		home := c.nodes[id].target
 		for i, run := range []string{"job/1/", "other/1/", "job/2/"} {
-			_, err := home.Pack(c.ctx, PackRequest{Run: run, Bucket: c.b.ID, Set: ais.MakeSetID(uint64(i), 2, 1), Size: 4 << 20, All: true})
+			_, err := home.Packer().Plan(c.ctx, packing.Request{Run: run, Bucket: c.b.ID, Set: ais.MakeSetID(uint64(i), 2, 1), Size: 4 << 20, All: true})
 			c.must(err)
 		}
 		for i, want := range []bool{false, true, true} {
-			if err := home.ReadPlanned(ais.MakeSetID(uint64(i), 2, 1), 0, nil, 0); (err == nil) != want {
+			if err := home.Packer().ReadPlanned(ais.MakeSetID(uint64(i), 2, 1), 0, nil, 0); (err == nil) != want {
 				t.Errorf("plan %d: got %v, want it kept: %t", i, err, want)
 			}
 		}

@@ -16,7 +16,7 @@ import (
 func (s *script) pauseDisk(id ais.NodeID, position int) ais.MountpathID {
 	t := s.nodes[id].target
 	paused := orderOf(t, s.slot(s.key))[position].Path.ID
-	t.Pause(paused, errors.New("the test pauses it"))
+	t.Disks().Pause(paused, errors.New("the test pauses it"))
 	s.sleep(townLife)
 	return paused
 }
@@ -61,7 +61,7 @@ func TestPausedDiskGetsOnlyWhatItMissed(t *testing.T) {
 		resilvering.Store(true)
 		s.settleMap()
 		backfill, _ := node.Rebalance(s.Newest().Version())
-		if copied := backfill.ObjRcv + node.Resilver().Objects; copied != 0 {
+		if copied := backfill.ObjRcv + node.Disks().Resilver().Objects; copied != 0 {
 			t.Errorf("%d objects were fetched or moved, want none", copied)
 		}
 		if got, err := s.readAt(s.ctx, 3, s.b, s.sibling); got != "missed" {
@@ -77,12 +77,12 @@ func TestPausedDiskThatIsGivenUpIsRebuilt(t *testing.T) {
 			node := s.nodes[3].target
 			paused := s.pauseDisk(3, 0)
 			if !byOperator {
-				node.Fail(paused, errors.New("it has not returned"))
-			} else if err := node.Retire(s.ctx, paused, false, false); err != nil {
+				node.Disks().Fail(paused, errors.New("it has not returned"))
+			} else if err := node.Disks().Retire(s.ctx, paused, false, false); err != nil {
 				t.Fatal(err)
 			}
 			s.settleMap()
-			if s.disksWithKey(3) != 1 || len(node.Paused()) != 0 {
+			if s.disksWithKey(3) != 1 || len(node.Disks().Paused()) != 0 {
 				t.Errorf("the disk was not rebuilt\n%s", s.picture())
 			}
 		})
@@ -93,7 +93,7 @@ func TestPausedDiskThatIsGivenUpIsRebuilt(t *testing.T) {
 func TestOnlyCopyOnAPausedDiskIsNotLost(t *testing.T) {
 	r, b, all := filled(t, 30)
 	id := r.disks.Disks()[r.index("/mnt/b")].Path.ID
-	r.Pause(id, errors.New("the test pauses it"))
+	r.Disks().Pause(id, errors.New("the test pauses it"))
 	r.unavailable = "/mnt/b"
 	r.awaitState(id, mountpath.Lost)
 	r.awaitReady()
@@ -105,7 +105,7 @@ func TestOnlyCopyOnAPausedDiskIsNotLost(t *testing.T) {
 		if !ais.IsKind(err, ais.Unavailable) || ais.NounOf(err) == ais.NounLost {
 			t.Errorf("during the pause: got %v, want an error that asks for a retry", err)
 		}
-		r.Fail(id, errors.New("it has not returned"))
+		r.Disks().Fail(id, errors.New("it has not returned"))
 		_, err = r.read(b, name, nil)
 		wantError(t, "after the pause", err, ais.Unavailable, ais.NounLost)
 		return
@@ -132,7 +132,7 @@ func TestPauseSurvivesARestartThatFindsTheDisk(t *testing.T) {
 			s.settleMap()
 			node := s.nodes[3].target
 			backfill, _ := node.Rebalance(s.Newest().Version())
-			if copied := backfill.ObjRcv + node.Resilver().Objects; copied > missed {
+			if copied := backfill.ObjRcv + node.Disks().Resilver().Objects; copied > missed {
 				t.Errorf("%d objects were fetched or moved, but the disk has missed %d", copied, missed)
 			}
 			if missed > 0 {
@@ -168,7 +168,7 @@ func TestPausedMirrorGetsOnlyWhatItMissed(t *testing.T) {
 			runScript(t, 1, 2, func(s *script) {
 				node := s.nodes[1].target
 				if spare {
-					if _, err := node.AttachTo(s.ctx, "/mnt/spare", mountpath.Main); err != nil {
+					if _, err := node.Disks().Attach(s.ctx, "/mnt/spare", mountpath.Main); err != nil {
 						t.Fatal(err)
 					}
 					s.sleep(townLife)
@@ -185,7 +185,7 @@ func TestPausedMirrorGetsOnlyWhatItMissed(t *testing.T) {
 				s.enable(1, paused)
 				s.sleep(townLife)
 				s.settleMap()
-				if got := node.Resilver().Objects; got != 1 || s.disksWithKey(1) != 2 {
+				if got := node.Disks().Resilver().Objects; got != 1 || s.disksWithKey(1) != 2 {
 					t.Errorf("position %d, spare %t: %d objects were copied, want 1\n%s", position, spare, got, s.picture())
 				}
 			})
@@ -209,7 +209,7 @@ func TestPausedMirrorRevivesNoDeletedKey(t *testing.T) {
 			s.sleep(4 * purgeEvery)
 			resilvering.Store(true)
 			s.sleep(2 * townLife)
-			if node.Astray() {
+			if node.Disks().Astray() {
 				t.Fatalf("the disk has not got its slot back\n%s", s.picture())
 			}
 			s.wantValue(absent, 1)
@@ -222,7 +222,7 @@ func TestDrainContinuesAfterAPause(t *testing.T) {
 		node, resilvering := s.restartWithResilverSwitch(1)
 		resilvering.Store(false)
 		id := orderOf(node, s.slot(s.key))[0].Path.ID
-		if err := node.Retire(s.ctx, id, false, false); err != nil {
+		if err := node.Disks().Retire(s.ctx, id, false, false); err != nil {
 			t.Fatal(err)
 		}
 		s.enable(1, s.pauseDisk(1, 0))
@@ -245,8 +245,8 @@ func TestDiskThatHangsWhileItReturnsPausesAgain(t *testing.T) {
 			}
 			return nil
 		})
-		enable := s.start(func() (string, error) { return "", node.target.Enable(s.ctx, paused, "") })
-		node.target.Pause(paused, errors.New("it hangs again"))
+		enable := s.start(func() (string, error) { return "", node.target.Disks().Enable(s.ctx, paused, "") })
+		node.target.Disks().Pause(paused, errors.New("it hangs again"))
 		s.sleep(townLife)
 		if mountOf(node.target, paused).Path.State() != mountpath.Lost || s.disksWithKey(3) != 0 {
 			t.Errorf("the disk is not paused\n%s", s.picture())

@@ -33,7 +33,7 @@ func (s *script) wantFirstOn(id ais.NodeID, want ais.MountpathID) {
 	s.t.Helper()
 	s.sleep(2 * fillLater)
 	node := s.nodes[id].target
-	if got := node.disks.View(s.slot(s.key), 1).LeadDisk(1).Path.ID; got != want || node.Astray() {
+	if got := node.disks.View(s.slot(s.key), 1).LeadDisk(1).Path.ID; got != want || node.Disks().Astray() {
 		s.t.Fatalf("mountpath %s leads the slot, want %s%s", got, want, node.disksPicture())
 	}
 }
@@ -144,7 +144,7 @@ func TestPinMovesOneCopyAndKeepsTwo(t *testing.T) {
 		from, to := s.pinToSecondDisk(1)
 		s.wantFirstOn(1, to)
 		node := s.nodes[1].target
-		node.Fail(from, errors.New("pulled out by the test"))
+		node.Disks().Fail(from, errors.New("pulled out by the test"))
 		s.sleep(fillLater)
 		if _, err := node.Stat(s.ctx, single, name, nil); err != nil {
 			t.Errorf("the object with one copy has not moved: %v", err)
@@ -194,7 +194,7 @@ func TestObjectsMoveWhenFilesystemsChangeSize(t *testing.T) {
 						there++
 					}
 				}
-				return there > len(s.keys)/2 && !c.target.Astray()
+				return there > len(s.keys)/2 && !c.target.Disks().Astray()
 			})
 			for _, key := range s.keys {
 				s.want(key, key)

@@ -153,7 +153,7 @@ func TestAResilverKeepsItsCopiesOverRestarts(t *testing.T) {
 		resume()
 		s.wantFirstOn(1, to)
 		s.wantValue("old", 1)
-		if got := s.nodes[1].target.Resilver(); got.Objects != 0 || got.SlotsDone == 0 {
+		if got := s.nodes[1].target.Disks().Resilver(); got.Objects != 0 || got.SlotsDone == 0 {
 			t.Errorf("got %+v, want a slot that has moved without another copy", got)
 		}
 	})

@@ -38,9 +38,7 @@ func (t *Target) runPurge(ctx context.Context) {
 			st.DropIdleWrites(idleMost.Milliseconds())
 			volume.NewSweep(st).With(writers{t}).DropAbandoned(abandonedAfter)
 		}
-		for _, set := range t.packs.Abandoned(t.opt.Now()) {
-			t.DropPack(set)
-		}
+		t.packer.DropAbandoned(t.opt.Now())
 		last = t.purgeRound(ctx, last)
 	}
 }
@@ -101,7 +99,7 @@ func (t *Target) purgeable(ctx context.Context, m *cmap.Map) *ais.SlotSet {
 	if m.Cut() != m.Settled() || len(t.mixedClasses()) > 0 {
 		return allowed
 	}
-	if len(t.Paused()) > 0 {
+	if len(t.disks.Paused()) > 0 {
 		return allowed // the disk would differ from its mirror when it returns, and be copied again
 	}
 	settled, classes := m.Settled() == m.Version() && t.WholeUnder() == m.Version(), t.classes()

@@ -19,7 +19,7 @@ import (
 func (s *script) loseFirstDisk(id ais.NodeID) ais.MountpathID {
 	t := s.nodes[id].target
 	lost := orderOf(t, s.slot(s.key))[0].Path.ID
-	t.Fail(lost, errors.New("the test fails it"))
+	t.Disks().Fail(lost, errors.New("the test fails it"))
 	s.sleep(townLife)
 	return lost
 }
@@ -62,7 +62,7 @@ func TestReturningReplicaIsUsedAfterADiskLoss(t *testing.T) {
 func TestForgettingADiskKeepsTheAbsentReplica(t *testing.T) {
 	runScript(t, 2, 2, func(s *script) {
 		s.kill(2)
-		if err := s.nodes[1].target.Forget(s.ctx, s.loseFirstDisk(1)); err != nil {
+		if err := s.nodes[1].target.Disks().Forget(s.ctx, s.loseFirstDisk(1)); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(townLife)
@@ -99,7 +99,7 @@ func TestLostDiskOfAStandInIsNotMissedForEver(t *testing.T) {
 		lost := s.loseFirstDisk(1)
 		s.revive(2)
 		s.settleMap()
-		if err := s.nodes[1].target.Retire(s.ctx, lost, true, false); err != nil {
+		if err := s.nodes[1].target.Disks().Retire(s.ctx, lost, true, false); err != nil {
 			t.Errorf("detach without force: %v", err)
 		}
 	})

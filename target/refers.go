@@ -6,7 +6,7 @@ import "github.com/ais/ais"
 // may exist nowhere else, the answer is yes. For the id 0 it is yes while any slot is missed: live records must not move to
 // other sets then, because the disk may return with their old locations.
 func (t *Target) Refers(sets []ais.SetID) []bool {
-	unknown := len(t.Paused()) > 0
+	unknown := len(t.disks.Paused()) > 0
 	arrangement, live := t.disks.Live()
 	missed := len(arrangement.Missed) > 0
 	if missed && !t.lost.existElsewhere(t.vouchedNow()) {
@@ -23,9 +23,9 @@ func (t *Target) Refers(sets []ais.SetID) []bool {
 			needed[i] = needed[i] || refers
 		}
 	}
-	unknown = unknown || len(t.Paused()) > 0 // one may have paused meanwhile
+	unknown = unknown || len(t.disks.Paused()) > 0 // one may have paused meanwhile
 	for i, set := range sets {
-		needed[i] = needed[i] || unknown || missed && set == 0 || t.packs.Find(set) != nil
+		needed[i] = needed[i] || unknown || missed && set == 0 || t.packer.Has(set)
 	}
 	return needed
 }

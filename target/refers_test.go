@@ -26,7 +26,7 @@ func TestNoSetIsUnneededWhileALossIsRecorded(t *testing.T) {
 			}
 			return nil
 		})
-		node.target.Fail(order[0].Path.ID, errors.New("the test fails it"))
+		node.target.Disks().Fail(order[0].Path.ID, errors.New("the test fails it"))
 		s.step()
 		if order[0].Path.State().Readable() || len(node.target.disks.Arrangement().Missed) > 0 {
 			t.Fatal("the target is not in the middle of the loss")

@@ -128,7 +128,7 @@ func TestBrokenIndexIsRebuiltInFlight(t *testing.T) {
 	r.awaitLog(servesAgain)
 	r.awaitReady()
 	r.mem.SetHook(nil)
-	all := r.Status()
+	all := r.Disks().Status()
 	if got, want := all[broken].Stats.Reserve, all[r.index("/mnt/a")].Stats.Reserve; got != want {
 		t.Errorf("the space reserve, which goes by the volume size: got %d on the mountpath that was away, want %d as elsewhere", got, want)
 	}
@@ -186,7 +186,7 @@ func TestIndexThatCannotBeRebuilt(t *testing.T) {
 	r.awaitLog("mountpath is out of service")
 	_, err = r.read(b, name, nil)
 	wantError(t, "get", err, ais.Unavailable, "")
-	if s := r.Status()[broken]; s.Err == nil {
+	if s := r.Disks().Status()[broken]; s.Err == nil {
 		t.Errorf("status: got %+v, want the error", s)
 	}
 	other := r.nameOn(b, r.index("/mnt/a"), "x")

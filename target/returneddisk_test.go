@@ -39,7 +39,7 @@ func TestReturningDiskGetsRecordsBackfilledMeanwhile(t *testing.T) {
 			lost := s.loseFirstDisk(3)
 			s.wantAcknowledged(s.startWrite(3, s.sibling, "newer", ais.Condition{}))
 			resilvering.Store(switchFirst)
-			if err := s.nodes[3].target.Enable(s.ctx, lost, ""); err != nil {
+			if err := s.nodes[3].target.Disks().Enable(s.ctx, lost, ""); err != nil {
 				t.Fatal(err)
 			}
 			s.sleep(2 * fillLater)
@@ -71,7 +71,7 @@ func TestReturningDiskGetsAnUploadThatWasClosedMeanwhile(t *testing.T) {
 			err = errors.Join(open.Write(), open.Release(), tx.Abort(s.ctx, upload.ID))
 		}
 		tx.End()
-		if err = errors.Join(err, node.Enable(s.ctx, lost, "")); err != nil {
+		if err = errors.Join(err, node.Disks().Enable(s.ctx, lost, "")); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
@@ -95,7 +95,7 @@ func TestMapThatSettledBeforeALossSparesTheReturnedDisk(t *testing.T) {
 		s.step()
 		s.stall(1)
 		s.settleMap()
-		if err := node.Enable(s.ctx, s.loseFirstDisk(1), ""); err != nil {
+		if err := node.Disks().Enable(s.ctx, s.loseFirstDisk(1), ""); err != nil {
 			t.Fatal(err)
 		}
 		s.skipToNewestMap(1)
@@ -110,12 +110,12 @@ func TestDisksThatFailInTurnAreAWitnessOnceBothAreBack(t *testing.T) {
 	runScript(t, 1, 1, func(s *script) {
 		node, merging := s.restartWithResilverSwitch(1)
 		enable := func(id ais.MountpathID) {
-			if err := node.Enable(s.ctx, id, ""); err != nil {
+			if err := node.Disks().Enable(s.ctx, id, ""); err != nil {
 				t.Fatal(err)
 			}
 		}
 		first := orderOf(node, s.slot(s.key))[0].Path.ID
-		if err := node.Retire(s.ctx, first, false, false); err != nil { // its claim is then that of a copy
+		if err := node.Disks().Retire(s.ctx, first, false, false); err != nil { // its claim is then that of a copy
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
@@ -143,7 +143,7 @@ func TestReturningDiskDoesNotVouchForAForgottenStandIn(t *testing.T) {
 		home, first := s.nodes[3].target, s.loseFirstDisk(3)
 		s.wantAcknowledged(s.startPut(3, "new"))
 		standIn := s.loseFirstDisk(3)
-		if err := errors.Join(home.Enable(s.ctx, first, ""), home.Forget(s.ctx, standIn)); err != nil {
+		if err := errors.Join(home.Disks().Enable(s.ctx, first, ""), home.Disks().Forget(s.ctx, standIn)); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
@@ -163,7 +163,7 @@ func TestBackfillMarksNothingAfterADiskLoss(t *testing.T) {
 		lacking.Add(slot)
 		m := home.Map()
 		pass := home.backfill.NewPass(s.ctx, m, &lacking, func() {})
-		if err := home.Enable(s.ctx, first, ""); err != nil {
+		if err := home.Disks().Enable(s.ctx, first, ""); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
@@ -195,7 +195,7 @@ func TestDiskThatFailsWhileItReturnsClaimsNoLaterWrite(t *testing.T) {
 			}
 			return nil
 		})
-		if err := node.target.Enable(s.ctx, first, ""); err == nil {
+		if err := node.target.Disks().Enable(s.ctx, first, ""); err == nil {
 			t.Fatal("the store has opened")
 		}
 		s.sleep(townLife)

@@ -53,14 +53,14 @@ func (c *spaceCycle) reviveIntoFreedSets(resilvering *atomic.Bool, meanwhile fun
 	resilvering.Store(false)
 	c.locked(func() { c.waits = true })
 	for _, d := range returning {
-		c.must(node.Enable(c.ctx, d.Path.ID, ""))
+		c.must(node.Disks().Enable(c.ctx, d.Path.ID, ""))
 	}
 	for _, d := range spares {
-		node.Fail(d.Path.ID, errors.New("the test fails it"))
+		node.Disks().Fail(d.Path.ID, errors.New("the test fails it"))
 	}
 	c.sleep(townLife)
 	for _, d := range spares {
-		c.must(node.Enable(c.ctx, d.Path.ID, ""))
+		c.must(node.Disks().Enable(c.ctx, d.Path.ID, ""))
 	}
 	resilvering.Store(true)
 }

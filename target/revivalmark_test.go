@@ -85,7 +85,7 @@ func TestHungEndOfARepairLeavesTheRevivalOfTheSameDisksRebuild(t *testing.T) {
 // The return is a revival, whose file the late removal would take.
 func TestDiskDoesNotReturnWhileTheEndOfARepairHangsOnIt(t *testing.T) {
 	for name, leave := range map[string]func(*rig, *mount){
-		"paused": func(r *rig, m *mount) { r.Pause(m.Path.ID, errors.New("the test pauses it")) },
+		"paused": func(r *rig, m *mount) { r.Disks().Pause(m.Path.ID, errors.New("the test pauses it")) },
 		"failed": func(r *rig, _ *mount) {
 			b := &ais.Bucket{ID: 1}
 			_, _ = r.Put(r.t.Context(), putRequest(b, r.nameOn(b, r.index("/mnt/b"), "x"), []byte("x")))
@@ -106,18 +106,18 @@ func TestDiskDoesNotReturnWhileTheEndOfARepairHangsOnIt(t *testing.T) {
 				leave(r, m)
 				_ = flow.Sleep(t.Context(), time.Minute)
 				failing.Store(false)
-				_ = r.Enable(t.Context(), m.Path.ID, "") // a failed store ends only after the removal, so this may be a no-op
+				_ = r.Disks().Enable(t.Context(), m.Path.ID, "") // a failed store ends only after the removal, so this may be a no-op
 				if r.disks.Disks()[r.index("/mnt/b")] != m {
 					t.Error("the disk has returned during the removal")
 				}
-				r.Pause(m.Path.ID, errors.New("a call hangs"))
+				r.Disks().Pause(m.Path.ID, errors.New("a call hangs"))
 				synctest.Wait()
-				if err := r.Enable(t.Context(), m.Path.ID, ""); err == nil || !strings.Contains(err.Error(), "unfinished operations") {
+				if err := r.Disks().Enable(t.Context(), m.Path.ID, ""); err == nil || !strings.Contains(err.Error(), "unfinished operations") {
 					t.Errorf("enable during the removal: got %v, want a refusal for unfinished operations", err)
 				}
 				finish()
 				synctest.Wait()
-				if err := r.Enable(t.Context(), m.Path.ID, ""); err != nil {
+				if err := r.Disks().Enable(t.Context(), m.Path.ID, ""); err != nil {
 					t.Errorf("enable after the removal: %v", err)
 				}
 				if _, err := r.mem.Stat(revivedOnB); err != nil {

@@ -43,7 +43,7 @@ func TestDrainWaitsUntilARestoredDiskHasLeftFreedSets(t *testing.T) {
 		c.startWithoutShards() // so every repair fails
 		c.sleep(townLife)
 		c.taken[drained.ID] = true
-		c.must(node.target.Retire(c.ctx, drained.ID, false, false))
+		c.must(node.target.Disks().Retire(c.ctx, drained.ID, false, false))
 		c.sleep(3 * townLife)
 
 		c.finishRevival()

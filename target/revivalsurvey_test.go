@@ -45,7 +45,7 @@ func TestReturnedDiskMakesNoNodeDispensableBeforeItHasLeftFreedSets(t *testing.T
 		c.loseDisk(replicas[0], returning)
 		c.rest()
 		c.freeAllSets()
-		c.must(node.Enable(c.ctx, returning, ""))
+		c.must(node.Disks().Enable(c.ctx, returning, ""))
 		c.coder(replicas[0]).arrange()
 		c.sleep(townLife)
 		if c.lostWithout(other) == (tolerance.Harm{}) {
@@ -74,7 +74,7 @@ func TestLostSetsDoNotKeepAReturnedDiskCountedAsFailed(t *testing.T) {
 		c.loseDisk(1, returning)
 		c.rest()
 		c.removeAllShards()
-		c.must(node.Enable(c.ctx, returning, ""))
+		c.must(node.Disks().Enable(c.ctx, returning, ""))
 		c.coder(1).arrange()
 		c.settled()
 		c.await("no disk awaits a check", time.Minute, func() bool {

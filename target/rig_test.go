@@ -167,15 +167,15 @@ func (r *rig) awaitMoves() {
 	defer tick.Stop()
 	for {
 		r.awaitReady()
-		if !r.Astray() && !slices.ContainsFunc(r.disks.Disks(), func(m *mount) bool { return m.Path.State().Readable() && m.Path.Err() != nil }) {
-			_ = r.Forget(r.t.Context(), 0) // waits for the last switch, which interrupts its slots
+		if !r.Disks().Astray() && !slices.ContainsFunc(r.disks.Disks(), func(m *mount) bool { return m.Path.State().Readable() && m.Path.Err() != nil }) {
+			_ = r.Disks().Forget(r.t.Context(), 0) // waits for the last switch, which interrupts its slots
 			r.awaitReady()
 			return
 		}
 		select {
 		case <-tick.C:
 		case <-r.t.Context().Done():
-			r.t.Fatalf("the test ended while slots were astray: %+v", r.Resilver())
+			r.t.Fatalf("the test ended while slots were astray: %+v", r.Disks().Resilver())
 		}
 	}
 }
@@ -395,7 +395,7 @@ func wantError(t testing.TB, what string, err error, kind ais.Kind, noun ais.Nou
 
 // live is the bytes that the indexes of all mountpaths point at.
 func (r *rig) live() (n int64) {
-	for _, s := range r.Status() {
+	for _, s := range r.Disks().Status() {
 		n += s.Stats.Live
 	}
 	return n

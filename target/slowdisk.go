@@ -16,7 +16,7 @@ func (t *Target) ReadsSlowly(bucket ais.BucketID, name string) bool {
 	if v.InSync.Has(copies) {
 		return v.LeadDisk(copies).Path.Slow() && v.FasterMirror(copies) == nil
 	}
-	paused := v.Lost != nil && slices.Contains(t.Paused(), v.Lost.Path.ID)
+	paused := v.Lost != nil && slices.Contains(t.disks.Paused(), v.Lost.Path.ID)
 	return paused || slices.ContainsFunc(t.disks.Holders(slot), func(m *mount) bool { return m.Path.Slow() })
 }
 
@@ -45,4 +45,13 @@ func (o *operation) useLead(t *Target) (err error) {
 	o.mirrored = false
 	o.lead, err = t.disks.Lead(o.s.ID(), o.copies)
 	return err
+}
+
+// Hanging reports whether the store of a disk that is out of service is still in use, and whether the target is held up
+// meanwhile: it has not followed the newest map, or other nodes cannot read from it. It does not wait for any disk.
+func (t *Target) Hanging() (diskHangs, heldUp bool) {
+	if !t.disks.Hanging() {
+		return false, false
+	}
+	return true, t.Sealed() < t.Map().Version() || !t.AllReady() || !t.disks.CanPin()
 }

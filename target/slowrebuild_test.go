@@ -55,13 +55,13 @@ func TestDiskIsPausedDuringALongRebuild(t *testing.T) {
 		s.sleep(rebuildPaused)
 		s.wantAcknowledged(s.startWrite(3, s.sibling, "missed", ais.Condition{}))
 		s.sleep(time.Minute)
-		if !slices.Contains(node.target.Paused(), m.Path.ID) || s.disksWithKey(3) != 0 {
+		if !slices.Contains(node.target.Disks().Paused(), m.Path.ID) || s.disksWithKey(3) != 0 {
 			t.Errorf("the disk is not paused, or its data was fetched again\n%s", s.picture())
 		}
 		if hangs, _ := node.target.Hanging(); hangs {
 			t.Error("the disk counts as hung")
 		}
-		if err := node.target.Enable(s.ctx, m.Path.ID, ""); !ais.IsKind(err, ais.Unavailable) {
+		if err := node.target.Disks().Enable(s.ctx, m.Path.ID, ""); !ais.IsKind(err, ais.Unavailable) {
 			t.Errorf("enable during the rebuild: got %v, want a refusal", err)
 		}
 
@@ -84,11 +84,11 @@ func TestRebuildThatIsGivenUpEnds(t *testing.T) {
 		release := breakIndex(t, node.mem, m)
 		defer close(release)
 		s.sleep(rebuildPaused)
-		node.target.Fail(m.Path.ID, errors.New("it makes no progress"))
+		node.target.Disks().Fail(m.Path.ID, errors.New("it makes no progress"))
 		s.settleMap()
 		s.sleep(townLife)
 		hangs, _ := node.target.Hanging()
-		if hangs || len(node.target.Paused()) != 0 || s.disksWithKey(3) != 1 {
+		if hangs || len(node.target.Disks().Paused()) != 0 || s.disksWithKey(3) != 1 {
 			t.Errorf("the rebuild goes on (%t), or the data was not fetched again\n%s", hangs, s.picture())
 		}
 	})
@@ -136,7 +136,7 @@ func TestStartLeavesALongRebuildBehind(t *testing.T) {
 			r.start()
 			r.awaitState(id, mountpath.Lost)
 			r.awaitReady()
-			if !slices.Contains(r.Paused(), id) {
+			if !slices.Contains(r.Disks().Paused(), id) {
 				t.Errorf("start %d: the disk is not paused", round)
 			}
 			r.wantOnlyCopiesUnavailable(b, all)
@@ -144,7 +144,7 @@ func TestStartLeavesALongRebuildBehind(t *testing.T) {
 
 		close(release)
 		_ = flow.Sleep(t.Context(), time.Second)
-		if err := r.Enable(t.Context(), id, ""); err != nil {
+		if err := r.Disks().Enable(t.Context(), id, ""); err != nil {
 			t.Fatal(err)
 		}
 		r.unavailable = ""
@@ -166,7 +166,7 @@ func TestLastDiskIsNotPausedForItsRebuild(t *testing.T) {
 			}
 			_ = flow.Sleep(t.Context(), rebuildPaused)
 		}
-		paused := r.Paused()
+		paused := r.Disks().Paused()
 		if len(paused) != 2 || len(r.bereft) > 0 {
 			t.Errorf("%d disks are paused, want all but one, and a target that goes on", len(paused))
 		}
@@ -174,7 +174,7 @@ func TestLastDiskIsNotPausedForItsRebuild(t *testing.T) {
 		r.awaitLog(servesAgain)
 		_ = flow.Sleep(t.Context(), time.Second)
 		for _, id := range paused {
-			if err := r.Enable(t.Context(), id, ""); err != nil {
+			if err := r.Disks().Enable(t.Context(), id, ""); err != nil {
 				t.Fatal(err)
 			}
 		}

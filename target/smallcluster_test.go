@@ -54,7 +54,7 @@ func (s *smallCluster) must(err error) {
 // loseDisk takes a disk out of service, also over restarts, until it is enabled.
 func (s *smallCluster) loseDisk(id ais.NodeID, which ais.MountpathID) {
 	s.taken[which] = true
-	s.must(s.nodes[id].target.Retire(s.ctx, which, false, true))
+	s.must(s.nodes[id].target.Disks().Retire(s.ctx, which, false, true))
 }
 
 const fillerName = "/filler"

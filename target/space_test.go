@@ -65,7 +65,7 @@ func TestFullDiskRecovers(t *testing.T) {
 				case e := <-r.events:
 					vacuumed = e.Kind == volume.EventVacuumed
 				case <-patience.Done():
-					t.Fatalf("no room on mountpath %d, 30 s after deletes: %+v", i, r.Status()[i].Stats)
+					t.Fatalf("no room on mountpath %d, 30 s after deletes: %+v", i, r.Disks().Status()[i].Stats)
 				}
 			}
 		}

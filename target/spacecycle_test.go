@@ -17,7 +17,7 @@ import (
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/target/internal/packing"
+	"github.com/ais/ais/target/packing"
 	"github.com/ais/ais/test/testsize"
 )
 
@@ -200,9 +200,9 @@ func (c *spaceCycle) replaceDisk(id ais.NodeID) {
 	old := node.target.disks.Disks()[0].Path
 	c.loseDisk(id, old.ID)
 	c.rest()
-	c.must(node.target.Forget(c.ctx, old.ID))
+	c.must(node.target.Disks().Forget(c.ctx, old.ID))
 	c.must(disk.PebbleFS(node.mem).RemoveAll(old.Data()))
-	_, err := node.target.AttachTo(c.ctx, old.Dir, mountpath.Main)
+	_, err := node.target.Disks().Attach(c.ctx, old.Dir, mountpath.Main)
 	c.must(err)
 	c.settled()
 	c.rest()
@@ -244,14 +244,14 @@ func TestAnAbandonedPlanEnds(t *testing.T) {
 			_, err := t.Put(ctx, putRequest(c.b, c.keys[0], c.bytes[:cycleObject]))
 			return err
 		}))
-		_, err := home.Pack(t.Context(), PackRequest{Run: "run", Bucket: c.b.ID, Set: set, Size: 4 << 20, All: true})
+		_, err := home.Packer().Plan(t.Context(), packing.Request{Run: "run", Bucket: c.b.ID, Set: set, Size: 4 << 20, All: true})
 		c.must(err)
 		for range 2 {
 			c.must(flow.Sleep(t.Context(), packing.IdleMost-purgeEvery))
-			c.must(home.ReadPlanned(set, 0, make([]byte, 1), 8192))
+			c.must(home.Packer().ReadPlanned(set, 0, make([]byte, 1), 8192))
 		}
 		c.must(flow.Sleep(t.Context(), packing.IdleMost-purgeEvery))
-		c.must(home.ReadPlanned(set, 0, nil, 8192)) // as a survey does
+		c.must(home.Packer().ReadPlanned(set, 0, nil, 8192)) // as a survey does
 		c.must(flow.Sleep(t.Context(), 3*purgeEvery))
 		if home.Refers([]ais.SetID{set})[0] {
 			t.Error("the plan outlives its job")

@@ -17,10 +17,10 @@ import (
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/liveness"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/target/internal/packing"
 	"github.com/ais/ais/target/internal/relink"
 	"github.com/ais/ais/target/internal/slots"
 	"github.com/ais/ais/target/pacing"
+	"github.com/ais/ais/target/packing"
 )
 
 // Options makes a Target.
@@ -147,7 +147,7 @@ type Target struct {
 	neighbors *neighbor.Client
 	relinker  *relink.Relinker
 	lost      lostEntries
-	packs     packing.Table
+	packer    *packing.Packer
 	liveness  *liveness.Watch
 	full      space.Replicas // the refusals for lack of space; node 0 stands for the further local copies
 	stuck     chan *write    // writes whose clients do not wait any more
@@ -208,6 +208,7 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 		Self: opt.Self, Scope: t.scope, Maps: t.cluster, Seal: t.seal, Clock: t.clock, Disks: t.disks,
 		Buckets: bucketCounts{&t.opt, t.cluster}, Logger: opt.Logger,
 	})
+	t.packer = t.newPacker()
 	t.backfill = backfillHost{t}.newRunner(opt.Peers)
 	return t, nil
 }

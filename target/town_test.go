@@ -382,5 +382,5 @@ func (t *Target) disksPicture() (text string) {
 			text += fmt.Sprintf("\n    %+v", d)
 		}
 	}
-	return text + fmt.Sprintf("\n  %+v", t.Resilver())
+	return text + fmt.Sprintf("\n  %+v", t.Disks().Resilver())
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/shard"
 	"github.com/ais/ais/target/erasure"
+	"github.com/ais/ais/target/packing"
 )
 
 // townCoder is a citizen's part in coded sets, for one process life. It is wired as package node does it, but it
@@ -57,7 +58,7 @@ func (x *townCoder) arrange() {
 }
 
 func (x *townCoder) ReadPlanned(set ais.SetID, i int, p []byte, off int64) error {
-	return x.c.now().ReadPlanned(set, i, p, off)
+	return x.c.now().Packer().ReadPlanned(set, i, p, off)
 }
 
 func (x *townCoder) Refers(sets []ais.SetID) []bool {
@@ -72,12 +73,12 @@ func (x *townCoder) pack(ctx context.Context, b ais.BucketID, p ais.Policy) {
 	t, run := x.c.now(), time.Now().String()
 	for {
 		set := x.NewSet(p.Data, p.Parity)
-		plan, err := t.Pack(ctx, PackRequest{Run: run, Bucket: b, Set: set, Size: 4 << 20, All: true})
+		plan, err := t.Packer().Plan(ctx, packing.Request{Run: run, Bucket: b, Set: set, Size: 4 << 20, All: true})
 		if err != nil || plan.Size == 0 {
 			return
 		}
-		if x.Encode(ctx, erasure.Plan{Set: set, Home: x.c.id, Size: plan.Size}, nil) != nil || t.CommitPack(ctx, set) != nil {
-			t.DropPack(set)
+		if x.Encode(ctx, erasure.Plan{Set: set, Home: x.c.id, Size: plan.Size}, nil) != nil || t.Packer().Commit(ctx, set) != nil {
+			t.Packer().Drop(set)
 			return
 		}
 	}

@@ -83,14 +83,14 @@ func (s *Service) RelieveCrowdedDisks(ctx context.Context, t *target.Target) err
 		}
 		checks = 0
 		s.logShares(before.Percent, after.Percent)
-		t.SetShares(after)
+		t.Disks().SetShares(after)
 	}
 	return nil
 }
 
 // movesSlots reports whether slots may be on both their old and their new disk, and so count twice.
 func (s *Service) movesSlots(t *target.Target) bool {
-	run := t.Resilver()
+	run := t.Disks().Resilver()
 	return run.End.Before(run.Start) || s.Disks.Arrangement().Astray().Count() > 0
 }
 

@@ -52,7 +52,7 @@ func (s *Service) drainFailing(ctx context.Context, t *target.Target, p *mountpa
 	files := p.Traffic.Work().UnreadableFiles
 	err := s.planDrain(ctx, t, p, failing).obstacle()
 	if err == nil {
-		err = t.Retire(ctx, p.ID, false, false)
+		err = t.Disks().Retire(ctx, p.ID, false, false)
 	}
 	if err != nil {
 		if w.obstacle != err.Error() && ctx.Err() == nil {

@@ -30,7 +30,7 @@ func (n patients) List() (all []health.Disk) {
 		switch state := p.State(); {
 		case state.Readable() && p.Err() == nil:
 			d.State = health.Serving
-		case slices.Contains(n.target.Paused(), p.ID):
+		case slices.Contains(n.target.Disks().Paused(), p.ID):
 			d.State = health.Paused
 			reopening := n.reopenings.of(p.ID)
 			d.Opening = reopening != nil
@@ -44,11 +44,11 @@ func (n patients) List() (all []health.Disk) {
 }
 
 // Disable implements health.Disks.
-func (n patients) Disable(id ais.MountpathID, reason error) { n.target.Fail(id, reason) }
+func (n patients) Disable(id ais.MountpathID, reason error) { n.target.Disks().Fail(id, reason) }
 
 // Enable implements health.Disks.
 func (n patients) Enable(ctx context.Context, id ais.MountpathID) error {
-	return n.target.Enable(ctx, id, "")
+	return n.target.Disks().Enable(ctx, id, "")
 }
 
 // CheckHealth looks after the disks until ctx ends, which must be after the target has. The registry has their metrics for
@@ -69,7 +69,7 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 	checker := health.New(health.Options{Disks: patients{s.Disks, t, &s.reopenings}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
 		Config: func() health.Config { return HealthConfig(s.State.Config()) },
 		Probed: func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
-		Pause:  t.Pause,
+		Pause:  t.Disks().Pause,
 		Asleep: s.Asleep,
 		Stopped: func(stopped, frozen bool) {
 			s.stopped.Store(stopped)
@@ -104,7 +104,7 @@ func (s *Service) giveUpIfStopping(t *target.Target, stopping <-chan struct{}) {
 	select {
 	case <-stopping:
 		for _, p := range s.Disks.Paths() {
-			t.Fail(p.ID, ais.Errorf(ais.Unavailable, "the disk hangs, and the node is stopping"))
+			t.Disks().Fail(p.ID, ais.Errorf(ais.Unavailable, "the disk hangs, and the node is stopping"))
 		}
 	default:
 	}

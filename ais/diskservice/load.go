@@ -89,7 +89,7 @@ func (s *Service) peerDisks(ctx context.Context, m *cmap.Map) (peers [][]api.Mou
 // outlook measures the disks of this node that can be read.
 func (s *Service) outlook(ctx context.Context, t *target.Target) outlook {
 	o := outlook{room: roomOn(s.Report(ctx, t)...)}
-	for _, st := range t.BriefStatus() {
+	for _, st := range t.Disks().BriefStatus() {
 		held := s.shardLoad(st.Path.ID)
 		held.movable += float64(st.Stats.Live + st.Stats.Index)
 		if st.Path.State() == mountpath.Enabled {

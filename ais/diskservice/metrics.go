@@ -31,19 +31,19 @@ func (s *Service) Metrics(t *target.Target) []prometheus.Collector {
 			}
 		}),
 		observe.Table[*volume.Stats]{Prefix: "ais_store_", Labels: perDisk, Figures: storeFigures(), Rows: func(emit func(*volume.Stats, ...string)) {
-			for _, m := range t.BriefStatus() {
+			for _, m := range t.Disks().BriefStatus() {
 				if m.Err == nil {
 					emit(&m.Stats, m.Path.ID.String())
 				}
 			}
 		}},
 		observe.Table[*target.MountStatus]{Prefix: "ais_mountpath_", Labels: perDisk, Figures: mountFigures(), Rows: func(emit func(*target.MountStatus, ...string)) {
-			for _, m := range t.Status() {
+			for _, m := range t.Disks().Status() {
 				emit(&m, m.Path.ID.String())
 			}
 		}},
 		observe.Series("ais_mountpath_state", "Always 1. The label is the current state of the disk.", []string{"mountpath", "state"}, func(emit func(float64, ...string)) {
-			for _, m := range t.BriefStatus() {
+			for _, m := range t.Disks().BriefStatus() {
 				emit(1, m.Path.ID.String(), m.Path.State().String())
 			}
 		}),
@@ -52,7 +52,7 @@ func (s *Service) Metrics(t *target.Target) []prometheus.Collector {
 				emit(&i, i.Mountpath.String())
 			}
 		}},
-		observe.Table[*target.ResilverStatus]{Prefix: "ais_resilver_", Rows: func(emit func(*target.ResilverStatus, ...string)) { emit(new(t.Resilver())) },
+		observe.Table[*target.ResilverStatus]{Prefix: "ais_resilver_", Rows: func(emit func(*target.ResilverStatus, ...string)) { emit(new(t.Disks().Resilver())) },
 			Figures: []observe.Figure[*target.ResilverStatus]{
 				{Name: "slots_left", Help: "Slots that the latest resilver has yet to move.", Value: func(r *target.ResilverStatus) float64 { return float64(r.SlotsTotal - r.SlotsDone) }},
 				{Name: "objects", Help: "Objects copied by the latest resilver.", Value: func(r *target.ResilverStatus) float64 { return float64(r.Objects) }},

@@ -22,7 +22,7 @@ func attach(ctx context.Context, t *target.Target, c api.MountpathChange) error 
 	if err != nil {
 		return err
 	}
-	_, err = t.AttachTo(ctx, c.Path, pool)
+	_, err = t.Disks().Attach(ctx, c.Path, pool)
 	return err
 }
 
@@ -36,7 +36,7 @@ func (s *Service) setPool(ctx context.Context, t *target.Target, p *mountpath.Pa
 			return err
 		}
 	}
-	return t.SetPool(ctx, p.ID, pool)
+	return t.Disks().SetPool(ctx, p.ID, pool)
 }
 
 // mainPool is what would be left of a node's main pool.
@@ -48,7 +48,7 @@ type mainPool struct {
 
 func mainPoolWithout(t *target.Target, leaving *mountpath.Path) (left mainPool) {
 	rooms := map[string]int64{} // by filesystem
-	for _, st := range t.BriefStatus() {
+	for _, st := range t.Disks().BriefStatus() {
 		p := st.Path
 		switch {
 		case st.Err != nil:

@@ -22,7 +22,7 @@ func (s *Service) poolSpaces(t *target.Target) map[mountpath.Pool]*poolSpace {
 	}
 	pools := map[mountpath.Pool]*poolSpace{mountpath.Main: {}}
 	counted := map[place]bool{}
-	for _, st := range t.BriefStatus() {
+	for _, st := range t.Disks().BriefStatus() {
 		at := place{st.Path.Pool(), st.Path.Filesystem()}
 		if pools[at.pool] == nil {
 			pools[at.pool] = &poolSpace{}

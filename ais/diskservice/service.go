@@ -96,16 +96,16 @@ func (s *Service) change(ctx context.Context, order *mountpathOrder) ([]api.Moun
 		}
 		switch order.Verb {
 		case api.DetachMountpath, api.DisableMountpath:
-			err = t.Retire(ctx, p.ID, order.Verb == api.DetachMountpath, order.Force)
+			err = t.Disks().Retire(ctx, p.ID, order.Verb == api.DetachMountpath, order.Force)
 		case api.EnableMountpath:
-			err = t.Enable(ctx, p.ID, order.At)
+			err = t.Disks().Enable(ctx, p.ID, order.At)
 		case api.PoolMountpath:
 			err = s.setPool(ctx, t, p, order.MountpathChange)
 		case api.ForgetMountpath:
 			if order.Force || p.State().Readable() { // the latter is refused
-				err = t.Forget(ctx, p.ID)
+				err = t.Disks().Forget(ctx, p.ID)
 			} else {
-				err = t.Retire(ctx, p.ID, true, false)
+				err = t.Disks().Retire(ctx, p.ID, true, false)
 			}
 		default:
 			err = ais.Errorf(ais.Invalid, "unknown mountpath action %.100q", order.Verb)
@@ -132,7 +132,7 @@ func (s *Service) mountpathNamed(name string) (*mountpath.Path, error) {
 
 // Report says how the disks of a target stand. It looks at them.
 func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath {
-	stores := t.Status()
+	stores := t.Disks().Status()
 	paths := make([]*mountpath.Path, len(stores))
 	for i := range stores {
 		paths[i] = stores[i].Path
@@ -153,7 +153,7 @@ func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath 
 		}
 		m.Full = st.Err == nil && m.Total > 0 && (st.Stats.Free < m.Reserved || st.Stats.Refusing && st.Stats.Free < 2*m.Reserved+ais.ExtentMax)
 		m.Slow = p.Slow()
-		m.Paused = st.Err != nil && slices.Contains(t.Paused(), p.ID)
+		m.Paused = st.Err != nil && slices.Contains(t.Disks().Paused(), p.ID)
 		m.Reopening = s.describeReopening(p.ID)
 		m.Shortage = waitingForSpace(p.Space)
 		if st.Err != nil {

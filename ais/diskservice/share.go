@@ -47,7 +47,7 @@ func (h *share) step(ctx context.Context, s *Service, t *target.Target) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.follow(ctx, s, t)
-	if time.Since(h.weighed) >= weighEvery && len(t.Paused()) == 0 {
+	if time.Since(h.weighed) >= weighEvery && len(t.Disks().Paused()) == 0 {
 		h.weigh(ctx, s, t)
 		if s.Sets.Arranged() && s.drainIsStuck(ctx) { // clients have taken the room, or the other nodes had less at first
 			h.shrink(ctx, s, t, h.inService, 1)
@@ -130,17 +130,17 @@ func (h *share) follow(ctx context.Context, s *Service, t *target.Target) {
 	if me, ok := m.Node(s.State.Self()); ok && m.Settled() == m.Version() {
 		h.settled = int64(me.Capacity) << 20
 	}
-	wasPaused := len(t.Paused()) > 0
+	wasPaused := len(t.Disks().Paused()) > 0
 	now := s.Disks.InService(defaultReserve)
 	switch {
 	case !s.Sets.Arranged():
 		return // the load is not known yet
-	case wasPaused || len(t.Paused()) > 0:
+	case wasPaused || len(t.Disks().Paused()) > 0:
 		return // the data of that disk stays where it is
 	case clearlyBelow(now, h.inService):
 		h.shrink(ctx, s, t, now, float64(h.inService-now)/float64(max(now, 1))) // a lost disk was about as full as the others
 	case !h.reduced || !clearlyBelow(h.inService, now):
-	case s.Disks.Arrangement().Astray().Count() > t.Resilver().SlotsWaiting:
+	case s.Disks.Arrangement().Astray().Count() > t.Disks().Resilver().SlotsWaiting:
 		return // until the resilver has given the new disk its slots, a backfill would write them to the old disks
 	default:
 		h.tell(ctx, s, now)

@@ -79,9 +79,9 @@ func (s *Service) blockedDisk(t *target.Target, relief *stall) *mountpath.Path {
 			refusing = refusing || store.Stats().Refusing
 		}
 	}
-	moved := t.Resilver()
+	moved := t.Disks().Resilver()
 	stalled := relief.step(time.Now(), refusing, len(filled) > 0 && !t.AllReady(), moved.Bytes+int64(moved.SlotsDone))
-	stalled = stalled || refusing && !t.MayResilver()
+	stalled = stalled || refusing && !t.Disks().MayResilver()
 	if len(filled) > 0 && (len(filled) == len(arrangement.Aim.Members) || s.cramped.Load() || stalled || s.withdrawn.Load()) {
 		return filled[0]
 	}

@@ -63,7 +63,7 @@ func (s Target) Resilver() *job.Resilver {
 	if err != nil {
 		return nil
 	}
-	r := t.Resilver()
+	r := t.Disks().Resilver()
 	if r.Start.IsZero() {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (s Target) Resilver() *job.Resilver {
 
 func (s Target) Misplaced() bool {
 	t, err := s.Open()
-	return err == nil && t.Astray()
+	return err == nil && t.Disks().Astray()
 }
 
 func (s Target) Changed() <-chan struct{} {

@@ -31,7 +31,7 @@ func (s Target) sweeps(state job.State) (all []sweep) {
 	if err != nil {
 		return nil
 	}
-	for _, disk := range t.BriefStatus() {
+	for _, disk := range t.Disks().BriefStatus() {
 		if w, err := t.Sweep(disk.Path.ID); err == nil {
 			all = append(all, sweep{w, disk.Path.ID, state})
 		}

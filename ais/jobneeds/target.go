@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/target/erasure"
+	"github.com/ais/ais/target/packing"
 	"github.com/ais/ais/target/replica"
 	"github.com/ais/ais/xact/cached"
 	"github.com/ais/ais/xact/job"
@@ -43,7 +44,7 @@ func (s Target) Free() map[ais.MountpathID]int64 {
 		return nil
 	}
 	free := map[ais.MountpathID]int64{}
-	for _, disk := range t.BriefStatus() {
+	for _, disk := range t.Disks().BriefStatus() {
 		if disk.Err == nil {
 			free[disk.Path.ID] = disk.Stats.Free
 		}
@@ -54,7 +55,7 @@ func (s Target) Free() map[ais.MountpathID]int64 {
 // Space implements cached.Disks.
 func (s Target) Space() (disks []cached.Space) {
 	if t, err := s.Open(); err == nil {
-		serving := slices.DeleteFunc(t.BriefStatus(), func(disk target.MountStatus) bool { return disk.Err != nil })
+		serving := slices.DeleteFunc(t.Disks().BriefStatus(), func(disk target.MountStatus) bool { return disk.Err != nil })
 		isMain := func(disk target.MountStatus) bool { return disk.Path.Pool() == mountpath.Main }
 		for _, disk := range serving {
 			x := &disk.Stats
@@ -129,7 +130,7 @@ func (s Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int, 
 	if err != nil {
 		return 0, 0
 	}
-	return t.Packable(bucket, idle)
+	return t.Packer().Packable(bucket, idle)
 }
 
 // LongestIdle implements ec.Needs.LongestIdle.
@@ -138,7 +139,7 @@ func (s Target) LongestIdle(bucket ais.BucketID, idle time.Duration) time.Durati
 	if err != nil {
 		return 0
 	}
-	return t.LongestIdle(bucket, idle)
+	return t.Packer().LongestIdle(bucket, idle)
 }
 
 func (s Target) Pack(ctx context.Context, r job.PackRequest) (job.PackPlan, error) {
@@ -146,7 +147,7 @@ func (s Target) Pack(ctx context.Context, r job.PackRequest) (job.PackPlan, erro
 	if err != nil {
 		return job.PackPlan{}, err
 	}
-	plan, err := t.Pack(ctx, target.PackRequest(r))
+	plan, err := t.Packer().Plan(ctx, packing.Request(r))
 	if err != nil {
 		return job.PackPlan{}, err
 	}
@@ -160,11 +161,11 @@ func (s Target) CommitPack(ctx context.Context, set ais.SetID) error {
 	}
 	data, parity, _ := set.Shape()
 	if err := s.Sets.Confirm(ctx, set, data+parity); err != nil {
-		t.DropPack(set)
+		t.Packer().Drop(set)
 		s.Sets.Released(set.Volume(0))
 		return err
 	}
-	return t.CommitPack(ctx, set)
+	return t.Packer().Commit(ctx, set)
 }
 
 func (s Target) Rewrite(ctx context.Context, b *ais.Bucket, slots *ais.SlotSet) (job.Rewritten, error) {

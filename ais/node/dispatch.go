@@ -13,6 +13,8 @@ import (
 	"github.com/ais/ais/proxy/buckets"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/proxy/restapi"
+	"github.com/ais/ais/target"
+	"github.com/ais/ais/target/packing"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/pack/recode"
@@ -51,7 +53,7 @@ func (n *node) openDispatch() {
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		j.recoder = recode.New(recode.Config{Self: n.state.Self(), View: n.state.View, Peers: j, Sets: n.shards.Sets, Plans: &n.shards.Plans,
 			Shards: n.shards.Reader, Pinned: n.shards.Sets.Pins.Pinned,
-			Target: func() (recode.Target, error) { return n.holds() }})
+			Target: n.recodeTarget})
 		parts.Compactor, routes = j.recoder, j.recoder.Routes()
 	}
 	j.Service = dispatch.New(dispatch.Config{State: n.state, Roles: n.cfg.Roles, Epoch: n.epoch, Clock: n.machine.Boot, Load: n.machine.Load,
@@ -104,4 +106,16 @@ func (n *node) awaitConvertJob(ctx context.Context, b *ais.Bucket) {
 	ctx, cancel := context.WithTimeout(ctx, buckets.Patience) // if all runners are busy, the job starts later
 	defer cancel()
 	convert.AwaitJob(ctx, n.state, b)
+}
+
+// recodeTarget implements recode.Config.Target.
+func (n *node) recodeTarget() (recode.Target, error) {
+	t, err := n.holds()
+	if err != nil {
+		return nil, err
+	}
+	return struct {
+		*target.Target
+		*packing.Packer
+	}{t, t.Packer()}, nil
 }

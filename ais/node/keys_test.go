@@ -186,7 +186,7 @@ func TestAChangeDuringTheStartReachesTheStores(t *testing.T) {
 	n := openKeyNode(t, (*node).open)
 	stores, err := n.holds()
 	mustSucceed(t, err)
-	reserve := func() int64 { return stores.Status()[0].Stats.Reserve }
+	reserve := func() int64 { return stores.Disks().Status()[0].Stats.Reserve }
 	before := reserve()
 	// The first lowers the reserve of a large filesystem, the second that of a small one.
 	change := control.ConfigSet{Values: map[string]string{string(control.VolumeSize): "16MiB", string(control.MountpathOutOfSpace): "99%"}}

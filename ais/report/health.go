@@ -68,7 +68,7 @@ func (h *Health) Report() admin.Health {
 		return out
 	}
 	serving := 0
-	for _, m := range p.Target.BriefStatus() {
+	for _, m := range p.Target.Disks().BriefStatus() {
 		if m.Err != nil {
 			out.Problems = append(out.Problems, m.Err.Error())
 			continue

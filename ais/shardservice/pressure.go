@@ -8,7 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/target"
+	"github.com/ais/ais/target/packing"
 )
 
 const (
@@ -63,7 +63,7 @@ func (s *Service) measureBacklog() (b backlog) {
 	view := s.State.View()
 	for _, bucket := range view.Buckets() {
 		if view.Policy(bucket).Data > 0 {
-			_, bytes := t.Packable(bucket.ID, target.AllClosed)
+			_, bytes := t.Packer().Packable(bucket.ID, packing.AllClosed)
 			b.uncoded += bytes
 		}
 	}

@@ -104,7 +104,7 @@ func (h home) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) error {
 	if err != nil {
 		return err
 	}
-	return t.ReadPlanned(set, shard, p, off)
+	return t.Packer().ReadPlanned(set, shard, p, off)
 }
 
 // Reader returns how stores read what is packed. A read of a store has no context, so ctx limits them all.
@@ -189,9 +189,9 @@ func (s *Service) Follow(ctx context.Context, t *target.Target) error {
 	s.listing.Wait()
 	for {
 		changed := t.Changed()
-		paused := len(t.Paused()) > 0
+		paused := len(t.Disks().Paused()) > 0
 		s.Arrange()
-		s.Sets.SetPaused(paused || len(t.Paused()) > 0)
+		s.Sets.SetPaused(paused || len(t.Disks().Paused()) > 0)
 		if !flow.Wait(ctx, changed) {
 			return nil
 		}
@@ -216,7 +216,7 @@ func (s *Service) Arrange() {
 	if s.folders != nil && slices.Equal(all, s.told) {
 		return
 	}
-	if t, err := s.Target(); err == nil && len(t.Paused()) > 0 {
+	if t, err := s.Target(); err == nil && len(t.Disks().Paused()) > 0 {
 		s.Sets.SetPaused(true)
 	}
 	s.Sets.Arrange(all)

@@ -93,7 +93,6 @@ var Floors = []Package{
 
 	{Path: "audit", Floor: 3, Says: "What is wrong with where everything lies, by what the targets say."},
 
-	{Path: "target/internal/packing", Floor: 3, Says: "What a home remembers while an ec job runs."},
 	{Path: "target/restorecheck", Floor: 3, Says: "Detects that a node or one of its disks has gone back in time."},
 
 	{Path: "target/internal/claims", Floor: 3, Says: "Decides what a disk may claim of a slot."},
@@ -106,6 +105,7 @@ var Floors = []Package{
 	{Path: "target/internal/diskset", Floor: 4, Says: "Owns the stores of a target."},
 	{Path: "target/internal/neighbor", Floor: 4, Siblings: []string{"target/internal/diskset"}, Says: "Reads slots from their other replicas."},
 	{Path: "target/internal/slots", Floor: 4, Siblings: []string{"target/internal/diskset", "target/internal/neighbor"}, Says: "Decides what a target may do with each slot."},
+	{Path: "target/packing", Floor: 4, Siblings: []string{"target/internal/diskset", "target/internal/neighbor", "target/internal/slots"}, Says: "Plans the coded sets of a home."},
 	{Path: "target/internal/backfill", Floor: 4, Siblings: []string{"target/internal/diskset", "target/internal/neighbor", "target/internal/slots"}, Says: "Brings a target's replicas in sync."},
 	{Path: "auth", Floor: 4, Only: []int{1, 2}, Says: "Who asks: signatures, tokens, tickets."},
 	{Path: "proxy/grants", Floor: 4, Says: "Keeps simple grants as statements of a bucket policy."},

@@ -55,7 +55,7 @@ type Sets interface {
 	Released(v ais.VolumeID)
 }
 
-// Target is the part of target.Target that a Recoder uses.
+// Target is the part of a target that a Recoder uses.
 type Target interface {
 	Stores() map[ais.MountpathID]*volume.Store
 	Refers(sets []ais.SetID) []bool

@@ -19,25 +19,25 @@ const (
 	walksMost = 8 // likewise
 )
 
-// Table has the plans that a target has made, and which volumes have nothing left to be packed.
-type Table struct {
+// table has the plans that a target has made, and which volumes have nothing left to be packed.
+type table struct {
 	mu     sync.Mutex
 	plans  []*volume.Plan
 	idle   map[ais.SetID]time.Time // since when a plan is known to be unused
 	users  map[*volume.Plan]int    // a dropped plan is closed by its last
-	walks  []*Walk
+	walks  []*walk
 	looked map[ais.BucketID]map[volumeOn]bool // by the last run of each bucket
 	under  ais.MapVersion                     // of looked
 }
 
-// Walk is how far a run of a job has come with the volumes of this target: each is looked at once.
-type Walk struct {
+// walk is how far a run of a job has come with the volumes of this target: each is looked at once.
+type walk struct {
 	run    string
 	bucket ais.BucketID
 
-	Planning sync.Mutex // held while a set is planned
-	Partial  bool       // it may have passed over slots that were not in sync; guarded by Planning
-	// guarded by Table.mu
+	planning sync.Mutex // held while a set is planned
+	partial  bool       // it may have passed over slots that were not in sync; guarded by planning
+	// guarded by table.mu
 	volumes map[volumeOn]bool // that there were when it began; true: it is behind
 	next    map[ais.MountpathID]volume.Position
 	set     ais.SetID // planned last
@@ -51,7 +51,7 @@ type volumeOn struct {
 
 // WalkOf gives the walk of a run, and whether it just begins. The name of a run begins with its job and a slash. A job
 // makes one set at a time here, so a new run drops the plan that a failed one has left, which keeps volumes from vacuum.
-func (p *Table) WalkOf(run string, bucket ais.BucketID) (w *Walk, fresh bool) {
+func (p *table) WalkOf(run string, bucket ais.BucketID) (w *walk, fresh bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, w := range p.walks {
@@ -68,13 +68,13 @@ func (p *Table) WalkOf(run string, bucket ais.BucketID) (w *Walk, fresh bool) {
 	if len(p.walks) == walksMost {
 		p.walks = p.walks[1:]
 	}
-	w = &Walk{run: run, bucket: bucket, volumes: map[volumeOn]bool{}, next: map[ais.MountpathID]volume.Position{}}
+	w = &walk{run: run, bucket: bucket, volumes: map[volumeOn]bool{}, next: map[ais.MountpathID]volume.Position{}}
 	p.walks = append(p.walks, w)
 	return w, true
 }
 
 // Find returns the plan of a set, or nil.
-func (p *Table) Find(set ais.SetID) *volume.Plan {
+func (p *table) Find(set ais.SetID) *volume.Plan {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for x := range p.users { // one that is dropped during its commit still keeps the set
@@ -85,7 +85,7 @@ func (p *Table) Find(set ais.SetID) *volume.Plan {
 	return p.find(set)
 }
 
-func (p *Table) find(set ais.SetID) *volume.Plan {
+func (p *table) find(set ais.SetID) *volume.Plan {
 	for _, x := range p.plans {
 		if x.Set() == set {
 			return x
@@ -95,7 +95,7 @@ func (p *Table) find(set ais.SetID) *volume.Plan {
 }
 
 // Add keeps a plan. One that nobody has finished for long makes room.
-func (p *Table) Add(x *volume.Plan) {
+func (p *table) Add(x *volume.Plan) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.plans) == plansMost {
@@ -105,7 +105,7 @@ func (p *Table) Add(x *volume.Plan) {
 }
 
 // Use is Find for the job that works on the plan. The plan stays open until Release.
-func (p *Table) Use(set ais.SetID) *volume.Plan {
+func (p *table) Use(set ais.SetID) *volume.Plan {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	x := p.find(set)
@@ -121,14 +121,14 @@ func (p *Table) Use(set ais.SetID) *volume.Plan {
 }
 
 // Release ends a Use.
-func (p *Table) Release(x *volume.Plan) {
+func (p *table) Release(x *volume.Plan) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.users[x]--
 	p.closeIfUnused(x)
 }
 
-func (p *Table) closeIfUnused(x *volume.Plan) {
+func (p *table) closeIfUnused(x *volume.Plan) {
 	if p.users[x] == 0 && !slices.Contains(p.plans, x) {
 		delete(p.users, x)
 		x.Close()
@@ -136,7 +136,7 @@ func (p *Table) closeIfUnused(x *volume.Plan) {
 }
 
 // Abandoned returns the plans that nobody has used since a call IdleMost ago.
-func (p *Table) Abandoned(now time.Time) (sets []ais.SetID) {
+func (p *table) Abandoned(now time.Time) (sets []ais.SetID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	idle := map[ais.SetID]time.Time{}
@@ -150,13 +150,13 @@ func (p *Table) Abandoned(now time.Time) (sets []ais.SetID) {
 }
 
 // Drop forgets a plan.
-func (p *Table) Drop(set ais.SetID) {
+func (p *table) Drop(set ais.SetID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.drop(set)
 }
 
-func (p *Table) drop(set ais.SetID) {
+func (p *table) drop(set ais.SetID) {
 	if x := p.find(set); x != nil {
 		p.plans = slices.DeleteFunc(p.plans, func(other *volume.Plan) bool { return other == x })
 		p.closeIfUnused(x)
@@ -164,21 +164,21 @@ func (p *Table) drop(set ais.SetID) {
 }
 
 // Ended ends a run's walk: unless it is partial, its volumes have nothing left of the bucket that this target would pack under a map.
-func (p *Table) Ended(w *Walk, m ais.MapVersion) {
+func (p *table) Ended(w *walk, m ais.MapVersion) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.looked == nil || p.under != m {
 		p.looked = map[ais.BucketID]map[volumeOn]bool{}
 		p.under = m
 	}
-	if !w.Partial {
+	if !w.partial {
 		p.looked[w.bucket] = w.volumes
 	}
 	w.volumes = map[volumeOn]bool{}
 }
 
 // Planned notes a plan of a run, and so where the next one begins on its mountpath.
-func (p *Table) Planned(w *Walk, on ais.MountpathID, x *volume.Plan) {
+func (p *table) Planned(w *walk, on ais.MountpathID, x *volume.Plan) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	w.next[on] = x.Next()
@@ -186,14 +186,14 @@ func (p *Table) Planned(w *Walk, on ais.MountpathID, x *volume.Plan) {
 }
 
 // Next returns what Planned has noted.
-func (p *Table) Next(w *Walk, on ais.MountpathID) volume.Position {
+func (p *table) Next(w *walk, on ais.MountpathID) volume.Position {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return w.next[on]
 }
 
 // Passed notes which volumes a run has behind it.
-func (p *Table) Passed(w *Walk, on ais.MountpathID, volumes []ais.VolumeID) {
+func (p *table) Passed(w *walk, on ais.MountpathID, volumes []ais.VolumeID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, v := range volumes {
@@ -202,7 +202,7 @@ func (p *Table) Passed(w *Walk, on ais.MountpathID, volumes []ais.VolumeID) {
 }
 
 // Ahead reports whether a run is still to look at a volume.
-func (p *Table) Ahead(w *Walk, on ais.MountpathID, v ais.VolumeID) bool {
+func (p *table) Ahead(w *walk, on ais.MountpathID, v ais.VolumeID) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	behind, known := w.volumes[volumeOn{on, v}]
@@ -210,7 +210,7 @@ func (p *Table) Ahead(w *Walk, on ais.MountpathID, v ais.VolumeID) bool {
 }
 
 // Extend adds a volume to a run, and reports whether it is new to it.
-func (p *Table) Extend(w *Walk, on ais.MountpathID, v ais.VolumeID) bool {
+func (p *table) Extend(w *walk, on ais.MountpathID, v ais.VolumeID) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	behind, known := w.volumes[volumeOn{on, v}]
@@ -219,7 +219,7 @@ func (p *Table) Extend(w *Walk, on ais.MountpathID, v ais.VolumeID) bool {
 }
 
 // Looked reports whether the last run of a bucket had a volume, and has ended under a map.
-func (p *Table) Looked(bucket ais.BucketID, on ais.MountpathID, v ais.VolumeID, m ais.MapVersion) bool {
+func (p *table) Looked(bucket ais.BucketID, on ais.MountpathID, v ais.VolumeID, m ais.MapVersion) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.under == m && p.looked[bucket][volumeOn{on, v}]
