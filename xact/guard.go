@@ -10,9 +10,6 @@ import (
 	"github.com/ais/ais/xact/job"
 )
 
-// Pass is what a runner shows with everything that it has done for a job.
-type Pass job.Pass
-
 // State is the control state as an owner of data has it.
 type State interface {
 	View() *control.View
@@ -35,7 +32,7 @@ type Guard struct {
 
 // act is something that is being done for a job.
 type act struct {
-	pass  Pass
+	pass  job.Pass
 	stop  context.CancelCauseFunc
 	ended chan struct{}
 }
@@ -55,7 +52,7 @@ func (g *Guard) current() *control.View {
 
 // Enter asks whether something may be done for a job, and notes it until leave is called. Its context ends when the job
 // gets another runner, or is over.
-func (g *Guard) Enter(ctx context.Context, p Pass) (under context.Context, leave func(), err error) {
+func (g *Guard) Enter(ctx context.Context, p job.Pass) (under context.Context, leave func(), err error) {
 	if err := g.reach(ctx, p); err != nil {
 		return nil, nil, err
 	}
@@ -77,13 +74,8 @@ func (g *Guard) Enter(ctx context.Context, p Pass) (under context.Context, leave
 	}, nil
 }
 
-// Admit is Enter as a job.Guard.
-func (g *Guard) Admit(ctx context.Context, p job.Pass) (under context.Context, leave func(), err error) {
-	return g.Enter(ctx, Pass(p))
-}
-
 // Fence waits until this node knows the token, and nothing goes on here for the job under an older one.
-func (g *Guard) Fence(ctx context.Context, p Pass) error {
+func (g *Guard) Fence(ctx context.Context, p job.Pass) error {
 	if err := g.reach(ctx, p); err != nil {
 		return err
 	}
@@ -127,7 +119,7 @@ func (g *Guard) endOld() (old []*act) {
 }
 
 // reach waits until the state is as new as a token, which is the index of the command that gave it.
-func (g *Guard) reach(ctx context.Context, p Pass) error {
+func (g *Guard) reach(ctx context.Context, p job.Pass) error {
 	if g.state.View().Index() >= ais.ControlIndex(p.Token) {
 		return nil
 	}
@@ -136,7 +128,7 @@ func (g *Guard) reach(ctx context.Context, p Pass) error {
 }
 
 // holds says why a pass does not count.
-func holds(v *control.View, p Pass) error {
+func holds(v *control.View, p job.Pass) error {
 	x, ok := v.Xaction(p.Job)
 	switch {
 	case !ok:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/xact/job"
 )
 
 // TestGuard: the newest token acts, an older one does not, and a new runner waits until what the old one has begun here
@@ -16,7 +17,7 @@ func TestGuard(t *testing.T) {
 	r.start("j", deleteIn("one", "x"))
 	r.tell()
 	g := NewGuard(r.state)
-	old := Pass{Job: "j", Token: r.job("j").Token}
+	old := job.Pass{Job: "j", Token: r.job("j").Token}
 	under, leave, err := g.Enter(ctx, old)
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +28,7 @@ func TestGuard(t *testing.T) {
 		t.Errorf("between two runners: got %v, want it refused", err)
 	}
 	r.tell()
-	fresh := Pass{Job: "j", Token: r.job("j").Token}
+	fresh := job.Pass{Job: "j", Token: r.job("j").Token}
 	if fresh.Token <= old.Token {
 		t.Fatalf("tokens: %d, then %d", old.Token, fresh.Token)
 	}
@@ -67,7 +68,7 @@ func TestGuardBehind(t *testing.T) {
 	r := newRig(t, 1)
 	r.start("j", deleteIn("one", "x"))
 	g := NewGuard(r.state)
-	next := Pass{Job: "j", Token: uint64(r.state.View().Index()) + 1}
+	next := job.Pass{Job: "j", Token: uint64(r.state.View().Index()) + 1}
 	short, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	if _, _, err := g.Enter(short, next); err == nil || short.Err() == nil {

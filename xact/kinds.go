@@ -84,8 +84,6 @@ type Parts struct {
 	Interim func(ctx context.Context, data, parity int, weaker bool) (ais.SetID, error)
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
-	// Deprecated: use Cache.
-	Copies cached.Copies //nolint:staticcheck // released
 }
 
 // Bind registers every kind, in the order of their names, and gives each what it needs.
@@ -99,7 +97,6 @@ func Bind(p Parts) []job.Kind {
 		removals.Usage = new(removebucket.Usage(p.Usage))
 	}
 	caches := cached.Needs{Cache: p.Cache, Disks: p.Space, Usage: p.Usage, NewID: p.NewID}
-	caches.Copies = p.Copies //nolint:staticcheck // released
 	return []job.Kind{
 		archive.New(archives),
 		archive.NewClean(archives),
@@ -131,7 +128,7 @@ func Bind(p Parts) []job.Kind {
 }
 
 // kinds describes every kind. Nobody writes to it.
-var kinds = func() []job.Kind { return withReleased(Bind(Parts{})) }()
+var kinds = func() []job.Kind { return Bind(Parts{}) }()
 
 // All describes every kind, in the order of their names. To run them, use Bind.
 func All() []job.Kind { return slices.Clone(kinds) }

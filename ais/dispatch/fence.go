@@ -7,11 +7,11 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
-	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // fence returns once no older runner of the job acts on the node.
-var fence = rpc.Method[xact.Pass, rpc.None]{Path: "/target/fence-job", Codec: rpc.JSON}
+var fence = rpc.Method[job.Pass, rpc.None]{Path: "/target/fence-job", Codec: rpc.JSON}
 
 const (
 	fenceTimeout = 5 * time.Second
@@ -20,7 +20,7 @@ const (
 
 // fenceAll returns when every target that may serve has confirmed the token. It waits for a silent target until that has
 // lost its lease, because the next lease comes only with a map that is newer than the token.
-func (s *Service) fenceAll(ctx context.Context, p xact.Pass) error {
+func (s *Service) fenceAll(ctx context.Context, p job.Pass) error {
 	done := map[ais.NodeID]bool{}
 	for {
 		var left []ais.NodeID
@@ -49,6 +49,6 @@ func (s *Service) fenceAll(ctx context.Context, p xact.Pass) error {
 	}
 }
 
-func (s *Service) serveFence(ctx context.Context, _ ais.NodeID, p xact.Pass) (rpc.None, error) {
+func (s *Service) serveFence(ctx context.Context, _ ais.NodeID, p job.Pass) (rpc.None, error) {
 	return rpc.None{}, s.config.Guard.Fence(ctx, p)
 }

@@ -30,7 +30,7 @@ type Config struct {
 
 	Kinds        []job.Kind  // from xact.Bind
 	Routes       []rpc.Route // further calls that the node serves, also to itself
-	Objects      runner.Objects
+	Objects      job.Objects
 	Home         job.Home
 	Access       job.Access
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
@@ -52,7 +52,7 @@ type Service struct {
 func New(c Config) *Service {
 	s := &Service{config: c}
 	s.env = &job.Env{Self: c.State.Self(), State: c.State, Propose: s.propose, UpdateBucket: c.UpdateBucket, Peers: s,
-		Guard: c.Guard, Objects: runner.JobObjects{Objects: c.Objects}, Home: c.Home, Access: c.Access, Log: c.Log}
+		Guard: c.Guard, Objects: c.Objects, Home: c.Home, Access: c.Access, Log: c.Log}
 	s.routes = append([]rpc.Route{heartbeat.Handle(s.serveHeartbeat), fence.Handle(s.serveFence), reports.Handle(s.serveReports)}, c.Routes...)
 	bound := map[string]*job.Kind{}
 	for _, k := range c.Kinds {

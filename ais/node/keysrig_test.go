@@ -181,7 +181,7 @@ type recordingTarget struct {
 	bandwidth int64
 }
 
-func (r *recordingTarget) Admit(ctx context.Context, _ job.Pass) (context.Context, func(), error) {
+func (r *recordingTarget) Enter(ctx context.Context, _ job.Pass) (context.Context, func(), error) {
 	return ctx, func() {}, nil
 }
 

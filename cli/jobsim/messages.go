@@ -7,13 +7,14 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // message is an item that is to be done, on its way to its home.
 type message struct {
 	sent, arrives time.Duration
 	to            *node
-	pass          xact.Pass
+	pass          job.Pass
 	item          int
 	from          *task
 	batch         int  // of the task

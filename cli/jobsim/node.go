@@ -33,7 +33,7 @@ type node struct {
 
 // task is a job that a node does.
 type task struct {
-	pass   xact.Pass
+	pass   job.Pass
 	job    *control.Xaction
 	fenced map[ais.NodeID]bool
 	at     int  // items that are done
@@ -96,7 +96,7 @@ func (n *node) follow() {
 		if x.Node != n.id && !part || x.State.Finished() {
 			continue
 		}
-		p := xact.Pass{Job: x.ID, Token: x.Token}
+		p := job.Pass{Job: x.ID, Token: x.Token}
 		var t *task
 		for _, old := range n.tasks {
 			if old.pass == p {

@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/rpc"
-	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 var (
@@ -53,7 +53,7 @@ func decodeUpload(b []byte) (q upload, err error) {
 
 // forJob is a request that a job's runner makes.
 type forJob[Q any] struct {
-	pass    xact.Pass
+	pass    job.Pass
 	request Q
 }
 

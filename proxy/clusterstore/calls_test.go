@@ -6,7 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/rpc"
-	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 func checkRequest[Q, R any](t *testing.T, m rpc.Method[Q, R], q Q, want []byte) {
@@ -18,7 +18,7 @@ func checkRequest[Q, R any](t *testing.T, m rpc.Method[Q, R], q Q, want []byte) 
 
 // TestReleasedRequests compares the methods with the encoders of the releases, whose bytes are golden.
 func TestReleasedRequests(t *testing.T) {
-	pass, deletes, abort := xact.Pass{Job: "j", Token: 300}, deletion{requests: sampleDeletes()}, upload{bucketRef{300, 17}, "n", ais.WriteID{5}}
+	pass, deletes, abort := job.Pass{Job: "j", Token: 300}, deletion{requests: sampleDeletes()}, upload{bucketRef{300, 17}, "n", ais.WriteID{5}}
 	b := &ais.Bucket{ID: 300, Revision: 17}
 	checkRequest(t, deleteCall, deletes, appendDeletes(nil, sampleDeletes()))
 	checkRequest(t, deleteForCall, forJob[deletion]{pass, deletes}, appendDeletes(appendPass(nil, pass), sampleDeletes()))

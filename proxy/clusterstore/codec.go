@@ -5,7 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath/volume/format"
-	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // codecVersion begins every message.
@@ -381,17 +381,17 @@ func decodeRange(b []byte) (offset, size int64, err error) {
 }
 
 // appendPass appends what a runner shows before the request that it makes for its job.
-func appendPass(b []byte, p xact.Pass) []byte {
+func appendPass(b []byte, p job.Pass) []byte {
 	return appendBlob(binary.AppendUvarint(append(b, codecVersion), p.Token), p.Job)
 }
 
 // cutPass reads a pass, and gives what is behind it.
-func cutPass(b []byte) (p xact.Pass, rest []byte, err error) {
+func cutPass(b []byte) (p job.Pass, rest []byte, err error) {
 	d := decode(b)
-	p = xact.Pass{Token: d.uvarint(), Job: d.text()}
+	p = job.Pass{Token: d.uvarint(), Job: d.text()}
 	rest = d.b
 	if d.failed {
-		return xact.Pass{}, nil, ais.Errorf(ais.Invalid, "malformed job message")
+		return job.Pass{}, nil, ais.Errorf(ais.Invalid, "malformed job message")
 	}
 	return p, rest, nil
 }

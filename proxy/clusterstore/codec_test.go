@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 func sampleDeletes() []*ais.DeleteRequest {
@@ -61,7 +61,7 @@ func messages() map[string][]byte {
 		"open version": appendOpen(nil, b, "n", &v),
 		"opened":       sampleOpened().appendTo(nil),
 		"range":        appendRange(nil, 1<<40, 1<<20),
-		"pass":         appendPass(nil, xact.Pass{Job: "NGxmOthtE", Token: 300}),
+		"pass":         appendPass(nil, job.Pass{Job: "NGxmOthtE", Token: 300}),
 		"copy":         appendCopy(nil, sampleCopy()),
 		"copied":       sampleCopied().appendTo(nil),
 	}
@@ -118,8 +118,8 @@ func TestMessagesComeBack(t *testing.T) {
 	if err != nil || fmt.Sprintf("%+v", *o) != fmt.Sprintf("%+v", *sampleOpened()) {
 		t.Errorf("got %+v, %v, want %+v", o, err, sampleOpened())
 	}
-	p, rest, err := cutPass(append(appendPass(nil, xact.Pass{Job: "j", Token: 7}), "rest"...))
-	if err != nil || p != (xact.Pass{Job: "j", Token: 7}) || string(rest) != "rest" {
+	p, rest, err := cutPass(append(appendPass(nil, job.Pass{Job: "j", Token: 7}), "rest"...))
+	if err != nil || p != (job.Pass{Job: "j", Token: 7}) || string(rest) != "rest" {
 		t.Errorf("got %+v, %q, %v", p, rest, err)
 	}
 	from, to, again, err := decodeCopy(appendCopy(nil, sampleCopy()))

@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/objectio"
 	"github.com/ais/ais/internal/transport"
-	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 const (
@@ -24,7 +24,7 @@ const (
 
 // CopyFor copies objects for a job, each at the home of its new place, and says of each what became of it. moved is told of
 // objects and bytes as they move, by several goroutines. A name that failed by Unavailable may be asked for again.
-func (s *Store) CopyFor(ctx context.Context, p xact.Pass, c *ais.CopyRequest, moved func(objects, bytes int64)) []ais.CopyOutcome {
+func (s *Store) CopyFor(ctx context.Context, p job.Pass, c *ais.CopyRequest, moved func(objects, bytes int64)) []ais.CopyOutcome {
 	done := make([]ais.CopyOutcome, len(c.Names))
 	left := make([]int, len(c.Names))
 	for i := range left {
@@ -52,7 +52,7 @@ func (s *Store) CopyFor(ctx context.Context, p xact.Pass, c *ais.CopyRequest, mo
 }
 
 // copyOnce asks each home once.
-func (s *Store) copyOnce(ctx context.Context, p xact.Pass, c *ais.CopyRequest, left []int, done []ais.CopyOutcome, moved func(objects, bytes int64)) {
+func (s *Store) copyOnce(ctx context.Context, p job.Pass, c *ais.CopyRequest, left []int, done []ais.CopyOutcome, moved func(objects, bytes int64)) {
 	m, homes := s.config.Cluster.Map(), map[ais.NodeID][]int{}
 	for _, i := range left {
 		home, err := s.home(m, c.To, c.Destination(i))
@@ -94,7 +94,7 @@ func (s *Store) copyOnce(ctx context.Context, p xact.Pass, c *ais.CopyRequest, l
 }
 
 // askCopy has another home copy, and hears how it goes.
-func (s *Store) askCopy(ctx context.Context, home ais.NodeID, p xact.Pass, c *ais.CopyRequest, each func(int, ais.CopyOutcome), moved func(int64)) error {
+func (s *Store) askCopy(ctx context.Context, home ais.NodeID, p job.Pass, c *ais.CopyRequest, each func(int, ais.CopyOutcome), moved func(int64)) error {
 	to, err := s.address(home)
 	if err != nil {
 		return err

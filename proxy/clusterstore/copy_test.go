@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // TestCopies: each home writes what it is the home of, reads it wherever it lies, and leaves alone what was written since.
@@ -27,7 +27,7 @@ func TestCopies(t *testing.T) {
 		done := make(chan []ais.CopyOutcome)
 		c := &ais.CopyRequest{From: g.bucket(), To: g.bucket(), Before: 5, Names: names}
 		go func() {
-			done <- g.stores[0].CopyFor(t.Context(), xact.Pass{Job: "j", Token: 7}, c, func(o, n int64) { objects.Add(o); moved.Add(n) })
+			done <- g.stores[0].CopyFor(t.Context(), job.Pass{Job: "j", Token: 7}, c, func(o, n int64) { objects.Add(o); moved.Add(n) })
 		}()
 		<-time.After(2 * time.Second)
 		f.change(func() { f.fails = nil })
@@ -59,7 +59,7 @@ func TestAnOldTokenDoesNothing(t *testing.T) {
 		g := newRig(t, 3)
 		g.token = 7
 		names := g.fill(30)
-		old := xact.Pass{Job: "j", Token: 6}
+		old := job.Pass{Job: "j", Token: 6}
 		for i, o := range g.stores[0].DeleteFor(t.Context(), old, g.deletes(names)) {
 			if !ais.IsKind(o.Err, ais.Precondition) {
 				t.Errorf("delete %s: got %+v, want it refused", names[i], o)
@@ -74,7 +74,7 @@ func TestAnOldTokenDoesNothing(t *testing.T) {
 		if n := g.left(); n != 30 {
 			t.Errorf("%d are left, want all 30", n)
 		}
-		for i, o := range g.stores[0].DeleteFor(t.Context(), xact.Pass{Job: "j", Token: 7}, g.deletes(names)) {
+		for i, o := range g.stores[0].DeleteFor(t.Context(), job.Pass{Job: "j", Token: 7}, g.deletes(names)) {
 			if o.Err != nil || !o.Result.Existed {
 				t.Errorf("delete %s by the newest token: got %+v", names[i], o)
 			}

@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/flow"
-	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 const (
@@ -35,11 +35,11 @@ func (s *Store) DeleteAll(ctx context.Context, requests []*ais.DeleteRequest) []
 }
 
 // DeleteFor is DeleteAll for a job: whoever has a newer token of it refuses, with kind Precondition.
-func (s *Store) DeleteFor(ctx context.Context, p xact.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
+func (s *Store) DeleteFor(ctx context.Context, p job.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
 	return s.deleteAll(ctx, &p, requests)
 }
 
-func (s *Store) deleteAll(ctx context.Context, p *xact.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
+func (s *Store) deleteAll(ctx context.Context, p *job.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
 	done := make([]ais.DeleteOutcome, len(requests))
 	left := make([]int, len(requests))
 	for i := range left {
@@ -96,7 +96,7 @@ func (s *Store) batches(m *cmap.Map, requests []*ais.DeleteRequest, left []int, 
 }
 
 // deleteOnce asks each home once.
-func (s *Store) deleteOnce(ctx context.Context, m *cmap.Map, p *xact.Pass, a *attempts, left []int, done []ais.DeleteOutcome) {
+func (s *Store) deleteOnce(ctx context.Context, m *cmap.Map, p *job.Pass, a *attempts, left []int, done []ais.DeleteOutcome) {
 	flow.All(flow.Unlimited, s.batches(m, a.next, left, done), func(_ int, b *batch) {
 		var before ais.Stamp
 		var err error
@@ -120,7 +120,7 @@ func (s *Store) deleteOnce(ctx context.Context, m *cmap.Map, p *xact.Pass, a *at
 	})
 }
 
-func (s *Store) deleteAt(ctx context.Context, home ais.NodeID, p *xact.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
+func (s *Store) deleteAt(ctx context.Context, home ais.NodeID, p *job.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
 	var outcomes []ais.DeleteOutcome
 	var err error
 	if home == s.config.Self {
@@ -139,7 +139,7 @@ func (s *Store) deleteAt(ctx context.Context, home ais.NodeID, p *xact.Pass, req
 }
 
 // guarded does something for a job, if its runner may; without a job it just does it.
-func (s *Store) guarded(ctx context.Context, p *xact.Pass, do func(context.Context)) error {
+func (s *Store) guarded(ctx context.Context, p *job.Pass, do func(context.Context)) error {
 	if p == nil {
 		do(ctx)
 		return nil
@@ -153,7 +153,7 @@ func (s *Store) guarded(ctx context.Context, p *xact.Pass, do func(context.Conte
 	return nil
 }
 
-func (s *Store) callDelete(ctx context.Context, home ais.NodeID, p *xact.Pass, requests []*ais.DeleteRequest) (outcomes []ais.DeleteOutcome, err error) {
+func (s *Store) callDelete(ctx context.Context, home ais.NodeID, p *job.Pass, requests []*ais.DeleteRequest) (outcomes []ais.DeleteOutcome, err error) {
 	if q := (deletion{requests: requests}); p != nil {
 		outcomes, err = deleteForCall.Call(ctx, caller{s}, home, forJob[deletion]{*p, q})
 	} else {
@@ -182,11 +182,11 @@ func (s *Store) Abort(ctx context.Context, b *ais.Bucket, name string, id ais.Wr
 }
 
 // AbortFor is Abort for a job: whoever has a newer token of it refuses, with kind Precondition.
-func (s *Store) AbortFor(ctx context.Context, p xact.Pass, b *ais.Bucket, name string, id ais.WriteID) error {
+func (s *Store) AbortFor(ctx context.Context, p job.Pass, b *ais.Bucket, name string, id ais.WriteID) error {
 	return s.abort(ctx, &p, b, name, id)
 }
 
-func (s *Store) abort(ctx context.Context, p *xact.Pass, b *ais.Bucket, name string, id ais.WriteID) error {
+func (s *Store) abort(ctx context.Context, p *job.Pass, b *ais.Bucket, name string, id ais.WriteID) error {
 	w := wait{s: s}
 	defer w.end()
 	for {
@@ -202,7 +202,7 @@ func (s *Store) abort(ctx context.Context, p *xact.Pass, b *ais.Bucket, name str
 }
 
 // abortOnce also reports whether to try again. If another home has applied an interrupted attempt, the next gets NotFound.
-func (s *Store) abortOnce(ctx context.Context, p *xact.Pass, b *ais.Bucket, name string, id ais.WriteID) (again bool, err error) {
+func (s *Store) abortOnce(ctx context.Context, p *job.Pass, b *ais.Bucket, name string, id ais.WriteID) (again bool, err error) {
 	home, err := s.home(s.config.Cluster.Map(), b, name)
 	if err != nil {
 		return true, err

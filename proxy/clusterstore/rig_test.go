@@ -15,7 +15,7 @@ import (
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/proxy/events/watch"
 	"github.com/ais/ais/target/replica"
-	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 const testSeed = 7
@@ -340,10 +340,10 @@ func (g *rig) setState(id ais.NodeID, s cmap.State) {
 // rigGuard lets one token act. It implements Guard.
 type rigGuard rig
 
-func (g *rigGuard) Enter(ctx context.Context, p xact.Pass) (context.Context, func(), error) {
+func (g *rigGuard) Enter(ctx context.Context, p job.Pass) (context.Context, func(), error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if p != (xact.Pass{Job: "j", Token: g.token}) {
+	if p != (job.Pass{Job: "j", Token: g.token}) {
 		return nil, nil, ais.Errorf(ais.Precondition, "another runner")
 	}
 	return ctx, func() {}, nil

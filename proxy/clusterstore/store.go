@@ -9,7 +9,7 @@ import (
 	"github.com/ais/ais/cmap/clustertime"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/target/replica"
-	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // Own is this node's target. It answers for the names that it is the home of, reads also for those of which it is
@@ -43,7 +43,7 @@ type Cluster interface {
 // Guard says whether a runner may do something for its job here; *xact.Guard is one. What is done goes by the context that
 // it gives.
 type Guard interface {
-	Enter(ctx context.Context, p xact.Pass) (under context.Context, leave func(), err error)
+	Enter(ctx context.Context, p job.Pass) (under context.Context, leave func(), err error)
 }
 
 // Config is what a Store is made of.

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // NewXactionID draws the id of a job: nine letters.
@@ -90,14 +91,14 @@ func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *api.Xa
 }
 
 // askRunners asks the runners of jobs how these fare.
-func (h *Handler) askRunners(ctx context.Context, all []*control.Xaction) map[xact.Pass]xact.Report {
+func (h *Handler) askRunners(ctx context.Context, all []*control.Xaction) map[job.Pass]xact.Report {
 	var nodes []ais.NodeID
 	for _, x := range all {
 		if x.Node != 0 && !x.State.Finished() && !slices.Contains(nodes, x.Node) {
 			nodes = append(nodes, x.Node)
 		}
 	}
-	reports := map[xact.Pass]xact.Report{}
+	reports := map[job.Pass]xact.Report{}
 	if len(nodes) == 0 {
 		return reports
 	}
@@ -112,16 +113,16 @@ func (h *Handler) askRunners(ctx context.Context, all []*control.Xaction) map[xa
 		mu.Lock()
 		defer mu.Unlock()
 		for _, r := range told {
-			reports[xact.Pass{Job: r.ID, Token: r.Token}] = r
+			reports[job.Pass{Job: r.ID, Token: r.Token}] = r
 		}
 	})
 	return reports
 }
 
 // addLeased puts into a job what its runner says, or the register where it has none, and what follows from that.
-func addLeased(out *api.Xaction, x *control.Xaction, reports map[xact.Pass]xact.Report, now time.Time) {
+func addLeased(out *api.Xaction, x *control.Xaction, reports map[job.Pass]xact.Report, now time.Time) {
 	p, c := x.Progress, xact.CheckpointOf(x)
-	if r, ok := reports[xact.Pass{Job: x.ID, Token: x.Token}]; ok && !x.State.Finished() {
+	if r, ok := reports[job.Pass{Job: x.ID, Token: x.Token}]; ok && !x.State.Finished() {
 		p, c.Left, c.First, out.Waiting = r.Progress, r.Left, r.First, r.Why
 	}
 	out.Objects, out.Bytes, out.ObjectsTotal, out.BytesTotal = p.Objects, p.Bytes, p.ObjectsTotal, p.BytesTotal

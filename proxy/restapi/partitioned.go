@@ -10,6 +10,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // DisksInService asks a target for the ids of its enabled mountpaths.
@@ -72,7 +73,7 @@ func addPartitioned(out *api.Xaction, view *control.View, x *control.Xaction, pr
 	}
 	report, err := primary()
 	t := tally(view, x, report)
-	addLeased(out, x, map[xact.Pass]xact.Report{{Job: x.ID, Token: x.Token}: {Progress: t.Progress, Left: t.Left, First: t.First}}, now)
+	addLeased(out, x, map[job.Pass]xact.Report{{Job: x.ID, Token: x.Token}: {Progress: t.Progress, Left: t.Left, First: t.First}}, now)
 	out.Parts = showParts(t.Parts, x.State)
 	if err != nil {
 		for i := range out.Parts {

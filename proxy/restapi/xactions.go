@@ -154,7 +154,7 @@ func (h *Handler) stopXaction(w http.ResponseWriter, r *http.Request) error {
 			return ais.NounErrorf(ais.Precondition, control.NounXaction, "xaction %s has ended: it is %s", id, x.State)
 		default:
 			update := control.XactionUpdate{ID: id, Revision: x.Revision, State: control.XactionAborted, Error: "stopped by an operator"}
-			if told, ok := h.askRunners(r.Context(), []*control.Xaction{x})[xact.Pass{Job: x.ID, Token: x.Token}]; ok {
+			if told, ok := h.askRunners(r.Context(), []*control.Xaction{x})[job.Pass{Job: x.ID, Token: x.Token}]; ok {
 				update.Progress = xact.ProgressOf(x, &told) // what is done stays done, and is shown
 			}
 			if xact.InParts(x) {

@@ -63,7 +63,7 @@ func On(bucket ais.BucketID, parameters ...string) control.Xaction {
 
 type admitAll struct{}
 
-func (admitAll) Admit(ctx context.Context, _ job.Pass) (context.Context, func(), error) {
+func (admitAll) Enter(ctx context.Context, _ job.Pass) (context.Context, func(), error) {
 	return ctx, func() {}, nil
 }
 

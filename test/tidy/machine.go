@@ -23,7 +23,6 @@ var realMachine = regexp.MustCompile(`^(` + strings.Join([]string{
 	`/consensus\.(BootClock|LeaseClock)`,
 	`/mountpath\.(LockFile|InDataFolder)`,
 	`/front\.Listen`,
-	`/runner\.CursorDir`,
 	`/transport/authority\.(Load|Save)`,
 }, "|") + `)$`)
 

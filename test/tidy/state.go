@@ -20,7 +20,6 @@ var pureCalls = []string{
 	"errors.New", "fmt.Errorf", "regexp.MustCompile", "hash/crc32.MakeTable", "hash/crc64.MakeTable",
 	"strings.NewReplacer", "encoding/base64.NewEncoding", "encoding/base32.NewEncoding",
 	"encoding/hex.DecodeString", "time.Date", "time.Unix", "net/netip.MustParsePrefix", "net/netip.MustParseAddr",
-	"github.com/ais/ais/xact/job.FromEnv",
 }
 
 // CheckState: a package-level variable is a constant that Go cannot spell: an error, a compiled

@@ -32,11 +32,11 @@ type evictor struct {
 
 // NewEvict returns the kind.
 func NewEvict(n Needs) job.Kind {
-	e := &evictor{Needs: n.withReleased()}
+	e := &evictor{Needs: n}
 	return job.Kind{
 		Name: Evict, Says: "Delete copies from a cached bucket; its backend keeps the objects",
 		Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BySlot: true,
-		Parameters: selecting(job.Parameter{Name: ParameterForget, Flag: true, Says: "deprecated, and has no effect"}),
+		Parameters: selecting(job.Parameter{Name: "forget", Flag: true, Says: "deprecated, and has no effect"}),
 		Tries:      10, Step: time.Minute, Batch: 4, Memory: 8 << 20, Kept: 200,
 		Check: check, Detect: e.detect, Watch: e.watchLimits, Routes: e.routes, Work: e.work,
 	}

@@ -10,9 +10,7 @@ import (
 // Needs is what the kinds need from their node.
 type Needs struct {
 	Cache Cache
-	// Deprecated: use Cache.
-	Copies Copies
-	Disks  Disks
+	Disks Disks
 	// Usage returns the usage of buckets in the whole cluster, in their order.
 	Usage func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
 	NewID func() string

@@ -28,7 +28,7 @@ func NewPrefetch(n Needs) job.Kind {
 		Way: job.Leased, Scope: job.OfBucket, Startable: true,
 		Parameters: selecting(job.Parameter{Name: ParameterLatest, Says: "first compare the copies with the backend, and drop those of changed and deleted objects", Flag: true}),
 		Tries:      10, Step: time.Minute, Batch: 4, Memory: 8 << 20, Kept: 200,
-		Check: check, Work: n.withReleased().prefetch,
+		Check: check, Work: n.prefetch,
 	}
 }
 

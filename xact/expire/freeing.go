@@ -117,11 +117,10 @@ func (f *freeing) delete(ctx context.Context, b *ais.Bucket, all []unneeded) err
 		}
 		return nil
 	}
-	atHome := checksNoncurrent(f.env, f.task)
 	for batch := range slices.Chunk(all, ais.ListLimitMax) {
 		requests := make([]*ais.DeleteRequest, len(batch))
 		for i, u := range batch {
-			requests[i] = &ais.DeleteRequest{Bucket: b, Name: u.Name, Version: &u.Version, Noncurrent: u.noncurrent && atHome, Freeing: atHome}
+			requests[i] = &ais.DeleteRequest{Bucket: b, Name: u.Name, Version: &u.Version, Noncurrent: u.noncurrent, Freeing: true}
 		}
 		for i, o := range f.env.Objects.DeleteFor(ctx, f.task.Pass(), requests) {
 			if o.Err != nil {

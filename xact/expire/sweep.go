@@ -140,7 +140,7 @@ func (s *sweep) judge(ctx context.Context) error {
 			return s.transition(ctx)
 		}
 		r.Version = new(e.Version)
-		r.Noncurrent = !s.facts.Current && checksNoncurrent(s.env, s.task) // a client may delete the newer versions meanwhile
+		r.Noncurrent = !s.facts.Current // a client may delete the newer versions meanwhile
 	}
 	// Without an id of its own, the version may be replaced after the listing. The condition also has the home order
 	// a delete marker directly above this version.
@@ -204,14 +204,6 @@ func (s *sweep) remove(ctx context.Context, count int) error {
 		}
 	}
 	return nil
-}
-
-// checksNoncurrent reports whether a task uses ais.DeleteRequest.Noncurrent, which is not sent to another node. A job that
-// is leased to one node during an upgrade does, and leaves the keys of other homes to a later pass. A program that calls
-// Work for all keys has no such pass.
-func checksNoncurrent(env *job.Env, t *job.Task) bool {
-	leased := t.Job.Node != 0 && t.Job.Node == env.Self
-	return leased || t.AtHome()
 }
 
 // account records the outcome of one delete. It returns an error that the next delete would meet too.

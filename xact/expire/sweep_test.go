@@ -128,25 +128,19 @@ func TestEveryJobOfAClusterSparesWhatHasBecomeCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, c := range map[string]struct {
-		self ais.NodeID
-		task *job.Task
-		want bool
-	}{
-		"partitioned":          {1, taskAtHome(), true},
-		"leased in an upgrade": {1, job.NewRun(&control.Xaction{Node: 1}).Task, true},
-		"called by a program":  {1, job.NewRun(&control.Xaction{}).Task, false},
-		"run by runner.Names":  {0, job.NewRun(&control.Xaction{Node: 1}).Task, false},
+	for name, task := range map[string]*job.Task{
+		"partitioned":                  taskAtHome(),
+		"leased by an earlier release": job.NewRun(&control.Xaction{Node: 1}).Task,
 	} {
 		store := &twoSites{}
-		s := sweep{env: &job.Env{Self: c.self, Objects: store, State: control.NewNewest(control.NewView())}, task: c.task,
+		s := sweep{env: &job.Env{Self: 1, Objects: store, State: control.NewNewest(control.NewView())}, task: task,
 			scan: &job.Scan{Bucket: &ais.Bucket{}}, rules: rules, now: time.Now()}
 		page := []ais.ListEntry{{Name: "a", Version: ais.VersionID{2}}, {Name: "a", Version: ais.VersionID{1}}}
 		if _, err := s.page(t.Context(), page, true); err != nil || len(store.deleted) != 1 {
 			t.Fatalf("%s: got %d deletions and %v, want one", name, len(store.deleted), err)
 		}
-		if got := store.deleted[0].Noncurrent; got != c.want {
-			t.Errorf("%s: got Noncurrent = %t, want %t", name, got, c.want)
+		if !store.deleted[0].Noncurrent {
+			t.Errorf("%s: the deletion does not require a noncurrent version", name)
 		}
 	}
 }

@@ -8,11 +8,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
-	"github.com/ais/ais/xact/remote"
 )
 
 // Env is what a node offers to every kind. A node has one, which must not be copied. It gains no fields: a kind that needs
@@ -30,41 +28,6 @@ type Env struct {
 	Home         Home   // fails on a node that is no target
 	Access       Access // nil allows everything
 	Log          *slog.Logger
-
-	// A node leaves the following fields empty. Only the deprecated variables of the kinds read them.
-
-	// Deprecated: use the Needs of the kind, such as convert.Needs.
-	Disks func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
-	// Deprecated: use the Needs of the kind, such as archive.Needs.
-	Remote func(ctx context.Context, name string) (*remote.Client, error)
-	// Deprecated: use the Needs of the kind, such as archive.Needs.
-	HoldsArchived func(b *ais.Bucket, state ais.ArchiveState) bool
-	// Deprecated: use the Needs of the kind, such as rebalance.Needs.
-	CaughtUp func(ctx context.Context, m *cmap.Map) bool
-	// Deprecated: use the Needs of the kind, such as resilver.Needs.
-	NewID func() string
-	// Deprecated: use the Needs of the kind, such as replicate.Needs.
-	Feed Feed
-	// Deprecated: use the Needs of the kind, such as rebuild.Needs.
-	Sets Sets
-	// Deprecated: use the Needs of the kind, such as removebucket.Needs.
-	Removal Removal
-	// Deprecated: use the Needs of the kind, such as audit.Needs.
-	Results Results
-	// Deprecated: use the Needs of the kind, such as device.Needs.
-	Chunks Chunks
-	// Deprecated: use the Needs of the kind, such as vacuum.Needs.
-	Volumes Volumes
-	// Deprecated: use the Needs of the kind, such as convert.Needs.
-	Recoder Recoder
-	// Deprecated: use the Needs of the kind, such as audit.Needs.
-	Checker Checker
-	// Deprecated: use the Needs of the kind, such as importbucket.Needs.
-	ImportStore ImportStore
-	// Deprecated: use the Needs of the kind, such as importbucket.Needs.
-	ImportRules ImportRules
-	// Deprecated: use the Needs of the kind, such as rebalance.Needs.
-	Mover Mover
 
 	moved     movedCache
 	coded     atomic.Pointer[selection]
@@ -84,7 +47,7 @@ type State interface {
 
 // Guard admits work that another node asks for. The context that it returns ends when the pass does.
 type Guard interface {
-	Admit(ctx context.Context, p Pass) (under context.Context, leave func(), err error)
+	Enter(ctx context.Context, p Pass) (under context.Context, leave func(), err error)
 }
 
 // Objects reaches the objects of all targets.
@@ -130,7 +93,7 @@ func (e *Env) Reach(ctx context.Context, index ais.ControlIndex) error {
 
 // Under does work that another node has asked for, if its pass is current. The work is canceled when the pass ends.
 func (e *Env) Under(ctx context.Context, p Pass, do func(context.Context) error) error {
-	ctx, leave, err := e.Guard.Admit(ctx, p)
+	ctx, leave, err := e.Guard.Enter(ctx, p)
 	if err != nil {
 		return err
 	}

@@ -95,7 +95,7 @@ func (s *store) DeleteBucket(ctx context.Context, name string) error {
 
 func (s *store) Empty(context.Context, *ais.Bucket) (bool, error) { return s.count() == 0, nil }
 
-func (s *store) Admit(ctx context.Context, _ job.Pass) (context.Context, func(), error) {
+func (s *store) Enter(ctx context.Context, _ job.Pass) (context.Context, func(), error) {
 	return ctx, func() {}, nil
 }
 

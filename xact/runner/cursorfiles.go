@@ -45,17 +45,3 @@ func (c CursorFiles) Prune(keep func(id string) bool) error {
 	}
 	return err
 }
-
-// CursorDir is CursorFiles in a directory of the operating system.
-type CursorDir string
-
-func (d CursorDir) files() CursorFiles { return CursorFiles{FS: disk.OS(), Dir: string(d)} }
-
-// Load implements Cursors.
-func (d CursorDir) Load(id string) ([]byte, error) { return d.files().Load(id) }
-
-// Save implements Cursors.
-func (d CursorDir) Save(id string, cursor []byte) error { return d.files().Save(id, cursor) }
-
-// Prune implements Cursors.
-func (d CursorDir) Prune(keep func(id string) bool) error { return d.files().Prune(keep) }

@@ -2,7 +2,7 @@
 //
 // The job table says which leased jobs this node has and which partitioned jobs are running (package xact).
 //
-//	job table ──► Run ──► a Work for each leased job or part ──► changes under an xact.Pass
+//	job table ──► Run ──► a Work for each leased job or part ──► changes under a job.Pass
 //	               │             │ progress
 //	               └─ Beat ◄─────┘ ──► the primary: every xact.BeatEvery, and at once when something has ended
 //

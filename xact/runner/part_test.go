@@ -34,7 +34,7 @@ func TestVacuumEntriesDoNotDependOnVolumes(t *testing.T) {
 			if want := 3 * min(volumes, 12); s.disks.mostBusy != want {
 				t.Errorf("%d disks were busy at once, want %d", s.disks.mostBusy, want)
 			}
-			if files, err := os.ReadDir(string(s.cursors[1])); err != nil || len(files) != 0 {
+			if files, err := os.ReadDir(s.cursors[1].Dir); err != nil || len(files) != 0 {
 				t.Errorf("cursors after the job: %v, %v", files, err)
 			}
 		})

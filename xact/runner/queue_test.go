@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/importbucket"
+	"github.com/ais/ais/xact/job"
 )
 
 func TestAJobWaitsOnlyForItsOwnQueue(t *testing.T) {
@@ -26,7 +27,7 @@ func TestAJobWaitsOnlyForItsOwnQueue(t *testing.T) {
 		}
 		r := New(Config{Node: 1, State: c.state, Places: func() int { return 1 }, Log: slog.New(slog.DiscardHandler),
 			Works:    map[string]Work{importbucket.Name: func(ctx context.Context, _ *Task) error { <-ctx.Done(); return nil }},
-			Describe: func(*xact.Beat) {}, Tell: func(context.Context, *xact.Beat) error { return nil }, Fence: func(context.Context, xact.Pass) error { return nil }})
+			Describe: func(*xact.Beat) {}, Tell: func(context.Context, *xact.Beat) error { return nil }, Fence: func(context.Context, job.Pass) error { return nil }})
 		c.running.Go(func() { _ = r.Run(t.Context()) })
 		synctest.Wait()
 		working := map[string]bool{}

@@ -36,7 +36,7 @@ type Config struct {
 	// Tell brings a beat to the primary.
 	Tell func(context.Context, *xact.Beat) error
 	// Fence returns when no older runner of a job can change anything any more.
-	Fence func(context.Context, xact.Pass) error
+	Fence func(context.Context, job.Pass) error
 	Log   *slog.Logger
 
 	// Detect returns the work of a kind that this target finds on its disks. It is nil on any other node.
@@ -105,11 +105,11 @@ func (r *Runner) Run(ctx context.Context) error {
 
 // follow begins what the register gives to this node, as far as there are places, and ends what it does not.
 func (r *Runner) follow(ctx context.Context, v *control.View, all *sync.WaitGroup) {
-	mine := map[xact.Pass]bool{}
+	mine := map[job.Pass]bool{}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, x := range v.Xactions() {
-		p := xact.Pass{Job: x.ID, Token: x.Token}
+		p := job.Pass{Job: x.ID, Token: x.Token}
 		work := r.config.Works[x.Kind]
 		if x.Node != r.config.Node || x.State.Finished() || work == nil {
 			continue

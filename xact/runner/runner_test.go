@@ -17,6 +17,10 @@ import (
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/copybucket"
+	"github.com/ais/ais/xact/deleteprefix"
+	"github.com/ais/ais/xact/expire"
+	"github.com/ais/ais/xact/job"
 )
 
 // shelf is the objects of a cluster, behind guards as targets have them.
@@ -41,7 +45,7 @@ func (s *shelf) ListUploads(context.Context, *ais.UploadListRequest) (*ais.Uploa
 	return &ais.UploadPage{Uploads: s.uploads}, nil
 }
 
-func (s *shelf) AbortFor(ctx context.Context, p xact.Pass, _ *ais.Bucket, name string, _ ais.WriteID) error {
+func (s *shelf) AbortFor(ctx context.Context, p job.Pass, _ *ais.Bucket, name string, _ ais.WriteID) error {
 	return s.change(ctx, p, name, func() { s.aborted = append(s.aborted, name) })
 }
 
@@ -103,7 +107,7 @@ func (s *shelf) List(_ context.Context, r *ais.ListRequest) (*ais.ListPage, erro
 }
 
 // change does something to a name, if the runner may.
-func (s *shelf) change(ctx context.Context, p xact.Pass, name string, do func()) error {
+func (s *shelf) change(ctx context.Context, p job.Pass, name string, do func()) error {
 	_, leave, err := s.guard.Enter(ctx, p)
 	if err != nil {
 		return err
@@ -124,7 +128,7 @@ func (s *shelf) change(ctx context.Context, p xact.Pass, name string, do func())
 	return nil
 }
 
-func (s *shelf) DeleteFor(ctx context.Context, p xact.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
+func (s *shelf) DeleteFor(ctx context.Context, p job.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
 	out := make([]ais.DeleteOutcome, len(requests))
 	for i, r := range requests {
 		out[i].Err = s.change(ctx, p, r.Name, func() {
@@ -135,7 +139,7 @@ func (s *shelf) DeleteFor(ctx context.Context, p xact.Pass, requests []*ais.Dele
 	return out
 }
 
-func (s *shelf) CopyFor(ctx context.Context, p xact.Pass, c *ais.CopyRequest, moved func(objects, bytes int64)) []ais.CopyOutcome {
+func (s *shelf) CopyFor(ctx context.Context, p job.Pass, c *ais.CopyRequest, moved func(objects, bytes int64)) []ais.CopyOutcome {
 	out := make([]ais.CopyOutcome, len(c.Names))
 	for i, name := range c.Names {
 		out[i].Err = s.change(ctx, p, name, func() {
@@ -206,8 +210,9 @@ func (c *cluster) propose(cmd control.Command) control.Result {
 }
 
 func (c *cluster) start(id ais.NodeID) {
-	names := Names{Objects: c.shelf, State: c.state}
-	r := New(Config{Node: id, State: c.state, Works: map[string]Work{xact.DeletePrefix: names.DeletePrefix, xact.CopyBucket: names.CopyBucket, xact.Expire: names.Expire},
+	env := &job.Env{Self: id, Objects: c.shelf, State: c.state}
+	kinds := []job.Kind{deleteprefix.Kind, copybucket.Kind, expire.New(expire.Needs{})}
+	r := New(Config{Node: id, State: c.state, Works: Works(kinds, env, true),
 		Places:   func() int { return 2 },
 		Describe: func(b *xact.Beat) { b.Limits = xact.Limits{Tasks: 2, Memory: 1 << 30} },
 		Fence:    c.shelf.guard.Fence, Log: slog.New(slog.DiscardHandler),

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/archive"
@@ -32,7 +33,7 @@ type site struct {
 	mu        sync.Mutex
 	scheduler *xact.Scheduler
 	nodes     map[ais.NodeID]*member // that are running
-	cursors   map[ais.NodeID]CursorDir
+	cursors   map[ais.NodeID]CursorFiles
 	all       sync.WaitGroup
 }
 
@@ -46,7 +47,7 @@ type member struct {
 
 // newSite starts targets with the ids 1 to targets, followed by workers.
 func newSite(t testing.TB, targets, workers int) *site {
-	s := &site{t: t, state: control.NewMemory(control.NewView()), began: time.Now(), nodes: map[ais.NodeID]*member{}, cursors: map[ais.NodeID]CursorDir{}}
+	s := &site{t: t, state: control.NewMemory(control.NewView()), began: time.Now(), nodes: map[ais.NodeID]*member{}, cursors: map[ais.NodeID]CursorFiles{}}
 	s.disks, s.keys = newDisks(s), &keys{site: s, stored: map[ais.BucketID][]string{}}
 	s.propose(control.ClusterInit{Cluster: 1, HashSeed: 1})
 	for i := range targets + workers {
@@ -55,7 +56,7 @@ func newSite(t testing.TB, targets, workers int) *site {
 			n.Roles, n.Weight = ais.RoleWorker, 0
 		}
 		s.propose(control.NodeJoin{Node: n})
-		s.cursors[n.ID] = CursorDir(t.TempDir())
+		s.cursors[n.ID] = CursorFiles{FS: disk.OS(), Dir: t.TempDir()}
 	}
 	s.propose(control.ClusterLevel{Level: control.Level})
 	s.elect()

@@ -83,7 +83,7 @@ func (n nodeKeys) DeleteFor(ctx context.Context, p job.Pass, requests []*ais.Del
 	out := make([]ais.DeleteOutcome, len(requests))
 	for i, r := range requests {
 		var leave func()
-		if _, leave, out[i].Err = n.guard.Admit(ctx, p); out[i].Err != nil {
+		if _, leave, out[i].Err = n.guard.Enter(ctx, p); out[i].Err != nil {
 			continue
 		}
 		n.mu.Lock()

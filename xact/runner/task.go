@@ -16,9 +16,6 @@ type Task struct {
 	*job.Task
 }
 
-// Pass is what is shown to whoever owns data.
-func (t *Task) Pass() xact.Pass { return xact.Pass(t.Task.Pass()) }
-
 // run is one call of a work function.
 type run struct {
 	job.Run
@@ -39,8 +36,6 @@ func resume(x *control.Xaction, from xact.Report, slots *ais.SlotSet) run {
 }
 
 func (r run) task() *Task { return &Task{Job: r.Job, At: r.At, Task: r.Task} }
-
-func (r run) Pass() xact.Pass { return xact.Pass(r.Run.Pass()) }
 
 // Report returns the progress as heartbeats carry it.
 func (r run) Report() xact.Report {
