@@ -64,7 +64,7 @@ func New(c Config) *Service {
 	s := &Service{Config: c, bulk: make(chan struct{}, bulkReaders)}
 	o := erasure.Options{Self: c.State.Self(), Network: c.Network, Find: c.Network.Find, Map: c.State.Map, Lease: c.State.Lease,
 		Budget: c.Budget, Compress: c.Compress, Sleepy: func() bool { return c.State.SpinUp() > 0 }, Logger: c.Log}
-	s.Rules = &reclaim.Rules{View: c.State.View, Lease: c.State.Lease, Reports: c.Reports,
+	s.Rules = &reclaim.Rules{View: c.State.View, Lease: c.State.Lease, Disks: s.disksOf,
 		Stores:  func() (reclaim.Stores, error) { return c.Target() },
 		Merging: func(set ais.SetID) bool { return s.Plans.Find(set) != nil },
 		Ask:     s.ask,
@@ -81,6 +81,15 @@ func New(c Config) *Service {
 	s.Sets = erasure.New(o)
 	s.Rules.Sets, s.Rules.Abandoned = s.Sets, s.Sets.Abandoned
 	return s
+}
+
+// disksOf implements reclaim.Rules.Disks.
+func (s *Service) disksOf(ctx context.Context, m *cmap.Map) map[ais.NodeID][]api.Mountpath {
+	disks := map[ais.NodeID][]api.Mountpath{}
+	for id, report := range s.Reports(ctx, m) {
+		disks[id] = report.Mountpaths
+	}
+	return disks
 }
 
 // slow implements erasure.Options.Slow.

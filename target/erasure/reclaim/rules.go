@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/mountpath/volume"
-	"github.com/ais/ais/proxy/restapi"
 )
 
 // Rules answers the questions of package erasure and of the stores from what one node knows.
@@ -21,8 +20,8 @@ type Rules struct {
 	Sets  Sets
 	// Abandoned reports whether all other targets whose records count have said that they do not need a set.
 	Abandoned func(context.Context, ais.SetID) bool
-	// Reports asks the targets of a map about their disks. One that does not answer has no report.
-	Reports func(context.Context, *cmap.Map) map[ais.NodeID]*restapi.NodeReport
+	// Disks asks the targets of a map for their mountpaths. One that does not answer, or has yet to open them, has none.
+	Disks func(context.Context, *cmap.Map) map[ais.NodeID][]api.Mountpath
 	// Walk calls visit for each record of a data shard whose body has that size, until visit returns false.
 	Walk func(ctx context.Context, shard ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error
 	// References is Walk with the bucket of each record, and a reference to it.
@@ -130,17 +129,13 @@ func (r *Rules) goneFrom(ctx context.Context, m *cmap.Map, targets []*cmap.Node,
 	if r.Lease() != nil || !r.Sets.Short(ctx, set) {
 		return false
 	}
-	return allDisksServe(targets, r.Reports(ctx, m), awaited) && r.Sets.Short(ctx, set) // a disk may have returned in between
+	return allDisksServe(targets, r.Disks(ctx, m), awaited) && r.Sets.Short(ctx, set) // a disk may have returned in between
 }
 
 // allDisksServe reports whether every target has answered, has opened its disks, and has none that is awaited.
-func allDisksServe(targets []*cmap.Node, reports map[ais.NodeID]*restapi.NodeReport, awaited func(api.Mountpath) bool) bool {
+func allDisksServe(targets []*cmap.Node, disks map[ais.NodeID][]api.Mountpath, awaited func(api.Mountpath) bool) bool {
 	for _, t := range targets {
-		report := reports[t.ID]
-		if report == nil {
-			return false
-		}
-		if len(report.Mountpaths) == 0 || slices.ContainsFunc(report.Mountpaths, awaited) {
+		if len(disks[t.ID]) == 0 || slices.ContainsFunc(disks[t.ID], awaited) {
 			return false
 		}
 	}

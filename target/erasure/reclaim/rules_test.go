@@ -10,7 +10,6 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/nodetest"
 )
 
@@ -23,7 +22,7 @@ type rig struct {
 	short     []bool       // the next answers of Short
 	needed    bool         // by another target
 	confirmed int          // the count that Confirm was asked for
-	reports   map[ais.NodeID]*restapi.NodeReport
+	disks     map[ais.NodeID][]api.Mountpath
 	records   [2][]record // by data shard
 	unread    [2]error
 }
@@ -36,13 +35,13 @@ type record struct {
 const merged ais.SetID = 9 // the set that the node is making
 
 func newRig(t *testing.T) *rig {
-	r := &rig{Cluster: nodetest.New(t, 5), set: ais.MakeSetID(1<<20, 2, 1), reports: map[ais.NodeID]*restapi.NodeReport{}}
+	r := &rig{Cluster: nodetest.New(t, 5), set: ais.MakeSetID(1<<20, 2, 1), disks: map[ais.NodeID][]api.Mountpath{}}
 	for _, n := range r.Nodes {
-		r.reports[n.Peer.Node] = &restapi.NodeReport{Mountpaths: []api.Mountpath{{State: api.StateEnabled}, {State: api.StateEnabled}}}
+		r.disks[n.Peer.Node] = []api.Mountpath{{State: api.StateEnabled}, {State: api.StateEnabled}}
 	}
 	r.Rules = &Rules{View: r.Nodes[0].View, Lease: r.Nodes[0].State.Lease, Sets: r, Walk: r.walk, References: r.references, Merging: func(set ais.SetID) bool { return set == merged },
 		Abandoned: func(context.Context, ais.SetID) bool { return !r.needed },
-		Reports:   func(context.Context, *cmap.Map) map[ais.NodeID]*restapi.NodeReport { return r.reports }}
+		Disks:     func(context.Context, *cmap.Map) map[ais.NodeID][]api.Mountpath { return r.disks }}
 	return r
 }
 
@@ -139,9 +138,9 @@ func TestSetIsGoneOnlyIfNoShardCanReturn(t *testing.T) {
 		"no lease":                      func(r *rig) { r.Nodes[0].Expire() },
 		"enough shards at first":        func(r *rig) { r.short = []bool{false, true} },
 		"a disk returns meanwhile":      func(r *rig) { r.short = []bool{true, false} },
-		"a target does not answer":      func(r *rig) { delete(r.reports, 4) },
-		"a target is opening its disks": func(r *rig) { r.reports[4].Mountpaths = nil },
-		"a disk is lost":                func(r *rig) { r.reports[4].Mountpaths[1].State = api.StateLost },
+		"a target does not answer":      func(r *rig) { delete(r.disks, 4) },
+		"a target is opening its disks": func(r *rig) { r.disks[4] = nil },
+		"a disk is lost":                func(r *rig) { r.disks[4][1].State = api.StateLost },
 	} {
 		r := newRig(t)
 		r.short = []bool{true, true}
@@ -156,7 +155,7 @@ func TestSetIsFreedAlthoughATargetIsOut(t *testing.T) {
 	putOut := func(r *rig, ids ...ais.NodeID) {
 		for _, id := range ids {
 			r.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: id, State: cmap.Out}}})
-			delete(r.reports, id)
+			delete(r.disks, id)
 		}
 		r.Apply(control.MapSettle{Version: r.View().Map().Version()})
 	}
@@ -164,8 +163,8 @@ func TestSetIsFreedAlthoughATargetIsOut(t *testing.T) {
 		"":                         func(*rig) {},
 		"another target needs it":  func(r *rig) { r.needed = true },
 		"it has enough shards":     func(r *rig) { r.short = []bool{false, false} },
-		"a target does not answer": func(r *rig) { delete(r.reports, 4) },
-		"a disk is lost":           func(r *rig) { r.reports[4].Mountpaths[1].State = api.StateLost },
+		"a target does not answer": func(r *rig) { delete(r.disks, 4) },
+		"a disk is lost":           func(r *rig) { r.disks[4][1].State = api.StateLost },
 		"no second replica":        func(r *rig) { putOut(r, 2, 3, 4) },
 	} {
 		r := newRig(t)
@@ -182,7 +181,7 @@ func TestSetIsFreedAlthoughADiskIsDisabled(t *testing.T) {
 	for missed, want := range map[int64]bool{0: true, 1: false} {
 		r := newRig(t)
 		r.short = []bool{true, true, true, true}
-		r.reports[4].Mountpaths[1] = api.Mountpath{State: "disabled", Missed: missed}
+		r.disks[4][1] = api.Mountpath{State: "disabled", Missed: missed}
 		if got := r.Freed(t.Context(), r.set); got != want {
 			t.Errorf("with %d missed slots: freed is %t, want %t", missed, got, want)
 		}
