@@ -6,7 +6,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath/volume"
-	"github.com/ais/ais/target/replica"
 )
 
 // Amend changes the attributes of one version, and nothing else of it, unless it releases or stages the content.
@@ -85,7 +84,7 @@ func (t *Target) fetchVersion(ctx context.Context, o *operation, found *finding,
 	}
 	ctx, cancel := context.WithTimeout(ctx, bringPatience)
 	defer cancel()
-	_, err = t.neighbors.Pull(ctx, found.rows[i].from, o.s.ID(), []replica.Item{found.rows[i].item}, t.disks.Replicas(o.s.ID(), o.copies), false)
+	_, err = t.neighbors.Pull(ctx, found.rows[i].from, o.s.ID(), []volume.Item{found.rows[i].item}, t.disks.Replicas(o.s.ID(), o.copies), false)
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "%q has not been backfilled to this node yet: %w", o.name, err)
 	}

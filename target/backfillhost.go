@@ -55,7 +55,7 @@ func (h backfillHost) Mixed(copies int) []int { return h.t.withMixed(copies) }
 
 func (h backfillHost) Copies(b ais.BucketID) int { return h.t.opt.Copies(b) }
 
-func (h backfillHost) StampedSince(takeover ais.Stamp, it *replica.Item) bool {
+func (h backfillHost) StampedSince(takeover ais.Stamp, it *volume.Item) bool {
 	l := looking{t: h.t, since: takeover}
 	return l.ownTenure(it)
 }
@@ -74,10 +74,10 @@ func (h backfillHost) Advance(slot ais.Slot, counts []int, since ais.Stamp) {
 	}
 }
 
-func (h backfillHost) Replicate(ctx context.Context, tn *tenure, disks []*mount, it *replica.Item) error {
+func (h backfillHost) Replicate(ctx context.Context, tn *tenure, disks []*mount, it *volume.Item) error {
 	return h.t.spread(ctx, tn.Standing().Slot, tn, disks, it)
 }
 
-func (h backfillHost) Restamp(ctx context.Context, tn *tenure, disks []*mount, it *replica.Item) error {
+func (h backfillHost) Restamp(ctx context.Context, tn *tenure, disks []*mount, it *volume.Item) error {
 	return h.t.writeAnew(ctx, h.t.slots.At(tn.Standing().Slot), tn, disks, it, false)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/audit"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/uncommitted"
@@ -108,7 +109,7 @@ func (t *Target) suspects(ctx context.Context, mounts []*mount) (found []*candid
 type copyOfSlot struct {
 	node  ais.NodeID
 	mount *mount // nil: it is on another target
-	items map[itemKey]*replica.Item
+	items map[itemKey]*volume.Item
 }
 
 // copiesOf lists the whole copies of a slot for one count of copies, that of the home's first mountpath before the others.
@@ -121,7 +122,7 @@ func (t *Target) copiesOf(ctx context.Context, c *candidate, class int) (all []c
 		if err != nil {
 			return nil, err
 		}
-		x := copyOfSlot{node: t.opt.Self, mount: mount, items: map[itemKey]*replica.Item{}}
+		x := copyOfSlot{node: t.opt.Self, mount: mount, items: map[itemKey]*volume.Item{}}
 		if err := neighbor.LogAfter(st, c.s.ID(), class, ais.Stamp{}, x.items); err != nil {
 			return nil, err
 		}
@@ -178,7 +179,7 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 			return err
 		}
 		mounts := t.disks.Replicas(c.s.ID(), class)
-		newest, from := map[itemKey]*replica.Item{}, map[itemKey]ais.NodeID{}
+		newest, from := map[itemKey]*volume.Item{}, map[itemKey]ais.NodeID{}
 		for _, x := range copies {
 			for k, it := range x.items {
 				if old, ok := newest[k]; !ok || old.Modified.Less(it.Modified) {
@@ -188,7 +189,7 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 		}
 		for _, it := range uncommitted.InOrder(newest) {
 			k := neighbor.KeyOf(it)
-			gone := it.Kind == replica.ItemTombstone || it.Kind == replica.ItemClosed
+			gone := it.Kind == volume.ItemTombstone || it.Kind == volume.ItemClosed
 			behind := slices.ContainsFunc(copies, func(x copyOfSlot) bool {
 				has, ok := x.items[k]
 				_, open := x.items[itemKey{Bucket: k.Bucket, Name: k.Name, Upload: k.Upload}]
@@ -204,7 +205,7 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 				continue
 			}
 			if from[k] != t.opt.Self {
-				if _, err := t.neighbors.Pull(space.Raise(ctx, space.Restore), from[k], c.s.ID(), []replica.Item{*it}, mounts, false); err != nil {
+				if _, err := t.neighbors.Pull(space.Raise(ctx, space.Restore), from[k], c.s.ID(), []volume.Item{*it}, mounts, false); err != nil {
 					return err
 				}
 			}

@@ -11,7 +11,6 @@ import (
 	"github.com/ais/ais/cmap/feed"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath/volume"
-	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/replica"
 )
 
@@ -143,7 +142,7 @@ func (f Feed) resolve(ctx context.Context, b *ais.Bucket, e *feed.Entry) (visibl
 	}
 	if found != nil {
 		for i := range found.rows {
-			items = append(items, neighbor.VolumeItem(&found.rows[i].item))
+			items = append(items, found.rows[i].item)
 		}
 		if newest := found.rows[0]; newest.record != nil { // an object that is stored elsewhere
 			current = newest.object

@@ -20,7 +20,7 @@ func (t *Target) needsNewStamps(st *volume.Store, slot ais.Slot, class int) bool
 	if st.SlotDigest(slot, uint8(class)).Count == 0 {
 		return false
 	}
-	uncommitted := map[itemKey]*replica.Item{}
+	uncommitted := map[itemKey]*volume.Item{}
 	if neighbor.LogAfter(st, slot, class, st.Stable(slot, uint8(class)), uncommitted) != nil {
 		return true
 	}
@@ -36,7 +36,7 @@ func (t *Target) needsNewStamps(st *volume.Store, slot ais.Slot, class int) bool
 
 // repairWithNewStamp writes an item of a replica to all replicas again. The home never stores it under its old stamp:
 // after a crash, the replicas would be equal and nothing would report the repair.
-func (t *Target) repairWithNewStamp(ctx context.Context, s *slots.Slot, tn *tenure, mounts []*mount, it *replica.Item, from ais.NodeID) error {
+func (t *Target) repairWithNewStamp(ctx context.Context, s *slots.Slot, tn *tenure, mounts []*mount, it *volume.Item, from ais.NodeID) error {
 	if from == t.opt.Self {
 		return t.writeAnew(ctx, s, tn, mounts, it, false)
 	}
@@ -44,7 +44,7 @@ func (t *Target) repairWithNewStamp(ctx context.Context, s *slots.Slot, tn *tenu
 	if err != nil {
 		return err
 	}
-	reply, err := neighbor.Ask(ctx, t.opt.Peers.Fetch, from, &replica.Fetch{Slot: s.ID(), Items: []replica.Item{*it}, Bytes: neighbor.FetchBytes})
+	reply, err := neighbor.Ask(ctx, t.opt.Peers.Fetch, from, &replica.Fetch{Slot: s.ID(), Items: []volume.Item{*it}, Bytes: neighbor.FetchBytes})
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/replica"
 )
 
@@ -39,21 +39,21 @@ func (s *script) hang(id ais.NodeID) (_ *mount, end func()) {
 
 // Each of these calls holds something that other slots, the next map or the shutdown need.
 func TestDiskThatHangsForEverHoldsNothingUp(t *testing.T) {
-	calls := map[string]func(*script, *Target, *replica.Item) error{
-		"a peer's fetch, which pins the disks": func(s *script, node *Target, item *replica.Item) error {
-			_, err := node.Fetch(s.ctx, 2, &replica.Fetch{Slot: s.slot(s.key), Items: []replica.Item{*item}, Bytes: 1 << 20})
+	calls := map[string]func(*script, *Target, *volume.Item) error{
+		"a peer's fetch, which pins the disks": func(s *script, node *Target, item *volume.Item) error {
+			_, err := node.Fetch(s.ctx, 2, &replica.Fetch{Slot: s.slot(s.key), Items: []volume.Item{*item}, Bytes: 1 << 20})
 			return err
 		},
-		"a change of attributes, for which the next map waits": func(s *script, node *Target, _ *replica.Item) error {
+		"a change of attributes, for which the next map waits": func(s *script, node *Target, _ *volume.Item) error {
 			same := func(o *ais.Object) (ais.Attributes, error) { return o.Attributes, nil }
 			_, err := node.Amend(s.ctx, &ais.AmendRequest{Bucket: s.b, Name: s.key, Change: same})
 			return err
 		},
-		"a large upload": func(s *script, node *Target, _ *replica.Item) error {
+		"a large upload": func(s *script, node *Target, _ *volume.Item) error {
 			_, err := node.Put(s.ctx, putRequest(s.b, s.key, content("never", 2*ais.InlineMax)))
 			return err
 		},
-		"a read": func(s *script, node *Target, _ *replica.Item) error {
+		"a read": func(s *script, node *Target, _ *volume.Item) error {
 			_, err := node.Stat(s.ctx, s.b, s.key, nil)
 			return err
 		},
@@ -61,7 +61,7 @@ func TestDiskThatHangsForEverHoldsNothingUp(t *testing.T) {
 	for name, call := range calls {
 		for _, id := range []ais.NodeID{1, 3} { // a sole node with a mirror, and the home in a cluster
 			runScript(t, int(id), 2, func(s *script) {
-				item := neighbor.ItemOf(&s.stored(id)[0])
+				item := s.stored(id)[0]
 				s.nodes[id].crash(disk.KeepAll) // for empty caches
 				s.revive(id)
 				s.settleMap()

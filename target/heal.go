@@ -11,7 +11,6 @@ import (
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/uncommitted"
-	"github.com/ais/ais/target/replica"
 )
 
 // healPatience bounds how long a reader waits until what is damaged here has come from another copy.
@@ -185,7 +184,7 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 // stillLostOf returns a function that lists which of some items cannot be read yet. It leaves out the damage that readers
 // find meanwhile: no replica was asked for that, so it must not be reported as beyond repair.
 func stillLostOf(st *volume.Store, slot ais.Slot, items []volume.Item) func() ([]volume.Item, error) {
-	key := func(it volume.Item) itemKey { return neighbor.KeyOf(new(neighbor.ItemOf(&it))) }
+	key := func(it volume.Item) itemKey { return neighbor.KeyOf(&it) }
 	asked := map[itemKey]bool{}
 	for _, it := range items {
 		asked[key(it)] = true
@@ -201,8 +200,8 @@ func stillLostOf(st *volume.Store, slot ais.Slot, items []volume.Item) func() ([
 func (t *Target) pullNewer(ctx context.Context, slot ais.Slot, on *mount, it *volume.Item) {
 	m, copies := t.cluster.Load(), t.opt.Copies(it.Bucket)
 	for _, id := range slices.DeleteFunc(slices.Clone(m.Group(slot, copies)), func(id ais.NodeID) bool { return id == t.opt.Self }) {
-		if held, err := t.lookLike(ctx, id, slot, copies, m.Version(), new(neighbor.ItemOf(it))); err == nil && held.Word.Whole {
-			newer := slices.DeleteFunc(held.Items, func(x replica.Item) bool { return !it.Modified.Less(x.Modified) || held.Word.Stable.Less(x.Modified) })
+		if held, err := t.lookLike(ctx, id, slot, copies, m.Version(), it); err == nil && held.Word.Whole {
+			newer := slices.DeleteFunc(held.Items, func(x volume.Item) bool { return !it.Modified.Less(x.Modified) || held.Word.Stable.Less(x.Modified) })
 			for _, stage := range uncommitted.Stages(newer) {
 				if _, err := t.neighbors.Pull(ctx, id, slot, stage, []*mount{on}, true); err != nil {
 					break // the caller looks at what is left
@@ -250,13 +249,12 @@ func (t *Target) healBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *m
 
 // healRecordsBy brings items with their extents: all at once, and one by one if the target cannot give them all.
 func (t *Target) healRecordsBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *mount, items []volume.Item) error {
-	wanted := itemsOf(items)
-	if err := t.neighbors.Repair(ctx, id, slot, wanted, on); err == nil || ctx.Err() != nil {
+	if err := t.neighbors.Repair(ctx, id, slot, items, on); err == nil || ctx.Err() != nil {
 		return err
 	}
 	var silent error
-	for i := range wanted {
-		if err := t.neighbors.Repair(ctx, id, slot, wanted[i:i+1], on); err != nil && !lacking(err) {
+	for i := range items {
+		if err := t.neighbors.Repair(ctx, id, slot, items[i:i+1], on); err != nil && !lacking(err) {
 			silent = ais.Errorf(ais.KindOf(err), "node %s: %w", id, err)
 		}
 	}
@@ -266,7 +264,7 @@ func (t *Target) healRecordsBy(ctx context.Context, id ais.NodeID, slot ais.Slot
 // healExtentsBy brings the lost extents of items whose records are intact here. Extents belong to a write, so a
 // target has them even if its record has another version stamp.
 func (t *Target) healExtentsBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *mount, items []volume.Item) error {
-	for _, it := range itemsOf(items) {
+	for _, it := range items {
 		_, records, err := readRecords(ctx, []*mount{on}, &it, false)
 		if err != nil || len(records) == 0 {
 			continue

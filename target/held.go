@@ -124,7 +124,7 @@ func (t *Target) spreadUncommitted(ctx context.Context, o *operation) (adopted b
 }
 
 // spreadFrom copies a record of another replica to all replicas, unless a newer one is here.
-func (t *Target) spreadFrom(ctx context.Context, o *operation, tn *tenure, mounts []*mount, from ais.NodeID, it replica.Item) (pulled bool, err error) {
+func (t *Target) spreadFrom(ctx context.Context, o *operation, tn *tenure, mounts []*mount, from ais.NodeID, it volume.Item) (pulled bool, err error) {
 	have, err := ownItem(mounts, &it)
 	if err != nil || have != nil && it.Modified.Less(have.Modified) {
 		return false, err
@@ -138,7 +138,7 @@ func (t *Target) spreadFrom(ctx context.Context, o *operation, tn *tenure, mount
 	ctx, cancel := context.WithTimeout(ctx, bringPatience)
 	defer cancel()
 	if pulled = have == nil || have.Modified != it.Modified; pulled {
-		if _, err := t.neighbors.Pull(ctx, from, o.s.ID(), []replica.Item{it}, mounts, false); err != nil {
+		if _, err := t.neighbors.Pull(ctx, from, o.s.ID(), []volume.Item{it}, mounts, false); err != nil {
 			return false, err
 		}
 	}

@@ -91,7 +91,7 @@ var errNoCopy = ais.Errorf(ais.NotFound, "the target has no copy of the write")
 func (t *Target) openCopy(ctx context.Context, o *operation, from ais.NodeID, it volume.Item) (*remoteReader, error) {
 	ctx, cancel := context.WithTimeout(ctx, healPatience)
 	defer cancel()
-	record, err := t.fetchRecord(ctx, from, o.s.ID(), neighbor.ItemOf(&it))
+	record, err := t.fetchRecord(ctx, from, o.s.ID(), it)
 	if err != nil {
 		return nil, err
 	}
@@ -113,8 +113,8 @@ func (t *Target) openRestamped(ctx context.Context, o *operation, from ais.NodeI
 		return nil, cmp.Or(err, errNoCopy)
 	}
 	held, err := t.itemsLike(ctx, from, o.s.ID(), it)
-	i := slices.IndexFunc(held, func(x replica.Item) bool {
-		return x.Kind == replica.ItemEntry && x.Version == it.Version && x.Created == it.Created && x.Size == it.Size && x.Hash == it.Hash
+	i := slices.IndexFunc(held, func(x volume.Item) bool {
+		return x.Kind == volume.ItemEntry && x.Version == it.Version && x.Created == it.Created && x.Size == it.Size && x.Hash == it.Hash
 	})
 	if i < 0 {
 		return nil, cmp.Or(err, errNoCopy)
@@ -127,9 +127,9 @@ func (t *Target) openRestamped(ctx context.Context, o *operation, from ais.NodeI
 }
 
 // itemsLike returns what a target has of an item's version. Of this target, it leaves out the item itself.
-func (t *Target) itemsLike(ctx context.Context, id ais.NodeID, slot ais.Slot, it volume.Item) (items []replica.Item, _ error) {
+func (t *Target) itemsLike(ctx context.Context, id ais.NodeID, slot ais.Slot, it volume.Item) (items []volume.Item, _ error) {
 	if id != t.opt.Self {
-		held, err := t.lookLike(ctx, id, slot, int(it.Copies), t.Map().Version(), new(neighbor.ItemOf(&it)))
+		held, err := t.lookLike(ctx, id, slot, int(it.Copies), t.Map().Version(), &it)
 		if err != nil {
 			return nil, err
 		}
@@ -138,15 +138,15 @@ func (t *Target) itemsLike(ctx context.Context, id ais.NodeID, slot ais.Slot, it
 	for _, m := range t.disks.Holders(slot) {
 		if st := m.Store(); st != nil {
 			like, _ := st.ItemsLike(it) // another disk may have it
-			items = append(items, itemsOf(like)...)
+			items = append(items, like...)
 		}
 	}
-	return slices.DeleteFunc(items, func(x replica.Item) bool { return x.Modified == it.Modified }), nil
+	return slices.DeleteFunc(items, func(x volume.Item) bool { return x.Modified == it.Modified }), nil
 }
 
 // fetchRecord returns nil if a target has no intact record of an item.
-func (t *Target) fetchRecord(ctx context.Context, from ais.NodeID, slot ais.Slot, it replica.Item) (replica.Record, error) {
-	reply, err := t.opt.Peers.Fetch(ctx, from, &replica.Fetch{Slot: slot, Items: []replica.Item{it}, Bytes: neighbor.FetchBytes})
+func (t *Target) fetchRecord(ctx context.Context, from ais.NodeID, slot ais.Slot, it volume.Item) (replica.Record, error) {
+	reply, err := t.opt.Peers.Fetch(ctx, from, &replica.Fetch{Slot: slot, Items: []volume.Item{it}, Bytes: neighbor.FetchBytes})
 	switch {
 	case lacking(err):
 		return nil, nil

@@ -500,7 +500,7 @@ func (t *Target) ListRaw(ctx context.Context, from ais.NodeID, q *replica.ListRa
 		}
 		for i := range entries {
 			e := &entries[i]
-			out.Entries = append(out.Entries, replica.RawEntry{Item: neighbor.ItemOf(&e.Item), Entry: e.Entry, Upload: e.Upload})
+			out.Entries = append(out.Entries, replica.RawEntry{Item: e.Item, Entry: e.Entry, Upload: e.Upload})
 		}
 	}
 	if bound.set {
@@ -529,7 +529,7 @@ func (f *finding) entries(r *ais.ListRequest) (list []ais.ListEntry) {
 				return nil
 			}
 			for i := range f.rows {
-				if r.Versions || i == 0 && f.rows[0].item.Kind == replica.ItemEntry {
+				if r.Versions || i == 0 && f.rows[0].item.Kind == volume.ItemEntry {
 					return []ais.ListEntry{{Name: prefix, IsPrefix: true}}
 				}
 			}
@@ -538,11 +538,11 @@ func (f *finding) entries(r *ais.ListRequest) (list []ais.ListEntry) {
 	}
 	for i := f.firstUnlisted(r); i < len(f.rows); i++ {
 		row := &f.rows[i]
-		if !r.Versions && (i > 0 || row.item.Kind != replica.ItemEntry) {
+		if !r.Versions && (i > 0 || row.item.Kind != volume.ItemEntry) {
 			continue
 		}
 		o := row.object
-		list = append(list, ais.ListEntry{Name: f.o.name, Version: row.item.Version, Latest: i == 0, DeleteMarker: row.item.Kind == replica.ItemMarker,
+		list = append(list, ais.ListEntry{Name: f.o.name, Version: row.item.Version, Latest: i == 0, DeleteMarker: row.item.Kind == volume.ItemMarker,
 			Size: o.Size, ModifiedUnix: o.ModifiedUnix, ETag: o.Attributes.ETag, StorageClass: o.Attributes.StorageClass, Owner: o.Attributes.Owner,
 			Checksum: o.Attributes.Checksum.Algorithm, Composite: o.Attributes.Checksum.Composite})
 	}

@@ -40,7 +40,7 @@ type finding struct {
 
 // foundRow is one version. A bare operation may use only its item, because its remote rows have nothing else.
 type foundRow struct {
-	item   replica.Item
+	item   volume.Item
 	from   ais.NodeID     // of the record
 	record replica.Record // nil: the lead store has it
 	object *ais.Object    // without a record, only what the index has
@@ -165,8 +165,8 @@ func (l *looking) takeAll(ctx context.Context) (found *finding, here slots.Looke
 }
 
 // isVersion reports whether an item is an entry or a delete marker.
-func isVersion(it *replica.Item) bool {
-	return it.Kind == replica.ItemEntry || it.Kind == replica.ItemMarker
+func isVersion(it *volume.Item) bool {
+	return it.Kind == volume.ItemEntry || it.Kind == volume.ItemMarker
 }
 
 // resolve is bring, counted as a repair of the slot and limited in time.
@@ -220,18 +220,18 @@ func (t *Target) newestHere(o *operation, since ais.Stamp) (bool, error) {
 }
 
 // ownItem is the newest record that the copies here hold under the key of an item, or nil.
-func ownItem(mounts []*mount, it *replica.Item) (*replica.Item, error) {
-	var lists [][]replica.Item
+func ownItem(mounts []*mount, it *volume.Item) (*volume.Item, error) {
+	var lists [][]volume.Item
 	for _, m := range mounts {
 		st, err := m.Serving()
 		if err != nil {
 			return nil, err
 		}
-		items, err := st.ItemsLike(neighbor.VolumeItem(it))
+		items, err := st.ItemsLike(*it)
 		if err != nil {
 			return nil, err
 		}
-		lists = append(lists, itemsOf(items))
+		lists = append(lists, items)
 	}
 	return newestOf(lists...)[neighbor.KeyOf(it)], nil
 }
@@ -260,7 +260,7 @@ type lookAnswer struct {
 }
 
 type remoteItem struct {
-	item replica.Item
+	item volume.Item
 	from ais.NodeID
 }
 
@@ -312,12 +312,12 @@ func (l *looking) ask(ctx context.Context) error {
 }
 
 // ownTenure reports whether this target has stamped an item, or brought it here, since it is the home.
-func (l *looking) ownTenure(it *replica.Item) bool {
+func (l *looking) ownTenure(it *volume.Item) bool {
 	return it.Modified.Epoch() == l.t.clock.Epoch() && l.since.Less(it.Modified)
 }
 
 // committedHere reports whether the lead store knows that one of its items is on the whole replica set.
-func (l *looking) committedHere(it *replica.Item) bool {
+func (l *looking) committedHere(it *volume.Item) bool {
 	current := int(it.Copies) == l.o.copies && !l.view.Outdated.Has(l.o.copies)
 	return current && !l.o.lead.Stable(l.o.s.ID(), it.Copies).Less(it.Modified)
 }
@@ -326,14 +326,14 @@ func (l *looking) committedHere(it *replica.Item) bool {
 type merged struct {
 	best   map[itemKey]remoteItem // from is 0 if the lead store has the item
 	stable map[itemKey]bool       // the copy where the item was found knows it to be on the whole group
-	stale  []replica.Item         // of the lead store, and never acknowledged
+	stale  []volume.Item          // of the lead store, and never acknowledged
 	alone  bool                   // the answers have only a part of the name, so each stale item is dropped by itself
 }
 
 func (l *looking) merge() merged {
 	best := map[itemKey]remoteItem{}
 	stable := map[itemKey]bool{}
-	consider := func(from ais.NodeID, it *replica.Item, sure bool) {
+	consider := func(from ais.NodeID, it *volume.Item, sure bool) {
 		k := neighbor.KeyOf(it)
 		old, ok := best[k]
 		switch {
@@ -346,7 +346,7 @@ func (l *looking) merge() merged {
 			}
 		}
 	}
-	var stale []replica.Item
+	var stale []volume.Item
 	truth := map[itemKey]ais.Stamp{}
 	if l.whole >= 0 {
 		for _, it := range l.answers[l.whole].held.Items {
@@ -388,22 +388,22 @@ func (l *looking) bring(ctx context.Context, m merged) (again bool, err error) {
 	leave := l.o.brief || l.o.newest && len(best) == 1 && l.t.backfill.Copying() && l.t.reads.note(l.o.name)
 	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return uncommitted.Compare(best[a].item, best[b].item) }) {
 		b, sure := best[k], stable[k]
-		if sure && b.item.Kind == replica.ItemTombstone {
+		if sure && b.item.Kind == volume.ItemTombstone {
 			continue
 		}
 		if !sure {
 			l.o.s.ForgetLook(l.o.key())
 		}
-		if b.from != 0 && l.o.brief && b.item.Kind == replica.ItemPart {
+		if b.from != 0 && l.o.brief && b.item.Kind == volume.ItemPart {
 			l.partial = true
 			continue
 		}
-		if b.from != 0 && (!sure || b.item.Size <= adoptMost && !leave || b.item.Kind != replica.ItemEntry) {
+		if b.from != 0 && (!sure || b.item.Size <= adoptMost && !leave || b.item.Kind != volume.ItemEntry) {
 			need := space.Reclaim
-			if sure && b.item.Kind == replica.ItemEntry {
+			if sure && b.item.Kind == volume.ItemEntry {
 				need = space.Client
 			}
-			switch _, err := l.t.neighbors.Pull(space.Raise(ctx, need), b.from, l.o.s.ID(), []replica.Item{b.item}, l.mounts, false); {
+			switch _, err := l.t.neighbors.Pull(space.Raise(ctx, need), b.from, l.o.s.ID(), []volume.Item{b.item}, l.mounts, false); {
 			case ais.IsKind(err, ais.Exhausted) && need == space.Client:
 				l.remote = append(l.remote, b) // it is read where it lies
 			case ais.IsKind(err, ais.Exhausted):
@@ -433,9 +433,9 @@ func (l *looking) bring(ctx context.Context, m merged) (again bool, err error) {
 
 // bringTombstones brings the committed tombstones together: a purge leaves long runs of them.
 func (l *looking) bringTombstones(ctx context.Context, m merged) error {
-	lists := map[ais.NodeID][]replica.Item{}
+	lists := map[ais.NodeID][]volume.Item{}
 	for k, b := range m.best {
-		if b.from != 0 && m.stable[k] && b.item.Kind == replica.ItemTombstone {
+		if b.from != 0 && m.stable[k] && b.item.Kind == volume.ItemTombstone {
 			lists[b.from] = append(lists[b.from], b.item)
 		}
 	}
@@ -457,7 +457,7 @@ func errNoSpaceToFetch(name string, cause error) error {
 }
 
 // dropStale takes out of the copies here what was never acknowledged: a whole copy does not have it.
-func (l *looking) dropStale(ctx context.Context, stale []replica.Item) error {
+func (l *looking) dropStale(ctx context.Context, stale []volume.Item) error {
 	a := l.answers[l.whole]
 	var upTo ais.Stamp
 	for i := range stale {
@@ -479,14 +479,14 @@ func (l *looking) dropStale(ctx context.Context, stale []replica.Item) error {
 // writeAnew stamps an item anew, as the home, and brings it to the whole group: it may lie on some copies only, and
 // its old stamp lies behind what others know to be everywhere. It is ordered among the writes of the name by the
 // name's latch, which the caller may have: else the new stamp could outdo a write that was acknowledged meanwhile.
-func (t *Target) writeAnew(ctx context.Context, s *slots.Slot, tn *tenure, mounts []*mount, it *replica.Item, latched bool) error {
+func (t *Target) writeAnew(ctx context.Context, s *slots.Slot, tn *tenure, mounts []*mount, it *volume.Item, latched bool) error {
 	return t.writeAnewFrom(ctx, s, tn, mounts, it, latched, func() (*volume.Store, []replica.Record, error) {
 		return readRecords(ctx, mounts, it, false)
 	})
 }
 
 // writeAnewFrom is writeAnew for the records that read returns, with the store that has their payload.
-func (t *Target) writeAnewFrom(ctx context.Context, s *slots.Slot, tn *tenure, mounts []*mount, it *replica.Item, latched bool,
+func (t *Target) writeAnewFrom(ctx context.Context, s *slots.Slot, tn *tenure, mounts []*mount, it *volume.Item, latched bool,
 	read func() (*volume.Store, []replica.Record, error)) error {
 	if !latched {
 		lead, err := t.disks.Lead(s.ID(), tn.Copies())
@@ -577,7 +577,7 @@ func (l *looking) remoteRow(ctx context.Context, r remoteItem) (foundRow, error)
 	if l.o.bare {
 		return foundRow{item: r.item}, nil
 	}
-	q := &replica.Fetch{Slot: l.o.s.ID(), Items: []replica.Item{r.item}, Bytes: neighbor.FetchBytes}
+	q := &replica.Fetch{Slot: l.o.s.ID(), Items: []volume.Item{r.item}, Bytes: neighbor.FetchBytes}
 	if l.o.brief {
 		q.Bytes = 0
 	}
@@ -597,7 +597,7 @@ func (l *looking) remoteRow(ctx context.Context, r remoteItem) (foundRow, error)
 
 // current is the current version; nil where there is none. It may have only the attributes of the index.
 func (f *finding) current() *ais.Object {
-	if f.rows[0].item.Kind != replica.ItemEntry {
+	if f.rows[0].item.Kind != volume.ItemEntry {
 		return nil
 	}
 	object := *f.rows[0].object

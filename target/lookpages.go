@@ -34,10 +34,10 @@ func (t *Target) pagesLooks() bool { return t.opt.PagedLooks != nil && t.opt.Pag
 func heldIn(st *volume.Store, q *replica.Look) (*replica.Held, error) {
 	if q.Limit == 0 {
 		items, err := st.NameItems(q.Bucket, q.Name)
-		return &replica.Held{Items: itemsOf(items)}, err
+		return &replica.Held{Items: items}, err
 	}
 	page, err := st.NamePage(volume.NamePageRequest{Bucket: q.Bucket, Name: q.Name, From: q.From, Limit: q.Limit, Uploads: q.Uploads})
-	return &replica.Held{Items: itemsOf(page.Items), Rest: page.Rest, Above: page.Above}, err
+	return &replica.Held{Items: page.Items, Rest: page.Rest, Above: page.Above}, err
 }
 
 // boundsOf returns Rest and Above for the part of a name that all of some answers cover.
@@ -54,7 +54,7 @@ func boundsOf(answers []*replica.Held) (rest, above ais.Stamp) {
 }
 
 // inPage reports whether an item is the null version, or has a version id above rest.
-func inPage(it *replica.Item, rest ais.Stamp) bool {
+func inPage(it *volume.Item, rest ais.Stamp) bool {
 	return it.Upload.IsZero() && (it.Version.IsNull() || rest.Less(ais.Stamp(it.Version)))
 }
 
@@ -87,7 +87,7 @@ func (o *operation) knownTop() (knownTop, error) {
 	if object == nil || !above.Less(it.Created) {
 		return knownTop{above: above}, err
 	}
-	return knownTop{above, &foundRow{item: neighbor.ItemOf(&it), object: object}}, nil
+	return knownTop{above, &foundRow{item: it, object: object}}, nil
 }
 
 // pagedLook is a look that asks for pages.
@@ -159,7 +159,7 @@ func (p *pagedLook) meetNeed(ctx context.Context) error {
 	if err != nil || !n.neighbors || !exists {
 		return err
 	}
-	if anchor.item.Kind == replica.ItemMarker {
+	if anchor.item.Kind == volume.ItemMarker {
 		if _, err := p.around(ctx, at, 1); err != nil {
 			return err
 		}
@@ -244,7 +244,7 @@ func (l *looking) bounds() (rest, above ais.Stamp) {
 // take resolves the part of a page that is above rest, and the uploads that are needed.
 func (p *pagedLook) take(ctx context.Context, l *looking, m merged, rest ais.Stamp) error {
 	uploads := l.neededUploads(m)
-	unneeded := func(it replica.Item) bool { return !inPage(&it, rest) && !uploads[it.Upload] }
+	unneeded := func(it volume.Item) bool { return !inPage(&it, rest) && !uploads[it.Upload] }
 	maps.DeleteFunc(m.best, func(_ itemKey, b remoteItem) bool { return unneeded(b.item) })
 	m.stale, m.alone = slices.DeleteFunc(m.stale, unneeded), true
 	for i := range m.stale {
@@ -254,7 +254,7 @@ func (p *pagedLook) take(ctx context.Context, l *looking, m merged, rest ais.Sta
 		}
 	}
 	for _, b := range m.best {
-		if b.item.Kind == replica.ItemClosed {
+		if b.item.Kind == volume.ItemClosed {
 			return errWholeName // it counts only with its COMMIT, whose version is not known
 		}
 	}
@@ -273,7 +273,7 @@ func (p *pagedLook) take(ctx context.Context, l *looking, m merged, rest ais.Sta
 }
 
 // dropVersions is dropStale for items that neighbor.DropsAlone accepts.
-func (l *looking) dropVersions(ctx context.Context, stale []replica.Item) error {
+func (l *looking) dropVersions(ctx context.Context, stale []volume.Item) error {
 	a, o := l.answers[l.whole], l.o
 	for _, it := range stale {
 		theirs := neighbor.OfVersion(a.held.Items, it.Version)
@@ -282,9 +282,9 @@ func (l *looking) dropVersions(ctx context.Context, stale []replica.Item) error 
 				return err
 			}
 			if st == o.lead { // whose latch this look has
-				return o.tx.DropVersion(neighbor.VolumeItem(&it), records)
+				return o.tx.DropVersion(it, records)
 			}
-			return st.DropVersion(ctx, neighbor.VolumeItem(&it), records)
+			return st.DropVersion(ctx, it, records)
 		})
 		if err != nil {
 			return err
@@ -303,12 +303,12 @@ func (l *looking) neededUploads(m merged) map[ais.WriteID]bool {
 	}
 	open := map[ais.WriteID]bool{}
 	for _, b := range m.best {
-		if b.item.Kind == replica.ItemUpload {
+		if b.item.Kind == volume.ItemUpload {
 			open[b.item.Upload] = true
 		}
 	}
 	for _, it := range m.stale {
-		if it.Kind == replica.ItemUpload {
+		if it.Kind == volume.ItemUpload {
 			open[it.Upload] = true
 		}
 	}
@@ -316,7 +316,7 @@ func (l *looking) neededUploads(m merged) map[ais.WriteID]bool {
 }
 
 // lookLike asks another target what it has in the place of an item.
-func (t *Target) lookLike(ctx context.Context, id ais.NodeID, slot ais.Slot, copies int, v ais.MapVersion, it *replica.Item) (*replica.Held, error) {
+func (t *Target) lookLike(ctx context.Context, id ais.NodeID, slot ais.Slot, copies int, v ais.MapVersion, it *volume.Item) (*replica.Held, error) {
 	q := &replica.Look{Map: v, Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}
 	if t.pagesLooks() && it.Upload.IsZero() {
 		q.From, q.Limit = ais.Stamp(it.Version), 1

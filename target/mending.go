@@ -7,8 +7,8 @@ import (
 	"fmt"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/target/replica"
 )
 
 // mending copies the uncommitted items of a slot, for one copy count, to all of its replicas.
@@ -22,8 +22,8 @@ type mending struct {
 }
 
 // replicate fetches those of the items that are not here, and then sends all of them to the other replicas.
-func (m *mending) replicate(ctx context.Context, items []replica.Item) error {
-	remote := map[ais.NodeID][]replica.Item{}
+func (m *mending) replicate(ctx context.Context, items []volume.Item) error {
+	remote := map[ais.NodeID][]volume.Item{}
 	for i := range items {
 		if id, ok := m.from[neighbor.KeyOf(&items[i])]; ok {
 			remote[id] = append(remote[id], items[i])
@@ -43,7 +43,7 @@ func (m *mending) replicate(ctx context.Context, items []replica.Item) error {
 }
 
 // pull fetches the items that a member has listed: all at once, and one by one if it cannot read them all.
-func (m *mending) pull(ctx context.Context, from ais.NodeID, items []replica.Item) error {
+func (m *mending) pull(ctx context.Context, from ais.NodeID, items []volume.Item) error {
 	if _, err := m.t.neighbors.Pull(ctx, from, m.slot, items, m.mounts, false); !lacking(err) {
 		return err
 	}
@@ -57,7 +57,7 @@ func (m *mending) pull(ctx context.Context, from ais.NodeID, items []replica.Ite
 
 // pullIntact fetches one item from the member that has listed it or, if it is damaged there, from any other. A member
 // lists nothing below its commit watermark, so all are asked, this one too.
-func (m *mending) pullIntact(ctx context.Context, from ais.NodeID, item []replica.Item) error {
+func (m *mending) pullIntact(ctx context.Context, from ais.NodeID, item []volume.Item) error {
 	_, damage := m.t.neighbors.Pull(ctx, from, m.slot, item, m.mounts, false)
 	if !lacking(damage) {
 		return damage
@@ -76,7 +76,7 @@ func (m *mending) pullIntact(ctx context.Context, from ais.NodeID, item []replic
 }
 
 // spread sends an item to the other replicas. If it is damaged beyond repair, it may be dropped instead.
-func (m *mending) spread(ctx context.Context, it *replica.Item) error {
+func (m *mending) spread(ctx context.Context, it *volume.Item) error {
 	err := m.t.spread(ctx, m.slot, m.tn, m.mounts, it)
 	if !lacking(err) {
 		return err

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath/volume"
-	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/uncommitted"
 	"github.com/ais/ais/target/replica"
 	"github.com/ais/ais/target/restorecheck"
@@ -20,16 +19,15 @@ import (
 // write of the record is under way.
 func (t *Target) withoutUnacknowledged(ctx context.Context, slot ais.Slot, items []volume.Item) (lost []volume.Item, _ error) {
 	for _, it := range items {
-		item := neighbor.ItemOf(&it)
-		if t.committedOnAnyDisk(slot, &item) {
+		if t.committedOnAnyDisk(slot, &it) {
 			lost = append(lost, it)
 			continue
 		}
 		home, _ := t.Map().Home(slot)
-		mirror := t.mirrorWithout(slot, &item)
+		mirror := t.mirrorWithout(slot, &it)
 		switch {
 		case mirror != nil && home == t.opt.Self: // left to dropIfAMirrorLacks
-		case !t.inSyncPeerLacks(ctx, slot, item):
+		case !t.inSyncPeerLacks(ctx, slot, it):
 			lost = append(lost, it)
 		default:
 			if err := t.leaveSync(ctx, slot, int(it.Copies)); err != nil {
@@ -40,7 +38,7 @@ func (t *Target) withoutUnacknowledged(ctx context.Context, slot ais.Slot, items
 	return lost, nil
 }
 
-func (t *Target) committedOnAnyDisk(slot ais.Slot, it *replica.Item) bool {
+func (t *Target) committedOnAnyDisk(slot ais.Slot, it *volume.Item) bool {
 	return slices.ContainsFunc(t.disks.Holders(slot), func(on *mount) bool {
 		st := on.Store()
 		return st != nil && !st.Stable(slot, it.Copies).Less(it.Modified)
@@ -49,7 +47,7 @@ func (t *Target) committedOnAnyDisk(slot ais.Slot, it *replica.Item) bool {
 
 // fewestCopies returns the copy count for which a replica must be in sync to have all records of an item's key. During a
 // conversion, that is not the item's own.
-func (t *Target) fewestCopies(it *replica.Item) int {
+func (t *Target) fewestCopies(it *volume.Item) int {
 	return min(int(it.Copies), t.opt.Copies(it.Bucket))
 }
 
@@ -63,7 +61,7 @@ func (t *Target) leaveSync(ctx context.Context, slot ais.Slot, copies int) error
 	return t.disks.Doubt(ctx, []restorecheck.Doubt{{Slot: slot, Copies: copies, Map: present}})
 }
 
-func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it replica.Item) bool {
+func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it volume.Item) bool {
 	m := t.cluster.Load()
 	copies := t.fewestCopies(&it)
 	for _, id := range m.Group(slot, copies) {
@@ -79,15 +77,15 @@ func (t *Target) inSyncPeerLacks(ctx context.Context, slot ais.Slot, it replica.
 }
 
 // mirrorWithout returns a local store that is in sync and lacks an item, or nil.
-func (t *Target) mirrorWithout(slot ais.Slot, it *replica.Item) *volume.Store {
+func (t *Target) mirrorWithout(slot ais.Slot, it *volume.Item) *volume.Store {
 	copies := t.fewestCopies(it)
 	view := t.disks.View(slot, int(it.Copies))
 	if !view.InSync.Has(copies) || !view.InSync.Has(int(it.Copies)) {
 		return nil
 	}
 	for _, mirror := range view.Readers(copies) {
-		held, err := mirror.ItemsLike(neighbor.VolumeItem(it))
-		if err == nil && complete(mirror, it.Bucket) == nil && !uncommitted.HasAsNew(itemsOf(held), it) {
+		held, err := mirror.ItemsLike(*it)
+		if err == nil && complete(mirror, it.Bucket) == nil && !uncommitted.HasAsNew(held, it) {
 			return mirror
 		}
 	}
@@ -96,7 +94,7 @@ func (t *Target) mirrorWithout(slot ais.Slot, it *replica.Item) *volume.Store {
 
 // dropIfAMirrorLacks gives all of the home's disks the key of an unreadable item as an in-sync one without the item has it.
 // A backfill cannot do that, because it only adds what another local disk has.
-func (m *mending) dropIfAMirrorLacks(ctx context.Context, it *replica.Item) (dropped bool, _ error) {
+func (m *mending) dropIfAMirrorLacks(ctx context.Context, it *volume.Item) (dropped bool, _ error) {
 	mirror := m.t.mirrorWithout(m.slot, it)
 	if mirror == nil || !m.quiet || m.t.committedOnAnyDisk(m.slot, it) {
 		return false, nil
@@ -106,7 +104,7 @@ func (m *mending) dropIfAMirrorLacks(ctx context.Context, it *replica.Item) (dro
 		return true, err
 	}
 	others := slices.DeleteFunc(slices.Clone(m.mounts), func(on *mount) bool { return on.Store() == mirror })
-	return true, m.t.neighbors.Replace(ctx, m.t.opt.Self, m.slot, others, itemsOf(held), func(store *volume.Store, records [][]byte) error {
+	return true, m.t.neighbors.Replace(ctx, m.t.opt.Self, m.slot, others, held, func(store *volume.Store, records [][]byte) error {
 		here, err := store.NameItems(it.Bucket, it.Name)
 		if err != nil {
 			return err

@@ -9,26 +9,18 @@ import (
 	"github.com/ais/ais/target/replica"
 )
 
-func itemsOf(l []volume.Item) []replica.Item {
-	out := make([]replica.Item, len(l))
-	for i := range l {
-		out[i] = neighbor.ItemOf(&l[i])
-	}
-	return out
-}
-
 type itemKey = diskset.ItemKey
 
 // readRecords reads the records of an item held here; none if something newer has taken its place. With references set,
 // of one that is packed it gives the place.
-func readRecords(ctx context.Context, mounts []*mount, it *replica.Item, references bool) (from *volume.Store, records []replica.Record, err error) {
+func readRecords(ctx context.Context, mounts []*mount, it *volume.Item, references bool) (from *volume.Store, records []replica.Record, err error) {
 	for _, m := range mounts {
 		st, e := m.Serving()
 		if e != nil {
 			err = leastFinal(err, e)
 			continue
 		}
-		rs, e := st.ReadItem(ctx, neighbor.VolumeItem(it), references)
+		rs, e := st.ReadItem(ctx, *it, references)
 		if e != nil {
 			err = leastFinal(err, e)
 			continue
@@ -44,8 +36,8 @@ func readRecords(ctx context.Context, mounts []*mount, it *replica.Item, referen
 }
 
 // newestOf merges what the local copies of a name, or of a slot, hold.
-func newestOf(lists ...[]replica.Item) map[itemKey]*replica.Item {
-	out := map[itemKey]*replica.Item{}
+func newestOf(lists ...[]volume.Item) map[itemKey]*volume.Item {
+	out := map[itemKey]*volume.Item{}
 	for _, l := range lists {
 		for i := range l {
 			k := neighbor.KeyOf(&l[i])

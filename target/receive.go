@@ -158,7 +158,7 @@ func (t *Target) heldHere(q *replica.Look) (*replica.Held, error) {
 	for range 3 {
 		before, view := t.word(q.Slot, int(q.Copies))
 		var answers []*replica.Held
-		var lists [][]replica.Item
+		var lists [][]volume.Item
 		for _, st := range view.Readers(int(q.Copies)) {
 			held, err := heldIn(st, q)
 			if err = cmp.Or(err, complete(st, q.Bucket)); err != nil {
@@ -179,7 +179,7 @@ func (t *Target) heldHere(q *replica.Look) (*replica.Held, error) {
 				h.Items = append(h.Items, *it)
 			}
 		}
-		slices.SortFunc(h.Items, func(a, b replica.Item) int { return a.Modified.Compare(b.Modified) })
+		slices.SortFunc(h.Items, func(a, b volume.Item) int { return a.Modified.Compare(b.Modified) })
 		return h, nil
 	}
 	return nil, ais.Errorf(ais.Unavailable, "slot %d is changing", q.Slot)
@@ -205,14 +205,14 @@ func (t *Target) scanPage(q *replica.Scan) (*replica.Scanned, error) {
 	limit := max(1, min(q.Limit, replica.ScanMax))
 	incomplete := t.incomplete(t.disks.Holders(q.Slot), int(q.Copies))
 	out := &replica.Scanned{}
-	var all []replica.Item
+	var all []volume.Item
 	var upTo ais.Stamp
 	for _, st := range view.Readers(int(q.Copies)) {
 		items, more, err := st.Log(q.Slot, q.Copies, q.After, limit)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, itemsOf(items)...)
+		all = append(all, items...)
 		if more && len(items) > 0 { // of what comes later this mountpath has said nothing
 			out.More = true
 			if end := items[len(items)-1].Modified; upTo.IsZero() || end.Less(upTo) {
@@ -220,12 +220,12 @@ func (t *Target) scanPage(q *replica.Scan) (*replica.Scanned, error) {
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b replica.Item) int { return a.Modified.Compare(b.Modified) })
-	all = slices.CompactFunc(all, func(a, b replica.Item) bool {
+	slices.SortStableFunc(all, func(a, b volume.Item) int { return a.Modified.Compare(b.Modified) })
+	all = slices.CompactFunc(all, func(a, b volume.Item) bool {
 		return a.Modified == b.Modified && neighbor.KeyOf(&a) == neighbor.KeyOf(&b)
 	})
 	if !upTo.IsZero() {
-		all = slices.DeleteFunc(all, func(i replica.Item) bool { return upTo.Less(i.Modified) })
+		all = slices.DeleteFunc(all, func(i volume.Item) bool { return upTo.Less(i.Modified) })
 	}
 	if len(all) > limit {
 		all, out.More = all[:limit], true
@@ -249,7 +249,7 @@ func (t *Target) Fetch(ctx context.Context, from ais.NodeID, q *replica.Fetch) (
 	defer t.disks.Unpin()
 	if q.Bytes == 0 && len(q.Items) == 1 {
 		if st := t.disks.View(q.Slot, 1).LeadDisk(1).Store(); st != nil {
-			if head, _ := st.ReadHead(neighbor.VolumeItem(&q.Items[0])); head != nil { // otherwise give tries all local copies
+			if head, _ := st.ReadHead(q.Items[0]); head != nil { // otherwise give tries all local copies
 				return &replica.Fetched{Records: [][]replica.Record{{head}}}, nil
 			}
 		}
@@ -264,7 +264,7 @@ func (t *Target) Fetch(ctx context.Context, from ais.NodeID, q *replica.Fetch) (
 
 // give reads the records of the first items, as many as have room: at least one. With an error it gives those before. With
 // references set, of what is packed it gives the places.
-func (t *Target) give(ctx context.Context, slot ais.Slot, items []replica.Item, most int, references bool) (all [][]replica.Record, err error) {
+func (t *Target) give(ctx context.Context, slot ais.Slot, items []volume.Item, most int, references bool) (all [][]replica.Record, err error) {
 	size := 0
 	mounts := t.disks.Holders(slot)
 	for i := range items {
@@ -282,7 +282,7 @@ func (t *Target) give(ctx context.Context, slot ais.Slot, items []replica.Item, 
 			size += len(r)
 		}
 		all = append(all, records)
-		if k := items[i].Kind; len(records) > 0 && (k == replica.ItemEntry || k == replica.ItemPart) {
+		if k := items[i].Kind; len(records) > 0 && (k == volume.ItemEntry || k == volume.ItemPart) {
 			t.backfill.Sent(t.cluster.Load().Version(), items[i].Size, t.opt.Now())
 		}
 	}

@@ -85,8 +85,8 @@ type bulkRead struct {
 	into  []*[]replica.Record
 }
 
-func (r *bulkRead) add(items []replica.Item, into [][]replica.Record) {
+func (r *bulkRead) add(items []volume.Item, into [][]replica.Record) {
 	for i := range items {
-		r.items, r.into = append(r.items, neighbor.VolumeItem(&items[i])), append(r.into, &into[i])
+		r.items, r.into = append(r.items, items[i]), append(r.into, &into[i])
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/siteorder"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/replica"
 	"github.com/ais/ais/target/retain"
 )
@@ -97,7 +98,7 @@ func (f *finding) at(cut ais.Cut) *finding {
 // rowAt finds the version that a key had at a cut.
 func (f *finding) rowAt(cut ais.Cut) (int, error) {
 	then := f.at(cut).rows
-	if len(then) == 0 || then[0].item.Kind != replica.ItemEntry {
+	if len(then) == 0 || then[0].item.Kind != volume.ItemEntry {
 		return 0, ais.NounErrorf(ais.NotFound, ais.NounObject, "object %q does not exist", f.o.name)
 	}
 	return len(f.rows) - len(then), nil

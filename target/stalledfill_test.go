@@ -2,8 +2,6 @@ package target
 
 import (
 	"testing"
-
-	"github.com/ais/ais/target/internal/neighbor"
 )
 
 // A disk whose claim calls its records outdated has none for a while, and then gets one: from a write after its last
@@ -13,7 +11,7 @@ func TestBackfillNoticesRecordsThatBecameOutdatedMeanwhile(t *testing.T) {
 		s.fill(false)
 		s.addNode()
 		slot := s.slot(s.key)
-		item := neighbor.ItemOf(&s.stored(2)[0])
+		item := s.stored(2)[0]
 		from, records, err := readRecords(s.ctx, orderOf(s.nodes[2].target, slot), &item, false)
 		if err != nil {
 			t.Fatal(err)

@@ -75,7 +75,7 @@ type candidate struct {
 	// oneClass is set if all buckets had the same copy count when the members had answered.
 	oneClass bool
 	// own reports what this home has stamped in its tenure, which it serves already: that is on its way by itself.
-	own func(*replica.Item) bool
+	own func(*volume.Item) bool
 }
 
 // mayTakeOverUnder reports whether takeovers may begin. Until this target is quiesced, what began under older maps may yet
@@ -282,7 +282,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 		return err
 	}
 	mounts := t.disks.Writers(c.s.ID(), class)
-	have := map[itemKey]*replica.Item{}
+	have := map[itemKey]*volume.Item{}
 	for _, mount := range mounts {
 		st, err := mount.Serving()
 		if err != nil {
@@ -312,7 +312,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 			}
 		}
 	}
-	var items []replica.Item
+	var items []volume.Item
 	for _, it := range have {
 		if c.own == nil || !c.own(it) {
 			items = append(items, *it)
@@ -329,7 +329,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 
 // uncommitted lists the records of a member above its commit watermark. It lists none if the member is not in sync:
 // those are left to its backfill.
-func (c *candidate) uncommitted(ctx context.Context, t *Target, from ais.NodeID, class int) ([]replica.Item, error) {
+func (c *candidate) uncommitted(ctx context.Context, t *Target, from ais.NodeID, class int) ([]volume.Item, error) {
 	pages, lacks := 0, false
 	all, err := t.neighbors.ScanAll(ctx, from, c.m, c.s.ID(), class, neighbor.StateOf(c.states[from], class).Stable, func(w *replica.Word) bool {
 		pages++
@@ -343,11 +343,11 @@ func (c *candidate) uncommitted(ctx context.Context, t *Target, from ais.NodeID,
 }
 
 // spread puts an item that is held here on every other copy of the group. If it is damaged here, it is first repaired.
-func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts []*mount, it *replica.Item) error {
+func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts []*mount, it *volume.Item) error {
 	return t.withRepair(ctx, slot, mounts, func() error { return t.spreadOnce(ctx, slot, tn, mounts, it) })
 }
 
-func (t *Target) spreadOnce(ctx context.Context, slot ais.Slot, tn *tenure, mounts []*mount, it *replica.Item) error {
+func (t *Target) spreadOnce(ctx context.Context, slot ais.Slot, tn *tenure, mounts []*mount, it *volume.Item) error {
 	from, records, err := readRecords(ctx, mounts, it, false)
 	if err != nil || len(records) == 0 {
 		return err // none: something newer is here, and on its way or there

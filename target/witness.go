@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/replica"
 )
@@ -38,16 +39,15 @@ func (p withSelf) FetchExtent(ctx context.Context, to ais.NodeID, q *replica.Fet
 // currentHere reports whether the lead store has the current version of the key, although older replica sets have no
 // reachable witness. That holds if the version is committed and this target witnessed every set since it was written.
 func (l *looking) currentHere(ctx context.Context) bool {
-	it, object, err := l.o.lead.IndexedVersion(l.o.bucket.ID, l.o.name, nil)
+	current, object, err := l.o.lead.IndexedVersion(l.o.bucket.ID, l.o.name, nil)
 	if err != nil || object == nil {
 		return false
 	}
-	current := neighbor.ItemOf(&it)
 	for _, a := range l.answers {
 		if a.from == l.t.opt.Self && !a.held.Rest.Less(current.Created) {
 			return false // the page of the other local disks does not reach down to it
 		}
-		if slices.ContainsFunc(a.held.Items, func(it replica.Item) bool { return a.from == l.t.opt.Self && current.Modified.Less(it.Modified) }) {
+		if slices.ContainsFunc(a.held.Items, func(it volume.Item) bool { return a.from == l.t.opt.Self && current.Modified.Less(it.Modified) }) {
 			return false // another local disk has a later record
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/audit"
 	"github.com/ais/ais/target/replica"
 )
@@ -105,7 +106,7 @@ func (a *Auditor) states(ctx context.Context, id ais.NodeID, q *replica.States) 
 }
 
 // scan lists all that a target holds of a slot, for one copy count.
-func (a *Auditor) scan(ctx context.Context, id ais.NodeID, m ais.MapVersion, slot ais.Slot, copies uint8) (items []replica.Item, err error) {
+func (a *Auditor) scan(ctx context.Context, id ais.NodeID, m ais.MapVersion, slot ais.Slot, copies uint8) (items []volume.Item, err error) {
 	r, err := a.replicas(id)
 	if err != nil {
 		return nil, err

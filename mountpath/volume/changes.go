@@ -40,17 +40,6 @@ func decodeChange(k, v []byte) (e feed.Entry, err error) {
 	return e, nil
 }
 
-// ChangeKind returns what the change feed calls an entry, delete marker or tombstone.
-func (k ItemKind) ChangeKind() ais.ChangeKind {
-	switch k {
-	case ItemMarker:
-		return ais.ChangeMarker
-	case ItemTombstone:
-		return ais.ChangeRemoved
-	}
-	return ais.ChangeWritten
-}
-
 // Changes returns up to limit entries of a bucket after a position, from the slots that keep accepts. They are of one
 // moment, and come from the index alone. limit must be positive.
 func (s *Store) Changes(bucket ais.BucketID, after feed.Position, limit int, keep func(ais.Slot) bool) (feed.Run, error) {

@@ -6,34 +6,24 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/kv"
+	"github.com/ais/ais/mountpath/volume/format"
 )
 
-// ItemKind is what an Item is. The numbers are those that copies use among each other.
-type ItemKind uint8
+// Item names one thing that a store holds. It is defined in package format, which pure packages may import.
+type Item = format.Item
 
+// ItemKind is what an Item is.
+type ItemKind = format.ItemKind
+
+// The kinds of items.
 const (
-	ItemEntry     ItemKind = 1 // an object version that lives
-	ItemMarker    ItemKind = 2 // a delete marker
-	ItemTombstone ItemKind = 3
-	ItemUpload    ItemKind = 4 // an open multipart upload
-	ItemPart      ItemKind = 5 // a part of one
-	ItemClosed    ItemKind = 6 // an upload completed or aborted, by the tombstone that closed it
+	ItemEntry     = format.ItemEntry
+	ItemMarker    = format.ItemMarker
+	ItemTombstone = format.ItemTombstone
+	ItemUpload    = format.ItemUpload
+	ItemPart      = format.ItemPart
+	ItemClosed    = format.ItemClosed
 )
-
-// Item names one thing that a store holds: what a slot log lists, and what a name consists of.
-type Item struct {
-	Kind     ItemKind
-	Copies   uint8 // of the bucket
-	Bucket   ais.BucketID
-	Name     string
-	Version  ais.VersionID // of entries, markers, tombstones
-	Upload   ais.WriteID   // of uploads, parts, closed uploads
-	Part     uint32
-	Modified ais.Stamp
-	Created  ais.Stamp
-	Size     int64  // bytes as clients sent them, those in extents included
-	Hash     uint64 // of the payload, as in the record
-}
 
 // Log gives up to limit items of a slot that are stamped later than after, in the order of their stamps,
 // and whether there are more. A page is of one moment; what is written meanwhile comes with a later page if

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/mountpath/volume/format"
 	"github.com/ais/ais/target/replica"
 )
 
@@ -210,32 +211,32 @@ func stamp(n byte) (s ais.Stamp) {
 	return s
 }
 
-func item(kind replica.ItemKind, name string, version, modified byte, hash uint64) replica.Item {
-	return replica.Item{Kind: kind, Bucket: 1, Name: name, Version: ais.VersionID(stamp(version)), Modified: stamp(modified), Hash: hash}
+func item(kind format.ItemKind, name string, version, modified byte, hash uint64) format.Item {
+	return format.Item{Kind: kind, Bucket: 1, Name: name, Version: ais.VersionID(stamp(version)), Modified: stamp(modified), Hash: hash}
 }
 
 func TestCompare(t *testing.T) {
-	const entry, marker, tomb, closed = replica.ItemEntry, replica.ItemMarker, replica.ItemTombstone, replica.ItemClosed
+	const entry, marker, tomb, closed = format.ItemEntry, format.ItemMarker, format.ItemTombstone, format.ItemClosed
 	a := item(entry, "a", 1, 1, 11)
 	for name, test := range map[string]struct {
-		home, other []replica.Item
+		home, other []format.Item
 		want        []string
 	}{
-		"same":                    {[]replica.Item{a}, []replica.Item{a}, nil},
-		"a tombstone left":        {[]replica.Item{a, item(tomb, "b", 1, 2, 0)}, []replica.Item{a}, nil},
-		"a closed upload left":    {[]replica.Item{a}, []replica.Item{a, item(closed, "b", 1, 2, 0)}, nil},
-		"not on the copy":         {[]replica.Item{a}, nil, []string{`copies slot 5: object "one/a" is on node 000000000000000a, its home, but not on node 000000000000000b`}},
-		"not at home":             {nil, []replica.Item{a}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, but not on node 000000000000000a, its home`}},
-		"deleted at home":         {[]replica.Item{item(tomb, "a", 1, 9, 0)}, []replica.Item{a}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, but not`}},
-		"another content":         {[]replica.Item{a}, []replica.Item{item(entry, "a", 1, 1, 12)}, []string{`digest slot 5: object "one/a" has different content on node`}},
-		"older":                   {[]replica.Item{item(entry, "a", 1, 3, 11)}, []replica.Item{a}, []string{`digest slot 5: object "one/a" is older on node 000000000000000b`}},
-		"newer":                   {[]replica.Item{a}, []replica.Item{item(entry, "a", 1, 3, 11)}, []string{`digest slot 5: object "one/a" is newer on node 000000000000000b`}},
-		"another version":         {[]replica.Item{a}, []replica.Item{a, item(entry, "a", 2, 3, 11)}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, but not`}},
-		"a delete marker":         {[]replica.Item{item(marker, "a", 1, 1, 0)}, nil, []string{"copies slot 5: delete marker "}},
-		"an upload":               {[]replica.Item{item(replica.ItemUpload, "a", 0, 1, 0)}, nil, []string{"copies slot 5: upload "}},
-		"a part":                  {[]replica.Item{item(replica.ItemPart, "a", 0, 1, 0)}, nil, []string{"copies slot 5: part 0 of upload "}},
-		"two things, in order":    {[]replica.Item{item(entry, "z", 1, 1, 1), a}, nil, []string{`copies slot 5: object "one/a"`, `copies slot 5: object "one/z"`}},
-		"the newest of two rows":  {[]replica.Item{a, item(entry, "a", 1, 3, 5)}, []replica.Item{item(entry, "a", 1, 3, 5)}, nil},
+		"same":                    {[]format.Item{a}, []format.Item{a}, nil},
+		"a tombstone left":        {[]format.Item{a, item(tomb, "b", 1, 2, 0)}, []format.Item{a}, nil},
+		"a closed upload left":    {[]format.Item{a}, []format.Item{a, item(closed, "b", 1, 2, 0)}, nil},
+		"not on the copy":         {[]format.Item{a}, nil, []string{`copies slot 5: object "one/a" is on node 000000000000000a, its home, but not on node 000000000000000b`}},
+		"not at home":             {nil, []format.Item{a}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, but not on node 000000000000000a, its home`}},
+		"deleted at home":         {[]format.Item{item(tomb, "a", 1, 9, 0)}, []format.Item{a}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, but not`}},
+		"another content":         {[]format.Item{a}, []format.Item{item(entry, "a", 1, 1, 12)}, []string{`digest slot 5: object "one/a" has different content on node`}},
+		"older":                   {[]format.Item{item(entry, "a", 1, 3, 11)}, []format.Item{a}, []string{`digest slot 5: object "one/a" is older on node 000000000000000b`}},
+		"newer":                   {[]format.Item{a}, []format.Item{item(entry, "a", 1, 3, 11)}, []string{`digest slot 5: object "one/a" is newer on node 000000000000000b`}},
+		"another version":         {[]format.Item{a}, []format.Item{a, item(entry, "a", 2, 3, 11)}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, but not`}},
+		"a delete marker":         {[]format.Item{item(marker, "a", 1, 1, 0)}, nil, []string{"copies slot 5: delete marker "}},
+		"an upload":               {[]format.Item{item(format.ItemUpload, "a", 0, 1, 0)}, nil, []string{"copies slot 5: upload "}},
+		"a part":                  {[]format.Item{item(format.ItemPart, "a", 0, 1, 0)}, nil, []string{"copies slot 5: part 0 of upload "}},
+		"two things, in order":    {[]format.Item{item(entry, "z", 1, 1, 1), a}, nil, []string{`copies slot 5: object "one/a"`, `copies slot 5: object "one/z"`}},
+		"the newest of two rows":  {[]format.Item{a, item(entry, "a", 1, 3, 5)}, []format.Item{item(entry, "a", 1, 3, 5)}, nil},
 		"nothing is known of any": {nil, nil, nil},
 	} {
 		t.Run(name, func(t *testing.T) {

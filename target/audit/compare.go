@@ -7,18 +7,18 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/replica"
+	"github.com/ais/ais/mountpath/volume/format"
 )
 
 // Listed is all that one target lists of a slot, for one count of copies.
 type Listed struct {
 	Node  ais.NodeID
-	Items []replica.Item
+	Items []format.Item
 }
 
 // thing is what an item is about; one thing has one state on a copy.
 type thing struct {
-	kind    replica.ItemKind
+	kind    format.ItemKind
 	bucket  ais.BucketID
 	name    string
 	version ais.VersionID
@@ -26,7 +26,7 @@ type thing struct {
 	part    uint32
 }
 
-func thingOf(i *replica.Item) thing {
+func thingOf(i *format.Item) thing {
 	return thing{i.Kind, i.Bucket, i.Name, i.Version, i.Upload, i.Part}
 }
 
@@ -39,11 +39,11 @@ func (t *thing) compare(o *thing) int {
 func (t *thing) in(bucket func(ais.BucketID) string) string {
 	at := fmt.Sprintf("%s/%s", bucket(t.bucket), t.name)
 	switch t.kind {
-	case replica.ItemMarker:
+	case format.ItemMarker:
 		return fmt.Sprintf("delete marker %s of %q", t.version, at)
-	case replica.ItemUpload:
+	case format.ItemUpload:
 		return fmt.Sprintf("upload %s to %q", t.upload, at)
-	case replica.ItemPart:
+	case format.ItemPart:
 		return fmt.Sprintf("part %d of upload %s to %q", t.part, t.upload, at)
 	}
 	return fmt.Sprintf("object %q", at)
@@ -69,8 +69,8 @@ func Compare(slot ais.Slot, listed []Listed) []Difference {
 	if len(listed) == 0 {
 		return nil
 	}
-	at := func(l *Listed) map[thing]*replica.Item {
-		m := make(map[thing]*replica.Item, len(l.Items))
+	at := func(l *Listed) map[thing]*format.Item {
+		m := make(map[thing]*format.Item, len(l.Items))
 		for i := range l.Items {
 			item := &l.Items[i]
 			if isRemoval(item) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/replica"
+	"github.com/ais/ais/mountpath/volume/format"
 )
 
 // Leftover is a slot of which a target holds entries with a lower copy count than those that it is assigned.
@@ -24,7 +24,7 @@ func (j *judge) mayBeLeftover(slot ais.Slot, node ais.NodeID) bool {
 }
 
 // JudgeLeftover adds a finding if the listed items of a leftover include more than tombstones.
-func (v *Verdict) JudgeLeftover(l Leftover, items []replica.Item) {
+func (v *Verdict) JudgeLeftover(l Leftover, items []format.Item) {
 	live := 0
 	for i := range items {
 		if !isRemoval(&items[i]) {
@@ -38,6 +38,6 @@ func (v *Verdict) JudgeLeftover(l Leftover, items []replica.Item) {
 }
 
 // isRemoval reports whether an item only records that something is gone. Each replica drops those on its own.
-func isRemoval(item *replica.Item) bool {
-	return item.Kind == replica.ItemTombstone || item.Kind == replica.ItemClosed
+func isRemoval(item *format.Item) bool {
+	return item.Kind == format.ItemTombstone || item.Kind == format.ItemClosed
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/ais/ais/mountpath/volume/format"
 	"github.com/ais/ais/target/replica"
 )
 
@@ -17,11 +18,11 @@ func TestEntriesOfALowerCountAreListedBeforeTheyAreCalledWrong(t *testing.T) {
 	if len(v.Findings) != 0 || !slices.Equal(v.Leftovers, []Leftover{want}) {
 		t.Fatalf("on the third of three replicas: got findings %+v and leftovers %+v", v.Findings, v.Leftovers)
 	}
-	v.JudgeLeftover(want, []replica.Item{{Kind: replica.ItemTombstone}, {Kind: replica.ItemClosed}})
+	v.JudgeLeftover(want, []format.Item{{Kind: format.ItemTombstone}, {Kind: format.ItemClosed}})
 	if len(v.Findings) != 0 {
 		t.Errorf("tombstones: got %+v", v.Findings)
 	}
-	v.JudgeLeftover(want, []replica.Item{{Kind: replica.ItemTombstone}, {Kind: replica.ItemEntry}})
+	v.JudgeLeftover(want, []format.Item{{Kind: format.ItemTombstone}, {Kind: format.ItemEntry}})
 	if len(v.Findings) != 1 || v.Findings[0].Severity != Wrong || v.Findings[0].Rule != RulePlacement || v.Findings[0].Node != third.Node {
 		t.Errorf("an object: got %+v", v.Findings)
 	}

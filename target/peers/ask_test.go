@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/mountpath/volume/format"
 	"github.com/ais/ais/target/peers"
 	"github.com/ais/ais/target/replica"
 )
@@ -29,7 +30,7 @@ func (o *oracle) Seal(_ context.Context, _ ais.NodeID, q *replica.Seal) (*replic
 
 func (o *oracle) Look(_ context.Context, _ ais.NodeID, q *replica.Look) (*replica.Held, error) {
 	o.asked = q
-	return &replica.Held{Word: replica.Word{Map: q.Map, Groups: []bool{true, false}}, Items: []replica.Item{{Kind: replica.ItemEntry, Name: q.Name}}}, o.err
+	return &replica.Held{Word: replica.Word{Map: q.Map, Groups: []bool{true, false}}, Items: []format.Item{{Kind: format.ItemEntry, Name: q.Name}}}, o.err
 }
 
 func (o *oracle) Scan(_ context.Context, _ ais.NodeID, q *replica.Scan) (*replica.Scanned, error) {
@@ -91,13 +92,13 @@ func TestQuestions(t *testing.T) {
 			func(ctx context.Context, c *peers.Courier, q any) (any, error) {
 				return c.Look(ctx, 2, q.(*replica.Look))
 			},
-			&replica.Held{Word: replica.Word{Map: 4, Groups: []bool{true, false}}, Items: []replica.Item{{Kind: replica.ItemEntry, Name: "a\x00b"}}}},
+			&replica.Held{Word: replica.Word{Map: 4, Groups: []bool{true, false}}, Items: []format.Item{{Kind: format.ItemEntry, Name: "a\x00b"}}}},
 		{&replica.Scan{Map: 4, Slot: 3, Copies: 1, After: ais.MakeStamp(1, 1, 1, 1), Limit: 10},
 			func(ctx context.Context, c *peers.Courier, q any) (any, error) {
 				return c.Scan(ctx, 2, q.(*replica.Scan))
 			},
 			&replica.Scanned{Word: replica.Word{Map: 4, Whole: true}, More: true}},
-		{&replica.Fetch{Slot: 3, Items: []replica.Item{{Kind: replica.ItemPart, Name: "x"}}, Bytes: 5 << 20},
+		{&replica.Fetch{Slot: 3, Items: []format.Item{{Kind: format.ItemPart, Name: "x"}}, Bytes: 5 << 20},
 			func(ctx context.Context, c *peers.Courier, q any) (any, error) {
 				return c.Fetch(ctx, 2, q.(*replica.Fetch))
 			},

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath/volume/format"
 	"pgregory.net/rapid"
 )
 
@@ -48,10 +49,10 @@ func codecs() []codec {
 		of("Seal", &Seal{Map: 0x0102030405}, drawSeal, (*Seal).AppendTo, DecodeSeal),
 		of("Sealed", &Sealed{Map: 0x0102030405}, drawSealed, (*Sealed).AppendTo, DecodeSealed),
 		of("Look", &Look{Map: 7, Slot: 0x1234, Copies: 3, Bucket: 5, Name: "a/ü"}, drawLook, (*Look).AppendTo, DecodeLook),
-		of("Held", &Held{Word: sampleWord(), Items: []Item{sampleItem(ItemEntry), sampleItem(ItemClosed)}}, drawHeld, (*Held).AppendTo, DecodeHeld),
+		of("Held", &Held{Word: sampleWord(), Items: []format.Item{sampleItem(format.ItemEntry), sampleItem(format.ItemClosed)}}, drawHeld, (*Held).AppendTo, DecodeHeld),
 		of("Scan", &Scan{Map: 7, Slot: 0x1234, Copies: 3, After: stamp(6), Limit: ScanMax, Bytes: 1 << 20}, drawScan, (*Scan).AppendTo, DecodeScan),
-		of("Scanned", &Scanned{Word: sampleWord(), Items: []Item{sampleItem(ItemMarker)}, More: true, Records: [][]Record{{Record("put")}}}, drawScanned, (*Scanned).AppendTo, DecodeScanned),
-		of("Fetch", &Fetch{Slot: 0x1234, References: true, Bytes: 4 << 20, Items: []Item{sampleItem(ItemPart)}}, drawFetch, (*Fetch).AppendTo, DecodeFetch),
+		of("Scanned", &Scanned{Word: sampleWord(), Items: []format.Item{sampleItem(format.ItemMarker)}, More: true, Records: [][]Record{{Record("put")}}}, drawScanned, (*Scanned).AppendTo, DecodeScanned),
+		of("Fetch", &Fetch{Slot: 0x1234, References: true, Bytes: 4 << 20, Items: []format.Item{sampleItem(format.ItemPart)}}, drawFetch, (*Fetch).AppendTo, DecodeFetch),
 		of("Fetched", &Fetched{Records: [][]Record{{Record("upload"), Record("part")}, nil, {Record("put")}}}, drawFetched, (*Fetched).AppendTo, DecodeFetched),
 		of("FetchExtent", &FetchExtent{Slot: 0x1234, Write: ais.MakeWriteID(0x1122334455667788, 7, 99), Sequence: 17, References: true},
 			drawFetchExtent, (*FetchExtent).AppendTo, DecodeFetchExtent),
@@ -67,7 +68,7 @@ func codecs() []codec {
 		of("ListRaw", &ListRaw{Map: 7, Slots: sampleSlots(), Bucket: 5, Prefix: "pre", After: "pref", Versions: true, Uploads: true, Limit: 1000},
 			drawListRaw, (*ListRaw).AppendTo, DecodeListRaw),
 		of("RawList", &RawList{Map: 7, More: true, Next: "b/", Whole: sampleSlots(), Words: []SlotWord{{Slot: 9, Word: sampleWord()}}, Entries: []RawEntry{
-			{Item: sampleItem(ItemEntry), Entry: sampleEntry()}, {Item: sampleItem(ItemUpload), Upload: sampleUpload()}}},
+			{Item: sampleItem(format.ItemEntry), Entry: sampleEntry()}, {Item: sampleItem(format.ItemUpload), Upload: sampleUpload()}}},
 			drawRawList, (*RawList).AppendTo, DecodeRawList),
 		of("ListHomed", &ListHomed{Map: 7, Request: sampleRequest()}, drawListHomed, (*ListHomed).AppendTo, DecodeListHomed),
 		of("ListRaw by tags", &ListRaw{Map: 7, Slots: sampleSlots(), Bucket: 5, Limit: 1000, Tags: &ais.TagFilter{{Name: "k", Value: "v"}}},
@@ -89,10 +90,10 @@ func codecs() []codec {
 			drawUploadPage, func(p *ais.UploadPage, b []byte) []byte { return AppendUploadPage(b, p) }, DecodeUploadPage),
 		of("ScanSlots", &ScanSlots{Map: 7, Bytes: 1 << 20, Slots: []SlotCopies{{0x1234, 3}, {65535, 1}}}, drawScanSlots, (*ScanSlots).AppendTo, DecodeScanSlots),
 		of("ScannedSlots", &ScannedSlots{Busy: true, Pages: []Scanned{
-			{Word: sampleWord(), Items: []Item{sampleItem(ItemMarker)}, More: true, Records: [][]Record{{Record("put")}}}, {Word: sampleWord()}}},
+			{Word: sampleWord(), Items: []format.Item{sampleItem(format.ItemMarker)}, More: true, Records: [][]Record{{Record("put")}}}, {Word: sampleWord()}}},
 			drawScannedSlots, (*ScannedSlots).AppendTo, DecodeScannedSlots),
 		of("Look for a page", &Look{Map: 7, Slot: 0x1234, Copies: 3, Bucket: 5, Name: "a/ü", Limit: 2, From: stamp(9), Uploads: true}, drawLook, (*Look).AppendTo, DecodeLook),
-		of("Held page", &Held{Word: sampleWord(), Items: []Item{sampleItem(ItemEntry)}, Rest: stamp(4), Above: stamp(13)}, drawHeld, (*Held).AppendTo, DecodeHeld),
+		of("Held page", &Held{Word: sampleWord(), Items: []format.Item{sampleItem(format.ItemEntry)}, Rest: stamp(4), Above: stamp(13)}, drawHeld, (*Held).AppendTo, DecodeHeld),
 	}
 }
 
@@ -105,8 +106,8 @@ func sampleWord() Word {
 	}
 }
 
-func sampleItem(k ItemKind) Item {
-	return Item{
+func sampleItem(k format.ItemKind) format.Item {
+	return format.Item{
 		Kind: k, Copies: 2, Bucket: 5, Name: "a/ü", Version: ais.VersionID(stamp(11)), Upload: ais.MakeWriteID(0x1122334455667788, 7, 98),
 		Part: 3, Modified: stamp(12), Created: stamp(11), Size: 1 << 33, Hash: 0xa1a2a3a4a5a6a7a8,
 	}

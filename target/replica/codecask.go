@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath/volume/format"
 )
 
 // itemLeast is the bytes of an Item without a name.
 const itemLeast = 1 + 1 + 8 + 4 + 16 + 16 + 4 + 16 + 16 + 8 + 8
 
-func (i *Item) appendTo(b []byte) []byte {
+func appendItem(b []byte, i *format.Item) []byte {
 	b = appendU64(append(b, byte(i.Kind), i.Copies), uint64(i.Bucket))
 	b = appendBlob(b, i.Name)
 	b = append(b, i.Version[:]...)
@@ -19,17 +20,17 @@ func (i *Item) appendTo(b []byte) []byte {
 	return appendU64(appendU64(b, uint64(i.Size)), i.Hash)
 }
 
-func appendItems(b []byte, items []Item) []byte {
+func appendItems(b []byte, items []format.Item) []byte {
 	b = appendCount(b, len(items))
 	for i := range items {
-		b = items[i].appendTo(b)
+		b = appendItem(b, &items[i])
 	}
 	return b
 }
 
-func (d *decoder) item() Item {
-	i := Item{Kind: ItemKind(d.u8()), Copies: d.u8(), Bucket: ais.BucketID(d.u64()), Name: d.text()}
-	if i.Kind < ItemEntry || i.Kind > ItemClosed {
+func (d *decoder) item() format.Item {
+	i := format.Item{Kind: format.ItemKind(d.u8()), Copies: d.u8(), Bucket: ais.BucketID(d.u64()), Name: d.text()}
+	if i.Kind < format.ItemEntry || i.Kind > format.ItemClosed {
 		d.fail(ais.Errorf(ais.Invalid, "item of kind %d", i.Kind))
 	}
 	i.Version, i.Upload, i.Part = d.id16(), d.id16(), d.u32()
@@ -38,7 +39,7 @@ func (d *decoder) item() Item {
 	return i
 }
 
-func (d *decoder) items() []Item { return list(d, itemLeast, d.item) }
+func (d *decoder) items() []format.Item { return list(d, itemLeast, d.item) }
 
 const (
 	wordWhole = 1

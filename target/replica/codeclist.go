@@ -51,7 +51,7 @@ func (l *RawList) AppendTo(b []byte) []byte {
 	b = appendCount(appendBlob(b, l.Next), len(l.Entries))
 	for i := range l.Entries {
 		e := &l.Entries[i]
-		b = appendEntry(e.Item.appendTo(b), &e.Entry)
+		b = appendEntry(appendItem(b, &e.Item), &e.Entry)
 		b = append(b, bit(e.Upload != nil, 1))
 		if e.Upload != nil {
 			b = appendUpload(b, e.Upload)

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath/volume/format"
 	"pgregory.net/rapid"
 )
 
@@ -47,9 +48,9 @@ func drawSlots(t *rapid.T) *ais.SlotSet {
 	return s
 }
 
-func drawItem(t *rapid.T) Item {
-	return Item{
-		Kind: ItemKind(rapid.IntRange(int(ItemEntry), int(ItemClosed)).Draw(t, "kind")), Copies: number[uint8](t),
+func drawItem(t *rapid.T) format.Item {
+	return format.Item{
+		Kind: format.ItemKind(rapid.IntRange(int(format.ItemEntry), int(format.ItemClosed)).Draw(t, "kind")), Copies: number[uint8](t),
 		Bucket: number[ais.BucketID](t), Name: text(t), Version: id16(t), Upload: id16(t), Part: number[uint32](t),
 		Modified: id16(t), Created: id16(t), Size: number[int64](t), Hash: number[uint64](t),
 	}

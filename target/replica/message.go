@@ -3,6 +3,7 @@ package replica
 import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/mountpath/volume/format"
 )
 
 // Record is one record of a volume on its way: its head, key, metadata, payload and block table, as they lie on
@@ -62,34 +63,6 @@ type SlotStamp struct {
 	Stamp  ais.Stamp
 }
 
-// ItemKind is what an Item is.
-type ItemKind uint8
-
-const (
-	ItemEntry     ItemKind = 1 // an object version that lives
-	ItemMarker    ItemKind = 2 // a delete marker
-	ItemTombstone ItemKind = 3
-	ItemUpload    ItemKind = 4 // an open multipart upload
-	ItemPart      ItemKind = 5 // a part of one
-	ItemClosed    ItemKind = 6 // an upload completed or aborted, by the tombstone that closed it
-)
-
-// Item names one thing that a copy holds: what a slot log lists, and what a look gives.
-type Item struct {
-	Kind     ItemKind
-	Copies   uint8 // of the bucket
-	Bucket   ais.BucketID
-	Name     string
-	Version  ais.VersionID // of entries, markers, tombstones
-	Upload   ais.WriteID   // of uploads, parts, closed uploads
-	Part     uint32
-	Modified ais.Stamp
-	Created  ais.Stamp
-	Size     int64 // bytes as clients sent them, those in extents included
-	// Hash is the payload's, as in the record.
-	Hash uint64
-}
-
 // Seal asks whether a target has applied a map, and ended all that it did under older ones.
 type Seal struct{ Map ais.MapVersion }
 
@@ -127,7 +100,7 @@ type Word struct {
 // Held answers Look.
 type Held struct {
 	Word  Word
-	Items []Item
+	Items []format.Item
 	Rest  ais.Stamp // the highest version id below the page; zero if there is none
 	Above ais.Stamp // when the oldest version or delete marker above the page was created; zero if there is none
 }
@@ -148,7 +121,7 @@ const ScanMax = 4096
 // Scanned answers Scan.
 type Scanned struct {
 	Word  Word
-	Items []Item
+	Items []format.Item
 	More  bool
 	// Records are those of the first items, as Fetch would give them: as many as were asked for, and have room.
 	Records [][]Record
@@ -157,8 +130,8 @@ type Scanned struct {
 // Fetch asks for the records of items, with what of their payload lies in them.
 type Fetch struct {
 	Slot  ais.Slot
-	Items []Item // as Scan or Look gave them
-	Bytes int    // stop after so many bytes of records, at least one is given; 0 asks for the head of one item, without payload
+	Items []format.Item // as Scan or Look gave them
+	Bytes int           // stop after so many bytes of records, at least one is given; 0 asks for the head of one item, without payload
 	// References: of what is packed the place will do, for whoever stores it.
 	References bool
 }
@@ -239,7 +212,7 @@ type ListRaw struct {
 
 // RawEntry is one row of a ListRaw.
 type RawEntry struct {
-	Item  Item
+	Item  format.Item
 	Entry ais.ListEntry // of entries and markers; Name, Version as in Item
 	// Upload is set of items of kind upload.
 	Upload *ais.Upload

@@ -6,8 +6,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/target/replica"
 )
 
 // pendingPolls bounds how often a transfer waits RetrySoon for pending writes, so that a stuck one holds up no other slot.
@@ -78,7 +78,7 @@ func (t *transfer) holdsOpenUpload() (bool, error) {
 		return false, err
 	}
 	for _, it := range whole.have {
-		if it.Kind == replica.ItemUpload {
+		if it.Kind == volume.ItemUpload {
 			return true, nil
 		}
 	}

@@ -5,10 +5,10 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/uncommitted"
-	"github.com/ais/ais/target/replica"
 )
 
 // homeCopy is the backfill of a slot on its home: from an in-sync replica, or else from one witness of each replica
@@ -91,7 +91,7 @@ func (h *homeCopy) scan(ctx context.Context, from ais.NodeID) error {
 
 // finish drops the records that were never acknowledged, and replicates those that some replica may lack.
 func (h *homeCopy) finish(ctx context.Context, t *transfer, takeover ais.Stamp) (err error) {
-	own := func(it *replica.Item) bool { return h.opt.Home.StampedSince(takeover, it) }
+	own := func(it *volume.Item) bool { return h.opt.Home.StampedSince(takeover, it) }
 	if h.inSync != 0 {
 		if err := t.dropUnacknowledged(ctx, h.inSync, own); err != nil {
 			return err

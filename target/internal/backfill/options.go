@@ -97,15 +97,15 @@ type Buckets interface {
 
 // Replicator sends items of the local disks to all other replicas of a tenure. They refuse if that has ended.
 type Replicator interface {
-	Replicate(ctx context.Context, tn *slots.Tenure, disks []*diskset.Disk, it *replica.Item) error
+	Replicate(ctx context.Context, tn *slots.Tenure, disks []*diskset.Disk, it *volume.Item) error
 	// Restamp is Replicate with a new stamp.
-	Restamp(ctx context.Context, tn *slots.Tenure, disks []*diskset.Disk, it *replica.Item) error
+	Restamp(ctx context.Context, tn *slots.Tenure, disks []*diskset.Disk, it *volume.Item) error
 }
 
 // Home is the target as the replica that orders a slot's writes.
 type Home interface {
 	// StampedSince reports whether this target has stamped an item after a takeover.
-	StampedSince(takeover ais.Stamp, it *replica.Item) bool
+	StampedSince(takeover ais.Stamp, it *volume.Item) bool
 	// NeedsNewStamps reports whether a store has uncommitted records that readers of a change feed may have passed.
 	NeedsNewStamps(store *volume.Store, slot ais.Slot, copies int) bool
 	// Reconcile makes the replicas of slots agree, each for the copy counts above a number. It returns the slots that

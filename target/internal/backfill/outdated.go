@@ -90,7 +90,7 @@ func (c outdatedCheck) list(ctx context.Context, from ais.NodeID, slot ais.Slot)
 	listed, err := c.opt.Neighbors.ScanAll(ctx, from, c.m, slot, c.copies, ais.Stamp{}, c.witnesses)
 	var items []volume.Item
 	for i := range listed {
-		items = append(items, neighbor.VolumeItem(&listed[i]))
+		items = append(items, listed[i])
 	}
 	return items, err
 }

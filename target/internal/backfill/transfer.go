@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/slots"
@@ -28,8 +29,8 @@ type transfer struct {
 	disks    []*diskset.Disk
 	pages    firstPages
 
-	after ais.Stamp                         // invariant: every disk has all records up to it
-	have  map[diskset.ItemKey]*replica.Item // the later items. Invariant: they are stored, not merely listed
+	after ais.Stamp                        // invariant: every disk has all records up to it
+	have  map[diskset.ItemKey]*volume.Item // the later items. Invariant: they are stored, not merely listed
 
 	// Of the source that was scanned last:
 	seen map[diskset.ItemKey]ais.Stamp
@@ -51,7 +52,7 @@ func (t *transfer) fromHome(ctx context.Context) error {
 	if !t.word.Whole || !t.word.Home {
 		return ais.Errorf(ais.Unavailable, "the home of slot %d, node %s, is not in sync yet", t.slot, home)
 	}
-	if err := t.dropUnacknowledged(ctx, home, func(*replica.Item) bool { return false }); err != nil {
+	if err := t.dropUnacknowledged(ctx, home, func(*volume.Item) bool { return false }); err != nil {
 		return err
 	}
 	setWatermark(t.disks, t.slot, t.copies, t.word.Stable)
@@ -71,7 +72,7 @@ func (t *transfer) begin() error {
 }
 
 func (t *transfer) listLocal() error {
-	t.have = map[diskset.ItemKey]*replica.Item{}
+	t.have = map[diskset.ItemKey]*volume.Item{}
 	for _, d := range t.disks {
 		store, err := d.Serving()
 		if err != nil {
@@ -90,7 +91,7 @@ func (t *transfer) scan(ctx context.Context, from ais.NodeID) error {
 	t.word = replica.Word{}
 	after := t.after
 	var refused error // the first refusal for lack of space
-	var closings []replica.Item
+	var closings []volume.Item
 	for first := true; ; first = false {
 		page, err := t.page(ctx, from, after, first)
 		if err != nil {
@@ -132,7 +133,7 @@ func (t *transfer) scan(ctx context.Context, from ais.NodeID) error {
 
 // postponeClosings takes the uncommitted records that close uploads out of items, of which the first have come with their
 // records.
-func postponeClosings(items []replica.Item, records [][]replica.Record, watermark ais.Stamp) (now []replica.Item, given [][]replica.Record, later []replica.Item) {
+func postponeClosings(items []volume.Item, records [][]replica.Record, watermark ais.Stamp) (now []volume.Item, given [][]replica.Record, later []volume.Item) {
 	for i, it := range items {
 		if uncommitted.Postponed(it, watermark) {
 			later = append(later, it)
@@ -146,7 +147,7 @@ func postponeClosings(items []replica.Item, records [][]replica.Record, watermar
 	return now, given, later
 }
 
-func (t *transfer) noteStored(items []replica.Item) {
+func (t *transfer) noteStored(items []volume.Item) {
 	for i := range items {
 		t.have[neighbor.KeyOf(&items[i])] = &items[i]
 	}
@@ -184,14 +185,14 @@ func narrow(word, later *replica.Word) {
 }
 
 // noteListed adds a source's items to seen, and returns those that are newer than the local ones.
-func (t *transfer) noteListed(items []replica.Item) (lacking []replica.Item) {
+func (t *transfer) noteListed(items []volume.Item) (lacking []volume.Item) {
 	for i := range items {
 		it := &items[i]
 		key := neighbor.KeyOf(it)
 		t.seen[key] = it.Modified
 		own, ok := t.have[key]
 		key.Closing = true
-		closedHere := it.Kind == replica.ItemUpload && t.have[key] != nil // the store would ignore it
+		closedHere := it.Kind == volume.ItemUpload && t.have[key] != nil // the store would ignore it
 		if !closedHere && (!ok || own.Modified.Less(it.Modified)) {
 			lacking = append(lacking, *it)
 		}
@@ -201,7 +202,7 @@ func (t *transfer) noteListed(items []replica.Item) (lacking []replica.Item) {
 
 // fetch stores items, of which the first may have come with their records. The scan continues after a refusal, and
 // ends after an error.
-func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []replica.Item, records [][]replica.Record) (refusal, err error) {
+func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []volume.Item, records [][]replica.Record) (refusal, err error) {
 	t.forgetLooks(items)
 	defer t.forgetLooks(items) // a look may have ended meanwhile
 	began := time.Now()
@@ -226,7 +227,7 @@ func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []replica.I
 
 // forgetLooks keeps a home from serving uncommitted items, which its earlier looks may not have found, before they are on
 // all replicas.
-func (t *transfer) forgetLooks(items []replica.Item) {
+func (t *transfer) forgetLooks(items []volume.Item) {
 	for i := range items {
 		if it := &items[i]; t.word.Stable.Less(it.Modified) {
 			t.opt.Slots.At(t.slot).ForgetLook(slots.Key{Bucket: it.Bucket, Name: it.Name})
@@ -241,7 +242,7 @@ func (t *transfer) received(gain diskset.Gain) {
 
 // pullReadable fetches items one by one after a bulk fetch has failed, so that damaged objects do not keep the others
 // from being replicated. It skips the rest of a bucket after a few failures.
-func (t *transfer) pullReadable(ctx context.Context, from ais.NodeID, items []replica.Item) {
+func (t *transfer) pullReadable(ctx context.Context, from ais.NodeID, items []volume.Item) {
 	const failuresMax = 3
 	failures := map[ais.BucketID]int{}
 	for i := 0; i < len(items) && ctx.Err() == nil; i++ {

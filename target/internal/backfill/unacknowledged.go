@@ -13,7 +13,7 @@ import (
 
 // dropUnacknowledged removes the local items that an in-sync replica neither has nor is writing, except those to keep.
 // That replica was scanned last. It then fetches the writes that such items may have hidden, also in an earlier pass.
-func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, keep func(*replica.Item) bool) error {
+func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, keep func(*volume.Item) bool) error {
 	mayLack := len(t.word.Pending) > 0
 	for _, it := range slices.Backward(uncommitted.InOrder(t.have)) { // a closing record must not outlast its COMMIT
 		if !uncommitted.Suspect(it, t.seen[neighbor.KeyOf(it)], &t.word) || keep(it) {
@@ -31,7 +31,7 @@ func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, ke
 }
 
 // dropIfUnknown asks again before it drops an item, which may have reached the other replica since the scan.
-func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *replica.Item) error {
+func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *volume.Item) error {
 	writers := t.opt.Disks.Writers(t.slot, t.copies)
 	alone := t.opt.Settings().PagedLooks && neighbor.DropsAlone(ctx, writers, it)
 	held, err := t.look(ctx, inSync, it, alone)
@@ -49,14 +49,14 @@ func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *rep
 			return err
 		}
 		if alone {
-			return store.DropVersion(ctx, neighbor.VolumeItem(it), records)
+			return store.DropVersion(ctx, *it, records)
 		}
 		return store.DropName(ctx, it.Bucket, it.Name, it.Modified, records)
 	})
 }
 
 // look returns what an in-sync replica has of an item's key, or with alone at least of its version.
-func (t *transfer) look(ctx context.Context, inSync ais.NodeID, it *replica.Item, alone bool) (*replica.Held, error) {
+func (t *transfer) look(ctx context.Context, inSync ais.NodeID, it *volume.Item, alone bool) (*replica.Held, error) {
 	copies := min(t.copies, t.opt.Buckets.Copies(it.Bucket))
 	q := &replica.Look{Map: t.m.Version(), Slot: t.slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}
 	if alone {

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath/volume/format"
 	"github.com/ais/ais/target/internal/uncommitted"
-	"github.com/ais/ais/target/replica"
 )
 
 type rowKind uint8
@@ -60,10 +60,10 @@ func stampOf(n uint8) (s ais.Stamp) {
 }
 
 // item is a row as the production code sees it.
-func (x row) item() replica.Item {
-	kinds := [...]replica.ItemKind{0, replica.ItemEntry, replica.ItemTombstone, replica.ItemEntry, replica.ItemUpload, replica.ItemPart,
-		replica.ItemClosed, replica.ItemClosed}
-	it := replica.Item{Kind: kinds[x.kind], Modified: stampOf(x.stamp)}
+func (x row) item() format.Item {
+	kinds := [...]format.ItemKind{0, format.ItemEntry, format.ItemTombstone, format.ItemEntry, format.ItemUpload, format.ItemPart,
+		format.ItemClosed, format.ItemClosed}
+	it := format.Item{Kind: kinds[x.kind], Modified: stampOf(x.stamp)}
 	if x.place() != objectPlace {
 		it.Upload[0] = 1
 	}
@@ -73,7 +73,7 @@ func (x row) item() replica.Item {
 	return it
 }
 
-func itemsOf(rows []row) (items []replica.Item) {
+func itemsOf(rows []row) (items []format.Item) {
 	for _, x := range rows {
 		items = append(items, x.item())
 	}

@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/target/replica"
 )
 
 // DropsAlone reports whether some disks can drop an item and keep the rest of its key. That holds for a numbered version,
 // unless it has completed an upload: the closing record must not outlast it.
-func DropsAlone(ctx context.Context, disks []*diskset.Disk, it *replica.Item) bool {
+func DropsAlone(ctx context.Context, disks []*diskset.Disk, it *volume.Item) bool {
 	if it.Version.IsNull() {
 		return false
 	}
@@ -20,7 +20,7 @@ func DropsAlone(ctx context.Context, disks []*diskset.Disk, it *replica.Item) bo
 		if err != nil {
 			return false
 		}
-		if records, err := store.ReadItem(ctx, VolumeItem(it), true); err != nil || len(records) > 1 {
+		if records, err := store.ReadItem(ctx, *it, true); err != nil || len(records) > 1 {
 			return false
 		}
 	}
@@ -28,6 +28,6 @@ func DropsAlone(ctx context.Context, disks []*diskset.Disk, it *replica.Item) bo
 }
 
 // OfVersion returns the items with a numbered version id.
-func OfVersion(items []replica.Item, v ais.VersionID) []replica.Item {
-	return slices.DeleteFunc(slices.Clone(items), func(it replica.Item) bool { return it.Version != v })
+func OfVersion(items []volume.Item, v ais.VersionID) []volume.Item {
+	return slices.DeleteFunc(slices.Clone(items), func(it volume.Item) bool { return it.Version != v })
 }

@@ -47,8 +47,8 @@ func NewClient(peers Peers, budget *pacing.Budget) *Client {
 
 // ScanAll lists a replica's items of a slot after a stamp. It fails unless good accepts the word of every page.
 func (c *Client) ScanAll(ctx context.Context, from ais.NodeID, m *cmap.Map, slot ais.Slot, copies int, after ais.Stamp,
-	good func(*replica.Word) bool) ([]replica.Item, error) {
-	var all []replica.Item
+	good func(*replica.Word) bool) ([]volume.Item, error) {
+	var all []volume.Item
 	for {
 		q := &replica.Scan{Map: m.Version(), Slot: slot, Copies: uint8(copies), After: after, Limit: replica.ScanMax}
 		reply, err := Ask(ctx, c.peers.Scan, from, q)
@@ -70,7 +70,7 @@ func (c *Client) ScanAll(ctx context.Context, from ais.NodeID, m *cmap.Map, slot
 
 // Pull fetches items and stores them on all of some disks. It skips those that a newer record has replaced at the
 // source, which the caller must get in another way. cold is diskset.IntakeMode.Cold.
-func (c *Client) Pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, to []*diskset.Disk, cold bool) (diskset.Gain, error) {
+func (c *Client) Pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []volume.Item, to []*diskset.Disk, cold bool) (diskset.Gain, error) {
 	return c.pull(ctx, from, slot, items, to, copying(cold))
 }
 
@@ -81,7 +81,7 @@ func copying(cold bool) modes {
 	return func(*volume.Item) diskset.IntakeMode { return diskset.IntakeMode{Cold: cold} }
 }
 
-func (c *Client) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, to []*diskset.Disk, mode modes) (diskset.Gain, error) {
+func (c *Client) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []volume.Item, to []*diskset.Disk, mode modes) (diskset.Gain, error) {
 	var total diskset.Gain
 	var refused error
 	for len(items) > 0 {
@@ -126,12 +126,12 @@ func MayContinue(err error, to []*diskset.Disk) bool {
 }
 
 // Store is Pull for the records of the first items, which have arrived already. It still fetches their extents.
-func (c *Client) Store(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record,
+func (c *Client) Store(ctx context.Context, from ais.NodeID, slot ais.Slot, items []volume.Item, records [][]replica.Record,
 	to []*diskset.Disk, cold bool) (diskset.Gain, error) {
 	return c.store(ctx, from, slot, items, records, to, copying(cold))
 }
 
-func (c *Client) store(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record,
+func (c *Client) store(ctx context.Context, from ais.NodeID, slot ais.Slot, items []volume.Item, records [][]replica.Record,
 	to []*diskset.Disk, mode modes) (diskset.Gain, error) {
 	in := &diskset.Intake{}
 	adopt(ctx, in, items, records, to, mode, c.Extents(ctx, from, slot))
@@ -139,10 +139,10 @@ func (c *Client) store(ctx context.Context, from ais.NodeID, slot ais.Slot, item
 }
 
 // adopt begins to store the records of the first items on all disks.
-func adopt(ctx context.Context, in *diskset.Intake, items []replica.Item, records [][]replica.Record,
+func adopt(ctx context.Context, in *diskset.Intake, items []volume.Item, records [][]replica.Record,
 	to []*diskset.Disk, mode modes, read diskset.Extents) {
 	for i := range records {
-		it := VolumeItem(&items[i])
+		it := items[i]
 		plain := Plain(records[i])
 		for _, d := range to {
 			store, err := d.Serving()
@@ -174,7 +174,7 @@ func (c *Client) Extents(ctx context.Context, from ais.NodeID, slot ais.Slot) di
 
 // Replace puts another replica's items of a key in the place of the local ones. It fetches their records and payload,
 // and calls swap for the store of each disk.
-func (c *Client) Replace(ctx context.Context, from ais.NodeID, slot ais.Slot, disks []*diskset.Disk, items []replica.Item,
+func (c *Client) Replace(ctx context.Context, from ais.NodeID, slot ais.Slot, disks []*diskset.Disk, items []volume.Item,
 	swap func(store *volume.Store, records [][]byte) error) error {
 	var records [][]byte
 	for len(items) > 0 {

@@ -7,21 +7,9 @@ import (
 	"github.com/ais/ais/target/replica"
 )
 
-// ItemOf converts an item of a store to its form on the wire.
-func ItemOf(i *volume.Item) replica.Item {
-	return replica.Item{Kind: replica.ItemKind(i.Kind), Copies: i.Copies, Bucket: i.Bucket, Name: i.Name, Version: i.Version,
-		Upload: i.Upload, Part: i.Part, Modified: i.Modified, Created: i.Created, Size: i.Size, Hash: i.Hash}
-}
-
-// VolumeItem is the inverse of ItemOf.
-func VolumeItem(i *replica.Item) volume.Item {
-	return volume.Item{Kind: volume.ItemKind(i.Kind), Copies: i.Copies, Bucket: i.Bucket, Name: i.Name, Version: i.Version,
-		Upload: i.Upload, Part: i.Part, Modified: i.Modified, Created: i.Created, Size: i.Size, Hash: i.Hash}
-}
-
 // KeyOf returns what an item has in common with those that it replaces.
-func KeyOf(i *replica.Item) diskset.ItemKey {
-	return diskset.ItemKey{Bucket: i.Bucket, Name: i.Name, Version: i.Version, Upload: i.Upload, Part: i.Part, Closing: i.Kind == replica.ItemClosed}
+func KeyOf(i *volume.Item) diskset.ItemKey {
+	return diskset.ItemKey{Bucket: i.Bucket, Name: i.Name, Version: i.Version, Upload: i.Upload, Part: i.Part, Closing: i.Kind == volume.ItemClosed}
 }
 
 // Plain returns records as a store takes them. They share their bytes.
@@ -34,10 +22,10 @@ func Plain(records []replica.Record) [][]byte {
 }
 
 // LogAfter merges a store's items of a slot after a stamp into a map, which keeps the newest of each key.
-func LogAfter(store *volume.Store, slot ais.Slot, copies int, after ais.Stamp, into map[diskset.ItemKey]*replica.Item) error {
+func LogAfter(store *volume.Store, slot ais.Slot, copies int, after ais.Stamp, into map[diskset.ItemKey]*volume.Item) error {
 	items, err := diskset.Items(store, slot, copies, after)
 	for i := range items {
-		it := ItemOf(&items[i])
+		it := items[i]
 		old, ok := into[KeyOf(&it)]
 		if !ok || old.Modified.Less(it.Modified) {
 			into[KeyOf(&it)] = &it

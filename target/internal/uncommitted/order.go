@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/replica"
+	"github.com/ais/ais/mountpath/volume/format"
 )
 
 // The record that closes a completed upload is an item of its own, and answers a repeated completion. A replica that
@@ -14,10 +14,10 @@ import (
 // only if all before them are stored. The order of stamps is not enough, because a change of tags restamps the COMMIT.
 
 // IsClosing reports whether an item is the record that closes an upload.
-func IsClosing(it replica.Item) bool { return it.Kind == replica.ItemClosed }
+func IsClosing(it format.Item) bool { return it.Kind == format.ItemClosed }
 
 // Compare orders items for copying them one by one. Parts follow their upload, because clients see them only with it.
-func Compare(a, b replica.Item) int {
+func Compare(a, b format.Item) int {
 	switch {
 	case IsClosing(a) == IsClosing(b):
 		return cmp.Or(cmp.Compare(a.Part, b.Part), a.Modified.Compare(b.Modified))
@@ -29,22 +29,22 @@ func Compare(a, b replica.Item) int {
 }
 
 // InOrder returns items in the order of Compare.
-func InOrder[K comparable](items map[K]*replica.Item) []*replica.Item {
-	return slices.SortedFunc(maps.Values(items), func(a, b *replica.Item) int { return Compare(*a, *b) })
+func InOrder[K comparable](items map[K]*format.Item) []*format.Item {
+	return slices.SortedFunc(maps.Values(items), func(a, b *format.Item) int { return Compare(*a, *b) })
 }
 
 // Stages divides items for copying them in bulk. The second stage may begin only when the first has succeeded.
-func Stages(items []replica.Item) [2][]replica.Item {
+func Stages(items []format.Item) [2][]format.Item {
 	sorted := slices.SortedFunc(slices.Values(items), Compare)
 	first := slices.IndexFunc(sorted, IsClosing)
 	if first < 0 {
 		first = len(sorted)
 	}
-	return [2][]replica.Item{sorted[:first], sorted[first:]}
+	return [2][]format.Item{sorted[:first], sorted[first:]}
 }
 
 // Postponed reports whether an item of a scan must wait for all others. A committed closing record need not, because
 // every witness has its COMMIT, and it may free the space that a backfill needs.
-func Postponed(it replica.Item, watermark ais.Stamp) bool {
+func Postponed(it format.Item, watermark ais.Stamp) bool {
 	return IsClosing(it) && watermark.Less(it.Modified)
 }
