@@ -1,79 +1,80 @@
-package s3
+package syntax
 
 import (
 	"math"
+	"strconv"
 	"strings"
 )
 
-// span is a piece of an object, in bytes.
-type span struct{ offset, size int64 }
+// Span is a piece of an object, in bytes.
+type Span struct{ Offset, Size int64 }
 
-// rangeKind says what to do about a Range header.
-type rangeKind uint8
+// RangeKind says what to do about a Range header.
+type RangeKind uint8
 
 const (
-	rangeWhole         rangeKind = iota // send everything: no header, or one that is not ours to understand
-	rangePart                           // send the span, 206
-	rangeUnsatisfiable                  // 416
+	RangeWhole         RangeKind = iota // send everything: no header, or one that is not ours to understand
+	RangePart                           // send the span, 206
+	RangeUnsatisfiable                  // 416
 )
 
-// parseRange resolves a Range header for an object of size bytes. One range is served; several ranges,
+// ParseRange resolves a Range header for an object of size bytes. One range is served; several ranges,
 // other units and headers that are malformed are answered by the whole object, as RFC 9110 §14.2
 // allows and AWS does.
-func parseRange(header string, size int64) (span, rangeKind) {
+func ParseRange(header string, size int64) (Span, RangeKind) {
 	spec, ok := strings.CutPrefix(header, "bytes=")
 	if !ok || strings.IndexByte(spec, ',') >= 0 {
-		return span{}, rangeWhole
+		return Span{}, RangeWhole
 	}
 	from, to, ok := strings.Cut(spec, "-")
 	if !ok {
-		return span{}, rangeWhole
+		return Span{}, RangeWhole
 	}
 	if from == "" { // the last n bytes
-		n, ok := parseOffset(to)
+		n, ok := ParseDigits(to)
 		switch {
 		case !ok || n > 0 && size == 0: // all that there is of the last bytes is nothing
-			return span{}, rangeWhole
+			return Span{}, RangeWhole
 		case n == 0:
-			return span{}, rangeUnsatisfiable
+			return Span{}, RangeUnsatisfiable
 		}
 		n = min(n, size)
-		return span{offset: size - n, size: n}, rangePart
+		return Span{Offset: size - n, Size: n}, RangePart
 	}
-	first, ok := parseOffset(from)
+	first, ok := ParseDigits(from)
 	if !ok {
-		return span{}, rangeWhole
+		return Span{}, RangeWhole
 	}
 	last := int64(math.MaxInt64)
 	if to != "" {
-		if last, ok = parseOffset(to); !ok || last < first {
-			return span{}, rangeWhole
+		if last, ok = ParseDigits(to); !ok || last < first {
+			return Span{}, RangeWhole
 		}
 	}
 	if first >= size {
-		return span{}, rangeUnsatisfiable
+		return Span{}, RangeUnsatisfiable
 	}
 	last = min(last, size-1)
-	return span{offset: first, size: last - first + 1}, rangePart
+	return Span{Offset: first, Size: last - first + 1}, RangePart
 }
 
-// parseCopyRange reads x-amz-copy-source-range, which has one form only, bytes=first-last.
-func parseCopyRange(header string) (span, bool) {
+// ParseCopyRange reads x-amz-copy-source-range, which has one form only, bytes=first-last.
+func ParseCopyRange(header string) (Span, bool) {
 	spec, ok := strings.CutPrefix(header, "bytes=")
 	if !ok {
-		return span{}, false
+		return Span{}, false
 	}
 	from, to, _ := strings.Cut(spec, "-")
-	first, okFirst := parseOffset(from)
-	last, okLast := parseOffset(to)
+	first, okFirst := ParseDigits(from)
+	last, okLast := ParseDigits(to)
 	if !okFirst || !okLast || last < first || last == math.MaxInt64 {
-		return span{}, false
+		return Span{}, false
 	}
-	return span{offset: first, size: last - first + 1}, true
+	return Span{Offset: first, Size: last - first + 1}, true
 }
 
-// parseOffset reads decimal digits; a number beyond 63 bits is as good as the largest.
-func parseOffset(s string) (n int64, ok bool) {
+// ParseDigits reads decimal digits; a number beyond 63 bits is as good as the largest.
+func ParseDigits(s string) (n int64, ok bool) {
 	if s == "" {
 		return 0, false
 	}
@@ -90,4 +91,14 @@ func parseOffset(s string) (n int64, ok bool) {
 		n = n*10 + d
 	}
 	return n, true
+}
+
+// AppendContentRange appends the value of the header Content-Range for this part of an object of size bytes.
+func (s Span) AppendContentRange(b []byte, size int64) []byte {
+	b = append(b, "bytes "...)
+	b = strconv.AppendInt(b, s.Offset, 10)
+	b = append(b, '-')
+	b = strconv.AppendInt(b, s.Offset+s.Size-1, 10)
+	b = append(b, '/')
+	return strconv.AppendInt(b, size, 10)
 }
