@@ -1,7 +1,7 @@
 // Package ais holds the nouns of an object cluster: identifiers, names, version stamps, object
 // attributes, the requests that a store answers, and the closed set of error kinds.
 //
-// It is floor 0: it imports nothing but the standard library, starts nothing, and keeps no state.
+// It imports nothing but the standard library, starts nothing, and keeps no state.
 // Everything above speaks in these types, so that a bucket id cannot be passed where a volume id
 // is meant, and an error means the same on a disk, on the wire and in a client's reply.
 //

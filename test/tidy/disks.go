@@ -14,13 +14,13 @@ const (
 // CheckDisks: one file writes claims and drops slots, and the package that decides on them is pure.
 func CheckDisks(t *Tree) (found []Problem) {
 	for _, f := range t.files() {
-		if f.Test || f.Folder == "volume" {
+		if f.Test || f.Folder == "mountpath/volume" {
 			continue
 		}
 		for _, spec := range f.Syntax.Imports {
 			path := strings.Trim(spec.Path.Value, `"`)
 			pure := slices.Contains([]string{"cmp", "encoding/binary", "iter", "maps", "math", "math/bits", "slices"}, path)
-			if f.Folder == diskRules && !pure && !slices.ContainsFunc([]string{"/ais", "/ais/cmap", "/ais/replica"}, func(end string) bool { return strings.HasSuffix(path, end) }) {
+			if f.Folder == diskRules && !pure && !slices.ContainsFunc([]string{"/ais", "/ais/cmap", "/ais/target/replica"}, func(end string) bool { return strings.HasSuffix(path, end) }) {
 				found = append(found, t.problem(spec.Pos(), "%s has no I/O, lock or clock: it must not import %s", diskRules, path))
 			}
 		}

@@ -19,11 +19,11 @@ var realMachine = regexp.MustCompile(`^(` + strings.Join([]string{
 	`crypto/tls\.(Dial\w*|Listen|LoadX509KeyPair)`,
 	`(syscall|golang.org/x/sys/unix)\.(Open\w*|Stat|Statx|Statfs|Socket|ClockGettime)`,
 	`github.com/cockroachdb/pebble/v2/vfs\.Default`,
-	`/(disk|internal/sockets)\.OS`,
-	`/consensus\.(BootClock|LeaseClock)`,
+	`/internal/(disk|sockets)\.OS`,
+	`/cmap/consensus\.(BootClock|LeaseClock)`,
 	`/mountpath\.(LockFile|InDataFolder)`,
-	`/front\.Listen`,
-	`/transport/authority\.(Load|Save)`,
+	`/internal/httpserver\.Listen`,
+	`/internal/transport/clusterca\.(Load|Save)`,
 }, "|") + `)$`)
 
 const (
@@ -36,15 +36,13 @@ const (
 // machineExceptions are the files and folders of a node that may reach the real machine, with the reason.
 var machineExceptions = map[string]string{
 	"ais/node/machine.go":                   isTheMachine,
-	"disk":                                  isTheMachine,
+	"internal/disk":                         isTheMachine,
 	"internal/sockets":                      isTheMachine,
 	"cmap/consensus/clock.go":               isTheMachine,
 	"mountpath/lock.go":                     isTheMachine,
 	"api/client/client.go":                  "it is the client library, which a node uses only for its types",
 	"internal/httpserver/listen.go":         releasedDefault,
 	"cmap/gossip/config.go":                 releasedDefault,
-	"mountpath/inside.go":                   releasedDefault,
-	"xact/runner/cursorfiles.go":            releasedDefault,
 	"internal/transport/tls.go":             releasedDefault,
 	"internal/transport/clusterca/files.go": releasedDefault,
 	"internal/httpserver/certificate.go":    operatorsFile,
@@ -57,7 +55,7 @@ var machineExceptions = map[string]string{
 // CheckMachine: package node and all that it imports get their disks, network and clocks from a machine.Machine.
 func CheckMachine(t *Tree, exceptions map[string]string) (found []Problem) {
 	needed := map[string]bool{}
-	for _, f := range t.sourceBelow("node") {
+	for _, f := range t.sourceBelow("ais/node") {
 		problems := t.waysAround(f)
 		switch {
 		case len(problems) == 0:
@@ -142,7 +140,7 @@ func networkField(typeName string) string {
 		return "Transport"
 	case "net/http.Transport":
 		return "DialContext"
-	case "/transport.Options", "/gossip.Config":
+	case "/internal/transport.Options", "/cmap/gossip.Config":
 		return "Sockets"
 	}
 	return ""

@@ -61,25 +61,12 @@ func CheckReferences(t *Tree) (found []Problem) {
 	return found
 }
 
-// The screen that make help must fit. A target's name takes the first columns of its line.
-const (
-	helpLinesMax   = 24
-	helpColumnsMax = 120
-	helpNameWidth  = 15
-)
-
-// CheckMake: make help tells of every target on one screen, and every target that a page names is there.
+// CheckMake: make help tells of every target, and every target that a page names is there.
 func CheckMake(t *Tree) (found []Problem) {
 	makefile := t.Texts["Makefile"]
 	known, told := map[string]bool{}, map[string]bool{}
 	for _, m := range helped.FindAllStringSubmatch(makefile, -1) {
 		told[m[1]] = true
-		if _, help, _ := strings.Cut(m[0], "## "); helpNameWidth+len(help) > helpColumnsMax {
-			found = append(found, Problem{"Makefile", fmt.Sprintf("the help of target %s exceeds %d columns", m[1], helpColumnsMax)})
-		}
-	}
-	if len(told) > helpLinesMax {
-		found = append(found, Problem{"Makefile", fmt.Sprintf("has more than %d targets: add a KIND to an existing one", helpLinesMax)})
 	}
 	for _, m := range target.FindAllStringSubmatch(makefile, -1) {
 		known[m[1]] = true

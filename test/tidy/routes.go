@@ -10,15 +10,15 @@ import (
 
 // rawRoutes are the routes that are no rpc.Method, by folder and path expression, each with its reason.
 var rawRoutes = map[string]string{
-	"cmap/nodenet r.Path":          "it serves the methods",
-	"node consensus.RouteMessages": "a stream: Raft messages and lease renewals",
-	`node "/"`:                     "forwarded client requests are HTTP",
-	"courier RouteParcels":         "a stream: the replication hot path",
-	"coded routeWrite":             "a stream: the body of a shard",
-	"coded routeArrive":            "a stream: the body of a shard that a client is sending",
-	"everywhere routeOpen":         "a stream: the bytes of an object",
-	"everywhere routePut":          "a stream: the bytes of a member of a bulk upload",
-	"everywhere routeCopyFor":      "a stream: the progress of a copy",
+	"cmap/nodenet r.Path":              "it serves the methods",
+	"ais/node consensus.RouteMessages": "a stream: Raft messages and lease renewals",
+	`ais/node "/"`:                     "forwarded client requests are HTTP",
+	"target/peers RouteParcels":        "a stream: the replication hot path",
+	"target/erasure routeWrite":        "a stream: the body of a shard",
+	"target/erasure routeArrive":       "a stream: the body of a shard that a client is sending",
+	"proxy/clusterstore routeOpen":     "a stream: the bytes of an object",
+	"proxy/clusterstore routePut":      "a stream: the bytes of a member of a bulk upload",
+	"proxy/clusterstore routeCopyFor":  "a stream: the progress of a copy",
 }
 
 // olderEncodings are the methods whose bytes were fixed before msgp became the rule. The list only shrinks.
@@ -35,7 +35,7 @@ const olderEncodings = `
 // CheckRoutes: a call between nodes is an rpc.Method, and uses msgp. Adding a route to a mux takes a transport.Rule,
 // so the rule looks for that name.
 func CheckRoutes(t *Tree, raw map[string]string, older []string) (found []Problem) {
-	const rpc = "/internal/cluster/rpc."
+	const rpc = "/internal/rpc."
 	used := map[string]bool{}
 	for _, f := range t.files() {
 		if f.Test {
@@ -52,7 +52,7 @@ func CheckRoutes(t *Tree, raw map[string]string, older []string) (found []Proble
 					return raw[key] == ""
 				}
 			case *ast.SelectorExpr:
-				if is(n, "/transport.Rule") {
+				if is(n, "/internal/transport.Rule") {
 					found = append(found, t.problem(n.Pos(), "a raw route: declare an rpc.Method"))
 				}
 			case *ast.CompositeLit:

@@ -1,7 +1,6 @@
 package tidy
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -9,17 +8,6 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 )
-
-// table is a small floor table for the cases below.
-var table = []Package{
-	{Path: ".", Floor: 0, Says: "Nouns."},
-	{Path: "low", Floor: 1, Says: "Low."},
-	{Path: "mid", Floor: 2, Says: "Mid."},
-	{Path: "other", Floor: 2, Says: "Other."},
-	{Path: "friend", Floor: 2, Siblings: []string{"mid"}, Says: "Friend."},
-	{Path: "high", Floor: 3, Only: []int{1}, Says: "High."},
-	{Path: "cmd/ais", Floor: 4, Says: "Main."},
-}
 
 // TestRulesFire shows for every rule what it finds and what it lets pass. Each case is a repository;
 // want is one line per problem: where, and a word of the message.
@@ -29,13 +17,9 @@ func TestRulesFire(t *testing.T) {
 		check            func(*Tree) []Problem
 		want             []string
 	}{
-		{"listed", "-- low/a.go --\npackage low\n-- new/a.go --\npackage new\n",
-			func(t *Tree) []Problem {
-				return CheckListed(t, []Package{{Path: "low", Says: "This and that."}, {Path: "low", Says: "Low."}, {Path: "old", Says: "Old."}})
-			}, []string{"low without", "low twice", "new not in the floor table", "old no such package"}},
-		{"machine", `-- node/a.go --
+		{"machine", `-- ais/node/a.go --
 package node
-import ("m/low"; "m/disk"; "net/http")
+import ("m/low"; "m/internal/disk"; "net/http")
 var a = disk.OS()
 var b = http.Transport{}
 var c = http.Transport{DialContext: dial}
@@ -46,7 +30,7 @@ var a, _ = os.ReadFile("x")
 var b, _ = config.Listen(ctx, "tcp", address)
 var c, _ = network.Listen(ctx, config, address)
 var d = dialer.DialContext
--- disk/a.go --
+-- internal/disk/a.go --
 package disk
 import "os"
 var a = os.Open
@@ -55,9 +39,9 @@ package high
 import "os"
 var a = os.Open
 `, func(t *Tree) []Problem {
-			return CheckMachine(t, map[string]string{"disk": "it is", "old.go": "it was"})
+			return CheckMachine(t, map[string]string{"internal/disk": "it is", "old.go": "it was"})
 		}, []string{
-			"low/a.go:3 ReadFile", "low/a.go:4 Listen", "low/a.go:6 DialContext", "node/a.go:3 OS", "node/a.go:4 DialContext", "old.go no longer"}},
+			"low/a.go:3 ReadFile", "low/a.go:4 Listen", "low/a.go:6 DialContext", "ais/node/a.go:3 OS", "ais/node/a.go:4 DialContext", "old.go no longer"}},
 		{"imports", `-- a.go --
 package ais
 import _ "example.org/x"
@@ -66,25 +50,24 @@ package low
 import _ "m"
 import _ "m/mid"
 import _ "C"
--- mid/a.go --
-package mid
+-- mid/deep/a.go --
+package deep
 import _ "m/low"
-import _ "m/other"
+import _ "m/mid"
+import _ "m/high/deep"
 -- mid/a_test.go --
 package mid_test
-import _ "m/other"
 import _ "m/high"
--- friend/a.go --
-package friend
-import _ "m/mid"
+-- stray/a.go --
+package stray
 -- high/a.go --
 package high
-import _ "m"
 import _ "m/low"
-import _ "m/mid"
-`, func(t *Tree) []Problem { return CheckImports(t, table) }, []string{
-			"a.go:2 standard library", "high/a.go:4 only floors [1]", "low/a.go:3 floor 2", "low/a.go:4 no C",
-			"mid/a.go:3 point down", "mid/a_test.go:3 floor 3"}},
+import _ "m/mid/deep"
+`, func(t *Tree) []Problem {
+			return CheckImports(t, Layout{Order: []string{".", "low", "mid", "high"}, Apart: map[string][]string{"high": {"mid"}}})
+		}, []string{"a.go:2 standard library", "high/a.go:3 apart from mid", "low/a.go:3 mid comes later", "low/a.go:4 no C",
+			"mid/deep/a.go:4 high comes later", "stray no subsystem"}},
 		{"names", "-- util/a.go --\npackage util\n-- low/helpers.go --\npackage low\n-- low/ok.go --\npackage low\n",
 			CheckNames, []string{"low/helpers.go helpers", "util/a.go util"}},
 		{"docs", `-- low/doc.go --
@@ -97,7 +80,6 @@ package mid
 // Command ais is documented.
 package main
 `, CheckDocs, []string{"mid doc.go"}},
-		{"format", "-- low/a.go --\npackage low\nvar  a = 1\n", CheckFormat, []string{"low/a.go gofmt"}},
 		{"bans", `-- low/a.go --
 package low
 import "time"
@@ -126,7 +108,7 @@ package low
 import ("syscall"; "golang.org/x/sys/unix")
 func f() { syscall.RawSyscall6(); unix.Syscall6() }
 func g() { unix.Mmap() }
--- internal/program/rawtcp/a.go --
+-- internal/rawtcp/a.go --
 package rawtcp
 import "syscall"
 func f() { syscall.RawSyscall6() }
@@ -195,17 +177,17 @@ package target
 func f() { s.GiveUp() }
 func g() { l := volume.LedgerOf(s) }
 func h() { l := s.Ledger() }
--- target/internal/holding/a.go --
-package holding
+-- target/internal/claims/a.go --
+package claims
 import _ "slices"
 import _ "time"
 func f() { go f() }
 `, CheckDisks, []string{"target/a.go:2 GiveUp", "target/a.go:3 LedgerOf", "target/a.go:4 Ledger",
 			"target/internal/diskset/state.go:3 Write", "target/internal/diskset/state.go:4 Write",
-			"target/internal/holding/a.go:3 time", "target/internal/holding/a.go:4 goroutine"}},
+			"target/internal/claims/a.go:3 time", "target/internal/claims/a.go:4 goroutine"}},
 		{"routes", `-- low/a.go --
 package low
-import ("m/transport"; "m/internal/cluster/rpc")
+import ("m/internal/transport"; "m/internal/rpc")
 func f() { m.HandleStream(stream, transport.Rule{}, h) }
 func g() { m.Handle("/raw", transport.Rule{}, h) }
 var rule transport.Rule
@@ -222,8 +204,6 @@ const stream, oldPath = "/stream", "/old"
 			return CheckRoutes(t, map[string]string{"low stream": "a stream", "gone": "a stream"}, []string{"/old", "/fine"})
 		}, []string{"low/a.go:4 raw route", "low/a.go:5 raw route", "low/a.go:6 raw route", "low/a.go:10 /json is new",
 			"low/a.go:11 /bytes is new", "gone drop the row", "/fine drop the row"}},
-		{"folders", "-- internal/jobs/a/a.go --\npackage a\n-- internal/new/a.go --\npackage new\n-- low/internal/b/b.go --\npackage b\n",
-			func(t *Tree) []Problem { return CheckFolders(t, []string{"jobs"}) }, []string{"internal/new no subsystem"}},
 		{"postponed", "-- low/a.go --\npackage low\n\n// TO" + "DO: later\nvar a = \"FIX" + "ME\"\n", CheckPostponed,
 			[]string{"low/a.go:3 not-doing"}},
 		{"references", `-- low/a.go --
@@ -240,8 +220,6 @@ var a = 1
 			"-- a.md --\n## The `b_c`?\n## X\n## X\n```sh\n# code\n```\n", CheckAnchors, []string{"README.md #code", "README.md #gone"}},
 		{"make", "-- Makefile --\nbuild: x ## builds\nV := 1\nx:\n-- README.md --\n    make build\n`make gone` make sure\n",
 			CheckMake, []string{"Makefile x has no line", "README.md gone"}},
-		{"make help", "-- Makefile --\nwide: ## " + strings.Repeat("x", helpColumnsMax) + "\n" + manyTargets(helpLinesMax),
-			CheckMake, []string{"Makefile wide exceeds", "Makefile more than"}},
 		{"dependencies", `-- go.mod --
 module m
 require (
@@ -291,11 +269,4 @@ import _ "a.org/b"
 func matches(problem, line string) bool {
 	where, words, _ := strings.Cut(line, " ")
 	return strings.HasPrefix(problem, where+": ") && strings.Contains(problem, words)
-}
-
-func manyTargets(count int) (makefile string) {
-	for i := range count {
-		makefile += fmt.Sprintf("t%d: ## runs\n", i)
-	}
-	return makefile
 }

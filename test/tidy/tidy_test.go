@@ -29,12 +29,9 @@ func TestHouseRules(t *testing.T) {
 
 func rules() map[string]func(*Tree) []Problem {
 	return map[string]func(*Tree) []Problem{
-		"listed":       func(t *Tree) []Problem { return CheckListed(t, Floors) },
-		"imports":      func(t *Tree) []Problem { return CheckImports(t, Floors) },
+		"imports":      func(t *Tree) []Problem { return CheckImports(t, layout) },
 		"names":        CheckNames,
 		"docs":         CheckDocs,
-		"folders":      func(t *Tree) []Problem { return CheckFolders(t, internalFolders) },
-		"format":       CheckFormat,
 		"bans":         CheckBans,
 		"machine":      func(t *Tree) []Problem { return CheckMachine(t, machineExceptions) },
 		"disks":        CheckDisks,

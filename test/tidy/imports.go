@@ -1,0 +1,68 @@
+package tidy
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// Layout says which way imports point.
+type Layout struct {
+	// Order lists the folders at the top level. Each may import itself and those before it. "." is the root package.
+	Order []string
+	// Apart has, by package, the folders that it must not import although the order allows it.
+	Apart map[string][]string
+}
+
+// layout is that of this repository. CONTRIBUTING.md says what each folder is for.
+var layout = Layout{
+	Order: []string{".", "internal", "api", "cmap", "mountpath", "target", "xact", "proxy", "ais", "cli", "cmd", "test"},
+	Apart: map[string][]string{
+		"proxy":    {"mountpath", "target"}, // a proxy may have no disks
+		"proxy/s3": {"mountpath", "target"}, // it declares the store that it needs
+	},
+}
+
+// CheckImports: imports follow the layout. Tests may import any package, and the root imports only the standard library.
+func CheckImports(t *Tree, l Layout) (found []Problem) {
+	for folder := range t.Packages {
+		if !slices.Contains(l.Order, topOf(folder)) {
+			found = append(found, Problem{folder, "is in no subsystem: put it below one of " + strings.Join(l.Order[1:], ", ")})
+		}
+	}
+	for _, f := range t.files() {
+		for _, spec := range f.Syntax.Imports {
+			to := strings.Trim(spec.Path.Value, `"`)
+			if why := l.refusal(t.Module, f, to); why != "" {
+				found = append(found, t.problem(spec.Pos(), "%s imports %s: %s", f.Folder, to, why))
+			}
+		}
+	}
+	return found
+}
+
+// refusal says why a file must not have an import, or returns "".
+func (l Layout) refusal(module string, f *File, to string) string {
+	below, own := strings.CutPrefix(to+"/", module+"/")
+	top := topOf(path.Clean(below))
+	switch {
+	case to == "C":
+		return "the binary is static and has no C in it"
+	case f.Test:
+		return ""
+	case f.Folder == "." && strings.Contains(topOf(to), "."):
+		return "the root imports only the standard library"
+	case !own:
+		return ""
+	case slices.Index(l.Order, top) > slices.Index(l.Order, topOf(f.Folder)):
+		return top + " comes later in the order of the folders"
+	case slices.Contains(l.Apart[f.Folder], top):
+		return "it is kept apart from " + top
+	}
+	return ""
+}
+
+func topOf(folder string) string {
+	top, _, _ := strings.Cut(folder, "/")
+	return top
+}
