@@ -45,10 +45,10 @@ func sendMember(members member.Reader, r *objectRequest, shard gate.Resource, na
 		return err
 	}
 	if r.ctx.IsHead() {
-		r.ctx.Response.Header.SetContentLength(int(piece.Size))
+		r.ctx.Response.Header.SetContentLength(int(piece.size))
 		return file.Close()
 	}
-	httpserver.SendObject(r.ctx, file, piece.Offset, piece.Size)
+	httpserver.SendObject(r.ctx, file, piece.offset, piece.size)
 	return nil
 }
 

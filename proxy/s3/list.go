@@ -11,7 +11,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/checksum"
-	"github.com/ais/ais/internal/syntax"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -50,7 +49,7 @@ func readLimit(args *fasthttp.Args, name string) (int, error) {
 	if text == "" {
 		return ais.ListLimitMax, nil
 	}
-	n, ok := syntax.ParseDigits(text)
+	n, ok := parseOffset(text)
 	if !ok || n > math.MaxInt32 {
 		if args.Has("versions") && text[0] == '-' {
 			return 0, failArgument("max-keys cannot be negative", "maxKeys", text)
@@ -63,7 +62,7 @@ func readLimit(args *fasthttp.Args, name string) (int, error) {
 // badLimit refuses a number that is none, or too large, or negative.
 func badLimit(name, text string) error {
 	if digits, ok := strings.CutPrefix(text, "-"); ok {
-		if _, negative := syntax.ParseDigits(digits); negative {
+		if _, negative := parseOffset(digits); negative {
 			return failArgument("Argument "+text+" must be an integer between 0 and 2147483647", name, text)
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/httpserver"
-	"github.com/ais/ais/internal/syntax"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -150,7 +149,7 @@ func (r *request) sendPage(key string) error {
 	if err == nil {
 		reader, err = u.read(reader)
 	}
-	var piece syntax.Span
+	var piece span
 	if err == nil {
 		piece, err = r.describe(reader.Object(), reader)
 	}
@@ -159,10 +158,10 @@ func (r *request) sendPage(key string) error {
 		return err
 	}
 	if r.ctx.IsHead() {
-		r.ctx.Response.Header.SetContentLength(int(piece.Size))
+		r.ctx.Response.Header.SetContentLength(int(piece.size))
 		return reader.Close()
 	}
-	httpserver.SendObject(r.ctx, reader, piece.Offset, piece.Size)
+	httpserver.SendObject(r.ctx, reader, piece.offset, piece.size)
 	return nil
 }
 

@@ -120,23 +120,3 @@ func TestReachFollowsImports(t *testing.T) {
 		}
 	}
 }
-
-func TestPackageInNoAreaSelectsByItsImporters(t *testing.T) {
-	s := newScratch(t)
-	s.write("go.mod", "module example.com/m\n")
-	s.write("middle/a.go", `package middle; import _ "example.com/m/low"`)
-	s.write("volume/a.go", `package volume; import _ "example.com/m/middle"`)
-	s.write("s3/a.go", `package s3; import _ "example.com/m/volume"`)
-	s.write("test/integration/console_test.go", `package integration; import _ "example.com/m/helper"`)
-	for changed, want := range map[string]string{
-		"low/a.go":      "low/a.go middle/a.go volume/a.go",
-		"helper/a.go":   "helper/a.go test/integration/console_test.go",
-		"low/a_test.go": "low/a_test.go",
-		"unused/a.go":   "unused/a.go",
-	} {
-		got, err := s.WithImporters(t.Context(), loadSample(t), []string{changed})
-		if err != nil || !slices.Equal(got, strings.Fields(want)) {
-			t.Errorf("%s: got %q, %v; want %s", changed, got, err, want)
-		}
-	}
-}

@@ -9,81 +9,27 @@ import (
 
 func TestChangesSelectSuites(t *testing.T) {
 	table := loadSample(t)
-	for _, c := range []struct {
-		changed string
-		budget  int
-		want    string // without the suites that only have their turn
-	}{
-		{"README.md mountpath/volume/store_test.go volumes/a.go", 100, "[main]"},
-		{"volume/deep/a.go", 100, "[disks main race]"},
-		{"docs/s3.md", 100, "[main s3]"},
-		{"s3/remote_test.go", 100, "[main s3]"},
-		{"integration/diskrig_test.go", 100, "[disks main]"},
-		{"test/integration/main_test.go", 100, "[browser disks main s3]"},
-		{"slots.go", 100, "[browser disks main s3]"},
-		{"volume/a.go s3/a.go", 40, "[disks main race]"},
-		{"go.mod test/integration/console_test.go", 40, "[browser main]"},
-		{"go.mod volume/a.go", 0, "[main]"},
+	const all = "[main disks s3 browser]"
+	for changed, want := range map[string]string{
+		"README.md volume/store_test.go":   "[main]",
+		"volume/deep/a.go":                 "[main disks race]",
+		"docs/s3.md":                       "[main s3]",
+		"s3/remote_test.go":                "[main s3]",
+		"test/integration/diskrig_test.go": "[main disks]",
+		"volume/a.go s3/a.go":              "[main disks s3 race]",
+		"test/integration/main_test.go":    all,
+		"go.mod":                           all,
+		"volumes/a.go":                     all, // in no area
 	} {
 		var got []string
-		verdicts := table.Choose(strings.Fields(c.changed), "commit", c.budget)
-		for _, v := range verdicts {
-			if v.Run && v.Why != "its turn" {
-				got = append(got, v.Suite.Name)
+		for _, s := range table.Suites {
+			if table.Why(s, strings.Fields(changed)) != "" {
+				got = append(got, s.Name)
 			}
 		}
-		slices.Sort(got)
-		if fmt.Sprint(got) != c.want || len(verdicts) != len(table.Suites) {
-			t.Errorf("%s within %d s: got %v of %d verdicts, want %s of %d", c.changed, c.budget, got, len(verdicts), c.want, len(table.Suites))
+		if fmt.Sprint(got) != want {
+			t.Errorf("%s: got %v, want %s", changed, got, want)
 		}
-	}
-}
-
-func TestSharedChangeGivesTheBudgetToTheFirstSuites(t *testing.T) {
-	table := loadSample(t)
-	first := table.Suites[slices.IndexFunc(table.Suites, func(s *Suite) bool { return s.seconds > 0 })]
-	for commit := range 20 {
-		for _, v := range table.Choose([]string{"go.mod"}, fmt.Sprint(commit), first.seconds) {
-			if v.Suite == first && !v.Run {
-				t.Errorf("commit %d: %s is left out", commit, first.Name)
-			}
-		}
-	}
-}
-
-func TestSharedChangeLeavesATurnForTheLastSuite(t *testing.T) {
-	const budget = 120
-	table, err := Load(sampleTree(strings.Replace(sampleTable, "disks 30", "disks 90", 1)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for commit := range 20 {
-		verdicts := table.Choose([]string{"go.mod"}, fmt.Sprint(commit), budget)
-		if slices.ContainsFunc(verdicts, func(v Verdict) bool { return v.Run && v.Suite.Name == "browser" }) {
-			return
-		}
-	}
-	t.Error("the first suites have always taken the whole budget")
-}
-
-func TestEverySuiteGetsATurnWithinTheBudget(t *testing.T) {
-	const budget = 50
-	table := loadSample(t)
-	ran := map[string]bool{}
-	for commit := range 40 {
-		seconds := 0
-		for _, v := range table.Choose(nil, fmt.Sprint(commit), budget) {
-			if v.Run {
-				ran[v.Suite.Name] = true
-				seconds += v.Suite.seconds
-			}
-		}
-		if seconds == 0 || seconds > budget {
-			t.Errorf("commit %d: got suites of %d s, want some within %d s", commit, seconds, budget)
-		}
-	}
-	if len(ran) != len(table.Suites) {
-		t.Errorf("only %v had a turn", ran)
 	}
 }
 

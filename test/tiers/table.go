@@ -7,16 +7,17 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
 // tableFile describes its own format.
 const tableFile = ".ci/suites"
 
+const integrationFolder = "test/integration/"
+
 // Table assigns every integration test to one suite.
 type Table struct {
-	Suites []*Suite // the most important first
+	Suites []*Suite
 	shared []string // areas on which every suite depends
 }
 
@@ -27,7 +28,7 @@ type Suite struct {
 	Tools   []string // groups of .ci/tools
 	Command string   // if set, it runs in place of the tests
 
-	seconds  int // 0 for a suite that always runs
+	always   bool
 	areas    []string
 	patterns []string
 }
@@ -99,19 +100,13 @@ func (t *Table) parse(words []string) error {
 }
 
 func (t *Table) begin(values []string) error {
-	if len(values) != 2 {
-		return errors.New("want: suite NAME SECONDS, or: suite NAME always")
+	always := len(values) == 2 && values[1] == "always"
+	if len(values) != 1 && !always {
+		return errors.New("want: suite NAME, or: suite NAME always")
 	}
-	s := &Suite{Name: values[0]}
+	s := &Suite{Name: values[0], always: always}
 	if t.Suite(s.Name) != nil {
 		return fmt.Errorf("suite %s exists already", s.Name)
-	}
-	if values[1] != "always" {
-		seconds, err := strconv.Atoi(values[1])
-		if err != nil || seconds <= 0 {
-			return fmt.Errorf("%q is neither a number of seconds nor \"always\"", values[1])
-		}
-		s.seconds = seconds
 	}
 	t.Suites = append(t.Suites, s)
 	return nil
@@ -210,7 +205,7 @@ func filePattern(word string) string {
 	if strings.Contains(word, "/") {
 		return word + "_test.go"
 	}
-	return "test/integration/" + word + "_test.go"
+	return integrationFolder + word + "_test.go"
 }
 
 // matches treats a malformed pattern as one that matches nothing, which Load reports.

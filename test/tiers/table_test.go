@@ -20,15 +20,15 @@ const sampleTable = `
 shared go.mod *.go
 suite main always
 	tests TestPut
-suite disks 30
+suite disks
 	areas volume
 	tests disk*
-suite s3 20
+suite s3
 	areas s3 docs/*.md
 	tests objects s3/remote
-suite browser 40
+suite browser
 	tests console
-suite race 10
+suite race
 	areas volume
 	command make race
 `
@@ -36,10 +36,10 @@ suite race 10
 func sampleTree(table string) fstest.MapFS {
 	tree := fstest.MapFS{tableFile: {Data: []byte(table)}}
 	for file, tests := range map[string]string{
-		"test/integration/main_test.go": "TestMain", "integration/diskrig_test.go": "", "test/integration/disks_test.go": "TestFull TestPut",
-		"integration/objects_test.go": "TestGet", "test/integration/console_test.go": "TestConsole",
+		"test/integration/main_test.go": "TestMain", "test/integration/diskrig_test.go": "", "test/integration/disks_test.go": "TestFull TestPut",
+		"test/integration/objects_test.go": "TestGet", "test/integration/console_test.go": "TestConsole",
 		"s3/remote_test.go": "TestRemote", "s3/unit_test.go": "TestUnit",
-		"go.mod": "", "slots.go": "", "mountpath/volume/store.go": "", "docs/s3.md": "",
+		"go.mod": "", "slots.go": "", "volume/store.go": "", "docs/s3.md": "",
 	} {
 		var source []byte
 		for name := range strings.FieldsSeq(tests) {
@@ -66,7 +66,7 @@ func TestANameWinsOverAFile(t *testing.T) {
 			got = append(got, s.Name+":"+test.Name)
 		}
 	}
-	const want = "[main:TestPut disks:TestFull s3:TestGet s3:TestRemote browser:TestConsole]"
+	const want = "[main:TestPut disks:TestFull s3:TestRemote s3:TestGet browser:TestConsole]"
 	if fmt.Sprint(got) != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
@@ -74,7 +74,7 @@ func TestANameWinsOverAFile(t *testing.T) {
 
 func TestLoadRejects(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
-		{"tests objects", "tests", "TestGet in integration/objects_test.go belongs to no suite"},
+		{"tests objects", "tests", "TestGet in test/integration/objects_test.go belongs to no suite"},
 		{"tests objects", "tests objects gone", "gone matches no test"},
 		{"tests TestPut", "tests TestPut TestGone*", "TestGone* matches no test"},
 		{"tests objects", "tests objects TestPut", "suite s3: TestPut matches no test"},
@@ -82,9 +82,8 @@ func TestLoadRejects(t *testing.T) {
 		{"areas s3", "areas s4", "the area s4 does not exist"},
 		{"shared go.mod", "shared go.work", "the area go.work does not exist"},
 		{"command make race", "", "suite race runs nothing"},
-		{"suite s3 20", "suite disks 20", "exists already"},
-		{"suite s3 20", "suite s3 0", "neither a number"},
-		{"suite s3 20", "suite s3", "want: suite NAME"},
+		{"suite s3", "suite disks", "exists already"},
+		{"suite s3", "suite s3 20", "want: suite NAME"},
 		{"areas s3", "area s3", `:10: unknown key "area"`},
 		{"# A comment.", "tests objects", "before the first suite"},
 	} {

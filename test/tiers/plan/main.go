@@ -5,7 +5,7 @@
 //	plan tools SUITE...             the groups of .ci/tools that they need
 //	plan commands SUITE...          their commands
 //	plan base SINCE                 the commit after which everything counts as changed; SINCE may be empty
-//	plan choose BASE SECONDS        the suites to run within a budget
+//	plan choose BASE                the suites that the changes select
 //	plan fuzz BASE FOLDER...        those of the folders whose fuzz targets are to run
 //
 // The last three give their reasons on the standard error.
@@ -17,7 +17,6 @@ import (
 	"fmt"
 	"os"
 	"path"
-	"strconv"
 	"strings"
 
 	"github.com/ais/ais/test/tiers"
@@ -48,8 +47,8 @@ func answer(ctx context.Context, args []string) ([]string, error) {
 		return describe(table, args[0], args[1:])
 	case len(args) == 2 && args[0] == "base":
 		return base(ctx, args[1])
-	case len(args) == 3 && args[0] == "choose":
-		return choose(ctx, table, args[1], args[2])
+	case len(args) == 2 && args[0] == "choose":
+		return choose(ctx, table, args[1])
 	case len(args) >= 2 && args[0] == "fuzz":
 		return fuzz(ctx, args[1], args[2:])
 	}
@@ -91,38 +90,32 @@ func base(ctx context.Context, since string) ([]string, error) {
 	return []string{base.Commit}, nil
 }
 
-func choose(ctx context.Context, table *tiers.Table, base, budget string) (run []string, err error) {
-	seconds, err := strconv.Atoi(budget)
-	if err != nil || seconds < 0 {
-		return nil, fmt.Errorf("the budget %q is no number of seconds", budget)
-	}
-	changed, head, err := changes(ctx, base)
+func choose(ctx context.Context, table *tiers.Table, base string) (run []string, err error) {
+	changed, err := repository.Changes(ctx, base)
 	if err != nil {
 		return nil, err
 	}
-	reached, err := repository.WithImporters(ctx, table, changed)
-	if err != nil {
-		return nil, err
-	}
-	var left []tiers.Verdict
-	explain("Suites for %d changed files, and %d that count as changed by their imports, within %d s:", len(changed), len(reached)-len(changed), seconds)
-	for _, v := range table.Choose(reached, head, seconds) {
-		if !v.Run {
-			left = append(left, v)
+	var left []string
+	explain("Suites for %d changed files:", len(changed))
+	for _, s := range table.Suites {
+		why := table.Why(s, changed)
+		if why == "" {
+			left = append(left, s.Name)
 			continue
 		}
-		run = append(run, v.Suite.Name)
-		explain("  %-12s %s", v.Suite.Name, v.Why)
+		run = append(run, s.Name)
+		explain("  %-12s %s", s.Name, why)
 	}
-	explain("Suites left to make release-check, or to make suite SUITES=NAME: %d", len(left))
-	for _, v := range left {
-		explain("  %-12s %s", v.Suite.Name, v.Why)
-	}
+	explain("Suites left to make release-check: %s", strings.Join(left, " "))
 	return run, nil
 }
 
 func fuzz(ctx context.Context, base string, folders []string) ([]string, error) {
-	changed, head, err := changes(ctx, base)
+	head, err := repository.Head(ctx)
+	if err != nil {
+		return nil, err
+	}
+	changed, err := repository.Changes(ctx, base)
 	if err != nil {
 		return nil, err
 	}
@@ -138,15 +131,6 @@ func fuzz(ctx context.Context, base string, folders []string) ([]string, error) 
 	}
 	explain("Fuzz targets left to make release-check: %s", strings.Join(left, " "))
 	return run, nil
-}
-
-func changes(ctx context.Context, base string) (files []string, head string, err error) {
-	files, err = repository.Changes(ctx, base)
-	if err != nil {
-		return nil, "", err
-	}
-	head, err = repository.Head(ctx)
-	return files, head, err
 }
 
 func explain(format string, args ...any) {
