@@ -271,12 +271,12 @@ func (s *Store) HasExtent(w ais.WriteID, sequence uint32) (bool, error) {
 }
 
 // isKey reports whether a key is in the index.
-func (s *Store) isKey(r kv.Reader, key []byte) (bool, error) {
+func (ix *index) isKey(r kv.Reader, key []byte) (bool, error) {
 	_, ok, done, err := get(r, key)
 	if err == nil && ok {
 		err = done()
 	}
-	return ok, s.indexError(err)
+	return ok, ix.indexError(err)
 }
 
 // hasPlacedExtents reports whether a write is staged, or has extents that an entry names. A repair must not stage such
@@ -298,16 +298,16 @@ func (b *batch) hasPlacedExtents(w ais.WriteID) (bool, error) {
 }
 
 // extentsEnd returns the sequence after the last extent of a write in the index, or 0 if it has none.
-func (s *Store) extentsEnd(r kv.Reader, w ais.WriteID) (end uint32, err error) {
+func (ix *index) extentsEnd(r kv.Reader, w ais.WriteID) (end uint32, err error) {
 	prefix := writeKey(nil, spaceExtent, w)
 	it, err := r.NewIter(prefix, successor(bytes.Clone(prefix)))
 	if err != nil {
-		return 0, s.indexError(err)
+		return 0, ix.indexError(err)
 	}
 	if it.Last() {
 		end = binary.BigEndian.Uint32(it.Key()[len(prefix):]) + 1
 	}
-	return end, s.indexError(it.Close())
+	return end, ix.indexError(it.Close())
 }
 
 // stage notes that no entry names a write yet.

@@ -16,37 +16,37 @@ import (
 // overwritten and vacuumed before those records are, completion writes a TOMBSTONE of its own behind
 // the COMMIT, in the same sync; recovery adds it where a crash came between the two.
 
-func (s *Store) uploadAt(r kv.Reader, id ais.WriteID) (uploadRow, bool, error) {
+func (ix *index) uploadAt(r kv.Reader, id ais.WriteID) (uploadRow, bool, error) {
 	v, ok, done, err := get(r, writeKey(nil, spaceUploadID, id))
 	if err != nil || !ok {
-		return uploadRow{}, false, s.indexError(err)
+		return uploadRow{}, false, ix.indexError(err)
 	}
 	u, err := decodeUploadRow(v)
 	if e := done(); err == nil {
-		err = s.indexError(e)
+		err = ix.indexError(e)
 	}
 	return u, err == nil, err
 }
 
-func (s *Store) partAt(r kv.Reader, id ais.WriteID, number uint32) (partRow, bool, error) {
+func (ix *index) partAt(r kv.Reader, id ais.WriteID, number uint32) (partRow, bool, error) {
 	v, ok, done, err := get(r, partKey(nil, id, number))
 	if err != nil || !ok {
-		return partRow{}, false, s.indexError(err)
+		return partRow{}, false, ix.indexError(err)
 	}
 	p, err := decodePartRow(v)
 	if e := done(); err == nil {
-		err = s.indexError(e)
+		err = ix.indexError(e)
 	}
 	return p, err == nil, err
 }
 
 // forParts calls fn for the parts of an upload from number `from` on, in order, until it says false.
-func (s *Store) forParts(r kv.Reader, id ais.WriteID, from uint32, fn func(number uint32, p *partRow) bool) error {
+func (ix *index) forParts(r kv.Reader, id ais.WriteID, from uint32, fn func(number uint32, p *partRow) bool) error {
 	lower := partKey(nil, id, from)
 	upper := successor(writeKey(nil, spacePart, id))
 	it, err := r.NewIter(lower, upper)
 	if err != nil {
-		return s.indexError(err)
+		return ix.indexError(err)
 	}
 	for valid := it.First(); valid; valid = it.Next() {
 		var p partRow
@@ -59,16 +59,16 @@ func (s *Store) forParts(r kv.Reader, id ais.WriteID, from uint32, fn func(numbe
 		}
 	}
 	if err == nil {
-		err = s.indexError(it.Error())
+		err = ix.indexError(it.Error())
 	}
 	if e := it.Close(); err == nil {
-		err = s.indexError(e)
+		err = ix.indexError(e)
 	}
 	return err
 }
 
-func (s *Store) hasParts(r kv.Reader, id ais.WriteID) (found bool, err error) {
-	err = s.forParts(r, id, 0, func(uint32, *partRow) bool {
+func (ix *index) hasParts(r kv.Reader, id ais.WriteID) (found bool, err error) {
+	err = ix.forParts(r, id, 0, func(uint32, *partRow) bool {
 		found = true
 		return false
 	})

@@ -24,8 +24,8 @@ func (s *Store) SlotsWith(bucket ais.BucketID, among *ais.SlotSet) (*ais.SlotSet
 	return found, nil
 }
 
-func (s *Store) addUsedSlots(found *ais.SlotSet, bucket ais.BucketID, among *ais.SlotSet) error {
-	it, err := s.usageRows(bucket)
+func (ix *index) addUsedSlots(found *ais.SlotSet, bucket ais.BucketID, among *ais.SlotSet) error {
+	it, err := ix.usageRows(bucket)
 	if err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func (s *Store) addUsedSlots(found *ais.SlotSet, bucket ais.BucketID, among *ais
 			found.Add(slot)
 		}
 	}
-	return s.indexError(errors.Join(it.Error(), it.Close()))
+	return ix.indexError(errors.Join(it.Error(), it.Close()))
 }
 
 // addUploadSlots finds the uploads, which have no usage until a part arrives.

@@ -123,14 +123,14 @@ func forChanges(scan scanFunc, emit func(key, value []byte) error) error {
 func (m *migration) indexChanges() error { return forChanges(m.scan, m.put) }
 
 // checkChanges compares the change rows with the slot logs. No batch may be committed meanwhile.
-func (s *Store) checkChanges() error {
-	scan := func(prefix []byte, fn func(k, v []byte) error) error { return s.forPrefix(s.db, prefix, fn) }
+func (ix *index) checkChanges() error {
+	scan := func(prefix []byte, fn func(k, v []byte) error) error { return ix.forPrefix(ix.db, prefix, fn) }
 	surplus := 0
 	if err := scan([]byte{spaceChange}, func(_, _ []byte) error { surplus++; return nil }); err != nil {
 		return err
 	}
 	err := forChanges(scan, func(key, want []byte) error {
-		got, ok, done, err := get(s.db, key)
+		got, ok, done, err := get(ix.db, key)
 		if ok {
 			ok, err = bytes.Equal(got, want), done()
 		}

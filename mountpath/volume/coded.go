@@ -390,15 +390,15 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte, written fun
 }
 
 // forLists calls fn with each list of places whose key has a prefix.
-func (s *Store) forLists(prefix []byte, fn func(*format.System, ais.LSN) error) error {
-	return s.forListRows(prefix, func(y *format.System, row *systemRow) error { return fn(y, row.LSN) })
+func (ix *index) forLists(prefix []byte, fn func(*format.System, ais.LSN) error) error {
+	return ix.forListRows(prefix, func(y *format.System, row *systemRow) error { return fn(y, row.LSN) })
 }
 
 // forListRows is forLists with the index row of each list.
-func (s *Store) forListRows(prefix []byte, fn func(*format.System, *systemRow) error) error {
-	it, err := s.db.NewIter(prefix, successor(slices.Clone(prefix)))
+func (ix *index) forListRows(prefix []byte, fn func(*format.System, *systemRow) error) error {
+	it, err := ix.db.NewIter(prefix, successor(slices.Clone(prefix)))
 	if err != nil {
-		return s.indexError(err)
+		return ix.indexError(err)
 	}
 	for valid := it.First(); valid && err == nil; valid = it.Next() {
 		var x systemRow
@@ -410,7 +410,7 @@ func (s *Store) forListRows(prefix []byte, fn func(*format.System, *systemRow) e
 		}
 	}
 	if e := it.Close(); err == nil {
-		err = s.indexError(e)
+		err = ix.indexError(e)
 	}
 	return err
 }

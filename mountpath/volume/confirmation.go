@@ -92,8 +92,8 @@ func (s *Store) loadConfirmation() error {
 	return s.indexError(s.db.Set(confirmationKey(), []byte{byte(c)}, pebble.NoSync))
 }
 
-func (s *Store) storedConfirmation() (confirmation, error) {
-	value, ok, done, err := get(s.db, confirmationKey())
+func (ix *index) storedConfirmation() (confirmation, error) {
+	value, ok, done, err := get(ix.db, confirmationKey())
 	if err != nil || !ok {
 		return noConfirmation, err
 	}

@@ -53,17 +53,17 @@ func (s *Store) versionBelow(r kv.Reader, bucket ais.BucketID, name string, stam
 }
 
 // noncurrentBelow is versionBelow without the current version.
-func (s *Store) noncurrentBelow(r kv.Reader, bucket ais.BucketID, name string, stamp ais.Stamp) (x row, found bool, err error) {
+func (ix *index) noncurrentBelow(r kv.Reader, bucket ais.BucketID, name string, stamp ais.Stamp) (x row, found bool, err error) {
 	lower := append(versionKey(nil, bucket, name, stamp), 0)
-	it, err := s.openVersions(r, lower, successor(versionPrefix(nil, bucket, name)))
+	it, err := ix.openVersions(r, lower, successor(versionPrefix(nil, bucket, name)))
 	if err != nil {
-		return x, false, s.indexError(err)
+		return x, false, ix.indexError(err)
 	}
 	found = it.First()
 	if found {
 		x, err = decodeRow(it.Value())
 	}
-	return x, found, cmp.Or(err, s.indexError(it.Close()))
+	return x, found, cmp.Or(err, ix.indexError(it.Close()))
 }
 
 // versionCursor is a kv.Iterator or a vacancy.Cursor.
@@ -75,24 +75,24 @@ type versionCursor interface {
 }
 
 // openVersions opens a range of noncurrent versions. In the present index it skips those that were deleted.
-func (s *Store) openVersions(r kv.Reader, lower, upper []byte) (versionCursor, error) {
-	if r == kv.Reader(s.db) {
-		return s.gaps.Open(s.db, lower, upper)
+func (ix *index) openVersions(r kv.Reader, lower, upper []byte) (versionCursor, error) {
+	if r == kv.Reader(ix.db) {
+		return ix.gaps.Open(ix.db, lower, upper)
 	}
 	return r.NewIter(lower, upper)
 }
 
 // neighbors finds the versions or delete markers that were created just before and just after a stamp. A row that does
 // not exist is zero. Its cursors skip the versions that a purge has left behind on either side.
-func (s *Store) neighbors(bucket ais.BucketID, name string, stamp ais.Stamp) (below, above row, err error) {
+func (ix *index) neighbors(bucket ais.BucketID, name string, stamp ais.Stamp) (below, above row, err error) {
 	key, prefix := currentKey(nil, bucket, name), versionPrefix(nil, bucket, name)
-	current, older, err := s.gaps.OpenPair(s.db, vacancy.Range{Lower: key, Upper: append(bytes.Clone(key), 0)},
+	current, older, err := ix.gaps.OpenPair(ix.db, vacancy.Range{Lower: key, Upper: append(bytes.Clone(key), 0)},
 		vacancy.Range{Lower: prefix, Upper: successor(bytes.Clone(prefix))})
 	if err != nil {
-		return below, above, s.indexError(err)
+		return below, above, ix.indexError(err)
 	}
 	take := func(c *vacancy.Cursor, found bool) (x row) {
-		failed := s.indexError(c.Error())
+		failed := ix.indexError(c.Error())
 		if found {
 			x, failed = decodeRow(c.Value())
 		}
@@ -109,7 +109,7 @@ func (s *Store) neighbors(bucket ais.BucketID, name string, stamp ais.Stamp) (be
 	case stamp.Less(newest.Created) && above.Created.IsZero():
 		above = newest
 	}
-	return below, above, cmp.Or(err, s.indexError(current.Close()), s.indexError(older.Close()))
+	return below, above, cmp.Or(err, ix.indexError(current.Close()), ix.indexError(older.Close()))
 }
 
 // Around returns the versions and delete markers of the key that were created just before and just after a stamp.

@@ -1,6 +1,6 @@
 // Package volume keeps the objects of one disk: volumes, index, slot logs, recovery and vacuum. The
 // volumes are the truth, the index (Pebble) is a cache of them. Package format has the bytes of
-// records, which docs/internals/disk-format.md specifies. keys.go has the keys of the index.
+// records, which docs/internals/disk-format.md specifies. Type index reads the index; keys.go has its keys.
 //
 // It is not the place for placement, conditions or dialects, and knows nothing of other disks.
 //

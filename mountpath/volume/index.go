@@ -12,11 +12,30 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/kv"
+	"github.com/ais/ais/mountpath/volume/internal/vacancy"
 )
 
 // indexVersion is the version of the key spaces and rows. An index of migratedVersion is converted in
 // place. One of any other version is made anew from the volumes: it is a cache.
 const indexVersion = 3
+
+// index is the key-value store that finds records. keys.go has its key spaces, and row.go and volrow.go its rows. Its
+// methods read rows and mark errors. They reach no volume, take no lock of the store, and leave it to their caller to
+// stop the store after an error. Each lies in the file of its key space.
+//
+// Store embeds it. While the store opens, a rebuild may replace db, fuse and rows, and place may change.
+type index struct {
+	mountpath ais.MountpathID // for messages
+	place     indexPlace
+	db        kv.DB
+	fuse      kv.Fuse
+	rows      cachedIndex    // of db
+	gaps      *vacancy.Table // of the listed key spaces of db
+}
+
+func newIndex(mountpath ais.MountpathID) index {
+	return index{mountpath: mountpath, gaps: vacancy.NewTable(bucketKeyBytes)}
+}
 
 // errIndex marks an index that cannot be trusted any more. The store stops; a reopen rebuilds it.
 var errIndex = errors.New("the index is corrupt")
@@ -91,15 +110,18 @@ func (s *Store) openIndex(dir string) (kv.DB, kv.Fuse, error) {
 	return kv.Wrap(db), fuse, nil
 }
 
-func (s *Store) indexDir() string { return s.place.index() }
+func (ix *index) indexDir() string { return ix.place.index() }
 
 // indexError gives an error of the index its mark; nil stays nil. A full mountpath is kind Exhausted instead: the index
 // on it is as it was flushed last, and a rebuild would only need more space.
-func (s *Store) indexError(err error) error {
-	if err == nil || disk.IsFull(err) && !s.place.separate {
-		return s.diskError(err)
+func (ix *index) indexError(err error) error {
+	if err == nil {
+		return nil
 	}
-	return fmt.Errorf("mountpath %s: %w", s.opt.Mountpath, errors.Join(errIndex, err))
+	if disk.IsFull(err) && !ix.place.separate {
+		return fullError(ix.mountpath, err)
+	}
+	return fmt.Errorf("mountpath %s: %w", ix.mountpath, errors.Join(errIndex, err))
 }
 
 // brokenIndex stops the store for a broken index; the returned error is what its callers get.

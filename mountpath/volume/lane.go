@@ -386,11 +386,15 @@ func (s *Store) createFileWith(class format.Class, direct bool, create func(name
 func (s *Store) diskError(err error) error {
 	switch {
 	case disk.IsFull(err):
-		return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "mountpath %s is full: %w", s.opt.Mountpath, err)
+		return fullError(s.opt.Mountpath, err)
 	case errors.As(err, new(syscall.Errno)):
 		return ais.Errorf(ais.Unavailable, "I/O error on mountpath %s: %w", s.opt.Mountpath, err)
 	}
 	return err
+}
+
+func fullError(mountpath ais.MountpathID, err error) error {
+	return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "mountpath %s is full: %w", mountpath, err)
 }
 
 // retireFile ends the appends to a volume that is full; the keeper seals it once all is indexed.

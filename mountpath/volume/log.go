@@ -97,13 +97,13 @@ func (s *Store) log(r kv.Reader, other *Store, slot ais.Slot, copies uint8, afte
 }
 
 // valueAt returns a copy of the value of a key in the index, or nil.
-func (s *Store) valueAt(key []byte) ([]byte, error) {
-	value, ok, done, err := get(s.db, key)
+func (ix *index) valueAt(key []byte) ([]byte, error) {
+	value, ok, done, err := get(ix.db, key)
 	if err != nil || !ok {
-		return nil, s.indexError(err)
+		return nil, ix.indexError(err)
 	}
 	value = bytes.Clone(value)
-	return value, s.indexError(done())
+	return value, ix.indexError(done())
 }
 
 // item is a row as other copies are told of it.
@@ -243,19 +243,19 @@ func (s *Store) uploadRows(r kv.Reader, kind byte, id ais.WriteID, l *[]logged) 
 }
 
 // forPrefix calls fn for every key that begins with prefix.
-func (s *Store) forPrefix(r kv.Reader, prefix []byte, fn func(k, v []byte) error) error {
+func (ix *index) forPrefix(r kv.Reader, prefix []byte, fn func(k, v []byte) error) error {
 	it, err := r.NewIter(prefix, successor(bytes.Clone(prefix)))
 	if err != nil {
-		return s.indexError(err)
+		return ix.indexError(err)
 	}
 	for valid := it.First(); valid && err == nil; valid = it.Next() {
 		err = fn(it.Key(), it.Value())
 	}
 	if err == nil {
-		err = s.indexError(it.Error())
+		err = ix.indexError(it.Error())
 	}
 	if e := it.Close(); err == nil {
-		err = s.indexError(e)
+		err = ix.indexError(e)
 	}
 	return err
 }

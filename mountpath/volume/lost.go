@@ -60,11 +60,11 @@ func (s *Store) WithIntactRecords(lost []Item) (items []Item, _ error) {
 
 // loggedAmong returns those of the slots that have a row in the slot log. The digests cannot tell, because they do not
 // count closed uploads.
-func (s *Store) loggedAmong(slots *ais.SlotSet) (*ais.SlotSet, error) {
+func (ix *index) loggedAmong(slots *ais.SlotSet) (*ais.SlotSet, error) {
 	logged := &ais.SlotSet{}
-	it, err := s.db.NewIter([]byte{spaceLog}, []byte{spaceLog + 1})
+	it, err := ix.db.NewIter([]byte{spaceLog}, []byte{spaceLog + 1})
 	if err != nil {
-		return nil, s.indexError(err)
+		return nil, ix.indexError(err)
 	}
 	for slot := range slots.All() {
 		if prefix := []byte{spaceLog, byte(slot >> 8), byte(slot)}; it.SeekGE(prefix) && bytes.HasPrefix(it.Key(), prefix) {
@@ -73,7 +73,7 @@ func (s *Store) loggedAmong(slots *ais.SlotSet) (*ais.SlotSet, error) {
 			break
 		}
 	}
-	return logged, s.indexError(it.Close())
+	return logged, ix.indexError(it.Close())
 }
 
 // isLost reports whether a row's record, or an extent that it names, cannot be read.

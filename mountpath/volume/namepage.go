@@ -93,10 +93,10 @@ func (s *Store) numberedRows(snap kv.Reader, r *NamePageRequest) (rows []row, er
 }
 
 // takeNumbered reads up to limit rows of a range of keys, without that of the null version.
-func (s *Store) takeNumbered(r kv.Reader, lower, upper []byte, limit int, first, next func(kv.Iterator) bool) (rows []row, err error) {
+func (ix *index) takeNumbered(r kv.Reader, lower, upper []byte, limit int, first, next func(kv.Iterator) bool) (rows []row, err error) {
 	it, err := r.NewIter(lower, upper)
 	if err != nil {
-		return nil, s.indexError(err)
+		return nil, ix.indexError(err)
 	}
 	for move := first; err == nil && len(rows) < limit && move(it); move = next {
 		var x row
@@ -104,7 +104,7 @@ func (s *Store) takeNumbered(r kv.Reader, lower, upper []byte, limit int, first,
 			rows = append(rows, x)
 		}
 	}
-	return rows, cmp.Or(err, s.indexError(it.Close()))
+	return rows, cmp.Or(err, ix.indexError(it.Close()))
 }
 
 // rowsOfVersion gives the row of a version id, if there is one.

@@ -140,8 +140,8 @@ func (s *Store) dropNotices() error {
 }
 
 // forNotices calls fn for each data shard that has a notice.
-func (s *Store) forNotices(fn func(shard ais.VolumeID) error) error {
-	return s.forListed([]byte{spaceSystem, byte(format.SystemVolumeGone)}, firstShard, func(shard ais.VolumeID) (bool, error) {
+func (ix *index) forNotices(fn func(shard ais.VolumeID) error) error {
+	return ix.forListed([]byte{spaceSystem, byte(format.SystemVolumeGone)}, firstShard, func(shard ais.VolumeID) (bool, error) {
 		return true, fn(shard)
 	})
 }

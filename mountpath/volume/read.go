@@ -336,15 +336,15 @@ func (s *Store) pinExtent(w ais.WriteID, seq uint32) (extentRow, *file, error) {
 	return extentRow{}, nil, ais.Errorf(ais.Unavailable, "extent %s/%d keeps moving", w, seq)
 }
 
-func (s *Store) extentAt(r kv.Reader, w ais.WriteID, seq uint32) (extentRow, bool, error) {
+func (ix *index) extentAt(r kv.Reader, w ais.WriteID, seq uint32) (extentRow, bool, error) {
 	var scratch [32]byte
 	v, ok, done, err := get(r, extentKey(scratch[:0], w, seq))
 	if err != nil || !ok {
-		return extentRow{}, false, s.indexError(err)
+		return extentRow{}, false, ix.indexError(err)
 	}
 	x, err := decodeExtentRow(v)
 	if e := done(); err == nil {
-		err = s.indexError(e)
+		err = ix.indexError(e)
 	}
 	return x, err == nil, err
 }

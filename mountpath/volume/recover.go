@@ -299,10 +299,10 @@ func (s *Store) forRange(lower, upper []byte, fn func(k, v []byte) error) error 
 }
 
 // forBuckets calls fn for every bucket that has rows in a key space.
-func (s *Store) forBuckets(space byte, fn func(ais.BucketID)) error {
-	it, err := s.db.NewIter([]byte{space}, []byte{space + 1})
+func (ix *index) forBuckets(space byte, fn func(ais.BucketID)) error {
+	it, err := ix.db.NewIter([]byte{space}, []byte{space + 1})
 	if err != nil {
-		return s.indexError(err)
+		return ix.indexError(err)
 	}
 	for valid := it.First(); valid; {
 		bucket := binary.BigEndian.Uint64(it.Key()[1:])
@@ -312,7 +312,7 @@ func (s *Store) forBuckets(space byte, fn func(ais.BucketID)) error {
 		}
 		valid = it.SeekGE(appendBucket(nil, space, ais.BucketID(bucket+1)))
 	}
-	return s.indexError(errors.Join(it.Error(), it.Close()))
+	return ix.indexError(errors.Join(it.Error(), it.Close()))
 }
 
 // tail is what has to be replayed of one volume.

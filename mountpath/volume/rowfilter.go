@@ -68,14 +68,14 @@ func (s *Store) loadRowFilter(ctx context.Context) {
 }
 
 // addToFilter adds some rows of a key space, and returns the key of the next one, or nil.
-func (s *Store) addToFilter(from []byte) (next []byte, err error) {
-	it, err := s.db.NewIter(from, []byte{from[0] + 1})
+func (ix *index) addToFilter(from []byte) (next []byte, err error) {
+	it, err := ix.db.NewIter(from, []byte{from[0] + 1})
 	if err != nil {
 		return nil, err
 	}
 	valid := it.First()
 	for n := 0; valid && n < rowFilterStep; n, valid = n+1, it.Next() {
-		s.rows.filter.add(s.rows.idOf(it.Key()))
+		ix.rows.filter.add(ix.rows.idOf(it.Key()))
 	}
 	if valid {
 		next = append(next, it.Key()...)

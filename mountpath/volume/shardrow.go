@@ -115,11 +115,11 @@ func (s *Store) shardAt(r kv.Reader, id ais.VolumeID) (shardRow, error) {
 }
 
 // forShards calls fn for the rows of the data shards from an id on, until it returns false.
-func (s *Store) forShards(r kv.Reader, from ais.VolumeID, fn func(ais.VolumeID, shardRow) (more bool, err error)) error {
-	return s.forKeys(r, volumeKey(nil, max(from, firstShard)), []byte{spaceVolume + 1}, func(k, v []byte) (bool, error) {
+func (ix *index) forShards(r kv.Reader, from ais.VolumeID, fn func(ais.VolumeID, shardRow) (more bool, err error)) error {
+	return ix.forKeys(r, volumeKey(nil, max(from, firstShard)), []byte{spaceVolume + 1}, func(k, v []byte) (bool, error) {
 		row, err := decodeShardRow(v)
 		if err != nil {
-			return false, s.indexError(err)
+			return false, ix.indexError(err)
 		}
 		return fn(lastID(k), row)
 	})
@@ -182,13 +182,13 @@ func (m shardSums) add(k codeKey, x shardSum, sign int64) {
 func shardSumKey(b []byte, k codeKey) []byte { return k.append(append(b, spaceShardSum)) }
 
 // storedSums reads the totals that an index has.
-func (s *Store) storedSums(r kv.Reader) (shardSums, error) {
+func (ix *index) storedSums(r kv.Reader) (shardSums, error) {
 	sums := shardSums{}
-	return sums, s.forPrefix(r, []byte{spaceShardSum}, func(k, v []byte) error {
+	return sums, ix.forPrefix(r, []byte{spaceShardSum}, func(k, v []byte) error {
 		d := decoder{b: v}
 		sum := shardSum{int64(d.uvarint()), int64(d.uvarint()), int64(d.uvarint()), int64(d.uvarint())}
 		if d.bad || len(k) != 11 {
-			return s.indexError(ais.Errorf(ais.Corrupt, "cannot decode the shard totals %x", k))
+			return ix.indexError(ais.Errorf(ais.Corrupt, "cannot decode the shard totals %x", k))
 		}
 		sums[codeKey{ais.BucketID(binary.BigEndian.Uint64(k[1:])), k[9], k[10]}] = sum
 		return nil
@@ -229,15 +229,15 @@ func (r *shardRow) listKeys(id ais.VolumeID) (keys []string) {
 }
 
 // forListed calls fn for the ids below a prefix, from one on, until it returns false.
-func (s *Store) forListed(prefix []byte, from ais.VolumeID, fn func(ais.VolumeID) (more bool, err error)) error {
+func (ix *index) forListed(prefix []byte, from ais.VolumeID, fn func(ais.VolumeID) (more bool, err error)) error {
 	lower := appendID(append([]byte(nil), prefix...), from)
 	upper := successor(append([]byte(nil), prefix...))
-	return s.forKeys(s.db, lower, upper, func(k, _ []byte) (bool, error) { return fn(lastID(k)) })
+	return ix.forKeys(ix.db, lower, upper, func(k, _ []byte) (bool, error) { return fn(lastID(k)) })
 }
 
 // listedFrom returns up to limit of the ids below a prefix.
-func (s *Store) listedFrom(prefix []byte, from ais.VolumeID, limit int) (ids []ais.VolumeID, err error) {
-	err = s.forListed(prefix, from, func(id ais.VolumeID) (bool, error) {
+func (ix *index) listedFrom(prefix []byte, from ais.VolumeID, limit int) (ids []ais.VolumeID, err error) {
+	err = ix.forListed(prefix, from, func(id ais.VolumeID) (bool, error) {
 		ids = append(ids, id)
 		return len(ids) < limit, nil
 	})
@@ -245,10 +245,10 @@ func (s *Store) listedFrom(prefix []byte, from ais.VolumeID, limit int) (ids []a
 }
 
 // forKeys calls fn for the rows in a range, until it returns false or an error.
-func (s *Store) forKeys(r kv.Reader, lower, upper []byte, fn func(k, v []byte) (more bool, err error)) error {
+func (ix *index) forKeys(r kv.Reader, lower, upper []byte, fn func(k, v []byte) (more bool, err error)) error {
 	it, err := r.NewIter(lower, upper)
 	if err != nil {
-		return s.indexError(err)
+		return ix.indexError(err)
 	}
 	for more := it.First(); more; {
 		more, err = fn(it.Key(), it.Value())
@@ -258,7 +258,7 @@ func (s *Store) forKeys(r kv.Reader, lower, upper []byte, fn func(k, v []byte) (
 	if err != nil {
 		return err
 	}
-	return s.indexError(closed)
+	return ix.indexError(closed)
 }
 
 func appendID(b []byte, id ais.VolumeID) []byte { return binary.BigEndian.AppendUint64(b, uint64(id)) }

@@ -12,12 +12,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
-	"github.com/ais/ais/internal/kv"
 	"github.com/ais/ais/mountpath/space"
 	"github.com/ais/ais/mountpath/volume/format"
 	"github.com/ais/ais/mountpath/volume/internal/facts"
 	"github.com/ais/ais/mountpath/volume/internal/files"
-	"github.com/ais/ais/mountpath/volume/internal/vacancy"
 )
 
 // Store is the objects on one disk. Open recovers it, Run serves until its context ends; calls that
@@ -30,12 +28,8 @@ type Store struct {
 	opt    Options
 	config atomic.Pointer[Config]
 
-	place     indexPlace
+	index
 	linkToken string // of a separate index
-	db        kv.DB
-	fuse      kv.Fuse
-	rows      cachedIndex    // of db
-	gaps      *vacancy.Table // of the listed key spaces of db
 	partLists *partListCache
 
 	handles *files.Cache
@@ -179,7 +173,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		slots:        newSlotTable(),
 		writes:       newWriteTable(),
 		latches:      newLatches(),
-		gaps:         vacancy.NewTable(bucketKeyBytes),
+		index:        newIndex(opt.Mountpath),
 		partLists:    opt.partListCache(),
 		gate:         newGate(),
 		pins:         newPins(),

@@ -91,13 +91,13 @@ func decodeTags(v []byte) (tags []ais.Pair, err error) {
 }
 
 // tagsOf returns the indexed tags of a version.
-func (s *Store) tagsOf(r kv.Reader, bucket ais.BucketID, name string, version ais.VersionID) ([]ais.Pair, error) {
+func (ix *index) tagsOf(r kv.Reader, bucket ais.BucketID, name string, version ais.VersionID) ([]ais.Pair, error) {
 	v, ok, done, err := get(r, tagsOfKey(nil, bucket, name, version))
 	if err != nil || !ok {
-		return nil, s.indexError(err)
+		return nil, ix.indexError(err)
 	}
 	tags, err := decodeTags(v)
-	return tags, s.indexError(errors.Join(err, done()))
+	return tags, ix.indexError(errors.Join(err, done()))
 }
 
 // addTags indexes the tags of a version. Doing so twice changes nothing.

@@ -43,14 +43,14 @@ func (s *Store) RunningUsage(bucket ais.BucketID, slots *ais.SlotSet) (ais.Usage
 	return sum, s.readError(err)
 }
 
-func (s *Store) usageRows(bucket ais.BucketID) (kv.Iterator, error) {
+func (ix *index) usageRows(bucket ais.BucketID) (kv.Iterator, error) {
 	prefix := appendBucket(nil, spaceUsage, bucket)
-	it, err := s.db.NewIter(prefix, successor(bytes.Clone(prefix)))
-	return it, s.indexError(err)
+	it, err := ix.db.NewIter(prefix, successor(bytes.Clone(prefix)))
+	return it, ix.indexError(err)
 }
 
 // sumUsage adds up the rows of some slots, and closes the iterator.
-func (s *Store) sumUsage(it kv.Iterator, slots *ais.SlotSet) (sum ais.Usage, err error) {
+func (ix *index) sumUsage(it kv.Iterator, slots *ais.SlotSet) (sum ais.Usage, err error) {
 	for valid := it.First(); valid && err == nil; valid = it.Next() {
 		if slots.Has(usageAt(it.Key()).slot) {
 			var u ais.Usage
@@ -58,7 +58,7 @@ func (s *Store) sumUsage(it kv.Iterator, slots *ais.SlotSet) (sum ais.Usage, err
 			sum.Add(u)
 		}
 	}
-	return sum, s.indexError(errors.Join(err, it.Close()))
+	return sum, ix.indexError(errors.Join(err, it.Close()))
 }
 
 // runningSums holds the sums of RunningUsage: at most one per bucket, and none for an empty bucket.

@@ -39,7 +39,7 @@ func spaceTable() []mutation {
 		rule("a reservation counts until it is written", account, "TestConcurrentWritersDoNotOverbook",
 			account+"/account.go", "CompareAndSwap(held, held+bytes)", "CompareAndSwap(held, held)"),
 		rule("a full disk is no corrupt index", "mountpath/volume", "TestIndexWaitsForSpace",
-			"mountpath/volume/index.go", "err == nil || disk.IsFull(err) && !s.place.separate", "err == nil"),
+			"mountpath/volume/index.go", "disk.IsFull(err) && !ix.place.separate", "false"),
 		rule("a rebuild on a full disk removes the old index first", "mountpath/volume", "TestRebuildReusesTheSpaceOfTheOldIndex",
 			"mountpath/volume/rebuild.go", "s.space.Room(space.Reclaim) < s.place.roomNeeded()", "s.space.Room(space.Reclaim) < 0"),
 		rule("an admitted write may use the ballast", "mountpath/volume", "TestAdmittedWritesUseHalfOfTheBallast",
