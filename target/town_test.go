@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 // A town is real targets on crashable disks, joined by real couriers over a network in memory, in one bubble of
@@ -23,7 +24,7 @@ import (
 // chooses the faults. A seed fixes the delays, not the order in which goroutines run.
 type town struct {
 	t      testing.TB
-	net    *transport.Memory
+	net    *transporttest.Memory
 	ctx    context.Context
 	stop   context.CancelFunc
 	all    sync.WaitGroup
@@ -65,7 +66,7 @@ const (
 // newTown makes a town with names to be used, without targets. It is to be ended.
 func newTown(t testing.TB, seed uint64, keys []string, copies ...int) *town {
 	t.Helper()
-	w := &town{t: t, net: transport.NewMemory(), keys: keys, rng: rand.New(rand.NewPCG(seed, 1)), nodes: map[ais.NodeID]*citizen{},
+	w := &town{t: t, net: transporttest.NewMemory(), keys: keys, rng: rand.New(rand.NewPCG(seed, 1)), nodes: map[ais.NodeID]*citizen{},
 		filling: Filling{Enabled: true, Multiplier: 1}, parted: map[[2]ais.NodeID]bool{}, lagMost: townHaste,
 		logger: slog.New(slog.DiscardHandler)}
 	if os.Getenv("AIS_TOWN_LOG") != "" {
@@ -292,7 +293,7 @@ func (w *town) rewire() {
 				continue
 			}
 			pair := [2]ais.NodeID{a.id, b.id}
-			w.net.SetFault(a.host, b.host, transport.Fault{Cut: a.dead || b.dead, Drop: a.paused || b.paused || w.parted[pair]})
+			w.net.SetFault(a.host, b.host, transporttest.Fault{Cut: a.dead || b.dead, Drop: a.paused || b.paused || w.parted[pair]})
 		}
 	}
 }

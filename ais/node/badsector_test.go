@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/nodedir"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/disk/disktest"
 	"github.com/ais/ais/internal/machine"
 )
 
@@ -21,7 +22,7 @@ import (
 func failingReads(prefix string, errno syscall.Errno) *machine.Machine {
 	var replaced atomic.Bool
 	m := realMachine()
-	m.FS = disk.NewFaulty(m.FS, func(op disk.Op) error {
+	m.FS = disktest.NewFaulty(m.FS, func(op disk.Op) error {
 		if op.Kind == disk.OpRename && (op.To == prefix || strings.HasPrefix(prefix, op.Name)) {
 			replaced.Store(true)
 		}
@@ -100,7 +101,7 @@ func TestBadInodeInTheDirectoryNamesTheRemedy(t *testing.T) {
 	for _, file := range []string{"lock", "node.json", "secret", "tls", "control", "control/promise", "control/db/MANIFEST"} {
 		bad := filepath.Join(cfg.Dir, file)
 		m := realMachine()
-		m.FS = disk.NewFaulty(m.FS, func(op disk.Op) error {
+		m.FS = disktest.NewFaulty(m.FS, func(op disk.Op) error {
 			if strings.HasPrefix(op.Name, bad) {
 				return syscall.EIO
 			}

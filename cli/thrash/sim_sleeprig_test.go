@@ -28,6 +28,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cli/thrash"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/disk/disktest"
 	"github.com/ais/ais/test/simulated"
 )
 
@@ -201,7 +202,7 @@ func (h *home) start(host *simulated.Host, disks int) {
 	h.configs = append(h.configs, c)
 	h.spindles = append(h.spindles, own...)
 	machine := host.Start(h.t.Context()).Machine()
-	machine.FS = disk.NewFaulty(machine.FS, func(op disk.Op) error {
+	machine.FS = disktest.NewFaulty(machine.FS, func(op disk.Op) error {
 		for _, s := range own {
 			if strings.HasPrefix(op.Name, s.dir) {
 				return s.access(op)

@@ -15,12 +15,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 // post is one postman, node 1, and peers that take what it brings.
 type post struct {
 	t      *testing.T
-	memory *transport.Memory
+	memory *transporttest.Memory
 	man    *Postman
 	peers  map[ais.NodeID]*receiver
 	stops  []func()
@@ -37,7 +38,7 @@ type receiver struct {
 func inPost(t *testing.T, test func(t *testing.T, p *post)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		p := &post{t: t, memory: transport.NewMemory(), peers: map[ais.NodeID]*receiver{}}
+		p := &post{t: t, memory: transporttest.NewMemory(), peers: map[ais.NodeID]*receiver{}}
 		e := p.endpoint(1, nil)
 		p.man = NewPostman(e, testBook, slog.New(slog.DiscardHandler))
 		ctx, cancel := context.WithCancel(context.Background())

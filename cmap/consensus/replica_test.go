@@ -18,12 +18,13 @@ import (
 	"github.com/ais/ais/cmap/raftlog"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 // fleet is replicas with all that is around them, on a network and disks in memory, in a bubble of time.
 type fleet struct {
 	t      *testing.T
-	memory *transport.Memory
+	memory *transporttest.Memory
 	nodes  map[ais.NodeID]*process
 	drawn  atomic.Uint64
 }
@@ -60,7 +61,7 @@ func inFleet(t *testing.T, nodes int, test func(t *testing.T, f *fleet)) {
 }
 
 func newFleet(t *testing.T) *fleet {
-	return &fleet{t: t, memory: transport.NewMemory(), nodes: map[ais.NodeID]*process{}}
+	return &fleet{t: t, memory: transporttest.NewMemory(), nodes: map[ais.NodeID]*process{}}
 }
 
 func (f *fleet) add(id ais.NodeID, bootstrap bool) *process {

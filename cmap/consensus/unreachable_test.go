@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 // failingOpens gives each failed Open one cause.
@@ -46,7 +47,7 @@ func TestPostmanReportsAClosedPort(t *testing.T) {
 			peer := p.peer(2, true)
 			p.man.Send(epochMessage(2, 1))
 			peer.next(t, time.Second)
-			p.memory.SetFault(host(1), host(2), transport.Fault{Cut: true})
+			p.memory.SetFault(host(1), host(2), transporttest.Fault{Cut: true})
 			peer.stop()
 			synctest.Wait()
 			if len(reports) != want {

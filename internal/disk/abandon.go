@@ -176,22 +176,22 @@ func (a *Abandonable) Usage(dir string) (Usage, error) {
 	return await(a, func() (Usage, error) { return a.inner.Usage(dir) }, nil)
 }
 
-func (a *Abandonable) ReadFile(name string) ([]byte, error) { return readFile(a, name) }
+func (a *Abandonable) ReadFile(name string) ([]byte, error) { return ReadFileOn(a, name) }
 
 func (a *Abandonable) WriteFileSync(name string, data []byte) error {
-	return writeFileSync(a, name, data)
+	return WriteFileSyncOn(a, name, data)
 }
 
 // Lock is for the Pebble adapter.
 func (a *Abandonable) Lock(name string) (io.Closer, error) {
-	return await(a, func() (io.Closer, error) { return lock(a.inner, name) }, closeUnused)
+	return await(a, func() (io.Closer, error) { return Lock(a.inner, name) }, closeUnused)
 }
 
 // Link is for the Pebble adapter.
 func (a *Abandonable) Link(from, to string) error {
-	return a.do(func() error { return link(a.inner, from, to) })
+	return a.do(func() error { return Link(a.inner, from, to) })
 }
 
-func (a *Abandonable) isDir(name string) (bool, error) {
-	return await(a, func() (bool, error) { return isDir(a.inner, name) }, nil)
+func (a *Abandonable) IsDir(name string) (bool, error) {
+	return await(a, func() (bool, error) { return IsDir(a.inner, name) }, nil)
 }

@@ -13,7 +13,7 @@
 //	     ├─────────────────────────────┘
 //	Abandonable                                  of a mountpath: releases the callers of a disk that hangs
 //	     │
-//	  Faulty                                     optional: a Hook counts, fails, tears
+//	disktest.Faulty                              in tests: a Hook counts, fails, tears
 //	     │
 //	OS() or *Mem                                 a Mem has the same Hook built in
 //

@@ -27,7 +27,7 @@ type Options struct {
 // Locks: mu, then node.mu. Reads and writes of files hold mu shared, so that whoever holds it alone
 // (the namespace, Crash, Clone) sees the whole disk at one moment.
 type Mem struct {
-	gate
+	Gate
 	options Options
 	pool    *pagePool
 	used    atomic.Int64 // pages allocated to nodes that have a name or a handle
@@ -140,7 +140,7 @@ func (m *Mem) release(n *node) {
 
 // locked runs an operation on the namespace, after the hook, with m.mu held alone.
 func (m *Mem) locked(op Op, do func() error) error {
-	err := m.before(op)
+	err := m.Before(op)
 	if err == nil {
 		m.mu.Lock()
 		defer m.mu.Unlock()
@@ -338,7 +338,7 @@ func (m *Mem) Stat(name string) (size int64, err error) {
 	return size, err
 }
 
-func (m *Mem) isDir(name string) (is bool, err error) {
+func (m *Mem) IsDir(name string) (is bool, err error) {
 	err = m.locked(Op{Kind: OpStat, Name: name}, func() error {
 		n, err := m.lookup(name)
 		is = err == nil && n.isDir
@@ -358,5 +358,5 @@ func (m *Mem) Usage(dir string) (u Usage, err error) {
 	return u, err
 }
 
-func (m *Mem) ReadFile(name string) ([]byte, error)         { return readFile(m, name) }
-func (m *Mem) WriteFileSync(name string, data []byte) error { return writeFileSync(m, name, data) }
+func (m *Mem) ReadFile(name string) ([]byte, error)         { return ReadFileOn(m, name) }
+func (m *Mem) WriteFileSync(name string, data []byte) error { return WriteFileSyncOn(m, name, data) }

@@ -195,7 +195,7 @@ func TestHookFailsEveryKind(t *testing.T) {
 		OpUsage:       func(fsys FS, _ File, dir string) error { _, err := fsys.Usage(dir); return err },
 		OpRemove:      func(fsys FS, _ File, dir string) error { return fsys.Remove(dir + "a") },
 		OpRename:      func(fsys FS, _ File, dir string) error { return fsys.Rename(dir+"a", dir+"b") },
-		OpLink:        func(fsys FS, _ File, dir string) error { return link(fsys, dir+"a", dir+"b") },
+		OpLink:        func(fsys FS, _ File, dir string) error { return Link(fsys, dir+"a", dir+"b") },
 		OpMkdir:       func(fsys FS, _ File, dir string) error { return fsys.MkdirAll(dir + "d") },
 		OpSyncDir:     func(fsys FS, _ File, dir string) error { return fsys.SyncDir(dir) },
 		OpRead:        func(_ FS, f File, _ string) error { _, err := f.ReadAt(buf, 0); return err },

@@ -54,7 +54,7 @@ func (f *memFile) aligned(p []byte, off int64) bool {
 
 func (f *memFile) ReadAt(p []byte, off int64) (int, error) {
 	op := Op{Kind: OpRead, Name: f.name, Off: off, Len: int64(len(p))}
-	if err := f.disk.before(op); err != nil {
+	if err := f.disk.Before(op); err != nil {
 		return 0, f.wrap(OpRead, err)
 	}
 	if err := f.enter(op); err != nil {
@@ -90,7 +90,7 @@ func (f *memFile) writeVec(bufs [][]byte, off int64) (int, error) {
 		aligned = aligned && f.aligned(b, off)
 		op.Len += int64(len(b))
 	}
-	through, hookErr := f.disk.beforeWrite(op)
+	through, hookErr := f.disk.BeforeWrite(op)
 	if hookErr != nil && through <= 0 {
 		return 0, hookErr
 	}
@@ -102,7 +102,7 @@ func (f *memFile) writeVec(bufs [][]byte, off int64) (int, error) {
 		return 0, syscall.EINVAL
 	}
 	if through < op.Len {
-		bufs = firstBytes(bufs, through)
+		bufs = FirstBytes(bufs, through)
 	}
 	if err := f.write(off, through, bufs); err != nil {
 		return 0, err
@@ -144,9 +144,9 @@ func (f *memFile) reserve(off, size int64) error {
 
 // alter runs a change of the node that is not a write.
 func (f *memFile) alter(op Op, do func(n *node) error) error {
-	if err := f.disk.before(op); err != nil {
+	if err := f.disk.Before(op); err != nil {
 		if op.Kind == OpSync {
-			f.failSync()
+			f.FailSync()
 		}
 		return f.wrap(op.Kind, err)
 	}
@@ -167,8 +167,8 @@ func (f *memFile) alter(op Op, do func(n *node) error) error {
 	return f.wrap(op.Kind, err)
 }
 
-// failSync is what a Sync leaves that failed above this disk: see node.failSync.
-func (f *memFile) failSync() {
+// FailSync is what a Sync leaves that failed above this disk: see node.failSync.
+func (f *memFile) FailSync() {
 	f.disk.mu.RLock()
 	defer f.disk.mu.RUnlock()
 	f.node.mu.Lock()
@@ -243,4 +243,14 @@ func (f *memFile) Close() error {
 		f.disk.release(f.node)
 		return nil
 	})
+}
+
+// FirstBytes gives the first n bytes of the buffers.
+func FirstBytes(bufs [][]byte, n int64) (first [][]byte) {
+	for _, b := range bufs {
+		b = b[:min(n, int64(len(b)))]
+		first = append(first, b)
+		n -= int64(len(b))
+	}
+	return first
 }

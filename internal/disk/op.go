@@ -72,15 +72,15 @@ type PartialWrite struct {
 func (e *PartialWrite) Error() string { return e.Err.Error() }
 func (e *PartialWrite) Unwrap() error { return e.Err }
 
-// gate counts operations and asks the hook.
-type gate struct {
+// Gate counts operations and asks the hook.
+type Gate struct {
 	hook    atomic.Pointer[Hook]
 	seq     atomic.Int64
 	changes atomic.Int64
 }
 
 // SetHook sets the hook for all operations from now on; nil takes it away.
-func (g *gate) SetHook(h Hook) {
+func (g *Gate) SetHook(h Hook) {
 	if h == nil {
 		g.hook.Store(nil)
 	} else {
@@ -89,9 +89,10 @@ func (g *gate) SetHook(h Hook) {
 }
 
 // Ops gives the number of operations so far: all, and those that change the disk.
-func (g *gate) Ops() (all, changes int64) { return g.seq.Load(), g.changes.Load() }
+func (g *Gate) Ops() (all, changes int64) { return g.seq.Load(), g.changes.Load() }
 
-func (g *gate) before(op Op) error {
+// Before numbers an operation, and returns the error with which the hook fails it.
+func (g *Gate) Before(op Op) error {
 	op.Seq = g.seq.Add(1)
 	if op.Kind.Changes() {
 		op.Change = g.changes.Add(1)
@@ -102,9 +103,9 @@ func (g *gate) before(op Op) error {
 	return nil
 }
 
-// beforeWrite gives how many bytes of a write to let through.
-func (g *gate) beforeWrite(op Op) (int64, error) {
-	err := g.before(op)
+// BeforeWrite gives how many bytes of a write to let through.
+func (g *Gate) BeforeWrite(op Op) (int64, error) {
+	err := g.Before(op)
 	if err == nil {
 		return op.Len, nil
 	}

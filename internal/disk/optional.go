@@ -10,18 +10,18 @@ import (
 
 // What only the Pebble adapter needs is not asked of every FS.
 
-// link gives a file a second name if the FS can.
-func link(fsys FS, from, to string) error {
+// Link gives a file a second name if the FS can.
+func Link(fsys FS, from, to string) error {
 	if l, ok := fsys.(interface{ Link(from, to string) error }); ok {
 		return l.Link(from, to)
 	}
 	return &fs.PathError{Op: "link", Path: from, Err: errors.ErrUnsupported}
 }
 
-// isDir says whether a name is that of a directory. An FS that cannot tell is asked to list it.
-func isDir(fsys FS, name string) (bool, error) {
-	if d, ok := fsys.(interface{ isDir(string) (bool, error) }); ok {
-		return d.isDir(name)
+// IsDir says whether a name is that of a directory. An FS that cannot tell is asked to list it.
+func IsDir(fsys FS, name string) (bool, error) {
+	if d, ok := fsys.(interface{ IsDir(string) (bool, error) }); ok {
+		return d.IsDir(name)
 	}
 	if _, err := fsys.Stat(name); err != nil {
 		return false, err
@@ -30,8 +30,8 @@ func isDir(fsys FS, name string) (bool, error) {
 	return err == nil, nil
 }
 
-// lock locks a name if the FS can.
-func lock(fsys FS, name string) (io.Closer, error) {
+// Lock locks a name if the FS can.
+func Lock(fsys FS, name string) (io.Closer, error) {
 	if l, ok := fsys.(interface {
 		Lock(name string) (io.Closer, error)
 	}); ok {
@@ -42,11 +42,3 @@ func lock(fsys FS, name string) (io.Closer, error) {
 
 // Lock locks a file against other processes, as vfs.FS.Lock does.
 func (osFS) Lock(name string) (io.Closer, error) { return vfs.Default.Lock(name) }
-
-// Lock counts as a creation.
-func (f *Faulty) Lock(name string) (io.Closer, error) {
-	if err := f.before(Op{Kind: OpCreate, Name: name}); err != nil {
-		return nil, pathError(OpCreate, name, err)
-	}
-	return lock(f.inner, name)
-}

@@ -125,13 +125,13 @@ func (osFS) Usage(dir string) (Usage, error) {
 	}, nil
 }
 
-func (s osFS) ReadFile(name string) ([]byte, error)         { return readFile(s, name) }
-func (s osFS) WriteFileSync(name string, data []byte) error { return writeFileSync(s, name, data) }
+func (s osFS) ReadFile(name string) ([]byte, error)         { return ReadFileOn(s, name) }
+func (s osFS) WriteFileSync(name string, data []byte) error { return WriteFileSyncOn(s, name, data) }
 
 // Link gives a file a second name; the Pebble adapter asks for it.
 func (osFS) Link(from, to string) error { return os.Link(from, to) }
 
-func (osFS) isDir(name string) (bool, error) {
+func (osFS) IsDir(name string) (bool, error) {
 	info, err := os.Stat(name)
 	return err == nil && info.IsDir(), err
 }

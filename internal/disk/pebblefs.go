@@ -83,7 +83,7 @@ func (p *pebbleFS) open(name string, flags Flag, opts []vfs.OpenOption) (vfs.Fil
 }
 
 func (p *pebbleFS) OpenDir(name string) (vfs.File, error) {
-	is, err := isDir(p.fs, name)
+	is, err := IsDir(p.fs, name)
 	if err != nil {
 		return nil, err
 	}
@@ -100,11 +100,11 @@ func (p *pebbleFS) ReuseForWrite(from, to string, _ vfs.DiskWriteCategory) (vfs.
 	return p.open(to, ReadWrite, nil)
 }
 
-func (p *pebbleFS) Link(from, to string) error               { return link(p.fs, from, to) }
+func (p *pebbleFS) Link(from, to string) error               { return Link(p.fs, from, to) }
 func (p *pebbleFS) Remove(name string) error                 { return p.fs.Remove(name) }
 func (p *pebbleFS) Rename(from, to string) error             { return p.fs.Rename(from, to) }
 func (p *pebbleFS) MkdirAll(dir string, _ os.FileMode) error { return p.fs.MkdirAll(dir) }
-func (p *pebbleFS) Lock(name string) (io.Closer, error)      { return lock(p.fs, name) }
+func (p *pebbleFS) Lock(name string) (io.Closer, error)      { return Lock(p.fs, name) }
 func (p *pebbleFS) List(dir string) ([]string, error)        { return p.fs.List(dir) }
 func (p *pebbleFS) PathBase(name string) string              { return path.Base(name) }
 func (p *pebbleFS) PathJoin(parts ...string) string          { return path.Join(parts...) }
@@ -112,7 +112,7 @@ func (p *pebbleFS) PathDir(name string) string               { return path.Dir(n
 func (p *pebbleFS) Unwrap() vfs.FS                           { return nil }
 
 func (p *pebbleFS) RemoveAll(name string) error {
-	is, err := isDir(p.fs, name)
+	is, err := IsDir(p.fs, name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -131,7 +131,7 @@ func (p *pebbleFS) RemoveAll(name string) error {
 }
 
 func (p *pebbleFS) Stat(name string) (vfs.FileInfo, error) {
-	is, err := isDir(p.fs, name)
+	is, err := IsDir(p.fs, name)
 	if err != nil {
 		return nil, err
 	}

@@ -104,8 +104,10 @@ func (r *retryFS) OpenFile(name string, flags Flag) (File, error) {
 	return &retryFile{f, r}, nil
 }
 
-func (r *retryFS) ReadFile(name string) ([]byte, error)         { return readFile(r, name) }
-func (r *retryFS) WriteFileSync(name string, data []byte) error { return writeFileSync(r, name, data) }
+func (r *retryFS) ReadFile(name string) ([]byte, error) { return ReadFileOn(r, name) }
+func (r *retryFS) WriteFileSync(name string, data []byte) error {
+	return WriteFileSyncOn(r, name, data)
+}
 
 func (r *retryFS) Remove(name string) error {
 	return r.do(func() error { return r.FS.Remove(name) })

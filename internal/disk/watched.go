@@ -78,10 +78,12 @@ func (w *watched) ReadFile(name string) (data []byte, err error) {
 	return data, err
 }
 
-func (w *watched) WriteFileSync(name string, data []byte) error { return writeFileSync(w, name, data) }
-func (w *watched) Lock(name string) (io.Closer, error)          { return lock(w.FS, name) }
-func (w *watched) Link(from, to string) error                   { return link(w.FS, from, to) }
-func (w *watched) isDir(name string) (bool, error)              { return isDir(w.FS, name) }
+func (w *watched) WriteFileSync(name string, data []byte) error {
+	return WriteFileSyncOn(w, name, data)
+}
+func (w *watched) Lock(name string) (io.Closer, error) { return Lock(w.FS, name) }
+func (w *watched) Link(from, to string) error          { return Link(w.FS, from, to) }
+func (w *watched) IsDir(name string) (bool, error)     { return IsDir(w.FS, name) }
 
 // watchedFile counts what waits for the disk. What it does not have here goes past it.
 type watchedFile struct {
@@ -160,9 +162,9 @@ func (f *watchedFile) Writeback(off, size int64) error {
 	return err
 }
 
-// failSync is for a Faulty above a memory disk.
-func (f *watchedFile) failSync() {
-	if below, ok := f.File.(interface{ failSync() }); ok {
-		below.failSync()
+// FailSync is for a disktest.Faulty above a memory disk.
+func (f *watchedFile) FailSync() {
+	if below, ok := f.File.(interface{ FailSync() }); ok {
+		below.FailSync()
 	}
 }

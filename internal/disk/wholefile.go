@@ -7,10 +7,10 @@ import (
 	"path"
 )
 
-// readFile and writeFileSync are ReadFile and WriteFileSync in terms of the other operations, so that
+// ReadFileOn and WriteFileSyncOn are ReadFile and WriteFileSync in terms of the other operations, so that
 // every step of them can fail or crash alike on every FS.
 
-func readFile(fsys FS, name string) ([]byte, error) {
+func ReadFileOn(fsys FS, name string) ([]byte, error) {
 	f, err := fsys.OpenFile(name, ReadOnly)
 	if err != nil {
 		return nil, err
@@ -28,7 +28,7 @@ func readFile(fsys FS, name string) ([]byte, error) {
 	return data[:n], err
 }
 
-func writeFileSync(fsys FS, name string, data []byte) error {
+func WriteFileSyncOn(fsys FS, name string, data []byte) error {
 	temporary := name + ".tmp"
 	if err := fsys.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err // what a crash left of an earlier attempt cannot be cleared

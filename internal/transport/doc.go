@@ -20,10 +20,7 @@
 //
 // Bytes that a user marks with a Span travel outside TLS while Options.Plain says so. All others stay inside.
 //
-// Memory is the same Endpoint over pipes in the process: one implementation of calls, streams and limits, two
-// of what lies below (links), so one suite of tests holds for both. Its faults act on bytes under way, as a
-// network's do, per direction. Under testing/synctest its clock is the bubble's. There, handlers of HTTP must not use
-// RequestCtx.Error or reset the reply's header: fasthttp would start the goroutine that renders dates.
+// Package transporttest gives the same Endpoint other Links: pipes in the process, with faults.
 //
 // Goroutines: Run accepts, sweeps idle connections, and serves each connection by one goroutine, which is also
 // that of its handlers. A stream has two at each end, one per direction. So has a trunk, and one for each request that it
@@ -32,7 +29,6 @@
 //
 // Locks: server.mu guards the accepted connections, client.mu the dialed ones, stream.mu all of a stream but its
 // reader. None is held over I/O, or while another is taken, except client.mu before trunk.mu before outbox.mu.
-// In Memory: Memory.mu before lane.mu.
 //
 // Bounds: see Config and Rule; each names its reaction. A stream's receiver holds at most Window bytes of frames, its
 // sender as many that are not taken by the peer.

@@ -34,7 +34,7 @@ type Endpoint struct {
 	plain    plainSwitch
 	log      *slog.Logger
 	self     Peer
-	links    links
+	links    Links
 	ran      atomic.Bool
 	counts   counts
 	refusals refusals
@@ -42,18 +42,18 @@ type Endpoint struct {
 	scratchPool
 }
 
-// links is what lies below an endpoint: TLS over TCP, or memory.
-type links interface {
-	// dial connects and makes sure of who answers.
-	dial(ctx context.Context, to Address) (net.Conn, Peer, error)
-	// welcome makes sure of who has connected; until ctx ends it may do I/O on the connection.
-	welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, error)
-	// quiet reports whether a connection of dial stands and nothing lies in it to be read.
-	quiet(nc net.Conn) bool
+// Links is what lies below an endpoint: TLS over TCP, or the memory of package transporttest.
+type Links interface {
+	// Dial connects and makes sure of who answers.
+	Dial(ctx context.Context, to Address) (net.Conn, Peer, error)
+	// Welcome makes sure of who has connected; until ctx ends it may do I/O on the connection.
+	Welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, error)
+	// Quiet reports whether a connection of Dial stands and nothing lies in it to be read.
+	Quiet(nc net.Conn) bool
 }
 
-// newEndpoint makes an endpoint over some links. It starts nothing.
-func newEndpoint(self Peer, l links, o Options) (*Endpoint, error) {
+// NewEndpointOver makes an endpoint over some links. It starts nothing.
+func NewEndpointOver(self Peer, l Links, o Options) (*Endpoint, error) {
 	if err := o.Config.Validate(); err != nil {
 		return nil, err
 	}

@@ -9,13 +9,6 @@ import (
 	"github.com/ais/ais/internal/bulktls"
 )
 
-// DialForTest makes a bare connection, for tests that speak out of turn on it.
-func (m *Memory) DialForTest(ctx context.Context, from string, self Peer, to string) (net.Conn, error) {
-	l := &memoryLinks{memory: m, host: from, self: self}
-	nc, _, err := l.dial(ctx, Address{Host: to})
-	return nc, err
-}
-
 // UserTimeoutForTest returns TCP_USER_TIMEOUT of a handler's connection.
 func UserTimeoutForTest(nc net.Conn) (ms int, err error) {
 	raw, err := nc.(*accepted).Conn.(*bulktls.Mixed).NetConn().(*net.TCPConn).SyscallConn()
@@ -29,3 +22,13 @@ func UserTimeoutForTest(nc net.Conn) (ms int, err error) {
 func (e *Endpoint) OfferOnlyFirstProtocolForTest() {
 	e.links.(*tlsLinks).client.NextProtos = []string{protocolWire}
 }
+
+// MemoryNetwork is what the tests inside this package need of a transporttest.Memory.
+type MemoryNetwork interface {
+	Endpoint(host string, self Peer, o Options) (*Endpoint, error)
+	Listen(host string) (net.Listener, error)
+	Dial(ctx context.Context, from string, self Peer, to string) (net.Conn, error)
+}
+
+// NewMemoryNetwork is transporttest.NewMemory. TestMain sets it, because importing transporttest here would be a cycle.
+var NewMemoryNetwork func() MemoryNetwork

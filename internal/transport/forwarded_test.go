@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 	"github.com/valyala/fasthttp"
 )
 
@@ -31,7 +32,7 @@ func endlessMux(rule transport.Rule) *transport.Mux {
 
 func TestPausedReplyContinues(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &memoryNetwork{memory: transport.NewMemory()}
+		n := &memoryNetwork{memory: transporttest.NewMemory()}
 		_, host, _ := n.start(t, peer(2, bothRoles), options(endlessMux(transport.Rule{})))
 		a, _, _ := n.start(t, peer(1, bothRoles), options(nil))
 		resp, err := startGet(t, a, host)

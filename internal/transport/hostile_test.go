@@ -30,7 +30,7 @@ func hostile(t *testing.T, test func(t *testing.T, nc net.Conn, r *bufio.Reader,
 			result <- err
 			return err
 		})
-		m := NewMemory()
+		m := NewMemoryNetwork()
 		e, err := m.Endpoint("b:1", Peer{Node: 2, Roles: 1, Cluster: 3}, Options{Config: Default(), Mux: mux, Logger: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			t.Fatal(err)
@@ -42,7 +42,7 @@ func hostile(t *testing.T, test func(t *testing.T, nc net.Conn, r *bufio.Reader,
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan struct{})
 		go func() { _ = e.Run(ctx, ln); close(ended) }()
-		nc, err := m.DialForTest(ctx, "a:1", Peer{Node: 1, Roles: 1, Cluster: 3}, "b:1")
+		nc, err := m.Dial(ctx, "a:1", Peer{Node: 1, Roles: 1, Cluster: 3}, "b:1")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -118,8 +118,8 @@ func TestAskFlood(t *testing.T) {
 			}
 		}
 		synctest.Wait()
-		if held := nc.(*memoryConn).in.size; held > laneMost {
-			t.Errorf("answers under way: got %d bytes after %d of questions, want at most %d", held, written, laneMost)
+		if held, limit := nc.(interface{ Unread() (int, int) }).Unread(); held > limit {
+			t.Errorf("answers under way: got %d bytes after %d of questions, want at most %d", held, written, limit)
 		}
 		_ = nc.Close()
 		if err := <-result; !ais.IsKind(err, ais.Unavailable) {

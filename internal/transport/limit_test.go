@@ -7,12 +7,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 func TestBusy(t *testing.T) {
 	for _, limit := range []struct{ passing, outgoing, route int }{{passing: 1}, {outgoing: 1}, {route: 1}} {
 		synctest.Test(t, func(t *testing.T) {
-			n := &memoryNetwork{memory: transport.NewMemory()}
+			n := &memoryNetwork{memory: transporttest.NewMemory()}
 			_, host, _ := n.start(t, peer(2, bothRoles), options(endlessMux(transport.Rule{InFlight: limit.route})))
 			o := options(nil)
 			o.Config.Passing, o.Config.Outgoing = limit.passing, limit.outgoing
@@ -34,7 +35,7 @@ func TestBusy(t *testing.T) {
 
 func TestIdleConnectionsMakeRoom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &memoryNetwork{memory: transport.NewMemory()}
+		n := &memoryNetwork{memory: transporttest.NewMemory()}
 		o := options(echoMux())
 		o.Config.Connections, o.Config.Outgoing = 4, 2
 		hub, hubHost, _ := n.start(t, peer(1, bothRoles), o)

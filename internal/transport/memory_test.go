@@ -10,13 +10,14 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 // inMemory runs a test in a bubble, with node 1 that asks and node 2 that echoes.
-func inMemory(t *testing.T, test func(t *testing.T, m *transport.Memory, a *transport.Endpoint, hostA, hostB string)) {
+func inMemory(t *testing.T, test func(t *testing.T, m *transporttest.Memory, a *transport.Endpoint, hostA, hostB string)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		n := &memoryNetwork{memory: transport.NewMemory()}
+		n := &memoryNetwork{memory: transporttest.NewMemory()}
 		mux := echoMux()
 		mux.HandleStream("/s", transport.Rule{}, func(ctx context.Context, _ transport.Peer, s transport.Stream) error {
 			for {
@@ -38,9 +39,9 @@ func inMemory(t *testing.T, test func(t *testing.T, m *transport.Memory, a *tran
 }
 
 func TestMemoryDelay(t *testing.T) {
-	inMemory(t, func(t *testing.T, m *transport.Memory, a *transport.Endpoint, hostA, hostB string) {
-		m.SetFault(hostA, hostB, transport.Fault{Delay: 30 * time.Millisecond})
-		m.SetFault(hostB, hostA, transport.Fault{Delay: 40 * time.Millisecond})
+	inMemory(t, func(t *testing.T, m *transporttest.Memory, a *transport.Endpoint, hostA, hostB string) {
+		m.SetFault(hostA, hostB, transporttest.Fault{Delay: 30 * time.Millisecond})
+		m.SetFault(hostB, hostA, transporttest.Fault{Delay: 40 * time.Millisecond})
 		for _, want := range []time.Duration{140 * time.Millisecond, 70 * time.Millisecond} { // with and without a handshake
 			began := time.Now()
 			if _, err := a.Call(t.Context(), transport.Address{Host: hostB}, "/echo", []byte("x")); err != nil {
@@ -55,14 +56,14 @@ func TestMemoryDelay(t *testing.T) {
 
 func TestMemoryDrop(t *testing.T) {
 	for _, oneWay := range []bool{false, true} {
-		inMemory(t, func(t *testing.T, m *transport.Memory, a *transport.Endpoint, hostA, hostB string) {
+		inMemory(t, func(t *testing.T, m *transporttest.Memory, a *transport.Endpoint, hostA, hostB string) {
 			to := transport.Address{Host: hostB}
 			if _, err := a.Call(t.Context(), to, "/echo", nil); err != nil {
 				t.Fatal(err)
 			}
-			m.SetFault(hostB, hostA, transport.Fault{Drop: true})
+			m.SetFault(hostB, hostA, transporttest.Fault{Drop: true})
 			if !oneWay {
-				m.SetFault(hostA, hostB, transport.Fault{Drop: true})
+				m.SetFault(hostA, hostB, transporttest.Fault{Drop: true})
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			_, err := a.Call(ctx, to, "/echo", nil)
@@ -71,8 +72,8 @@ func TestMemoryDrop(t *testing.T) {
 			_, err = a.Open(t.Context(), to, "/s") // ends by the dial timeout
 			wantKind(t, "stream into a partition", err, ais.Unavailable)
 			time.AfterFunc(10*time.Second, func() {
-				m.SetFault(hostB, hostA, transport.Fault{})
-				m.SetFault(hostA, hostB, transport.Fault{})
+				m.SetFault(hostB, hostA, transporttest.Fault{})
+				m.SetFault(hostA, hostB, transporttest.Fault{})
 			})
 			if _, err := a.Call(t.Context(), to, "/echo", nil); !ais.IsKind(err, ais.Unavailable) {
 				t.Errorf("call that is dialed in a partition: got %v, want it to end by the dial timeout", err)
@@ -87,16 +88,16 @@ func TestMemoryDrop(t *testing.T) {
 
 // TestMemoryHeals: bytes that were held back by a short fault arrive; nothing is lost.
 func TestMemoryHeals(t *testing.T) {
-	inMemory(t, func(t *testing.T, m *transport.Memory, a *transport.Endpoint, hostA, hostB string) {
+	inMemory(t, func(t *testing.T, m *transporttest.Memory, a *transport.Endpoint, hostA, hostB string) {
 		s, err := a.Open(t.Context(), transport.Address{Host: hostB}, "/s")
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.SetFault(hostA, hostB, transport.Fault{Drop: true})
+		m.SetFault(hostA, hostB, transporttest.Fault{Drop: true})
 		if err := s.Send(t.Context(), []byte("held"), nil); err != nil {
 			t.Fatal(err)
 		}
-		time.AfterFunc(2*time.Second, func() { m.SetFault(hostA, hostB, transport.Fault{}) })
+		time.AfterFunc(2*time.Second, func() { m.SetFault(hostA, hostB, transporttest.Fault{}) })
 		if header, _, err := s.Receive(t.Context()); err != nil || string(header) != "held" {
 			t.Errorf("frame held back for two seconds: got %q, %v", header, err)
 		}
@@ -106,13 +107,13 @@ func TestMemoryHeals(t *testing.T) {
 
 // TestMemoryDeadPeer: a peer that falls silent is noticed after four keep-alive intervals, though nothing is sent.
 func TestMemoryDeadPeer(t *testing.T) {
-	inMemory(t, func(t *testing.T, m *transport.Memory, a *transport.Endpoint, hostA, hostB string) {
+	inMemory(t, func(t *testing.T, m *transporttest.Memory, a *transport.Endpoint, hostA, hostB string) {
 		s, err := a.Open(t.Context(), transport.Address{Host: hostB}, "/s")
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.SetFault(hostA, hostB, transport.Fault{Drop: true})
-		m.SetFault(hostB, hostA, transport.Fault{Drop: true})
+		m.SetFault(hostA, hostB, transporttest.Fault{Drop: true})
+		m.SetFault(hostB, hostA, transporttest.Fault{Drop: true})
 		began := time.Now()
 		_, _, err = s.Receive(t.Context())
 		wantKind(t, "Receive from a silent peer", err, ais.Unavailable)
@@ -124,18 +125,18 @@ func TestMemoryDeadPeer(t *testing.T) {
 }
 
 func TestMemoryCut(t *testing.T) {
-	inMemory(t, func(t *testing.T, m *transport.Memory, a *transport.Endpoint, hostA, hostB string) {
+	inMemory(t, func(t *testing.T, m *transporttest.Memory, a *transport.Endpoint, hostA, hostB string) {
 		to := transport.Address{Host: hostB}
 		s, err := a.Open(t.Context(), to, "/s")
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.SetFault(hostA, hostB, transport.Fault{Cut: true})
+		m.SetFault(hostA, hostB, transporttest.Fault{Cut: true})
 		_, _, err = s.Receive(t.Context())
 		wantKind(t, "stream that was cut", err, ais.Unavailable)
 		_, err = a.Call(t.Context(), to, "/echo", nil)
 		wantKind(t, "call while cut", err, ais.Unavailable)
-		m.SetFault(hostA, hostB, transport.Fault{})
+		m.SetFault(hostA, hostB, transporttest.Fault{})
 		if _, err := a.Call(t.Context(), to, "/echo", nil); err != nil {
 			t.Errorf("call afterwards: got %v, want nil", err)
 		}
@@ -148,8 +149,8 @@ func TestMemoryCut(t *testing.T) {
 
 // TestCallsShareConnections: of many calls at once few make a connection; the others take those that are given back.
 func TestCallsShareConnections(t *testing.T) {
-	inMemory(t, func(t *testing.T, m *transport.Memory, a *transport.Endpoint, hostA, hostB string) {
-		m.SetFault(hostA, hostB, transport.Fault{Delay: 10 * time.Millisecond})
+	inMemory(t, func(t *testing.T, m *transporttest.Memory, a *transport.Endpoint, hostA, hostB string) {
+		m.SetFault(hostA, hostB, transporttest.Fault{Delay: 10 * time.Millisecond})
 		var calls sync.WaitGroup
 		for range 100 {
 			calls.Go(func() {
@@ -167,8 +168,8 @@ func TestCallsShareConnections(t *testing.T) {
 
 // TestHangingDialsHoldNobody: a call that finds others waiting for a peer that was cut off does not queue behind them.
 func TestHangingDialsHoldNobody(t *testing.T) {
-	inMemory(t, func(t *testing.T, m *transport.Memory, a *transport.Endpoint, hostA, hostB string) {
-		m.SetFault(hostA, hostB, transport.Fault{Drop: true})
+	inMemory(t, func(t *testing.T, m *transporttest.Memory, a *transport.Endpoint, hostA, hostB string) {
+		m.SetFault(hostA, hostB, transporttest.Fault{Drop: true})
 		began := time.Now()
 		var calls sync.WaitGroup
 		for range 100 {
@@ -186,7 +187,7 @@ func TestHangingDialsHoldNobody(t *testing.T) {
 
 // TestPoolIdle: connections that are not used are closed, on both sides.
 func TestPoolIdle(t *testing.T) {
-	inMemory(t, func(t *testing.T, m *transport.Memory, a *transport.Endpoint, hostA, hostB string) {
+	inMemory(t, func(t *testing.T, m *transporttest.Memory, a *transport.Endpoint, hostA, hostB string) {
 		to := transport.Address{Host: hostB}
 		for want := uint64(1); want <= 3; want++ {
 			if _, err := a.Call(t.Context(), to, "/echo", nil); err != nil {
@@ -203,7 +204,7 @@ func TestPoolIdle(t *testing.T) {
 // TestDribble: a connection that sends a header byte by byte, or none, is closed in time.
 func TestDribble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := transport.NewMemory()
+		m := transporttest.NewMemory()
 		o := options(echoMux())
 		e, err := m.Endpoint("b:1", peer(2, bothRoles), o)
 		if err != nil {
@@ -222,7 +223,7 @@ func TestDribble(t *testing.T) {
 			{"silent", "", o.Config.IdleTimeout},
 			{"dribbling", "POST /call/echo HTTP/1.1\r\nHost: x\r\nX-A: aaaaaaaaaaaaaaaaaaaaaaaaa", o.Config.StallTimeout},
 		} {
-			nc, err := m.DialForTest(t.Context(), "a:1", peer(1, bothRoles), "b:1")
+			nc, err := m.Dial(t.Context(), "a:1", peer(1, bothRoles), "b:1")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -256,7 +257,7 @@ func dribble(nc net.Conn, text string) {
 // A bubble that never comes to rest fails by its deadline.
 func TestFullWindowIsQuiet(t *testing.T) {
 	inBubble := func(t *testing.T) {
-		near, far, _ := streamPair(t, &memoryNetwork{memory: transport.NewMemory()}, func(c *transport.Config) { c.Window = 1200 << 10 })
+		near, far, _ := streamPair(t, &memoryNetwork{memory: transporttest.NewMemory()}, func(c *transport.Config) { c.Window = 1200 << 10 })
 		payload := make([]byte, 64<<10)
 		for range 18 {
 			if err := near.Send(t.Context(), nil, payload); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/internal/transport/clusterca"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 const testCluster ais.ClusterID = 0xc1
@@ -26,7 +27,7 @@ type network interface {
 func networks(t *testing.T, test func(t *testing.T, n network)) {
 	t.Helper()
 	t.Run("tls", func(t *testing.T) { test(t, newTLSNetwork(t)) })
-	t.Run("memory", func(t *testing.T) { test(t, &memoryNetwork{memory: transport.NewMemory()}) })
+	t.Run("memory", func(t *testing.T) { test(t, &memoryNetwork{memory: transporttest.NewMemory()}) })
 }
 
 type tlsNetwork struct{ ca *clusterca.Authority }
@@ -66,7 +67,7 @@ func (n *tlsNetwork) start(t *testing.T, self transport.Peer, o transport.Option
 	return e, ln.Addr().String(), run(t, e, ln)
 }
 
-type memoryNetwork struct{ memory *transport.Memory }
+type memoryNetwork struct{ memory *transporttest.Memory }
 
 func (n *memoryNetwork) start(t *testing.T, self transport.Peer, o transport.Options) (*transport.Endpoint, string, func()) {
 	t.Helper()

@@ -254,7 +254,7 @@ func (e *Endpoint) takeIdle(p *pool) (d *dialed, wait chan *dialed) {
 		p.idle[n-1] = nil
 		p.idle = p.idle[:n-1]
 		e.mu.Unlock()
-		if time.Since(d.since) < e.config.PoolIdle && e.links.quiet(d.Conn) {
+		if time.Since(d.since) < e.config.PoolIdle && e.links.Quiet(d.Conn) {
 			return d, nil
 		}
 		e.hangUp(d)
@@ -274,7 +274,7 @@ func (e *Endpoint) dial(ctx context.Context, to Address) (*dialed, error) {
 	}
 	dctx, cancel := context.WithTimeout(ctx, e.config.DialTimeout)
 	defer cancel()
-	nc, peer, err := e.links.dial(dctx, to)
+	nc, peer, err := e.links.Dial(dctx, to)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.dials--

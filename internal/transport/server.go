@@ -146,7 +146,7 @@ func (s *server) cutPending(most int) {
 // serveConn shakes hands and serves the requests of one connection.
 func (s *server) serveConn(ctx context.Context, nc net.Conn) {
 	hctx, cancel := context.WithTimeout(ctx, s.config.HandshakeTimeout)
-	conn, peer, err := s.links.welcome(hctx, nc)
+	conn, peer, err := s.links.Welcome(hctx, nc)
 	cancel()
 	c := &accepted{Conn: conn, server: s, peer: peer, hijacked: make(chan net.Conn, 1)}
 	if err != nil {

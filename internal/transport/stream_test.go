@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 // streamPair opens a stream; its other end is what the handler got. The handler returns what end gives.
@@ -256,6 +257,6 @@ func TestQuietStream(t *testing.T) {
 	t.Run("tls", func(t *testing.T) { quiet(t, newTLSNetwork(t), time.Minute) })
 	// Only a simulated clock guarantees that 15 keepalives in a row are sent in time.
 	t.Run("memory", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) { quiet(t, &memoryNetwork{memory: transport.NewMemory()}, 20*time.Millisecond) })
+		synctest.Test(t, func(t *testing.T) { quiet(t, &memoryNetwork{memory: transporttest.NewMemory()}, 20*time.Millisecond) })
 	})
 }

@@ -44,7 +44,7 @@ func New(id clusterca.Identity, o Options) (*Endpoint, error) {
 	}
 	l.client.InsecureSkipVerify = true // names in certificates are nodes, not hosts: dial asks the authority
 	l.client.ClientSessionCache = tls.NewLRUClientSessionCache(sessionsKept)
-	return newEndpoint(self, l, o)
+	return NewEndpointOver(self, l, o)
 }
 
 // sessionsKept is how many peers' TLS sessions are kept to be resumed.
@@ -81,7 +81,7 @@ func rawChain(certificates []*x509.Certificate) (raw [][]byte) {
 	return raw
 }
 
-func (l *tlsLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error) {
+func (l *tlsLinks) Dial(ctx context.Context, to Address) (net.Conn, Peer, error) {
 	if by, ok := l.replaced.by(to, time.Now()); ok {
 		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: a different node, %v, answers at this address", to, by)
 	}
@@ -134,7 +134,7 @@ func setUserTimeout(raw syscall.RawConn, d time.Duration) error {
 	return errors.Join(err, serr)
 }
 
-func (l *tlsLinks) welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, error) {
+func (l *tlsLinks) Welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, error) {
 	if tcp, ok := nc.(*net.TCPConn); ok {
 		_ = tcp.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: tcpProbeIdle, Interval: tcpProbeInterval, Count: tcpProbeCount})
 		if raw, err := tcp.SyscallConn(); err == nil {
@@ -149,8 +149,8 @@ func (l *tlsLinks) welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, er
 	return tc, peer, err
 }
 
-// quiet looks into the socket: between two requests there is nothing in it, not even the end.
-func (l *tlsLinks) quiet(nc net.Conn) bool {
+// Quiet looks into the socket: between two requests there is nothing in it, not even the end.
+func (l *tlsLinks) Quiet(nc net.Conn) bool {
 	tc, ok := nc.(*bulktls.Mixed)
 	if !ok || tc.Buffered() {
 		return false
@@ -175,4 +175,4 @@ func (l *tlsLinks) quiet(nc net.Conn) bool {
 	return err == nil && quiet
 }
 
-var _ links = (*tlsLinks)(nil)
+var _ Links = (*tlsLinks)(nil)

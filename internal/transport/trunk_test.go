@@ -17,12 +17,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 // trunkRig is a client whose trunk to a server is open. It needs a synctest bubble.
 type trunkRig struct {
 	t          *testing.T
-	memory     *transport.Memory
+	memory     *transporttest.Memory
 	client     *transport.Endpoint
 	to         transport.Address
 	from       string
@@ -33,7 +34,7 @@ type trunkRig struct {
 }
 
 func newTrunkRig(t *testing.T, rule transport.Rule) *trunkRig {
-	r := &trunkRig{t: t, memory: transport.NewMemory(), release: make(chan struct{})}
+	r := &trunkRig{t: t, memory: transporttest.NewMemory(), release: make(chan struct{})}
 	mux := echoMux()
 	mux.Handle("/workers", transport.Rule{Roles: ais.RoleWorker}, func(context.Context, transport.Peer, []byte) ([]byte, error) { return nil, nil })
 	mux.HandleHTTP("/", rule, func(ctx *fasthttp.RequestCtx, _ transport.Peer) {
@@ -157,8 +158,8 @@ func TestTrunkNeverRepeatsARequestThatMayHaveBeenServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newTrunkRig(t, transport.Rule{})
 		waiting := r.start(t.Context(), "PUT")
-		r.memory.SetFault(r.from, r.to.Host, transport.Fault{Cut: true})
-		r.memory.SetFault(r.from, r.to.Host, transport.Fault{})
+		r.memory.SetFault(r.from, r.to.Host, transporttest.Fault{Cut: true})
+		r.memory.SetFault(r.from, r.to.Host, transporttest.Fault{})
 		synctest.Wait()
 		close(r.release)
 		wantKind(t, "a write on a broken trunk", <-waiting, ais.Unavailable)

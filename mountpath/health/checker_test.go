@@ -15,11 +15,12 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/disk/disktest"
 )
 
 // shelf is three mountpaths on one memory disk, on which things can be made to go wrong.
 type shelf struct {
-	fs    *disk.Faulty
+	fs    *disktest.Faulty
 	began time.Time
 	auto  bool
 	out   time.Duration
@@ -29,7 +30,7 @@ type shelf struct {
 }
 
 func newShelf(t *testing.T) *shelf {
-	s := &shelf{fs: disk.NewFaulty(disk.NewMem(disk.Options{}), nil), began: time.Now()}
+	s := &shelf{fs: disktest.NewFaulty(disk.NewMem(disk.Options{}), nil), began: time.Now()}
 	for i := range 3 {
 		d := Disk{ID: ais.MountpathID(i + 1), Dir: fmt.Sprintf("/%d", i+1), Traffic: &disk.Traffic{}}
 		d.Verify = func() error { _, err := s.fs.Stat(d.Dir); return err }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/disk/disktest"
 )
 
 // A separate index can still be written after its mountpath was abandoned.
@@ -37,7 +38,7 @@ func TestOpenThatIsAbandonedLosesNothing(t *testing.T) {
 
 // openUntilRead opens and closes the store, and abandons its mountpath during a read. It reports whether that read came.
 func (r *placeRig) openUntilRead(read int32, rebuild bool) bool {
-	faulty := disk.NewFaulty(r.fs, nil)
+	faulty := disktest.NewFaulty(r.fs, nil)
 	calls := disk.NewAbandonable(faulty, func(error) {})
 	var reads atomic.Int32
 	faulty.SetHook(func(op disk.Op) error {

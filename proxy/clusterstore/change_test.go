@@ -8,7 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 func (g *rig) deletes(names []string) (requests []*ais.DeleteRequest) {
@@ -115,11 +115,11 @@ func TestADeleteIsSentAgainWhereNothingWasSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newRig(t, 3)
 		names := g.fill(50)
-		g.memory.SetFault(hostOf(1), hostOf(2), transport.Fault{Cut: true})
+		g.memory.SetFault(hostOf(1), hostOf(2), transporttest.Fault{Cut: true})
 		done := make(chan []ais.DeleteOutcome)
 		go func() { done <- g.stores[0].DeleteAll(t.Context(), g.deletes(names)) }()
 		<-time.After(3 * time.Second)
-		g.memory.SetFault(hostOf(1), hostOf(2), transport.Fault{})
+		g.memory.SetFault(hostOf(1), hostOf(2), transporttest.Fault{})
 		for i, o := range <-done {
 			if o.Err != nil || !o.Result.Existed {
 				t.Errorf("%s: got %+v", names[i], o)

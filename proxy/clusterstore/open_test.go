@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 // open opens a name by a node that has nothing to do with it.
@@ -129,12 +129,12 @@ func TestACopyIsReadWhereTheHomeIsSilent(t *testing.T) {
 	}{
 		"silent": {func(g *rig, home *fake) {
 			for id := range ais.NodeID(5) {
-				g.memory.SetFault(hostOf(id), hostOf(home.id), transport.Fault{Drop: true})
+				g.memory.SetFault(hostOf(id), hostOf(home.id), transporttest.Fault{Drop: true})
 			}
 		}, 300 * time.Millisecond},
 		"dead": {func(g *rig, home *fake) {
 			for id := range ais.NodeID(5) {
-				g.memory.SetFault(hostOf(id), hostOf(home.id), transport.Fault{Cut: true})
+				g.memory.SetFault(hostOf(id), hostOf(home.id), transporttest.Fault{Cut: true})
 			}
 		}, 50 * time.Millisecond},
 		"without a lease": {func(_ *rig, home *fake) { home.change(func() { home.fails = ais.Errorf(ais.Unavailable, "no lease") }) }, 50 * time.Millisecond},
@@ -215,7 +215,7 @@ func TestTheHomeDiesWhileItIsRead(t *testing.T) {
 			if replica == "overwritten" {
 				r.Object().Modified = ais.MakeStamp(1, 1, 1, 1)
 			}
-			g.memory.SetFault(hostOf(s.config.Self), hostOf(g.homeOf("o").id), transport.Fault{Cut: true})
+			g.memory.SetFault(hostOf(s.config.Self), hostOf(g.homeOf("o").id), transporttest.Fault{Cut: true})
 			err = r.WriteRange(t.Context(), &b, 10, int64(len(data))-10)
 			good := ais.IsKind(err, ais.Unavailable) && bytes.HasPrefix(data, b.Bytes())
 			if replica == "same" {

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 	"github.com/ais/ais/proxy/events/watch"
 	"github.com/ais/ais/target/replica"
 	"github.com/ais/ais/xact/job"
@@ -218,7 +219,7 @@ func (r *fakeReader) Close() error { return nil }
 // rig is nodes with ids from 1 on, all targets, on a network in memory.
 type rig struct {
 	t      *testing.T
-	memory *transport.Memory
+	memory *transporttest.Memory
 	view   *view // of all
 	fakes  []*fake
 	stores []*Store
@@ -247,7 +248,7 @@ func newRig(t *testing.T, nodes int) *rig {
 		m = must(t)(m.Join(cmap.Node{ID: ais.NodeID(id), Seat: ais.SeatID(id), Roles: ais.RoleTarget | ais.RoleProxy, Weight: 1000,
 			Epoch: 1, Addresses: cmap.Addresses{Public: "h:1", Cluster: hostOf(ais.NodeID(id)), Gossip: "h:3"}}))
 	}
-	g := &rig{t: t, memory: transport.NewMemory(), view: newView(m), lists: make([]int, nodes)}
+	g := &rig{t: t, memory: transporttest.NewMemory(), view: newView(m), lists: make([]int, nodes)}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	t.Cleanup(func() { cancel(); running.Wait() })

@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 	"github.com/ais/ais/mountpath/shard"
 )
 
@@ -28,7 +29,7 @@ const testCluster ais.ClusterID = 9
 // town is targets in memory, 1 to n, and a worker.
 type town struct {
 	t       testing.TB
-	memory  *transport.Memory
+	memory  *transporttest.Memory
 	cluster atomic.Pointer[cmap.Map]
 	nodes   map[ais.NodeID]*member
 }
@@ -47,7 +48,7 @@ const worker ais.NodeID = 1000
 
 // newTown makes a town of targets with so many mountpaths each.
 func newTown(t testing.TB, targets, mountpaths int) *town {
-	n := &town{t: t, memory: transport.NewMemory(), nodes: map[ais.NodeID]*member{}}
+	n := &town{t: t, memory: transporttest.NewMemory(), nodes: map[ais.NodeID]*member{}}
 	n.cluster.Store(cmap.New(1))
 	for id := range ais.NodeID(targets) {
 		n.join(id+1, ais.RoleTarget, mountpaths)

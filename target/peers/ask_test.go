@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 	"github.com/ais/ais/mountpath/volume/format"
 	"github.com/ais/ais/target/peers"
 	"github.com/ais/ais/target/replica"
@@ -151,7 +152,7 @@ func TestQuestions(t *testing.T) {
 				if wantKind(t, "error", err, ais.StaleMap); ais.NounOf(err) != ais.NounBucket {
 					t.Errorf("noun: got %q, want %q", ais.NounOf(err), ais.NounBucket)
 				}
-				n.memory.SetFault(host(2), host(1), transport.Fault{Drop: true})
+				n.memory.SetFault(host(2), host(1), transporttest.Fault{Drop: true})
 				short, cancel := context.WithTimeout(t.Context(), time.Second)
 				defer cancel()
 				_, err = test.ask(short, n.sender, test.question)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 	"github.com/ais/ais/target/peers"
 	"github.com/ais/ais/target/replica"
 )
@@ -161,9 +161,9 @@ func TestExtentsApart(t *testing.T) {
 		if err := n.sender.Extent(canceled, 2, x); err != nil {
 			t.Errorf("Drop of a caller that is canceled: got %v, want nil", err)
 		}
-		n.memory.SetFault(host(1), host(2), transport.Fault{Cut: true})
+		n.memory.SetFault(host(1), host(2), transporttest.Fault{Cut: true})
 		synctest.Wait()
-		n.memory.SetFault(host(1), host(2), transport.Fault{})
+		n.memory.SetFault(host(1), host(2), transporttest.Fault{})
 		wantKind(t, "after the stream broke", n.sender.Extent(t.Context(), 2, extent(1, 2, 100)), ais.Unavailable)
 		close(hold)
 		if err := n.sender.Extent(t.Context(), 2, last(extent(4, 0, 100))); err != nil {
@@ -211,9 +211,9 @@ func TestExtentsUnderFaults(t *testing.T) {
 				if random.IntN(2) == 0 {
 					from, to = to, from
 				}
-				n.memory.SetFault(from, to, transport.Fault{Cut: random.IntN(2) == 0, Drop: true})
+				n.memory.SetFault(from, to, transporttest.Fault{Cut: random.IntN(2) == 0, Drop: true})
 				<-time.After(time.Duration(random.IntN(6000)) * time.Millisecond)
-				n.memory.SetFault(from, to, transport.Fault{})
+				n.memory.SetFault(from, to, transporttest.Fault{})
 			}
 			writing.Wait()
 			whole := 0

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 	"github.com/ais/ais/target/peers"
 	"github.com/ais/ais/target/replica"
 )
@@ -32,7 +33,7 @@ func (l *lender) send(ctx context.Context, c *peers.Courier, x *replica.Extent) 
 
 func TestLentExtentIsHeldUntilItIsSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &town{memory: transport.NewMemory()}
+		n := &town{memory: transporttest.NewMemory()}
 		endpoint, _ := n.endpoint(t, 1, transport.NewMux())
 		sender, err := peers.New(peers.Default(), endpoint, func(id ais.NodeID) (string, bool) { return host(id), true }, nil)
 		if err != nil {
@@ -68,7 +69,7 @@ func TestLentExtentIsHeldUntilItIsSent(t *testing.T) {
 // One extent is on a stalled stream, some are queued behind it, and the others wait for room until they are canceled.
 func TestLentExtentsComeBackAfterAFault(t *testing.T) {
 	for name, end := range map[string]func(*town){
-		"the stream breaks": func(n *town) { n.memory.SetFault(host(1), host(2), transport.Fault{Cut: true}) },
+		"the stream breaks": func(n *town) { n.memory.SetFault(host(1), host(2), transporttest.Fault{Cut: true}) },
 		"nothing answers":   func(*town) { <-time.After(2 * peers.Default().Answer) },
 		"the courier stops": func(n *town) { n.stop() },
 	} {
@@ -79,7 +80,7 @@ func TestLentExtentsComeBackAfterAFault(t *testing.T) {
 				if err := n.sender.Extent(t.Context(), 2, last(extent(1, 0, 0))); err != nil {
 					t.Fatal(err)
 				}
-				n.memory.SetFault(host(1), host(2), transport.Fault{Drop: true})
+				n.memory.SetFault(host(1), host(2), transporttest.Fault{Drop: true})
 				ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 				defer cancel()
 				var l lender

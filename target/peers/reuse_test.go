@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 	"github.com/ais/ais/target/peers"
 	"github.com/ais/ais/target/replica"
 )
@@ -15,7 +16,7 @@ import (
 // its buffer, so an extent that was queued by reference always arrives damaged.
 func TestCallerMayReuseAnExtent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &town{memory: transport.NewMemory()}
+		n := &town{memory: transporttest.NewMemory()}
 		endpoint, _ := n.endpoint(t, 1, transport.NewMux())
 		sender, err := peers.New(peers.Default(), endpoint, func(id ais.NodeID) (string, bool) { return host(id), true }, nil)
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/internal/transport/clusterca"
+	"github.com/ais/ais/internal/transport/transporttest"
 	"github.com/ais/ais/target/peers"
 	"github.com/ais/ais/target/replica"
 	"go.uber.org/goleak"
@@ -64,7 +65,7 @@ func agree() *clerk {
 
 // town is nodes in memory: 1 sends, others receive.
 type town struct {
-	memory *transport.Memory
+	memory *transporttest.Memory
 	sender *peers.Courier
 	stop   func() // the sender
 }
@@ -74,7 +75,7 @@ func host(id ais.NodeID) string { return "node" + id.String() + ":1" }
 // newTown makes a town with a sender. config may be nil.
 func newTown(t *testing.T, config func(*peers.Config)) *town {
 	t.Helper()
-	n := &town{memory: transport.NewMemory()}
+	n := &town{memory: transporttest.NewMemory()}
 	e, stopEndpoint := n.endpoint(t, 1, transport.NewMux())
 	c := peers.Default()
 	if config != nil {

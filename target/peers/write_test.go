@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 	"github.com/ais/ais/target/peers"
 	"github.com/ais/ais/target/replica"
 )
@@ -180,16 +181,16 @@ func TestBroken(t *testing.T) {
 		within     time.Duration
 	}{
 		"cut": {
-			func(n *town) { n.memory.SetFault(host(1), host(2), transport.Fault{Cut: true}) },
-			func(n *town) { n.memory.SetFault(host(1), host(2), transport.Fault{}) }, time.Second,
+			func(n *town) { n.memory.SetFault(host(1), host(2), transporttest.Fault{Cut: true}) },
+			func(n *town) { n.memory.SetFault(host(1), host(2), transporttest.Fault{}) }, time.Second,
 		},
 		"answers dropped": {
-			func(n *town) { n.memory.SetFault(host(2), host(1), transport.Fault{Drop: true}) },
-			func(n *town) { n.memory.SetFault(host(2), host(1), transport.Fault{}) }, 10 * time.Second,
+			func(n *town) { n.memory.SetFault(host(2), host(1), transporttest.Fault{Drop: true}) },
+			func(n *town) { n.memory.SetFault(host(2), host(1), transporttest.Fault{}) }, 10 * time.Second,
 		},
 		"writes dropped": {
-			func(n *town) { n.memory.SetFault(host(1), host(2), transport.Fault{Drop: true}) },
-			func(n *town) { n.memory.SetFault(host(1), host(2), transport.Fault{}) }, 10 * time.Second,
+			func(n *town) { n.memory.SetFault(host(1), host(2), transporttest.Fault{Drop: true}) },
+			func(n *town) { n.memory.SetFault(host(1), host(2), transporttest.Fault{}) }, 10 * time.Second,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -502,17 +503,17 @@ func runOnce(t *testing.T, random *rand.Rand) {
 		}
 		switch random.IntN(4) {
 		case 0:
-			n.memory.SetFault(from, to, transport.Fault{Cut: true})
+			n.memory.SetFault(from, to, transporttest.Fault{Cut: true})
 		case 1:
-			n.memory.SetFault(from, to, transport.Fault{Drop: true})
+			n.memory.SetFault(from, to, transporttest.Fault{Drop: true})
 		case 2:
-			n.memory.SetFault(from, to, transport.Fault{Delay: 50 * time.Millisecond})
+			n.memory.SetFault(from, to, transporttest.Fault{Delay: 50 * time.Millisecond})
 		case 3:
 			stop()
 			stop = n.receive(t, 2, c, nil)
 		}
 		<-time.After(time.Duration(random.IntN(7000)) * time.Millisecond)
-		n.memory.SetFault(from, to, transport.Fault{})
+		n.memory.SetFault(from, to, transporttest.Fault{})
 	}
 	writing.Wait()
 	left.Wait()

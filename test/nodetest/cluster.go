@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/cmap/nodenet"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/internal/transport"
+	"github.com/ais/ais/internal/transport/transporttest"
 )
 
 // Cluster is the agreed control state and the nodes that follow it.
@@ -21,7 +22,7 @@ type Cluster struct {
 	Nodes  []*Node
 	t      testing.TB
 	agreed *control.Memory
-	wires  *transport.Memory
+	wires  *transporttest.Memory
 	mu     sync.Mutex // held while views are published
 }
 
@@ -41,7 +42,7 @@ type Node struct {
 // New returns a cluster of nodes with the ids 1 to count. Its map is settled and every node has a lease.
 func New(t testing.TB, count int) *Cluster {
 	t.Helper()
-	c := &Cluster{t: t, agreed: control.NewMemory(control.NewView()), wires: transport.NewMemory()}
+	c := &Cluster{t: t, agreed: control.NewMemory(control.NewView()), wires: transporttest.NewMemory()}
 	_, err := control.Begin(t.Context(), c.agreed, control.FirstStart{AccessKey: "ROOT", Secret: "the-secret-of-root", Random: rand.NewChaCha8([32]byte{})})
 	c.must(err)
 	for i := range count {
@@ -91,7 +92,9 @@ func (c *Cluster) Start() {
 }
 
 // Cut refuses connections between two nodes.
-func (c *Cluster) Cut(a, b *Node) { c.wires.SetFault(a.host(), b.host(), transport.Fault{Cut: true}) }
+func (c *Cluster) Cut(a, b *Node) {
+	c.wires.SetFault(a.host(), b.host(), transporttest.Fault{Cut: true})
+}
 
 // Apply commits a command, and fails the test if it is refused.
 func (c *Cluster) Apply(command control.Command) control.Result {

@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/disk/disktest"
 	"github.com/ais/ais/internal/flow"
 )
 
@@ -19,12 +20,12 @@ func (f filesystem) mountOf(name string) mount {
 }
 
 // at returns the disk of a name, with its delays and faults.
-func (f filesystem) at(name string) *disk.Faulty {
+func (f filesystem) at(name string) *disktest.Faulty {
 	m := f.mountOf(name)
 	if m.disk == nil {
-		return disk.NewFaulty(f.process.host.root.Content(), func(disk.Op) error { return syscall.EIO })
+		return disktest.NewFaulty(f.process.host.root.Content(), func(disk.Op) error { return syscall.EIO })
 	}
-	return disk.NewFaulty(m.content, func(op disk.Op) error { return f.before(op, m) })
+	return disktest.NewFaulty(m.content, func(op disk.Op) error { return f.before(op, m) })
 }
 
 // before lets an operation take its time, and fails it if the disk was unplugged meanwhile, is to fail once, or has a bad sector there.

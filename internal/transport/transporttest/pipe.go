@@ -1,4 +1,4 @@
-package transport
+package transporttest
 
 import (
 	"io"
@@ -7,6 +7,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/ais/ais/internal/transport"
 )
 
 // memoryListener is a host of a Memory.
@@ -57,7 +59,7 @@ func (a memoryAddr) String() string { return string(a) }
 type memoryConn struct {
 	memory  *Memory
 	in, out *lane
-	peer    Peer // who dialed; at the accepting end only
+	peer    transport.Peer // who dialed; at the accepting end only
 }
 
 func (c *memoryConn) Read(p []byte) (int, error)  { return c.in.read(p) }
@@ -260,3 +262,27 @@ var (
 	_ net.Listener = (*memoryListener)(nil)
 	_ net.Conn     = (*memoryConn)(nil)
 )
+
+// Unread returns the bytes on their way to this end, and the limit at which a writer waits.
+func (c *memoryConn) Unread() (bytes, limit int) {
+	c.in.mu.Lock()
+	defer c.in.mu.Unlock()
+	return c.in.size, laneMost
+}
+
+// signal wakes all that wait for a change. It is used under the mutex that guards what changes.
+type signal struct{ ch chan struct{} }
+
+func (s *signal) wait() <-chan struct{} {
+	if s.ch == nil {
+		s.ch = make(chan struct{})
+	}
+	return s.ch
+}
+
+func (s *signal) fire() {
+	if s.ch != nil {
+		close(s.ch)
+		s.ch = nil
+	}
+}

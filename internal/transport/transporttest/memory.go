@@ -1,4 +1,4 @@
-package transport
+package transporttest
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/transport"
 )
 
 // Memory is a network within the process: the same endpoints, streams and handlers over pipes in the
@@ -16,7 +17,7 @@ import (
 type Memory struct {
 	mu     sync.Mutex // guards all below; taken before that of a lane
 	hosts  map[string]*memoryListener
-	selves map[string]Peer
+	selves map[string]transport.Peer
 	faults map[direction]Fault
 	lanes  map[*lane]struct{} // of open connections
 	change signal             // faults were set
@@ -43,7 +44,7 @@ type Fault struct {
 func NewMemory() *Memory {
 	return &Memory{
 		hosts:  map[string]*memoryListener{},
-		selves: map[string]Peer{},
+		selves: map[string]transport.Peer{},
 		faults: map[direction]Fault{},
 		lanes:  map[*lane]struct{}{},
 	}
@@ -67,11 +68,18 @@ func (m *Memory) Listen(host string) (net.Listener, error) {
 
 // Endpoint makes an endpoint of the node self, whose connections come from host. Making another one for a
 // host is that host's node restarted, or another node in its place.
-func (m *Memory) Endpoint(host string, self Peer, o Options) (*Endpoint, error) {
+func (m *Memory) Endpoint(host string, self transport.Peer, o transport.Options) (*transport.Endpoint, error) {
 	m.mu.Lock()
 	m.selves[host] = self
 	m.mu.Unlock()
-	return newEndpoint(self, &memoryLinks{memory: m, host: host, self: self}, o)
+	return transport.NewEndpointOver(self, &memoryLinks{memory: m, host: host, self: self}, o)
+}
+
+// Dial makes a bare connection, for tests that speak out of turn on it.
+func (m *Memory) Dial(ctx context.Context, from string, self transport.Peer, to string) (net.Conn, error) {
+	l := &memoryLinks{memory: m, host: from, self: self}
+	nc, _, err := l.Dial(ctx, transport.Address{Host: to})
+	return nc, err
 }
 
 // SetFault sets what happens to the bytes from one host to another; it counts at once.
@@ -102,13 +110,13 @@ func (m *Memory) fault(d direction) Fault {
 type memoryLinks struct {
 	memory *Memory
 	host   string
-	self   Peer
+	self   transport.Peer
 }
 
-func (l *memoryLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error) {
+func (l *memoryLinks) Dial(ctx context.Context, to transport.Address) (net.Conn, transport.Peer, error) {
 	m, way := l.memory, direction{l.host, to.Host}
 	if err := m.passable(ctx, way); err != nil {
-		return nil, Peer{}, err
+		return nil, transport.Peer{}, err
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -116,11 +124,11 @@ func (l *memoryLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, err
 	switch {
 	case ln == nil || m.faults[way].Cut || m.faults[way.back()].Cut:
 		refused := &net.OpError{Op: "dial", Net: "memory", Err: syscall.ECONNREFUSED}
-		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: %w", to, refused)
+		return nil, transport.Peer{}, ais.Errorf(ais.Unavailable, "%s: %w", to, refused)
 	case peer.Cluster != l.self.Cluster:
-		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: the peer belongs to cluster %v", to, peer.Cluster)
+		return nil, transport.Peer{}, ais.Errorf(ais.Unavailable, "%s: the peer belongs to cluster %v", to, peer.Cluster)
 	case to.Node != 0 && peer.Node != to.Node:
-		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: a different node, %v, answers at this address", to, peer.Node)
+		return nil, transport.Peer{}, ais.Errorf(ais.Unavailable, "%s: a different node, %v, answers at this address", to, peer.Node)
 	}
 	near, far := m.connect(way, l.self)
 	select {
@@ -129,7 +137,7 @@ func (l *memoryLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, err
 	default:
 		delete(m.lanes, near.in)
 		delete(m.lanes, near.out)
-		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: too many pending connections", to)
+		return nil, transport.Peer{}, ais.Errorf(ais.Unavailable, "%s: too many pending connections", to)
 	}
 }
 
@@ -155,7 +163,7 @@ func (m *Memory) passable(ctx context.Context, way direction) error {
 }
 
 // connect makes the two ends of a connection. m.mu is held.
-func (m *Memory) connect(way direction, self Peer) (near, far *memoryConn) {
+func (m *Memory) connect(way direction, self transport.Peer) (near, far *memoryConn) {
 	out := &lane{way: way, fault: m.faults[way]}
 	in := &lane{way: way.back(), fault: m.faults[way.back()]}
 	out.twin, in.twin = in, out
@@ -163,15 +171,15 @@ func (m *Memory) connect(way direction, self Peer) (near, far *memoryConn) {
 	return &memoryConn{memory: m, in: in, out: out}, &memoryConn{memory: m, in: out, out: in, peer: self}
 }
 
-func (l *memoryLinks) welcome(_ context.Context, nc net.Conn) (net.Conn, Peer, error) {
+func (l *memoryLinks) Welcome(_ context.Context, nc net.Conn) (net.Conn, transport.Peer, error) {
 	c, ok := nc.(*memoryConn)
 	if !ok || c.peer.Cluster != l.self.Cluster {
-		return nil, Peer{}, ais.Errorf(ais.Denied, "memory: %v is not a peer", nc.RemoteAddr())
+		return nil, transport.Peer{}, ais.Errorf(ais.Denied, "memory: %v is not a peer", nc.RemoteAddr())
 	}
 	return c, c.peer, nil
 }
 
-func (l *memoryLinks) quiet(nc net.Conn) bool {
+func (l *memoryLinks) Quiet(nc net.Conn) bool {
 	c, ok := nc.(*memoryConn)
 	return ok && c.in.quiet()
 }
