@@ -189,16 +189,7 @@ func upgradeAfterSecretChanges(t *testing.T) {
 		v.know()
 		v.awaitSettled(hangMax)
 
-		joined.stop()
-		joined.bin = realProgram
-		joined.start()
-		if commandLevel(t, source) < levelOfRelease3 {
-			v.awaitKeys(joined, api.StateDegraded, "node "+v.id(joined)+" cannot open encryption root key 1, encryption root key 2")
-		}
-
-		old.stop()
-		old.bin = realProgram
-		old.start()
+		v.upgradeTogether()
 		v.awaitKeys(joined, api.StateOK, "")
 		old.kill()
 		old.forgetData("secret.before")

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // The command levels of the releases tell which features they have.
@@ -22,6 +21,7 @@ const (
 	levelOfRelease3 = 11 // 0.3.0
 	levelOfRelease4 = 13 // 0.4.0
 	levelOfRelease5 = 14 // 0.5.0
+	levelOfRelease6 = 15 // 0.6.0
 )
 
 // compatDays is the length of retentions and the like. They must not end while a fixture is in use.
@@ -41,45 +41,52 @@ type compatKind struct {
 // stores it after finalizing.
 func compatKinds() []compatKind {
 	return []compatKind{
-		{levelOfRelease1, feature.Users, (*releaseData).storeObjects},
-		{levelOfRelease1, feature.Users, (*releaseData).storeVersions},
-		{levelOfRelease1, feature.Users, (*releaseData).storeLocks},
-		{levelOfRelease1, feature.Users, (*releaseData).storeAccess},
-		{levelOfRelease1, feature.Users, (*releaseData).storeConfig},
-		{levelOfRelease1, feature.Users, (*releaseData).storePacked},
+		{levelOfRelease1, levelOfRelease1, (*releaseData).storeObjects},
+		{levelOfRelease1, levelOfRelease1, (*releaseData).storeVersions},
+		{levelOfRelease1, levelOfRelease1, (*releaseData).storeLocks},
+		{levelOfRelease1, levelOfRelease1, (*releaseData).storeAccess},
+		{levelOfRelease1, levelOfRelease1, (*releaseData).storeConfig},
+		{levelOfRelease1, levelOfRelease1, (*releaseData).storePacked},
 
-		{levelOfRelease2, feature.DataServices, (*releaseData).storeRemote},
-		{levelOfRelease2, feature.DataServices, (*releaseData).storeQuotas},
-		{levelOfRelease2, feature.DataServices, (*releaseData).storeExternalArchive},
-		{levelOfRelease2, feature.DataServices, (*releaseData).storeFeed},
-		{levelOfRelease2, feature.DataServices, (*releaseData).storeArchive},
-		{levelOfRelease2, feature.BlockDevices, (*releaseData).storeDevices},
+		{levelOfRelease2, levelOfRelease2, (*releaseData).storeRemote},
+		{levelOfRelease2, levelOfRelease2, (*releaseData).storeQuotas},
+		{levelOfRelease2, levelOfRelease2, (*releaseData).storeExternalArchive},
+		{levelOfRelease2, levelOfRelease2, (*releaseData).storeFeed},
+		{levelOfRelease2, levelOfRelease2, (*releaseData).storeArchive},
+		{levelOfRelease2, levelOfRelease2, (*releaseData).storeDevices},
 
-		{levelOfRelease3, feature.Roles, (*releaseData).storeRoles},
-		{levelOfRelease3, feature.Stripes, (*releaseData).storeStriped},
-		{levelOfRelease3, feature.SharedExtents, (*releaseData).storeSharedExtents},
-		{levelOfRelease3, feature.CachedBuckets, (*releaseData).storeCache},
-		{levelOfRelease3, feature.IdentityProviders, (*releaseData).storeSessions},
-		{levelOfRelease3, feature.Sites, (*releaseData).storeSites},
+		{levelOfRelease3, levelOfRelease3, (*releaseData).storeRoles},
+		{levelOfRelease3, levelOfRelease3, (*releaseData).storeStriped},
+		{levelOfRelease3, levelOfRelease3, (*releaseData).storeSharedExtents},
+		{levelOfRelease3, levelOfRelease3, (*releaseData).storeCache},
+		{levelOfRelease3, levelOfRelease3, (*releaseData).storeSessions},
+		{levelOfRelease3, levelOfRelease3, (*releaseData).storeSites},
 
-		{levelOfRelease4, feature.DiskHoldings, (*releaseData).storePools},
-		{levelOfRelease4, feature.Receipts, (*releaseData).storeReceipts},
-		{levelOfRelease4, feature.RemoteAccess, (*releaseData).storeRemoteAccess},
-		{levelOfRelease4, feature.TrimSlashes, (*releaseData).storeTrimmed},
-		{levelOfRelease4, feature.BulkUploads, (*releaseData).storeBulk},
-		{levelOfRelease4, feature.CopyJobs, (*releaseData).storeCopies},
-		{levelOfRelease4, feature.UserLifecycle, (*releaseData).storeDisabled},
-		{levelOfRelease4, feature.Principals, (*releaseData).storeGrants},
-		{levelOfRelease4, feature.Labels, (*releaseData).storeLabels},
+		{levelOfRelease4, levelOfRelease4, (*releaseData).storePools},
+		{levelOfRelease4, levelOfRelease4, (*releaseData).storeReceipts},
+		{levelOfRelease4, levelOfRelease4, (*releaseData).storeRemoteAccess},
+		{levelOfRelease4, levelOfRelease4, (*releaseData).storeTrimmed},
+		{levelOfRelease4, levelOfRelease4, (*releaseData).storeBulk},
+		{levelOfRelease4, levelOfRelease4, (*releaseData).storeCopies},
+		{levelOfRelease4, levelOfRelease4, (*releaseData).storeDisabled},
+		{levelOfRelease4, levelOfRelease4, (*releaseData).storeGrants},
+		{levelOfRelease4, levelOfRelease4, (*releaseData).storeLabels},
 
 		{levelOfRelease5, levelOfRelease4, (*releaseData).storeACLModes},
 		{levelOfRelease5, levelOfRelease4, (*releaseData).storeMFADelete},
-		{levelOfRelease5, feature.LongNames, (*releaseData).storeAWSNames},
-		{levelOfRelease5, feature.GrantsUntag, (*releaseData).storeUntagGrant},
-		{levelOfRelease5, feature.Snapshots, (*releaseData).storeUndo},
-		{levelOfRelease5, feature.Snapshots, (*releaseData).storeRemoved},
-		{levelOfRelease5, feature.KMS, (*releaseData).storeVaultKey},
-		{levelOfRelease5, feature.Brokers, (*releaseData).storeBroker},
+		{levelOfRelease5, levelOfRelease5, (*releaseData).storeAWSNames},
+		{levelOfRelease5, levelOfRelease5, (*releaseData).storeUntagGrant},
+		{levelOfRelease5, levelOfRelease5, (*releaseData).storeUndo},
+		{levelOfRelease5, levelOfRelease5, (*releaseData).storeRemoved},
+		{levelOfRelease5, levelOfRelease5, (*releaseData).storeVaultKey},
+		{levelOfRelease5, levelOfRelease5, (*releaseData).storeBroker},
+
+		{levelOfRelease6, levelOfRelease6, (*releaseData).storeMinIODefaults},
+		{levelOfRelease6, levelOfRelease6, (*releaseData).storeMinIOAdmin},
+		{levelOfRelease6, levelOfRelease6, (*releaseData).storeImports},
+		{levelOfRelease6, levelOfRelease6, (*releaseData).storeBucketRules},
+		{levelOfRelease6, levelOfRelease6, (*releaseData).storeEventOptions},
+		{levelOfRelease6, levelOfRelease6, (*releaseData).storeTuning},
 	}
 }
 
@@ -242,14 +249,20 @@ func (d *releaseData) snapshot(line, mentions string, headers ...string) {
 }
 
 func (d *releaseData) storeConfig() {
-	for _, c := range []struct{ path, key, value string }{
-		{"/v1/config", "ec.set_size", "16MiB"},
-		{"/v1/config", "vacuum.garbage", "100%"}, // otherwise vacuum may move erasure-coded objects back to replicas
-		{"/v1/nodes/" + d.fleet.id(d.fleet.nodes[1]) + "/config", "ec.idle", "2h"},
-	} {
-		d.configure("PATCH "+c.path, fmt.Sprintf("{%q: %q}", c.key, c.value))
-		d.expect(compatCheck{request: compatCall("GET "+c.path, ""), want: compatWant{Setting: &api.Setting{Name: c.key, Value: c.value}}})
-	}
+	d.storeSetting("/v1/config", "ec.set_size", "16MiB")
+	d.storeSetting("/v1/config", "vacuum.garbage", "100%") // otherwise vacuum may move erasure-coded objects back to replicas
+	d.storeSetting(d.nodeConfigPath(), "ec.idle", "2h")
+}
+
+// nodeConfigPath is the path of the settings of one node.
+func (d *releaseData) nodeConfigPath() string {
+	return "/v1/nodes/" + d.fleet.id(d.fleet.nodes[1]) + "/config"
+}
+
+// storeSetting sets a key to a value in its canonical form, and expects it to stay.
+func (d *releaseData) storeSetting(path, key, value string) {
+	d.configure("PATCH "+path, fmt.Sprintf("{%q: %q}", key, value))
+	d.expect(compatCheck{request: compatCall("GET "+path, ""), want: compatWant{Setting: &api.Setting{Name: key, Value: value}}})
 }
 
 func (d *releaseData) storePacked() {

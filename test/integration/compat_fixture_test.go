@@ -166,7 +166,7 @@ func writeDataFixture(t *testing.T, commit string) {
 	d.storeUpTo(d.release)
 	saved := d.describe()
 	saved.IndexVersion = indexVersion(t, source)
-	if d.release >= feature.InterimSets {
+	if d.release >= levelOfRelease5 {
 		saved.Checks = append(saved.Checks, saveChecks(d.storeInterimSet())...)
 	}
 
@@ -236,6 +236,7 @@ func openDataFixture(t *testing.T, commit string) (*releaseData, *savedData) {
 	importOK(t, json.Unmarshal([]byte(sourceText(t, dir, "data.json")), saved))
 	d := newReleaseData(t, saved.Level)
 	d.fixture = takeFixtureSite(t, commit)
+	d.level = saved.Level
 	d.checks = loadChecks(saved.Checks)
 	d.packed = loadChecks(saved.Packed)
 	d.packedBytes = saved.PackedBytes

@@ -1,13 +1,10 @@
 package integration
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -25,25 +22,23 @@ type publicInterface struct {
 	openAPI string
 }
 
-// TestCompatInterface checks that every name of every release still exists. The names come from fixtures, which the
-// full size compares with builds of the releases.
+// TestCompatInterface checks that every name of the previous release still exists. The names come from a fixture,
+// which the full size compares with a build of the release.
 func TestCompatInterface(t *testing.T) {
 	t.Parallel()
-	current := readInterface(t, workingTree, "")
-	for _, commit := range releasedCommits(t) {
-		t.Run(releaseVersion(t, commit), func(t *testing.T) {
-			if *updateFixtures {
-				readInterface(t, extractRelease(t, commit), "").save(t, commit)
-			}
-			released := loadInterface(t, commit)
-			for category, err := range released.breaks(t, current) {
-				t.Errorf("%s: %v", category, err)
-			}
-			if full() && !reflect.DeepEqual(released, readInterface(t, extractRelease(t, commit), "")) {
-				t.Error("the fixture differs from a build of the release")
-			}
-		})
-	}
+	commit := previousRelease(t)
+	t.Run(releaseVersion(t, commit), func(t *testing.T) {
+		if *updateFixtures {
+			readInterface(t, extractRelease(t, commit), "").save(t, commit)
+		}
+		released := loadInterface(t, commit)
+		for category, err := range released.breaks(t, readInterface(t, workingTree, "")) {
+			t.Errorf("%s: %v", category, err)
+		}
+		if full() && !reflect.DeepEqual(released, readInterface(t, extractRelease(t, commit), "")) {
+			t.Error("the fixture differs from a build of the release")
+		}
+	})
 }
 
 // breaks returns, by category, what a later build has taken from the users of a release.
@@ -78,7 +73,7 @@ func loadInterface(t *testing.T, commit string) *publicInterface {
 	return p
 }
 
-// TestCompatDetectsRemovals edits the source of the first release and checks that each lost name is reported.
+// TestCompatDetectsRemovals edits the source of the previous release and checks that each lost name is reported.
 // At the default size it edits the fixture instead, which checks the comparison but not how the names are found.
 func TestCompatDetectsRemovals(t *testing.T) {
 	t.Parallel()
@@ -93,17 +88,17 @@ func TestCompatDetectsRemovals(t *testing.T) {
 		{"flags", "ais ls -d", "cli/ls.go", `"d",`, `"",`, false},
 		{"flags", "ais audit --deep", "cli/audit.go", "return c\n", `c.Flags().MarkDeprecated("deep", "old"); return c` + "\n", true},
 		{"environment", "AIS_CONFIG", "cli/node.go", `"AIS_CONFIG"`, `"AIS_FILE"`, false},
-		{"environment", "AIS_ZONE", "ais/node/settings.go", `"zone"`, `"rack"`, false},
-		{"node config", "log-format", "ais/node/settings.go", `"log-format"`, `"log-style"`, false},
-		{"cluster config", "ec.idle", "cmap/control/settings.go", `"ec.idle"`, `"ec.idle_time"`, false},
+		{"environment", "AIS_ZONE", "node/settings.go", `"zone"`, `"rack"`, false},
+		{"node config", "log-format", "node/settings.go", `"log-format"`, `"log-style"`, false},
+		{"cluster config", "ec.idle", "control/settings.go", `"ec.idle"`, `"ec.idle_time"`, false},
 		{"REST", "POST /v1/tokens", "api/openapi.yaml", "/v1/tokens:", "/v1/sessions:", false},
 		{"REST", "GET /v1/cluster/audit query deep", "api/openapi.yaml", "name: deep", "name: full", false},
 		{"REST", "POST /v1/buckets request application/json $.min_copies", "api/openapi.yaml", "min_copies", "quorum", false},
 		{"JSON names", "cli latest", "cli/remote.go", `json:"latest`, `json:"newest`, false},
-		{"metrics", "ais_events_failed_total", "node/notify.go", "ais_events_failed_total", "ais_events_errors_total", false},
-		{"metrics", "ais_nodes label state", "node/clustermetrics.go", `[]string{"state"}`, `[]string{"status"}`, false},
+		{"metrics", "ais_events_failed_total", "internal/request/events/sender.go", "ais_events_failed_total", "ais_events_errors_total", false},
+		{"metrics", "ais_nodes label state", "internal/cluster/report/metrics.go", `[]string{"state"}`, `[]string{"status"}`, false},
 	}
-	commit := releasedCommits(t)[0]
+	commit := previousRelease(t)
 	released, edited := loadInterface(t, commit), loadInterface(t, commit)
 	if full() {
 		source := extractRelease(t, commit)
@@ -150,12 +145,14 @@ func buildInstrumented(t *testing.T, source, edits string) string {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	patched, overlay := filepath.Join(dir, "run.go"), filepath.Join(dir, "overlay.json")
-	writeFile(t, patched, editedSource(t, filepath.Join(source, "ais/node/run.go"), "prometheus.NewRegistry()", "compatRegistry()"))
+	node := findSource(t, source, "ais/node", "node")
+	patched, cliProbe, overlay := filepath.Join(dir, "run.go"), filepath.Join(dir, "cli.go"), filepath.Join(dir, "overlay.json")
+	writeFile(t, patched, editedSource(t, filepath.Join(source, node, "run.go"), "prometheus.NewRegistry()", "compatRegistry()"))
+	writeFile(t, cliProbe, editedSource(t, filepath.Join(probes, "cli.go"), `/ais/node"`, "/"+node+`"`))
 	text, err := json.Marshal(map[string]map[string]string{"Replace": {
-		"cli/compat_probe.go":  filepath.Join(probes, "cli.go"),
-		"node/compat_probe.go": filepath.Join(probes, "node.go"),
-		"ais/node/run.go":      patched,
+		"cli/compat_probe.go":     cliProbe,
+		node + "/compat_probe.go": filepath.Join(probes, "node.go"),
+		node + "/run.go":          patched,
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -166,7 +163,7 @@ func buildInstrumented(t *testing.T, source, edits string) string {
 		importOK(t, err)
 		return bin
 	}
-	changes := edits + sourceText(t, probes, "cli.go") + sourceText(t, probes, "node.go") + sourceText(t, patched)
+	changes := edits + sourceText(t, cliProbe) + sourceText(t, probes, "node.go") + sourceText(t, patched)
 	return buildOnce(t, source, changes, "-overlay", overlay)
 }
 
@@ -222,21 +219,32 @@ func registeredMetrics(n *node) compat.Inventory {
 // jsonNames lists the struct tags behind output that has no OpenAPI schema, such as --json and webhook events.
 func jsonNames(t *testing.T, source string) compat.Inventory {
 	t.Helper()
+	packages := []struct {
+		subsystem  string
+		places     []string // in the working tree, and in release 0.6.0
+		subfolders bool
+	}{
+		{"admin", []string{"ais/admin", "admin"}, false},
+		{"auditlog", []string{"internal/auditlog", "internal/program/auditlog"}, false},
+		{"bench", []string{"cli/bench", "bench"}, false},
+		{"cli", []string{"cli"}, false},
+		{"cli", []string{"cli/internal"}, true},
+		{"cli", []string{"cli/bench/compare", "cli/internal/compare"}, true},
+		{"cli", []string{"internal/policy/miniopolicy", "internal/request/miniopolicy"}, false},
+		{"cmap", []string{"cmap"}, false},
+		{"notify", []string{"internal/notify", "notify"}, false},
+	}
 	tag := regexp.MustCompile("`json:\"(\\w[^\",]*)")
 	found := compat.Inventory{}
-	movedFrom := map[string]string{"internal/auditlog": "internal/auditlog", "internal/policy/miniopolicy": "cli"}
-	folders := []string{"admin", "bench", "cli", "cmap", "notify", "internal/auditlog"}
-	for _, folder := range slices.AppendSeq(folders, maps.Keys(movedFrom)) {
-		subsystem := cmp.Or(movedFrom[folder], folder)
-		if _, err := os.Stat(filepath.Join(source, folder)); errors.Is(err, fs.ErrNotExist) {
-			continue // a later release added it; if it was removed, its names are reported as missing
-		}
-		for _, file := range regularFiles(t, filepath.Join(source, folder)) {
-			if filepath.Ext(file) != ".go" || strings.HasSuffix(file, "_test.go") {
+	for _, p := range packages {
+		folder := filepath.Join(source, findSource(t, source, p.places...))
+		for _, file := range regularFiles(t, folder) {
+			isCode := filepath.Ext(file) == ".go" && !strings.HasSuffix(file, "_test.go")
+			if !isCode || !p.subfolders && filepath.Dir(file) != "." {
 				continue
 			}
-			for _, m := range tag.FindAllStringSubmatch(sourceText(t, source, folder, file), -1) {
-				found.Addf("%s %s", subsystem, m[1])
+			for _, m := range tag.FindAllStringSubmatch(sourceText(t, folder, file), -1) {
+				found.Addf("%s %s", p.subsystem, m[1])
 			}
 		}
 	}

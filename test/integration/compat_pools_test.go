@@ -57,13 +57,8 @@ func TestCompatConversionToPools(t *testing.T) {
 	d.configure("POST /v1/buckets", `{"name": "copies", "policy": "copies=2"}`)
 	d.storeSome("old")
 
-	for i, n := range sized(nil, f.nodes) {
-		if i == 1 {
-			wantRefusal(t, first, "upgrade it first", "storage", "mountpath", "attach", f.id(n), n.disk(ssd), "--pool", "capacity")
-		}
-		n.stop()
-		n.bin = realProgram
-		n.start()
+	if full() {
+		f.upgradeTogether()
 		f.agree(compatWait)
 		f.awaitSettled(compatWait)
 	}

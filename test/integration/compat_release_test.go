@@ -149,16 +149,30 @@ func sourceConstant(t testing.TB, source, file, name string) int {
 	return value
 }
 
-func commandLevel(t testing.TB, source string) int {
-	const list = "cmap/feature/levels.go" // from release 0.5.0 on
-	if _, err := os.Stat(filepath.Join(source, list)); err == nil {
-		return sourceConstant(t, source, list, "Newest")
+// findSource returns the first of the paths that a source directory has. Packages have moved between releases.
+func findSource(t testing.TB, source string, paths ...string) string {
+	t.Helper()
+	for _, path := range paths {
+		if _, err := os.Stat(filepath.Join(source, path)); err == nil {
+			return path
+		}
 	}
-	return sourceConstant(t, source, "cmap/control/level.go", "Level")
+	t.Fatalf("%s has none of %q", source, paths)
+	return ""
+}
+
+func commandLevel(t testing.TB, source string) int {
+	const untilRelease4 = "control/level.go"
+	file := findSource(t, source, "cmap/feature/levels.go", "internal/cluster/feature/levels.go", untilRelease4)
+	if file == untilRelease4 {
+		return sourceConstant(t, source, file, "Level")
+	}
+	return sourceConstant(t, source, file, "Newest")
 }
 
 func indexVersion(t testing.TB, source string) int {
-	return sourceConstant(t, source, "mountpath/volume/index.go", "indexVersion")
+	file := findSource(t, source, "mountpath/volume/index.go", "volume/index.go")
+	return sourceConstant(t, source, file, "indexVersion")
 }
 
 // startFleetOf starts a cluster that runs the given binary and waits until its map is settled.

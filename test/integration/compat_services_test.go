@@ -60,3 +60,23 @@ func (d *releaseData) storeBroker() {
 	d.expect(waiting)
 	d.snapshot("GET /notifying?notification", "orders:nats")
 }
+
+// storeEventOptions adds a broker with compression, and a webhook with a timeout and a rule for undo's event. No event
+// is due for either.
+func (d *releaseData) storeEventOptions() {
+	brokers := fmt.Sprintf("orders=nats://ais@%s/events packed=kafka://%[1]s/events?compression=zstd", d.far.address())
+	d.storeSetting("/v1/config", "notify.brokers", brokers)
+	d.storeSetting("/v1/config", "notify.webhooks", "slow="+d.far.url()+"/hook")
+	d.storeSetting("/v1/config", "notify.webhook_timeouts", "slow=5m")
+	d.createWithUndo("freeing")
+	d.configure("PUT /freeing?notification", "<NotificationConfiguration><QueueConfiguration><Queue>arn:ais:sqs::slow:webhook</Queue>"+
+		"<Event>s3:UndoExpiration:Delete</Event></QueueConfiguration></NotificationConfiguration>")
+	d.snapshot("GET /freeing?notification", "UndoExpiration")
+}
+
+// storeTuning lets the disks of one node sleep, and sends object data between nodes outside TLS.
+func (d *releaseData) storeTuning() {
+	d.storeSetting(d.nodeConfigPath(), "mountpath.sleep", "2h")
+	d.storeSetting("/v1/config", "cluster.encrypt_data", "false")
+	d.expect(compatCall("GET /v1/cluster", "").wantFacts("$.plain_data = true"))
+}

@@ -26,27 +26,35 @@ func TestCompatUpgrade(t *testing.T) {
 	}
 }
 
-// upgradeRolling upgrades a released cluster node by node under load and verifies it after each node.
+// upgradeRolling upgrades a cluster of the previous release node by node under load, and verifies it after each node.
 func upgradeRolling(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, source string) {
-		d := storeReleaseData(t, source)
-		f := d.fleet
-		d.verify("before the upgrade")
-		for i, n := range f.nodes {
-			l := d.startUpgradeLoad(fmt.Sprintf("load-%d", i), largeInterval)
-			d.replace(n, realProgram)
-			l.finish()
-			d.useFeatures(n)
-			if i == len(f.nodes)-1 {
-				d.finishOpenUploads()
-			}
-			d.verify(fmt.Sprintf("%d of %d nodes upgraded", i+1, len(f.nodes)))
-			awaitSealedControlState(t, n)
+	d := storeReleaseData(t, extractRelease(t, previousRelease(t)))
+	f := d.fleet
+	d.verify("before the upgrade")
+	for i, n := range f.nodes {
+		l := d.startUpgradeLoad(fmt.Sprintf("load-%d", i), largeInterval)
+		d.replace(n, realProgram)
+		l.finish()
+		d.useFeatures(n)
+		if i == len(f.nodes)-1 {
+			d.finishOpenUploads()
 		}
-		d.verifyIndexesConverted()
-		d.verifyUsageAndTags()
-		d.verifyFeeds()
-	})
+		d.verify(fmt.Sprintf("%d of %d nodes upgraded", i+1, len(f.nodes)))
+		awaitSealedControlState(t, n)
+	}
+	d.verifyIndexesConverted()
+	d.verifyUsageAndTags()
+	d.verifyFeeds()
+}
+
+// upgradeTogether kills all nodes, and starts the current build on their disks.
+func (f *fleet) upgradeTogether() {
+	f.t.Helper()
+	for _, n := range f.nodes {
+		n.kill()
+		n.bin = realProgram
+	}
+	f.begin(f.nodes...)
 }
 
 // upgradeOffline kills a released cluster and starts the current build on its disks.
@@ -59,11 +67,13 @@ func upgradeOffline(t *testing.T) {
 		if d.release >= levelOfRelease3 {
 			d.putStriped("/striped/last") // the release does not flush its index for this, so recovery must read the shards
 		}
-		for _, n := range f.nodes {
-			n.kill()
-			n.bin = realProgram
+		// A paired site must run 0.6.0 or later. That of 0.2.0 is not paired, and stays as an ordinary S3 remote.
+		if d.release >= levelOfRelease3 && d.release < levelOfRelease6 {
+			d.far.kill()
+			d.far.bin = realProgram
+			d.far.start()
 		}
-		f.begin(f.nodes...)
+		f.upgradeTogether()
 		d.verify("after crash recovery")
 		for _, n := range f.nodes {
 			awaitSealedControlState(t, n)
@@ -161,6 +171,7 @@ func (d *releaseData) verify(stage string) {
 		eventually(d.t, compatWait, "erasure-coded objects are read from shards", func() error { return d.readFromShards(n) })
 	}
 	d.verifyFeatures()
+	d.verifyWithClients(f.nodes[0])
 	f.audited(compatWait, f.nodes[0], true)
 }
 

@@ -57,9 +57,9 @@ func (k *kubernetes) watch(object string) (ended func() bool) {
 	return k.spawn("kubectl", "rollout", "status", object, "--as=deployer")
 }
 
-// startWithRelease starts Kubernetes with the images "released" and "new", and returns the chart of the release.
-func startWithRelease(t *testing.T, commit string) (*kubernetes, string) {
-	source := extractRelease(t, commit)
+// startWithRelease starts Kubernetes with the images "released" and "new", and returns the chart of the previous release.
+func startWithRelease(t *testing.T) (*kubernetes, string) {
+	source := extractRelease(t, previousRelease(t))
 	released := readImage(t)
 	stdoutOf(t, "install", "-m", "755", buildSource(t, source), filepath.Join(released.root, "usr/bin/ais"))
 	return startKubernetes(t, map[string]*image{"released": released, "new": readImage(t)}), filepath.Join(source, "deploy/helm/ais")
@@ -96,8 +96,7 @@ func (k *kubernetes) nodesReady() bool {
 }
 
 func TestKubernetesUpgradesTheLastRelease(t *testing.T) {
-	commits := releasedCommits(t)
-	k, released := startWithRelease(t, commits[len(commits)-1])
+	k, released := startWithRelease(t)
 	client := k.install(released, "released")
 
 	k.await("the upgrade has ended", k.helm(chart, "--reuse-values", "--set=image.tag=new"))
@@ -119,10 +118,10 @@ func TestKubernetesUpgradesTheLastRelease(t *testing.T) {
 	client.checkObjects(kubeEndpoint)
 }
 
-// Release 0.3.0 used Kubernetes' own rolling update, and needed no Role.
+// Kubernetes' own rolling update needs no Role.
 func TestKubernetesUpgradesWithTheEditRole(t *testing.T) {
-	k, released := startWithRelease(t, releasedCommits(t)[2])
-	client := k.install(released, "released", asDeployer)
+	k, released := startWithRelease(t)
+	client := k.install(released, "released", asDeployer, "--set=updateStrategy=Native")
 
 	// Kubernetes would stop pod 2 at once.
 	k.powerOff(0)

@@ -148,11 +148,7 @@ func upgradeConvertedBucket(t *testing.T) {
 		values := f.smallBucket("converted", "copies=2")
 		wantCLI(t, n, "ec=1+2", "bucket", "props", "converted", "policy=ec=1+2")
 		wantCLI(t, n, "completed", "start", "ec", "converted", "--progress")
-		for _, n := range f.nodes {
-			n.kill()
-			n.bin = realProgram
-		}
-		f.begin(f.nodes...)
+		f.upgradeTogether()
 		if b := awaitTolerance(t, n, "converted", 2); b.Policy != "ec=1+2" {
 			t.Errorf("got policy %s, want ec=1+2", b.Policy)
 		}

@@ -266,9 +266,13 @@ func TestCrashIsNoRestore(t *testing.T) {
 // TestCompatRestoreInAMixedCluster restarts and restores a node whose peers run another version.
 func TestCompatRestoreInAMixedCluster(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, func(t *testing.T, source string) {
-		released := buildSource(t, source)
-		start := func(t *testing.T, upgraded ...int) *restoreRig {
+	released := buildSource(t, extractRelease(t, previousRelease(t)))
+	mixes := map[string][]int{"the node is upgraded": {2}, "its peers are upgraded": {0, 1}}
+	if !full() {
+		delete(mixes, "its peers are upgraded")
+	}
+	for name, upgraded := range mixes {
+		t.Run(name, func(t *testing.T) {
 			f := startFleetOf(t, released, 3)
 			r := &restoreRig{fleet: f, first: f.nodes[0], victim: f.nodes[2]}
 			r.values = f.smallBucket("plain", "copies=2")
@@ -279,30 +283,15 @@ func TestCompatRestoreInAMixedCluster(t *testing.T) {
 			}
 			r.wantCurrent(r.victim)
 			r.wantNoticed()
-			return r
-		}
-		_, err := os.Stat(filepath.Join(source, "node", "restore.go"))
-		_, moved := os.Stat(filepath.Join(source, "internal", "redundancy", "restore"))
-		detects := err == nil || moved == nil
-		mixes := map[string][]int{"the node is upgraded": {2}, "its peers are upgraded": {0, 1}}
-		if !full() {
-			delete(mixes, "its peers are upgraded")
-		}
-		for name, upgraded := range mixes {
-			t.Run(name, func(t *testing.T) {
-				r := start(t, upgraded...)
-				if !detects {
-					return
-				}
-				r.settle()
-				restore := snapshotOf(t, r.victim, r.victim.mountpath())
-				r.change()
-				r.victim.kill()
-				restore()
-				r.victim.start()
-				r.wantCurrent(r.victim)
-				r.wantNoticed()
-			})
-		}
-	})
+
+			r.settle()
+			restore := snapshotOf(t, r.victim, r.victim.mountpath())
+			r.change()
+			r.victim.kill()
+			restore()
+			r.victim.start()
+			r.wantCurrent(r.victim)
+			r.wantNoticed()
+		})
+	}
 }

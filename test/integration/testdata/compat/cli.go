@@ -1,7 +1,7 @@
 package cli
 
 // The compatibility tests add this file to package cli with go build -overlay.
-// It must compile in every release and in the working tree.
+// It must compile in the previous release and in the working tree. The tests adapt the import path of node.
 
 import (
 	"encoding/json"

@@ -1,7 +1,7 @@
 package node
 
 // The compatibility tests add this file to package node with go build -overlay.
-// It must compile in every release and in the working tree.
+// It must compile in the previous release and in the working tree.
 
 import "github.com/prometheus/client_golang/prometheus"
 

@@ -1,0 +1,105 @@
+package integration
+
+import (
+	"fmt"
+	"os/exec"
+
+	api "github.com/ais/ais/api/client"
+)
+
+// storeMinIODefaults creates a bucket under the settings that give it MinIO's behavior.
+func (d *releaseData) storeMinIODefaults() {
+	d.storeSetting("/v1/config", "s3.cors_origins", "https://*.example.org")
+	d.storeSetting("/v1/config", "s3.upload_expiry", "87600h") // the longest
+	d.configure("PATCH /v1/config", `{"bucket.ignore_acls": "true", "bucket.trim_slashes": "true"}`)
+	d.configure("PUT /like-minio", "")
+	for _, key := range []string{"bucket.ignore_acls", "bucket.trim_slashes"} { // later kinds expect ordinary buckets
+		d.storeSetting("/v1/config", key, "false")
+	}
+	v, _ := d.put("/like-minio/key", 1000, "X-Amz-Acl", "public-read")
+	d.expect(
+		compatCall("GET /like-minio//key", "").wantContent(v),
+		compatCall("GET "+v.key, "").as("STRANGER").wantStatus("403 AccessDenied"),
+	)
+	d.snapshot("GET /v1/buckets/like-minio", `acls = "ignored"`)
+}
+
+func (d *releaseData) minioAdmin(n *node) adminCaller {
+	return adminCaller{t: d.t, n: n, key: rootKey, secret: rootSecret}
+}
+
+// storeMinIOAdmin stores what only mc admin can: a policy with its source, a disabled group, and a key with a name.
+func (d *releaseData) storeMinIOAdmin() {
+	const document = `{"Statement":[{"Effect":"Allow","Action":["s3:GetObject","admin:ServerInfo"],"Resource":"@mc-admin/*"}]}`
+	admin := d.minioAdmin(d.fleet.nodes[0])
+	d.configure("PUT /mc-admin", "")
+	v, _ := d.put("/mc-admin/key", 1000)
+	admin.want(200, "PUT add-canned-policy?name=translated "+document)
+	d.configure("PUT /v1/groups/suspended", `{"policies": ["translated"]}`)
+	d.createUser("SUSPENDED", `"name": "suspended-member", "policies": [], "groups": ["suspended"]`)
+	d.createUser("TRANSLATED", `"name": "translated-user", "policies": ["translated"]`)
+	admin.want(200, "PUT set-group-status?group=suspended&status=disabled")
+	admin.addAccount(fmt.Sprintf(`"targetUser":"translated-user","accessKey":"NAMED","secretKey":%q,"name":"nightly","policy":%s`, compatSecret("NAMED"), document))
+	get := compatCall("GET "+v.key, "")
+	d.expect(
+		get.as("TRANSLATED").wantContent(v),
+		get.as("NAMED").wantContent(v),
+		get.as("SUSPENDED").wantStatus("403 AccessDenied"),
+	)
+}
+
+// storeImports leaves one import that mirrors its source, and one that has ended and suspended versioning.
+func (d *releaseData) storeImports() {
+	there, n := newRaw(d.far), d.fleet.nodes[0]
+	compatCall("PUT /source", "").must(d.t, there)
+	compatCall("PATCH /v1/buckets/source", `{"versioning": "enabled"}`).must(d.t, there)
+	v := value{"/source/key", 1, 3000}
+	compatCall("PUT "+v.key, string(v.bytes())).must(d.t, there)
+	for bucket, parameters := range map[string]map[string]string{
+		"importing": {"remote": "far/source", "mirror": "true"},
+		"imported":  {"remote": "far/source", "final": "true", "suspend": "true"},
+	} {
+		d.configure("PUT /"+bucket, "")
+		x := d.fleet.startJob(n, api.XactionStart{Kind: "import", Bucket: bucket, Parameters: parameters})
+		d.fleet.awaitJob(n, x.ID, "completes", completed)
+		d.expect(compatCall("GET /"+bucket+"/key", "").wantContent(v))
+	}
+	d.snapshot("GET /v1/buckets/importing", `import = "far/source"`)
+	d.snapshot("GET /v1/buckets/imported", `imported = "far/source"`)
+	d.snapshot("GET /imported?versioning", "Suspended")
+}
+
+// storeBucketRules has the writer's own CLI compose a policy statement and a lifecycle rule.
+func (d *releaseData) storeBucketRules() {
+	d.configure("PUT /rules", "")
+	public, _ := d.put("/rules/site/key", 1000)
+	private, _ := d.put("/rules/key", 1000)
+	for _, args := range [][]string{{"public", "rules/site/"}, {"expire", "rules/tmp/", "30d"}} {
+		cmd := exec.CommandContext(d.t.Context(), d.writer, append([]string{"--endpoint", d.fleet.nodes[0].url(), "bucket"}, args...)...)
+		cmd.Env = append(environment(), "AIS_ACCESS_KEY="+rootKey, "AIS_SECRET_KEY="+rootSecret)
+		if out, err := cmd.CombinedOutput(); err != nil {
+			d.t.Fatalf("%s: %v\n%s", cmd, err, out)
+		}
+	}
+	d.expect(
+		compatCall("GET "+public.key, "").as("STRANGER").wantContent(public),
+		compatCall("GET "+private.key, "").as("STRANGER").wantStatus("403 AccessDenied"),
+	)
+	d.snapshot("GET /rules?policy", "rules/site/")
+	d.snapshot("GET /rules?lifecycle", "tmp/")
+}
+
+// verifyWithClients checks what a compatCheck cannot: the encrypted replies of MinIO's admin API, and that the current
+// CLI recognizes the rules of the release.
+func (d *releaseData) verifyWithClients(n *node) {
+	if d.level < levelOfRelease6 {
+		return
+	}
+	admin := d.minioAdmin(n)
+	admin.shows("GET info-canned-policy?name=translated", "admin:ServerInfo") // the translation lacks it
+	admin.shows("GET info-service-account?accessKey=NAMED", `"nightly"`)
+	admin.shows("GET info-service-account?accessKey=NAMED", "admin:ServerInfo")
+	wantCLI(d.t, n, "", "bucket", "public", "rules/site/")
+	d.runChecks(n, []compatCheck{compatCall("GET /rules?policy", "").wantFacts("$.Statement has length 1")})
+	wantCLI(d.t, n, "tmp/", "bucket", "expire", "rules")
+}
