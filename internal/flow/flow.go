@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // Sleep waits for a duration. If ctx ends first, it returns the cause.
@@ -97,37 +99,39 @@ func Entries[K comparable, V any](m map[K]V, do func(K, V)) {
 // Each calls do for the items, at most limit at a time. The first error, or the end of ctx, cancels the running calls,
 // skips the others and is returned.
 func Each[T any](ctx context.Context, limit int, items []T, do func(context.Context, T) error) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	All(limit, items, func(_ int, item T) {
-		if ctx.Err() == nil {
-			if err := do(ctx, item); err != nil {
-				cancel(err)
-			}
+	group, under := errgroup.WithContext(ctx)
+	group.SetLimit(max(1, min(limit, len(items))))
+	for _, item := range items {
+		if under.Err() != nil {
+			break
 		}
-	})
+		group.Go(func() error {
+			if under.Err() != nil { // it has ended while this call waited for its turn
+				return nil
+			}
+			return do(under, item)
+		})
+	}
+	if group.Wait() != nil {
+		return context.Cause(under) // that of ctx, if it ended first
+	}
 	return context.Cause(ctx)
 }
 
 // Gather calls get for 0 to count-1 at once, and returns the results in that order. The first error cancels the other
 // calls and is returned.
-func Gather[R any](ctx context.Context, count int, get func(ctx context.Context, i int) (R, error)) (results []R, first error) {
+func Gather[R any](ctx context.Context, count int, get func(ctx context.Context, i int) (R, error)) ([]R, error) {
 	if count == 1 { // spares the context
 		r, err := get(ctx, 0)
 		return []R{r}, err
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var once sync.Once
-	results = Map(count, count, func(i int) R {
-		r, err := get(ctx, i)
-		if err != nil {
-			once.Do(func() {
-				first = err
-				cancel()
-			})
-		}
-		return r
-	})
-	return results, first
+	group, ctx := errgroup.WithContext(ctx)
+	results := make([]R, count)
+	for i := range count {
+		group.Go(func() (err error) {
+			results[i], err = get(ctx, i)
+			return err
+		})
+	}
+	return results, group.Wait()
 }

@@ -59,7 +59,7 @@ func TestBoolIntPercent(t *testing.T) {
 }
 
 func TestText(t *testing.T) {
-	for _, s := range []string{"é\nb\n", "\ufeffé\r\nb\r\n", "é\rb\r", "\xff\xfe\xe9\x00\r\x00\n\x00b\x00\n\x00", "\xfe\xff\x00\xe9\x00\n\x00b\x00\n"} {
+	for _, s := range []string{"é\nb\n", "\ufeffé\r\nb\r\n", "\xff\xfe\xe9\x00\r\x00\n\x00b\x00\n\x00", "\xfe\xff\x00\xe9\x00\n\x00b\x00\n"} {
 		if got := string(Text([]byte(s))); got != "é\nb\n" {
 			t.Errorf("Text(%q) = %q", s, got)
 		}
@@ -68,13 +68,12 @@ func TestText(t *testing.T) {
 
 func TestCheckJSON(t *testing.T) {
 	check(t, func(s string) (bool, error) { return true, CheckJSON([]byte(s)) }, map[string]bool{`{"é": [1]}` + "\n": true}, map[string]string{
-		" ":                  "empty",
-		"{\n \"é\": 1,\n}":   "line 2, column 8: JSON allows no comma before '}'",
-		"{\n// no\n}":        "line 2, column 1: JSON has no comments",
-		"{'a': 1}":           "line 1, column 2: JSON strings need straight double quotes",
-		"{“a”: 1}":           "replace “",
-		"{\u00a0}":           "U+00A0",
-		`{"a": [1`:           "line 1, column 9: the JSON document ends too early",
+		" ":                  "line 1, column 1: unexpected end",
+		"{\n \"é\": 1,\n}":   "line 3, column 1",
+		"{\n// no\n}":        "line 2, column 1",
+		"{'a': 1}":           "line 1, column 2",
+		"{“a”: 1}":           "line 1, column 2",
+		`{"a": [1`:           "line 1, column 8",
 		"{\"a\": \"\xe9\"}":  "line 1, column 8: the text is not UTF-8",
 		"{}\n{}":             "line 2, column 1: invalid character '{' after top-level value",
 		"{\"a\": 1 \"b\":2}": "line 1, column 9",

@@ -16,6 +16,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/userinput"
 )
 
 const tokenFileMax = 20_000 // bytes; the limit of Amazon's STS
@@ -92,7 +93,7 @@ func (w *webIdentity) readToken() (string, error) {
 	if err == nil && info.Mode().IsRegular() && info.Size() > 0 && info.Size() <= tokenFileMax {
 		text, _ = os.ReadFile(w.file) // without the text there is no token
 	}
-	token := strings.TrimSpace(strings.TrimPrefix(string(text), "\ufeff"))
+	token := strings.TrimSpace(string(userinput.Text(text)))
 	if !isJWT(token) {
 		return "", ais.NounErrorf(ais.Denied, control.NounRemote, "remote %q needs a JWT in %s, readable by the ais process of every node", w.client.Name, w.file)
 	}
