@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cli/internal/apply"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/plural"
 )
 
 func newApply(s Surroundings, g *globals) *cobra.Command {
@@ -109,7 +110,7 @@ func readManifest(s Surroundings, name string) (_ *apply.File, err error) {
 
 func explainManifest(err error) error {
 	if e, ok := errors.AsType[*apply.Error](err); ok {
-		return fmt.Errorf("nothing was changed, because the file has %s:\n%w", count(int64(len(e.Lines)), "error"), e)
+		return fmt.Errorf("nothing was changed, because the file has %s:\n%w", plural.Of(len(e.Lines), "error"), e)
 	}
 	return err
 }
@@ -128,7 +129,7 @@ func (r *applyReport) print(s Surroundings, g *globals, complete bool) error {
 	for _, note := range r.Notes {
 		notice(s.Stderr, "note: %s", escapeMessage(note))
 	}
-	switch changes := count(int64(len(r.Changes)), "change"); {
+	switch changes := plural.Of(len(r.Changes), "change"); {
 	case !complete:
 	case len(r.Changes) == 0:
 		notice(s.Stdout, "no changes")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/plural"
 )
 
 func newAudit(s Surroundings, g *globals) *cobra.Command {
@@ -39,7 +40,7 @@ The command prints a line for each finding, and fails if a check failed or could
 					bad++
 				}
 			}
-			return ais.Errorf(ais.Corrupt, "the audit did not pass: %s", count(int64(bad), "finding"))
+			return ais.Errorf(ais.Corrupt, "the audit did not pass: %s", plural.Of(int64(bad), "finding"))
 		}),
 	}
 	c.Flags().BoolVar(&deep, "deep", false, "also read and verify every record, as a job that continues if this command is interrupted")
@@ -49,13 +50,13 @@ The command prints a line for each finding, and fails if a check failed or could
 func printAudit(s Surroundings, g *globals, a *api.Audit) {
 	if !g.noHeaders {
 		notice(s.Stdout, "map      %s", describeMap(a.Map))
-		notice(s.Stdout, "checked  %s: %s in %s, %s", count(int64(a.Targets), "target"), count(int64(a.Slots), "slot"),
-			count(int64(a.Copies), "replica"), count(int64(a.Entries), "index record"))
+		notice(s.Stdout, "checked  %s: %s in %s, %s", plural.Of(int64(a.Targets), "target"), plural.Of(int64(a.Slots), "slot"),
+			plural.Of(int64(a.Copies), "replica"), plural.Of(int64(a.Entries), "index record"))
 		if a.Compared > 0 {
-			notice(s.Stdout, "compared the replicas of %s key by key", count(int64(a.Compared), "slot"))
+			notice(s.Stdout, "compared the replicas of %s key by key", plural.Of(int64(a.Compared), "slot"))
 		}
 		if a.Deep {
-			notice(s.Stdout, "read     %s in %s, %s", count(int64(a.Records), "record"), count(int64(a.Volumes), "volume"), g.units.size(a.Bytes))
+			notice(s.Stdout, "read     %s in %s, %s", plural.Of(int64(a.Records), "record"), plural.Of(int64(a.Volumes), "volume"), g.units.size(a.Bytes))
 		}
 	}
 	for _, f := range a.Findings {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/plural"
 )
 
 // batchDownload reads any number of entries, in as many batches as that takes.
@@ -46,7 +47,7 @@ func (d *batchDownload) run(ctx context.Context, to place) (err error) {
 	case d.g.json:
 		return printJSON(d.s.Stdout, summary{Objects: d.files, Bytes: d.moved.n, Seconds: time.Since(began).Seconds()})
 	}
-	notice(d.s.Stdout, "%s, %s %s to %s", count(int64(d.files), "file"), d.g.units.size(d.moved.n), d.verbPast, printable(to.path))
+	notice(d.s.Stdout, "%s, %s %s to %s", plural.Of(int64(d.files), "file"), d.g.units.size(d.moved.n), d.verbPast, printable(to.path))
 	return nil
 }
 

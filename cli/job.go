@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/plural"
 )
 
 func newShowJob(s Surroundings, g *globals) *cobra.Command {
@@ -137,28 +138,21 @@ func noteWaits(s Surroundings, x *api.Xaction) {
 // noteJob says what has no column.
 func noteJob(s Surroundings, g *globals, x *api.Xaction) {
 	if x.ObjectsTotal == 0 && x.BytesTotal == 0 && x.Objects > 0 && x.Node != "" && !ended(x) {
-		notice(s.Stderr, "%s, %d per second, %s per second", count(x.Objects, "object"), x.ObjectsPerSecond, g.units.size(x.BytesPerSecond))
+		notice(s.Stderr, "%s, %d per second, %s per second", plural.Of(x.Objects, "object"), x.ObjectsPerSecond, g.units.size(x.BytesPerSecond))
 	}
 	if x.ObjectsTotal > 0 && !ended(x) {
 		until := ""
 		if x.EstimatedEnd != nil {
 			until = ", until " + shortMoment(x.EstimatedEnd) + " at this rate"
 		}
-		notice(s.Stderr, "%d%% of %s, %d per second, %s per second%s", x.Percent, count(x.ObjectsTotal, "object"), x.ObjectsPerSecond, g.units.size(x.BytesPerSecond), until)
+		notice(s.Stderr, "%d%% of %s, %d per second, %s per second%s", x.Percent, plural.Of(x.ObjectsTotal, "object"), x.ObjectsPerSecond, g.units.size(x.BytesPerSecond), until)
 	}
 	if x.Tries > 0 {
-		notice(s.Stderr, "%s without progress; last error: %s", count(x.Tries, "run"), printable(x.Why))
+		notice(s.Stderr, "%s without progress; last error: %s", plural.Of(x.Tries, "run"), printable(x.Why))
 	}
 	if x.Error != "" {
 		notice(s.Stderr, "%s is %s: %s", x.ID, x.State, printable(x.Error))
 	}
-}
-
-func count(n int64, word string) string {
-	if n == 1 {
-		return "1 " + word
-	}
-	return strconv.FormatInt(n, 10) + " " + word + "s"
 }
 
 // noteSilent says which targets could not be asked for their parts of a job.

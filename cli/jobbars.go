@@ -9,6 +9,7 @@ import (
 	"github.com/vbauerster/mpb/v8/decor"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/plural"
 )
 
 // jobBars shows how far a job is, or each target in its part of it, where a person looks. The zero value shows nothing
@@ -95,9 +96,9 @@ func bytesLeft(g *globals, x *api.Xaction) string {
 // objectsDone is how far a runner is. How much there is to do may not be known yet.
 func objectsDone(s decor.Statistics) string {
 	if s.Total <= 0 {
-		return "  " + count(s.Current, "object")
+		return "  " + plural.Of(s.Current, "object")
 	}
-	return fmt.Sprintf("  %3d %%  %d of %s", min(s.Current, s.Total)*100/s.Total, s.Current, count(s.Total, "object"))
+	return fmt.Sprintf("  %3d %%  %d of %s", min(s.Current, s.Total)*100/s.Total, s.Current, plural.Of(s.Total, "object"))
 }
 
 // stop takes the bars away, and waits until the last line is drawn.

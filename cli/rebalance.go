@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/plural"
 )
 
 // The kinds of jobs that have commands of their own.
@@ -134,7 +135,7 @@ func printPlan(s Surroundings, g *globals, p *api.MovePlan) error {
 		notice(s.Stderr, "%s", g.hosts.annotate(printable(note)))
 	}
 	if !g.noHeaders {
-		notice(s.Stdout, "\n%s, about %s and %s would be moved; nothing was done", count(int64(slots), "slot"), count(int64(objects), "object"), g.units.size(bytes))
+		notice(s.Stdout, "\n%s, about %s and %s would be moved; nothing was done", plural.Of(int64(slots), "slot"), plural.Of(int64(objects), "object"), g.units.size(bytes))
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/plural"
 )
 
 // describeRepair returns one line on the work that is left, or none.
@@ -22,12 +23,12 @@ func describeRepair(g *globals, r *api.Repair) []string {
 		return []string{"unknown, with no answer from " + strings.Join(r.Silent, ", ")}
 	}
 	text := fmt.Sprintf("%s left in %s and %s", g.units.size(r.Bytes),
-		count(r.BackfillSlots+r.ResilverSlots, "slot"), count(r.MissingShards+r.MovingShards, "shard"))
+		plural.Of(r.BackfillSlots+r.ResilverSlots, "slot"), plural.Of(r.MissingShards+r.MovingShards, "shard"))
 	if r.BytesPerSecond > 0 {
 		text += fmt.Sprintf(", %s/s, about %s", g.units.size(r.BytesPerSecond), time.Duration(r.RemainingSeconds)*time.Second)
 	}
 	if r.BlockedShards > 0 {
-		text += "; no disk has room for " + count(r.BlockedShards, "shard")
+		text += "; no disk has room for " + plural.Of(r.BlockedShards, "shard")
 	}
 	return []string{text}
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais/cli/internal/bugreport"
+	"github.com/ais/ais/internal/plural"
 )
 
 func newReport(s Surroundings, g *globals) *cobra.Command {
@@ -24,7 +25,7 @@ buckets and some objects.`,
 				return err
 			}
 			if n := len(report.Missing); n > 0 {
-				notice(s.Stderr, "the report lacks %s, such as %s", count(int64(n), "part"), printable(report.Missing[0]))
+				notice(s.Stderr, "the report lacks %s, such as %s", plural.Of(int64(n), "part"), printable(report.Missing[0]))
 			}
 			if args[0] == "-" {
 				_, err = s.Stdout.Write(report.Archive)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/plural"
 )
 
 func newShow(s Surroundings, g *globals) *cobra.Command {
@@ -140,10 +141,10 @@ func printRunners(s Surroundings, g *globals, nodes []api.Node) error {
 		}
 		kinds := strings.Join(r.Kinds, ", ")
 		if len(r.Kinds) > 2 {
-			kinds = count(int64(len(r.Kinds)), "kind")
+			kinds = plural.Of(len(r.Kinds), "kind")
 		}
 		t.add(nodes[i].ID, fmt.Sprintf("%d of %d", r.Jobs, r.Tasks), strconv.FormatFloat(r.Load, 'f', 1, 64), g.units.size(r.Memory), shortMoment(&r.Seen),
-			count(int64(len(r.Near)), "target"), kinds)
+			plural.Of(len(r.Near), "target"), kinds)
 	}
 	if len(t.rows) == 0 {
 		return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/plural"
 )
 
 func newStorage(s Surroundings, g *globals) *cobra.Command {
@@ -91,7 +92,7 @@ func describeMountpath(node, path string, all []api.Mountpath) string {
 	}
 	if n := all[i].Leaving; n > 0 {
 		shards := all[i].LeavingShards
-		text += ": " + count(n-shards, "slot") + " and " + count(shards, "shard") + " are still to move ('ais wait resilver' waits)"
+		text += ": " + plural.Of(n-shards, "slot") + " and " + plural.Of(shards, "shard") + " are still to move ('ais wait resilver' waits)"
 	}
 	if n := all[i].Missed; n > 0 && all[i].State == "enabled" {
 		text += ": it returns the data of " + strconv.FormatInt(n, 10) + " slots ('ais wait resilver' and 'ais wait rebalance' wait)"

@@ -8,13 +8,14 @@ import (
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/plural"
 )
 
 func poolNames() []string { return []string{api.PoolMain, api.PoolCapacity} }
 
 func describePool(g *globals, p api.Pool) string {
 	return fmt.Sprintf("%s: %s used, %s free of %s on %s", p.Name, g.units.size(p.Used), g.units.size(p.Free), g.units.size(p.Total),
-		count(int64(p.Mountpaths), "disk"))
+		plural.Of(int64(p.Mountpaths), "disk"))
 }
 
 // addPoolColumn adds the column after STATE to the table of the nodes' disks, if any of them is a capacity disk.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/plural"
 )
 
 // toleranceCells returns the node and disk failures that a bucket survives, each as "now/promised".
@@ -35,9 +36,9 @@ func addZoneTolerance(t *table, all []*api.Tolerance) {
 }
 
 func describeQuorum(q *api.Quorum) string {
-	text := "tolerates the loss of " + count(int64(q.Nodes), "node")
+	text := "tolerates the loss of " + plural.Of(int64(q.Nodes), "node")
 	if q.Zones != nil {
-		text += " or " + count(int64(*q.Zones), "zone")
+		text += " or " + plural.Of(int64(*q.Zones), "zone")
 	}
 	return text
 }

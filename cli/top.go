@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/plural"
 )
 
 const (
@@ -102,7 +103,7 @@ func (v *topView) fit(width, height int) string {
 func (v *topView) render(rows int) string {
 	var out strings.Builder
 	top := v.top
-	notice(&out, "%s and %s in the last %.0f s", count(top.Total.Requests, "request"), count(top.Total.Errors, "error"), top.Seconds)
+	notice(&out, "%s and %s in the last %.0f s", plural.Of(top.Total.Requests, "request"), plural.Of(top.Total.Errors, "error"), top.Seconds)
 	if v.stale != nil {
 		printLabelled(&out, "stale", printable(v.stale.Error()))
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/plural"
 )
 
 // transfer moves one object.
@@ -310,7 +311,7 @@ func (s *summary) print(w io.Writer, u units, verb, verbPast string) {
 		notice(w, "%s", a)
 	}
 	took := time.Duration(s.Seconds * float64(time.Second)).Round(10 * time.Millisecond)
-	objects := count(int64(s.Objects), "object")
+	objects := plural.Of(int64(s.Objects), "object")
 	line, deleted := fmt.Sprintf("%s %s, %s in %s", verbPast, objects, u.size(s.Bytes), took), "deleted"
 	if s.DryRun {
 		line, deleted = fmt.Sprintf("dry run: would %s %s, %s", verb, objects, u.size(s.Bytes)), "to delete"

@@ -13,6 +13,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/internal/userinput"
 	"github.com/ais/ais/proxy/gate"
 )
@@ -249,7 +250,7 @@ func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
 		replacements = append(replacements, kept)
 	}
 	if n := len(rights.from.descendants(old)); n > 0 {
-		warn(w, "a rotation keeps the "+plural(n, "key")+" created with "+old.AccessKey+": after a leak, check 'ais key ls'")
+		warn(w, "a rotation keeps the "+plural.Of(n, "key")+" created with "+old.AccessKey+": after a leak, check 'ais key ls'")
 	}
 	c := rights.from.handOver(rights.swap(old, replacements...), old, key.sealed.AccessKey)
 	return h.issueKey(w, r, rights, key, c)

@@ -254,16 +254,6 @@ func (s *survey) notes(view *control.View) []string {
 	return append(notes, slices.Concat(s.settling(view), s.copies(view), s.poolNotes(view), s.shortfallNotes(view), s.soleVoter(m))...)
 }
 
-func plural(n int, word string) string {
-	if n == 1 {
-		return "1 " + word
-	}
-	if strings.HasSuffix(word, "y") && !strings.HasSuffix(word, "ey") {
-		return fmt.Sprintf("%d %sies", n, word[:len(word)-1])
-	}
-	return fmt.Sprintf("%d %ss", n, word)
-}
-
 // getMap answers with the map that a node goes by, whole: this node's, or that of the one that is
 // named.
 func (h *Handler) getMap(w http.ResponseWriter, r *http.Request) error {

@@ -17,6 +17,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -323,7 +324,7 @@ func (h *Handler) deleteDevice(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if !force && len(d.Snapshots) > 0 {
-		return ais.NounErrorf(ais.Exists, control.NounDevice, "device %q has %s: remove them first, or use --force", d.Name, plural(len(d.Snapshots), "snapshot"))
+		return ais.NounErrorf(ais.Exists, control.NounDevice, "device %q has %s: remove them first, or use --force", d.Name, plural.Of(len(d.Snapshots), "snapshot"))
 	}
 	if err := h.checkUnused(r, d, nil, force); err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/lifecycle"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/internal/policy"
 	"github.com/ais/ais/internal/userinput"
 )
@@ -84,7 +85,7 @@ func (d *doubts) notes(view *control.View) (notes []string) {
 	d.known = current
 	notes = append(notes, d.strangers.notes(view)...)
 	if more := len(notes) - bucketNotesMax; more > 0 {
-		return append(notes[:bucketNotesMax], fmt.Sprintf("and %s", plural(more, "more doubtful rule")))
+		return append(notes[:bucketNotesMax], fmt.Sprintf("and %s", plural.Of(more, "more doubtful rule")))
 	}
 	return notes
 }
@@ -123,7 +124,7 @@ func (d *doubts) ofPolicy(subject string, p *policy.Policy) (notes []string) {
 		notes = append(notes, fmt.Sprintf("%s is doubtful (%s): until it is corrected, that part grants nothing and denies all that it might mean", subject, doubt))
 	}
 	if warnings := p.Warnings(); len(warnings) > 0 {
-		notes = append(notes, fmt.Sprintf("%s has %s without effect (%s)", subject, plural(len(warnings), "part"), warnings[0]))
+		notes = append(notes, fmt.Sprintf("%s has %s without effect (%s)", subject, plural.Of(len(warnings), "part"), warnings[0]))
 	}
 	if d.unsentLabels && (p.Asks("aws:principaltag/") || p.Asks("aws:principalarn")) {
 		notes = append(notes, subject+" may be without effect at other sites: site settings do not carry the tags and paths of users, so set them there too")

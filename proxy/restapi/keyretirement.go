@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/plural"
 )
 
 // descendantsShown is how many keys a warning names.
@@ -169,5 +170,5 @@ func (t retirement) named() string {
 	if len(names) > descendantsShown {
 		names = append(names[:descendantsShown], "...")
 	}
-	return fmt.Sprintf("%s created with %s (%s)", plural(len(t.descendants), "key"), t.key.AccessKey, strings.Join(names, " "))
+	return fmt.Sprintf("%s created with %s (%s)", plural.Of(len(t.descendants), "key"), t.key.AccessKey, strings.Join(names, " "))
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -159,19 +160,19 @@ func mountpathNote(m *api.Mountpath) string {
 		says = append(says, "waiting for space: "+m.Shortage)
 	}
 	if m.Missed > 0 {
-		says = append(says, fmt.Sprintf("%s not yet in sync on another disk of the node", plural(int(m.Missed), "slot")))
+		says = append(says, fmt.Sprintf("%s not yet in sync on another disk of the node", plural.Of(int(m.Missed), "slot")))
 	}
 	if m.Leaving > 0 && m.State != api.StateEnabled {
-		says = append(says, plural(int(m.Leaving-m.LeavingShards), "slot")+" and "+plural(int(m.LeavingShards), "shard")+" still to move")
+		says = append(says, plural.Of(int(m.Leaving-m.LeavingShards), "slot")+" and "+plural.Of(int(m.LeavingShards), "shard")+" still to move")
 	}
 	if m.Waiting > 0 {
-		says = append(says, plural(int(m.Waiting), "slot")+" waiting for a backfill from other nodes")
+		says = append(says, plural.Of(int(m.Waiting), "slot")+" waiting for a backfill from other nodes")
 	}
 	if m.Failed > 0 {
-		says = append(says, plural(int(m.Failed), "slot")+" could not be moved and will be retried")
+		says = append(says, plural.Of(int(m.Failed), "slot")+" could not be moved and will be retried")
 	}
 	if i := m.Inspection; i != nil && i.Unrepairable > 0 {
-		says = append(says, "no intact copy is left of "+plural(int(i.Unrepairable), "object")+" ('ais show inspect' names them)")
+		says = append(says, "no intact copy is left of "+plural.Of(int(i.Unrepairable), "object")+" ('ais show inspect' names them)")
 	}
 	if i := m.Inspection; i != nil && i.Warning != "" {
 		says = append(says, i.Warning)

@@ -9,6 +9,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/target/erasure/spread"
 	"github.com/ais/ais/target/tolerance"
 )
@@ -176,11 +177,11 @@ func poolCost(view *control.View, node ais.NodeID, disks []api.Mountpath) (warni
 		shards := (policy.Data + policy.Parity + targets - 1) / targets
 		if main > 0 && main < copies {
 			warnings = append(warnings, fmt.Sprintf("node %s has %s, and bucket %s (%s) needs %d there: it survives fewer disk failures",
-				node, plural(main, "main disk"), b.Name, policy, copies))
+				node, plural.Of(main, "main disk"), b.Name, policy, copies))
 		}
 		if capacity < shards {
 			warnings = append(warnings, fmt.Sprintf("node %s has %s, and bucket %s (%s) needs %d there: new objects may stay replicated, "+
-				"and the shards of a disk that leaves may have to share one", node, plural(capacity, "capacity disk"), b.Name, policy, shards))
+				"and the shards of a disk that leaves may have to share one", node, plural.Of(capacity, "capacity disk"), b.Name, policy, shards))
 		}
 	}
 	return warnings

@@ -10,6 +10,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -68,7 +69,7 @@ func (s *survey) settling(view *control.View) (notes []string) {
 		} else if r.EstimatedEnd != nil {
 			end = ", until " + r.EstimatedEnd.Format(time.RFC3339) + " at this rate"
 		}
-		note("rebalance %s is %s: %d%%, %s lacking%s", id, r.State, r.Percent, plural(int(r.Lacking), "slot"), end)
+		note("rebalance %s is %s: %d%%, %s lacking%s", id, r.State, r.Percent, plural.Of(int(r.Lacking), "slot"), end)
 	}
 	return notes
 }
@@ -108,10 +109,10 @@ func (s *survey) copies(view *control.View) (notes []string) {
 		notes = append(notes, "all data is on one disk, so keep a backup. A second disk or node adds a copy of every object")
 	case asked && mountpaths < wanted && alive < len(m.Members()):
 		notes = append(notes, fmt.Sprintf("%d of %d targets alive, with %s in service: new objects cannot get all copies of the policy%s (%s)",
-			alive, len(m.Members()), plural(mountpaths, kind+"mountpath"), who, policy))
+			alive, len(m.Members()), plural.Of(mountpaths, kind+"mountpath"), who, policy))
 	case asked && mountpaths < wanted:
 		notes = append(notes, fmt.Sprintf("%s in all, so an object has %s, fewer than the policy%s (%s) requires. Add %sdisks or nodes",
-			plural(mountpaths, kind+"mountpath"), plural(mountpaths, "copy"), who, policy, kind))
+			plural.Of(mountpaths, kind+"mountpath"), plural.Of(mountpaths, "copy"), who, policy, kind))
 	case alive < len(m.Members()):
 		notes = append(notes, fmt.Sprintf("%s alive, too few for the policy%s (%s). Existing objects lack copies until the other targets return. "+
 			"New objects get an extra copy on another disk. Start the missing nodes", isAre(alive, "target"), who, policy))
@@ -126,5 +127,5 @@ func isAre(n int, word string) string {
 	if n == 1 {
 		return "1 " + word + " is"
 	}
-	return plural(n, word) + " are"
+	return plural.Of(n, word) + " are"
 }

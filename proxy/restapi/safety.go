@@ -11,6 +11,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -174,13 +175,13 @@ func showHarm(view *control.View, all map[ais.BucketID]tolerance.Harm) []api.Buc
 func describeHarm(harm api.BucketLoss) string {
 	var parts []string
 	if harm.Slots > 0 {
-		parts = append(parts, plural(int(harm.Slots), "slot"))
+		parts = append(parts, plural.Of(int(harm.Slots), "slot"))
 	}
 	if harm.Sets > 0 {
-		parts = append(parts, plural(int(harm.Sets), "coded set"))
+		parts = append(parts, plural.Of(int(harm.Sets), "coded set"))
 	}
 	if harm.Objects > 0 {
-		parts = append(parts, plural(int(harm.Objects), "damaged object"))
+		parts = append(parts, plural.Of(int(harm.Objects), "damaged object"))
 	}
 	return strings.Join(parts, " and ")
 }
@@ -198,7 +199,7 @@ func describeOutages(view *control.View, impact tolerance.Impact) (texts []strin
 	}
 	for _, id := range impact.ReadOnly {
 		if b, ok := view.BucketByID(id); ok {
-			texts = append(texts, fmt.Sprintf("bucket %s would refuse writes, which need %s", b.Name, plural(view.MinCopies(b), "replica")))
+			texts = append(texts, fmt.Sprintf("bucket %s would refuse writes, which need %s", b.Name, plural.Of(view.MinCopies(b), "replica")))
 		}
 	}
 	return texts

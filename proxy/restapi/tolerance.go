@@ -11,6 +11,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/target/audit"
 	"github.com/ais/ais/target/tolerance"
 )
@@ -82,9 +83,9 @@ func shortfall(view *control.View, b *ais.Bucket, t *tolerance.Bucket) string {
 }
 
 func failures(f tolerance.Failures, zoned bool) string {
-	text := plural(f.Nodes, "node") + " or " + plural(f.Disks, "disk")
+	text := plural.Of(f.Nodes, "node") + " or " + plural.Of(f.Disks, "disk")
 	if zoned {
-		return plural(f.Zones, "zone") + ", " + text
+		return plural.Of(f.Zones, "zone") + ", " + text
 	}
 	return text
 }
@@ -95,10 +96,10 @@ func unreadable(t *tolerance.Bucket) string {
 		parts = append(parts, fmt.Sprintf("no reachable disk has all writes of %d of its %d slots", t.Slots, ais.Slots))
 	}
 	if t.Sets > 0 {
-		parts = append(parts, "too few shards are reachable for "+plural(t.Sets, "coded set"))
+		parts = append(parts, "too few shards are reachable for "+plural.Of(t.Sets, "coded set"))
 	}
 	if t.Objects > 0 {
-		parts = append(parts, "no intact copy is left of "+plural(t.Objects, "object"))
+		parts = append(parts, "no intact copy is left of "+plural.Of(t.Objects, "object"))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -134,7 +135,7 @@ func auditTolerances(view *control.View, all map[ais.BucketID]tolerance.Bucket, 
 		if t.Improvable != nil {
 			if n := t.Improvable(); n > 0 {
 				v.Add(audit.Wrong, audit.RuleTolerance, "bucket %s has %s whose shards are missing or could be spread better. The targets repair that "+
-					"by themselves; if it lasts, run 'ais start rebuild', and free space on the disks that 'ais show job rebuild' names", b.Name, plural(n, "coded set"))
+					"by themselves; if it lasts, run 'ais start rebuild', and free space on the disks that 'ais show job rebuild' names", b.Name, plural.Of(n, "coded set"))
 			}
 		}
 		if t.Degraded() {

@@ -12,6 +12,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -38,12 +39,12 @@ func targetLimits(view *control.View, b *ais.Bucket) []string {
 	case targets < 2 || nodes >= promised:
 		return nil
 	case policy.Data == 0:
-		return []string{fmt.Sprintf("with %d targets bucket %s survives the loss of %s, not %d", targets, b.Name, plural(nodes, "node"), promised)}
+		return []string{fmt.Sprintf("with %d targets bucket %s survives the loss of %s, not %d", targets, b.Name, plural.Of(nodes, "node"), promised)}
 	case nodes == 0:
 		return []string{fmt.Sprintf("%d targets are too few for %s: the objects of bucket %s stay replicated", targets, policy, b.Name)}
 	}
 	return []string{fmt.Sprintf("with %d targets, erasure coding lowers the tolerance of bucket %s to %s; %s needs %d targets to survive the loss of %d",
-		targets, b.Name, plural(nodes, "node"), policy, policy.Data+policy.Parity, promised)}
+		targets, b.Name, plural.Of(nodes, "node"), policy, policy.Data+policy.Parity, promised)}
 }
 
 // policyCost describes what a change of policy costs. Giving up all redundancy must be forced.
@@ -57,7 +58,7 @@ func policyCost(view *control.View, old, changed *ais.Bucket, force bool) ([]str
 	}
 	warnings := policyLimits(view, changed)
 	if is < was {
-		warnings = append(warnings, fmt.Sprintf("the tolerance of bucket %s drops from %s to %d", changed.Name, plural(was, "failure"), is))
+		warnings = append(warnings, fmt.Sprintf("the tolerance of bucket %s drops from %s to %d", changed.Name, plural.Of(was, "failure"), is))
 	}
 	return warnings, nil
 }
@@ -101,7 +102,7 @@ func (h *Handler) decommissionCost(r *http.Request, n *cmap.Node, force bool) (w
 				n.ID, b.Name, view.Policy(b))
 		}
 		if is < was {
-			warnings = append(warnings, fmt.Sprintf("without node %s the tolerance of bucket %s drops from %s to %d", n.ID, b.Name, plural(was, "node"), is))
+			warnings = append(warnings, fmt.Sprintf("without node %s the tolerance of bucket %s drops from %s to %d", n.ID, b.Name, plural.Of(was, "node"), is))
 		}
 	}
 	return warnings, nil
@@ -134,7 +135,7 @@ func (h *Handler) absenceCost(r *http.Request, n *cmap.Node, force bool) (warnin
 		case slices.Contains(impact.ReadOnly, b.ID):
 			warnings = slices.Insert(warnings, 0, fmt.Sprintf("while node %s is in maintenance, bucket %s refuses writes", n.ID, b.Name))
 		case t.Degraded():
-			warnings = append(warnings, fmt.Sprintf("while node %s is offline, bucket %s survives the loss of %s", n.ID, b.Name, plural(t.Now.Nodes, "more node")))
+			warnings = append(warnings, fmt.Sprintf("while node %s is offline, bucket %s survives the loss of %s", n.ID, b.Name, plural.Of(t.Now.Nodes, "more node")))
 		}
 	}
 	if impact.NoQuorum {
@@ -219,7 +220,7 @@ func diskCost(view *control.View, node ais.NodeID, left []api.Mountpath) (warnin
 		policy := view.Policy(b)
 		if needs := (max(policy.Copies, policy.Data+policy.Parity) + targets - 1) / targets; disks < needs {
 			warnings = append(warnings, fmt.Sprintf("node %s is left with %s, and bucket %s (%s) needs %d there: it survives fewer disk failures",
-				node, plural(disks, "disk"), b.Name, policy, needs))
+				node, plural.Of(disks, "disk"), b.Name, policy, needs))
 		}
 	}
 	return warnings

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/target/replica"
 )
 
@@ -81,7 +82,7 @@ func (j *judge) settled() {
 			continue
 		}
 		if n := t.Stated.Lacking.Count(); n > 0 {
-			j.find(Wrong, RuleSettled, t.Node, "node %s is not in sync: it lacks %s", t.Node, count(n, "slot"))
+			j.find(Wrong, RuleSettled, t.Node, "node %s is not in sync: it lacks %s", t.Node, plural.Of(n, "slot"))
 		}
 	}
 }
@@ -113,13 +114,13 @@ func (j *judge) stores(t *Told) {
 			continue
 		}
 		if s.Quarantined > 0 {
-			j.find(Wrong, RuleDisks, t.Node, "%s has %s in quarantine", where, count(s.Quarantined, "volume"))
+			j.find(Wrong, RuleDisks, t.Node, "%s has %s in quarantine", where, plural.Of(s.Quarantined, "volume"))
 		}
 		if s.Missing > 0 {
-			j.find(Wrong, RuleDisks, t.Node, "%s is missing %s", where, count(s.Missing, "volume"))
+			j.find(Wrong, RuleDisks, t.Node, "%s is missing %s", where, plural.Of(s.Missing, "volume"))
 		}
 		if s.Dropping > 0 {
-			j.find(Open, RuleReclaim, t.Node, "%s is still removing %s that it has released", where, count(s.Dropping, "slot"))
+			j.find(Open, RuleReclaim, t.Node, "%s is still removing %s that it has released", where, plural.Of(s.Dropping, "slot"))
 		}
 		if s.Check == nil {
 			continue
@@ -250,7 +251,7 @@ func (w *walk) sumUp() {
 				severity, why = Open, "; it drops them once the map is settled"
 			}
 			w.find(severity, RulePlacement, node, "node %s holds %s of %s not assigned to it (slot %d is the first)%s",
-				node, count(int(s.entries), "entry"), count(s.slots, "slot"), s.first, why)
+				node, plural.Of(int(s.entries), "entry"), plural.Of(s.slots, "slot"), s.first, why)
 		}
 	}
 	for _, node := range slices.Sorted(func(yield func(ais.NodeID) bool) {
@@ -260,7 +261,7 @@ func (w *walk) sumUp() {
 			}
 		}
 	}) {
-		w.find(Open, RuleCopies, node, "the replicas of %s on node %s could not be verified", count(w.unproven[node], "slot"), node)
+		w.find(Open, RuleCopies, node, "the replicas of %s on node %s could not be verified", plural.Of(w.unproven[node], "slot"), node)
 	}
 }
 
@@ -294,16 +295,6 @@ func Failed(all []Finding) bool {
 
 // line is text without what would begin a second line.
 func line(text string) string { return strings.Join(strings.Fields(text), " ") }
-
-func count(n int, word string) string {
-	if n == 1 {
-		return "1 " + word
-	}
-	if strings.HasSuffix(word, "y") && !strings.HasSuffix(word, "ay") {
-		return fmt.Sprintf("%d %sies", n, word[:len(word)-1])
-	}
-	return fmt.Sprintf("%d %ss", n, word)
-}
 
 func aliveTargets(n int) string {
 	if n == 1 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/mountpath/volume/format"
 )
 
@@ -32,7 +33,7 @@ func (v *Verdict) JudgeLeftover(l Leftover, items []format.Item) {
 		}
 	}
 	if live > 0 {
-		text := fmt.Sprintf("node %s holds %s of slot %d not assigned to it", l.Node, count(live, "entry"), l.Slot)
+		text := fmt.Sprintf("node %s holds %s of slot %d not assigned to it", l.Node, plural.Of(live, "entry"), l.Slot)
 		v.Findings = append(v.Findings, Finding{Severity: Wrong, Rule: RulePlacement, Node: l.Node, Text: text})
 	}
 }

@@ -3,6 +3,8 @@ package compare
 import (
 	"fmt"
 	"slices"
+
+	"github.com/ais/ais/internal/plural"
 )
 
 // The chart has no background, and its colors have enough contrast on white and on black. A color scheme query would
@@ -42,7 +44,7 @@ func (r *Result) SVG() []byte {
 	out = append(out, "<title>Operations per second of ais and other S3 servers; longer is better</title>\n"...)
 	for i, panel := range panels {
 		left := i * panelWidth
-		out = fmt.Appendf(out, `<text x="%d" y="%d" font-size="15" font-weight="bold">%s: operations per second</text>`+"\n", left, lineHeight, counted(panel[0].nodes, "node"))
+		out = fmt.Appendf(out, `<text x="%d" y="%d" font-size="15" font-weight="bold">%s: operations per second</text>`+"\n", left, lineHeight, plural.Of(panel[0].nodes, "node"))
 		for j, of := range r.rows {
 			out = r.appendBars(out, panel, of, left, top+j*rowHeight+lineHeight/2)
 		}

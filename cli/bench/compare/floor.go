@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/ais/ais/cli/bench"
+	"github.com/ais/ais/internal/plural"
 )
 
 // isFloor reports whether a system is the server in the directory bare. barec keeps one copy, so that as many of its reads
@@ -39,7 +40,7 @@ func (r *Result) againstFloor(s system) string {
 		lines = append(lines, []string{of.title(), number(floor.rate), ratio(floor.rate, peer.rate), ratio(ours.rate, floor.rate),
 			duration(floor.cpu), duration(single.cpu), ratio(floor.cpu, single.cpu), leastRatio(r.figures(system{"ais", 1}, of), single, floor)})
 	}
-	return table(counted(s.nodes, "node")+", a bare server", []string{"operation", "bare ops/s", "bare / best peer", "ais / bare",
+	return table(plural.Of(s.nodes, "node")+", a bare server", []string{"operation", "bare ops/s", "bare / best peer", "ais / bare",
 		"bare CPU per op", "on 1 node", "bare CPU ratio", "least CPU ratio of ais"}, lines)
 }
 
@@ -52,7 +53,7 @@ func (r *Result) codedFloor(s system) string {
 			lines = append(lines, []string{of.title(), duration(one.cpu), duration(two.cpu), ratio(one.cpu, two.cpu), leastRatio(r.figures(system{"ais", s.nodes}, of), two, one)})
 		}
 	}
-	return table(fmt.Sprintf("%s, a bare server with one copy against two", counted(s.nodes, "node")),
+	return table(fmt.Sprintf("%s, a bare server with one copy against two", plural.Of(s.nodes, "node")),
 		[]string{"operation", "one copy, CPU per op", "two copies, CPU per op", "bare CPU ratio", "least CPU ratio of ais"}, lines)
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais/cli/bench"
+	"github.com/ais/ais/internal/plural"
 )
 
 // Result is all that a comparison measured.
@@ -67,7 +68,7 @@ func (r *Result) bestPeer(nodes int, of row) (name string, best figures) {
 // Markdown returns the tables of the result.
 func (r *Result) Markdown() string {
 	out := fmt.Sprintf("Medians of %s of %g s per row, on %s shared by the client and all servers. The disk took %s MB/s of synced writes (%s to %s).\n",
-		counted(r.Rounds, "round"), r.Seconds, counted(r.Cores, "core"),
+		plural.Of(r.Rounds, "round"), r.Seconds, plural.Of(r.Cores, "core"),
 		number(median(r.DiskMBPerSecond)), number(slices.Min(r.DiskMBPerSecond)), number(slices.Max(r.DiskMBPerSecond)))
 	for _, s := range r.systems {
 		switch s.product {
@@ -91,9 +92,9 @@ func (r *Result) Markdown() string {
 // title begins the heading of a table about ais.
 func (s system) title() string {
 	if s.isPlain() {
-		return counted(s.nodes, "node") + ", plain data"
+		return plural.Of(s.nodes, "node") + ", plain data"
 	}
-	return counted(s.nodes, "node")
+	return plural.Of(s.nodes, "node")
 }
 
 func (r *Result) againstPeers(s system) string {
@@ -132,7 +133,7 @@ func (r *Result) againstDisk(s system) string {
 			lines = append(lines, []string{of.title(), number(payload), number(written), fmt.Sprintf("%.0f %%", 100*written/median(r.DiskMBPerSecond))})
 		}
 	}
-	return table(counted(s.nodes, "node")+", "+products[s.product]+" against the disk", []string{"operation", "MB/s from clients", "MB/s to the disk", "of its synced write rate"}, lines)
+	return table(plural.Of(s.nodes, "node")+", "+products[s.product]+" against the disk", []string{"operation", "MB/s from clients", "MB/s to the disk", "of its synced write rate"}, lines)
 }
 
 // againstMinIO compares two clusters that erasure-code.
@@ -155,7 +156,7 @@ func (r *Result) againstCopies(s system) string {
 			lines = append(lines, []string{of.title(), number(coded.rate), number(copied.rate), duration(coded.cpu), duration(copied.cpu), ratio(coded.cpu, copied.cpu)})
 		}
 	}
-	return table(counted(s.nodes, "node")+", erasure-coded against copies",
+	return table(plural.Of(s.nodes, "node")+", erasure-coded against copies",
 		[]string{"operation", "`ec=2+1` ops/s", "`copies=2` ops/s", "`ec=2+1` CPU per op", "`copies=2` CPU per op", "CPU ratio"}, lines)
 }
 
@@ -191,13 +192,6 @@ func table(title string, header []string, lines [][]string) string {
 
 // none stands for a figure that was not measured.
 const none = "–"
-
-func counted(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
 
 func number(x float64) string {
 	switch {
