@@ -56,8 +56,6 @@ type Config struct {
 	StoredKey func(bucket, key string) string
 	// Deputy, if set, returns a node that serves listings and other reads without a key, while this node cannot.
 	Deputy func() (Home, bool)
-	// Deprecated: Behind is never called. A newer map arrives by itself.
-	Behind func()
 
 	// Doors are this node's own. They see requests about objects that this node answers, and all others.
 	Doors httpserver.Handlers

@@ -52,10 +52,10 @@ func (n *node) listen(ctx context.Context, address string) (net.Listener, error)
 // listenPublic opens the public port. It also returns the congestion control in use.
 func (n *node) listenPublic(ctx context.Context) (net.Listener, string, error) {
 	n.release.public()
-	ln, used, err := httpserver.ListenOn(ctx, n.machine.Network, n.cfg.Listen, n.configured().Get(control.NetTCPCongestion).Text())
+	ln, used, err := httpserver.Listen(ctx, n.machine.Network, n.cfg.Listen, n.configured().Get(control.NetTCPCongestion).Text())
 	if ais.IsKind(err, ais.Invalid) {
 		n.log.Warn("setting not usable on this machine; using the system default", "key", control.NetTCPCongestion, "error", err)
-		return httpserver.ListenOn(ctx, n.machine.Network, n.cfg.Listen, "")
+		return httpserver.Listen(ctx, n.machine.Network, n.cfg.Listen, "")
 	}
 	return ln, used, err
 }

@@ -84,12 +84,11 @@ type Entry struct {
 // Page is one page of a listing in name order: all names behind After up to the last one, and to the end if
 // it is the last page.
 type Page struct {
-	After     string // name at which the page before ended; "" for the first
-	Entries   []Entry
-	Last      bool
-	From, To  int64 // when it was asked and answered
-	Node      int
-	Collected string // for people
+	After    string // name at which the page before ended; "" for the first
+	Entries  []Entry
+	Last     bool
+	From, To int64 // when it was asked and answered
+	Node     int
 }
 
 // until is the last name that a page speaks for; false: it speaks for all that follow.

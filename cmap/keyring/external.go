@@ -3,15 +3,13 @@ package keyring
 import (
 	"maps"
 	"slices"
-
-	"github.com/ais/ais/target/audit"
 )
 
 func (r *Ring) usesKMS() bool { return r.config.KMS != nil && r.config.KMS.InUse() }
 
-// kmsFindings has one finding for each text, however many nodes report it. A refused key is only a remark, because it
+// kmsFindings has one finding for each text, however many nodes report it. A refused key is only a note, because it
 // may have been revoked on purpose.
-func (s survey) kmsFindings() (all []audit.Finding) {
+func (s survey) kmsFindings() (all []Finding) {
 	outages := map[string][]string{}
 	notes := map[string][]string{}
 	for _, a := range s.answers {
@@ -28,10 +26,10 @@ func (s survey) kmsFindings() (all []audit.Finding) {
 	}
 	for _, cause := range slices.Sorted(maps.Keys(outages)) {
 		text := named(outages[cause]) + " cannot use Vault, so SSE-KMS objects get 503 once their cached keys expire: " + cause
-		all = append(all, audit.Finding{Severity: audit.Wrong, Rule: audit.RuleKMS, Text: text})
+		all = append(all, Finding{Kind: KMSOutage, Text: text})
 	}
 	for _, note := range slices.Sorted(maps.Keys(notes)) {
-		all = append(all, audit.Finding{Severity: audit.Remark, Rule: audit.RuleKMS, Text: "on " + named(notes[note]) + ", " + note})
+		all = append(all, Finding{Kind: KMSNote, Text: "on " + named(notes[note]) + ", " + note})
 	}
 	return all
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/internal/seal"
-	"github.com/ais/ais/target/audit"
 )
 
 // rig is nodes that share one control state and call each other directly.
@@ -109,14 +108,14 @@ func (c *rig) wantHeldBack(id ais.NodeID, reason string) {
 	if err := c.rewrap(id); err == nil || !strings.Contains(err.Error(), reason) || c.state.View() != before {
 		c.t.Fatalf("got %v and %d commands, want none because %q", err, c.state.View().Index()-before.Index(), reason)
 	}
-	c.wantFinding(id, audit.Open, reason)
+	c.wantFinding(id, Unconfirmed, reason)
 }
 
-func (c *rig) wantFinding(asked ais.NodeID, severity audit.Severity, text string) {
+func (c *rig) wantFinding(asked ais.NodeID, kind FindingKind, text string) {
 	c.t.Helper()
 	all := c.rings[asked].Findings(c.t.Context())
-	if !slices.ContainsFunc(all, func(f audit.Finding) bool { return f.Severity == severity && strings.Contains(f.Text, text) }) {
-		c.t.Fatalf("got the findings %v, want %s: %q", all, severity, text)
+	if !slices.ContainsFunc(all, func(f Finding) bool { return f.Kind == kind && strings.Contains(f.Text, text) }) {
+		c.t.Fatalf("got the findings %v, want kind %d: %q", all, kind, text)
 	}
 }
 
@@ -153,7 +152,7 @@ func TestKeysOfSeveralFormerSecretsAreRewrapped(t *testing.T) {
 	if _, err := joined.Root(1); !ais.IsKind(err, ais.Unavailable) || joined.Opened() != nil {
 		t.Fatalf("the new node has keys before they are rewrapped: %v", err)
 	}
-	c.wantFinding(1, audit.Wrong, "node 0000000000000003 cannot open the sealing key, encryption root key 1, encryption root key 2")
+	c.wantFinding(1, KeyMissing, "node 0000000000000003 cannot open the sealing key, encryption root key 1, encryption root key 2")
 	c.must(c.rewrap(1))
 	c.must(c.rewrap(2))
 	for id := range sealed {
@@ -173,7 +172,7 @@ func TestRewrapWaitsForOneSecret(t *testing.T) {
 	c.start(1, "new", "old")
 	c.wantHeldBack(1, "differs from that of node 0000000000000002")
 	c.start(2, "new", "old")
-	c.wantFinding(1, audit.Open, "the change is in progress")
+	c.wantFinding(1, Unconfirmed, "the change is in progress")
 	c.must(c.rewrap(1))
 	c.wantWrapped(1, "new", sealed)
 }
@@ -184,7 +183,7 @@ func TestRewrapWaitsForAnAbsentNode(t *testing.T) {
 	c.start(1, "new", "old")
 	delete(c.rings, 2)
 	c.wantHeldBack(1, "node 0000000000000002 has not confirmed")
-	c.wantFinding(1, audit.Open, "the keys of node 0000000000000002 were not checked")
+	c.wantFinding(1, NodeSilent, "the keys of node 0000000000000002 were not checked")
 	c.setState(2, cmap.Down)
 	c.wantHeldBack(1, "node 0000000000000002 has not confirmed")
 	c.setState(2, cmap.Out)

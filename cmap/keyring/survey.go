@@ -14,7 +14,6 @@ import (
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
-	"github.com/ais/ais/target/audit"
 )
 
 // reportCall is served from feature.Rewrap on.
@@ -55,16 +54,15 @@ func (r *Ring) report(ctx context.Context) (out report, err error) {
 	return out, err
 }
 
-// Findings asks all nodes about their keys. A node that lacks a key is wrong, and an unfinished change of the secret is
-// open. A cluster without keys has no findings.
-func (r *Ring) Findings(ctx context.Context) []audit.Finding {
+// Findings asks all nodes about their keys. A cluster without keys has no findings.
+func (r *Ring) Findings(ctx context.Context) []Finding {
 	view := r.config.State.View()
 	if len(keysOf(view)) == 0 && !r.usesKMS() {
 		return nil
 	}
 	s, err := r.survey(ctx, view)
 	if err != nil {
-		return []audit.Finding{{Severity: audit.Open, Rule: audit.RuleKeys, Text: err.Error()}}
+		return []Finding{{Kind: Unconfirmed, Text: err.Error()}}
 	}
 	return append(s.findings(), s.kmsFindings()...)
 }
@@ -144,20 +142,20 @@ func (s survey) obstacle() string {
 	return ""
 }
 
-func (s survey) findings() (all []audit.Finding) {
-	add := func(severity audit.Severity, rule string, node ais.NodeID, format string, args ...any) {
-		all = append(all, audit.Finding{Severity: severity, Rule: rule, Node: node, Text: fmt.Sprintf(format, args...)})
+func (s survey) findings() (all []Finding) {
+	add := func(kind FindingKind, node ais.NodeID, format string, args ...any) {
+		all = append(all, Finding{Kind: kind, Node: node, Text: fmt.Sprintf(format, args...)})
 	}
 	var stale []uint32
 	for _, a := range s.answers {
 		if a.report == nil {
 			if a.err != nil && a.node.State == cmap.Alive {
-				add(audit.Open, audit.RuleAsked, a.node.ID, "the keys of node %s were not checked: %v", a.node.ID, a.err)
+				add(NodeSilent, a.node.ID, "the keys of node %s were not checked: %v", a.node.ID, a.err)
 			}
 			continue
 		}
 		if missing := a.report.Missing; len(missing) > 0 {
-			add(audit.Wrong, audit.RuleKeys, a.node.ID, "node %s cannot open %s with its cluster secret, so %s there. "+
+			add(KeyMissing, a.node.ID, "node %s cannot open %s with its cluster secret, so %s there. "+
 				"Run all nodes with the current secret, and keep DIR/secret.before on at least one", a.node.ID, keyNames(missing), consequence(missing))
 		}
 		stale = append(stale, a.report.Stale...)
@@ -165,11 +163,11 @@ func (s survey) findings() (all []audit.Finding) {
 	slices.Sort(stale)
 	switch obstacle := s.obstacle(); {
 	case len(stale) > 0 && obstacle != "":
-		add(audit.Open, audit.RuleKeys, 0, "a former cluster secret is still needed for %s: %s", keyNames(slices.Compact(stale)), obstacle)
+		add(Unconfirmed, 0, "a former cluster secret is still needed for %s: %s", keyNames(slices.Compact(stale)), obstacle)
 	case len(stale) > 0:
-		add(audit.Open, audit.RuleKeys, 0, "a former cluster secret is still needed for %s: the change is in progress", keyNames(slices.Compact(stale)))
+		add(Unconfirmed, 0, "a former cluster secret is still needed for %s: the change is in progress", keyNames(slices.Compact(stale)))
 	case s.disagreement() != "":
-		add(audit.Open, audit.RuleKeys, 0, "%s", obstacle)
+		add(Unconfirmed, 0, "%s", obstacle)
 	}
 	return all
 }

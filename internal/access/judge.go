@@ -222,12 +222,6 @@ func denied(r *Request, q *policy.Request, kind string) error {
 		who, r.Action, q.Resource, article, kind)
 }
 
-// AsksObject reports whether the answer to an action on an object of the bucket hangs on the object, so that it must
-// be asked again if the object changes meanwhile.
-func (r *Rules) AsksObject(action string) bool {
-	return (r.Ownership.ACLs() || r.Yields) && onObject[action] != 0 || r.Policy != nil && r.Policy.Asks("s3:existingobjecttag/")
-}
-
 // Merge gives all policies of several lists, each once.
 func Merge(lists ...[]*policy.Policy) []*policy.Policy {
 	var all []*policy.Policy

@@ -165,13 +165,6 @@ type HashedReader struct {
 	checked bool
 }
 
-// NewHashedReader reads size bytes (-1: until io.EOF) of r, which must hash to want.
-func NewHashedReader(r io.Reader, size int64, want [32]byte) *HashedReader {
-	h := new(HashedReader)
-	h.Reset(r, size, want)
-	return h
-}
-
 // Reset makes h read another body.
 func (h *HashedReader) Reset(r io.Reader, size int64, want [32]byte) {
 	if h.sum == nil {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/sockets"
 	"github.com/valyala/fasthttp"
 )
 
@@ -37,7 +38,7 @@ func BenchmarkPut4KiB(b *testing.B) {
 
 func benchmark(b *testing.B, request string, bodySize int, h fasthttp.RequestHandler) {
 	s := httpserver.New(httpserver.Default(), httpserver.Handlers{S3: h}, slog.New(slog.DiscardHandler))
-	ln, _, err := httpserver.Listen(b.Context(), "127.0.0.1:0", "")
+	ln, _, err := httpserver.Listen(b.Context(), sockets.OS(), "127.0.0.1:0", "")
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/sockets"
 	"github.com/valyala/fasthttp"
 )
 
@@ -132,7 +133,7 @@ func serveChannels(t *testing.T, wrap func(net.Listener) net.Listener) (address 
 		ctx.SetConnectionClose()
 		ctx.Response.SetBodyString("channel " + string('0'+rune(httpserver.ChannelOf(ctx))))
 	}}, slog.New(slog.DiscardHandler))
-	ln, _, err := httpserver.Listen(t.Context(), "127.0.0.1:0", "")
+	ln, _, err := httpserver.Listen(t.Context(), sockets.OS(), "127.0.0.1:0", "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/sockets"
 	"github.com/valyala/fasthttp"
 )
 
@@ -31,7 +32,7 @@ type port struct {
 // handler says "api".
 func serve(t *testing.T, change func(*httpserver.Config), h fasthttp.RequestHandler) *port {
 	t.Helper()
-	ln, _, err := httpserver.Listen(t.Context(), "127.0.0.1:0", "")
+	ln, _, err := httpserver.Listen(t.Context(), sockets.OS(), "127.0.0.1:0", "")
 	if err != nil {
 		t.Fatalf("listen: %v", err)
 	}

@@ -12,18 +12,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Listen opens a TCP listener whose connections use the named congestion control; "" takes the
+// Listen opens a TCP listener on a network, whose connections use the named congestion control; "" takes the
 // system's default. It also says which one is used, for the log: where that is "bbr", replies are
 // paced, even on the loopback, and large ones are several times slower there than with "cubic".
 //
 // An algorithm that the kernel does not have, or does not allow this process, is an error of kind
 // Invalid that names those it does.
-func Listen(ctx context.Context, address, congestion string) (ln net.Listener, used string, err error) {
-	return ListenOn(ctx, sockets.OS(), address, congestion)
-}
-
-// ListenOn is Listen on the network of a machine that may be simulated.
-func ListenOn(ctx context.Context, network sockets.Network, address, congestion string) (ln net.Listener, used string, err error) {
+func Listen(ctx context.Context, network sockets.Network, address, congestion string) (ln net.Listener, used string, err error) {
 	lc := net.ListenConfig{Control: func(_, _ string, raw syscall.RawConn) error {
 		var serr error
 		err := raw.Control(func(fd uintptr) {

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/sockets"
 	"github.com/valyala/fasthttp"
 )
 
@@ -125,7 +126,7 @@ func TestBodySizeOfFiveTebibytes(t *testing.T) {
 }
 
 func TestCongestion(t *testing.T) {
-	ln, used, err := httpserver.Listen(t.Context(), "127.0.0.1:0", "reno")
+	ln, used, err := httpserver.Listen(t.Context(), sockets.OS(), "127.0.0.1:0", "reno")
 	if err != nil {
 		t.Fatalf("reno: %v", err)
 	}
@@ -133,10 +134,10 @@ func TestCongestion(t *testing.T) {
 	if used != "reno" {
 		t.Errorf("in use: got %q, want reno", used)
 	}
-	if _, _, err := httpserver.Listen(t.Context(), "127.0.0.1:0", "carrier-pigeon"); !ais.IsKind(err, ais.Invalid) && ais.NounOf(err) != ais.NounConfig {
+	if _, _, err := httpserver.Listen(t.Context(), sockets.OS(), "127.0.0.1:0", "carrier-pigeon"); !ais.IsKind(err, ais.Invalid) && ais.NounOf(err) != ais.NounConfig {
 		t.Errorf("unknown algorithm: got %v, want kind Invalid", err)
 	}
-	ln, used, err = httpserver.Listen(t.Context(), "127.0.0.1:0", "")
+	ln, used, err = httpserver.Listen(t.Context(), sockets.OS(), "127.0.0.1:0", "")
 	if err != nil || used == "" {
 		t.Fatalf("default: got %q, %v; want a name", used, err)
 	}

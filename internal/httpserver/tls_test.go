@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/sockets"
 	"github.com/valyala/fasthttp"
 )
 
@@ -32,7 +33,7 @@ func TestTLS(t *testing.T) {
 		o := &object{data: data, inline: string(path) == "/inline", bare: true, step: 64 << 10, closed: make(chan struct{})}
 		httpserver.SendObject(ctx, o, 0, int64(len(data)))
 	}}, slog.New(slog.DiscardHandler))
-	ln, _, err := httpserver.Listen(t.Context(), "127.0.0.1:0", "")
+	ln, _, err := httpserver.Listen(t.Context(), sockets.OS(), "127.0.0.1:0", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +76,7 @@ func TestSilentTLSConnections(t *testing.T) {
 	server := httptest.NewTLSServer(nil) // for its certificate
 	config := server.TLS.Clone()
 	server.Close()
-	ln, _, err := httpserver.Listen(t.Context(), "127.0.0.1:0", "")
+	ln, _, err := httpserver.Listen(t.Context(), sockets.OS(), "127.0.0.1:0", "")
 	if err != nil {
 		t.Fatal(err)
 	}

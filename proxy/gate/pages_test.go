@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/sockets"
 )
 
 // The client of a hugeBucket leaves during one page, long before the last.
@@ -68,7 +69,7 @@ func (hugeTable) DeleteBucket(context.Context, string) error {
 // serveOnce runs handle for one request through a real port. Its argument leave returns once the port has noticed that
 // the client has gone.
 func serveOnce(t *testing.T, handle func(ctx *fasthttp.RequestCtx, leave func())) {
-	ln, _, err := httpserver.Listen(t.Context(), "127.0.0.1:0", "")
+	ln, _, err := httpserver.Listen(t.Context(), sockets.OS(), "127.0.0.1:0", "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,6 +19,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/lifecycle/archivestate"
+	"github.com/ais/ais/internal/syntax"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -124,7 +125,7 @@ func sendStored(r *objectRequest, on gate.Resource) error {
 		return err
 	}
 	o := *reader.Object()
-	var piece span
+	var piece syntax.Span
 	if err = o.CheckContent(); err == nil {
 		o.Attributes = ais.Attributes{ETag: o.Attributes.ETag, ContentType: "application/octet-stream"}
 		piece, err = r.describe(&o)
@@ -133,7 +134,7 @@ func sendStored(r *objectRequest, on gate.Resource) error {
 		_ = reader.Close() // the error that counts is err
 		return err
 	}
-	httpserver.SendObject(r.ctx, reader, piece.offset, piece.size)
+	httpserver.SendObject(r.ctx, reader, piece.Offset, piece.Size)
 	return nil
 }
 

@@ -107,7 +107,7 @@ func startWith(t *testing.T, redundancy restapi.Redundancy) *service {
 		t.Fatalf("handler: %v", err)
 	}
 	server := httpserver.New(httpserver.Default(), httpserver.Handlers{S3: h.Serve, API: h.Serve, APIError: h.ErrorBody}, log)
-	ln, _, err := httpserver.Listen(t.Context(), "127.0.0.1:0", "")
+	ln, _, err := httpserver.Listen(t.Context(), sockets.OS(), "127.0.0.1:0", "")
 	if err != nil {
 		t.Fatalf("listen: %v", err)
 	}

@@ -5,20 +5,42 @@ import (
 	"slices"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap/keyring"
 	"github.com/ais/ais/target/audit"
 )
 
 // KeyChecker checks that every node can open the keys that the cluster secret wraps.
 type KeyChecker interface {
-	// Findings asks the nodes until ctx ends. A node that does not answer is a finding under audit.RuleAsked.
-	Findings(ctx context.Context) []audit.Finding
+	// Findings asks the nodes until ctx ends. A node that does not answer is a finding.
+	Findings(ctx context.Context) []keyring.Finding
 }
 
 func (h *Handler) keyFindings(ctx context.Context) []audit.Finding {
 	if h.config.Keys == nil {
 		return nil
 	}
-	return audit.Bound(h.config.Keys.Findings(ctx))
+	var all []audit.Finding
+	for _, f := range h.config.Keys.Findings(ctx) {
+		severity, rule := auditClass(f.Kind)
+		all = append(all, audit.Finding{Severity: severity, Rule: rule, Node: f.Node, Text: f.Text})
+	}
+	return audit.Bound(all)
+}
+
+// auditClass returns the severity and the rule under which an audit reports a finding about keys.
+func auditClass(kind keyring.FindingKind) (audit.Severity, string) {
+	switch kind {
+	case keyring.KeyMissing:
+		return audit.Wrong, audit.RuleKeys
+	case keyring.NodeSilent:
+		return audit.Open, audit.RuleAsked
+	case keyring.KMSOutage:
+		return audit.Wrong, audit.RuleKMS
+	case keyring.KMSNote:
+		return audit.Remark, audit.RuleKMS
+	default:
+		return audit.Open, audit.RuleKeys
+	}
 }
 
 // addKeyFindings adds a note for each finding. Only a missing key degrades the cluster: operators wait for "ok" between

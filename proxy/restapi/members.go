@@ -45,10 +45,10 @@ func sendMember(members member.Reader, r *objectRequest, shard gate.Resource, na
 		return err
 	}
 	if r.ctx.IsHead() {
-		r.ctx.Response.Header.SetContentLength(int(piece.size))
+		r.ctx.Response.Header.SetContentLength(int(piece.Size))
 		return file.Close()
 	}
-	httpserver.SendObject(r.ctx, file, piece.offset, piece.size)
+	httpserver.SendObject(r.ctx, file, piece.Offset, piece.Size)
 	return nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/restwire"
+	"github.com/ais/ais/internal/syntax"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -112,7 +113,7 @@ func (h *Handler) getObject(r *objectRequest) error {
 	if err != nil {
 		return err
 	}
-	var piece span
+	var piece syntax.Span
 	if err = reader.Object().CheckContent(); err == nil && len(reader.Object().Attributes.Encryption) > 0 {
 		var clear ais.ObjectReader
 		if clear, err = h.config.Encryption.Decrypt(reader); err == nil {
@@ -126,7 +127,7 @@ func (h *Handler) getObject(r *objectRequest) error {
 		_ = reader.Close() // the error that counts is err
 		return err
 	}
-	httpserver.SendObject(r.ctx, reader, piece.offset, piece.size)
+	httpserver.SendObject(r.ctx, reader, piece.Offset, piece.Size)
 	return nil
 }
 
@@ -139,12 +140,12 @@ func (h *Handler) headObject(r *objectRequest) error {
 	if err != nil {
 		return err
 	}
-	r.ctx.Response.Header.SetContentLength(int(piece.size))
+	r.ctx.Response.Header.SetContentLength(int(piece.Size))
 	return nil
 }
 
 // describe settles the reply to a read but for its bytes: conditions, range, status, headers.
-func (r *objectRequest) describe(o *ais.Object) (span, error) {
+func (r *objectRequest) describe(o *ais.Object) (syntax.Span, error) {
 	reply := &r.ctx.Response.Header
 	tag := make([]byte, 0, 48)
 	tag = append(o.Attributes.ETag.AppendTo(append(tag, '"')), '"')
@@ -158,22 +159,22 @@ func (r *objectRequest) describe(o *ais.Object) (span, error) {
 	if err := condition.Check(o); err != nil {
 		switch ais.NounOf(err) {
 		case "If-None-Match", "If-Modified-Since":
-			return span{}, ais.NounErrorf(ais.Precondition, nounNotModified, "not modified")
+			return syntax.Span{}, ais.NounErrorf(ais.Precondition, nounNotModified, "not modified")
 		}
-		return span{}, err
+		return syntax.Span{}, err
 	}
-	piece := span{size: o.Size}
+	piece := syntax.Span{Size: o.Size}
 	if header := r.ctx.Request.Header.Peek("Range"); len(header) > 0 && rangeStillHolds(&r.ctx.Request.Header, o) {
-		var kind rangeKind
-		switch piece, kind = parseRange(string(header), o.Size); kind {
-		case rangeWhole:
-			piece = span{size: o.Size}
-		case rangePart:
+		var kind syntax.RangeKind
+		switch piece, kind = syntax.ParseRange(string(header), o.Size); kind {
+		case syntax.RangeWhole:
+			piece = syntax.Span{Size: o.Size}
+		case syntax.RangePart:
 			r.ctx.SetStatusCode(http.StatusPartialContent)
-			reply.SetBytesV("Content-Range", appendContentRange(nil, piece, o.Size))
-		case rangeUnsatisfiable:
+			reply.SetBytesV("Content-Range", piece.AppendContentRange(nil, o.Size))
+		case syntax.RangeUnsatisfiable:
 			reply.Set("Content-Range", "bytes */"+strconv.FormatInt(o.Size, 10))
-			return span{}, ais.NounErrorf(ais.Invalid, nounRange, "range %s: the object has %d bytes", header, o.Size)
+			return syntax.Span{}, ais.NounErrorf(ais.Invalid, nounRange, "range %s: the object has %d bytes", header, o.Size)
 		}
 	}
 	reply.Set("Accept-Ranges", "bytes")

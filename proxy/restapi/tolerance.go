@@ -18,12 +18,7 @@ import (
 
 // Redundancy measures the cluster's redundancy by asking all targets.
 type Redundancy interface {
-	// Tolerances returns each bucket's tolerance as it would be without a node, or as it is if that is 0. The result
-	// is nil while some target runs a release that cannot report it.
-	//
-	// Deprecated: use Safety.Impact.
-	Tolerances(ctx context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket
-	// RecentTolerances may return a result of Tolerances that is a few seconds old. It returns nil if ctx ends first.
+	// RecentTolerances returns each bucket's tolerance, which may be a few seconds old. It returns nil if ctx ends first.
 	RecentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket
 	// CaughtUp reports whether a target is away and the others have nothing left to move under a map.
 	CaughtUp(ctx context.Context, m *cmap.Map) bool

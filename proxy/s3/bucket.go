@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/policy"
+	"github.com/ais/ais/internal/syntax"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -26,7 +27,7 @@ func (r *request) listBuckets() error {
 	limit := int64(bucketPageMax)
 	paged := false
 	if text := r.arg("max-buckets"); text != "" {
-		n, ok := parseOffset(text)
+		n, ok := syntax.ParseDigits(text)
 		if !ok || n < 1 || n > bucketPageMax {
 			return failArgument("Argument max-buckets must be an integer between 1 and 10000.", "max-buckets", text)
 		}

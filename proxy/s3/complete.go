@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/checksum"
 	"github.com/ais/ais/internal/sse"
+	"github.com/ais/ais/internal/syntax"
 )
 
 // completeBodyMax bounds the document of CompleteMultipartUpload, in bytes: 10,000 parts with tags and
@@ -119,8 +120,8 @@ func (r *request) readCompletion() (c completion, err error) {
 	c.size = -1
 	if text := r.header(headerMultipartSize); text != "" {
 		var ok bool
-		if c.size, ok = parseOffset(text); !ok {
-			if _, negative := parseOffset(strings.TrimPrefix(text, "-")); negative {
+		if c.size, ok = syntax.ParseDigits(text); !ok {
+			if _, negative := syntax.ParseDigits(strings.TrimPrefix(text, "-")); negative {
 				return c, failWith(codeInvalidRequest, "Value for x-amz-mp-object-size header is less than zero: '"+text+"'")
 			}
 			return c, failWith(codeInvalidRequest, "Value for x-amz-mp-object-size header is invalid: '"+text+"'")

@@ -5,6 +5,7 @@ import (
 	"github.com/ais/ais/internal/checksum"
 	"github.com/ais/ais/internal/objectio"
 	"github.com/ais/ais/internal/sse"
+	"github.com/ais/ais/internal/syntax"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -126,7 +127,7 @@ func (r *request) copyObject() error {
 	if algorithm == ais.ChecksumNone {
 		algorithm = o.Attributes.Checksum.Algorithm
 	}
-	r.beginCopy(o, reader, span{size: o.Size}, algorithm)
+	r.beginCopy(o, reader, syntax.Span{Size: o.Size}, algorithm)
 	encryption.declare(&attributes)
 	var reuse *ais.Reuse
 	if o.Bucket == r.bucket.ID && src.key == r.address.key { // also from a snapshot
@@ -205,12 +206,12 @@ func sumKnown(o *ais.Object, a ais.ChecksumAlgorithm) bool {
 
 // beginCopy makes a piece of o the body of the request. Digests of the whole that are known are not
 // computed again: the store has verified every block that it gives.
-func (r *request) beginCopy(o *ais.Object, reader ais.ObjectReader, piece span, a ais.ChecksumAlgorithm) {
-	whole := piece.size == o.Size
+func (r *request) beginCopy(o *ais.Object, reader ais.ObjectReader, piece syntax.Span, a ais.ChecksumAlgorithm) {
+	whole := piece.Size == o.Size
 	if whole && sumKnown(o, a) {
 		a = ais.ChecksumNone
 	}
-	r.body.beginCopy(objectio.NewReader(r.context(), reader, piece.offset, piece.size), a, whole && tagKnown(o))
+	r.body.beginCopy(objectio.NewReader(r.context(), reader, piece.Offset, piece.Size), a, whole && tagKnown(o))
 }
 
 // finishCopy ends a body that beginCopy began.

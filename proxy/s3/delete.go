@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/syntax"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -22,7 +23,7 @@ func (r *request) deleteObject() error {
 	}
 	c := r.readCondition(objectConditions)
 	if h := r.header(headerIfSize); h != "" {
-		size, ok := parseOffset(h)
+		size, ok := syntax.ParseDigits(h)
 		if !ok {
 			return failArgument("Invalid Argument", "x-amz-if-match-size", h)
 		}
@@ -85,7 +86,7 @@ func (r *request) markRetry(d *ais.DeleteRequest) {
 	}
 	for field := range strings.SplitSeq(r.header("Amz-Sdk-Request"), ";") {
 		if text, ok := strings.CutPrefix(strings.TrimSpace(field), "attempt="); ok {
-			if n, ok := parseOffset(text); ok && n > 1 {
+			if n, ok := syntax.ParseDigits(text); ok && n > 1 {
 				d.RepeatAfter = ais.MakeStamp(math.MaxUint16, 0, 0, 0) // a new request deletes whatever was written before it
 			}
 		}

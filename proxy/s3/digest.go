@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/internal/checksum"
 	"github.com/ais/ais/internal/checksum/md5lanes"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/syntax"
 )
 
 // pieceMax is how much of a body is read at once, in bytes: what was read is hashed at once, while it
@@ -266,7 +267,7 @@ func (r *request) readChecksumHeader() (found ais.ChecksumAlgorithm, value []byt
 	if a := found; a != ais.ChecksumNone {
 		if r.op.sub == "uploadId" && r.op.method == methodPost {
 			sum, parts, several := strings.Cut(text, "-")
-			if _, ok := parseOffset(parts); several && !ok {
+			if _, ok := syntax.ParseDigits(parts); several && !ok {
 				sum = ""
 			}
 			text = sum

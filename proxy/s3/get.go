@@ -3,11 +3,11 @@ package s3
 import (
 	"errors"
 	"slices"
-	"strconv"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/notify"
+	"github.com/ais/ais/internal/syntax"
 	"github.com/valyala/fasthttp"
 )
 
@@ -103,7 +103,7 @@ func (r *request) getObject() error {
 	if err == nil {
 		reader, err = u.read(reader)
 	}
-	var piece span
+	var piece syntax.Span
 	if err == nil {
 		piece, err = r.describe(reader.Object(), reader)
 	}
@@ -113,7 +113,7 @@ func (r *request) getObject() error {
 	}
 	u.tell(r)
 	r.recordRead(notify.AccessedGet, reader.Object())
-	httpserver.SendObject(r.ctx, reader, piece.offset, piece.size)
+	httpserver.SendObject(r.ctx, reader, piece.Offset, piece.Size)
 	return nil
 }
 
@@ -151,23 +151,23 @@ func (r *request) headObject() error {
 	}
 	u.tell(r)
 	r.recordRead(notify.AccessedHead, o)
-	r.ctx.Response.Header.SetContentLength(int(piece.size))
+	r.ctx.Response.Header.SetContentLength(int(piece.Size))
 	return nil
 }
 
 // describe settles the reply to a read but for its bytes: conditions, the piece that is asked for,
 // status and headers. parts is needed only where the request has a part number.
-func (r *request) describe(o *ais.Object, parts ais.ObjectReader) (span, error) {
+func (r *request) describe(o *ais.Object, parts ais.ObjectReader) (syntax.Span, error) {
 	if err := r.checkRead(o); err != nil {
-		return span{}, err
+		return syntax.Span{}, err
 	}
 	piece, status, err := r.piece(o, parts)
 	if err != nil {
-		return span{}, err
+		return syntax.Span{}, err
 	}
 	r.setObject(o)
 	if err := r.setOverrides(); err != nil {
-		return span{}, err
+		return syntax.Span{}, err
 	}
 	if status == fasthttp.StatusPartialContent {
 		r.ctx.SetStatusCode(status)
@@ -181,7 +181,7 @@ func (r *request) describe(o *ais.Object, parts ais.ObjectReader) (span, error) 
 
 // pieceChecksum is the checksum of what is read: that of the object, or of one part where the object's is made of those of
 // its parts. Of other pieces none is known.
-func (r *request) pieceChecksum(o *ais.Object, parts ais.ObjectReader, piece span) *ais.Checksum {
+func (r *request) pieceChecksum(o *ais.Object, parts ais.ObjectReader, piece syntax.Span) *ais.Checksum {
 	if o.Attributes.Checksum.Composite && r.args.Has("partNumber") {
 		n, _ := r.readPartNumber()
 		if sum, ok := partChecksum(parts, n); ok {
@@ -189,7 +189,7 @@ func (r *request) pieceChecksum(o *ais.Object, parts ais.ObjectReader, piece spa
 			return &sum
 		}
 	}
-	if piece.size == o.Size {
+	if piece.Size == o.Size {
 		return &o.Attributes.Checksum
 	}
 	return &ais.Checksum{}
@@ -215,8 +215,8 @@ func partChecksum(reader ais.ObjectReader, n int) (ais.Checksum, bool) {
 func (r *request) wantsChecksum() bool { return equalFold(r.peek(headerChecksumMode), "enabled") }
 
 // piece resolves partNumber and Range.
-func (r *request) piece(o *ais.Object, parts ais.ObjectReader) (span, int, error) {
-	whole := span{size: o.Size}
+func (r *request) piece(o *ais.Object, parts ais.ObjectReader) (syntax.Span, int, error) {
+	whole := syntax.Span{Size: o.Size}
 	header := r.header(headerRange)
 	if r.args.Has("partNumber") {
 		if header != "" {
@@ -237,16 +237,16 @@ func (r *request) piece(o *ais.Object, parts ais.ObjectReader) (span, int, error
 		if size == 0 {
 			return whole, fasthttp.StatusOK, nil
 		}
-		return span{offset, size}, fasthttp.StatusPartialContent, nil
+		return syntax.Span{Offset: offset, Size: size}, fasthttp.StatusPartialContent, nil
 	}
 	if header == "" || !r.rangeStillHolds(o) {
 		return whole, fasthttp.StatusOK, nil
 	}
-	piece, kind := parseRange(header, o.Size)
+	piece, kind := syntax.ParseRange(header, o.Size)
 	switch kind {
-	case rangePart:
+	case syntax.RangePart:
 		return piece, fasthttp.StatusPartialContent, nil
-	case rangeUnsatisfiable:
+	case syntax.RangeUnsatisfiable:
 		return whole, 0, &failure{code: codeInvalidRange,
 			detail:  []ais.Pair{{Name: "RangeRequested", Value: header}, {Name: "ActualObjectSize", Value: itoa(o.Size)}},
 			headers: []ais.Pair{{Name: headerContentRange, Value: "bytes */" + itoa(o.Size)}}}
@@ -257,19 +257,14 @@ func (r *request) piece(o *ais.Object, parts ais.ObjectReader) (span, int, error
 // readPartNumber reads partNumber.
 func (r *request) readPartNumber() (int, error) {
 	text := r.arg("partNumber")
-	n, ok := parseOffset(text)
+	n, ok := syntax.ParseDigits(text)
 	if !ok || n < 1 || n > ais.PartsMax {
 		return 0, failArgument("Part number must be an integer between 1 and 10000, inclusive.", "partNumber", text)
 	}
 	return int(n), nil
 }
 
-func (r *request) setContentRange(piece span, size int64) {
+func (r *request) setContentRange(piece syntax.Span, size int64) {
 	var buf [80]byte
-	b := append(buf[:0], "bytes "...)
-	b = strconv.AppendInt(b, piece.offset, 10)
-	b = append(b, '-')
-	b = strconv.AppendInt(b, piece.offset+piece.size-1, 10)
-	b = append(b, '/')
-	r.setBytes(headerContentRange, strconv.AppendInt(b, size, 10))
+	r.setBytes(headerContentRange, piece.AppendContentRange(buf[:0], size))
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/checksum"
+	"github.com/ais/ais/internal/syntax"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -49,7 +50,7 @@ func readLimit(args *fasthttp.Args, name string) (int, error) {
 	if text == "" {
 		return ais.ListLimitMax, nil
 	}
-	n, ok := parseOffset(text)
+	n, ok := syntax.ParseDigits(text)
 	if !ok || n > math.MaxInt32 {
 		if args.Has("versions") && text[0] == '-' {
 			return 0, failArgument("max-keys cannot be negative", "maxKeys", text)
@@ -62,7 +63,7 @@ func readLimit(args *fasthttp.Args, name string) (int, error) {
 // badLimit refuses a number that is none, or too large, or negative.
 func badLimit(name, text string) error {
 	if digits, ok := strings.CutPrefix(text, "-"); ok {
-		if _, negative := parseOffset(digits); negative {
+		if _, negative := syntax.ParseDigits(digits); negative {
 			return failArgument("Argument "+text+" must be an integer between 0 and 2147483647", name, text)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/checksum"
+	"github.com/ais/ais/internal/syntax"
 )
 
 // readUpload reads uploadId. What cannot be an id is the id of no upload.
@@ -186,23 +187,23 @@ func (r *request) uploadPartCopy() error {
 	defer encryption.end()
 	kept := cmp.Or(object.Checksum.Algorithm, ais.ChecksumCRC64NVME)
 	o := reader.Object()
-	piece := span{size: o.Size}
+	piece := syntax.Span{Size: o.Size}
 	if header := r.header(headerCopyRange); header != "" {
 		var ok bool
-		if piece, ok = parseCopyRange(header); !ok {
+		if piece, ok = syntax.ParseCopyRange(header); !ok {
 			return failArgument("The x-amz-copy-source-range value must be of the form bytes=first-last where first and last are the zero-based offsets of the first and last bytes to copy", "x-amz-copy-source-range", header)
 		}
-		if piece.offset >= o.Size || piece.size > o.Size-piece.offset {
+		if piece.Offset >= o.Size || piece.Size > o.Size-piece.Offset {
 			return failArgument("Range specified is not valid for source object of size: "+itoa(o.Size), "x-amz-copy-source-range", header)
 		}
 	}
-	if piece.size > ais.PartMax {
+	if piece.Size > ais.PartMax {
 		return failWith(codeInvalidRequest, "The specified copy source is larger than the maximum allowable size for a copy source: "+itoa(ais.PartMax))
 	}
 	r.beginCopy(o, reader, piece, kept)
 	body, begin := encryption.part(&r.body)
 	part, err := r.caller.PutPart(&ais.PartRequest{
-		Bucket: r.bucket, Name: r.address.key, Upload: id, Number: number, Size: piece.size, Begin: begin, Body: body,
+		Bucket: r.bucket, Name: r.address.key, Upload: id, Number: number, Size: piece.Size, Begin: begin, Body: body,
 		Seal: func() (ais.ETag, ais.Checksum, error) {
 			tag, sum, err := r.finishCopy(o, kept)
 			return encryption.tag(tag), sum, err

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/syntax"
 )
 
 // The parts of an object that one GetObjectAttributes tells at most, and unless asked for fewer.
@@ -45,7 +46,7 @@ func (r *request) readPartsPage() (p partsPage, err error) {
 		if text == "" || err != nil {
 			return or
 		}
-		n, ok := parseOffset(text)
+		n, ok := syntax.ParseDigits(text)
 		if !ok || n > 1<<31-1 {
 			err = failArgument("Argument "+strings.ToLower(header)+" must be an integer between 0 and 2147483647", strings.ToLower(header), text)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/syntax"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -149,7 +150,7 @@ func (r *request) sendPage(key string) error {
 	if err == nil {
 		reader, err = u.read(reader)
 	}
-	var piece span
+	var piece syntax.Span
 	if err == nil {
 		piece, err = r.describe(reader.Object(), reader)
 	}
@@ -158,10 +159,10 @@ func (r *request) sendPage(key string) error {
 		return err
 	}
 	if r.ctx.IsHead() {
-		r.ctx.Response.Header.SetContentLength(int(piece.size))
+		r.ctx.Response.Header.SetContentLength(int(piece.Size))
 		return reader.Close()
 	}
-	httpserver.SendObject(r.ctx, reader, piece.offset, piece.size)
+	httpserver.SendObject(r.ctx, reader, piece.Offset, piece.Size)
 	return nil
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/checksum"
+	"github.com/ais/ais/internal/syntax"
 )
 
 func (r *request) listParts() error {
@@ -21,7 +22,7 @@ func (r *request) listParts() error {
 	after := int64(0)
 	if text := r.arg("part-number-marker"); text != "" {
 		var ok bool
-		if after, ok = parseOffset(text); !ok || after > math.MaxInt32 {
+		if after, ok = syntax.ParseDigits(text); !ok || after > math.MaxInt32 {
 			return badLimit("part-number-marker", text)
 		}
 	}
