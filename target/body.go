@@ -97,13 +97,6 @@ func (p *payload) release() {
 	}
 }
 
-func (t *Target) awaitRoom(ctx context.Context, bucket *ais.Bucket, size int64) error {
-	if t.opt.AwaitRoom == nil {
-		return nil
-	}
-	return t.opt.AwaitRoom(ctx, bucket, size)
-}
-
 // read takes a whole body in. size is -1 where it is not known. With stage set it is staged however
 // small it is.
 func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size int64, stage bool) (payload, error) {
@@ -134,10 +127,7 @@ func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size in
 	p.on = o
 	p.relay = t.newRelay(ctx, o)
 	p.staged = o.lead.StageLending(o.bucket.ID, o.name, p.relay.extent)
-	var coding *volume.Coding
-	if t.opt.Coding != nil {
-		coding = t.opt.Coding(o.bucket.ID, size)
-	}
+	coding := t.opt.Coding(o.bucket.ID, size)
 	if coding != nil {
 		coding.Unencrypted = o.unencrypted
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/pacing"
 	"github.com/ais/ais/target/peers"
 	"github.com/ais/ais/test/testsize"
 )
@@ -127,42 +128,46 @@ func (c *citizen) start() {
 	carrier, err := peers.New(peers.Default(), end, func(id ais.NodeID) (string, bool) { return fmt.Sprintf("node%d:1", id), true }, nil)
 	fail(err)
 	began, epoch, died := time.Now(), paths.Epoch(), make(chan struct{})
-	options := Options{Self: c.id, Disks: paths, Seed: townSeed, Map: known, Volume: townConfig(), few: w.few,
-		Logger:       w.logger.With("node", c.id),
-		EarlyRelease: func() bool { return true },
-		PagedLooks:   func() bool { return true },
-		Overclaims:   c.overclaims.Load,
-		OverclaimsTo: func(ais.NodeID, ais.Slot) bool { return c.overclaims.Load() },
-
-		BucketOpen:  func(ais.BucketID) error { return nil },
-		Buckets:     func() []*ais.Bucket { return w.bucket },
-		Copies:      c.copies,
-		Histories:   func() histories { return *c.policy.Load() },
-		PlainCounts: c.plainCounts,
-		Peers:       linkedPeers{carrier, w, c.id},
-		Lease:       func() error { return c.leased(died) },
-		LeaseMost:   func() time.Duration { return townLife },
-		Clock:       func() ais.Instant { return ais.Instant(time.Since(began)) },
-		Accuse:      w.accuse,
-		Reborn: func(e ais.Epoch) {
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			w.note("node %d begins life %d, it has lost a mountpath", c.id, e)
-			c.epoch, c.grants = e, nil
-		},
-		Bereft: func(error) {},
-		Filling: func() Filling {
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			if w.asked != nil {
-				w.asked()
-			}
-			return w.filling
-		}}
-	if w.equip != nil {
-		w.equip(c, &options, mux, end)
+	o := plainOptions()
+	o.Self = c.id
+	o.Disks = paths
+	o.Seed = townSeed
+	o.Map = known
+	o.Volume = townConfig()
+	o.few = w.few
+	o.Logger = w.logger.With("node", c.id)
+	o.EarlyRelease = func() bool { return true }
+	o.PagedLooks = func() bool { return true }
+	o.Overclaims = c.overclaims.Load
+	o.OverclaimsTo = func(ais.NodeID, ais.Slot) bool { return c.overclaims.Load() }
+	o.Buckets = func() []*ais.Bucket { return w.bucket }
+	o.Copies = c.copies
+	o.Histories = func() histories { return *c.policy.Load() }
+	o.PlainCounts = c.plainCounts
+	o.Peers = linkedPeers{carrier, w, c.id}
+	o.Forward = w.forward
+	o.Lease = func() error { return c.leased(died) }
+	o.LeaseMost = func() time.Duration { return townLife }
+	o.Clock = func() ais.Instant { return ais.Instant(time.Since(began)) }
+	o.Accuse = w.accuse
+	o.OnNewIncarnation = func(e ais.Epoch) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.note("node %d begins life %d, it has lost a mountpath", c.id, e)
+		c.epoch, c.grants = e, nil
 	}
-	target, err := Open(ctx, options)
+	o.Filling = func() Filling {
+		filling, _ := w.repairSettings()
+		return filling
+	}
+	o.Budget = pacing.New(func() pacing.Limits {
+		filling, bandwidth := w.repairSettings()
+		return pacing.Limits{Bandwidth: bandwidth, Multiplier: filling.Multiplier}
+	})
+	if w.equip != nil {
+		w.equip(c, o, mux, end)
+	}
+	target, err := Open(ctx, *o)
 	fail(err)
 	if c.restored {
 		c.restored = false
@@ -187,6 +192,15 @@ func (c *citizen) start() {
 		c.life.Go(func() { _ = run(ctx) }) // what a crash breaks, breaks
 	}
 
+}
+
+func (w *town) repairSettings() (filling Filling, bandwidth int64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.asked != nil {
+		w.asked()
+	}
+	return w.filling, w.bandwidth
 }
 
 func (c *citizen) newID() (uint64, error) {

@@ -30,32 +30,22 @@ func (h diskHost) Changed() <-chan struct{} { return h.t.news.next() }
 
 func (h diskHost) NewIncarnation(e ais.Epoch) {
 	h.t.backfill.Withdraw()
-	h.t.opt.Reborn(e)
+	h.t.opt.OnNewIncarnation(e)
 }
 
-func (h diskHost) AllDisksFailed(err error) { h.t.opt.Bereft(err) }
+func (h diskHost) AllDisksFailed(err error) { h.t.opt.OnLastDiskLost(err) }
 
-func (h diskHost) HoldsShards(id ais.MountpathID) bool {
-	return h.t.opt.Vacant != nil && !h.t.opt.Vacant(id)
-}
+func (h diskHost) HoldsShards(id ais.MountpathID) bool { return !h.t.opt.Vacant(id) }
 
-func (h diskHost) WentBack(p *mountpath.Path) bool {
-	return h.t.opt.WentBack != nil && h.t.opt.WentBack(p)
-}
+func (h diskHost) WentBack(p *mountpath.Path) bool { return h.t.opt.WentBack(p) }
 
-func (h diskHost) Returned() {
-	if h.t.opt.Returned != nil {
-		h.t.opt.Returned()
-	}
-}
+func (h diskHost) Returned() { h.t.opt.Returned() }
 
 func (h diskHost) Reopens(p *mountpath.Path, status *diskset.Reopening) {
-	if h.t.opt.Reopens != nil {
-		h.t.opt.Reopens(p, (*Reopening)(status))
-	}
+	h.t.opt.Reopens(p, (*Reopening)(status))
 }
 
-func (h diskHost) MayResilver() bool { return h.t.opt.Resilvering == nil || h.t.opt.Resilvering() }
+func (h diskHost) MayResilver() bool { return h.t.opt.Resilvering() }
 
 func (h diskHost) Placement(m *cmap.Map) *cmap.Memo { return h.t.placement(m) }
 
@@ -70,7 +60,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 		FS: m.Path.FS, Dir: m.Path.Data(), Cluster: t.opt.Disks.Cluster(), Target: t.opt.Disks.Target(), Mountpath: m.Path.ID,
 		Witness: m.Path.IdentityFile(),
 		Space:   m.Path.Space, Clock: t.clock, Slot: t.slotOf, Copies: func(b ais.BucketID) uint8 { return uint8(t.opt.Copies(b)) },
-		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: t.opt.SetGone != nil, BareLists: t.opt.BareLists,
+		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: true, BareLists: t.opt.BareLists,
 		CarryLists: t.opt.CarryLists,
 		Coded:      t.opt.Coded,
 		CopiesAt:   func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
@@ -82,9 +72,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 			if e.Kind == volume.EventCorruptRead && e.Name != "" {
 				t.healLater(m, t.slotOf(e.Bucket, e.Name))
 			}
-			if t.opt.Events != nil {
-				t.opt.Events(m.Path.ID, e)
-			}
+			t.opt.Events(m.Path.ID, e)
 		},
 	}
 }
@@ -110,7 +98,7 @@ func (h diskHost) Within(counts claims.Counts, from, to ais.MapVersion) (ids []a
 }
 
 func (h diskHost) Rewritten(after, upTo ais.MapVersion) (counts claims.Counts) {
-	for _, history := range h.t.opt.histories() {
+	for _, history := range h.t.opt.Histories() {
 		if era := history.Live(upTo)[0]; era.Done > after {
 			counts |= 1 << era.Copies
 		}
@@ -120,14 +108,14 @@ func (h diskHost) Rewritten(after, upTo ais.MapVersion) (counts claims.Counts) {
 
 func (h diskHost) EverConverted(from, to ais.MapVersion) map[ais.BucketID]int {
 	highest := map[ais.BucketID]int{}
-	for id := range h.t.opt.histories() {
+	for id := range h.t.opt.Histories() {
 		highest[id] = claims.Counts(h.t.opt.countsOf(id, from, to)).Highest()
 	}
 	return highest
 }
 
 func (h diskHost) Converted(counts claims.Counts) (related claims.Counts) {
-	for id := range h.t.opt.histories() {
+	for id := range h.t.opt.Histories() {
 		if all := claims.Counts(h.t.opt.countsOf(id, 0, ^ais.MapVersion(0))); all&counts != 0 {
 			related |= all
 		}
@@ -154,9 +142,6 @@ func (h diskHost) Heal(ctx context.Context, m *mount, slot ais.Slot) error {
 }
 
 func (h diskHost) WhileMarked(ctx context.Context, repair func(store *volume.Store, gone bool)) error {
-	if h.t.opt.SetGone == nil {
-		return nil
-	}
 	return h.t.relinker.WhileMarked(ctx, repair)
 }
 

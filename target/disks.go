@@ -20,7 +20,7 @@ type Disks struct {
 }
 
 // Disks returns the target's mountpaths.
-func (t *Target) Disks() Disks { return Disks{set: t.disks, mayResilver: diskHost{t}.MayResilver} }
+func (t *Target) Disks() Disks { return Disks{set: t.disks, mayResilver: t.opt.Resilvering} }
 
 // Attach takes a new directory into use. Slots move there in the background.
 func (d Disks) Attach(ctx context.Context, dir string, pool mountpath.Pool) (ais.MountpathID, error) {

@@ -11,16 +11,9 @@ import (
 // replicated with the count of its own era. Reads use the lowest count, because a smaller replica set is a prefix
 // of a larger one and so holds the records of both.
 
-func (o *Options) histories() map[ais.BucketID]*ais.CopyHistory {
-	if o.Histories == nil {
-		return nil
-	}
-	return o.Histories()
-}
-
 // copiesAt returns the copy count of a bucket's records that are stamped under a map version.
 func (o *Options) copiesAt(b ais.BucketID, v ais.MapVersion) int {
-	if h := o.histories()[b]; h != nil {
+	if h := o.Histories()[b]; h != nil {
 		return h.At(v)
 	}
 	return o.Copies(b)
@@ -28,7 +21,7 @@ func (o *Options) copiesAt(b ais.BucketID, v ais.MapVersion) int {
 
 // countsOf returns a bit for each copy count that a bucket has had in use between two map versions.
 func (o *Options) countsOf(b ais.BucketID, from, to ais.MapVersion) (counts uint32) {
-	h := o.histories()[b]
+	h := o.Histories()[b]
 	if h == nil {
 		return 1 << o.Copies(b)
 	}
@@ -47,18 +40,11 @@ func (t *Target) classes() []int {
 	return t.opt.countsInUse(t.liveCounts)
 }
 
-// countsInUse returns the union of the counts of all buckets, lowest first. For a bucket without a history, countsOf
-// must return its copy count.
+// countsInUse returns the union of the counts of all buckets, lowest first. It calls countsOf for the buckets that have
+// a history.
 func (o *Options) countsInUse(countsOf func(ais.BucketID) uint32) []int {
-	counts := uint32(0)
-	if o.PlainCounts == nil {
-		for _, b := range o.Buckets() {
-			counts |= countsOf(b.ID)
-		}
-		return countList(counts)
-	}
-	counts = o.PlainCounts() // first, so that a bucket that gains a history meanwhile is not missed
-	for id := range o.histories() {
+	counts := o.PlainCounts() // first, so that a bucket that gains a history meanwhile is not missed
+	for id := range o.Histories() {
 		counts |= countsOf(id)
 	}
 	return countList(counts)
@@ -76,7 +62,7 @@ func countList(counts uint32) (all []int) {
 // mixedClasses returns the copy counts between which records are moving, lowest first.
 func (t *Target) mixedClasses() []int {
 	counts, settled := uint32(0), t.cluster.Load().Settled()
-	for id, h := range t.opt.histories() {
+	for id, h := range t.opt.Histories() {
 		if len(h.Live(settled)) > 1 {
 			counts |= t.liveCounts(id)
 		}
@@ -95,7 +81,7 @@ func (t *Target) withMixed(class int) []int {
 // epochFor returns the epoch for a write. It is never before the bucket's era, so that a replica accepts the record
 // only once it knows which copy count to replay it with.
 func (o *Options) epochFor(st *replica.Standing, b ais.BucketID) ais.MapVersion {
-	if h := o.histories()[b]; h != nil {
+	if h := o.Histories()[b]; h != nil {
 		return max(st.Epoch(), min(h.Last().Since, st.Map.Version()))
 	}
 	return st.Epoch()

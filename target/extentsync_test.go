@@ -22,7 +22,6 @@ func runUploadScript(t *testing.T, steps func(*script)) {
 	t.Helper()
 	runScript(t, 3, 2, func(s *script) {
 		s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
-			o.Forward = s.forward
 			o.Receives = func(string, string, int64) bool { return true }
 		}
 		s.nodes[2].crash(disk.LoseAll)

@@ -43,7 +43,7 @@ type Committed struct {
 // admit says why this target may not receive a body of that size now.
 func (o *operation) admit(t *Target, size int64) error {
 	err := t.orders(o)
-	if err == nil || t.opt.Receives == nil || t.beginning() != nil {
+	if err == nil || t.beginning() != nil {
 		return err
 	}
 	if home, ok := o.m.Home(o.s.ID()); ok && home != t.opt.Self && t.opt.Receives(o.bucket.Name, o.name, size) {
@@ -101,7 +101,7 @@ func (t *Target) store(ctx context.Context, o *operation, r Received, p *payload
 		return done, false, err
 	}
 	defer t.leave(o.bucket.ID)
-	stays := t.opt.Forward == nil || o.bucket.Cached() // another home may have changed the backend since this copy was fetched
+	stays := o.bucket.Cached() // another home may have changed the backend since this copy was fetched
 	if stays || p.relay == nil || !o.guest && p.relay.current(o) {
 		began := time.Now()
 		done, err = t.commitHere(ctx, o, &r, p)
@@ -132,7 +132,7 @@ func (t *Target) forward(ctx context.Context, o *operation, r Received, p *paylo
 		patience = writePatience
 		r.Write, r.Size = p.staged.Write(), p.staged.Size()
 	}
-	patience += t.spinUp()
+	patience += t.opt.SpinUp()
 	for {
 		began := time.Now()
 		tn, members := t.receivers(o, t.opt.copiesAt(o.bucket.ID, t.cluster.Load().Version()))

@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/disk"
-	"github.com/ais/ais/internal/transport"
 )
 
 // forward is Options.Forward in a town.
@@ -34,10 +32,6 @@ func (w *town) forward(ctx context.Context, to ais.NodeID, r *Received) (Committ
 func TestReceivedBodyFollowsItsSlot(t *testing.T) {
 	for _, size := range []int{100, ais.InlineMax + 1} {
 		runScript(t, 2, 2, func(s *script) {
-			s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) { o.Forward = s.forward }
-			s.nodes[2].crash(disk.LoseAll)
-			s.revive(2)
-			s.settleMap()
 			q := putRequest(s.b, s.key, content("new", size))
 			seal := q.Seal
 			q.Seal = func() (ais.Attributes, error) {

@@ -25,13 +25,6 @@ const (
 	stuckMax      = 256                     // writes that go on without their clients; one more refuses new ones
 )
 
-func (t *Target) spinUp() time.Duration {
-	if t.opt.SpinUp == nil {
-		return 0
-	}
-	return t.opt.SpinUp()
-}
-
 // write is a stamped entry on its way to the whole group. It is driven by one goroutine at a time.
 type write struct {
 	t       *Target

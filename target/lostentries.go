@@ -36,7 +36,7 @@ func (l *lostEntries) existElsewhere(now vouched) bool {
 
 // runLostEntries looks for witnesses while slots are missed.
 func (t *Target) runLostEntries(ctx context.Context) {
-	for t.opt.Shards != nil && flow.Poll(ctx, vouchAgain) {
+	for flow.Poll(ctx, vouchAgain) {
 		now := t.vouchedNow()
 		if len(t.disks.Arrangement().Missed) == 0 || t.disks.Unborn(now.m) || t.lost.existElsewhere(now) {
 			continue

@@ -25,7 +25,7 @@ func (t *Target) incomplete(mounts []*mount, copies int) bool {
 
 // runLostShards repairs what points into coded sets that are unreadable or were freed.
 func (t *Target) runLostShards(ctx context.Context) {
-	for t.opt.SetGone != nil && ctx.Err() == nil {
+	for ctx.Err() == nil {
 		t.relinker.Step(ctx)
 		flow.Poll(ctx, shardsAgain)
 	}

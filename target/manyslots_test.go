@@ -46,12 +46,16 @@ func TestComparingSlotsDoesNotVisitBucketsPerSlot(t *testing.T) {
 	runScript(t, 2, 2, func(s *script) {
 		synctest.Wait() // the target is idle, so its options can be replaced
 		node := s.nodes[2].target
-		node.opt.PlainCounts = nil
 		var visits atomic.Int64
 		buckets := node.opt.Buckets
 		node.opt.Buckets = func() []*ais.Bucket {
 			visits.Add(1)
 			return buckets()
+		}
+		plainCounts := node.opt.PlainCounts
+		node.opt.PlainCounts = func() uint32 {
+			visits.Add(1)
+			return plainCounts()
 		}
 		wantFewVisits := func(step string) {
 			if got := visits.Swap(0); got > slots/20 {
@@ -131,9 +135,6 @@ func TestBackfillsAreCountedUnderTheirOwnMap(t *testing.T) {
 			s.put(k, "v"+k)
 		}
 		before, sender := s.Newest().Version(), s.home(s.keys[0])
-		s.mu.Lock()
-		s.filling.Version = before
-		s.mu.Unlock()
 		c := s.join()
 		s.settled()
 		if old, _ := c.target.Rebalance(before); old.ObjRcv != 0 {

@@ -101,7 +101,7 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 	if r.Size > ais.ObjectMax {
 		return nil, ais.NounErrorf(ais.Invalid, ais.NounSize, "object of %d bytes: at most %d", r.Size, int64(ais.ObjectMax))
 	}
-	if err := t.awaitRoom(ctx, r.Bucket, r.Size); err != nil {
+	if err := t.opt.AwaitRoom(ctx, r.Bucket, r.Size); err != nil {
 		return nil, err
 	}
 	if err := t.beginUpload(ctx, r.Bucket.ID); err != nil {

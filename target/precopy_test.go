@@ -103,7 +103,7 @@ func TestABackfillContinuesAfterARestart(t *testing.T) {
 			}
 		}))
 		s.mu.Lock()
-		s.filling.Bandwidth = 4 << 10 // one record in each page
+		s.bandwidth = 4 << 10 // one record in each page
 		s.mu.Unlock()
 		joined := s.join()
 		s.await("the backfill is stopped", time.Minute, func() bool { return sent.Load() >= 10 })

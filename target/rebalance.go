@@ -6,23 +6,16 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/target/pacing"
 )
 
 // Filling says how copies are filled, and whether now.
 type Filling struct {
 	Enabled    bool
-	Version    ais.MapVersion // ignored: work is counted under the map version in force
-	Aborted    bool           // by an operator: the run of this map is over
-	Multiplier int            // slots that are filled side by side
-	Bandwidth  int64          // bytes a second that come in at most; 0 is no bound
+	Aborted    bool // by an operator: the run of this map is over
+	Multiplier int  // slots that are filled side by side
 
 	Compress      bool          // sources are asked for compressed replies
 	SourceTimeout time.Duration // the longest wait for one reply of a source; 0 is no bound
-}
-
-func (f Filling) limits() pacing.Limits {
-	return pacing.Limits{Bandwidth: f.Bandwidth, Multiplier: f.Multiplier}
 }
 
 // RebalanceStatus is what the fill under one map has done here.
@@ -60,7 +53,7 @@ func (t *Target) CaughtUp() ais.MapVersion {
 func (t *Target) Settleable() ais.MapVersion {
 	whole, m, v := t.WholeUnder(), t.cluster.Load(), t.disks.View(0, 1)
 	if len(v.Disks) > 1 && m.FewestAlive(m.Version()) < v.Most && slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive }) ||
-		t.opt.SetGone != nil && t.relinker.Due(m) { // the replicas that took its place must keep their entries
+		t.relinker.Due(m) { // the replicas that took its place must keep their entries
 		return 0
 	}
 	return whole

@@ -146,7 +146,7 @@ func (t *Target) Look(ctx context.Context, from ais.NodeID, q *replica.Look) (*r
 	if err := t.awaitQuestion(ctx, q.Map, q.Copies); err != nil {
 		return nil, err
 	}
-	if t.opt.OverclaimsTo != nil && t.opt.OverclaimsTo(from, q.Slot) { // before the claims are read
+	if t.opt.OverclaimsTo(from, q.Slot) { // before the claims are read
 		return nil, ais.Errorf(ais.Unavailable, "this target may have lost the last writes of slot %d", q.Slot)
 	}
 	return t.heldHere(q)

@@ -138,7 +138,7 @@ func TestPurgeWaitsForAFormerStandIn(t *testing.T) {
 
 func TestClientsMoveNoPayloadAndAreNotThrottled(t *testing.T) {
 	runScript(t, 1, 2, func(s *script) {
-		s.locked(func() { s.filling = Filling{Bandwidth: 1} })
+		s.locked(func() { s.filling, s.bandwidth = Filling{}, 1 })
 		s.wantAcknowledged(s.startPut(1, "new"))
 		s.addNode()
 		home, began := s.nodes[2].target, time.Now()

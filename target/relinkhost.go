@@ -34,20 +34,13 @@ func (h relinkHost) Revivals() uint64 { return h.t.disks.Revivals() }
 func (h relinkHost) Relinked(revivals uint64) { h.t.disks.Relinked(revivals) }
 
 func (h relinkHost) Confirmed(ctx context.Context, sets []ais.SetID) []bool {
-	if h.t.opt.SetsConfirmed != nil {
-		return h.t.opt.SetsConfirmed(ctx, sets)
-	}
-	confirmed := make([]bool, len(sets))
-	for i, set := range sets {
-		confirmed[i] = h.t.opt.Shards.Hold(ctx, set) == nil
-	}
-	return confirmed
+	return h.t.opt.SetsConfirmed(ctx, sets)
 }
 
 func (h relinkHost) Gone(ctx context.Context, set ais.SetID) bool { return h.t.opt.SetGone(ctx, set) }
 
 func (h relinkHost) Freed(ctx context.Context, set ais.SetID) bool {
-	return h.t.opt.SetFreed != nil && h.t.opt.SetFreed(ctx, set)
+	return h.t.opt.SetFreed(ctx, set)
 }
 
 // relinkDisk is a mountpath with the store that it had when it was listed.

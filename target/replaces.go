@@ -14,7 +14,7 @@ func (t *Target) Replaces(ctx context.Context, _ ais.NodeID, q *replica.Words) (
 	if err := t.awaitQuestion(ctx, q.Map, q.Copies); err != nil {
 		return nil, err
 	}
-	overclaims := t.opt.Overclaims != nil && t.opt.Overclaims() // before the claims are read
+	overclaims := t.opt.Overclaims() // before the claims are read
 	m := t.Map()
 	out := &replica.Worded{Empty: &ais.SlotSet{}}
 	for slot := range q.Slots.All() {
@@ -25,7 +25,7 @@ func (t *Target) Replaces(ctx context.Context, _ ais.NodeID, q *replica.Words) (
 	}
 	t.disks.FlushCopies(ctx)
 
-	relinking := t.opt.SetGone != nil && t.relinker.Due(m)
+	relinking := t.relinker.Due(m)
 	damaged := slices.ContainsFunc(t.Inspections(0), InspectionStatus.MayNeedRepair)
 	if overclaims || relinking || damaged || t.Sealed() < m.Version() || t.disks.Unborn(m) {
 		return nil, ais.Errorf(ais.Unavailable, "node %s may still need the former replicas", t.opt.Self)

@@ -52,7 +52,7 @@ func (w *write) drivePatiently(ctx context.Context) (done bool, err error) {
 	}
 	for range ais.CopiesMax {
 		w.resent = false
-		turn, cancel := context.WithTimeout(ctx, writePatience+w.t.spinUp())
+		turn, cancel := context.WithTimeout(ctx, writePatience+w.t.opt.SpinUp())
 		done, err = w.drive(turn)
 		cancel()
 		if done || !w.resent || w.stamped.Full() {
@@ -81,7 +81,7 @@ func (x *transfer) send(ctx context.Context, writes []volume.WriteRange) error {
 			if err != nil {
 				return err
 			}
-			call, cancel := context.WithTimeout(ctx, writePatience+x.t.spinUp())
+			call, cancel := context.WithTimeout(ctx, writePatience+x.t.opt.SpinUp())
 			err = x.t.giveExtent(call, x.slot, x.tn, x.to, &replica.Extent{Write: w.Write, Record: record, Last: seq == w.Extents-1})
 			cancel()
 			if err == nil && x.sent != nil {

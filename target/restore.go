@@ -27,7 +27,7 @@ func (v restoreView) Map() *cmap.Map { return v.t.Map() }
 func (v restoreView) Counts() []int  { return v.t.classes() }
 
 func (v restoreView) Kept(b ais.BucketID, stamped ais.MapVersion) bool {
-	history := v.t.opt.histories()[b]
+	history := v.t.opt.Histories()[b]
 	converted := history != nil && stamped < history.Last().Since
 	if known := v.t.newest(&ais.Bucket{ID: b}); known.Undo() > 0 { // it keeps its records after its removal
 		return !converted

@@ -28,7 +28,7 @@ type Rewritten struct {
 // Rewrite moves a bucket's records into its last era by writing them again. It works on those of the slots that this
 // target serves as an in-sync home, and returns after a few seconds. The result is valid even with an error.
 func (t *Target) Rewrite(ctx context.Context, b *ais.Bucket, slots *ais.SlotSet) (*Rewritten, error) {
-	h := t.opt.histories()[b.ID]
+	h := t.opt.Histories()[b.ID]
 	if h == nil {
 		return &Rewritten{}, ais.Errorf(ais.Precondition, "the policy of bucket %q has not changed", b.Name)
 	}

@@ -95,26 +95,34 @@ func (r *rig) start() {
 	if r.cluster != nil {
 		first = r.cluster
 	}
-	target, err := Open(context.Background(), Options{Self: rigNode, Disks: paths, Seed: 7, Map: first, Volume: r.config,
-		Logger: slog.New(r.log), BucketOpen: r.bucketOpen, Bucket: r.bucket, AwaitThaw: r.awaitThaw,
-		Buckets:     func() []*ais.Bucket { return []*ais.Bucket{{ID: 1}} },
-		Copies:      func(ais.BucketID) int { return max(r.copies, 1) },
-		Peers:       nobody{},
-		Lease:       func() error { return nil },
-		LeaseMost:   func() time.Duration { return time.Second },
-		Clock:       bootClock(),
-		Accuse:      func(ais.NodeID) {},
-		Reborn:      func(e ais.Epoch) { r.reborn <- e },
-		Bereft:      func(err error) { r.bereft <- err },
-		Filling:     func() Filling { return Filling{Enabled: true, Multiplier: 1} },
-		Resilvering: func() bool { return !r.resilverOnce.Load() || !r.resilverBegun.Swap(true) },
-		Vacant:      func(ais.MountpathID) bool { return r.occupied.Add(-1) < 0 },
-		Events: func(m ais.MountpathID, e volume.Event) {
-			select {
-			case r.events <- mountEvent{m, e}:
-			default:
-			}
-		}})
+	o := plainOptions()
+	o.Self = rigNode
+	o.Disks = paths
+	o.Seed = 7
+	o.Map = first
+	o.Volume = r.config
+	o.Logger = slog.New(r.log)
+	o.BucketOpen = r.bucketOpen
+	if r.bucket != nil {
+		o.Bucket = r.bucket
+	}
+	if r.awaitThaw != nil {
+		o.AwaitThaw = r.awaitThaw
+	}
+	o.Buckets = func() []*ais.Bucket { return []*ais.Bucket{{ID: 1}} }
+	o.Copies = func(ais.BucketID) int { return max(r.copies, 1) }
+	o.PlainCounts = func() uint32 { return 1 << max(r.copies, 1) }
+	o.OnNewIncarnation = func(e ais.Epoch) { r.reborn <- e }
+	o.OnLastDiskLost = func(err error) { r.bereft <- err }
+	o.Resilvering = func() bool { return !r.resilverOnce.Load() || !r.resilverBegun.Swap(true) }
+	o.Vacant = func(ais.MountpathID) bool { return r.occupied.Add(-1) < 0 }
+	o.Events = func(m ais.MountpathID, e volume.Event) {
+		select {
+		case r.events <- mountEvent{m, e}:
+		default:
+		}
+	}
+	target, err := Open(context.Background(), *o)
 	if err != nil {
 		r.t.Fatalf("open the target: %v", err)
 	}

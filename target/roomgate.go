@@ -25,7 +25,7 @@ func (t *Target) newRoomGate(ctx context.Context, bucket *ais.Bucket, staged *vo
 		if staged.BeginCoding(ctx) {
 			return nil
 		}
-		return t.awaitRoom(ctx, bucket, -1)
+		return t.opt.AwaitRoom(ctx, bucket, -1)
 	}}
 }
 

@@ -25,7 +25,7 @@ func (t *Target) Apply(m *cmap.Map) error {
 	if t.begun.Load() {
 		t.tellStables(t.slots.Watermarks.Due()) // a new home has to copy whatever is not known to be committed
 	}
-	histories := len(t.opt.histories()) > 0
+	histories := len(t.opt.Histories()) > 0
 	if histories {
 		t.BucketsChanged() // the map may begin an era
 	}

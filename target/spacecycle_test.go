@@ -84,7 +84,6 @@ func newSpaceCycle(t *testing.T, policy string, moreBuckets ...int) *spaceCycle 
 			s.coders.Store(c.id, newTownCoder(c, o, mux, end))
 			o.BareLists = s.bareLists.Load
 			o.SetsConfirmed = func(ctx context.Context, sets []ais.SetID) []bool { return s.coder(c.id).Confirmed(ctx, sets) }
-			o.SetGone = func(context.Context, ais.SetID) bool { return false } // a node then starts before it can read shards
 		}
 	})
 	for range 3 {

@@ -373,7 +373,8 @@ func TestAbortAtNinetyPercent(t *testing.T) {
 		v := s.Newest().Version()
 		done := func() int { r, _ := c.target.Rebalance(v); return int(r.ObjRcv) }
 		s.mu.Lock()
-		s.filling = Filling{Enabled: true, Multiplier: 1, Version: v, Bandwidth: 32 << 10} // one or two records in each call
+		s.filling = Filling{Enabled: true, Multiplier: 1}
+		s.bandwidth = 32 << 10 // one or two records in each call
 		s.asked = func() {
 			from1, _ := s.nodes[1].target.Rebalance(v) // the receiver counts only what it has synced
 			from2, _ := s.nodes[2].target.Rebalance(v)
@@ -392,7 +393,8 @@ func TestAbortAtNinetyPercent(t *testing.T) {
 		}
 		s.mu.Lock()
 		s.asked, s.waits = nil, false
-		s.filling = Filling{Enabled: true, Multiplier: 1, Version: v}
+		s.filling = Filling{Enabled: true, Multiplier: 1}
+		s.bandwidth = 0
 		s.mu.Unlock()
 		s.settled()
 		// What a look has brought meanwhile is not fetched again either.

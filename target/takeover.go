@@ -352,7 +352,7 @@ func (t *Target) spreadOnce(ctx context.Context, slot ais.Slot, tn *tenure, moun
 	if err != nil || len(records) == 0 {
 		return err // none: something newer is here, and on its way or there
 	}
-	if t.opt.histories()[it.Bucket] != nil {
+	if t.opt.Histories()[it.Bucket] != nil {
 		if tn, err = t.slots.At(slot).TenureBeside(tn, t.opt.copiesAt(it.Bucket, ais.MapVersion(it.Modified.MapVersion()))); err != nil {
 			return err
 		}

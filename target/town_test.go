@@ -34,20 +34,21 @@ type town struct {
 	logger *slog.Logger
 	links  links
 
-	mu       sync.Mutex // guards what follows; taken before that of a target's slot
-	rng      *rand.Rand
-	states   []*cmap.Map // what was agreed on, oldest first: maps, and their settled and cut forms
-	when     []time.Time // of states
-	policies []histories // of states
-	policy   histories   // for the next state
-	nodes    map[ais.NodeID]*citizen
-	seats    ais.SeatID
-	filling  Filling
-	parted   map[[2]ais.NodeID]bool
-	lagMost  time.Duration // from an agreement to its application
-	frozen   bool          // nobody is judged
-	waits    bool          // a map is not settled, nor cut
-	asked    func()        // called when a target asks how to fill, if it is set
+	mu        sync.Mutex // guards what follows; taken before that of a target's slot
+	rng       *rand.Rand
+	states    []*cmap.Map // what was agreed on, oldest first: maps, and their settled and cut forms
+	when      []time.Time // of states
+	policies  []histories // of states
+	policy    histories   // for the next state
+	nodes     map[ais.NodeID]*citizen
+	seats     ais.SeatID
+	filling   Filling
+	bandwidth int64 // of repairs, in bytes a second; 0 is no bound
+	parted    map[[2]ais.NodeID]bool
+	lagMost   time.Duration // from an agreement to its application
+	frozen    bool          // nobody is judged
+	waits     bool          // a map is not settled, nor cut
+	asked     func()        // called when a target asks how to fill, if it is set
 
 	// Set before the first node joins:
 	capacity   int64                                                         // of each filesystem; 0 is unlimited

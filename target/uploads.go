@@ -46,7 +46,7 @@ func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo,
 	if r.Size > ais.PartMax {
 		return none, ais.NounErrorf(ais.Invalid, ais.NounSize, "part of %d bytes: at most %d", r.Size, int64(ais.PartMax))
 	}
-	if err := t.awaitRoom(ctx, r.Bucket, r.Size); err != nil {
+	if err := t.opt.AwaitRoom(ctx, r.Bucket, r.Size); err != nil {
 		return none, err
 	}
 	if err := t.beginUpload(ctx, r.Bucket.ID); err != nil {

@@ -64,10 +64,8 @@ func (t *Target) enter(b ais.BucketID) error {
 
 // newest is a bucket as it is now.
 func (t *Target) newest(b *ais.Bucket) *ais.Bucket {
-	if t.opt.Bucket != nil {
-		if now, ok := t.opt.Bucket(b.ID); ok && now.Revision >= b.Revision {
-			return now
-		}
+	if now, ok := t.opt.Bucket(b.ID); ok && now.Revision >= b.Revision {
+		return now
 	}
 	return b
 }

@@ -27,8 +27,8 @@ func (f Fleet) Filling() target.Filling {
 	c := f.State.Config()
 	allowed, stopped := rebalance.Allowed(f.Env, f.State.View())
 	return target.Filling{Enabled: allowed, Aborted: stopped,
-		Multiplier: f.Memory.Multiplier(int(c.Get(control.RebalanceMultiplier).Int())), Bandwidth: c.Get(control.RebalanceBandwidth).Size(),
-		Compress: c.Get(control.RebalanceCompression).Text() == "always", SourceTimeout: c.Get(control.RebalanceDestRetryTime).Duration()}
+		Multiplier: f.Memory.Multiplier(int(c.Get(control.RebalanceMultiplier).Int())),
+		Compress:   c.Get(control.RebalanceCompression).Text() == "always", SourceTimeout: c.Get(control.RebalanceDestRetryTime).Duration()}
 }
 
 // Resilvering implements target.Options.Resilvering.

@@ -101,8 +101,8 @@ func (k *Keeper) Stands() consensus.Stands {
 	return s
 }
 
-// Reborn has the map know that this target begins a new life.
-func (k *Keeper) Reborn(e ais.Epoch) {
+// OnNewIncarnation has the map know that this target begins a new life.
+func (k *Keeper) OnNewIncarnation(e ais.Epoch) {
 	k.Dir.RaiseEpoch(e)
 	k.Replica.StandingChanged()
 }

@@ -86,7 +86,7 @@ func newEngine(t testing.TB) *engine {
 	began := time.Now()
 	config := volume.DefaultConfig()
 	config.VolumeSize = 64 << 20
-	store, err := target.Open(t.Context(), target.Options{Self: alone, Disks: paths, Seed: uint64(cluster.HashSeed), Map: soleMap(t),
+	store, err := target.Open(t.Context(), withoutCluster(target.Options{Self: alone, Disks: paths, Seed: uint64(cluster.HashSeed), Map: soleMap(t),
 		Volume: config, Logger: quiet, Buckets: func() []*ais.Bucket { return state.View().Buckets() },
 		Copies: func(ais.BucketID) int { return 1 }, Lease: func() error { return nil }, LeaseMost: func() time.Duration { return time.Second },
 		Clock: func() ais.Instant { return ais.Instant(time.Since(began)) }, Accuse: func(ais.NodeID) {},
@@ -97,7 +97,13 @@ func newEngine(t testing.TB) *engine {
 				return ais.NounErrorf(ais.Unavailable, ais.NounBucket, "bucket %d takes no writes", id)
 			}
 			return nil
-		}})
+		},
+		PlainCounts: func() uint32 {
+			if len(state.View().Buckets()) == 0 {
+				return 0
+			}
+			return 1 << 1
+		}}))
 	must(err)
 	ctx, stop := context.WithCancel(context.Background())
 	var running sync.WaitGroup
