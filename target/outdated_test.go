@@ -71,7 +71,8 @@ func (s *script) strandOutdatedDisk() ais.MountpathID {
 
 func TestOutdatedDiskIsKeptAsTheLastCopy(t *testing.T) {
 	runScript(t, 1, 2, func(s *script) {
-		if err := s.nodes[1].target.Disks().Forget(s.ctx, s.strandOutdatedDisk()); err != nil {
+		lost := s.strandOutdatedDisk()
+		if err := s.nodes[1].target.Disks().Forget(s.ctx, lost); err != nil {
 			t.Fatal(err)
 		}
 		s.settleMap()

@@ -13,7 +13,7 @@ func spaceTable() []mutation {
 		rule("node out: only an in-sync replica knows that a record is deleted", reclaim, replaced, reclaim+"/replaced.go", " && some&inSync != 0", ""),
 		rule("node out: an uncommitted overwrite is no delete", reclaim, replaced, reclaim+"/replaced.go", "targetInSync && committed", "targetInSync"),
 		rule("node out: the map settles only after its repair", "target", returned,
-			"target/rebalance.go", "t.opt.SetGone != nil && t.relinker", "false && t.relinker"),
+			"target/rebalance.go", "t.relinker.Due(m)", "false"),
 		rule("node out: keys that were lost with a freed set are backfilled", "target", returned,
 			"target/internal/relink/replay.go", "store.LoseKeys(set)", "error(nil)"),
 		rule("a revived disk is repaired before it is in sync", "target", "TestReturnedDisksLeaveFreedSetsBeforeTheSparesAreReleased",
