@@ -179,7 +179,11 @@ func (p *payload) sendMissing(ctx context.Context, o *operation, tn *tenure, mem
 			r.to, r.failed[to] = append(r.to, to), true
 		}
 		if r.failed[to] {
-			x := transfer{t: p.t, slot: o.s.ID(), tn: tn, from: o.lead, to: to, first: p.staged.Coded()}
+			x := transfer{t: p.t, slot: o.s.ID(), tn: tn, from: o.lead, to: to, first: p.staged.Coded(), sent: func(n int) error {
+				p.t.resends.bytes.Add(int64(n))
+				return nil
+			}}
+			p.t.resends.payloads.Add(1)
 			err := x.send(ctx, []volume.WriteRange{p.staged.Range()})
 			if err == nil && x.first > 0 {
 				err = r.end(ctx, p.staged, tn, to)

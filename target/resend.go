@@ -11,12 +11,11 @@ import (
 	"github.com/ais/ais/target/replica"
 )
 
-// resendCount counts the work of givePayload.
+// resendCount counts the work of givePayload and sendMissing.
 type resendCount struct{ payloads, bytes atomic.Int64 }
 
-// Resends reports how often, since the target was opened, a replica received a record without its payload and this
-// target sent the payload from disk, and how many bytes it sent. Both stay zero while no node, disk or connection
-// changes.
+// Resends reports how often, since the target was opened, it has sent a payload from disk because a replica missed it
+// during the upload, and how many bytes it sent. Both stay zero while no node, disk or connection changes.
 func (t *Target) Resends() (payloads, bytes int64) {
 	return t.resends.payloads.Load(), t.resends.bytes.Load()
 }
