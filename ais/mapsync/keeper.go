@@ -141,8 +141,9 @@ func (k *Keeper) AwaitServing(ctx context.Context, longest time.Duration) error 
 
 // Recall asks the peers about this node. It must run before the node has sent any other message, and after the
 // replica has applied its committed entries: the first of those make every founder the only voter.
-func (k *Keeper) Recall(ctx context.Context, endpoint transport.Network, hosts []string) (err error) {
-	start := restorecheck.Start{Generation: k.State.Map().Generation(), Epoch: k.Dir.Record.Epoch, Seat: k.Dir.Boot.Seat,
+// unannounced is the first incarnation that no peer can know.
+func (k *Keeper) Recall(ctx context.Context, endpoint transport.Network, hosts []string, unannounced ais.Epoch) (err error) {
+	start := restorecheck.Start{Generation: k.State.Map().Generation(), Epoch: unannounced, Seat: k.Dir.Boot.Seat,
 		SoleVoter: k.Replica.Status().SoleVoter, Logged: logged(k.Dir)}
 	k.confirmed, err = start.Judge(recall(ctx, endpoint, hosts))
 	return err

@@ -15,10 +15,7 @@ import (
 // CheckLog refuses a control log that is older than the node's disks and than its peers' state. It must run before
 // Raft: a sole voter appends entries at each start, so repeated starts would make its log look new enough.
 func CheckLog(ctx context.Context, dir *nodedir.Dir, hosts []string) error {
-	if dir.Disks == nil {
-		return nil
-	}
-	return statecopy.CheckNewer(dir.Disks.Paths(), dir.Boot.Seat, logged(dir), func(g ais.Generation) ais.ControlIndex {
+	return statecopy.CheckNewer(dir.ReadablePaths(), dir.Boot.Seat, logged(dir), func(g ais.Generation) ais.ControlIndex {
 		var endpoint *transport.Endpoint
 		id, err := dir.LoadIdentity()
 		if err == nil {

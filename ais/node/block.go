@@ -99,6 +99,9 @@ type deviceChunks struct {
 
 // serveISCSI opens the iSCSI ports that are configured.
 func (n *node) serveISCSI(g *group) error {
+	if n.interim != nil {
+		return nil
+	}
 	var open [2]block.Listener
 	for i, p := range n.cfg.iscsiPorts() {
 		if *p.address == "" {

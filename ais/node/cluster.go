@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"math"
 	randv2 "math/rand/v2"
 	"sync"
 	"time"
@@ -33,13 +34,17 @@ func (n *node) startReplica(g *group) (err error) {
 	weigher.Begin(g.ctx)
 	n.wired = make(chan struct{})
 	n.postman = consensus.NewPostman(n.network, n.network.Find, n.log)
-	n.replica, err = consensus.NewReplica(consensus.Options{
+	options := consensus.Options{
 		Config: consensus.Config{Node: self, Roles: n.cfg.Roles, Epoch: n.epoch(), Start: n.member.Start(), KeepSilent: true,
 			Bootstrap: n.dir.Record.Forming, Random: randv2.New(randv2.NewPCG(randv2.Uint64(), randv2.Uint64())), Logger: n.log},
 		Boot: n.dir.Boot, Log: n.dir.RaftLog, Sender: n.postman, Forwarder: consensus.NewForwarder(n.network, n.network.Find),
 		Clock: n.machine.Boot, NewID: newProposalID, Fence: n.primary.Fence, Serve: n.servePrimary, Probe: n.probeAsPrimary,
 		Applied: n.applied, Standing: n.standing.Stands, Stopping: g.ctx.Done(), Spare: n.spare,
-	})
+	}
+	if n.interim != nil {
+		n.adaptReplica(&options)
+	}
+	n.replica, err = consensus.NewReplica(options)
 	if err != nil {
 		return err
 	}
@@ -47,6 +52,9 @@ func (n *node) startReplica(g *group) (err error) {
 	n.dir.RaftLog = nil // Run closes it
 	n.state = nodestate.New(self, watchedReplica{n.replica}, n.machine.Lease)
 	n.state.Time = n.newClock()
+	if n.interim != nil {
+		n.state.Barred = n.obstacle
+	}
 	n.network.Map = n.state.Map
 	n.prober = linkprobe.New(linkprobe.Config{Self: self, Network: n.network, Report: n.replica.ReportLinks, Grantor: n.grantor, Log: n.log})
 	n.member.Replica, n.member.State = n.replica, n.state
@@ -91,6 +99,9 @@ func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
 	case <-ctx.Done():
 		return
 	}
+	if n.state.Await(ctx, upgrade.Supported) != nil { // a founder is primary earlier
+		return
+	}
 	var work sync.WaitGroup
 	work.Go(func() { n.deletes().Orphaned(ctx) })
 	work.Go(func() { n.dispatch.TrackAsPrimary(ctx) })
@@ -113,7 +124,11 @@ func (n *node) startEndpoint(g *group, id *clusterca.Identity) error {
 	if err != nil {
 		return err
 	}
-	if err := n.standing.Recall(g.ctx, endpoint, n.member.ClusterHosts()); err != nil {
+	unannounced := n.dir.Record.Epoch
+	if n.interim != nil {
+		unannounced = math.MaxUint32 // the next process begins an incarnation, and checks it
+	}
+	if err := n.standing.Recall(g.ctx, endpoint, n.member.ClusterHosts(), unannounced); err != nil {
 		return err
 	}
 	n.release.cluster()
@@ -123,6 +138,9 @@ func (n *node) startEndpoint(g *group, id *clusterca.Identity) error {
 	}
 	n.network.Attach(endpoint)
 	g.start("cluster port", controlPhase, func(ctx context.Context) error { return endpoint.Run(ctx, port) })
+	if n.interim != nil {
+		g.start("releases of the other nodes", controlPhase, n.followReleases)
+	}
 	return nil
 }
 
@@ -138,19 +156,22 @@ func (n *node) routes() *transport.Mux {
 	})
 	n.state.Handle(m, n.replica.ProposeRoute())
 	nodenet.Serve(m, nodenet.Anyone, n.member.Routes()...)
-	nodenet.Serve(m, nodenet.Anyone, n.prober.Route())
+	nodenet.Serve(m, nodenet.Anyone, n.prober.Route(), primary.ReleaseRoute())
 	n.state.Handle(m, n.standing.Restores.RecallRoute(func() (*cmap.Map, ais.ControlIndex, []ais.SeatID) {
 		view := n.replica.View()
 		return view.Map(), view.Index(), n.replica.Status().VoterSeats
 	}))
 	n.state.Handle(m, n.reports.Routes()...)
-	n.state.Handle(m, n.auditor.Routes()...)
 	n.state.Handle(m, n.keys.Route())
 	n.state.Handle(m, n.state.Time.Route())
 	n.state.Handle(m, n.observer.Routes()...)
 	n.state.Handle(m, n.diagnostics.Routes()...)
-	n.state.Handle(m, n.disks.Routes()...)
 	n.state.Handle(m, n.primary.Routes()...)
+	if n.interim != nil {
+		return m
+	}
+	n.state.Handle(m, n.auditor.Routes()...)
+	n.state.Handle(m, n.disks.Routes()...)
 	n.state.Handle(m, n.dispatch.Routes()...)
 	n.catchup.Serve(m)
 	n.block.Serve(m)

@@ -143,7 +143,6 @@ func (n *node) openFront(g *group) *httpserver.Server {
 	web := console.New(n.bucketDomains, func() bool { return control.SandboxesPages(n.state.View()) })
 	web.Off = n.cfg.Console == ConsoleOff
 	_, web.Port, _ = splitAddress(n.cfg.Console) // 0 without a port
-	h.S3, h.API = web.Wrap(n.gateway.S3), web.Wrap(aistore.RedirectUploads(n.gateway.API))
 	config := n.frontConfig()
 	config.Observe = (&admission.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}).Observe
 	config.Describe = n.doors.Describe
@@ -152,8 +151,12 @@ func (n *node) openFront(g *group) *httpserver.Server {
 	config.KeepAlive = n.doors.KeepAlive
 	config.KeepAliveAPI = admission.KeepAliveAPI
 	config.Now = n.state.Time.Now
-	config.Share = n.sharer.Enter
-	g.start("fair share", storePhase, func(ctx context.Context) error { return n.sharer.Run(ctx, config.Requests, n.machine.Pipe) })
+	if n.interim == nil { // an interim process passes no request on, and serves only operators
+		h.S3, h.API = n.gateway.S3, aistore.RedirectUploads(n.gateway.API)
+		config.Share = n.sharer.Enter
+		g.start("fair share", storePhase, func(ctx context.Context) error { return n.sharer.Run(ctx, config.Requests, n.machine.Pipe) })
+	}
+	h.S3, h.API = web.Wrap(h.S3), web.Wrap(h.API)
 	server := httpserver.New(config, h, n.log)
 	n.observer.Front.Store(server)
 	n.metrics.MustRegister(server.Metrics())

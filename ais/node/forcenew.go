@@ -4,14 +4,14 @@ import (
 	"context"
 
 	"github.com/ais/ais/ais/nodedir"
-	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/nodenet"
 	"github.com/ais/ais/cmap/primary"
 	"github.com/ais/ais/internal/transport"
 )
 
 // checkForceNew is primary.CheckForceNew for a node that does not run.
-func checkForceNew(ctx context.Context, dir *nodedir.Dir, m *cmap.Map) error {
+func checkForceNew(ctx context.Context, dir *nodedir.Dir, v *control.View) error {
 	var endpoint *transport.Endpoint
 	id, err := dir.LoadIdentity()
 	if err == nil {
@@ -22,7 +22,7 @@ func checkForceNew(ctx context.Context, dir *nodedir.Dir, m *cmap.Map) error {
 		return nil
 	}
 	defer endpoint.Close()
-	network := nodenet.New(&nodenet.Book{Map: func() *cmap.Map { return m }})
+	network := nodenet.New(&nodenet.Book{Map: v.Map})
 	network.Attach(endpoint)
-	return primary.CheckForceNew(ctx, network.ByID(), dir.Record.Node, m)
+	return primary.CheckForceNew(ctx, network.ByID(), dir.Record.Node, v)
 }

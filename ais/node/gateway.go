@@ -87,6 +87,8 @@ func (n *node) openGateway(g *group) (err error) {
 // serving fails while this node would hold a request for an object.
 func (n *node) serving() error {
 	switch stores := n.cfg.Roles.Has(ais.RoleTarget); {
+	case n.interim != nil:
+		return n.obstacle()
 	case !n.doors.Started(), stores && !n.standing.Restores.Serving():
 		return ais.Errorf(ais.Unavailable, "it is starting")
 	case !n.state.Granted():

@@ -25,6 +25,7 @@ const (
 type group struct {
 	ctx   context.Context // ends when the node is to stop
 	stop  context.CancelCauseFunc
+	idle  bool // the node has no objects and no lease, so the parts of leavePhase and storePhase are left out
 	parts [phases]struct {
 		ctx    context.Context
 		cancel context.CancelFunc
@@ -45,6 +46,9 @@ func newGroup(parent context.Context) *group {
 // start runs a part until its phase stops. A part that ends before that has failed, whether it says
 // why or not.
 func (g *group) start(name string, in phase, run func(context.Context) error) {
+	if g.idle && (in == leavePhase || in == storePhase) {
+		return
+	}
 	p := &g.parts[in]
 	p.wait.Go(func() {
 		err := run(p.ctx)

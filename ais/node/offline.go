@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/consensus"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/upgrade"
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/restorecheck"
 )
@@ -48,6 +49,10 @@ func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use 
 	view, err := consensus.StateOf(n.dir.Boot, false)
 	if err != nil {
 		return err
+	}
+	if len(view.Map().Nodes()) > 0 && !upgrade.Supported(view) {
+		return ais.Errorf(ais.Precondition, "the cluster is at command level %d, where this release opens no mountpath: "+
+			"first start all nodes with it, or run this command with the release that the node ran last", view.Level())
 	}
 	if err := n.dir.OpenDisks(ctx); err != nil {
 		return err

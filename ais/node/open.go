@@ -39,6 +39,9 @@ func (n *node) open(g *group) error {
 	if err := n.openCluster(g); err != nil {
 		return err
 	}
+	if n.interim != nil {
+		return n.openInterim(g)
+	}
 	if err := n.openObjects(g); err != nil {
 		return err
 	}
@@ -85,6 +88,10 @@ func (n *node) openDir(g *group) error {
 	if err := n.dir.OpenSecret(); err != nil {
 		return err
 	}
+	var err error
+	if n.interim, err = n.interimFor(); err != nil {
+		return err
+	}
 	c := &n.cfg
 	n.network = nodenet.New(&nodenet.Book{})
 	n.member = membership.New(membership.Config{Dir: n.dir, Network: n.network, Zone: c.Zone, Version: n.surroundings.Version,
@@ -94,7 +101,11 @@ func (n *node) openDir(g *group) error {
 	if err := n.member.Admit(g.ctx, n.listenEarly, n.health.SetWaiting); err != nil {
 		return err
 	}
-	if err := n.dir.BeginEpoch(g.ctx); err != nil {
+	if n.interim != nil {
+		g.idle = true
+		n.member.Size = n.interim.size
+		n.dir.RaiseEpoch(n.interim.recorded.Epoch)
+	} else if err := n.dir.BeginEpoch(g.ctx); err != nil {
 		return err
 	}
 	n.health.SetID(n.dir.Record.Node)
@@ -150,9 +161,15 @@ func (n *node) openCluster(g *group) error {
 	g.start("gossip", controlPhase, talk.Run)
 	g.start("gossip hints", controlPhase, n.member.FollowHints)
 	g.start("other nodes", controlPhase, n.member.FollowPeers)
-	g.start("incarnation", controlPhase, n.standing.FollowIncarnation)
 	g.start("generation", controlPhase, n.member.FollowGeneration)
 	g.start("removal", controlPhase, n.member.FollowRemoval)
+	if n.interim != nil {
+		return nil
+	}
+	g.start("incarnation", controlPhase, n.standing.FollowIncarnation)
+	if err := n.awaitSupportedLevel(g.ctx); err != nil {
+		return err
+	}
 	g.start("deletes of buckets", leavePhase, n.deletes().Own)
 	g.start("snapshots of buckets", leavePhase, n.snapshots.Run)
 	g.start("keys", controlPhase, n.keys.Run)

@@ -90,7 +90,7 @@ type Heap interface {
 // started has ended; the error is the first of a part that failed, or nil after an ordinary stop.
 //
 // A node whose control state is to be replaced (its cluster has gone on without it in a newer generation,
-// or the operator starts one here) stops and starts again within Run.
+// or the operator starts one here) stops and starts again within Run. So does an interim process.
 func Run(ctx context.Context, cfg Config, s Surroundings) error {
 	for {
 		err, newer, restored := runOnce(ctx, cfg, s), membership.Outdated{}, restorecheck.Error{}
@@ -99,6 +99,8 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 			err = nodedir.RejoinRestored(cfg.dir(s.machine(), s.Log), restored)
 		case errors.Is(err, primary.ErrForceNew):
 			err = nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), "", s.AsOwner, nil) // the running node has asked its peers
+		case errors.Is(err, errOtherProcess):
+			err = nil
 		case errors.As(err, &newer):
 			err = nodedir.LeaveGeneration(cfg.dir(s.machine(), s.Log), newer.Newer)
 		default:
@@ -181,6 +183,9 @@ func (n *node) openAndServe(g *group) error {
 	g.start("public port", frontPhase, func(ctx context.Context) error { return server.Run(ctx, publicPort) })
 	g.start("configuration", storePhase, n.followConfig)
 	n.health.SetReady()
+	if n.interim != nil {
+		return nil
+	}
 	n.log.Info("ready", "listen", publicPort.Addr(), "tls", certificate != nil, "admin", n.cfg.Admin, "node", n.dir.Record.Node,
 		"congestion", congestion, "memory_bytes", n.shares().Total, "took", time.Since(n.observer.Started).Round(time.Millisecond))
 	if n.surroundings.Greeter != nil {
@@ -203,6 +208,8 @@ type node struct {
 	release      reservations
 	group        *group
 	closers      []func() error // in the order of opening
+
+	interim *interim // nil in an ordinary process
 
 	dir           *nodedir.Dir
 	member        *membership.Member

@@ -65,6 +65,13 @@ func start(t *testing.T, cfg Config) *running {
 
 // startIn is start with the log and the machine of s.
 func startIn(t *testing.T, cfg Config, s Surroundings) *running {
+	r := launch(t, cfg, s)
+	r.awaitReady()
+	return r
+}
+
+// launch runs a node, and does not wait for it.
+func launch(t *testing.T, cfg Config, s Surroundings) *running {
 	client, err := api.New(api.Options{Endpoint: "http://" + cfg.Listen, AccessKey: testKey, Secret: testSecret})
 	if err != nil {
 		t.Fatal(err)
@@ -75,7 +82,6 @@ func startIn(t *testing.T, cfg Config, s Surroundings) *running {
 	go func() {
 		r.ended <- Run(ctx, cfg, Surroundings{Log: s.Log, Machine: s.Machine, Announce: r.said, Version: "test", Heap: &r.heap})
 	}()
-	r.awaitReady()
 	return r
 }
 

@@ -249,6 +249,20 @@ func (d *Dir) OpenDisks(ctx context.Context) (err error) {
 	return err
 }
 
+// ReadablePaths returns the mountpaths of a target for reading their files. Until they are open, it knows only the
+// configured ones.
+func (d *Dir) ReadablePaths() (paths []*mountpath.Path) {
+	if d.Disks != nil {
+		return d.Disks.Paths()
+	}
+	if d.Roles.Has(ais.RoleTarget) {
+		for _, dir := range d.Mountpaths {
+			paths = append(paths, &mountpath.Path{Dir: dir, FS: d.Machine.FS})
+		}
+	}
+	return paths
+}
+
 // BeginEpoch makes the number of this start durable, on the mountpaths of a target or in the record.
 func (d *Dir) BeginEpoch(ctx context.Context) error {
 	used, restored, err := restorecheck.Saved(d.Machine.FS, d.Path)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/statecopy"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/consensus"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/raftlog"
@@ -26,7 +25,7 @@ const (
 )
 
 // ForceNew implements node.ForceNew. check may refuse it before the state is replaced, and may be nil.
-func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, check func(context.Context, *Dir, *cmap.Map) error) (err error) {
+func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, check func(context.Context, *Dir, *control.View) error) (err error) {
 	if !c.Roles.Has(ais.RoleProxy) {
 		return ais.Errorf(ais.Precondition, "only a proxy can be primary: add the role proxy to this node (it has %s)", c.Roles)
 	}
@@ -60,7 +59,7 @@ func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, chec
 		return err
 	}
 	if check != nil {
-		if err := check(ctx, d, view.Map()); err != nil {
+		if err := check(ctx, d, view); err != nil {
 			return err
 		}
 	}

@@ -39,13 +39,13 @@ func (f failover) steady(d time.Duration) map[*node]time.Duration {
 }
 
 func TestBusyDisksCostNoLease(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		for _, n := range f.nodes {
 			n.speed = busyDisk(3 * time.Second)
 		}
 		change := f.changeKeys()
 		for n, gap := range f.steady(30 * time.Second) {
-			if grace := lease.Usable(lease.Grace(6*time.Second, control.Level)); gap >= grace {
+			if grace := lease.Usable(lease.Grace(6 * time.Second)); gap >= grace {
 				f.t.Errorf("%s had no grant for %v, want less than the grace period of %v", n.name, gap, grace)
 			}
 		}
@@ -56,7 +56,7 @@ func TestBusyDisksCostNoLease(t *testing.T) {
 }
 
 func TestBusyDiskDelaysNoOtherNode(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		f.victim.speed = busyDisk(6 * time.Second)
 		f.propose(-1, f.primary(), control.MapTouch{}, nil)
 		for n, gap := range f.steady(40 * time.Second) {
@@ -68,7 +68,7 @@ func TestBusyDiskDelaysNoOtherNode(t *testing.T) {
 }
 
 func TestEntriesThatNoGrantNamesDelayNoGrant(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		for _, n := range f.nodes {
 			n.speed = busyDisk(7 * time.Second)
 		}
@@ -83,7 +83,7 @@ func TestEntriesThatNoGrantNamesDelayNoGrant(t *testing.T) {
 
 func TestElectionOnBusyDisks(t *testing.T) {
 	for write, elections := range map[time.Duration]ais.Term{3 * time.Second: 1, 7 * time.Second: 5} {
-		failovers(t, control.Level, func(f failover) {
+		failovers(t, func(f failover) {
 			for _, n := range f.nodes {
 				n.speed = busyDisk(write)
 			}
@@ -94,7 +94,7 @@ func TestElectionOnBusyDisks(t *testing.T) {
 
 // The only possible candidate cannot tell from its own disk how long the vote takes.
 func TestElectionWaitsForABusyVoter(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		f.net.shut(between(f.nodes[:1], f.nodes[2:])...)
 		f.changeKeys()
 		f.pass(200 * time.Millisecond)
@@ -116,7 +116,7 @@ func (f failover) wantSuccessor(elections ais.Term) {
 }
 
 func TestNodeWithAHungLogIsReplaced(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		f.victim.speed.stalled = f.now + time.Minute
 		f.changeKeys()
 		f.steady(9 * time.Second)
@@ -131,7 +131,7 @@ func TestNodeWithAHungLogIsReplaced(t *testing.T) {
 }
 
 func TestPauseOfAllLogsMarksNoNodeDown(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		for _, n := range f.nodes {
 			n.speed.stalled = f.now + 40*time.Second
 		}

@@ -19,15 +19,13 @@ type failover struct {
 }
 
 // failovers runs a scenario for several seeds, with the primary and with another node as the victim.
-func failovers(t *testing.T, level uint32, scenario func(failover)) {
+func failovers(t *testing.T, scenario func(failover)) {
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			f := failover{world: newWorld(seed, nil), t: t}
 			f.snapshotEvery = 1 // a restarted process then sees no earlier setting
 			for range 3 {
-				n := f.add(ais.RoleProxy|ais.RoleTarget, "")
-				n.level = level
-				n.start()
+				f.add(ais.RoleProxy|ais.RoleTarget, "").start()
 			}
 			f.victim = f.nodes[seed%2]
 			f.pass(10*time.Second + time.Duration(f.rng.Int64N(int64(time.Second))))
@@ -72,7 +70,7 @@ func (f failover) shortenLease() {
 const failoverMax = 2600 * time.Millisecond
 
 func TestDeadProcessIsDownSoon(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		for range fallsBorne + 1 { // quick restarts do not delay the return
 			f.victim.stop(false)
 			f.wantAfter(failoverMax, cmap.Down)
@@ -94,7 +92,7 @@ func TestDeadProcessIsDownSoonInANewCluster(t *testing.T) {
 }
 
 func TestLongAbsencesDelayTheReturn(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		for _, want := range []cmap.State{cmap.Alive, cmap.Alive, cmap.Down} {
 			f.victim.stop(false)
 			f.pass(15 * time.Second)
@@ -105,7 +103,7 @@ func TestLongAbsencesDelayTheReturn(t *testing.T) {
 }
 
 func TestStalledNodeStaysAlive(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		f.net.reset(f.victim) // its next renewal refutes that
 		f.pass(2 * time.Second)
 		f.victim.pause()
@@ -116,7 +114,7 @@ func TestStalledNodeStaysAlive(t *testing.T) {
 
 // A node that has lost its log is alive from its join, and may be slow to send its first renewal.
 func TestRejoinedNodeIsNotAbsent(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		f.victim.stop(false)
 		f.wantAfter(failoverMax, cmap.Down)
 		f.victim.storage.damage()
@@ -127,7 +125,7 @@ func TestRejoinedNodeIsNotAbsent(t *testing.T) {
 }
 
 func TestFirewallBeforeALiveNode(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		f.firewall()
 		f.wantAfter(failoverMax, cmap.Down)
 		f.net.heal()
@@ -136,7 +134,7 @@ func TestFirewallBeforeALiveNode(t *testing.T) {
 }
 
 func TestFirewallAfterTheLeaseWasShortened(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		f.shortenLease()
 		f.firewall()
 		f.wantAfter(17*time.Second, cmap.Down)
@@ -144,7 +142,7 @@ func TestFirewallAfterTheLeaseWasShortened(t *testing.T) {
 }
 
 func TestFirewallAfterTheVotersRestarted(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		f.shortenLease()
 		f.firewall()
 		for _, n := range f.nodes {
@@ -157,24 +155,8 @@ func TestFirewallAfterTheVotersRestarted(t *testing.T) {
 	})
 }
 
-// The first primary is of a release that grants the whole lease. Its successor must wait for that.
-func TestFirewallInAMixedCluster(t *testing.T) {
-	failovers(t, 7, func(f failover) {
-		f.bend.onSend = changed(func(n *node, m *consensus.Message) {
-			if m.Grant != nil && n.id == firstNode {
-				m.Grant.Life = 6 * time.Second
-			}
-		})
-		f.pass(2 * time.Second)
-		f.victim = f.nodes[1]
-		f.firewall()
-		f.nodes[0].deliver(consensus.SetPrimary{Node: f.nodes[2].id})
-		f.wantAfter(7*time.Second, cmap.Down)
-	})
-}
-
 func TestYoungPrimaryMarksDownSoon(t *testing.T) {
-	failovers(t, control.Level, func(f failover) {
+	failovers(t, func(f failover) {
 		for _, n := range f.nodes {
 			n.stop(false)
 			n.start()

@@ -39,7 +39,6 @@ type node struct {
 	gone       bool           // left the cluster for ever
 	wanted     bool           // in the cluster, or on its way into it: runs again after the faults
 	powerless  bool           // its machine went off with its last process, and refuses no connection
-	level      uint32         // the command level of its program
 	mirror     *journal       // what its log must hold
 
 	// Of the process.
@@ -101,7 +100,7 @@ func (n *node) addresses() cmap.Addresses {
 }
 
 func (n *node) versions() cmap.Versions {
-	return cmap.Versions{Format: 1, Wire: 2, Command: n.level, Program: "sim"}
+	return cmap.Versions{Format: 1, Wire: 2, Command: control.Level, Program: "sim"}
 }
 
 // start starts a process, as the node does: the log is opened, a damaged one set aside; with a new log the

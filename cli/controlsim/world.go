@@ -58,7 +58,7 @@ func newWorld(seed uint64, lines io.Writer) *world {
 // add makes a node that is off.
 func (w *world) add(roles ais.Roles, zone string) *node {
 	id := ais.NodeID(len(w.nodes) + 1)
-	n := &node{w: w, id: id, name: fmt.Sprintf("n%d", id), roles: roles, zone: zone, wanted: true, level: control.Level,
+	n := &node{w: w, id: id, name: fmt.Sprintf("n%d", id), roles: roles, zone: zone, wanted: true,
 		clock: newClock(w.rng, w.now), speed: fastDisk(), mirror: &journal{}}
 	if w.realDisks {
 		n.storage = newRealStorage(w.seed, uint64(id), w.logger(n))

@@ -26,11 +26,10 @@ import (
 //	5     array of 2: seat, control index
 //	6     node that is accused; version 2 only
 //	7     array of 2: origin, and an array of links, each an array of 4: node, epoch, state, bytes per second;
-//	      version 2 only, and only for receivers with feature.Links
-//	8     the sender, which is rebuilding an index; version 2 only, and only with feature.RebuildingNodes
+//	      version 2 only
+//	8     the sender, which is rebuilding an index; version 2 only
 //
-// Version 2 is used only where it must be, and for receivers that know it (cmap.Versions.Wire). Sender and
-// receiver are not in a message: the transport knows both.
+// Version 2 is used only where it must be. Sender and receiver are not in a message: the transport knows both.
 
 // WireVersion is the newest version of messages between nodes that this program reads.
 const WireVersion = 2

@@ -4,6 +4,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/cmap/upgrade"
 )
 
 // propose takes a command of a client of this node.
@@ -27,7 +29,10 @@ func (m *Machine) propose(p Propose) {
 		m.effects.Outcomes = append(m.effects.Outcomes, Outcome{Ticket: earlier, Err: err})
 		return
 	}
-	err := control.CheckLevel(m.view, p.Command)
+	err := upgrade.Admit(m.view, p.Command)
+	if err == nil {
+		err = control.CheckLevel(m.view, p.Command)
+	}
 	if err == nil {
 		err = control.CheckState(m.view, p.Command)
 	}
@@ -64,10 +69,13 @@ func (m *Machine) replaceTicket(p Propose) (earlier uint64, ok bool) {
 	return 0, false
 }
 
-// checkJoin refuses a node that comes with the id of another that lives, from another seat: a copy of its
+// checkJoin refuses a node of an old release, and one that comes with the id of another that lives, from another seat: a copy of its
 // directory, or a thief. A node that lost its log is let in again when the lease of its last process has
 // run out.
 func (m *Machine) checkJoin(n *cmap.Node) error {
+	if n.Versions.Command < feature.Automatic {
+		return ais.Errorf(ais.Precondition, "node %s supports command level %d, but this cluster needs level %d: it needs a newer ais", n.ID, n.Versions.Command, feature.Automatic)
+	}
 	known, ok := m.Map().Node(n.ID)
 	at, seen := m.office.seen[n.ID]
 	if !ok || !seen || known.Seat == n.Seat || known.State != cmap.Alive || m.now-at >= ais.Instant(m.leaseLife()) {

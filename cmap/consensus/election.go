@@ -55,7 +55,7 @@ func (m *Machine) maybeCampaign() {
 	if m.quiet < m.campaignAt+m.voteWait && !m.soleVoter() {
 		return
 	}
-	if !m.voter() || !m.duties.MayCampaign() || m.leaving || m.awaitsLog() {
+	if !m.voter() || !m.duties.MayCampaign() || m.leaving || m.awaitsLog() || !m.mayLead() {
 		if m.leader != 0 {
 			_ = m.raft.ForgetLeader() // whoever cannot campaign must not take it for alive for ever; no error: it is a follower
 		}

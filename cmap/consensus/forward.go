@@ -95,10 +95,3 @@ func (r *Replica) ProposeRoute() rpc.Route {
 		return reply, nil
 	})
 }
-
-// ServePropose is ProposeRoute as a transport.CallHandler.
-//
-// Deprecated: use ProposeRoute.
-func (r *Replica) ServePropose(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
-	return r.ProposeRoute().Serve(ctx, rpc.Peer{Node: from.Node, Roles: from.Roles}, request)
-}

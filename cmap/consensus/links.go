@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/consensus/detector"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/links"
 )
 
@@ -49,8 +48,7 @@ func (m *Machine) reportLinks(r LinkReport) {
 }
 
 func (m *Machine) sendLinks(to ais.NodeID, r LinkReport) {
-	n, ok := m.Map().Node(to)
-	if ok && n.Versions.Command >= feature.Links {
+	if _, ok := m.Map().Node(to); ok {
 		m.send(Message{To: to, Links: &r})
 	}
 }

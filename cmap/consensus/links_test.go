@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/links"
 )
 
@@ -32,20 +31,6 @@ func TestAPrimaryWithBrokenLinksHandsOver(t *testing.T) {
 		n, _ := r.primary().machine.Map().Node(id)
 		if n.Still() != (id == faulty.id) {
 			t.Errorf("node %d is %s, and node %d is faulty", id, n.State, faulty.id)
-		}
-	}
-}
-
-// It would close the stream that also carries the renewals.
-func TestAnOlderPrimaryGetsNoLinkReport(t *testing.T) {
-	for level, want := range map[uint32]int{feature.Automatic: 0, feature.Links: 1} {
-		r := newRig(t)
-		r.level = level
-		r.form(3)
-		r.deliver()
-		r.step(r.nodes[2], LinkReport{})
-		if got := len(r.queue); got != want {
-			t.Errorf("level %d: %d messages, want %d", level, got, want)
 		}
 	}
 }

@@ -34,6 +34,10 @@ type Config struct {
 	// which the Machine knows nothing, so the caller has to remove it.
 	KeepSilent bool
 
+	// Interim marks a process that began below the supported command level, and ends when that is reached. It takes no
+	// lease, and needs the event Releases to become primary or to announce itself.
+	Interim bool
+
 	// Bootstrap makes a fresh log the first of a new cluster. A node with others to join never does.
 	Bootstrap bool
 
@@ -98,6 +102,8 @@ type Machine struct {
 	absentUntil ais.Instant    // until then the primary's port counts as closed
 	newer       ais.Generation // one above the own that others speak of; 0: none
 	newerFrom   ais.NodeID     // who does
+
+	releases *Releases // the last that an interim process was told; nil before the first
 
 	// seats says which node sits where, as far as the map or messages tell.
 	seats map[ais.SeatID]ais.NodeID
@@ -287,6 +293,8 @@ func (m *Machine) Step(now ais.Instant, e Event) {
 		if m.presiding() {
 			m.office.judge.Probed(m.now, e.Node, e.OK)
 		}
+	case Releases:
+		m.releases = &e
 	case Leave:
 		m.leave()
 	}

@@ -29,6 +29,7 @@ type rig struct {
 
 	needed ais.NodeID // has the last copy of some data
 
+	seed    uint64    // of the timeouts of elections
 	quietly bool      // machines log nothing
 	roles   ais.Roles // of nodes that are added from now on; 0: proxy and target
 	level   uint32    // of commands that they know; 0: all that there are
@@ -44,6 +45,7 @@ type member struct {
 	epoch    ais.Epoch
 	roles    ais.Roles
 	level    uint32 // of commands that its program knows
+	interim  bool   // its processes are interim ones
 	outcomes map[uint64]Outcome
 	duties   []Duty
 	holdTerm bool // duties are not done
@@ -84,8 +86,8 @@ func (r *rig) start(m *member, bootstrap bool) {
 		r.t.Fatal(err)
 	}
 	m.epoch++
-	m.machine, err = New(Config{Node: m.id, Roles: m.roles, Epoch: m.epoch, Start: m.start(), Bootstrap: bootstrap, Stands: r.stands,
-		Random: rand.New(rand.NewPCG(uint64(m.id), uint64(m.epoch))), Logger: logger}, m.boot)
+	m.machine, err = New(Config{Node: m.id, Roles: m.roles, Epoch: m.epoch, Start: m.start(), Bootstrap: bootstrap, Stands: r.stands, Interim: m.interim,
+		Random: rand.New(rand.NewPCG(uint64(m.id), r.seed+uint64(m.epoch))), Logger: logger}, m.boot)
 	if err != nil {
 		r.t.Fatal(err)
 	}

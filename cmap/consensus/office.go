@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/cmap/consensus/detector"
 	"github.com/ais/ais/cmap/consensus/leadership"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/lease"
 	"github.com/ais/ais/cmap/upgrade"
 )
@@ -140,7 +141,7 @@ func (m *Machine) enterOffice() {
 func (m *Machine) leaseLongest() time.Duration {
 	most := m.view.LeaseMost()
 	if m.view.AlwaysGraceful() || len(m.Map().Nodes()) == 0 { // before the first node, nothing was granted
-		most -= lease.Grace(most, control.Level)
+		most -= lease.Grace(most)
 	}
 	unseen := m.began + ais.Instant(most)
 	end := max(unseen, m.lives.End(m.office.elected))
@@ -278,7 +279,9 @@ func (m *Machine) roundDone(r raft.ReadState) {
 func (m *Machine) grant(round uint64) {
 	o := m.office
 	for _, g := range o.grantor.Confirm(m.now, round, m.Map(), m.view.GrantIndex(), m.grantLife()) {
-		m.send(Message{To: g.Node, Grant: &g})
+		if upgrade.Supported(m.view) { // below it the grantor only keeps count, by which the judge tells who is down
+			m.send(Message{To: g.Node, Grant: &g})
+		}
 	}
 }
 
@@ -318,6 +321,9 @@ func (m *Machine) decide() {
 	if o.proposed != (control.ProposalID{}) || m.view.Cluster().ID == 0 {
 		return
 	}
+	if m.besideOlder() {
+		return // they are refused, so they would be marked out, and the level would rise without them
+	}
 	if c := o.upgradeDue(m.view); c != nil {
 		m.proposeOwn(c)
 		return
@@ -342,7 +348,7 @@ func (m *Machine) decide() {
 			return
 		}
 	}
-	if c := m.settlement(); c != nil {
+	if c := m.settlement(); c != nil && upgrade.Supported(m.view) {
 		m.proposeOwn(c)
 	}
 }
@@ -403,7 +409,7 @@ func (m *Machine) startsDue() (control.Command, bool) {
 			o.why[id] = "has restarted, but cannot exchange data with other nodes"
 			continue
 		}
-		if s.Versions.Command < m.view.Level() {
+		if s.Versions.Command < max(m.view.Level(), feature.Automatic) {
 			m.refuse("start of an older ais") // the state would refuse all starts for its sake
 			o.why[id] = "its release is too old for this cluster: upgrade the node"
 			continue

@@ -7,15 +7,15 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/lease"
+	"github.com/ais/ais/cmap/upgrade"
 )
 
 // renew asks the primary for the next lease, or says goodbye.
 func (m *Machine) renew() {
 	primary := m.primaryNode()
 	self, member := m.Used().Map().Node(m.cfg.Node)
-	if m.now < m.renewAt || primary == 0 || !member {
+	if m.now < m.renewAt || primary == 0 || !member || !m.trusts(primary) || m.superseded() {
 		return
 	}
 	if m.leaving {
@@ -23,20 +23,18 @@ func (m *Machine) renew() {
 		return
 	}
 	m.renewAt = m.now + min(renewEvery, ais.Instant(m.grantLife()/renewalsPerGrant))
-	if m.stands.Rebuilding && self.State == cmap.Down && m.view.Level() >= feature.RebuildingNodes {
+	if m.stands.Rebuilding && self.State == cmap.Down {
 		m.send(Message{To: primary, Accuse: &Accuse{Node: m.cfg.Node, Rebuilding: true}})
 	}
 	hung := m.hung() && primary != m.cfg.Node // a primary resigns first
 	if hung || m.staysAway(primary, self) || m.stands.Withdrawn && !self.Planned() {
-		if self.State == cmap.Alive && m.reads(primary, 2) {
+		if self.State == cmap.Alive {
 			m.send(Message{To: primary, Accuse: &Accuse{Node: m.cfg.Node}})
 		}
 		return
 	}
 	r := &Renewal{Lease: m.holder.Renew(m.now, m.Used().Map().Version(), m.Used().Index())}
-	if m.reads(primary, 2) {
-		r.Lease.Whole, r.Lease.Sealed = m.standing()
-	}
+	r.Lease.Whole, r.Lease.Sealed = m.standing()
 	if start := m.start(); !known(&start, self) {
 		r.Start = &start
 	}
@@ -66,12 +64,6 @@ func (m *Machine) staysAway(primary ais.NodeID, self *cmap.Node) bool {
 		}
 	}
 	return 2*alive > others
-}
-
-// reads reports whether a node's program knows a version of messages.
-func (m *Machine) reads(id ais.NodeID, version uint32) bool {
-	n, ok := m.Map().Node(id)
-	return ok && n.Versions.Wire >= version
 }
 
 // standing is how this target stands with its slots.
@@ -104,7 +96,7 @@ const reportEvery = ais.Instant(500 * time.Millisecond)
 // report tells the primary of a replica that does not answer.
 func (m *Machine) report(id ais.NodeID) {
 	primary := m.primaryNode()
-	if at, ok := m.reported[id]; ok && m.now-at < reportEvery || primary == 0 || id == m.cfg.Node || !m.reads(primary, 2) {
+	if at, ok := m.reported[id]; ok && m.now-at < reportEvery || primary == 0 || id == m.cfg.Node {
 		return
 	}
 	if _, ok := m.Map().Node(id); !ok {
@@ -162,10 +154,10 @@ func (m *Machine) leaseLife() time.Duration {
 
 // grace is the part of a lease that is not granted, and grantLife the rest.
 func (m *Machine) grace() time.Duration {
-	if m.view.AlwaysGraceful() {
-		return lease.Grace(m.leaseLife(), control.Level) // also before the founder has raised the level
+	if !upgrade.Supported(m.view) && !m.view.AlwaysGraceful() {
+		return 0 // a primary of an old release may have granted the whole lease
 	}
-	return lease.Grace(m.leaseLife(), m.view.Level())
+	return lease.Grace(m.leaseLife())
 }
 
 func (m *Machine) grantLife() time.Duration { return m.leaseLife() - m.grace() }

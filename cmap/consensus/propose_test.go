@@ -364,15 +364,15 @@ func TestServePropose(t *testing.T) {
 			{"a key that may not be", 1, bad, ais.Invalid},
 			{"a node that is not primary", 2, good, ais.StaleMap},
 		} {
-			if b, err := f.nodes[c.node].replica.ServePropose(t.Context(), transport.Peer{Node: 3}, c.request); !ais.IsKind(err, c.want) {
+			if b, err := f.nodes[c.node].replica.servePropose(t.Context(), transport.Peer{Node: 3}, c.request); !ais.IsKind(err, c.want) {
 				t.Errorf("%s: got %q, %v, want %s", c.name, b, err, c.want)
 			}
 		}
-		first, err := f.nodes[1].replica.ServePropose(t.Context(), transport.Peer{Node: 3}, good)
+		first, err := f.nodes[1].replica.servePropose(t.Context(), transport.Peer{Node: 3}, good)
 		if err != nil {
 			t.Fatal(err)
 		}
-		again, err := f.nodes[1].replica.ServePropose(t.Context(), transport.Peer{Node: 3}, good)
+		again, err := f.nodes[1].replica.servePropose(t.Context(), transport.Peer{Node: 3}, good)
 		if err != nil || string(again) != string(first) {
 			t.Errorf("the same proposal again: got %s, %v, want what came first, %s", again, err, first)
 		}
@@ -419,7 +419,7 @@ func TestProposeReplyGolden(t *testing.T) {
 				t.Fatal(err)
 			}
 			want := fmt.Sprintf(c.want, f.nodes[1].replica.View().Index()+1)
-			if got, err := f.nodes[1].replica.ServePropose(t.Context(), transport.Peer{Node: 3}, request); err != nil || string(got) != want {
+			if got, err := f.nodes[1].replica.servePropose(t.Context(), transport.Peer{Node: 3}, request); err != nil || string(got) != want {
 				t.Errorf("%+v: got %s, %v, want %s", c.command, got, err, want)
 			}
 		}

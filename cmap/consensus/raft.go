@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/raftlog"
+	"github.com/ais/ais/cmap/upgrade"
 )
 
 // follow does in memory what Raft asks for, and queues the writes.
@@ -144,6 +145,9 @@ func (m *Machine) publish(state *checkpoint) {
 
 // use notes that the node goes by a state.
 func (m *Machine) use(v *control.View) {
+	if upgrade.Supported(v) && !upgrade.Supported(m.Used()) {
+		m.renewAt = m.now // no earlier renewal was answered
+	}
 	m.effects.Outcomes = append(m.effects.Outcomes, m.published.use(v)...)
 	m.followOwnNode()
 }

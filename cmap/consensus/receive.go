@@ -79,6 +79,9 @@ func (m *Machine) receiveRaft(from ais.NodeID, msg *raftpb.Message) {
 	case kind == raftpb.MsgTimeoutNow && (!m.duties.MayCampaign() || m.leaving):
 		m.refuse("old duties still run")
 		return
+	case kind == raftpb.MsgTimeoutNow && !m.mayLead(), kind == raftpb.MsgVoteResp && !m.trusts(from):
+		m.refuse("election beside an older release")
+		return
 	}
 	if m.office != nil {
 		m.office.noteHeard(m.now, sender)
@@ -136,6 +139,10 @@ func (m *Machine) receiveRenewal(from ais.NodeID, r *Renewal) {
 func (m *Machine) receiveGrant(from ais.NodeID, g lease.Grant) {
 	if g.Node != m.cfg.Node {
 		m.refuse("grant for another node")
+		return
+	}
+	if m.cfg.Interim {
+		m.refuse("grant to an interim process")
 		return
 	}
 	if v := m.holder.Receive(m.now, g); v.Refused() {

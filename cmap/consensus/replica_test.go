@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/raftlog"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/internal/transport/transporttest"
 )
@@ -145,7 +146,7 @@ func (f *fleet) start(p *process, bootstrap bool) {
 	mux.HandleStream(RouteMessages, transport.Rule{}, func(ctx context.Context, from transport.Peer, s transport.Stream) error {
 		return Receive(ctx, from, s, p.id, replica.Deliver)
 	})
-	mux.Handle(RoutePropose, transport.Rule{MaxBytes: ProposeBytesMax}, replica.ServePropose)
+	mux.Handle(RoutePropose, transport.Rule{MaxBytes: ProposeBytesMax}, replica.servePropose)
 	f.launch(p, endpoint)
 }
 
@@ -277,4 +278,9 @@ func keyPut(name string) control.Command {
 func knows(p *process, name string) bool {
 	_, ok := p.replica.View().Key(name)
 	return ok
+}
+
+// servePropose is ProposeRoute as a transport.CallHandler.
+func (r *Replica) servePropose(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
+	return r.ProposeRoute().Serve(ctx, rpc.Peer{Node: from.Node, Roles: from.Roles}, request)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/disk"
 )
 
@@ -37,7 +38,7 @@ type sight struct {
 // cluster. The commands are
 //
 //	form N [targets=N]             N nodes of both roles, and targets that are no proxies after them
-//	join N [target] [level=L]      a node that is new, or that has lost its log, joins
+//	join N [target] [previous]     a node that is new, or that has lost its log, joins
 //	run D                          lets time go by, and tells what happens
 //	propose NAME                   an access key, by the primary
 //	have NAME                      who knows it
@@ -60,6 +61,7 @@ func TestStories(t *testing.T) { runStories(t, "testdata/stories") }
 func runStories(t *testing.T, dir string) {
 	datadriven.Walk(t, dir, func(t *testing.T, path string) {
 		s := &story{rig: newRig(t)}
+		s.seed = 100 // no story has a split vote with it
 		s.quietly = true
 		s.seen.nodes, s.seen.leases = map[ais.NodeID]string{}, map[ais.NodeID]bool{}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
@@ -170,10 +172,11 @@ func (s *story) join(d *datadriven.TestData, id ais.NodeID) {
 	if d.HasArg("target") {
 		s.roles = ais.RoleTarget
 	}
-	m, level := s.nodes[id], 1
-	d.MaybeScanArgs(s.t, "level", &level)
+	m := s.nodes[id]
 	if m == nil {
-		s.level = uint32(level)
+		if d.HasArg("previous") {
+			s.level = feature.Automatic
+		}
 		m = s.add(id, id == 1)
 		if id == 1 {
 			s.must(control.ClusterInit{Cluster: 7, HashSeed: 8, CreatedUnix: 9})
@@ -344,7 +347,11 @@ func (s *story) look() {
 	}
 	if level := newest.view.Level(); level != s.seen.level {
 		s.seen.level = level
-		s.tell("command level %d", level)
+		if level == control.Level {
+			s.tell("the newest command level")
+		} else {
+			s.tell("command level %d", level)
+		}
 	}
 	s.lookAtNodes(newest)
 }

@@ -4,8 +4,9 @@ const (
 	// Newest is the level of this release. All features of one release share one level.
 	Newest = 16
 
-	// Automatic is the highest level that an upgraded cluster reaches without being finalized: that of release 0.4.0.
-	Automatic = 13
+	// Automatic is the highest level that an upgraded cluster reaches without being finalized, and the lowest at which
+	// this release serves: that of release 0.6.0.
+	Automatic = 15
 
 	// Release is the first release with the level Newest.
 	Release = "0.7.0"

@@ -1,10 +1,6 @@
 package lease
 
-import (
-	"time"
-
-	"github.com/ais/ais/cmap/feature"
-)
+import "time"
 
 const (
 	graceMax   = 4 * time.Second
@@ -13,10 +9,6 @@ const (
 
 // Grace returns the last part of a lease, which the primary does not grant. During it the node answers nothing, and its
 // requests wait for a renewal. The primary may mark the node down, but does so only if the process seems to have ended.
-// level is the cluster's command level.
-func Grace(lease time.Duration, level uint32) time.Duration {
-	if level < feature.LeaseGrace {
-		return 0
-	}
+func Grace(lease time.Duration) time.Duration {
 	return min(graceMax, max(0, lease-grantLeast))
 }

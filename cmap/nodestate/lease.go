@@ -17,6 +17,9 @@ const renewalPoll = 5 * time.Millisecond
 //
 // During the grace period it waits for a renewal. The caller must hold no lock that applying a map needs.
 func (s *State) Lease() error {
+	if s.Barred != nil {
+		return s.Barred()
+	}
 	if s.Granted() || s.awaitRenewal() {
 		return nil
 	}
@@ -36,7 +39,7 @@ func (s *State) awaitRenewal() bool {
 	if !ok || before.State != cmap.Alive {
 		return false
 	}
-	grace := lease.Grace(view.Config().Get(control.ClusterLease).Duration(), view.Level())
+	grace := lease.Grace(view.Config().Get(control.ClusterLease).Duration())
 	end := s.LeaseDeadline() + ais.Instant(lease.Usable(grace))
 	s.polling <- struct{}{}
 	defer func() { <-s.polling }()

@@ -28,6 +28,8 @@ type State struct {
 	Replica
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
+	// Barred is set for a process that never gets a lease, and says why.
+	Barred func() error
 
 	self     ais.NodeID
 	clock    func() ais.Instant
@@ -55,7 +57,7 @@ func (s *State) Self() ais.NodeID { return s.self }
 // cluster had a grace period lasts a whole lease, and may be followed by one.
 func (s *State) LeaseMost() time.Duration {
 	v := s.View()
-	return v.LeaseMost() + lease.Grace(v.LeaseMost(), v.Level())
+	return v.LeaseMost() + lease.Grace(v.LeaseMost())
 }
 
 // Config returns the cluster configuration with this node's overrides.

@@ -139,7 +139,7 @@ func (c *Calls) ForceNew(ctx context.Context) error {
 	if s.Primary != 0 {
 		return ais.Errorf(ais.Precondition, "node %s is primary: the cluster has a quorum, so force-new is not needed", s.Primary)
 	}
-	if err := CheckForceNew(ctx, c.Network, c.Self, c.Replica.View().Map()); err != nil {
+	if err := CheckForceNew(ctx, c.Network, c.Self, c.Replica.View()); err != nil {
 		return err
 	}
 	c.Stop(ErrForceNew)

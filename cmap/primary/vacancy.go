@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/upgrade"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
 )
@@ -43,15 +44,15 @@ func CheckVacant(ctx context.Context, via rpc.Caller, peers []ais.NodeID) error 
 	return nil
 }
 
-// CheckForceNew refuses a new generation while another node of the map knows a primary.
-func CheckForceNew(ctx context.Context, via rpc.Caller, self ais.NodeID, m *cmap.Map) error {
-	var peers []ais.NodeID
-	for _, n := range m.Nodes() {
-		if n.ID != self {
-			peers = append(peers, n.ID)
+// CheckForceNew refuses a new generation while another node of the map knows a primary. Below the supported level it also
+// does so while a node runs an older release, which may be impossible to ask.
+func CheckForceNew(ctx context.Context, via rpc.Caller, self ais.NodeID, v *control.View) error {
+	if !upgrade.Supported(v) {
+		if older := AskReleases(ctx, via, self, v.Map()).Older; len(older) > 0 {
+			return ais.Errorf(ais.Precondition, "force-new could split the cluster: %s", upgrade.Obstacle(v, older, false))
 		}
 	}
-	if err := CheckVacant(ctx, via, peers); err != nil {
+	if err := CheckVacant(ctx, via, otherNodes(v.Map(), self)); err != nil {
 		return ais.Errorf(ais.Precondition, "force-new would split the cluster: %w. Start this node normally, and check the firewalls", err)
 	}
 	return nil

@@ -53,7 +53,7 @@ func StatusOf(v *control.View) Status {
 	switch {
 	case len(s.Older) > 0:
 		s.Phase = InProgress
-	case v.Level() < newest && !isNew(v):
+	case v.Level() < newest && !IsNew(v):
 		s.Phase = Reversible
 		s.FinalizeAt = finalizeAt(v)
 	default:
@@ -75,9 +75,9 @@ func finalizeAt(v *control.View) time.Time {
 	return date.Add(period)
 }
 
-// isNew reports whether a cluster has the level with which it was founded: 1, or feature.Capacities if its first node
+// IsNew reports whether a cluster has the level with which it was founded: 1, or feature.Capacities if its first node
 // is a target. No release leaves a cluster at either of them.
-func isNew(v *control.View) bool {
+func IsNew(v *control.View) bool {
 	return v.Level() == 1 || v.Level() == feature.Capacities
 }
 
@@ -92,10 +92,10 @@ func Due(v *control.View) control.Command {
 		return control.ClearUpgradeDate()
 	}
 	level := min(s.lowest, control.Level)
-	if !isNew(v) {
+	if !IsNew(v) {
 		level = min(level, feature.Automatic)
 	}
-	if level > v.Level() {
+	if level > v.Level() && level >= feature.Automatic { // a lower one would only end a way back
 		return control.ClusterLevel{Level: level}
 	}
 	return nil
@@ -105,12 +105,14 @@ func Due(v *control.View) control.Command {
 const namedMax = 8
 
 // OlderNodes lists the nodes that are not upgraded yet, for a message.
-func (s Status) OlderNodes() string {
+func (s Status) OlderNodes() string { return listNodes(s.Older) }
+
+func listNodes(ids []ais.NodeID) string {
 	var names []string
-	for _, id := range s.Older[:min(len(s.Older), namedMax)] {
+	for _, id := range ids[:min(len(ids), namedMax)] {
 		names = append(names, id.String())
 	}
-	if len(s.Older) > namedMax {
+	if len(ids) > namedMax {
 		names = append(names, "...")
 	}
 	return strings.Join(names, ", ")

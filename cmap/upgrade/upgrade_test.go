@@ -40,6 +40,9 @@ func found(t *testing.T, level, capacity uint32) *cluster {
 		c.apply(control.NodeJoin{Node: cmap.Node{ID: id, Seat: ais.SeatID(id), Roles: ais.RoleTarget, Weight: 1, Capacity: capacity, Epoch: 1,
 			Versions: cmap.Versions{Command: level}}})
 	}
+	if level < feature.Automatic { // as the primary of that release did
+		c.apply(control.ClusterLevel{Level: level})
+	}
 	c.decide()
 	return c
 }

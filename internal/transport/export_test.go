@@ -18,9 +18,11 @@ func UserTimeoutForTest(nc net.Conn) (ms int, err error) {
 	return ms, err
 }
 
-// OfferOnlyFirstProtocolForTest makes the endpoint dial as release 0.5.0 does.
-func (e *Endpoint) OfferOnlyFirstProtocolForTest() {
-	e.links.(*tlsLinks).client.NextProtos = []string{protocolWire}
+// ActAsOldReleaseForTest makes an endpoint that does not run yet offer the protocol of release 0.5.0.
+func (e *Endpoint) ActAsOldReleaseForTest() {
+	l := e.links.(*tlsLinks)
+	l.client.NextProtos = []string{protocolRefused}
+	l.server.NextProtos = []string{protocolRefused}
 }
 
 // MemoryNetwork is what the tests inside this package need of a transporttest.Memory.

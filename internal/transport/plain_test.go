@@ -71,43 +71,38 @@ func TestOnlyMarkedBytesLeaveTLS(t *testing.T) {
 			}
 		}
 	})
-	for _, older := range []bool{false, true} {
-		var plain atomic.Bool
-		n, o, wire := newTLSNetwork(t), options(mux), &overheard{Network: sockets.OS()}
-		o.Plain, o.Sockets = plain.Load, wire
-		_, host, _ := n.start(t, peer(2, bothRoles), o)
-		e, _, _ := n.start(t, peer(1, bothRoles), o)
-		if older {
-			e.OfferOnlyFirstProtocolForTest()
-		}
-		ctx, to := t.Context(), transport.Address{Node: 2, Host: host}
-		s, err := e.Open(ctx, to, "/echo")
-		if err != nil {
-			t.Fatal(err)
-		}
-		check := func(what string, got []byte, err error, visible bool) {
-			t.Helper()
-			seen := wire.take()
-			if err != nil || !bytes.Equal(got, payload) {
-				t.Errorf("%s: got %d bytes and %v, want the payload", what, len(got), err)
-			}
-			if bytes.Contains(seen, hidden[:8]) || bytes.Contains(seen, public[:8]) != visible {
-				t.Errorf("%s, plain %v, older peer %v: want the marked bytes visible: %v, and no others", what, plain.Load(), older, visible)
-			}
-		}
-		for _, on := range []bool{false, true, false} {
-			plain.Store(on)
-			got, err := e.Call(ctx, to, "/call", nil)
-			check("a call", got, err, false)
-			got, err = e.Call(transport.WithPlainReply(ctx, marked), to, "/call", nil)
-			check("a marked call", got, err, on && !older)
-			if err = transport.SendMixed(ctx, s, payload, marked); err == nil {
-				_, got, err = s.Receive(ctx)
-			}
-			check("a marked frame", got, err, on && !older)
-		}
-		_ = s.Close()
+	var plain atomic.Bool
+	n, o, wire := newTLSNetwork(t), options(mux), &overheard{Network: sockets.OS()}
+	o.Plain, o.Sockets = plain.Load, wire
+	_, host, _ := n.start(t, peer(2, bothRoles), o)
+	e, _, _ := n.start(t, peer(1, bothRoles), o)
+	ctx, to := t.Context(), transport.Address{Node: 2, Host: host}
+	s, err := e.Open(ctx, to, "/echo")
+	if err != nil {
+		t.Fatal(err)
 	}
+	check := func(what string, got []byte, err error, visible bool) {
+		t.Helper()
+		seen := wire.take()
+		if err != nil || !bytes.Equal(got, payload) {
+			t.Errorf("%s: got %d bytes and %v, want the payload", what, len(got), err)
+		}
+		if bytes.Contains(seen, hidden[:8]) || bytes.Contains(seen, public[:8]) != visible {
+			t.Errorf("%s, plain %v: want the marked bytes visible: %v, and no others", what, plain.Load(), visible)
+		}
+	}
+	for _, on := range []bool{false, true, false} {
+		plain.Store(on)
+		got, err := e.Call(ctx, to, "/call", nil)
+		check("a call", got, err, false)
+		got, err = e.Call(transport.WithPlainReply(ctx, marked), to, "/call", nil)
+		check("a marked call", got, err, on)
+		if err = transport.SendMixed(ctx, s, payload, marked); err == nil {
+			_, got, err = s.Receive(ctx)
+		}
+		check("a marked frame", got, err, on)
+	}
+	_ = s.Close()
 }
 
 // spoiler is a network whose dialed connections change one byte of a run of x, and may break behind it.

@@ -31,7 +31,7 @@ func New(id clusterca.Identity, o Options) (*Endpoint, error) {
 	certificate := tls.Certificate{Certificate: [][]byte{id.Certificate}, PrivateKey: id.Key}
 	base := tls.Config{
 		MinVersion:   tls.VersionTLS13,
-		NextProtos:   []string{protocolMixed, protocolWire},
+		NextProtos:   []string{protocolWire, protocolRefused},
 		Certificates: []tls.Certificate{certificate},
 
 		DynamicRecordSizingDisabled: true,
@@ -66,12 +66,21 @@ type tlsLinks struct {
 	replaced       replaced
 }
 
+// ErrOldRelease is in the error of a connection with a node of this cluster that runs a release before 0.6.0.
+var ErrOldRelease = errors.New("runs a release before 0.6.0: upgrade it")
+
 // verify says who is at the other end. It is asked for resumed sessions as for new ones.
 func (l *tlsLinks) verify(cs tls.ConnectionState) (Peer, error) {
-	if cs.NegotiatedProtocol != protocolWire && cs.NegotiatedProtocol != protocolMixed {
+	peer, err := l.trust.Verify(rawChain(cs.PeerCertificates))
+	switch {
+	case err != nil:
+		return Peer{}, err
+	case cs.NegotiatedProtocol == protocolRefused:
+		return Peer{}, ais.Errorf(ais.Denied, "node %s %w", peer.Node, ErrOldRelease)
+	case cs.NegotiatedProtocol != protocolWire:
 		return Peer{}, ais.Errorf(ais.Denied, "the peer does not speak %s", protocolWire)
 	}
-	return l.trust.Verify(rawChain(cs.PeerCertificates))
+	return peer, nil
 }
 
 func rawChain(certificates []*x509.Certificate) (raw [][]byte) {
@@ -117,9 +126,7 @@ func shakeHands(ctx context.Context, tc *bulktls.Mixed) error {
 	if err := tc.HandshakeContext(ctx); err != nil {
 		return err
 	}
-	if tc.ConnectionState().NegotiatedProtocol == protocolMixed {
-		tc.Mix()
-	}
+	tc.Mix()
 	return nil
 }
 

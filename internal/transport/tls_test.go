@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -16,6 +17,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bulktls"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/internal/transport/clusterca"
 	"github.com/valyala/fasthttp"
@@ -45,7 +47,7 @@ func TestStrangers(t *testing.T) {
 	certificate := func(id clusterca.Identity, chain ...[]byte) []tls.Certificate {
 		return []tls.Certificate{{Certificate: append([][]byte{id.Certificate}, chain...), PrivateKey: id.Key}}
 	}
-	modern := tls.Config{InsecureSkipVerify: true, NextProtos: []string{"ais/1"}}
+	modern := tls.Config{InsecureSkipVerify: true, NextProtos: []string{"ais/2"}}
 	with := func(change func(*tls.Config)) *tls.Config {
 		c := modern.Clone()
 		change(c)
@@ -239,18 +241,45 @@ func TestConnectionLimits(t *testing.T) {
 	}
 }
 
+func TestAnOldReleaseIsRefusedInBothDirections(t *testing.T) {
+	n, o := newTLSNetwork(t), options(echoMux())
+	current, host, _ := n.start(t, peer(1, bothRoles), o)
+	old, err := transport.New(n.identity(t, peer(2, bothRoles)), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	old.ActAsOldReleaseForTest()
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	run(t, old, ln)
+
+	if _, err := current.Call(t.Context(), transport.Address{Node: 2, Host: ln.Addr().String()}, "/echo", nil); !errors.Is(err, transport.ErrOldRelease) {
+		t.Errorf("a call to the old node: got %v, want %v", err, transport.ErrOldRelease)
+	}
+	if _, err := old.Call(t.Context(), transport.Address{Node: 1, Host: host}, "/echo", nil); err == nil {
+		t.Error("a call of the old node was answered")
+	}
+}
+
 // TestLargeHeader: a header beyond the limit is refused and the connection ends.
 func TestLargeHeader(t *testing.T) {
 	n := newTLSNetwork(t)
 	o := options(echoMux())
 	_, host, _ := n.start(t, peer(2, bothRoles), o)
 	id := n.identity(t, peer(1, bothRoles))
-	nc, err := tls.Dial("tcp", host, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"ais/1"},
-		Certificates: []tls.Certificate{{Certificate: [][]byte{id.Certificate}, PrivateKey: id.Key}}})
+	raw, err := net.Dial("tcp", host)
 	if err != nil {
 		t.Fatal(err)
 	}
+	nc := bulktls.NewMixed(raw, tls.Client, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"ais/2"},
+		Certificates: []tls.Certificate{{Certificate: [][]byte{id.Certificate}, PrivateKey: id.Key}}})
 	defer nc.Close()
+	if err := nc.HandshakeContext(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	nc.Mix()
 	_, _ = fmt.Fprintf(nc, "POST /call/echo HTTP/1.1\r\nHost: x\r\nX-Large: %s\r\n\r\n", strings.Repeat("x", o.Config.HeaderBytes))
 	line, err := bufio.NewReader(nc).ReadString('\n')
 	if err != nil || !strings.HasPrefix(line, "HTTP/1.1 400") {

@@ -27,10 +27,11 @@ const (
 	upgradeToken  = "ais-stream/1"
 )
 
-// The versions of all of it, agreed upon by ALPN: nodes without a common one do not talk.
+// The versions of all of it, agreed upon by ALPN.
 const (
-	protocolWire  = "ais/1"
-	protocolMixed = "ais/2" // the same over bulktls.Mixed
+	protocolWire = "ais/2"
+	// protocolRefused is that of the releases before 0.6.0. It is offered so that the handshake shows who runs one.
+	protocolRefused = "ais/1"
 )
 
 // statusOf is for people who watch the wire; programs read the kind in the body.

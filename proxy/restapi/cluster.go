@@ -13,6 +13,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/upgrade"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/target/audit"
@@ -40,6 +41,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		out = s.cluster(r.Context(), view)
 		addLinks(out, h.knownLinks(view.Map(), s.primary))
 		h.addFormation(out, view.Map())
+		h.addObstacle(r.Context(), out, view)
 	})
 	var keys []audit.Finding
 	asking.Go(func() {
@@ -227,7 +229,7 @@ func (s *survey) notes(view *control.View) []string {
 		if n.err != nil {
 			note("node %s is %s and does not answer: %v", n.ID, n.State, n.err)
 		}
-		if n.unready() && s.primary != nil {
+		if n.unready() && s.primary != nil && upgrade.Supported(view) {
 			note("node %s does not serve objects yet: %s", n.ID, n.report.Unready)
 		}
 		if n.State == cmap.Alive {

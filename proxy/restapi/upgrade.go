@@ -1,8 +1,10 @@
 package restapi
 
 import (
+	"context"
 	"fmt"
 	"net/http"
+	"slices"
 
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
@@ -22,6 +24,10 @@ func (h *Handler) finalizeUpgrade(w http.ResponseWriter, r *http.Request) error 
 
 // addUpgrade says whether the nodes can go back.
 func addUpgrade(c *api.Cluster, view *control.View) {
+	if !upgrade.Supported(view) { // see addObstacle
+		c.Upgrade = &api.Upgrade{State: api.UpgradeInProgress}
+		return
+	}
 	s := upgrade.StatusOf(view)
 	switch s.Phase {
 	case upgrade.Finalized:
@@ -39,5 +45,15 @@ func addUpgrade(c *api.Cluster, view *control.View) {
 		}
 		c.Notes = append(c.Notes, fmt.Sprintf("all nodes are upgraded, and can go back to release %s%s. 'ais cluster finalize' ends that and enables all new features",
 			s.Previous, until))
+	}
+}
+
+// addObstacle puts first what a cluster below the supported level waits for.
+func (h *Handler) addObstacle(ctx context.Context, c *api.Cluster, view *control.View) {
+	if upgrade.Supported(view) {
+		return
+	}
+	if own, err := h.config.Peers.Node(ctx, h.config.Peers.Self()); err == nil && own.Unready != "" {
+		c.Notes = slices.Insert(c.Notes, 0, own.Unready)
 	}
 }

@@ -28,6 +28,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/gossip"
+	"github.com/ais/ais/internal/bulktls"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/internal/transport/clusterca"
 	"github.com/ais/ais/internal/transport/join"
@@ -102,9 +103,9 @@ func scanAsStranger(t *testing.T, n *node, routes []string) {
 		config *tls.Config // nil: no TLS
 	}{
 		{"plain HTTP", nil},
-		{"no certificate", &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"ais/1"}}},
+		{"no certificate", &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"ais/2"}}},
 		{"no protocol", &tls.Config{InsecureSkipVerify: true}},
-		{"TLS 1.2", &tls.Config{InsecureSkipVerify: true, MaxVersion: tls.VersionTLS12, NextProtos: []string{"ais/1"}}},
+		{"TLS 1.2", &tls.Config{InsecureSkipVerify: true, MaxVersion: tls.VersionTLS12, NextProtos: []string{"ais/2"}}},
 		{"a certificate of its own", clientTLS(forged)},
 	}
 	var asks sync.WaitGroup
@@ -124,7 +125,7 @@ func scanAsStranger(t *testing.T, n *node, routes []string) {
 
 // clientTLS shows an identity, and takes whoever answers.
 func clientTLS(id *clusterca.Identity) *tls.Config {
-	return &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"ais/1"},
+	return &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"ais/2"},
 		Certificates: []tls.Certificate{{Certificate: [][]byte{id.Certificate}, PrivateKey: id.Key}}}
 }
 
@@ -137,7 +138,12 @@ func strangerAsks(address string, config *tls.Config, path string) string {
 	defer conn.Close()
 	_ = conn.SetDeadline(time.Now().Add(hangMax)) // longer than the node's patience
 	if config != nil {
-		conn = tls.Client(conn, config)
+		mixed := bulktls.NewMixed(conn, tls.Client, config)
+		if mixed.HandshakeContext(context.Background()) != nil {
+			return ""
+		}
+		mixed.Mix()
+		conn = mixed
 	}
 	request := fmt.Sprintf("POST %s HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}", path)
 	if _, err := io.WriteString(conn, request); err != nil {
