@@ -38,6 +38,14 @@ func (c *spaceCycle) storeCoded() {
 	c.reclaim()
 }
 
+func (c *spaceCycle) writeBareLists(on bool) {
+	for _, node := range c.running() {
+		for _, st := range node.target.Stores() {
+			st.WriteBareLists(on)
+		}
+	}
+}
+
 func (c *spaceCycle) putOut(id ais.NodeID) {
 	c.stopNode(id)
 	c.setState(cmap.Out, id)
@@ -104,7 +112,7 @@ func TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newSpaceCycle(t, "ec=2+1")
 				defer c.end()
-				c.bareLists.Store(how.bare)
+				c.writeBareLists(how.bare)
 				c.storeCoded()
 				equip := c.equip
 				var losses atomic.Int64
@@ -168,7 +176,7 @@ func TestRestoredNodeLeavesFreedSets(t *testing.T) {
 func restoreAfterFreeing(t *testing.T, rebuild, bare bool) {
 	c := newSpaceCycle(t, "ec=2+1")
 	defer c.end()
-	c.bareLists.Store(bare)
+	c.writeBareLists(bare)
 	c.storeCoded()
 	equip := c.equip
 	c.locked(func() {

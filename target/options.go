@@ -42,10 +42,6 @@ type Options struct {
 	Peers       Peers
 	// Forward calls Commit on another target.
 	Forward func(context.Context, ais.NodeID, *Received) (Committed, error)
-	// BareLists is volume.Options.BareLists. May be nil.
-	BareLists func() bool
-	// CarryLists is volume.Options.CarryLists. May be nil.
-	CarryLists func() bool
 	// EarlyRelease reports whether a target that is short of space may drop former replicas before the map settles. May be nil.
 	EarlyRelease func() bool
 	// PagedLooks reports whether all targets answer a replica.Look for a page, and stores may drop single versions. May be nil.

@@ -76,14 +76,8 @@ func (t *Target) Packed(ctx context.Context, _ ais.NodeID, q *replica.Packed) (*
 }
 
 // repoint needs no flush of the index: a location list is a synced record, and vacuum flushes before it removes a replica.
-// Only a list without heads is flushed, because its replay would need the shard.
 func (t *Target) repoint(ctx context.Context, st *volume.Store, references [][]byte) error {
-	bare := t.opt.BareLists != nil && t.opt.BareLists()
-	err := st.Take(ctx, references, volume.TakeOptions{Held: true})
-	if !bare {
-		return err
-	}
-	return cmp.Or(err, st.Flush())
+	return st.Take(ctx, references, volume.TakeOptions{Held: true})
 }
 
 // Stores returns the stores that are in service.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -16,10 +15,9 @@ import (
 // smallCluster is a script whose nodes also hold coded sets.
 type smallCluster struct {
 	*script
-	policy    ais.Policy
-	coders    sync.Map                 // *townCoder by node
-	bareLists atomic.Bool              // location lists are written as by release 0.3.0
-	taken     map[ais.MountpathID]bool // out of service, by the test
+	policy ais.Policy
+	coders sync.Map                 // *townCoder by node
+	taken  map[ais.MountpathID]bool // out of service, by the test
 }
 
 func (s *smallCluster) coder(id ais.NodeID) *townCoder {

@@ -82,7 +82,6 @@ func newSpaceCycle(t *testing.T, policy string, moreBuckets ...int) *spaceCycle 
 		w.lagMost, w.frozen, w.mounts, w.capacity = 1, true, []string{"/mnt/a", "/mnt/b"}, 48<<20
 		w.equip = func(c *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
 			s.coders.Store(c.id, newTownCoder(c, o, mux, end))
-			o.BareLists = s.bareLists.Load
 			o.SetsConfirmed = func(ctx context.Context, sets []ais.SetID) []bool { return s.coder(c.id).Confirmed(ctx, sets) }
 		}
 	})

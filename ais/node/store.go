@@ -39,8 +39,6 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Histories:        n.state.CopyHistories,
 		PlainCounts:      n.state.PlainCopyCounts,
 		Forward:          n.handover.Forward,
-		BareLists:        n.shards.Rules.BareLists,
-		CarryLists:       n.shards.CarryLists,
 		EarlyRelease:     func() bool { return n.state.View().Level() >= feature.EarlyRelease },
 		PagedLooks:       func() bool { return n.state.View().Level() >= feature.PagedLooks },
 		SetGone:          n.shards.Rules.Gone,

@@ -49,9 +49,6 @@ func (s *Service) Coding(bucket ais.BucketID, size int64) *volume.Coding {
 		}}
 }
 
-// CarryLists implements target.Options.CarryLists.
-func (s *Service) CarryLists() bool { return s.State.View().Level() >= feature.CarriedLists }
-
 // since returns the map version from which on this node has had its state.
 func (s *Service) since() ais.MapVersion {
 	if self, ok := s.State.Map().Node(s.State.Self()); ok {

@@ -9,13 +9,13 @@ import (
 	"github.com/ais/ais/mountpath/volume/format"
 )
 
+// WriteBareLists has new location lists omit the record heads, as releases up to 0.3.0 did. Only tests call it, to make old data.
+func (s *Store) WriteBareLists(on bool) { s.bareLists.Store(on) }
+
 // CompleteLists rewrites the location lists that lack record heads, so that recovery no longer needs their shards. It
 // skips a list whose shard is unreadable, or for which the disk has no room. pace gets an estimate of the bytes that the
 // next list reads. It may wait, and its error ends the work.
 func (s *Store) CompleteLists(ctx context.Context, pace func(context.Context, int64) error) error {
-	if !s.writesHeads() {
-		return nil
-	}
 	if err := s.enter(); err != nil {
 		return err
 	}

@@ -50,7 +50,6 @@ func (c *carrier) open(rebuild bool) {
 		o.Shards = c.shelf
 		o.Rebuild = rebuild
 		o.DeferShards = true
-		o.CarryLists = func() bool { return true }
 	})
 }
 
@@ -203,14 +202,18 @@ func (c *carrier) hasCodedVersion() bool {
 	return stored
 }
 
+// arriveBare is arrive as in release 0.3.0: the list has no heads, and is durable before its record.
+func (c *carrier) arriveBare() *Staged {
+	c.s.WriteBareLists(true)
+	defer c.s.WriteBareLists(false)
+	g := c.arrive()
+	c.s.carried.settle(g.write)
+	return g
+}
+
 func TestCarriedListIsTornWhileABareOneIsDeferred(t *testing.T) {
 	withCarrier(t, func(t *testing.T, c *carrier) {
-		c.end()
-		c.startWith(func(o *Options) {
-			o.Shards = c.shelf
-			o.BareLists = func() bool { return true }
-		})
-		c.must(c.commitAsHome(c.arrive()))
+		c.must(c.commitAsHome(c.arriveBare()))
 		c.put("a", replicatedBody())
 		c.end()
 		c.away = maps.Clone(c.shelf.bodies)
@@ -228,19 +231,18 @@ func TestCarriedListIsTornWhileABareOneIsDeferred(t *testing.T) {
 // A record that one recovery has kept is served, and other replicas count on it. The tear before it stays in the volume.
 func TestRebuildKeepsARecordBehindAnOldTear(t *testing.T) {
 	withCarrier(t, func(t *testing.T, c *carrier) {
-		withBareLists := func(o *Options) {
+		rebuilt := func(o *Options) {
 			o.Shards = c.shelf
-			o.BareLists = func() bool { return true }
 			o.Rebuild = true
 		}
 		c.end()
-		c.startWith(withBareLists)
-		g := c.arrive()
+		c.startWith(rebuilt)
+		g := c.arriveBare()
 		synctest.Wait()
 		c.commitBehindATear(g)
 		g.Taken()
 		c.end()
-		c.startWith(withBareLists)
+		c.startWith(rebuilt)
 		c.want("a", codedBodyBytes())
 		c.put("b", replicatedBody())
 		c.end()
@@ -280,21 +282,6 @@ func TestCrashInTheSyncOfACarriedList(t *testing.T) {
 			}
 			return len(parts) > 0
 		})
-	})
-}
-
-func TestListIsDurableAtOnceUnlessCarryingIsAllowed(t *testing.T) {
-	withCarrier(t, func(t *testing.T, c *carrier) {
-		c.end()
-		c.startWith(func(o *Options) {
-			o.Shards = c.shelf
-			o.CarryLists = func() bool { return false }
-		})
-		g := c.arrive()
-		defer g.Abort()
-		if got := c.s.Stats().Packed; got != 1 {
-			t.Errorf("%d extents are indexed before the record, want 1", got)
-		}
 	})
 }
 

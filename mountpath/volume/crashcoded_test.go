@@ -92,8 +92,11 @@ func (h *shelf) free(s *Store) {
 func (l *life) pack() error {
 	l.packs++
 	l.bare = l.packs%3 == 1
-	if err := l.s.CompleteLists(l.ctx, unpaced); err != nil {
-		return err
+	l.s.WriteBareLists(l.bare)
+	if !l.bare {
+		if err := l.s.CompleteLists(l.ctx, unpaced); err != nil {
+			return err
+		}
 	}
 	data, bucket := 1+l.rng.IntN(3), plainBucket
 	if l.packs%2 == 0 {

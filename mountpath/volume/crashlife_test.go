@@ -89,8 +89,7 @@ func (l *life) options(rebuild bool) Options {
 				l.damage = append(l.damage, e)
 			}
 		},
-		BareLists: func() bool { return l.bare },
-		Shards:    l.shelf, Now: func() int64 { return atomic.LoadInt64(&l.now) }, Rebuild: rebuild, watch: l.watch}
+		Shards: l.shelf, Now: func() int64 { return atomic.LoadInt64(&l.now) }, Rebuild: rebuild, watch: l.watch}
 }
 
 // open opens the store in a new process life; nothing of it runs.
@@ -104,6 +103,7 @@ func (l *life) open(rebuild bool) error {
 		return fmt.Errorf("open in epoch %d: %w", l.epoch, err)
 	}
 	l.s = s
+	s.WriteBareLists(l.bare)
 	if len(l.damage) > 0 {
 		return fmt.Errorf("open in epoch %d: reported %s of volume %s at %d: %w", l.epoch, l.damage[0].Kind, l.damage[0].Volume, l.damage[0].Offset, l.damage[0].Err)
 	}

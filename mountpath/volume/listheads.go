@@ -10,8 +10,6 @@ import (
 
 // A location list has the heads of the records that it names, so recovery and the release of a shard read no shard.
 
-func (s *Store) writesHeads() bool { return s.opt.BareLists == nil || !s.opt.BareLists() }
-
 func recordsOfList(list []taken) []format.Record {
 	records := make([]format.Record, len(list))
 	for i := range list {

@@ -47,7 +47,6 @@ func TestBareListsOpenAndAreCompleted(t *testing.T) {
 	c := newScript(t)
 	c.bare = true
 	c.storeCoded()
-	c.must(c.s.CompleteLists(c.ctx, unpaced)) // does nothing during a rolling upgrade
 	c.bare = false
 	c.again(true, true)
 	c.hasCoded()

@@ -89,11 +89,6 @@ type Options struct {
 	Copies func(ais.BucketID) uint8
 	// CopiesAt, if set, overrides Copies for records stamped under a map version.
 	CopiesAt func(ais.BucketID, ais.MapVersion) uint8
-	// BareLists reports whether location lists must omit the record heads, which releases up to 0.3.0 refuse. May be nil.
-	BareLists func() bool
-	// CarryLists reports whether the locations of a body may share the sync of its record. Releases up to 0.4.0 do not
-	// recover from a crash in that sync. May be nil.
-	CarryLists func() bool
 	// SlowShards reports whether shards are on slower disks than the store, so that Stat should not read them. May be nil.
 	SlowShards func() bool
 	// DeferShards lets Open succeed while the shards of such lists are unreadable. The caller then uses Incomplete and ReplayDeferred.

@@ -224,9 +224,8 @@ func (g *Staged) checkHere() error {
 // IsLocations reports whether b is a list from Staged.Locations.
 func IsLocations(b []byte) bool { return bytes.HasPrefix(b, []byte(locationsMagic)) }
 
-// TakeLocations stages the extents in a list from Staged.Locations. They are durable on return or, with
-// Options.CarryLists, at the latest with their record. Their body is complete, so DropIdleWrites gives them up unless a
-// record follows soon.
+// TakeLocations stages the extents in a list from Staged.Locations. They are durable at the latest with their record.
+// Their body is complete, so DropIdleWrites gives them up unless a record follows soon.
 func (s *Store) TakeLocations(ctx context.Context, write ais.WriteID, list []byte) error {
 	_, err := s.takeLocations(ctx, write, list)
 	return err
@@ -236,8 +235,5 @@ func (s *Store) takeLocations(ctx context.Context, write ais.WriteID, list []byt
 	each := len(referenceTo(&format.Record{}, place{}))
 	references := slices.Collect(slices.Chunk(bytes.TrimPrefix(list, []byte(locationsMagic)), each))
 	s.writes.expect(write, s.opt.clusterNow())
-	if s.opt.CarryLists != nil && s.opt.CarryLists() {
-		return s.takeCarried(ctx, write, references)
-	}
-	return nil, s.Take(ctx, references, TakeOptions{})
+	return s.takeCarried(ctx, write, references)
 }

@@ -40,6 +40,7 @@ type Store struct {
 	holds   setHolds
 
 	confirmed atomic.Bool // see SetsConfirmed
+	bareLists atomic.Bool // see WriteBareLists
 
 	unloaded    []ais.VolumeID // while the store opens: in the directory, and not yet in files
 	coldReaders atomic.Int64   // calls of WriteRange that have missed the page cache

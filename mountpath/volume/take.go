@@ -173,7 +173,7 @@ func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held 
 		if len(list) == 0 {
 			continue
 		}
-		if s.writesHeads() {
+		if !s.bareLists.Load() {
 			y.SetHeads(recordsOfList(list))
 		}
 		o := s.systemOpAt(y, lsn)

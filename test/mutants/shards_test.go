@@ -65,8 +65,6 @@ func shardsTable() []mutation {
 			"mountpath/volume/lane.go", edits{"o.unwritten = err": "_ = err"}},
 		{"arrival: a record whose list was torn is erased", "mountpath/volume", "TestCrashInTheSyncOfACarriedList",
 			"mountpath/volume/replayer.go", edits{"if x.afterTear {": "if false {"}},
-		{"arrival: a list is not carried before level 14", "mountpath/volume", "TestListIsDurableAtOnceUnlessCarryingIsAllowed",
-			"mountpath/volume/stagecoded.go", edits{" && s.opt.CarryLists() {": " {"}},
 		{"coding: a skipped epoch has the records listed again", "mountpath/volume", "TestRecordsOfAnOlderReleaseAreFound",
 			"mountpath/volume/uncodedscan.go", edits{"if skipped {": "if skipped && false {"}},
 		{"a write of a key waits for its parts", "mountpath/volume", "TestOtherWritesWaitForPassedParts",

@@ -8,7 +8,6 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/mountpath/volume"
 )
 
@@ -152,9 +151,6 @@ func mayHaveEntries(p api.Mountpath) bool {
 	}
 	return mayHaveShards(p)
 }
-
-// BareLists implements target.Options.BareLists.
-func (r *Rules) BareLists() bool { return r.View().Level() < feature.RecordHeads }
 
 // Hot implements target.Options.Hot: the bucket's policy has no erasure coding, so its records are to leave the set.
 // During a conversion the job decides when, set by set. Without a lease the policy may be outdated, and they stay.
