@@ -31,13 +31,11 @@ func (s *Scheduler) assign(now ais.Instant, wall int64, v *control.View, p *pool
 		k, _ := Lookup(x.Kind)
 		j, u := s.jobs[x.ID], control.XactionUpdate{ID: x.ID, Revision: x.Revision, Time: wall}
 		switch {
-		case k.Way == job.Partitioned && p.upgraded && isWide(x) && wide[x.Kind] >= k.Batch:
+		case k.Way == job.Partitioned && isWide(x) && wide[x.Kind] >= k.Batch:
 			j.waits = fmt.Sprintf("waits for an earlier %s job to end", x.Kind)
-		case k.Way == job.Partitioned && p.upgraded:
+		case k.Way == job.Partitioned:
 			u.State = control.XactionRunning
 			return u
-		case k.Scope.Local() && x.Scope.Target == 0:
-			j.waits = "waits until every node is upgraded"
 		default:
 			if r := p.choose(k, x); r != nil {
 				c := CheckpointOf(x)

@@ -16,18 +16,17 @@ const (
 
 // Beat is what a runner says of itself to the primary. It travels as JSON.
 type Beat struct {
-	Node       ais.NodeID                `json:"node"`
-	Epoch      ais.Epoch                 `json:"epoch"`
-	Kinds      []string                  `json:"kinds"` // that it can do
-	Limits     Limits                    `json:"limits"`
-	Load       float64                   `json:"load"`             // processes that want a processor, for each of them; 0 where it cannot be told
-	Free       map[ais.MountpathID]int64 `json:"free,omitempty"`   // bytes of its disks
-	Speeds     map[string]Speed          `json:"speeds,omitempty"` // by kind
-	Jobs       []Report                  `json:"jobs,omitempty"`
-	Candidates []Candidate               `json:"candidates,omitempty"`
+	Node       ais.NodeID       `json:"node"`
+	Epoch      ais.Epoch        `json:"epoch"`
+	Kinds      []string         `json:"kinds"` // that it can do
+	Limits     Limits           `json:"limits"`
+	Load       float64          `json:"load"`             // processes that want a processor, for each of them; 0 where it cannot be told
+	Speeds     map[string]Speed `json:"speeds,omitempty"` // by kind
+	Jobs       []Report         `json:"jobs,omitempty"`
+	Candidates []Candidate      `json:"candidates,omitempty"`
 
 	Prefers     []ais.NodeID `json:"prefers,omitempty"`     // jobs.preferred_targets
-	Partitioned bool         `json:"partitioned,omitempty"` // it knows partitioned jobs, and jobs that cover all buckets
+	Partitioned bool         `json:"partitioned,omitempty"` // always set: a primary of release 0.6.0 starts no partitioned job without it
 }
 
 // Limits are what a runner gives to jobs.

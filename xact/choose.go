@@ -20,10 +20,9 @@ type runner struct {
 
 // pool is the runners at one decision.
 type pool struct {
-	view     *control.View
-	m        *cmap.Map
-	all      []runner // by id
-	upgraded bool     // every node knows partitioned jobs
+	view *control.View
+	m    *cmap.Map
+	all  []runner // by id
 
 	weight     float64            // of all members
 	zoneWeight map[string]float64 // of the members in each zone
@@ -35,24 +34,13 @@ type demand struct {
 	kind     *job.Kind
 	lane     lane
 	queue    Queue
-	all      bool // it covers all buckets
 	failedOn ais.NodeID
-}
-
-// upgraded reports whether partitioned jobs can run.
-func (s *Scheduler) upgraded(v *control.View) bool {
-	for _, h := range s.heard {
-		if !h.beat.Partitioned {
-			return false
-		}
-	}
-	return job.Upgraded(v)
 }
 
 // pool collects the nodes that can be given something now.
 func (s *Scheduler) pool(now ais.Instant, v *control.View) *pool {
 	nodes := v.Map().Nodes()
-	p := &pool{view: v, m: v.Map(), all: make([]runner, 0, len(s.heard)), upgraded: s.upgraded(v), zoneWeight: map[string]float64{}, chosen: map[demand]*runner{}}
+	p := &pool{view: v, m: v.Map(), all: make([]runner, 0, len(s.heard)), zoneWeight: map[string]float64{}, chosen: map[demand]*runner{}}
 	for i := range nodes {
 		n := &nodes[i]
 		if n.Member() {
@@ -139,7 +127,7 @@ func (r *runner) places() (taken int) {
 // takes reports whether a runner can do a job now: it knows the kind, and it has room.
 func (r *runner) takes(d demand) bool {
 	k := d.kind
-	if !slices.Contains(r.beat.Kinds, k.Name) || d.all && !r.beat.Partitioned {
+	if !slices.Contains(r.beat.Kinds, k.Name) {
 		return false
 	}
 	memory, alike, queued := k.Memory, 0, runner{}
@@ -163,7 +151,7 @@ func (r *runner) takes(d demand) bool {
 
 // choose picks the runner for a job; nil if nobody takes it now.
 func (p *pool) choose(k *job.Kind, x *control.Xaction) *runner {
-	d := demand{kind: k, queue: QueueOf(p.view, x), all: k.Scope == job.OfBucket && x.Scope.Bucket == 0}
+	d := demand{kind: k, queue: QueueOf(p.view, x)}
 	if x.Scope.Target != 0 {
 		if r := p.find(x.Scope.Target); r != nil && r.takes(d) {
 			return r

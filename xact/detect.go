@@ -5,17 +5,11 @@ import (
 	"iter"
 	"maps"
 	"slices"
-	"strconv"
 	"time"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/job"
 )
-
-// parameterSpace is how many bytes a job takes on its mountpath until it is done. It is in the register, so the next
-// primary counts the same.
-const parameterSpace = "space"
 
 // RestAfter is how long work that has failed, or was stopped, is not begun again by itself.
 const RestAfter = 10 * time.Minute
@@ -69,9 +63,9 @@ func (s *Scheduler) Found(all []Candidate) { s.found = all }
 
 // Candidates is the work that runners have found and that no job does yet, the most urgent first.
 func (s *Scheduler) Candidates(v *control.View) []Candidate {
-	all, known, upgraded := []Candidate{}, workOf(v, 0), s.upgraded(v)
+	all, known := []Candidate{}, workOf(v, 0)
 	for c := range s.candidates(v) {
-		if k, ok := Lookup(c.Kind); ok && !known[workFor(k, c, upgraded)].taken {
+		if k, ok := Lookup(c.Kind); ok && !known[workFor(k, c)].taken {
 			all = append(all, *c)
 		}
 	}
@@ -116,8 +110,8 @@ type work struct {
 }
 
 // workFor is the job that a candidate asks for. One automatic job of a partitioned kind serves all targets.
-func workFor(k *job.Kind, c *Candidate, upgraded bool) work {
-	if k.Way == job.Partitioned && upgraded {
+func workFor(k *job.Kind, c *Candidate) work {
+	if k.Way == job.Partitioned {
 		return work{kind: c.Kind}
 	}
 	return work{c.Kind, c.Scope}
@@ -181,7 +175,7 @@ func (s *Scheduler) begin(wall int64, v *control.View, p *pool) control.Command 
 	var best *Candidate
 	var scope control.XactionScope
 	var full []string // kinds that no runner has room for, whatever the bucket
-	known, promised := workOf(v, wall), reservations(v)
+	known := workOf(v, wall)
 	for c := range s.candidates(v) {
 		if best != nil && byUrgency(c, best) >= 0 || c.Scope.Target == 0 && slices.Contains(full, c.Kind) {
 			continue
@@ -190,16 +184,16 @@ func (s *Scheduler) begin(wall int64, v *control.View, p *pool) control.Command 
 		if !ok {
 			continue
 		}
-		w := workFor(k, c, p.upgraded)
+		w := workFor(k, c)
 		if state := known[w]; state.taken || wall < state.restsUntil(c) {
 			continue
 		}
-		if k.Way != job.Partitioned || !p.upgraded {
+		if k.Way != job.Partitioned {
 			r := p.choose(k, &control.Xaction{Kind: c.Kind, Scope: c.Scope})
 			if r == nil && c.Scope.Target == 0 && c.Scope.Bucket != 0 && k.Batch == 1 {
 				full = append(full, c.Kind)
 			}
-			if r == nil || c.Space > 0 && promised[c.Scope.Mountpath]+c.Space > r.beat.Free[c.Scope.Mountpath] {
+			if r == nil {
 				continue
 			}
 		}
@@ -209,27 +203,5 @@ func (s *Scheduler) begin(wall int64, v *control.View, p *pool) control.Command 
 		return nil
 	}
 	x := control.Xaction{ID: s.nextID(), Kind: best.Kind, Scope: scope, Parameters: maps.Clone(best.Parameters), Created: wall}
-	if best.Space > 0 {
-		if x.Parameters == nil {
-			x.Parameters = map[string]string{}
-		}
-		x.Parameters[parameterSpace] = strconv.FormatInt(best.Space, 10)
-	}
 	return control.XactionCreate{Xaction: x}
-}
-
-// Reserved is how many bytes of a mountpath are promised to jobs that are not finished. Only targets of the first release
-// ask for such promises; later ones account for their own space.
-func Reserved(v *control.View, id ais.MountpathID) (bytes int64) { return reservations(v)[id] }
-
-func reservations(v *control.View) map[ais.MountpathID]int64 {
-	all := map[ais.MountpathID]int64{}
-	for _, x := range v.Xactions() {
-		if x.Scope.Mountpath != 0 && !x.State.Finished() {
-			if n, err := strconv.ParseInt(x.Parameters[parameterSpace], 10, 64); err == nil {
-				all[x.Scope.Mountpath] += n
-			}
-		}
-	}
-	return all
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/ais/ais/xact/job"
 )
 
-func dead(target ais.NodeID, volume ais.VolumeID, priority int, space int64) Candidate {
+func dead(target ais.NodeID, volume ais.VolumeID, priority int) Candidate {
 	return Candidate{Kind: Vacuum, Scope: control.XactionScope{Target: target, Mountpath: ais.MountpathID(target), Volume: volume}, Reason: "dead", Priority: priority,
-		Detected: int64(volume), Space: space}
+		Detected: int64(volume)}
 }
 
 // volumes are those of the jobs that are not finished.
@@ -29,40 +29,33 @@ func (r *rig) volumes() (all []ais.VolumeID) {
 
 func TestCandidates(t *testing.T) {
 	r := newRig(t, 2)
-	r.beats[1].Limits.Tasks = 1
-	r.beats[1].Free = map[ais.MountpathID]int64{1: 100}
-	r.beats[1].Candidates = []Candidate{dead(1, 1, 40, 10), dead(1, 2, 90, 60), dead(1, 3, 90, 50), dead(1, 4, 80, 30), dead(1, 5, 50, 5)}
-	r.tell()
-	// The most urgent first, then who waits longest; 3 does not fit beside 2, and 4 does; one place has room for four.
-	if got := r.volumes(); !slices.Equal(got, []ais.VolumeID{2, 4, 5}) {
-		t.Errorf("volumes that are vacuumed: got %v", got)
+	r.beats[1].Candidates = []Candidate{dead(1, 1, 40), dead(1, 3, 90), dead(1, 4, 80)}
+	r.beats[2].Candidates = []Candidate{dead(2, 2, 90)}
+	for _, b := range r.beats {
+		r.s.Beat(r.instant(), b)
 	}
-	if got := Reserved(r.state.View(), 1); got != 95 {
-		t.Errorf("reserved: got %d bytes of 100, want 95", got)
-	}
-	var left []ais.VolumeID
+	var order []ais.VolumeID
 	for _, c := range r.s.Candidates(r.state.View()) {
-		left = append(left, c.Scope.Volume)
+		order = append(order, c.Scope.Volume)
 	}
-	if !slices.Equal(left, []ais.VolumeID{3, 1}) {
-		t.Errorf("candidates that are left: got %v", left)
+	if !slices.Equal(order, []ais.VolumeID{2, 3, 4, 1}) {
+		t.Errorf("got %v, want the most urgent first, then who waits longest", order)
 	}
+	r.tell()
 	r.elect()
 	r.tell()
-	if got := Reserved(r.state.View(), 1); got != 95 {
-		t.Errorf("reserved under another primary: got %d bytes, want 95", got)
+	if all := r.state.View().Xactions(); len(all) != 1 || !InParts(all[0]) {
+		t.Errorf("got %+v, want one job for all targets", all)
 	}
-	for _, x := range r.state.View().Xactions() {
-		if x.Node != 1 {
-			t.Errorf("volume %s of node 1 is vacuumed by node %s", x.Scope.Volume, x.Node)
-		}
+	if left := r.s.Candidates(r.state.View()); len(left) != 0 {
+		t.Errorf("candidates that are left: got %v", left)
 	}
 }
 
 // TestFailedWorkRests: what has failed, or was stopped by an operator, is not begun again at once.
 func TestFailedWorkRests(t *testing.T) {
 	r := newRig(t, 1)
-	r.beats[1].Candidates = []Candidate{dead(1, 1, 40, 0)}
+	r.beats[1].Candidates = []Candidate{dead(1, 1, 40)}
 	r.tell()
 	x := r.state.View().Xactions()[0]
 	r.propose(control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionAborted, Time: r.wall()})
@@ -79,7 +72,7 @@ func TestFailedWorkRests(t *testing.T) {
 func TestUrgentWorkRestsLongOnlyIfItWasStopped(t *testing.T) {
 	for ended, rest := range map[control.XactionState]time.Duration{control.XactionFailed: urgentRest, control.XactionAborted: RestAfter} {
 		r := newRig(t, 1)
-		r.beats[1].Candidates = []Candidate{dead(1, 1, 40, 0)}
+		r.beats[1].Candidates = []Candidate{dead(1, 1, 40)}
 		r.tell()
 		x := r.state.View().Xactions()[0]
 		r.propose(control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: ended, Time: r.wall()})
@@ -137,7 +130,6 @@ func TestRequests(t *testing.T) {
 		kind ais.Kind
 	}{
 		{"no such kind", Request{Kind: "dance"}, ais.Invalid},
-		{"all targets before the upgrade", Request{Kind: Vacuum}, ais.Precondition},
 		{"no such node", Request{Kind: Vacuum, Parameters: map[string]string{"target": ais.NodeID(9).String()}}, ais.NotFound},
 		{"a mountpath alone", Request{Kind: Inspect, Parameters: map[string]string{"mountpath": "1"}}, ais.Invalid},
 		{"erasure coding of copies", Request{Kind: EC, Bucket: "one"}, ais.Precondition},
@@ -165,7 +157,7 @@ func TestRequests(t *testing.T) {
 
 func TestAJobThatEndedUnderAWrongClockCausesNoRest(t *testing.T) {
 	r := newRig(t, 1)
-	r.beats[1].Candidates = []Candidate{dead(1, 1, 40, 0)}
+	r.beats[1].Candidates = []Candidate{dead(1, 1, 40)}
 	r.tell()
 	x := r.state.View().Xactions()[0]
 	r.propose(control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionAborted, Time: r.wall() + (400 * 24 * time.Hour).Milliseconds()})

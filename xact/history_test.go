@@ -66,17 +66,6 @@ func TestAPendingJobSaysWhatItWaitsFor(t *testing.T) {
 	want("a", "before the next try")
 }
 
-// A node of the first release cannot do a job that covers all buckets.
-func TestAJobForAllBucketsNeedsAnUpgradedRunner(t *testing.T) {
-	r := newRig(t, 2)
-	r.s.Found([]Candidate{{Kind: Expire, Parameters: map[string]string{"automatic": "true"}}})
-	r.tell()
-	r.want("with old runners", "")
-	r.beats[2].Partitioned = true
-	r.tell()
-	r.want("with one new runner", "auto1 assigned 2")
-}
-
 func TestAFailedJobKeepsItsLastFigures(t *testing.T) {
 	r := newRig(t, 1)
 	r.start("j", deleteIn("one", "x"))

@@ -92,10 +92,6 @@ func Bind(p Parts) []job.Kind {
 	coder := pack.Coder{Sets: p.Sets, Home: p.Target, Compactor: p.Compactor, Disks: p.Disks, Interim: p.Interim}
 	converts := convert.Needs{Coder: coder, Recoder: p.Target, Usage: p.Usage, Coded: p.Coded}
 	devices := device.Needs{Chunks: p.Chunks}
-	removals := removebucket.Needs{Removal: p.Removal, Time: p.Time}
-	if p.Usage != nil {
-		removals.Usage = new(removebucket.Usage(p.Usage))
-	}
 	caches := cached.Needs{Cache: p.Cache, Disks: p.Space, Usage: p.Usage, NewID: p.NewID}
 	return []job.Kind{
 		archive.New(archives),
@@ -118,7 +114,7 @@ func Bind(p Parts) []job.Kind {
 		cached.NewPrefetch(caches),
 		rebalance.New(rebalance.Needs{Mover: p.Target, CaughtUp: p.CaughtUp}),
 		rebuild.New(rebuild.Needs{Sets: p.Sets}),
-		removebucket.New(removals),
+		removebucket.New(removebucket.Needs{Removal: p.Removal, Time: p.Time, Usage: p.Usage}),
 		replicate.New(replicate.Needs{Feed: p.Feed, Envelopes: p.Gate, Remote: p.Remote, Store: p.Local, Objects: p.Objects}),
 		resilver.New(resilver.Needs{Mover: p.Target, NewID: p.NewID}),
 		rollback.New(p.Rollback),

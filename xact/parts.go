@@ -40,8 +40,8 @@ type recordedParts struct {
 	Parts []Part `json:"parts,omitempty"`
 }
 
-// InParts reports whether the targets do a job side by side. Until every node is upgraded, a job of a partitioned kind
-// is leased to one node instead.
+// InParts reports whether the targets do a job side by side. A job of a partitioned kind that an earlier release
+// has leased to one node stays there until it is pending again.
 func InParts(x *control.Xaction) bool {
 	if x.Node != 0 || x.Started == 0 || x.State == control.XactionPending {
 		return false

@@ -106,11 +106,8 @@ func aim(k *job.Kind, s job.Start) error {
 	x := s.Job
 	target, mountpath := x.Parameters[ParameterTarget], x.Parameters[ParameterMountpath]
 	if target == "" {
-		switch all := k.Scope == job.OfTarget || k.Scope == job.OfBucket && x.Scope.Bucket == 0; {
-		case mountpath != "":
+		if mountpath != "" {
 			return job.Refuse(ais.Invalid, "%s: a mountpath needs its target", k.Name)
-		case all && !job.Upgraded(s.View):
-			return job.Refuse(ais.Precondition, "%s: name a %s until every node is upgraded", k.Name, k.Scope)
 		}
 		return nil
 	}

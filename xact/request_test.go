@@ -12,7 +12,6 @@ import (
 
 func TestAJobThatCannotWorkIsRefused(t *testing.T) {
 	r := newRig(t, 1)
-	r.propose(control.ClusterLevel{Level: control.Level})
 	expect := func(q Request, refusal string) {
 		t.Helper()
 		_, err := New(r.state.View(), q, "x", r.wall())

@@ -33,6 +33,7 @@ func newRig(t *testing.T, n int) *rig {
 			Zone: string(rune('a' + i%2)), Versions: cmap.Versions{Command: control.Level}}})
 		r.beats[id] = &Beat{Node: id, Epoch: 1, Kinds: []string{CopyBucket, DeletePrefix, Expire, Vacuum}, Limits: Limits{Tasks: 2, Memory: 1 << 30}}
 	}
+	r.propose(control.ClusterLevel{Level: control.Level})
 	for _, name := range []string{"one", "two", "three"} {
 		r.propose(control.BucketCreate{Bucket: ais.Bucket{Name: name, Policy: "copies=1"}})
 	}

@@ -59,8 +59,8 @@ type Target interface {
 
 // Audit checks the placement of all data under the map that it returns. With deep, every record is read and verified.
 func (a *Auditor) Audit(ctx context.Context, deep bool) (*cmap.Map, *audit.Verdict, error) {
-	stores := a.stores(deep)
-	if deep && job.Upgraded(a.State.View()) {
+	stores := a.stores
+	if deep {
 		var err error
 		if stores, err = a.readDisks(ctx); err != nil {
 			return nil, nil, err

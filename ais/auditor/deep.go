@@ -39,7 +39,7 @@ func (a *Auditor) readDisks(ctx context.Context) (storesFunc, error) {
 }
 
 func (a *Auditor) checkedStores(ctx context.Context, target ais.NodeID, id string) ([]audit.Store, error) {
-	stores, err := a.stores(false)(ctx, target)
+	stores, err := a.stores(ctx, target)
 	if err != nil {
 		return nil, err
 	}

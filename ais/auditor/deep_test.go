@@ -20,14 +20,11 @@ func (remote) States(_ context.Context, _ ais.NodeID, q *replica.States) (*repli
 	return &replica.Stated{Map: q.Map}, nil
 }
 
-func (remote) Call(_ context.Context, _ ais.NodeID, route string, request []byte) ([]byte, error) {
+func (remote) Call(_ context.Context, _ ais.NodeID, route string, _ []byte) ([]byte, error) {
 	if route != "/node/stores" {
 		return []byte{0x80}, nil // an empty MessagePack map
 	}
 	s := audit.Store{Mountpath: 1, Dir: "/a"}
-	if string(request) == `{"deep":true}` {
-		s.Check = &audit.Check{Records: 7}
-	}
 	return json.Marshal([]audit.Store{s})
 }
 
@@ -63,28 +60,5 @@ func TestUnreadDiskIsNotProven(t *testing.T) {
 func TestStoppedJobFailsTheAudit(t *testing.T) {
 	if _, err := deepAudit(t, ending{nodetest.New(t, 1).Nodes[0].State, control.XactionAborted}); !ais.IsKind(err, ais.Precondition) {
 		t.Errorf("got %v, want Precondition", err)
-	}
-}
-
-// fixed is a control state that takes no commands.
-type fixed struct {
-	State
-	view *control.View
-}
-
-func (f fixed) View() *control.View { return f.view }
-
-func TestClusterThatIsNotUpgradedReadsWithinTheCall(t *testing.T) {
-	state := control.NewMemory(control.NewView())
-	n, _ := nodetest.New(t, 1).Nodes[0].View().Map().Node(1)
-	joining := *n
-	joining.Versions.Command = 2
-	for _, c := range []control.Command{control.ClusterInit{Cluster: 1, HashSeed: 1}, control.NodeJoin{Node: joining}} {
-		if _, _, err := state.Propose(t.Context(), c); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if v, err := deepAudit(t, fixed{view: state.View()}); err != nil || v.Proof.Records != 7 {
-		t.Errorf("got %+v, %v, want the 7 records of the released call", v, err)
 	}
 }

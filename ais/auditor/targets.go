@@ -13,15 +13,10 @@ import (
 	"github.com/ais/ais/target/replica"
 )
 
-var storesCall = rpc.Method[storesRequest, []audit.Store]{Path: "/node/stores", Codec: rpc.JSON}
-
-type storesRequest struct {
-	Deep bool `json:"deep"` // read and verify every record
-}
+var storesCall = rpc.Method[struct{}, []audit.Store]{Path: "/node/stores", Codec: rpc.JSON}
 
 const (
 	answerMax   = 20 * time.Second // for one target; its slot states may be megabytes
-	deepCallMax = 24 * time.Hour   // for one target to read its disks within a call
 	askedAtOnce = 16
 )
 
@@ -31,33 +26,27 @@ type storesFunc func(context.Context, ais.NodeID) ([]audit.Store, error)
 // Routes returns the calls that the auditors of other nodes make.
 func (a *Auditor) Routes() []rpc.Route { return []rpc.Route{storesCall.Handle(a.serveStores)} }
 
-func (a *Auditor) serveStores(ctx context.Context, _ ais.NodeID, q storesRequest) ([]audit.Store, error) {
+func (a *Auditor) serveStores(ctx context.Context, _ ais.NodeID, _ struct{}) ([]audit.Store, error) {
 	t, err := a.Local()
 	if err != nil {
 		return nil, err
 	}
-	return t.Audit(ctx, q.Deep)
+	return t.Audit(ctx, false)
 }
 
-// stores returns a storesFunc that makes one call.
-func (a *Auditor) stores(deep bool) storesFunc {
-	limit := answerMax
-	if deep {
-		limit = deepCallMax
+// stores is the storesFunc that reads no records.
+func (a *Auditor) stores(ctx context.Context, id ais.NodeID) ([]audit.Store, error) {
+	ctx, cancel := context.WithTimeout(ctx, answerMax)
+	defer cancel()
+	if id == a.Self {
+		return a.serveStores(ctx, id, struct{}{})
 	}
-	return func(ctx context.Context, id ais.NodeID) ([]audit.Store, error) {
-		ctx, cancel := context.WithTimeout(ctx, limit)
-		defer cancel()
-		if id == a.Self {
-			return a.serveStores(ctx, id, storesRequest{deep})
-		}
-		return storesCall.Call(ctx, a.Network, id, storesRequest{deep})
-	}
+	return storesCall.Call(ctx, a.Network, id, struct{}{})
 }
 
 // Told asks every target that is not out what it holds. One that does not answer is an entry with an error.
 func (a *Auditor) Told(ctx context.Context, m *cmap.Map) []audit.Told {
-	return a.told(ctx, m, a.stores(false))
+	return a.told(ctx, m, a.stores)
 }
 
 func (a *Auditor) told(ctx context.Context, m *cmap.Map, stores storesFunc) []audit.Told {

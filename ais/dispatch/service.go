@@ -34,8 +34,7 @@ type Config struct {
 	Home         job.Home
 	Access       job.Access
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
-	Free         func() map[ais.MountpathID]int64 // the free bytes of each disk
-	Memory       resources.Shares                 // zero: the settings alone count
+	Memory       resources.Shares // zero: the settings alone count
 	Log          *slog.Logger
 }
 
@@ -149,5 +148,4 @@ func (s *Service) describe(b *xact.Beat) {
 	c := s.config.State.Config()
 	b.Epoch, b.Load, b.Prefers = s.config.Epoch(), s.config.Load(), c.PreferredTargets()
 	b.Limits = xact.Limits{Tasks: int(c.Get(control.JobsTasks).Int()), Memory: s.config.Memory.JobBytes(c.Get(control.JobsMemory).Size())}
-	b.Free = s.config.Free()
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/xact/job"
 )
 
 // lastJob returns the newest job of a kind once it is in a state.
@@ -62,9 +61,8 @@ func TestRequestsThatAwaitJobs(t *testing.T) {
 			r.put(name, fmt.Sprint("key", i/2), fmt.Sprint("content ", i, " of ", name))
 		}
 	}
-	r.cluster("that is upgraded and in sync", func(c *api.Cluster) bool {
-		_, view := r.exported()
-		return job.Upgraded(view) && c.Nodes[0].Whole == c.Map.Version
+	r.cluster("that is in sync", func(c *api.Cluster) bool {
+		return c.Nodes[0].Whole == c.Map.Version
 	})
 
 	mustSucceed(t, r.client.DeleteBucket(ctx, "forced", true))

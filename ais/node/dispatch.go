@@ -60,7 +60,7 @@ func (n *node) openDispatch() {
 		Primary: func() ais.NodeID { return n.replica.Status().Primary },
 		Network: n.network.ByID(), Guard: n.guard, Cursors: n.cursorFiles(cursorsBase),
 		Kinds: xact.Bind(parts), Routes: routes, Objects: n.everywhere, Home: disks, Access: access, UpdateBucket: n.buckets.UpdateBucket,
-		Free: disks.Free, Memory: n.shares(), Log: n.log})
+		Memory: n.shares(), Log: n.log})
 	j.Fleet = jobneeds.Fleet{State: n.state, Env: j.Service.Env(), Target: disks, Memory: n.shares()}
 	n.dispatch = j
 }

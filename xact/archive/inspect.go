@@ -15,7 +15,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/flow"
 	steps "github.com/ais/ais/internal/lifecycle/archivestate"
 	"github.com/ais/ais/xact/job"
@@ -40,9 +39,6 @@ func NewInspect(n Needs) job.Kind {
 }
 
 func checkInspect(s job.Start) error {
-	if s.View.Level() < feature.ArchiveInspection {
-		return job.Refuse(ais.Unavailable, "%s is not available until every node is upgraded", InspectName)
-	}
 	if b, named := s.View.BucketByID(s.Job.Scope.Bucket); named && !managed(b) {
 		return job.Refuse(ais.Precondition, "bucket %q has no archive on a remote", b.Name)
 	}
@@ -54,7 +50,7 @@ func periodOf(v *control.View) time.Duration {
 }
 
 func dueInspect(v *control.View, now time.Time) []job.Candidate {
-	if v.Level() < feature.ArchiveInspection || !slices.ContainsFunc(v.Buckets(), managed) {
+	if !slices.ContainsFunc(v.Buckets(), managed) {
 		return nil
 	}
 	pass := 0

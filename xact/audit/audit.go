@@ -45,15 +45,8 @@ func New(n Needs) job.Kind {
 		Way: job.Partitioned, Scope: job.OfTarget, Startable: true,
 		Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"}},
 		Tries:      8, Step: 5 * time.Minute, Batch: 1, Memory: 16 << 20, Kept: 20,
-		Check: check, Work: n.work, Routes: n.routes,
+		Work: n.work, Routes: n.routes,
 	}
-}
-
-func check(s job.Start) error {
-	if !job.Upgraded(s.View) {
-		return job.Refuse(ais.Precondition, "%s needs every node to be upgraded; until then use 'ais audit --deep'", Name)
-	}
-	return nil
 }
 
 // run is one run of a target's part.

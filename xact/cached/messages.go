@@ -14,7 +14,7 @@ type sampled struct {
 
 // sample is a copy that stands for some bytes of copies: its own, or more in a large bucket.
 type sample struct {
-	Rank  int64 `msg:"filled"` // a target of release 0.3.0 ranks by the time of the fill, both here and in the job
+	Rank  int64 `msg:"filled"`
 	Bytes int64 `msg:"bytes"`
 }
 

@@ -60,7 +60,7 @@ func (c *conversion) run(ctx context.Context, rewrite bool) error {
 		}
 		return err == nil && !more(results), err
 	})
-	if err == nil { // this finds nothing, unless a node is away or runs an older release
+	if err == nil { // this finds nothing, unless a node is away
 		err = c.repeat(ctx, func() (bool, error) {
 			results, err := c.round(ctx, order{Unpack: true})
 			return err == nil && !more(results), cmp.Or(err, c.encode(ctx, 0, recodeEvery))

@@ -9,7 +9,7 @@ type order struct {
 	Index   uint64 `msg:"index"`
 	Bucket  uint64 `msg:"bucket"`
 	Rewrite []byte `msg:"rewrite,omitempty"` // an ais.SlotSet
-	Unpack  bool   `msg:"unpack,omitempty"`  // copy records out of one shard; it needs no other node, and older releases know it
+	Unpack  bool   `msg:"unpack,omitempty"`  // copy records out of one shard; it needs no other node
 	Replace bool   `msg:"replace,omitempty"` // replace the sets that the target is responsible for
 }
 

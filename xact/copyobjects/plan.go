@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/braces"
 	"github.com/ais/ais/xact/cached"
 	"github.com/ais/ais/xact/job"
@@ -113,8 +112,6 @@ func Check(v *control.View, x *control.Xaction) error {
 		}
 	}
 	switch {
-	case v.Level() < feature.CopyJobs:
-		return job.Refuse(ais.Precondition, "copying several objects needs every node to be upgraded")
 	case job.OtherBucket(x) == x.Scope.Bucket && p.mayCopyOntoSource():
 		return job.Refuse(ais.Invalid, "a copy within one bucket must select its keys by names or a template of at most %d, and rename each to a key that it does not select", expandedMax)
 	case unfinished >= unfinishedMax:

@@ -104,7 +104,7 @@ func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 		parameters[job.ParameterUrgent] = "true" // the job then takes every closed volume, on all homes
 		kind = "the main pool is filling; closed volumes"
 	}
-	interim := pressed && n.Convert.Coder.MakesInterimSets(view)
+	interim := pressed && n.Convert.Coder.MakesInterimSets()
 	usable := map[ais.Policy]bool{}
 	for _, b := range env.CodedBuckets(view) {
 		if view.Converting(b) {

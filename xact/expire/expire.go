@@ -143,7 +143,7 @@ func passTime(clock *clustertime.Clock, t *job.Task) (time.Time, error) {
 	if err := clock.Confirmed(); err != nil {
 		return time.Time{}, err
 	}
-	// The job's own time is that of one node, which may run an older release.
+	// The job's own time is that of one node, whose clock may be ahead.
 	return time.UnixMilli(min(t.Job.Created, clock.Earliest().UnixMilli())), nil
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/importmark"
@@ -77,11 +76,6 @@ func check(s job.Start) error {
 	}
 	if option(s.Job, ParameterSuspend) && !ends(s.Job) {
 		return job.Refuse(ais.Invalid, "import: suspend needs final or release")
-	}
-	if option(s.Job, ParameterMirror) || option(s.Job, ParameterSuspend) {
-		if err := feature.Require(s.View.Level(), feature.ServerImports, "an import with mirror or suspend"); err != nil {
-			return err
-		}
 	}
 	b, _ := s.View.BucketByID(s.Job.Scope.Bucket)
 	return mayRun(s.Job, b, at)

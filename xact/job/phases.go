@@ -3,7 +3,7 @@ package job
 import "github.com/ais/ais/cmap/control"
 
 // ParameterPhased makes a job of a kind that goes by slots cover them twice. The second phase begins once the first has
-// succeeded for all slots. It needs feature.PhasedJobs.
+// succeeded for all slots. A job that an earlier release has recorded may lack it.
 const ParameterPhased = "phased"
 
 // SecondPhaseCheckpoint is the checkpoint of a running job that has completed its first phase.

@@ -5,7 +5,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // Pass accompanies every change that a job makes. The node that owns the data refuses a pass that is out of date.
@@ -20,9 +19,8 @@ type Candidate struct {
 	Scope      control.XactionScope `json:"scope"`
 	Parameters map[string]string    `json:"parameters,omitempty"` // of the job
 	Reason     string               `json:"reason"`
-	Priority   int                  `json:"priority"`        // the highest starts first
-	Detected   int64                `json:"detected"`        // Unix milliseconds
-	Space      int64                `json:"space,omitempty"` // bytes that a job on one volume needs on its mountpath
+	Priority   int                  `json:"priority"` // the highest starts first
+	Detected   int64                `json:"detected"` // Unix milliseconds
 }
 
 // Stage is how far a node is with a job.
@@ -68,9 +66,6 @@ func OtherBucket(x *control.Xaction) ais.BucketID {
 	}
 	return ais.BucketID(n)
 }
-
-// Upgraded reports whether every node knows partitioned jobs, jobs that cover all buckets, and their calls.
-func Upgraded(v *control.View) bool { return v.Level() >= feature.PartitionedJobs }
 
 // Automatic reports whether a detector asked for a job of a partitioned or continuous kind.
 func Automatic(x *control.Xaction) bool { return x.Parameters[ParameterAutomatic] != "" }

@@ -81,7 +81,6 @@ func (s *Scan) Tagged(ctx context.Context, tags ais.TagFilter, prefix, after str
 }
 
 func (s *Scan) pages(ctx context.Context, list ais.ListRequest, visit func([]ais.ListEntry, bool) (string, error)) error {
-	var order versionOrder
 	for more := true; more; {
 		err := s.env.Compute(ctx, s.task, func() error {
 			page, err := s.list(ctx, &list)
@@ -91,7 +90,7 @@ func (s *Scan) pages(ctx context.Context, list ais.ListRequest, visit func([]ais
 			more, list.After, list.AfterVersion = page.Truncated, page.Next, &page.NextVersion
 			s.Omitted = s.Omitted || page.Partial
 			s.task.Pulse()
-			done, err := visit(order.withoutRepeats(page.Entries), !more)
+			done, err := visit(page.Entries, !more)
 			if done != "" {
 				s.reached(done)
 			}

@@ -28,9 +28,6 @@ func tasksOf(v *control.View, id ais.NodeID) int64 {
 // encoderFor chooses the node that computes the sets of a home: a worker that prefers it, else the home itself if it
 // takes jobs, else any worker, else the runner.
 func encoderFor(v *control.View, runner, home ais.NodeID) ais.NodeID {
-	if !job.Upgraded(v) {
-		return runner
-	}
 	var preferring, others []ais.NodeID
 	for _, n := range v.Map().Nodes() {
 		switch {

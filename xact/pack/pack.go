@@ -11,7 +11,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/target/erasure/spread"
 	"github.com/ais/ais/xact/job"
@@ -167,7 +166,7 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 
 // newSet returns the id of the next set, or 0 if an optional pass ends because targets are away.
 func (p Pass) newSet(ctx context.Context, view *control.View, policy ais.Policy) (ais.SetID, error) {
-	if p.Early && p.MakesInterimSets(view) {
+	if p.Early && p.MakesInterimSets() {
 		return p.Interim(ctx, policy.Data, policy.Parity, true)
 	}
 	m := view.Map()
@@ -179,9 +178,7 @@ func (p Pass) newSet(ctx context.Context, view *control.View, policy ais.Policy)
 }
 
 // MakesInterimSets reports whether an early pass goes on without the nodes and disks that are missing.
-func (c Coder) MakesInterimSets(view *control.View) bool {
-	return c.Interim != nil && view.Level() >= feature.InterimSets
-}
+func (c Coder) MakesInterimSets() bool { return c.Interim != nil }
 
 // check refuses a set that cannot have its usual form now.
 func (c Coder) check(ctx context.Context, m *cmap.Map, set ais.SetID) error {

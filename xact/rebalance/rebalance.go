@@ -59,13 +59,6 @@ const beginTries = 3
 // begin makes a new map version with the same placement, and records its job.
 func begin(ctx context.Context, state job.Proposer, x *control.Xaction) (*control.Xaction, error) {
 	v := state.View()
-	switch {
-	case job.Upgraded(v):
-	case x.Key != "":
-		return nil, job.Refuse(ais.Precondition, "a rebalance takes no key until every node is upgraded")
-	case !v.Config().Get(control.RebalanceEnabled).Bool():
-		return nil, job.Refuse(ais.Precondition, "rebalance.enabled is false, which stops the nodes of an older release: set it to true first")
-	}
 	if i := slices.IndexFunc(v.Xactions(), func(o *control.Xaction) bool { return o.Key == x.Key }); i >= 0 && x.Key != "" {
 		return v.Xactions()[i], job.Refuse(ais.Exists, "the idempotency key was used before")
 	}

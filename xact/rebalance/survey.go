@@ -54,9 +54,6 @@ func waiting(v *control.View, x *control.Xaction, shares []job.Share, received m
 	if x.State == control.XactionPending {
 		return "waits for the primary"
 	}
-	if !job.Upgraded(v) && !v.Config().Get(control.RebalanceEnabled).Bool() {
-		return "rebalance.enabled is false, which stops the nodes of an older release"
-	}
 	var failing, silent, late, down string
 	for _, p := range shares {
 		switch n, _ := v.Map().Node(p.Node); {

@@ -61,7 +61,7 @@ func (t *tracker) next(ctx context.Context, v *control.View, poll bool) (c contr
 	now := time.Now()
 	switch c := control.NextRebalance(v, now.UnixMilli()).(type) {
 	case control.XactionCreate:
-		requested := job.Upgraded(v) && versionOf(&c.Xaction) == v.Map().Touched()
+		requested := versionOf(&c.Xaction) == v.Map().Touched()
 		if requested && now.Sub(t.env.FirstSeen(c.Xaction.ID, now)) < requestGrace {
 			return nil, true
 		}

@@ -42,7 +42,7 @@ func (r *removal) emptyAtHomes(ctx context.Context) error {
 
 // expect adds what the bucket holds to the totals of the job, which can do without them.
 func (r *removal) expect(ctx context.Context, b *ais.Bucket) {
-	usage, err := (*r.Usage)(ctx, []*ais.Bucket{b})
+	usage, err := r.Usage(ctx, []*ais.Bucket{b})
 	if err == nil {
 		r.task.ExpectMore(usage[0].Versions+usage[0].DeleteMarkers, usage[0].Bytes)
 	}

@@ -170,7 +170,7 @@ func (s *spread) env(id ais.NodeID) *job.Env {
 	return &job.Env{Self: id, State: s.Nodes[id-1].State, Objects: t, Home: spreadHome(t), Guard: &store{}, Peers: s}
 }
 
-func (s *spread) kind() job.Kind { return New(Needs{Removal: s, Usage: new(Usage(s.usage))}) }
+func (s *spread) kind() job.Kind { return New(Needs{Removal: s, Usage: s.usage}) }
 
 func (s *spread) Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error) {
 	s.mu.Lock()

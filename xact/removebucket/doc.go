@@ -8,6 +8,4 @@
 //
 // A pass covers all keys only under one cluster map, so it begins again under the next, as it does with a new runner.
 // Deleted keys are not listed again. The checkpoint therefore holds the round and the pass, but no position.
-//
-// Below feature.RemovalAtHomes the runner makes both passes over the whole bucket, and also records its position.
 package removebucket

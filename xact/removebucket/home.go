@@ -33,10 +33,6 @@ func (n Needs) carryOut(ctx context.Context, env *job.Env, o order) (result, err
 	}
 	run := job.ResumeRun(x, job.Report{ID: o.Job, Token: o.Token}, nil)
 	r := &removal{Needs: n, env: env, task: run.Task, keys: homeKeys{env.Home, ais.MapVersion(o.Map)}}
-	if o.After.Key != "" {
-		r.at.Key = o.After.Key
-		r.at.Version = new(ais.VersionID(o.After.Version))
-	}
 	versions := func(ctx context.Context, b *ais.Bucket, page []ais.ListEntry) error {
 		if !o.Deleting {
 			return nil
@@ -49,18 +45,15 @@ func (n Needs) carryOut(ctx context.Context, env *job.Env, o order) (result, err
 		}
 		return r.abort(ctx, b, page)
 	}
-	more, err := r.nextVersions(ctx, versions)
+	next, more, err := r.nextVersions(ctx, o.After, versions)
 	deleted, _, _ := run.Sum()
 	if err == nil && !more {
 		err = r.allUploads(ctx, uploads)
 	}
 
-	done := result{More: more}
+	done := result{More: more, Next: next}
 	done.Objects, done.Bytes, _ = run.Sum()
 	done.Uploads = done.Objects - deleted
-	if more {
-		done.Next = position{Key: r.at.Key, Version: *r.at.Version}
-	}
 	if isTemporary(err) && done.Objects > 0 { // an error would hide the counts; the repeated order meets it again
 		done.More = true
 		done.Next = o.After

@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/clustertime"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact/job"
 )
@@ -30,12 +29,9 @@ type Needs struct {
 	Removal Removal
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
-	// Usage gives the job its totals. Without it the runner counts the keys, and deletes them itself.
-	Usage *Usage // a pointer keeps Needs comparable
+	// Usage counts what some buckets hold. It gives the job its totals.
+	Usage func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
 }
-
-// Usage counts what some buckets hold.
-type Usage func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
 
 // Removal deletes buckets on behalf of the identity that started a job.
 type Removal interface {
@@ -59,26 +55,15 @@ func New(n Needs) job.Kind {
 		Way: job.Leased, Scope: job.OfBucket, Startable: true,
 		Urgent: true, RemovesBucket: true,
 		Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
-		Check: check, Due: due, Watch: n.watch, Work: n.work, Routes: n.routes,
+		Due: due, Watch: n.watch, Work: n.work, Routes: n.routes,
 	}
-}
-
-func check(s job.Start) error {
-	if !job.Upgraded(s.View) {
-		return job.Refuse(ais.Precondition, "%s needs every node to be upgraded; until then use 'ais bucket rm --force'", Name)
-	}
-	return nil
 }
 
 // cursor is the checkpoint.
 type cursor struct {
-	Round    int            `json:"round,omitempty"`
-	Deleting bool           `json:"deleting,omitempty"` // the first pass of the round is done
-	Key      string         `json:"key,omitempty"`      // with Version, the last entry that the pass has done
-	Version  *ais.VersionID `json:"version,omitempty"`
-	Objects  int64          `json:"objects,omitempty"` // counted by all first passes
-	Bytes    int64          `json:"bytes,omitempty"`
-	Pages    int64          `json:"pages,omitempty"` // deleted by the homes; the scheduler takes a change for progress
+	Round    int   `json:"round,omitempty"`
+	Deleting bool  `json:"deleting,omitempty"` // the first pass of the round is done
+	Pages    int64 `json:"pages,omitempty"`    // deleted by the homes; the scheduler takes a change for progress
 }
 
 // removal is one run of the job.
@@ -86,19 +71,13 @@ type removal struct {
 	Needs
 	env  *job.Env
 	task *job.Task
-	keys lister
+	keys homeKeys // only on a target that carries out an order
 	at   cursor
 	mu   sync.Mutex // guards at while the homes work
 }
 
-// lister lists a whole bucket, or one target's part of it.
-type lister interface {
-	List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error)
-	ListUploads(ctx context.Context, r *ais.UploadListRequest) (*ais.UploadPage, error)
-}
-
 func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
-	r := &removal{Needs: n, env: env, task: t, keys: env.Objects}
+	r := &removal{Needs: n, env: env, task: t}
 	if json.Unmarshal([]byte(t.At), &r.at) != nil {
 		r.at = cursor{}
 	}
@@ -111,11 +90,7 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 
 func (r *removal) run(ctx context.Context) error {
 	for {
-		empty := r.emptyAlone
-		if r.env.State.View().Level() >= feature.RemovalAtHomes && r.Usage != nil {
-			empty = r.emptyAtHomes
-		}
-		if err := empty(ctx); err != nil {
+		if err := r.emptyAtHomes(ctx); err != nil {
 			return err
 		}
 		err := r.deleteBucket(ctx)
@@ -123,27 +98,13 @@ func (r *removal) run(ctx context.Context) error {
 		if !changed || r.at.Round+1 >= rounds {
 			return err
 		}
-		r.at = cursor{Round: r.at.Round + 1, Objects: r.at.Objects, Bytes: r.at.Bytes}
+		r.at = cursor{Round: r.at.Round + 1}
 		r.checkpoint()
 	}
 }
 
-// emptyAlone lists the whole bucket twice on this node.
-func (r *removal) emptyAlone(ctx context.Context) error {
-	if !r.at.Deleting {
-		if err := r.pass(ctx, r.count, r.countUploads); err != nil {
-			return err
-		}
-		r.task.Expect(r.at.Objects, r.at.Bytes)
-		r.beginDeleting()
-	}
-	return r.pass(ctx, r.delete, r.abort)
-}
-
 func (r *removal) beginDeleting() {
 	r.at.Deleting = true
-	r.at.Key = ""
-	r.at.Version = nil
 	r.checkpoint()
 }
 
@@ -167,20 +128,6 @@ func (r *removal) checkpoint() {
 // visitor works on a page whose deletion is authorized.
 type visitor[T any] func(ctx context.Context, b *ais.Bucket, page []T) error
 
-// pass visits the versions after the cursor, and then all uploads.
-func (r *removal) pass(ctx context.Context, versions visitor[ais.ListEntry], uploads visitor[ais.Upload]) error {
-	for more := true; more; {
-		err := r.env.Compute(ctx, r.task, func() (err error) {
-			more, err = r.nextVersions(ctx, versions)
-			return err
-		})
-		if err = cmp.Or(err, context.Cause(ctx)); err != nil {
-			return err
-		}
-	}
-	return r.allUploads(ctx, uploads)
-}
-
 func (r *removal) allUploads(ctx context.Context, uploads visitor[ais.Upload]) error {
 	b, err := r.bucket()
 	if err != nil {
@@ -203,39 +150,27 @@ func (r *removal) allUploads(ctx context.Context, uploads visitor[ais.Upload]) e
 	}
 }
 
-// nextVersions visits one page and moves the cursor past it.
-func (r *removal) nextVersions(ctx context.Context, visit visitor[ais.ListEntry]) (more bool, err error) {
+// nextVersions visits the page after a position, and returns whether more follow, and where.
+func (r *removal) nextVersions(ctx context.Context, after position, visit visitor[ais.ListEntry]) (next position, more bool, err error) {
 	b, err := r.bucket()
 	if err != nil {
-		return false, err
+		return next, false, err
 	}
-	page, err := r.keys.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, CopiesOnly: true, After: r.at.Key, AfterVersion: r.at.Version, Limit: ais.ListLimitMax})
+	list := &ais.ListRequest{Bucket: b, Versions: true, CopiesOnly: true, After: after.Key, Limit: ais.ListLimitMax}
+	if after.Key != "" {
+		list.AfterVersion = new(ais.VersionID(after.Version))
+	}
+	page, err := r.keys.List(ctx, list)
 	if err != nil {
-		return false, err
+		return next, false, err
 	}
 	if b, err = r.allow(ctx, page.Entries, nil); err != nil {
-		return false, err
+		return next, false, err
 	}
-	if err := visit(ctx, b, page.Entries); err != nil {
-		return false, err
+	if err := visit(ctx, b, page.Entries); err != nil || !page.Truncated {
+		return next, false, err
 	}
-	if page.Truncated {
-		r.at.Key, r.at.Version = page.Next, &page.NextVersion
-		r.checkpoint()
-	}
-	return page.Truncated, nil
-}
-
-func (r *removal) count(_ context.Context, _ *ais.Bucket, page []ais.ListEntry) error {
-	for i := range page {
-		r.at.Objects, r.at.Bytes = r.at.Objects+1, r.at.Bytes+page[i].Size
-	}
-	return nil
-}
-
-func (r *removal) countUploads(_ context.Context, _ *ais.Bucket, page []ais.Upload) error {
-	r.at.Objects += int64(len(page))
-	return nil
+	return position{Key: page.Next, Version: page.NextVersion}, true, nil
 }
 
 // stopReplication keeps the deletes from reaching the remote copy.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/test/nodetest"
 	"github.com/ais/ais/xact/job"
 )
@@ -26,7 +27,6 @@ type store struct {
 	versions []ais.ListEntry
 
 	denied  string             // a key
-	listed  func()             // called before each page
 	deleted func(string) error // called before each delete
 
 	mu      sync.Mutex
@@ -36,9 +36,13 @@ type store struct {
 func newStore(t *testing.T) *store {
 	c := nodetest.New(t, 1)
 	b := c.CreateBucket("photos", nil)
-	s := &store{job: &control.Xaction{ID: "j", Scope: control.XactionScope{Bucket: b.ID}}, listed: func() {}, deleted: func(string) error { return nil }}
+	s := &store{job: &control.Xaction{ID: "j", Kind: Name, Scope: control.XactionScope{Bucket: b.ID}, Created: 1}, deleted: func(string) error { return nil }}
 	s.buckets = control.NewBuckets(c.Nodes[0], s, time.Now)
-	s.env = &job.Env{State: c.Nodes[0].State, Objects: s, Guard: s}
+	c.Apply(control.XactionCreate{Xaction: *s.job})
+	s.env = &job.Env{Self: 1, State: c.Nodes[0].State, Objects: s, Home: storeHome{s}, Guard: s}
+	s.env.Peers = rpc.CallerFunc(func(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error) {
+		return rpc.Local(ctx, s.kind().Routes(s.env), to, route, request)
+	})
 	for i := range 10 {
 		s.versions = append(s.versions, ais.ListEntry{Name: fmt.Sprint("k", i/2), Version: ais.VersionID{byte(100 - i)}, Size: 7})
 	}
@@ -48,8 +52,10 @@ func newStore(t *testing.T) *store {
 	return s
 }
 
-func (s *store) List(_ context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
-	s.listed()
+// storeHome is the only target.
+type storeHome struct{ *store }
+
+func (s storeHome) List(_ context.Context, _ ais.MapVersion, r *ais.ListRequest) (*ais.ListPage, error) {
 	left := slices.DeleteFunc(slices.Clone(s.versions), func(e ais.ListEntry) bool {
 		return e.Name < r.After || e.Name == r.After && e.Version[0] >= r.AfterVersion[0]
 	})
@@ -60,7 +66,7 @@ func (s *store) List(_ context.Context, r *ais.ListRequest) (*ais.ListPage, erro
 	return &ais.ListPage{Entries: left[:pageSize], Truncated: true, Next: last.Name, NextVersion: last.Version}, nil
 }
 
-func (s *store) ListUploads(context.Context, *ais.UploadListRequest) (*ais.UploadPage, error) {
+func (s storeHome) ListUploads(context.Context, ais.MapVersion, *ais.UploadListRequest) (*ais.UploadPage, error) {
 	return &ais.UploadPage{Uploads: slices.Clone(s.uploads)}, nil
 }
 
@@ -101,27 +107,27 @@ func (s *store) Enter(ctx context.Context, _ job.Pass) (context.Context, func(),
 
 func (s *store) count() int { return len(s.versions) + len(s.uploads) }
 
+func (s *store) kind() job.Kind {
+	usage := func(context.Context, []*ais.Bucket) ([]ais.BucketUsage, error) {
+		return make([]ais.BucketUsage, 1), nil
+	}
+	return New(Needs{Removal: s, Usage: usage})
+}
+
 func (s *store) run(ctx context.Context, from job.Report) job.Report {
+	from.ID = s.job.ID
 	r := job.ResumeRun(s.job, from, nil)
-	r.End(Needs{Removal: s}.work(r.Start(ctx), s.env, r.Task))
+	r.End(s.kind().Work(r.Start(ctx), s.env, r.Task))
 	return r.Report()
 }
 
-func TestResumesAfterAnyPage(t *testing.T) {
-	const pages = 8 // four in each pass
-	for stopAt := 1; stopAt <= pages; stopAt++ {
-		s, listed := newStore(t), 0
-		ctx, stop := context.WithCancel(t.Context())
-		s.listed = func() {
-			if listed++; listed == stopAt {
-				stop()
-			}
-		}
-		r := s.run(t.Context(), s.run(ctx, job.Report{}))
-		stop()
-		want := control.Progress{Objects: 30, ObjectsTotal: 30, Bytes: 70, BytesTotal: 70}
-		if r.Stage != job.Done || r.Progress != want || len(s.buckets.Buckets()) != 0 || listed > pages+1 {
-			t.Errorf("stopped at page %d: got %+v after %d pages, want %+v and no bucket", stopAt, r, listed, want)
+// Releases up to 0.5.0 recorded a position and their counts.
+func TestFinishesTheJobOfAnEarlierRelease(t *testing.T) {
+	for _, at := range []string{`{"key":"k2","objects":6,"bytes":42}`, `{"deleting":true,"key":"k2","objects":30,"bytes":70}`} {
+		s := newStore(t)
+		r := s.run(t.Context(), job.Report{At: at})
+		if r.Stage != job.Done || r.Progress.Objects != 30 || len(s.buckets.Buckets()) != 0 {
+			t.Errorf("from %s: got %+v, want 30 objects and no bucket", at, r)
 		}
 		if r = s.run(t.Context(), r); r.Stage != job.Done {
 			t.Errorf("a run without the bucket: got %+v, want it done", r)

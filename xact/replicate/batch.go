@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/feed"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/xact/remote"
@@ -22,7 +21,7 @@ const (
 )
 
 // atHomes reports whether the targets take orders. Otherwise the runner sends everything itself.
-func (r *run) atHomes() bool { return r.Store != nil && r.env.State.View().Level() >= feature.Sites }
+func (r *run) atHomes() bool { return r.Store != nil }
 
 // newOrder returns an order without items. again is set for keys that were replicated before.
 func (r *run) newOrder(from rewind, again bool) order {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/feed"
 	"github.com/ais/ais/internal/siteorder"
 	"github.com/ais/ais/xact/remote"
@@ -45,10 +44,6 @@ type greeting struct {
 	routeBroken bool             // that could not be found out
 }
 
-func (g *greeting) keepsReceipts(v *control.View) bool {
-	return g.theirs.Receipts && v.Level() >= feature.Receipts
-}
-
 func (g *greeting) mutual() bool { return g.theirs.Peer == g.own.Site && g.theirs.Site != g.own.Site }
 
 // paired returns the bucket as it must be before it sends versions, and whether that is a change.
@@ -76,7 +71,7 @@ func (n Needs) greet(ctx context.Context, v *control.View, b *ais.Bucket, mode s
 			err = d.Probe(ctx, d.at.Prefix)
 		}
 	}
-	switch level := sitelink.CheckLevel(v); {
+	switch {
 	case err != nil && (mode == modeVersions || !declined(err)):
 		return g, err
 	case g.theirs.Site == 0:
@@ -87,10 +82,6 @@ func (n Needs) greet(ctx context.Context, v *control.View, b *ais.Bucket, mode s
 		g.obstacle = "the bucket has undo or snapshots"
 	case d.at.Prefix != "":
 		g.obstacle = "the destination has a prefix"
-	case ais.IsKind(level, ais.Invalid):
-		g.obstacle = level.Error()
-	case level != nil:
-		return g, level
 	default:
 		if g.own, err = sitelink.Describe(ctx, v, n.Objects, b); err != nil {
 			return g, err
@@ -211,7 +202,7 @@ func (r *run) renewPairing(ctx context.Context) error {
 	if r.Mode, r.Obstacle, r.Mutual = modeVersions, cmp.Or(r.Obstacle, g.obstacle), g.mutual(); g.obstacle != "" {
 		r.Mode = modeCurrent
 	}
-	r.meet(g, r.env.State.View(), b)
+	r.meet(g, b)
 	known := r.Peer == g.theirs.Site
 	if r.Peer, r.PeerLosses = g.theirs.Site, g.theirs.Losses; known {
 		r.greeted, r.GreetedAs = time.Now(), b.Revision
@@ -225,18 +216,18 @@ func (r *run) renewPairing(ctx context.Context) error {
 }
 
 // meet takes over what a greeting has shown of the destination.
-func (r *run) meet(g greeting, v *control.View, b *ais.Bucket) {
+func (r *run) meet(g greeting, b *ais.Bucket) {
 	// No receipt says how far disks have gone back, so they may lack any deletion whose tombstone has expired.
 	if r.Peer == g.theirs.Site && sitelink.NotedLoss(r.PeerLosses) != sitelink.NotedLoss(g.theirs.Losses) {
 		state, _ := feed.StateOf(b) // reading the feed reports the error
 		r.PruneNeeded = r.PruneNeeded || r.DeletesAfter.Less(state.Expired)
 	}
-	if r.replaced(g.theirs) || r.KeepsReceipts && !g.keepsReceipts(v) {
+	if r.replaced(g.theirs) || r.KeepsReceipts && !g.theirs.Receipts {
 		r.resync(false)
 		r.held = nil
 	}
 	r.Receipts.Predated = r.Receipts.Predated && r.Peer == g.theirs.Site
-	r.KeepsReceipts = g.keepsReceipts(v)
+	r.KeepsReceipts = g.theirs.Receipts
 	r.Ring = g.ring || r.Ring && g.routeBroken
 	r.DataLost = r.DataLost && !r.getsBack()
 }

@@ -83,7 +83,7 @@ func TestRestoredDisksMayLackExpiredDeletions(t *testing.T) {
 		r.Peer = 7
 		r.PeerLosses = sitelink.LossesOf(s.View(), &theirs)
 		c.change(&theirs)
-		r.meet(greeting{theirs: sitelink.Pairing{Site: 7, Losses: sitelink.LossesOf(s.View(), &theirs)}}, s.View(), &own)
+		r.meet(greeting{theirs: sitelink.Pairing{Site: 7, Losses: sitelink.LossesOf(s.View(), &theirs)}}, &own)
 		if r.Replay == nil || r.PruneNeeded != c.prune {
 			t.Errorf("%s: got %s, want a replay, and prune %t", name, r.progress, c.prune)
 		}

@@ -95,7 +95,7 @@ func (n Needs) ask(ctx context.Context, v *control.View, b *ais.Bucket, p *progr
 // outdated reports whether an answer of the destination calls for a job.
 func (p *progress) outdated(v *control.View, b *ais.Bucket, a sitelink.Answer) bool {
 	g := greeting{own: sitelink.Pairing{Site: sitelink.SiteOf(v, b)}, theirs: a.Pairing}
-	if p.replaced(g.theirs) || p.Mutual != g.mutual() || p.KeepsReceipts != g.keepsReceipts(v) {
+	if p.replaced(g.theirs) || p.Mutual != g.mutual() || p.KeepsReceipts != g.theirs.Receipts {
 		return true
 	}
 	return p.KeepsReceipts && (a.Receipt.Serial != p.Receipts.Serial || a.Receipt.Lapsed && p.governs(v, b))

@@ -33,16 +33,8 @@ func New(n Needs) job.Kind {
 		Name: Name, Says: "Move misplaced data to its assigned disk",
 		Way: job.Fleet, Scope: job.OfCluster, Startable: true,
 		Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"}},
-		Check:      check,
 		Tracker:    &job.Tracker{Track: n.track, OnTargets: true, Survey: survey},
 	}
-}
-
-func check(s job.Start) error {
-	if !job.Upgraded(s.View) && !s.View.ConfigOf(s.Job.Parameters[job.ParameterTarget]).Get(control.ResilverEnabled).Bool() {
-		return job.Refuse(ais.Precondition, "resilver.enabled is false, which stops the nodes of an older release: set it to true first")
-	}
-	return nil
 }
 
 // Allowed reports whether a target with a configuration may move slots among its disks. While resilver.enabled is

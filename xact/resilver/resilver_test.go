@@ -65,9 +65,6 @@ func (m *target) request() {
 	m.t.Helper()
 	m.set(nil, true)
 	x := control.Xaction{ID: "asked", Kind: Name, Created: time.Now().UnixMilli()}
-	if err := check(job.Start{View: m.state.View(), Job: &x}); err != nil {
-		m.t.Fatal(err)
-	}
 	m.do(control.XactionCreate{Xaction: x})
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/clustertime"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -35,13 +34,6 @@ type Objects interface {
 	List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error)
 }
 
-func (s *Service) check(r *Request) error {
-	if err := feature.Require(s.State.View().Level(), feature.Snapshots, "a rollback of a bucket"); err != nil {
-		return err
-	}
-	return r.check(s.Time.Latest())
-}
-
 // Start creates a job and returns its id. If the same rollback is running, it returns that, and created is false.
 func (s *Service) Start(ctx context.Context, r *Request) (id string, created bool, err error) {
 	parameters := r.parameters()
@@ -51,7 +43,7 @@ func (s *Service) Start(ctx context.Context, r *Request) (id string, created boo
 		}
 		return "", false, job.Refuse(ais.Exists, "job %s is already rolling back bucket %q: wait for it, or stop it", running.ID, r.Bucket.Name)
 	}
-	if err := s.check(r); err != nil {
+	if err := r.check(s.Time.Latest()); err != nil {
 		return "", false, err
 	}
 	began, err := s.Cut(ctx, r.Bucket)
@@ -59,9 +51,7 @@ func (s *Service) Start(ctx context.Context, r *Request) (id string, created boo
 		return "", false, err
 	}
 	parameters[parameterBegan] = began.Version().String()
-	if s.State.View().Level() >= feature.PhasedJobs {
-		parameters[job.ParameterPhased] = "true"
-	}
+	parameters[job.ParameterPhased] = "true"
 	x := control.Xaction{ID: s.NewID(), Kind: Name, Scope: control.XactionScope{Bucket: r.Bucket.ID}, Parameters: parameters, Created: s.Time.Now().UnixMilli()}
 	_, _, err = s.State.Propose(ctx, control.XactionCreate{Xaction: x})
 	return x.ID, err == nil, err
@@ -76,7 +66,7 @@ type Page struct {
 
 // Preview examines the keys after a given one. It lists limit versions, and more only to finish one key.
 func (s *Service) Preview(ctx context.Context, r *Request, after string, limit int) (*Page, error) {
-	if err := s.check(r); err != nil {
+	if err := r.check(s.Time.Latest()); err != nil {
 		return nil, err
 	}
 	keys, next, err := s.differing(ctx, r, after, limit)
@@ -88,7 +78,7 @@ func (s *Service) Preview(ctx context.Context, r *Request, after string, limit i
 	changes, err := x.visitAll(ctx, keys, nil)
 	page := &Page{Changes: changes, Next: next}
 	blocker := slices.IndexFunc(changes, func(c Change) bool { return c.Version != nil && c.Skipped != nil })
-	if blocker >= 0 && s.State.View().Level() >= feature.PhasedJobs {
+	if blocker >= 0 {
 		page.Blocker = changes[blocker].Key
 	}
 	return page, err

@@ -208,11 +208,7 @@ func (r *Runner) detect(k *job.Kind) []xact.Candidate {
 func (r *Runner) do(ctx context.Context, t run) {
 	began := time.Now()
 	var err error
-	switch k, _ := xact.Lookup(t.Job.Kind); {
-	case t.Job.Scope.Target != 0: // nobody but this node has ever done it
-	case k != nil && k.Scope.Local(): // a primary of the first release takes a job for all targets for a leased one
-		err = ais.Errorf(ais.Precondition, "the primary is not upgraded: start the job for one target")
-	default:
+	if t.Job.Scope.Target == 0 { // otherwise nobody but this node has ever done it
 		err = r.config.Fence(ctx, t.Pass())
 	}
 	if err == nil {

@@ -51,10 +51,7 @@ func (r *Recoder) Compact(ctx context.Context, q pack.CompactRequest) (more bool
 	} else {
 		err = p.compactDue(ctx)
 	}
-	switch {
-	case errors.Is(err, errOlderRelease):
-		return false, nil
-	case err != nil:
+	if err != nil {
 		return false, err
 	}
 	return p.more || p.waits, p.skipped

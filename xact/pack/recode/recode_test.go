@@ -208,14 +208,6 @@ func TestSetsStayWhileTheyCouldNotBeFreed(t *testing.T) {
 		"a node that is out needs it":  {func(r *rig) { r.outNeeds = true }, pack.ErrCannotFree},
 		"a disk is away":               {func(r *rig) { r.targets[2].unsure = true }, pack.ErrCannotFree},
 		"its home is still committing": {func(r *rig) { r.targets[1].planned = r.Led()[0] }, nil},
-		"a node runs an older release": {func(r *rig) {
-			r.fault = func(to ais.NodeID, _ string) (bool, error) {
-				if to == 2 {
-					return false, ais.Errorf(ais.NotFound, "no route")
-				}
-				return true, nil
-			}
-		}, nil},
 	} {
 		inBubble(t, 1, func(t *testing.T, r *rig) {
 			r.delete(everyThird)

@@ -2,7 +2,6 @@ package recode
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -201,9 +200,6 @@ func (r *Recoder) stores() map[ais.MountpathID]*volume.Store {
 	return nil
 }
 
-// errOlderRelease says that a target does not know the calls of this package. Its stores copy records out of sets.
-var errOlderRelease = errors.New("a target runs an older release")
-
 // measure adds what the targets use of some sets to them.
 func (r *Recoder) measure(ctx context.Context, known map[ais.SetID]*set) error {
 	targets, err := referrers(r.c.View().Map())
@@ -216,8 +212,6 @@ func (r *Recoder) measure(ctx context.Context, known map[ais.SetID]*set) error {
 		for part := range slices.Chunk(ids, setsAtOnce) {
 			reply, err := surveyCall.Call(ctx, r.c.Peers, node, setList{Sets: convertAll[uint64](part)})
 			switch {
-			case ais.IsKind(err, ais.NotFound):
-				return errOlderRelease
 			case err != nil:
 				return cannotFree("node %s does not answer: %v", node, err)
 			case reply.Unsure:

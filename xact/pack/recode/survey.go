@@ -51,9 +51,6 @@ func (r *Recoder) readJournals(ctx context.Context) error {
 	var mu sync.Mutex // guards r
 	return each(targets, func(node ais.NodeID) error {
 		reply, err := changesCall.Call(ctx, r.c.Peers, node, since[node])
-		if ais.IsKind(err, ais.NotFound) { // release 0.4.0 has no journal
-			return nil
-		}
 		if err != nil {
 			return cannotFree("node %s does not answer: %v", node, err)
 		}
@@ -95,7 +92,7 @@ func (r *Recoder) inTransition() (ids []ais.SetID) {
 }
 
 // survey asks all targets about those of some sets that this one owns. It fails if compacted sets could not be freed now,
-// with pack.ErrCannotFree or errOlderRelease.
+// with pack.ErrCannotFree.
 func (r *Recoder) survey(ctx context.Context, ids []ais.SetID) ([]*set, error) {
 	owned := map[ais.SetID]*set{}
 	for _, id := range ids {

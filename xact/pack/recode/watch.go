@@ -75,7 +75,7 @@ const (
 )
 
 // sweep goes round all sets of an owner at a constant rate. It finds what no journal tells of: padding, small sets, sets
-// that nothing ever referred to, and losses that a restart or an older release has hidden.
+// that nothing ever referred to, and losses that a restart has hidden.
 type sweep struct {
 	from    ais.SetID
 	last    time.Time // of the last page

@@ -6,8 +6,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
-	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/siteorder"
 )
 
@@ -20,13 +18,13 @@ type writer struct {
 func (writer) AllowReceipt(*ais.Bucket) error          { return nil }
 func (w writer) AllowSender(*ais.Bucket, string) error { return w.replicate }
 
-// newReceiver returns a cluster at a command level, and its bucket.
-func newReceiver(t *testing.T, raise control.ClusterLevel) (*Receiver, *ais.Bucket) {
+// newReceiver returns a cluster and its bucket.
+func newReceiver(t *testing.T) (*Receiver, *ais.Bucket) {
 	state := control.NewMemory(control.NewView())
 	for _, c := range []control.Command{
 		control.ClusterInit{Cluster: 1, HashSeed: 1},
 		control.NodeJoin{Node: cmap.Node{ID: 1, Seat: 1, Roles: ais.RoleProxy | ais.RoleTarget, Weight: 100, Epoch: 1, Versions: cmap.Versions{Command: control.Level}}},
-		raise,
+		control.ClusterLevel{Level: control.Level},
 		control.BucketCreate{Bucket: ais.Bucket{Name: "copies", Policy: "copies=1"}},
 	} {
 		if _, _, err := state.Propose(t.Context(), c); err != nil {
@@ -40,22 +38,11 @@ func newReceiver(t *testing.T, raise control.ClusterLevel) (*Receiver, *ais.Buck
 
 func TestOnlyASenderOfVersionsHoldsUpLifecycleRules(t *testing.T) {
 	for _, replicate := range []error{nil, ais.Errorf(ais.Denied, "no s3:ReplicateObject")} {
-		r, b := newReceiver(t, control.ClusterLevel{Level: control.Level})
+		r, b := newReceiver(t)
 		renewal := &Renewal{Map: r.View().Map().Version(), Serial: 1, GovernsSeconds: 1e9}
 		a, err := r.Answer(t.Context(), writer{replicate: replicate}, b, Inquiry{From: 7, Renew: renewal})
 		if err != nil || a.Receipt.Serial != 1 || (a.Receipt.GovernsUnix != 0) != (replicate == nil) {
 			t.Errorf("with the refusal %v: got %+v, %v", replicate, a.Receipt, err)
-		}
-	}
-}
-
-func TestThePolicyIsToldOnceAllNodesKnowTheField(t *testing.T) {
-	for want, raise := range map[bool]control.ClusterLevel{false: {Level: feature.Receipts - 1}, true: {Level: feature.Receipts}} {
-		r, _ := newReceiver(t, raise)
-		var p Pairing
-		r.complete(&p, writer{}, &ais.Bucket{Properties: map[string]string{access.PolicyProperty: "{}"}})
-		if (p.Policy != "") != want {
-			t.Errorf("at level %d: got %q", raise.Level, p.Policy)
 		}
 	}
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/feed"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/siteorder"
@@ -34,7 +33,6 @@ type Pairing struct {
 	Versioned bool   `json:"versioned"`
 	Locks     bool   `json:"locks"`
 
-	// Releases up to 0.3.0 refuse a request with these fields.
 	Receipts bool   `json:"receipts,omitempty"` // the bucket takes inquiries from the key that has asked
 	Forwards bool   `json:"forwards,omitempty"` // it has a destination
 	Policy   string `json:"policy,omitempty"`   // PolicyOf the bucket
@@ -140,11 +138,9 @@ func (r *Receiver) Status(ctx context.Context, who Rights, b *ais.Bucket) (Pairi
 func (r *Receiver) complete(p *Pairing, who Rights, b *ais.Bucket) {
 	v := r.View()
 	p.Peer, p.Current = r.Peer(v, b)
-	p.Receipts = v.Level() >= feature.Receipts && who.AllowReceipt(b) == nil
+	p.Receipts = who.AllowReceipt(b) == nil
 	p.Forwards = b.ReplicatesTo() != ""
-	if v.Level() >= feature.Receipts { // an older node would refuse the pairing that repeats it
-		p.Policy = PolicyOf(b)
-	}
+	p.Policy = PolicyOf(b)
 }
 
 // Pair prepares a bucket for the versions of another, and returns its new state.
@@ -171,25 +167,8 @@ func (r *Receiver) Pair(ctx context.Context, who Rights, b *ais.Bucket, from Pai
 	case own.Serves(from):
 		return own, nil
 	}
-	if err := CheckLevel(r.View()); err != nil {
-		return own, err
-	}
 	if b, err = r.UpdateBucket(ctx, next); err != nil {
 		return own, err
 	}
 	return r.Status(ctx, who, b)
-}
-
-// CheckLevel returns nil if a cluster can pair buckets. The error is of kind Unavailable if it will in a moment, and
-// Invalid while one of its nodes runs an older release.
-func CheckLevel(v *control.View) error {
-	if v.Level() >= feature.Sites {
-		return nil
-	}
-	for _, n := range v.Map().Nodes() {
-		if n.Versions.Command < feature.Sites {
-			return ais.Errorf(ais.Invalid, "node %s runs a release that cannot replicate versions", n.ID)
-		}
-	}
-	return ais.Errorf(ais.Unavailable, "the cluster is raising its command level")
 }

@@ -60,7 +60,7 @@ func (r Receiver) inventory(_ context.Context, sender ais.ClusterID) (*inventory
 	for _, item := range site.Items {
 		in.Carried[item.Name] = item.Digest
 	}
-	return in, control.CheckLevel(v, control.SiteChange{})
+	return in, nil
 }
 
 func (r Receiver) apply(ctx context.Context, c *change) error {
