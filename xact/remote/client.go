@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -34,6 +35,8 @@ type Client struct {
 	transport *http.Transport
 	flights   flights
 	dialect   dialect
+
+	supportedSite atomic.Bool // CheckSite has seen release 0.6.0 or later
 }
 
 // NewClient returns a client that sends a request up to tries times. Jobs get theirs from a Pool.

@@ -52,7 +52,8 @@ func (g *greeting) paired(b *ais.Bucket) (ais.Bucket, bool) {
 	return sitelink.Paired(*b, founder), g.obstacle == "" && (!b.Paired() || founder != g.own.Founder)
 }
 
-// greet asks the destination what it is, and pairs it unless mode is modeCurrent.
+// greet asks the destination what it is, and pairs it unless mode is modeCurrent. It fails rather than pair
+// with a site before release 0.6.0, or send it only current objects instead.
 func (n Needs) greet(ctx context.Context, v *control.View, b *ais.Bucket, mode string) (g greeting, err error) {
 	d, err := n.destination(ctx, b)
 	if err == nil {
@@ -69,6 +70,12 @@ func (n Needs) greet(ctx context.Context, v *control.View, b *ais.Bucket, mode s
 	if remote.VerdictOf(err) == remote.Away && mode != modeVersions && d.Probe(ctx, d.at.Prefix) == nil {
 		if g.theirs, err = link.Status(ctx); err != nil { // a balancer may serve only the paths of buckets
 			err = d.Probe(ctx, d.at.Prefix)
+		}
+	}
+	mayBeSite := g.theirs.Site != 0 || ais.NounOf(err) == remote.NounUnsupported // the first releases lack the route
+	if mayBeSite && mode != modeCurrent && !b.Retains() && d.at.Prefix == "" {
+		if err := d.CheckSite(ctx); err != nil {
+			return g, err
 		}
 	}
 	switch {

@@ -84,6 +84,9 @@ type receiver interface {
 type overHTTP struct{ *remote.Client }
 
 func (r overHTTP) inventory(ctx context.Context, of ais.ClusterID) (*inventory, error) {
+	if err := r.CheckSite(ctx); err != nil {
+		return nil, err
+	}
 	reply, err := r.call(ctx, http.MethodGet, "from="+of.String(), nil)
 	if err != nil {
 		return nil, err
@@ -120,8 +123,6 @@ func (r overHTTP) call(ctx context.Context, method, query string, body []byte) (
 		err = ais.Errorf(ais.Unavailable, "remote %q does not answer like an ais cluster (HTTP %d)", r.Name, status)
 	case kind == ais.Denied.String():
 		err = ais.Errorf(ais.Denied, "remote %q needs a valid root key of its cluster: %s", r.Name, doc.Error.Message)
-	case method == http.MethodGet && status == http.StatusNotFound:
-		err = ais.Errorf(ais.Invalid, "remote %q runs a release that cannot receive site settings", r.Name)
 	case method == http.MethodPost && status < http.StatusInternalServerError:
 		err = ais.Errorf(ais.Precondition, "the remote refuses it: %s", doc.Error.Message)
 	default:
