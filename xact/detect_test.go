@@ -14,7 +14,7 @@ import (
 
 func dead(target ais.NodeID, volume ais.VolumeID, priority int) Candidate {
 	return Candidate{Kind: Vacuum, Scope: control.XactionScope{Target: target, Mountpath: ais.MountpathID(target), Volume: volume}, Reason: "dead", Priority: priority,
-		Detected: int64(volume)}
+		Detected: int64(volume), Parameters: map[string]string{job.ParameterAutomatic: "true"}}
 }
 
 // volumes are those of the jobs that are not finished.
@@ -76,7 +76,7 @@ func TestUrgentWorkRestsLongOnlyIfItWasStopped(t *testing.T) {
 		r.tell()
 		x := r.state.View().Xactions()[0]
 		r.propose(control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: ended, Time: r.wall()})
-		r.beats[1].Candidates[0].Parameters = map[string]string{job.ParameterUrgent: "true"}
+		r.beats[1].Candidates[0].Parameters[job.ParameterUrgent] = "true"
 		r.pass(rest - time.Second)
 		if len(r.volumes()) != 0 {
 			t.Errorf("%s work is begun again within %s", ended, rest)

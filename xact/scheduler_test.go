@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/xact/cached"
 )
 
 func deleteIn(bucket, prefix string) Request {
@@ -239,9 +240,10 @@ func TestExclusive(t *testing.T) {
 // TestLanes: a flood of jobs about one bucket does not starve those about another.
 func TestLanes(t *testing.T) {
 	r := newRig(t, 1)
+	r.beats[1].Kinds = []string{DeletePrefix, cached.Prefetch}
 	one, _ := r.state.View().Bucket("one")
 	for _, id := range []string{"a", "b", "c"} {
-		r.propose(control.XactionCreate{Xaction: control.Xaction{ID: id, Kind: Expire, Scope: control.XactionScope{Bucket: one.ID}, Parameters: map[string]string{"revision": id}}})
+		r.propose(control.XactionCreate{Xaction: control.Xaction{ID: id, Kind: cached.Prefetch, Scope: control.XactionScope{Bucket: one.ID}, Parameters: map[string]string{"prefix": id}}})
 	}
 	r.start("d", deleteIn("two", "x"))
 	r.tell()
@@ -265,17 +267,14 @@ func TestPlacesAreTakenBack(t *testing.T) {
 	}
 }
 
-// TestOwnVolumes: a target vacuums them even if it has no place for anything else, a few at a time.
+// TestOwnVolumes: a target vacuums them even if it has no place for anything else.
 func TestOwnVolumes(t *testing.T) {
 	r := newRig(t, 1)
 	r.beats[1].Limits.Tasks = 0
 	r.start("d", deleteIn("two", "x"))
-	k, _ := Lookup(Vacuum)
-	for i := range k.Batch + 1 {
-		r.propose(control.XactionCreate{Xaction: control.Xaction{ID: fmt.Sprint("v", i), Kind: Vacuum, Scope: control.XactionScope{Target: 1, Volume: ais.VolumeID(i + 1)}}})
-	}
+	r.start("v", Request{Kind: Vacuum})
 	r.tell()
-	r.want("without a place", "d pending, v0 assigned 1, v1 assigned 1, v2 assigned 1, v3 assigned 1, v4 pending")
+	r.want("without a place", "d pending, v running")
 }
 
 func TestABucketIsDeleted(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -87,9 +86,6 @@ func TestFreeingAtEveryPageSize(t *testing.T) {
 		if got, want := freed(size, taskAtHome()), "[gone1 gone2 gone3(current) locked2 pinned1 recent1]"; got != want {
 			t.Errorf("pages of %d: freed %s, want %s", size, got, want)
 		}
-	}
-	if got := freed(1, job.NewRun(&control.Xaction{}).Task); strings.Count(got, "(current)") != len(strings.Fields(got)) {
-		t.Errorf("a task for all keys: freed %s, want no condition that cannot be sent to another node", got)
 	}
 	x := r.Apply(control.XactionCreate{Xaction: control.Xaction{ID: "back", Kind: control.RollbackKind, Scope: control.XactionScope{Bucket: b.ID}}}).Xaction
 	if got := freed(2, taskAtHome()); got != "[]" {

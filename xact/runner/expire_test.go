@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,6 +35,17 @@ func (s *shelf) tagged(filter ais.TagFilter) (names []string) {
 	return names
 }
 
+// shelfHome is the shelf as its only target lists it.
+type shelfHome struct{ shelf *shelf }
+
+func (h shelfHome) List(ctx context.Context, _ ais.MapVersion, r *ais.ListRequest) (*ais.ListPage, error) {
+	return h.shelf.List(ctx, r)
+}
+
+func (h shelfHome) ListUploads(ctx context.Context, _ ais.MapVersion, r *ais.UploadListRequest) (*ais.UploadPage, error) {
+	return h.shelf.ListUploads(ctx, r)
+}
+
 // TestExpire: what is due goes, by the version that was judged, over the ends of pages.
 func TestExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -59,8 +71,8 @@ func TestExpire(t *testing.T) {
 		var got []string
 		for _, r := range c.shelf.requests {
 			text := r.Name
-			if r.Noncurrent {
-				t.Errorf("the delete of %s has a condition that cannot be sent to another node", r.Name)
+			if r.Noncurrent != (r.Version != nil) {
+				t.Errorf("the delete of %s: got Noncurrent = %t, want it only for an old version", r.Name, r.Noncurrent)
 			}
 			if r.Version != nil {
 				text += fmt.Sprint("#", r.Version[0])

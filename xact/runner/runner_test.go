@@ -172,6 +172,7 @@ func newCluster(t *testing.T, runners int) *cluster {
 	for id := ais.NodeID(1); int(id) <= runners; id++ {
 		c.propose(control.NodeJoin{Node: cmap.Node{ID: id, Seat: ais.SeatID(id), Roles: ais.RoleTarget, Weight: 1, Epoch: 1, Versions: cmap.Versions{Command: control.Level}}})
 	}
+	c.propose(control.ClusterLevel{Level: control.Level})
 	c.shelf = &shelf{guard: xact.NewGuard(c.state), names: map[ais.BucketID][]string{}, refuses: map[string]error{}}
 	for _, name := range []string{"one", "two"} {
 		b := c.propose(control.BucketCreate{Bucket: ais.Bucket{Name: name, Policy: "copies=1"}}).Bucket
@@ -210,7 +211,7 @@ func (c *cluster) propose(cmd control.Command) control.Result {
 }
 
 func (c *cluster) start(id ais.NodeID) {
-	env := &job.Env{Self: id, Objects: c.shelf, State: c.state}
+	env := &job.Env{Self: id, Objects: c.shelf, Home: shelfHome{c.shelf}, State: c.state}
 	kinds := []job.Kind{deleteprefix.Kind, copybucket.Kind, expire.New(expire.Needs{})}
 	r := New(Config{Node: id, State: c.state, Works: Works(kinds, env, true),
 		Places:   func() int { return 2 },
