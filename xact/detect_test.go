@@ -72,11 +72,12 @@ func TestFailedWorkRests(t *testing.T) {
 func TestUrgentWorkRestsLongOnlyIfItWasStopped(t *testing.T) {
 	for ended, rest := range map[control.XactionState]time.Duration{control.XactionFailed: urgentRest, control.XactionAborted: RestAfter} {
 		r := newRig(t, 1)
-		r.beats[1].Candidates = []Candidate{dead(1, 1, 40)}
+		one, _ := r.state.View().Bucket("one")
+		r.beats[1].Candidates = []Candidate{{Kind: DeletePrefix, Scope: control.XactionScope{Bucket: one.ID}}}
 		r.tell()
 		x := r.state.View().Xactions()[0]
 		r.propose(control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: ended, Time: r.wall()})
-		r.beats[1].Candidates[0].Parameters[job.ParameterUrgent] = "true"
+		r.beats[1].Candidates[0].Parameters = map[string]string{job.ParameterUrgent: "true"}
 		r.pass(rest - time.Second)
 		if len(r.volumes()) != 0 {
 			t.Errorf("%s work is begun again within %s", ended, rest)
