@@ -225,16 +225,10 @@ func TestRestoredDisksAreNotTrusted(t *testing.T) {
 		snapshot := node.mem.Clone()
 		s.wantAcknowledged(s.startPut(2, "new"))
 		s.sleep(2 * stableEvery)
-		confirmed := s.nodes[1].target.RestoreDisks().Confirmed(2)
-		if node.target.RestoreDisks().LostConfirmed(confirmed) {
-			t.Error("intact disks count as restored")
-		}
 		node.crash(disk.LoseAll)
 		node.mem = snapshot.Crash(node.rng, disk.LoseAll)
 		s.stall(2)
-		if node.start(); !node.target.RestoreDisks().LostConfirmed(confirmed) {
-			t.Error("the restore is not detected")
-		}
+		node.start()
 		s.step()
 		node.crash(disk.LoseAll)
 		s.locked(func() { node.restored, node.stalled = true, false })

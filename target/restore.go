@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/target/internal/claims"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/replica"
 	"github.com/ais/ais/target/restorecheck"
@@ -33,11 +32,6 @@ func (v restoreView) Kept(b ais.BucketID, stamped ais.MapVersion) bool {
 		return !converted
 	}
 	return v.t.opt.BucketOpen(b) == nil && !converted
-}
-
-func (v restoreView) Rewritten(copies int, since ais.MapVersion) bool {
-	counts := diskHost(v).Rewritten(since, ^ais.MapVersion(0))
-	return counts&^claims.Above(copies-1) != 0
 }
 
 func (v restoreView) Epoch() ais.Epoch { return v.t.clock.Epoch() }

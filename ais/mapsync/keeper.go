@@ -17,7 +17,6 @@ import (
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/target/erasure"
-	"github.com/ais/ais/target/replica"
 	"github.com/ais/ais/target/restorecheck"
 )
 
@@ -32,10 +31,9 @@ type Keeper struct {
 	Rebuilding func() bool   // likewise
 	Log        *slog.Logger
 
-	opened    atomic.Pointer[target.Target]
-	sets      *erasure.Sets            // set before opened
-	tended    atomic.Pointer[cmap.Map] // of which sets has heard; one that has settled is another
-	confirmed []replica.SlotStamp      // what peers of release 0.2.0 know this target to have stored
+	opened atomic.Pointer[target.Target]
+	sets   *erasure.Sets            // set before opened
+	tended atomic.Pointer[cmap.Map] // of which sets has heard; one that has settled is another
 
 	// dispensable says that the last survey found all data on other targets. It counts only while no shard here is intact,
 	// because a disk that returns brings its shards back.
@@ -142,11 +140,10 @@ func (k *Keeper) AwaitServing(ctx context.Context, longest time.Duration) error 
 // Recall asks the peers about this node. It must run before the node has sent any other message, and after the
 // replica has applied its committed entries: the first of those make every founder the only voter.
 // unannounced is the first incarnation that no peer can know.
-func (k *Keeper) Recall(ctx context.Context, endpoint transport.Network, hosts []string, unannounced ais.Epoch) (err error) {
+func (k *Keeper) Recall(ctx context.Context, endpoint transport.Network, hosts []string, unannounced ais.Epoch) error {
 	start := restorecheck.Start{Generation: k.State.Map().Generation(), Epoch: unannounced, Seat: k.Dir.Boot.Seat,
 		SoleVoter: k.Replica.Status().SoleVoter, Logged: logged(k.Dir)}
-	k.confirmed, err = start.Judge(recall(ctx, endpoint, hosts))
-	return err
+	return start.Judge(recall(ctx, endpoint, hosts))
 }
 
 // FollowIncarnation returns an error if the map shows that the node was restored.
@@ -159,9 +156,8 @@ func (k *Keeper) FollowIncarnation(ctx context.Context) error {
 func (k *Keeper) CheckRestore(ctx context.Context, outdating func(context.Context) error) error {
 	if t := k.opened.Load(); t != nil {
 		disks := t.RestoreDisks()
-		restored := k.Dir.Restored || disks.LostConfirmed(k.confirmed)
 		record := func(ctx context.Context, only []ais.MountpathID) error { return k.outdate(ctx, disks, only, outdating) }
-		if err := k.Restores.Check(ctx, disks, restored, record); err != nil {
+		if err := k.Restores.Check(ctx, disks, k.Dir.Restored, record); err != nil {
 			return err
 		}
 	}

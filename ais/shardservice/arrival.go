@@ -7,7 +7,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/mountpath/stripe"
 	"github.com/ais/ais/mountpath/volume"
 )
@@ -66,7 +65,7 @@ func (s *Service) Receives(bucket, key string, size int64) bool {
 	view := s.State.View()
 	b, ok := view.Bucket(bucket)
 	self, known := view.Map().Node(s.State.Self())
-	if !ok || !known || self.State != cmap.Alive || view.Level() < feature.Stripes || b.Quota() != (ais.Quota{}) || view.LimitedOwner(b) != nil || b.Cached() {
+	if !ok || !known || self.State != cmap.Alive || b.Quota() != (ais.Quota{}) || view.LimitedOwner(b) != nil || b.Cached() {
 		return false
 	}
 	slot := cmap.SlotOf(uint64(view.Cluster().HashSeed), b.ID, key)
@@ -77,7 +76,7 @@ func (s *Service) Receives(bucket, key string, size int64) bool {
 // may not have the copies yet that the code needs.
 func arrivalPolicy(view *control.View, bucket ais.BucketID) ais.Policy {
 	b, ok := view.BucketByID(bucket)
-	if !ok || view.Level() < feature.Stripes || view.Converting(b) {
+	if !ok || view.Converting(b) {
 		return ais.Policy{}
 	}
 	return view.Policy(b)

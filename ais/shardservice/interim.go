@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/target/erasure"
 )
 
@@ -12,7 +11,7 @@ import (
 // replicate the body, unless its set would be weaker and the main pool has room for it.
 func (s *Service) openStripe(ctx context.Context, policy ais.Policy, bytes, size int64) (*erasure.StripeWriter, error) {
 	w, err := s.Sets.OpenStripe(ctx, policy.Data, policy.Parity, bytes)
-	if err == nil || !s.pooled() || s.State.View().Level() < feature.InterimSets {
+	if err == nil || !s.pooled() {
 		return w, err
 	}
 	set, err := s.Sets.InterimSet(ctx, policy.Data, policy.Parity, s.mainPool().fillsWith(size))

@@ -15,7 +15,6 @@ import (
 	"github.com/ais/ais/target/erasure/tally"
 )
 
-// Releases up to 0.4.0 keep no totals, and answer NotFound.
 var recountCall = rpc.Method[rpc.None, tally.Recounted]{Path: "/target/recount"}
 
 const (

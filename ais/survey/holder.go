@@ -84,7 +84,7 @@ func (h *holder) serveHoldings(ctx context.Context, _ ais.NodeID, q tolerance.Qu
 	if err != nil {
 		return tolerance.Answer{}, err
 	}
-	return r.Answer(q), nil
+	return r.Answer(), nil
 }
 
 func (h *holder) serveRepair(_ context.Context, _ ais.NodeID, reminder tolerance.Reminder) (tolerance.Sizes, error) {

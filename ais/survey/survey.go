@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
@@ -117,12 +116,8 @@ func (s *Service) Impact(ctx context.Context, x tolerance.Removal) tolerance.Imp
 
 // assess is Impact without waking a disk. The unprobed targets count as silent.
 func (s *Service) assess(ctx context.Context, x tolerance.Removal, unprobed []ais.NodeID) tolerance.Impact {
-	older := func(n *cmap.Node) bool { return n.State == cmap.Alive && n.Versions.Command < feature.Holdings }
 	for try := 1; ; try++ {
 		view := s.State.View()
-		if slices.ContainsFunc(view.Map().Targets(), older) {
-			return tolerance.Impact{}
-		}
 		found, current := s.inquire(ctx, view, x, unprobed)
 		if !current && try < surveyTries && flow.Sleep(ctx, surveyAgain) == nil {
 			continue

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target/audit"
 	"github.com/ais/ais/target/replica"
+	"github.com/ais/ais/target/tolerance"
 )
 
 // primary is a control state whose primary notes at once which rebalances a touched map wants.
@@ -179,16 +180,13 @@ func TestPlanCounts(t *testing.T) {
 
 // TestForgetByForce: the operator's word counts for a node that serves nothing, and for no other.
 func TestForgetByForce(t *testing.T) {
-	s := start(t)
+	s := startSurveyed(t, "copies=1", tolerance.Bucket{}, losing(3))
 	c, ctx := s.client(t, rootKey, rootSecret), t.Context()
-	if _, err := c.CreateBucket(ctx, api.BucketCreate{Name: "single", Policy: "copies=1"}); err != nil {
-		t.Fatal(err)
-	}
 	_, err := c.ForceForget(ctx, nodeB.String())
 	wantKind(t, "an alive node", err, ais.Precondition)
 	s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Down}}})
 	l, err := c.Losses(ctx, nodeB.String())
-	if err != nil || l.Slots == 0 || len(l.Buckets) != 1 || l.Buckets[0].Bucket != "single" || l.Buckets[0].Slots != l.Slots {
+	if err != nil || l.Slots != 3 || len(l.Buckets) != 1 || l.Buckets[0].Bucket != "photos" || l.Buckets[0].Slots != l.Slots {
 		t.Errorf("losses: got %+v, %v; want those of the bucket with one copy", l, err)
 	}
 	if _, err := c.ForceForget(ctx, nodeB.String()); err != nil {

@@ -16,7 +16,6 @@ import (
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/target/audit"
-	"github.com/ais/ais/target/tolerance"
 )
 
 // plan says what a rebalance to the map next would move, by what the targets hold now.
@@ -85,8 +84,8 @@ func (h *Handler) getLosses(w http.ResponseWriter, r *http.Request) error {
 	view := h.config.State.View()
 	out := api.Losses{Buckets: []api.BucketLoss{}}
 	impact := h.confirmedImpact(r.Context(), nodeRemoval(id))
-	if !impact.Assessed {
-		impact.Lost = lossesByMap(view, id)
+	if !impact.Known() {
+		warn(w, "this is the worst case, because "+whyUnknown(impact))
 	}
 	for _, loss := range showHarm(view, impact.Lost) {
 		out.Slots = max(out.Slots, loss.Slots)
@@ -95,19 +94,6 @@ func (h *Handler) getLosses(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return answer(w, http.StatusOK, out)
-}
-
-// lossesByMap stands in for the survey, which release 0.1.0 does not answer.
-func lossesByMap(view *control.View, id ais.NodeID) map[ais.BucketID]tolerance.Harm {
-	lost := map[ais.BucketID]tolerance.Harm{}
-	for _, l := range audit.Losses(view.Map(), id, CopyCounts(view)) {
-		for _, b := range view.Buckets() {
-			if view.Copies(b) == int(l.Copies) {
-				lost[b.ID] = tolerance.Harm{Slots: l.Slots}
-			}
-		}
-	}
-	return lost
 }
 
 // CopyCounts is the numbers of copies that the buckets have, each once, in order.

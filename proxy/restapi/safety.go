@@ -148,7 +148,7 @@ func whyUnknown(impact tolerance.Impact) string {
 	}
 	switch len(impact.Silent) {
 	case 0:
-		return "a target runs a release that cannot report what it holds"
+		return "the targets have not been surveyed"
 	case 1:
 		return fmt.Sprintf("node %s does not answer", impact.Silent[0])
 	}

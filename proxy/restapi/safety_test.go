@@ -60,6 +60,11 @@ func TestStatusShowsTheShardsThatAreNotRebuilt(t *testing.T) {
 	s.wantReply(t, "GET", "/v1/cluster", "", http.StatusOK, `"bytes":950,"bytes_per_second":100,"remaining_seconds":10`)
 }
 
+func TestLossesNameTheTargetsThatDoNotAnswer(t *testing.T) {
+	s := startSurveyed(t, "copies=2", tolerance.Bucket{}, outcome{lost: tolerance.Harm{Slots: 3}, silent: true})
+	s.wantReply(t, "GET", "/v1/cluster/nodes/"+nodeB.String()+"/losses", "", http.StatusOK, "the worst case, because node 0000000000000007 does not answer")
+}
+
 func safetyOf(r restapi.Redundancy) restapi.Safety {
 	safety, _ := r.(restapi.Safety)
 	return safety

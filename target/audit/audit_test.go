@@ -297,28 +297,3 @@ func TestMoves(t *testing.T) {
 		t.Errorf("half of a slot: got %+v, want 6 objects in", m)
 	}
 }
-
-// TestLosses: with two copies of everything one loss is none; a second is what both held.
-func TestLosses(t *testing.T) {
-	f := newFleet(t)
-	if l := Losses(f.m, nodeC, []uint8{2}); l != nil {
-		t.Errorf("one of three: got %v, want nothing lost", l)
-	}
-	if l := Losses(f.m, nodeC, []uint8{1}); len(l) != 1 || l[0].Slots < ais.Slots/4 || l[0].Slots > ais.Slots/2 {
-		t.Errorf("one of three with one copy: got %v, want about a third", l)
-	}
-	f.m = must(f.m.SetStates([]cmap.StateChange{{ID: nodeB, State: cmap.Down}}))
-	both := 0
-	for slot := range ais.Slots {
-		g := newGroupOf(f.m, ais.Slot(slot))
-		if slices.Contains(g, nodeB) && slices.Contains(g, nodeC) {
-			both++
-		}
-	}
-	if l := Losses(f.m, nodeC, []uint8{2}); len(l) != 1 || l[0].Slots < both {
-		t.Errorf("with another down: got %v, want the %d slots that both held", l, both)
-	}
-}
-
-// newGroupOf is the group of a slot under the settled map.
-func newGroupOf(m *cmap.Map, slot ais.Slot) []ais.NodeID { return m.Groups(slot, 2)[0].Nodes }

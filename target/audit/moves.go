@@ -156,35 +156,3 @@ func averageSize(t *Told, holding int) float64 {
 	}
 	return live / max(entries, min(copies, records)) // each copy is at least one record
 }
-
-// Loss is how many slots may lose their last copy, for one count of copies.
-type Loss struct {
-	Copies uint8
-	Slots  int
-}
-
-// Losses says what may be lost if a target is forgotten: the slots that it held under some map since the one
-// that is settled, while of the others that held them then none is alive. Copies are the counts that there
-// are. In a generation in which nothing is settled yet, every slot counts unless another target is alive.
-func Losses(m *cmap.Map, node ais.NodeID, copies []uint8) []Loss {
-	lives := func(id ais.NodeID) bool {
-		n, ok := m.Node(id)
-		return ok && id != node && (n.State == cmap.Alive || n.State == cmap.Decommission)
-	}
-	var losses []Loss
-	for _, c := range copies {
-		loss := Loss{Copies: c}
-		for slot := range ais.Slots {
-			for _, g := range m.Groups(ais.Slot(slot), int(c)) {
-				if slices.Contains(g.Nodes, node) && !slices.ContainsFunc(g.Nodes, lives) {
-					loss.Slots++
-					break
-				}
-			}
-		}
-		if loss.Slots > 0 {
-			losses = append(losses, loss)
-		}
-	}
-	return losses
-}

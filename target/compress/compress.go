@@ -19,7 +19,7 @@ const (
 
 type requestKey struct{}
 
-// Request returns a context whose transfers are compressed if the peer supports it.
+// Request returns a context whose transfers are compressed.
 func Request(ctx context.Context) context.Context { return context.WithValue(ctx, requestKey{}, true) }
 
 // Requested reports whether ctx derives from a result of Request.
@@ -40,9 +40,6 @@ func Unflag(message []byte) bool {
 	message[0] &^= versionFlag
 	return true
 }
-
-// Unsupported reports whether err may be the answer of an older release to a flagged message.
-func Unsupported(err error) bool { return ais.IsKind(err, ais.Invalid) }
 
 // Encode returns a block that is no longer than data, and may be data itself.
 func Encode(data []byte) (method byte, block []byte) {
@@ -77,16 +74,13 @@ func Decode(method byte, block []byte, limit int) (data []byte, err error) {
 	return data, nil
 }
 
-// Call sends a request, and asks for a compressed reply if ctx does. Such a reply may expand to limit bytes. The
-// request must be safe to repeat.
+// Call sends a request, and asks for a compressed reply if ctx does. Such a reply may expand to limit bytes.
 func Call(ctx context.Context, request []byte, limit int, send func(request []byte) ([]byte, error)) ([]byte, error) {
 	if !Requested(ctx) {
 		return send(request)
 	}
 	reply, err := send(Flag(request))
 	switch {
-	case Unsupported(err):
-		return send(request)
 	case err != nil:
 		return nil, err
 	case len(reply) == 0:

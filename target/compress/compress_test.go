@@ -18,16 +18,13 @@ func TestCall(t *testing.T) {
 	for _, c := range []struct {
 		name           string
 		ctx            context.Context
-		older          bool
 		data           []byte
-		calls          int
 		least, longest int // of the reply on the wire
 	}{
-		{"not requested", t.Context(), false, zeros, 1, size, size},
-		{"compressible", Request(t.Context()), false, zeros, 1, 1, size / 100},
-		{"incompressible", Request(t.Context()), false, random, 1, size + 1, size + 1},
-		{"empty", Request(t.Context()), false, nil, 1, 1, 1},
-		{"older peer", Request(t.Context()), true, zeros, 2, size, size},
+		{"not requested", t.Context(), zeros, size, size},
+		{"compressible", Request(t.Context()), zeros, 1, size / 100},
+		{"incompressible", Request(t.Context()), random, size + 1, size + 1},
+		{"empty", Request(t.Context()), nil, 1, 1},
 	} {
 		handle := func(request []byte) ([]byte, error) {
 			if request[0] != 1 {
@@ -37,20 +34,17 @@ func TestCall(t *testing.T) {
 		}
 		calls, wire := 0, 0
 		got, err := Call(c.ctx, []byte{1}, size, func(request []byte) (reply []byte, err error) {
-			if calls++; c.older {
-				reply, err = handle(request)
-			} else {
-				route := rpc.Route{Serve: func(_ context.Context, _ rpc.Peer, b []byte) ([]byte, error) { return handle(b) }}
-				reply, err = Serve(route)[0].Serve(t.Context(), rpc.Peer{}, request)
-			}
+			calls++
+			route := rpc.Route{Serve: func(_ context.Context, _ rpc.Peer, b []byte) ([]byte, error) { return handle(b) }}
+			reply, err = Serve(route)[0].Serve(t.Context(), rpc.Peer{}, request)
 			wire += len(reply)
 			return reply, err
 		})
 		if err != nil || !bytes.Equal(got, c.data) {
 			t.Errorf("%s: got %d bytes, %v, want the data", c.name, len(got), err)
 		}
-		if calls != c.calls || wire < c.least || wire > c.longest {
-			t.Errorf("%s: %d bytes in %d calls, want %d to %d in %d", c.name, wire, calls, c.least, c.longest, c.calls)
+		if calls != 1 || wire < c.least || wire > c.longest {
+			t.Errorf("%s: %d bytes in %d calls, want %d to %d in one", c.name, wire, calls, c.least, c.longest)
 		}
 	}
 }

@@ -1,8 +1,7 @@
 // Package compress compresses the data that a rebalance moves between nodes.
 //
 // The node that starts an exchange decides. It marks its context with [Request], and its first message then has bit 7
-// of the leading version byte set. A release without compression refuses that version as Invalid before it acts, and
-// the sender repeats the message without the bit. No state is kept about peers.
+// of the leading version byte set. No state is kept about peers.
 //
 // Data travels in blocks, each with a method byte:
 //

@@ -14,7 +14,6 @@ import (
 	"github.com/ais/ais/target/erasure/tally"
 )
 
-// Releases up to 0.4.0 answer NotFound.
 var totalsCall = rpc.Method[tally.Question, tally.Totals]{Path: "/coded/totals", Rule: rpc.Rule{Roles: ais.RoleTarget}}
 
 // extent is which of its sets a node reviews, besides those that were named to it.
@@ -65,7 +64,6 @@ type totalsOf struct {
 	nodes  map[ais.NodeID]*tally.Totals
 	absent []ais.NodeID // members that have not answered
 	late   bool         // one of them should have
-	older  bool         // a target keeps no totals
 }
 
 // compare returns the incomplete sets of the cluster, and which others this node has to review. If the incomplete ones
@@ -78,9 +76,6 @@ func (c *comparer) compare(ctx context.Context, m *cmap.Map, thorough, unfinishe
 		q.Without = away[0].ID
 	}
 	found := c.collect(ctx, m, q)
-	if found.older {
-		return scope{others: allSets}, nil
-	}
 	next := scope{others: c.noteDisks(m, found)}
 	if !found.counted(m) {
 		return next, errUncompared
@@ -165,7 +160,6 @@ func (c *comparer) collect(ctx context.Context, m *cmap.Map, q tally.Question) t
 		t, err := c.ask(ctx, id, q)
 		mu.Lock()
 		defer mu.Unlock()
-		found.older = found.older || ais.IsKind(err, ais.NotFound)
 		if err == nil {
 			found.nodes[id] = &t
 		}

@@ -15,21 +15,10 @@ import (
 type wiretap struct {
 	transport.Network
 	bytes *atomic.Int64
-	older bool // peers see every version but the first as unknown, as releases without compression do
-}
-
-func (w wiretap) seenByPeer(message []byte) []byte {
-	if w.older && first(message) > wireVersion {
-		return append([]byte{purposeVersion + 1}, message[1:]...)
-	}
-	return message
 }
 
 func (w wiretap) Call(ctx context.Context, to transport.Address, route string, request []byte) ([]byte, error) {
-	if w.older && (route == disksCall.Path || route == arrangedCall.Path) {
-		route = "/unknown"
-	}
-	reply, err := w.Network.Call(ctx, to, route, w.seenByPeer(request))
+	reply, err := w.Network.Call(ctx, to, route, request)
 	w.bytes.Add(int64(len(reply)))
 	return reply, err
 }
@@ -46,28 +35,27 @@ type tappedStream struct {
 
 func (s tappedStream) Send(ctx context.Context, header, payload []byte) error {
 	s.tap.bytes.Add(int64(len(payload)))
-	return s.Stream.Send(ctx, s.tap.seenByPeer(header), payload)
+	return s.Stream.Send(ctx, header, payload)
 }
 
 func TestMovedAndRebuiltShardsAreCompressed(t *testing.T) {
 	const size = windowMost + testSize
 	text := [][]byte{bytes.Repeat([]byte("ab"), size/2), bytes.Repeat([]byte("cd"), size/2)}
 	for _, c := range []struct {
-		name              string
-		on, older, shrink bool
-		data              [][]byte
+		name       string
+		on, shrink bool
+		data       [][]byte
 	}{
-		{"on", true, false, true, text},
-		{"off", false, false, false, text},
-		{"older peers", true, true, false, text},
-		{"incompressible", true, false, false, bodies(1, 2, size)},
+		{"on", true, true, text},
+		{"off", false, false, text},
+		{"incompressible", true, false, bodies(1, 2, size)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			n := newTown(t, 5, 1)
 			set := n.encode(1, 2, 1, c.data)
 			var wire atomic.Int64
 			for _, one := range n.nodes {
-				one.opt.Network, one.opt.Compress = wiretap{one.opt.Network, &wire, c.older}, func() bool { return c.on }
+				one.opt.Network, one.opt.Compress = wiretap{one.opt.Network, &wire}, func() bool { return c.on }
 			}
 			replaceHolder := func(step string, lose bool) {
 				holders := n.cluster.Load().Holders(set)
@@ -97,7 +85,7 @@ func TestMovedAndRebuiltShardsAreCompressed(t *testing.T) {
 func TestACompressedOrderKeepsTheReceiversError(t *testing.T) {
 	n := newTown(t, 3, 1)
 	set := n.encode(1, 2, 1, bodies(1, 2, testSize))
-	out, err := n.nodes[worker].openThere(t.Context(), n.cluster.Load().Holders(set)[0], order{set.Volume(0), testSize, unstated}, true)
+	out, err := n.nodes[worker].openThere(t.Context(), n.cluster.Load().Holders(set)[0], order{set.Volume(0), testSize, forEncoding}, true)
 	if err == nil {
 		defer out.Abort()
 		err = out.Finish(t.Context())

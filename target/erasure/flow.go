@@ -185,18 +185,7 @@ func (s *Sets) open(ctx context.Context, to ais.NodeID, o order) (sink, error) {
 		}
 		return w, nil
 	}
-	there, err := s.openThere(ctx, to, o, compress.Requested(ctx))
-	if ais.IsKind(err, ais.Invalid) && disktime.Of(ctx) != disktime.Client { // a release without classes
-		return s.open(disktime.With(ctx, disktime.Client), to, o)
-	}
-	if ais.IsKind(err, ais.Invalid) && o.purpose != forArrival { // an older release
-		o.purpose = unstated
-		there, err = s.openThere(ctx, to, o, compress.Requested(ctx))
-	}
-	if compress.Requested(ctx) && compress.Unsupported(err) {
-		return s.openThere(ctx, to, o, false)
-	}
-	return there, err
+	return s.openThere(ctx, to, o, compress.Requested(ctx))
 }
 
 // moving returns the context for moving or rebuilding shards.

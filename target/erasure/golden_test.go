@@ -112,7 +112,7 @@ func TestParityIsAPolynomial(t *testing.T) {
 func TestWire(t *testing.T) {
 	set := ais.MakeSetID(0x123456789abc, 4, 2)
 	sp := span{set.Volume(5), 4096 + 77, 100}
-	o := order{set.Volume(1), 1 << 30, unstated}
+	o := order{set.Volume(1), 1 << 30, forMoving}
 	q := question{7, []ais.SetID{set, ais.MakeSetID(1, 1, 1)}}
 	h := []had{{0b100011, 0b000011, 0b001000}, {}}
 	golden(t, "wire", fmt.Sprintf("span\n%sorder\n%squestion\n%shad\n%s", hex.Dump(sp.append(nil)), hex.Dump(o.append(nil)), hex.Dump(q.append(nil)), hex.Dump(appendHad(nil, h))))
@@ -135,7 +135,6 @@ func TestWire(t *testing.T) {
 func FuzzMessages(f *testing.F) {
 	set := ais.MakeSetID(7, 4, 2)
 	f.Add(span{set.Volume(5), 4096, 100}.append(nil))
-	f.Add(order{set.Volume(1), 4096, unstated}.append(nil))
 	f.Add(order{set.Volume(1), 4096, forRepair}.append(nil))
 	f.Add(question{7, []ais.SetID{set}}.append(nil))
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -310,7 +310,7 @@ func TestAnswerListsOnlyItsRanges(t *testing.T) {
 	}
 	listed := func(r *tolerance.Report) int { return len(r.Disks[0].Shards) + len(r.Disks[1].Shards) }
 	if r := answer(tolerance.Question{}, false); listed(r) != largeSets {
-		t.Errorf("an older release gets %d shards, want all", listed(r))
+		t.Errorf("a question without a limit gets %d shards, want all", listed(r))
 	}
 	r := answer(tolerance.DefaultLimits().First(n.cluster.Load()), false)
 	if listed(r) != 0 || !r.Unlisted || r.Totals.Shards != largeSets || r.Totals.Placement != tally.Placement(n.cluster.Load()) {

@@ -22,7 +22,7 @@ type diskState struct {
 	Dir        string `msg:"dir"`
 	Filesystem int    `msg:"filesystem"` // the position of the first mountpath on the same one
 	Leaving    bool   `msg:"leaving"`
-	Closed     bool   `msg:"closed,omitempty"` // it then reports no room, which is what older releases go by
+	Closed     bool   `msg:"closed,omitempty"` // it then reports no room
 	Room       int64  `msg:"room"`             // bytes, for the purpose
 	Ample      int64  `msg:"ample"`            // bytes beyond those that are left to clients
 	// Sets are the positions in the question of the sets with intact shards here, ascending. Shards has their masks.

@@ -7,7 +7,6 @@ import (
 	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/internal/disk/disktime"
 	"github.com/ais/ais/internal/transport"
-	"github.com/ais/ais/target/compress"
 )
 
 // rawFlag, in the version byte of a span, asks for bytes that the holder has not verified. The holder refuses such
@@ -27,8 +26,8 @@ type intoCaller interface {
 	CallScattered(ctx context.Context, to transport.Address, route string, request []byte, rooms [][]byte) error
 }
 
-// rawSpan asks another node for a range that need not be verified. An older release verifies it anyway. The result
-// is nil if the range was read into the room.
+// rawSpan asks another node for a range that need not be verified. The result is nil if
+// the range was read into the room.
 func (s *Sets) rawSpan(ctx context.Context, to ais.NodeID, q span, into room) ([]byte, error) {
 	address, err := s.address(to)
 	if err != nil {
@@ -51,10 +50,7 @@ func (s *Sets) rawSpan(ctx context.Context, to ais.NodeID, q span, into room) ([
 			return nil, nil
 		}
 	}
-	switch {
-	case compress.Unsupported(err):
-		return askSpan(ctx, s, to, readCall, shardRead{span: q}, q.size)
-	case err == nil && len(reply) != q.size:
+	if err == nil && len(reply) != q.size {
 		return nil, ais.Errorf(ais.Unavailable, "node %v: %s: %d bytes, want %d", to, readCall.Path, len(reply), q.size)
 	}
 	return reply, err

@@ -12,7 +12,6 @@ import (
 	"github.com/ais/ais/internal/hedge"
 	"github.com/ais/ais/mountpath/shard"
 	"github.com/ais/ais/mountpath/stripe"
-	"github.com/ais/ais/target/compress"
 )
 
 // ReadShard reads len(p) bytes of a shard from an offset, which counts from the start of the file and lies in the body, wherever
@@ -139,11 +138,7 @@ func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span, rawInto roo
 	if rawInto != nil {
 		return s.rawSpan(ctx, at, q, rawInto)
 	}
-	b, err := askSpan(ctx, s, at, readCall, shardRead{span: q, class: disktime.Of(ctx)}, q.size)
-	if disktime.Of(ctx) != disktime.Client && compress.Unsupported(err) {
-		return askSpan(ctx, s, at, readCall, shardRead{span: q}, q.size)
-	}
-	return b, err
+	return askSpan(ctx, s, at, readCall, shardRead{span: q, class: disktime.Of(ctx)}, q.size)
 }
 
 // restoreRaw is restore for a caller that verifies the bytes. It saves the holders the seeks to their tables, and

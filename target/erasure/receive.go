@@ -22,7 +22,7 @@ func (s *Sets) serveWrites(ctx context.Context, st transport.Stream, admit func(
 		if err := s.receive(ctx, &in); err != nil {
 			return err
 		}
-		if !in.accepted || s.idleServed.Load() >= idleMost {
+		if s.idleServed.Load() >= idleMost {
 			s.noteConfirmed(in.volume, st.CloseSend())
 			return nil
 		}
@@ -59,7 +59,7 @@ func (s *Sets) receive(ctx context.Context, in *incoming) error {
 		return err
 	}
 	defer w.Abort()
-	if err := in.answer(ctx); err != nil {
+	if err := in.stream.Send(ctx, []byte{streamVersion}, nil); err != nil {
 		return err
 	}
 	if err := in.readBody(ctx, w); err != nil {
@@ -77,25 +77,16 @@ type incoming struct {
 	stream     transport.Stream
 	class      disktime.Class
 	compressed bool
-	accepted   bool // both ends use streamVersion
 }
 
 func (in *incoming) readOrder(header, offer []byte) (err error) {
+	if first(offer) < streamVersion {
+		return ais.Errorf(ais.Invalid, "malformed shard request: stream version %d", first(offer))
+	}
 	in.compressed = compress.Unflag(header)
 	in.class = takeClass(header)
 	in.order, err = readOrder(header)
-	in.accepted = first(offer) >= streamVersion && in.answered(in.compressed)
 	return err
-}
-
-func (in *incoming) answer(ctx context.Context) error {
-	switch {
-	case in.accepted:
-		return in.stream.Send(ctx, []byte{streamVersion}, nil)
-	case in.answered(in.compressed):
-		return in.stream.Send(ctx, nil, nil)
-	}
-	return nil
 }
 
 func (in *incoming) readBody(ctx context.Context, to sink) error {
@@ -120,9 +111,6 @@ func (in *incoming) readBody(ctx context.Context, to sink) error {
 
 // readChecksum reads the frame behind the body. Its header is empty for a shard of a new set.
 func (in *incoming) readChecksum(ctx context.Context, to sink) error {
-	if !in.accepted {
-		return nil
-	}
 	header, payload, err := in.stream.Receive(ctx)
 	switch {
 	case err != nil:

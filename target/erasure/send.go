@@ -20,11 +20,10 @@ type thereSink struct {
 	to         destination
 	volume     ais.VolumeID
 	compressed bool
-	accepted   bool   // the holder has accepted streamVersion
 	checksum   []byte // empty without Expect
 }
 
-// openThere sends an order to another node. For a compressed shard or a stated purpose it waits until the node has accepted that.
+// openThere sends an order to another node, and waits until that has reserved the space.
 func (s *Sets) openThere(ctx context.Context, to ais.NodeID, o order, compressed bool) (sink, error) {
 	address, err := s.address(to)
 	if err != nil {
@@ -63,18 +62,14 @@ func (t *thereSink) place(ctx context.Context, o order) error {
 		header = compress.Flag(header)
 	}
 	err := t.stream.Send(ctx, header, []byte{streamVersion})
-	if err == nil && o.answered(t.compressed) {
-		header, _, err = t.stream.Receive(ctx)
-		t.accepted = first(header) == streamVersion
+	if err == nil {
+		_, _, err = t.stream.Receive(ctx)
 	}
 	if err != nil {
 		t.Abort()
 	}
 	return err
 }
-
-// answered reports whether the holder replies to an order before the body is sent.
-func (o order) answered(compressed bool) bool { return compressed || o.purpose != unstated }
 
 func (t *thereSink) Write(ctx context.Context, p []byte) error { return t.write(ctx, p, nil) }
 
@@ -87,16 +82,13 @@ func (t *thereSink) write(ctx context.Context, p []byte, plain []transport.Span)
 	return t.wrap(t.stream.Send(ctx, []byte{method}, block))
 }
 
-// Expect has no effect on a release up to 0.3.0, which reads the shard back instead.
 func (t *thereSink) Expect(checksum uint64) {
 	t.checksum = binary.LittleEndian.AppendUint64(nil, checksum)
 }
 
 func (t *thereSink) Finish(ctx context.Context) error {
-	if t.accepted {
-		if err := t.stream.Send(ctx, t.checksum, nil); err != nil {
-			return t.wrap(err)
-		}
+	if err := t.stream.Send(ctx, t.checksum, nil); err != nil {
+		return t.wrap(err)
 	}
 	_, _, err := t.stream.Receive(ctx)
 	switch {
@@ -104,8 +96,6 @@ func (t *thereSink) Finish(ctx context.Context) error {
 		return nil
 	case err != nil:
 		return t.wrap(err)
-	case !t.accepted:
-		return t.wrap(ais.Errorf(ais.Unavailable, "the node did not confirm that it has the shard"))
 	}
 	t.idle.put(t.to, t.stream)
 	t.stream = nil

@@ -19,7 +19,6 @@ type tamperer struct {
 	transport.Network
 	opened  atomic.Int32
 	corrupt atomic.Bool // a bit of each body flips
-	older   atomic.Bool // the holder sees no offer of streamVersion
 }
 
 func (n *town) tamper(id ais.NodeID) *tamperer {
@@ -40,10 +39,7 @@ type tamperedStream struct {
 }
 
 func (s tamperedStream) Send(ctx context.Context, header, payload []byte) error {
-	switch {
-	case len(payload) == 1 && s.network.older.Load():
-		payload = nil
-	case len(payload) >= shard.Align && s.network.corrupt.Load():
+	if len(payload) >= shard.Align && s.network.corrupt.Load() {
 		payload = slices.Clone(payload)
 		payload[100] ^= 1
 	}
@@ -73,9 +69,7 @@ func TestShardsShareStreams(t *testing.T) {
 		if idle := n.nodes[3].idleServed.Load(); idle != 0 {
 			t.Errorf("a holder still serves %d idle streams", idle)
 		}
-		network.older.Store(true)
 		encode("after a pause", 3)
-		encode("with an older release", 3)
 	})
 }
 

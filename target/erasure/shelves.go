@@ -22,25 +22,24 @@ import (
 type purpose uint8
 
 const (
-	unstated     purpose = iota // by an older release
-	forEncoding                 // a new set that frees more than it takes
-	forRecoding                 // any other new set
-	forMoving                   // to a node that has a disk for it
-	forRepair                   // it is lost or has to leave, so any disk is better than none
-	forLevelling                // to a disk that is as safe, and emptier
-	forArrival                  // a new set of a body that a client is sending
+	forEncoding  purpose = iota + 1 // a new set that frees more than it takes
+	forRecoding                     // any other new set
+	forMoving                       // to a node that has a disk for it
+	forRepair                       // it is lost or has to leave, so any disk is better than none
+	forLevelling                    // to a disk that is as safe, and emptier
+	forArrival                      // a new set of a body that a client is sending
 )
 
-func (p purpose) stated() bool { return p > unstated && p <= forArrival }
+func (p purpose) valid() bool { return p >= forEncoding && p <= forArrival }
 
 // readsBack reports whether a shard is verified on the disk. That is so where a whole set replaces data that is stored.
 // Parity covers a single shard that a disk has written wrongly, and inspection finds it.
-func (p purpose) readsBack() bool { return p == unstated || p == forEncoding || p == forRecoding }
+func (p purpose) readsBack() bool { return p == forEncoding || p == forRecoding }
 
 // claim returns the priority of the space for a purpose, and the name under which a shortage is shown.
 func (p purpose) claim() (space.Priority, string) {
 	switch p {
-	case unstated, forEncoding:
+	case forEncoding:
 		return space.Reclaim, "erasure coding"
 	case forRecoding:
 		return space.Restore, "recoding"

@@ -144,7 +144,7 @@ func TestSetWithoutRoomIsNotWritten(t *testing.T) {
 
 // TestHolderKeepsShardsApart sends all shards at once, as if the disks had changed since the set was placed.
 func TestHolderKeepsShardsApart(t *testing.T) {
-	for _, why := range []purpose{forEncoding, forMoving, unstated} {
+	for _, why := range []purpose{forEncoding, forMoving} {
 		n := sized(t, 3)
 		one, set := n.nodes[1], ais.MakeSetID(1, 4, 2)
 		fill(t, one.disks[0], 0)
@@ -407,7 +407,7 @@ func TestOrderWithAPurpose(t *testing.T) {
 	if got, err := readOrder(b); hex.EncodeToString(b) != "021122334455667788001000000000000004" || got != o || err != nil {
 		t.Errorf("%x is read as %+v, %v", b, got, err)
 	}
-	b[orderLen] = byte(forArrival + 1)
+	b[orderLen-1] = byte(forArrival + 1)
 	if _, err := readOrder(b); !ais.IsKind(err, ais.Invalid) {
 		t.Errorf("an unknown purpose: got %v, want Invalid", err)
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/ais/ais/target/erasure/spread"
 )
 
-// An older release has neither route, and answers NotFound.
 var (
 	disksCall    = rpc.Method[disksQuestion, disksAnswer]{Path: "/coded/disks", Rule: rpc.Rule{Roles: coders}}
 	arrangedCall = rpc.Method[rpc.None, rpc.None]{Path: "/coded/arranged", Rule: rpc.Rule{Roles: coders}}
@@ -33,7 +32,7 @@ func (c caller) Call(ctx context.Context, to ais.NodeID, route string, request [
 	return c.opt.Network.Call(ctx, address, route, request)
 }
 
-// stock is a survey that also has the disks of each node, unless it runs an older release.
+// stock is a survey that also has the disks of each node.
 type stock struct {
 	*survey
 	disks  map[ais.NodeID][]diskState
@@ -74,12 +73,10 @@ func (s *Sets) takeStockAt(ctx context.Context, m *cmap.Map, sets []ais.SetID, w
 			some[i] = sets[at]
 		}
 		a, err := s.disksOf(ctx, id, disksQuestion{some, uint8(why)})
-		older, answers := ais.IsKind(err, ais.NotFound), []had(nil)
-		if older {
-			answers, err = s.have(ctx, id, some)
-		} else if err == nil {
-			answers, err = a.had(len(some))
+		if err != nil {
+			return err
 		}
+		answers, err := a.had(len(some))
 		if err != nil {
 			return err
 		}
@@ -90,9 +87,8 @@ func (s *Sets) takeStockAt(ctx context.Context, m *cmap.Map, sets []ais.SetID, w
 		a.renumber(places)
 		mu.Lock()
 		defer mu.Unlock()
-		if held[id] = all; !older {
-			found.disks[id] = a.Disks
-		}
+		held[id] = all
+		found.disks[id] = a.Disks
 		if a.Paused {
 			found.paused = append(found.paused, id)
 		}
@@ -112,7 +108,7 @@ func (s *Sets) disksOf(ctx context.Context, id ais.NodeID, q disksQuestion) (dis
 }
 
 func (s *Sets) serveDisks(_ context.Context, _ ais.NodeID, q disksQuestion) (a disksAnswer, err error) {
-	if len(q.Sets) > setsAtOnce || !purpose(q.Purpose).stated() {
+	if len(q.Sets) > setsAtOnce || !purpose(q.Purpose).valid() {
 		return a, ais.Errorf(ais.Invalid, "malformed query of disks: %d coded sets, purpose %d", len(q.Sets), q.Purpose)
 	}
 	if err := s.opened(); err != nil {
@@ -171,11 +167,8 @@ func (d *diskState) with(shards uint32, bytes int64) spread.Disk {
 func (y *stock) of(set int, bytes int64) []spread.Node {
 	nodes := make([]spread.Node, len(y.nodes))
 	for i, id := range y.nodes {
-		disks, known := y.disks[id]
-		if nodes[i].ID = id; !known {
-			nodes[i].Older, nodes[i].Disks = true, []spread.Disk{{Shards: y.had[i][set].whole}}
-		}
-		for _, d := range disks {
+		nodes[i].ID = id
+		for _, d := range y.disks[id] {
 			shards := uint32(0)
 			if at, ok := slices.BinarySearch(d.Sets, uint32(set)); ok {
 				shards = d.Shards[at]
@@ -223,10 +216,8 @@ func (s *Sets) announce(ctx context.Context) error {
 		if id == s.opt.Self {
 			return nil
 		}
-		if _, err := arrangedCall.Call(ctx, caller{s}, id, rpc.None{}); !ais.IsKind(err, ais.NotFound) {
-			return err
-		}
-		return nil
+		_, err := arrangedCall.Call(ctx, caller{s}, id, rpc.None{})
+		return err
 	}) {
 		if n, _ := m.Node(id); n.State == cmap.Alive { // any other looks at its shards when the map has it back
 			s.unheard.Store(true)

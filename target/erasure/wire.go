@@ -30,16 +30,15 @@ const routeWrite = "/coded/write" // a stream: first an order, then the body in 
 // routeArrive is routeWrite with a limit of its own, so that slow clients cannot hold up repairs.
 const routeArrive = "/coded/arrive"
 
-// streamVersion is offered in the payload of an order, and accepted in the header of the reply. Releases up to 0.3.0
-// ignore it. With it, a checksum frame follows the body, and the holder may confirm the shard with an empty frame
-// instead of the end of the stream. It then waits for another order.
+// streamVersion is the payload of an order, and the header of the reply that accepts it. A checksum frame follows the
+// body. The holder confirms the shard with the end of the stream, or with an empty frame if it waits for another order.
 const streamVersion = 2
 
 const coders = ais.RoleTarget | ais.RoleWorker
 
 const wireVersion = 1
 
-// The version byte of a read or an order has its disktime.Class in these bits. Releases up to 0.3.0 refuse all but Client.
+// The version byte of a read or an order has its disktime.Class in these bits.
 const (
 	classShift = 2
 	classMask  = 7 << classShift
@@ -101,31 +100,25 @@ type order struct {
 	purpose purpose
 }
 
-// An order that states its purpose has a version of its own and one more byte.
+// An order has a version of its own.
 const (
-	orderLen       = 1 + 8 + 8
-	purposeVersion = 2
+	orderLen     = 1 + 8 + 8 + 1
+	orderVersion = 2
 )
 
 func (o order) append(b []byte) []byte {
-	le, at := binary.LittleEndian, len(b)
-	b = le.AppendUint64(le.AppendUint64(append(b, wireVersion), uint64(o.volume)), uint64(o.size))
-	if o.purpose == unstated {
-		return b
-	}
-	b[at] = purposeVersion
+	le := binary.LittleEndian
+	b = le.AppendUint64(append(b, orderVersion), uint64(o.volume))
+	b = le.AppendUint64(b, uint64(o.size))
 	return append(b, byte(o.purpose))
 }
 
 func readOrder(b []byte) (order, error) {
-	why := unstated
-	if len(b) == orderLen+1 && b[0] == purposeVersion && purpose(b[orderLen]).stated() {
-		why = purpose(b[orderLen])
-	} else if len(b) != orderLen || b[0] != wireVersion {
+	if len(b) != orderLen || b[0] != orderVersion || !purpose(b[orderLen-1]).valid() {
 		return order{}, ais.Errorf(ais.Invalid, "malformed shard request: %d bytes, version %d", len(b), first(b))
 	}
 	le := binary.LittleEndian
-	return order{ais.VolumeID(le.Uint64(b[1:])), int64(le.Uint64(b[9:])), why}, nil
+	return order{ais.VolumeID(le.Uint64(b[1:])), int64(le.Uint64(b[9:])), purpose(b[orderLen-1])}, nil
 }
 
 // question is about sets, by a node that has applied a map.

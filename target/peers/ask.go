@@ -45,7 +45,7 @@ func (c *Courier) Scan(ctx context.Context, to ais.NodeID, q *replica.Scan) (*re
 	return scanCall.Call(ctx, caller{c}, to, q)
 }
 
-// ScanSlots asks for the first page of many slots. A node of an older release answers NotFound.
+// ScanSlots asks for the first page of many slots.
 func (c *Courier) ScanSlots(ctx context.Context, to ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error) {
 	return scanSlotsCall.Call(ctx, caller{c}, to, q)
 }
@@ -75,7 +75,7 @@ func (c *Courier) States(ctx context.Context, to ais.NodeID, q *replica.States) 
 	return statesCall.Call(ctx, caller{c}, to, q)
 }
 
-// Words asks for a node's words on many slots. One that is older than the question does not know the route.
+// Words asks for a node's words on many slots.
 func (c *Courier) Words(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error) {
 	return wordsCall.Call(ctx, caller{c}, to, q)
 }
@@ -107,9 +107,7 @@ func (c caller) Call(ctx context.Context, to ais.NodeID, route string, request [
 		return nil, err
 	}
 	reply, err := compress.Call(ctx, request, replyBytesMax, func(request []byte) ([]byte, error) {
-		return sendWithClass(ctx, route, request, func(request []byte) ([]byte, error) {
-			return c.network.Call(ctx, address, route, request)
-		})
+		return c.network.Call(ctx, address, route, withClass(ctx, route, request))
 	})
 	if err != nil {
 		return nil, fmt.Errorf("node %v: %s: %w", to, route, err)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk/disktime"
 	"github.com/ais/ais/internal/rpc"
 )
@@ -15,23 +14,18 @@ const (
 	classBits  = 7 << classShift
 )
 
-// sendWithClass sends a request that reads records with the class of ctx. An older release refuses that as Invalid,
-// and is asked again without it.
-func sendWithClass(ctx context.Context, route string, request []byte, send func([]byte) ([]byte, error)) ([]byte, error) {
+// withClass returns a request with the class of ctx, if it reads records.
+func withClass(ctx context.Context, route string, request []byte) []byte {
 	class := disktime.Of(ctx)
 	if class == disktime.Client || !slices.Contains([]string{RouteScan, RouteFetch, RouteFetchExtent, routeReadPage}, route) {
-		return send(request)
+		return request
 	}
 	flagged := slices.Clone(request)
 	flagged[0] |= byte(class) << classShift
-	reply, err := send(flagged)
-	if ais.IsKind(err, ais.Invalid) {
-		return send(request)
-	}
-	return reply, err
+	return flagged
 }
 
-// serveWithClass is the other end of sendWithClass.
+// serveWithClass is the other end of withClass.
 func serveWithClass(route rpc.Route) rpc.Route {
 	serve := route.Serve
 	route.Serve = func(ctx context.Context, from rpc.Peer, request []byte) ([]byte, error) {

@@ -24,16 +24,11 @@ func (m *replyMeter) Call(ctx context.Context, to transport.Address, route strin
 	return reply, err
 }
 
-func TestOnlyNewerPeersCompressReplies(t *testing.T) {
-	const newer, older ais.NodeID = 2, 3
+func TestRepliesAreCompressedOnRequest(t *testing.T) {
+	const peer ais.NodeID = 2
 	want := record(3, ais.ExtentMax+1000)
-	n, mux := newTown(t, nil), transport.NewMux()
-	n.receive(t, newer, &oracle{clerk: agree()}, nil)
-	mux.Handle(peers.RouteFetchExtent, transport.Rule{}, func(_ context.Context, _ transport.Peer, request []byte) ([]byte, error) {
-		_, err := replica.DecodeFetchExtent(request)
-		return (&replica.FetchedExtent{Record: want}).AppendTo(nil), err
-	})
-	n.endpoint(t, older, mux)
+	n := newTown(t, nil)
+	n.receive(t, peer, &oracle{clerk: agree()}, nil)
 
 	e, _ := n.endpoint(t, 4, nil)
 	meter := &replyMeter{Network: e}
@@ -41,14 +36,14 @@ func TestOnlyNewerPeersCompressReplies(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, id := range []ais.NodeID{newer, older} {
+	for _, ctx := range []context.Context{t.Context(), compress.Request(t.Context())} {
 		meter.bytes = 0
-		got, err := c.FetchExtent(compress.Request(t.Context()), id, &replica.FetchExtent{})
+		got, err := c.FetchExtent(ctx, peer, &replica.FetchExtent{})
 		if err != nil || !bytes.Equal(got.Record, want) {
-			t.Fatalf("node %d: the extent did not arrive intact: %v", id, err)
+			t.Fatalf("the extent did not arrive intact: %v", err)
 		}
-		if compressed := meter.bytes < len(want)/10; compressed != (id == newer) {
-			t.Errorf("node %d sent %d bytes for %d", id, meter.bytes, len(want))
+		if compressed := meter.bytes < len(want)/10; compressed != compress.Requested(ctx) {
+			t.Errorf("compression requested: %t; got %d bytes for %d", compress.Requested(ctx), meter.bytes, len(want))
 		}
 	}
 }

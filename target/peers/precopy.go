@@ -18,7 +18,7 @@ const routeReadPage = "/courier/read-page"
 // precopyVersion precedes these requests as it does all others, because that byte also carries the flags of a call.
 const precopyVersion = 1
 
-// LocateLogs asks a node which of its disks hold some slots. A node of an older release answers NotFound.
+// LocateLogs asks a node which of its disks hold some slots.
 func (c *Courier) LocateLogs(ctx context.Context, to ais.NodeID, q precopy.Locate) (precopy.Located, error) {
 	return locateLogsCall.Call(ctx, rpc.CallerFunc(c.callVersioned), to, q)
 }

@@ -16,7 +16,7 @@ type Successor interface {
 var replacesCall = rpc.Method[replacesRequest, replacesReply]{Path: "/courier/replaces", Rule: heavyRule, Malformed: ais.Unavailable}
 
 // Replaces asks for a node's words on those slots whose former replicas it no longer needs. Only their Map and Home are
-// set. A node of an older release answers NotFound.
+// set.
 func (c *Courier) Replaces(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error) {
 	reply, err := replacesCall.Call(ctx, rpc.CallerFunc(c.callVersioned), to, replacesRequest{Map: q.Map, Copies: q.Copies, Slots: q.Slots.AppendTo(nil)})
 	if err != nil {

@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/mountpath/volume"
-	"github.com/ais/ais/target/replica"
 )
 
 // loseWrite restores replica a to the time before a write.
@@ -285,20 +284,18 @@ func TestTargetServesOnlyAfterReachablePeersAreChecked(t *testing.T) {
 }
 
 func TestTargetDoesNotWaitForever(t *testing.T) {
-	for _, peer := range []string{"dead", "opening", "released"} {
+	for _, peer := range []string{"dead", "opening"} {
 		t.Run(peer, func(t *testing.T) {
 			runRig(t, func(r *rig) {
 				r.a.crash()
-				if r.b.released = peer == "released"; !r.b.released {
-					r.b.stop()
-				}
+				r.b.stop()
 				if peer == "opening" {
 					r.b.open()
 				}
 				if r.a.start(); peer == "opening" {
 					r.pass(patience + retryLate)
 				}
-				if _, unchecked := r.a.checker.backlog.startFor(r.b.id); !r.a.serving || unchecked == r.b.released {
+				if _, unchecked := r.a.checker.backlog.startFor(r.b.id); !r.a.serving || !unchecked {
 					t.Errorf("serving: %v, will check later: %v", r.a.serving, unchecked)
 				}
 			})
@@ -336,25 +333,6 @@ func TestDamagedFilesAreIgnored(t *testing.T) {
 		r.b.start()
 		r.a.start()
 		r.wantNoticed(r.a)
-	})
-}
-
-func TestRecordsOfAReleasedPeer(t *testing.T) {
-	runRig(t, func(r *rig) {
-		r.put("new")
-		snapshot := r.a.now()
-		r.put("newer")
-		confirmed := r.b.disks().Confirmed(r.a.id)
-		lost := func(records []replica.SlotStamp) bool { return r.a.disks().LostConfirmed(records) }
-		if len(confirmed) != 1 || lost(confirmed) {
-			t.Errorf("an intact disk lacks one of %v", confirmed)
-		}
-		if r.a.restore(snapshot); !lost(confirmed) {
-			t.Error("the restore is not detected")
-		}
-		if r.a.unmarked = true; lost(confirmed) {
-			t.Error("a known loss counts as a restore")
-		}
 	})
 }
 

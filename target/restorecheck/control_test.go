@@ -17,9 +17,6 @@ func (l recallLine) Call(ctx context.Context, _ ais.NodeID, _ string, request []
 	if l.to.checker == nil || l.to.unreachable {
 		return nil, ais.Errorf(ais.Unavailable, "connection refused")
 	}
-	if l.to.released {
-		request = nil // release 0.2.0 always names records
-	}
 	route := l.to.checker.RecallRoute(func() (*cmap.Map, ais.ControlIndex, []ais.SeatID) {
 		return l.to.Map(), l.to.checker.Index(), l.to.r.voters
 	})
@@ -32,8 +29,7 @@ func (r *rig) boot() {
 	peers := map[string]*machine{"b": r.b, "next": r.next}
 	recalled := Recall(r.t.Context(), []string{"b", "next"}, func(host string) rpc.Caller { return recallLine{n, peers[host]} })
 	begin := Start{Generation: r.m.Generation(), Epoch: n.epoch + 1, Seat: ais.SeatID(n.id), Logged: ais.ControlIndex(n.Map().Version())}
-	confirmed, err := begin.Judge(recalled)
-	if err != nil || n.disks().LostConfirmed(confirmed) {
+	if begin.Judge(recalled) != nil {
 		n.noticed = true
 		return
 	}
@@ -97,18 +93,6 @@ func TestTheOnlyVotersOldLogIsNoticed(t *testing.T) {
 		r.change((*cmap.Map).Touch)
 		r.a.crash()
 		r.a.stale = snapshot
-		r.boot()
-		r.wantNoticed(r.a)
-	})
-}
-
-func TestLostWriteIsNoticedAmongReleasedPeers(t *testing.T) {
-	runRig(t, func(r *rig) {
-		r.locked(func() {
-			r.b.released = true
-			r.next.released = true
-		})
-		r.loseWrite()
 		r.boot()
 		r.wantNoticed(r.a)
 	})

@@ -5,17 +5,15 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/target/replica"
 )
 
 // Recollection is what a peer knows about a starting node's past.
 type Recollection struct {
-	Generation ais.Generation      `json:"generation"`
-	Index      ais.ControlIndex    `json:"index"`
-	Voters     []ais.SeatID        `json:"voters"`
-	Epoch      ais.Epoch           `json:"epoch"`     // the node's incarnation in the peer's map
-	Seat       ais.SeatID          `json:"seat"`      // the node's, likewise; 0 from release 0.4.0 and earlier
-	Confirmed  []replica.SlotStamp `json:"confirmed"` // only from and for release 0.2.0
+	Generation ais.Generation   `json:"generation"`
+	Index      ais.ControlIndex `json:"index"`
+	Voters     []ais.SeatID     `json:"voters"`
+	Epoch      ais.Epoch        `json:"epoch"` // the node's incarnation in the peer's map
+	Seat       ais.SeatID       `json:"seat"`  // the node's, likewise
 }
 
 // Start is a node that has sent no message but Recall yet.
@@ -27,9 +25,8 @@ type Start struct {
 	Logged     ais.ControlIndex // the last entry of that log
 }
 
-// Judge returns an Error if the node's incarnation or its control log is behind what a peer remembers. Otherwise it
-// returns the records for Disks.LostConfirmed.
-func (s Start) Judge(all []Recollection) (confirmed []replica.SlotStamp, err error) {
+// Judge returns an Error if the node's incarnation or its control log is behind what a peer remembers.
+func (s Start) Judge(all []Recollection) error {
 	var used ais.Epoch
 	logBehind := false
 	for _, r := range all {
@@ -38,15 +35,11 @@ func (s Start) Judge(all []Recollection) (confirmed []replica.SlotStamp, err err
 		}
 		used = max(used, r.Epoch)
 		logBehind = logBehind || s.lacksOwnEntries(r)
-		confirmed = append(confirmed, r.Confirmed...)
 	}
 	if logBehind {
-		return nil, Error{Used: used}
+		return Error{Used: used}
 	}
-	if err := checkIncarnation(s.Epoch, used); err != nil {
-		return nil, err
-	}
-	return confirmed, nil
+	return checkIncarnation(s.Epoch, used)
 }
 
 // lacksOwnEntries reports whether a peer has entries that only this node could commit, and that its log lacks. One of

@@ -27,8 +27,6 @@ type Placement interface {
 	// Kept reports whether only a newer record removes a bucket's record of a map. That is not so once the bucket is
 	// being deleted, or has changed its copy count.
 	Kept(bucket ais.BucketID, stamped ais.MapVersion) bool
-	// Rewritten reports whether some bucket has gone below a copy count since a map.
-	Rewritten(copies int, since ais.MapVersion) bool
 }
 
 // Storage is what the target holds.

@@ -36,7 +36,6 @@
 //	its records              ◄─ last ──── its stores
 //
 // The files named *rules.go, claim.go and history.go are pure. peer.go has the calls, and responder.go answers them.
-// released.go has what only peers of earlier releases need.
 //
 // # Files
 //

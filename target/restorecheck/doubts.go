@@ -91,5 +91,5 @@ func (c *Checker) tellHeirs(ctx context.Context, doubts []Doubt) error {
 	errs := flow.Map(len(heirs), flow.Unlimited, func(i int) error {
 		return c.peer(heirs[i]).doubt(ctx, byHeir[heirs[i]])
 	})
-	return errors.Join(slices.DeleteFunc(errs, noRoute)...)
+	return errors.Join(errs...)
 }

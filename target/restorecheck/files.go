@@ -14,7 +14,7 @@ type confirmation struct {
 	Key   slotKey
 	Stamp ais.Stamp
 	Map   ais.MapVersion // of the generation in Stamp
-	Exact bool           // Stamp is that of a record; otherwise it is a commit watermark
+	Exact bool           // Stamp is that of a record; otherwise it is a commit watermark. No check reads it
 }
 
 // position is how far a target's replica had got when the target started.

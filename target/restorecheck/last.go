@@ -60,22 +60,14 @@ func (c *lastCheck) questions(m *cmap.Map, since start) (all []question) {
 	return all
 }
 
-func (c *lastCheck) ask(ctx context.Context, questions []question) error {
-	err := c.askThrough(ctx, c.peer.last, questions)
-	if noRoute(err) {
-		return c.askReleased(ctx, questions)
-	}
-	return err
-}
-
-// askThrough sends the questions in as many requests as it takes, and compares the answers.
-func (c *lastCheck) askThrough(ctx context.Context, send func(context.Context, lastRequest) (lastReply, error), left []question) error {
+// ask sends the questions in as many requests as it takes, and compares the answers.
+func (c *lastCheck) ask(ctx context.Context, left []question) error {
 	for len(left) > 0 {
 		request := lastRequest{Map: c.disks.Map().Version(), All: true, Questions: firstOf(left, requestSlots)}
 		if c.late {
 			request.Map = ^ais.MapVersion(0) // newer than any, so that the peer leaves nothing to a takeover
 		}
-		reply, err := send(ctx, request)
+		reply, err := c.peer.last(ctx, request)
 		if err != nil {
 			return err
 		}

@@ -98,7 +98,7 @@ func TestDoubts(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			runWithBothRoutes(t, func(r *rig) {
+			runRig(t, func(r *rig) {
 				r.a.crash()
 				last := c.steps(r)
 				r.boot()
@@ -116,7 +116,7 @@ func TestDoubts(t *testing.T) {
 
 // Only the absent node could give back a claim to the map of the stamp, so the slot would be unavailable without it.
 func TestARecordOfAnEarlierSetCostsTheClaimToTheSharedOne(t *testing.T) {
-	runWithBothRoutes(t, func(r *rig) {
+	runRig(t, func(r *rig) {
 		r.a.crash()
 		pending := r.stamp(volume.ItemEntry, "last")
 		r.setState(r.b, cmap.Down)
@@ -144,7 +144,7 @@ func (n silentPeer) Call(ctx context.Context, to ais.NodeID, route string, reque
 }
 
 func TestALatePeerIsNotLeftToTheTakeover(t *testing.T) {
-	runWithBothRoutes(t, func(r *rig) {
+	runRig(t, func(r *rig) {
 		r.a.crash()
 		r.store(r.stamp(volume.ItemEntry, "last"), r.b)
 		r.b.crash() // and is not marked down yet
@@ -198,27 +198,9 @@ func TestDoubtsDoNotWaitForASilentPeer(t *testing.T) {
 	}
 }
 
-// runWithBothRoutes runs a scenario with current peers, and with peers that have only the routes of release 0.3.0.
-func runWithBothRoutes(t *testing.T, steps func(*rig)) {
-	t.Run("last", func(t *testing.T) { runRig(t, steps) })
-	t.Run("tails", func(t *testing.T) {
-		runRig(t, func(r *rig) {
-			for _, n := range r.machines() {
-				n.before = func(route string) error {
-					if route == lastCall.Path {
-						return ais.Errorf(ais.NotFound, "no route")
-					}
-					return nil
-				}
-			}
-			steps(r)
-		})
-	})
-}
-
 func TestOnlyALostCopyOfABackfillIsDoubted(t *testing.T) {
 	for _, lost := range []bool{false, true} {
-		runWithBothRoutes(t, func(r *rig) {
+		runRig(t, func(r *rig) {
 			r.newSettledMap() // the record is older than the history
 			r.b.crash()
 			r.setState(r.b, cmap.Down)

@@ -15,11 +15,11 @@ import (
 var recallCall = rpc.Method[[]byte, Recollection]{Path: "/node/recall", Request: rpc.Bytes(), Codec: rpc.JSON}
 
 const (
-	recallRequest = "compares"  // release 0.2.0 sends an empty one
+	recallRequest = "compares"  // release 0.6.0 adds records to its reply to any other
 	recallMax     = time.Second // the wait for peers at a start
 )
 
-// Recall asks the nodes at some addresses about this one. Those that are down or have no such route are omitted.
+// Recall asks the nodes at some addresses about this one. Those that are down are omitted.
 func Recall(ctx context.Context, hosts []string, at func(host string) rpc.Caller) []Recollection {
 	ctx, cancel := context.WithTimeout(ctx, recallMax)
 	defer cancel()
@@ -41,15 +41,12 @@ func Probe(ctx context.Context, peer rpc.Caller) error {
 
 // RecallRoute answers Recall. state returns this node's map, its control index and the voters.
 func (c *Checker) RecallRoute(state func() (*cmap.Map, ais.ControlIndex, []ais.SeatID)) rpc.Route {
-	return recallCall.Handle(func(ctx context.Context, from ais.NodeID, request []byte) (Recollection, error) {
+	return recallCall.Handle(func(_ context.Context, from ais.NodeID, _ []byte) (Recollection, error) {
 		m, index, voters := state()
 		r := Recollection{Generation: m.Generation(), Index: index, Voters: voters}
 		if caller, ok := m.Node(from); ok {
 			r.Epoch = caller.Epoch
 			r.Seat = caller.Seat
-		}
-		if string(request) != recallRequest {
-			r.Confirmed = c.recallConfirmed(ctx, from)
 		}
 		return r, nil
 	})

@@ -80,7 +80,7 @@ func (r *responder) last(_ context.Context, from ais.NodeID, request lastRequest
 	mapCurrent := r.disks.Map().Version() >= request.Map
 	room := pageRecords
 	for _, q := range request.Questions {
-		t, err := r.tail(from, q, mapCurrent, request.All)
+		t, err := r.tail(from, q, mapCurrent)
 		if err != nil {
 			return reply, err
 		}
@@ -97,7 +97,7 @@ func (r *responder) last(_ context.Context, from ais.NodeID, request lastRequest
 	return reply, nil
 }
 
-func (r *responder) tail(caller ais.NodeID, q question, mapCurrent, all bool) (tail, error) {
+func (r *responder) tail(caller ais.NodeID, q question, mapCurrent bool) (tail, error) {
 	k := q.At.Key
 	if err := k.validate(); err != nil {
 		return tail{}, err
@@ -112,9 +112,8 @@ func (r *responder) tail(caller ais.NodeID, q question, mapCurrent, all bool) (t
 	for set := range mine.sets {
 		after, ok := mine.offers(set, caller, q)
 		if mine.inSync && mapCurrent && mine.member(set, caller) {
-			// The whole replica set has the committed records. A caller of an earlier release wants none.
+			// The whole replica set has the committed records.
 			after = later(after, digest.Stable)
-			ok = ok && all
 		}
 		if !ok {
 			continue

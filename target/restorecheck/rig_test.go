@@ -54,7 +54,6 @@ type machine struct {
 	backfilled  bool      // it also claims the replica sets that it was not in
 	incomplete  bool
 	unreachable bool
-	released    bool                     // it has no Checker routes
 	before      func(route string) error // if set, it precedes each answer
 	listed      int                      // records read from its log
 
@@ -185,7 +184,7 @@ func (n *machine) Call(ctx context.Context, to ais.NodeID, route string, request
 	}
 	peer := all[i]
 	n.r.mu.Lock()
-	checker, cut, released := peer.checker, peer.unreachable, peer.released
+	checker, cut := peer.checker, peer.unreachable
 	n.r.mu.Unlock()
 	if checker == nil || cut {
 		return nil, ais.Errorf(ais.Unavailable, "connection refused")
@@ -196,7 +195,7 @@ func (n *machine) Call(ctx context.Context, to ais.NodeID, route string, request
 		}
 	}
 	for _, r := range checker.Routes() {
-		if r.Path == route && !released {
+		if r.Path == route {
 			return r.Serve(ctx, rpc.Peer{Node: n.id}, request)
 		}
 	}
@@ -218,7 +217,6 @@ func (n *machine) disks() *Disks {
 
 func (n *machine) Counts() []int                          { return []int{2} }
 func (n *machine) Kept(ais.BucketID, ais.MapVersion) bool { return !n.r.dropped }
-func (n *machine) Rewritten(int, ais.MapVersion) bool     { return false }
 func (n *machine) Epoch() ais.Epoch                       { return n.epoch }
 func (n *machine) Flush()                                 {}
 func (n *machine) Intact(ais.Slot, int) bool              { return !n.unmarked }

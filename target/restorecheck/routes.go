@@ -18,7 +18,6 @@ func (c *Checker) Routes() []rpc.Route {
 		whenOpen(&c.responder, recordsCall, (*responder).records),
 		whenOpen(&c.responder, lastCall, (*responder).last),
 		whenOpen(&c.responder, doubtsCall, (*responder).doubt),
-		whenOpen(&c.responder, tailsCall, (*responder).tails),
 	}
 }
 

@@ -118,7 +118,7 @@ func TestJudge(t *testing.T) {
 		"entries of the only voter":   {Recollection{Generation: 1, Epoch: 4, Index: 101, Voters: []ais.SeatID{7}}, Error{Used: 4}},
 		"the only voter's last entry": {Recollection{Generation: 1, Index: 100, Voters: []ais.SeatID{7}}, nil},
 	} {
-		if _, got := start.Judge([]Recollection{x.peer}); !errors.Is(got, x.want) {
+		if got := start.Judge([]Recollection{x.peer}); !errors.Is(got, x.want) {
 			t.Errorf("%s: got %#v, want %#v", name, got, x.want)
 		}
 	}
@@ -136,7 +136,7 @@ func TestJudgeAFormerSoleVoter(t *testing.T) {
 		"force-new on the peer":       {Recollection{Generation: 2, Seat: 7, Index: 101, Voters: []ais.SeatID{8}}, nil},
 		"force-new on both the nodes": {Recollection{Generation: 1, Seat: 6, Index: 101, Voters: []ais.SeatID{8}}, nil},
 	} {
-		if _, got := start.Judge([]Recollection{x.peer}); !errors.Is(got, x.want) {
+		if got := start.Judge([]Recollection{x.peer}); !errors.Is(got, x.want) {
 			t.Errorf("%s: got %#v, want %#v", name, got, x.want)
 		}
 	}

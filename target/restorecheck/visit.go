@@ -47,9 +47,6 @@ func (c *Checker) visit(ctx context.Context, p peer) visit {
 		return visit{peer: p.id, progress: finished}
 	}
 	theirs, err := p.status(ctx)
-	if noRoute(err) {
-		return visit{peer: p.id, progress: finished}
-	}
 	if err != nil {
 		return visit{peer: p.id, progress: unreachable}
 	}

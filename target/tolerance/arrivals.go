@@ -62,7 +62,7 @@ func (a *arrivals) of(set ais.SetID) (all arrival) {
 // hasRoom reports whether a removed disk of a node can take a shard. It may then get any that moves to that node or in it.
 func (a *arrivals) hasRoom(r *Report, disks []spread.Disk) bool {
 	for i, d := range disks {
-		if a.removal.hasDisk(r.Node, r.Disks[i]) && !d.Leaving && (r.Older || d.Room != spread.Full) {
+		if a.removal.hasDisk(r.Node, r.Disks[i]) && !d.Leaving && d.Room != spread.Full {
 			return true
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/target/erasure/spread"
 )
 
@@ -44,15 +43,4 @@ func (r *Report) filesystems() (all []int) {
 // closed reports whether no disk on a filesystem takes shards.
 func (r *Report) closed(filesystem int) bool {
 	return !slices.ContainsFunc(r.Disks, func(d Disk) bool { return d.Filesystem == filesystem && !d.Closed })
-}
-
-func (r *Report) shardsByFilesystem() [][]ais.VolumeID {
-	filesystems := r.filesystems()
-	shards := make([][]ais.VolumeID, len(filesystems))
-	for _, d := range r.Disks {
-		if i := slices.Index(filesystems, d.Filesystem); i >= 0 {
-			shards[i] = append(shards[i], d.Shards...)
-		}
-	}
-	return shards
 }

@@ -127,7 +127,6 @@ func TestImpact(t *testing.T) {
 		"the other copy is in a freed set":   {referToFreedSet, disks(11), true, false, true, 0},
 		"the copy in that set":               {referToFreedSet, nodes(2), true, true, false, 0},
 		"all replicas are catching up":       {withdrawClaims, nodes(1), false, false, true, 0},
-		"a disk of an older release":         {func(c *cluster) { c.report(1).Older = true; dropShard(c) }, disks(11), false, false, false, 1},
 		"the only voter":                     {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, nodes(1), false, false, false, 0},
 		"all its disks":                      {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, disks(10, 11), false, false, false, 0},
 		"one of three voters":                {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true, 2: true, 9: true} }, nodes(1), true, true, false, 0},
@@ -166,6 +165,15 @@ func TestSilenceIsNeverSafe(t *testing.T) {
 	}
 	if none := (Impact{}); none.SafeToStop() || none.SafeToDestroy() || none.Repaired() {
 		t.Error("no survey counts as safe")
+	}
+}
+
+func TestLossIsTheWorstCaseIfNoTargetAnswers(t *testing.T) {
+	c := newCluster(t, "aaa")
+	c.Reports = nil
+	got := c.impact(nodes(1))
+	if lost := got.Lost[c.spec.ID].Slots; got.Known() || lost < ais.Slots/2 || !slices.Equal(got.Silent, []ais.NodeID{2, 3}) {
+		t.Errorf("got %+v, want all slots of the node at risk, and the two others silent", got)
 	}
 }
 
@@ -303,13 +311,6 @@ func TestArrivalsFollowThePlanOfTheMoves(t *testing.T) {
 			move(c, first, second)
 			c.report(spare).Disks[0].Draining = true
 			c.setState(first, cmap.Maintenance)
-			return nodes(first)
-		}, true},
-		"to a node of an older release": {func(c *cluster, first, _, third, spare ais.NodeID) Removal {
-			c.report(third).Disks[0].Shards = nil
-			move(c, first, spare)
-			older := c.report(first)
-			older.Older, older.Disks = true, []Disk{{}}
 			return nodes(first)
 		}, true},
 		"to a disk that another must leave first": {func(c *cluster, first, second, _, spare ais.NodeID) Removal {

@@ -64,9 +64,6 @@ func (y *Inquiry) Complete(first Survey) Survey {
 	if !first.Unlisted() {
 		return first
 	}
-	if slices.ContainsFunc(first.Reports, func(r *Report) bool { return r.Totals == nil }) { // a release up to 0.4.0
-		return y.Ask(Question{Disks: true})
-	}
 	silent := soleMember(first.Map, func(n *cmap.Node) bool { return first.report(n.ID) == nil })
 	rest := Rest{balance: y.balance(first, silent), census: y.Census(first.Roster(), false)}
 	s := y.list(first, rest)

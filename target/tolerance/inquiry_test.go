@@ -145,10 +145,8 @@ func (c *large) ask(q Question) Survey {
 			r.Unlist()
 		}
 		c.listed += len(r.Sets[1])
-		if !r.Older {
-			r.Totals = &tally.Totals{}
-			c.book(whole).Answer(q.Totals, r.Totals)
-		}
+		r.Totals = &tally.Totals{}
+		c.book(whole).Answer(q.Totals, r.Totals)
 		return &r
 	})
 	s.Question = q
@@ -356,14 +354,6 @@ func TestLossAfterTheTotalsVoidsThem(t *testing.T) {
 	first := c.ask(c.limits.First(c.Map))
 	if got := c.assessor.Impact(y.Complete(first), y.Buckets, y.Removal); got.SafeToStop() {
 		t.Errorf("got %+v, although a target has lost a shard since it gave its totals", got)
-	}
-}
-
-func TestTargetWithoutTotalsHasAllSetsListed(t *testing.T) {
-	c := newLarge(t, 1, "aaaaaa", fourAndTwo, 500)
-	c.report(3).Older = true
-	if got := c.inquire(stopping(1)); !got.SafeToStop() || got.Repair.Estimated {
-		t.Errorf("got %+v, want the exact answer", got)
 	}
 }
 

@@ -11,16 +11,15 @@ import (
 //msgp:replace ais.MapVersion with:uint64
 //msgp:replace ais.BucketID with:uint64
 //msgp:replace ais.SetID with:uint64
-//msgp:replace ais.VolumeID with:uint64
 //msgp:replace ais.ControlIndex with:uint64
 
 // Question asks a target for a Report that is made at or after a control index.
 type Question struct {
 	Index ais.ControlIndex `msg:"index"`
-	Disks bool             `msg:"disks"` // the caller reads Answer.Disks; releases up to 0.3.0 read Answer.Shards
+	Disks bool             `msg:"disks"` // always set: release 0.6.0 otherwise leaves out Answer.Disks
 
 	// Ranges, in order, have the sets that are to be listed. If there are more than Limit, none is. Without a Limit, all
-	// sets are listed. Releases up to 0.4.0 send none, and ignore these fields.
+	// sets are listed.
 	Ranges []Range        `msg:"ranges"`
 	Limit  int            `msg:"limit"`
 	Totals tally.Question `msg:"totals"`
@@ -49,30 +48,27 @@ type Report struct {
 	Sets     map[ais.BucketID][]ais.SetID // that its entries point into
 	Lost     map[ais.BucketID]int         // damaged objects that no replica could repair
 	Damaged  int                          // disks with damage that awaits its repair, or with unchecked volumes or references
-	// Older marks a release up to 0.3.0. It reports no Backlogs, and its Disks are filesystems with only their shards.
-	Older bool
 
 	// Sets and Disk.Shards have only the ranges of the Question. These are about all sets.
 	Uses     []Use
-	Totals   *tally.Totals // nil from a release up to 0.4.0
-	Unlisted bool          // the ranges have too many sets
+	Totals   *tally.Totals
+	Unlisted bool // the ranges have too many sets
 }
 
 // Answer is a Report on the wire, where maps have only strings as keys.
 type Answer struct {
-	Node     ais.NodeID       `msg:"node"`
-	Map      ais.MapVersion   `msg:"map"`
-	Cut      ais.MapVersion   `msg:"cut"`
-	Replicas []Replicas       `msg:"replicas"`
-	Sets     []bucketSets     `msg:"sets"`
-	Shards   [][]ais.VolumeID `msg:"shards"` // by filesystem, in place of Disks
-	Lost     []bucketLoss     `msg:"lost"`
-	Damaged  int              `msg:"damaged"`
-	Disks    []Disk           `msg:"disks"`
-	Backlogs []Backlog        `msg:"backlogs"`
-	Uses     []Use            `msg:"uses"`
-	Totals   *tally.Totals    `msg:"totals"`
-	Unlisted bool             `msg:"unlisted"`
+	Node     ais.NodeID     `msg:"node"`
+	Map      ais.MapVersion `msg:"map"`
+	Cut      ais.MapVersion `msg:"cut"`
+	Replicas []Replicas     `msg:"replicas"`
+	Sets     []bucketSets   `msg:"sets"`
+	Lost     []bucketLoss   `msg:"lost"`
+	Damaged  int            `msg:"damaged"`
+	Disks    []Disk         `msg:"disks"`
+	Backlogs []Backlog      `msg:"backlogs"`
+	Uses     []Use          `msg:"uses"`
+	Totals   *tally.Totals  `msg:"totals"`
+	Unlisted bool           `msg:"unlisted"`
 }
 
 type bucketSets struct {
@@ -85,16 +81,10 @@ type bucketLoss struct {
 	Objects int          `msg:"objects"`
 }
 
-// Answer returns the report in the form that a question asks for.
-func (r *Report) Answer(q Question) Answer {
-	a := Answer{Node: r.Node, Map: r.Map, Cut: r.Cut, Replicas: r.Replicas, Damaged: r.Damaged,
-		Uses: r.Uses, Totals: r.Totals, Unlisted: r.Unlisted}
-	if q.Disks {
-		a.Disks = r.Disks
-		a.Backlogs = r.Backlogs
-	} else {
-		a.Shards = r.shardsByFilesystem()
-	}
+// Answer returns the report as it is sent.
+func (r *Report) Answer() Answer {
+	a := Answer{Node: r.Node, Map: r.Map, Cut: r.Cut, Replicas: r.Replicas, Disks: r.Disks, Backlogs: r.Backlogs,
+		Damaged: r.Damaged, Uses: r.Uses, Totals: r.Totals, Unlisted: r.Unlisted}
 	for bucket, sets := range r.Sets {
 		a.Sets = append(a.Sets, bucketSets{bucket, sets})
 	}
@@ -108,10 +98,7 @@ func (r *Report) Answer(q Question) Answer {
 func (a *Answer) Report() *Report {
 	r := &Report{Node: a.Node, Map: a.Map, Cut: a.Cut, Replicas: a.Replicas, Disks: a.Disks, Backlogs: a.Backlogs,
 		Uses: a.Uses, Totals: a.Totals, Unlisted: a.Unlisted,
-		Damaged: a.Damaged, Older: len(a.Disks) == 0, Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}}
-	for i, shards := range a.Shards {
-		r.Disks = append(r.Disks, Disk{Filesystem: i, Shards: shards})
-	}
+		Damaged: a.Damaged, Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}}
 	for _, x := range a.Sets {
 		r.Sets[x.Bucket] = x.Sets
 	}

@@ -11,9 +11,9 @@ import (
 // MarshalMsg implements msgp.Marshaler
 func (z *Answer) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 13
+	// map header, size 12
 	// string "node"
-	o = append(o, 0x8d, 0xa4, 0x6e, 0x6f, 0x64, 0x65)
+	o = append(o, 0x8c, 0xa4, 0x6e, 0x6f, 0x64, 0x65)
 	o = msgp.AppendUint64(o, uint64(z.Node))
 	// string "map"
 	o = append(o, 0xa3, 0x6d, 0x61, 0x70)
@@ -46,26 +46,17 @@ func (z *Answer) MarshalMsg(b []byte) (o []byte, err error) {
 			o = msgp.AppendUint64(o, uint64(z.Sets[za0002].Sets[za0003]))
 		}
 	}
-	// string "shards"
-	o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Shards)))
-	for za0004 := range z.Shards {
-		o = msgp.AppendArrayHeader(o, uint32(len(z.Shards[za0004])))
-		for za0005 := range z.Shards[za0004] {
-			o = msgp.AppendUint64(o, uint64(z.Shards[za0004][za0005]))
-		}
-	}
 	// string "lost"
 	o = append(o, 0xa4, 0x6c, 0x6f, 0x73, 0x74)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Lost)))
-	for za0006 := range z.Lost {
+	for za0004 := range z.Lost {
 		// map header, size 2
 		// string "bucket"
 		o = append(o, 0x82, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
-		o = msgp.AppendUint64(o, uint64(z.Lost[za0006].Bucket))
+		o = msgp.AppendUint64(o, uint64(z.Lost[za0004].Bucket))
 		// string "objects"
 		o = append(o, 0xa7, 0x6f, 0x62, 0x6a, 0x65, 0x63, 0x74, 0x73)
-		o = msgp.AppendInt(o, z.Lost[za0006].Objects)
+		o = msgp.AppendInt(o, z.Lost[za0004].Objects)
 	}
 	// string "damaged"
 	o = append(o, 0xa7, 0x64, 0x61, 0x6d, 0x61, 0x67, 0x65, 0x64)
@@ -73,41 +64,41 @@ func (z *Answer) MarshalMsg(b []byte) (o []byte, err error) {
 	// string "disks"
 	o = append(o, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Disks)))
-	for za0007 := range z.Disks {
-		o, err = z.Disks[za0007].MarshalMsg(o)
+	for za0005 := range z.Disks {
+		o, err = z.Disks[za0005].MarshalMsg(o)
 		if err != nil {
-			err = msgp.WrapError(err, "Disks", za0007)
+			err = msgp.WrapError(err, "Disks", za0005)
 			return
 		}
 	}
 	// string "backlogs"
 	o = append(o, 0xa8, 0x62, 0x61, 0x63, 0x6b, 0x6c, 0x6f, 0x67, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Backlogs)))
-	for za0008 := range z.Backlogs {
-		o, err = z.Backlogs[za0008].MarshalMsg(o)
+	for za0006 := range z.Backlogs {
+		o, err = z.Backlogs[za0006].MarshalMsg(o)
 		if err != nil {
-			err = msgp.WrapError(err, "Backlogs", za0008)
+			err = msgp.WrapError(err, "Backlogs", za0006)
 			return
 		}
 	}
 	// string "uses"
 	o = append(o, 0xa4, 0x75, 0x73, 0x65, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Uses)))
-	for za0009 := range z.Uses {
+	for za0007 := range z.Uses {
 		// map header, size 3
 		// string "bucket"
 		o = append(o, 0x83, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
-		o = msgp.AppendUint64(o, uint64(z.Uses[za0009].Bucket))
+		o = msgp.AppendUint64(o, uint64(z.Uses[za0007].Bucket))
 		// string "code"
 		o = append(o, 0xa4, 0x63, 0x6f, 0x64, 0x65)
-		o, err = z.Uses[za0009].Code.MarshalMsg(o)
+		o, err = z.Uses[za0007].Code.MarshalMsg(o)
 		if err != nil {
-			err = msgp.WrapError(err, "Uses", za0009, "Code")
+			err = msgp.WrapError(err, "Uses", za0007, "Code")
 			return
 		}
 		// string "shards"
 		o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
-		o = msgp.AppendInt64(o, z.Uses[za0009].Shards)
+		o = msgp.AppendInt64(o, z.Uses[za0007].Shards)
 	}
 	// string "totals"
 	o = append(o, 0xa6, 0x74, 0x6f, 0x74, 0x61, 0x6c, 0x73)
@@ -262,89 +253,53 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					}
 				}
 			}
-		case "shards":
+		case "lost":
 			var zb0011 uint32
 			zb0011, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Shards")
-				return
-			}
-			if cap(z.Shards) >= int(zb0011) {
-				z.Shards = (z.Shards)[:zb0011]
-			} else {
-				z.Shards = make([][]ais.VolumeID, zb0011)
-			}
-			for za0004 := range z.Shards {
-				var zb0012 uint32
-				zb0012, bts, err = msgp.ReadArrayHeaderBytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Shards", za0004)
-					return
-				}
-				if cap(z.Shards[za0004]) >= int(zb0012) {
-					z.Shards[za0004] = (z.Shards[za0004])[:zb0012]
-				} else {
-					z.Shards[za0004] = make([]ais.VolumeID, zb0012)
-				}
-				for za0005 := range z.Shards[za0004] {
-					{
-						var zb0013 uint64
-						zb0013, bts, err = msgp.ReadUint64Bytes(bts)
-						if err != nil {
-							err = msgp.WrapError(err, "Shards", za0004, za0005)
-							return
-						}
-						z.Shards[za0004][za0005] = ais.VolumeID(zb0013)
-					}
-				}
-			}
-		case "lost":
-			var zb0014 uint32
-			zb0014, bts, err = msgp.ReadArrayHeaderBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Lost")
 				return
 			}
-			if cap(z.Lost) >= int(zb0014) {
-				z.Lost = (z.Lost)[:zb0014]
+			if cap(z.Lost) >= int(zb0011) {
+				z.Lost = (z.Lost)[:zb0011]
 			} else {
-				z.Lost = make([]bucketLoss, zb0014)
+				z.Lost = make([]bucketLoss, zb0011)
 			}
-			for za0006 := range z.Lost {
-				var zb0015 uint32
-				zb0015, bts, err = msgp.ReadMapHeaderBytes(bts)
+			for za0004 := range z.Lost {
+				var zb0012 uint32
+				zb0012, bts, err = msgp.ReadMapHeaderBytes(bts)
 				if err != nil {
-					err = msgp.WrapError(err, "Lost", za0006)
+					err = msgp.WrapError(err, "Lost", za0004)
 					return
 				}
-				for zb0015 > 0 {
-					zb0015--
+				for zb0012 > 0 {
+					zb0012--
 					field, bts, err = msgp.ReadMapKeyZC(bts)
 					if err != nil {
-						err = msgp.WrapError(err, "Lost", za0006)
+						err = msgp.WrapError(err, "Lost", za0004)
 						return
 					}
 					switch msgp.UnsafeString(field) {
 					case "bucket":
 						{
-							var zb0016 uint64
-							zb0016, bts, err = msgp.ReadUint64Bytes(bts)
+							var zb0013 uint64
+							zb0013, bts, err = msgp.ReadUint64Bytes(bts)
 							if err != nil {
-								err = msgp.WrapError(err, "Lost", za0006, "Bucket")
+								err = msgp.WrapError(err, "Lost", za0004, "Bucket")
 								return
 							}
-							z.Lost[za0006].Bucket = ais.BucketID(zb0016)
+							z.Lost[za0004].Bucket = ais.BucketID(zb0013)
 						}
 					case "objects":
-						z.Lost[za0006].Objects, bts, err = msgp.ReadIntBytes(bts)
+						z.Lost[za0004].Objects, bts, err = msgp.ReadIntBytes(bts)
 						if err != nil {
-							err = msgp.WrapError(err, "Lost", za0006, "Objects")
+							err = msgp.WrapError(err, "Lost", za0004, "Objects")
 							return
 						}
 					default:
 						bts, err = msgp.Skip(bts)
 						if err != nil {
-							err = msgp.WrapError(err, "Lost", za0006)
+							err = msgp.WrapError(err, "Lost", za0004)
 							return
 						}
 					}
@@ -357,96 +312,96 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				return
 			}
 		case "disks":
-			var zb0017 uint32
-			zb0017, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			var zb0014 uint32
+			zb0014, bts, err = msgp.ReadArrayHeaderBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Disks")
 				return
 			}
-			if cap(z.Disks) >= int(zb0017) {
-				z.Disks = (z.Disks)[:zb0017]
+			if cap(z.Disks) >= int(zb0014) {
+				z.Disks = (z.Disks)[:zb0014]
 			} else {
-				z.Disks = make([]Disk, zb0017)
+				z.Disks = make([]Disk, zb0014)
 			}
-			for za0007 := range z.Disks {
-				bts, err = z.Disks[za0007].UnmarshalMsg(bts)
+			for za0005 := range z.Disks {
+				bts, err = z.Disks[za0005].UnmarshalMsg(bts)
 				if err != nil {
-					err = msgp.WrapError(err, "Disks", za0007)
+					err = msgp.WrapError(err, "Disks", za0005)
 					return
 				}
 			}
 		case "backlogs":
-			var zb0018 uint32
-			zb0018, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			var zb0015 uint32
+			zb0015, bts, err = msgp.ReadArrayHeaderBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Backlogs")
 				return
 			}
-			if cap(z.Backlogs) >= int(zb0018) {
-				z.Backlogs = (z.Backlogs)[:zb0018]
+			if cap(z.Backlogs) >= int(zb0015) {
+				z.Backlogs = (z.Backlogs)[:zb0015]
 			} else {
-				z.Backlogs = make([]Backlog, zb0018)
+				z.Backlogs = make([]Backlog, zb0015)
 			}
-			for za0008 := range z.Backlogs {
-				bts, err = z.Backlogs[za0008].UnmarshalMsg(bts)
+			for za0006 := range z.Backlogs {
+				bts, err = z.Backlogs[za0006].UnmarshalMsg(bts)
 				if err != nil {
-					err = msgp.WrapError(err, "Backlogs", za0008)
+					err = msgp.WrapError(err, "Backlogs", za0006)
 					return
 				}
 			}
 		case "uses":
-			var zb0019 uint32
-			zb0019, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			var zb0016 uint32
+			zb0016, bts, err = msgp.ReadArrayHeaderBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Uses")
 				return
 			}
-			if cap(z.Uses) >= int(zb0019) {
-				z.Uses = (z.Uses)[:zb0019]
+			if cap(z.Uses) >= int(zb0016) {
+				z.Uses = (z.Uses)[:zb0016]
 			} else {
-				z.Uses = make([]Use, zb0019)
+				z.Uses = make([]Use, zb0016)
 			}
-			for za0009 := range z.Uses {
-				var zb0020 uint32
-				zb0020, bts, err = msgp.ReadMapHeaderBytes(bts)
+			for za0007 := range z.Uses {
+				var zb0017 uint32
+				zb0017, bts, err = msgp.ReadMapHeaderBytes(bts)
 				if err != nil {
-					err = msgp.WrapError(err, "Uses", za0009)
+					err = msgp.WrapError(err, "Uses", za0007)
 					return
 				}
-				for zb0020 > 0 {
-					zb0020--
+				for zb0017 > 0 {
+					zb0017--
 					field, bts, err = msgp.ReadMapKeyZC(bts)
 					if err != nil {
-						err = msgp.WrapError(err, "Uses", za0009)
+						err = msgp.WrapError(err, "Uses", za0007)
 						return
 					}
 					switch msgp.UnsafeString(field) {
 					case "bucket":
 						{
-							var zb0021 uint64
-							zb0021, bts, err = msgp.ReadUint64Bytes(bts)
+							var zb0018 uint64
+							zb0018, bts, err = msgp.ReadUint64Bytes(bts)
 							if err != nil {
-								err = msgp.WrapError(err, "Uses", za0009, "Bucket")
+								err = msgp.WrapError(err, "Uses", za0007, "Bucket")
 								return
 							}
-							z.Uses[za0009].Bucket = ais.BucketID(zb0021)
+							z.Uses[za0007].Bucket = ais.BucketID(zb0018)
 						}
 					case "code":
-						bts, err = z.Uses[za0009].Code.UnmarshalMsg(bts)
+						bts, err = z.Uses[za0007].Code.UnmarshalMsg(bts)
 						if err != nil {
-							err = msgp.WrapError(err, "Uses", za0009, "Code")
+							err = msgp.WrapError(err, "Uses", za0007, "Code")
 							return
 						}
 					case "shards":
-						z.Uses[za0009].Shards, bts, err = msgp.ReadInt64Bytes(bts)
+						z.Uses[za0007].Shards, bts, err = msgp.ReadInt64Bytes(bts)
 						if err != nil {
-							err = msgp.WrapError(err, "Uses", za0009, "Shards")
+							err = msgp.WrapError(err, "Uses", za0007, "Shards")
 							return
 						}
 					default:
 						bts, err = msgp.Skip(bts)
 						if err != nil {
-							err = msgp.WrapError(err, "Uses", za0009)
+							err = msgp.WrapError(err, "Uses", za0007)
 							return
 						}
 					}
@@ -497,21 +452,17 @@ func (z *Answer) Msgsize() (s int) {
 	for za0002 := range z.Sets {
 		s += 1 + 7 + msgp.Uint64Size + 5 + msgp.ArrayHeaderSize + (len(z.Sets[za0002].Sets) * (msgp.Uint64Size))
 	}
-	s += 7 + msgp.ArrayHeaderSize
-	for za0004 := range z.Shards {
-		s += msgp.ArrayHeaderSize + (len(z.Shards[za0004]) * (msgp.Uint64Size))
-	}
 	s += 5 + msgp.ArrayHeaderSize + (len(z.Lost) * (16 + msgp.Uint64Size + msgp.IntSize)) + 8 + msgp.IntSize + 6 + msgp.ArrayHeaderSize
-	for za0007 := range z.Disks {
-		s += z.Disks[za0007].Msgsize()
+	for za0005 := range z.Disks {
+		s += z.Disks[za0005].Msgsize()
 	}
 	s += 9 + msgp.ArrayHeaderSize
-	for za0008 := range z.Backlogs {
-		s += z.Backlogs[za0008].Msgsize()
+	for za0006 := range z.Backlogs {
+		s += z.Backlogs[za0006].Msgsize()
 	}
 	s += 5 + msgp.ArrayHeaderSize
-	for za0009 := range z.Uses {
-		s += 1 + 7 + msgp.Uint64Size + 5 + z.Uses[za0009].Code.Msgsize() + 7 + msgp.Int64Size
+	for za0007 := range z.Uses {
+		s += 1 + 7 + msgp.Uint64Size + 5 + z.Uses[za0007].Code.Msgsize() + 7 + msgp.Int64Size
 	}
 	s += 7
 	if z.Totals == nil {

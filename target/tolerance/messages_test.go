@@ -12,7 +12,7 @@ func TestReportSurvivesTheWire(t *testing.T) {
 		Sets: map[ais.BucketID][]ais.SetID{4: {1 << 63, 9}}, Lost: map[ais.BucketID]int{4: 3}, Damaged: 2}
 	sent.Disks = []Disk{{ID: 1 << 63, Draining: true, Shares: []Share{{2, []byte{Whole}, []byte{3}}}, Missed: []byte{4}, Shards: []ais.VolumeID{8, 1<<63 + 1}, Room: 5}}
 	sent.Backlogs = []Backlog{{2, []byte{1}, []byte{2}, []byte{3}}}
-	answer := sent.Answer(Question{Disks: true})
+	answer := sent.Answer()
 	b, err := answer.MarshalMsg(nil)
 	if err != nil {
 		t.Fatal(err)
@@ -20,13 +20,5 @@ func TestReportSurvivesTheWire(t *testing.T) {
 	var got Answer
 	if _, err := got.UnmarshalMsg(b); err != nil || !reflect.DeepEqual(got.Report(), sent) {
 		t.Errorf("got %+v, %v, want %+v", got, err, sent)
-	}
-}
-
-func TestOlderReleasesExchangeShardsByFilesystem(t *testing.T) {
-	sent := &Report{Disks: []Disk{{ID: 1, Shards: []ais.VolumeID{7}}, {ID: 2, Offline: true, Filesystem: 5}, {ID: 3, Shards: []ais.VolumeID{8}}}}
-	answer := sent.Answer(Question{})
-	if got, want := answer.Report(), []Disk{{Shards: []ais.VolumeID{7, 8}}}; !got.Older || !reflect.DeepEqual(got.Disks, want) {
-		t.Errorf("got %+v, want an older report with %+v", got, want)
 	}
 }

@@ -30,7 +30,7 @@ func (x Removal) involved() []ais.NodeID {
 }
 
 // widened adds the nodes that cannot be told from their removed disks: one that loses its last disk exits, and one that
-// is silent or older has not said what each disk holds.
+// is silent has not said what each disk holds.
 func (x Removal) widened(s Survey) Removal {
 	wide := Removal{Nodes: slices.Clone(x.Nodes), Disks: x.Disks, Temporary: x.Temporary}
 	for id := range x.Disks {
@@ -43,7 +43,7 @@ func (x Removal) widened(s Survey) Removal {
 
 // leavesKnownDisk reports whether a node keeps a disk in service whose contents are known. r is nil if the node is silent.
 func (x Removal) leavesKnownDisk(r *Report) bool {
-	if r == nil || r.Older {
+	if r == nil {
 		return false
 	}
 	return slices.ContainsFunc(r.Disks, func(d Disk) bool { return !d.Offline && !x.hasDisk(r.Node, d) })
@@ -64,14 +64,8 @@ func (s Survey) unseen(x Removal) (unseen, failed bool) {
 	}
 	for _, r := range s.Reports {
 		for _, d := range r.Disks {
-			if !x.hasDisk(r.Node, d) {
-				continue
-			}
-			if d.Offline && !d.Drained {
+			if x.hasDisk(r.Node, d) && d.Offline && !d.Drained {
 				return true, true
-			}
-			if r.Older { // it does not list the disks that are out of service
-				unseen = true
 			}
 		}
 	}

@@ -176,7 +176,7 @@ func (s Survey) leaving(f shardFile) bool {
 // willMove reports whether there is a better place for a shard, and room in it.
 func willMove(plan spread.Plan, nodes []spread.Node, shard int, shardBytes int64) bool {
 	holder := slices.IndexFunc(nodes, func(n spread.Node) bool { return n.ID == plan.Holders[shard] })
-	if holder < 0 || nodes[holder].Older {
+	if holder < 0 {
 		return false
 	}
 	bit := uint32(1) << shard
@@ -190,7 +190,7 @@ func willMove(plan spread.Plan, nodes []spread.Node, shard int, shardBytes int64
 func (s Survey) emptyLayout() []spread.Node {
 	nodes := make([]spread.Node, len(s.Reports))
 	for i, r := range s.Reports {
-		nodes[i] = spread.Node{ID: r.Node, Older: r.Older, Disks: make([]spread.Disk, len(r.Disks))}
+		nodes[i] = spread.Node{ID: r.Node, Disks: make([]spread.Disk, len(r.Disks))}
 	}
 	return nodes
 }

@@ -29,7 +29,7 @@ type ShardSize struct {
 // Reminder names sets that need maintenance to a target that holds shards of them.
 type Reminder struct {
 	Sets []ais.SetID `msg:"sets"`
-	// Ranges has the sets whose sizes are wanted. Releases up to 0.4.0 send none, and want all.
+	// Ranges has the sets whose sizes are wanted. Without any, all are.
 	Ranges []Range `msg:"ranges"`
 }
 

@@ -45,7 +45,7 @@ func (s Survey) silent() (ids []ais.NodeID) {
 // nothingAway reports whether all targets have answered, and none waits for a lost disk.
 func (s Survey) nothingAway() bool {
 	awaited := func(d Disk) bool { return d.Offline && readSlots(d.Missed).Count() > 0 }
-	waits := func(r *Report) bool { return r.Older || slices.ContainsFunc(r.Disks, awaited) }
+	waits := func(r *Report) bool { return slices.ContainsFunc(r.Disks, awaited) }
 	return len(s.silent()) == 0 && !slices.ContainsFunc(s.Reports, waits)
 }
 

@@ -22,8 +22,6 @@ func restoreTable() []mutation {
 			"target/restorecheck/lastrules.go", edits{"c.began(shared)), true": "c.began(shared)), false"}},
 		{"restore check: the last records of a backfill", "target/restorecheck", "TestOnlyALostCopyOfABackfillIsDoubted",
 			"target/restorecheck/lastrules.go", edits{"return c.began(set), c.member(set, peer)": "return 0, false"}},
-		{"restore check: the records that release 0.2.0 names", "target/restorecheck", "TestLostWriteIsNoticedAmongReleasedPeers",
-			"target/restorecheck/released.go", edits{"slices.ContainsFunc(records, d.behind)": "false"}},
 
 		// Their rules.
 		{"restore: a known incarnation is a restore", "target/restorecheck", "TestJudge",
@@ -116,8 +114,6 @@ func restoreTable() []mutation {
 			"target/restorecheck/visit.go", edits{"now == unleased &&": "false &&"}},
 		{"restore: a target waits for a peer that is opening", "target/restorecheck", "TestTargetServesOnlyAfterReachablePeersAreChecked",
 			"target/restorecheck/visit.go", edits{"now != impatient": "now == unleased"}},
-		{"restore: records that a released peer names are checked", "target/restorecheck", "TestRecordsOfAReleasedPeer",
-			"target/restorecheck/released.go", edits{"err != nil || !at.Frontier.Less(r.Stamp)": "err != nil || at.Key.Copies > 0"}},
 		{"restore: a peer keeps its ticks until a late finding is recorded", "target/restorecheck", "TestALateFindingSurvivesACrash",
 			"target/restorecheck/visit.go", edits{"!found.empty() && c.Checked()": "false"}},
 		{"restore: ticks rise although an incarnation repeats", "target/restorecheck", "TestACrashAfterARepeatedIncarnationIsNoRestore",
@@ -130,7 +126,5 @@ func restoreTable() []mutation {
 			"target/restorecheck/checker.go", edits{"c.recordDoubts(ctx) // at once": "// at once"}},
 		{"restore: a peer waits for doubts that are not recorded", "target/restorecheck", "TestDoubtsDoNotWaitForASilentPeer",
 			"target/restorecheck/routes.go", edits{"c.Checked() && !c.doubts.empty()": "false"}},
-		{"restore: a peer of release 0.3.0 is asked for its last records", "target/restorecheck", "TestDoubts",
-			"target/restorecheck/last.go", edits{"return c.askReleased(ctx, questions)": "return nil"}},
 	}
 }

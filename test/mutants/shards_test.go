@@ -10,8 +10,6 @@ func shardsTable() []mutation {
 			place, edits{"p.Holders = mapped": "_ = mapped"}},
 		{"shards: maintenance does not lower tolerance", "target/erasure/spread", "TestMaintenanceConverges",
 			place, edits{"p.keepIfSafer()": "_ = p.keepIfSafer"}},
-		{"shards: an older node is not worked against", "target/erasure/spread", "TestOlderNodeKeepsShardsWhereTheMapSays",
-			place, edits{"if !anyOlder(nodes) {": "if true {"}},
 		{"shards: the copy that stays on another disk is verified", "target/erasure", "TestDamagedSecondCopyOnAnotherDiskIsNotKept",
 			shelves, edits{"s.verifyKept(ctx, shelves[at], v)": "error(nil)"}},
 		{"shards: the copy that stays on another node is verified", "target/erasure", "TestDamagedSecondCopyAtTheHolderIsNotKept",

@@ -348,7 +348,7 @@ func table() []mutation {
 		{"reclaim: no set is gone while a target opens its disks", "target/erasure/reclaim", "TestSetIsGoneOnlyIfNoShardCanReturn",
 			"target/erasure/reclaim/rules.go", edits{"len(disks[t.ID]) == 0 ||": "_, ok := disks[t.ID]; !ok ||"}},
 		{"reclaim: no set is gone while a disk is out of service", "target/erasure/reclaim", "TestSetIsGoneOnlyIfNoShardCanReturn",
-			"target/erasure/reclaim/rules.go", edits{"p.State != restapi.StateEnabled": "false"}},
+			"target/erasure/reclaim/rules.go", edits{"p.State != api.StateEnabled": "false"}},
 		{"reclaim: records leave no set without a lease", "target/erasure/reclaim", "TestRecordsLeaveASetOnlyForACurrentPolicy",
 			"target/erasure/reclaim/rules.go", edits{"err := r.Lease(); err != nil": "false"}},
 		{"reclaim: records of an unknown bucket leave no set", "target/erasure/reclaim", "TestRecordsLeaveASetOnlyForACurrentPolicy",

@@ -50,32 +50,11 @@ func MayStop(ctx context.Context, c Cluster, pod string) error {
 }
 
 func healthy(status *client.Cluster) error {
-	if status.State != "ok" && !onlyTooSmall(status) {
+	if status.State != "ok" {
 		return fmt.Errorf("the cluster is %s: %s", status.State, strings.Join(status.Notes, "; "))
 	}
 	if status.Map.Settled != status.Map.Version {
 		return errors.New("a rebalance has not finished")
 	}
 	return nil
-}
-
-// onlyTooSmall reports whether a status is from release 0.5.0 or earlier, and degraded although all nodes run and every
-// bucket can spare one. Those releases are degraded for good if the cluster has too few nodes for a policy.
-func onlyTooSmall(status *client.Cluster) bool {
-	if status.Quorum != nil || len(status.Buckets) == 0 || status.Primary == "" {
-		return false
-	}
-	for _, b := range status.Buckets {
-		if b.Tolerance.Nodes < min(b.Tolerance.PromisedNodes, 1) {
-			return false
-		}
-	}
-	for _, n := range status.Nodes {
-		runs := n.Started != nil && n.State == "alive"
-		replaced := n.State == "out" && !n.Vote
-		if !runs && !replaced {
-			return false
-		}
-	}
-	return true
 }

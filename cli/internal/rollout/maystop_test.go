@@ -62,27 +62,6 @@ func TestMayStop(t *testing.T) {
 	}
 }
 
-func TestOlderReleaseThatIsTooSmallForItsPolicyRolls(t *testing.T) {
-	for name, c := range map[string]struct {
-		change func(*client.Cluster)
-		want   bool
-	}{
-		"ec=4+2 on three nodes": {func(*client.Cluster) {}, true},
-		"no node to spare":      {func(s *client.Cluster) { s.Buckets[0].Tolerance.Nodes = 0 }, false},
-		"a voter is down":       {func(s *client.Cluster) { s.Nodes = []client.Node{{State: "down", Vote: true}} }, false},
-		"a later release":       {func(s *client.Cluster) { s.Quorum = &client.Quorum{Voters: 3, Nodes: 1} }, false},
-	} {
-		status := &client.Cluster{State: "degraded", Primary: "one", Buckets: []client.BucketTolerance{
-			{Policy: "ec=4+2", Tolerance: client.Tolerance{Nodes: 1, PromisedNodes: 2}},
-			{Policy: "copies=1"},
-		}}
-		c.change(status)
-		if err := healthy(status); (err == nil) != c.want {
-			t.Errorf("%s: got %v, want a stop: %t", name, err, c.want)
-		}
-	}
-}
-
 func TestReadinessDecidesOnlyIfTheClusterCannotBeAsked(t *testing.T) {
 	for answer, want := range map[error]int{ErrUnasked: 2, ais.Errorf(ais.Precondition, "not safe"): 0} {
 		c := Controller{MayStop: func(context.Context, string) error { return answer }, Log: slog.New(slog.DiscardHandler)}

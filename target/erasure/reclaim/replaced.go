@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath/volume"
 )
@@ -71,9 +70,9 @@ func redundant(answers []byte) bool {
 }
 
 // mayBeReplaced reports whether the absent targets are out, and only the backfill keeps the map from settling.
-func mayBeReplaced(level uint32, m *cmap.Map, away []ais.NodeID) bool {
+func mayBeReplaced(m *cmap.Map, away []ais.NodeID) bool {
 	_, err := m.Settle(m.Version())
-	return level >= feature.Relink && err == nil && !slices.ContainsFunc(away, func(id ais.NodeID) bool {
+	return err == nil && !slices.ContainsFunc(away, func(id ais.NodeID) bool {
 		n, ok := m.Node(id)
 		return !ok || n.State != cmap.Out
 	})

@@ -9,7 +9,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/mountpath/volume"
 )
 
@@ -64,8 +63,8 @@ func TestOutTargetKeepsSetsUntilItsEntriesAreReplaced(t *testing.T) {
 			r.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: old%4 + 1, State: cmap.Down}}})
 		}
 		r.wantReferred(t, name, !c.free, [2][]record{nil, {own}})
-		if m := r.View().Map(); mayBeReplaced(feature.Relink-1, m, []ais.NodeID{5}) || mayBeReplaced(feature.Relink, m, []ais.NodeID{4, 5}) {
-			t.Errorf("%s: a target of an older release, or one that is only silent, may be replaced", name)
+		if mayBeReplaced(r.View().Map(), []ais.NodeID{4, 5}) {
+			t.Errorf("%s: a target that is only silent may be replaced", name)
 		}
 	}
 }

@@ -79,7 +79,7 @@ func (r *Rules) MayRefer(ctx context.Context, m *cmap.Map, away []ais.NodeID, se
 	for i := 0; i < data && !found && err == nil; i++ {
 		err = r.Walk(ctx, set.Volume(i), size, visit)
 	}
-	if !found || err != nil || !mayBeReplaced(view.Level(), m, away) {
+	if !found || err != nil || !mayBeReplaced(m, away) {
 		return found, err
 	}
 	c := &census{rules: r, view: view, m: m}

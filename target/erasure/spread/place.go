@@ -13,9 +13,6 @@ import (
 type Node struct {
 	ID    ais.NodeID
 	Disks []Disk
-	// Older marks a release that reports no disks, and moves its shards to where cmap.Map.Holders says. Its shards are
-	// given as one disk.
-	Older bool
 }
 
 // Empty returns a node that has so many empty disks.
@@ -42,7 +39,7 @@ func (n *Node) keeps(shard int) bool {
 }
 
 func (n *Node) full() bool {
-	return !n.Older && !slices.ContainsFunc(n.Disks, func(d Disk) bool { return !d.Leaving && d.Room != Full })
+	return !slices.ContainsFunc(n.Disks, func(d Disk) bool { return !d.Leaving && d.Room != Full })
 }
 
 // measure is a way to count how many shards of a set a node can keep apart.
@@ -102,25 +99,19 @@ func Place(m *cmap.Map, set ais.SetID, nodes []Node) Plan {
 // placeFrom is Place with other holders than those of the map. It changes them.
 func placeFrom(m *cmap.Map, set ais.SetID, nodes []Node, holders []ais.NodeID) Plan {
 	p := placer{m: m, set: set, nodes: nodes, Plan: Plan{Holders: holders}}
-	if !anyOlder(nodes) { // it would move the shards back
-		for _, by := range []measure{{room: Ample}, {room: Tight}, {room: Tight, mountpaths: true}} {
-			for _, id := range slices.Clone(p.Holders) {
-				p.relieve(id, by)
-			}
+	for _, by := range []measure{{room: Ample}, {room: Tight}, {room: Tight, mountpaths: true}} {
+		for _, id := range slices.Clone(p.Holders) {
+			p.relieve(id, by)
 		}
-		for shard := range p.Holders {
-			p.evacuate(shard)
-		}
+	}
+	for shard := range p.Holders {
+		p.evacuate(shard)
 	}
 	if p.Cramped {
 		p.keepIfSafer()
 	}
 	p.schedule()
 	return p.Plan
-}
-
-func anyOlder(nodes []Node) bool {
-	return slices.ContainsFunc(nodes, func(n Node) bool { return n.Older })
 }
 
 func (p *placer) assigned(id ais.NodeID) (count int) {
@@ -315,7 +306,7 @@ func (p *placer) schedule() {
 		if misplaced |= bit; to == nil {
 			continue
 		}
-		if !to.Older && p.assigned(id) > to.capacity(measure{room: Tight}, p.Holders) {
+		if p.assigned(id) > to.capacity(measure{room: Tight}, p.Holders) {
 			p.Shared |= bit
 		}
 		if to.full() {
@@ -407,7 +398,7 @@ func placeNew(m *cmap.Map, set ais.SetID, nodes []Node, mapped []ais.NodeID) (Pl
 		p.Holders = mapped
 	}
 	for _, id := range p.Holders {
-		if n := p.node(id); n != nil && !n.Older {
+		if n := p.node(id); n != nil {
 			if needs, has := p.assigned(id), n.capacity(measure{room: Tight, mountpaths: true}, nil); has < needs {
 				return p.Plan, &shortfall{id, needs, has}
 			}

@@ -66,16 +66,6 @@ func TestNewSets(t *testing.T) {
 	}
 }
 
-func TestOlderNodeKeepsShardsWhereTheMapSays(t *testing.T) {
-	m, nodes := cluster(t, 1, 1, 4, 4, 4)
-	nodes[3] = Node{ID: 4, Older: true, Disks: []Disk{{}}}
-	for n := range uint64(20) {
-		if got, want := Place(m, setOf(n), nodes).Holders, m.Holders(setOf(n)); !slices.Equal(got, want) {
-			t.Fatalf("got %v, want %v", got, want)
-		}
-	}
-}
-
 // show prints each node's disks as filesystem, room and shards.
 func show(nodes []Node) (text string) {
 	for _, n := range nodes {

@@ -72,9 +72,6 @@ func ofHolders(m *cmap.Map, set ais.SetID, holders []ais.NodeID) Tolerance {
 // Improvable reports whether a readable set would survive more if every disk had room and maintenance were finished.
 // It is false while a holder has not answered.
 func Improvable(m *cmap.Map, set ais.SetID, nodes []Node) bool {
-	if anyOlder(nodes) {
-		return false
-	}
 	p := placer{m: m, set: set, nodes: emptied(nodes)}
 	if p.Plan = Place(m, set, p.nodes); slices.ContainsFunc(p.Holders, func(id ais.NodeID) bool { return p.node(id) == nil }) {
 		return false
