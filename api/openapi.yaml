@@ -3545,7 +3545,7 @@ components:
         slow: {type: boolean, description: "The disk serves, but reads use other copies where they can."}
         paused: {type: boolean, description: "The disk is lost because it hangs or is reopening. It returns by itself, and is not rebuilt before cluster.out_after."}
         reopening: {$ref: "#/components/schemas/Reopening"}
-        pool: {type: string, enum: [main, capacity], description: "Absent for a node that runs release 0.3.0 or older, whose disks are all in the main pool."}
+        pool: {type: string, enum: [main, capacity]}
         shortage: {type: string, description: "The work that waits for space on the disk, with the bytes that it needs."}
     Reopening:
       type: object

@@ -100,12 +100,8 @@ func listBuckets(ctx context.Context, s Surroundings, g *globals, r *remote) err
 	return t.print(s.Stdout, !g.noHeaders)
 }
 
-// publicCell is a dash for an older release, which reports neither the owner's name nor public buckets.
 func publicCell(b *api.Bucket) string {
-	switch {
-	case b.OwnerName == "":
-		return "-"
-	case b.Public:
+	if b.Public {
 		return "yes"
 	}
 	return "no"

@@ -1,10 +1,6 @@
 package cli
 
-import (
-	"github.com/spf13/cobra"
-
-	"github.com/ais/ais"
-)
+import "github.com/spf13/cobra"
 
 func newFinalize(s Surroundings, g *globals) *cobra.Command {
 	return &cobra.Command{
@@ -19,8 +15,6 @@ Without this command, the cluster finalizes by itself after upgrade.finalize_aft
 		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
 			done, err := r.Finalize(c.Context())
 			switch {
-			case ais.IsKind(err, ais.NotFound): // it has no such route
-				return ais.Errorf(ais.Precondition, "the upgrade cannot be finalized: the node at %s runs an older release", g.endpoint)
 			case err != nil:
 				return err
 			case g.json:

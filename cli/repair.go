@@ -69,7 +69,7 @@ func (n *waitNotices) print(s Surroundings, text string) {
 }
 
 // shardsInPlace reports whether all live targets have answered, and no shard is left to move, or to rebuild where
-// there is room. An earlier release does not say.
+// there is room. Without a survey, r is nil.
 func shardsInPlace(r *api.Repair) bool {
 	return r == nil || len(r.Silent) == 0 && r.MovingShards == 0 && r.MissingShards == r.BlockedShards
 }

@@ -10,7 +10,7 @@ import (
 
 // The gateway logs a request, but the home authorizes it, and so reports its decisions in the reply.
 const (
-	// auditSuffix follows the id in headerRequest. An older home ignores it, and an older gateway overwrites a client's.
+	// auditSuffix follows the id in headerRequest.
 	auditSuffix = " audit"
 	headerAudit = "Ais-Audit"
 	// auditBytesMax leaves room for an object's own headers in the 32 KiB that a gateway reads.

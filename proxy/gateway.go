@@ -185,7 +185,7 @@ func (g *Gateway) askDeputy(ctx *fasthttp.RequestCtx, d door) {
 	}
 }
 
-// uploadsWithoutLength reports a REST upload that any node refuses. An older home would store an empty object. Other
+// uploadsWithoutLength reports a REST upload that any node refuses. Other
 // PUTs, such as the archive steps, need no body and belong to the home.
 func uploadsWithoutLength(ctx *fasthttp.RequestCtx) bool {
 	if !ctx.IsPut() || httpserver.RequestBody(ctx).Declared() {

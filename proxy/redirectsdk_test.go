@@ -82,7 +82,7 @@ func TestSDKBehindSomethingGetsNoTrial(t *testing.T) {
 	wantFrom(t, "another client", gateway.do("GET", sdkRead, ""), home)
 	wantFrom(t, "a write", gateway.do("PUT", sdkRead, "x", "User-Agent", "ais/python/1.25.0"), home)
 	address.Store(new(""))
-	wantFrom(t, "older nodes", readAsSDK(gateway), home)
+	wantFrom(t, "no public address", readAsSDK(gateway), home)
 }
 
 func TestReachIsPerClientAndHome(t *testing.T) {

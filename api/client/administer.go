@@ -1,6 +1,5 @@
 package client
 
-// administerHeader is ignored by releases up to 0.3.0.
 const administerHeader = "X-Ais-Administer"
 
 // Administering returns a client that reads and changes the settings of buckets whatever their bucket policies say, as

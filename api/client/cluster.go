@@ -25,12 +25,7 @@ func (c *Client) DecodeMap(ctx context.Context, node string, out any) error {
 	if node != "" {
 		query.Set("node", node)
 	}
-	err := c.json(ctx, http.MethodGet, "/v1/cluster/map", query, nil, out)
-	if ais.IsKind(err, ais.Invalid) { // an earlier release does not know the parameter
-		query.Del("capacities")
-		err = c.json(ctx, http.MethodGet, "/v1/cluster/map", query, nil, out)
-	}
-	return err
+	return c.json(ctx, http.MethodGet, "/v1/cluster/map", query, nil, out)
 }
 
 // ChangeNode does something about a node: kind Precondition where that cannot be done now.

@@ -6,8 +6,6 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-
-	"github.com/ais/ais"
 )
 
 func userPath(name string) string   { return "/v1/users/" + url.PathEscape(name) }
@@ -36,11 +34,7 @@ func (c *Client) AllAccessKeys(ctx context.Context) ([]AccessKey, error) {
 }
 
 func (c *Client) listAll(ctx context.Context, path string, out any) error {
-	err := c.json(ctx, http.MethodGet, path, url.Values{"all": {"true"}}, nil, out)
-	if ais.IsKind(err, ais.Invalid) { // releases up to 0.3.0 do not know the parameter
-		return c.json(ctx, http.MethodGet, path, nil, nil, out)
-	}
-	return err
+	return c.json(ctx, http.MethodGet, path, url.Values{"all": {"true"}}, nil, out)
 }
 
 // Users gives the stored users by name.

@@ -144,13 +144,11 @@ type Cluster struct {
 	Nodes     []Node            `json:"nodes"`
 	Notes     []string          `json:"notes"` // what the operator should know
 	Buckets   []BucketTolerance `json:"buckets,omitempty"`
-	// Quorum is absent in the replies of release 0.5.0 and earlier.
-	Quorum *Quorum `json:"quorum,omitempty"`
+	Quorum    *Quorum           `json:"quorum,omitempty"`
 	// Repair is absent while a target runs a release that cannot report it.
 	Repair *Repair `json:"repair,omitempty"`
 	// Pools is absent in a cluster without capacity disks.
-	Pools []Pool `json:"pools,omitempty"`
-	// Upgrade is absent in the replies of release 0.4.0 and earlier.
+	Pools   []Pool   `json:"pools,omitempty"`
 	Upgrade *Upgrade `json:"upgrade,omitempty"`
 	// PlainData is true while cluster.encrypt_data is false: object data travels between nodes outside TLS.
 	PlainData bool `json:"plain_data,omitempty"`
@@ -272,7 +270,7 @@ type Mountpath struct {
 	Paused bool `json:"paused,omitempty"`
 	// Reopening is nil unless the disk rebuilds its index, or waits until its store can open.
 	Reopening *Reopening `json:"reopening,omitempty"`
-	// Pool is PoolMain or PoolCapacity. Releases up to 0.3.0 leave it out, and have only the main pool.
+	// Pool is PoolMain or PoolCapacity.
 	Pool string `json:"pool,omitempty"`
 }
 

@@ -281,6 +281,9 @@ func (v *View) put(b *ais.Bucket, at ais.ControlIndex) Result {
 	return Result{Bucket: b}
 }
 
+// mailSigns are allowed in access keys: a user of MinIO is often named by an e-mail address, which is also its access key.
+const mailSigns = "@+"
+
 func (c KeyPut) check() error {
 	k := c.Key
 	if len(k.AccessKey) < accessKeyMin || len(k.AccessKey) > accessKeyMax {

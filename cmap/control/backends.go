@@ -2,17 +2,13 @@ package control
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/lifecycle"
 )
 
 // CheckBackend reports why a cached bucket cannot have the settings of b.
-func CheckBackend(v *View, b *ais.Bucket) error {
+func CheckBackend(b *ais.Bucket) error {
 	if !b.Cached() {
 		return nil
-	}
-	if err := feature.Require(v.level, feature.CachedBuckets, "a bucket with a backend"); err != nil {
-		return err
 	}
 	_, locks := b.ObjectLock()
 	for _, feature := range [...]struct {

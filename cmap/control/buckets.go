@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // Emptiness finds out whether a bucket holds anything.
@@ -80,30 +79,23 @@ func (b *Buckets) CreateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 	if bucket.Policy == "" {
 		bucket.Policy = b.state.View().Config().Get(BucketPolicy).String()
 	}
-	bucket.Policy = b.state.View().FullPolicy(bucket.Policy)
+	bucket.Policy = FullPolicy(bucket.Policy)
 	_, result, err := b.state.Propose(ctx, BucketCreate{Bucket: bucket})
 	return result.Bucket, err
 }
 
 // UpdateBucket replaces what may change of a bucket: name, policy, versioning, min_copies, properties. The
 // caller has changed a copy of what Bucket gave; if the bucket was changed by another meanwhile, the
-// error is of kind Precondition, and the caller begins again. The convert job applies a new policy to stored objects. Until
-// every node has that job, the number of copies stays as it is.
+// error is of kind Precondition, and the caller begins again. The convert job applies a new policy to stored objects.
 func (b *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Bucket, error) {
 	view := b.state.View()
-	bucket.Policy = view.FullPolicy(bucket.Policy)
+	bucket.Policy = FullPolicy(bucket.Policy)
 	update := BucketUpdate{Bucket: bucket}
 	update.Bucket.Snapshots = nil // the state keeps its own
-	if old, ok := b.state.View().BucketByID(bucket.ID); ok {
-		if p, err := ais.ParsePolicy(bucket.Policy); err == nil && p.Data > 0 && p.Copies == p.Parity+1 && view.level < feature.CopyCountChanges {
-			p.Copies = copiesOf(old.Policy)
-			update.Bucket.Policy = p.String()
-		}
-		if bucket.Name != old.Name {
-			update.Bucket.Name, update.Rename = old.Name, bucket.Name
-		}
+	if old, ok := b.state.View().BucketByID(bucket.ID); ok && bucket.Name != old.Name {
+		update.Bucket.Name, update.Rename = old.Name, bucket.Name
 	}
-	if err := CheckLevel(view, update); err != nil { // a primary of an earlier release would store what it does not know
+	if err := CheckLevel(view, update); err != nil { // a primary of the previous release would store what it does not know
 		return nil, err
 	}
 	if err := CheckState(b.state.View(), update); err != nil {

@@ -215,11 +215,6 @@ func TestBucketIsRenamed(t *testing.T) {
 	}
 	next := *made[0]
 	next.Name = "zzz"
-	if _, err := buckets.UpdateBucket(t.Context(), next); m.View().Level() < 2 && !ais.IsKind(err, ais.Unavailable) {
-		t.Errorf("renamed at command level %d: got %v, want kind Unavailable", m.View().Level(), err)
-	}
-	mustPropose(t, m, NodeJoin{node(1, ais.RoleTarget, 2)})
-	mustPropose(t, m, ClusterLevel{2})
 	b, err := buckets.UpdateBucket(t.Context(), next)
 	if err != nil || b.Name != "zzz" || b.ID != made[0].ID {
 		t.Fatalf("got %+v, %v, want bucket %d with the name zzz", b, err, made[0].ID)

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func withVersions(t *testing.T) (*View, ais.Bucket) {
@@ -63,7 +62,7 @@ func TestSnapshotNames(t *testing.T) {
 	if !reads("a--b--s-1") || reads("a--b--s") || reads("a--b@") {
 		t.Error("the snapshot is not found by exactly its name")
 	}
-	v.level = feature.Snapshots
+	v.level = levelVisibleSnapshots - 1
 	v = walk(t, v, []step{{c: BucketCreate{ais.Bucket{Name: "a--b--s-1"}}}})
 	if reads("a--b--s-1") || !reads("a--b@s-1") {
 		t.Error("a real bucket must hide only the S3 name")

@@ -1,11 +1,8 @@
 package control
 
-import (
-	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
-)
+import "github.com/ais/ais"
 
-// KindNodeCapacity is the kind that feature.Capacities adds.
+// KindNodeCapacity is the kind of NodeCapacity.
 const KindNodeCapacity Kind = "node.capacity"
 
 // NodeCapacity records how much clients can fill on a target.
@@ -33,11 +30,4 @@ func (c NodeJoin) version() int {
 		return 2
 	}
 	return 1
-}
-
-// founds reports whether c is the join of a cluster's first node. No other node has to read it, so it may have a
-// capacity at any level. It then raises the level, and the first map, which is settled from the start, needs no correction.
-func founds(v *View, c Command) bool {
-	join, ok := c.(NodeJoin)
-	return ok && len(v.nodes.Nodes()) == 0 && join.Node.Versions.Command >= feature.Capacities
 }

@@ -5,22 +5,22 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
-// An older node cannot read a log or a snapshot that has a capacity.
+// A log from before capacities must replay to the same state, with the text of the refusal.
 func TestCapacitiesWaitForTheirLevel(t *testing.T) {
 	v := NewView()
 	plain := NodeJoin{cmap.Node{ID: 1, Seat: 1, Roles: ais.RoleTarget, Weight: 1}}
 	sized := plain
 	sized.Node.Capacity = 900
-	for _, c := range []Command{sized, NodeCapacity{1, 900}} {
-		if v.level = feature.Capacities - 1; !ais.IsKind(CheckLevel(v, c), ais.Unavailable) {
-			t.Errorf("%s is allowed at level %d", c.Kind(), v.level)
-		}
-		if v.level = feature.Capacities; CheckLevel(v, c) != nil {
-			t.Errorf("%s is refused at level %d", c.Kind(), v.level)
-		}
+	const refusal = "node.join is not available until every node is upgraded: it needs command level 7, the cluster is at level 6"
+	v.level = levelCapacities - 1
+	if err := CheckLevel(v, sized); !ais.IsKind(err, ais.Unavailable) || err.Error() != refusal {
+		t.Errorf("got %v, want Unavailable: %s", err, refusal)
+	}
+	v.level = levelCapacities
+	if err := CheckLevel(v, sized); err != nil {
+		t.Errorf("at level %d: %v", v.level, err)
 	}
 	if err := CheckLevel(NewView(), plain); err != nil || versionOf(plain) != 1 || versionOf(sized) != 2 {
 		t.Errorf("a join without a capacity: %v, version %d; with one: version %d", err, versionOf(plain), versionOf(sized))
@@ -35,7 +35,7 @@ func TestOnlyTheFirstNodeBringsItsCapacityBeforeTheLevel(t *testing.T) {
 		return NodeJoin{cmap.Node{ID: id, Seat: ais.SeatID(id), Roles: ais.RoleTarget, Weight: 1, Capacity: capacity, Versions: cmap.Versions{Command: Level}}}
 	}
 	first, second := NewView(), NewView()
-	if _, err := join(1, 900).apply(first, 1); err != nil || first.Level() != feature.Capacities || !first.Map().Exact() {
+	if _, err := join(1, 900).apply(first, 1); err != nil || first.Level() != levelCapacities || !first.Map().Exact() {
 		t.Errorf("the first node: %v, level %d, exact: %t", err, first.Level(), first.Map().Exact())
 	}
 	if _, err := join(1, 0).apply(second, 1); err != nil {
@@ -48,7 +48,7 @@ func TestOnlyTheFirstNodeBringsItsCapacityBeforeTheLevel(t *testing.T) {
 
 // An older node would apply the same command, and make the node alive.
 func TestJoiningAsOutWaitsForItsLevel(t *testing.T) {
-	for level, want := range map[uint32]cmap.State{feature.JoinOut - 1: cmap.Alive, feature.JoinOut: cmap.Out} {
+	for level, want := range map[uint32]cmap.State{levelJoinOut - 1: cmap.Alive, levelJoinOut: cmap.Out} {
 		v := NewView()
 		v.level = level
 		_, err := NodeJoin{cmap.Node{ID: 1, Seat: 1, Roles: ais.RoleTarget, Weight: 1, State: cmap.Out, Versions: cmap.Versions{Command: Level}}}.apply(v, 1)
@@ -65,7 +65,7 @@ func TestRepeatedJoinLeavesANodeOut(t *testing.T) {
 		level uint32
 		seat  ais.SeatID
 		want  cmap.State
-	}{{feature.RepeatedJoins - 1, 1, cmap.Alive}, {feature.RepeatedJoins, 1, cmap.Out}, {feature.RepeatedJoins, 2, cmap.Alive}} {
+	}{{levelRepeatedJoins - 1, 1, cmap.Alive}, {levelRepeatedJoins, 1, cmap.Out}, {levelRepeatedJoins, 2, cmap.Alive}} {
 		v := NewView()
 		v.level = c.level
 		for _, seat := range []ais.SeatID{1, c.seat} {

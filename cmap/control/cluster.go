@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // Primary is the node that the state's last PrimaryBegin names.
@@ -150,7 +149,7 @@ func (v *View) LeaseMost() time.Duration {
 func (v *View) AlwaysGraceful() bool {
 	const founding = 2 // the version of the first map with a node
 	nodes := v.nodes.Nodes()
-	return v.graceful || v.nodes.Version() == founding && len(nodes) == 1 && nodes[0].Versions.Command >= feature.AlwaysGraceful
+	return v.graceful || v.nodes.Version() == founding && len(nodes) == 1 && nodes[0].Versions.Command >= levelAlwaysGraceful
 }
 
 // generationGap is what indices are rounded up to for a new generation.
@@ -210,16 +209,16 @@ func (c NodeJoin) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	if err := next.readable(c.Node.ID, c.Node.Versions); err != nil {
 		return Result{}, err
 	}
-	if c.version() == 2 && next.level < feature.Capacities {
-		if err := CheckLevel(next, c); err != nil {
+	if c.version() == 2 && next.level < levelCapacities {
+		if err := c.checkLevel(next); err != nil {
 			return Result{}, err
 		}
-		next.level = feature.Capacities
+		next.level = levelCapacities
 	}
-	if c.repeats(next.nodes) && next.level >= feature.RepeatedJoins {
+	if c.repeats(next.nodes) && next.level >= levelRepeatedJoins {
 		return Result{}, nil
 	}
-	if c.Node.State == cmap.Out && next.level >= feature.JoinOut {
+	if c.Node.State == cmap.Out && next.level >= levelJoinOut {
 		return next.moved(next.nodes.JoinOut(c.Node))
 	}
 	return next.moved(next.nodes.Join(c.Node))
@@ -396,7 +395,7 @@ func (c ClusterLevel) apply(next *View, _ ais.ControlIndex) (Result, error) {
 			return Result{}, ais.Errorf(ais.Precondition, "command level %d: node %s supports only up to level %d", c.Level, nodes[i].ID, known)
 		}
 	}
-	next.graceful = next.graceful || c.Level >= feature.AlwaysGraceful && next.AlwaysGraceful()
+	next.graceful = next.graceful || c.Level >= levelAlwaysGraceful && next.AlwaysGraceful()
 	next.level = c.Level
 	return Result{}, nil
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // step is a command and what the state says to it; says "" is no refusal.
@@ -175,21 +174,8 @@ type unknown struct{ KeyDelete }
 func (unknown) Kind() Kind { return "key.paint" }
 
 func TestCheckLevel(t *testing.T) {
-	for i := range knownKinds {
-		if knownKinds[i].level > feature.Snapshots {
-			t.Errorf("kind %s has level %d: put it beside its level", knownKinds[i].kind, knownKinds[i].level)
-		}
-	}
 	if err := CheckLevel(NewView(), KeyDelete{}); err != nil {
-		t.Errorf("a command of level 1: %v", err)
-	}
-	if err := CheckLevel(NewView(), KeyPut{Key{User: "alice"}}); !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), "key.put is not available until every node is upgraded: it needs command level 2") {
-		t.Errorf("a key of a user at level 1: got %v, want kind Unavailable", err)
-	}
-	v := NewView()
-	v.level = 0
-	if err := CheckLevel(v, KeyDelete{}); !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), "it needs command level 1, the cluster is at level 0") {
-		t.Errorf("a command above the level: got %v, want kind Unavailable and a plain message", err)
+		t.Errorf("a command that waits for no level: %v", err)
 	}
 	if err := CheckLevel(NewView(), unknown{}); !ais.IsKind(err, ais.Internal) {
 		t.Errorf("a command without a row: got %v, want kind Internal", err)

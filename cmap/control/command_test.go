@@ -145,8 +145,8 @@ func TestCommandGolden(t *testing.T) {
 		}
 	}
 	for i := range knownKinds {
-		if row := &knownKinds[i]; !kinds[row.kind] || row.level < 1 || row.version < 1 {
-			t.Errorf("kind %s: want a golden, a level and a version", row.kind)
+		if row := &knownKinds[i]; !kinds[row.kind] || row.version < 1 {
+			t.Errorf("kind %s: want a golden and a version", row.kind)
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // KindBucketConvert is the kind of BucketConvert.
@@ -86,14 +85,14 @@ func (v *View) CopiesAt(id ais.BucketID, at ais.MapVersion) int {
 // Converting reports whether a bucket has work for the convert job.
 func (v *View) Converting(b *ais.Bucket) bool {
 	h := v.histories[b.ID]
-	return h != nil && h.Pending != 0 || v.FullPolicy(b.Policy) != b.Policy
+	return h != nil && h.Pending != 0 || FullPolicy(b.Policy) != b.Policy
 }
 
 // FullPolicy raises the copy count of an erasure coding policy to parity + 1. With fewer copies, the entries that
-// point into a coded set would be lost before the set. It changes nothing until every node can convert buckets.
-func (v *View) FullPolicy(policy string) string {
+// point into a coded set would be lost before the set.
+func FullPolicy(policy string) string {
 	p, err := ais.ParsePolicy(policy)
-	if err != nil || p.Copies > p.Parity || v.level < feature.CopyCountChanges {
+	if err != nil || p.Copies > p.Parity {
 		return policy
 	}
 	p.Copies = p.Parity + 1
@@ -102,7 +101,7 @@ func (v *View) FullPolicy(policy string) string {
 
 // notePolicy records that the command at an index changes a bucket's policy.
 func (v *View) notePolicy(old *ais.Bucket, policy string, at ais.ControlIndex) error {
-	if v.level < feature.CopyCountChanges || policy == old.Policy {
+	if v.level < levelCopyCountChanges || policy == old.Policy {
 		return nil
 	}
 	h := ais.CopyHistory{Eras: []ais.CopyEra{{Copies: copiesOf(old.Policy)}}}

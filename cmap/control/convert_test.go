@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func TestPolicyChangeGoesThroughItsSteps(t *testing.T) {
@@ -23,11 +22,8 @@ func TestPolicyChangeGoesThroughItsSteps(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := *made.Bucket
-	if v.Converting(&b) {
-		t.Error("a bucket is converted before all nodes can do that")
-	}
-	v.level = feature.CopyCountChanges
-	if b.Policy = v.FullPolicy(b.Policy); !v.Converting(made.Bucket) || b.Policy != "ec=4+2" {
+	v.level = levelCopyCountChanges
+	if b.Policy = FullPolicy(b.Policy); !v.Converting(made.Bucket) || b.Policy != "ec=4+2" {
 		t.Fatalf("entries are not raised to the tolerance of the sets: %s", b.Policy)
 	}
 	if _, err := apply(BucketUpdate{Bucket: b}); err != nil {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // NounDevice is the noun of errors about a block device or one of its snapshots.
@@ -113,11 +112,6 @@ type BlockEndpoint struct {
 
 // IsDeviceBucket reports whether a bucket of this name holds a device. View.Bucket does not find such a bucket.
 func IsDeviceBucket(name string) bool { return strings.HasPrefix(name, devicePrefix) }
-
-// RequireBlock returns an error of kind Unavailable while the cluster is below feature.BlockDevices.
-func (v *View) RequireBlock() error {
-	return feature.Require(v.level, feature.BlockDevices, "block storage")
-}
 
 // Devices returns all devices, oldest first.
 func (v *View) Devices() []*Device { return v.devices }

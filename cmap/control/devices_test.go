@@ -34,11 +34,8 @@ func withDevice(t *testing.T) (*View, *Device) {
 	t.Helper()
 	both := ais.RoleProxy | ais.RoleTarget
 	v := walk(t, scripted(t, 1), []step{{c: NodeJoin{node(1, both, Level)}}, {c: NodeJoin{node(2, both, Level)}}})
-	if err := CheckLevel(v, newDevice("vm")); !ais.IsKind(err, ais.Unavailable) {
-		t.Errorf("before the upgrade: got %v, want kind Unavailable", err)
-	}
 	if b := stateBytes(t, v); bytes.Contains(b, []byte("devices")) || bytes.Contains(b, []byte("endpoints")) {
-		t.Errorf("an older node cannot read this state: %s", b)
+		t.Errorf("a state without devices has other bytes than before there were any: %s", b)
 	}
 	v = walk(t, v, []step{
 		{c: ClusterLevel{Level}},

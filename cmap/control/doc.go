@@ -35,7 +35,7 @@
 //
 // docs/internals/control.md has the commands and the snapshot. A kind, a version or a field that this ais does not
 // know is refused: whoever overlooks a part of a command has another state than its peers. That is why a
-// kind has a level, and waits for the level of the cluster (CheckLevel, level.go).
+// new kind waits for the level of the cluster (CheckLevel, level.go).
 //
 // # Crashes
 //

@@ -1,10 +1,6 @@
 package control
 
-import (
-	"testing"
-
-	"github.com/ais/ais/cmap/feature"
-)
+import "testing"
 
 func TestSeveralDomains(t *testing.T) {
 	for text, good := range map[string]bool{"s3.a.test, S3.b.test": true, "a.test eu.a.test": false, "a.test a.test": false, "0.0.1 a.test": false, "a.test b_": false} {
@@ -16,11 +12,8 @@ func TestSeveralDomains(t *testing.T) {
 		if (err == nil) != good {
 			t.Errorf("%q: got %q, %v", text, value, err)
 		}
-		v := NewView()
-		for v.level = feature.SettingLists - 1; good && v.level <= feature.SettingLists; v.level++ {
-			if err := CheckState(v, c); (err == nil) != (v.level == feature.SettingLists) {
-				t.Errorf("%q at level %d: got %v", text, v.level, err)
-			}
+		if err := CheckState(NewView(), c); good && err != nil {
+			t.Errorf("%q: %v", text, err)
 		}
 	}
 }

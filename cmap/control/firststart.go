@@ -86,9 +86,6 @@ func (f *FirstStart) rootKey() (*Key, error) {
 	if (k.AccessKey == "") != (k.Secret == "") {
 		return nil, ais.NounErrorf(ais.Invalid, ais.NounKey, "root key: give both the access key and the secret, or neither")
 	}
-	if isMailKey(k.AccessKey) { // a new cluster is below feature.DataServices
-		return nil, ais.NounErrorf(ais.Invalid, ais.NounKey, "the first root access key %q may have only letters, digits, '-', '_' and '.'", k.AccessKey)
-	}
 	if k.AccessKey != "" {
 		return k, nil
 	}

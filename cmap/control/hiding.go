@@ -1,11 +1,8 @@
 package control
 
-import (
-	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
-)
+import "github.com/ais/ais"
 
-// S3 clients read a snapshot as the bucket BUCKET--NAME. From feature.VisibleSnapshots on, no command gives that name to
+// S3 clients read a snapshot as the bucket BUCKET--NAME. From levelVisibleSnapshots on, no command gives that name to
 // both a bucket and a snapshot. The checks are part of apply.
 
 // SnapshotHidden reports whether S3 clients cannot read a snapshot, which an earlier release allowed.
@@ -17,7 +14,7 @@ func SnapshotHidden(v *View, b *ais.Bucket, snapshot string) bool {
 
 // checkNewName refuses the name that b is about to get, if it hides a snapshot of another bucket or one of b.
 func checkNewName(v *View, b *ais.Bucket) error {
-	if v.level < feature.VisibleSnapshots || isHidden(b.Name) {
+	if v.level < levelVisibleSnapshots || isHidden(b.Name) {
 		return nil
 	}
 	if found, ok := v.Readable(b.Name); ok && found.At != nil && found.ID != b.ID {
@@ -33,7 +30,7 @@ func checkNewName(v *View, b *ais.Bucket) error {
 
 // checkVisible refuses a snapshot that would be hidden.
 func checkVisible(v *View, b *ais.Bucket, snapshot string) error {
-	if v.level < feature.VisibleSnapshots || !SnapshotHidden(v, b, snapshot) {
+	if v.level < levelVisibleSnapshots || !SnapshotHidden(v, b, snapshot) {
 		return nil
 	}
 	if err := ais.CheckSnapshotName(b.Name, snapshot); err != nil {

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func TestNoCommandHidesASnapshot(t *testing.T) {
@@ -44,7 +43,7 @@ func TestNoCommandHidesASnapshot(t *testing.T) {
 
 		// The previous release applies the command, so all nodes must until the upgrade is finalized.
 		before := *c.in
-		before.level = feature.VisibleSnapshots - 1
+		before.level = levelVisibleSnapshots - 1
 		after := walk(t, &before, []step{{c: c.c}})
 		b, _ := after.BucketByID(id)
 		if !SnapshotHidden(after, b, b.Snapshots[0].Name) && c.says != "would hide" {

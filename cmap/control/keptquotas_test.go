@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func TestANameKeepsItsQuota(t *testing.T) {
@@ -40,16 +39,5 @@ func TestANameKeepsItsQuota(t *testing.T) {
 	apply(QuotaKeep{Bucket: "one"})
 	if got, want := apply(fresh("one")).Quota(), (ais.Quota{Bytes: 5}); got != want {
 		t.Errorf("freed: got %+v, want %+v", got, want)
-	}
-}
-
-func TestQuotasOfNamesAndProvidersWaitForAllNodes(t *testing.T) {
-	t.Parallel()
-	v := NewView()
-	v.level = feature.KeptQuotas - 1
-	for _, c := range []Command{QuotaKeep{}, ProviderPut{Provider{ProviderSettings: ProviderSettings{QuotaObjects: 1}}}} {
-		if err := CheckLevel(v, c); !ais.IsKind(err, ais.Unavailable) {
-			t.Errorf("%+v: got %v, want Unavailable", c, err)
-		}
 	}
 }

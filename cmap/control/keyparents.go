@@ -23,7 +23,7 @@ func KeySuspended(v *View, k *Key) bool {
 	return slices.ContainsFunc(KeyAncestors(v, k), func(a *Key) bool { return a.Disabled && !a.Superseded })
 }
 
-// hasLineage reports whether a key has a field that needs feature.UserLifecycle.
+// hasLineage reports whether a key has a field that needs version 4 of KeyPut.
 func hasLineage(k Key) bool {
 	return k.Parent != "" || k.Login != "" || k.Superseded || len(k.Replaces) > 0
 }

@@ -81,7 +81,7 @@ func KeysOf(v *View, user string) []*Key {
 	return without(v.keys, func(k *Key) bool { return k.Root || k.User != user })
 }
 
-// limited reports whether the key has a field that needs feature.Roles.
+// limited reports whether the key has a field that needs version 3 of KeyPut.
 func (k *Key) limited() bool { return k.ExpiryUnix != 0 || k.Policy != "" || k.DisabledByOwner }
 
 func (k *Key) checkLimits() error {

@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais"
 )
 
-// The kinds that feature.KMS adds.
+// The kinds of commands about the root keys that Vault wraps.
 const (
 	KindKMSRootPut    Kind = "kms.put"
 	KindKMSRootRewrap Kind = "kms.rewrap"

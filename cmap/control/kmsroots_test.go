@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func TestKMSRoots(t *testing.T) {
@@ -23,15 +22,5 @@ func TestKMSRoots(t *testing.T) {
 	}
 	if got := before.KMSRoots()[0].Wrapped; got != "first" {
 		t.Errorf("an earlier view has changed to %q", got)
-	}
-}
-
-func TestVaultWaitsForTheFinalizedUpgrade(t *testing.T) {
-	v := scripted(t, 1)
-	v.level = feature.KMS - 1
-	for _, c := range []Command{KMSRootPut{}, KMSRootRewrap{}, ConfigSet{Values: map[string]string{"s3.vault_key": "a"}}} {
-		if err := CheckLevel(v, c); !ais.IsKind(err, ais.Precondition) {
-			t.Errorf("%s: got %v, want a refusal", c.Kind(), err)
-		}
 	}
 }

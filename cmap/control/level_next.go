@@ -20,7 +20,7 @@ const KindClusterNote Kind = "cluster.note"
 const noteMax = 1 << 10
 
 func nextKinds() []kindRow {
-	return []kindRow{{KindClusterNote, Level, 1, false, decodeAs[ClusterNote]}}
+	return []kindRow{{KindClusterNote, 1, false, decodeAs[ClusterNote]}}
 }
 
 // nextState is what those kinds keep in the state.
@@ -37,6 +37,10 @@ type ClusterNote struct {
 }
 
 func (ClusterNote) Kind() Kind { return KindClusterNote }
+
+func (c ClusterNote) checkLevel(v *View) error {
+	return feature.Require(v.level, Level, string(c.Kind()))
+}
 
 func (c ClusterNote) check() error {
 	if len(c.Text) > noteMax || !utf8.ValidString(c.Text) {

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // These checks refuse settings that would take the cluster out of its administrator's reach. They apply to new values
@@ -38,21 +37,6 @@ func (v *View) checkDomains(c ConfigSet) error {
 					return ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: the node address %s would be taken for a bucket: use a subdomain such as s3.%s", name, host, domain)
 				}
 			}
-		}
-	}
-	return nil
-}
-
-// checkUnderstood refuses values that an older node would drop, or would not keep secret.
-func (v *View) checkUnderstood(c ConfigSet) error {
-	for _, name := range [...]Name{BucketQuotaBytes, BucketQuotaObjects} {
-		if _, set := c.Values[string(name)]; set && v.level < feature.Roles {
-			return ais.NounErrorf(ais.Precondition, ais.NounConfig, "%s cannot be set until every node has been upgraded", name)
-		}
-	}
-	for name, most := range map[Name]int{S3Domain: 1, S3WebsiteDomain: 1, NotifyWebhookTokens: 0} {
-		if v.level < feature.SettingLists && len(strings.Fields(c.Values[string(name)])) > most {
-			return ais.NounErrorf(ais.Precondition, ais.NounConfig, "%s: this value cannot be set until every node has been upgraded", name)
 		}
 	}
 	return nil

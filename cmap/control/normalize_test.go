@@ -90,11 +90,3 @@ func TestStoredValuesKeepTheirMeaning(t *testing.T) {
 		}
 	}
 }
-
-func TestASettingThatWaitsForTheUpgradeIsNamed(t *testing.T) {
-	v := scripted(t, 1)
-	err := CheckLevel(v, ConfigSet{Values: map[string]string{"cluster.lease": "6s", "s3.vault_key": "k"}})
-	if err == nil || !strings.Contains(err.Error(), "s3.vault_key is not available") {
-		t.Errorf("got %v, want the name of the key", err)
-	}
-}

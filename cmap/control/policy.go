@@ -1,11 +1,6 @@
 package control
 
-import (
-	"cmp"
-
-	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
-)
+import "github.com/ais/ais"
 
 // copiesUnsaid is how many copies a bucket has that names no policy. It is for ever: the objects of such a
 // bucket lie by it. New buckets always name one, see Buckets.CreateBucket.
@@ -58,11 +53,10 @@ func (v *View) CopiesMost() int {
 }
 
 // CheckState reports why c must not be proposed in the state of v, though the state could take it. A bucket
-// keeps the number of its copies until every node can convert it. It keeps its object lock, too, and
-// then its versions.
+// keeps its object lock, and then its versions.
 func CheckState(v *View, c Command) error {
 	if set, ok := c.(ConfigSet); ok {
-		return cmp.Or(v.checkDomains(set), v.checkUnderstood(set))
+		return v.checkDomains(set)
 	}
 	if put, ok := c.(PolicyPut); ok && len(v.QualifyRole(put.Policy.Name)) > 0 {
 		return ais.NounErrorf(ais.Precondition, ais.NounUser, "policy %q: another request has just attached the role of this name; try again", put.Policy.Name)
@@ -75,17 +69,13 @@ func CheckState(v *View, c Command) error {
 	if !ok {
 		return nil // the state will say so
 	}
-	if err := CheckBackend(v, &update.Bucket); err != nil {
+	if err := CheckBackend(&update.Bucket); err != nil {
 		return err
 	}
 	if _, locks := old.ObjectLock(); locks {
 		if _, still := update.Bucket.ObjectLock(); !still || update.Bucket.Versioning != ais.VersioningEnabled {
 			return ais.NounErrorf(ais.Invalid, ais.NounLock, "bucket %q has object lock: neither object lock nor versioning can be switched off", old.Name)
 		}
-	}
-	if was, is := copiesOf(old.Policy), copiesOf(update.Bucket.Policy); was != is && v.level < feature.CopyCountChanges {
-		return ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q has %d copies: their number cannot be changed to %d until every node has been upgraded",
-			old.Name, was, is)
 	}
 	return nil
 }

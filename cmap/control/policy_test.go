@@ -2,7 +2,6 @@ package control
 
 import (
 	"context"
-	"strings"
 	"testing"
 	"time"
 
@@ -56,53 +55,5 @@ func TestCopies(t *testing.T) {
 	}
 	if got := scripted(t, len(wholeScript())).CopiesMost(); got != 3 {
 		t.Errorf("a bucket has copies=3: the most are %d", got)
-	}
-}
-
-// The number of copies of a bucket does not change, whichever way it is asked.
-func TestCopiesStay(t *testing.T) {
-	m := NewMemory(scripted(t, 1))
-	buckets := NewBuckets(m, empties{}, time.Now)
-	b, err := buckets.CreateBucket(t.Context(), ais.Bucket{Name: "photos", Policy: "copies=3"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for policy, refused := range map[string]bool{"copies=2": true, "copies=4": true, "ec=4+1": true, "": true, "ec=4+2": false} {
-		next := *b
-		next.Policy = policy
-		err := CheckState(m.View(), BucketUpdate{Bucket: next})
-		if got := ais.IsKind(err, ais.Precondition) && strings.Contains(err.Error(), "3 copies"); got != refused || !refused && err != nil {
-			t.Errorf("copies=3 becomes %q: got %v, want it refused: %v", policy, err, refused)
-		}
-		if policy == "ec=4+1" || !refused {
-			continue
-		}
-		if _, err := buckets.UpdateBucket(t.Context(), next); !ais.IsKind(err, ais.Precondition) {
-			t.Errorf("copies=3 is updated to %q: got %v, want kind Precondition", policy, err)
-		}
-	}
-	next := *b
-	next.Policy = "ec=4+1"
-	if _, err := buckets.UpdateBucket(t.Context(), next); !ais.IsKind(err, ais.Unavailable) {
-		t.Errorf("while a node may not know policies that name their copies: got %v, want kind Unavailable", err)
-	}
-	const named = "ec=4+1,copies=3"
-	for _, c := range []Command{BucketCreate{ais.Bucket{Name: "other", Policy: named}}, ConfigSet{Values: map[string]string{string(BucketPolicy): named}}} {
-		if err := CheckLevel(m.View(), c); !ais.IsKind(err, ais.Unavailable) {
-			t.Errorf("%s: got %v, want kind Unavailable", c.Kind(), err)
-		}
-	}
-	mustPropose(t, m, NodeJoin{node(1, ais.RoleTarget, 2)})
-	mustPropose(t, m, ClusterLevel{2})
-	for _, c := range [][2]string{{"ec=4+1", "ec=4+1,copies=3"}, {"ec=6+2", "ec=6+2"}, {"copies=3", "copies=3"}} {
-		next.Policy = c[0]
-		got, err := buckets.UpdateBucket(t.Context(), next)
-		if err != nil || got.Policy != c[1] {
-			t.Fatalf("a bucket of three copies gets %s: got %+v, error %v, want %s", c[0], got, err, c[1])
-		}
-		next = *got
-	}
-	if err := CheckState(m.View(), BucketUpdate{Bucket: ais.Bucket{ID: 99, Policy: "copies=2"}}); err != nil {
-		t.Errorf("a bucket that is not there: got %v, want the state to say so", err)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 const removedMax = 4096 // the oldest are forgotten
@@ -20,7 +19,7 @@ func (v *View) Removed(id ais.BucketID) bool {
 func (v *View) removeBucket(id ais.BucketID) {
 	its := func(b *ais.Bucket) bool { return b.ID == id }
 	v.byName, v.byID = without(v.byName, its), without(v.byID, its)
-	if v.level >= feature.RemovedBuckets {
+	if v.level >= levelRemovedBuckets {
 		v.gone = slices.Concat(v.gone[max(0, len(v.gone)+1-removedMax):], []ais.BucketID{id})
 	}
 }

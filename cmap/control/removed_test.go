@@ -4,11 +4,10 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func TestOnlyARecordedRemovalCounts(t *testing.T) {
-	for _, level := range []uint32{feature.RemovedBuckets - 1, feature.RemovedBuckets} {
+	for _, level := range []uint32{levelRemovedBuckets - 1, levelRemovedBuckets} {
 		v := NewView()
 		v.level, v.index = level, 9
 		for i, c := range []Command{
@@ -22,7 +21,7 @@ func TestOnlyARecordedRemovalCounts(t *testing.T) {
 		v = reread(t, v)
 		for id := range ais.BucketID(12) {
 			// A node of an older level cannot read a snapshot with the list.
-			if got, want := v.Removed(id), id == 2 && level == feature.RemovedBuckets; got != want {
+			if got, want := v.Removed(id), id == 2 && level == levelRemovedBuckets; got != want {
 				t.Errorf("level %d, bucket %d: got removed %t, want %t", level, id, got, want)
 			}
 		}
@@ -31,7 +30,7 @@ func TestOnlyARecordedRemovalCounts(t *testing.T) {
 
 func TestTheOldestRemovalsAreForgotten(t *testing.T) {
 	v := NewView()
-	v.level = feature.RemovedBuckets
+	v.level = levelRemovedBuckets
 	for id := range ais.BucketID(removedMax + 1) {
 		v.removeBucket(id + 1)
 	}

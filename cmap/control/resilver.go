@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // KindResilver is the kind of the xactions by which targets move slots among their own disks: one target if the scope
@@ -66,10 +65,7 @@ func (v *View) resilvering(x *Xaction) (ids []ais.NodeID) {
 // NextResilver is what the register still lacks of what a target has to say about its resilver; nil if it is as it must
 // be. The target proposes it, and asks again. now is in Unix milliseconds.
 func NextResilver(v *View, part *ResilverPart, now int64) Command {
-	id, known := part.Target.String(), part.Known || part.Run == ""
-	if v.level >= feature.ShortResilverIDs {
-		id = shortID(part.Target)
-	}
+	known := part.Known || part.Run == ""
 	for _, x := range v.xactions {
 		if x.Kind == KindResilver && x.Scope.Target != 0 && !x.State.Finished() {
 			if _, ok := v.nodes.Node(x.Scope.Target); !ok { // whoever sees it first says so
@@ -98,7 +94,7 @@ func NextResilver(v *View, part *ResilverPart, now int64) Command {
 			if part.Run != "" && (x.Key == part.Run || part.Ended == 0 || x.Created <= part.Ended) { // the run was a part of it
 				p.Objects, p.Bytes = p.Objects+part.Objects, p.Bytes+part.Bytes
 			}
-			p.Checkpoint = strings.TrimSpace(p.Checkpoint + " " + id)
+			p.Checkpoint = strings.TrimSpace(p.Checkpoint + " " + shortID(part.Target))
 			u.Progress = &p
 			return u
 		case x.State != XactionRunning:

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // fleetOf is a state with some targets, and what applies commands to it.
@@ -90,26 +89,21 @@ func TestARunIsAJobOnce(t *testing.T) {
 func TestAResilverRecordsAThousandTargets(t *testing.T) {
 	const targets = 1000
 	m := fleetOf(t, 1, 2)
-	for level, size := range map[uint32]int{1: 16, feature.ShortResilverIDs: 11} { // the first release reads only the long form
-		v := *m.View()
-		x := &Xaction{ID: "all", Kind: KindResilver, State: XactionRunning}
-		v.level, v.xactions = level, []*Xaction{x}
-		u := NextResilver(&v, &ResilverPart{Target: 1, Done: true}, 1).(XactionUpdate)
-		if x.Progress = *u.Progress; len(x.Progress.Checkpoint) != size || !x.Resilvered(1) || x.Resilvered(2) {
-			t.Errorf("level %d: got the checkpoint %q, want target 1 in %d bytes", level, x.Progress.Checkpoint, size)
+	v := *m.View()
+	x := &Xaction{ID: "all", Kind: KindResilver, State: XactionRunning}
+	x.Progress.Checkpoint = ais.NodeID(1).String() // the long form, which release 0.1.0 stored
+	v.xactions = []*Xaction{x}
+	if !x.Resilvered(1) || x.Resilvered(2) {
+		t.Errorf("the checkpoint %q does not name only target 1", x.Progress.Checkpoint)
+	}
+	for id := ais.NodeID(2); id <= targets; id++ {
+		u := NextResilver(&v, &ResilverPart{Target: id, Done: true}, 1).(XactionUpdate)
+		if err := Check(u); err != nil {
+			t.Fatalf("target %d: %v", id, err)
 		}
-		if level < feature.ShortResilverIDs {
-			continue
-		}
-		for id := ais.NodeID(2); id <= targets; id++ {
-			u = NextResilver(&v, &ResilverPart{Target: id, Done: true}, 1).(XactionUpdate)
-			if err := Check(u); err != nil {
-				t.Fatalf("target %d: %v", id, err)
-			}
-			x.Progress = *u.Progress
-		}
-		if u = NextResilver(&v, &ResilverPart{Target: 1, Done: true}, 1).(XactionUpdate); u.State != XactionCompleted {
-			t.Errorf("got %s after all targets, want completed", u.State)
-		}
+		x.Progress = *u.Progress
+	}
+	if u := NextResilver(&v, &ResilverPart{Target: 1, Done: true}, 1).(XactionUpdate); u.State != XactionCompleted {
+		t.Errorf("got %s after all targets, want completed", u.State)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais"
 )
 
-// KindRootRewrap is the kind that feature.Rewrap adds.
+// KindRootRewrap is the kind of RootRewrap.
 const KindRootRewrap Kind = "root.rewrap"
 
 // RootRewrap replaces the wrapping of an encryption root key. The key itself stays the same.

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func TestRootRewrap(t *testing.T) {
@@ -25,9 +24,5 @@ func TestRootRewrap(t *testing.T) {
 	}
 	if err := Check(RootRewrap{1, old, nil}); !ais.IsKind(err, ais.Invalid) {
 		t.Errorf("an empty wrapping: got %v, want kind Invalid", err)
-	}
-	after.level = feature.Rewrap - 1
-	if err := CheckLevel(after, RootRewrap{}); !ais.IsKind(err, ais.Unavailable) {
-		t.Errorf("beside nodes of an older release: got %v, want kind Unavailable", err)
 	}
 }

@@ -3,28 +3,10 @@ package control
 import (
 	"slices"
 
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 )
 
-// RequireRoles returns an error of kind Unavailable, which names the feature, while the cluster is below feature.Roles.
-func RequireRoles(v *View, what string) error {
-	return feature.Require(v.level, feature.Roles, what)
-}
-
-// RequirePolicy returns an error if a name is that of a built-in policy which the cluster's level does not have yet.
-func RequirePolicy(v *View, name string) error {
-	switch {
-	case v.IsRole(name):
-		return RequireRoles(v, "the policy "+name)
-	case access.AWSPolicies[name] != "":
-		return feature.Require(v.level, feature.AWSPolicies, "the policy "+name)
-	}
-	return nil
-}
-
 // NamedPolicy returns the document that a policy name stands for, or "". A stored policy hides the role of its name.
-// No name is a role below feature.Roles, where an older node could still store a policy under it.
 func (v *View) NamedPolicy(name string) string {
 	if document := access.Canned[name]; document != "" {
 		return document
@@ -32,10 +14,7 @@ func (v *View) NamedPolicy(name string) string {
 	if p, ok := v.PolicyDocument(name); ok {
 		return p.Document
 	}
-	if v.level < feature.Roles {
-		return ""
-	}
-	if v.level >= feature.AWSPolicies && access.AWSPolicies[name] != "" {
+	if access.AWSPolicies[name] != "" {
 		return access.AWSPolicies[name]
 	}
 	return access.Role(name)
@@ -50,7 +29,7 @@ func (v *View) IsRole(name string) bool {
 // QualifyRole returns the commands that rename a role to its name with access.RolePrefix wherever it is attached. They
 // change nobody's permissions, and must precede a stored policy of that name, which would otherwise replace the role.
 func (v *View) QualifyRole(name string) (commands []Command) {
-	if v.level < feature.Roles || access.Roles[name] == "" || !v.IsRole(name) {
+	if access.Roles[name] == "" || !v.IsRole(name) {
 		return nil
 	}
 	for _, u := range v.users {

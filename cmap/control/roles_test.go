@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 )
 
@@ -12,29 +11,9 @@ func TestStoredPolicyHidesTheRoleOfItsName(t *testing.T) {
 	t.Parallel()
 	v := NewView()
 	v.policies = []*PolicyDocument{{Name: "admin", Document: "stored"}}
-	if got := v.NamedPolicy("monitor"); got != "" {
-		t.Errorf("a role while older nodes may run: got %s", got)
-	}
-	v.level = feature.Roles
 	for name, want := range map[string]string{"admin": "stored", "ais:admin": access.Roles["admin"], "monitor": access.Roles["monitor"], "ais:readonly": ""} {
 		if got := v.NamedPolicy(name); got != want {
 			t.Errorf("%s: got %q, want %q", name, got, want)
-		}
-	}
-}
-
-func TestLimitsWaitForAllNodes(t *testing.T) {
-	t.Parallel()
-	v := NewView()
-	v.level = feature.Roles - 1
-	limited := KeyPut{Key: Key{AccessKey: "key", ExpiryUnix: 1}}
-	inner, err := Encode(limited)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range []Command{limited, KeyPut{Key: Key{Policy: "{}"}}, KeySwap{}, UserPut{User: User{QuotaObjects: 1}}, SiteChange{Command: inner}} {
-		if err := CheckLevel(v, c); !ais.IsKind(err, ais.Unavailable) {
-			t.Errorf("%+v: got %v, want Unavailable", c, err)
 		}
 	}
 }
@@ -87,7 +66,6 @@ func TestUserQuotaSurvivesASnapshot(t *testing.T) {
 func TestPolicyWaitsUntilTheRoleOfItsNameIsQualified(t *testing.T) {
 	t.Parallel()
 	v := NewView()
-	v.level = feature.Roles
 	v.groups = []*Group{{Name: "staff", Policies: []string{"admin"}, Revision: 1}}
 	put := PolicyPut{Policy: PolicyDocument{Name: "admin"}}
 	if err := CheckState(v, put); !ais.IsKind(err, ais.Precondition) {

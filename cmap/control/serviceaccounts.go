@@ -1,8 +1,6 @@
 package control
 
 import (
-	"slices"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/policy"
 )
@@ -35,27 +33,3 @@ func checkSource(document string) error {
 }
 
 func hasAccount(k Key) bool { return k.Account != ServiceAccount{} }
-
-// minioFeature names the part of a command that needs feature.MinIOAdmin, or returns "".
-func minioFeature(c Command) string {
-	const ofKey = "the name or description of an access key"
-	switch c := c.(type) {
-	case KeyPut:
-		if hasAccount(c.Key) {
-			return ofKey
-		}
-	case KeySwap:
-		if slices.ContainsFunc(slices.Concat(c.Old, c.New), hasAccount) {
-			return ofKey
-		}
-	case GroupPut:
-		if c.Group.Disabled {
-			return "disabling a group"
-		}
-	case PolicyPut:
-		if c.Policy.Source != "" {
-			return "the source of a translated policy"
-		}
-	}
-	return ""
-}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 )
 
@@ -121,7 +120,7 @@ func generationOf(v *View, name string) generation {
 
 // changeSignOnUser changes the record of a user, which it creates if necessary.
 func changeSignOnUser(next *View, name string, change func(*SignOnUser)) {
-	if next.level < feature.UserLifecycle {
+	if next.level < levelUserLifecycle {
 		return
 	}
 	s := SignOnUser{Key: foldName(next, name), Name: name}
@@ -149,7 +148,7 @@ func rememberSignIn(next *View, l *Login, nowUnix int64) {
 
 // retireProvider notes whose names a removed provider had. Its disabled users stay so, in case it returns.
 func retireProvider(next *View, p *Provider) {
-	if next.level < feature.UserLifecycle {
+	if next.level < levelUserLifecycle {
 		return
 	}
 	g := generationOf(next, p.Name)

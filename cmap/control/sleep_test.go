@@ -1,19 +1,6 @@
 package control
 
-import (
-	"testing"
-
-	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
-)
-
-func TestSleepWaitsForTheFinalizedUpgrade(t *testing.T) {
-	v := scripted(t, 1)
-	v.level = feature.SleepingDisks - 1
-	if err := CheckLevel(v, ConfigSet{Values: map[string]string{"mountpath.sleep": "10m"}}); !ais.IsKind(err, ais.Precondition) {
-		t.Errorf("got %v, want a refusal", err)
-	}
-}
+import "testing"
 
 func TestOneSleepingNodeLengthensTheWaitsOfAll(t *testing.T) {
 	v := NewView()

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
 )
@@ -26,7 +25,7 @@ type succession struct{ before, after *View }
 // run rewrites the policies of the later state.
 func (s succession) run(c Command) {
 	names := s.changedNames()
-	if len(names) == 0 || s.before.level < feature.Principals {
+	if len(names) == 0 || s.before.level < levelPrincipals {
 		return
 	}
 	affected := func(text string) bool {

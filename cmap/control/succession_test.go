@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
 )
@@ -29,7 +28,7 @@ func putProvider(name, kind, url string) Command {
 
 func populate(t *testing.T) *populated {
 	p := &populated{t, NewView()}
-	p.v.level = feature.UserLifecycle
+	p.v.level = levelUserLifecycle
 	p.do(ClusterInit{Cluster: 1}, putAlice("a1"), putAppKey("alice"), putProvider("corp", ProviderOIDC, "first"), putProvider("staff", ProviderLDAP, "first"))
 	return p
 }
@@ -129,10 +128,10 @@ func TestUnaffectedPoliciesAreNotParsed(t *testing.T) {
 	}
 }
 
-func TestUsersWaitForAllNodes(t *testing.T) {
+func TestAnOldLogRemembersNoUsers(t *testing.T) {
 	t.Parallel()
 	p := populate(t)
-	p.v.level = feature.UserLifecycle - 1
+	p.v.level = levelUserLifecycle - 1
 	p.signIn("corp", "1", "bob")
 	if _, err := FindUser(p.v, "corp:bob"); err != nil {
 		t.Error(err)
@@ -140,12 +139,6 @@ func TestUsersWaitForAllNodes(t *testing.T) {
 	document := naming("Allow", "Principal", "alice")
 	if p.policyAfter(document, UserDelete{"alice"}, ProviderDelete{"staff"}) != document || len(p.v.signOns)+len(p.v.generations) > 0 {
 		t.Error("the state differs from that of an older node")
-	}
-	for _, c := range []Command{UserPut{User{Disabled: true}}, SignOnSwitch{}, SignOnDelete{}, LoginUpdate{Suspend: true}, KeyPut{Key{Parent: "APP"}},
-		KeySwap{New: []Key{{Login: "login/1"}}}, ProviderPut{Provider{ProviderSettings: ProviderSettings{KeyMax: "1h"}}}} {
-		if CheckLevel(p.v, c) == nil {
-			t.Errorf("%+v is accepted", c)
-		}
 	}
 }
 

@@ -2,7 +2,6 @@ package control
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"unicode/utf8"
 
@@ -108,7 +107,7 @@ func (ClusterSeal) Kind() Kind  { return KindClusterSeal }
 // Limits of users.
 const (
 	userNameMax  = 64
-	longNameMax  = 128 // of a group or policy; beyond userNameMax it needs feature.LongNames
+	longNameMax  = 128 // of a group or policy
 	userTextMax  = 256 // of a display name and an email address
 	attachedMax  = 64  // policies, groups of a user
 	sealBytesMax = 1 << 10
@@ -196,20 +195,6 @@ func checkUserName(what, name string) error {
 		return ais.NounErrorf(ais.Invalid, ais.NounUser, "%s %q: want 1 to %d characters", what, name, most)
 	}
 	return nil
-}
-
-// hasLongName reports whether a command gives a name that needs feature.LongNames.
-func hasLongName(c Command) bool {
-	var names []string
-	switch c := c.(type) {
-	case UserPut:
-		names = slices.Collect(maps.Keys(c.User.Inline))
-	case GroupPut:
-		names = append(slices.Collect(maps.Keys(c.Group.Inline)), c.Group.Name)
-	case PolicyPut:
-		names = []string{c.Policy.Name}
-	}
-	return slices.ContainsFunc(names, func(name string) bool { return len(name) > userNameMax })
 }
 
 func checkInline(documents map[string]string) error {

@@ -12,7 +12,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/internal/seal"
 )
@@ -24,15 +23,15 @@ type rig struct {
 	rings map[ais.NodeID]*Ring // of the running nodes
 }
 
-// newRig starts the nodes 1 to count with the secret "old", at a command level.
-func newRig(t *testing.T, count int, level uint32) *rig {
+// newRig starts the nodes 1 to count with the secret "old".
+func newRig(t *testing.T, count int) *rig {
 	t.Parallel()
 	c := &rig{t: t, state: control.NewMemory(control.NewView()), rings: map[ais.NodeID]*Ring{}}
 	c.apply(control.ClusterInit{Cluster: 7})
 	for id := range ais.NodeID(count) {
 		c.join(id+1, "old")
 	}
-	c.apply(control.ClusterLevel{Level: level})
+	c.apply(control.ClusterLevel{Level: control.Level})
 	return c
 }
 
@@ -120,7 +119,7 @@ func (c *rig) wantFinding(asked ais.NodeID, kind FindingKind, text string) {
 }
 
 func TestKeysOfAnotherNodeAreOpenForTheFirstRequest(t *testing.T) {
-	c := newRig(t, 2, control.Level)
+	c := newRig(t, 2)
 	creator, other := c.rings[1], c.rings[2]
 	_, err := creator.Key(t.Context())
 	c.must(err)
@@ -144,7 +143,7 @@ func TestKeysOfAnotherNodeAreOpenForTheFirstRequest(t *testing.T) {
 }
 
 func TestKeysOfSeveralFormerSecretsAreRewrapped(t *testing.T) {
-	c := newRig(t, 2, control.Level)
+	c := newRig(t, 2)
 	sealed := [][]byte{c.putKey(sealingKey, "second"), c.putKey(1, "first"), c.putKey(2, "second")}
 	c.start(1, "third", "first") // no node has both former secrets
 	c.start(2, "third", "second")
@@ -167,7 +166,7 @@ func TestKeysOfSeveralFormerSecretsAreRewrapped(t *testing.T) {
 }
 
 func TestRewrapWaitsForOneSecret(t *testing.T) {
-	c := newRig(t, 2, control.Level)
+	c := newRig(t, 2)
 	sealed := c.putKey(1, "old")
 	c.start(1, "new", "old")
 	c.wantHeldBack(1, "differs from that of node 0000000000000002")
@@ -178,7 +177,7 @@ func TestRewrapWaitsForOneSecret(t *testing.T) {
 }
 
 func TestRewrapWaitsForAnAbsentNode(t *testing.T) {
-	c := newRig(t, 2, control.Level)
+	c := newRig(t, 2)
 	sealed := c.putKey(1, "old")
 	c.start(1, "new", "old")
 	delete(c.rings, 2)
@@ -191,15 +190,8 @@ func TestRewrapWaitsForAnAbsentNode(t *testing.T) {
 	c.wantWrapped(1, "new", sealed)
 }
 
-func TestRewrapWaitsForTheUpgrade(t *testing.T) {
-	c := newRig(t, 1, feature.Rewrap-1)
-	c.putKey(sealingKey, "old")
-	c.start(1, "new", "old")
-	c.wantHeldBack(1, "every node must be upgraded")
-}
-
 func TestRewrapWaitsForTheStateOfThisStart(t *testing.T) {
-	c := newRig(t, 1, control.Level)
+	c := newRig(t, 1)
 	sealed := c.putKey(1, "old")
 	c.start(1, "new", "old").config.Epoch = func() ais.Epoch { return 2 }
 	c.must(c.rewrap(1))
@@ -207,7 +199,7 @@ func TestRewrapWaitsForTheStateOfThisStart(t *testing.T) {
 }
 
 func TestLateRewrapChangesNothing(t *testing.T) {
-	c := newRig(t, 1, control.Level)
+	c := newRig(t, 1)
 	sealed := [][]byte{c.putKey(sealingKey, "old"), c.putKey(1, "old")}
 	late, view := c.start(1, "second", "old"), c.state.View()
 	c.start(1, "third", "second", "old")
@@ -232,7 +224,7 @@ func (s *crashing) Propose(ctx context.Context, c control.Command) (ais.ControlI
 }
 
 func TestRewrapResumesAfterACrashAtEachKey(t *testing.T) {
-	c := newRig(t, 1, control.Level)
+	c := newRig(t, 1)
 	sealed := [][]byte{c.putKey(sealingKey, "old"), c.putKey(1, "old"), c.putKey(2, "old")}
 	for done := range sealed {
 		c.start(1, "new", "old").config.State = &crashing{c.state, 1}
@@ -246,7 +238,7 @@ func TestRewrapResumesAfterACrashAtEachKey(t *testing.T) {
 }
 
 func TestNoKeyIsCreatedWhileSecretsDiffer(t *testing.T) {
-	c := newRig(t, 2, control.Level)
+	c := newRig(t, 2)
 	changed := c.start(1, "new", "old")
 	_, sealingErr := changed.Key(t.Context())
 	_, _, firstErr := changed.Newest(t.Context())
@@ -260,17 +252,13 @@ func TestNoKeyIsCreatedWhileSecretsDiffer(t *testing.T) {
 }
 
 func TestWhiteSpaceIsNoChangeOfTheSecret(t *testing.T) {
-	c := newRig(t, 2, feature.TrimmedSecret-1)
+	c := newRig(t, 2)
+	sealed := c.putKey(1, "old\n") // as the first release wrapped it
 	r := c.start(1, "old\n")
-	_, key, err := r.Newest(t.Context())
-	c.must(err)
-	sealed, err := key.Seal(rand.Reader, "test", []byte("text"))
-	c.must(err)
-	c.wantWrapped(1, "old\n", sealed) // as nodes of the first release need it
+	c.start(2, "old")
 	if all := r.Findings(t.Context()); len(all) > 0 {
 		t.Errorf("got the findings %v", all)
 	}
-	c.apply(control.ClusterLevel{Level: control.Level})
 	c.must(c.rewrap(1))
 	c.wantWrapped(1, "old", sealed)
 	wrapped := c.state.View().Roots()[0].Wrapped
@@ -280,7 +268,7 @@ func TestWhiteSpaceIsNoChangeOfTheSecret(t *testing.T) {
 }
 
 func TestNodeWithoutStateDoesNotReport(t *testing.T) {
-	c := newRig(t, 1, control.Level)
+	c := newRig(t, 1)
 	state := control.NewMemory(control.NewView())
 	joiner := New(Config{Self: 2, State: state, Secret: Secret{Current: "old"}})
 	if _, err := joiner.report(t.Context()); !ais.IsKind(err, ais.Unavailable) {

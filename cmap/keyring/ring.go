@@ -189,7 +189,7 @@ func (r *Ring) create(ctx context.Context, id keyID) error {
 	if err != nil {
 		return err
 	}
-	wrapped, err := key.Wrap(rand.Reader, r.config.Secret.wrapping(view.Level()))
+	wrapped, err := key.Wrap(rand.Reader, r.current())
 	if err != nil {
 		return err
 	}

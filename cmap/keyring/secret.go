@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/seal"
 	"github.com/ais/ais/internal/seal/kdf"
 )
@@ -35,14 +34,6 @@ func (s Secret) Unwrap(wrapped []byte) (key *seal.Key, used string, err error) {
 		}
 	}
 	return nil, "", err
-}
-
-// wrapping returns the spelling with which a new key is wrapped at a command level.
-func (s Secret) wrapping(level uint32) string {
-	if level < feature.TrimmedSecret {
-		return s.Current
-	}
-	return strings.TrimSpace(s.Current)
 }
 
 // fingerprintRounds makes a guess at the secret as slow from its fingerprint as from a wrapped key.

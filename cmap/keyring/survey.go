@@ -11,12 +11,10 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
 )
 
-// reportCall is served from feature.Rewrap on.
 var reportCall = rpc.Method[rpc.None, report]{Path: "/node/keys"}
 
 const (
@@ -71,18 +69,17 @@ func (r *Ring) Findings(ctx context.Context) []Finding {
 type survey struct {
 	self        ais.NodeID
 	fingerprint []byte // of its secret
-	level       uint32 // the cluster's command level
 	answers     []answer
 }
 
 type answer struct {
 	node   *cmap.Node
-	report *report // nil if the node is down, runs an older release or did not answer
+	report *report // nil if the node is down or did not answer
 	err    error   // why it did not answer; nil if it was not asked
 }
 
 func (r *Ring) survey(ctx context.Context, view *control.View) (s survey, err error) {
-	s = survey{self: r.config.Self, level: view.Level()}
+	s = survey{self: r.config.Self}
 	if s.fingerprint, err = r.fingerprint(); err != nil {
 		return s, err
 	}
@@ -96,7 +93,7 @@ func (r *Ring) survey(ctx context.Context, view *control.View) (s survey, err er
 	defer cancel()
 	flow.All(flow.Unlimited, s.answers, func(i int, _ answer) {
 		a := &s.answers[i]
-		if a.node.ID != s.self && (a.node.State == cmap.Down || a.node.Versions.Command < feature.Rewrap) {
+		if a.node.ID != s.self && a.node.State == cmap.Down {
 			return
 		}
 		var got report
@@ -130,9 +127,6 @@ func (s survey) disagreement() string {
 func (s survey) obstacle() string {
 	if why := s.disagreement(); why != "" {
 		return why
-	}
-	if s.level < feature.Rewrap {
-		return "every node must be upgraded first"
 	}
 	for _, a := range s.answers {
 		if a.report == nil {

@@ -12,7 +12,7 @@ const (
 )
 
 // NewSessionBearer makes a bearer token for an identity with temporary credentials. It has their parent and their
-// policy, and does not outlast them. Releases up to 0.3.0 refuse it.
+// policy, and does not outlast them.
 func NewSessionBearer(clusterKey []byte, random io.Reader, id Identity, expiry time.Time) (string, error) {
 	s := id.Session
 	c := claims{AccessKey: id.AccessKey, Parent: s.Parent, ParentFingerprint: id.User.KeyFingerprint(s.Parent),

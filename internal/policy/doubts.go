@@ -23,10 +23,6 @@ func (p *Policy) Check() error {
 	return nil
 }
 
-// Extended reports whether the document uses a form that the first release cannot load: a statement about another
-// service, or MinIO's spelling of the header.
-func (p *Policy) Extended() bool { return p.extended }
-
 // LoadBucket reads the stored policy of a bucket. If the bucket was renamed since, the policy grants nothing and its
 // Deny statements apply to the new name.
 func LoadBucket(document []byte, bucket string) (*Policy, error) {
@@ -84,7 +80,6 @@ func (p *Policy) add(raw json.RawMessage, number int, superseded bool, bucket st
 	if err := s.parse(m, bucket, known); err != nil {
 		return err
 	}
-	p.extended = p.extended || s.extended
 	doubts := len(p.doubts)
 	s.conditions = slices.DeleteFunc(s.conditions, func(c condition) bool {
 		if c.doubt != "" {

@@ -49,7 +49,7 @@ func TestPolicyOfRenamedBucket(t *testing.T) {
 func TestStatementsAboutOtherServices(t *testing.T) {
 	p, err := Parse([]byte(`{"ID":"x","Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":["admin:*"]},
 {"Effect":"Allow","Action":"*","Resource":["arn:minio:kms:::key","arn:aws:kms:us-east-1:0:key/k"]}]}`))
-	if err != nil || p.Check() != nil || !p.Extended() {
+	if err != nil || p.Check() != nil {
 		t.Fatalf("got %+v, %v", p, err)
 	}
 	if got := p.Evaluate(&Request{Action: "s3:GetObject", Resource: ResourcePrefix + "key/k"}); got != None {

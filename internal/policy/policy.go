@@ -46,7 +46,6 @@ type Request struct {
 type Policy struct {
 	statements []statement
 	doubts     []string
-	extended   bool
 	name       string // see Named
 }
 
@@ -57,7 +56,6 @@ type statement struct {
 	actions    patterns // in lower case
 	resources  patterns
 	conditions []condition
-	extended   bool // see Policy.Extended
 	origin     Statement
 }
 
@@ -196,7 +194,7 @@ func parse(document []byte, bucket string, known func(string) bool) (*Policy, er
 	if len(statements) == 0 {
 		return nil, malformed("Could not parse the policy: Statement is empty!")
 	}
-	p := &Policy{extended: top["ID"] != nil || string(top["Version"]) == `""`}
+	p := &Policy{}
 	p.addSuperseded(document, raw, bucket, known)
 	for i, raw := range statements {
 		if err := p.add(raw, i+1, false, bucket, known); err != nil {

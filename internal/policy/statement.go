@@ -25,7 +25,7 @@ func (s *statement) parse(m map[string]json.RawMessage, bucket string, known fun
 		return err
 	}
 	if bucket == "" && m["Resource"] == nil && m["NotResource"] == nil && !s.actions.not && !slices.ContainsFunc(actions, needsResource) {
-		m["Resource"], s.extended = json.RawMessage(`"*"`), true
+		m["Resource"] = json.RawMessage(`"*"`)
 	}
 	resources, err := s.parseResources(m, bucket)
 	if err != nil {
@@ -179,7 +179,6 @@ func (s *statement) parseResources(m map[string]json.RawMessage, bucket string) 
 			continue
 		}
 		if bucket == "" && ofOtherService(name) {
-			s.extended = true
 			continue
 		}
 		first, _, _ := strings.Cut(path, "/")

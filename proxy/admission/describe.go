@@ -11,8 +11,7 @@ import (
 	"github.com/ais/ais/proxy/gate"
 )
 
-// Describe implements httpserver.Config.Describe, for a request that was refused early, that no node has served, or that a
-// node of an older release has.
+// Describe implements httpserver.Config.Describe, for a request that was refused early or that no node has served.
 func (s *Server) Describe(ctx *fasthttp.RequestCtx, api bool) {
 	h := s.Load()
 	described := h.Audit.describe(ctx, api, true)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 const (
@@ -69,7 +68,7 @@ func (ls *lanes) plan(first int) {
 		b := ls.permits[i].bucket
 		slot := state.Slot(b.ID, ls.entries[i].Key)
 		node, ok := ls.choose(view.Map(), slot, view.Map().AppendGroup(room[:0], slot, view.Copies(b)))
-		if !ok || node != state.Self() && view.Level() < feature.BatchLanes {
+		if !ok {
 			ls.laneOf[i] = nil
 			continue
 		}

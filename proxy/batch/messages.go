@@ -8,7 +8,7 @@ type request struct {
 	Bytes   int      `msg:"bytes"` // the most content in the reply
 
 	// Session, unless it is 0, asks the node to keep shards open between calls. A request with a Plan begins it, and one
-	// without entries ends it. Releases up to 0.3.0 ignore both.
+	// without entries ends it.
 	Session uint64    `msg:"session,omitempty"`
 	Plan    []planned `msg:"plan,omitempty"`
 }

@@ -141,7 +141,7 @@ func (s *Service) propose(ctx context.Context, portal, access string) {
 		self := control.BlockEndpoint{Node: state.Self(), Epoch: s.config.Epoch(), Portal: portal, Access: access}
 		var commands []control.Command
 		switch endpoints := v.BlockEndpoints(); {
-		case v.RequireBlock() != nil || state.Lease() != nil:
+		case state.Lease() != nil:
 		case slices.Contains(endpoints, self):
 			for _, d := range v.Devices() {
 				if s.owns(v, d) && s.closed(d) {

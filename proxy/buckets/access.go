@@ -19,7 +19,7 @@ func (k *Buckets) State() State { return State{k.config.State, k} }
 
 // Propose implements control.Proposer.
 func (s State) Propose(ctx context.Context, c control.Command) (ais.ControlIndex, control.Result, error) {
-	if err := control.CheckLevel(s.View(), c); err != nil { // a primary of an earlier release could not even decode it
+	if err := control.CheckLevel(s.View(), c); err != nil { // a primary of the previous release could not even decode it
 		return 0, control.Result{}, err
 	}
 	at, result, err := s.Proposer.Propose(ctx, c)

@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
@@ -126,9 +125,9 @@ func (k *Buckets) DeleteBucket(ctx context.Context, name string) error {
 
 var _ gate.QuotaKeeper = (*Buckets)(nil)
 
-// KeepQuota implements gate.QuotaKeeper. It does nothing until all nodes are upgraded.
+// KeepQuota implements gate.QuotaKeeper.
 func (k *Buckets) KeepQuota(ctx context.Context, name string, q ais.Quota) error {
-	if v := k.config.State.View(); v.Level() < feature.KeptQuotas || control.KeptQuota(v, name) == q {
+	if control.KeptQuota(k.config.State.View(), name) == q {
 		return nil
 	}
 	_, _, err := k.config.State.Propose(ctx, control.QuotaKeep{Bucket: name, Bytes: q.Bytes, Objects: q.Objects})

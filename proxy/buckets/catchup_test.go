@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/test/nodetest"
 )
@@ -119,7 +120,7 @@ func (olderPrimary) Propose(context.Context, control.Command) (ais.ControlIndex,
 
 func TestANewCommandIsNotSentToAnOlderPrimary(t *testing.T) {
 	t.Parallel()
-	if _, _, err := (State{Proposer: olderPrimary{}}).Propose(t.Context(), control.KeySwap{}); !ais.IsKind(err, ais.Unavailable) {
+	if _, _, err := (State{Proposer: olderPrimary{}}).Propose(t.Context(), control.NodeJoin{Node: cmap.Node{Capacity: 1}}); !ais.IsKind(err, ais.Unavailable) {
 		t.Errorf("got %v, want Unavailable", err)
 	}
 }

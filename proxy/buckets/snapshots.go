@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
@@ -45,9 +44,6 @@ func NewSnapshots(b *Buckets, own Drainer, objects Lister) *Snapshots {
 
 // Take takes a snapshot. The writes of the bucket wait meanwhile, so the snapshot is of one moment on all targets.
 func (s *Snapshots) Take(ctx context.Context, b *ais.Bucket, name string) (ais.Snapshot, error) {
-	if err := feature.Require(s.state.View().Level(), feature.Snapshots, "a snapshot of a bucket"); err != nil {
-		return ais.Snapshot{}, err
-	}
 	if _, busy := s.taking.LoadOrStore(b.ID, true); busy {
 		return ais.Snapshot{}, ais.NounErrorf(ais.Unavailable, ais.NounSnapshot, "another snapshot of bucket %q is being taken", b.Name)
 	}

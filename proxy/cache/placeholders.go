@@ -9,7 +9,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/target/localstore"
 	"github.com/ais/ais/target/replica"
@@ -56,7 +55,7 @@ type sweep struct {
 	finished map[ais.BucketID]bool
 }
 
-// sweepPlaceholders deletes the placeholders of this home's keys once all nodes are upgraded, unless the node has done that before.
+// sweepPlaceholders deletes the placeholders of this home's keys, unless the node has done that before.
 // It misses a key that moves here during the pass. Such a placeholder stays until the key is read, written or evicted.
 func (h *home) sweepPlaceholders(ctx context.Context) {
 	config := &h.cache.config
@@ -68,7 +67,7 @@ func (h *home) sweepPlaceholders(ctx context.Context) {
 	ready := func(v *control.View) bool {
 		view = v
 		self, ok := v.Map().Node(config.State.Self())
-		return ok && self.State == cmap.Alive && v.Level() >= feature.PlaceholderSweep
+		return ok && self.State == cmap.Alive
 	}
 	s := sweep{home: h, after: map[ais.BucketID]string{}, finished: map[ais.BucketID]bool{}}
 	for config.State.Await(ctx, ready) == nil {

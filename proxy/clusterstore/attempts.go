@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // attempts decides which deletes of a batch are sent again, and in which form.
@@ -13,20 +11,11 @@ type attempts struct {
 	next    []*ais.DeleteRequest
 	unknown []bool      // an attempt may have been applied
 	before  []ais.Stamp // of the home, from before the first such attempt
-	repeats bool        // every target recognizes a repeat
+	repeats bool        // this node has stamps, by which a home recognizes a repeat
 }
 
-func newAttempts(requests []*ais.DeleteRequest, m *cmap.Map, stamps bool) *attempts {
-	a := &attempts{next: slices.Clone(requests), unknown: make([]bool, len(requests)), before: make([]ais.Stamp, len(requests)), repeats: stamps}
-	for _, n := range m.Members() {
-		a.repeats = a.repeats && n.Versions.Command >= feature.RepeatedDeletes
-	}
-	for i, r := range requests {
-		if !a.repeats && !r.RepeatAfter.IsZero() {
-			a.mark(i, ais.Stamp{})
-		}
-	}
-	return a
+func newAttempts(requests []*ais.DeleteRequest, stamps bool) *attempts {
+	return &attempts{next: slices.Clone(requests), unknown: make([]bool, len(requests)), before: make([]ais.Stamp, len(requests)), repeats: stamps}
 }
 
 func (a *attempts) mark(i int, after ais.Stamp) {

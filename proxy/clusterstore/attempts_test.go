@@ -39,13 +39,3 @@ func TestAnInterruptedDeleteIsRepeatedAtTheNextHome(t *testing.T) {
 		})
 	}
 }
-
-func TestOlderHomesGetNoRepeatMark(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		g := newRig(t, 3)
-		_, err := g.elsewhere("cat").Delete(t.Context(), &ais.DeleteRequest{Bucket: g.bucket(), Name: "cat", RepeatAfter: ais.Stamp{1}})
-		if home := g.homeOf("cat"); err != nil || !home.repeats.IsZero() {
-			t.Errorf("got %v, marked as a repeat: %s", err, home.repeats)
-		}
-	})
-}

@@ -18,7 +18,7 @@ const (
 	deleteSize        = 8
 	deleteBypass      = 16
 	deleteRepeat      = 32
-	deleteCopyOnly    = 64 // from command level 11, as cached buckets are
+	deleteCopyOnly    = 64
 	outcomeMarker     = 1
 	outcomeExisted    = 2
 	objectLatest      = 1

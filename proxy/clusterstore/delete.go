@@ -47,7 +47,7 @@ func (s *Store) deleteAll(ctx context.Context, p *job.Pass, requests []*ais.Dele
 	}
 	w := wait{s: s}
 	defer w.end()
-	attempts := newAttempts(requests, s.config.Cluster.Map(), s.config.Stamp != nil)
+	attempts := newAttempts(requests, s.config.Stamp != nil)
 	for len(left) > 0 {
 		changed := s.config.Cluster.Changed()
 		s.deleteOnce(ctx, s.config.Cluster.Map(), p, attempts, left, done)

@@ -4,17 +4,16 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/proxy/events/watch"
 )
 
 var deleteAs = rpc.Method[clientDeletes, clientOutcomes]{Path: "/objects/delete-as", Rule: deleteRule}
 
-// sendDeletes sends deletes to their home, with the client's identity if ctx has one and the home can use it.
+// sendDeletes sends deletes to their home, with the client's identity if ctx has one.
 func (s *Store) sendDeletes(ctx context.Context, home ais.NodeID, q deletion) ([]ais.DeleteOutcome, error) {
 	who, named := watch.RequesterOf(ctx)
-	if n, ok := s.config.Cluster.Map().Node(home); !named || !ok || n.Versions.Command < feature.DeleteAs {
+	if !named {
 		return deleteCall.Call(ctx, caller{s}, home, q)
 	}
 	reply, err := deleteAs.Call(ctx, caller{s}, home, clientDeletes{Principal: who.Principal, SourceIP: who.SourceIP, RequestID: who.RequestID, Deletes: q.appendTo(nil)})

@@ -23,7 +23,7 @@ func (s *Store) OpenSmall(ctx context.Context, b *ais.Bucket, name string, v *ai
 	return s.Open(ctx, b, name, v)
 }
 
-// askSmall returns nil if Open has to decide: after any error, also that of an earlier release, and for a large or local object.
+// askSmall returns nil if Open has to decide: after any error, and for a large or local object.
 func (s *Store) askSmall(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) *opened {
 	m := s.config.Cluster.Map()
 	home, err := s.home(m, b, name)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/mountpath/volume/format"
 	"github.com/ais/ais/proxy/events/watch"
@@ -65,9 +64,6 @@ func (s *Store) putOnce(ctx context.Context, r *ais.PutRequest) error {
 	if home == s.config.Self && s.config.Own != nil {
 		_, err := s.config.Own.Put(ctx, r)
 		return err
-	}
-	if n, ok := m.Node(home); ok && n.Versions.Command < feature.BulkUploads {
-		return ais.Errorf(ais.Invalid, "node %s takes no bulk uploads until it is upgraded", home)
 	}
 	to, err := s.address(home)
 	if err != nil {

@@ -57,7 +57,7 @@ func (c *Caller) listSnapshot(r ais.ListRequest) (*ais.ListPage, error) {
 }
 
 // allowHiding authorizes giving a bucket the S3 name of a snapshot, whose readers then get that bucket's objects. To them
-// it is a removal of the snapshot. From feature.VisibleSnapshots on, the control state refuses it to everybody.
+// it is a removal of the snapshot. The control state then refuses it to everybody.
 func (c *Caller) allowHiding(name string) error {
 	if _, _, ok := ais.SplitSnapshotName(name); !ok {
 		return nil

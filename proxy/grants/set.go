@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
 )
@@ -33,14 +32,12 @@ type Set struct {
 	bucket   *ais.Bucket
 	grants   []Grant
 	others   []json.RawMessage
-	untags   bool // grants are written with scope.untags
-	outdated bool // a grant was read without it
+	outdated bool // a grant was read without scope.untags
 }
 
-// Of reads the policy of a bucket in a cluster at a command level. It refuses a doubtful one, which could lose a Deny
-// when it is written again.
-func Of(b *ais.Bucket, level uint32) (*Set, error) {
-	set := &Set{bucket: b, untags: level >= feature.GrantsUntag}
+// Of reads the policy of a bucket. It refuses a doubtful one, which could lose a Deny when it is written again.
+func Of(b *ais.Bucket) (*Set, error) {
+	set := &Set{bucket: b}
 	document := b.Properties[access.PolicyProperty]
 	if err := check(document, b.Name); err != nil {
 		return nil, ais.NounErrorf(ais.Invalid, ais.NounPolicy, "correct the policy of bucket %q first: %w", b.Name, err)
@@ -57,7 +54,7 @@ func Of(b *ais.Bucket, level uint32) (*Set, error) {
 				set.Allow(Grant{Principal: principal, Prefix: s.prefix, Rights: s.rights})
 			}
 		}
-		if set.untags && !s.untags && s.rights&Write != 0 {
+		if !s.untags && s.rights&Write != 0 {
 			set.outdated = true
 		}
 		list = list[2:]
@@ -134,7 +131,7 @@ func (s *Set) document() (_ string, err error) {
 	var scopes []scope
 	principals := map[scope][]string{}
 	for _, g := range s.grants {
-		one := scope{g.Prefix, g.Rights, s.untags}
+		one := scope{prefix: g.Prefix, rights: g.Rights, untags: true}
 		if principals[one] == nil {
 			scopes = append(scopes, one)
 		}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
 )
@@ -17,7 +16,7 @@ func everybody(string) bool { return true }
 // stored returns a set as it is read back after some grants.
 func stored(t *testing.T, document string, grants ...Grant) (*Set, string) {
 	t.Helper()
-	s, err := Of(&ais.Bucket{Name: "box", Properties: map[string]string{access.PolicyProperty: document}}, feature.Newest)
+	s, err := Of(&ais.Bucket{Name: "box", Properties: map[string]string{access.PolicyProperty: document}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +25,7 @@ func stored(t *testing.T, document string, grants ...Grant) (*Set, string) {
 	}
 	b, err := s.Bucket()
 	if err == nil {
-		s, err = Of(&b, feature.Newest)
+		s, err = Of(&b)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -73,18 +72,13 @@ func TestAGrantAllowsItsActionsBelowItsPrefixOnly(t *testing.T) {
 	}
 }
 
-func TestAGrantKeepsTheReleasedFormUntilTheUpgradeIsFinalized(t *testing.T) {
-	s, err := Of(&ais.Bucket{Name: "box"}, feature.Automatic)
+func TestAGrantOfAnEarlierReleaseIsOutdated(t *testing.T) {
+	g := Grant{"ann", "a/", Write}
+	list, err := scope{prefix: g.Prefix, rights: g.Rights}.appendPair(nil, "box", []string{g.Principal})
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := Grant{"ann", "a/", Write}
-	s.Allow(g)
-	b, err := s.Bucket()
-	if err != nil || strings.Contains(b.Properties[access.PolicyProperty], untagAction) {
-		t.Fatalf("got %v, %v, want a grant that release 0.4.0 recognizes", b.Properties, err)
-	}
-	s, err = Of(&b, feature.Newest)
+	s, err := Of(&ais.Bucket{Name: "box", Properties: map[string]string{access.PolicyProperty: policy.WithStatements("", list)}})
 	if err != nil || !s.Outdated() || !slices.Equal(s.Grants(), []Grant{g}) {
 		t.Errorf("got %+v, %v, want the outdated grant", s, err)
 	}

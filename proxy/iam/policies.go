@@ -20,9 +20,6 @@ func findPolicy(v *control.View, arn string) (*record, error) {
 	case policy.arn(name) != arn:
 		return nil, validationError.errorf("PolicyArn %.200q: want %s, without a path", arn, policy.arn("NAME"))
 	}
-	if err := control.RequirePolicy(v, name); err != nil {
-		return nil, err
-	}
 	return policy.find(v, name)
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/flow"
 )
 
@@ -65,14 +64,14 @@ func (s *Service) recheckIfDue(ctx context.Context, p *control.Provider, due *sc
 	}
 	s.config.Log.Warn("cannot recheck the users of a directory", "provider", p.Name, "error", err)
 	if now.Sub(due.complete) >= outagePeriods*p.RecheckPeriod() {
-		_, _, err := s.config.State.Propose(ctx, s.suspension(p, ""))
+		_, _, err := s.config.State.Propose(ctx, suspension(p, ""))
 		s.config.Log.Warn("suspending all users of an unreachable directory", "provider", p.Name, "error", err)
 	}
 }
 
-// suspension stops the credentials of a user, or of all. Until every node is upgraded, it ends them.
-func (s *Service) suspension(p *control.Provider, name string) control.LoginUpdate {
-	return control.LoginUpdate{Provider: p.Name, Name: name, Suspend: s.config.State.View().Level() >= feature.UserLifecycle}
+// suspension stops the credentials of a user, or of all.
+func suspension(p *control.Provider, name string) control.LoginUpdate {
+	return control.LoginUpdate{Provider: p.Name, Name: name, Suspend: true}
 }
 
 // recheck looks up each signed-in user of a directory, and stores what has changed. Only the users with access can make
@@ -131,7 +130,7 @@ func (s *Service) updateFor(p *control.Provider, name string, who person) contro
 	case len(groups)+len(policies) == 0 || control.Check(update) != nil:
 		update.Claims = nil
 	case who.lockedOut || s.anyDisabled(p, who.aliases...):
-		return s.suspension(p, name)
+		return suspension(p, name)
 	}
 	return update
 }

@@ -32,9 +32,6 @@ type Meter struct {
 func (m *Meter) Usage(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error) {
 	for try := 1; ; try++ {
 		view := m.State.View()
-		if err := view.RequireDataServices("bucket usage"); err != nil {
-			return nil, err
-		}
 		byCopies := map[int][]int{} // buckets with the same copy count share their replica sets
 		for i, b := range buckets {
 			copies := view.Copies(b)

@@ -19,7 +19,7 @@ const (
 	gatherMax       = 100 * time.Millisecond
 	// roundMax leaves time for one silent target, and for the replicas of its slots.
 	roundMax = 2 * answerMax
-	// aloneTime is how long a node does without a coordinator that has failed, or is of release 0.4.0.
+	// aloneTime is how long a node does without a coordinator that has failed.
 	aloneTime = 10 * time.Second
 )
 

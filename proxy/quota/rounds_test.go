@@ -23,7 +23,7 @@ type roundsRig struct {
 
 const answerTime = 50 * time.Millisecond
 
-func newRoundsRig(t *testing.T, nodes int, upgraded bool) *roundsRig {
+func newRoundsRig(t *testing.T, nodes int, coordinates bool) *roundsRig {
 	r := &roundsRig{Cluster: nodetest.New(t, nodes)}
 	own := func(context.Context, *target.UsageQuery) (*target.UsageShare, error) {
 		r.calls.Add(1)
@@ -35,7 +35,7 @@ func newRoundsRig(t *testing.T, nodes int, upgraded bool) *roundsRig {
 		m := &Meter{State: n.State, Network: n.Network.ByID(), Own: own}
 		rounds := NewRounds(m)
 		n.State.Handle(n.Mux, m.Route())
-		if upgraded {
+		if coordinates {
 			n.State.Handle(n.Mux, rounds.Route())
 		}
 		r.rounds = append(r.rounds, rounds)
@@ -84,7 +84,7 @@ func TestAHomeNeverJoinsAMeasurementThatHasBegun(t *testing.T) {
 	})
 }
 
-func TestHomesMeasureAloneWithAnOlderCoordinator(t *testing.T) {
+func TestHomesMeasureAloneIfTheCoordinatorRefuses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		newRoundsRig(t, 3, false).sumEverywhere(t)
 	})

@@ -148,7 +148,7 @@ func (h *Handler) createKeyOf(w http.ResponseWriter, r *http.Request, account co
 		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy of %d bytes: at most %d", len(account.Source), ownPolicyBytesMax)
 	}
 	key.sealed.Account = account
-	var c control.Command = control.KeyPut{Key: key.sealed} // a cluster at any level takes it
+	var c control.Command = control.KeyPut{Key: key.sealed}
 	if rights.owner != "" {
 		c = rights.swap(nil, key.sealed)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/proxy/aistore"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/xact"
@@ -37,9 +36,6 @@ func (a aistoreJobs) Start(ctx context.Context, c *gate.Caller, kind, bucket str
 func (a aistoreJobs) startRelief(ctx context.Context, c *gate.Caller) (string, error) {
 	if err := allowRoute(c, "POST /v1/xactions"); err != nil {
 		return "", err
-	}
-	if a.h.config.State.View().Level() < feature.CachedBuckets {
-		return "", job.Refuse(ais.Precondition, "%s needs every node to be upgraded", cached.Evict)
 	}
 	return a.create(ctx, &control.Xaction{Kind: cached.Evict})
 }

@@ -48,9 +48,6 @@ func (h *Handler) listArchive(w http.ResponseWriter, r *http.Request) error {
 	if q.Bucket, err = h.gate.Bucket(chi.URLParam(r, "bucket")); err != nil {
 		return err
 	}
-	if err := h.config.State.View().RequireDataServices("archiving"); err != nil {
-		return err
-	}
 	askedOf(r).facts.listing = q
 	page, err := askedOf(r).caller.List(q)
 	if err != nil {

@@ -63,9 +63,6 @@ func setArchive(c *api.BucketChange, view *control.View, b *ais.Bucket) (warning
 	case wanted == "external":
 		wanted = ais.ArchiveExternal
 	}
-	if err := view.RequireDataServices("archiving"); err != nil {
-		return nil, err
-	}
 	switch {
 	case old == "":
 	case wanted == old, wanted == path.Dir(old) && old != ais.ArchiveExternal:

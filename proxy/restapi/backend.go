@@ -102,7 +102,7 @@ func readBackend(view *control.View, text string) (string, error) {
 // checkBackend checks the settings of a cached bucket. One whose backend changes must hold nothing: objects would be taken
 // for copies, or copies for objects.
 func (h *Handler) checkBackend(r *http.Request, old, b *ais.Bucket, force bool) error {
-	if err := control.CheckBackend(h.config.State.View(), b); err != nil || b.Backend() == old.Backend() {
+	if err := control.CheckBackend(b); err != nil || b.Backend() == old.Backend() {
 		return err
 	}
 	switch empty, err := askedOf(r).caller.HoldsNothing(old); {

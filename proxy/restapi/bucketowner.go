@@ -29,7 +29,7 @@ func newOwner(c *api.BucketChange, w http.ResponseWriter, caller *gate.Caller, v
 	case warning != "":
 		warn(w, warning)
 	}
-	return u.ID, control.CheckLevel(view, control.BucketUpdate{Owner: u.ID})
+	return u.ID, nil
 }
 
 // giveBucket changes the owner of a bucket. The old owner's grants in its ACL go to the new one.

@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feed"
 	"github.com/ais/ais/internal/importmark"
 	"github.com/ais/ais/internal/restwire"
 	"github.com/ais/ais/proxy/gate"
@@ -98,7 +99,7 @@ func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	wanted := ais.Bucket{Name: in.Name, Policy: in.Policy, MinCopies: in.MinCopies}
-	if _, err := setUndo(askedOf(r).caller, h.config.State.View(), &wanted, &in.Undo); err != nil {
+	if _, err := setUndo(askedOf(r).caller, &wanted, &in.Undo); err != nil {
 		return err
 	}
 	b, err := askedOf(r).caller.CreateBucket(wanted)
@@ -180,7 +181,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 			b.Name = *in.Name
 		}
 		if in.Policy != nil {
-			b.Policy = view.FullPolicy(cmp.Or(control.NormalizePolicy(*in.Policy), view.Config().Get(control.BucketPolicy).String()))
+			b.Policy = control.FullPolicy(cmp.Or(control.NormalizePolicy(*in.Policy), view.Config().Get(control.BucketPolicy).String()))
 		}
 		if in.MinCopies != nil {
 			b.MinCopies = *in.MinCopies
@@ -188,7 +189,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := checkPolicy(b.Policy, b.MinCopies); err != nil {
 			return err
 		}
-		freed, err := setUndo(askedOf(r).caller, view, &b, in.Undo)
+		freed, err := setUndo(askedOf(r).caller, &b, in.Undo)
 		if err != nil {
 			return err
 		}
@@ -199,16 +200,16 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		if err := setFeed(&in, view, &b); err != nil {
-			return err
+		if in.Feed != nil {
+			feed.Set(&b, *in.Feed, time.Now())
 		}
-		if err := setQuotas(&in, view, &b); err != nil {
+		if err := setQuotas(&in, &b); err != nil {
 			return err
 		}
 		if err := setBackend(&in, r, view, &b); err != nil {
 			return err
 		}
-		if err := setTrimSlashes(&in, askedOf(r).caller, view, old, &b); err != nil {
+		if err := setTrimSlashes(&in, askedOf(r).caller, old, &b); err != nil {
 			return err
 		}
 		lapsed, err := setACLMode(&in, h.gate, old, &b)

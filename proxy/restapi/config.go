@@ -14,7 +14,6 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/notify"
 	"github.com/ais/ais/internal/userinput"
@@ -172,8 +171,5 @@ func newToken(c *Config, who auth.Identity, expires time.Time) (string, error) {
 		return auth.NewToken(cred, expires), nil
 	}
 	view := c.State.View()
-	if view.Level() < feature.UserLifecycle {
-		return "", ais.NounErrorf(ais.Denied, ais.NounKey, "temporary credentials get no bearer token until every node is upgraded")
-	}
 	return auth.NewSessionBearer(view.Secrets().TicketKey, rand.Reader, who, expires)
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func (h *Handler) rollbackDevice(w http.ResponseWriter, r *http.Request) error {
@@ -21,9 +20,6 @@ func (h *Handler) rollbackDevice(w http.ResponseWriter, r *http.Request) error {
 	}
 	s, err := d.Snapshot(chi.URLParam(r, "snapshot"))
 	if err != nil {
-		return err
-	}
-	if err := feature.Require(v.Level(), feature.DeviceRollback, "rollback"); err != nil {
 		return err
 	}
 	if err := h.checkUnused(r, d, nil, force); err != nil {

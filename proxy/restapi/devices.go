@@ -170,9 +170,6 @@ func (h *Handler) createDevice(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	v := h.config.State.View()
-	if err := v.RequireBlock(); err != nil {
-		return err
-	}
 	if h.config.Devices == nil {
 		return noRoute(r.Method, r.URL.Path)
 	}

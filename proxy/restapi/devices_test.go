@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -84,10 +83,6 @@ func visitDevices(t *testing.T, s *service) {
 	}
 }
 
-func TestDevicesWaitForTheUpgrade(t *testing.T) {
-	start(t).wantReply(t, "POST", "/v1/devices", `{"name":"vm","size":4096}`, http.StatusServiceUnavailable, "upgraded")
-}
-
 func TestDeviceURLsNameThePortalSetting(t *testing.T) {
 	s := start(t)
 	s.enableDevices(t)
@@ -148,12 +143,4 @@ func TestForgettingDataTakesDevicesOffline(t *testing.T) {
 			s.wantReply(t, "PATCH", "/v1/devices/vm", `{"accept_loss":true}`, http.StatusOK, `"state":"ready"`)
 		}
 	}
-}
-
-func TestRollbackWaitsForTheUpgrade(t *testing.T) {
-	s := start(t)
-	s.fleet.propose(t, control.ClusterLevel{Level: feature.DeviceRollback - 1})
-	s.fleet.propose(t, control.DeviceCreate{Name: "vm", Serial: "0123456789abcdef", Size: 4096, ChunkSize: 4096, Copies: 1})
-	s.wantReply(t, "POST", "/v1/devices/vm/snapshots", `{"name":"s"}`, http.StatusCreated, "")
-	s.wantReply(t, "POST", "/v1/devices/vm/snapshots/s/rollback", "", http.StatusServiceUnavailable, "upgraded")
 }

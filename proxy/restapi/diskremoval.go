@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -42,30 +41,13 @@ func (d *namedDisk) removal() tolerance.Removal {
 	return tolerance.Removal{Disks: map[ais.NodeID][]ais.MountpathID{d.node: {d.id}}}
 }
 
-// offlineImpact returns the impact of giving up a disk that is out of service. For an older node it is not exact: it has
-// all that is unreadable now.
-func (h *Handler) offlineImpact(ctx context.Context, disk *namedDisk) (impact tolerance.Impact, exact bool) {
-	if n, ok := h.config.State.View().Map().Node(disk.node); !ok || n.Versions.Command >= feature.DiskHoldings {
-		impact = h.confirmedImpact(ctx, disk.removal())
-		return impact, impact.Assessed
-	}
-	impact = h.impact(ctx, tolerance.Removal{})
-	impact.Lost = map[ais.BucketID]tolerance.Harm{}
-	for id, b := range impact.Buckets {
-		if b.Slots+b.Sets > 0 {
-			impact.Lost[id] = tolerance.Harm{Slots: b.Slots, Sets: b.Sets}
-		}
-	}
-	return impact, false
-}
-
 // checkOfflineDisk refuses to give up a disk that is out of service and may hold a last copy.
 func (h *Handler) checkOfflineDisk(ctx context.Context, node ais.NodeID, name string) error {
 	disk, err := h.diskNamed(ctx, node, name)
 	if err != nil || !isOffline(&disk.Mountpath) {
 		return err
 	}
-	impact, _ := h.offlineImpact(ctx, disk)
+	impact := h.confirmedImpact(ctx, disk.removal())
 	return refuseLoss(h.config.State.View(), impact, "mountpath "+disk.Path)
 }
 
@@ -94,7 +76,7 @@ func (h *Handler) forgetDisk(w http.ResponseWriter, r *http.Request, disk *named
 		return nil, ais.Errorf(ais.Precondition, "mountpath %s is %s: detach it", disk.Path, disk.State)
 	}
 	view := h.config.State.View()
-	impact, exact := h.offlineImpact(r.Context(), disk)
+	impact := h.confirmedImpact(r.Context(), disk.removal())
 	if !in.Force {
 		if err := refuseLoss(view, impact, "mountpath "+disk.Path); err != nil {
 			return nil, err
@@ -104,7 +86,7 @@ func (h *Handler) forgetDisk(w http.ResponseWriter, r *http.Request, disk *named
 	}
 	warn(w, describeLosses(view, impact)...)
 	// The node knows only its own disks, so its check counts only where the survey cannot replace it.
-	in.Force = in.Force || exact
+	in.Force = in.Force || impact.Assessed
 	in.Path = disk.ID
 	return h.config.Operator.ChangeMountpath(r.Context(), disk.node, api.ForgetMountpath, in)
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/lifecycle"
 	"github.com/ais/ais/internal/plural"
@@ -29,9 +28,6 @@ func (h *Handler) checkDocument(w http.ResponseWriter, document []byte) error {
 	}
 	if err != nil {
 		return err
-	}
-	if p.Extended() && h.config.State.View().Level() < feature.ExtendedPolicies {
-		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "statements about services other than S3 need all nodes to be upgraded")
 	}
 	warnings := p.Warnings()
 	warn(w, warnings[:min(len(warnings), bucketNotesMax)]...)

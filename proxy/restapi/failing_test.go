@@ -16,7 +16,7 @@ func TestFailingRequestsDegradeTheCluster(t *testing.T) {
 		nodes []surveyed
 		want  string
 	}{
-		"silent and older nodes": {[]surveyed{{}, {report: &NodeReport{}}}, ""},
+		"silent nodes":           {[]surveyed{{}, {report: &NodeReport{}}}, ""},
 		"a failover":             {[]surveyed{node(50, 100, "x", 0, 1), node(50, 100, "x", 0, 1)}, ""},
 		"a fault that has ended": {[]surveyed{node(50, 100, "x", 2, 3, 4, 5)}, ""},
 		"rare failures":          {[]surveyed{node(9, 1000, "x", 0, 1, 2)}, ""},

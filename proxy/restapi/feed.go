@@ -55,20 +55,6 @@ func showChange(c *ais.Change) api.Change {
 	return shown
 }
 
-// setFeed turns the change feed on or off.
-func setFeed(c *api.BucketChange, view *control.View, b *ais.Bucket) error {
-	if c.Feed == nil {
-		return nil
-	}
-	if *c.Feed {
-		if err := view.RequireDataServices("the change feed"); err != nil {
-			return err
-		}
-	}
-	feed.Set(b, *c.Feed, time.Now())
-	return nil
-}
-
 // expireLossyFeeds expires the cursors of the buckets that may lose objects when a node or a failed disk is
 // forgotten. Such a loss leaves no record for the feed. The feeds answer no reader until the loss is accepted.
 // It also suspends the cleanup of their archives, which may hold the last copies of those objects.

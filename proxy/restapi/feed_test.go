@@ -32,7 +32,6 @@ func (fixedFeed) Changes(_ context.Context, _ ais.BucketID, cursor string, _ int
 // enableFeed raises the command level and turns on the feed of the bucket "photos".
 func (s *service) enableFeed(t *testing.T) {
 	t.Helper()
-	s.wantReply(t, "PATCH", "/v1/buckets/photos", `{"feed": true}`, http.StatusServiceUnavailable, "upgraded")
 	if _, _, err := s.state.Propose(t.Context(), control.ClusterLevel{Level: control.Level}); err != nil {
 		t.Fatal(err)
 	}

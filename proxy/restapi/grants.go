@@ -12,7 +12,6 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/proxy/gate"
@@ -135,7 +134,7 @@ func (h *Handler) grantsOf(r *http.Request, action string) (*ais.Bucket, *grants
 	if err := askedOf(r).caller.Allow(action, gate.Resource{Bucket: b}); err != nil {
 		return nil, nil, err
 	}
-	set, err := grants.Of(b, h.config.State.View().Level())
+	set, err := grants.Of(b)
 	return b, set, err
 }
 
@@ -178,9 +177,6 @@ func (g grantee) is(principal string) bool {
 func (h *Handler) findGrantee(g api.Grant) (grantee, error) {
 	view := h.config.State.View()
 	if g.Group != "" {
-		if view.Level() < feature.Principals {
-			return grantee{}, ais.Errorf(ais.Invalid, "grants to groups need all nodes to be upgraded")
-		}
 		return grantee{principal: access.GroupPrefix + g.Group, user: users.Member(view, g.Group)}, h.checkNames([]string{g.Group}, nil)
 	}
 	record, warning, err := control.FindGrantee(view, g.User)

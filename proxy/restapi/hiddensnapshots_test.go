@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func TestASnapshotThatAnEarlierReleaseHasHiddenIsNamed(t *testing.T) {
@@ -18,14 +17,14 @@ func TestASnapshotThatAnEarlierReleaseHasHiddenIsNamed(t *testing.T) {
 			t.Errorf("%s %s: got %d %s, want %q %d times", method, path, status, reply, part, count)
 		}
 	}
-	s.fleet.propose(t, control.ClusterLevel{Level: feature.VisibleSnapshots - 1})
+	s.fleet.propose(t, control.ClusterLevel{Level: 14}) // release 0.5.0
 	want("POST", "buckets", `{"name":"past","undo":"7d"}`, `"past"`, 1)
 	want("POST", "buckets/past/snapshots", `{"name":"one"}`, "past--one", 1)
 	want("POST", "buckets/past/snapshots", `{"name":"two"}`, "past--two", 1)
 	want("GET", "cluster", "", "is hidden from S3 clients", 0)
 
 	s.fleet.propose(t, control.BucketCreate{Bucket: ais.Bucket{Name: "past--one"}})
-	s.fleet.propose(t, control.ClusterLevel{Level: feature.VisibleSnapshots})
+	s.fleet.propose(t, control.ClusterLevel{Level: control.Level})
 	want("GET", "buckets/past/snapshots", "", `"hidden":true`, 1)
 	want("GET", "cluster", "", "snapshot past@one is hidden from S3 clients", 1)
 	want("GET", "cluster", "", "past@two", 0)

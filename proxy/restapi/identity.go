@@ -54,9 +54,6 @@ func (h *Handler) createProvider(w http.ResponseWriter, r *http.Request) error {
 	}
 	view := h.config.State.View()
 	p := control.Provider{Name: in.Name, ProviderSettings: sameJSON[control.ProviderSettings](in.IdentitySettings), CreatedUnix: askedOf(r).at.UnixMilli()}
-	if err := control.CheckLevel(view, control.ProviderPut{Provider: p}); err != nil {
-		return err
-	}
 	if old, err := view.Provider(in.Name); err == nil && !in.Force {
 		return ais.NounErrorf(ais.Exists, ais.NounUser, "identity provider %q exists: use --force to replace it", in.Name)
 	} else if err == nil {
@@ -90,7 +87,7 @@ func (h *Handler) deleteProvider(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	p, err := h.config.State.View().Provider(chi.URLParam(r, "provider")) // before a command that an older cluster refuses
+	p, err := h.config.State.View().Provider(chi.URLParam(r, "provider"))
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 )
 
@@ -37,7 +36,7 @@ func lineageOf(view *control.View, who controlAsked) lineage {
 
 // parent returns the parent of a key that the caller creates for itself.
 func (l lineage) parent() string {
-	if l.key == nil || l.key.Root || l.view.Level() < feature.UserLifecycle {
+	if l.key == nil || l.key.Root {
 		return ""
 	}
 	return l.key.AccessKey
@@ -70,9 +69,6 @@ func (l lineage) handOver(c control.KeySwap, old *control.Key, parent string) co
 
 // replaced returns what the successor of a rotated key records.
 func (l lineage) replaced(old *control.Key) []string {
-	if l.view.Level() < feature.UserLifecycle {
-		return nil
-	}
 	names := append(slices.Clone(old.Replaces), old.AccessKey)
 	if len(names) > replacedMax {
 		return slices.Delete(names, 1, 2)
@@ -84,9 +80,6 @@ func (l lineage) replaced(old *control.Key) []string {
 func allowSignOnKeys(view *control.View, user string) error {
 	if p, ok := control.ProviderOf(view, user); !ok || !p.ServesPeople() {
 		return ais.NounErrorf(ais.Denied, ais.NounKey, "workloads of an identity provider have no access keys: for a bearer token, run 'ais key token'")
-	}
-	if view.Level() < feature.UserLifecycle {
-		return ais.NounErrorf(ais.Denied, ais.NounKey, "users of an identity provider have no access keys until every node is upgraded")
 	}
 	return nil
 }

@@ -62,7 +62,7 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	if in.Path == "" {
 		return ais.Errorf(ais.Invalid, "path: name the mountpath")
 	}
-	if err := h.checkPool(r.Context(), id, verb, in); err != nil {
+	if err := checkPool(verb, in); err != nil {
 		return err
 	}
 	if (verb == api.DetachMountpath || verb == api.DisableMountpath) && !in.Force {

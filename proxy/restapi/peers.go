@@ -40,12 +40,11 @@ type NodeReport struct {
 	Rebalance *RebalanceStatus `json:"rebalance,omitempty"`
 	Resilver  *ResilverStatus  `json:"resilver,omitempty"` // the newest run; nil if there was none in this life
 	Shards    *api.Shards      `json:"shards,omitempty"`
-	// CaughtUp is the map version under which the target has nothing to backfill, or 0. Older releases omit it.
+	// CaughtUp is the map version under which the target has nothing to backfill, or 0.
 	CaughtUp *ais.MapVersion `json:"caught_up,omitempty"`
 	Writing  bool            `json:"writing,omitempty"` // uploads are in progress there
-	// Faults is absent in the reports of older releases.
-	Faults *RequestFaults `json:"faults,omitempty"`
-	// Unready says why the node would hold a request for an object now. Older releases omit it.
+	Faults   *RequestFaults  `json:"faults,omitempty"`
+	// Unready says why the node would hold a request for an object now.
 	Unready string `json:"unready,omitempty"`
 	// ClockSkew is how far the node's clock is ahead of the cluster time, or with ClockTie, of as many other clocks.
 	ClockSkew time.Duration `json:"clock_skew,omitempty"`
@@ -72,9 +71,9 @@ type PrimaryReport struct {
 	Candidates []xact.Candidate `json:"candidates,omitempty"`
 	// Waiting says why each pending job has not started, by job id.
 	Waiting map[string]string `json:"waiting,omitempty"`
-	// Links are those that are broken or slow. Older releases omit them.
+	// Links are those that are broken or slow.
 	Links []links.Link `json:"links,omitempty"`
-	// Backlogs are those of the webhooks and brokers that fail. Older releases omit them.
+	// Backlogs are those of the webhooks and brokers that fail.
 	Backlogs []EventBacklog `json:"backlogs,omitempty"`
 }
 

@@ -95,8 +95,8 @@ func poolsOf(nodes []api.Node) []api.Pool {
 	return []api.Pool{main, capacity}
 }
 
-// checkPool refuses a pool that the verb or the node has no use for. An older node would ignore it.
-func (h *Handler) checkPool(ctx context.Context, node ais.NodeID, verb api.MountpathVerb, in api.MountpathChange) error {
+// checkPool refuses a pool that the verb has no use for.
+func checkPool(verb api.MountpathVerb, in api.MountpathChange) error {
 	switch {
 	case in.Pool == "" && verb != api.PoolMountpath:
 		return nil
@@ -104,19 +104,6 @@ func (h *Handler) checkPool(ctx context.Context, node ais.NodeID, verb api.Mount
 		return ais.Errorf(ais.Invalid, "pool: only attach and pool take one")
 	case in.Pool != api.PoolMain && in.Pool != api.PoolCapacity:
 		return ais.Errorf(ais.Invalid, "unknown pool %.40q: use main or capacity", in.Pool)
-	case in.Pool == api.PoolMain && verb == api.AttachMountpath:
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, confirmTries*askMax)
-	defer cancel()
-	report, err := h.config.Peers.Node(ctx, node)
-	switch {
-	case err != nil:
-		return err
-	case len(report.Mountpaths) == 0:
-		return ais.Errorf(ais.Unavailable, "node %s has no disks open", node)
-	case report.Mountpaths[0].Pool == "":
-		return ais.Errorf(ais.Precondition, "node %s runs a release without storage pools: upgrade it first", node)
 	}
 	return nil
 }

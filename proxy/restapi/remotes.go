@@ -51,9 +51,6 @@ func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	view := h.config.State.View()
-	if err := view.RequireDataServices("adding a remote"); err != nil {
-		return err
-	}
 	if h.config.Remotes == nil {
 		return noRoute(r.Method, r.URL.Path)
 	}
@@ -112,9 +109,5 @@ func (h *Handler) deleteRemote(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	name := chi.URLParam(r, "remote")
-	if view := h.config.State.View(); view.RequireDataServices("") != nil {
-		_, err := view.Remote(name) // there is none yet
-		return err
-	}
 	return h.drop(w, r, control.RemoteDelete{Name: name})
 }

@@ -55,12 +55,6 @@ func visitRemotes(t *testing.T, s *service) {
 	}
 }
 
-func TestRemotesWaitForTheUpgrade(t *testing.T) {
-	if status, _, body := start(t).raw(t, "POST", "/v1/remotes", remoteBody+"}", nil); status != 503 || !strings.Contains(body, "upgraded") {
-		t.Errorf("got %d %s", status, body)
-	}
-}
-
 func TestMovingARemoteWithAnArchiveWarns(t *testing.T) {
 	s := start(t)
 	visitRemotes(t, s)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/xact/remote"
 )
 
@@ -32,9 +31,6 @@ func (h *Handler) remoteOf(r *http.Request) (*remote.Client, error) {
 	remotes, ok := h.config.Remotes.(remoteClients)
 	if !ok {
 		return nil, noRoute(r.Method, r.URL.Path)
-	}
-	if err := feature.Require(h.config.State.View().Level(), feature.ServerImports, "importing a whole server"); err != nil {
-		return nil, err
 	}
 	return remotes.Client(r.Context(), chi.URLParam(r, "remote"))
 }

@@ -143,9 +143,6 @@ func (h *Handler) destination(ctx context.Context, view *control.View, b *ais.Bu
 	if text == "" {
 		return "", nil
 	}
-	if err := view.RequireDataServices("replication to a remote"); err != nil {
-		return "", err
-	}
 	at, err := replicate.Destination(view, b, text)
 	if err != nil {
 		return "", err

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 )
 
@@ -48,15 +47,5 @@ func visitReplication(t *testing.T, s *service, c *api.Client) {
 	}
 	if left := s.state.View().Replications(); len(left) > 0 {
 		t.Errorf("the control state still has the replications %v", left)
-	}
-}
-
-func TestReplicationWaitsForTheUpgrade(t *testing.T) {
-	s := start(t)
-	if _, err := s.buckets.CreateBucket(t.Context(), ais.Bucket{Name: "copied"}); err != nil {
-		t.Fatal(err)
-	}
-	if status, _, body := s.raw(t, "PATCH", "/v1/buckets/copied", `{"replicate":"old/there"}`, nil); status != 503 || !strings.Contains(body, "upgraded") {
-		t.Errorf("got %d %s", status, body)
 	}
 }

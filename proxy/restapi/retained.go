@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/target/retain"
 )
 
@@ -28,9 +27,6 @@ func getRetained(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	}
 	b, err := measuredBucket(h.gate, r)
 	if err != nil {
-		return err
-	}
-	if err := feature.Require(h.config.State.View().Level(), feature.Snapshots, "measuring retained space"); err != nil {
 		return err
 	}
 	list := ais.ListRequest{Bucket: b, Versions: true, Noncurrent: !sizes, CopiesOnly: true, Limit: limit}

@@ -93,10 +93,6 @@ func (h *Handler) checkStop(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return answer(w, http.StatusOK, h.showStopCheck(tolerance.Impact{Silent: []ais.NodeID{id}}, destroy))
 		}
-		if name == query.Get("node") && isOffline(&disk.Mountpath) && disk.Missed == 0 { // the only disk, which an older node can judge too
-			impact, _ := h.offlineImpact(r.Context(), disk)
-			return answer(w, http.StatusOK, h.showStopCheck(impact, destroy))
-		}
 		x.Disks[id] = []ais.MountpathID{disk.id}
 	}
 	check := h.showStopCheck(h.confirmedImpact(r.Context(), x), destroy)

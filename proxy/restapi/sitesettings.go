@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/xact/remote"
 	"github.com/ais/ais/xact/replicate/sitesettings"
@@ -61,8 +60,8 @@ func (h *Handler) settingsReceiver(r *http.Request) (sitesettings.Receiver, erro
 	if !ok {
 		return sitesettings.Receiver{}, ais.NounErrorf(ais.Denied, ais.NounKey, "site settings need a permanent root key")
 	}
-	check := func(v *control.View, old, next *ais.Bucket) error {
-		return checkTrimSlashes(askedOf(r).caller, v, old, next)
+	check := func(old, next *ais.Bucket) error {
+		return checkTrimSlashes(askedOf(r).caller, old, next)
 	}
 	return sitesettings.Receiver{State: h.config.State, SealSecret: h.config.Secrets.SealSecret, CheckBucket: check,
 		Keys: remote.Keys{Access: c.AccessKey, Secret: c.Secret}}, nil

@@ -32,7 +32,7 @@ func (h *Handler) readTags(q *ais.ListRequest, conditions []string) error {
 		filter = append(filter, tag)
 	}
 	q.Tags = &filter
-	return h.config.State.View().RequireDataServices("tag search")
+	return nil
 }
 
 // cutTag splits KEY=VALUE at the first equals sign that no backslash precedes.

@@ -5,13 +5,11 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/proxy/gate"
 )
 
 // setTrimSlashes applies the change to b, the new state of old, whose backend is already set.
-func setTrimSlashes(c *api.BucketChange, caller *gate.Caller, view *control.View, old, b *ais.Bucket) error {
+func setTrimSlashes(c *api.BucketChange, caller *gate.Caller, old, b *ais.Bucket) error {
 	if c.TrimSlashes != nil {
 		properties := map[string]string{}
 		maps.Copy(properties, b.Properties)
@@ -21,11 +19,11 @@ func setTrimSlashes(c *api.BucketChange, caller *gate.Caller, view *control.View
 		}
 		b.Properties = properties
 	}
-	return checkTrimSlashes(caller, view, old, b)
+	return checkTrimSlashes(caller, old, b)
 }
 
 // checkTrimSlashes refuses b, the new state of old, if it has the property and cannot have it.
-func checkTrimSlashes(caller *gate.Caller, view *control.View, old, b *ais.Bucket) error {
+func checkTrimSlashes(caller *gate.Caller, old, b *ais.Bucket) error {
 	switch {
 	case !gate.TrimsSlashes(b):
 		return nil
@@ -33,9 +31,6 @@ func checkTrimSlashes(caller *gate.Caller, view *control.View, old, b *ais.Bucke
 		return ais.Errorf(ais.Invalid, "bucket %q cannot have both a backend and trim_slashes", b.Name)
 	case gate.TrimsSlashes(old):
 		return nil
-	}
-	if err := feature.Require(view.Level(), feature.TrimSlashes, "trim_slashes"); err != nil {
-		return err
 	}
 	return caller.CheckTrimmable(old)
 }

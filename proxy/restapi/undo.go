@@ -5,20 +5,16 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/proxy/gate"
 )
 
 // setUndo gives b the period of undo in text, which may be nil. It returns warnings for the client.
-func setUndo(caller *gate.Caller, view *control.View, b *ais.Bucket, text *string) (warnings []string, _ error) {
+func setUndo(caller *gate.Caller, b *ais.Bucket, text *string) (warnings []string, _ error) {
 	if text == nil {
 		return nil, nil
 	}
 	period, err := control.ParseUndo(*text)
 	if err != nil || period == b.Undo() {
-		return nil, err
-	}
-	if err := feature.Require(view.Level(), feature.Snapshots, "undo"); err != nil {
 		return nil, err
 	}
 	switch {

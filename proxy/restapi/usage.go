@@ -160,16 +160,13 @@ func totalUsage(buckets []*ais.Bucket, usages map[string]*api.Usage) (total ais.
 }
 
 // setQuotas applies the limits that the change names.
-func setQuotas(c *api.BucketChange, view *control.View, b *ais.Bucket) error {
+func setQuotas(c *api.BucketChange, b *ais.Bucket) error {
 	for property, limit := range map[string]*int64{ais.PropertyQuotaBytes: c.QuotaBytes, ais.PropertyQuotaObjects: c.QuotaObjects} {
 		if limit == nil {
 			continue
 		}
 		if *limit < 0 {
 			return ais.Errorf(ais.Invalid, "%s %d: want a positive limit, or 0 for none", property, *limit)
-		}
-		if err := view.RequireDataServices("a bucket quota"); err != nil {
-			return err
 		}
 		properties := map[string]string{} // others read b.Properties
 		maps.Copy(properties, b.Properties)

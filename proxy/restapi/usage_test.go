@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // fixedMeter finds the same in every bucket.
@@ -39,18 +38,12 @@ func visitUsage(t *testing.T, s *service, c *api.Client) {
 	}
 }
 
-func TestQuotasAndTagSearchWaitForTheUpgrade(t *testing.T) {
+func TestTagSearchRefusesBadConditions(t *testing.T) {
 	s := start(t)
-	if level := s.state.View().Level(); level >= feature.DataServices {
-		t.Fatalf("the cluster is at level %d already", level)
-	}
 	if status, _, body := s.raw(t, http.MethodPost, "/v1/buckets", `{"name": "old"}`, nil); status != http.StatusCreated {
 		t.Fatalf("create: got %d %s", status, body)
 	}
-	if status, _, body := s.raw(t, http.MethodPatch, "/v1/buckets/old", `{"quota_bytes": 5}`, nil); status != http.StatusServiceUnavailable {
-		t.Errorf("a quota: got %d %s, want 503", status, body)
-	}
-	for query, want := range map[string]int{"tag=k%3Dv": 503, "tag=k": 400, "tag=%3Dv": 400, "tag=k%3Dv&versions=true": 400} {
+	for query, want := range map[string]int{"tag=k": 400, "tag=%3Dv": 400, "tag=k%3Dv&versions=true": 400} {
 		if status, _, body := s.raw(t, http.MethodGet, "/v1/buckets/old/objects?"+query, "", nil); status != want {
 			t.Errorf("%s: got %d %s, want %d", query, status, body, want)
 		}

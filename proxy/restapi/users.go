@@ -98,9 +98,6 @@ func (h *Handler) checkNames(groups, policies []string) error {
 		}
 	}
 	for _, name := range policies {
-		if err := control.RequirePolicy(v, name); err != nil {
-			return err
-		}
 		if v.NamedPolicy(name) == "" {
 			return ais.NounErrorf(ais.Invalid, ais.NounUser, "policy %q does not exist", name)
 		}
@@ -180,9 +177,6 @@ func (h *Handler) newKey(r *http.Request, user, accessKey, secret string) (madeK
 		key.AccessKey, key.Secret = accessKey, secret
 	}
 	if err := control.Check(control.KeyPut{Key: *key}); err != nil {
-		return madeKey{}, err
-	}
-	if err := control.CheckLevel(h.config.State.View(), control.KeyPut{Key: *key}); err != nil { // before its user is created
 		return madeKey{}, err
 	}
 	if _, ok := h.config.State.View().Key(key.AccessKey); ok {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/proxy"
 )
@@ -82,9 +81,6 @@ func (p Places) Other() (proxy.Home, bool) {
 // SDKAddress implements proxy.Config.SDKAddress.
 func (p Places) SDKAddress() string {
 	view := p.state.View()
-	if view.Level() < feature.SDKRedirects {
-		return ""
-	}
 	self, _ := homeOf(view.Map(), p.state.Self())
 	return self.Public
 }

@@ -2,7 +2,6 @@ package users
 
 import (
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
 )
@@ -37,9 +36,8 @@ func parsePolicy(document string) *policy.Policy {
 	return p
 }
 
-// HasGroup implements access.Groups. It is false until all nodes are upgraded, because an older one would ignore a Deny.
+// HasGroup implements access.Groups.
 func (d *Directory) HasGroup(name string) bool {
-	v := d.state.View()
-	_, ok := v.Group(name)
-	return ok && v.Level() >= feature.Principals
+	_, ok := d.state.View().Group(name)
+	return ok
 }

@@ -48,7 +48,7 @@ func checkClean(s job.Start) error {
 	case !named && s.Job.Parameters[ParameterForce] != "":
 		return job.Refuse(ais.Invalid, "%s: force needs a bucket", CleanName)
 	}
-	return s.View.RequireDataServices(CleanName)
+	return nil
 }
 
 func dueClean(v *control.View, now time.Time) (found []job.Candidate) {

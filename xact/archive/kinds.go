@@ -106,9 +106,6 @@ func toStage(b *ais.Bucket) (states []ais.ArchiveState) {
 }
 
 func (q queue) check(s job.Start) error {
-	if err := s.View.RequireDataServices(q.name); err != nil {
-		return err
-	}
 	b, named := s.View.BucketByID(s.Job.Scope.Bucket)
 	switch {
 	case named && b.Archive() == "":

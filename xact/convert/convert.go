@@ -52,7 +52,7 @@ func due(v *control.View, now time.Time) (found []job.Candidate) {
 	for _, b := range v.Buckets() {
 		if !b.Deleting && v.Converting(b) {
 			found = append(found, job.Candidate{Kind: Name, Scope: control.XactionScope{Bucket: b.ID}, Priority: rebuild.Priority / 2,
-				Reason: "its policy is now " + v.FullPolicy(b.Policy), Detected: now.UnixMilli()})
+				Reason: "its policy is now " + control.FullPolicy(b.Policy), Detected: now.UnixMilli()})
 		}
 	}
 	return found
@@ -70,7 +70,7 @@ func (n Needs) Apply(ctx context.Context, env *job.Env, t *job.Task, bucket ais.
 		if !ok || !view.Converting(b) {
 			return nil
 		}
-		if view.FullPolicy(b.Policy) != b.Policy {
+		if control.FullPolicy(b.Policy) != b.Policy {
 			if _, err := env.UpdateBucket(ctx, *b); err != nil && !ais.IsKind(err, ais.Precondition) {
 				return err
 			}

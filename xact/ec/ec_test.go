@@ -42,7 +42,7 @@ func setUp(t *testing.T, coded int) (r *jobtest.Rig, s *targets, k job.Kind, ids
 	r, s = jobtest.New(t, 3), &targets{plans: map[string]int{}}
 	r.CreateBucket("plain", nil)
 	for i := range coded {
-		ids = append(ids, r.Apply(control.BucketCreate{Bucket: ais.Bucket{Name: fmt.Sprint("coded", i), Policy: r.Env.State.View().FullPolicy("ec=2+1")}}).Bucket.ID)
+		ids = append(ids, r.Apply(control.BucketCreate{Bucket: ais.Bucket{Name: fmt.Sprint("coded", i), Policy: control.FullPolicy("ec=2+1")}}).Bucket.ID)
 	}
 	return r, s, New(Needs{Convert: convert.Needs{Coder: pack.Coder{Sets: s, Home: s}}, Volumes: s}), ids
 }

@@ -58,9 +58,6 @@ func sourceOf(x *control.Xaction) (remote.Location, error) {
 }
 
 func check(s job.Start) error {
-	if err := s.View.RequireDataServices("import"); err != nil {
-		return err
-	}
 	at, err := sourceOf(s.Job)
 	if err != nil {
 		return err

@@ -145,7 +145,7 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 		owners[u.ID] = u.Name
 	}
 	providers, err := api.Identity{Client: c}.Providers(ctx)
-	if err != nil && !ais.IsKind(err, ais.Denied) && !ais.IsKind(err, ais.NotFound) { // an earlier release has no such route
+	if err != nil && !ais.IsKind(err, ais.Denied) {
 		return nil, err
 	}
 	for _, b := range buckets {
@@ -162,14 +162,11 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 		r := &resource{name: b.Name, values: map[string]any{"policy": b.Policy, "min_copies": b.MinCopies, "versioning": b.Versioning,
 			"object_lock": b.ObjectLock, "feed": b.Feed, "replicate": strings.TrimSuffix(b.Replicate, "/"), "archive": archive, "archive_directory": b.Archive,
 			"quota_bytes": size(b.QuotaBytes), "quota_objects": b.QuotaObjects, "trim_slashes": b.TrimSlashes,
-			"backend": b.Backend, "backend_size": size(b.BackendSize), "backend_max_age": b.BackendMaxAge, "undo": b.Undo}}
-		if b.ACLs != "" { // release 0.4.0 does not send it
-			r.values["acls"] = b.ACLs
-		}
+			"backend": b.Backend, "backend_size": size(b.BackendSize), "backend_max_age": b.BackendMaxAge, "undo": b.Undo, "acls": b.ACLs}}
 		if b.Archive == "" || b.ArchiveState == "closing" {
 			r.values["archive"] = archiveOff
 		}
-		if owner := cmp.Or(b.OwnerName, owners[b.Owner]); owner != "" { // release 0.3.0 sends only the id
+		if owner := cmp.Or(b.OwnerName, owners[b.Owner]); owner != "" {
 			r.values["owner"] = owner
 		}
 		all = append(all, r)
@@ -326,7 +323,7 @@ func keepBucket(ctx context.Context, p *planner, have *resource) string {
 
 func keepSnapshots(ctx context.Context, p *planner, bucket string) string {
 	snapshots, err := p.client.BucketSnapshots(ctx, bucket)
-	if err != nil && !ais.IsKind(err, ais.NotFound) { // an earlier release has no such route
+	if err != nil && !ais.IsKind(err, ais.NotFound) { // the bucket may be gone
 		p.readErr = errors.Join(p.readErr, err)
 	}
 	if len(snapshots) > 0 {

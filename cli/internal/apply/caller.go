@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
@@ -18,9 +17,6 @@ type caller api.Caller
 
 func identify(ctx context.Context, c *api.Client) (*caller, error) {
 	who, err := c.WhoAmI(ctx)
-	if ais.IsKind(err, ais.NotFound) { // a release without roles, in which only root manages users
-		return &caller{}, nil
-	}
 	return (*caller)(who), err
 }
 
@@ -91,7 +87,7 @@ func newRehearsal(ctx context.Context, p *planner) *rehearsal {
 		return r
 	}
 	u, _ := p.signOnUser(ctx, p.caller.User)
-	told := u != nil && len(u.Groups)+len(u.Policies) > 0 // release 0.3.0 does not tell
+	told := u != nil && len(u.Groups)+len(u.Policies) > 0
 	for _, one := range r.rules(ctx) {
 		switch {
 		case told && (!subset(one.Groups, u.Groups) || !subset(one.Policies, u.Policies)):

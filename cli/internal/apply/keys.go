@@ -61,11 +61,10 @@ func removeKey(ctx context.Context, c *api.Client, name string) error {
 
 // endKey removes a key with its descendants, as the plan has announced.
 func endKey(ctx context.Context, c *api.Client, name string) error {
-	err := c.DeleteAccessKeyCascade(ctx, name, true)
-	if ais.IsKind(err, ais.Invalid) || ais.IsKind(err, ais.NotFound) { // release 0.4.0 cascades without being asked
-		return removeKey(ctx, c, name)
+	if err := c.DeleteAccessKeyCascade(ctx, name, true); !ais.IsKind(err, ais.NotFound) { // it may have ended with its parent
+		return err
 	}
-	return err
+	return nil
 }
 
 // successorOf returns a key of the cluster to which a key of the file was rotated, or nil.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/api/client"
 )
 
@@ -36,8 +35,6 @@ func MayStop(ctx context.Context, c Cluster, pod string) error {
 	}
 	check, err := c.OKToStop(ctx, query)
 	switch {
-	case ais.IsKind(err, ais.NotFound): // releases up to 0.3.0 lack the route
-		return healthy(status)
 	case err != nil:
 		return err
 	case check.OK:

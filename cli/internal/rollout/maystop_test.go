@@ -11,7 +11,7 @@ import (
 )
 
 type fakeCluster struct {
-	verdict   string // "" in a release without the question
+	verdict   string
 	degraded  bool
 	unsettled bool
 	repairing bool
@@ -35,9 +35,6 @@ func (f fakeCluster) OKToStop(_ context.Context, q client.StopQuery) (*client.St
 	if !slices.Equal(q.Nodes, []string{"one"}) {
 		return nil, ais.Errorf(ais.Invalid, "asked about %v", q.Nodes)
 	}
-	if f.verdict == "" {
-		return nil, ais.Errorf(ais.NotFound, "no such route")
-	}
 	return &client.StopCheck{OK: f.verdict == "safe", Verdict: f.verdict, Repair: &client.Repair{Done: !f.repairing}}, nil
 }
 
@@ -49,9 +46,6 @@ func TestMayStop(t *testing.T) {
 		{verdict: "unsafe", degraded: true}:  false,
 		{verdict: "unsafe", unsettled: true}: false,
 		{verdict: "unsafe"}:                  true,
-		{}:                                   true,
-		{degraded: true}:                     false,
-		{unsettled: true}:                    false,
 	} {
 		if err := MayStop(t.Context(), cluster, "ais-1"); (err == nil) != want {
 			t.Errorf("%+v: got %v, want a stop: %t", cluster, err, want)

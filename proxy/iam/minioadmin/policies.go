@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/policy"
 	"github.com/ais/ais/internal/policy/miniopolicy"
 	"github.com/ais/ais/internal/userinput"
@@ -37,10 +36,7 @@ func (r *request) translate(text []byte) (translated, error) {
 	if err != nil {
 		return translated{}, malformedPolicy.errorf("policy document: %w", err)
 	}
-	t := translated{document: string(document), losses: losses}
-	if r.view().Level() >= feature.MinIOAdmin {
-		t.source = source.String()
-	}
+	t := translated{document: string(document), losses: losses, source: source.String()}
 	return t, r.backend.CheckDocument(t.document)
 }
 

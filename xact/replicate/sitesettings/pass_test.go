@@ -78,7 +78,7 @@ func (s *site) bucket(name string, change func(*ais.Bucket)) {
 
 func (s *site) receiver() Receiver {
 	return Receiver{State: s, SealSecret: func(_ context.Context, _, secret string) ([]byte, error) { return []byte(secret), nil },
-		CheckBucket: func(*control.View, *ais.Bucket, *ais.Bucket) error { return nil }}
+		CheckBucket: func(*ais.Bucket, *ais.Bucket) error { return nil }}
 }
 
 func (s *site) turn(on bool, r Request) {

@@ -28,7 +28,7 @@ type Receiver struct {
 	SealSecret func(ctx context.Context, accessKey, secret string) ([]byte, error)
 	Keys       remote.Keys // that signed the request
 	// CheckBucket refuses new settings that do not suit the bucket's objects.
-	CheckBucket func(v *control.View, old, next *ais.Bucket) error
+	CheckBucket func(old, next *ais.Bucket) error
 }
 
 // Inventory describes this cluster's items to a sender.
@@ -212,7 +212,7 @@ func (r Receiver) bucketCommand(v *control.View, name, part string, to *value) (
 		return nil, refuse("the bucket name is reserved")
 	case part == "" && to != nil:
 		return control.BucketCreate{Bucket: ais.Bucket{Name: name, Owner: rootID(v), CreatedUnix: time.Now().UnixMilli(),
-			Policy: v.FullPolicy(v.Config().Get(control.BucketPolicy).String())}}, nil
+			Policy: control.FullPolicy(v.Config().Get(control.BucketPolicy).String())}}, nil
 	case !known:
 		return nil, refuse("this release does not know the item")
 	case !found || old.Deleting:
@@ -244,7 +244,7 @@ func (r Receiver) bucketCommand(v *control.View, name, part string, to *value) (
 	if b.Retains() && b.Versioning != ais.VersioningEnabled {
 		return nil, refuse("the bucket has undo or snapshots at the remote, which need versioning")
 	}
-	if err := r.CheckBucket(v, old, &b); err != nil {
+	if err := r.CheckBucket(old, &b); err != nil {
 		return nil, refuse("%w", err)
 	}
 	update := control.BucketUpdate{Bucket: b}

@@ -1,5 +1,4 @@
 // What the signed-in user may administer. It decides only what is shown; the cluster enforces the permissions.
-import { unlessMissing } from "./errors";
 import { call, session } from "./session";
 import type { Schema } from "./types";
 
@@ -11,9 +10,8 @@ type Caller = Pick<Schema["Caller"], "root" | "actions" | "own_keys">;
 let caller: Caller = { root: false, actions: [], own_keys: false };
 
 export async function loadCaller(signal: AbortSignal): Promise<Caller> {
-  const reply = await call({ method: "GET", path: "/v1/whoami", signal }).catch(unlessMissing);
-  // A node of an earlier release, behind the same load balancer, has no roles.
-  caller = reply ? JSON.parse(reply.text) : { root: session.value?.user === "root", actions: [], own_keys: false };
+  const reply = await call({ method: "GET", path: "/v1/whoami", signal });
+  caller = JSON.parse(reply.text);
   return caller;
 }
 

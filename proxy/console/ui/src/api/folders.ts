@@ -5,13 +5,13 @@ import type { Bucket, Schema } from "./types";
 
 export type Entrance = Schema["Folder"] & { details?: Bucket };
 
-/** The buckets and folders that policies name for the user. A node of an earlier release knows of none. */
+/** The buckets and folders that policies name for the user. */
 export async function listFolders(signal: AbortSignal): Promise<Schema["Folder"][]> {
   if (may("Administer")) return [];
   try {
     return (await get<Schema["FolderList"]>(v1`/whoami/folders`, signal)).folders;
   } catch (error) {
-    if (hasStatus(error, 403, 404)) return [];
+    if (hasStatus(error, 403)) return [];
     throw error;
   }
 }

@@ -1,10 +1,8 @@
-import { hasStatus } from "../../api/errors";
 import { get, v1 } from "../../api/rest";
 import type { Schema } from "../../api/types";
 
-/** Includes what belongs to identity providers. A node of an earlier release refuses that parameter. */
-const getAll = <T>(path: string, signal: AbortSignal) =>
-  get<T>(path, signal, { all: true }).catch((error) => (hasStatus(error, 400) ? get<T>(path, signal) : Promise.reject(error)));
+/** Includes what belongs to identity providers. */
+const getAll = <T>(path: string, signal: AbortSignal) => get<T>(path, signal, { all: true });
 
 export async function loadDirectory(signal: AbortSignal) {
   const [{ users }, { groups }, { keys }, { policies }, { providers }] = await Promise.all([
