@@ -20,6 +20,7 @@ import (
 	"github.com/ais/ais/cmap/gossip"
 	"github.com/ais/ais/cmap/nodenet"
 	"github.com/ais/ais/cmap/nodestate"
+	"github.com/ais/ais/cmap/upgrade"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/internal/transport/clusterca"
@@ -233,13 +234,14 @@ var joinMethod = rpc.Method[cmap.Node, []cmap.Node]{Path: "/cluster/join", Codec
 // joinAgain is the pause between two rounds of asking everybody known.
 const joinAgain = 200 * time.Millisecond
 
-// joinCommand leaves the capacity out until the cluster can record it. Where clients may be writing, a new target is out
-// at first, so that no write waits while it opens its disks. Its first renewal makes it alive.
+// joinCommand leaves the capacity out below the supported level, where only a founder is sure to have it recorded.
+// Where clients may be writing, a new target is out at first, so that no write waits while it opens its disks.
+// Its first renewal makes it alive.
 func (m *Member) joinCommand(joining cmap.Node) control.NodeJoin {
 	if v := m.Replica.View(); joining.IsTarget() && len(v.Buckets()) > 0 && len(v.Map().Members()) > 0 {
 		joining.State = cmap.Out
 	}
-	if control.CheckLevel(m.Replica.View(), control.NodeJoin{Node: joining}) != nil {
+	if v := m.Replica.View(); !upgrade.Supported(v) && len(v.Map().Nodes()) > 0 {
 		joining.Capacity = 0
 	}
 	return control.NodeJoin{Node: joining}

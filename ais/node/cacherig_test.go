@@ -19,7 +19,6 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/auth"
 )
 
@@ -136,13 +135,8 @@ func (r *cacheRig) newBucket(t *testing.T, name string, change api.BucketChange)
 	_, err := r.root.CreateBucket(t.Context(), api.BucketCreate{Name: name})
 	mustSucceed(t, err)
 	change.Backend = new("far/" + name + "/p/")
-	cacheEventually(t, fmt.Sprint("a backend at command level ", feature.CachedBuckets), func() error {
-		_, err := r.root.ChangeBucket(t.Context(), name, change)
-		if err != nil && !ais.IsKind(err, ais.Unavailable) {
-			t.Fatal(err)
-		}
-		return err
-	})
+	_, err = r.root.ChangeBucket(t.Context(), name, change)
+	mustSucceed(t, err)
 	return b
 }
 

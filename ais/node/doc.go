@@ -18,7 +18,7 @@
 // fails stops the others. They stop phase by phase (group): the public port drains, then the node gives
 // its lease back, then the target closes its volumes and the last copy of the control state is written, then
 // Raft, gossip and the network end, the admin port last. A node whose control state is to be replaced
-// stops likewise and starts again within Run.
+// stops likewise and starts again within Run. So does one that has waited for the upgrade of its cluster (interim.go).
 //
 // The package writes no files. What survives a crash is up to the parts.
 package node

@@ -65,7 +65,7 @@ func (n *node) provision(g *group) error {
 	if plan == nil {
 		return nil
 	}
-	p := provision.New(plan, provision.Parts{FS: n.dir.FS, Dir: n.cfg.Dir, State: n.catchup.State(), Await: n.state.Await, Buckets: n.catchup,
+	p := provision.New(plan, provision.Parts{FS: n.dir.FS, Dir: n.cfg.Dir, State: n.catchup.State(), Buckets: n.catchup,
 		Keys: n.keys, Node: n.id(), Audit: n.observer.Audit, Log: n.log})
 	if err := p.Apply(g.ctx); err != nil {
 		return err

@@ -3,12 +3,11 @@ package node
 import (
 	"context"
 	"net"
-	"path/filepath"
 	"testing"
 
+	"github.com/ais/ais/ais/nodedir"
 	"github.com/ais/ais/cmap/consensus"
 	"github.com/ais/ais/internal/transport"
-	"github.com/ais/ais/internal/transport/clusterca"
 )
 
 // Each node of a cluster holds one stream to the primary. A route admits 256 by default.
@@ -16,7 +15,9 @@ func TestThePrimaryAcceptsMoreThan256ConsensusStreams(t *testing.T) {
 	const streams = 300
 	r := start(t, testConfig(t, t.TempDir()))
 	defer r.stop()
-	id, err := clusterca.Load(filepath.Join(r.cfg.Dir, "tls"))
+	s := discarded()
+	dir := nodedir.Dir{Config: r.cfg.dir(s.machine(), s.Log)}
+	id, err := dir.LoadIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -56,12 +56,6 @@ func (s *Service) Counters(ctx context.Context, id ais.NodeID) (out api.NodeCoun
 	return out, err
 }
 
-// Time returns what the clock of another node shows, unless it was set after the node started.
-func (s *Service) Time(ctx context.Context, id ais.NodeID) (time.Time, error) {
-	c, err := countersMethod.Call(ctx, s.Network, id, rpc.None{})
-	return c.Started.Add(time.Duration(c.UptimeSeconds * float64(time.Second))), err
-}
-
 // Log implements restapi.Observer.
 func (s *Service) Log(ctx context.Context, id ais.NodeID, q api.LogQuery) (out api.LogPage, err error) {
 	var page logPage

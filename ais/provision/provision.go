@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/flow"
@@ -20,7 +19,6 @@ type Parts struct {
 	Dir     string // the node's directory
 	Node    string // its id
 	State   State
-	Await   func(context.Context, func(*control.View) bool) error
 	Buckets Buckets
 	Keys    Keys
 	Audit   Audit
@@ -63,10 +61,6 @@ const retryPause = time.Second
 
 // Apply returns once the cluster has all that the plan asks for. It waits while the cluster accepts no changes.
 func (p *Provisioner) Apply(ctx context.Context) (err error) {
-	// A new cluster reaches its level just after its first node has joined.
-	if err := p.Await(ctx, func(v *control.View) bool { return v.Level() >= feature.MinIODefaults }); err != nil {
-		return err
-	}
 	if p.record, err = readRecord(p.FS, p.Dir); err != nil {
 		return err
 	}

@@ -56,7 +56,7 @@ func (r *rig) Append(record *auditlog.Record) <-chan struct{} {
 }
 
 func (r *rig) start(plan Plan) error {
-	return New(&plan, Parts{FS: disk.OS(), Dir: r.dir, State: r, Await: r.Nodes[0].State.Await, Buckets: r, Audit: r, Log: slog.New(slog.DiscardHandler)}).Apply(r.t.Context())
+	return New(&plan, Parts{FS: disk.OS(), Dir: r.dir, State: r, Buckets: r, Audit: r, Log: slog.New(slog.DiscardHandler)}).Apply(r.t.Context())
 }
 
 // want starts with a plan, and compares the keys and the region afterwards.

@@ -14,8 +14,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/consensus"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/raftlog"
+	"github.com/ais/ais/cmap/upgrade"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/space"
@@ -183,7 +183,7 @@ func snapshotOf(r *consensus.Replica, view *control.View) (raftlog.Snapshot, err
 func Export(r *consensus.Replica, secret string) ([]byte, error) {
 	view := r.View()
 	var secrets []control.Command
-	if view.Level() >= feature.SealedExports {
+	if upgrade.Supported(view) { // below that, an older release may have to restore it
 		view, secrets = control.SplitSecretSettings(view)
 	}
 	s, err := snapshotOf(r, view)

@@ -3,10 +3,12 @@ package statecopy
 import (
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/raftlog"
+	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -20,7 +22,7 @@ func CheckNewer(paths []*mountpath.Path, seat ais.SeatID, known ais.ControlIndex
 			continue
 		}
 		name := filepath.Join(p.Data(), Base)
-		s, err := raftlog.ReadSnapshot(p.FS, name)
+		s, err := readUnlessHung(p.FS, name)
 		if err != nil || s.Index <= uint64(known) || !slices.Contains(s.Conf.GetVoters(), uint64(seat)) {
 			continue // one that is unreadable restores nothing
 		}
@@ -33,4 +35,24 @@ func CheckNewer(paths []*mountpath.Path, seat ais.SeatID, known ais.ControlIndex
 			"start the other nodes, or if all went back, move DIR/control away and restore that file with 'ais cluster force-new --snapshot'", name, s.Index, known)
 	}
 	return nil
+}
+
+// readMax outlasts the spin-up of a disk.
+const readMax = time.Minute
+
+// readUnlessHung gives up on a disk that hangs, so that the node starts without it.
+func readUnlessHung(fsys disk.FS, name string) (raftlog.Snapshot, error) {
+	var s raftlog.Snapshot
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		s, err = raftlog.ReadSnapshot(fsys, name)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return s, err
+	case <-time.After(readMax):
+		return raftlog.Snapshot{}, ais.Errorf(ais.Unavailable, "%s: the disk hangs", name)
+	}
 }

@@ -1,7 +1,6 @@
 package clustertime
 
 import (
-	"context"
 	"sync/atomic"
 	"time"
 
@@ -17,8 +16,6 @@ type Config struct {
 	Network rpc.Caller
 	Wall    func() time.Time   // the machine's clock
 	Boot    func() ais.Instant // never set, and runs during a suspension
-	// Older reads the clock of a node whose release does not serve Route.
-	Older func(ctx context.Context, id ais.NodeID) (time.Time, error)
 }
 
 // Clock tells the cluster time. A nil Clock tells the time of the machine. It is safe for concurrent use.

@@ -14,8 +14,8 @@ const jump = 60 * 24 * time.Hour
 
 type machine struct {
 	*Clock
-	off, paused   time.Duration // of its wall clock; of its boot clock
-	absent, older bool
+	off, paused time.Duration // of its wall clock; of its boot clock
+	absent      bool
 }
 
 // cluster is machines on a simulated time. The id of each is its index plus 1.
@@ -42,18 +42,14 @@ func (c *cluster) restart(i int) {
 	m := c.machines[i]
 	booted := c.elapsed - time.Duration(i)*time.Hour
 	m.Clock = New(Config{Self: c.nodes[i].ID, Nodes: func() []cmap.Node { return c.nodes }, Network: c,
-		Wall:  func() time.Time { return c.now().Add(m.off) },
-		Boot:  func() ais.Instant { return ais.Instant(c.elapsed - booted - m.paused) },
-		Older: func(_ context.Context, id ais.NodeID) (time.Time, error) { return c.machines[id-1].config.Wall(), nil }})
+		Wall: func() time.Time { return c.now().Add(m.off) },
+		Boot: func() ais.Instant { return ais.Instant(c.elapsed - booted - m.paused) }})
 }
 
 func (c *cluster) Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error) {
 	m := c.machines[to-1]
-	switch {
-	case m.absent:
+	if m.absent {
 		return nil, ais.Errorf(ais.Unavailable, "absent")
-	case m.older:
-		return rpc.Local(ctx, nil, to, route, request)
 	}
 	return rpc.Local(ctx, []rpc.Route{m.Route()}, to, route, request)
 }
@@ -141,20 +137,4 @@ func TestOnlyASoleNodeTrustsItself(t *testing.T) {
 	if m := c.machines[0]; m.Confirmed() == nil || m.Earliest().Unix() != 0 {
 		t.Errorf("got %v without a second clock", m.Earliest())
 	}
-}
-
-func TestOlderReleasesConfirmAClockAndNeverOverruleIt(t *testing.T) {
-	c := newCluster(t, 0, jump, jump)
-	c.machines[1].older = true
-	c.machines[2].older = true
-	upgraded := c.machines[0]
-	upgraded.Compare(t.Context())
-	if !upgraded.Now().Equal(c.now()) || upgraded.Confirmed() == nil {
-		t.Errorf("got %v, %v, want its own time, unconfirmed", upgraded.Now(), upgraded.Confirmed())
-	}
-	c.machines[1].off, c.machines[2].off = 0, 0
-	c.compare()
-	upgraded.off = jump
-	c.compare()
-	c.want("in an upgrade", 0, 0)
 }

@@ -100,14 +100,6 @@ func (c *Clock) witnesses() []ais.NodeID {
 func (c *Clock) ask(ctx context.Context, id ais.NodeID) *reading {
 	sent := c.config.Boot()
 	t, err := timeMethod.Call(ctx, c.config.Network, id, rpc.None{})
-	if ais.IsKind(err, ais.NotFound) {
-		var wall time.Time
-		wall, err = c.config.Older(ctx, id)
-		t = told{Wall: wall.UnixMicro()}
-		if wall.Sub(c.config.Wall()).Abs() > tolerance {
-			return nil // it misses each correction since that node's start, so it can confirm a clock, but not overrule one
-		}
-	}
 	took := c.config.Boot() - sent
 	if err != nil || time.Duration(took) > askMax {
 		return nil

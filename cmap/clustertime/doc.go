@@ -14,5 +14,4 @@
 //     possible time.
 //   - No other node answers. The last result runs on.
 //   - No other node has answered since the start. The node serves by its own clock, but has no earliest time.
-//   - A node runs release 0.3.0 or earlier. It goes by its own clock, which others count only if it agrees with theirs.
 package clustertime

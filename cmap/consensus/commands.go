@@ -69,9 +69,9 @@ func (m *Machine) replaceTicket(p Propose) (earlier uint64, ok bool) {
 	return 0, false
 }
 
-// checkJoin refuses a node of an old release, and one that comes with the id of another that lives, from another seat: a copy of its
-// directory, or a thief. A node that lost its log is let in again when the lease of its last process has
-// run out.
+// checkJoin refuses a node of an old release, and one that comes with the id of another that lives, from another
+// seat: a copy of its directory, or a thief. A node that lost its log is let in again when the lease of its last
+// process has run out.
 func (m *Machine) checkJoin(n *cmap.Node) error {
 	if n.Versions.Command < feature.Automatic {
 		return ais.Errorf(ais.Precondition, "node %s supports command level %d, but this cluster needs level %d: it needs a newer ais", n.ID, n.Versions.Command, feature.Automatic)

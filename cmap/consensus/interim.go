@@ -30,9 +30,9 @@ func (m *Machine) mayLead() bool {
 
 func (m *Machine) besideOlder() bool { return m.releases != nil && len(m.releases.Older) > 0 }
 
-// trusts reports whether this node may take the vote of another, or announce itself to it. An interim process does
-// neither with an older node, which may have started since the last Releases. An older primary would record the new
-// release, and then refuse to finalize its own upgrade.
+// trusts reports whether this node may take the vote of another, and send it more than following the log needs.
+// An interim process does neither with an older node, which may have started since the last Releases. An older primary
+// would record the new release, and then refuse to finalize its own upgrade. It would also take refused peers for broken links.
 func (m *Machine) trusts(id ais.NodeID) bool {
 	return !m.cfg.Interim || id == m.cfg.Node || m.releases != nil && slices.Contains(m.releases.Upgraded, id)
 }

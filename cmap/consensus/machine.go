@@ -355,11 +355,13 @@ func (m *Machine) LeaseDeadline() ais.Instant { return m.holder.Deadline() }
 // send puts a message on its way, to this node itself too.
 func (m *Machine) send(msg Message) {
 	msg.From, msg.Generation = m.cfg.Node, m.generation()
-	switch msg.To {
-	case 0:
+	switch {
+	case msg.To == 0:
 		m.refuse("receiver unknown")
-	case m.cfg.Node:
+	case msg.To == m.cfg.Node:
 		m.local = append(m.local, msg)
+	case msg.Raft == nil && msg.Pull == nil && !m.trusts(msg.To):
+		m.refuse("receiver may run an older release")
 	default:
 		m.effects.Send = append(m.effects.Send, msg)
 	}

@@ -15,7 +15,7 @@ import (
 func (m *Machine) renew() {
 	primary := m.primaryNode()
 	self, member := m.Used().Map().Node(m.cfg.Node)
-	if m.now < m.renewAt || primary == 0 || !member || !m.trusts(primary) || m.superseded() {
+	if m.now < m.renewAt || primary == 0 || !member || m.superseded() {
 		return
 	}
 	if m.leaving {

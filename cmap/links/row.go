@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 const (
@@ -123,7 +122,7 @@ func (r *Row) prune(m *cmap.Map) {
 }
 
 func (r *Row) probes(n *cmap.Node) bool {
-	return n.ID != r.self && !n.Planned() && n.Versions.Command >= feature.Links
+	return n.ID != r.self && !n.Planned()
 }
 
 // takeTurns selects the next alive peers in the order of the map. Each node begins after itself, which spreads the probes.

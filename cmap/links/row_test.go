@@ -7,15 +7,14 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
-func mapOf(t *testing.T, size int, level uint32) *cmap.Map {
+func mapOf(t *testing.T, size int) *cmap.Map {
 	t.Helper()
 	m := cmap.New(1)
 	for i := range size {
 		var err error
-		m, err = m.Join(cmap.Node{ID: ais.NodeID(i + 1), Seat: ais.SeatID(i + 1), Epoch: 1, Roles: ais.RoleProxy, Versions: cmap.Versions{Command: level}})
+		m, err = m.Join(cmap.Node{ID: ais.NodeID(i + 1), Seat: ais.SeatID(i + 1), Epoch: 1, Roles: ais.RoleProxy})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -25,7 +24,7 @@ func mapOf(t *testing.T, size int, level uint32) *cmap.Map {
 
 func TestProbesDoNotGrowWithTheCluster(t *testing.T) {
 	const peers = 200
-	m := mapOf(t, peers+1, feature.Links)
+	m := mapOf(t, peers+1)
 	row := NewRow(7)
 	var probed []ais.NodeID
 	for range turnEvery * peers {
@@ -48,7 +47,7 @@ func TestProbesDoNotGrowWithTheCluster(t *testing.T) {
 
 func TestAPrimaryThatStopsRenewingIsProbedOnce(t *testing.T) {
 	const primary = 50
-	m := mapOf(t, 100, feature.Links)
+	m := mapOf(t, 100)
 	row := NewRow(1)
 	for period, grantor := range []ais.NodeID{primary, primary, 0, 0} {
 		row.LeasedBy(m, grantor)
@@ -62,7 +61,7 @@ func TestAPrimaryThatStopsRenewingIsProbedOnce(t *testing.T) {
 
 // It may have restarted behind a firewall, and then cannot tell the primary.
 func TestANodeThatIsDownIsProbedIfItRuns(t *testing.T) {
-	m, err := mapOf(t, 3, feature.Links).SetStates([]cmap.StateChange{{ID: 2, State: cmap.Down}, {ID: 3, State: cmap.Down}})
+	m, err := mapOf(t, 3).SetStates([]cmap.StateChange{{ID: 2, State: cmap.Down}, {ID: 3, State: cmap.Down}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,17 +72,8 @@ func TestANodeThatIsDownIsProbedIfItRuns(t *testing.T) {
 	}
 }
 
-func TestOlderReleasesAreNotProbed(t *testing.T) {
-	m := mapOf(t, 3, feature.Automatic)
-	row := NewRow(1)
-	row.Doubt(m, 2)
-	if got := row.Tick(m); len(got) > 0 {
-		t.Errorf("%v are probed", got)
-	}
-}
-
 func TestALinkIsBrokenUntilItsFirstAnswer(t *testing.T) {
-	m := mapOf(t, 2, feature.Links)
+	m := mapOf(t, 2)
 	row := NewRow(1)
 	for range brokenAfter {
 		row.Tick(m)
@@ -114,7 +104,7 @@ func TestALinkIsBrokenUntilItsFirstAnswer(t *testing.T) {
 }
 
 func TestAnOverloadedNodeBlamesNoPeer(t *testing.T) {
-	m := mapOf(t, 2, feature.Links)
+	m := mapOf(t, 2)
 	row := NewRow(1)
 	for range 3 {
 		row.Overloaded()
@@ -129,7 +119,7 @@ func TestAnOverloadedNodeBlamesNoPeer(t *testing.T) {
 
 func TestSlowLinks(t *testing.T) {
 	const ms = time.Millisecond
-	m := mapOf(t, 2, feature.Links)
+	m := mapOf(t, 2)
 	quick := Timing{ms / 10, ms / 2}
 	for _, c := range []struct {
 		name        string

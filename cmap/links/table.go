@@ -53,7 +53,7 @@ func (t *Table) SetRow(now ais.Instant, from ais.NodeID, links []Link) {
 	}
 }
 
-// Waiting notes a failure report: a request of one node waits for another. Nodes of release 0.4.0 report nothing else.
+// Waiting notes a failure report: a request of one node waits for another.
 func (t *Table) Waiting(now ais.Instant, from, to ais.NodeID, epoch ais.Epoch) {
 	r := t.row(from)
 	link := Link{From: from, To: to, Epoch: epoch, State: Unanswered}

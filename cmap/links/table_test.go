@@ -5,13 +5,12 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 const second = ais.Instant(time.Second)
 
 func TestRowsAreBoundedAndExpire(t *testing.T) {
-	m := mapOf(t, 50, feature.Links)
+	m := mapOf(t, 50)
 	table := NewTable()
 	var row []Link
 	for _, n := range m.Nodes()[1:] {
@@ -28,7 +27,7 @@ func TestRowsAreBoundedAndExpire(t *testing.T) {
 }
 
 func TestFailureReportsCountWhenTheyLast(t *testing.T) {
-	m := mapOf(t, 2, feature.Automatic)
+	m := mapOf(t, 2)
 	for _, c := range []struct {
 		name             string
 		every, until, at ais.Instant // seconds

@@ -25,12 +25,9 @@ func (s *store) boot(random io.Reader) (shape, *Boot, error) {
 	}
 	var now shape
 	var boot *Boot
-	switch {
-	case all.format == 0 || all.format == legacyFormat && all.isEmpty():
+	if all.format == 0 {
 		now, boot, err = s.bootFresh(promised, random)
-	case all.format == legacyFormat:
-		now, boot, err = s.bootLegacy(all, promised, there, random)
-	default:
+	} else {
 		now, boot, err = s.bootRows(all, promised, there)
 	}
 	if err != nil {
@@ -45,17 +42,10 @@ func (s *store) boot(random io.Reader) (shape, *Boot, error) {
 	return now, boot, err
 }
 
-// isEmpty reports whether there are no rows but the format.
-func (r *rows) isEmpty() bool { return r.state == nil && r.snapshot == nil && len(r.entries) == 0 }
-
-// bootFresh starts a log where there are no rows, or no command in format 1. If something was promised they are lost.
+// bootFresh starts a log where there are no rows. If something was promised they are lost.
 func (s *store) bootFresh(promised record, random io.Reader) (shape, *Boot, error) {
-	acknowledged, _, err := s.readAcknowledged()
-	if err != nil {
-		return shape{}, nil, err
-	}
-	if acknowledged > 0 || promised.last > 0 || promised.term > 0 {
-		return shape{}, nil, ais.Errorf(ais.Corrupt, "control log in %s: %s: the database is empty, but entry %d and term %d were acknowledged: its files are missing", s.dir, databaseBase, max(promised.last, acknowledged), promised.term)
+	if promised.last > 0 || promised.term > 0 {
+		return shape{}, nil, ais.Errorf(ais.Corrupt, "control log in %s: %s: the database is empty, but entry %d and term %d were acknowledged: its files are missing", s.dir, databaseBase, promised.last, promised.term)
 	}
 	// Never the seat of a promise that lies there: whoever had it may have been told more than is left.
 	seat, err := drawSeat(random)
@@ -112,7 +102,7 @@ func (s *store) bootRows(all *rows, promised record, there bool) (shape, *Boot, 
 	if err := promised.held(now.record); err != nil {
 		return shape{}, nil, s.in(databaseBase, err)
 	}
-	return now, boot, s.dropAcknowledged()
+	return now, boot, nil
 }
 
 // newShape holds the rows against each other: the entries follow the snapshot and each other, and all
@@ -164,6 +154,9 @@ func decodeFormat(b []byte) (int, error) {
 	}
 	if r.Format > formatVersion {
 		return 0, ais.Errorf(ais.Invalid, "the log has format %d, this ais supports up to %d: a newer ais wrote it", r.Format, formatVersion)
+	}
+	if r.Format < formatVersion {
+		return 0, ais.Errorf(ais.Invalid, "the log has format %d, which no release of ais has written", r.Format)
 	}
 	return r.Format, nil
 }

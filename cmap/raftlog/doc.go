@@ -47,7 +47,7 @@
 // The promise is 8,192 bytes; at 0 and at 4,096 a slot of 512 bytes: CRC32C of "promise/0" or
 // "promise/1" and the rest (4), a record, zeros. The readable slot with the higher sequence counts. A
 // batch writes the other one, so that a torn write leaves the one before. docs/internals/raft-log.md is the page
-// for this; legacy.go reads the one before.
+// for this.
 //
 // A snapshot file (EncodeFile) is "aissnap\n", format 1 (4), length of the payload (8), the payload of a
 // snapshot row, CRC32C of all before (4).

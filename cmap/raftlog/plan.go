@@ -10,10 +10,6 @@ import (
 type shape struct {
 	record
 	terms []uint64 // of the entries after the snapshot: terms[i] is of snapshotIndex+1+i
-
-	// unwritten is the snapshot of a log of format 1, which the first batch puts into the row of
-	// format 2; nil in a log of format 2.
-	unwritten *Snapshot
 }
 
 // termOf is the term of an index that the log or the snapshot's end holds.
@@ -60,10 +56,6 @@ func (s *shape) plan(b Batch) (*planned, error) {
 		return p, nil
 	}
 	p.next.sequence++
-	if p.snapshot == nil {
-		p.snapshot = s.unwritten
-	}
-	p.next.unwritten = nil
 	return p, nil
 }
 

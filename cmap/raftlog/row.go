@@ -13,7 +13,7 @@ import (
 // The rows of the database; doc.go has the table. Every value begins with a checksum over its key and
 // the rest, so that a row under a wrong key is found as well as a changed byte.
 const (
-	formatVersion = 2 // format 1 had no elections; see legacy.go
+	formatVersion = 2
 
 	formatKey   = "format"
 	snapshotKey = "snapshot"

@@ -161,6 +161,5 @@ func FuzzDecodeRows(f *testing.F) {
 		if all.state != nil && !bytes.Equal(all.state.encode(), payload) {
 			t.Errorf("record %x reads as %v", payload, all.state)
 		}
-		_, _ = decodeLegacy(all)
 	})
 }

@@ -220,22 +220,15 @@ func (r *rows) add(key, value []byte) error {
 // write makes a batch durable: the rows, then the promise. After a failure of the promise the fuse is
 // blown, as after one of the database.
 func (s *store) write(p *planned, old record) error {
-	if err := s.commit(p, old.sequence == 0); err != nil {
+	if err := s.commit(p, false); err != nil {
 		return err
 	}
-	if old.sequence > 0 && !p.promises(old) {
+	if !p.promises(old) {
 		return nil
 	}
 	if err := s.promise.write(p.next.record); err != nil {
 		s.fuse.Blow(err)
 		return s.error("write the promise file", err)
-	}
-	if old.sequence > 0 {
-		return nil
-	}
-	if err := s.dropAcknowledged(); err != nil {
-		s.fuse.Blow(err)
-		return s.error("remove leftover files of format 1", err)
 	}
 	return nil
 }

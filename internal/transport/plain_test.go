@@ -53,7 +53,7 @@ type overheardConn struct {
 func (c overheardConn) Read(p []byte) (int, error)  { return io.TeeReader(c.Conn, c.to).Read(p) }
 func (c overheardConn) Write(p []byte) (int, error) { return io.MultiWriter(c.to, c.Conn).Write(p) }
 
-// One stream follows the switch in both directions. A peer of release 0.5.0 gets everything inside TLS.
+// One stream follows the switch in both directions.
 func TestOnlyMarkedBytesLeaveTLS(t *testing.T) {
 	const part = 300 << 10
 	hidden, public := bytes.Repeat([]byte("hidden.."), part/8), bytes.Repeat([]byte("public.."), part/8)

@@ -18,7 +18,6 @@ const (
 	trunkSilence = time.Second
 	// How long requests use pooled connections before a trunk is opened again.
 	reopenAfterFailure = time.Second
-	reopenAfterRefusal = time.Minute // an older release has no trunks, and logs each attempt
 )
 
 // errNotTaken means that a trunk has not served a request, which can be sent on a pooled connection instead.
@@ -68,7 +67,7 @@ func (e *Endpoint) trunkTo(ctx context.Context, to Address) *trunk {
 
 // runTrunk opens a trunk, and delivers its replies until it ends.
 func (e *Endpoint) runTrunk(ctx context.Context, t *trunk, to Address) {
-	d, pause := e.openTrunk(ctx, to)
+	d := e.openTrunk(ctx, to)
 	e.mu.Lock()
 	e.opening[t]()
 	delete(e.opening, t)
@@ -76,7 +75,7 @@ func (e *Endpoint) runTrunk(ctx context.Context, t *trunk, to Address) {
 	t.mu.Lock()
 	t.conn, t.heard = d, time.Now()
 	if d == nil {
-		t.retire(pause)
+		t.retire(reopenAfterFailure)
 	}
 	t.mu.Unlock()
 	if d == nil {
@@ -92,11 +91,11 @@ func (e *Endpoint) runTrunk(ctx context.Context, t *trunk, to Address) {
 	t.fail(unexpected(err))
 }
 
-// openTrunk returns the connection, or how long to wait before the next attempt.
-func (e *Endpoint) openTrunk(ctx context.Context, to Address) (*dialed, time.Duration) {
+// openTrunk returns the connection, or nil.
+func (e *Endpoint) openTrunk(ctx context.Context, to Address) *dialed {
 	d, err := e.dial(ctx, to)
 	if err != nil {
-		return nil, reopenAfterFailure
+		return nil
 	}
 	stop := context.AfterFunc(ctx, d.abort)
 	var h fasthttp.ResponseHeader
@@ -105,13 +104,10 @@ func (e *Endpoint) openTrunk(ctx context.Context, to Address) (*dialed, time.Dur
 		err = readHeader(d.reader, &h)
 	}
 	if stop() && err == nil && h.StatusCode() == fasthttp.StatusSwitchingProtocols {
-		return d, 0
+		return d
 	}
 	e.hangUp(d)
-	if err == nil && h.StatusCode() == fasthttp.StatusNotFound {
-		return nil, reopenAfterRefusal
-	}
-	return nil, reopenAfterFailure
+	return nil
 }
 
 func (t *trunk) receive(d *dialed) error {

@@ -203,18 +203,35 @@ func TestIssueRefusals(t *testing.T) {
 	}
 }
 
+// plainFiles is Files without durability.
+type plainFiles struct{}
+
+func (plainFiles) Permissions(name string) (os.FileMode, error) {
+	info, err := os.Stat(name)
+	if err != nil {
+		return 0, err
+	}
+	return info.Mode().Perm(), nil
+}
+
+func (plainFiles) ReadFile(name string) ([]byte, error) { return os.ReadFile(name) }
+
+func (plainFiles) WriteFileSync(name string, data []byte) error {
+	return os.WriteFile(name, data, 0o600)
+}
+
 func TestSaveLoad(t *testing.T) {
 	dir := t.TempDir()
-	if _, err := Load(dir); !ais.IsKind(err, ais.NotFound) {
+	if _, err := LoadFrom(plainFiles{}, dir); !ais.IsKind(err, ais.NotFound) {
 		t.Errorf("load from an empty directory: got %v, want NotFound", err)
 	}
 	a := mustNew(t, 1, 0xc1)
 	for seed := range byte(2) { // twice: the second replaces the first
 		want := mustIssue(t, a, seed, Peer{Node: 7, Roles: ais.Roles(seed + 1), Cluster: 0xc1})
-		if err := Save(dir, want); err != nil {
+		if err := SaveOn(plainFiles{}, dir, want); err != nil {
 			t.Fatal(err)
 		}
-		got, err := Load(dir)
+		got, err := LoadFrom(plainFiles{}, dir)
 		if err != nil || !bytes.Equal(got.CA, want.CA) || !bytes.Equal(got.Certificate, want.Certificate) || !got.Key.Equal(want.Key) {
 			t.Errorf("load: got %v, %v; want what was saved", got, err)
 		}
@@ -235,20 +252,20 @@ func TestSaveLoad(t *testing.T) {
 		if err := os.WriteFile(path, whole[:cut], 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Load(dir); !ais.IsKind(err, ais.Corrupt) {
+		if _, err := LoadFrom(plainFiles{}, dir); !ais.IsKind(err, ais.Corrupt) {
 			t.Errorf("file cut after %d bytes: got %v, want Corrupt", cut, err)
 		}
 	}
 	if err := os.Chmod(path, 0o640); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Load(dir); !ais.IsKind(err, ais.Denied) {
+	if _, err := LoadFrom(plainFiles{}, dir); !ais.IsKind(err, ais.Denied) {
 		t.Errorf("file that the group may read: got %v, want Denied", err)
 	}
-	if err := Save(dir, &Identity{CA: a.Certificate()}); !ais.IsKind(err, ais.Invalid) {
+	if err := SaveOn(plainFiles{}, dir, &Identity{CA: a.Certificate()}); !ais.IsKind(err, ais.Invalid) {
 		t.Errorf("save of a part: got %v, want Invalid", err)
 	}
-	if err := Save(filepath.Join(dir, "none"), mustIssue(t, a, 1, Peer{Node: 7, Roles: 1, Cluster: 0xc1})); err == nil {
+	if err := SaveOn(plainFiles{}, filepath.Join(dir, "none"), mustIssue(t, a, 1, Peer{Node: 7, Roles: 1, Cluster: 0xc1})); err == nil {
 		t.Error("save into no directory: got nil, want an error")
 	}
 }

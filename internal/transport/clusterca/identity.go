@@ -48,11 +48,8 @@ const (
 	pemKey         = "PRIVATE KEY" // PKCS 8
 )
 
-// Save writes an identity into a directory: one file, readable by its owner alone, that is there as a whole or
-// not at all, and durable when Save returns.
-func Save(dir string, id *Identity) error { return SaveOn(systemFiles{}, dir, id) }
-
-// SaveOn is Save on any filesystem.
+// SaveOn writes an identity into a directory: one file, readable by its owner alone, that is there as a whole or
+// not at all, and durable when SaveOn returns.
 func SaveOn(files Files, dir string, id *Identity) error {
 	if _, err := id.Peer(); err != nil {
 		return err
@@ -71,10 +68,7 @@ func SaveOn(files Files, dir string, id *Identity) error {
 	return nil
 }
 
-// Load reads what Save wrote: NotFound if there is nothing, Denied if others may read it, Corrupt if it is not whole.
-func Load(dir string) (*Identity, error) { return LoadFrom(systemFiles{}, dir) }
-
-// LoadFrom is Load on any filesystem.
+// LoadFrom reads what SaveOn wrote: NotFound if there is nothing, Denied if others may read it, Corrupt if it is not whole.
 func LoadFrom(files Files, dir string) (*Identity, error) {
 	path := filepath.Join(dir, fileName)
 	mode, err := files.Permissions(path)
