@@ -28,12 +28,12 @@ func formOld(t *testing.T, nodes int, supported uint32) *rig {
 	}
 	commit(control.ClusterInit{Cluster: 7, HashSeed: 8, CreatedUnix: 9})
 	commit(control.NodeJoin{Node: r.node(1)})
-	commit(control.ClusterLevel{Level: oldLevel})
 	r.level = supported
 	for id := ais.NodeID(2); int(id) <= nodes; id++ {
 		r.add(id, false)
 		commit(control.NodeJoin{Node: r.node(id)})
 	}
+	commit(control.ClusterLevel{Level: oldLevel})
 	r.until("the voters are complete", func() bool { return len(founder.machine.Status().Voters) == votersFor(nodes) })
 	return r
 }
@@ -194,5 +194,20 @@ func TestANodeOfAnOldReleaseCannotJoin(t *testing.T) {
 	r.add(2, false)
 	if o := r.propose(control.NodeJoin{Node: r.node(2)}); !ais.IsKind(o.Err, ais.Precondition) {
 		t.Errorf("got %v, want a refusal", o.Err)
+	}
+}
+
+// The last primary may have been of a release without a grace period, and may have run until the election.
+func TestTheFirstPrimaryOutlastsAWholeLease(t *testing.T) {
+	r := formOld(t, 2, oldLevel)
+	r.upgrade(1)
+	r.run(time.Minute)
+	r.upgrade(2)
+	r.tellReleases()
+	r.until("a primary serves", func() bool { return r.primary() != nil })
+	primary := r.primary().machine
+	r.until("it may reassign slots", func() bool { return primary.Status().MayReassign })
+	if waited := time.Duration(r.now - primary.office.elected); waited < primary.leaseLife() {
+		t.Errorf("it has waited %v, want at least %v", waited, primary.leaseLife())
 	}
 }

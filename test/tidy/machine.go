@@ -35,21 +35,20 @@ const (
 
 // machineExceptions are the files and folders of a node that may reach the real machine, with the reason.
 var machineExceptions = map[string]string{
-	"ais/node/machine.go":                   isTheMachine,
-	"internal/disk":                         isTheMachine,
-	"internal/sockets":                      isTheMachine,
-	"cmap/consensus/clock.go":               isTheMachine,
-	"mountpath/lock.go":                     isTheMachine,
-	"api/client/client.go":                  "it is the client library, which a node uses only for its types",
-	"internal/httpserver/listen.go":         releasedDefault,
-	"cmap/gossip/config.go":                 releasedDefault,
-	"internal/transport/tls.go":             releasedDefault,
-	"internal/transport/clusterca/files.go": releasedDefault,
-	"internal/httpserver/certificate.go":    operatorsFile,
-	"xact/remote/webidentity.go":            operatorsFile,
-	"internal/userinput":                    operatorsFile,
-	"internal/resources/memory.go":          kernelFigure,
-	"ais/nodedir/owner.go":                  "it changes the user of an offline command",
+	"ais/node/machine.go":                isTheMachine,
+	"internal/disk":                      isTheMachine,
+	"internal/sockets":                   isTheMachine,
+	"cmap/consensus/clock.go":            isTheMachine,
+	"mountpath/lock.go":                  isTheMachine,
+	"api/client/client.go":               "it is the client library, which a node uses only for its types",
+	"internal/httpserver/listen.go":      releasedDefault,
+	"cmap/gossip/config.go":              releasedDefault,
+	"internal/transport/tls.go":          releasedDefault,
+	"internal/httpserver/certificate.go": operatorsFile,
+	"xact/remote/webidentity.go":         operatorsFile,
+	"internal/userinput":                 operatorsFile,
+	"internal/resources/memory.go":       kernelFigure,
+	"ais/nodedir/owner.go":               "it changes the user of an offline command",
 }
 
 // CheckMachine: package node and all that it imports get their disks, network and clocks from a machine.Machine.
