@@ -8,23 +8,18 @@ import (
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/backfill"
 	"github.com/ais/ais/target/internal/neighbor"
-	"github.com/ais/ais/target/precopy"
 	"github.com/ais/ais/target/replica"
 )
 
 // backfillHost is what the backfill needs of its target: the interfaces of backfill.Options.
 type backfillHost struct{ t *Target }
 
-// newRunner takes the peers as the caller of Open gave them, because they may have optional methods.
-func (h backfillHost) newRunner(peers Peers) *backfill.Runner {
+func (h backfillHost) newRunner() *backfill.Runner {
 	t := h.t
-	scanner, _ := peers.(backfill.Scanner)
-	source, _ := peers.(precopy.Source)
-	successors, _ := peers.(backfill.Successors)
 	return backfill.New(backfill.Options{
 		Self: t.opt.Self, Scope: t.scope, Settings: h.settings, Logger: t.opt.Logger, Now: t.opt.Now,
 		Disks: t.disks, Budget: t.budget,
-		Neighbors: t.neighbors, Peers: t.opt.Peers, Scanner: scanner, Precopy: source, Successors: successors,
+		Neighbors: t.neighbors, Peers: t.opt.Peers,
 		Cluster: h, Buckets: h, Slots: t.slots, Home: h, Replicator: h, Signal: diskHost{t},
 	})
 }
@@ -33,9 +28,7 @@ func (h backfillHost) settings() backfill.Settings {
 	f := h.t.opt.Filling()
 	return backfill.Settings{
 		Enabled: f.Enabled, Aborted: f.Aborted, Multiplier: max(1, f.Multiplier),
-		Release:    h.t.opt.EarlyRelease != nil && h.t.opt.EarlyRelease(),
-		PagedLooks: h.t.pagesLooks(),
-		Calls:      neighbor.CallSettings{Compress: f.Compress, Timeout: f.SourceTimeout},
+		Calls: neighbor.CallSettings{Compress: f.Compress, Timeout: f.SourceTimeout},
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/precopy"
 	"github.com/ais/ais/target/replica"
 )
@@ -79,18 +80,21 @@ func TestBulkScanIsBoundedAndChecked(t *testing.T) {
 		s.addNode()
 		source, one := s.nodes[1].target, replica.SlotCopies{Slot: s.slot(s.key), Copies: 2}
 		scan := func(slots ...replica.SlotCopies) (*replica.ScannedSlots, error) {
-			return source.ScanSlots(s.ctx, 2, &replica.ScanSlots{Map: s.Newest().Version(), Bytes: 1, Slots: slots})
+			return source.ScanSlots(s.ctx, 2, &replica.ScanSlots{Map: s.Newest().Version(), Slots: slots})
 		}
-		if reply, err := scan(one, one); err != nil || len(reply.Pages) != 1 || len(reply.Pages[0].Records[0]) != 1 || reply.Busy {
-			t.Errorf("with room for one byte: got %+v, %v, want one page with its record from an idle source", reply, err)
+		reply, err := scan(one, one)
+		if err != nil || len(reply.Pages) != 2 || len(reply.Pages[0].Items) != 1 || len(reply.Pages[0].Records) != 0 {
+			t.Errorf("got %+v, %v, want two pages with an item and no record", reply, err)
 		}
-		s.wantValue("old", 1)
-		if reply, err := scan(one); err != nil || reply.Busy {
-			t.Errorf("after a client's read: got %+v, %v, want no reason for an older release to slow down", reply, err)
+		s.keepVersions()
+		s.putVersions(2, 4)
+		reply, err = scan(slices.Repeat([]replica.SlotCopies{one}, neighbor.BulkScansMax)...)
+		if err != nil {
+			t.Fatal(err)
 		}
-		s.wantAcknowledged(s.startPut(2, "new"))
-		if reply, err := scan(one); err != nil || len(reply.Pages[0].Items) != 1 || len(reply.Pages[0].Records) != 0 {
-			t.Errorf("after a write under the current map: got %+v, %v, want its item without a record", reply, err)
+		pageBytes := len(reply.Pages[0].Items) * itemBytes
+		if got, want := len(reply.Pages), (neighbor.ScanBytes+pageBytes-1)/pageBytes; got != want {
+			t.Errorf("got %d pages of %d bytes, want %d", got, pageBytes, want)
 		}
 		for _, slots := range [][]replica.SlotCopies{nil, {{Copies: 0}}, {one, {Copies: ais.CopiesMax + 1}}, slices.Repeat([]replica.SlotCopies{one}, 1<<16)} {
 			if _, err := scan(slots...); !ais.IsKind(err, ais.Invalid) {

@@ -136,8 +136,6 @@ func (c *citizen) start() {
 	o.Volume = townConfig()
 	o.few = w.few
 	o.Logger = w.logger.With("node", c.id)
-	o.EarlyRelease = func() bool { return true }
-	o.PagedLooks = func() bool { return true }
 	o.Overclaims = c.overclaims.Load
 	o.OverclaimsTo = func(ais.NodeID, ais.Slot) bool { return c.overclaims.Load() }
 	o.Buckets = func() []*ais.Bucket { return w.bucket }

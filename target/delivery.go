@@ -95,7 +95,7 @@ func (w *write) noteSilent(all []member) {
 	}
 }
 
-// ping asks a question that a target of any release answers from memory.
+// ping asks a question that a target answers from memory.
 func (t *Target) ping(ctx context.Context, id ais.NodeID) error {
 	_, err := t.opt.Peers.Seal(ctx, id, &replica.Seal{Map: 1})
 	return err

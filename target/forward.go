@@ -148,9 +148,6 @@ func (t *Target) forward(ctx context.Context, o *operation, r Received, p *paylo
 			done, err = t.Commit(ctx, o.bucket, &r)
 		default:
 			done, err = t.opt.Forward(ctx, tn.Standing().Home(), &r)
-			if ais.IsKind(err, ais.StaleMap) && ais.NounOf(err) == ais.NounNode {
-				return done, err // the home runs an older release
-			}
 		}
 		if p.relay != nil && ais.NounOf(err) == ais.NounPayload {
 			p.relay.failed[member{Node: tn.Standing().Home()}] = true

@@ -45,7 +45,7 @@ const (
 	asDeletion
 )
 
-// orderingOf tells an expiry by its condition, which nodes of all releases pass on.
+// orderingOf tells an expiry by its condition, which every node passes on.
 func orderingOf(e *volume.Entry, c *ais.Condition) ordering {
 	if e.Marker && len(c.IfMatch) > 0 && c.IfModifiedTime != 0 {
 		return asExpiry

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/backfill"
 	"github.com/ais/ais/target/precopy"
 	"github.com/ais/ais/target/replica"
 )
@@ -36,7 +35,7 @@ type links struct {
 	fetches    atomic.Int64 // delayed fetches that have begun
 	fetchDelay atomic.Int64 // the time.Duration that each fetch takes
 
-	singleScans  atomic.Bool // sources do not know ScanSlots and LocateLogs, as in the first release
+	singleScans  atomic.Bool // ScanSlots fails, and no source has enough for a pre-copy
 	editPage     atomic.Pointer[func(context.Context, *precopy.Page)]
 	beforeStates atomic.Pointer[func(from ais.NodeID, q *replica.States) error]
 	refuseCall   atomic.Pointer[func(context.Context) bool]
@@ -159,27 +158,27 @@ func (p linkedPeers) Scan(ctx context.Context, to ais.NodeID, q *replica.Scan) (
 
 func (p linkedPeers) ScanSlots(ctx context.Context, to ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error) {
 	if p.town.links.singleScans.Load() {
-		return nil, ais.Errorf(ais.NotFound, "no such route")
+		return nil, ais.Errorf(ais.Unavailable, "the bulk scan is lost")
 	}
 	p.town.links.scans.Add(1)
 	if err := p.admit(ctx, scanMessages, to, q); err != nil {
 		return nil, err
 	}
-	return p.Peers.(backfill.Scanner).ScanSlots(ctx, to, q)
-}
-
-func (p linkedPeers) Replaces(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error) {
-	return p.Peers.(backfill.Successors).Replaces(ctx, to, q)
+	return p.Peers.ScanSlots(ctx, to, q)
 }
 
 func (p linkedPeers) LocateLogs(ctx context.Context, to ais.NodeID, q precopy.Locate) (precopy.Located, error) {
 	if p.town.links.singleScans.Load() {
-		return precopy.Located{}, ais.Errorf(ais.NotFound, "no such route")
+		var empty precopy.SourceDisk
+		for _, log := range q.Logs {
+			empty.Holdings = append(empty.Holdings, precopy.Holding{Log: log, InSync: true})
+		}
+		return precopy.Located{Disks: []precopy.SourceDisk{empty}}, nil
 	}
 	if err := p.admit(ctx, scanMessages, to, q); err != nil {
 		return precopy.Located{}, err
 	}
-	return p.Peers.(precopy.Source).LocateLogs(ctx, to, q)
+	return p.Peers.LocateLogs(ctx, to, q)
 }
 
 func (p linkedPeers) ReadPage(ctx context.Context, to ais.NodeID, q precopy.Read) (precopy.Page, error) {
@@ -187,7 +186,7 @@ func (p linkedPeers) ReadPage(ctx context.Context, to ais.NodeID, q precopy.Read
 	if err := p.admit(ctx, scanMessages, to, q); err != nil {
 		return precopy.Page{}, err
 	}
-	page, err := p.Peers.(precopy.Source).ReadPage(ctx, to, q)
+	page, err := p.Peers.ReadPage(ctx, to, q)
 	if edit := p.town.links.editPage.Load(); edit != nil && err == nil {
 		(*edit)(context.WithValue(ctx, receiverKey{}, p.self), &page)
 	}

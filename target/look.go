@@ -114,7 +114,7 @@ var (
 
 // run looks page by page if it can, and otherwise at the whole name.
 func (l looking) run(ctx context.Context, top knownTop) (*finding, slots.Looked, error) {
-	if l.t.pagesLooks() && !l.o.need.all {
+	if !l.o.need.all {
 		found, here, err := (&pagedLook{base: l, rows: map[ais.VersionID]remoteItem{}}).run(ctx, top)
 		if !errors.Is(err, errWholeName) {
 			return found, here, err

@@ -28,8 +28,6 @@ var errWholeName = errors.New("the look needs all records of the key")
 // belowAll is lower than the id of any numbered version, and not zero.
 var belowAll = ais.Stamp{len(ais.Stamp{}) - 1: 1}
 
-func (t *Target) pagesLooks() bool { return t.opt.PagedLooks != nil && t.opt.PagedLooks() }
-
 // heldIn is the answer of one store to a look, without a word.
 func heldIn(st *volume.Store, q *replica.Look) (*replica.Held, error) {
 	if q.Limit == 0 {
@@ -318,7 +316,7 @@ func (l *looking) neededUploads(m merged) map[ais.WriteID]bool {
 // lookLike asks another target what it has in the place of an item.
 func (t *Target) lookLike(ctx context.Context, id ais.NodeID, slot ais.Slot, copies int, v ais.MapVersion, it *volume.Item) (*replica.Held, error) {
 	q := &replica.Look{Map: v, Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}
-	if t.pagesLooks() && it.Upload.IsZero() {
+	if it.Upload.IsZero() {
 		q.From, q.Limit = ais.Stamp(it.Version), 1
 	}
 	return neighbor.Ask(ctx, t.opt.Peers.Look, id, q)

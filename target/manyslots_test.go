@@ -79,7 +79,7 @@ func TestComparingSlotsDoesNotVisitBucketsPerSlot(t *testing.T) {
 	})
 }
 
-func TestBackfillFromASourceWithoutBulkScans(t *testing.T) {
+func TestBackfillScansEachSlotIfTheBulkScanFails(t *testing.T) {
 	const slots = 20
 	if scans := joinWithManySlots(t, slots, 2, func(s *teller) { s.links.singleScans.Store(true) }); scans < slots {
 		t.Errorf("%d slots took %d scans, want one each", slots, scans)

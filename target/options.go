@@ -42,10 +42,6 @@ type Options struct {
 	Peers       Peers
 	// Forward calls Commit on another target.
 	Forward func(context.Context, ais.NodeID, *Received) (Committed, error)
-	// EarlyRelease reports whether a target that is short of space may drop former replicas before the map settles. May be nil.
-	EarlyRelease func() bool
-	// PagedLooks reports whether all targets answer a replica.Look for a page, and stores may drop single versions. May be nil.
-	PagedLooks func() bool
 	// SetGone reports whether a coded set can never be read again.
 	// SetFreed reports whether the other targets have removed a set because they needed it no more.
 	SetGone, SetFreed func(context.Context, ais.SetID) bool
@@ -110,9 +106,7 @@ type Options struct {
 }
 
 // optionalFields are the fields of Options that may be nil.
-func optionalFields() []string {
-	return []string{"BareLists", "CarryLists", "EarlyRelease", "PagedLooks", "Index", "Memory", "Now"}
-}
+func optionalFields() []string { return []string{"Index", "Memory", "Now"} }
 
 // validate names the required fields that are nil. It visits all fields, so a new one is required by default.
 func (o *Options) validate() error {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/target/precopy"
 	"github.com/ais/ais/target/replica"
 )
 
@@ -19,11 +20,14 @@ type Peers interface {
 	Seal(ctx context.Context, to ais.NodeID, q *replica.Seal) (*replica.Sealed, error)
 	Look(ctx context.Context, to ais.NodeID, q *replica.Look) (*replica.Held, error)
 	Scan(ctx context.Context, to ais.NodeID, q *replica.Scan) (*replica.Scanned, error)
+	ScanSlots(ctx context.Context, to ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error)
 	Fetch(ctx context.Context, to ais.NodeID, q *replica.Fetch) (*replica.Fetched, error)
 	FetchExtent(ctx context.Context, to ais.NodeID, q *replica.FetchExtent) (*replica.FetchedExtent, error)
 	Packed(ctx context.Context, to ais.NodeID, q *replica.Packed) (*replica.Repointed, error)
 	WherePacked(ctx context.Context, to ais.NodeID, q *replica.Packed) (*replica.Packed, error)
 	States(ctx context.Context, to ais.NodeID, q *replica.States) (*replica.Stated, error)
 	Words(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error)
+	Replaces(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error)
 	ListRaw(ctx context.Context, to ais.NodeID, q *replica.ListRaw) (*replica.RawList, error)
+	precopy.Source
 }

@@ -97,6 +97,7 @@ func TestBackfillFollowsTheCompressionSetting(t *testing.T) {
 				s.t.Fatal(err)
 			}
 			s.sleep(2 * stableEvery)
+			s.links.singleScans.Store(true)
 			var p transfers
 			s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) { p.Peers, o.Peers = o.Peers, &p }
 			s.locked(func() { s.filling.Compress = on })

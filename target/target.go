@@ -104,7 +104,7 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 		Buckets: bucketCounts{&t.opt, t.cluster}, Logger: opt.Logger,
 	})
 	t.packer = t.newPacker()
-	t.backfill = backfillHost{t}.newRunner(opt.Peers)
+	t.backfill = backfillHost{t}.newRunner()
 	return t, nil
 }
 

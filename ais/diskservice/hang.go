@@ -97,7 +97,7 @@ func (s *Service) otherDisksRun(ctx context.Context) bool {
 			return false
 		}
 		_, err := runningCall.Call(ctx, s.Network, members[i].ID, rpc.None{})
-		return !ais.IsKind(err, ais.Precondition) // an earlier release lacks the route
+		return !ais.IsKind(err, ais.Precondition)
 	})
 	return slices.Contains(runs, true)
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/volume"
@@ -116,7 +115,7 @@ func capacityDue(known uint32, size *mountpath.Size) bool {
 func (w *Weigher) announce(ctx context.Context) {
 	v, size := w.State.View(), w.size.Load()
 	me, ok := v.Map().Node(w.State.Self())
-	if !ok || !me.IsTarget() || v.Level() < feature.Capacities {
+	if !ok || !me.IsTarget() {
 		return
 	}
 	if size.Shared && v.Map().Exact() {

@@ -7,7 +7,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/diskservice"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target"
@@ -39,8 +38,6 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Histories:        n.state.CopyHistories,
 		PlainCounts:      n.state.PlainCopyCounts,
 		Forward:          n.handover.Forward,
-		EarlyRelease:     func() bool { return n.state.View().Level() >= feature.EarlyRelease },
-		PagedLooks:       func() bool { return n.state.View().Level() >= feature.PagedLooks },
 		SetGone:          n.shards.Rules.Gone,
 		SetFreed:         n.shards.Rules.Freed,
 		SetsConfirmed:    n.shards.Sets.Confirmed,

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/nodenet"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/internal/rpc"
@@ -39,8 +38,8 @@ func NewHandover(state *nodestate.State, network rpc.Caller, own Committer) *Han
 
 // Forward implements target.Options.Forward.
 func (s *Handover) Forward(ctx context.Context, to ais.NodeID, r *target.Received) (done target.Committed, err error) {
-	if home, ok := s.state.Map().Node(to); !ok || home.Versions.Command < feature.Handover {
-		return done, ais.NounErrorf(ais.StaleMap, ais.NounNode, "the key has moved to node %s, which cannot take over an upload", to)
+	if _, ok := s.state.Map().Node(to); !ok {
+		return done, ais.Errorf(ais.StaleMap, "node %s has left the cluster", to)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/internal/siteorder"
 	"github.com/ais/ais/target"
@@ -169,9 +168,6 @@ func (s *Store) PutWithoutEvent(ctx context.Context, r *ais.PutRequest) (*ais.Ob
 	t, err := s.writable()
 	if err != nil {
 		return nil, err
-	}
-	if r.Reuse != nil && s.state.View().Level() < feature.SharedExtents {
-		r.Reuse = nil
 	}
 	s.Commits.guardPut(r)
 	o, err := t.Put(ctx, r)

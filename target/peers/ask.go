@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/target/compress"
@@ -149,8 +148,8 @@ var (
 		Request: layout(replica.DecodeLook), Reply: layout(replica.DecodeHeld), Malformed: ais.Unavailable}
 	scanCall = rpc.Method[*replica.Scan, *replica.Scanned]{Path: RouteScan, Rule: auditedRule,
 		Request: layout(replica.DecodeScan), Reply: layout(replica.DecodeScanned), Malformed: ais.Unavailable}
-	scanSlotsCall = rpc.Method[*replica.ScanSlots, *replica.ScannedSlots]{Path: RouteScanSlots, Rule: pooledRule,
-		Request: layout(replica.DecodeScanSlots), Reply: rpc.Binary(appendPooled, decodePooled), Malformed: ais.Unavailable}
+	scanSlotsCall = rpc.Method[*replica.ScanSlots, *replica.ScannedSlots]{Path: RouteScanSlots, Rule: heavyRule,
+		Request: layout(replica.DecodeScanSlots), Reply: layout(replica.DecodeScannedSlots), Malformed: ais.Unavailable}
 	fetchCall = rpc.Method[*replica.Fetch, *replica.Fetched]{Path: RouteFetch, Rule: heavyRule,
 		Request: layout(replica.DecodeFetch), Reply: layout(replica.DecodeFetched), Malformed: ais.Unavailable}
 	fetchExtentCall = rpc.Method[*replica.FetchExtent, *replica.FetchedExtent]{Path: RouteFetchExtent, Rule: heavyRule,
@@ -197,21 +196,6 @@ func layout[T interface{ AppendTo([]byte) []byte }](decode func([]byte) (T, erro
 
 func appendListPage(p *ais.ListPage, b []byte) []byte     { return replica.AppendListPage(b, p) }
 func appendUploadPage(p *ais.UploadPage, b []byte) []byte { return replica.AppendUploadPage(b, p) }
-
-func appendPooled(a *replica.ScannedSlots, _ []byte) []byte {
-	if a.Release != nil {
-		defer a.Release()
-	}
-	return a.AppendTo(bufpool.Get(a.SizeBound())[:0])
-}
-
-func decodePooled(reply []byte) (*replica.ScannedSlots, error) {
-	a, err := replica.DecodeScannedSlots(reply)
-	if err == nil {
-		a.Release = func() { bufpool.Put(reply) }
-	}
-	return a, err
-}
 
 func decodeListUploads(b []byte) (*replica.ListHomed, error) {
 	q, err := replica.DecodeListHomed(b)

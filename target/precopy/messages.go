@@ -72,7 +72,6 @@ type pageHead struct {
 	Items   []itemHead `msg:"items"`
 	Next    position   `msg:"next"`
 	Ahead   int        `msg:"ahead"`
-	Seeks   bool       `msg:"seeks"` // always set, or release 0.4.0 may ask for small pages
 }
 
 type itemHead struct {

@@ -749,9 +749,9 @@ func (z *itemHead) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *pageHead) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 5
+	// map header, size 4
 	// string "extents"
-	o = append(o, 0x85, 0xa7, 0x65, 0x78, 0x74, 0x65, 0x6e, 0x74, 0x73)
+	o = append(o, 0x84, 0xa7, 0x65, 0x78, 0x74, 0x65, 0x6e, 0x74, 0x73)
 	o = msgp.AppendUint16(o, z.Extents)
 	// string "items"
 	o = append(o, 0xa5, 0x69, 0x74, 0x65, 0x6d, 0x73)
@@ -772,9 +772,6 @@ func (z *pageHead) MarshalMsg(b []byte) (o []byte, err error) {
 	// string "ahead"
 	o = append(o, 0xa5, 0x61, 0x68, 0x65, 0x61, 0x64)
 	o = msgp.AppendInt(o, z.Ahead)
-	// string "seeks"
-	o = append(o, 0xa5, 0x73, 0x65, 0x65, 0x6b, 0x73)
-	o = msgp.AppendBool(o, z.Seeks)
 	return
 }
 
@@ -852,12 +849,6 @@ func (z *pageHead) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Ahead")
 				return
 			}
-		case "seeks":
-			z.Seeks, bts, err = msgp.ReadBoolBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Seeks")
-				return
-			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -876,7 +867,7 @@ func (z *pageHead) Msgsize() (s int) {
 	for za0001 := range z.Items {
 		s += z.Items[za0001].Msgsize()
 	}
-	s += 5 + 1 + msgp.Uint64Size + msgp.Int64Size + 6 + msgp.IntSize + 6 + msgp.BoolSize
+	s += 5 + 1 + msgp.Uint64Size + msgp.Int64Size + 6 + msgp.IntSize
 	return
 }
 

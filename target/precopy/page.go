@@ -20,8 +20,7 @@ const (
 	pageExtents = 256
 )
 
-// Source is the side of a copy that has the records. node is the other end of the call. A node of an earlier release
-// answers NotFound.
+// Source is the side of a copy that has the records. node is the other end of the call.
 type Source interface {
 	LocateLogs(ctx context.Context, node ais.NodeID, q Locate) (Located, error)
 	ReadPage(ctx context.Context, node ais.NodeID, q Read) (Page, error)
@@ -98,7 +97,7 @@ func (p *Page) SizeBytes() (size int) {
 // MarshalMsg encodes the page into a buffer of bufpool, and releases the memory of its records.
 func (p *Page) MarshalMsg(b []byte) ([]byte, error) {
 	defer bufpool.Put(p.buffer)
-	head := pageHead{Extents: uint16(len(p.Extents)), Next: position(p.Next), Ahead: p.Ahead, Seeks: true}
+	head := pageHead{Extents: uint16(len(p.Extents)), Next: position(p.Next), Ahead: p.Ahead}
 	for i := range p.Items {
 		it := &p.Items[i]
 		head.Items = append(head.Items, itemHead{Log: logOf(it), Object: it.Object, Size: it.Size, Records: uint8(len(it.Records))})

@@ -21,10 +21,7 @@ type offer struct {
 }
 
 // answer is what a node has replied to Locate.
-type answer struct {
-	offers map[Log]offer
-	older  bool // it is of an earlier release
-}
+type answer map[Log]offer
 
 func locate(ctx context.Context, source Source, tasks []Task) map[ais.NodeID]answer {
 	logs := map[ais.NodeID][]Log{}
@@ -36,12 +33,12 @@ func locate(ctx context.Context, source Source, tasks []Task) map[ais.NodeID]ans
 	var mu sync.Mutex
 	answers := map[ais.NodeID]answer{}
 	flow.Entries(logs, func(node ais.NodeID, logs []Log) {
-		located, err := source.LocateLogs(ctx, node, Locate{Logs: logs})
-		a := answer{offers: map[Log]offer{}, older: ais.IsKind(err, ais.NotFound)}
+		located, _ := source.LocateLogs(ctx, node, Locate{Logs: logs}) // a node that fails offers nothing
+		a := answer{}
 		for i := range located.Disks {
 			disk := &located.Disks[i]
 			for _, h := range disk.Holdings {
-				a.offers[h.Log] = offer{Holding: h, origin: origin{node, disk.ID}, disk: disk}
+				a[h.Log] = offer{Holding: h, origin: origin{node, disk.ID}, disk: disk}
 			}
 		}
 		mu.Lock()
@@ -81,9 +78,7 @@ func (p *plan) choose(tasks []Task, answers map[ais.NodeID]answer) []transfer {
 		task := &tasks[i]
 		from, found := task.bestOffer(answers)
 		if !found {
-			if !slices.ContainsFunc(task.From, func(node ais.NodeID) bool { return answers[node].older }) {
-				p.unfinished.Add(task.Log.Slot)
-			}
+			p.unfinished.Add(task.Log.Slot)
 			continue
 		}
 		for _, to := range task.To {
@@ -106,7 +101,7 @@ func (p *plan) choose(tasks []Task, answers map[ais.NodeID]answer) []transfer {
 // bestOffer prefers a source that is in sync, then one from which the copy has begun, then the one with the most items.
 func (t *Task) bestOffer(answers map[ais.NodeID]answer) (best offer, found bool) {
 	for _, node := range t.From {
-		o, ok := answers[node].offers[t.Log]
+		o, ok := answers[node][t.Log]
 		if ok && (o.InSync || !t.InSyncOnly) && (!found || t.prefers(o, best)) {
 			best = o
 			found = true

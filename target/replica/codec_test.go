@@ -88,8 +88,8 @@ func codecs() []codec {
 			drawListPage, func(p *ais.ListPage, b []byte) []byte { return AppendListPage(b, p) }, DecodeListPage),
 		of("UploadPage", &ais.UploadPage{Uploads: []ais.Upload{*sampleUpload()}, Prefixes: []string{"a/", "b/"}, Truncated: true, NextName: "next", NextUpload: ais.WriteID{3}},
 			drawUploadPage, func(p *ais.UploadPage, b []byte) []byte { return AppendUploadPage(b, p) }, DecodeUploadPage),
-		of("ScanSlots", &ScanSlots{Map: 7, Bytes: 1 << 20, Slots: []SlotCopies{{0x1234, 3}, {65535, 1}}}, drawScanSlots, (*ScanSlots).AppendTo, DecodeScanSlots),
-		of("ScannedSlots", &ScannedSlots{Busy: true, Pages: []Scanned{
+		of("ScanSlots", &ScanSlots{Map: 7, Slots: []SlotCopies{{0x1234, 3}, {65535, 1}}}, drawScanSlots, (*ScanSlots).AppendTo, DecodeScanSlots),
+		of("ScannedSlots", &ScannedSlots{Pages: []Scanned{
 			{Word: sampleWord(), Items: []format.Item{sampleItem(format.ItemMarker)}, More: true, Records: [][]Record{{Record("put")}}}, {Word: sampleWord()}}},
 			drawScannedSlots, (*ScannedSlots).AppendTo, DecodeScannedSlots),
 		of("Look for a page", &Look{Map: 7, Slot: 0x1234, Copies: 3, Bucket: 5, Name: "a/ü", Limit: 2, From: stamp(9), Uploads: true}, drawLook, (*Look).AppendTo, DecodeLook),
@@ -261,7 +261,7 @@ func FuzzDecode(f *testing.F) {
 // TestSamplesAreFull: every field of every message is set in some sample, so that one without bytes shows.
 func TestSamplesAreFull(t *testing.T) {
 	// These are left out. A target always lists what it stores, so CopiesOnly does not travel.
-	set := map[string]bool{"Bucket.Properties": true, "ScannedSlots.Release": true, "ListRequest.CopiesOnly": true, "ListPage.Partial": true}
+	set := map[string]bool{"Bucket.Properties": true, "ListRequest.CopiesOnly": true, "ListPage.Partial": true}
 	// The buffers of an extent stay in their process, and its plain range only directs the sender.
 	set["Extent.Lent"] = true
 	set["Extent.Given"] = true

@@ -2,8 +2,7 @@ package replica
 
 import "github.com/ais/ais"
 
-// appendTags appends the filter of a tag search, and nothing for another listing. Nodes send one only from the command level on
-// that has tag search.
+// appendTags appends the filter of a tag search, and nothing for another listing.
 func appendTags(b []byte, filter *ais.TagFilter) []byte {
 	if filter == nil {
 		return b

@@ -102,14 +102,14 @@ func drawScan(t *rapid.T) *Scan {
 
 func drawScanSlots(t *rapid.T) *ScanSlots {
 	q := drawScan(t)
-	return &ScanSlots{Map: q.Map, Bytes: q.Bytes, Slots: drawList(t, func(t *rapid.T) SlotCopies {
+	return &ScanSlots{Map: q.Map, Slots: drawList(t, func(t *rapid.T) SlotCopies {
 		x := drawScan(t)
 		return SlotCopies{x.Slot, x.Copies}
 	})}
 }
 
 func drawScannedSlots(t *rapid.T) *ScannedSlots {
-	return &ScannedSlots{Busy: toss(t), Pages: drawList(t, func(t *rapid.T) Scanned { return *drawScanned(t) })}
+	return &ScannedSlots{Pages: drawList(t, func(t *rapid.T) Scanned { return *drawScanned(t) })}
 }
 
 func drawScanned(t *rapid.T) *Scanned {

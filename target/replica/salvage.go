@@ -5,15 +5,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // A replica set has no witness once an operator has forgotten the nodes or disks of all its members. An inquiry then
 // ends by salvage: it asks every target that may hold any of the slot's records. Former replicas also waive once they have
 // dropped the slot, so a salvage waits for the lost disks of all later replicas too.
 
-// Waive adds to the words of a copy that whatever the copy lacks is lost for good. The waiver is one more element,
-// which older releases ignore.
+// Waive adds to the words of a copy that whatever the copy lacks is lost for good. The waiver is one more element.
 func Waive(words []bool) []bool { return append(words, true) }
 
 // Had reports whether a node is in any replica set of the history.
@@ -21,16 +19,15 @@ func (s *Standing) Had(id ais.NodeID) bool {
 	return slices.ContainsFunc(s.Chain, func(set cmap.Group) bool { return slices.Contains(set.Nodes, id) })
 }
 
-// MayRegain reports whether the words of a node leave open that it gets records back, of any replica set. An older release
-// tells that only for the sets that it was in.
+// MayRegain reports whether the words of a node leave open that it gets records back, of any replica set.
 func (s *Standing) MayRegain(id ais.NodeID, words []bool) bool {
 	waives := len(words) > len(s.Chain) && words[len(s.Chain)]
 	hasAll := len(words) == len(s.Chain) && !slices.Contains(words, false)
 	if waives || hasAll || !s.Had(id) {
 		return false
 	}
-	node, ok := s.Map.Node(id)
-	return ok && node.Versions.Command >= feature.EarlyRelease
+	_, ok := s.Map.Node(id)
+	return ok
 }
 
 // Holders returns all targets that may hold records of the slot.

@@ -5,12 +5,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // A scan clears the waiver of a node that loses a disk between two pages.
 func TestClearedWaiverDoesNotCount(t *testing.T) {
-	m, err := cmap.New(1).Join(cmap.Node{ID: 1, Roles: ais.RoleTarget, Weight: 1, Seat: 1, Versions: cmap.Versions{Command: feature.Newest}})
+	m, err := cmap.New(1).Join(cmap.Node{ID: 1, Roles: ais.RoleTarget, Weight: 1, Seat: 1})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,7 @@ func spaceTable() []mutation {
 		rule("node out: keys that were lost with a freed set are backfilled", "target", returned,
 			"target/internal/relink/replay.go", "store.LoseKeys(set)", "error(nil)"),
 		rule("a revived disk is repaired before it is in sync", "target", "TestReturnedDisksLeaveFreedSetsBeforeTheSparesAreReleased",
-			"target/diskhost.go", "h.t.opt.SetGone == nil", "true"),
+			"target/diskhost.go", "h.t.relinker.WhileMarked(ctx, repair)", "nil"),
 		rule("a revived disk is not in sync while its repair fails", "target", "TestReturnedDisksLeaveFreedSetsBeforeTheSparesAreReleased",
 			"target/internal/diskset/backfill.go", "ok && b.confirmed(t.view, slot)", "ok"),
 		rule("a slot does not move to a revived disk while its repair fails", "target", "TestDrainWaitsUntilARestoredDiskHasLeftFreedSets",

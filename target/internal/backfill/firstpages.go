@@ -26,13 +26,10 @@ func (p firstPages) take(source ais.NodeID, copies int) *replica.Scanned {
 // firstPages lists many small slots with one call to each source. The slots that a reply has no room for are scanned
 // one by one.
 func (p *Pass) firstPages(ctx context.Context, slots []ais.Slot) map[ais.Slot]firstPages {
-	if p.opt.Scanner == nil {
-		return nil
-	}
 	pages := map[ais.Slot]firstPages{}
 	for source, scans := range p.firstScans(slots) {
 		scans = scans[:min(len(scans), neighbor.BulkScansMax)]
-		reply, err := neighbor.Ask(ctx, p.opt.Scanner.ScanSlots, source, &replica.ScanSlots{Map: p.m.Version(), Slots: scans})
+		reply, err := neighbor.Ask(ctx, p.opt.Peers.ScanSlots, source, &replica.ScanSlots{Map: p.m.Version(), Slots: scans})
 		if err != nil || len(reply.Pages) > len(scans) {
 			continue
 		}
@@ -40,7 +37,6 @@ func (p *Pass) firstPages(ctx context.Context, slots []ais.Slot) map[ais.Slot]fi
 			if pages[of.Slot] == nil {
 				pages[of.Slot] = firstPages{}
 			}
-			reply.Pages[i].Records = nil // an older release sends one
 			pages[of.Slot][pageKey{source, int(of.Copies)}] = &reply.Pages[i]
 		}
 	}

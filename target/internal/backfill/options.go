@@ -30,10 +30,6 @@ type Options struct {
 
 	Neighbors *neighbor.Client
 	Peers     Peers
-	Scanner   Scanner        // may be nil
-	Precopy   precopy.Source // the other targets; may be nil
-
-	Successors Successors // may be nil
 
 	Cluster    Cluster
 	Buckets    Buckets
@@ -46,8 +42,6 @@ type Options struct {
 type Settings struct {
 	Enabled    bool
 	Aborted    bool // by an operator, for the current map
-	Release    bool // former replicas may be dropped before the map settles
-	PagedLooks bool // a look may ask for a page of a key, and a store may drop one version
 	Multiplier int  // at least 1
 	Calls      neighbor.CallSettings
 }
@@ -60,17 +54,10 @@ type Peers interface {
 	States(ctx context.Context, to ais.NodeID, q *replica.States) (*replica.Stated, error)
 	Scan(ctx context.Context, to ais.NodeID, q *replica.Scan) (*replica.Scanned, error)
 	Look(ctx context.Context, to ais.NodeID, q *replica.Look) (*replica.Held, error)
-}
-
-// Scanner scans many slots in one call.
-type Scanner interface {
 	ScanSlots(ctx context.Context, to ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error)
-}
-
-// Successors asks the nodes that have taken this target's place.
-type Successors interface {
 	// Replaces returns a word only for the slots whose former replicas the node no longer needs.
 	Replaces(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error)
+	precopy.Source
 }
 
 // Cluster is the target's position in the cluster.

@@ -18,14 +18,11 @@ type precopySource struct {
 }
 
 func (s precopySource) LocateLogs(ctx context.Context, from ais.NodeID, q precopy.Locate) (precopy.Located, error) {
-	switch {
-	case from == s.opt.Self:
+	if from == s.opt.Self {
 		return s.opt.Disks.Source().LocateLogs(ctx, from, q)
-	case s.opt.Precopy == nil:
-		return precopy.Located{}, ais.Errorf(ais.NotFound, "the peers cannot read in disk order")
 	}
 	q.Map = s.m.Version()
-	return neighbor.Ask(ctx, s.opt.Precopy.LocateLogs, from, q)
+	return neighbor.Ask(ctx, s.opt.Peers.LocateLogs, from, q)
 }
 
 func (s precopySource) ReadPage(ctx context.Context, from ais.NodeID, q precopy.Read) (precopy.Page, error) {
@@ -38,7 +35,7 @@ func (s precopySource) ReadPage(ctx context.Context, from ais.NodeID, q precopy.
 	q.Map = s.m.Version()
 	q.Before = ais.MakeStamp(uint16(s.m.Generation()), uint64(s.m.Version()), 0, 0) // later writes have come here too
 	began := time.Now()
-	page, err := neighbor.Ask(ctx, s.opt.Precopy.ReadPage, from, q)
+	page, err := neighbor.Ask(ctx, s.opt.Peers.ReadPage, from, q)
 	s.opt.Budget.Rest(ctx, pacing.Step{Began: began, Items: len(page.Items)}) // or all sources would fill the empty pages at once
 	return page, err
 }

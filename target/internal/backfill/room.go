@@ -47,9 +47,7 @@ func (k roomKeeper) round(ctx context.Context) {
 }
 
 func (k roomKeeper) mayRelease(m *cmap.Map) bool {
-	settings := k.opt.Settings()
-	allowed := k.opt.Successors != nil && settings.Release && settings.allows(m)
-	return allowed && m.Settled() != m.Version() && k.opt.Cluster.Sealed() >= m.Version()
+	return k.opt.Settings().allows(m) && m.Settled() != m.Version() && k.opt.Cluster.Sealed() >= m.Version()
 }
 
 // successor is a node that must have replaced this target for one copy count of a slot.
@@ -67,7 +65,7 @@ func (k roomKeeper) release(ctx context.Context, m *cmap.Map) {
 			questions.Add(s.node, s.copies, slot)
 		}
 	}
-	answers := k.opt.Neighbors.WordsBy(ctx, k.opt.Successors.Replaces, m, questions)
+	answers := k.opt.Neighbors.WordsBy(ctx, k.opt.Peers.Replaces, m, questions)
 
 	var replaced []ais.Slot
 	for slot, successors := range former {

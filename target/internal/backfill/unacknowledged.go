@@ -33,7 +33,7 @@ func (t *transfer) dropUnacknowledged(ctx context.Context, inSync ais.NodeID, ke
 // dropIfUnknown asks again before it drops an item, which may have reached the other replica since the scan.
 func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *volume.Item) error {
 	writers := t.opt.Disks.Writers(t.slot, t.copies)
-	alone := t.opt.Settings().PagedLooks && neighbor.DropsAlone(ctx, writers, it)
+	alone := neighbor.DropsAlone(ctx, writers, it)
 	held, err := t.look(ctx, inSync, it, alone)
 	if err != nil {
 		return err

@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/target/replica"
 )
 
@@ -50,7 +49,7 @@ func must[T any](x T, err error) T {
 }
 
 func targetNode(n int) cmap.Node {
-	return cmap.Node{ID: nodeID(n), Seat: ais.SeatID(n + 1), Roles: ais.RoleTarget, Weight: 1000, Epoch: 1, Versions: cmap.Versions{Command: feature.Newest}}
+	return cmap.Node{ID: nodeID(n), Seat: ais.SeatID(n + 1), Roles: ais.RoleTarget, Weight: 1000, Epoch: 1}
 }
 
 // cluster is a map, with what it says about the slot.
