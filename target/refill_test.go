@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"testing/synctest"
 
 	"github.com/ais/ais"
 )
@@ -52,7 +53,9 @@ func archivedVersions(t *testing.T, r *rig, b *ais.Bucket, state ais.ArchiveStat
 	}
 }
 
-func TestReleaseAndStage(t *testing.T) {
+func TestReleaseAndStage(t *testing.T) { synctest.Test(t, releaseAndStage) }
+
+func releaseAndStage(t *testing.T) {
 	r := runningRig(t)
 	ctx, b := t.Context(), &ais.Bucket{ID: 1, Versioning: ais.VersioningEnabled}
 	contents := [][]byte{[]byte("null"), noise(1, ais.ExtentMax*3/2), append(bytes.Repeat([]byte("a"), ais.PartMin), "bbbbb"...)}
@@ -119,6 +122,7 @@ func TestReleaseAndStage(t *testing.T) {
 			wantError(t, "stage too little", amend(i, ais.ArchiveRestored, bytes.NewReader(data[1:])), ais.Invalid, ais.NounBody)
 		}
 		check(ais.ArchiveReleased, rebuild)
+		synctest.Wait()                               // the reaper removes dead extents in the background
 		if live := r.live(); live > ais.ExtentMax/4 { // the stores have records of their own
 			t.Errorf("%d bytes are live after the release", live)
 		}
