@@ -111,3 +111,10 @@ func TestDamageInAnOpenVolumeIsDueForRepair(t *testing.T) {
 		}
 	})
 }
+
+// Holdings reports which slots this target holds, and which coded sets and damaged objects each bucket has here.
+func (t *Target) Holdings() *tolerance.Report {
+	r := t.SlotHoldings()
+	t.AddReferences(r, tolerance.Question{})
+	return r
+}

@@ -18,14 +18,8 @@ type slotSurvey struct {
 	listing diskset.Listing
 }
 
-// Holdings reports which slots this target holds, and which coded sets and damaged objects each bucket has here.
-func (t *Target) Holdings() *tolerance.Report {
-	r := t.SlotHoldings()
-	t.AddReferences(r, tolerance.Question{})
-	return r
-}
-
-// SlotHoldings is Holdings without the coded sets.
+// SlotHoldings reports which slots this target holds, and how many objects each bucket has lost here. AddReferences adds
+// the coded sets.
 func (t *Target) SlotHoldings() *tolerance.Report {
 	m, listing := t.surveySlots()
 	if m != t.cluster.Load() { // a survey pauses for clients, and one of an older map is incomplete
