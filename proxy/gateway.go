@@ -68,8 +68,6 @@ type Config struct {
 	// Verifier and TicketKey are those of the doors. A TicketKey of no bytes: no client is redirected.
 	Verifier  func() Verifier
 	TicketKey func() []byte
-	// BindsTickets reports whether all nodes verify the tickets of auth.TicketKeyOf. It may be nil.
-	BindsTickets func() bool
 	// SDKAddress returns this node's public address if all nodes take redirected reads of AIStore's SDK, and otherwise "".
 	// It may be nil.
 	SDKAddress func() string

@@ -27,9 +27,7 @@ func (p *passage) redirect(home Home) bool {
 	if err != nil || identity.AccessKey == "" || identity.Session != nil || identity.Kind == auth.Presigned {
 		return false // the home refuses it, in its words; or a ticket could not say all that it needs to know
 	}
-	if binds := p.g.config.BindsTickets; binds != nil && binds() {
-		key = auth.TicketKeyOf(key, identity.User.KeyFingerprint(identity.AccessKey))
-	}
+	key = auth.TicketKeyOf(key, identity.User.KeyFingerprint(identity.AccessKey))
 	if hasParameter(query, parameterProvider) {
 		var reachable bool
 		query, reachable = p.sdkQuery(home, query)

@@ -174,11 +174,10 @@ func start(t testing.TB, id ais.NodeID, b *board, change ...func(*Config)) *node
 		Doors: httpserver.Handlers{
 			S3:  func(ctx *fasthttp.RequestCtx) { n.serve(ctx, "s3") },
 			API: func(ctx *fasthttp.RequestCtx) { n.serve(ctx, "api") }, S3Error: word, APIError: word},
-		Domains:      func() []string { return []string{"s3.test"} },
-		Verifier:     func() Verifier { return n.verify },
-		BindsTickets: func() bool { return true },
-		TicketKey:    func() []byte { return []byte(testTicketKey) },
-		Limits:       quick(), Log: slog.New(slog.DiscardHandler),
+		Domains:   func() []string { return []string{"s3.test"} },
+		Verifier:  func() Verifier { return n.verify },
+		TicketKey: func() []byte { return []byte(testTicketKey) },
+		Limits:    quick(), Log: slog.New(slog.DiscardHandler),
 	}
 	if overTransport(t) {
 		config.Do, config.DoShort = n.network.do, n.network.doShort

@@ -23,6 +23,9 @@ const (
 	levelVisibleSnapshots = 15 // no bucket gets the S3 name of a snapshot
 )
 
+// FoundingLevel is the level of a new cluster whose first node has joined with a capacity.
+const FoundingLevel = levelCapacities
+
 // checkLevel refuses a join with a capacity below levelCapacities. The first node of a cluster is exempt: its join
 // raises the level, and the first map, which is settled from the start, needs no correction.
 //

@@ -9,7 +9,6 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/clustertime"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/lease"
 	"github.com/ais/ais/cmap/nodenet"
 	"github.com/ais/ais/internal/rpc"
@@ -78,11 +77,6 @@ func (s *State) configured() *viewConfig {
 
 // TicketKey returns the key that signs redirects.
 func (s *State) TicketKey() []byte { return s.View().Secrets().TicketKey }
-
-// BindsTickets reports whether all nodes verify tickets that end with their access key.
-func (s *State) BindsTickets() bool {
-	return s.View().Level() >= feature.BoundTickets
-}
 
 // Await waits for a view for which ok is true.
 func (s *State) Await(ctx context.Context, ok func(*control.View) bool) error {

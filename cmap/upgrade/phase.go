@@ -75,10 +75,10 @@ func finalizeAt(v *control.View) time.Time {
 	return date.Add(period)
 }
 
-// IsNew reports whether a cluster has the level with which it was founded: 1, or feature.Capacities if its first node
+// IsNew reports whether a cluster has the level with which it was founded: 1, or control.FoundingLevel if its first node
 // is a target. No release leaves a cluster at either of them.
 func IsNew(v *control.View) bool {
-	return v.Level() == 1 || v.Level() == feature.Capacities
+	return v.Level() == 1 || v.Level() == control.FoundingLevel
 }
 
 // Due returns the command that the primary must propose next, or nil. The primary asks before it records the start of a

@@ -81,8 +81,7 @@ func NewTicket(clusterKey []byte, accessKey string, method, rawPath, rawQuery []
 	return string(sealText(ticketMark, accessKey, now.Add(TicketLife), clusterKey, bound)), nil
 }
 
-// TicketKeyOf returns a key for NewTicket whose tickets end with the access key that has this fingerprint. Releases up to
-// 0.3.0 verify only tickets of the cluster's key itself.
+// TicketKeyOf returns a key for NewTicket whose tickets end with the access key that has this fingerprint.
 func TicketKeyOf(clusterKey []byte, fingerprint string) []byte {
 	return sealMAC(clusterKey, []byte(ticketKeyLabel), []byte(fingerprint))
 }

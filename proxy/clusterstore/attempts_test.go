@@ -8,19 +8,12 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func TestAnInterruptedDeleteIsRepeatedAtTheNextHome(t *testing.T) {
 	for name, succeeds := range map[string]bool{"cat": true, "locked": false} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newRig(t, 3)
-			for _, n := range g.view.Map().Members() {
-				start := cmap.Start{ID: n.ID, Epoch: n.Epoch + 1, Seat: n.Seat, Addresses: n.Addresses, Versions: n.Versions}
-				start.Versions.Command = feature.RepeatedDeletes
-				m := must(t)(g.view.Map().Start([]cmap.Start{start}))
-				g.view.set(func() { g.view.m = m })
-			}
 			g.put(name, nil)
 			home, next, from := g.homeOf(name), g.copyOf(name), g.elsewhere(name)
 			var counter uint64

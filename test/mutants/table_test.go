@@ -363,8 +363,6 @@ func table() []mutation {
 			"cmap/keyring/survey.go", edits{"a.report != nil && !bytes.Equal": "false && !bytes.Equal"}},
 		{"keyring: keys are not rewrapped while a node is absent", "cmap/keyring", "TestRewrapWaitsForAnAbsentNode",
 			"cmap/keyring/survey.go", edits{"nodes[i].State != cmap.Out": "nodes[i].State == cmap.Alive"}},
-		{"keyring: keys are not rewrapped beside an older release", "cmap/keyring", "TestRewrapWaitsForTheUpgrade",
-			"cmap/keyring/survey.go", edits{"s.level < feature.Rewrap": "false"}},
 		{"keyring: keys are not rewrapped by an outdated map", "cmap/keyring", "TestRewrapWaitsForTheStateOfThisStart",
 			"cmap/keyring/rewrap.go", edits{"self.Epoch < r.config.Epoch()": "self.Epoch == 0"}},
 		{"keyring: a late rewrap does not undo a newer one", "cmap/keyring", "TestLateRewrapChangesNothing",

@@ -22,7 +22,6 @@ var realMachine = regexp.MustCompile(`^(` + strings.Join([]string{
 	`/internal/(disk|sockets)\.OS`,
 	`/cmap/consensus\.(BootClock|LeaseClock)`,
 	`/mountpath\.(LockFile|InDataFolder)`,
-	`/internal/httpserver\.Listen`,
 	`/internal/transport/clusterca\.(Load|Save)`,
 }, "|") + `)$`)
 
