@@ -79,12 +79,8 @@ func (s *Set) takeBack(revision uint64) {
 	}
 }
 
-// Attach makes a member of a new directory, absolute, and gives it. Slots are dealt to it from now on, and move there.
-func (s *Set) Attach(ctx context.Context, dir string) (*Path, error) {
-	return s.AttachTo(ctx, dir, Main)
-}
-
-// AttachTo is Attach for either pool.
+// AttachTo makes a new directory, absolute, a member of a pool, and gives it. In the main pool, slots are dealt to it
+// from now on, and move there.
 func (s *Set) AttachTo(ctx context.Context, dir string, pool Pool) (*Path, error) {
 	if !path.IsAbs(dir) {
 		return nil, ais.Errorf(ais.Invalid, "mountpath %q: want an absolute path", dir)

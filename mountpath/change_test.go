@@ -51,13 +51,13 @@ func TestAttachThenDetach(t *testing.T) {
 	o.Lock = m.Lock
 	s := mustOpen(t, o)
 	before := homes(s)
-	p, err := s.Attach(t.Context(), "/d3/")
+	p, err := s.AttachTo(t.Context(), "/d3/", Main)
 	must(t, err)
 	a := s.Arrangement()
 	if p.Dir != "/d3" || !slices.Equal(homes(s), before) || len(a.Aim.Members) != 3 || len(a.Earlier) != 1 {
 		t.Fatalf("attached %s: want /d3, and slots where they were until they move", p.Dir)
 	}
-	_, err = s.Attach(t.Context(), "/d3")
+	_, err = s.AttachTo(t.Context(), "/d3", Main)
 	wantKind(t, err, ais.Exists, "/d3", "enabled")
 	must(t, s.Moved(t.Context(), a, allSlots()))
 	after := homes(s)
@@ -78,14 +78,14 @@ func TestAttachThenDetach(t *testing.T) {
 		t.Errorf("detached: %v is left (%v), serving: %v; want nothing, and slots where they were", names, err, p.Err())
 	}
 	must(t, s.Close())
-	_, err = s.Attach(t.Context(), "/d3")
+	_, err = s.AttachTo(t.Context(), "/d3", Main)
 	wantKind(t, err, ais.Unavailable, "closed")
 
 	// A start that names it does not take it in again; a command does.
 	o.Paths = []string{"/d1", "/d2", "/d3"}
 	s = mustOpen(t, o)
 	wantServing(t, s, map[string]bool{"/d1": true, "/d2": true})
-	_, err = s.Attach(t.Context(), "/d3")
+	_, err = s.AttachTo(t.Context(), "/d3", Main)
 	must(t, err)
 	must(t, s.Close())
 	wantServing(t, mustOpen(t, o), map[string]bool{"/d1": true, "/d2": true, "/d3": true})
@@ -94,18 +94,18 @@ func TestAttachThenDetach(t *testing.T) {
 func TestAttachRefuses(t *testing.T) {
 	m := newDisk(t)
 	s := mustOpen(t, options(m, "/d1"))
-	_, err := s.Attach(t.Context(), "d2")
+	_, err := s.AttachTo(t.Context(), "d2", Main)
 	wantKind(t, err, ais.Invalid, "absolute")
 	putVolume(t, m, "/d2")
-	_, err = s.Attach(t.Context(), "/d2")
+	_, err = s.AttachTo(t.Context(), "/d2", Main)
 	wantKind(t, err, ais.Corrupt, "volumes but no identity")
 	other := options(m, "/e1")
 	other.Record, other.NewID = "/node/other.json", func() (uint64, error) { return 0xbb, nil }
 	mustOpen(t, other)
-	_, err = s.Attach(t.Context(), "/e1")
+	_, err = s.AttachTo(t.Context(), "/e1", Main)
 	wantKind(t, err, ais.Invalid, "belongs to target 00000000000000bb")
 	s.opt.AllowSharedFilesystem = false
-	_, err = s.Attach(t.Context(), "/d3")
+	_, err = s.AttachTo(t.Context(), "/d3", Main)
 	wantKind(t, err, ais.Invalid, "same filesystem")
 	s.opt.AllowSharedFilesystem = true
 	if got := len(s.Paths()); got != 1 {
@@ -114,7 +114,7 @@ func TestAttachRefuses(t *testing.T) {
 
 	// It does not take its identity: nothing has changed, and a start that comes then knows nothing of it.
 	m.SetHook(refuses("/d3/.ais"))
-	_, err = s.Attach(t.Context(), "/d3")
+	_, err = s.AttachTo(t.Context(), "/d3", Main)
 	m.SetHook(nil)
 	if !errors.Is(err, syscall.EIO) || len(s.Paths()) != 1 {
 		t.Errorf("attach a disk that does not work: got %v and %d mountpaths, want EIO and 1", err, len(s.Paths()))
@@ -273,7 +273,7 @@ func TestLayoutsOfBeforeAreBounded(t *testing.T) {
 	first := s.Paths()[0].ID
 	var err error
 	for i := 1; err == nil; i++ {
-		if _, err = s.Attach(t.Context(), fmt.Sprintf("/d%d", i)); err == nil {
+		if _, err = s.AttachTo(t.Context(), fmt.Sprintf("/d%d", i), Main); err == nil {
 			part := &ais.SlotSet{}
 			part.Add(ais.Slot(i))
 			must(t, s.Moved(t.Context(), s.Arrangement(), part))

@@ -104,7 +104,7 @@ func allSlots() *ais.SlotSet {
 func TestCrashOfAChange(t *testing.T) {
 	ctx := t.Context()
 	second := func(s *Set) ais.MountpathID { return s.Paths()[1].ID }
-	attach := func(s *Set) error { _, err := s.Attach(ctx, "/d4"); return err }
+	attach := func(s *Set) error { _, err := s.AttachTo(ctx, "/d4", Main); return err }
 	retire := func(s *Set) error { return s.Retire(ctx, second(s), true) }
 	disable := func(s *Set) error { return s.Retire(ctx, second(s), false) }
 	move := func(s *Set) error { return s.Moved(ctx, s.Arrangement(), allSlots()) }

@@ -14,7 +14,7 @@
 //	                                          │
 //	          Set ◀── write target.json and identities, with the new boot epoch
 //	           │ ▲
-//	           │ └── Attach, Retire … Retired, Lose, Enable, Pin, Moved, Settled, Forget: each durable before it counts
+//	           │ └── AttachTo, Retire … Retired, Lose, Enable, Pin, Moved, Settled, Forget: each durable before it counts
 //	           └── Arrangement: how slots are to lie (Aim), and by which layouts of before some lie still
 //
 // # Where a slot lies

@@ -35,10 +35,10 @@ func TestNewDatasetsOfOnePoolAreRefused(t *testing.T) {
 	fsys := pools{datasets{newDisk(t)}}
 	wantRefused(t, strictOptions(fsys, "/a1", "/b1", "/a2"), ais.Invalid, "/a1", "/a2", "same filesystem")
 	s := mustOpen(t, strictOptions(fsys, "/a1"))
-	if _, err := s.Attach(t.Context(), "/a2"); !ais.IsKind(err, ais.Invalid) {
+	if _, err := s.AttachTo(t.Context(), "/a2", Main); !ais.IsKind(err, ais.Invalid) {
 		t.Errorf("attach in the same pool: got %v, want a refusal", err)
 	}
-	if p, err := s.Attach(t.Context(), "/b1"); err != nil || p.Filesystem() != "b" {
+	if p, err := s.AttachTo(t.Context(), "/b1", Main); err != nil || p.Filesystem() != "b" {
 		t.Errorf("attach in another pool: got %+v, %v", p, err)
 	}
 }

@@ -44,7 +44,7 @@ func loseAndEnable(t *testing.T, s *Set, id ais.MountpathID) *Path {
 func TestDirectIOIsUsedOnlyWhereItWorks(t *testing.T) {
 	s := mustOpen(t, options(pool{newDisk(t)}, "/plain", "/pool1", "/pool2"))
 	loseAndEnable(t, s, s.Paths()[2].ID)
-	if _, err := s.Attach(t.Context(), "/pool3"); err != nil {
+	if _, err := s.AttachTo(t.Context(), "/pool3", Main); err != nil {
 		t.Fatal(err)
 	}
 	for _, p := range s.Paths() {

@@ -206,7 +206,7 @@ func (w *world) step() {
 		w.say("enable %s at %s: %v", p.ID, w.at[p.ID], err)
 	case 10:
 		dir := fmt.Sprintf("/d%d", w.rng.IntN(4))
-		if p, err := w.s.Attach(ctx, dir); err == nil {
+		if p, err := w.s.AttachTo(ctx, dir, Main); err == nil {
 			w.joined(p)
 		} else {
 			w.say("attach %s: %v", dir, err)

@@ -206,12 +206,12 @@ func TestNestedMountpaths(t *testing.T) {
 	must(t, os.Symlink(at("disks/a"), at("link")))
 	for dir, word := range map[string]string{"disks/a/sub": "nested", "disks": "nested", "link/sub": "nested",
 		"disks/a/.ais/volumes/x": "deleted", "disks/a/.ais": "deleted", "link/.ais/x": "deleted", "other/.ais/x": "deleted"} {
-		_, err := s.Attach(t.Context(), at(dir))
+		_, err := s.AttachTo(t.Context(), at(dir), Main)
 		if !ais.IsKind(err, ais.Invalid) || !strings.Contains(err.Error(), word) {
 			t.Errorf("attach %s: got %v, want kind Invalid and %q", dir, err, word)
 		}
 	}
-	_, err := s.Attach(t.Context(), at("disks/ab"))
+	_, err := s.AttachTo(t.Context(), at("disks/ab"), Main)
 	must(t, err)
 	wantRefused(t, options(newDisk(t), "/a/.ais/b", "/a"), ais.Invalid, "deleted")
 }

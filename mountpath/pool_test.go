@@ -72,7 +72,7 @@ func TestCapacityDisksStandInForTheLastMainDisk(t *testing.T) {
 	must(t, err)
 	wantSlotsOn(t, s, "/hdd1", "/hdd2")
 
-	_, err = s.Attach(t.Context(), "/ssd2")
+	_, err = s.AttachTo(t.Context(), "/ssd2", Main)
 	must(t, err)
 	wantSlotsOn(t, s, "/hdd1", "/hdd2")
 	moveAll(t, s)

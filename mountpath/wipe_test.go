@@ -12,7 +12,7 @@ import (
 func TestPowerLossAfterADetachLeavesNothingWithoutTheVolumes(t *testing.T) {
 	m := newDisk(t)
 	s := mustOpen(t, options(m, "/d1"))
-	p, err := s.Attach(t.Context(), "/d2")
+	p, err := s.AttachTo(t.Context(), "/d2", Main)
 	must(t, err)
 	must(t, s.Retire(t.Context(), p.ID, true))
 	must(t, s.Moved(t.Context(), s.Arrangement(), allSlots()))

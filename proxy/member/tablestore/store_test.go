@@ -341,7 +341,7 @@ func TestTableFollowsTheMountpaths(t *testing.T) {
 	r.stores[1].Save(t.Context(), o, table)
 	disks := r.stores[1].Disks
 	old := disks.Paths()[0]
-	added := must(disks.Attach(t.Context(), "/b"))
+	added := must(disks.AttachTo(t.Context(), "/b", mountpath.Main))
 	must(0, added.Space.Refresh())
 	must(0, disks.Retire(t.Context(), old.ID, true))
 	r.round(0)
