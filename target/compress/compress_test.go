@@ -32,8 +32,9 @@ func TestCall(t *testing.T) {
 			}
 			return bytes.Clone(c.data), nil
 		}
-		wire := 0
+		calls, wire := 0, 0
 		got, err := Call(c.ctx, []byte{1}, size, func(request []byte) (reply []byte, err error) {
+			calls++
 			route := rpc.Route{Serve: func(_ context.Context, _ rpc.Peer, b []byte) ([]byte, error) { return handle(b) }}
 			reply, err = Serve(route)[0].Serve(t.Context(), rpc.Peer{}, request)
 			wire += len(reply)
@@ -42,8 +43,8 @@ func TestCall(t *testing.T) {
 		if err != nil || !bytes.Equal(got, c.data) {
 			t.Errorf("%s: got %d bytes, %v, want the data", c.name, len(got), err)
 		}
-		if wire < c.least || wire > c.longest {
-			t.Errorf("%s: %d bytes, want %d to %d", c.name, wire, c.least, c.longest)
+		if calls != 1 || wire < c.least || wire > c.longest {
+			t.Errorf("%s: %d bytes in %d calls, want %d to %d in one", c.name, wire, calls, c.least, c.longest)
 		}
 	}
 }
