@@ -7,11 +7,11 @@
 //
 // The four ideas of the system, and where they live:
 //
-//	cluster map   which nodes there are                       (package cmap, to come with clusters)
+//	cluster map   which nodes there are                       package cmap
 //	slot          one of 65,536 parts of the key space        Slot, below
-//	volume        an append-only file that packs records      package volume
-//	xaction       a job that outlives its request             package xact, to come with clusters
+//	volume        an append-only file that packs records      package mountpath/volume
+//	xaction       a job that outlives its request             package xact
 //
-// A write goes: front (bytes off the socket) → s3 or api (dialect) → target (slot, mountpath,
-// stamp) → volume (record, sync, index) and back.
+// A write goes: proxy (routing, S3 or REST) → target (slot, replicas, stamp) → mountpath (record,
+// sync, index) and back. Package ais/node puts them together.
 package ais

@@ -21,7 +21,7 @@ var realMachine = regexp.MustCompile(`^(` + strings.Join([]string{
 	`github.com/cockroachdb/pebble/v2/vfs\.Default`,
 	`/internal/(disk|sockets)\.OS`,
 	`/cmap/consensus\.(BootClock|LeaseClock)`,
-	`/mountpath\.(LockFile|InDataFolder)`,
+	`/mountpath\.LockFile`,
 	`/internal/transport/clusterca\.(Load|Save)`,
 }, "|") + `)$`)
 
