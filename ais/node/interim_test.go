@@ -158,3 +158,24 @@ func TestForceNewWorksBelowTheSupportedLevel(t *testing.T) {
 	r.wantThePicture()
 	former.wantThePicture()
 }
+
+func TestAnExportFromBelowTheSupportedLevelRestores(t *testing.T) {
+	voter, other, missing := oldPair(t)
+	r := startWaiting(t, voter, missing)
+	exported, err := r.client.Export(t.Context())
+	mustSucceed(t, err)
+	r.stop()
+	file := filepath.Join(t.TempDir(), "export")
+	mustSucceed(t, os.WriteFile(file, exported, 0o600))
+	for _, lost := range []string{"control", "tls"} {
+		mustSucceed(t, os.RemoveAll(filepath.Join(voter.Dir, lost)))
+	}
+	mustSucceed(t, ForceNew(t.Context(), voter, discarded(), file))
+
+	r = startWaiting(t, voter, missing)
+	defer r.stop()
+	second := launch(t, other, discarded())
+	defer second.stop()
+	r.wantThePicture()
+	second.wantThePicture()
+}

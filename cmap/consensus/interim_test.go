@@ -113,7 +113,11 @@ func TestTheVotesOfOlderNodesDoNotCount(t *testing.T) {
 	r := formOld(t, 3, oldLevel)
 	r.upgrade(1)
 	r.step(r.nodes[1], Releases{})
-	r.cut[[2]ais.NodeID{2, 3}], r.cut[[2]ais.NodeID{3, 2}] = true, true
+	for _, older := range []*member{r.nodes[2], r.nodes[3]} {
+		r.kill(older)
+		r.start(older, false)
+	}
+	r.order = r.order[:1] // they get no ticks, so they vote and never campaign
 	r.wantNeverPrimary()
 }
 
@@ -210,4 +214,13 @@ func TestTheFirstPrimaryOutlastsAWholeLease(t *testing.T) {
 	if waited := time.Duration(r.now - primary.office.elected); waited < primary.leaseLife() {
 		t.Errorf("it has waited %v, want at least %v", waited, primary.leaseLife())
 	}
+}
+
+func TestTheLevelRisesWhenAMissingNodeIsMarkedOut(t *testing.T) {
+	r := formOld(t, 3, oldLevel)
+	r.kill(r.nodes[3])
+	r.upgrade(1, 2)
+	r.tellReleases()
+	r.run(r.nodes[1].machine.judgeConfig().OutAfter + time.Minute)
+	r.wantLevel(feature.Automatic)
 }
