@@ -14,7 +14,6 @@ import (
 
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/test/integration/internal/compat"
 )
 
@@ -42,7 +41,7 @@ func writeJSON(t *testing.T, path string, v any) {
 }
 
 // TestCompatStoredData starts the current build on the directories that each release has left after a crash.
-// It builds a release only with -update.
+// It builds a release only with -update. The parts of one release run in turn, because they have the same addresses.
 func TestCompatStoredData(t *testing.T) {
 	t.Parallel()
 	for _, commit := range releasedCommits(t) {
@@ -50,30 +49,46 @@ func TestCompatStoredData(t *testing.T) {
 			if *updateFixtures && !t.Run("write", func(t *testing.T) { writeDataFixture(t, commit) }) {
 				return
 			}
-			d, saved := openDataFixture(t, commit)
-			d.verify("after crash recovery")
-			d.verifyIndexesConverted()
-			d.verifyUsageAndTags()
-			for _, n := range d.fleet.nodes {
-				awaitSealedControlState(t, n)
+			t.Run("all nodes", func(t *testing.T) { openWithAllNodes(t, commit) })
+			if full() || commit == releasedCommits(t)[0] || commit == lastUnsupportedRelease(t) {
+				t.Run("one node is forgotten", func(t *testing.T) { openWithoutANode(t, commit) })
 			}
-			devices := &compatDevices{releaseData: d}
-			for target, want := range saved.Devices {
-				if got := contentOf(devices.read(d.fleet.nodes[0], target)); got != want {
-					t.Errorf("%s: got %s, want %s", target, got, want)
-				}
-			}
-			d.fleet.awaitUpgrade("reversible", max(saved.Level, feature.Automatic))
-			d.configure("PATCH /v1/config", `{"upgrade.finalize_after": "2s"}`)
-			d.fleet.awaitUpgrade("finalized", control.Level)
-			d.verifyParity()
-			d.rebuildIndexes()
-			d.verify("after rebuilding the indexes")
-			for _, step := range loadChecks(saved.Steps) {
-				d.await(d.fleet.nodes[0], step)
-			}
-			d.verifyFeeds()
 		})
+	}
+}
+
+func openWithAllNodes(t *testing.T, commit string) {
+	d, saved := layOutDataFixture(t, commit)
+	d.fleet.begin(d.fleet.nodes...)
+	d.verify("after crash recovery")
+	d.verifyIndexesConverted()
+	d.verifyUsageAndTags()
+	for _, n := range d.fleet.nodes {
+		awaitSealedControlState(t, n)
+	}
+	d.verifyDevices(saved)
+	d.fleet.awaitUpgrade("reversible", max(saved.Level, levelOfRelease6))
+	d.configure("PATCH /v1/config", `{"upgrade.finalize_after": "2s"}`)
+	d.fleet.awaitUpgrade("finalized", control.Level)
+	d.verifyParity()
+	d.rebuildIndexes()
+	d.verify("after rebuilding the indexes")
+	d.runSteps(saved)
+	d.verifyFeeds()
+}
+
+func (d *releaseData) verifyDevices(saved *savedData) {
+	devices := &compatDevices{releaseData: d}
+	for target, want := range saved.Devices {
+		if got := contentOf(devices.read(d.fleet.nodes[0], target)); got != want {
+			d.t.Errorf("%s: got %s, want %s", target, got, want)
+		}
+	}
+}
+
+func (d *releaseData) runSteps(saved *savedData) {
+	for _, step := range loadChecks(saved.Steps) {
+		d.await(d.fleet.nodes[0], step)
 	}
 }
 
@@ -230,8 +245,8 @@ func (d *releaseData) describe() *savedData {
 	return saved
 }
 
-// openDataFixture starts the current build on a copy of a fixture.
-func openDataFixture(t *testing.T, commit string) (*releaseData, *savedData) {
+// layOutDataFixture prepares the current build to run on a copy of a fixture. It starts only the other cluster.
+func layOutDataFixture(t *testing.T, commit string) (*releaseData, *savedData) {
 	dir, saved := unpackFixture(t, commit, "data.tar.zst"), &savedData{}
 	importOK(t, json.Unmarshal([]byte(sourceText(t, dir, "data.json")), saved))
 	d := newReleaseData(t, saved.Level)
@@ -258,7 +273,6 @@ func openDataFixture(t *testing.T, commit string) (*releaseData, *savedData) {
 		d.far = layOut(&fleet{t: t, whole: t, bin: realProgram})
 		d.far.start()
 	}
-	d.fleet.begin(d.fleet.nodes...)
 	d.client = newRaw(d.fleet.nodes[0])
 	return d, saved
 }

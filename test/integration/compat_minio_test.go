@@ -3,8 +3,13 @@ package integration
 import (
 	"fmt"
 	"os/exec"
+	"testing"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/test/miniotest"
 )
 
 // storeMinIODefaults creates a bucket under the settings that give it MinIO's behavior.
@@ -102,4 +107,36 @@ func (d *releaseData) verifyWithClients(n *node) {
 	wantCLI(d.t, n, "", "bucket", "public", "rules/site/")
 	d.runChecks(n, []compatCheck{compatCall("GET /rules?policy", "").wantFacts("$.Statement has length 1")})
 	wantCLI(d.t, n, "tmp/", "bucket", "expire", "rules")
+}
+
+// TestCompatServerDirectory upgrades an 'ais server' that has taken over MinIO's drive, and goes back. Each start must
+// know from the files of the last one that the takeover has ended, and which root key it has to revoke.
+func TestCompatServerDirectory(t *testing.T) {
+	t.Parallel()
+	previous := buildSource(t, extractRelease(t, previousRelease(t)))
+	source := miniotest.StartWith(t, miniotest.Options{NoKMS: true})
+	importOK(t, source.Client.MakeBucket(t.Context(), "taken", minio.MakeBucketOptions{}))
+	for _, key := range []string{"kept", "deleted"} {
+		importPut(t, source.Client, "taken", key, "content", minio.PutObjectOptions{})
+	}
+	source.Kill()
+	_, n := layOutTakeover(t, source)
+	n.bin = previous
+	n.startServer()
+	root := credentials.Value{AccessKeyID: source.AccessKey, SecretAccessKey: source.SecretKey}
+	compatCall("DELETE /taken/deleted", "").with(root).must(t, newRaw(n))
+
+	for i, bin := range []string{realProgram, previous} {
+		former := root
+		root.AccessKeyID = fmt.Sprint("root-", i)
+		n.kill()
+		n.bin = bin
+		n.env = serverVariables(n, root.AccessKeyID, root.SecretAccessKey)
+		n.startServer()
+		newReleaseData(t, levelOfRelease6).runChecks(n, []compatCheck{
+			compatCall("GET /taken/kept", "").with(root).wantBytes([]byte("content")),
+			compatCall("GET /taken/deleted", "").with(root).wantStatus("404 NoSuchKey"),
+			compatCall("GET /taken/kept", "").with(former).wantStatus("403 InvalidAccessKeyId"),
+		})
+	}
 }
