@@ -22,14 +22,13 @@ var realMachine = regexp.MustCompile(`^(` + strings.Join([]string{
 	`/internal/(disk|sockets)\.OS`,
 	`/cmap/consensus\.(BootClock|LeaseClock)`,
 	`/mountpath\.LockFile`,
-	`/internal/transport/clusterca\.(Load|Save)`,
 }, "|") + `)$`)
 
 const (
-	isTheMachine    = "it implements the real machine"
-	releasedDefault = "it is the default of a released function, which a node overrides"
-	operatorsFile   = "it reads a file that the operator supplies"
-	kernelFigure    = "it reads a figure of the kernel"
+	isTheMachine  = "it implements the real machine"
+	overridden    = "it is a default, which a node overrides"
+	operatorsFile = "it reads a file that the operator supplies"
+	kernelFigure  = "it reads a figure of the kernel"
 )
 
 // machineExceptions are the files and folders of a node that may reach the real machine, with the reason.
@@ -40,9 +39,9 @@ var machineExceptions = map[string]string{
 	"cmap/consensus/clock.go":            isTheMachine,
 	"mountpath/lock.go":                  isTheMachine,
 	"api/client/client.go":               "it is the client library, which a node uses only for its types",
-	"internal/httpserver/listen.go":      releasedDefault,
-	"cmap/gossip/config.go":              releasedDefault,
-	"internal/transport/tls.go":          releasedDefault,
+	"internal/httpserver/listen.go":      overridden,
+	"cmap/gossip/config.go":              overridden,
+	"internal/transport/tls.go":          overridden,
 	"internal/httpserver/certificate.go": operatorsFile,
 	"xact/remote/webidentity.go":         operatorsFile,
 	"internal/userinput":                 operatorsFile,
