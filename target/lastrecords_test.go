@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/target/restorecheck"
 )
@@ -29,7 +30,7 @@ func (n checkerNetwork) Call(ctx context.Context, to ais.NodeID, path string, re
 			}
 		}
 	}
-	return nil, ais.Errorf(ais.NotFound, "no route")
+	return nil, ais.Errorf(ais.Unavailable, "connection refused")
 }
 
 // checkAgainst compares a target with its live peers, as its node does at a start.
@@ -37,21 +38,23 @@ func (s *script) checkAgainst(id ais.NodeID, peers ...ais.NodeID) {
 	checkers := map[ais.NodeID]*restorecheck.Checker{}
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
-	for _, id := range append(peers, id) {
-		s.checkAtStart(checkers, id)
-	}
+	s.checkAtStart(checkers, append(peers, id)...)
 	if err := checkers[id].Run(ctx, cancel); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-// checkAtStart gives a node a new checker, which must find no restore.
-func (s *script) checkAtStart(checkers map[ais.NodeID]*restorecheck.Checker, id ais.NodeID) {
+// checkAtStart gives nodes new checkers, which run side by side and must find no restore.
+func (s *script) checkAtStart(checkers map[ais.NodeID]*restorecheck.Checker, ids ...ais.NodeID) {
 	s.t.Helper()
-	checkers[id] = restorecheck.NewChecker(restorecheck.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Network: checkerNetwork{id, checkers}, Log: slog.New(slog.DiscardHandler),
-		Index: func() ais.ControlIndex { return 0 }, Reach: func(context.Context, ais.ControlIndex) error { return nil }, Lease: func() error { return nil }})
-	err := checkers[id].Check(s.ctx, s.nodes[id].target.RestoreDisks(), false, func(context.Context, []ais.MountpathID) error { return restorecheck.Error{} })
-	if err != nil {
+	for _, id := range ids {
+		checkers[id] = restorecheck.NewChecker(restorecheck.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Network: checkerNetwork{id, checkers}, Log: slog.New(slog.DiscardHandler),
+			Index: func() ais.ControlIndex { return 0 }, Reach: func(context.Context, ais.ControlIndex) error { return nil }, Lease: func() error { return nil }})
+	}
+	errs := flow.Map(len(ids), flow.Unlimited, func(i int) error {
+		return checkers[ids[i]].Check(s.ctx, s.nodes[ids[i]].target.RestoreDisks(), false, func(context.Context, []ais.MountpathID) error { return restorecheck.Error{} })
+	})
+	if err := errors.Join(errs...); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -188,9 +191,7 @@ func TestLostLastRecordComesBackFromADisplacedReplica(t *testing.T) {
 		s.stall(3)
 		home.start()
 		checkers := map[ais.NodeID]*restorecheck.Checker{}
-		for id := range ais.NodeID(3) {
-			s.checkAtStart(checkers, id+1)
-		}
+		s.checkAtStart(checkers, 1, 2, 3)
 		s.addNode()
 		s.checkAtStart(checkers, 4)
 		s.skipToNewestMap(3)
@@ -199,6 +200,7 @@ func TestLostLastRecordComesBackFromADisplacedReplica(t *testing.T) {
 		if err := checkers[3].Run(ctx, cancel); err != nil {
 			t.Fatal(err)
 		}
+		s.step() // the rig learns that the nodes are no longer in sync
 		s.settleMap()
 		s.wantConverged("new", 4, 3)
 	})

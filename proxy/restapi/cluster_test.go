@@ -182,8 +182,10 @@ func TestClusterInTrouble(t *testing.T) {
 			api.StateDegraded, "no primary answers (nobody has a majority)"},
 		"a silent node": {func(_ *testing.T, s *service) { s.fleet.silent[nodeB] = errors.New("refused") },
 			api.StateDegraded, "node " + nodeB.String() + " is alive and does not answer: refused"},
-		"a node that does not serve yet": {func(_ *testing.T, s *service) { s.fleet.unready = 100 },
-			api.StateDegraded, "node " + nodeB.String() + " does not serve objects yet: slots are being taken over"},
+		"a node that does not serve yet": {func(t *testing.T, s *service) {
+			s.fleet.propose(t, control.ClusterLevel{Level: control.Level})
+			s.fleet.unready = 100
+		}, api.StateDegraded, "node " + nodeB.String() + " does not serve objects yet: slots are being taken over"},
 		"a short takeover": {func(_ *testing.T, s *service) { s.fleet.unready = 1 }, api.StateOK, ""},
 		"a node that is down": {func(t *testing.T, s *service) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -151,12 +150,8 @@ func TestStartRefused(t *testing.T) {
 	if _, err := c.ChangeConfig(ctx, api.SettingsChange{"rebalance.enabled": &off}); err != nil {
 		t.Fatal(err)
 	}
-	before := s.state.View().Map().Version()
-	if _, err = c.StartXaction(ctx, api.XactionStart{Kind: "rebalance"}); !ais.IsKind(err, ais.Precondition) || !strings.Contains(err.Error(), "rebalance.enabled") {
-		t.Errorf("while disabled: got %v, want Precondition with the key", err)
-	}
-	if now := s.state.View().Map().Version(); now != before {
-		t.Errorf("the refused start made map version %d of %d", now, before)
+	if _, err = c.StartXaction(ctx, api.XactionStart{Kind: "rebalance"}); err != nil {
+		t.Errorf("rebalance.enabled must stop only automatic runs: got %v", err)
 	}
 }
 
