@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 // connection is the cluster that a command talks to, and the keys that it signs with.
@@ -209,7 +209,7 @@ func (g *globals) secretVariable(name string) (string, error) {
 	if value != "" {
 		return "", usagef("both %s and %s_FILE are set: unset one of them", name, name)
 	}
-	value, err := userinput.ReadSecret(file)
+	value, err := textfile.ReadSecret(file)
 	if err != nil {
 		return "", usagef("%s_FILE: %w", name, err)
 	}

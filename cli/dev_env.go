@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/internal/userinput"
 )
 
@@ -47,7 +48,7 @@ func readOrMakeEnv(path, endpoint, certificate string, getenv func(string) strin
 	e := devEnv{AccessKey: userinput.Variable(getenv("AIS_ROOT_ACCESS_KEY")), SecretKey: userinput.Variable(getenv("AIS_ROOT_SECRET_KEY")),
 		ClusterSecret: getenv("AIS_CLUSTER_SECRET")}
 	if b, err := os.ReadFile(path); err == nil {
-		e = parseEnv(string(userinput.Text(b)))
+		e = parseEnv(string(textfile.Decode(b)))
 	} else if !os.IsNotExist(err) {
 		return e, err
 	}
@@ -70,7 +71,7 @@ func lastPort(path string) int {
 	if err != nil {
 		return 0
 	}
-	e := parseEnv(string(userinput.Text(b)))
+	e := parseEnv(string(textfile.Decode(b)))
 	u, err := url.Parse(e.Endpoint)
 	if err != nil {
 		return 0

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 func (r *remote) identity() api.Identity { return api.Identity{Client: r.Client} }
@@ -115,7 +115,7 @@ func withProviderAdd(s Surroundings, g *globals, c *cobra.Command, create *api.I
 			if err != nil {
 				return err
 			}
-			if create.CA = string(userinput.Text(text)); create.CA == "" {
+			if create.CA = string(textfile.Decode(text)); create.CA == "" {
 				return usagef("%s is empty", caFile)
 			}
 		}

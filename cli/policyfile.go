@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 
+	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/internal/userinput"
 )
 
@@ -20,7 +21,7 @@ func readPolicyFile(s Surroundings, name string) (document []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	document = userinput.Text(document)
+	document = textfile.Decode(document)
 	if err := userinput.CheckJSON(document); err != nil {
 		return nil, usagef("%s: %w", name, err)
 	}

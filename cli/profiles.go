@@ -17,6 +17,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/internal/userinput"
 )
 
@@ -68,7 +69,7 @@ func profilePath(system string, getenv func(string) string) string {
 // readProfiles reads the profile file. A missing file has no profiles.
 func readProfiles(path string) (*profileFile, error) {
 	f := &profileFile{path: path, Profiles: map[string]profile{}}
-	text, err := userinput.ReadFile(path)
+	text, err := textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
 	}

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 // question asks for a value that the environment did not supply.
@@ -32,7 +32,7 @@ func promptFor(s Surroundings, questions ...question) error {
 			continue
 		}
 		line, err := read(q)
-		line = strings.TrimSpace(string(userinput.Text([]byte(line))))
+		line = strings.TrimSpace(string(textfile.Decode([]byte(line))))
 		switch {
 		case err != nil && err != io.EOF:
 			return ais.Errorf(ais.Invalid, "read the %s: %w", q.label, err)

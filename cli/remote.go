@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 // remote is the cluster as the object verbs see it.
@@ -65,7 +65,7 @@ func (c *connection) trusted() (*x509.CertPool, error) {
 	if c.caCert == "" {
 		return nil, nil
 	}
-	b, err := userinput.ReadFile(c.caCert)
+	b, err := textfile.Read(c.caCert)
 	if err != nil {
 		return nil, ais.Errorf(ais.Invalid, "ca-cert: %w", err)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 func newRemotes(s Surroundings, g *globals) *cobra.Command {
@@ -51,7 +51,7 @@ as USER:PASSWORD. With --anonymous or --web-identity-file there are no keys.`,
 				if err != nil {
 					return err
 				}
-				if create.CA = string(userinput.Text(text)); create.CA == "" {
+				if create.CA = string(textfile.Decode(text)); create.CA == "" {
 					return usagef("%s is empty", caFile)
 				}
 			}

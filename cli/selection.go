@@ -13,7 +13,7 @@ import (
 
 	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/braces"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 // selection holds the flags of get that name objects and members one by one.
@@ -105,7 +105,7 @@ func readSelection(r io.Reader) (iter.Seq[selected], error) {
 		return nil, fmt.Errorf("read the list: %w", err)
 	}
 	return func(yield func(selected) bool) {
-		for line := range strings.SplitSeq(string(userinput.Text(text)), "\n") {
+		for line := range strings.SplitSeq(string(textfile.Decode(text)), "\n") {
 			if name, member, _ := strings.Cut(line, "\t"); line != "" && !yield(selected{name, member}) {
 				return
 			}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/internal/userinput"
 )
 
@@ -90,7 +91,7 @@ func Settings() (all []Setting) {
 func fromFile(secret Setting) Setting {
 	return Setting{Name: secret.Name + "-file", Usage: "file that holds the value of " + secret.Variable(), fileOf: secret.Name,
 		apply: one(func(c *Config, path string) error {
-			value, err := userinput.ReadSecret(path)
+			value, err := textfile.ReadSecret(path)
 			if err != nil {
 				return err
 			}

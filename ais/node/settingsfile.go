@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/internal/userinput"
 )
 
@@ -22,7 +23,7 @@ func readFile(path string) (file map[string][]string, where func(key string) str
 	if path == "" {
 		return nil, nil, nil
 	}
-	b, err := userinput.ReadFile(path)
+	b, err := textfile.Read(path)
 	if err != nil {
 		return nil, nil, ais.Errorf(ais.Invalid, "configuration file: %w", err)
 	}

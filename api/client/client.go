@@ -20,7 +20,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
-	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/restwire"
 )
 
@@ -142,7 +141,9 @@ func (c *Client) do(ctx context.Context, k *call) (*http.Response, error) {
 		if !ais.IsKind(err, ais.Unavailable) || try == triesMax || time.Since(began) >= triesWithin || ctx.Err() != nil || !rewind(ctx, k.body, sent) {
 			return nil, err
 		}
-		if flow.Sleep(ctx, retryAfter(resp)) != nil {
+		select {
+		case <-time.After(retryAfter(resp)):
+		case <-ctx.Done():
 			return nil, err
 		}
 	}

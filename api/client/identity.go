@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/flow"
 )
 
 // Identity manages the identity providers of a cluster.
@@ -79,8 +78,10 @@ func (s *SignIn) Device(ctx context.Context, provider string, show func(*LoginSt
 	show(start)
 	end := s.client.now().Add(time.Duration(start.ExpiresSeconds) * time.Second)
 	for pause := time.Duration(max(start.IntervalSeconds, 1)) * time.Second; s.client.now().Before(end); {
-		if err := flow.Sleep(ctx, pause); err != nil {
-			return nil, err
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
 		}
 		switch login, err := s.complete(ctx, LoginProof{Provider: provider, DeviceCode: start.DeviceCode}); {
 		case err != nil || login.State == LoginDone:

@@ -10,7 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/bulktls"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 // Certificate is the port's certificate with its key, as two PEM files hold them. When the files change, whoever
@@ -104,7 +104,7 @@ func (c *Certificate) load() error {
 		info, err := os.Stat(name)
 		if err == nil {
 			seen[i] = info
-			text[i], err = userinput.ReadFile(name)
+			text[i], err = textfile.Read(name)
 		}
 		if err != nil {
 			return ais.NounErrorf(ais.Invalid, ais.NounConfig, "certificate: %w", err)

@@ -1,6 +1,6 @@
-// Package userinput reads values and text files as people type and save them.
+// Package userinput reads values as people type them.
 //
-// It is the one place that decides what 7d, 10G, True, off, yesterday, a comma or a byte order mark means, for flags,
+// It is the one place that decides what 7d, 10G, True, off, yesterday or a comma means, for flags,
 // configuration, job parameters and request bodies alike. Input with more than one plausible meaning
 // is refused with an error that says what to write instead.
 //

@@ -58,14 +58,6 @@ func TestBoolIntPercent(t *testing.T) {
 		map[string]string{"1": "ambiguous", "0.3": "ambiguous", "101%": "0% to 100%", "2.5%": "whole", "%": "percentage", "-1%": "percentage"})
 }
 
-func TestText(t *testing.T) {
-	for _, s := range []string{"é\nb\n", "\ufeffé\r\nb\r\n", "\xff\xfe\xe9\x00\r\x00\n\x00b\x00\n\x00", "\xfe\xff\x00\xe9\x00\n\x00b\x00\n"} {
-		if got := string(Text([]byte(s))); got != "é\nb\n" {
-			t.Errorf("Text(%q) = %q", s, got)
-		}
-	}
-}
-
 func TestCheckJSON(t *testing.T) {
 	check(t, func(s string) (bool, error) { return true, CheckJSON([]byte(s)) }, map[string]bool{`{"é": [1]}` + "\n": true}, map[string]string{
 		" ":                  "line 1, column 1: unexpected end",
@@ -111,7 +103,7 @@ func FuzzValues(f *testing.F) {
 		if p, err := Percent(s); err == nil && (p < 0 || p > 100) {
 			t.Errorf("percentage %q = %d", s, p)
 		}
-		if text := Text([]byte(s)); CheckJSON(text) == nil && !json.Valid(text) {
+		if text := []byte(s); CheckJSON(text) == nil && !json.Valid(text) {
 			t.Errorf("%q passes as JSON", text)
 		}
 	})

@@ -16,7 +16,7 @@ import (
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/restwire"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -156,7 +156,7 @@ func readBody(r *http.Request, v any) error {
 	if err != nil {
 		return err
 	}
-	b = userinput.Text(b)
+	b = textfile.Decode(b)
 	if err = restwire.DecodeStrict(b, v, true); err != nil {
 		err = explainJSON(b, v, err)
 	} else {

@@ -12,7 +12,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/restwire"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/proxy/batch"
 )
 
@@ -39,7 +39,7 @@ func (h *Handler) serveBatch(who *asked, query []byte) error {
 	if err != nil {
 		return err
 	}
-	request, err := decodeBatch(userinput.Text(body))
+	request, err := decodeBatch(textfile.Decode(body))
 	if err != nil {
 		return ais.Errorf(ais.Invalid, "request body: %w", err)
 	}

@@ -15,7 +15,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
@@ -88,7 +88,7 @@ func (h *Handler) putPolicy(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	document = userinput.Text(document)
+	document = textfile.Decode(document)
 	if err := h.checkDocument(w, document); err != nil {
 		return err
 	}

@@ -44,6 +44,7 @@ var machineExceptions = map[string]string{
 	"internal/transport/tls.go":          overridden,
 	"internal/httpserver/certificate.go": operatorsFile,
 	"xact/remote/webidentity.go":         operatorsFile,
+	"internal/textfile":                  operatorsFile,
 	"internal/userinput":                 operatorsFile,
 	"internal/resources/memory.go":       kernelFigure,
 	"ais/nodedir/owner.go":               "it changes the user of an offline command",

@@ -16,7 +16,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 const tokenFileMax = 20_000 // bytes; the limit of Amazon's STS
@@ -93,7 +93,7 @@ func (w *webIdentity) readToken() (string, error) {
 	if err == nil && info.Mode().IsRegular() && info.Size() > 0 && info.Size() <= tokenFileMax {
 		text, _ = os.ReadFile(w.file) // without the text there is no token
 	}
-	token := strings.TrimSpace(string(userinput.Text(text)))
+	token := strings.TrimSpace(string(textfile.Decode(text)))
 	if !isJWT(token) {
 		return "", ais.NounErrorf(ais.Denied, control.NounRemote, "remote %q needs a JWT in %s, readable by the ais process of every node", w.client.Name, w.file)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/internal/userinput"
 )
 
@@ -65,7 +66,7 @@ func (f *File) err() error {
 // Parse checks all that needs no cluster, and reads the secrets. The error is an *Error.
 func Parse(s Source) (*File, error) {
 	f := &File{Source: s, sections: map[string][]*resource{}, index: map[address]*resource{}}
-	text := userinput.Text(s.Text)
+	text := textfile.Decode(s.Text)
 	root := f.document(text)
 	if root == nil {
 		return nil, f.err()

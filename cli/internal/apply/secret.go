@@ -11,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 // secret is a value that is never printed. The cluster does not return it, so one that was read there is empty.
@@ -56,9 +56,9 @@ func (f *File) readSecret(n *yaml.Node) (secret, error) {
 			err = fmt.Errorf("the variable %s is not set", ref.Env)
 		}
 	case filepath.IsAbs(ref.File):
-		value, err = userinput.ReadSecret(ref.File)
+		value, err = textfile.ReadSecret(ref.File)
 	default:
-		value, err = userinput.ReadSecret(filepath.Join(f.Dir, ref.File))
+		value, err = textfile.ReadSecret(filepath.Join(f.Dir, ref.File))
 	}
 	if err != nil && ref.Optional {
 		return secret{missing: err.Error()}, nil

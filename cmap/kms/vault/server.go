@@ -17,7 +17,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/sockets"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 const (
@@ -145,7 +145,7 @@ func (s server) request(ctx context.Context, token, path string, in fields) (*ht
 func (s server) client() (*http.Client, error) {
 	trust := &tls.Config{}
 	if s.CAFile != "" {
-		pem, err := userinput.ReadFile(s.CAFile)
+		pem, err := textfile.Read(s.CAFile)
 		if err != nil {
 			return nil, fmt.Errorf("vault-ca-file: %w", err)
 		}

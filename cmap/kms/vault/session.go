@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 const (
@@ -164,7 +164,7 @@ func (s *session) proof() (method string, _ fields, _ error) {
 }
 
 func readCredential(setting, path string) (string, error) {
-	secret, err := userinput.ReadSecret(path)
+	secret, err := textfile.ReadSecret(path)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", setting, err)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/notify"
 	"github.com/ais/ais/internal/sockets"
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 const (
@@ -58,7 +58,7 @@ func readRoots(files disk.FS, path string) (*x509.CertPool, error) {
 		return nil, fmt.Errorf("%s is larger than %d MiB", path, caFileMax>>20)
 	}
 	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(userinput.Text(text)) {
+	if !roots.AppendCertsFromPEM(textfile.Decode(text)) {
 		return nil, fmt.Errorf("%s holds no PEM certificate", path)
 	}
 	return roots, nil

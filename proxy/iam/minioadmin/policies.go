@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/policy"
 	"github.com/ais/ais/internal/policy/miniopolicy"
+	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/internal/userinput"
 )
 
@@ -21,7 +22,7 @@ type translated struct {
 }
 
 func (r *request) translate(text []byte) (translated, error) {
-	text = userinput.Text(text)
+	text = textfile.Decode(text)
 	if err := userinput.CheckJSON(text); err != nil {
 		return translated{}, malformedPolicy.errorf("policy document: %w", err)
 	}

@@ -12,7 +12,7 @@ import (
 	"path"
 	"time"
 
-	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/internal/textfile"
 )
 
 // BytesMax bounds an export and each file in it.
@@ -122,7 +122,7 @@ func readJSON(tree fs.FS, name string, into any) error {
 	if err = errors.Join(err, file.Close()); err != nil {
 		return err
 	}
-	b = userinput.Text(b)
+	b = textfile.Decode(b)
 	err = json.Unmarshal(b, into)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return fmt.Errorf("invalid JSON in line %d, at byte %d", 1+bytes.Count(b[:syntax.Offset], []byte("\n")), syntax.Offset)

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/internal/userinput"
 )
 
@@ -71,7 +72,7 @@ func (e *environment) readSecretFile(name, secrets string) error {
 		e.used[name+"_FILE"] = optional
 		return nil
 	}
-	value, err := userinput.ReadSecret(path)
+	value, err := textfile.ReadSecret(path)
 	if err != nil {
 		return ais.Errorf(ais.Invalid, "%s_FILE: %w", name, err)
 	}
@@ -99,7 +100,7 @@ func (e *environment) readVariablesFile() (map[string]string, error) {
 	if path == "" || slices.Contains(optionalFiles[:], path) && !exists(path) {
 		return nil, nil
 	}
-	text, err := userinput.ReadFile(path)
+	text, err := textfile.Read(path)
 	if err != nil {
 		return nil, ais.Errorf(ais.Invalid, "MINIO_CONFIG_ENV_FILE: %w", err)
 	}

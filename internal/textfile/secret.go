@@ -1,4 +1,4 @@
-package userinput
+package textfile
 
 import (
 	"io"
@@ -26,7 +26,7 @@ func ReadSecret(path string) (string, error) {
 	if len(b) > secretMax {
 		return "", ais.Errorf(ais.Invalid, "%s is larger than 64 KiB: the file must hold only the secret", path)
 	}
-	secret := strings.TrimSpace(string(Text(b)))
+	secret := strings.TrimSpace(string(Decode(b)))
 	if secret == "" {
 		return "", ais.Errorf(ais.Invalid, "%s is empty: write the secret into it", path)
 	}
