@@ -87,10 +87,5 @@ func (c outdatedCheck) current(w *replica.Word) bool {
 func (c outdatedCheck) witnesses(w *replica.Word) bool { return c.current(w) && w.Groups[0] }
 
 func (c outdatedCheck) list(ctx context.Context, from ais.NodeID, slot ais.Slot) ([]volume.Item, error) {
-	listed, err := c.opt.Neighbors.ScanAll(ctx, from, c.m, slot, c.copies, ais.Stamp{}, c.witnesses)
-	var items []volume.Item
-	for i := range listed {
-		items = append(items, listed[i])
-	}
-	return items, err
+	return c.opt.Neighbors.ScanAll(ctx, from, c.m, slot, c.copies, ais.Stamp{}, c.witnesses)
 }
