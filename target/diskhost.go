@@ -135,6 +135,10 @@ func (h diskHost) Incomplete(st *volume.Store, copies int) bool {
 
 func (h diskHost) Interrupt(slot ais.Slot) { h.t.slots.Interrupt(slot) }
 
+func (h diskHost) AwaitWrites(ctx context.Context, slot ais.Slot, items []volume.Item) error {
+	return h.t.slots.At(slot).AwaitWrites(ctx, items)
+}
+
 func (h diskHost) Heal(ctx context.Context, m *mount, slot ais.Slot) error {
 	_, err := h.t.healRead(ctx, m, slot)
 	return err

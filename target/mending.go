@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
+	"github.com/ais/ais/target/internal/slots"
 )
 
 // mending copies the uncommitted items of a slot, for one copy count, to all of its replicas.
@@ -23,6 +24,9 @@ type mending struct {
 
 // replicate fetches those of the items that are not here, and then sends all of them to the other replicas.
 func (m *mending) replicate(ctx context.Context, items []volume.Item) error {
+	if !m.quiet {
+		return m.replicateBetweenWrites(ctx, items)
+	}
 	remote := map[ais.NodeID][]volume.Item{}
 	for i := range items {
 		if id, ok := m.from[neighbor.KeyOf(&items[i])]; ok {
@@ -40,6 +44,30 @@ func (m *mending) replicate(ctx context.Context, items []volume.Item) error {
 		}
 	}
 	return nil
+}
+
+// replicateBetweenWrites is replicate for a slot that is being served. No request for a key runs between the arrival
+// of its item here and that on the last replica.
+func (m *mending) replicateBetweenWrites(ctx context.Context, items []volume.Item) error {
+	for i := range items {
+		if err := m.replicateServed(ctx, items[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (m *mending) replicateServed(ctx context.Context, it volume.Item) error {
+	from, remote := m.from[neighbor.KeyOf(&it)]
+	if !remote {
+		return m.spread(ctx, &it)
+	}
+	return m.t.slots.At(m.slot).BetweenWrites(ctx, slots.Key{Bucket: it.Bucket, Name: it.Name}, func() error {
+		if err := m.pullIntact(ctx, from, []volume.Item{it}); err != nil {
+			return err
+		}
+		return m.spread(ctx, &it)
+	})
 }
 
 // pull fetches the items that a member has listed: all at once, and one by one if it cannot read them all.

@@ -187,7 +187,7 @@ func (t *Target) Abort(ctx context.Context, b *ais.Bucket, name string, id ais.W
 }
 
 // Complete joins the parts of an upload into an object: one record, and the parts that it does not
-// name die. Completing again what is completed gives the same answer.
+// name die. Completing again gives the same answer, as long as the key has that object.
 func (t *Target) Complete(ctx context.Context, r *ais.CompleteRequest) (*ais.Object, error) {
 	if err := t.enter(r.Bucket.ID); err != nil {
 		return nil, err
@@ -198,7 +198,7 @@ func (t *Target) Complete(ctx context.Context, r *ais.CompleteRequest) (*ais.Obj
 		return nil, err
 	}
 	o.need = needUpload(r.Upload)
-	tx, _, err := t.hold(ctx, o)
+	tx, found, err := t.hold(ctx, o)
 	if err != nil {
 		return nil, err
 	}
@@ -211,7 +211,7 @@ func (t *Target) Complete(ctx context.Context, r *ais.CompleteRequest) (*ais.Obj
 	defer c.End()
 	if c.Done != nil {
 		t.drop(o)
-		return c.Done, nil
+		return o.repeated(r.Upload, c.Done, found)
 	}
 	p, err := o.complete(ctx, t, c, r)
 	if err != nil {
@@ -222,6 +222,26 @@ func (t *Target) Complete(ctx context.Context, r *ais.CompleteRequest) (*ais.Obj
 		return nil, err
 	}
 	return p.Object, nil
+}
+
+// repeated answers a completion of a closed upload with the object that the closing record describes. That record alone
+// does not prove the object: after a failure it can reach the replicas although another write has replaced its COMMIT.
+func (o *operation) repeated(id ais.WriteID, made *ais.Object, found *finding) (*ais.Object, error) {
+	stored, err := o.tx.Version(made.Version)
+	if err != nil {
+		return nil, err
+	}
+	if found.isRemote(made.Version) {
+		i, err := found.row(&made.Version)
+		if err != nil {
+			return nil, err
+		}
+		stored = found.rows[i].object
+	}
+	if stored == nil || stored.DeleteMarker || stored.Attributes.ETag != made.Attributes.ETag {
+		return nil, ais.NounErrorf(ais.NotFound, ais.NounUpload, "upload %s is closed, and %q has been replaced or deleted", id, o.name)
+	}
+	return made, nil
 }
 
 // complete forms the record of a completion.

@@ -97,14 +97,15 @@ type History struct {
 	name string
 
 	sync.Mutex
-	base   ID    // what the key held at baseAt, when nothing was under way
-	baseAt int64 //
-	ops    []*Op // since
-	values map[ID]*written
-	open   int  // changes under way
-	held   int  // by how many it is used
-	closed bool // no more changes
-	bad    bool // a violation was found already
+	base    ID    // what the key held at baseAt, when nothing was under way
+	baseAt  int64 //
+	ops     []*Op // since
+	values  map[ID]*written
+	open    int  // changes under way
+	changes int  // begun so far
+	held    int  // by how many it is used
+	closed  bool // no more changes
+	bad     bool // a violation was found already
 }
 
 func newHistory(name string, now int64) *History {
@@ -118,6 +119,7 @@ func (h *History) begin(o *Op) {
 	defer h.Unlock()
 	o.Return = never
 	h.open++
+	h.changes++
 	h.ops = append(h.ops, o)
 }
 

@@ -450,7 +450,7 @@ func (w *worker) checkUpload(h *History, id string, r *reply) {
 }
 
 // complete completes an upload. The same completion is sent again if its outcome is not known: it is one
-// change, and is answered as the first time.
+// change, and is answered as the first time, unless another change may have replaced its object.
 func (w *worker) complete(ctx context.Context, h *History, v *Value, id string, k *call) {
 	o := &Op{Kind: Write, Value: v.ID, How: "complete"}
 	outcome, r := w.attempt(ctx, h, k, o)
@@ -460,8 +460,15 @@ func (w *worker) complete(ctx context.Context, h *History, v *Value, id string, 
 		h.doubt(o)
 		again := &Op{Kind: Write, Value: v.ID, How: "complete", Node: w.pickNode(), Worker: w.id}
 		r, err := w.client.do(context.WithoutCancel(ctx), again.Node, k)
+		if outcome == Unknown && r != nil && r.status == http.StatusNotFound && h.contested() {
+			w.answered("multipart", tries+1, false)
+			return
+		}
 		w.checkUpload(h, id, r)
-		if got := w.outcome(again, r, err); got == Done {
+		switch w.outcome(again, r, err) {
+		case Unknown:
+			outcome = Unknown
+		case Done:
 			h.settle(o, w.now())
 			if err := h.noteETag(v.ID, bodyTag(r)); err != nil {
 				w.ledger.violation(&Violation{Kind: WrongBytes, Key: h.name, Message: err.Error(), History: h.tell()})
@@ -470,6 +477,13 @@ func (w *worker) complete(ctx context.Context, h *History, v *Value, id string, 
 		}
 	}
 	w.answered("multipart", tries, outcome != Done && ctx.Err() == nil)
+}
+
+// contested reports whether the key has had more than one change. A recovery can order even an earlier one last.
+func (h *History) contested() bool {
+	h.Lock()
+	defer h.Unlock()
+	return h.changes > 1
 }
 
 // settle notes that a change of unknown outcome is known to be done by now.

@@ -107,7 +107,7 @@ func (t *transfer) scan(ctx context.Context, from ais.NodeID) error {
 		}
 		lacking, records, postponed := postponeClosings(t.noteListed(page.Items), page.Records, page.Word.Stable)
 		closings = append(closings, postponed...)
-		refusal, err := t.fetch(ctx, from, lacking, records)
+		refusal, err := t.fetchAroundWrites(ctx, from, lacking, records)
 		if err != nil {
 			return err
 		}
@@ -120,16 +120,55 @@ func (t *transfer) scan(ctx context.Context, from ais.NodeID) error {
 		}
 		after = page.Items[len(page.Items)-1].Modified
 	}
-	if refused != nil || len(closings) == 0 {
+	if refused != nil {
 		return refused
 	}
-	refusal, err := t.fetch(ctx, from, closings, nil)
+	return t.fetchClosings(ctx, from, closings)
+}
+
+// fetchClosings stores uncommitted records that close uploads. A write of the upload has checked that it is open, so
+// they must not arrive during one.
+func (t *transfer) fetchClosings(ctx context.Context, from ais.NodeID, closings []volume.Item) error {
+	if t.st.Home() != t.opt.Self {
+		return t.fetchAll(ctx, from, closings)
+	}
+	for i := range closings {
+		err := t.opt.Slots.At(t.slot).BetweenWrites(ctx, keyOf(&closings[i]), func() error {
+			return t.fetchAll(ctx, from, closings[i:i+1])
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *transfer) fetchAll(ctx context.Context, from ais.NodeID, items []volume.Item) error {
+	if len(items) == 0 {
+		return nil
+	}
+	refusal, err := t.fetch(ctx, from, items, nil)
 	if err := cmp.Or(err, refusal); err != nil {
 		return err
 	}
-	t.noteStored(closings)
+	t.noteStored(items)
 	return nil
 }
+
+// fetchAroundWrites is fetch, apart from this target's own writes of the keys.
+func (t *transfer) fetchAroundWrites(ctx context.Context, from ais.NodeID, items []volume.Item, records [][]replica.Record) (refusal, err error) {
+	slot := t.opt.Slots.At(t.slot)
+	if err := slot.AwaitWrites(ctx, items); err != nil {
+		return nil, err
+	}
+	refusal, err = t.fetch(ctx, from, items, records)
+	if err != nil {
+		return nil, err
+	}
+	return refusal, slot.AwaitWrites(ctx, items)
+}
+
+func keyOf(it *volume.Item) slots.Key { return slots.Key{Bucket: it.Bucket, Name: it.Name} }
 
 // postponeClosings takes the uncommitted records that close uploads out of items, of which the first have come with their
 // records.
@@ -230,7 +269,7 @@ func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []volume.It
 func (t *transfer) forgetLooks(items []volume.Item) {
 	for i := range items {
 		if it := &items[i]; t.word.Stable.Less(it.Modified) {
-			t.opt.Slots.At(t.slot).ForgetLook(slots.Key{Bucket: it.Bucket, Name: it.Name})
+			t.opt.Slots.At(t.slot).ForgetLook(keyOf(it))
 		}
 	}
 }

@@ -249,9 +249,6 @@ func (p *play) finish(n int, pass *keyPass) bool {
 
 // claimSlot is Pass.flush.
 func (p *play) claimSlot(n int) {
-	if p.nodes[n].ready && p.writing() && p.has(homesReconcileBetweenWrites) {
-		return
-	}
 	if p.nodes[n].ready && p.has(homesReconcileBeforeTheyClaim) && (!p.allMembersRun() || !p.reconcile(n)) {
 		return
 	}

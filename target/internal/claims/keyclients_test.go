@@ -30,6 +30,8 @@ func (q request) String() string {
 type outcome struct {
 	object, part       uint8
 	aborted, completed bool
+	contested          bool                 // a put or a delete has begun
+	overtaken          bool                 // see overtake
 	open               [requestsMax]request // those that may still take effect
 	void               uint8                // a bit for each that took effect on a closed upload. It cannot be acknowledged
 }
@@ -39,7 +41,7 @@ type outcome struct {
 func (o outcome) after(i int) outcome {
 	q := o.open[i]
 	value := uint8(firstValue + 1 + i)
-	closed := o.aborted || o.completed
+	closed := o.closed()
 	o.open[i] = 0
 	if closed && q >= putPart {
 		o.void |= 1 << i
@@ -61,18 +63,35 @@ func (o outcome) after(i int) outcome {
 	return o
 }
 
+func (o outcome) closed() bool { return o.aborted || o.completed || o.overtaken }
+
+// overtake lets completion i close its upload without an object, because another write of the key has replaced its
+// COMMIT on a replica. The completion is then never acknowledged, nor is a repetition.
+func (o outcome) overtake(i int) outcome {
+	o.open[i] = 0
+	o.void |= 1 << i
+	o.overtaken = true
+	return o
+}
+
+func (o outcome) begin(i int, q request) outcome {
+	o.open[i] = q
+	o.contested = o.contested || q == putObject || q == deleteObject
+	return o
+}
+
 // showsUpload reports whether ListParts, or a repeated completion, may be answered from a store.
 func (o outcome) showsUpload(s keyStore) bool {
 	closing := s[closingPlace]
 	switch {
 	case s[uploadPlace].kind == uploadRow:
-		return !o.aborted && !o.completed && o.part == s[partPlace].value
+		return !o.closed() && o.part == s[partPlace].value
 	case closing.kind == abortRow:
 		return o.aborted
 	case closing.stamp != 0:
 		return o.completed
 	}
-	return o.aborted || o.completed
+	return o.closed()
 }
 
 // outcomes is the checker of linearizability: all outcomes that are possible by now. Equal sets are one instance.
@@ -138,11 +157,14 @@ func (c checker) after(s *outcomes, x reply) *outcomes {
 			if q != 0 {
 				add(o.after(i))
 			}
+			if q == completeUpload && o.contested {
+				add(o.overtake(i))
+			}
 		}
 	}
 	for _, o := range s.all {
 		if x.kind == requestBegun {
-			o.open[x.index] = x.request
+			o = o.begin(x.index, x.request)
 		}
 		if x.fits(o) {
 			add(o)

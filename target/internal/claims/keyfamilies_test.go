@@ -32,10 +32,9 @@ const (
 	noUploadReplacesAClosingRow
 	partsAreFoundWithoutTheirUpload
 	committedRowsKeepTheirStamps
-
-	// The product lacks these. The search assumes them, so that their faults hide no others: see TestOpenFaults.
 	homesAwaitTheirPendingRows
 	homesReconcileBetweenWrites
+	repeatedCompletionsNeedTheObject
 )
 
 // on returns the traces of some requests on a cluster, with one crash.
@@ -64,10 +63,7 @@ func TestEveryPairOfRequests(t *testing.T) {
 	var families []keyFamily
 	for first := putObject; first <= completeUpload; first++ {
 		for second := putObject; second <= completeUpload; second++ {
-			families = append(families, on(2, 2, first, second))
-			if first != completeUpload || second > deleteObject { // TestOpenFaults has the others
-				families = append(families, on(3, 3, first, second))
-			}
+			families = append(families, on(2, 2, first, second), on(3, 3, first, second))
 		}
 	}
 	wantNoCounterexample(t, families...)
@@ -93,6 +89,11 @@ func TestRequestsWhileANodeIsReplaced(t *testing.T) {
 
 func TestOneLostWriteReturns(t *testing.T) {
 	wantNoCounterexample(t, on(2, 2, putObject).under(1, lostWrites), on(3, 2, putObject).under(1, lostWrites))
+}
+
+// No rule helps if every replica loses the write. Such disks are outside the fault model.
+func TestTwoLostWritesDoNotReturn(t *testing.T) {
+	wantCounterexamples(t, map[string]removal{"disks that ignore syncs": {in: on(2, 2, putObject).under(2, crashes|lostWrites)}})
 }
 
 // removal is a family in which some rules are needed. Two are removed together if each covers the other.
@@ -130,6 +131,9 @@ func TestEachRuleIsNeeded(t *testing.T) {
 		"unreadable row":       {unreadableRowsCostTheClaim, put.under(2, crashes|unreadableRows)},
 		"last writes":          {lastWritesAreChecked, put.under(1, lostWrites)},
 		"part without upload":  {partsAreFoundWithoutTheirUpload, on(3, 2, putPart).under(2, crashes)},
+		"own pending row":      {homesAwaitTheirPendingRows, on(3, 3, putObject)},
+		"old abort":            {homesReconcileBetweenWrites, on(3, 3, abortUpload, completeUpload)},
+		"hidden completion":    {repeatedCompletionsNeedTheObject, on(3, 3, completeUpload, putObject)},
 	})
 	hiddenPart := on(2, 2, abortUpload, putPart).under(2, crashes)
 	wantCounterexamples(t, testsize.Pick(nil, map[string]removal{
@@ -145,16 +149,13 @@ func TestEachRuleIsNeeded(t *testing.T) {
 	}))
 }
 
-// TestOpenFaults has the counterexamples to today's rules, which docs/guarantees.md lists. It prints them with -v.
+// TestOpenFaults requires that there is none in the families that are hardest for a backfilling home.
 func TestOpenFaults(t *testing.T) {
-	wantCounterexamples(t, map[string]removal{
-		"a backfill shows the home's pending write":   {homesAwaitTheirPendingRows, on(3, 3, putObject)},
-		"an old abort overtakes a pending completion": {homesReconcileBetweenWrites, on(3, 3, abortUpload, completeUpload)},
-		"a put hides a completion":                    {in: on(3, 3, completeUpload, putObject)},
-		"a delete hides a completion":                 {in: on(3, 3, completeUpload, deleteObject)},
-		"disks that ignore syncs":                     {in: on(2, 2, putObject).under(2, crashes|lostWrites)},
-	})
-	wantCounterexamples(t, testsize.Pick(nil, map[string]removal{
-		"a closing record outlasts its COMMIT": {in: on(3, 2, putObject, completeUpload).under(2, crashes)},
-	}))
+	wantNoCounterexample(t,
+		on(3, 3, putObject),
+		on(3, 3, abortUpload, completeUpload),
+		on(3, 3, completeUpload, putObject),
+		on(3, 3, completeUpload, deleteObject),
+	)
+	wantNoCounterexample(t, testsize.Pick(nil, []keyFamily{on(3, 2, putObject, completeUpload).under(2, crashes)})...)
 }

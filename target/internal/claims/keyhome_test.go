@@ -21,6 +21,14 @@ func (p *play) see(x reply) {
 	}
 }
 
+// readUpload is ListParts, or a repeated completion. Without the object, that gets NoSuchUpload: operation.repeated.
+func (p *play) readUpload(s keyStore) {
+	if s[closingPlace].kind == completionRow && s[objectPlace].kind != commitRow && p.has(repeatedCompletionsNeedTheObject) {
+		s[closingPlace].stamp = 0
+	}
+	p.see(reply{kind: uploadRead, shown: s})
+}
+
 // request begins the next write. Those of an upload first read it.
 func (p *play) request(q request) {
 	home, ok := p.servingHome()
@@ -28,7 +36,7 @@ func (p *play) request(q request) {
 		return
 	}
 	if store := p.nodes[home].store; q >= putPart {
-		p.see(reply{kind: uploadRead, shown: store})
+		p.readUpload(store)
 		if store[uploadPlace].kind != uploadRow {
 			return
 		}
@@ -101,7 +109,7 @@ func (p *play) read(n int) {
 		if !p.lookUp(n) {
 			return
 		}
-		p.see(reply{kind: uploadRead, shown: x.store})
+		p.readUpload(x.store)
 	case n == p.home() || !p.inSync(n):
 		return
 	case x.store.listed(x.watermark) != keyStore{} && p.has(replicasServeOnlyCommitted):
@@ -167,7 +175,8 @@ func (p *play) reconcile(home int) bool {
 		staged := make([]row, len(stage))
 		for i, it := range stage {
 			staged[i] = rows[slices.IndexFunc(rows, func(x row) bool { return stampOf(x.stamp) == it.Modified })]
-			if !p.copyRow(from[staged[i].place()], home, staged[i]) {
+			source := from[staged[i].place()]
+			if source != home && p.writing() && p.has(homesReconcileBetweenWrites) || !p.copyRow(source, home, staged[i]) {
 				return false
 			}
 		}

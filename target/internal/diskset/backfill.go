@@ -74,6 +74,7 @@ func (s *Set) Level(ctx context.Context, slot ais.Slot, copies int) (failed erro
 				continue
 			}
 			c := v.copier(from, to).within(s.opt.Budget)
+			c.slots = s.opt.Slots
 			if c.from == nil || c.to == nil || s.opt.Buckets.Incomplete(c.from, copies) {
 				return ais.Errorf(ais.Unavailable, "slot %d is not readable on all of its mountpaths", slot)
 			}

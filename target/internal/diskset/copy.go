@@ -18,6 +18,7 @@ const stepBytes = 1 << 20
 type copier struct {
 	from, to *volume.Store
 	budget   *pacing.Budget // nil if writes may wait for the copy
+	slots    Slots          // set if clients may be served from the destination
 }
 
 // within returns a copier that draws on a budget.
@@ -45,6 +46,9 @@ func (c copier) copySlot(ctx context.Context, slot ais.Slot, copies int, after a
 	if err != nil {
 		return Gain{}, err
 	}
+	if err := c.awaitWrites(ctx, slot, missing); err != nil {
+		return Gain{}, err
+	}
 	// An uncommitted record that closes an upload must not be stored unless its COMMIT is.
 	watermark := c.from.Stable(slot, uint8(copies))
 	var others, closings []volume.Item
@@ -60,7 +64,17 @@ func (c copier) copySlot(ctx context.Context, slot ais.Slot, copies int, after a
 	if err == nil {
 		err = c.copyItems(ctx, &in, closings)
 	}
+	if err == nil {
+		err = c.awaitWrites(ctx, slot, missing)
+	}
 	return in.Gained(), err
+}
+
+func (c copier) awaitWrites(ctx context.Context, slot ais.Slot, items []volume.Item) error {
+	if c.slots == nil {
+		return nil
+	}
+	return c.slots.AwaitWrites(ctx, slot, items)
 }
 
 // copyItems durably copies items, up to the first step that fails.

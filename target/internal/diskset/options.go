@@ -55,6 +55,8 @@ type Slots interface {
 	Freeze(ctx context.Context, slots []ais.Slot) (frozen []ais.Slot, thaw func())
 	// Interrupt makes the home reconcile a slot before it serves it again.
 	Interrupt(slot ais.Slot)
+	// AwaitWrites returns when this target's pending writes of the keys of some items have ended.
+	AwaitWrites(ctx context.Context, slot ais.Slot, items []volume.Item) error
 	// Heal replaces the records of a slot that a disk has found damaged, if any other disk or node has them.
 	Heal(ctx context.Context, d *Disk, slot ais.Slot) error
 	// WhileMarked marks as damaged the records in coded sets that cannot be confirmed, and calls repair for each store

@@ -1,6 +1,7 @@
 package slots
 
 import (
+	"context"
 	"slices"
 	"sync/atomic"
 
@@ -217,6 +218,44 @@ func (s *Slot) CheckNoWrite(key Key) error {
 	for _, w := range s.writes {
 		if w.key == key {
 			return ais.Errorf(ais.Unavailable, "a write of this key is still being replicated")
+		}
+	}
+	return nil
+}
+
+// BetweenWrites waits for the writes of a key, and calls do before the next one begins. A serving home stores another
+// replica's uncommitted record only there. An old abort could otherwise close an upload in the middle of its completion.
+// Reads of the key then ask the neighbors again, and so wait for do.
+func (s *Slot) BetweenWrites(ctx context.Context, key Key, do func() error) error {
+	opt := &s.t.opt
+	lead, err := opt.Disks.Lead(s.id, opt.Buckets.Copies(key.Bucket))
+	if err != nil {
+		return err
+	}
+	tx, err := lead.Begin(ctx, key.Bucket, key.Name)
+	if err != nil {
+		return err
+	}
+	defer tx.End()
+	if err := s.CheckNoWrite(key); err != nil {
+		return err
+	}
+	s.ForgetLook(key)
+	return do()
+}
+
+// AwaitWrites returns when the writes that are enlisted now for the keys of some items have ended. It fails if one has
+// outlasted its client. A home calls it before and after it copies items, because its pending writes reach other replicas
+// and disks before its own index. To copy such a write would show it to clients before all replicas have it. One that begins
+// later can replace a listed item at the source, which then sends nothing, so the home lacks the key until that write has ended.
+func (s *Slot) AwaitWrites(ctx context.Context, items []volume.Item) error {
+	for i := range items {
+		key := Key{Bucket: items[i].Bucket, Name: items[i].Name}
+		if s.CheckNoWrite(key) == nil {
+			continue
+		}
+		if err := s.BetweenWrites(ctx, key, func() error { return nil }); err != nil {
+			return err
 		}
 	}
 	return nil
