@@ -24,6 +24,11 @@ type succession struct{ before, after *View }
 
 // run rewrites the policies of the later state.
 func (s succession) run(c Command) {
+	s.renameGrantees(c)
+	s.keepDenials(c)
+}
+
+func (s succession) renameGrantees(c Command) {
 	names := s.changedNames()
 	if len(names) == 0 || s.before.level < levelPrincipals {
 		return
@@ -44,22 +49,26 @@ func (s succession) run(c Command) {
 		if !affected(unescaped(document)) || s.senderGoverns(c, old) {
 			continue
 		}
-		rewritten := renameWithinLimit([]byte(policy.DropPrincipals(document, ended)), rename)
-		if rewritten == document {
-			continue
-		}
-		b := *old
-		b.Properties = maps.Clone(old.Properties)
-		b.Properties[access.PolicyProperty] = rewritten
-		if rewritten == "" {
-			delete(b.Properties, access.PolicyProperty)
-		}
-		revision := s.after.index
-		if old.Deleting {
-			revision = old.Revision // the command that ends the delete names it
-		}
-		s.after.put(&b, revision)
+		s.store(old, renameWithinLimit([]byte(policy.DropPrincipals(document, ended)), rename))
 	}
+}
+
+// store gives a bucket of the later state another policy.
+func (s succession) store(old *ais.Bucket, rewritten string) {
+	if rewritten == old.Properties[access.PolicyProperty] {
+		return
+	}
+	b := *old
+	b.Properties = maps.Clone(old.Properties)
+	b.Properties[access.PolicyProperty] = rewritten
+	if rewritten == "" {
+		delete(b.Properties, access.PolicyProperty)
+	}
+	revision := s.after.index
+	if old.Deleting {
+		revision = old.Revision // the command that ends the delete names it
+	}
+	s.after.put(&b, revision)
 }
 
 func memoized[T any](compute func(string) T) func(string) T {
@@ -143,8 +152,7 @@ func (s succession) ended(principal string) bool {
 // renameWithinLimit renames the grantees. A name can return to its holder, as when a key gets a new secret, so it is not dropped.
 func renameWithinLimit(document []byte, rename func(string) string) string {
 	rewritten := policy.RenameGrantees(document, rename)
-	var compact bytes.Buffer
-	if json.Compact(&compact, rewritten) == nil && compact.Len() <= policy.DocumentMax {
+	if withinLimit(rewritten) {
 		return string(rewritten)
 	}
 	return string(policy.RenameGrantees(document, func(principal string) string {
@@ -153,6 +161,11 @@ func renameWithinLimit(document []byte, rename func(string) string) string {
 		}
 		return principal
 	}))
+}
+
+func withinLimit(document []byte) bool {
+	var compact bytes.Buffer
+	return json.Compact(&compact, document) == nil && compact.Len() <= policy.DocumentMax
 }
 
 // rename returns the principal that means, after the command, nobody whom the given one did not mean before.

@@ -14,3 +14,9 @@ const (
 	// PreviousRelease is the release that can open all that a cluster stores below the level Newest.
 	PreviousRelease = "0.6.0"
 )
+
+// Access control.
+const (
+	ConditionalRemovals = 16 // the removal of a user, group or policy can name the revision that its caller saw
+	LastingDenials      = 16 // a Deny passes to the user when the access key or email address that it names ends
+)

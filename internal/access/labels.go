@@ -45,6 +45,7 @@ func (u *User) tag(name string) []string {
 // describe makes the user the caller of a question to policies.
 func (u *User) describe(q *policy.Request) {
 	q.Is = u.Is
+	q.Aliases = u.Aliases
 	if u.Labels != nil {
 		q.Unlabelled = u.unlabelled
 	}

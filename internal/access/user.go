@@ -33,6 +33,7 @@ type User struct {
 	Groups      []string
 	Policies    []*policy.Policy // its own, and those of its groups
 	AccessKeys  []string
+	Aliases     []string            // its email address and all its keys, also those out of use; see policy.Request.Aliases
 	KeyLimits   map[string]KeyLimit // of the access keys that have one
 	Limit       KeyLimit            // of the access key in use; see Using
 	// KeyFingerprints tell each access key from other keys that have had its name. They reveal nothing of a secret.

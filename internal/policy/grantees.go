@@ -9,24 +9,40 @@ import (
 // RenameGrantees replaces the principals that gain from a bucket policy: those of an Allow, and those that NotPrincipal
 // exempts from a Deny. All other bytes stay. The control state applies it, so its results must not change between releases.
 func RenameGrantees(document []byte, rename func(principal string) string) []byte {
+	return renamePrincipals(document, false, rename)
+}
+
+// RenameDenied is RenameGrantees for the other principals: those that a Deny applies to.
+func RenameDenied(document []byte, rename func(principal string) string) []byte {
+	return renamePrincipals(document, true, rename)
+}
+
+// Gains reports whether a principal is one that RenameGrantees would replace.
+func (p *Policy) Gains(principal string) bool {
+	return slices.ContainsFunc(p.statements, func(s statement) bool {
+		return (!s.deny || s.principals.not) && slices.Contains(s.principals.names, principal)
+	})
+}
+
+func renamePrincipals(document []byte, denied bool, rename func(string) string) []byte {
 	return replaceMembers(document, func(field string, statements []byte) []byte {
 		if field != "Statement" {
 			return statements
 		}
 		if statements[0] != '[' {
-			return renameInStatement(statements, rename)
+			return renameInStatement(statements, denied, rename)
 		}
-		return replaceMembers(statements, func(_ string, one []byte) []byte { return renameInStatement(one, rename) })
+		return replaceMembers(statements, func(_ string, one []byte) []byte { return renameInStatement(one, denied, rename) })
 	})
 }
 
-func renameInStatement(statement []byte, rename func(string) string) []byte {
+func renameInStatement(statement []byte, denied bool, rename func(string) string) []byte {
 	var head struct{ Effect string }
 	if json.Unmarshal(statement, &head) != nil {
 		return statement
 	}
 	return replaceMembers(statement, func(field string, principals []byte) []byte {
-		if field == "NotPrincipal" || field == "Principal" && head.Effect != "Deny" {
+		if field == "NotPrincipal" && !denied || field == "Principal" && denied == (head.Effect == "Deny") {
 			return renameTexts(principals, rename)
 		}
 		return principals

@@ -30,7 +30,9 @@ const (
 type Request struct {
 	// Is reports whether who asks is meant by a principal of a bucket policy: an ARN, an id, a name. "*" is not asked
 	// for: it is everybody. Identity policies do not ask. It is nil for an anonymous caller.
-	Is       func(principal string) bool
+	Is func(principal string) bool
+	// Aliases are further names of who asks. They count only as the Principal of a Deny, so they never give a right.
+	Aliases  []string
 	Action   string // "s3:GetObject"
 	Resource string // ResourcePrefix, bucket, and for objects '/' with the key
 	// Value gives the values of a condition key, which is in lower case ("aws:sourceip"); nil: the request has none.
@@ -109,7 +111,7 @@ func (s *statement) match(r *Request) bool {
 }
 
 func (s *statement) matchAsIs(r *Request) bool {
-	if !s.matchAction(lower(r.Action), r) || !s.matchResource(r) || !s.principals.match(r) {
+	if !s.matchAction(lower(r.Action), r) || !s.matchResource(r) || !s.principals.match(r) && !s.deniesAlias(r) {
 		return false
 	}
 	for i := range s.conditions {
@@ -118,6 +120,11 @@ func (s *statement) matchAsIs(r *Request) bool {
 		}
 	}
 	return true
+}
+
+func (s *statement) deniesAlias(r *Request) bool {
+	isAlias := func(name string) bool { return slices.Contains(r.Aliases, name) }
+	return s.deny && !s.principals.not && slices.ContainsFunc(s.principals.names, isAlias)
 }
 
 // Names reports whether a statement allows the action of r on its resource by the exact name, under any conditions.

@@ -195,7 +195,7 @@ func (q Inquiry) Search(action string, b *ais.Bucket, prefix string) (key string
 
 // openConditions returns the conditions of c's last refusal that another request or object may meet, if any statement could then allow it.
 func (q Inquiry) openConditions(c *Caller, policies []*policy.Policy, refused Verdict) []Condition {
-	asked := &policy.Request{Is: q.User.Is, Action: c.request.Action, Resource: policy.ResourcePrefix + c.on.Bucket.Name, Value: c.value}
+	asked := &policy.Request{Is: q.User.Is, Aliases: q.User.Aliases, Action: c.request.Action, Resource: policy.ResourcePrefix + c.on.Bucket.Name, Value: c.value}
 	if c.on.Key != "" {
 		asked.Resource += "/" + c.on.Key
 	}

@@ -2,11 +2,13 @@ package restapi
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/policy"
 )
 
 // strangers finds the principals of bucket policies that mean no known user, so that no Deny is ignored in silence.
@@ -29,7 +31,7 @@ func (s *strangers) notes(view *control.View) []string {
 		}
 		next.names[b] = names
 		for _, name := range names {
-			if reason := whyStranger(view, resolver, name); reason != "" {
+			if reason := whyStranger(view, resolver, name); reason != "" && !deniesByAlias(view, b, name) {
 				next.found = append(next.found, fmt.Sprintf("a principal in the policy of bucket %s has no effect: %s", b.Name, reason))
 				break
 			}
@@ -58,4 +60,15 @@ func whyStranger(view *control.View, resolver *control.Resolver, principal strin
 		return err.Error()
 	}
 	return warning
+}
+
+// deniesByAlias reports whether a principal is a user's email address or key, and is only in Denys, where those count.
+func deniesByAlias(view *control.View, b *ais.Bucket, principal string) bool {
+	key, isKey := view.Key(principal)
+	isAlias := isKey && key.Login == "" || slices.ContainsFunc(view.Users(), func(u *control.User) bool { return u.Email == principal })
+	if !isAlias {
+		return false
+	}
+	p, err := policy.LoadBucket([]byte(b.Properties[access.PolicyProperty]), b.Name)
+	return err == nil && !p.Gains(principal)
 }

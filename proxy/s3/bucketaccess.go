@@ -76,10 +76,10 @@ func appendOwnership(b []byte, o access.Ownership) []byte {
 
 // checkPolicy holds a new policy to its bucket and to the users that there are.
 func (r *request) checkPolicy(document *[]byte) error {
-	var warnings []string
+	var aliases []string
 	known := func(principal string) bool {
 		if u, ok := r.h.config.Users.User(principal); ok && !u.Is(principal) {
-			warnings = append(warnings, fmt.Sprintf("the principal %+.120q has no effect: write the user's name, not an email address or a disabled key", principal))
+			aliases = append(aliases, principal)
 		}
 		return access.Known(r.h.config.Users, principal)
 	}
@@ -93,6 +93,12 @@ func (r *request) checkPolicy(document *[]byte) error {
 	rules, err := r.h.config.Judge.Rules(r.bucket)
 	if err == nil && rules.Block.BlockPublicPolicy && p.Public() {
 		return fail(codeAccessDenied)
+	}
+	var warnings []string
+	for _, alias := range aliases {
+		if p.Gains(alias) {
+			warnings = append(warnings, fmt.Sprintf("the principal %+.120q has no effect: write the user's name, not an email address or a disabled key", alias))
+		}
 	}
 	gate.Warn(r.ctx, append(warnings, p.Warnings()...))
 	return nil

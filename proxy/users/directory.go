@@ -146,6 +146,7 @@ func newRoster(v *control.View, master *seal.Key, previous *roster) *roster {
 		}
 		if u != nil && k.Login == "" {
 			r.byName[k.AccessKey] = u
+			u.Aliases = append(u.Aliases, k.AccessKey)
 		}
 		if u == nil || k.Disabled || control.KeySuspended(v, k) || !ok {
 			continue

@@ -11,6 +11,9 @@ import (
 func attach(v *control.View, record *control.User, parse func(document string) *policy.Policy) *access.User {
 	u := &access.User{ID: record.ID, Name: record.Name, DisplayName: record.DisplayName, Email: record.Email,
 		Root: record.Name == access.RootName, Disabled: record.Disabled, Groups: control.ActiveGroups(v, record)}
+	if record.Email != "" {
+		u.Aliases = []string{record.Email}
+	}
 	if record.Labels != nil {
 		u.Labels = access.NewLabels(record.Name, record.Labels.Path, record.Labels.Tags)
 	}
