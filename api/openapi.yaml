@@ -202,6 +202,32 @@ paths:
           description: What has changed.
           content: {application/json: {schema: {$ref: "#/components/schemas/GrantResult"}}}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/public:
+    parameters:
+      - {$ref: "#/components/parameters/bucket"}
+    get:
+      tags: [buckets]
+      operationId: getPublicAccess
+      summary: Show what a bucket allows to callers without a key
+      description: Requires `s3:GetBucketPolicy`.
+      responses:
+        "200":
+          description: The public prefixes, and other anonymous access.
+          content: {application/json: {schema: {$ref: "#/components/schemas/PublicAccess"}}}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      tags: [buckets]
+      operationId: changePublicAccess
+      summary: Make a prefix public or private
+      description: Requires `s3:GetBucketPolicy` and `s3:PutBucketPolicy`. The rest of the policy stays.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/PublicChange"}}}
+      responses:
+        "200":
+          description: The public prefixes afterwards. A prefix has become private only if `remaining` is empty.
+          content: {application/json: {schema: {$ref: "#/components/schemas/PublicAccess"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/replication:
     get:
       tags: [buckets]
@@ -1374,6 +1400,7 @@ paths:
     patch:
       tags: [users]
       operationId: changeUser
+      parameters: [{$ref: "#/components/parameters/unchanged"}]
       summary: Change a user
       description: For `root`, only the ID, display name and email address can be changed.
       requestBody:
@@ -1387,6 +1414,7 @@ paths:
     delete:
       tags: [users]
       operationId: deleteUser
+      parameters: [{$ref: "#/components/parameters/unchanged"}]
       summary: Remove a user and its access keys
       description: Root becomes the owner of the user's buckets and objects.
       responses:
@@ -1408,6 +1436,7 @@ paths:
     put:
       tags: [users]
       operationId: putGroup
+      parameters: [{$ref: "#/components/parameters/unchanged"}]
       summary: Create a group or replace its policies
       requestBody:
         required: true
@@ -1420,6 +1449,7 @@ paths:
     delete:
       tags: [users]
       operationId: deleteGroup
+      parameters: [{$ref: "#/components/parameters/unchanged"}]
       summary: Remove a group that has no members
       responses:
         "204": {description: Deleted.}
@@ -1487,6 +1517,11 @@ paths:
     post:
       tags: [users]
       operationId: rotateKey
+      parameters:
+        - name: cascade
+          in: query
+          description: Whether to remove the keys that were created with this one. If there are any, a request without it gets 409.
+          schema: {type: boolean}
       summary: Replace an access key by a new one with the same policy
       requestBody:
         required: false
@@ -1538,6 +1573,7 @@ paths:
     put:
       tags: [users]
       operationId: putPolicy
+      parameters: [{$ref: "#/components/parameters/unchanged"}]
       summary: Create or replace a policy
       requestBody:
         required: true
@@ -1551,6 +1587,7 @@ paths:
     delete:
       tags: [users]
       operationId: deletePolicy
+      parameters: [{$ref: "#/components/parameters/unchanged"}]
       summary: Remove a policy that is not attached to a user or group
       responses:
         "204": {description: Deleted.}
@@ -1819,6 +1856,7 @@ paths:
     patch:
       tags: [devices]
       operationId: changeDevice
+      parameters: [{$ref: "#/components/parameters/unchanged"}]
       summary: Grow a block device, change its access rules, or accept a loss
       requestBody:
         required: true
@@ -1950,6 +1988,11 @@ components:
       name: version
       in: query
       description: Version ID. The default is the current version.
+      schema: {type: string}
+    unchanged:
+      name: If-Match
+      in: header
+      description: The `etag` that was read, or `"none"` for what must not exist yet. If it differs, the reply is 412 with the current `ETag`.
       schema: {type: string}
     ifMatch:
       name: If-Match
@@ -2117,6 +2160,7 @@ components:
       required: [name, id, display_name, arn, groups, policies, keys]
       properties:
         name: {type: string}
+        etag: {type: string, description: For `If-Match`.}
         id: {type: string, description: "The canonical ID, which identifies owners and grantees."}
         display_name: {type: string}
         email: {type: string}
@@ -2169,6 +2213,7 @@ components:
       required: [name, id, display_name, arn, groups, policies, keys, access_key, secret_key]
       properties:
         name: {type: string}
+        etag: {type: string, description: For `If-Match`.}
         id: {type: string, description: "The canonical ID, which identifies owners and grantees."}
         display_name: {type: string}
         email: {type: string}
@@ -2249,14 +2294,16 @@ components:
       required: [name, policies, members]
       properties:
         name: {type: string}
+        etag: {type: string, description: For `If-Match`.}
         policies: {type: array, items: {type: string}}
         members: {type: array, items: {type: string}}
         inline: {type: object, additionalProperties: {type: object}, description: Inline policies by name.}
-        disabled: {type: boolean, description: Set by `mc admin group disable`. The members get nothing through the group.}
+        disabled: {type: boolean, description: The members get nothing through the group.}
     GroupChange:
       type: object
       additionalProperties: false
       properties:
+        disabled: {type: boolean, description: It stays if this is absent.}
         policies: {type: array, nullable: true, items: {type: string}}
         inline: {type: object, additionalProperties: {type: object, nullable: true}, description: Inline policies to set; null removes one.}
     GroupList:
@@ -2315,6 +2362,7 @@ components:
       required: [name, document, canned]
       properties:
         name: {type: string}
+        etag: {type: string, description: For `If-Match`.}
         document: {type: object, description: An AWS IAM policy document.}
         canned: {type: boolean, description: The policy is built in and cannot be changed.}
     Remote:
@@ -2564,6 +2612,7 @@ components:
       required: [name, state, size, chunk_size, copies, serial, created, target, url, owner, initiators, snapshots]
       properties:
         name: {type: string}
+        etag: {type: string, description: For `If-Match`.}
         state: {type: string, enum: [ready, cloning, removing, offline]}
         offline: {type: string, description: Why data may have been lost.}
         source: {type: string, description: "DEVICE@SNAPSHOT, while it is being cloned."}
@@ -2577,7 +2626,8 @@ components:
         url: {type: string, description: "iscsi://PORTAL/TARGET/0. Empty while no portal is known."}
         owner: {type: string, description: Id of the node that serves the device. Empty while there is none.}
         initiators: {type: array, items: {type: string}, description: Allowed initiator names. Empty allows all.}
-        chap_user: {type: string}
+        chap_user: {type: string, description: Absent if the device has no CHAP.}
+        chap_secret: {type: string, description: Only in the reply to the request that has generated it.}
         snapshots: {type: array, items: {$ref: "#/components/schemas/DeviceSnapshot"}}
         sessions: {type: array, items: {$ref: "#/components/schemas/DeviceSession"}}
     DeviceSnapshot:
@@ -2615,9 +2665,10 @@ components:
         source: {type: string, description: DEVICE@SNAPSHOT to copy.}
         chunk_size: {type: integer, description: "A power of two from 4096 to 131072. The default is 16384."}
         copies: {type: integer, description: "The default is that of bucket.policy, or of the source."}
-        initiators: {type: array, items: {type: string}, description: "Without this and CHAP, a clone gets the rules of its source."}
-        chap_user: {type: string}
-        chap_secret: {type: string, description: 12 to 255 printable ASCII characters.}
+        initiators: {type: array, items: {type: string}, description: The default of a clone is those of its source.}
+        chap_user: {type: string, description: The default is the device's name.}
+        chap_secret: {type: string, description: 12 to 255 printable ASCII characters. The default is a generated one.}
+        open: {type: boolean, description: "Create the device without CHAP, so that any host can read and write it."}
     DeviceChange:
       type: object
       additionalProperties: false
@@ -2690,6 +2741,30 @@ components:
       required: [grants]
       properties:
         grants: {type: array, items: {$ref: "#/components/schemas/Grant"}}
+    PublicAccess:
+      type: object
+      additionalProperties: false
+      required: [prefixes, remaining]
+      properties:
+        prefixes:
+          type: array
+          description: Where anyone may download.
+          items:
+            type: object
+            additionalProperties: false
+            required: [prefix, list]
+            properties:
+              prefix: {type: string}
+              list: {type: boolean, description: Anyone may list the keys too.}
+        remaining: {type: array, items: {type: string}, description: "Other anonymous access. After a prefix was made private, all that still opens it."}
+    PublicChange:
+      type: object
+      additionalProperties: false
+      required: [public]
+      properties:
+        prefix: {type: string, description: The default is the whole bucket.}
+        public: {type: boolean, description: False removes what the policy allows to everybody at and below the prefix.}
+        list: {type: boolean, description: Let anyone list the keys too.}
     GrantResult:
       type: object
       additionalProperties: false

@@ -13,10 +13,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cli/internal/apply"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/plural"
 )
+
+// applyTries is how many plans one run makes at most, if others change what it is about to write.
+const applyTries = 20
 
 func newApply(s Surroundings, g *globals) *cobra.Command {
 	var name string
@@ -34,7 +38,11 @@ The whole file is checked before anything changes. What the file leaves out stay
 		Example: "  ais apply -f cluster.yaml --dry-run\n  ais apply -f cluster.yaml",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			file, err := readManifest(s, name)
+			source, err := readManifest(s, name)
+			if err != nil {
+				return err
+			}
+			file, err := apply.Parse(source)
 			if err != nil {
 				return explainManifest(err)
 			}
@@ -59,8 +67,18 @@ The whole file is checked before anything changes. What the file leaves out stay
 				for _, change := range plan.Changes() {
 					done(change)
 				}
-			} else if err = plan.Apply(c.Context(), done); err != nil {
-				err = fmt.Errorf("stopped after %d of %d changes: %w", len(report.Changes), len(plan.Changes()), err)
+				return report.print(s, g, true)
+			}
+			total := len(plan.Changes())
+			err = plan.Apply(c.Context(), done)
+			for try := 1; api.IsConflict(err) && try < applyTries; try++ {
+				if plan, err = planAgain(c.Context(), r, source, o); err == nil {
+					total = len(report.Changes) + len(plan.Changes())
+					err = plan.Apply(c.Context(), done)
+				}
+			}
+			if err != nil {
+				err = fmt.Errorf("stopped after %d of %d changes: %w", len(report.Changes), total, err)
 			}
 			return errors.Join(err, report.print(s, g, err == nil))
 		},
@@ -91,21 +109,27 @@ func awaitPrimary(ctx context.Context, r *remote, longest time.Duration) error {
 	return nil
 }
 
-func readManifest(s Surroundings, name string) (_ *apply.File, err error) {
-	source := apply.Source{Name: name, Dir: filepath.Dir(name), Getenv: s.Getenv}
+// planAgain parses the file again, because a plan completes it with what the cluster has.
+func planAgain(ctx context.Context, r *remote, source apply.Source, o apply.Options) (*apply.Plan, error) {
+	file, err := apply.Parse(source)
+	if err != nil {
+		return nil, err
+	}
+	return apply.NewPlan(ctx, r.Client, file, o)
+}
+
+func readManifest(s Surroundings, name string) (source apply.Source, err error) {
+	source = apply.Source{Name: name, Dir: filepath.Dir(name), Getenv: s.Getenv}
 	switch name {
 	case "":
-		return nil, usagef("name the file with -f FILE")
+		return source, usagef("name the file with -f FILE")
 	case "-":
 		source.Name = "stdin"
 		source.Text, err = io.ReadAll(s.Stdin)
 	default:
 		source.Text, err = os.ReadFile(name)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return apply.Parse(source)
+	return source, err
 }
 
 func explainManifest(err error) error {

@@ -45,6 +45,16 @@ func accessFlags(c *cobra.Command, initiators *[]string, user *string) {
 	c.Flags().StringVar(user, "chap-user", "", "require CHAP with this user `NAME`")
 }
 
+const newDeviceHelp = `The device requires CHAP, unless you give --open. Its CHAP user is its name, and its secret is generated and shown
+only once. With --chap-user you choose both.
+` + chapHelp
+
+func newDeviceFlags(c *cobra.Command, create *api.DeviceCreate) {
+	accessFlags(c, &create.Initiators, &create.CHAPUser)
+	c.Flags().BoolVar(&create.Open, "open", false, "require no CHAP: every host that reaches the iSCSI ports can read and write the device")
+	c.MarkFlagsMutuallyExclusive("open", "chap-user")
+}
+
 func askCHAPSecret(s Surroundings, g *globals, user string) (secret string, err error) {
 	const variable = "AIS_CHAP_SECRET"
 	if user == "" {
@@ -65,9 +75,8 @@ func newBlockCreate(s Surroundings, g *globals) *cobra.Command {
 		Short: "Create a device",
 		Long: `Create a device. It reads as zeros, and takes space only where it is written.
 
-Without --initiator and --chap-user, every host that reaches the iSCSI ports can read and write it.
-` + chapHelp,
-		Example:           "  ais block create vm1 --size 20GiB --initiator iqn.2026-01.com.example:host1 --chap-user host1",
+` + newDeviceHelp,
+		Example:           "  ais block create vm1 --size 20GiB --initiator iqn.2026-01.com.example:host1",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeNothing,
 		PreRunE: func(c *cobra.Command, _ []string) error {
@@ -88,7 +97,7 @@ Without --initiator and --chap-user, every host that reaches the iSCSI ports can
 	c.Flags().Var(bytesFlag{&chunkSize}, "chunk-size", "unit of storage, a power of two from 4KiB to 128KiB; it cannot change later (default: 16KiB)")
 	c.Flags().Lookup("size").DefValue, c.Flags().Lookup("chunk-size").DefValue = "", ""
 	c.Flags().IntVar(&create.Copies, "copies", 0, "number of replicas; it cannot change later (default: as in bucket.policy)")
-	accessFlags(c, &create.Initiators, &create.CHAPUser)
+	newDeviceFlags(c, &create)
 	return c
 }
 
@@ -180,6 +189,9 @@ func printDevice(s Surroundings, g *globals, d *api.Device) error {
 	t.add("url", cmp.Or(d.URL, "-"))
 	t.add("initiators", cmp.Or(strings.Join(d.Initiators, ", "), "any"))
 	t.add("CHAP user", cmp.Or(d.CHAPUser, "-"))
+	if d.CHAPSecret != "" {
+		t.add("CHAP secret", d.CHAPSecret)
+	}
 	for _, one := range d.Snapshots {
 		t.add("snapshot "+one.Name, one.Created.Local().Format(time.DateTime)+"  "+cmp.Or(one.URL, one.Target))
 	}

@@ -26,8 +26,8 @@ func newBlockClone(s Surroundings, g *globals) *cobra.Command {
 		Long: `Copy a snapshot to a new device, which is independent of its source.
 Without @SNAPSHOT, the command takes a snapshot and removes it when the copy is done.
 
-The clone gets the access rules of its source, unless --initiator or --chap-user is given.
-` + chapHelp,
+The clone gets the initiators of its source, unless --initiator is given.
+` + newDeviceHelp,
 		Example:           "  ais block clone template@v3 vm2",
 		Args:              cobra.ExactArgs(2),
 		ValidArgsFunction: completeArgs(g, completeDevice),
@@ -55,12 +55,20 @@ The clone gets the access rules of its source, unless --initiator or --chap-user
 			if d, err = r.CreateDevice(ctx, create); err != nil || noWait {
 				return d, err
 			}
-			return awaitDevice(ctx, s, g, r, d, device.CloneName)
+			secret := d.CHAPSecret
+			if d, err = awaitDevice(ctx, s, g, r, d, device.CloneName); err != nil {
+				if secret != "" {
+					notice(s.Stderr, "the clone's CHAP secret was not shown: set one with 'ais block access %s --chap-user NAME'", create.Name)
+				}
+				return nil, err
+			}
+			d.CHAPSecret = secret
+			return d, nil
 		}),
 	}
 	c.Flags().IntVar(&create.Copies, "copies", 0, "number of replicas (default: as the source)")
 	c.Flags().BoolVar(&noWait, "no-wait", false, "return at once; the device is in the state cloning until its job is done")
-	accessFlags(c, &create.Initiators, &create.CHAPUser)
+	newDeviceFlags(c, &create)
 	return c
 }
 

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"strconv"
 	"time"
 
@@ -34,27 +35,40 @@ In a versioned bucket an expired object becomes a noncurrent version, which stay
 				return err
 			}
 			document := api.BucketDocument{Client: r.Client, Bucket: l.bucket, Subresource: "lifecycle"}
-			text, err := document.Get(c.Context())
-			if err != nil {
-				return needsPermission(err, "read the lifecycle rules of bucket "+l.bucket, "s3:GetLifecycleConfiguration")
+			var rules *bucketrules.Lifecycle
+			if want == nil {
+				rules, err = readLifecycle(c.Context(), document)
+			} else {
+				rules, err = setExpiry(c.Context(), document, *want)
 			}
-			rules, err := bucketrules.ReadLifecycle(text)
 			if err != nil {
 				return err
-			}
-			if want != nil {
-				if err := rules.Set(*want); err != nil {
-					return err
-				}
-				if err := storeDocument(c.Context(), document, rules.Document()); err != nil {
-					return needsPermission(err, "change the lifecycle rules of bucket "+l.bucket, "s3:PutLifecycleConfiguration")
-				}
 			}
 			return printExpiries(s, g, rules.Expiries())
 		}),
 	}
 	c.Flags().StringVar(&versions, "versions", "", "also delete versions that have been noncurrent for this `AGE`")
 	return c
+}
+
+func readLifecycle(ctx context.Context, document api.BucketDocument) (*bucketrules.Lifecycle, error) {
+	text, err := document.Get(ctx)
+	if err != nil {
+		return nil, needsPermission(err, "read the lifecycle rules of bucket "+document.Bucket, "s3:GetLifecycleConfiguration")
+	}
+	return bucketrules.ReadLifecycle(text)
+}
+
+// setExpiry returns the rules that it has stored.
+func setExpiry(ctx context.Context, document api.BucketDocument, want bucketrules.Expiry) (rules *bucketrules.Lifecycle, _ error) {
+	err := document.Edit(ctx, func(old []byte) (_ []byte, err error) {
+		if rules, err = bucketrules.ReadLifecycle(old); err != nil {
+			return nil, err
+		}
+		err = rules.Set(want)
+		return rules.Document(), err
+	})
+	return rules, needsPermission(err, "change the lifecycle rules of bucket "+document.Bucket, "s3:GetLifecycleConfiguration and s3:PutLifecycleConfiguration")
 }
 
 // parseExpiry returns nil if no age is given.

@@ -109,16 +109,22 @@ func printNewKey(s Surroundings, g *globals, k *api.AccessKey) error {
 func newKeyRotate(s Surroundings, g *globals) *cobra.Command {
 	var rotation api.AccessKeyRotation
 	var expires string
+	var cascade bool
 	c := &cobra.Command{
 		Use:   "rotate KEY",
 		Short: "Replace an access key by a new one with the same policy and expiry",
 		Long: `Replace an access key by a new one with the same policy and expiry. The new secret key is shown only once.
-The old key stops working at once, with its tokens and temporary credentials, unless you give --grace.`,
-		Example: "  ais key rotate AK4T… --grace 1h\n  ais key rotate AK4T… --expires 90d",
+The old key stops working at once, with its tokens and temporary credentials, unless you give --grace.
+
+If other keys were created with KEY, the command is refused until --cascade says whether to remove them.`,
+		Example: "  ais key rotate AK4T… --grace 1h\n  ais key rotate AK4T… --expires 90d\n  ais key rotate AK4T… --cascade   # after a leak",
 		Args:    cobra.ExactArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) (err error) {
 			if rotation.Expires, err = parseKeyExpiry(c, expires); err != nil {
 				return err
+			}
+			if c.Flags().Changed("cascade") {
+				rotation.Cascade = &cascade
 			}
 			k, err := r.RotateAccessKey(c.Context(), args[0], rotation)
 			if err != nil {
@@ -127,6 +133,7 @@ The old key stops working at once, with its tokens and temporary credentials, un
 			return printNewKey(s, g, k)
 		}),
 	}
+	c.Flags().BoolVar(&cascade, "cascade", false, "remove the keys that were created with KEY at once; --cascade=false keeps them")
 	c.Flags().StringVar(&rotation.Grace, "grace", "", "how long the old key keeps working")
 	c.Flags().StringVar(&expires, "expires", "", "expiry of the new key: a duration, a date or an RFC 3339 time (default: that of the old key)")
 	c.ValidArgsFunction = completeArgs(g, completeAccessKey)

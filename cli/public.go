@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cli/internal/bucketrules"
 )
 
 func newBucketPublic(s Surroundings, g *globals) *cobra.Command {
@@ -28,15 +27,12 @@ begins with PREFIX. End a folder with a slash. The policy's other statements sta
 			if err != nil {
 				return err
 			}
-			rules, err := editPublicAccess(c.Context(), r, l.bucket, func(p *bucketrules.Public) bool {
-				p.Allow(bucketrules.PublicPrefix{Prefix: l.name, List: list})
-				return true
-			})
+			open, err := changePublicAccess(c.Context(), r, l.bucket, api.PublicChange{Prefix: l.name, Public: new(true), List: list})
 			if err != nil {
 				return err
 			}
 			if g.json {
-				return printJSON(s.Stdout, rules.Prefixes)
+				return printJSON(s.Stdout, open.Prefixes)
 			}
 			address := url.URL{Path: "/" + l.bucket + "/" + l.name}
 			notice(s.Stdout, "anyone can download the objects at %s%s", g.endpoint, address.EscapedPath())
@@ -50,9 +46,10 @@ begins with PREFIX. End a folder with a slash. The policy's other statements sta
 func newBucketPrivate(s Surroundings, g *globals) *cobra.Command {
 	return &cobra.Command{
 		Use:   "private BUCKET[/PREFIX]",
-		Short: "Take back what 'ais bucket public' has allowed",
-		Long: `Remove what 'ais bucket public' has allowed at and below PREFIX. The command fails if a wider prefix is public, or
-if another statement or the bucket's ACL gives anonymous access. It does not search the ACLs of objects.`,
+		Short: "End anonymous access to a bucket or a prefix",
+		Long: `Remove what the bucket policy allows to everybody at and below PREFIX, whoever wrote it. The command fails, and
+names what is still open, if a wider prefix is public, or if a statement with a condition or the bucket's ACL gives
+anonymous access. It does not search the ACLs of objects.`,
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeArgs(g, completeObject),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
@@ -60,15 +57,15 @@ if another statement or the bucket's ACL gives anonymous access. It does not sea
 			if err != nil {
 				return err
 			}
-			rules, err := editPublicAccess(c.Context(), r, l.bucket, func(p *bucketrules.Public) bool { return p.Revoke(l.name) })
+			open, err := changePublicAccess(c.Context(), r, l.bucket, api.PublicChange{Prefix: l.name, Public: new(false)})
 			if err != nil {
 				return err
 			}
-			if err := checkPrivate(c.Context(), r, l, rules); err != nil {
-				return err
+			if len(open.Remaining) > 0 {
+				return ais.Errorf(ais.Precondition, "%s is still public: %s", printable(l.String()), printable(strings.Join(open.Remaining, "; ")))
 			}
 			if g.json {
-				return printJSON(s.Stdout, rules.Prefixes)
+				return printJSON(s.Stdout, open.Prefixes)
 			}
 			notice(s.Stdout, "%s is private", printable(l.String()))
 			return nil
@@ -90,47 +87,7 @@ func parsePrefix(s Surroundings, arg string) (location, error) {
 	return l, ais.CheckName(l.name)
 }
 
-func editPublicAccess(ctx context.Context, r *remote, bucket string, edit func(*bucketrules.Public) (changed bool)) (*bucketrules.Public, error) {
-	document := api.BucketDocument{Client: r.Client, Bucket: bucket, Subresource: "policy"}
-	text, err := document.Get(ctx)
-	if err != nil {
-		return nil, needsPermission(err, "read the policy of bucket "+bucket, "s3:GetBucketPolicy")
-	}
-	rules, err := bucketrules.ReadPublic(bucket, text)
-	if err != nil || !edit(rules) {
-		return rules, err
-	}
-	err = storeDocument(ctx, document, rules.Document())
-	return rules, needsPermission(err, "change the policy of bucket "+bucket, "s3:PutBucketPolicy on a bucket without a public access block")
-}
-
-// storeDocument deletes the document if text is empty.
-func storeDocument(ctx context.Context, d api.BucketDocument, text []byte) error {
-	if len(text) == 0 {
-		return d.Delete(ctx)
-	}
-	return d.Put(ctx, text)
-}
-
-// checkPrivate reports the anonymous access to a place that may remain.
-func checkPrivate(ctx context.Context, r *remote, l location, rules *bucketrules.Public) error {
-	for _, p := range rules.Prefixes {
-		if strings.HasPrefix(l.name, p.Prefix) {
-			wider := printable(location{l.bucket, p.Prefix}.String())
-			return ais.Errorf(ais.Precondition, "%s is still public, because %s is: run 'ais bucket private %s'", printable(l.String()), wider, wider)
-		}
-	}
-	public := rules.OthersArePublic()
-	if len(rules.Prefixes) == 0 { // the cluster's answer then covers the ACL too
-		b, err := r.Bucket(ctx, l.bucket)
-		if err != nil {
-			return err
-		}
-		public = b.Public
-	}
-	if public {
-		return ais.Errorf(ais.Precondition, "bucket %s still allows anonymous access by a statement or ACL that 'ais bucket public' did not write: "+
-			"change it in the console or with an S3 client", l.bucket)
-	}
-	return nil
+func changePublicAccess(ctx context.Context, r *remote, bucket string, change api.PublicChange) (*api.PublicAccess, error) {
+	open, err := r.ChangePublicAccess(ctx, bucket, change)
+	return open, needsPermission(err, "change the policy of bucket "+bucket, "s3:GetBucketPolicy and s3:PutBucketPolicy on a bucket without a public access block")
 }

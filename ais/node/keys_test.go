@@ -52,7 +52,7 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.ClusterLease:       when("1m", func() bool { return n.leaseLeft() > 6*time.Second }),
 		control.ClusterOutAfter:    {test: "cmap/consensus/settings_test.go:TestOutAfterAndBrakeApplyAtOnce"},
 
-		control.ConsoleSandbox: when("true", func() bool { return strings.HasPrefix(n.s3("GET /").header.Get("Content-Security-Policy"), "sandbox") }),
+		control.ConsoleSandbox: when("false", func() bool { return !strings.HasPrefix(n.s3("GET /").header.Get("Content-Security-Policy"), "sandbox") }),
 
 		control.ECArrivalSize: {test: "test/integration/arrival_test.go:TestCodingOnArrival"},
 		control.ECIdle:        when("7m", func() bool { return n.packRequest().Idle == 7*time.Minute }),

@@ -21,6 +21,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/restwire"
+	"github.com/ais/ais/internal/validator"
 )
 
 // Client speaks to the REST API. It is safe for any number of goroutines. Errors are *ais.Error, of
@@ -35,7 +36,8 @@ type Client struct {
 	token    string // of temporary credentials
 	bearer   string // replaces the signer
 
-	administers bool // see Administering
+	administers bool   // see Administering
+	ifMatch     string // see IfMatch
 }
 
 // Options is what a Client needs.
@@ -109,6 +111,8 @@ type call struct {
 	control bool // about the cluster: its errors name what they are about
 
 	s3 *auth.Signer // set for a request to the S3 API
+
+	etag string // of the last reply, also of an error
 }
 
 // securityToken is the header or query parameter that carries a session token.
@@ -223,6 +227,9 @@ func (c *Client) request(ctx context.Context, k *call) (*http.Request, *sentBody
 	for name, values := range k.header {
 		r.Header[name] = values
 	}
+	if c.ifMatch != "" && k.method != http.MethodGet && k.method != http.MethodHead {
+		r.Header.Set("If-Match", c.ifMatch)
+	}
 	if k.body == nil {
 		return r, nil, nil
 	}
@@ -243,6 +250,7 @@ func (c *Client) exchange(r *http.Request, k *call, sent *sentBody) (*http.Respo
 	r.Header.Set("Keep-Alive", "interim") // asks for signs of life during a slow request; unsigned, because proxies drop it
 	resp, err := c.http.Do(r)
 	if err == nil {
+		k.etag = resp.Header.Get("ETag")
 		for _, text := range resp.Header.Values(HeaderWarning) {
 			if c.warnings != nil {
 				_, _ = fmt.Fprintln(c.warnings, "warning:", text) // the request has been carried out either way
@@ -365,6 +373,9 @@ func replyError(resp *http.Response, k *call) error {
 	err := &ais.Error{Kind: kind, Message: message}
 	if told && resp.StatusCode == http.StatusGone {
 		err.Noun = ais.NounCursor
+	}
+	if k.control && k.etag != "" && resp.StatusCode == http.StatusPreconditionFailed {
+		err.Noun = validator.Noun
 	}
 	if kind == ais.Precondition && resp.StatusCode == http.StatusConflict {
 		err.Noun = ais.NounArchived

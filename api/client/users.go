@@ -107,7 +107,11 @@ func (c *Client) CreateAccessKey(ctx context.Context, create AccessKeyCreate) (*
 // RotateAccessKey replaces a key by a new one with the same policy, and returns that with its secret.
 func (c *Client) RotateAccessKey(ctx context.Context, name string, rotation AccessKeyRotation) (*AccessKey, error) {
 	k := new(AccessKey)
-	return k, c.json(ctx, http.MethodPost, keyPath(name)+"/rotate", nil, rotation, k)
+	var query url.Values
+	if rotation.Cascade != nil {
+		query = cascadeQuery(*rotation.Cascade)
+	}
+	return k, c.json(ctx, http.MethodPost, keyPath(name)+"/rotate", query, rotation, k)
 }
 
 // SwitchAccessKey switches a key off or on.

@@ -41,3 +41,23 @@ type ConditionValue struct {
 	Values  []string `json:"values,omitempty"`
 	Assumed bool     `json:"assumed,omitempty"`
 }
+
+// PublicAccess is what a bucket allows to callers without a key.
+type PublicAccess struct {
+	Prefixes []PublicPrefix `json:"prefixes"`
+	// Remaining describes other anonymous access. After a prefix was made private, it is all that still opens that prefix.
+	Remaining []string `json:"remaining"`
+}
+
+// PublicPrefix lets anyone download the objects whose keys begin with Prefix.
+type PublicPrefix struct {
+	Prefix string `json:"prefix"`
+	List   bool   `json:"list"` // anyone may list them too
+}
+
+// PublicChange makes a prefix public or private.
+type PublicChange struct {
+	Prefix string `json:"prefix,omitempty"`
+	Public *bool  `json:"public"` // required
+	List   bool   `json:"list,omitempty"`
+}

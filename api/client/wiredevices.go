@@ -2,7 +2,7 @@ package client
 
 import "time"
 
-// Device is a block device. Its CHAP secret is never shown.
+// Device is a block device.
 type Device struct {
 	Name      string    `json:"name"`
 	State     string    `json:"state"`             // ready, cloning, removing or offline
@@ -21,8 +21,11 @@ type Device struct {
 
 	Initiators []string         `json:"initiators"` // empty allows all
 	CHAPUser   string           `json:"chap_user,omitempty"`
-	Snapshots  []DeviceSnapshot `json:"snapshots"`          // oldest first
-	Sessions   []DeviceSession  `json:"sessions,omitempty"` // not in a list of devices
+	CHAPSecret string           `json:"chap_secret,omitempty"` // only in the reply to the request that has generated it
+	Snapshots  []DeviceSnapshot `json:"snapshots"`             // oldest first
+	Sessions   []DeviceSession  `json:"sessions,omitempty"`    // not in a list of devices
+
+	ETag string `json:"etag,omitempty"` // of the access rules; see IfMatch
 }
 
 // DeviceSnapshot is a read-only image of a device. It has the device's access rules.
@@ -50,13 +53,14 @@ type DeviceList struct {
 // DeviceCreate creates a device. It has either a Size or a Source.
 type DeviceCreate struct {
 	Name       string   `json:"name"`
-	Size       int64    `json:"size,omitempty"`       // bytes
-	Source     string   `json:"source,omitempty"`     // DEVICE@SNAPSHOT to copy
-	ChunkSize  int      `json:"chunk_size,omitempty"` // bytes; default 16 KiB, or that of the source
-	Copies     int      `json:"copies,omitempty"`     // default: as in bucket.policy, or as the source
-	Initiators []string `json:"initiators,omitempty"` // without this and CHAP, a clone gets the rules of its source
-	CHAPUser   string   `json:"chap_user,omitempty"`
-	CHAPSecret string   `json:"chap_secret,omitempty"`
+	Size       int64    `json:"size,omitempty"`        // bytes
+	Source     string   `json:"source,omitempty"`      // DEVICE@SNAPSHOT to copy
+	ChunkSize  int      `json:"chunk_size,omitempty"`  // bytes; default 16 KiB, or that of the source
+	Copies     int      `json:"copies,omitempty"`      // default: as in bucket.policy, or as the source
+	Initiators []string `json:"initiators,omitempty"`  // default of a clone: those of its source
+	CHAPUser   string   `json:"chap_user,omitempty"`   // default: the name
+	CHAPSecret string   `json:"chap_secret,omitempty"` // default: generated
+	Open       bool     `json:"open,omitempty"`        // no CHAP: any host can read and write the device
 }
 
 // DeviceChange changes a device. Absent fields stay.

@@ -29,6 +29,8 @@ type User struct {
 	SignedIn   bool       `json:"signed_in,omitempty"`    // its credentials may still be valid
 	LastSignIn *time.Time `json:"last_sign_in,omitempty"` // a sign-in that an earlier one outlasts is not recorded
 
+	ETag string `json:"etag,omitempty"` // see IfMatch
+
 	// These are set when one user is read.
 	Applied []AppliedPolicy `json:"applied,omitempty"`
 	Buckets []string        `json:"buckets,omitempty"`  // that it owns
@@ -97,15 +99,17 @@ type Group struct {
 	Members  []string `json:"members"`
 
 	Inline map[string]json.RawMessage `json:"inline,omitempty"`
-	// Disabled is set by 'mc admin group disable'. The members then get nothing through the group.
-	Disabled bool `json:"disabled,omitempty"`
+	// Disabled makes the members get nothing through the group.
+	Disabled bool   `json:"disabled,omitempty"`
+	ETag     string `json:"etag,omitempty"` // of all but the members; see IfMatch
 }
 
 // GroupChange is what a group is to be.
 type GroupChange struct {
 	Policies []string `json:"policies"`
 	// Inline sets policies of its own; null removes one, and the others stay.
-	Inline map[string]json.RawMessage `json:"inline,omitempty"`
+	Inline   map[string]json.RawMessage `json:"inline,omitempty"`
+	Disabled *bool                      `json:"disabled,omitempty"` // nil: it stays
 }
 
 // GroupList is all groups by name.
@@ -146,6 +150,8 @@ type AccessKeyCreate struct {
 type AccessKeyRotation struct {
 	Grace   string     `json:"grace,omitempty"`   // how long the old key keeps working, such as "1h"; "": it is removed at once
 	Expires *time.Time `json:"expires,omitempty"` // of the new key; nil: that of the old one
+	// Cascade says whether the keys that were created with the old one are removed. It is required if there are any.
+	Cascade *bool `json:"-"`
 }
 
 // AccessKeyChange switches a key off or on.
@@ -162,7 +168,8 @@ type AccessKeyList struct {
 type PolicyDocument struct {
 	Name     string          `json:"name"`
 	Document json.RawMessage `json:"document"`
-	Canned   bool            `json:"canned"` // every cluster has it, and nobody changes it
+	Canned   bool            `json:"canned"`         // every cluster has it, and nobody changes it
+	ETag     string          `json:"etag,omitempty"` // unless it is canned; see IfMatch
 }
 
 // PolicyList is all policies by name.

@@ -69,7 +69,7 @@ func (r *run) createDevices(ctx context.Context) error {
 	for i := range r.Devices {
 		h := &host{run: r, random: rand.New(rand.NewPCG(r.Seed, 0xb10c+uint64(i))), content: newSectors(r.number+uint32(i), cells*cellSectors, &r.fleet.absences)}
 		// Three copies have failure cases that two do not.
-		create := rest.DeviceCreate{Name: fmt.Sprintf("thrash-%d", i), Size: cells * cellSectors * sectorSize, Copies: 2 + i%2, ChunkSize: chunkSectors * sectorSize}
+		create := rest.DeviceCreate{Name: fmt.Sprintf("thrash-%d", i), Size: cells * cellSectors * sectorSize, Copies: 2 + i%2, ChunkSize: chunkSectors * sectorSize, Open: true}
 		err := r.until(ctx, formMax, "a block device", func(*rest.Cluster) error {
 			return r.administer(ctx, func(ctx context.Context, c *rest.Client) error {
 				d, err := c.CreateDevice(ctx, create)

@@ -64,7 +64,7 @@ func naming(effect, element, principal string) string {
 
 func TestNoGrantPassesToALaterHolder(t *testing.T) {
 	t.Parallel()
-	newAlice := []Command{UserDelete{"alice"}, putAlice("a2"), putAppKey("alice")}
+	newAlice := []Command{UserDelete{Name: "alice"}, putAlice("a2"), putAppKey("alice")}
 	for _, c := range []struct {
 		principal string
 		commands  []Command
@@ -97,7 +97,7 @@ func TestNoGrantPassesToALaterHolder(t *testing.T) {
 
 func TestRewrittenPolicyStaysWithinItsLimit(t *testing.T) {
 	t.Parallel()
-	got := populate(t).policyAfter(naming("Allow", "Principal", strings.Repeat(`alice","`, 1000)+"alice"), UserDelete{"alice"})
+	got := populate(t).policyAfter(naming("Allow", "Principal", strings.Repeat(`alice","`, 1000)+"alice"), UserDelete{Name: "alice"})
 	if _, err := policy.LoadBucket([]byte(got), "data"); err != nil || strings.Contains(got, "alice") {
 		t.Errorf("got %.200s, %v", got, err)
 	}
@@ -137,7 +137,7 @@ func TestAnOldLogRemembersNoUsers(t *testing.T) {
 		t.Error(err)
 	}
 	document := naming("Allow", "Principal", "alice")
-	if p.policyAfter(document, UserDelete{"alice"}, ProviderDelete{"staff"}) != document || len(p.v.signOns)+len(p.v.generations) > 0 {
+	if p.policyAfter(document, UserDelete{Name: "alice"}, ProviderDelete{"staff"}) != document || len(p.v.signOns)+len(p.v.generations) > 0 {
 		t.Error("the state differs from that of an older node")
 	}
 }

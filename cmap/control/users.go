@@ -68,6 +68,7 @@ type (
 	// UserDelete removes a user with all its access keys.
 	UserDelete struct {
 		Name string `json:"name"`
+		Removal
 	}
 
 	// GroupPut makes a group, or replaces the one of that name.
@@ -78,6 +79,7 @@ type (
 	// GroupDelete removes a group that has no members.
 	GroupDelete struct {
 		Name string `json:"name"`
+		Removal
 	}
 
 	// PolicyPut makes a policy, or replaces the one of that name.
@@ -88,6 +90,7 @@ type (
 	// PolicyDelete removes a policy that nobody has.
 	PolicyDelete struct {
 		Name string `json:"name"`
+		Removal
 	}
 
 	// ClusterSeal gives the cluster the key that secrets are sealed by, or seals the same key by another secret.
@@ -265,8 +268,12 @@ func (c UserPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 func (c UserDelete) check() error { return nil }
 
 func (c UserDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
-	if _, ok := next.User(c.Name); !ok {
+	old, ok := next.User(c.Name)
+	if !ok {
 		return Result{}, notThere("user", c.Name)
+	}
+	if err := c.checkSeen("user", c.Name, old.Revision); err != nil {
+		return Result{}, err
 	}
 	setUsers(next, without(next.users, func(u *User) bool { return u.Name == c.Name }))
 	next.keys = without(next.keys, func(k *Key) bool { return k.User == c.Name && !k.Root })
@@ -301,8 +308,12 @@ func (c GroupPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 func (c GroupDelete) check() error { return nil }
 
 func (c GroupDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
-	if _, ok := next.Group(c.Name); !ok {
+	old, ok := next.Group(c.Name)
+	if !ok {
 		return Result{}, notThere("group", c.Name)
+	}
+	if err := c.checkSeen("group", c.Name, old.Revision); err != nil {
+		return Result{}, err
 	}
 	for _, u := range next.users {
 		if slices.Contains(u.Groups, c.Name) {
@@ -342,8 +353,12 @@ func (c PolicyPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 func (c PolicyDelete) check() error { return nil }
 
 func (c PolicyDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
-	if _, ok := next.PolicyDocument(c.Name); !ok {
+	old, ok := next.PolicyDocument(c.Name)
+	if !ok {
 		return Result{}, notThere("policy", c.Name)
+	}
+	if err := c.checkSeen("policy", c.Name, old.Revision); err != nil {
+		return Result{}, err
 	}
 	for _, u := range next.users {
 		if slices.Contains(u.Policies, c.Name) {

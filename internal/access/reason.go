@@ -64,9 +64,11 @@ func (r *Request) because(why Reason) {
 
 // Exposed reports whether the bucket's policy or ACL allows anonymous callers something.
 func (r *Rules) Exposed() bool {
-	if r.Public && !r.Block.RestrictPublicBuckets {
-		return true
-	}
+	return r.Public && !r.Block.RestrictPublicBuckets || r.ExposedByACL()
+}
+
+// ExposedByACL reports whether the bucket's ACL allows anonymous callers something.
+func (r *Rules) ExposedByACL() bool {
 	for _, g := range r.ACL {
 		if g.To == AllUsers {
 			return r.Ownership.ACLs() && !r.Block.IgnorePublicAcls

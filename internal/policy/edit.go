@@ -62,10 +62,7 @@ func DropPrincipals(document string, gone func(principal string) bool) string {
 
 // without returns the text of the statement without some principals, or nil if it then applies to nobody.
 func (s *statement) without(gone func(string) bool) json.RawMessage {
-	elements := map[string]any{}
-	for key, value := range members(s.origin.Text) {
-		elements[key] = value
-	}
+	elements := elementsOf(s.origin.Text)
 	element := "Principal"
 	if s.principals.not {
 		element = "NotPrincipal"

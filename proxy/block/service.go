@@ -110,15 +110,6 @@ func (s *Service) Seal(ctx context.Context, serial, secret string) ([]byte, erro
 	return key.Seal(rand.Reader, secretPurpose(serial), []byte(secret))
 }
 
-// Reseal returns the sealed CHAP secret of a device for another serial number.
-func (s *Service) Reseal(ctx context.Context, from *control.Device, serial string) ([]byte, error) {
-	secret, err := s.secret(ctx, from)
-	if err != nil {
-		return nil, err
-	}
-	return s.Seal(ctx, serial, secret)
-}
-
 func (s *Service) secret(ctx context.Context, d *control.Device) (string, error) {
 	key, err := s.config.Key(ctx)
 	if err != nil {

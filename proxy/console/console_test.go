@@ -38,7 +38,7 @@ func ask(h *Handler, request, contentType string, headers ...string) *fasthttp.R
 }
 
 func newHandler() *Handler {
-	return New(func() []string { return []string{"S3.example.org."} }, func() bool { return false })
+	return New(func() []string { return []string{"S3.example.org."} }, func() bool { return true })
 }
 
 func TestRouting(t *testing.T) {
@@ -90,22 +90,16 @@ func TestWhichStoredPagesAreSandboxed(t *testing.T) {
 			t.Errorf("%q: sandboxed %t, want %t", contentType, got, want)
 		}
 	}
-	if sandboxed("node", "text/html", "User-Agent: aws-cli/2") {
-		t.Error("an S3 client got the sandbox")
-	}
-	if sandboxed("node", "text/html", browser, "Sec-Fetch-Mode: navigate") {
-		t.Error("a browser in a secure context got the sandbox")
+	if !sandboxed("node", "text/html", browser, "Sec-Fetch-Mode: navigate") || !sandboxed("node", "text/html", "User-Agent: fills a cache") {
+		t.Error("the sandbox depends on who asks")
 	}
 	if sandboxed("photos.s3.example.org", "text/html", browser) {
 		t.Error("a bucket's own host got the sandbox")
 	}
 
-	h.sandbox = func() bool { return true }
-	if !sandboxed("node", "text/html", browser, "Sec-Fetch-Mode: navigate") || !sandboxed("node", "text/html", "User-Agent: fills a cache") {
-		t.Error("a page escaped the sandbox for all pages")
-	}
-	if sandboxed("photos.s3.example.org", "text/html", browser) || sandboxed("node", "application/pdf", browser) {
-		t.Error("the sandbox for all pages covers a bucket's own host or a PDF")
+	h.sandbox = func() bool { return false }
+	if sandboxed("node", "text/html", browser) {
+		t.Error("a page got the sandbox although that is turned off")
 	}
 }
 
@@ -121,42 +115,6 @@ func TestEveryReplyIsProtected(t *testing.T) {
 		if reply.StatusCode() != want || !strings.Contains(policy, "frame-ancestors 'none'") || !regexp.MustCompile(`script-src 'sha256-\S+';`).MatchString(policy) ||
 			string(reply.Header.Peek("Cross-Origin-Opener-Policy")) != "same-origin" {
 			t.Errorf("want a protected reply with status %d, got:\n%s", want, &reply.Header)
-		}
-	}
-}
-
-func TestCachesKeepPagesWithoutTheSandboxApart(t *testing.T) {
-	const ours = "Sec-Fetch-Mode, User-Agent"
-	for _, c := range []struct {
-		host, authorization, contentType, cacheControl, vary string
-		status                                               int
-		want                                                 string
-	}{
-		{status: 200, contentType: "text/html", want: ours},
-		{status: 206, contentType: "Image/SVG+XML", want: ours},
-		{status: 200, contentType: "image", want: ours},
-		{status: 200, contentType: "image/png;a=b,*/*", want: ours},
-		{status: 200, contentType: "text/html", vary: "Origin", want: "Origin, " + ours},
-		{status: 304, vary: "Origin", want: "Origin, " + ours},
-		{status: 200, contentType: "text/html", authorization: "Bearer x", cacheControl: "public", want: ours},
-		{status: 200, contentType: "text/html", authorization: "Bearer x"},
-		{status: 200, contentType: "text/html", host: "photos.s3.example.org"},
-		{status: 200, contentType: "text/javascript; charset=utf-8"},
-		{status: 200, contentType: "application/octet-stream"},
-		{status: 304},
-	} {
-		var ctx fasthttp.RequestCtx
-		ctx.Request.Header.SetHost(c.host)
-		ctx.Request.Header.SetRequestURI("/photos/page")
-		ctx.Request.Header.Set("Authorization", c.authorization)
-		newHandler().Wrap(func(ctx *fasthttp.RequestCtx) {
-			ctx.SetStatusCode(c.status)
-			ctx.SetContentType(c.contentType)
-			ctx.Response.Header.Set("Cache-Control", c.cacheControl)
-			ctx.Response.Header.Set("Vary", c.vary)
-		})(&ctx)
-		if got := string(ctx.Response.Header.Peek("Vary")); got != c.want {
-			t.Errorf("%+v: got Vary %q", c, got)
 		}
 	}
 }
@@ -177,6 +135,16 @@ func TestTheBrowserIsChallengedUntilItHasTheKey(t *testing.T) {
 	}
 }
 
+func TestWithoutTheSandboxTheKeyNeedsASecureContext(t *testing.T) {
+	h, key := newHandler(), strings.Repeat("5a", keyBytes)
+	h.sandbox = func() bool { return false }
+	for header, want := range map[string]bool{browser: false, "Sec-Fetch-Dest: document": true} {
+		if got := strings.Contains(ask(h, "GET node/_console/", "", header, basic(key)).String(), key); got != want {
+			t.Errorf("%s: has the key %t, want %t", header, got, want)
+		}
+	}
+}
+
 func TestTheKeyReturnsOnlyInAnIsolatedPage(t *testing.T) {
 	h, key := newHandler(), strings.Repeat("5a", keyBytes)
 	for _, c := range []struct {
@@ -188,7 +156,6 @@ func TestTheKeyReturnsOnlyInAnIsolatedPage(t *testing.T) {
 		{"GET node:8080/_console/", []string{browser}, true}, // stored pages are sandboxed
 		{"GET node:8080/_console/", []string{browser, "Sec-Fetch-Mode: cors", "Sec-Fetch-Dest: empty"}, false},
 		{"GET node:8080/_console/", []string{browser, "Sec-Fetch-Mode: navigate", "Sec-Fetch-Dest: iframe"}, false},
-		{"GET node:8080/_console/", []string{"User-Agent: unknown"}, false},
 		{"GET node:8080/_console/vault", []string{browser}, false},
 	} {
 		reply := ask(h, c.request, "", append(c.headers, basic(key))...)

@@ -3,8 +3,9 @@
 // The console is a static page that calls the public S3 and REST APIs, so this package has no access to the cluster.
 // Its sources are in ui. `make console` builds them into dist, which is committed and embedded.
 //
-// Stored pages share the console's origin. The headers in headers.go and the key in key.go keep them away from a
-// login; see docs/internals/console.md for what remains.
+// Stored pages are served from the console's origin. Content-Security-Policy: sandbox gives them an opaque one. If that is
+// turned off, the other headers in headers.go and the key in key.go still keep them from reading a login over HTTPS;
+// see docs/internals/console.md for what remains.
 //
 // A Handler starts no goroutines and has no state that outlasts the process.
 //
@@ -20,8 +21,7 @@
 //   - Planting a known key. The console never encrypts with a key that it received.
 //   - A window handle, from open or opener. Cross-Origin-Opener-Policy: same-origin cuts the handle. An object cannot
 //     set that header to match.
-//   - The same over plain HTTP, where browsers ignore that header. Stored pages get Content-Security-Policy: sandbox,
-//     which gives them an opaque origin.
+//   - The same over plain HTTP, where browsers ignore that header. Only the sandbox closes it.
 //   - A frame around the console. frame-ancestors 'none'. The console has no frames of its own.
 //   - A service worker. A request with the header Service-Worker is refused. A worker below /BUCKET/ could not control
 //     the console, but would see the links that it opens. The console unregisters workers that release 0.1.0 allowed.
@@ -32,8 +32,6 @@
 //   - A preview. HTML is shown as text, and SVG as an <img>. A PDF opens in a new tab with its type forced. There are
 //     no blob URLs, which would have the console's origin.
 //   - The HTTP cache, which the origin shares. Requests and download links are no-store.
-//   - A shared cache that another client filled. A cacheable page without the sandbox has Vary: Sec-Fetch-Mode,
-//     User-Agent.
 //   - A shared page that reads its own URL. The URL has a signature for that object and a session token, but not the
 //     temporary secret key.
 package console

@@ -48,16 +48,13 @@ func (h *Handler) Wrap(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 			ctx.SetStatusCode(fasthttp.StatusFound)
 			ctx.Response.Header.Set("Location", Path)
 			ctx.Response.Header.Set("Cache-Control", "no-store")
-		case (h.sandbox() || ignoresOpenerPolicy(&ctx.Request.Header)) && !h.isBucketHost(ctx):
+		case h.sandbox() && !h.isBucketHost(ctx):
 			next(ctx)
 			if mayRunScript(&ctx.Response) {
 				ctx.Response.Header.Set("Content-Security-Policy", storedPagePolicy)
 			}
 		default:
 			next(ctx)
-			if mayBeCachedPage(ctx) && !h.isBucketHost(ctx) {
-				varyBySandbox(&ctx.Response.Header)
-			}
 		}
 	}
 }
@@ -73,7 +70,7 @@ func (h *Handler) serve(ctx *fasthttp.RequestCtx, name string) {
 	case file == nil:
 		ctx.Error("Not found. The console is at "+Path+".\n", fasthttp.StatusNotFound)
 	case name == "":
-		file.sendPage(ctx, keyFor(&ctx.Request.Header))
+		file.sendPage(ctx, keyFor(&ctx.Request.Header, h.sandbox()))
 	default:
 		file.send(ctx)
 	}

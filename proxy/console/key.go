@@ -40,9 +40,11 @@ func changeKey(ctx *fasthttp.RequestCtx) {
 }
 
 // keyFor returns the key that a request carries if no other page can read the reply, and otherwise nil.
-func keyFor(request *fasthttp.RequestHeader) []byte {
-	// The opener policy isolates a top-level document. Where browsers ignore it, stored pages have another origin.
-	isolated := string(request.Peek("Sec-Fetch-Dest")) == "document" || ignoresOpenerPolicy(request)
+func keyFor(request *fasthttp.RequestHeader, sandboxed bool) []byte {
+	// The opener policy isolates a top-level document. Over plain HTTP browsers ignore it and send no destination, so only
+	// the sandbox keeps stored pages away.
+	destination := string(request.Peek("Sec-Fetch-Dest"))
+	isolated := destination == "document" || destination == "" && sandboxed
 	if key := basicPassword(request); isolated && isKey(key) {
 		return key
 	}

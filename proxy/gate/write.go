@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/validator"
 )
 
 // Put stores an object. a holds the attributes that the client asked for; Put adds the bucket's defaults to it, and
@@ -140,14 +141,24 @@ func (c *Caller) inherit(b *ais.Bucket, a *ais.Attributes) error {
 	return nil
 }
 
-// SetTags replaces the tags of a version.
-func (c *Caller) SetTags(on Resource, tags []ais.Pair) (*ais.Object, error) {
-	return c.amend(putTagging, on, &ais.Attributes{Tags: tags}, func(a *ais.Attributes) error { a.Tags = tags; return nil })
+// SetTags replaces the tags of a version. ifMatch is the validator of the tags that it must have, or "".
+func (c *Caller) SetTags(on Resource, tags []ais.Pair, ifMatch string) (*ais.Object, error) {
+	return c.amend(putTagging, on, &ais.Attributes{Tags: tags}, retag(tags, ifMatch))
 }
 
-// DeleteTags removes the tags of a version.
-func (c *Caller) DeleteTags(on Resource) (*ais.Object, error) {
-	return c.amend("s3:DeleteObjectTagging", on, nil, func(a *ais.Attributes) error { a.Tags = nil; return nil })
+// DeleteTags removes the tags of a version. ifMatch is as for SetTags.
+func (c *Caller) DeleteTags(on Resource, ifMatch string) (*ais.Object, error) {
+	return c.amend("s3:DeleteObjectTagging", on, nil, retag(nil, ifMatch))
+}
+
+func retag(tags []ais.Pair, ifMatch string) func(*ais.Attributes) error {
+	return func(a *ais.Attributes) error {
+		if err := validator.Check(ifMatch, validator.Of(a.Tags), "the tag set"); err != nil {
+			return err
+		}
+		a.Tags = tags
+		return nil
+	}
 }
 
 // SetLegalHold places or lifts a legal hold.

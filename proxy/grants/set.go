@@ -2,7 +2,6 @@ package grants
 
 import (
 	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 
@@ -35,12 +34,12 @@ type Set struct {
 	outdated bool // a grant was read without scope.untags
 }
 
-// Of reads the policy of a bucket. It refuses a doubtful one, which could lose a Deny when it is written again.
+// Of reads the policy of a bucket.
 func Of(b *ais.Bucket) (*Set, error) {
 	set := &Set{bucket: b}
 	document := b.Properties[access.PolicyProperty]
-	if err := check(document, b.Name); err != nil {
-		return nil, ais.NounErrorf(ais.Invalid, ais.NounPolicy, "correct the policy of bucket %q first: %w", b.Name, err)
+	if _, err := editablePolicy(b); err != nil {
+		return nil, err
 	}
 	for list := policy.Statements(document); len(list) > 0; {
 		s, principals := readPair(list, b.Name)
@@ -60,17 +59,6 @@ func Of(b *ais.Bucket) (*Set, error) {
 		list = list[2:]
 	}
 	return set, nil
-}
-
-func check(document, bucket string) error {
-	if document == "" {
-		return nil
-	}
-	p, err := policy.ParseBucket([]byte(document), bucket, nil)
-	if err != nil {
-		return err
-	}
-	return p.Check()
 }
 
 // Grants returns the grants.
@@ -109,25 +97,14 @@ func (s *Set) Revoke(is func(principal string) bool, prefix string, rights Right
 
 // Bucket returns the bucket with the changed policy, at the revision that Of has read.
 func (s *Set) Bucket() (ais.Bucket, error) {
-	b := *s.bucket
-	document, err := s.document()
+	list, err := s.statements()
 	if err != nil {
-		return b, err
+		return *s.bucket, err
 	}
-	if len(document) > policy.DocumentMax {
-		return b, ais.NounErrorf(ais.Invalid, ais.NounPolicy,
-			"the policy of bucket %q would exceed %d bytes: grant to groups, or give everyone a folder by a policy with ${aws:username}", b.Name, policy.DocumentMax)
-	}
-	b.Properties = map[string]string{}
-	maps.Copy(b.Properties, s.bucket.Properties)
-	b.Properties[access.PolicyProperty] = document
-	if document == "" {
-		delete(b.Properties, access.PolicyProperty)
-	}
-	return b, check(document, b.Name)
+	return withStatements(s.bucket, list)
 }
 
-func (s *Set) document() (_ string, err error) {
+func (s *Set) statements() (_ []json.RawMessage, err error) {
 	var scopes []scope
 	principals := map[scope][]string{}
 	for _, g := range s.grants {
@@ -141,8 +118,8 @@ func (s *Set) document() (_ string, err error) {
 	for _, one := range scopes {
 		list, err = one.appendPair(list, s.bucket.Name, principals[one])
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 	}
-	return policy.WithStatements(s.bucket.Properties[access.PolicyProperty], list), nil
+	return list, nil
 }

@@ -35,7 +35,7 @@ type statement struct {
 // statements returns the pair for a scope, without Sids.
 func (s scope) statements(bucket string, principals []string) [2]statement {
 	arn := policy.ResourcePrefix + bucket
-	pattern := strings.NewReplacer("*", "${*}", "?", "${?}", "$", "${$}").Replace(s.prefix) + "*"
+	pattern := patternOf(s.prefix)
 	objects := statement{Effect: "Allow", Action: []string{"s3:GetBucketLocation"}, Resource: []string{arn, arn + "/" + pattern}}
 	listing := statement{Effect: "Allow", Resource: []string{arn}}
 	objects.Principal.AWS = principals

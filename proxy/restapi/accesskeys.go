@@ -13,7 +13,6 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
-	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/internal/userinput"
 	"github.com/ais/ais/proxy/gate"
 )
@@ -198,7 +197,8 @@ func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	var in api.AccessKeyRotation
-	if _, err = readQuery(r); err == nil && r.ContentLength > 0 {
+	cascade, err := readCascade(r)
+	if err == nil && r.ContentLength > 0 {
 		err = readBody(r, &in)
 	}
 	if err != nil {
@@ -228,6 +228,10 @@ func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
 	if rights, err = rights.issuing(keyUser(old)); err != nil {
 		return err
 	}
+	retired, err := rights.retireByRotation(old, cascade)
+	if err != nil {
+		return err
+	}
 	key, err := h.makeKey(r, keyUser(old), "", "")
 	if err != nil {
 		return err
@@ -249,11 +253,18 @@ func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
 		}
 		replacements = append(replacements, kept)
 	}
-	if n := len(rights.from.descendants(old)); n > 0 {
-		warn(w, "a rotation keeps the "+plural.Of(n, "key")+" created with "+old.AccessKey+": after a leak, check 'ais key ls'")
+	c := rights.swap(old, replacements...)
+	if retired.kept {
+		c = rights.from.handOver(c, old, key.sealed.AccessKey)
+	} else {
+		c = retired.withDescendants(c)
 	}
-	c := rights.from.handOver(rights.swap(old, replacements...), old, key.sealed.AccessKey)
-	return h.issueKey(w, r, rights, key, c)
+	if err := h.issueKey(w, r, rights, key, c); err != nil {
+		return err
+	}
+	warn(w, retired.removalNotes()...)
+	warn(w, retired.escapeNotes()...)
+	return nil
 }
 
 func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {

@@ -57,6 +57,9 @@ func (h *Handler) adapt(ctx *fasthttp.RequestCtx, who *asked, path, query []byte
 	r := (&http.Request{Method: string(ctx.Method()), URL: u, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Header: http.Header{}, Body: io.NopCloser(bytes.NewReader(content)), ContentLength: int64(len(content)),
 		Host: string(ctx.Host())}).WithContext(c)
+	if tags := joined(&ctx.Request.Header, "If-Match"); len(tags) > 0 && !ctx.IsGet() {
+		r.Header.Set("If-Match", string(tags))
+	}
 	w := &buffered{header: http.Header{}, status: http.StatusOK}
 	h.control.ServeHTTP(w, r)
 	httpserver.SetOperation(ctx, operationOf(r.Method, routing.RoutePattern()))

@@ -138,6 +138,7 @@ func TestDocument(t *testing.T) {
 	visitUndo(t, s)
 	visitSnapshots(t, s)
 	visitGrants(t, s)
+	visitPublicAccess(t, s)
 	if token, err := c.Token(ctx, time.Minute); err != nil || token.Token == "" {
 		t.Errorf("token: got %+v, %v", token, err)
 	}

@@ -20,13 +20,13 @@ import (
 // auditedQuery and auditedFields are the query parameters and the body fields whose values the audit log copies.
 // Configuration keys that hold no secret count as such fields. A field that is not listed is redacted.
 var (
-	auditedQuery  = [...]string{"dry_run", "force", "mountpath", "version", "prefix", "step", "locator", "user", "object_to"}
+	auditedQuery  = [...]string{"cascade", "dry_run", "force", "mountpath", "version", "prefix", "step", "locator", "user", "object_to"}
 	auditedFields = [...]string{"access_key", "archive", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "owner", "parameters", "path", "policies", "policy", "pool", "quota_bytes", "quota_objects", "statement", "user",
 		"expires", "grace", "overwrite", "region", "replicate", "url", "backend", "backend_size", "backend_max_age", "trim_slashes", "acls", "undo", "snapshot", "to",
 		"anonymous", "web_identity_file", "role_arn", "sts_url", "virtual_host", "proxy",
-		"group", "prefix", "read", "write",
-		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
+		"group", "prefix", "read", "write", "public", "list",
+		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "open", "size", "source",
 		"provider", "redirect_uri", "rules", "variables", "session_max", "key_max", "client_id", "audiences", "scopes", "name_claim",
 		"bind_dn", "user_base", "user_attribute", "user_filter", "group_base", "group_filter", "recheck",
 		"allow_missing", "entries", "current", "forwards", "founder", "locks", "losses", "paired", "peer", "receipts", "site", "versioned",

@@ -34,10 +34,12 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	view := h.config.State.View()
 	var out *api.Cluster
 	var primary *PrimaryReport
+	var nodes []surveyed
 	var asking sync.WaitGroup
 	asking.Go(func() {
 		s := h.steadySurvey(r.Context(), view.Map())
 		primary = s.primary
+		nodes = s.nodes
 		out = s.cluster(r.Context(), view)
 		addLinks(out, h.knownLinks(view.Map(), s.primary))
 		h.addFormation(out, view.Map())
@@ -68,6 +70,8 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		out.Notes = append(out.Notes, replicationNotes(view)...)
 		out.Notes = append(out.Notes, sitesettings.Notes(view)...)
 		out.Notes = append(out.Notes, deviceNotes(view)...)
+		out.Notes = append(out.Notes, sandboxNotes(view)...)
+		out.Notes = append(out.Notes, storedSecretNotes(nodes, keys)...)
 		out.Notes = append(out.Notes, hiddenSnapshotNotes(view)...)
 		out.Notes = append(out.Notes, backlogNotes(primary, caller.Admin() == nil)...)
 	} else {

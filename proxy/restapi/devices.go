@@ -25,14 +25,14 @@ import (
 type Devices interface {
 	// Seal returns a CHAP secret as the control state keeps it for the device with a serial number.
 	Seal(ctx context.Context, serial, secret string) ([]byte, error)
-	// Reseal returns the sealed secret of a device for another serial number.
-	Reseal(ctx context.Context, from *control.Device, serial string) ([]byte, error)
 	// Sessions asks the owner of a device, which first applies the device's record.
 	Sessions(ctx context.Context, d *control.Device) ([]api.DeviceSession, error)
 }
 
 const (
 	chapSecretMin, chapSecretMax = 12, 255
+	// chapSecretLength is that of a generated secret: the most that the initiator of Windows accepts.
+	chapSecretLength = 16
 	// The creation of a device waits so long for the listeners of a cluster that has just started, and for its first owner.
 	announceMax, claimMax = 300 * time.Millisecond, 3 * time.Second
 	// snapshotMax is how long a new snapshot waits for the owner to learn of it, or to be replaced.
@@ -68,7 +68,7 @@ func showDevice(v *control.View, d *control.Device) api.Device {
 	}
 	out := api.Device{Name: d.Name, State: string(d.State), Offline: d.Offline, Size: d.Size, ChunkSize: d.ChunkSize, Serial: d.Serial,
 		Created: time.UnixMilli(d.CreatedUnix).UTC(), Target: d.Target(nil), URL: url(nil),
-		Initiators: append([]string{}, d.Access.Initiators...), CHAPUser: d.Access.CHAPUser, Snapshots: []api.DeviceSnapshot{}}
+		Initiators: append([]string{}, d.Access.Initiators...), CHAPUser: d.Access.CHAPUser, Snapshots: []api.DeviceSnapshot{}, ETag: deviceValidator(d)}
 	if d.Offline != "" && d.State != control.DeviceRemoving {
 		out.State = "offline"
 	}
@@ -117,17 +117,28 @@ func (h *Handler) listDevices(w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusOK, api.DeviceList{Devices: all})
 }
 
-// deviceOf finds the device of a request's path.
-// deviceNotes names the devices that wait for an operator.
+// deviceNotes names the devices that wait for an operator, and those without CHAP.
 func deviceNotes(view *control.View) (notes []string) {
+	var open []string
 	for _, d := range view.Devices() {
-		if d.Offline != "" && d.State != control.DeviceRemoving {
+		if d.State == control.DeviceRemoving {
+			continue
+		}
+		if d.Offline != "" {
 			notes = append(notes, fmt.Sprintf("device %s is offline: %s; see 'ais block accept-loss --help'", d.Name, d.Offline))
 		}
+		if d.Access.CHAPUser == "" {
+			open = append(open, d.Name)
+		}
 	}
-	return bounded(notes)
+	if len(open) == 0 {
+		return bounded(notes)
+	}
+	return append(bounded(notes), fmt.Sprintf("any host can read and write %s without CHAP (%.200s): see 'ais block access --help'",
+		plural.Of(len(open), "device"), strings.Join(open, " ")))
 }
 
+// deviceOf finds the device of a request's path.
 func (h *Handler) deviceOf(r *http.Request) (*control.View, *control.Device, error) {
 	if h.config.Devices == nil {
 		return nil, nil, noRoute(r.Method, r.URL.Path)
@@ -173,6 +184,10 @@ func (h *Handler) createDevice(w http.ResponseWriter, r *http.Request) error {
 	if h.config.Devices == nil {
 		return noRoute(r.Method, r.URL.Path)
 	}
+	generated, err := completeCHAP(&in)
+	if err != nil {
+		return err
+	}
 	create, err := h.defineDevice(r.Context(), v, &in)
 	if err != nil {
 		return err
@@ -196,7 +211,30 @@ func (h *Handler) createDevice(w http.ResponseWriter, r *http.Request) error {
 		h.awaitDevice(r.Context(), result.Bucket.ID, claimMax, func(_ context.Context, d *control.Device) bool { return d.Owner.Node != 0 })
 	}
 	warn(w, policyLimits(v, result.Bucket)...)
-	return h.answerDevice(w, http.StatusCreated, result.Bucket.ID)
+	v = h.config.State.View()
+	d, err := v.DeviceByID(result.Bucket.ID)
+	if err != nil {
+		return err
+	}
+	out := showDevice(v, d)
+	out.CHAPSecret = generated
+	return answer(w, http.StatusCreated, out)
+}
+
+// completeCHAP gives a new device a CHAP user and secret, unless it is to be open. It returns a secret that it has generated.
+func completeCHAP(in *api.DeviceCreate) (generated string, _ error) {
+	if in.Open {
+		if in.CHAPUser != "" || in.CHAPSecret != "" {
+			return "", invalidDevice("an open device has no CHAP user or secret")
+		}
+		return "", nil
+	}
+	in.CHAPUser = cmp.Or(in.CHAPUser, in.Name)
+	if in.CHAPSecret == "" {
+		generated = rand.Text()[:chapSecretLength]
+		in.CHAPSecret = generated
+	}
+	return generated, nil
 }
 
 func (h *Handler) defineDevice(ctx context.Context, v *control.View, in *api.DeviceCreate) (c control.DeviceCreate, err error) {
@@ -225,12 +263,10 @@ func (h *Handler) defineDevice(ctx context.Context, v *control.View, in *api.Dev
 	}
 	c.Size, c.ChunkSize, c.Source = s.Size, from.ChunkSize, &control.CloneSource{Device: from.ID, Layer: s.Layer}
 	c.Copies = cmp.Or(in.Copies, showDevice(v, from).Copies)
-	if len(c.Access.Initiators) == 0 && c.Access.CHAPUser == "" { // a copy must not be more open than the original by default
-		if c.Access = from.Access; from.Access.CHAPUser != "" {
-			c.Access.Sealed, err = h.config.Devices.Reseal(ctx, from, c.Serial)
-		}
+	if len(c.Access.Initiators) == 0 {
+		c.Access.Initiators = from.Access.Initiators
 	}
-	return c, err
+	return c, nil
 }
 
 func initiatorNames(given []string) (names []string) {
@@ -277,6 +313,9 @@ func (h *Handler) changeDevice(w http.ResponseWriter, r *http.Request) error {
 	for try := 1; ; try++ {
 		var err error
 		if _, d, err = h.deviceOf(r); err != nil {
+			return err
+		}
+		if err := checkUnchanged(w, r, deviceValidator(d), "device", d.Name); err != nil {
 			return err
 		}
 		if err = h.updateDevice(r, d, &in); err == nil {

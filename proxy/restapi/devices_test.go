@@ -28,10 +28,6 @@ func (u usedDevices) Seal(ctx context.Context, serial, _ string) ([]byte, error)
 	return []byte(serial), nil
 }
 
-func (usedDevices) Reseal(_ context.Context, _ *control.Device, serial string) ([]byte, error) {
-	return []byte(serial), nil
-}
-
 func (usedDevices) Sessions(_ context.Context, d *control.Device) ([]client.DeviceSession, error) {
 	return []client.DeviceSession{{Initiator: "iqn.host", Remote: "host:1", Target: d.Target(nil)}}, nil
 }
@@ -52,6 +48,7 @@ func visitDevices(t *testing.T, s *service) {
 	}{
 		{"POST", "", `{"name":"vm","size":4096,"initiators":["IQN.Host"],"chap_user":"u","chap_secret":"hidden-secret"}`, 201, "no node serves iSCSI"},
 		{"POST", "", `{"name":"vm","size":4096}`, 409, "exists"},
+		{"POST", "", `{"name":"other","size":4096,"open":true,"chap_user":"u"}`, 400, "open device"},
 		{"POST", "", `{"name":"other"}`, 400, "size"},
 		{"POST", "", `{"name":"other","size":4096,"chap_user":"u","chap_secret":"hidden"}`, 400, "12 to 255"},
 		{"GET", "", "", 200, `"url":"iscsi://balancer:3260/iqn.`},
@@ -65,7 +62,7 @@ func visitDevices(t *testing.T, s *service) {
 		{"POST", "/vm/snapshots/s/rollback", "", 409, "is logged in"},
 		{"POST", "/vm/snapshots/s/rollback?force=true", "", 200, `"state":"ready"`},
 		{"POST", "", `{"name":"clone","source":"vm"}`, 400, "DEVICE@SNAPSHOT"},
-		{"POST", "", `{"name":"clone","source":"vm@s"}`, 201, `"initiators":["iqn.host"],"chap_user":"u"`},
+		{"POST", "", `{"name":"clone","source":"vm@s"}`, 201, `"initiators":["iqn.host"],"chap_user":"clone","chap_secret":"`},
 		{"PATCH", "/vm", `{"initiators":[],"chap_user":""}`, 200, `"initiators":[],"snapshots"`},
 		{"DELETE", "/vm", "", 409, "1 snapshot: remove them first, or use --force"},
 		{"PATCH", "/vm@s", `{"size":16384}`, 400, "names a snapshot"},

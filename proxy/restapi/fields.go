@@ -46,12 +46,12 @@ func unsupported(field string) error {
 	return ais.Errorf(ais.Invalid, "the REST API does not support %.80s in this request; nothing was changed", field)
 }
 
-// checkControlFields is checkFields for the routes that are not about one object. None of them evaluates preconditions.
+// checkControlFields is checkFields for the routes that are not about one object. route.serve decides on If-Match.
 func checkControlFields(h *fasthttp.RequestHeader, query []byte) error {
 	if h.IsGet() || h.IsHead() {
 		return nil
 	}
-	for _, name := range [...]string{"If-Match", "If-None-Match", "If-Unmodified-Since"} {
+	for _, name := range [...]string{"If-None-Match", "If-Unmodified-Since"} {
 		if len(h.Peek(name)) > 0 {
 			return unsupported(name)
 		}

@@ -19,17 +19,18 @@ import (
 	"github.com/ais/ais/proxy/users"
 )
 
-// A change of grants begins again if another change of the bucket overtakes it. One of the rivals wins each round.
-const (
-	grantTries    = 200
-	grantPauseMax = 100 * time.Millisecond
-)
+// editPauseMax bounds the pause after another change of the bucket has overtaken an edit of its policy.
+const editPauseMax = 100 * time.Millisecond
 
 func (h *Handler) listGrants(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	_, set, err := h.grantsOf(r, "s3:GetBucketPolicy")
+	b, err := h.allowedBucket(r, "s3:GetBucketPolicy")
+	if err != nil {
+		return err
+	}
+	set, err := grants.Of(b)
 	if err != nil {
 		return err
 	}
@@ -125,38 +126,45 @@ func rightsOfGrant(g api.Grant) (rights grants.Rights) {
 	return rights
 }
 
-// grantsOf returns the bucket of a request with its grants, to a caller who has an action on it.
-func (h *Handler) grantsOf(r *http.Request, action string) (*ais.Bucket, *grants.Set, error) {
+// allowedBucket returns the bucket of a request to a caller who has an action on it.
+func (h *Handler) allowedBucket(r *http.Request, action string) (*ais.Bucket, error) {
 	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if err := askedOf(r).caller.Allow(action, gate.Resource{Bucket: b}); err != nil {
-		return nil, nil, err
-	}
-	set, err := grants.Of(b)
-	return b, set, err
+	return b, askedOf(r).caller.Allow(action, gate.Resource{Bucket: b})
 }
 
 // editGrants applies edit to the newest grants of a bucket, and returns the bucket as it is afterwards.
 func (h *Handler) editGrants(r *http.Request, edit func(*grants.Set) (changed bool, err error)) (*ais.Bucket, error) {
-	for try := 1; ; try++ {
-		old, set, err := h.grantsOf(r, "s3:PutBucketPolicy")
+	return h.editBucketPolicy(r, func(old *ais.Bucket) (ais.Bucket, error) {
+		set, err := grants.Of(old)
 		if err != nil {
-			return nil, err
+			return *old, err
 		}
 		if changed, err := edit(set); err != nil || !changed {
-			return old, err
+			return *old, err
 		}
-		b, err := set.Bucket()
+		return set.Bucket()
+	})
+}
+
+// editBucketPolicy stores what edit makes of the newest revision of a bucket, and returns the bucket as it is afterwards.
+func (h *Handler) editBucketPolicy(r *http.Request, edit func(old *ais.Bucket) (ais.Bucket, error)) (*ais.Bucket, error) {
+	for try := 1; ; try++ {
+		old, err := h.allowedBucket(r, "s3:PutBucketPolicy")
 		if err != nil {
 			return nil, err
 		}
+		b, err := edit(old)
+		if err != nil || b.Properties[access.PolicyProperty] == old.Properties[access.PolicyProperty] {
+			return old, err
+		}
 		stored, err := askedOf(r).caller.UpdateBucket(old, b)
-		if !ais.IsKind(err, ais.Precondition) || try == grantTries {
+		if !ais.IsKind(err, ais.Precondition) || try == editTries {
 			return stored, err
 		}
-		if err := flow.Sleep(r.Context(), rand.N(grantPauseMax)); err != nil {
+		if err := flow.Sleep(r.Context(), rand.N(editPauseMax)); err != nil {
 			return nil, err
 		}
 	}

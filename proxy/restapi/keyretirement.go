@@ -62,6 +62,27 @@ func (k keyRights) retire(key *control.Key, cascade *bool) retirement {
 	return t
 }
 
+// retireByRotation is retire for a rotation, whose caller must choose: it may be routine, or the answer to a leak.
+func (k keyRights) retireByRotation(key *control.Key, cascade *bool) (retirement, error) {
+	t := k.retire(key, cascade)
+	if cascade == nil && len(t.descendants) > 0 {
+		return t, ais.NounErrorf(ais.Exists, ais.NounKey,
+			"the rotation must decide on the %s: give --cascade to remove them, as after a leak, or --cascade=false to keep them", t.named())
+	}
+	return t, k.allowRetiring(t)
+}
+
+// withDescendants makes a command also remove the descendants, which would otherwise last for the key's grace period.
+func (t retirement) withDescendants(c control.KeySwap) control.KeySwap {
+	for _, k := range t.descendants {
+		listed := slices.ContainsFunc(c.Old, func(old control.Key) bool { return old.AccessKey == k.AccessKey })
+		if !listed {
+			c.Old = append(c.Old, *k)
+		}
+	}
+	return c
+}
+
 // rotatedTo returns the names of those keys that have replaced one.
 func rotatedTo(keys []*control.Key, accessKey string) (names []string) {
 	for _, k := range keys {

@@ -49,6 +49,8 @@ type NodeReport struct {
 	// ClockSkew is how far the node's clock is ahead of the cluster time, or with ClockTie, of as many other clocks.
 	ClockSkew time.Duration `json:"clock_skew,omitempty"`
 	ClockTie  bool          `json:"clock_tie,omitempty"`
+	// CopiesSecret is set if the node's directory holds the cluster secret although the configuration supplies it.
+	CopiesSecret bool `json:"copies_secret,omitempty"`
 }
 
 // CaughtUpWith reports whether a target has nothing to backfill under a map version.

@@ -71,6 +71,7 @@ var userRoutes = map[string]bool{
 
 	"GET /v1/removed-buckets": true, "POST /v1/buckets/{bucket}/undelete": true,
 	"GET /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants/revoke": true,
+	"GET /v1/buckets/{bucket}/public": true, "PUT /v1/buckets/{bucket}/public": true,
 
 	"GET /v1/buckets/{bucket}/snapshots": true, "POST /v1/buckets/{bucket}/snapshots": true, "DELETE /v1/buckets/{bucket}/snapshots/{snapshot}": true,
 	"GET /v1/buckets/{bucket}/rollback": true, "POST /v1/buckets/{bucket}/rollback": true,
@@ -127,6 +128,9 @@ func (rt *route) serve(h *Handler, w http.ResponseWriter, r *http.Request) error
 		if err := allowRoute(askedOf(r).caller, rt.method+" "+rt.pattern); err != nil {
 			return err
 		}
+	}
+	if r.Header.Get("If-Match") != "" && !conditionalRoutes[rt.method+" "+rt.pattern] {
+		return unsupported("If-Match")
 	}
 	if rt.bodiless() {
 		if err := checkNoBody(r); err != nil {

@@ -39,7 +39,7 @@ func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	for _, p := range view.PolicyDocuments() {
-		out.Policies = append(out.Policies, api.PolicyDocument{Name: p.Name, Document: json.RawMessage(p.Document)})
+		out.Policies = append(out.Policies, showPolicy(p))
 	}
 	if err := allowListing(h, r, "iam:ListPolicies", "policy", out.Policies, func(p api.PolicyDocument) string { return p.Name }); err != nil {
 		return err
@@ -65,7 +65,12 @@ func (h *Handler) getPolicy(w http.ResponseWriter, r *http.Request) error {
 	if !ok {
 		return ais.NounErrorf(ais.NotFound, ais.NounUser, "policy %q does not exist", name)
 	}
-	return answer(w, http.StatusOK, api.PolicyDocument{Name: name, Document: json.RawMessage(p.Document)})
+	w.Header().Set("ETag", policyValidator(p))
+	return answer(w, http.StatusOK, showPolicy(p))
+}
+
+func showPolicy(p *control.PolicyDocument) api.PolicyDocument {
+	return api.PolicyDocument{Name: p.Name, Document: json.RawMessage(p.Document), ETag: policyValidator(p)}
 }
 
 func builtInPolicy(v *control.View, name string) string {
@@ -92,17 +97,27 @@ func (h *Handler) putPolicy(w http.ResponseWriter, r *http.Request) error {
 	if err := h.checkDocument(w, document); err != nil {
 		return err
 	}
-	view := h.config.State.View()
-	p := control.PolicyDocument{Name: name, Document: string(document)}
-	if old, ok := view.PolicyDocument(name); ok {
-		p.Revision = old.Revision
-	}
-	for _, c := range append(view.QualifyRole(name), control.PolicyPut{Policy: p}) {
-		if _, _, err := h.config.State.Propose(r.Context(), c); err != nil {
-			return err
+	wasRole := h.config.State.View().IsRole(name)
+	err = h.edit(r, func(v *control.View) (control.Command, error) {
+		p := control.PolicyDocument{Name: name, Document: string(document)}
+		old, ok := v.PolicyDocument(name)
+		if ok {
+			p.Revision = old.Revision
 		}
+		if err := checkUnchanged(w, r, policyValidator(old), "policy", name); err != nil {
+			return nil, err
+		}
+		for _, c := range v.QualifyRole(name) {
+			if _, _, err := h.config.State.Propose(r.Context(), c); err != nil {
+				return nil, err
+			}
+		}
+		return control.PolicyPut{Policy: p}, nil
+	})
+	if err != nil {
+		return err
 	}
-	if view.IsRole(name) {
+	if wasRole {
 		warn(w, "until this policy is removed, the built-in role "+name+" is called "+access.RolePrefix+name+"; whoever has the role keeps it")
 	}
 	return h.getPolicy(w, r)
@@ -113,5 +128,12 @@ func (h *Handler) deletePolicy(w http.ResponseWriter, r *http.Request) error {
 	if builtInPolicy(h.config.State.View(), name) != "" {
 		return ais.NounErrorf(ais.NotFound, ais.NounUser, "policy %q is built in and cannot be removed", name)
 	}
-	return h.drop(w, r, control.PolicyDelete{Name: name})
+	return h.dropCurrent(w, r, func(v *control.View) (control.Command, error) {
+		c := control.PolicyDelete{Name: name}
+		old, ok := v.PolicyDocument(name)
+		if ok {
+			c.Removal = removalOf(r, v, old.Revision)
+		}
+		return c, checkUnchanged(w, r, policyValidator(old), "policy", name)
+	})
 }

@@ -39,6 +39,8 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/buckets/{bucket}/grants", (*Handler).listGrants},
 	{http.MethodPost, "/v1/buckets/{bucket}/grants", (*Handler).allowGrant},
 	{http.MethodPost, "/v1/buckets/{bucket}/grants/revoke", (*Handler).revokeGrant},
+	{http.MethodGet, "/v1/buckets/{bucket}/public", (*Handler).getPublicAccess},
+	{http.MethodPut, "/v1/buckets/{bucket}/public", (*Handler).changePublicAccess},
 	{http.MethodGet, "/v1/buckets/{bucket}/snapshots", (*Handler).listBucketSnapshots},
 	{http.MethodPost, "/v1/buckets/{bucket}/snapshots", (*Handler).createBucketSnapshot},
 	{http.MethodDelete, "/v1/buckets/{bucket}/snapshots/{snapshot}", (*Handler).deleteBucketSnapshot},

@@ -85,6 +85,7 @@ func (h *Handler) getUser(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	out := newUserView(h.config.State.View(), askedOf(r).at).details(u)
+	w.Header().Set("ETag", out.ETag)
 	out.Usage = h.userUsage(r.Context(), u)
 	return answer(w, http.StatusOK, out)
 }
@@ -196,29 +197,28 @@ func (h *Handler) changeUser(w http.ResponseWriter, r *http.Request) error {
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
-	if reflect.ValueOf(in).IsZero() {
+	if reflect.ValueOf(in).IsZero() && r.Header.Get("If-Match") == "" {
 		return h.getUser(w, r)
 	}
 	if err := h.checkInlineChange(w, in.Inline); err != nil {
 		return err
 	}
-	for try := 1; ; try++ {
-		old, err := findUser(h.config.State.View(), userInPath(r), in.Force)
+	var name string
+	err := h.edit(r, func(v *control.View) (control.Command, error) {
+		old, err := findUser(v, userInPath(r), in.Force)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		c, err := h.userCommand(r, *old, in)
-		if err != nil {
-			return err
+		name = old.Name
+		if err := checkUnchanged(w, r, userValidator(old), "user", name); err != nil {
+			return nil, err
 		}
-		_, _, err = h.config.State.Propose(r.Context(), c)
-		if err == nil {
-			return h.answerChangedUser(w, r, old.Name)
-		}
-		if !ais.IsKind(err, ais.Precondition) || try == changeTries {
-			return err
-		}
+		return h.userCommand(r, *old, in)
+	})
+	if err != nil {
+		return err
 	}
+	return h.answerChangedUser(w, r, name)
 }
 
 // answerChangedUser leaves out the details, which take a pass over all bucket policies.
@@ -311,29 +311,33 @@ func changedInline(old map[string]string, change map[string]json.RawMessage) map
 }
 
 func (h *Handler) deleteUser(w http.ResponseWriter, r *http.Request) error {
-	if _, err := readQuery(r); err != nil {
-		return err
-	}
-	u, err := control.FindUser(h.config.State.View(), userInPath(r))
-	if err != nil {
-		return err
-	}
-	if access.IsExternal(u.Name) {
-		warn(w, "whoever the provider still accepts can sign in again, as a new user: to keep somebody out, use 'ais user disable'")
-		return h.drop(w, r, control.SignOnDelete{Name: u.Name})
-	}
-	if err := allowNames(askedOf(r).caller, h.config.Users, u.Name); err != nil {
-		return err
-	}
-	return h.drop(w, r, control.UserDelete{Name: u.Name})
+	return h.dropCurrent(w, r, func(v *control.View) (control.Command, error) {
+		u, err := control.FindUser(v, userInPath(r))
+		if err != nil {
+			return nil, err
+		}
+		if err := checkUnchanged(w, r, userValidator(u), "user", u.Name); err != nil {
+			return nil, err
+		}
+		if access.IsExternal(u.Name) {
+			warn(w, "whoever the provider still accepts can sign in again, as a new user: to keep somebody out, use 'ais user disable'")
+			return control.SignOnDelete{Name: u.Name}, nil
+		}
+		return control.UserDelete{Name: u.Name, Removal: removalOf(r, v, u.Revision)}, allowNames(askedOf(r).caller, h.config.Users, u.Name)
+	})
 }
 
 // drop answers a request that removes something by one command.
 func (h *Handler) drop(w http.ResponseWriter, r *http.Request, c control.Command) error {
+	return h.dropCurrent(w, r, func(*control.View) (control.Command, error) { return c, nil })
+}
+
+// dropCurrent is drop for a command that depends on the state.
+func (h *Handler) dropCurrent(w http.ResponseWriter, r *http.Request, build func(*control.View) (control.Command, error)) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	if _, _, err := h.config.State.Propose(r.Context(), c); err != nil {
+	if err := h.edit(r, build); err != nil {
 		return err
 	}
 	w.WriteHeader(http.StatusNoContent)
@@ -355,7 +359,8 @@ func (h *Handler) listGroups(w http.ResponseWriter, r *http.Request) error {
 }
 
 func showGroup(v *control.View, g *control.Group) api.Group {
-	out := api.Group{Name: g.Name, Policies: append([]string{}, g.Policies...), Members: []string{}, Inline: showInline(g.Inline), Disabled: g.Disabled}
+	out := api.Group{Name: g.Name, Policies: append([]string{}, g.Policies...), Members: []string{}, Inline: showInline(g.Inline), Disabled: g.Disabled,
+		ETag: groupValidator(g)}
 	for _, u := range v.Users() {
 		if slices.Contains(u.Groups, g.Name) {
 			out.Members = append(out.Members, u.Name)
@@ -376,18 +381,33 @@ func (h *Handler) putGroup(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	name := chi.URLParam(r, "group")
-	g := control.Group{Name: name, Policies: in.Policies}
-	if old, ok := h.config.State.View().Group(name); ok {
-		g.Revision, g.Inline = old.Revision, old.Inline
-		g.Disabled = old.Disabled
-	}
-	g.Inline = changedInline(g.Inline, in.Inline)
-	if _, _, err := h.config.State.Propose(r.Context(), control.GroupPut{Group: g}); err != nil {
+	var g control.Group
+	err := h.edit(r, func(v *control.View) (control.Command, error) {
+		g = control.Group{Name: name, Policies: in.Policies}
+		old, ok := v.Group(name)
+		if ok {
+			g.Revision, g.Inline = old.Revision, old.Inline
+			g.Disabled = old.Disabled
+		}
+		if in.Disabled != nil {
+			g.Disabled = *in.Disabled
+		}
+		g.Inline = changedInline(g.Inline, in.Inline)
+		return control.GroupPut{Group: g}, checkUnchanged(w, r, groupValidator(old), "group", name)
+	})
+	if err != nil {
 		return err
 	}
 	return answer(w, http.StatusOK, showGroup(h.config.State.View(), &g))
 }
 
 func (h *Handler) deleteGroup(w http.ResponseWriter, r *http.Request) error {
-	return h.drop(w, r, control.GroupDelete{Name: chi.URLParam(r, "group")})
+	return h.dropCurrent(w, r, func(v *control.View) (control.Command, error) {
+		c := control.GroupDelete{Name: chi.URLParam(r, "group")}
+		old, ok := v.Group(c.Name)
+		if ok {
+			c.Removal = removalOf(r, v, old.Revision)
+		}
+		return c, checkUnchanged(w, r, groupValidator(old), "group", c.Name)
+	})
 }

@@ -43,7 +43,7 @@ func (v userView) summary(u *control.User) api.User {
 	out := api.User{Name: u.Name, ID: u.ID, DisplayName: u.DisplayName, Email: u.Email, ARN: v.principal(u).ARN(),
 		Groups: append([]string{}, u.Groups...), Policies: append([]string{}, u.Policies...), Inline: showInline(u.Inline),
 		Keys: append([]string{}, v.keys[u.Name]...), Created: instant(u.CreatedUnix), QuotaBytes: u.QuotaBytes, QuotaObjects: u.QuotaObjects,
-		Disabled: u.Disabled, SignedIn: v.signedIn[u.Name]}
+		Disabled: u.Disabled, SignedIn: v.signedIn[u.Name], ETag: userValidator(u)}
 	if p, ok := control.ProviderOf(v.view, u.Name); ok {
 		out.Provider = p.Name
 	}

@@ -41,6 +41,9 @@ type bucketDocument[T any] struct {
 
 // get answers with the document.
 func (d *bucketDocument[T]) get(r *request) error {
+	if r.op.validated() {
+		r.set(headerETag, propertyValidator(r.bucket, d.property))
+	}
 	text, ok := r.bucket.Properties[d.property]
 	switch {
 	case ok:
@@ -103,7 +106,7 @@ func (d *bucketDocument[T]) put(r *request) error {
 func (d *bucketDocument[T]) remove(r *request) error {
 	r.noContent()
 	if _, ok := r.bucket.Properties[d.property]; !ok {
-		return nil
+		return r.checkProperty(r.bucket, d.property)
 	}
 	return r.changeProperty(d.property, "")
 }
@@ -154,6 +157,9 @@ func setProperty(b *ais.Bucket, name, value string) {
 // changeProperty changes one property of the bucket of the request; "" removes it.
 func (r *request) changeProperty(name, value string) error {
 	return r.changeBucket(r.op.action, func(b *ais.Bucket) error {
+		if err := r.checkProperty(b, name); err != nil {
+			return err
+		}
 		setProperty(b, name, value)
 		if name == lifecycle.Property {
 			setProperty(b, gate.TransitionProperty, r.transitionSize(value))

@@ -34,7 +34,8 @@ func TestUnknownRequestsChangeNothing(t *testing.T) {
 		root DELETE /bucket/key?partNumber=1 = 501 NotImplemented
 		root DELETE /bucket/key?versionid=null = 501 NotImplemented
 		root DELETE /bucket/key If-None-Match:* = 412 PreconditionFailed
-		root DELETE /bucket/key?tagging If-Match:abc = 501 NotImplemented
+		root DELETE /bucket/key?tagging If-Match:abc = 412 PreconditionFailed
+		root DELETE /bucket?ownershipControls If-Match:abc = 501 NotImplemented
 		root DELETE /bucket/key?version_id=null = 501 NotImplemented
 		root DELETE /bucket/key?future.id=1 = 501 NotImplemented
 		root POST /?PolicyArns.member.1.arn=readonly <<Action=AssumeRole&RoleSessionName=job = 501 NotImplemented

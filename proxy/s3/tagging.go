@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/validator"
 )
 
 // Limits of tags, as AWS has them.
@@ -33,7 +34,7 @@ func (r *request) putObjectTagging() error {
 	if err != nil {
 		return err
 	}
-	o, err := r.caller.SetTags(r.on(v), *tags)
+	o, err := r.caller.SetTags(r.on(v), *tags, r.header(headerIfMatch))
 	return r.amended(o, v, err)
 }
 
@@ -42,7 +43,7 @@ func (r *request) deleteObjectTagging() error {
 	if err != nil {
 		return err
 	}
-	o, err := r.caller.DeleteTags(r.on(v))
+	o, err := r.caller.DeleteTags(r.on(v), r.header(headerIfMatch))
 	if err := r.amended(o, v, err); err != nil {
 		return err
 	}
@@ -65,6 +66,7 @@ func (r *request) getObjectTagging() error {
 		return err
 	}
 	r.setVersion(o.Version)
+	r.set(headerETag, validator.Of(o.Attributes.Tags))
 	r.sendXML(appendTagging(nil, o.Attributes.Tags))
 	return nil
 }

@@ -85,6 +85,10 @@ func (op *operation) applies(restriction string) bool {
 		return op.name == "AbortMultipartUpload"
 	case headerCopyRange:
 		return op.name == "UploadPartCopy"
+	case headerIfMatch:
+		if op.validated() {
+			return true
+		}
 	}
 	// Clients repeat the conditions of an upload on each of its requests. The completion evaluates them.
 	return op.form || op.on == onObject && (op.sub == "" || op.sub == "uploadId" || op.sub == "uploads")

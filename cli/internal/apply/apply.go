@@ -30,6 +30,14 @@ func (s *step) changes(field string) bool {
 	return ok
 }
 
+// ifUnchanged returns a client whose write is refused if the resource is no longer as the plan has read it.
+func (s *step) ifUnchanged(c *api.Client) *api.Client {
+	if s.have == nil {
+		return api.IfMatch(c, api.ETagNone)
+	}
+	return api.IfMatch(c, s.have.etag)
+}
+
 // merged returns the values that the resource is to have, including those that the file leaves out.
 func (s *step) merged() map[string]any {
 	values := map[string]any{}
@@ -95,11 +103,12 @@ func (p *Plan) Changes() (all []Change) {
 	return all
 }
 
-// Apply carries out the steps, and calls done after each. It stops at the first that fails.
+// Apply carries out the steps, and calls done after each. It stops at the first that fails. If api.IsConflict holds
+// for the error, something has changed since the plan was made, and a new plan can do the rest.
 func (p *Plan) Apply(ctx context.Context, done func(Change)) error {
 	for _, s := range p.steps {
 		if s.want == nil {
-			if err := s.kind.remove(ctx, p.client, s.have.name); err != nil {
+			if err := s.kind.remove(ctx, s.ifUnchanged(p.client), s.have.name); err != nil {
 				return fmt.Errorf("remove %s: %w", title(s.kind, s.have.name), err)
 			}
 		} else if err := s.kind.write(ctx, p.client, s); err != nil {

@@ -73,8 +73,10 @@ func xmlDocument[T any, P interface {
 }
 
 func readDocuments(ctx context.Context, c *api.Client, r *resource) error {
+	r.etags = map[string]string{}
 	for _, d := range documents() {
-		text, err := (api.BucketDocument{Client: c, Bucket: r.name, Subresource: d.subresource}).Get(ctx)
+		text, etag, err := (api.BucketDocument{Client: c, Bucket: r.name, Subresource: d.subresource}).Read(ctx)
+		r.etags[d.name] = etag
 		if r.values[d.name] = nil; err == nil && text != nil {
 			r.values[d.name], err = d.decode(text)
 		}
@@ -130,8 +132,12 @@ func writeDocuments(ctx context.Context, c *api.Client, s *step) error {
 	}
 	slices.SortStableFunc(all, func(a, b document) int { return rank(a) - rank(b) })
 	for _, d := range all {
+		stored := api.BucketDocument{Client: c, Bucket: s.want.name, Subresource: d.subresource}
+		if s.have != nil {
+			stored.Client = api.IfMatch(c, s.have.etags[d.name])
+		}
 		var err error
-		switch stored, value := (api.BucketDocument{Client: c, Bucket: s.want.name, Subresource: d.subresource}), s.changed[d.name]; {
+		switch value := s.changed[d.name]; {
 		case d.name == "acl":
 			err = writeACL(ctx, stored, value)
 		case value != nil:

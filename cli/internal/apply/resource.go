@@ -69,6 +69,10 @@ type resource struct {
 	lines  map[string]int       // of its fields
 	fixed  bool                 // built in: it is neither pruned nor exported
 	doubts map[string][]problem // by field; see doubtError
+
+	// What the cluster's resource had when it was read; see api.IfMatch.
+	etag  string
+	etags map[string]string // of a bucket's documents, by field
 }
 
 // address identifies a resource.

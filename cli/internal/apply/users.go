@@ -32,7 +32,7 @@ func policyKind() *kind {
 			for _, p := range policies {
 				document, parseErr := fromJSON(p.Document)
 				err = errors.Join(err, parseErr)
-				all = append(all, &resource{name: p.Name, fixed: p.Canned, values: map[string]any{"document": document}})
+				all = append(all, &resource{name: p.Name, fixed: p.Canned, etag: p.ETag, values: map[string]any{"document": document}})
 			}
 			return all, err
 		},
@@ -45,7 +45,7 @@ func policyKind() *kind {
 			return true
 		},
 		write: func(ctx context.Context, c *api.Client, s *step) error {
-			_, err := c.PutPolicy(ctx, s.want.name, toJSON(s.want.values["document"]))
+			_, err := s.ifUnchanged(c).PutPolicy(ctx, s.want.name, toJSON(s.want.values["document"]))
 			return err
 		},
 		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeletePolicy(ctx, name) },
@@ -64,12 +64,12 @@ func groupKind() *kind {
 			for _, g := range groups {
 				inline, parseErr := readInline(g.Inline)
 				err = errors.Join(err, parseErr)
-				all = append(all, &resource{name: g.Name, values: map[string]any{"policies": nameSet(g.Policies), "inline": inline}})
+				all = append(all, &resource{name: g.Name, etag: g.ETag, values: map[string]any{"policies": nameSet(g.Policies), "inline": inline}})
 			}
 			return all, err
 		},
 		write: func(ctx context.Context, c *api.Client, s *step) error {
-			_, err := c.ChangeGroup(ctx, s.want.name, api.GroupChange{Policies: nameSet(nameList(s.merged()["policies"])), Inline: inlineChange(s)})
+			_, err := s.ifUnchanged(c).ChangeGroup(ctx, s.want.name, api.GroupChange{Policies: nameSet(nameList(s.merged()["policies"])), Inline: inlineChange(s)})
 			return err
 		},
 		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteGroup(ctx, name) },
@@ -173,7 +173,7 @@ func readUsers(ctx context.Context, c *api.Client, _ func(string) bool) (all []*
 	for _, u := range users {
 		inline, parseErr := readInline(u.Inline)
 		err = errors.Join(err, parseErr)
-		all = append(all, &resource{name: u.Name, fixed: u.Name == rootName && u.ID == access.RootID && u.DisplayName == rootName && u.Email == "",
+		all = append(all, &resource{name: u.Name, etag: u.ETag, fixed: u.Name == rootName && u.ID == access.RootID && u.DisplayName == rootName && u.Email == "",
 			values: map[string]any{"id": u.ID, "display_name": u.DisplayName, "email": u.Email, "disabled": u.Disabled,
 				"groups": nameSet(u.Groups), "policies": nameSet(u.Policies), "inline": inline,
 				"quota_bytes": size(u.QuotaBytes), "quota_objects": u.QuotaObjects}})
@@ -244,6 +244,9 @@ func writeUser(ctx context.Context, c *api.Client, s *step) error {
 		if err := c.DeleteAccessKey(ctx, created.AccessKey); err != nil {
 			return err
 		}
+		c = api.IfMatch(c, created.ETag)
+	} else {
+		c = s.ifUnchanged(c)
 	}
 	var change api.UserChange
 	if err := toWire(s.changed, &change); err != nil {

@@ -1,6 +1,8 @@
 package bucketrules
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"slices"
 	"strings"
 
@@ -109,4 +111,10 @@ func valueOf[T any](p *T) (value T) {
 		value = *p
 	}
 	return value
+}
+
+// digest stands for a prefix in an id, which is short.
+func digest(prefix string) string {
+	sum := sha256.Sum256([]byte(prefix))
+	return hex.EncodeToString(sum[:8])
 }

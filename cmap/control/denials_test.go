@@ -1,0 +1,48 @@
+package control
+
+import (
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/feature"
+)
+
+func TestADenyOutlastsTheKeyOrAddressThatItNames(t *testing.T) {
+	t.Parallel()
+	for _, level := range []uint32{feature.Automatic, feature.LastingDenials} {
+		for _, alias := range []string{"APP", "alice@example.org"} {
+			p := populate(t)
+			p.v.level = level
+			withEmail := func(email string) Command {
+				u := *p.v.users[0]
+				u.Email = email
+				return UserPut{u}
+			}
+			p.do(withEmail("alice@example.org"))
+			want := naming("Deny", "Principal", "alice")
+			if level < feature.LastingDenials {
+				want = naming("Deny", "Principal", alias)
+			}
+			if got := p.policyAfter(naming("Deny", "Principal", alias), KeyDelete{"APP"}, withEmail("")); got != want {
+				t.Errorf("level %d: got %s, want %s", level, got, want)
+			}
+		}
+	}
+}
+
+func TestARemovalCanNameItsRevision(t *testing.T) {
+	t.Parallel()
+	p := populate(t)
+	seen := UserDelete{Name: "alice", Removal: Removal{Revision: p.v.users[0].Revision}}
+	if err := CheckLevel(p.v, seen); !ais.IsKind(err, ais.Precondition) {
+		t.Errorf("below its level: got %v, want a refusal", err)
+	}
+	p.do(UserPut{*p.v.users[0]})
+	if _, _, err := p.v.Apply(p.v.index+1, seen); !ais.IsKind(err, ais.Precondition) {
+		t.Errorf("after a change: got %v, want a refusal", err)
+	}
+	seen.Revision = p.v.users[0].Revision
+	if p.do(seen); len(p.v.users) > 0 {
+		t.Error("the user has stayed")
+	}
+}

@@ -1,0 +1,32 @@
+package control
+
+import (
+	"cmp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/feature"
+)
+
+// Removal is the condition of a command that removes a user, a group or a policy.
+type Removal struct {
+	Revision ais.ControlIndex `json:"revision,omitempty"` // that the caller saw; 0 removes any
+}
+
+// version is 2 for a removal with a condition.
+func (c Removal) version() int {
+	if c.Revision != 0 {
+		return 2
+	}
+	return 1
+}
+
+func (c Removal) checkLevel(v *View) error {
+	if c.Revision == 0 {
+		return nil
+	}
+	return feature.Require(v.level, feature.ConditionalRemovals, "a conditional removal")
+}
+
+func (c Removal) checkSeen(what, name string, current ais.ControlIndex) error {
+	return checkRevision(what, name, true, current, cmp.Or(c.Revision, current))
+}
