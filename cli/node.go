@@ -40,7 +40,7 @@ overrides the file.
 Secrets have no flag, because other users of the machine can read command lines. Set
 AIS_CLUSTER_SECRET, AIS_ROOT_ACCESS_KEY, AIS_ROOT_SECRET_KEY and AIS_METRICS_TOKEN, or name a file
 for each, as in AIS_CLUSTER_SECRET_FILE. If no root key is set, the node that creates the cluster
-generates one and prints it once.
+generates one. It prints that key on a terminal, and otherwise writes it to DIR/root-key.
 
 The index cache, the buffers and the Go runtime's limit all follow from --memory. GOMEMLIMIT overrides
 the runtime's limit, and lowers a budget that is above it.`,
@@ -61,7 +61,7 @@ the runtime's limit, and lowers a budget that is above it.`,
 			log := newLogger(s.Stderr, cfg)
 			firststart.Warn(log, cfg)
 			err = node.Run(c.Context(), cfg, node.Surroundings{
-				Log: log, Announce: s.Stdout, Version: thisBuild().Version})
+				Log: log, Announce: terminalOf(s), Version: thisBuild().Version})
 			if removed, ok := errors.AsType[membership.RemovedError](err); ok {
 				return usageError{removed} // the service is not restarted after this exit status
 			}
@@ -70,6 +70,14 @@ the runtime's limit, and lowers a budget that is above it.`,
 	}
 	nodeFlags(c)
 	return c
+}
+
+// terminalOf returns standard output if a person reads it, and nil if it goes to a log, where no secret belongs.
+func terminalOf(s Surroundings) io.Writer {
+	if !isTerminal(s.Stdout) {
+		return nil
+	}
+	return s.Stdout
 }
 
 // ignoreHangup keeps SIGHUP from ending a node. Tools send it to have certificates reloaded, which a node does by itself.

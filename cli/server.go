@@ -35,7 +35,8 @@ If DIR is the drive of a stopped MinIO, the first start copies its buckets and u
 none of MinIO's files, and the server is not ready until the copy ends.
 
 MINIO_ROOT_USER and MINIO_ROOT_PASSWORD set the root key at every start. Without them, the first
-start generates one and prints it once. The log names each variable that has no effect.
+start generates one, which it prints on a terminal, and otherwise writes to DIR/.ais.sys/root-key.
+The log names each variable that has no effect.
 
 For several disks or nodes, use 'ais node'. Its AIS_ variables work here too.`,
 		Example: `  ais server ./data
@@ -82,7 +83,7 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	for _, ignored := range server.Ignored {
 		log.Warn("setting ignored", "setting", ignored)
 	}
-	around := node.Surroundings{Log: log, Announce: s.Stdout, Version: thisBuild().Version, Plan: &server.Plan}
+	around := node.Surroundings{Log: log, Announce: terminalOf(s), Version: thisBuild().Version, Plan: &server.Plan}
 	if server.Plan.AccessKey != "" {
 		around.Announce = io.Discard // the plan replaces the generated key before the port opens
 	}
@@ -172,7 +173,7 @@ func greetServer(w io.Writer, server *minioserver.Server, cfg node.Config) {
 	}
 	rootKey := "as set in the environment"
 	if server.Plan.AccessKey == "" {
-		rootKey = "shown at the first start; MINIO_ROOT_USER and MINIO_ROOT_PASSWORD replace it"
+		rootKey = "generated at the first start; MINIO_ROOT_USER and MINIO_ROOT_PASSWORD replace it"
 	}
 	next := "Sign in to the console with the root key and create a bucket, or use a terminal:"
 	if console == "off" {

@@ -135,7 +135,7 @@ func (m *Member) admission(ctx context.Context, first []string) error {
 			case err == nil:
 				return m.admitted(reply, key)
 			case ais.IsKind(err, ais.Denied):
-				return ais.Errorf(ais.Denied, "%s has a different cluster secret; set AIS_CLUSTER_SECRET to the contents of DIR/secret on that node: %w", host, err)
+				return ais.Errorf(ais.Denied, "%s has a different cluster secret; set AIS_CLUSTER_SECRET to the one that is configured on that node, or else to the contents of its DIR/secret: %w", host, err)
 			case ais.IsKind(err, ais.Invalid) || ais.IsKind(err, ais.Precondition):
 				return ais.Errorf(ais.KindOf(err), "%s: %w", host, err)
 			case cause == nil:

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -41,7 +42,7 @@ type Config struct {
 	Probe func(context.Context, rpc.Caller) error
 
 	RootAccessKey, RootSecretKey string
-	Announce                     io.Writer // gets a generated root key
+	Announce                     io.Writer // gets a generated root key; nil: a file in the directory does
 	Log                          *slog.Logger
 }
 
@@ -186,12 +187,7 @@ func (m *Member) begin(ctx context.Context) error {
 		key = rootKey(m.Replica.View()) // of a start that was cut short, perhaps before anybody had seen it
 	}
 	if key != nil && m.RootAccessKey == "" {
-		if _, err := fmt.Fprintf(m.Announce, `This is the first start. Save the root key; it is shown only once:
-
-  access key  %s
-  secret key  %s
-
-`, key.AccessKey, key.Secret); err != nil {
+		if err := m.announce(key); err != nil {
 			return ais.Errorf(ais.Unavailable, "the root key cannot be shown: %w", err)
 		}
 	}
@@ -199,6 +195,25 @@ func (m *Member) begin(ctx context.Context) error {
 		m.Dir.Record.Forming = false
 		return m.Dir.Save()
 	}
+	return nil
+}
+
+// announce hands a generated root key to the operator.
+func (m *Member) announce(key *control.Key) error {
+	if m.Announce != nil {
+		_, err := fmt.Fprintf(m.Announce, `This is the first start. Save the root key; it is shown only once:
+
+  access key  %s
+  secret key  %s
+
+`, key.AccessKey, key.Secret)
+		return err
+	}
+	name := filepath.Join(m.Dir.Path, "root-key")
+	if err := m.Dir.FS.WriteFileSync(name, fmt.Appendf(nil, "AIS_ACCESS_KEY=%s\nAIS_SECRET_KEY=%s\n", key.AccessKey, key.Secret)); err != nil {
+		return err
+	}
+	m.Log.Warn("generated the root key: save it, and remove its file", "file", name)
 	return nil
 }
 

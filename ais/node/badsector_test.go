@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -59,6 +60,11 @@ func setAside(cfg Config) []string {
 	return names
 }
 
+// storeSecret makes the directory one that an earlier release has left.
+func storeSecret(t *testing.T, cfg Config) {
+	mustSucceed(t, os.WriteFile(filepath.Join(cfg.Dir, "secret"), []byte(cfg.Secret+"\n"), 0o600))
+}
+
 func TestBadSectorInTheDirectoryOfASoleNode(t *testing.T) {
 	const secret = "a secret of some length"
 	for _, roles := range []ais.Roles{ais.RoleProxy | ais.RoleTarget, ais.RoleProxy} {
@@ -68,6 +74,7 @@ func TestBadSectorInTheDirectoryOfASoleNode(t *testing.T) {
 		if err := startAndStop(t, cfg, nil); err != nil {
 			t.Fatal(err)
 		}
+		storeSecret(t, cfg)
 		for _, c := range []struct{ file, secret, remedy string }{
 			{"control/promise", secret, "force-new"},
 			{"control/db/MANIFEST", secret, "force-new"},
@@ -98,6 +105,7 @@ func TestBadInodeInTheDirectoryNamesTheRemedy(t *testing.T) {
 	if err := startAndStop(t, cfg, nil); err != nil {
 		t.Fatal(err)
 	}
+	storeSecret(t, cfg)
 	for _, file := range []string{"lock", "node.json", "secret", "tls", "control", "control/promise", "control/db/MANIFEST"} {
 		bad := filepath.Join(cfg.Dir, file)
 		m := realMachine()

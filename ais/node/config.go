@@ -65,6 +65,8 @@ type Config struct {
 	Zone string // what fails together with this node: a rack, a room
 	// Secret is what nodes prove to each other when one joins. "": that of Dir/secret, or a new one.
 	Secret string
+	// FormerSecret is the one that Secret replaces, while the cluster changes its secret.
+	FormerSecret string
 
 	// AllowSharedFilesystem takes mountpaths that share a filesystem: fine for trying things out, no
 	// protection against a dead disk.
@@ -180,6 +182,9 @@ func (c *Config) validateAddresses() error {
 	if !advertisable(c.Advertise) {
 		return ais.Errorf(ais.Invalid, "advertise %q: give the host name or IP address at which other machines reach this one, without a port", c.Advertise)
 	}
+	if c.FormerSecret != "" && c.Secret == "" {
+		return ais.Errorf(ais.Invalid, "former-cluster-secret is set without cluster-secret: set that to the new secret")
+	}
 	if c.Secret != "" && len(c.Secret) < secretMin {
 		return ais.Errorf(ais.Invalid, "the cluster secret has %d characters: use at least %d, for example from `openssl rand -hex 16`", len(c.Secret), secretMin)
 	}
@@ -203,7 +208,7 @@ func (c *Config) gossipContacts() (hosts []string) {
 
 // dir returns the settings that concern the node's directory.
 func (c *Config) dir(m *machine.Machine, log *slog.Logger) nodedir.Config {
-	return nodedir.Config{Machine: m, Path: c.Dir, Roles: c.Roles, Join: c.Join, Bootstrap: c.Bootstrap, Secret: c.Secret,
+	return nodedir.Config{Machine: m, Path: c.Dir, Roles: c.Roles, Join: c.Join, Bootstrap: c.Bootstrap, Secret: c.Secret, FormerSecret: c.FormerSecret,
 		Mountpaths: c.allMountpaths(), Capacity: c.CapacityMountpaths, AllowSharedFilesystem: c.AllowSharedFilesystem, Log: log}
 }
 

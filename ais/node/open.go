@@ -66,7 +66,7 @@ func (n *node) provision(g *group) error {
 		return nil
 	}
 	p := provision.New(plan, provision.Parts{FS: n.dir.FS, Dir: n.cfg.Dir, State: n.catchup.State(), Buckets: n.catchup,
-		Keys: n.keys, Node: n.id(), Audit: n.observer.Audit, Log: n.log})
+		Keys: n.keys, Node: n.id(), Audit: n.observer.Audit, Log: n.log, ResetKey: n.resetKey})
 	if err := p.Apply(g.ctx); err != nil {
 		return err
 	}
@@ -76,6 +76,9 @@ func (n *node) provision(g *group) error {
 
 // openDir finds out who this node is and of which cluster, and opens its mountpaths.
 func (n *node) openDir(g *group) error {
+	if err := n.dir.CheckSecret(); err != nil {
+		return err
+	}
 	if err := n.dir.Guard(g.ctx); err != nil {
 		return err
 	}
@@ -99,6 +102,9 @@ func (n *node) openDir(g *group) error {
 		TLS:       c.TLSCert != "", Size: n.disks.Weigher.Size, RootAccessKey: c.RootAccessKey, RootSecretKey: c.RootSecretKey,
 		Probe: restorecheck.Probe, Announce: n.surroundings.Announce, Log: n.log})
 	if err := n.member.Admit(g.ctx, n.listenEarly, n.health.SetWaiting); err != nil {
+		return err
+	}
+	if err := n.dir.RecordSecret(); err != nil {
 		return err
 	}
 	if n.interim != nil {
@@ -135,7 +141,7 @@ func (n *node) openCluster(g *group) error {
 	}
 	n.openKMS(g)
 	n.keys = keyring.New(keyring.Config{Self: n.dir.Record.Node, Epoch: n.epoch, State: n.replica, Network: n.network.ByID(),
-		Secret: n.dir.ClusterSecret(), KMS: n.kms, Log: n.log})
+		Secret: n.dir.ClusterSecret(), Changed: n.dir.SecretChange(), KMS: n.kms, Log: n.log})
 	if err := n.openGateway(g); err != nil {
 		return err
 	}

@@ -40,11 +40,21 @@ func TestUsersOutliveASecret(t *testing.T) {
 	}
 	n.stop()
 	for _, secret := range []string{"the second secret of it", "the second secret of it", "the third secret of all"} {
+		cfg.FormerSecret = cfg.Secret
 		cfg.Secret = secret
 		n = start(t, cfg)
 		if _, err := alice.Bucket(t.Context(), "alices"); err != nil {
 			t.Errorf("alice, after a start with %q: %v", secret, err)
 		}
+		for keysNeedAFormerSecret(t, n.client) {
+			<-again.C
+		}
 		n.stop()
 	}
+}
+
+func keysNeedAFormerSecret(t *testing.T, c *api.Client) bool {
+	status, err := c.Cluster(t.Context())
+	mustSucceed(t, err)
+	return strings.Contains(strings.Join(status.Notes, "\n"), "former cluster secret")
 }

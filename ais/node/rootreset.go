@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"github.com/ais/ais/ais/provision"
 	"github.com/ais/ais/ais/rootreset"
 )
 
@@ -10,12 +11,16 @@ import (
 // it needs a quorum.
 func (n *node) startRootReset(g *group) {
 	request, err := rootreset.Pending(n.machine.FS, n.cfg.Dir)
+	if request != nil {
+		err = provision.RecordRootKey(n.dir.FS, n.cfg.Dir, request.AccessKey)
+	}
 	if err != nil {
 		n.log.Error("the root key is not reset", "err", err)
 	}
-	if request == nil {
+	if request == nil || err != nil {
 		return
 	}
+	n.resetKey = request.AccessKey
 	a := &rootreset.Applier{FS: n.machine.FS, Dir: n.cfg.Dir, Node: n.dir.Record.Node, State: n.replica, Audit: n.observer.Audit, Log: n.log}
 	if plan := n.surroundings.Plan; plan != nil {
 		a.Keep = plan.AccessKey

@@ -61,7 +61,7 @@ import (
 // Surroundings is what a node gets from the process that it runs in.
 type Surroundings struct {
 	Log      *slog.Logger
-	Announce io.Writer // gets what a person must see once: a root key that was made
+	Announce io.Writer // shows a generated root key to a person; nil: the key goes to DIR/root-key
 	Version  string    // of the program, for metrics and the log
 	Heap     Heap      // may be nil
 	// AsOwner lets ForceNew and Offline switch a process of root, for good, to the user who owns the node's files.
@@ -222,6 +222,7 @@ type node struct {
 	primary       primary.Calls
 	wired         chan struct{} // closed once the parts that the primary's duties use exist
 	keys          *keyring.Ring
+	resetKey      string // the root key that a reset adds at this start
 	kms           *kms.Keys
 
 	disks      diskservice.Service

@@ -136,6 +136,8 @@ func directSettings() []Setting {
 			apply: text(func(c *Config) *string { return &c.Zone })},
 		{Name: "cluster-secret", Usage: "secret that all nodes of the cluster share, at least 16 characters (default: the contents of DIR/secret)", Secret: true,
 			apply: text(func(c *Config) *string { return &c.Secret })},
+		{Name: "former-cluster-secret", Usage: "the previous cluster secret, while the cluster changes it", Secret: true,
+			apply: text(func(c *Config) *string { return &c.FormerSecret })},
 		{Name: "admin", Usage: "address for metrics, health checks and profiles (default: the port of --listen + 3)",
 			apply: trimmed(func(c *Config) *string { return &c.Admin })},
 		{Name: "mountpath", Usage: "directory for objects, one per disk; may be repeated (default: DIR/mountpath)", Repeated: true,

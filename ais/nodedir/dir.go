@@ -31,7 +31,7 @@ type Config struct {
 	Path                  string
 	Roles                 ais.Roles
 	Join, Bootstrap       []string
-	Secret                string
+	Secret, FormerSecret  string
 	Mountpaths            []string // of both pools
 	Capacity              []string // those of them that are listed for the capacity pool
 	AllowSharedFilesystem bool
@@ -54,6 +54,8 @@ type Dir struct {
 
 	lock         io.Closer
 	secret       string
+	storesSecret bool           // the file secret holds it
+	fingerprints fingerprints   // of a secret that is not stored
 	recordDamage error          // why the stored record counts as lost; nil if it is intact or absent
 	life         atomic.Uint32  // the epoch that began while the process ran; 0: none
 	accounts     space.Accounts // of the directory and of the mountpaths

@@ -20,12 +20,14 @@ const (
 )
 
 // OpenSecret takes the cluster secret from the configuration, else from the node's directory. The first node of a
-// cluster generates one. With the secret known, it completes a restore from a sealed copy.
+// cluster generates one. A configured secret is stored only in place of one that the directory holds already.
+// With the secret known, it completes a restore from a sealed copy.
 func (d *Dir) OpenSecret() error {
 	stored, err := d.readSecretFile(secretBase)
 	if damaged(err) && strings.TrimSpace(d.Secret) == "" {
 		return ais.Errorf(ais.Corrupt, "%w; set AIS_CLUSTER_SECRET or AIS_CLUSTER_SECRET_FILE, or replace the file with DIR/%s of another node", err, secretBase)
 	}
+	wasStored := stored != "" || damaged(err)
 	if err := d.setAsideIfDamaged(secretBase, err); err != nil {
 		return err
 	}
@@ -37,14 +39,15 @@ func (d *Dir) OpenSecret() error {
 		// The only node of a bootstrap list generates the secret, as a node without a list does.
 		if d.Joining() && (len(d.Bootstrap) != 1 || d.Record.Cluster != 0) {
 			return ais.Errorf(ais.Invalid, "the cluster secret is needed to form or join a cluster: set AIS_CLUSTER_SECRET or AIS_CLUSTER_SECRET_FILE "+
-				"to the same value on all nodes, or copy DIR/%s of a running node to %s",
+				"to the same value on all nodes, or copy DIR/%s of the node that has generated it to %s",
 				secretBase, filepath.Join(d.Path, secretBase))
 		}
 		var random [16]byte
 		_, _ = rand.Read(random[:]) // never fails
 		secret, generated = hex.EncodeToString(random[:]), true
 	}
-	if secret != stored && secret != strings.TrimSpace(stored) {
+	d.storesSecret = wasStored || generated
+	if d.storesSecret && secret != stored && secret != strings.TrimSpace(stored) {
 		if err := d.keepFormer(stored); err != nil {
 			return err
 		}
@@ -55,6 +58,9 @@ func (d *Dir) OpenSecret() error {
 	d.secret = secret
 	return d.restoreSecrets(generated)
 }
+
+// CopiesSecret reports whether the directory holds a secret that the configuration supplies too.
+func (d *Dir) CopiesSecret() bool { return d.storesSecret && strings.TrimSpace(d.Secret) != "" }
 
 // ClusterSecret returns the secret with those that it has replaced.
 func (d *Dir) ClusterSecret() keyring.Secret {
@@ -92,12 +98,12 @@ func (d *Dir) keepFormer(secret string) error {
 	return d.writeSecretFile(formerSecretBase, strings.TrimPrefix(before+"\n"+secret, "\n"))
 }
 
-// formerSecrets returns every secret that the node has stored, as it was spelled, the newest first. An unreadable file
-// is skipped: a key that needs it then fails to open, which is reported.
+// formerSecrets returns the configured former secret and every one that the node has stored, as it was spelled, the newest
+// first. An unreadable file is skipped: a key that needs it then fails to open, which is reported.
 func (d *Dir) formerSecrets() []string {
 	stored, _ := d.readSecretFile(secretBase)
 	before, _ := d.readSecretFile(formerSecretBase)
-	all := []string{stored}
+	all := []string{d.FormerSecret, stored}
 	for _, line := range slices.Backward(strings.Split(before, "\n")) {
 		if unquoted, err := strconv.Unquote(line); err == nil {
 			all = append(all, unquoted)

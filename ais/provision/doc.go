@@ -8,6 +8,7 @@
 // With it, a root key or setting that a plan no longer has is removed, those that an operator has made are left alone,
 // and a folder creates its bucket only once. A name is recorded before its key or setting is stored, and dropped after
 // it has been removed, so the next start completes an interrupted one. The file holds no secret.
+// It also has the keys that the first start and 'ais key reset-root' have generated.
 //
 // Goroutines: Apply and FollowFolders start none, and must not run at the same time.
 package provision

@@ -23,6 +23,8 @@ type Parts struct {
 	Keys    Keys
 	Audit   Audit
 	Log     *slog.Logger
+	// ResetKey is the root key that a reset adds at this start, or "". It stays until the next one.
+	ResetKey string
 }
 
 // State is the control state.

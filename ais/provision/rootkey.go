@@ -8,7 +8,18 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/keyring"
+	"github.com/ais/ais/internal/disk"
 )
+
+// RecordRootKey makes later plans with a root key replace one that is about to be generated. It must not run during Apply.
+func RecordRootKey(fsys disk.FS, dir, accessKey string) error {
+	r, err := readRecord(fsys, dir)
+	if err != nil {
+		return err
+	}
+	r.RootKeys = union(r.RootKeys, []string{accessKey})
+	return r.save()
+}
 
 func (p *Provisioner) applyRootKey(ctx context.Context) error {
 	if p.record.RootKeys == nil {
@@ -28,8 +39,12 @@ func (p *Provisioner) applyRootKey(ctx context.Context) error {
 	if err := p.putRootKey(ctx); err != nil {
 		return err
 	}
+	kept := []string{wanted}
+	if p.ResetKey != "" {
+		kept = union(kept, []string{p.ResetKey})
+	}
 	for _, former := range p.record.RootKeys {
-		if k, ok := p.State.View().Key(former); former == wanted || !ok || !k.Root {
+		if k, ok := p.State.View().Key(former); slices.Contains(kept, former) || !ok || !k.Root {
 			continue
 		}
 		if _, _, err := p.State.Propose(ctx, control.KeyDelete{AccessKey: former}); err != nil && !ais.IsKind(err, ais.NotFound) {
@@ -37,7 +52,7 @@ func (p *Provisioner) applyRootKey(ctx context.Context) error {
 		}
 		p.audit("RemoveRootKey", map[string]string{"access_key": former})
 	}
-	p.record.RootKeys = []string{wanted}
+	p.record.RootKeys = kept
 	return p.record.save()
 }
 

@@ -40,7 +40,8 @@ type Reporter struct {
 	Faults  func() *restapi.RequestFaults
 	Started time.Time
 
-	Backlogs func() []restapi.EventBacklog
+	Backlogs     func() []restapi.EventBacklog
+	CopiesSecret bool // see restapi.NodeReport
 }
 
 // Jobs tells what the jobs of a node have done.
@@ -114,6 +115,7 @@ func (r *Reporter) nodeReport(ctx context.Context) *restapi.NodeReport {
 		out.Unready = err.Error()
 	}
 	out.Faults = r.Faults()
+	out.CopiesSecret = r.CopiesSecret
 	t, _ := r.Target()
 	if t == nil {
 		out.Starting = r.Disks.ReportStarting()

@@ -176,6 +176,28 @@ func TestRewrapWaitsForOneSecret(t *testing.T) {
 	c.wantWrapped(1, "new", sealed)
 }
 
+func TestAChangeEndsWhenOneSecretOpensAllKeysOnAllNodes(t *testing.T) {
+	c := newRig(t, 2)
+	c.putKey(1, "old")
+	ends := 0
+	start := func(secret, former string) {
+		c.start(1, secret, former).config.Changed = func() error { ends++; return nil }
+	}
+	start("new", "wrong")
+	c.start(2, "new", "old")
+	c.must(c.rewrap(1)) // it cannot open the key
+	start("old", "new")
+	if err := c.rewrap(1); err == nil || ends > 0 {
+		t.Fatalf("while the secrets differ: got %v and %d ends, want a wait", err, ends)
+	}
+	start("new", "old")
+	for _, want := range []int{0, 1, 1} { // the first step wraps the key
+		if c.must(c.rewrap(1)); ends != want {
+			t.Fatalf("got %d ends, want %d", ends, want)
+		}
+	}
+}
+
 func TestRewrapWaitsForAnAbsentNode(t *testing.T) {
 	c := newRig(t, 2)
 	sealed := c.putKey(1, "old")

@@ -3,6 +3,7 @@ package keyring
 import (
 	"context"
 	"crypto/rand"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -41,7 +42,9 @@ func (r *Ring) rewrap(ctx context.Context, view *control.View) error {
 			due = append(due, id)
 		}
 	}
-	if len(due) == 0 {
+	missing := slices.ContainsFunc(keysOf(view), func(id keyID) bool { return r.held(id) == nil })
+	ending := r.config.Changed != nil && len(due) == 0 && !missing && ctx.Err() == nil
+	if len(due) == 0 && !ending {
 		return nil
 	}
 	if self, ok := view.Map().Node(r.config.Self); !ok || self.Epoch < r.config.Epoch() {
@@ -53,6 +56,9 @@ func (r *Ring) rewrap(ctx context.Context, view *control.View) error {
 	}
 	if why := s.obstacle(); why != "" {
 		return ais.Errorf(ais.Unavailable, "%s", why)
+	}
+	if ending {
+		return r.endChange()
 	}
 	for _, id := range due {
 		wrapped, err := r.held(id).Wrap(rand.Reader, r.current())
@@ -66,6 +72,15 @@ func (r *Ring) rewrap(ctx context.Context, view *control.View) error {
 			return err
 		}
 	}
+	return nil
+}
+
+// endChange calls Config.Changed until it has succeeded. Only Run uses that field.
+func (r *Ring) endChange() error {
+	if err := r.config.Changed(); err != nil {
+		return err
+	}
+	r.config.Changed = nil
 	return nil
 }
 

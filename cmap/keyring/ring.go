@@ -25,6 +25,8 @@ type Config struct {
 	State   control.Proposer
 	Network rpc.Caller
 	Secret  Secret
+	// Changed, unless it is nil, is called once when all nodes have this node's secret, and that opens every key.
+	Changed func() error
 	KMS     *kms.Keys // the root keys that a key service wraps; optional
 	Log     *slog.Logger
 }

@@ -14,7 +14,7 @@ import (
 // secret exactly as given, so each spelling is kept and the common line ends are tried too.
 type Secret struct {
 	Current string
-	Former  []string // every secret that the node has stored, the newest first
+	Former  []string // the earlier secrets that the node has, the newest first
 }
 
 // Unwrap opens a key with the cluster secret or a former one, and returns the spelling that opened it. Each attempt

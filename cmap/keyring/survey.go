@@ -150,7 +150,7 @@ func (s survey) findings() (all []Finding) {
 		}
 		if missing := a.report.Missing; len(missing) > 0 {
 			add(KeyMissing, a.node.ID, "node %s cannot open %s with its cluster secret, so %s there. "+
-				"Run all nodes with the current secret, and keep DIR/secret.before on at least one", a.node.ID, keyNames(missing), consequence(missing))
+				"Run all nodes with the current secret, and set AIS_FORMER_CLUSTER_SECRET on at least one", a.node.ID, keyNames(missing), consequence(missing))
 		}
 		stale = append(stale, a.report.Stale...)
 	}

@@ -101,5 +101,5 @@ minReadySeconds: 60
 # Must exceed limits.drain_timeout (30 s by default) plus the time to close the disks.
 terminationGracePeriodSeconds: 120
 
-# Further node settings, such as {name: AIS_LOG_LEVEL, value: debug}.
+# Further node settings, such as {name: AIS_LOG_LEVEL, value: debug}, or AIS_FORMER_CLUSTER_SECRET while the secret changes.
 extraEnv: []
