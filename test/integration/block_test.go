@@ -80,7 +80,7 @@ func TestBlockCommands(t *testing.T) {
 	snapshot := show("snapshot", "vm@one").Snapshots[0]
 	fill(vm.Target, 2)
 	awaitUsed("vm", 2*size)
-	clone := show("clone", "vm@one", "copy")
+	clone := show("clone", "vm@one", "copy", "--open")
 	want(vm.Target, 2)
 	want(snapshot.Target, 1)
 	want(clone.Target, 1)

@@ -68,12 +68,14 @@ func (v *vault) awaitReadable(nodes ...*node) {
 	}
 }
 
-func (n *node) useSecret(secret string) { n.env = []string{"AIS_CLUSTER_SECRET=" + secret} }
+func (n *node) useSecret(secret, former string) {
+	n.env = []string{"AIS_CLUSTER_SECRET=" + secret, "AIS_FORMER_CLUSTER_SECRET=" + former}
+}
 
-// crashInto kills a node and starts it with a secret.
-func (n *node) crashInto(secret string) {
+// crashInto kills a node and starts it with a secret and a former one, which may be empty.
+func (n *node) crashInto(secret, former string) {
 	n.kill()
-	n.useSecret(secret)
+	n.useSecret(secret, former)
 	n.start()
 }
 
@@ -81,7 +83,7 @@ func (n *node) crashInto(secret string) {
 func (v *vault) join(secret string) *node {
 	n := v.layOut()
 	n.bin = v.nodes[0].bin
-	n.useSecret(secret)
+	n.useSecret(secret, "")
 	n.start()
 	v.know()
 	return n
@@ -111,7 +113,7 @@ func (v *vault) awaitKeys(n *node, state, text string) {
 	})
 }
 
-// restoreFromExport discards all of a node but its mountpath, and starts it from an export and its current secret.
+// restoreFromExport discards all of a node but its mountpath, and starts it from an export and the second secret alone.
 func (v *vault) restoreFromExport(n *node) {
 	v.t.Helper()
 	export := filepath.Join(n.dir, "export")
@@ -119,7 +121,8 @@ func (v *vault) restoreFromExport(n *node) {
 		v.t.Fatal(err)
 	}
 	n.stop()
-	n.forgetData("control", "secret", "secret.before", "tls", "node.json")
+	n.forgetData("control", "secret.fingerprint", "tls", "node.json")
+	n.useSecret(secondSecret, "")
 	restore := exec.CommandContext(v.t.Context(), program, "cluster", "force-new", "--yes", "--dir", filepath.Join(n.dir, "data"), "--snapshot", export)
 	restore.Env = environment()
 	if out, err := restore.CombinedOutput(); err != nil {
@@ -134,31 +137,31 @@ func TestClusterChangesItsSecretNodeByNode(t *testing.T) {
 	a, b, c := v.nodes[0], v.nodes[1], v.nodes[2]
 	v.awaitVoters(hangMax, a, 3)
 
-	a.crashInto(secondSecret)
+	a.crashInto(secondSecret, clusterSecret)
 	v.awaitKeys(b, api.StateOK, "differs")
 	if err := newRaw(a).rest(t.Context(), http.MethodPost, "/v1/cluster/new-key", nil, nil); err == nil || !strings.Contains(err.Error(), "differs") {
 		t.Fatalf("a key that other nodes could not open: got %v, want a refusal", err)
 	}
-	b.crashInto(clusterSecret) // it has never seen the new secret
+	b.crashInto(clusterSecret, "") // it has never seen the new secret
 	v.awaitReadable(a, b, c)
 
 	for _, n := range v.nodes { // the change is overtaken by another
-		n.crashInto(thirdSecret)
+		n.crashInto(thirdSecret, clusterSecret)
 	}
-	c.crashInto(thirdSecret)
+	c.crashInto(thirdSecret, clusterSecret)
 	v.awaitKeys(a, api.StateOK, "")
 	v.putUnderNewKey(b)
 
 	for _, n := range v.nodes {
 		n.kill()
-		n.forgetData("secret.before")
+		n.useSecret(thirdSecret, "")
 	}
 	v.begin(v.nodes...)
 	v.awaitReadable(a, b, c)
 
 	c.kill()
-	c.forgetData("secret")
-	c.crashInto(clusterSecret)
+	c.forgetData("secret.fingerprint")
+	c.crashInto(clusterSecret, "")
 	v.awaitKeys(a, api.StateDegraded, "node "+v.id(c)+" cannot open the sealing key, encryption root key 1, encryption root key 2")
 }
 
@@ -166,7 +169,7 @@ func TestClusterIsRestoredFromAnExportAndTheCurrentSecret(t *testing.T) {
 	t.Parallel()
 	v := newVault(startFleet(t, 1))
 	n := v.nodes[0]
-	n.crashInto(secondSecret)
+	n.crashInto(secondSecret, clusterSecret)
 	v.awaitKeys(n, api.StateOK, "")
 	v.restoreFromExport(n)
 	v.awaitReadable(n)
@@ -179,12 +182,12 @@ func upgradeAfterSecretChanges(t *testing.T) {
 		v := newVault(startFleetOf(t, buildSource(t, source), 1))
 		old := v.nodes[0]
 		for _, secret := range []string{secondSecret, thirdSecret} {
-			old.crashInto(secret)
+			old.crashInto(secret, "")
 			v.putUnderNewKey(old)
 		}
 		joined := v.layOut()
 		joined.bin = old.bin
-		joined.useSecret(thirdSecret)
+		joined.useSecret(thirdSecret, "")
 		joined.start()
 		v.know()
 		v.awaitSettled(hangMax)

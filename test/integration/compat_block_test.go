@@ -45,7 +45,8 @@ func (d *releaseData) storeDevices() {
 	b.use(n)
 	b.use(n)
 
-	d.configure("POST /v1/devices", `{"name": "clone", "source": "vm@snapshot-0"}`)
+	d.configure("POST /v1/devices", fmt.Sprintf(`{"name": "clone", "source": "vm@snapshot-0", "initiators": [%q], "chap_user": %q, "chap_secret": %q}`,
+		compatInitiator, compatCHAPUser, compatCHAPSecret))
 	clone := b.ready("clone").Target
 	b.content[clone] = slices.Clone(b.content[b.ready("vm").Snapshots[0].Target])
 	b.write(n, clone, 512, 4096)

@@ -44,6 +44,12 @@ func TestCompatGuides(t *testing.T) {
 	runGuides(t, source, pages, func(string) (cli, server string) { return released, realProgram })
 }
 
+// withUpgradeSteps changes a script of the previous release as CHANGELOG.md asks: a device that is to be open must say so.
+func withUpgradeSteps(script string) string {
+	newDevice := regexp.MustCompile(`(?m)^ais block (?:create|clone \S+) (\S+).*$`)
+	return newDevice.ReplaceAllString(script, `$0; ais block access $1 --chap-user ""`)
+}
+
 // guidePages returns the pages of a source directory whose commands can run, relative to it.
 func guidePages(t *testing.T, source string) []string {
 	pages, err := fs.Glob(os.DirFS(source), "docs/guides/*.md")
@@ -59,6 +65,9 @@ func guidePages(t *testing.T, source string) []string {
 func runGuides(t *testing.T, source string, pages []string, programs func(page string) (cli, server string)) {
 	for _, page := range pages {
 		script := guideScript(sourceText(t, source, page))
+		if source != workingTree {
+			script = withUpgradeSteps(script)
+		}
 		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
 			t.Parallel()
 			cli, bin := programs(page)

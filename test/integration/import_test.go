@@ -372,7 +372,7 @@ func TestImportFromAnotherCluster(t *testing.T) {
 		importOK(t, old.RemoveObject(t.Context(), bucket, key, minio.RemoveObjectOptions{}))
 	}
 	r.asked.stop() // the keys of the remote must outlast a change of the cluster secret
-	r.asked.env = []string{"AIS_CLUSTER_SECRET=another " + clusterSecret}
+	r.asked.useSecret("another "+clusterSecret, clusterSecret)
 	r.asked.start()
 	there.kill()
 	id := r.start("site/data/in/", bucket, "--final")

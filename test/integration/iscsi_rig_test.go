@@ -72,8 +72,10 @@ func (c *iscsiCluster) call(method, path string, in any) (d api.Device) {
 	return d
 }
 
+// create makes an open device, unless it is given a CHAP user.
 func (c *iscsiCluster) create(create api.DeviceCreate) api.Device {
 	c.t.Helper()
+	create.Open = create.CHAPUser == ""
 	c.call("POST", "", create)
 	return c.served(create.Name)
 }

@@ -44,6 +44,17 @@ func (c *iscsiCluster) checkAccessRules(t *testing.T) {
 			return fmt.Errorf("%+v: got %s", login, out) // no portal or owner was ready in time
 		})
 	}
+	generated := c.call("POST", "", api.DeviceCreate{Name: "default", Size: 1 << 20})
+	url := c.served("default").URL
+	for credentials, want := range map[string]string{"": "Authentication failure", "default%" + generated.CHAPSecret + "@": "Vendor:AIS"} {
+		eventually(t, hangMax, "a new device needs its generated secret", func() error {
+			out, _ := iscsiProgram(t, "iscsi-inq", strings.Replace(url, "//", "//"+credentials, 1)).CombinedOutput() // as above
+			if !bytes.Contains(out, []byte(want)) {
+				return fmt.Errorf("got %s, want %s", out, want)
+			}
+			return nil
+		})
+	}
 	for initiator, want := range map[string]bool{allowed: true, stranger: false} {
 		out := runISCSIProgram(t, "iscsi-ls", "-i", initiator, "iscsi://"+c.portal)
 		if strings.Contains(out, "Target:"+d.Target+" Portal:"+c.portal+",1") != want {

@@ -204,12 +204,14 @@ func TestServer(t *testing.T) {
 
 func TestServerGeneratesARootKeyUntilOneIsSet(t *testing.T) {
 	t.Parallel()
-	_, n, _ := layOutServer(t, "--quiet")
+	_, n, volume := layOutServer(t, "--quiet")
 	n.env = serverVariables(n, "", "")
 	n.startServer()
-	shown := regexp.MustCompile(`access key +(\S+)\s+secret key +(\S+)`).FindStringSubmatch(n.logText())
-	if shown == nil || strings.Contains(n.logText(), "level=INFO") || strings.Contains(n.logText(), "ais is running") {
-		t.Fatalf("got output %q, want only the generated key", n.logText())
+	file := filepath.Join(volume, ".ais.sys", "root-key")
+	shown := regexp.MustCompile(`AIS_ACCESS_KEY=(\S+)\s+AIS_SECRET_KEY=(\S+)`).FindStringSubmatch(sourceText(t, file))
+	log := n.logText()
+	if shown == nil || !strings.Contains(log, file) || strings.Contains(log, shown[2]) || strings.Contains(log, "level=INFO") || strings.Contains(log, "ais is running") {
+		t.Fatalf("got output %q, want only the name of the generated key's file", log)
 	}
 	accepts := func(key, secret string) bool {
 		c := newRaw(n)

@@ -50,9 +50,9 @@ warnings=$(systemd-analyze verify --man=no $unit 2>&1)
 systemd-analyze security --offline=true --threshold=20 $unit >/dev/null
 systemctl enable ais
 
-# The configuration works as shipped, and the first start prints the root key.
+# The configuration works as shipped, and the first start writes the root key to a file.
 start
-AIS_ACCESS_KEY=$(awk '/access key/ {print $NF}' /run/log) AIS_SECRET_KEY=$(awk '/secret key/ {print $NF}' /run/log)
+. /var/lib/ais/root-key
 export AIS_ACCESS_KEY AIS_SECRET_KEY
 ais bucket create packaged
 echo content | ais put - packaged/object
