@@ -89,5 +89,8 @@ func parsePrefix(s Surroundings, arg string) (location, error) {
 
 func changePublicAccess(ctx context.Context, r *remote, bucket string, change api.PublicChange) (*api.PublicAccess, error) {
 	open, err := r.ChangePublicAccess(ctx, bucket, change)
+	if ais.IsKind(err, ais.NotFound) && strings.HasPrefix(err.Error(), "bucket ") { // REST does not say what is missing
+		return nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "%w", err)
+	}
 	return open, needsPermission(err, "change the policy of bucket "+bucket, "s3:GetBucketPolicy and s3:PutBucketPolicy on a bucket without a public access block")
 }

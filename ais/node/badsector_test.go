@@ -136,6 +136,7 @@ func TestOnlyDamageSetsTheControlLogAside(t *testing.T) {
 	if err := startAndStop(t, cfg, nil); err != nil {
 		t.Fatal(err)
 	}
+	storeSecret(t, cfg)
 	cfg.Join = []string{freePort(t)}
 	load := func(m *machine.Machine) (ais.SeatID, error) {
 		d, err := nodedir.Lock(cfg.dir(m, slog.New(slog.DiscardHandler)))

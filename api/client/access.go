@@ -51,13 +51,11 @@ func (c *Client) Revoke(ctx context.Context, bucket string, g Grant) (*GrantResu
 // PublicAccess returns what a bucket allows to callers without a key.
 func (c *Client) PublicAccess(ctx context.Context, bucket string) (*PublicAccess, error) {
 	out := new(PublicAccess)
-	return out, c.json(ctx, http.MethodGet, publicPath(bucket), nil, nil, out)
+	return out, c.json(ctx, http.MethodGet, restwire.BucketPath(bucket)+"/public", nil, nil, out)
 }
 
 // ChangePublicAccess edits the bucket's policy on the server. A prefix is private only if the result has nothing in Remaining.
 func (c *Client) ChangePublicAccess(ctx context.Context, bucket string, change PublicChange) (*PublicAccess, error) {
 	out := new(PublicAccess)
-	return out, c.json(ctx, http.MethodPut, publicPath(bucket), nil, change, out)
+	return out, c.json(ctx, http.MethodPut, restwire.BucketPath(bucket)+"/public", nil, change, out)
 }
-
-func publicPath(bucket string) string { return "/v1/buckets/" + url.PathEscape(bucket) + "/public" }
