@@ -66,15 +66,16 @@ func TestARuleNamesABrokerWithItsKind(t *testing.T) {
 	}
 }
 
-func TestBrokersGetTheRecordOfMinIO(t *testing.T) {
+func TestBrokersAndMinIOsWebhooksGetTheRecordOfMinIO(t *testing.T) {
 	s := newShop(t)
 	for kind, want := range map[string][3]string{
-		"webhook": {"2.1", "aws:s3", "ObjectCreated:Put"},
-		"kafka":   {"2.0", "minio:s3", "s3:ObjectCreated:Put"},
-		"nats":    {"2.0", "minio:s3", "s3:ObjectCreated:Put"},
-		"amqp":    {"2.0", "minio:s3", "s3:ObjectCreated:Put"},
+		"ais:sqs::orders:webhook":   {"2.1", "aws:s3", "ObjectCreated:Put"},
+		"minio:sqs::orders:webhook": {"2.0", "minio:s3", "s3:ObjectCreated:Put"},
+		"ais:sqs::orders:kafka":     {"2.0", "minio:s3", "s3:ObjectCreated:Put"},
+		"minio:sqs::orders:nats":    {"2.0", "minio:s3", "s3:ObjectCreated:Put"},
+		"minio:sqs::orders:amqp":    {"2.0", "minio:s3", "s3:ObjectCreated:Put"},
 	} {
-		r := s.outbox.message(s.photos, &Rule{Queue: "arn:minio:sqs::orders:" + kind}, &Event{Name: CreatedPut}).Records[0]
+		r := s.outbox.message(s.photos, &Rule{Queue: "arn:" + kind}, &Event{Name: CreatedPut}).Records[0]
 		if got := [3]string{r.EventVersion, r.EventSource, r.Name}; got != want {
 			t.Errorf("%s: got %q, want %q", kind, got, want)
 		}

@@ -114,6 +114,7 @@ func (c *Configuration) CheckWith(hooks []Webhook, brokers []Broker) error {
 	if len(c.Rules) > rulesMax {
 		return ais.Errorf(ais.Invalid, "A bucket can have at most %d notification configurations.", rulesMax)
 	}
+	c.dropRepetitions()
 	seen := map[string]bool{}
 	for i := range c.Rules {
 		r := &c.Rules[i]
@@ -140,6 +141,42 @@ func (c *Configuration) CheckWith(hooks []Webhook, brokers []Broker) error {
 		}
 	}
 	return nil
+}
+
+// dropRepetitions removes each of MinIO's rules that has no id and repeats an earlier one. 'mc event add --ignore-existing' sends
+// such a rule at every run.
+func (c *Configuration) dropRepetitions() {
+	var kept []Rule
+	for _, r := range c.Rules {
+		if r.ID != "" || !r.ofMinIO() || !slices.ContainsFunc(kept, r.repeats) {
+			kept = append(kept, r)
+		}
+	}
+	c.Rules = kept
+}
+
+func (r *Rule) repeats(other Rule) bool {
+	return r.Queue == other.Queue && slices.Equal(r.Events, other.Events) && slices.Equal(r.Filter.effective(), other.Filter.effective())
+}
+
+// effective returns the prefix and suffix that are not empty. f may be nil.
+func (f *Filter) effective() []FilterRule {
+	if f == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(f.Rules), func(r FilterRule) bool { return r.Value == "" })
+}
+
+const minioARN = "arn:minio:"
+
+// ofMinIO reports whether the rule was written for MinIO, and so is its receiver.
+func (r *Rule) ofMinIO() bool { return strings.HasPrefix(r.Queue, minioARN) }
+
+// ForMinIO reports whether all rules of a bucket are for webhooks of MinIO. It is cheap enough for every request.
+func ForMinIO(b *ais.Bucket) bool {
+	text := b.Properties[Property]
+	rules := strings.Count(text, "<Queue>")
+	return strings.Count(text, "<Queue>"+minioARN) == rules && strings.Count(text, ":webhook</Queue>") == rules
 }
 
 // unusedID returns the first id from a number on that no rule has. Rules keep their ids when an earlier one is removed.

@@ -80,7 +80,7 @@ func TestTokens(t *testing.T) {
 func TestANewRuleGetsAnUnusedID(t *testing.T) {
 	c := new(Configuration)
 	for _, id := range []string{"webhook-2", "", "", "webhook-3"} {
-		c.Rules = append(c.Rules, Rule{ID: id, Queue: "arn:minio:sqs::orders:webhook", Events: []string{CreatedPut}})
+		c.Rules = append(c.Rules, Rule{ID: id, Queue: "arn:ais:sqs::orders:webhook", Events: []string{CreatedPut}})
 	}
 	if err := c.Check([]Webhook{{Name: "orders"}}); err != nil {
 		t.Fatal(err)
@@ -89,5 +89,23 @@ func TestANewRuleGetsAnUnusedID(t *testing.T) {
 		if got := c.Rules[i].ID; got != want {
 			t.Errorf("rule %d: got the id %q, want %q", i+1, got, want)
 		}
+	}
+}
+
+func TestMinIOsRulesCauseOneEvent(t *testing.T) {
+	rule := Rule{Queue: "arn:minio:sqs::orders:webhook", Events: []string{CreatedPut}}
+	wider := Rule{Queue: rule.Queue, Events: []string{"s3:ObjectCreated:*"}}
+	c := &Configuration{Rules: []Rule{rule, wider, rule}}
+	if err := c.Check([]Webhook{{Name: "orders"}}); err != nil || len(c.Rules) != 2 {
+		t.Fatalf("got %+v, error %v, want the repeated rule to be dropped", c.Rules, err)
+	}
+	s := newShop(t)
+	if ForMinIO(s.photos) {
+		t.Error("a rule with the ARN of ais counts as MinIO's")
+	}
+	s.photos.Properties[Property] = string(c.Append(nil))
+	s.keep(CreatedPut, "a")
+	if len(s.bodies) != 1 || !ForMinIO(s.photos) {
+		t.Errorf("got %d events, want 1 for MinIO's receiver", len(s.bodies))
 	}
 }

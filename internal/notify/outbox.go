@@ -111,10 +111,14 @@ func (o *Outbox) Keep(ctx context.Context, b *ais.Bucket, e Event) error {
 	if err != nil {
 		return ais.Errorf(ais.Internal, "bucket %q: %w", b.Name, err)
 	}
+	var told []string // by MinIO's rules, of which all that match cause one event for each destination
 	for i := range c.Rules {
 		r := &c.Rules[i]
-		if !r.wants(e.Name, e.Object) {
+		if !r.wants(e.Name, e.Object) || r.ofMinIO() && slices.Contains(told, r.destination()) {
 			continue
+		}
+		if r.ofMinIO() {
+			told = append(told, r.destination())
 		}
 		body, err := json.Marshal(o.message(b, r, &e))
 		if err == nil {
@@ -215,7 +219,7 @@ type principal struct {
 func (o *Outbox) message(b *ais.Bucket, r *Rule, e *Event) message {
 	x := record{EventVersion: "2.1", EventSource: "aws:s3", Region: o.config.Region(), Time: o.config.Now().UTC().Format(timeLayout),
 		Name: strings.TrimPrefix(e.Name, "s3:"), By: principal{e.By}}
-	if !strings.HasSuffix(r.Queue, ":webhook") { // the consumers of a broker were written for MinIO's values
+	if r.ofMinIO() || !strings.HasSuffix(r.Queue, ":webhook") { // the consumers of a broker were also written for MinIO's values
 		x.EventVersion = "2.0"
 		x.EventSource = "minio:s3"
 		x.Name = e.Name

@@ -20,6 +20,9 @@ func (c *Caller) changeContext(b *ais.Bucket) context.Context {
 	info := watch.Requester{Principal: watch.ByAnonymous, SourceIP: c.fact("aws:sourceip"), RequestID: c.fact(requestIDFact)}
 	if u := c.identity.User; u != nil {
 		info.Principal = u.ID
+		if notify.ForMinIO(b) {
+			info.Principal = c.identity.AccessKey
+		}
 	}
 	return watch.WithRequester(c.ctx, info)
 }
