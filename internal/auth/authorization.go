@@ -202,6 +202,7 @@ func (v *Verifier) checkScope(sig *signature, req *Request) error {
 	case string(c.service) != service:
 		return refuse(sig.malformed, "%sincorrect service %.40q. This endpoint belongs to %q.", where, c.service, service)
 	case len(c.region) == 0 && v.isMinIOAdmin(req):
+	case v.listsAllBuckets(req):
 	case string(c.region) != v.config.Region && !v.config.AnyRegion && !v.isREST(req):
 		// There are clients that begin with a guess, and learn the region from the answer.
 		return refuseWith(sig.malformed, []string{"Region", v.config.Region}, "%sthe region \"%.40s\" is wrong; expecting \"%s\"", where, c.region, v.config.Region)

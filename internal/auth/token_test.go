@@ -1,7 +1,10 @@
 package auth
 
 import (
+	"crypto/hmac"
+	"crypto/sha512"
 	"encoding/base64"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -142,5 +145,33 @@ func TestTicketEndsWithItsKey(t *testing.T) {
 		if (err != nil) != ends {
 			t.Errorf("under the %s key: got %v", current, err)
 		}
+	}
+}
+
+func TestScrapeTokens(t *testing.T) {
+	now := exampleTime()
+	v := newTestVerifier(t)
+	sign := func(algorithm, issuer, subject, secret string, life time.Duration) string {
+		encode := base64.RawURLEncoding.EncodeToString
+		text := encode(fmt.Appendf(nil, `{"alg":%q}`, algorithm)) + "." + encode(fmt.Appendf(nil, `{"iss":%q,"sub":%q,"exp":%d}`, issuer, subject, now.Add(life).Unix()))
+		mac := hmac.New(sha512.New, []byte(secret))
+		mac.Write([]byte(text))
+		return text + "." + encode(mac.Sum(nil))
+	}
+	good := sign("HS512", "prometheus", testKey, testSecret, time.Hour)
+	for token, want := range map[string]bool{
+		good: true, NewToken(testCredential(), now.Add(time.Hour)): true,
+		sign("HS512", "prometheus", testKey, testSecret, 0):        false,
+		sign("HS512", "prometheus", testKey, "guessed", time.Hour): false,
+		sign("HS512", "prometheus", "nobody", "", time.Hour):       false,
+		sign("HS512", "other", testKey, testSecret, time.Hour):     false,
+		sign("none", "prometheus", testKey, testSecret, time.Hour): false,
+	} {
+		if id, err := v.VerifyScrapeToken([]byte(token), now); (err == nil) != want || id.Root != want {
+			t.Errorf("%s: got %+v, error %v", token, id, err)
+		}
+	}
+	if _, err := v.VerifyToken([]byte(good), now); err == nil {
+		t.Error("the token for metrics opens other requests")
 	}
 }

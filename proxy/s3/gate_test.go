@@ -86,6 +86,9 @@ func TestGate(t *testing.T) {
 			r := w.request(op.method.String(), target, body, headers...)
 			kind.sign(r)
 			got := w.send(r)
+			if op.name == "ListBuckets" && kind.name == "another region" {
+				continue // TestListBucketsNeedsNoRegion
+			}
 			if got.status/100 != 4 || op.method != methodHead && got.code() != kind.code {
 				t.Errorf("%s (%s %s), %s: got %d %s, want a refusal with %s", op.name, op.method, target, kind.name, got.status, got.code(), kind.code)
 			}
@@ -207,5 +210,19 @@ func TestUnknownRoutes(t *testing.T) {
 	}
 	if allow := w.do("PUT", "/bucket?uploads", "").header.Get("Allow"); allow != "GET" {
 		t.Errorf("Allow for ?uploads: got %q, want GET", allow)
+	}
+}
+
+func TestListBucketsNeedsNoRegion(t *testing.T) {
+	w := newWorld(t)
+	abroad := auth.NewSigner(auth.Credential{AccessKey: testKey, Secret: testSecret}, "eu-west-3")
+	for target, want := range map[string]int{"/": 200, "/?x-id=ListBuckets": 200, "/?max-buckets=1": 400} { // the last teaches ais's clients the region
+		r := w.request("GET", target, "")
+		if err := abroad.SignHTTP(r, "", time.Now()); err != nil {
+			t.Fatal(err)
+		}
+		if got := w.send(r); got.status != want {
+			t.Errorf("%s: got %d, want %d", target, got.status, want)
+		}
 	}
 }
