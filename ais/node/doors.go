@@ -10,7 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/diskservice"
-	"github.com/ais/ais/ais/observe"
+	"github.com/ais/ais/ais/miniometrics"
 	"github.com/ais/ais/ais/statecopy"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/keyring"
@@ -64,7 +64,8 @@ func (n *node) openDoors(c *control.Config) error {
 		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
 		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.health.Serving, NodeReady: func() bool { return n.health.Report().Ready }, Policy: n.people.Policy,
 		Roots: n.keys, KMS: n.kms, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Accessed: n.events.Accessed, Webhooks: events.Webhooks(c, n.log),
-		IgnoreACLs: c.Get(control.BucketIgnoreACLs).Bool(), Origins: strings.Fields(c.Get(control.S3CORSOrigins).Text()), Metrics: n.publicMetrics(),
+		IgnoreACLs: c.Get(control.BucketIgnoreACLs).Bool(), Origins: strings.Fields(c.Get(control.S3CORSOrigins).Text()),
+		Metrics: n.minioMetrics(), PublicMetrics: n.cfg.PublicMetrics, VerifyScrapeToken: verifier.VerifyScrapeToken,
 		Brokers: events.Brokers(c)})
 	if err != nil {
 		return err
@@ -97,12 +98,14 @@ func (n *node) openDoors(c *control.Config) error {
 	return nil
 }
 
-// publicMetrics returns the handler of the metrics on the public port, or nil if they are not public.
-func (n *node) publicMetrics() fasthttp.RequestHandler {
-	if !n.cfg.PublicMetrics {
-		return nil
-	}
-	return observe.ServeMetrics(n.metrics)
+// minioMetrics returns the handler of the metrics on the public port.
+func (n *node) minioMetrics() fasthttp.RequestHandler {
+	h := &miniometrics.Handler{Metrics: n.metrics, Server: n.cfg.advertised(n.cfg.Listen), Cluster: func(ctx context.Context) miniometrics.Cluster {
+		c := n.reports.Summary(ctx)
+		c.Healthy = n.health.Serving(ctx, true)
+		return c
+	}}
+	return h.Serve
 }
 
 // operator implements restapi.Operator.

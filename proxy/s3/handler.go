@@ -96,8 +96,12 @@ type Config struct {
 	IgnoreACLs bool
 	// Origins are the origins whose pages may use a bucket that has no CORS rules. Each can have one wildcard.
 	Origins []string
-	// Metrics answers unsigned requests for MinIO's metrics paths. Nil: they are refused.
+	// Metrics answers requests for MinIO's metrics paths. Nil: they are refused.
 	Metrics fasthttp.RequestHandler
+	// PublicMetrics lets anyone read them. Otherwise that needs the bearer token of a key that may view the cluster.
+	PublicMetrics bool
+	// VerifyScrapeToken says whose token that is. Metrics needs it.
+	VerifyScrapeToken func(token []byte, now time.Time) (auth.Identity, error)
 	// Region is the region that buckets are in, "us-east-1" if empty.
 	Region string
 	// AnyRegion lets a new bucket name any region.

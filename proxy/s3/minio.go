@@ -79,8 +79,7 @@ func (h *Handler) refuseMinIO(ctx *fasthttp.RequestCtx, call string) bool {
 		return false
 	}
 	if h.config.Metrics != nil && ctx.IsGet() && strings.Contains(call, "metrics") && !strings.HasPrefix(call, "admin/") && !strings.HasPrefix(call, "kms/") {
-		httpserver.SetOperation(ctx, "Metrics")
-		h.config.Metrics(ctx)
+		h.serveMetrics(ctx)
 		return true
 	}
 	use := "the ais command; 'ais help' lists what it does"

@@ -1,0 +1,71 @@
+package report
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/ais/miniometrics"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/notify"
+	"github.com/ais/ais/proxy/restapi"
+)
+
+// summaryWait is how long a summary waits for a node, well within the timeout of a scrape.
+const summaryWait = 3 * time.Second
+
+// Summary asks all nodes for their disks. A target that does not answer counts as one offline disk. It leaves Healthy false.
+func (r *Reporter) Summary(ctx context.Context) (c miniometrics.Cluster) {
+	ctx, cancel := context.WithTimeout(ctx, summaryWait)
+	defer cancel()
+	view := r.State.View()
+	nodes := view.Map().Nodes()
+	reports := flow.Map(len(nodes), 32, func(i int) *restapi.NodeReport {
+		if nodes[i].State == cmap.Down || nodes[i].State == cmap.Out {
+			return nil
+		}
+		report, err := r.Node(ctx, nodes[i].ID)
+		if err != nil {
+			return nil
+		}
+		return report
+	})
+	for i, report := range reports {
+		if report != nil {
+			addNode(&c, report)
+			continue
+		}
+		c.NodesOffline++
+		if nodes[i].IsTarget() {
+			c.DrivesOffline++
+		}
+	}
+	for _, b := range view.Buckets() {
+		if b.Name != notify.Bucket && !b.Deleting {
+			c.Buckets++
+		}
+	}
+	policy, _ := ais.ParsePolicy(control.NormalizePolicy(view.Config().Get(control.BucketPolicy).String())) // the cluster has checked it
+	c.Redundancy = float64(max(min(int(policy.Copies), c.DrivesOnline+c.DrivesOffline), 1))
+	if policy.Data > 0 {
+		c.Redundancy = float64(policy.Data+policy.Parity) / float64(policy.Data)
+	}
+	return c
+}
+
+func addNode(c *miniometrics.Cluster, report *restapi.NodeReport) {
+	c.NodesOnline++
+	for _, m := range report.Mountpaths {
+		if m.State == "lost" || m.State == "disabled" {
+			c.DrivesOffline++
+			continue
+		}
+		sharing := int64(max(m.Sharing, 1))
+		c.DrivesOnline++
+		c.Total += m.Total / sharing
+		c.Free += m.Free / sharing
+		c.Reserved += min(m.Reserved, m.Free) / sharing
+	}
+}
