@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cli/internal/minio/minioserver"
 	"github.com/ais/ais/internal/textfile"
 )
 
@@ -110,23 +111,17 @@ func (g *globals) useEnvironment() (err error) {
 }
 
 // useRootVariables leaves the keys empty if no pair of variables is complete.
-func (g *globals) useRootVariables() (err error) {
-	isSet := func(name string) bool { return g.getenv(name)+g.getenv(name+"_FILE") != "" }
-	for _, pair := range [][2]string{{"AIS_ROOT_ACCESS_KEY", "AIS_ROOT_SECRET_KEY"}, {"MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD"}} {
-		if !isSet(pair[0]) || !isSet(pair[1]) {
-			continue
-		}
-		c := g.environmentEndpoint(pair[0] + " and " + pair[1])
-		if c.accessKey, err = g.secretVariable(pair[0]); err != nil {
-			return err
-		}
-		if c.secretKey, err = g.secretVariable(pair[1]); err != nil {
-			return err
-		}
-		g.connection = c
-		return nil
+func (g *globals) useRootVariables() error {
+	key, err := minioserver.ReadRootKey(g.getenv, minioserver.DockerSecrets)
+	if err != nil {
+		return usageError{err}
 	}
-	return g.useEnvironment()
+	if key.User == "" {
+		return g.useEnvironment()
+	}
+	g.connection = g.environmentEndpoint(key.Variables[0] + " and " + key.Variables[1])
+	g.accessKey, g.secretKey = key.User, key.Password
+	return nil
 }
 
 func (g *globals) useProfile(name string, p profile) error {

@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/netip"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -49,6 +51,10 @@ func importDrive(ctx context.Context, s Surroundings, g *globals, flags driveFla
 	if m.Survey, err = drive.Survey(ctx, walkProgress(s, g, "surveying")); err != nil {
 		return err
 	}
+	for _, name := range slices.Sorted(maps.Keys(m.Survey.Variables)) {
+		m.Notes = append(m.Notes, serverimport.Note{Kind: driveimport.KindSetting, Name: name,
+			Reason: "MinIO has stored this setting, which an import does not apply to a running cluster: set its key with 'ais config cluster'"})
+	}
 	if o.DryRun {
 		report, err := m.Plan(ctx)
 		if err != nil {
@@ -65,7 +71,7 @@ func importDrive(ctx context.Context, s Surroundings, g *globals, flags driveFla
 	if err != nil {
 		return fmt.Errorf("the import is incomplete and can be repeated: %w", err)
 	}
-	return concludeDrive(s, g, driveimport.Removal(dir, m.Survey), result)
+	return concludeDrive(s, g, driveimport.Removal(dir, m.Survey, result.Notes, result.Lacking), result)
 }
 
 // driveAddress returns the address of this machine at which the nodes are to read the drive.
@@ -106,7 +112,7 @@ func concludeDrive(s Surroundings, g *globals, removal string, result *driveimpo
 	if result.Lacking {
 		return ais.Errorf(ais.Corrupt, "some objects were not imported, as listed above; all others were. Keep MinIO's files until you have saved what you need")
 	}
-	if g.json {
+	if g.json || removal == "" {
 		return nil
 	}
 	notice(s.Stdout, "MinIO's files are unchanged. Once you have checked the copy, delete them with: %s", removal)

@@ -32,7 +32,8 @@ func newServer(s Surroundings) *cobra.Command {
 The node keeps everything in DIR/.ais.sys. Each empty folder in DIR becomes a bucket.
 
 If DIR is the drive of a stopped MinIO, the first start copies its buckets and users. It changes
-none of MinIO's files, and the server is not ready until the copy ends.
+none of MinIO's files, and the server is not ready until the copy ends. With AIS_TAKEOVER=move it
+deletes each object from the drive once it is copied, so MinIO cannot be used on the drive again.
 
 MINIO_ROOT_USER and MINIO_ROOT_PASSWORD set the root key at every start. Without them, the first
 start generates one, which it prints on a terminal, and otherwise writes to DIR/.ais.sys/root-key.
@@ -46,7 +47,7 @@ For several disks or nodes, use 'ais node'. Its AIS_ variables work here too.`,
 			if slices.Equal(args, []string{"help"}) { // as in MinIO; ./help names a directory
 				return c.Help()
 			}
-			in := minioserver.Input{Args: args, Flags: map[string]string{}, Secrets: "/run/secrets"}
+			in := minioserver.Input{Args: args, Flags: map[string]string{}, Secrets: minioserver.DockerSecrets}
 			c.Flags().Visit(func(f *pflag.Flag) { in.Flags[f.Name] = f.Value.String() })
 			if s.Environ != nil {
 				in.Environ = s.Environ()
@@ -66,6 +67,9 @@ For several disks or nodes, use 'ais node'. Its AIS_ variables work here too.`,
 }
 
 func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error {
+	if err := minioserver.BecomeUser(s.Getenv("AIS_RUN_AS")); err != nil {
+		return err
+	}
 	server, err := minioserver.Translate(in)
 	if err != nil {
 		return usageError{err}
@@ -83,11 +87,18 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	for _, ignored := range server.Ignored {
 		log.Warn("setting ignored", "setting", ignored)
 	}
-	around := node.Surroundings{Log: log, Announce: terminalOf(s), Version: thisBuild().Version, Plan: &server.Plan}
+	if server.WideConsole {
+		log.Warn("the console's address also serves S3, with its public buckets, on all interfaces; give --console-address a host to prevent that")
+	}
+	around, lock, err := node.Hold(cfg, node.Surroundings{Log: log, Announce: terminalOf(s), Version: thisBuild().Version, Plan: &server.Plan})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = lock.Close() }() // the end of the process releases it too
 	if server.Plan.AccessKey != "" {
 		around.Announce = io.Discard // the plan replaces the generated key before the port opens
 	}
-	onDrive := firststart.Server{Dir: server.Dir, Config: cfg, Around: around}
+	onDrive := firststart.Server{Dir: server.Dir, Config: cfg, Around: around, Move: server.Move, Getenv: server.Getenv}
 	ofMinIO, err := firststart.Run(ctx, onDrive)
 	if ctx.Err() != nil {
 		return nil // an ordinary stop
@@ -99,14 +110,19 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 		return err
 	}
 	server.Plan.Folders = minioserver.NewFolders(server.Dir, log, ofMinIO...)
-	if in.Flags["quiet"] != "true" && cfg.LogFormat == "text" {
-		around.Greeter = greeting(sync.OnceFunc(func() { greetServer(s.Stdout, server, cfg) }))
-	}
+	around.Greeter = greeting(sync.OnceFunc(func() {
+		if in.Flags["quiet"] != "true" && cfg.LogFormat == "text" {
+			greetServer(s.Stdout, server, cfg)
+		}
+		if err := minioserver.NotifyReady(ctx, s.Getenv("NOTIFY_SOCKET")); err != nil {
+			log.Warn("cannot tell systemd that the server is ready", "err", err)
+		}
+	}))
 	var watching sync.WaitGroup
 	defer watching.Wait()
-	ctx, stop := context.WithCancel(ctx)
+	watch, stop := context.WithCancel(ctx)
 	defer stop()
-	watching.Go(func() { firststart.Watch(ctx, onDrive) })
+	watching.Go(func() { firststart.Watch(watch, onDrive) })
 	return node.Run(ctx, cfg, around)
 }
 
@@ -118,6 +134,8 @@ func configureServer(ctx context.Context, s Surroundings, server *minioserver.Se
 	if err != nil {
 		return cfg, usageError{err}
 	}
+	cfg.TLSFolders = server.Certificates
+	cfg.Loopback = server.Loopback
 	limitMemory(s, &cfg)
 	return cfg, nil
 }

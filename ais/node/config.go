@@ -54,6 +54,10 @@ type Config struct {
 
 	// TLSCert and TLSKey are PEM files with the certificate of the public port and its key. Both "": plain HTTP.
 	TLSCert, TLSKey string
+	// TLSFolders each hold a public.crt and a private.key, for the names that TLSCert lacks.
+	TLSFolders []string
+	// Loopback is a further address of the public port, which is opened if it is free. It may be "".
+	Loopback string
 
 	// Join is public addresses of nodes of the cluster that this node is to be part of. A node that has any
 	// never makes a cluster of its own.

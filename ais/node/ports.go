@@ -60,6 +60,19 @@ func (n *node) listenPublic(ctx context.Context) (net.Listener, string, error) {
 	return ln, used, err
 }
 
+// withLoopback adds the connections of the loopback address. Another server may have that port, so a failure is no error.
+func (n *node) withLoopback(ctx context.Context, public net.Listener) net.Listener {
+	if n.cfg.Loopback == "" {
+		return public
+	}
+	ln, err := n.listen(ctx, n.cfg.Loopback)
+	if err != nil {
+		n.log.Warn("the public port is not opened on loopback", "err", err)
+		return public
+	}
+	return listen.Merge(public, ln)
+}
+
 // withConsolePort adds the connections of the console's port, if there is one, to those of the public port. The console
 // calls S3 and REST at its own origin, so both ports serve everything. If it fails, it closes public.
 func (n *node) withConsolePort(ctx context.Context, public net.Listener, certificate *httpserver.Certificate) (net.Listener, error) {
@@ -82,7 +95,7 @@ func (n *node) withConsolePort(ctx context.Context, public net.Listener, certifi
 func (n *node) listenEarly(ctx context.Context) (net.Listener, error) {
 	wrap := func(ln net.Listener) net.Listener { return ln }
 	if n.cfg.TLSCert != "" {
-		certificate, err := httpserver.OpenCertificate(n.cfg.TLSCert, n.cfg.TLSKey, n.log)
+		certificate, err := n.cfg.OpenCertificate(n.log)
 		if err != nil {
 			return nil, err
 		}

@@ -66,7 +66,7 @@ type Surroundings struct {
 	Heap     Heap      // may be nil
 	// AsOwner lets ForceNew and Offline switch a process of root, for good, to the user who owns the node's files.
 	AsOwner bool
-	// Machine replaces the disks, network and clocks of this machine in a simulation. Programs leave it nil.
+	// Machine replaces the disks, network and clocks of this machine in a simulation. Programs leave it to Hold, or nil.
 	Machine *machine.Machine
 	// Plan is what the cluster must have before the public port opens. It may be nil.
 	Plan *provision.Plan
@@ -158,7 +158,7 @@ func (n *node) openAndServe(g *group) error {
 	var certificate *httpserver.Certificate
 	if n.cfg.TLSCert != "" {
 		var err error
-		if certificate, err = httpserver.OpenCertificate(n.cfg.TLSCert, n.cfg.TLSKey, n.log); err != nil {
+		if certificate, err = n.cfg.OpenCertificate(n.log); err != nil {
 			return ais.Errorf(ais.KindOf(err), "public port: %w", err)
 		}
 		n.metrics.MustRegister(observe.Certificate("public", certificate.Expiry))
@@ -174,6 +174,7 @@ func (n *node) openAndServe(g *group) error {
 	if err != nil {
 		return ais.Errorf(ais.KindOf(err), "public port: %w", err)
 	}
+	publicPort = n.withLoopback(g.ctx, publicPort)
 	if certificate != nil {
 		publicPort = certificate.ListenBulk(publicPort)
 	}

@@ -1,6 +1,7 @@
 package httpserver
 
 import (
+	"bytes"
 	"crypto/tls"
 	"log/slog"
 	"net"
@@ -17,8 +18,9 @@ import (
 // connects next gets the new one; connections go on as they are. A pair that cannot be read (half of it was replaced so
 // far, say) is logged once, and the last good one stays.
 type Certificate struct {
-	files [2]string // certificate with its chain, key
-	log   *slog.Logger
+	files   [2]string // certificate with its chain, key
+	log     *slog.Logger
+	further []*Certificate // fixed before the first connection
 
 	mu   sync.Mutex // guards what follows; held while the files are read
 	seen [2]os.FileInfo
@@ -35,13 +37,22 @@ func OpenCertificate(certificate, key string, log *slog.Logger) (*Certificate, e
 	return c, nil
 }
 
+// Add gives the port a further certificate, for the names that the earlier ones lack. Call it before Listen.
+func (c *Certificate) Add(certificate, key string) error {
+	further, err := OpenCertificate(certificate, key, c.log)
+	if err == nil {
+		c.further = append(c.further, further)
+	}
+	return err
+}
+
 // Listen makes the connections of ln TLS, 1.2 or later. The handshake is made when the first byte is read.
 func (c *Certificate) Listen(ln net.Listener) net.Listener {
 	return tls.NewListener(ln, c.config())
 }
 
 func (c *Certificate) config() *tls.Config {
-	return &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: c.newest, NextProtos: []string{"http/1.1"}}
+	return &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: c.choose, NextProtos: []string{"http/1.1"}}
 }
 
 // ListenBulk is Listen for a Server. Its connections need fewer system calls for large bodies, and are no *tls.Conn.
@@ -60,8 +71,29 @@ func (l bulkListener) Accept() (net.Conn, error) {
 	return bulktls.New(nc, tls.Server, l.config), nil
 }
 
+// choose returns the first certificate that has the name which the client asks for, or else the address that it has reached.
+func (c *Certificate) choose(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	first := c.newest()
+	if len(c.further) == 0 {
+		return first, nil
+	}
+	name := hello.ServerName
+	if name == "" {
+		name, _, _ = net.SplitHostPort(hello.Conn.LocalAddr().String())
+	}
+	if first.Leaf.VerifyHostname(name) == nil {
+		return first, nil
+	}
+	for _, further := range c.further {
+		if pair := further.newest(); pair.Leaf.VerifyHostname(name) == nil {
+			return pair, nil
+		}
+	}
+	return first, nil
+}
+
 // newest is the certificate for one handshake. Two calls of stat cost nothing beside it.
-func (c *Certificate) newest(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+func (c *Certificate) newest() *tls.Certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.changed() {
@@ -73,13 +105,18 @@ func (c *Certificate) newest(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 			c.log.Error("cannot load the new certificate of the public port", "err", err)
 		}
 	}
-	return c.pair, nil
+	return c.pair
 }
 
-// Expiry returns when the certificate that the next handshake would get expires.
+// Expiry returns when the first of the certificates that the next handshake could get expires.
 func (c *Certificate) Expiry() time.Time {
-	pair, _ := c.newest(nil) // never fails
-	return pair.Leaf.NotAfter
+	expiry := c.newest().Leaf.NotAfter
+	for _, further := range c.further {
+		if other := further.Expiry(); other.Before(expiry) {
+			expiry = other
+		}
+	}
+	return expiry
 }
 
 // changed reports whether a file is not the one that was read last. A file that is gone has not changed.
@@ -111,7 +148,8 @@ func (c *Certificate) load() error {
 		}
 	}
 	c.seen = seen
-	pair, err := tls.X509KeyPair(text[0], text[1])
+	chain := bytes.ReplaceAll(text[0], []byte("\ufeff"), nil) // each file of a concatenated chain may have had a byte order mark
+	pair, err := tls.X509KeyPair(chain, text[1])
 	if err != nil {
 		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "certificate %s with key %s: %w", c.files[0], c.files[1], err)
 	}

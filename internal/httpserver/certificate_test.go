@@ -25,13 +25,13 @@ import (
 )
 
 // certified gives a certificate of its own with its key, as PEM.
-func certified(t *testing.T, serial int64) (certificate, key []byte) {
+func certified(t *testing.T, serial int64, names ...string) (certificate, key []byte) {
 	t.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
-	about := x509.Certificate{SerialNumber: big.NewInt(serial), NotAfter: time.Now().Add(time.Hour), DNSNames: []string{"localhost"}}
+	about := x509.Certificate{SerialNumber: big.NewInt(serial), NotAfter: time.Now().Add(time.Hour), DNSNames: append(names, "localhost")}
 	der, err := x509.CreateCertificate(rand.Reader, &about, &about, private.Public(), private)
 	if err != nil {
 		t.Fatal(err)
@@ -160,4 +160,44 @@ func ask(t *testing.T, conn net.Conn) string {
 		t.Fatal(err)
 	}
 	return string(resp.Body())
+}
+
+func TestTheRequestedNameChoosesTheCertificate(t *testing.T) {
+	write := func(serial int64, name string) (certFile, keyFile string) {
+		dir := t.TempDir()
+		certificate, key := certified(t, serial, name)
+		replace(t, dir+"/crt", certificate)
+		replace(t, dir+"/key", key)
+		return dir + "/crt", dir + "/key"
+	}
+	certFile, keyFile := write(1, "a.example")
+	c, err := httpserver.OpenCertificate(certFile, keyFile, slog.New(slog.DiscardHandler))
+	if err == nil {
+		err = c.Add(write(2, "*.b.example"))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	plain, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ln := c.ListenBulk(plain)
+	defer func() { _ = ln.Close() }()
+	go func() {
+		for conn, err := ln.Accept(); err == nil; conn, err = ln.Accept() {
+			_, _ = conn.Read(make([]byte, 1)) // makes the handshake
+			_ = conn.Close()
+		}
+	}()
+	for name, want := range map[string]int64{"a.example": 1, "x.b.example": 2, "localhost": 1, "other": 1, "": 1} {
+		conn, err := (&tls.Dialer{Config: &tls.Config{ServerName: name, InsecureSkipVerify: true}}).DialContext(t.Context(), "tcp", ln.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := conn.(*tls.Conn).ConnectionState().PeerCertificates[0].SerialNumber.Int64(); got != want {
+			t.Errorf("%q: got certificate %d, want %d", name, got, want)
+		}
+		_ = conn.Close()
+	}
 }

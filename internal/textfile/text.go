@@ -2,6 +2,8 @@ package textfile
 
 import (
 	"bytes"
+	"fmt"
+	"io"
 	"os"
 
 	"golang.org/x/text/encoding/unicode"
@@ -17,8 +19,19 @@ func Decode(b []byte) []byte {
 	return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
 }
 
-// Read reads a text file and converts it as Decode does.
+// fileMax is the largest text file, in bytes. A bundle of all public CAs has a twentieth of it.
+const fileMax = 4 << 20
+
+// Read reads a text file of up to 4 MiB, and converts it as Decode does.
 func Read(path string) ([]byte, error) {
-	b, err := os.ReadFile(path)
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }()
+	b, err := io.ReadAll(io.LimitReader(f, fileMax+1))
+	if len(b) > fileMax {
+		return nil, fmt.Errorf("%s is larger than 4 MiB: check that it is the right file", path)
+	}
 	return Decode(b), err
 }

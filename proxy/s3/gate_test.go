@@ -108,7 +108,8 @@ func TestGate(t *testing.T) {
 // TestWrongRegion: a client that guessed the region is told the right one.
 func TestWrongRegion(t *testing.T) {
 	w := newWorld(t)
-	r := w.request("GET", "/", "")
+	w.bucket("gate-bucket")
+	r := w.request("GET", "/gate-bucket", "")
 	if err := auth.NewSigner(auth.Credential{AccessKey: testKey, Secret: testSecret}, "US").SignHTTP(r, "", time.Now()); err != nil {
 		t.Fatal(err)
 	}

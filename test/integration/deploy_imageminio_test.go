@@ -59,21 +59,51 @@ func TestDeployMinIOImagePassesTheUsualHealthChecks(t *testing.T) {
 		"MC_HOST_local='http://user:pass/w@rd@localhost:9100' mc ready local",
 		"mc alias set my-store http://localhost:9100/ user password && http_proxy=http://127.0.0.1:3128 mc --quiet ready my-store --cluster-read",
 		"mc config host add old http://localhost:9100 user password && mc ready old/",
+		"mc ping old --count 1 && mc ping -x old",
+		"mc alias set job http://localhost:9100 " + rootKey + " " + rootSecret + " --api S3v4 && mc ls job && mc admin info job",
+		"mc mb job/second && mc mb --ignore-existing job/second job/third && ! mc mb job/second",
+		"mkdir /tmp/seed && echo hello > /tmp/seed/a && mc cp -r /tmp/seed job/second && mc cp /tmp/seed/a job/third/b && mc ls job/second/seed/",
+		"! curl -f http://localhost:9100/second/seed/a && mc anonymous set download job/second && curl -f http://localhost:9100/second/seed/a",
+		"mc anonymous set public job/third && mc anonymous set public job/third && curl -f -T /tmp/seed/a http://localhost:9100/third/c",
 	} {
 		if _, err := c.exec("timeout", "120", "sh", "-c", check); err != nil {
 			t.Error(err)
 		}
 	}
 	for command, want := range map[string]string{
-		"mc ready unknown":        "no alias 'unknown'",
-		"mc ready ../x":           "invalid alias",
-		"mc alias set a nonsense": "invalid URL",
-		"mc mb local/second":      "knows only 'mc ready ALIAS'",
+		"mc ready unknown":                   "no alias 'unknown'",
+		"mc ready ../x":                      "invalid alias",
+		"mc alias set a nonsense":            "invalid URL",
+		"mc mirror a job/second":             "does not know 'mirror'",
+		"mc mb --with-lock job/locked":       "does not know 'mb --with-lock'",
+		"mc anonymous set public job/second": "has another policy",
+		"mc ping -c 1 local":                 "9000",
 	} {
 		if _, err := c.exec(strings.Fields(command)...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want an error with %q", command, err, want)
 		}
 	}
+}
+
+func TestDeployMinIOImageDropsToTheNamedUser(t *testing.T) {
+	t.Parallel()
+	im := readTarget(t, "minio")
+	c := im.newMinIOContainer(t)
+	c.env = append(c.env, "MINIO_USERNAME=store", "MINIO_GROUPNAME=store", "MINIO_UID=1234", "MINIO_GID=1235")
+	c.command = im.commandLine(nil, nil)
+	c.mkdir("/data/.ais.sys", 0o700, 0, 0)
+	if _, err := c.exec(c.command...); err == nil || !strings.Contains(err.Error(), "chown -R 1234:1235 /data/.ais.sys") {
+		t.Fatalf("with root's files: got %v, want the command that repairs them", err)
+	}
+	if _, err := c.exec("busybox", "chown", "1234:1235", "/data/.ais.sys"); err != nil {
+		t.Fatal(err)
+	}
+	c.start()
+	c.awaitCommand("timeout", "5", "mc", "ready", "local")
+	if owner, err := c.exec("busybox", "stat", "-c", "%u:%g", "/data/.ais.sys/node.json"); err != nil || strings.TrimSpace(owner) != "1234:1235" {
+		t.Errorf("got the owner %q, error %v", owner, err)
+	}
+	c.stop()
 }
 
 func TestDeployMinIOImageHasItsFiles(t *testing.T) {

@@ -3,6 +3,7 @@ package integration
 import (
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -12,8 +13,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/auth"
 )
 
 // layOutServer returns the first node of a fleet as 'ais server' on its folder "volume". It does not start it.
@@ -139,7 +142,7 @@ func TestServer(t *testing.T) {
 		behind := newRaw(n)
 		behind.url = console
 		behind.must(t, call{method: "GET", path: "/v1/cluster"})
-		if r := wantUnsigned(t, 200, "GET", n.url()+"/minio/v2/metrics/cluster"); !strings.Contains(string(r.body), "ais_build_info") {
+		if r := wantUnsigned(t, 200, "GET", n.url()+"/minio/v2/metrics/cluster"); !regexp.MustCompile(`(?s)\nminio_cluster_drive_online_total\S+ 1\n.*"putobject".*ais_build_info`).Match(r.body) {
 			t.Errorf("got %v, want metrics", r)
 		}
 	})
@@ -159,7 +162,7 @@ func TestServer(t *testing.T) {
 		c.must(t, call{method: "PUT", path: "/logs", query: url.Values{"notification": {""}}, body: []byte(`<NotificationConfiguration><QueueConfiguration>
 			<Queue>arn:minio:sqs::APP:webhook</Queue><Event>s3:ObjectCreated:*</Event></QueueConfiguration></NotificationConfiguration>`)})
 		c.put(t, "logs", "today", nil)
-		if got := <-events; !strings.HasPrefix(got, "Bearer sesame ") || !strings.Contains(got, "logs/today") {
+		if got := <-events; !strings.HasPrefix(got, "Bearer sesame ") || !strings.Contains(got, "logs/today") || !strings.Contains(got, `"principalId":"`+rootKey) {
 			t.Errorf("got event %q", got)
 		}
 		c.must(t, call{method: "PUT", path: "/logs", query: url.Values{"notification": {""}}, body: []byte(`<NotificationConfiguration/>`)})
@@ -184,7 +187,11 @@ func TestServer(t *testing.T) {
 		}
 		wantUnsigned(t, 200, "OPTIONS", n.url()+"/made/key", "Origin", "https://www.b.example", "Access-Control-Request-Method", "PUT")
 		wantUnsigned(t, 403, "OPTIONS", n.url()+"/made/key", "Origin", "app://phone", "Access-Control-Request-Method", "PUT")
-		wantUnsigned(t, 501, "GET", n.url()+"/minio/v2/metrics/cluster")
+		wantUnsigned(t, 403, "GET", n.url()+"/minio/v2/metrics/cluster")
+		for secret, status := range map[string]int{password: 200, "guessed": 403} {
+			token := auth.NewToken(auth.Credential{AccessKey: user, Secret: secret}, time.Now().Add(time.Hour))
+			wantUnsigned(t, status, "GET", n.url()+"/minio/v2/metrics/cluster", "Authorization", "Bearer "+token)
+		}
 		if r, _ := unsigned(t, "GET", n.url()+"/_console/"); r.status < 400 {
 			t.Errorf("the console is off, but got %v", r)
 		}
@@ -228,6 +235,36 @@ func TestServerGeneratesARootKeyUntilOneIsSet(t *testing.T) {
 	if accepts(shown[1], shown[2]) || !accepts(rootKey, rootSecret) {
 		t.Error("want the key of the environment to replace the generated one")
 	}
+}
+
+func TestServerBehavesAsMinIOsProcess(t *testing.T) {
+	t.Parallel()
+	_, n, volume := layOutServer(t, "--quiet")
+	host, port, err := net.SplitHostPort(n.address())
+	importOK(t, err)
+	if host != "127.0.0.1" {
+		t.Fatalf("the probe goes to %s, want loopback", host)
+	}
+	n.command = append(n.command, "--address", "127.0.0.2:"+port)
+	socket := "@ais-notify-" + port
+	systemd, err := new(net.ListenConfig).ListenPacket(t.Context(), "unixgram", socket)
+	importOK(t, err)
+	defer func() { importOK(t, systemd.Close()) }()
+	n.env = append(n.env, "NOTIFY_SOCKET="+socket)
+	n.startServer()
+	importOK(t, systemd.SetReadDeadline(time.Now().Add(hangMax)))
+	message := make([]byte, 64)
+	if size, _, err := systemd.ReadFrom(message); err != nil || string(message[:size]) != "READY=1" {
+		t.Errorf("systemd got %q, error %v", message, err)
+	}
+
+	// A second server must fail at the lock, before it reads the record.
+	importOK(t, os.WriteFile(filepath.Join(volume, ".ais.sys", "takeover.json"), []byte("damaged"), 0o600))
+	_, second, _ := layOutServer(t)
+	second.command[1] = volume
+	second.launch()
+	<-second.ended
+	wantTexts(t, second.logText(), "another node is running")
 }
 
 func TestServerGrowsIntoACluster(t *testing.T) {

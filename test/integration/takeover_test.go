@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -56,13 +57,119 @@ func takeOverRelease(t *testing.T, release string) {
 	r.server.startServer()
 	r.source.compare(r.root, notes)
 	r.wantExtra(t, r.root)
-	wantTexts(t, r.server.logText(), "name=extra/rotten", "name=extra/torn", "WITHOUT SOME OBJECTS", "rm -r .minio.sys empty extra history locked paused plain")
+	wantTexts(t, r.server.logText(), "name=extra/rotten", "name=extra/torn", "WITHOUT SOME OBJECTS")
+	if strings.Contains(r.server.logText(), "rm -r") {
+		t.Error("the log advises deleting the only copy of the damaged objects")
+	}
 	if strings.Contains(r.server.logText(), "not served") || !maps.Equal(minioFiles(t, r.source.Drive()), files) {
 		t.Error("MinIO's folders were taken for the server's, or its files have changed")
 	}
 	r.run(t, "MinIO starts again", r.restartMinIO)
 	r.run(t, "MinIO writes", r.writeWithMinIO)
 	r.run(t, "MinIO's files are deleted", r.deleteMinIOsFiles)
+}
+
+// TestTakeoverMoves moves a drive that fills 80 % of its filesystem, and kills the server meanwhile.
+func TestTakeoverMoves(t *testing.T) {
+	t.Parallel()
+	if os.Getuid() != 0 {
+		inNamespace(t)
+		return
+	}
+	kills := testsize.Pick(4, 100)
+	r := newTakeoverRig(t, "minio")
+	notes := r.importFromAnotherDisk(t)
+	drive := t.TempDir()
+	const driveBytes = 800 << 20
+	mountTmpfs(t, drive, driveBytes)
+	r.source.Restart()
+	importOK(t, r.source.Client.MakeBucket(t.Context(), "bulk", minio.MakeBucketOptions{}))
+	content := strings.Repeat("0123456789abcdef", 1<<16)
+	importPut(t, r.source.Client, "bulk", "0", content, minio.PutObjectOptions{})
+	r.source.Kill()
+	importOK(t, os.CopyFS(drive, os.DirFS(r.source.Drive())))
+	bulk := 1
+	for ; freeSpace(t, drive) > driveBytes/5; bulk++ {
+		importOK(t, os.CopyFS(filepath.Join(drive, "bulk", fmt.Sprint(bulk)), os.DirFS(filepath.Join(drive, "bulk", "0"))))
+	}
+	left := func() int {
+		entries, err := os.ReadDir(filepath.Join(drive, "bulk"))
+		importOK(t, err)
+		return len(entries)
+	}
+	r.server.command[1] = drive
+	r.server.launch()
+	<-r.server.ended
+	wantTexts(t, r.server.logText(), "AIS_TAKEOVER=move", "cannot go back to MinIO")
+
+	plain := r.server.env
+	r.server.env = append(slices.Clone(plain), "AIS_TAKEOVER=move")
+	during := 0
+	for kill := range kills { // the first and every fourth comes when keys are being deleted, the others at any moment
+		before := left()
+		deadline := time.Now().Add(rand.N(1500 * time.Millisecond))
+		r.server.launch()
+		eventually(t, hangMax, "the move advances", func() error {
+			if !r.server.running() {
+				t.Fatalf("the server has ended before kill %d:\n%s", kill, r.server.logTail(40))
+			}
+			if left() < before || (kill%4 > 0 || before == 0) && time.Now().After(deadline) {
+				return nil
+			}
+			return errUnlike
+		})
+		r.server.kill()
+		r.server.env = plain // a move goes on without its variable
+		during += min(before, 1)
+	}
+	t.Logf("%d of %d kills came while keys were left", during, kills)
+
+	r.server.startServer()
+	for i := range bulk {
+		body, err := r.root.GetObject(t.Context(), "bulk", fmt.Sprint(i), minio.GetObjectOptions{})
+		importOK(t, err)
+		if got, err := io.ReadAll(body); err != nil || string(got) != content {
+			t.Fatalf("bulk/%d: got %d bytes, error %v", i, len(got), err)
+		}
+		importOK(t, r.root.RemoveObject(t.Context(), "bulk", fmt.Sprint(i), minio.RemoveObjectOptions{}))
+	}
+	importOK(t, r.root.RemoveBucket(t.Context(), "bulk"))
+	r.source.compare(r.root, notes)
+	r.wantExtra(t, r.root)
+	kept, err := filepath.Glob(filepath.Join(drive, "[a-z]*", "*"))
+	if want := []string{filepath.Join(drive, "extra/rotten"), filepath.Join(drive, "extra/torn")}; err != nil || !slices.Equal(kept, want) {
+		t.Errorf("the drive keeps %q, error %v, want only the damaged keys", kept, err)
+	}
+	wantTexts(t, r.server.logText(), "WITHOUT SOME OBJECTS")
+	r.server.stop()
+}
+
+// TestTakeoverKeepsSettingsAndOddObjects has an object whose ETag is not its MD5.
+func TestTakeoverKeepsSettingsAndOddObjects(t *testing.T) {
+	t.Parallel()
+	s := miniotest.StartWith(t, miniotest.Options{NoKMS: true})
+	importOK(t, s.Client.MakeBucket(t.Context(), "photos", minio.MakeBucketOptions{}))
+	_, n := layOutTakeover(t, s)
+	old := newRaw(n)
+	old.url, old.key, old.secret = s.URL, s.AccessKey, s.SecretKey
+	old.must(t, call{method: "PUT", path: "/photos/cat", body: []byte("content"),
+		header: http.Header{"X-Minio-Meta-Owner": {"ann"}, "X-Minio-Source-Etag": {strings.Repeat("ab", 16)}}})
+	mc := exec.CommandContext(t.Context(), miniotest.Program(t, "mc"), "admin", "config", "set", "s", "api", "cors_allow_origin=https://own.example")
+	mc.Env = []string{"HOME=" + t.TempDir(), "MC_HOST_s=" + strings.Replace(s.URL, "//", "//"+s.AccessKey+":"+s.SecretKey+"@", 1)}
+	importOK(t, mc.Run())
+	s.Kill()
+	for range 2 {
+		n.startServer()
+		for origin, status := range map[string]int{"https://own.example": 200, "https://other.example": 403} {
+			wantUnsigned(t, status, "OPTIONS", n.url()+"/photos/cat", "Origin", origin, "Access-Control-Request-Method", "GET")
+		}
+		cat, err := importClient(t, n.address(), s.AccessKey, s.SecretKey).StatObject(t.Context(), "photos", "cat", minio.StatObjectOptions{})
+		if err != nil || cat.UserMetadata["X-Minio-Meta-Owner"] != "ann" {
+			t.Errorf("got %+v, error %v", cat, err)
+		}
+		n.stop()
+	}
+	wantTexts(t, n.logText(), "rm -r .minio.sys photos")
 }
 
 // newTakeoverRig adds the bucket "extra", with what only the drive shows: a hidden key and damage.

@@ -23,7 +23,9 @@ func Attributes(h http.Header) (a ais.Attributes) {
 		*field = h.Get(name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(h)) {
-		if user, ok := strings.CutPrefix(strings.ToLower(name), "x-amz-meta-"); ok && user != "" {
+		user, ok := strings.CutPrefix(strings.ToLower(name), "x-amz-meta-")
+		ok = ok || strings.HasPrefix(user, "x-minio-meta-") // MinIO's second prefix stays part of the name, as in an upload
+		if ok && user != "" {
 			a.User = append(a.User, ais.Pair{Name: user, Value: strings.Join(h[name], ",")})
 		}
 	}

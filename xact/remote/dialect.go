@@ -24,6 +24,10 @@ func (d *dialect) learn(h http.Header) {
 	}
 }
 
+// DriveServer is the Server header of a stopped drive of MinIO that ais serves to an import. It counts as MinIO. It verifies each
+// block by MinIO's own hash, so an ETag that is not the MD5 is no sign of damage.
+const DriveServer = "MinIO drive, read by ais"
+
 func fromMinIO(h http.Header) bool { return strings.HasPrefix(h.Get("Server"), "MinIO") }
 
 func fromAmazon(h http.Header) bool { return h.Get("Server") == "AmazonS3" }

@@ -78,6 +78,8 @@ func contentETag(h http.Header) (tag ais.ETag, follows bool) {
 	switch {
 	case !parsed, tag.Sum == [md5.Size]byte{}, tag.Parts > ais.PartsMax, h.Get("X-Goog-Encryption-Kms-Key-Name") != "":
 		return tag, false
+	case h.Get("Server") == DriveServer:
+		return tag, false
 	case tag.Parts > 0 && h.Get("X-Goog-Hash") != "": // Google specifies only the ETags of single uploads
 		return tag, false
 	case !Encrypted(h):

@@ -31,6 +31,8 @@ type Import struct {
 	Address netip.AddrPort
 	// AcceptDifferences also makes a bucket writable that lacks objects which the drive returns without an error.
 	AcceptDifferences bool
+	// Notes are added to those of the result.
+	Notes []serverimport.Note
 	// Progress may be nil.
 	Progress func(serverimport.Progress)
 	// Checked may be nil. It gets the progress of the check for changes, which follows the copy.
@@ -56,6 +58,15 @@ func (m *Import) Plan(ctx context.Context) (*serverimport.Report, error) {
 
 // Run copies the drive and makes its buckets writable. With an error it may also return a result.
 func (m *Import) Run(ctx context.Context) (*Result, error) {
+	if miniodrive.Moved(m.Drive.Dir) { // the final pass would take its moved keys for deleted
+		return nil, ais.Errorf(ais.Precondition, "the objects of MinIO's drive %s are being moved or have been moved to ais: run 'ais server %[1]s', "+
+			"and copy them from there", m.Drive.Dir)
+	}
+	return m.serve(ctx, m.copy)
+}
+
+// serve lets the nodes read the drive while work runs.
+func (m *Import) serve(ctx context.Context, work func(context.Context, *serverimport.Inventory, *drivesource.Source) (*Result, error)) (*Result, error) {
 	inventory, err := m.inventory()
 	if err != nil {
 		return nil, err
@@ -77,7 +88,14 @@ func (m *Import) Run(ctx context.Context) (*Result, error) {
 	running.Go(func() { stop(server.Serve(port)) })
 	running.Go(func() { stop(m.watch(ctx)) })
 
-	result, err := m.copy(ctx, inventory, source, port)
+	var result *Result
+	_, err = m.Client.CreateRemote(ctx, api.RemoteCreate{Name: m.remote(), URL: port.URL, CA: port.CA,
+		AccessKey: source.Key.AccessKey, SecretKey: source.Key.Secret, Force: true})
+	if err != nil {
+		err = fmt.Errorf("let the nodes read the drive at %s: %w", port.URL, err)
+	} else {
+		result, err = work(ctx, inventory, source)
+	}
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
@@ -94,13 +112,8 @@ func (m *Import) watch(ctx context.Context) error {
 	return nil
 }
 
-func (m *Import) copy(ctx context.Context, inventory *serverimport.Inventory, source *drivesource.Source, port *drivesource.Port) (*Result, error) {
-	_, err := m.Client.CreateRemote(ctx, api.RemoteCreate{Name: m.remote(), URL: port.URL, CA: port.CA,
-		AccessKey: source.Key.AccessKey, SecretKey: source.Key.Secret, Force: true})
-	if err != nil {
-		return nil, fmt.Errorf("let the nodes read the drive at %s: %w", port.URL, err)
-	}
-	report, err := m.copyReadOnly(ctx, inventory, source)
+func (m *Import) copy(ctx context.Context, inventory *serverimport.Inventory, source *drivesource.Source) (*Result, error) {
+	report, err := m.copyReadOnly(ctx, inventory, source, serverimport.Options{Progress: m.Progress})
 	if err != nil {
 		return m.result(report, source), err
 	}
@@ -112,20 +125,17 @@ func (m *Import) copy(ctx context.Context, inventory *serverimport.Inventory, so
 			return nil, err
 		}
 	}
-	report, err = serverimport.Run(ctx, m.Client, inventory,
-		serverimport.Options{Remote: m.remote(), Final: true, AcceptDifferences: m.AcceptDifferences, Progress: m.finishing})
-	if err == nil {
-		err = m.Client.DeleteRemote(ctx, m.remote())
-	}
+	report, err = m.finish(ctx, inventory, serverimport.Options{Progress: m.finishing})
 	return m.result(report, source), err
 }
 
 // copyReadOnly copies all buckets. It does so again without the versions that have proved damaged, because newer ones may
 // have waited for them. A bucket that stays incomplete is no error yet.
-func (m *Import) copyReadOnly(ctx context.Context, inventory *serverimport.Inventory, source *drivesource.Source) (*serverimport.Report, error) {
+func (m *Import) copyReadOnly(ctx context.Context, inventory *serverimport.Inventory, source *drivesource.Source, o serverimport.Options) (*serverimport.Report, error) {
+	o.Remote = m.remote()
 	for {
 		known := len(source.Damaged())
-		report, err := serverimport.Run(ctx, m.Client, inventory, serverimport.Options{Remote: m.remote(), Progress: m.Progress})
+		report, err := serverimport.Run(ctx, m.Client, inventory, o)
 		if report == nil || !ais.IsKind(err, ais.Precondition) {
 			return report, err
 		}
@@ -133,6 +143,18 @@ func (m *Import) copyReadOnly(ctx context.Context, inventory *serverimport.Inven
 			return report, nil
 		}
 	}
+}
+
+// finish makes the buckets writable.
+func (m *Import) finish(ctx context.Context, inventory *serverimport.Inventory, o serverimport.Options) (*serverimport.Report, error) {
+	o.Remote = m.remote()
+	o.Final = true
+	o.AcceptDifferences = m.AcceptDifferences
+	report, err := serverimport.Run(ctx, m.Client, inventory, o)
+	if err == nil {
+		err = m.Client.DeleteRemote(ctx, m.remote())
+	}
+	return report, err
 }
 
 // finishing reports the progress of the final run, which has nothing left to copy.

@@ -8,6 +8,9 @@ import (
 	"github.com/ais/ais/cli/internal/minio/serverimport"
 )
 
+// KindSetting is the kind of a note about MinIO's stored configuration.
+const KindSetting = "setting"
+
 func note(kind, name, format string, args ...any) serverimport.Note {
 	return serverimport.Note{Kind: kind, Name: name, Reason: fmt.Sprintf(format, args...)}
 }
@@ -29,16 +32,17 @@ func (m *Import) inventory() (*serverimport.Inventory, error) {
 		all.Notes = append(all.Notes, note("object", damage.Key, "not imported: %v", damage.Err))
 	}
 	if more := m.Survey.DamagedCount - int64(len(m.Survey.Damaged)); more > 0 {
-		all.Notes = append(all.Notes, note("server", m.remote(), "%d further objects are damaged", more))
+		all.Notes = append(all.Notes, note("object", "*", "%d further objects are damaged", more))
 	}
-	for _, part := range m.Survey.Configured {
-		all.Notes = append(all.Notes, note("server", m.remote(), "its configuration has %s, which is not imported", part))
+	for _, name := range m.Survey.Configured {
+		all.Notes = append(all.Notes, note(KindSetting, name, "not imported: ais has no such setting"))
 	}
+	all.Notes = append(all.Notes, m.Notes...)
 	switch {
 	case m.Survey.RootOff:
-		all.Notes = append(all.Notes, note("server", m.remote(), "root's service accounts are left out, because MinIO has disabled root's access"))
+		all.Notes = append(all.Notes, note("user", "root", "root's service accounts are left out, because MinIO has disabled root's access"))
 	case m.Root == "":
-		all.Notes = append(all.Notes, note("server", m.remote(), "the drive does not name its root user: set MINIO_ROOT_USER to import root's service accounts"))
+		all.Notes = append(all.Notes, note("user", "root", "the drive does not name its root user: set MINIO_ROOT_USER to import root's service accounts"))
 	default:
 		users.Root = m.Root
 	}

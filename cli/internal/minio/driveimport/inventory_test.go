@@ -12,7 +12,7 @@ func TestAccountsOfADisabledRootAreLeftOut(t *testing.T) {
 		files[name+".json"] = []byte("{}")
 	}
 	for off, want := range map[bool]int{false: 1, true: 0} {
-		m := &Import{Drive: &miniodrive.Drive{}, Survey: &miniodrive.Survey{Users: files, RootOff: off}, Root: "admin"}
+		m := &Import{Drive: &miniodrive.Drive{}, Survey: &miniodrive.Survey{Users: files, Config: miniodrive.Config{RootOff: off}}, Root: "admin"}
 		all, err := m.inventory()
 		if err != nil {
 			t.Fatal(err)

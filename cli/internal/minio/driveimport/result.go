@@ -1,6 +1,7 @@
 package driveimport
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/ais/ais/cli/internal/minio/drivesource"
@@ -31,7 +32,15 @@ func (m *Import) result(report *serverimport.Report, source *drivesource.Source)
 	return r
 }
 
-// Removal returns the shell command that deletes MinIO's files, and nothing else in the directory.
-func Removal(dir string, survey *miniodrive.Survey) string {
-	return "cd '" + strings.ReplaceAll(dir, "'", `'\''`) + "' && rm -r " + strings.Join(survey.Removable(), " ")
+// Removal returns the shell command that deletes those of MinIO's files that the cluster has a copy of, or "" if there are none or
+// objects are lacking. The system folder stays if a note may be about something that only it has.
+func Removal(dir string, survey *miniodrive.Survey, notes []serverimport.Note, lacking bool) string {
+	folders := survey.Removable()
+	if !slices.ContainsFunc(notes, func(n serverimport.Note) bool { return n.Kind != "server" }) {
+		folders = slices.Insert(folders, 0, miniodrive.SystemFolder)
+	}
+	if lacking || len(folders) == 0 {
+		return ""
+	}
+	return "cd '" + strings.ReplaceAll(dir, "'", `'\''`) + "' && rm -r " + strings.Join(folders, " ")
 }

@@ -78,6 +78,17 @@ func (s *Source) serveListing(w http.ResponseWriter, bucket string, query url.Va
 }
 
 func (s *Source) fill(p *page, prefix, after, afterVersion string) error {
+	shown := func(string) bool { return true }
+	if w := s.window.Load(); w != nil {
+		keys := (*w)[p.bucket]
+		shown = func(key string) bool { return key <= keys.Last }
+		if after <= keys.After {
+			after, afterVersion = keys.After, ""
+		}
+		if after > keys.Last || keys.Last == "" {
+			return nil
+		}
+	}
 	if afterVersion != "" {
 		o, err := s.drive.Object(p.bucket, after)
 		if err != nil {
@@ -91,7 +102,7 @@ func (s *Source) fill(p *page, prefix, after, afterVersion string) error {
 		if errors.As(err, new(*miniodrive.Damage)) { // the survey has named it
 			continue
 		}
-		if o == nil {
+		if o == nil || !shown(o.Key) {
 			return err
 		}
 		s.add(p, o.Key, o.Versions)

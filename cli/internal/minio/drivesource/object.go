@@ -1,7 +1,11 @@
 package drivesource
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
+	"hash"
+	"io"
 	"maps"
 	"net/http"
 	"net/url"
@@ -83,9 +87,15 @@ func (s *Source) serveContent(w http.ResponseWriter, r *http.Request, at Place, 
 		return
 	}
 	body := &reply{w: w, version: v, span: wanted}
+	var out io.Writer = body
+	if v.Checksum.Algorithm != ais.ChecksumNone && !wanted.partial && !s.wrongSums.has(at) {
+		body.checksum = v.Checksum
+		out = io.MultiWriter(&sumCheck{want: v.Checksum.Value, sum: checksum.New(v.Checksum.Algorithm), left: v.Size,
+			wrong: func() { s.wrongSums.add(at, errWrongSum) }}, body)
+	}
 	var err error
 	if r.Method == http.MethodGet {
-		err = s.drive.WriteRange(body, o, v, wanted.offset, wanted.size)
+		err = s.drive.WriteRange(out, o, v, wanted.offset, wanted.size)
 	}
 	if ais.IsKind(err, ais.Corrupt) {
 		s.damage.add(at, err)
@@ -99,12 +109,33 @@ func (s *Source) serveContent(w http.ResponseWriter, r *http.Request, at Place, 
 	}
 }
 
+var errWrongSum = errors.New("its additional checksum is not that of its content")
+
+// sumCheck finds a wrong additional checksum of intact content: old releases gave each member of a bulk upload that of the tar
+// file. The job rejects such a download and repeats it, and then gets no checksum.
+type sumCheck struct {
+	want  []byte
+	sum   hash.Hash
+	left  int64
+	wrong func()
+}
+
+func (c *sumCheck) Write(p []byte) (int, error) {
+	c.sum.Write(p)
+	c.left -= int64(len(p))
+	if c.left == 0 && !bytes.Equal(c.sum.Sum(nil), c.want) {
+		c.wrong()
+	}
+	return len(p), nil
+}
+
 // reply sends its header with the first verified block.
 type reply struct {
-	w       http.ResponseWriter
-	version *miniodrive.Version
-	span    span
-	begun   bool
+	w        http.ResponseWriter
+	version  *miniodrive.Version
+	span     span
+	checksum ais.Checksum // may be zero
+	begun    bool
 }
 
 func (r *reply) Write(p []byte) (int, error) {
@@ -132,8 +163,8 @@ func (r *reply) begin() {
 		r.w.WriteHeader(http.StatusPartialContent)
 		return
 	}
-	if v.Checksum.Algorithm != ais.ChecksumNone {
-		h.Set(checksum.Header(v.Checksum.Algorithm), checksum.Encode(v.Checksum.Value))
+	if r.checksum.Algorithm != ais.ChecksumNone {
+		h.Set(checksum.Header(r.checksum.Algorithm), checksum.Encode(r.checksum.Value))
 	}
 	r.w.WriteHeader(http.StatusOK)
 }

@@ -6,11 +6,13 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
 	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/xact/remote"
 )
 
 // Source is an http.Handler.
@@ -21,6 +23,9 @@ type Source struct {
 	settings map[string]map[string][]byte // by bucket
 	verifier *auth.Verifier
 	damage   damageList
+	// wrongSums has the versions whose additional checksum is not that of their content.
+	wrongSums damageList
+	window    atomic.Pointer[Window]
 }
 
 // New returns the source of a surveyed drive.
@@ -35,6 +40,15 @@ func New(drive *miniodrive.Drive, survey *miniodrive.Survey) (*Source, error) {
 	s.verifier, err = auth.NewVerifier(config, onlyKey{s.Key})
 	return s, err
 }
+
+// Window is some keys of each bucket. A bucket that it lacks has none.
+type Window map[string]Range
+
+// Range is the keys that follow After, up to and including Last.
+type Range struct{ After, Last string }
+
+// Show limits the listings to a window. Keys outside it may be deleted from the drive.
+func (s *Source) Show(w Window) { s.window.Store(&w) }
 
 type onlyKey struct{ key auth.Credential }
 
@@ -60,7 +74,7 @@ func (s *Source) signed(r *http.Request) bool {
 }
 
 func (s *Source) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("Server", "MinIO drive, read by ais") // a job then expects MinIO's listing
+	w.Header().Set("Server", remote.DriveServer)
 	bucket, key, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
 	settings, exists := s.settings[bucket]
 	switch query := r.URL.Query(); {

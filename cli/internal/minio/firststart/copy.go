@@ -31,8 +31,10 @@ func (s *Server) copy(ctx context.Context, r *record, m *driveimport.Import) err
 	plan.Buckets = nil // one of them would be public or in the way
 	plan.Folders = nil
 	ready := make(started, 1)
-	around := node.Surroundings{Log: s.Around.Log.With("during", "takeover"), Announce: io.Discard, Version: s.Around.Version, Plan: &plan, Greeter: ready}
-	m.Client, err = api.New(api.Options{Endpoint: "http://" + config.Listen, AccessKey: plan.AccessKey, Secret: plan.SecretKey, Region: plan.Settings[control.S3Region]})
+	around := node.Surroundings{Log: s.Around.Log.With("during", "takeover"), Announce: io.Discard, Version: s.Around.Version, Machine: s.Around.Machine,
+		Plan: &plan, Greeter: ready}
+	m.Client, err = api.New(api.Options{Endpoint: "http://" + config.Listen, AccessKey: plan.AccessKey, Secret: plan.SecretKey,
+		Region: cmp.Or(plan.Settings[control.S3Region], plan.Defaults[control.S3Region])})
 	if err != nil {
 		return err
 	}
@@ -68,6 +70,7 @@ func (s *Server) privateConfig(ctx context.Context) (node.Config, error) {
 	c.Advertise = ""
 	c.ClusterAdvertise = ""
 	c.Console = node.ConsoleOff
+	c.Loopback = ""
 	c.TLSCert = ""
 	c.TLSKey = ""
 	c.ISCSI = false
@@ -82,7 +85,11 @@ func (s *Server) importDrive(ctx context.Context, r *record, m *driveimport.Impo
 		r.note(result)
 		return r.save(s.Config.Dir)
 	}
-	result, err := m.Run(ctx)
+	run := m.Run
+	if r.Stage == moving {
+		run = (&driveimport.Move{Import: m, Room: s.room, Cramped: s.warnCramped}).Run
+	}
+	result, err := run(ctx)
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,11 @@
 //
 //	{"finished": true, "drive": {"digest": "…", "written": "…", "activity": "…"}, "buckets": ["photos"], "notes": […]}
 //
-// An unfinished takeover resumes if the drive is unchanged. No client has reached its node. A finished one never repeats:
+// In a move, which deletes what it has copied, "finished" is "moving" and then "moved". The file minio-settings.json has the
+// settings that MinIO had stored, by the names of their variables; every start applies them as defaults.
+//
+// The process holds the lock of the directory throughout. An unfinished copy resumes if the drive is unchanged, and a move always.
+// No client has reached its node. A finished one never repeats:
 // each later start only looks for MinIO's activity, and reads the drive again only if there was some.
 //
 // Goroutines: Run owns the placeholder's and the node's, and waits for them. The caller runs Watch beside the server.

@@ -15,7 +15,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/node"
 	"github.com/ais/ais/cli/internal/minio/serverimport"
-	"github.com/ais/ais/internal/httpserver"
 )
 
 const logEvery = 5 * time.Second
@@ -66,7 +65,7 @@ const page = `<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
 <meta http-equiv="refresh" content="2"><title>ais is starting</title>
 <body style="font-family: system-ui; max-width: 40em; margin: 4em auto; padding: 0 1em"><h1>ais is starting</h1>
-<p role="status">%s</p><p>MinIO's files are not changed. This page reloads until the server is ready.</p></body></html>
+<p role="status">%s</p><p>This page reloads until the server is ready.</p></body></html>
 `
 
 func (p *progress) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -90,7 +89,7 @@ func (p *progress) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (s *Server) holdPorts(ctx context.Context, h http.Handler) (closePorts func(), err error) {
 	wrap := func(ln net.Listener) net.Listener { return ln }
 	if s.Config.TLSCert != "" {
-		certificate, err := httpserver.OpenCertificate(s.Config.TLSCert, s.Config.TLSKey, s.Around.Log)
+		certificate, err := s.Config.OpenCertificate(s.Around.Log)
 		if err != nil {
 			return nil, err
 		}
@@ -103,11 +102,14 @@ func (s *Server) holdPorts(ctx context.Context, h http.Handler) (closePorts func
 		_ = server.Close() // it serves nothing that could be lost
 		serving.Wait()
 	}
-	for _, address := range []string{s.Config.Listen, s.Config.Console} {
+	for _, address := range []string{s.Config.Listen, s.Config.Console, s.Config.Loopback} {
 		if address == "" || address == node.ConsoleOff {
 			continue
 		}
 		ln, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
+		if err != nil && address == s.Config.Loopback { // the node warns of it
+			continue
+		}
 		if err != nil {
 			closePorts()
 			return nil, ais.Errorf(ais.Unavailable, "%w: is MinIO still running?", err)

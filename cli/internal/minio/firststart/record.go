@@ -21,10 +21,29 @@ const (
 	nodeFile   = "node.json" // a node has started in the directory that has it
 )
 
+// stage is how far a takeover is, as the JSON of the field "finished". Release 0.6.0 reads a boolean there, and so refuses a move.
+type stage string
+
+const (
+	copying stage = `false`
+	copied  stage = `true`
+	moving  stage = `"moving"`
+	moved   stage = `"moved"`
+)
+
+func (s stage) finished() bool { return s == copied || s == moved }
+
+func (s stage) MarshalJSON() ([]byte, error) { return []byte(s), nil }
+
+func (s *stage) UnmarshalJSON(text []byte) error {
+	*s = stage(text)
+	return nil
+}
+
 type record struct {
-	Finished bool             `json:"finished"`
-	Drive    miniodrive.State `json:"drive"`
-	Buckets  []string         `json:"buckets"`
+	Stage   stage            `json:"finished"`
+	Drive   miniodrive.State `json:"drive"`
+	Buckets []string         `json:"buckets"`
 	// Notes name what has not carried over. They outlast a kill, after which a finished bucket is not looked at again.
 	Notes   []serverimport.Note `json:"notes"`
 	Lacking bool                `json:"lacking,omitempty"` // some objects are among them
@@ -33,8 +52,8 @@ type record struct {
 }
 
 // readRecord returns nil if no takeover has begun.
-func readRecord(dir string) (*record, error) {
-	name := filepath.Join(dir, recordBase)
+func (s *Server) readRecord() (*record, error) {
+	name := filepath.Join(s.Config.Dir, recordBase)
 	text, err := disk.OS().ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -43,10 +62,18 @@ func readRecord(dir string) (*record, error) {
 		return nil, err
 	}
 	r := &record{}
-	if err := json.Unmarshal(text, r); err != nil {
-		return nil, ais.Errorf(ais.Corrupt, `%s is damaged. If the takeover of MinIO's drive has finished, replace its content with {"finished": true}: %w`, name, err)
+	err = json.Unmarshal(text, r)
+	if err == nil && !slices.Contains([]stage{copying, copied, moving, moved}, r.Stage) {
+		err = errors.New(`its field "finished" is missing or has an unknown value`)
 	}
-	return r, nil
+	switch {
+	case err == nil:
+		return r, nil
+	case miniodrive.Moved(s.Dir):
+		return nil, ais.Errorf(ais.Corrupt, `%s is damaged. Replace its content with {"finished": "moved"} if the move from MinIO's drive has finished, `+
+			`and otherwise with {"finished": "moving"}: %w`, name, err)
+	}
+	return nil, ais.Errorf(ais.Corrupt, `%s is damaged. If the takeover of MinIO's drive has finished, replace its content with {"finished": true}: %w`, name, err)
 }
 
 func (r *record) save(dir string) error {
@@ -54,14 +81,7 @@ func (r *record) save(dir string) error {
 	if err != nil {
 		return err
 	}
-	fsys := disk.OS()
-	if err := fsys.MkdirAll(dir); err != nil {
-		return err
-	}
-	if err := fsys.SyncDir(filepath.Dir(dir)); err != nil {
-		return err
-	}
-	return fsys.WriteFileSync(filepath.Join(dir, recordBase), text)
+	return disk.OS().WriteFileSync(filepath.Join(dir, recordBase), text)
 }
 
 // note takes the notes of a result. It keeps the earlier ones if the result does not cover all buckets.

@@ -4,45 +4,74 @@ package firststart
 
 import (
 	"io/fs"
+	"math"
 	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cli/internal/minio/driveimport"
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath/volume"
 )
 
-// versionBytes is a generous estimate of what a version takes beside its content: its record, its index and its slot's log.
-const versionBytes = 2 << 10
+// nodeBytes is what an empty node takes, with its control log and its ballast.
+const nodeBytes = 48 << 20
 
-// checkSpace refuses a drive whose filesystem has no room for the copy.
-func (s *Server) checkSpace(survey *miniodrive.Survey) error {
-	if len(s.Config.Mountpaths) > 0 { // the import checks those once the node runs
+// checkSpace refuses a drive for whose copy, or largest key in a move, the node's filesystem has no room.
+func (s *Server) checkSpace(survey *miniodrive.Survey, move bool) error {
+	if s.hasOtherDisks() { // the import checks those once the node runs
 		return nil
 	}
-	dir := s.Dir
-	if exists(s.Config.Dir, ".") { // it may be a mount point
-		dir = s.Config.Dir
-	}
-	usage, err := disk.OS().Usage(dir)
+	room, err := s.room()
 	if err != nil {
 		return err
 	}
-	needed, usable := space(survey, usage)
-	if needed <= usable+allocated(s.Config.Dir) {
-		return nil
+	var all, largest int64
+	for _, b := range survey.Buckets {
+		all += driveimport.Footprint(miniodrive.Size{Entries: b.Versions + b.Markers, Bytes: b.Bytes})
+		largest = max(largest, driveimport.Footprint(b.LargestKey))
 	}
-	return ais.Errorf(ais.Exhausted, "the copy of MinIO's drive %s needs %d MiB, and its filesystem has %d MiB free beside the reserve. MinIO's files are unchanged.\n"+
-		"Free some space, or run 'ais server' on another disk and then 'ais import --drive %[1]s'", s.Dir, needed>>20+1, usable>>20)
+	available := room + allocated(s.Config.Dir) - nodeBytes
+	const advice = "MinIO's files are unchanged.\nFree some space, or run 'ais server' on another disk and then 'ais import --drive %[1]s'"
+	switch {
+	case all <= available, move && largest <= room-max(nodeBytes-allocated(s.Config.Dir), 0):
+		return nil
+	case move:
+		return ais.Errorf(ais.Exhausted, "moving MinIO's drive %s needs %d MiB for its largest key, and its filesystem has %d MiB free beside the reserve. "+advice,
+			s.Dir, (largest+nodeBytes)>>20+1, room>>20)
+	}
+	return ais.Errorf(ais.Exhausted, "the copy of MinIO's drive %s needs %d MiB, and its filesystem has %d MiB free beside the reserve. "+advice+
+		".\nOr set AIS_TAKEOVER=move, which deletes each object from the drive once it is copied: you then cannot go back to MinIO", s.Dir, (all+nodeBytes)>>20+1, room>>20)
 }
 
-func space(survey *miniodrive.Survey, usage disk.Usage) (needed, usable int64) {
-	for _, b := range survey.Buckets {
-		needed += b.Bytes + b.Bytes/100 + (b.Versions+b.Markers)*versionBytes
+// hasOtherDisks reports whether a mountpath is outside the node's directory.
+func (s *Server) hasOtherDisks() bool {
+	return slices.ContainsFunc(s.Config.Mountpaths, func(path string) bool { return !strings.HasPrefix(path, s.Config.Dir+"/") })
+}
+
+// room returns the least space that clients could still fill on one of the node's filesystems.
+func (s *Server) room() (int64, error) {
+	dirs := []string{s.Config.Dir}
+	if s.hasOtherDisks() {
+		dirs = s.Config.Mountpaths
 	}
 	config := volume.DefaultConfig()
-	return needed, max(usage.Free-config.Reserve(usage.Total, 0), 0)
+	least := int64(math.MaxInt64)
+	for _, dir := range dirs {
+		usage, err := disk.OS().Usage(dir)
+		if err != nil {
+			return 0, err
+		}
+		least = min(least, max(usage.Free-config.Reserve(usage.Total, 0), 0))
+	}
+	return least, nil
+}
+
+func (s *Server) warnCramped(key string, needed, room int64) {
+	s.Around.Log.Warn("the next key may not fit; if the move does not advance, free some space", "key", key, "needs_bytes", needed, "free_bytes", room)
 }
 
 // allocated returns the space that an earlier start has already filled.

@@ -3,12 +3,14 @@
 package firststart
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -17,25 +19,32 @@ import (
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
 )
 
-// Server is a server that is about to start.
+// Server is a server that is about to start. The process holds the lock of its node's directory.
 type Server struct {
 	Dir    string // which holds Config.Dir
 	Config node.Config
-	Around node.Surroundings // with a Plan
+	Around node.Surroundings // with a Plan, to which Run adds MinIO's stored settings
+	Move   bool              // a takeover that has not finished deletes what it has copied
+	Getenv func(string) string
 }
 
 // Run returns once the server may start: at once if its directory has nothing of MinIO, and otherwise after the takeover.
 // It returns the names of the folders that are or were MinIO's buckets.
 func Run(ctx context.Context, s Server) (folders []string, _ error) {
-	r, err := readRecord(s.Config.Dir)
+	r, err := s.readRecord()
 	if err != nil {
 		return nil, err
 	}
 	switch {
-	case r != nil && r.Finished:
-		err = s.checkAbandoned(ctx, r)
-	case r == nil && !exists(s.Dir, miniodrive.SystemFolder):
+	case r != nil && r.Stage.finished():
+		err = errors.Join(s.loadSettings(), s.checkAbandoned(ctx, r))
+	case r == nil && !exists(s.Dir, miniodrive.SystemFolder) && exists(s.Config.Dir, nodeFile):
 		return nil, nil
+	case r == nil && !exists(s.Dir, miniodrive.SystemFolder):
+		return nil, miniodrive.CheckRestored(s.Dir)
+	case r == nil && miniodrive.Moved(s.Dir):
+		err = ais.Errorf(ais.Precondition, "objects of MinIO's drive %s have been moved to %s, but its %s is missing. Mount or restore that folder. "+
+			`If only the file is lost, write {"finished": "moved"} into it, or {"finished": "moving"} if the move has not finished`, s.Dir, s.Config.Dir, recordBase)
 	case r == nil && exists(s.Config.Dir, nodeFile):
 		err = ais.Errorf(ais.Precondition, "%s holds the data of both ais and MinIO. Nothing has been changed.\n"+
 			"Move %s and the folders of MinIO's buckets to another directory, start the server, and run 'ais import --drive' on that directory",
@@ -44,7 +53,11 @@ func Run(ctx context.Context, s Server) (folders []string, _ error) {
 		err = ais.Errorf(ais.Precondition, "the takeover of MinIO's drive %s has not finished, but MinIO's files are gone. Restore them, "+
 			"or get at the incomplete copy with 'ais node --dir %s'", s.Dir, s.Config.Dir)
 	default:
-		r, err = s.takeOver(ctx, r)
+		r = cmp.Or(r, &record{})
+		err = s.takeOver(ctx, r)
+	}
+	if err != nil && r != nil && r.Stage == moving {
+		err = fmt.Errorf("%w\nA move has begun, so %s has the only copy of some objects: keep it. The next start continues the move", err, s.Config.Dir)
 	}
 	if err != nil {
 		return nil, err
@@ -57,70 +70,83 @@ func exists(dir, name string) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// takeOver begins a takeover, or resumes that of a record.
-func (s *Server) takeOver(ctx context.Context, r *record) (*record, error) {
+// takeOver resumes the takeover of a record, or begins one if the record is zero.
+func (s *Server) takeOver(ctx context.Context, r *record) error {
 	drive, err := miniodrive.Open(s.Dir)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { _ = drive.Close() }()
 	if s.Around.Plan.AccessKey == "" {
-		return nil, ais.Errorf(ais.Invalid, "%s is a drive of MinIO, which does not hold the root key. To take it over, "+
+		return ais.Errorf(ais.Invalid, "%s is a drive of MinIO, which does not hold the root key. To take it over, "+
 			"set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD as they were; without them, MinIO used minioadmin for both", s.Dir)
 	}
 	progress := &progress{log: s.Around.Log, logged: time.Now()}
 	closePorts, err := s.holdPorts(ctx, progress)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer closePorts()
-	s.Around.Log.Info("taking over MinIO's drive; the server is not ready until the copy ends", "dir", s.Dir, "resumed", r != nil)
+	s.Around.Log.Info("taking over MinIO's drive; the server is not ready until the copy ends", "dir", s.Dir, "resumed", r.Stage != "", "move", s.moves(r))
 	survey, err := drive.Survey(ctx, progress.surveyed)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if r != nil && r.Drive.Digest != survey.State.Digest {
-		return nil, ais.Errorf(ais.Precondition, "MinIO's drive %s has changed since its unfinished takeover began. "+
-			"To begin again, stop MinIO and delete the incomplete copy, %s", s.Dir, s.Config.Dir)
+	notes, err := s.adoptSettings(&survey.Config)
+	if err != nil {
+		return err
 	}
-	if survey.RootOff {
-		return nil, ais.Errorf(ais.Precondition, "MinIO's drive %s has the setting api root_access=off, but the root key would work in ais. MinIO's files are unchanged.\n"+
-			"Turn the setting on in MinIO, or run 'ais server' with a new root key on another directory and then 'ais import --drive %[1]s'", s.Dir)
+	if err := s.begin(r, survey); err != nil {
+		return err
 	}
-	if err := s.checkSpace(survey); err != nil {
-		return nil, err
+	if err := s.copy(ctx, r, &driveimport.Import{Drive: drive, Survey: survey, Notes: notes, Progress: progress.copied, Checked: progress.checked}); err != nil {
+		return err
 	}
-	if r == nil {
-		r = &record{}
-		for _, b := range survey.Buckets {
-			r.Buckets = append(r.Buckets, b.Name)
+	done := *r
+	done.Stage = copied
+	if r.Stage == moving {
+		done.Stage = moved
+		if done.Drive, err = drive.State(ctx, nil); err != nil {
+			return err
 		}
 	}
-	r.Drive = survey.State
-	if err := r.save(s.Config.Dir); err != nil {
-		return nil, fmt.Errorf("the user of the server must be able to write to %s: %w", s.Dir, err)
+	sortByUrgency(done.Notes)
+	if err := done.save(s.Config.Dir); err != nil {
+		return err
 	}
-	if err := s.copy(ctx, r, &driveimport.Import{Drive: drive, Survey: survey, Progress: progress.copied, Checked: progress.checked}); err != nil {
-		return nil, err
-	}
-	r.Finished = true
-	if err := r.save(s.Config.Dir); err != nil {
-		return nil, err
-	}
-	s.report(r, survey)
-	return r, nil
+	s.report(&done, survey)
+	return nil
 }
 
-func (s *Server) report(r *record, survey *miniodrive.Survey) {
-	log := s.Around.Log
-	for _, n := range r.Notes {
-		log.Warn("changed or left out in the copy from MinIO", "kind", n.Kind, "name", n.Name, "reason", n.Reason)
+// moves reports whether an unfinished takeover is a move. One that has begun stays one.
+func (s *Server) moves(r *record) bool { return s.Move || r.Stage == moving || miniodrive.Moved(s.Dir) }
+
+// begin checks that the takeover can go on, and records it. That precedes the first start of the node, and so the first deletion.
+func (s *Server) begin(r *record, survey *miniodrive.Survey) error {
+	if r.Stage == copying && !miniodrive.Moved(s.Dir) && r.Drive.Digest != survey.State.Digest {
+		return ais.Errorf(ais.Precondition, "MinIO's drive %s has changed since its unfinished takeover began. "+
+			"To begin again, stop MinIO and delete the incomplete copy, %s", s.Dir, s.Config.Dir)
 	}
-	message := "took over MinIO's drive; its files are unchanged, and you can delete them once you have checked the copy"
-	if r.Lacking {
-		message = "took over MinIO's drive WITHOUT SOME OBJECTS; save what you need of them before you delete MinIO's files"
+	if r.Stage != moving { // a move may have copied its largest key and not yet deleted it
+		if err := s.checkSpace(survey, s.moves(r)); err != nil {
+			return err
+		}
 	}
-	log.Warn(message, "buckets", len(r.Buckets), "report", filepath.Join(s.Config.Dir, recordBase), "delete_with", driveimport.Removal(s.Dir, survey))
+	begun := *r
+	begun.Stage = copying
+	if s.moves(r) {
+		begun.Stage = moving
+	}
+	for _, b := range survey.Buckets {
+		begun.Buckets = append(begun.Buckets, b.Name)
+	}
+	begun.Buckets = slices.Compact(slices.Sorted(slices.Values(begun.Buckets)))
+	begun.Drive = survey.State
+	if err := errors.Join(s.saveSettings(survey.Variables), begun.save(s.Config.Dir)); err != nil {
+		return err
+	}
+	*r = begun
+	return nil
 }
 
 // checkAbandoned fails if MinIO has written to the drive since its takeover.
@@ -155,10 +181,14 @@ func (s *Server) compare(ctx context.Context, drive *miniodrive.Drive, r *record
 	}
 	if now.Digest != r.Drive.Digest && now.Written.After(r.Drive.Written) {
 		system := filepath.Join(s.Dir, miniodrive.SystemFolder)
-		return ais.Errorf(ais.Precondition, "MinIO has written to %s since ais took it over, last at %s, so the copy in ais lacks those changes. Stop MinIO, and choose:\n\n"+
-			"  to serve the copy in ais as it is:                       mv %s %[3]s.old\n"+
-			"  to copy the drive again, without what was stored in ais: mv %s %[4]s.old",
-			s.Dir, now.Written.Format(time.RFC3339), system, s.Config.Dir)
+		advice := fmt.Sprintf("choose:\n\n"+
+			"  to serve the copy in ais as it is:                       mv %s %[1]s.old\n"+
+			"  to copy the drive again, without what was stored in ais: mv %s %[2]s.old", system, s.Config.Dir)
+		if r.Stage == moved || miniodrive.Moved(s.Dir) {
+			advice = fmt.Sprintf("save what you need of them. Only ais has the objects that were moved; to serve those, run: mv %s %[1]s.old", system)
+		}
+		return ais.Errorf(ais.Precondition, "MinIO has written to %s since ais took it over, last at %s, so the copy in ais lacks those changes. Stop MinIO, and %s",
+			s.Dir, now.Written.Format(time.RFC3339), advice)
 	}
 	r.Shrunk = r.Shrunk || now.Digest != r.Drive.Digest
 	r.Drive = now

@@ -3,6 +3,7 @@
 package firststart
 
 import (
+	"encoding/json"
 	"fmt"
 	"log/slog"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"github.com/ais/ais/ais/node"
 	"github.com/ais/ais/ais/provision"
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
+	"github.com/ais/ais/cli/internal/minio/serverimport"
 )
 
 const (
@@ -32,7 +34,11 @@ func serverOn(t *testing.T, files map[string]string) Server {
 			t.Fatal(err)
 		}
 	}
-	return Server{Dir: dir, Config: node.Config{Dir: filepath.Join(dir, ".ais.sys"), Listen: "127.0.0.1:0"},
+	state := filepath.Join(dir, ".ais.sys")
+	if err := os.MkdirAll(state, 0o700); err != nil { // as the lock does
+		t.Fatal(err)
+	}
+	return Server{Dir: dir, Config: node.Config{Dir: state, Listen: "127.0.0.1:0", Mountpaths: []string{state + "/mountpath"}}, Getenv: func(string) string { return "" },
 		Around: node.Surroundings{Log: slog.New(slog.DiscardHandler), Plan: &provision.Plan{AccessKey: "root"}}}
 }
 
@@ -42,19 +48,24 @@ func TestRefusals(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, files := range map[string]map[string]string{
-		`the format "fs"`:                 {formatFile: `{"format":"fs"}`},
-		"is not a drive of MinIO":         {".minio.sys/other": ""},
-		"a format that ais does not read": {formatFile: format, "photos/cat/xl.json": ""},
-		"both ais and MinIO":              {formatFile: format, ".ais.sys/node.json": ""},
-		"MinIO's files are gone":          {recordFile: `{}`},
-		"since its unfinished takeover":   {formatFile: format, recordFile: `{"drive":{"digest":"other"}}`},
-		"root_access=off":                 {formatFile: format, ".minio.sys/config/config.json/xl.meta": string(rootOff)},
-		"takeover.json is damaged":        {recordFile: `{`},
+		`the format "fs"`:                       {formatFile: `{"format":"fs"}`},
+		"is not a drive of MinIO":               {".minio.sys/other": ""},
+		"a format that ais does not read":       {formatFile: format, "photos/cat/xl.json": ""},
+		"both ais and MinIO":                    {formatFile: format, ".ais.sys/node.json": ""},
+		"MinIO's files are gone":                {recordFile: `{"finished":false}`},
+		"since its unfinished takeover":         {formatFile: format, recordFile: `{"finished":false,"drive":{"digest":"other"}}`},
+		"root_access=off":                       {formatFile: format, ".minio.sys/config/config.json/xl.meta": string(rootOff)},
+		"takeover.json is damaged":              {recordFile: `{`},
+		`"finished" is missing`:                 {formatFile: format, recordFile: `{"gidished":true}`},
+		"objects in MinIO's format":             {"photos/cat/xl.meta": ""},
+		"has the only copy of some objects":     {recordFile: `{"finished":"moving"}`},
+		"Mount or restore that folder":          {formatFile: format, miniodrive.MoveFile: ""},
+		`otherwise with {"finished": "moving"}`: {formatFile: format, miniodrive.MoveFile: "", recordFile: `{`},
 	} {
 		s := serverOn(t, files)
-		used := exists(s.Config.Dir, ".")
-		if _, err := Run(t.Context(), s); !strings.Contains(fmt.Sprint(err), want) || exists(s.Config.Dir, ".") != used {
-			t.Errorf("got %v, want an error with %q and no new folder", err, want)
+		used := exists(s.Config.Dir, recordBase)
+		if _, err := Run(t.Context(), s); !strings.Contains(fmt.Sprint(err), want) || exists(s.Config.Dir, recordBase) != used {
+			t.Errorf("got %v, want an error with %q and no new record", err, want)
 		}
 	}
 	s := serverOn(t, map[string]string{formatFile: format})
@@ -67,9 +78,43 @@ func TestRefusals(t *testing.T) {
 func TestSpace(t *testing.T) {
 	s := serverOn(t, nil)
 	for _, b := range []miniodrive.Bucket{{Versions: 1, Bytes: 1 << 60}, {Markers: 1 << 48}} {
-		if err := s.checkSpace(&miniodrive.Survey{Buckets: []miniodrive.Bucket{b}}); !strings.Contains(fmt.Sprint(err), "ais import --drive") {
+		if err := s.checkSpace(&miniodrive.Survey{Buckets: []miniodrive.Bucket{b}}, false); !strings.Contains(fmt.Sprint(err), "AIS_TAKEOVER=move") {
 			t.Errorf("%+v: got %v, want a refusal", b, err)
 		}
+	}
+	for largest, fits := range map[int64]bool{1: true, 1 << 59: false} {
+		b := miniodrive.Bucket{Bytes: 1 << 60, LargestKey: miniodrive.Size{Bytes: largest}}
+		if err := s.checkSpace(&miniodrive.Survey{Buckets: []miniodrive.Bucket{b}}, true); (err == nil) != fits {
+			t.Errorf("a move with a key of %d bytes: got %v", largest, err)
+		}
+	}
+}
+
+func TestAMoveStaysOne(t *testing.T) {
+	s := serverOn(t, nil)
+	r := &record{}
+	for _, move := range []bool{true, false} {
+		s.Move = move
+		if err := s.begin(r, &miniodrive.Survey{State: miniodrive.State{Digest: fmt.Sprint(move)}}); err != nil || r.Stage != moving {
+			t.Fatalf("got %s, error %v", r.Stage, err)
+		}
+	}
+	text, err := os.ReadFile(filepath.Join(s.Dir, recordFile))
+	if err != nil || json.Unmarshal(text, new(struct{ Finished bool })) == nil {
+		t.Errorf("got %s, error %v, want a record that release 0.6.0 refuses", text, err)
+	}
+}
+
+func TestTheReportIsShortAndBeginsWithWhatNeedsAction(t *testing.T) {
+	notes := []serverimport.Note{{Kind: "server", Reason: "general"}}
+	for i := range 40 {
+		notes = append(notes, serverimport.Note{Kind: "bucket", Name: fmt.Sprint(i), Reason: "tags"}, serverimport.Note{Kind: "object", Reason: fmt.Sprint(i)})
+	}
+	notes = append(notes, serverimport.Note{Kind: "user", Name: "ann", Reason: "lost"})
+	sortByUrgency(notes)
+	lines, omitted := summarize(notes)
+	if len(lines) != linesMax || omitted != 31 || lines[0].kind != "object" || lines[9].who() != "ann" || lines[10].who() != "0, 1, 2, 3, 4 and 35 more" {
+		t.Errorf("got %v, and %d omitted", lines, omitted)
 	}
 }
 
@@ -77,7 +122,7 @@ func TestActivityBesideTheServerIsLogged(t *testing.T) {
 	s := serverOn(t, map[string]string{formatFile: format, ".minio.sys/tmp/upload": ""})
 	var log strings.Builder
 	s.Around.Log = slog.New(slog.NewTextHandler(&log, nil))
-	r := &record{Finished: true}
+	r := &record{Stage: copied}
 	for range 2 {
 		if !s.warnOfActivity(r) || strings.Count(log.String(), "MinIO seems to be running") != 1 {
 			t.Errorf("got %q, want one warning", &log)

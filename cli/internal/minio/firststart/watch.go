@@ -4,25 +4,38 @@ package firststart
 
 import (
 	"context"
+	"path/filepath"
 	"time"
 
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
+	"github.com/ais/ais/cli/internal/minio/minioserver"
 	"github.com/ais/ais/internal/flow"
 )
 
-const watchEvery = time.Minute
+const warnEvery = time.Minute
 
 // Watch warns while MinIO is active on a drive that was taken over. An idle MinIO can go unnoticed during a short copy.
-// It returns when ctx ends or MinIO's files are gone, and at once without a takeover.
+// It reads the drive only after a change, so a disk can sleep. It returns when ctx ends or MinIO's files are gone, and at once
+// without a takeover.
 func Watch(ctx context.Context, s Server) {
-	r, err := readRecord(s.Config.Dir)
-	if r == nil || err != nil { // Run has reported the error
+	r, err := s.readRecord()
+	if r == nil || err != nil || !miniodrive.Holds(s.Dir) { // Run has reported the error
 		return
 	}
-	for s.warnOfActivity(r) {
-		if !flow.Poll(ctx, watchEvery) {
-			return
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	system := filepath.Join(s.Dir, miniodrive.SystemFolder)
+	err = minioserver.WatchFolders(ctx, func() {
+		before := r.Drive.Activity
+		if !s.warnOfActivity(r) {
+			stop()
 		}
+		if r.Drive.Activity.After(before) {
+			flow.Poll(ctx, warnEvery)
+		}
+	}, system, filepath.Join(system, "tmp"))
+	if ctx.Err() == nil {
+		s.Around.Log.Warn("only the next start will notice if MinIO runs on the drive", "err", err)
 	}
 }
 

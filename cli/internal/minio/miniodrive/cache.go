@@ -10,7 +10,7 @@ import (
 const (
 	cachedBatchesMax = 12
 	cachedStepsMin   = 2048 // a smaller folder is cheap to read again
-	cachedObjectsMax = 128 << 20
+	cachedObjectsMax = 2 * metadataMax
 )
 
 // cache keeps each page of a listing from reading a large folder again, and each read of a version from decoding all others.

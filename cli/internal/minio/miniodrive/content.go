@@ -42,7 +42,7 @@ func (d *Drive) WriteRange(w io.Writer, o *Object, v *Version, offset, size int6
 func (d *Drive) writePart(w io.Writer, o *Object, v *Version, part Part, offset, size int64) error {
 	name := metaFile
 	if v.inline == nil {
-		name = fmt.Sprintf("%s/part.%d", v.dataDir, part.Number)
+		name = v.partFile(part)
 	}
 	file, info, err := d.openFile(o.folder + "/" + name)
 	if absent(err) {
@@ -73,6 +73,10 @@ func (d *Drive) writePart(w io.Writer, o *Object, v *Version, part Part, offset,
 		offset += int64(len(wanted))
 	}
 	return nil
+}
+
+func (v *Version) partFile(part Part) string {
+	return fmt.Sprintf("%s/part.%d", v.dataDir, part.Number)
 }
 
 // readBlock fills buffer with a hash and its block, and returns the block.

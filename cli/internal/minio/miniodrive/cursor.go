@@ -8,8 +8,8 @@ import (
 	"github.com/ais/ais"
 )
 
-// pathMax bounds the nesting. MinIO's keys have at most 1,024 bytes.
-const pathMax = 1024 + len(folderSuffix)
+// pathMax bounds the nesting. MinIO's keys have at most 1,024 bytes, and their content is in a folder named by a UUID.
+const pathMax = 1024 + len(folderSuffix) + len("/") + 36 + len("/")
 
 // Cursor returns the keys of a bucket in the order of their bytes, also those that MinIO's listing hides below another key.
 // It holds no open file, and is not safe for concurrent use.
@@ -115,7 +115,7 @@ func (c *Cursor) take(key string, a action) (*Object, error) {
 	case a == reportLink:
 		return nil, &Damage{key, errLink}
 	case a == reportOldFormat:
-		o := inOtherFormat()
+		o := blockedBy(obstacleFormat)
 		o.Key = key
 		return o, nil
 	case a == reportStray, a == checkPart:

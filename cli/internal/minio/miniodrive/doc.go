@@ -1,5 +1,5 @@
-// Package miniodrive reads the files of a stopped single-drive MinIO server, whose format is named xl-single. It writes
-// nothing, and opens no path outside the drive. The format is known from drives that MinIO has written.
+// Package miniodrive reads the files of a stopped single-drive MinIO server, whose format is named xl-single. Only Remove
+// changes the drive. It opens no path outside the drive. The format is known from drives that MinIO has written.
 //
 //	.minio.sys/format.json                      the name of the format
 //	.minio.sys/buckets/BUCKET/.metadata.bin/    an object with the settings of a bucket

@@ -55,6 +55,9 @@ func (d *Drive) Close() error { return d.root.Close() }
 func (d *Drive) readFormat() error {
 	file, _, err := d.openFile(formatFile)
 	if errors.Is(err, fs.ErrNotExist) {
+		if err := CheckRestored(d.Dir); err != nil {
+			return err
+		}
 		return ais.Errorf(ais.Invalid, "%s is not a drive of MinIO: it has no %s. Give the directory that 'minio server' was started with", d.Dir, formatFile)
 	}
 	if err != nil {
@@ -85,7 +88,7 @@ func (d *Drive) readFormat() error {
 
 // refuse returns the error for a drive that only MinIO can read.
 func (d *Drive) refuse(cause string, args ...any) error {
-	return ais.Errorf(ais.Precondition, "cannot read MinIO's drive %s: %s. MinIO's files are unchanged.\n"+
+	return ais.Errorf(ais.Precondition, "cannot read MinIO's drive %s: %s.\n"+
 		"Run MinIO on it, run ais on a new directory and another port, and import over S3:\n\n"+
 		"  ais remote add old http://MINIO_HOST:9000\n"+
 		"  ais import old", d.Dir, fmt.Sprintf(cause, args...))

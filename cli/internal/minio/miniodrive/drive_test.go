@@ -166,8 +166,9 @@ func checkSurvey(t *testing.T, d *Drive) {
 	for _, b := range s.Buckets {
 		got = append(got, fmt.Sprint(b.Name, " ", b.Versions, b.Markers, len(b.Settings)))
 	}
-	if want := []string{"locked 2 0 2", "plain 18 0 4", "vers 5 2 1"}; !slices.Equal(got, want) || s.DamagedCount > 0 || s.Configured != nil {
-		t.Errorf("got buckets %q, damage %v and configuration %q, want only %q", got, s.Damaged, s.Configured, want)
+	others := slices.DeleteFunc(s.Configured, func(name string) bool { return name == "compression" }) // one of the drives has it
+	if want := []string{"locked 2 0 2", "plain 18 0 4", "vers 5 2 1"}; !slices.Equal(got, want) || s.DamagedCount > 0 || len(s.Variables) > 0 || len(others) > 0 {
+		t.Errorf("got buckets %q, damage %v and configuration %q, want only %q", got, s.Damaged, s.Config, want)
 	}
 	wantParts(t, string(s.Buckets[1].Settings["quota"]), "1073741824")
 	wantParts(t, string(s.Users["users.json"]), `"alice":{"secretKey":"alicesecret","status":"enabled"}`, `"status":"disabled"`)
@@ -277,7 +278,7 @@ func TestOnlyMinIOsFilesAreRemovable(t *testing.T) {
 	ok(t, os.Mkdir(filepath.Join(dir, "mountpath"), 0o755))
 	s, err := open(t, dir).Survey(t.Context(), nil)
 	ok(t, err)
-	if got, want := s.Removable(), []string{SystemFolder, "plain", "vers"}; !slices.Equal(got, want) || s.Buckets[1].Stray != "lost/id/part.1" {
+	if got, want := s.Removable(), []string{"plain", "vers"}; !slices.Equal(got, want) || s.Buckets[1].Stray != "lost/id/part.1" {
 		t.Errorf("got %q and the stray file %q, want %q and the lost part", got, s.Buckets[1].Stray, want)
 	}
 }

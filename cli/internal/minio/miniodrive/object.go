@@ -21,7 +21,7 @@ const (
 	folderSuffix = "__XLDIR__"
 
 	magic       = "XL2 "
-	metadataMax = 64 << 20 // of one key, without its inline content: about 150,000 versions
+	metadataMax = 32 << 20 // of one key without its inline content, in the file and decoded: about 60,000 versions
 	headBytes   = 4096     // what is read of an xl.meta at first; for most it is all
 )
 
@@ -32,7 +32,7 @@ type Object struct {
 
 	folder  string    // that has its xl.meta
 	digest  uint64    // of the metadata of all versions
-	bytes   int64     // likewise
+	bytes   int64     // of that metadata, in the file or decoded, whichever is more
 	written time.Time // when the file last changed
 }
 
@@ -44,6 +44,15 @@ func (o *Object) Version(id string) *Version {
 		}
 	}
 	return nil
+}
+
+// Size adds up the key's versions.
+func (o *Object) Size() Size {
+	size := Size{Entries: int64(len(o.Versions))}
+	for i := range o.Versions {
+		size.Bytes += o.Versions[i].Size
+	}
+	return size
 }
 
 // Object reads a key. The error is of kind NotFound if there is none, and Corrupt if its metadata is damaged. The caller
@@ -60,7 +69,7 @@ func (d *Drive) Object(bucket, key string) (*Object, error) {
 	}
 	o, err := d.object(bucket, key)
 	if err == nil && o.bytes > headBytes {
-		d.cache.objects.Add(bucket+"/"+key, o, 2*o.bytes)
+		d.cache.objects.Add(bucket+"/"+key, o, o.bytes)
 	}
 	return o, err
 }
@@ -72,7 +81,7 @@ func (d *Drive) object(base, key string) (*Object, error) {
 	return d.objectWithin(base, key, math.MaxInt64)
 }
 
-// objectWithin is object, but returns nil and no error if the key's xl.meta has more than limit bytes.
+// objectWithin is object, but returns nil and no error if the key takes more than limit bytes, in its xl.meta or decoded.
 func (d *Drive) objectWithin(base, key string, limit int64) (*Object, error) {
 	folder := base + "/" + key
 	if trimmed, isFolder := strings.CutSuffix(folder, "/"); isFolder {
@@ -95,6 +104,9 @@ func (d *Drive) objectWithin(base, key string, limit int64) (*Object, error) {
 	o, err := decodeObject(file, info.Size())
 	if err != nil {
 		return nil, d.failure(fmt.Errorf("%s: %w", metaFile, err))
+	}
+	if o.bytes > limit {
+		return nil, nil
 	}
 	o.Key = key
 	o.folder = folder
@@ -138,14 +150,14 @@ func decodeObject(file io.ReaderAt, size int64) (_ *Object, err error) {
 		return nil, errors.New("it does not begin as such a file does")
 	}
 	if string(m.head[4:8]) != "\x01\x00\x03\x00" {
-		return inOtherFormat(), nil
+		return blockedBy(obstacleFormat), nil
 	}
 	length := int64(binary.BigEndian.Uint32(m.head[9:]))
 	if prefixBytes+length+sumBytes > size {
 		return nil, errors.New("it is truncated")
 	}
 	if length > metadataMax {
-		return inOtherFormat(), nil
+		return blockedBy(obstacleSize), nil
 	}
 	metadata, err := m.at(prefixBytes, length+sumBytes)
 	if err != nil {
@@ -155,23 +167,24 @@ func decodeObject(file io.ReaderAt, size int64) (_ *Object, err error) {
 	if uint32(digest) != binary.BigEndian.Uint32(metadata[length+1:]) {
 		return nil, errors.New("its checksum does not match")
 	}
-	versions, err := decodeVersions(metadata[:length])
+	versions, memory, err := decodeVersions(metadata[:length])
 	if err != nil {
 		return nil, err
 	}
-	return &Object{Versions: versions, digest: digest, bytes: length}, m.findInline(prefixBytes+length+sumBytes, versions)
+	return &Object{Versions: versions, digest: digest, bytes: max(length, memory)}, m.findInline(prefixBytes+length+sumBytes, versions)
 }
 
-func inOtherFormat() *Object { return &Object{Versions: []Version{{Obstacle: obstacleFormat}}} }
+// blockedBy returns a key that only MinIO can read.
+func blockedBy(obstacle string) *Object { return &Object{Versions: []Version{{Obstacle: obstacle}}} }
 
-func decodeVersions(metadata []byte) (versions []Version, _ error) {
-	const formatMax, versionsMax = 3, 1 << 18
+func decodeVersions(metadata []byte) (versions []Version, memory int64, _ error) {
+	const formatMax = 3
 	in := &values{rest: metadata}
 	in.number() // the format of the summaries, which are skipped
 	format := in.number()
 	count := in.number()
-	if format > formatMax || count > versionsMax {
-		return inOtherFormat().Versions, nil
+	if format > formatMax {
+		return blockedBy(obstacleFormat).Versions, 0, nil
 	}
 	for ; count > 0; count-- {
 		in.bytes()
@@ -181,13 +194,17 @@ func decodeVersions(metadata []byte) (versions []Version, _ error) {
 		}
 		v, err := decodeVersion(encoded)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
+		}
+		memory += v.memory()
+		if memory > metadataMax {
+			return blockedBy(obstacleSize).Versions, 0, nil
 		}
 		if !v.deleted {
 			versions = append(versions, v)
 		}
 	}
-	return versions, in.err
+	return versions, memory, in.err
 }
 
 // findInline notes where the file has the content of versions. It stops at damage, which a read of the others then reports.

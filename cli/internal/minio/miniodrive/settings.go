@@ -2,13 +2,8 @@ package miniodrive
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
 	"github.com/ais/ais"
 )
@@ -18,8 +13,6 @@ const (
 	settingsSuffix = "/.metadata.bin"
 
 	documentMax = 16 << 20 // of one of MinIO's own objects
-
-	rootOff = "api root_access=off"
 )
 
 // document returns the content of one of MinIO's own objects, or nil if there is none.
@@ -100,47 +93,4 @@ func (d *Drive) decodeJSON(what string, text []byte, into any) error {
 		return d.refuseDamaged(what, errors.New("it is not the expected JSON"))
 	}
 	return nil
-}
-
-// configured returns the parts of the server's configuration that are in use and that matter to its clients.
-func (d *Drive) configured() (parts []string, _ error) {
-	const what = "the configuration"
-	text, err := d.document(SystemFolder, "config/config.json")
-	if err != nil {
-		return nil, d.refuseDamaged(what, err)
-	}
-	if text == nil {
-		return nil, nil
-	}
-	var config map[string]map[string][]struct{ Key, Value string }
-	if err := d.decodeJSON(what, text, &config); err != nil {
-		return nil, err
-	}
-	for _, system := range slices.Sorted(maps.Keys(config)) {
-		for _, target := range slices.Sorted(maps.Keys(config[system])) {
-			set := map[string]string{}
-			for _, pair := range config[system][target] {
-				set[pair.Key] = pair.Value
-			}
-			name := strings.TrimSuffix(system+":"+target, ":_")
-			switch {
-			case strings.HasPrefix(system, "policy_") && set["url"] != "", system == "etcd" && set["endpoints"] != "":
-				return nil, d.refuse("access is decided by another service (%s), so its policies could allow more than they do now", name)
-			case system == "site" && set["region"] != "", system == "region" && set["name"] != "":
-				parts = append(parts, fmt.Sprintf("the region %.40q", cmp.Or(set["region"], set["name"])))
-			case system == "api" && set["root_access"] == "off":
-				parts = append(parts, rootOff)
-			case system == "api" && set["cors_allow_origin"] != "*" && set["cors_allow_origin"] != "":
-				parts = append(parts, "api cors_allow_origin")
-			case isService(system) && set["enable"] != "off" && set["enable"]+set["server_addr"]+set["config_url"]+set["url"]+set["endpoint"] != "":
-				parts = append(parts, name)
-			}
-		}
-	}
-	return parts, nil
-}
-
-func isService(system string) bool {
-	kind, _, _ := strings.Cut(system, "_")
-	return kind == "identity" || kind == "notify" || kind == "audit" || kind == "lambda"
 }

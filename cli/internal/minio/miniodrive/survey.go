@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"hash"
 	"io/fs"
-	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -22,10 +21,7 @@ type Survey struct {
 	Buckets []Bucket
 	// Users is the files of an IAM export, by name. They have secret keys.
 	Users map[string][]byte
-	// Configured names the parts of the server's configuration that are in use.
-	Configured []string
-	// RootOff says that the configuration disables the root key and its service accounts.
-	RootOff bool
+	Config
 	// Damaged names the first of the keys, folders and links that cannot be read, as BUCKET/KEY.
 	Damaged      []Damage
 	DamagedCount int64
@@ -38,18 +34,23 @@ type Bucket struct {
 	Name            string
 	Versions, Bytes int64 // without delete markers
 	Markers         int64
+	// LargestKey is the size of the key whose versions take the most space.
+	LargestKey Size
 	// Settings are its documents by their S3 names, such as "policy", and "quota".
 	Settings map[string][]byte
 	// Strays counts the files that belong to no object, of which Stray is the first. MinIO does not serve them either.
 	Strays int64
 	Stray  string
 
-	created bool // MinIO has stored settings for it
+	created   bool // MinIO has stored settings for it
+	versioned bool // a key has several versions, or a delete marker
 }
 
-// Removable returns the folders that hold MinIO's files and nothing else.
-func (s *Survey) Removable() []string {
-	folders := []string{SystemFolder}
+// Size is an amount of versions.
+type Size struct{ Entries, Bytes int64 } // the entries include delete markers
+
+// Removable returns the folders of the buckets that hold MinIO's files and nothing else.
+func (s *Survey) Removable() (folders []string) {
 	for _, b := range s.Buckets {
 		if b.Strays == 0 && (b.created || b.Versions+b.Markers > 0) {
 			folders = append(folders, b.Name)
@@ -114,16 +115,18 @@ func (d *Drive) Survey(ctx context.Context, progress func(keys int64)) (*Survey,
 	if s.obstacles > 0 {
 		return nil, d.refuse("%s (versions that only MinIO can read: %d)", s.obstacle, s.obstacles)
 	}
-	if s.Configured, err = d.configured(); err != nil {
+	if s.Config, err = d.config(); err != nil {
 		return nil, err
 	}
-	s.RootOff = slices.Contains(s.Configured, rootOff)
 	if s.Users, err = d.users(); err != nil {
 		return nil, err
 	}
 	for i, b := range s.Buckets {
 		if s.Buckets[i].Settings, err = d.settings(b.Name); err != nil {
 			return nil, err
+		}
+		if b.versioned && s.Buckets[i].Settings["versioning"] == nil { // its settings were lost, and the older versions must not be
+			s.Buckets[i].Settings["versioning"] = []byte("<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
 		}
 	}
 	return &s.Survey, nil
@@ -205,6 +208,10 @@ func (s *surveyor) add(o *Object) {
 }
 
 func (s *surveyor) count(b *Bucket, o *Object) {
+	if size := o.Size(); size.Bytes >= b.LargestKey.Bytes {
+		b.LargestKey = size
+	}
+	b.versioned = b.versioned || len(o.Versions) > 1 || len(o.Versions) == 1 && o.Versions[0].Marker
 	for i := range o.Versions {
 		switch v := &o.Versions[i]; {
 		case v.Marker:

@@ -47,6 +47,7 @@ const (
 	obstacleCompressed = "compressed"
 	obstacleTiered     = "in a remote tier"
 	obstacleFormat     = "in a format that ais does not read"
+	obstacleSize       = "a key with more than 32 MiB of metadata"
 )
 
 const (
@@ -56,6 +57,16 @@ const (
 	blockSizeMax = 16 << 20 // MinIO uses 1 MiB
 	fieldsMax    = 4096     // of the metadata of a version
 )
+
+// memory estimates the bytes that a decoded version takes. A part has 16, but may have only 2 in the file.
+func (v *Version) memory() int64 {
+	const versionBytes, partBytes, headerBytes = 320, 16, 32
+	bytes := versionBytes + len(v.ETag) + len(v.Tags) + cap(v.Parts)*partBytes + cap(v.Headers)*headerBytes
+	for _, h := range v.Headers {
+		bytes += len(h.Name) + len(h.Value)
+	}
+	return int64(bytes)
+}
 
 func decodeVersion(encoded []byte) (Version, error) {
 	var v Version
@@ -169,10 +180,14 @@ func (v *Version) readUserField(name, value string) {
 		v.ETag = value
 	case name == "x-amz-tagging":
 		v.Tags = value
-	case value == "" && !strings.HasPrefix(name, "x-amz-meta-"), len(v.Headers) > fieldsMax:
-	case strings.HasPrefix(name, "x-amz-meta-"), strings.HasPrefix(name, "x-amz-object-lock-"), isContentHeader(name):
+	case value == "" && !isUserMetadata(name), len(v.Headers) > fieldsMax:
+	case isUserMetadata(name), strings.HasPrefix(name, "x-amz-object-lock-"), isContentHeader(name):
 		v.Headers = append(v.Headers, ais.Pair{Name: name, Value: value})
 	}
+}
+
+func isUserMetadata(name string) bool {
+	return strings.HasPrefix(name, "x-amz-meta-") || strings.HasPrefix(name, "x-minio-meta-")
 }
 
 func isContentHeader(name string) bool {

@@ -6,6 +6,6 @@
 //	DIR/.ais.sys/   the node's directory, with its mountpath
 //	DIR/NAME/       becomes a bucket if it is empty; it is never written to
 //
-// Translate reads files and writes none. It refuses what would start with weaker encryption or sign-in than MinIO had,
+// Translate reads files and writes none. It refuses what would start with weaker encryption or wider access than MinIO had,
 // or without data that the directory holds. What MinIO does is known from its manual and from running it.
 package minioserver

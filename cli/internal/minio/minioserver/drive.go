@@ -36,6 +36,8 @@ func (s *Server) readDrive(in *Input) (err error) {
 	switch {
 	case len(drives) == 0 || len(drives) == 1 && drives[0] == "":
 		return ais.Errorf(ais.Invalid, "no directory is given: run 'ais server DIR', or set MINIO_VOLUMES")
+	case len(strings.Join(drives, " ")) > drivesBytesMax:
+		return ais.Errorf(ais.Invalid, "the name of the directory has more than %d bytes: check the arguments and MINIO_VOLUMES", drivesBytesMax)
 	case slices.ContainsFunc(drives, isURL.MatchString):
 		return refuseURLs(drives)
 	case len(drives) > 1 || ellipsis.MatchString(drives[0]):
@@ -98,33 +100,43 @@ func mountpathFlags(paths []string) string {
 	return flags.String()
 }
 
-// expandedMax bounds the drives in a message.
-const expandedMax = 1024
+const (
+	drivesBytesMax = 4096
+	expandedMax    = 1024 // drives in a message
+)
 
-// expand replaces decimal ranges. Others, and those that are too long, stay as they are.
-func expand(drives []string) (all []string) {
-	for _, drive := range drives {
-		at := ellipsis.FindStringSubmatchIndex(drive)
-		if at == nil || len(all) > expandedMax {
-			all = append(all, drive)
+// expand replaces decimal ranges. Others, and those that would make too many drives, stay as they are.
+func expand(drives []string) []string {
+	all := slices.Clone(drives)
+	for i := 0; i < len(all); {
+		each := expandFirst(all[i], expandedMax-len(all))
+		if each == nil {
+			i++
 			continue
 		}
-		from, to := drive[at[2]:at[3]], drive[at[4]:at[5]]
-		first, firstErr := strconv.Atoi(from)
-		last, lastErr := strconv.Atoi(to)
-		if firstErr != nil || lastErr != nil || last < first || last-first > expandedMax {
-			all = append(all, drive)
-			continue
-		}
-		var each []string
-		for n := range last - first + 1 {
-			number := strconv.Itoa(first + n)
-			padding := strings.Repeat("0", max(len(from)-len(number), 0))
-			each = append(each, drive[:at[0]]+padding+number+drive[at[1]:])
-		}
-		all = append(all, expand(each)...)
+		all = slices.Replace(all, i, i+1, each...)
 	}
 	return all
+}
+
+// expandFirst replaces the first range of a drive, or returns nil if that would add more than room drives.
+func expandFirst(drive string, room int) (each []string) {
+	at := ellipsis.FindStringSubmatchIndex(drive)
+	if at == nil {
+		return nil
+	}
+	from, to := drive[at[2]:at[3]], drive[at[4]:at[5]]
+	first, firstErr := strconv.Atoi(from)
+	last, lastErr := strconv.Atoi(to)
+	if firstErr != nil || lastErr != nil || last < first || last-first > room {
+		return nil
+	}
+	for n := range last - first + 1 {
+		number := strconv.Itoa(first + n)
+		padding := strings.Repeat("0", max(len(from)-len(number), 0))
+		each = append(each, drive[:at[0]]+padding+number+drive[at[1]:])
+	}
+	return each
 }
 
 // checkDir refuses a directory whose data the server would not show.

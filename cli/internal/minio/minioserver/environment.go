@@ -1,5 +1,3 @@
-//go:build linux
-
 package minioserver
 
 import (
@@ -23,9 +21,12 @@ type environment struct {
 	used   map[string]bool
 }
 
-// fileVariables are those that can also be read from the file that NAME_FILE names.
-var fileVariables = [...]string{"MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD", "MINIO_ACCESS_KEY", "MINIO_SECRET_KEY",
-	"MINIO_KMS_SECRET_KEY", "AIS_ROOT_ACCESS_KEY", "AIS_ROOT_SECRET_KEY"}
+// fileVariables are those that can also be read from the file that NAME_FILE names. A later file overrides an earlier one.
+var fileVariables = [...]string{"MINIO_ACCESS_KEY", "MINIO_SECRET_KEY", "MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD",
+	"MINIO_KMS_SECRET_KEY", "MINIO_KMS_MASTER_KEY", "AIS_ROOT_ACCESS_KEY", "AIS_ROOT_SECRET_KEY"}
+
+// newerNames are the variables that the file of an older name sets too, as in MinIO.
+var newerNames = map[string]string{"MINIO_ACCESS_KEY": "MINIO_ROOT_USER", "MINIO_SECRET_KEY": "MINIO_ROOT_PASSWORD"}
 
 // optionalFiles are the names that MinIO's image sets in every container. They need not exist.
 var optionalFiles = [...]string{"access_key", "secret_key", "kms_master_key", "config.env"}
@@ -46,7 +47,7 @@ func readEnvironment(environ []string, secrets string) (*environment, error) {
 	}
 	maps.Copy(e.values, fromFile)
 	for _, name := range fileVariables {
-		if fromFile[name] != "" {
+		if fromFile[name]+fromFile[newerNames[name]] != "" {
 			continue
 		}
 		if err := e.readSecretFile(name, secrets); err != nil {
@@ -68,7 +69,7 @@ func (e *environment) readSecretFile(name, secrets string) error {
 	if secret := filepath.Join(secrets, path); !filepath.IsAbs(path) && exists(secret) {
 		path = secret
 	}
-	if !exists(path) && (optional || e.values[name] != "") {
+	if !exists(path) && (optional || e.values[name]+e.values[newerNames[name]] != "") {
 		e.used[name+"_FILE"] = optional
 		return nil
 	}
@@ -77,6 +78,10 @@ func (e *environment) readSecretFile(name, secrets string) error {
 		return ais.Errorf(ais.Invalid, "%s_FILE: %w", name, err)
 	}
 	e.values[name] = value
+	if newer := newerNames[name]; newer != "" {
+		e.values[newer] = value
+		e.used[name] = true
+	}
 	return nil
 }
 

@@ -14,6 +14,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/ais/ais/cli/internal/minio/miniodrive"
 )
 
 // Folders implements provision.Folders. It is not safe for concurrent use.
@@ -54,7 +56,11 @@ func (f *Folders) Scan() (all, empty []string, err error) {
 		}
 		all = append(all, name)
 		if holdsFiles(path) {
-			skip(name, "the files in this folder are not served: upload them with 'ais put FOLDER BUCKET/'")
+			advice := "the files in this folder are not served: upload them with 'ais put FOLDER BUCKET/'"
+			if !f.logged[name] && miniodrive.HoldsObjects(path) {
+				advice = "this folder holds objects in MinIO's format, which are not served: move it to another directory, and run 'ais import --drive' on that"
+			}
+			skip(name, advice)
 			continue
 		}
 		empty = append(empty, name)
@@ -86,21 +92,35 @@ func holdsFiles(dir string) bool {
 	}
 }
 
-// Watch implements provision.Folders. It uses inotify, so an idle disk is not read.
+// Watch implements provision.Folders.
 func (f *Folders) Watch(ctx context.Context, changed func()) error {
+	return WatchFolders(ctx, changed, f.dir)
+}
+
+// WatchFolders calls changed once, and then whenever an entry comes or goes, until ctx ends. Only the first folder must exist; the
+// others are in it. It uses inotify, so an idle disk is not read.
+func WatchFolders(ctx context.Context, changed func(), first string, others ...string) error {
+	const entryChanges = unix.IN_CREATE | unix.IN_DELETE | unix.IN_MOVE
 	fd, err := unix.InotifyInit1(unix.IN_CLOEXEC | unix.IN_NONBLOCK)
 	if err != nil {
 		return fmt.Errorf("inotify: %w", err)
 	}
 	events := os.NewFile(uintptr(fd), "inotify")
 	defer func() { _ = events.Close() }()
-	if _, err := unix.InotifyAddWatch(fd, f.dir, unix.IN_CREATE|unix.IN_DELETE|unix.IN_MOVE); err != nil {
-		return fmt.Errorf("watch %s: %w", f.dir, err)
+	if _, err := unix.InotifyAddWatch(fd, first, entryChanges); err != nil {
+		return fmt.Errorf("watch %s: %w", first, err)
 	}
 	stop := context.AfterFunc(ctx, func() { _ = events.Close() })
 	defer stop()
 	buffer := make([]byte, 16<<10)
+	raw, err := events.SyscallConn() // it keeps the descriptor from being closed during a call
+	if err != nil {
+		return err
+	}
 	for {
+		for _, folder := range others {
+			_ = raw.Control(func(fd uintptr) { _, _ = unix.InotifyAddWatch(int(fd), folder, entryChanges) }) // it may come later
+		}
 		changed()
 		if _, err := events.Read(buffer); err != nil {
 			return err

@@ -10,15 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/internal/userinput"
 )
-
-// rootVariables are the pairs that set the root key. The first complete one counts.
-var rootVariables = [...][2]string{
-	{"MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD"},
-	{"MINIO_ACCESS_KEY", "MINIO_SECRET_KEY"},
-	{"AIS_ROOT_ACCESS_KEY", "AIS_ROOT_SECRET_KEY"},
-}
 
 // The bounds of a root password in bytes.
 const (
@@ -27,19 +19,11 @@ const (
 )
 
 func (s *Server) readRootKey() error {
-	var incomplete error
-	for _, pair := range rootVariables {
-		user, password := userinput.Variable(s.Getenv(pair[0])), userinput.Variable(s.Getenv(pair[1]))
-		switch {
-		case user != "" && password != "":
-			s.env.take(pair[0])
-			s.env.take(pair[1])
-			return s.setRootKey(pair, user, password)
-		case user+password != "" && incomplete == nil:
-			incomplete = ais.Errorf(ais.Invalid, "only one of %s and %s is set: set both, because there is no default", pair[0], pair[1])
-		}
+	key, err := s.env.rootKey()
+	if key.User == "" {
+		return err
 	}
-	return incomplete
+	return s.setRootKey(key.Variables, key.User, key.Password)
 }
 
 func (s *Server) setRootKey(pair [2]string, user, password string) error {
@@ -61,7 +45,6 @@ var settingVariables = [...]struct {
 	convert func(string) string
 }{
 	{control.S3Region, []string{"MINIO_SITE_REGION", "MINIO_REGION", "MINIO_REGION_NAME"}, strings.TrimSpace},
-	{control.S3Domain, []string{"MINIO_DOMAIN"}, lowerList},
 	{control.S3CORSOrigins, []string{"MINIO_API_CORS_ALLOW_ORIGIN"}, lowerList},
 	{control.S3UploadExpiry, []string{"MINIO_API_STALE_UPLOADS_EXPIRY"}, strings.TrimSpace},
 }
@@ -86,11 +69,30 @@ func (s *Server) readSettings() error {
 			}
 		}
 	}
-	if strings.EqualFold(strings.TrimSpace(s.Getenv("MINIO_PROMETHEUS_AUTH_TYPE")), "public") {
-		s.env.take("MINIO_PROMETHEUS_AUTH_TYPE")
+	switch strings.ToLower(strings.TrimSpace(s.Getenv("MINIO_PROMETHEUS_AUTH_TYPE"))) {
+	case "public":
 		s.Node["public-metrics"] = "true"
+		fallthrough
+	case "jwt":
+		s.env.take("MINIO_PROMETHEUS_AUTH_TYPE")
 	}
 	return nil
+}
+
+// readDomains translates MINIO_DOMAIN. MinIO also starts with a URL, a port or an address there, which then matches no request.
+func (s *Server) readDomains() error {
+	var domains []string
+	for domain := range strings.FieldsSeq(lowerList(s.env.take("MINIO_DOMAIN"))) {
+		if control.Check(control.ConfigSet{Values: map[string]string{string(control.S3Domain): domain}}) != nil {
+			s.Ignored = append(s.Ignored, domain+" in MINIO_DOMAIN, which is not a domain name")
+			continue
+		}
+		domains = append(domains, domain)
+	}
+	if len(domains) == 0 {
+		return nil
+	}
+	return s.set(control.S3Domain, strings.Join(domains, " "), "MINIO_DOMAIN")
 }
 
 // set adds a setting to the plan, in the form in which the cluster stores it.

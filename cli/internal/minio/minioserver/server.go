@@ -4,11 +4,9 @@ package minioserver
 
 import (
 	"cmp"
-	"maps"
+	"fmt"
 	"net"
 	"os"
-	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -31,6 +29,12 @@ type Server struct {
 	Node    map[string]string // node settings that override the AIS_ variables
 	Plan    provision.Plan    // without Folders
 	Ignored []string          // the flags, variables and files that have no effect
+	// Loopback is a further address for the public port, or "". Certificates are the folders of further certificates.
+	Loopback     string
+	Certificates []string
+	Move         bool // a takeover deletes what it has copied
+	// WideConsole says that the console's address, which serves S3 too, is open to more machines than the public one.
+	WideConsole bool
 
 	env *environment
 }
@@ -50,7 +54,7 @@ func Translate(in Input) (*Server, error) {
 			return nil, err
 		}
 	}
-	for _, step := range []func() error{s.readRootKey, s.readSettings, s.readWebhooks, s.readBuckets, s.refuseWeakening} {
+	for _, step := range []func() error{s.readRootKey, s.readSettings, s.readDomains, s.readWebhooks, s.readBuckets, s.readTakeover, s.refuseWeakening} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -87,6 +91,9 @@ func (s *Server) readAddresses(in *Input) error {
 		return ais.Errorf(ais.Invalid, "--address %q: choose a port, such as :9000", address)
 	}
 	s.Node["listen"] = address
+	if host, _, _ := net.SplitHostPort(address); !listensEverywhere(address) && host != "localhost" && host != "127.0.0.1" {
+		s.Loopback = fmt.Sprint("127.0.0.1:", port) // for health checks, as in MinIO
+	}
 	browser, err := s.env.onOff("MINIO_BROWSER", true)
 	if err != nil {
 		return err
@@ -104,7 +111,22 @@ func (s *Server) readAddresses(in *Input) error {
 	}
 	if consolePort != 0 && consolePort != port { // the public port serves the console anyway
 		s.Node["console"] = console
+		s.WideConsole = listensEverywhere(console) && !listensEverywhere(address)
 	}
+	return nil
+}
+
+func listensEverywhere(address string) bool {
+	host, _, _ := net.SplitHostPort(address)
+	return host == "" || net.ParseIP(host).IsUnspecified()
+}
+
+func (s *Server) readTakeover() error {
+	mode := strings.TrimSpace(s.Getenv("AIS_TAKEOVER"))
+	if mode != "" && mode != "copy" && mode != "move" {
+		return ais.Errorf(ais.Invalid, "AIS_TAKEOVER is %q: write copy or move", mode)
+	}
+	s.Move = mode == "move"
 	return nil
 }
 
@@ -122,40 +144,6 @@ func portOf(flag, address string) (uint64, error) {
 		return 0, ais.Errorf(ais.Invalid, "%s %q: write HOST:PORT or :PORT, such as :9000", flag, address)
 	}
 	return port, nil
-}
-
-func (s *Server) readCertificates(in *Input) error {
-	dir := in.Flags["certs-dir"]
-	named := dir != ""
-	if !named {
-		dir = filepath.Join(cmp.Or(in.Flags["config-dir"], filepath.Join(cmp.Or(s.Getenv("HOME"), "/root"), ".minio")), "certs")
-	}
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		if named || isDir(dir) {
-			return ais.Errorf(ais.Invalid, "cannot read the certificates: %w", err)
-		}
-		return nil
-	}
-	files := map[string]string{"public.crt": "tls-cert", "private.key": "tls-key"}
-	var further []string
-	for _, e := range entries {
-		path := filepath.Join(dir, e.Name())
-		if setting, ok := files[e.Name()]; ok {
-			s.Node[setting] = path
-			delete(files, e.Name())
-		} else if _, err := os.Stat(filepath.Join(path, "public.crt")); err == nil && !strings.HasPrefix(e.Name(), "..") {
-			further = append(further, path)
-		} else if inside, _ := os.ReadDir(path); e.Name() == "CAs" && len(inside) > 0 {
-			s.Ignored = append(s.Ignored, path)
-		}
-	}
-	if len(files) == 1 || len(files) == 2 && len(further) > 0 {
-		return ais.Errorf(ais.Invalid, "%s lacks %s, so the server would use plain HTTP: put public.crt and private.key there",
-			dir, strings.Join(slices.Sorted(maps.Keys(files)), " and "))
-	}
-	s.Ignored = append(s.Ignored, further...)
-	return nil
 }
 
 func isDir(path string) bool {

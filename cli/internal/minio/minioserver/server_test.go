@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/policy"
 )
 
@@ -56,6 +57,8 @@ func describe(s *Server) string {
 	add(s.Node, "map[listen::9000]")
 	add(s.Plan.AccessKey+":"+s.Plan.SecretKey, ":")
 	add(s.Plan.Settings, "map[]")
+	add(s.Loopback, "")
+	add(s.Certificates, "[]")
 	for _, b := range s.Plan.Buckets {
 		add(fmt.Sprint(b.Name, " ", b.Policy != ""), "")
 	}
@@ -87,19 +90,28 @@ func TestTranslate(t *testing.T) {
 			"env": "\ufeff# keys\r\nexport MINIO_ROOT_PASSWORD='a#b $c \"d'\r\n\r\nMINIO_VOLUMES = \"/mnt/disk\"\r\nMINIO_OPTS=x"}},
 			`disk; admin:a#b $c "d; ignored [MINIO_OPTS]`},
 		"volumes and an argument": {start{env: "MINIO_VOLUMES=other"}, "other; ignored [the argument data, because MINIO_VOLUMES is set]"},
-		"addresses":               {start{env: "MINIO_ADDRESS=[::1]:1 MINIO_CONSOLE_ADDRESS=:2"}, "[console::2 listen:[::1]:1]"},
+		"addresses":               {start{env: "MINIO_ADDRESS=[::1]:1 MINIO_CONSOLE_ADDRESS=:2"}, "[console::2 listen:[::1]:1]; 127.0.0.1:1"},
 		"a flag wins":             {start{env: "MINIO_ADDRESS=:1", flags: map[string]string{"address": ":3"}}, "[listen::3]; ignored [MINIO_ADDRESS]"},
 		"one port for both":       {start{flags: map[string]string{"console-address": ":9000"}}, ""},
 		"no browser":              {start{env: "MINIO_BROWSER=Off", flags: map[string]string{"console-address": ":9001"}}, "[console:off listen::9000]"},
 		"logging":                 {start{flags: map[string]string{"json": "true", "quiet": "true", "ftp": "x"}}, "[listen::9000 log-format:json log-level:warn]; ignored [--ftp]"},
 		"default certificates": {start{files: pair("home/.minio/certs")},
 			"[listen::9000 tls-cert:home/.minio/certs/public.crt tls-key:home/.minio/certs/private.key]"},
-		"config-dir":      {start{flags: map[string]string{"config-dir": "c"}, files: pair("c/certs")}, "[listen::9000 tls-cert:c/certs/public.crt tls-key:c/certs/private.key]"},
-		"only a CA":       {start{flags: map[string]string{"certs-dir": "c"}, files: map[string]string{"c/CAs/ca.crt": ""}}, "ignored [c/CAs]"},
-		"region":          {start{env: "MINIO_REGION_NAME=a MINIO_SITE_REGION=eu-west-1"}, "[s3.region:eu-west-1]; ignored [MINIO_REGION_NAME]"},
-		"lists":           {start{env: "MINIO_DOMAIN=S3.example,minio MINIO_API_CORS_ALLOW_ORIGIN=http://a,*"}, "[s3.cors_origins:http://a * s3.domain:s3.example minio]"},
-		"public metrics":  {start{env: "MINIO_PROMETHEUS_AUTH_TYPE=public"}, "[listen::9000 public-metrics:true]"},
-		"metrics by jwt":  {start{env: "MINIO_PROMETHEUS_AUTH_TYPE=jwt"}, "ignored [MINIO_PROMETHEUS_AUTH_TYPE]"},
+		"config-dir":             {start{flags: map[string]string{"config-dir": "c"}, files: pair("c/certs")}, "[listen::9000 tls-cert:c/certs/public.crt tls-key:c/certs/private.key]"},
+		"only a CA":              {start{flags: map[string]string{"certs-dir": "c"}, files: map[string]string{"c/CAs/ca.crt": ""}}, "ignored [c/CAs]"},
+		"region":                 {start{env: "MINIO_REGION_NAME=a MINIO_SITE_REGION=eu-west-1"}, "[s3.region:eu-west-1]; ignored [MINIO_REGION_NAME]"},
+		"lists":                  {start{env: "MINIO_DOMAIN=S3.example,minio MINIO_API_CORS_ALLOW_ORIGIN=http://a,*"}, "[s3.cors_origins:http://a * s3.domain:s3.example minio]"},
+		"public metrics":         {start{env: "MINIO_PROMETHEUS_AUTH_TYPE=public"}, "[listen::9000 public-metrics:true]"},
+		"metrics by jwt":         {start{env: "MINIO_PROMETHEUS_AUTH_TYPE=jwt"}, ""},
+		"files of the old names": {start{env: root + "MINIO_ACCESS_KEY_FILE=./u MINIO_SECRET_KEY_FILE=./p", files: map[string]string{"u": "real", "p": "real-secret"}}, "real:real-secret"},
+		"absent certificates":    {start{flags: map[string]string{"certs-dir": "gone"}}, "ignored [--certs-dir gone, which does not exist, so the server uses plain HTTP]"},
+		"Silo's certificates":    {start{files: pair("home/.silo/certs")}, "[listen::9000 tls-cert:home/.silo/certs/public.crt tls-key:home/.silo/certs/private.key]"},
+		"a second certificate": {start{flags: map[string]string{"certs-dir": "c"}, files: map[string]string{"c/public.crt": "", "c/private.key": "", "c/b/public.crt": ""}},
+			"[listen::9000 tls-cert:c/public.crt tls-key:c/private.key]; [c/b]"},
+		"impossible domains": {start{env: "MINIO_DOMAIN=http://x,s3.example,localhost:9000,127.0.0.1"}, "[s3.domain:s3.example]; ignored [http://x in MINIO_DOMAIN, which is not a domain name " +
+			"localhost:9000 in MINIO_DOMAIN, which is not a domain name 127.0.0.1 in MINIO_DOMAIN, which is not a domain name]"},
+		"harmless names": {start{env: "MINIO_POLICY_NAME=a MINIO_IAM_USER=b MINIO_IDENTITY_OPENID_SCOPES=c MINIO_KMS_MASTER_KEY_FILE=kms_master_key"},
+			"ignored [MINIO_IAM_USER MINIO_IDENTITY_OPENID_SCOPES MINIO_POLICY_NAME]"},
 		"default buckets": {start{env: "MINIO_DEFAULT_BUCKETS=one,two:public;three:none,"}, "one false; two true; three false"},
 		"impossible buckets": {start{env: "MINIO_DEFAULT_BUCKETS=my_bucket,one:readonly,two"},
 			"two false; ignored [my_bucket in MINIO_DEFAULT_BUCKETS, which is not a bucket name one:readonly in MINIO_DEFAULT_BUCKETS, whose access is not none, download, upload or public]"},
@@ -150,17 +162,20 @@ func TestRefusals(t *testing.T) {
 		{start{env: "MINIO_CONFIG_ENV_FILE=env", files: map[string]string{"env": "A=1\nhunter2\n"}}, "line 2"},
 		{start{env: "MINIO_ADDRESS=9000"}, "HOST:PORT"},
 		{start{env: "MINIO_BROWSER=maybe"}, "on or off"},
-		{start{env: "MINIO_DOMAIN=http://x"}, "MINIO_DOMAIN: "},
+		{start{env: "AIS_TAKEOVER=yes"}, "copy or move"},
+		{start{args: strings.Repeat("{1...999}", 450)}, "several drives"},
+		{start{args: strings.Repeat("{1...999}", 2000)}, "more than 4096 bytes"},
+		{start{env: "MINIO_CONFIG_ENV_FILE=/dev/zero"}, "larger than 4 MiB"},
 		{start{env: "MINIO_NOTIFY_WEBHOOK_ENABLE_A=on"}, "MINIO_NOTIFY_WEBHOOK_ENDPOINT_A is not set"},
 		{start{flags: map[string]string{"config": "c.yaml"}}, "--config is not supported"},
-		{start{flags: map[string]string{"certs-dir": "gone"}}, "cannot read the certificates"},
+		{start{flags: map[string]string{"certs-dir": "file"}, files: map[string]string{"file": ""}}, "cannot read the certificates"},
 		{start{files: map[string]string{"home/.minio/certs/public.crt": ""}}, "lacks private.key"},
 		{start{files: map[string]string{"home/.minio/certs/a.example/public.crt": ""}}, "plain HTTP"},
 		{start{env: "MINIO_KMS_SECRET_KEY=k:hunter2"}, "MINIO_KMS_SECRET_KEY is not supported"},
 		{start{env: "MINIO_KMS_SECRET_KEY_FILE=kms_master_key", files: map[string]string{"secrets/kms_master_key": "k:hunter2"}}, "MINIO_KMS_SECRET_KEY is not supported"},
 		{start{env: "MINIO_KMS_AUTO_ENCRYPTION=on"}, "unencrypted"},
-		{start{env: "MINIO_IDENTITY_OPENID_CLIENT_ID_SSO=x"}, "ais identity add"},
-		{start{env: "MINIO_IDENTITY_OPENID_ENABLE=off MINIO_IDENTITY_OPENID_ENABLE_SSO=on"}, "ais identity add"},
+		{start{env: "MINIO_IDENTITY_LDAP_SERVER_ADDR=ldap:636"}, "ais identity add"},
+		{start{env: "MINIO_API_ROOT_ACCESS=true"}, "the root key would work"},
 		{start{env: "MINIO_POLICY_PLUGIN_URL=http://opa"}, "data/.ais.sys --listen :9000"},
 		{start{env: "MINIO_API_ROOT_ACCESS=off"}, "the root key would work"},
 	} {
@@ -173,6 +188,35 @@ func TestRefusals(t *testing.T) {
 				t.Error("the refused start has written to the directory")
 			}
 		})
+	}
+}
+
+func TestStoredSettingsLieBelowTheEnvironment(t *testing.T) {
+	stored := map[string]string{"MINIO_API_CORS_ALLOW_ORIGIN": "https://a", "MINIO_API_STALE_UPLOADS_EXPIRY": "soon",
+		"MINIO_NOTIFY_WEBHOOK_ENABLE_a": "on", "MINIO_NOTIFY_WEBHOOK_ENDPOINT_a": "http://a"}
+	for env, want := range map[string][2]string{ // the webhooks among the defaults and the settings
+		"":                                  {"a=http://a", ""},
+		"MINIO_NOTIFY_WEBHOOK_ENABLE_a=off": {"", ""},
+		"MINIO_NOTIFY_WEBHOOK_ENABLE_B=on MINIO_NOTIFY_WEBHOOK_ENDPOINT_B=http://b": {"", "B=http://b a=http://a"},
+	} {
+		s, err := start{env: env}.translate(t)
+		if err != nil {
+			t.Fatal(err)
+		}
+		leftOut, err := Inherit(&s.Plan, stored, s.Getenv)
+		got := [2]string{s.Plan.Defaults[control.NotifyWebhooks], s.Plan.Settings[control.NotifyWebhooks]}
+		if err != nil || len(leftOut) != 1 || got != want || s.Plan.Defaults[control.S3CORSOrigins] != "https://a" {
+			t.Errorf("%s: got %+v without %v, error %v", env, s.Plan, leftOut, err)
+		}
+	}
+}
+
+func TestTheCLIFindsTheServersRootKey(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFiles(t, map[string]string{"secrets/pw": "password"})
+	env := map[string]string{"MINIO_ACCESS_KEY": "old", "MINIO_SECRET_KEY_FILE": "pw"}
+	if key, err := ReadRootKey(func(name string) string { return env[name] }, "secrets"); err != nil || key.User != "old" || key.Password != "password" {
+		t.Errorf("got %+v, error %v", key, err)
 	}
 }
 

@@ -44,6 +44,7 @@ func (b *bucketImport) carryOver(ctx context.Context) error {
 		return err
 	}
 	if !passed {
+		b.Interrupted = true
 		b.State = Incomplete
 		return nil
 	}
@@ -51,7 +52,7 @@ func (b *bucketImport) carryOver(ctx context.Context) error {
 		b.State = Copied
 		return b.putDocuments(ctx, Lifecycle, Policy) // lifecycle rules are paused while the bucket is read-only
 	}
-	if b.plan.Final {
+	if b.plan.Final && !b.plan.Partial {
 		if err := b.compare(ctx); err != nil {
 			return err
 		}
@@ -133,7 +134,7 @@ func (b *bucketImport) putDocuments(ctx context.Context, names ...Setting) error
 // copyObjects reports whether the job has come to the end of the source, even if it has left some objects.
 func (b *bucketImport) copyObjects(ctx context.Context) (passed bool, _ error) {
 	var options []string
-	if b.plan.Final {
+	if b.plan.Final && !b.plan.Partial {
 		options = append(options, importbucket.ParameterMirror)
 	}
 	before := b.copied

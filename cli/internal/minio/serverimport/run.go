@@ -23,6 +23,9 @@ type Options struct {
 	Final bool
 	// AcceptDifferences makes a bucket writable although some of its objects could not be copied. It needs Final.
 	AcceptDifferences bool
+	// Partial says that the source shows only some of its keys, and may have lost those that were copied. No run then deletes
+	// anything or compares both sides, and the caller checks the space.
+	Partial bool
 	// Progress may be nil. It is called by one goroutine at a time.
 	Progress func(Progress)
 }
@@ -48,6 +51,8 @@ type BucketReport struct {
 	Settings []Setting `json:"settings"` // that carry over, wholly or in part
 	// Problems say what could not be copied, and name the first keys that differ.
 	Problems []string `json:"problems,omitempty"`
+	// Interrupted says that the copy did not reach the end of the source.
+	Interrupted bool `json:"-"`
 }
 
 // State is how far the import of a bucket is.
@@ -76,8 +81,8 @@ func Run(ctx context.Context, c *api.Client, source *Inventory, o Options) (*Rep
 }
 
 func (p *plan) carryOut(ctx context.Context) error {
-	if !p.DryRun && p.oneCopy > p.free {
-		return ais.Errorf(ais.Exhausted, "the import needs %d MiB, and the cluster has %d MiB free: add a disk or a node", p.needed>>20, p.free>>20)
+	if !p.DryRun && !p.Partial && p.oneCopy > p.free {
+		return ais.Errorf(ais.Exhausted, "the import needs %d MiB, and the cluster has %d MiB free: add a disk or a node", p.oneCopy>>20, p.free>>20)
 	}
 	if err := insist(ctx, p.importUsers); err != nil {
 		return fmt.Errorf("import the users: %w", err)
