@@ -134,7 +134,8 @@ type scrape struct {
 	cluster func() Cluster
 }
 
-// sum adds up a counter or gauge of the node by the key of each sample. It leaves out the REST API, and samples without a key.
+// sum adds up a counter or gauge of the node by the key of each sample. It leaves out samples without a key, and requests
+// that are not of S3.
 func (s *scrape) sum(name string, key func(labels map[string]string) (string, bool)) map[string]float64 {
 	sums := map[string]float64{}
 	i := slices.IndexFunc(s.own, func(f *dto.MetricFamily) bool { return f.GetName() == name })
@@ -146,7 +147,8 @@ func (s *scrape) sum(name string, key func(labels map[string]string) (string, bo
 		for _, l := range m.Label {
 			labels[l.GetName()] = l.GetValue()
 		}
-		if k, ok := key(labels); ok && labels["front"] != "api" {
+		other := labels["front"] == "api" || slices.Contains([]string{"Health", "Metrics", "MinIOAdmin"}, labels["operation"])
+		if k, ok := key(labels); ok && !other {
 			sums[k] += m.GetGauge().GetValue() + m.GetCounter().GetValue()
 		}
 	}
@@ -178,13 +180,12 @@ func usedBytes(s *scrape) map[string]float64 {
 var operations = map[string]string{"CreateBucket": "PutBucket", "CreateMultipartUpload": "NewMultipartUpload", "UploadPart": "PutObjectPart",
 	"UploadPartCopy": "CopyObjectPart", "ListParts": "ListObjectParts", "ListObjects": "ListObjectsV1", "DeleteObjects": "DeleteMultipleObjects"}
 
-// requests counts the S3 requests of some status classes, or of all. As in MinIO, probes and scrapes are none.
+// requests counts the S3 requests of some status classes, or of all.
 func requests(classes ...string) source {
 	return source{"api", func(s *scrape) map[string]float64 {
 		return s.sum("ais_client_requests_total", func(labels map[string]string) (string, bool) {
 			operation := labels["operation"]
-			counted := !slices.Contains([]string{"Health", "Metrics", "MinIOAdmin"}, operation)
-			return cmp.Or(operations[operation], operation), counted && (len(classes) == 0 || slices.Contains(classes, labels["class"]))
+			return cmp.Or(operations[operation], operation), len(classes) == 0 || slices.Contains(classes, labels["class"])
 		})
 	}}
 }
