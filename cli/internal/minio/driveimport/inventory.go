@@ -20,7 +20,7 @@ func (m *Import) inventory() (*serverimport.Inventory, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the users on MinIO's drive: %w", err)
 	}
-	all := &serverimport.Inventory{MinIO: true, IAM: users}
+	all := &serverimport.Inventory{MinIO: true, ConfigRead: true, IAM: users}
 	for _, b := range m.Survey.Buckets {
 		all.Buckets = append(all.Buckets, bucketOf(b))
 		if b.Strays > 0 {

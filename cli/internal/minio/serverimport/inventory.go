@@ -13,6 +13,8 @@ type Inventory struct {
 	Buckets []Bucket
 	// IAM is nil if it cannot be read. Set its Root, or root's service accounts are left out.
 	IAM *minioiam.Export
+	// ConfigRead says that the reader has seen the server's configuration, and Notes name what of it is lost.
+	ConfigRead bool
 	// Notes name what the reader could not read, or knows will not carry over.
 	Notes []Note
 }

@@ -197,7 +197,11 @@ func (p *plan) noteServer() {
 	if !p.source.MinIO {
 		return
 	}
-	note("its root key, temporary keys and configuration, such as identity providers, event destinations, tiers and KMS keys, are not copied")
+	if p.source.ConfigRead {
+		note("temporary keys are not copied")
+	} else {
+		note("its root key, temporary keys and configuration, such as identity providers, event destinations, tiers and KMS keys, are not copied")
+	}
 	if strings.TrimSpace(p.config[control.S3CORSOrigins]) == "" {
 		note("by default MinIO allows web pages of any origin; for the same, run: ais config cluster s3.cors_origins='*'")
 	}
