@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/replicamark"
 	"github.com/ais/ais/internal/validator"
 )
 
@@ -33,7 +34,7 @@ func (c *Caller) AllowNew(b *ais.Bucket, key string, a *ais.Attributes) error {
 func (c *Caller) allowNew(on Resource, a *ais.Attributes) error {
 	b := on.Bucket
 	c.wanted = a
-	if err := cmp.Or(c.Allow(PutObject, on), checkReachable(b, on.Key)); err != nil {
+	if err := cmp.Or(c.Allow(PutObject, on), checkReachable(b, on.Key), c.checkNotReturning(b, a)); err != nil {
 		return err
 	}
 	shares, err := c.shares(b, a)
@@ -60,6 +61,14 @@ func (c *Caller) allowNew(on Resource, a *ais.Attributes) error {
 		}
 	}
 	return nil
+}
+
+// checkNotReturning refuses a copy that a ring of replications brings back. It could undo a deletion.
+func (c *Caller) checkNotReturning(b *ais.Bucket, a *ais.Attributes) error {
+	if b.ReplicatesTo() == "" || c.fact("aws:useragent") != replicamark.Agent || !replicamark.Of(a).Passed(b) {
+		return nil
+	}
+	return ais.Errorf(ais.Invalid, "this copy has come from bucket %q, which still replicates: remove one destination of the ring, or send it with --resync", b.Name)
 }
 
 // shares reports whether an ACL grants access to anyone but the caller and the bucket's owner. It enforces the

@@ -2,6 +2,7 @@ package integration
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"net/http"
@@ -100,7 +101,7 @@ func TestPairedBuckets(t *testing.T) {
 		run  func(*testing.T)
 	}{{"history", p.history}, {"unseen locks", p.unseenLocks}, {"an early deletion", p.earlyDeletion},
 		{"both directions", p.bothDirections}, {"crossing expiry", p.crossingExpiry}, {"large objects", p.large}, {"an emptied destination", p.emptied}, {"loops", p.loops},
-		{"a shared policy", p.sharedPolicy}, {"expiry after a reversal", p.reversedExpiry}, {"an upgrade", p.upgrade}} {
+		{"a shared policy", p.sharedPolicy}, {"expiry after a reversal", p.reversedExpiry}, {"an upgrade", p.upgrade}, {"an unseen ring", p.unseenRing}} {
 		f.run(t, part.name, func(inner *testing.T) {
 			g.in(inner)
 			defer g.in(t)
@@ -456,4 +457,47 @@ func (p pairedSites) upgrade(*testing.T) {
 	e.flush("--prune deletes that", bucket)
 	e.flush("", bucket, "--prune")
 	e.wantSameVersions(bucket)
+}
+
+// unseenRing has two buckets replicate to each other through gateways that serve only S3. West's copy comes back late.
+func (p pairedSites) unseenRing(t *testing.T) {
+	const bucket = "unseen"
+	e, w := p.east, p.west
+	gateway := func(out http.ResponseWriter, r *http.Request, _ http.Handler) bool {
+		hidden := strings.HasSuffix(r.URL.Path, bucket+"/pairing")
+		if hidden {
+			http.NotFound(out, r)
+		}
+		return hidden
+	}
+	e.link.inject(gateway)
+	w.link.inject(gateway)
+	defer e.link.inject(nil)
+	defer w.link.inject(nil)
+	e.bind(bucket)
+	e.put(bucket, "old", "changed", "deleted")
+	e.flush("", bucket)
+	e.link.inject(func(out http.ResponseWriter, r *http.Request, next http.Handler) bool {
+		if strings.Contains(r.URL.Path, bucket) {
+			return importRefuse(out, http.StatusForbidden, "InvalidAccessKeyId")
+		}
+		return gateway(out, r, next)
+	})
+	e.put(bucket, "new", "changed")
+	e.want(204, bucket, "DELETE /@/deleted")
+	w.ais("bucket", "props", bucket, "replicate=second/"+bucket)
+	w.flush("were not replicated", bucket)
+	e.want(404, bucket, "HEAD /@/deleted")
+	want := replicateContents(t, e.local, bucket)
+	if len(want) != 1 || !strings.Contains(want[0], fmt.Sprintf("%.8x", sha256.Sum256([]byte("new")))) {
+		t.Errorf("east has %q, want its last write", want)
+	}
+	e.link.inject(gateway)
+	e.flush("", bucket)
+	w.flush("", bucket)
+	e.wantCopy(bucket, want)
+	w.wantCopy(bucket, want)
+	for _, s := range []pairedSite{e, w} {
+		s.ais("bucket", "props", bucket, "replicate=none")
+	}
 }

@@ -124,7 +124,7 @@ func (u *upload) sendWhole(ctx context.Context, p *piece) (Receipt, sums, error)
 	maps.Copy(header, u.Header)
 	maps.Copy(header, u.Conditions)
 	content := p.Content
-	if len(u.Conditions) > 0 { // a repeat could fail on the object that the first try has made
+	if len(u.Conditions) > 0 && u.Object == nil { // a repeat could fail on the object that the first try has made; a job looks again
 		content.Body = &stream{Reader: content.Body}
 	}
 	receipt, err := u.bucket.put(u.changing(ctx), u.Key, header, content)

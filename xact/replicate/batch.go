@@ -27,11 +27,11 @@ func (r *run) atHomes() bool { return r.Store != nil }
 func (r *run) newOrder(from rewind, again bool) order {
 	pass := r.task.Pass()
 	o := order{Job: pass.Job, Token: pass.Token, Index: uint64(r.env.State.View().Index()), Bucket: uint64(r.bucket.ID), Bound: uint64(r.bound),
-		DeletesAfter: r.DeletesAfter, Defer: r.atHomes()}
+		DeletesAfter: r.DeletesAfter, Defer: r.atHomes(), Overwrite: from.Overwrite, Adopt: from.Overwrite && option(r.task.Job, ParameterResync)}
 	if r.Mode != modeVersions {
 		return o
 	}
-	o.Peer, o.Mutual, o.Again, o.Overwrite = uint64(r.Peer), r.getsBack(), again, from.Overwrite
+	o.Peer, o.Mutual, o.Again = uint64(r.Peer), r.getsBack(), again
 	o.ReturnUpTo = r.DeletesAfter
 	if again {
 		o.ReturnUpTo = feed.End()

@@ -58,7 +58,7 @@ func (d destination) stat(ctx context.Context, name string) (*copied, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	return &copied{size: o.Size, etag: o.ETag, header: o.Header, mark: parseMark(o.Header.Get(markHeader))}, nil
+	return &copied{size: o.Size, etag: o.ETag, header: o.Header, mark: markOf(o.Header)}, nil
 }
 
 // remove deletes a copy, or one version of it unless version is "".
@@ -69,16 +69,13 @@ func (d destination) remove(ctx context.Context, name, version string) error {
 	return d.DeleteVersion(d.writing(ctx), d.key(name), version)
 }
 
-// retag gives a matching copy the tags of its object.
-func (d destination) retag(ctx context.Context, o *object) error {
+// hasTags reports whether a copy has the tags of its object.
+func (d destination) hasTags(ctx context.Context, o *object) (bool, error) {
 	have, err := d.Tags(ctx, d.key(o.Name), "")
-	switch {
-	case ais.NounOf(err) == remote.NounUnsupported && len(o.tags) == 0:
-		return nil
-	case err != nil || maps.Equal(have, o.tags):
-		return err
+	if ais.NounOf(err) == remote.NounUnsupported && len(o.tags) == 0 {
+		return true, nil
 	}
-	return d.SetTags(d.writing(ctx), d.key(o.Name), o.tags)
+	return maps.Equal(have, o.tags), err
 }
 
 // list returns the entries that follow a key in the order of the store, under their local keys. It ends with the first

@@ -16,6 +16,10 @@
 //
 // Each item is a hazard, and what protects against it.
 //
+//   - A client has written the key at the destination, as after a failover. Only an object with this bucket's mark is
+//     replaced or deleted, on the condition that it is still there, unless an operator resyncs or prunes.
+//   - A copy comes back through a ring that cannot be seen. It replaces nothing, by the same rule. If its key was deleted
+//     meanwhile, the bucket refuses it, because the mark names the buckets that it has passed.
 //   - An old tombstone outlives a lost object. The deletion must be newer than the copy's mark, and than the
 //     replication's first page.
 //   - Recovery gives an old tombstone a new stamp. A forced forget or detach, and force-new, change the feed's epoch or

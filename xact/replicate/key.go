@@ -3,15 +3,22 @@ package replicate
 import (
 	"cmp"
 	"context"
+	"net/http"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/feed"
+	"github.com/ais/ais/internal/replicamark"
 )
 
 // nounSkipped marks an outcome that a retry cannot change. The key is replicated again when it changes.
 const nounSkipped ais.Noun = "not-replicated"
 
 func skip(why string) error { return ais.NounErrorf(ais.Precondition, nounSkipped, "%s", why) }
+
+// skipForeign is the outcome for a key under which the destination has an object that is no copy. It may be the later write.
+func skipForeign(remedy string) error {
+	return skip("the destination has an object that this replication has not written, which was kept: " + remedy + " that")
+}
 
 // open returns the current object of a key, or nil if the cluster answers that there is none.
 func (s *sender) open(ctx context.Context, name string) (ais.ObjectReader, error) {
@@ -26,7 +33,7 @@ func (s *sender) open(ctx context.Context, name string) (ais.ObjectReader, error
 	return reader, err
 }
 
-// sync makes the copy of a key match its current object.
+// sync makes the copy of a key match its current object. It changes any other object only with Overwrite.
 func (s *sender) sync(ctx context.Context, it item) (err error) {
 	reader, err := s.open(ctx, it.Name)
 	if err != nil {
@@ -51,10 +58,15 @@ func (s *sender) sync(ctx context.Context, it item) (err error) {
 	if err != nil {
 		return err
 	}
-	if there != nil && o.matches(there) {
-		return cmp.Or(s.to.retag(ctx, o), s.hidden(ctx, it, false))
+	foreign := there != nil && !there.isOf(s.bucket, it.Name)
+	adopt := foreign && s.Adopt && !o.Attributes.Archive.IsStub()
+	if there != nil && o.matches(there) && !adopt {
+		return cmp.Or(s.retag(ctx, o, foreign), s.hidden(ctx, it, false))
 	}
-	if there != nil && o.mark.created.Less(s.created(there)) && !s.justifies(it, there) && !there.predates(o.Object) {
+	if foreign && !s.Overwrite {
+		return skipForeign("--resync replaces")
+	}
+	if there != nil && o.mark.Created.Less(s.created(there)) && !s.justifies(it, there) && !there.predates(o.Object) {
 		return skip("its copy is newer, and was kept: the bucket may have lost that version")
 	}
 	if err := s.mayUpload(o.Object); err != nil {
@@ -64,11 +76,26 @@ func (s *sender) sync(ctx context.Context, it item) (err error) {
 		return err
 	}
 	hidden := s.hidden(ctx, it, there == nil)
-	if err := s.upload(ctx, o, reader); err != nil {
+	if s.Overwrite { // the operator has asked for it, so no bucket that the object has passed may refuse it
+		o.mark.Via = nil
+	}
+	err = s.to.guarded(ctx, it.Name, there, func(guard http.Header) error { return s.upload(ctx, o, reader, guard) })
+	if err != nil {
 		return err
 	}
 	s.sent(o.Size)
 	return hidden
+}
+
+// retag gives a matching object of the destination the tags of its original.
+func (s *sender) retag(ctx context.Context, o *object, foreign bool) error {
+	if same, err := s.to.hasTags(ctx, o); err != nil || same {
+		return err
+	}
+	if foreign && !s.Overwrite {
+		return skipForeign("--resync replaces")
+	}
+	return s.to.SetTags(s.to.writing(ctx), s.to.key(o.Name), o.tags)
 }
 
 // syncAbsent deletes the copy of a key that has no object, if a deletion explains that.
@@ -86,7 +113,13 @@ func (s *sender) syncAbsent(ctx context.Context, it item) error {
 	if !s.justifies(it, there) {
 		return skip("its copy is newer than the deletion, and was kept: --prune deletes that")
 	}
-	if err := s.to.remove(ctx, it.Name, ""); err != nil {
+	if !there.isOf(s.bucket, it.Name) && !s.Overwrite {
+		return skipForeign("--prune deletes")
+	}
+	err = s.to.guarded(ctx, it.Name, there, func(guard http.Header) error {
+		return s.to.DeleteIf(s.to.writing(ctx), s.to.key(it.Name), guard.Get("If-Match"))
+	})
+	if err != nil {
 		return err
 	}
 	s.sent(0)
@@ -105,8 +138,8 @@ func (s *sender) witnessed(deletion ais.Stamp) bool {
 
 // created returns the stamp of the version that a copy was made of, or zero if it is not known to be of this bucket.
 func (s *sender) created(there *copied) ais.Stamp {
-	if there == nil || there.mark.source != sourceOf(s.bucket) {
+	if there == nil || there.mark.Source != replicamark.SourceOf(s.bucket) {
 		return ais.Stamp{}
 	}
-	return there.mark.created
+	return there.mark.Created
 }

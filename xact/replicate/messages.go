@@ -13,12 +13,13 @@ type order struct {
 
 	DeletesAfter [18]byte `msg:"deletes_after"` // a feed.Position
 	Defer        bool     `msg:"defer"`         // send no large object
+	Overwrite    bool     `msg:"overwrite"`     // undo what others have changed at the destination
+	Adopt        bool     `msg:"adopt"`         // replace equal objects too if they are no copies, so that later changes can
 
 	// The rest is for a paired bucket.
-	Peer      uint64 `msg:"peer"`
-	Mutual    bool   `msg:"mutual"` // the destination replicates to this bucket, directly or through others
-	Again     bool   `msg:"again"`  // the destination may have the versions, so their bytes wait until it asks
-	Overwrite bool   `msg:"overwrite"`
+	Peer   uint64 `msg:"peer"`
+	Mutual bool   `msg:"mutual"` // the destination replicates to this bucket, directly or through others
+	Again  bool   `msg:"again"`  // the destination may have the versions, so their bytes wait until it asks
 	// ReturnUpTo is the feed.Position up to which versions that came from the destination are offered too.
 	ReturnUpTo [18]byte `msg:"return_up_to"`
 }

@@ -104,9 +104,9 @@ func (z *item) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 13
+	// map header, size 14
 	// string "job"
-	o = append(o, 0x8d, 0xa3, 0x6a, 0x6f, 0x62)
+	o = append(o, 0x8e, 0xa3, 0x6a, 0x6f, 0x62)
 	o = msgp.AppendString(o, z.Job)
 	// string "token"
 	o = append(o, 0xa5, 0x74, 0x6f, 0x6b, 0x65, 0x6e)
@@ -136,6 +136,12 @@ func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 	// string "defer"
 	o = append(o, 0xa5, 0x64, 0x65, 0x66, 0x65, 0x72)
 	o = msgp.AppendBool(o, z.Defer)
+	// string "overwrite"
+	o = append(o, 0xa9, 0x6f, 0x76, 0x65, 0x72, 0x77, 0x72, 0x69, 0x74, 0x65)
+	o = msgp.AppendBool(o, z.Overwrite)
+	// string "adopt"
+	o = append(o, 0xa5, 0x61, 0x64, 0x6f, 0x70, 0x74)
+	o = msgp.AppendBool(o, z.Adopt)
 	// string "peer"
 	o = append(o, 0xa4, 0x70, 0x65, 0x65, 0x72)
 	o = msgp.AppendUint64(o, z.Peer)
@@ -145,9 +151,6 @@ func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 	// string "again"
 	o = append(o, 0xa5, 0x61, 0x67, 0x61, 0x69, 0x6e)
 	o = msgp.AppendBool(o, z.Again)
-	// string "overwrite"
-	o = append(o, 0xa9, 0x6f, 0x76, 0x65, 0x72, 0x77, 0x72, 0x69, 0x74, 0x65)
-	o = msgp.AppendBool(o, z.Overwrite)
 	// string "return_up_to"
 	o = append(o, 0xac, 0x72, 0x65, 0x74, 0x75, 0x72, 0x6e, 0x5f, 0x75, 0x70, 0x5f, 0x74, 0x6f)
 	o = msgp.AppendBytes(o, (z.ReturnUpTo)[:])
@@ -233,6 +236,18 @@ func (z *order) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Defer")
 				return
 			}
+		case "overwrite":
+			z.Overwrite, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Overwrite")
+				return
+			}
+		case "adopt":
+			z.Adopt, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Adopt")
+				return
+			}
 		case "peer":
 			z.Peer, bts, err = msgp.ReadUint64Bytes(bts)
 			if err != nil {
@@ -249,12 +264,6 @@ func (z *order) UnmarshalMsg(bts []byte) (o []byte, err error) {
 			z.Again, bts, err = msgp.ReadBoolBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Again")
-				return
-			}
-		case "overwrite":
-			z.Overwrite, bts, err = msgp.ReadBoolBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Overwrite")
 				return
 			}
 		case "return_up_to":
@@ -281,7 +290,7 @@ func (z *order) Msgsize() (s int) {
 	for za0001 := range z.Items {
 		s += z.Items[za0001].Msgsize()
 	}
-	s += 14 + msgp.ArrayHeaderSize + (18 * (msgp.ByteSize)) + 6 + msgp.BoolSize + 5 + msgp.Uint64Size + 7 + msgp.BoolSize + 6 + msgp.BoolSize + 10 + msgp.BoolSize + 13 + msgp.ArrayHeaderSize + (18 * (msgp.ByteSize))
+	s += 14 + msgp.ArrayHeaderSize + (18 * (msgp.ByteSize)) + 6 + msgp.BoolSize + 10 + msgp.BoolSize + 6 + msgp.BoolSize + 5 + msgp.Uint64Size + 7 + msgp.BoolSize + 6 + msgp.BoolSize + 13 + msgp.ArrayHeaderSize + (18 * (msgp.ByteSize))
 	return
 }
 

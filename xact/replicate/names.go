@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/replicamark"
 	"github.com/ais/ais/xact/remote"
 )
 
@@ -70,7 +71,7 @@ func (s *sender) copyOf(ctx context.Context, name string) (*copied, error) {
 	switch {
 	case refused(err):
 		foreign = ais.NounErrorf(ais.Invalid, nounForeignKey, "%w", err)
-	case there != nil && there.mark.source == sourceOf(s.bucket) && there.mark.key != digest(name):
+	case there != nil && there.mark.Source == replicamark.SourceOf(s.bucket) && there.mark.Key != replicamark.Digest(name):
 		foreign = ais.NounErrorf(ais.Invalid, nounForeignKey, "remote %q takes this key for another one, whose copy was kept: rename or delete the object", d.Remote())
 	default:
 		return there, err

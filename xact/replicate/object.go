@@ -2,22 +2,21 @@ package replicate
 
 import (
 	"cmp"
-	"crypto/sha256"
+	"crypto/md5"
 	"encoding/hex"
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/replicamark"
 	"github.com/ais/ais/xact/remote"
 )
 
 const (
 	metaPrefix       = "X-Amz-Meta-"
-	markName         = "ais-replica"
 	markHeader       = metaPrefix + "Ais-Replica"
 	encryptionHeader = "X-Amz-Server-Side-Encryption"
 	metadataMax      = 2048 // S3's limit on user metadata
@@ -25,58 +24,23 @@ const (
 	defaultType = "binary/octet-stream" // what S3 answers for an object without a type
 )
 
-// mark is the user metadata that tells what a copy was made of. Its text is the fields, joined by dots.
-type mark struct {
-	source  string    // identifies the bucket
-	created ais.Stamp // of the version, in hexadecimal
-	content string    // digest of its ETag, size and headers
-	tags    string    // digest of its tags when it was sent
-	etag    string    // that the upload has at a store that follows S3
-	key     string    // digest of its key
-}
-
-func (m mark) String() string {
-	return fmt.Sprintf("%s.%x.%s.%s.%s.%s", m.source, m.created[:], m.content, m.tags, m.etag, m.key)
-}
-
-// parseMark returns the zero mark for any other text.
-func parseMark(text string) mark {
-	f := strings.Split(text, ".")
-	if len(f) != 6 {
-		return mark{}
-	}
-	created, err := hex.DecodeString(f[1])
-	if err != nil || len(created) != len(ais.Stamp{}) {
-		return mark{}
-	}
-	return mark{f[0], ais.Stamp(created), f[2], f[3], f[4], f[5]}
-}
-
-func isCopy(o *ais.Object) bool {
-	return slices.ContainsFunc(o.Attributes.User, func(p ais.Pair) bool { return p.Name == markName && parseMark(p.Value).source != "" })
-}
-
-// digest hashes values. fmt prints maps in the order of their keys.
-func digest(values ...any) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q", values))
-	return hex.EncodeToString(sum[:8])
-}
-
-func sourceOf(b *ais.Bucket) string { return digest(fmt.Sprint(uint64(b.ID), b.CreatedUnix)) }
+func isCopy(o *ais.Object) bool { return replicamark.Of(&o.Attributes).Source != "" }
 
 // object is a local object as it travels.
 type object struct {
 	*ais.Object
 	header  http.Header // its metadata, without a mark
 	tags    map[string]string
-	mark    mark // without the ETag
-	ownCopy bool // its metadata has a mark of its own bucket
+	mark    replicamark.Mark // without the ETag
+	ownCopy bool             // its metadata has a mark of its own bucket
 }
 
 func describe(b *ais.Bucket, from *ais.Object) *object {
 	a := &from.Attributes
-	o := &object{Object: from, header: http.Header{}, tags: map[string]string{}}
-	for name, value := range map[string]string{"Content-Type": cmp.Or(a.ContentType, defaultType), "Cache-Control": a.CacheControl,
+	arrived := replicamark.Of(a)
+	o := &object{Object: from, header: http.Header{}, tags: map[string]string{}, ownCopy: arrived.Source == replicamark.SourceOf(b)}
+	cacheControl, _ := replicamark.Cut(a.CacheControl)
+	for name, value := range map[string]string{"Content-Type": cmp.Or(a.ContentType, defaultType), "Cache-Control": cacheControl,
 		"Content-Disposition": a.ContentDisposition, "Content-Encoding": a.ContentEncoding, "Content-Language": a.ContentLanguage,
 		"Expires": a.Expires, "X-Amz-Website-Redirect-Location": a.WebsiteRedirect} {
 		if value != "" {
@@ -84,19 +48,17 @@ func describe(b *ais.Bucket, from *ais.Object) *object {
 		}
 	}
 	for _, p := range a.User {
-		if p.Name == markName {
-			o.ownCopy = parseMark(p.Value).source == sourceOf(b)
-		} else {
+		if p.Name != replicamark.Name {
 			o.header.Add(metaPrefix+p.Name, p.Value)
 		}
 	}
 	for _, p := range a.Tags {
 		o.tags[p.Name] = p.Value
 	}
-	o.mark = mark{source: sourceOf(b), created: from.Created, tags: digest(o.tags), key: digest(from.Name),
-		content: digest(fmt.Sprint(a.ETag.String(), " ", from.Size, o.encrypted()), o.header)}
+	o.mark = replicamark.Mark{Source: replicamark.SourceOf(b), Created: from.Created, Size: from.Size, Via: arrived.Onward(b), Key: replicamark.Digest(from.Name),
+		Content: replicamark.Digest(fmt.Sprint(a.ETag.String(), " ", from.Size, o.encrypted()), o.header)}
 	if b.Paired() { // Created cannot be compared with the stamps of deletions
-		o.mark.created = from.Modified
+		o.mark.Created = from.Modified
 	}
 	return o
 }
@@ -125,16 +87,17 @@ func metadataSize(h http.Header) (size int) {
 	return size
 }
 
-// request returns the headers of an upload that is to get an ETag. Metadata that leaves no room goes without a mark.
+// request returns the headers of an upload that is to get an ETag. If the metadata leaves no room, the mark goes into Cache-Control.
 func (o *object) request(etag ais.ETag) http.Header {
 	h, m := encoded(o.header), o.mark
 	if metadataSize(h) > metadataMax { // the plain UTF-8 is shorter
 		h = o.header.Clone()
 	}
-	m.etag = etag.String()
+	m.ETag = etag.String()
 	h.Set(markHeader, m.String())
 	if metadataSize(h) > metadataMax {
 		h.Del(markHeader)
+		h.Set("Cache-Control", m.AppendTo(h.Get("Cache-Control")))
 	}
 	if o.encrypted() {
 		h.Set(encryptionHeader, "AES256")
@@ -154,7 +117,33 @@ type copied struct {
 	size   int64
 	etag   string
 	header http.Header
-	mark   mark
+	mark   replicamark.Mark
+}
+
+// markOf returns the mark among the headers of an object.
+func markOf(h http.Header) replicamark.Mark {
+	if text := h.Get(markHeader); text != "" {
+		return replicamark.Parse(text)
+	}
+	_, m := replicamark.Cut(h.Get("Cache-Control"))
+	return m
+}
+
+// isOf reports whether the object is a copy that the replication of a bucket has stored under this key. Clients that
+// copy or edit an object often keep its metadata, so the mark must also fit the key and the content.
+func (c *copied) isOf(b *ais.Bucket, name string) bool {
+	if c.mark.Source != replicamark.SourceOf(b) || c.mark.Key != replicamark.Digest(name) {
+		return false
+	}
+	resized := c.mark.Size >= 0 && c.mark.Size != c.size
+	rewritten := !c.encrypted() && isMD5(c.etag) && isMD5(c.mark.ETag) && c.etag != c.mark.ETag
+	return !resized && !rewritten
+}
+
+// isMD5 reports whether an ETag is that of an object without parts. Stores differ in those of the others.
+func isMD5(etag string) bool {
+	sum, err := hex.DecodeString(etag)
+	return err == nil && len(sum) == md5.Size
 }
 
 // encrypted reports whether the store has encrypted the copy, whose ETag then need not be an MD5.
@@ -174,7 +163,7 @@ func (o *object) matches(c *copied) bool {
 	switch {
 	case c.size != o.Size:
 		return false
-	case c.mark.source == o.mark.source && c.mark.content == o.mark.content && (c.etag == c.mark.etag || c.encrypted()):
+	case c.mark.Source == o.mark.Source && c.mark.Content == o.mark.Content && (c.etag == c.mark.ETag || c.encrypted()):
 		return true
 	case c.etag != o.Attributes.ETag.String() || o.encrypted() && !c.encrypted():
 		return false
@@ -188,5 +177,5 @@ func (o *object) matches(c *copied) bool {
 			theirs.Attributes.User = append(theirs.Attributes.User, ais.Pair{Name: strings.ToLower(user), Value: strings.Join(values, ",")})
 		}
 	}
-	return digest(encoded(describe(&ais.Bucket{}, &theirs).header)) == digest(encoded(o.header))
+	return replicamark.Digest(encoded(describe(&ais.Bucket{}, &theirs).header)) == replicamark.Digest(encoded(o.header))
 }

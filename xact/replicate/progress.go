@@ -105,7 +105,7 @@ type rewind struct {
 	Tries  int    `json:"tries,omitempty"`
 
 	Behind    int64 `json:"behind,omitempty"`    // the time of the oldest unsent change that it covers
-	Overwrite bool  `json:"overwrite,omitempty"` // as in siteorder.Terms
+	Overwrite bool  `json:"overwrite,omitempty"` // as in order
 	Refills   bool  `json:"refills,omitempty"`   // the destination may lack what it has once had
 }
 

@@ -37,6 +37,10 @@ type site struct {
 	header http.Header // of the copy; nil if there is none
 	body   []byte
 	fault  func(body []byte) []byte // changes an upload; nil from it breaks the connection
+
+	tagging       string // the Tag elements of the copy
+	afterHead     func() // is called once, under mu
+	lacksIfStatus int    // the answer to every condition; 0 if they work
 }
 
 func (s *site) View() *control.View      { return s.state.View() }
@@ -52,6 +56,10 @@ func (s *site) Open(context.Context, *ais.Bucket, string, *ais.VersionID) (ais.O
 func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if after := s.afterHead; after != nil && r.Method == http.MethodHead {
+		s.afterHead = nil
+		defer after()
+	}
 	body, err := io.ReadAll(r.Body)
 	switch query := r.URL.Query(); {
 	case err != nil:
@@ -63,8 +71,12 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case query.Has("uploads"):
 		_, _ = io.WriteString(w, "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>")
 	case query.Has("uploadId"): // under any key
+	case query.Has("tagging") && r.Method == http.MethodGet:
+		_, _ = io.WriteString(w, "<Tagging><TagSet>"+s.tagging+"</TagSet></Tagging>")
 	case query.Has("tagging"):
-		_, _ = io.WriteString(w, "<Tagging><TagSet/></Tagging>")
+		s.tagging = ""
+	case s.refusal(r.Header) != 0:
+		w.WriteHeader(s.refusal(r.Header))
 	case r.Method == http.MethodDelete:
 		s.header, s.body = nil, nil
 		w.WriteHeader(http.StatusNoContent)
@@ -80,11 +92,27 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusNotFound)
 		_, _ = io.WriteString(w, "<Error><Code>NoSuchKey</Code></Error>")
 	default:
-		w.Header().Set(markHeader, s.header.Get(markHeader))
+		for name, values := range s.header {
+			if strings.HasPrefix(name, metaPrefix) || name == "Cache-Control" || name == encryptionHeader || name == "Content-Type" {
+				w.Header()[name] = values
+			}
+		}
 		w.Header().Set("ETag", fmt.Sprintf("%x", md5.Sum(s.body)))
 		w.Header().Set("Last-Modified", "Mon, 02 Mar 2026 09:00:00 GMT")
 		_, _ = w.Write(s.body)
 	}
+}
+
+// refusal returns the status for a condition that fails, or 0.
+func (s *site) refusal(h http.Header) int {
+	match, absent := h.Get("If-Match"), h.Get("If-None-Match") == "*"
+	switch {
+	case match == "" && !absent:
+		return 0
+	case absent && s.header != nil, match != "" && match != fmt.Sprintf(`"%x"`, md5.Sum(s.body)):
+		return http.StatusPreconditionFailed
+	}
+	return s.lacksIfStatus
 }
 
 func newSite(t *testing.T) *site {

@@ -172,10 +172,13 @@ func (r *run) applyOptions(ctx context.Context) error {
 		}
 		r.DeletesAfter = feed.PositionOf(ais.Stamp{}, 1)
 		r.resync(true)
+	case r.pruning:
+		if err := mayPrune(r.task.Job, r.progress); err != nil { // this run may have found a loss
+			return err
+		}
+		r.resync(true)
 	case option(r.task.Job, ParameterResync):
 		r.resync(true)
-	case r.pruning && r.DataLost: // the destination may also lack objects, or have newer ones
-		r.resync(false)
 	case r.recheck && r.SkippedMore: // only a full pass finds the keys that the list does not name
 		r.resync(false)
 	}

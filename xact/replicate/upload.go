@@ -2,9 +2,11 @@ package replicate
 
 import (
 	"context"
+	"net/http"
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/replicamark"
 	"github.com/ais/ais/internal/sse"
 	"github.com/ais/ais/xact/remote"
 )
@@ -14,8 +16,8 @@ const singleMax = 64 << 20
 
 // upload sends one object, whose plain bytes r has. It keeps the parts of a multipart object if the store allows them, and
 // with them the ETag.
-func (s *sender) upload(ctx context.Context, o *object, r ais.ObjectReader) error {
-	t := remote.Transfer{Key: s.to.key(o.Name), Object: r, Size: o.Size, Parts: ownParts(r), Trace: s.to.trace,
+func (s *sender) upload(ctx context.Context, o *object, r ais.ObjectReader, guard http.Header) error {
+	t := remote.Transfer{Key: s.to.key(o.Name), Conditions: guard, Object: r, Size: o.Size, Parts: ownParts(r), Trace: s.to.trace,
 		Pace: func(bytes int64) error { return s.pace(ctx, bytes) }, Alive: s.checkBound}
 	if t.Parts != nil {
 		err := s.send(ctx, o, t, true)
@@ -66,7 +68,7 @@ func (s *sender) send(ctx context.Context, o *object, t remote.Transfer, sameLay
 	} else {
 		s.to.abortUploads(ctx, t.Key)
 	}
-	_, err = s.to.Send(ctx, t)
+	_, err = s.to.As(replicamark.Agent).Send(ctx, t)
 	return err
 }
 
