@@ -2,6 +2,7 @@ package ais
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -374,14 +375,13 @@ func (b *Bucket) CopyLimit() int64 {
 	return min(size, quota)
 }
 
-// BackendMaxAge returns for how long a copy is served without asking the remote. If copies do not expire it reports false.
-func (b *Bucket) BackendMaxAge() (age time.Duration, expires bool) {
-	text, ok := b.Properties[PropertyBackendMaxAge]
-	if !ok {
-		return 0, false
-	}
-	n, _ := strconv.ParseInt(text, 10, 64) // it was validated when it was set
-	return time.Duration(n) * time.Millisecond, true
+// BackendAgeUnlimited is the BackendMaxAge of a bucket that trusts its copies for ever.
+const BackendAgeUnlimited = math.MaxInt64 / time.Millisecond * time.Millisecond
+
+// BackendMaxAge returns for how long a copy is served without asking the remote. By default that is 0.
+func (b *Bucket) BackendMaxAge() time.Duration {
+	n, _ := strconv.ParseInt(b.Properties[PropertyBackendMaxAge], 10, 64) // it was validated if it was set
+	return time.Duration(n) * time.Millisecond
 }
 
 // CacheFigures count the work of a cached bucket.

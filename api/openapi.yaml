@@ -2723,7 +2723,7 @@ components:
         archive_state: {type: string, enum: [active, closing, cleanup_suspended]}
         backend: {type: string, description: "The `REMOTE/BUCKET[/PREFIX]` that the bucket caches."}
         backend_size: {type: integer, format: int64, description: The bytes of copies above which some are evicted. Absent if there is no limit.}
-        backend_max_age: {type: string, description: How long a copy is served without asking the backend. Absent if copies do not expire.}
+        backend_max_age: {type: string, description: "How long a copy is served without asking the backend: a duration, or `none` for no limit."}
         cache: {$ref: "#/components/schemas/CacheFigures"}
     Grant:
       type: object
@@ -3067,7 +3067,7 @@ components:
         owner: {type: string, description: "The name of the user who is to own the bucket, or PROVIDER:NAME. Requires `ais-admin:Administer`."}
         backend: {type: string, description: "Makes an empty bucket a cache of `REMOTE/BUCKET[/PREFIX]`; the empty string ends that once it has no copies. Requires `ais-admin:Administer`."}
         backend_size: {type: integer, format: int64, minimum: 0, description: "The bytes of copies above which some are evicted; 0 removes the limit. Requires `ais-admin:Administer`."}
-        backend_max_age: {type: string, description: "How long a copy is served without asking the backend, such as `10m`. `0s` asks on every read, and the empty string never. Requires `ais-admin:Administer`."}
+        backend_max_age: {type: string, description: "How long a copy is served without asking the backend, such as `10m`. `0s` or the empty string asks on every read, which is the default, and `none` never. Requires `ais-admin:Administer`."}
     Change:
       type: object
       additionalProperties: false

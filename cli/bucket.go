@@ -130,7 +130,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   archive        REMOTE/BUCKET[/PREFIX] or external: where lifecycle transitions move objects; off brings them back
   backend        REMOTE/BUCKET[/PREFIX] to make an empty bucket a cache of it, or none
   backend_size   bytes of copies above which some are evicted, such as 2Ti; 0 or none sets no limit
-  backend_max_age  how long a copy is served without asking the backend, such as 10m; none is forever
+  backend_max_age  how long a copy is served without asking the backend, such as 10m; 0s by default; none is forever
 
 Object Lock cannot be turned off again. A convert job applies a new policy to the stored objects: see
 'ais show job convert'.`,
@@ -207,7 +207,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 		case "backend":
 			change.Backend = unlessNone(value)
 		case "backend_max_age":
-			change.BackendMaxAge = unlessNone(value)
+			change.BackendMaxAge = &value
 		case "backend_size":
 			if change.BackendSize, err = parseQuota(key, value, userinput.Size); err != nil {
 				return change, err

@@ -22,7 +22,8 @@ import (
 func TestCachedBuckets(t *testing.T) {
 	t.Parallel()
 	rig := startCacheRig(t)
-	t.Run("moves", func(t *testing.T) { cacheHomeMoves(rig.newBucket(t, "moves", api.BucketChange{})) }) // alone: it changes the map
+	trusting := api.BucketChange{BackendMaxAge: new("none")}
+	t.Run("moves", func(t *testing.T) { cacheHomeMoves(rig.newBucket(t, "moves", trusting)) }) // alone: it changes the map
 	for name, run := range map[string]func(*cachedBucket){
 		"reads": cacheReads, "shared-fill": cacheSharesAFill, "ranges": cacheRanges, "damage": cacheDamage, "outage": cacheOutage,
 		"writes": cacheWrites, "write-during-fill": cacheWriteDuringFill, "uploads": cacheUploads, "encrypted": cacheEncrypted,
@@ -34,9 +35,13 @@ func TestCachedBuckets(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			run(rig.newBucket(t, name, api.BucketChange{}))
+			run(rig.newBucket(t, name, trusting))
 		})
 	}
+	t.Run("default", func(t *testing.T) {
+		t.Parallel()
+		cacheChecksByDefault(rig.newBucket(t, "default", api.BucketChange{}))
+	})
 }
 
 // cacheHomeMoves has new homes fill the old objects while the old home still sends new ones.

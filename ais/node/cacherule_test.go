@@ -166,3 +166,31 @@ func cacheSendsADeletesCondition(b *cachedBucket) {
 	b.want(412, b.s3("DELETE", "key", nil, "If-Match", b.etag("key")))
 	b.wantBody([]byte("newer"), b.far("GET", "key", nil))
 }
+
+// cacheChecksByDefault changes an object in the backend of a bucket that has no backend_max_age.
+func cacheChecksByDefault(b *cachedBucket) {
+	var content []byte
+	for _, n := range b.nodes {
+		content = b.seed("key", 100)
+		b.wantBody(content, b.send(n, "GET", "/default/key", nil))
+		b.awaitCopies("key")
+		b.wantBody(content, b.send(n, "GET", "/default/key", nil))
+	}
+	b.wantRequests("GET key", len(b.nodes))
+
+	b.set(func() { b.down = true })
+	b.want(503, b.s3("HEAD", "key", nil))
+	b.want(503, b.s3("GET", "key", nil))
+	b.set(func() { b.down = false })
+
+	b.want(200, b.far("PUT", "key?tagging", []byte(`<Tagging><TagSet><Tag><Key>k</Key><Value>v</Value></Tag></TagSet></Tagging>`)))
+	if got := b.wantBody(content, b.s3("GET", "key", nil)).Header.Get("X-Amz-Tagging-Count"); got != "1" {
+		b.t.Errorf("got %q tags, want 1", got)
+	}
+	b.awaitCopies("key")
+	mustSucceed(b.t, b.change(api.BucketChange{BackendMaxAge: new("none")}))
+	b.want(204, b.far("DELETE", "key", nil))
+	b.wantBody(content, b.s3("GET", "key", nil))
+	mustSucceed(b.t, b.change(api.BucketChange{BackendMaxAge: new("")}))
+	b.want(404, b.s3("GET", "key", nil))
+}

@@ -29,7 +29,7 @@ type Bucket struct {
 	// Archive is REMOTE/BUCKET/DIRECTORY or "external". ArchiveState is "active", "closing" or "cleanup_suspended".
 	Archive      string `json:"archive,omitempty"`
 	ArchiveState string `json:"archive_state,omitempty"`
-	// Backend is the REMOTE/BUCKET[/PREFIX] of a cached bucket. Without BackendMaxAge its copies do not expire. Cache is
+	// Backend is the REMOTE/BUCKET[/PREFIX] of a cached bucket. With the BackendMaxAge "none" its copies do not expire. Cache is
 	// set when one bucket is read.
 	Backend       string        `json:"backend,omitempty"`
 	BackendSize   int64         `json:"backend_size,omitempty"`
@@ -88,8 +88,8 @@ type BucketChange struct {
 	Archive *string `json:"archive,omitempty"`
 	// Owner is the name of a user. Only an administrator may change it.
 	Owner *string `json:"owner,omitempty"`
-	// Backend makes an empty bucket a cache, or with "" an ordinary bucket again. A BackendSize of 0 and a BackendMaxAge of ""
-	// remove the limit. Only an administrator may change them. Force skips the check that the backend can be listed.
+	// Backend makes an empty bucket a cache, or with "" an ordinary bucket again. A BackendSize of 0 and a BackendMaxAge of "none"
+	// remove the limit, and a BackendMaxAge of "" checks each read. Only an administrator may change them. Force skips the check that the backend can be listed.
 	Backend       *string `json:"backend,omitempty"`
 	BackendSize   *int64  `json:"backend_size,omitempty"`
 	BackendMaxAge *string `json:"backend_max_age,omitempty"`

@@ -3,6 +3,7 @@ package cache
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 	"strings"
 	"time"
 
@@ -58,11 +59,15 @@ func fresh(v *control.View, b *ais.Bucket, o *ais.Object) bool {
 	if !ok {
 		return true
 	}
-	age, expires := b.BackendMaxAge()
-	return m.source == sourceOf(v, b) && (!expires || time.Since(time.Unix(0, m.checked)).Abs() < age)
+	return m.source == sourceOf(v, b) && time.Since(time.Unix(0, m.checked)).Abs() < b.BackendMaxAge()
 }
 
 // same reports whether two descriptions are of one object of the remote. A change of metadata keeps the ETag, but not the time.
 func same(a, b *ais.Object) bool {
 	return a != nil && b != nil && a.Attributes.ETag == b.Attributes.ETag && a.Size == b.Size && a.ModifiedUnix == b.ModifiedUnix
+}
+
+// unchanged is same for a stored copy, which must also have the tags.
+func unchanged(now, held *ais.Object) bool {
+	return same(now, held) && slices.Equal(now.Attributes.Tags, held.Attributes.Tags)
 }

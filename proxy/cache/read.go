@@ -70,7 +70,7 @@ func (h *home) find(ctx context.Context, b *ais.Bucket, key string) (ais.ObjectR
 				return r, nil, nil
 			}
 			var now *ais.Object
-			if now, err = h.revalidate(ctx, b, r.Object()); same(now, r.Object()) {
+			if now, err = h.revalidate(ctx, b, r.Object()); unchanged(now, r.Object()) {
 				return r, nil, nil
 			}
 			if _ = r.Close(); err != nil { // nothing was read
@@ -94,7 +94,7 @@ func (h *home) Stat(ctx context.Context, b *ais.Bucket, key string, v *ais.Versi
 		return o, err
 	case err == nil:
 		now, err := h.revalidate(ctx, b, o)
-		if same(now, o) {
+		if unchanged(now, o) {
 			return o, nil
 		}
 		return now, err
@@ -122,16 +122,16 @@ func (h *home) revalidate(ctx context.Context, b *ais.Bucket, old *ais.Object) (
 	now, _, err := at.stat(ctx, old.Name)
 	switch {
 	case err != nil && !ais.IsKind(err, ais.NotFound):
-	case !same(now, old):
+	case !unchanged(now, old):
 		_ = h.drop(ctx, b, old.Name, old.Modified)
 	case trustsCopies(b):
-		_ = h.renew(ctx, at, old, now)
+		_ = h.renew(ctx, at, old)
 	}
 	return now, err
 }
 
 // renew records that the remote has confirmed a copy, so that all replicas serve it again.
-func (h *home) renew(ctx context.Context, at *backend, old, now *ais.Object) error {
+func (h *home) renew(ctx context.Context, at *backend, old *ais.Object) error {
 	_, err := h.Target.Amend(ctx, &ais.AmendRequest{Bucket: at.bucket, Name: old.Name, Change: func(o *ais.Object) (ais.Attributes, error) {
 		a := o.Attributes
 		m, ok := markOf(o)
@@ -139,7 +139,7 @@ func (h *home) renew(ctx context.Context, at *backend, old, now *ais.Object) err
 			return a, ais.Errorf(ais.Precondition, "the copy has changed")
 		}
 		m.source, m.checked = at.mark.source, at.mark.checked
-		a.Imported, a.Tags = m.encode(), now.Attributes.Tags
+		a.Imported = m.encode()
 		return a, nil
 	}})
 	return err

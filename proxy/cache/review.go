@@ -20,10 +20,7 @@ const (
 )
 
 // trustsCopies reports whether a bucket serves copies without asking the remote.
-func trustsCopies(b *ais.Bucket) bool {
-	age, expires := b.BackendMaxAge()
-	return age > 0 || !expires
-}
+func trustsCopies(b *ais.Bucket) bool { return b.BackendMaxAge() > 0 }
 
 // Review is Refresh for a read that has to outlast the remote. It keeps the copy if the remote is down.
 func (c *Cache) Review(ctx context.Context, b *ais.Bucket, key string) error {
@@ -55,7 +52,7 @@ func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string, patience 
 		at.patience = patience
 		now, _, err := at.current(ctx, key)
 		switch {
-		case err != nil || same(now, held) && slices.Equal(now.Attributes.Tags, held.Attributes.Tags):
+		case err != nil || unchanged(now, held):
 			return err
 		case f != nil:
 			if f.abandon(); !flow.Wait(ctx, f.settled) { // it may have stored its copy

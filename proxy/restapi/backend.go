@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
@@ -24,10 +23,30 @@ type Caches interface {
 const backendPrefixMax = 512
 
 func showMaxAge(b *ais.Bucket) string {
-	if age, expires := b.BackendMaxAge(); expires {
+	switch age := b.BackendMaxAge(); {
+	case !b.Cached():
+		return ""
+	case age == ais.BackendAgeUnlimited:
+		return "none"
+	default:
 		return control.FormatDuration(age)
 	}
-	return ""
+}
+
+// setMaxAge takes the empty text for the default, so that a form or a manifest that leaves the age out trusts no copy.
+func setMaxAge(b *ais.Bucket, text string) error {
+	delete(b.Properties, ais.PropertyBackendMaxAge)
+	age, err := userinput.Duration(text)
+	switch unlimited := userinput.Off(text); {
+	case text == "", unlimited && !b.Cached():
+		return nil
+	case unlimited:
+		age = ais.BackendAgeUnlimited
+	case err != nil:
+		return ais.Errorf(ais.Invalid, "backend_max_age %.40q: want a duration such as 10m, 0s to check on every read, or none to trust copies for ever", text)
+	}
+	b.Properties[ais.PropertyBackendMaxAge] = strconv.FormatInt(age.Milliseconds(), 10)
+	return nil
 }
 
 func cacheFigures(ctx context.Context, caches Caches, b *ais.Bucket) *api.CacheFigures {
@@ -68,15 +87,11 @@ func setBackend(c *api.BucketChange, r *http.Request, view *control.View, b *ais
 		}
 	}
 	if text := c.BackendMaxAge; text != nil {
-		if delete(properties, ais.PropertyBackendMaxAge); *text != "" {
-			age, err := userinput.Duration(*text)
-			if err != nil {
-				return ais.Errorf(ais.Invalid, "backend_max_age %.40q: want a duration such as 10m, 0s to check on every read, or none", *text)
-			}
-			properties[ais.PropertyBackendMaxAge] = strconv.FormatInt(int64(age/time.Millisecond), 10)
+		if err := setMaxAge(b, strings.TrimSpace(*text)); err != nil {
+			return err
 		}
 	}
-	if _, expires := b.BackendMaxAge(); !b.Cached() && (expires || b.BackendSize() > 0) {
+	if !b.Cached() && (properties[ais.PropertyBackendMaxAge] != "" || b.BackendSize() > 0) {
 		return ais.Errorf(ais.Invalid, "backend_size and backend_max_age need a backend, and bucket %q has none", b.Name)
 	}
 	return nil

@@ -366,7 +366,7 @@ func aistoreCached(t *testing.T, c, reader aistoreClient, s3 *raw) {
 	}
 	s3.makeBucket(t, "cached")
 	s3.want(t, 201, "", fmt.Sprintf(`POST /v1/remotes {"name":"store","url":%q,"access_key":%q,"secret_key":%q}`, backend.URL, backend.AccessKey, backend.SecretKey))
-	s3.want(t, 200, "", `PATCH /v1/buckets/cached {"backend":"store/source"}`)
+	s3.want(t, 200, "", `PATCH /v1/buckets/cached {"backend":"store/source","backend_max_age":"none"}`)
 	c.wantBody(t, 200, `GET buckets?provider=aws {"action":"list"}`, `[{"name":"cached","provider":"aws"}]`)
 	run := func(method, kind, value string) {
 		t.Helper()

@@ -37,7 +37,7 @@ func newCacheRig(t testing.TB, f *fleet) *cacheRig {
 	r.addRemote("minio", r.source.URL, r.source.AccessKey, r.source.SecretKey)
 	r.ais("bucket", "create", "cached")
 	eventually(t, hangMax, "the backend is set", func() error {
-		_, err := r.try("", "bucket", "props", "cached", "backend=minio/source/data")
+		_, err := r.try("", "bucket", "props", "cached", "backend=minio/source/data", "backend_max_age=none")
 		return err
 	})
 	return r
@@ -210,7 +210,7 @@ func TestCacheOfMinIO(t *testing.T) {
 		large = append(large, r.seed(fmt.Sprint("large-", i), 8<<20))
 	}
 	r.ais("bucket", "create", "single")
-	r.ais("bucket", "props", "single", "backend=minio/source/data", "policy=copies=1", "--force")
+	r.ais("bucket", "props", "single", "backend=minio/source/data", "backend_max_age=none", "policy=copies=1", "--force")
 	eachReplicated, eachSingle := r.outdate("cached", 48), r.outdate("single", 20)
 	var small [20][]byte
 	for i := range small {
@@ -342,7 +342,7 @@ func BenchmarkCacheCold(b *testing.B) {
 	defer link.Close()
 	r.addRemote("distant", link.URL, r.source.AccessKey, r.source.SecretKey)
 	r.ais("bucket", "create", "distant")
-	r.ais("bucket", "props", "distant", "backend=distant/source/data")
+	r.ais("bucket", "props", "distant", "backend=distant/source/data", "backend_max_age=none")
 	direct := importClient(b, link.Listener.Addr().String(), r.source.AccessKey, r.source.SecretKey)
 	b.Run("1Gbit", func(b *testing.B) {
 		if ratio := r.measureCold(b, "distant", direct); ratio > ratioMax {

@@ -93,7 +93,7 @@ func (d *releaseData) storeCache() {
 	far := d.far
 	compatCall("PUT /backend", "").must(d.t, newRaw(far))
 	d.configure("PUT /cached", "")
-	d.configure("PATCH /v1/buckets/cached", `{"backend": "far/backend", "backend_size": 1073741824}`)
+	d.configure("PATCH /v1/buckets/cached", `{"backend": "far/backend", "backend_size": 1073741824, "backend_max_age": "87600h"}`)
 	n := d.fleet.nodes[0]
 	for _, key := range []string{"copy", "placeholder"} {
 		compatCall("PUT /backend/"+key, string(value{key, 1, 3000}.bytes())).must(d.t, newRaw(far))

@@ -119,7 +119,7 @@ func (r *farRig) newBucket() string {
 
 func (r *farRig) newCache(far string) string {
 	name := r.newBucket()
-	r.ais("bucket", "props", name, "backend=far/"+far)
+	r.ais("bucket", "props", name, "backend=far/"+far, "backend_max_age=none")
 	return name
 }
 

@@ -116,11 +116,22 @@ func parseLocation(text string) (string, error) {
 }
 
 func parseMaxAge(text string) (string, error) {
-	if userinput.Off(text) {
+	if text == "" {
 		return "", nil
 	}
+	if userinput.Off(text) {
+		return "none", nil
+	}
 	age, err := userinput.Duration(text)
-	return control.FormatDuration(age.Truncate(time.Millisecond)), err
+	return unlessDefaultAge(control.FormatDuration(age.Truncate(time.Millisecond))), err
+}
+
+// unlessDefaultAge returns "" for the age of a cached bucket whose manifest names none.
+func unlessDefaultAge(age string) string {
+	if age == control.FormatDuration(0) {
+		return ""
+	}
+	return age
 }
 
 func parseArchive(text string) (string, error) {
@@ -162,7 +173,7 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 		r := &resource{name: b.Name, values: map[string]any{"policy": b.Policy, "min_copies": b.MinCopies, "versioning": b.Versioning,
 			"object_lock": b.ObjectLock, "feed": b.Feed, "replicate": strings.TrimSuffix(b.Replicate, "/"), "archive": archive, "archive_directory": b.Archive,
 			"quota_bytes": size(b.QuotaBytes), "quota_objects": b.QuotaObjects, "trim_slashes": b.TrimSlashes,
-			"backend": b.Backend, "backend_size": size(b.BackendSize), "backend_max_age": b.BackendMaxAge, "undo": b.Undo, "acls": b.ACLs}}
+			"backend": b.Backend, "backend_size": size(b.BackendSize), "backend_max_age": unlessDefaultAge(b.BackendMaxAge), "undo": b.Undo, "acls": b.ACLs}}
 		if b.Archive == "" || b.ArchiveState == "closing" {
 			r.values["archive"] = archiveOff
 		}
