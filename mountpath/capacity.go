@@ -3,6 +3,8 @@ package mountpath
 import (
 	"context"
 	"slices"
+
+	"github.com/ais/ais/mountpath/space"
 )
 
 // filesystem is the mountpaths that share their space.
@@ -68,4 +70,20 @@ func (s *Set) InService(reserve Reserve) (usable int64) {
 		usable += reserve.usable(f.size)
 	}
 	return usable
+}
+
+// Room returns the bytes that clients can still write to the enabled mountpaths of the main pool, or without one to the others.
+func (s *Set) Room() int64 {
+	room := map[Pool]int64{}
+	counted := map[string]bool{} // filesystems
+	for _, p := range s.Paths() {
+		if p.State() == Enabled && !counted[p.Filesystem()] {
+			counted[p.Filesystem()] = p.Filesystem() != ""
+			room[p.Pool()] += max(p.Space.Room(space.Client), 0)
+		}
+	}
+	if main, exists := room[Main]; exists {
+		return main
+	}
+	return room[Capacity]
 }

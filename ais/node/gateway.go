@@ -54,7 +54,6 @@ func (n *node) openGateway(g *group) (err error) {
 	n.disks.Sets = n.shards.Sets
 	n.disks.Reports = n.shards.Reports
 	n.openBuckets(g)
-	n.openEvents()
 	n.openMembers(g)
 	n.providers = identity.New(identity.Config{State: n.catchup.State(), Key: n.keys.Key, Now: n.state.Time.Now, Earliest: n.state.Time.Earliest, Log: n.log,
 		Network: n.machine.Network, Primary: func() bool { return n.state.View().Primary().Node == n.state.Self() }})
@@ -65,6 +64,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openBlock(g)
 	n.openDispatch()
 	n.openReports()
+	n.openEvents()
 	if err := n.openObserver(g); err != nil {
 		return err
 	}
@@ -180,7 +180,15 @@ func (n *node) openBuckets(g *group) {
 
 func (n *node) openEvents() {
 	n.journals = &watch.Targets{Self: n.dir.Record.Node, Map: n.state.Map, Network: n.network.ByID()}
-	n.events = events.NewEmitter(n.state, n.buckets, n.local, &n.journals.Own)
+	n.events = events.NewEmitter(n.state, n.buckets, n.local, &n.journals.Own, events.Gauge{Usage: n.rounds.Sum, List: n.everywhere.List, Room: n.room})
 	n.sender = events.NewSender(n.state, n.everywhere, n.machine.Network, n.machine.FS, n.log)
-	n.metrics.MustRegister(events.Metrics(n.sender))
+	n.metrics.MustRegister(events.Metrics(n.sender), n.events.Metrics())
+}
+
+// room implements events.Gauge.Room.
+func (n *node) room() int64 {
+	if n.dir.Disks == nil {
+		return 0
+	}
+	return n.dir.Disks.Room()
 }

@@ -103,6 +103,11 @@ func NewOutbox(c OutboxConfig) *Outbox { return &Outbox{config: c} }
 // Keep stores an event for every destination that is to be told of it. After an error the change that it is about must not be
 // acknowledged.
 func (o *Outbox) Keep(ctx context.Context, b *ais.Bucket, e Event) error {
+	return o.KeepFor(ctx, b, e, func(string) bool { return true })
+}
+
+// KeepFor is Keep for the destinations that takes accepts. It asks once for each event.
+func (o *Outbox) KeepFor(ctx context.Context, b *ais.Bucket, e Event, takes func(destination string) bool) error {
 	text := b.Properties[Property]
 	if text == "" {
 		return nil
@@ -120,6 +125,9 @@ func (o *Outbox) Keep(ctx context.Context, b *ais.Bucket, e Event) error {
 		if r.ofMinIO() {
 			told = append(told, r.destination())
 		}
+		if !takes(r.destination()) {
+			continue
+		}
 		body, err := json.Marshal(o.message(b, r, &e))
 		if err == nil {
 			err = o.put(ctx, r.destination(), placeOf(b, &e), body)
@@ -131,10 +139,22 @@ func (o *Outbox) Keep(ctx context.Context, b *ais.Bucket, e Event) error {
 	return nil
 }
 
-// Wants reports whether Keep would store an event of this name about a key.
-func (o *Outbox) Wants(b *ais.Bucket, name, key string) bool {
-	c, err := Parse([]byte(b.Properties[Property]))
-	return err == nil && slices.ContainsFunc(c.Rules, func(r Rule) bool { return r.wants(name, key) })
+// Destinations returns those for which Keep would store an event of this name about a key.
+func (o *Outbox) Destinations(b *ais.Bucket, name, key string) (ids []string) {
+	text := b.Properties[Property]
+	if text == "" {
+		return nil
+	}
+	c, err := Parse([]byte(text))
+	if err != nil {
+		return nil // Keep reports it
+	}
+	for i := range c.Rules {
+		if r := &c.Rules[i]; r.wants(name, key) {
+			ids = append(ids, r.destination())
+		}
+	}
+	return ids
 }
 
 // put stores the body of a request that is to be sent.

@@ -30,18 +30,28 @@ const (
 // Once a change is made, its event is stored even in the space kept for deletes. Unlimited events would take the space
 // that emptying the outbox needs, so after such an overdraft further changes are admitted first.
 
-// AdmitPut returns an error of kind Exhausted if the event of an upload has no room.
+// AdmitPut returns an error of kind Exhausted if the event of an upload has no room, or its destination has reached the cap.
 func (e *Emitter) AdmitPut(ctx context.Context, r *ais.PutRequest) error {
-	return e.admit(ctx, r.Bucket, putEvent(r), r.Name, nil)
+	return e.admitUpload(ctx, r.Bucket, putEvent(r), r.Name)
 }
 
 // AdmitComplete is AdmitPut for the completion of a multipart upload.
 func (e *Emitter) AdmitComplete(ctx context.Context, r *ais.CompleteRequest) error {
-	return e.admit(ctx, r.Bucket, notify.CreatedComplete, r.Name, nil)
+	return e.admitUpload(ctx, r.Bucket, notify.CreatedComplete, r.Name)
 }
 
-// AdmitDelete is AdmitPut for a delete. size returns the bytes of the version to delete, or 0. It is called only while
-// the outbox is full.
+func (e *Emitter) admitUpload(ctx context.Context, b *ais.Bucket, event, key string) error {
+	for _, destination := range e.outbox.Destinations(b, event, key) {
+		if e.cap.reached(ctx, destination) {
+			return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "too many events wait for %s: repair that destination, "+
+				"remove the notification rule, or give them up with 'ais rm --prefix %s/%[1]s/'", destination, notify.Bucket)
+		}
+	}
+	return e.admit(ctx, b, event, key, nil)
+}
+
+// AdmitDelete is AdmitPut for a delete, to which the cap does not apply. size returns the bytes of the version to delete,
+// or 0. It is called only while the outbox has no room.
 func (e *Emitter) AdmitDelete(ctx context.Context, r *ais.DeleteRequest, size func() int64) error {
 	marker := r.Version == nil && r.Bucket.Versioning != ais.VersioningOff
 	if marker {
@@ -52,7 +62,7 @@ func (e *Emitter) AdmitDelete(ctx context.Context, r *ais.DeleteRequest, size fu
 
 // admit waits while deliveries and vacuum can be expected to make room. frees is nil for a change that frees nothing.
 func (e *Emitter) admit(ctx context.Context, b *ais.Bucket, event, key string, frees func() int64) error {
-	for e.overdrawn.Load() > 0 && e.outbox.Wants(b, event, key) {
+	for e.overdrawn.Load() > 0 && len(e.outbox.Destinations(b, event, key)) > 0 {
 		switch err := e.probe(ctx); {
 		case err == nil:
 			e.overdrawn.Store(0)

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/nodestate"
@@ -37,6 +39,8 @@ type Emitter struct {
 	journal *watch.Journal
 	outbox  *notify.Outbox
 	objects Objects
+	cap     *backlogCap
+	dropped *prometheus.CounterVec // by destination
 
 	overdrawn   atomic.Int64              // events that took the space kept for deletes since the outbox last had room
 	overdrawnAt atomic.Pointer[time.Time] // of the last; set before overdrawn
@@ -44,11 +48,17 @@ type Emitter struct {
 }
 
 // NewEmitter returns an emitter that stores events as objects.
-func NewEmitter(state *nodestate.State, buckets Buckets, objects Objects, journal *watch.Journal) *Emitter {
+func NewEmitter(state *nodestate.State, buckets Buckets, objects Objects, journal *watch.Journal, gauge Gauge) *Emitter {
 	e := &Emitter{state: state, buckets: buckets, journal: journal, objects: objects}
+	e.cap = &backlogCap{Gauge: gauge, state: state, verdicts: map[string]verdict{}}
+	e.dropped = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ais_events_dropped_total",
+		Help: "Events of reads that were dropped, because too many events waited for the webhook or broker."}, []string{"webhook"})
 	e.outbox = notify.NewOutbox(notify.OutboxConfig{Node: state.Self(), Region: e.region, Bucket: e.outboxBucket, Here: e.isHome, Put: objects.PutWithoutEvent, Now: time.Now})
 	return e
 }
+
+// Metrics exports the count of dropped events.
+func (e *Emitter) Metrics() prometheus.Collector { return e.dropped }
 
 // Durable reports whether a bucket has notification rules.
 func (e *Emitter) Durable(b *ais.Bucket) bool { return b.Properties[notify.Property] != "" }
@@ -108,9 +118,15 @@ func (e *Emitter) CurrentDeleted(r *ais.DeleteRequest, done ais.DeleteResult, no
 	e.journal.Add(r.Bucket, event, time.Now())
 }
 
-// Accessed records a read. Watchers do not get it.
+// Accessed records a read. Watchers do not get it, nor does a destination that has reached the cap.
 func (e *Emitter) Accessed(ctx context.Context, b *ais.Bucket, event notify.Event) error {
-	return e.outbox.Keep(ctx, b, e.attributed(ctx, event))
+	return e.outbox.KeepFor(ctx, b, e.attributed(ctx, event), func(destination string) bool {
+		reached := e.cap.reached(ctx, destination)
+		if reached {
+			e.dropped.WithLabelValues(destination).Inc()
+		}
+		return !reached
+	})
 }
 
 // emit stores the event of an admitted change. An event that does not fit takes the space kept for deletes. The change has taken

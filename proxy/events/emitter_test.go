@@ -25,10 +25,11 @@ type rig struct {
 	*Emitter
 	cluster *nodetest.Cluster
 	journal watch.Journal
-	stored  []map[string]any // the records in the outbox
-	full    bool             // only the space kept for deletes is left
-	roomAt  time.Time        // when full ends by itself
-	probes  int              // in the outbox
+	stored  []map[string]any   // the records in the outbox
+	full    bool               // only the space kept for deletes is left
+	roomAt  time.Time          // when full ends by itself
+	probes  int                // in the outbox
+	backlog map[string]backlog // of each destination, beside stored
 	put     func(context.Context, *ais.PutRequest) (*ais.Object, error)
 }
 
@@ -67,7 +68,7 @@ func newRig(t *testing.T) *rig {
 		r.stored = append(r.stored, message.Records...)
 		return nil, err
 	}
-	r.Emitter = NewEmitter(n.State, control.NewBuckets(n, nil, time.Now), r, &r.journal)
+	r.Emitter = NewEmitter(n.State, control.NewBuckets(n, nil, time.Now), r, &r.journal, Gauge{Usage: r.usage, List: r.list, Room: func() int64 { return rigRoom }})
 	return r
 }
 
