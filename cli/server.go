@@ -90,7 +90,7 @@ func runServer(ctx context.Context, s Surroundings, in minioserver.Input) error 
 	if server.WideConsole {
 		log.Warn("the console's address also serves S3, with its public buckets, on all interfaces; give --console-address a host to prevent that")
 	}
-	around, lock, err := node.Hold(cfg, node.Surroundings{Log: log, Announce: terminalOf(s), Version: thisBuild().Version, Plan: &server.Plan})
+	around, lock, err := node.Hold(cfg, node.Surroundings{Log: log, Announce: terminalOf(s), Version: thisBuild().Version, Plan: &server.Plan, ProbedOnPublicPort: true})
 	if err != nil {
 		return err
 	}

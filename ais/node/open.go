@@ -187,7 +187,8 @@ func (n *node) openCluster(g *group) error {
 func (n *node) openObjects(g *group) (err error) {
 	var t *target.Target
 	if n.dir.Disks != nil {
-		if t, err = n.openTarget(g.ctx); err != nil {
+		n.answerProbesDuring(g.ctx, func() { t, err = n.openTarget(g.ctx) })
+		if err != nil {
 			return err
 		}
 	}

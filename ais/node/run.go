@@ -70,6 +70,9 @@ type Surroundings struct {
 	Machine *machine.Machine
 	// Plan is what the cluster must have before the public port opens. It may be nil.
 	Plan *provision.Plan
+	// ProbedOnPublicPort has that port pass liveness probes during a slow start. Otherwise it stays closed, so that clients
+	// go to another node at once.
+	ProbedOnPublicPort bool
 	// Greeter may be nil.
 	Greeter Greeter
 }

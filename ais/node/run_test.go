@@ -80,7 +80,7 @@ func launch(t *testing.T, cfg Config, s Surroundings) *running {
 	var ctx context.Context
 	ctx, r.cancel = context.WithCancel(context.Background())
 	go func() {
-		r.ended <- Run(ctx, cfg, Surroundings{Log: s.Log, Machine: s.Machine, Announce: r.said, Version: "test", Heap: &r.heap})
+		r.ended <- Run(ctx, cfg, Surroundings{Log: s.Log, Machine: s.Machine, Announce: r.said, Version: "test", Heap: &r.heap, ProbedOnPublicPort: s.ProbedOnPublicPort})
 	}()
 	return r
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/ais/ais/internal/trace"
 )
 
-// Config is the limits of the public port. Every limit has a named reaction.
+// Config is the limits of the public port. Every limit has a named reaction. Health probes pass Connections, Requests, Admit and Share.
 type Config struct {
 	// Domains are those under which virtual-host requests come ("s3.example.com"): a request whose
 	// Host is <bucket>.<one of them> is always S3. None: only path style is known.
 	Domains []string
-	// CurrentDomains replaces Domains if it is set. It is called for every request whose path is below /v1.
+	// CurrentDomains replaces Domains if it is set. It is called for every request whose path is below /v1 or that of a probe.
 	CurrentDomains func() []string
 	// TrustedProxies returns the peers whose forwarding headers count. It is called for every request. Nil: none.
 	TrustedProxies func() []netip.Prefix

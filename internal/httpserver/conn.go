@@ -46,6 +46,8 @@ type conn struct {
 	linger  bool // the client may still be sending when the connection is closed
 	broken  bool // a read failed: nothing sensible can follow
 
+	overLimit bool // it is beyond Config.Connections, and serves only one probe
+
 	interrupted atomic.Bool // Body.Interrupt has set a deadline in the past
 
 	// Shared with the watch.

@@ -70,7 +70,7 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 	if f.unusual {
 		keepSent(&ctx.Request.Header)
 	}
-	if f.close || s.draining.Load() {
+	if f.close || c.overLimit || s.draining.Load() {
 		ctx.SetConnectionClose()
 	}
 	r := &c.request
@@ -84,16 +84,17 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 	if s.config.Observe != nil {
 		r.observed = s.config.Observe(ctx, r.door == doorAPI)
 	}
+	limited := !s.isProbe(ctx, f)
 	switch {
 	case f.refusal != 0:
 		s.errorReply(&ctx.Response, c, f.refusal, f.complain)
-	case s.inFlight.Load() > int64(s.config.Requests):
+	case limited && (c.overLimit || s.inFlight.Load() > int64(s.config.Requests)):
 		r.Fail(trace.Failure{Cause: trace.Overloaded})
 		s.errorReply(&ctx.Response, c, fasthttp.StatusServiceUnavailable, "too many requests in flight")
-	case s.config.Admit != nil && !s.config.Admit(s.inFlight.Load()):
+	case limited && s.config.Admit != nil && !s.config.Admit(s.inFlight.Load()):
 		r.Fail(trace.Failure{Cause: trace.Overloaded})
 		s.errorReply(&ctx.Response, c, fasthttp.StatusServiceUnavailable, "too many requests in flight for the node's memory budget")
-	case s.config.Share != nil && !s.takeTurn(ctx, c):
+	case limited && s.config.Share != nil && !s.takeTurn(ctx, c):
 	case r.door == doorAPI:
 		if s.config.KeepAliveAPI != nil {
 			c.keepAlive(&ctx.Request.Header, s.config.KeepAliveAPI(ctx))
@@ -219,9 +220,14 @@ func writeError(reply *fasthttp.Response, word ErrorBody, id []byte, status int,
 // whatever it is.
 func (s *Server) doorOf(target, host []byte) door {
 	path, _ := splitTarget(target)
-	if len(path) < 3 || string(path[:3]) != "/v1" || len(path) > 3 && path[3] != '/' {
+	if len(path) < 3 || string(path[:3]) != "/v1" || len(path) > 3 && path[3] != '/' || s.isBucketHost(host) {
 		return doorS3
 	}
+	return doorAPI
+}
+
+// isBucketHost reports whether a Host header names a bucket.
+func (s *Server) isBucketHost(host []byte) bool {
 	domains := s.config.Domains
 	if s.config.CurrentDomains != nil {
 		domains = s.config.CurrentDomains()
@@ -229,10 +235,10 @@ func (s *Server) doorOf(target, host []byte) door {
 	for _, d := range domains {
 		host := hostName(string(host))
 		if cut := len(host) - len(d); cut > 1 && host[cut-1] == '.' && strings.EqualFold(host[cut:], d) {
-			return doorS3
+			return true
 		}
 	}
-	return doorAPI
+	return false
 }
 
 // hostName is a Host header without its port.

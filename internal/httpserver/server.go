@@ -153,12 +153,16 @@ func (s *Server) accept(ctx context.Context, ln net.Listener, served *sync.WaitG
 // refusingMax bounds the connections over the limit that are kept open to deliver their 503.
 const refusingMax = 16
 
+// probeTime is how long a probe may keep one of those.
+const probeTime = 5 * time.Second
+
 // turnAway refuses a connection over the limit without blocking: with TLS, a write first waits for the client's handshake.
+// It serves one that begins with a probe.
 func (s *Server) turnAway(c *conn, served *sync.WaitGroup) {
 	const reply = "HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"
-	s.metrics.turnedAway.Add(1)
 	_ = c.SetDeadline(time.Now().Add(lingerTime))
 	if s.refusing.Load() >= refusingMax {
+		s.metrics.turnedAway.Add(1)
 		if c.tcp != nil {
 			_, _ = c.tcp.Write([]byte(reply)) // fits in the empty socket buffer
 		}
@@ -168,6 +172,14 @@ func (s *Server) turnAway(c *conn, served *sync.WaitGroup) {
 	s.refusing.Add(1)
 	served.Go(func() {
 		defer s.refusing.Add(-1)
+		if c.beginsWithProbe() {
+			c.overLimit = true
+			_ = c.SetDeadline(time.Now().Add(probeTime))
+			_ = s.http.ServeConn(c) // it ends in an error whenever a client goes away
+			return
+		}
+		s.metrics.turnedAway.Add(1)
+		_ = c.SetDeadline(time.Now().Add(lingerTime))
 		_, err := c.Write([]byte(reply))
 		c.linger = err == nil
 		_ = c.Close()

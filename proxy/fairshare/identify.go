@@ -44,8 +44,7 @@ func identify(v *auth.Verifier, ctx *fasthttp.RequestCtx, api bool) string {
 	case err == nil && id.User != nil:
 		return id.User.Name
 	}
-	switch string(path) {
-	case "/_healthz", "/_readyz", "/minio/health/live", "/minio/health/ready", "/minio/health/cluster", "/minio/health/cluster/read", "/v1/join":
+	if httpserver.IsProbePath(path) || string(path) == "/v1/join" {
 		return ""
 	}
 	return anonymous

@@ -70,7 +70,7 @@ const page = `<!doctype html>
 
 func (p *progress) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
-	if r.URL.Path == "/minio/health/live" || r.URL.Path == "/_healthz" {
+	if httpserver.IsLivenessPath(r.URL.Path) {
 		return
 	}
 	kind, format := "application/xml", "<Error><Code>ServiceUnavailable</Code><Message>%s</Message></Error>"
