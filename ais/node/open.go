@@ -152,6 +152,7 @@ func (n *node) openCluster(g *group) error {
 	if err := n.member.Enter(g.ctx, func(id *clusterca.Identity) error { return n.startEndpoint(g, id) }); err != nil {
 		return err
 	}
+	g.start("calls to stopped nodes", controlPhase, func(ctx context.Context) error { return n.state.CutCallsToStopped(ctx, n.network) })
 	g.start("link probes", controlPhase, n.prober.Run)
 	n.state.Time.Compare(g.ctx) // before the node dates anything
 	g.start("cluster time", controlPhase, n.state.Time.Run)

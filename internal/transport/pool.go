@@ -56,6 +56,7 @@ const (
 type dialed struct {
 	net.Conn
 	peer   Peer
+	calls  bool      // it is a trunk, or in a pool for calls; guarded by client.mu
 	since  time.Time // idle since then
 	reader *bufio.Reader
 	writer *bufio.Writer
@@ -98,7 +99,7 @@ func (e *Endpoint) borrow(ctx context.Context, what errand) (*lease, error) {
 		e.part(what, p)
 		return nil, contextError(ctx, to.String())
 	}
-	d, err := e.obtain(ctx, to, p)
+	d, err := e.obtain(ctx, what, p)
 	if err != nil {
 		<-p.slots
 		e.part(what, p)
@@ -108,7 +109,7 @@ func (e *Endpoint) borrow(ctx context.Context, what errand) (*lease, error) {
 }
 
 // obtain takes an idle connection, waits for one, or makes one.
-func (e *Endpoint) obtain(ctx context.Context, to Address, p *pool) (*dialed, error) {
+func (e *Endpoint) obtain(ctx context.Context, what errand, p *pool) (*dialed, error) {
 	d, wait := e.takeIdle(p)
 	if wait != nil {
 		d = e.await(ctx, p, wait)
@@ -117,7 +118,10 @@ func (e *Endpoint) obtain(ctx context.Context, to Address, p *pool) (*dialed, er
 		return d, nil
 	}
 	defer e.dialEnded(p)
-	return e.dial(ctx, to)
+	if what.passed {
+		return e.dial(ctx, what.to)
+	}
+	return e.dialForCalls(ctx, what.to)
 }
 
 // await gives the connection that wait brings, or nil: then the caller is counted as one that makes its own.
@@ -290,6 +294,40 @@ func (e *Endpoint) dial(ctx context.Context, to Address) (*dialed, error) {
 	}
 	e.conns[d] = struct{}{}
 	return d, nil
+}
+
+// dialForCalls is dial for a connection that CutCalls closes.
+func (e *Endpoint) dialForCalls(ctx context.Context, to Address) (*dialed, error) {
+	d, err := e.dial(ctx, to)
+	if err != nil {
+		return nil, err
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	d.calls = true
+	return d, nil
+}
+
+// CutCalls makes the calls that wait for a node Unavailable. A later call needs a new connection, so it reaches the node
+// if that runs, and otherwise fails within Config.DialTimeout. Streams and the requests of Do go on.
+func (e *Endpoint) CutCalls(node ais.NodeID) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for d := range e.conns {
+		if d.calls && d.peer.Node == node {
+			cut(d.Conn) // its user hangs up
+		}
+	}
+	for what, p := range e.pools {
+		p.idle = slices.DeleteFunc(p.idle, func(d *dialed) bool {
+			isCut := d.calls && d.peer.Node == node
+			if isCut {
+				delete(e.conns, d)
+			}
+			return isCut
+		})
+		e.dropEmpty(what, p)
+	}
 }
 
 // hangUp closes a connection.

@@ -93,7 +93,7 @@ func (e *Endpoint) runTrunk(ctx context.Context, t *trunk, to Address) {
 
 // openTrunk returns the connection, or nil.
 func (e *Endpoint) openTrunk(ctx context.Context, to Address) *dialed {
-	d, err := e.dial(ctx, to)
+	d, err := e.dialForCalls(ctx, to)
 	if err != nil {
 		return nil
 	}

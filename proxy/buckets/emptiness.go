@@ -47,7 +47,7 @@ func NewEmptiness(state *nodestate.State, network rpc.Caller, own Quiescer, obje
 	return &Emptiness{state: state, network: network, own: own, objects: objects}
 }
 
-// A target that does not answer is asked again every retryPause, for at most retryTime: it returns, or is marked down.
+// A target that does not answer is asked again every retryPause, for retryTime after the first failure: it returns, or is marked down.
 const (
 	retryPause = 100 * time.Millisecond
 	retryTime  = 10 * time.Second
@@ -55,10 +55,14 @@ const (
 
 // Empty implements control.Emptiness. It fails if a serving target does not answer within retryTime.
 func (c *Emptiness) Empty(ctx context.Context, b *ais.Bucket) (bool, error) {
-	for began := time.Now(); ; {
+	var began time.Time
+	for {
 		empty, err := c.askAll(ctx, b)
 		if err == nil && empty {
 			return c.listsNothing(ctx, b)
+		}
+		if began.IsZero() { // the first call may have waited until a frozen target was marked down
+			began = time.Now()
 		}
 		temporary := ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.StaleMap) || ais.IsKind(err, ais.Canceled)
 		if !temporary || time.Since(began) >= retryTime {
