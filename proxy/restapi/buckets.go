@@ -107,6 +107,7 @@ func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	warn(w, policyLimits(h.config.State.View(), b)...)
+	warn(w, h.misfitWarnings(r.Context(), h.config.State.View(), b)...)
 	if in.Policy != "" && tolerance.Promise(h.config.State.View().Policy(b)) == 0 {
 		warn(w, fmt.Sprintf("with %s, bucket %s loses data when any one disk fails", in.Policy, b.Name))
 	}
@@ -222,6 +223,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		warnings, err := policyCost(view, old, &b, in.Force)
 		if err != nil {
 			return err
+		}
+		if b.Policy != old.Policy {
+			warnings = append(warnings, h.misfitWarnings(r.Context(), view, &b)...)
 		}
 		if err := h.checkFitsMainPool(r.Context(), view, old, &b, in.Force); err != nil {
 			return err

@@ -257,7 +257,7 @@ func (s *survey) notes(view *control.View) []string {
 	if m.Settled() == 0 {
 		note("no map has settled yet in generation %d, which was started by force-new", m.Generation())
 	}
-	return append(notes, slices.Concat(s.settling(view), s.copies(view), s.poolNotes(view), s.shortfallNotes(view), s.soleVoter(m))...)
+	return append(notes, slices.Concat(s.settling(view), s.copies(view), s.poolNotes(), s.misfitNotes(view), s.shortfallNotes(view), s.soleVoter(m))...)
 }
 
 // getMap answers with the map that a node goes by, whole: this node's, or that of the one that is

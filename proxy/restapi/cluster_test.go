@@ -186,6 +186,12 @@ func TestClusterInTrouble(t *testing.T) {
 			s.fleet.propose(t, control.ClusterLevel{Level: control.Level})
 			s.fleet.unready = 100
 		}, api.StateDegraded, "node " + nodeB.String() + " does not serve objects yet: slots are being taken over"},
+		"a code that does not fit": {func(t *testing.T, s *service) {
+			status, header, _ := s.raw(t, "POST", "/v1/buckets", `{"name": "coded", "policy": "ec=4+2"}`, nil)
+			if got := strings.Join(header.Values(api.HeaderWarning), "\n"); status != 201 || !strings.Contains(got, "change the policy to copies=2") {
+				t.Errorf("got %d and the warnings %q, want a policy that fits", status, got)
+			}
+		}, api.StateOK, "too few disks or nodes for ec=4+2"},
 		"a short takeover": {func(_ *testing.T, s *service) { s.fleet.unready = 1 }, api.StateOK, ""},
 		"a node that is down": {func(t *testing.T, s *service) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")

@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/plural"
-	"github.com/ais/ais/target/erasure/spread"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -178,40 +177,12 @@ func withoutMainPool(node ais.NodeID) string {
 	return fmt.Sprintf("node %s has no main disk in service, so its capacity disks hold its indexes and new objects. Attach or enable a main disk", node)
 }
 
-// poolNotes says where the pools are too small. It is empty in a cluster without capacity disks.
-func (s *survey) poolNotes(view *control.View) (notes []string) {
-	var nodes []spread.Node
-	anyPooled := false
-	complete := true
+// poolNotes names the nodes that have only capacity disks.
+func (s *survey) poolNotes() (notes []string) {
 	for _, n := range s.nodes {
-		if !n.Member() {
-			continue
-		}
-		if n.State != cmap.Alive || n.report == nil || len(n.report.Mountpaths) == 0 {
-			complete = false
-			continue
-		}
-		disks := n.report.Mountpaths
-		anyPooled = anyPooled || pooled(disks)
-		nodes = append(nodes, spread.Empty(n.ID, countEnabled(shardPool(disks))))
-		if pooled(disks) && enabledMain(disks) == 0 {
+		answers := n.Member() && n.State == cmap.Alive && n.report != nil
+		if answers && pooled(n.report.Mountpaths) && enabledMain(n.report.Mountpaths) == 0 {
 			notes = append(notes, withoutMainPool(n.ID))
-		}
-	}
-	if !anyPooled || !complete {
-		return notes
-	}
-	seen := map[ais.Policy]bool{}
-	for _, b := range view.Buckets() {
-		policy := view.Policy(b)
-		if policy.Data == 0 || seen[policy] {
-			continue
-		}
-		seen[policy] = true
-		if _, err := spread.PlaceNew(view.Map(), ais.MakeSetID(1, policy.Data, policy.Parity), nodes); err != nil {
-			notes = append(notes, fmt.Sprintf("too few capacity disks for %s: each of its %d shards needs one, evenly over the nodes. "+
-				"New objects get a narrower code or stay replicated, which takes more space. Add capacity disks, or change the policy",
-				policy, policy.Data+policy.Parity))
 		}
 	}
 	return notes
