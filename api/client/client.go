@@ -172,11 +172,11 @@ func (c *Client) follow(ctx context.Context, k *call, resp *http.Response, sent 
 	}
 	r.URL, r.Host = to, ""
 	resp, err = c.exchange(r, k, sent)
-	if err == nil && resp.StatusCode != http.StatusTemporaryRedirect || ctx.Err() != nil {
+	if err == nil && resp.StatusCode != http.StatusTemporaryRedirect && !refusesScheme(resp) || ctx.Err() != nil {
 		return resp, sent, err
 	}
 	if err == nil {
-		closeBody(resp) // from one to the next: the map is changing
+		closeBody(resp) // the map is changing, or only some nodes have HTTPS
 	}
 	if !rewind(ctx, k.body, sent) {
 		return nil, sent, again
@@ -188,6 +188,11 @@ func (c *Client) follow(ctx context.Context, k *call, resp *http.Response, sent 
 	}
 	direct.query.Set("redirect", "false")
 	return c.send(ctx, &direct)
+}
+
+// refusesScheme reports whether a reply is that of an HTTPS port to plain HTTP. Every other reply of a node has a request id.
+func refusesScheme(resp *http.Response) bool {
+	return resp.StatusCode == http.StatusBadRequest && resp.Header.Get("X-Amz-Request-Id") == ""
 }
 
 // send signs a call and sends it to the endpoint. The body that it was sent with is nil where the call
