@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -22,7 +23,7 @@ s3://BUCKET/FOLDER or ais://BUCKET/FOLDER. Only files and objects that are missi
 even if the one at the destination is newer. Links and devices are skipped.
 
 With --delete, whatever exists only at the destination is deleted after all copies have succeeded.
-Nothing is changed if the source does not exist or either side cannot be listed completely.`,
+Nothing is changed if the source is missing or empty, or either side cannot be listed completely.`,
 		Example: `  ais sync ./site s3://www
   ais sync --delete --dry-run s3://pictures/holiday ./photos
   ais sync s3://docs s3://archive/docs`,
@@ -82,6 +83,9 @@ func (s *syncer) run(ctx context.Context) error {
 		}
 	}
 	plan := planSync(source, destination, s.from.local(), s.to.local())
+	if s.delete && len(plan.extra) > 0 && !slices.ContainsFunc(source, isContent) { // a disk that is not mounted looks like this
+		return ais.Errorf(ais.Precondition, "nothing was changed: the source is empty, so --delete would empty the destination; use 'ais rm -r' or rm to do that")
+	}
 	if err := s.open(); err != nil {
 		return err
 	}
@@ -90,6 +94,8 @@ func (s *syncer) run(ctx context.Context) error {
 		return s.apply(ctx, &plan, b, add)
 	})
 }
+
+func isContent(it item) bool { return it.kind == plainItem }
 
 func (s *syncer) listSource(ctx context.Context) ([]item, error) {
 	if s.from.local() {
