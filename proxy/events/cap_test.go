@@ -41,6 +41,12 @@ func (r *rig) list(_ context.Context, q *ais.ListRequest) (*ais.ListPage, error)
 	return page, nil
 }
 
+func (r *rig) read(ctx context.Context, b *ais.Bucket) error {
+	r.reading = true
+	defer func() { r.reading = false }()
+	return r.Accessed(ctx, b, notify.Created(notify.AccessedGet, &ais.Object{}))
+}
+
 func (r *rig) droppedEvents(t *testing.T) (sum int) {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(r.Metrics())
@@ -90,7 +96,7 @@ func TestADestinationAtTheCapStopsOnlyItsOwnUploads(t *testing.T) {
 				r.AdmitDelete(ctx, deletion, nil),
 				r.Deleted(ctx, deletion, ais.DeleteResult{}),
 				r.Put(ctx, &ais.PutRequest{Bucket: watched}, &ais.Object{}), // it was admitted earlier
-				r.Accessed(ctx, watched, notify.Created(notify.AccessedGet, &ais.Object{})),
+				r.read(ctx, watched),
 			} {
 				if err != nil {
 					t.Errorf("%s: %v", step.name, err)

@@ -28,6 +28,7 @@ type rig struct {
 	stored  []map[string]any   // the records in the outbox
 	full    bool               // only the space kept for deletes is left
 	roomAt  time.Time          // when full ends by itself
+	reading bool               // the event is of a read, which gets no space that clients cannot have
 	probes  int                // in the outbox
 	backlog map[string]backlog // of each destination, beside stored
 	put     func(context.Context, *ais.PutRequest) (*ais.Object, error)
@@ -47,7 +48,7 @@ func newRig(t *testing.T) *rig {
 	r := &rig{cluster: nodetest.New(t, 3)}
 	n := r.cluster.Nodes[0]
 	r.put = func(ctx context.Context, p *ais.PutRequest) (*ais.Object, error) {
-		if space.PriorityOf(ctx) < space.Reclaim {
+		if space.PriorityOf(ctx) < space.Reclaim && !r.reading {
 			t.Errorf("a full disk would refuse the event %s", p.Name)
 		}
 		if home, _ := n.State.Map().Home(n.State.Slot(p.Bucket.ID, p.Name)); home != 1 || p.Bucket.Name != notify.Bucket {

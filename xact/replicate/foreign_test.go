@@ -26,6 +26,7 @@ func (s *site) storeForeign(data string) {
 func (s *site) overwrite(parameter string, kind ais.ChangeKind, at byte) (data string) {
 	s.t.Helper()
 	s.run.task.Job.Parameters = map[string]string{parameter: "true"}
+	s.run.pruning = parameter == ParameterPrune
 	if err := s.run.applyOptions(s.t.Context()); err != nil {
 		s.t.Fatal(err)
 	}
