@@ -12,20 +12,8 @@ import (
 
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/internal/disk/disktest"
 )
-
-// heldVolumes opens no volume until release is closed.
-type heldVolumes struct {
-	disk.FS
-	release chan struct{}
-}
-
-func (h heldVolumes) OpenFile(name string, flags disk.Flag) (disk.File, error) {
-	if strings.HasSuffix(name, ".vol") {
-		<-h.release
-	}
-	return h.FS.OpenFile(name, flags)
-}
 
 func TestLivenessPassesDuringAnIndexRebuild(t *testing.T) {
 	t.Parallel()
@@ -40,11 +28,16 @@ func TestLivenessPassesDuringAnIndexRebuild(t *testing.T) {
 	mustSucceed(t, os.RemoveAll(filepath.Join(cfg.Mountpaths[0], ".ais", "index")))
 
 	m := realMachine()
-	held := heldVolumes{m.FS, make(chan struct{})}
-	m.FS = held
+	released := make(chan struct{})
+	m.FS = disktest.NewFaulty(m.FS, func(op disk.Op) error {
+		if op.Kind == disk.OpRead && strings.HasSuffix(op.Name, ".vol") {
+			<-released
+		}
+		return nil
+	})
 	r = launch(t, cfg, Surroundings{Log: slog.New(slog.DiscardHandler), Machine: m, ProbedOnPublicPort: true})
 	defer r.stop()
-	release := sync.OnceFunc(func() { close(held.release) })
+	release := sync.OnceFunc(func() { close(released) })
 	defer release()
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	await := func(path string, want int) {

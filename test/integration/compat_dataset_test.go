@@ -116,6 +116,7 @@ type releaseData struct {
 	features    []compatFeature // none for release 0.1.0
 	load        *upgradeLoad    // nil while no client writes
 
+	ageless  bool                 // the bucket cached has no backend_max_age, which release 0.7.0 takes for 0s
 	oldIndex bool                 // the release wrote an older index format
 	usage    map[string]api.Usage // by bucket, the figures that its listings do not show
 	observe  func(*node, compatCheck)

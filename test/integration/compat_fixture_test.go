@@ -256,6 +256,7 @@ func layOutDataFixture(t *testing.T, commit string) (*releaseData, *savedData) {
 	d.packed = loadChecks(saved.Packed)
 	d.packedBytes = saved.PackedBytes
 	d.usage = saved.Usage
+	d.ageless = d.release >= levelOfRelease3
 	d.oldIndex = saved.IndexVersion < indexVersion(t, workingTree)
 
 	layOut := func(f *fleet) *node {
