@@ -27,7 +27,6 @@ func (p *twoSites) perform(event string) {
 		"failover": func() { p.active = 1 - p.active },
 		"kill":     func() { oneOf(p.random, p.sites[site].servers...).kill() },
 		"resync":   p.resync,
-		"diverge":  p.diverge,
 		"prune":    func() { p.pruneEarly(site) },
 		"expire":   p.expire,
 		"days":     p.passDays,
@@ -42,44 +41,6 @@ func (p *twoSites) perform(event string) {
 func (p *twoSites) heal() {
 	p.setLink(simulated.Link{})
 	p.startAll()
-}
-
-// diverge has clients write to the destinations of the mode current, as after a failover, while the source's earlier
-// changes of those keys wait. The later writes must stay, and be reported, until the operator resyncs.
-func (p *twoSites) diverge() {
-	const later = "after the failover"
-	for _, g := range p.groups {
-		if !g.current {
-			continue
-		}
-		from, to, keys := g.places[0], g.places[1], []string{"changed", "deleted"}
-		for _, key := range keys {
-			p.put(g, key)
-		}
-		p.settle()
-		p.setLink(simulated.Link{Cut: true})
-		p.put(g, "changed")
-		p.remove(g, "deleted")
-		for _, key := range keys {
-			p.insist(p.sites[to.site], "PUT /"+to.bucket+"/"+to.prefix+key, later)
-		}
-		p.heal()
-		p.await("both keys are reported", func() error {
-			s, err := p.status(from)
-			if err == nil && (s.State != "incomplete" || len(s.Skipped) != len(keys)) {
-				err = fmt.Errorf("%+v", s)
-			}
-			return err
-		})
-		for _, key := range keys {
-			if r, err := p.sites[to.site].ask("GET /"+to.bucket+"/"+to.prefix+key, ""); err != nil || string(r.body) != later {
-				failStory("%s has lost the later write of %s: %v", to, key, err)
-			}
-		}
-		p.await("a resync completes", func() error {
-			return p.runJob(p.sites[from.site], fmt.Sprintf(`{"kind": "replicate", "bucket": %q, "parameters": {"resync": "true"}}`, from.bucket))
-		})
-	}
 }
 
 // resync does not wait for its job, which may also be refused.

@@ -44,8 +44,11 @@ func TestCompatGuides(t *testing.T) {
 	runGuides(t, source, pages, func(string) (cli, server string) { return released, realProgram })
 }
 
-// withUpgradeSteps changes a script of the previous release as CHANGELOG.md asks: a device that is to be open must say so.
+// withUpgradeSteps changes a script of the previous release as CHANGELOG.md asks: a device that is to be open must say so,
+// and so must a cached bucket that is to trust its copies.
 func withUpgradeSteps(script string) string {
+	newCache := regexp.MustCompile(`(?m)^ais bucket props \S+ backend=\S+/\S+`)
+	script = newCache.ReplaceAllString(script, "$0 backend_max_age=1h")
 	newDevice := regexp.MustCompile(`(?m)^ais block (?:create|clone \S+) (\S+).*$`)
 	return newDevice.ReplaceAllString(script, `$0; ais block access $1 --chap-user ""`)
 }
