@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/node"
 	"github.com/ais/ais/cli/internal/minio/serverimport"
+	"github.com/ais/ais/internal/httpserver"
 )
 
 const logEvery = 5 * time.Second
