@@ -87,7 +87,7 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 	return checker.Run(ctx)
 }
 
-// Wake has the sleeping disks of this node probed. It reports whether each has passed or left service, and fails if one hangs.
+// Wake has the disks of this node probed. It reports whether each has passed or left service, and fails if one hangs.
 func (s *Service) Wake(ctx context.Context) (done bool, err error) {
 	checker := s.checker.Load()
 	if checker == nil {

@@ -39,7 +39,7 @@ type Config struct {
 	Reach   func(context.Context, ais.ControlIndex) error
 	Node    func(context.Context, ais.NodeID) (*restapi.NodeReport, error)
 	Voters  func() []ais.SeatID
-	Wake    func(context.Context) (done bool, err error) // has this node's sleeping disks probed
+	Wake    func(context.Context) (done bool, err error) // has this node's disks probed
 }
 
 // Service implements restapi.Redundancy and restapi.Safety.

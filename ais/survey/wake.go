@@ -2,7 +2,6 @@ package survey
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -10,13 +9,15 @@ import (
 	"github.com/ais/ais/internal/rpc"
 )
 
-// wakeCall has a target probe its sleeping disks. It does not wait for them, so a silent target holds up nobody for long.
+// wakeCall has a target probe its disks. It does not wait for them, so a silent target holds up nobody for long.
 // It fails with kind Precondition while a probe is under way.
 var wakeCall = rpc.Method[rpc.None, rpc.None]{Path: "/target/wake"}
 
 const (
+	wakeSoon  = 2 * time.Millisecond
 	wakeAgain = 250 * time.Millisecond
-	wakeMax   = time.Minute // a target gives up a hung disk sooner
+	probeMax  = 4 * time.Second // for a target whose disks never sleep
+	wakeMax   = time.Minute     // a target gives up a hung disk sooner
 )
 
 func (h *holder) serveWake(ctx context.Context, _ ais.NodeID, _ rpc.None) (rpc.None, error) {
@@ -27,25 +28,27 @@ func (h *holder) serveWake(ctx context.Context, _ ais.NodeID, _ rpc.None) (rpc.N
 	return rpc.None{}, err
 }
 
-// WakeDisks implements api.Waker. A sleeping disk may have died long ago, and its target would still report its content.
+// WakeDisks implements api.Waker. A disk may have died since its last probe, and its target would still report its content.
 func (s *Service) WakeDisks(ctx context.Context) (unprobed []ais.NodeID) {
 	ctx, cancel := context.WithTimeout(ctx, wakeMax)
 	defer cancel()
-	view := s.State.View()
-	sleepless := func(id ais.NodeID) bool { return view.ConfigOf(id.String()).SpinUp() == 0 }
-	waking := slices.DeleteFunc(running(view.Map().Targets()), sleepless)
-	for len(waking) > 0 {
+	view, began := s.State.View(), time.Now()
+	overdue := func(id ais.NodeID) bool {
+		return time.Since(began) > probeMax && view.ConfigOf(id.String()).SpinUp() == 0
+	}
+	waking := running(view.Map().Targets())
+	for pause := wakeSoon; len(waking) > 0; pause = min(2*pause, wakeAgain) {
 		answers := askAll(ctx, waking, s.askWake)
 		var left []ais.NodeID
 		for _, id := range waking {
-			if answers[id] == nil {
+			if answers[id] == nil || !*answers[id] && overdue(id) {
 				unprobed = append(unprobed, id)
 			} else if !*answers[id] {
 				left = append(left, id)
 			}
 		}
 		waking = left
-		if len(waking) > 0 && flow.Sleep(ctx, wakeAgain) != nil {
+		if len(waking) > 0 && flow.Sleep(ctx, pause) != nil {
 			break
 		}
 	}

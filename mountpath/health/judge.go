@@ -88,6 +88,9 @@ type Judge struct {
 	stepped  ais.Instant // when Step was last called
 	patients []*patient  // by id
 	naps     int         // times that a disk has fallen asleep
+
+	asked        ais.Instant // when the last question of Wake began
+	questionEnds ais.Instant // until when a call of Wake repeats that question
 }
 
 // patient is what a judge knows of a disk.

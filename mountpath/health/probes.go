@@ -47,6 +47,8 @@ func (j *Judge) pace(now ais.Instant, p *patient, doubt bool) time.Duration {
 	switch {
 	case p.state == Faulty:
 		return min(p.wait<<p.good, waitMost)
+	case j.owesProbe(p) && p.rest.phase == awake && p.failures == 0 && p.broken == nil: // a caller waits
+		return 0
 	case p.work.readFailed(), p.rest.phase == waking && p.failures == 0: // a bad sector or a dead disk, or no news for long
 		return min(stepEvery, j.cfg.Probe)
 	case doubt, p.state == Paused && !p.opening, p.failures > 0, p.work.minor > int64(j.cfg.ErrorLimit), p.work.stalled(now), p.device.stalled():

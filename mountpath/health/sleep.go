@@ -26,25 +26,38 @@ type rest struct {
 type Wakefulness uint8
 
 const (
-	Awake  Wakefulness = iota // each that has slept has passed a probe since
+	Awake  Wakefulness = iota // each has passed a probe since the question
 	Waking                    // such a probe is yet to end
 	Hung                      // it is overdue, and the disk could not be paused
 )
 
-// Wake has all sleeping disks probed. It is to be repeated while it returns Waking.
+// questionLife is how long a caller of Wake may take to repeat it. A later call asks a new question.
+const questionLife = 3 * time.Second
+
+// Wake has all disks in service probed, also the sleeping ones. It is to be repeated while it returns Waking.
 func (j *Judge) Wake(now ais.Instant) (all Wakefulness) {
+	if now >= j.questionEnds {
+		j.asked = now
+	}
 	for _, p := range j.patients {
 		j.use(now, p)
 		switch {
-		case p.state != Serving || p.rest.phase == awake:
+		case p.state != Serving || p.rest.phase == awake && !j.owesProbe(p):
 		case p.hang(now) > 0 && !p.ruled:
 			all = Hung
 		default:
 			all = max(all, Waking)
 		}
 	}
+	j.questionEnds = now
+	if all == Waking {
+		j.questionEnds += ais.Instant(questionLife)
+	}
 	return all
 }
+
+// owesProbe reports whether a disk in service has answered no probe since the last question of Wake.
+func (j *Judge) owesProbe(p *patient) bool { return p.state == Serving && p.answered < j.asked }
 
 // use notes that a disk is needed.
 func (j *Judge) use(now ais.Instant, p *patient) {

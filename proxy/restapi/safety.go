@@ -17,15 +17,15 @@ import (
 
 // Safety says what the cluster can do without, and what it has left to repair.
 type Safety interface {
-	// Impact asks all targets. Unless the removal is empty, they probe their sleeping disks first.
+	// Impact asks all targets. Unless the removal is empty, they probe their disks first.
 	Impact(ctx context.Context, x tolerance.Removal) tolerance.Impact
 	// RepairRate returns the bytes a second by which the remaining repair has shrunk lately, or 0.
 	RepairRate() int64
 }
 
-// Waker finds the disks that have died in their sleep.
+// Waker finds the disks that have died since their last probe.
 type Waker interface {
-	// WakeDisks has all sleeping disks probed, and returns the targets on which that has failed.
+	// WakeDisks has all disks probed, and returns the targets on which that has failed.
 	WakeDisks(ctx context.Context) (unprobed []ais.NodeID)
 }
 
@@ -36,7 +36,7 @@ func (h *Handler) impact(ctx context.Context, x tolerance.Removal) tolerance.Imp
 	return h.config.Safety.Impact(ctx, x)
 }
 
-// wakeDisks precedes the checks of a removal, so that they count on no disk that has died in its sleep.
+// wakeDisks precedes the checks of a removal, so that they count on no disk that has died unnoticed.
 func (h *Handler) wakeDisks(ctx context.Context) {
 	if h.config.Waker != nil {
 		h.config.Waker.WakeDisks(ctx) // what is drained stays until its new disks have it, so a silent target is no obstacle
@@ -106,14 +106,16 @@ func (h *Handler) showStopCheck(impact tolerance.Impact, destroy bool) api.StopC
 	view := h.config.State.View()
 	out := api.StopCheck{OK: impact.SafeToStop(), Reasons: []string{}, Repair: h.showRepair(impact),
 		Unavailable: showHarm(view, impact.Unavailable), Lost: showHarm(view, impact.Lost)}
+	harms := impact.Disrupts()
 	if destroy {
 		out.OK = impact.SafeToDestroy()
+		harms = impact.Loses()
 	}
 	switch {
 	case out.OK:
 		out.Verdict = api.VerdictSafe
 		return out
-	case impact.Known():
+	case impact.Known() && harms:
 		out.Verdict = api.VerdictUnsafe
 	default:
 		out.Verdict = api.VerdictUnknown
@@ -141,6 +143,9 @@ func whyUnknown(impact tolerance.Impact) string {
 	}
 	if impact.Counting && len(impact.Silent) == 0 {
 		return "the coded sets are still being counted"
+	}
+	if impact.Known() && impact.Moving {
+		return "shards are moving between disks: run 'ais wait rebalance' first"
 	}
 	switch len(impact.Silent) {
 	case 0:

@@ -120,6 +120,10 @@ func (h *Handler) absenceCost(r *http.Request, n *cmap.Node, force bool) (warnin
 	if impact.Outdated && !force {
 		return nil, ais.Errorf(ais.Unavailable, "cannot tell whether all buckets stay readable without node %s, because %s: try again, or use --force", n.ID, whyUnknown(impact))
 	}
+	if impact.Moving && impact.Repair.Rebuild > 0 && !force { // a set without a spare shard may need one that moves there
+		return nil, ais.Errorf(ais.Unavailable, "cannot tell whether all buckets stay readable without node %s, because shards are missing "+
+			"and others are moving: run 'ais wait rebalance' first, or use --force", n.ID)
+	}
 	for _, b := range view.Buckets() {
 		_, harmed := impact.Unavailable[b.ID]
 		switch t := impact.Buckets[b.ID]; {

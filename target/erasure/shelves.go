@@ -357,7 +357,7 @@ func (s *Sets) verifyAt(ctx context.Context, holder ais.NodeID, v ais.VolumeID) 
 // level moves shards between the disks here until these hold them in proportion to their size. It gives way to all
 // other work, and at the given time. It reports whether it has come to the end.
 //
-// ok-to-stop foresees every move but these, so none is made for a set that may lack a shard.
+// ok-to-stop waits for every move but these, so none is made for a set that may lack a shard.
 func (s *Sets) level(ctx context.Context, until time.Time) bool {
 	if !calm(s.opt.Map()) || s.backlog.overflowed(true) || s.backlog.missesLosses() { // the backlog does not list all such sets
 		return false

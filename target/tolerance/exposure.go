@@ -31,7 +31,6 @@ type exposedSlots struct {
 type comparison struct {
 	before, after             Survey
 	shardsBefore, shardsAfter Shards
-	arrivals                  *arrivals
 }
 
 func newExposure(a *Assessor, s Survey, x Removal) *exposure {
@@ -49,13 +48,13 @@ func newExposure(a *Assessor, s Survey, x Removal) *exposure {
 			}
 		}
 	}
-	e.running = e.compare(s, newArrivals(s, x))
-	e.staying = e.compare(s.staying(x.involved()...), newArrivals(s, s.withMaintenance(x)))
+	e.running = e.compare(s)
+	e.staying = e.compare(s.staying(x.involved()...))
 	return e
 }
 
-func (e *exposure) compare(s Survey, arriving *arrivals) comparison {
-	c := comparison{before: s, after: s.without(e.removal), shardsBefore: Locate(s.Reports), arrivals: arriving}
+func (e *exposure) compare(s Survey) comparison {
+	c := comparison{before: s, after: s.without(e.removal), shardsBefore: Locate(s.Reports)}
 	c.shardsAfter = Locate(c.after.Reports)
 	for v := range e.shards {
 		delete(c.shardsAfter, v) // a second copy is the rest of a move, and may be removed at any moment
@@ -82,12 +81,11 @@ func (e *exposure) of(b Spec) (unavailable, lost Harm) {
 		lost.Slots = max(lost.Slots, slots.unreadable) // their entries may point into sets that no report names
 	}
 	for _, set := range sets {
-		arriving := e.running.arrivals.of(set)
-		if e.running.breaks(set, arriving) || e.staying.breaks(set, e.staying.arrivals.of(set)) {
+		if e.running.breaks(set) || e.staying.breaks(set) {
 			unavailable.Sets += rest.weight(set)
 		}
-		mayHold := e.unseen || len(e.shards.locations(set)) > 0 || e.damaged[set] || arriving.most > 0
-		if mayHold && !e.running.leavesReadable(set, arriving) {
+		mayHold := e.unseen || len(e.shards.locations(set)) > 0 || e.damaged[set]
+		if mayHold && !e.running.shardsAfter.readable(set) {
 			lost.Sets += rest.weight(set)
 		}
 	}
@@ -122,13 +120,8 @@ func (c comparison) staleReplicas(b Spec) map[ais.NodeID]bool {
 	return stale
 }
 
-func (c comparison) breaks(set ais.SetID, arriving arrival) bool {
-	return c.shardsBefore.readable(set) && !c.leavesReadable(set, arriving)
-}
-
-func (c comparison) leavesReadable(set ais.SetID, arriving arrival) bool {
-	data, _, _ := set.Shape()
-	return len(c.shardsAfter.locations(set))-arriving.takes(set, c.shardsAfter) >= data
+func (c comparison) breaks(set ais.SetID) bool {
+	return c.shardsBefore.readable(set) && !c.shardsAfter.readable(set)
 }
 
 func (e *exposure) slots(copies int) (exposed exposedSlots) {

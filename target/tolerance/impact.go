@@ -28,6 +28,9 @@ type Impact struct {
 	// Presumed says that a coded set is in Unavailable or Lost only because the totals of a large cluster cannot rule
 	// it out. With Counting, a later survey will know more.
 	Presumed, Counting bool
+	// Moving says that shards are about to change their disks. Unavailable and Lost count them where they are now, but
+	// one that a set needs may move onto the Removal.
+	Moving bool
 	// Outdated says that the surveying node may not have the newest map. The rest then holds only for its own.
 	Outdated bool
 
@@ -44,13 +47,17 @@ type Harm struct {
 // Known reports whether all targets have answered that are to stay.
 func (i Impact) Known() bool { return i.Assessed && !i.Outdated && !i.Counting && len(i.Silent) == 0 }
 
+// Disrupts reports whether some reads or writes would fail without the Removal, as the data is placed now.
+func (i Impact) Disrupts() bool { return i.NoQuorum || len(i.Unavailable) > 0 || len(i.ReadOnly) > 0 }
+
+// Loses reports whether objects or the control state would be lost with the Removal, as the data is placed now.
+func (i Impact) Loses() bool { return i.NoQuorum || len(i.Lost) > 0 }
+
 // SafeToStop reports whether reads and writes go on without the Removal.
-func (i Impact) SafeToStop() bool {
-	return i.Known() && !i.NoQuorum && len(i.Unavailable) == 0 && len(i.ReadOnly) == 0
-}
+func (i Impact) SafeToStop() bool { return i.Known() && !i.Moving && !i.Disrupts() }
 
 // SafeToDestroy reports whether the objects and the control state outlast the Removal.
-func (i Impact) SafeToDestroy() bool { return i.Known() && !i.NoQuorum && len(i.Lost) == 0 }
+func (i Impact) SafeToDestroy() bool { return i.Known() && !i.Moving && !i.Loses() }
 
 // Repaired reports whether all targets have answered, and nothing remains to repair or move.
 func (i Impact) Repaired() bool { return i.Known() && i.Repair.Done() }
@@ -68,6 +75,7 @@ func (a *Assessor) Impact(s Survey, buckets []Spec, x Removal) Impact {
 		return impact
 	}
 	impact.NoQuorum = s.losesQuorum(x)
+	impact.Moving = impact.Repair.Move > 0 || impact.Repair.shifts
 	impact.Unavailable = map[ais.BucketID]Harm{}
 	impact.Lost = map[ais.BucketID]Harm{}
 	exposed := newExposure(a, s, x)

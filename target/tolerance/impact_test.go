@@ -209,7 +209,7 @@ func TestCopyCountsOnTheDiskThatItMovesTo(t *testing.T) {
 }
 
 // The source removes a shard as soon as its holder has it, which may be just after the answer.
-func TestShardCountsOnTheNodeThatItMovesTo(t *testing.T) {
+func TestNoStopIsSafeWhileAShardMoves(t *testing.T) {
 	for name, test := range map[string]struct {
 		complete bool
 		change   func(c *cluster, to ais.NodeID)
@@ -218,11 +218,11 @@ func TestShardCountsOnTheNodeThatItMovesTo(t *testing.T) {
 	}{
 		"the node":           {},
 		"one of its disks":   {disk: true},
-		"a complete set":     {complete: true, safe: true},
+		"a complete set":     {complete: true},
 		"in maintenance":     {change: func(c *cluster, to ais.NodeID) { c.setState(to, cmap.Maintenance) }, safe: true},
-		"a full disk":        {change: func(c *cluster, to ais.NodeID) { c.report(to).Disks[1].Room, c.report(to).Disks[1].Ample = 0, 0 }, disk: true, safe: true},
-		"a draining disk":    {change: func(c *cluster, to ais.NodeID) { c.report(to).Disks[1].Draining = true }, disk: true, safe: true},
-		"after another left": {complete: true, change: giveSecondShard, safe: true},
+		"a full disk":        {change: func(c *cluster, to ais.NodeID) { c.report(to).Disks[1].Room, c.report(to).Disks[1].Ample = 0, 0 }, disk: true},
+		"a draining disk":    {change: func(c *cluster, to ais.NodeID) { c.report(to).Disks[1].Draining = true }, disk: true},
+		"after another left": {complete: true, change: giveSecondShard},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, "aaaa")
@@ -251,7 +251,7 @@ func giveSecondShard(c *cluster, to ais.NodeID) {
 	c.report(to).Disks[0].Shards, holder.Disks[0].Shards = holder.Disks[0].Shards, nil
 }
 
-func TestArrivalsFollowThePlanOfTheMoves(t *testing.T) {
+func TestEveryKindOfMoveIsNoticed(t *testing.T) {
 	move := func(c *cluster, from, to ais.NodeID) {
 		c.report(to).Disks[0].Shards, c.report(from).Disks[0].Shards = c.report(from).Disks[0].Shards, nil
 	}
@@ -262,7 +262,7 @@ func TestArrivalsFollowThePlanOfTheMoves(t *testing.T) {
 	}
 	for name, test := range map[string]struct {
 		before func(c *cluster, first, second, third, spare ais.NodeID) Removal
-		harmed bool
+		moving bool
 	}{
 		"from a draining disk of the same node": {func(c *cluster, first, _, third, _ ais.NodeID) Removal {
 			c.report(third).Disks[0].Shards = nil
@@ -317,15 +317,15 @@ func TestArrivalsFollowThePlanOfTheMoves(t *testing.T) {
 			move(c, first, spare)
 			move(c, second, first)
 			return disks(c.report(first).Disks[0].ID)
-		}, false},
+		}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, "aaaa")
 			c.Sizes = map[ais.NodeID]*Sizes{1: {Shards: []ShardSize{{Set: c.set, Bytes: 1 << 20}}}}
 			h := c.holders
 			got := c.impact(test.before(c, h[0], h[1], h[2], 1+2+3+4-h[0]-h[1]-h[2]))
-			if got.Unavailable[c.spec.ID].Sets > 0 != test.harmed || got.Lost[c.spec.ID].Sets > 0 != test.harmed {
-				t.Errorf("got unavailable %+v and lost %+v, want harm to the set: %t", got.Unavailable, got.Lost, test.harmed)
+			if got.Moving != test.moving || got.SafeToDestroy() == test.moving {
+				t.Errorf("got %+v, want a move that keeps the removal from being safe: %t", got, test.moving)
 			}
 		})
 	}
@@ -429,13 +429,13 @@ func newWideCluster(t *testing.T, zones string) *cluster {
 	return c
 }
 
-func TestSecondCopyThatLeavesMakesUpForNoArrival(t *testing.T) {
+func TestNoConsentWhileASecondCopyIsToLeave(t *testing.T) {
 	c := newWideCluster(t, "aaaaaa")
 	first, second, last := c.report(c.holders[0]), c.report(c.holders[1]), c.report(c.holders[5])
 	last.Disks[0].Shards = first.Disks[0].Shards
 	first.Disks[0].Shards = second.Disks[0].Shards
-	if got := c.impact(nodes(first.Node, second.Node)); got.Lost[c.spec.ID].Sets != 1 {
-		t.Errorf("got lost %+v, want the set", got.Lost)
+	if got := c.impact(nodes(first.Node, second.Node)); got.SafeToDestroy() {
+		t.Errorf("got %+v, want no consent", got)
 	}
 }
 
@@ -444,8 +444,8 @@ func TestTwoShardsMayArriveOnOneDisk(t *testing.T) {
 	c.report(2).Disks[0].Shards = c.report(2).Disks[0].Shards[:1]
 	c.report(1).Disks[0].Draining = true
 	c.report(1).Disks = append(c.report(1).Disks, Disk{ID: 12, Filesystem: 2}) // full
-	if got := c.impact(disks(c.report(1).Disks[1].ID)); got.Lost[c.spec.ID].Sets != 1 {
-		t.Errorf("got lost %+v, want the set", got.Lost)
+	if got := c.impact(disks(c.report(1).Disks[1].ID)); got.SafeToDestroy() {
+		t.Errorf("got %+v, want no consent", got)
 	}
 }
 
@@ -459,24 +459,12 @@ func TestShardCountsOnAnotherNodeInMaintenance(t *testing.T) {
 		t.Errorf("while the shard stays, got unavailable %+v, want no set", got.Unavailable)
 	}
 	spare.Disks[0].Draining = true
-	if got := c.impact(nodes(c.holders[1])); got.Unavailable[c.spec.ID].Sets != 1 || got.Lost[c.spec.ID].Sets != 0 {
-		t.Errorf("got unavailable %+v and lost %+v, want the set unavailable and not lost", got.Unavailable, got.Lost)
+	if got := c.impact(nodes(c.holders[1])); got.SafeToStop() || got.Lost[c.spec.ID].Sets != 0 {
+		t.Errorf("got %+v, want no consent, and no set lost", got)
 	}
 }
 
-func TestNewDiskOfACrowdedNodeGetsOneShard(t *testing.T) {
-	c := newWideCluster(t, "a")
-	r := c.report(1)
-	all := r.Disks[0].Shards
-	r.Disks[0].Shards, r.Disks[1].Shards = all[:2], all[2:4]
-	r.Disks = append(r.Disks, Disk{ID: 12, Filesystem: 2, Room: 1 << 30, Ample: 1 << 30, Shards: all[4:]},
-		Disk{ID: 13, Filesystem: 3, Room: 1 << 30, Ample: 1 << 30})
-	if got := c.impact(disks(13)); got.Lost[c.spec.ID].Sets != 0 {
-		t.Errorf("got lost %+v, want no set", got.Lost)
-	}
-}
-
-func TestShardWithTwoStrayCopiesMakesUpForOneArrival(t *testing.T) {
+func TestNoConsentWhileAShardHasTwoStrayCopies(t *testing.T) {
 	c := newWideCluster(t, "aaaaaaaa")
 	first, second := c.report(c.holders[0]), c.report(c.holders[1])
 	spare := slices.DeleteFunc(slices.Clone(c.Reports), func(r *Report) bool { return slices.Contains(c.holders, r.Node) })
@@ -484,7 +472,7 @@ func TestShardWithTwoStrayCopiesMakesUpForOneArrival(t *testing.T) {
 	first.Disks[0].Shards = []ais.VolumeID{c.set.Volume(2)}
 	second.Disks[0].Shards = first.Disks[0].Shards
 	c.report(c.holders[5]).Disks[0].Shards = nil
-	if got := c.impact(nodes(first.Node, second.Node)); got.Lost[c.spec.ID].Sets != 1 {
-		t.Errorf("got lost %+v, want the set", got.Lost)
+	if got := c.impact(nodes(first.Node, second.Node)); got.SafeToDestroy() {
+		t.Errorf("got %+v, want no consent", got)
 	}
 }

@@ -38,14 +38,6 @@ func (at spots) outside(disks ...int) int {
 	return bits.OnesCount32(left)
 }
 
-func (at spots) hasSecondCopy() bool {
-	files := 0
-	for _, shards := range at {
-		files += bits.OnesCount32(shards)
-	}
-	return files > at.outside()
-}
-
 func (at spots) String() string {
 	var files []string
 	for disk, shards := range at {
@@ -236,41 +228,14 @@ func (w *world) harmless(e *exposure) bool {
 	return unavailable.Sets == 0 && lost.Sets == 0
 }
 
-// withArrivals is the product's answer.
-func withArrivals(w *world, at spots, x Removal) bool { return w.harmless(w.exposure(at, x)) }
-
-// betweenMoves is withArrivals, and refuses while a move has a source left to remove.
-func betweenMoves(w *world, at spots, x Removal) bool {
-	return !at.hasSecondCopy() && withArrivals(w, at, x)
-}
-
-// beyondProduct keeps those answers of a rule that allow what the product refuses.
-func beyondProduct(allows verdict) verdict {
-	return func(w *world, at spots, x Removal) bool { return allows(w, at, x) && !withArrivals(w, at, x) }
-}
-
 // asTheyLie counts the shards where they are now.
-func asTheyLie(w *world, at spots, x Removal) bool {
-	e := w.exposure(at, x)
-	e.running.arrivals.files = nil
-	e.staying.arrivals.files = nil
-	return w.harmless(e)
-}
+func asTheyLie(w *world, at spots, x Removal) bool { return w.harmless(w.exposure(at, x)) }
 
-// onlyAtRest counts on no shard that is to move, wherever it goes.
+// onlyAtRest is the product's answer.
 func onlyAtRest(w *world, at spots, x Removal) bool {
-	layout := w.show(at)
-	plan := spread.Place(w.Map, w.set, layout)
-	e := w.exposure(at, x)
-	for shard := range modelShards {
-		if willMove(plan, layout, shard, 1) {
-			delete(e.running.shardsAfter, w.set.Volume(shard))
-			delete(e.staying.shardsAfter, w.set.Volume(shard))
-		}
-	}
-	e.running.arrivals.files = nil
-	e.staying.arrivals.files = nil
-	return w.harmless(e)
+	w.show(at)
+	repair := w.Repair()
+	return repair.Move == 0 && !repair.shifts && asTheyLie(w, at, x)
 }
 
 func (r moveRules) steps(w *world, at spots) []spots {
@@ -372,14 +337,16 @@ func (r moveRules) wrongYes(worlds []*world, removals [][]int) (found trace) {
 	return found
 }
 
-// needlessNo finds a harmless removal that the product allows, and these rules refuse.
-func (r moveRules) needlessNo(w *world) (found trace) {
-	r.judge(w, oneNode(), func(at spots, disks []int, harm []spots) {
-		x := w.removal(disks)
-		if harm == nil && found == (trace{}) && withArrivals(w, at, x) && !r.allows(w, at, x) {
-			found.offer(w, []spots{at}, disks)
-		}
-	})
+// endlessNo finds a state without work left in which a harmless removal is refused.
+func (r moveRules) endlessNo(worlds []*world) (found trace) {
+	for _, w := range worlds {
+		r.judge(w, oneNode(), func(at spots, disks []int, _ []spots) {
+			x := w.removal(disks)
+			if len(r.steps(w, at)) == 0 && asTheyLie(w, at, x) && !r.allows(w, at, x) {
+				found.offer(w, []spots{at}, disks)
+			}
+		})
+	}
 	return found
 }
 
@@ -420,24 +387,20 @@ func rebuilt(w *world, at spots) bool {
 func TestModelOfMoves(t *testing.T) {
 	roomy, scarce := allWorlds(t)
 	all := slices.Concat(roomy, scarce)
-	product := moveRules{never, withArrivals}
-	blind := moveRules{never, beyondProduct(asTheyLie)}
-	keeping := moveRules{whileIncomplete, beyondProduct(asTheyLie)}
-	yielding := moveRules{whileRebuildCanGoOn, beyondProduct(asTheyLie)}
+	product := moveRules{never, onlyAtRest}
+	blind := moveRules{never, asTheyLie}
+	keeping := moveRules{whileIncomplete, asTheyLie}
+	yielding := moveRules{whileRebuildCanGoOn, asTheyLie}
 	for _, test := range []struct {
 		claim string
 		found trace
 		holds bool
 	}{
-		{"arrivals protect a node or a disk", product.wrongYes(roomy, slices.Concat(oneNode(), oneDisk())), true},
-		{"they protect two nodes between moves", moveRules{never, betweenMoves}.wrongYes(roomy, twoNodes()), true},
+		{"no move makes a yes wrong", product.wrongYes(all, slices.Concat(oneNode(), oneDisk(), twoNodes())), true},
+		{"the answer is known once the moves end", product.endlessNo(roomy), true},
 		{"drains end", product.stall(all, drained), true},
 		{"rebuilds end", product.stall(all, rebuilt), true},
-		{"arrivals are needless", blind.wrongYes(roomy[:1], oneNode()), false},
-
-		// Arrivals follow the current plan. A removed source, or a disk that fills or gets room, can change that plan.
-		{"arrivals protect two nodes during a move", product.wrongYes(roomy[:1], twoNodes()), false},
-		{"they protect a node while room is scarce", product.wrongYes(scarce, oneNode()), false},
+		{"moves can be ignored", blind.wrongYes(roomy[:1], oneNode()), false},
 
 		{"kept sources protect a node in their place", keeping.wrongYes(roomy[:1], oneNode()), true},
 		{"they protect two nodes", keeping.wrongYes(roomy[:1], twoNodes()), false},
@@ -447,8 +410,6 @@ func TestModelOfMoves(t *testing.T) {
 
 		{"sources that yield to a waiting rebuild let drains end", yielding.stall(scarce, drained), true},
 		{"they protect a node", yielding.wrongYes(roomy[3:], oneNode()), false},
-
-		{"counting only shards at rest allows the same stops", moveRules{never, onlyAtRest}.needlessNo(roomy[0]), false},
 	} {
 		holds := test.found == trace{}
 		if holds != test.holds {

@@ -20,6 +20,7 @@ type Repair struct {
 	Bytes    int64
 	// Estimated says that the figures for shards are from a sample. Whether there is any work is known nevertheless.
 	Estimated bool
+	shifts    bool // some shard may move that Move leaves out
 
 	Unrecoverable int               // missing shards of sets that have too few for a rebuild
 	Silent        []ais.NodeID      // targets that should have answered, and whose work is unknown
@@ -142,12 +143,14 @@ func (r *Repair) addSet(s Survey, set ais.SetID, nodes []spread.Node, files []sh
 		case exists && !stays:
 			misplaced++
 		case !s.inState(holder, cmap.Alive):
+			r.shifts = r.shifts || holds(nodes, holder, shard) && willMove(plan, nodes, shard, shardBytes)
 		case !exists:
 			missing |= 1 << shard
 		case willMove(plan, nodes, shard, shardBytes):
 			misplaced++
 		}
 	}
+	r.shifts = r.shifts || len(files) > present && !allDelivered(s.Map.Holders(set), nodes, files)
 	weight := s.Rest.weight(set)
 	if data, _, _ := set.Shape(); present < data {
 		r.Unrecoverable += weight * bits.OnesCount32(missing)
@@ -166,6 +169,26 @@ func (r *Repair) addSet(s Survey, set ais.SetID, nodes []spread.Node, files []sh
 			r.Due[id] = append(r.Due[id], set)
 		}
 	}
+}
+
+// allDelivered reports whether each shard that exists is where the map wants it. Otherwise the removal of a second
+// copy can let a move begin.
+func allDelivered(holders []ais.NodeID, nodes []spread.Node, files []shardFile) bool {
+	return !slices.ContainsFunc(files, func(f shardFile) bool {
+		return f.shard < len(holders) && !holds(nodes, holders[f.shard], f.shard)
+	})
+}
+
+func holds(nodes []spread.Node, id ais.NodeID, shard int) bool {
+	i := slices.IndexFunc(nodes, func(n spread.Node) bool { return n.ID == id })
+	return i >= 0 && shardsOn(nodes[i].Disks)>>shard&1 != 0
+}
+
+func shardsOn(disks []spread.Disk) (all uint32) {
+	for _, d := range disks {
+		all |= d.Shards
+	}
+	return all
 }
 
 func (s Survey) leaving(f shardFile) bool {
