@@ -315,3 +315,19 @@ func TestGroupKeepsNoPayloadAndItsMemory(t *testing.T) {
 		t.Errorf("got %v allocations, or a payload after Reset", allocations)
 	}
 }
+
+// An empty table would say that damage in the volume concerns no slot.
+func TestTableStaysWhileTheFileIsSealed(t *testing.T) {
+	r := newRig(t, format.ClassSmall)
+	r.append()
+	r.Retire()
+	_, err := r.Seal(1)
+	r.must(err)
+	if entries, ok := r.Table(); !ok || len(entries) != 1 {
+		t.Errorf("got %d entries, %t, want the record", len(entries), ok)
+	}
+	r.must(r.CloseWriting())
+	if _, ok := r.Table(); ok {
+		t.Error("a closed file still has a table")
+	}
+}

@@ -115,7 +115,6 @@ func (f *File) Due() Step {
 func (f *File) Seal(lsn ais.LSN) (Span, error) {
 	f.mu.Lock()
 	entries, off := f.mu.footer, f.mu.written
-	f.mu.footer = nil
 	f.mu.Unlock()
 	payload := format.AppendFooter(nil, entries)
 	r := format.Record{Type: format.TypeFooter, LSN: lsn, Stored: uint64(len(payload)), Logical: uint64(len(payload))}
@@ -153,5 +152,6 @@ func (f *File) CloseWriting() error {
 	}
 	w := f.mu.writing
 	f.mu.writing = nil
+	f.mu.footer = nil // only now, because Table answers until here
 	return w.Close()
 }

@@ -17,7 +17,7 @@ func (f *File) Table() (entries []format.FooterEntry, ok bool) {
 	return slices.Clone(f.mu.footer), f.mu.writing != nil
 }
 
-// TableIn is CutTable of those entries. ok is false if the file has none, or is being sealed or closed.
+// TableIn is CutTable of those entries. ok is false if the file has none, or is not open for writing.
 func (f *File) TableIn(part Span) (entries []format.FooterEntry, next int64, ok bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
