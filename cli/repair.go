@@ -74,8 +74,9 @@ func shardsInPlace(r *api.Repair) bool {
 	return r == nil || len(r.Silent) == 0 && r.MovingShards == 0 && r.MissingShards == r.BlockedShards
 }
 
-// waitRebalance waits until the replicas are in sync and the shards in place.
+// waitRebalance waits until the replicas are in sync and the shards in place, also on nodes that are starting.
 func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (newest *api.Xaction, said string, err error) {
+	var starting startingNodes
 	notices := waitNotices{next: time.Now().Add(noticeEvery)}
 	err = poll(ctx, func() (bool, error) {
 		newest, said, err = waitRebalanceJob(ctx, s, g, r)
@@ -88,7 +89,9 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 		}
 		repair := cluster.Repair
 		if repair == nil || shardsInPlace(repair) && repair.BackfillSlots+repair.BlockedShards == 0 {
-			return true, nil
+			awaited := starting.awaited(ctx, r, cluster)
+			notices.print(s, awaited)
+			return awaited == "", nil
 		}
 		notices.print(s, strings.Join(describeRepair(g, repair), ""))
 		return false, nil
