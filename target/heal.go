@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/internal/uncommitted"
+	"github.com/ais/ais/target/replica"
 )
 
 // healPatience bounds how long a reader waits until what is damaged here has come from another copy.
@@ -168,6 +169,9 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 			}
 		default: // also after an error: a record in a freed set is unavailable for ever
 			t.pullNewer(ctx, slot, on, &left[i])
+			if silent == nil {
+				t.healRestamped(ctx, slot, on, left[i])
+			}
 		}
 	}
 	left, err = stillLost()
@@ -207,6 +211,23 @@ func (t *Target) pullNewer(ctx context.Context, slot ais.Slot, on *mount, it *vo
 					break // the caller looks at what is left
 				}
 			}
+		}
+	}
+}
+
+// healRestamped restores an entry from a copy with another version stamp, if its own head proves that they are equal.
+func (t *Target) healRestamped(ctx context.Context, slot ais.Slot, on *mount, it volume.Item) {
+	st := on.Store()
+	if st == nil || it.Kind != volume.ItemEntry {
+		return
+	}
+	for _, from := range t.holders(slot, []volume.Item{it}) {
+		other, err := t.fetchRestamped(ctx, from, slot, it)
+		if err != nil || !st.WasRecord(it, other.asLocal) {
+			continue
+		}
+		if t.neighbors.RepairExtents(ctx, from, slot, it, []replica.Record{other.asLocal}, on) == nil {
+			return // otherwise the caller looks at what is left
 		}
 	}
 }

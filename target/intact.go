@@ -106,42 +106,73 @@ func (t *Target) openCopy(ctx context.Context, o *operation, from ais.NodeID, it
 }
 
 // openRestamped opens a target's copy of an item's write that has another version stamp. A change of attributes gives a new
-// stamp too, so only the payload is taken from there, and the head of the local record must be intact.
+// stamp too. So those of the other copy are served only if they are the local ones, or newer and committed.
 func (t *Target) openRestamped(ctx context.Context, o *operation, from ais.NodeID, it volume.Item) (*remoteReader, error) {
+	other, err := t.fetchRestamped(ctx, from, o.s.ID(), it)
+	if err != nil {
+		return nil, err
+	}
 	object, err := o.lead.Stat(it.Bucket, it.Name, &it.Version)
-	if err != nil || object.Modified != it.Modified {
-		return nil, cmp.Or(err, errNoCopy)
+	switch {
+	case !ais.IsKind(err, ais.Corrupt):
+		if err == nil && object.Modified != it.Modified {
+			err = errNoCopy
+		}
+	case other.supersedes:
+		object, err = volume.RecordObject(other.record)
+	case o.lead.WasRecord(it, other.asLocal):
+		object, err = volume.RecordObject(other.asLocal)
 	}
-	held, err := t.itemsLike(ctx, from, o.s.ID(), it)
-	i := slices.IndexFunc(held, func(x volume.Item) bool {
-		return x.Kind == volume.ItemEntry && x.Version == it.Version && x.Created == it.Created && x.Size == it.Size && x.Hash == it.Hash
-	})
-	if i < 0 {
-		return nil, cmp.Or(err, errNoCopy)
+	if err != nil {
+		return nil, err
 	}
-	record, err := t.fetchRecord(ctx, from, o.s.ID(), held[i])
-	if record == nil {
-		return nil, cmp.Or(err, errNoCopy)
-	}
-	return newRemoteReader(t, from, o.s.ID(), object, record)
+	return newRemoteReader(t, from, o.s.ID(), object, other.record)
 }
 
-// itemsLike returns what a target has of an item's version. Of this target, it leaves out the item itself.
-func (t *Target) itemsLike(ctx context.Context, id ais.NodeID, slot ais.Slot, it volume.Item) (items []volume.Item, _ error) {
-	if id != t.opt.Self {
-		held, err := t.lookLike(ctx, id, slot, int(it.Copies), t.Map().Version(), &it)
-		if err != nil {
-			return nil, err
-		}
-		return held.Items, nil
+// restamped is a copy of a write under another version stamp.
+type restamped struct {
+	record     replica.Record
+	asLocal    replica.Record // the same with the stamp of the local item
+	supersedes bool           // it is newer than that item, and committed
+}
+
+// fetchRestamped returns errNoCopy if a target has no intact copy of an item's write under another stamp.
+func (t *Target) fetchRestamped(ctx context.Context, from ais.NodeID, slot ais.Slot, it volume.Item) (r restamped, _ error) {
+	held, err := t.heldLike(ctx, from, slot, it)
+	if err != nil {
+		return r, err
 	}
+	i := slices.IndexFunc(held.Items, func(x volume.Item) bool {
+		sameWrite := x.Kind == volume.ItemEntry && x.Version == it.Version && x.Created == it.Created && x.Size == it.Size && x.Hash == it.Hash
+		return sameWrite && x.Modified != it.Modified
+	})
+	if i < 0 {
+		return r, errNoCopy
+	}
+	other := held.Items[i]
+	r.supersedes = it.Modified.Less(other.Modified) && !held.Word.Stable.Less(other.Modified)
+	r.record, err = t.fetchRecord(ctx, from, slot, other)
+	if r.record == nil {
+		return r, cmp.Or(err, errNoCopy)
+	}
+	r.asLocal, err = volume.Restamp(r.record, it.Modified)
+	return r, err
+}
+
+// heldLike returns what a target has of an item's version, with its commit watermark.
+func (t *Target) heldLike(ctx context.Context, id ais.NodeID, slot ais.Slot, it volume.Item) (*replica.Held, error) {
+	if id != t.opt.Self {
+		return t.lookLike(ctx, id, slot, int(it.Copies), t.Map().Version(), &it)
+	}
+	held := &replica.Held{}
+	held.Word, _ = t.word(slot, int(it.Copies))
 	for _, m := range t.disks.Holders(slot) {
 		if st := m.Store(); st != nil {
 			like, _ := st.ItemsLike(it) // another disk may have it
-			items = append(items, like...)
+			held.Items = append(held.Items, like...)
 		}
 	}
-	return slices.DeleteFunc(items, func(x volume.Item) bool { return x.Modified == it.Modified }), nil
+	return held, nil
 }
 
 // fetchRecord returns nil if a target has no intact record of an item.

@@ -6,10 +6,13 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/mountpath/volume/format"
+	"github.com/ais/ais/target/replica"
 )
 
 // refuseRepairs fills the disk of a node to its last byte.
@@ -128,6 +131,73 @@ func TestRestampedObjectIsServedFromAFormerReplica(t *testing.T) {
 			s.must(s.nodes[3].mem.Remove("/hog"))
 		})
 	}
+}
+
+// rotHeads damages one byte in the head of a body's last record on nodes 3 and 2, relative to where its key begins.
+func (s *script) rotHeads(body []byte, shift int) {
+	s.t.Helper()
+	for _, node := range []*citizen{s.nodes[3], s.nodes[2]} {
+		for _, st := range node.target.disks.Stores() {
+			s.must(st.Flush())
+		}
+		for _, file := range (&wrecker{teller: s.teller}).volumes(node) {
+			all, err := node.mem.ReadFile(file)
+			s.must(err)
+			if end := bytes.LastIndex(all, body[:32]); end >= 0 {
+				head := bytes.LastIndex(all[:end], []byte("aisR"))
+				s.must(node.mem.Corrupt(file, int64(head+format.HeadFixed+shift), 1))
+			}
+		}
+	}
+}
+
+// Only node 1, which has stood in, has an intact head, and under the old stamp.
+func TestRestampedObjectIsServedBesideADamagedHead(t *testing.T) {
+	for name, shift := range map[string]int{"in the checksum": 4 - format.HeadFixed, "in the stamp": 32 - format.HeadFixed, "in the metadata": 12} {
+		t.Run(name, func(t *testing.T) {
+			runScript(t, 3, 2, func(s *script) {
+				body := s.writeWithStandIn(100, func([]byte) {})
+				s.wantValue("precious", 3)
+				s.refuseRepairs(3)
+				s.rotHeads(body, shift)
+				s.wantServedUnrepaired(3, body)
+
+				s.nodes[3].mem.SetHook(nil)
+				s.must(s.nodes[3].mem.Remove("/hog"))
+				s.sleep(time.Minute) // the node measures its free space
+				s.must(s.inspectNode(3))
+				s.nodes[1].crash(disk.KeepAll)
+				s.wantValue("precious", 3)
+			})
+		})
+	}
+}
+
+// Node 2 has lost a later record of the write, which node 1 knows to be committed.
+func TestNewerCommittedCopyIsServedBesideADamagedHead(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		body := noise(1, 100)
+		q := putRequest(s.b, s.key, body)
+		q.Seal = func() (ais.Attributes, error) { return ais.Attributes{ContentType: splitType}, nil }
+		home, other := s.nodes[2].target, orderOf(s.nodes[1].target, s.slot(s.key))[0].Store()
+		_, err := home.Put(s.ctx, q)
+		s.must(err)
+		s.sleep(2 * stableEvery)
+		records, err := other.ReadItem(s.ctx, s.stored(1)[0], false)
+		s.must(err)
+		newer, err := volume.Restamp(records[0], home.clock.Stamp())
+		s.must(err)
+		s.must(copyAcross(s.ctx, other, other, []replica.Record{newer}))
+		s.advanceWatermark()
+		s.refuseRepairs(2)
+		s.rotOn(2, orderOf(home, s.slot(s.key))[0], splitType)
+		if got, err := home.Stat(s.ctx, s.b, s.key, nil); err != nil || got.Modified != s.stampOf(1, volume.ItemEntry) {
+			t.Errorf("got %+v, %v, want the copy of node 1", got, err)
+		}
+		s.wantServedUnrepaired(2, body)
+		s.nodes[2].mem.SetHook(nil)
+		s.must(s.nodes[2].mem.Remove("/hog"))
+	})
 }
 
 // rotLast damages the last place where a body begins in each volume of a node.

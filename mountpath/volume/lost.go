@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/disk/disktime"
 	"github.com/ais/ais/internal/kv"
 	"github.com/ais/ais/mountpath/volume/format"
 )
@@ -240,4 +241,28 @@ func (s *Store) readmit(f *file) error {
 		}
 		return nil
 	})
+}
+
+// WasRecord reports whether what is left of an entry's head proves that it had the attributes of a record in wire form.
+func (s *Store) WasRecord(it Item, record []byte) bool {
+	if s.enter() != nil {
+		return false
+	}
+	defer s.leave()
+	rec, _, err := format.DecodeHead(record, 0, 0)
+	if err != nil {
+		return false
+	}
+	x, at, _, _, err := s.find(s.db, nil, it.Bucket, it.Name, it.Version)
+	if err != nil || at == nowhere || x.Modified != rec.Modified || x.PayloadHash != rec.PayloadHash {
+		return false
+	}
+	f := s.acquire(x.Place)
+	if f == nil {
+		return false
+	}
+	defer f.release()
+	rec.LSN = x.LSN
+	stored := make([]byte, x.Place.HeadLen)
+	return f.readFullAs(disktime.Client, stored, x.Place.Off) == nil && format.WasHead(stored, &rec, f.placeID, x.Place.Off)
 }

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
@@ -261,4 +262,16 @@ func NextCandidate(b []byte, from int) int {
 		}
 	}
 	return -1
+}
+
+// WasHead reports whether damaged bytes at offset off of volume vol were the head of r. Either their key and metadata are
+// intact and those of r, or their checksum is intact and fits r.
+func WasHead(damaged []byte, r *Record, vol ais.VolumeID, off int64) bool {
+	head := AppendHead(nil, r)
+	if len(head) != len(damaged) {
+		return false
+	}
+	le := binary.LittleEndian
+	Place(head, vol, off, le.Uint64(damaged[rhDurableTo:]))
+	return bytes.Equal(head[HeadFixed:], damaged[HeadFixed:]) || le.Uint32(head[rhCRC:]) == le.Uint32(damaged[rhCRC:])
 }
