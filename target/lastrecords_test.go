@@ -119,6 +119,37 @@ func TestLostLastRecordsComeBackAfterTheClaimWasCopied(t *testing.T) {
 	})
 }
 
+// After a power cut, a record that only the late node has may never have been acknowledged, or the other disk may have lost
+// it. The nodes hold the same records in both cases, so it cannot be dropped, although the older value has been read.
+func TestRecordOfALateNodeIsKeptAfterAPowerCut(t *testing.T) {
+	for name, acknowledged := range map[string]bool{"never acknowledged": false, "lost by the other disk": true} {
+		t.Run(name, func(t *testing.T) {
+			runScript(t, 3, 2, func(s *script) {
+				s.fill(false)
+				other := s.nodes[2]
+				for _, st := range other.target.disks.Stores() {
+					s.must(st.Flush()) // with the commit watermark, or the older value would get a new stamp
+				}
+				before := other.mem.Clone()
+				if acknowledged {
+					s.wantAcknowledged(s.startPut(3, "new"))
+				} else {
+					blocked := s.links.drop(writeMessages, 3, 2)
+					s.startPut(3, "new")
+					s.nodes[3].crash(disk.LoseAll)
+					blocked.lift()
+				}
+				s.kill(3, 2)
+				other.mem = before.Crash(other.rng, disk.LoseAll)
+				s.revive(2)
+				s.wantValue("old", 2)
+				s.revive(3)
+				s.wantValue("new", 3)
+			})
+		})
+	}
+}
+
 // loseLastCopy cuts a node's power, and takes the record of a value and the index that covers it from its disks.
 func (s *script) loseLastCopy(id ais.NodeID, value string) {
 	s.t.Helper()

@@ -8,6 +8,8 @@ func snapshotsTable() []mutation {
 			"target/objects.go", edits{"if b.Freeze == nil {": "if true {"}},
 		{"snapshots: a drain waits for stamped writes", "target", "TestDrainWaitsForAWriteThatItsClientHasLeft",
 			target, edits{"t.slots.Flights.AnyUpTo(b.ID, last)": "false && last > 0"}},
+		{"snapshots: the cut follows the writes that began before the freeze", "proxy/buckets", "TestSnapshotWaitsForWritesBeforeAndAfterItsFreeze",
+			"proxy/buckets/snapshots.go", edits{"if err := s.drain(ctx, b); err != nil {\n\t\treturn ais.Snapshot{}, err\n\t}\n\tthaw :=": "thaw :="}},
 		{"snapshots: a later write is above the cut", "target", "TestSnapshotsStayAsTheBucketWas",
 			target, edits{"cut.Lift(stamp)": "stamp"}},
 		{"snapshots: a write waits for the map of the cut", "target", "TestNoWriteUnderAnOlderMapThanTheSnapshot",

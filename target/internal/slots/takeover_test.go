@@ -133,3 +133,24 @@ func TestLookIsForgottenAtATakeover(t *testing.T) {
 		}
 	})
 }
+
+// Another home may have written the key meanwhile, and a later tenure would trust the noted result.
+func TestLookDoesNotCountAfterTheSlotHasMoved(t *testing.T) {
+	for name, move := range map[string]func(*rig){
+		"another replica set": func(r *rig) { r.setState(other, cmap.Down) },
+		"an interruption":     func(r *rig) { r.Interrupt() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			run(t, func(r *rig) {
+				r.serve()
+				tn := r.Tenure(copies)
+				r.succeeds(r.EndLook(tn, Key{1, "other"}, r.lead, Looked{All: true}))
+				move(r)
+				r.wantKind("the end of the look", r.EndLook(tn, r.key, r.lead, Looked{All: true}), ais.Unavailable)
+				if r.Looked(r.key, r.lead).All {
+					r.Error("the key needs no further look")
+				}
+			})
+		})
+	}
+}
