@@ -27,6 +27,10 @@ type RebalanceStatus struct {
 	Start, End            time.Time // End zero: it goes on
 	Aborted               bool
 	Err                   string // of the newest attempt that failed, until there is progress again
+
+	// SlotsBlocked lack objects of which no reachable copy can be read. Unreadable has some of their keys, and never changes.
+	SlotsBlocked int
+	Unreadable   map[ais.BucketID][]string
 }
 
 // Rebalance is how the fill under a map fares here, or fared; false where nothing is known of it.

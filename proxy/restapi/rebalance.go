@@ -62,6 +62,8 @@ func (s *survey) settling(view *control.View) (notes []string) {
 		note("rebalance.enabled is false: nothing moves, and objects are read from their old location")
 	case stopped:
 		note("rebalance %s was stopped: objects that have not moved are read from their old location; 'ais start rebalance' resumes it", id)
+	case x != nil && x.State == control.XactionFailed:
+		note("rebalance %s could not copy some damaged objects: 'ais show job %s' names them", id, id)
 	case x != nil && !x.State.Finished():
 		r, end := s.summary, ""
 		if s.waiting != "" {

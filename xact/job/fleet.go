@@ -51,6 +51,10 @@ type Backfill struct {
 	End        time.Time      `json:"end"` // when the target had received everything; it may send after that
 	Aborted    bool           `json:"aborted"`
 	Err        string         `json:"error,omitempty"`
+
+	// SlotsBlocked lack objects of which no reachable copy can be read. Unreadable has some of their keys.
+	SlotsBlocked int                       `json:"slots_blocked,omitempty"`
+	Unreadable   map[ais.BucketID][]string `json:"unreadable,omitempty"`
 }
 
 // Resilver is one run in which a target moves slots among its disks. It travels as JSON.

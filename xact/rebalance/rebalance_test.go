@@ -277,3 +277,25 @@ func TestABlockedJobSaysWhy(t *testing.T) {
 		check("no source; node 0000000000000002 is down")
 	})
 }
+
+func TestJobEndsAndNamesAnUnreadableObject(t *testing.T) {
+	run(t, func(t *testing.T, c *cluster) {
+		c.bucket()
+		photos, _ := c.View().Bucket("photos")
+		id := c.join(3)
+		c.report(1, job.Backfill{})
+		c.report(2, job.Backfill{SlotsTotal: 9, SlotsDone: 5})
+		c.report(3, job.Backfill{SlotsTotal: 9, SlotsDone: 8, SlotsBlocked: 1, Unreadable: map[ais.BucketID][]string{photos.ID: {"cat.jpg"}}})
+		c.pass(2 * damageEvery)
+		c.want(id, control.XactionRunning)
+
+		c.report(2, job.Backfill{SlotsTotal: 9, SlotsDone: 9})
+		c.pass(2 * damageEvery)
+		if x := c.want(id, control.XactionFailed); !strings.Contains(x.Error, `"photos/cat.jpg"`) {
+			t.Errorf("the error is %q, want it to name the object", x.Error)
+		}
+		if allowed, _ := Allowed(c.env, c.View()); !allowed {
+			t.Error("the targets have stopped their backfill")
+		}
+	})
+}

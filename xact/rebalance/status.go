@@ -63,6 +63,8 @@ func (n Needs) status(env *job.Env, view *control.View, v ais.MapVersion) (sum j
 		// A backfill begins with the slots that the one before it has left.
 		sum.SlotsTotal, sum.SlotsDone = sum.SlotsDone+s.SlotsTotal, sum.SlotsDone+s.SlotsDone
 		sum.End, sum.Aborted, sum.Err = s.End, s.Aborted, s.Err
+		sum.SlotsBlocked = s.SlotsBlocked
+		sum.Unreadable = s.Unreadable
 	}
 	return sum, known
 }

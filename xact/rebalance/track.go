@@ -14,6 +14,7 @@ import (
 
 const (
 	pollEvery    = 500 * time.Millisecond // while a job runs
+	damageEvery  = 5 * time.Second
 	refusedAgain = 200 * time.Millisecond
 	surveyMax    = 3 * time.Second // the wait for the figures of all targets
 	// requestGrace is how long the primary leaves it to a request to record the job of its map version, with its key.
@@ -27,6 +28,8 @@ type tracker struct {
 	// leaving has the last figures of the targets that are being decommissioned. They leave the map as the job ends.
 	leaving   []job.Share
 	leavingOf string // the id of that job
+
+	askedForDamage time.Time
 }
 
 func (n Needs) track(ctx context.Context, env *job.Env) {
@@ -71,14 +74,22 @@ func (t *tracker) next(ctx context.Context, v *control.View, poll bool) (c contr
 	}
 	id, _ := v.Rebalance()
 	x, ok := v.Xaction(id)
-	if !ok || x.State != control.XactionRunning || !slices.ContainsFunc(v.Map().Targets(), away) {
+	if !ok || x.State != control.XactionRunning {
 		return nil, false
 	}
-	if poll {
-		t.watchLeaving(ctx, v, x)
-		if t.CaughtUp(ctx, v.Map()) { // the map cannot settle while a target is away
-			return t.update(ctx, v, control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionCompleted}), true
-		}
+	if !poll {
+		return nil, true
+	}
+	t.watchLeaving(ctx, v, x)
+	if slices.ContainsFunc(v.Map().Targets(), away) && t.CaughtUp(ctx, v.Map()) { // the map cannot settle while a target is away
+		return t.update(ctx, v, control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionCompleted}), true
+	}
+	if now.Sub(t.askedForDamage) < damageEvery {
+		return nil, true
+	}
+	t.askedForDamage = now
+	if why := blockedByDamage(ctx, v, x, t.targets()); why != "" {
+		return t.update(ctx, v, control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionFailed, Error: why}), true
 	}
 	return nil, true
 }

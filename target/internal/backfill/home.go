@@ -54,7 +54,10 @@ func (h *homeCopy) scanSources(ctx context.Context) error {
 	for _, inquiry := range h.inquiries {
 		for from := inquiry.Next(asked); from != 0; from = inquiry.Next(asked) {
 			asked[from] = true
-			last = cmp.Or(h.scan(ctx, from), last)
+			err := h.scan(ctx, from)
+			if diskset.Unreadable(last) == nil || !ais.IsKind(err, ais.Unavailable) { // damage says more than an absent source
+				last = cmp.Or(err, last)
+			}
 			if h.inSync != 0 {
 				return nil
 			}

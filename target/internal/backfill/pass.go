@@ -41,6 +41,7 @@ type Pass struct {
 	copied    copiedSlots
 	differing *ais.SlotSet // by their last comparison; without those that wait for their home
 	refused   atomic.Bool  // some slot did not fit
+	blocked   blockedSlots
 }
 
 // NewPass begins a pass. It calls cancel when it cannot go on.
@@ -167,6 +168,7 @@ func (p *Pass) attempt(ctx context.Context, slot ais.Slot, pages firstPages) (co
 	if ais.NounOf(err) == ais.NounSpace {
 		p.refused.Store(true)
 	}
+	p.blocked.note(slot, diskset.Unreadable(err))
 	if err != nil {
 		if ctx.Err() == nil {
 			p.progress.failed(ctx, fmt.Errorf("slot %d: %w", slot, err), p.opt.Now())

@@ -21,6 +21,10 @@ type Status struct {
 	Start, End            time.Time // End is zero while it runs
 	Aborted               bool
 	Err                   string // of the last attempt that failed, until there is progress again
+
+	// SlotsBlocked lack objects of which no reachable copy can be read. Unreadable has some of their keys, and never changes.
+	SlotsBlocked int
+	Unreadable   map[ais.BucketID][]string
 }
 
 const (
@@ -29,6 +33,9 @@ const (
 
 	firstWarning = 30 * time.Second
 	nextWarning  = 5 * time.Minute
+
+	// blockedAfter leaves a source the time to repair its damage from another replica.
+	blockedAfter = 30 * time.Second
 )
 
 // progress keeps the Status of the recent runs. No decision depends on it.
@@ -39,6 +46,7 @@ type progress struct {
 	runs        map[ais.MapVersion]*Status
 	newest      ais.MapVersion
 	warnAt      time.Time // the next warning, if attempts keep failing
+	blockedAt   time.Time // since when each pass of the newest run has met unreadable objects, or zero
 	withAdvance int       // SlotsDone of the newest run, with what its pre-copy amounts to
 }
 
@@ -65,6 +73,7 @@ func (p *progress) run(v ais.MapVersion, now time.Time) *Status {
 	if v > p.newest {
 		p.newest = v
 		p.withAdvance = 0
+		p.blockedAt = time.Time{}
 	}
 	return p.runs[v]
 }
@@ -90,6 +99,25 @@ func (p *progress) begin(v ais.MapVersion, slots int, now time.Time) {
 	run.End = time.Time{}
 	run.Aborted = false
 	run.SlotsTotal = run.SlotsDone + slots
+}
+
+// ended notes the unreadable objects of a pass that was not interrupted.
+func (p *progress) ended(v ais.MapVersion, blocked *blockedSlots, now time.Time) {
+	slots, keys := blocked.summary()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	run := p.run(v, now)
+	switch {
+	case slots == 0:
+		p.blockedAt = time.Time{}
+		run.SlotsBlocked = 0
+		run.Unreadable = nil
+	case p.blockedAt.IsZero():
+		p.blockedAt = now
+	case now.Sub(p.blockedAt) >= blockedAfter:
+		run.SlotsBlocked = slots
+		run.Unreadable = keys
+	}
 }
 
 // claimed notes that slots are in sync.

@@ -153,6 +153,9 @@ func (r *Runner) runPass(ctx context.Context, m *cmap.Map, due *ais.SlotSet) (ou
 	defer r.copying.Store(false)
 	pass := r.NewPass(ctx, m, due, cancel)
 	pass.run(ctx, due)
+	if ctx.Err() == nil {
+		r.progress.ended(m.Version(), &pass.blocked, r.opt.Now())
+	}
 	return pass.refused.Load()
 }
 

@@ -90,7 +90,7 @@ func (t *transfer) scan(ctx context.Context, from ais.NodeID) error {
 	t.seen = map[diskset.ItemKey]ais.Stamp{}
 	t.word = replica.Word{}
 	after := t.after
-	var refused error // the first refusal for lack of space
+	var refused error // the first
 	var closings []volume.Item
 	for first := true; ; first = false {
 		page, err := t.page(ctx, from, after, first)
@@ -239,8 +239,8 @@ func (t *transfer) noteListed(items []volume.Item) (lacking []volume.Item) {
 	return lacking
 }
 
-// fetch stores items, of which the first may have come with their records. The scan continues after a refusal, and
-// ends after an error.
+// fetch stores items, of which the first may have come with their records. The scan continues after a refusal, which
+// is a lack of space here or damage there, and ends after an error.
 func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []volume.Item, records [][]replica.Record) (refusal, err error) {
 	t.forgetLooks(items)
 	defer t.forgetLooks(items) // a look may have ended meanwhile
@@ -258,8 +258,18 @@ func (t *transfer) fetch(ctx context.Context, from ais.NodeID, items []volume.It
 	if neighbor.MayContinue(err, t.disks) {
 		return cmp.Or(refusal, err), nil
 	}
-	if len(items) > 1 && !ais.IsKind(err, ais.Exhausted) && !errors.Is(err, neighbor.ErrSilent) {
-		t.pullReadable(ctx, from, items)
+	if ais.IsKind(err, ais.Exhausted) || errors.Is(err, neighbor.ErrSilent) {
+		return nil, err
+	}
+	singly := diskset.CopyEach(ctx, items, func(one []volume.Item) error {
+		if len(items) == 1 {
+			return err
+		}
+		_, err := t.opt.Neighbors.Pull(ctx, from, t.slot, one, t.disks, true)
+		return err
+	})
+	if diskset.Unreadable(singly) != nil {
+		return singly, nil
 	}
 	return nil, err
 }
@@ -277,20 +287,4 @@ func (t *transfer) forgetLooks(items []volume.Item) {
 func (t *transfer) received(gain diskset.Gain) {
 	t.progress.received(gain)
 	t.opt.Budget.Spend(gain.RecordBytes) // extents were charged as they came
-}
-
-// pullReadable fetches items one by one after a bulk fetch has failed, so that damaged objects do not keep the others
-// from being replicated. It skips the rest of a bucket after a few failures.
-func (t *transfer) pullReadable(ctx context.Context, from ais.NodeID, items []volume.Item) {
-	const failuresMax = 3
-	failures := map[ais.BucketID]int{}
-	for i := 0; i < len(items) && ctx.Err() == nil; i++ {
-		bucket := items[i].Bucket
-		if failures[bucket] >= failuresMax {
-			continue
-		}
-		if _, err := t.opt.Neighbors.Pull(ctx, from, t.slot, items[i:i+1], t.disks, true); err != nil {
-			failures[bucket]++
-		}
-	}
 }

@@ -18,7 +18,7 @@ const stepBytes = 1 << 20
 type copier struct {
 	from, to *volume.Store
 	budget   *pacing.Budget // nil if writes may wait for the copy
-	slots    Slots          // set if clients may be served from the destination
+	slots    Slots          // set in a backfill, whose destination may be serving clients
 }
 
 // within returns a copier that draws on a budget.
@@ -61,6 +61,9 @@ func (c copier) copySlot(ctx context.Context, slot ais.Slot, copies int, after a
 	}
 	var in Intake
 	err = c.copyItems(ctx, &in, others)
+	if c.slots != nil && isDamage(err) {
+		err = cmp.Or(CopyEach(ctx, others, func(one []volume.Item) error { return c.copyItems(ctx, new(Intake), one) }), err)
+	}
 	if err == nil {
 		err = c.copyItems(ctx, &in, closings)
 	}
