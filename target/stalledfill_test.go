@@ -1,7 +1,16 @@
 package target
 
 import (
+	"fmt"
+	"sync/atomic"
+	"syscall"
 	"testing"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/mountpath/volume"
 )
 
 // A disk whose claim calls its records outdated has none for a while, and then gets one: from a write after its last
@@ -23,4 +32,49 @@ func TestBackfillNoticesRecordsThatBecameOutdatedMeanwhile(t *testing.T) {
 		s.awaitBackfill(3)
 		s.wantValue("old", 3)
 	})
+}
+
+// A capacity disk of node 1 has outdated records of a deleted bucket, with two copy counts. The node stands in for one of
+// those, so it cannot drop the whole slot, and a drop of the other count leaves the deleted bucket to vacuum.
+func TestResilverRestsBesideARecordThatItCannotDrop(t *testing.T) {
+	runScript(t, 3, 3, func(s *script) {
+		const deleted, operationsMax = 9, 5000
+		node, slot := s.nodes[1], s.slot(s.key)
+		spare := orderOf(node.target, slot)[1]
+		s.must(node.target.Disks().SetPool(s.ctx, spare.Path.ID, mountpath.Capacity))
+		s.await("the slots have left it", time.Minute, func() bool { return !node.target.Disks().Astray() })
+		s.step()
+		for i, copies := 0, uint8(2); copies <= 3; i++ {
+			if name := fmt.Sprint(i); node.target.slotOf(deleted, name) == slot {
+				s.plant(spare.Store(), deleted, name, copies)
+				copies++
+			}
+		}
+		var operations atomic.Int64
+		node.mem.SetHook(func(disk.Op) error {
+			if operations.Add(1) > operationsMax { // a loop that never waits would stop the clock
+				return syscall.EIO
+			}
+			return nil
+		})
+		s.kill(3)
+		s.sleep(townLife)
+		if operations.Load() > operationsMax {
+			t.Fatal("the resilver never waits")
+		}
+		s.wantValue("old", 2)
+	}, 2)
+}
+
+// plant stores an empty object on one disk.
+func (s *script) plant(store *volume.Store, bucket ais.BucketID, name string, copies uint8) {
+	tx, err := store.Begin(s.ctx, bucket, name)
+	s.must(err)
+	defer tx.End()
+	pending, err := tx.Prepare(volume.Entry{})
+	s.must(err)
+	defer pending.Abandon()
+	stored := make(chan error, 1)
+	store.Adopt(pending.Records(), volume.AdoptOptions{Copies: copies}, func(err error) { stored <- err })
+	s.must(<-stored)
 }

@@ -40,6 +40,8 @@ func table() []mutation {
 			"target/internal/backfill/transfer.go", edits{"if i == 0 || watermark.Less(t.after) {": "if i == 0 {"}},
 		{"a volume keeps its table while it is sealed", "mountpath/volume/internal/files", "TestTableStaysWhileTheFileIsSealed",
 			"mountpath/volume/internal/files/sync.go", edits{"f.mu.footer, f.mu.written\n": "f.mu.footer, f.mu.written\nf.mu.footer = nil\n"}},
+		{"no sweep follows a mere verification", "target", "TestResilverRestsBesideARecordThatItCannotDrop",
+			"target/internal/diskset/resilver.go", edits{"if len(st.arrangement.Earlier) > 0 {": "if anyDue {"}},
 		{"a home assigns no version under a map that it has not applied", "target", "TestNobodyStampsUnderAMapNotApplied",
 			"target/internal/slots/write.go", edits{"|| stampedAfter(": "|| false && stampedAfter("}},
 		{"the lease is checked before a write is acknowledged", "target/localstore", "TestWriteIsNotAcknowledgedAfterLeaseExpiry",

@@ -94,7 +94,9 @@ func (r *resilver) round(ctx context.Context, st *state) outcome {
 	due := r.claims.unverified.snapshot()
 	addAll(due, st.arrangement.Astray())
 	anyDue := due.Count() > 0
-	if anyDue {
+	// No sweep follows a mere verification. It would ask for another, without end, if a drop leaves some outdated records
+	// to vacuum or to a conversion.
+	if len(st.arrangement.Earlier) > 0 {
 		r.sweepDue = true
 	}
 	if r.losses.fences(st.m) || r.losses.pauses.returning(st.layout) {
