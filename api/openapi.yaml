@@ -2298,7 +2298,7 @@ components:
         policies: {type: array, items: {type: string}}
         members: {type: array, items: {type: string}}
         inline: {type: object, additionalProperties: {type: object}, description: Inline policies by name.}
-        disabled: {type: boolean, description: The members get nothing through the group.}
+        disabled: {type: boolean, description: The members are denied everything.}
     GroupChange:
       type: object
       additionalProperties: false

@@ -70,7 +70,7 @@ func (p *Provisioner) putRootKey(ctx context.Context) error {
 	if old, ok := p.State.View().Key(key.AccessKey); ok && !old.Disabled && p.secretOf(old) == key.Secret {
 		return nil
 	}
-	if control.CheckSecret(key.AccessKey, key.Secret) != nil { // only the sealed form can hold spaces and other scripts
+	if control.Check(control.KeyPut{Key: key}) != nil { // only the sealed form can hold spaces and other scripts
 		sealed, err := p.Keys.SealSecret(ctx, key.AccessKey, key.Secret)
 		if err != nil {
 			return err

@@ -99,7 +99,7 @@ type Group struct {
 	Members  []string `json:"members"`
 
 	Inline map[string]json.RawMessage `json:"inline,omitempty"`
-	// Disabled makes the members get nothing through the group.
+	// Disabled denies the members everything.
 	Disabled bool   `json:"disabled,omitempty"`
 	ETag     string `json:"etag,omitempty"` // of all but the members; see IfMatch
 }

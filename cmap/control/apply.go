@@ -1,10 +1,12 @@
 package control
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/ais/ais"
@@ -307,20 +309,29 @@ func (c KeyPut) check() error {
 		}
 		return nil
 	}
-	return CheckSecret(k.AccessKey, k.Secret)
+	if err := CheckSecret(k.AccessKey, k.Secret); err != nil {
+		return err
+	}
+	if strings.ContainsFunc(k.Secret, func(r rune) bool { return r == ' ' || r > '~' }) {
+		return ais.NounErrorf(ais.Invalid, ais.NounKey, "secret of access key %q: may have only printable ASCII characters, no spaces", k.AccessKey)
+	}
+	return nil
 }
 
-// CheckSecret reports whether a secret can be that of an access key.
+// CheckSecret reports whether a secret can be that of an access key. One with spaces or other scripts must be sealed.
 func CheckSecret(accessKey, secret string) error {
 	if len(secret) < secretMin || len(secret) > secretMax {
 		return ais.NounErrorf(ais.Invalid, ais.NounKey, "secret of access key %q: want %d to %d characters", accessKey, secretMin, secretMax)
 	}
-	for _, r := range secret {
-		if r <= ' ' || r > '~' {
-			return ais.NounErrorf(ais.Invalid, ais.NounKey, "secret of access key %q: may have only printable ASCII characters, no spaces", accessKey)
-		}
+	if !utf8.ValidString(secret) || strings.ContainsFunc(secret, unicode.IsControl) {
+		return ais.NounErrorf(ais.Invalid, ais.NounKey, "secret of access key %q: want UTF-8 without control characters", accessKey)
 	}
 	return nil
+}
+
+// CheckNewKey reports whether a key can be stored once its secret is sealed.
+func CheckNewKey(accessKey, secret string) error {
+	return cmp.Or(KeyPut{Key: Key{AccessKey: accessKey, Sealed: []byte{}}}.check(), CheckSecret(accessKey, secret))
 }
 
 func (c KeyPut) apply(next *View, _ ais.ControlIndex) (Result, error) {

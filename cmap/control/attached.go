@@ -25,6 +25,9 @@ func (p AttachedPolicy) String() string {
 	return text
 }
 
+// ofDisabledGroup takes the place of a disabled group's policies. Leaving those out would lift their Deny statements.
+var ofDisabledGroup = map[string]string{"disabled": `{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":"*","Resource":"*"}]}`}
+
 // PoliciesOf returns the policies of a user, and then those of its groups.
 func PoliciesOf(v *View, u *User) (all []AttachedPolicy) {
 	add := func(group string, names []string, inline map[string]string) {
@@ -38,17 +41,21 @@ func PoliciesOf(v *View, u *User) (all []AttachedPolicy) {
 		}
 	}
 	add("", u.Policies, u.Inline)
-	for _, name := range ActiveGroups(v, u) {
-		if g, ok := v.Group(name); ok {
+	for _, name := range u.Groups {
+		switch g, ok := v.Group(name); {
+		case !ok:
+		case g.Disabled:
+			add(name, nil, ofDisabledGroup)
+		default:
 			add(name, g.Policies, g.Inline)
 		}
 	}
 	return all
 }
 
-// ActiveGroups returns the groups of a user that are not disabled.
-func ActiveGroups(v *View, u *User) []string {
-	return slices.DeleteFunc(slices.Clone(u.Groups), func(name string) bool {
+// InDisabledGroup reports whether a group denies a user everything.
+func InDisabledGroup(v *View, u *User) bool {
+	return slices.ContainsFunc(u.Groups, func(name string) bool {
 		g, ok := v.Group(name)
 		return ok && g.Disabled
 	})

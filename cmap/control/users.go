@@ -37,7 +37,7 @@ type Group struct {
 	Inline   map[string]string `json:"inline,omitempty"`
 	Labels   *Labels           `json:"labels,omitempty"`
 	Revision ais.ControlIndex  `json:"revision,omitempty"`
-	// Disabled makes the group count as one without members.
+	// Disabled denies the members everything, as in MinIO.
 	Disabled bool `json:"disabled,omitempty"`
 }
 

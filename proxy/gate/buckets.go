@@ -46,13 +46,26 @@ func (c *Caller) Buckets() (visible []*ais.Bucket, err error) {
 		return nil, err
 	}
 	u := c.identity.User
+	mayKnow := c.bucketFilter()
 	for _, b := range c.gate.config.Buckets.Buckets() {
-		if u != nil && !c.reserved(b) && (u.Root || b.Owner == u.ID || u.Lists(b.Name) || c.holdsGrant(b)) {
+		if u != nil && !c.reserved(b) && (u.Root || b.Owner == u.ID || u.Lists(b.Name) || c.holdsGrant(b)) && mayKnow(b) {
 			visible = append(visible, b)
 		}
 	}
 	slices.SortFunc(visible, func(a, b *ais.Bucket) int { return cmp.Compare(a.Name, b.Name) })
 	return visible, nil
+}
+
+// bucketFilter passes every bucket if the caller's s3:ListAllMyBuckets is for any name. A policy from MinIO has one for
+// the literal resource "*", which shows only the buckets that these credentials may list now.
+func (c *Caller) bucketFilter() func(*ais.Bucket) bool {
+	const noBucketsName = "-"
+	if c.decide("s3:ListAllMyBuckets", Resource{Bucket: &ais.Bucket{Name: noBucketsName}}) == nil {
+		return func(*ais.Bucket) bool { return true }
+	}
+	trial := c.gate.NewCaller()
+	trial.Reset(c.ctx, c.identity, folderListing{request: c.facts}, c.now)
+	return func(b *ais.Bucket) bool { return trial.Allow(ListBucket, Resource{Bucket: b}) == nil }
 }
 
 // OwnBuckets returns, in name order, the buckets that the caller owns, holds a grant in, or may list by policies with their

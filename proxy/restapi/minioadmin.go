@@ -139,13 +139,8 @@ func (b minioBackend) Usage() (sum ais.Usage, err error) {
 	if err := b.caller().May(gate.ViewCluster); err != nil {
 		return sum, err
 	}
-	if b.h.config.Meter == nil {
-		return sum, ais.Errorf(ais.Unavailable, "this node does not measure bucket usage")
-	}
 	buckets := slices.DeleteFunc(slices.Clone(b.h.config.State.View().Buckets()), func(b *ais.Bucket) bool { return b.Name == notify.Bucket || b.Deleting })
-	ctx, cancel := context.WithTimeout(b.r.Context(), usagesMax)
-	defer cancel()
-	all, err := b.h.config.Meter.Usage(ctx, buckets)
+	all, err := b.measure(buckets)
 	for _, u := range all {
 		sum.Objects += u.Objects
 		sum.Versions += u.Versions
@@ -153,4 +148,23 @@ func (b minioBackend) Usage() (sum ais.Usage, err error) {
 		sum.Bytes += u.Bytes
 	}
 	return sum, err
+}
+
+func (b minioBackend) UsageOf(buckets []*ais.Bucket) ([]ais.BucketUsage, error) {
+	all, err := b.measure(buckets)
+	for i := range all {
+		if b.caller().AllowDescribe(buckets[i]) != nil {
+			all[i] = ais.BucketUsage{}
+		}
+	}
+	return all, err
+}
+
+func (b minioBackend) measure(buckets []*ais.Bucket) ([]ais.BucketUsage, error) {
+	if b.h.config.Meter == nil {
+		return nil, ais.Errorf(ais.Unavailable, "this node does not measure bucket usage")
+	}
+	ctx, cancel := context.WithTimeout(b.r.Context(), usagesMax)
+	defer cancel()
+	return b.h.config.Meter.Usage(ctx, buckets)
 }

@@ -177,7 +177,7 @@ func (h *Handler) newKey(r *http.Request, user, accessKey, secret string) (madeK
 	if accessKey != "" {
 		key.AccessKey, key.Secret = accessKey, secret
 	}
-	if err := control.Check(control.KeyPut{Key: *key}); err != nil {
+	if err := control.CheckNewKey(key.AccessKey, key.Secret); err != nil {
 		return madeKey{}, err
 	}
 	if _, ok := h.config.State.View().Key(key.AccessKey); ok {

@@ -35,7 +35,7 @@ func newUserView(view *control.View, now time.Time) userView {
 // principal returns a user as bucket policies see it.
 func (v userView) principal(u *control.User) *access.User {
 	p, external := control.ProviderOf(v.view, u.Name)
-	return &access.User{ID: u.ID, Name: u.Name, Root: u.Name == access.RootName, Groups: control.ActiveGroups(v.view, u), AccessKeys: v.keys[u.Name],
+	return &access.User{ID: u.ID, Name: u.Name, Root: u.Name == access.RootName, Groups: u.Groups, AccessKeys: v.keys[u.Name],
 		IgnoresCase: external && p.Kind == control.ProviderLDAP}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/notify"
+	"github.com/ais/ais/proxy/iam/minioadmin"
 )
 
 // readEventWait is how long a read waits for its event to be stored.
@@ -77,6 +78,11 @@ func (h *Handler) meansMinIO(ctx *fasthttp.RequestCtx) bool {
 func (h *Handler) refuseMinIO(ctx *fasthttp.RequestCtx, call string) bool {
 	if !slices.ContainsFunc(minioAPIs[:], func(api string) bool { return strings.HasPrefix(call, api) }) || !h.meansMinIO(ctx) || h.servesMinIOAdmin(ctx) {
 		return false
+	}
+	if strings.HasPrefix(call, "admin/") && !strings.HasPrefix(call, "admin/v3/") { // after this status, newer clients use version 3
+		httpserver.SetOperation(ctx, "MinIOAdmin")
+		minioadmin.SendError(ctx, fasthttp.StatusUpgradeRequired, "XMinioAdminVersionMismatch", "ais serves version 3 of MinIO's admin API")
+		return true
 	}
 	if h.config.Metrics != nil && ctx.IsGet() && strings.Contains(call, "metrics") && !strings.HasPrefix(call, "admin/") && !strings.HasPrefix(call, "kms/") {
 		h.serveMetrics(ctx)

@@ -10,7 +10,7 @@ import (
 // document that it cannot read.
 func attach(v *control.View, record *control.User, parse func(document string) *policy.Policy) *access.User {
 	u := &access.User{ID: record.ID, Name: record.Name, DisplayName: record.DisplayName, Email: record.Email,
-		Root: record.Name == access.RootName, Disabled: record.Disabled, Groups: control.ActiveGroups(v, record)}
+		Root: record.Name == access.RootName, Disabled: record.Disabled, Groups: record.Groups}
 	if record.Email != "" {
 		u.Aliases = []string{record.Email}
 	}

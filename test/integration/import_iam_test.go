@@ -25,6 +25,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/signer"
 
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/policy/miniopolicy"
 	"github.com/ais/ais/test/miniotest"
 )
 
@@ -265,4 +266,30 @@ func TestImportedUsersHaveTheirRightsOrANote(t *testing.T) {
 		}
 		return true
 	})
+}
+
+func TestImportKeepsAdministratorsPassphrasesAndNames(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	for name, text := range map[string]string{
+		"policies": `{"consoleAdmin":` + miniopolicy.BuiltIn["consoleAdmin"] + `,"all data":` + allOfS3 +
+			`,"nokeys":{"Statement":[{"Effect":"Deny","Action":"admin:CreateServiceAccount"}]}}`,
+		"users": `{"boss":{"secretKey":"boss-secret","status":"enabled"},"ann":{"secretKey":"größer als acht","status":"enabled"},
+			"bob":{"secretKey":"bob-secret","status":"enabled"}}`,
+		"groups":         `{"Web Team":{"status":"enabled","members":["ann"]},"away":{"status":"disabled","members":["bob"]}}`,
+		"user_mappings":  `{"boss":{"policy":"consoleAdmin"},"ann":{"policy":"nokeys"},"bob":{"policy":"all data"}}`,
+		"group_mappings": `{"Web Team":{"policy":"all data"}}`,
+	} {
+		importOK(t, os.WriteFile(filepath.Join(dir, name+".json"), []byte(text), 0o600))
+	}
+	f := startFleet(t, 1)
+	wantTexts(t, newImportRig(t, f, f.nodes[0]).ais("user", "import", dir), "administer the whole cluster", "denied everything")
+	ann := adminCaller{t: t, n: f.nodes[0], key: "ann", secret: "größer als acht"}
+	ann.want(200, "PUT /app\nPUT /app/k x")
+	ann.want(403, "PUT add-service-account ~{}")
+	boss := ann.as("boss")
+	boss.shows("GET group?group=Web%20Team", `"policy":"all data"`)
+	ann.as("bob").want(403, "GET /app/k")
+	boss.want(200, "PUT set-group-status?group=away&status=enabled")
+	ann.as("bob").want(200, "GET /app/k")
 }

@@ -277,7 +277,14 @@ func TestServiceAccountsStayWithinTheirLimits(t *testing.T) {
 		PUT add-service-account ~{"policy":{"Statement":[]}}
 		POST update-service-account?accessKey=ann-reader ~{"newStatus":"away"}`)
 
+	ann.addAccount(`"policy":{"Version":"","Statement":null}`).want(200, "PUT /app/k y") // as Terraform's provider writes no policy
+	const missing = `"The specified service account is not found (Specified service account does not exist)"`
+	if reply := root.want(404, "GET info-service-account?accessKey=absent"); !strings.Contains(reply, missing) {
+		t.Errorf("got %s, want the message %s", reply, missing)
+	}
+
 	reader := root.as("ann-reader")
+	root.want(400, `POST update-service-account?accessKey=ann-reader ~{"newPolicy":{"Version":"2012-10-17","Statement":[]}}`)
 	root.want(200, `POST update-service-account?accessKey=ann-reader ~{"newStatus":"off"}`)
 	ann.want(403, `POST update-service-account?accessKey=ann-reader ~{"newStatus":"on"}`)
 	root.want(200, `POST update-service-account?accessKey=ann-reader ~{"newStatus":"on","newName":"backup"}`)
@@ -303,6 +310,27 @@ func TestServiceAccountsStayWithinTheirLimits(t *testing.T) {
 	wide.want(403, "GET /app/k")
 }
 
+func TestMinIOAdminServesCurrentClientsAndMinIOsNames(t *testing.T) {
+	t.Parallel()
+	root := startProvisioned(t)
+	root.want(426, "GET /minio/admin/v4/list-users\nGET /minio/admin/v4/config")
+	root.want(200, `PATCH /v1/config {"notify.webhooks":"APP=`+root.n.url()+`/hook"}`)
+	root.shows("GET info", `"sqsARN":["arn:minio:sqs::APP:webhook"]`)
+	root.shows("GET accountinfo", `"name":"other"`)
+	if reply := root.as("ann").want(200, "GET accountinfo"); !strings.Contains(reply, `{"read":true,"write":true}`) || strings.Contains(reply, "other") {
+		t.Errorf("ann is shown %s, want only the bucket app", reply)
+	}
+
+	root.want(200, `PUT add-user?accessKey=cyd ~{"secretKey":"größer als acht"}
+		PUT update-group-members {"group":"Web Team","members":["cyd"]}
+		PUT add-canned-policy?name=B%C3%BCro `+onlyReads+`
+		POST idp/builtin/policy/attach ~{"group":"Web Team","policies":["Büro"]}`)
+	adminCaller{t: t, n: root.n, key: "cyd", secret: "größer als acht"}.want(200, "GET /app/k")
+	root.shows("GET group?group=Web%20Team", `"members":["cyd"],"name":"Web Team","policy":"Büro"`)
+	root.shows("GET user-info?accessKey=cyd", `"memberOf":["Web Team"]`)
+	root.shows("GET groups", `"Web Team"`)
+}
+
 func TestMinIOAdminOlderCallsBadInputAndAudit(t *testing.T) {
 	t.Parallel()
 	root := startProvisioned(t)
@@ -317,7 +345,7 @@ func TestMinIOAdminOlderCallsBadInputAndAudit(t *testing.T) {
 	const listings = "GET /app?list-type=2\nGET /other?list-type=2"
 	ann.want(200, listings)
 	root.want(200, "PUT set-group-status?group=staff&status=disabled\n"+`PUT /v1/groups/staff {"policies":["app"]}`)
-	ann.want(403, listings)
+	ann.want(403, listings+"\nGET /app/k\nPUT add-service-account ~{}")
 
 	root.want(200, "PUT /minio\nPUT /v1/policies/unused "+allOfS3)
 	root.shows("GET info-canned-policy?name=unused", allOfS3)

@@ -1,7 +1,8 @@
 package miniopolicy
 
 import (
-	"regexp"
+	"fmt"
+	"path"
 	"slices"
 	"strings"
 )
@@ -33,12 +34,19 @@ var derived = [...]struct {
 	{"DeleteObjectTagging", "DeleteObjectVersionTagging", withBase},
 	{"GetObjectAttributes", "GetObjectVersionAttributes", withBoth},
 	{"GetObject", "GetObjectAttributes GetObjectVersionAttributes GetObjectTorrent GetObjectVersionTorrent", never},
-	{"GetObjectVersion", "GetObject GetObjectTorrent GetObjectVersionTorrent", never},
 	{"GetBucketPolicy", "GetBucketAcl", withBase},
-	{"GetBucketPolicy", "GetObjectAcl GetObjectVersionAcl GetBucketWebsite GetBucketCORS", never},
-	{"PutBucketPolicy", "PutBucketAcl PutObjectAcl PutObjectVersionAcl PutBucketOwnershipControls PutBucketPublicAccessBlock PutBucketWebsite PutBucketCORS", never},
+	{"GetBucketPolicy", "GetBucketWebsite GetBucketCORS", never},
+	{"PutBucketPolicy", "PutBucketAcl PutBucketOwnershipControls PutBucketPublicAccessBlock PutBucketWebsite PutBucketCORS", never},
 	{"PutBucketTagging", "TagResource UntagResource", never},
 	{"GetBucketTagging", "ListTagsForResource", never},
+	{"ListenNotification", "ListenBucketNotification", never},
+	{"DeleteBucketCors", "PutBucketCORS", never},
+}
+
+// byBucket are the actions on objects that MinIO decides by an action on their bucket.
+var byBucket = [...]struct{ base, actions string }{
+	{"GetBucketPolicy", "s3:GetObjectAcl s3:GetObjectVersionAcl"},
+	{"PutBucketPolicy", "s3:PutObjectAcl s3:PutObjectVersionAcl"},
 }
 
 // granting says when an Allow covers a derived action. A Deny of the base always does.
@@ -53,32 +61,70 @@ const (
 // names reports whether a statement applies to an action of S3.
 func (s *statement) names(action string) bool { return s.namesQualified("s3:" + action) }
 
-// matcher returns a test for the actions that a pattern matches.
-func matcher(pattern string, ignoreCase bool) func(action string) bool {
-	pattern = strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(regexp.QuoteMeta(pattern))
+// matchesAction takes '*' and '?' as wildcards.
+func matchesAction(pattern, action string, ignoreCase bool) bool {
 	if ignoreCase {
-		pattern = "(?i)" + pattern
+		pattern = strings.ToLower(pattern)
+		action = strings.ToLower(action)
 	}
-	return func(action string) bool {
-		matched, _ := regexp.MatchString("^"+pattern+"$", action) // an error is no match
-		return matched
-	}
+	matched, _ := path.Match(pattern, action) // an error is no match
+	return matched && !strings.ContainsAny(pattern, `[\`)
 }
 
 func (s *statement) namesQualified(action string) bool {
 	restricts := s.denies() != (len(s.NotAction) > 0) // ignoring case is safe only there
-	matches := func(pattern string) bool { return matcher(pattern, restricts)(action) }
+	matches := func(pattern string) bool { return matchesAction(pattern, action, restricts) }
 	if len(s.NotAction) > 0 {
 		return !slices.ContainsFunc(s.NotAction, matches)
 	}
 	return slices.ContainsFunc(s.Action, matches)
 }
 
+func serviceOf(action string) string {
+	service, _, _ := strings.Cut(strings.ToLower(action), ":")
+	return service
+}
+
+// otherServices have actions in MinIO, and no requests in ais.
+var otherServices = []string{"kms", "sts", "s3tables"}
+
+// actions leaves a statement only patterns for actions of S3, and reports whether it has any.
+func (t *translation) actions(s *statement) bool {
+	for _, list := range []*texts{&s.Action, &s.NotAction} {
+		if slices.Contains(*list, "s3:GetObjectVersion") { // MinIO takes it for both
+			*list = sorted(append(*list, "s3:GetObject"))
+		}
+	}
+	foreign := func(action string) bool { return action != "*" && serviceOf(action) != "s3" }
+	if len(s.NotAction) > 0 {
+		if s.denies() && slices.ContainsFunc(s.NotAction, foreign) {
+			t.lose("it denies without its exceptions outside s3:")
+			s.NotAction = slices.DeleteFunc(s.NotAction, foreign)
+		}
+		if len(s.NotAction) == 0 {
+			s.Action = texts{"*"}
+		}
+		return true
+	}
+	for i, action := range s.Action {
+		switch service := serviceOf(action); {
+		case !foreign(action), service == "kms" && t.administers:
+		case s.denies() && !slices.Contains(otherServices, service):
+			t.lose("it denies without its list of actions, because ais cannot evaluate %s", action)
+			s.Action[i] = "*"
+		default:
+			t.lose("%s is dropped, because ais has no equivalent", action)
+		}
+	}
+	s.Action = sorted(slices.DeleteFunc(s.Action, foreign))
+	return len(s.Action) > 0
+}
+
 // allowedActions lists what an Allow grants. Wildcards are expanded, because in ais they also match actions that MinIO lacks.
-func (s *statement) allowedActions() (actions []string, onBuckets bool) {
+func (s *statement) allowedActions() (actions []string) {
 	for _, action := range slices.Concat(commonOnObjects, commonOnBuckets) {
 		if s.names(action) {
-			actions, onBuckets = append(actions, "s3:"+action), onBuckets || slices.Contains(commonOnBuckets, action)
+			actions = append(actions, "s3:"+action)
 		}
 	}
 	for _, d := range derived {
@@ -86,7 +132,49 @@ func (s *statement) allowedActions() (actions []string, onBuckets bool) {
 			actions = append(actions, "s3:"+d.actions)
 		}
 	}
-	return sorted(actions), onBuckets
+	return sorted(actions)
+}
+
+// isOnBuckets takes an action that a translation can grant.
+func isOnBuckets(action string) bool {
+	name := strings.TrimPrefix(action, "s3:")
+	return slices.Contains(commonOnBuckets, name) || name == "GetBucketAcl"
+}
+
+func changesBucket(action string) bool {
+	return isOnBuckets(action) && (strings.HasPrefix(action, "s3:Put") || strings.HasPrefix(action, "s3:Delete"))
+}
+
+// objectActions lists the actions of ais on objects that MinIO decides by the object.
+func objectActions() (actions []string) {
+	for _, action := range commonOnObjects {
+		actions = append(actions, "s3:"+action)
+	}
+	for _, d := range derived {
+		if d.allowed != never && slices.Contains(commonOnObjects, d.base) {
+			actions = append(actions, "s3:"+d.actions)
+		}
+	}
+	return sorted(actions)
+}
+
+// deniedOnObjects lists what a Deny on a bucket must cover for the objects in it.
+func (s *statement) deniedOnObjects() (actions []string) {
+	for _, d := range byBucket {
+		if s.names(d.base) {
+			actions = append(actions, strings.Fields(d.actions)...)
+		}
+	}
+	return actions
+}
+
+// abridged names the first actions of a list.
+func abridged(actions []string) string {
+	const shown = 4
+	if len(actions) <= shown {
+		return strings.Join(actions, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(actions[:shown], ", "), len(actions)-shown)
 }
 
 // alsoDenied lists what a Deny must cover beyond the actions that it names.

@@ -17,7 +17,11 @@ var viewing = [...]struct{ action, needs string }{
 // onOwnKeys are the actions that every user of MinIO has on its own service accounts, unless a policy denies them.
 const onOwnKeys = "CreateServiceAccount UpdateServiceAccount RemoveServiceAccount ListServiceAccounts"
 
-func isAdminAction(action string) bool { return strings.HasPrefix(strings.ToLower(action), "admin:") }
+func isAdminAction(action string) bool { return serviceOf(action) == "admin" }
+
+func allowsAllAdministration(s statement) bool {
+	return !s.denies() && len(s.Condition) == 0 && slices.Contains(s.Action, "admin:*")
+}
 
 func (s *statement) namesAdmin(action string) bool { return s.namesQualified("admin:" + action) }
 
@@ -29,6 +33,9 @@ func (t *translation) addAdministration(s *statement) {
 	var actions texts
 	switch {
 	case len(admin.Action) == 0:
+		if !s.denies() && s.namesAdmin("ServerInfo") && slices.Contains(s.Resource, policy.ResourcePrefix+"*") {
+			t.lose("it allows no administration: name the admin: actions")
+		}
 	case s.denies():
 		t.lose("it denies all administration, because the actions of ais are coarser than %s", admin.Action[0])
 		actions = texts{policy.AdminPrefix + "*"}
@@ -37,8 +44,7 @@ func (t *translation) addAdministration(s *statement) {
 		}
 	case len(s.Condition) > 0:
 		t.lose("admin: actions with a condition are left out")
-	case slices.Contains(admin.Action, "admin:*"):
-		t.administers = true
+	case allowsAllAdministration(admin):
 		actions = texts{policy.AdminPrefix + "*"}
 	default:
 		t.lose("admin: actions other than admin:* allow at most viewing")
@@ -69,6 +75,6 @@ func (t *translation) completeAdministration() {
 	case slices.ContainsFunc(t.statements, allowsAllData):
 		t.statements = append(t.statements, statement{Effect: "Allow", Action: texts{"ais:*"}, Resource: texts{"*"}})
 	default:
-		t.losses = append(t.losses, "admin:* manages users and quotas only together with s3:* on all buckets")
+		t.losses = append(t.losses, loss{text: "admin:* manages users and quotas only together with s3:* on all buckets"})
 	}
 }

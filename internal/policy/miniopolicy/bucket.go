@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -15,23 +14,15 @@ import (
 //
 // MinIO applies such a policy only to requests without a signature, and ais applies it to all. So each statement gets
 // a condition on aws:PrincipalType, and one that names users is dropped.
-func TranslateBucket(document []byte, bucket string) (translated json.RawMessage, losses []string, err error) {
-	var source struct {
-		Version, ID string
-		Statement   []statement
-	}
-	decoder := json.NewDecoder(bytes.NewReader(document))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&source); err != nil {
+func TranslateBucket(text []byte, bucket string, o Options) (translated json.RawMessage, losses []string, err error) {
+	source, err := read(text)
+	if err != nil {
 		return nil, nil, err
 	}
-	t := translation{anonymous: true}
+	t := translation{Options: o, anonymous: true}
 	var kept []statement
 	for i, s := range source.Statement {
 		t.number = i + 1
-		if err := s.checkForm(); err != nil {
-			return nil, nil, fmt.Errorf("statement %d %w", t.number, err)
-		}
 		everyone, err := s.namesEveryone()
 		if err != nil {
 			return nil, nil, fmt.Errorf("statement %d: its Principal: %w", t.number, err)
@@ -47,16 +38,16 @@ func TranslateBucket(document []byte, bucket string) (translated json.RawMessage
 		}
 	}
 	if !slices.ContainsFunc(kept, func(s statement) bool { return !s.denies() }) { // anonymous requests are denied anyway
-		return nil, t.losses, nil
+		return nil, t.report(), nil
 	}
 	translated = bucketDocument(kept...)
 	if _, err := policy.ParseBucket(translated, bucket, nil); err != nil {
-		return nil, t.losses, err
+		return nil, t.report(), err
 	}
 	if _, ok := Editable(translated); !ok {
-		t.losses = append(t.losses, "'mc anonymous set' cannot withdraw what this policy grants; replace it with 'mc anonymous set-json'")
+		t.losses = append(t.losses, loss{text: "'mc anonymous set' cannot withdraw what this policy grants; replace it with 'mc anonymous set-json'"})
 	}
-	return translated, t.losses, nil
+	return translated, t.report(), nil
 }
 
 func (s *statement) namesEveryone() (bool, error) {
@@ -97,12 +88,17 @@ func (t *translation) fit(s statement, bucket string) []statement {
 		case fits(s):
 			exact.Action = append(exact.Action, action)
 		case len(s.NotResource) == 0 && !fits(statement{Effect: s.Effect, Action: s.Action, Resource: s.Resource}): // no request has this action and resource
-		case s.denies():
-			t.lose("it denies %s without its condition, which ais refuses for that action", action)
-			wider.Action = append(wider.Action, action)
 		default:
-			t.lose("%s is not granted, because ais refuses its condition or resource", action)
+			wider.Action = append(wider.Action, action)
 		}
+	}
+	switch {
+	case len(wider.Action) == 0:
+	case s.denies():
+		t.lose("it denies without its condition where ais refuses that: %s", abridged(wider.Action))
+	default:
+		t.lose("dropped where ais refuses its condition or resource: %s", abridged(wider.Action))
+		wider.Action = nil
 	}
 	return slices.DeleteFunc([]statement{exact, wider}, func(s statement) bool { return len(s.Action) == 0 })
 }
@@ -131,15 +127,11 @@ func bucketDocument(statements ...statement) json.RawMessage {
 	statements = slices.Clone(statements)
 	for i := range statements {
 		s := &statements[i]
-		conditions := map[string]map[string]texts{}
-		for operator, tests := range s.Condition {
-			conditions[operator] = maps.Clone(tests)
-		}
-		s.Condition = conditions
+		s.Condition = cloneConditions(s.Condition)
 		s.moveCondition(prefixKey, equals, equalsAny)
 		s.setCondition(equals, principalKey, texts{"Anonymous"})
 		s.Principal = json.RawMessage(`"*"`)
 	}
-	document, _ := json.Marshal(map[string]any{"Version": "2012-10-17", "Id": translatedID, "Statement": statements}) // it has only strings
-	return document
+	text, _ := json.Marshal(map[string]any{"Version": "2012-10-17", "Id": translatedID, "Statement": statements}) // it has only strings
+	return text
 }

@@ -16,7 +16,7 @@ const (
 	prefixKey    = "s3:prefix"
 	equals       = "StringEquals"
 	// equalsAny means the same for a key with one value. mc would remove a prefix under equals, but keep the statement.
-	equalsAny = "ForAnyValue:StringEquals"
+	equalsAny = forAny + equals
 )
 
 var (

@@ -48,7 +48,7 @@ func TestEditableUndoesTheTranslationOfWhatMCWrites(t *testing.T) {
 		}
 	}
 	for _, source := range sources {
-		translated, losses, err := TranslateBucket(source, "b")
+		translated, losses, err := TranslateBucket(source, "b", Options{})
 		if err != nil || strings.Contains(strings.Join(losses, ""), "mc anonymous") {
 			t.Fatalf("%s: %q, %v", source, losses, err)
 		}
@@ -61,7 +61,7 @@ func TestEditableUndoesTheTranslationOfWhatMCWrites(t *testing.T) {
 
 func TestOnlyTranslationsAreEditable(t *testing.T) {
 	t.Parallel()
-	translated, _, err := TranslateBucket(documentOf(byPrefix), "b")
+	translated, _, err := TranslateBucket(documentOf(byPrefix), "b", Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +74,7 @@ func TestOnlyTranslationsAreEditable(t *testing.T) {
 
 func TestMCDoesNotWidenAPolicyThatItCannotEdit(t *testing.T) {
 	t.Parallel()
-	translated, losses, err := TranslateBucket(documentOf(byPrefix+`,{"Effect":"Deny","Principal":"*","Action":"s3:GetObject","Resource":"@b/open/x"}`), "b")
+	translated, losses, err := TranslateBucket(documentOf(byPrefix+`,{"Effect":"Deny","Principal":"*","Action":"s3:GetObject","Resource":"@b/open/x"}`), "b", Options{})
 	if err != nil || !strings.Contains(strings.Join(losses, ""), "mc anonymous set-json") {
 		t.Fatalf("got %q and %v, want a note", losses, err)
 	}

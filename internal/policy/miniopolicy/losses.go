@@ -22,6 +22,7 @@ var wider = [...]struct{ actions, request, unless string }{
 	{"PutObjectTagging", "PutObject with tags", "PutObject"},
 	{"PutObjectLegalHold", "PutObject with a legal hold", "PutObject"},
 	{"GetObject GetObjectVersion", "PutObject with If-Match", "PutObject"},
+	{"GetObjectVersion", "GetObject of a version", "GetObject"},
 	{"GetObject GetObjectAttributes", "GetObjectAttributes of a version", "GetObjectVersionAttributes"},
 	{"GetObjectVersionTagging", "GetObjectTagging of a version", "GetObjectTagging"},
 	{"PutObjectVersionTagging", "PutObjectTagging of a version", "PutObjectTagging"},
@@ -30,17 +31,51 @@ var wider = [...]struct{ actions, request, unless string }{
 	{"ListBucketVersions", "ListObjectVersions", "ListBucket"},
 	{"ListBucket ListAllMyBuckets", "ListBuckets (for these buckets or all)", ""},
 	{"GetBucketPolicy", "GetBucketCors", "GetBucketCors"},
+	{"GetObjectAcl PutObjectAcl", "GetObjectAcl, PutObjectAcl", ""},
+	{"ListenNotification", "ListenBucketNotification", "ListenBucketNotification"},
 }
 
-// notAllowed lists the requests that an Allow covers in MinIO, and the granted actions do not cover in ais.
+// noteWithheld reports what an Allow covers in MinIO, and the granted actions do not cover in ais.
+func (t *translation) noteWithheld(s *statement, granted []string) {
+	if s.names("CreateBucket") && s.matchesBuckets() {
+		t.lose("s3:CreateBucket is not granted, because the creator of a bucket has full access to it in ais")
+	}
+	for _, action := range s.Action {
+		if !strings.ContainsAny(action, "*?") && action != "s3:CreateBucket" && !slices.Contains(granted, action) {
+			t.lose("%s is not granted: it has no equivalent, or no effect by itself", action)
+		}
+	}
+	requests := s.notAllowed(granted)
+	switch {
+	case t.anonymous:
+		requests = append(requests, s.needSignatures()...)
+	case s.matchesBuckets() && !s.listsBuckets() && slices.ContainsFunc([]string{"ListAllMyBuckets", "GetBucketLocation", "ListBucket"}, s.names):
+		requests = append(requests, "ListBuckets (shows a bucket only with an unconditional s3:ListBucket)")
+	}
+	if len(requests) > 0 {
+		t.lose("in ais it does not allow %s", strings.Join(requests, ", "))
+	}
+}
+
 func (s *statement) notAllowed(granted []string) (requests []string) {
 	for _, r := range stricter {
-		if s.names(r.base) && !slices.Contains(granted, "s3:"+r.needs) {
+		applies := s.names(r.base) && (s.matchesBuckets() || !isOnBuckets(r.base))
+		if applies && !slices.Contains(granted, "s3:"+r.needs) {
 			requests = append(requests, r.request+" (needs s3:"+r.needs+")")
 		}
 	}
-	if !s.listsBuckets() && slices.ContainsFunc([]string{"ListAllMyBuckets", "GetBucketLocation", "ListBucket"}, s.names) {
-		requests = append(requests, "ListBuckets (shows a bucket only with an unconditional s3:ListBucket)")
+	return requests
+}
+
+// needSignatures lists the requests that an Allow covers, and that ais refuses to every anonymous caller.
+func (s *statement) needSignatures() (requests []string) {
+	if s.names("PutObject") {
+		requests = append(requests, "CopyObject (needs a signature)")
+	}
+	for _, action := range []string{"GetBucketPolicy", "PutBucketPolicy", "DeleteBucketPolicy"} {
+		if s.names(action) && s.matchesBuckets() {
+			requests = append(requests, action+" (needs a signature)")
+		}
 	}
 	return requests
 }

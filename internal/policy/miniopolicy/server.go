@@ -1,7 +1,9 @@
 package miniopolicy
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,14 +31,32 @@ const (
 	nothing = begin + `{"Effect":"Allow","NotAction":["*"],"Resource":["*"]}` + end
 )
 
-// Accept is Translate for a server that takes MinIO's place. It also translates admin: actions, refuses unknown S3 actions
-// as MinIO does, and always returns a document.
-func Accept(document []byte) (translated json.RawMessage, losses []string, err error) {
-	translated, losses, err = translate(document, translation{serving: true})
+// Accept is Translate for a new policy. It refuses mistakes as MinIO does, and always returns a document.
+func Accept(text []byte, o Options) (translated json.RawMessage, losses []string, err error) {
+	source, err := read(text)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(source.Statement) == 0 {
+		return nil, nil, errors.New("the policy has no statement")
+	}
+	for i, s := range source.Statement {
+		if err := cmp.Or(s.checkActions(), s.checkConditions()); err != nil {
+			return nil, nil, fmt.Errorf("statement %d: %w", i+1, err)
+		}
+	}
+	translated, losses, err = Translate(text, o)
 	if err == nil && translated == nil {
 		translated = json.RawMessage(nothing)
 	}
 	return translated, losses, err
+}
+
+// IsBlank reports whether a text is how clients write "no policy" for a service account. An empty list of statements is
+// not: a template writes that for an empty list of buckets.
+func IsBlank(text []byte) bool {
+	d, err := read(text)
+	return len(text) == 0 || err == nil && d.Version+d.ID == "" && d.Statement == nil
 }
 
 // onlyInMinIO are the S3 actions of MinIO that no bucket policy of ais may name.
@@ -45,8 +65,8 @@ const onlyInMinIO = "s3:HeadBucket s3:ListAllMyBuckets s3:ListenNotification s3:
 // checkActions refuses a misspelled action, which in a Deny would restrict nothing.
 func (s *statement) checkActions() error {
 	for _, action := range slices.Concat(s.Action, s.NotAction) {
-		service, _, _ := strings.Cut(strings.ToLower(action), ":")
-		if slices.Contains([]string{"*", "admin", "kms", "sts", "s3tables"}, service) || slices.ContainsFunc(strings.Fields(onlyInMinIO), matcher(action, true)) {
+		matches := func(known string) bool { return matchesAction(action, known, true) }
+		if isAdminAction(action) || slices.Contains(otherServices, serviceOf(action)) || slices.ContainsFunc(strings.Fields(onlyInMinIO), matches) {
 			continue
 		}
 		quoted, _ := json.Marshal(action) // a string
@@ -56,4 +76,15 @@ func (s *statement) checkActions() error {
 		}
 	}
 	return nil
+}
+
+// checkConditions refuses a misspelled operator or value.
+func (s *statement) checkConditions() error {
+	probe := statement{Effect: "Deny", Action: texts{"*"}, Resource: texts{"*"}, Condition: s.Condition}
+	text, _ := json.Marshal(map[string]any{"Statement": probe}) // it has only strings
+	p, err := policy.Parse(text)
+	if err != nil {
+		return err
+	}
+	return p.Check()
 }

@@ -9,13 +9,15 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/policy/miniopolicy"
 )
 
 // isAccount reports whether an access key is a service account.
 func isAccount(k *control.Key) bool { return !k.Root && k.User != "" && k.AccessKey != k.User }
 
-func missingAccount(id string) error {
-	return noSuchAccount.errorf("The specified service account is not found: %.128q", id)
+// missingAccount has the text by which Terraform's provider recognizes a removed account.
+func missingAccount() error {
+	return noSuchAccount.errorf("The specified service account is not found (Specified service account does not exist)")
 }
 
 // accountUser resolves whose service accounts a request means; "" is the caller. Only a caller whom mayNameOthers allows
@@ -76,10 +78,7 @@ func addAccount(r *request) (any, error) {
 	if _, isUser := r.view().User(key.ID); isUser && r.admin {
 		return nil, ais.Errorf(ais.Invalid, "access key %q is the name of a user", key.ID)
 	}
-	if isGiven(in.Policy) && isEmptyPolicy(in.Policy) {
-		return nil, ais.Errorf(ais.Invalid, "the policy has no statement: leave it out to give the key the rights of its user")
-	}
-	limit, err := r.translateLimit(in.Policy)
+	limit, err := r.translateLimit(in.Policy, user)
 	if err != nil {
 		return nil, err
 	}
@@ -100,12 +99,14 @@ func addAccount(r *request) (any, error) {
 	return map[string]any{"credentials": map[string]any{"accessKey": made.ID, "secretKey": made.Secret, "expiration": showExpiry(stored)}}, nil
 }
 
-// translateLimit translates the policy of a service account. As in MinIO, an edit lifts the limit by one without statements.
-func (r *request) translateLimit(document []byte) (translated, error) {
-	if isEmptyPolicy(document) {
+// translateLimit translates the policy of a user's service account. As in MinIO, a blank one is no limit.
+func (r *request) translateLimit(document []byte, user string) (translated, error) {
+	if miniopolicy.IsBlank(document) {
 		return translated{}, nil
 	}
-	return r.translate(document)
+	o := r.policyOptions()
+	o.OfRoot = user == standInName
+	return r.translate(document, o)
 }
 
 // namedAccount returns the service account in the query. Only a caller whom mayNameOthers allows learns which keys of other
@@ -122,7 +123,7 @@ func (r *request) namedAccount(v *control.View, mayNameOthers func(*request) err
 		}
 	}
 	if !ok || !isAccount(k) {
-		return nil, missingAccount(id)
+		return nil, missingAccount()
 	}
 	return k, nil
 }
@@ -160,7 +161,7 @@ func updateAccount(r *request) error {
 		return ais.Errorf(ais.Invalid, "status %.40q: want on or off", in.NewStatus)
 	}
 	if !in.switchesOnly() {
-		if err := r.changeAccount(&in); err != nil {
+		if err := r.changeAccount(&in, k.User); err != nil {
 			return err
 		}
 	}
@@ -181,11 +182,11 @@ func (r *request) auditAccountChange(in *accountChange) {
 	}
 }
 
-func (r *request) changeAccount(in *accountChange) error {
+func (r *request) changeAccount(in *accountChange, user string) error {
 	if err := administers(r); err != nil {
 		return err
 	}
-	limit, err := r.translateLimit(in.NewPolicy)
+	limit, err := r.translateLimit(in.NewPolicy, user)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/policy/miniopolicy"
 )
 
 // holder names a user or a group.
@@ -172,7 +173,7 @@ func listAttachments(r *request) (any, error) {
 		if !slices.Contains(r.Form["user"], u.Name) {
 			continue
 		}
-		m := userMapping{User: u.Name, Policies: shownNames(v, u.Policies), Groups: groupMappings(v, u.Groups)}
+		m := userMapping{User: u.Name, Policies: shownNames(v, u.Policies), Groups: groupMappings(v, shownGroups(u.Groups))}
 		if len(m.Policies)+len(m.Groups) > 0 {
 			out.Users = append(out.Users, m)
 		}
@@ -189,8 +190,8 @@ func listAttachments(r *request) (any, error) {
 
 func groupMappings(v *control.View, names []string) (mappings []groupMapping) {
 	for _, g := range v.Groups() {
-		if len(g.Policies) > 0 && slices.Contains(names, g.Name) {
-			mappings = append(mappings, groupMapping{Group: g.Name, Policies: shownNames(v, g.Policies)})
+		if name := miniopolicy.UnescapeName(g.Name); len(g.Policies) > 0 && slices.Contains(names, name) {
+			mappings = append(mappings, groupMapping{Group: name, Policies: shownNames(v, g.Policies)})
 		}
 	}
 	return mappings
@@ -213,7 +214,7 @@ func policyMappings(v *control.View) map[string]*policyMapping {
 	for _, g := range v.Groups() {
 		for _, name := range shownNames(v, g.Policies) {
 			m := of(name)
-			m.Groups = append(m.Groups, g.Name)
+			m.Groups = append(m.Groups, miniopolicy.UnescapeName(g.Name))
 		}
 	}
 	return mappings

@@ -49,6 +49,8 @@ type Cluster interface {
 	Targets() ([]Target, error)
 	// Usage sums up all buckets.
 	Usage() (ais.Usage, error)
+	// UsageOf measures buckets, in their order. One that the caller may not describe counts as empty.
+	UsageOf([]*ais.Bucket) ([]ais.BucketUsage, error)
 }
 
 // Target is a node that stores objects.

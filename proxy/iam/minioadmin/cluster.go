@@ -82,12 +82,29 @@ func describeCluster(r *request) (any, error) {
 	set := object{"id": 0, "rawUsage": disks.usedBytes, "rawCapacity": disks.totalBytes, "usage": usage.Bytes,
 		"objectsCount": usage.Objects, "versionsCount": usage.Versions, "deleteMarkersCount": usage.DeleteMarkers}
 	v := r.view()
-	return object{"mode": "online", "deploymentID": v.Cluster().ID.String(), "servers": servers,
+	return object{"mode": "online", "deploymentID": v.Cluster().ID.String(), "servers": servers, "sqsARN": destinations(v.Config()),
 		"buckets": object{"count": countBuckets(v)}, "objects": counted("count", usage.Objects), "versions": counted("count", usage.Versions),
 		"deletemarkers": counted("count", usage.DeleteMarkers), "usage": counted("size", usage.Bytes),
 		"backend": object{"backendType": "Erasure", "onlineDisks": disks.online, "offlineDisks": disks.count - disks.online,
 			"totalSets": []int{1}, "totalDrivesPerSet": []int{disks.count}},
 		"pools": object{"0": object{"0": set}}}, nil
+}
+
+// destinations returns the ARNs that event rules can name.
+func destinations(c *control.Config) (arns []string) {
+	prefix := "arn:minio:sqs::"
+	if c.IsSet(control.S3Region) {
+		prefix = "arn:minio:sqs:" + c.Get(control.S3Region).Text() + ":"
+	}
+	hooks, _ := notify.ParseWebhooks(c.Get(control.NotifyWebhooks).Text()) // both were validated when they were set
+	brokers, _ := notify.ParseBrokers(c.Get(control.NotifyBrokers).Text())
+	for _, hook := range hooks {
+		arns = append(arns, prefix+hook.Name+":webhook")
+	}
+	for _, broker := range brokers {
+		arns = append(arns, prefix+broker.Name+":"+string(broker.Kind))
+	}
+	return arns
 }
 
 func countBuckets(v *control.View) (n int) {

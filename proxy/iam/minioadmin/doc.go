@@ -8,6 +8,7 @@
 //	user             a user, and its access key of the same name
 //	service account  any other access key of a user; those of MinIO's root belong to the user root-accounts
 //	policy           its translation by package miniopolicy; minio- precedes a name that is built into ais
+//	group            a group; its name and that of a policy pass through miniopolicy.EscapeName
 //
 // Bodies with secrets are encrypted with a key that is derived from the caller's secret key:
 //

@@ -6,10 +6,12 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/policy/miniopolicy"
 )
 
+// findGroup takes the name that mc shows.
 func findGroup(v *control.View, name string) (*control.Group, error) {
-	if g, ok := v.Group(name); ok {
+	if g, ok := v.Group(miniopolicy.EscapeName(name)); ok {
 		return g, nil
 	}
 	return nil, noSuchGroup.errorf("The specified group does not exist: %.128q", name)
@@ -32,16 +34,17 @@ func updateMembers(r *request) error {
 		}
 	}
 	if !in.IsRemove {
-		return r.addMembers(in.Group, in.Members)
+		return r.addMembers(miniopolicy.EscapeName(in.Group), in.Members)
 	}
-	if _, err := findGroup(r.view(), in.Group); err != nil {
+	g, err := findGroup(r.view(), in.Group)
+	if err != nil {
 		return err
 	}
 	if len(in.Members) == 0 {
-		return groupNotEmpty.ifKind(ais.Precondition, r.backend.DeleteGroup(in.Group))
+		return groupNotEmpty.ifKind(ais.Precondition, r.backend.DeleteGroup(g.Name))
 	}
 	for _, name := range in.Members {
-		if err := r.editUser(name, func(u *control.User) { u.Groups = without(u.Groups, in.Group) }); err != nil {
+		if err := r.editUser(name, func(u *control.User) { u.Groups = without(u.Groups, g.Name) }); err != nil {
 			return err
 		}
 	}
@@ -87,7 +90,7 @@ func describeGroup(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.backend.AllowRead("group", name); err != nil {
+	if err := r.backend.AllowRead("group", miniopolicy.EscapeName(name)); err != nil {
 		return nil, err
 	}
 	v := r.view()
@@ -97,7 +100,7 @@ func describeGroup(r *request) (any, error) {
 	}
 	members := []string{}
 	for _, u := range allUsers(v) {
-		if slices.Contains(u.Groups, name) {
+		if slices.Contains(u.Groups, g.Name) {
 			members = append(members, u.Name)
 		}
 	}
@@ -109,5 +112,5 @@ func listGroups(r *request) (any, error) {
 	for _, g := range r.view().Groups() {
 		names = append(names, g.Name)
 	}
-	return names, r.backend.AllowList("group", names)
+	return shownGroups(names), r.backend.AllowList("group", names)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/internal/policy/miniopolicy"
 )
 
 // Some names of policies are built into ais with another meaning than in MinIO. For mc, such a name is that of a stored
@@ -22,7 +23,11 @@ func storedName(v *control.View, shown string) string {
 	if isBuiltIntoAIS(v, shown) {
 		return storedPrefix + shown
 	}
-	if name, ok := strings.CutPrefix(shown, access.RolePrefix); ok && access.Canned[name] != "" {
+	name, ofAIS := strings.CutPrefix(shown, access.RolePrefix)
+	switch {
+	case !ofAIS:
+		return miniopolicy.EscapeName(shown)
+	case access.Canned[name] != "":
 		return name
 	}
 	return shown
@@ -36,7 +41,19 @@ func shownName(v *control.View, stored string) string {
 	if name, ok := strings.CutPrefix(stored, storedPrefix); ok && isBuiltIntoAIS(v, name) {
 		return name
 	}
+	if name := miniopolicy.UnescapeName(stored); !strings.HasPrefix(name, access.RolePrefix) {
+		return name
+	}
 	return stored
+}
+
+// shownGroups returns the names by which mc knows groups.
+func shownGroups(stored []string) []string {
+	shown := make([]string, len(stored))
+	for i, name := range stored {
+		shown[i] = miniopolicy.UnescapeName(name)
+	}
+	return shown
 }
 
 // shownNames returns them in order, each once.

@@ -21,7 +21,11 @@ type translated struct {
 	losses   []string
 }
 
-func (r *request) translate(text []byte) (translated, error) {
+func (r *request) policyOptions() miniopolicy.Options {
+	return miniopolicy.Options{KnowsProxies: r.view().Config().Get(control.NetTrustedProxies).Text() != ""}
+}
+
+func (r *request) translate(text []byte, o miniopolicy.Options) (translated, error) {
 	text = textfile.Decode(text)
 	if err := userinput.CheckJSON(text); err != nil {
 		return translated{}, malformedPolicy.errorf("policy document: %w", err)
@@ -33,7 +37,7 @@ func (r *request) translate(text []byte) (translated, error) {
 	if source.Len() > policy.DocumentMax {
 		return translated{}, malformedPolicy.errorf("policy of %d bytes: at most %d", source.Len(), policy.DocumentMax)
 	}
-	document, losses, err := miniopolicy.Accept(source.Bytes())
+	document, losses, err := miniopolicy.Accept(source.Bytes(), o)
 	if err != nil {
 		return translated{}, malformedPolicy.errorf("policy document: %w", err)
 	}
@@ -44,19 +48,8 @@ func (r *request) translate(text []byte) (translated, error) {
 // logLosses is the only report of them, because mc displays no warnings.
 func (r *request) logLosses(t translated, kind, name string) {
 	if len(t.losses) > 0 && r.admin {
-		r.service.config.Log.Warn("a policy from mc admin allows less than in MinIO", kind, name, "differences", strings.Join(t.losses, "; "))
+		r.service.config.Log.Warn("a policy from mc admin has another effect than in MinIO", kind, name, "differences", strings.Join(t.losses, "; "))
 	}
-}
-
-// isEmptyPolicy reports whether a document is absent or has no statements.
-func isEmptyPolicy(document []byte) bool {
-	var parsed struct {
-		Version, ID string
-		Statement   []json.RawMessage
-	}
-	decoder := json.NewDecoder(bytes.NewReader(document))
-	decoder.DisallowUnknownFields() // a misspelled Statement must not lift a key's limit
-	return len(document) == 0 || decoder.Decode(&parsed) == nil && len(parsed.Statement) == 0
 }
 
 // sourceOf returns what mc shows as a policy, or "" if there is none of that name.
@@ -81,10 +74,7 @@ func addPolicy(r *request) error {
 	if strings.ContainsAny(name, ",:") {
 		return ais.Errorf(ais.Invalid, "policy %.128q: the name must have no comma or colon", name)
 	}
-	if isEmptyPolicy(r.Body) {
-		return ais.Errorf(ais.Invalid, "the policy has no statement")
-	}
-	t, err := r.translate(r.Body)
+	t, err := r.translate(r.Body, r.policyOptions())
 	if err != nil {
 		return err
 	}
@@ -107,7 +97,7 @@ func (r *request) storeBuiltIn(shown string) error {
 	if _, stored := r.view().PolicyDocument(name); stored || miniopolicy.BuiltIn[shown] == "" {
 		return nil
 	}
-	t, err := r.translate([]byte(miniopolicy.BuiltIn[shown]))
+	t, err := r.translate([]byte(miniopolicy.BuiltIn[shown]), r.policyOptions())
 	if err != nil {
 		return err
 	}

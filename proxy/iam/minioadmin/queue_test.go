@@ -12,7 +12,7 @@ import (
 
 func TestQueueRunsOneDerivationAndHoldsFew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		q := newQueue()
+		q := newQueue(newDeriver())
 		q.running <- struct{}{}
 		ctx, cancel := context.WithCancel(t.Context())
 		results := make(chan error, queuedMax+1)
@@ -31,6 +31,26 @@ func TestQueueRunsOneDerivationAndHoldsFew(t *testing.T) {
 			if err := <-results; !errors.Is(err, context.Canceled) {
 				t.Errorf("got %v for a request that was canceled", err)
 			}
+		}
+	})
+}
+
+func TestQueuesShareTheMemoryOfOneDerivation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := New(Config{})
+		s.ofOthers.deriver.running <- struct{}{}
+		done := make(chan error, 1)
+		go func() {
+			_, err := s.ofAdministrators.derive(t.Context(), "secret", minioenvelope.RandomBytes(minioenvelope.SaltBytes), minioenvelope.Argon2AES)
+			done <- err
+		}()
+		synctest.Wait()
+		if len(done) > 0 {
+			t.Error("two derivations ran at once")
+		}
+		<-s.ofOthers.deriver.running
+		if err := <-done; err != nil {
+			t.Fatal(err)
 		}
 	})
 }

@@ -70,6 +70,7 @@ var routes = map[string]route{
 	"set-bucket-quota": {method: http.MethodPut, allow: administers, change: setQuota},
 	"get-bucket-quota": {method: http.MethodGet, allow: byBackend, answer: getQuota},
 	"info":             {method: http.MethodGet, allow: viewsCluster, answer: describeCluster},
+	"accountinfo":      {method: http.MethodGet, allow: byBackend, answer: describeCaller},
 }
 
 // Serves reports whether the method and path of a request are those of a call that a Service answers.

@@ -42,7 +42,8 @@ type Service struct {
 
 // New returns a service.
 func New(c Config) *Service {
-	return &Service{config: c, ofAdministrators: newQueue(), ofOthers: newQueue()}
+	d := newDeriver()
+	return &Service{config: c, ofAdministrators: newQueue(d), ofOthers: newQueue(d)}
 }
 
 // request is a Call while it is served.

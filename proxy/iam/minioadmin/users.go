@@ -161,7 +161,7 @@ type userInfo struct {
 
 func showUser(v *control.View, u *control.User) userInfo {
 	k, hasKey := ownKey(v, u.Name)
-	return userInfo{PolicyName: strings.Join(shownNames(v, u.Policies), ","), Status: showStatus(u.Disabled || hasKey && k.Disabled), MemberOf: u.Groups}
+	return userInfo{PolicyName: strings.Join(shownNames(v, u.Policies), ","), Status: showStatus(u.Disabled || hasKey && k.Disabled), MemberOf: shownGroups(u.Groups)}
 }
 
 func describeUser(r *request) (any, error) {

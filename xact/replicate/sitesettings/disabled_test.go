@@ -37,6 +37,17 @@ func TestDisablingIsCarried(t *testing.T) {
 	}
 }
 
+func TestMemberOfADisabledGroupIsDisabledAtTheOtherSite(t *testing.T) {
+	first, second := pairAtUsersLevel(t)
+	alice := *must(control.FindUser(first.View(), "alice"))
+	alice.Groups = []string{"away"}
+	first.do(control.GroupPut{Group: control.Group{Name: "away", Disabled: true}}, control.UserPut{User: alice})
+	first.send(second)
+	if u, _ := second.View().User("alice"); !u.Disabled {
+		t.Errorf("got %+v, want her disabled", u)
+	}
+}
+
 func TestRemovedGranteeIsNoConflict(t *testing.T) {
 	first, second := pairAtUsersLevel(t)
 	grant := func(user string) {

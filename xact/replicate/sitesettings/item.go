@@ -172,8 +172,9 @@ func valueOf(v *control.View, item string) *value {
 			return &value{Disabled: true}
 		}
 		if u, ok := v.User(name); ok && name != access.RootName {
-			return &value{ID: u.ID, DisplayName: u.DisplayName, Email: u.Email, Groups: control.ActiveGroups(v, u), Policies: qualified(v, u.Policies), Inline: u.Inline,
-				Disabled: u.Disabled, Created: u.CreatedUnix, QuotaBytes: u.QuotaBytes, QuotaObjects: u.QuotaObjects}
+			stopped := u.Disabled || control.InDisabledGroup(v, u) // the state of a group is not sent
+			return &value{ID: u.ID, DisplayName: u.DisplayName, Email: u.Email, Groups: u.Groups, Policies: qualified(v, u.Policies), Inline: u.Inline,
+				Disabled: stopped, Created: u.CreatedUnix, QuotaBytes: u.QuotaBytes, QuotaObjects: u.QuotaObjects}
 		}
 	case kindKey:
 		if k, ok := v.Key(name); ok && travels(k) {

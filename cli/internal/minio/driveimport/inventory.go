@@ -2,6 +2,8 @@ package driveimport
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
 	"github.com/ais/ais/cli/internal/minio/minioiam"
@@ -20,6 +22,7 @@ func (m *Import) inventory() (*serverimport.Inventory, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the users on MinIO's drive: %w", err)
 	}
+	users.LDAP = slices.ContainsFunc(m.Survey.Configured, func(part string) bool { return strings.HasPrefix(part, "identity_ldap") })
 	all := &serverimport.Inventory{MinIO: true, ConfigRead: true, IAM: users}
 	for _, b := range m.Survey.Buckets {
 		all.Buckets = append(all.Buckets, bucketOf(b))

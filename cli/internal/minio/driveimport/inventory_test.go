@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
+	"github.com/ais/ais/internal/policy/miniopolicy"
 )
 
 func TestAccountsOfADisabledRootAreLeftOut(t *testing.T) {
@@ -17,7 +18,7 @@ func TestAccountsOfADisabledRootAreLeftOut(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if users := all.IAM.PlanWithRoot("old-root").Users; len(users) != want {
+		if users := all.IAM.PlanWithRoot("old-root", miniopolicy.Options{}).Users; len(users) != want {
 			t.Errorf("root is off: %t; got %d users, want %d", off, len(users), want)
 		}
 	}

@@ -35,7 +35,8 @@ type record struct {
 		SecretKey, SessionToken, Status, ParentUser string
 		Expiration                                  *time.Time
 	}
-	Policy json.RawMessage
+	Policy        json.RawMessage
+	RevokedBefore time.Time // only in Silo
 
 	text json.RawMessage
 }
@@ -111,7 +112,11 @@ func (r *record) user() any {
 	if r.Credentials.Status == "on" || r.Credentials.Status == "enabled" {
 		status = "enabled"
 	}
-	return map[string]any{"secretKey": r.Credentials.SecretKey, "status": status}
+	user := map[string]any{"secretKey": r.Credentials.SecretKey, "status": status}
+	if !r.RevokedBefore.IsZero() {
+		user["revokedBefore"] = r.RevokedBefore
+	}
+	return user
 }
 
 // serviceAccount has the account's policy in its claims. Without readable claims it is not imported.

@@ -11,15 +11,17 @@ import (
 )
 
 // serviceKeys returns the keys of the service accounts, by user.
-func (e *Export) serviceKeys(p *Plan) map[string][]Key {
+func (e *Export) serviceKeys(p *Plan, o miniopolicy.Options) map[string][]Key {
 	keys := map[string][]Key{}
 	for _, name := range names(e.accounts) {
 		a := e.accounts[name]
-		if _, isUser := e.users[a.Parent]; !isUser && (e.Root == "" || a.Parent != e.Root) {
+		_, isUser := e.users[a.Parent]
+		if !isUser && (e.Root == "" || a.Parent != e.Root) {
 			p.Note("key", name, "not imported: it belongs to %s, which is MinIO's root or an external identity", a.Parent)
 			continue
 		}
-		key, losses, err := a.key(name)
+		o.OfRoot = !isUser
+		key, losses, err := a.key(name, o)
 		for _, loss := range losses {
 			p.Note("key", name, "%s", loss)
 		}
@@ -32,7 +34,7 @@ func (e *Export) serviceKeys(p *Plan) map[string][]Key {
 	return keys
 }
 
-func (a serviceAccount) key(name string) (k Key, losses []string, err error) {
+func (a serviceAccount) key(name string, o miniopolicy.Options) (k Key, losses []string, err error) {
 	k = Key{Access: name, Secret: a.SecretKey, Disabled: a.Status != "on" && a.Status != "enabled"}
 	if a.SecretKey == "" {
 		return k, nil, errors.New("the export has no secret key for it")
@@ -47,7 +49,7 @@ func (a serviceAccount) key(name string) (k Key, losses []string, err error) {
 	if err != nil || document == nil {
 		return k, nil, err
 	}
-	translated, losses, err := miniopolicy.Translate(document)
+	translated, losses, err := miniopolicy.Translate(document, o)
 	switch {
 	case err != nil:
 		return k, nil, fmt.Errorf("its policy: %w", err)

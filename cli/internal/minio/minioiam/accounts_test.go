@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/ais/ais/internal/policy/miniopolicy"
 )
 
 func TestServiceAccountKeepsItsLimits(t *testing.T) {
@@ -23,14 +25,14 @@ func TestServiceAccountKeepsItsLimits(t *testing.T) {
 		`"sessionPolicy":` + reads:                                                                       "policy true",
 		`"claims":{"sessionPolicy":"` + base64.StdEncoding.EncodeToString([]byte(reads)) + `"}`:          "policy true",
 		`"claims":{"sa-policy":"embedded-policy"}`:                                                       "the export lacks",
-		`"sessionPolicy":{"Statement":[{"Effect":"Allow","Action":"admin:*"}]}`:                          "allows nothing",
+		`"sessionPolicy":{"Statement":[{"Effect":"Allow","Action":"admin:Heal"}]}`:                       "allows nothing",
 		`"sessionPolicy":{"Statement":[{"Effect":"Maybe"}]}`:                                             "its policy",
 	} {
 		a := serviceAccount{SecretKey: "secret"}
 		if err := json.Unmarshal([]byte("{"+account+"}"), &a); err != nil {
 			t.Fatal(err)
 		}
-		k, _, err := a.key("name")
+		k, _, err := a.key("name", miniopolicy.Options{})
 		got := fmt.Sprintf("expires %v, policy %t", k.Expires, k.Policy != nil)
 		if err != nil {
 			got = err.Error()

@@ -22,16 +22,26 @@ const BytesMax = 256 << 20
 type Export struct {
 	// Root is the access key of MinIO's root, or "" if it is unknown. The export does not tell root from an external identity.
 	Root string
+	// LDAP says that MinIO is known to use LDAP, which shuts out its own users.
+	LDAP bool
 
 	policies map[string]json.RawMessage
-	users    map[string]struct{ SecretKey, Status string }
-	groups   map[string]struct {
-		Status  string
-		Members []string
-	}
+	users    map[string]user
+	groups   map[string]group
 	accounts map[string]serviceAccount
 
 	ofUser, ofGroup, ofExternal map[string]struct{ Policy string } // names with commas
+}
+
+type user struct {
+	SecretKey, Status string
+	RevokedBefore     time.Time // when Silo last removed a user of this name
+}
+
+type group struct {
+	Status       string
+	Members      []string
+	MemberGrants map[string]time.Time // when Silo added each member
 }
 
 type serviceAccount struct {

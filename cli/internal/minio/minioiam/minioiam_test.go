@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/ais/ais/internal/policy/miniopolicy"
 )
 
 func sample(dir string) fstest.MapFS {
@@ -32,17 +34,55 @@ func TestPlan(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := e.Plan()
+		p := e.Plan(miniopolicy.Options{})
 		got := fmt.Sprint(p.Users, p.Groups, len(p.Policies), p.Policies[0].Broken)
 		for _, n := range p.Notes {
 			got += " " + n.Name
 		}
 		const want = "[{alice [odd] [off] [{alice alice-secret false <nil> <nil>} {A a false <nil> <nil>}]} " +
-			"{bob [] [] [{bob bob-secret true <nil> <nil>} {B b true <nil> <nil>}]}] [{off []}] 1 true" +
+			"{bob [] [] [{bob bob-secret true <nil> <nil>} {B b true <nil> <nil>}]}] [{off [odd] true}] 1 true" +
 			" off EXPIRES ROOT alice uid=x odd"
 		if got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
+	}
+}
+
+func planOf(t *testing.T, ldap bool, files map[string]string) *Plan {
+	t.Helper()
+	tree := sample("")
+	for name, text := range files {
+		tree[name+".json"] = &fstest.MapFile{Data: []byte(text)}
+	}
+	e, err := Read(tree)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e.LDAP = ldap
+	return e.Plan(miniopolicy.Options{})
+}
+
+func TestLDAPShutsOutLocalUsers(t *testing.T) {
+	for sign, p := range map[string]*Plan{
+		"the configuration":      planOf(t, true, nil),
+		"the policy of an entry": planOf(t, false, map[string]string{"stsuser_mappings": `{"uid=x,dc=test":{"policy":"odd"}}`}),
+	} {
+		alice := p.Users[0]
+		if !alice.Keys[0].Disabled || !alice.Keys[1].Disabled || !strings.Contains(fmt.Sprint(p.Notes), "while it uses LDAP") {
+			t.Errorf("by %s: got the keys %v and the notes %v", sign, alice.Keys, p.Notes)
+		}
+	}
+}
+
+func TestUserOfSiloLacksTheGroupsOfItsPredecessor(t *testing.T) {
+	p := planOf(t, false, map[string]string{
+		"users": `{"alice":{"secretKey":"alice-secret","status":"enabled","revokedBefore":"2026-10-02T00:00:00Z"}}`,
+		"groups": `{"before":{"status":"enabled","members":["alice"],"memberGrants":{"alice":"2026-10-01T00:00:00Z"}},
+			"after":{"status":"enabled","members":["alice"],"memberGrants":{"alice":"2026-10-03T00:00:00Z"}},
+			"undated":{"status":"enabled","members":["alice"]}}`,
+	})
+	if got := fmt.Sprint(p.Users[0].Groups); got != "[after]" {
+		t.Errorf("got the groups %s, want [after]", got)
 	}
 }
 

@@ -4,10 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/ais/ais/internal/policy"
 	"github.com/ais/ais/internal/policy/miniopolicy"
 )
 
@@ -31,6 +33,7 @@ type Policy struct {
 type Group struct {
 	Name     string
 	Policies []string
+	Disabled bool
 }
 
 // User is a user with the names of its policies and groups, all of which are in the plan.
@@ -69,8 +72,8 @@ func sorted(list []string) []string { return slices.Compact(slices.Sorted(slices
 
 // PlanWithRoot is Plan for an export whose Root may be known. Root's service accounts become the keys of an ordinary user
 // of the given name, who may do everything with buckets and objects and administers nothing.
-func (e *Export) PlanWithRoot(standIn string) *Plan {
-	p, accountsOf := e.plan()
+func (e *Export) PlanWithRoot(standIn string, o miniopolicy.Options) *Plan {
+	p, accountsOf := e.plan(o)
 	keys := accountsOf[e.Root]
 	if _, isUser := e.users[e.Root]; isUser || len(keys) == 0 {
 		return p
@@ -78,7 +81,7 @@ func (e *Export) PlanWithRoot(standIn string) *Plan {
 	for e.policies[standIn] != nil || e.users[standIn].Status != "" || e.accounts[standIn].Parent != "" {
 		standIn += "-keys"
 	}
-	document, _, _ := miniopolicy.Translate([]byte(miniopolicy.BuiltIn["readwrite"])) // it loses nothing
+	document, _, _ := miniopolicy.Translate([]byte(miniopolicy.BuiltIn["readwrite"]), o) // it loses nothing
 	p.Policies = append(p.Policies, Policy{Name: standIn, Document: document})
 	p.Users = append(p.Users, User{Name: standIn, Policies: []string{standIn}, Keys: keys})
 	for _, key := range keys {
@@ -88,13 +91,13 @@ func (e *Export) PlanWithRoot(standIn string) *Plan {
 }
 
 // Plan translates the export.
-func (e *Export) Plan() *Plan {
-	p, _ := e.plan()
+func (e *Export) Plan(o miniopolicy.Options) *Plan {
+	p, _ := e.plan(o)
 	return p
 }
 
 // plan also returns the keys of the service accounts, by parent.
-func (e *Export) plan() (*Plan, map[string][]Key) {
+func (e *Export) plan(o miniopolicy.Options) (*Plan, map[string][]Key) {
 	p, attached := &Plan{}, map[string]bool{}
 	policiesOf := func(kind, name, list string) (found []string) {
 		for _, policy := range sorted(strings.Split(list, ",")) {
@@ -108,23 +111,26 @@ func (e *Export) plan() (*Plan, map[string][]Key) {
 	}
 	groupsOf := map[string][]string{}
 	for _, name := range names(e.groups) {
-		g := Group{Name: name}
-		if e.groups[name].Status == "enabled" {
-			g.Policies = policiesOf("group", name, e.ofGroup[name].Policy)
-		} else {
-			p.Note("group", name, "it is disabled in MinIO, so it gets no policies")
+		g := Group{Name: name, Policies: policiesOf("group", name, e.ofGroup[name].Policy), Disabled: e.groups[name].Status != "enabled"}
+		members := e.members(name)
+		if g.Disabled && len(members) > 0 {
+			p.Note("group", name, "it is disabled, so its members are denied everything, as in MinIO since March 2024: %s", strings.Join(members, ", "))
 		}
-		for _, member := range sorted(e.groups[name].Members) {
+		for _, member := range members {
 			groupsOf[member] = append(groupsOf[member], name)
 		}
 		p.Groups = append(p.Groups, g)
 	}
-	accountsOf := e.serviceKeys(p)
+	accountsOf := e.serviceKeys(p, o)
+	ldap := e.usesLDAP()
 	for _, name := range names(e.users) {
 		u := User{Name: name, Policies: policiesOf("user", name, e.ofUser[name].Policy), Groups: groupsOf[name]}
 		u.Keys = append([]Key{{Access: name, Secret: e.users[name].SecretKey}}, accountsOf[name]...)
 		for i := range u.Keys {
-			u.Keys[i].Disabled = u.Keys[i].Disabled || e.users[name].Status != "enabled"
+			u.Keys[i].Disabled = u.Keys[i].Disabled || e.users[name].Status != "enabled" || ldap
+		}
+		if ldap {
+			p.Note("user", name, "its keys are disabled, because MinIO shuts out its own users while it uses LDAP; 'ais key enable' lets one in")
 		}
 		if u.Keys[0].Secret == "" {
 			p.Note("user", name, "not imported: the export has no secret key for it")
@@ -140,7 +146,7 @@ func (e *Export) plan() (*Plan, map[string][]Key) {
 		if !attached[name] && slices.Contains(builtIn[:], name) {
 			continue
 		}
-		document, losses, err := miniopolicy.Translate(e.policies[name])
+		document, losses, err := miniopolicy.Translate(e.policies[name], o)
 		for _, loss := range losses {
 			p.Note("policy", name, "%s", loss)
 		}
@@ -148,9 +154,29 @@ func (e *Export) plan() (*Plan, map[string][]Key) {
 			document = nil
 			p.Note("policy", name, "not imported: %v", err)
 		}
+		if parsed, err := policy.Parse(document); err == nil && policy.Unrestricted(parsed) && attached[name] {
+			p.Note("policy", name, "its users administer the whole cluster, unless they also have a Deny")
+		}
 		p.Policies = append(p.Policies, Policy{name, document, err != nil})
 	}
 	return p, accountsOf
+}
+
+// members leaves out the memberships of an earlier user of the same name, which Silo keeps in the list.
+func (e *Export) members(group string) []string {
+	g := e.groups[group]
+	return slices.DeleteFunc(sorted(g.Members), func(name string) bool {
+		removed := e.users[name].RevokedBefore
+		return !removed.IsZero() && !g.MemberGrants[name].After(removed)
+	})
+}
+
+// distinguishedName matches the name of an LDAP entry. MinIO's own users and groups have no '=' or ','.
+var distinguishedName = regexp.MustCompile(`^[A-Za-z]+=.+,.+=`)
+
+// usesLDAP also looks for policies of LDAP entries, because an export has no configuration, and a drive no variables.
+func (e *Export) usesLDAP() bool {
+	return e.LDAP || slices.ContainsFunc(slices.Concat(names(e.ofUser), names(e.ofGroup), names(e.ofExternal)), distinguishedName.MatchString)
 }
 
 func (e *Export) noteExternal(p *Plan) {

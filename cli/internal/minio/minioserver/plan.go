@@ -47,6 +47,7 @@ var settingVariables = [...]struct {
 	{control.S3Region, []string{"MINIO_SITE_REGION", "MINIO_REGION", "MINIO_REGION_NAME"}, strings.TrimSpace},
 	{control.S3CORSOrigins, []string{"MINIO_API_CORS_ALLOW_ORIGIN"}, lowerList},
 	{control.S3UploadExpiry, []string{"MINIO_API_STALE_UPLOADS_EXPIRY"}, strings.TrimSpace},
+	{control.NetTrustedProxies, []string{"MINIO_API_TRUSTED_PROXIES"}, proxyRanges},
 }
 
 // lowerList turns a list with commas into one with spaces, in lower case.

@@ -87,14 +87,19 @@ func (p *plan) awaitCutovers(ctx context.Context) error {
 	return nil
 }
 
-func (p *plan) readCluster(ctx context.Context) error {
-	settings, err := p.client.Config(ctx)
+func readConfig(ctx context.Context, c *api.Client) (map[control.Name]string, error) {
+	settings, err := c.Config(ctx)
+	config := map[control.Name]string{}
+	for _, s := range settings {
+		config[control.Name(s.Name)] = s.Value
+	}
+	return config, err
+}
+
+func (p *plan) readCluster(ctx context.Context) (err error) {
+	p.config, err = readConfig(ctx, p.client)
 	if err != nil {
 		return err
-	}
-	p.config = map[control.Name]string{}
-	for _, s := range settings {
-		p.config[control.Name(s.Name)] = s.Value
 	}
 	cluster, err := p.client.Cluster(ctx)
 	if err != nil {

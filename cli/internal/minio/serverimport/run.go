@@ -110,7 +110,7 @@ func (p *plan) importUsers(ctx context.Context) error {
 		return nil
 	}
 	p.meter.change(StepUsers, "", nil)
-	m := newUserImport(p.client, p.source.IAM.PlanWithRoot(p.Remote+"-root"), p.DryRun)
+	m := newUserImport(p.client, p.source.IAM.PlanWithRoot(p.Remote+"-root", policyOptions(p.config)), p.DryRun)
 	m.remote = p.Remote
 	m.cutOver = len(p.earlier) > 0
 	err := m.apply(ctx)

@@ -89,11 +89,15 @@ func (e *element) asksNothing() bool {
 	return (text == "" || text == "false") && !slices.ContainsFunc(e.Children, func(c element) bool { return !c.asksNothing() })
 }
 
+func policyOptions(config map[control.Name]string) miniopolicy.Options {
+	return miniopolicy.Options{KnowsProxies: config[control.NetTrustedProxies] != ""}
+}
+
 func (s *settings) readPolicy(text []byte) ([]byte, error) {
 	if !s.minio {
 		return nil, errors.New("it depends on the users and public access blocks of the source")
 	}
-	translated, losses, err := miniopolicy.TranslateBucket(text, s.bucket)
+	translated, losses, err := miniopolicy.TranslateBucket(text, s.bucket, policyOptions(s.config))
 	for _, loss := range losses {
 		s.lose("%s", loss)
 	}

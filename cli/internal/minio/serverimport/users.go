@@ -13,6 +13,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cli/internal/minio/minioiam"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/policy/miniopolicy"
 )
 
 // UserReport says what became of an IAM export.
@@ -29,7 +30,11 @@ func newUserReport() UserReport {
 
 // ImportUsers imports an export by itself. Unlike Run it removes nothing, and changes no group or policy.
 func ImportUsers(ctx context.Context, c *api.Client, export *minioiam.Export, dry bool) (*UserReport, error) {
-	m := newUserImport(c, export.Plan(), dry)
+	config, err := readConfig(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	m := newUserImport(c, export.Plan(policyOptions(config)), dry)
 	return &m.UserReport, m.apply(ctx)
 }
 
@@ -88,7 +93,8 @@ func (m *userImport) refused(kind, name string, err error) error {
 // place stores content under the first name that is free, already has it or is the import's own, so that nothing else changes its meaning.
 func (m *userImport) place(kind, name, content string, existing, placed map[string]string, put func(name string) error) error {
 	sum := sha256.Sum256([]byte(content))
-	for _, candidate := range []string{name, "minio-" + name, fmt.Sprintf("minio-%s-%x", name, sum[:4])} {
+	escaped := miniopolicy.EscapeName(name)
+	for _, candidate := range []string{escaped, "minio-" + escaped, fmt.Sprintf("minio-%s-%x", escaped, sum[:4])} {
 		old, taken := existing[candidate]
 		own := m.own[kind+" "+candidate]
 		if taken && old != content && !own {
@@ -100,7 +106,9 @@ func (m *userImport) place(kind, name, content string, existing, placed map[stri
 				return m.refused(kind, name, err)
 			}
 		}
-		if existing[candidate], placed[name] = content, candidate; candidate != name {
+		existing[candidate] = content
+		placed[name] = candidate
+		if candidate != escaped {
 			m.plan.Note(kind, name, "imported as %s, because ais has a different %s of this name", candidate, kind)
 		}
 		return nil
@@ -155,14 +163,23 @@ func (m *userImport) renamed(kind string, names []string, placed map[string]stri
 	return slices.Compact(found), ""
 }
 
+func groupContent(policies []string, disabled bool) string {
+	if disabled {
+		return fmt.Sprint("disabled ", policies)
+	}
+	return fmt.Sprint(policies)
+}
+
 func (m *userImport) importGroups(ctx context.Context) error {
 	all, err := m.client.Groups(ctx)
 	if err != nil {
 		return err
 	}
 	existing := map[string]string{}
+	wasDisabled := map[string]bool{}
 	for _, g := range all {
-		existing[g.Name] = fmt.Sprint(slices.Sorted(slices.Values(g.Policies)))
+		existing[g.Name] = groupContent(slices.Sorted(slices.Values(g.Policies)), g.Disabled)
+		wasDisabled[g.Name] = g.Disabled
 	}
 	for _, g := range m.plan.Groups {
 		policies, failed := m.renamed("policy", g.Policies, m.Policies)
@@ -171,9 +188,13 @@ func (m *userImport) importGroups(ctx context.Context) error {
 		} else {
 			put := func(name string) error {
 				command := control.GroupPut{Group: control.Group{Name: name, Policies: policies}}
-				return m.write(command, func() error { _, err := m.client.PutGroup(ctx, name, policies); return err })
+				change := api.GroupChange{Policies: policies}
+				if g.Disabled != wasDisabled[name] {
+					change.Disabled = &g.Disabled
+				}
+				return m.write(command, func() error { _, err := m.client.ChangeGroup(ctx, name, change); return err })
 			}
-			err = m.place("group", g.Name, fmt.Sprint(policies), existing, m.Groups, put)
+			err = m.place("group", g.Name, groupContent(policies, g.Disabled), existing, m.Groups, put)
 		}
 		if err != nil {
 			return err
@@ -267,7 +288,7 @@ func (m *userImport) checkUser(u minioiam.User, stored control.User, owners map[
 		return err
 	}
 	for _, key := range u.Keys {
-		err := control.Check(control.KeyPut{Key: control.Key{AccessKey: key.Access, Secret: key.Secret, User: u.Name}})
+		err := control.CheckNewKey(key.Access, key.Secret)
 		if owner := cmp.Or(owners[key.Access], u.Name); owner != u.Name && !m.own["user "+owner] {
 			err = ais.Errorf(ais.Exists, "it belongs to %s in ais", owner)
 		}
