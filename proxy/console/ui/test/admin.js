@@ -30,7 +30,10 @@ test("policies, users and keys are managed", async (t) => {
   await fill(page, { "Policy document": '{"Statement": {"Effect": "Allow", "Action": "s3:*", "Resource": "*", "Typo": 1}}' });
   await button(page, "Save").click();
   await topDialog(page).getByRole("alert").waitFor(); // the cluster's refusal
+  await fill(page, { "Policy document": "" });
   await button(page, "Read one bucket").click();
+  await see(topDialog(page), "in place of BUCKET");
+  await fill(page, { "Policy document": (await page.getByLabel("Policy document").inputValue()).replaceAll("BUCKET", "work") });
   await submit(page);
   await button(page, "Edit auditors").waitFor();
 

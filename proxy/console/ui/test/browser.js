@@ -1,6 +1,7 @@
 // One headless Chromium for all tests, and the steps that they share.
 import assert from "node:assert/strict";
-import { after } from "node:test";
+import { join } from "node:path";
+import { after, test } from "node:test";
 import { chromium } from "playwright-core";
 import { endpoint, patienceMs, root } from "./cluster.js";
 
@@ -24,7 +25,7 @@ after(() => browser.close());
 export async function newPage(t, options) {
   const context = await browser.newContext({
     viewport: { width: 1280, height: 900 },
-    deviceScaleFactor: 0.25, // the layout is the same, and there are few pixels to draw
+    deviceScaleFactor: process.env.AIS_SCREENSHOTS ? 1 : 0.25, // the layout is the same, and there are few pixels to draw
     reducedMotion: "reduce",
     ...options,
   });
@@ -43,6 +44,26 @@ export async function newPage(t, options) {
     assert.deepEqual(problems, []);
   });
   return page;
+}
+
+/** Runs a test at the width of a desktop and of a phone. It gets the options for open, and a name for what it creates. */
+export function atBothWidths(name, run) {
+  test(`${name}, on a desktop`, (t) => run(t, {}, "desktop"));
+  test(`${name}, on a phone`, (t) => run(t, { viewport: { width: 390, height: 844 } }, "phone"));
+}
+
+const screenshots = process.env.AIS_SCREENSHOTS;
+
+/** Fails if the page is wider than the window. With AIS_SCREENSHOTS, it also saves a picture in that directory. */
+export async function fits(page, name) {
+  if (screenshots) await page.screenshot({ path: join(screenshots, `${name}-${page.viewportSize().width}.png`) });
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} is too wide`);
+}
+
+/** Goes to a route, and loads it afresh. */
+export async function visit(page, route) {
+  await page.evaluate((route) => history.pushState(null, "", `#/${route}`), route);
+  await page.reload();
 }
 
 export async function signIn(page, key = root) {
@@ -82,6 +103,13 @@ export async function fill(page, fields) {
     else if (await field.evaluate((element) => element.tagName === "SELECT")) await field.selectOption(value);
     else await field.fill(value);
   }
+}
+
+/** Submits the top dialog, which must stay open with a message. */
+export async function refused(page, fields, message) {
+  await fill(page, fields);
+  await topDialog(page).locator("button[type=submit]").click();
+  await see(topDialog(page).getByRole("alert"), message);
 }
 
 /** Submits the top dialog and waits until it has closed. With a name, it checks that the dialog insists on that name. */

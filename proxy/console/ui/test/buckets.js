@@ -37,6 +37,7 @@ test("a bucket is created, configured and deleted", async (t) => {
   await fill(page, { "Policy document": JSON.stringify({ Statement }) });
   await button(page, "Save").click();
   await see(topDialog(page).getByRole("alert"), 'invalid action: "s3:GetObjekt"');
+  await fill(page, { "Policy document": "" });
   await button(page, "Public read").click();
   await submit(page);
   await region(page, "Access policy").getByText("Public", { exact: true }).waitFor();

@@ -3,6 +3,7 @@ import "./session.js";
 import "./isolation.js";
 import "./identity.js";
 import "./buckets.js";
+import "./edits.js";
 import "./objects.js";
 import "./folders.js";
 import "./archive.js";

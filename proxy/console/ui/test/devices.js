@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, fill, goTo, open, region, see, submit, topDialog } from "./browser.js";
+import { button, fill, fits, goTo, open, region, see, submit, topDialog } from "./browser.js";
 import { eventually, rest } from "./cluster.js";
 
 test("a block device is created, resized, snapshotted, cloned and removed", async (t) => {
@@ -25,9 +25,13 @@ test("a block device is created, resized, snapshotted, cloned and removed", asyn
   await submit(page, { Name: "base" });
   await button(page, "Clone base").click();
   await submit(page, { Name: "vm2" });
+  assert.equal((await topDialog(page).getByLabel("CHAP secret", { exact: true }).inputValue()).length, 16);
+  await fits(page, "chap");
+  await button(page, "Done").click();
   await page.getByRole("heading", { name: "vm2", exact: true }).waitFor();
   await see(region(page, "Connection"), "Ready");
-  for (const name of ["vm1", "vm2"]) assert.deepEqual(await stored(name), [2 << 20, 65536, initiators, "host"]);
+  assert.deepEqual(await stored("vm1"), [2 << 20, 65536, initiators, "host"]);
+  assert.deepEqual(await stored("vm2"), [2 << 20, 65536, initiators, "vm2"]);
 
   // A job names the device's hidden bucket, which has no page of its own.
   const job = (await rest("GET", "/xactions")).xactions.find(({ bucket }) => bucket === "block:vm2");
@@ -51,6 +55,13 @@ test("a block device is created, resized, snapshotted, cloned and removed", asyn
   await submit(page, {}, "base");
   await button(page, "Remove device").click();
   await submit(page, {}, "vm1");
+  await button(page, "Create a device").first().click();
+  await fill(page, { Name: "vm3", Size: "1 MiB", "Open, without CHAP": true });
+  await fits(page, "device");
+  await submit(page);
+  await see(region(page, "Connection"), "the device is open");
+  await rest("DELETE", "/devices/vm3");
+  await goTo(page, "Block devices");
   await eventually(async () => assert.deepEqual((await rest("GET", "/devices")).devices, []));
   await see(page, "No devices yet");
 });

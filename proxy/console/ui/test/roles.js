@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, goTo, open, region, see, submit } from "./browser.js";
+import { button, fits, goTo, open, region, see, submit } from "./browser.js";
 import { nodes, rest } from "./cluster.js";
 
 async function userWith(name, policy) {
@@ -58,8 +58,14 @@ test("a user creates, rotates and removes keys of their own", async (t) => {
   await page.getByLabel("Keys that were created with it").waitFor();
   await button(page, "Cancel").click();
 
-  await button(page, `Remove ${second.access_key}`).click();
-  await submit(page, {}, second.access_key);
+  await button(page, `Rotate ${key.access}`).click();
+  await submit(page, { "Keys that were created with it": "true", "Secret key": key.secret });
+  await fits(page, "rotated");
+  const third = await takeNewKey();
+  assert.deepEqual((await keysOfKim()).map(({ access_key }) => access_key).sort(), [key.access, third.access_key].sort());
+
+  await button(page, `Remove ${third.access_key}`).click();
+  await submit(page, {}, third.access_key);
   assert.deepEqual(
     (await keysOfKim()).map(({ access_key }) => access_key),
     [key.access],

@@ -1,7 +1,6 @@
 // A bucket's default encryption, CORS rules and notifications.
-import { unlessMissing } from "./errors";
-import { bucketPath, getXML, sendDocument } from "./s3";
-import { call } from "./session";
+import { bucketPath, resultOf } from "./s3";
+import { readDocument, type Stored } from "./stored";
 import { element, leaf, textOf } from "./xml";
 
 const textsOf = (parent: Element, selector: string) => [...parent.querySelectorAll(selector)].map((e) => e.textContent ?? "");
@@ -11,14 +10,11 @@ const leaves = (name: string, ...texts: string[]) =>
     .map((text) => leaf(name, text))
     .join("");
 
-const read = (bucket: string, part: string, signal?: AbortSignal) =>
-  getXML(bucketPath(bucket), { [part]: "" }, signal).catch(unlessMissing);
+const read = <T>(bucket: string, part: string, parse: (document?: Element) => T, signal?: AbortSignal) =>
+  readDocument(bucketPath(bucket), { [part]: "" }, (reply) => parse(reply && resultOf(reply)), signal);
 
 /** Stores a document, or removes it if there is none. */
-async function store(bucket: string, part: string, document?: string) {
-  const [path, query] = [bucketPath(bucket), { [part]: "" }];
-  await (document ? sendDocument("PUT", path, query, document) : call({ method: "DELETE", path, query }));
-}
+const store = (stored: Stored<unknown>, document?: string) => stored.write(document ? "PUT" : "DELETE", document);
 
 export interface Encryption {
   /** "" if new objects are not encrypted by default. */
@@ -28,8 +24,9 @@ export interface Encryption {
   refusesCustomerKeys: boolean;
 }
 
-export async function getEncryption(bucket: string, signal: AbortSignal): Promise<Encryption> {
-  const document = await read(bucket, "encryption", signal);
+export const getEncryption = (bucket: string, signal: AbortSignal) => read(bucket, "encryption", encryptionOf, signal);
+
+function encryptionOf(document?: Element): Encryption {
   const field = (name: string) => (document ? textOf(document, name) : "");
   return {
     algorithm: field("SSEAlgorithm"),
@@ -39,27 +36,28 @@ export async function getEncryption(bucket: string, signal: AbortSignal): Promis
   };
 }
 
-export function putEncryption(bucket: string, { algorithm, keyID, bucketKey, refusesCustomerKeys }: Encryption) {
+export function putEncryption(stored: Stored<Encryption>, { algorithm, keyID, bucketKey, refusesCustomerKeys }: Encryption) {
   const rule = [
     algorithm && element("ApplyServerSideEncryptionByDefault", leaf("SSEAlgorithm", algorithm), leaves("KMSMasterKeyID", keyID)),
     algorithm && bucketKey ? leaf("BucketKeyEnabled", true) : "",
     refusesCustomerKeys ? element("BlockedEncryptionTypes", leaf("EncryptionType", "SSE-C")) : "",
   ].join("");
-  return store(bucket, "encryption", rule && element("ServerSideEncryptionConfiguration", element("Rule", rule)));
+  return store(stored, rule && element("ServerSideEncryptionConfiguration", element("Rule", rule)));
 }
 
 /** A configuration that is a list of rules. */
 export interface RuleList<Rule> {
-  get(bucket: string, signal?: AbortSignal): Promise<Rule[]>;
-  put(bucket: string, rules: Rule[]): Promise<void>;
+  get(bucket: string, signal?: AbortSignal): Promise<Stored<Rule[]>>;
+  put(stored: Stored<Rule[]>, rules: Rule[]): Promise<{ warnings: string[] }>;
 }
 
-/** Adds, replaces or removes one rule. The others are read again, so that changes by other users are kept. */
-export async function changeRule<Rule>(list: RuleList<Rule>, bucket: string, old?: Rule, changed?: Rule) {
-  const rules = await list.get(bucket);
-  const at = old ? rules.findIndex((rule) => JSON.stringify(rule) === JSON.stringify(old)) : rules.length;
-  if (at < 0) throw new Error("Someone else has changed this rule. Close the dialog, and try again.");
-  await list.put(bucket, rules.toSpliced(at, 1, ...(changed ? [changed] : [])));
+/** Reads the rules to edit one that the page shows, or to add one. Saving without a rule removes it. */
+export async function openRule<Rule>(list: RuleList<Rule>, bucket: string, shown: Rule | undefined, signal: AbortSignal) {
+  const stored = await list.get(bucket, signal);
+  const rules = stored.value;
+  const at = shown ? rules.findIndex((rule) => JSON.stringify(rule) === JSON.stringify(shown)) : rules.length;
+  if (at < 0) throw new Error("Someone else has changed or removed this rule. The page now shows the current rules.");
+  return { rule: rules[at], save: (changed?: Rule) => list.put(stored, rules.toSpliced(at, 1, ...(changed ? [changed] : []))) };
 }
 
 export interface CorsRule {
@@ -71,17 +69,19 @@ export interface CorsRule {
   maxAge: string;
 }
 
+const corsRulesOf = (document?: Element) =>
+  [...(document?.querySelectorAll("CORSRule") ?? [])].map((rule) => ({
+    id: textOf(rule, "ID"),
+    origins: textsOf(rule, "AllowedOrigin"),
+    methods: textsOf(rule, "AllowedMethod"),
+    headers: textsOf(rule, "AllowedHeader"),
+    exposed: textsOf(rule, "ExposeHeader"),
+    maxAge: textOf(rule, "MaxAgeSeconds"),
+  }));
+
 export const cors: RuleList<CorsRule> = {
-  get: async (bucket, signal) =>
-    [...((await read(bucket, "cors", signal))?.querySelectorAll("CORSRule") ?? [])].map((rule) => ({
-      id: textOf(rule, "ID"),
-      origins: textsOf(rule, "AllowedOrigin"),
-      methods: textsOf(rule, "AllowedMethod"),
-      headers: textsOf(rule, "AllowedHeader"),
-      exposed: textsOf(rule, "ExposeHeader"),
-      maxAge: textOf(rule, "MaxAgeSeconds"),
-    })),
-  put(bucket, rules) {
+  get: (bucket, signal) => read(bucket, "cors", corsRulesOf, signal),
+  put(stored, rules) {
     const written = rules.map((rule) =>
       element(
         "CORSRule",
@@ -93,7 +93,7 @@ export const cors: RuleList<CorsRule> = {
         leaves("MaxAgeSeconds", rule.maxAge),
       ),
     );
-    return store(bucket, "cors", rules.length > 0 ? element("CORSConfiguration", ...written) : undefined);
+    return store(stored, rules.length > 0 ? element("CORSConfiguration", ...written) : undefined);
   },
 };
 
@@ -106,20 +106,22 @@ export interface Notification {
   suffix: string;
 }
 
-export const notifications: RuleList<Notification> = {
-  get: async (bucket, signal) =>
-    [...((await read(bucket, "notification", signal))?.querySelectorAll("QueueConfiguration") ?? [])].map((rule) => {
+const notificationsOf = (document?: Element): Notification[] =>
+  [...(document?.querySelectorAll("QueueConfiguration") ?? [])].map((rule) => {
       const filters = [...rule.querySelectorAll("FilterRule")].map((f) => [textOf(f, "Name").toLowerCase(), textOf(f, "Value")]);
       const { prefix = "", suffix = "" } = Object.fromEntries(filters);
       return { id: textOf(rule, "Id"), queue: textOf(rule, "Queue"), events: textsOf(rule, "Event"), prefix, suffix };
-    }),
-  put(bucket, rules) {
+    });
+
+export const notifications: RuleList<Notification> = {
+  get: (bucket, signal) => read(bucket, "notification", notificationsOf, signal),
+  put(stored, rules) {
     const filter = (name: string, value: string) => value && element("FilterRule", leaf("Name", name), leaf("Value", value));
     const written = rules.map(({ id, queue, events, prefix, suffix }) => {
       const filters = filter("prefix", prefix) + filter("suffix", suffix);
       const parts = [leaves("Id", id), leaf("Queue", queue), leaves("Event", ...events)];
       return element("QueueConfiguration", ...parts, filters && element("Filter", element("S3Key", filters)));
     });
-    return store(bucket, "notification", element("NotificationConfiguration", ...written));
+    return store(stored, element("NotificationConfiguration", ...written));
   },
 };

@@ -31,7 +31,7 @@ async function copy(from: ObjectRef, stored: Headers, to: ObjectRef, signal: Abo
     return;
   }
   const headers = { ...matching(attribute), ...matching(encryption) };
-  const tags = await getTags(from, signal);
+  const tags = (await getTags(from, signal)).value;
   if (tags.length > 0) headers["x-amz-tagging"] = tags.map((tag) => tag.map(encode).join("=")).join("&");
   const copyPart: Parameters<typeof multipart>[5] = async (query, start, end) => {
     const range = { "x-amz-copy-source-range": `bytes=${start}-${end - 1}` };

@@ -2,6 +2,9 @@ import { parseXML, textOf } from "./xml";
 
 /** A refusal by the cluster. Status 0 means that no reply arrived. */
 export class ApiError extends Error {
+  /** The reply names the current state of what the request was about. */
+  hasETag = false;
+
   constructor(
     readonly status: number,
     readonly code: string,

@@ -1,9 +1,9 @@
 // A bucket's lifecycle rules. What the console does not edit, such as tag filters, is written back unchanged.
-import { unlessMissing } from "./errors";
-import { bucketPath, resultOf, sendDocument } from "./s3";
-import { call } from "./session";
+import type { RuleList } from "./bucketconfig";
+import { bucketPath, resultOf } from "./s3";
+import { readDocument } from "./stored";
 import type { Reply } from "./transport";
-import { element, leaf, textOf } from "./xml";
+import { element, leaf, parseXML, textOf } from "./xml";
 
 /** The periods are in days, and empty if the rule has no such action. */
 export interface RuleFields {
@@ -17,9 +17,11 @@ export interface RuleFields {
 
 export interface Rule extends RuleFields {
   /** The rule as it is stored. */
-  source: Element;
+  source: string;
   /** The other conditions and actions, in words. */
   extras: string[];
+  /** A setting of all rules, which travels in a header. */
+  minimumSize?: string;
 }
 
 const periods = [
@@ -38,13 +40,7 @@ const extras: Record<string, (e: Element) => string> = {
   "Transition, NoncurrentVersionTransition": (e) => `Move to ${textOf(e, "StorageClass")}`,
 };
 
-const query = { lifecycle: "" };
 const minimumSize = "x-amz-transition-default-minimum-object-size";
-
-const read = (bucket: string, signal?: AbortSignal) =>
-  call({ method: "GET", path: bucketPath(bucket), query, signal }).catch(unlessMissing);
-
-export const getRules = async (bucket: string, signal?: AbortSignal) => rulesOf(await read(bucket, signal));
 
 function rulesOf(reply?: Reply): Rule[] {
   return [...(reply ? resultOf(reply).querySelectorAll("Rule") : [])].map((source) => {
@@ -56,7 +52,8 @@ function rulesOf(reply?: Reply): Rule[] {
       expire,
       noncurrent,
       abort,
-      source,
+      source: write(source),
+      minimumSize: reply?.headers.get(minimumSize) ?? undefined,
       extras: Object.entries(extras)
         .flatMap(([selector, say]) => [...source.querySelectorAll(selector)].map(say))
         .filter(Boolean),
@@ -74,7 +71,9 @@ function writeRule(fields: RuleFields, old?: Element): string {
   const conditions = childrenExcept(old?.querySelector("And") ?? old?.querySelector("Filter"), "Prefix");
   if (fields.prefix || conditions.length === 0) conditions.unshift(leaf("Prefix", fields.prefix));
   const actions = periods.map(([field, action, days]) => {
-    const children = childrenExcept(old?.querySelector(action), days);
+    // Days replace a date, and include the removal of expired markers.
+    const replaced = fields[field] ? [days, "Date", "ExpiredObjectDeleteMarker"] : [days];
+    const children = childrenExcept(old?.querySelector(action), ...replaced);
     if (fields[field]) children.unshift(leaf(days, fields[field]));
     return children.length > 0 ? element(action, ...children) : "";
   });
@@ -88,16 +87,19 @@ function writeRule(fields: RuleFields, old?: Element): string {
   );
 }
 
-/** Adds a rule (no id), replaces one, or removes one (no fields). It rereads the rules, to keep others' recent changes. */
-export async function changeRule(bucket: string, id: string | undefined, fields?: RuleFields) {
-  const reply = await read(bucket);
-  const stored = rulesOf(reply);
-  const rules = stored.flatMap((rule) =>
-    rule.id !== id ? [write(rule.source)] : fields ? [writeRule(fields, rule.source)] : [],
-  );
-  if (fields && !stored.some((rule) => rule.id === id)) rules.push(writeRule(fields));
-  const path = bucketPath(bucket);
-  const headers = Object.fromEntries([...(reply?.headers ?? [])].filter(([name]) => name === minimumSize));
-  if (rules.length === 0) await call({ method: "DELETE", path, query });
-  else await sendDocument("PUT", path, query, element("LifecycleConfiguration", ...rules), { headers });
-}
+/** Returns a rule with the fields of the form, and all else of the old one. */
+export const editedRule = (fields: RuleFields, old?: Rule): Rule => ({
+  ...fields,
+  source: writeRule(fields, old && parseXML(old.source)),
+  extras: [],
+});
+
+export const lifecycle: RuleList<Rule> = {
+  get: (bucket, signal) => readDocument(bucketPath(bucket), { lifecycle: "" }, rulesOf, signal),
+  put(stored, rules) {
+    if (rules.length === 0) return stored.write("DELETE");
+    const size = stored.value[0]?.minimumSize;
+    const document = element("LifecycleConfiguration", ...rules.map((rule) => rule.source));
+    return stored.write("PUT", document, size ? { [minimumSize]: size } : {});
+  },
+};

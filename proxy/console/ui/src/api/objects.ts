@@ -5,7 +5,8 @@ import { get, v1 } from "./rest";
 import { bucketPath, getXML, objectPath, resultOf, sendDocument } from "./s3";
 import { call, liveSession } from "./session";
 import { encode, presignedURL, type Parameters } from "./sigv4";
-import { now } from "./transport";
+import { readDocument, type Stored } from "./stored";
+import { now, type Reply } from "./transport";
 import type { Bucket, Schema } from "./types";
 import { element, leaf, textOf } from "./xml";
 
@@ -56,14 +57,17 @@ export async function privateLink(ref: ObjectRef, show?: { type: string; inline?
   return presignedURL(pathOf(ref), query, 3600, (await liveSession()).temporary, now());
 }
 
-export async function getTags(ref: ObjectRef, signal?: AbortSignal): Promise<Tag[]> {
-  const reply = await getXML(pathOf(ref), { tagging: "", versionId: ref.version }, signal);
-  return [...reply.querySelectorAll("Tag")].map((tag) => [textOf(tag, "Key"), textOf(tag, "Value")]);
+function tagsOf(reply?: Reply): Tag[] {
+  if (!reply) throw new ApiError(404, "NoSuchKey", "The object does not exist.");
+  return [...resultOf(reply).querySelectorAll("Tag")].map((tag) => [textOf(tag, "Key"), textOf(tag, "Value")]);
 }
 
-export function putTags(ref: ObjectRef, tags: Tag[]) {
+export const getTags = (ref: ObjectRef, signal?: AbortSignal) =>
+  readDocument(pathOf(ref), { tagging: "", versionId: ref.version }, tagsOf, signal);
+
+export function putTags(stored: Stored<Tag[]>, tags: Tag[]) {
   const set = tags.map(([name, value]) => element("Tag", leaf("Key", name), leaf("Value", value)));
-  return sendDocument("PUT", pathOf(ref), { tagging: "", versionId: ref.version }, element("Tagging", element("TagSet", ...set)));
+  return stored.write("PUT", element("Tagging", element("TagSet", ...set)));
 }
 
 /** The bucket's versioning state, or undefined if the user may not read it. */

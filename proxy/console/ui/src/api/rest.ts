@@ -23,7 +23,7 @@ export async function get<T>(path: string, signal?: AbortSignal, query?: Paramet
 const nextWarning =
   /, (?=while node |without node |node \w+ is left |the tolerance |and \d+ more |the quota of |the rollback |lifecycle rule )/;
 
-const warningsOf = (headers: Headers) => headers.get("ais-warning")?.split(nextWarning) ?? [];
+export const warningsOf = (headers: Headers) => headers.get("ais-warning")?.split(nextWarning) ?? [];
 
 /** Reads what a change would do, with its warnings. */
 export async function getPreview<T>(path: string, signal?: AbortSignal, query?: Parameters) {

@@ -43,7 +43,7 @@ export async function send(request: Request, credentials?: Credentials): Promise
   connected.set(true);
   const offset = Date.parse(reply.headers.get("date") ?? "") - Date.now();
   if (!Number.isNaN(offset)) clockOffset.set(Math.abs(offset) > 5000 ? offset : 0);
-  if (reply.status >= 300) throw errorOf(reply.status, reply.text);
+  if (reply.status >= 300) throw Object.assign(errorOf(reply.status, reply.text), { hasETag: !!reply.headers.get("etag") });
   return reply;
 }
 

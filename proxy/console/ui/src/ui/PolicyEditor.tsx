@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { policyProblem } from "../lib/policy";
+import { isExtensible, policyProblem, withTemplate } from "../lib/policy";
 import { Button } from "./Button";
 import { Labels } from "./Field";
 
@@ -7,7 +7,7 @@ interface Props {
   initial: string;
   /** A bucket policy names principals; a user policy does not. */
   forBucket?: boolean;
-  templates: Record<string, object>;
+  templates: Record<string, { Statement: object[] }>;
 }
 
 /** The form field "document". It checks the structure while the user types; the cluster checks the rest on saving. */
@@ -17,9 +17,9 @@ export function PolicyEditor({ initial, forBucket = false, templates }: Props) {
   return (
     <>
       <div class="row wrap">
-        <span class="muted small">Start from</span>
+        <span class="muted small">Add statements for</span>
         {Object.entries(templates).map(([name, document]) => (
-          <Button key={name} onClick={() => setText(JSON.stringify(document, null, 2))}>
+          <Button key={name} disabled={!isExtensible(text)} onClick={() => setText(withTemplate(text, document))}>
             {name}
           </Button>
         ))}

@@ -1,11 +1,14 @@
 import { UsersRound } from "lucide-preact";
-import { change, v1 } from "../../api/rest";
+import { v1 } from "../../api/rest";
+import { newRecord, storedRecord, type Stored } from "../../api/stored";
 import type { Schema } from "../../api/types";
-import { Choices, Field } from "../../ui/Field";
+import { Editing } from "../../ui/Editing";
+import { Check, Choices, Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Empty } from "../../ui/States";
+import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
-import { nameField, namesOf, policyMeanings, unused, type Directory } from "./directory";
+import { loadDirectory, named, nameField, namesOf, policyMeanings, type Directory } from "./directory";
 import { EditButton, Names, RemoveButton } from "./Rows";
 
 export function Groups({ directory }: { directory: Directory }) {
@@ -21,7 +24,7 @@ export function Groups({ directory }: { directory: Directory }) {
       rows={directory.groups}
       id={(group) => group.name}
       columns={[
-        { title: "Group", kind: "main", cell: (group) => <span class="strong">{group.name}</span> },
+        { title: "Group", kind: "main", cell: (group) => <><span class="strong">{group.name}</span> {group.disabled && <Badge tone="bad">Disabled</Badge>}</> },
         { title: "Policies", optional: true, cell: (group) => <Names names={group.policies} /> },
         { title: "Members", cell: (group) => <Names names={group.members} /> },
         {
@@ -29,7 +32,7 @@ export function Groups({ directory }: { directory: Directory }) {
           kind: "narrow",
           cell: (group) => (
             <>
-              <EditButton name={group.name} editor={<GroupEditor directory={directory} group={group} />} />
+              <EditButton name={group.name} editor={<Editing load={(signal) => readGroup(group.name, signal)}>{(loaded) => <GroupEditor {...loaded} />}</Editing>} />
               <RemoveButton
                 name={group.name}
                 path={() => v1`/groups/${group.name}`}
@@ -43,13 +46,19 @@ export function Groups({ directory }: { directory: Directory }) {
   );
 }
 
-export const GroupEditor = ({ directory, group }: { directory: Directory; group?: Schema["Group"] }) => (
-  <FormDialog
+async function readGroup(name: string, signal: AbortSignal) {
+  const directory = await loadDirectory(signal);
+  return { directory, stored: storedRecord(v1`/groups/${name}`, named(directory.groups, name)) };
+}
+
+export function GroupEditor({ directory, stored }: { directory: Directory; stored?: Stored<Schema["Group"]> }) {
+  const group = stored?.value;
+  return (<FormDialog
     title={group ? `Edit ${group.name}` : "Create a group"}
     submit="Save"
     done="The group was saved."
     onSubmit={async (form) =>
-      change("PUT", v1`/groups/${group?.name ?? unused(form.text("name"), directory.groups)}`, { policies: form.all("policies") })
+      (stored ?? newRecord(v1`/groups/${form.text("name")}`)).write("PUT", { policies: form.all("policies"), disabled: form.has("disabled") })
     }
   >
     {!group && <Field {...nameField} />}
@@ -60,6 +69,7 @@ export const GroupEditor = ({ directory, group }: { directory: Directory; group?
       about={policyMeanings}
       chosen={group?.policies ?? []}
     />
+    <Check name="disabled" label="Disabled" help="Its members get nothing through it." defaultChecked={group?.disabled} />
     <p class="muted">To add a member, edit the user.</p>
-  </FormDialog>
-);
+  </FormDialog>);
+}

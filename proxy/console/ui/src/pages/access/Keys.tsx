@@ -1,12 +1,13 @@
 import { Ban, CirclePlay, RefreshCw } from "lucide-preact";
 import { may } from "../../api/caller";
-import { change, v1 } from "../../api/rest";
+import { change, get, v1 } from "../../api/rest";
 import { session } from "../../api/session";
 import type { Schema } from "../../api/types";
-import { dateTime } from "../../lib/format";
+import { dateTime, sentence } from "../../lib/format";
 import { Button, IconButton } from "../../ui/Button";
 import { CopyField } from "../../ui/CopyField";
 import { Modal, openDialog, useClose } from "../../ui/Dialog";
+import { Editing } from "../../ui/Editing";
 import { Select } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
@@ -69,7 +70,7 @@ export const KeyTable = ({ keys, own }: { keys: Key[]; own?: boolean }) => (
                 <IconButton
                   icon={RefreshCw}
                   label={`Rotate ${key.access_key}`}
-                  onClick={() => openDialog(<Rotate accessKey={key} />)}
+                  onClick={() => openDialog(<Editing load={(signal) => get<Schema["AccessKeyList"]>(v1`/keys`, signal, own ? { user: key.user } : { all: true })}>{(list) => <Rotate accessKey={key} keys={list.keys} />}</Editing>)}
                 />
               )}
               <IconButton
@@ -122,7 +123,7 @@ function Descendants({ of: key, keys, ending }: { of: Key; keys: Key[]; ending: 
 
 function Toggle({ accessKey: key, keys }: { accessKey: Key; keys: Key[] }) {
   async function toggle(form: Values) {
-    await changeKeys(form, "PATCH", v1`/keys/${key.access_key}`, { disabled: !key.disabled }, cascadeQuery(form));
+    return changeKeys(form, "PATCH", v1`/keys/${key.access_key}`, { disabled: !key.disabled }, cascadeQuery(form));
   }
   const verb = key.disabled ? "Enable" : "Disable";
   return (
@@ -139,11 +140,11 @@ function Toggle({ accessKey: key, keys }: { accessKey: Key; keys: Key[] }) {
   );
 }
 
-function Rotate({ accessKey: key }: { accessKey: Key }) {
+function Rotate({ accessKey: key, keys }: { accessKey: Key; keys: Key[] }) {
   async function rotate(form: Values) {
     openDialog(
       <NewSecret
-        {...await changeKeys(form, "POST", v1`/keys/${key.access_key}/rotate`, { grace: form.raw("grace") || undefined })}
+        {...await changeKeys(form, "POST", v1`/keys/${key.access_key}/rotate`, { grace: form.raw("grace") || undefined }, cascadeQuery(form))}
       />,
     );
   }
@@ -162,6 +163,8 @@ function Rotate({ accessKey: key }: { accessKey: Key }) {
         <>
           <p>A new key with the same policy and expiry replaces this one.</p>
           <Select label="The old key stops working" name="grace" options={options} />
+          {key.expires && <Notice tone="warn">The new key expires on {dateTime(key.expires)}, as this one does.</Notice>}
+          <Descendants of={key} keys={keys} ending="Remove them at once" />
           <Proof />
         </>
       )}
@@ -195,18 +198,21 @@ export function CreateKey({ directory }: { directory: Directory }) {
   );
 }
 
-interface SecretProps extends Pick<Key, "user" | "access_key" | "secret_key"> {
+interface SecretProps extends Pick<Key, "user" | "access_key" | "secret_key" | "expires"> {
   /** The bucket that the user was given. */
   bucket?: string;
   problem?: string;
+  warnings?: string[];
 }
 
-export function NewSecret({ user, access_key, secret_key = "", bucket, problem }: SecretProps) {
+export function NewSecret({ user, access_key, secret_key = "", expires, bucket, problem, warnings }: SecretProps) {
   const close = useClose();
   return (
     <Modal title={`New access key of ${user}`} onClose={close}>
       <Notice tone="warn">Copy the secret key now. It cannot be shown again.</Notice>
       {problem && <Notice tone="bad">{problem}</Notice>}
+      {warnings?.map((warning) => <Notice key={warning} tone="warn">{sentence(warning)}</Notice>)}
+      {expires && <p>The key expires on {dateTime(expires)}.</p>}
       <CopyField label="Access key" value={access_key} />
       <CopyField label="Secret key" value={secret_key} />
       <CopyField

@@ -1,13 +1,15 @@
-import { change, v1 } from "../../api/rest";
+import { get, v1 } from "../../api/rest";
+import { newRecord, storedRecord, type Stored } from "../../api/stored";
 import type { Schema } from "../../api/types";
 import { allow, policyOf } from "../../lib/policy";
 import { Modal, openDialog, useClose } from "../../ui/Dialog";
+import { Editing } from "../../ui/Editing";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { PolicyEditor } from "../../ui/PolicyEditor";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
-import { nameField, namesOf, unused, type Directory } from "./directory";
+import { nameField, namesOf, type Directory } from "./directory";
 import { EditButton, Names, RemoveButton } from "./Rows";
 
 type Policy = Schema["PolicyDocument"];
@@ -51,7 +53,7 @@ export const Policies = ({ directory }: { directory: Directory }) => (
         cell: (policy) =>
           !policy.canned && (
             <>
-              <EditButton name={policy.name} editor={<NamedPolicyEditor directory={directory} policy={policy} />} />
+              <EditButton name={policy.name} editor={<Editing load={(signal) => readPolicy(policy.name, signal)}>{(stored) => <NamedPolicyEditor stored={stored} />}</Editing>} />
               <RemoveButton
                 name={policy.name}
                 path={() => v1`/policies/${policy.name}`}
@@ -72,17 +74,20 @@ function Viewer({ policy }: { policy: Policy }) {
   );
 }
 
-export const NamedPolicyEditor = ({ directory, policy }: { directory: Directory; policy?: Policy }) => (
+async function readPolicy(name: string, signal: AbortSignal) {
+  const path = v1`/policies/${name}`;
+  return storedRecord(path, await get<Policy>(path, signal));
+}
+
+export const NamedPolicyEditor = ({ stored }: { directory?: Directory; stored?: Stored<Policy> }) => (
   <FormDialog
-    title={policy ? `Edit ${policy.name}` : "Create a policy"}
+    title={stored ? `Edit ${stored.value.name}` : "Create a policy"}
     wide
     submit="Save"
     done="The policy was saved."
-    onSubmit={async (form) =>
-      change("PUT", v1`/policies/${policy?.name ?? unused(form.text("name"), directory.policies)}`, form.text("document"))
-    }
+    onSubmit={async (form) => (stored ?? newRecord(v1`/policies/${form.text("name")}`)).write("PUT", form.text("document"))}
   >
-    {!policy && <Field {...nameField} />}
-    <PolicyEditor initial={policy ? textOf(policy) : ""} templates={templates} />
+    {!stored && <Field {...nameField} />}
+    <PolicyEditor initial={stored ? textOf(stored.value) : ""} templates={templates} />
   </FormDialog>
 );

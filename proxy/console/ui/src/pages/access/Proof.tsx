@@ -1,5 +1,6 @@
 // A user's new key cannot outlive the credentials that create it. The session's are temporary, so the access key itself signs.
 import { may } from "../../api/caller";
+import { warningsOf } from "../../api/rest";
 import { call, liveSession, session, verify } from "../../api/session";
 import type { Parameters } from "../../api/sigv4";
 import { send } from "../../api/transport";
@@ -20,9 +21,9 @@ export async function changeKeys(
   path: string,
   body: object,
   query?: Parameters,
-): Promise<Schema["AccessKey"]> {
+): Promise<Schema["AccessKey"] & { warnings: string[] }> {
   const request = { method, path, query, body: JSON.stringify(body) };
-  if (!form.has("secret")) return JSON.parse((await call(request)).text);
-  const { credentials } = await verify((await liveSession()).accessKey ?? "", form.raw("secret"));
-  return JSON.parse((await send(request, credentials)).text);
+  const proof = form.has("secret") && (await verify((await liveSession()).accessKey ?? "", form.raw("secret")));
+  const reply = await (proof ? send(request, proof.credentials) : call(request));
+  return { ...JSON.parse(reply.text), warnings: warningsOf(reply.headers) };
 }

@@ -3,10 +3,12 @@ import { may } from "../../api/caller";
 import { hasStatus } from "../../api/errors";
 import { change, v1 } from "../../api/rest";
 import { session } from "../../api/session";
+import { storedRecord, type Stored } from "../../api/stored";
 import type { Schema } from "../../api/types";
 import { exactBytes, parseBytes } from "../../lib/format";
 import { IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
+import { Editing } from "../../ui/Editing";
 import { Choices, Field } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
@@ -14,7 +16,7 @@ import { describeQuota } from "../../ui/Limit";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
 import { bucketName } from "../buckets/CreateBucket";
-import { nameField, namesOf, policyMeanings, type Directory } from "./directory";
+import { loadDirectory, named, nameField, namesOf, policyMeanings, type Directory } from "./directory";
 import { NewSecret } from "./Keys";
 import { EditButton, Names, RemoveButton } from "./Rows";
 import { UserDetail } from "./UserDetail";
@@ -66,7 +68,7 @@ export const Users = ({ directory }: { directory: Directory }) => (
         cell: (user) =>
           user.name !== "root" && (
             <>
-              {!user.provider && <EditButton name={user.name} editor={<UserEditor directory={directory} user={user} />} />}
+              {!user.provider && <EditButton name={user.name} editor={<Editing load={(signal) => readUser(user.name, signal)}>{(loaded) => <UserEditor {...loaded} />}</Editing>} />}
               {may("Administer") && <ToggleButton user={user} />}
               <RemoveButton
                 name={user.name}
@@ -117,17 +119,23 @@ async function giveBucket(user: string, name: string) {
   return change("PATCH", v1`/buckets/${name}`, { owner: user });
 }
 
-export function UserEditor({ directory, user }: { directory: Directory; user?: Schema["User"] }) {
+async function readUser(name: string, signal: AbortSignal) {
+  const directory = await loadDirectory(signal);
+  return { directory, stored: storedRecord(v1`/users/${name}`, named(directory.users, name)) };
+}
+
+export function UserEditor({ directory, stored }: { directory: Directory; stored?: Stored<Schema["User"]> }) {
+  const user = stored?.value;
   async function save(form: Values) {
     const fields = {
-      display_name: form.text("display") || undefined,
+      display_name: form.text("display") || (user?.name ?? form.text("name")),
       email: form.text("email"),
       policies: form.all("policies"),
       groups: form.all("groups"),
     };
-    if (user) {
+    if (stored) {
       const quota = { quota_bytes: parseBytes(form.text("bytes") || "0"), quota_objects: Number(form.text("objects")) };
-      return change("PATCH", v1`/users/${user.name}`, { ...fields, ...quota });
+      return stored.write("PATCH", { ...fields, ...quota });
     }
     const result = await change<Schema["UserCreated"]>("POST", v1`/users`, { name: form.text("name"), ...fields });
     const shown = { ...result.data, user: result.data.name };

@@ -20,6 +20,12 @@ export type Directory = Awaited<ReturnType<typeof loadDirectory>>;
 
 export const namesOf = (list: { name: string }[]) => list.map(({ name }) => name);
 
+export function named<T extends { name: string }>(list: T[], name: string): T {
+  const found = list.find((entry) => entry.name === name);
+  if (!found) throw new Error(`Someone else has removed ${name}.`);
+  return found;
+}
+
 /** What the built-in policies allow. */
 export const policyMeanings = new Map([
   ["ownbuckets", "Create buckets of their own"],
@@ -40,13 +46,8 @@ export const nameField = {
   label: "Name",
   name: "name",
   required: true,
-  pattern: "[A-Za-z0-9_.@+=,\\-]+",
+  pattern: "(?!\\.\\.?$)[A-Za-z0-9_.@+=,\\-]+",
   title: rule,
   help: rule,
 };
 
-/** Refuses a name that is taken, where the API would replace the existing entry. */
-export function unused(name: string, list: { name: string }[]): string {
-  if (namesOf(list).includes(name)) throw new Error(`The name ${name} is already in use.`);
-  return name;
-}

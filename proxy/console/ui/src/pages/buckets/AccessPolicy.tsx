@@ -1,20 +1,24 @@
-import { unlessMissing } from "../../api/errors";
-import { bucketPath, getXML, sendDocument } from "../../api/s3";
-import { call } from "../../api/session";
+import { bucketPath, getXML } from "../../api/s3";
+import { readDocument, type Stored } from "../../api/stored";
 import { textOf } from "../../api/xml";
 import { allow, policyOf } from "../../lib/policy";
 import { useQuery } from "../../lib/query";
 import { openDialog } from "../../ui/Dialog";
+import { Editing } from "../../ui/Editing";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
 import { PolicyEditor } from "../../ui/PolicyEditor";
 import { Loaded } from "../../ui/States";
 import { Badge } from "../../ui/Status";
 import { Property } from "./Property";
+import { Sharing } from "./Sharing";
+
+const readPolicy = (bucket: string, signal: AbortSignal) =>
+  readDocument(bucketPath(bucket), { policy: "" }, (reply) => reply?.text ?? "", signal);
 
 async function load(bucket: string, signal: AbortSignal) {
   const path = bucketPath(bucket);
-  const text = (await call({ method: "GET", path, query: { policy: "" }, signal }).catch(unlessMissing))?.text ?? "";
+  const text = (await readPolicy(bucket, signal)).value;
   // Reading the status needs a permission of its own.
   const status = text ? await getXML(path, { policyStatus: "" }, signal).catch(() => undefined) : undefined;
   return { text, isPublic: !!status && textOf(status, "IsPublic").toLowerCase() === "true" };
@@ -22,11 +26,13 @@ async function load(bucket: string, signal: AbortSignal) {
 
 export function AccessPolicy({ bucket }: { bucket: string }) {
   const query = useQuery(bucket, (signal) => load(bucket, signal));
+  const editing = (Dialog: typeof Editor) => (
+<Editing load={(signal) => readPolicy(bucket, signal)}>{(stored) => <Dialog bucket={bucket} stored={stored} />}</Editing>);
   return (
     <Property
       title="Access policy"
       about="Grants or denies access, in addition to user policies."
-      editor={query.data && <Editor bucket={bucket} text={query.data.text} />}
+      editor={query.data && editing(Editor)}
     >
       <Loaded query={query}>
         {({ text, isPublic }) => (
@@ -34,9 +40,10 @@ export function AccessPolicy({ bucket }: { bucket: string }) {
             <Facts
               rows={[["Policy", isPublic ? <Badge tone="warn">Public</Badge> : <Badge>{text ? "Custom" : "None"}</Badge>]]}
             />
+            <div class="row wrap"><Sharing bucket={bucket} prefix="" /></div>
             {text && <pre tabIndex={0}>{text}</pre>}
             {text && (
-              <button class="link" onClick={() => openDialog(<Remove bucket={bucket} />)}>
+              <button class="link" onClick={() => openDialog(editing(Remove))}>
                 Remove the policy
               </button>
             )}
@@ -47,17 +54,19 @@ export function AccessPolicy({ bucket }: { bucket: string }) {
   );
 }
 
-const Editor = ({ bucket, text }: { bucket: string; text: string }) => (
+type Opened = { bucket: string; stored: Stored<string> };
+
+const Editor = ({ bucket, stored }: Opened) => (
   <FormDialog
     title="Edit the access policy"
     wide
     submit="Save"
     done="The policy was saved."
-    onSubmit={async (form) => void (await sendDocument("PUT", bucketPath(bucket), { policy: "" }, form.text("document")))}
+    onSubmit={(form) => stored.write("PUT", form.text("document"))}
   >
     <PolicyEditor
       forBucket
-      initial={text}
+      initial={stored.value}
       templates={{
         "Public read": policyOf({ Principal: "*", ...allow(["GetObject"], `${bucket}/*`) }),
         "One user": policyOf({
@@ -69,14 +78,15 @@ const Editor = ({ bucket, text }: { bucket: string; text: string }) => (
   </FormDialog>
 );
 
-const Remove = ({ bucket }: { bucket: string }) => (
+const Remove = ({ bucket, stored }: Opened) => (
   <FormDialog
     title="Remove the access policy"
     submit="Remove"
     done="The policy was removed."
     confirm={bucket}
-    onSubmit={async () => void (await call({ method: "DELETE", path: bucketPath(bucket), query: { policy: "" } }))}
+    onSubmit={() => stored.write("DELETE")}
   >
-    <p>Whatever the policy allows or denies stops applying at once.</p>
+    <p>All of these statements stop applying at once. To end only anonymous access, use “Make private”.</p>
+<pre tabIndex={0}>{stored.value}</pre>
   </FormDialog>
 );

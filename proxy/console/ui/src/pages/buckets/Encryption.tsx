@@ -1,6 +1,8 @@
 import { useState } from "preact/hooks";
 import { getEncryption, putEncryption, type Encryption as Settings } from "../../api/bucketconfig";
+import type { Stored } from "../../api/stored";
 import { useQuery } from "../../lib/query";
+import { Editing } from "../../ui/Editing";
 import { Check, Field, Select } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
@@ -11,15 +13,16 @@ import { Property } from "./Property";
 const methods: Record<string, string> = { "": "Off", AES256: "SSE-S3", "aws:kms": "SSE-KMS" };
 
 export function Encryption({ bucket }: { bucket: string }) {
-  const query = useQuery(bucket, (signal) => getEncryption(bucket, signal));
+  const load = (signal: AbortSignal) => getEncryption(bucket, signal);
+  const query = useQuery(bucket, load);
   return (
     <Property
       title="Encryption"
       about="Encrypts new objects on disk."
-      editor={query.data && <Editor bucket={bucket} old={query.data} />}
+      editor={query.data && <Editing load={load}>{(stored) => <Editor stored={stored} />}</Editing>}
     >
       <Loaded query={query}>
-        {({ algorithm, keyID, refusesCustomerKeys }) => (
+        {({ value: { algorithm, keyID, refusesCustomerKeys } }) => (
           <Facts
             rows={[
               ["Default", <Badge tone={algorithm ? "good" : "plain"}>{methods[algorithm] ?? algorithm}</Badge>],
@@ -33,7 +36,8 @@ export function Encryption({ bucket }: { bucket: string }) {
   );
 }
 
-function Editor({ bucket, old }: { bucket: string; old: Settings }) {
+function Editor({ stored }: { stored: Stored<Settings> }) {
+  const old = stored.value;
   const [algorithm, setAlgorithm] = useState(old.algorithm);
   return (
     <FormDialog
@@ -41,7 +45,7 @@ function Editor({ bucket, old }: { bucket: string; old: Settings }) {
       submit="Save"
       done="The encryption was saved."
       onSubmit={(form) =>
-        putEncryption(bucket, { ...old, algorithm, keyID: form.text("key"), refusesCustomerKeys: form.has("refuse") })
+        putEncryption(stored, { ...old, algorithm, keyID: form.text("key"), refusesCustomerKeys: form.has("refuse") })
       }
     >
       <p>This applies to objects that are written from now on. Existing objects stay as they are, and stay readable.</p>

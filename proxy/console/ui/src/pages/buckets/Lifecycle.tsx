@@ -1,9 +1,11 @@
 import { Pencil, Plus, Trash2 } from "lucide-preact";
-import { changeRule, getRules, type Rule } from "../../api/lifecycle";
+import { openRule } from "../../api/bucketconfig";
+import { editedRule, lifecycle, type Rule } from "../../api/lifecycle";
 import { plural } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button, IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
+import { Editing } from "../../ui/Editing";
 import { Check, Field } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
@@ -19,16 +21,18 @@ function describe({ prefix, expire, noncurrent, abort, extras }: Rule): string {
 }
 
 export function Lifecycle({ bucket }: { bucket: string }) {
-  const query = useQuery(bucket, (signal) => getRules(bucket, signal));
+  const query = useQuery(bucket, (signal) => lifecycle.get(bucket, signal));
+  const open = (Dialog: typeof Editor, shown?: Rule) =>
+    openDialog(<Editing load={(signal) => openRule(lifecycle, bucket, shown, signal)}>{(opened) => <Dialog bucket={bucket} {...opened} />}</Editing>);
   const add = query.data && (
-    <Button icon={Plus} onClick={() => openDialog(<Editor bucket={bucket} />)}>
+    <Button icon={Plus} onClick={() => open(Editor)}>
       Add a rule
     </Button>
   );
   return (
     <Card title="Lifecycle" about="Rules that remove old objects, versions and uploads." actions={add}>
       <Loaded query={query}>
-        {(rules) =>
+        {({ value: rules }) =>
           rules.length === 0 ? (
             <p class="muted">There are no rules. Objects stay until they are deleted.</p>
           ) : (
@@ -56,12 +60,12 @@ export function Lifecycle({ bucket }: { bucket: string }) {
                       <IconButton
                         icon={Pencil}
                         label={`Edit ${rule.id}`}
-                        onClick={() => openDialog(<Editor bucket={bucket} rule={rule} />)}
+                        onClick={() => open(Editor, rule)}
                       />
                       <IconButton
                         icon={Trash2}
                         label={`Remove ${rule.id}`}
-                        onClick={() => openDialog(<Remove bucket={bucket} rule={rule} />)}
+                        onClick={() => open(Remove, rule)}
                       />
                     </>
                   ),
@@ -75,10 +79,11 @@ export function Lifecycle({ bucket }: { bucket: string }) {
   );
 }
 
-function Editor({ bucket, rule }: { bucket: string; rule?: Rule }) {
+type Opened = { bucket: string } & Awaited<ReturnType<typeof openRule<Rule>>>;
+
+function Editor({ bucket, rule, save }: Opened) {
   const days = { type: "number", min: 1, placeholder: "Never" } as const;
-  const save = (form: Values) =>
-    changeRule(bucket, rule?.id, {
+  const fieldsOf = (form: Values) => ({
       id: form.text("rule"),
       prefix: form.raw("prefix"),
       enabled: form.has("enabled"),
@@ -92,7 +97,7 @@ function Editor({ bucket, rule }: { bucket: string; rule?: Rule }) {
       submit="Save"
       done="The rule was saved."
       confirm={bucket}
-      onSubmit={save}
+      onSubmit={(form) => save(editedRule(fieldsOf(form), rule))}
     >
       <p>The rule also applies to existing objects, and may delete them soon after you save it.</p>
       <div class="pair">
@@ -102,20 +107,20 @@ function Editor({ bucket, rule }: { bucket: string; rule?: Rule }) {
       <Field label="Days until an object expires" name="expire" {...days} defaultValue={rule?.expire} />
       <Field label="Days until an old version is deleted" name="noncurrent" {...days} defaultValue={rule?.noncurrent} />
       <Field label="Days until an unfinished upload is aborted" name="abort" {...days} defaultValue={rule?.abort} />
-      {!!rule?.extras.length && <p class="muted">Kept as it is: {rule.extras.join(" · ")}</p>}
+      {!!rule?.extras.length && <p class="muted">Kept, except that days replace a date: {rule.extras.join(" · ")}</p>}
       <Check label="Enabled" name="enabled" defaultChecked={rule?.enabled ?? true} />
     </FormDialog>
   );
 }
 
-const Remove = ({ bucket, rule }: { bucket: string; rule: Rule }) => (
+const Remove = ({ rule, save }: Opened) => (
   <FormDialog
     title="Remove the lifecycle rule"
     submit="Remove"
     done="The rule was removed."
-    confirm={rule.id}
-    onSubmit={() => changeRule(bucket, rule.id)}
+    confirm={rule!.id}
+    onSubmit={() => save()}
   >
-    <p>{describe(rule)}</p>
+    <p>{describe(rule!)}</p>
   </FormDialog>
 );

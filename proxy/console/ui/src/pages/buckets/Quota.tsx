@@ -4,6 +4,7 @@ import type { Bucket, Schema } from "../../api/types";
 import { bytes, count, exactBytes, parseBytes } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Field } from "../../ui/Field";
+import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
 import { describeQuota, Limit, UserQuota } from "../../ui/Limit";
@@ -36,14 +37,20 @@ async function loadOwner({ owner, owner_name }: Bucket, signal: AbortSignal) {
   return caller.id === owner ? caller : undefined;
 }
 
+/** Sends only the limits that the user has changed, so that it undoes no change of the other. */
+async function save(bucket: Bucket, form: Values) {
+  const changed = (limit: number, old = 0) => (limit === old ? undefined : limit);
+  const quota_bytes = changed(parseBytes(form.text("bytes") || "0"), bucket.quota_bytes);
+  const quota_objects = changed(Number(form.text("objects")), bucket.quota_objects);
+  if (quota_bytes !== undefined || quota_objects !== undefined) return changeBucket(bucket, { quota_bytes, quota_objects });
+}
+
 const Editor = ({ bucket }: BucketProps) => (
   <FormDialog
     title="Edit the quota"
     submit="Save"
     done="The quota was changed."
-    onSubmit={async (form) =>
-      changeBucket(bucket, { quota_bytes: parseBytes(form.text("bytes") || "0"), quota_objects: Number(form.text("objects")) })
-    }
+    onSubmit={(form) => save(bucket, form)}
   >
     <Field
       label="Size limit"

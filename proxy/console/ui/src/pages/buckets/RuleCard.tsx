@@ -1,9 +1,10 @@
 import { Pencil, Plus, Trash2 } from "lucide-preact";
 import type { ComponentType } from "preact";
-import { changeRule, type RuleList } from "../../api/bucketconfig";
+import { openRule, type RuleList } from "../../api/bucketconfig";
 import { useQuery } from "../../lib/query";
 import { Button, IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
+import { Editing } from "../../ui/Editing";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { Card } from "../../ui/Layout";
@@ -28,26 +29,28 @@ export function RuleCard<Rule>({ bucket, list, title, about, noun, none, describ
   const query = useQuery(bucket, (signal) => list.get(bucket, signal));
   const edit = (rule?: Rule) =>
     openDialog(
+<Editing load={(signal) => openRule(list, bucket, rule, signal)}>{({ save }) => (
       <FormDialog
         title={rule ? `Edit the ${noun}` : `Add a ${noun}`}
         submit="Save"
         done={`The ${noun} was saved.`}
-        onSubmit={async (form) => changeRule(list, bucket, rule, read(form, rule))}
+        onSubmit={async (form) => save(read(form, rule))}
       >
         <Fields rule={rule} />
-      </FormDialog>,
+      </FormDialog>)}</Editing>,
     );
   const remove = (rule: Rule) =>
     openDialog(
+<Editing load={(signal) => openRule(list, bucket, rule, signal)}>{({ save }) => (
       <FormDialog
         title={`Remove the ${noun}`}
         submit="Remove"
         danger
         done={`The ${noun} was removed.`}
-        onSubmit={() => changeRule(list, bucket, rule)}
+        onSubmit={() => save()}
       >
         <p class="name">{describe(rule).join(": ")}</p>
-      </FormDialog>,
+      </FormDialog>)}</Editing>,
     );
   const add = query.data && (
     <Button icon={Plus} aria-label={`Add a ${noun}`} onClick={() => edit()}>
@@ -57,7 +60,7 @@ export function RuleCard<Rule>({ bucket, list, title, about, noun, none, describ
   return (
     <Card title={title} about={about} actions={add}>
       <Loaded query={query}>
-        {(rules) =>
+        {({ value: rules }) =>
           rules.length === 0 ? (
             <p class="muted">{none}</p>
           ) : (

@@ -1,10 +1,15 @@
+import { useState } from "preact/hooks";
 import { change, v1 } from "../../api/rest";
-import type { Schema } from "../../api/types";
+import type { Device, Schema } from "../../api/types";
 import { href, navigate } from "../../app/router";
 import { parseBytes } from "../../lib/format";
-import { Field, Select } from "../../ui/Field";
+import { Button } from "../../ui/Button";
+import { CopyField } from "../../ui/CopyField";
+import { Modal, openDialog, useClose } from "../../ui/Dialog";
+import { Check, Field, Select } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
+import { Notice } from "../../ui/Notice";
 import { SecretField } from "../../ui/SecretField";
 
 const nameRule = "Up to 48 lower-case letters, digits, dots and hyphens. It starts with a letter or digit.";
@@ -19,35 +24,67 @@ const sectorBytes = 512;
 /** Reads a size, and rounds it up to whole sectors. */
 export const parseDeviceSize = (text: string) => Math.ceil(parseBytes(text) / sectorBytes) * sectorBytes;
 
-const AccessFields = ({ unset }: { unset: string }) => (
-  <>
-    <Field
-      label="Allowed initiators"
-      name="initiators"
-      placeholder="iqn.2026-01.com.example:host1"
-      help={`iSCSI names, separated by spaces or commas. Without these and CHAP, ${unset}.`}
-    />
-    <Field label="CHAP user" name="chap-user" placeholder="No CHAP" />
-    <SecretField
-      label="CHAP secret"
-      name="chap-secret"
-      optional
-      help="12 to 255 ASCII characters, without spaces. It cannot be shown later."
-    />
-  </>
-);
+function AccessFields({ unset }: { unset: string }) {
+  const [open, setOpen] = useState(false);
+  return (
+    <>
+      <Field
+        label="Allowed initiators"
+        name="initiators"
+        placeholder="iqn.2026-01.com.example:host1"
+        help={`iSCSI names, separated by spaces or commas. The default is ${unset}.`}
+      />
+      <Check label="Open, without CHAP" name="open" checked={open} onChange={() => setOpen(!open)} />
+      {open ? (
+        <Notice tone="warn">Any host that reaches the iSCSI ports can read and write the device. A host chooses its own name.</Notice>
+      ) : (
+        <>
+          <Field label="CHAP user" name="chap-user" placeholder="The name of the device" />
+          <SecretField
+            label="CHAP secret"
+            name="chap-secret"
+            optional
+            help="12 to 255 ASCII characters, without spaces. Leave it empty for a generated one, which is shown once."
+          />
+        </>
+      )}
+    </>
+  );
+}
 
 async function create(form: Values, signal: AbortSignal, content: Omit<Schema["DeviceCreate"], "name">) {
-  const name = form.text("name");
-  const result = await change("POST", v1`/devices`, {
-    name,
+  const result = await change<Device>("POST", v1`/devices`, {
+    name: form.text("name"),
     ...content,
-    initiators: form.text("initiators").match(/[^\s,]+/g) ?? [],
-    chap_user: form.text("chap-user"),
-    chap_secret: form.raw("chap-secret"),
+    initiators: form.text("initiators").match(/[^\s,]+/g) ?? undefined,
+    open: form.has("open") || undefined,
+    chap_user: form.text("chap-user") || undefined,
+    chap_secret: form.raw("chap-secret") || undefined,
   });
-  if (!signal.aborted) navigate(href("devices", name));
+  // Leaving the page closes all dialogs, so the secret comes first.
+  if (result.data.chap_secret) openDialog(<NewCHAPSecret device={result.data} />);
+  else if (!signal.aborted) navigate(href("devices", result.data.name));
   return result;
+}
+
+function NewCHAPSecret({ device }: { device: Device }) {
+  const close = useClose();
+  function done() {
+    close();
+    navigate(href("devices", device.name));
+  }
+  return (
+    <Modal title={`CHAP secret of ${device.name}`} onClose={done}>
+      <Notice tone="warn">Copy the secret now. It cannot be shown again.</Notice>
+      <CopyField label="CHAP user" value={device.chap_user!} />
+      <CopyField label="CHAP secret" value={device.chap_secret!} />
+      <div class="form-actions">
+        <Button kind="primary" onClick={done}>
+          Done
+        </Button>
+      </div>
+    </Modal>
+  );
 }
 
 export const CreateDevice = () => (
@@ -68,7 +105,7 @@ export const CreateDevice = () => (
       options={[4, 8, 16, 32, 64, 128].map((kib) => [String(kib * 1024), `${kib} KiB`])}
       help="It cannot be changed. 4 KiB suits databases, 16 KiB system disks, and 64 KiB or more sequential I/O."
     />
-    <AccessFields unset="anyone who reaches the iSCSI ports can read and write the device" />
+    <AccessFields unset="any name" />
   </FormDialog>
 );
 
@@ -82,6 +119,6 @@ export const CloneDevice = ({ source }: { source: string }) => (
   >
     <p>A job copies the snapshot to a new, independent device.</p>
     <NameField />
-    <AccessFields unset="the clone gets the access rules of its source" />
+    <AccessFields unset="those of the source" />
   </FormDialog>
 );

@@ -74,7 +74,7 @@ export function DeviceDetail({ name }: { name: string }) {
                   ["Target", <code>{device.target}</code>],
                   ["Owner", ownerOf(device)],
                   ["Allowed initiators", device.initiators.join(", ") || "Any"],
-                  ["CHAP user", device.chap_user || "No CHAP"],
+                  ["CHAP user", device.chap_user || "None: the device is open"],
                 ]}
               />
             </Card>

@@ -14,6 +14,7 @@ import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { PageHeader } from "../../ui/Layout";
 import { describeUsage } from "../buckets/Backend";
+import { Sharing } from "../buckets/Sharing";
 import { snapshotOf } from "./address";
 import { DropZone } from "./DropZone";
 import { downloadFolder } from "./links";
@@ -48,6 +49,7 @@ export function Folder({ bucket, prefix }: Place) {
             <Settings2 size={16} /> Bucket settings
           </a>
         )}
+        <Sharing bucket={bucket} prefix={prefix} />
         <Button icon={FolderDown} onClick={() => downloadFolder(bucket, prefix)}>
           Download as zip
         </Button>

@@ -1,9 +1,11 @@
 import { Plus, X } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { getTags, putTags, type ObjectRef, type Tag } from "../../api/objects";
+import type { Stored } from "../../api/stored";
 import { useQuery } from "../../lib/query";
 import { Button, IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
+import { Editing } from "../../ui/Editing";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { Card } from "../../ui/Layout";
@@ -14,20 +16,21 @@ import { snapshotOf } from "./address";
 const tagsMax = 10;
 
 export function Tags({ object }: { object: ObjectRef }) {
-  const query = useQuery(object.key, (signal) => getTags(object, signal));
-  const current = query.data;
+  const load = (signal: AbortSignal) => getTags(object, signal);
+  const query = useQuery(object.key, load);
+  const editor = <Editing load={load}>{(stored) => <Editor stored={stored} />}</Editing>;
   return (
     <Card
       title="Tags"
       actions={
-        current &&
+        query.data &&
         !snapshotOf(object.bucket) && (
-          <Button onClick={() => openDialog(<Editor object={object} tags={current} />)}>Edit tags</Button>
+          <Button onClick={() => openDialog(editor)}>Edit tags</Button>
         )
       }
     >
       <Loaded query={query}>
-        {(tags) => (
+        {({ value: tags }) => (
           <div class="row wrap tags">
             {tags.length === 0 ? (
               <span class="muted">No tags</span>
@@ -45,14 +48,15 @@ export function Tags({ object }: { object: ObjectRef }) {
   );
 }
 
-function Editor({ object, tags }: { object: ObjectRef; tags: Tag[] }) {
+function Editor({ stored }: { stored: Stored<Tag[]> }) {
+  const tags = stored.value;
   const [rows, setRows] = useState(tags.length > 0 ? tags.map((_, i) => i) : [0]);
   const [added, setAdded] = useState(tags.length + 1);
 
   async function save(form: Values) {
     const values = form.all("value");
-    await putTags(
-      object,
+    return putTags(
+      stored,
       form
         .all("tag")
         .map((name, i): Tag => [name, values[i] ?? ""])
@@ -88,6 +92,7 @@ function Editor({ object, tags }: { object: ObjectRef; tags: Tag[] }) {
           <IconButton icon={X} label={`Remove tag ${i + 1}`} onClick={() => setRows(rows.filter((other) => other !== id))} />
         </div>
       ))}
+      <p class="muted small">Names and values may have letters, digits, spaces and any of + - = . _ : / @</p>
       {rows.length < tagsMax && (
         <button type="button" class="link row" onClick={add}>
           <Plus size={14} /> Add a tag
