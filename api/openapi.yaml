@@ -309,6 +309,66 @@ paths:
                   result: {type: string, enum: [equal, stored, wanted, newer, locked]}
                   parts: {type: array, items: {type: integer}, description: The parts that have arrived of a version that is wanted.}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/sizes:
+    get:
+      tags: [buckets]
+      operationId: getFolderSizes
+      summary: Add up the current objects below a prefix, by folder
+      description: Requires `s3:ListBucket` for the prefix, without a delimiter. While a reply has `next`, ask again and add up the figures.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+        - {name: prefix, in: query, schema: {type: string}}
+        - {name: after, in: query, description: "The `next` of the previous page.", schema: {type: string}}
+      responses:
+        "200":
+          description: The sums of the page.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FolderSizes"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/bulk:
+    post:
+      tags: [buckets]
+      operationId: startBulk
+      summary: Start a job that deletes, copies or renames the objects below a prefix
+      description: >-
+        Requires `s3:ListBucket` for the prefix. The job acts on each key with the caller's current permissions, and replaces no object.
+        If it has to leave some, it does the others and then fails. The caller can follow it under `/v1/xactions`.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Bulk"}}}
+      responses:
+        "201":
+          description: The job.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Xaction"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/bulk/{id}/stop:
+    post:
+      tags: [buckets]
+      operationId: stopBulk
+      summary: Stop a bulk job
+      description: Allowed to its starter, and with `ais-admin:ManageJobs`.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The job.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Xaction"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/parse:
+    get:
+      tags: [cluster]
+      operationId: parseInput
+      summary: Read a size or a period as the CLI and the settings do
+      parameters:
+        - {name: size, in: query, description: "Such as `1.5 GiB`.", schema: {type: string}}
+        - {name: period, in: query, description: "Such as `7d`.", schema: {type: string}}
+      responses:
+        "200":
+          description: The values. One that is absent or `off` is 0.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Parsed"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/retained:
     get:
       tags: [buckets]
@@ -2899,11 +2959,46 @@ components:
       required: [name]
       properties:
         name: {type: string}
+    FolderSize:
+      type: object
+      additionalProperties: false
+      required: [prefix, objects, bytes]
+      properties:
+        prefix: {type: string}
+        objects: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+    FolderSizes:
+      type: object
+      additionalProperties: false
+      required: [prefix, objects, bytes, folders]
+      properties:
+        prefix: {type: string}
+        objects: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        folders: {type: array, items: {$ref: "#/components/schemas/FolderSize"}, description: "Those directly below the prefix, each with its subfolders."}
+        next: {type: string}
+    Bulk:
+      type: object
+      additionalProperties: false
+      required: [action, prefix]
+      properties:
+        action: {type: string, enum: [delete, copy, rename]}
+        prefix: {type: string, description: It must not be empty.}
+        to_bucket: {type: string, description: The default is the same bucket.}
+        to_prefix: {type: string, description: It replaces `prefix` in each key.}
+    Parsed:
+      type: object
+      additionalProperties: false
+      required: [bytes, seconds]
+      properties:
+        bytes: {type: integer, format: int64}
+        seconds: {type: number}
     Rollback:
       type: object
       additionalProperties: false
-      description: It has either `snapshot` or `to`.
+      description: It has one of `snapshot`, `to` and `deleted`.
       properties:
+        deleted: {type: boolean, description: "Restore the newest version of each deleted key, and change nothing else."}
         snapshot: {type: string}
         to: {type: string, format: date-time}
         prefix: {type: string}
@@ -3333,6 +3428,7 @@ components:
       required: [shards]
       properties:
         shards: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
         due: {type: integer, format: int64, description: Coded sets with a missing or misplaced shard. Absent until the node has checked them after the last change.}
     Changed:
       type: object
@@ -3517,6 +3613,7 @@ components:
               objects_out: {type: integer, format: int64}
               bytes_out: {type: integer, format: int64}
         notes: {type: array, items: {type: string}, description: "Warnings, such as nodes that did not respond."}
+        shard_bytes: {type: integer, format: int64, description: "The erasure-coded data that leaves decommissioned nodes, in addition to `moves`."}
     Losses:
       type: object
       additionalProperties: false
@@ -3686,6 +3783,8 @@ components:
         default: {type: string}
         set: {type: boolean, description: True if the key was set explicitly.}
         at_start: {type: boolean, description: A change takes effect when a node starts.}
+        inherited: {type: boolean, description: "It is set for the cluster, and not for this node."}
+        locked: {type: boolean, description: "Only an administrator may change it, and the caller is none."}
         type: {type: string}
         scope: {type: string, enum: [cluster, node]}
         description: {type: string}

@@ -15,9 +15,10 @@ import (
 
 func newDiskUsage(s Surroundings, g *globals) *cobra.Command {
 	var scan retainedScan
+	var folders bool
 	c := &cobra.Command{
-		Use:   "du [BUCKET | BUCKET@NAME]",
-		Short: "Show the objects, versions and bytes of buckets",
+		Use:   "du [BUCKET[@NAME][/PREFIX]]",
+		Short: "Show the objects, versions and bytes of buckets, or the sizes of folders",
 		Long: `Show what a bucket holds, or each bucket that you may list. The figures come from counters, so the command
 is fast for any number of objects.
 
@@ -28,8 +29,11 @@ moved. To set a quota, see 'ais bucket props --help'.
 
 For a bucket with undo or snapshots, NONCURRENT is the part of SIZE that was overwritten or deleted. UNDO and
 SNAPSHOTS are the parts of it that each keeps. These three come from a listing, which without --scan stops after
-10,000 versions or 5 seconds; >= then marks them. For a snapshot, the command lists all its objects.`,
-		Example: "  ais du\n  ais du photos --json",
+10,000 versions or 5 seconds; >= then marks them. For a snapshot, the command lists all its objects.
+
+With a prefix or --folders, it shows the current objects below the prefix and in each folder there. The targets
+add them up, which needs the right to list the prefix.`,
+		Example: "  ais du\n  ais du photos --json\n  ais du photos/2026/",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {
@@ -37,10 +41,15 @@ SNAPSHOTS are the parts of it that each keeps. These three come from a listing, 
 				if err != nil {
 					return err
 				}
-				if at.name != "" {
-					return usagef("usage is counted per bucket, not per prefix: run 'ais du %s'", at.bucket)
+				if at.name != "" || folders {
+					if scan.complete {
+						return usagef("--scan applies to whole buckets, not to folders")
+					}
+					return showFolderSizes(c.Context(), s, g, at)
 				}
 				args = []string{at.bucket}
+			} else if folders {
+				return usagef("--folders needs a bucket")
 			}
 			r, err := g.connect()
 			if err != nil {
@@ -74,8 +83,29 @@ SNAPSHOTS are the parts of it that each keeps. These three come from a listing, 
 		},
 	}
 	c.Flags().BoolVar(&scan.complete, "scan", false, scanHelp)
+	c.Flags().BoolVar(&folders, "folders", false, "show the folders at the top of the bucket")
 	c.ValidArgsFunction = completeArgs(g, completeReadable)
 	return c
+}
+
+func showFolderSizes(ctx context.Context, s Surroundings, g *globals, at location) error {
+	r, err := g.connect()
+	if err != nil {
+		return err
+	}
+	sizes, err := r.FolderSizes(ctx, at.bucket, at.name)
+	if err != nil {
+		return err
+	}
+	if g.json {
+		return printJSON(s.Stdout, sizes)
+	}
+	t := &table{headers: []string{"OBJECTS", "SIZE", "FOLDER"}}
+	for _, f := range sizes.Folders {
+		t.add(strconv.FormatInt(f.Objects, 10), g.units.size(f.Bytes), printable(at.bucket+"/"+f.Prefix))
+	}
+	t.add(strconv.FormatInt(sizes.Objects, 10), g.units.size(sizes.Bytes), "total")
+	return t.print(s.Stdout, !g.noHeaders)
 }
 
 // diskUsage is what du shows of one bucket.

@@ -122,7 +122,8 @@ func printPlan(s Surroundings, g *globals, p *api.MovePlan) error {
 	}
 	t := table{headers: []string{"NODE", "SLOTS-IN", "OBJECTS-IN", "SIZE-IN", "SLOTS-OUT", "OBJECTS-OUT", "SIZE-OUT"}}
 	number := func(n int64) string { return strconv.FormatInt(n, 10) }
-	var slots, objects, bytes int64
+	var slots, objects int64
+	bytes := p.ShardBytes
 	for _, m := range p.Moves {
 		t.add(m.Node, number(m.SlotsIn), number(m.ObjectsIn), g.units.size(m.BytesIn), number(m.SlotsOut), number(m.ObjectsOut), g.units.size(m.BytesOut))
 		slots, objects, bytes = slots+m.SlotsIn, objects+m.ObjectsIn, bytes+m.BytesIn
@@ -130,6 +131,9 @@ func printPlan(s Surroundings, g *globals, p *api.MovePlan) error {
 	g.addHosts(&t, "NODE")
 	if err := t.print(s.Stdout, !g.noHeaders); err != nil {
 		return err
+	}
+	if p.ShardBytes > 0 {
+		notice(s.Stderr, "%s of erasure-coded shards move too", g.units.size(p.ShardBytes))
 	}
 	for _, note := range p.Notes {
 		notice(s.Stderr, "%s", g.hosts.annotate(printable(note)))

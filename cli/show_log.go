@@ -251,6 +251,9 @@ func summarizeRecord(r *auditlog.Record) (message string, fields map[string]stri
 	if r.API == "rest" || r.Operation == auditlog.OperationUnknown {
 		message = r.Method + " " + r.Path
 	}
+	if strings.HasSuffix(r.Operation, auditlog.DryRunSuffix) {
+		message += auditlog.DryRunSuffix
+	}
 	fields = map[string]string{"user": cmp.Or(r.User, "("+r.Auth+")"), "from": r.SourceIP, "status": strconv.Itoa(r.Status), "request": r.RequestID}
 	for name, value := range map[string]string{"person": r.Person, "error": r.Error, "cause": r.Cause, "cause_node": r.CauseNode, "waited_for": r.WaitedFor} {
 		if value != "" {

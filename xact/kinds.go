@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/userinput"
 	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/audit"
+	"github.com/ais/ais/xact/bulk"
 	"github.com/ais/ais/xact/cached"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/copybucket"
@@ -98,6 +99,7 @@ func Bind(p Parts) []job.Kind {
 		archive.NewClean(archives),
 		archive.NewInspect(archives),
 		audit.New(audit.Needs{Checker: p.Target, Store: p.Audits}),
+		bulk.New(p.Starter),
 		convert.New(converts),
 		copybucket.Kind,
 		copyobjects.New(copyobjects.Needs{Starter: p.Starter}),

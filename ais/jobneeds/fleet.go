@@ -55,6 +55,7 @@ func (s Target) Backfill(v ais.MapVersion) (job.Backfill, bool) {
 		return job.Backfill{}, false
 	}
 	b, ok := t.Rebalance(v)
+	b.SizeRcv += s.Sets.Received(v)
 	return job.Backfill(b), ok
 }
 

@@ -77,7 +77,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Waker:    n.redundancy,
 		Archives: n.everywhere,
 		Caches:   n.cache,
-		History:  &n.observer, Diagnostics: &n.diagnostics, Snapshots: n.snapshots, Rollbacks: n.rollbacks(),
+		History:  &n.observer, Diagnostics: &n.diagnostics, Snapshots: n.snapshots, Rollbacks: n.rollbacks(), Sizes: n.everywhere,
 		Shards:   n.members,
 		Scratch:  n.scratch,
 		Batches:  n.batches,

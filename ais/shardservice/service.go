@@ -254,6 +254,7 @@ func (s *Service) Report() *api.Shards {
 	out := &api.Shards{}
 	for _, h := range s.Sets.Holdings() {
 		out.Shards += int64(h.Shards)
+		out.Bytes += h.Bytes
 	}
 	if due, known := s.Sets.Due(); known {
 		out.Due = new(int64(due))

@@ -212,6 +212,7 @@ type Node struct {
 // Shards is what a target holds of coded sets.
 type Shards struct {
 	Shards int64 `json:"shards"`
+	Bytes  int64 `json:"bytes,omitempty"` // release 0.6.0 does not report them
 	// Due is how many of their sets lack a shard, or have one that lies elsewhere than it is to; absent as long as the node has
 	// not looked since the last change.
 	Due *int64 `json:"due,omitempty"`
@@ -298,9 +299,11 @@ type Setting struct {
 	Name        string `json:"name"` // dotted
 	Value       string `json:"value"`
 	Default     string `json:"default"`
-	Set         bool   `json:"set"`                // by someone, rather than left at its default
-	AtStart     bool   `json:"at_start,omitempty"` // a change takes effect when a node starts
-	Type        string `json:"type"`               // "bool", "duration", "size"…
+	Set         bool   `json:"set"`                 // by someone, rather than left at its default
+	AtStart     bool   `json:"at_start,omitempty"`  // a change takes effect when a node starts
+	Inherited   bool   `json:"inherited,omitempty"` // it is set for the cluster, and not for the node that was asked about
+	Locked      bool   `json:"locked,omitempty"`    // only an administrator may change it, and the caller is none
+	Type        string `json:"type"`                // "bool", "duration", "size"…
 	Scope       string `json:"scope"`
 	Description string `json:"description"`
 }

@@ -2,11 +2,13 @@ package client
 
 import "time"
 
-// Rollback returns the objects of a bucket to a snapshot or to a time. It has one of the two.
+// Rollback returns the objects of a bucket to a snapshot or to a time. It has one of Snapshot, To and Deleted.
 type Rollback struct {
 	Snapshot string    `json:"snapshot,omitempty"`
 	To       time.Time `json:"to,omitzero"`
 	Prefix   string    `json:"prefix,omitempty"`
+	// Deleted restores the newest version of each deleted key, and changes nothing else.
+	Deleted bool `json:"deleted,omitempty"`
 }
 
 // RollbackChange is what a rollback would do to one key.

@@ -170,6 +170,12 @@ func (v *View) Keys() []*Key { return v.keys }
 // Config is the cluster's configuration.
 func (v *View) Config() *Config { return v.config }
 
+// Inherits reports whether a node has a setting's value from the cluster, for which it was set.
+func (v *View) Inherits(node string, name Name) bool {
+	_, own := v.set[node][string(name)]
+	return !own && v.config.IsSet(name)
+}
+
 // ConfigOf is the configuration of one node, named by the text of its ais.NodeID: what is set on it,
 // over the cluster's. It is made at each call.
 func (v *View) ConfigOf(node string) *Config {

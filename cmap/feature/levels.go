@@ -1,5 +1,12 @@
 package feature
 
+// Work on folders.
+const (
+	FolderSizes    = 16 // targets add up their keys by folder
+	BulkJobs       = 16 // the job that deletes, copies or renames all that is below a prefix
+	RestoreDeleted = 16 // a rollback can restore the deleted keys, in place of returning to a moment
+)
+
 const (
 	// Newest is the level of this release. All features of one release share one level.
 	Newest = 16

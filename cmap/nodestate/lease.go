@@ -23,10 +23,20 @@ func (s *State) Lease() error {
 	if s.Granted() || s.awaitRenewal() {
 		return nil
 	}
-	if self, ok := s.Map().Node(s.self); ok && self.State == cmap.Down {
-		return ais.Errorf(ais.Unavailable, "node %s has no lease: it is marked down, and 'ais show cluster' on another node says why", s.self)
+	return ais.Errorf(ais.Unavailable, "node %s has no lease: %s", s.self, s.whyNoLease())
+}
+
+func (s *State) whyNoLease() string {
+	self, ok := s.Map().Node(s.self)
+	switch {
+	case ok && self.State == cmap.Down:
+		return "it is marked down, and 'ais show cluster' on another node says why"
+	case ok && self.State == cmap.Maintenance:
+		return "it is in maintenance"
+	case ok && self.State == cmap.Decommission:
+		return "it is being decommissioned"
 	}
-	return ais.Errorf(ais.Unavailable, "node %s has no lease: it cannot reach the primary, or the primary cannot reach a majority", s.self)
+	return "it cannot reach the primary, or the primary cannot reach a majority"
 }
 
 // Granted reports whether Lease would succeed without waiting.

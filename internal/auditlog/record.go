@@ -92,6 +92,9 @@ func From(ctx context.Context) *Record {
 	return r
 }
 
+// DryRunSuffix ends the Operation of a request that only asked what it would do.
+const DryRunSuffix = " (dry run)"
+
 // SetParam records a query parameter or header unless its value is empty.
 func (r *Record) SetParam(name string, value []byte) {
 	if len(value) == 0 {

@@ -100,9 +100,10 @@ func (s *Server) serveAPI(ctx *fasthttp.RequestCtx) {
 
 // needsNoLease reports whether a REST path is about the cluster, its nodes or their disks. Operators need these most
 // when something is wrong: a node that has just lost a disk has no lease until the map records the loss.
+// The console asks who is signed in before it shows any of that.
 func needsNoLease(path []byte) bool {
 	return bytes.HasPrefix(path, []byte("/v1/cluster")) || bytes.HasPrefix(path, []byte("/v1/nodes/")) ||
-		string(path) == "/v1/join" || string(path) == "/v1/openapi.yaml"
+		string(path) == "/v1/join" || string(path) == "/v1/whoami" || string(path) == "/v1/openapi.yaml"
 }
 
 func (s *Server) serveLeased(ctx *fasthttp.RequestCtx, h Handler) {

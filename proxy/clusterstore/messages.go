@@ -1,5 +1,7 @@
 package clusterstore
 
+import "github.com/ais/ais/internal/foldersize"
+
 //go:generate ../../.ci/tool msgp -io=false -tests=false -unexported
 
 // clientDeletes is a batch of deletes with the client request that their events are to name.
@@ -23,4 +25,12 @@ type smallRequest struct {
 // smallReply answers smallRequest.
 type smallReply struct {
 	Opened []byte `msg:"opened"` // the first frame of the answer of routeOpen
+}
+
+// sumRequest asks a target for the folder sizes of the keys of which it is the home under a map.
+type sumRequest struct {
+	Map      uint64           `msg:"map"`
+	Bucket   uint64           `msg:"bucket"`
+	Revision uint64           `msg:"revision"` // of the bucket
+	Range    foldersize.Range `msg:"range"`
 }

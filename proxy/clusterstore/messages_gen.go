@@ -240,3 +240,86 @@ func (z *smallRequest) Msgsize() (s int) {
 	s = 1 + 5 + msgp.BytesPrefixSize + len(z.Open)
 	return
 }
+
+// MarshalMsg implements msgp.Marshaler
+func (z *sumRequest) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 4
+	// string "map"
+	o = append(o, 0x84, 0xa3, 0x6d, 0x61, 0x70)
+	o = msgp.AppendUint64(o, z.Map)
+	// string "bucket"
+	o = append(o, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
+	o = msgp.AppendUint64(o, z.Bucket)
+	// string "revision"
+	o = append(o, 0xa8, 0x72, 0x65, 0x76, 0x69, 0x73, 0x69, 0x6f, 0x6e)
+	o = msgp.AppendUint64(o, z.Revision)
+	// string "range"
+	o = append(o, 0xa5, 0x72, 0x61, 0x6e, 0x67, 0x65)
+	o, err = z.Range.MarshalMsg(o)
+	if err != nil {
+		err = msgp.WrapError(err, "Range")
+		return
+	}
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *sumRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "map":
+			z.Map, bts, err = msgp.ReadUint64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Map")
+				return
+			}
+		case "bucket":
+			z.Bucket, bts, err = msgp.ReadUint64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Bucket")
+				return
+			}
+		case "revision":
+			z.Revision, bts, err = msgp.ReadUint64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Revision")
+				return
+			}
+		case "range":
+			bts, err = z.Range.UnmarshalMsg(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Range")
+				return
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *sumRequest) Msgsize() (s int) {
+	s = 1 + 4 + msgp.Uint64Size + 7 + msgp.Uint64Size + 9 + msgp.Uint64Size + 6 + z.Range.Msgsize()
+	return
+}

@@ -23,7 +23,8 @@ const openedMost = 1024
 func (s *Store) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 	nodenet.Serve(m, func(from transport.Peer) error { return s.admit(from, admit) },
 		deleteCall.Handle(s.serveDelete), handleForJob(s, deleteForCall, s.serveDelete), deleteAs.Handle(s.serveDeleteAs),
-		abortCall.Handle(s.serveAbort), handleForJob(s, abortForCall, s.serveAbort), openSmallCall.Handle(s.serveOpenSmall))
+		abortCall.Handle(s.serveAbort), handleForJob(s, abortForCall, s.serveAbort), openSmallCall.Handle(s.serveOpenSmall),
+		sumCall.Handle(s.serveSum))
 	m.HandleStream(routeCopyFor, transport.Rule{InFlight: copiesMost}, func(ctx context.Context, from transport.Peer, stream transport.Stream) error {
 		if err := s.admit(from, admit); err != nil {
 			return err

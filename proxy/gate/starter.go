@@ -59,6 +59,15 @@ func (c *Caller) IsStarter(r Recorded) bool {
 	return id.User != nil && id.Session == nil && r[starterUser] == id.User.ID && r[starterKey] == id.AccessKey
 }
 
+// HasStarted is IsStarter, but also accepts temporary credentials that have the same parent and session policy.
+func (c *Caller) HasStarted(r Recorded) bool {
+	s := c.identity.Session
+	if s == nil || c.identity.User == nil {
+		return c.IsStarter(r)
+	}
+	return r[starterUser] == c.identity.User.ID && r[starterKey] == s.Parent && (s.Policy == nil || r[starterPolicy] == s.Document)
+}
+
 // BecomeStarter changes the caller of a job to the identity that RecordStarter saved, with its current policies. It
 // fails once the credentials are revoked or expired. A job that a root key started stays root.
 func (c *Caller) BecomeStarter(r Recorded) error {

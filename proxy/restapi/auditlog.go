@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"maps"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -30,7 +31,8 @@ var (
 		"provider", "redirect_uri", "rules", "variables", "session_max", "key_max", "client_id", "audiences", "scopes", "name_claim",
 		"bind_dn", "user_base", "user_attribute", "user_filter", "group_base", "group_filter", "recheck",
 		"allow_missing", "entries", "current", "forwards", "founder", "locks", "losses", "paired", "peer", "receipts", "site", "versioned",
-		"version", "versioning", "weigh"}
+		"version", "versioning", "weigh",
+		"action", "deleted", "to_bucket", "to_prefix"}
 )
 
 // Audit describes what a request asks for, without serving it. Unless all is set, it returns nil for a request that is
@@ -67,6 +69,14 @@ func (h *Handler) Audit(ctx *fasthttp.RequestCtx, all bool) *auditlog.Record {
 		record.SetParam(name, args.Peek(name))
 	}
 	return record
+}
+
+// auditDryRun marks the record of a request that will change nothing. Only its handler knows that: a parameter that
+// another route ignores must not disguise a change.
+func auditDryRun(r *http.Request, dryRun bool) {
+	if record := auditlog.From(askedOf(r).facts.ctx); record != nil && dryRun {
+		record.Operation += auditlog.DryRunSuffix
+	}
 }
 
 // matchPattern matches a path as sent against the pattern of a route.

@@ -48,7 +48,8 @@ func (h *Handler) answerConfig(w http.ResponseWriter, r *http.Request, node stri
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	c, out := h.config.State.View().ConfigOf(node), api.Settings{Settings: []api.Setting{}}
+	view := h.config.State.View()
+	c, out := view.ConfigOf(node), api.Settings{Settings: []api.Setting{}}
 	for _, s := range control.Settings() {
 		value := c.Get(s.Name).String()
 		if s.Name == control.NotifyWebhooks {
@@ -59,7 +60,8 @@ func (h *Handler) answerConfig(w http.ResponseWriter, r *http.Request, node stri
 			value = notify.Redact(value, true)
 		}
 		out.Settings = append(out.Settings, api.Setting{Name: string(s.Name), Value: value, Default: s.Default,
-			Set: c.IsSet(s.Name), AtStart: s.Restart, Type: s.Type.String(), Scope: s.Scope.String(), Description: s.Help})
+			Set: c.IsSet(s.Name), AtStart: s.Restart, Type: s.Type.String(), Scope: s.Scope.String(), Description: s.Help,
+			Inherited: view.Inherits(node, s.Name), Locked: allowSetting(askedOf(r).caller, string(s.Name)) != nil})
 	}
 	return answer(w, http.StatusOK, out)
 }

@@ -60,6 +60,7 @@ type Config struct {
 	Caches      Caches         // optional; without it cached buckets report no figures
 	Snapshots   gate.Snapshots // optional; without it no snapshot of a bucket is taken or removed
 	Rollbacks   Rollbacks      // optional; without it no bucket is rolled back
+	Sizes       Sizes          // optional; without it the sizes of folders come from listings
 	Log         *slog.Logger
 
 	Identity *identity.Service  // optional; without it there are no identity providers

@@ -124,7 +124,7 @@ func TestJobFiltersRefuseUnknownValues(t *testing.T) {
 		status int
 		says   string
 	}{
-		"kind=nope":   {400, "use one of archive, archive-clean, archive-inspect, audit, convert"},
+		"kind=nope":   {400, "use one of archive, archive-clean, archive-inspect, audit, bulk, convert"},
 		"state=nope":  {400, "use one of active, pending, assigned, running, completed, failed, aborted, stuck, duplicate"},
 		"kind=vacuum": {200, `"xactions":[]`},
 		"kind=future": {200, `"kind":"future"`},

@@ -34,6 +34,7 @@ func NewXactionID() string {
 
 // startLeased puts a job of any kind into the register. That there is one of the same key is no error: it is the answer.
 func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *api.XactionStart) error {
+	auditDryRun(r, in.DryRun)
 	disks := func(id ais.NodeID) ([]ais.MountpathID, bool) {
 		ctx, cancel := context.WithTimeout(r.Context(), askMax)
 		defer cancel()

@@ -44,6 +44,7 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 		return err
 	}
 	dryRun, err := readBool(query, "dry_run")
+	auditDryRun(r, dryRun)
 	if err != nil {
 		return err
 	}

@@ -76,6 +76,7 @@ func readForceAndDryRun(r *http.Request) (force, dryRun bool, err error) {
 		return false, false, err
 	}
 	dryRun, err = readBool(query, "dry_run")
+	auditDryRun(r, dryRun)
 	return force, dryRun, err
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/bulk"
 )
 
 // Judge decides who may do what; *access.Judge is one. The rules are those of the S3 front.
@@ -75,6 +76,9 @@ var userRoutes = map[string]bool{
 
 	"GET /v1/buckets/{bucket}/snapshots": true, "POST /v1/buckets/{bucket}/snapshots": true, "DELETE /v1/buckets/{bucket}/snapshots/{snapshot}": true,
 	"GET /v1/buckets/{bucket}/rollback": true, "POST /v1/buckets/{bucket}/rollback": true,
+
+	"GET /v1/buckets/{bucket}/sizes": true, "POST /v1/buckets/{bucket}/bulk": true, "POST /v1/buckets/{bucket}/bulk/{id}/stop": true,
+	"GET /v1/parse": true,
 
 	"GET /v1/cluster": true, "GET /v1/cluster/map": true,
 	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,
@@ -167,7 +171,7 @@ func (h *Handler) mayList(c *gate.Caller, bucket string) bool {
 
 // showJobTo reports whether a caller may see a job, and removes what may name keys or other buckets.
 func (h *Handler) showJobTo(c *gate.Caller, x *api.Xaction) bool {
-	if c.May(gate.ViewCluster) == nil {
+	if c.May(gate.ViewCluster) == nil || x.Kind == bulk.Name && c.HasStarted(x.Parameters) {
 		return true
 	}
 	if x.Bucket == "" || h.ofRemovedBucket(x) || !h.mayList(c, x.Bucket) && !followsRollback(h.gate, c, x) {

@@ -33,13 +33,33 @@ func (h *Handler) plan(ctx context.Context, now, next *cmap.Map) *api.MovePlan {
 		return view.Policy(b).Data > 0 || history != nil && history.Recode
 	}
 	if slices.ContainsFunc(view.Buckets(), hasShards) {
-		out.Notes = append(out.Notes, "shards of erasure-coded data move too, and are not counted")
+		out.ShardBytes = leavingShardBytes(ctx, h.config.Peers, next)
+		if out.ShardBytes == 0 {
+			out.Notes = append(out.Notes, "shards of erasure-coded data move too, and are not counted")
+		}
 	}
 	for _, m := range audit.Moves(next, told) {
 		out.Moves = append(out.Moves, api.Move{Node: m.Node.String(), SlotsIn: int64(m.SlotsIn), ObjectsIn: m.ObjectsIn, BytesIn: m.BytesIn,
 			SlotsOut: int64(m.SlotsOut), ObjectsOut: m.ObjectsOut, BytesOut: m.BytesOut})
 	}
 	return out
+}
+
+// leavingShardBytes returns the size of the shards on the targets that a map decommissions, or 0 if one does not tell.
+func leavingShardBytes(ctx context.Context, peers Peers, next *cmap.Map) (bytes int64) {
+	ctx, cancel := context.WithTimeout(ctx, askMax)
+	defer cancel()
+	for _, n := range next.Targets() {
+		if n.State != cmap.Decommission {
+			continue
+		}
+		report, err := peers.Node(ctx, n.ID)
+		if err != nil || report.Shards == nil || report.Shards.Shards > 0 && report.Shards.Bytes == 0 {
+			return 0
+		}
+		bytes += report.Shards.Bytes
+	}
+	return bytes
 }
 
 // getMoves says what would move if a node were decommissioned.

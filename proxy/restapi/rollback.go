@@ -103,7 +103,7 @@ func admitRollback(h *Handler, r *http.Request, in api.Rollback) (*rollback.Requ
 		return nil, ais.Errorf(ais.Invalid, "the prefix has %d bytes: at most %d", len(in.Prefix), ais.NameMax)
 	}
 	starter, err := caller.RecordStarter(b)
-	return &rollback.Request{Bucket: b, Snapshot: in.Snapshot, Time: in.To, Prefix: in.Prefix, Starter: starter}, err
+	return &rollback.Request{Bucket: b, Snapshot: in.Snapshot, Time: in.To, Deleted: in.Deleted, Prefix: in.Prefix, Starter: starter}, err
 }
 
 // followsRollback reports whether a job is a rollback that the caller may see without the right to list the whole bucket.

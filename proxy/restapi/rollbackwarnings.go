@@ -14,7 +14,7 @@ import (
 // rollbackWarnings names what can spoil the result of a rollback.
 func rollbackWarnings(ctx context.Context, h *Handler, r *rollback.Request) (warnings []string) {
 	b, view := r.Bucket, h.config.State.View()
-	if r.Snapshot == "" && b.Undo() == 0 {
+	if !r.Time.IsZero() && b.Undo() == 0 {
 		warnings = append(warnings, fmt.Sprintf("bucket %s has no undo: a version that was deleted for good counts as never written", b.Name))
 	}
 	if b.Quota() != (ais.Quota{}) {

@@ -68,7 +68,13 @@ func (s *Sets) receive(ctx context.Context, in *incoming) error {
 	if err := in.readChecksum(ctx, w); err != nil {
 		return err
 	}
-	return w.Finish(ctx)
+	if err := w.Finish(ctx); err != nil {
+		return err
+	}
+	if in.existing {
+		s.arrivals.add(s.opt.Map().Version(), in.size)
+	}
+	return nil
 }
 
 // incoming is a shard that another node sends.
@@ -77,6 +83,7 @@ type incoming struct {
 	stream     transport.Stream
 	class      disktime.Class
 	compressed bool
+	existing   bool // its set is not new; known after readChecksum
 }
 
 func (in *incoming) readOrder(header, offer []byte) (err error) {
@@ -120,5 +127,6 @@ func (in *incoming) readChecksum(ctx context.Context, to sink) error {
 	case len(header) > 0:
 		to.Expect(binary.LittleEndian.Uint64(header))
 	}
+	in.existing = len(header) > 0
 	return nil
 }

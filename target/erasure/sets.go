@@ -67,6 +67,7 @@ type Sets struct {
 	arranged atomic.Bool                     // shelves are known
 	paused   atomic.Bool                     // see SetPaused
 	counts   counters
+	arrivals arrivals
 	patient  patience
 	bulk     patience // for ranges above bulkFrom
 	Pins     *Pins
@@ -248,12 +249,13 @@ func (s *Sets) Counts() Counts {
 type Holdings struct {
 	Mountpath ais.MountpathID
 	Shards    int
+	Bytes     int64
 }
 
 // Holdings gives what lies on each shelf now.
 func (s *Sets) Holdings() (all []Holdings) {
 	for _, shelf := range *s.shelves.Load() {
-		all = append(all, Holdings{shelf.Mountpath, shelf.Folder.Len()})
+		all = append(all, Holdings{shelf.Mountpath, shelf.Folder.Len(), shelf.Folder.Bytes()})
 	}
 	return all
 }

@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	api "github.com/ais/ais/api/client"
 )
@@ -59,6 +61,34 @@ func TestDiskIsDrainedWhenTheWaitReturns(t *testing.T) {
 	f.nodes[2].stop()
 	awaitValues(t, n, "coded", values)
 	wantRefusal(t, n, "unknown whether it is safe", "cluster", "ok-to-stop", id)
+}
+
+func TestDecommissionMovesWhatItsPlanSays(t *testing.T) {
+	t.Parallel()
+	f, n := startTargets(t, 4)
+	f.storeCoded("coded", 8)
+	others := slices.DeleteFunc(clusterOf(t, n).Nodes, func(x api.Node) bool { return x.ID == f.id(n) })
+	leaving := slices.MaxFunc(others, func(a, b api.Node) int { return cmp.Compare(a.Shards.Bytes, b.Shards.Bytes) })
+	var plan api.MovePlan
+	importOK(t, newRaw(n).rest(t.Context(), http.MethodGet, "/v1/cluster/nodes/"+leaving.ID+"/moves", nil, &plan))
+	planned := plan.ShardBytes
+	for _, m := range plan.Moves {
+		planned += m.BytesIn
+	}
+	began := time.Now()
+	wantCLI(t, n, "", "cluster", "decommission", leaving.ID)
+	wantCLI(t, n, "", "wait", "rebalance")
+	var jobs api.Xactions
+	importOK(t, newRaw(n).rest(t.Context(), http.MethodGet, "/v1/xactions?kind=rebalance", nil, &jobs))
+	var moved int64
+	for _, x := range jobs.Xactions {
+		if !x.Created.Before(began.Truncate(time.Millisecond)) {
+			moved += x.Bytes
+		}
+	}
+	if plan.ShardBytes == 0 || 5*max(planned-moved, moved-planned) > moved {
+		t.Errorf("the plan has %d bytes, of which %d in shards, and the rebalance moved %d", planned, plan.ShardBytes, moved)
+	}
 }
 
 // The slots of both nodes move at once, and their shards hardly at all.

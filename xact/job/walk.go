@@ -19,7 +19,17 @@ type Batch func(entries []ais.ListEntry) []error
 // the checkpoints, retries transient failures, and records the objects that fail by themselves. Each key is authorized
 // first: for a copy into to, or for a delete if to is nil.
 func Walk(ctx context.Context, env *Env, t *Task, from, to *ais.Bucket, do Batch) error {
-	list := ais.ListRequest{Bucket: from, Prefix: t.Job.Parameters[ParameterPrefix], After: t.At, Limit: ais.ListLimitMax}
+	return walk{env: env, access: env.Access, task: t, from: from, to: to, do: do}.run(ctx)
+}
+
+// WalkUnchecked is Walk for a job that authorizes each key itself.
+func WalkUnchecked(ctx context.Context, env *Env, t *Task, from *ais.Bucket, do Batch) error {
+	return walk{env: env, task: t, from: from, do: do}.run(ctx)
+}
+
+func (w walk) run(ctx context.Context) error {
+	env, t := w.env, w.task
+	list := ais.ListRequest{Bucket: w.from, Prefix: t.Job.Parameters[ParameterPrefix], After: t.At, Limit: ais.ListLimitMax}
 	if !t.Expected() {
 		done := t.report().Progress
 		c := counter{objects: env.Objects, task: t, list: list, count: done.Objects, bytes: done.Bytes}
@@ -34,7 +44,6 @@ func Walk(ctx context.Context, env *Env, t *Task, from, to *ais.Bucket, do Batch
 			defer stop()
 		}
 	}
-	w := walk{env: env, task: t, from: from, to: to, do: do}
 	return persist(ctx, func() error {
 		for {
 			page, err := env.Objects.List(ctx, &list)
@@ -60,6 +69,7 @@ func Walk(ctx context.Context, env *Env, t *Task, from, to *ais.Bucket, do Batch
 
 type walk struct {
 	env      *Env
+	access   Access // nil allows everything
 	task     *Task
 	from, to *ais.Bucket
 	do       Batch
@@ -67,7 +77,7 @@ type walk struct {
 
 // step works on the first entries and returns how many are done, and what prevents the next. Entries after a general
 // failure are repeated later.
-func (w *walk) step(ctx context.Context, entries []ais.ListEntry) (int, error) {
+func (w walk) step(ctx context.Context, entries []ais.ListEntry) (int, error) {
 	allowed, denial := w.authorize(ctx, entries)
 	results := []error{denial}
 	switch {
@@ -88,9 +98,9 @@ func (w *walk) step(ctx context.Context, entries []ais.ListEntry) (int, error) {
 }
 
 // authorize returns how many of the first entries are allowed, and why the next is not.
-func (w *walk) authorize(ctx context.Context, entries []ais.ListEntry) (int, error) {
-	for i := 0; w.env.Access != nil && i < len(entries); i++ {
-		if err := w.env.Access.AllowJob(ctx, w.task.Job, w.from, w.to, entries[i].Name); err != nil {
+func (w walk) authorize(ctx context.Context, entries []ais.ListEntry) (int, error) {
+	for i := 0; w.access != nil && i < len(entries); i++ {
+		if err := w.access.AllowJob(ctx, w.task.Job, w.from, w.to, entries[i].Name); err != nil {
 			return i, err
 		}
 	}

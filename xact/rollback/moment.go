@@ -10,10 +10,15 @@ import (
 type moment struct {
 	cut  ais.Cut
 	time time.Time
+	// undeleted replaces both. Each key then has its own moment: the last at which it had an object.
+	undeleted bool
 }
 
 // follows reports whether a version existed at the moment.
 func (m moment) follows(e *ais.ListEntry) bool {
+	if m.undeleted {
+		return !e.DeleteMarker
+	}
 	if m.cut.IsZero() {
 		return e.ModifiedUnix <= m.time.UnixMilli()
 	}

@@ -12,15 +12,17 @@ import (
 // The parameters of a job, besides its prefix and its starter.
 const (
 	parameterSnapshot = control.RollbackSnapshot
-	parameterTime     = "time"  // RFC 3339
-	parameterBegan    = "began" // the cut, as a version id
+	parameterTime     = "time"    // RFC 3339
+	parameterBegan    = "began"   // the cut, as a version id
+	parameterDeleted  = "deleted" // "true"
 )
 
-// Request asks for a rollback. It has either Snapshot or Time.
+// Request asks for a rollback. It has one of Snapshot, Time and Deleted.
 type Request struct {
 	Bucket   *ais.Bucket
 	Snapshot string
 	Time     time.Time
+	Deleted  bool // returns each deleted key to its newest version, and leaves the others
 	Prefix   string
 	Starter  map[string]string // whose permissions apply to each key
 }
@@ -30,6 +32,12 @@ func (r *Request) check(now time.Time) error {
 	b := r.Bucket
 	if err := control.CheckRollback(b); err != nil {
 		return err
+	}
+	if r.Deleted {
+		if r.Snapshot != "" || !r.Time.IsZero() {
+			return ais.Errorf(ais.Invalid, "restoring deleted keys takes neither a snapshot nor a time")
+		}
+		return nil
 	}
 	if r.Time.IsZero() == (r.Snapshot == "") {
 		return ais.Errorf(ais.Invalid, "a rollback needs either a snapshot or a time")
@@ -57,9 +65,12 @@ func (r *Request) parameters() map[string]string {
 	if r.Prefix != "" {
 		p[job.ParameterPrefix] = r.Prefix
 	}
-	if r.Snapshot != "" {
+	switch {
+	case r.Deleted:
+		p[parameterDeleted] = "true"
+	case r.Snapshot != "":
 		p[parameterSnapshot] = r.Snapshot
-	} else {
+	default:
 		p[parameterTime] = r.Time.UTC().Format(time.RFC3339Nano)
 	}
 	return p
@@ -79,6 +90,10 @@ func sorterOf(b *ais.Bucket, parameters map[string]string) (*sorter, error) {
 			return nil, err
 		}
 		s.began = ais.CutOf(&id)
+	}
+	if parameters[parameterDeleted] != "" {
+		s.to.undeleted = true
+		return s, nil
 	}
 	if name := parameters[parameterSnapshot]; name != "" {
 		snapshot, err := b.Snapshot(name)

@@ -293,3 +293,16 @@ func TestRunThatRepeatsALostOneReportsItsBytes(t *testing.T) {
 		t.Errorf("got %+v and then %+v, want 3 bytes in each", lost.Progress, got.Progress)
 	}
 }
+
+func TestRestoringDeletedKeysChangesNoOthers(t *testing.T) {
+	r := newRig(t, 3)
+	r.request = &Request{Bucket: r.request.Bucket, Deleted: true}
+	r.job = jobtest.On(r.request.Bucket.ID, parameterBegan, r.cut.Version().String())
+	maps.Copy(r.job.Parameters, r.request.parameters())
+	want := "again=a brief=b created=b deleted=a retyped=abinary revived=b same=a written=c"
+	for _, changes := range []int64{2, 0} {
+		if got := r.run(""); got.Progress.Objects != changes || r.String() != want {
+			t.Errorf("%+v left %s, want %d changes and %s", got, r, changes, want)
+		}
+	}
+}

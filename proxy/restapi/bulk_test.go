@@ -1,0 +1,48 @@
+package restapi_test
+
+import (
+	"net/http"
+	"reflect"
+	"testing"
+
+	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap/control"
+)
+
+// visitFolders needs the newest command level.
+func visitFolders(t *testing.T, s *service, c *api.Client) {
+	t.Helper()
+	s.wantReply(t, "POST", "/v1/buckets", `{"name": "tree"}`, http.StatusCreated, "")
+	for _, key := range []string{"a/1", "a/b/2", "a/b/c/3", "z"} {
+		s.wantReply(t, "PUT", "/v1/objects/tree/"+key, "xy", http.StatusOK, "")
+	}
+	want := &api.FolderSizes{Prefix: "a/", Objects: 3, Bytes: 6, Folders: []api.FolderSize{{Prefix: "a/b/", Objects: 2, Bytes: 4}}}
+	if got, err := c.FolderSizes(t.Context(), "tree", "a/"); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("sizes: got %+v, %v, want %+v", got, err, want)
+	}
+	x, err := c.StartBulk(t.Context(), "tree", api.Bulk{Action: "rename", Prefix: "a/", ToPrefix: "n/"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.wantReply(t, "POST", "/v1/buckets/other/bulk/"+x.ID+"/stop", "", http.StatusNotFound, "")
+	s.wantReply(t, "POST", "/v1/buckets/tree/bulk/"+x.ID+"/stop", "", http.StatusOK, "aborted")
+	s.wantReply(t, "GET", "/v1/parse?size=5+MB&period=30D", "", http.StatusOK, "2592000")
+	s.wantReply(t, "GET", "/v1/parse?size=lots", "", http.StatusBadRequest, "is not a size")
+}
+
+func TestJobsOnFoldersWaitForTheirLevel(t *testing.T) {
+	s := start(t)
+	s.wantReply(t, "POST", "/v1/buckets", `{"name": "tree"}`, http.StatusCreated, "")
+	c := s.client(t, rootKey, rootSecret)
+	request := api.Bulk{Action: "delete", Prefix: "a/"}
+	if _, err := c.StartBulk(t.Context(), "tree", request); !ais.IsKind(err, ais.Precondition) {
+		t.Errorf("at level %d: got %v, want a refusal", s.state.View().Level(), err)
+	}
+	s.wantReply(t, "POST", "/v1/buckets/tree/rollback", `{"deleted": true}`, http.StatusPreconditionFailed, "finalize")
+	s.wantReply(t, "GET", "/v1/buckets/tree/sizes", "", http.StatusOK, "")
+	s.fleet.propose(t, control.ClusterLevel{Level: control.Level})
+	if _, err := c.StartBulk(t.Context(), "tree", request); err != nil {
+		t.Error(err)
+	}
+}
