@@ -42,7 +42,8 @@ func TestConsole(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), nodejs, "--test-reporter=spec", "test/console.test.js")
 	cmd.Dir = sources
 	cmd.Env = append(environment(), "HOME="+t.TempDir(), "PATH=/usr/bin:/bin:"+os.Getenv("PATH"),
-		"AIS_SLAPD="+string(ldap), "CHROMIUM="+chromium, "AIS_BIN="+program, "AIS_DEV_DIR="+startDevCluster(t, program, "--iscsi"))
+		"AIS_SLAPD="+string(ldap), "CHROMIUM="+chromium, "AIS_SCREENSHOTS="+os.Getenv("AIS_SCREENSHOTS"),
+		"AIS_BIN="+program, "AIS_DEV_DIR="+startDevCluster(t, program, "--iscsi"))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	runWithoutTurn(t, cmd)
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, fill, goTo, open, region, see, submit, topDialog } from "./browser.js";
-import { ais, createBucket, endpoint, keysOf, put, rest, s3 } from "./cluster.js";
+import { button, fill, goTo, open, refused, region, see, submit, topDialog, fits, visit } from "./browser.js";
+import { ais, createBucket, endpoint, keysOf, put, rest, s3, nodes } from "./cluster.js";
 
 test("jobs are started and followed, and a failure shows its reason", async (t) => {
   await createBucket("work");
@@ -87,7 +87,12 @@ test("a new user gets a bucket in one step, and sees the endpoint", async (t) =>
   ]) {
     await button(page, "Create a user").click();
     await see(topDialog(page), "Read all buckets");
-    await submit(page, { Name, Bucket, ownbuckets: false });
+    await fill(page, { Name, Bucket, ownbuckets: false });
+    if (Bucket === "existing") {
+      await refused(page, {}, "The bucket existing exists");
+      await page.getByLabel("delete all objects in existing").check();
+    }
+    await submit(page);
     assert.equal(await topDialog(page).getByLabel("Endpoint").inputValue(), endpoint);
     assert.equal(await topDialog(page).getByLabel("Bucket").inputValue(), Bucket);
     await button(page, "Done").click();
@@ -114,6 +119,12 @@ test("a setting is validated, changed and reset", async (t) => {
   await button(row, "Save").click();
   await see(row, "Changed");
   assert.equal((await stored()).value, "45%");
+  await visit(page, `settings?search=vacuum.garbage&node=${nodes[1].id}`);
+  await see(row, "From the cluster");
+  await fits(page, "settings");
+  await visit(page, "logs/audit");
+  await see(page, "vacuum.garbage=45%");
+  await visit(page, "settings");
   await button(row, "Reset to the default").click();
   await see(page, "vacuum.garbage was reset.");
   assert.equal((await stored()).set, false);

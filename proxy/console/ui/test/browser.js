@@ -36,7 +36,7 @@ export async function newPage(t, options) {
   page.on("console", (message) => /Content Security Policy|Trusted/.test(message.text()) && problems.push(message.text()));
   page.on(
     "request",
-    (request) => /^http:\/\/(127\.0\.0\.1|ais\.test):/.test(new URL(request.url()).origin) || problems.push(request.url()),
+    (request) => /^https?:\/\/(127\.0\.0\.1|ais\.test):/.test(new URL(request.url()).origin) || problems.push(request.url()),
   );
   t.after(async () => {
     if (!t.passed) t.diagnostic((await page.evaluate(() => document.body.innerText).catch(String)).replace(/\s+/g, " "));
@@ -46,10 +46,12 @@ export async function newPage(t, options) {
   return page;
 }
 
+export const phone = { viewport: { width: 390, height: 844 } };
+
 /** Runs a test at the width of a desktop and of a phone. It gets the options for open, and a name for what it creates. */
 export function atBothWidths(name, run) {
   test(`${name}, on a desktop`, (t) => run(t, {}, "desktop"));
-  test(`${name}, on a phone`, (t) => run(t, { viewport: { width: 390, height: 844 } }, "phone"));
+  test(`${name}, on a phone`, (t) => run(t, phone, "phone"));
 }
 
 const screenshots = process.env.AIS_SCREENSHOTS;

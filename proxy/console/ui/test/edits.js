@@ -8,7 +8,8 @@ atBothWidths("a save is refused after someone else's change", async (t, options,
   await createBucket(name);
   await put(name, "a.txt", "a");
   await ais(["bucket", "public", `${name}/pub/`]);
-  const rule = "<Rule><ID>old</ID><Filter/><Status>Enabled</Status><Expiration><Date>2090-01-01T00:00:00Z</Date></Expiration></Rule>";
+  const rule =
+    "<Rule><ID>old</ID><Filter/><Status>Enabled</Status><Expiration><Date>2090-01-01T00:00:00Z</Date></Expiration></Rule>";
   await s3("PUT", `/${name}?lifecycle=`, `<LifecycleConfiguration>${rule}</LifecycleConfiguration>`);
   await rest("PUT", `/groups/${name}`, { policies: ["readwrite"] });
   await rest("POST", "/users", { name, policies: ["readwrite"] });
@@ -45,7 +46,8 @@ atBothWidths("a save is refused after someone else's change", async (t, options,
   await see(page.getByRole("row", { name }), "Disabled");
   await fits(page, "groups");
   await button(page, `Edit ${name}`).click();
-  await submit(page, { Disabled: false });
+  await topDialog(page).getByLabel("Disabled").uncheck();
+  await submit(page);
   assert.ok(!(await rest("GET", "/groups")).groups.find((group) => group.name === name).disabled);
   await button(page, "Create a group").click();
   await refused(page, { Name: name }, "already in use");

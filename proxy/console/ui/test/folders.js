@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { button, fill, open, see, submit, topDialog } from "./browser.js";
-import { createBucket, endpoint, keysOf, put, read, rest, s3 } from "./cluster.js";
+import { atBothWidths, button, fits, open, refused, see, submit, topDialog, visit } from "./browser.js";
+import { ais, createBucket, endpoint, keysOf, put, read, rest, s3 } from "./cluster.js";
 
 /** Reads an uncompressed zip file through its central directory. */
 function unzip(file) {
@@ -71,15 +71,10 @@ test("objects and folders are copied and renamed, and nothing is replaced or los
   await put("moves", "taken.txt", "two");
   for (const key of ["old/1", "old/sub/2", "busy/1"]) await put("moves", key, key);
   const page = await open(t, "objects/moves");
-  async function refused(fields, message) {
-    await fill(page, fields);
-    await topDialog(page).locator("button[type=submit]").click();
-    await see(topDialog(page), message);
-  }
 
   await button(page, "a + b.txt").click();
   await button(page, "Rename").click();
-  await refused({ "New name": "taken.txt" }, "“taken.txt” exists");
+  await refused(page, { "New name": "taken.txt" }, "“taken.txt” exists");
   await submit(page, { "New name": "c.txt" });
   await page.getByRole("heading", { name: "c.txt" }).waitFor();
   await see(topDialog(page), "kept");
@@ -89,10 +84,11 @@ test("objects and folders are copied and renamed, and nothing is replaced or los
   await submit(page, { "To bucket": "copies", "New name": "saved" });
   assert.deepEqual(await keysOf("copies"), ["saved/1", "saved/sub/2"]);
   await button(page, "Rename old/").click();
-  await refused({ "New name": "old/sub" }, "A folder cannot go into itself");
-  await refused({ "New name": "busy" }, "“busy/1” exists, so nothing was renamed");
-  await page.getByLabel("Skip objects whose new name exists").check();
-  await submit(page);
+  await refused(page, { "New name": "old/sub" }, "A folder cannot go into itself");
+  await refused(page, { "New name": "busy" }, "“busy/” exists, so nothing was renamed");
+  await page.getByLabel("Merge with an existing folder").check();
+  await refused(page, {}, /The job renamed 1 object, but not all.*"busy\/1" exists/);
+  await button(page, "Cancel").click();
   assert.deepEqual(await keysOf("moves"), ["busy/1", "busy/sub/2", "c.txt", "old/1", "taken.txt"]);
   assert.deepEqual([await read("moves", "busy/1"), await read("moves", "taken.txt")], ["busy/1", "two"]);
 
@@ -101,6 +97,82 @@ test("objects and folders are copied and renamed, and nothing is replaced or los
     await route.continue();
   });
   await button(page, "Rename c.txt").click();
-  await refused({ "New name": "d.txt" }, "It was changed during the copy");
+  await refused(page, { "New name": "d.txt" }, "It was changed during the copy");
   assert.deepEqual([await read("moves", "c.txt"), await read("moves", "d.txt")], ["another writer", "one"]);
+});
+
+atBothWidths("large selections are jobs with the user's permissions", async (t, options, width) => {
+  const name = `bulk-${width}`;
+  await createBucket(name);
+  const logs = Array.from({ length: 110 }, (_, i) => `log-${i}`);
+  await Promise.all([...logs, "log-kept", "old/1", "old/sub/2"].map((key) => put(name, key, "x")));
+  const Statement = [
+    { Effect: "Allow", Action: "s3:*", Resource: [`arn:aws:s3:::${name}`, `arn:aws:s3:::${name}/*`] },
+    { Effect: "Deny", Action: "s3:DeleteObject", Resource: `arn:aws:s3:::${name}/*kept` },
+  ];
+  await rest("PUT", `/policies/${name}`, { Version: "2012-10-17", Statement });
+  const user = await rest("POST", "/users", { name, policies: [name] });
+  const page = await open(t, `objects/${name}?search=log-`, {
+    ...options,
+    key: { access: user.access_key, secret: user.secret_key },
+  });
+  await button(page, "Delete all matches").click();
+  await refused(page, { [`Type “${name}” to confirm`]: name }, /The job deleted 110 objects, but not all.*log-kept/);
+  await fits(page, "matches");
+
+  await visit(page, `objects/${name}`);
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  await page.route("**/v1/xactions/*", (route) => released.then(() => route.continue()));
+  await button(page, "Rename old/").click();
+  await topDialog(page).getByLabel("New name", { exact: true }).fill("new/");
+  await button(topDialog(page), "Rename").click();
+  await topDialog(page).getByRole("progressbar").waitFor();
+  await fits(page, "rename");
+  await page.keyboard.press("Escape");
+  await see(page, "The job continues");
+  release();
+  await see(page, "Renamed 2 objects.");
+  assert.deepEqual(await keysOf(name), ["log-kept", "new/1", "new/sub/2"]);
+
+  await button(page, "Folder sizes").click();
+  await see(page, "3 objects, 3 B");
+  await see(page.getByRole("row", { name: "new/" }), "2 objects");
+  await fits(page, "sizes");
+  assert.match(await ais(["du", `${name}/new/`]), new RegExp(`^ *1 +1 ?B? +${name}/new/sub/\\n *2 +2 ?B? +total`, "m"));
+
+  await s3("POST", `/${name}/half%20done?uploads=`);
+  await visit(page, `buckets/${name}`);
+  await button(page, "Show the uploads").click();
+  await button(page, "Abort half done").waitFor();
+  await fits(page, "uploads");
+  await button(page, "Abort half done").click();
+  await submit(page);
+  await see(page, "No upload is open.");
+});
+
+atBothWidths("a deleted folder is marked, shows its files, and is restored as a whole", async (t, options, width) => {
+  const name = `restored-${width}`;
+  await createBucket(name, { undo: "7d" });
+  await Promise.all(Array.from({ length: 105 }, () => put(name, "a-busy", "x")));
+  await put(name, "gone/1", "older");
+  for (const key of ["gone/1", "gone/sub/2", "here/3"]) await put(name, key, key);
+  const page = await open(t, `objects/${name}`, options);
+  await page.getByLabel("Select gone/").check();
+  await button(page, "Delete 1 selected").click();
+  await submit(page, {}, "gone");
+  await see(page, "Deleted 2 objects.");
+  await page.getByLabel("Show deleted").check();
+  const deleted = page.getByRole("link", { name: "gone/ Deleted" });
+  await deleted.waitFor();
+  await page.getByRole("link", { name: "here/", exact: true }).waitFor();
+  assert.equal(await page.getByRole("button", { name: /(Copy|Rename) gone/ }).count(), 0);
+  await fits(page, "deleted");
+  await deleted.click();
+  await button(page, "1 Deleted").waitFor();
+  await button(page, "Restore this folder").click();
+  await submit(page);
+  await see(page, "Restored 2 objects.");
+  assert.deepEqual([await read(name, "gone/1"), await read(name, "gone/sub/2")], ["gone/1", "gone/sub/2"]);
+  assert.equal((await rest("GET", `/buckets/${name}/usage`)).versions, 105 + 4 + 2);
 });

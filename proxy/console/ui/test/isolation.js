@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { test } from "node:test";
 import { button, insecureEndpoint, newPage, open, see, signIn, topDialog } from "./browser.js";
-import { createBucket, endpoint, eventually, put, s3 } from "./cluster.js";
+import { createBucket, endpoint, eventually, put, rest, s3 } from "./cluster.js";
 
 const script = `<script>window.ran = true; window.run = (code) => eval(code);</script>`;
 const pages = {
@@ -45,13 +45,21 @@ async function headersAtAnotherPort(t, page, origin) {
   return request.headers;
 }
 
-for (const origin of [endpoint, insecureEndpoint]) {
+for (const [origin, sandbox, where] of [
+  [endpoint, true, "in a secure context"],
+  [insecureEndpoint, true, "over plain HTTP"],
+  [endpoint, false, "in a secure context without the sandbox"],
+]) {
   for (const key of Object.keys(pages)) {
-    test(`${key} cannot reach a login ${origin === endpoint ? "in a secure context" : "over plain HTTP"}`, async (t) => {
+    test(`${key} cannot reach a login ${where}`, async (t) => {
+      if (!sandbox) {
+        await rest("PATCH", "/config", { "console.sandbox": false });
+        t.after(() => rest("PATCH", "/config", { "console.sandbox": null }));
+      }
       const stored = await (await newPage(t)).context().newPage();
       await stored.goto(`${origin}/public/${key}`);
       assert.equal(await attempt(stored, () => isSecureContext), origin === endpoint);
-      assert.equal(await attempt(stored, () => window.origin), origin === endpoint ? origin : "null");
+      assert.equal(await attempt(stored, () => window.origin), sandbox ? "null" : origin);
 
       const popup = stored.context().waitForEvent("page");
       await attempt(stored, () => void (window.victim = window.open("/_console/#/access")));
@@ -101,7 +109,7 @@ for (const origin of [endpoint, insecureEndpoint]) {
       }
 
       const kept = await attempt(stored, () => (localStorage.setItem("own", "kept"), localStorage.getItem("own")));
-      assert.equal(kept, origin === endpoint ? "kept" : "blocked");
+      assert.equal(kept, sandbox ? "blocked" : "kept");
 
       const { cookie, authorization } = await headersAtAnotherPort(t, stored, origin);
       assert.deepEqual([cookie, authorization], [undefined, undefined]);

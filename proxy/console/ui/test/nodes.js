@@ -3,8 +3,9 @@ import { randomBytes } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { button, goTo, open, region, see, submit, topDialog } from "./browser.js";
-import { createBucket, dir, eventually, nodes, put, read, rest } from "./cluster.js";
+import { startBalancer } from "./balancer.js";
+import { button, fits, goTo, open, phone, region, see, submit, topDialog, visit } from "./browser.js";
+import { createBucket, dir, eventually, keysOf, nodes, put, read, rest } from "./cluster.js";
 
 const cardOf = (page, node) => region(page, `Node ${node.id}`);
 const stateOf = async (node) => (await rest("GET", "/cluster/map")).nodes.find(({ id }) => id === node.id).state;
@@ -35,13 +36,26 @@ test("maintenance and decommission show their consequences first, and can be tak
   await button(page, "Cancel").click();
   await rest("DELETE", "/buckets/triple");
 
+  const origin = `http://127.0.0.1:${nodes[2].ports.public}`;
+  const local = await open(t, "logs/audit", { origin, ...phone });
+  await local.getByLabel("Search the entries").fill("decommission");
+  await button(local, "POST /v1/cluster/nodes/{node}/decommission (dry run)").first().waitFor();
+  assert.equal(await button(local, "POST /v1/cluster/nodes/{node}/decommission").count(), 0);
+  await fits(local, "audit");
+
   await button(card, "Start maintenance").click();
   await see(topDialog(page), "Effect on redundancy");
   assert.equal(await stateOf(nodes[2]), "alive");
   await submit(page);
   await see(card, "In maintenance");
-  await button(card, "End maintenance").click();
-  await submit(page);
+  await visit(local, "overview");
+  await see(local.getByRole("alert"), "it is in maintenance");
+  await region(local, "Data safety").waitFor();
+  await local.getByRole("link", { name: `127.0.0.1:${nodes[0].ports.public}` }).waitFor();
+  await fits(local, "maintenance");
+  await visit(local, "nodes");
+  await button(cardOf(local, nodes[2]), "End maintenance").click();
+  await submit(local);
   await see(card, "Serving");
   await eventually(async () => {
     const { state, map } = await rest("GET", "/cluster");
@@ -56,6 +70,8 @@ test("a rebalance is followed and stopped", async (t) => {
   const page = await open(t, "nodes");
   const card = cardOf(page, nodes[2]);
   await button(card, "Decommission").click();
+  await see(topDialog(page), /About [\d.]+ MiB will move/);
+  await fits(page, "decommission");
   await submit(page, {}, nodes[2].id);
   await see(region(page, "Rebalance"), "Running");
   await see(region(page, "Rebalance"), /about .* left/);
@@ -75,7 +91,7 @@ test("a rebalance is followed and stopped", async (t) => {
   });
 });
 
-test("the page follows the death of another node, and then of its own", async (t) => {
+test("the page follows the death of another node, and then of its own, also over HTTPS behind a load balancer", async (t) => {
   const page = await open(t, "overview");
   await see(page, "Your data is safe");
   await see(region(page, "Data safety"), "1 node or 1 disk");
@@ -87,6 +103,9 @@ test("the page follows the death of another node, and then of its own", async (t
     "the history lacks the uploads of the earlier tests",
   );
 
+  await put("bulk", "before/a", "a");
+  const balanced = await open(t, "objects/bulk?search=before", { origin: await startBalancer(t), ignoreHTTPSErrors: true });
+  await button(balanced, "Rename before/").click();
   process.kill(nodes[2].pid, "SIGKILL");
   await see(page, "Redundancy is reduced");
   await see(page, "2 of 3");
@@ -97,8 +116,15 @@ test("the page follows the death of another node, and then of its own", async (t
   await see(warning, "Unless the node returns, its data is copied");
   assert.equal(await region(page, "Warnings").locator(".notice", { hasText: "survives the loss of" }).count(), 1);
   await see(region(page, "Warnings"), "Next step: Start the node");
+  assert.equal(await page.getByText("cables").count(), 0);
   await goTo(page, "Nodes and disks");
   await cardOf(page, nodes[2]).getByText("Down", { exact: true }).waitFor();
+
+  await submit(balanced, { "New name": "after" });
+  assert.deepEqual(
+    (await keysOf("bulk")).filter((key) => key.includes("/")),
+    ["after/a"],
+  );
 
   await page.evaluate(() => (location.hash = "#/objects/bulk"));
   await see(page, "Upload files");
@@ -114,4 +140,16 @@ test("the page follows the death of another node, and then of its own", async (t
   await see(page, /Connection to .* lost/);
   await see(page, "The current state is unknown");
   await page.getByRole("link", { name: `127.0.0.1:${nodes[1].ports.public}` }).waitFor();
+
+  // The last node has no majority. Its console still says so after a reload, over HTTPS behind the load balancer.
+  await see(balanced.getByRole("alert"), "cannot reach a majority");
+  for (const size of [balanced.viewportSize(), phone.viewport]) {
+    await balanced.setViewportSize(size);
+    await visit(balanced, "overview");
+    await see(balanced.getByRole("alert"), "cannot reach a majority");
+    await region(balanced, "Data safety").waitFor();
+    await fits(balanced, "outage");
+  }
+  await visit(balanced, "nodes");
+  await cardOf(balanced, nodes[1]).waitFor();
 });

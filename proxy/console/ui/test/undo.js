@@ -13,6 +13,9 @@ test("a bucket gets undo and a snapshot, is rolled back, removed and undeleted",
   await submit(page, { Period: "7d" });
   await see(region(page, "Undo"), "7d");
   await button(page, "Edit Undo").click();
+  await submit(page, { Period: "30D" }); // longer, so it needs no confirmation
+  await see(region(page, "Undo"), "30d");
+  await button(page, "Edit Undo").click();
   await submit(page, { Period: "2d" }, "ledger");
   assert.equal((await rest("GET", "/buckets/ledger")).undo, "2d");
 

@@ -108,10 +108,10 @@ export interface Notification {
 
 const notificationsOf = (document?: Element): Notification[] =>
   [...(document?.querySelectorAll("QueueConfiguration") ?? [])].map((rule) => {
-      const filters = [...rule.querySelectorAll("FilterRule")].map((f) => [textOf(f, "Name").toLowerCase(), textOf(f, "Value")]);
-      const { prefix = "", suffix = "" } = Object.fromEntries(filters);
-      return { id: textOf(rule, "Id"), queue: textOf(rule, "Queue"), events: textsOf(rule, "Event"), prefix, suffix };
-    });
+    const filters = [...rule.querySelectorAll("FilterRule")].map((f) => [textOf(f, "Name").toLowerCase(), textOf(f, "Value")]);
+    const { prefix = "", suffix = "" } = Object.fromEntries(filters);
+    return { id: textOf(rule, "Id"), queue: textOf(rule, "Queue"), events: textsOf(rule, "Event"), prefix, suffix };
+  });
 
 export const notifications: RuleList<Notification> = {
   get: (bucket, signal) => read(bucket, "notification", notificationsOf, signal),

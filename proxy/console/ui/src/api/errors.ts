@@ -16,7 +16,8 @@ export class ApiError extends Error {
   }
 }
 
-export const unreachable = () => new ApiError(0, "Unreachable", "The node does not answer.");
+export const unreachable = (ofChange = false) =>
+  new ApiError(0, "Unreachable", `The node does not answer.${ofChange ? " The change may have been made nevertheless." : ""}`);
 
 export const hasStatus = (error: unknown, ...statuses: number[]) => error instanceof ApiError && statuses.includes(error.status);
 

@@ -38,6 +38,21 @@ export async function listKeys(bucket: string, prefix: string, signal: AbortSign
   return keys;
 }
 
+/** Adds up the objects below a prefix, and those of each folder there. */
+export async function measureFolder(bucket: string, prefix: string, signal: AbortSignal) {
+  const sizes = new Map<string, Schema["FolderSize"]>();
+  let after: string | undefined;
+  do {
+    const page: Schema["FolderSizes"] = await get(v1`/buckets/${bucket}/sizes`, signal, { prefix, after });
+    for (const more of [page, ...page.folders]) {
+      const { objects = 0, bytes = 0 } = sizes.get(more.prefix) ?? {};
+      sizes.set(more.prefix, { prefix: more.prefix, objects: objects + more.objects, bytes: bytes + more.bytes });
+    }
+    after = page.next;
+  } while (after);
+  return sizes;
+}
+
 export const headObject = async (ref: ObjectRef, signal?: AbortSignal) =>
   (await call({ method: "HEAD", path: pathOf(ref), query: { versionId: ref.version }, signal })).headers;
 
@@ -51,6 +66,7 @@ export async function privateLink(ref: ObjectRef, show?: { type: string; inline?
   const query = {
     versionId: ref.version,
     "response-cache-control": "no-store",
+    "response-content-encoding": show ? undefined : "identity", // or the browser would save a .gz file decoded
     "response-content-type": show?.type,
     "response-content-disposition": `${show?.inline ? "inline" : "attachment"}; filename*=UTF-8''${encode(baseName(ref.key))}`,
   };
@@ -88,19 +104,16 @@ export async function hasGrants(ref: ObjectRef, signal: AbortSignal): Promise<bo
   return [...acl.querySelectorAll("Grantee")].some((grantee) => textOf(grantee, "ID") !== textOf(acl, "Owner > ID"));
 }
 
-export const deleteObject = (ref: ObjectRef, signal?: AbortSignal) =>
-  call({ method: "DELETE", path: pathOf(ref), query: { versionId: ref.version }, signal });
+export const deleteObject = (ref: ObjectRef) => call({ method: "DELETE", path: pathOf(ref), query: { versionId: ref.version } });
 
 /** Deletes up to 1,000 keys. */
-export async function deleteKeys(bucket: string, keys: string[], signal: AbortSignal) {
+export async function deleteKeys(bucket: string, keys: string[]) {
   const fitsXML = (key: string) => !/[\p{Cc}\ufffe\uffff]/u.test(key);
   const others = keys.filter((key) => !fitsXML(key));
-  await inParallel(others, 4, (key) => deleteObject({ bucket, key }, signal));
+  await inParallel(others, 4, (key) => deleteObject({ bucket, key }));
   const batch = keys.filter(fitsXML).map((key) => element("Object", leaf("Key", key)));
   if (batch.length === 0) return;
   const body = element("Delete", leaf("Quiet", true), ...batch);
-  const failure = resultOf(await sendDocument("POST", bucketPath(bucket), { delete: "" }, body, { signal })).querySelector(
-    "Error",
-  );
+  const failure = resultOf(await sendDocument("POST", bucketPath(bucket), { delete: "" }, body)).querySelector("Error");
   if (failure) throw new Error(`“${textOf(failure, "Key")}” was not deleted: ${textOf(failure, "Message")}`);
 }

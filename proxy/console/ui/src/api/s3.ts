@@ -34,13 +34,12 @@ export const sendDocument = (
   path: string,
   query: Parameters,
   body: string,
-  rest: Pick<Request, "signal" | "headers"> = {},
+  rest: Pick<Request, "headers"> = {},
 ) =>
   call({
     method,
     path,
     query,
     body,
-    signal: rest.signal,
     headers: { ...rest.headers, "content-md5": base64(md5(utf8ToBytes(body))) },
   });

@@ -9,7 +9,11 @@ import type { Reply } from "./transport";
 export interface Stored<T> {
   value: T;
   /** Writes to where the value came from, unless someone has changed it since. */
-  write(method: "PUT" | "PATCH" | "DELETE", body?: string | object, headers?: Record<string, string>): Promise<{ warnings: string[] }>;
+  write(
+    method: "PUT" | "PATCH" | "DELETE",
+    body?: string | object,
+    headers?: Record<string, string>,
+  ): Promise<{ warnings: string[] }>;
 }
 
 /** The ETag of what does not exist. */
@@ -32,7 +36,8 @@ function storedAt<T>(path: string, query: Parameters, value: T, etag: string | n
 }
 
 /** The REST API has other refusals with this status, which name no ETag. */
-const isConflict = (error: unknown) => error instanceof ApiError && error.status === 412 && (error.code === "PreconditionFailed" || error.hasETag);
+const isConflict = (error: unknown) =>
+  error instanceof ApiError && error.status === 412 && (error.code === "PreconditionFailed" || error.hasETag);
 
 const changed = "Someone else has changed this since you opened it, so nothing was saved. Cancel, and open it again.";
 
@@ -44,7 +49,8 @@ export async function readDocument<T>(path: string, query: Parameters, parse: (r
 }
 
 /** Takes a record of the REST API that was just read. */
-export const storedRecord = <T extends { etag?: string }>(path: string, record: T) => storedAt(path, {}, record, record.etag, changed);
+export const storedRecord = <T extends { etag?: string }>(path: string, record: T) =>
+  storedAt(path, {}, record, record.etag, changed);
 
 /** The place of a record that must not exist yet. */
 export const newRecord = (path: string) => storedAt(path, {}, undefined, none, "This name is already in use.");

@@ -38,7 +38,7 @@ export async function send(request: Request, credentials?: Credentials): Promise
   } catch {
     signal?.throwIfAborted();
     if (!(body instanceof Blob)) connected.set(false); // an upload also fails if its file has changed
-    throw unreachable();
+    throw unreachable(!["GET", "HEAD"].includes(request.method) && request.path !== "/");
   }
   connected.set(true);
   const offset = Date.parse(reply.headers.get("date") ?? "") - Date.now();

@@ -1,25 +1,34 @@
 import { useEffect } from "preact/hooks";
+import { ApiError } from "../api/errors";
 import { get, v1 } from "../api/rest";
 import { connected } from "../api/transport";
 import type { Schema } from "../api/types";
+import { sentence } from "../lib/format";
 import { refresh, useQuery } from "../lib/query";
 import { useStore } from "../lib/store";
 import { Notice } from "../ui/Notice";
 
-/** Says when the node that served the page is down, and links to the other nodes. */
+/** Says when the node that served the page is down or does not serve, and links to the other nodes. */
 export function Connection() {
   const online = useStore(connected);
   const map = useQuery("map", (signal) => get<Schema["Map"]>(v1`/cluster/map`, signal), 15_000);
   useEffect(() => (online ? undefined : refresh), [online]); // reloads the page's data when the node is back
-  if (online) return null;
+  // Unlike the map, this needs a node that serves. A load balancer's own errors have no code.
+  const { error } = useQuery("serving", (signal) => get(v1`/parse`, signal), 5000);
+  const cause = error instanceof ApiError && error.status === 503 && error.code ? error.message : undefined;
+  if (online && !cause) return null;
 
   const others = (map.data?.nodes ?? [])
     .filter((node) => node.state === "alive" && node.addresses.public !== location.host)
     .map((node) => node.addresses.public)
     .slice(0, 5);
   return (
-    <Notice tone="bad" title={`Connection to ${location.host} lost`}>
-      <p>This page shows the last known state, and reconnects by itself. The rest of the cluster may still be serving.</p>
+    <Notice tone="bad" title={online ? "This node does not serve objects" : `Connection to ${location.host} lost`}>
+      {online ? (
+        <p>{sentence(cause!)} The overview and the nodes still work.</p>
+      ) : (
+        <p>This page shows the last known state, and reconnects by itself. The rest of the cluster may still be serving.</p>
+      )}
       {others.length > 0 && (
         <p class="row wrap">
           Sign in on another node:

@@ -17,7 +17,7 @@ export function SignIn() {
         <h1>Sign in</h1>
         <Providers />
         <p class="muted">Use an access key of this cluster.</p>
-        <Form submit="Sign in" onSubmit={(form) => signIn(form.text("access"), form.raw("secret"))}>
+        <Form submit="Sign in" onSubmit={(form) => signIn(form.text("access"), form.text("secret"))}>
           <Field label="Access key" name="access" required autofocus />
           <SecretField />
           {!isSecureContext && (
@@ -44,7 +44,7 @@ export function SessionEnded({ accessKey }: { accessKey?: string }) {
     <Modal title="Your session has ended">
       <Form
         submit="Sign in"
-        onSubmit={(form) => signIn(accessKey, form.raw("secret"))}
+        onSubmit={(form) => signIn(accessKey, form.text("secret"))}
         secondary={<Button onClick={signOut}>Sign out</Button>}
       >
         <p>

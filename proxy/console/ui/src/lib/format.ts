@@ -17,17 +17,15 @@ export function bytes(n: number): string {
   return `${unit ? rounded(n / 1024 ** unit) : Math.round(n)} ${units[unit]}`;
 }
 
-/** Reads a size such as "1.5 GiB" or "10GB". A unit without B, as in "10G", is binary. */
-export function parseBytes(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)\s*(?:([kmgtp])(ib?|b)?|b)?$/i.exec(text.trim());
-  if (!match) throw new Error(`“${text}” is not a size. Write a number and a unit, such as 500 GiB.`);
-  const power = match[2] ? "kmgtp".indexOf(match[2].toLowerCase()) + 1 : 0;
-  return Math.ceil(Number(match[1]) * (match[3]?.toLowerCase() === "b" ? 1000 : 1024) ** power);
+/** Writes a size without rounding, in the unit that makes it shortest. */
+export function exactBytes(n: number): string {
+  const scales = [..."KMGTP"].flatMap((letter, i) => [
+    { unit: `${letter}iB`, size: 1024 ** (i + 1) },
+    { unit: `${letter}B`, size: 1000 ** (i + 1) },
+  ]);
+  const exact = scales.filter(({ size }) => n >= size && (n * 4) % size === 0).map(({ unit, size }) => `${n / size} ${unit}`);
+  return exact.reduce((best, text) => (text.length <= best.length ? text : best), `${n} B`);
 }
-
-/** Writes a size so that parseBytes returns it unchanged. */
-export const exactBytes = (n: number) =>
-  parseBytes(bytes(n).replaceAll(",", "")) === n ? bytes(n).replaceAll(",", "") : `${n} B`;
 
 export const latency = (seconds: number) => (seconds < 1 ? `${rounded(seconds * 1000)} ms` : `${rounded(seconds)} s`);
 
@@ -41,7 +39,7 @@ export function duration(seconds: number): string {
 
 const unitMs: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** Reads a duration of the configuration, such as "1h30m", in milliseconds. */
+/** Reads a duration as the cluster writes it, such as "1h30m", in milliseconds. It is not for what users type. */
 export const parseDuration = (text: string) =>
   sum([...text.matchAll(/([\d.]+)(ms|[smhd])/g)], ([, number, unit]) => Number(number) * unitMs[unit!]!);
 

@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { sentence } from "../lib/format";
 import { Button } from "./Button";
 import { Notice } from "./Notice";
+import { toastError } from "./Toasts";
 
 export interface Values {
   /** A field without surrounding white space. */
@@ -16,7 +17,7 @@ export interface FormProps {
   submit: string;
   danger?: boolean;
   disabled?: boolean;
-  /** An error that it throws is shown in the form. The signal ends when the form is closed. */
+  /** An error that it throws is shown in the form, or on the page once that is closed. The signal ends when the form is closed. */
   onSubmit: (values: Values, signal: AbortSignal) => Promise<unknown>;
   secondary?: ComponentChildren;
   children?: ComponentChildren;
@@ -39,7 +40,9 @@ export function Form({ submit, danger, disabled, onSubmit, secondary, children }
         closed.signal,
       );
     } catch (caught) {
-      setError(caught as Error);
+      const error = caught as Error;
+      if (!closed.signal.aborted) setError(error);
+      else if (error.name !== "AbortError") toastError(error);
     }
     setBusy(false);
   }

@@ -11,9 +11,9 @@ interface Props extends Omit<FormProps, "onSubmit"> {
   wide?: boolean;
   /** The name that the user must type, for an action that destroys something. */
   confirm?: string;
-  /** The message after success. */
+  /** The message after success, unless onSubmit returns one. */
   done?: string;
-  onSubmit: (...args: Parameters<FormProps["onSubmit"]>) => Promise<{ warnings?: string[] } | void>;
+  onSubmit: (...args: Parameters<FormProps["onSubmit"]>) => Promise<{ warnings?: string[]; done?: string } | void>;
 }
 
 /** A dialog that makes one change, and then closes and reloads the page's data. */
@@ -32,7 +32,8 @@ export function FormDialog({ title, wide, confirm, done, onSubmit, children, ...
         onSubmit={async (values, signal) => {
           const result = await onSubmit(values, signal).finally(refresh);
           close();
-          if (done) toast(done);
+          const message = result?.done ?? done;
+          if (message) toast(message);
           toastWarnings(result?.warnings);
         }}
       >

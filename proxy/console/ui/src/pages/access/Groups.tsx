@@ -24,7 +24,15 @@ export function Groups({ directory }: { directory: Directory }) {
       rows={directory.groups}
       id={(group) => group.name}
       columns={[
-        { title: "Group", kind: "main", cell: (group) => <><span class="strong">{group.name}</span> {group.disabled && <Badge tone="bad">Disabled</Badge>}</> },
+        {
+          title: "Group",
+          kind: "main",
+          cell: (group) => (
+            <>
+              <span class="strong">{group.name}</span> {group.disabled && <Badge tone="bad">Disabled</Badge>}
+            </>
+          ),
+        },
         { title: "Policies", optional: true, cell: (group) => <Names names={group.policies} /> },
         { title: "Members", cell: (group) => <Names names={group.members} /> },
         {
@@ -32,7 +40,12 @@ export function Groups({ directory }: { directory: Directory }) {
           kind: "narrow",
           cell: (group) => (
             <>
-              <EditButton name={group.name} editor={<Editing load={(signal) => readGroup(group.name, signal)}>{(loaded) => <GroupEditor {...loaded} />}</Editing>} />
+              <EditButton
+                name={group.name}
+                editor={
+                  <Editing load={(signal) => readGroup(group.name, signal)}>{(loaded) => <GroupEditor {...loaded} />}</Editing>
+                }
+              />
               <RemoveButton
                 name={group.name}
                 path={() => v1`/groups/${group.name}`}
@@ -53,23 +66,28 @@ async function readGroup(name: string, signal: AbortSignal) {
 
 export function GroupEditor({ directory, stored }: { directory: Directory; stored?: Stored<Schema["Group"]> }) {
   const group = stored?.value;
-  return (<FormDialog
-    title={group ? `Edit ${group.name}` : "Create a group"}
-    submit="Save"
-    done="The group was saved."
-    onSubmit={async (form) =>
-      (stored ?? newRecord(v1`/groups/${form.text("name")}`)).write("PUT", { policies: form.all("policies"), disabled: form.has("disabled") })
-    }
-  >
-    {!group && <Field {...nameField} />}
-    <Choices
-      label="Policies"
-      name="policies"
-      all={namesOf(directory.policies)}
-      about={policyMeanings}
-      chosen={group?.policies ?? []}
-    />
-    <Check name="disabled" label="Disabled" help="Its members get nothing through it." defaultChecked={group?.disabled} />
-    <p class="muted">To add a member, edit the user.</p>
-  </FormDialog>);
+  return (
+    <FormDialog
+      title={group ? `Edit ${group.name}` : "Create a group"}
+      submit="Save"
+      done="The group was saved."
+      onSubmit={async (form) =>
+        (stored ?? newRecord(v1`/groups/${form.text("name")}`)).write("PUT", {
+          policies: form.all("policies"),
+          disabled: form.has("disabled"),
+        })
+      }
+    >
+      {!group && <Field {...nameField} />}
+      <Choices
+        label="Policies"
+        name="policies"
+        all={namesOf(directory.policies)}
+        about={policyMeanings}
+        chosen={group?.policies ?? []}
+      />
+      <Check name="disabled" label="Disabled" help="Its members get nothing through it." defaultChecked={group?.disabled} />
+      <p class="muted">To add a member, edit the user.</p>
+    </FormDialog>
+  );
 }

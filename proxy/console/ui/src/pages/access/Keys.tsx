@@ -70,7 +70,17 @@ export const KeyTable = ({ keys, own }: { keys: Key[]; own?: boolean }) => (
                 <IconButton
                   icon={RefreshCw}
                   label={`Rotate ${key.access_key}`}
-                  onClick={() => openDialog(<Editing load={(signal) => get<Schema["AccessKeyList"]>(v1`/keys`, signal, own ? { user: key.user } : { all: true })}>{(list) => <Rotate accessKey={key} keys={list.keys} />}</Editing>)}
+                  onClick={() =>
+                    openDialog(
+                      <Editing
+                        load={(signal) =>
+                          get<Schema["AccessKeyList"]>(v1`/keys`, signal, own ? { user: key.user } : { all: true })
+                        }
+                      >
+                        {(list) => <Rotate accessKey={key} keys={list.keys} />}
+                      </Editing>,
+                    )
+                  }
                 />
               )}
               <IconButton
@@ -144,7 +154,13 @@ function Rotate({ accessKey: key, keys }: { accessKey: Key; keys: Key[] }) {
   async function rotate(form: Values) {
     openDialog(
       <NewSecret
-        {...await changeKeys(form, "POST", v1`/keys/${key.access_key}/rotate`, { grace: form.raw("grace") || undefined }, cascadeQuery(form))}
+        {...await changeKeys(
+          form,
+          "POST",
+          v1`/keys/${key.access_key}/rotate`,
+          { grace: form.raw("grace") || undefined },
+          cascadeQuery(form),
+        )}
       />,
     );
   }
@@ -211,7 +227,11 @@ export function NewSecret({ user, access_key, secret_key = "", expires, bucket, 
     <Modal title={`New access key of ${user}`} onClose={close}>
       <Notice tone="warn">Copy the secret key now. It cannot be shown again.</Notice>
       {problem && <Notice tone="bad">{problem}</Notice>}
-      {warnings?.map((warning) => <Notice key={warning} tone="warn">{sentence(warning)}</Notice>)}
+      {warnings?.map((warning) => (
+        <Notice key={warning} tone="warn">
+          {sentence(warning)}
+        </Notice>
+      ))}
       {expires && <p>The key expires on {dateTime(expires)}.</p>}
       <CopyField label="Access key" value={access_key} />
       <CopyField label="Secret key" value={secret_key} />

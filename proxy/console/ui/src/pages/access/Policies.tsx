@@ -53,7 +53,14 @@ export const Policies = ({ directory }: { directory: Directory }) => (
         cell: (policy) =>
           !policy.canned && (
             <>
-              <EditButton name={policy.name} editor={<Editing load={(signal) => readPolicy(policy.name, signal)}>{(stored) => <NamedPolicyEditor stored={stored} />}</Editing>} />
+              <EditButton
+                name={policy.name}
+                editor={
+                  <Editing load={(signal) => readPolicy(policy.name, signal)}>
+                    {(stored) => <NamedPolicyEditor stored={stored} />}
+                  </Editing>
+                }
+              />
               <RemoveButton
                 name={policy.name}
                 path={() => v1`/policies/${policy.name}`}

@@ -23,7 +23,7 @@ export async function changeKeys(
   query?: Parameters,
 ): Promise<Schema["AccessKey"] & { warnings: string[] }> {
   const request = { method, path, query, body: JSON.stringify(body) };
-  const proof = form.has("secret") && (await verify((await liveSession()).accessKey ?? "", form.raw("secret")));
+  const proof = form.has("secret") && (await verify((await liveSession()).accessKey ?? "", form.text("secret")));
   const reply = await (proof ? send(request, proof.credentials) : call(request));
   return { ...JSON.parse(reply.text), warnings: warningsOf(reply.headers) };
 }

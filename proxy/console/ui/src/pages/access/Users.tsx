@@ -1,15 +1,18 @@
 import { Ban, CirclePlay } from "lucide-preact";
+import { useState } from "preact/hooks";
 import { may } from "../../api/caller";
 import { hasStatus } from "../../api/errors";
-import { change, v1 } from "../../api/rest";
+import { unlessRefused } from "../../api/objects";
+import { parseBytes } from "../../api/parse";
+import { change, get, v1 } from "../../api/rest";
 import { session } from "../../api/session";
 import { storedRecord, type Stored } from "../../api/stored";
 import type { Schema } from "../../api/types";
-import { exactBytes, parseBytes } from "../../lib/format";
+import { exactBytes } from "../../lib/format";
 import { IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Editing } from "../../ui/Editing";
-import { Choices, Field } from "../../ui/Field";
+import { Check, Choices, Field } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { describeQuota } from "../../ui/Limit";
@@ -68,7 +71,14 @@ export const Users = ({ directory }: { directory: Directory }) => (
         cell: (user) =>
           user.name !== "root" && (
             <>
-              {!user.provider && <EditButton name={user.name} editor={<Editing load={(signal) => readUser(user.name, signal)}>{(loaded) => <UserEditor {...loaded} />}</Editing>} />}
+              {!user.provider && (
+                <EditButton
+                  name={user.name}
+                  editor={
+                    <Editing load={(signal) => readUser(user.name, signal)}>{(loaded) => <UserEditor {...loaded} />}</Editing>
+                  }
+                />
+              )}
               {may("Administer") && <ToggleButton user={user} />}
               <RemoveButton
                 name={user.name}
@@ -108,12 +118,14 @@ function ToggleButton({ user: { name, disabled } }: { user: Schema["User"] }) {
   return <IconButton icon={disabled ? CirclePlay : Ban} label={`${verb} ${name}`} onClick={() => openDialog(dialog)} />;
 }
 
+const exists = (bucket: string) => get(v1`/buckets/${bucket}`).then(() => true, unlessRefused);
+
 /** Makes a user the owner of a new bucket, or lets them read and write one that exists. */
-async function giveBucket(user: string, name: string) {
+async function giveBucket(user: string, name: string, share: boolean) {
   try {
     await change("POST", v1`/buckets`, { name });
   } catch (error) {
-    if (!hasStatus(error, 409)) throw error;
+    if (!share || !hasStatus(error, 409)) throw error;
     return change("POST", v1`/buckets/${name}/grants`, { user, read: true, write: true });
   }
   return change("PATCH", v1`/buckets/${name}`, { owner: user });
@@ -126,6 +138,7 @@ async function readUser(name: string, signal: AbortSignal) {
 
 export function UserEditor({ directory, stored }: { directory: Directory; stored?: Stored<Schema["User"]> }) {
   const user = stored?.value;
+  const [taken, setTaken] = useState("");
   async function save(form: Values) {
     const fields = {
       display_name: form.text("display") || (user?.name ?? form.text("name")),
@@ -134,15 +147,19 @@ export function UserEditor({ directory, stored }: { directory: Directory; stored
       groups: form.all("groups"),
     };
     if (stored) {
-      const quota = { quota_bytes: parseBytes(form.text("bytes") || "0"), quota_objects: Number(form.text("objects")) };
+      const quota = { quota_bytes: await parseBytes(form.text("bytes")), quota_objects: Number(form.text("objects")) };
       return stored.write("PATCH", { ...fields, ...quota });
+    }
+    const bucket = form.text("bucket");
+    if (bucket && !form.has("share") && (await exists(bucket))) {
+      setTaken(bucket);
+      throw new Error(`The bucket ${bucket} exists. Choose another name, or confirm that the user may use it.`);
     }
     const result = await change<Schema["UserCreated"]>("POST", v1`/users`, { name: form.text("name"), ...fields });
     const shown = { ...result.data, user: result.data.name };
-    const bucket = form.text("bucket");
     try {
-      if (bucket) result.warnings.push(...(await giveBucket(shown.user, bucket)).warnings);
-      openDialog(<NewSecret {...shown} bucket={bucket} />);
+      const given = bucket ? await giveBucket(shown.user, bucket, form.has("share")) : undefined;
+      openDialog(<NewSecret {...shown} bucket={bucket} warnings={given?.warnings} />);
     } catch (error) {
       // The user exists by now, and this is the only time that their secret key can be shown.
       openDialog(<NewSecret {...shown} problem={`${shown.user} has no access to ${bucket} yet: ${(error as Error).message}`} />);
@@ -163,9 +180,11 @@ export function UserEditor({ directory, stored }: { directory: Directory; stored
           name="bucket"
           placeholder="Optional"
           {...bucketName}
-          help="A new bucket is created, and belongs to the user. In an existing one, they may read, write and delete objects."
+          help="It is created, and belongs to the user."
+          onInput={() => setTaken("")}
         />
       )}
+      {taken && <Check name="share" label={`Let the user read, write and delete all objects in ${taken}`} />}
       <div class="pair">
         <Field label="Display name" name="display" placeholder="Optional" defaultValue={user?.display_name} />
         <Field label="Email" name="email" type="email" placeholder="Optional" defaultValue={user?.email} />

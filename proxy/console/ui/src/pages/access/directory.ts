@@ -50,4 +50,3 @@ export const nameField = {
   title: rule,
   help: rule,
 };
-

@@ -27,7 +27,8 @@ async function load(bucket: string, signal: AbortSignal) {
 export function AccessPolicy({ bucket }: { bucket: string }) {
   const query = useQuery(bucket, (signal) => load(bucket, signal));
   const editing = (Dialog: typeof Editor) => (
-<Editing load={(signal) => readPolicy(bucket, signal)}>{(stored) => <Dialog bucket={bucket} stored={stored} />}</Editing>);
+    <Editing load={(signal) => readPolicy(bucket, signal)}>{(stored) => <Dialog bucket={bucket} stored={stored} />}</Editing>
+  );
   return (
     <Property
       title="Access policy"
@@ -40,7 +41,9 @@ export function AccessPolicy({ bucket }: { bucket: string }) {
             <Facts
               rows={[["Policy", isPublic ? <Badge tone="warn">Public</Badge> : <Badge>{text ? "Custom" : "None"}</Badge>]]}
             />
-            <div class="row wrap"><Sharing bucket={bucket} prefix="" /></div>
+            <div class="row wrap">
+              <Sharing bucket={bucket} prefix="" />
+            </div>
             {text && <pre tabIndex={0}>{text}</pre>}
             {text && (
               <button class="link" onClick={() => openDialog(editing(Remove))}>
@@ -87,6 +90,6 @@ const Remove = ({ bucket, stored }: Opened) => (
     onSubmit={() => stored.write("DELETE")}
   >
     <p>All of these statements stop applying at once. To end only anonymous access, use “Make private”.</p>
-<pre tabIndex={0}>{stored.value}</pre>
+    <pre tabIndex={0}>{stored.value}</pre>
   </FormDialog>
 );

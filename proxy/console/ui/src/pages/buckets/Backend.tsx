@@ -1,6 +1,7 @@
 import { may } from "../../api/caller";
+import { parseBytes } from "../../api/parse";
 import type { Schema } from "../../api/types";
-import { bytes, count, exactBytes, parseBytes, plural } from "../../lib/format";
+import { bytes, count, exactBytes, plural } from "../../lib/format";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts, Stat } from "../../ui/Layout";
@@ -71,7 +72,7 @@ const Editor = ({ bucket }: BucketProps) => (
     done="The backend was changed."
     onSubmit={async (form) => {
       const backend = form.text("backend");
-      const limits = { backend_size: parseBytes(form.text("size") || "0"), backend_max_age: form.text("age") };
+      const limits = { backend_size: await parseBytes(form.text("size")), backend_max_age: form.text("age") };
       return changeBucket(bucket, backend ? { backend, ...limits } : { backend });
     }}
   >

@@ -18,6 +18,7 @@ import { Encryption } from "./Encryption";
 import { Lifecycle } from "./Lifecycle";
 import { Notifications } from "./Notifications";
 import { ObjectLock } from "./ObjectLock";
+import { OpenUploads } from "./OpenUploads";
 import { Quota } from "./Quota";
 import { Redundancy } from "./Redundancy";
 import { Replication } from "./Replication";
@@ -56,7 +57,9 @@ export function BucketDetail({ name }: { name: string }) {
                   and {plural(bucket.usage.delete_markers, "delete marker")}
                 </Stat>
                 <Stat label="Open uploads" value={bytes(bucket.usage.upload_bytes)}>
-                  in unfinished parts
+                  <button class="link" onClick={() => openDialog(<OpenUploads bucket={name} />)}>
+                    Show the uploads
+                  </button>
                 </Stat>
               </div>
             )}
@@ -104,8 +107,9 @@ const DeleteBucket = ({ bucket: { name, usage, backend, undo, object_lock } }: {
     confirm={name}
     done="The bucket was deleted."
     onSubmit={async (form, signal) => {
-      await change("DELETE", v1`/buckets/${name}`, undefined, { force: form.has("force") });
+      const reply = await change("DELETE", v1`/buckets/${name}`, undefined, { force: form.has("force") });
       if (!signal.aborted) navigate(href("buckets"));
+      return reply;
     }}
   >
     <p>

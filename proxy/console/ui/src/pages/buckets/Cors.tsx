@@ -49,5 +49,7 @@ function read(form: Values, old?: CorsRule): CorsRule {
   if (origins.length === 0 || methods.length === 0) throw new Error("A rule needs at least one origin and one method.");
   const path = origins.find((origin) => /[^:/]\//.test(origin));
   if (path) throw new Error(`“${path}” would never match: an origin has no path and no final slash.`);
+  const bare = origins.find((origin) => !origin.includes("://") && !origin.includes("*") && origin !== "null");
+  if (bare) throw new Error(`“${bare}” would never match: write it with its scheme, as in https://${bare}.`);
   return { id: old?.id ?? "", origins, methods, headers: list("headers"), exposed: list("exposed"), maxAge: form.text("age") };
 }

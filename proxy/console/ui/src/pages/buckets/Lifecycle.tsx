@@ -23,7 +23,11 @@ function describe({ prefix, expire, noncurrent, abort, extras }: Rule): string {
 export function Lifecycle({ bucket }: { bucket: string }) {
   const query = useQuery(bucket, (signal) => lifecycle.get(bucket, signal));
   const open = (Dialog: typeof Editor, shown?: Rule) =>
-    openDialog(<Editing load={(signal) => openRule(lifecycle, bucket, shown, signal)}>{(opened) => <Dialog bucket={bucket} {...opened} />}</Editing>);
+    openDialog(
+      <Editing load={(signal) => openRule(lifecycle, bucket, shown, signal)}>
+        {(opened) => <Dialog bucket={bucket} {...opened} />}
+      </Editing>,
+    );
   const add = query.data && (
     <Button icon={Plus} onClick={() => open(Editor)}>
       Add a rule
@@ -57,16 +61,8 @@ export function Lifecycle({ bucket }: { bucket: string }) {
                   kind: "narrow",
                   cell: (rule) => (
                     <>
-                      <IconButton
-                        icon={Pencil}
-                        label={`Edit ${rule.id}`}
-                        onClick={() => open(Editor, rule)}
-                      />
-                      <IconButton
-                        icon={Trash2}
-                        label={`Remove ${rule.id}`}
-                        onClick={() => open(Remove, rule)}
-                      />
+                      <IconButton icon={Pencil} label={`Edit ${rule.id}`} onClick={() => open(Editor, rule)} />
+                      <IconButton icon={Trash2} label={`Remove ${rule.id}`} onClick={() => open(Remove, rule)} />
                     </>
                   ),
                 },
@@ -84,13 +80,13 @@ type Opened = { bucket: string } & Awaited<ReturnType<typeof openRule<Rule>>>;
 function Editor({ bucket, rule, save }: Opened) {
   const days = { type: "number", min: 1, placeholder: "Never" } as const;
   const fieldsOf = (form: Values) => ({
-      id: form.text("rule"),
-      prefix: form.raw("prefix"),
-      enabled: form.has("enabled"),
-      expire: form.text("expire"),
-      noncurrent: form.text("noncurrent"),
-      abort: form.text("abort"),
-    });
+    id: form.text("rule"),
+    prefix: form.raw("prefix"),
+    enabled: form.has("enabled"),
+    expire: form.text("expire"),
+    noncurrent: form.text("noncurrent"),
+    abort: form.text("abort"),
+  });
   return (
     <FormDialog
       title={rule ? "Edit the lifecycle rule" : "Add a lifecycle rule"}

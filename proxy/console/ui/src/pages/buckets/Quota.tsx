@@ -1,7 +1,8 @@
 import { may } from "../../api/caller";
+import { parseBytes } from "../../api/parse";
 import { get, v1 } from "../../api/rest";
 import type { Bucket, Schema } from "../../api/types";
-import { bytes, count, exactBytes, parseBytes } from "../../lib/format";
+import { bytes, count, exactBytes } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Field } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
@@ -40,18 +41,13 @@ async function loadOwner({ owner, owner_name }: Bucket, signal: AbortSignal) {
 /** Sends only the limits that the user has changed, so that it undoes no change of the other. */
 async function save(bucket: Bucket, form: Values) {
   const changed = (limit: number, old = 0) => (limit === old ? undefined : limit);
-  const quota_bytes = changed(parseBytes(form.text("bytes") || "0"), bucket.quota_bytes);
+  const quota_bytes = changed(await parseBytes(form.text("bytes")), bucket.quota_bytes);
   const quota_objects = changed(Number(form.text("objects")), bucket.quota_objects);
   if (quota_bytes !== undefined || quota_objects !== undefined) return changeBucket(bucket, { quota_bytes, quota_objects });
 }
 
 const Editor = ({ bucket }: BucketProps) => (
-  <FormDialog
-    title="Edit the quota"
-    submit="Save"
-    done="The quota was changed."
-    onSubmit={(form) => save(bucket, form)}
-  >
+  <FormDialog title="Edit the quota" submit="Save" done="The quota was changed." onSubmit={(form) => save(bucket, form)}>
     <Field
       label="Size limit"
       name="bytes"

@@ -29,28 +29,34 @@ export function RuleCard<Rule>({ bucket, list, title, about, noun, none, describ
   const query = useQuery(bucket, (signal) => list.get(bucket, signal));
   const edit = (rule?: Rule) =>
     openDialog(
-<Editing load={(signal) => openRule(list, bucket, rule, signal)}>{({ save }) => (
-      <FormDialog
-        title={rule ? `Edit the ${noun}` : `Add a ${noun}`}
-        submit="Save"
-        done={`The ${noun} was saved.`}
-        onSubmit={async (form) => save(read(form, rule))}
-      >
-        <Fields rule={rule} />
-      </FormDialog>)}</Editing>,
+      <Editing load={(signal) => openRule(list, bucket, rule, signal)}>
+        {({ save }) => (
+          <FormDialog
+            title={rule ? `Edit the ${noun}` : `Add a ${noun}`}
+            submit="Save"
+            done={`The ${noun} was saved.`}
+            onSubmit={async (form) => save(read(form, rule))}
+          >
+            <Fields rule={rule} />
+          </FormDialog>
+        )}
+      </Editing>,
     );
   const remove = (rule: Rule) =>
     openDialog(
-<Editing load={(signal) => openRule(list, bucket, rule, signal)}>{({ save }) => (
-      <FormDialog
-        title={`Remove the ${noun}`}
-        submit="Remove"
-        danger
-        done={`The ${noun} was removed.`}
-        onSubmit={() => save()}
-      >
-        <p class="name">{describe(rule).join(": ")}</p>
-      </FormDialog>)}</Editing>,
+      <Editing load={(signal) => openRule(list, bucket, rule, signal)}>
+        {({ save }) => (
+          <FormDialog
+            title={`Remove the ${noun}`}
+            submit="Remove"
+            danger
+            done={`The ${noun} was removed.`}
+            onSubmit={() => save()}
+          >
+            <p class="name">{describe(rule).join(": ")}</p>
+          </FormDialog>
+        )}
+      </Editing>,
     );
   const add = query.data && (
     <Button icon={Plus} aria-label={`Add a ${noun}`} onClick={() => edit()}>

@@ -58,7 +58,12 @@ function MakePrivate(place: Place) {
     return reply;
   }
   return (
-    <FormDialog title={`Make ${nameOf(place)} private`} submit="Make private" done={`${nameOf(place)} is private.`} onSubmit={close}>
+    <FormDialog
+      title={`Make ${nameOf(place)} private`}
+      submit="Make private"
+      done={`${nameOf(place)} is private.`}
+      onSubmit={close}
+    >
       <p>Anonymous access to it and to its folders ends. What the policy allows to users stays, as do the ACLs of objects.</p>
     </FormDialog>
   );

@@ -1,6 +1,8 @@
 import { useState } from "preact/hooks";
 import { may } from "../../api/caller";
-import { parseDuration } from "../../lib/format";
+import { hasStatus } from "../../api/errors";
+import { parseSeconds } from "../../api/parse";
+import { useQuery } from "../../lib/query";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
@@ -16,13 +18,16 @@ export const Undo = ({ bucket }: BucketProps) => (
 function Editor({ bucket }: BucketProps) {
   const current = bucket.undo ?? "";
   const [period, setPeriod] = useState(current);
-  const shorter = parseDuration(period) < parseDuration(current);
+  // A period that the cluster cannot read is refused on saving.
+  const check = useQuery(period, async (signal) => (await parseSeconds(period, signal)) < (await parseSeconds(current, signal)));
+  const shorter = !!check.data;
   const freesExisting = !current && period !== "" && bucket.versioning !== "off";
   return (
     <FormDialog
       title="Edit undo"
       submit="Save"
       done="Undo was changed."
+      disabled={check.data === undefined && !hasStatus(check.error, 400)}
       confirm={shorter || freesExisting ? bucket.name : undefined}
       onSubmit={() => changeBucket(bucket, { undo: period || "off" })}
     >

@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
+import { parseBytes } from "../../api/parse";
 import { change, v1 } from "../../api/rest";
 import type { Device, Schema } from "../../api/types";
 import { href, navigate } from "../../app/router";
-import { parseBytes } from "../../lib/format";
 import { Button } from "../../ui/Button";
 import { CopyField } from "../../ui/CopyField";
 import { Modal, openDialog, useClose } from "../../ui/Dialog";
@@ -22,7 +22,10 @@ export const NameField = () => (
 const sectorBytes = 512;
 
 /** Reads a size, and rounds it up to whole sectors. */
-export const parseDeviceSize = (text: string) => Math.ceil(parseBytes(text) / sectorBytes) * sectorBytes;
+export async function parseDeviceSize(text: string) {
+  if (/^[\d.]+$/.test(text)) throw new Error(`Give the size a unit, such as ${text} GiB.`);
+  return Math.ceil((await parseBytes(text)) / sectorBytes) * sectorBytes;
+}
 
 function AccessFields({ unset }: { unset: string }) {
   const [open, setOpen] = useState(false);
@@ -36,7 +39,9 @@ function AccessFields({ unset }: { unset: string }) {
       />
       <Check label="Open, without CHAP" name="open" checked={open} onChange={() => setOpen(!open)} />
       {open ? (
-        <Notice tone="warn">Any host that reaches the iSCSI ports can read and write the device. A host chooses its own name.</Notice>
+        <Notice tone="warn">
+          Any host that reaches the iSCSI ports can read and write the device. A host chooses its own name.
+        </Notice>
       ) : (
         <>
           <Field label="CHAP user" name="chap-user" placeholder="The name of the device" />
@@ -93,7 +98,7 @@ export const CreateDevice = () => (
     submit="Create"
     done="The device was created."
     onSubmit={async (form, signal) =>
-      create(form, signal, { size: parseDeviceSize(form.text("size")), chunk_size: Number(form.text("chunk")) })
+      create(form, signal, { size: await parseDeviceSize(form.text("size")), chunk_size: Number(form.text("chunk")) })
     }
   >
     <NameField />

@@ -158,7 +158,7 @@ const Resize = ({ device: { name, size } }: Props) => (
     title={`Resize ${name}`}
     submit="Resize"
     done="The device was resized."
-    onSubmit={async (form) => change("PATCH", v1`/devices/${name}`, { size: parseDeviceSize(form.text("size")) })}
+    onSubmit={async (form) => change("PATCH", v1`/devices/${name}`, { size: await parseDeviceSize(form.text("size")) })}
   >
     <Field
       label="Size"
@@ -177,8 +177,9 @@ const RemoveDevice = ({ device: { name, snapshots } }: Props) => (
     confirm={name}
     done="The device is being removed."
     onSubmit={async (form, signal) => {
-      await change("DELETE", v1`/devices/${name}`, undefined, { force: form.has("force") });
+      const reply = await change("DELETE", v1`/devices/${name}`, undefined, { force: form.has("force") });
       if (!signal.aborted) navigate(href("devices"));
+      return reply;
     }}
   >
     <p>The device and its data are deleted. This cannot be undone.</p>

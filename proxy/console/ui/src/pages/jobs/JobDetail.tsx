@@ -2,9 +2,9 @@ import { Square } from "lucide-preact";
 import { may } from "../../api/caller";
 import { deviceOf } from "../../api/devices";
 import { change, get, v1 } from "../../api/rest";
-import type { Job } from "../../api/types";
+import type { Job, Schema } from "../../api/types";
 import { href } from "../../app/router";
-import { count, dateTime, sentence } from "../../lib/format";
+import { count, dateTime, instant, sentence } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
@@ -13,20 +13,28 @@ import { Card, Facts, PageHeader } from "../../ui/Layout";
 import { Notice } from "../../ui/Notice";
 import { Loaded } from "../../ui/States";
 import { Parts } from "./Parts";
-import { isFinished, JobState, Progress } from "./Progress";
+import { isFinished, jobName, JobState, Progress } from "./Progress";
+
+/** The parameters that record the starter, or that the job needs only for itself. */
+const internal = /^starter_|:|_id$|^(began|phased|request)$/;
 
 export function JobDetail({ id }: { id: string }) {
   const query = useQuery(id, (signal) => get<Job>(v1`/xactions/${id}`, signal), 1000);
+  const map = useQuery("map", (signal) => get<Schema["Map"]>(v1`/cluster/map`, signal));
+  const names = new Map(map.data?.nodes.map((node) => [node.id, node.addresses.public]));
+  const nameOf = (node?: string) => node && (names.get(node) ?? node);
   const current = query.data;
   const device = deviceOf(current?.bucket ?? "");
   return (
     <>
-      <PageHeader title={current?.kind ?? "Job"} about={id} back={["Jobs", href("jobs")]}>
-        {current && may("ManageJobs") && !isFinished(current) && (
-          <Button icon={Square} onClick={() => openDialog(<StopJob job={current} />)}>
-            Stop
-          </Button>
-        )}
+      <PageHeader title={current ? jobName(current) : "Job"} about={id} back={["Jobs", href("jobs")]}>
+        {current &&
+          (may("ManageJobs") || (current.kind === "bulk" && !may("ViewCluster") && current.parameters)) &&
+          !isFinished(current) && (
+            <Button icon={Square} onClick={() => openDialog(<StopJob job={current} />)}>
+              Stop
+            </Button>
+          )}
       </PageHeader>
       <Loaded query={query}>
         {(job) => (
@@ -51,7 +59,7 @@ export function JobDetail({ id }: { id: string }) {
             )}
             <Card title="Progress" actions={<JobState job={job} />}>
               <Progress job={job} detailed />
-              <Parts job={job} />
+              <Parts job={job} names={names} />
             </Card>
             <Card title="Details">
               <Facts
@@ -59,17 +67,19 @@ export function JobDetail({ id }: { id: string }) {
                   ["Device", device && <a href={href("devices", device)}>{device}</a>],
                   ["Bucket", !device && job.bucket && <a href={href("buckets", job.bucket)}>{job.bucket}</a>],
                   ["Duplicate of", job.duplicate_of && <a href={href("jobs", job.duplicate_of)}>{job.duplicate_of}</a>],
-                  ["Runs on", job.node],
-                  ["Target", job.target],
+                  ["Runs on", nameOf(job.node)],
+                  ["Target", nameOf(job.target)],
                   [
                     "Parameters",
                     Object.entries(job.parameters ?? {})
+                      .filter(([name]) => !internal.test(name))
                       .map(([name, value]) => `${name}=${value}`)
                       .join(", "),
                   ],
                   ["Objects skipped", job.left && count(job.left)],
                   ["Attempts without progress", job.tries],
                   ["Created", dateTime(job.created)],
+                  ["To undo it", job.kind === "rollback" && `Roll back to ${instant(job.created)}`],
                   ["Started", job.started && dateTime(job.started)],
                   ["Ended", job.ended && dateTime(job.ended)],
                 ]}
@@ -88,7 +98,9 @@ const StopJob = ({ job }: { job: Job }) => (
     submit="Stop the job"
     danger
     done="The job was stopped."
-    onSubmit={() => change("POST", v1`/xactions/${job.id}/stop`)}
+    onSubmit={() =>
+      change("POST", job.kind === "bulk" ? v1`/buckets/${job.bucket!}/bulk/${job.id}/stop` : v1`/xactions/${job.id}/stop`)
+    }
   >
     <p>
       Work that is done stays done.{" "}

@@ -12,7 +12,7 @@ import { Card, PageHeader } from "../../ui/Layout";
 import { Empty, Loaded } from "../../ui/States";
 import { Table } from "../../ui/Table";
 import { JobDetail } from "./JobDetail";
-import { isFinished, JobState, Progress, reasonOf } from "./Progress";
+import { isFinished, jobName, JobState, Progress, reasonOf, stateName } from "./Progress";
 import { StartJob } from "./StartJob";
 
 export const Jobs = ({ route }: { route: Route }) => (route.name ? <JobDetail id={route.name} /> : <JobList />);
@@ -27,7 +27,7 @@ function JobList() {
   const [filter, setFilter] = useSearch();
   const candidates = detected.data?.candidates ?? [];
   const matches = (job: Job) =>
-    [job.id, job.kind, job.bucket, job.state].join(" ").toLowerCase().includes(filter.trim().toLowerCase());
+    [job.id, jobName(job), job.bucket, job.state, stateName(job)].join(" ").toLowerCase().includes(filter.trim().toLowerCase());
   return (
     <>
       <PageHeader title="Jobs" about="Long-running work. It continues when you close the console.">
@@ -87,7 +87,7 @@ const JobTable = ({ title, jobs, none }: { title: string; jobs: Job[]; none: str
             cell: (job) => (
               <>
                 <a class="item" href={href("jobs", job.id)}>
-                  {job.kind} <span class="muted">{job.bucket ?? job.id}</span>
+                  {jobName(job)} <span class="muted">{job.bucket ?? job.id}</span>
                 </a>
                 {reasonOf(job) && <p class={`small ${job.state === "failed" ? "bad toned" : "muted"}`}>{reasonOf(job)}</p>}
               </>

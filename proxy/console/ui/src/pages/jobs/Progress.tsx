@@ -17,6 +17,11 @@ const states: Record<Job["state"] | "unknown", [Tone, string]> = {
 
 export const isFinished = (job: Job) => ["completed", "failed", "aborted", "duplicate"].includes(job.state);
 
+export const stateName = (job: Job) => states[job.state][1];
+
+/** The kind, with the action of a bulk job. */
+export const jobName = (job: Job) => [job.kind, job.kind === "bulk" && job.parameters?.action].filter(Boolean).join(" ");
+
 export const JobState = ({ job }: { job: { state: keyof typeof states } }) => (
   <Badge tone={states[job.state][0]}>{states[job.state][1]}</Badge>
 );

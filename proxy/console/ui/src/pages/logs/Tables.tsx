@@ -38,10 +38,21 @@ export const Messages = ({ entries }: { entries: Entry[] }) => (
 
 /** The fields of a line of the audit log that the table shows. */
 type Line = Partial<
-  Record<"user" | "person" | "auth" | "operation" | "path" | "source_ip" | "error", string> & { status: number }
+  Record<"user" | "person" | "auth" | "operation" | "path" | "source_ip" | "error", string> & {
+    status: number;
+    body: Record<string, unknown>;
+  }
 >;
 
 const lineOf = (entry: Entry) => (entry.record ?? {}) as Line;
+
+/** The path, or for a change of settings their new values. */
+const subjectOf = ({ path, body = {} }: Line) =>
+  path?.endsWith("/config")
+    ? [path !== "/v1/config" && path, ...Object.entries(body).map(([name, value]) => `${name}=${value ?? "(default)"}`)]
+        .filter(Boolean)
+        .join(" ")
+    : path;
 
 /** People may choose their own names at a provider, so the user is always shown too. */
 const Who = ({ user, person, auth }: Line) => (
@@ -57,8 +68,8 @@ export const Records = ({ entries }: { entries: Entry[] }) => (
     rows={entries}
     id={({ id }) => String(id)}
     columns={[
-      time,
-      { title: "User", cell: (entry) => <Who {...lineOf(entry)} /> },
+      { ...time, optional: true },
+      { title: "User", optional: true, cell: (entry) => <Who {...lineOf(entry)} /> },
       {
         title: "Operation",
         kind: "main",
@@ -67,7 +78,10 @@ export const Records = ({ entries }: { entries: Entry[] }) => (
             <button class="item" onClick={() => openDialog(<Detail entry={entry} />)}>
               {lineOf(entry).operation}
             </button>
-            <p class="muted mono name">{lineOf(entry).path}</p>
+            <p class="muted mono name">{subjectOf(lineOf(entry))}</p>
+            <p class="muted small phone-only">
+              {instant(entry.time)} · {lineOf(entry).user ?? "–"}
+            </p>
           </>
         ),
       },

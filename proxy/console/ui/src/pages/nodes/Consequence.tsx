@@ -37,7 +37,7 @@ export function Consequence({ path, body, risk, children, ...dialog }: Props) {
     <FormDialog
       {...dialog}
       disabled={!preview.data?.warnings}
-      onSubmit={async (form) => void (await change("POST", path, body, { force: form.has("force") || undefined }))}
+      onSubmit={(form) => change("POST", path, body, { force: form.has("force") || undefined })}
     >
       {children}
       <Loaded query={preview}>

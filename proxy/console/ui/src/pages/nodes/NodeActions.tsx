@@ -1,6 +1,6 @@
 import { change, get, v1 } from "../../api/rest";
 import type { ClusterNode, Schema } from "../../api/types";
-import { bytes, plural, sum } from "../../lib/format";
+import { bytes, plural, sentence, sum } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { FormDialog } from "../../ui/FormDialog";
 import { Consequence } from "./Consequence";
@@ -38,14 +38,15 @@ export function Decommission({ node }: Props) {
       </p>
       {moves.length > 0 && (
         <p class="strong">
-          About {bytes(sum(moves, (move) => move.bytes_in))} in{" "}
-          {plural(
-            sum(moves, (move) => move.objects_in),
-            "object",
-          )}{" "}
-          will move to {plural(moves.length, "node")}.
+          About {bytes(sum(moves, (move) => move.bytes_in) + (plan.data?.shard_bytes ?? 0))} will move to{" "}
+          {plural(moves.length, "node")}.
         </p>
       )}
+      {plan.data?.notes.map((note) => (
+        <p key={note} class="muted">
+          {sentence(note)}
+        </p>
+      ))}
       <ThisNode node={node} />
     </Consequence>
   );
@@ -67,5 +68,5 @@ export function Activate({ node }: Props) {
 
 const ThisNode = ({ node }: Props) =>
   node.addresses.public === location.host ? (
-    <p class="strong">This console uses that node. To keep managing the cluster, sign in on another one.</p>
+    <p class="strong">This console uses that node, which then shows only the overview and the nodes.</p>
   ) : null;

@@ -1,44 +1,46 @@
-import { useState } from "preact/hooks";
-import { deleteKeys, listObjects } from "../../api/objects";
+import { deleteKeys } from "../../api/objects";
 import { get, v1 } from "../../api/rest";
 import type { Bucket } from "../../api/types";
 import { plural } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { FormDialog } from "../../ui/FormDialog";
 import { DeletesInBackend } from "../buckets/Backend";
+import { useJobs } from "../jobs/follow";
 import type { Place } from "./Folder";
 
-/** Deletes objects, and for a key that ends with a slash, everything below it. */
-export function DeleteEntries({ bucket, prefix, keys, onDone }: Place & { keys: string[]; onDone?: () => void }) {
+interface Props extends Place {
+  /** A key that ends with a slash stands for everything below it. */
+  keys?: string[];
+  /** Selects all names in the folder that start with it. */
+  search?: string;
+  onDone?: () => void;
+}
+
+/** Deletes the objects of one page itself, and leaves folders and searches to jobs. */
+export function DeleteEntries({ bucket, prefix, keys = [], search, onDone }: Props) {
   const details = useQuery(bucket, (signal) => get<Bucket>(v1`/buckets/${bucket}`, signal));
-  const [deleted, setDeleted] = useState(0);
+  const jobs = useJobs();
   const folders = keys.filter((key) => key.endsWith("/"));
   const objects = keys.filter((key) => !key.endsWith("/"));
   const name = keys.length === 1 ? keys[0]!.slice(prefix.length).replace(/\/$/, "").trim() : "";
 
-  async function run(signal: AbortSignal) {
-    const remove = (batch: string[]) => deleteKeys(bucket, batch, signal).then(() => setDeleted((n) => n + batch.length));
-    await remove(objects);
-    for (const folder of folders) {
-      let after: string | undefined;
-      do {
-        const page = await listObjects(bucket, { prefix: folder, after }, signal);
-        await remove(page.objects.map((object) => object.name));
-        after = page.next;
-      } while (after);
-    }
-    onDone?.();
+  async function run(closed: AbortSignal) {
+    await deleteKeys(bucket, objects);
+    const bodies = (search ? [prefix + search] : folders).map((prefix) => ({ action: "delete", prefix }));
+    const result = await jobs.run(v1`/buckets/${bucket}/bulk`, bodies, "deleted", closed);
+    if (!closed.aborted) onDone?.();
+    return { ...result, done: `Deleted ${plural(objects.length + result.objects, "object")}.` };
   }
 
   const parts = [
+    search && `all objects and folders here whose names start with “${search}”, on all pages`,
     objects.length > 0 && plural(objects.length, "object"),
     folders.length > 0 && `${plural(folders.length, "folder")} with all contents`,
   ];
   return (
     <FormDialog
-      title={`Delete ${name || plural(keys.length, "item")}`}
+      title={`Delete ${search ? "all matches" : name || plural(keys.length, "item")}`}
       submit="Delete"
-      done="Deleted."
       confirm={name || bucket}
       onSubmit={(_, signal) => run(signal)}
     >
@@ -49,11 +51,7 @@ export function DeleteEntries({ bucket, prefix, keys, onDone }: Place & { keys: 
           : "It cannot be undone."}
       </p>
       <DeletesInBackend bucket={details.data} />
-      {deleted > 0 && (
-        <p class="muted" role="status">
-          {plural(deleted, "object")} deleted so far. Cancel stops the rest.
-        </p>
-      )}
+      {jobs.progress}
     </FormDialog>
   );
 }

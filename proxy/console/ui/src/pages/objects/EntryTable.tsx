@@ -1,7 +1,7 @@
-import { Copy, Download, File, FileImage, FileMusic, FilePlay, FileText, Folder, Pencil } from "lucide-preact";
-import type { StoredObject } from "../../api/types";
+import { Copy, Download, File, FileImage, FileMusic, FilePlay, FileText, Folder, History, Pencil } from "lucide-preact";
+import type { Schema, StoredObject } from "../../api/types";
 import { href } from "../../app/router";
-import { bytes, dateTime } from "../../lib/format";
+import { bytes, dateTime, plural } from "../../lib/format";
 import { IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Badge } from "../../ui/Status";
@@ -10,36 +10,42 @@ import { showObject, snapshotOf } from "./address";
 import type { Place } from "./Folder";
 import { download, downloadFolder } from "./links";
 import { mediaOf } from "./media";
+import { RestoreFolder } from "./RestoreFolder";
 import { Transfer } from "./Transfer";
 
 /** An object, or a folder if it has none. */
 export interface Entry {
   key: string;
   object?: StoredObject;
+  /** A folder is deleted if all its objects are. */
+  deleted?: boolean;
+}
+
+interface Props extends Place {
+  entries: Entry[];
+  sizes?: Map<string, Schema["FolderSize"]>;
+  showsDeleted: boolean;
+  selected: string[];
+  onSelect: (keys: string[]) => void;
 }
 
 const icons = { image: FileImage, video: FilePlay, audio: FileMusic, pdf: FileText, text: FileText, other: File };
 
-export function EntryTable({
-  bucket,
-  prefix,
-  entries,
-  selected,
-  onSelect,
-}: Place & { entries: Entry[]; selected: string[]; onSelect: (keys: string[]) => void }) {
-  const all = entries.filter(({ object }) => !object?.deleted).map(({ key }) => key);
+export function EntryTable({ bucket, prefix, entries, sizes, showsDeleted, selected, onSelect }: Props) {
+  const all = entries.filter(({ deleted }) => !deleted).map(({ key }) => key);
   const writable = !snapshotOf(bucket);
   const allSelected = selected.length > 0 && selected.length === all.length;
   const nameOf = (key: string) => key.slice(prefix.length);
   const toggle = (key: string) =>
     onSelect(selected.includes(key) ? selected.filter((other) => other !== key) : [...selected, key]);
 
-  function name({ key, object }: Entry) {
+  function name({ key, object, deleted }: Entry) {
     if (!object) {
       return (
-        <a class="item row" href={href("objects", bucket, { prefix: key })}>
+        <a class="item row" href={href("objects", bucket, { prefix: key, deleted: showsDeleted ? "true" : "" })}>
           <Folder size={17} class="accent folder" />
           <span class="name">{nameOf(key)}</span>
+          {deleted && <Badge>Deleted</Badge>}
         </a>
       );
     }
@@ -48,8 +54,21 @@ export function EntryTable({
       <button class="item row" onClick={() => showObject(key)}>
         <Icon size={17} class="muted" />
         <span class="name">{nameOf(key)}</span>
-        {object.deleted && <Badge>Deleted</Badge>}
+        {deleted && <Badge>Deleted</Badge>}
       </button>
+    );
+  }
+
+  function size({ key, object, deleted }: Entry) {
+    if (object) return !deleted && bytes(object.size);
+    const folder = sizes?.get(key);
+    return (
+      folder && (
+        <>
+          {bytes(folder.bytes)}
+          <span class="muted small block">{plural(folder.objects, "object")}</span>
+        </>
+      )
     );
   }
 
@@ -64,8 +83,8 @@ export function EntryTable({
         onChange={() => onSelect(allSelected ? [] : all)}
       />
     ),
-    cell: ({ key, object }) =>
-      !object?.deleted && (
+    cell: ({ key, deleted }) =>
+      !deleted && (
         <input
           type="checkbox"
           aria-label={`Select ${nameOf(key)}`}
@@ -83,7 +102,7 @@ export function EntryTable({
       columns={[
         ...(writable ? [selection] : []),
         { title: "Name", kind: "main", cell: name },
-        { title: "Size", kind: "number", cell: ({ object }) => object && !object.deleted && bytes(object.size) },
+        { title: "Size", kind: "number", cell: size },
         {
           title: "Modified",
           optional: true,
@@ -92,10 +111,18 @@ export function EntryTable({
         {
           title: "Actions",
           kind: "narrow",
-          optional: true,
-          cell: ({ key, object }) =>
-            !object?.deleted && (
-              <>
+          cell: ({ key, object, deleted }) =>
+            deleted ? (
+              !object && (
+                <IconButton
+                  icon={History}
+                  label={`Restore ${nameOf(key)}`}
+                  onClick={() => openDialog(<RestoreFolder bucket={bucket} prefix={key} />)}
+                />
+              )
+            ) : (
+              // On a phone, an object has these in its panel.
+              <span class={object && "optional"}>
                 <IconButton
                   icon={Download}
                   label={`Download ${nameOf(key)}`}
@@ -113,7 +140,7 @@ export function EntryTable({
                     onClick={() => openDialog(<Transfer source={{ bucket, key }} rename />)}
                   />
                 )}
-              </>
+              </span>
             ),
         },
       ]}

@@ -117,6 +117,12 @@ const NewFolder = ({ bucket, prefix }: Place) => (
     submit="Create"
     onSubmit={(form, signal) => uploadSafely({ bucket, key: `${prefix}${form.text("name")}/` }, new Blob(), undefined, signal)}
   >
-    <Field label="Name" name="name" required pattern="[^\/]*[^\/\s][^\/]*" title="A name without slashes" />
+    <Field
+      label="Name"
+      name="name"
+      required
+      pattern="(?!\s*\.\.?\s*$)[^\/]*[^\/\s][^\/]*"
+      title="A name without slashes, other than . and .."
+    />
   </FormDialog>
 );

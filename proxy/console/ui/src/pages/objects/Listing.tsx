@@ -1,10 +1,11 @@
-import { ChevronLeft, ChevronRight, CloudUpload, RefreshCw, SearchX, Trash2 } from "lucide-preact";
+import { ChevronLeft, ChevronRight, CloudUpload, History, RefreshCw, SearchX, Sigma, Trash2 } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { hasStatus } from "../../api/errors";
-import { listObjects } from "../../api/objects";
+import { listObjects, measureFolder } from "../../api/objects";
+import type { StoredObject } from "../../api/types";
 import { route, setParameters, useSearch } from "../../app/router";
-import { count } from "../../lib/format";
+import { bytes, count, plural, sentence } from "../../lib/format";
 import { refresh, useQuery } from "../../lib/query";
 import { useStore } from "../../lib/store";
 import { Button, IconButton } from "../../ui/Button";
@@ -17,6 +18,7 @@ import { EntryTable, type Entry } from "./EntryTable";
 import type { Place } from "./Folder";
 import { OpenLocation } from "./OpenLocation";
 import { OwnFolders } from "./OwnFolders";
+import { RestoreFolder } from "./RestoreFolder";
 
 const pageSize = 100;
 
@@ -28,19 +30,31 @@ interface View {
   after?: string;
 }
 
+/** How many listings fill one page under “Show deleted”, where the versions of a few keys can use up a listing. */
+const listingsMax = 20;
+
 async function loadPage({ bucket, prefix }: Place, view: View, signal: AbortSignal) {
-  const query = {
-    prefix: prefix + view.search,
-    delimiter: "/",
-    after: view.after,
-    limit: pageSize,
-    versions: view.deleted || undefined,
-  };
-  const page = await listObjects(bucket, query, signal);
-  // In a listing of versions, a cursor without a version skips the remaining versions of its key.
-  const objects = page.objects.filter((object) => object.name !== prefix && (!view.deleted || object.latest));
-  const entries: Entry[] = [...page.prefixes.map((key) => ({ key })), ...objects.map((object) => ({ key: object.name, object }))];
-  return { entries, next: page.next };
+  const query = { prefix: prefix + view.search, delimiter: "/", after: view.after };
+  const folders: string[] = [];
+  const objects: StoredObject[] = [];
+  let next = view.after;
+  for (let listings = 1; listings <= listingsMax; listings++) {
+    // In a listing of versions, a cursor without a version skips the remaining versions of its key.
+    const limit = pageSize - folders.length - objects.length;
+    const page = await listObjects(bucket, { ...query, after: next, limit, versions: view.deleted || undefined }, signal);
+    folders.push(...page.prefixes);
+    objects.push(...page.objects.filter((object) => object.name !== prefix && (!view.deleted || object.latest)));
+    next = page.next;
+    if (!next || !view.deleted || folders.length + objects.length === pageSize) break;
+  }
+  // A folder is deleted if a plain listing of the same names lacks it. One that has given up early proves nothing.
+  const live = view.deleted && folders.length > 0 && (await listObjects(bucket, { ...query, limit: 2 * pageSize }, signal));
+  const covers = live && (!live.next || live.objects.length + live.prefixes.length > pageSize);
+  const entries: Entry[] = [
+    ...folders.map((key) => ({ key, deleted: covers && !live.prefixes.includes(key) })),
+    ...objects.map((object) => ({ key: object.name, object, deleted: object.deleted })),
+  ];
+  return { entries, next };
 }
 
 /** One page of a folder. Only that page is loaded, so the size of the folder does not matter. */
@@ -51,9 +65,15 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
   const viewKey = JSON.stringify(view);
   const query = useQuery(viewKey, (signal) => loadPage(place, view, signal));
   const next = query.data?.next;
+  const [measuring, setMeasuring] = useState(false);
+  const sizes = useQuery(String(measuring), async (signal) =>
+    measuring ? measureFolder(place.bucket, place.prefix, signal) : undefined,
+  );
+  const total = sizes.data?.get(place.prefix);
+  const writable = !snapshotOf(place.bucket);
   const [selection, setSelection] = useState({ viewKey, keys: [] as string[] });
   const chosen = selection.keys.filter(
-    (key) => selection.viewKey === viewKey && query.data?.entries.some((entry) => entry.key === key),
+    (key) => selection.viewKey === viewKey && query.data?.entries.some((entry) => entry.key === key && !entry.deleted),
   );
   const setSelected = (keys: string[]) => setSelection({ viewKey, keys });
 
@@ -72,6 +92,29 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
             Delete {count(chosen.length)} selected
           </Button>
         )}
+        {writable && search && chosen.length === 0 && !!query.data?.entries.some((entry) => !entry.deleted) && (
+          <Button icon={Trash2} onClick={() => openDialog(<DeleteEntries {...place} search={search} />)}>
+            Delete all matches
+          </Button>
+        )}
+        {place.prefix && query.data?.entries.some((entry) => entry.deleted) && (
+          <Button icon={History} onClick={() => openDialog(<RestoreFolder {...place} />)}>
+            Restore this folder
+          </Button>
+        )}
+        {measuring ? (
+          <span class="muted" role="status">
+            {total
+              ? `${plural(total.objects, "object")}, ${bytes(total.bytes)}`
+              : sizes.error
+                ? sentence(sizes.error.message)
+                : "Counting…"}
+          </span>
+        ) : (
+          <Button icon={Sigma} onClick={() => setMeasuring(true)}>
+            Folder sizes
+          </Button>
+        )}
         {versioned && (
           <Check
             label="Show deleted"
@@ -84,7 +127,17 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
       </div>
       <Loaded query={query}>
         {({ entries }) => {
-          if (entries.length > 0) return <EntryTable {...place} entries={entries} selected={chosen} onSelect={setSelected} />;
+          if (entries.length > 0)
+            return (
+              <EntryTable
+                {...place}
+                entries={entries}
+                sizes={sizes.data}
+                showsDeleted={view.deleted}
+                selected={chosen}
+                onSelect={setSelected}
+              />
+            );
           if (view.search || next || view.after)
             return (
               <Empty icon={SearchX} title="No matching names">
@@ -93,7 +146,7 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
             );
           return (
             <Empty icon={CloudUpload} title="This folder is empty">
-              {!snapshotOf(place.bucket) && "Drop files or folders here to upload them."}
+              {writable && "Drop files or folders here to upload them."}
             </Empty>
           );
         }}

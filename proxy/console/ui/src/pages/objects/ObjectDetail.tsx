@@ -87,6 +87,7 @@ function factsOf(headers: Headers): [string, string | null][] {
   const modified = headers.get("last-modified");
   const until = headers.get("x-amz-object-lock-retain-until-date");
   const restored = /expiry-date="(.+)"/.exec(headers.get("x-amz-restore") ?? "")?.[1];
+  const expires = /expiry-date="([^"]+)"/.exec(headers.get("x-amz-expiration") ?? "")?.[1];
   const metadata = [...headers].filter(([name]) => name.startsWith("x-amz-meta-"));
   return [
     ["Size", size < 1024 ? bytes(size) : `${bytes(size)} (${count(size)} bytes)`],
@@ -96,6 +97,7 @@ function factsOf(headers: Headers): [string, string | null][] {
     ["ETag", headers.get("etag")?.replaceAll('"', "") ?? null],
     ["Storage class", headers.get("x-amz-storage-class")],
     ["Restored until", restored ? dateTime(restored) : null],
+    ["Expires", expires ? dateTime(expires) : null],
     ["Encryption", headers.get("x-amz-server-side-encryption")],
     ["Locked until", until && `${dateTime(until)} (${headers.get("x-amz-object-lock-mode")?.toLowerCase()})`],
     ["Legal hold", headers.get("x-amz-object-lock-legal-hold")],

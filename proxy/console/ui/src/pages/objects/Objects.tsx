@@ -17,7 +17,7 @@ import { OpenLocation } from "./OpenLocation";
 
 export function Objects({ route }: { route: Route }) {
   if (!route.name) return <BucketChoice />;
-  const prefix = route.query.get("prefix") ?? "";
+  const prefix = (route.query.get("prefix") ?? "").replace(/[^/]$/, "$&/"); // an address typed by hand may lack the slash
   const key = route.query.get("object");
   const View = snapshotOf(route.name) ? SnapshotFolder : Folder;
   return (

@@ -51,7 +51,7 @@ export function Share({ object }: { object: ObjectRef }) {
 
   async function create(form: Values) {
     const { temporary } = await liveSession();
-    const credentials = seconds > left ? (await verify(accessKey!, form.raw("secret"))).credentials : temporary;
+    const credentials = seconds > left ? (await verify(accessKey!, form.text("secret"))).credentials : temporary;
     const until = Math.min(now() + seconds * 1000, seconds > left ? Infinity : expires);
     setLink({ url: presignedURL(objectPath(object.bucket, object.key), {}, seconds, credentials, now()), until });
   }

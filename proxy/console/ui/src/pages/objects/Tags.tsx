@@ -22,12 +22,7 @@ export function Tags({ object }: { object: ObjectRef }) {
   return (
     <Card
       title="Tags"
-      actions={
-        query.data &&
-        !snapshotOf(object.bucket) && (
-          <Button onClick={() => openDialog(editor)}>Edit tags</Button>
-        )
-      }
+      actions={query.data && !snapshotOf(object.bucket) && <Button onClick={() => openDialog(editor)}>Edit tags</Button>}
     >
       <Loaded query={query}>
         {({ value: tags }) => (

@@ -1,12 +1,14 @@
 import { useState } from "preact/hooks";
 import { copyObject, renameObject } from "../../api/copy";
-import { listKeys, versioningOf, type ObjectRef } from "../../api/objects";
+import { listKeys, listObjects, versioningOf, type ObjectRef } from "../../api/objects";
+import { v1 } from "../../api/rest";
 import { KeyExists } from "../../api/upload";
-import { count, plural } from "../../lib/format";
+import { plural } from "../../lib/format";
 import { inParallel } from "../../lib/pool";
 import { Check, Field } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
+import { useJobs } from "../jobs/follow";
 import { folderOf, snapshotOf } from "./address";
 
 interface Props {
@@ -29,54 +31,83 @@ function targetOf(source: ObjectRef, form: Values): ObjectRef {
   return { bucket, key };
 }
 
+async function transferObject(
+  transfer: typeof renameObject | typeof copyObject,
+  from: ObjectRef,
+  to: ObjectRef,
+  signal: AbortSignal,
+) {
+  try {
+    await transfer(from, to, await versioningOf(to.bucket, signal), signal);
+  } catch (error) {
+    throw error instanceof KeyExists ? new Error(`“${to.key}” exists. Delete it first, or choose another name.`) : error;
+  }
+}
+
+/** No job reads a snapshot, so the browser asks for each copy. */
+async function copyFromSnapshot(source: ObjectRef, target: ObjectRef, signal: AbortSignal, onProgress: (text: string) => void) {
+  const keys = await listKeys(source.bucket, source.key, signal);
+  const versioning = await versioningOf(target.bucket, signal);
+  let objects = 0;
+  const soFar = () => `Copied ${objects} of ${plural(keys.length, "object")}.`;
+  async function copyOne(key: string) {
+    try {
+      await copyObject({ ...source, key }, { ...target, key: target.key + key.slice(source.key.length) }, versioning, signal);
+      objects++;
+      onProgress(`${soFar()} Cancel stops the rest.`);
+    } catch (error) {
+      if (!(error instanceof KeyExists))
+        throw new Error(signal.aborted ? "The rest was cancelled." : `“${key}”: ${(error as Error).message}`);
+    }
+  }
+  await inParallel(keys, 4, copyOne).catch((error) => Promise.reject(new Error(`${soFar()} ${error.message}`)));
+  if (objects < keys.length) throw new Error(`${soFar()} The new names of the others exist.`);
+  return { objects };
+}
+
 /** Copies or renames an object or a folder. It never replaces an object. */
 export function Transfer({ source, rename, onDone }: Props) {
-  const [progress, setProgress] = useState<{ done: number; total: number }>();
+  const [progress, setProgress] = useState("");
+  const jobs = useJobs();
   const verb = rename ? "Rename" : "Copy";
-  const past = rename ? "renamed" : "copied";
+  const past = rename ? "Renamed" : "Copied";
+
+  async function transferFolder(target: ObjectRef, merge: boolean, signal: AbortSignal) {
+    if (!merge && (await listObjects(target.bucket, { prefix: target.key, limit: 1 }, signal)).objects.length > 0)
+      throw new Error(`The folder “${target.key}” exists, so nothing was ${past.toLowerCase()}.`);
+    if (snapshotOf(source.bucket)) return copyFromSnapshot(source, target, signal, setProgress);
+    const body = { action: verb.toLowerCase(), prefix: source.key, to_bucket: target.bucket, to_prefix: target.key };
+    return jobs.run(v1`/buckets/${source.bucket}/bulk`, [body], past.toLowerCase(), signal);
+  }
 
   async function run(form: Values, signal: AbortSignal) {
     const target = targetOf(source, form);
-    const newKey = (key: string) => target.key + key.slice(source.key.length);
-    const skip = form.has("skip");
-    let keys = [source.key];
     if (isFolder(source)) {
-      keys = await listKeys(source.bucket, source.key, signal);
-      const taken = new Set(skip ? [] : await listKeys(target.bucket, target.key, signal));
-      const clash = keys.map(newKey).find((key) => taken.has(key));
-      if (clash) throw new Error(`“${clash}” exists, so nothing was ${past}.`);
+      const result = await transferFolder(target, form.has("merge"), signal);
+      return { ...result, done: `${past} ${plural(result.objects, "object")}.` };
     }
-    const versioning = await versioningOf(target.bucket, signal);
-    let done = 0;
-    let skipped = 0;
-    await inParallel(keys, 4, async (key) => {
-      try {
-        await (rename ? renameObject : copyObject)({ ...source, key }, { ...target, key: newKey(key) }, versioning, signal);
-        setProgress({ done: ++done, total: keys.length });
-      } catch (error) {
-        if (!(error instanceof KeyExists)) throw new Error(`“${key}”: ${(error as Error).message}`);
-        if (!skip) throw new Error(`“${newKey(key)}” exists. Delete it first, or choose another name.`);
-        skipped++;
-      }
-    });
+    await transferObject(rename ? renameObject : copyObject, source, target, signal);
     if (!signal.aborted) onDone?.(target.key);
-    return { warnings: skipped > 0 ? [`${plural(skipped, "object")} not ${past}, because the new name exists`] : [] };
   }
 
   return (
-    <FormDialog title={`${verb} ${source.key}`} submit={verb} done={rename ? "Renamed." : "Copied."} onSubmit={run}>
+    <FormDialog title={`${verb} ${source.key}`} submit={verb} done={`${past}.`} onSubmit={run}>
       {!rename && (
         <Field label="To bucket" name="bucket" required defaultValue={snapshotOf(source.bucket)?.source ?? source.bucket} />
       )}
       <Field label="New name" name="key" required defaultValue={source.key} help="The full key, with its folders." />
-      {isFolder(source) && <Check name="skip" label="Skip objects whose new name exists" help="They stay where they are." />}
+      {isFolder(source) && (
+        <Check name="merge" label="Merge with an existing folder" help="An object whose new name exists stays where it is." />
+      )}
       <p class="muted">
         The current version is copied with its metadata, tags and encryption, but without its ACL and lock.
-        {rename && " The old name is deleted after that, and keeps any older versions."}
+        {rename &&
+          " The old name is deleted after that. With versioning or undo it keeps its versions, so the data counts twice toward a quota."}
       </p>
+      {jobs.progress}
       {progress && (
         <p class="muted" role="status">
-          {count(progress.done)} of {plural(progress.total, "object")} {past}. Cancel stops the rest.
+          {progress}
         </p>
       )}
     </FormDialog>

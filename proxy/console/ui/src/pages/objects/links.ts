@@ -1,5 +1,6 @@
 // Hands an object to the browser, which streams it without the console.
 import { stubOf } from "../../api/archive";
+import { hasStatus } from "../../api/errors";
 import { baseName, headObject, privateLink, type ObjectRef } from "../../api/objects";
 import { get, v1 } from "../../api/rest";
 import { liveSession } from "../../api/session";
@@ -15,11 +16,14 @@ function follow(link: Promise<string>, attributes: Partial<HTMLAnchorElement>) {
   );
 }
 
-/** A browser does not say why a download failed, so an archived object is reported here. */
+/** A browser does not say why a download failed, so a missing or archived object is reported here. */
 async function downloadLink(ref: ObjectRef) {
   const stub = await headObject(ref)
     .then((headers) => stubOf(ref, headers))
-    .catch(() => undefined); // the download may still work
+    .catch((error) => {
+      if (hasStatus(error, 404)) throw new Error(`“${baseName(ref.key)}” no longer exists.`);
+      return undefined; // the download may still work
+    });
   if (stub) throw new Error(`“${baseName(ref.key)}” is archived. Restore it first.`);
   return privateLink(ref);
 }

@@ -82,6 +82,7 @@ function outageOf(cluster: Cluster, outAfterMs?: number): (Warning & { explains:
     explains: (note) =>
       ofAbsentNode.test(note) ||
       ofLostDisk.test(note) ||
+      (note.startsWith("the link from") && absent.some(({ id }) => note.includes(`(node ${id}) is broken`))) ||
       (holdsData && (consequence.test(note) || (!!effect && /more like these/.test(note)))),
   };
 }

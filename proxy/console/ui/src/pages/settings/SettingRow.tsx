@@ -16,6 +16,8 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
   const [draft, setDraft] = useState<string>();
   const [error, setError] = useState("");
   const { name } = setting;
+  const own = setting.set && !setting.inherited;
+  const changeable = may("ChangeConfig") && !setting.locked;
   const edited = draft !== undefined && draft !== setting.value;
 
   async function save(value: string | null) {
@@ -40,7 +42,7 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
   const control = {
     id,
     value: draft ?? setting.value,
-    disabled: !may("ChangeConfig"),
+    disabled: !changeable,
     "aria-describedby": id + "-help",
     "aria-invalid": !!error,
   };
@@ -58,7 +60,8 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
           <label for={id} class="mono strong name">
             {name}
           </label>
-          {setting.set && <Badge tone="info">Changed</Badge>}
+          {own && <Badge tone="info">Changed</Badge>}
+          {setting.inherited && <Badge>From the cluster</Badge>}
           {setting.at_start && <Badge>Needs a restart</Badge>}
         </div>
         <p id={id + "-help"} class="muted small">
@@ -86,7 +89,7 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
               Save
             </Button>
           )}
-          {!edited && setting.set && may("ChangeConfig") && (
+          {!edited && own && changeable && (
             <IconButton
               icon={Undo2}
               label={ofNode ? "Use the cluster's value" : "Reset to the default"}

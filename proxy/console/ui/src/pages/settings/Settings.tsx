@@ -20,13 +20,17 @@ export function Settings() {
   const map = useQuery("map", (signal) => get<Schema["Map"]>(v1`/cluster/map`, signal));
   const matches = (s: Setting) =>
     (!node || s.scope === "node") &&
-    (!onlyChanged || s.set) &&
+    (!onlyChanged || (s.set && !s.inherited)) &&
     `${s.name} ${s.description}`.toLowerCase().includes(search.trim().toLowerCase());
   return (
     <>
       <PageHeader
         title="Settings"
-        about={node ? "A value that is set on a node overrides the cluster's value." : "A change reaches all nodes at once."}
+        about={
+          node
+            ? "A value that is set on a node overrides the cluster's value."
+            : "A change applies to each node that has no value of its own."
+        }
       />
       <div class="row wrap toolbar">
         <SearchBox label="Search settings" value={search} onInput={setSearch} />
