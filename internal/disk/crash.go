@@ -46,6 +46,7 @@ func (m *Mem) survivor(mode CrashMode, rng *rand.Rand) *Mem {
 		disk: &Mem{options: m.options, pool: m.pool, crashes: m.crashes + 1},
 	}
 	if mode == KeepAll {
+		s.disk.numbered.Store(m.numbered.Load())
 		s.disk.root = s.exact(m.root)
 		for _, op := range m.journal {
 			for i, set := range op.sets[:op.n] {

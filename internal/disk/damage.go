@@ -72,7 +72,7 @@ func (m *Mem) Truncate(name string, size int64) error {
 		n.log = append(slices.Clone(n.log), change{kind: changeTruncate, fate: synced, off: size, shrinks: size < n.now.size})
 		n.now.truncate(m.pool, size)
 		if len(n.log) == 1 {
-			n.sync(m.pool)
+			n.sync(m.pool, 0)
 		}
 		return nil
 	})

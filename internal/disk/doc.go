@@ -23,7 +23,8 @@
 //
 //   - Data and the size of a file survive once its Sync has returned nil. A name (creation, rename,
 //     removal, a new directory) survives once SyncDir of its directory has; a synced file without a
-//     synced name may be gone, and MkdirAll and Close sync nothing.
+//     synced name may be gone, and MkdirAll and Close sync nothing. A sync covers only the changes that came
+//     before it began, not those made while it waits, as it does in a Hook.
 //   - Of what was not synced any part may survive. A Mem tears by these rules: of each write any of its
 //     sectors; of two writes of a sector either, or neither; any size between; a truncation, a punch or a
 //     reservation whole or not at all, and nothing written later beyond a truncation that is lost; of

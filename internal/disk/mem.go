@@ -28,10 +28,11 @@ type Options struct {
 // (the namespace, Crash, Clone) sees the whole disk at one moment.
 type Mem struct {
 	Gate
-	options Options
-	pool    *pagePool
-	used    atomic.Int64 // pages allocated to nodes that have a name or a handle
-	locks   fileLocks
+	options  Options
+	pool     *pagePool
+	used     atomic.Int64 // pages allocated to nodes that have a name or a handle
+	locks    fileLocks
+	numbered atomic.Int64 // numbers the changes of files and directories, so that a sync can tell which came before it
 
 	mu      sync.RWMutex
 	crashed bool
@@ -109,7 +110,7 @@ func (m *Mem) parent(name string) (*node, string, error) {
 // change does a change of the namespace: look-ups see it at once. New names count before old ones go,
 // so that a node that is renamed is never without one. m.mu is held alone.
 func (m *Mem) change(sets ...entrySet) {
-	op := journalOp{n: len(sets)}
+	op := journalOp{n: len(sets), number: m.numbered.Add(1)}
 	copy(op.sets[:], sets)
 	for _, s := range sets {
 		if s.to != nil {
@@ -298,18 +299,24 @@ func (m *Mem) MkdirAll(dir string) error {
 	})
 }
 
-func (m *Mem) SyncDir(dir string) error {
-	return m.locked(Op{Kind: OpSyncDir, Name: dir}, func() error {
-		n, err := m.lookup(dir)
-		if err != nil {
-			return err
-		}
-		if !n.isDir {
-			return syscall.ENOTDIR
-		}
-		m.journal = syncDir(m.journal, n)
-		return nil
-	})
+func (m *Mem) SyncDir(dir string) error { return m.BeginSyncDir(dir)() }
+
+// BeginSyncDir is described at the function of that name.
+func (m *Mem) BeginSyncDir(dir string) (finish func() error) {
+	last := m.numbered.Load()
+	return func() error {
+		return m.locked(Op{Kind: OpSyncDir, Name: dir}, func() error {
+			n, err := m.lookup(dir)
+			if err != nil {
+				return err
+			}
+			if !n.isDir {
+				return syscall.ENOTDIR
+			}
+			m.journal = syncDir(m.journal, n, last)
+			return nil
+		})
+	}
 }
 
 func (m *Mem) List(dir string) (names []string, err error) {

@@ -122,8 +122,14 @@ func (f *memFile) write(off, size int64, bufs [][]byte) error {
 	}
 	n.now.write(f.disk.pool, off, bufs...)
 	touched := n.now.pages.runs(pageFloor(off), pageCeil(off+size))
-	n.log = append(n.log, change{kind: changeWrite, off: off, size: size, pages: touched})
+	f.log(change{kind: changeWrite, off: off, size: size, pages: touched})
 	return nil
+}
+
+// log notes a change that is not durable yet. node.mu is held.
+func (f *memFile) log(ch change) {
+	ch.number = f.disk.numbered.Add(1)
+	f.node.log = append(f.node.log, ch)
 }
 
 // reserve takes space for the pages of a range that have none. node.mu is held.
@@ -176,30 +182,36 @@ func (f *memFile) FailSync() {
 	f.node.failSync()
 }
 
-func (f *memFile) Sync() error {
-	return f.alter(Op{Kind: OpSync, Name: f.name}, func(n *node) error {
-		n.sync(f.disk.pool)
-		return nil
-	})
+func (f *memFile) Sync() error { return f.BeginSync()() }
+
+// BeginSync is described at the function of that name.
+func (f *memFile) BeginSync() (finish func() error) {
+	last := f.disk.numbered.Load()
+	return func() error {
+		return f.alter(Op{Kind: OpSync, Name: f.name}, func(n *node) error {
+			n.sync(f.disk.pool, last)
+			return nil
+		})
+	}
 }
 
 func (f *memFile) Truncate(size int64) error {
 	return f.alter(Op{Kind: OpTruncate, Name: f.name, Off: size}, func(n *node) error {
-		n.log = append(n.log, change{kind: changeTruncate, off: size, shrinks: size < n.now.size})
+		f.log(change{kind: changeTruncate, off: size, shrinks: size < n.now.size})
 		n.now.truncate(f.disk.pool, size)
 		return nil
 	})
 }
 
 func (f *memFile) Preallocate(off, size int64) error {
-	return f.alter(Op{Kind: OpPreallocate, Name: f.name, Off: off, Len: size}, func(n *node) error {
+	return f.alter(Op{Kind: OpPreallocate, Name: f.name, Off: off, Len: size}, func(*node) error {
 		if size == 0 {
 			return nil
 		}
 		if err := f.reserve(off, size); err != nil {
 			return err
 		}
-		n.log = append(n.log, change{kind: changeReserve, off: off, size: size})
+		f.log(change{kind: changeReserve, off: off, size: size})
 		return nil
 	})
 }
@@ -209,7 +221,7 @@ func (f *memFile) Punch(off, size int64) error {
 		if size == 0 {
 			return nil
 		}
-		n.log = append(n.log, change{kind: changePunch, off: off, size: size})
+		f.log(change{kind: changePunch, off: off, size: size})
 		n.now.zero(f.disk.pool, off, off+size)
 		return nil
 	})

@@ -42,3 +42,20 @@ func Lock(fsys FS, name string) (io.Closer, error) {
 
 // Lock locks a file against other processes, as vfs.FS.Lock does.
 func (osFS) Lock(name string) (io.Closer, error) { return vfs.Default.Lock(name) }
+
+// BeginSync splits a file's Sync for a caller that lets it take time. On a memory disk, finish makes only those changes
+// durable that came before BeginSync, as a real sync promises no more.
+func BeginSync(f File) (finish func() error) {
+	if split, ok := f.(interface{ BeginSync() func() error }); ok {
+		return split.BeginSync()
+	}
+	return f.Sync
+}
+
+// BeginSyncDir is BeginSync for a directory.
+func BeginSyncDir(fsys FS, dir string) (finish func() error) {
+	if split, ok := fsys.(interface{ BeginSyncDir(string) func() error }); ok {
+		return split.BeginSyncDir(dir)
+	}
+	return func() error { return fsys.SyncDir(dir) }
+}

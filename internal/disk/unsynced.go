@@ -53,6 +53,7 @@ const (
 
 // change is one modification of a file.
 type change struct {
+	number  int64 // see Mem.numbered
 	kind    changeKind
 	fate    fate
 	shrinks bool  // changeTruncate: the size before was larger
@@ -78,10 +79,10 @@ func (ch *change) redo(pool *pagePool, c *content) {
 	}
 }
 
-// sync makes all that can be so durable. n.mu is held.
-func (n *node) sync(pool *pagePool) {
+// sync makes the changes up to a number durable, except dropped ones. n.mu is held.
+func (n *node) sync(pool *pagePool, last int64) {
 	for i := range n.log {
-		if n.log[i].fate == unsynced {
+		if n.log[i].fate == unsynced && n.log[i].number <= last {
 			n.log[i].fate = synced
 		}
 	}
@@ -110,8 +111,9 @@ func (n *node) failSync() {
 // journalOp is one change of the namespace: entries that change together. Each sets a name of a
 // directory to a node, or removes it (nil).
 type journalOp struct {
-	sets [2]entrySet
-	n    int
+	sets   [2]entrySet
+	n      int
+	number int64 // see Mem.numbered
 }
 
 type entrySet struct {
@@ -139,13 +141,13 @@ func (op *journalOp) redo() {
 	}
 }
 
-// syncDir makes the operations on dir durable, and those on other directories that came before one that
+// syncDir makes the operations on dir up to a number durable, and those on other directories that came before one that
 // belongs to both. It gives the journal that is left.
-func syncDir(journal []journalOp, dir *node) []journalOp {
+func syncDir(journal []journalOp, dir *node, last int64) []journalOp {
 	dirs := map[*node]bool{dir: true}
 	wanted := make([]bool, len(journal))
 	for i := len(journal) - 1; i >= 0; i-- {
-		if op := &journal[i]; op.touches(dirs) {
+		if op := &journal[i]; op.number <= last && op.touches(dirs) {
 			wanted[i] = true
 			for _, s := range op.sets[:op.n] {
 				dirs[s.dir] = true

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -74,6 +75,9 @@ func TestCrashOfABusyStore(t *testing.T) {
 	moments := make(chan struct{}, 1)
 	var skip atomic.Int64
 	mem.SetHook(func(op disk.Op) error {
+		if op.Kind == disk.OpSync || op.Kind == disk.OpSyncDir {
+			runtime.Gosched() // others write meanwhile, and this sync does not cover that
+		}
 		if op.Kind.Changes() && skip.Add(-1) == 0 {
 			moments <- struct{}{}
 		}

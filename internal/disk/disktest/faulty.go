@@ -73,10 +73,11 @@ func (f *Faulty) MkdirAll(dir string) error {
 }
 
 func (f *Faulty) SyncDir(dir string) error {
+	finish := disk.BeginSyncDir(f.inner, dir)
 	if err := f.Before(disk.Op{Kind: disk.OpSyncDir, Name: dir}); err != nil {
 		return pathError(disk.OpSyncDir, dir, err)
 	}
-	return f.inner.SyncDir(dir)
+	return finish()
 }
 
 func (f *Faulty) Stat(name string) (int64, error) {
@@ -157,9 +158,10 @@ func (f *faultyFile) write(bufs [][]byte, size int, off int64) (int, error) {
 }
 
 func (f *faultyFile) Sync() error {
+	finish := disk.BeginSync(f.File)
 	err := f.before(disk.Op{Kind: disk.OpSync})
 	if err == nil {
-		return f.File.Sync()
+		return finish()
 	}
 	f.FailSync()
 	return err

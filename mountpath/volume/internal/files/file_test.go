@@ -331,3 +331,19 @@ func TestTableStaysWhileTheFileIsSealed(t *testing.T) {
 		t.Error("a closed file still has a table")
 	}
 }
+
+func TestRecordThatIsAppendedDuringASyncNeedsAnother(t *testing.T) {
+	forEachClass(t, func(_ *testing.T, r *rig) {
+		first := r.append()
+		var second Span
+		r.mem.SetHook(func(op disk.Op) error {
+			if op.Kind == disk.OpSync && second.To == 0 {
+				second = r.append()
+			}
+			return nil
+		})
+		r.must(r.SyncTo(first.To))
+		r.must(r.SyncTo(second.To))
+		r.durableRecord(second)
+	})
+}
