@@ -67,7 +67,7 @@ func (e *Evener) Plan(ctx context.Context, a *Arrangement, m *cmap.Map, counts u
 			t.Counts = append(t.Counts, balance.Count{Copies: copies, Allowed: m.Allowance(e.Self, copies, len(paths))})
 		}
 	}
-	return e.plan(a, m, t, len(shares.Percent) > 0)
+	return e.plan(a, m, t, shares)
 }
 
 // Begin pins the slots of a set in its first life, and does nothing in any other. No store may have been opened: nothing
@@ -88,7 +88,8 @@ func (e *Evener) Begin(ctx context.Context, m *cmap.Map) error {
 
 // plan completes t with the slots. Until the map settles, only slots that are on their way anyway change their order.
 // The others can wait unless it is urgent, but a backfill that does not fit on its disk would keep the map from settling.
-func (e *Evener) plan(a *Arrangement, m *cmap.Map, t *balance.Target, urgent bool) Pinning {
+func (e *Evener) plan(a *Arrangement, m *cmap.Map, t *balance.Target, shares Shares) Pinning {
+	urgent := len(shares.Percent) > 0
 	most, astray, changes := t.Counts[len(t.Counts)-1].Copies, a.Astray(), Pinning{}
 	var slots []ais.Slot
 	for i := range ais.Slots {
@@ -102,9 +103,10 @@ func (e *Evener) plan(a *Arrangement, m *cmap.Map, t *balance.Target, urgent boo
 		}
 		missed := slices.ContainsFunc(a.Missed, func(loss Missed) bool { return loss.Slots.Has(slot) })
 		now, cheap := a.LayoutOf(slot), settled >= most || astray.Has(slot) || missed
+		_, heavy := slices.BinarySearch(shares.Heavy, slot)
 		slots = append(slots, slot)
 		t.Slots = append(t.Slots, balance.Slot{Rank: rank, Order: a.Aim.Order(slot), Now: slices.Index(a.Aim.Members, now.Members[now.Order(slot)[0]]),
-			Cheap: cheap, Fixed: !cheap && !urgent && m.Settled() != m.Version()})
+			Cheap: cheap, Fixed: heavy || !cheap && !urgent && m.Settled() != m.Version()})
 	}
 	changed := t.Even()
 	if len(changed) == 0 {

@@ -240,3 +240,19 @@ func TestOnlyANewSetIsPinnedWithoutAMove(t *testing.T) {
 		}
 	}
 }
+
+func TestHeavySlotStaysOnItsFullDisk(t *testing.T) {
+	ctx, s := t.Context(), mustOpen(t, options(sizes{newDisk(t)}, "/a1", "/b2", "/c3"))
+	m, err := cmap.New(1).Join(cmap.Node{ID: 1, Roles: ais.RoleTarget, Weight: 1, Seat: 1})
+	must(t, err)
+	full := s.Paths()[0]
+	heavy := ais.Slot(slices.Index(homes(s), full.ID))
+	s.SetShares(Shares{Percent: map[string]int{full.Filesystem(): 0}, Heavy: []ais.Slot{heavy}})
+	e := &Evener{Set: s, Self: 1, Reserve: tenth}
+	must(t, s.Pin(ctx, s.Arrangement(), e.Plan(ctx, s.Arrangement(), m, 1<<1)))
+	for slot := range allSlots().All() {
+		if stays := s.Arrangement().Aim.Position(slot, full.ID) == 0; stays != (slot == heavy) {
+			t.Fatalf("slot %d stays: %v; only %d should", slot, stays, heavy)
+		}
+	}
+}

@@ -1,18 +1,25 @@
 package mountpath
 
-import "maps"
+import (
+	"maps"
+	"slices"
+
+	"github.com/ais/ais"
+)
 
 // Shares tells the Evener which filesystems are to hold fewer slots than their sizes call for.
 type Shares struct {
 	// Percent is by Path.Filesystem. A missing one has 100.
 	Percent map[string]int
+	// Heavy are the slots that stay where they are, because they would fill another filesystem too. They are in order.
+	Heavy []ais.Slot
 	// Unknown leaves all pins as they are.
 	Unknown bool
 }
 
 // Equal reports whether both say the same.
 func (s Shares) Equal(other Shares) bool {
-	return s.Unknown == other.Unknown && maps.Equal(s.Percent, other.Percent)
+	return s.Unknown == other.Unknown && maps.Equal(s.Percent, other.Percent) && slices.Equal(s.Heavy, other.Heavy)
 }
 
 // Of returns the percent of a filesystem.

@@ -18,6 +18,16 @@ func (t *Target) SlotSizes() (all []tolerance.SlotSize, err error) {
 	return all, nil
 }
 
+// SlotBytes returns the replicated bytes of each slot that has any in one of the target's stores.
+func (t *Target) SlotBytes(st *volume.Store) (map[ais.Slot]int64, error) {
+	sizes, err := t.slotSizesOf(st)
+	bytes := map[ais.Slot]int64{}
+	for _, size := range sizes {
+		bytes[ais.Slot(size.Slot)] += size.Bytes
+	}
+	return bytes, err
+}
+
 // slotSizesOf measures one store. The index does not say in which slots the erasure-coded bytes of a bucket are, so each
 // slot is taken to have the same proportion of them.
 func (t *Target) slotSizesOf(st *volume.Store) (sizes []tolerance.SlotSize, err error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
@@ -22,7 +23,7 @@ type slotSpace struct {
 	reserve float64
 	room    float64 // for slots, including those that it has
 	live    float64
-	foreign bool // other programs use a good part of it
+	foreign bool // other programs or heavy slots use a good part of it
 }
 
 func (f *slotSpace) add(other slotSpace) {
@@ -63,15 +64,22 @@ func planShares(all map[string]slotSpace, before map[string]int) mountpath.Share
 	return mountpath.Shares{Percent: after}
 }
 
-// RelieveCrowdedDisks has the resilver move slots from a disk that another program fills, and back when it has room.
+// RelieveCrowdedDisks has the resilver move slots from a disk that another program or a large object fills, and
+// back when it has room.
 func (s *Service) RelieveCrowdedDisks(ctx context.Context, t *target.Target) error {
+	heavy := heavySlots{}
 	for checks := 0; flow.Poll(ctx, time.Second); {
 		all, measured := s.slotSpaces(t)
 		if !measured {
 			continue
 		}
+		fixed, err := heavy.setApart(all, func(filesystem string) (map[ais.Slot]int64, error) { return s.slotBytes(t, filesystem) })
+		if err != nil {
+			continue // its store has stopped, and has said why
+		}
 		before := s.Disks.Shares()
 		after := planShares(all, before.Percent)
+		after.Heavy = fixed
 		s.cramped.Store(after.Unknown && !s.movesSlots(t))
 		if after.Equal(before) {
 			checks = 0
@@ -131,7 +139,7 @@ func (s *Service) logShares(before, after map[string]int) {
 		percent, crowded := after[p.Filesystem()]
 		switch {
 		case crowded && (!wasCrowded || percent != old):
-			s.Log.Warn("another program fills a mountpath: the node's other disks take its slots", "mountpath", p.Dir, "kept_percent", percent)
+			s.Log.Warn("a large object or another program fills a mountpath: the node's other disks take its slots", "mountpath", p.Dir, "kept_percent", percent)
 		case wasCrowded && !crowded:
 			s.Log.Info("a mountpath has room for its slots again", "mountpath", p.Dir)
 		}
