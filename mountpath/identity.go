@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"math/bits"
 	"slices"
 
 	"github.com/ais/ais"
@@ -122,6 +123,9 @@ func decodeIdentity(b []byte) (*identity, error) {
 	if err := json.Unmarshal(b, &head); err != nil {
 		return nil, ais.Errorf(ais.Corrupt, "identity is not readable: %w", err)
 	}
+	if head.Format > formatVersion && hasFlippedFormat(b, head.Format) {
+		return nil, ais.Errorf(ais.Corrupt, "identity has a damaged format number")
+	}
 	if head.Format > formatVersion {
 		return nil, ais.Errorf(ais.Invalid, "identity has format %d, this ais supports up to %d: a newer ais wrote it", head.Format, formatVersion)
 	}
@@ -142,6 +146,20 @@ func decodeIdentity(b []byte) (*identity, error) {
 		return nil, ais.Errorf(ais.Corrupt, "identity does not match its checksum %s: it was damaged or edited", id.Checksum)
 	}
 	return &id, nil
+}
+
+// hasFlippedFormat reports whether a file is intact except for one bit of its format number.
+func hasFlippedFormat(b []byte, format int) bool {
+	field := func(n int) []byte { return fmt.Appendf(nil, `"format": %d,`, n) }
+	for known := 1; known <= formatVersion; known++ {
+		if bits.OnesCount(uint(format^known)) != 1 || !bytes.Contains(b, field(format)) {
+			continue
+		}
+		if _, err := decodeIdentity(bytes.Replace(b, field(format), field(known), 1)); err == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // check holds an identity to what every one keeps to.

@@ -211,10 +211,11 @@ func (op *opening) read(f *finding) error {
 		return nil
 	}
 	b, err := op.FS.ReadFile(identityName(f.dir))
-	if err != nil {
-		return err
+	if err == nil {
+		f.identity, err = decodeIdentity(b)
 	}
-	if f.identity, err = decodeIdentity(b); err == nil && f.identity.Mountpath == 0 {
+	f.damaged = isDamage(err)
+	if err == nil && f.identity.Mountpath == 0 {
 		err = ais.Errorf(ais.Corrupt, "identity names no mountpath")
 	}
 	return err

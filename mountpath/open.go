@@ -148,6 +148,11 @@ func (op *opening) findAll(ctx context.Context) (*identity, []*finding, error) {
 	case damage != nil:
 		op.Logger.Error("the target's mountpath record is damaged", "err", damage)
 	}
+	for _, f := range found {
+		if f.damaged {
+			op.inferIdentity(ctx, f, record, found)
+		}
+	}
 	return record, found, nil
 }
 

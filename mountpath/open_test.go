@@ -218,6 +218,7 @@ func TestRefusals(t *testing.T) {
 	t.Run("damaged", func(t *testing.T) {
 		m := newDisk(t)
 		mustOpen(t, options(m, "/d1"))
+		putVolume(t, m, "/d1") // whose header does not say whose it is
 		if err := m.Corrupt("/d1/.ais/identity", 60, 1); err != nil {
 			t.Fatal(err)
 		}

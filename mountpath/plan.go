@@ -16,6 +16,7 @@ type finding struct {
 	named    bool      // by whoever starts the target; else a member was seen there last
 	identity *identity // nil: none there
 	err      error     // it could not be read
+	damaged  bool      // err is damage to the identity file
 	held     error     // another process has its lock
 	volumes  bool      // there are volume files
 	weight   uint32    // what a new member here would weigh

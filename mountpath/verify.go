@@ -21,10 +21,16 @@ func (p *Path) Verify() error {
 	if errors.Is(err, fs.ErrNotExist) { // on FUSE, an open can miss a file that a rename is replacing
 		b, err = p.probeFS.ReadFile(identityName(p.Dir))
 	}
-	if err != nil {
-		return err
+	var id *identity
+	if err == nil {
+		id, err = decodeIdentity(b)
 	}
-	id, err := decodeIdentity(b)
+	if isDamage(err) && p.Err() == nil {
+		// Its volumes say whose it is, and the next change or start writes the file again.
+		if h := newestHeader(p.probeFS, p.Dir); h != nil && h.Mountpath == p.ID {
+			return nil
+		}
+	}
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
@@ -95,6 +96,28 @@ func TestBadSectorInTheDirectoryOfASoleNode(t *testing.T) {
 			if err != nil || after.Node != before.Node || after.Cluster != before.Cluster || after.Epoch <= before.Epoch {
 				t.Errorf("%s, %s: got %+v, %v, want a later start of %+v", roles, c.file, after, err, before)
 			}
+		}
+	}
+}
+
+func TestFlippedIDInTheRecordOfASoleNode(t *testing.T) {
+	cfg := testConfig(t, t.TempDir())
+	if err := startAndStop(t, cfg, nil); err != nil {
+		t.Fatal(err)
+	}
+	want := storedRecord(t, cfg)
+	name := filepath.Join(cfg.Dir, "node.json")
+	for id, flipped := range map[fmt.Stringer]fmt.Stringer{want.Node: want.Node ^ 1<<21, want.Cluster: want.Cluster ^ 1} {
+		text, err := os.ReadFile(name)
+		if err != nil || !strings.Contains(string(text), id.String()) {
+			t.Fatalf("got %q and %v, want %s in it", text, err, id)
+		}
+		if err := os.WriteFile(name, []byte(strings.Replace(string(text), id.String(), flipped.String(), 1)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		err = startAndStop(t, cfg, nil)
+		if got := storedRecord(t, cfg); err != nil || got.Node != want.Node || got.Cluster != want.Cluster {
+			t.Fatalf("got %+v and %v, want the ids of %+v", got, err, want)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math/bits"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -65,11 +66,35 @@ func (d *Dir) setAsideIfDamaged(base string, readErr error) error {
 // directory for a new one.
 func (d *Dir) loadRecord() (err error) {
 	d.Record, err = ReadRecord(d.Machine.FS, d.Path)
+	if err == nil {
+		err = d.checkRecordIDs()
+	}
 	if !damaged(err) {
 		return err
 	}
+	d.Record = Record{}
 	d.recordDamage = err
 	return nil
+}
+
+// checkRecordIDs finds a flipped bit in the record's ids. Ids are random, so one that differs from the certificate's in
+// a single digit is not that of another node or cluster. The certificate's signature shows that it is the intact one.
+func (d *Dir) checkRecordIDs() error {
+	id, err := d.LoadIdentity()
+	if err != nil {
+		return nil // the start replaces it
+	}
+	self, err := id.Peer()
+	if err == nil && (differInOneDigit(uint64(d.Record.Node), uint64(self.Node)) || differInOneDigit(uint64(d.Record.Cluster), uint64(self.Cluster))) {
+		return ais.Errorf(ais.Corrupt, "%s names node %s of cluster %s, but the certificate names node %s of cluster %s",
+			filepath.Join(d.Path, recordBase), d.Record.Node, d.Record.Cluster, self.Node, self.Cluster)
+	}
+	return nil
+}
+
+func differInOneDigit(a, b uint64) bool {
+	difference := a ^ b
+	return a != 0 && difference != 0 && difference>>(bits.TrailingZeros64(difference)/4*4) < 16
 }
 
 // identifyAfterDamage completes a damaged record. A node without mountpaths has its id in its certificate, and its epoch

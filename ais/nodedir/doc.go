@@ -4,7 +4,8 @@
 //	lock                    held for as long as the process uses the directory
 //	node.json               the node's ids, its epoch and its peers (Record)
 //	secret, secret.before   a cluster secret that was generated or that an earlier release stored, and those that it replaced
-//	secret.fingerprint      otherwise, JSON: what tells the configured secret from others
+//	secret*.spare           a checksummed copy of each of those
+//	secret.fingerprint      without them, JSON: what tells the configured secret from others
 //	root-key                the generated root key, if no terminal could show it
 //	control/                the control log (package raftlog)
 //	tls/                    the node's key and certificates (package clusterca)

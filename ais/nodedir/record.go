@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
+	"math/bits"
 	"path/filepath"
 
 	"github.com/ais/ais"
@@ -53,10 +54,23 @@ func ReadRecord(fsys disk.FS, dir string) (Record, error) {
 	var r Record
 	decoder := json.NewDecoder(bytes.NewReader(b))
 	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&r); err != nil || r.Format != recordFormat || r.Node == 0 {
+	err = decoder.Decode(&r)
+	if err == nil && r.Format == recordFormat && r.Node != 0 {
+		return r, nil
+	}
+	if isLaterRecord(b) {
 		return Record{}, ais.Errorf(ais.Invalid, "%s has an unknown format; run the release that wrote it, or empty the file to have it rebuilt: %.200q", name, b)
 	}
-	return r, nil
+	return Record{}, ais.Errorf(ais.Corrupt, "%s is not readable: %.200q", name, b)
+}
+
+// isLaterRecord tells the record of a later release from a damaged one. The file has no checksum, so a release that adds
+// a field must use a format that no flipped bit can produce: 2, 4, 6 and so on.
+func isLaterRecord(b []byte) bool {
+	var head struct {
+		Format uint `json:"format"`
+	}
+	return json.Unmarshal(b, &head) == nil && bits.OnesCount(head.Format^recordFormat) > 1
 }
 
 // Save writes the record.

@@ -23,6 +23,9 @@ const (
 // cluster generates one. A configured secret is stored only in place of one that the directory holds already.
 // With the secret known, it completes a restore from a sealed copy.
 func (d *Dir) OpenSecret() error {
+	if err := d.restoreFromSpares(); err != nil {
+		return err
+	}
 	stored, err := d.readSecretFile(secretBase)
 	if damaged(err) && strings.TrimSpace(d.Secret) == "" {
 		return ais.Errorf(ais.Corrupt, "%w; set AIS_CLUSTER_SECRET or AIS_CLUSTER_SECRET_FILE, or replace the file with DIR/%s of another node", err, secretBase)
@@ -54,6 +57,9 @@ func (d *Dir) OpenSecret() error {
 		if err := d.writeSecretFile(secretBase, secret); err != nil {
 			return err
 		}
+	}
+	if err := d.keepSpares(); err != nil {
+		return err
 	}
 	d.secret = secret
 	return d.restoreSecrets(generated)
