@@ -1219,13 +1219,14 @@ paths:
         `force`, `detach` is also refused if a bucket would then survive no disk failure. `enable` returns a disabled
         or lost disk to service. `pool` puts an enabled disk into the main or capacity pool, and its data moves in the
         background. That is refused (412) for the last main disk of a node, and without `force` if the main pool
-        would be too small for the node's replicas. Any node accepts the request. Requires `ais-admin:ManageDisks`.
+        would be too small for the node's replicas. `accept-loss` serves the keys again that damage to a disk has put in
+        doubt, and is refused (412) if there are none. Any node accepts the request. Requires `ais-admin:ManageDisks`.
       parameters:
         - {$ref: "#/components/parameters/node"}
         - name: verb
           in: path
           required: true
-          schema: {type: string, enum: [attach, detach, disable, enable, pool]}
+          schema: {type: string, enum: [attach, detach, disable, enable, pool, accept-loss]}
         - {$ref: "#/components/parameters/dryRun"}
       requestBody:
         required: true
@@ -3712,6 +3713,7 @@ components:
         failed: {type: integer, format: int64, description: Leaving slots whose move failed and will be retried.}
         missed: {type: integer, format: int64, description: Slots and shards of a disk that is out of service that are not restored yet.}
         missed_shards: {type: integer, format: int64, description: The shards among them. A missing shard counts for every disk that may have held it.}
+        doubted: {type: integer, format: int64, description: "Slots in which damage may have hidden keys, until they are restored or the loss is accepted."}
         inspection: {$ref: "#/components/schemas/Inspection"}
         full: {type: boolean, description: Writes are refused for lack of space.}
         slow: {type: boolean, description: "The disk serves, but reads use other copies where they can."}

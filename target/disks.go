@@ -48,6 +48,9 @@ func (d Disks) Forget(ctx context.Context, id ais.MountpathID) error {
 	return d.set.Forget(ctx, id)
 }
 
+// AcceptLoss accepts that the keys which damage to a mountpath has hidden are gone, unless another disk or node has them.
+func (d Disks) AcceptLoss(id ais.MountpathID) error { return d.set.AcceptLoss(id) }
+
 // Fail takes a mountpath out of service at once, and ends all waits for it, also if its disk never answers.
 func (d Disks) Fail(id ais.MountpathID, reason error) { d.set.Fail(id, reason) }
 

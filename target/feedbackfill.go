@@ -73,7 +73,7 @@ func (f Feed) neighborRows(ctx context.Context, h *homed, lacks *ais.SlotSet, q 
 			return nil, ais.Errorf(ais.Unavailable, "change feed: node %s: %w", n.ID, errs[i])
 		}
 	}
-	if err := t.listable(h, lacks, t.opt.Copies(q.Bucket), replies, cmp.Or(errs...)); err != nil {
+	if err := t.listable(h, lacks, q.Bucket, "", replies, cmp.Or(errs...)); err != nil {
 		return nil, err
 	}
 	own, err := f.Rows(ctx, q) // last, because listable counts this target as a witness of what it has backfilled by now

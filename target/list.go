@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/listmerge"
 	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/neighbor"
 	"github.com/ais/ais/target/replica"
 )
@@ -307,17 +308,26 @@ func sameWords(a, b []rawReply) bool {
 
 // listable is nil if every group of every slot that is not whole here has had a witness. What was found once holds as
 // long as the others say the same.
-func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []rawReply, last error) error {
+func (t *Target) listable(h *homed, lacks *ais.SlotSet, bucket ais.BucketID, prefix string, replies []rawReply, last error) error {
+	copies := t.opt.Copies(bucket)
 	h.mu.Lock()
 	said := h.said[copies]
 	h.mu.Unlock()
 	if said != nil && sameWords(said, replies) {
 		return nil
 	}
+	forAllKeys := true
 	for slot := range lacks.All() {
 		st := t.slots.At(slot).Tenure(copies).Standing()
+		view := t.disks.View(slot, copies)
+		ownWords := neighbor.OwnWords
+		affects := func(d diskset.Doubter) bool { return d.Under(slot, bucket, prefix) }
+		if view.Doubted && !slices.ContainsFunc(view.Doubters(), affects) {
+			ownWords = neighbor.UndoubtedWords
+			forAllKeys = false
+		}
 		inquiry := replica.NewInquiry(st)
-		inquiry.Answer(t.opt.Self, neighbor.OwnWords(t.disks.View(slot, copies), st, t.opt.Self))
+		inquiry.Answer(t.opt.Self, ownWords(view, st, t.opt.Self))
 		for _, r := range replies {
 			if r.list == nil || inquiry.Final() {
 				continue
@@ -343,6 +353,9 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []ra
 			}
 			return ais.Errorf(ais.Unavailable, "slot %d cannot be listed: %w", slot, last)
 		}
+	}
+	if !forAllKeys {
+		return nil
 	}
 	kept := make([]rawReply, len(replies)) // of the words alone
 	for i, r := range replies {
@@ -383,7 +396,7 @@ func (t *Target) rawNames(ctx context.Context, h *homed, lacks *ais.SlotSet, q *
 			replies[i] = rawReply{id, list}
 		}
 	})
-	if err := t.listable(h, lacks, t.opt.Copies(q.Bucket), replies, last); err != nil {
+	if err := t.listable(h, lacks, q.Bucket, q.Prefix, replies, last); err != nil {
 		return nil, err
 	}
 	// Keys that only this target has were never acknowledged, or were deleted since its snapshot. Those that match only here may

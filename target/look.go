@@ -133,6 +133,9 @@ func (l *looking) gather(ctx context.Context) (err error) {
 	}
 	err = l.ask(ctx)
 	l.t.lookups.note(err)
+	if errors.Is(err, errCurrentHere) {
+		return err
+	}
 	if err != nil && l.o.newest && l.question.From.IsZero() && l.view != nil && l.currentHere(ctx) {
 		return errCurrentHere
 	}
@@ -281,12 +284,20 @@ func (l *looking) ask(ctx context.Context) error {
 	}
 	q, asked := neighbor.NewInquiry(l.view, l.st, self), map[ais.NodeID]bool{}
 	var last error
+	waived := false
 	for {
 		next := q.Next(asked)
 		switch {
 		case next != 0:
 		case l.t.serves(q.Inquiry, l.o.copies) && (l.whole >= 0 || !l.view.Outdated.Has(l.o.copies)): // only a whole copy can tell which outdated records are dead
+			if waived && !q.Witnessed() {
+				return l.checkDoubts()
+			}
 			return nil
+		case l.view.Doubted && !waived:
+			waived = true
+			q.Answer(self, neighbor.UndoubtedWords(l.view, l.st, self))
+			continue
 		case last == nil:
 			return neighbor.NoWitness(l.t.disks, l.t.opt.Self, l.o.s.ID())
 		default:

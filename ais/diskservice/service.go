@@ -101,6 +101,8 @@ func (s *Service) change(ctx context.Context, order *mountpathOrder) ([]api.Moun
 			err = t.Disks().Enable(ctx, p.ID, order.At)
 		case api.PoolMountpath:
 			err = s.setPool(ctx, t, p, order.MountpathChange)
+		case api.AcceptMountpathLoss:
+			err = t.Disks().AcceptLoss(p.ID)
 		case api.ForgetMountpath:
 			if order.Force || p.State().Readable() { // the latter is refused
 				err = t.Disks().Forget(ctx, p.ID)
@@ -143,7 +145,7 @@ func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath 
 		st := &stores[i]
 		m := api.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Pool: p.Pool().String(), Total: usage[i].Total, Free: usage[i].Free, Sharing: usage[i].Sharing,
 			Used: st.Stats.Live + st.Stats.Dead + st.Stats.Index, Reserved: st.Stats.Reserve,
-			Leaving: int64(st.Leaving), Waiting: int64(st.Waiting), Failed: int64(st.Failed), Missed: int64(st.Missed)}
+			Leaving: int64(st.Leaving), Waiting: int64(st.Waiting), Failed: int64(st.Failed), Missed: int64(st.Missed), Doubted: int64(st.Stats.Doubted)}
 		if shards := s.Sets.Folder(p.ID); shards != nil {
 			m.Used += shards.Bytes()
 			if p.State() == mountpath.Disabling || p.State() == mountpath.Detaching {

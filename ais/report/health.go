@@ -132,6 +132,7 @@ func storeProblems(m *target.MountStatus) (problems []string) {
 		}
 	}
 	note(m.Stats.Quarantined, "volumes are damaged and in quarantine")
+	note(m.Stats.Doubted, "slots have keys in doubt after damage")
 	note(m.Stats.Missing, "volumes are missing")
 	if m.Stats.Free < m.Stats.Reserve {
 		problems = append(problems, fmt.Sprintf("mountpath %s is full: %d bytes free, %d are kept in reserve; writes are refused", m.Path.Dir, m.Stats.Free, m.Stats.Reserve))

@@ -263,6 +263,8 @@ type Mountpath struct {
 	// The shards among Leaving and Missed. A missing shard counts for every disk that may have held it.
 	LeavingShards int64 `json:"leaving_shards,omitempty"`
 	MissedShards  int64 `json:"missed_shards,omitempty"`
+	// Doubted are the slots in which damage may have hidden keys, until they are restored or the loss is accepted.
+	Doubted int64 `json:"doubted,omitempty"`
 	// Inspection is nil where the mountpath does not serve.
 	Inspection *Inspection `json:"inspection,omitempty"`
 	// Slow: the disk serves, but reads use other copies where they can.

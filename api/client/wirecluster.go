@@ -38,6 +38,9 @@ const (
 	// PoolMountpath puts an enabled one into another pool.
 	PoolMountpath MountpathVerb = "pool"
 
+	// AcceptMountpathLoss serves the keys again that damage to one has put in doubt.
+	AcceptMountpathLoss MountpathVerb = "accept-loss"
+
 	// ForgetMountpath takes a lost one off the list. It goes by the route of nodes that are forgotten.
 	ForgetMountpath MountpathVerb = "forget"
 )

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"encoding/binary"
 	"errors"
 	"io/fs"
 	"maps"
@@ -275,6 +276,29 @@ func (f *Folder) ownHeader(h disk.File, v ais.VolumeID) (Header, error) {
 		err = ais.Errorf(ais.Corrupt, "its header identifies it as %s of cluster %s", header.Volume, header.Cluster)
 	}
 	return header, err
+}
+
+// inferHeader returns what the end of a file says about a header that is damaged.
+func (f *Folder) inferHeader(h disk.File, v ais.VolumeID) (_ Header, ok bool) {
+	if _, err := readHeader(h); err == nil {
+		return Header{}, false // it is intact, and that of another shard or cluster
+	}
+	size, err := h.Size()
+	tail := make([]byte, tailSize)
+	if err != nil || size < HeaderSize+Align+hashSize+tailSize {
+		return Header{}, false
+	}
+	if _, err := h.ReadAt(tail, size-tailSize); err != nil {
+		return Header{}, false
+	}
+	blocks := int64(binary.LittleEndian.Uint32(tail[8:]))
+	header := f.headerOf(v, size-HeaderSize-blocks*hashSize-tailSize)
+	if header.check() != nil || header.FileSize() != size {
+		return Header{}, false
+	}
+	table := make([]byte, size-header.end())
+	_, err = h.ReadAt(table, header.end())
+	return header, err == nil && header.checkTail(table) == nil
 }
 
 func readHeader(h disk.File) (Header, error) {

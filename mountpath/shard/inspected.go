@@ -17,6 +17,8 @@ const (
 	inspectedBase = "shards.inspected"
 	// parts is the number of equal ranges of ids. Ids are random, so each range has about as many shards.
 	parts = 256
+	// futureSlack leaves the times alone that a running inspection has taken from another node's clock.
+	futureSlack = time.Minute
 )
 
 // inspected records when the shards were verified. It keeps a time for each range of ids, so its size is fixed.
@@ -25,6 +27,16 @@ type inspected struct {
 	saving    sync.Mutex  // one write of the file at a time
 	// times is guarded by Folder.mu. Every shard of a range was verified or written at or after its time, in Unix milliseconds.
 	times [parts]int64
+}
+
+// lowerFutureTimes keeps a clock that was ahead from putting off the next inspection.
+func (x *inspected) lowerFutureTimes() {
+	limit := time.Now().Add(futureSlack).UnixMilli()
+	for i, at := range x.times {
+		if at > limit {
+			x.times[i] = time.Now().UnixMilli()
+		}
+	}
 }
 
 func partOf(v ais.VolumeID) int {
@@ -43,6 +55,7 @@ func (f *Folder) Inspection() (oldest, bytes int64) {
 	if f.index.count == 0 {
 		return 0, 0
 	}
+	f.inspected.lowerFutureTimes()
 	return slices.Min(f.inspected.times[:]), f.index.bytes
 }
 

@@ -61,6 +61,12 @@ func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, of
 	// The header may cost a seek. The checksums of a raw reader identify the bytes, so it needs only the size.
 	if !known.exact || verified && !open.checked.Load() {
 		header, err := f.ownHeader(patient, v)
+		if ais.IsKind(err, ais.Corrupt) && !errors.Is(err, fs.ErrClosed) {
+			if inferred, ok := f.inferHeader(patient, v); ok {
+				f.markDamaged(one) // it is rebuilt, and serves until then
+				header, err = inferred, nil
+			}
+		}
 		if err != nil {
 			return failure(ais.KindOf(err), err)
 		}

@@ -119,7 +119,10 @@ func TestFlippedBitsAreNeverServed(t *testing.T) {
 				t.Fatalf("a bit flipped at %d: %v, want Corrupt", at, err)
 			}
 		}
-		if at >= HeaderSize && served == 0 {
+		if at < HeaderSize && (served != len(body)/Align || !f.Damaged(v)) {
+			t.Errorf("a bit flipped at %d, in the header: %d blocks are served, damaged %v", at, served, f.Damaged(v))
+		}
+		if served == 0 {
 			t.Errorf("a bit flipped at %d: no other block is served", at)
 		}
 		if err := f.Verify(t.Context(), v, nil); !ais.IsKind(err, ais.Corrupt) || !f.Damaged(v) {

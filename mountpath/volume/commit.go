@@ -181,7 +181,7 @@ func (b *batch) applyOp(o *op) error {
 	default:
 		err = b.apply(&o.rec, &o.meta, o.payload, p, o.copies, o.writes)
 	}
-	o.file.row.LastUnix = b.s.opt.Now()
+	o.file.row.LastUnix = b.s.date()
 	o.file.indexed(o.at)
 	b.touch(o.file)
 	if o.stamped {

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/disk/disktime"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath/volume/format"
 	"github.com/ais/ais/mountpath/volume/internal/files"
 )
@@ -49,13 +50,14 @@ type file struct {
 	toldTo int64       // up to here the index told of all that lay here when the store was opened, and nothing lay behind; else 0
 	cut    atomic.Bool // the file was shorter than that
 
-	ending     atomic.Bool  // its lane is to close it
-	retryAt    atomic.Int64 // Unix nanoseconds before which it is not vacuumed again, after a failure
+	ending     atomic.Bool // its lane is to close it
+	rest       flow.Rest   // from vacuum, after a failure
 	retained   retainedTombs
 	tombsSince int64       // of a cold volume: counters.unshadowed when it was made, else -1
 	grouped    bool        // records are appended through the page cache, under the lock of data
 	size       int64       // of the file when it was opened, for volumes of a past life
-	unreadable atomic.Bool // its header is damaged: no record of it can be verified
+	unreadable atomic.Bool // its header and its first record are damaged: no record of it can be verified
+	inferred   bool        // its header was damaged when the store opened: see Store.inferHeader
 	ahead      bool        // a past life was still appending to it, with space reserved ahead
 
 	// row is changed by the committer alone; others read the copy that Store.Volumes gives.

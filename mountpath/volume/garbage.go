@@ -242,7 +242,7 @@ func (s *Store) ordered(ctx context.Context, o *vacuumOrder) (*file, error) {
 			return nil, err
 		}
 	}
-	f.retryAt.Store(0)
+	f.rest.End()
 	row, _ := f.known()
 	if o.hurt && (row.State == StateOpen || !f.data.AllIndexed()) {
 		return nil, errOpen

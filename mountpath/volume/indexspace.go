@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath/space"
 )
 
@@ -34,8 +35,8 @@ type compactionFS struct {
 
 // compactions is what a store knows of the refused compactions of its index.
 type compactions struct {
-	retryAt atomic.Int64 // Unix nanoseconds
-	cancel  atomic.Pointer[context.CancelCauseFunc]
+	rest   flow.Rest
+	cancel atomic.Pointer[context.CancelCauseFunc]
 }
 
 // whileFitting returns a context that the next refusal ends, because Pebble repeats a requested compaction without end.
@@ -49,7 +50,7 @@ func (c compactionFS) Create(name string, category vfs.DiskWriteCategory) (vfs.F
 	if category != compactionCategory {
 		return c.FS.Create(name, category)
 	}
-	if time.Now().UnixNano() < c.retryAt.Load() {
+	if c.rest.Lasts() {
 		<-time.After(compactionPause)
 		return nil, pebble.ErrCancelledCompaction
 	}
@@ -68,7 +69,7 @@ type compactionFile struct {
 func (f *compactionFile) Write(p []byte) (int, error) {
 	room, err := f.fs.account.Reserve(space.Reclaim, int64(len(p)), "compaction of the index")
 	if err != nil {
-		f.fs.retryAt.Store(time.Now().Add(compactionRetry).UnixNano())
+		f.fs.rest.Begin(compactionRetry)
 		if cancel := f.fs.cancel.Load(); cancel != nil {
 			(*cancel)(err)
 		}

@@ -72,7 +72,7 @@ func (f *file) inspection() (Inspection, bool) {
 func (s *Store) SetChecked(id ais.VolumeID) error {
 	return s.commitFunc(func(b *batch) error {
 		if f := s.file(id); f != nil && f.row.State != StateUnlinking {
-			f.row.Checked = s.opt.Now()
+			f.row.Checked = s.date()
 			f.mended.Store(f.row.State == StateQuarantined || f.row.State == StateMissing || f.data.Damaged())
 			b.touch(f)
 		}

@@ -129,7 +129,7 @@ func TestInspectFindsAndHeals(t *testing.T) {
 			c.must(m.Remove(file(x)))
 		}, []string{"large"}, false, true},
 		{"the header of a volume", func(c *script, m *disk.Mem, at, _ place, file func(place) string) {
-			c.must(m.Corrupt(file(at), 30, 1))
+			c.must(wreckHeader(m, file(at)))
 		}, []string{"small", "other"}, false, true},
 	} {
 		t.Run(d.name, func(t *testing.T) {

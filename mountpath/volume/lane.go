@@ -365,7 +365,7 @@ func (s *Store) createFileWith(class format.Class, direct bool, create func(name
 	if class == format.ClassCold {
 		f.tombsSince = s.counters.unshadowed.Load()
 	}
-	f.row = volRow{State: StateOpen, Class: class, End: format.HeaderSize, IndexedTo: format.HeaderSize, LastUnix: s.opt.Now()}
+	f.row = volRow{State: StateOpen, Class: class, End: format.HeaderSize, IndexedTo: format.HeaderSize, LastUnix: s.date()}
 	f.grouped = !direct
 	err = f.data.Begin(w, &h, s.Space())
 	if err == nil {

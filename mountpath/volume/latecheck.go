@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -50,6 +51,9 @@ func (f *file) check(class disktime.Class) error {
 	}
 	s := f.late.s
 	raw, size, err := f.data.ReadStart(class)
+	if f.data.HasBadSector(err) && f.checkWithoutHeader() == nil {
+		return nil
+	}
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "volume %s: header: %w", f.id, err)
 	}
@@ -61,7 +65,28 @@ func (f *file) check(class disktime.Class) error {
 		s.fail(err)
 		return s.broken()
 	}
+	if err != nil {
+		if failure := f.checkWithoutHeader(); !errors.Is(failure, errNoHeader) {
+			return failure
+		}
+	}
 	f.endCheck(header.PlaceID(), size, err)
+	return nil
+}
+
+// checkWithoutHeader completes the check of a volume whose header is damaged, if its records can stand in for that.
+func (f *file) checkWithoutHeader() error {
+	s := f.late.s
+	size, err := s.opt.FS.Stat(f.path)
+	if err != nil {
+		return ais.Errorf(ais.Unavailable, "volume %s: %w", f.id, err)
+	}
+	placeID, _, err := s.inferHeader(f, f.class, size)
+	if err != nil {
+		return ais.Errorf(ais.Unavailable, "volume %s: header: %w", f.id, err)
+	}
+	s.noteLostHeader(f)
+	f.endCheck(placeID, size, nil)
 	return nil
 }
 

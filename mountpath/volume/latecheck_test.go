@@ -50,7 +50,7 @@ func TestOpenCostsTheSameWithTenTimesTheVolumes(t *testing.T) {
 
 func TestLateCheckFindsDamage(t *testing.T) {
 	damages := map[string]func(*disk.Mem, string) error{
-		"header":    func(m *disk.Mem, name string) error { return m.Corrupt(name, 30, 1) },
+		"header":    wreckHeader,
 		"truncated": func(m *disk.Mem, name string) error { return m.Truncate(name, headerEnd+64) },
 		"empty":     func(m *disk.Mem, name string) error { return m.Truncate(name, 0) },
 		"missing":   (*disk.Mem).Remove,

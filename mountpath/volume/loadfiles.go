@@ -114,9 +114,9 @@ func (s *Store) loadFile(id ais.VolumeID) error {
 	case ais.IsKind(err, ais.Invalid), files.IsOutage(err):
 		return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.data.Close())
 	case err != nil:
-		s.event(badHeader(id, err))
-		f.row.State = StateQuarantined
-		f.unreadable.Store(true)
+		if err := s.loadWithoutHeader(f, size, err); err != nil {
+			return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.data.Close())
+		}
 	default:
 		if err := s.checkOwner(id, &h); err != nil {
 			return errors.Join(err, f.data.Close())
@@ -124,6 +124,19 @@ func (s *Store) loadFile(id ais.VolumeID) error {
 		f.placeID, f.class = h.PlaceID(), h.Class
 	}
 	s.adopt(f, size)
+	return nil
+}
+
+// loadWithoutHeader infers a damaged header, or else puts the volume into quarantine.
+func (s *Store) loadWithoutHeader(f *file, size int64, damage error) (err error) {
+	f.placeID, f.class, err = s.inferHeader(f, 0, size)
+	f.inferred = err == nil
+	if !errors.Is(err, errNoHeader) {
+		return err
+	}
+	s.event(badHeader(f.id, damage))
+	f.row.State = StateQuarantined
+	f.unreadable.Store(true)
 	return nil
 }
 

@@ -86,7 +86,7 @@ func TestLossByABadHeaderOutlastsTheFile(t *testing.T) {
 	var name string
 	c := finding{true, func(c *script, f *file, _ int64) {
 		name = f.path
-		c.must(c.mem.Corrupt(name, 30, 1))
+		c.must(wreckHeader(c.mem, name))
 	}}.prepare(t)
 	c.findAndStop(true)
 	c.must(c.mem.Remove(name))

@@ -113,7 +113,7 @@ func TestMarksAndDamage(t *testing.T) {
 		{"a bit of a payload in a sealed volume", true, func(c *script, f *file, p place) { c.must(c.mem.Corrupt(f.path, p.Off+int64(p.HeadLen)+9, 1)) }, false, false},
 		{"a bit of a head in a sealed volume", true, func(c *script, f *file, p place) { c.must(c.mem.Corrupt(f.path, p.Off+40, 1)) }, true, false},
 		{"a bit in a volume without a footer", false, func(c *script, f *file, p place) { c.must(c.mem.Corrupt(f.path, p.Off+int64(p.HeadLen)+9, 1)) }, true, true},
-		{"the header of a volume", true, func(c *script, f *file, _ place) { c.must(c.mem.Corrupt(f.path, 30, 1)) }, true, true},
+		{"the header of a volume", true, func(c *script, f *file, _ place) { c.must(wreckHeader(c.mem, f.path)) }, true, true},
 	} {
 		c := newScript(t)
 		c.put("hit", noise(1, 3000))

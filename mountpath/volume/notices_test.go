@@ -148,7 +148,7 @@ func TestANoticeWaitsForAVolumeThatARebuildCouldNotRead(t *testing.T) {
 	c.must(c.stop(true))
 	intact, err := c.mem.ReadFile(list.path)
 	c.must(err)
-	c.must(c.mem.Corrupt(list.path, 20, 1))
+	c.must(wreckHeader(c.mem, list.path))
 	if c.open(true) == nil {
 		t.Fatal("the rebuild has read the damaged header")
 	}

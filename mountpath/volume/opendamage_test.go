@@ -5,7 +5,7 @@ import "testing"
 // Damage that an inspection has found in an open volume must not, at the next start, put all slots out of sync.
 func TestDamageInOpenVolumeKeepsMarks(t *testing.T) {
 	for name, damage := range map[string]func(c *script, file string, at place) error{
-		"header":    func(c *script, file string, _ place) error { return c.mem.Corrupt(file, 30, 1) },
+		"header":    func(c *script, file string, _ place) error { return wreckHeader(c.mem, file) },
 		"truncated": func(c *script, file string, at place) error { return c.mem.Truncate(file, at.Off+64) },
 	} {
 		t.Run(name, func(t *testing.T) {

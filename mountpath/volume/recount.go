@@ -66,7 +66,7 @@ func (s *Store) Recount(ctx context.Context, pace func(context.Context, int64) e
 	for _, what := range differences {
 		s.opt.Logger.Error("corrected a running total", "mountpath", s.opt.Mountpath, "difference", what)
 	}
-	s.recounts.last.Store(s.opt.Now())
+	s.recounts.last.Store(s.date())
 	return differences, nil
 }
 

@@ -250,6 +250,9 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	if f.unreadable.Load() {
 		row.State = StateQuarantined
 	}
+	if f.inferred && row.Class != 0 {
+		f.class = row.Class
+	}
 	row.Class = f.class
 	f.row = row
 	f.data.IndexEndsAt(row.IndexedTo)
@@ -321,6 +324,8 @@ type tail struct {
 	from, to int64
 	payloads bool
 	gaps     []gap // as the survey has found and reported them
+	bounds   gapBounds
+	short    bool // the file ends before its limit
 
 	lastEpoch bool // no later process has written to the small lane
 }
@@ -416,6 +421,7 @@ func (r *replayer) survey(ctx context.Context, t *tail) error {
 	covered := f.row.Above
 	f.row.Above = nil
 	gaps, err := f.scan(t.from, t.to, t.payloads, func(x *found) error {
+		t.bounds.pass(x)
 		if err := r.advance(ctx, passSurvey, t, x); err != nil {
 			return err
 		}
@@ -444,12 +450,13 @@ func (r *replayer) survey(ctx context.Context, t *tail) error {
 	if t.from == headerEnd || t.from == f.row.Untorn { // otherwise an earlier recovery has surveyed the tail
 		f.row.Untorn = untornTo(gaps, t.to)
 	}
-	s.judgeGaps(f, gaps)
+	s.judgeGaps(t, gaps)
 	return nil
 }
 
 // judgeGaps reports what a scan found between records.
-func (s *Store) judgeGaps(f *file, gaps []gap) {
+func (s *Store) judgeGaps(t *tail, gaps []gap) {
+	f := t.f
 	for _, g := range gaps {
 		e := Event{Kind: EventTornTail, Volume: f.id, Offset: g.From, Bytes: g.To - g.From}
 		if g.Damage {
@@ -457,6 +464,9 @@ func (s *Store) judgeGaps(f *file, gaps []gap) {
 			e.Err = errors.New("previously synced data is no longer a valid record")
 			f.row.State = StateQuarantined
 			s.hurt(f, span{g.From, g.To}) // its records cast no shadows, even if vacuum can read them
+			if !t.short || g.To < f.size {
+				s.noteDoubt(f, g, t.bounds.of(g))
+			}
 		}
 		s.event(e)
 	}
@@ -494,6 +504,10 @@ func (s *Store) endRecovery() error {
 	for _, f := range s.fileList() {
 		if f.row.LastUnix == 0 { // a replay cannot tell the time, and a volume without one would never be due for inspection
 			f.row.LastUnix = s.opt.Now()
+		}
+		s.dates.note(max(f.row.LastUnix, f.row.Checked))
+		if f.inferred {
+			s.noteLostHeader(f)
 		}
 		if f.cut.Load() && !f.unreadable.Load() { // it was replayed; inspection reads what is covered, and must find the lost end
 			f.wholeTo(f.row.End)

@@ -68,7 +68,7 @@ func TestRepairDoesNotWaitAfterAFailedVacuum(t *testing.T) {
 	f := c.sealVolume()
 	copies, at := c.keepCopies("small"), c.placeOf("small")
 	c.must(c.mem.Corrupt(f.path, at.Off+20, 1))
-	f.retryAt.Store(time.Now().Add(time.Hour).UnixNano())
+	f.rest.Begin(time.Hour)
 	c.repairAll(copies)
 	c.has("small", noise(1, 3000))
 }

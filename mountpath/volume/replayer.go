@@ -118,11 +118,11 @@ func (r *replayer) applySystems() error {
 		if limit, ok := limits[t.f.id]; ok {
 			verdict := t.weighLimit(limit)
 			if verdict.CutFrom > 0 {
-				s := r.s
-				s.event(Event{Kind: EventDamage, Volume: t.f.id, Offset: t.f.size, Bytes: limit - t.f.size,
+				t.short = true
+				r.s.event(Event{Kind: EventDamage, Volume: t.f.id, Offset: t.f.size, Bytes: limit - t.f.size,
 					Err: fmt.Errorf("the file ends at %d, but had records up to %d", t.f.size, limit)})
 			}
-			r.s.judgeGaps(t.f, slices.DeleteFunc(verdict.Gaps, func(g gap) bool { return !g.Damage }))
+			r.s.judgeGaps(t, slices.DeleteFunc(verdict.Gaps, func(g gap) bool { return !g.Damage }))
 			t.to = min(t.to, limit)
 			t.f.row.Limit = limit
 			t.f.row.End = min(t.f.row.End, max(limit, headerEnd))

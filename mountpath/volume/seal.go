@@ -72,6 +72,9 @@ func (s *Store) keep(last *time.Time) error {
 			s.listDue.Store(true)
 		}
 	}
+	if err := s.lowerFutureDates(); err != nil {
+		return err
+	}
 	s.trimIdle(trimAfter)
 	if err := s.quarantineChecked(); err != nil {
 		return err

@@ -20,6 +20,7 @@ type Stats struct {
 	Vacuumed, Reclaimed  int64 // volumes removed, and their bytes, since the start
 	Torn, Damaged        int64 // findings since the start
 	Pending              int
+	Doubted              int // slots with keys in doubt: see Doubts
 	Failed               bool
 }
 
@@ -31,6 +32,7 @@ func (s *Store) Stats() Stats {
 	x.Refusing = slices.ContainsFunc(s.space.Shortages(), func(w space.Shortage) bool { return w.Priority == space.Client })
 	volumes, sum := s.volumes.totals()
 	x.Volumes = volumes
+	x.Doubted = s.Doubts().Count()
 	x.Quarantined = int(sum.quarantined)
 	x.Missing = int(sum.missing)
 	x.Records = sum.records

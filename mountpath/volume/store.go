@@ -57,6 +57,9 @@ type Store struct {
 
 	unclosed []unclosedUpload // found when the store was opened; the keeper deals with them
 
+	dates  dates
+	doubts doubtTable
+
 	damageMu   sync.Mutex
 	damaged    map[damage]bool // places of damage that were found while opening
 	unrecorded map[damage]bool // the part of damaged that is in the file unrecordedName. Invariant: it grows only before opened
@@ -220,7 +223,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	if err := s.opt.FS.SyncDir(opt.Dir); err != nil {
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 	}
-	if err := s.loadUnrecorded(); err != nil {
+	if err := errors.Join(s.loadUnrecorded(), s.loadDoubts()); err != nil {
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 	}
 	if err := s.recoverUnlessDrained(ctx); err != nil {

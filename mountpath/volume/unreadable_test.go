@@ -111,9 +111,9 @@ func TestRecoveryDropsNoRecordSilently(t *testing.T) {
 func TestVolumeReturnsWithItsHeader(t *testing.T) {
 	c, f, _ := withThreeObjects(t, noise(2, 9000))
 	c.must(c.stop(true))
-	c.spoil(f, 0, everyRead)
+	c.must(wreckHeader(c.mem, f.path))
 	c.reopen(true)
-	c.mem.SetHook(nil)
+	c.must(wreckHeader(c.mem, f.path))
 	_, err := c.inspectNow(f)
 	if !IsIndexError(err) {
 		t.Fatalf("got %v, want the index to be rebuilt before the volume is removed as empty", err)

@@ -77,6 +77,9 @@ func (s *Store) keepUnrecorded() error {
 			all[d] = true
 		}
 	}
+	if err := s.keepDoubts(all); err != nil {
+		return err
+	}
 	if len(all) == len(s.unrecorded) {
 		return nil
 	}

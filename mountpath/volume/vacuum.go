@@ -92,14 +92,14 @@ func (f *file) closed(row *volRow) bool {
 	return f.data.AllIndexed()
 }
 
-func (f *file) resting() bool { return time.Now().UnixNano() < f.retryAt.Load() }
+func (f *file) resting() bool { return f.rest.Lasts() }
 
 // rest has vacuum leave a volume or data shard alone for some time from now.
 func (s *Store) rest(f *file, d time.Duration) {
 	if f.id.Coded() {
 		s.shards.rest(f.id, d)
 	} else {
-		f.retryAt.Store(time.Now().Add(d).UnixNano())
+		f.rest.Begin(d)
 	}
 }
 

@@ -180,10 +180,14 @@ func (t *writeTable) leave(a *adoptedWrite) {
 func (t *writeTable) idle(w ais.WriteID, since, now int64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.lastCopy = min(t.lastCopy, now) // the clock may have gone back
 	st := t.m[w]
 	if st == nil {
 		t.m[w] = &writeState{adopted: &adoptedWrite{id: w, touched: now}}
 		return since >= now
+	}
+	if st.adopted != nil {
+		st.adopted.touched = min(st.adopted.touched, now)
 	}
 	if st.adopted != nil && st.adopted.due {
 		since = max(since, now-recordDue)

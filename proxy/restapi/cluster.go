@@ -165,7 +165,7 @@ func (s *survey) cluster(ctx context.Context, view *control.View) *api.Cluster {
 		shown := s.show(n)
 		shown.Runner = s.showRunner(view, n.ID)
 		for _, p := range shown.Mountpaths {
-			healthy = healthy && p.State != api.StateLost && p.Missed == 0 && p.Failed == 0 && !p.Full
+			healthy = healthy && p.State != api.StateLost && p.Missed == 0 && p.Doubted == 0 && p.Failed == 0 && !p.Full
 		}
 		out.Nodes = append(out.Nodes, shown)
 	}
@@ -246,7 +246,7 @@ func (s *survey) notes(view *control.View) []string {
 			note("node %s has map version %d; the newest is %d", n.ID, n.report.Map, m.Version())
 		}
 		for _, p := range n.report.shownDisks() {
-			if text := mountpathNote(&p); text != "" {
+			if text := mountpathNote(&p, n.ID); text != "" {
 				note(diskNote+"%s of node %s is %s: %s", p.Path, n.ID, notedState(&p), text)
 			}
 		}

@@ -53,8 +53,8 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 		return err
 	}
 	verb := api.MountpathVerb(chi.URLParam(r, "verb"))
-	if !slices.Contains([]api.MountpathVerb{api.AttachMountpath, api.DetachMountpath, api.DisableMountpath, api.EnableMountpath, api.PoolMountpath}, verb) {
-		return ais.Errorf(ais.NotFound, "unknown mountpath operation %.40q: use attach, detach, disable, enable or pool", verb)
+	if !slices.Contains([]api.MountpathVerb{api.AttachMountpath, api.DetachMountpath, api.DisableMountpath, api.EnableMountpath, api.PoolMountpath, api.AcceptMountpathLoss}, verb) {
+		return ais.Errorf(ais.NotFound, "unknown mountpath operation %.40q: use attach, detach, disable, enable, pool or accept-loss", verb)
 	}
 	var in api.MountpathChange
 	if err := readBody(r, &in); err != nil {
@@ -137,7 +137,7 @@ func notedState(m *api.Mountpath) string {
 }
 
 // mountpathNote is what an operator should know of a disk; "" is nothing.
-func mountpathNote(m *api.Mountpath) string {
+func mountpathNote(m *api.Mountpath, node ais.NodeID) string {
 	var says []string
 	if m.Reopening != nil {
 		says = append(says, m.Reopening.String())
@@ -162,6 +162,10 @@ func mountpathNote(m *api.Mountpath) string {
 	}
 	if m.Missed > 0 {
 		says = append(says, fmt.Sprintf("%s not yet in sync on another disk of the node", plural.Of(int(m.Missed), "slot")))
+	}
+	if m.Doubted > 0 {
+		says = append(says, fmt.Sprintf("damage may have hidden keys in %s; if no other replica has them, accept the loss with 'ais storage mountpath accept-loss %s %s'",
+			plural.Of(int(m.Doubted), "slot"), node, m.Path))
 	}
 	if m.Leaving > 0 && m.State != api.StateEnabled {
 		says = append(says, plural.Of(int(m.Leaving-m.LeavingShards), "slot")+" and "+plural.Of(int(m.LeavingShards), "shard")+" still to move")

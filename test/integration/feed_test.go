@@ -188,6 +188,9 @@ func TestFeedExpiresWhenKeysAreLost(t *testing.T) {
 	}
 	importOK(t, os.RemoveAll(filepath.Join(disks[0], ".ais", "index")))
 	n.start()
+	eventually(t, hangMax, "the loss is accepted", func() error {
+		return newRaw(n).rest(t.Context(), "POST", "/v1/nodes/"+f.id(n)+"/mountpaths/accept-loss", map[string]string{"path": disks[0]}, nil)
+	})
 	wantLoss("damage without an index")
 
 	n.stop()

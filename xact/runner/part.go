@@ -27,7 +27,7 @@ var errYielded = errors.New("interrupted for a requested job")
 type lane struct {
 	turn      chan struct{}
 	requested atomic.Int32 // requested parts that wait for their turn
-	rests     atomic.Int64 // after a failure, the kind's detector is ignored until this time, in Unix milliseconds
+	rest      flow.Rest    // after a failure, the kind's detector is ignored for a while
 }
 
 // part is this target's share of a partitioned job. It makes one pass, and another whenever more work turns up while the
@@ -174,7 +174,7 @@ func (p *part) pass(ctx context.Context) {
 		return
 	}
 	if p.failure = cmp.Or(failure, p.failure); failure != "" && p.detected() && !p.runner.config.Paced[p.kind.Name] {
-		p.lane.rests.Store(time.Now().Add(xact.RestAfter).UnixMilli())
+		p.lane.rest.Begin(xact.RestAfter)
 	}
 	if p.slots != nil {
 		for slot := range p.slots.All() {

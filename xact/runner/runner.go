@@ -198,7 +198,7 @@ func (r *Runner) prune() {
 
 // detect returns the candidates of a kind, unless the kind rests on this node after a failure.
 func (r *Runner) detect(k *job.Kind) []xact.Candidate {
-	if r.config.Detect == nil || time.Now().UnixMilli() < r.lanes[k.Name].rests.Load() {
+	if r.config.Detect == nil || r.lanes[k.Name].rest.Lasts() {
 		return nil
 	}
 	return r.config.Detect(k)

@@ -154,6 +154,23 @@ func headCRC(head []byte, vol ais.VolumeID, off int64) uint32 {
 	return ^crc
 }
 
+// PlaceIDOf returns a place id under which a head verifies at an offset. head is exactly the bytes that NeedHead asks for.
+//
+// A CRC is linear, so the place id changes the checksum of every head by the same 32 bits. Running those backwards
+// through the 16 bytes that follow the head gives an id with that effect. It need not be the volume's, but it verifies
+// the same records. Any head yields an id, also a damaged one, so only a second head can confirm it.
+func PlaceIDOf(head []byte, off int64) ais.VolumeID {
+	effect := binary.LittleEndian.Uint32(head[rhCRC:]) ^ headCRC(head, 0, off)
+	for range 16 * 8 {
+		if effect>>31 != 0 {
+			effect = (effect^crc32.Castagnoli)<<1 | 1
+		} else {
+			effect <<= 1
+		}
+	}
+	return ais.VolumeID(effect)
+}
+
 // NeedHead says how many bytes the head that begins at b[0] has, from its first HeadFixed bytes; if
 // b is shorter, that many. ok is false if no record begins there, by magic and lengths. Nothing is
 // verified: that is DecodeHead's.

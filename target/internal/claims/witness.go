@@ -16,7 +16,8 @@ type evidence struct {
 
 // Witness reports, for each replica set in a slot's history, whether the node holds all that the set acknowledged. The
 // first result rests on the lead disk alone, without what it got before it was lost: for the rest a live peer is a better
-// source. The second ends with a waiver if the node lacks writes that no awaited disk can bring back.
+// source. The second ends with a waiver if the node lacks writes that no awaited disk can bring back. Only an
+// operator waives what damage has hidden.
 func (v *Verdict) Witness(st *replica.Standing, self ais.NodeID) (firm, all []bool) {
 	awaited := v.Awaited || slices.ContainsFunc(v.Disks, func(d Disk) bool { return !d.Readable })
 
@@ -25,13 +26,20 @@ func (v *Verdict) Witness(st *replica.Standing, self ais.NodeID) (firm, all []bo
 	leadSpans := slices.DeleteFunc(lead.usable(), interrupted)
 	firm = v.witness(evidence{spans: leadSpans, inSync: v.InSync, partial: awaited}, st, self)
 	all = v.witness(evidence{spans: v.appendUsable(nil), inSync: v.InSync, partial: awaited}, st, self)
-	if awaited {
+	if awaited || v.Doubted {
 		return firm, all
 	}
 	if slices.Contains(all, false) && st.Had(self) {
 		return firm, replica.Waive(all)
 	}
 	return firm, all
+}
+
+// Undoubted returns the verdict that holds for the keys which are not in doubt.
+func (v *Verdict) Undoubted() *Verdict {
+	undoubted := *v
+	undoubted.Doubted = false
+	return &undoubted
 }
 
 // Alone reports, for each replica set in a slot's history, whether one disk holds all that the set acknowledged.

@@ -17,6 +17,7 @@ type stored struct {
 	position  int
 	aim       int
 	marked    claims.Marked  // invariant: zero if there is a claim
+	doubted   bool           // see volume.Doubts
 	returning bool           // the disk has missed writes, and its claim does not say so
 	lostAt    replica.Moment // invariant: 0 unless it is returning and its records are needed
 }
@@ -36,6 +37,7 @@ func (st *state) read(d *Disk, slot ais.Slot) stored {
 		return x
 	}
 	x.LedgerEntry = store.Ledger().Entry(slot)
+	x.doubted = store.Doubts().Has(slot)
 	x.returning = st.returning(d)
 	if x.hasClaim() && !x.returning {
 		return x
@@ -89,6 +91,7 @@ func (st *state) facts(position *cmap.Position, awaited bool, disks []stored) cl
 		d := &f.Disks[i]
 		d.Position = x.position
 		d.Aim = x.aim
+		f.Doubted = f.Doubted || x.doubted
 		d.Held = claims.Counts(x.Counts)
 		d.Claim = x.trueClaim(&f, d)
 
@@ -131,7 +134,7 @@ func (k viewKey) withPosition(p *cmap.Position, disks int) viewKey {
 
 func (k viewKey) withDisk(x *stored) viewKey {
 	k = k.with(uint64(x.position), uint64(x.aim), uint64(x.Counts), uint64(x.Damage), uint64(x.lostAt))
-	k = k.withFlag(x.returning)
+	k = k.withFlag(x.returning).withFlag(x.doubted)
 	k = k.with(uint64(len(x.Claim)))
 	if x.hasClaim() {
 		return append(k, x.Claim...)

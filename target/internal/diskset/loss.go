@@ -46,7 +46,7 @@ func (l *losses) run(ctx context.Context) {
 		version := l.views.currentVersion()
 		now := l.views.layout()
 		failed := l.abandonFailed()
-		mayRecover := version != handled && (now.hasLossRecords() || now.anyReturning())
+		mayRecover := version != handled && (now.hasLossRecords() || now.anyReturning() || l.anyDoubts())
 		if len(failed) > 0 || mayRecover || l.claims.stepDue.Load() {
 			if err := l.round(ctx); err != nil {
 				l.claims.logFailure(ctx, err)
@@ -68,7 +68,7 @@ func (l *losses) round(ctx context.Context) error {
 		l.opt.Node.AllDisksFailed(recordErr)
 	}
 	stepErr := l.claims.stepIfDue(ctx)
-	clearErr := l.clearRecovered(ctx)
+	clearErr := errors.Join(l.clearRecovered(ctx), l.clearDoubts())
 	return cmp.Or(recordErr, stepErr, clearErr)
 }
 

@@ -57,6 +57,20 @@ func OwnWords(v *diskset.View, st *replica.Standing, self ais.NodeID) []bool {
 	return words
 }
 
+// UndoubtedWords is OwnWords for the keys that are not in doubt.
+func UndoubtedWords(v *diskset.View, st *replica.Standing, self ais.NodeID) []bool {
+	undoubted := *v
+	undoubted.Verdict = v.Undoubted()
+	return OwnWords(&undoubted, st, self)
+}
+
+// InDoubt is the error for a request that damage to a disk may have affected.
+func InDoubt(self ais.NodeID, dir string) error {
+	return ais.NounErrorf(ais.Unavailable, ais.NounLost,
+		"damage to a disk may have destroyed the last write or delete of the requested keys, and no other replica has it: "+
+			"write the key again, or accept the loss with 'ais storage mountpath accept-loss %s %s'", self, dir)
+}
+
 // HoldsNothing reports whether some disks have no record of a slot for a copy count. It ignores a disk that is out of
 // service, because that is no witness.
 func HoldsNothing(disks []*diskset.Disk, slot ais.Slot, copies int) bool {
@@ -78,6 +92,9 @@ func HoldsNothing(disks []*diskset.Disk, slot ais.Slot, copies int) bool {
 func NoWitness(disks *diskset.Set, self ais.NodeID, slot ais.Slot) error {
 	paused := len(disks.Paused()) > 0 // before the view, because the pause may end meanwhile
 	v := disks.View(slot, 1)
+	if doubters := v.Doubters(); len(doubters) > 0 && !paused && v.Lost == nil {
+		return InDoubt(self, doubters[0].Dir)
+	}
 	if paused || v.Lost == nil {
 		return ais.Errorf(ais.Unavailable, "slot %d: no in-sync replica reachable", slot)
 	}
