@@ -322,7 +322,7 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, bucket ais.BucketID, pre
 		view := t.disks.View(slot, copies)
 		ownWords := neighbor.OwnWords
 		affects := func(d diskset.Doubter) bool { return d.Under(slot, bucket, prefix) }
-		if view.Doubted && !slices.ContainsFunc(view.Doubters(), affects) {
+		if view.Doubted.Has(copies) && !slices.ContainsFunc(view.Doubters(), affects) {
 			ownWords = neighbor.UndoubtedWords
 			forAllKeys = false
 		}

@@ -294,7 +294,7 @@ func (l *looking) ask(ctx context.Context) error {
 				return l.checkDoubts()
 			}
 			return nil
-		case l.view.Doubted && !waived:
+		case l.view.Doubted.Has(l.o.copies) && !waived:
 			waived = true
 			q.Answer(self, neighbor.UndoubtedWords(l.view, l.st, self))
 			continue

@@ -51,7 +51,7 @@ func holdingTable() []mutation {
 		rule("the lead is in sync", "TestEverySingleFault",
 			"judge.go", "if v.InSync.Has(copies) && !v.Roles[i].InSync.Has(copies) {", "if false {"),
 		rule("a node waives nothing while it awaits a disk", "TestEverySingleFault",
-			"witness.go", "if awaited || v.Doubted {", "if v.Doubted {"),
+			"witness.go", "if awaited || v.Doubted", "if v.Doubted"),
 		rule("a node waives what no disk can bring back", "TestEverySingleFault",
 			"witness.go", "replica.Waive(all)", "all"),
 		rule("an outdated node is no witness", "TestDisksOfOneNode",

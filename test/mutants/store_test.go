@@ -21,7 +21,7 @@ func storeTable() []mutation {
 		{"store: a sync covers only what was written before it", "mountpath/volume/internal/files", "TestRecordThatIsAppendedDuringASyncNeedsAnother",
 			"mountpath/volume/internal/files/sync.go", edits{"max(f.mu.durable, to)": "max(f.mu.durable, to, f.mu.written)"}},
 		{"store: only an operator waives what damage has hidden", "target", "TestKeysInDoubtFailUntilTheLossIsAccepted",
-			"target/internal/claims/witness.go", edits{"awaited || v.Doubted": "awaited"}},
+			"target/internal/claims/witness.go", edits{"awaited || v.Doubted.Has(st.Copies)": "awaited"}},
 		{"store: an entry needs synced extents", "mountpath/volume", "TestEntryNeedsSyncedExtents",
 			"mountpath/volume/stagecoded.go", edits{"len(g.ops)+len(g.run.held) > 0": "false"}},
 		{"store: a commit waits for the extents of the other copies", "target", "TestCommitWaitsForBothExtents",

@@ -66,7 +66,7 @@ func (s sieve) queries(slot ais.Slot, counts []int) []query {
 	if state.Map != s.m || state.Home == 0 || isHome && !emptyHome {
 		return nil
 	}
-	if v := state.View; (v.Awaited || v.Doubted) && v.Unfilled(countSet(counts)) > 0 {
+	if v := state.View; (v.Awaited || v.Doubted.Overlaps(countSet(counts))) && v.Unfilled(countSet(counts)) > 0 {
 		return nil
 	}
 	var all []query

@@ -12,12 +12,12 @@ func (v *Verdict) Lacks(inUse Counts) Counts { return v.Member.Intersect(inUse).
 // Unfilled returns the highest copy count in use that is not backfilled here, or 0. Either the node only stands in for
 // one that is down, or no other node has had the records of an awaited disk, or the keys in doubt.
 func (v *Verdict) Unfilled(inUse Counts) int {
-	noSource := None
-	if v.Awaited || v.Doubted {
+	noSource := v.Doubted
+	if v.Awaited {
 		noSource = v.Missing
-		for _, p := range v.Position.Periods {
-			noSource = noSource.Without(Above(p.Other))
-		}
+	}
+	for _, p := range v.Position.Periods {
+		noSource = noSource.Without(Above(p.Other))
 	}
 	standIn := None
 	if v.Map.Everyone() == nil {

@@ -19,7 +19,8 @@ type Facts struct {
 	Most     int            // the highest copy count in use, at least 1
 	Disks    []Disk         // all that are not lost or disabled
 	Awaited  bool           // a lost disk may have records of the slot, and has not been forgotten
-	Doubted  bool           // damage may have hidden keys of the slot, and their loss has not been accepted
+	// Doubted: damage may have hidden keys that no other disk of the node has, and their loss has not been accepted.
+	Doubted Counts
 }
 
 // Disk is one disk's part of the Facts.

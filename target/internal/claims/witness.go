@@ -26,7 +26,7 @@ func (v *Verdict) Witness(st *replica.Standing, self ais.NodeID) (firm, all []bo
 	leadSpans := slices.DeleteFunc(lead.usable(), interrupted)
 	firm = v.witness(evidence{spans: leadSpans, inSync: v.InSync, partial: awaited}, st, self)
 	all = v.witness(evidence{spans: v.appendUsable(nil), inSync: v.InSync, partial: awaited}, st, self)
-	if awaited || v.Doubted {
+	if awaited || v.Doubted.Has(st.Copies) {
 		return firm, all
 	}
 	if slices.Contains(all, false) && st.Had(self) {
@@ -38,7 +38,7 @@ func (v *Verdict) Witness(st *replica.Standing, self ais.NodeID) (firm, all []bo
 // Undoubted returns the verdict that holds for the keys which are not in doubt.
 func (v *Verdict) Undoubted() *Verdict {
 	undoubted := *v
-	undoubted.Doubted = false
+	undoubted.Doubted = None
 	return &undoubted
 }
 

@@ -24,6 +24,14 @@ type stored struct {
 
 func (x *stored) hasClaim() bool { return x.Claim != "" }
 
+// lastDamaged returns the last map whose writes damage may have taken.
+func (x *stored) lastDamaged() replica.Moment {
+	if x.IntactFrom == 0 {
+		return claims.Forever
+	}
+	return replica.Moment(x.IntactFrom - 1)
+}
+
 func (st *state) read(d *Disk, slot ais.Slot) stored {
 	a := st.arrangement
 	var x stored
@@ -91,13 +99,17 @@ func (st *state) facts(position *cmap.Position, awaited bool, disks []stored) cl
 		d := &f.Disks[i]
 		d.Position = x.position
 		d.Aim = x.aim
-		f.Doubted = f.Doubted || x.doubted
 		d.Held = claims.Counts(x.Counts)
 		d.Claim = x.trueClaim(&f, d)
 
 		// A read sees a bucket's records of all counts, so outdated records affect every count that the bucket has had.
 		affected := st.buckets.Converted(d.Outdated()).Without(d.Claim.Current)
 		d.Held = d.Held.Union(affected)
+	}
+	for _, x := range disks {
+		if x.doubted {
+			f.Doubted = f.Doubted.Union(f.MissingUpTo(x.lastDamaged()))
+		}
 	}
 	return f
 }
