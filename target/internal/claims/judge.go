@@ -98,6 +98,15 @@ func (f *Facts) MissingUpTo(last replica.Moment) Counts {
 			spans = d.appendUsable(spans)
 		}
 	}
+	return f.missingFrom(spans, last)
+}
+
+// AbsentUpTo is MissingUpTo for all disks, also those that have returned and have no position yet.
+func (f *Facts) AbsentUpTo(last replica.Moment) Counts {
+	return f.missingFrom(f.appendUsable(nil), last)
+}
+
+func (f *Facts) missingFrom(spans []Span, last replica.Moment) Counts {
 	missing := None
 	inherited := None // it may have backfilled these, and the earlier replicas may have dropped them
 	for i, p := range slices.Backward(f.Position.Periods) {

@@ -58,7 +58,7 @@ func (l *losses) clearDoubts() (err error) {
 	inUse := l.opt.Buckets.InUse()
 	for _, store := range l.views.serving() {
 		doubts := store.Doubts()
-		lacks := func(slot ais.Slot) bool { return doubts.Has(slot) && l.views.of(slot, 1).Doubted.Overlaps(inUse) }
+		lacks := func(slot ais.Slot) bool { return doubts.Has(slot) && l.views.of(slot, 1).Missing.Overlaps(inUse) }
 		if doubts.Count() > 0 && !slices.ContainsFunc(l.opt.Scope, lacks) {
 			err = errors.Join(err, store.DropDoubts())
 			l.views.rearrange()

@@ -108,7 +108,7 @@ func (st *state) facts(position *cmap.Position, awaited bool, disks []stored) cl
 	}
 	for _, x := range disks {
 		if x.doubted {
-			f.Doubted = f.Doubted.Union(f.MissingUpTo(x.lastDamaged()))
+			f.Doubted = f.Doubted.Union(f.AbsentUpTo(x.lastDamaged()))
 		}
 	}
 	return f
