@@ -54,7 +54,7 @@ export const Backend = ({ bucket }: BucketProps) => (
           ? [
               ["Location", bucket.backend],
               ["Size limit", bucket.backend_size ? bytes(bucket.backend_size) : "No limit"],
-              ["Copies expire", bucket.backend_max_age ? `After ${bucket.backend_max_age}` : "Never"],
+              ["Copies are checked", checkedWhen(bucket.backend_max_age)],
               ["Written through", bucket.cache && bytes(bucket.cache.written_bytes)],
               ["Evicted", bucket.cache && bytes(bucket.cache.evicted_bytes)],
               ["Backend errors", bucket.cache && count(bucket.cache.errors)],
@@ -93,9 +93,14 @@ const Editor = ({ bucket }: BucketProps) => (
     <Field
       label="Maximum age"
       name="age"
-      placeholder="No limit"
+      placeholder="0s"
       defaultValue={bucket.backend_max_age ?? ""}
-      help="Such as 10m. An older copy is compared with the backend when it is read."
+      help="Such as 10m. An older copy is compared with the backend when it is read. With none, no copy ever is."
     />
   </FormDialog>
 );
+
+function checkedWhen(maxAge: string | undefined): string {
+  if (maxAge === "none") return "Never";
+  return maxAge && maxAge !== "0s" ? `After ${maxAge}` : "At each read";
+}
