@@ -34,6 +34,15 @@ func (m *Map) HasForgotten() bool {
 // WasMember reports whether a node may have been a member at any time since the settled map.
 func (m *Map) WasMember(id ais.NodeID) bool { return m.cut != m.settled || m.chain.has(id) }
 
+// SettledWithout reports whether a target that is to stay was no member of the settled map: it was out, or is new.
+func (m *Map) SettledWithout(id ais.NodeID) bool {
+	n, ok := m.Node(id)
+	if !ok || n.State == Decommission || m.settled == 0 {
+		return false
+	}
+	return !slices.ContainsFunc(m.chain.points[0].members, func(x member) bool { return x.ID == id })
+}
+
 // Returned reports whether a target may have been out since the settled map, and a member before that.
 func (m *Map) Returned(id ais.NodeID) bool {
 	if n, ok := m.Node(id); !ok || n.State == Out || n.Since <= m.settled {

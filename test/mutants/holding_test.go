@@ -81,7 +81,7 @@ func holdingTable() []mutation {
 
 		// Steps.
 		rule("a settled map drops what it assigns to other nodes", "TestEverySingleFault",
-			"step.go", "d.Readable && d.Unsettled {", "false {"),
+			"step.go", "d.Readable && d.Unsettled && !f.Outside {", "false {"),
 		rule("a settled map spares what it assigns to the node, on any disk", "TestCrashesOfTwoNodes",
 			"step.go", "drop(d, settledElsewhere)", "drop(d, settledElsewhere.Union(All.Without(Above(f.Position.Settled+d.Position))))"),
 		rule("a drop withdraws the claim", "TestPoliciesWhileANodeIsAway",

@@ -396,7 +396,11 @@ func table() []mutation {
 		{"a delete in a backfilling slot leaves a tombstone", "target", "TestDeleteBeforeBackfillLeavesTombstone",
 			"target/objects.go", edits{"tx.PrepareRankedDelete(version, always, ": "tx.PrepareRankedDelete(version, r.Ordered, "}},
 		{"a former replica discards the slot when the map is settled", "target", "TestFormerReplicaDiscardsSettledSlot",
-			"target/internal/claims/step.go", edits{"d.Readable && d.Unsettled {": "false {"}},
+			"target/internal/claims/step.go", edits{"d.Readable && d.Unsettled && !f.Outside {": "false {"}},
+		{"a node that was out keeps its records", "target", "TestNodeThatWasOutHasTheLastCopy",
+			"target/internal/claims/step.go", edits{" && !f.Outside {": " {"}},
+		{"the records of a node that was out are outdated", "target", "TestNodeThatWasOutRevivesNoDeletedKey",
+			"target/internal/claims/outside.go", edits{"if settledOver || missesDeletes {": "if false && (settledOver || missesDeletes) {"}},
 		{"tombstones are kept while a replica is away", "target", "TestTombstoneOutlastsAbsentReplica",
 			"target/purge.go", edits{"m.Settled() == m.Version() && t.WholeUnder() == m.Version(),": "true,"}},
 	}...)

@@ -206,7 +206,22 @@ func (j *Judge) judgeDown(now ais.Instant, n *node, nodes []*node, may bool) (cm
 		j.hold("no target is marked out: %d of %d went down within %s of one another, more than %d %%", fell, targets, j.cfg.OutAfter, j.cfg.Brake)
 		return cmap.Down, ""
 	}
+	if remaining(nodes) < 2 {
+		j.hold("node %s is not marked out, because fewer than two targets would remain: start it, add a target, or decommission or forget it", n.id)
+		return cmap.Down, ""
+	}
 	return cmap.Out, reason
+}
+
+// remaining counts the targets that could share the data of one that is down. On a single one, a map would settle that
+// depends on one machine alone.
+func remaining(nodes []*node) (targets int) {
+	for _, t := range nodes {
+		if t.target && (t.state == cmap.Alive || t.state == cmap.Maintenance) {
+			targets++
+		}
+	}
+	return targets
 }
 
 // replacedBy reports whether another node has started empty at this one's address. A node in a later incarnation

@@ -32,7 +32,7 @@ func (r *Runner) findBacklog(ctx context.Context, m *cmap.Map) backlog {
 		if v.Map != m {
 			return backlog{interrupted: true, due: found.due}
 		}
-		outdated := v.Outdated.Overlaps(inUse)
+		outdated := v.Outdated.Overlaps(inUse) && !v.Dormant()
 		if outdated {
 			found.outdated = append(found.outdated, slot)
 		}

@@ -163,7 +163,7 @@ func (r *run) fill(n int, v *view, copies int, f finding) {
 func (r *run) checkOutdated(n int) {
 	for copies := 1; copies <= sizeMax; copies++ {
 		v := r.look(n)
-		if !v.Outdated.Has(copies) {
+		if !v.Outdated.Has(copies) || v.Dormant() {
 			continue
 		}
 		for k, i := range v.disks {

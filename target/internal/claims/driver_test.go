@@ -56,7 +56,8 @@ func (r *run) remove(n, i int, gone records, what string) {
 		return
 	}
 	d.records = d.records.without(gone)
-	if d.settled < r.cluster.settled { // faults on other nodes since the settled map cannot be known here
+	wasOut := r.cluster.Map.SettledWithout(nodeID(n))
+	if d.settled < r.cluster.settled && !wasOut { // faults on other nodes since the settled map cannot be known here
 		gone = gone.without(whole(r.harmed))
 	}
 	r.checkKept(n, i, gone, what)
@@ -81,6 +82,10 @@ func (r *run) claimOf(n, i int, under *cluster) *Claim {
 	}
 	if d.returning || d.state == lost {
 		c = r.claim(c.Returned(d.needed && under.settled <= d.lostAt, moment(d.lostAt)))
+	}
+	if under.Map.SettledWithout(nodeID(n)) {
+		f := Facts{Map: under.Map, Position: under.positions[n], Most: r.inUse().Highest(), Outside: true}
+		c = r.claim(f.Lapsed(&Disk{Claim: *c, Held: r.held(d), Unsettled: d.settled < under.settled}))
 	}
 	return c
 }

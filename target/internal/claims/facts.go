@@ -19,6 +19,7 @@ type Facts struct {
 	Most     int            // the highest copy count in use, at least 1
 	Disks    []Disk         // all that are not lost or disabled
 	Awaited  bool           // a lost disk may have records of the slot, and has not been forgotten
+	Outside  bool           // cmap.Map.SettledWithout this node
 	// Doubted: damage may have hidden keys that no other disk of the node has, and their loss has not been accepted.
 	Doubted Counts
 }
@@ -123,11 +124,11 @@ func standsIn(position int, p *cmap.Period) Counts {
 	return Above(otherNodes + position)
 }
 
-// surplus returns the counts of which the node has had no acknowledged write since the settled map.
+// surplus returns the counts of which the node cannot have the last copy of an acknowledged write.
 func (f *Facts) surplus() Counts {
 	surplus := All.Without(Above(f.Position.Local[0]))
-	if f.Map.Cut() != f.Map.Settled() {
-		// The history is trimmed, so any record may be from a replica set that it no longer shows.
+	if f.Map.Cut() != f.Map.Settled() || f.Outside {
+		// Any record may be from a replica set that the history no longer shows.
 		return surplus.Without(f.held())
 	}
 	return surplus

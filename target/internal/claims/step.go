@@ -42,12 +42,13 @@ func Step(f Facts, o Occasion) []Effect {
 	f.Disks = slices.Clone(f.Disks)
 	effects := make([]Effect, len(f.Disks))
 
-	// Other nodes have had these records since the settled map, and may have purged their tombstones.
+	// Other nodes have had these records since the settled map, and may have purged their tombstones. A node that
+	// was out keeps them as outdated ones: see Lapsed.
 	settledElsewhere := All.Without(Above(f.Position.Settled))
 	for i := range f.Disks {
 		d := &f.Disks[i]
 		effects[i].Before = d.Claim
-		if d.Readable && d.Unsettled {
+		if d.Readable && d.Unsettled && !f.Outside {
 			effects[i].drop(d, settledElsewhere)
 		}
 		if d.Readable && o.Replaced {

@@ -192,6 +192,7 @@ func (t *tables) findView(k viewKey) *view {
 	}
 	v := &view{key: k}
 	f := Facts{Map: k.cluster.Map, Position: k.cluster.positions[k.node], Most: bits.Len8(k.inUse) - 1, Awaited: k.awaited != 0}
+	f.Outside = f.Map.SettledWithout(nodeID(int(k.node)))
 	for i, d := range k.disks {
 		if k.claims[i] != nil {
 			f.Disks = append(f.Disks, Disk{Claim: *k.claims[i], Held: Counts(d.held), Readable: true, Position: int(d.position),

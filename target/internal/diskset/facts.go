@@ -94,13 +94,14 @@ func readMark(store *volume.Store, slot ais.Slot) replica.Copy {
 
 // facts returns the input of package claims for one slot.
 func (st *state) facts(position *cmap.Position, awaited bool, disks []stored) claims.Facts {
-	f := claims.Facts{Map: st.m, Position: position, Most: st.most, Awaited: awaited, Disks: slices.Clone(st.common)}
+	f := claims.Facts{Map: st.m, Position: position, Most: st.most, Awaited: awaited, Outside: st.outside, Disks: slices.Clone(st.common)}
 	for i, x := range disks {
 		d := &f.Disks[i]
 		d.Position = x.position
 		d.Aim = x.aim
 		d.Held = claims.Counts(x.Counts)
 		d.Claim = x.trueClaim(&f, d)
+		d.Claim = f.Lapsed(d)
 
 		// A read sees a bucket's records of all counts, so outdated records affect every count that the bucket has had.
 		affected := st.buckets.Converted(d.Outdated()).Without(d.Claim.Current)

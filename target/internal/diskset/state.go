@@ -22,6 +22,7 @@ type state struct {
 	buckets Buckets
 	most    int             // the highest copy count that its views answer for
 	unused  bool            // the target's first process has yet to start
+	outside bool            // claims.Facts.Outside
 	stores  []*volume.Store // nil for a disk that does not serve
 	common  []claims.Disk   // the facts that are the same for all slots
 
@@ -50,6 +51,7 @@ func (st *state) widen() *state {
 		memo:    st.memo,
 		buckets: st.buckets,
 		most:    ais.CopiesMax,
+		outside: st.outside,
 		stores:  st.stores,
 		common:  st.common,
 		shared:  map[string]*View{},

@@ -89,6 +89,7 @@ func (vs *views) draft(m *cmap.Map, l *layout) *state {
 		buckets: vs.opt.Buckets,
 		most:    most,
 		unused:  l.arrangement.Epoch == 1 && !vs.started.Load(),
+		outside: m.SettledWithout(vs.opt.Self),
 		shared:  map[string]*View{},
 	}
 	for _, d := range l.live {
