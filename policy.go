@@ -18,6 +18,15 @@ type Policy struct {
 	Parity int // m
 }
 
+// WriteMinimum returns on how many disks a write must be before it is acknowledged, if the bucket has so many copies.
+// That is its min_copies, or else all but one and at least two.
+func (b *Bucket) WriteMinimum(copies int) int {
+	if b.MinCopies > 0 {
+		return min(b.MinCopies, copies)
+	}
+	return min(copies, max(2, copies-1))
+}
+
 // ParsePolicy reads "copies=2", "ec=4+2", or "ec=4+2,copies=2".
 func ParsePolicy(s string) (Policy, error) {
 	bad := func(why string) (Policy, error) {

@@ -2765,7 +2765,7 @@ components:
         policy: {type: string, description: "The effective redundancy policy, either the bucket's own or the cluster's default.", example: "copies=2"}
         versioning: {type: string, enum: ["off", enabled, suspended]}
         object_lock: {type: string, description: "`enabled`, or the default retention of new versions. Absent if Object Lock is off.", example: "governance 30 days"}
-        min_copies: {type: integer, description: Replicas that must be available for a write. 0 uses the policy's default.}
+        min_copies: {type: integer, description: "The disks that a write needs. 0 means all copies but one, and at least 2."}
         region: {type: string}
         feed: {type: boolean, description: The change feed is on.}
         undo: {type: string, description: "How long the bucket keeps what is overwritten or deleted, such as `7d`. Absent if it has no undo."}
@@ -3640,6 +3640,7 @@ components:
         ok: {type: boolean}
         verdict: {type: string, enum: [safe, unsafe, unknown], description: Unknown if another target does not answer.}
         reasons: {type: array, items: {type: string}, description: Why it is not safe.}
+        permanent: {type: boolean, description: "Even a healthy cluster could not stop them, so waiting does not help."}
         unavailable: {type: array, items: {$ref: "#/components/schemas/BucketLoss"}, description: What becomes unreadable if they stop.}
         lost: {type: array, items: {$ref: "#/components/schemas/BucketLoss"}, description: What is lost if they are destroyed.}
         repair: {$ref: "#/components/schemas/Repair"}

@@ -53,7 +53,7 @@ func newBucketCreate(s Surroundings, g *globals) *cobra.Command {
 		}),
 	}
 	c.Flags().StringVar(&create.Policy, "policy", "", "redundancy policy: copies=N or ec=K+M (default: the cluster's bucket.policy)")
-	c.Flags().IntVar(&create.MinCopies, "min-copies", 0, "replicas that must be available for a write (default: derived from the policy)")
+	c.Flags().IntVar(&create.MinCopies, "min-copies", 0, "disks that a write needs (default: all copies but one, and at least 2)")
 	c.Flags().StringVar(&create.Undo, "undo", "", "keep what is overwritten or deleted for this long, such as 7d")
 	c.ValidArgsFunction = completeNothing
 	return c
@@ -117,7 +117,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   name           the name of the bucket
   owner          the name of the user who owns it
   policy         copies=N or ec=K+M; empty selects the cluster's default
-  min_copies     replicas that must be available for a write
+  min_copies     disks that a write needs
   versioning     enabled or suspended
   undo           how long to keep what is overwritten or deleted, such as 7d, or off; it enables versioning
   object_lock    enabled, or a default retention such as 'governance 30 days'

@@ -44,7 +44,7 @@ The answer is about this moment, and reserves nothing. Name all nodes that will 
 	}
 	c.Flags().StringArrayVar(&mountpaths, "mountpath", nil, "ask only about the disk at this `path` on each node")
 	c.Flags().BoolVar(&query.Destroy, "destroy", false, "ask whether data would be lost, instead of whether it stays available")
-	c.Flags().BoolVar(&wait, "wait", false, "wait until the answer is yes")
+	c.Flags().BoolVar(&wait, "wait", false, "wait until the answer is yes, unless even a healthy cluster could not stop them")
 	return c
 }
 
@@ -64,7 +64,7 @@ func askToStop(ctx context.Context, s Surroundings, g *globals, r *remote, names
 		listed = listed && (query.Mountpath == "" || slices.ContainsFunc(n.Mountpaths, isAsked))
 	}
 	check, err = r.OKToStop(ctx, query)
-	if err != nil || check.OK || !wait {
+	if err != nil || check.OK || check.Permanent || !wait {
 		return check, err
 	}
 	var notices waitNotices
@@ -73,7 +73,7 @@ func askToStop(ctx context.Context, s Surroundings, g *globals, r *remote, names
 		if listed && ais.IsKind(err, ais.NotFound) { // a decommission or a detach has ended
 			check, err = askAboutRest(ctx, r, query)
 		}
-		if err != nil || check.OK {
+		if err != nil || check.OK || check.Permanent {
 			return true, err
 		}
 		notices.print(s, g.hosts.annotate(strings.Join(slices.Concat(check.Reasons, describeRepair(g, check.Repair)), "; ")))

@@ -42,6 +42,7 @@ func TestOKToStopAnswersByExitStatus(t *testing.T) {
 	c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": three(),
 		route + "destroy=true&mountpath=%2Fd&node=1a2b000000000001": api.StopCheck{OK: true, Repair: repair},
 		route + "node=1a2b000000000001%2Cffee000000000003":          api.StopCheck{Verdict: api.VerdictUnsafe, Reasons: []string{"why"}},
+		route + "node=ffee000000000003":                             api.StopCheck{Verdict: api.VerdictUnsafe, Reasons: []string{"never"}, Permanent: true},
 		route + "node=1a2b000000000001":                             api.StopCheck{Verdict: api.VerdictUnknown, Reasons: []string{"silence"}}}}
 	for _, test := range []struct {
 		args string
@@ -50,6 +51,7 @@ func TestOKToStopAnswersByExitStatus(t *testing.T) {
 	}{
 		{"1a2b --mountpath /d --destroy --wait", 0, "safe to destroy: no data would be lost\nrepair: 3MiB left in 0 slots and 2 shards, 1KiB/s, about 51m12s\n"},
 		{"1a2b ffee", 1, "not safe to stop: why"},
+		{"ffee --wait", 1, "not safe to stop: never"},
 		{"1a2b ffee --json", 1, `"verdict": "unsafe"`},
 		{"1a2b", 1, "unknown whether it is safe to stop: silence"},
 		{"1a2b --mountpath=", 2, "takes one directory"},

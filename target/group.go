@@ -38,6 +38,7 @@ type write struct {
 	deliveries []delivery
 	failed     bool // lead could not store it; see abandon
 	resent     bool // a copy was sent the payload
+	disks      int  // that have it, at least, once it is complete or handed off
 }
 
 // commit brings a stamped entry to the whole group and makes it visible. When it returns nil the entry is
@@ -72,6 +73,9 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	}
 	done, err := w.drivePatiently(context.WithoutCancel(ctx))
 	if err == nil {
+		err = w.checkMinimum(o.bucket)
+	}
+	if err == nil {
 		w.markAcknowledged()
 	}
 	if err = outcomeUnknown(err); done {
@@ -90,6 +94,14 @@ func (w *write) detach() {
 		w.t.opt.Logger.Warn("too many writes are waiting for unresponsive replicas", "slot", w.s.ID())
 		w.giveIn()
 	}
+}
+
+// checkMinimum withholds the acknowledgement of a write that has lost replicas on its way. The write itself stands.
+func (w *write) checkMinimum(b *ais.Bucket) error {
+	if err := w.stamped.CheckMinimum(b, w.disks); err != nil {
+		return ais.Errorf(ais.Unavailable, "write outcome unknown: %w", err)
+	}
+	return nil
 }
 
 func (w *write) markAcknowledged() {
@@ -156,6 +168,7 @@ func (w *write) drive(ctx context.Context) (done bool, err error) {
 		}
 		all := w.send()
 		if w.complete(all) {
+			w.disks = 1 + len(all)
 			return true, w.release()
 		}
 		var retry <-chan time.Time

@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -39,6 +40,10 @@ func (w *write) handOn(ctx context.Context) error {
 			return lost
 		}
 		i++
+	}
+	w.disks = len(group)
+	if !slices.Contains(group, w.t.opt.Self) {
+		w.disks++ // the record stays here until a map settles
 	}
 	sure := w.stamped.TenureLasts()
 	giveIn() // first, because the other targets may be waiting for this one's seal too

@@ -82,6 +82,7 @@ func (t *Target) describeDisks(listing diskset.Listing) (disks []tolerance.Disk)
 		p := m.Path
 		state := p.State()
 		d := tolerance.Disk{ID: p.ID, Shares: listing.Shares[p.ID], Offline: !state.Readable() || p.Err() != nil}
+		d.Closed = a.ClosedToShards(p)
 		d.Drained = d.Offline && m.Drained.Load()
 		if st := m.Store(); st != nil {
 			d.Damaged = st.InspectionSummary(0).MayLack || t.disks.MayPointIntoFreedSets(m)

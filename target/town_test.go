@@ -75,6 +75,9 @@ func newTown(t testing.TB, seed uint64, keys []string, copies ...int) *town {
 	}
 	for i, c := range copies {
 		b := &ais.Bucket{ID: ais.BucketID(i + 1), Name: fmt.Sprint("b", i+1), Policy: fmt.Sprintf("copies=%d", c)}
+		if c == 2 {
+			b.MinCopies = 1 // a write on a single disk is the hardest case for the other rules
+		}
 		w.bucket = append(w.bucket, b)
 		for _, key := range keys {
 			if slot := cmap.SlotOf(townSeed, b.ID, key); !slices.Contains(w.few, slot) {

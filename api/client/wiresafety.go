@@ -12,6 +12,8 @@ type StopCheck struct {
 	OK      bool     `json:"ok"`
 	Verdict string   `json:"verdict"`
 	Reasons []string `json:"reasons"` // why it is not safe
+	// Permanent says that even a healthy cluster could not stop them, so waiting does not help.
+	Permanent bool `json:"permanent,omitempty"`
 
 	// Both lists are the worst case: a target that does not answer counts as holding nothing.
 	Unavailable []BucketLoss `json:"unavailable"` // if they stop

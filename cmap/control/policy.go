@@ -32,14 +32,8 @@ func copiesOf(policy string) int {
 	return p.Copies
 }
 
-// MinCopies is how many copies must be there for a write to be taken: the bucket's own number, or one of up
-// to two copies and one less than all of more.
-func (v *View) MinCopies(b *ais.Bucket) int {
-	if b.MinCopies > 0 {
-		return b.MinCopies
-	}
-	return max(1, v.Copies(b)-1)
-}
+// MinCopies is on how many disks a write must be before it is acknowledged.
+func (v *View) MinCopies(b *ais.Bucket) int { return b.WriteMinimum(v.Copies(b)) }
 
 // CopiesMost is the most copies that any bucket has, or a new one would get.
 func (v *View) CopiesMost() int {

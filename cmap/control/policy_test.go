@@ -41,9 +41,9 @@ func TestCopies(t *testing.T) {
 		b           ais.Bucket
 		copies, min int
 	}{
-		{ais.Bucket{}, 2, 1},
+		{ais.Bucket{}, 2, 2},
 		{ais.Bucket{Policy: "copies=1"}, 1, 1},
-		{ais.Bucket{Policy: "copies=2"}, 2, 1},
+		{ais.Bucket{Policy: "copies=2"}, 2, 2},
 		{ais.Bucket{Policy: "copies=3"}, 3, 2},
 		{ais.Bucket{Policy: "copies=16", MinCopies: 4}, 16, 4},
 		{ais.Bucket{Policy: "ec=4+2"}, 3, 2},

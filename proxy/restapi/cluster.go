@@ -61,6 +61,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	impact := h.impact(r.Context(), tolerance.Removal{})
 	asking.Wait()
 	out.Repair = h.showRepair(impact)
+	addPausedWrites(out, view, impact.Paused)
 	out.Notes = append(out.Notes, repairNotes(impact.Repair)...)
 	addKeyFindings(out, keys, monitors)
 	out.Notes = append(append(out.Notes, archives...), overQuota...)

@@ -131,6 +131,10 @@ func (h *Handler) showStopCheck(impact tolerance.Impact, destroy bool) api.StopC
 		out.Reasons = append(out.Reasons, bounded(describeLosses(view, impact))...)
 	} else {
 		out.Reasons = append(out.Reasons, bounded(describeOutages(view, impact))...)
+		out.Permanent = impact.Indispensable
+	}
+	if out.Permanent {
+		out.Reasons = append(out.Reasons, "even a healthy cluster of this size cannot spare it, so waiting does not help")
 	}
 	return out
 }
@@ -200,7 +204,7 @@ func describeOutages(view *control.View, impact tolerance.Impact) (texts []strin
 	}
 	for _, id := range impact.ReadOnly {
 		if b, ok := view.BucketByID(id); ok {
-			texts = append(texts, fmt.Sprintf("bucket %s would refuse writes, which need %s", b.Name, plural.Of(view.MinCopies(b), "replica")))
+			texts = append(texts, fmt.Sprintf("bucket %s would refuse writes, which need %s (see min_copies)", b.Name, plural.Of(view.MinCopies(b), "disk")))
 		}
 	}
 	return texts

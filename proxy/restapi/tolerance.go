@@ -123,6 +123,20 @@ func addTolerances(c *api.Cluster, view *control.View, all map[ais.BucketID]tole
 	}
 }
 
+// addPausedWrites says how to go on while buckets have too few disks for a write.
+func addPausedWrites(c *api.Cluster, view *control.View, paused []ais.BucketID) {
+	if len(paused) == 0 {
+		return
+	}
+	step := "Start the missing node, decommission or forget it"
+	if len(view.Map().Targets()) == 1 {
+		step = "Enable the missing disk, detach or forget it"
+	}
+	c.State = api.StateDegraded
+	c.Notes = append(c.Notes, fmt.Sprintf("writes to %s are refused, because too few disks are in service. %s, or set min_copies=1 to accept writes on one disk",
+		plural.Of(len(paused), "bucket"), step))
+}
+
 // auditTolerances adds a finding for each degraded bucket, and for shards that could be placed better.
 func auditTolerances(view *control.View, all map[ais.BucketID]tolerance.Bucket, v *audit.Verdict) {
 	for _, b := range view.Buckets() {

@@ -20,11 +20,14 @@ type Spec struct {
 type Impact struct {
 	Assessed bool
 	Buckets  map[ais.BucketID]Bucket // the tolerances without the Removal
+	Paused   []ais.BucketID          // buckets that refuse writes as things are
 
 	Unavailable map[ais.BucketID]Harm // what can be read now or after a catch-up, and not once the Removal has stopped
 	Lost        map[ais.BucketID]Harm // what the Removal may hold, and nothing else holds in full
 	ReadOnly    []ais.BucketID        // buckets with too few replicas left for a write
 	NoQuorum    bool                  // too few voters are left
+	// Indispensable says that a healthy cluster could not stop the Removal either.
+	Indispensable bool
 	// Presumed says that a coded set is in Unavailable or Lost only because the totals of a large cluster cannot rule
 	// it out. With Counting, a later survey will know more.
 	Presumed, Counting bool
@@ -70,12 +73,16 @@ func (a *Assessor) Impact(s Survey, buckets []Spec, x Removal) Impact {
 	tolerance := a.Assess(s.without(x))
 	for _, b := range buckets {
 		impact.Buckets[b.ID] = tolerance(b.ID, b.Policy, b.Copies)
+		if !s.writable(b, Removal{}) {
+			impact.Paused = append(impact.Paused, b.ID)
+		}
 	}
 	if x.Empty() {
 		return impact
 	}
 	impact.NoQuorum = s.losesQuorum(x)
 	impact.Moving = impact.Repair.Move > 0 || impact.Repair.shifts
+	impact.Indispensable = s.indispensable(buckets, x)
 	impact.Unavailable = map[ais.BucketID]Harm{}
 	impact.Lost = map[ais.BucketID]Harm{}
 	exposed := newExposure(a, s, x)
@@ -116,16 +123,4 @@ func (s Survey) losesQuorum(x Removal) bool {
 		}
 	}
 	return removed > 0 && 2*left <= len(s.Voters)
-}
-
-// writable reports whether enough members are left for the writes to a bucket. Any of them can stand in for another.
-func (s Survey) writable(b Spec, x Removal) bool {
-	members := s.Map.Members()
-	left := 0
-	for _, n := range members {
-		if n.State == cmap.Alive && !x.hasNode(n.ID) {
-			left++
-		}
-	}
-	return left >= min(b.MinCopies, b.Copies, len(members))
 }

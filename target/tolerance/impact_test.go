@@ -180,6 +180,7 @@ func TestLossIsTheWorstCaseIfNoTargetAnswers(t *testing.T) {
 func TestStopMustLeaveEnoughReplicasForWrites(t *testing.T) {
 	c := newCluster(t, "aa")
 	c.spec.ID, c.spec.MinCopies = 2, 2
+	c.report(2).Disks = c.report(2).Disks[:1]
 	if got := c.impact(nodes(1)); got.SafeToStop() || len(got.ReadOnly) != 1 || !got.SafeToDestroy() {
 		t.Errorf("got %+v, want a bucket that only refuses writes", got)
 	}
@@ -474,5 +475,42 @@ func TestNoConsentWhileAShardHasTwoStrayCopies(t *testing.T) {
 	c.report(c.holders[5]).Disks[0].Shards = nil
 	if got := c.impact(nodes(first.Node, second.Node)); got.SafeToDestroy() {
 		t.Errorf("got %+v, want no consent", got)
+	}
+}
+
+func TestWritesNeedTwoDisksWhateverIsAway(t *testing.T) {
+	for name, test := range map[string]struct {
+		zones            string
+		disks            int
+		away             cmap.State // of the last node
+		x                Removal
+		paused, readOnly bool
+		indispensable    bool
+	}{
+		"one of two nodes":               {zones: "aa", disks: 1, x: nodes(1), readOnly: true, indispensable: true},
+		"one of two with two disks each": {zones: "aa", disks: 2, x: nodes(1)},
+		"one of three nodes":             {zones: "aaa", disks: 1, x: nodes(1)},
+		"two of three nodes":             {zones: "aaa", disks: 1, x: nodes(1, 2), readOnly: true, indispensable: true},
+		"a second of three nodes":        {zones: "aaa", disks: 1, away: cmap.Down, x: nodes(1), readOnly: true},
+		"one of two disks":               {zones: "a", disks: 2, x: disks(10), readOnly: true, indispensable: true},
+		"the other node is down":         {zones: "aa", disks: 1, away: cmap.Down, paused: true},
+		"the other node is out":          {zones: "aa", disks: 1, away: cmap.Out, paused: true},
+		"the other node is leaving":      {zones: "aa", disks: 1, away: cmap.Decommission, x: nodes(2)},
+		"one disk in all":                {zones: "a", disks: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, test.zones)
+			c.spec.ID, c.spec.MinCopies = 2, 2
+			for _, r := range c.Reports {
+				r.Disks = r.Disks[:test.disks]
+			}
+			if test.away != cmap.Alive {
+				c.setState(ais.NodeID(len(test.zones)), test.away)
+			}
+			got := c.impact(test.x)
+			if len(got.Paused) > 0 != test.paused || len(got.ReadOnly) > 0 != test.readOnly || got.Indispensable != test.indispensable {
+				t.Errorf("got %+v", got)
+			}
+		})
 	}
 }

@@ -22,6 +22,7 @@ type Disk struct {
 	stop      context.CancelFunc // ends the store; nil before it runs
 	ended     chan struct{}      // closed when the store has ended
 	unflushed atomic.Bool        // records were copied to it since claimWriter.flushCopies
+	fresh     atomic.Bool        // this process has created its store, or changed its pool
 
 	absence  *absence // shared with the Disk that stands for this one in the layout, if its store opened too late
 	unopened bool     // this is that Disk. The end of the opening closes ended

@@ -1,7 +1,10 @@
 package diskset
 
 import (
+	"slices"
+
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/volume"
 )
 
@@ -44,6 +47,22 @@ func (s *Set) Replicas(slot ais.Slot, copies int) []*Disk {
 // Writers returns the disks that must have a write before it is acknowledged.
 func (s *Set) Writers(slot ais.Slot, copies int) []*Disk {
 	return s.View(slot, copies).routes[copies].writers
+}
+
+// Expected counts the disks that a slot's writes could go to if none had failed or been disabled. A new disk counts
+// only once the slot uses it, and one that has returned at once.
+func (s *Set) Expected(slot ais.Slot, copies int) (disks int) {
+	v := s.View(slot, copies)
+	pool := v.LeadDisk(copies).Path.Pool()
+	for _, d := range v.state.disks {
+		state := v.state.arrangement.StateOf(d.Path)
+		coming := state == mountpath.Joining || state == mountpath.Enabled && d.fresh.Load()
+		expected := d.Path.Pool() == pool && state != mountpath.Detaching && !coming
+		if expected || slices.Contains(v.routes[copies].writers, d) {
+			disks++
+		}
+	}
+	return disks
 }
 
 // Holders returns all disks that may have a record of the slot, outdated ones too. They serve requests for one exact record.

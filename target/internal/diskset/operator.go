@@ -30,6 +30,9 @@ func (s *Set) Attach(ctx context.Context, dir string, pool mountpath.Pool) (ais.
 func (s *Set) SetPool(ctx context.Context, id ais.MountpathID, pool mountpath.Pool) error {
 	s.arranging.Lock()
 	defer s.arranging.Unlock()
+	if d := find(s.Disks(), id); d != nil && d.Path.Pool() != pool {
+		d.fresh.Store(true)
+	}
 	err := s.opt.Paths.SetPool(ctx, id, pool)
 	s.views.rearrange()
 	return err

@@ -54,6 +54,7 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, cause error) (*volume.S
 		end := r.revivals.begin()
 		defer end()
 	}
+	d.fresh.Store(store.LastSettled() == 0)
 	d.lastOpen.Store(store)
 	d.store.Store(store)
 	r.anyOpened.Store(true)

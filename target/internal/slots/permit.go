@@ -53,23 +53,9 @@ func (s *Slot) mayWrite(b *ais.Bucket, expired error) error {
 	if expired != nil {
 		return ais.Errorf(ais.StaleMap, "%w", expired) // the next home can take the body
 	}
-	copies := s.t.opt.Buckets.Copies(b.ID)
-	have := len(s.tenure(copies).Standing().Group()) - 1 + len(s.t.opt.Disks.Replicas(s.id, copies))
-	if want := minCopies(b, copies); have < want && have < min(copies, len(s.m.Members())) {
-		return ais.Errorf(ais.Unavailable, "slot %d has %d reachable replicas, but bucket %s requires %d for a write", s.id, have, b.Name, want)
-	}
-	return nil
-}
-
-// minCopies returns how many replicas a write needs.
-func minCopies(b *ais.Bucket, copies int) int {
-	if b.MinCopies > 0 {
-		return min(b.MinCopies, copies)
-	}
-	if copies <= 2 {
-		return 1
-	}
-	return copies - 1
+	copies := s.t.opt.Buckets.CopiesAt(b.ID, s.m.Version())
+	otherNodes := len(s.tenure(copies).Standing().Group()) - 1
+	return s.checkMinimum(s.m, b, copies, otherNodes+len(s.t.opt.Disks.Writers(s.id, copies)))
 }
 
 // Members returns the permit's tenure, and its members other than the lead store. It does not refresh the slot.

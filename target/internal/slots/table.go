@@ -43,9 +43,10 @@ type Table struct {
 	Flights    Flights
 	Watermarks Watermarks
 
-	opt     Options
-	slots   [ais.Slots]atomic.Pointer[Slot] // each is made when it is first used
-	untaken untaken
+	opt       Options
+	slots     [ais.Slots]atomic.Pointer[Slot] // each is made when it is first used
+	untaken   untaken
+	newcomers newcomers
 }
 
 // New returns a table in which no slot is ready.
@@ -70,6 +71,7 @@ func (t *Table) At(slot ais.Slot) *Slot {
 func (t *Table) Apply(m *cmap.Map) {
 	t.opt.Clock.SetMap(uint16(m.Generation()), uint64(m.Version()))
 	t.opt.Seal.note(m)
+	t.newcomers.note(m)
 	t.opt.Maps.newest.Store(m)
 }
 
