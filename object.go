@@ -446,7 +446,7 @@ type Bucket struct {
 	Name        string            `json:"name"`
 	CreatedUnix int64             `json:"created"` // milliseconds
 	Owner       string            `json:"owner"`   // access key id
-	Policy      string            `json:"policy"`  // "copies=2", "ec=4+2"; "" is the cluster's default
+	Policy      string            `json:"policy"`  // "copies=2", "ec=4+2"; "" is two copies
 	Versioning  Versioning        `json:"versioning"`
 	MinCopies   int               `json:"min_copies,omitempty"`
 	Region      string            `json:"region,omitempty"`

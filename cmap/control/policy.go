@@ -6,6 +6,9 @@ import "github.com/ais/ais"
 // bucket lie by it. New buckets always name one, see Buckets.CreateBucket.
 const copiesUnsaid = 2
 
+// CopiesDefault is the copy count of the default of BucketPolicy. A cluster that is too small for it gets no warning.
+const CopiesDefault = 3
+
 // Copies is how many copies a bucket's objects have; of a policy with erasure coding, how many they have
 // until they are coded. During a policy change it is the lowest count that any record may have.
 func (v *View) Copies(b *ais.Bucket) int {
@@ -35,9 +38,9 @@ func copiesOf(policy string) int {
 // MinCopies is on how many disks a write must be before it is acknowledged.
 func (v *View) MinCopies(b *ais.Bucket) int { return b.WriteMinimum(v.Copies(b)) }
 
-// CopiesMost is the most copies that any bucket has, or a new one would get.
+// CopiesMost is the most copies that any bucket has, and at least two.
 func (v *View) CopiesMost() int {
-	most := v.config.Get(BucketPolicy).Policy().Copies
+	most := copiesUnsaid
 	for c, buckets := range v.usage.copies {
 		if buckets > 0 {
 			most = max(most, c)

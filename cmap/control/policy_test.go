@@ -57,3 +57,15 @@ func TestCopies(t *testing.T) {
 		t.Errorf("a bucket has copies=3: the most are %d", got)
 	}
 }
+
+// Entries of every release name the policy, or mean two copies. So no default takes part in applying them.
+func TestDefaultPolicyReachesOnlyNewProposals(t *testing.T) {
+	v := NewView()
+	if got := v.Config().Get(BucketPolicy).Policy(); got != (ais.Policy{Copies: CopiesDefault}) || CopiesDefault != 3 {
+		t.Errorf("the default policy is %s, want copies=3", got)
+	}
+	v = walk(t, v, []step{{BucketCreate{Bucket: ais.Bucket{Name: "unsaid"}}, 0, ""}})
+	if b, _ := v.Bucket("unsaid"); b.Policy != "" || v.Copies(b) != 2 || v.CopiesMost() != 2 {
+		t.Errorf("an entry without a policy gives %q with %d copies, want none and 2", b.Policy, v.Copies(b))
+	}
+}

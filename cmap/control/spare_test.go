@@ -34,7 +34,8 @@ func TestCheckSpared(t *testing.T) {
 		says     string // "" is spared
 	}{
 		{"two are left for two copies", []string{"copies=2"}, cmap.Alive, 3, loads, ""},
-		{"two are left for three copies", []string{"copies=3", "copies=1"}, cmap.Alive, 3, loads, `leave 2 targets alive, but bucket "has-copies-3" requires 3 copies`},
+		{"two are left for three copies", []string{"copies=3", "copies=1"}, cmap.Alive, 3, loads, ""},
+		{"one is left for three copies", []string{"copies=3", "copies=1"}, cmap.Down, 3, loads, `leave 1 targets alive, but bucket "has-copies-3" requires 3 copies`},
 		{"no bucket is there", nil, cmap.Alive, 3, loads, ""},
 		{"one of the others is down", []string{"copies=2"}, cmap.Down, 3, loads, "leave 1 targets alive, but"},
 		{"it holds more than fits", []string{"copies=1"}, cmap.Alive, 3, full, "holds 100 bytes, but the other targets have room for only 60:"},

@@ -25,7 +25,7 @@ import (
 func (h *Handler) show(b *ais.Bucket) api.Bucket {
 	policy := b.Policy
 	if policy == "" {
-		policy = h.config.State.View().Config().Get(control.BucketPolicy).String()
+		policy = h.config.State.View().Policy(b).String()
 	}
 	archive, archiveState := showArchive(h.config.State.View(), b)
 	ownership, acls := showOwnership(h.gate, b)
@@ -106,7 +106,9 @@ func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	warn(w, policyLimits(h.config.State.View(), b)...)
+	if in.Policy != "" || !hasDefaultCopies(b) {
+		warn(w, policyLimits(h.config.State.View(), b)...)
+	}
 	warn(w, h.misfitWarnings(r.Context(), h.config.State.View(), b)...)
 	if in.Policy != "" && tolerance.Promise(h.config.State.View().Policy(b)) == 0 {
 		warn(w, fmt.Sprintf("with %s, bucket %s loses data when any one disk fails", in.Policy, b.Name))

@@ -204,16 +204,16 @@ func TestClusterInTrouble(t *testing.T) {
 		"a bad disk": {func(_ *testing.T, s *service) { s.fleet.disabled = true },
 			api.StateDegraded, "mountpath /data of node " + nodeB.String() + " is lost: input/output error"},
 		"too few places": {func(t *testing.T, s *service) {
-			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"bucket.policy": "copies=3"}})
-		}, api.StateOK, "2 mountpaths in all, so an object has 2 copies, fewer than the policy (copies=3) requires"},
+			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"bucket.policy": "copies=4"}})
+		}, api.StateOK, "2 mountpaths in all, so an object has 2 copies, fewer than the policy (copies=4) requires"},
 		"too few places beside a capacity disk": {func(t *testing.T, s *service) {
 			s.fleet.pooled = true
-			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"bucket.policy": "copies=3"}})
-		}, api.StateOK, "2 main mountpaths in all, so an object has 2 copies, fewer than the policy (copies=3) requires. Add main disks or nodes"},
+			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"bucket.policy": "copies=4"}})
+		}, api.StateOK, "2 main mountpaths in all, so an object has 2 copies, fewer than the policy (copies=4) requires. Add main disks or nodes"},
 		"one target left": {func(t *testing.T, s *service) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Out}}})
-		}, api.StateOK, "1 mountpath in all, so an object has 1 copy, fewer than the policy (copies=2) requires"},
+		}, api.StateOK, "1 mountpath in all, so an object has 1 copy, fewer than the policy (copies=3) requires"},
 		"the other disks are on a node that is down": {func(t *testing.T, s *service) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Down}}})

@@ -210,7 +210,9 @@ func (h *Handler) createDevice(w http.ResponseWriter, r *http.Request) error {
 	} else if create.Source == nil {
 		h.awaitDevice(r.Context(), result.Bucket.ID, claimMax, func(_ context.Context, d *control.Device) bool { return d.Owner.Node != 0 })
 	}
-	warn(w, policyLimits(v, result.Bucket)...)
+	if in.Copies != 0 || !hasDefaultCopies(result.Bucket) {
+		warn(w, policyLimits(v, result.Bucket)...)
+	}
 	v = h.config.State.View()
 	d, err := v.DeviceByID(result.Bucket.ID)
 	if err != nil {

@@ -105,8 +105,9 @@ func (s *survey) copies(view *control.View) (notes []string) {
 			wanted, policy, who = c, b.Policy, fmt.Sprintf(" of bucket %s", b.Name)
 		}
 	}
+	onlySmall := wanted <= control.CopiesDefault && alive == len(m.Members()) && (!asked || mountpaths > 1)
 	switch {
-	case wanted <= alive:
+	case wanted <= alive || onlySmall:
 	case asked && len(s.nodes) == 1 && mountpaths == 1 && len(s.nodes[0].report.Mountpaths) == 1:
 		notes = append(notes, "all data is on one disk, so keep a backup. A second disk or node adds a copy of every object")
 	case asked && mountpaths < wanted && alive < len(m.Members()):

@@ -22,6 +22,11 @@ func warn(w http.ResponseWriter, warnings ...string) {
 	}
 }
 
+// hasDefaultCopies reports whether a bucket has the built-in policy, which suits a cluster of any size.
+func hasDefaultCopies(b *ais.Bucket) bool {
+	return b.Policy == ais.Policy{Copies: control.CopiesDefault}.String()
+}
+
 // policyLimits warns about a policy that the cluster is too small for.
 func policyLimits(view *control.View, b *ais.Bucket) []string {
 	policy, zones, warnings := view.Policy(b), tolerance.Zones(view.Map()), targetLimits(view, b)

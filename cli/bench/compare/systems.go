@@ -41,6 +41,9 @@ func (c *cluster) startAIS(ctx context.Context) error {
 	for _, n := range described.Nodes {
 		c.pids = append(c.pids, n.PID)
 	}
+	if _, err := c.callWhenUp(ctx, "config", "cluster", "bucket.policy=copies=2"); err != nil { // as the other systems have
+		return err
+	}
 	if c.isPlain() {
 		if _, err := c.callWhenUp(ctx, "config", "cluster", "cluster.encrypt_data=false"); err != nil {
 			return err

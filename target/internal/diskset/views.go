@@ -80,7 +80,7 @@ func (vs *views) serving() iter.Seq2[*Disk, *volume.Store] {
 func (vs *views) draft(m *cmap.Map, l *layout) *state {
 	most := vs.opt.Buckets.InUse().Highest()
 	if most == 0 {
-		most = 2 // a second disk must claim the slots before the first bucket has writes
+		most = 3 // the disks for the default policy must claim the slots before the first bucket has writes
 	}
 	st := &state{
 		layout:  l,

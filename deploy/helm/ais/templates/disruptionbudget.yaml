@@ -5,7 +5,7 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   labels: {{- include "ais.labels" . | nindent 4 }}
 spec:
-  # With the default of two copies, two missing nodes make some objects unreadable.
+  # Two missing nodes can take the quorum, or both replicas of a bucket with two copies.
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "ais.selector" . | nindent 6 }}
