@@ -127,7 +127,7 @@ func (c *diskChecker) undeceived() bool { return time.Now().After(c.deceived) }
 // counts reports whether the records of a disk are in use under a map, as they are, even if its node is away.
 func (c *diskChecker) counts(d *diskImage, m *cmap.Map) bool {
 	_, listed := m.Node(d.node)
-	return listed && d.settled >= m.Settled() && c.undisturbed(d.server)
+	return listed && d.settled >= m.Settled() && !c.nodes.settledOver(d.node, m) && c.undisturbed(d.server)
 }
 
 func (c *diskChecker) refresh() {

@@ -20,6 +20,7 @@ import (
 // A fault that destroys nothing may always come, and must lose nothing. If ok-to-stop has not allowed it, requests may
 // fail until the cluster has recovered. Data is destroyed only after ok-to-stop --destroy has allowed that. Its answer
 // cannot cover damage that ais has not seen yet, so such damage excludes further destruction until an inspection.
+// Only the step "lose-unasked" destroys without consent.
 type exposure struct {
 	world            *world
 	exceeded         bool        // requests may fail

@@ -94,6 +94,7 @@ func stepKinds() []stepKind {
 		{"index", classDisk, 3, false, (*fault).loseIndex},
 		{"slow-rebuild", classDisk, 0, false, (*fault).outlastRebuild},
 		{nemesisLose, classDisk, 2, true, (*fault).wipeNode},
+		{"lose-unasked", classDisk, 0, false, (*fault).loseUnasked},
 
 		{"drain", classNode, 3, true, (*fault).drain},
 		{"attach", classNode, 1, false, (*fault).attach},

@@ -65,6 +65,9 @@ func (w *world) allPromises(by int64) (all []promise) {
 		return nil
 	}
 	for _, h := range w.names.every() {
+		if w.isExcused(h.name) {
+			continue
+		}
 		_, _, ops := h.snapshot()
 		all = append(all, promiseOf(h.name, ops, by))
 	}

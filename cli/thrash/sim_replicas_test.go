@@ -38,10 +38,18 @@ type nodeStates struct {
 	byID      map[ais.NodeID]*nodeState // the last process of each target
 	newest    ais.MapVersion            // that any target has used
 	takenOver map[ais.Slot]*cmap.Map    // the last under which a home has compared its slot with all replicas
+
+	firstMember map[ais.NodeID]ais.MapVersion // the first map in which each target knew itself as a member
 }
 
 func newNodeStates() nodeStates {
-	return nodeStates{byID: map[ais.NodeID]*nodeState{}, takenOver: map[ais.Slot]*cmap.Map{}}
+	return nodeStates{byID: map[ais.NodeID]*nodeState{}, takenOver: map[ais.Slot]*cmap.Map{}, firstMember: map[ais.NodeID]ais.MapVersion{}}
+}
+
+// settledOver reports whether a target had records before a map settled without it. It keeps those, unserved.
+func (all *nodeStates) settledOver(id ais.NodeID, m *cmap.Map) bool {
+	first, known := all.firstMember[id]
+	return known && first < m.Settled() && m.SettledWithout(id)
 }
 
 func (all *nodeStates) note(n *nodeState, e invariant.Event) {
@@ -53,6 +61,9 @@ func (all *nodeStates) note(n *nodeState, e invariant.Event) {
 		n.id = e.Node
 		n.applied = e.Map
 		all.byID[n.id] = n
+		if self, ok := e.Map.Node(n.id); ok && self.Member() && all.firstMember[n.id] == 0 {
+			all.firstMember[n.id] = e.Map.Version()
+		}
 	case invariant.LeaseChanged:
 		n.leaseEnd = time.Now().Add(e.Lasts)
 	case invariant.Takeover:

@@ -4,6 +4,8 @@ package thrash
 
 import (
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -31,6 +33,9 @@ func (w *world) checkServiceSince(began time.Time) {
 	if !w.outOfRoom() {
 		require("writes succeed", func() error {
 			err := w.tryWrites()
+			if err != nil && strings.Contains(err.Error(), "disks for a write") && w.keptOnOneDisk() {
+				return nil
+			}
 			if err != nil {
 				w.refillDisks()
 			}
@@ -43,6 +48,18 @@ func (w *world) checkServiceSince(began time.Time) {
 	if w.undoLog != nil {
 		require("the snapshots can be read", w.undoLog.check)
 	}
+}
+
+// keptOnOneDisk reports whether writes may pause by the operator's own doing, which ok-to-stop was not asked about: one
+// target serves, and another or a disk is being retired, or a disk that has returned is not refilled.
+func (w *world) keptOnOneDisk() bool {
+	serving := slices.DeleteFunc(w.targets(), func(s *server) bool { return s.leaving || !w.reachable(s) })
+	if len(serving) != 1 {
+		return false
+	}
+	retires := slices.ContainsFunc(w.servers, func(s *server) bool { return s.leaving }) ||
+		slices.ContainsFunc(serving[0].bays, func(b *bay) bool { return b.drained })
+	return retires && serving[0].disksPresent() < 2 || w.held(setting("resilver.enabled")) || w.held(setting("rebalance.bandwidth"))
 }
 
 // preferReadyNode moves currentNode to one that says it is ready, if there is one, as a load balancer does. Any other may hold a

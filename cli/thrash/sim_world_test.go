@@ -60,7 +60,8 @@ type world struct {
 	crossClients int
 	emptying     atomic.Bool // everything is being deleted, which the histories do not record
 	tended       time.Time
-	progress     *atomic.Int64 // counts the waits
+	excused      atomic.Pointer[[]string] // keys whose last change has been destroyed
+	progress     *atomic.Int64            // counts the waits
 }
 
 func newWorld(ctx context.Context, c shape, out io.Writer) *world {
