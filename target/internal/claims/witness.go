@@ -29,6 +29,11 @@ func (v *Verdict) Witness(st *replica.Standing, self ais.NodeID) (firm, all []bo
 	if awaited || v.Doubted.Has(st.Copies) {
 		return firm, all
 	}
+	if v.Outdated.Has(st.Copies) {
+		if _, local := v.Horizon(st, self); local {
+			return firm, all // its own disks can check those records, and it may then be a witness
+		}
+	}
 	if slices.Contains(all, false) && st.Had(self) {
 		return firm, replica.Waive(all)
 	}
