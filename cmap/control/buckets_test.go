@@ -61,7 +61,7 @@ func TestBucketLife(t *testing.T) {
 	if err != nil || second.Policy != "ec=4+1" || second.Owner != "me" || second.Name != "photos" || second.Revision != 5 {
 		t.Errorf("update: got %+v, %v", second, err)
 	}
-	if first.Policy != "copies=2" {
+	if first.Policy != "copies=3" {
 		t.Error("an update changed the value that an earlier reader holds")
 	}
 	_, err = b.UpdateBucket(ctx, changed)

@@ -60,7 +60,7 @@ func TestCopies(t *testing.T) {
 
 // Entries of every release name the policy, or mean two copies. So no default takes part in applying them.
 func TestDefaultPolicyReachesOnlyNewProposals(t *testing.T) {
-	v := NewView()
+	v := scripted(t, 1)
 	if got := v.Config().Get(BucketPolicy).Policy(); got != (ais.Policy{Copies: CopiesDefault}) || CopiesDefault != 3 {
 		t.Errorf("the default policy is %s, want copies=3", got)
 	}

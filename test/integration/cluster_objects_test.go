@@ -219,8 +219,8 @@ func outliveNodes(t testing.TB, lease string) {
 	f.awaitVoters(agreeMax, f.nodes[0], 3) // an odd number votes
 	f.set(map[string]string{"cluster.lease": lease, "cluster.out_after": "1m"})
 	c := newRaw(f.nodes[0])
-	c.makeBucket(t, "two")
-	if err := c.rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: "three", Policy: "copies=3"}, nil); err != nil {
+	c.makeBucket(t, "three")
+	if err := c.rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: "two", Policy: "copies=2"}, nil); err != nil {
 		t.Fatal(err)
 	}
 	f.awaitSettled(hangMax) // until then some slots need every node

@@ -62,6 +62,14 @@ func (f *fleet) form(count int, args ...string) {
 	f.begin(f.nodes[1:]...)
 	f.know()
 	f.agree(agreeMax)
+	f.benchmarkWithTwoCopies()
+}
+
+// benchmarkWithTwoCopies gives the buckets and devices of a benchmark the policy that the published figures have.
+func (f *fleet) benchmarkWithTwoCopies() {
+	if _, measures := f.t.(*testing.B); measures {
+		f.set(map[string]string{"bucket.policy": "copies=2"})
+	}
 }
 
 // layOut makes a node that is to join the others, and does not start it.

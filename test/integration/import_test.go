@@ -233,7 +233,7 @@ func (m minioImport) destinations(t *testing.T) {
 		t.Errorf("got\n%s\nwant these, encrypted:\n%s", got, strings.Join(want, "\n"))
 	}
 
-	root.want(t, 201, "coded", `POST /v1/buckets {"name":"@","policy":"ec=1+1"}`)
+	root.want(t, 201, "coded", `POST /v1/buckets {"name":"@","policy":"ec=1+1","min_copies":1}`) // one of two disks will be away
 	m.awaitSettled(hangMax)
 	away := m.nodes[1]
 	away.stop()

@@ -42,6 +42,7 @@ func startISCSIClusterOf(t testing.TB, bin string, count int) *iscsiCluster {
 	c.agree(agreeMax)
 	c.awaitVoters(agreeMax, c.nodes[0], count)
 	c.awaitSettled(agreeMax)
+	c.benchmarkWithTwoCopies()
 	if count == 3 {
 		c.portal = fmt.Sprint("127.0.0.1:", testport.Take(t, 1))
 		adapt["bind :3260"] = "bind " + c.portal

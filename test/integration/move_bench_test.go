@@ -140,6 +140,7 @@ func startMoveCluster(b *testing.B, bin string, objects int) moveCluster {
 	}
 	c.agree(hangMax)
 	c.awaitSettled(hangMax)
+	c.benchmarkWithTwoCopies()
 	newRaw(c.nodes[0]).makeBucket(b, moveBucket)
 	c.calm()
 	for size := 1; size <= moveSizes; size++ {

@@ -74,6 +74,7 @@ func TestWritesGoOnWhileThePrimaryOpensItsStores(t *testing.T) {
 	f := startRealFleet(t, 2)
 	slow, n := f.nodes[0], f.nodes[1]
 	values := f.smallBucket("plain", "copies=2")
+	wantCLI(t, n, "", "bucket", "props", "plain", "min_copies=1") // the cluster has only two disks
 	f.awaitSettled(hangMax)
 	slow.kill()
 	restore := blockIndex(t, slow)
