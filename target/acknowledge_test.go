@@ -34,7 +34,7 @@ func TestAckWaitsForFormerReplica(t *testing.T) {
 	})
 }
 
-// Node 3 confirms a write, is marked out, discards the slot and returns, all while the write waits for
+// Node 3 confirms a write, is marked out, outdates the slot and returns, all while the write waits for
 // node 2. Backfill skips pending writes, so the home must send the record again.
 func TestAckFromEarlierEpochIsDiscarded(t *testing.T) {
 	for _, restart := range []bool{false, true} { // without a restart, only the replica sets show that it was away
@@ -91,12 +91,12 @@ func TestReplicaDoesNotServeUncommittedWrite(t *testing.T) {
 
 func TestWriteNeedsMinimumCopies(t *testing.T) {
 	runScript(t, 3, 3, func(s *script) {
-		s.kill(2, 1)
-		if s.startPut(3, "new").succeeded() {
+		s.kill(3, 1) // node 2 has one disk
+		if s.startPut(2, "new").succeeded() {
 			s.t.Fatal("a write was acknowledged with one of three copies")
 		}
-		s.wantValue("old", 3)
-		s.revive(2)
+		s.wantValue("old", 2)
+		s.revive(3)
 		s.wantAcknowledged(s.startPut(3, "new"))
 	})
 }

@@ -168,7 +168,6 @@ func (w *write) drive(ctx context.Context) (done bool, err error) {
 		}
 		all := w.send()
 		if w.complete(all) {
-			w.disks = 1 + len(all)
 			return true, w.release()
 		}
 		var retry <-chan time.Time
@@ -207,6 +206,7 @@ func (w *write) complete(all []member) bool {
 	if slices.ContainsFunc(all, func(m member) bool { return !w.at(m).held }) {
 		return false
 	}
+	w.disks = 1 + len(all)
 	return w.stamped.MayAcknowledge()
 }
 

@@ -46,6 +46,7 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 		}
 		done(first)
 	}
+	t.disks.Receiving(w)
 	for _, m := range mounts {
 		adoptAt(m, w.Records, volume.AdoptOptions{Copies: w.Copies, Overdraw: true}, end)
 	}

@@ -399,6 +399,8 @@ func table() []mutation {
 			"target/objects.go", edits{"tx.PrepareRankedDelete(version, always, ": "tx.PrepareRankedDelete(version, r.Ordered, "}},
 		{"a former replica discards the slot when the map is settled", "target", "TestFormerReplicaDiscardsSettledSlot",
 			"target/internal/claims/step.go", edits{"d.Readable && d.Unsettled && !f.Outside {": "false {"}},
+		{"the check of outdated records spares a write that was confirmed", "target", "TestAckFromEarlierEpochIsDiscarded",
+			"target/receive.go", edits{"t.disks.Receiving(w)": ""}},
 		{"a node that was out keeps its records", "target", "TestNodeThatWasOutHasTheLastCopy",
 			"target/internal/claims/step.go", edits{" && !f.Outside {": " {"}},
 		{"the records of a node that was out are outdated", "target", "TestNodeThatWasOutRevivesNoDeletedKey",

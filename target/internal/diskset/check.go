@@ -25,7 +25,7 @@ func (s *Set) Check(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, copies
 		if t.view.Map != m {
 			return ais.Errorf(ais.StaleMap, "a newer cluster map exists")
 		}
-		c := slotCheck{opt: s.opt, view: t.view, slot: slot, copies: copies}
+		c := slotCheck{opt: s.opt, received: s.received, view: t.view, slot: slot, copies: copies}
 		if err := c.run(ctx, witness); err != nil {
 			checkErr = err
 			continue
@@ -42,6 +42,9 @@ func (s *Set) Check(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, copies
 	usable, claimErr := s.claims.extend(ctx, passed)
 	for _, slot := range usable {
 		s.opt.Slots.Interrupt(slot)
+		if s.View(slot, copies).Outdated == claims.None {
+			s.received.forget(slot)
+		}
 	}
 	if len(usable) > 0 {
 		s.views.markStale() // a view may have counted records that were being dropped
@@ -60,10 +63,11 @@ func (c checked) claim(v *View, disk int) claims.Claim {
 
 // slotCheck compares the outdated records of one slot and copy count with a witness.
 type slotCheck struct {
-	opt    *Options
-	view   *View
-	slot   ais.Slot
-	copies int
+	opt      *Options
+	received *received
+	view     *View
+	slot     ais.Slot
+	copies   int
 }
 
 func (c slotCheck) run(ctx context.Context, witness Witness) error {
@@ -133,7 +137,8 @@ func (c slotCheck) removeDeleted(ctx context.Context, horizon replica.Moment, li
 			if !c.mayBePurged(it, horizon) || !witness.lacks(it) {
 				continue
 			}
-			if err := c.view.store(disk).DropName(ctx, it.Bucket, it.Name, it.Modified, nil); err != nil {
+			remove := func() error { return c.view.store(disk).DropName(ctx, it.Bucket, it.Name, it.Modified, nil) }
+			if err := c.received.unless(c.slot, it.Modified, remove); err != nil {
 				return err
 			}
 		}

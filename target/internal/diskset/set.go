@@ -33,12 +33,13 @@ type Set struct {
 	resilver *resilver
 	revivals *revivals
 	refs     *relinks
+	received *received
 
 	lastDoubt atomic.Pointer[time.Time] // the last call of Doubt, or nil
 }
 
 func newSet(opt *Options) *Set {
-	s := &Set{opt: opt, arranging: newLongLock()}
+	s := &Set{opt: opt, arranging: newLongLock(), received: newReceived()}
 	s.views = &views{opt: opt}
 	s.claims = &claimWriter{opt: opt, views: s.views, writing: newLongLock(), mapping: newLongLock()}
 	s.revivals = &revivals{}
