@@ -135,7 +135,7 @@ func holdingTable() []mutation {
 		rule("a disk that gets writes drops replaced records at once", "TestReplicaDiskKeepsNoReplacedRecords",
 			"step.go", "keptForMove = None", ""),
 		rule("records are not surplus while the history is trimmed", "TestTrimmedHistoryMakesNoRecordsSurplus",
-			"facts.go", "if f.Map.Cut() != f.Map.Settled() {", "if false {"),
+			"facts.go", "if f.Map.Cut() != f.Map.Settled() || f.Outside {", "if f.Outside {"),
 		rule("a new disk claims no write from before it was attached", "TestMigrate",
 			"migrate.go", "max(m.Since, m.Lost)", "m.Lost"),
 		rule("a stand-in takes no claim that would resume at its watermark", "TestStandInIsNotFilledFromALeadThatLags",
