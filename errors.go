@@ -56,6 +56,7 @@ const (
 	NounPolicy   Noun = "policy"  // a document that says who may do what
 	NounLock     Noun = "lock"    // a version under retention or legal hold
 	NounLost     Noun = "lost"    // only what is lost would know: to wait helps nobody, an operator can
+	NounCopies   Noun = "copies"  // too few disks are in service for a write
 )
 
 // Error is the one error shape. Message is for people; Kind and Noun are for programs.

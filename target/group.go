@@ -99,7 +99,7 @@ func (w *write) detach() {
 // checkMinimum withholds the acknowledgement of a write that has lost replicas on its way. The write itself stands.
 func (w *write) checkMinimum(b *ais.Bucket) error {
 	if err := w.stamped.CheckMinimum(b, w.disks); err != nil {
-		return ais.Errorf(ais.Unavailable, "write outcome unknown: %w", err)
+		return ais.NounErrorf(ais.Unavailable, ais.NounCopies, "write outcome unknown: %w", err)
 	}
 	return nil
 }

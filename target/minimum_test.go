@@ -26,7 +26,7 @@ func (s *script) withOneDiskEach(nodes int) {
 func (s *script) wantTooFewDisks(put *clientCall, step string) {
 	s.t.Helper()
 	<-put.done
-	if !ais.IsKind(put.err, ais.Unavailable) || !strings.Contains(put.err.Error(), step) || !strings.Contains(put.err.Error(), "min_copies=1") {
+	if !ais.IsKind(put.err, ais.Unavailable) || ais.NounOf(put.err) != ais.NounCopies || !strings.Contains(put.err.Error(), step) || !strings.Contains(put.err.Error(), "min_copies=1") {
 		s.t.Fatalf("write of %q: got %v, want a refusal that names %q and min_copies=1\n%s", put.value, put.err, step, s.picture())
 	}
 }

@@ -313,7 +313,7 @@ func failureOf(err error) *failure {
 				f.message = e.Message
 			}
 		case ais.Unavailable, ais.StaleMap:
-			if noun == ais.NounLost || noun == ais.NounBackend {
+			if noun == ais.NounLost || noun == ais.NounBackend || noun == ais.NounCopies {
 				f.message = e.Message
 			}
 		case ais.Precondition:

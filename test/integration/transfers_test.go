@@ -158,6 +158,7 @@ func TestDeleteSurvivesItsHome(t *testing.T) {
 	victim := f.add("--roles", "target")
 	f.add("--roles", "target")
 	f.smallBucket("marked", "copies=2")
+	wantCLI(t, f.nodes[0], "", "bucket", "props", "marked", "min_copies=1") // the cluster has only two disks
 	c := newRaw(f.nodes[0])
 	compatCall("PUT /marked?versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>").must(t, c)
 	for i := range keys {

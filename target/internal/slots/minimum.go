@@ -39,7 +39,7 @@ func (s *Slot) checkMinimum(m *cmap.Map, b *ais.Bucket, copies, disks int) error
 	if disks >= want {
 		return nil
 	}
-	return ais.Errorf(ais.Unavailable, "bucket %s needs %d disks for a write, and has only %s in service: %s, or set min_copies=%d",
+	return ais.NounErrorf(ais.Unavailable, ais.NounCopies, "bucket %s needs %d disks for a write, and has only %s in service: %s, or set min_copies=%d",
 		b.Name, want, plural.Of(disks, "disk"), step, disks)
 }
 
