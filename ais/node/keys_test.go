@@ -133,7 +133,7 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 			return n.s3("PUT /photos/key", "X-Amz-Server-Side-Encryption: aws:kms").says("KMS key")
 		}),
 		control.S3Ownership: when("ObjectWriter", func() bool { return n.s3("GET /photos?ownershipControls").says("ObjectWriter") }),
-		control.S3Region:    when("eu-north-7", func() bool { return n.s3("GET /").says("eu-north-7") }),
+		control.S3Region:    when("eu-north-7", func() bool { return n.s3("GET /photos").says("eu-north-7") }),
 		control.S3SignatureV2: when("false", func() bool {
 			// The signature is wrong, which gets 403 where version 2 is accepted.
 			return n.s3("GET /", "Date: "+time.Now().UTC().Format(http.TimeFormat), "Authorization: AWS "+testKey+":"+strings.Repeat("A", 27)+"=").status == http.StatusBadRequest

@@ -223,7 +223,7 @@ func TestAChangeOfConfigurationIsFollowed(t *testing.T) {
 		t.Fatal(err)
 	}
 	listIn := func(region string) int {
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+n.cfg.Listen+"/", nil)
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+n.cfg.Listen+"/?max-buckets=1", nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -176,7 +176,7 @@ func (r *Rule) ofMinIO() bool { return strings.HasPrefix(r.Queue, minioARN) }
 func ForMinIO(b *ais.Bucket) bool {
 	text := b.Properties[Property]
 	rules := strings.Count(text, "<Queue>")
-	return strings.Count(text, "<Queue>"+minioARN) == rules && strings.Count(text, ":webhook</Queue>") == rules
+	return rules > 0 && strings.Count(text, "<Queue>"+minioARN) == rules && strings.Count(text, ":webhook</Queue>") == rules
 }
 
 // unusedID returns the first id from a number on that no rule has. Rules keep their ids when an earlier one is removed.

@@ -38,7 +38,7 @@ func TestActions(t *testing.T) {
 		headers            []string
 		want               string
 	}{
-		{"GET", "/", "", nil, "s3:ListAllMyBuckets /"},
+		{"GET", "/", "", nil, "s3:ListAllMyBuckets /, s3:ListAllMyBuckets -/"}, // the second asks whether it is for any name
 		{"GET", "/bucket", "", nil, "s3:ListBucket bucket/"},
 		{"PUT", "/bucket-2", "", nil, "s3:CreateBucket bucket-2/"},
 		{"HEAD", "/bucket/key", "", nil, "s3:GetObject bucket/key"},
