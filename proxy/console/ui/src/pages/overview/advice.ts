@@ -126,6 +126,27 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "nodes",
   ],
   [
+    ["are refused, because too few disks"],
+    "bad",
+    "Writes are paused, because too few disks are in service",
+    "Bring the node or disk back. If it is gone for good, decommission, detach or forget it.",
+    "nodes",
+  ],
+  [
+    ["fewer than two targets would remain"],
+    "warn",
+    "A node is down, and too few remain to restore its data",
+    "Start it or add a target. If it is gone for good, decommission or forget it.",
+    "nodes",
+  ],
+  [
+    ["too few disks or nodes"],
+    "warn",
+    "The disks cannot carry a bucket's erasure code, so new objects stay as copies",
+    "Add disks or nodes, or give the bucket the policy that the note names.",
+    "buckets",
+  ],
+  [
     ["no target is marked out"],
     "bad",
     "Many nodes failed together, so their data is not copied elsewhere",
