@@ -145,9 +145,7 @@ func (c *Client) do(ctx context.Context, k *call) (*http.Response, error) {
 		if !ais.IsKind(err, ais.Unavailable) || try == triesMax || time.Since(began) >= triesWithin || ctx.Err() != nil || !rewind(ctx, k.body, sent) {
 			return nil, err
 		}
-		select {
-		case <-time.After(retryAfter(resp)):
-		case <-ctx.Done():
+		if sleep(ctx, retryAfter(resp)) != nil {
 			return nil, err
 		}
 	}
@@ -348,6 +346,16 @@ func retryAfter(resp *http.Response) time.Duration {
 		}
 	}
 	return time.Second
+}
+
+// sleep stands in for flow.Sleep, whose package would bring another module.
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 }
 
 // closeBody releases a response. Closing a body that is only read cannot lose data.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
-	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/restwire"
 )
 
@@ -65,7 +64,7 @@ func (d BucketDocument) Edit(ctx context.Context, edit func(old []byte) ([]byte,
 		if !IsConflict(err) || try == editTries {
 			return err
 		}
-		if err := flow.Sleep(ctx, rand.N(editPauseMax)); err != nil {
+		if err := sleep(ctx, rand.N(editPauseMax)); err != nil {
 			return err
 		}
 	}

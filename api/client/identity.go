@@ -78,10 +78,8 @@ func (s *SignIn) Device(ctx context.Context, provider string, show func(*LoginSt
 	show(start)
 	end := s.client.now().Add(time.Duration(start.ExpiresSeconds) * time.Second)
 	for pause := time.Duration(max(start.IntervalSeconds, 1)) * time.Second; s.client.now().Before(end); {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return nil, context.Cause(ctx)
+		if err := sleep(ctx, pause); err != nil {
+			return nil, err
 		}
 		switch login, err := s.complete(ctx, LoginProof{Provider: provider, DeviceCode: start.DeviceCode}); {
 		case err != nil || login.State == LoginDone:
