@@ -43,7 +43,6 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		out = s.cluster(r.Context(), view)
 		addLinks(out, h.knownLinks(view.Map(), s.primary))
 		h.addFormation(out, view.Map())
-		h.addObstacle(r.Context(), out, view)
 	})
 	var keys []audit.Finding
 	asking.Go(func() {
@@ -82,6 +81,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		out.Nodes[i].Mountpaths = showDisksTo(caller, out.Nodes[i].Mountpaths)
 		addMissedShards(out.Nodes[i].Mountpaths, impact.Repair)
 	}
+	h.showObstacle(r.Context(), out, view)
 	return answer(w, http.StatusOK, out)
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
@@ -24,7 +23,7 @@ func (h *Handler) finalizeUpgrade(w http.ResponseWriter, r *http.Request) error 
 
 // addUpgrade says whether the nodes can go back.
 func addUpgrade(c *api.Cluster, view *control.View) {
-	if !upgrade.Supported(view) { // see addObstacle
+	if !upgrade.Supported(view) { // see showObstacle
 		c.Upgrade = &api.Upgrade{State: api.UpgradeInProgress}
 		return
 	}
@@ -48,12 +47,13 @@ func addUpgrade(c *api.Cluster, view *control.View) {
 	}
 }
 
-// addObstacle puts first what a cluster below the supported level waits for.
-func (h *Handler) addObstacle(ctx context.Context, c *api.Cluster, view *control.View) {
+// showObstacle replaces the notes by what a cluster below the supported level waits for. The others would blame
+// networks and disks for it.
+func (h *Handler) showObstacle(ctx context.Context, c *api.Cluster, view *control.View) {
 	if upgrade.Supported(view) {
 		return
 	}
 	if own, err := h.config.Peers.Node(ctx, h.config.Peers.Self()); err == nil && own.Unready != "" {
-		c.Notes = slices.Insert(c.Notes, 0, own.Unready)
+		c.Notes = []string{own.Unready}
 	}
 }

@@ -248,6 +248,11 @@ func jsonNames(t *testing.T, source string) compat.Inventory {
 			}
 		}
 	}
+	if source == workingTree { // 'ais bucket public' prints this type of the API, and had its own in 0.6.0
+		for field := range reflect.TypeFor[api.PublicPrefix]().Fields() {
+			found.Addf("cli %s", field.Tag.Get("json"))
+		}
+	}
 	return found
 }
 
