@@ -36,6 +36,8 @@ func (h *Handler) plan(ctx context.Context, now, next *cmap.Map) *api.MovePlan {
 		out.ShardBytes = leavingShardBytes(ctx, h.config.Peers, next)
 		if out.ShardBytes == 0 {
 			out.Notes = append(out.Notes, "shards of erasure-coded data move too, and are not counted")
+		} else {
+			out.Notes = append(out.Notes, "some shards may also move between the remaining nodes, and are not counted")
 		}
 	}
 	for _, m := range audit.Moves(next, told) {

@@ -63,7 +63,8 @@ func TestDiskIsDrainedWhenTheWaitReturns(t *testing.T) {
 	wantRefusal(t, n, "unknown whether it is safe", "cluster", "ok-to-stop", id)
 }
 
-func TestDecommissionMovesWhatItsPlanSays(t *testing.T) {
+// Shards also move between the remaining nodes. The plan does not count those, so it is a lower bound.
+func TestDecommissionMovesAtLeastWhatItsPlanSays(t *testing.T) {
 	t.Parallel()
 	f, n := startTargets(t, 4)
 	f.storeCoded("coded", 8)
@@ -86,7 +87,7 @@ func TestDecommissionMovesWhatItsPlanSays(t *testing.T) {
 			moved += x.Bytes
 		}
 	}
-	if plan.ShardBytes == 0 || 5*max(planned-moved, moved-planned) > moved {
+	if plan.ShardBytes != leaving.Shards.Bytes || moved == 0 || 5*(planned-moved) > moved {
 		t.Errorf("the plan has %d bytes, of which %d in shards, and the rebalance moved %d", planned, plan.ShardBytes, moved)
 	}
 }
