@@ -46,6 +46,7 @@ func openWithoutANode(t *testing.T, commit string) {
 			wantCLI(t, first, "", "block", "accept-loss", device)
 		}
 	}
+	d.trustCache()
 	d.runChecks(first, slices.Concat(d.allChecks(), d.packed))
 	d.verifyDevices(saved)
 

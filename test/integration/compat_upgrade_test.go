@@ -164,10 +164,7 @@ func (d *releaseData) verify(stage string) {
 	d.t.Logf("%s: %d checks", stage, len(checks)+len(d.packed))
 	f.agree(compatWait)
 	f.awaitSettled(compatWait)
-	if d.ageless { // the upgrade step, after which only the stored copy can give the content that the checks want
-		d.configure("PATCH /v1/buckets/cached", `{"backend_max_age": "87600h"}`)
-		d.ageless = false
-	}
+	d.trustCache()
 	d.stages++
 	for i, n := range f.nodes {
 		first := sized((i+d.stages)%len(f.nodes), 0)
@@ -274,4 +271,12 @@ func (d *releaseData) verifyParity() {
 		}
 	}
 	d.t.Error("no read was reconstructed from parity")
+}
+
+// trustCache takes the upgrade step of cached buckets. Only the stored copy has the content that the checks want.
+func (d *releaseData) trustCache() {
+	if d.ageless {
+		d.configure("PATCH /v1/buckets/cached", `{"backend_max_age": "87600h"}`)
+		d.ageless = false
+	}
 }

@@ -29,7 +29,7 @@ func startSmallDisks(t *testing.T, start func(testing.TB, int, ...string) *fleet
 	f.agree(agreeMax)
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
 	f.awaitSettled(agreeMax)
-	newRaw(f.nodes[0]).makeBucket(t, "photos")
+	wantCLI(t, f.nodes[0], "", "bucket", "create", "photos", "--policy", "copies=2") // with three, no data could leave a node
 	return f, disks[:2], putPhotos(t, f.nodes[0], "old", objects)
 }
 
