@@ -17,6 +17,7 @@ func TestTranslate(t *testing.T) {
 	}{
 		{`{"Effect":"Allow","Action":"s3:*","Resource":["@b","@b/*"]}`, []string{"CreateBucket b", "PutObjectAcl b/k"}, []string{"GetObject c/k"}, false},
 		{`{"Effect":"Allow","Action":"s3:*","Resource":"@b/home/*"}`, []string{"PutObject b/home/k"}, []string{"PutObjectAcl b/home/k", "ListBucket b"}, false},
+		{`{"Effect":"Allow","Action":null,"NotAction":["s3:Delete*"],"Resource":"@*"}`, []string{"PutObject b/k"}, []string{"DeleteObject b/k"}, true},
 		{`{"Effect":"Allow","NotAction":"s3:Delete*","Resource":"@*"}`, []string{"GetObjectVersion b/k"}, []string{"DeleteObject b/k", "CreateBucket b"}, true},
 		{`{"Effect":"Allow","Action":"s3:ListBucket","Resource":["@*-logs","@*-logs/*","@b"]}`, []string{"ListBucket b"}, []string{"ListBucket a-logs"}, true},
 		{`{"Effect":"Allow","Action":"s3:ListBucket","NotResource":"@b/*"}`, []string{"ListBucket c"}, []string{"ListBucket b"}, false},

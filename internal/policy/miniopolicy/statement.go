@@ -39,7 +39,7 @@ type texts []string
 
 func (t *texts) UnmarshalJSON(b []byte) error {
 	items := []json.RawMessage{b}
-	if b[0] == '[' {
+	if b[0] == '[' || b[0] == 'n' { // MinIO stores an absent list as null
 		items = nil // or decoding would overwrite b
 		if err := json.Unmarshal(b, &items); err != nil {
 			return err
