@@ -197,6 +197,7 @@ func seenOnAll(t testing.TB, f *fleet) {
 func decommission(t *testing.T, f *fleet) {
 	id := f.id(f.nodes[0])
 	asked := f.nodes[1]
+	wantCLI(t, asked, "", "bucket", "create", "two-copies", "--policy", "copies=2") // with three, the others would have all
 	f.awaitSettled(hangMax)
 	f.set(map[string]string{"rebalance.enabled": "false"}) // or the node may be drained and removed before the checks
 	if err := verb(t.Context(), asked, id, api.Forget); err == nil {
