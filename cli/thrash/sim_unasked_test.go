@@ -38,7 +38,8 @@ func (f *fault) loseUnasked() bool {
 	if variant != allOthersDie {
 		victims = victims[:1]
 	}
-	if len(victims) > 1 {
+	onlyDisk := variant == oneDiskDies && c.disks > 1
+	if c.nodes == 3 && !onlyDisk { // once one of three is out, the only voter may be a victim
 		f.addVoters()
 	}
 
@@ -47,7 +48,7 @@ func (f *fault) loseUnasked() bool {
 	f.wait(absenceMin)
 	f.changeKeys(0, simulatedKeys/2)
 	f.wait(absenceMin)
-	if variant == oneDiskDies && c.disks > 1 {
+	if onlyDisk {
 		f.loseOneDisk(victims[0])
 	} else {
 		f.loseServers(victims)
