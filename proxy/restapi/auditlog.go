@@ -74,11 +74,11 @@ func (h *Handler) Audit(ctx *fasthttp.RequestCtx, all bool) *auditlog.Record {
 // auditDryRun marks the record of a request that will change nothing. Only its handler knows that: a parameter that
 // another route ignores must not disguise a change.
 func auditDryRun(r *http.Request, dryRun bool) {
-	request := askedOf(r).facts.ctx
+	request := askedOf(r).facts
 	if !dryRun || request == nil { // a call that AIStore's API has translated has its own record
 		return
 	}
-	if record := auditlog.From(request); record != nil {
+	if record := auditlog.From(request.ctx); record != nil {
 		record.Operation += auditlog.DryRunSuffix
 	}
 }
