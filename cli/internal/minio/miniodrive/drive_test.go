@@ -168,7 +168,7 @@ func checkSurvey(t *testing.T, d *Drive) {
 	}
 	others := slices.DeleteFunc(s.Configured, func(name string) bool { return name == "compression" }) // one of the drives has it
 	if want := []string{"locked 2 0 2", "plain 18 0 4", "vers 5 2 1"}; !slices.Equal(got, want) || s.DamagedCount > 0 || len(s.Variables) > 0 || len(others) > 0 {
-		t.Errorf("got buckets %q, damage %v and configuration %q, want only %q", got, s.Damaged, s.Config, want)
+		t.Errorf("got buckets %q, damage %v and configuration %+v, want only %q", got, s.Damaged, s.Config, want)
 	}
 	wantParts(t, string(s.Buckets[1].Settings["quota"]), "1073741824")
 	wantParts(t, string(s.Users["users.json"]), `"alice":{"secretKey":"alicesecret","status":"enabled"}`, `"status":"disabled"`)
