@@ -14,8 +14,8 @@ type Load struct {
 	Room int64 // for more, without the reserve that client writes must leave free
 }
 
-// CheckSpared reports why the cluster cannot do without a target that is to be drained: a bucket of several
-// copies would be left with one target, or what it holds would not fit on the others. loads are of all
+// CheckSpared reports why the cluster cannot do without a target that is to be drained: too few targets would
+// be left for the copies of some bucket, or what it holds would not fit on the others. loads are of all
 // members; one that is missing cannot be counted on. The error is of kind Precondition.
 func CheckSpared(v *View, id ais.NodeID, loads []Load) error {
 	n, ok := v.nodes.Node(id)
@@ -42,7 +42,12 @@ func CheckSpared(v *View, id ais.NodeID, loads []Load) error {
 		}
 	}
 	for _, b := range v.byName {
-		if copies := v.Copies(b); min(copies, 2) > left {
+		copies := v.Copies(b)
+		needed := copies
+		if copies == CopiesDefault { // it suits a smaller cluster too
+			needed = 2
+		}
+		if needed > left {
 			return ais.Errorf(ais.Precondition, "removing node %s would leave %d targets alive, but bucket %q requires %d copies", id, left, b.Name, copies)
 		}
 	}

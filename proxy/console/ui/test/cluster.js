@@ -84,3 +84,6 @@ export async function eventually(check) {
     }
   }
 }
+
+// With the default of three copies, a node that leaves these three would have nothing to hand over.
+await rest("PATCH", "/config", { "bucket.policy": "copies=2" });

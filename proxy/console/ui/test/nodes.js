@@ -25,16 +25,16 @@ test("a disk is attached and detached", async (t) => {
 });
 
 test("maintenance and decommission show their consequences first, and can be taken back", async (t) => {
-  await rest("POST", "/buckets", { name: "triple", policy: "copies=3" });
+  await rest("POST", "/buckets", { name: "four", policy: "copies=4" });
   const page = await open(t, "nodes");
   const card = cardOf(page, nodes[2]);
 
   await button(card, "Decommission").click();
   await see(topDialog(page), "The cluster refuses this");
-  await see(topDialog(page), "the tolerance of bucket triple drops from 2 nodes to 1");
+  await see(topDialog(page), "the tolerance of bucket four drops from 2 nodes to 1");
   await see(topDialog(page), "will move to 2 nodes");
   await button(page, "Cancel").click();
-  await rest("DELETE", "/buckets/triple");
+  await rest("DELETE", "/buckets/four");
 
   const origin = `http://127.0.0.1:${nodes[2].ports.public}`;
   const local = await open(t, "logs/audit", { origin, ...phone });

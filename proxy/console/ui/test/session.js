@@ -38,7 +38,7 @@ test("sign-in works with a wrong clock and another region", async (t) => {
   async function setRegion(name) {
     await rest("PATCH", "/config", { "s3.region": name });
     for (const { ports } of nodes) {
-      const defaultRegion = () => s3("GET", "/", "", `http://127.0.0.1:${ports.public}`);
+      const defaultRegion = () => s3("GET", "/?max-buckets=1", "", `http://127.0.0.1:${ports.public}`);
       await eventually(() => (name ? assert.rejects(defaultRegion) : defaultRegion()));
     }
   }
