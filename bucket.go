@@ -454,3 +454,24 @@ type Arrival struct {
 	Created  Stamp
 	Replaces Stamp // Modified of the record or tombstone that the version must have here; zero for none
 }
+
+// The values of a bucket's property compression. Bucket.Compression has "" for CompressionOff.
+const (
+	CompressionZstd = "zstd"
+	CompressionOff  = "off"
+)
+
+// ExpectWrite returns how long the bucket may go without a write before the cluster warns, or 0.
+func (b *Bucket) ExpectWrite() time.Duration {
+	return time.Duration(b.ExpectWriteSeconds) * time.Second
+}
+
+// WriteStep returns by how much the last write can be later than WrittenUnix. Writes within a step are not recorded, so
+// a busy bucket costs one control command for each step.
+func (b *Bucket) WriteStep() time.Duration { return min(b.ExpectWrite()/20, time.Minute) }
+
+// WriteOverdue reports whether the bucket has certainly gone without a write for longer than it may.
+func (b *Bucket) WriteOverdue(now time.Time) bool {
+	silence := now.Sub(time.UnixMilli(b.WrittenUnix)).Abs() // a time from a wrong clock must not silence the warning
+	return b.ExpectWriteSeconds > 0 && silence > b.ExpectWrite()+b.WriteStep()
+}

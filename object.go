@@ -452,6 +452,13 @@ type Bucket struct {
 	Region      string            `json:"region,omitempty"`
 	Properties  map[string]string `json:"properties,omitempty"` // documents kept for the S3 dialect
 
+	// Compression is that of new writes: CompressionZstd, or "" for none.
+	Compression string `json:"compression,omitempty"`
+	// ExpectWriteSeconds is how long the bucket may go without a write before the cluster warns, or 0. While it is set,
+	// WrittenUnix is when that began, or about when the last object was written. Writes do not change Revision.
+	ExpectWriteSeconds int64 `json:"expect_write,omitempty"`
+	WrittenUnix        int64 `json:"written,omitempty"` // milliseconds
+
 	// Revision is the index of the last command that changed the bucket; a change names the one that
 	// it saw.
 	Revision ControlIndex `json:"revision,omitempty"`

@@ -2769,6 +2769,8 @@ components:
         region: {type: string}
         feed: {type: boolean, description: The change feed is on.}
         undo: {type: string, description: "How long the bucket keeps what is overwritten or deleted, such as `7d`. Absent if it has no undo."}
+        compression: {type: string, enum: [zstd], description: The compression of new writes. Absent if it is off.}
+        expect_write: {type: string, description: "How long the bucket may go without a write before the cluster warns, such as `26h`. Absent if it is off."}
         trim_slashes: {type: boolean, description: S3 requests ignore the leading slashes of a key.}
         ownership: {type: string, enum: [BucketOwnerEnforced, BucketOwnerPreferred, ObjectWriter], description: The object ownership that is in force.}
         acls: {type: string, enum: [auto, enabled, disabled, ignored], description: "What the bucket does with ACLs. With `auto`, those of objects apply, and the bucket's owner owns every object."}
@@ -3079,6 +3081,7 @@ components:
         policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty is the cluster's default."}
         min_copies: {type: integer, minimum: 0, maximum: 16}
         undo: {type: string, description: "How long to keep what is overwritten or deleted, such as `7d`."}
+        compression: {type: string, enum: [zstd, "off"], description: "The default is `bucket.compression`."}
     RemovedBucket:
       type: object
       additionalProperties: false
@@ -3153,6 +3156,8 @@ components:
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
         undo: {type: string, description: "A period such as `7d`, which enables versioning, or `off`. A longer one also requires `s3:PutBucketVersioning` and `s3:PutLifecycleConfiguration`, and a shorter one `ais-admin:Administer`."}
+        compression: {type: string, enum: [zstd, "off"], description: Applies to new writes. Encrypted objects gain nothing.}
+        expect_write: {type: string, description: "A period such as `26h`, or `off`. It counts from the last write, or from when it was turned on."}
         trim_slashes: {type: boolean, description: "Makes S3 requests ignore the leading slashes of a key, as MinIO does. The bucket must have no such key and no backend."}
         acls: {type: string, enum: [auto, enabled, disabled, ignored], description: "Replaces the ownership controls, unless the bucket has this mode already. Requires `s3:PutBucketOwnershipControls`."}
         replicate: {type: string, description: "Replicates the bucket to `REMOTE/BUCKET[/PREFIX]` and turns its feed on; the empty string ends that. Requires `ais-admin:Administer`."}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -55,6 +56,7 @@ func newBucketCreate(s Surroundings, g *globals) *cobra.Command {
 	c.Flags().StringVar(&create.Policy, "policy", "", "redundancy policy: copies=N or ec=K+M (default: the cluster's bucket.policy)")
 	c.Flags().IntVar(&create.MinCopies, "min-copies", 0, "disks that a write needs (default: all copies but one, and at least 2)")
 	c.Flags().StringVar(&create.Undo, "undo", "", "keep what is overwritten or deleted for this long, such as 7d")
+	c.Flags().StringVar(&create.Compression, "compression", "", "zstd or off (default: the cluster's bucket.compression)")
 	c.ValidArgsFunction = completeNothing
 	return c
 }
@@ -121,6 +123,8 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   versioning     enabled or suspended
   undo           how long to keep what is overwritten or deleted, such as 7d, or off; it enables versioning
   object_lock    enabled, or a default retention such as 'governance 30 days'
+  compression    zstd or off: for new writes; encrypted objects gain nothing
+  expect_write   warn when no object was written for this long, such as 26h, or off
   quota_bytes    limit on all versions and open uploads, such as 10Gi; 0 or none removes it
   quota_objects  limit on the number of objects; 0 or none removes it
   feed           true or false: the change feed, which 'ais changes' reads
@@ -218,6 +222,10 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 			change.Versioning = &value
 		case "undo":
 			change.Undo = &value
+		case "compression":
+			change.Compression = &value
+		case "expect_write":
+			change.ExpectWrite = &value
 		case "object_lock":
 			change.ObjectLock = &value
 		case "quota_bytes":
@@ -230,7 +238,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 			}
 		default:
 			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate", "archive", "owner",
-				"backend", "backend_size", "backend_max_age", "trim_slashes", "acls", "undo"}
+				"backend", "backend_size", "backend_max_age", "trim_slashes", "acls", "undo", "compression", "expect_write"}
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}
@@ -280,6 +288,10 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("region", orDash(b.Region))
 	t.add("ownership", orDash(b.Ownership))
 	t.add("acls", orDash(b.ACLs))
+	t.add("compression", cmp.Or(b.Compression, ais.CompressionOff))
+	if b.ExpectWrite != "" {
+		t.add("expect_write", b.ExpectWrite)
+	}
 	if b.Undo != "" {
 		t.add("undo", b.Undo)
 	}

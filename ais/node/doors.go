@@ -82,6 +82,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Scratch:  n.scratch,
 		Batches:  n.batches,
 		Identity: n.providers,
+		Time:     n.state.Time,
 		Arrivals: &sitelink.Receiver{View: n.state.View, UpdateBucket: n.catchup.UpdateBucket, Propose: n.catchup.State().Propose, Peer: replicate.PeerOf,
 			Outbound: n.dispatch.replication, Objects: n.everywhere, Store: n.local, Envelopes: s3Handler, Time: n.state.Time},
 		Judge: judge, Users: n.people, Secrets: n.keys, Keys: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: &n.observer, Remotes: n.remotes, Replication: n.dispatch.replication, Log: n.log})

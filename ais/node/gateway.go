@@ -134,7 +134,7 @@ func (n *node) registerMetrics(ctx context.Context) {
 	exports := func() bool {
 		return n.health.Started() && slices.Contains(n.replica.Status().VoterSeats, n.dir.Boot.Seat)
 	}
-	n.metrics.MustRegister(n.meter.Metrics(ctx, exports), replicate.Metrics(n.state, exports))
+	n.metrics.MustRegister(n.meter.Metrics(ctx, exports), replicate.Metrics(n.state, exports), n.events.LastWrites.Metrics(exports))
 	n.metrics.MustRegister(n.redundancy.Metrics(ctx, exports), n.redundancy.RepairMetrics(ctx, exports), n.dispatch.Metrics(), n.gateway.Metrics())
 	n.metrics.MustRegister(n.redundancy.ShortfallMetrics(ctx, exports))
 	n.metrics.MustRegister(n.reports.Metrics(n.postman, n.member)...)

@@ -40,6 +40,7 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.AuditLogSize:     {test: "ais/node/observe_test.go:TestAuditLogSettings"},
 
 		control.BlockPortal:        {test: "proxy/restapi/devices_test.go:TestDeviceURLsNameThePortalSetting"},
+		control.BucketCompression:  when("zstd", func() bool { return n.newBucket().Compression == "zstd" }),
 		control.BucketIgnoreACLs:   when("true", func() bool { return n.newBucket().ACLs == "ignored" }),
 		control.BucketPolicy:       when("copies=1", func() bool { return n.newBucket().Policy == "copies=1" }),
 		control.BucketQuotaBytes:   when("7MiB", func() bool { return n.newBucket().QuotaBytes == 7<<20 }),

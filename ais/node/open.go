@@ -71,6 +71,7 @@ func (n *node) provision(g *group) error {
 		return err
 	}
 	g.start("folders", frontPhase, p.FollowFolders)
+	g.start("waiting settings", frontPhase, func(ctx context.Context) error { return p.FollowLevel(ctx, n.state.Await) })
 	return nil
 }
 
@@ -221,6 +222,7 @@ func (n *node) openObjects(g *group) (err error) {
 		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, t, n.machine.FS, n.cfg.Dir) })
 		g.start("weight of the target", leavePhase, func(ctx context.Context) error { return n.disks.KeepShare(ctx, t) })
 		g.start("space of the target", leavePhase, func(ctx context.Context) error { return n.disks.WatchSpace(ctx, t, n.replica.StandingChanged) })
+		g.start("last writes", leavePhase, n.events.LastWrites.Run)
 		g.start("tables of members", leavePhase, n.tables.Run)
 		g.start("removed buckets", leavePhase, n.dispatch.DropRemovedBuckets)
 	}

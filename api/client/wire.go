@@ -40,6 +40,10 @@ type Bucket struct {
 	Public    bool   `json:"public,omitempty"`
 	// Undo is how long the bucket keeps what is overwritten or deleted, such as "7d".
 	Undo string `json:"undo,omitempty"`
+	// Compression is "zstd" if new writes are compressed.
+	Compression string `json:"compression,omitempty"`
+	// ExpectWrite is how long the bucket may go without a write before the cluster warns, such as "26h".
+	ExpectWrite string `json:"expect_write,omitempty"`
 	// TrimSlashes is set if S3 requests for the key /a mean a.
 	TrimSlashes bool `json:"trim_slashes,omitempty"`
 	// Ownership is S3's object ownership. ACLs is "auto", "enabled", "disabled" or "ignored".
@@ -68,6 +72,8 @@ type BucketCreate struct {
 	Policy    string `json:"policy,omitempty"` // "copies=2", "ec=4+2"; "": the cluster's default
 	MinCopies int    `json:"min_copies,omitempty"`
 	Undo      string `json:"undo,omitempty"` // as Bucket has it
+	// Compression is "zstd" or "off", or "" for the cluster's default.
+	Compression string `json:"compression,omitempty"`
 }
 
 // BucketChange changes what is not nil.
@@ -99,6 +105,10 @@ type BucketChange struct {
 	ACLs *string `json:"acls,omitempty"`
 	// Undo is a period such as "7d", which enables versioning, or "off". Only an administrator may shorten or end it.
 	Undo *string `json:"undo,omitempty"`
+	// Compression is "zstd" or "off". It applies to new writes.
+	Compression *string `json:"compression,omitempty"`
+	// ExpectWrite is a period such as "26h", or "off".
+	ExpectWrite *string `json:"expect_write,omitempty"`
 }
 
 // BucketPage is buckets in name order. Next is set where there are more: ask again with after=Next.

@@ -134,6 +134,9 @@ func checkBucket(b *ais.Bucket) error {
 	if b.Versioning > ais.VersioningSuspended {
 		return bad("versioning %d is unknown", b.Versioning)
 	}
+	if b.Compression != "" && b.Compression != ais.CompressionZstd {
+		return bad("compression %.40q is unknown", b.Compression)
+	}
 	size := 0
 	for name, value := range b.Properties {
 		if name == "" || !utf8.ValidString(name) || !utf8.ValidString(value) {
@@ -166,6 +169,11 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	}
 	b := *old
 	b.Policy, b.Versioning, b.MinCopies, b.Properties = c.Bucket.Policy, c.Bucket.Versioning, c.Bucket.MinCopies, c.Bucket.Properties
+	b.Compression = c.Bucket.Compression
+	b.ExpectWriteSeconds = c.Bucket.ExpectWriteSeconds
+	if old.ExpectWriteSeconds == 0 || b.ExpectWriteSeconds == 0 { // otherwise the state may know of a later write
+		b.WrittenUnix = c.Bucket.WrittenUnix
+	}
 	if c.Owner != "" {
 		b.Owner = c.Owner
 	}

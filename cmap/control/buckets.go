@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -61,26 +62,36 @@ func notFound(name string) error {
 }
 
 // Buckets is all buckets in name order, without those of block devices and the removed ones; the slice belongs to the state.
-func (b *Buckets) Buckets() []*ais.Bucket {
-	view := b.state.View()
-	if len(view.devices) == 0 && len(RemovedBuckets(view)) == 0 {
-		return view.Buckets()
+func (b *Buckets) Buckets() []*ais.Bucket { return b.state.View().VisibleBuckets() }
+
+// VisibleBuckets returns what Buckets.Buckets does.
+func (v *View) VisibleBuckets() []*ais.Bucket {
+	if len(v.devices) == 0 && len(RemovedBuckets(v)) == 0 {
+		return v.Buckets()
 	}
-	return without(view.Buckets(), func(b *ais.Bucket) bool { return isHidden(b.Name) })
+	return without(v.Buckets(), func(b *ais.Bucket) bool { return isHidden(b.Name) })
 }
 
-// CreateBucket makes a bucket. A creation time of 0 is now; without a policy it gets the one that is the
-// cluster's default at this moment, for good. The error is of kind Exists if the name is
+// NewBucket returns the command that creates b. Without a policy or a compression, b gets the cluster's default of this
+// moment. ais.CompressionOff declines the latter.
+func NewBucket(v *View, b ais.Bucket) BucketCreate {
+	b.Policy = FullPolicy(cmp.Or(b.Policy, v.Config().Get(BucketPolicy).String()))
+	SetCompression(&b, cmp.Or(b.Compression, v.Config().Get(BucketCompression).Text()))
+	return BucketCreate{Bucket: b}
+}
+
+// CreateBucket makes a bucket, as NewBucket does. A creation time of 0 is now. The error is of kind Exists if the name is
 // taken, Unavailable if the bucket of that name is just being deleted.
 func (b *Buckets) CreateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Bucket, error) {
 	if bucket.CreatedUnix == 0 {
 		bucket.CreatedUnix = b.now().UnixMilli()
 	}
-	if bucket.Policy == "" {
-		bucket.Policy = b.state.View().Config().Get(BucketPolicy).String()
+	view := b.state.View()
+	create := NewBucket(view, bucket)
+	if err := CheckLevel(view, create); err != nil { // a primary of the previous release could not decode it
+		return nil, err
 	}
-	bucket.Policy = FullPolicy(bucket.Policy)
-	_, result, err := b.state.Propose(ctx, BucketCreate{Bucket: bucket})
+	_, result, err := b.state.Propose(ctx, create)
 	return result.Bucket, err
 }
 

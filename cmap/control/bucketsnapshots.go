@@ -53,7 +53,7 @@ func (BucketThaw) check() error       { return nil }
 func (BucketUnsnapshot) check() error { return nil }
 
 func (c BucketFreeze) apply(next *View, at ais.ControlIndex) (Result, error) {
-	return changeSnapshots(next, c.ID, func(b *ais.Bucket) error {
+	return changeKeepingRevision(next, c.ID, func(b *ais.Bucket) error {
 		trial := *b
 		if err := addSnapshot(next, &trial, c.Snapshot, 0); err != nil {
 			return err
@@ -67,7 +67,7 @@ func (c BucketFreeze) apply(next *View, at ais.ControlIndex) (Result, error) {
 }
 
 func (c BucketThaw) apply(next *View, _ ais.ControlIndex) (Result, error) {
-	return changeSnapshots(next, c.ID, func(b *ais.Bucket) error {
+	return changeKeepingRevision(next, c.ID, func(b *ais.Bucket) error {
 		if b.Freeze == nil || b.Freeze.Index != c.Freeze {
 			return ais.NounErrorf(ais.Unavailable, ais.NounSnapshot, "the snapshot of bucket %q was interrupted: try again", b.Name)
 		}
@@ -80,7 +80,7 @@ func (c BucketThaw) apply(next *View, _ ais.ControlIndex) (Result, error) {
 }
 
 func (c BucketUnsnapshot) apply(next *View, at ais.ControlIndex) (Result, error) {
-	return changeSnapshots(next, c.ID, func(b *ais.Bucket) error {
+	return changeKeepingRevision(next, c.ID, func(b *ais.Bucket) error {
 		removed, err := b.Snapshot(c.Snapshot)
 		if err != nil {
 			return err
@@ -94,8 +94,8 @@ func (c BucketUnsnapshot) apply(next *View, at ais.ControlIndex) (Result, error)
 	})
 }
 
-// changeSnapshots replaces a bucket by a changed copy with the same revision.
-func changeSnapshots(next *View, id ais.BucketID, change func(*ais.Bucket) error) (Result, error) {
+// changeKeepingRevision replaces a bucket by a changed copy with the same revision.
+func changeKeepingRevision(next *View, id ais.BucketID, change func(*ais.Bucket) error) (Result, error) {
 	old, ok := next.BucketByID(id)
 	if !ok || isHidden(old.Name) {
 		return Result{}, ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket with id %d does not exist", id)

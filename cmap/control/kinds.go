@@ -17,8 +17,8 @@ type kindRow struct {
 // knownKinds is every kind of command there is. Rows are append-only, and nobody writes to them.
 var knownKinds = [...]kindRow{
 	{KindClusterInit, 1, false, decodeAs[ClusterInit]},
-	{KindBucketCreate, 1, true, decodeAs[BucketCreate]},
-	{KindBucketUpdate, 3, true, decodeAs[BucketUpdate]},
+	{KindBucketCreate, 2, true, decodeAs[BucketCreate]},
+	{KindBucketUpdate, 4, true, decodeAs[BucketUpdate]},
 	{KindBucketDelete, 2, true, decodeAs[BucketDelete]},
 	{KindBucketDeleted, 1, true, decodeAs[BucketDeleted]},
 	{KindBucketUndelete, 1, true, decodeAs[BucketUndelete]},
@@ -86,6 +86,7 @@ var knownKinds = [...]kindRow{
 	{KindBucketRestore, 1, true, decodeAs[BucketRestore]},
 	{KindBucketErase, 1, true, decodeAs[BucketErase]},
 	{KindBucketCut, 1, false, decodeAs[BucketCut]},
+	{KindBucketWritten, 1, false, decodeAs[BucketWritten]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {
@@ -109,8 +110,19 @@ func versionOf(c Command) int {
 	return 1
 }
 
-// version is 2 for a change that gives another name.
+// version is 2 for a bucket with compression or expect_write.
+func (c BucketCreate) version() int {
+	if hasLevel16Fields(&c.Bucket) {
+		return 2
+	}
+	return 1
+}
+
+// version is 2 for a change that gives another name, 3 for another owner, and 4 for a bucket with compression or expect_write.
 func (c BucketUpdate) version() int {
+	if hasLevel16Fields(&c.Bucket) {
+		return 4
+	}
 	if c.Owner != "" {
 		return 3
 	}

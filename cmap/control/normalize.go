@@ -89,6 +89,8 @@ func (s *Setting) normalizeText(text, stored string) (string, error) {
 			return "", fmt.Errorf("%q is ambiguous: list the names of the keys, or reset the setting to allow any", text)
 		case s.Name == RebalanceCompression:
 			return "never", nil
+		case s.Name == BucketCompression:
+			return ais.CompressionOff, nil
 		case s.Default == "":
 			return "", nil
 		}
@@ -96,7 +98,7 @@ func (s *Setting) normalizeText(text, stored string) (string, error) {
 	switch s.Name {
 	case S3KMSKeys, NotifyWebhookTimeouts:
 		return strings.Join(userinput.Words(text), " "), nil
-	case NetTCPCongestion, RebalanceCompression, S3CustomerKeys, S3Region:
+	case BucketCompression, NetTCPCongestion, RebalanceCompression, S3CustomerKeys, S3Region:
 		return strings.ToLower(text), nil
 	case S3Domain, S3WebsiteDomain:
 		return strings.Join(userinput.Words(strings.ToLower(text)), " "), nil

@@ -55,6 +55,9 @@ func drawCommand(t *rapid.T, v *View) Command {
 	case KindBucketThaw:
 		id, _ := bucket()
 		return BucketThaw{ID: id, Freeze: revision(), Snapshot: name()}
+	case KindBucketWritten:
+		id, _ := bucket()
+		return BucketWritten{ID: id, TimeUnix: 5}
 	case KindBucketCut:
 		id, _ := bucket()
 		return BucketCut{ID: id}

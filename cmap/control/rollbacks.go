@@ -26,7 +26,7 @@ func (BucketCut) Kind() Kind { return KindBucketCut }
 func (BucketCut) check() error { return nil }
 
 func (c BucketCut) apply(next *View, _ ais.ControlIndex) (Result, error) {
-	return changeSnapshots(next, c.ID, func(b *ais.Bucket) error {
+	return changeKeepingRevision(next, c.ID, func(b *ais.Bucket) error {
 		if err := CheckRollback(b); err != nil {
 			return err
 		}

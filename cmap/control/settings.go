@@ -19,6 +19,7 @@ const (
 	AuditLogRequests        Name = "audit_log.requests"
 	AuditLogSize            Name = "audit_log.size"
 	BlockPortal             Name = "block.portal"
+	BucketCompression       Name = "bucket.compression"
 	BucketIgnoreACLs        Name = "bucket.ignore_acls"
 	BucketPolicy            Name = "bucket.policy"
 	BucketQuotaBytes        Name = "bucket.quota_bytes"
@@ -133,6 +134,8 @@ var settings = [...]Setting{
 		Help: "Disk space for the audit log of a node, and as much again for its request log; the oldest lines are deleted first."},
 	{Name: BlockPortal, Type: TypeText, Scope: ScopeCluster, check: checkPortal,
 		Help: "HOST:PORT of the balancer or virtual IP in front of the iSCSI portals, for discovery and device URLs. If empty, they name one proxy."},
+	{Name: BucketCompression, Type: TypeText, Default: ais.CompressionOff, Scope: ScopeCluster, check: checkBucketCompression,
+		Help: "Compression of buckets that are created without one: zstd or off. Existing buckets keep theirs."},
 	{Name: BucketIgnoreACLs, Type: TypeBool, Default: "false", Scope: ScopeCluster,
 		Help: "Give each new bucket acls=ignored, so that an ACL such as public-read is accepted and has no effect, as in MinIO."},
 	{Name: BucketPolicy, Type: TypePolicy, Default: "copies=3", Scope: ScopeCluster,

@@ -14,16 +14,18 @@ const (
 )
 
 // ParseUndo reads the period of a bucket's undo, such as "7d". It returns 0 for "off".
-func ParseUndo(text string) (time.Duration, error) {
+func ParseUndo(text string) (time.Duration, error) { return parsePeriod("undo", text) }
+
+func parsePeriod(property, text string) (time.Duration, error) {
 	if userinput.Off(text) {
 		return 0, nil
 	}
 	period, err := userinput.Duration(text)
 	if err != nil {
-		return 0, ais.Errorf(ais.Invalid, "undo: %w", err)
+		return 0, ais.Errorf(ais.Invalid, "%s: %w", property, err)
 	}
 	if period%time.Second != 0 || period > undoMax {
-		return 0, ais.Errorf(ais.Invalid, "undo %q: want off, or whole seconds up to %s", text, FormatUndo(undoMax))
+		return 0, ais.Errorf(ais.Invalid, "%s %q: want off, or whole seconds up to %s", property, text, FormatUndo(undoMax))
 	}
 	return period, nil
 }

@@ -27,3 +27,9 @@ const (
 	ConditionalRemovals = 16 // the removal of a user, group or policy can name the revision that its caller saw
 	LastingDenials      = 16 // a Deny passes to the user when the access key or email address that it names ends
 )
+
+// Properties of buckets.
+const (
+	Compression    = 16 // a bucket can compress its new writes
+	ExpectedWrites = 16 // a bucket can expect writes, and the control state records the last one
+)

@@ -327,6 +327,14 @@ groups:
           summary: The remote copy of bucket {{ $labels.bucket }} is {{ $value | humanizeDuration }} behind
           description: Run `ais show replication BUCKET` for the last error and the keys that failed. No change is dropped meanwhile.
 
+      - alert: AisBucketWriteOverdue
+        expr: max by (job, bucket) (ais_bucket_write_overdue) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Nothing was written to bucket {{ $labels.bucket }} for as long as its expect_write allows
+          description: Check the backup job or other program that writes to it. `ais show cluster` has the time of the last write.
+
       - alert: AisVaultUnavailable
         expr: sum by (job) (ais_kms_unavailable) > 0
         for: 1m

@@ -413,6 +413,24 @@ tests:
         exp_samples:
           - {labels: '{alertname="AisVaultUnavailable"}', value: 1}
 
+  - name: a backup job has stopped
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x20}
+      - {series: 'ais_bucket_write_overdue{job="ais", instance="a", bucket="busy"}', values: 0x20}
+      - {series: 'ais_bucket_write_overdue{job="ais", instance="a", bucket="backups"}', values: 0x4 1x10 0x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="AisBucketWriteOverdue"}', value: 1}
+      - expr: *firing
+        eval_time: 19m
+        exp_samples: []
+
   - name: a Vault token is about to expire
     interval: 1m
     input_series:

@@ -34,6 +34,8 @@ type Objects interface {
 
 // Emitter records the changes that this node makes as a home. It implements localstore.Events.
 type Emitter struct {
+	LastWrites *LastWrites
+
 	state   *nodestate.State
 	buckets Buckets
 	journal *watch.Journal
@@ -49,7 +51,7 @@ type Emitter struct {
 
 // NewEmitter returns an emitter that stores events as objects.
 func NewEmitter(state *nodestate.State, buckets Buckets, objects Objects, journal *watch.Journal, gauge Gauge) *Emitter {
-	e := &Emitter{state: state, buckets: buckets, journal: journal, objects: objects}
+	e := &Emitter{LastWrites: newLastWrites(state), state: state, buckets: buckets, journal: journal, objects: objects}
 	e.cap = &backlogCap{Gauge: gauge, state: state, verdicts: map[string]verdict{}}
 	e.dropped = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ais_events_dropped_total",
 		Help: "Events of reads that were dropped, because too many events waited for the webhook or broker."}, []string{"webhook"})
@@ -67,6 +69,7 @@ func (e *Emitter) wanted(b *ais.Bucket) bool { return e.Durable(b) || e.journal.
 
 // Put records that an object was written.
 func (e *Emitter) Put(ctx context.Context, r *ais.PutRequest, o *ais.Object) error {
+	defer e.LastWrites.wrote(ctx, r.Bucket)
 	if !e.wanted(r.Bucket) {
 		return nil
 	}
@@ -90,6 +93,7 @@ func putEvent(r *ais.PutRequest) string {
 
 // Completed records that a multipart upload became an object.
 func (e *Emitter) Completed(ctx context.Context, b *ais.Bucket, o *ais.Object) error {
+	defer e.LastWrites.wrote(ctx, b)
 	if !e.wanted(b) {
 		return nil
 	}

@@ -102,7 +102,7 @@ func (c *Caller) CreateBucket(b ais.Bucket) (*ais.Bucket, error) {
 		return nil, nameReserved()
 	}
 	b.Owner = c.identity.User.ID
-	blank := &ais.Bucket{ID: math.MaxUint32, Name: b.Name, Owner: b.Owner, Policy: b.Policy, MinCopies: b.MinCopies}
+	blank := &ais.Bucket{ID: math.MaxUint32, Name: b.Name, Owner: b.Owner, Policy: b.Policy, MinCopies: b.MinCopies, Compression: b.Compression}
 	if err := c.allowAll(blank, changeActions(blank, &b)); err != nil {
 		return nil, err
 	}
@@ -177,6 +177,9 @@ func (c *Caller) allowAll(b *ais.Bucket, actions []string) error {
 
 func changeActions(old, b *ais.Bucket) (actions []string) {
 	if old.Name != b.Name || old.Policy != b.Policy || old.MinCopies != b.MinCopies || old.Owner != b.Owner {
+		actions = append(actions, ChangeBucket)
+	}
+	if old.Compression != b.Compression || old.ExpectWriteSeconds != b.ExpectWriteSeconds {
 		actions = append(actions, ChangeBucket)
 	}
 	if old.Versioning != b.Versioning {

@@ -25,6 +25,7 @@ var (
 	auditedFields = [...]string{"access_key", "archive", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "owner", "parameters", "path", "policies", "policy", "pool", "quota_bytes", "quota_objects", "statement", "user",
 		"expires", "grace", "overwrite", "region", "replicate", "url", "backend", "backend_size", "backend_max_age", "trim_slashes", "acls", "undo", "snapshot", "to",
+		"compression", "expect_write",
 		"anonymous", "web_identity_file", "role_arn", "sts_url", "virtual_host", "proxy",
 		"group", "prefix", "read", "write", "public", "list",
 		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "open", "size", "source",

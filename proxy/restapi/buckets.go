@@ -36,7 +36,7 @@ func (h *Handler) show(b *ais.Bucket) api.Bucket {
 		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo(), TrimSlashes: gate.TrimsSlashes(b),
 		Import: b.Properties[ais.PropertyImport], Imported: b.Properties[importmark.PropertyImported],
 		Backend: b.Backend(), BackendSize: b.BackendSize(), BackendMaxAge: showMaxAge(b), Ownership: ownership, ACLs: acls,
-		Undo: control.FormatUndo(b.Undo())}
+		Undo: control.FormatUndo(b.Undo()), Compression: b.Compression, ExpectWrite: control.FormatExpectWrite(b.ExpectWrite())}
 }
 
 // versioningNames are the states of versioning.
@@ -99,6 +99,12 @@ func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	wanted := ais.Bucket{Name: in.Name, Policy: in.Policy, MinCopies: in.MinCopies}
+	if in.Compression != "" {
+		var err error
+		if wanted.Compression, err = control.ParseCompression(in.Compression); err != nil {
+			return err
+		}
+	}
 	if _, err := setUndo(askedOf(r).caller, &wanted, &in.Undo); err != nil {
 		return err
 	}
@@ -209,6 +215,13 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := setQuotas(&in, &b); err != nil {
 			return err
 		}
+		wasted, err := setCompression(&in, &b)
+		if err != nil {
+			return err
+		}
+		if err := setExpectWrite(&in, &b, h.config.Time.Now()); err != nil {
+			return err
+		}
 		if err := setBackend(&in, r, view, &b); err != nil {
 			return err
 		}
@@ -246,7 +259,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		warnings = slices.Concat(warnings, notes, limits, lapsed, freed)
+		warnings = slices.Concat(warnings, notes, limits, lapsed, freed, wasted)
 		changed, err := askedOf(r).caller.UpdateBucket(old, b, actionsOfChange(&in)...)
 		if err == nil && owner != "" {
 			changed, err = giveBucket(r.Context(), &h.config, *changed, owner)
@@ -328,7 +341,8 @@ func actionsOfChange(c *api.BucketChange) (actions []string) {
 	if c.ACLs != nil {
 		actions = append(actions, gate.PutOwnership)
 	}
-	if c.Name != nil || c.Policy != nil || c.MinCopies != nil || c.Feed != nil || c.TrimSlashes != nil || len(actions) == 0 {
+	if c.Name != nil || c.Policy != nil || c.MinCopies != nil || c.Feed != nil || c.TrimSlashes != nil ||
+		c.Compression != nil || c.ExpectWrite != nil || len(actions) == 0 {
 		actions = append(actions, gate.ChangeBucket)
 	}
 	return actions

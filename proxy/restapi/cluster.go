@@ -67,7 +67,10 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	addTolerances(out, view, impact.Buckets, monitors)
 	if monitors {
 		out.Notes = append(out.Notes, h.doubts.notes(view)...)
+		out.Notes = append(out.Notes, overdueNotes(view, h.config.Time.Now())...)
 		out.Notes = append(out.Notes, replicationNotes(view)...)
+		out.Notes = append(out.Notes, unreplicatedNotes(view)...)
+		out.Notes = append(out.Notes, compressionNotes(view.VisibleBuckets())...)
 		out.Notes = append(out.Notes, sitesettings.Notes(view)...)
 		out.Notes = append(out.Notes, deviceNotes(view)...)
 		out.Notes = append(out.Notes, sandboxNotes(view)...)

@@ -11,6 +11,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/clustertime"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/checksum/md5lanes"
@@ -63,6 +64,7 @@ type Config struct {
 	Sizes       Sizes          // optional; without it the sizes of folders come from listings
 	Log         *slog.Logger
 
+	Time     *clustertime.Clock // optional; without it the time is that of this machine
 	Identity *identity.Service  // optional; without it there are no identity providers
 	Arrivals *sitelink.Receiver // optional; without it no other site can send versions
 	Shards   *member.Tables     // optional; without it the handler has a cache of its own

@@ -37,6 +37,8 @@ func bucketKind() *kind {
 			{name: "versioning", parse: scalar(parseVersioning), zero: "off"},
 			{name: "undo", parse: scalar(parseUndo), zero: ""},
 			{name: "object_lock", parse: scalar(parseObjectLock), zero: ""},
+			{name: "compression", parse: scalar(control.ParseCompression), zero: ais.CompressionOff},
+			{name: "expect_write", parse: scalar(parseExpectWrite), zero: "", prune: true},
 			{name: "feed", parse: scalar(userinput.Bool), zero: false, prune: true},
 			{name: "trim_slashes", parse: scalar(userinput.Bool), zero: false, prune: true},
 			{name: "acls", parse: scalar(parseACLMode), zero: string(access.ACLsAuto)},
@@ -91,6 +93,11 @@ func parseVersioning(text string) (string, error) {
 func parseUndo(text string) (string, error) {
 	period, err := control.ParseUndo(text)
 	return control.FormatUndo(period), err
+}
+
+func parseExpectWrite(text string) (string, error) {
+	period, err := control.ParseExpectWrite(text)
+	return control.FormatExpectWrite(period), err
 }
 
 func parseObjectLock(text string) (string, error) {
@@ -173,6 +180,7 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 		r := &resource{name: b.Name, values: map[string]any{"policy": b.Policy, "min_copies": b.MinCopies, "versioning": b.Versioning,
 			"object_lock": b.ObjectLock, "feed": b.Feed, "replicate": strings.TrimSuffix(b.Replicate, "/"), "archive": archive, "archive_directory": b.Archive,
 			"quota_bytes": size(b.QuotaBytes), "quota_objects": b.QuotaObjects, "trim_slashes": b.TrimSlashes,
+			"compression": cmp.Or(b.Compression, ais.CompressionOff), "expect_write": b.ExpectWrite,
 			"backend": b.Backend, "backend_size": size(b.BackendSize), "backend_max_age": unlessDefaultAge(b.BackendMaxAge), "undo": b.Undo, "acls": b.ACLs}}
 		if b.Archive == "" || b.ArchiveState == "closing" {
 			r.values["archive"] = archiveOff
@@ -296,7 +304,7 @@ func writeBucket(ctx context.Context, c *api.Client, s *step) error {
 		}
 		maps.DeleteFunc(changed, func(field string, value any) bool {
 			quota := strings.HasPrefix(field, "quota_") // the cluster may have given it a default
-			return field == "policy" || field == "min_copies" || !quota && show(value) == show(s.kind.field(field).zero)
+			return field == "policy" || field == "min_copies" || field == "compression" || !quota && show(value) == show(s.kind.field(field).zero)
 		})
 	}
 	delete(changed, "acls")

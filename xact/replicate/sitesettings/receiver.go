@@ -211,8 +211,7 @@ func (r Receiver) bucketCommand(v *control.View, name, part string, to *value) (
 	case name == notify.Bucket:
 		return nil, refuse("the bucket name is reserved")
 	case part == "" && to != nil:
-		return control.BucketCreate{Bucket: ais.Bucket{Name: name, Owner: rootID(v), CreatedUnix: time.Now().UnixMilli(),
-			Policy: control.FullPolicy(v.Config().Get(control.BucketPolicy).String())}}, nil
+		return control.NewBucket(v, ais.Bucket{Name: name, Owner: rootID(v), CreatedUnix: time.Now().UnixMilli()}), nil
 	case !known:
 		return nil, refuse("this release does not know the item")
 	case !found || old.Deleting:

@@ -83,6 +83,10 @@ func (c *Config) add(system, target string, set map[string]string) error {
 	case set["enable"] == "off", slices.Contains(internals, system):
 	case system == "notify_webhook" && set["endpoint"] != "":
 		c.addWebhook(name, target, set)
+	case system == "compression": // ais has no use for its lists of extensions and types
+		if set["enable"] != "" {
+			c.Variables["MINIO_COMPRESSION_ENABLE"] = set["enable"]
+		}
 	case isService(system):
 		if set["enable"]+set["server_addr"]+set["config_url"]+set["url"]+set["endpoint"] != "" {
 			c.Configured = append(c.Configured, name)
@@ -96,7 +100,7 @@ func (c *Config) add(system, target string, set map[string]string) error {
 // isService reports whether a subsystem has defaults that mean nothing until it is turned on.
 func isService(system string) bool {
 	kind, _, _ := strings.Cut(system, "_")
-	return slices.Contains([]string{"audit", "compression", "etcd", "identity", "lambda", "logger", "notify", "policy"}, kind)
+	return slices.Contains([]string{"audit", "etcd", "identity", "lambda", "logger", "notify", "policy"}, kind)
 }
 
 func (c *Config) addWebhook(name, target string, set map[string]string) {

@@ -166,8 +166,8 @@ func checkSurvey(t *testing.T, d *Drive) {
 	for _, b := range s.Buckets {
 		got = append(got, fmt.Sprint(b.Name, " ", b.Versions, b.Markers, len(b.Settings)))
 	}
-	others := slices.DeleteFunc(s.Configured, func(name string) bool { return name == "compression" }) // one of the drives has it
-	if want := []string{"locked 2 0 2", "plain 18 0 4", "vers 5 2 1"}; !slices.Equal(got, want) || s.DamagedCount > 0 || len(s.Variables) > 0 || len(others) > 0 {
+	delete(s.Variables, "MINIO_COMPRESSION_ENABLE") // one of the drives has it
+	if want := []string{"locked 2 0 2", "plain 18 0 4", "vers 5 2 1"}; !slices.Equal(got, want) || s.DamagedCount > 0 || len(s.Variables) > 0 || len(s.Configured) > 0 {
 		t.Errorf("got buckets %q, damage %v and configuration %+v, want only %q", got, s.Damaged, s.Config, want)
 	}
 	wantParts(t, string(s.Buckets[1].Settings["quota"]), "1073741824")

@@ -48,6 +48,18 @@ var settingVariables = [...]struct {
 	{control.S3CORSOrigins, []string{"MINIO_API_CORS_ALLOW_ORIGIN"}, lowerList},
 	{control.S3UploadExpiry, []string{"MINIO_API_STALE_UPLOADS_EXPIRY"}, strings.TrimSpace},
 	{control.NetTrustedProxies, []string{"MINIO_API_TRUSTED_PROXIES"}, proxyRanges},
+	{control.BucketCompression, []string{"MINIO_COMPRESSION_ENABLE"}, compressionOf},
+}
+
+// compressionOf translates a switch. It leaves other values to the check of the key.
+func compressionOf(value string) string {
+	switch on, err := parseSwitch(value); {
+	case err != nil:
+		return value
+	case on:
+		return ais.CompressionZstd
+	}
+	return ais.CompressionOff
 }
 
 // lowerList turns a list with commas into one with spaces, in lower case.

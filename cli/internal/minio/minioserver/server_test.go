@@ -101,6 +101,8 @@ func TestTranslate(t *testing.T) {
 		"only a CA":              {start{flags: map[string]string{"certs-dir": "c"}, files: map[string]string{"c/CAs/ca.crt": ""}}, "ignored [c/CAs]"},
 		"region":                 {start{env: "MINIO_REGION_NAME=a MINIO_SITE_REGION=eu-west-1"}, "[s3.region:eu-west-1]; ignored [MINIO_REGION_NAME]"},
 		"lists":                  {start{env: "MINIO_DOMAIN=S3.example,minio MINIO_API_CORS_ALLOW_ORIGIN=http://a,*"}, "[s3.cors_origins:http://a * s3.domain:s3.example minio]"},
+		"compression":            {start{env: "MINIO_COMPRESSION_ENABLE=On MINIO_COMPRESSION_EXTENSIONS=.log"}, "[bucket.compression:zstd]; ignored [MINIO_COMPRESSION_EXTENSIONS]"},
+		"no compression":         {start{env: "MINIO_COMPRESSION_ENABLE=off"}, "[bucket.compression:off]"},
 		"public metrics":         {start{env: "MINIO_PROMETHEUS_AUTH_TYPE=public"}, "[listen::9000 public-metrics:true]"},
 		"metrics by jwt":         {start{env: "MINIO_PROMETHEUS_AUTH_TYPE=jwt"}, ""},
 		"files of the old names": {start{env: root + "MINIO_ACCESS_KEY_FILE=./u MINIO_SECRET_KEY_FILE=./p", files: map[string]string{"u": "real", "p": "real-secret"}}, "real:real-secret"},

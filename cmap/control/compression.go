@@ -1,0 +1,60 @@
+package control
+
+import (
+	"strings"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/internal/userinput"
+)
+
+// ParseCompression reads a bucket's compression. It returns ais.CompressionZstd or ais.CompressionOff.
+func ParseCompression(text string) (string, error) {
+	switch {
+	case strings.EqualFold(strings.TrimSpace(text), ais.CompressionZstd):
+		return ais.CompressionZstd, nil
+	case userinput.Off(text):
+		return ais.CompressionOff, nil
+	}
+	return "", ais.Errorf(ais.Invalid, "compression %.40q: want zstd or off", text)
+}
+
+// SetCompression gives b a compression that ParseCompression has returned.
+func SetCompression(b *ais.Bucket, compression string) {
+	b.Compression = compression
+	if compression == ais.CompressionOff {
+		b.Compression = ""
+	}
+}
+
+func checkBucketCompression(s string) error {
+	if s != ais.CompressionZstd && s != ais.CompressionOff {
+		return ais.Errorf(ais.Invalid, "%.40q: want zstd or off", s)
+	}
+	return nil
+}
+
+// hasLevel16Fields reports whether a bucket has fields that release 0.6.0 cannot decode.
+func hasLevel16Fields(b *ais.Bucket) bool {
+	return b.Compression != "" || b.ExpectWriteSeconds != 0 || b.WrittenUnix != 0
+}
+
+func checkBucketLevel(v *View, b *ais.Bucket) error {
+	switch {
+	case b.Compression != "":
+		return feature.Require(v.level, feature.Compression, "compression")
+	case hasLevel16Fields(b):
+		return feature.Require(v.level, feature.ExpectedWrites, "expect_write")
+	}
+	return nil
+}
+
+func (c BucketCreate) checkLevel(v *View) error { return checkBucketLevel(v, &c.Bucket) }
+func (c BucketUpdate) checkLevel(v *View) error { return checkBucketLevel(v, &c.Bucket) }
+
+func (c ConfigSet) checkLevel(v *View) error {
+	if _, sets := c.Values[string(BucketCompression)]; sets {
+		return feature.Require(v.level, feature.Compression, "compression")
+	}
+	return nil
+}
