@@ -21,6 +21,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/test/miniotest"
 	"github.com/ais/ais/test/testsize"
 )
@@ -170,6 +171,76 @@ func TestTakeoverKeepsSettingsAndOddObjects(t *testing.T) {
 		n.stop()
 	}
 	wantTexts(t, n.logText(), "rm -r .minio.sys photos")
+}
+
+// TestTakeoverReadsCompressedObjects also imports the drive into another cluster.
+func TestTakeoverReadsCompressedObjects(t *testing.T) {
+	t.Parallel()
+	for _, release := range minioReleases() {
+		t.Run(release, func(t *testing.T) { takeOverCompressed(t, release) })
+	}
+}
+
+func takeOverCompressed(t *testing.T, release string) {
+	const compression = "MINIO_COMPRESSION_ENABLE=on"
+	s := miniotest.StartWith(t, miniotest.Options{Release: release, NoKMS: true, Env: []string{compression}})
+	s.Bucket("logs", true)
+	lines := func(size int) string {
+		var text []byte
+		for i := size; len(text) < size; i++ {
+			text = fmt.Appendf(text, "the request %d has succeeded\n", i)
+		}
+		return string(text[:size])
+	}
+	for _, size := range []int{0, 20_000, 3 << 20} { // versions of one key
+		importPut(t, s.Client, "logs", "app.log", lines(size), minio.PutObjectOptions{})
+	}
+	importPut(t, s.Client, "logs", "ranges.log", lines(40<<20), minio.PutObjectOptions{DisableMultipart: true})
+	importPut(t, s.Client, "logs", "parts.log", lines(11<<20), minio.PutObjectOptions{PartSize: 5 << 20})
+	importPutParts(t, s.Client, "logs", "one-part.log", minio.PutObjectOptions{}, 3)
+	_, err := s.Client.CopyObject(t.Context(), minio.CopyDestOptions{Bucket: "logs", Object: "copy.log"}, minio.CopySrcOptions{Bucket: "logs", Object: "app.log"})
+	importOK(t, err)
+	describe := func(c *minio.Client) (all []string) {
+		for o := range c.ListObjectsIter(t.Context(), "logs", minio.ListObjectsOptions{WithVersions: true}) {
+			importOK(t, o.Err)
+			body, err := c.GetObject(t.Context(), "logs", o.Key, minio.GetObjectOptions{VersionID: o.VersionID})
+			importOK(t, err)
+			sum := sha256.New()
+			_, err = io.Copy(sum, body)
+			importOK(t, err)
+			all = append(all, fmt.Sprintf("%s %d %s %x", o.Key, o.Size, o.ETag, sum.Sum(nil)))
+		}
+		return all
+	}
+	want := describe(s.Client)
+	s.Kill()
+	for _, key := range []string{"app.log", "ranges.log", "parts.log", "one-part.log", "copy.log"} {
+		meta, err := os.ReadFile(filepath.Join(s.Drive(), "logs", key, "xl.meta"))
+		if err != nil || !strings.Contains(string(meta), "compress/s2") {
+			t.Fatalf("MinIO has not compressed %s, error %v", key, err)
+		}
+	}
+
+	f := startFleet(t, 1)
+	other := newImportRig(t, f, f.nodes[0])
+	other.ais("import", "--drive", s.Drive())
+	_, n := layOutTakeover(t, s)
+	n.env = append(n.env, compression, "AIS_TAKEOVER=move")
+	n.startServer()
+	for _, c := range []*minio.Client{other.local, importClient(t, n.address(), s.AccessKey, s.SecretKey)} {
+		if got := describe(c); !slices.Equal(got, want) {
+			t.Errorf("got the versions\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+		}
+	}
+	if kept, err := filepath.Glob(filepath.Join(s.Drive(), "logs", "*")); err != nil || len(kept) > 0 {
+		t.Errorf("the move has left %q, error %v", kept, err)
+	}
+	root := newRaw(n)
+	root.key, root.secret = s.AccessKey, s.SecretKey
+	var b api.Bucket
+	if err := root.rest(t.Context(), "GET", "/v1/buckets/logs", nil, &b); err != nil || b.Compression != "zstd" {
+		t.Errorf("got the compression %q, error %v", b.Compression, err)
+	}
 }
 
 // newTakeoverRig adds the bucket "extra", with what only the drive shows: a hidden key and damage.

@@ -3,6 +3,7 @@
 package firststart
 
 import (
+	"cmp"
 	"io/fs"
 	"math"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cli/internal/minio/driveimport"
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath/volume"
 )
@@ -29,22 +31,35 @@ func (s *Server) checkSpace(survey *miniodrive.Survey, move bool) error {
 	if err != nil {
 		return err
 	}
-	var all, largest int64
+	var all, largest, growth int64
 	for _, b := range survey.Buckets {
 		all += driveimport.Footprint(miniodrive.Size{Entries: b.Versions + b.Markers, Bytes: b.Bytes})
 		largest = max(largest, driveimport.Footprint(b.LargestKey))
+		if !s.compresses() {
+			growth += max(b.Saved, 0)
+		}
 	}
+	spare := room - max(nodeBytes-allocated(s.Config.Dir), 0)
 	available := room + allocated(s.Config.Dir) - nodeBytes
 	const advice = "MinIO's files are unchanged.\nFree some space, or run 'ais server' on another disk and then 'ais import --drive %[1]s'"
 	switch {
-	case all <= available, move && largest <= room-max(nodeBytes-allocated(s.Config.Dir), 0):
+	case all <= available, move && largest+growth <= spare:
 		return nil
+	case move && largest <= spare:
+		return ais.Errorf(ais.Exhausted, "the objects on MinIO's drive %s grow by %d MiB without compression, and its filesystem has %d MiB free beside the reserve. "+advice+
+			".\nOr set MINIO_COMPRESSION_ENABLE=on", s.Dir, growth>>20+1, room>>20)
 	case move:
 		return ais.Errorf(ais.Exhausted, "moving MinIO's drive %s needs %d MiB for its largest key, and its filesystem has %d MiB free beside the reserve. "+advice,
 			s.Dir, (largest+nodeBytes)>>20+1, room>>20)
 	}
 	return ais.Errorf(ais.Exhausted, "the copy of MinIO's drive %s needs %d MiB, and its filesystem has %d MiB free beside the reserve. "+advice+
 		".\nOr set AIS_TAKEOVER=move, which deletes each object from the drive once it is copied: you then cannot go back to MinIO", s.Dir, (all+nodeBytes)>>20+1, room>>20)
+}
+
+// compresses reports whether the buckets of the takeover get compression.
+func (s *Server) compresses() bool {
+	plan := s.Around.Plan
+	return cmp.Or(plan.Settings[control.BucketCompression], plan.Defaults[control.BucketCompression]) == ais.CompressionZstd
 }
 
 // hasOtherDisks reports whether a mountpath is outside the node's directory.

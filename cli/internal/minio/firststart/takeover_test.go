@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/ais/provision"
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
 	"github.com/ais/ais/cli/internal/minio/serverimport"
+	"github.com/ais/ais/cmap/control"
 )
 
 const (
@@ -87,6 +88,14 @@ func TestSpace(t *testing.T) {
 		if err := s.checkSpace(&miniodrive.Survey{Buckets: []miniodrive.Bucket{b}}, true); (err == nil) != fits {
 			t.Errorf("a move with a key of %d bytes: got %v", largest, err)
 		}
+	}
+	compressed := &miniodrive.Survey{Buckets: []miniodrive.Bucket{{Bytes: 1 << 60, Saved: 1 << 59}}}
+	if err := s.checkSpace(compressed, true); !strings.Contains(fmt.Sprint(err), "MINIO_COMPRESSION_ENABLE=on") {
+		t.Errorf("a move that decompresses: got %v, want a refusal", err)
+	}
+	s.Around.Plan.Defaults = map[control.Name]string{control.BucketCompression: "zstd"}
+	if err := s.checkSpace(compressed, true); err != nil {
+		t.Errorf("a move that compresses again: got %v", err)
 	}
 }
 

@@ -2,10 +2,12 @@ package miniodrive
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 
+	"github.com/klauspost/compress/s2"
 	"github.com/minio/highwayhash"
 
 	"github.com/ais/ais"
@@ -21,7 +23,7 @@ func (d *Drive) WriteRange(w io.Writer, o *Object, v *Version, offset, size int6
 	if v.Obstacle != "" {
 		return ais.Errorf(ais.Corrupt, "it is %s", v.Obstacle)
 	}
-	for _, part := range v.Parts {
+	for position, part := range v.Parts {
 		if offset >= part.Size {
 			offset -= part.Size
 			continue
@@ -30,7 +32,7 @@ func (d *Drive) WriteRange(w io.Writer, o *Object, v *Version, offset, size int6
 			break
 		}
 		length := min(size, part.Size-offset)
-		if err := d.writePart(w, o, v, part, offset, length); err != nil {
+		if err := d.writePart(w, o, v, position, offset, length); err != nil {
 			return err
 		}
 		offset = 0
@@ -39,7 +41,8 @@ func (d *Drive) WriteRange(w io.Writer, o *Object, v *Version, offset, size int6
 	return nil
 }
 
-func (d *Drive) writePart(w io.Writer, o *Object, v *Version, part Part, offset, size int64) error {
+func (d *Drive) writePart(w io.Writer, o *Object, v *Version, position int, offset, size int64) error {
+	part := v.Parts[position]
 	name := metaFile
 	if v.inline == nil {
 		name = v.partFile(part)
@@ -56,23 +59,97 @@ func (d *Drive) writePart(w io.Writer, o *Object, v *Version, part Part, offset,
 	if v.inline != nil {
 		stored = io.NewSectionReader(file, v.inline.offset, v.inline.size)
 	}
-	buffer := bufpool.Get(int(highwayhash.Size + min(v.blockSize, part.Size)))
-	defer bufpool.Put(buffer)
-	for end := offset + size; offset < end; {
-		number := offset / v.blockSize
-		start := number * v.blockSize
-		length := min(v.blockSize, part.Size-start)
-		block, err := readBlock(stored, number*(highwayhash.Size+v.blockSize), buffer[:highwayhash.Size+length])
+	blocks := &blockReader{file: stored, blockSize: v.blockSize, size: part.stored, buffer: bufpool.Get(int(highwayhash.Size + min(v.blockSize, part.stored)))}
+	defer bufpool.Put(blocks.buffer)
+	next := blocks.next
+	if v.compressed {
+		buffer := bufpool.Get(int(min(size, chunkBytes)))
+		defer bufpool.Put(buffer)
+		next = decompress(blocks, v.indexes[position], offset, part.Size, buffer)
+	} else {
+		blocks.offset = offset
+	}
+	for size > 0 {
+		chunk, err := next(size)
 		if err != nil {
 			return d.failure(fmt.Errorf("%s: %w", name, err))
 		}
-		wanted := block[offset-start : min(length, end-start)]
-		if _, err := w.Write(wanted); err != nil {
+		if _, err := w.Write(chunk); err != nil {
 			return err
 		}
-		offset += int64(len(wanted))
+		size -= int64(len(chunk))
 	}
 	return nil
+}
+
+// blockReader reads the stored bytes of a part, and verifies each block before it returns any of it.
+type blockReader struct {
+	file            io.ReaderAt
+	blockSize, size int64
+	buffer          []byte // for a hash and its block
+	offset          int64  // of the next byte
+	rest            []byte // of the verified block, from offset on
+}
+
+// next returns up to limit bytes, which are valid until the next call.
+func (r *blockReader) next(limit int64) ([]byte, error) {
+	if r.offset >= r.size {
+		return nil, io.EOF
+	}
+	if len(r.rest) == 0 {
+		number := r.offset / r.blockSize
+		start := number * r.blockSize
+		length := min(r.blockSize, r.size-start)
+		block, err := readBlock(r.file, number*(highwayhash.Size+r.blockSize), r.buffer[:highwayhash.Size+length])
+		if err != nil {
+			return nil, err
+		}
+		r.rest = block[r.offset-start:]
+	}
+	chunk := r.rest[:min(limit, int64(len(r.rest)))]
+	r.rest = r.rest[len(chunk):]
+	r.offset += int64(len(chunk))
+	return chunk, nil
+}
+
+func (r *blockReader) Read(p []byte) (int, error) {
+	chunk, err := r.next(int64(len(p)))
+	return copy(p, chunk), err
+}
+
+const chunkBytes = 256 << 10 // that are decompressed at a time
+
+// decompress returns the counterpart of blockReader.next for the content of an S2 stream, from offset on. An import reads a large
+// part in many ranges, so each begins at the nearest frame in the index, if there is one. The last bytes of the part
+// come only if the stream ends with them.
+func decompress(stream *blockReader, index string, offset, partSize int64, buffer []byte) func(limit int64) ([]byte, error) {
+	skip := offset
+	var frames s2.Index
+	if _, err := frames.Load(s2.RestoreIndexHeaders([]byte(index))); err == nil {
+		if stored, begin, err := frames.Find(offset); err == nil {
+			stream.offset = stored
+			skip = offset - begin
+		}
+	}
+	plain := s2.NewReader(stream, s2.ReaderAllocBlock(64<<10), s2.ReaderIgnoreStreamIdentifier())
+	return func(limit int64) ([]byte, error) {
+		err := plain.Skip(skip)
+		skip = 0
+		chunk := buffer[:min(limit, int64(len(buffer)))]
+		if err == nil {
+			_, err = io.ReadFull(plain, chunk)
+		}
+		offset += int64(len(chunk))
+		if err == nil && offset == partSize {
+			if _, end := plain.ReadByte(); !errors.Is(end, io.EOF) {
+				err = cmp.Or(end, errors.New("it is longer than its recorded size"))
+			}
+		}
+		if err != nil {
+			return nil, fmt.Errorf("decompress: %w", err)
+		}
+		return chunk, nil
+	}
 }
 
 func (v *Version) partFile(part Part) string {

@@ -15,6 +15,7 @@
 //	01, map   optional: the content of small versions, by version id or "null"
 //
 // Content is a sequence of blocks, each after its HighwayHash-256. Every part begins a new block.
+// In a compressed version the blocks of each part form one S2 stream, and the ETag is that of the plain content.
 //
 // Memory does not grow with the number of keys: see metadataMax, batchMax, aheadSteps and namedMax. No goroutine outlives a call.
 package miniodrive

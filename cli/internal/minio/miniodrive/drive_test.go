@@ -191,7 +191,6 @@ func TestRefusals(t *testing.T) {
 		{formatFile, []byte(`{"format":"xl-single","xl":{"version":"4"}}`), `version "4"`},
 		{formatFile, nil, "damaged"},
 		{"plain/o/xl.meta", read(t, "testdata/encrypted.meta"), `"plain/o" is encrypted`},
-		{"plain/o/xl.meta", read(t, "testdata/compressed.meta"), `"plain/o" is compressed`},
 		{"plain/o/xl.meta", read(t, "testdata/tiered.meta"), `"plain/o" is in a remote tier`},
 		{"plain/o/xl.meta", []byte("XL2 \x01\x00\x04\x00 and so on"), "a format that ais does not read"},
 		{"plain/o/xl.json", nil, "a format that ais does not read"},

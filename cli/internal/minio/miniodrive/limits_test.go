@@ -56,6 +56,8 @@ func TestStoredSettings(t *testing.T) {
 		"api _ root_access=on cors_allow_origin=* list_quorum=auto gzip_objects=off": "{map[] [] false}",
 		"api _ root_access=false":                         "{map[] [] true}",
 		"api _ cors_allow_origin=https://a new_limit=7":   "{map[MINIO_API_CORS_ALLOW_ORIGIN:https://a] [api new_limit] false}",
+		"compression _ enable=on extensions=.log":         "{map[MINIO_COMPRESSION_ENABLE:on] [] false}",
+		"compression _ enable=off extensions=.log":        "{map[] [] false}",
 		"site _ region=north":                             "{map[MINIO_SITE_REGION:north] [] false}",
 		"notify_webhook app enable=on endpoint=http://a":  "{map[MINIO_NOTIFY_WEBHOOK_ENABLE_app:on MINIO_NOTIFY_WEBHOOK_ENDPOINT_app:http://a] [] false}",
 		"notify_webhook app enable=off endpoint=http://a": "{map[] [] false}",

@@ -34,6 +34,8 @@ type Bucket struct {
 	Name            string
 	Versions, Bytes int64 // without delete markers
 	Markers         int64
+	// Saved is the part of Bytes that compression saves on the drive.
+	Saved int64
 	// LargestKey is the size of the key whose versions take the most space.
 	LargestKey Size
 	// Settings are its documents by their S3 names, such as "policy", and "quota".
@@ -224,6 +226,9 @@ func (s *surveyor) count(b *Bucket, o *Object) {
 		default:
 			b.Versions++
 			b.Bytes += v.Size
+			for _, part := range v.Parts {
+				b.Saved += part.Size - part.stored
+			}
 		}
 	}
 	s.keys++

@@ -5,8 +5,11 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
+
+	"github.com/tinylib/msgp/msgp"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/checksum"
@@ -30,24 +33,29 @@ type Version struct {
 	// Obstacle says why only MinIO can read the content, such as "encrypted". It is usually "".
 	Obstacle string
 
-	deleted   bool // it only awaits its removal from a tier or a replica
-	dataDir   string
-	blockSize int64
-	inline    *extent // in xl.meta; nil if the parts have files
+	deleted    bool           // it only awaits its removal from a tier or a replica
+	compressed bool           // each part is an S2 stream
+	plainSize  *int64         // of compressed content, if it is recorded
+	indexes    map[int]string // of the S2 streams of large parts, by position
+	dataDir    string
+	blockSize  int64
+	inline     *extent // in xl.meta; nil if the parts have files
 }
 
 // Part is one part of a version. The numbers may have gaps.
-type Part struct{ Number, Size int64 }
+type Part struct {
+	Number, Size int64
+	stored       int64 // bytes on the drive, without the hashes
+}
 
 type extent struct{ offset, size int64 }
 
 // The values of Version.Obstacle.
 const (
-	obstacleEncrypted  = "encrypted"
-	obstacleCompressed = "compressed"
-	obstacleTiered     = "in a remote tier"
-	obstacleFormat     = "in a format that ais does not read"
-	obstacleSize       = "a key with more than 32 MiB of metadata"
+	obstacleEncrypted = "encrypted"
+	obstacleTiered    = "in a remote tier"
+	obstacleFormat    = "in a format that ais does not read"
+	obstacleSize      = "a key with more than 32 MiB of metadata"
 )
 
 const (
@@ -58,12 +66,15 @@ const (
 	fieldsMax    = 4096     // of the metadata of a version
 )
 
-// memory estimates the bytes that a decoded version takes. A part has 16, but may have only 2 in the file.
+// memory estimates the bytes that a decoded version takes. A part has 24, but may have only 2 in the file.
 func (v *Version) memory() int64 {
-	const versionBytes, partBytes, headerBytes = 320, 16, 32
+	const versionBytes, partBytes, headerBytes = 320, 24, 32
 	bytes := versionBytes + len(v.ETag) + len(v.Tags) + cap(v.Parts)*partBytes + cap(v.Headers)*headerBytes
 	for _, h := range v.Headers {
 		bytes += len(h.Name) + len(h.Value)
+	}
+	for _, index := range v.indexes {
+		bytes += headerBytes + len(index)
 	}
 	return int64(bytes)
 }
@@ -98,7 +109,7 @@ func decodeVersion(encoded []byte) (Version, error) {
 }
 
 func (v *Version) decode(in *values) error {
-	var numbers, sizes []int64
+	var numbers, sizes, plainSizes []int64
 	var dataBlocks, hashAlgorithm int64
 	in.fields(func(name string) {
 		switch name {
@@ -120,6 +131,10 @@ func (v *Version) decode(in *values) error {
 			numbers = in.numbers(ais.PartsMax)
 		case "PartSizes":
 			sizes = in.numbers(ais.PartsMax)
+		case "PartASizes":
+			plainSizes = in.numbers(ais.PartsMax)
+		case "PartIdx":
+			v.readIndexes(in)
 		case "MetaSys":
 			in.fields(func(name string) { v.readSystemField(strings.ToLower(name), in.bytes()) })
 		case "MetaUsr":
@@ -138,24 +153,48 @@ func (v *Version) decode(in *values) error {
 	if len(v.Headers) > fieldsMax {
 		return errors.New("a version has too much metadata")
 	}
-	return v.setParts(numbers, sizes)
+	if !v.compressed {
+		plainSizes = sizes
+	} else if len(sizes) == 1 && v.plainSize != nil { // the part of an upload of unknown length has no size
+		plainSizes = []int64{*v.plainSize}
+	}
+	return v.setParts(numbers, sizes, plainSizes)
 }
 
-func (v *Version) setParts(numbers, sizes []int64) error {
-	if len(numbers) != len(sizes) {
+func (v *Version) readIndexes(in *values) {
+	if in.null() {
+		return
+	}
+	v.indexes = map[int]string{}
+	count := take(in, msgp.ReadArrayHeaderBytes)
+	for i := 0; int64(i) < int64(count) && in.err == nil; i++ {
+		if in.null() {
+			continue
+		}
+		if index := in.bytes(); len(index) > 0 && i < ais.PartsMax {
+			v.indexes[i] = string(index)
+		}
+	}
+}
+
+// setParts checks the stored sizes against Size, and then makes that the size of the content.
+func (v *Version) setParts(numbers, sizes, plainSizes []int64) error {
+	if len(numbers) != len(sizes) || len(numbers) != len(plainSizes) {
 		return errors.New("a version has more or fewer parts than sizes")
 	}
-	var total int64
+	var stored, plain int64
 	for i, size := range sizes {
-		if size < 0 || size > 1<<48 {
-			return fmt.Errorf("a part has %d bytes", size)
+		if min(size, plainSizes[i]) < 0 || max(size, plainSizes[i]) > 1<<48 {
+			return fmt.Errorf("a part has %d bytes, stored as %d", plainSizes[i], size)
 		}
-		total += size
-		v.Parts = append(v.Parts, Part{Number: numbers[i], Size: size})
+		stored += size
+		plain += plainSizes[i]
+		v.Parts = append(v.Parts, Part{Number: numbers[i], Size: plainSizes[i], stored: size})
 	}
-	if total != v.Size {
-		return fmt.Errorf("a version has %d bytes, but its parts have %d", v.Size, total)
+	if stored != v.Size {
+		return fmt.Errorf("a version has %d bytes, but its parts have %d", v.Size, stored)
 	}
+	v.Size = plain
 	return nil
 }
 
@@ -163,8 +202,14 @@ func (v *Version) readSystemField(name string, value []byte) {
 	switch name = strings.TrimPrefix(name, "x-minio-internal-"); {
 	case strings.HasPrefix(name, "server-side-encryption"), name == "encrypted-multipart":
 		v.Obstacle = obstacleEncrypted
+	case name == "compression" && string(value) == "klauspost/compress/s2":
+		v.compressed = true
 	case name == "compression":
-		v.Obstacle = cmp.Or(v.Obstacle, obstacleCompressed)
+		v.Obstacle = cmp.Or(v.Obstacle, obstacleFormat)
+	case name == "actual-size":
+		if size, err := strconv.ParseInt(string(value), 10, 64); err == nil && size >= 0 {
+			v.plainSize = &size
+		}
 	case name == "transition-status" && string(value) == "complete":
 		v.Obstacle = cmp.Or(v.Obstacle, obstacleTiered)
 	case name == "free-version", name == "purgestatus" && len(value) > 0:
