@@ -22,6 +22,7 @@ import (
 	"github.com/ais/ais/cmap/upgrade"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/internal/transport/clusterca"
+	"github.com/ais/ais/proxy/events/warnings"
 	"github.com/ais/ais/target/localstore"
 	"github.com/ais/ais/target/restorecheck"
 	"github.com/ais/ais/xact"
@@ -107,6 +108,9 @@ func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
 	work.Go(func() { n.dispatch.TrackAsPrimary(ctx) })
 	work.Go(func() { n.dispatch.Schedule(ctx) })
 	work.Go(func() { n.sender.Run(ctx) })
+	watcher := warnings.Watcher{State: n.state, Status: n.clusterStatus, Log: n.log}
+	work.Go(func() { watcher.Run(ctx) })
+	work.Go(func() { n.sender.RunQueue(ctx, warnings.Label, watcher) })
 	work.Go(func() { n.feeds.Expire(ctx) })
 	work.Go(func() { n.siteSettings().Run(ctx) })
 	work.Go(func() { n.kms.FollowRotations(ctx) })

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/ais/diskservice"
 	"github.com/ais/ais/ais/miniometrics"
 	"github.com/ais/ais/ais/statecopy"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/keyring"
 	"github.com/ais/ais/cmap/primary"
@@ -97,6 +98,14 @@ func (n *node) openDoors(c *control.Config) error {
 		Audit:   admission.Auditing{S3: s3Handler.Audit, API: rest.Audit, Form: s3Handler.AuditForm, Requests: c.Get(control.AuditLogRequests).Bool()},
 		Domains: signatures.Domains, Sites: domains(c, control.S3WebsiteDomain)})
 	return nil
+}
+
+// clusterStatus returns nil until the node has its handlers.
+func (n *node) clusterStatus(ctx context.Context) *api.Cluster {
+	if !n.doors.Started() {
+		return nil
+	}
+	return n.doors.Load().API.(*restapi.Handler).Status(ctx)
 }
 
 // minioMetrics returns the handler of the metrics on the public port.

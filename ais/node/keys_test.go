@@ -110,6 +110,7 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		}),
 		control.NotifyBrokerPasswords: {test: "test/integration/broker_test.go:TestBrokerSecrets"},
 		control.NotifyBrokers:         {test: "test/integration/broker_test.go:TestBrokerKills"},
+		control.NotifyStatus:          {test: "test/integration/warnings_test.go:TestWarningsReachAWebhook"},
 		control.NotifyWebhookTimeouts: {test: "proxy/events/webhooks_test.go:TestWebhooksGetTheirTimeouts"},
 		control.NotifyWebhookTokens:   {test: "proxy/events/webhooks_test.go:TestWebhooksGetTheirTokens"},
 		control.NotifyWebhooks:        {test: "test/integration/webhook_test.go:TestWebhookAfterCrash"},

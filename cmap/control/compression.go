@@ -51,10 +51,3 @@ func checkBucketLevel(v *View, b *ais.Bucket) error {
 
 func (c BucketCreate) checkLevel(v *View) error { return checkBucketLevel(v, &c.Bucket) }
 func (c BucketUpdate) checkLevel(v *View) error { return checkBucketLevel(v, &c.Bucket) }
-
-func (c ConfigSet) checkLevel(v *View) error {
-	if _, sets := c.Values[string(BucketCompression)]; sets {
-		return feature.Require(v.level, feature.Compression, "compression")
-	}
-	return nil
-}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/feature"
 )
 
 // kindRow is what is known of a kind of command.
@@ -87,6 +88,8 @@ var knownKinds = [...]kindRow{
 	{KindBucketErase, 1, true, decodeAs[BucketErase]},
 	{KindBucketCut, 1, false, decodeAs[BucketCut]},
 	{KindBucketWritten, 1, false, decodeAs[BucketWritten]},
+	{KindNoticeAdd, 1, false, decodeAs[NoticeAdd]},
+	{KindNoticeSent, 1, false, decodeAs[NoticeSent]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {
@@ -224,6 +227,16 @@ func CheckLevel(v *View, c Command) error {
 	}
 	if c, ok := c.(leveled); ok {
 		return c.checkLevel(v)
+	}
+	return nil
+}
+
+func (c ConfigSet) checkLevel(v *View) error {
+	if _, sets := c.Values[string(BucketCompression)]; sets {
+		return feature.Require(v.level, feature.Compression, "compression")
+	}
+	if _, sets := c.Values[string(NotifyStatus)]; sets {
+		return requireNotices(v)
 	}
 	return nil
 }

@@ -1,6 +1,10 @@
 package control
 
-import "github.com/ais/ais"
+import (
+	"cmp"
+
+	"github.com/ais/ais"
+)
 
 // copiesUnsaid is how many copies a bucket has that names no policy. It is for ever: the objects of such a
 // bucket lie by it. New buckets always name one, see Buckets.CreateBucket.
@@ -53,7 +57,7 @@ func (v *View) CopiesMost() int {
 // keeps its object lock, and then its versions.
 func CheckState(v *View, c Command) error {
 	if set, ok := c.(ConfigSet); ok {
-		return v.checkDomains(set)
+		return cmp.Or(v.checkDomains(set), v.checkStatusReceiver(set))
 	}
 	if put, ok := c.(PolicyPut); ok && len(v.QualifyRole(put.Policy.Name)) > 0 {
 		return ais.NounErrorf(ais.Precondition, ais.NounUser, "policy %q: another request has just attached the role of this name; try again", put.Policy.Name)

@@ -58,6 +58,10 @@ func drawCommand(t *rapid.T, v *View) Command {
 	case KindBucketWritten:
 		id, _ := bucket()
 		return BucketWritten{ID: id, TimeUnix: 5}
+	case KindNoticeAdd:
+		return NoticeAdd{To: name(), Number: small("notice"), Warnings: []string{name()}, Body: name()}
+	case KindNoticeSent:
+		return NoticeSent{Number: small("notice")}
 	case KindBucketCut:
 		id, _ := bucket()
 		return BucketCut{ID: id}

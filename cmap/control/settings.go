@@ -68,6 +68,7 @@ const (
 	InspectPeriod           Name = "inspect.period"
 	NotifyBrokerPasswords   Name = "notify.broker_passwords"
 	NotifyBrokers           Name = "notify.brokers"
+	NotifyStatus            Name = "notify.status"
 	NotifyWebhookTimeouts   Name = "notify.webhook_timeouts"
 	NotifyWebhookTokens     Name = "notify.webhook_tokens"
 	NotifyWebhooks          Name = "notify.webhooks"
@@ -232,6 +233,8 @@ var settings = [...]Setting{
 		Help: "Passwords for the brokers in notify.brokers: NAME=PASSWORD pairs in printable ASCII, separated by spaces."},
 	{Name: NotifyBrokers, Type: TypeText, Scope: ScopeCluster, check: checkBrokers, secret: true, discreet: true,
 		Help: "Kafka, NATS and AMQP brokers for bucket events: NAME=URL pairs separated by spaces, such as orders=kafka://USER@HOST:9092/TOPIC."},
+	{Name: NotifyStatus, Type: TypeText, Scope: ScopeCluster, check: checkReceiverName,
+		Help: "Name of the webhook or broker that gets each change of the warnings in the cluster's status."},
 	{Name: NotifyWebhookTimeouts, Type: TypeText, Scope: ScopeCluster, check: checkWebhookTimeouts,
 		Help: "How long a webhook in notify.webhooks may take for one event: NAME=DURATION pairs separated by spaces, from 1s to 1h. Other webhooks have 1m."},
 	{Name: NotifyWebhookTokens, Type: TypeText, Scope: ScopeCluster, check: checkWebhookTokens, secret: true,

@@ -45,6 +45,8 @@ type snapshot struct {
 
 	KMSRoots []KMSRoot `json:"kms_roots,omitempty"` // oldest first
 
+	Notices Notices `json:"notices,omitzero"`
+
 	KeptQuotas []QuotaKeep `json:"kept_quotas,omitempty"` // oldest first
 
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
@@ -95,6 +97,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Histories:  v.histories,
 		Removed:    v.gone,
 		KeptQuotas: v.keptQuotas,
+		Notices:    v.notices,
 		Devices:    v.devices,
 		Endpoints:  v.endpoints,
 		nextState:  v.next,
@@ -160,6 +163,7 @@ func (s *snapshot) view() (*View, error) {
 		config:     newConfig(s.Config[""]),
 		gone:       s.Removed,
 		keptQuotas: s.KeptQuotas,
+		notices:    s.Notices,
 		next:       s.nextState,
 	}
 	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.identities, s.signOnUsers, s.siteList, s.replicationList, s.receiptList, s.blockDevices, s.register, s.proposals} {

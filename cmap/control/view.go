@@ -50,6 +50,8 @@ type View struct {
 
 	keptQuotas []QuotaKeep // oldest first; each name once
 
+	notices Notices
+
 	gone []ais.BucketID // removed buckets, oldest first; at most removedMax
 
 	histories map[ais.BucketID]*ais.CopyHistory // of buckets whose policy has changed

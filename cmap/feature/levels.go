@@ -33,3 +33,6 @@ const (
 	Compression    = 16 // a bucket can compress its new writes
 	ExpectedWrites = 16 // a bucket can expect writes, and the control state records the last one
 )
+
+// StatusNotices lets the control state keep the changes of the warnings for notify.status.
+const StatusNotices = 16

@@ -31,33 +31,43 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
+	caller := askedOf(r).caller
+	out := h.status(r.Context(), caller.May(gate.ViewCluster) == nil, caller.Admin() == nil)
+	for i := range out.Nodes {
+		out.Nodes[i].Mountpaths = showDisksTo(caller, out.Nodes[i].Mountpaths)
+	}
+	return answer(w, http.StatusOK, out)
+}
+
+// Status returns the status of the cluster as the role monitor sees it.
+func (h *Handler) Status(ctx context.Context) *api.Cluster { return h.status(ctx, true, false) }
+
+func (h *Handler) status(ctx context.Context, monitors, admin bool) *api.Cluster {
 	view := h.config.State.View()
 	var out *api.Cluster
 	var primary *PrimaryReport
 	var nodes []surveyed
 	var asking sync.WaitGroup
 	asking.Go(func() {
-		s := h.steadySurvey(r.Context(), view.Map())
+		s := h.steadySurvey(ctx, view.Map())
 		primary = s.primary
 		nodes = s.nodes
-		out = s.cluster(r.Context(), view)
+		out = s.cluster(ctx, view)
 		addLinks(out, h.knownLinks(view.Map(), s.primary))
 		h.addFormation(out, view.Map())
 	})
 	var keys []audit.Finding
 	asking.Go(func() {
-		ctx, cancel := context.WithTimeout(r.Context(), askMax)
+		ctx, cancel := context.WithTimeout(ctx, askMax)
 		defer cancel()
 		keys = h.keyFindings(ctx)
 	})
-	caller := askedOf(r).caller
-	monitors := caller.May(gate.ViewCluster) == nil
 	var overQuota, archives []string
 	if monitors {
-		asking.Go(func() { overQuota = h.quotaNotes(r.Context(), view) })
-		asking.Go(func() { archives = archiveNotes(r.Context(), view, h.config.Archives) })
+		asking.Go(func() { overQuota = h.quotaNotes(ctx, view) })
+		asking.Go(func() { archives = archiveNotes(ctx, view, h.config.Archives) })
 	}
-	impact := h.impact(r.Context(), tolerance.Removal{})
+	impact := h.impact(ctx, tolerance.Removal{})
 	asking.Wait()
 	out.Repair = h.showRepair(impact)
 	addPausedWrites(out, view, impact.Paused)
@@ -76,16 +86,15 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		out.Notes = append(out.Notes, sandboxNotes(view)...)
 		out.Notes = append(out.Notes, storedSecretNotes(nodes, keys)...)
 		out.Notes = append(out.Notes, hiddenSnapshotNotes(view)...)
-		out.Notes = append(out.Notes, backlogNotes(primary, caller.Admin() == nil)...)
+		out.Notes = append(out.Notes, backlogNotes(primary, admin)...)
 	} else {
 		out.Notes = slices.DeleteFunc(out.Notes, func(note string) bool { return strings.HasPrefix(note, diskNote) })
 	}
 	for i := range out.Nodes {
-		out.Nodes[i].Mountpaths = showDisksTo(caller, out.Nodes[i].Mountpaths)
 		addMissedShards(out.Nodes[i].Mountpaths, impact.Repair)
 	}
-	h.showObstacle(r.Context(), out, view)
-	return answer(w, http.StatusOK, out)
+	h.showObstacle(ctx, out, view)
+	return out
 }
 
 // survey is what the nodes have said.

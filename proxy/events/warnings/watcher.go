@@ -1,0 +1,203 @@
+package warnings
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/internal/notify"
+)
+
+const (
+	// The pause between two looks at the status is 20 times what the last one took, within these bounds.
+	pauseMin = 3 * time.Second
+	pauseMax = 15 * time.Second
+
+	// A message with so many warnings, all of them new, still fits into a command.
+	warningsMax = 100
+	warningMax  = 500 // bytes
+)
+
+// Label stands for the receiver in the status and the metrics. No webhook can have this name.
+const Label = string(control.NotifyStatus)
+
+// Watcher turns changes of the status into waiting messages. It is also their notify.Queue.
+type Watcher struct {
+	State control.Proposer
+	// Status returns the status as a monitor sees it, or nil while the node starts.
+	Status func(context.Context) *api.Cluster
+	Log    *slog.Logger
+}
+
+// Run watches until ctx ends. The primary runs it.
+func (w Watcher) Run(ctx context.Context) {
+	pause := pauseMin
+	if view := w.State.View(); len(view.Map().Nodes()) > 1 { // the notes of an election pass within two leases
+		pause = 2 * view.Config().Get(control.ClusterLease).Duration()
+	}
+	var last *look
+	for flow.Sleep(ctx, pause) == nil {
+		began := time.Now()
+		var err error
+		if last, err = w.step(ctx, last); err != nil && ctx.Err() == nil {
+			w.Log.Warn("cannot record a change of the warnings for notify.status; retrying", "err", err)
+		}
+		pause = min(max(20*time.Since(began), pauseMin), pauseMax)
+	}
+}
+
+// step looks at the status, and records what has changed according to both this look and the last, which may be nil.
+func (w Watcher) step(ctx context.Context, last *look) (*look, error) {
+	view := w.State.View()
+	known := view.Notices()
+	add := control.NoticeAdd{To: view.Config().Get(control.NotifyStatus).Text(), Number: known.Number + 1}
+	if add.To != known.To { // a new receiver knows nothing
+		_, _, err := w.State.Propose(ctx, add)
+		return nil, err
+	}
+	if add.To == "" {
+		return nil, nil
+	}
+	status := w.Status(ctx)
+	if status == nil || ctx.Err() != nil {
+		return nil, nil
+	}
+	now := lookAt(status)
+	if last == nil {
+		return now, nil
+	}
+	m := change(known.Warnings, last, now)
+	if len(m.Began)+len(m.Ended) == 0 {
+		return now, nil
+	}
+	m.describe(status, add.Number, time.Now())
+	body, err := json.Marshal(m)
+	if err != nil {
+		return now, err
+	}
+	add.Warnings = append([]string(nil), m.Warnings...)
+	add.Body = string(body)
+	_, _, err = w.State.Propose(ctx, add)
+	return now, err
+}
+
+// look is the warnings of one status, in its order and with distinct identities.
+type look struct {
+	order []string
+	texts map[string]string // by identity
+}
+
+// lookAt adds the nodes that are away to the notes. It leaves out that messages fail, which the receiver knows best.
+func lookAt(status *api.Cluster) *look {
+	var all []string
+	for _, n := range status.Nodes {
+		if n.State != cmap.Alive.String() {
+			all = append(all, strings.TrimSuffix(fmt.Sprintf("node %s (%s) is %s: %s", n.ID, n.Addresses.Public, stateWords(n.State), n.Why), ": "))
+		}
+	}
+	l := &look{texts: map[string]string{}}
+	for _, text := range append(all, status.Notes...) {
+		text = strings.ToValidUTF8(text[:min(len(text), warningMax)], "")
+		id := identity(text)
+		if l.texts[id] == "" && len(l.order) < warningsMax && !strings.HasPrefix(text, "events for "+Label+" ") {
+			l.order = append(l.order, id)
+			l.texts[id] = text
+		}
+	}
+	return l
+}
+
+func stateWords(state string) string {
+	switch state {
+	case cmap.Maintenance.String():
+		return "in maintenance"
+	case cmap.Decommission.String():
+		return "being decommissioned"
+	}
+	return state
+}
+
+// message is what the receiver gets.
+type message struct {
+	EventName string    `json:"EventName"`
+	Key       string    `json:"Key"` // the cluster's id, which keeps the messages in one partition of Kafka
+	Number    uint64    `json:"number"`
+	Time      time.Time `json:"time"`
+	State     string    `json:"state"`
+	Began     []string  `json:"began"`
+	Ended     []string  `json:"ended"`
+	Warnings  []string  `json:"warnings"`
+	Text      string    `json:"text"` // for chat services
+}
+
+// change compares the known warnings with two looks. Where the looks differ nothing changes, so a note of a moment, or
+// an answer that came late once, causes no message.
+func change(known []string, last, now *look) message {
+	m := message{Began: []string{}, Ended: []string{}, Warnings: []string{}}
+	var lasting []string
+	for _, text := range known {
+		id := identity(text)
+		if last.texts[id] == "" && now.texts[id] == "" {
+			m.Ended = append(m.Ended, text)
+			continue
+		}
+		lasting = append(lasting, id)
+		m.Warnings = append(m.Warnings, cmp.Or(now.texts[id], last.texts[id]))
+	}
+	for _, id := range now.order {
+		if last.texts[id] != "" && !slices.Contains(lasting, id) {
+			m.Began = append(m.Began, now.texts[id])
+		}
+	}
+	m.Warnings = append(m.Warnings, m.Began...)
+	return m
+}
+
+func (m *message) describe(status *api.Cluster, number uint64, now time.Time) {
+	m.EventName = "ais:StatusChanged"
+	m.Key = status.ID
+	m.Number = number
+	m.Time = now.UTC().Truncate(time.Second)
+	m.State = status.State
+	m.Text = fmt.Sprintf("ais cluster %s is %s", status.ID, status.State)
+	for _, text := range m.Began {
+		m.Text += "\nWarning: " + text
+	}
+	for _, text := range m.Ended {
+		m.Text += "\nEnded: " + text
+	}
+}
+
+// First implements notify.Queue. The id has a hash, because a restored cluster repeats numbers.
+func (w Watcher) First() (to string, m notify.Message, waiting int) {
+	view := w.State.View()
+	n := view.Notices()
+	to = view.Config().Get(control.NotifyStatus).Text()
+	if to != n.To || len(n.Waiting) == 0 {
+		return to, m, 0
+	}
+	m.Body = []byte(n.Waiting[0])
+	sum := sha256.Sum256(m.Body)
+	m.ID = fmt.Sprintf("%d-%x", n.Oldest(), sum[:16])
+	return to, m, len(n.Waiting)
+}
+
+// Remove implements notify.Queue.
+func (w Watcher) Remove(ctx context.Context, m notify.Message) error {
+	number, err := strconv.ParseUint(before(m.ID, "-"), 10, 64)
+	if err == nil {
+		_, _, err = w.State.Propose(ctx, control.NoticeSent{Number: number})
+	}
+	return err
+}
