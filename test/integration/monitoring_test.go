@@ -130,7 +130,7 @@ func TestMonitoring(t *testing.T) {
 	defer remote.Close()
 	p := startPrometheus(t, targets, remote.Listener.Addr().String(), token)
 
-	// The metrics of buckets, quotas, replications, archives, webhooks, pools and status classes exist once there is one of each.
+	// The metrics of buckets, quotas, expected writes, replications, archives, webhooks, pools and status classes exist once there is one of each.
 	c := newRaw(&node{t: t, port: dev.Nodes[0].Ports.Public})
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer hook.Close()
@@ -152,7 +152,7 @@ func TestMonitoring(t *testing.T) {
 	})
 	c.want(t, 200, "", `PATCH /v1/buckets/source {"replicate":"self/copy"}`)
 	c.want(t, 200, "", `PATCH /v1/buckets/watched {"archive":"self/cold"}`)
-	c.want(t, 200, "", `PATCH /v1/buckets/watched {"quota_bytes":1000000,"quota_objects":1000}`)
+	c.want(t, 200, "", `PATCH /v1/buckets/watched {"quota_bytes":1000000,"quota_objects":1000,"expect_write":"26h"}`)
 	var state api.Cluster
 	importOK(t, c.rest(t.Context(), "GET", "/v1/cluster", nil, &state))
 	capacity := api.MountpathChange{Path: capacityDir, Pool: api.PoolCapacity}
