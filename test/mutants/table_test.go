@@ -42,6 +42,8 @@ func table() []mutation {
 			"target/internal/backfill/transfer.go", edits{"if i == 0 || watermark.Less(t.after) {": "if i == 0 {"}},
 		{"a volume keeps its table while it is sealed", "mountpath/volume/internal/files", "TestTableStaysWhileTheFileIsSealed",
 			"mountpath/volume/internal/files/sync.go", edits{"f.mu.footer, f.mu.written\n": "f.mu.footer, f.mu.written\nf.mu.footer = nil\n"}},
+		{"no trim cuts off a footer", "mountpath/volume/internal/files", "TestTrimDuringTheSealLeavesTheFooter",
+			"mountpath/volume/internal/files/append.go", edits{"f.mu.writing == nil || f.mu.retired || f.mu.poisoned != nil || f.mu.spare": "f.mu.writing == nil || f.mu.poisoned != nil || f.mu.spare"}},
 		{"no sweep follows a mere verification", "target", "TestResilverRestsBesideARecordThatItCannotDrop",
 			"target/internal/diskset/resilver.go", edits{"if len(st.arrangement.Earlier) > 0 {": "if anyDue {"}},
 		{"a home assigns no version under a map that it has not applied", "target", "TestNobodyStampsUnderAMapNotApplied",

@@ -249,11 +249,12 @@ func (f *File) KeepSpace(size int64) {
 	f.mu.spare = true
 }
 
-// Trim gives back the space that is reserved behind the end. It must not run beside AppendDirect.
+// Trim gives back the space that is reserved behind the end. It must not run beside AppendDirect. A retired file is left to
+// Seal, whose footer lies behind the end for a moment.
 func (f *File) Trim() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.mu.writing == nil || f.mu.poisoned != nil || f.mu.spare || f.prealloc.Load() <= f.mu.written {
+	if f.mu.writing == nil || f.mu.retired || f.mu.poisoned != nil || f.mu.spare || f.prealloc.Load() <= f.mu.written {
 		return nil
 	}
 	if err := f.mu.writing.Truncate(f.mu.written); err != nil {

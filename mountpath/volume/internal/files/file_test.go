@@ -332,6 +332,23 @@ func TestTableStaysWhileTheFileIsSealed(t *testing.T) {
 	}
 }
 
+func TestTrimDuringTheSealLeavesTheFooter(t *testing.T) {
+	forEachClass(t, func(_ *testing.T, r *rig) {
+		r.append()
+		r.Retire()
+		r.mem.SetHook(func(op disk.Op) error {
+			if op.Kind != disk.OpTruncate {
+				return nil
+			}
+			r.mem.SetHook(nil)
+			return r.Trim()
+		})
+		footer, err := r.Seal(1)
+		r.must(err)
+		r.durableRecord(footer)
+	})
+}
+
 func TestRecordThatIsAppendedDuringASyncNeedsAnother(t *testing.T) {
 	forEachClass(t, func(_ *testing.T, r *rig) {
 		first := r.append()
