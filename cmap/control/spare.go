@@ -44,8 +44,8 @@ func CheckSpared(v *View, id ais.NodeID, loads []Load) error {
 	for _, b := range v.byName {
 		copies := v.Copies(b)
 		needed := copies
-		if copies == CopiesDefault { // it suits a smaller cluster too
-			needed = 2
+		if v.Policy(b) == (ais.Policy{Copies: CopiesDefault}) { // it suits a smaller cluster too
+			needed = max(2, b.WriteMinimum(CopiesDefault))
 		}
 		if needed > left {
 			return ais.Errorf(ais.Precondition, "removing node %s would leave %d targets alive, but bucket %q requires %d copies", id, left, b.Name, copies)

@@ -16,7 +16,7 @@ func three(t *testing.T, policies ...string) *View {
 		{NodeJoin{node(3, ais.RoleTarget, Level)}, 0, ""}, {NodeJoin{node(9, ais.RoleProxy, Level)}, 0, ""}, {MapSettle{5}, 0, ""},
 	}
 	for _, p := range policies {
-		steps = append(steps, step{BucketCreate{ais.Bucket{Name: "has-" + strings.ReplaceAll(p, "=", "-"), Policy: p}}, 0, ""})
+		steps = append(steps, step{BucketCreate{ais.Bucket{Name: "has-" + strings.NewReplacer("=", "-", "+", "-").Replace(p), Policy: p}}, 0, ""})
 	}
 	return walk(t, scripted(t, 1), steps)
 }
@@ -36,6 +36,7 @@ func TestCheckSpared(t *testing.T) {
 		{"two are left for two copies", []string{"copies=2"}, cmap.Alive, 3, loads, ""},
 		{"two are left for three copies", []string{"copies=3", "copies=1"}, cmap.Alive, 3, loads, ""},
 		{"one is left for three copies", []string{"copies=3", "copies=1"}, cmap.Down, 3, loads, `leave 1 targets alive, but bucket "has-copies-3" requires 3 copies`},
+		{"two are left for the three copies of a code", []string{"ec=4+2"}, cmap.Alive, 3, loads, "requires 3 copies"},
 		{"no bucket is there", nil, cmap.Alive, 3, loads, ""},
 		{"one of the others is down", []string{"copies=2"}, cmap.Down, 3, loads, "leave 1 targets alive, but"},
 		{"it holds more than fits", []string{"copies=1"}, cmap.Alive, 3, full, "holds 100 bytes, but the other targets have room for only 60:"},
@@ -53,5 +54,12 @@ func TestCheckSpared(t *testing.T) {
 		if c.says == "" && err != nil || c.says != "" && (!ais.IsKind(err, ais.Precondition) || !strings.Contains(err.Error(), c.says)) {
 			t.Errorf("%s: got %v, want %q", c.name, err, c.says)
 		}
+	}
+}
+
+func TestDecommissionDoesNotLowerMinCopies(t *testing.T) {
+	v := walk(t, three(t), []step{{BucketCreate{ais.Bucket{Name: "strict", Policy: "copies=3", MinCopies: 3}}, 0, ""}})
+	if err := CheckSpared(v, 3, []Load{{1, 1, 60}, {2, 1, 60}, {3, 1, 60}}); !ais.IsKind(err, ais.Precondition) {
+		t.Errorf("got %v, want a refusal", err)
 	}
 }
