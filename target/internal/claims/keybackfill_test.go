@@ -120,6 +120,9 @@ func (p *play) scan(n, source int, pass *keyPass) bool {
 		now, later = later, now
 	}
 	for _, x := range slices.Concat(now, later) {
+		if x.stamp > from.watermark && p.has(uncommittedRowsEndLooks) { // transfer.forgetLooks
+			p.nodes[n].looked = false
+		}
 		if !p.copyRow(source, n, x) {
 			return false
 		}

@@ -30,7 +30,7 @@ func (q request) String() string {
 type outcome struct {
 	object, part       uint8
 	aborted, completed bool
-	contested          bool                 // a put or a delete has begun
+	contested          bool                 // see contest
 	overtaken          bool                 // see overtake
 	open               [requestsMax]request // those that may still take effect
 	void               uint8                // a bit for each that took effect on a closed upload. It cannot be acknowledged
@@ -43,6 +43,9 @@ func (o outcome) after(i int) outcome {
 	value := uint8(firstValue + 1 + i)
 	closed := o.closed()
 	o.open[i] = 0
+	if q == putObject || q == deleteObject {
+		o = o.contest()
+	}
 	if closed && q >= putPart {
 		o.void |= 1 << i
 	}
@@ -65,18 +68,19 @@ func (o outcome) after(i int) outcome {
 
 func (o outcome) closed() bool { return o.aborted || o.completed || o.overtaken }
 
+// contest notes that the key gets a newer stamp than the COMMIT of an open completion may have: a put or a delete takes
+// effect, or a home writes one again because it may be missing on a replica.
+func (o outcome) contest() outcome {
+	o.contested = o.contested || slices.Contains(o.open[:], completeUpload)
+	return o
+}
+
 // overtake lets completion i close its upload without an object, because another write of the key has replaced its
 // COMMIT on a replica. The completion is then never acknowledged, nor is a repetition.
 func (o outcome) overtake(i int) outcome {
 	o.open[i] = 0
 	o.void |= 1 << i
 	o.overtaken = true
-	return o
-}
-
-func (o outcome) begin(i int, q request) outcome {
-	o.open[i] = q
-	o.contested = o.contested || q == putObject || q == deleteObject
 	return o
 }
 
@@ -115,6 +119,7 @@ const (
 	requestAcknowledged
 	objectRead
 	uploadRead
+	objectRestamped // no client sees this
 )
 
 func (x reply) fits(o outcome) bool {
@@ -164,7 +169,10 @@ func (c checker) after(s *outcomes, x reply) *outcomes {
 	}
 	for _, o := range s.all {
 		if x.kind == requestBegun {
-			o = o.begin(x.index, x.request)
+			o.open[x.index] = x.request
+		}
+		if x.kind == objectRestamped {
+			o = o.contest()
 		}
 		if x.fits(o) {
 			add(o)

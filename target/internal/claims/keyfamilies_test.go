@@ -1,6 +1,7 @@
 package claims
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/ais/ais/test/testsize"
@@ -35,6 +36,7 @@ const (
 	homesAwaitTheirPendingRows
 	homesReconcileBetweenWrites
 	repeatedCompletionsNeedTheObject
+	uncommittedRowsEndLooks
 )
 
 // on returns the traces of some requests on a cluster, with one crash.
@@ -77,6 +79,7 @@ func TestRequestsUnderTwoFaults(t *testing.T) {
 	)
 	wantNoCounterexample(t, testsize.Pick(nil, []keyFamily{
 		on(3, 2, putObject).under(2, crashes),
+		on(3, 3, putObject).under(2, crashes),
 		on(3, 2, abortUpload, putPart).under(2, crashes),
 		on(3, 2, abortUpload).under(2, crashes|lostWatermarks),
 		on(3, 2, completeUpload).under(2, crashes|lostWatermarks),
@@ -129,6 +132,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 		"pending COMMIT":       {allStampsArePending, complete},
 		"reconciliation":       {homesReconcileBeforeTheyClaim, on(3, 3, putObject)},
 		"unreadable row":       {unreadableRowsCostTheClaim, put.under(2, crashes|unreadableRows)},
+		"confirmations":        {confirmationsEndWithTheSet, put.under(1, lostWrites)},
 		"last writes":          {lastWritesAreChecked, put.under(1, lostWrites)},
 		"part without upload":  {partsAreFoundWithoutTheirUpload, on(3, 2, putPart).under(2, crashes)},
 		"own pending row":      {homesAwaitTheirPendingRows, on(3, 3, putObject)},
@@ -137,7 +141,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 	})
 	hiddenPart := on(2, 2, abortUpload, putPart).under(2, crashes)
 	wantCounterexamples(t, testsize.Pick(nil, map[string]removal{
-		"confirmations":      {confirmationsEndWithTheSet, on(3, 2, abortUpload, putObject).under(1, cutOffs|markedOut)},
+		"earlier look":       {uncommittedRowsEndLooks, on(3, 3, putObject).under(2, crashes)},
 		"restamping":         {recoveredRowsAreRestamped, on(3, 2, putObject).under(2, crashes)},
 		"catch-up":           {backfillsCatchUp, hiddenPart},
 		"repeated catch-up":  {pendingWritesCauseACatchUp, hiddenPart},
@@ -158,4 +162,30 @@ func TestOpenFaults(t *testing.T) {
 		on(3, 3, completeUpload, deleteObject),
 	)
 	wantNoCounterexample(t, testsize.Pick(nil, []keyFamily{on(3, 2, putObject, completeUpload).under(2, crashes)})...)
+}
+
+func TestOnlyAConcurrentWriteExcusesAnUploadWithoutItsObject(t *testing.T) {
+	var object keyStore
+	object[objectPlace] = row{kind: entryRow, value: firstValue + 1}
+	put := []reply{{kind: requestBegun, request: putObject}}
+	acknowledged := []reply{{kind: requestAcknowledged}}
+	complete := []reply{{kind: requestBegun, request: completeUpload, index: 1}}
+	closedWithoutObject := []reply{{kind: uploadRead}, {kind: objectRead, shown: object}}
+	for name, test := range map[string]struct {
+		history []reply
+		allowed bool
+	}{
+		"the put ended before":     {slices.Concat(put, acknowledged, complete), false},
+		"the put is concurrent":    {slices.Concat(put, complete, acknowledged), true},
+		"the put is written again": {slices.Concat(put, acknowledged, complete, []reply{{kind: objectRestamped}}), true},
+	} {
+		c := checker{}
+		possible := c.of([]outcome{{object: firstValue, part: firstValue}})
+		for _, x := range slices.Concat(test.history, closedWithoutObject) {
+			possible = c.after(possible, x)
+		}
+		if got := len(possible.all) > 0; got != test.allowed {
+			t.Errorf("%s: allowed: %t", name, got)
+		}
+	}
 }

@@ -176,6 +176,9 @@ func (p *play) reconcile(home int) bool {
 		for i, it := range stage {
 			staged[i] = rows[slices.IndexFunc(rows, func(x row) bool { return stampOf(x.stamp) == it.Modified })]
 			source := from[staged[i].place()]
+			if source != home && p.has(uncommittedRowsEndLooks) { // Slot.BetweenWrites
+				p.nodes[home].looked = false
+			}
 			if source != home && p.writing() && p.has(homesReconcileBetweenWrites) || !p.copyRow(source, home, staged[i]) {
 				return false
 			}
@@ -217,6 +220,9 @@ func (p *play) writeAnew(home int, records []row) bool {
 	}
 	for i := range records {
 		records[i] = p.stamp(records[i])
+	}
+	if x := records[0]; x.kind == tombstoneRow || x.kind == entryRow && x.value != firstValue { // the first is committed
+		p.see(reply{kind: objectRestamped})
 	}
 	tenure := p.nodes[home]
 	p.resign(home)
