@@ -1,6 +1,7 @@
 package target
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -95,6 +96,9 @@ func TestNodeThatJoinsAsOutStopsNoWrite(t *testing.T) {
 		s.wantAcknowledged(s.startPut(2, "joining"))
 		s.settleMap()
 		s.wantAcknowledged(s.startPut(2, "settled"))
+		if got := s.nodes[1].target.SlotHoldings().Newcomers; !slices.Equal(got, []ais.NodeID{9}) {
+			t.Errorf("got the newcomers %v, want node 9", got)
+		}
 	})
 }
 

@@ -26,7 +26,7 @@ func (t *Target) SlotHoldings() *tolerance.Report {
 		m, listing = t.surveySlots()
 	}
 	r := &tolerance.Report{Node: t.opt.Self, Map: m.Version(), Cut: m.Cut(), Replicas: listing.Replicas, Backlogs: listing.Backlogs,
-		Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}}
+		Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}, Newcomers: t.slots.Newcomers()}
 	r.Disks = t.describeDisks(listing) // afterwards: a disk that has just failed is in one of the two
 	for _, d := range r.Disks {
 		if d.Damaged {

@@ -483,6 +483,7 @@ func TestWritesNeedTwoDisksWhateverIsAway(t *testing.T) {
 		zones            string
 		disks            int
 		away             cmap.State // of the last node
+		newcomers        []ais.NodeID
 		x                Removal
 		paused, readOnly bool
 		indispensable    bool
@@ -495,6 +496,7 @@ func TestWritesNeedTwoDisksWhateverIsAway(t *testing.T) {
 		"one of two disks":               {zones: "a", disks: 2, x: disks(10), readOnly: true, indispensable: true},
 		"the other node is down":         {zones: "aa", disks: 1, away: cmap.Down, paused: true},
 		"the other node is out":          {zones: "aa", disks: 1, away: cmap.Out, paused: true},
+		"the other node is joining":      {zones: "aa", disks: 1, away: cmap.Out, newcomers: []ais.NodeID{2}},
 		"the other node is leaving":      {zones: "aa", disks: 1, away: cmap.Decommission, x: nodes(2)},
 		"one disk in all":                {zones: "a", disks: 1},
 	} {
@@ -507,6 +509,7 @@ func TestWritesNeedTwoDisksWhateverIsAway(t *testing.T) {
 			if test.away != cmap.Alive {
 				c.setState(ais.NodeID(len(test.zones)), test.away)
 			}
+			c.report(1).Newcomers = test.newcomers
 			got := c.impact(test.x)
 			if len(got.Paused) > 0 != test.paused || len(got.ReadOnly) > 0 != test.readOnly || got.Indispensable != test.indispensable {
 				t.Errorf("got %+v", got)

@@ -49,6 +49,8 @@ type Report struct {
 	Lost     map[ais.BucketID]int         // damaged objects that no replica could repair
 	Damaged  int                          // disks with damage that awaits its repair, or with unchecked volumes or references
 
+	Newcomers []ais.NodeID // targets that are out because they are joining, and that its writes do not need yet
+
 	// Sets and Disk.Shards have only the ranges of the Question. These are about all sets.
 	Uses     []Use
 	Totals   *tally.Totals
@@ -69,6 +71,8 @@ type Answer struct {
 	Uses     []Use          `msg:"uses"`
 	Totals   *tally.Totals  `msg:"totals"`
 	Unlisted bool           `msg:"unlisted"`
+
+	Newcomers []ais.NodeID `msg:"newcomers,omitempty"`
 }
 
 type bucketSets struct {
@@ -84,7 +88,7 @@ type bucketLoss struct {
 // Answer returns the report as it is sent.
 func (r *Report) Answer() Answer {
 	a := Answer{Node: r.Node, Map: r.Map, Cut: r.Cut, Replicas: r.Replicas, Disks: r.Disks, Backlogs: r.Backlogs,
-		Damaged: r.Damaged, Uses: r.Uses, Totals: r.Totals, Unlisted: r.Unlisted}
+		Damaged: r.Damaged, Uses: r.Uses, Totals: r.Totals, Unlisted: r.Unlisted, Newcomers: r.Newcomers}
 	for bucket, sets := range r.Sets {
 		a.Sets = append(a.Sets, bucketSets{bucket, sets})
 	}
@@ -97,7 +101,7 @@ func (r *Report) Answer() Answer {
 // Report returns the report that was sent.
 func (a *Answer) Report() *Report {
 	r := &Report{Node: a.Node, Map: a.Map, Cut: a.Cut, Replicas: a.Replicas, Disks: a.Disks, Backlogs: a.Backlogs,
-		Uses: a.Uses, Totals: a.Totals, Unlisted: a.Unlisted,
+		Uses: a.Uses, Totals: a.Totals, Unlisted: a.Unlisted, Newcomers: a.Newcomers,
 		Damaged: a.Damaged, Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}}
 	for _, x := range a.Sets {
 		r.Sets[x.Bucket] = x.Sets

@@ -11,109 +11,130 @@ import (
 // MarshalMsg implements msgp.Marshaler
 func (z *Answer) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 12
-	// string "node"
-	o = append(o, 0x8c, 0xa4, 0x6e, 0x6f, 0x64, 0x65)
-	o = msgp.AppendUint64(o, uint64(z.Node))
-	// string "map"
-	o = append(o, 0xa3, 0x6d, 0x61, 0x70)
-	o = msgp.AppendUint64(o, uint64(z.Map))
-	// string "cut"
-	o = append(o, 0xa3, 0x63, 0x75, 0x74)
-	o = msgp.AppendUint64(o, uint64(z.Cut))
-	// string "replicas"
-	o = append(o, 0xa8, 0x72, 0x65, 0x70, 0x6c, 0x69, 0x63, 0x61, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Replicas)))
-	for za0001 := range z.Replicas {
-		o, err = z.Replicas[za0001].MarshalMsg(o)
-		if err != nil {
-			err = msgp.WrapError(err, "Replicas", za0001)
-			return
-		}
+	// check for omitted fields
+	zb0001Len := uint32(13)
+	var zb0001Mask uint16 /* 13 bits */
+	_ = zb0001Mask
+	if z.Newcomers == nil {
+		zb0001Len--
+		zb0001Mask |= 0x1000
 	}
-	// string "sets"
-	o = append(o, 0xa4, 0x73, 0x65, 0x74, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Sets)))
-	for za0002 := range z.Sets {
-		// map header, size 2
-		// string "bucket"
-		o = append(o, 0x82, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
-		o = msgp.AppendUint64(o, uint64(z.Sets[za0002].Bucket))
+	// variable map header, size zb0001Len
+	o = append(o, 0x80|uint8(zb0001Len))
+
+	// skip if no fields are to be emitted
+	if zb0001Len != 0 {
+		// string "node"
+		o = append(o, 0xa4, 0x6e, 0x6f, 0x64, 0x65)
+		o = msgp.AppendUint64(o, uint64(z.Node))
+		// string "map"
+		o = append(o, 0xa3, 0x6d, 0x61, 0x70)
+		o = msgp.AppendUint64(o, uint64(z.Map))
+		// string "cut"
+		o = append(o, 0xa3, 0x63, 0x75, 0x74)
+		o = msgp.AppendUint64(o, uint64(z.Cut))
+		// string "replicas"
+		o = append(o, 0xa8, 0x72, 0x65, 0x70, 0x6c, 0x69, 0x63, 0x61, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Replicas)))
+		for za0001 := range z.Replicas {
+			o, err = z.Replicas[za0001].MarshalMsg(o)
+			if err != nil {
+				err = msgp.WrapError(err, "Replicas", za0001)
+				return
+			}
+		}
 		// string "sets"
 		o = append(o, 0xa4, 0x73, 0x65, 0x74, 0x73)
-		o = msgp.AppendArrayHeader(o, uint32(len(z.Sets[za0002].Sets)))
-		for za0003 := range z.Sets[za0002].Sets {
-			o = msgp.AppendUint64(o, uint64(z.Sets[za0002].Sets[za0003]))
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Sets)))
+		for za0002 := range z.Sets {
+			// map header, size 2
+			// string "bucket"
+			o = append(o, 0x82, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
+			o = msgp.AppendUint64(o, uint64(z.Sets[za0002].Bucket))
+			// string "sets"
+			o = append(o, 0xa4, 0x73, 0x65, 0x74, 0x73)
+			o = msgp.AppendArrayHeader(o, uint32(len(z.Sets[za0002].Sets)))
+			for za0003 := range z.Sets[za0002].Sets {
+				o = msgp.AppendUint64(o, uint64(z.Sets[za0002].Sets[za0003]))
+			}
+		}
+		// string "lost"
+		o = append(o, 0xa4, 0x6c, 0x6f, 0x73, 0x74)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Lost)))
+		for za0004 := range z.Lost {
+			// map header, size 2
+			// string "bucket"
+			o = append(o, 0x82, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
+			o = msgp.AppendUint64(o, uint64(z.Lost[za0004].Bucket))
+			// string "objects"
+			o = append(o, 0xa7, 0x6f, 0x62, 0x6a, 0x65, 0x63, 0x74, 0x73)
+			o = msgp.AppendInt(o, z.Lost[za0004].Objects)
+		}
+		// string "damaged"
+		o = append(o, 0xa7, 0x64, 0x61, 0x6d, 0x61, 0x67, 0x65, 0x64)
+		o = msgp.AppendInt(o, z.Damaged)
+		// string "disks"
+		o = append(o, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Disks)))
+		for za0005 := range z.Disks {
+			o, err = z.Disks[za0005].MarshalMsg(o)
+			if err != nil {
+				err = msgp.WrapError(err, "Disks", za0005)
+				return
+			}
+		}
+		// string "backlogs"
+		o = append(o, 0xa8, 0x62, 0x61, 0x63, 0x6b, 0x6c, 0x6f, 0x67, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Backlogs)))
+		for za0006 := range z.Backlogs {
+			o, err = z.Backlogs[za0006].MarshalMsg(o)
+			if err != nil {
+				err = msgp.WrapError(err, "Backlogs", za0006)
+				return
+			}
+		}
+		// string "uses"
+		o = append(o, 0xa4, 0x75, 0x73, 0x65, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Uses)))
+		for za0007 := range z.Uses {
+			// map header, size 3
+			// string "bucket"
+			o = append(o, 0x83, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
+			o = msgp.AppendUint64(o, uint64(z.Uses[za0007].Bucket))
+			// string "code"
+			o = append(o, 0xa4, 0x63, 0x6f, 0x64, 0x65)
+			o, err = z.Uses[za0007].Code.MarshalMsg(o)
+			if err != nil {
+				err = msgp.WrapError(err, "Uses", za0007, "Code")
+				return
+			}
+			// string "shards"
+			o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
+			o = msgp.AppendInt64(o, z.Uses[za0007].Shards)
+		}
+		// string "totals"
+		o = append(o, 0xa6, 0x74, 0x6f, 0x74, 0x61, 0x6c, 0x73)
+		if z.Totals == nil {
+			o = msgp.AppendNil(o)
+		} else {
+			o, err = z.Totals.MarshalMsg(o)
+			if err != nil {
+				err = msgp.WrapError(err, "Totals")
+				return
+			}
+		}
+		// string "unlisted"
+		o = append(o, 0xa8, 0x75, 0x6e, 0x6c, 0x69, 0x73, 0x74, 0x65, 0x64)
+		o = msgp.AppendBool(o, z.Unlisted)
+		if (zb0001Mask & 0x1000) == 0 { // if not omitted
+			// string "newcomers"
+			o = append(o, 0xa9, 0x6e, 0x65, 0x77, 0x63, 0x6f, 0x6d, 0x65, 0x72, 0x73)
+			o = msgp.AppendArrayHeader(o, uint32(len(z.Newcomers)))
+			for za0008 := range z.Newcomers {
+				o = msgp.AppendUint64(o, uint64(z.Newcomers[za0008]))
+			}
 		}
 	}
-	// string "lost"
-	o = append(o, 0xa4, 0x6c, 0x6f, 0x73, 0x74)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Lost)))
-	for za0004 := range z.Lost {
-		// map header, size 2
-		// string "bucket"
-		o = append(o, 0x82, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
-		o = msgp.AppendUint64(o, uint64(z.Lost[za0004].Bucket))
-		// string "objects"
-		o = append(o, 0xa7, 0x6f, 0x62, 0x6a, 0x65, 0x63, 0x74, 0x73)
-		o = msgp.AppendInt(o, z.Lost[za0004].Objects)
-	}
-	// string "damaged"
-	o = append(o, 0xa7, 0x64, 0x61, 0x6d, 0x61, 0x67, 0x65, 0x64)
-	o = msgp.AppendInt(o, z.Damaged)
-	// string "disks"
-	o = append(o, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Disks)))
-	for za0005 := range z.Disks {
-		o, err = z.Disks[za0005].MarshalMsg(o)
-		if err != nil {
-			err = msgp.WrapError(err, "Disks", za0005)
-			return
-		}
-	}
-	// string "backlogs"
-	o = append(o, 0xa8, 0x62, 0x61, 0x63, 0x6b, 0x6c, 0x6f, 0x67, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Backlogs)))
-	for za0006 := range z.Backlogs {
-		o, err = z.Backlogs[za0006].MarshalMsg(o)
-		if err != nil {
-			err = msgp.WrapError(err, "Backlogs", za0006)
-			return
-		}
-	}
-	// string "uses"
-	o = append(o, 0xa4, 0x75, 0x73, 0x65, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Uses)))
-	for za0007 := range z.Uses {
-		// map header, size 3
-		// string "bucket"
-		o = append(o, 0x83, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
-		o = msgp.AppendUint64(o, uint64(z.Uses[za0007].Bucket))
-		// string "code"
-		o = append(o, 0xa4, 0x63, 0x6f, 0x64, 0x65)
-		o, err = z.Uses[za0007].Code.MarshalMsg(o)
-		if err != nil {
-			err = msgp.WrapError(err, "Uses", za0007, "Code")
-			return
-		}
-		// string "shards"
-		o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
-		o = msgp.AppendInt64(o, z.Uses[za0007].Shards)
-	}
-	// string "totals"
-	o = append(o, 0xa6, 0x74, 0x6f, 0x74, 0x61, 0x6c, 0x73)
-	if z.Totals == nil {
-		o = msgp.AppendNil(o)
-	} else {
-		o, err = z.Totals.MarshalMsg(o)
-		if err != nil {
-			err = msgp.WrapError(err, "Totals")
-			return
-		}
-	}
-	// string "unlisted"
-	o = append(o, 0xa8, 0x75, 0x6e, 0x6c, 0x69, 0x73, 0x74, 0x65, 0x64)
-	o = msgp.AppendBool(o, z.Unlisted)
 	return
 }
 
@@ -430,6 +451,29 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Unlisted")
 				return
 			}
+		case "newcomers":
+			var zb0019 uint32
+			zb0019, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Newcomers")
+				return
+			}
+			if cap(z.Newcomers) >= int(zb0019) {
+				z.Newcomers = (z.Newcomers)[:zb0019]
+			} else {
+				z.Newcomers = make([]ais.NodeID, zb0019)
+			}
+			for za0008 := range z.Newcomers {
+				{
+					var zb0020 uint64
+					zb0020, bts, err = msgp.ReadUint64Bytes(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Newcomers", za0008)
+						return
+					}
+					z.Newcomers[za0008] = ais.NodeID(zb0020)
+				}
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -470,7 +514,7 @@ func (z *Answer) Msgsize() (s int) {
 	} else {
 		s += z.Totals.Msgsize()
 	}
-	s += 9 + msgp.BoolSize
+	s += 9 + msgp.BoolSize + 10 + msgp.ArrayHeaderSize + (len(z.Newcomers) * (msgp.Uint64Size))
 	return
 }
 

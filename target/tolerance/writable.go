@@ -33,9 +33,18 @@ func (s Survey) suffice(disks []int, b Spec) bool {
 	return len(disks)-1+atHome >= min(b.MinCopies, b.Copies, possible)
 }
 
-// counted returns the targets that are not decommissioned.
+// counted returns the targets that are neither decommissioned nor joining.
 func (s Survey) counted() []*cmap.Node {
-	return slices.DeleteFunc(s.Map.Targets(), func(n *cmap.Node) bool { return n.State == cmap.Decommission })
+	return slices.DeleteFunc(s.Map.Targets(), func(n *cmap.Node) bool { return n.State == cmap.Decommission || s.joins(n) })
+}
+
+// joins reports whether a target that is out is a newcomer to all members. A settled map does not tell.
+func (s Survey) joins(n *cmap.Node) bool {
+	counts := func(member *cmap.Node) bool {
+		r := s.report(member.ID)
+		return r == nil || !slices.Contains(r.Newcomers, n.ID)
+	}
+	return n.State == cmap.Out && !slices.ContainsFunc(s.Map.Members(), counts)
 }
 
 // slotDisks counts the disks of a target that hold slots and are not removed, with or without those out of service. A

@@ -1,6 +1,8 @@
 package slots
 
 import (
+	"maps"
+	"slices"
 	"sync/atomic"
 
 	"github.com/ais/ais"
@@ -47,6 +49,15 @@ func (s *Slot) checkMinimum(m *cmap.Map, b *ais.Bucket, copies, disks int) error
 // looks as if they had failed, so a process that has not seen them join counts them.
 type newcomers struct {
 	since atomic.Pointer[map[ais.NodeID]ais.MapVersion] // cmap.Node.Since of each
+}
+
+// Newcomers returns the targets that do not count yet towards the disks that a write needs.
+func (t *Table) Newcomers() []ais.NodeID {
+	since := t.newcomers.since.Load()
+	if since == nil {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(*since))
 }
 
 // note follows a new map. Calls must not overlap.
