@@ -200,6 +200,22 @@ func (a *administrator) forceForgetDisk(s *server, id string) error {
 	})
 }
 
+// acceptLosses ends the doubts of disks that were damaged together, because no replica may be left to answer for their keys.
+// Doubts after damage to one disk must end by themselves. Either way, every acknowledged value is still required.
+func (a *administrator) acceptLosses() {
+	w := a.world
+	if len(w.exposure.decayed) < 2 || w.allInService() != nil {
+		return
+	}
+	for _, s := range w.servers {
+		for _, b := range s.bays {
+			if m, err := a.mountpath(s, b); err == nil && m.Doubted > 0 && slices.Contains(w.exposure.decayed, b) {
+				_ = a.changeDisk(s, api.AcceptMountpathLoss, b.Dir()) // the next call repeats it
+			}
+		}
+	}
+}
+
 func serviceChore(s *server, b *bay) string { return s.name() + b.Dir() + " serves" }
 
 // forget plans the removal of a node that has been destroyed.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/disk"
 )
 
 func volumesOn(b *bay) []string { return filesOn(b.Disk, "volumes", ".vol") }
@@ -37,7 +38,7 @@ func (f *fault) mayDecay() bool {
 		return false
 	}
 	f.exposure.beginOutage(f, f.bay)
-	f.exposure.hidden(f.server)
+	f.exposure.hidden(f.server, f.bay)
 	f.undo = f.recoverAll
 	return true
 }
@@ -53,6 +54,30 @@ func (f *fault) rot() bool {
 	if damaged == 0 {
 		f.count(-1)
 	}
+	return true
+}
+
+// rotBeforeSeal damages the open volume of a disk that seals slowly. A read that meets the damage closes the volume, and the
+// inspection finds the rest while that is being sealed.
+func (f *fault) rotBeforeSeal() bool {
+	defer f.pauseClients()()
+	f.writeSized(32, 2*SizeMin)
+	if !f.mayDecay() {
+		return false
+	}
+	newest := newestOn(f.bay, newestCount)
+	volume := newest[0].file
+	_, err := rotRecords(f.bay.Content(), slices.DeleteFunc(newest, func(r record) bool { return r.file != volume }), f.random)
+	must(err)
+	f.bay.Hinder(func(op disk.Op) (delay time.Duration, _ error) {
+		if op.Kind == disk.OpTruncate && op.Name == volume {
+			delay = 3 * time.Second
+		}
+		return delay, nil
+	})
+	f.checkContent()
+	f.awaitHealth()
+	f.bay.Hinder(nil)
 	return true
 }
 
@@ -181,16 +206,57 @@ func (f *fault) rotCopies(chosen map[[32]byte][]record) {
 		f.server.cutPower()
 		defer f.server.start()
 	}
-	for _, b := range except(f.server.bays, f.bay) {
+	f.exposure.hidden(f.server, rotOn(except(f.server.bays, f.bay), chosen)...)
+	f.say("the other copies of records of %s have rotted", f.bay.Dir())
+}
+
+// rotOn damages the copies of some records, and returns the disks that had any.
+func rotOn(disks []*bay, chosen map[[32]byte][]record) (hit []*bay) {
+	for _, b := range disks {
 		held := payloads(b)
 		for digest := range chosen {
 			for _, r := range held[digest] {
 				_ = b.Content().Corrupt(r.file, r.offset+r.size-1, 1) // vacuum may have removed the file
+				hit = append(except(hit, b), b)
 			}
 		}
 	}
-	f.exposure.hidden(f.server)
-	f.say("the other copies of records of %s have rotted", f.bay.Dir())
+	return hit
+}
+
+// rotReplaced damages all copies of a value that has been overwritten, and removes the indexes. Nothing is lost, but no
+// replica can know that, so the administrator has to accept the loss.
+func (f *fault) rotReplaced() bool {
+	defer f.pauseClients()()
+	f.recoverAll()
+	stored := func() map[[32]byte][]record {
+		all := map[[32]byte][]record{}
+		for _, s := range f.targets() {
+			for _, b := range s.bays {
+				maps.Copy(all, payloads(b))
+			}
+		}
+		return all
+	}
+	before := stored()
+	f.writeSized(1, 2*SizeMin)
+	replaced := stored()
+	maps.DeleteFunc(replaced, func(digest [32]byte, _ []record) bool { return before[digest] != nil })
+	f.writeSized(1, 2*SizeMin)
+
+	f.exposure.exceed()
+	f.switchAllOff(func() {
+		for _, s := range f.targets() {
+			f.exposure.hidden(s, rotOn(s.bays, replaced)...)
+			for _, b := range s.bays {
+				removeIndex(b)
+			}
+		}
+	})
+	f.awaitNote("accept-loss")
+	f.awaitHealth()
+	f.checkContent()
+	return true
 }
 
 // leaveWithRemnant decommissions a server that has a damaged shard of a set which the others have freed.

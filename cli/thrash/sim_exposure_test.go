@@ -25,6 +25,7 @@ type exposure struct {
 	world            *world
 	exceeded         bool        // requests may fail
 	damaged          []*server   // have damage that ais may not know of
+	decayed          []*bay      // were damaged since the cluster last recovered
 	thinned          bool        // writes may lack a copy, until the cluster has recovered
 	harmed           atomic.Bool // data was destroyed at some time
 	restoresReported atomic.Int64
@@ -189,7 +190,10 @@ func (e *exposure) noteRestoreReport(node string) {
 }
 
 // hidden notes damage that ais may not see until an inspection.
-func (e *exposure) hidden(s *server) {
+func (e *exposure) hidden(s *server, disks ...*bay) {
+	for _, b := range disks {
+		e.decayed = append(except(e.decayed, b), b)
+	}
 	e.destroyed()
 	e.world.checker.disturb(s)
 	e.world.checker.deceive()

@@ -76,6 +76,8 @@ func stepKinds() []stepKind {
 		{"pause-disk", classDisk, 3, true, (*fault).pauseDisk},
 		{nemesisFull, classDisk, 2, true, (*fault).fillUp},
 		{"rot", classDisk, 5, true, (*fault).rot},
+		{"rot-before-seal", classDisk, 0, false, (*fault).rotBeforeSeal},
+		{"rot-replaced", classDisk, 0, false, (*fault).rotReplaced},
 		{"rot-shards", classDisk, 3, true, (*fault).rotShards},
 		{"bad-sectors", classDisk, 3, true, (*fault).spoilData},
 		{"bad-index", classDisk, 1, true, (*fault).spoilIndex},

@@ -34,11 +34,19 @@ func (w *world) recoverAll() {
 	w.awaitHealth()
 }
 
-// awaitHealth requires that full redundancy returns. The administrator only puts back what is out of service, and inspects.
+// awaitHealth requires that full redundancy returns. The administrator only puts back what is out of service, inspects, and
+// accepts what damage to several disks has left in doubt.
 func (w *world) awaitHealth() {
 	w.await("all nodes and disks serve", recoverMax, w.allInService)
 	w.exposure.inspectDamage()
-	w.await("full redundancy returns", recoverMax, w.repaired)
+	began := time.Now()
+	w.await("full redundancy returns", recoverMax, func() error {
+		if time.Since(began) > idleMax {
+			w.admin.acceptLosses()
+		}
+		return w.repaired()
+	})
+	w.exposure.decayed = nil
 	if w.undoLog != nil {
 		w.await("the rollback completes", recoverMax, w.undoLog.followRollback)
 	}

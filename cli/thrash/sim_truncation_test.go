@@ -87,7 +87,7 @@ func (f *fault) goBackUnseen(change func()) {
 		f.write()
 		witness = nil
 	}
-	f.exposure.hidden(f.server)
+	f.exposure.hidden(f.server, f.bay)
 	f.blind = true
 	f.restartChanged(change)
 	if witness != nil {
