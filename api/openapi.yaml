@@ -813,7 +813,7 @@ paths:
       parameters:
         - name: node
           in: query
-          description: The ID of the node whose map is returned. The default is the node that receives the request.
+          description: The ID of the node whose map is returned. The default is the node that receives the request. One that is starting causes an error of the kind StaleMap.
           schema: {type: string}
         - name: capacities
           in: query

@@ -36,7 +36,11 @@ func (c *canned) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if failed {
 			message = err.Error()
 		}
-		reply = api.ErrorReply{Error: api.ErrorDetail{Kind: "Precondition", Message: message}}
+		kind := ais.Precondition
+		if ais.IsKind(err, ais.StaleMap) {
+			kind = ais.StaleMap
+		}
+		reply = api.ErrorReply{Error: api.ErrorDetail{Kind: kind.String(), Message: message}}
 	}
 	if err := json.NewEncoder(w).Encode(reply); err != nil {
 		c.t.Error(err)

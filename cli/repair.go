@@ -76,7 +76,6 @@ func shardsInPlace(r *api.Repair) bool {
 
 // waitRebalance waits until the replicas are in sync and the shards in place, also on nodes that are starting.
 func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (newest *api.Xaction, said string, err error) {
-	var starting startingNodes
 	notices := waitNotices{next: time.Now().Add(noticeEvery)}
 	err = poll(ctx, func() (bool, error) {
 		newest, said, err = waitRebalanceJob(ctx, s, g, r)
@@ -89,7 +88,7 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 		}
 		repair := cluster.Repair
 		if repair == nil || shardsInPlace(repair) && repair.BackfillSlots+repair.BlockedShards == 0 {
-			awaited := starting.awaited(ctx, r, cluster)
+			awaited := startingNode(ctx, r, cluster)
 			notices.print(s, awaited)
 			return awaited == "", nil
 		}

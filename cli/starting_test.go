@@ -4,19 +4,21 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 )
 
 func TestWaitRebalanceAwaitsANodeThatRunsButIsMarkedOut(t *testing.T) {
 	for name, test := range map[string]struct {
-		runs  bool
+		reply any
 		link  string
 		waits bool
 	}{
 		"it is off":          {},
-		"it is starting":     {runs: true, waits: true},
-		"its link is slow":   {runs: true, link: "slow", waits: true},
-		"its link is broken": {runs: true, link: "refused"},
+		"it reads its disks": {reply: ais.Errorf(ais.StaleMap, "the node is starting"), waits: true},
+		"it is starting":     {reply: map[string]any{}, waits: true},
+		"its link is slow":   {reply: map[string]any{}, link: "slow", waits: true},
+		"its link is broken": {reply: map[string]any{}, link: "refused"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -28,8 +30,8 @@ func TestWaitRebalanceAwaitsANodeThatRunsButIsMarkedOut(t *testing.T) {
 			}
 			c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": cluster,
 				"GET /v1/xactions?kind=rebalance": api.Xactions{Map: api.MapSummary{Version: 5, Settled: 5}}}}
-			if test.runs {
-				c.replies["GET /v1/cluster/map?capacities=true&node="+absent.ID] = map[string]any{}
+			if test.reply != nil {
+				c.replies["GET /v1/cluster/map?capacities=true&node="+absent.ID] = test.reply
 			}
 			args := []string{"wait", "rebalance"}
 			if test.waits {

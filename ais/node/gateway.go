@@ -113,7 +113,7 @@ func (n *node) deputy() (proxy.Home, bool) {
 // openReports builds the parts that tell how the cluster fares.
 func (n *node) openReports() {
 	n.reports = report.Reporter{State: n.state, Replica: n.replica, Network: n.network, Target: n.holds, Disks: &n.disks, Shards: n.shards,
-		Boot: n.machine.Boot, Serving: n.serving, Jobs: n.dispatch, Faults: n.diagnostics.Faults, Started: n.observer.Started,
+		Sockets: n.machine.Network, Boot: n.machine.Boot, Serving: n.serving, Jobs: n.dispatch, Faults: n.diagnostics.Faults, Started: n.observer.Started,
 		Backlogs: func() []restapi.EventBacklog { return events.Backlogs(n.sender) }, CopiesSecret: n.dir.CopiesSecret()}
 	n.redundancy = survey.New(survey.Config{State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Sets: n.shards.Sets,
 		Reach: n.catchup.Reach, Node: n.reports.Node, Voters: n.reports.Voters, Wake: n.disks.Wake})

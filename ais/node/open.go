@@ -30,9 +30,6 @@ func (n *node) open(g *group) error {
 	if err := n.cfg.checkIndexDir(n.machine.FS); err != nil {
 		return err
 	}
-	if err := n.reservePorts(g.ctx); err != nil {
-		return err
-	}
 	if err := n.openDir(g); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/gossip"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/sockets/listen"
 )
@@ -23,8 +24,7 @@ func (n *node) reservePorts(ctx context.Context) error {
 	for _, port := range []struct {
 		name, address string
 		release       *func()
-	}{{"public", n.cfg.Listen, &r.public}, {"cluster", n.cfg.Cluster, &r.cluster}, {"gossip", n.cfg.Gossip, &r.gossip},
-		{"console", n.cfg.Console, &r.console}} {
+	}{{"public", n.cfg.Listen, &r.public}, {"cluster", n.cfg.Cluster, &r.cluster}, {"console", n.cfg.Console, &r.console}} {
 		if port.release == &r.console && !n.cfg.hasConsolePort() {
 			continue
 		}
@@ -35,6 +35,12 @@ func (n *node) reservePorts(ctx context.Context) error {
 		*port.release = release
 		n.closers = append(n.closers, func() error { release(); return nil })
 	}
+	tcp, err := n.listen(ctx, n.cfg.Gossip)
+	if err != nil {
+		return ais.Errorf(ais.Unavailable, "gossip port: %w", err)
+	}
+	r.gossip = gossip.AnswerStarting(tcp)
+	n.closers = append(n.closers, func() error { r.gossip(); return nil })
 	udp, err := n.machine.Network.ListenPacket(ctx, n.cfg.Gossip)
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "gossip port: %w", err)

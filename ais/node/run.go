@@ -139,6 +139,9 @@ func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "admin port: %w", err)
 	}
+	if err := n.reservePorts(ctx); err != nil { // first, so that the cluster can see each node that passes a health check
+		return errors.Join(err, adminPort.Close())
+	}
 	// The admin port answers from now on, while the node starts and until everything else has ended.
 	// The public one is opened when there is something to serve: until then clients are refused at
 	// once, and may go to another node.

@@ -11,10 +11,12 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/consensus"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/gossip"
 	"github.com/ais/ais/cmap/nodenet"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/cmap/primary"
 	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/sockets"
 	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/xact/job"
@@ -32,6 +34,7 @@ type Reporter struct {
 	State   *nodestate.State
 	Replica *consensus.Replica
 	Network *nodenet.Network
+	Sockets sockets.Network
 	Target  func() (*target.Target, error) // fails until the stores are open and checked
 	Serving func() error                   // fails while the node would hold a request for an object; it does not wait
 	Disks   *diskservice.Service
@@ -95,7 +98,18 @@ func (r *Reporter) Map(ctx context.Context, id ais.NodeID) (*cmap.Map, error) {
 	if id == r.Self() {
 		return r.Replica.View().Map(), nil
 	}
-	return ask(ctx, r.Network, id, mapMethod)
+	m, err := ask(ctx, r.Network, id, mapMethod)
+	n, known := r.State.Map().Node(id)
+	if err == nil || !known {
+		return m, err
+	}
+	if gossip.IsStarting(ctx, r.Sockets, n.Addresses.Gossip) {
+		return nil, ais.Errorf(ais.StaleMap, "node %s is starting, and has no map yet", id)
+	}
+	if m, again := ask(ctx, r.Network, id, mapMethod); again == nil { // its start may have ended meanwhile
+		return m, nil
+	}
+	return nil, err
 }
 
 // ask calls another node. One that is not known is NotFound.

@@ -22,7 +22,7 @@ type Peers interface {
 	Primary(ctx context.Context) (*PrimaryReport, error)
 	// Node asks a node for what it says of itself.
 	Node(ctx context.Context, id ais.NodeID) (*NodeReport, error)
-	// Map asks a node for the map that it goes by.
+	// Map asks a node for the map that it goes by. The error is of kind StaleMap while the node is starting.
 	Map(ctx context.Context, id ais.NodeID) (*cmap.Map, error)
 }
 
