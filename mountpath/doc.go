@@ -37,7 +37,7 @@
 //
 // A mountpath is known by its identity, never by its path: disks may change places. A start looks at the
 // paths that it is given and where members were seen last, and goes on without those that are missing, if
-// one serves. If none does, it enables those that are there though they were disabled or lost: a target that
+// one serves. It follows no path into another node's directory (ownPlace). If none does, it enables those that are there though they were disabled or lost: a target that
 // does not start cannot be told to. An empty directory where a member used to be is a disk that is not
 // mounted. A directory becomes a new member at a start only if that was asked for by name, no member is
 // missing, and it was not detached by command; what is new and of no use keeps only the very first start

@@ -41,7 +41,11 @@ func (op *opening) lookAll(ctx context.Context, record *identity) ([]*finding, e
 	for {
 		dir := ""
 		if set := newest(record, found); set != nil { // each look may teach of more
-			for _, m := range set.Mountpaths {
+			for i := range set.Mountpaths {
+				m := &set.Mountpaths[i]
+				if !looked[m.Path] {
+					m.Path = op.ownPlace(ctx, *m)
+				}
 				if !looked[m.Path] {
 					dir = m.Path
 					if twin := findingOf(found, m.ID); twin != nil {
