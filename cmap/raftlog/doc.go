@@ -27,6 +27,7 @@
 //
 //	DIR/control/db         Pebble (format FormatWALSyncChunks), its log synced; mode 0700
 //	DIR/control/promise    two slots, see below
+//	DIR/control.spare      the same rows in one file, on a node alone (spare.go)
 //	DIR/control.aside-N  a log that was set aside, whole
 //	DIR/control.new        a log that Reset is making
 //

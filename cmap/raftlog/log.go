@@ -42,6 +42,9 @@ type Boot struct {
 	Fresh    bool            // the log was made just now: nobody knows its seat
 }
 
+// Last returns the index of the last entry, or of the snapshot if none follows it.
+func (b *Boot) Last() uint64 { return b.Snapshot.Index + uint64(len(b.Entries)) }
+
 // Batch is what is written in one step. All of it is optional; it is done in the order of the fields.
 // The log keeps nothing of what it is given.
 type Batch struct {
@@ -64,6 +67,7 @@ type Log struct {
 
 	mu      sync.Mutex
 	store   *store // nil once closed
+	spare   *spare // nil without KeepSpare
 	shape   shape
 	failure error // set once a write failed: what the disk holds is not known any more
 }
@@ -135,6 +139,7 @@ func (l *Log) Write(b Batch) error {
 		l.logger.Error("control log failed", "dir", l.dir, "err", err)
 		return l.failure
 	}
+	l.updateSpare(p, l.shape.record)
 	l.shape = p.next
 	return nil
 }
@@ -146,6 +151,7 @@ func (l *Log) Close() error {
 	if l.store == nil {
 		return nil
 	}
+	l.spare.close()
 	err := l.store.close()
 	l.store = nil
 	return err
