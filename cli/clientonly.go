@@ -54,6 +54,10 @@ func forceNewOffline(c *cobra.Command, _ Surroundings, _ string, _ func(question
 	return needsLinux(c.CommandPath() + " --dir")
 }
 
+func markRestored(c *cobra.Command, _ Surroundings, _ string) error {
+	return needsLinux(c.CommandPath())
+}
+
 func resetRoot(c *cobra.Command, _ Surroundings, _ *globals, _ string, _ bool) error {
 	return needsLinux(c.CommandPath())
 }

@@ -17,7 +17,7 @@ import (
 func newCluster(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "cluster", Short: "Maintain, remove and recover nodes", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
-	c.AddCommand(newOKToStop(s, g), newMaintenance(s, g), newDecommission(s, g), newSetPrimary(s, g), newForget(s, g), newExport(s, g), newKeyVerb(s, g), newForceNew(s, g))
+	c.AddCommand(newOKToStop(s, g), newMaintenance(s, g), newDecommission(s, g), newSetPrimary(s, g), newForget(s, g), newExport(s, g), newKeyVerb(s, g), newForceNew(s, g), newMarkRestored(s, g))
 	c.AddCommand(newRollout(s, g), newPreflight(s, g), newFinalize(s, g), newReport(s, g))
 	return c
 }
@@ -251,7 +251,10 @@ rejoin in the new generation. Control state changes that only the lost nodes had
 
 With --endpoint, the survivor is the running node at that address. With --dir, it is a stopped node, and
 --snapshot replaces its control state with a saved one: a file from 'ais cluster export', or .ais/control on
-a mountpath.`,
+a mountpath. That also suspends all writes to remotes, until 'ais config cluster remote.read_only=false'.
+
+With --snapshot, an empty directory with empty mountpaths becomes the only node of the saved cluster. It has
+the users, keys, settings and buckets, but no objects. For 'ais server DIR', give --dir DIR/.ais.sys.`,
 		Example: "  ais cluster force-new --endpoint http://10.0.0.3:8080\n  ais cluster force-new --dir /var/lib/ais",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -269,6 +272,22 @@ a mountpath.`,
 	c.Flags().StringVar(&snapshot, "snapshot", "", "with --dir, start from this saved control state")
 	c.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return c
+}
+
+func newMarkRestored(s Surroundings, g *globals) *cobra.Command {
+	return &cobra.Command{
+		Use:   "mark-restored DIR",
+		Short: "Tell a stopped node that it was restored from a backup or snapshot",
+		Long: `Run this before the first start of a restored node, so that it cannot delete or overwrite what the original has
+stored elsewhere. That start suspends replication, archiving and all other writes to remotes, until
+'ais config cluster remote.read_only=false'. A node recognizes most copies of its files by itself, but no snapshot.
+
+DIR is the --dir of 'ais node', or the directory of 'ais server'.`,
+		Example:           "  sudo ais cluster mark-restored /var/lib/ais",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: completeArgs(g, completeFiles),
+		RunE:              func(c *cobra.Command, args []string) error { return markRestored(c, s, args[0]) },
+	}
 }
 
 func forceNewOnline(ctx context.Context, s Surroundings, g *globals, confirm func(question, want string) error) error {

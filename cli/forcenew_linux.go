@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais/ais/node"
+	"github.com/ais/ais/ais/nodedir"
 )
 
 // forceNewOffline starts a new generation in the directory of a stopped node.
@@ -27,5 +28,20 @@ func forceNewOffline(c *cobra.Command, s Surroundings, snapshot string, confirm 
 		return err
 	}
 	notice(s.Stdout, "a new generation has begun; start the node as before")
+	return nil
+}
+
+func markRestored(_ *cobra.Command, s Surroundings, dir string) error {
+	dir, _, err := nodeIn(dir)
+	if err != nil {
+		return err
+	}
+	if err := nodedir.BecomeOwner(dir, nil); err != nil {
+		return err
+	}
+	if err := node.MarkRestored(dir, node.Surroundings{Log: slog.New(slog.NewTextHandler(s.Stderr, nil))}); err != nil {
+		return err
+	}
+	notice(s.Stdout, "the next start suspends all writes to remotes")
 	return nil
 }

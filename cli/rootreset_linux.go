@@ -20,16 +20,9 @@ import (
 )
 
 func resetRoot(_ *cobra.Command, s Surroundings, g *globals, dir string, yes bool) error {
-	state := filepath.Join(dir, minioserver.StateFolder)
-	if _, err := os.Stat(state); err == nil {
-		dir = state
-	}
-	record, err := nodedir.ReadRecord(disk.OS(), dir)
+	dir, record, err := nodeIn(dir)
 	if err != nil {
 		return err
-	}
-	if record.Node == 0 {
-		return ais.Errorf(ais.NotFound, "no node has run on %s: name the directory of 'ais server', or the --dir of 'ais node'", dir)
 	}
 	question := "All root keys of cluster " + record.Cluster.String() + " will stop working when this node next starts."
 	if err := askFor(s, yes, question, "reset-root"); err != nil {
@@ -45,6 +38,19 @@ func resetRoot(_ *cobra.Command, s Surroundings, g *globals, dir string, yes boo
 	}
 	notice(s.Stderr, "Save the new root key, and restart the node to make it work. To cancel, delete %s.", rootreset.File(dir))
 	return printNewKey(s, g, &api.AccessKey{AccessKey: r.AccessKey, SecretKey: r.SecretKey, User: access.RootName, Created: r.At})
+}
+
+// nodeIn returns the directory and the record of the node that has run in dir, which may be that of 'ais server'.
+func nodeIn(dir string) (string, nodedir.Record, error) {
+	state := filepath.Join(dir, minioserver.StateFolder)
+	if _, err := os.Stat(state); err == nil {
+		dir = state
+	}
+	record, err := nodedir.ReadRecord(disk.OS(), dir)
+	if err == nil && record.Node == 0 {
+		err = ais.Errorf(ais.NotFound, "no node has run on %s: name the directory of 'ais server', or the --dir of 'ais node'", dir)
+	}
+	return dir, record, err
 }
 
 // systemUser returns the name of this process's user, or else its number.

@@ -15,7 +15,7 @@ import (
 // CheckLog refuses a control log that is older than the node's disks and than its peers' state. It must run before
 // Raft: a sole voter appends entries at each start, so repeated starts would make its log look new enough.
 func CheckLog(ctx context.Context, dir *nodedir.Dir, hosts []string) error {
-	return statecopy.CheckNewer(dir.ReadablePaths(), dir.Boot.Seat, logged(dir), func(g ais.Generation) ais.ControlIndex {
+	return statecopy.CheckNewer(dir.UncomparedPaths(), dir.Boot.Seat, logged(dir), func(g ais.Generation) ais.ControlIndex {
 		var endpoint *transport.Endpoint
 		id, err := dir.LoadIdentity()
 		if err == nil {
@@ -31,12 +31,7 @@ func CheckLog(ctx context.Context, dir *nodedir.Dir, hosts []string) error {
 }
 
 // logged returns the last index that the control log had at the start.
-func logged(dir *nodedir.Dir) ais.ControlIndex {
-	if count := len(dir.Boot.Entries); count > 0 {
-		return ais.ControlIndex(dir.Boot.Entries[count-1].GetIndex())
-	}
-	return ais.ControlIndex(dir.Boot.Snapshot.Index)
-}
+func logged(dir *nodedir.Dir) ais.ControlIndex { return ais.ControlIndex(dir.Boot.Last()) }
 
 func recall(ctx context.Context, endpoint transport.Network, hosts []string) []restorecheck.Recollection {
 	return restorecheck.Recall(ctx, hosts, func(host string) rpc.Caller { return nodenet.At(endpoint, host) })

@@ -77,9 +77,10 @@ func TestBadSectorInTheDirectoryOfASoleNode(t *testing.T) {
 		}
 		storeSecret(t, cfg)
 		for _, c := range []struct{ file, secret, remedy string }{
-			{"control/promise", secret, "force-new"},
-			{"control/db/MANIFEST", secret, "force-new"},
 			{"secret", "", "AIS_CLUSTER_SECRET"},
+			{"control/promise", secret, ""},
+			{"control/db/MANIFEST", secret, ""},
+			{"control.spare", secret, ""},
 			{"node.json", secret, ""},
 			{"secret", secret, ""},
 		} {

@@ -34,7 +34,8 @@ func TestBootstrapListOfOne(t *testing.T) {
 	start(t, cfg).stop()
 
 	cfg.Secret = "a secret of some length"
-	for _, lost := range []string{filepath.Join(cfg.Dir, "control"), cfg.Dir} {
+	for _, c := range []struct{ lost, want string }{{filepath.Join(cfg.Dir, "control"), "newest intact control state"}, {cfg.Dir, "has lost its control state"}} {
+		lost := c.lost
 		if err := os.RemoveAll(lost); err != nil {
 			t.Fatal(err)
 		}
@@ -43,8 +44,8 @@ func TestBootstrapListOfOne(t *testing.T) {
 		out := io.MultiWriter(&log, logWatcher{"has lost its control state", cancel}, logWatcher{"msg=ready", cancel})
 		err := Run(ctx, cfg, Surroundings{Log: slog.New(slog.NewTextHandler(out, nil)), Announce: io.Discard})
 		cancel()
-		if err != nil || !strings.Contains(log.String(), "has lost its control state") || strings.Contains(log.String(), "founding") {
-			t.Errorf("without %s: got %v, want a node that waits:\n%s", lost, err, &log)
+		if err != nil || !strings.Contains(log.String(), c.want) || strings.Contains(log.String(), "founding") {
+			t.Errorf("without %s: got %v, want %q:\n%s", lost, err, c.want, &log)
 		}
 	}
 }

@@ -145,6 +145,7 @@ func (n *node) registerMetrics(ctx context.Context) {
 // openRemotes builds the clients of the remotes, and the cached buckets in front of them.
 func (n *node) openRemotes(g *group) {
 	n.remotes = remote.NewPool(n.machine.Network, n.state.View, n.keys.Key, n.shares().Total)
+	n.remotes.ReadOnly = n.remotesReadOnly
 	g.start("remotes", controlPhase, n.remotes.Run)
 	n.cache = cache.New(g.ctx, cache.Config{State: n.state, Network: n.network.ByID(), Remote: n.remotes.Client, Envelopes: n.jobAccess(),
 		ListCopies: func(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {

@@ -59,6 +59,8 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.ECIdle:        when("7m", func() bool { return n.packRequest().Idle == 7*time.Minute }),
 		control.ECSetSize:     when("7MiB", func() bool { return n.packRequest().Size == 7<<20 }),
 
+		control.RemoteReadOnly: {test: "ais/node/restored_test.go:TestACopyChangesNoRemoteUntilResumed"},
+
 		control.FeedRetention: {test: "test/integration/replicate_test.go:TestReplicateToAnotherCluster"},
 
 		control.InspectArchiveBandwidth: {test: "xact/archive/inspect_test.go:TestAnInspectionKeepsToItsBandwidth"},

@@ -26,6 +26,10 @@ func TestADirectoryOlderThanTheDisksIsRefused(t *testing.T) {
 	n.stop()
 	must(os.CopyFS(backup, os.DirFS(filepath.Join(cfg.Dir, "control"))))
 	n = start(t, cfg)
+	other := aside(t, "other") // a node alone takes the newer state by itself
+	other.Join = []string{cfg.Listen}
+	other.Roles, other.Mountpaths = ais.RoleWorker, nil
+	start(t, other).stop()
 	n.bucket("newer")
 	n.put("newer", "a", "some bytes")
 	n.stop()

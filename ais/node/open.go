@@ -80,7 +80,7 @@ func (n *node) openDir(g *group) error {
 	if err := n.dir.Guard(g.ctx); err != nil {
 		return err
 	}
-	if err := n.dir.Load(); err != nil {
+	if err := n.dir.LoadToStart(g.ctx); err != nil {
 		return err
 	}
 	if err := n.dir.Identify(g.ctx); err != nil {
@@ -173,6 +173,9 @@ func (n *node) openCluster(g *group) error {
 	}
 	g.start("incarnation", controlPhase, n.standing.FollowIncarnation)
 	if err := n.awaitSupportedLevel(g.ctx); err != nil {
+		return err
+	}
+	if err := n.settleOrigin(g); err != nil {
 		return err
 	}
 	g.start("deletes of buckets", leavePhase, n.deletes().Own)

@@ -12,7 +12,7 @@ import (
 func (n *node) startRootReset(g *group) {
 	request, err := rootreset.Pending(n.machine.FS, n.cfg.Dir)
 	if request != nil {
-		err = provision.RecordRootKey(n.dir.FS, n.cfg.Dir, request.AccessKey)
+		err = provision.RecordRootKey(n.dir.FS, n.cfg.Dir, request.AccessKey, n.log)
 	}
 	if err != nil {
 		n.log.Error("the root key is not reset", "err", err)

@@ -122,8 +122,15 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 //
 // It waits a full lease first: until then a target that the lost majority had served may still serve.
 // It is refused while a node that it reaches knows a primary.
+//
+// With a snapshot, an empty installation becomes the only node of that cluster.
 func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) error {
 	return nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), snapshot, s.AsOwner, checkForceNew)
+}
+
+// MarkRestored makes the next start of the stopped node in dir treat it as restored from a backup.
+func MarkRestored(dir string, s Surroundings) error {
+	return nodedir.MarkRestored(nodedir.Config{Machine: s.machine(), Path: dir, Log: s.Log})
 }
 
 // runOnce runs a node until it stops, for whatever reason.

@@ -22,6 +22,7 @@ import (
 	"github.com/ais/ais/internal/machine"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/space"
+	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/restorecheck"
 )
 
@@ -51,7 +52,10 @@ type Dir struct {
 	Boot     *raftlog.Boot
 	Disks    *mountpath.Set // nil on a node that is no target
 	Restored bool           // an earlier start found that the node was restored
+	Alone    bool           // LoadToStart has found that this node is the whole of an existing cluster
 
+	origin       atomic.Uint32 // an Origin
+	claimed      atomic.Bool   // ClaimOrigin has run
 	lock         io.Closer
 	secret       string
 	storesSecret bool           // the file secret holds it
@@ -94,6 +98,9 @@ func create(fsys disk.FS, dir string) error {
 
 // Close closes the mountpaths and the control log, and releases the lock.
 func (d *Dir) Close() (err error) {
+	if d.claimed.Load() {
+		d.ClaimOrigin()
+	}
 	if d.Disks != nil {
 		err = d.Disks.Close()
 	}
@@ -132,12 +139,17 @@ func (d *Dir) Tend(ctx context.Context) error {
 }
 
 // Load reads the record and opens the control log. A damaged log is set aside if others can give this node the state
-// again: it costs the node its vote, and nobody any data. A node alone has nobody to ask, and stops.
+// again: it costs the node its vote, and nobody any data. A node alone has nobody to ask; see LoadToStart.
 func (d *Dir) Load() (err error) {
 	if err := d.loadRecord(); err != nil {
 		return err
 	}
 	d.Stored = d.Record
+	origin, err := d.readOrigin()
+	if err != nil {
+		return err
+	}
+	d.origin.Store(uint32(origin))
 	d.RaftLog, d.Boot, err = raftlog.Open(d.logOptions())
 	if !ais.IsKind(err, ais.Corrupt) {
 		return err
@@ -247,7 +259,14 @@ func (d *Dir) mountpaths() mountpath.Options {
 
 // OpenDisks makes the mountpaths' directories, and opens them.
 func (d *Dir) OpenDisks(ctx context.Context) (err error) {
-	d.Disks, err = mountpath.Open(ctx, d.mountpaths())
+	if d.Disks, err = mountpath.Open(ctx, d.mountpaths()); err != nil || d.Origin() == Original {
+		return err
+	}
+	for _, p := range d.Disks.Paths() {
+		if p.Err() == nil && isWithin(p.Dir, d.Path) { // it was copied with the directory
+			err = errors.Join(err, volume.DisownSeparateIndex(p.FS, p.Data()))
+		}
+	}
 	return err
 }
 
@@ -272,6 +291,9 @@ func (d *Dir) BeginEpoch(ctx context.Context) error {
 		return err
 	}
 	d.Restored = restored
+	if d.Alone { // no peer is there to say that the mountpaths are older than the record or the map
+		used = max(used, d.Record.Epoch)
+	}
 	if d.Roles.Has(ais.RoleTarget) {
 		if err := d.OpenDisks(ctx); err != nil {
 			return err

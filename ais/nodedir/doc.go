@@ -8,6 +8,8 @@
 //	secret.fingerprint      without them, JSON: what tells the configured secret from others
 //	root-key                the generated root key, if no terminal could show it
 //	control/                the control log (package raftlog)
+//	control.spare           on a node alone, the same in one file that can be copied at any time
+//	origin                  JSON: what tells this directory from a copy of it
 //	tls/                    the node's key and certificates (package clusterca)
 //	restoring               a sealed copy of the control state, between force-new and the next start
 //	root-key.reset          a request to replace the root keys (package rootreset)
@@ -16,6 +18,6 @@
 // A file that has a bad sector or does not decode is damaged. The start treats it as lost if the other nodes, the mountpaths or
 // the configuration can supply it, and otherwise fails with the remedy. No other error changes a file.
 //
-// Each file is replaced whole. A start calls Lock, CheckSecret, Guard, Load, Identify, OpenSecret, RecordSecret and
+// Each file is replaced whole. A start calls Lock, CheckSecret, Guard, LoadToStart, Identify, OpenSecret, RecordSecret and
 // BeginEpoch, in this order and from one goroutine. If it is killed after any of them, the next start succeeds.
 package nodedir

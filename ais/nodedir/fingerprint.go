@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"hash/crc32"
 	"io/fs"
 	"path/filepath"
 	"slices"
@@ -28,12 +29,18 @@ const fingerprintBase = "secret.fingerprint"
 type fingerprints struct {
 	Salt []byte   `json:"salt"`
 	Sums [][]byte `json:"sums"` // PBKDF2 with SHA-256, of each secret with which the node may start
+	// Check is the CRC32C of Salt and Sums. Without it a flipped bit looks like another secret. Earlier releases wrote none.
+	Check uint32 `json:"crc32c,omitempty"`
 
 	current []byte // the sum of the configured secret
 }
 
 func (f *fingerprints) sum(secret string) ([]byte, error) {
 	return pbkdf2.Key(sha256.New, strings.TrimSpace(secret), f.Salt, kdf.Rounds, sha256.Size)
+}
+
+func (f *fingerprints) checksum() uint32 {
+	return crc32.Checksum(slices.Concat(f.Salt, slices.Concat(f.Sums...)), crc32.MakeTable(crc32.Castagnoli))
 }
 
 func (f *fingerprints) has(sum []byte) bool {
@@ -79,7 +86,7 @@ func (d *Dir) readFingerprints(name string) (f fingerprints, _ error) {
 	if err != nil {
 		return f, err
 	}
-	if json.Unmarshal(text, &f) != nil || len(f.Salt) == 0 || len(f.Sums) == 0 {
+	if json.Unmarshal(text, &f) != nil || len(f.Salt) == 0 || len(f.Sums) == 0 || f.Check != 0 && f.Check != f.checksum() {
 		return f, ais.Errorf(ais.Corrupt, "%s does not decode", name)
 	}
 	return f, nil
@@ -101,10 +108,12 @@ func (d *Dir) RecordSecret() (err error) {
 			return err
 		}
 	}
-	if f.has(f.current) {
+	switch {
+	case !f.has(f.current):
+		f.Sums = append(f.Sums, f.current)
+	case f.Check != 0:
 		return nil
 	}
-	f.Sums = append(f.Sums, f.current)
 	return d.writeFingerprints(*f)
 }
 
@@ -120,6 +129,7 @@ func (d *Dir) SecretChange() func() error {
 }
 
 func (d *Dir) writeFingerprints(f fingerprints) error {
+	f.Check = f.checksum()
 	text, err := json.Marshal(f)
 	if err == nil {
 		err = d.FS.WriteFileSync(filepath.Join(d.Path, fingerprintBase), append(text, '\n'))

@@ -94,3 +94,20 @@ func TestAStoredSecretStaysUntilItIsRemoved(t *testing.T) {
 		t.Errorf("after the removal the directory holds:\n%s", files)
 	}
 }
+
+func TestNoFlippedBitInTheFingerprintStopsTheStart(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	_, err := startWithSecrets(dir, firstSecret, "")
+	mustSucceed(t, err)
+	name := filepath.Join(dir, fingerprintBase)
+	for _, field := range []string{`"salt":"`, `"sums":["`} {
+		text, err := os.ReadFile(name)
+		mustSucceed(t, err)
+		at := strings.Index(string(text), field) + len(field)
+		text[at] = 'A' + (text[at]+1)%2 // another digit of base64
+		mustSucceed(t, os.WriteFile(name, text, 0o600))
+		_, err = startWithSecrets(dir, firstSecret, "")
+		mustSucceed(t, err)
+	}
+}

@@ -50,7 +50,22 @@ func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, chec
 	if err := d.loadRecord(); err != nil {
 		return err
 	}
+	d.Stored = d.Record
 	view, term, err := d.lastState(ctx, saved)
+	if err != nil {
+		return err
+	}
+	_, member := view.Map().Node(d.Record.Node)
+	neverRan := d.Stored.Epoch == 0 && d.Stored.Node == d.Record.Node // and no mountpath has named the node
+	switch {
+	case member:
+		err = d.fence(ctx, view, check)
+	case saved != nil && neverRan:
+		view, err = d.replaceAllNodes(view)
+	case saved != nil:
+		err = ais.Errorf(ais.NotFound, "node %s is not in the map of %s: restore on a node that was a member, or with an empty directory and empty mountpaths",
+			d.Record.Node, snapshot)
+	}
 	if err != nil {
 		return err
 	}
@@ -58,16 +73,28 @@ func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, chec
 	if err != nil {
 		return err
 	}
+	if saved != nil {
+		if err := d.declareRestored(); err != nil {
+			return err
+		}
+	}
+	return d.resetLog(next, term, saved)
+}
+
+// fence returns when no target of the old generation serves any more.
+func (d *Dir) fence(ctx context.Context, view *control.View, check func(context.Context, *Dir, *control.View) error) error {
 	if check != nil {
 		if err := check(ctx, d, view); err != nil {
 			return err
 		}
 	}
 	lease := view.LeaseMost() // the life may have been shortened just now, and leases of the longer one are in force
-	d.Log.Warn("starting a new generation after one lease period", "generation", next.Map().Generation(), "lease", lease)
-	if err := flow.Sleep(ctx, lease); err != nil {
-		return err
-	}
+	d.Log.Warn("starting a new generation after one lease period", "generation", view.Map().Generation()+1, "lease", lease)
+	return flow.Sleep(ctx, lease)
+}
+
+// resetLog replaces the closed log by one that begins with next. saved is the file that the state is from, or nil.
+func (d *Dir) resetLog(next *control.View, term uint64, saved *raftlog.Snapshot) error {
 	data, err := control.EncodeSnapshot(next)
 	if err != nil {
 		return err

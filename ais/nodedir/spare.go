@@ -2,19 +2,22 @@ package nodedir
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"io/fs"
+	"log/slog"
 	"math/bits"
 	"path/filepath"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/disk"
 )
 
-// The files of the secrets are plain text without a checksum, because operators copy and replace them. Each has a spare:
+// Some files, such as those of the secrets, are plain text without a checksum, because operators copy and replace them. Each has a spare:
 // the CRC32C of the content in 8 hexadecimal digits, a newline, and the content.
 
 const spareSuffix = ".spare"
@@ -24,22 +27,45 @@ func sparedFiles() []string { return []string{secretBase, formerSecretBase} }
 // restoreFromSpares replaces the files of the secrets that are damaged.
 func (d *Dir) restoreFromSpares() error {
 	for _, base := range sparedFiles() {
-		name := filepath.Join(d.Path, base)
-		spare, ok := d.readSpare(name)
-		if !ok {
-			continue
+		isDamage := func(content, spare []byte) bool { return looksDamaged(content, spare) && !d.wasReplaced(spare) }
+		if err := d.spared(base).restore(isDamage); err != nil {
+			return err
 		}
-		content, err := d.Machine.FS.ReadFile(name)
-		if err == nil && looksDamaged(content, spare) && !d.wasReplaced(spare) {
-			err = ais.Errorf(ais.Corrupt, "%s differs from its spare copy", name)
-		}
-		if !damaged(err) {
-			continue
-		}
-		d.Log.Error("a file in the node's directory is damaged, and is restored from its spare copy", "file", name, "err", err)
-		if err := d.Machine.FS.WriteFileSync(name, spare); err != nil {
-			return ais.Errorf(ais.Unavailable, "restore %s: %w", name, err)
-		}
+	}
+	return nil
+}
+
+// Spared is a file in a locked directory that has a spare.
+type Spared struct {
+	FS   disk.FS
+	Name string
+	Log  *slog.Logger
+}
+
+func (d *Dir) spared(base string) Spared {
+	return Spared{FS: d.Machine.FS, Name: filepath.Join(d.Path, base), Log: d.Log}
+}
+
+// RestoreJSON replaces a file of JSON by its spare if it is damaged.
+func (f Spared) RestoreJSON() error {
+	return f.restore(func(content, spare []byte) bool { return looksDamaged(content, spare) || !json.Valid(content) })
+}
+
+func (f Spared) restore(isDamage func(content, spare []byte) bool) error {
+	spare, ok := f.readSpare()
+	if !ok {
+		return nil
+	}
+	content, err := f.FS.ReadFile(f.Name)
+	if err == nil && isDamage(content, spare) {
+		err = ais.Errorf(ais.Corrupt, "%s differs from its spare copy", f.Name)
+	}
+	if !damaged(err) {
+		return nil
+	}
+	f.Log.Error("a file in the node's directory is damaged, and is restored from its spare copy", "file", f.Name, "err", err)
+	if err := f.FS.WriteFileSync(f.Name, spare); err != nil {
+		return ais.Errorf(ais.Unavailable, "restore %s: %w", f.Name, err)
 	}
 	return nil
 }
@@ -65,43 +91,45 @@ func looksDamaged(content, spare []byte) bool {
 	return flipped == 1 || flipped > 0 && !text
 }
 
-// keepSpares makes the spares equal to their files, and removes those of files that are gone.
 func (d *Dir) keepSpares() error {
 	for _, base := range sparedFiles() {
-		name := filepath.Join(d.Path, base)
-		content, err := d.Machine.FS.ReadFile(name)
-		if errors.Is(err, fs.ErrNotExist) {
-			if err := d.removeSpare(name); err != nil {
-				return err
-			}
-		}
-		if spare, ok := d.readSpare(name); err != nil || ok && bytes.Equal(spare, content) {
-			continue
-		}
-		if err := d.Machine.FS.WriteFileSync(name+spareSuffix, append(spareChecksum(content), content...)); err != nil {
-			d.Log.Warn("cannot store a spare copy; the next start tries again", "file", name, "err", err)
-			if err := d.removeSpare(name); err != nil {
-				return err
-			}
+		if err := d.spared(base).Keep(); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-func (d *Dir) removeSpare(name string) error {
-	err := d.Machine.FS.Remove(name + spareSuffix)
+// Keep makes the spare equal to its file, and removes it if the file is gone.
+func (f Spared) Keep() error {
+	content, err := f.FS.ReadFile(f.Name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return f.removeSpare()
+	}
+	if spare, ok := f.readSpare(); err != nil || ok && bytes.Equal(spare, content) {
+		return nil
+	}
+	if err := f.FS.WriteFileSync(f.Name+spareSuffix, append(spareChecksum(content), content...)); err != nil {
+		f.Log.Warn("cannot store a spare copy; the next start tries again", "file", f.Name, "err", err)
+		return f.removeSpare()
+	}
+	return nil
+}
+
+func (f Spared) removeSpare() error {
+	err := f.FS.Remove(f.Name + spareSuffix)
 	if err == nil {
-		err = d.Machine.FS.SyncDir(d.Path)
+		err = f.FS.SyncDir(filepath.Dir(f.Name))
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return ais.Errorf(ais.Unavailable, "remove the spare copy of %s: %w", name, err)
+		return ais.Errorf(ais.Unavailable, "remove the spare copy of %s: %w", f.Name, err)
 	}
 	return nil
 }
 
-// readSpare returns the content of a file's spare, if that is intact.
-func (d *Dir) readSpare(name string) (content []byte, ok bool) {
-	spare, err := d.Machine.FS.ReadFile(name + spareSuffix)
+// readSpare returns the content of the spare, if that is intact.
+func (f Spared) readSpare() (content []byte, ok bool) {
+	spare, err := f.FS.ReadFile(f.Name + spareSuffix)
 	size := len(spareChecksum(nil))
 	if err != nil || len(spare) < size {
 		return nil, false

@@ -27,6 +27,10 @@ func (p *Provisioner) applyFolders(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if p.record.lost {
+		p.record.Folders = empty
+		p.record.lost = false
+	}
 	for _, name := range empty {
 		if slices.Contains(p.record.Folders, name) {
 			continue

@@ -65,7 +65,7 @@ const retryPause = time.Second
 
 // Apply returns once the cluster has all that the plan asks for. It waits while the cluster accepts no changes.
 func (p *Provisioner) Apply(ctx context.Context) (err error) {
-	if p.record, err = readRecord(p.FS, p.Dir); err != nil {
+	if p.record, err = readRecord(p.FS, p.Dir, p.Log); err != nil {
 		return err
 	}
 	for _, step := range []func(context.Context) error{p.applyRootKey, p.applySettings, p.applyBuckets, p.applyFolders} {

@@ -193,3 +193,12 @@ func (stop stopping) Append(*auditlog.Record) <-chan struct{} {
 	stop()
 	return nil
 }
+
+func TestADamagedRecordStopsNoStart(t *testing.T) {
+	r := newRig(t)
+	r.want(Plan{AccessKey: "first", SecretKey: "password"}, "first:password us-east-1")
+	if err := disk.OS().WriteFileSync(r.dir+"/"+recordBase, make([]byte, 40)); err != nil {
+		t.Fatal(err)
+	}
+	r.want(Plan{AccessKey: "second", SecretKey: "password"}, "second:password us-east-1")
+}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
+	"log/slog"
 	"path/filepath"
 	"slices"
 
@@ -23,9 +24,11 @@ type record struct {
 	fs     disk.FS
 	name   string
 	stored []byte
+	lost   bool // the file was damaged, so any folder may have had its bucket
 }
 
-func readRecord(fsys disk.FS, dir string) (*record, error) {
+// readRecord starts anew if the file is damaged. Nothing is then removed or created because of an earlier plan.
+func readRecord(fsys disk.FS, dir string, log *slog.Logger) (*record, error) {
 	r := &record{fs: fsys, name: filepath.Join(dir, recordBase)}
 	stored, err := fsys.ReadFile(r.name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -38,7 +41,9 @@ func readRecord(fsys disk.FS, dir string) (*record, error) {
 		err = json.Unmarshal(stored, r)
 	}
 	if err != nil {
-		return nil, ais.Errorf(ais.Corrupt, "%s is damaged: remove it, and check the root keys with 'ais key ls' after the next start: %w", r.name, err)
+		log.Error("the record of earlier starts is damaged, so root keys and settings of variables that you have just removed may stay: "+
+			"check them with 'ais key ls' and 'ais show config'", "file", r.name, "err", err)
+		return &record{fs: fsys, name: r.name, lost: true}, nil
 	}
 	r.stored = stored
 	return r, nil

@@ -2,6 +2,7 @@ package provision
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -12,8 +13,8 @@ import (
 )
 
 // RecordRootKey makes later plans with a root key replace one that is about to be generated. It must not run during Apply.
-func RecordRootKey(fsys disk.FS, dir, accessKey string) error {
-	r, err := readRecord(fsys, dir)
+func RecordRootKey(fsys disk.FS, dir, accessKey string, log *slog.Logger) error {
+	r, err := readRecord(fsys, dir, log)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/raftlog"
-	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -22,7 +21,7 @@ func CheckNewer(paths []*mountpath.Path, seat ais.SeatID, known ais.ControlIndex
 			continue
 		}
 		name := filepath.Join(p.Data(), Base)
-		s, err := readUnlessHung(p.FS, name)
+		s, err := Read(p)
 		if err != nil || s.Index <= uint64(known) || !slices.Contains(s.Conf.GetVoters(), uint64(seat)) {
 			continue // one that is unreadable restores nothing
 		}
@@ -40,13 +39,14 @@ func CheckNewer(paths []*mountpath.Path, seat ais.SeatID, known ais.ControlIndex
 // readMax outlasts the spin-up of a disk.
 const readMax = time.Minute
 
-// readUnlessHung gives up on a disk that hangs, so that the node starts without it.
-func readUnlessHung(fsys disk.FS, name string) (raftlog.Snapshot, error) {
+// Read returns the copy on a mountpath. It gives up on a disk that hangs, so that the node starts without it.
+func Read(p *mountpath.Path) (raftlog.Snapshot, error) {
+	name := filepath.Join(p.Data(), Base)
 	var s raftlog.Snapshot
 	done := make(chan error, 1)
 	go func() {
 		var err error
-		s, err = raftlog.ReadSnapshot(fsys, name)
+		s, err = raftlog.ReadSnapshot(p.FS, name)
 		done <- err
 	}()
 	select {

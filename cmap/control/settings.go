@@ -78,6 +78,7 @@ const (
 	RebalanceEnabled        Name = "rebalance.enabled"
 	RebalanceMultiplier     Name = "rebalance.multiplier"
 	RebalanceQuiescent      Name = "rebalance.quiescent"
+	RemoteReadOnly          Name = "remote.read_only"
 	ResilverEnabled         Name = "resilver.enabled"
 	S3CORSOrigins           Name = "s3.cors_origins"
 	S3CustomerKeys          Name = "s3.customer_keys"
@@ -253,6 +254,8 @@ var settings = [...]Setting{
 		Help: "Parallelism of data movement on a target: each unit has 6 reads of 4 MiB in flight, and runs 4 backfill workers and 16 resilver workers. While clients wait, each unit may use 1/6 of the cores, or 1/3 to restore redundancy."},
 	{Name: RebalanceQuiescent, Type: TypeDuration, Default: "10s", Scope: ScopeCluster, max: "24h",
 		Help: "How long a finished job of any kind stays listed as active."},
+	{Name: RemoteReadOnly, Type: TypeBool, Default: "false", Scope: ScopeCluster,
+		Help: "Change nothing on any remote. This suspends replication, site settings, archiving and its cleanup, and writes to cached buckets. A restored node sets it. The role operator cannot change it."},
 	{Name: ResilverEnabled, Type: TypeBool, Default: "true", Scope: ScopeNode,
 		Help: "Start a resilver automatically when the mountpaths of a target change. 'ais start resilver' works either way."},
 	{Name: S3CORSOrigins, Type: TypeText, Scope: ScopeCluster, check: checkOrigins,

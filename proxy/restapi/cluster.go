@@ -240,6 +240,10 @@ func (s *survey) notes(view *control.View) []string {
 	} else {
 		notes = append(notes, s.primary.Notes...)
 	}
+	if view.Config().Get(control.RemoteReadOnly).Bool() {
+		note("writes to remotes are suspended, as after a restore: replication, archiving and its cleanup, and writes to cached buckets. " +
+			"If the original no longer runs, resume them with 'ais config cluster remote.read_only=false'")
+	}
 	programs := map[string]bool{}
 	for i := range s.nodes {
 		n := &s.nodes[i]

@@ -60,7 +60,7 @@ var tuningKeys = [...]string{"checksum.", "cluster.", "ec.", "inspect.", "jobs."
 
 func allowSetting(c *gate.Caller, name string) error {
 	begins := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
-	guarded := begins("limits.user_") || name == string(control.ClusterEncryptData)
+	guarded := begins("limits.user_") || name == string(control.ClusterEncryptData) || name == string(control.RemoteReadOnly)
 	if slices.ContainsFunc(tuningKeys[:], begins) && !guarded || control.CheckSettingName(name) != nil {
 		return nil
 	}

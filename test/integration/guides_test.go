@@ -93,6 +93,9 @@ func runGuides(t *testing.T, source string, pages []string, programs func(page s
 			if strings.Contains(script, "SFTP_PORT") {
 				shell.env = append(shell.env, "SFTP_PORT="+strconv.Itoa(testport.Take(t, 1)))
 			}
+			if strings.Contains(script, "SERVER_PORT") {
+				shell.env = append(shell.env, "SERVER_PORT="+strconv.Itoa(testport.Take(t, 1)))
+			}
 			if strings.Contains(script, "import webdataset") {
 				shell.env = append(shell.env, webDatasetPath(t))
 			}
@@ -195,7 +198,7 @@ type guideShell struct {
 }
 
 // guidePrograms finds the programs that a guide may use besides ais and the base system.
-var guidePrograms = regexp.MustCompile(`(?m)(?:^|[\s(|])(aws|curl|e2fsck|iscsi-ls|jq|mke2fs|openssl|python3|qemu-img|qemu-io|rclone|restic|s3cmd|sftp|ssh-keygen)\s`)
+var guidePrograms = regexp.MustCompile(`(?m)(?:^|[\s(|])(aws|curl|e2fsck|iscsi-ls|jq|mke2fs|openssl|python3|qemu-img|qemu-io|rclone|restic|rsync|s3cmd|sftp|ssh-keygen)\s`)
 
 func newGuideShell(t *testing.T, bin, script string) *guideShell {
 	t.Helper()

@@ -35,6 +35,7 @@ type Client struct {
 	transport *http.Transport
 	flights   flights
 	dialect   dialect
+	readOnly  func() bool // may be nil
 
 	supportedSite atomic.Bool // CheckSite has seen release 0.6.0 or later
 }
@@ -62,6 +63,15 @@ func NewClient(network sockets.Network, r *control.Remote, keys Keys, tries int)
 		revision: r.Revision, transport: transport, flights: newFlights(flightMax)}
 	c.sessions = newSessions(c, r, keys)
 	return c, nil
+}
+
+// checkWritable precedes every request, so that no job or client can change a remote that is read-only.
+func (c *Client) checkWritable(method string) error {
+	if method == http.MethodGet || method == http.MethodHead || c.readOnly == nil || !c.readOnly() {
+		return nil
+	}
+	return ais.NounErrorf(ais.Precondition, control.NounRemote, "writes to remote %q are suspended, as after a restore: "+
+		"resume them with 'ais config cluster %s=false'", c.Name, control.RemoteReadOnly)
 }
 
 // Close closes the idle connections.

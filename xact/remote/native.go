@@ -14,6 +14,9 @@ import (
 // Do sends one signed request to the REST API of a remote that is an ais cluster. It returns a reply of any status, whose
 // body the caller closes; only the lack of a reply has a verdict. body may be nil.
 func (c *Client) Do(ctx context.Context, method, escapedPath, rawQuery string, body io.Reader, size int64) (*http.Response, error) {
+	if err := c.checkWritable(method); err != nil {
+		return nil, err
+	}
 	to := c.regions.endpointOf("")
 	address := to.address
 	path, err := url.PathUnescape(escapedPath)

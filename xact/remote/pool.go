@@ -15,6 +15,9 @@ const checkMax = 15 * time.Second
 
 // Pool defines remotes and keeps one client for each. It is safe for concurrent use.
 type Pool struct {
+	// ReadOnly reports whether the clients must refuse all requests but GET and HEAD. It may be nil. Set it before the first use.
+	ReadOnly func() bool
+
 	network     sockets.Network
 	view        func() *control.View
 	key         func(context.Context) (*seal.Key, error)
@@ -53,6 +56,7 @@ func (p *Pool) Client(ctx context.Context, name string) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.readOnly = p.ReadOnly
 	c.flights = newFlights(p.flightBytes)
 	if previous := p.clients[name]; previous != nil { // its connections close when they become idle
 		c.flights = previous.flights // its transfers go on

@@ -117,6 +117,9 @@ func (b Bucket) answers(ctx context.Context) error {
 
 // send makes one try. An error means that the cause is on this side.
 func (c *Client) send(ctx context.Context, r *request, accept acceptor) (*failure, error) {
+	if err := c.checkWritable(r.Method); err != nil {
+		return nil, err
+	}
 	s, err := c.sessions.current(ctx)
 	if err != nil {
 		return nil, err

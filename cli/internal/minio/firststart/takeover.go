@@ -15,8 +15,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/node"
+	"github.com/ais/ais/ais/nodedir"
 	"github.com/ais/ais/cli/internal/minio/driveimport"
 	"github.com/ais/ais/cli/internal/minio/miniodrive"
+	"github.com/ais/ais/internal/disk"
 )
 
 // Server is a server that is about to start. The process holds the lock of its node's directory.
@@ -31,6 +33,9 @@ type Server struct {
 // Run returns once the server may start: at once if its directory has nothing of MinIO, and otherwise after the takeover.
 // It returns the names of the folders that are or were MinIO's buckets.
 func Run(ctx context.Context, s Server) (folders []string, _ error) {
+	if err := errors.Join(s.spared(recordBase).RestoreJSON(), s.spared(settingsBase).RestoreJSON()); err != nil {
+		return nil, err
+	}
 	r, err := s.readRecord()
 	if err != nil {
 		return nil, err
@@ -62,7 +67,12 @@ func Run(ctx context.Context, s Server) (folders []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.Buckets, nil
+	// Only now: the spare of an unfinished takeover could reopen one that an earlier release has finished since.
+	return r.Buckets, errors.Join(s.spared(recordBase).Keep(), s.spared(settingsBase).Keep())
+}
+
+func (s *Server) spared(base string) nodedir.Spared {
+	return nodedir.Spared{FS: disk.OS(), Name: filepath.Join(s.Config.Dir, base), Log: s.Around.Log}
 }
 
 func exists(dir, name string) bool {

@@ -150,3 +150,19 @@ func TestWarn(t *testing.T) {
 		}
 	}
 }
+
+func TestAFinishedTakeoverSurvivesDamage(t *testing.T) {
+	const finished = `{"finished":true,"buckets":["photos"]}`
+	s := serverOn(t, map[string]string{recordFile: finished, ".ais.sys/" + settingsBase: `{}`})
+	for _, damaged := range []string{finished, strings.Repeat("\x00", len(finished)), strings.Replace(finished, "f", "g", 1), "{"} {
+		if err := os.WriteFile(filepath.Join(s.Dir, recordFile), []byte(damaged), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if folders, err := Run(t.Context(), s); err != nil || len(folders) != 1 {
+			t.Errorf("%q: got %q, %v", damaged, folders, err)
+		}
+		if err := os.WriteFile(filepath.Join(s.Config.Dir, settingsBase), []byte{0, 0}, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
