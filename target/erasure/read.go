@@ -177,32 +177,6 @@ func (s *Sets) restore(ctx context.Context, set ais.SetID, lost uint32, off int6
 	return s.reconstruct(set, lost, pieces, size)
 }
 
-// reconstruct computes the pieces that have a bit in lost, and recycles the others.
-func (s *Sets) reconstruct(set ais.SetID, lost uint32, pieces [][]byte, size int) ([][]byte, error) {
-	k, m, _ := set.Shape()
-	code, err := s.code(k, m)
-	if err != nil {
-		return nil, err
-	}
-	required := make([]bool, k+m)
-	for i := range required {
-		required[i] = lost>>i&1 != 0 && pieces[i] == nil
-		if required[i] {
-			pieces[i] = bufpool.Get(size)[:0]
-		}
-	}
-	if err := code.ReconstructSome(pieces, required); err != nil {
-		return nil, ais.Errorf(ais.Internal, "coded set %s: reconstruct shards %b: %w", set, lost, err)
-	}
-	for i := range pieces {
-		if lost>>i&1 == 0 {
-			bufpool.Put(pieces[i])
-			pieces[i] = nil
-		}
-	}
-	return pieces, nil
-}
-
 // restoreApart makes a range out of its first bytes and the rest.
 func (s *Sets) restoreApart(ctx context.Context, set ais.SetID, lost uint32, off int64, size, first int) ([][]byte, error) {
 	a, err := s.restore(ctx, set, lost, off, first)

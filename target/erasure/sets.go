@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klauspost/reedsolomon"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/disk/disktime"
@@ -59,6 +57,8 @@ type Options struct {
 
 // Sets is a node's part in the coded sets. All methods may be used by many goroutines at once.
 type Sets struct {
+	codes
+
 	opt      Options
 	log      *slog.Logger
 	routes   []rpc.Route // that this node also calls on itself
@@ -95,7 +95,6 @@ type Sets struct {
 	idleServed atomic.Int32 // streams from senders that wait for another order
 
 	mu       sync.Mutex // guards what follows
-	codes    map[[2]int]reedsolomon.Encoder
 	known    map[ais.SetID]*whereabouts
 	hurt     map[ais.SetID]struct{}           // to be mended; at most hurtMost
 	lacking  map[ais.SetID]int                // sets that have lost shards, for Rebuild, and how many more they may lose
@@ -123,7 +122,7 @@ func New(o Options) *Sets {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	s := &Sets{opt: o, log: o.Logger, tending: make(chan struct{}, 1), work: make(chan struct{}, 1), codes: map[[2]int]reedsolomon.Encoder{},
+	s := &Sets{opt: o, log: o.Logger, tending: make(chan struct{}, 1), work: make(chan struct{}, 1),
 		known: map[ais.SetID]*whereabouts{}, hurt: map[ais.SetID]struct{}{}, lacking: map[ais.SetID]int{}, released: map[ais.SetID]struct{}{}, leaving: map[ais.VolumeID]int{}, locating: map[ais.SetID]chan struct{}{}, placing: map[ais.VolumeID]ais.MountpathID{}}
 	s.Pins = &Pins{released: s.Released, sets: map[ais.SetID]*pin{}}
 	s.shelves.Store(&[]Shelf{})
@@ -169,21 +168,6 @@ func (s *Sets) wake() {
 	case s.work <- struct{}{}:
 	default:
 	}
-}
-
-// code gives the code of a shape. It is made once.
-func (s *Sets) code(k, m int) (reedsolomon.Encoder, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if c := s.codes[[2]int{k, m}]; c != nil {
-		return c, nil
-	}
-	c, err := reedsolomon.New(k, m, reedsolomon.WithMaxGoroutines(1)) // a piece takes less time than waking a thread
-	if err != nil {
-		return nil, ais.Errorf(ais.Internal, "code of %d+%d: %w", k, m, err)
-	}
-	s.codes[[2]int{k, m}] = c
-	return c, nil
 }
 
 // shapeOf is the shape of a set; Invalid if it is no id of one.
