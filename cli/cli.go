@@ -85,7 +85,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 	addGroup(root, groupAccess, newUser(s, g), newKey(s, g), newPolicy(s, g), newIdentity(s, g))
 	addGroup(root, groupCluster,
 		newNode(s), newShow(s, g), newTop(s, g), newConfig(s, g), newApply(s, g), newExportManifest(s, g),
-		newCluster(s, g), newStorage(s, g), newVolume(s, g), newAudit(s, g),
+		newCluster(s, g), newStorage(s, g), newVolume(s, g), newExtract(s, g), newAudit(s, g),
 		shortForm("status", "show cluster", newShowCluster(s, g)))
 	addGroup(root, groupJobs, newStart(s, g), newStop(s, g), newWait(s, g), newAdvanced(s, g))
 	addGroup(root, groupTesting, newBench(s, g), newSim(s), newThrash(s, g))

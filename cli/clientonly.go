@@ -28,6 +28,10 @@ func newVolume(Surroundings, *globals) *cobra.Command {
 	return linuxOnly("volume", "Check, rebuild and show the volumes of a stopped node")
 }
 
+func newExtract(Surroundings, *globals) *cobra.Command {
+	return linuxOnly("extract", "Write the objects of a stopped server as files")
+}
+
 func newSim(Surroundings) *cobra.Command {
 	return linuxOnly("sim", "Simulate a cluster under faults")
 }

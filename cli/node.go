@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/ais/membership"
 	"github.com/ais/ais/ais/node"
 	"github.com/ais/ais/cli/internal/minio/firststart"
+	"github.com/ais/ais/cli/internal/offline"
 	"github.com/ais/ais/internal/resources"
 	"github.com/ais/ais/internal/userinput"
 )
@@ -84,10 +85,12 @@ func terminalOf(s Surroundings) io.Writer {
 func ignoreHangup() { signal.Ignore(syscall.SIGHUP) }
 
 // nodeFlags gives a command a flag for each setting of a node, and one for the file.
-func nodeFlags(c *cobra.Command) {
+func nodeFlags(c *cobra.Command) { someNodeFlags(c, func(string) bool { return true }) }
+
+func someNodeFlags(c *cobra.Command, wanted func(name string) bool) {
 	for _, set := range node.Settings() {
 		switch {
-		case set.Secret:
+		case set.Secret || !wanted(set.Name):
 		case set.Switch:
 			c.Flags().Bool(set.Name, false, set.Usage)
 		case set.Repeated:
@@ -99,8 +102,18 @@ func nodeFlags(c *cobra.Command) {
 	c.Flags().String("config", "", "TOML configuration file (default: the value of AIS_CONFIG)")
 }
 
-// readNodeConfig gathers the sources of a node's configuration.
+// readNodeConfig gathers the sources of a node's configuration. The directory may be the one that 'ais server' was given.
 func readNodeConfig(c *cobra.Command, s Surroundings) (node.Config, error) {
+	src := nodeSources(c, s)
+	cfg, err := node.ReadConfig(src)
+	if dir := offline.NodeDir(cfg.Dir); cfg.Dir != "" && dir != cfg.Dir {
+		src.Flags["dir"] = []string{dir}
+		return node.ReadConfig(src)
+	}
+	return cfg, err
+}
+
+func nodeSources(c *cobra.Command, s Surroundings) node.Sources {
 	src := node.Sources{Flags: map[string][]string{}, Getenv: s.Getenv, File: userinput.Variable(s.Getenv("AIS_CONFIG"))}
 	c.Flags().Visit(func(f *pflag.Flag) { // those that were given, the global ones too
 		if v, ok := f.Value.(pflag.SliceValue); ok {
@@ -112,7 +125,7 @@ func readNodeConfig(c *cobra.Command, s Surroundings) (node.Config, error) {
 	if file, ok := src.Flags["config"]; ok {
 		src.File = file[0]
 	}
-	return node.ReadConfig(src)
+	return src
 }
 
 func newLogger(w io.Writer, cfg node.Config) *slog.Logger {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"os"
 	"os/user"
-	"path/filepath"
 	"strconv"
 	"time"
 
@@ -14,7 +13,7 @@ import (
 	"github.com/ais/ais/ais/nodedir"
 	"github.com/ais/ais/ais/rootreset"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cli/internal/minio/minioserver"
+	"github.com/ais/ais/cli/internal/offline"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/disk"
 )
@@ -42,10 +41,7 @@ func resetRoot(_ *cobra.Command, s Surroundings, g *globals, dir string, yes boo
 
 // nodeIn returns the directory and the record of the node that has run in dir, which may be that of 'ais server'.
 func nodeIn(dir string) (string, nodedir.Record, error) {
-	state := filepath.Join(dir, minioserver.StateFolder)
-	if _, err := os.Stat(state); err == nil {
-		dir = state
-	}
+	dir = offline.NodeDir(dir)
 	record, err := nodedir.ReadRecord(disk.OS(), dir)
 	if err == nil && record.Node == 0 {
 		err = ais.Errorf(ais.NotFound, "no node has run on %s: name the directory of 'ais server', or the --dir of 'ais node'", dir)

@@ -12,20 +12,27 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/node"
+	"github.com/ais/ais/cli/internal/offline"
 	"github.com/ais/ais/mountpath/volume"
 )
 
 func newVolume(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "volume", Short: "Check, rebuild and show the volumes of a stopped node", Args: cobra.NoArgs,
 		Long: `Check, rebuild and show the volumes of a stopped node. Give these commands the same --dir and --mountpath
-flags as 'ais node', or the same configuration file. Without --index-dir, each index stays where it is.`,
+flags as 'ais node', or the same configuration file. Without --index-dir, each index stays where it is.
+--dir may be the directory of 'ais server'.
+
+check and show write only below TMPDIR and take no lock, so they work on a read-only filesystem.`,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newVolumeCheck(s, g), newVolumeRebuild(s, g), newVolumeShow(s, g))
 	return c
 }
 
-// offline makes a verb that works on the stores of a node that does not run.
-func offline(s Surroundings, use, short string, rebuild bool, run func(ctx context.Context, o offlineRun) error) *cobra.Command {
+// eachStore hands the stores of a stopped node to use, one after the other.
+type eachStore func(ctx context.Context, use func(ctx context.Context, mountpath string, st *volume.Store) error) error
+
+// volumeVerb makes a verb that works on the stores of a node that does not run. Only a rebuild locks and changes them.
+func volumeVerb(s Surroundings, use, short string, rebuild bool, run func(context.Context, eachStore) error) *cobra.Command {
 	c := &cobra.Command{
 		Use:   use,
 		Short: short,
@@ -36,20 +43,17 @@ func offline(s Surroundings, use, short string, rebuild bool, run func(ctx conte
 				return usageError{err}
 			}
 			limitMemory(s, &cfg)
-			o := offlineRun{each: func(ctx context.Context, use func(context.Context, string, *volume.Store) error) error {
-				return node.Offline(ctx, cfg, node.Surroundings{Log: slog.New(slog.NewTextHandler(s.Stderr,
-					&slog.HandlerOptions{Level: max(cfg.LogLevel, slog.LevelWarn)})), Announce: s.Stdout, AsOwner: true}, rebuild, use)
-			}}
-			return run(c.Context(), o)
+			log := slog.New(slog.NewTextHandler(s.Stderr, &slog.HandlerOptions{Level: max(cfg.LogLevel, slog.LevelWarn)}))
+			return run(c.Context(), func(ctx context.Context, use func(context.Context, string, *volume.Store) error) error {
+				if rebuild {
+					return node.Offline(ctx, cfg, node.Surroundings{Log: log, Announce: s.Stdout, AsOwner: true}, true, use)
+				}
+				return offline.EachStore(ctx, cfg, log, use)
+			})
 		},
 	}
 	nodeFlags(c)
 	return c
-}
-
-// offlineRun hands each store to use, one after the other.
-type offlineRun struct {
-	each func(ctx context.Context, use func(ctx context.Context, mountpath string, st *volume.Store) error) error
 }
 
 // checked is what a check found on a mountpath.
@@ -60,9 +64,9 @@ type checked struct {
 }
 
 func newVolumeCheck(s Surroundings, g *globals) *cobra.Command {
-	return offline(s, "check --dir DIR", "Verify the header and data of every indexed record", false, func(ctx context.Context, o offlineRun) error {
+	return volumeVerb(s, "check --dir DIR", "Verify the header and data of every indexed record", false, func(ctx context.Context, each eachStore) error {
 		all, wrong := []checked{}, 0
-		err := o.each(ctx, func(ctx context.Context, mountpath string, st *volume.Store) error {
+		err := each(ctx, func(ctx context.Context, mountpath string, st *volume.Store) error {
 			began := time.Now()
 			r, err := st.Check(ctx)
 			if err != nil {
@@ -101,9 +105,9 @@ func objectOf(f volume.CheckFinding) string {
 }
 
 func newVolumeRebuild(s Surroundings, g *globals) *cobra.Command {
-	return offline(s, "rebuild --dir DIR", "Rebuild the index from the volumes", true, func(ctx context.Context, o offlineRun) error {
+	return volumeVerb(s, "rebuild --dir DIR", "Rebuild the index from the volumes", true, func(ctx context.Context, each eachStore) error {
 		began := time.Now()
-		return o.each(ctx, func(_ context.Context, mountpath string, st *volume.Store) error {
+		return each(ctx, func(_ context.Context, mountpath string, st *volume.Store) error {
 			x := st.Stats()
 			took := time.Since(began)
 			began = time.Now()
@@ -123,9 +127,9 @@ type shown struct {
 }
 
 func newVolumeShow(s Surroundings, g *globals) *cobra.Command {
-	return offline(s, "show --dir DIR", "Show the state and size of every volume", false, func(ctx context.Context, o offlineRun) error {
+	return volumeVerb(s, "show --dir DIR", "Show the state and size of every volume", false, func(ctx context.Context, each eachStore) error {
 		all := []shown{}
-		err := o.each(ctx, func(_ context.Context, mountpath string, st *volume.Store) error {
+		err := each(ctx, func(_ context.Context, mountpath string, st *volume.Store) error {
 			all = append(all, shown{mountpath, append([]volume.VolumeInfo{}, st.Volumes()...)})
 			return nil
 		})

@@ -1,9 +1,12 @@
 package mountpath
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"os"
+	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -76,4 +79,23 @@ func holder(f *os.File) string {
 		return "this process: the same directory was given under another name"
 	}
 	return "process " + pid
+}
+
+// User returns the process that has the mountpath's lock file open, or 0. It takes no lock, and so cannot see a process
+// of another PID namespace.
+func (d *Description) User() (pid int) {
+	text, _ := os.ReadFile(lockName(d.Dir)) // no file, no pid
+	line, _, _ := bytes.Cut(text, []byte("\n"))
+	pid, _ = strconv.Atoi(string(line))
+	lock, err := os.Stat(lockName(d.Dir))
+	descriptors := path.Join("/proc", strconv.Itoa(pid), "fd")
+	all, _ := os.ReadDir(descriptors) // the process has ended
+	isLock := func(e os.DirEntry) bool {
+		open, err := os.Stat(path.Join(descriptors, e.Name()))
+		return err == nil && os.SameFile(open, lock)
+	}
+	if err != nil || !slices.ContainsFunc(all, isLock) {
+		return 0
+	}
+	return pid
 }

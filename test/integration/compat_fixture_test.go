@@ -49,6 +49,7 @@ func TestCompatStoredData(t *testing.T) {
 			if *updateFixtures && !t.Run("write", func(t *testing.T) { writeDataFixture(t, commit) }) {
 				return
 			}
+			t.Run("extract", func(t *testing.T) { extractDataFixture(t, commit) })
 			t.Run("all nodes", func(t *testing.T) { openWithAllNodes(t, commit) })
 			if full() || commit == releasedCommits(t)[0] || commit == lastUnsupportedRelease(t) {
 				t.Run("one node is forgotten", func(t *testing.T) { openWithoutANode(t, commit) })
