@@ -3720,6 +3720,8 @@ components:
         missed: {type: integer, format: int64, description: Slots and shards of a disk that is out of service that are not restored yet.}
         missed_shards: {type: integer, format: int64, description: The shards among them. A missing shard counts for every disk that may have held it.}
         doubted: {type: integer, format: int64, description: "Slots in which damage may have hidden keys, until they are restored or the loss is accepted."}
+        waiting_bytes: {type: integer, format: int64, description: "The part of `used` in emptied files that stay for a copy of the node that may be under way."}
+        lacks: {type: string, description: "What the copy lacked from which the disk was restored, until the loss is accepted."}
         inspection: {$ref: "#/components/schemas/Inspection"}
         full: {type: boolean, description: Writes are refused for lack of space.}
         slow: {type: boolean, description: "The disk serves, but reads use other copies where they can."}

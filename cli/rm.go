@@ -26,7 +26,8 @@ empty but do not remove.
 
 In a versioned bucket, rm adds a delete marker and keeps the versions. --version and --all-versions
 delete permanently. Deleting the version of a delete marker restores the object. In a bucket with undo
-that needs --erase, and an administrator.
+that needs --erase, and an administrator. Deleted bytes stay on the disks until a vacuum:
+'ais start vacuum --all' removes them all.
 
 In a cached bucket, rm also deletes the objects in the backend. 'ais start evict' deletes only the copies.`,
 		Example: `  ais rm docs/draft.pdf
@@ -68,7 +69,7 @@ In a cached bucket, rm also deletes the objects in the backend. 'ais start evict
 	f.BoolVar(&rm.prefix, "prefix", false, "delete all objects whose key begins with KEY")
 	f.StringVar(&rm.version, "version", "", "permanently delete this version or delete marker, as 'ais ls --versions' lists it")
 	f.BoolVar(&rm.allVersions, "all-versions", false, "permanently delete all versions and delete markers")
-	f.BoolVar(&rm.erase, "erase", false, "permanently delete all versions, or that of --version, although undo keeps them")
+	f.BoolVar(&rm.erase, "erase", false, "permanently delete all versions, or that of --version, although undo keeps them; 'ais start vacuum --all' then removes the bytes")
 	f.BoolVar(&rm.dryRun, "dry-run", false, "print what would be deleted and change nothing")
 	f.IntVar(&parallel, "parallel", parallelDefault, "number of objects to delete at once")
 	c.ValidArgsFunction = completeEach(g, completeObject)

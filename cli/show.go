@@ -86,6 +86,9 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 	for _, pool := range cluster.Pools {
 		printLabelled(s.Stdout, "pool", describePool(g, pool))
 	}
+	if bytes := waitingBytes(cluster); bytes > 0 {
+		printLabelled(s.Stdout, "waiting", g.units.size(bytes)+" of emptied files stay up to 12 hours, for a backup that may be running")
+	}
 	_, width := t.columnWidths()
 	if n := cluster.Nodes; width > pageWidth && !slices.ContainsFunc(n, func(other api.Node) bool { return other.Version != n[0].Version }) {
 		printLabelled(s.Stdout, "version", printable(orDash(n[0].Version)))
@@ -103,6 +106,15 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 		return err
 	}
 	return printTolerances(s, cluster.Buckets)
+}
+
+func waitingBytes(cluster *api.Cluster) (bytes int64) {
+	for _, n := range cluster.Nodes {
+		for _, m := range n.Mountpaths {
+			bytes += m.WaitingBytes
+		}
+	}
+	return bytes
 }
 
 func printNotes(s Surroundings, g *globals, cluster *api.Cluster) {

@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -210,6 +212,7 @@ func (op *opening) read(f *finding) error {
 			return err
 		}
 		f.volumes = len(volumes) > 0
+		f.written = lastEpoch(volumes)
 	}
 	if !slices.Contains(names, identityBase) {
 		return nil
@@ -325,4 +328,15 @@ func within[T any](ctx context.Context, patience time.Duration, late func(T), do
 	case <-ctx.Done():
 		return none, context.Cause(ctx)
 	}
+}
+
+// lastEpoch returns the highest boot epoch in the names of a directory of volumes.
+func lastEpoch(names []string) (last ais.Epoch) {
+	for _, name := range names {
+		digits, _, _ := strings.Cut(name, ".")
+		if id, err := strconv.ParseUint(digits, 16, 64); err == nil && len(digits) == 16 {
+			last = max(last, ais.VolumeID(id).Epoch())
+		}
+	}
+	return last
 }

@@ -19,6 +19,7 @@ type finding struct {
 	damaged  bool      // err is damage to the identity file
 	held     error     // another process has its lock
 	volumes  bool      // there are volume files
+	written  ais.Epoch // the last in which one was made
 	weight   uint32    // what a new member here would weigh
 	device   uint64    // id of the filesystem, equal for those that share one
 
@@ -73,6 +74,9 @@ func plan(o *Options, record *identity, found []*finding, newID func() (uint64, 
 		}
 		d.id = authority.clone()
 		d.id.Mountpath, d.id.Epoch, d.id.Revision, d.id.Forming = 0, authority.Epoch+1, 0, false
+		for _, f := range mine { // a copy may have read the identity before a restart, and the volumes after it
+			d.id.Epoch = max(d.id.Epoch, min(f.written+1, ais.EpochMax))
+		}
 		if before, err = d.takeMembers(authority, found, mine); err != nil {
 			return nil, err
 		}

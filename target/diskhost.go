@@ -62,6 +62,8 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 		Space:   m.Path.Space, Clock: t.clock, Slot: t.slotOf, Copies: func(b ais.BucketID) uint8 { return uint8(t.opt.Copies(b)) },
 		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: true,
 		Coded:      t.opt.Coded,
+		Alone:      func() bool { return len(t.cluster.Load().Nodes()) == 1 },
+		HasSet:     t.opt.Disks.HasSet,
 		CopiesAt:   func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
 		SlowShards: func() bool { return t.opt.Disks.Arrangement().ClosedToShards(m.Path) },
 		Logger:     t.opt.Logger, Now: func() int64 { return t.opt.Now().UnixMilli() },

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/vacuum"
 )
 
 // Skipped is the stage of a part that was not finished when its job ended.
@@ -52,7 +53,7 @@ func InParts(x *control.Xaction) bool {
 
 // TakesPart reports whether a node has a part in a partitioned job.
 func TakesPart(x *control.Xaction, n *cmap.Node) bool {
-	return n.IsTarget() && n.State != cmap.Out && (x.Scope.Target == 0 || x.Scope.Target == n.ID)
+	return n.IsTarget() && (n.State != cmap.Out || vacuum.Erases(x)) && (x.Scope.Target == 0 || x.Scope.Target == n.ID)
 }
 
 // RecordedParts returns the parts that the record of a finished job holds.
@@ -180,7 +181,7 @@ func (s *Scheduler) partState(now ais.Instant, m *cmap.Map, k *job.Kind, x *cont
 		done = !slices.ContainsFunc(beat.Candidates, func(c Candidate) bool { return c.Kind == x.Kind })
 	}
 	mayReturn := r.Stage == Working && now-s.heard[n.ID].at < ais.Instant(returnGrace)
-	return done, !n.Still() || x.Scope.Target != 0 || mayReturn
+	return done, !n.Still() || x.Scope.Target != 0 || mayReturn || vacuum.Erases(x)
 }
 
 func (s *Scheduler) lastBeat(id ais.NodeID) *Beat {

@@ -85,6 +85,7 @@ func storeFigures() []observe.Figure[*volume.Stats] {
 		{Name: "index_separate", Help: "1 if the index is in index-dir, 0 if it is on the mountpath.", Value: func(s *volume.Stats) float64 { return observe.Truth(s.IndexSeparate) }},
 		{Name: "live_bytes", Help: "Bytes of records that are in use.", Value: func(s *volume.Stats) float64 { return float64(s.Live) }},
 		{Name: "dead_bytes", Help: "Bytes of deleted or overwritten records that vacuum can reclaim.", Value: func(s *volume.Stats) float64 { return float64(s.Dead) }},
+		{Name: "waiting_bytes", Help: "Bytes of emptied files that a single node keeps for a backup that may be running.", Value: func(s *volume.Stats) float64 { return float64(s.Waiting) }},
 		{Name: "records", Help: "Records in all volumes.", Value: func(s *volume.Stats) float64 { return float64(s.Records) }},
 		{Name: "tombstones", Help: "Bytes of the records that mark a deletion.", Value: func(s *volume.Stats) float64 { return float64(s.Tombs) }},
 		{Name: "volumes", Help: "Volumes on the disk.", Value: func(s *volume.Stats) float64 { return float64(s.Volumes) }},

@@ -144,7 +144,7 @@ func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath 
 	for i, p := range paths {
 		st := &stores[i]
 		m := api.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Pool: p.Pool().String(), Total: usage[i].Total, Free: usage[i].Free, Sharing: usage[i].Sharing,
-			Used: st.Stats.Live + st.Stats.Dead + st.Stats.Index, Reserved: st.Stats.Reserve,
+			Used: st.Stats.Live + st.Stats.Dead + st.Stats.Index + st.Stats.Waiting, WaitingBytes: st.Stats.Waiting, Lacks: st.Stats.Shortfall.Describe(), Reserved: st.Stats.Reserve,
 			Leaving: int64(st.Leaving), Waiting: int64(st.Waiting), Failed: int64(st.Failed), Missed: int64(st.Missed), Doubted: int64(st.Stats.Doubted)}
 		if shards := s.Sets.Folder(p.ID); shards != nil {
 			m.Used += shards.Bytes()

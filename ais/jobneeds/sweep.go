@@ -18,9 +18,12 @@ type sweep struct {
 	state job.State
 }
 
-func (s Target) Sweeps(state job.State) map[ais.MountpathID]vacuum.Sweep {
+func (s Target) Sweeps(state job.State, erasing bool) map[ais.MountpathID]vacuum.Sweep {
 	all := map[ais.MountpathID]vacuum.Sweep{}
 	for _, w := range s.sweeps(state) {
+		if erasing {
+			w.Sweep = w.Erasing()
+		}
 		all[w.disk] = w
 	}
 	return all

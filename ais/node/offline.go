@@ -79,6 +79,8 @@ func (n *node) useStore(ctx context.Context, i int, view *control.View, clock *v
 	st, err := volume.Open(ctx, volume.Options{
 		FS: p.FS, Dir: p.Data(), Cluster: n.dir.Disks.Cluster(), Target: n.dir.Disks.Target(), Mountpath: p.ID, Clock: clock,
 		Witness:  p.IdentityFile(),
+		Alone:    func() bool { return len(view.Map().Nodes()) == 1 },
+		HasSet:   n.dir.Disks.HasSet,
 		Slot:     func(b ais.BucketID, name string) ais.Slot { return cmap.SlotOf(seed, b, name) },
 		Copies:   func(b ais.BucketID) uint8 { return uint8(view.CopiesAt(b, view.Map().Version())) },
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(view.CopiesAt(b, v)) },

@@ -115,12 +115,14 @@ func volumeConfig(c *control.Config) volume.Config {
 	v.VacuumGarbage = float64(c.Get(control.VacuumGarbage).Percent()) / 100
 	v.VacuumAsked = true // by jobs
 	v.VacuumMinAge = c.Get(control.VacuumMinAge).Duration()
+	v.CopyWait = volume.CopyTime
 	v.VerifyGet = c.Get(control.ChecksumVerifyGet).Bool()
 	// The reserve is at most what client writes must leave free: 90 % is a tenth. The divisor is rounded up.
 	rest := int64(100 - c.Get(control.MountpathOutOfSpace).Percent())
 	v.ReserveDivisor = (100 + rest - 1) / rest
 	v.StageBuffers = int(max(c.Get(control.LimitsUploadsMemory).Size()/ais.ExtentMax, 1))
 	if sleep := c.Get(control.MountpathSleep).Duration(); sleep > 0 { // a later flush would wake the disk again
+		v.DiskSleeps = true
 		v.FlushInterval = min(v.FlushInterval, max(sleep/2, time.Second))
 	}
 	return v

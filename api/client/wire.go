@@ -275,6 +275,10 @@ type Mountpath struct {
 	MissedShards  int64 `json:"missed_shards,omitempty"`
 	// Doubted are the slots in which damage may have hidden keys, until they are restored or the loss is accepted.
 	Doubted int64 `json:"doubted,omitempty"`
+	// WaitingBytes is the part of Used in emptied files that stay for a copy of the node that may be under way.
+	WaitingBytes int64 `json:"waiting_bytes,omitempty"`
+	// Lacks says what the copy lacked from which the disk was restored, until the loss is accepted.
+	Lacks string `json:"lacks,omitempty"`
 	// Inspection is nil where the mountpath does not serve.
 	Inspection *Inspection `json:"inspection,omitempty"`
 	// Slow: the disk serves, but reads use other copies where they can.

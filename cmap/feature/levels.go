@@ -36,3 +36,6 @@ const (
 
 // StatusNotices lets the control state keep the changes of the warnings for notify.status.
 const StatusNotices = 16
+
+// ErasingVacuum lets a vacuum remove every deleted byte, which earlier releases would report as done.
+const ErasingVacuum = 16

@@ -181,6 +181,7 @@ func (c *commit) readBack() error {
 
 func (c *commit) rename() error {
 	final := c.folder.name(c.header.Volume)
+	c.folder.opt.Space.TakeBack(final)
 	if err := c.folder.opt.FS.Rename(c.name, final); err != nil {
 		return diskError(c.name, err)
 	}

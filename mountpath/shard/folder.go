@@ -200,10 +200,15 @@ func (f *Folder) headerOf(v ais.VolumeID, body int64) Header {
 
 // Remove removes a shard. Who reads it just now gets NotFound. A crash may bring it back, unless it is
 // damaged: it would return as intact, and could be kept in place of the copy that has replaced it.
-func (f *Folder) Remove(v ais.VolumeID) error {
+func (f *Folder) Remove(v ais.VolumeID) error { return f.remove(v, false) }
+
+// Retire is Remove, but an intact file may stay for a while, for a copy of the mountpath: see space.Account.Leave.
+func (f *Folder) Retire(v ais.VolumeID) error { return f.remove(v, true) }
+
+func (f *Folder) remove(v ais.VolumeID, mayStay bool) error {
 	f.mu.Lock()
 	_, busy := f.busy[v]
-	_, here := f.index.get(v)
+	known, here := f.index.get(v)
 	switch {
 	case f.closed || busy:
 		f.mu.Unlock()
@@ -215,6 +220,10 @@ func (f *Folder) Remove(v ais.VolumeID) error {
 	f.busy[v] = struct{}{}
 	f.mu.Unlock()
 	defer f.release(v)
+	if mayStay && !known.damaged && f.opt.Space.Leave(f.name(v), func() int64 { return f.Size(v) }) {
+		f.replace(v, nil)
+		return nil
+	}
 	if err := f.opt.FS.Remove(f.name(v)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return diskError(f.name(v), err)
 	}

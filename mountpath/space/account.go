@@ -83,6 +83,7 @@ type Account struct {
 	sparesSettled survey
 	debt          debt
 	refusals      refusals
+	leftovers     leftovers
 }
 
 // New returns an account that shares its filesystem with no other.

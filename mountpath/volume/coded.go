@@ -130,6 +130,7 @@ func (b *batch) take(x *taken, held bool) error {
 		return b.apply(rec, &x.meta, nil, x.at, x.copies, nil)
 	}
 	if s.prefers(x.at, old.Place) {
+		s.keepForCopies(old.Place)
 		old.Shadows += s.shade(old.Place)
 		b.unlive(old.Place, false)
 		b.enlive(x.at, false, rec.Modified)
@@ -155,6 +156,7 @@ func (b *batch) takeExtent(x *taken, held bool) error {
 	if old.PayloadHash != rec.PayloadHash || !b.s.prefers(x.at, old.Place) {
 		return nil
 	}
+	b.s.keepForCopies(old.Place)
 	b.unlive(old.Place, false)
 	b.enlive(x.at, false, ais.Stamp{})
 	old.Place = x.at
@@ -168,7 +170,7 @@ func (b *batch) takeExtent(x *taken, held bool) error {
 // are of one set.
 func (s *Store) prefers(now, old place) bool {
 	set, _ := now.Volume.Shard()
-	return !old.Volume.Coded() || !sameSet(old.Volume, set)
+	return (!old.Volume.Coded() || !sameSet(old.Volume, set)) && !s.inAbsentSet(now)
 }
 
 // placesKey is where the index has lists of places of a data shard, by LSN.

@@ -53,6 +53,8 @@ type life struct {
 	keep    sync.Mutex
 	records [][][]byte
 
+	alone bool // the node is the only one, so the store provides for copies
+
 	shelf *shelf
 	bare  bool // location lists are written as by release 0.3.0
 	packs int
@@ -70,6 +72,7 @@ func (l *life) options(rebuild bool) Options {
 	c := testConfig()
 	c.VolumeSize = 1 << 20
 	c.StageBuffers = 1
+	c.CopyWait = CopyTime
 	var fsys disk.FS = l.mem
 	if l.traffic != nil {
 		fsys = disk.Watch(l.mem, l.traffic)
@@ -89,6 +92,7 @@ func (l *life) options(rebuild bool) Options {
 				l.damage = append(l.damage, e)
 			}
 		},
+		Alone: func() bool { return l.alone }, HasSet: func(set ais.SetID) bool { return l.shelf.Hold(l.ctx, set) == nil },
 		Shards: l.shelf, Now: func() int64 { return atomic.LoadInt64(&l.now) }, Rebuild: rebuild, watch: l.watch}
 }
 

@@ -51,6 +51,9 @@
 // only when its purge is agreed, its shadows are 0, and no other volume is part-vacuumed, in quarantine
 // or missing: else a rebuild could find an old record of the key, and nothing that says it is deleted.
 //
+// The only node of a cluster can be copied file by file while it runs: emptied files wait (waiting.go), and recovery
+// recognizes the copy (inventory.go, copied.go).
+//
 // # What is in memory
 //
 // Two packages own state that the store reaches only through their operations: internal/facts has what the system records

@@ -1,7 +1,6 @@
 package volume
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -191,8 +190,7 @@ func (s *Store) loadDoubts() error {
 }
 
 func parseDoubts(text []byte) (all []doubt, ok bool) {
-	end := len(text) - len(checksumLine(nil))
-	if end <= 0 || string(text[end:]) != checksumLine(text[:end]) || json.Unmarshal(text[:end], &all) != nil {
+	if !decodeChecked(text, &all) {
 		return nil, false
 	}
 	for i := range all {
@@ -222,12 +220,7 @@ func (s *Store) keepDoubts(hiding map[damage]bool) error {
 	if len(all) == len(before) {
 		return nil
 	}
-	text, err := json.Marshal(all)
-	if err != nil {
-		return err
-	}
-	text = append(text, '\n')
-	if err := s.writeFile(s.doubtsFile(), append(text, checksumLine(text)...)); err != nil {
+	if err := s.writeFile(s.doubtsFile(), encodeChecked(all)); err != nil {
 		return fmt.Errorf("cannot record the damage that was found: %w", s.diskError(err))
 	}
 	s.doubts.keep(all)

@@ -53,6 +53,7 @@ type file struct {
 	ending     atomic.Bool // its lane is to close it
 	rest       flow.Rest   // from vacuum, after a failure
 	retained   retainedTombs
+	wait       waitState
 	tombsSince int64       // of a cold volume: counters.unshadowed when it was made, else -1
 	grouped    bool        // records are appended through the page cache, under the lock of data
 	size       int64       // of the file when it was opened, for volumes of a past life

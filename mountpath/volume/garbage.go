@@ -125,9 +125,9 @@ func (s *Store) weigh(r *vacuumRules) (all []weighed, otherDead int64) {
 // vacuumOrder asks for the vacuum of one volume.
 type vacuumOrder struct {
 	ctx    context.Context
-	volume ais.VolumeID
-	hurt   bool       // it is in quarantine, or missing
-	done   chan error // of one
+	volume ais.VolumeID // 0: remove the emptied files that are due
+	hurt   bool         // it is in quarantine, or missing
+	done   chan error   // of one
 }
 
 // vacuumStopped is how long a volume is left alone whose vacuum was stopped by whoever had asked for it.
@@ -203,6 +203,9 @@ func (s *Store) progressOf(id ais.VolumeID) (end, passed int64, ok bool) {
 func (s *Store) obey(ctx context.Context, o *vacuumOrder) error {
 	if o.ctx.Err() != nil {
 		return ais.Errorf(ais.Canceled, "vacuum of volume %s: %w", o.volume, context.Cause(o.ctx))
+	}
+	if o.volume == 0 {
+		return s.removeRetired()
 	}
 	f, err := s.ordered(ctx, o)
 	if f == nil || err != nil {

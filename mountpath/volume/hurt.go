@@ -43,7 +43,7 @@ func (s *Store) limitCut() error {
 // lost reports whether the record at a place cannot be read any more, so that an equal one elsewhere is better.
 func (s *Store) lost(p place) bool {
 	if p.Volume.Coded() {
-		return s.shards.isLostOrDoubted(p.Volume)
+		return s.shards.isLostOrDoubted(p.Volume) || s.inAbsentSet(p)
 	}
 	f := s.file(p.Volume)
 	return f == nil || f.missing.Load() || f.unreadable.Load() || f.isBad(p)

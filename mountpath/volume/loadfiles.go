@@ -20,12 +20,18 @@ func (s *Store) loadFiles() error {
 		return fmt.Errorf("volumes: %w", err)
 	}
 	for _, name := range names {
-		hex, ok := strings.CutSuffix(name, ".vol")
+		hex, _, _ := strings.Cut(name, ".")
 		n, err := strconv.ParseUint(hex, 16, 64)
-		if !ok || err != nil || name != volumeFileName(ais.VolumeID(n)) {
-			continue
+		id := ais.VolumeID(n)
+		switch {
+		case err != nil:
+		case name == volumeFileName(id):
+			s.unloaded = append(s.unloaded, id)
+		case name == id.String()+inventorySuffix:
+			s.inventory.versions = append(s.inventory.versions, ais.LSN(n))
+		case name == id.String()+waitSuffix:
+			s.loadWait(id)
 		}
-		s.unloaded = append(s.unloaded, ais.VolumeID(n))
 	}
 	slices.Sort(s.unloaded)
 	for len(s.unloaded) > 0 && len(s.files) < checkedAtOpen {
@@ -93,6 +99,9 @@ func (s *Store) loadFile(id ais.VolumeID) error {
 	size, err := s.opt.FS.Stat(name)
 	if err != nil {
 		return fmt.Errorf("volume %s: %w", id, err)
+	}
+	if size < format.HeaderSize && s.loadStub(id, name) {
+		return nil
 	}
 	if size <= format.HeaderSize {
 		f := newFile(s.handles, name, id, 0, 0)

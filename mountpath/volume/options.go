@@ -17,6 +17,8 @@ type Config struct {
 	VacuumGarbage  float64       // dead part of a sealed volume from which it is vacuumed, in (0, 1]
 	VacuumAsked    bool          // no vacuum is begun but by Store.Vacuum, while there is room
 	VacuumMinAge   time.Duration // a volume is not vacuumed again (or at all) sooner after its last record
+	CopyWait       time.Duration // how long emptied files wait for a copy of the store, while Options.Alone; 0: not at all
+	DiskSleeps     bool          // the end of that wait is put off until the disk is written to
 	VerifyGet      bool          // hash payload before it leaves; off: bytes go by sendfile
 	IndexCache     int64         // bytes of Pebble's block cache; not used with Options.Memory
 	IndexMemtable  int64         // bytes of a memtable; it is flushed when full
@@ -105,6 +107,10 @@ type Options struct {
 	Retains func(ais.BucketID, ais.Stamp, ais.Slot) bool
 	// Shards reads packed objects. Without it a store that has any serves all others.
 	Shards Shards
+	// Alone reports whether the node is the only one of its cluster. It must not block. May be nil.
+	Alone func() bool
+	// HasSet reports whether the node's disks have enough shards to read a set. Only the recovery of a copy asks. May be nil.
+	HasSet func(ais.SetID) bool
 	// Events gets what an operator should count; it must not block. May be nil.
 	Events func(Event)
 	// Stores returns how many stores share the descriptors and memory of the process. Nil means one.

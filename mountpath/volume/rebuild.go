@@ -142,6 +142,7 @@ func removeDir(on disk.FS, dir string) error {
 
 // noteMissing compares the volumes with the newest list of them that any volume holds.
 func (s *Store) noteMissing() error {
+	var missing []ais.VolumeID
 	list := s.facts.List()
 	for _, id := range list.Volumes {
 		if s.file(id) != nil {
@@ -151,9 +152,14 @@ func (s *Store) noteMissing() error {
 		if err != nil {
 			return err
 		}
-		if evidence.Weigh(evidence.Volume{ID: id, List: list, Gone: removed}).Fate != evidence.Missing {
-			continue
+		if evidence.Weigh(evidence.Volume{ID: id, List: list, Gone: removed}).Fate == evidence.Missing {
+			missing = append(missing, id)
 		}
+	}
+	if s.copied.unfinished {
+		missing = s.lostInCopy(missing)
+	}
+	for _, id := range missing {
 		f := newFile(s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, 0)
 		f.row = volRow{State: StateMissing, End: headerEnd, IndexedTo: headerEnd}
 		f.missing.Store(true)

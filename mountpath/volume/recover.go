@@ -26,16 +26,24 @@ func (s *Store) recover(ctx context.Context) error {
 	if err := s.loadFiles(); err != nil {
 		return err
 	}
+	if err := s.recognizeCopy(); err != nil {
+		return err
+	}
 	if err := s.placeIndex(ctx); err != nil {
 		return err
 	}
-	if !s.opt.Rebuild {
+	if !s.opt.Rebuild && !s.copied.live {
 		err := s.recoverIndexed(ctx)
 		if err == nil || !IsIndexError(err) {
 			return err
 		}
 		s.event(Event{Kind: EventIndexBroken, Err: err})
 		s.abandonIndex()
+	}
+	if s.copied.live {
+		if err := s.prepareLiveCopy(); err != nil {
+			return err
+		}
 	}
 	return s.rebuild(ctx)
 }
@@ -227,6 +235,10 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 		if evidence.Weigh(evidence.Volume{ID: id, Row: row.evidence()}).Fate == evidence.Absent {
 			return nil // endRecovery drops the row
 		}
+		if s.indexIsLater(id) {
+			s.copied.live = true
+			return fmt.Errorf("it was copied after the volumes, and refers to volume %s", id)
+		}
 		// The index was flushed before any file was removed on purpose, so this one is lost. The index is
 		// all that still knows what lay in it: a rebuild would answer "not found" for that.
 		f = newFile(s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, row.Class)
@@ -394,11 +406,17 @@ func (s *Store) replay(ctx context.Context) error {
 		}
 	}
 	r.postponeEmptied()
+	late := r.takeLateNotices()
 	if err := r.applySystems(); err != nil {
 		return err
 	}
 	if err := r.applyLists(ctx); err != nil {
 		return err
+	}
+	for i := range late {
+		if err := r.apply(late[i].file, &late[i]); err != nil {
+			return err
+		}
 	}
 	if err := r.run(ctx, passExtents, func(t format.Type) bool { return t == format.TypeExtent }); err != nil {
 		return err

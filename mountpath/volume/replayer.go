@@ -175,6 +175,9 @@ func (r *replayer) applyList(list listRef) error {
 	if err != nil {
 		return err
 	}
+	if r.s.copied.live {
+		r.s.lookForSet(y.Volume)
+	}
 	r.n += len(y.Places)
 	rec.Key = nil
 	rec.Meta = nil

@@ -87,6 +87,9 @@ func (s *Store) keep(last *time.Time) error {
 			return err
 		}
 	}
+	if err := s.tendInventory(); err != nil {
+		return err
+	}
 	c := s.config.Load()
 	asked := s.flushDue.Swap(false)
 	if n := s.unflushed.Load(); asked || n >= min(c.FlushBytes, s.space.exposedMost()) || s.space.Due() || n > 0 && time.Since(*last) >= c.FlushInterval {
@@ -198,6 +201,7 @@ func (f *file) tailBytes(w *window, off int64) ([]byte, error) {
 // makes the notices of removed volumes that are older superfluous: so it draws its LSN before it looks,
 // and leaves out volumes whose notice may be older than that.
 func (s *Store) writeVolumeList() error {
+	s.inventory.due.Store(true)
 	lsn := s.opt.Clock.LSN()
 	y := &format.System{Kind: format.SystemVolumeList}
 	for _, f := range s.fileList() {
@@ -280,12 +284,7 @@ func (s *Store) finishRecovery() error {
 			}
 			became = &completion{u.Modified, made.Attributes, made.Version}
 		}
-		o := t.uploadTomb(id, became)
-		// The stamp is not noted as on its way: landing, it would make all before it count as stable.
-		o.rec.Modified, o.rec.LSN = s.opt.Clock.Stamp(), s.opt.Clock.LSN()
-		o.rec.Meta = format.AppendMeta(nil, &o.meta)
-		o.seal()
-		if err := s.submit(o); err != nil {
+		if err := s.closeUpload(t, id, became); err != nil {
 			return err
 		}
 	}
@@ -293,7 +292,20 @@ func (s *Store) finishRecovery() error {
 	if err := s.limitCut(); err != nil {
 		return err
 	}
-	return s.writeMade()
+	if err := s.writeMade(); err != nil {
+		return err
+	}
+	return s.finishCopy()
+}
+
+// closeUpload writes the tombstone of an upload on behalf of recovery.
+func (s *Store) closeUpload(t *Tx, id ais.WriteID, became *completion) error {
+	o := t.uploadTomb(id, became)
+	// The stamp is not noted as on its way: landing, it would make all before it count as stable.
+	o.rec.Modified, o.rec.LSN = s.opt.Clock.Stamp(), s.opt.Clock.LSN()
+	o.rec.Meta = format.AppendMeta(nil, &o.meta)
+	o.seal()
+	return s.submit(o)
 }
 
 // unclosedUpload is a closed upload whose TOMBSTONE is in no volume.

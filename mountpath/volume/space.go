@@ -23,10 +23,10 @@ type storeSpace struct {
 // Space returns the account from which every writer of the store's disk reserves.
 func (s *Store) Space() *space.Account { return s.space.Account }
 
-// DiskBytes returns the space that the store's volumes, spare files and index take. Even a separate index may be on the
+// DiskBytes returns the space that the store's volumes, spare files and index take, and the shards that wait. Even a separate index may be on the
 // same filesystem. It does not wait for the disk.
 func (s *Store) DiskBytes() int64 {
-	return s.volumes.fileBytes() + s.space.Spares().Bytes() + s.space.indexBytes.Load()
+	return s.volumes.fileBytes() + s.space.Spares().Bytes() + s.space.LeftoverBytes() + s.space.indexBytes.Load()
 }
 
 // writerOf names the writers of a store in a space.Shortage.

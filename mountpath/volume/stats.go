@@ -16,11 +16,13 @@ type Stats struct {
 	Quarantined, Missing int
 	Records              int64
 	Live, Dead, Tombs    int64
+	Waiting              int64 // emptied volumes and freed shards that stay for a copy that may be under way
 	Packed, PackedBytes  int64 // live records that lie in coded sets
 	Vacuumed, Reclaimed  int64 // volumes removed, and their bytes, since the start
 	Torn, Damaged        int64 // findings since the start
 	Pending              int
 	Doubted              int // slots with keys in doubt: see Doubts
+	Shortfall            *Shortfall
 	Failed               bool
 }
 
@@ -39,6 +41,8 @@ func (s *Store) Stats() Stats {
 	x.Live = sum.live
 	x.Dead = sum.dead
 	x.Tombs = sum.tombs
+	x.Waiting = sum.waiting + s.space.LeftoverBytes()
+	x.Shortfall = s.Shortfall()
 	coded := s.shards.total()
 	x.Packed = coded.records
 	x.PackedBytes = coded.live

@@ -60,6 +60,9 @@ type Store struct {
 	dates  dates
 	doubts doubtTable
 
+	inventory inventoryState
+	copied    copyState
+
 	damageMu   sync.Mutex
 	damaged    map[damage]bool // places of damage that were found while opening
 	unrecorded map[damage]bool // the part of damaged that is in the file unrecordedName. Invariant: it grows only before opened
@@ -198,6 +201,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	s.facts = facts.New(opt.MapVersion, opt.Slot)
 	s.drops, s.damaged = newDrops(), make(map[damage]bool)
 	s.tags.reset()
+	s.cold.remains = remains{stubs: map[ais.VolumeID]emptying{}, waits: map[ais.VolumeID]emptying{}}
 	s.config.Store(&opt.Config)
 	s.space.s = s
 	if s.space.Account = opt.Space; opt.Space == nil {
@@ -230,13 +234,11 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		s.closeAll()
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
 	}
-	if err := s.findUnclosed(); err != nil {
-		s.closeAll()
-		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
-	}
-	if err := s.judgeDamage(); err != nil {
-		s.closeAll()
-		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
+	for _, step := range []func() error{s.findUnclosed, s.judgeCopy, s.judgeDamage, s.resumeWaits} {
+		if err := step(); err != nil {
+			s.closeAll()
+			return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
+		}
 	}
 	s.restoreWatermarks()
 	return s, nil
@@ -257,6 +259,9 @@ func (s *Store) makeVolumesDir() error {
 func (s *Store) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	if err := s.renewOrigin(false); err != nil {
+		s.opt.Logger.Warn("cannot prepare the mountpath for being copied", "mountpath", s.opt.Mountpath, "err", err)
+	}
 	// They end in the order in which they need each other: the jobs write through the small lane, and
 	// all write through the committer.
 	laneCtx, stopLane := context.WithCancel(context.WithoutCancel(ctx))
@@ -300,6 +305,9 @@ func (s *Store) Run(ctx context.Context) error {
 	}
 	if err == nil {
 		err = s.flushIndex()
+	}
+	if err == nil {
+		err = s.renewOrigin(true)
 	}
 	if err == nil && s.place.separate {
 		err = s.renewLink()

@@ -30,7 +30,8 @@ const (
 // Sweep is the part of a requested vacuum that goes beyond the automatic rules.
 type Sweep struct {
 	s       *Store
-	writers Writers // may be nil
+	writers Writers  // may be nil
+	erasure *erasure // may be nil
 }
 
 // Writers knows the processes that send extents to a store.
@@ -43,7 +44,10 @@ type Writers interface {
 func NewSweep(s *Store) Sweep { return Sweep{s: s} }
 
 // With returns a sweep that also frees the unfinished bodies of writers that have ended.
-func (w Sweep) With(writers Writers) Sweep { return Sweep{w.s, writers} }
+func (w Sweep) With(writers Writers) Sweep {
+	w.writers = writers
+	return w
+}
 
 // NoteCopy says that an extent of a write has come as part of a stored object, as in a backfill.
 func (w Sweep) NoteCopy(slot ais.Slot, write ais.WriteID) {
@@ -77,6 +81,9 @@ func (w Sweep) Garbage(ctx context.Context, alive func()) ([]Garbage, error) {
 		return nil, err
 	}
 	defer s.leave()
+	if err := s.removeDue(ctx); err != nil {
+		return nil, err
+	}
 	for s.drops.left.Load() > 0 && ctx.Err() == nil {
 		if err := s.commitFunc((*batch).dropSome); err != nil {
 			return nil, err
@@ -86,15 +93,25 @@ func (w Sweep) Garbage(ctx context.Context, alive func()) ([]Garbage, error) {
 	if err := s.reap(ctx); err != nil {
 		return nil, err
 	}
+	if w.erasure != nil && !w.erasure.begun {
+		if err := w.erasure.begin(ctx, s, alive); err != nil {
+			return nil, err
+		}
+	}
 	if _, err := s.cold.census(ctx, s, 0); err != nil {
 		return nil, err
 	}
 	rules := s.rules()
 	rules.garbage, rules.oldest, rules.thorough = min(rules.garbage, sweepGarbage), forever, true
+	least := int64(worthSealing)
+	if w.erasure != nil {
+		rules.garbage = 0
+		least = 1
+	}
 	patience, stop := context.WithTimeout(ctx, sweepSealPatience)
 	defer stop()
 	all, _ := s.weigh(&rules)
-	if err := s.sealAll(patience, s.filesOf(rules.toClose(all, worthSealing))); err != nil && patience.Err() == nil {
+	if err := s.sealAll(patience, s.filesOf(rules.toClose(all, least))); err != nil && patience.Err() == nil {
 		return nil, err
 	}
 	if ctx.Err() != nil {
@@ -148,7 +165,7 @@ func (w Sweep) Unpurged(ctx context.Context) (int64, error) {
 
 func (w Sweep) minor(bytes int64) bool {
 	stats := w.s.Stats()
-	return bytes <= max(minorBytes, (stats.Live+stats.PackedBytes)/minorShare)
+	return w.erasure == nil && bytes <= max(minorBytes, (stats.Live+stats.PackedBytes)/minorShare)
 }
 
 // Finish frees preallocated space and the deleted rows of the index.
@@ -159,6 +176,11 @@ func (w Sweep) Finish(ctx context.Context) error {
 	}
 	defer s.leave()
 	s.trimIdle(0)
+	if w.erasure != nil {
+		if err := s.flushIndex(); err != nil {
+			return err
+		}
+	}
 	if err := w.compactIndex(ctx); err != nil {
 		return err
 	}
@@ -179,11 +201,11 @@ func (w Sweep) compactIndex(ctx context.Context) error {
 			bytes, rows, deletions = bytes+t.Size, rows+t.Properties.NumEntries, deletions+t.Properties.NumDeletions
 		}
 	}
-	if w.minor(int64(bytes)) || deletions*8 < rows {
+	if w.erasure == nil && (w.minor(int64(bytes)) || deletions*8 < rows) {
 		return nil
 	}
 	if !s.place.separate {
-		kept := float64(rows-min(rows, 2*deletions)) / float64(rows)
+		kept := float64(rows-min(rows, 2*deletions)) / float64(max(rows, 1))
 		held, err := s.space.Reserve(space.Reclaim, int64(float64(bytes)*kept), "compaction of the index")
 		if err != nil {
 			return err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 	"time"
 
@@ -267,6 +266,9 @@ func (v *vacuumRun) pass(ctx context.Context, within span, written func(bytes in
 			return err
 		}
 		v.s.cold.review(v.s)
+		if v.s.protects() && !v.s.keepsWaiting() { // writers may need the space before this volume is done
+			return v.s.removeEmptied()
+		}
 		return nil
 	})
 	if err == nil {
@@ -310,19 +312,30 @@ func (s *Store) retireVolume(f *file) error {
 		return err
 	}
 	s.cold.throttle.grant(0)
+	s.beginWait(f)
 	if err := s.setState(f, StateUnlinking); err != nil {
 		return err
 	}
 	return s.removeRetired()
 }
 
-// removeRetired unlinks the emptied volumes that nobody reads any more.
+// removeRetired removes the emptied files that are due, and what was kept for them.
 func (s *Store) removeRetired() error {
-	for _, f := range s.volumes.active() {
+	if err := s.removeEmptied(); err != nil {
+		return err
+	}
+	return s.dropNotices()
+}
+
+// removeEmptied unlinks the emptied volumes that nobody reads any more, and whose wait is over.
+func (s *Store) removeEmptied() error {
+	awake := s.cold.awake(s)
+	if err := errors.Join(s.tendLeftovers(awake), s.removeRemains(awake)); err != nil {
+		return err
+	}
+	earlierWaits := false
+	for _, f := range s.retired() {
 		row, _ := f.known()
-		if row.State != StateUnlinking {
-			continue
-		}
 		if err := invariant.Assert(s.opt.Logger, row.Count == 0, "a volume is removed only when no row points into it", "volume", f.id); err != nil {
 			return err
 		}
@@ -332,33 +345,40 @@ func (s *Store) removeRetired() error {
 			}
 			f.data.Withdraw()
 		}
-		if !f.data.Idle() {
+		emptied := f.wait.emptied.Load()
+		waits := emptied != nil && !s.waitIsOver(emptied.unix, awake)
+		if waits || !f.data.Idle() || earlierWaits && f.wait.purged.Load() {
+			earlierWaits = earlierWaits || emptied != nil
 			continue
 		}
-		if err := f.data.Close(); err != nil {
-			return fmt.Errorf("volume %s: close: %w", f.id, err)
-		}
-		if err := s.opt.FS.Remove(f.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("volume %s: remove: %w", f.id, err)
-		}
-		s.opt.regain(row.End)
-		if err := s.opt.FS.SyncDir(s.volumesDir()); err != nil {
-			return fmt.Errorf("volume %s: remove: %w", f.id, err)
-		}
-		err := s.commitFunc(func(b *batch) error { return b.forgetVolume(f.id, f.missing.Load()) })
-		if err != nil {
-			return err
-		}
-		s.dropFile(f)
-		invariant.Mark(s.opt.Logger, invariant.Event{Step: invariant.VolumeRemoved})
-		s.counters.vacuumed.Add(1)
-		s.counters.reclaimed.Add(row.End)
-		s.event(Event{Kind: EventVacuumed, Volume: f.id, Bytes: row.End})
-		if err := s.space.look(); err != nil {
+		if err := s.removeVolume(f, row.End); err != nil {
 			return err
 		}
 	}
-	return s.dropNotices()
+	return nil
+}
+
+func (s *Store) removeVolume(f *file, size int64) error {
+	if err := f.data.Close(); err != nil {
+		return fmt.Errorf("volume %s: close: %w", f.id, err)
+	}
+	if err := s.unlink(f); err != nil {
+		return fmt.Errorf("volume %s: remove: %w", f.id, err)
+	}
+	s.opt.regain(size)
+	if err := s.opt.FS.SyncDir(s.volumesDir()); err != nil {
+		return fmt.Errorf("volume %s: remove: %w", f.id, err)
+	}
+	err := s.commitFunc(func(b *batch) error { return b.forgetVolume(f.id, f.missing.Load()) })
+	if err != nil {
+		return err
+	}
+	s.dropFile(f)
+	invariant.Mark(s.opt.Logger, invariant.Event{Step: invariant.VolumeRemoved})
+	s.counters.vacuumed.Add(1)
+	s.counters.reclaimed.Add(size)
+	s.event(Event{Kind: EventVacuumed, Volume: f.id, Bytes: size})
+	return s.space.look()
 }
 
 // forgetVolume deletes the row of a volume whose file is durably gone, and what was kept only for that file. A file that

@@ -60,6 +60,9 @@ func (b *batch) applyMove(m *move, src *file) error {
 		m.file.indexed(m.at)
 		b.touch(m.file)
 	}
+	if live {
+		b.s.keepForCopies(m.from)
+	}
 	switch {
 	case live && m.file != nil:
 		if b.s.retains(m) {
@@ -67,6 +70,7 @@ func (b *batch) applyMove(m *move, src *file) error {
 		}
 		return b.repoint(m)
 	case live && b.s.mayLeave(b.r, m, src):
+		src.wait.purged.Store(true)
 		return b.letGo(m)
 	case live:
 		return nil // it became live after it was looked at: a second pass copies it
@@ -114,12 +118,12 @@ func (s *Store) holdsTombs(src *file) bool {
 }
 
 // uncounted returns a volume that is damaged, or partly vacuumed and not src; or nil. Damaged bytes may be read again one
-// day, and nobody has counted what they then have.
+// day, and nobody has counted what they then have. One that waits does not count, because src will outlast it.
 func (s *Store) uncounted(src *file) *file {
 	return s.volumes.findActive(func(f *file) bool {
 		row, _ := f.known()
 		damaged := row.State == StateQuarantined || f.missing.Load() || f.unreadable.Load() || f.data.Damaged()
-		return damaged || f != src && row.VacuumTo > 0
+		return damaged || f != src && row.VacuumTo > 0 && !f.waits(&row)
 	})
 }
 
@@ -244,6 +248,7 @@ func (b *batch) shadow(m *move, by int) error {
 	if err != nil || at == nowhere {
 		return err
 	}
+	b.s.keepForCopies(x.Place) // a copy may have the shadow
 	x.Shadows = moved(x.Shadows, by)
 	b.putEntry(rec.Bucket, name, at, &x)
 	return nil

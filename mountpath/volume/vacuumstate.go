@@ -21,7 +21,7 @@ const (
 	writersRecent = 2 * time.Second
 )
 
-// vacuumState belongs to the vacuum's goroutine, except for large, wake, throttle and tombs.
+// vacuumState belongs to the vacuum's goroutine, except for large, wake, throttle, tombs and hurried.
 type vacuumState struct {
 	// The cold lanes, into which vacuum writes.
 	small *file
@@ -41,6 +41,10 @@ type vacuumState struct {
 	written  time.Time // when clients were last seen to write
 
 	removals []removal // the committer adds to them while vacuum waits for it
+
+	remains remains
+	hurried atomic.Int32 // requested vacuums under way, during which no file waits
+	spent   int64        // see awake
 
 	tidied    time.Time
 	compacted int64 // counters.vacuumed when the index was last considered for a compaction

@@ -46,7 +46,11 @@ func (v *vacuumRun) shorten(ctx context.Context) error {
 		}
 		row, _ := f.known()
 		room := s.space.Room(space.Reclaim)
-		if row.Live <= max(negligibleLive, min(scratch, safeRoom(room))) || f.data.Damaged() {
+		whole := min(scratch, safeRoom(room))
+		if s.keepsWaiting() { // a copy may need all of the file
+			whole = safeRoom(room)
+		}
+		if row.Live <= max(negligibleLive, whole) || f.data.Damaged() {
 			return v.truncate(ctx)
 		}
 		if s.cold.emptied >= scratch || room < vacuumBytes {
@@ -124,7 +128,7 @@ func (v *vacuumRun) emptyEnd(row *volRow, priority space.Priority, room int64) e
 		return err
 	}
 	// Records that a forward pass has accounted for outlast the end of the file, and so must their tombstones.
-	keepTombs := row.VacuumTo > headerEnd
+	keepTombs := row.VacuumTo > headerEnd || s.anyWaiting()
 	need := int64(0)
 	var moves []move
 	for i := range slices.Backward(last) {

@@ -44,6 +44,7 @@ type tableEntry struct {
 // volumeSum is the part of Stats that comes from the rows of volumes.
 type volumeSum struct {
 	records, live, dead, tombs int64
+	waiting                    int64 // bytes of the files that wait for copies, which are not among the dead
 	quarantined, missing       int32
 }
 
@@ -52,6 +53,7 @@ func (v *volumeSum) add(x volumeSum, sign int32) {
 	v.live += int64(sign) * x.live
 	v.dead += int64(sign) * x.dead
 	v.tombs += int64(sign) * x.tombs
+	v.waiting += int64(sign) * x.waiting
 	v.quarantined += sign * x.quarantined
 	v.missing += sign * x.missing
 }
@@ -95,6 +97,9 @@ func (t *volumeTable) entryOf(f *file) tableEntry {
 	unchecked := f.unchecked() // first, so that a check that ends meanwhile shows its damage
 	row, dead := f.known()
 	e := tableEntry{listed: true, rank: rankActive, sum: volumeSum{records: row.Count, live: row.Live, dead: dead, tombs: row.Tombs}}
+	if f.waits(&row) {
+		e.sum = volumeSum{waiting: row.End}
+	}
 	switch row.State {
 	case StateQuarantined:
 		e.sum.quarantined = 1

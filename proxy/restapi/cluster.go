@@ -178,7 +178,7 @@ func (s *survey) cluster(ctx context.Context, view *control.View) *api.Cluster {
 		shown := s.show(n)
 		shown.Runner = s.showRunner(view, n.ID)
 		for _, p := range shown.Mountpaths {
-			healthy = healthy && p.State != api.StateLost && p.Missed == 0 && p.Doubted == 0 && p.Failed == 0 && !p.Full
+			healthy = healthy && p.State != api.StateLost && p.Missed == 0 && p.Doubted == 0 && p.Lacks == "" && p.Failed == 0 && !p.Full
 		}
 		out.Nodes = append(out.Nodes, shown)
 	}

@@ -167,6 +167,10 @@ func mountpathNote(m *api.Mountpath, node ais.NodeID) string {
 		says = append(says, fmt.Sprintf("damage may have hidden keys in %s; if no other replica has them, accept the loss with 'ais storage mountpath accept-loss %s %s'",
 			plural.Of(int(m.Doubted), "slot"), node, m.Path))
 	}
+	if m.Lacks != "" {
+		says = append(says, fmt.Sprintf("it was restored from a copy that lacks %s, so objects may be lost, outdated or back after a delete; "+
+			"restore a complete copy, or accept that with 'ais storage mountpath accept-loss %s %s'", m.Lacks, node, m.Path))
+	}
 	if m.Leaving > 0 && m.State != api.StateEnabled {
 		says = append(says, plural.Of(int(m.Leaving-m.LeavingShards), "slot")+" and "+plural.Of(int(m.LeavingShards), "shard")+" still to move")
 	}

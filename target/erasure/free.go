@@ -151,7 +151,7 @@ func (s *Sets) remove(set ais.SetID) error {
 			if !shelf.Folder.Has(v) {
 				continue
 			}
-			if err := shelf.Folder.Remove(v); err != nil {
+			if err := shelf.Folder.Retire(v); err != nil {
 				return err
 			}
 			s.counts.freed.Add(1)

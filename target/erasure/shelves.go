@@ -307,7 +307,11 @@ func (s *Sets) shift(ctx context.Context, v ais.VolumeID, keep keeper, why purpo
 		if err := invariant.Assert(s.log, shelf.Folder != shelves[at].Folder, "a shard leaves a disk only for a copy on another", "shard", v); err != nil {
 			return err
 		}
-		if err := shelf.Folder.Remove(v); err != nil {
+		remove := shelf.Folder.Retire
+		if shelf.Leaving { // nothing would remove the file later
+			remove = shelf.Folder.Remove
+		}
+		if err := remove(v); err != nil {
 			return err
 		}
 		invariant.Mark(s.log, invariant.Event{Step: invariant.ShardShifted, Volume: v, Map: s.opt.Map()})

@@ -22,6 +22,7 @@ type Compactor interface {
 type CompactRequest struct {
 	Convert  ais.BucketID  // if not 0, take only the sets of this bucket that do not match its policy
 	Thorough bool          // also take sets with little garbage
+	Erase    bool          // with Thorough: take every set that has a deleted record
 	Turn     time.Duration // if not 0, begin no further set after this time
 
 	// Check refuses a new set that would not be safe, with an error of kind Precondition.
@@ -50,8 +51,9 @@ func (c Coder) CompactionDue() (reason string, priority int) {
 	return c.Compactor.Due()
 }
 
-// Compact is the part of a vacuum that compacts this target's coded sets. It returns when the old sets are freed.
-func (c Coder) Compact(ctx context.Context, env *job.Env, t *job.Task) error {
+// Compact is the part of a vacuum that compacts this target's coded sets. It returns when the old sets are freed. To erase,
+// it waits as long as it takes.
+func (c Coder) Compact(ctx context.Context, env *job.Env, t *job.Task, erase bool) error {
 	if c.Compactor == nil {
 		return nil
 	}
@@ -60,6 +62,7 @@ func (c Coder) Compact(ctx context.Context, env *job.Env, t *job.Task) error {
 		since = time.Now()
 		t.Done(0, bytes)
 	})
+	r.Erase = erase
 	pass := func(ctx context.Context) (err error) {
 		_, err = c.Compactor.Compact(ctx, r)
 		return err
@@ -79,7 +82,7 @@ func (c Coder) Compact(ctx context.Context, env *job.Env, t *job.Task) error {
 			return nil
 		case !ais.IsKind(err, ais.Exhausted) && !errors.Is(err, ErrCannotFree):
 			return err
-		case time.Since(since) > compactPatience:
+		case time.Since(since) > compactPatience && !erase:
 			t.Leave("coded sets", err)
 			return nil
 		default:

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
@@ -22,7 +23,7 @@ type diskSweep struct {
 	at ais.MountpathID
 }
 
-func (d nodeDisks) Sweeps(job.State) map[ais.MountpathID]vacuum.Sweep {
+func (d nodeDisks) Sweeps(job.State, bool) map[ais.MountpathID]vacuum.Sweep {
 	all := map[ais.MountpathID]vacuum.Sweep{1: diskSweep{d, 1}}
 	for _, g := range d.Garbage() {
 		all[g.Mountpath] = diskSweep{d, g.Mountpath}
@@ -50,6 +51,9 @@ func (w diskSweep) Unpurged(context.Context) (bytes int64, _ error) {
 	})
 	return bytes, nil
 }
+
+func (diskSweep) Unerased() error { return nil }
+func (diskSweep) EndWait() func() { return func() {} }
 
 func (w diskSweep) Finish(context.Context) error {
 	w.locked(func() { w.finished++ })
@@ -101,4 +105,27 @@ func (s *site) why(x *control.Xaction) string {
 	for _, last = range s.scheduler.Heard() {
 	}
 	return xact.NewTally(s.state.View().Map(), x, func(ais.NodeID) *xact.Beat { return last }).Parts[0].Why
+}
+
+func TestAnErasingVacuumWaitsForEveryNode(t *testing.T) {
+	for _, state := range []cmap.State{cmap.Down, cmap.Out} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newSite(t, 3, 0)
+			s.kill(3)
+			s.mark(3, state)
+			id := s.ask(xact.Request{Kind: xact.Vacuum, Parameters: map[string]string{"all": "true"}})
+			pause(t.Context(), 10*time.Minute)
+			x, _ := s.state.View().Xaction(id)
+			parts := xact.NewTally(s.state.View().Map(), x, func(ais.NodeID) *xact.Beat { return nil }).Parts
+			if x.State.Finished() || len(parts) != 3 || parts[2].Why != "the node is "+state.String() {
+				t.Fatalf("a node is %s, and the job is %s with parts %+v", state, x.State, parts)
+			}
+			s.mark(3, cmap.Alive)
+			s.start(3)
+			s.propose(control.MapSettle{Version: s.state.View().Map().Version()})
+			if x := s.ended(id); x.State != control.XactionCompleted {
+				t.Errorf("after its return: %+v", x)
+			}
+		})
+	}
 }

@@ -2,6 +2,7 @@ package vacuum
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,8 +14,9 @@ import (
 
 // Sweeper prepares a requested vacuum.
 type Sweeper interface {
-	// Sweeps returns the sweeps of the disks in service. The state tells them which buckets were removed.
-	Sweeps(job.State) map[ais.MountpathID]Sweep
+	// Sweeps returns the sweeps of the disks in service. The state tells them which buckets were removed. An erasing
+	// sweep takes any garbage and any tombstone.
+	Sweeps(_ job.State, erasing bool) map[ais.MountpathID]Sweep
 }
 
 // Sweep is what a requested vacuum does on one disk beyond the automatic rules.
@@ -23,6 +25,10 @@ type Sweep interface {
 	Garbage(ctx context.Context, alive func()) ([]job.Garbage, error)
 	// Unpurged returns the bytes of the tombstones that wait for their purge, or 0 if they are too few to matter.
 	Unpurged(ctx context.Context) (int64, error)
+	// Unerased returns an error while an erasing sweep has left garbage that was there when it began.
+	Unerased() error
+	// EndWait keeps files from waiting for a copy of the node, until resume is called. Garbage removes those that do.
+	EndWait() (resume func())
 	// Finish frees preallocated space and compacts the index.
 	Finish(ctx context.Context) error
 }
@@ -37,13 +43,29 @@ const (
 	purgePatience = 4 * time.Minute
 )
 
+// erase is the work of a job that leaves no deleted byte. The sets come first, because the volumes have the keys and
+// metadata of their records.
+func (n Needs) erase(ctx context.Context, env *job.Env, t *job.Task) error {
+	for m := env.State.View().Map(); m.Settled() != m.Version(); m = env.State.View().Map() {
+		if err := t.Wait(ctx, errUnsettled); err != nil {
+			return err
+		}
+	}
+	if err := n.Coder.Compact(ctx, env, t, true); err != nil {
+		return err
+	}
+	return n.sweepDisks(ctx, env, t)
+}
+
+var errUnsettled = errors.New("the cluster map has not settled, so some replicas may have missed deletes")
+
 // sweepDisks is the work of a requested job.
 func (n Needs) sweepDisks(ctx context.Context, env *job.Env, t *job.Task) error {
-	all := n.Sweeper.Sweeps(env.State)
+	all := n.Sweeper.Sweeps(env.State, Erases(t.Job))
 	disks := func() []ais.MountpathID { return slices.Collect(maps.Keys(all)) }
 	return job.EachDisk(ctx, t, disks, func(disk ais.MountpathID) error {
 		err := n.sweep(ctx, env, t, all[disk])
-		if _, serves := n.Sweeper.Sweeps(env.State)[disk]; err == nil || !serves {
+		if _, serves := n.Sweeper.Sweeps(env.State, false)[disk]; err == nil || !serves {
 			return nil
 		}
 		return fmt.Errorf("mountpath %s: %w", disk, err)
@@ -76,9 +98,17 @@ func (n Needs) sweep(ctx context.Context, env *job.Env, t *job.Task, w Sweep) er
 	if err := rounds(); err != nil {
 		return err
 	}
+	for left := w.Unerased(); left != nil; left = w.Unerased() {
+		if err := t.Wait(ctx, left); err != nil {
+			return err
+		}
+		if err := rounds(); err != nil {
+			return err
+		}
+	}
 	// An index that is left as it is for lack of space is compacted later.
 	err := env.WhileUp(ctx, t, nil, w.Finish)
-	if ais.IsKind(err, ais.Exhausted) {
+	if ais.IsKind(err, ais.Exhausted) && !Erases(t.Job) {
 		return nil
 	}
 	return err

@@ -13,10 +13,12 @@ import (
 // pagedSweep lists the garbage of one disk a page at a time.
 type pagedSweep struct{ v *volumes }
 
-func (p pagedSweep) Sweeps(job.State) map[ais.MountpathID]Sweep {
+func (p pagedSweep) Sweeps(job.State, bool) map[ais.MountpathID]Sweep {
 	return map[ais.MountpathID]Sweep{1: p}
 }
 func (pagedSweep) Unpurged(context.Context) (int64, error) { return 0, nil }
+func (pagedSweep) Unerased() error                         { return nil }
+func (pagedSweep) EndWait() func()                         { return func() {} }
 func (pagedSweep) Finish(context.Context) error            { return nil }
 
 func (p pagedSweep) Garbage(context.Context, func()) ([]job.Garbage, error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/xact/ec"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/pack"
@@ -16,6 +17,21 @@ import (
 
 // Name is the name of the kind.
 const Name = "vacuum"
+
+const parameterAll = "all"
+
+// Erases reports whether a job is a vacuum that leaves no deleted byte. It needs every target, even one that is away.
+func Erases(x *control.Xaction) bool { return x.Kind == Name && x.Parameters[parameterAll] != "" }
+
+func check(s job.Start) error {
+	switch {
+	case !Erases(s.Job):
+		return nil
+	case s.Job.Scope.Target != 0:
+		return job.Refuse(ais.Invalid, "%s: all takes no target, because shards and replicas are on other nodes too", Name)
+	}
+	return feature.Require(s.View.Level(), feature.ErasingVacuum, "a vacuum of all deleted bytes")
+}
 
 // Needs is what the kind needs from its node.
 type Needs struct {
@@ -41,9 +57,10 @@ func New(n Needs) job.Kind {
 		Parameters: []job.Parameter{
 			{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"},
 			{Name: job.ParameterMountpath, Says: "the ID of one of its mountpaths; all by default"},
+			{Name: parameterAll, Flag: true, Says: "remove every deleted byte from volumes and shards, and wait for every node"},
 		},
 		Tries: 3, Step: 2 * time.Minute, Batch: 4, Memory: 8 << 20, Kept: 100, Yields: true,
-		Detect: n.detect, Work: n.work,
+		Check: check, Detect: n.detect, Work: n.work,
 	}
 }
 
@@ -83,11 +100,22 @@ func (n Needs) detect(env *job.Env, now time.Time) []job.Candidate {
 
 // work counts volumes as the job's objects. An automatic job also takes up the garbage that appears meanwhile.
 func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
+	if !job.Automatic(t.Job) && n.Sweeper != nil {
+		for disk, w := range n.Sweeper.Sweeps(env.State, false) {
+			if only := t.Job.Scope.Mountpath; only != 0 && only != disk {
+				continue
+			}
+			defer w.EndWait()()
+		}
+	}
+	if Erases(t.Job) {
+		return n.erase(ctx, env, t)
+	}
 	err := n.vacuumDisks(ctx, env, t)
 	if t.Job.Scope.Mountpath != 0 || t.Job.Scope.Volume != 0 || ctx.Err() != nil {
 		return err
 	}
-	return cmp.Or(err, n.Coder.Compact(ctx, env, t))
+	return cmp.Or(err, n.Coder.Compact(ctx, env, t, false))
 }
 
 func (n Needs) vacuumDisks(ctx context.Context, env *job.Env, t *job.Task) error {

@@ -24,7 +24,7 @@ func (v *View) Doubters() (all []Doubter) {
 	return all
 }
 
-// AcceptLoss ends the doubts of a disk. Its slots then go on with what any replica still has.
+// AcceptLoss ends the doubts of a disk, and the report of what its copy lacked. Its slots then go on with what any replica still has.
 func (s *Set) AcceptLoss(id ais.MountpathID) error {
 	s.arranging.Lock()
 	defer s.arranging.Unlock()
@@ -35,6 +35,11 @@ func (s *Set) AcceptLoss(id ais.MountpathID) error {
 	store, err := d.Serving()
 	if err != nil {
 		return ais.Errorf(ais.Precondition, "mountpath %s is not in service; 'ais cluster forget' accepts the loss of a whole disk: %w", d.Path.Dir, err)
+	}
+	if store.Shortfall() != nil {
+		if err := store.AcceptShortfall(); err != nil || store.Doubts().Count() == 0 {
+			return err
+		}
 	}
 	if store.Doubts().Count() == 0 {
 		return ais.Errorf(ais.Precondition, "mountpath %s has no keys in doubt", d.Path.Dir)

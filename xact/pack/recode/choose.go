@@ -46,6 +46,7 @@ type set struct {
 	live, dead int64        // bytes, summed over all stores
 	busyOn     ais.NodeID   // a target that has yet to point rows into it, or 0
 	users      []ais.NodeID // the targets that refer to it
+	tainted    bool         // it has a record that no store points to; only a pass that erases finds that out
 	history
 }
 
@@ -140,7 +141,7 @@ func (r *rules) choose(all []*set) (groups []group) {
 }
 
 func (r *rules) wants(s *set, g goal) bool {
-	return g.must || r.surplus(s) || waste(s, g.copies) > r.threshold(s)
+	return g.must || s.tainted || r.surplus(s) || waste(s, g.copies) > r.threshold(s)
 }
 
 // wantsOnceIdle reports whether a set is to be compacted at the latest when it has not changed for idleAfter.
@@ -170,7 +171,7 @@ func (r *rules) goalOf(s *set) (goal, bool) {
 		g.shape, g.must = own, false
 	}
 	g.widens = own.parity == g.shape.parity && own.data < g.shape.data
-	return g, g.shape != shape{} // without a conversion, each store copies its records out by itself
+	return g, g.shape != shape{} || s.tainted // without a conversion, each store copies its records out by itself
 }
 
 // waste estimates the part of a set that compacting it would free. It errs on the high side if replicas are missing.
@@ -196,6 +197,9 @@ func (r *rules) threshold(s *set) float64 {
 // gains reports whether replacing sets by so many bytes is worth the work. Every compaction that it allows lowers use
 // or the number of sets, so compactions come to an end.
 func (r *rules) gains(sets []*set, bytes int64) bool {
+	if slices.ContainsFunc(sets, func(s *set) bool { return s.tainted }) {
+		return true
+	}
 	if len(sets) > 1 && slices.ContainsFunc(sets, r.surplus) && bytes <= footprintOf(sets)+footprintOf(sets)/16 {
 		return true
 	}

@@ -155,6 +155,16 @@ func (p *pass) compact(ctx context.Context, sets []*set) error {
 	if err := p.free(ctx, empty); err != nil {
 		return err
 	}
+	if p.q.Erase {
+		defer func() { // the automatic rules go on with these sets
+			for _, s := range sets {
+				s.tainted = false
+			}
+		}()
+		if err := p.findTainted(ctx, sets); err != nil {
+			return err
+		}
+	}
 	for _, g := range p.rules.choose(sets) {
 		if err := p.group(ctx, g); err != nil {
 			return err
@@ -163,6 +173,37 @@ func (p *pass) compact(ctx context.Context, sets []*set) error {
 	if i := slices.IndexFunc(sets, func(s *set) bool { return s.busyOn != 0 && s.bucket == convert }); convert != 0 && i >= 0 {
 		p.waits = true
 		p.skipped = cmp.Or(p.skipped, cannotFree("node %s has not indexed all its objects in coded set %s", sets[i].busyOn, sets[i].id))
+	}
+	return nil
+}
+
+// findTainted marks the sets that have deleted records. The stores do not know of those in a shard that they have
+// released, or that were deleted while the set was made, so a set without known ones is read.
+func (p *pass) findTainted(ctx context.Context, sets []*set) error {
+	for _, s := range sets {
+		if s.busyOn != 0 {
+			p.skipped = cmp.Or(p.skipped, cannotFree("node %s has not indexed all its objects in coded set %s", s.busyOn, s.id))
+		}
+		s.tainted = s.dead > 0
+		if s.tainted || s.live == 0 || s.busyOn != 0 {
+			continue
+		}
+		live := &batch{pass: p, listers: map[ais.Slot][]ais.NodeID{}}
+		if _, err := live.list(ctx, s); err != nil {
+			return err
+		}
+		stored := 0
+		for i := range shapeOf(s.id).data {
+			err := volume.WalkShard(p.c.Shards(ctx), s.id.Volume(i), s.size, func(ais.Slot, ais.Stamp) bool {
+				stored++
+				return true
+			})
+			if err != nil {
+				return err
+			}
+		}
+		s.tainted = stored > len(live.records)
+		p.q.Done(0, 0)
 	}
 	return nil
 }

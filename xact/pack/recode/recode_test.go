@@ -1,9 +1,11 @@
 package recode
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -383,4 +385,45 @@ func TestInterimSetsWaitUntilTheClusterIsLargeEnough(t *testing.T) {
 			t.Errorf("got the sets %v after %d checks, want %v after one: %v", r.Led(), checks, before, p.skipped)
 		}
 	})
+}
+
+func TestErasingReplacesExactlyTheSetsWithDeletedRecords(t *testing.T) {
+	erase := pack.CompactRequest{Thorough: true, Erase: true}
+	for name, deleted := range map[string]func(r *rig) func(int) bool{
+		"one object": func(*rig) func(int) bool { return func(i int) bool { return i == 0 } },
+		"all objects of a shard, which the stores then release": func(r *rig) func(int) bool {
+			first := r.sets[r.Led()[0]][0]
+			return func(i int) bool { return bytes.Contains(first, r.objects[fmt.Sprint(i)]) }
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, 2, func(t *testing.T, r *rig) {
+				before := r.Led()
+				if r.must(r.compact(erase)); !slices.Equal(r.Led(), before) {
+					t.Fatalf("sets without deleted records were replaced: %v, then %v", before, r.Led())
+				}
+				contents := maps.Clone(r.objects)
+				r.delete(deleted(r))
+				for _, x := range r.targets {
+					for _, g := range x.store.Garbage() {
+						r.must(x.store.Vacuum(t.Context(), g.Volume, func(int64) {}))
+					}
+				}
+				r.must(r.compact(erase))
+				r.check("after erasing")
+				for key, content := range contents {
+					found := false
+					for _, bodies := range r.sets {
+						found = found || slices.ContainsFunc(bodies, func(body []byte) bool { return bytes.Contains(body, content) })
+					}
+					if found != (r.objects[key] != nil) {
+						t.Errorf("object %s is in a shard: %v", key, found)
+					}
+				}
+				if kept := slices.DeleteFunc(r.Led(), func(set ais.SetID) bool { return !slices.Contains(before, set) }); len(kept) != 1 {
+					t.Errorf("%d of the two sets have stayed, want one", len(kept))
+				}
+			})
+		})
+	}
 }

@@ -1,0 +1,336 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/plural"
+	"github.com/ais/ais/mountpath/volume/format"
+)
+
+// The files of a *live copy* were read at different times while the store ran. Thanks to the wait (waiting.go) it has all
+// that was live when it began, and any part of what came later. Recovery makes one state of that:
+//
+//   - The index is rebuilt, because it may be torn, older or newer.
+//   - Volumes that were emptied before the horizon are removed: the tombstones of their records may be gone.
+//   - A volume that is newer than the listing, or has a stub that explains its removal, is not missing.
+//   - A coded set with too few shards gives way to any other location, also to a shard that was released meanwhile.
+//   - An object that was written or deleted meanwhile may lack bytes. It is dropped, and such an upload is aborted.
+//
+// Whatever else a copy lacks is lost. The store reports that until an operator accepts it, and serves the rest.
+
+// lackingName is the file that says what a copy has lost.
+const lackingName = "lacking"
+
+// copyState is what recovery knows of a store that is a copy. It changes only while the store opens, except for
+// unfinished and incomplete, which are the keeper's, and lacking.
+type copyState struct {
+	unfinished bool // it is a copy, and a start would still have to treat it as one
+	live       bool
+	inventory  inventory
+	horizon    ais.LSN
+	absent     map[ais.SetID]bool // for the sets that location lists name
+	incomplete []Item
+	lacking    atomic.Pointer[Shortfall]
+}
+
+// Shortfall is what a copy should have had.
+type Shortfall struct {
+	Volumes []ais.VolumeID `json:"volumes"` // missing or too short
+	Objects int64          `json:"objects"` // whose coded sets are missing
+}
+
+// Describe returns a phrase for people, or "" for nil.
+func (l *Shortfall) Describe() string {
+	const named = 3
+	switch {
+	case l == nil:
+		return ""
+	case l.Objects > 0:
+		return "the shards of " + plural.Of(l.Objects, "object")
+	case len(l.Volumes) == 0:
+		return "some data"
+	}
+	var names []string
+	for _, id := range l.Volumes[:min(named, len(l.Volumes))] {
+		names = append(names, volumeFileName(id))
+	}
+	if len(l.Volumes) > named {
+		names = append(names, "...")
+	}
+	return fmt.Sprintf("all or the end of %s (%s)", plural.Of(len(l.Volumes), "volume"), strings.Join(names, ", "))
+}
+
+// Shortfall returns nil unless the store was restored from a copy that lacked data, and that is not accepted yet.
+func (s *Store) Shortfall() *Shortfall { return s.copied.lacking.Load() }
+
+// AcceptShortfall durably ends the report.
+func (s *Store) AcceptShortfall() error {
+	_, err := unlessAbandoned(s, func() (struct{}, error) {
+		return struct{}{}, errors.Join(s.removeFile(s.lackingFile()), s.opt.FS.SyncDir(s.opt.Dir))
+	})
+	if err != nil {
+		return ais.Errorf(ais.Unavailable, "remove %s: %w", s.lackingFile(), err)
+	}
+	s.copied.lacking.Store(nil)
+	return nil
+}
+
+func (s *Store) lackingFile() string { return path.Join(s.opt.Dir, lackingName) }
+
+// recognizeCopy follows loadFiles.
+func (s *Store) recognizeCopy() (err error) {
+	c := &s.copied
+	if text, err := s.opt.FS.ReadFile(s.lackingFile()); !errors.Is(err, fs.ErrNotExist) {
+		lacking := &Shortfall{}
+		decodeChecked(text, lacking) // without the details it is still reported
+		c.lacking.Store(lacking)
+	}
+	if c.unfinished, err = s.isCopy(); err != nil || !c.unfinished {
+		return err
+	}
+	if err := s.loadAllFiles(); err != nil {
+		return err
+	}
+	c.inventory = s.readInventory()
+	c.live = !c.inventory.Stopped
+	for id := range s.cold.remains.stubs {
+		_, named := c.inventory.Sizes[id]
+		c.live = c.live || named // the store was started again during the copy
+	}
+	return nil
+}
+
+// newestListed returns the highest id among the files of volumes and stubs.
+func (s *Store) newestListed() (newest ais.VolumeID) {
+	for _, f := range s.fileList() {
+		if !f.missing.Load() {
+			newest = max(newest, f.id)
+		}
+	}
+	for id := range s.cold.remains.stubs {
+		newest = max(newest, id)
+	}
+	return newest
+}
+
+// indexIsLater reports whether a missing volume shows that the index of a copy was read after the store had started again.
+func (s *Store) indexIsLater(missing ais.VolumeID) bool {
+	_, named := s.copied.inventory.Sizes[missing]
+	return s.copied.unfinished && !named && missing > s.newestListed()
+}
+
+// prepareLiveCopy precedes its rebuild.
+func (s *Store) prepareLiveCopy() error {
+	s.opt.Logger.Info("this mountpath was copied while its node was running, so its index is rebuilt", "mountpath", s.opt.Mountpath)
+	c := &s.copied
+	c.horizon = s.cold.remains.horizon()
+	c.absent = map[ais.SetID]bool{}
+	for _, f := range s.fileList() {
+		e, emptied := s.cold.remains.waits[f.id]
+		if !emptied || e.lsn > c.horizon {
+			continue
+		}
+		s.dropFile(f)
+		if err := errors.Join(f.data.Close(), s.removeFile(f.path)); err != nil {
+			return fmt.Errorf("volume %s: remove: %w", f.id, err)
+		}
+	}
+	return s.opt.FS.SyncDir(s.volumesDir())
+}
+
+// lostInCopy returns the volumes that a copy must have, and has not. listed are those that the newest list names and
+// no notice excuses.
+func (s *Store) lostInCopy(listed []ais.VolumeID) []ais.VolumeID {
+	r := &s.cold.remains
+	newest := s.newestListed()
+	if s.copied.live {
+		outdated := r.mayHaveHadList(s.facts.List().Volumes)
+		listed = slices.DeleteFunc(listed, func(id ais.VolumeID) bool { return outdated || id > newest })
+	}
+	all := slices.Concat(listed, slices.Collect(maps.Keys(s.copied.inventory.Sizes)), slices.Collect(maps.Keys(r.stubs)))
+	slices.Sort(all)
+	return slices.DeleteFunc(slices.Compact(all), func(id ais.VolumeID) bool {
+		stub, hasStub := r.stubs[id]
+		wait, hasWait := r.waits[id]
+		return s.file(id) != nil || hasStub && stub.lsn == 0 || hasWait && wait.lsn <= r.horizon()
+	})
+}
+
+// mayHaveHadList reports whether a volume that has gone without a wait may have had a newer list than one.
+func (r *remains) mayHaveHadList(list []ais.VolumeID) bool {
+	for id, stub := range r.stubs {
+		if stub.lsn == 0 && len(list) > 0 && id > list[len(list)-1] {
+			return true
+		}
+	}
+	return false
+}
+
+// lookForSet reports whether a live copy has enough shards of the set of a data shard, and remembers that.
+func (s *Store) lookForSet(shard ais.VolumeID) bool {
+	set, _ := shard.Shard()
+	if _, known := s.copied.absent[set]; !known {
+		s.copied.absent[set] = s.opt.HasSet != nil && !s.opt.HasSet(set)
+	}
+	return !s.copied.absent[set]
+}
+
+// inAbsentSet reports whether a place is in a coded set that a live copy lacks.
+func (s *Store) inAbsentSet(p place) bool {
+	set, _ := p.Volume.Shard()
+	return p.Volume.Coded() && s.copied.absent[set]
+}
+
+// takeLateNotices takes the notices of the shards that may have been released during a live copy out of the system
+// records. They are to be applied after the lists. Vacuum then copies out what only such a shard has: see resumeRelease.
+func (r *replayer) takeLateNotices() (late []found) {
+	s := r.s
+	r.systems = slices.DeleteFunc(r.systems, func(x found) bool {
+		if !s.copied.live || x.rec.LSN <= s.copied.horizon {
+			return false
+		}
+		y, err := format.DecodeSystem(x.payload)
+		if err != nil || y.Kind != format.SystemVolumeGone || !y.Volume.Coded() || s.opt.HasSet == nil || !s.lookForSet(y.Volume) {
+			return false
+		}
+		late = append(late, x)
+		return true
+	})
+	return late
+}
+
+// judgeCopy ends the recovery of a copy. It finds what is lost, and what is merely incomplete.
+func (s *Store) judgeCopy() error {
+	c := &s.copied
+	if !c.unfinished {
+		return nil
+	}
+	var lacking Shortfall
+	for _, f := range s.fileList() {
+		size := c.inventory.Sizes[f.id]
+		short := !f.missing.Load() && f.size < size
+		if short && !f.cut.Load() {
+			s.event(cutShort(f.id, f.size, size))
+		}
+		if short || f.missing.Load() {
+			lacking.Volumes = append(lacking.Volumes, f.id)
+		}
+	}
+	if c.live && len(lacking.Volumes) == 0 { // otherwise reads and inspections name each object that lacks bytes
+		var err error
+		if lacking.Objects, err = s.findIncomplete(); err != nil {
+			return err
+		}
+	}
+	if len(lacking.Volumes) == 0 && lacking.Objects == 0 {
+		return nil
+	}
+	s.opt.Logger.Error("this copy of a mountpath lacks data", "mountpath", s.opt.Mountpath, "volumes", lacking.Volumes, "coded_objects", lacking.Objects)
+	c.lacking.Store(&lacking)
+	return s.writeFile(s.lackingFile(), encodeChecked(lacking))
+}
+
+// findIncomplete lists the items whose bytes the copy cannot be expected to have, and counts the others that lack some.
+// Shards tell nothing of when they were listed, so an object in a missing set is judged by its age.
+func (s *Store) findIncomplete() (lost int64, err error) {
+	type dated struct {
+		item Item
+		unix int64
+	}
+	var coded []dated
+	var newest int64
+	err = s.forRange([]byte{spaceLog}, []byte{spaceLog + 1}, func(_, v []byte) error {
+		l, ok, err := s.loggedAt(s.db, v)
+		if err != nil || !ok {
+			return err
+		}
+		newest = max(newest, l.row.ModifiedUnix)
+		lacksExtent, lacksSet, err := s.missingBytesOf(&l)
+		switch {
+		case lacksExtent || lacksSet && l.kind == logPart:
+			s.copied.incomplete = append(s.copied.incomplete, l.item())
+		case lacksSet:
+			coded = append(coded, dated{l.item(), l.row.ModifiedUnix})
+		}
+		return err
+	})
+	for _, x := range coded {
+		if newest-x.unix > CopyTime.Milliseconds() {
+			lost++
+		} else {
+			s.copied.incomplete = append(s.copied.incomplete, x.item)
+		}
+	}
+	return lost, err
+}
+
+// missingBytesOf says whether the index lacks an extent of a row, and whether any of its bytes are in an absent set.
+func (s *Store) missingBytesOf(l *logged) (lacksExtent, lacksSet bool, err error) {
+	var writes []writeOf
+	switch {
+	case l.kind == logUpload || l.kind == logClosed:
+	case l.kind == logPart:
+		writes = []writeOf{{l.part.Write, extentsOf(l.part.Size)}}
+	case l.row.Kind == rowCommit:
+		writes, _ = s.writesOf(&l.row) // a list that cannot be read is damage
+	default:
+		lacksSet = s.inAbsentSet(l.row.Place)
+	}
+	for _, w := range writes {
+		for sequence := range w.Extents {
+			x, ok, err := s.extentAt(s.db, w.ID, sequence)
+			if err != nil || !ok {
+				return err == nil, false, err
+			}
+			lacksSet = lacksSet || s.inAbsentSet(x.Place)
+		}
+	}
+	return false, lacksSet, nil
+}
+
+// finishCopy makes the store an original: it writes what keeps a later recovery from finding the same gaps.
+func (s *Store) finishCopy() error {
+	c := &s.copied
+	if !c.unfinished {
+		return nil
+	}
+	for i := range c.incomplete {
+		if err := s.dropIncomplete(s.stopping, &c.incomplete[i]); err != nil {
+			return err
+		}
+	}
+	if c.live {
+		if err := s.writeVolumeList(); err != nil {
+			return err
+		}
+	}
+	c.incomplete = nil
+	c.unfinished = false
+	return s.renewOrigin(false)
+}
+
+func (s *Store) dropIncomplete(ctx context.Context, it *Item) error {
+	s.opt.Logger.Warn("dropping an object or upload that changed while it was copied", "mountpath", s.opt.Mountpath, "bucket", it.Bucket, "key", it.Name)
+	if it.Kind != ItemPart {
+		return s.DropVersion(ctx, *it, nil)
+	}
+	t, err := s.Begin(ctx, it.Bucket, it.Name)
+	if err != nil {
+		return err
+	}
+	defer t.End()
+	u, ok, err := s.uploadAt(s.db, it.Upload)
+	if err != nil || !ok || u.State == uploadCompleted || u.State == uploadAborted {
+		return s.readError(err)
+	}
+	return s.closeUpload(t, it.Upload, nil)
+}
