@@ -166,6 +166,7 @@ func (s *Store) lostInCopy(listed []ais.VolumeID) []ais.VolumeID {
 }
 
 // mayHaveHadList reports whether a volume that has gone without a wait may have had a newer list than one.
+// Only a small volume does not wait for the sake of a list, and no list in an earlier small volume names it.
 func (r *remains) mayHaveHadList(list []ais.VolumeID) bool {
 	for id, stub := range r.stubs {
 		if stub.lsn == 0 && len(list) > 0 && id > list[len(list)-1] {
