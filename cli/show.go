@@ -87,7 +87,7 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 		printLabelled(s.Stdout, "pool", describePool(g, pool))
 	}
 	if bytes := waitingBytes(cluster); bytes > 0 {
-		printLabelled(s.Stdout, "waiting", g.units.size(bytes)+" of emptied files stay up to 12 hours, for a backup that may be running")
+		printLabelled(s.Stdout, "waiting", g.units.size(bytes)+" of emptied files stay for a backup that may be running (vacuum.copy_time)")
 	}
 	_, width := t.columnWidths()
 	if n := cluster.Nodes; width > pageWidth && !slices.ContainsFunc(n, func(other api.Node) bool { return other.Version != n[0].Version }) {

@@ -29,9 +29,11 @@ from the node's list.`),
 		mountpathVerb(s, g, api.DisableMountpath, "Drain a disk and take it out of service", `Move all data to other disks, and then take the disk out of service until it is enabled again.`),
 		mountpathVerb(s, g, api.EnableMountpath, "Return a disabled or lost disk to service", `Return a disk to service after it was disabled, or was lost and works again. If it is now mounted at another
 path, give that path with --at.`),
-		mountpathVerb(s, g, api.AcceptMountpathLoss, "Serve the keys again that damage to a disk has put in doubt", `Accept that damage to a disk has destroyed some writes and deletes. This is needed if a crash or an index
+		mountpathVerb(s, g, api.AcceptMountpathLoss, "Accept the loss from damage to a disk, or from an incomplete backup", `Accept that damage to a disk has destroyed some writes and deletes. This is needed if a crash or an index
 rebuild meets the damage, and no other replica has the data. Until then, keys that may be affected return an
-error. Afterwards such a key may have an older value, be missing, or be back although it was deleted.`))
+error. Afterwards such a key may have an older value, be missing, or be back although it was deleted.
+
+It also ends the warning about a disk that was restored from an incomplete copy.`))
 	m.AddCommand(newMountpathReplace(s, g), newMountpathPool(s, g))
 	c.AddCommand(m)
 	return c

@@ -149,10 +149,11 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 
 		control.UpgradeFinalizeAfter: {test: "cmap/upgrade/upgrade_test.go:TestTheSettingChangesThePeriod"},
 
-		control.VacuumGarbage: when("75%", func() bool { return stores().VacuumGarbage == 0.75 }),
-		control.VacuumMinAge:  when("7m", func() bool { return stores().VacuumMinAge == 7*time.Minute }),
-		control.VolumeSealAt:  when("75%", func() bool { return stores().SealAt == 0.75 }),
-		control.VolumeSize:    when("77MiB", func() bool { return stores().VolumeSize == 77<<20 }),
+		control.VacuumCopyTime: when("3h", func() bool { return stores().CopyWait == 3*time.Hour }),
+		control.VacuumGarbage:  when("75%", func() bool { return stores().VacuumGarbage == 0.75 }),
+		control.VacuumMinAge:   when("7m", func() bool { return stores().VacuumMinAge == 7*time.Minute }),
+		control.VolumeSealAt:   when("75%", func() bool { return stores().SealAt == 0.75 }),
+		control.VolumeSize:     when("77MiB", func() bool { return stores().VolumeSize == 77<<20 }),
 	}
 }
 

@@ -115,7 +115,7 @@ func volumeConfig(c *control.Config) volume.Config {
 	v.VacuumGarbage = float64(c.Get(control.VacuumGarbage).Percent()) / 100
 	v.VacuumAsked = true // by jobs
 	v.VacuumMinAge = c.Get(control.VacuumMinAge).Duration()
-	v.CopyWait = volume.CopyTime
+	v.CopyWait = c.Get(control.VacuumCopyTime).Duration()
 	v.VerifyGet = c.Get(control.ChecksumVerifyGet).Bool()
 	// The reserve is at most what client writes must leave free: 90 % is a tenth. The divisor is rounded up.
 	rest := int64(100 - c.Get(control.MountpathOutOfSpace).Percent())

@@ -143,7 +143,8 @@ func (w *world) found() {
 	w.wait(200 * time.Millisecond) // the client would wait a second after a refusal
 	w.await("the first node takes the settings", formMax, func() error {
 		return w.admin.configure("cluster.lease", "2s", "cluster.out_after", fmt.Sprint(w.shape.outAfter, "s"), "mountpath.probe", "1s", "feed.retention", "2400h",
-			"ec.idle", "5s", "ec.set_size", "1MiB", "ec.arrival_size", "192KiB")
+			"ec.idle", "5s", "ec.set_size", "1MiB", "ec.arrival_size", "192KiB",
+			"vacuum.copy_time", "0s") // the checkers take every file on a disk for one that its node uses
 	})
 	for range w.shape.nodes - 1 {
 		w.addServer(w.shape.disks).start()

@@ -91,6 +91,7 @@ const (
 	S3VaultKey              Name = "s3.vault_key"
 	S3WebsiteDomain         Name = "s3.website_domain"
 	UpgradeFinalizeAfter    Name = "upgrade.finalize_after"
+	VacuumCopyTime          Name = "vacuum.copy_time"
 	VacuumGarbage           Name = "vacuum.garbage"
 	VacuumMinAge            Name = "vacuum.min_age"
 	VolumeSealAt            Name = "volume.seal_at"
@@ -280,6 +281,8 @@ var settings = [...]Setting{
 		Help: "Space-separated domains for static website hosting (BUCKET.s3-website.example.com); empty turns it off."},
 	{Name: UpgradeFinalizeAfter, Type: TypeDuration, Default: "168h", Scope: ScopeCluster, max: "87600h",
 		Help: "How long nodes can go back to the previous release after the last one is upgraded; 0 means until 'ais cluster finalize'."},
+	{Name: VacuumCopyTime, Type: TypeDuration, Default: "12h", Scope: ScopeNode, max: "720h",
+		Help: "How long a file-by-file backup of a cluster of one node may take. Files that vacuum or erasure coding has emptied keep their space that long; 0 frees it at once."},
 	{Name: VacuumGarbage, Type: TypePercent, Default: "30%", Scope: ScopeNode, min: "1%", max: "100%",
 		Help: "Share of deleted data at which a volume is vacuumed (compacted). The threshold drops as free space runs low, and is at most 10% for a requested vacuum."},
 	{Name: VacuumMinAge, Type: TypeDuration, Default: "0s", Scope: ScopeNode, max: "8760h",

@@ -153,7 +153,7 @@ func (s *Store) lostInCopy(listed []ais.VolumeID) []ais.VolumeID {
 	r := &s.cold.remains
 	newest := s.newestListed()
 	if s.copied.live {
-		outdated := r.mayHaveHadList(s.facts.List().Volumes)
+		outdated := !s.listIsCurrent(newest)
 		listed = slices.DeleteFunc(listed, func(id ais.VolumeID) bool { return outdated || id > newest })
 	}
 	all := slices.Concat(listed, slices.Collect(maps.Keys(s.copied.inventory.Sizes)), slices.Collect(maps.Keys(r.stubs)))
@@ -165,15 +165,18 @@ func (s *Store) lostInCopy(listed []ais.VolumeID) []ais.VolumeID {
 	})
 }
 
-// mayHaveHadList reports whether a volume that has gone without a wait may have had a newer list than one.
-// Only a small volume does not wait for the sake of a list, and no list in an earlier small volume names it.
-func (r *remains) mayHaveHadList(list []ais.VolumeID) bool {
-	for id, stub := range r.stubs {
-		if stub.lsn == 0 && len(list) > 0 && id > list[len(list)-1] {
-			return true
+// listIsCurrent reports whether the newest list of volumes in a live copy is no older than the copy. Otherwise a later
+// one may have been in a volume that went without a wait, and this one may name volumes whose stubs have expired.
+func (s *Store) listIsCurrent(newest ais.VolumeID) bool {
+	if slices.ContainsFunc(s.facts.List().Volumes, func(id ais.VolumeID) bool { return id > newest }) {
+		return true
+	}
+	for _, stub := range s.cold.remains.stubs {
+		if stub.lsn == 0 {
+			return false
 		}
 	}
-	return false
+	return true
 }
 
 // lookForSet reports whether a live copy has enough shards of the set of a data shard, and remembers that.
@@ -265,7 +268,7 @@ func (s *Store) findIncomplete() (lost int64, err error) {
 		return err
 	})
 	for _, x := range coded {
-		if newest-x.unix > CopyTime.Milliseconds() {
+		if newest-x.unix > s.config.Load().CopyWait.Milliseconds() {
 			lost++
 		} else {
 			s.copied.incomplete = append(s.copied.incomplete, x.item)

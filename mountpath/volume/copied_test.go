@@ -10,12 +10,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
 )
 
 const (
+	copyTime  = 12 * time.Hour
 	storeDir  = "/mp/.ais"
 	volumeDir = storeDir + "/volumes"
 )
@@ -183,6 +185,9 @@ func (c *script) churn(h history) {
 // wantOneOf checks every key against its history. Only one that has changed may be absent without reason.
 func (c *script) wantOneOf(h history, when string) {
 	c.t.Helper()
+	if len(c.damage) > 0 || c.s.Shortfall() != nil || c.s.Doubts().Count() > 0 {
+		c.t.Fatalf("%s: a complete copy reports %+v, %+v and %d slots in doubt", when, c.damage, c.s.Shortfall(), c.s.Doubts().Count())
+	}
 	for name, values := range h {
 		got, err := readObject(c.s, plainBucket, name, nil)
 		if err != nil && !ais.IsKind(err, ais.NotFound) {
@@ -192,9 +197,6 @@ func (c *script) wantOneOf(h history, when string) {
 		if !known && (got != nil || len(values) == 1) {
 			c.t.Fatalf("%s: %s has %d bytes, which is none of the %d values that it had during the copy", when, name, len(got), len(values))
 		}
-	}
-	if len(c.damage) > 0 || c.s.Shortfall() != nil || c.s.Doubts().Count() > 0 {
-		c.t.Fatalf("%s: a complete copy reports %+v, %+v and %d slots in doubt", when, c.damage, c.s.Shortfall(), c.s.Doubts().Count())
 	}
 	c.must(c.s.checkAccount())
 }
@@ -212,12 +214,12 @@ func TestCopiesOfARunningStoreHaveAllThatDidNotChange(t *testing.T) {
 				for range 30 {
 					c.churn(h)
 				}
-				c.pass(c.rng.Int64N(CopyTime.Milliseconds())) // so that earlier waits end during the copy
+				c.pass(c.rng.Int64N(copyTime.Milliseconds())) // so that earlier waits end during the copy
 				for name := range h {
 					h[name] = [][]byte{h.current(name)}
 				}
 				k := c.beginCopy()
-				for left := CopyTime.Milliseconds() - 1; len(k.todo) > 0; {
+				for left := copyTime.Milliseconds() - 1; len(k.todo) > 0; {
 					k.take(c.rng.IntN(len(k.todo)))
 					if left > 60_000 && c.rng.IntN(3) > 0 {
 						pause := c.rng.Int64N(left-60_000) / 8
@@ -271,7 +273,7 @@ func TestAnEmptiedVolumeWaitsTwelveHoursAcrossRestarts(t *testing.T) {
 	c := halfDead(t)
 	c.vacuumDirty(always)
 	waiting, files := c.s.Stats().Waiting, c.fullVolumes()
-	c.pass(CopyTime.Milliseconds() - 1)
+	c.pass(copyTime.Milliseconds() - 1)
 	c.again(false, false)
 	c.pass(0)
 	if got := c.s.Stats().Waiting; got != waiting || got < 600_000 || c.fullVolumes() < files {
@@ -346,7 +348,7 @@ func TestTheEndOfAWaitWakesNoDisk(t *testing.T) {
 	c.must(c.s.SetConfig(config))
 	c.vacuumDirty(always)
 	c.pass(0)
-	c.pass(CopyTime.Milliseconds())
+	c.pass(copyTime.Milliseconds())
 	if c.s.Stats().Waiting == 0 {
 		t.Fatal("an idle disk was written to")
 	}
@@ -379,7 +381,7 @@ func TestACopyThatLacksOlderDataSaysSo(t *testing.T) {
 		"the copy takes too long": func(c *script, _ string) *fileCopy {
 			k := c.beginCopy().list()
 			c.vacuumDirty(always)
-			c.pass(CopyTime.Milliseconds())
+			c.pass(copyTime.Milliseconds())
 			return k.finish()
 		},
 	} {

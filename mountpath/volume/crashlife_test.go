@@ -72,7 +72,7 @@ func (l *life) options(rebuild bool) Options {
 	c := testConfig()
 	c.VolumeSize = 1 << 20
 	c.StageBuffers = 1
-	c.CopyWait = CopyTime
+	c.CopyWait = copyTime
 	var fsys disk.FS = l.mem
 	if l.traffic != nil {
 		fsys = disk.Watch(l.mem, l.traffic)

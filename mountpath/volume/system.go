@@ -71,7 +71,7 @@ func (b *batch) applySystem(r *format.Record, payload []byte, p place) error {
 		if r.LSN < old.LSN || r.LSN == old.LSN && !b.givesWay(old.Place, p) {
 			return nil
 		}
-		if f := b.s.file(old.Place.Volume); y.Kind != format.SystemVolumeList || f != nil && f.class != format.ClassSmall { // see mayHaveHadList
+		if y.Kind != format.SystemVolumeList { // see listIsCurrent
 			b.s.keepForCopies(old.Place)
 		}
 		b.unlive(old.Place, false)

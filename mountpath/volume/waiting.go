@@ -9,7 +9,6 @@ import (
 	"path"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath/volume/format"
@@ -157,7 +156,7 @@ func (s *Store) resumeWaits() error {
 		row, _ := f.known()
 		e, emptied := s.cold.remains.waits[f.id]
 		delete(s.cold.remains.waits, f.id)
-		f.wait.purged.Store(f.class != format.ClassLarge)
+		f.wait.purged.Store(row.VacuumTo > 0)
 		if f.class != format.ClassLarge || coded || emptied || row.VacuumTo > 0 {
 			s.keepForCopies(place{Volume: f.id})
 		}
@@ -291,6 +290,3 @@ func (s *Store) removeDue(ctx context.Context) error {
 	}
 	return s.order(&vacuumOrder{ctx: ctx, done: make(chan error, 1)}, func(int64) {})
 }
-
-// CopyTime is the longest that a copy of a running node may take.
-const CopyTime = 12 * time.Hour

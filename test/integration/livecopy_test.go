@@ -115,7 +115,7 @@ func copyAndRestore(t *testing.T, disks, first, copies int) {
 	}
 	n := startNodeIn(t, source, args...)
 	w := &churned{t: t, c: newRaw(n), rng: rand.New(rand.NewPCG(1, uint64(disks))), values: map[string][][]byte{}}
-	wantCLI(t, n, "", "config", "cluster", "volume.size=2MiB")
+	wantCLI(t, n, "", "config", "cluster", "volume.size=16MiB")
 	for bucket, policy := range map[string]string{"single": "copies=1", "mirrored": "copies=2", "coded": "ec=2+1"} {
 		if disks > 1 || bucket == "single" {
 			wantCLI(t, n, "", "bucket", "create", bucket, "--policy", policy)
