@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/restwire"
 )
 
 // explain is the line that the user reads: what went wrong, and where it is known, what to do.
@@ -25,6 +26,8 @@ func explain(err error, g *globals) string {
 		return message + ": another program listens there; choose another --listen (ais node), --address or --console-address (ais server), or --port (ais dev)"
 	case ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == ais.NounBucket:
 		return strings.TrimSuffix(message, "\n") + "; 'ais bucket ls' lists the buckets"
+	case ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == restwire.NounRoute:
+		return "the node runs an older release, which lacks this command: upgrade the cluster (" + message + ")"
 	case isAccessDenied(err):
 		return message + ": no policy allows this request; " + policyHint
 	case errors.Is(err, os.ErrPermission):

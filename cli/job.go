@@ -109,9 +109,7 @@ func printJobs(s Surroundings, g *globals, jobs []api.Xaction) error {
 	for i := range jobs {
 		noteSilent(s, &jobs[i])
 		noteWaits(s, &jobs[i])
-		if x := &jobs[i]; goesByBytes(x) && !ended(x) {
-			notice(s.Stderr, "%s: %s", x.ID, bytesLeft(g, x))
-		}
+		noteProgress(s, g, &jobs[i])
 		if x := &jobs[i]; len(jobs) == 1 {
 			noteJob(s, g, x)
 		}
@@ -135,17 +133,28 @@ func noteWaits(s Surroundings, x *api.Xaction) {
 	}
 }
 
+// noteProgress gives the total and the estimate of an unfinished job.
+func noteProgress(s Surroundings, g *globals, x *api.Xaction) {
+	until := ""
+	if x.EstimatedEnd != nil {
+		until = ", until " + shortMoment(x.EstimatedEnd) + " at this rate"
+	}
+	switch {
+	case ended(x):
+	case goesByBytes(x):
+		notice(s.Stderr, "%s: %s", x.ID, bytesLeft(g, x))
+	case x.ObjectsTotal > 0:
+		notice(s.Stderr, "%s: %d%% of %s, %d per second, %s per second%s", x.ID, x.Percent, plural.Of(x.ObjectsTotal, "object"),
+			x.ObjectsPerSecond, g.units.size(x.BytesPerSecond), until)
+	case until != "":
+		notice(s.Stderr, "%s: %d%%%s", x.ID, x.Percent, until)
+	}
+}
+
 // noteJob says what has no column.
 func noteJob(s Surroundings, g *globals, x *api.Xaction) {
 	if x.ObjectsTotal == 0 && x.BytesTotal == 0 && x.Objects > 0 && x.Node != "" && !ended(x) {
 		notice(s.Stderr, "%s, %d per second, %s per second", plural.Of(x.Objects, "object"), x.ObjectsPerSecond, g.units.size(x.BytesPerSecond))
-	}
-	if x.ObjectsTotal > 0 && !ended(x) {
-		until := ""
-		if x.EstimatedEnd != nil {
-			until = ", until " + shortMoment(x.EstimatedEnd) + " at this rate"
-		}
-		notice(s.Stderr, "%d%% of %s, %d per second, %s per second%s", x.Percent, plural.Of(x.ObjectsTotal, "object"), x.ObjectsPerSecond, g.units.size(x.BytesPerSecond), until)
 	}
 	if x.Tries > 0 {
 		notice(s.Stderr, "%s without progress; last error: %s", plural.Of(x.Tries, "run"), printable(x.Why))

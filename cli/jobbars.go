@@ -32,8 +32,8 @@ func (b *jobBars) show(s Surroundings, g *globals, x *api.Xaction) {
 		b.latest = map[string]*atomic.Pointer[api.Xaction]{}
 		b.received = map[string]*atomic.Int64{}
 	}
-	if x.Node != "" { // one runner does it
-		b.showRunner(g, *x)
+	if x.Node != "" || x.ObjectsTotal+x.BytesTotal > 0 {
+		b.showWhole(g, *x)
 	}
 	for _, p := range x.Parts {
 		if p.SlotsTotal == 0 {
@@ -54,7 +54,7 @@ func (b *jobBars) show(s Surroundings, g *globals, x *api.Xaction) {
 	}
 }
 
-func (b *jobBars) showRunner(g *globals, x api.Xaction) {
+func (b *jobBars) showWhole(g *globals, x api.Xaction) {
 	bar := b.bars[x.ID]
 	if bar == nil {
 		latest := new(atomic.Pointer[api.Xaction])

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 )
 
@@ -256,5 +257,26 @@ func TestStopCompletesOnlyUnfinishedJobs(t *testing.T) {
 		if _, got, _ := c.run("", "__complete", command, ""); got != want {
 			t.Errorf("%s: got %q, want %q", command, got, want)
 		}
+	}
+}
+
+func TestEveryUnfinishedJobShowsItsEstimate(t *testing.T) {
+	x := moving()
+	x.Bytes, x.BytesTotal, x.Percent, x.BytesPerSecond, x.EstimatedEnd = 1<<20, 4<<20, 25, 1<<20, x.Started
+	inspection := api.Xaction{ID: "i", Kind: "inspect", State: "running", ObjectsTotal: 8, Percent: 50, EstimatedEnd: x.Started}
+	c := &canned{t: t, replies: map[string]any{"GET /v1/xactions": api.Xactions{Xactions: []api.Xaction{x, inspection}}, "GET /v1/xactions/g1": x}}
+	const left = "g1: 25%, 3MiB of 4MiB left, about 4s at 1MiB/s\n"
+	if _, _, got := c.run("", "show", "rebalance", "g1"); !strings.Contains(got, left) {
+		t.Errorf("got %q, want %q", got, left)
+	}
+	if _, _, got := c.run("", "show", "job"); !strings.Contains(got, left) || !strings.Contains(got, "i: 50% of 8 objects") {
+		t.Errorf("got %q, want the progress of both jobs", got)
+	}
+}
+
+func TestAMissingRouteAdvisesAnUpgrade(t *testing.T) {
+	got := explain(ais.NounErrorf(ais.NotFound, "route", "there is no route GET /v1/buckets/b/sizes"), &globals{})
+	if !strings.Contains(got, "older release") {
+		t.Errorf("got %q, want advice", got)
 	}
 }

@@ -108,6 +108,7 @@ func printRebalances(s Surroundings, g *globals, all []api.Xaction) error {
 	}
 	for i := range all {
 		noteSilent(s, &all[i])
+		noteProgress(s, g, &all[i])
 		if x := &all[i]; x.Waiting != "" {
 			notice(s.Stderr, "%s: %s", x.ID, printable(x.Waiting))
 		}

@@ -118,7 +118,7 @@ func (s *Service) Impact(ctx context.Context, x tolerance.Removal) tolerance.Imp
 func (s *Service) assess(ctx context.Context, x tolerance.Removal, unprobed []ais.NodeID) tolerance.Impact {
 	for try := 1; ; try++ {
 		view := s.State.View()
-		found, current := s.inquire(ctx, view, x, unprobed)
+		found, current := s.inquire(ctx, view, s.limits, x, unprobed)
 		if !current && try < surveyTries && flow.Sleep(ctx, surveyAgain) == nil {
 			continue
 		}
@@ -150,10 +150,10 @@ func specs(view *control.View) (all []tolerance.Spec) {
 }
 
 // inquire asks the targets all that a removal calls for. It returns false if a node has another map.
-func (s *Service) inquire(ctx context.Context, view *control.View, x tolerance.Removal, unprobed []ais.NodeID) (tolerance.Survey, bool) {
+func (s *Service) inquire(ctx context.Context, view *control.View, limits tolerance.Limits, x tolerance.Removal, unprobed []ais.NodeID) (tolerance.Survey, bool) {
 	targets := slices.DeleteFunc(running(view.Map().Targets()), func(id ais.NodeID) bool { return slices.Contains(unprobed, id) })
-	first, current := s.collect(ctx, view, targets, s.limits.First(view.Map()))
-	inquiry := tolerance.Inquiry{Limits: s.limits, Assessor: &s.assessor, Buckets: specs(view), Removal: x, BeginCensus: s.census.begin}
+	first, current := s.collect(ctx, view, targets, limits.First(view.Map()))
+	inquiry := tolerance.Inquiry{Limits: limits, Assessor: &s.assessor, Buckets: specs(view), Removal: x, BeginCensus: s.census.begin}
 	inquiry.Ask = func(q tolerance.Question) tolerance.Survey {
 		found, stillCurrent := s.collect(ctx, view, reporters(first), q)
 		current = current && stillCurrent
@@ -255,6 +255,9 @@ func (s *Service) askSizes(ctx context.Context, targets []ais.NodeID, repair tol
 
 // RepairRate implements restapi.Safety.
 func (s *Service) RepairRate() int64 { return s.progress.rate() }
+
+// RecentImpact implements restapi.Safety.
+func (s *Service) RecentImpact(ctx context.Context) tolerance.Impact { return s.recent(ctx) }
 
 // recent returns the impact of no removal, which may be a few seconds old. Nothing is known if ctx ends first.
 func (s *Service) recent(ctx context.Context) tolerance.Impact {

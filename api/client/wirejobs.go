@@ -97,7 +97,7 @@ type MovePlan struct {
 	Map   MapSummary `json:"map"` // the newest; the plan may be of what would follow it
 	Moves []Move     `json:"moves"`
 	Notes []string   `json:"notes"` // who could not be asked
-	// ShardBytes is the erasure-coded data that leaves decommissioned nodes, in addition to Moves.
+	// ShardBytes is the erasure-coded data that moves, in addition to Moves.
 	ShardBytes int64 `json:"shard_bytes,omitempty"`
 }
 

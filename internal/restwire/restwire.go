@@ -14,6 +14,9 @@ import (
 // XactionsPrefix begins the path of a job.
 const XactionsPrefix = "/v1/xactions/"
 
+// NounRoute marks the error for a route that the node does not have.
+const NounRoute ais.Noun = "route"
+
 // BucketPath returns the path of a bucket.
 func BucketPath(bucket string) string { return "/v1/buckets/" + url.PathEscape(bucket) }
 

@@ -47,12 +47,13 @@ func (h *Handler) status(ctx context.Context, monitors, admin bool) *api.Cluster
 	var out *api.Cluster
 	var primary *PrimaryReport
 	var nodes []surveyed
+	assess := sync.OnceValue(func() tolerance.Impact { return h.impact(ctx, tolerance.Removal{}) })
 	var asking sync.WaitGroup
 	asking.Go(func() {
 		s := h.steadySurvey(ctx, view.Map())
 		primary = s.primary
 		nodes = s.nodes
-		out = s.cluster(ctx, view)
+		out = s.cluster(ctx, view, func() workLeft { return h.workLeft(assess()) })
 		addLinks(out, h.knownLinks(view.Map(), s.primary))
 		h.addFormation(out, view.Map())
 	})
@@ -67,7 +68,7 @@ func (h *Handler) status(ctx context.Context, monitors, admin bool) *api.Cluster
 		asking.Go(func() { overQuota = h.quotaNotes(ctx, view) })
 		asking.Go(func() { archives = archiveNotes(ctx, view, h.config.Archives) })
 	}
-	impact := h.impact(ctx, tolerance.Removal{})
+	impact := assess()
 	asking.Wait()
 	out.Repair = h.showRepair(impact)
 	addPausedWrites(out, view, impact.Paused)
@@ -160,8 +161,8 @@ func (n surveyed) unready() bool {
 }
 
 // cluster puts together what the control state has and what the nodes have said.
-func (s *survey) cluster(ctx context.Context, view *control.View) *api.Cluster {
-	s.summary, s.waiting = s.rebalance(ctx, view, time.Now())
+func (s *survey) cluster(ctx context.Context, view *control.View, left func() workLeft) *api.Cluster {
+	s.summary, s.waiting = s.rebalance(ctx, view, left, time.Now())
 	m := view.Map()
 	out := &api.Cluster{ID: view.Cluster().ID.String(), State: api.StateOK, Term: api.Term{State: api.StateUnknown}, Map: summary(m),
 		Rebalance: s.summary, Nodes: []api.Node{}, Notes: s.notes(view)}

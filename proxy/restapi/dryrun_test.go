@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/target/tolerance"
 )
 
@@ -35,13 +34,4 @@ func TestDryRunOfADiskChangeStatesTheCostAndChangesNothing(t *testing.T) {
 	if len(s.fleet.disks) > 0 {
 		t.Errorf("the node was told %q", s.fleet.disks)
 	}
-}
-
-func TestPlanSaysThatItLeavesOutShards(t *testing.T) {
-	s := startSurveyed(t, "ec=2+1", tolerance.Bucket{Coded: true})
-	s.fleet.propose(t, control.ClusterLevel{Level: control.Level})
-	route, note := "/v1/cluster/nodes/"+nodeB.String()+"/moves", "shards of erasure-coded data move too"
-	s.wantReply(t, "GET", route, "", http.StatusOK, note)
-	s.wantReply(t, "PATCH", "/v1/buckets/photos", `{"policy": "copies=2"}`, http.StatusOK, "")
-	s.wantReply(t, "GET", route, "", http.StatusOK, note) // until the conversion ends
 }

@@ -17,13 +17,12 @@ import (
 
 // Nouns of errors that only this package makes.
 const (
-	nounRoute  ais.Noun = "route"
 	nounMethod ais.Noun = "method"
 	nounRange  ais.Noun = "range"
 )
 
 func noRoute(method, path string) error {
-	return ais.NounErrorf(ais.NotFound, nounRoute, "there is no route %s %s; GET %s lists the routes", method, path, documentPath)
+	return ais.NounErrorf(ais.NotFound, restwire.NounRoute, "there is no route %s %s; GET %s lists the routes", method, path, documentPath)
 }
 
 func wrongMethod(method string) error {

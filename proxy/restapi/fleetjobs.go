@@ -2,6 +2,7 @@ package restapi
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -56,13 +57,22 @@ func (h *Handler) targets() job.Targets {
 
 // addFleet adds the targets' parts to the fleet jobs among all.
 func (h *Handler) addFleet(ctx context.Context, view *control.View, all []*control.Xaction, out []api.Xaction, now time.Time) {
+	left := sync.OnceValue(func() workLeft {
+		if h.config.Safety == nil {
+			return workLeft{}
+		}
+		ctx, cancel := context.WithTimeout(ctx, askMax)
+		defer cancel()
+		return h.workLeft(h.config.Safety.RecentImpact(ctx))
+	})
 	flow.All(flow.Unlimited, all, func(i int, x *control.Xaction) {
 		if trackerOf(x.Kind) == nil {
 			return
 		}
 		s, shown := surveyJob(ctx, view, x, h.targets()), &out[i]
 		shown.Objects, shown.Bytes, shown.Waiting = s.Objects, s.Bytes, s.Waiting
-		shown.Percent, shown.EstimatedEnd = progress(x, s, now)
+		p := progress(x, s, left, now)
+		shown.Percent, shown.BytesTotal, shown.BytesPerSecond, shown.EstimatedEnd = p.percent, p.bytesTotal, p.bytesPerSecond, p.end
 		for _, p := range s.Shares {
 			shown.Parts = append(shown.Parts, showShare(p))
 		}
@@ -83,26 +93,4 @@ func showShare(p job.Share) api.XactionPart {
 	}
 	return api.XactionPart{Node: p.Node.String(), State: state, ObjectsReceived: p.Objects, BytesReceived: p.Bytes, ObjectsSent: p.ObjectsSent,
 		BytesSent: p.BytesSent, Slots: p.Slots, SlotsTotal: p.SlotsTotal, Started: instant(p.Started), Ended: instant(p.Ended), Error: p.Why}
-}
-
-// progress returns the percentage of a fleet job's slots that are done, and when the job ends at its average speed.
-// A job that waits has no such time.
-func progress(x *control.Xaction, s job.Survey, now time.Time) (percent int64, end *time.Time) {
-	slots, total := s.Slots()
-	switch {
-	case x.State == control.XactionCompleted:
-		return 100, nil
-	case total == 0:
-		return 0, nil
-	}
-	percent = min(slots, total) * 100 / total
-	if x.State != control.XactionRunning || s.Waiting != "" || slots <= 0 || slots >= total || x.Started == 0 {
-		return percent, nil
-	}
-	spent := now.Sub(time.UnixMilli(x.Started))
-	if spent <= 0 {
-		return percent, nil
-	}
-	left := time.Duration(float64(spent) * float64(total-slots) / float64(slots))
-	return percent, new(now.Add(left).UTC().Truncate(time.Second))
 }

@@ -8,7 +8,9 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/restapi"
+	"github.com/ais/ais/target/tolerance"
 )
 
 func TestAStoppedRebalanceNeverChanges(t *testing.T) {
@@ -37,5 +39,32 @@ func TestAStoppedRebalanceNeverChanges(t *testing.T) {
 	report(nodeB, restapi.RebalanceStatus{}) // it has restarted
 	if later, err := c.Xaction(ctx, x.ID); err != nil || !reflect.DeepEqual(later, stopped) {
 		t.Errorf("later: got %+v, %v; want %+v", later, err, stopped)
+	}
+}
+
+// Nearly all slots are done, and most of the bytes are not.
+func TestARebalanceAgreesWithTheRepair(t *testing.T) {
+	r := &surveys{state: make(chan *control.Memory, 1), repair: tolerance.Repair{Backfill: 1, Bytes: 6000}}
+	s := startWith(t, r)
+	r.state <- s.state
+	c, ctx, job := s.client(t, rootKey, rootSecret), t.Context(), mustWork[*api.Xaction](t)
+	id := job(c.StartXaction(ctx, api.XactionStart{Kind: "rebalance"})).ID
+	record, _ := s.state.View().Xaction(id)
+	if record.State != control.XactionRunning {
+		s.fleet.propose(t, control.XactionUpdate{ID: id, Revision: record.Revision, State: control.XactionRunning, Time: time.Now().UnixMilli()})
+	}
+	s.fleet.mu.Lock()
+	s.fleet.parts[nodeA] = map[ais.MapVersion]restapi.RebalanceStatus{s.state.View().Map().Version(): {SizeRcv: 2000, SlotsTotal: 100, SlotsDone: 99}}
+	s.fleet.mu.Unlock()
+	before := time.Now().Truncate(time.Second)
+	x, status := job(c.Xaction(ctx, id)), mustWork[*api.Cluster](t)(c.Cluster(ctx))
+	if x.BytesTotal-x.Bytes != status.Repair.Bytes || x.Percent != 25 || x.BytesPerSecond != status.Repair.BytesPerSecond {
+		t.Fatalf("got %+v beside the repair %+v", x, status.Repair)
+	}
+	rest := time.Duration(status.Repair.RemainingSeconds) * time.Second
+	for _, end := range []*time.Time{x.EstimatedEnd, status.Rebalance.EstimatedEnd} {
+		if end == nil || end.Before(before.Add(rest)) || end.After(time.Now().Add(rest)) {
+			t.Errorf("got the end %v, want it in %v", end, rest)
+		}
 	}
 }

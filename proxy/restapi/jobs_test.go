@@ -157,7 +157,7 @@ func TestStartRefused(t *testing.T) {
 
 // TestPlanCounts: a target that leaves gives what it holds to the others.
 func TestPlanCounts(t *testing.T) {
-	s := start(t)
+	s := startSurveyed(t, "copies=1", tolerance.Bucket{})
 	m := s.state.View().Map()
 	s.fleet.holds[nodeB] = &replica.Stated{Map: m.Version(), States: []replica.SlotState{
 		{Slot: 3, Copies: 1, Sum: [2]uint64{1}, Count: 10}, {Slot: 4, Copies: 1, Sum: [2]uint64{2}, Count: 6}}}

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/target/audit"
+	"github.com/ais/ais/target/tolerance"
 )
 
 // plan says what a rebalance to the map next would move, by what the targets hold now.
@@ -27,41 +28,19 @@ func (h *Handler) plan(ctx context.Context, now, next *cmap.Map) *api.MovePlan {
 			out.Notes = append(out.Notes, fmt.Sprintf("node %s does not answer and is counted as empty: %v", t.Node, t.Err))
 		}
 	}
-	view := h.config.State.View()
-	hasShards := func(b *ais.Bucket) bool {
-		history := view.CopyHistories()[b.ID]
-		return view.Policy(b).Data > 0 || history != nil && history.Recode
+	var sizes tolerance.Forecast
+	if h.config.Safety != nil {
+		sizes = h.config.Safety.Forecast(ctx, next)
 	}
-	if slices.ContainsFunc(view.Buckets(), hasShards) {
-		out.ShardBytes = leavingShardBytes(ctx, h.config.Peers, next)
-		if out.ShardBytes == 0 {
-			out.Notes = append(out.Notes, "shards of erasure-coded data move too, and are not counted")
-		} else {
-			out.Notes = append(out.Notes, "some shards may also move between the remaining nodes, and are not counted")
-		}
+	for _, id := range sizes.Unmeasured {
+		out.Notes = append(out.Notes, fmt.Sprintf("node %s has not measured its data yet, so more may move: ask again", id))
 	}
-	for _, m := range audit.Moves(next, told) {
+	out.ShardBytes = sizes.ShardBytes
+	for _, m := range audit.Moves(next, told, sizes.SlotBytes) {
 		out.Moves = append(out.Moves, api.Move{Node: m.Node.String(), SlotsIn: int64(m.SlotsIn), ObjectsIn: m.ObjectsIn, BytesIn: m.BytesIn,
 			SlotsOut: int64(m.SlotsOut), ObjectsOut: m.ObjectsOut, BytesOut: m.BytesOut})
 	}
 	return out
-}
-
-// leavingShardBytes returns the size of the shards on the targets that a map decommissions, or 0 if one does not tell.
-func leavingShardBytes(ctx context.Context, peers Peers, next *cmap.Map) (bytes int64) {
-	ctx, cancel := context.WithTimeout(ctx, askMax)
-	defer cancel()
-	for _, n := range next.Targets() {
-		if n.State != cmap.Decommission {
-			continue
-		}
-		report, err := peers.Node(ctx, n.ID)
-		if err != nil || report.Shards == nil || report.Shards.Shards > 0 && report.Shards.Bytes == 0 {
-			return 0
-		}
-		bytes += report.Shards.Bytes
-	}
-	return bytes
 }
 
 // getMoves says what would move if a node were decommissioned.

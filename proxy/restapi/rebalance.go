@@ -15,7 +15,7 @@ import (
 )
 
 // rebalance is the rebalance that runs, or ran last, in a few words, and what it waits for; nil where the register has none.
-func (s *survey) rebalance(ctx context.Context, view *control.View, now time.Time) (*api.RebalanceSummary, string) {
+func (s *survey) rebalance(ctx context.Context, view *control.View, left func() workLeft, now time.Time) (*api.RebalanceSummary, string) {
 	id, _ := view.Rebalance()
 	x, ok := view.Xaction(id)
 	if !ok {
@@ -24,7 +24,8 @@ func (s *survey) rebalance(ctx context.Context, view *control.View, now time.Tim
 	found := surveyJob(ctx, view, x, job.Targets{Backfills: s.backfills})
 	slots, total := found.Slots()
 	out := &api.RebalanceSummary{ID: id, State: x.State.String(), Lacking: max(total-slots, 0)}
-	out.Percent, out.EstimatedEnd = progress(x, found, now)
+	p := progress(x, found, left, now)
+	out.Percent, out.EstimatedEnd = p.percent, p.end
 	return out, found.Waiting
 }
 

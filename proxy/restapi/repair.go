@@ -23,7 +23,7 @@ func (h *Handler) showRepair(impact tolerance.Impact) *api.Repair {
 		MissingShards: int64(r.Rebuild), BlockedShards: int64(r.Blocked), MovingShards: int64(r.Move), Bytes: r.Bytes, Silent: nodeNames(r.Silent)}
 	if rate := h.config.Safety.RepairRate(); rate > 0 && r.Bytes > 0 {
 		out.BytesPerSecond = rate
-		out.RemainingSeconds = min(r.Bytes/rate+1, int64(estimateMax/time.Second))
+		out.RemainingSeconds = secondsFor(r.Bytes, rate)
 	}
 	return out
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/plural"
@@ -19,6 +20,10 @@ import (
 type Safety interface {
 	// Impact asks all targets. Unless the removal is empty, they probe their disks first.
 	Impact(ctx context.Context, x tolerance.Removal) tolerance.Impact
+	// RecentImpact is the Impact of no removal, and may be a few seconds old. Nothing is known if ctx ends first.
+	RecentImpact(ctx context.Context) tolerance.Impact
+	// Forecast measures what a later map would move.
+	Forecast(ctx context.Context, next *cmap.Map) tolerance.Forecast
 	// RepairRate returns the bytes a second by which the remaining repair has shrunk lately, or 0.
 	RepairRate() int64
 }

@@ -63,6 +63,16 @@ func (s *surveys) Impact(_ context.Context, x tolerance.Removal) tolerance.Impac
 	return impact
 }
 
+func (s *surveys) RecentImpact(ctx context.Context) tolerance.Impact {
+	return s.Impact(ctx, tolerance.Removal{})
+}
+
+// Forecast has half a MiB in the slots 3 and 4.
+func (s *surveys) Forecast(_ context.Context, next *cmap.Map) tolerance.Forecast {
+	slots := []tolerance.SlotSize{{Copies: 1, Slot: 3, Bytes: 1 << 19}, {Copies: 1, Slot: 4, Bytes: 1 << 19}}
+	return tolerance.Survey{Sizes: map[ais.NodeID]*tolerance.Sizes{nodeB: {Slots: slots}}}.Forecast(next)
+}
+
 func (s *surveys) RepairRate() int64 { return 100 }
 
 func (s *surveys) Tolerances(context.Context, ais.NodeID) map[ais.BucketID]tolerance.Bucket {

@@ -263,13 +263,13 @@ func TestCompare(t *testing.T) {
 // TestMoves: what would move is what is lacking, or what the next map deals otherwise.
 func TestMoves(t *testing.T) {
 	f := newFleet(t)
-	for _, m := range Moves(f.m, f.told) {
+	for _, m := range Moves(f.m, f.told, evenSlots) {
 		if m != (Move{Node: m.Node}) {
 			t.Errorf("a settled cluster: got %+v, want nothing to move", m)
 		}
 	}
 	next := must(f.m.SetStates([]cmap.StateChange{{ID: nodeC, State: cmap.Decommission}}))
-	moves := Moves(next, f.told)
+	moves := Moves(next, f.told, evenSlots)
 	held := int64(len(f.at(nodeC).Stated.States))
 	var in, bytes int64
 	for _, m := range moves {
@@ -291,7 +291,7 @@ func TestMoves(t *testing.T) {
 	d, s := f.member(5, 1)
 	s.Count = 4
 	d.Stated.Lacking.Add(5)
-	moves = Moves(f.m, f.told)
+	moves = Moves(f.m, f.told, evenSlots)
 	m := moves[slices.IndexFunc(moves, func(m Move) bool { return m.Node == d.Node })]
 	if m.SlotsIn != 1 || m.ObjectsIn != 6 || m.BytesIn != 600 {
 		t.Errorf("half of a slot: got %+v, want 6 objects in", m)

@@ -8,6 +8,8 @@ import (
 	"github.com/ais/ais/target/replica"
 )
 
+func evenSlots(int, ais.Slot) int64 { return 1000 }
+
 func sumMoves(moves []Move) (sum Move) {
 	for _, m := range moves {
 		sum.ObjectsIn, sum.BytesIn = sum.ObjectsIn+m.ObjectsIn, sum.BytesIn+m.BytesIn
@@ -18,9 +20,13 @@ func sumMoves(moves []Move) (sum Move) {
 
 func TestWhatLeavesEqualsWhatArrives(t *testing.T) {
 	f := newFleet(t)
-	f.at(nodeC).Stores[0].Live *= 3
+	uneven := func(_ int, slot ais.Slot) int64 { return 7 * int64(slot) }
+	var want int64
+	for _, s := range f.at(nodeC).Stated.States {
+		want += uneven(0, s.Slot)
+	}
 	next := must(f.m.SetStates([]cmap.StateChange{{ID: nodeC, State: cmap.Decommission}}))
-	if sum, want := sumMoves(Moves(next, f.told)), f.at(nodeC).Stores[0].Live; sum.BytesIn != want || sum.BytesOut != want {
+	if sum := sumMoves(Moves(next, f.told, uneven)); sum.BytesIn != want || sum.BytesOut != want {
 		t.Errorf("got %+v, want %d bytes in and out", sum, want)
 	}
 }
@@ -28,7 +34,7 @@ func TestWhatLeavesEqualsWhatArrives(t *testing.T) {
 func TestNothingMovesForATargetInMaintenance(t *testing.T) {
 	f := newFleet(t)
 	next := must(f.m.SetStates([]cmap.StateChange{{ID: nodeC, State: cmap.Maintenance}}))
-	if sum := sumMoves(Moves(next, f.told)); sum != (Move{}) {
+	if sum := sumMoves(Moves(next, f.told, evenSlots)); sum != (Move{}) {
 		t.Errorf("got %+v, want nothing", sum)
 	}
 }
@@ -40,7 +46,7 @@ func TestCopiesOnOneTargetCountOnce(t *testing.T) {
 	for _, id := range []ais.NodeID{nodeA, nodeB} {
 		m = must(m.Join(cmap.Node{ID: id, Seat: ais.SeatID(id), Roles: ais.RoleTarget, Weight: 100}))
 	}
-	if sum := sumMoves(Moves(m, alone)); sum.ObjectsIn != 10 || sum.BytesIn != 1000 {
+	if sum := sumMoves(Moves(m, alone, evenSlots)); sum.ObjectsIn != 10 || sum.BytesIn != 1000 {
 		t.Errorf("got %+v, want one copy: 10 objects and 1000 bytes", sum)
 	}
 }

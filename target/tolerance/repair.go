@@ -18,6 +18,8 @@ type Repair struct {
 	Move     int // shards that have to move
 	Draining int // disks that are being emptied
 	Bytes    int64
+	// The parts of Bytes that a resilver moves, and that a rebuild computes. The rest is the work of a rebalance.
+	ResilverBytes, RebuildBytes int64
 	// Estimated says that the figures for shards are from a sample. Whether there is any work is known nevertheless.
 	Estimated bool
 	shifts    bool // some shard may move that Move leaves out
@@ -45,14 +47,7 @@ func (s Survey) Repair() Repair {
 	for _, r := range s.Reports {
 		repair.addSlots(r, sizes)
 	}
-	files := s.shardFiles()
-	nodes := s.emptyLayout()
-	for _, set := range s.sets() {
-		if !s.inPlace(set, files[set]) {
-			s.layOut(nodes, files[set], sizes.shards[set])
-			repair.addSet(s, set, nodes, files[set], sizes.shards[set])
-		}
-	}
+	repair.addSets(s, sizes)
 	if s.Rest != nil {
 		repair.addRest(s)
 	}
@@ -81,7 +76,9 @@ func (r *Repair) addSlots(report *Report, sizes sizeIndex) {
 		move := readSlots(b.Move)
 		r.Bytes += sizes.lacking(report.Node, b.Copies, fetch)
 		r.Bytes += sizes.largest.sum(b.Copies, mirror)
-		r.Bytes += sizes.largest.sum(b.Copies, move)
+		moving := sizes.largest.sum(b.Copies, move)
+		r.Bytes += moving
+		r.ResilverBytes += moving
 		for i := range backfill {
 			backfill[i] |= fetch[i] | mirror[i]
 			resilver[i] |= move[i]
@@ -89,6 +86,17 @@ func (r *Repair) addSlots(report *Report, sizes sizeIndex) {
 	}
 	r.Backfill += backfill.Count()
 	r.Resilver += resilver.Count()
+}
+
+func (r *Repair) addSets(s Survey, sizes sizeIndex) {
+	files := s.shardFiles()
+	nodes := s.emptyLayout()
+	for _, set := range s.sets() {
+		if !s.inPlace(set, files[set]) {
+			s.layOut(nodes, files[set], sizes.shards[set])
+			r.addSet(s, set, nodes, files[set], sizes.shards[set])
+		}
+	}
 }
 
 // shardFile is one copy of a shard. report and disk are positions in a Survey.
@@ -164,6 +172,7 @@ func (r *Repair) addSet(s Survey, set ais.SetID, nodes []spread.Node, files []sh
 	r.Blocked += weight * bits.OnesCount32(missing&plan.Full)
 	r.Move += weight * misplaced
 	r.Bytes += int64(weight*(rebuild+misplaced)) * shardBytes
+	r.RebuildBytes += int64(weight*rebuild) * shardBytes
 	for _, f := range files {
 		if id := s.Reports[f.report].Node; len(r.Due[id]) < dueMax {
 			r.Due[id] = append(r.Due[id], set)

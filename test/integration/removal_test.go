@@ -63,11 +63,16 @@ func TestDiskIsDrainedWhenTheWaitReturns(t *testing.T) {
 	wantRefusal(t, n, "unknown whether it is safe", "cluster", "ok-to-stop", id)
 }
 
-// Shards also move between the remaining nodes. The plan does not count those, so it is a lower bound.
-func TestDecommissionMovesAtLeastWhatItsPlanSays(t *testing.T) {
+// Shards also move between the remaining nodes. The replicas are few and of very different sizes.
+func TestDecommissionMovesWhatItsPlanSays(t *testing.T) {
 	t.Parallel()
 	f, n := startTargets(t, 4)
 	f.storeCoded("coded", 8)
+	wantCLI(t, n, "", "bucket", "create", "plain", "--policy", "copies=2")
+	wantCLI(t, n, "", "wait", "rebalance")
+	for i := range 12 {
+		storeValue(t, n, "plain", value{fmt.Sprint("k", i), 1, 1 << (10 + i)})
+	}
 	others := slices.DeleteFunc(clusterOf(t, n).Nodes, func(x api.Node) bool { return x.ID == f.id(n) })
 	leaving := slices.MaxFunc(others, func(a, b api.Node) int { return cmp.Compare(a.Shards.Bytes, b.Shards.Bytes) })
 	var plan api.MovePlan
@@ -87,9 +92,10 @@ func TestDecommissionMovesAtLeastWhatItsPlanSays(t *testing.T) {
 			moved += x.Bytes
 		}
 	}
-	if plan.ShardBytes != leaving.Shards.Bytes || moved == 0 || 5*(planned-moved) > moved {
+	if plan.ShardBytes == 0 || 5*max(planned-moved, moved-planned) > moved {
 		t.Errorf("the plan has %d bytes, of which %d in shards, and the rebalance moved %d", planned, plan.ShardBytes, moved)
 	}
+	t.Logf("planned %d bytes and moved %d; the node held %d in shards", planned, moved, leaving.Shards.Bytes)
 }
 
 // The slots of both nodes move at once, and their shards hardly at all.
