@@ -118,7 +118,7 @@ func (t *Target) Inspect(ctx context.Context, q InspectRequest, p InspectProgres
 	if q.Bucket != 0 {
 		return t.inspectEach(mounts, func(m *mount) error { return t.inspectBucket(ctx, m, &q, p) })
 	}
-	due, records, bytes := map[*mount][]volume.Inspection{}, int64(0), int64(0)
+	due, bytes := map[*mount][]volume.Inspection{}, int64(0)
 	for _, m := range mounts {
 		st, err := m.Serving()
 		if err != nil {
@@ -126,11 +126,11 @@ func (t *Target) Inspect(ctx context.Context, q InspectRequest, p InspectProgres
 		}
 		for _, v := range st.Inspections() {
 			if v.Since < q.Since || v.Hurt || q.All && v.Checked < q.Since {
-				due[m], records, bytes = append(due[m], v), records+v.Records, bytes+v.Bytes
+				due[m], bytes = append(due[m], v), bytes+v.Bytes
 			}
 		}
 	}
-	p.Expect(records, bytes)
+	p.Expect(0, bytes) // records are counted only at the end of a volume, and shards have none
 	err := t.inspectEach(mounts, func(m *mount) error {
 		for _, v := range due[m] {
 			if err := t.inspectVolume(ctx, m, v, &q, p); err != nil {
@@ -337,6 +337,9 @@ const bucketPage = 1000
 
 // inspectBucket reads all that a mountpath holds of a bucket.
 func (t *Target) inspectBucket(ctx context.Context, m *mount, q *InspectRequest, p InspectProgress) error {
+	if err := expectBucket(m, q.Bucket, p); err != nil {
+		return err
+	}
 	pace := &pacer{limit: q.Bandwidth}
 	for after := ""; ; {
 		st, err := m.Serving()
@@ -356,6 +359,21 @@ func (t *Target) inspectBucket(ctx context.Context, m *mount, q *InspectRequest,
 			return nil
 		}
 	}
+}
+
+// expectBucket adds the versions that a mountpath holds of a bucket to the total. Not all of their bytes may be here.
+func expectBucket(m *mount, bucket ais.BucketID, p InspectProgress) error {
+	st, err := m.Serving()
+	if err != nil {
+		return err
+	}
+	var all ais.SlotSet
+	for slot := range ais.Slots {
+		all.Add(ais.Slot(slot))
+	}
+	usage, err := st.Usage(bucket, &all)
+	p.Expect(usage.Versions+usage.DeleteMarkers, 0)
+	return err
 }
 
 // inspectName reads the versions and tombstones of an item's name, page by page.

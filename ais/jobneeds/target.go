@@ -238,6 +238,13 @@ func (s Sets) Encode(ctx context.Context, set ais.SetID, home ais.NodeID, size i
 	return s.Sets.Encode(ctx, erasure.Plan{Set: set, Home: home, Size: size}, progress)
 }
 
+func (s Sets) UninspectedBytes(at ais.MountpathID, since int64) int64 {
+	if f := s.Folder(at); f != nil {
+		return f.UninspectedBytes(since)
+	}
+	return 0
+}
+
 func (s Sets) Measure(at ais.MountpathID) {
 	if f := s.Folder(at); f != nil {
 		f.Measure()

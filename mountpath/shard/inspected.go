@@ -59,6 +59,19 @@ func (f *Folder) Inspection() (oldest, bytes int64) {
 	return slices.Min(f.inspected.times[:]), f.index.bytes
 }
 
+// UninspectedBytes returns about how many bytes are in the ranges of ids that were not inspected after since.
+func (f *Folder) UninspectedBytes(since int64) int64 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	due := int64(0)
+	for _, inspected := range f.inspected.times {
+		if inspected <= since {
+			due++
+		}
+	}
+	return f.index.bytes * due / parts
+}
+
 // Uninspected returns the shards of the range of ids that has waited longest, or a nil done if every range was
 // inspected after since, in Unix milliseconds. The caller verifies them and then calls done, which records that.
 func (f *Folder) Uninspected(since int64) (shards []ais.VolumeID, done func() error) {

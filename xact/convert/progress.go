@@ -75,11 +75,11 @@ func (m *meter) measure(ctx context.Context) {
 	defer cancel()
 	b := &m.backlog
 	if !m.measured {
-		usage, err := m.needs.Usage(ctx, []*ais.Bucket{m.bucket})
+		size, err := m.size(ctx)
 		if err != nil {
 			return
 		}
-		b.size = usage[0].Bytes + usage[0].UploadBytes - usage[0].ReleasedBytes
+		b.size = size
 	}
 	view := m.env.State.View()
 	history := view.CopyHistories()[m.bucket.ID]
@@ -101,6 +101,15 @@ func (m *meter) measure(ctx context.Context) {
 		m.measured = true
 	}
 	m.task.Remains(b.remaining())
+}
+
+// size returns the bytes that the cluster stores of the bucket, without redundancy.
+func (m *meter) size(ctx context.Context) (int64, error) {
+	usage, err := m.needs.Usage(ctx, []*ais.Bucket{m.bucket})
+	if err != nil {
+		return 0, err
+	}
+	return usage[0].Bytes + usage[0].UploadBytes - usage[0].ReleasedBytes, nil
 }
 
 // entryCopies returns how many stores point to a coded record, on average. Additional replicas come with the
@@ -137,4 +146,21 @@ func (m *meter) askTargets(ctx context.Context, cluster *cmap.Map, policy ais.Po
 	}
 	scale := float64(len(members)) / float64(answered) / copies
 	return codedBytes{Current: int64(scale * float64(sum.Current)), Outdated: int64(scale * float64(sum.Outdated))}, true
+}
+
+// Uncoded returns about how many bytes of a bucket are in no coded set, without redundancy. It is 0 if that cannot be measured.
+func (n Needs) Uncoded(ctx context.Context, env *job.Env, b *ais.Bucket) int64 {
+	if n.Usage == nil || n.Coded == nil {
+		return 0
+	}
+	m, view := meter{needs: n, env: env, bucket: b}, env.State.View()
+	size, err := m.size(ctx)
+	if err != nil {
+		return 0
+	}
+	coded, ok := m.askTargets(ctx, view.Map(), view.Policy(b), float64(view.Copies(b)))
+	if !ok {
+		return 0
+	}
+	return max(0, size-coded.Current-coded.Outdated)
 }

@@ -38,7 +38,7 @@ func New(n Needs) job.Kind {
 		Name: Name, Says: "Erasure-code the objects of one bucket with an ec policy, or of all such buckets",
 		Way: job.Leased, Scope: job.OfBucket, Startable: true, BucketOptional: true, Window: 10 * time.Second,
 		Tries: 10, Step: 2 * time.Minute, Batch: 1, Memory: 64 << 20, Kept: 100,
-		Check: check, Detect: n.detect, Work: n.work, Routes: n.Convert.Coder.Routes,
+		Check: check, Detect: n.detect, Work: n.work, Routes: n.routes,
 	}
 }
 
@@ -131,9 +131,14 @@ func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 
 func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 	if id := t.Job.Scope.Bucket; id != 0 {
+		if b, ok := env.State.View().BucketByID(id); ok {
+			n.expect(ctx, env, t, b)
+		}
 		return n.encode(ctx, env, t, id)
 	}
-	for _, b := range env.CodedBuckets(env.State.View()) {
+	buckets := env.CodedBuckets(env.State.View())
+	n.expect(ctx, env, t, buckets...)
+	for _, b := range buckets {
 		switch err := n.encode(ctx, env, t, b.ID); {
 		case err == nil, ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == ais.NounBucket:
 		case ctx.Err() != nil || !job.Permanent(err) || ais.NounOf(err) == control.NounXaction:
@@ -151,7 +156,12 @@ func (n Needs) encode(ctx context.Context, env *job.Env, t *job.Task, bucket ais
 	if err := n.Convert.Apply(ctx, env, t, bucket); err != nil {
 		return err
 	}
-	cold := t.Job.Parameters[parameterCold] != ""
-	early := t.Job.Parameters[job.ParameterUrgent] != "" || n.pressed() // no urgent job starts beside this one
-	return pack.Pass{Coder: n.Convert.Coder, Bucket: bucket, Cold: cold, Early: early, Optional: cold}.Run(ctx, env, t)
+	return pack.Pass{Coder: n.Convert.Coder, Bucket: bucket, Cold: isCold(t), Early: n.isEarly(t), Optional: isCold(t)}.Run(ctx, env, t)
+}
+
+func isCold(t *job.Task) bool { return t.Job.Parameters[parameterCold] != "" }
+
+// isEarly also asks this node, because no urgent job starts beside a running one.
+func (n Needs) isEarly(t *job.Task) bool {
+	return t.Job.Parameters[job.ParameterUrgent] != "" || n.pressed()
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/test/jobtest"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/job"
@@ -76,6 +77,30 @@ func TestOnlyARequestedJobTakesFreshVolumes(t *testing.T) {
 	first, second := uint64(ids[0]), uint64(ids[1])
 	if want := (map[string]int{fmt.Sprint(first, false): 3, fmt.Sprint(first, true): 3, fmt.Sprint(second, true): 3}); !reflect.DeepEqual(s.plans, want) {
 		t.Errorf("got the plans %v, want %v", s.plans, want)
+	}
+}
+
+func TestTheTotalIsWhatTheJobWillEncode(t *testing.T) {
+	r, s, _, ids := setUp(t, 2)
+	b, _ := r.Env.State.View().BucketByID(ids[0])
+	copies := int64(r.Env.State.View().Copies(b))
+	needs := Needs{Volumes: s, Convert: convert.Needs{Coder: pack.Coder{Sets: s, Home: s},
+		Usage: func(context.Context, []*ais.Bucket) ([]ais.BucketUsage, error) {
+			return []ais.BucketUsage{{Usage: ais.Usage{Bytes: 9 << 30}}}, nil
+		},
+		Coded: func(ais.BucketID) (map[ais.SetID]int64, error) { // on each of the three targets
+			return map[ais.SetID]int64{ais.MakeSetID(1, 2, 1): copies << 30}, nil
+		}}}
+	k := New(needs)
+	k.Routes = func(env *job.Env) []rpc.Route {
+		return append(needs.routes(env), convert.New(needs.Convert).Routes(env)...)
+	}
+	automatic := jobtest.On(ids[0])
+	automatic.Parameters = map[string]string{parameterCold: "true"}
+	for want, x := range map[int64]control.Xaction{6 << 30: jobtest.On(ids[0]), 12 << 30: jobtest.On(0), 3 << 30 / copies: automatic} {
+		if got := r.Run(k, x, ""); got.Stage != job.Done || got.Progress.BytesTotal != want {
+			t.Errorf("got %+v, want a total of %d", got, want)
+		}
 	}
 }
 

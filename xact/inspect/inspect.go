@@ -34,6 +34,8 @@ type Volumes interface {
 type Shards interface {
 	// Measure updates the share of a disk's shards in job.Inspection.Bytes.
 	Measure(at ais.MountpathID)
+	// UninspectedBytes returns about how much InspectNext has to read.
+	UninspectedBytes(at ais.MountpathID, since int64) int64
 	// InspectNext verifies a small part of the shards on a disk. It reports false once all were verified after since,
 	// in Unix milliseconds. Damaged shards become work for a rebuild.
 	InspectNext(ctx context.Context, at ais.MountpathID, since int64, bandwidth func() int64, progress func(bytes int64)) (bool, error)
@@ -98,11 +100,8 @@ func (n Needs) inspectDue(ctx context.Context, env *job.Env, t *job.Task) error 
 		began := time.Now()
 		request := job.InspectRequest{Mountpath: id, Since: began.Add(-period() / includeAfter).UnixMilli(),
 			Bandwidth: func() int64 { return paceUnder(env.Config(), disk, began) }}
-		if err := n.Volumes.Inspect(ctx, request, progress{t, env}); err != nil {
-			return errors.Join(err, n.inspectShards(ctx, t, request, nil))
-		}
 		// Shards can take days. New damage in a volume ends the pass, and the next one starts with that.
-		return n.inspectShards(ctx, t, request, func() bool {
+		return n.inspectDisk(ctx, env, t, request, func() bool {
 			disk, _ := n.stateOf(id)
 			return repairDue(disk, time.Now())
 		})
@@ -118,12 +117,18 @@ func (n Needs) stateOf(id ais.MountpathID) (job.Inspection, bool) {
 	return job.Inspection{}, false
 }
 
+// inspectDisk verifies the volumes of a disk and then its shards. Both are in the total from the start.
+func (n Needs) inspectDisk(ctx context.Context, env *job.Env, t *job.Task, r job.InspectRequest, interrupt func() bool) error {
+	t.ExpectMore(0, n.Shards.UninspectedBytes(r.Mountpath, r.Since))
+	if err := n.Volumes.Inspect(ctx, r, progress{t, env}); err != nil {
+		return errors.Join(err, n.inspectShards(ctx, t, r, nil))
+	}
+	return n.inspectShards(ctx, t, r, interrupt)
+}
+
 // inspectShards verifies the shards that a request covers, until interrupt, which may be nil, reports true.
 func (n Needs) inspectShards(ctx context.Context, t *job.Task, r job.InspectRequest, interrupt func() bool) error {
-	read := func(bytes int64) {
-		t.ExpectMore(0, bytes)
-		t.Done(0, bytes)
-	}
+	read := func(bytes int64) { t.Done(0, bytes) }
 	for {
 		more, err := n.Shards.InspectNext(ctx, r.Mountpath, r.Since, r.Bandwidth, read)
 		if err != nil || !more || interrupt != nil && interrupt() {
@@ -152,12 +157,11 @@ func (n Needs) inspectAll(ctx context.Context, env *job.Env, t *job.Task) error 
 	bandwidth := func() int64 { return limit(env) }
 	return job.EachDisk(ctx, t, func() []ais.MountpathID { return disks }, func(id ais.MountpathID) error {
 		request := job.InspectRequest{Mountpath: id, Bucket: t.Job.Scope.Bucket, Since: since, All: true, Bandwidth: bandwidth}
-		if request.Bucket == 0 {
-			if err := n.inspectShards(ctx, t, request, nil); err != nil {
-				return err
-			}
+		if request.Bucket != 0 {
+			return n.Volumes.Inspect(ctx, request, progress{t, env})
 		}
-		return n.Volumes.Inspect(ctx, request, progress{t, env})
+		n.Shards.Measure(id)
+		return n.inspectDisk(ctx, env, t, request, nil)
 	})
 }
 

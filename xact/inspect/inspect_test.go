@@ -20,6 +20,8 @@ type fakeDisk struct {
 
 func (*fakeDisk) Measure(ais.MountpathID) {}
 
+func (*fakeDisk) UninspectedBytes(ais.MountpathID, int64) int64 { return 300 }
+
 func (d *fakeDisk) Inspections() []job.Inspection {
 	disk := job.Inspection{Mountpath: 1, Oldest: time.Now().Add(-period).UnixMilli()}
 	if d.hurtAfter != 0 && d.read >= d.hurtAfter {
@@ -55,6 +57,9 @@ func TestAnAutomaticPassCoversShards(t *testing.T) {
 		err := Needs{&test.disk, &test.disk}.work(run.Start(t.Context()), env, run.Task)
 		if got := run.Report().Progress.Bytes; got != test.want || !errors.Is(err, test.disk.volumesErr) {
 			t.Errorf("%s: got %d bytes and %v, want %d and %v", what, got, err, test.want, test.disk.volumesErr)
+		}
+		if total := run.Report().Progress.BytesTotal; total != 300 {
+			t.Errorf("%s: got a total of %d bytes, want that of all shards", what, total)
 		}
 	}
 }

@@ -183,6 +183,8 @@ func (nodeSets) Lacking() (int, int) { return 0, 0 }
 
 func (nodeSets) Measure(ais.MountpathID) {}
 
+func (nodeSets) UninspectedBytes(ais.MountpathID, int64) int64 { return 0 }
+
 func (nodeSets) InspectNext(context.Context, ais.MountpathID, int64, func() int64, func(int64)) (bool, error) {
 	return false, nil
 }
