@@ -119,6 +119,8 @@ paths:
       operationId: changeBucket
       summary: Change properties of a bucket
       description: Omitted properties keep their values.
+      parameters:
+        - {$ref: "#/components/parameters/unchanged"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/BucketChange"}}}
@@ -2776,6 +2778,7 @@ components:
         acls: {type: string, enum: [auto, enabled, disabled, ignored], description: "What the bucket does with ACLs. With `auto`, those of objects apply, and the bucket's owner owns every object."}
         import: {type: string, description: The source of an import that keeps the bucket read-only.}
         imported: {type: string, description: The source of an import that has ended.}
+        etag: {type: string, description: For `If-Match`.}
         replicate: {type: string, description: "The destination of the bucket's replication, as `REMOTE/BUCKET[/PREFIX]`. Absent if there is none."}
         converting: {type: boolean, description: Stored objects are still being converted to a changed policy.}
         tolerance: {$ref: "#/components/schemas/Tolerance"}
@@ -3286,7 +3289,7 @@ components:
           properties:
             id: {type: string, example: g12}
             state: {$ref: "#/components/schemas/XactionState"}
-            percent: {type: integer, format: int64, description: Percentage of the missing slots that have been backfilled.}
+            percent: {type: integer, format: int64, description: That of the job.}
             lacking: {type: integer, format: int64, description: "Slots that are not in sync yet, summed over the responding targets."}
             estimated_end: {type: string, format: date-time}
         repair: {$ref: "#/components/schemas/Repair"}
@@ -3470,7 +3473,7 @@ components:
         started: {type: string, format: date-time}
         ended: {type: string, format: date-time}
         error: {type: string}
-        percent: {type: integer, format: int64, description: "Progress by slots or objects, or by bytes if only those have a total; 0 if the total is unknown."}
+        percent: {type: integer, format: int64, description: "Progress by objects or else by bytes, whichever has a total. A rebalance or resilver without one goes by slots, and other jobs have 0."}
         objects_per_second: {type: integer, format: int64, description: The average since the job started.}
         bytes_per_second: {type: integer, format: int64, description: The average since the job started.}
         left: {type: integer, format: int64, description: "Objects that could not be processed. If there are any, the job ends as failed."}
@@ -3478,7 +3481,7 @@ components:
         why: {type: string, description: "The error of the last attempt, or of the first object that could not be processed."}
         waiting: {type: string, description: "What a pending or running job waits for, such as a worker or disk space."}
         duplicate_of: {type: string, description: The ID of the identical job.}
-        estimated_end: {type: string, format: date-time, description: Estimated from the average rate so far.}
+        estimated_end: {type: string, format: date-time, description: Estimated from the rate so far.}
         parts:
           type: array
           description: |
@@ -3619,7 +3622,7 @@ components:
               objects_out: {type: integer, format: int64}
               bytes_out: {type: integer, format: int64}
         notes: {type: array, items: {type: string}, description: "Warnings, such as nodes that did not respond."}
-        shard_bytes: {type: integer, format: int64, description: "The erasure-coded data that leaves decommissioned nodes, in addition to `moves`."}
+        shard_bytes: {type: integer, format: int64, description: "The erasure-coded data that moves, in addition to `moves`."}
     Losses:
       type: object
       additionalProperties: false
@@ -3776,6 +3779,7 @@ components:
             there are any. For `pool`, accept a main pool that is too small.
         pool: {type: string, enum: [main, capacity], description: "Required for `pool`. For `attach` the default is `main`."}
         at: {type: string, description: "For `enable`, the new directory of the disk. The default is its previous directory."}
+        must_exist: {type: boolean, default: false, description: "For `attach`, refuse a directory that does not exist instead of creating it."}
         weigh: {type: boolean, default: false, description: Update the node's weight immediately instead of after an hour.}
     Mountpaths:
       type: object

@@ -88,7 +88,7 @@ func (s *Service) change(ctx context.Context, order *mountpathOrder) ([]api.Moun
 	}
 	ctx = context.WithoutCancel(ctx) // whoever asked may go, and it is done all the same
 	if order.Verb == api.AttachMountpath {
-		err = attach(ctx, t, order.MountpathChange)
+		err = attach(ctx, s.Machine.FS, t, order.MountpathChange)
 	} else {
 		var p *mountpath.Path
 		if p, err = s.mountpathNamed(order.Path); err != nil {

@@ -35,6 +35,9 @@ func TestMountpathsByCommand(t *testing.T) {
 		return ""
 	}
 	first, third := cfg.Mountpaths[0], filepath.Join(filepath.Dir(cfg.Dir), "m2")
+	if _, err := r.client.ChangeMountpath(ctx, id, api.AttachMountpath, api.MountpathChange{Path: third, MustExist: true}); err == nil {
+		t.Fatal("a directory that must exist was created")
+	}
 	if all := change(api.AttachMountpath, api.MountpathChange{Path: third, Weigh: true}); len(all) != 3 || state(all, third) != "enabled" {
 		t.Errorf("after the attach: %+v", all)
 	}

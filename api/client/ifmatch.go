@@ -10,8 +10,8 @@ import (
 // ETagNone is the ETag of a group, a policy or a bucket's document that does not exist.
 const ETagNone = validator.None
 
-// IfMatch returns a client for one change of a user, a group, a policy, a device or a BucketDocument. The change is made
-// only if that still has the ETag with which it was read; see IsConflict. An empty ETag is no condition.
+// IfMatch returns a client for one change of a user, a group, a policy, a device, a bucket or a BucketDocument.
+// The change is made only if that still has the ETag with which it was read; see IsConflict. An empty ETag is no condition.
 func IfMatch(c *Client, etag string) *Client {
 	other := c.derive()
 	other.ifMatch = etag

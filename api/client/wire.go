@@ -52,6 +52,8 @@ type Bucket struct {
 	// Import is the REMOTE/BUCKET[/PREFIX] of an import that keeps the bucket read-only. Imported is that of one that has ended.
 	Import   string `json:"import,omitempty"`
 	Imported string `json:"imported,omitempty"`
+
+	ETag string `json:"etag,omitempty"` // of the properties; see IfMatch
 }
 
 // CacheFigures count the work of a cached bucket, on the nodes that answer and since each of them started.
@@ -303,6 +305,8 @@ type MountpathChange struct {
 	Weigh bool `json:"weigh,omitempty"`
 	// Pool is the one to attach the disk to (default: PoolMain), or to put it into.
 	Pool string `json:"pool,omitempty"`
+	// MustExist refuses to attach a directory that does not exist. Otherwise it is created.
+	MustExist bool `json:"must_exist,omitempty"`
 }
 
 // Mountpaths is the disks of one node.

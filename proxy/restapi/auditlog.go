@@ -23,7 +23,7 @@ import (
 var (
 	auditedQuery  = [...]string{"cascade", "dry_run", "force", "mountpath", "version", "prefix", "step", "locator", "user", "object_to"}
 	auditedFields = [...]string{"access_key", "archive", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
-		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "owner", "parameters", "path", "policies", "policy", "pool", "quota_bytes", "quota_objects", "statement", "user",
+		"inline", "key", "kind", "life", "min_copies", "must_exist", "name", "object_lock", "owner", "parameters", "path", "policies", "policy", "pool", "quota_bytes", "quota_objects", "statement", "user",
 		"expires", "grace", "overwrite", "region", "replicate", "url", "backend", "backend_size", "backend_max_age", "trim_slashes", "acls", "undo", "snapshot", "to",
 		"compression", "expect_write",
 		"anonymous", "web_identity_file", "role_arn", "sts_url", "virtual_host", "proxy",

@@ -23,6 +23,12 @@ import (
 
 // show gives the wire form of a bucket.
 func (h *Handler) show(b *ais.Bucket) api.Bucket {
+	shown := showProperties(h, b)
+	shown.ETag = bucketValidator(shown)
+	return shown
+}
+
+func showProperties(h *Handler, b *ais.Bucket) api.Bucket {
 	policy := b.Policy
 	if policy == "" {
 		policy = h.config.State.View().Policy(b).String()
@@ -178,6 +184,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 			if err := askedOf(r).caller.Admin(); err != nil {
 				return err
 			}
+		}
+		if err := checkUnchanged(w, r, h.show(old).ETag, "bucket", old.Name); err != nil {
+			return err
 		}
 		if in == (api.BucketChange{Force: in.Force}) {
 			return answer(w, http.StatusOK, h.show(old))

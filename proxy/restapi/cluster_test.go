@@ -101,7 +101,7 @@ func visitMountpaths(t *testing.T, s *service, c *api.Client) {
 	if _, err := c.ForgetMountpath(ctx, b, "/data", false); err != nil {
 		t.Errorf("forget a mountpath: %v", err)
 	}
-	if want := []string{b + " detach {Path:/data Force:true At: Weigh:false Pool:}", b + " forget {Path:00000000000000b0 Force:false At: Weigh:false Pool:}"}; !slices.Equal(s.fleet.disks, want) {
+	if want := []string{b + " detach {Path:/data Force:true At: Weigh:false Pool: MustExist:false}", b + " forget {Path:00000000000000b0 Force:false At: Weigh:false Pool: MustExist:false}"}; !slices.Equal(s.fleet.disks, want) {
 		t.Errorf("the nodes were told %q, want %q", s.fleet.disks, want)
 	}
 	if _, ok := s.state.View().Map().Node(nodeB); !ok {

@@ -1,11 +1,13 @@
 package restapi
 
 import (
+	"encoding/json"
 	"net/http"
 	"reflect"
 	"strconv"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/validator"
@@ -19,7 +21,7 @@ var conditionalRoutes = map[string]bool{
 	"PATCH /v1/users/{user}": true, "DELETE /v1/users/{user}": true,
 	"PUT /v1/groups/{group}": true, "DELETE /v1/groups/{group}": true,
 	"PUT /v1/policies/{policy}": true, "DELETE /v1/policies/{policy}": true,
-	"PATCH /v1/devices/{device}": true,
+	"PATCH /v1/devices/{device}": true, "PATCH /v1/buckets/{bucket}": true,
 }
 
 // edit proposes the command that build makes of the newest state. The command names the revision that build has read, so
@@ -81,6 +83,15 @@ func policyValidator(p *control.PolicyDocument) string {
 		return validator.None
 	}
 	return validator.Of(p.Document)
+}
+
+// bucketValidator covers the properties of a bucket as it is shown, but not what changes by itself or with its documents.
+func bucketValidator(shown api.Bucket) string {
+	shown.Converting = false
+	shown.ArchiveState = ""
+	shown.Public = false
+	text, _ := json.Marshal(shown) // it has only plain fields
+	return validator.Of(text)
 }
 
 // deviceValidator covers the access rules. The sealed secret reveals nothing, and changes with the secret.

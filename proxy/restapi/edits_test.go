@@ -77,6 +77,10 @@ func TestOneOfSeveralConditionalEditsWins(t *testing.T) {
 		"new policy": {client.ETagNone,
 			func(c *client.Client, i int) error { return errorOf(c.PutPolicy(ctx, "look", document(i))) },
 			func(c *client.Client) error { return c.DeletePolicy(ctx, "look") }},
+		"bucket": {mustWork[*client.Bucket](t)(c.CreateBucket(ctx, client.BucketCreate{Name: "photos"})).ETag,
+			func(c *client.Client, i int) error {
+				return errorOf(c.ChangeBucket(ctx, "photos", client.BucketChange{QuotaObjects: new(int64(i + 1))}))
+			}, nil},
 		"device": {mustWork[*client.Device](t)(c.CreateDevice(ctx, client.DeviceCreate{Name: "vm", Size: 4096})).ETag,
 			func(c *client.Client, i int) error {
 				return errorOf(c.ChangeDevice(ctx, "vm", client.DeviceChange{Initiators: &[]string{fmt.Sprint("iqn.host", i)}}))
