@@ -272,7 +272,7 @@ func (t *Target) give(ctx context.Context, slot ais.Slot, items []volume.Item, m
 		if i > 0 && size >= most {
 			break
 		}
-		_, records, err := readRecords(ctx, mounts, &items[i], references)
+		from, records, err := readRecords(ctx, mounts, &items[i], references)
 		if err == nil && len(records) == 0 && t.disks.View(slot, 1).Awaited {
 			err = ais.Errorf(ais.Unavailable, "the mountpath that held slot %d was lost", slot) // nothing newer took its place
 		}
@@ -284,7 +284,7 @@ func (t *Target) give(ctx context.Context, slot ais.Slot, items []volume.Item, m
 		}
 		all = append(all, records)
 		if k := items[i].Kind; len(records) > 0 && (k == volume.ItemEntry || k == volume.ItemPart) {
-			t.backfill.Sent(t.cluster.Load().Version(), items[i].Size, t.opt.Now())
+			t.backfill.Sent(t.cluster.Load().Version(), volume.CopiedBytes(from, records[0], items[i].Size), t.opt.Now())
 		}
 	}
 	return all, nil

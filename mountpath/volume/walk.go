@@ -53,7 +53,7 @@ type WalkedItem struct {
 	Slot    ais.Slot
 	Copies  uint8
 	Object  bool  // it is an object version or a part
-	Size    int64 // as in Item
+	Size    int64 // as CopiedBytes returns it
 	Records [][]byte
 }
 
@@ -339,16 +339,25 @@ func (w *walkStep) mayBeRecoded(m *move) bool {
 	return dead > 0
 }
 
+// bringsContents is false for an object that is erasure-coded, or only in the archive.
+func (w *walkStep) bringsContents(m *move, record []byte) bool {
+	if m.rec.Type == format.TypePut {
+		return !m.from.Volume.Coded()
+	}
+	writes, _ := CommitWrites(record) // it has been verified
+	return len(writes) > 0 && !w.s.isCoded(writes)
+}
+
 func (w *walkStep) add(m *move, copies uint8, records ...[]byte) {
 	item := WalkedItem{Slot: m.rec.Slot, Copies: copies, Records: records}
 	switch m.rec.Type {
 	case format.TypePart:
 		item.Object = true
-		item.Size = int64(m.rec.Logical)
 	case format.TypePut, format.TypeCommit:
-		entry := rowItem(m.rec.Bucket, "", new(newRow(&m.rec, &m.meta, m.from, copies)))
-		item.Object = entry.Kind == ItemEntry
-		item.Size = entry.Size
+		item.Object = m.rec.Flags&format.FlagDeleteMarker == 0
+	}
+	if item.Object && w.bringsContents(m, records[0]) {
+		item.Size = int64(m.rec.Logical)
 	}
 	w.items = append(w.items, item)
 	w.roomBytes -= len(records[0])

@@ -61,8 +61,11 @@ func TestAWalkCopiesEveryKindOfRecord(t *testing.T) {
 	src.complete(completed, false, 1)
 	src.abort(src.upload("aborted"))
 	to := newCopy(t)
-	walkInto(t.Context(), src.bench, to)
+	items := walkInto(t.Context(), src.bench, to)
 	to.same(src)
+	if !slices.ContainsFunc(items, func(it WalkedItem) bool { return it.Size == ais.ExtentMax+1 && CopiedBytes(to.s, it.Records[0], 7) == 7 }) {
+		t.Error("the bytes of the large object do not count")
+	}
 }
 
 // classFS counts the reads of volumes in each class.
@@ -159,6 +162,9 @@ func TestAWalkCopiesLocationsWithoutReadingShards(t *testing.T) {
 	for _, it := range items {
 		if !it.HasExtents() && !IsReference(it.Records[0]) {
 			t.Error("the walk has sent the payload of an erasure-coded object")
+		}
+		if it.Size != 0 || CopiedBytes(to.s, it.Records[0], 7) != 0 {
+			t.Errorf("an erasure-coded object counts with its bytes (%d in the walk)", it.Size)
 		}
 	}
 	to.want("a", large)

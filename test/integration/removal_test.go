@@ -67,12 +67,12 @@ func TestDiskIsDrainedWhenTheWaitReturns(t *testing.T) {
 func TestDecommissionMovesWhatItsPlanSays(t *testing.T) {
 	t.Parallel()
 	f, n := startTargets(t, 4)
-	f.storeCoded("coded", 8)
 	wantCLI(t, n, "", "bucket", "create", "plain", "--policy", "copies=2")
 	wantCLI(t, n, "", "wait", "rebalance")
-	for i := range 12 {
-		storeValue(t, n, "plain", value{fmt.Sprint("k", i), 1, 1 << (10 + i)})
+	for i := range 11 { // a takeover may copy the newest writes, which the job does not count, so they are less than a fifth
+		storeValue(t, n, "plain", value{fmt.Sprint("k", i), 1, 1 << (20 - i)})
 	}
+	f.storeCoded("coded", 8)
 	others := slices.DeleteFunc(clusterOf(t, n).Nodes, func(x api.Node) bool { return x.ID == f.id(n) })
 	leaving := slices.MaxFunc(others, func(a, b api.Node) int { return cmp.Compare(a.Shards.Bytes, b.Shards.Bytes) })
 	var plan api.MovePlan

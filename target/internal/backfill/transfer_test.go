@@ -23,7 +23,7 @@ func TestBackfillIsChargedOnlyForWhatArrives(t *testing.T) {
 		}
 		wait()
 		var in diskset.Intake
-		in.Count(&volume.Item{Kind: volume.ItemEntry, Size: 1 << 30}, [][]byte{make([]byte, 100)})
+		in.Count(nil, &volume.Item{Kind: volume.ItemEntry, Size: 1 << 30}, [][]byte{make([]byte, 100)})
 		slot := transfer{opt: &Options{Budget: budget}, progress: &progress{}}
 		slot.received(in.Gained())
 		if got := wait(); got != time.Second {

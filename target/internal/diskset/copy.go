@@ -122,7 +122,7 @@ func (c copier) addStep(ctx context.Context, in *Intake, items []volume.Item) (a
 		if err != nil {
 			return added, err
 		}
-		in.Count(it, records)
+		in.Count(c.from, it, records)
 		if !in.Add(ctx, c.to, it.Copies, records, IntakeMode{Cold: true}, readExtent) {
 			break // Wait returns the error
 		}

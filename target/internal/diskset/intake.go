@@ -13,7 +13,7 @@ import (
 	"github.com/ais/ais/mountpath/volume/format"
 )
 
-// Gain counts copied entries and parts, and their bytes as clients sent them.
+// Gain counts copied entries and parts, and their bytes as clients sent them, unless those are erasure-coded.
 type Gain struct {
 	Objects, Bytes int64
 	RecordBytes    int64 // what their records took, without extents and without the data in coded sets
@@ -70,14 +70,14 @@ func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, recor
 	return true
 }
 
-// Count adds an item to Gained, unless it has no records because something newer has replaced it.
-func (in *Intake) Count(it *volume.Item, records [][]byte) {
+// Count adds an item to Gained, unless it has no records because something newer has replaced it. holder has its extents.
+func (in *Intake) Count(holder *volume.Store, it *volume.Item, records [][]byte) {
 	if len(records) == 0 {
 		return
 	}
 	if it.Kind == volume.ItemEntry || it.Kind == volume.ItemPart {
 		in.gained.Objects++
-		in.gained.Bytes += it.Size
+		in.gained.Bytes += volume.CopiedBytes(holder, records[0], it.Size)
 	}
 	for _, record := range records {
 		in.gained.RecordBytes += int64(len(record))

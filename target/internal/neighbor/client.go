@@ -144,14 +144,16 @@ func adopt(ctx context.Context, in *diskset.Intake, items []volume.Item, records
 	for i := range records {
 		it := items[i]
 		plain := Plain(records[i])
+		var holder *volume.Store
 		for _, d := range to {
 			store, err := d.Serving()
 			in.Fail(err)
 			if err != nil || !in.Add(ctx, store, it.Copies, plain, mode(&it), read) {
 				return
 			}
+			holder = store
 		}
-		in.Count(&it, plain)
+		in.Count(holder, &it, plain)
 	}
 }
 
