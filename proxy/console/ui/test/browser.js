@@ -54,6 +54,15 @@ export function atBothWidths(name, run) {
   test(`${name}, on a phone`, (t) => run(t, phone, "phone"));
 }
 
+/** Checks a page at the width of a phone and then at its own, where a second run of the test would take long. */
+export async function resized(page, name, check) {
+  for (const size of [phone.viewport, page.viewportSize()]) {
+    await page.setViewportSize(size);
+    await check();
+    await fits(page, name);
+  }
+}
+
 const screenshots = process.env.AIS_SCREENSHOTS;
 
 /** Fails if the page is wider than the window. With AIS_SCREENSHOTS, it also saves a picture in that directory. */

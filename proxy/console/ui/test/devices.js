@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, fill, fits, goTo, open, region, see, submit, topDialog } from "./browser.js";
+import { button, fill, fits, goTo, open, refused, region, see, submit, topDialog } from "./browser.js";
 import { eventually, rest } from "./cluster.js";
 
 test("a block device is created, resized, snapshotted, cloned and removed", async (t) => {
@@ -51,6 +51,10 @@ test("a block device is created, resized, snapshotted, cloned and removed", asyn
   await see(page.getByRole("alert"), "ais block accept-loss vm1");
   await page.unrouteAll({ behavior: "ignoreErrors" });
 
+  await button(page, "Remove device").click();
+  await refused(page, { "Type “vm1” to confirm": "vm1" }, "remove them first, or choose “Force it”");
+  await fits(page, "flag");
+  await button(topDialog(page), "Cancel").click();
   await button(page, "Remove base").click();
   await submit(page, {}, "base");
   await button(page, "Remove device").click();

@@ -25,6 +25,8 @@ atBothWidths("a save is refused after someone else's change", async (t, options,
 
   await overtaken("Edit Access policy", () => s3("DELETE", `/${name}?policy=`));
   assert.deepEqual((await rest("GET", `/buckets/${name}/public`)).prefixes, []);
+  await overtaken("Edit Quota", () => rest("PATCH", `/buckets/${name}`, { quota_objects: 9 }), { "Size limit": "1 GiB" });
+  assert.equal((await rest("GET", `/buckets/${name}`)).quota_objects, 9);
   await button(page, "Edit old").click();
   await submit(page, { "Days until an object expires": "900" }, name);
   await see(page, "Expire after 900 days");
@@ -35,6 +37,9 @@ atBothWidths("a save is refused after someone else's change", async (t, options,
   const tagging = "<Tagging><TagSet><Tag><Key>by</Key><Value>rival</Value></Tag></TagSet></Tagging>";
   await overtaken("Edit tags", () => s3("PUT", `/${name}/a.txt?tagging=`, tagging), { "Name of tag 1": "mine" });
   await see(region(page, "Tags"), "by = rival");
+  await button(page, "Edit tags").click();
+  await refused(page, { "Value of tag 1": "a,b" }, "Tag “by”: The TagValue");
+  await fits(page, "tag");
 
   await visit(page, "access");
   await overtaken(`Edit ${name}`, () => rest("PATCH", `/users/${name}`, { policies: [] }), { Email: "a@example.org" });
@@ -85,4 +90,43 @@ atBothWidths("a folder is made public and private, and other statements stay", a
   assert.match(JSON.stringify(await rest("GET", `/buckets/${name}/grants`)), /site\//);
   await rest("DELETE", `/buckets/${name}?force=true`);
   await rest("DELETE", `/users/${name}`);
+});
+
+atBothWidths("the cluster reads periods, and its warnings and savings are shown", async (t, options, width) => {
+  const name = `claims-${width}`;
+  await createBucket(name, { undo: "7d" });
+  await put(name, "logs/a.txt", "a".repeat(4096));
+  const encryption =
+    "<Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule>";
+  await s3("PUT", `/${name}?encryption=`, `<ServerSideEncryptionConfiguration>${encryption}</ServerSideEncryptionConfiguration>`);
+  const page = await open(t, `buckets/${name}`, options);
+  await button(page, "Edit Undo").click();
+  await submit(page, { Period: "30D" }); // longer, so it needs no confirmation
+  await button(page, "Edit Expected writes").click();
+  await refused(page, { Period: "26" }, "lacks a unit");
+  await fits(page, "period");
+  await submit(page, { Period: "26H" });
+  await see(region(page, "Expected writes"), "26h without a write");
+  await button(page, "Edit Compression").click();
+  await submit(page, { Compression: "zstd" });
+  await see(page.locator(".toasts"), /encrypt/i);
+  await see(region(page, "Compression"), "zstd");
+  await region(page, "Expected writes").scrollIntoViewIfNeeded();
+  await fits(page, "properties");
+
+  await page.route(/\/v1\/buckets(\?|$|\/claims-\w+(\/sizes\?|$))/, async (route) => {
+    const json = await (await route.fetch()).json();
+    for (const bucket of json.buckets ?? [json]) (bucket.usage ?? bucket).saved_bytes = 3072;
+    await route.fulfill({ json });
+  });
+  for (const route of ["buckets", `buckets/${name}`, `objects/${name}`]) {
+    await visit(page, route);
+    await see(page, "3 KiB saved");
+    await fits(page, "saved-" + route.replace(/\/.*/, "-one"));
+  }
+  await button(page, "Folder sizes").click();
+  await see(page, "1 object, 4 KiB (3 KiB saved by compression)");
+  await fits(page, "saved-folder");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+  await rest("PATCH", `/buckets/${name}`, { expect_write: "off" });
 });

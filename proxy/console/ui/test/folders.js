@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { atBothWidths, button, fits, open, refused, see, submit, topDialog, visit } from "./browser.js";
+import { atBothWidths, button, fits, open, refused, resized, see, submit, topDialog, visit } from "./browser.js";
 import { ais, createBucket, endpoint, keysOf, put, read, rest, s3 } from "./cluster.js";
 
 /** Reads an uncompressed zip file through its central directory. */
@@ -175,4 +175,26 @@ atBothWidths("a deleted folder is marked, shows its files, and is restored as a 
   await see(page, "Restored 2 objects.");
   assert.deepEqual([await read(name, "gone/1"), await read(name, "gone/sub/2")], ["gone/1", "gone/sub/2"]);
   assert.equal((await rest("GET", `/buckets/${name}/usage`)).versions, 105 + 4 + 2);
+});
+
+test("a copy from a snapshot says that it was cancelled or interrupted", async (t) => {
+  await createBucket("halted", { versioning: "enabled" });
+  for (const key of ["old/1", "old/2"]) await put("halted", key, key);
+  await rest("POST", "/buckets/halted/snapshots", { name: "s" });
+  const page = await open(t, `objects/${encodeURIComponent("halted@s")}`);
+  await page.route("**/old/2", () => {}); // it is never answered
+  async function copyHalf(to) {
+    await button(page, "Copy old/").click();
+    await topDialog(page).getByLabel("New name", { exact: true }).fill(to);
+    await button(topDialog(page), "Copy").click();
+    await see(topDialog(page), "Copied 1 of 2 objects.");
+  }
+  await copyHalf("first/");
+  await page.keyboard.press("Escape");
+  await see(page, "Copied 1 of 2 objects. The rest was cancelled.");
+  await copyHalf("second/");
+  const asked = page.waitForEvent("dialog").then((question) => question.accept());
+  await page.reload();
+  await asked;
+  await resized(page, "interrupted", () => see(page, "A copy from a snapshot was interrupted."));
 });

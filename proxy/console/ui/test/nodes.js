@@ -4,7 +4,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { startBalancer } from "./balancer.js";
-import { button, fits, goTo, open, phone, region, see, submit, topDialog, visit } from "./browser.js";
+import { button, fits, goTo, open, phone, refused, region, resized, see, submit, topDialog, visit } from "./browser.js";
 import { createBucket, dir, eventually, keysOf, nodes, put, read, rest } from "./cluster.js";
 
 const cardOf = (page, node) => region(page, `Node ${node.id}`);
@@ -12,11 +12,13 @@ const stateOf = async (node) => (await rest("GET", "/cluster/map")).nodes.find((
 
 test("a disk is attached and detached", async (t) => {
   const path = join(dir, "extra");
-  await mkdir(path);
   const page = await open(t, "nodes");
   await see(page, "Primary");
   await button(cardOf(page, nodes[1]), "Attach a disk").click();
-  await submit(page, { Directory: path });
+  await refused(page, { Directory: path }, "does not exist on the node");
+  await fits(page, "attach");
+  await mkdir(path);
+  await submit(page);
   const disk = page.getByRole("group", { name: `Disk ${path}` });
   await button(disk, "Detach").click();
   await see(topDialog(page), "no loss of redundancy");
@@ -33,15 +35,17 @@ test("maintenance and decommission show their consequences first, and can be tak
   await see(topDialog(page), "The cluster refuses this");
   await see(topDialog(page), "the tolerance of bucket four drops from 2 nodes to 1");
   await see(topDialog(page), "will move to 2 nodes");
+  await fits(page, "refusal");
   await button(page, "Cancel").click();
   await rest("DELETE", "/buckets/four");
 
   const origin = `http://127.0.0.1:${nodes[2].ports.public}`;
-  const local = await open(t, "logs/audit", { origin, ...phone });
+  const local = await open(t, "logs/audit", { origin });
   await local.getByLabel("Search the entries").fill("decommission");
-  await button(local, "POST /v1/cluster/nodes/{node}/decommission (dry run)").first().waitFor();
-  assert.equal(await button(local, "POST /v1/cluster/nodes/{node}/decommission").count(), 0);
-  await fits(local, "audit");
+  await resized(local, "audit", async () => {
+    await button(local, "POST /v1/cluster/nodes/{node}/decommission (dry run)").first().waitFor();
+    assert.equal(await button(local, "POST /v1/cluster/nodes/{node}/decommission").count(), 0);
+  });
 
   await button(card, "Start maintenance").click();
   await see(topDialog(page), "Effect on redundancy");
@@ -49,10 +53,11 @@ test("maintenance and decommission show their consequences first, and can be tak
   await submit(page);
   await see(card, "In maintenance");
   await visit(local, "overview");
-  await see(local.getByRole("alert"), "it is in maintenance");
-  await region(local, "Data safety").waitFor();
-  await local.getByRole("link", { name: `127.0.0.1:${nodes[0].ports.public}` }).waitFor();
-  await fits(local, "maintenance");
+  await resized(local, "maintenance", async () => {
+    await see(local.getByRole("alert"), "it is in maintenance");
+    await region(local, "Data safety").waitFor();
+    await local.getByRole("link", { name: `127.0.0.1:${nodes[0].ports.public}` }).waitFor();
+  });
   await visit(local, "nodes");
   await button(cardOf(local, nodes[2]), "End maintenance").click();
   await submit(local);
@@ -70,11 +75,21 @@ test("a rebalance is followed and stopped", async (t) => {
   const page = await open(t, "nodes");
   const card = cardOf(page, nodes[2]);
   await button(card, "Decommission").click();
-  await see(topDialog(page), /About [\d.]+ MiB will move/);
-  await fits(page, "decommission");
+  const sizeIn = async (scope, pattern) => {
+    await see(scope, pattern);
+    return Number(pattern.exec(await scope.innerText())[1]);
+  };
+  const announcement = /About ([\d.]+) MiB will move/;
+  await resized(page, "decommission", () => see(topDialog(page), announcement));
+  const planned = await sizeIn(topDialog(page), announcement);
   await submit(page, {}, nodes[2].id);
   await see(region(page, "Rebalance"), "Running");
-  await see(region(page, "Rebalance"), /about .* left/);
+  const agrees = async () => {
+    const total = await sizeIn(region(page, "Rebalance"), /of ([\d.]+) MiB to go · .* left/);
+    assert.ok(Math.abs(total - planned) <= total / 5, `${planned} MiB were announced, and the job has ${total}`);
+    assert.equal(await region(page, "Repair").count(), 0);
+  };
+  await resized(page, "rebalance", () => eventually(agrees)); // a busy target may be late with its sizes
   await region(page, "Rebalance").getByRole("progressbar").waitFor();
   await region(page, "Rebalance").getByRole("link", { name: "Details" }).click();
   await button(page, "Stop").click();

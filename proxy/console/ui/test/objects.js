@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { button, fill, goTo, insecureEndpoint, open, region, see, submit, topDialog } from "./browser.js";
+import { button, fill, fits, goTo, insecureEndpoint, open, region, see, submit, topDialog } from "./browser.js";
 import { ais, createBucket, dir, keysOf, put, read, rest, root, s3 } from "./cluster.js";
 
 async function drop(page, files) {
@@ -33,6 +33,11 @@ test("dropped files and folders are uploaded over plain HTTP, in parts if they a
   const download = page.waitForEvent("download");
   await button(page, "Download café + 100%.txt").click();
   assert.equal(await readFile(await (await download).path(), "utf8"), "notes");
+
+  await page.locator("input[webkitdirectory]").setInputFiles(join(dir, "trip"));
+  await see(page, "Browsers leave out empty folders");
+  await see(region(page, "Uploads"), "1 of 1 file uploaded");
+  await fits(page, "chosen-folder");
 });
 
 test("a cancelled upload leaves no parts, and a refused one says why", async (t) => {

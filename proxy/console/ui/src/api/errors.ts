@@ -32,7 +32,9 @@ export function errorOf(status: number, body: string): ApiError {
       return new ApiError(status, error.kind, error.message);
     }
     const xml = parseXML(body);
-    return new ApiError(status, textOf(xml, "Code"), textOf(xml, "Message") || fallback, textOf(xml, "Region"));
+    const tag = textOf(xml, "TagKey");
+    const message = (tag && `Tag “${tag}”: `) + (textOf(xml, "Message") || fallback);
+    return new ApiError(status, textOf(xml, "Code"), message, textOf(xml, "Region"));
   } catch {
     return new ApiError(status, "", fallback);
   }

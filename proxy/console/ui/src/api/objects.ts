@@ -1,4 +1,5 @@
 // Reading, tagging and deleting objects.
+import type { Size } from "../lib/format";
 import { inParallel } from "../lib/pool";
 import { ApiError, hasStatus, isTemporary } from "./errors";
 import { get, v1 } from "./rest";
@@ -40,13 +41,19 @@ export async function listKeys(bucket: string, prefix: string, signal: AbortSign
 
 /** Adds up the objects below a prefix, and those of each folder there. */
 export async function measureFolder(bucket: string, prefix: string, signal: AbortSignal) {
-  const sizes = new Map<string, Schema["FolderSize"]>();
+  const sizes = new Map<string, Schema["FolderSize"] & Size>();
   let after: string | undefined;
   do {
     const page: Schema["FolderSizes"] = await get(v1`/buckets/${bucket}/sizes`, signal, { prefix, after });
-    for (const more of [page, ...page.folders]) {
-      const { objects = 0, bytes = 0 } = sizes.get(more.prefix) ?? {};
-      sizes.set(more.prefix, { prefix: more.prefix, objects: objects + more.objects, bytes: bytes + more.bytes });
+    const parts: (Schema["FolderSize"] & Size)[] = [page, ...page.folders];
+    for (const more of parts) {
+      const { objects = 0, bytes = 0, saved_bytes = 0 } = sizes.get(more.prefix) ?? {};
+      sizes.set(more.prefix, {
+        prefix: more.prefix,
+        objects: objects + more.objects,
+        bytes: bytes + more.bytes,
+        saved_bytes: saved_bytes + (more.saved_bytes ?? 0),
+      });
     }
     after = page.next;
   } while (after);

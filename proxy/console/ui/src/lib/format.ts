@@ -57,3 +57,16 @@ export const clock = (time: string | number) =>
   new Date(time).toDateString() === new Date().toDateString()
     ? new Date(time).toLocaleTimeString(undefined, { timeStyle: "short" })
     : dateTime(time);
+
+/** Rewrites the cluster's advice to use a flag of the CLI. label returns that of the control which stands for the flag, if any. */
+export const withoutFlags = (text: string, label: (flag: string) => string | undefined) =>
+  text.replace(/\buse --([a-z-]+)/g, (_, flag) => {
+    const control = label(flag);
+    return control ? `choose “${control}”` : `use the ais command with --${flag}`;
+  });
+
+export type Size = { bytes: number; saved_bytes?: number };
+
+/** A size, with what compression saves of it. */
+export const sizeWithSaving = (size: Size) =>
+  bytes(size.bytes) + (size.saved_bytes ? ` (${bytes(size.saved_bytes)} saved by compression)` : "");

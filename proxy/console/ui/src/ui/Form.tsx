@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { sentence } from "../lib/format";
+import { sentence, withoutFlags } from "../lib/format";
 import { Button } from "./Button";
 import { Notice } from "./Notice";
 import { toastError } from "./Toasts";
@@ -23,9 +23,13 @@ export interface FormProps {
   children?: ComponentChildren;
 }
 
+/** The label of a form's checkbox, without its help. */
+const labelOf = (form: HTMLFormElement, name: string) =>
+  form.querySelector(`input[type=checkbox][name="${name}"] + span`)?.firstChild?.textContent ?? undefined;
+
 export function Form({ submit, danger, disabled, onSubmit, secondary, children }: FormProps) {
   const [busy, setBusy] = useState(false);
-  const [error, setError] = useState<Error>();
+  const [error, setError] = useState<string>();
   const [closed] = useState(() => new AbortController());
   useEffect(() => () => closed.abort(), [closed]);
 
@@ -41,7 +45,7 @@ export function Form({ submit, danger, disabled, onSubmit, secondary, children }
       );
     } catch (caught) {
       const error = caught as Error;
-      if (!closed.signal.aborted) setError(error);
+      if (!closed.signal.aborted) setError(withoutFlags(error.message, (flag) => labelOf(form, flag)));
       else if (error.name !== "AbortError") toastError(error);
     }
     setBusy(false);
@@ -56,7 +60,7 @@ export function Form({ submit, danger, disabled, onSubmit, secondary, children }
       }}
     >
       {children}
-      {error && <Notice tone="bad">{sentence(error.message)}</Notice>}
+      {error && <Notice tone="bad">{sentence(error)}</Notice>}
       <div class="form-actions">
         {secondary}
         <Button type="submit" kind={danger ? "danger" : "primary"} disabled={disabled} aria-busy={busy}>

@@ -86,7 +86,7 @@ export function GroupEditor({ directory, stored }: { directory: Directory; store
         about={policyMeanings}
         chosen={group?.policies ?? []}
       />
-      <Check name="disabled" label="Disabled" help="Its members get nothing through it." defaultChecked={group?.disabled} />
+      <Check name="disabled" label="Disabled" help="Its members are denied everything." defaultChecked={group?.disabled} />
       <p class="muted">To add a member, edit the user.</p>
     </FormDialog>
   );

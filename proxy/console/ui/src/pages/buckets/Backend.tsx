@@ -1,17 +1,18 @@
 import { may } from "../../api/caller";
 import { parseBytes } from "../../api/parse";
 import type { Schema } from "../../api/types";
-import { bytes, count, exactBytes, plural } from "../../lib/format";
+import { bytes, count, exactBytes, plural, sizeWithSaving } from "../../lib/format";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts, Stat } from "../../ui/Layout";
 import { Notice } from "../../ui/Notice";
+import { Saving } from "../../ui/Saving";
 import { Badge } from "../../ui/Status";
-import { changeBucket, Property, type BucketProps } from "./Property";
+import { changeBucket, editing, Property, type BucketProps } from "./Property";
 
 /** Says what a bucket stores. A cached bucket counts only its copies, so that it may have many objects and store none. */
 export const describeUsage = (usage: Schema["Usage"], backend?: string) =>
-  `${plural(usage.objects, backend ? "cached object" : "object")} · ${bytes(usage.bytes)}`;
+  `${plural(usage.objects, backend ? "cached object" : "object")} · ${sizeWithSaving(usage)}`;
 
 /** Belongs in each dialog that deletes objects. */
 export const DeletesInBackend = ({ bucket }: { bucket?: Schema["Bucket"] }) =>
@@ -27,6 +28,7 @@ export function CacheStats({ usage, cache }: { usage?: Schema["Usage"]; cache: S
     <div class="stats">
       <Stat label="Copies" value={usage ? bytes(usage.bytes) : "Unknown"}>
         {usage && `${plural(usage.objects, "object")}, before redundancy`}
+        <Saving of={usage} />
       </Stat>
       <Stat label="Hits" value={count(cache.hits)}>
         {bytes(cache.hit_bytes)}
@@ -46,7 +48,7 @@ export const Backend = ({ bucket }: BucketProps) => (
   <Property
     title="Backend"
     about="Makes the bucket a cache in front of another S3 store."
-    editor={may("Administer") && <Editor bucket={bucket} />}
+    editor={may("Administer") && editing(bucket, Editor)}
   >
     <Facts
       rows={

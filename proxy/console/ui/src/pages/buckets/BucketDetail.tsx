@@ -9,12 +9,15 @@ import { openDialog } from "../../ui/Dialog";
 import { Check } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { PageHeader, Stat } from "../../ui/Layout";
+import { Saving } from "../../ui/Saving";
 import { Loaded } from "../../ui/States";
 import { Badge } from "../../ui/Status";
 import { AccessPolicy } from "./AccessPolicy";
 import { Backend, CacheStats } from "./Backend";
+import { Compression } from "./Compression";
 import { Cors } from "./Cors";
 import { Encryption } from "./Encryption";
+import { ExpectedWrites } from "./ExpectedWrites";
 import { Lifecycle } from "./Lifecycle";
 import { Notifications } from "./Notifications";
 import { ObjectLock } from "./ObjectLock";
@@ -49,6 +52,7 @@ export function BucketDetail({ name }: { name: string }) {
               <div class="stats">
                 <Stat label="Size" value={bytes(bucket.usage.bytes)}>
                   {bucket.usage.approximate ? "approximate at the moment" : "of all versions, before redundancy"}
+                  <Saving of={bucket.usage} />
                 </Stat>
                 <Stat label="Objects" value={count(bucket.usage.objects)}>
                   current keys
@@ -66,6 +70,8 @@ export function BucketDetail({ name }: { name: string }) {
             <div class="columns">
               <Redundancy bucket={bucket} />
               <Quota bucket={bucket} />
+              <Compression bucket={bucket} />
+              <ExpectedWrites bucket={bucket} />
               {bucket.backend ? (
                 <Backend bucket={bucket} />
               ) : (

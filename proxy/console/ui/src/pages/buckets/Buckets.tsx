@@ -10,6 +10,7 @@ import { openDialog } from "../../ui/Dialog";
 import { SearchBox } from "../../ui/Field";
 import { PageHeader } from "../../ui/Layout";
 import { Empty, Loaded } from "../../ui/States";
+import { Saving } from "../../ui/Saving";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
 import { OpenLocation } from "../objects/OpenLocation";
@@ -98,6 +99,7 @@ const BucketTable = ({ rows }: { rows: Bucket[] }) => (
           <>
             {b.usage ? bytes(b.usage.bytes) : "–"}
             {!!b.quota_bytes && <span class="muted optional"> of {bytes(b.quota_bytes)}</span>}
+            <Saving of={b.usage} />
           </>
         ),
       },

@@ -4,10 +4,10 @@ import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
 import { Notice } from "../../ui/Notice";
 import { Badge } from "../../ui/Status";
-import { changeBucket, Property, type BucketProps } from "./Property";
+import { changeBucket, editing, Property, type BucketProps } from "./Property";
 
 export const ObjectLock = ({ bucket }: BucketProps) => (
-  <Property title="Object Lock" about="Prevents versions from being deleted." editor={<Editor bucket={bucket} />}>
+  <Property title="Object Lock" about="Prevents versions from being deleted." editor={editing(bucket, Editor)}>
     <Facts
       rows={[
         ["State", bucket.object_lock ? <Badge tone="good">Enabled</Badge> : <Badge>Off</Badge>],

@@ -1,15 +1,23 @@
 // What the cards for a bucket's properties share.
-import type { ComponentChildren, VNode } from "preact";
-import { change, v1 } from "../../api/rest";
+import type { ComponentChildren, ComponentType, VNode } from "preact";
+import { get, v1 } from "../../api/rest";
+import { storedRecord } from "../../api/stored";
 import type { Bucket, Schema } from "../../api/types";
 import { Button } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
+import { Editing } from "../../ui/Editing";
 import { Card } from "../../ui/Layout";
 
 export type BucketProps = { bucket: Bucket };
 
+/** Fails if the properties have changed since the bucket was read. */
 export const changeBucket = (bucket: Bucket, properties: Schema["BucketChange"]) =>
-  change("PATCH", v1`/buckets/${bucket.name}`, properties);
+  storedRecord(v1`/buckets/${bucket.name}`, bucket).write("PATCH", properties);
+
+/** A dialog that gets the bucket as it is when it opens. */
+export const editing = ({ name }: Bucket, Editor: ComponentType<BucketProps>) => (
+  <Editing load={(signal) => get<Bucket>(v1`/buckets/${name}`, signal)}>{(bucket) => <Editor bucket={bucket} />}</Editing>
+);
 
 export const Property = ({
   editor,

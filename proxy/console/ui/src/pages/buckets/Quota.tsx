@@ -9,7 +9,7 @@ import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
 import { describeQuota, Limit, UserQuota } from "../../ui/Limit";
-import { changeBucket, Property, type BucketProps } from "./Property";
+import { changeBucket, editing, Property, type BucketProps } from "./Property";
 
 export function Quota({ bucket }: BucketProps) {
   const { usage } = bucket;
@@ -18,7 +18,7 @@ export function Quota({ bucket }: BucketProps) {
     <Property
       title="Quota"
       about={bucket.backend ? "Limits the copies, not the backend." : "Writes are refused above these limits."}
-      editor={may("Administer") && <Editor bucket={bucket} />}
+      editor={may("Administer") && editing(bucket, Editor)}
     >
       <Facts
         rows={[
@@ -38,13 +38,8 @@ async function loadOwner({ owner, owner_name }: Bucket, signal: AbortSignal) {
   return caller.id === owner ? caller : undefined;
 }
 
-/** Sends only the limits that the user has changed, so that it undoes no change of the other. */
-async function save(bucket: Bucket, form: Values) {
-  const changed = (limit: number, old = 0) => (limit === old ? undefined : limit);
-  const quota_bytes = changed(await parseBytes(form.text("bytes")), bucket.quota_bytes);
-  const quota_objects = changed(Number(form.text("objects")), bucket.quota_objects);
-  if (quota_bytes !== undefined || quota_objects !== undefined) return changeBucket(bucket, { quota_bytes, quota_objects });
-}
+const save = async (bucket: Bucket, form: Values) =>
+  changeBucket(bucket, { quota_bytes: await parseBytes(form.text("bytes")), quota_objects: Number(form.text("objects")) });
 
 const Editor = ({ bucket }: BucketProps) => (
   <FormDialog title="Edit the quota" submit="Save" done="The quota was changed." onSubmit={(form) => save(bucket, form)}>

@@ -9,7 +9,7 @@ import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
 import { Notice } from "../../ui/Notice";
-import { changeBucket, Property, type BucketProps } from "./Property";
+import { changeBucket, editing, Property, type BucketProps } from "./Property";
 import { Tolerance } from "./Tolerance";
 
 const presets: [string, string][] = [
@@ -91,7 +91,7 @@ export function PolicyField({ current, onChoose }: { current: string; onChoose?:
 }
 
 export const Redundancy = ({ bucket }: BucketProps) => (
-  <Property title="Redundancy" about="How objects are protected against failures." editor={<Editor bucket={bucket} />}>
+  <Property title="Redundancy" about="How objects are protected against failures." editor={editing(bucket, Editor)}>
     <Facts
       rows={[
         ["Policy", describePolicy(bucket.policy)],

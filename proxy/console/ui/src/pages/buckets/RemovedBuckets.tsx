@@ -3,13 +3,14 @@ import { unlessRefused } from "../../api/objects";
 import { change, get, v1 } from "../../api/rest";
 import type { Schema } from "../../api/types";
 import { href, navigate } from "../../app/router";
-import { bytes, instant } from "../../lib/format";
+import { instant } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Card } from "../../ui/Layout";
+import { SizeCell } from "../../ui/Saving";
 import { Table } from "../../ui/Table";
 
 type Removed = Schema["RemovedBucket"];
@@ -40,7 +41,7 @@ export function RemovedBuckets({ filter }: { filter: string }) {
             ),
           },
           { title: "Owner", optional: true, cell: (b) => b.owner_name },
-          { title: "Size", kind: "number", cell: (b) => (b.usage ? bytes(b.usage.bytes) : "–") },
+          { title: "Size", kind: "number", cell: (b) => <SizeCell of={b.usage} /> },
           { title: "Kept until", optional: true, cell: (b) => (b.kept_until ? instant(b.kept_until) : "Being erased") },
           {
             title: "Actions",

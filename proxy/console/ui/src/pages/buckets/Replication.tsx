@@ -13,17 +13,17 @@ import { Facts } from "../../ui/Layout";
 import { Notice } from "../../ui/Notice";
 import { Loaded } from "../../ui/States";
 import { Badge } from "../../ui/Status";
-import { changeBucket, Property, type BucketProps } from "./Property";
+import { changeBucket, editing, Property, type BucketProps } from "./Property";
 
 export const Replication = ({ bucket }: BucketProps) => (
   <Property
     title="Replication"
     about="Keeps a copy in another ais cluster or S3 store."
-    editor={may("Administer") && <Editor bucket={bucket} />}
+    editor={may("Administer") && editing(bucket, Editor)}
   >
     {bucket.replicate ? <Status bucket={bucket} /> : <Facts rows={[["State", <Badge>Off</Badge>]]} />}
     {bucket.replicate && may("Administer") && (
-      <button class="link" onClick={() => openDialog(<Stop bucket={bucket} />)}>
+      <button class="link" onClick={() => openDialog(editing(bucket, Stop))}>
         Stop replicating
       </button>
     )}

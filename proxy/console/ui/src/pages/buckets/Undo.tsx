@@ -7,10 +7,10 @@ import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
 import { Badge } from "../../ui/Status";
-import { changeBucket, Property, type BucketProps } from "./Property";
+import { changeBucket, editing, Property, type BucketProps } from "./Property";
 
 export const Undo = ({ bucket }: BucketProps) => (
-  <Property title="Undo" about="Protects what is overwritten or deleted, and then frees it." editor={<Editor bucket={bucket} />}>
+  <Property title="Undo" about="Protects what is overwritten or deleted, and then frees it." editor={editing(bucket, Editor)}>
     <Facts rows={[["Period", bucket.undo ? <Badge tone="good">{bucket.undo}</Badge> : <Badge>Off</Badge>]]} />
   </Property>
 );

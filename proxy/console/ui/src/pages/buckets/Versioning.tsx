@@ -1,7 +1,7 @@
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts } from "../../ui/Layout";
 import { Badge } from "../../ui/Status";
-import { changeBucket, Property, type BucketProps } from "./Property";
+import { changeBucket, editing, Property, type BucketProps } from "./Property";
 
 const labels = { off: "Off", enabled: "Enabled", suspended: "Suspended" };
 
@@ -9,7 +9,7 @@ export const Versioning = ({ bucket }: BucketProps) => (
   <Property
     title="Versioning"
     about="Keeps overwritten and deleted objects."
-    editor={!bucket.object_lock && !bucket.usage?.retains && <Editor bucket={bucket} />}
+    editor={!bucket.object_lock && !bucket.usage?.retains && editing(bucket, Editor)}
   >
     <Facts
       rows={[["State", <Badge tone={bucket.versioning === "enabled" ? "good" : "plain"}>{labels[bucket.versioning]}</Badge>]]}

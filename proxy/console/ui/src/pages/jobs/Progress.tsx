@@ -45,13 +45,13 @@ export function Progress({ job, detailed }: { job: Job; detailed?: boolean }) {
   const words = [
     job.percent > 0 && `${job.percent}%`,
     total && `${bytes(Math.max(0, total - job.bytes))} of ${bytes(total)} to go`,
-    running && (job.percent > 0 || job.estimated_end) && timeLeft(job),
+    running && (job.percent > 0 || total || job.estimated_end) && timeLeft(job),
     ...(!total && (detailed || job.percent === 0) ? figures : []),
     (detailed || total) && job.bytes_per_second && `${bytes(job.bytes_per_second)}/s`,
   ];
   return (
     <div class="progress">
-      <Meter label={`Progress of ${job.kind}`} share={running && job.percent === 0 ? undefined : job.percent / 100} />
+      <Meter label={`Progress of ${job.kind}`} share={running && job.percent === 0 && !total ? undefined : job.percent / 100} />
       <p class="muted small">{words.filter(Boolean).join(" · ")}</p>
     </div>
   );

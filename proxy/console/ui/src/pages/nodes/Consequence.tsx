@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { hasStatus } from "../../api/errors";
 import { change } from "../../api/rest";
-import { sentence } from "../../lib/format";
+import { sentence, withoutFlags } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Check } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
@@ -45,7 +45,7 @@ export function Consequence({ path, body, risk, children, ...dialog }: Props) {
           <>
             {refusal && (
               <Notice tone="bad" title="The cluster refuses this">
-                {sentence(refusal)}
+                {sentence(withoutFlags(refusal, () => warnings && "Force it"))}
               </Notice>
             )}
             {!!warnings?.length && (

@@ -13,7 +13,11 @@ export const AttachDisk = ({ node }: { node: ClusterNode }) => (
     submit="Attach"
     done="The disk is attached."
     onSubmit={(form) =>
-      change("POST", v1`/nodes/${node.id}/mountpaths/attach`, { path: form.text("path"), pool: form.text("pool") })
+      change("POST", v1`/nodes/${node.id}/mountpaths/attach`, {
+        path: form.text("path"),
+        pool: form.text("pool"),
+        must_exist: true,
+      })
     }
   >
     <p>A resilver moves a share of this node's data to the new disk. The node keeps serving, and redundancy does not change.</p>

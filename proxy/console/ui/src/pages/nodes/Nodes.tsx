@@ -15,7 +15,6 @@ import { DiskRow } from "./DiskRow";
 import { Movement } from "./Movement";
 import { Activate, Decommission, Maintenance } from "./NodeActions";
 import { isServing, NodeState } from "./NodeState";
-import { Repair } from "./Repair";
 
 export function Nodes() {
   const query = useQuery("cluster", (signal) => get<Cluster>(v1`/cluster`, signal), 2000);
@@ -32,7 +31,6 @@ export function Nodes() {
       <Loaded query={query}>
         {(cluster) => (
           <>
-            <Repair cluster={cluster} />
             <Movement cluster={cluster} />
             {[...new Set(cluster.nodes.map((node) => node.zone))].sort().map((zone) => (
               <Zone key={zone} zone={zone} cluster={cluster} />

@@ -13,6 +13,7 @@ import { openDialog } from "../../ui/Dialog";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { PageHeader } from "../../ui/Layout";
+import { toast } from "../../ui/Toasts";
 import { describeUsage } from "../buckets/Backend";
 import { Sharing } from "../buckets/Sharing";
 import { snapshotOf } from "./address";
@@ -34,6 +35,8 @@ export function Folder({ bucket, prefix }: Place) {
       bucket,
       [...(input.files ?? [])].map((file) => ({ key: prefix + (file.webkitRelativePath || file.name), file })),
     );
+    if (input === folder.current)
+      toast("Browsers leave out empty folders here. To keep them, drop the folder on the page.", "plain");
     input.value = "";
   }
 
@@ -42,7 +45,9 @@ export function Folder({ bucket, prefix }: Place) {
       <PageHeader
         title={bucket}
         back={may("Administer") ? ["Buckets", href("buckets")] : undefined}
-        about={usage && `${describeUsage(usage, details.backend)}${usage.quota_bytes ? ` of ${bytes(usage.quota_bytes)}` : ""}`}
+        about={
+          usage && `${describeUsage(usage, details.backend)}${usage.quota_bytes ? ` · quota ${bytes(usage.quota_bytes)}` : ""}`
+        }
       >
         {details && (
           <a class="button" href={href("buckets", bucket)}>

@@ -5,7 +5,7 @@ import { hasStatus } from "../../api/errors";
 import { listObjects, measureFolder } from "../../api/objects";
 import type { StoredObject } from "../../api/types";
 import { route, setParameters, useSearch } from "../../app/router";
-import { bytes, count, plural, sentence } from "../../lib/format";
+import { count, plural, sentence, sizeWithSaving } from "../../lib/format";
 import { refresh, useQuery } from "../../lib/query";
 import { useStore } from "../../lib/store";
 import { Button, IconButton } from "../../ui/Button";
@@ -105,7 +105,7 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
         {measuring ? (
           <span class="muted" role="status">
             {total
-              ? `${plural(total.objects, "object")}, ${bytes(total.bytes)}`
+              ? `${plural(total.objects, "object")}, ${sizeWithSaving(total)}`
               : sizes.error
                 ? sentence(sizes.error.message)
                 : "Counting…"}

@@ -10,6 +10,7 @@ import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { useJobs } from "../jobs/follow";
 import { folderOf, snapshotOf } from "./address";
+import { noticingInterruption } from "./interruption";
 
 interface Props {
   /** A key that ends with a slash stands for everything below it. */
@@ -54,7 +55,7 @@ async function copyFromSnapshot(source: ObjectRef, target: ObjectRef, signal: Ab
     try {
       await copyObject({ ...source, key }, { ...target, key: target.key + key.slice(source.key.length) }, versioning, signal);
       objects++;
-      onProgress(`${soFar()} Cancel stops the rest.`);
+      onProgress(`${soFar()} Keep this page open. Cancel stops the rest.`);
     } catch (error) {
       if (!(error instanceof KeyExists))
         throw new Error(signal.aborted ? "The rest was cancelled." : `“${key}”: ${(error as Error).message}`);
@@ -75,7 +76,7 @@ export function Transfer({ source, rename, onDone }: Props) {
   async function transferFolder(target: ObjectRef, merge: boolean, signal: AbortSignal) {
     if (!merge && (await listObjects(target.bucket, { prefix: target.key, limit: 1 }, signal)).objects.length > 0)
       throw new Error(`The folder “${target.key}” exists, so nothing was ${past.toLowerCase()}.`);
-    if (snapshotOf(source.bucket)) return copyFromSnapshot(source, target, signal, setProgress);
+    if (snapshotOf(source.bucket)) return noticingInterruption(() => copyFromSnapshot(source, target, signal, setProgress));
     const body = { action: verb.toLowerCase(), prefix: source.key, to_bucket: target.bucket, to_prefix: target.key };
     return jobs.run(v1`/buckets/${source.bucket}/bulk`, [body], past.toLowerCase(), signal);
   }

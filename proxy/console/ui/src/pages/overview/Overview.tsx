@@ -5,6 +5,7 @@ import { href } from "../../app/router";
 import { bytes, count, plural, sum } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Card, PageHeader, Stat } from "../../ui/Layout";
+import { SizeCell } from "../../ui/Saving";
 import { Loaded } from "../../ui/States";
 import { fullness, Meter } from "../../ui/Status";
 import { Table } from "../../ui/Table";
@@ -112,7 +113,7 @@ const LargestBuckets = ({ buckets, cluster }: { buckets: Bucket[]; cluster: Clus
             </a>
           ),
         },
-        { title: "Size", kind: "number", cell: (b) => (b.usage ? bytes(b.usage.bytes) : "–") },
+        { title: "Size", kind: "number", cell: (b) => <SizeCell of={b.usage} /> },
         {
           title: "Can lose",
           optional: true,
