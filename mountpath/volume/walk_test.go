@@ -63,7 +63,9 @@ func TestAWalkCopiesEveryKindOfRecord(t *testing.T) {
 	to := newCopy(t)
 	items := walkInto(t.Context(), src.bench, to)
 	to.same(src)
-	if !slices.ContainsFunc(items, func(it WalkedItem) bool { return it.Size == ais.ExtentMax+1 && CopiedBytes(to.s, it.Records[0], 7) == 7 }) {
+	if !slices.ContainsFunc(items, func(it WalkedItem) bool {
+		return it.Size == ais.ExtentMax+1 && CopiedBytes(to.s, it.Records[0], 7) == 7
+	}) {
 		t.Error("the bytes of the large object do not count")
 	}
 }
