@@ -52,6 +52,7 @@ func openKeyNode(t *testing.T, open func(*node, *group) error, adjust ...func(*n
 		}
 	})
 	mustSucceed(t, n.lock())
+	mustSucceed(t, n.reservePorts(n.group.ctx))
 	mustSucceed(t, open(n, n.group))
 	k := &keyNode{node: n, t: t, client: client}
 	k.eventually("a lease", func() bool { return n.state.Lease() == nil })

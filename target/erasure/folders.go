@@ -25,6 +25,19 @@ func NewFolders(all []*shard.Folder) *Folders { return &Folders{all: all} }
 // Hold implements volume.Shards. Nothing removes a set from these disks.
 func (f *Folders) Hold(context.Context, ais.SetID) error { return nil }
 
+// HasSet implements volume.Options.HasSet.
+func (f *Folders) HasSet(set ais.SetID) bool {
+	data, parity, _ := set.Shape()
+	found := 0
+	for i := range data + parity {
+		v := set.Volume(i)
+		if slices.ContainsFunc(f.all, func(folder *shard.Folder) bool { return folder.Has(v) || folder.Discover(v) }) {
+			found++
+		}
+	}
+	return found >= data
+}
+
 // ReadShard implements volume.Shards.
 func (f *Folders) ReadShard(v ais.VolumeID, p []byte, off int64) error {
 	return f.read(v, p, off, true)

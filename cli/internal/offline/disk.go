@@ -78,6 +78,7 @@ func (d *Disk) open(ctx context.Context, rebuild bool) (*volume.Store, error) {
 	seed := uint64(view.Cluster().HashSeed)
 	config := volume.DefaultConfig()
 	config.VacuumAsked = true
+	config.CopyWait = view.Config().Get(control.VacuumCopyTime).Duration()
 	if rebuild {
 		d.announceRebuild()
 	}
@@ -87,7 +88,7 @@ func (d *Disk) open(ctx context.Context, rebuild bool) (*volume.Store, error) {
 		Slot:     func(b ais.BucketID, name string) ais.Slot { return cmap.SlotOf(seed, b, name) },
 		Copies:   func(b ais.BucketID) uint8 { return uint8(view.CopiesAt(b, view.Map().Version())) },
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(view.CopiesAt(b, v)) },
-		Config:   config, Logger: s.opt.Log, Rebuild: rebuild, Shards: s.shards, DeferShards: true,
+		Config:   config, Logger: s.opt.Log, Rebuild: rebuild, Shards: s.shards, HasSet: s.shards.HasSet, DeferShards: true,
 		Memory: s.memory, Stores: func() int { return len(s.Disks) },
 		Index: volume.IndexDevice{FS: s.fs, Dir: s.opt.Node.IndexDir, Stay: true},
 		Now:   func() int64 { return time.Now().UnixMilli() },
