@@ -343,6 +343,7 @@ func TestOnlyRootKeysPassTheAdminGate(t *testing.T) {
 	if err := n.lock(); err != nil {
 		t.Fatal(err)
 	}
+	mustSucceed(t, n.reservePorts(t.Context()))
 	g := newGroup(t.Context())
 	defer func() {
 		g.fail(context.Canceled)
