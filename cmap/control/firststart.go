@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"io"
+	"slices"
 
 	"github.com/ais/ais"
 )
@@ -46,16 +47,18 @@ func Begin(ctx context.Context, p Proposer, f FirstStart) (*Key, error) {
 			return nil, err
 		}
 	}
-	for _, k := range p.View().Keys() {
-		if k.Root {
-			return nil, nil
-		}
+	hasRoot := func() bool { return slices.ContainsFunc(p.View().Keys(), func(k *Key) bool { return k.Root }) }
+	if hasRoot() {
+		return nil, nil
 	}
 	key, err := f.rootKey()
 	if err != nil {
 		return nil, err
 	}
 	if _, _, err := p.Propose(ctx, KeyPut{Key: *key}); err != nil {
+		if hasRoot() { // an interrupted start has left one in the log, which was committed only now
+			return nil, nil
+		}
 		return nil, err
 	}
 	return key, nil

@@ -2,6 +2,7 @@ package control
 
 import (
 	"bytes"
+	"context"
 	"strings"
 	"testing"
 
@@ -89,5 +90,25 @@ func TestFirstStartRefuses(t *testing.T) {
 	s := NewMemory(NewView())
 	if _, err := Begin(t.Context(), s, FirstStart{Random: strings.NewReader("x")}); err == nil || s.View().Index() != 0 {
 		t.Errorf("without randomness: got %v at index %d, want an error at 0", err, s.View().Index())
+	}
+}
+
+// lateRootKey commits the root key of an interrupted start just before the next one, which is then refused.
+type lateRootKey struct{ *Memory }
+
+func (s lateRootKey) Propose(ctx context.Context, c Command) (ais.ControlIndex, Result, error) {
+	if _, isKey := c.(KeyPut); !isKey {
+		return s.Memory.Propose(ctx, c)
+	}
+	if _, _, err := s.Memory.Propose(ctx, KeyPut{Key: Key{AccessKey: "earlier", Secret: "earlier-secret", Root: true}}); err != nil {
+		return 0, Result{}, err
+	}
+	return 0, Result{}, ais.Errorf(ais.Unavailable, "only the first root key is part of founding")
+}
+
+func TestFirstStartAcceptsALateRootKey(t *testing.T) {
+	f := FirstStart{AccessKey: "root", Secret: "root-secret", NowUnix: 1, Random: bytes.NewReader(bytes.Repeat([]byte{7}, 64))}
+	if key, err := Begin(t.Context(), lateRootKey{NewMemory(NewView())}, f); key != nil || err != nil {
+		t.Errorf("got %+v, %v, want no new key and no error", key, err)
 	}
 }
