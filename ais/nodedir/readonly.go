@@ -21,6 +21,16 @@ func ReadState(c Config) (*control.View, error) {
 	return view, errors.Join(err, log.Close())
 }
 
+// ReadSpareState is ReadState for the spare of the log, which a copy of a running node has intact.
+func ReadSpareState(c Config) (*control.View, error) {
+	d := &Dir{Config: c}
+	boot, err := raftlog.ReadSpare(c.Machine.FS, d.spareName())
+	if err != nil {
+		return nil, err
+	}
+	return consensus.StateOf(boot, true)
+}
+
 // ReadSecrets returns the cluster secrets that a directory holds, the newest first.
 func ReadSecrets(c Config) []string {
 	d := &Dir{Config: c, FS: c.Machine.FS}

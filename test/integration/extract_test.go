@@ -225,6 +225,8 @@ func TestExtractServer(t *testing.T) {
 	run("no control state", func(x *extraction) {
 		removeAll(x.T, x.dir, ".ais.sys/control")
 		removeAll(x.T, x.dir, disk+"control")
+		x.run(0, []string{"extract", x.dir, "--list"}, "files/large") // by the spare of the log
+		removeAll(x.T, x.dir, ".ais.sys/control*")
 		x.run(1, x.all(), "/secret: it is encrypted", "no control state was found")
 		if got := matches(x.T, x.to, "bucket_*/many/*"); len(got) != 300 {
 			x.Errorf("got %d files, want 300", len(got))

@@ -142,6 +142,7 @@ func (s *Sources) readState() error {
 	}
 	for _, dir := range s.nodeDirs {
 		s.offerState(nodedir.ReadState(s.nodeConfig(dir)))
+		s.offerState(nodedir.ReadSpareState(s.nodeConfig(dir)))
 	}
 	for _, d := range s.Disks {
 		s.offerState(readStateFile(filepath.Join(d.Data(), statecopy.Base)))
