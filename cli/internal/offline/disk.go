@@ -131,6 +131,8 @@ func (d *Disk) damage() error {
 		}
 	}
 	switch {
+	case st.Shortfall() != nil:
+		return ais.Errorf(ais.Corrupt, "it is a copy that lacks %s", st.Shortfall().Describe())
 	case st.Doubts().Count() > 0:
 		return ais.Errorf(ais.Corrupt, "damage has hidden some of its records")
 	case st.Incomplete(func(ais.BucketID) bool { return true }):
