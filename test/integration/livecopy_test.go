@@ -146,6 +146,7 @@ func copyAndRestore(t *testing.T, disks, first, copies int) {
 		}
 		allowed = append(allowed, w.during(keys, script(k.backup)))
 		importOK(t, runScript(script(k.restore)))
+		wantExtractedOneOf(t, n, fmt.Sprint(source, ".", i), allowed[i])
 		if !waited {
 			awaitStatus(t, n, "of emptied files stay")
 			waited = true
@@ -206,5 +207,22 @@ func wantOneOf(t *testing.T, c *raw, when, path string, values [][]byte) {
 	case got.status == http.StatusOK && slices.ContainsFunc(values, func(v []byte) bool { return bytes.Equal(v, got.body) }):
 	default:
 		t.Errorf("%s: %s had %d values during the copy, and is now %d %s with %d bytes", when, path, len(values), got.status, got.code, len(got.body))
+	}
+}
+
+// wantExtractedOneOf is wantOneOf for the files that 'ais extract' gets from a copy.
+func wantExtractedOneOf(t *testing.T, n *node, copied string, allowed map[string][][]byte) {
+	t.Helper()
+	to := t.TempDir()
+	said, _ := runOffline(t, n.cli(), nil, slices.Concat([]string{"extract", "--to", to}, matches(t, copied, "d*"))...) // data, and the disks
+	if strings.Contains(said, "may lack") {
+		t.Errorf("%s: %s", copied, said)
+	}
+	for path, values := range allowed {
+		got, err := os.ReadFile(filepath.Join(to, path))
+		absent := err != nil && (len(values) > 1 || values[0] == nil)
+		if !absent && (err != nil || !slices.ContainsFunc(values, func(v []byte) bool { return bytes.Equal(v, got) })) {
+			t.Errorf("%s: %s had %d values during the copy, and is extracted with %d bytes, error %v:\n%s", copied, path, len(values), len(got), err, said)
+		}
 	}
 }
