@@ -181,6 +181,7 @@ bench.block = $(call measure,ISCSI,1x)
 bench.brokers = $(call measure,Broker,1x)
 bench.cache = $(call measure,Cache,6x)
 bench.du = $(call measure,FolderSizes,1x)
+bench.compression = .ci/peers && go test -v -timeout 1h -run '^$$' -bench Compression -benchtime 1x ./cli/bench/compare
 bench.far = $(call measure,Far,3x,AIS_FULL=1)
 bench.sites = $(call measure,ReplicationLag,1x)
 bench.snapshots = $(call measure,Snapshots,1x)

@@ -18,6 +18,7 @@ type Usage struct {
 	Bytes         int64 // of all versions
 	UploadBytes   int64 // of the parts of open multipart uploads
 	ReleasedBytes int64 // the part of Bytes that is only in the archive
+	SavedBytes    int64 // the part of Bytes that compression saves
 }
 
 // Add adds other to u.
@@ -28,6 +29,7 @@ func (u *Usage) Add(other Usage) {
 	u.Bytes += other.Bytes
 	u.UploadBytes += other.UploadBytes
 	u.ReleasedBytes += other.ReleasedBytes
+	u.SavedBytes += other.SavedBytes
 }
 
 // The bucket properties that hold a Quota, as decimal numbers.

@@ -348,6 +348,7 @@ type ListEntry struct {
 	Latest       bool
 	Version      VersionID
 	Size         int64
+	Saved        int64 // the part of Size that compression saves; it is not sent between nodes
 	ModifiedUnix int64 // milliseconds
 	ETag         ETag
 	Checksum     ChecksumAlgorithm

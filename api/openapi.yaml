@@ -2917,6 +2917,7 @@ components:
         bytes: {type: integer, format: int64, description: The size of all versions.}
         upload_bytes: {type: integer, format: int64, description: The size of the parts of open multipart uploads.}
         released_bytes: {type: integer, format: int64, description: The part of `bytes` that is only in the archive.}
+        saved_bytes: {type: integer, format: int64, description: The part of `bytes` that compression saves.}
         approximate: {type: boolean, description: "A target does not answer, or data is being moved."}
         quota_bytes: {type: integer, format: int64}
         quota_objects: {type: integer, format: int64}

@@ -23,9 +23,9 @@ func newDiskUsage(s Surroundings, g *globals) *cobra.Command {
 is fast for any number of objects.
 
 SIZE covers all versions, before replication and erasure coding. It includes archived objects; if there are any,
-RELEASED is the part that takes no space in the cluster. UPLOADS is the size of the parts of open
-multipart uploads. A ~ marks figures that are approximate because a node does not answer or data is being
-moved. To set a quota, see 'ais bucket props --help'.
+RELEASED is the part that takes no space in the cluster. SAVED is the part that compression saves. UPLOADS is
+the size of the parts of open multipart uploads. A ~ marks figures that are approximate because a node does not
+answer or data is being moved. To set a quota, see 'ais bucket props --help'.
 
 For a bucket with undo or snapshots, NONCURRENT is the part of SIZE that was overwritten or deleted. UNDO and
 SNAPSHOTS are the parts of it that each keeps. These three come from a listing, which without --scan stops after
@@ -116,10 +116,14 @@ type diskUsage struct {
 
 func usageTable(g *globals, rows []diskUsage) *table {
 	released := slices.ContainsFunc(rows, func(u diskUsage) bool { return u.ReleasedBytes > 0 })
+	saves := slices.ContainsFunc(rows, func(u diskUsage) bool { return u.SavedBytes > 0 })
 	retains := slices.ContainsFunc(rows, func(u diskUsage) bool { return u.Retains })
 	t := &table{headers: []string{"BUCKET", "OBJECTS", "VERSIONS", "SIZE", "UPLOADS", "QUOTA"}}
 	if released {
 		t.headers = append(t.headers, "RELEASED")
+	}
+	if saves {
+		t.headers = append(t.headers, "SAVED")
 	}
 	if retains {
 		t.headers = append(t.headers, "NONCURRENT", "UNDO", "SNAPSHOTS")
@@ -130,6 +134,9 @@ func usageTable(g *globals, rows []diskUsage) *table {
 		cells := []string{u.Bucket, objects, approximately(u, strconv.FormatInt(u.Versions, 10)), size, approximately(u, g.units.size(u.UploadBytes)), quotaCell(g, u)}
 		if released {
 			cells = append(cells, approximately(u, g.units.size(u.ReleasedBytes)))
+		}
+		if saves {
+			cells = append(cells, approximately(u, g.units.size(u.SavedBytes)))
 		}
 		if retains {
 			cells = append(cells, retainedCells(g, row.Retained, func(r api.Retained) []int64 {

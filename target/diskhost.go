@@ -64,6 +64,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 		Coded:      t.opt.Coded,
 		Alone:      func() bool { return len(t.cluster.Load().Nodes()) == 1 },
 		HasSet:     t.opt.Disks.HasSet,
+		Compressed: t.opt.Compressed,
 		CopiesAt:   func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
 		SlowShards: func() bool { return t.opt.Disks.Arrangement().ClosedToShards(m.Path) },
 		Logger:     t.opt.Logger, Now: func() int64 { return t.opt.Now().UnixMilli() },

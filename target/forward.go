@@ -32,6 +32,7 @@ type Received struct {
 	Inline []byte
 	Write  ais.WriteID // of the extents; zero if the body is Inline
 	Size   int64
+	Saved  int64 // the part of Size that compression saves
 }
 
 // Committed is the result of committing a Received: an object or a part.
@@ -74,7 +75,7 @@ func (t *Target) Commit(ctx context.Context, b *ais.Bucket, r *Received) (Commit
 			return Committed{}, notDone(err)
 		}
 		p.on = o
-		if p.staged, err = o.lead.Restage(b.ID, r.Name, r.Write, r.Size); err != nil {
+		if p.staged, err = o.lead.Restage(b.ID, r.Name, r.Write, r.Size, r.Saved); err != nil {
 			return Committed{}, err
 		}
 	}
@@ -130,7 +131,7 @@ func (t *Target) forward(ctx context.Context, o *operation, r Received, p *paylo
 	patience := forwardSmall
 	if p.staged != nil {
 		patience = writePatience
-		r.Write, r.Size = p.staged.Write(), p.staged.Size()
+		r.Write, r.Size, r.Saved = p.staged.Write(), p.staged.Size(), p.staged.Saved()
 	}
 	patience += t.opt.SpinUp()
 	for {

@@ -62,6 +62,8 @@ type Options struct {
 	Hot    func(ais.BucketID, ais.SetID) bool
 	// Coded is volume.Options.Coded.
 	Coded func(ais.BucketID) bool
+	// Compressed is volume.Options.Compressed.
+	Compressed func(ais.BucketID) bool
 	// Coding returns how a body is erasure-coded as it arrives, or nil if it is replicated.
 	Coding func(bucket ais.BucketID, size int64) *volume.Coding
 	// Receives reports whether this target takes a body for another home, and has it committed by Forward.

@@ -254,5 +254,6 @@ func (o *operation) complete(ctx context.Context, t *Target, c *volume.Completio
 	if err != nil {
 		return nil, err
 	}
-	return o.prepare(ctx, t, &r.Condition, volume.Entry{Attributes: attributes, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Latest().UnixMilli()), Parts: parts, Upload: r.Upload})
+	return o.prepare(ctx, t, &r.Condition, volume.Entry{Attributes: attributes, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Latest().UnixMilli()),
+		Parts: parts, Upload: r.Upload, Saved: c.Saved(parts)})
 }

@@ -9,6 +9,7 @@ type Usage struct {
 	Bytes         int64  `json:"bytes"`                    // of all versions
 	UploadBytes   int64  `json:"upload_bytes"`             // of the parts of open multipart uploads
 	ReleasedBytes int64  `json:"released_bytes,omitempty"` // the part of Bytes that is only in the archive
+	SavedBytes    int64  `json:"saved_bytes,omitempty"`    // the part of Bytes that compression saves
 	// Approximate is set while a target does not answer, or a home is still being backfilled.
 	Approximate  bool  `json:"approximate"`
 	QuotaBytes   int64 `json:"quota_bytes,omitempty"`

@@ -39,6 +39,7 @@ type Plan struct {
 	Op       Operation
 	Mix      string // weights of Mixed: "get=70,put=30"
 	Size     int64  // bytes of an object
+	Content  []byte // that bodies are cut from; random bytes follow it
 	Keys     int64  // the key space; puts wrap around, deletes stop at its end
 	Conns    int    // connections, each with one operation in flight
 	Page     int    // keys of a list page

@@ -41,6 +41,7 @@ func newLoad(p *Plan) (*load, error) {
 	if p.Prepare || p.Verify || p.Op == Put || p.Op == Mixed {
 		l.payload = make([]byte, p.Size+payloadSpread)
 		rand.NewChaCha8([32]byte{'a', 'i', 's'}).Read(l.payload)
+		copy(l.payload, p.Content)
 	}
 	return l, nil
 }

@@ -93,7 +93,7 @@ func decodeWire(b []byte) (rec format.Record, headLen int, err error) {
 	if err != nil {
 		return rec, 0, wireError(err)
 	}
-	if want := uint64(n) + rec.Stored + uint64(rec.TableLen()); uint64(len(b)) != want {
+	if want := uint64(n) + uint64(rec.Stored) + uint64(rec.TableLen()); uint64(len(b)) != want {
 		return rec, 0, ais.Errorf(ais.Corrupt, "received %s record has %d bytes, want %d", rec.Type, len(b), want)
 	}
 	if err := format.VerifyPayload(&rec, b[n:]); err != nil {

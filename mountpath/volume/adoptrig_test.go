@@ -124,6 +124,7 @@ func (s *source) complete(u *ais.Upload, versioned bool, numbers ...int) {
 			}
 			e.Parts = append(e.Parts, p)
 		}
+		e.Saved = c.Saved(e.Parts)
 		return t.Prepare(e)
 	})
 }

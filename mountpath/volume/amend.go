@@ -55,7 +55,7 @@ func (t *Tx) prepareAmend(v *ais.VersionID, content *Content, change func(*ais.O
 	if o.meta.Attributes, err = change(object); err != nil {
 		return nil, err
 	}
-	if err := o.setContent(object, content); err != nil {
+	if err := t.setContent(o, object, content); err != nil {
 		return nil, err
 	}
 	if err := t.form(o, amendPriority(&object.Attributes, o, content != nil)); err != nil {

@@ -190,7 +190,7 @@ func (b *batch) applyPart(r *format.Record, m *format.Meta, p place, copies uint
 		return ais.NounErrorf(ais.NotFound, ais.NounUpload, "upload %s is closed", id)
 	}
 	x := partRow{Modified: r.Modified, Place: p, LSN: r.LSN, PayloadHash: r.PayloadHash, Size: int64(r.Logical),
-		Unix: m.ModifiedUnix, ETag: m.Attributes.ETag, Checksum: m.Attributes.Checksum, Write: r.Write}
+		Unix: m.ModifiedUnix, ETag: m.Attributes.ETag, Checksum: m.Attributes.Checksum, Write: r.Write, Saved: m.Saved}
 	old, had, err := b.s.partAt(b.r, id, m.PartNumber)
 	if err != nil {
 		return err

@@ -565,7 +565,7 @@ func (b *batch) applyExtent(r *format.Record, p place) error {
 		}
 		b.key = extentKey(b.key[:0], r.Write, r.Sequence)
 	}
-	x := extentRow{Place: p, PayloadHash: r.PayloadHash, Stored: int64(r.Stored)}
+	x := extentRow{Place: p, PayloadHash: r.PayloadHash, Stored: r.Stored, Logical: r.Logical}
 	b.val = x.append(b.val[:0])
 	b.set()
 	if b.adopted {

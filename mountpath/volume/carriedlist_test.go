@@ -94,7 +94,7 @@ func (c *carrier) commitAsHome(g *Staged) error {
 }
 
 func (c *carrier) commitForGuest(g *Staged) error {
-	restaged, err := c.s.Restage(testBucket, "a", g.Write(), g.Size())
+	restaged, err := c.s.Restage(testBucket, "a", g.Write(), g.Size(), g.Saved())
 	c.must(err)
 	defer restaged.Taken()
 	return c.commitAsHome(restaged)

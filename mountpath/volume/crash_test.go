@@ -104,7 +104,7 @@ type world struct {
 func newWorld(t *testing.T, seed uint64) *world {
 	t.Helper()
 	l := &life{ctx: t.Context(), mem: disk.NewMem(disk.Options{Seed: seed}), rng: rand.New(rand.NewPCG(seed, 1)),
-		m: newModel(), shelf: newShelf(), now: 1_700_000_000_000, names: 6 + int(seed%8)}
+		m: newModel(), shelf: newShelf(), now: 1_700_000_000_000, names: 6 + int(seed%8), compresses: seed%2 == 0}
 	if err := l.mem.MkdirAll("/mp/.ais"); err != nil {
 		t.Fatal(err)
 	}
@@ -349,7 +349,7 @@ func plant(to, from *disk.Mem) error {
 // branch is a life that goes on from a disk.
 func (w *world) branch(mem *disk.Mem, m *model) *world {
 	seed := w.pick.Uint64()
-	l := &life{ctx: w.ctx, mem: mem, epoch: w.epoch, now: w.now, names: w.names, m: m, shelf: w.shelf.clone(), rng: rand.New(rand.NewPCG(seed, 4))}
+	l := &life{ctx: w.ctx, mem: mem, epoch: w.epoch, now: w.now, names: w.names, compresses: w.compresses, m: m, shelf: w.shelf.clone(), rng: rand.New(rand.NewPCG(seed, 4))}
 	return &world{life: l, seed: w.seed, deep: true, pick: rand.New(rand.NewPCG(seed, 5)), rate: 0.03}
 }
 

@@ -56,9 +56,11 @@ type life struct {
 	alone bool // the node is the only one, so the store provides for copies
 
 	shelf *shelf
-	bare  bool // location lists are written as by release 0.3.0
-	packs int
-	late  [][]byte // references that were not told yet
+	// compresses: most of its processes compress versionedBucket.
+	compresses bool
+	bare       bool // location lists are written as by release 0.3.0
+	packs      int
+	late       [][]byte // references that were not told yet
 }
 
 // heldWrite is a record that is durable and pending: in no index, while others behind it are.
@@ -79,6 +81,7 @@ func (l *life) options(rebuild bool) Options {
 	}
 	return Options{FS: fsys, Dir: "/mp/.ais", Cluster: 1, Target: 2, Mountpath: 3, Clock: NewClock(2, l.epoch, 1, 1),
 		MapVersion: l.mapped,
+		Compressed: func(id ais.BucketID) bool { return l.compresses && id == versionedBucket && l.epoch%3 != 0 },
 		Slot:       func(id ais.BucketID, name string) ais.Slot { return l.slotOf(nameKey{id, name}) },
 		Copies:     func(ais.BucketID) uint8 { return 1 }, Config: c, Logger: slog.New(slog.DiscardHandler),
 		Events: func(e Event) {
@@ -241,7 +244,11 @@ func (l *life) content() []byte {
 	if l.rng.IntN(100) == 0 {
 		n = ais.ExtentMax + 1 + l.rng.IntN(70_000)
 	}
-	return periodic(l.rng.Uint64(), n)
+	seed := l.rng.Uint64()
+	if n < 4096 && seed%2 == 0 {
+		return digits(seed>>1, n)
+	}
+	return periodic(seed, n)
 }
 
 func periodic(seed uint64, n int) []byte {
@@ -511,6 +518,7 @@ func (l *life) complete(k nameKey, n *modelName, u modelUpload) *work {
 				}
 				e.Parts = append(e.Parts, p)
 			}
+			e.Saved = c.Saved(e.Parts)
 			p, err := t.Prepare(e)
 			if err != nil {
 				return err

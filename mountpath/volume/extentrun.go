@@ -21,7 +21,7 @@ type extentRun struct{ held []bufferedExtent }
 // add takes over an extent and its buffer. It returns the extents that were appended, also after an error.
 func (r *extentRun) add(s *Store, x bufferedExtent) ([]*op, error) {
 	s.cold.throttle.charge(x.footprint())
-	last := x.rec.Stored < ais.ExtentMax || (x.rec.Sequence+1)%runExtents == 0
+	last := x.rec.Logical < ais.ExtentMax || (x.rec.Sequence+1)%runExtents == 0
 	roomy := s.space.Room(space.Client) > s.buffers.bytes() // a held extent has no reservation
 	if !last && roomy && s.buffers.hold() {
 		r.held = append(r.held, x)

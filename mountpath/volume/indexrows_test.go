@@ -180,7 +180,27 @@ func checkRow(t *testing.T, kind string, b []byte) {
 	}
 }
 
+// compressedRows have the fields that only compressed content has.
+func compressedRows() map[string][]byte {
+	entry := row{Kind: rowInline, Place: samplePlace(), Size: 4096, Saved: 3000}
+	part := partRow{Place: samplePlace(), Size: 5 << 30, Saved: 4 << 30}
+	extent := extentRow{Place: samplePlace(), Stored: 1000, Logical: ais.ExtentMax}
+	return map[string][]byte{"entry": entry.append(nil), "part": part.append(nil), "extent": extent.append(nil),
+		"usage": appendUsage(nil, ais.Usage{Bytes: 4096, SavedBytes: 3000})}
+}
+
+func TestCompressedRowsDecode(t *testing.T) {
+	for kind, b := range compressedRows() {
+		if x, again, err := rowDecoders()[kind](b); err != nil || !bytes.Equal(again, b) {
+			t.Errorf("%s: got %+v, %v; written again\n%x, want\n%x", kind, x, err, again, b)
+		}
+	}
+}
+
 func fuzzRow(f *testing.F, kind string) {
+	if b, ok := compressedRows()[kind]; ok {
+		f.Add(b)
+	}
 	for name, b := range sampleRows() {
 		if strings.HasPrefix(name, kind) {
 			f.Add(b)

@@ -472,7 +472,7 @@ func (s *Store) systemOp(y *format.System) *op { return s.systemOpAt(y, s.opt.Cl
 func (s *Store) systemOpAt(y *format.System, lsn ais.LSN) *op {
 	o := &op{payload: format.AppendSystem(nil, y), done: make(chan error, 1)}
 	o.rec = format.Record{Type: format.TypeSystem, Slot: y.Slot, LSN: lsn,
-		Stored: uint64(len(o.payload)), Logical: uint64(len(o.payload))}
+		Stored: format.StoredLen(len(o.payload)), Logical: format.LogicalLen(len(o.payload))}
 	o.seal()
 	return o
 }

@@ -17,7 +17,7 @@ func (t *Tx) PrepareVersion(v ais.VersionID, payload []byte, modifiedUnix int64)
 	if v.IsNull() {
 		o.rec.Flags |= format.FlagNullVersion
 	}
-	o.payload, o.rec.Logical = payload, uint64(len(payload))
+	o.payload, o.rec.Logical = payload, format.LogicalLen(len(payload))
 	if err := t.form(o, space.Client); err != nil {
 		return nil, err
 	}
@@ -62,8 +62,8 @@ func (s *Store) readInline(r *row, name string, use func([]byte)) error {
 		if err := format.VerifyPayload(&rec, record[r.Place.HeadLen:]); err != nil {
 			return ais.Errorf(ais.Corrupt, "volume %s: record at %d: %w", f.id, r.Place.Off, err)
 		}
-		payload = record[r.Place.HeadLen:][:rec.Stored]
-		return nil
+		payload, err = contentOf(&rec, record[r.Place.HeadLen:][:rec.Stored])
+		return err
 	})
 	if err == nil {
 		use(payload)

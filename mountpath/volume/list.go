@@ -207,7 +207,7 @@ func listEntry(v []byte) (ais.ListEntry, error) {
 }
 
 func entryOf(r *row) ais.ListEntry {
-	return ais.ListEntry{DeleteMarker: r.Kind == rowMarker, Latest: true, Version: r.version(), Size: r.Size,
+	return ais.ListEntry{DeleteMarker: r.Kind == rowMarker, Latest: true, Version: r.version(), Size: r.Size, Saved: r.Saved,
 		ModifiedUnix: r.ModifiedUnix, ETag: r.ETag, Checksum: r.Checksum, Composite: r.Composite, StorageClass: r.StorageClass}
 }
 

@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath/volume/format"
 )
 
 // locateMax is the longest range that Locate describes. Its description fits into a short reply between nodes.
@@ -14,10 +15,16 @@ const locateMax = 2 << 30
 type piece struct {
 	Shard   ais.VolumeID
 	Payload int64  // offset of the extent's payload in the shard
-	Stored  int64  // size of the payload
+	Stored  uint32 // size of the payload
+	Saved   uint32 // by how much the content is longer; 0 unless it is compressed
 	Hash    uint64 // of the payload, as the index has it
-	From    int64  // in the payload
+	From    int64  // in the content
 	Size    int64
+}
+
+// record returns what the head of the extent says of its payload.
+func (p *piece) record() format.Record {
+	return format.Record{Stored: format.StoredLen(p.Stored), Logical: format.LogicalLen(p.Stored) + format.LogicalLen(p.Saved), PayloadHash: p.Hash}
 }
 
 // Locate describes where a range of the object is stored, so that another node can read it with OpenLocated. It returns
@@ -45,11 +52,11 @@ func (rd *Reader) pieceAt(offset, size int64) (piece, bool) {
 		return piece{}, false
 	}
 	x, in, ok := rd.extentOf(offset)
-	return x.piece(in, min(size, x.Stored-in)), ok && x.Place.Volume.Coded()
+	return x.piece(in, min(size, int64(x.Logical)-in)), ok && x.Place.Volume.Coded()
 }
 
 func (x *extentRow) piece(from, size int64) piece {
-	return piece{x.Place.Volume, x.Place.Off + int64(x.Place.HeadLen), x.Stored, x.PayloadHash, from, size}
+	return piece{x.Place.Volume, x.Place.Off + int64(x.Place.HeadLen), uint32(x.Stored), uint32(x.Logical) - uint32(x.Stored), x.PayloadHash, from, size}
 }
 
 // OpenLocated returns the bytes that Locate has described, and their number. It reads the first of them before it returns.
@@ -61,7 +68,8 @@ func OpenLocated(shards Shards, located []byte) (io.ReadCloser, int64, error) {
 	}
 	var size int64
 	for _, p := range pieces {
-		if !p.Shard.Coded() || p.Payload < 0 || p.Stored > ais.ExtentMax || p.From < 0 || p.From >= p.Stored || p.Size <= 0 || p.Size > p.Stored-p.From {
+		logical := int64(p.record().Logical)
+		if !p.Shard.Coded() || p.Payload < 0 || logical > ais.ExtentMax || p.From < 0 || p.From >= logical || p.Size <= 0 || p.Size > logical-p.From {
 			return nil, 0, ais.Errorf(ais.Invalid, "invalid location %+v", p)
 		}
 		size += p.Size

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"testing"
 
@@ -32,17 +33,25 @@ func (h *rawShelf) ReadShardRaw(v ais.VolumeID, p []byte, off int64) error {
 // packedBench stores objects and moves them into a coded set.
 func packedBench(t *testing.T, objects map[string][]byte) (*bench, *rawShelf) {
 	t.Helper()
-	return packedBenchBy(t, objects, func(s *Store, references [][]byte) error {
-		return s.Take(t.Context(), references, TakeOptions{Held: true})
-	})
+	return packedBenchBy(t, objects, takeHeld)
+}
+
+func takeHeld(s *Store, references [][]byte) error {
+	return s.Take(context.Background(), references, TakeOptions{Held: true})
 }
 
 func packedBenchBy(t *testing.T, objects map[string][]byte, take func(s *Store, references [][]byte) error) (*bench, *rawShelf) {
+	t.Helper()
+	return packedBenchWith(t, func(*Options) {}, objects, take)
+}
+
+func packedBenchWith(t *testing.T, change func(*Options), objects map[string][]byte, take func(s *Store, references [][]byte) error) (*bench, *rawShelf) {
 	t.Helper()
 	b, shards := newBench(t, disk.NewMem(disk.Options{})), &rawShelf{shelf: newShelf()}
 	b.epoch++
 	o := b.options()
 	o.Shards = shards
+	change(&o)
 	s, err := Open(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)

@@ -7,14 +7,16 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/kv"
+	"github.com/ais/ais/mountpath/volume/internal/compression"
 )
 
 // Memory is what the stores of a node share: one index cache, in which a busy disk can use what an idle one does not,
-// and an allowance for upload buffers. It is safe for concurrent use.
+// an allowance for upload buffers, and the encoders. It is safe for concurrent use.
 type Memory struct {
 	indexBytes, uploadBytes int64
 	rows                    *rowCache
 	partLists               *partListCache
+	compressor              *compression.Compressor
 	rebuilds                chan struct{} // has an item for each index rebuild that runs
 
 	mu    sync.Mutex
@@ -22,9 +24,11 @@ type Memory struct {
 }
 
 // NewMemory returns the memory for any number of stores. indexBytes is for index blocks, rows and memtables.
+// Compression gets a quarter of uploadBytes on top.
 func NewMemory(indexBytes, uploadBytes int64) *Memory {
 	return &Memory{indexBytes: indexBytes, uploadBytes: uploadBytes, rebuilds: make(chan struct{}, max(1, indexBytes/rebuildIndexBytes)),
-		rows: newRowCache(indexBytes / 32 * 10), partLists: newPartListCache(indexBytes / 32)} // the row filters get 1/32
+		compressor: compression.NewCompressor(uploadBytes / 4),
+		rows:       newRowCache(indexBytes / 32 * 10), partLists: newPartListCache(indexBytes / 32)} // the row filters get 1/32
 }
 
 // indexCache returns a reference, which the caller releases. Pebble subtracts each memtable from the cache.

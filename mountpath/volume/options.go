@@ -103,6 +103,8 @@ type Options struct {
 	Hot func(ais.BucketID, ais.SetID) bool
 	// Coded reports whether a bucket is erasure-coded. The store stops listing the records of others for Plan. May be nil.
 	Coded func(ais.BucketID) bool
+	// Compressed reports whether new content of a bucket is to be compressed. May be nil.
+	Compressed func(ais.BucketID) bool
 	// Retains reports whether vacuum must keep a tombstone even after its purge was agreed. May be nil.
 	Retains func(ais.BucketID, ais.Stamp, ais.Slot) bool
 	// Shards reads packed objects. Without it a store that has any serves all others.

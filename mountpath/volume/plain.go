@@ -21,7 +21,7 @@ type PlainShards interface {
 // withPlain returns the reader for a piece of an object without server-side encryption.
 func withPlain(shards Shards, p *piece) Shards {
 	if s, ok := shards.(PlainShards); ok {
-		return s.Plain(p.Shard, p.Payload, p.Payload+p.Stored)
+		return s.Plain(p.Shard, p.Payload, p.Payload+int64(p.Stored))
 	}
 	return shards
 }

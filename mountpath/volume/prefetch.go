@@ -61,7 +61,7 @@ func (a *prefetcher) open(p piece, following func(skip int64) (piece, bool)) (*p
 	if f.took >= slowRead {
 		a.orderlyTo = a.sent + orderlyBytes
 	}
-	if f.reader.rest.Size == 0 { // or else its further reads would be overtaken
+	if f.reader.hasLoadedAll() { // or else its further reads would be overtaken
 		a.extend(following)
 	}
 	a.sent += p.Size

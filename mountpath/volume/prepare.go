@@ -17,6 +17,7 @@ type Entry struct {
 	Staged       *Staged
 	Parts        []format.CommitPart // a completed upload: the writes of its parts
 	Upload       ais.WriteID         // the upload that Parts complete
+	Saved        int64               // of Parts, as Completion.Saved says
 	Reuse        *ais.Object         // a version of the same name, whose extents and encryption the entry gets
 	// Versioned: the entry is a new version of the name. Otherwise it is the null version, and takes
 	// the place of the one before.
@@ -37,7 +38,7 @@ func (t *Tx) op(typ format.Type) *op {
 // no room for it.
 func (t *Tx) form(o *op, p space.Priority) (err error) {
 	s := t.s
-	o.rec.Stored = uint64(len(o.payload))
+	o.rec.Stored = format.StoredLen(len(o.payload))
 	o.rec.Meta = format.AppendMeta(nil, &o.meta)
 	if len(o.rec.Meta) > ais.MetadataMax {
 		return ais.Errorf(ais.Invalid, "metadata of %d bytes: at most %d", len(o.rec.Meta), ais.MetadataMax)
@@ -70,7 +71,7 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 	if e.Attributes.Archive != nil { // a copy must not share the locator of its source
 		e.Attributes = e.Attributes.Unarchived()
 	}
-	o.meta = format.Meta{Created: e.Created, ModifiedUnix: e.ModifiedUnix, Attributes: e.Attributes, Upload: e.Upload}
+	o.meta = format.Meta{Created: e.Created, ModifiedUnix: e.ModifiedUnix, Attributes: e.Attributes, Upload: e.Upload, Saved: e.Saved}
 	if !e.Versioned {
 		o.rec.Flags |= format.FlagNullVersion
 	}
@@ -86,20 +87,20 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 	if e.Staged != nil {
 		parts = []format.CommitPart{e.Staged.part()}
 		o.carries = e.Staged.coded.list
+		o.meta.Saved = e.Staged.saved
 	}
 	if len(parts) > 0 {
 		o.rec.Type = format.TypeCommit
 		o.payload = format.AppendCommit(nil, parts)
 		o.writes = writesOfParts(parts)
 		for i := range parts {
-			o.rec.Logical += parts[i].Size
+			o.rec.Logical += format.LogicalLen(parts[i].Size)
 		}
 		if !e.Upload.IsZero() {
 			o.meta.PartCount = uint32(len(parts))
 		}
 	} else {
-		o.payload = e.Payload
-		o.rec.Logical = uint64(len(e.Payload))
+		t.setInline(o, e.Payload)
 	}
 	if err := e.Staged.checkHere(); err != nil {
 		return nil, err
@@ -239,10 +240,10 @@ func (t *Tx) PreparePart(id ais.WriteID, number int, g *Staged, tag ais.ETag, su
 	}
 	info := ais.PartInfo{Number: number, Size: g.size, ETag: tag, Checksum: sum, ModifiedUnix: s.opt.clusterNow()}
 	o := t.op(format.TypePart)
-	o.rec.Write, o.rec.Logical = g.write, uint64(g.size)
+	o.rec.Write, o.rec.Logical = g.write, format.LogicalLen(g.size)
 	o.writes = writesOfPart(&o.rec)
 	o.carries = g.coded.list
-	o.meta = format.Meta{ModifiedUnix: info.ModifiedUnix, Upload: id, PartNumber: uint32(number),
+	o.meta = format.Meta{ModifiedUnix: info.ModifiedUnix, Upload: id, PartNumber: uint32(number), Saved: g.saved,
 		Attributes: ais.Attributes{ETag: tag, Checksum: sum}}
 	if err := t.form(o, space.Client); err != nil {
 		return nil, ais.PartInfo{}, err

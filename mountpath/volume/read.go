@@ -236,7 +236,7 @@ func (rd *Reader) load(f *file, bucket ais.BucketID, name string, latest bool) e
 	}
 	rd.buf = bufpool.Get(size)
 	rest := rd.buf[r.Place.HeadLen:]
-	verify := r.Kind == rowInline && rd.s.config.Load().VerifyGet || r.Kind == rowCommit && !cached
+	verify := r.Kind == rowInline && (r.Saved > 0 || rd.s.config.Load().VerifyGet) || r.Kind == rowCommit && !cached
 	var rec format.Record
 	err := rd.s.readChecked(f, rd.buf, r.Place.Off, verify, func() (err error) {
 		if rec, err = rd.s.checkHead(f, r, name, rd.buf); err != nil || !verify {
@@ -255,12 +255,11 @@ func (rd *Reader) load(f *file, bucket ais.BucketID, name string, latest bool) e
 		return err
 	}
 	rd.object = *o
-	if !cached && uint64(len(rest)) < rec.Stored {
+	if !cached && format.StoredLen(len(rest)) < rec.Stored {
 		return ais.Errorf(ais.Corrupt, "volume %s: record at %d is longer than its index entry says", f.id, r.Place.Off)
 	}
 	if r.Kind == rowInline {
-		rd.inline = rest[:rec.Stored:rec.Stored]
-		return nil
+		return rd.loadInline(&rec, rest[:rec.Stored:rec.Stored])
 	}
 	if !cached {
 		if rd.partList, err = decodePartList(rest[:rec.Stored], o.Attributes.Encryption); err != nil {
@@ -273,6 +272,18 @@ func (rd *Reader) load(f *file, bucket ais.BucketID, name string, latest bool) e
 	rd.object.Attributes.Encryption = rd.envelope
 	bufpool.Put(rd.buf)
 	rd.buf = nil
+	return nil
+}
+
+// loadInline gives the reader the content of a PUT, whose payload is in rd.buf.
+func (rd *Reader) loadInline(rec *format.Record, payload []byte) (err error) {
+	if rd.inline, err = contentOf(rec, payload); err != nil {
+		return err
+	}
+	if rec.Compressed() {
+		bufpool.Put(rd.buf)
+		rd.buf = rd.inline
+	}
 	return nil
 }
 

@@ -54,10 +54,10 @@ func (rd *Reader) readAhead(class disktime.Class, offset, size int64) readAhead 
 		coded: prefetcher{shards: rd.s.opt.Shards, plain: rd.Unencrypted()}}
 }
 
-// reach precedes the read of the next bytes of the range, which are in a volume.
-func (a *readAhead) reach(f *file, wanted disk.Range) {
+// reach precedes the read of the next size bytes of the range, which are stored in a range of a volume.
+func (a *readAhead) reach(f *file, size int64, wanted disk.Range) {
 	offset := a.offset
-	a.offset += wanted.Size
+	a.offset += size
 	loadedTo := &a.rd.streak.loadedTo
 	switch {
 	case a.offset <= loadedTo.Load():
@@ -137,11 +137,13 @@ func (a *readAhead) plan(from int64) (all []stretch, to int64) {
 		if !ok || x.Place.Volume.Coded() {
 			break
 		}
-		size := min(a.limit-to, x.Stored-in)
+		size := min(a.limit-to, int64(x.Logical)-in)
 		payload := x.Place.Off + int64(x.Place.HeadLen)
-		blocksEnd := min(x.Stored, (in+size+ais.BlockSize-1)/ais.BlockSize*ais.BlockSize)
-		blocks := stretch{x.Place.Volume, span{payload + in - in%ais.BlockSize, payload + blocksEnd}}
-		table := stretch{x.Place.Volume, span{payload + x.Stored, x.Place.Off + x.Place.Size}}
+		blocksEnd := min(int64(x.Logical), (in+size+ais.BlockSize-1)/ais.BlockSize*ais.BlockSize)
+		blocksStart := in - in%ais.BlockSize
+		wanted := x.stored(blocksStart, blocksEnd-blocksStart)
+		blocks := stretch{x.Place.Volume, span{wanted.Off, wanted.Off + wanted.Size}}
+		table := stretch{x.Place.Volume, span{payload + int64(x.Stored), x.Place.Off + x.Place.Size}}
 		if to-from >= a.window/2 && !continues(all, blocks) {
 			break
 		}
@@ -180,7 +182,17 @@ func (rd *Reader) extentOf(offset int64) (x extentRow, in int64, ok bool) {
 	} else {
 		x, _, _ = rd.s.extentAt(rd.s.db, parts[0].Write, uint32(sequence)) // the read itself reports an error
 	}
-	return x, in, in < x.Stored
+	return x, in, in < int64(x.Logical)
+}
+
+// stored returns a range of the volume that holds a range of the extent's content. Only the directory of a compressed
+// extent says where its blocks are, so that is its whole payload.
+func (x *extentRow) stored(in, size int64) disk.Range {
+	payload := x.Place.Off + int64(x.Place.HeadLen)
+	if x.compressed() {
+		return disk.Range{Off: payload, Size: int64(x.Stored)}
+	}
+	return disk.Range{Off: payload + in, Size: size}
 }
 
 // worthLoading reports whether the volume is read through the page cache, and an end of the range is not there.

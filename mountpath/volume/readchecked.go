@@ -18,6 +18,11 @@ func (s *Store) readChecked(f *file, p []byte, off int64, complete bool, check f
 	if complete && f.id.Coded() {
 		return f.orMoved(readShardChecked(s.opt.Shards, f.id, p, off, check))
 	}
+	return f.readThen(p, off, check)
+}
+
+// readThen reads len(p) bytes, and returns the result of check.
+func (f *file) readThen(p []byte, off int64, check func() error) error {
 	if len(p) > 0 {
 		if err := f.readFull(p, off); err != nil {
 			return err

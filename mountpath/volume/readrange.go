@@ -12,7 +12,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/bufpool"
-	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/disk/disktime"
 	"github.com/ais/ais/mountpath/volume/format"
 )
@@ -78,10 +77,16 @@ func (rd *Reader) writeExtent(w io.Writer, ahead *readAhead, p *format.CommitPar
 		}
 		defer f.release()
 	}
-	if in+n > x.Stored {
-		return rd.corrupt(&x, ais.Errorf(ais.Corrupt, "extent %s/%d has %d bytes, want %d", p.Write, seq, x.Stored, in+n))
+	if in+n > int64(x.Logical) {
+		return rd.corrupt(&x, ais.Errorf(ais.Corrupt, "extent %s/%d has %d bytes, want %d", p.Write, seq, x.Logical, in+n))
 	}
-	ahead.reach(f, disk.Range{Off: x.Place.Off + int64(x.Place.HeadLen) + in, Size: n})
+	ahead.reach(f, n, x.stored(in, n))
+	switch { // compressed bytes are verified whatever the setting says
+	case x.compressed() && f.id.Coded():
+		return rd.corrupt(&x, sendCoded(w, ahead, &x, in, n))
+	case x.compressed():
+		return rd.corrupt(&x, sendDecoded(f, w, &x, in, n))
+	}
 	if sock, ok := w.(ais.SocketWriter); ok && !rd.s.config.Load().VerifyGet {
 		conn, err := sock.Socket() // for each extent: the previous one may have gone through Write
 		if err != nil {
@@ -115,6 +120,17 @@ func sendCoded(w io.Writer, ahead *readAhead, x *extentRow, in, n int64) error {
 	return nil
 }
 
+// sendDecoded is sendVerified for a compressed extent.
+func sendDecoded(f *file, w io.Writer, x *extentRow, in, n int64) error {
+	r := newPieceReader(nil, false, x.piece(in, n), nil)
+	defer r.close()
+	r.local = f
+	if _, err := r.sendTo(w); err != nil {
+		return fmt.Errorf("volume %s: extent at %d: %w", f.id, x.Place.Off, err)
+	}
+	return nil
+}
+
 func (rd *Reader) corrupt(x *extentRow, err error) error {
 	if ais.IsKind(err, ais.Corrupt) && !errors.Is(err, errLost) {
 		rd.s.event(Event{Kind: EventCorruptRead, Volume: x.Place.Volume, Offset: x.Place.Off, Err: err, Bucket: rd.object.Bucket, Name: rd.object.Name})
@@ -126,14 +142,14 @@ func (rd *Reader) corrupt(x *extentRow, err error) error {
 // asked of them.
 func (rd *Reader) sendVerified(f *file, w io.Writer, x *extentRow, in, n int64) error {
 	verify := rd.s.config.Load().VerifyGet
-	rec := format.Record{Stored: uint64(x.Stored), PayloadHash: x.PayloadHash}
+	rec := format.Record{Stored: x.Stored, PayloadHash: x.PayloadHash}
 	payload := x.Place.Off + int64(x.Place.HeadLen)
 	buf := bufpool.Get(readChunk)
 	defer bufpool.Put(buf)
 	var table format.Table
 	if verify {
 		raw := make([]byte, rec.TableLen())
-		err := rd.s.readChecked(f, raw, payload+x.Stored, true, func() (err error) {
+		err := rd.s.readChecked(f, raw, payload+int64(x.Stored), true, func() (err error) {
 			if table, err = format.ParseTable(&rec, raw); err != nil {
 				return fmt.Errorf("volume %s: extent at %d: %w", f.id, x.Place.Off, err)
 			}
@@ -144,7 +160,7 @@ func (rd *Reader) sendVerified(f *file, w io.Writer, x *extentRow, in, n int64) 
 		}
 	}
 	for pos := in - in%ais.BlockSize; pos < in+n; {
-		k := min(readChunk, x.Stored-pos)
+		k := min(readChunk, int64(x.Stored)-pos)
 		if last := in + n; pos+k > last { // no more blocks than are asked for
 			k = min(k, (last-pos+ais.BlockSize-1)/ais.BlockSize*ais.BlockSize)
 		}

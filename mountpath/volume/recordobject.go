@@ -35,7 +35,7 @@ type RecordPart struct {
 	Checksum   ais.Checksum
 }
 
-// RecordPayload gives where the payload of a record in wire form lies: within it, or in parts.
+// RecordPayload gives where the payload of a record in wire form lies: within it, or in parts. It decompresses the former.
 func RecordPayload(record []byte) (inline []byte, parts []RecordPart, err error) {
 	h, n, err := format.DecodeHead(record, 0, 0)
 	if err != nil {
@@ -46,7 +46,8 @@ func RecordPayload(record []byte) (inline []byte, parts []RecordPart, err error)
 	}
 	payload := record[n : n+int(h.Stored)]
 	if h.Type != format.TypeCommit {
-		return payload, nil, nil
+		inline, err = contentOf(&h, payload)
+		return inline, nil, err
 	}
 	list, err := format.DecodeCommit(payload)
 	if err != nil {

@@ -33,7 +33,7 @@ type listRef struct {
 	file   *file
 	at     span
 	lsn    ais.LSN
-	stored uint64
+	stored format.StoredLen
 }
 
 func newReplayer(s *Store, b *batch, tails []tail) *replayer {

@@ -69,6 +69,7 @@ func (o *op) inheritParts(s *Store, x *row) (closing []byte, err error) {
 	o.writes = writesOfParts(parts)
 	m := &o.meta
 	m.Upload, m.PartCount, m.Attributes.Encryption, m.Shares, m.Origin = was.Upload, was.PartCount, was.Attributes.Encryption, was.Shares, was.Origin
+	m.Saved = was.Saved
 	if replaces := x.Null && o.rec.Flags&format.FlagNullVersion != 0; !replaces && !m.Shares {
 		m.Shares, m.Origin = true, x.version()
 	}

@@ -88,6 +88,7 @@ const (
 	rowCreated   byte = 1 << 1 // created differs from modified
 	rowComposite byte = 1 << 2 // the checksum is composite
 	rowShares    byte = 1 << 3 // the origin of shared extents follows
+	rowSaves     byte = 1 << 4 // the bytes that compression saves come last
 )
 
 // row is what the index knows of one entry: an object version, a delete marker or a tombstone.
@@ -105,6 +106,7 @@ type row struct {
 	// only when this is 0, or a rebuild would find an old record and no tombstone.
 	Shadows      uint64
 	Size         int64
+	Saved        int64 // the part of Size that compression saves
 	ModifiedUnix int64
 	ETag         ais.ETag
 	Checksum     ais.ChecksumAlgorithm
@@ -141,6 +143,9 @@ func (r *row) append(b []byte) []byte {
 	if r.Shares {
 		flags |= rowShares
 	}
+	if r.Saved != 0 {
+		flags |= rowSaves
+	}
 	b = append(b, rowVersion, byte(r.Kind), flags, r.Copies)
 	b = append(b, r.Modified[:]...)
 	if flags&rowCreated != 0 {
@@ -169,6 +174,9 @@ func (r *row) append(b []byte) []byte {
 		if r.Shares {
 			b = append(b, r.Origin[:]...)
 		}
+	}
+	if flags&rowSaves != 0 {
+		b = binary.AppendUvarint(b, uint64(r.Saved))
 	}
 	return b
 }
@@ -209,6 +217,9 @@ func decodeRow(v []byte) (row, error) {
 			r.Origin = ais.VersionID(d.stamp())
 		}
 	}
+	if flags&rowSaves != 0 {
+		r.Saved = int64(d.uvarint())
+	}
 	if d.bad || r.Kind < rowInline || r.Kind > rowTomb {
 		return row{}, ais.Errorf(ais.Corrupt, "cannot decode index row of %d bytes", len(v))
 	}
@@ -244,6 +255,7 @@ func newRow(r *format.Record, m *format.Meta, p place, copies uint8) row {
 	x.ModifiedUnix = m.ModifiedUnix
 	if x.live() {
 		x.Size = int64(r.Logical)
+		x.Saved = r.Saved(m)
 		x.ETag = m.Attributes.ETag
 		x.Checksum = m.Attributes.Checksum.Algorithm
 		x.Composite = m.Attributes.Checksum.Composite
@@ -256,18 +268,30 @@ func newRow(r *format.Record, m *format.Meta, p place, copies uint8) row {
 type extentRow struct {
 	Place       place
 	PayloadHash uint64
-	Stored      int64
+	Stored      format.StoredLen
+	Logical     format.LogicalLen // in the row only if it differs from Stored
 }
+
+func (x *extentRow) compressed() bool { return uint64(x.Stored) < uint64(x.Logical) }
 
 func (x *extentRow) append(b []byte) []byte {
 	b = x.Place.append(b)
 	b = binary.LittleEndian.AppendUint64(b, x.PayloadHash)
-	return binary.LittleEndian.AppendUint32(b, uint32(x.Stored))
+	b = binary.LittleEndian.AppendUint32(b, uint32(x.Stored))
+	if x.compressed() {
+		b = binary.LittleEndian.AppendUint32(b, uint32(x.Logical))
+	}
+	return b
 }
 
 func decodeExtentRow(v []byte) (extentRow, error) {
 	d := decoder{b: v}
-	x := extentRow{Place: d.place(), PayloadHash: d.uint64(), Stored: int64(d.uint32())}
+	x := extentRow{Place: d.place(), PayloadHash: d.uint64(), Stored: format.StoredLen(d.uint32())}
+	x.Logical = format.LogicalLen(x.Stored)
+	if len(d.b) > 0 {
+		x.Logical = format.LogicalLen(d.uint32())
+		d.bad = d.bad || !x.compressed()
+	}
 	if d.bad {
 		return extentRow{}, ais.Errorf(ais.Corrupt, "cannot decode extent row of %d bytes", len(v))
 	}
@@ -341,6 +365,7 @@ type partRow struct {
 	ETag        ais.ETag
 	Checksum    ais.Checksum
 	Write       ais.WriteID
+	Saved       int64 // as in row; absent if 0
 }
 
 func (p *partRow) append(b []byte) []byte {
@@ -355,7 +380,11 @@ func (p *partRow) append(b []byte) []byte {
 	b = append(b, p.ETag.Sum[:]...)
 	b = append(b, byte(p.Checksum.Algorithm), byte(len(p.Checksum.Value)))
 	b = append(b, p.Checksum.Value...)
-	return append(b, p.Write[:]...)
+	b = append(b, p.Write[:]...)
+	if p.Saved != 0 {
+		b = binary.AppendUvarint(b, uint64(p.Saved))
+	}
+	return b
 }
 
 func decodePartRow(v []byte) (partRow, error) {
@@ -369,6 +398,9 @@ func decodePartRow(v []byte) (partRow, error) {
 		p.Checksum.Value = append([]byte(nil), d.take(n)...)
 	}
 	p.Write = d.write()
+	if len(d.b) > 0 {
+		p.Saved = int64(d.uvarint())
+	}
 	if d.bad || ver != rowVersion {
 		return partRow{}, ais.Errorf(ais.Corrupt, "cannot decode part row of %d bytes", len(v))
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais/internal/kv"
 	"github.com/ais/ais/internal/resources"
+	"github.com/ais/ais/mountpath/volume/internal/compression"
 )
 
 // The stores of a process get equal shares of its descriptors and memory.
@@ -45,6 +46,13 @@ func (o *Options) blockCacheBytes() int64 {
 		return o.Config.IndexCache
 	}
 	return o.Memory.cacheBytes() / int64(o.stores())
+}
+
+func (o *Options) compressor() *compression.Compressor {
+	if o.Memory == nil {
+		return compression.NewCompressor(0)
+	}
+	return o.Memory.compressor
 }
 
 func (o *Options) rowCache() *rowCache {

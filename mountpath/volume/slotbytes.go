@@ -20,7 +20,7 @@ func (s *Store) SlotBytes(bucket ais.BucketID, visit func(slot ais.Slot, bytes i
 	for valid := it.First(); valid && err == nil; valid = it.Next() {
 		var u ais.Usage
 		u, err = decodeUsage(it.Value())
-		visit(usageAt(it.Key()).slot, u.Bytes+u.UploadBytes-u.ReleasedBytes)
+		visit(usageAt(it.Key()).slot, u.Bytes+u.UploadBytes-u.ReleasedBytes-u.SavedBytes)
 	}
 	return s.readError(s.indexError(errors.Join(err, it.Close())))
 }

@@ -25,24 +25,26 @@ const syncEvery = 32
 // Staged is the payload of one write on its way into extents. Nothing of it is visible until an entry
 // names it. It is for one goroutine.
 type Staged struct {
-	s        *Store
-	write    ais.WriteID
-	bucket   ais.BucketID
-	slot     ais.Slot
-	size     int64
-	sequence uint32
-	run      extentRun // not yet appended
-	ops      []*op     // appended, not yet applied
-	done     bool
-	err      error // the store takes no more writes
-	first    arrival
-	coded    codedBody
-	tee      func(write ais.WriteID, record []byte, buffer *bufpool.Shared) error
+	s          *Store
+	write      ais.WriteID
+	bucket     ais.BucketID
+	slot       ais.Slot
+	size       int64
+	saved      int64 // bytes, by compression
+	sequence   uint32
+	run        extentRun // not yet appended
+	ops        []*op     // appended, not yet applied
+	done       bool
+	err        error // the store takes no more writes
+	first      arrival
+	coded      codedBody
+	compresses bool
+	tee        func(write ais.WriteID, record []byte, buffer *bufpool.Shared) error
 }
 
 // Stage begins the payload of an object (or part) of that name.
 func (s *Store) Stage(bucket ais.BucketID, name string) *Staged {
-	g := &Staged{s: s, write: s.opt.Clock.Write(), bucket: bucket, slot: s.opt.Slot(bucket, name)}
+	g := &Staged{s: s, write: s.opt.Clock.Write(), bucket: bucket, slot: s.opt.Slot(bucket, name), compresses: s.compresses(bucket)}
 	if g.err = s.enter(); g.err != nil {
 		g.done = true
 		return g
@@ -142,10 +144,15 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 		s.buffers.give(buffer)
 		return false, err
 	}
-	r.Stored, r.Logical, r.LSN = uint64(n), uint64(n), s.opt.Clock.LSN()
-	r.PayloadHash = hasher.finish(buf[head : head+n])
+	payload := buf[head : head+n]
+	if compressed := g.compress(payload); compressed != nil {
+		payload, hasher = compressed, payloadHasher{}
+		hasher.advance(payload)
+	}
+	r.Stored, r.Logical, r.LSN = format.StoredLen(len(payload)), format.LogicalLen(n), s.opt.Clock.LSN()
+	r.PayloadHash = hasher.finish(payload)
 	format.AppendHead(buf[:0], &r)
-	end := head + n
+	end := head + len(payload)
 	end += copy(buf[end:], hasher.table)
 	clear(buf[end:files.Footprint(format.TypeExtent, format.ClassLarge, r.Size())])
 	if run := g.openRun(ctx); run != nil {
@@ -236,6 +243,9 @@ func (s *Store) apply(ops []*op) error {
 // Size is the bytes staged so far.
 func (g *Staged) Size() int64 { return g.size }
 
+// Saved is the bytes by which compression has shortened them.
+func (g *Staged) Saved() int64 { return g.saved }
+
 // part names the staged write for a COMMIT.
 func (g *Staged) part() format.CommitPart {
 	return format.CommitPart{Write: g.write, Extents: g.sequence, ExtentSize: ais.ExtentMax, Size: uint64(g.size)}
@@ -311,8 +321,8 @@ func (g *Staged) Write() ais.WriteID { return g.write }
 
 // Restage returns the payload of a write whose extents another target has sent. If some are missing, the error is of
 // kind Precondition with the noun payload. The caller ends it with Taken.
-func (s *Store) Restage(bucket ais.BucketID, name string, write ais.WriteID, size int64) (*Staged, error) {
-	g := &Staged{s: s, write: write, bucket: bucket, slot: s.opt.Slot(bucket, name), size: size, sequence: extentsOf(size)}
+func (s *Store) Restage(bucket ais.BucketID, name string, write ais.WriteID, size, saved int64) (*Staged, error) {
+	g := &Staged{s: s, write: write, bucket: bucket, slot: s.opt.Slot(bucket, name), size: size, saved: saved, sequence: extentsOf(size)}
 	if err := s.enter(); err != nil {
 		return nil, err
 	}

@@ -87,7 +87,7 @@ func (g *Staged) openRun(ctx context.Context) *codedRun {
 	}
 	size := left / ais.ExtentMax * (&format.Record{Stored: ais.ExtentMax}).Size()
 	if rest := left % ais.ExtentMax; rest > 0 {
-		size += (&format.Record{Stored: uint64(rest)}).Size()
+		size += (&format.Record{Stored: format.StoredLen(rest)}).Size()
 	}
 	set, err := c.Open(ctx, size)
 	if c.ended = err != nil; !c.ended {
@@ -97,10 +97,22 @@ func (g *Staged) openRun(ctx context.Context) *codedRun {
 	return c.open
 }
 
+// inSet reports whether the next extent continues a set.
+func (c *codedBody) inSet() bool { return c.open != nil && len(c.open.extents) > 0 }
+
+// end has the rest of the body replicated. The next extent must not continue a set.
+func (c *codedBody) end() {
+	if c.open != nil { // by BeginCoding
+		c.open.Close()
+		c.open, c.sets = nil, c.sets[:len(c.sets)-1]
+	}
+	c.ended = true
+}
+
 // add writes an extent, whose bytes are at the start of buf.
 func (c *codedRun) add(ctx context.Context, r *format.Record, buf []byte) error {
 	format.Place(buf[:r.HeadLen()], c.Volume(), c.next, uint64(c.next))
-	c.extents = append(c.extents, piece{Shard: c.Volume(), Payload: c.next + int64(r.HeadLen()), Stored: int64(r.Stored), Hash: r.PayloadHash, Size: int64(r.Stored)})
+	c.extents = append(c.extents, piece{Shard: c.Volume(), Payload: c.next + int64(r.HeadLen()), Stored: uint32(r.Stored), Hash: r.PayloadHash, Size: int64(r.Stored)})
 	c.next += r.Size()
 	return c.writeRecord(ctx, r, buf[:r.Size()])
 }
@@ -177,7 +189,7 @@ func (g *Staged) Locations() iter.Seq[[]byte] {
 			list := []byte(locationsMagic)
 			for i, x := range run.extents {
 				r := format.Record{Type: format.TypeExtent, Slot: g.slot, Bucket: g.bucket, Write: g.write, Sequence: run.first + uint32(i),
-					Stored: uint64(x.Stored), Logical: uint64(x.Stored), PayloadHash: x.Hash}
+					Stored: format.StoredLen(x.Stored), Logical: format.LogicalLen(x.Stored), PayloadHash: x.Hash}
 				list = append(list, referenceTo(&r, place{Volume: x.Shard, Off: x.Payload - int64(r.HeadLen()), Size: r.Size()})...)
 			}
 			if !yield(list) {

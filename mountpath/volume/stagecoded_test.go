@@ -21,6 +21,7 @@ type arrivals struct {
 	refused, degraded int // the number of such a set, from 1
 	degradedAtEnd     int // likewise
 	converted         bool
+	compresses, begun bool
 	now               atomic.Int64
 }
 
@@ -54,7 +55,10 @@ func (s *shelfStripe) Finish(context.Context) error {
 }
 
 func (a *arrivals) open(rebuild bool) {
-	a.startWith(func(o *Options) { o.Shards, o.Rebuild, o.Now = a.shelf, rebuild, a.now.Load })
+	a.startWith(func(o *Options) {
+		o.Shards, o.Rebuild, o.Now = a.shelf, rebuild, a.now.Load
+		o.Compressed = func(ais.BucketID) bool { return a.compresses }
+	})
 }
 
 func (a *arrivals) stage(t *testing.T, data []byte) *Staged {
@@ -73,6 +77,9 @@ func (a *arrivals) stage(t *testing.T, data []byte) *Staged {
 			a.sets = append(a.sets, &shelfStripe{shelf: a.shelf, id: id, degraded: number == a.degraded, endsDegraded: number == a.degradedAtEnd})
 			return a.sets[number-1], nil
 		}})
+	if a.begun && !g.BeginCoding(t.Context()) {
+		t.Fatal("no set was begun")
+	}
 	_, err := g.ReadFrom(t.Context(), bytes.NewReader(data))
 	a.must(err)
 	return g

@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath/space"
 	"github.com/ais/ais/mountpath/volume/format"
+	"github.com/ais/ais/mountpath/volume/internal/compression"
 	"github.com/ais/ais/mountpath/volume/internal/facts"
 	"github.com/ais/ais/mountpath/volume/internal/files"
 )
@@ -107,6 +108,7 @@ type Store struct {
 	// namesInBatch is the committer's: hashes of the names in the batch that it is about to make.
 	namesInBatch map[uint64]struct{}
 	buffers      *stageBuffers
+	compressor   *compression.Compressor
 	spool        spool
 
 	pendingMu sync.Mutex
@@ -194,6 +196,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		finished:     make(chan struct{}),
 		told:         tellings{all: make(map[*op]func(error))},
 		buffers:      newStageBuffers(opt.stageBuffers()),
+		compressor:   opt.compressor(),
 	}
 	s.opt.FS = disk.RetryShortage(opt.FS, opt.Logger, func() { s.handles.Shrink(0) })
 	s.opt.Index.FS = disk.RetryShortage(cmp.Or(opt.Index.FS, opt.FS), opt.Logger, func() { s.handles.Shrink(0) })

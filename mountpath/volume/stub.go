@@ -23,7 +23,7 @@ type Content struct {
 func (r *row) stub() bool { return r.Kind == rowCommit && r.Writes == 0 && r.Size > 0 }
 
 // setContent gives an amended record the payload that its new archive state calls for. was is the version before the change.
-func (o *op) setContent(was *ais.Object, content *Content) (err error) {
+func (t *Tx) setContent(o *op, was *ais.Object, content *Content) (err error) {
 	var parts []format.CommitPart
 	if o.rec.Type == format.TypeCommit {
 		if parts, err = format.DecodeCommit(o.payload); err != nil {
@@ -35,7 +35,7 @@ func (o *op) setContent(was *ais.Object, content *Content) (err error) {
 	case (content != nil) != (before && !after):
 		return ais.NounErrorf(ais.Precondition, ais.NounArchived, "%q: content is needed to end a stub, and only then", was.Name)
 	case content != nil:
-		return o.refill(parts, content)
+		return t.refill(o, parts, content)
 	case after && !before:
 		return o.release(was, parts)
 	}
@@ -55,21 +55,23 @@ func (o *op) release(was *ais.Object, parts []format.CommitPart) error {
 		pieces[i] = sse.Piece{Write: parts[i].Write, Size: int64(parts[i].Size)}
 		parts[i].Write, parts[i].Extents, parts[i].ExtentSize = ais.WriteID{}, 0, 0
 	}
+	o.meta.Saved = 0
 	a.Encryption = sse.Carry(a.Encryption, pieces)
 	if n := len(format.AppendMeta(nil, &o.meta)); n > ais.MetadataMax-stubRoom {
 		return ais.Errorf(ais.Invalid, "the stub of %q would have %d bytes of metadata: at most %d", was.Name, n, ais.MetadataMax-stubRoom)
 	}
 	if len(parts) == 0 {
-		parts = []format.CommitPart{{Size: o.rec.Logical}}
+		parts = []format.CommitPart{{Size: uint64(o.rec.Logical)}}
 	}
 	o.rec.Type, o.payload = format.TypeCommit, format.AppendCommit(nil, parts)
 	return nil
 }
 
 // refill turns a stub into a record with content.
-func (o *op) refill(parts []format.CommitPart, content *Content) error {
-	if content.Parts == nil && o.meta.PartCount == 0 && uint64(len(content.Inline)) == o.rec.Logical {
-		o.rec.Type, o.payload = format.TypePut, content.Inline
+func (t *Tx) refill(o *op, parts []format.CommitPart, content *Content) error {
+	if content.Parts == nil && o.meta.PartCount == 0 && format.LogicalLen(len(content.Inline)) == o.rec.Logical {
+		o.rec.Type = format.TypePut
+		t.setInline(o, content.Inline)
 		return nil
 	}
 	if !slices.EqualFunc(parts, content.Parts, func(p format.CommitPart, g *Staged) bool { return int64(p.Size) == g.size }) {
@@ -80,6 +82,7 @@ func (o *op) refill(parts []format.CommitPart, content *Content) error {
 			return ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath while the content was being received", g.slot)
 		}
 		parts[i].Write, parts[i].Extents, parts[i].ExtentSize = g.write, g.sequence, ais.ExtentMax
+		o.meta.Saved += g.saved
 	}
 	o.payload, o.writes = format.AppendCommit(nil, parts), writesOfParts(parts)
 	return nil

@@ -309,7 +309,7 @@ func referenceTo(rec *format.Record, p place) []byte {
 	to := format.Reference{Type: rec.Type, Volume: p.Volume, Offset: p.Off, Size: p.Size, Stored: rec.Stored, PayloadHash: rec.PayloadHash}
 	payload := to.AppendTo(nil)
 	r := *rec
-	r.Type, r.LSN, r.Stored = format.TypeReference, 0, uint64(len(payload))
+	r.Type, r.LSN, r.Stored = format.TypeReference, 0, format.StoredLen(len(payload))
 	r.PayloadHash, _ = format.HashPayload(payload, nil)
 	b := format.AppendHead(nil, &r)
 	format.Place(b, 0, 0, 0)

@@ -258,7 +258,7 @@ func (s *Store) lookUp(h *hint) (x uncodedRecord, live bool, err error) {
 		e, found, err := s.extentAt(s.db, h.write, h.sequence)
 		x.at = e.Place
 		x.rec = format.Record{Type: h.typ, Slot: h.slot, Bucket: h.bucket, Write: h.write, Sequence: h.sequence,
-			Stored: uint64(e.Stored), Logical: uint64(e.Stored), PayloadHash: e.PayloadHash}
+			Stored: e.Stored, Logical: e.Logical, PayloadHash: e.PayloadHash}
 		return x, found && h.isAt(e.Place), err
 	}
 	e, at, _, _, err := s.find(s.db, nil, h.bucket, h.name, h.version)
@@ -267,7 +267,7 @@ func (s *Store) lookUp(h *hint) (x uncodedRecord, live bool, err error) {
 	}
 	x.at = e.Place
 	x.rec = format.Record{Type: h.typ, Slot: s.opt.Slot(h.bucket, h.name), Bucket: h.bucket, Key: []byte(h.name), Modified: e.Modified,
-		Stored: uint64(e.Size), Logical: uint64(e.Size), PayloadHash: e.PayloadHash, Meta: format.AppendMeta(nil, &format.Meta{Created: e.Created})}
+		Stored: format.StoredLen(e.Size - e.Saved), Logical: format.LogicalLen(e.Size), PayloadHash: e.PayloadHash, Meta: format.AppendMeta(nil, &format.Meta{Created: e.Created})}
 	if e.Null {
 		x.rec.Flags = format.FlagNullVersion
 	}

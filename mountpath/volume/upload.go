@@ -193,6 +193,14 @@ func (c *Completion) Part(number int) (ais.PartInfo, format.CommitPart, bool) {
 			Number: uint32(number), ETag: p.ETag, Checksum: p.Checksum}, true
 }
 
+// Saved returns the bytes by which compression has shortened the parts that Choose has returned.
+func (c *Completion) Saved(parts []format.CommitPart) (sum int64) {
+	for i := range parts {
+		sum += c.rows[int(parts[i].Number)].Saved
+	}
+	return sum
+}
+
 // Uploads gives one page of the open uploads of a bucket, by name, then id: of the names in slots that keep
 // accepts, nil: of all.
 func (s *Store) Uploads(r *ais.UploadListRequest, keep func(ais.Slot) bool) (*ais.UploadPage, error) {

@@ -156,8 +156,11 @@ func appendUsage(b []byte, u ais.Usage) []byte {
 	for _, n := range [...]int64{u.Objects, u.Versions, u.DeleteMarkers, u.Bytes, u.UploadBytes} {
 		b = binary.AppendUvarint(b, uint64(n))
 	}
-	if u.ReleasedBytes != 0 {
+	if u.ReleasedBytes != 0 || u.SavedBytes != 0 {
 		b = binary.AppendUvarint(b, uint64(u.ReleasedBytes))
+	}
+	if u.SavedBytes != 0 {
+		b = binary.AppendUvarint(b, uint64(u.SavedBytes))
 	}
 	return b
 }
@@ -168,6 +171,9 @@ func decodeUsage(v []byte) (ais.Usage, error) {
 		Bytes: int64(d.uvarint()), UploadBytes: int64(d.uvarint())}
 	if len(d.b) > 0 {
 		u.ReleasedBytes = int64(d.uvarint())
+	}
+	if len(d.b) > 0 {
+		u.SavedBytes = int64(d.uvarint())
 	}
 	if d.bad {
 		return ais.Usage{}, ais.Errorf(ais.Corrupt, "malformed usage row of %d bytes", len(v))
@@ -181,7 +187,7 @@ func (r *row) usage(sign int64) ais.Usage {
 	case r.stub():
 		return ais.Usage{Versions: sign, Bytes: sign * r.Size, ReleasedBytes: sign * r.Size}
 	case r.live():
-		return ais.Usage{Versions: sign, Bytes: sign * r.Size}
+		return ais.Usage{Versions: sign, Bytes: sign * r.Size, SavedBytes: sign * r.Saved}
 	case r.Kind == rowMarker:
 		return ais.Usage{DeleteMarkers: sign}
 	}

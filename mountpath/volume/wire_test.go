@@ -30,7 +30,7 @@ func TestGoldenWire(t *testing.T) {
 	}
 	var b strings.Builder
 	for _, x := range ops {
-		x.o.rec.Stored = uint64(len(x.o.payload))
+		x.o.rec.Stored = format.StoredLen(len(x.o.payload))
 		x.o.seal()
 		wire := x.o.wireForm()
 		rec, _, err := decodeWire(wire)

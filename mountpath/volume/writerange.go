@@ -26,7 +26,7 @@ func CommitWrites(record []byte) ([]WriteRange, error) {
 			l = append(l, WriteRange{rec.Write, x})
 		}
 	case format.TypeCommit:
-		if uint64(len(record)-n) < rec.Stored {
+		if format.StoredLen(len(record)-n) < rec.Stored {
 			return nil, ais.Errorf(ais.Corrupt, "received COMMIT record has %d bytes of its list, want %d", len(record)-n, rec.Stored)
 		}
 		parts, err := format.DecodeCommit(record[n : n+int(rec.Stored)])

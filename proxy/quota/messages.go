@@ -25,6 +25,7 @@ type counts struct {
 	Bytes         int64 `msg:"b,omitempty"`
 	UploadBytes   int64 `msg:"u,omitempty"`
 	ReleasedBytes int64 `msg:"r,omitempty"`
+	SavedBytes    int64 `msg:"s,omitempty"`
 	Incomplete    bool  `msg:"i,omitempty"`
 }
 

@@ -49,6 +49,8 @@ func (m *Meter) Metrics(ctx context.Context, exports func() bool) prometheus.Col
 			func(u ais.BucketUsage, _ ais.Quota) (int64, bool) { return u.UploadBytes, true }},
 		{desc("ais_bucket_released_bytes", "The part of ais_bucket_bytes that is only in the bucket's archive; absent if it is 0."),
 			func(u ais.BucketUsage, _ ais.Quota) (int64, bool) { return u.ReleasedBytes, u.ReleasedBytes > 0 }},
+		{desc("ais_bucket_saved_bytes", "The part of ais_bucket_bytes that compression saves; absent if it is 0."),
+			func(u ais.BucketUsage, _ ais.Quota) (int64, bool) { return u.SavedBytes, u.SavedBytes > 0 }},
 		{desc("ais_bucket_usage_approximate", "1 while the bucket's usage is approximate; absent otherwise."),
 			func(u ais.BucketUsage, _ ais.Quota) (int64, bool) { return 1, u.Approximate }},
 		{desc("ais_bucket_quota_bytes", "The bucket's quota on bytes, if it has one."),

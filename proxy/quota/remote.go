@@ -59,11 +59,12 @@ func (m *Meter) ask(ctx context.Context, to ais.NodeID, q *target.UsageQuery) (*
 }
 
 func countsOf(u ais.BucketUsage) counts {
-	return counts{u.Objects, u.Versions, u.DeleteMarkers, u.Bytes, u.UploadBytes, u.ReleasedBytes, u.Incomplete}
+	return counts{u.Objects, u.Versions, u.DeleteMarkers, u.Bytes, u.UploadBytes, u.ReleasedBytes, u.SavedBytes, u.Incomplete}
 }
 
 func (c counts) usage() ais.BucketUsage {
-	u := ais.Usage{Objects: c.Objects, Versions: c.Versions, DeleteMarkers: c.DeleteMarkers, Bytes: c.Bytes, UploadBytes: c.UploadBytes, ReleasedBytes: c.ReleasedBytes}
+	u := ais.Usage{Objects: c.Objects, Versions: c.Versions, DeleteMarkers: c.DeleteMarkers, Bytes: c.Bytes, UploadBytes: c.UploadBytes,
+		ReleasedBytes: c.ReleasedBytes, SavedBytes: c.SavedBytes}
 	return ais.BucketUsage{Usage: u, Incomplete: c.Incomplete}
 }
 

@@ -58,7 +58,7 @@ func measuredBucket(g *gate.Gate, r *http.Request) (*ais.Bucket, error) {
 func showUsage(view *control.View, b *ais.Bucket, u ais.BucketUsage) *api.Usage {
 	q := b.Quota()
 	return &api.Usage{Bucket: b.Name, Objects: u.Objects, Versions: u.Versions, DeleteMarkers: u.DeleteMarkers, Bytes: u.Bytes,
-		UploadBytes: u.UploadBytes, ReleasedBytes: u.ReleasedBytes, Approximate: u.Approximate, QuotaBytes: q.Bytes, QuotaObjects: q.Objects,
+		UploadBytes: u.UploadBytes, ReleasedBytes: u.ReleasedBytes, SavedBytes: u.SavedBytes, Approximate: u.Approximate, QuotaBytes: q.Bytes, QuotaObjects: q.Objects,
 		OverQuota: quotaReached(view, q, []*ais.Bucket{b}, u.Usage), Retains: b.Retains()}
 }
 

@@ -38,6 +38,7 @@ type cluster struct {
 	certify        func(dir string, host net.IP) (certificate, key string, err error)
 	access, secret string
 	env            []string
+	compresses     bool // has an effect on Garage only
 	servers        []server
 	pids           []int // whose CPU time counts
 }

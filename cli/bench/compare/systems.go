@@ -134,7 +134,7 @@ data_dir = "data%[1]d"
 db_engine = "lmdb"
 metadata_fsync = true
 data_fsync = true
-compression_level = "none"
+compression_level = %[6]s
 replication_factor = %[2]d
 rpc_secret = %[3]q
 rpc_bind_addr = %[4]q
@@ -151,9 +151,13 @@ func (c *cluster) startGarage(ctx context.Context) error {
 	on := func(node int, line string) []string {
 		return strings.Fields(fmt.Sprintf("-c garage%d.toml %s", node, line))
 	}
+	level := `"none"`
+	if c.compresses {
+		level = "1" // its default
+	}
 	var steps []string
 	for i := range c.nodes {
-		config := fmt.Appendf(nil, garageConfig, i, min(c.nodes, 2), c.secret, c.address(10*i+1), c.address(10*i))
+		config := fmt.Appendf(nil, garageConfig, i, min(c.nodes, 2), c.secret, c.address(10*i+1), c.address(10*i), level)
 		if err := os.WriteFile(filepath.Join(c.dir, fmt.Sprintf("garage%d.toml", i)), config, 0o600); err != nil {
 			return err
 		}

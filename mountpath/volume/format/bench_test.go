@@ -25,7 +25,7 @@ func TestHotPathDoesNotAllocate(t *testing.T) {
 	buffer := make([]byte, 0, 4096)
 	m := usualMeta()
 	hash, whole := HashPayload(payload, payload[:len(payload):len(payload)])
-	r.Stored, r.PayloadHash = uint64(len(payload)), hash
+	r.Stored, r.PayloadHash = StoredLen(len(payload)), hash
 	table := whole[len(payload):]
 	head := AppendHead(nil, &r)
 	Place(head, sampleVolume, sampleOffset, 0)

@@ -32,6 +32,8 @@ func FuzzDecodeHead(f *testing.F) {
 		f.Add(b[:100], uint64(0), int64(0))
 		b[rhBlockLog]++
 		f.Add(b[:r.HeadLen()], uint64(sampleVolume), sampleOffset)
+		r.Logical = ais.ExtentMax // a PUT or EXTENT is then compressed
+		f.Add(encodeRecord(&r, payload)[:r.HeadLen()], uint64(sampleVolume), sampleOffset)
 	}
 	f.Fuzz(func(t *testing.T, b []byte, volume uint64, off int64) {
 		vol := ais.VolumeID(volume)
@@ -106,6 +108,7 @@ func FuzzDecodeMeta(f *testing.F) {
 	m := sampleMeta()
 	f.Add(AppendMeta(nil, &m))
 	f.Add(AppendMeta(nil, &Meta{ModifiedUnix: 1, Attributes: ais.Attributes{User: []ais.Pair{{}, {Name: "a"}}}}))
+	f.Add(AppendMeta(nil, &Meta{Saved: 5 << 30}))
 	f.Add(entry(nil, 300|tagMust, []byte("x")))
 	f.Add(bytes.Repeat(entry(nil, tagUser, []byte{0, 0}), 50))
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -33,7 +33,7 @@ func sampleMeta() Meta {
 	return Meta{
 		Created: ais.MakeStamp(1, 2, 7, 1000), Version: ais.VersionID(ais.MakeStamp(1, 2, 7, 1000)), ModifiedUnix: 1767225600123,
 		Upload: ais.MakeWriteID(0x1122334455667788, 7, 98), PartNumber: 3, PartCount: 4,
-		Shares: true, Origin: ais.VersionID(ais.MakeStamp(1, 2, 7, 900)),
+		Shares: true, Origin: ais.VersionID(ais.MakeStamp(1, 2, 7, 900)), Saved: 3 << 20,
 		Attributes: ais.Attributes{
 			ETag:               ais.ETag{Sum: [16]byte{0xd4, 0x1d, 0x8c, 0xd9, 15: 0x7e}, Parts: 4},
 			Checksum:           ais.Checksum{Algorithm: ais.ChecksumCRC32C, Composite: true, Parts: 4, Value: []byte{1, 2, 3, 4}},
@@ -143,9 +143,9 @@ func sampleRecord(t Type) (Record, []byte) {
 		payload = to.AppendTo(nil)
 		r.Logical = 4096
 	}
-	r.Stored = uint64(len(payload))
+	r.Stored = StoredLen(len(payload))
 	if r.Logical == 0 {
-		r.Logical = r.Stored
+		r.Logical = LogicalLen(r.Stored)
 	}
 	return r, payload
 }
@@ -176,7 +176,8 @@ func TestGoldenBytes(t *testing.T) {
 	golden(t, "metadata-archive", AppendMeta(nil, &Meta{Attributes: ais.Attributes{Archive: m.Attributes.Archive}}))
 	m.Attributes.Archive = nil
 	golden(t, "metadata-origin", AppendMeta(nil, &Meta{Shares: true, Origin: m.Origin}))
-	m.Shares = false
+	golden(t, "metadata-saved", AppendMeta(nil, &Meta{Saved: m.Saved}))
+	m.Shares, m.Saved = false, 0
 	golden(t, "metadata", AppendMeta(nil, &m))
 	golden(t, "commit", AppendCommit(nil, sampleParts()))
 	golden(t, "footer", AppendFooter(nil, sampleFooter()))

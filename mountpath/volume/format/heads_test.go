@@ -47,7 +47,7 @@ func TestSizeOfHeads(t *testing.T) {
 		}
 		size := rng.Uint64N(ais.InlineMax) + 1
 		r := Record{Type: TypePut, Flags: FlagNullVersion, Slot: ais.Slot(rng.Uint32()), Bucket: 12, Modified: ais.MakeStamp(1, 9, 2, uint64(3*i)),
-			Write: sampleWrite, Stored: size, Logical: size, PayloadHash: rng.Uint64(),
+			Write: sampleWrite, Stored: StoredLen(size), Logical: LogicalLen(size), PayloadHash: rng.Uint64(),
 			Key: fmt.Appendf(nil, "photos/2026/12/img-%08x.jpg", rng.Uint32()), Meta: AppendMeta(nil, &m)}
 		binary.BigEndian.PutUint16(r.Write[14:], uint16(3*i))
 		return r

@@ -33,6 +33,7 @@ const (
 const (
 	ChecksumHighwayHash64 = 1
 	compressionNone       = 0
+	compressionZstd       = 1
 	encryptionNone        = 0
 )
 

@@ -17,6 +17,7 @@ type Meta struct {
 	PartCount    uint32        // of a COMMIT that completes an upload: its parts
 	Shares       bool          // of a COMMIT: its extents were written for Origin, a version of the same key
 	Origin       ais.VersionID
+	Saved        int64 // of a COMMIT or PART: the bytes by which compression has shortened its extents
 	Attributes   ais.Attributes
 }
 
@@ -35,6 +36,7 @@ const (
 	tagPartNumber         tag = 5
 	tagPartCount          tag = 6
 	tagOrigin             tag = 7
+	tagSaved              tag = 8
 	tagETag               tag = 16
 	tagChecksum           tag = 17
 	tagContentType        tag = 18
@@ -92,6 +94,9 @@ func AppendMeta(dst []byte, m *Meta) []byte {
 	}
 	if m.Shares {
 		dst = append(appendEntry(dst, tagOrigin|tagMust, len(m.Origin)), m.Origin[:]...)
+	}
+	if m.Saved != 0 {
+		dst = le.AppendUint64(appendEntry(dst, tagSaved, 8), uint64(m.Saved))
 	}
 	return appendAttributes(dst, &m.Attributes)
 }

@@ -100,6 +100,10 @@ func (d *metaDecoder) field(m *Meta, t tag, value []byte) (err error) {
 		if err = d.once(t, value, len(m.Origin)); err == nil {
 			m.Shares, m.Origin = true, ais.VersionID(value)
 		}
+	case tagSaved:
+		if err = d.once(t, value, 8); err == nil {
+			m.Saved = int64(le.Uint64(value))
+		}
 	case tagPartCount:
 		if err = d.once(t, value, 4); err == nil {
 			m.PartCount = le.Uint32(value)

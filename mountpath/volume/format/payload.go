@@ -42,11 +42,11 @@ func AppendTableEntry(table, block []byte) []byte {
 }
 
 // blocks is the number of blocks of a payload.
-func blocks(stored uint64) uint64 {
-	return stored/BlockSize + (stored%BlockSize+BlockSize-1)/BlockSize
+func blocks(stored StoredLen) uint64 {
+	return uint64(stored/BlockSize + (stored%BlockSize+BlockSize-1)/BlockSize)
 }
 
-func tableLen(stored uint64) int {
+func tableLen(stored StoredLen) int {
 	if n := blocks(stored); n > 1 {
 		return int(n) * TableEntry
 	}
@@ -56,7 +56,7 @@ func tableLen(stored uint64) int {
 // VerifyPayload verifies the whole payload of r, which payloadAndTable begins with, and the block
 // table behind it. The error is of kind ais.Corrupt.
 func VerifyPayload(r *Record, payloadAndTable []byte) error {
-	want := r.Stored + uint64(r.TableLen())
+	want := uint64(r.Stored) + uint64(r.TableLen())
 	if uint64(len(payloadAndTable)) < want {
 		return ais.Errorf(ais.Corrupt, "payload and table have %d bytes, want %d", len(payloadAndTable), want)
 	}
@@ -77,7 +77,7 @@ func VerifyPayload(r *Record, payloadAndTable []byte) error {
 // Table is the verified block table of a record; of a payload of one block, the one that it would
 // have. It aliases the bytes that it was parsed from.
 type Table struct {
-	stored uint64
+	stored StoredLen
 	one    uint64 // hash of the only block, where entries is empty
 	entry  []byte
 }
@@ -113,7 +113,7 @@ func (t *Table) Block(i int) (off int64, n int) {
 		panic(fmt.Sprintf("format: block %d of a payload of %d blocks", i, t.Blocks()))
 	}
 	off = int64(i) * BlockSize
-	return off, int(min(t.stored-uint64(off), BlockSize))
+	return off, int(min(t.stored-StoredLen(off), BlockSize))
 }
 
 // VerifyBlock verifies block i, which is all of block. The error is of kind ais.Corrupt.

@@ -50,7 +50,7 @@ func TestPayloadHash(t *testing.T) {
 			t.Fatalf("%d bytes: HashPayload changed what was before the table: %q", c.size, table[:6])
 		}
 		table = table[6:]
-		r := Record{Type: TypePut, Stored: uint64(c.size), PayloadHash: hash}
+		r := Record{Type: TypePut, Stored: StoredLen(c.size), PayloadHash: hash}
 		if len(table) != c.table || r.TableLen() != c.table {
 			t.Errorf("%d bytes: got a table of %d bytes, TableLen %d; want %d", c.size, len(table), r.TableLen(), c.table)
 		}
@@ -92,7 +92,7 @@ func TestDamagedPayloadIsCorrupt(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := pattern(rapid.IntRange(1, 3*BlockSize).Draw(t, "size"))
 		hash, whole := HashPayload(p, bytes.Clone(p))
-		r := Record{Type: TypePut, Stored: uint64(len(p)), PayloadHash: hash}
+		r := Record{Type: TypePut, Stored: StoredLen(len(p)), PayloadHash: hash}
 		bit := rapid.IntRange(0, len(whole)*8-1).Draw(t, "bit")
 		whole[bit/8] ^= 1 << (bit % 8)
 		if err := VerifyPayload(&r, whole); !ais.IsKind(err, ais.Corrupt) {
@@ -113,7 +113,7 @@ func TestDamagedPayloadIsCorrupt(t *testing.T) {
 func TestTableRefused(t *testing.T) {
 	p := pattern(2*BlockSize + 9)
 	hash, table := HashPayload(p, nil)
-	r := Record{Type: TypeExtent, Stored: uint64(len(p)), PayloadHash: hash}
+	r := Record{Type: TypeExtent, Stored: StoredLen(len(p)), PayloadHash: hash}
 	tab, err := ParseTable(&r, table)
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,12 @@ import (
 // recordMagic is "aisR", read as a little-endian number.
 const recordMagic = uint32('a') | uint32('i')<<8 | uint32('s')<<16 | uint32('R')<<24
 
+// StoredLen counts the bytes of a payload as they are on the disk.
+type StoredLen uint64
+
+// LogicalLen counts bytes as the client sent them.
+type LogicalLen uint64
+
 // Record is the head of a record: all of it but the payload and the block table. Fields that a type
 // has no use for are zero.
 type Record struct {
@@ -22,14 +28,13 @@ type Record struct {
 	Modified    ais.Stamp   // version of the entry; put-if-newer compares it
 	Write       ais.WriteID // of an EXTENT: with Sequence its name; of an UPLOAD: the upload; of a PART: the part's write
 	LSN         ais.LSN     // of arrival at this mountpath; vacuum keeps it
-	Stored      uint64      // bytes of payload in this record
-	Logical     uint64      // bytes as the client sent them, of the object or part even where they lie in extents
+	Stored      StoredLen   // bytes of payload in this record
+	Logical     LogicalLen  // bytes as the client sent them, of the object or part even where they lie in extents
 	PayloadHash uint64      // from HashPayload
 	DurableTo   uint64      // the volume was known durable to here when the record was placed
 	Sequence    uint32      // of an EXTENT: its number within the write, from 0
 	BlockLog    uint8       // set by DecodeHead; AppendHead writes that of this format version
 	Checksum    uint8       // likewise
-	Compression uint8       // 0: none; this build reads no other
 	Encryption  uint8       // 0: none; this build reads no other
 	Key         []byte      // the object's name; may be empty
 	Meta        []byte      // from AppendMeta; may be empty
@@ -80,6 +85,27 @@ func (r *Record) Created(m *Meta) ais.Stamp {
 	return m.Created
 }
 
+// Compressed reports whether the payload is compressed. Content is compressed only if that makes it shorter, so the two
+// lengths say it.
+func (r *Record) Compressed() bool {
+	return (r.Type == TypePut || r.Type == TypeExtent) && r.Stored > 0 && uint64(r.Stored) < uint64(r.Logical)
+}
+
+// Saved is how many bytes the record's object or part takes less than its logical length; m is its decoded metadata.
+func (r *Record) Saved(m *Meta) int64 {
+	if r.Compressed() {
+		return int64(r.Logical) - int64(r.Stored)
+	}
+	return m.Saved
+}
+
+func (r *Record) compression() uint8 {
+	if r.Compressed() {
+		return compressionZstd
+	}
+	return compressionNone
+}
+
 // HeadLen is the length of the head in bytes: fixed part, key and metadata, not aligned. The payload
 // begins there.
 func (r *Record) HeadLen() int { return HeadFixed + len(r.Key) + len(r.Meta) }
@@ -114,14 +140,14 @@ func AppendHead(dst []byte, r *Record) []byte {
 		h[rhBlockLog] = blockLog
 		h[rhChecksum] = ChecksumHighwayHash64
 	}
-	h[rhCompression] = r.Compression
+	h[rhCompression] = r.compression()
 	h[rhEncryption] = r.Encryption
 	le.PutUint64(h[rhBucket:], uint64(r.Bucket))
 	copy(h[rhModified:], r.Modified[:])
 	copy(h[rhWrite:], r.Write[:])
 	le.PutUint64(h[rhLSN:], uint64(r.LSN))
-	le.PutUint64(h[rhStored:], r.Stored)
-	le.PutUint64(h[rhLogical:], r.Logical)
+	le.PutUint64(h[rhStored:], uint64(r.Stored))
+	le.PutUint64(h[rhLogical:], uint64(r.Logical))
 	le.PutUint64(h[rhPayloadHash:], r.PayloadHash)
 	le.PutUint32(h[rhSequence:], r.Sequence)
 	dst = append(dst, h[:]...)
@@ -215,19 +241,18 @@ func DecodeHead(b []byte, vol ais.VolumeID, off int64) (r Record, headLen int, e
 		Modified:    ais.Stamp(head[rhModified:rhWrite]),
 		Write:       ais.WriteID(head[rhWrite:rhLSN]),
 		LSN:         ais.LSN(le.Uint64(head[rhLSN:])),
-		Stored:      le.Uint64(head[rhStored:]),
-		Logical:     le.Uint64(head[rhLogical:]),
+		Stored:      StoredLen(le.Uint64(head[rhStored:])),
+		Logical:     LogicalLen(le.Uint64(head[rhLogical:])),
 		PayloadHash: le.Uint64(head[rhPayloadHash:]),
 		DurableTo:   le.Uint64(head[rhDurableTo:]),
 		Sequence:    le.Uint32(head[rhSequence:]),
 		BlockLog:    head[rhBlockLog],
 		Checksum:    head[rhChecksum],
-		Compression: head[rhCompression],
 		Encryption:  head[rhEncryption],
 		Key:         head[HeadFixed:keyEnd:keyEnd],
 		Meta:        head[keyEnd:],
 	}
-	if err := r.check(head[rhVersion], le.Uint32(head[rhReserved:]), off); err != nil {
+	if err := r.check(head[rhVersion], head[rhCompression], le.Uint32(head[rhReserved:]), off); err != nil {
 		return Record{}, 0, err
 	}
 	return r, n, nil
@@ -235,7 +260,7 @@ func DecodeHead(b []byte, vol ais.VolumeID, off int64) (r Record, headLen int, e
 
 // check judges a head whose checksum holds: whether this build knows all that it says, then whether
 // it can be true.
-func (r *Record) check(version uint8, reserved uint32, off int64) error {
+func (r *Record) check(version, compression uint8, reserved uint32, off int64) error {
 	switch {
 	case version != RecordVersion:
 		return unknownf("record at %d has layout version %d; this build reads %d", off, version, RecordVersion)
@@ -245,10 +270,12 @@ func (r *Record) check(version uint8, reserved uint32, off int64) error {
 		return unknownf("%s record at %d has flags %#x", r.Type, off, uint16(r.Flags&^flagsKnown))
 	case reserved != 0:
 		return unknownf("%s record at %d has %#x in its reserved bytes", r.Type, off, reserved)
-	case r.Compression != compressionNone:
-		return unknownf("%s record at %d has compression kind %d", r.Type, off, r.Compression)
+	case compression > compressionZstd:
+		return unknownf("%s record at %d has compression kind %d", r.Type, off, compression)
 	case r.Encryption != encryptionNone:
 		return unknownf("%s record at %d has encryption kind %d", r.Type, off, r.Encryption)
+	case compression != r.compression(), r.Compressed() && r.Logical > ais.ExtentMax:
+		return ErrBad
 	case r.Stored == 0:
 		if r.BlockLog != 0 || r.Checksum != 0 || r.PayloadHash != 0 {
 			return ErrBad // not what AppendHead writes of a record without payload

@@ -75,12 +75,15 @@ func drawRecord(t *rapid.T) Record {
 		Modified:  ais.Stamp(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "modified")),
 		Write:     ais.WriteID(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "write")),
 		LSN:       ais.LSN(rapid.Uint64().Draw(t, "lsn")),
-		Stored:    rapid.OneOf(rapid.Just(uint64(0)), rapid.Uint64Range(0, 3*BlockSize), rapid.Uint64Range(0, 31<<30)).Draw(t, "stored"),
-		Logical:   rapid.Uint64().Draw(t, "logical"),
+		Stored:    StoredLen(rapid.OneOf(rapid.Just(uint64(0)), rapid.Uint64Range(0, 3*BlockSize), rapid.Uint64Range(0, 31<<30)).Draw(t, "stored")),
+		Logical:   LogicalLen(rapid.Uint64().Draw(t, "logical")),
 		DurableTo: rapid.Uint64().Draw(t, "durable_to"),
 		Sequence:  rapid.Uint32().Draw(t, "sequence"),
 		Key:       rapid.SliceOfN(rapid.Byte(), 0, ais.NameMax).Draw(t, "key"),
 		Meta:      rapid.SliceOfN(rapid.Byte(), 0, 3000).Draw(t, "meta"),
+	}
+	if r.Compressed() {
+		r.Logical = min(r.Logical, ais.ExtentMax)
 	}
 	if r.Stored > 0 {
 		r.BlockLog, r.Checksum, r.PayloadHash = blockLog, ChecksumHighwayHash64, rapid.Uint64().Draw(t, "hash")
@@ -145,7 +148,7 @@ func TestUnknownIsRefusedByName(t *testing.T) {
 		{"high flag", rhFlags + 1, 1, "flags 0x100"},
 		{"block size", rhBlockLog, 17, "blocks of 2^17"},
 		{"checksum", rhChecksum, 2, "checksum kind 2"},
-		{"compression", rhCompression, 1, "compression kind 1"},
+		{"compression", rhCompression, 2, "compression kind 2"},
 		{"encryption", rhEncryption, 1, "encryption kind 1"},
 		{"reserved bytes", rhReserved, 1, "reserved bytes"},
 	} {
@@ -160,6 +163,24 @@ func TestUnknownIsRefusedByName(t *testing.T) {
 	}
 }
 
+// Earlier releases refuse the kind, and so never serve compressed bytes as content.
+func TestCompressionKindAgreesWithTheLengths(t *testing.T) {
+	for kind, more := range []LogicalLen{0, 100} {
+		r, payload := sampleRecord(TypePut)
+		r.Logical += more
+		b := encodeRecord(&r, payload)
+		got, _, err := DecodeHead(b, sampleVolume, sampleOffset)
+		if err != nil || got.Compressed() != (more > 0) || int(b[rhCompression]) != kind {
+			t.Errorf("kind %d: stored as %d, read as %+v, %v", kind, b[rhCompression], got, err)
+		}
+		b[rhCompression] ^= 1
+		Place(b[:r.HeadLen()], sampleVolume, sampleOffset, 0)
+		if _, _, err := DecodeHead(b, sampleVolume, sampleOffset); !errors.Is(err, ErrBad) {
+			t.Errorf("kind %d with the lengths of the other: %v", b[rhCompression], err)
+		}
+	}
+}
+
 func TestImpossibleIsRefused(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -168,6 +189,7 @@ func TestImpossibleIsRefused(t *testing.T) {
 	}{
 		{"payload past the end of any volume", 4096, func(r *Record) { r.Stored = VolumeMax }},
 		{"record past the end of any volume", VolumeMax - 64, func(r *Record) {}},
+		{"more compressed content than an extent has", 4096, func(r *Record) { r.Logical = ais.ExtentMax + 1 }},
 		{"hash without payload", 4096, func(r *Record) { r.Stored = 0 }},
 	} {
 		r, _ := sampleRecord(TypePut)

@@ -14,7 +14,7 @@ type Reference struct {
 	Volume      ais.VolumeID
 	Offset      int64 // a multiple of Align
 	Size        int64 // of the record, with padding
-	Stored      uint64
+	Stored      StoredLen
 	PayloadHash uint64
 }
 
@@ -23,7 +23,7 @@ const referenceLen = 48
 // AppendTo appends the payload.
 func (r *Reference) AppendTo(dst []byte) []byte {
 	le := binary.LittleEndian
-	for _, x := range [...]uint64{uint64(r.Type), uint64(r.Volume), uint64(r.Offset), uint64(r.Size), r.Stored, r.PayloadHash} {
+	for _, x := range [...]uint64{uint64(r.Type), uint64(r.Volume), uint64(r.Offset), uint64(r.Size), uint64(r.Stored), r.PayloadHash} {
 		dst = le.AppendUint64(dst, x)
 	}
 	return dst
@@ -36,9 +36,9 @@ func DecodeReference(b []byte) (r Reference, err error) {
 	}
 	at := func(i int) uint64 { return binary.LittleEndian.Uint64(b[8*i:]) }
 	kind, off, size := at(0), at(2), at(3)
-	r = Reference{Type: Type(kind), Volume: ais.VolumeID(at(1)), Offset: int64(off), Size: int64(size), Stored: at(4), PayloadHash: at(5)}
+	r = Reference{Type: Type(kind), Volume: ais.VolumeID(at(1)), Offset: int64(off), Size: int64(size), Stored: StoredLen(at(4)), PayloadHash: at(5)}
 	if kind != uint64(TypePut) && kind != uint64(TypeExtent) || off%Align != 0 || size%Align != 0 ||
-		off < HeaderSize || off > VolumeMax || size < HeadFixed || size > VolumeMax || r.Stored > size {
+		off < HeaderSize || off > VolumeMax || size < HeadFixed || size > VolumeMax || uint64(r.Stored) > size {
 		return Reference{}, ais.Errorf(ais.Corrupt, "reference to %d bytes at %d of volume %s is invalid", size, off, r.Volume)
 	}
 	return r, nil

@@ -117,7 +117,7 @@ func (f *File) Seal(lsn ais.LSN) (Span, error) {
 	entries, off := f.mu.footer, f.mu.written
 	f.mu.Unlock()
 	payload := format.AppendFooter(nil, entries)
-	r := format.Record{Type: format.TypeFooter, LSN: lsn, Stored: uint64(len(payload)), Logical: uint64(len(payload))}
+	r := format.Record{Type: format.TypeFooter, LSN: lsn, Stored: format.StoredLen(len(payload)), Logical: format.LogicalLen(len(payload))}
 	var table []byte
 	r.PayloadHash, table = format.HashPayload(payload, nil)
 	size := Footprint(r.Type, f.class, r.Size())

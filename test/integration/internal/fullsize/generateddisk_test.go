@@ -78,7 +78,7 @@ func (d *generatedDisk) refer(volume ais.VolumeID, records []placed) {
 	}
 	list.SetHeads(heads)
 	payload := format.AppendSystem(nil, &list)
-	d.metadata.add(format.Record{Type: format.TypeSystem, Logical: uint64(len(payload))}, payload)
+	d.metadata.add(format.Record{Type: format.TypeSystem, Logical: format.LogicalLen(len(payload))}, payload)
 }
 
 // writeWatermarks marks all entries as committed. A home would otherwise send their payload to the other replicas.

@@ -93,7 +93,7 @@ func (g *generator) newObject(b *bucket, number int, size int64, suits func(repl
 		key = hex.AppendEncode(key[:prefix], suffix[:])
 		slot := cmap.SlotOf(seed, b.id, string(key))
 		if int(slot) < len(b.replicas) && suits(b.replicas[slot]) && !slices.Contains(b.replicas[slot], g.spared) {
-			return g.stamp(b, format.Record{Bucket: b.id, Slot: slot, Key: key, Logical: uint64(size)})
+			return g.stamp(b, format.Record{Bucket: b.id, Slot: slot, Key: key, Logical: format.LogicalLen(size)})
 		}
 	}
 }
@@ -128,7 +128,7 @@ func (g *generator) newPart(o *object, size int64, count int) (format.CommitPart
 	var extents []format.Record
 	for sequence := range part.Extents {
 		extents = append(extents, format.Record{Type: format.TypeExtent, Slot: o.Slot, Bucket: o.Bucket, Write: part.Write,
-			Sequence: sequence, Stored: each, Logical: each, PayloadHash: g.random.Uint64()})
+			Sequence: sequence, Stored: format.StoredLen(each), Logical: format.LogicalLen(each), PayloadHash: g.random.Uint64()})
 	}
 	return part, extents
 }

@@ -69,7 +69,7 @@ func (g *generator) mixedSet(number int) (set ais.SetID, bodyBytes int64) {
 		end := int64(format.HeaderSize)
 		for _, o := range g.coveringObjects(number, home, gib/int64(g.policy.Data)) {
 			o.Type = format.TypePut
-			o.Stored = o.Logical
+			o.Stored = format.StoredLen(o.Logical)
 			o.PayloadHash = g.random.Uint64()
 			for _, d := range o.replicas {
 				lists[d] = append(lists[d], placed{o.Record, end})

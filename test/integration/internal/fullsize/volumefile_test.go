@@ -83,7 +83,7 @@ func (s *volumeSeries) head(r *format.Record) []byte {
 func (s *volumeSeries) write(r *format.Record, payload []byte) {
 	hash, table := format.HashPayload(payload, nil)
 	r.PayloadHash = hash
-	r.Stored = uint64(len(payload))
+	r.Stored = format.StoredLen(len(payload))
 	record := make([]byte, r.Size())
 	size := copy(record, s.head(r))
 	size += copy(record[size:], payload)
@@ -107,7 +107,7 @@ func (s *volumeSeries) seal() {
 		return
 	}
 	footer := format.AppendFooter(nil, s.entries)
-	s.write(&format.Record{Type: format.TypeFooter, Logical: uint64(len(footer))}, footer)
+	s.write(&format.Record{Type: format.TypeFooter, Logical: format.LogicalLen(len(footer))}, footer)
 	must(s.t, s.out.Flush())
 	must(s.t, s.file.Close())
 	s.file = nil
