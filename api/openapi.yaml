@@ -2974,6 +2974,7 @@ components:
         prefix: {type: string}
         objects: {type: integer, format: int64}
         bytes: {type: integer, format: int64}
+        saved_bytes: {type: integer, format: int64, description: The part of `bytes` that compression saves.}
     FolderSizes:
       type: object
       additionalProperties: false
@@ -2982,6 +2983,7 @@ components:
         prefix: {type: string}
         objects: {type: integer, format: int64}
         bytes: {type: integer, format: int64}
+        saved_bytes: {type: integer, format: int64, description: The part of `bytes` that compression saves.}
         folders: {type: array, items: {$ref: "#/components/schemas/FolderSize"}, description: "Those directly below the prefix, each with its subfolders."}
         next: {type: string}
     Bulk:

@@ -101,10 +101,20 @@ func showFolderSizes(ctx context.Context, s Surroundings, g *globals, at locatio
 		return printJSON(s.Stdout, sizes)
 	}
 	t := &table{headers: []string{"OBJECTS", "SIZE", "FOLDER"}}
-	for _, f := range sizes.Folders {
-		t.add(strconv.FormatInt(f.Objects, 10), g.units.size(f.Bytes), printable(at.bucket+"/"+f.Prefix))
+	if sizes.SavedBytes > 0 {
+		t.headers = slices.Insert(t.headers, 2, "SAVED")
 	}
-	t.add(strconv.FormatInt(sizes.Objects, 10), g.units.size(sizes.Bytes), "total")
+	add := func(objects, bytes, saved int64, folder string) {
+		cells := []string{strconv.FormatInt(objects, 10), g.units.size(bytes)}
+		if sizes.SavedBytes > 0 {
+			cells = append(cells, g.units.size(saved))
+		}
+		t.add(append(cells, folder)...)
+	}
+	for _, f := range sizes.Folders {
+		add(f.Objects, f.Bytes, f.SavedBytes, printable(at.bucket+"/"+f.Prefix))
+	}
+	add(sizes.Objects, sizes.Bytes, sizes.SavedBytes, "total")
 	return t.print(s.Stdout, !g.noHeaders)
 }
 

@@ -65,16 +65,17 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 			n.disks.NoteReopening(p, status)
 			n.replica.StandingChanged()
 		},
-		Returned: n.standing.Restores.Returned,
-		Shards:   n.shards.Reader(context.WithoutCancel(ctx)),
-		Coded:    n.shards.Coded,
-		Coding:   n.shards.Coding,
-		Receives: n.shards.Receives,
-		Hot:      n.shards.Rules.Hot,
-		Volume:   volumeConfig(n.configured()),
-		Memory:   memory,
-		Index:    n.openIndexDevice(),
-		Logger:   n.log, Events: func(m ais.MountpathID, e volume.Event) {
+		Returned:   n.standing.Restores.Returned,
+		Shards:     n.shards.Reader(context.WithoutCancel(ctx)),
+		Compressed: n.state.Compressed,
+		Coded:      n.shards.Coded,
+		Coding:     n.shards.Coding,
+		Receives:   n.shards.Receives,
+		Hot:        n.shards.Rules.Hot,
+		Volume:     volumeConfig(n.configured()),
+		Memory:     memory,
+		Index:      n.openIndexDevice(),
+		Logger:     n.log, Events: func(m ais.MountpathID, e volume.Event) {
 			events.WithLabelValues(m.String(), e.Kind.String()).Inc()
 			n.disks.Note(m, e)
 			if e.Kind == volume.EventVacuumed && e.Volume.Coded() {

@@ -28,6 +28,7 @@ func (c *Client) FolderSizes(ctx context.Context, bucket, prefix string) (*Folde
 func (s *FolderSizes) add(page *FolderSizes) {
 	s.Objects += page.Objects
 	s.Bytes += page.Bytes
+	s.SavedBytes += page.SavedBytes
 	for _, f := range page.Folders {
 		last := len(s.Folders) - 1
 		if last < 0 || s.Folders[last].Prefix != f.Prefix {
@@ -36,6 +37,7 @@ func (s *FolderSizes) add(page *FolderSizes) {
 		}
 		s.Folders[last].Objects += f.Objects
 		s.Folders[last].Bytes += f.Bytes
+		s.Folders[last].SavedBytes += f.SavedBytes
 	}
 }
 

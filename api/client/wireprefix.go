@@ -2,18 +2,20 @@ package client
 
 // FolderSize is the current objects below a prefix.
 type FolderSize struct {
-	Prefix  string `json:"prefix"`
-	Objects int64  `json:"objects"`
-	Bytes   int64  `json:"bytes"`
+	Prefix     string `json:"prefix"`
+	Objects    int64  `json:"objects"`
+	Bytes      int64  `json:"bytes"`
+	SavedBytes int64  `json:"saved_bytes,omitempty"` // the part of Bytes that compression saves
 }
 
 // FolderSizes is the size of a prefix, and those of the folders directly below it.
 type FolderSizes struct {
-	Prefix  string       `json:"prefix"`
-	Objects int64        `json:"objects"`
-	Bytes   int64        `json:"bytes"`
-	Folders []FolderSize `json:"folders"`        // by name
-	Next    string       `json:"next,omitempty"` // if set, only the keys up to this one are counted
+	Prefix     string       `json:"prefix"`
+	Objects    int64        `json:"objects"`
+	Bytes      int64        `json:"bytes"`
+	SavedBytes int64        `json:"saved_bytes,omitempty"` // as in FolderSize
+	Folders    []FolderSize `json:"folders"`               // by name
+	Next       string       `json:"next,omitempty"`        // if set, only the keys up to this one are counted
 }
 
 // Bulk asks for a job on all objects below a prefix.

@@ -29,7 +29,8 @@
 //
 //	block  0 magic u32 "AIST" as a number │ 4 run u32 │ 8 writer u32 │ 12 sequence u32 │ 16 block number u32 │
 //	       20 size of the whole value u32 │ 24 CRC-32C of the key u32 │ 28 CRC-32C of the 28 bytes before u32 │
-//	       32 filler: SplitMix64 from run, writer, sequence, block number, eight bytes at a time
+//	       32 filler: SplitMix64 from run, writer, sequence, block number, eight bytes at a time; if the
+//	          sequence is odd, the second half of the block repeats the last eight of the first
 //
 // In block 0 the filler is preceded by the length of the key (u16), the key, and zeros up to a multiple of
 // eight bytes. The last block is cut. The object's metadata "thrash" holds the value's ID, "w7.42".

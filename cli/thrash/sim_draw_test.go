@@ -71,6 +71,7 @@ func drawShape(random *rand.Rand, seed uint64) shape {
 		c.versions = oneOf(random, c.policies()...)
 	}
 	c.pooled = c.allowsPools() && seed%3 == 0
+	c.compressed = seed%2 == 1
 	return c
 }
 

@@ -17,19 +17,20 @@ type schedule struct {
 
 // shape is the cluster with which a scenario begins.
 type shape struct {
-	seed     uint64 // of the clients
-	nodes    int    // that store objects; proxies are added until three can vote, unless it is 1
-	disks    int    // of each
-	policy   string
-	versions string // the policy of a second bucket with versions, or "none"
-	outAfter int    // seconds
-	filled   int    // percent of the disks
-	feed     bool   // a client follows the change feed
-	pooled   bool   // those disks are in the capacity pool, and each node has a main disk too
-	cold     bool   // it begins with cold coded data and tombstones
-	aged     bool   // and their purge is agreed
-	undo     bool   // it has a bucket with undo and snapshots
-	zoned    bool   // its nodes are in three zones
+	seed       uint64 // of the clients
+	nodes      int    // that store objects; proxies are added until three can vote, unless it is 1
+	disks      int    // of each
+	policy     string
+	versions   string // the policy of a second bucket with versions, or "none"
+	outAfter   int    // seconds
+	filled     int    // percent of the disks
+	feed       bool   // a client follows the change feed
+	pooled     bool   // those disks are in the capacity pool, and each node has a main disk too
+	cold       bool   // it begins with cold coded data and tombstones
+	aged       bool   // and their purge is agreed
+	undo       bool   // it has a bucket with undo and snapshots
+	zoned      bool   // its nodes are in three zones
+	compressed bool   // its buckets are
 }
 
 // action is one step. Most start a fault, which lasts until the step "end" with the same label.
@@ -46,6 +47,8 @@ const (
 	actionFormat = "%d %s node=%d disk=%d variant=%d then %s"
 	endFormat    = "%d end then %s"
 	kindEnd      = "end"
+
+	compressedSuffix = " compressed"
 )
 
 func (a action) String() string {
@@ -72,6 +75,9 @@ func (s schedule) String() string {
 	}
 	if c.zoned {
 		text += zonedSuffix
+	}
+	if c.compressed {
+		text += compressedSuffix
 	}
 	text += "\n"
 	for _, a := range s.steps {
@@ -105,6 +111,7 @@ func parseSchedule(text string) (s schedule, err error) {
 }
 
 func parseShape(line string) (c shape, err error) {
+	line, c.compressed = strings.CutSuffix(line, compressedSuffix)
 	line, c.zoned = strings.CutSuffix(line, zonedSuffix)
 	line, c.undo = strings.CutSuffix(line, undoSuffix)
 	line, c.aged = strings.CutSuffix(line, agedSuffix)

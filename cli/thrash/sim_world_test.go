@@ -188,9 +188,13 @@ func (w *world) checkFirstTolerance() {
 }
 
 func (w *world) createBucket(name, policy string) {
+	create := api.BucketCreate{Name: name, Policy: policy}
+	if w.shape.compressed {
+		create.Compression = ais.CompressionZstd
+	}
 	w.await("a bucket is created", formMax, func() error {
 		return w.admin.do(func(ctx context.Context, c *api.Client) error {
-			_, err := c.CreateBucket(ctx, api.BucketCreate{Name: name, Policy: policy})
+			_, err := c.CreateBucket(ctx, create)
 			return err
 		})
 	})

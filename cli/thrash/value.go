@@ -116,7 +116,9 @@ func (v *Value) fill(b *[blockSize]byte, number uint32) {
 	}
 	seed := mix(uint64(v.Run)<<32|uint64(v.Writer)) ^ mix(uint64(v.Sequence)<<32|uint64(number))
 	for ; at < blockSize; at += 8 {
-		seed += 0x9E3779B97F4A7C15
+		if v.Sequence%2 == 0 || at < blockSize/2 { // the others can be compressed
+			seed += 0x9E3779B97F4A7C15
+		}
 		binary.LittleEndian.PutUint64(b[at:], mix(seed))
 	}
 }

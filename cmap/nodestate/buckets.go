@@ -74,6 +74,12 @@ func (s *State) CopiesOf(id ais.BucketID) int {
 	return view.Copies(b)
 }
 
+// Compressed reports whether new content of a bucket is to be compressed.
+func (s *State) Compressed(id ais.BucketID) bool {
+	b, ok := s.View().BucketByID(id)
+	return ok && b.Compression == ais.CompressionZstd
+}
+
 // Applying records the view whose map the target is about to get, which may be before View returns it. An older view
 // than the last is ignored. It returns the newest that it has recorded.
 func (s *State) Applying(v *control.View) *control.View {

@@ -14,6 +14,7 @@ type Range struct {
 type Size struct {
 	Objects int64 `msg:"objects"`
 	Bytes   int64 `msg:"bytes"`
+	Saved   int64 `msg:"saved"` // the part of Bytes that compression saves
 }
 
 // Page has the sums of the keys up to Next.

@@ -15,13 +15,16 @@ func (z *Page) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.AppendMapHeader(o, uint32(len(z.Folders)))
 	for za0001, za0002 := range z.Folders {
 		o = msgp.AppendString(o, za0001)
-		// map header, size 2
+		// map header, size 3
 		// string "objects"
-		o = append(o, 0x82, 0xa7, 0x6f, 0x62, 0x6a, 0x65, 0x63, 0x74, 0x73)
+		o = append(o, 0x83, 0xa7, 0x6f, 0x62, 0x6a, 0x65, 0x63, 0x74, 0x73)
 		o = msgp.AppendInt64(o, za0002.Objects)
 		// string "bytes"
 		o = append(o, 0xa5, 0x62, 0x79, 0x74, 0x65, 0x73)
 		o = msgp.AppendInt64(o, za0002.Bytes)
+		// string "saved"
+		o = append(o, 0xa5, 0x73, 0x61, 0x76, 0x65, 0x64)
+		o = msgp.AppendInt64(o, za0002.Saved)
 	}
 	// string "next"
 	o = append(o, 0xa4, 0x6e, 0x65, 0x78, 0x74)
@@ -94,6 +97,12 @@ func (z *Page) UnmarshalMsg(bts []byte) (o []byte, err error) {
 							err = msgp.WrapError(err, "Folders", za0001, "Bytes")
 							return
 						}
+					case "saved":
+						za0002.Saved, bts, err = msgp.ReadInt64Bytes(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Folders", za0001, "Saved")
+							return
+						}
 					default:
 						bts, err = msgp.Skip(bts)
 						if err != nil {
@@ -128,7 +137,7 @@ func (z *Page) Msgsize() (s int) {
 	if z.Folders != nil {
 		for za0001, za0002 := range z.Folders {
 			_ = za0002
-			s += msgp.StringPrefixSize + len(za0001) + 1 + 8 + msgp.Int64Size + 6 + msgp.Int64Size
+			s += msgp.StringPrefixSize + len(za0001) + 1 + 8 + msgp.Int64Size + 6 + msgp.Int64Size + 6 + msgp.Int64Size
 		}
 	}
 	s += 5 + msgp.StringPrefixSize + len(z.Next)
@@ -217,13 +226,16 @@ func (z *Range) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z Size) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 2
+	// map header, size 3
 	// string "objects"
-	o = append(o, 0x82, 0xa7, 0x6f, 0x62, 0x6a, 0x65, 0x63, 0x74, 0x73)
+	o = append(o, 0x83, 0xa7, 0x6f, 0x62, 0x6a, 0x65, 0x63, 0x74, 0x73)
 	o = msgp.AppendInt64(o, z.Objects)
 	// string "bytes"
 	o = append(o, 0xa5, 0x62, 0x79, 0x74, 0x65, 0x73)
 	o = msgp.AppendInt64(o, z.Bytes)
+	// string "saved"
+	o = append(o, 0xa5, 0x73, 0x61, 0x76, 0x65, 0x64)
+	o = msgp.AppendInt64(o, z.Saved)
 	return
 }
 
@@ -257,6 +269,12 @@ func (z *Size) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Bytes")
 				return
 			}
+		case "saved":
+			z.Saved, bts, err = msgp.ReadInt64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Saved")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -271,6 +289,6 @@ func (z *Size) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z Size) Msgsize() (s int) {
-	s = 1 + 8 + msgp.Int64Size + 6 + msgp.Int64Size
+	s = 1 + 8 + msgp.Int64Size + 6 + msgp.Int64Size + 6 + msgp.Int64Size
 	return
 }

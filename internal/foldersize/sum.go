@@ -47,7 +47,7 @@ func (p *Page) addEntries(r Range, entries []ais.ListEntry) {
 		if slash := strings.IndexByte(e.Name[len(r.Prefix):], '/'); slash >= 0 {
 			folder = e.Name[:len(r.Prefix)+slash+1]
 		}
-		p.add(folder, Size{Objects: 1, Bytes: e.Size})
+		p.add(folder, Size{Objects: 1, Bytes: e.Size, Saved: e.Saved})
 	}
 }
 
@@ -55,6 +55,7 @@ func (p *Page) add(folder string, more Size) {
 	size := p.Folders[folder]
 	size.Objects += more.Objects
 	size.Bytes += more.Bytes
+	size.Saved += more.Saved
 	p.Folders[folder] = size
 }
 

@@ -43,7 +43,7 @@ func TestPagesCountEachKeyOnce(t *testing.T) {
 				key = fmt.Sprint("p/loose", i)
 			}
 			sources[sourceOf(i)] = append(sources[sourceOf(i)], key)
-			want.add(folder, Size{1, 3})
+			want.add(folder, Size{Objects: 1, Bytes: 3})
 		}
 		ask := func(asked []int, r Range) (pages []Page, err error) {
 			for _, i := range asked {

@@ -46,8 +46,9 @@ func getSizes(h *Handler, w http.ResponseWriter, r *http.Request) error {
 		size := page.Folders[name]
 		out.Objects += size.Objects
 		out.Bytes += size.Bytes
+		out.SavedBytes += size.Saved
 		if name != "" {
-			out.Folders = append(out.Folders, api.FolderSize{Prefix: name, Objects: size.Objects, Bytes: size.Bytes})
+			out.Folders = append(out.Folders, api.FolderSize{Prefix: name, Objects: size.Objects, Bytes: size.Bytes, SavedBytes: size.Saved})
 		}
 	}
 	return answer(w, http.StatusOK, out)

@@ -87,7 +87,8 @@ func newEngine(t testing.TB) *engine {
 	config := volume.DefaultConfig()
 	config.VolumeSize = 64 << 20
 	store, err := target.Open(t.Context(), withoutCluster(target.Options{Self: alone, Disks: paths, Seed: uint64(cluster.HashSeed), Map: soleMap(t),
-		Volume: config, Logger: quiet, Buckets: func() []*ais.Bucket { return state.View().Buckets() },
+		Compressed: func(ais.BucketID) bool { return len(t.Name())%2 == 0 }, // no client can tell, so half of the tests have it
+		Volume:     config, Logger: quiet, Buckets: func() []*ais.Bucket { return state.View().Buckets() },
 		Copies: func(ais.BucketID) int { return 1 }, Lease: func() error { return nil }, LeaseMost: func() time.Duration { return time.Second },
 		Clock: func() ais.Instant { return ais.Instant(time.Since(began)) }, Accuse: func(ais.NodeID) {},
 		Filling: func() target.Filling { return target.Filling{Enabled: true} },

@@ -79,8 +79,12 @@ func carryFilesWithout(t *testing.T, without ...string) {
 func partMiB() int64 { return sized[int64](8, 64) }
 
 func carryFiles(t *testing.T, n *node, count int, size int64, without ...string) {
-	tree := sourceTree(t, count)
 	big, v := bigFile(t, size)
+	carryTreeAndFile(t, n, count, big, v, without...)
+}
+
+func carryTreeAndFile(t *testing.T, n *node, count int, big string, v value, without ...string) {
+	tree := sourceTree(t, count)
 	c := newRaw(n)
 	clients := folderClients(t, n)
 	for _, name := range without {
