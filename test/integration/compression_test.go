@@ -101,4 +101,20 @@ func followCompressedData(t *testing.T, f *fleet, policy string) {
 		}
 		check(t, f.nodes[3])
 	})
+	f.step(t, "it comes out of the disks without a server", func(t testing.TB) {
+		f.killAll()
+		to := t.TempDir()
+		args := []string{"extract", "--bucket", bucket, "--to", to}
+		for _, n := range f.nodes {
+			args = append(args, filepath.Join(n.dir, "data"))
+		}
+		if said, status := runOffline(t, program, []string{"AIS_CLUSTER_SECRET=" + clusterSecret}, args...); status != 0 {
+			t.Fatalf("status %d: %s", status, said)
+		}
+		for _, v := range values {
+			if err := checkFile(filepath.Join(to, bucket, v.key), v); err != nil {
+				t.Error(err)
+			}
+		}
+	})
 }
