@@ -168,6 +168,12 @@ func TestReplicaGetsTheStoredBytes(t *testing.T) {
 	replica.same(src)
 	replica.wantRanges(objects)
 	replica.wantSaved("inline", "large", "parts")
+	for i, name := range []string{"inline", "large"} {
+		size := int64(len(objects[name]))
+		if got := CopiedBytes(src.s, src.writes[i][0], size); got < size/2 || got > size*6/10 {
+			t.Errorf("%s: progress counts %d of %d bytes, want about half", name, got, size)
+		}
+	}
 	for record, want := range map[*[]byte][]byte{&src.writes[0][0]: objects["inline"], &src.extents[0].record: objects["large"][:ais.ExtentMax]} {
 		got, _, err := RecordPayload(*record)
 		if err != nil || !bytes.Equal(got, want) || len(*record) > len(want)*6/10 {

@@ -357,7 +357,7 @@ func (w *walkStep) add(m *move, copies uint8, records ...[]byte) {
 		item.Object = m.rec.Flags&format.FlagDeleteMarker == 0
 	}
 	if item.Object && w.bringsContents(m, records[0]) {
-		item.Size = int64(m.rec.Logical)
+		item.Size = int64(m.rec.Logical) - m.rec.Saved(&m.meta)
 	}
 	w.items = append(w.items, item)
 	w.roomBytes -= len(records[0])

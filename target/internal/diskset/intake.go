@@ -13,7 +13,7 @@ import (
 	"github.com/ais/ais/mountpath/volume/format"
 )
 
-// Gain counts copied entries and parts, and their bytes as clients sent them, unless those are erasure-coded.
+// Gain counts copied entries and parts, and their stored bytes, unless those are erasure-coded.
 type Gain struct {
 	Objects, Bytes int64
 	RecordBytes    int64 // what their records took, without extents and without the data in coded sets
