@@ -118,6 +118,7 @@ func (r *rewriting) item(ctx context.Context, it *volume.Item) error {
 		t.healed(ctx, o, err)
 		return err
 	}
+	stored := volume.CopiedBytes(nil, p.Records()[0], it.Size)
 	if err := t.commit(ctx, o, o.lead, p, func() {}); err != nil {
 		return err
 	}
@@ -127,7 +128,7 @@ func (r *rewriting) item(ctx context.Context, it *volume.Item) error {
 	if it.Kind == volume.ItemEntry {
 		r.result.Objects++
 	}
-	r.result.Bytes += it.Size
+	r.result.Bytes += stored
 	return nil
 }
 

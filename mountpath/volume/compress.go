@@ -21,7 +21,7 @@ func (t *Tx) setInline(o *op, content []byte) {
 	if !t.s.compresses(t.bucket) {
 		return
 	}
-	if compressed := t.s.compressor.Compress(nil, content); compressed != nil {
+	if compressed := t.s.codec.Compress(nil, content); compressed != nil {
 		o.payload = compressed
 	}
 }
@@ -34,7 +34,7 @@ func (g *Staged) compress(content []byte) []byte {
 	if !g.compresses || g.coded.inSet() {
 		return nil
 	}
-	payload := g.s.compressor.Compress(content[:0], content)
+	payload := g.s.codec.Compress(content[:0], content)
 	if payload != nil {
 		g.coded.end()
 		g.saved += int64(len(content) - len(payload))
@@ -44,9 +44,9 @@ func (g *Staged) compress(content []byte) []byte {
 
 // contentOf returns what the client sent as the verified payload of a PUT or EXTENT. That is the payload itself, or
 // for a compressed record a buffer of bufpool.
-func contentOf(r *format.Record, payload []byte) ([]byte, error) {
+func contentOf(codec *compression.Codec, r *format.Record, payload []byte) ([]byte, error) {
 	if !r.Compressed() {
 		return payload, nil
 	}
-	return compression.Decompress(bufpool.Get(int(r.Logical))[:0], payload, r.Logical)
+	return codec.Decompress(bufpool.Get(int(r.Logical))[:0], payload, r.Logical)
 }

@@ -212,8 +212,7 @@ func TestShortRangeDecodesAtMostTwoBlocks(t *testing.T) {
 	b.must(err)
 	defer func() { b.must(rd.Close()) }()
 	for offset, want := range map[int64]int{0: 1, ais.BlockSize - 4096: 1, 9*ais.BlockSize - 1: 2, ais.ExtentMax - 4096: 1} {
-		r := newPieceReader(nil, false, rd.extents[0].piece(offset, 4096), nil)
-		r.local = rd.files[0]
+		r := newPieceReader(pieceSource{local: rd.files[0], codec: b.s.codec}, rd.extents[0].piece(offset, 4096), nil)
 		decoded, err := r.nextDecoded()
 		if err != nil || len(decoded) != want*ais.BlockSize || r.loaded.To-r.loaded.From > 2*ais.BlockSize {
 			t.Errorf("at %d: decoded %d bytes from %v, %v; want %d blocks", offset, len(decoded), r.loaded, err, want)

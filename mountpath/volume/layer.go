@@ -62,7 +62,7 @@ func (s *Store) readInline(r *row, name string, use func([]byte)) error {
 		if err := format.VerifyPayload(&rec, record[r.Place.HeadLen:]); err != nil {
 			return ais.Errorf(ais.Corrupt, "volume %s: record at %d: %w", f.id, r.Place.Off, err)
 		}
-		payload, err = contentOf(&rec, record[r.Place.HeadLen:][:rec.Stored])
+		payload, err = contentOf(s.codec, &rec, record[r.Place.HeadLen:][:rec.Stored])
 		return err
 	})
 	if err == nil {

@@ -3,9 +3,11 @@ package volume
 import (
 	"encoding/binary"
 	"io"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath/volume/format"
+	"github.com/ais/ais/mountpath/volume/internal/compression"
 )
 
 // locateMax is the longest range that Locate describes. Its description fits into a short reply between nodes.
@@ -75,6 +77,9 @@ func OpenLocated(shards Shards, located []byte) (io.ReadCloser, int64, error) {
 		size += p.Size
 	}
 	r := newLocatedReader(shards, pieces)
+	if slices.ContainsFunc(pieces, func(p piece) bool { return p.Saved > 0 }) {
+		r.ahead.codec = compression.NewCodec(0) // the node may have no store
+	}
 	r.ahead.plain = true                  // Locate describes no encrypted object
 	if b, ok := shards.(BulkShards); ok { // the object may be deleted during the download
 		for _, p := range pieces {
@@ -107,7 +112,7 @@ type locatedReader struct {
 
 // newLocatedReader takes pieces over.
 func newLocatedReader(shards Shards, pieces []piece) *locatedReader {
-	return &locatedReader{current: &pieceReader{}, pieces: pieces, ahead: prefetcher{shards: shards}}
+	return &locatedReader{current: &pieceReader{}, pieces: pieces, ahead: prefetcher{pieceSource: pieceSource{shards: shards}}}
 }
 
 // WriteTo saves the copy that Read makes.

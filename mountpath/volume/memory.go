@@ -11,12 +11,12 @@ import (
 )
 
 // Memory is what the stores of a node share: one index cache, in which a busy disk can use what an idle one does not,
-// an allowance for upload buffers, and the encoders. It is safe for concurrent use.
+// an allowance for upload buffers, and the codec. It is safe for concurrent use.
 type Memory struct {
 	indexBytes, uploadBytes int64
 	rows                    *rowCache
 	partLists               *partListCache
-	compressor              *compression.Compressor
+	codec                   *compression.Codec
 	rebuilds                chan struct{} // has an item for each index rebuild that runs
 
 	mu    sync.Mutex
@@ -27,8 +27,8 @@ type Memory struct {
 // Compression gets a quarter of uploadBytes on top.
 func NewMemory(indexBytes, uploadBytes int64) *Memory {
 	return &Memory{indexBytes: indexBytes, uploadBytes: uploadBytes, rebuilds: make(chan struct{}, max(1, indexBytes/rebuildIndexBytes)),
-		compressor: compression.NewCompressor(uploadBytes / 4),
-		rows:       newRowCache(indexBytes / 32 * 10), partLists: newPartListCache(indexBytes / 32)} // the row filters get 1/32
+		codec: compression.NewCodec(uploadBytes / 4),
+		rows:  newRowCache(indexBytes / 32 * 10), partLists: newPartListCache(indexBytes / 32)} // the row filters get 1/32
 }
 
 // indexCache returns a reference, which the caller releases. Pebble subtracts each memtable from the cache.

@@ -12,13 +12,19 @@ import (
 // tableMax is room for the block table of an extent.
 const tableMax = 4 << 10
 
-// pieceReader reads, verifies and decompresses one piece.
-type pieceReader struct {
+// pieceSource is where the pieces of one object are read from, and how.
+type pieceSource struct {
 	shards Shards
 	local  *file // if set, the extent is in this volume instead of a shard
-	plain  bool
-	rest   piece  // what is still to be read
-	ready  []byte // content that is verified and unread
+	plain  bool  // the object is not encrypted
+	codec  *compression.Codec
+}
+
+// pieceReader reads, verifies and decompresses one piece.
+type pieceReader struct {
+	pieceSource
+	rest  piece  // what is still to be read
+	ready []byte // content that is verified and unread
 
 	table   *format.Table // nil until it is read
 	buf     []byte        // stored bytes, then tableMax for the table
@@ -30,12 +36,12 @@ type pieceReader struct {
 }
 
 // newPieceReader takes the permit over.
-func newPieceReader(shards Shards, plain bool, p piece, release func()) *pieceReader {
+func newPieceReader(from pieceSource, p piece, release func()) *pieceReader {
 	size := readChunk
 	if release != nil {
 		size = ais.ExtentMax
 	}
-	return &pieceReader{shards: shards, plain: plain, rest: p, buf: bufpool.Get(size + tableMax), release: release}
+	return &pieceReader{pieceSource: from, rest: p, buf: bufpool.Get(size + tableMax), release: release}
 }
 
 func (r *pieceReader) ended() bool { return len(r.ready) == 0 && r.rest.Size == 0 }
@@ -111,7 +117,7 @@ func (r *pieceReader) nextDecoded() (content []byte, err error) {
 				return nil, err
 			}
 		}
-		content, err = r.directory.Decode(content, i, r.buf[from-r.loaded.From:to-r.loaded.From])
+		content, err = r.codec.Decode(content, r.directory, i, r.buf[from-r.loaded.From:to-r.loaded.From])
 		if err != nil {
 			return nil, err
 		}

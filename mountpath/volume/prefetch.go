@@ -27,8 +27,7 @@ type spareShards interface {
 // prefetcher opens the pieces of one download in order, and reads the following ones while the caller sends.
 // It is for one goroutine, and starts one for each read ahead.
 type prefetcher struct {
-	shards    Shards
-	plain     bool // the object is not encrypted
+	pieceSource
 	queue     []*prefetch
 	sent      int64 // bytes of the pieces before the open one
 	orderlyTo int64 // until so many are sent, one read runs at a time
@@ -81,7 +80,7 @@ func (a *prefetcher) take(p piece) *prefetch {
 	if bulk, ok := a.shards.(BulkShards); ok && p.Size > readChunk {
 		release = bulk.Bulk()
 	}
-	f := &prefetch{piece: p, reader: newPieceReader(a.shards, a.plain, p, release)}
+	f := &prefetch{piece: p, reader: newPieceReader(a.pieceSource, p, release)}
 	f.run()
 	return f
 }
@@ -106,7 +105,7 @@ func (a *prefetcher) extend(following func(skip int64) (piece, bool)) {
 			release()
 			return
 		}
-		f := &prefetch{piece: p, done: make(chan struct{}), reader: newPieceReader(a.shards, a.plain, p, release)}
+		f := &prefetch{piece: p, done: make(chan struct{}), reader: newPieceReader(a.pieceSource, p, release)}
 		a.queue = append(a.queue, f)
 		go func() {
 			defer close(f.done)

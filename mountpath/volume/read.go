@@ -277,7 +277,7 @@ func (rd *Reader) load(f *file, bucket ais.BucketID, name string, latest bool) e
 
 // loadInline gives the reader the content of a PUT, whose payload is in rd.buf.
 func (rd *Reader) loadInline(rec *format.Record, payload []byte) (err error) {
-	if rd.inline, err = contentOf(rec, payload); err != nil {
+	if rd.inline, err = contentOf(rd.s.codec, rec, payload); err != nil {
 		return err
 	}
 	if rec.Compressed() {

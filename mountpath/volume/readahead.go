@@ -51,7 +51,7 @@ func (rd *Reader) readAhead(class disktime.Class, offset, size int64) readAhead 
 	end := offset + size
 	streak := rd.streak.extend(offset, size)
 	return readAhead{rd: rd, class: class, offset: offset, end: end, limit: min(end+streak, rd.object.Size),
-		coded: prefetcher{shards: rd.s.opt.Shards, plain: rd.Unencrypted()}}
+		coded: prefetcher{pieceSource: pieceSource{shards: rd.s.opt.Shards, plain: rd.Unencrypted(), codec: rd.s.codec}}}
 }
 
 // reach precedes the read of the next size bytes of the range, which are stored in a range of a volume.

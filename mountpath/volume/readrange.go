@@ -85,7 +85,7 @@ func (rd *Reader) writeExtent(w io.Writer, ahead *readAhead, p *format.CommitPar
 	case x.compressed() && f.id.Coded():
 		return rd.corrupt(&x, sendCoded(w, ahead, &x, in, n))
 	case x.compressed():
-		return rd.corrupt(&x, sendDecoded(f, w, &x, in, n))
+		return rd.corrupt(&x, rd.sendDecoded(f, w, &x, in, n))
 	}
 	if sock, ok := w.(ais.SocketWriter); ok && !rd.s.config.Load().VerifyGet {
 		conn, err := sock.Socket() // for each extent: the previous one may have gone through Write
@@ -121,10 +121,9 @@ func sendCoded(w io.Writer, ahead *readAhead, x *extentRow, in, n int64) error {
 }
 
 // sendDecoded is sendVerified for a compressed extent.
-func sendDecoded(f *file, w io.Writer, x *extentRow, in, n int64) error {
-	r := newPieceReader(nil, false, x.piece(in, n), nil)
+func (rd *Reader) sendDecoded(f *file, w io.Writer, x *extentRow, in, n int64) error {
+	r := newPieceReader(pieceSource{local: f, codec: rd.s.codec}, x.piece(in, n), nil)
 	defer r.close()
-	r.local = f
 	if _, err := r.sendTo(w); err != nil {
 		return fmt.Errorf("volume %s: extent at %d: %w", f.id, x.Place.Off, err)
 	}

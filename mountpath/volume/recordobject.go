@@ -3,6 +3,7 @@ package volume
 import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath/volume/format"
+	"github.com/ais/ais/mountpath/volume/internal/compression"
 )
 
 // RecordObject is the object that a record in wire form describes, with all its attributes. Whether there is a newer
@@ -45,9 +46,12 @@ func RecordPayload(record []byte) (inline []byte, parts []RecordPart, err error)
 		return nil, nil, wireError(err)
 	}
 	payload := record[n : n+int(h.Stored)]
-	if h.Type != format.TypeCommit {
-		inline, err = contentOf(&h, payload)
+	if h.Compressed() { // of another target, which is rare enough for a codec of its own
+		inline, err = contentOf(compression.NewCodec(0), &h, payload)
 		return inline, nil, err
+	}
+	if h.Type != format.TypeCommit {
+		return payload, nil, nil
 	}
 	list, err := format.DecodeCommit(payload)
 	if err != nil {

@@ -48,11 +48,11 @@ func (o *Options) blockCacheBytes() int64 {
 	return o.Memory.cacheBytes() / int64(o.stores())
 }
 
-func (o *Options) compressor() *compression.Compressor {
+func (o *Options) codec() *compression.Codec {
 	if o.Memory == nil {
-		return compression.NewCompressor(0)
+		return compression.NewCodec(0)
 	}
-	return o.Memory.compressor
+	return o.Memory.codec
 }
 
 func (o *Options) rowCache() *rowCache {

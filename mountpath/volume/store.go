@@ -108,7 +108,7 @@ type Store struct {
 	// namesInBatch is the committer's: hashes of the names in the batch that it is about to make.
 	namesInBatch map[uint64]struct{}
 	buffers      *stageBuffers
-	compressor   *compression.Compressor
+	codec        *compression.Codec
 	spool        spool
 
 	pendingMu sync.Mutex
@@ -196,7 +196,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		finished:     make(chan struct{}),
 		told:         tellings{all: make(map[*op]func(error))},
 		buffers:      newStageBuffers(opt.stageBuffers()),
-		compressor:   opt.compressor(),
+		codec:        opt.codec(),
 	}
 	s.opt.FS = disk.RetryShortage(opt.FS, opt.Logger, func() { s.handles.Shrink(0) })
 	s.opt.Index.FS = disk.RetryShortage(cmp.Or(opt.Index.FS, opt.FS), opt.Logger, func() { s.handles.Shrink(0) })

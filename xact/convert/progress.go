@@ -109,7 +109,7 @@ func (m *meter) size(ctx context.Context) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return usage[0].Bytes + usage[0].UploadBytes - usage[0].ReleasedBytes, nil
+	return usage[0].Bytes + usage[0].UploadBytes - usage[0].ReleasedBytes - usage[0].SavedBytes, nil
 }
 
 // entryCopies returns how many stores point to a coded record, on average. Additional replicas come with the

@@ -131,7 +131,7 @@ func BenchmarkCompressionRate(b *testing.B) {
 				least = 2
 			}
 			ratio := own / median(rates[[2]string{peer, r.name}])
-			fmt.Printf("%s: %s/s, %.2f times the rate of %s\n", r.name, number(own), ratio, products[peer]) // b.Log would cut the lines
+			b.Logf("%s: %s/s, %.2f times the rate of %s", r.name, number(own), ratio, products[peer])
 			if ratio < least {
 				b.Errorf("%s: %.2f times the rate of %s, want at least %v", r.name, ratio, products[peer], least)
 			}

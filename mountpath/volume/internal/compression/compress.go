@@ -2,41 +2,18 @@ package compression
 
 import (
 	"encoding/binary"
-	"runtime"
 	"slices"
 
 	"github.com/klauspost/compress"
 	"github.com/klauspost/compress/s2"
-	"github.com/klauspost/compress/zstd"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/bufpool"
 )
 
-// encoderBytes bounds the memory of one encoder, with the buffer for an extent.
-const encoderBytes = 4 << 20
-
-// Compressor is a bounded set of encoders. It is safe for concurrent use.
-type Compressor struct {
-	encoders chan *zstd.Encoder
-}
-
-// NewCompressor returns as many encoders as fit into memoryBytes beside the decoders: at least one, and at most one for
-// each core. An encoder takes its memory when it is first used.
-func NewCompressor(memoryBytes int64) *Compressor {
-	fitting := (memoryBytes - int64(decoders)*decoderBytes) / encoderBytes
-	c := &Compressor{encoders: make(chan *zstd.Encoder, max(1, min(int(fitting), runtime.GOMAXPROCS(0))))}
-	for range cap(c.encoders) {
-		// The engine hashes the stored bytes, so a frame needs no checksum. Base64 and hex need entropy coding alone.
-		c.encoders <- must(zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
-			zstd.WithWindowSize(ais.BlockSize), zstd.WithEncoderCRC(false), zstd.WithAllLitEntropyCompression(true)))
-	}
-	return c
-}
-
 // Compress appends the payload for content, which has at most ais.ExtentMax bytes, to dst. The two may overlap.
 // It returns nil, and changes nothing, unless that saves an eighth.
-func (c *Compressor) Compress(dst, content []byte) []byte {
+func (c *Codec) Compress(dst, content []byte) []byte {
 	if !anyPromising(content) {
 		return nil
 	}
@@ -82,12 +59,4 @@ func anyPromising(content []byte) bool {
 		}
 	}
 	return false
-}
-
-// must is for constructors whose options are constants.
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
 }

@@ -25,7 +25,7 @@ func random(n int) []byte {
 func digits(n int) []byte { return hex.AppendEncode(nil, random(n/2+1))[:n] }
 
 func TestWhatIsCompressed(t *testing.T) {
-	c := NewCompressor(0)
+	c := NewCodec(0)
 	for name, x := range map[string]struct {
 		content []byte
 		most    float64 // of the length; 0 if it is to stay as it is
@@ -52,7 +52,7 @@ func TestWhatIsCompressed(t *testing.T) {
 		if payload == nil || float64(len(payload)) > x.most*float64(len(x.content)) {
 			t.Errorf("%s: %d of %d bytes, want at most %v of them", name, len(payload), len(x.content), x.most)
 		}
-		got, err := Decompress(nil, payload, format.LogicalLen(len(x.content)))
+		got, err := c.Decompress(nil, payload, format.LogicalLen(len(x.content)))
 		if err != nil || !bytes.Equal(got, x.content) {
 			t.Errorf("%s: decompressed to %d other bytes, %v", name, len(got), err)
 		}
@@ -60,7 +60,7 @@ func TestWhatIsCompressed(t *testing.T) {
 }
 
 func TestRandomDataNeedsNoEncoder(t *testing.T) {
-	c := &Compressor{encoders: make(chan *zstd.Encoder)}
+	c := &Codec{encoders: make(chan *zstd.Encoder)}
 	close(c.encoders) // using one would panic
 	for _, n := range []int{4096, ais.InlineMax, ais.ExtentMax} {
 		if c.Compress(nil, random(n)) != nil {
@@ -78,7 +78,7 @@ func TestStoredForm(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := append(bytes.Repeat([]byte("a"), ais.BlockSize), "xyz"...)
-	if got, err := Decompress(nil, payload, ais.BlockSize+3); err != nil || !bytes.Equal(got, want) {
+	if got, err := NewCodec(0).Decompress(nil, payload, ais.BlockSize+3); err != nil || !bytes.Equal(got, want) {
 		t.Errorf("got %d bytes, %v", len(got), err)
 	}
 }
@@ -102,41 +102,46 @@ func TestDecodingIsBoundedByABlock(t *testing.T) {
 	for name, frames := range map[string][]byte{"stated": w.EncodeAll(huge, nil), "unstated": stream.Bytes(), "many": bytes.Repeat(block, 1000)} {
 		payload := binary.LittleEndian.AppendUint32(frames, uint32(len(frames)))
 		var err error
-		allocated := allocatedBy(func() { _, err = Decompress(nil, payload, ais.BlockSize) })
+		allocated := allocatedBy(func() { _, err = NewCodec(0).Decompress(nil, payload, ais.BlockSize) })
 		if !ais.IsKind(err, ais.Corrupt) || allocated > 2*decoderBytes {
 			t.Errorf("%s: %v after allocating %d bytes", name, err, allocated)
 		}
 	}
 }
 
-func TestEncodersFitTheirMemory(t *testing.T) {
+func TestCodecsFitTheirMemory(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(64))
 	const budget = 32 << 20
 	content := digits(ais.ExtentMax)
-	c := NewCompressor(budget)
-	if n := cap(c.encoders); n < 2 || n*encoderBytes+decoders*decoderBytes > budget {
-		t.Errorf("%d encoders and %d decoders in %d bytes", n, decoders, budget)
+	c := NewCodec(budget)
+	if n := cap(c.encoders); n < 2 || n*(encoderBytes+decoderBytes) > budget {
+		t.Errorf("%d encoders and decoders in %d bytes", n, budget)
 	}
-	if allocated := allocatedBy(func() { c.Compress(content[:0], content) }); allocated > encoderBytes {
+	var payload []byte
+	if allocated := allocatedBy(func() { payload = c.Compress(content[:0], content) }); allocated > encoderBytes {
 		t.Errorf("an encoder has taken %d bytes, want at most %d", allocated, encoderBytes)
+	}
+	room := make([]byte, 0, ais.ExtentMax)
+	if allocated := allocatedBy(func() { must(NewCodec(0).Decompress(room, payload, ais.ExtentMax)) }); allocated > decoderBytes {
+		t.Errorf("a decoder has taken %d bytes, want at most %d", allocated, decoderBytes)
 	}
 }
 
 // FuzzDecompress takes its input for a payload, and for content.
 func FuzzDecompress(f *testing.F) {
-	c := NewCompressor(0)
+	c := NewCodec(0)
 	for _, content := range [][]byte{digits(300), make([]byte, 3*ais.BlockSize), bytes.Repeat([]byte("a log line\n"), 7000)} {
 		f.Add(c.Compress(nil, content), uint32(len(content)))
 	}
 	f.Fuzz(func(t *testing.T, b []byte, logical uint32) {
-		got, err := Decompress(nil, b, format.LogicalLen(logical))
+		got, err := c.Decompress(nil, b, format.LogicalLen(logical))
 		if err == nil && len(got) != int(logical) || err != nil && !ais.IsKind(err, ais.Corrupt) {
 			t.Errorf("got %d bytes, %v; want %d, or Corrupt", len(got), err, logical)
 		}
 		content := bytes.Repeat(b, 1+int(logical%4000))
 		content = content[:min(len(content), 3*ais.BlockSize)]
 		if payload := c.Compress(nil, content); payload != nil {
-			got, err := Decompress(nil, payload, format.LogicalLen(len(content)))
+			got, err := c.Decompress(nil, payload, format.LogicalLen(len(content)))
 			if err != nil || !bytes.Equal(got, content) {
 				t.Errorf("%d bytes came back as %d others, %v", len(content), len(got), err)
 			}

@@ -2,9 +2,6 @@ package compression
 
 import (
 	"encoding/binary"
-	"runtime"
-
-	"github.com/klauspost/compress/zstd"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath/volume/format"
@@ -14,16 +11,7 @@ const (
 	entryBytes   = 4 // of one block in a directory
 	blocksMax    = ais.ExtentMax / ais.BlockSize
 	directoryMax = blocksMax * entryBytes
-
-	// decoderBytes bounds the memory of one decoder.
-	decoderBytes = 512 << 10
 )
-
-// decoders is how many blocks the process decodes at once. Eight decoders fill a link of 100 Gbit/s.
-var decoders = min(runtime.GOMAXPROCS(0), 8)
-
-// decoder refuses a frame that expands to more than a block.
-var decoder = must(zstd.NewReader(nil, zstd.WithDecoderConcurrency(decoders), zstd.WithDecoderMaxMemory(ais.BlockSize)))
 
 // Directory locates the blocks of a compressed payload.
 type Directory struct {
@@ -67,13 +55,13 @@ func (d *Directory) blockLen(i int) int64 {
 func (d *Directory) Block(i int) (from, to int64) { return int64(d.starts[i]), int64(d.starts[i+1]) }
 
 // Decode appends the content of a block to dst. stored is its verified bytes. The error is of kind ais.Corrupt.
-func (d *Directory) Decode(dst []byte, i int, stored []byte) ([]byte, error) {
+func (c *Codec) Decode(dst []byte, d *Directory, i int, stored []byte) ([]byte, error) {
 	want := d.blockLen(i)
 	if int64(len(stored)) == want {
 		return append(dst, stored...), nil
 	}
 	// The decoder's limit would count what dst holds. If dst has room, the block is decoded in its place, and not copied.
-	decoded, err := decoder.DecodeAll(stored, dst[len(dst):])
+	decoded, err := c.decoder.DecodeAll(stored, dst[len(dst):])
 	if err != nil {
 		return nil, ais.Errorf(ais.Corrupt, "decompress block %d: %w", i, err)
 	}
@@ -84,11 +72,11 @@ func (d *Directory) Decode(dst []byte, i int, stored []byte) ([]byte, error) {
 }
 
 // Decompress appends the content of a whole, verified payload to dst. The error is of kind ais.Corrupt.
-func Decompress(dst, payload []byte, logical format.LogicalLen) ([]byte, error) {
+func (c *Codec) Decompress(dst, payload []byte, logical format.LogicalLen) ([]byte, error) {
 	d, err := ParseDirectory(payload, format.StoredLen(len(payload)), logical)
 	for i := 0; err == nil && int64(i)*ais.BlockSize < d.logical; i++ {
 		from, to := d.Block(i)
-		dst, err = d.Decode(dst, i, payload[from:to])
+		dst, err = c.Decode(dst, d, i, payload[from:to])
 	}
 	return dst, err
 }
