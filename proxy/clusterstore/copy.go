@@ -219,6 +219,7 @@ func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name, as string
 	lock, _ := c.To.ObjectLock()
 	a.Retention, a.LegalHold, a.ACL = lock.Retention(s.config.Time.Latest()), ais.LegalHoldNone, nil // what was copied keeps its own
 	body := objectio.NewReader(ctx, r, 0, o.Size)
+	defer body.Close()
 	body.Progress = moved
 	put := &ais.PutRequest{Bucket: c.To, Name: as, Origin: ais.OriginCopy, Size: o.Size, Body: body,
 		Seal: func() (ais.Attributes, error) { return a, nil }, Condition: ais.Condition{IfUnmodifiedSince: c.Before}}

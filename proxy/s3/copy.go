@@ -127,7 +127,8 @@ func (r *request) copyObject() error {
 	if algorithm == ais.ChecksumNone {
 		algorithm = o.Attributes.Checksum.Algorithm
 	}
-	r.beginCopy(o, reader, syntax.Span{Size: o.Size}, algorithm)
+	source := r.beginCopy(o, reader, syntax.Span{Size: o.Size}, algorithm)
+	defer source.Close()
 	encryption.declare(&attributes)
 	var reuse *ais.Reuse
 	if o.Bucket == r.bucket.ID && src.key == r.address.key { // also from a snapshot
@@ -205,13 +206,15 @@ func sumKnown(o *ais.Object, a ais.ChecksumAlgorithm) bool {
 }
 
 // beginCopy makes a piece of o the body of the request. Digests of the whole that are known are not
-// computed again: the store has verified every block that it gives.
-func (r *request) beginCopy(o *ais.Object, reader ais.ObjectReader, piece syntax.Span, a ais.ChecksumAlgorithm) {
+// computed again: the store has verified every block that it gives. The caller closes the result before reader.
+func (r *request) beginCopy(o *ais.Object, reader ais.ObjectReader, piece syntax.Span, a ais.ChecksumAlgorithm) *objectio.Reader {
 	whole := piece.Size == o.Size
 	if whole && sumKnown(o, a) {
 		a = ais.ChecksumNone
 	}
-	r.body.beginCopy(objectio.NewReader(r.context(), reader, piece.Offset, piece.Size), a, whole && tagKnown(o))
+	source := objectio.NewReader(r.context(), reader, piece.Offset, piece.Size)
+	r.body.beginCopy(source, a, whole && tagKnown(o))
+	return source
 }
 
 // finishCopy ends a body that beginCopy began.

@@ -200,7 +200,8 @@ func (r *request) uploadPartCopy() error {
 	if piece.Size > ais.PartMax {
 		return failWith(codeInvalidRequest, "The specified copy source is larger than the maximum allowable size for a copy source: "+itoa(ais.PartMax))
 	}
-	r.beginCopy(o, reader, piece, kept)
+	source := r.beginCopy(o, reader, piece, kept)
+	defer source.Close()
 	body, begin := encryption.part(&r.body)
 	part, err := r.caller.PutPart(&ais.PartRequest{
 		Bucket: r.bucket, Name: r.address.key, Upload: id, Number: number, Size: piece.Size, Begin: begin, Body: body,

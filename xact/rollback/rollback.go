@@ -120,7 +120,7 @@ func (p *part) write(ctx context.Context, b *ais.Bucket, h *keyHistory, source a
 		_, err = p.Store.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: h.key, Condition: unchanged})
 	} else {
 		size = source.Object().Size
-		_, err = p.Store.Put(ctx, p.copyOf(ctx, b, source, unchanged))
+		err = p.putCopy(ctx, b, source, unchanged)
 	}
 	if ais.NounOf(err) == ais.NounNewest {
 		return errOvertaken
@@ -131,18 +131,20 @@ func (p *part) write(ctx context.Context, b *ais.Bucket, h *keyHistory, source a
 	return err
 }
 
-// copyOf returns the request for a version that shares the stored bytes of source where it can. They are never decrypted.
-func (p *part) copyOf(ctx context.Context, b *ais.Bucket, source ais.ObjectReader, c ais.Condition) *ais.PutRequest {
+// putCopy adds a version that shares the stored bytes of source where it can. They are never decrypted.
+func (p *part) putCopy(ctx context.Context, b *ais.Bucket, source ais.ObjectReader, c ais.Condition) error {
 	o := source.Object()
 	a := restored(o)
 	lock, _ := b.ObjectLock()
 	a.Retention = lock.Retention(p.Time.Latest())
 	seal := func() (ais.Attributes, error) { return a, nil }
 	body := objectio.NewReader(ctx, source, 0, o.Size)
+	defer body.Close()
 	body.Progress = func(int64) { p.task.Pulse() }
 	r := &ais.PutRequest{Bucket: b, Name: o.Name, Size: o.Size, Body: body, Seal: seal, Condition: c, Origin: ais.OriginCopy, OverQuota: true}
 	if source.Inline() == nil {
 		r.Reuse = &ais.Reuse{Source: o, Seal: seal}
 	}
-	return r
+	_, err := p.Store.Put(ctx, r)
+	return err
 }
