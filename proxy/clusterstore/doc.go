@@ -44,6 +44,7 @@
 //	                noun blob, message blob]
 //
 // /objects/delete-as wraps a delete in MessagePack (messages.go), with the client that its events are to name.
+// /objects/open-small wraps an open and its reply likewise, as a call.
 //
 // Goroutines: those of a request, which have ended when it returns; of a reader, none. Locks: none. Every answer is
 // checked against the lease of whoever gave it. Nothing here survives a crash.

@@ -6,7 +6,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/internal/hedge"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/internal/transport"
 )
 
@@ -84,36 +86,66 @@ func (s *Store) others(m *cmap.Map, b *ais.Bucket, name string) ([]ais.NodeID, e
 	return from, nil
 }
 
-// openAt opens an object at one node.
-func (s *Store) openAt(ctx context.Context, from ais.NodeID, b *ais.Bucket, name string, v *ais.VersionID) (*reader, error) {
+// openSmallCall returns the description of an object, and its bytes if they are inline.
+var openSmallCall = rpc.Method[smallRequest, smallReply]{Path: "/objects/open-small", Rule: rpc.Rule{InFlight: openedMost}}
+
+// openAt opens an object at one node. A stream needs a new connection with its TLS handshake, so it tries a call first.
+// In a cached bucket it does not, because each opening may ask the backend.
+func (s *Store) openAt(ctx context.Context, from ais.NodeID, b *ais.Bucket, name string, v *ais.VersionID) (r *reader, err error) {
 	to, err := s.address(from)
 	if err != nil {
 		return nil, err
 	}
+	request := appendOpen(nil, b, name, v)
+	if !b.Cached() {
+		r, err = s.openByCall(ctx, to, request)
+	}
+	if err == nil && (r == nil || r.inline == nil) {
+		r, err = s.openByStream(ctx, to, request)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.object.Bucket, r.object.Name = b.ID, name
+	return r, nil
+}
+
+func (s *Store) openByCall(ctx context.Context, to transport.Address, request []byte) (*reader, error) {
+	via := rpc.CallerFunc(func(ctx context.Context, _ ais.NodeID, route string, request []byte) ([]byte, error) {
+		return s.config.Network.Call(ctx, to, route, request)
+	})
+	reply, err := openSmallCall.Call(ctx, via, to.Node, smallRequest{Open: request})
+	if err != nil {
+		return nil, err
+	}
+	o, err := decodeOpened(reply.Opened)
+	if err != nil {
+		return nil, err
+	}
+	return &reader{opened: *o}, nil
+}
+
+func (s *Store) openByStream(ctx context.Context, to transport.Address, request []byte) (*reader, error) {
 	stream, err := s.config.Network.Open(ctx, to, routeOpen)
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{stream: stream}
-	if err := stream.Send(ctx, appendOpen(nil, b, name, v), nil); err != nil {
-		_ = r.Close() // the error that counts is err
-		return nil, err
+	var payload []byte
+	if err = stream.Send(ctx, request, nil); err == nil {
+		_, payload, err = stream.Receive(ctx)
 	}
-	_, payload, err := stream.Receive(ctx)
 	if err == io.EOF {
-		err = ais.Errorf(ais.Unavailable, "node %s returned no object metadata", from)
+		err = ais.Errorf(ais.Unavailable, "node %s returned no object metadata", to.Node)
 	}
 	var o *opened
 	if err == nil {
 		o, err = decodeOpened(payload)
 	}
 	if err != nil {
-		_ = r.Close() // the error that counts is err
+		_ = stream.Close() // the error that counts is err
 		return nil, err
 	}
-	r.opened = *o
-	r.object.Bucket, r.object.Name = b.ID, name
-	return r, nil
+	return &reader{opened: *o, stream: stream}, nil
 }
 
 const (
@@ -121,10 +153,14 @@ const (
 	readAhead = 3                       // chunks that are asked for before they are needed, of what is read in order
 )
 
-// reader is an object that lies elsewhere. It implements ais.ObjectReader. What is read in order is asked for ahead.
+// reader is an object that lies elsewhere. It implements ais.ObjectReader. It asks for nothing beyond the first range
+// or a long one, which is all that a copy reads. A caller that comes back for short ranges gets whole chunks, and several
+// ahead if it reads in order.
 type reader struct {
 	opened
-	stream transport.Stream // nil if OpenSmall has got all bytes
+	stream transport.Stream // nil if a call has returned all bytes
+	used   bool             // a range has been asked for
+	frame  []byte           // from bufpool; have is its end
 
 	// Of what was asked for: at is where have begins, have was received and not yet given, and due are the
 	// lengths of the answers that are still to come, for the bytes behind.
@@ -158,12 +194,19 @@ func (r *reader) WriteRange(ctx context.Context, w io.Writer, offset, size int64
 		_, err := w.Write(r.inline[offset : offset+size])
 		return err
 	}
+	inOrder := offset == r.at
 	if err := r.seek(ctx, offset); err != nil {
 		return err
 	}
+	limit := r.object.Size
+	if !r.used || size > chunk {
+		limit = offset + size
+	}
+	inOrder = inOrder || size > chunk
+	r.used = true
 	for size > 0 {
 		if len(r.have) == 0 {
-			if err := r.next(ctx, size); err != nil {
+			if err := r.next(ctx, limit, inOrder); err != nil {
 				return err
 			}
 		}
@@ -194,18 +237,18 @@ func (r *reader) seek(ctx context.Context, offset int64) error {
 	return nil
 }
 
-// next fills have, and asks ahead; size is how much is wanted now.
-func (r *reader) next(ctx context.Context, size int64) error {
+// next fills have, and asks ahead up to limit.
+func (r *reader) next(ctx context.Context, limit int64, inOrder bool) error {
 	asked := r.at
 	for _, n := range r.due {
 		asked += int64(n)
 	}
 	wanted := int64(chunk)
-	if r.at == 0 || len(r.due) > 0 || size > chunk { // it is read in order
+	if inOrder || len(r.due) > 0 {
 		wanted = (1 + readAhead) * chunk
 	}
-	for asked < min(r.at+wanted, r.object.Size) {
-		n := min(chunk, r.object.Size-asked)
+	for asked < min(r.at+wanted, limit) {
+		n := min(chunk, limit-asked)
 		if err := r.stream.Send(ctx, appendRange(nil, asked, n), nil); err != nil {
 			return err
 		}
@@ -217,9 +260,12 @@ func (r *reader) next(ctx context.Context, size int64) error {
 	return err
 }
 
-// receive takes the next answer.
+// receive takes the next answer, which replaces the previous one.
 func (r *reader) receive(ctx context.Context) ([]byte, error) {
+	bufpool.Put(r.frame)
+	r.have = nil
 	_, payload, err := r.stream.Receive(ctx)
+	r.frame = payload
 	switch {
 	case err == io.EOF:
 		return nil, ais.Errorf(ais.Unavailable, "the node that has %q became unreachable", r.object.Name)

@@ -2,13 +2,16 @@ package clusterstore
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/objectio"
 	"github.com/ais/ais/internal/transport/transporttest"
 )
 
@@ -105,8 +108,8 @@ func TestReadingAhead(t *testing.T) {
 		}
 		_ = r.Close()
 		synctest.Wait()
-		if !bytes.Equal(b.Bytes(), data) || len(f.reads) != 8 {
-			t.Errorf("got %d bytes; the home read %v, want each chunk once", b.Len(), f.reads)
+		if !bytes.Equal(b.Bytes(), data) || len(f.reads) != 9 {
+			t.Errorf("got %d bytes; the home read %v, want the first piece, and then whole chunks", b.Len(), f.reads)
 		}
 		f.change(func() { f.reads = nil })
 		r = g.open("o")
@@ -117,6 +120,35 @@ func TestReadingAhead(t *testing.T) {
 		synctest.Wait()
 		if len(f.reads) != 1 {
 			t.Errorf("ten bytes in the middle: the home read %v", f.reads)
+		}
+	})
+}
+
+func TestACopyReadsNothingBeyondItsRange(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newRig(t, 4)
+		data := pattern(12 * chunk)
+		g.put("o", data)
+		home := g.homeOf("o")
+		for _, c := range []struct {
+			offset, size int64
+			reads        string
+		}{
+			{0, 10, "[0+10]"},
+			{7, 2*chunk + 5, "[7+1048576 1048583+1048576 2097159+5]"},
+		} {
+			home.change(func() { home.reads = nil })
+			r := g.open("o")
+			body := objectio.NewReader(t.Context(), r, c.offset, c.size)
+			got, err := io.ReadAll(body)
+			body.Close()
+			if err := errors.Join(err, r.Close()); err != nil || !bytes.Equal(got, data[c.offset:][:c.size]) {
+				t.Errorf("%+v: got %d bytes, %v", c, len(got), err)
+			}
+			synctest.Wait()
+			if fmt.Sprint(home.reads) != c.reads {
+				t.Errorf("%+v: the home read %v", c, home.reads)
+			}
 		}
 	})
 }
@@ -235,7 +267,7 @@ func TestSmallObjectsNeedNoStream(t *testing.T) {
 		for _, size := range []int{0, 1, ais.InlineMax, ais.InlineMax + 1} {
 			name, data := fmt.Sprint("o", size), pattern(size)
 			g.put(name, data)
-			r, err := g.elsewhere(name).OpenSmall(t.Context(), g.bucket(), name, nil)
+			r, err := g.elsewhere(name).Open(t.Context(), g.bucket(), name, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -247,9 +279,6 @@ func TestSmallObjectsNeedNoStream(t *testing.T) {
 			if err := r.WriteRange(t.Context(), &b, 0, int64(size)); err != nil || !bytes.Equal(b.Bytes(), data) || r.Object().Name != name || r.Close() != nil {
 				t.Errorf("%d bytes: got %d of %q, %v", size, b.Len(), r.Object().Name, err)
 			}
-		}
-		if _, err := g.elsewhere("none").OpenSmall(t.Context(), g.bucket(), "none", nil); !ais.IsKind(err, ais.NotFound) {
-			t.Errorf("a missing object: got %v", err)
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/nodenet"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/internal/objectio"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/internal/transport"
@@ -89,7 +90,6 @@ func (s *Store) serveOpen(ctx context.Context, stream transport.Stream) error {
 	if err := stream.Send(ctx, nil, describe(r).appendTo(nil)); err != nil {
 		return err
 	}
-	var buffer []byte
 	for {
 		request, _, err := stream.Receive(ctx)
 		if err != nil {
@@ -102,16 +102,28 @@ func (s *Store) serveOpen(ctx context.Context, stream transport.Stream) error {
 		if size > chunk || offset > r.Object().Size || size > r.Object().Size-offset {
 			return ais.Errorf(ais.Invalid, "cannot read %d bytes at offset %d of an object of %d bytes", size, offset, r.Object().Size)
 		}
-		if buffer == nil {
-			buffer = make([]byte, min(chunk, r.Object().Size))
-		}
-		if err := objectio.Fill(ctx, r, buffer[:size], offset); err != nil {
-			return err
-		}
-		if err := stream.Send(ctx, nil, buffer[:size]); err != nil {
+		if err := sendRange(ctx, stream, r, offset, size); err != nil {
 			return err
 		}
 	}
+}
+
+func sendRange(ctx context.Context, stream transport.Stream, r ais.ObjectReader, offset, size int64) error {
+	buffer := bufpool.Get(int(size))
+	defer bufpool.Put(buffer)
+	if err := objectio.Fill(ctx, r, buffer, offset); err != nil {
+		return err
+	}
+	return transport.SendBulk(ctx, stream, buffer)
+}
+
+func (s *Store) serveOpenSmall(ctx context.Context, _ ais.NodeID, q smallRequest) (smallReply, error) {
+	r, err := s.openAsked(ctx, q.Open)
+	if err != nil {
+		return smallReply{}, err
+	}
+	reply := smallReply{Opened: describe(r).appendTo(nil)}
+	return reply, r.Close()
 }
 
 // openAsked opens the object that another node has named.

@@ -53,7 +53,7 @@ func NewSender(state *nodestate.State, objects *clusterstore.Store, network sock
 	return notify.NewSender(notify.SenderConfig{
 		Webhooks: func() []notify.Webhook { return Webhooks(state.Config(), log) },
 		Bucket:   func() (*ais.Bucket, bool) { return state.View().Bucket(notify.Bucket) },
-		List:     objects.List, Open: objects.OpenSmall, Delete: objects.DeleteAll, Client: client, Log: log,
+		List:     objects.List, Open: objects.Open, Delete: objects.DeleteAll, Client: client, Log: log,
 		Brokers:   func() []notify.Broker { return Brokers(state.Config()) },
 		Publisher: func(b notify.Broker) notify.Publisher { return broker.New(b, network, files) },
 		Sources:   func() []*ais.Bucket { return state.View().Buckets() },
