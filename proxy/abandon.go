@@ -20,7 +20,7 @@ const (
 	stoppingPatience = 12
 )
 
-// doWatched is Gateway.do, but gives up on a node that the map has replaced and that is silent. A frozen machine keeps
+// doWatched is do, but gives up on a node that the map has replaced and that is silent. A frozen machine keeps
 // its connections open, and a client that is kept alive has no timeout of its own. The map alone does not tell:
 // a node that is stopping finishes its uploads and copies after it was marked down.
 //
@@ -32,7 +32,7 @@ func (p *passage) doWatched(a *attempt, to Home, repeatable bool, req *fasthttp.
 		}
 	})
 	defer w.stop()
-	err := p.g.do(a.ctx, to, req, resp)
+	err := p.do(a.ctx, to, req, resp)
 	if err == nil {
 		p.g.silences.answered(to.Node)
 	}

@@ -12,6 +12,7 @@
 //
 // A read may be answered by a copy. The home is asked first, a copy as soon as the home has failed or has been
 // silent for Limits.Patience; for Limits.Doubt afterwards the copies come first, but for one read that finds out.
+// A large server-side copy may be served by a replica of its source (copy.go).
 //
 // # One hop
 //

@@ -46,9 +46,11 @@ type Config struct {
 	Ready func(bucket, name string, write bool) error
 	// Slow, if set, reports whether this node would read a key from a slow disk, so that another replica should.
 	Slow func(bucket, name string) bool
-	// Receives, if set, reports whether this node can take a body of that size in place of the home, and send it to
+	// Receives, if set, reports whether a node can take a body of that size in place of the home, and send it to
 	// the replicas or shards itself.
-	Receives func(bucket, name string, size int64) bool
+	Receives func(node ais.NodeID, bucket, name string, size int64) bool
+	// LocalSize returns the size of an object that this node has, or 0. If it is nil, every copy is made by its home.
+	LocalSize func(ctx context.Context, bucket, name string) int64
 	// Deletes, if set, reports whether this node's S3 handler serves DeleteObject for any key of a bucket, unless
 	// the request has a version id or If-Match.
 	Deletes func(bucket string) bool
@@ -116,6 +118,8 @@ type Gateway struct {
 	doubts   doubts
 	silences silences
 	reach    reach
+
+	longReplies longReplies
 }
 
 // New makes a gateway. It starts nothing.

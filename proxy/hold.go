@@ -65,6 +65,9 @@ func (p *passage) try() bool {
 	if p.anyCopy() {
 		return p.read(home)
 	}
+	if p.copyAtSource(home) {
+		return true
+	}
 	if home.Node == p.g.config.Self {
 		return p.ready() && p.here()
 	}
@@ -88,8 +91,11 @@ func (p *passage) addsMarker() bool {
 
 // receives reports whether the request is an upload that this node should take itself, which saves its body one hop.
 func (p *passage) receives() bool {
-	return p.door == doorS3 && p.ctx.IsPut() && !p.subject.copies && p.g.config.Receives != nil &&
-		p.g.config.Receives(p.subject.bucket, p.subject.name, p.client.body.Size())
+	return p.door == doorS3 && p.ctx.IsPut() && !p.subject.copies && p.receivesAt(p.g.config.Self, p.client.body.Size())
+}
+
+func (p *passage) receivesAt(node ais.NodeID, size int64) bool {
+	return p.g.config.Receives != nil && p.g.config.Receives(node, p.subject.bucket, p.subject.name, size)
 }
 
 // anyCopy reports whether a copy may answer.

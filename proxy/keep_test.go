@@ -63,7 +63,7 @@ func TestLongBodiesLeaveHalfOfTheBudget(t *testing.T) {
 }
 
 func TestKeptBodyIsReceivedWithoutAQuestion(t *testing.T) {
-	gateway, home, _ := pair(t, func(c *Config) { c.Receives = func(string, string, int64) bool { return true } })
+	gateway, home, _ := pair(t, func(c *Config) { c.Receives = func(ais.NodeID, string, string, int64) bool { return true } })
 	from(t, "kept whole", gateway.do("PUT", "/bbb/n", strings.Repeat("x", 1<<20)), gateway)
 	from(t, "too long to keep", gateway.do("PUT", "/bbb/n", strings.Repeat("x", 1<<20+1)), gateway)
 	if gateway.counted("asked") != 1 || home.served("") != 0 {

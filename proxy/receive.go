@@ -31,16 +31,17 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 	if m.form != "" {
 		p.subject = subject{bucket: g.bucketAlone(ctx), name: m.form, form: true}
 	}
+	guest := p.takesCopy() && !p.mine()
 	switch {
 	case g.config.Deputy != nil && !p.subject.named() && p.safe(): // this node is the deputy
-	case !p.mine():
+	case !guest && !p.mine():
 		g.metrics.stale.Inc()
 		notServed(ctx, notServedStale)
 		return
 	case unlessSlow && p.slow():
 		notServed(ctx, notServedSlow)
 		return
-	case !p.ready():
+	case !guest && !p.ready():
 		g.metrics.unready.Inc()
 		notServed(ctx, notServedReady)
 		return

@@ -3,11 +3,16 @@ package proxy
 import (
 	"context"
 	"io"
+	"path"
+	"sync/atomic"
 	"time"
 
 	"github.com/valyala/fasthttp"
+	"github.com/zeebo/xxh3"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/syntax"
 	"github.com/ais/ais/internal/transport"
 )
 
@@ -23,11 +28,44 @@ func (g *Gateway) isShort(h *fasthttp.RequestHeader) bool {
 }
 
 // do forwards a request in the cheapest way that suits it.
-func (g *Gateway) do(ctx context.Context, to Home, req *fasthttp.Request, resp *fasthttp.Response) error {
-	if !req.IsBodyStream() && g.isShort(&req.Header) {
+func (p *passage) do(ctx context.Context, to Home, req *fasthttp.Request, resp *fasthttp.Response) error {
+	g := p.g
+	if req.IsBodyStream() || !g.isShort(&req.Header) {
+		return g.config.Do(ctx, to, req, resp)
+	}
+	if !req.Header.IsGet() || hasShortRange(&req.Header) {
 		return g.config.DoShort(ctx, to, req, resp)
 	}
-	return g.config.Do(ctx, to, req, resp)
+	send, long := g.config.DoShort, g.longReplies.of(&p.subject)
+	if long.Load() {
+		send = g.config.Do
+	}
+	err := send(ctx, to, req, resp)
+	if err == nil && resp.StatusCode()/100 == 2 {
+		size := resp.Header.ContentLength()
+		long.Store(size < 0 || size > transport.ShortBytesMax)
+	}
+	return err
+}
+
+func hasShortRange(h *fasthttp.RequestHeader) bool {
+	span, kind := syntax.ParseRange(string(h.Peek("Range")), ais.ObjectMax)
+	return kind == syntax.RangePart && span.Size <= transport.ShortBytesMax
+}
+
+// longReplies predicts whether the reply to a GET is too long for Config.DoShort, which would then send the request twice.
+// Objects with the same folder and extension tend to have similar sizes: train/1.jpg predicts train/2.jpg, whatever was
+// read in between, such as train/1.json. A wrong prediction or a collision costs only time.
+type longReplies [1 << 14]atomic.Bool
+
+// of returns whether the last reply for a similar key was long.
+func (l *longReplies) of(s *subject) *atomic.Bool {
+	folder, file := path.Split(s.name)
+	var hash uint64
+	for _, part := range [...]string{s.bucket, folder, path.Ext(file)} {
+		hash = 31*hash + xxh3.HashString(part)
+	}
+	return &l[hash%uint64(len(l))]
 }
 
 // smallBody reads the whole body into a buffer from bufpool, so that the request can share a connection with others. It

@@ -72,7 +72,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.gateway, err = proxy.New(proxy.Config{
 		Self: n.dir.Record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, DoShort: others.ForwardShort, Ready: n.local.Ready,
 		Doors: n.doors.Front(), Domains: n.doors.Domains, Sites: n.doors.Sites, Form: n.doors.Form, Verifier: n.doors.Verifier,
-		Deletes: routing.Versioned(n.state), Receives: n.shards.Receives, OpenLocated: n.shards.OpenLocated(g.ctx), TicketKey: n.state.TicketKey,
+		Deletes: routing.Versioned(n.state), Receives: n.shards.ReceivesAt, LocalSize: n.local.Size, OpenLocated: n.shards.OpenLocated(g.ctx), TicketKey: n.state.TicketKey,
 		StoredKey:  routing.NewPlaces(n.state).StoredKey,
 		SDKAddress: routing.NewPlaces(n.state).SDKAddress, Deputy: n.deputy, Slow: n.local.ReadsSlowly, Limits: proxy.DefaultLimits(), Log: n.log,
 	})

@@ -56,20 +56,25 @@ func (s *Service) since() ais.MapVersion {
 	return 0
 }
 
-// Receives implements proxy.Config.Receives and target.Options.Receives. A body that is neither coded nor stored here
-// gains nothing, and only the home can apply a quota.
+// Receives implements target.Options.Receives.
 func (s *Service) Receives(bucket, key string, size int64) bool {
-	if size <= ais.InlineMax || s.Disks == nil {
+	return s.ReceivesAt(s.State.Self(), bucket, key, size)
+}
+
+// ReceivesAt implements proxy.Config.Receives. A body that is neither coded nor stored on that node gains nothing, and
+// only the home can apply a quota.
+func (s *Service) ReceivesAt(id ais.NodeID, bucket, key string, size int64) bool {
+	if size <= ais.InlineMax || id == s.State.Self() && s.Disks == nil {
 		return false
 	}
 	view := s.State.View()
 	b, ok := view.Bucket(bucket)
-	self, known := view.Map().Node(s.State.Self())
-	if !ok || !known || self.State != cmap.Alive || b.Quota() != (ais.Quota{}) || view.LimitedOwner(b) != nil || b.Cached() {
+	node, known := view.Map().Node(id)
+	if !ok || !known || node.State != cmap.Alive || b.Quota() != (ais.Quota{}) || view.LimitedOwner(b) != nil || b.Cached() {
 		return false
 	}
 	slot := cmap.SlotOf(uint64(view.Cluster().HashSeed), b.ID, key)
-	return s.Coding(b.ID, size) != nil || size >= receiveLeast && slices.Contains(view.Map().Group(slot, view.Copies(b)), self.ID)
+	return s.Coding(b.ID, size) != nil || size >= receiveLeast && slices.Contains(view.Map().Group(slot, view.Copies(b)), id)
 }
 
 // arrivalPolicy returns the zero policy while bodies of a bucket must be replicated. During a conversion its entries

@@ -55,16 +55,10 @@ func (e *Endpoint) DoShort(ctx context.Context, to Address, req *fasthttp.Reques
 	if t == nil || ctx.Err() != nil || req.IsBodyStream() || checkPath(req.Header.RequestURI()) != nil {
 		return e.Do(ctx, to, req, resp)
 	}
-	if !req.Header.IsGet() || !t.expectsLong() {
-		if err := e.doOn(ctx, t, to, req, resp); !errors.Is(err, errNotTaken) {
-			return err
-		}
+	if err := e.doOn(ctx, t, to, req, resp); !errors.Is(err, errNotTaken) {
+		return err
 	}
-	err := e.Do(ctx, to, req, resp)
-	if size := resp.Header.ContentLength(); err == nil && req.Header.IsGet() && size >= 0 && size <= ShortBytesMax {
-		t.expectShort()
-	}
-	return err
+	return e.Do(ctx, to, req, resp)
 }
 
 func (e *Endpoint) doOn(ctx context.Context, t *trunk, to Address, req *fasthttp.Request, resp *fasthttp.Response) error {

@@ -35,7 +35,6 @@ type trunk struct {
 	owed    bool      // a request was sent since the last reply
 	retired bool      // it takes no more requests, and closes when none is pending
 	replace time.Time // when a retired trunk may be replaced
-	long    bool      // the peer's last reply to a GET was too long
 }
 
 type outcome struct {
@@ -128,9 +127,7 @@ func (t *trunk) deliver(m message) {
 	case kindClosing:
 		t.retire(reopenAfterFailure)
 		return
-	case kindTooLong:
-		t.long = true
-	case kindDeclined:
+	case kindTooLong, kindDeclined:
 	default:
 		o = outcome{reply: m.body}
 	}
@@ -227,19 +224,6 @@ func (t *trunk) replaceable() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.retired && !time.Now().Before(t.replace)
-}
-
-// expectsLong reports whether the next GET is likely to get a reply that is too long.
-func (t *trunk) expectsLong() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.long
-}
-
-func (t *trunk) expectShort() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.long = false
 }
 
 // sweepTrunks closes the trunks that have been unused for Config.PoolIdle.

@@ -122,7 +122,7 @@ func TestTrunkLeavesLongRepliesToThePool(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newTrunkRig(t, transport.Rule{})
 		const long = transport.ShortBytesMax + 1
-		for _, step := range []struct{ size, served int }{{transport.ShortBytesMax, 1}, {long, 2}, {long, 1}, {1, 1}, {long, 2}} {
+		for _, step := range []struct{ size, served int }{{transport.ShortBytesMax, 1}, {long, 2}, {1, 1}} {
 			got, err := r.do(t.Context(), "GET", "/?size="+strconv.Itoa(step.size), nil)
 			if served := r.served.Swap(0); err != nil || len(got) != step.size || served != int64(step.served) {
 				t.Errorf("%+v: %d bytes, served %d times, %v", step, len(got), served, err)

@@ -144,6 +144,19 @@ func (s *Store) ReadsSlowly(bucket, key string) bool {
 	return ok && t != nil && t.ReadsSlowly(b.ID, key)
 }
 
+// Size implements proxy.Config.LocalSize.
+func (s *Store) Size(ctx context.Context, bucket, key string) int64 {
+	b, ok := s.state.View().Readable(bucket)
+	if !ok || s.Ready(bucket, key, false) != nil {
+		return 0
+	}
+	o, err := s.Stat(ctx, b, key, nil)
+	if err != nil {
+		return 0
+	}
+	return o.Size
+}
+
 // Put stores an object and its event.
 func (s *Store) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) {
 	t, err := s.target()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 )
@@ -29,6 +30,39 @@ func TestThroughGateway(t *testing.T) {
 	t.Run("names", func(t *testing.T) { carryNames(t, n, "ais") })                                // the command line is redirected
 	t.Run("clients", func(t *testing.T) { carryFiles(t, n, 30, sized[int64](5, 17)<<20, "aws") }) // slow to start; "features" runs its library
 	t.Run("deleted bucket", func(t *testing.T) { uploadIntoDeletedBucket(t, n) })
+}
+
+// TestLargeCopiesBetweenNodes copies to new keys through every node, until a replica of the source has been asked to make some.
+func TestLargeCopiesBetweenNodes(t *testing.T) {
+	t.Parallel()
+	f := startFleet(t, 3)
+	f.awaitSettled(agreeMax)
+	f.set(map[string]string{"ec.arrival_size": "512KiB"})
+	body := strings.Repeat("0123456789a", 60_000)
+	asked := func() float64 { return sumSeries(f.nodes, "ais_gateway_requests_total", `"asked"`) }
+	for bucket, policy := range map[string]string{"copied": "copies=2", "coded": "ec=2+1"} {
+		wantCLI(t, f.nodes[0], "", "bucket", "create", bucket, "--policy", policy)
+		newRaw(f.nodes[0]).want(t, http.StatusOK, bucket, "PUT /@/source "+body, "x-amz-server-side-encryption", "AES256")
+		for i, before := 0, asked(); i < 9 || asked() == before; i++ {
+			if i == 300 {
+				t.Fatalf("%s: the home has made every copy", policy)
+			}
+			c, source := newRaw(f.nodes[i%3]), bucket+"/source"
+			whole, parts := fmt.Sprint(" /@/whole", i), fmt.Sprint(" /@/parts", i)
+			c.want(t, http.StatusOK, bucket, "PUT"+whole, "x-amz-copy-source", source)
+			c.want(t, http.StatusPreconditionFailed, bucket, "PUT"+whole, "x-amz-copy-source", source, "If-None-Match", "*")
+			started := c.want(t, http.StatusOK, bucket, "POST"+parts+"?uploads", "x-amz-server-side-encryption", "AES256")
+			upload := parts + "?uploadId=" + between(string(started.body), "<UploadId>", "<")
+			part := c.want(t, http.StatusOK, bucket, "PUT"+upload+"&partNumber=1", "x-amz-copy-source", source, "x-amz-copy-source-range", "bytes=7-600006")
+			tag := between(string(part.body), "<ETag>", "<")
+			c.want(t, http.StatusOK, bucket, "POST"+upload+" <CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>"+tag+"</ETag></Part></CompleteMultipartUpload>")
+			for key, want := range map[string]string{whole: body, parts: body[7:600_007]} {
+				if got := c.want(t, http.StatusOK, bucket, "GET"+key); string(got.body) != want {
+					t.Errorf("%s,%s: got %d other bytes", policy, key, len(got.body))
+				}
+			}
+		}
+	}
 }
 
 // beginUpload sends the header of a PUT and waits for 100 Continue. The function returned sends body and reads the reply.
