@@ -44,7 +44,7 @@ The bucket is created if it does not exist, and the objects are left in it.`,
 	commonBenchFlags(c.Flags(), &p, &pids)
 	f := c.Flags()
 	op := string(p.Op)
-	f.StringVar(&op, "op", op, "put, get, head, delete, list or mixed")
+	f.StringVar(&op, "op", op, "put, get, head, delete, list, copy, range (a get of 1 MiB) or mixed")
 	f.StringVar(&p.Mix, "mix", p.Mix, "for --op mixed, the weights of put, get, head and delete")
 	f.Var(bytesFlag{&p.Size}, "size", "size of an object")
 	f.Int64Var(&p.Keys, "keys", p.Keys, "number of keys; put wraps around, delete stops after the last")

@@ -21,11 +21,11 @@ func newBenchCompare(s Surroundings, g *globals) *cobra.Command {
 		Use:   "compare",
 		Short: "Measure ais beside MinIO, Garage and SeaweedFS on this machine",
 		Long: `Start each system in turn on loopback, run the same loads against it, and print Markdown tables of the medians.
-A system is ais, aisec (ais with ec=2+1), minio (one process), miniod (distributed), garage or weed,
+A system is ais (copies=2), aisdefault (copies=3), aisec (ec=2+1), minio (one process), miniod (distributed), garage or weed,
 followed by its number of nodes. aisectls and miniodtls use HTTPS. aisplain and aisecplain
 have cluster.encrypt_data=false.
 bare and barec are a server that does only the unavoidable work, with two copies and with one.
-The data needs up to 20 GB in --dir and is removed afterwards. 'make compare' installs the other servers.`,
+The data needs up to 30 GB in --dir and is removed afterwards. 'make compare' installs the other servers.`,
 		Example: `  ais bench compare --systems ais1,ais3 --rows get-4KiB,put-4KiB --rounds 1`,
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) (err error) {

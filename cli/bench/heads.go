@@ -3,6 +3,7 @@ package bench
 import (
 	"fmt"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -55,19 +56,34 @@ func (h *heads) object(now time.Time, method string, k int64) []byte {
 	if method == "PUT" {
 		size = h.plan.Size
 	}
-	path := h.bucketPath() + "/" + escape(keyName(h.plan.Prefix, k), true)
-	fresh := &head{bytes: h.make(now, method, path, "", size), made: now}
+	fresh := &head{bytes: h.make(now, method, h.keyPath(h.plan.Prefix, k), "", "", size), made: now}
 	if kept != nil {
 		kept[k].Store(fresh)
 	}
 	return fresh.bytes
 }
 
+// part is the head of a request for RangeBytes of key number k.
+func (h *heads) part(now time.Time, k, offset int64) []byte {
+	whole := h.object(now, "GET", k)
+	return fmt.Appendf(nil, "%sRange: bytes=%d-%d\r\n\r\n", whole[:len(whole)-len("\r\n")], offset, offset+RangeBytes-1)
+}
+
+// copy is the head of a request that makes copy number n of key number k.
+func (h *heads) copy(now time.Time, k, n int64) []byte {
+	source := strings.TrimPrefix(h.keyPath(h.plan.Prefix, k), h.target.base)
+	return h.make(now, "PUT", h.keyPath(h.plan.Prefix+"copy-", n), "", source, 0)
+}
+
+func (h *heads) keyPath(prefix string, k int64) string {
+	return h.bucketPath() + "/" + escape(keyName(prefix, k), true)
+}
+
 func (h *heads) bucketPath() string { return h.target.base + "/" + h.plan.Bucket }
 
 // createBucket is the head of a request that makes the bucket.
 func (h *heads) createBucket(now time.Time) []byte {
-	return h.make(now, "PUT", h.bucketPath(), "", 0)
+	return h.make(now, "PUT", h.bucketPath(), "", "", 0)
 }
 
 // list is the head of a request for the page after token, the first if token is empty.
@@ -80,11 +96,11 @@ func (h *heads) list(now time.Time, token string) []byte {
 	if h.plan.Prefix != "" {
 		query += "&prefix=" + escape(h.plan.Prefix, false)
 	}
-	return h.make(now, "GET", h.bucketPath(), query, -1)
+	return h.make(now, "GET", h.bucketPath(), query, "", -1)
 }
 
-// make builds a head; a size of -1 means that there is no body.
-func (h *heads) make(now time.Time, method, path, query string, size int64) []byte {
+// make builds a head; a size of -1 means that there is no body. source is that of a copy, or empty.
+func (h *heads) make(now time.Time, method, path, query, source string, size int64) []byte {
 	b := make([]byte, 0, 512)
 	b = append(append(b, method...), ' ')
 	b = append(b, path...)
@@ -93,7 +109,10 @@ func (h *heads) make(now time.Time, method, path, query string, size int64) []by
 	}
 	b = append(b, " HTTP/1.1\r\nHost: "...)
 	b = append(append(b, h.target.host...), "\r\n"...)
-	b = h.signer.appendHeaders(b, now, method, path, query)
+	b = h.signer.appendHeaders(b, now, method, path, query, source)
+	if source != "" {
+		b = append(b, "x-amz-copy-source: "+source+"\r\n"...)
+	}
 	if size >= 0 {
 		b = append(b, "Content-Length: "...)
 		b = append(strconv.AppendInt(b, size, 10), "\r\n"...)

@@ -19,8 +19,13 @@ const (
 	Head   Operation = "head"
 	Delete Operation = "delete"
 	List   Operation = "list"
+	Copy   Operation = "copy"  // a server-side copy of a random key to a new one
+	Range  Operation = "range" // a get of RangeBytes at a random offset
 	Mixed  Operation = "mixed" // drawn by Plan.Mix at each step
 )
+
+// RangeBytes is how much Range reads.
+const RangeBytes = 1 << 20
 
 // method is the HTTP method of an operation on an object.
 func (op Operation) method() string { return strings.ToUpper(string(op)) }
@@ -64,9 +69,9 @@ func Default() Plan {
 // Validate reports the first thing that makes no sense, with kind Invalid.
 func (p *Plan) Validate() error {
 	switch p.Op {
-	case Put, Get, Head, Delete, List, Mixed:
+	case Put, Get, Head, Delete, List, Copy, Range, Mixed:
 	default:
-		return ais.Errorf(ais.Invalid, "operation %q: want put, get, head, delete, list or mixed", string(p.Op))
+		return ais.Errorf(ais.Invalid, "operation %q: want put, get, head, delete, list, copy, range or mixed", string(p.Op))
 	}
 	switch {
 	case p.Keys < 1:
@@ -75,6 +80,8 @@ func (p *Plan) Validate() error {
 		return ais.Errorf(ais.Invalid, "%d connections: want at least one", p.Conns)
 	case p.Size < 0 || p.Size > ais.PartMax:
 		return ais.Errorf(ais.Invalid, "object size %d: want 0 to %d bytes, the limit of a single PUT", p.Size, int64(ais.PartMax))
+	case p.Op == Range && p.Size < RangeBytes:
+		return ais.Errorf(ais.Invalid, "object size %d: want at least the %d bytes of a range", p.Size, RangeBytes)
 	case p.Page < 1:
 		return ais.Errorf(ais.Invalid, "page of %d keys: want at least one", p.Page)
 	case p.Bucket == "":

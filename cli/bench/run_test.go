@@ -59,6 +59,13 @@ func (s *memoryStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	switch r.Method {
 	case "PUT":
+		if source := r.Header.Get("X-Amz-Copy-Source"); source != "" {
+			reply := "<Error><Code>InternalError</Code></Error>"
+			if body = s.objects[source]; body != nil && strings.Contains(r.Header.Get("Authorization"), ";x-amz-copy-source;") {
+				reply = "<CopyObjectResult/>"
+			}
+			_, _ = io.WriteString(w, reply) // the client reports a missing reply
+		}
 		s.objects[r.URL.Path] = body
 	case "DELETE":
 		delete(s.objects, r.URL.Path)
@@ -72,8 +79,7 @@ func (s *memoryStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if s.spoil {
 			b = append([]byte{b[0] ^ 1}, b[1:]...)
 		}
-		w.Header().Set("Content-Length", fmt.Sprint(len(b)))
-		w.Write(b)
+		http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(b))
 	}
 }
 
@@ -171,6 +177,37 @@ func TestRunCountsEveryOperation(t *testing.T) {
 	}
 }
 
+func TestCopiesGoToNewKeys(t *testing.T) {
+	s, url := newMemoryStore(t)
+	p := testPlan(url, Copy)
+	p.Prepare = true
+	p.ErrorMax = 0
+	r, err := Run(t.Context(), p)
+	if err != nil || int64(len(s.objects)) != p.Keys+r.Operations {
+		t.Fatalf("got %d objects after %+v, %v", len(s.objects), r, err)
+	}
+	p.Prepare = false
+	p.Prefix = "missing-"
+	if _, err := Run(t.Context(), p); err == nil || !strings.Contains(err.Error(), "200 InternalError") {
+		t.Errorf("an error after status 200: got %v", err)
+	}
+}
+
+func TestRangesAreVerified(t *testing.T) {
+	_, url := newMemoryStore(t)
+	p := testPlan(url, Range)
+	if err := p.Validate(); !ais.IsKind(err, ais.Invalid) {
+		t.Errorf("objects shorter than a range: got %v", err)
+	}
+	p.Keys = 2
+	p.Size = 2 * RangeBytes
+	p.Prepare = true
+	p.Verify = true
+	if r, err := Run(t.Context(), p); err != nil || r.Failed != 0 || r.Operations == 0 {
+		t.Errorf("got %+v, %v", r, err)
+	}
+}
+
 func TestListGoesThroughAllPages(t *testing.T) {
 	s, url := newMemoryStore(t)
 	p := testPlan(url, List)
@@ -254,7 +291,7 @@ func TestCancelWakesAWaitingWorker(t *testing.T) {
 
 func TestPlanValidate(t *testing.T) {
 	for name, change := range map[string]func(*Plan){
-		"operation": func(p *Plan) { p.Op = "copy" },
+		"operation": func(p *Plan) { p.Op = "move" },
 		"keys":      func(p *Plan) { p.Keys = 0 },
 		"conns":     func(p *Plan) { p.Conns = 0 },
 		"size":      func(p *Plan) { p.Size = -1 },

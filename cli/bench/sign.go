@@ -25,6 +25,7 @@ type signer struct {
 // second holds what all signatures of one second have in common.
 type second struct {
 	unix      int64
+	source    string    // of a copy
 	mac       hash.Hash // keyed with the day's signing key
 	canonical string    // the canonical request after its query
 	toSign    string    // the string to sign before its digest
@@ -32,8 +33,12 @@ type second struct {
 	scratch   []byte
 }
 
-func (s *signer) newSecond(now time.Time) *second {
-	const signed = "host;x-amz-content-sha256;x-amz-date"
+// newSecond signs the header x-amz-copy-source too, unless source is empty.
+func (s *signer) newSecond(now time.Time, source string) *second {
+	signed, sourceLine := "host;x-amz-content-sha256;x-amz-date", ""
+	if source != "" {
+		signed, sourceLine = "host;x-amz-content-sha256;x-amz-copy-source;x-amz-date", "x-amz-copy-source:"+source+"\n"
+	}
 	moment := now.UTC().Format("20060102T150405Z")
 	day := moment[:len("20060102")]
 	scope := day + "/" + s.region + "/s3/aws4_request"
@@ -43,8 +48,8 @@ func (s *signer) newSecond(now time.Time) *second {
 		h.Write([]byte(step))
 		key = h.Sum(nil)
 	}
-	return &second{unix: now.Unix(), mac: hmac.New(sha256.New, key),
-		canonical: strings.Join([]string{"", "host:" + s.host, "x-amz-content-sha256:" + payloadHash, "x-amz-date:" + moment, "",
+	return &second{unix: now.Unix(), source: source, mac: hmac.New(sha256.New, key),
+		canonical: strings.Join([]string{"", "host:" + s.host, "x-amz-content-sha256:" + payloadHash, sourceLine + "x-amz-date:" + moment, "",
 			signed, payloadHash}, "\n"),
 		toSign: "AWS4-HMAC-SHA256\n" + moment + "\n" + scope + "\n",
 		headers: "x-amz-content-sha256: " + payloadHash + "\r\nx-amz-date: " + moment + "\r\n" +
@@ -53,13 +58,13 @@ func (s *signer) newSecond(now time.Time) *second {
 
 // appendHeaders appends the headers that authenticate a request, each ending in CRLF. Path and query
 // are as sent: escaped, the query's parameters in order.
-func (s *signer) appendHeaders(b []byte, now time.Time, method, path, query string) []byte {
+func (s *signer) appendHeaders(b []byte, now time.Time, method, path, query, source string) []byte {
 	if s.access == "" {
 		return b
 	}
 	x, _ := s.seconds.Get().(*second)
-	if x == nil || x.unix != now.Unix() {
-		x = s.newSecond(now)
+	if x == nil || x.unix != now.Unix() || x.source != source {
+		x = s.newSecond(now, source)
 	}
 	defer s.seconds.Put(x)
 	text := append(append(x.scratch[:0], method...), '\n')

@@ -100,7 +100,7 @@ func TestExchangeDialsAgain(t *testing.T) {
 // The signature is the one that botocore (S3SigV4Auth) makes for this request.
 func TestSignatureOfAnEmptyBodyGet(t *testing.T) {
 	s := signer{access: "AKIAIOSFODNN7EXAMPLE", secret: "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", region: "us-east-1", host: "examplebucket.s3.amazonaws.com"}
-	got := string(s.appendHeaders(nil, time.Date(2013, 5, 24, 0, 0, 0, 0, time.UTC), "GET", "/test.txt", ""))
+	got := string(s.appendHeaders(nil, time.Date(2013, 5, 24, 0, 0, 0, 0, time.UTC), "GET", "/test.txt", "", ""))
 	for _, want := range []string{"x-amz-date: 20130524T000000Z\r\n",
 		"Credential=AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request",
 		"Signature=5c0d4ff29e72b8f94c5b6720369921e587e39bf7a64e456887dec4b43a2d1b77\r\n"} {

@@ -129,14 +129,14 @@ func (w *worker) draw() (Operation, int) {
 	panic("bench: weights of a mix do not add up")
 }
 
-// pick chooses a key: puts and deletes go through them in order, reads and mixes are random. It is
+// pick chooses a key: puts and deletes go through them in order, the others are random. It is
 // -1 where a delete has come to the end.
 func (w *worker) pick(op Operation) int64 {
 	p := w.load.plan
 	switch {
 	case op == List:
 		return 0
-	case p.Op == Mixed || op == Get || op == Head:
+	case p.Op == Mixed || op == Get || op == Head || op == Copy || op == Range:
 		return w.random.Int64N(p.Keys)
 	}
 	k := w.load.next.Add(1) - 1
@@ -156,12 +156,12 @@ func (w *worker) do(ctx context.Context, now time.Time, op Operation, key int64)
 		return w.put(ctx, now, key)
 	case List:
 		return w.list(ctx, now)
+	case Copy:
+		return w.copy(ctx, now, key)
+	case Range:
+		return w.getRange(ctx, now, key)
 	case Get:
-		use := dropBody
-		if l.plan.Verify {
-			use = keepBody
-		}
-		r, err = w.conn.exchange(ctx, l.heads.object(now, "GET", key), nil, use)
+		r, err = w.conn.exchange(ctx, l.heads.object(now, "GET", key), nil, l.bodyUse())
 		res.bytes = r.size
 	case Head:
 		r, err = w.conn.exchange(ctx, l.heads.object(now, "HEAD", key), nil, noBody)
@@ -175,7 +175,7 @@ func (w *worker) do(ctx context.Context, now time.Time, op Operation, key int64)
 		return result{}, err
 	}
 	if op == Get {
-		err = l.checkBody(key, r)
+		err = l.checkBody(key, r, 0, l.plan.Size)
 	}
 	return res, err
 }
@@ -183,6 +183,34 @@ func (w *worker) do(ctx context.Context, now time.Time, op Operation, key int64)
 func (w *worker) put(ctx context.Context, now time.Time, key int64) (result, error) {
 	r, err := w.conn.exchange(ctx, w.load.heads.object(now, "PUT", key), w.load.body(key), dropBody)
 	return result{bytes: w.load.plan.Size}, w.load.check(Put, key, r, err)
+}
+
+// copy reads the reply, because a copy can fail after status 200.
+func (w *worker) copy(ctx context.Context, now time.Time, key int64) (result, error) {
+	l := w.load
+	r, err := w.conn.exchange(ctx, l.heads.copy(now, key, l.next.Add(1)), nil, keepBody)
+	if err = l.check(Copy, key, r, err); err == nil && !bytes.Contains(r.body, []byte("<CopyObjectResult")) {
+		err = ais.Errorf(ais.Internal, "copy %s: %s", keyName(l.plan.Prefix, key), r.said())
+	}
+	return result{bytes: l.plan.Size}, err
+}
+
+func (w *worker) getRange(ctx context.Context, now time.Time, key int64) (result, error) {
+	l := w.load
+	offset := w.random.Int64N(l.plan.Size - RangeBytes + 1)
+	r, err := w.conn.exchange(ctx, l.heads.part(now, key, offset), nil, l.bodyUse())
+	if err := l.check(Range, key, r, err); err != nil {
+		return result{}, err
+	}
+	return result{bytes: r.size}, l.checkBody(key, r, offset, RangeBytes)
+}
+
+// bodyUse says what becomes of the body of a get.
+func (l *load) bodyUse() bodyUse {
+	if l.plan.Verify {
+		return keepBody
+	}
+	return dropBody
 }
 
 // check turns a reply that is no success into an error with what the server said.
@@ -196,11 +224,11 @@ func (l *load) check(op Operation, key int64, r reply, err error) error {
 	return nil
 }
 
-func (l *load) checkBody(key int64, r reply) error {
-	if r.size != l.plan.Size {
-		return ais.Errorf(ais.Corrupt, "get %s: received %d bytes, want %d", keyName(l.plan.Prefix, key), r.size, l.plan.Size)
+func (l *load) checkBody(key int64, r reply, offset, size int64) error {
+	if r.size != size {
+		return ais.Errorf(ais.Corrupt, "get %s: received %d bytes, want %d", keyName(l.plan.Prefix, key), r.size, size)
 	}
-	if l.plan.Verify && !bytes.Equal(r.body, l.body(key)) {
+	if l.plan.Verify && !bytes.Equal(r.body, l.body(key)[offset:offset+size]) {
 		return ais.Errorf(ais.Corrupt, "get %s: the content differs from what put writes", keyName(l.plan.Prefix, key))
 	}
 	return nil

@@ -43,7 +43,7 @@ const nodesMax = 8
 // Default returns the options of the published comparison.
 func Default() Options {
 	o := Options{Peers: "bin/_tools/peers/bin", Dir: ".", Port: 19000, Rounds: 3, Duration: 3 * time.Second, Progress: io.Discard, MinIOHost: net.IPv4(127, 0, 0, 1),
-		Systems: []string{"ais1", "minio1", "ais3", "miniod3", "garage3", "weed3", "aisec3", "aisplain3", "aisecplain3", "aisectls3", "miniodtls3", "bare1", "bare3", "barec3"}}
+		Systems: []string{"ais1", "minio1", "ais3", "aisdefault3", "miniod3", "garage3", "weed3", "aisec3", "aisplain3", "aisecplain3", "aisectls3", "miniodtls3", "bare1", "bare3", "barec3"}}
 	for _, r := range rows {
 		o.Rows = append(o.Rows, r.name)
 	}
@@ -63,16 +63,19 @@ var rows = []row{
 	{"get-4KiB", "small/", bench.Get, 4 << 10, 5000, 16},
 	{"list", "small/", bench.List, 4 << 10, 5000, 8},
 	{"put-4KiB", "new-small/", bench.Put, 4 << 10, 1 << 30, 16},
+	{"copy-4KiB", "source/", bench.Copy, 4 << 10, 1000, 16},
 	{"get-1MiB", "medium/", bench.Get, 1 << 20, 150, 16},
 	{"put-1MiB", "new-medium/", bench.Put, 1 << 20, 1 << 30, 16},
 	{"get-64MiB", "large/", bench.Get, 64 << 20, 12, 4},
+	{"range-1MiB", "large/", bench.Range, 64 << 20, 12, 16},
+	{"copy-64MiB", "large/", bench.Copy, 64 << 20, 12, 4},
 	{"put-64MiB", "new-large/", bench.Put, 64 << 20, 1 << 30, 4},
 }
 
 // duration lengthens the rows of large objects, so that they have about 50 operations by default.
 func (r row) duration(usual time.Duration) time.Duration {
 	switch {
-	case r.size < 64<<20:
+	case r.size < 64<<20 || r.op == bench.Range:
 		return usual
 	case r.op == bench.Put:
 		return 4 * usual
@@ -81,8 +84,11 @@ func (r row) duration(usual time.Duration) time.Duration {
 }
 
 func (r row) title() string {
-	if r.op == bench.List {
+	switch r.op {
+	case bench.List:
 		return "LIST 1,000 keys"
+	case bench.Range:
+		return "GET range of " + bench.Bytes(bench.RangeBytes)
 	}
 	return strings.ToUpper(string(r.op)) + " " + bench.Bytes(r.size)
 }
@@ -93,7 +99,7 @@ type system struct {
 	nodes   int
 }
 
-var products = map[string]string{"ais": "ais", "aisec": "ais, erasure-coded", "minio": "MinIO", "garage": "Garage", "weed": "SeaweedFS",
+var products = map[string]string{"ais": "ais", "aisdefault": "ais, three copies", "aisec": "ais, erasure-coded", "minio": "MinIO", "garage": "Garage", "weed": "SeaweedFS",
 	"miniod": "MinIO cluster", "aisectls": "ais, coded, HTTPS", "miniodtls": "MinIO cluster, HTTPS",
 	"aisplain": "ais, plain", "aisecplain": "ais, coded, plain",
 	"bare": "the bare server", "barec": "the bare server"}
@@ -104,6 +110,14 @@ func (s system) isAIS() bool { return strings.HasPrefix(s.product, "ais") }
 
 // isPlain reports whether the system is ais with cluster.encrypt_data=false.
 func (s system) isPlain() bool { return strings.HasSuffix(s.product, "plain") }
+
+// copies returns how many replicas ais stores. All but aisdefault survive as much as the peers.
+func (s system) copies() int {
+	if s.product == "aisdefault" {
+		return 3
+	}
+	return 2
+}
 
 func (s system) isCoded() bool { return strings.HasPrefix(s.product, "aisec") }
 
@@ -119,7 +133,7 @@ func parseSystem(name string) (system, error) {
 	s := system{product, nodes}
 	switch {
 	case err != nil || products[product] == "" || nodes < 1 || nodes > nodesMax || s.String() != name:
-		return s, ais.Errorf(ais.Invalid, "system %q: want ais, aisplain, aisec, aisecplain, aisectls, minio, miniod, miniodtls, garage, weed, bare or barec, followed by 1 to %d nodes, such as ais3", name, nodesMax)
+		return s, ais.Errorf(ais.Invalid, "system %q: want ais, aisdefault, aisplain, aisec, aisecplain, aisectls, minio, miniod, miniodtls, garage, weed, bare or barec, followed by 1 to %d nodes, such as ais3", name, nodesMax)
 	case (s.isCoded() || s.isMinIOCluster()) && nodes < 3:
 		return s, ais.Errorf(ais.Invalid, "system %s: ec=2+1 needs at least three nodes", name)
 	}
@@ -221,7 +235,7 @@ func (o *Options) measure(ctx context.Context, s system, loads []row, result *Re
 	}
 	stored := map[string]bool{}
 	for _, r := range loads {
-		if s.isFloor() && r.op == bench.List {
+		if !s.serves(r) {
 			continue
 		}
 		p := c.plan(r)
@@ -233,7 +247,7 @@ func (o *Options) measure(ctx context.Context, s system, loads []row, result *Re
 		}
 		syscall.Sync() // the unsynced writes of one row must not slow the next
 		p.Warmup, p.Duration = min(o.Duration/4, 500*time.Millisecond), r.duration(o.Duration)
-		p.Preload = r.op == bench.Get // a warm-up of fixed length would leave a slower system with a colder cache
+		p.Preload = r.op != bench.Put && r.op != bench.List // a warm-up of fixed length would leave a slower system with a colder cache
 		report, err := bench.Run(ctx, p)
 		if err != nil {
 			return fmt.Errorf("%s: %w", r.name, err)

@@ -13,6 +13,9 @@ import (
 // cross the network as with erasure coding.
 func (s system) isFloor() bool { return s.product == "bare" || s.product == "barec" }
 
+// serves reports whether a system has the operation of a row.
+func (s system) serves(r row) bool { return !s.isFloor() || r.op == bench.Get || r.op == bench.Put }
+
 func (c *cluster) startFloor(ctx context.Context) error {
 	copies := min(c.nodes, 2)
 	if c.product == "barec" {

@@ -72,7 +72,7 @@ func (r *Result) Markdown() string {
 		number(median(r.DiskMBPerSecond)), number(slices.Min(r.DiskMBPerSecond)), number(slices.Max(r.DiskMBPerSecond)))
 	for _, s := range r.systems {
 		switch s.product {
-		case "ais", "aisplain":
+		case "ais", "aisdefault", "aisplain":
 			out += r.againstPeers(s) + r.againstDisk(s)
 		case "aisec":
 			out += r.againstMinIO(s, system{"miniod", s.nodes}) + r.againstCopies(s)
@@ -93,6 +93,9 @@ func (r *Result) Markdown() string {
 func (s system) title() string {
 	if s.isPlain() {
 		return plural.Of(s.nodes, "node") + ", plain data"
+	}
+	if s.copies() == 3 {
+		return plural.Of(s.nodes, "node") + ", the default `copies=3`"
 	}
 	return plural.Of(s.nodes, "node")
 }
@@ -124,7 +127,7 @@ func (r *Result) againstPeers(s system) string {
 
 // againstDisk relates large writes to the disk, which takes all copies.
 func (r *Result) againstDisk(s system) string {
-	copies := min(s.nodes, 2)
+	copies := min(s.nodes, s.copies())
 	var lines [][]string
 	for _, of := range r.rows {
 		if f := r.figures(s, of); of.op == bench.Put && of.size >= 1<<20 && f.rate > 0 {
@@ -164,7 +167,7 @@ func (r *Result) allFigures() string {
 	var lines [][]string
 	for _, of := range r.rows {
 		for _, s := range r.systems {
-			if s.isFloor() && of.op == bench.List {
+			if !s.serves(of) {
 				continue
 			}
 			f := r.figures(s, of)

@@ -41,7 +41,7 @@ func (c *cluster) startAIS(ctx context.Context) error {
 	for _, n := range described.Nodes {
 		c.pids = append(c.pids, n.PID)
 	}
-	if _, err := c.callWhenUp(ctx, "config", "cluster", "bucket.policy=copies=2"); err != nil { // as the other systems have
+	if _, err := c.callWhenUp(ctx, "config", "cluster", fmt.Sprint("bucket.policy=copies=", c.copies())); err != nil {
 		return err
 	}
 	if c.isPlain() {
