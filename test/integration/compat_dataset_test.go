@@ -249,6 +249,9 @@ func (d *releaseData) snapshot(line, mentions string, headers ...string) {
 	d.snapshots[line] = compatCheck{request: compatCall(line, "", headers...), want: compatWant{Facts: released, mentions: mentions}}
 }
 
+// largestPacked is the size of the largest object in the bucket "packed".
+const largestPacked = 5<<20 + 3
+
 func (d *releaseData) storeConfig() {
 	d.storeSetting("/v1/config", "ec.set_size", "16MiB")
 	d.storeSetting("/v1/config", "vacuum.garbage", "100%") // otherwise vacuum may move erasure-coded objects back to replicas
@@ -268,7 +271,7 @@ func (d *releaseData) storeSetting(path, key, value string) {
 
 func (d *releaseData) storePacked() {
 	d.configure("POST /v1/buckets", `{"name": "packed", "policy": "ec=2+1"}`)
-	for i, size := range slices.Concat(slices.Repeat([]int64{1, 4096, 70_000}, 10), []int64{1 << 20, 5<<20 + 3}) {
+	for i, size := range slices.Concat(slices.Repeat([]int64{1, 4096, 70_000}, 10), []int64{1 << 20, largestPacked}) {
 		v, _ := d.put(fmt.Sprintf("/packed/%d", i), size)
 		d.packed = append(d.packed, compatCall("GET "+v.key, "").wantContent(v))
 		d.packedBytes += size

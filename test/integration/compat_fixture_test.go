@@ -61,6 +61,7 @@ func TestCompatStoredData(t *testing.T) {
 func openWithAllNodes(t *testing.T, commit string) {
 	d, saved := layOutDataFixture(t, commit)
 	d.fleet.begin(d.fleet.nodes...)
+	d.allowForRecoveredRecords()
 	d.verify("after crash recovery")
 	d.verifyIndexesConverted()
 	d.verifyUsageAndTags()
@@ -76,6 +77,16 @@ func openWithAllNodes(t *testing.T, commit string) {
 	d.verify("after rebuilding the indexes")
 	d.runSteps(saved)
 	d.verifyFeeds()
+}
+
+// allowForRecoveredRecords is for a node that has started so slowly that it was marked down. A fixture has another one down
+// already, and the kill has lost its commit watermarks. Some slots then have no replica in sync, and their homes write the
+// records again, as replicas. Only the extents of the largest object must stay in their shards.
+func (d *releaseData) allowForRecoveredRecords() {
+	d.fleet.awaitSettled(compatWait)
+	if slices.ContainsFunc(d.fleet.nodes, func(n *node) bool { return strings.Contains(n.logText(), " state=down ") }) {
+		d.packedBytes = largestPacked
+	}
 }
 
 func (d *releaseData) verifyDevices(saved *savedData) {
