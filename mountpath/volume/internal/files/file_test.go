@@ -335,6 +335,7 @@ func TestTableStaysWhileTheFileIsSealed(t *testing.T) {
 func TestTrimDuringTheSealLeavesTheFooter(t *testing.T) {
 	forEachClass(t, func(_ *testing.T, r *rig) {
 		r.append()
+		r.prealloc.Store(volumeSize) // the rig reserves nothing ahead
 		r.Retire()
 		r.mem.SetHook(func(op disk.Op) error {
 			if op.Kind != disk.OpTruncate {
