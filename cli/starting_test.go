@@ -12,19 +12,25 @@ func TestWaitRebalanceAwaitsANodeThatRunsButIsMarkedOut(t *testing.T) {
 	for name, test := range map[string]struct {
 		reply any
 		link  string
+		down  bool
 		waits bool
 	}{
-		"it is off":          {},
-		"it reads its disks": {reply: ais.Errorf(ais.StaleMap, "the node is starting"), waits: true},
-		"it is starting":     {reply: map[string]any{}, waits: true},
-		"its link is slow":   {reply: map[string]any{}, link: "slow", waits: true},
-		"its link is broken": {reply: map[string]any{}, link: "refused"},
+		"it is off":                           {},
+		"it reads its disks":                  {reply: ais.Errorf(ais.StaleMap, "the node is starting"), waits: true},
+		"it is starting":                      {reply: map[string]any{}, waits: true},
+		"it starts, and its link was broken":  {reply: ais.Errorf(ais.StaleMap, "the node is starting"), link: "refused", waits: true},
+		"it is down, and its link was broken": {reply: map[string]any{}, link: "refused", down: true, waits: true},
+		"its link is slow":                    {reply: map[string]any{}, link: "slow", waits: true},
+		"its link is broken":                  {reply: map[string]any{}, link: "refused"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cluster := three()
 			absent := &cluster.Nodes[1]
 			absent.State = "out"
+			if test.down {
+				absent.State = "down"
+			}
 			if test.link != "" {
 				cluster.Links = []api.Link{{From: cluster.Nodes[0].ID, To: absent.ID, State: test.link}}
 			}
