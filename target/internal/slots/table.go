@@ -3,7 +3,6 @@ package slots
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"sync/atomic"
 
 	"github.com/ais/ais"
@@ -113,18 +112,5 @@ func (t *Table) ReleaseOldMap(slot ais.Slot) {
 	}
 }
 
-// Writing reports whether any slot has an enlisted write of a bucket.
-func (t *Table) Writing(b ais.BucketID) bool {
-	for i := range t.slots {
-		if s := t.slots[i].Load(); s != nil && s.writingBucket(b) {
-			return true
-		}
-	}
-	return false
-}
-
-func (s *Slot) writingBucket(b ais.BucketID) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.ContainsFunc(s.writes, func(w *Write) bool { return w.key.Bucket == b })
-}
+// Writing reports whether a bucket has a write whose outcome is not decided. Every enlisted write is one.
+func (t *Table) Writing(b ais.BucketID) bool { return t.Flights.AnyUpTo(b, t.Flights.Newest()) }

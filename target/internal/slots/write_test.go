@@ -38,6 +38,20 @@ func TestWriteIsPendingUntilItsEnd(t *testing.T) {
 	})
 }
 
+// Each deletion of a bucket asks twice. A visit to every slot would take most of its time.
+func TestWritingLocksNoSlot(t *testing.T) {
+	run(t, func(r *rig) {
+		r.serve()
+		w := r.enlist()
+		defer w.End()
+		r.Slot.mu.Lock()
+		defer r.Slot.mu.Unlock()
+		if own, foreign := r.table.Writing(r.bucket.ID), r.table.Writing(r.bucket.ID+1); !own || foreign {
+			r.Errorf("got %t for the written bucket and %t for another", own, foreign)
+		}
+	})
+}
+
 func TestDispatchSkipsMembersThatWereSentTheWrite(t *testing.T) {
 	run(t, func(r *rig) {
 		r.serve()
