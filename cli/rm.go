@@ -14,7 +14,6 @@ import (
 
 func newRemove(s Surroundings, g *globals) *cobra.Command {
 	rm := &remover{}
-	var parallel int
 	c := &cobra.Command{
 		Use:   "rm BUCKET/KEY...",
 		Short: "Delete objects, folders or versions",
@@ -52,7 +51,7 @@ In a cached bucket, rm also deletes the objects in the backend. 'ais start evict
 				}
 				return rm.remove(c.Context(), targets[0], rm.version)
 			}
-			return runBatch(c.Context(), s, g, parallel, "delete", "deleted", func(ctx context.Context, b *batch, add func(transfer) error) error {
+			return runBatch(c.Context(), s, g, rm.parallel, "delete", "deleted", func(ctx context.Context, b *batch, add func(transfer) error) error {
 				b.dryRun, rm.bar, rm.add = rm.dryRun, b.bar, add
 				b.noun, rm.single = "deletions", len(targets) == 1
 				for _, at := range targets {
@@ -71,7 +70,7 @@ In a cached bucket, rm also deletes the objects in the backend. 'ais start evict
 	f.BoolVar(&rm.allVersions, "all-versions", false, "permanently delete all versions and delete markers")
 	f.BoolVar(&rm.erase, "erase", false, "permanently delete all versions, or that of --version, although undo keeps them; 'ais start vacuum --all' then removes the bytes")
 	f.BoolVar(&rm.dryRun, "dry-run", false, "print what would be deleted and change nothing")
-	f.IntVar(&parallel, "parallel", parallelDefault, "number of objects to delete at once")
+	f.IntVar(&rm.parallel, "parallel", parallelDefault, "number of requests to send at once")
 	c.ValidArgsFunction = completeEach(g, completeObject)
 	return c
 }
@@ -82,6 +81,7 @@ type remover struct {
 	prefix, recursive, allVersions, dryRun bool
 	erase                                  bool
 	version                                string
+	parallel                               int
 
 	single bool // the command has one argument
 	bar    *progressBar
@@ -125,7 +125,7 @@ func (rm *remover) queue(ctx context.Context, at location) error {
 	if err != nil {
 		return rm.refuse(at, err)
 	}
-	return rm.queueKey(at, []entry{{Size: size, Version: rm.version}})
+	return rm.queueKey(&doomedKey{location: at, size: size, left: []string{rm.version}})
 }
 
 // refuse reports an argument that cannot be deleted. The error of the only argument is that of the command.
@@ -147,55 +147,68 @@ func (rm *remover) noFolder(ctx context.Context, at location) error {
 // queueListed adds a deletion for each key under a prefix, or with exact only for the key at. A key is deleted only
 // after the listing has passed it, because the next page starts from one of its versions.
 func (rm *remover) queueListed(ctx context.Context, at location, exact bool) (found bool, err error) {
-	var versions []entry
-	flush := func() error {
-		if len(versions) == 0 {
-			return nil
-		}
-		err := rm.queueKey(location{at.bucket, versions[0].Name}, versions)
-		found, versions = true, nil
-		return err
-	}
+	batches := newDeleteBatches(rm, at.bucket)
+	var key *doomedKey
 	err = rm.remote.list(ctx, listing{bucket: at.bucket, query: client.ListQuery{Prefix: at.name, Versions: rm.allVersions}}, func(e entry) error {
 		if exact && e.Name != at.name {
 			return errListedEnough
 		}
-		if len(versions) > 0 && versions[0].Name != e.Name {
-			if err := flush(); err != nil {
+		if key != nil && key.name != e.Name {
+			if err := batches.add(ctx, key); err != nil {
 				return err
 			}
+			key = nil
+		}
+		if key == nil {
+			key = &doomedKey{location: location{at.bucket, e.Name}}
 		}
 		if !rm.allVersions {
 			e.Version = "" // a listing names the current version, which must stay
 		}
-		versions = append(versions, e)
+		key.left = append(key.left, e.Version)
+		key.size += e.Size
 		return nil
 	})
-	if err == nil || errors.Is(err, errListedEnough) {
-		err = flush()
+	if errors.Is(err, errListedEnough) {
+		err = nil
 	}
-	return found, err
+	if err == nil && key != nil {
+		err = batches.add(ctx, key)
+	}
+	return key != nil, cmp.Or(err, batches.finish(ctx))
 }
 
 var errListedEnough = errors.New("the rest of the listing is not needed")
 
-// queueKey deletes the versions of a key oldest first, so that a failure never makes an old version current.
-func (rm *remover) queueKey(at location, newestFirst []entry) error {
-	var size int64
-	for _, v := range newestFirst {
-		size += v.Size
-	}
-	rm.bar.expect(size)
-	return rm.add(transfer{name: at.String(), plan: action{Action: "delete", Destination: place{location: at}.String(), Size: size},
+// doomedKey is a key to delete. Its versions go oldest first, so that a failure never makes an old version current.
+type doomedKey struct {
+	location
+	size   int64    // of all versions
+	left   []string // the versions that are not deleted yet, newest first; "" stands for the object
+	unsure bool     // a batch that got no answer may have deleted the oldest of them
+}
+
+// queueKey adds the transfer that deletes what is left of a key, and that counts it.
+func (rm *remover) queueKey(key *doomedKey) error {
+	rm.bar.expect(key.size)
+	return rm.add(transfer{name: key.String(), plan: action{Action: "delete", Destination: place{location: key.location}.String(), Size: key.size},
 		do: func(ctx context.Context, moved *countingWriter) error {
-			for _, v := range slices.Backward(newestFirst) {
-				if err := rm.remove(ctx, at, v.Version); err != nil {
+			for _, version := range slices.Backward(key.left) {
+				if key.unsure && version == "" && rm.isGone(ctx, key.location) {
+					continue // another delete would add a second delete marker
+				}
+				if err := rm.remove(ctx, key.location, version); err != nil {
 					return err
 				}
-				moved.add(v.Size)
 			}
+			moved.add(key.size)
 			return nil
 		}})
+}
+
+func (rm *remover) isGone(ctx context.Context, at location) bool {
+	_, err := rm.remote.Stat(ctx, at.bucket, at.name, "")
+	return ais.IsKind(err, ais.NotFound)
 }
 
 // find returns the size of the object or version, or an error if it does not exist. A user who may delete but not look

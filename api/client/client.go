@@ -53,7 +53,7 @@ type Options struct {
 	DialTimeout time.Duration
 	// SessionToken accompanies the access key and secret of temporary credentials.
 	SessionToken string
-	// BearerToken replaces the keys. The calls that use the S3 API (Copy, Describe and Presign) refuse it.
+	// BearerToken replaces the keys. The calls that use the S3 API (Copy, DeleteAll, Describe and Presign) refuse it.
 	BearerToken string
 }
 

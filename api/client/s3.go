@@ -15,7 +15,7 @@ import (
 	"github.com/ais/ais/internal/restwire"
 )
 
-// Copies, tags, encryption details and presigned URLs exist only in the S3 API, which the same port serves.
+// Copies, batches of deletes, tags, encryption details and presigned URLs exist only in the S3 API, which the same port serves.
 
 // s3Signing holds the signer for S3 requests. Unlike REST, the S3 API may insist on the cluster's region.
 type s3Signing struct {
