@@ -31,10 +31,20 @@ func (r *remote) read(ctx context.Context, from location, version string, use fu
 
 // stream writes the content of an object to w.
 func (r *remote) stream(ctx context.Context, from location, version string, w io.Writer) error {
-	return r.read(ctx, from, version, func(_ *client.Object, body io.Reader) error {
-		_, err := io.Copy(w, body)
-		return err
-	})
+	return r.read(ctx, from, version, func(o *client.Object, body io.Reader) error { return copyBody(w, body, o.Size) })
+}
+
+// copyBuffer is the most bytes of one read and one write. With the 32 KiB of io.Copy, a download needs
+// many more system calls, and each byte is also copied through the connection's buffer.
+const copyBuffer = 512 << 10
+
+// copyBody is io.Copy for a body of so many bytes, or of -1 if that is unknown.
+func copyBody(w io.Writer, body io.Reader, size int64) error {
+	if size < 0 || size > copyBuffer {
+		size = copyBuffer
+	}
+	_, err := io.CopyBuffer(struct{ io.Writer }{w}, body, make([]byte, max(size, 1))) // the ReadFrom of a file would ignore the buffer
+	return err
 }
 
 // download writes an object to the file that create makes. For a move, the file is on disk before the object is deleted.
@@ -44,7 +54,7 @@ func (c *copier) download(ctx context.Context, from location, moved *countingWri
 		etag = o.ETag
 		moved.setSize(o.Size)
 		return create(func(w io.Writer) error {
-			_, err := io.Copy(w, io.TeeReader(body, moved))
+			err := copyBody(w, io.TeeReader(body, moved), o.Size)
 			if file, ok := w.(*os.File); ok && c.move && err == nil {
 				err = file.Sync()
 			}
