@@ -42,6 +42,15 @@ type survey struct {
 	room                bool // for more files
 }
 
+// stillHolds reports whether no file of so many bytes can have gone since. Probes and logs keep changing the free bytes
+// a little. Without room, where files are shrunk, every change counts.
+func (s survey) stillHolds(now survey, fileBytes int64) bool {
+	if s.room && max(now.free-s.free, s.free-now.free) < fileBytes/2 {
+		now.free = s.free
+	}
+	return now == s
+}
+
 func (a *Account) surveyBallast() survey {
 	wanted := a.ballastWanted()
 	free := a.reported.Load()
@@ -81,7 +90,7 @@ func (a *Account) Tend(indexBytes int64) error {
 	defer b.mu.Unlock()
 	last := b.settled
 	b.settled = survey{}
-	if last != (survey{}) && a.unusable.Load() == 0 && a.Refresh() == nil && a.surveyBallast() == last {
+	if last != (survey{}) && a.unusable.Load() == 0 && a.Refresh() == nil && last.stillHolds(a.surveyBallast(), a.piece()) {
 		b.settled = last
 		return nil
 	}

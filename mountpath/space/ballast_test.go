@@ -130,6 +130,7 @@ func TestTendingAnUnusedDiskOnlyAsksForItsFreeSpace(t *testing.T) {
 	for range 3 {
 		tend()
 	}
+	must(t, m.WriteFileSync("/probe", make([]byte, disk.Alignment)))
 	complete := diskFree(t, m)
 	m.SetHook(func(op disk.Op) error {
 		if op.Kind != disk.OpUsage {

@@ -64,7 +64,7 @@ func (s Spares) Left(p Priority) bool { return int(s.a.spares.Load()) > s.kept(p
 // a backup or a crash may have no blocks. One goroutine at a time calls it.
 func (s Spares) Tend() error {
 	found := s.survey()
-	if found == s.a.sparesSettled {
+	if s.a.sparesSettled.stillHolds(found, s.SizeBytes()) {
 		return nil
 	}
 	s.a.sparesSettled = survey{}
