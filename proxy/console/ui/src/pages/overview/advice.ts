@@ -13,6 +13,34 @@ export interface Advice {
 // The first row with a phrase that the note contains applies.
 const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: string][] = [
   [
+    ["it was restored from a copy that lacks"],
+    "bad",
+    "A disk was restored from an incomplete backup",
+    "Restore another backup, or accept the loss with the command in the note.",
+    "nodes",
+  ],
+  [
+    ["writes to remotes are suspended"],
+    "warn",
+    "Writes to remotes are suspended, as after a restore",
+    "Once the original no longer runs, set remote.read_only to false.",
+  ],
+  [
+    ["expects a write every"],
+    "warn",
+    "A bucket has had no write for too long",
+    "Check the program that writes to the bucket.",
+    "buckets",
+  ],
+  [["are not replicated"], "info", "Some buckets are not replicated", "Replicate those that have no other backup.", "buckets"],
+  [
+    ["encrypted objects gain nothing"],
+    "info",
+    "Compression has no effect on an encrypted bucket",
+    "Turn off compression or default encryption.",
+    "buckets",
+  ],
+  [
     ["rebuilding its index", "its index rebuild waits", "is not marked out while its index rebuild"],
     "warn",
     "A disk is rebuilding its index",
