@@ -103,8 +103,8 @@ func newDecommission(s Surroundings, g *globals) *cobra.Command {
 'ais wait rebalance' to wait for the move. Until the node is removed, 'ais cluster maintenance stop' cancels
 the decommission.
 
-Without --force, the command is refused if a bucket would have more replicas than there are targets, if a
-bucket would survive no node failure, or if the data does not fit on the remaining targets.`, api.Decommission, decommissioned)
+Without --force, the command is refused if a bucket would have more replicas than there are targets (copies=3
+may shrink to two), if a bucket would survive no node failure, or if the data does not fit on the remaining targets.`, api.Decommission, decommissioned)
 	do := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if !dry && !force {

@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais/internal/disk"
 )
 
-// The file "origin" holds its own disk.Birth, so a copy of it describes another file. Each start and each stop makes it
+// The file "origin" holds its own birth (disk.BirthOf), so a copy of it describes another file. Each start and each stop makes it
 // anew, so a restore that writes into the existing files is usually found too. A snapshot is not: MarkRestored is for those.
 //
 // A start that finds a copy leaves the file as it is until the cluster has acted on it, so a crash loses nothing.
@@ -19,8 +19,8 @@ const originBase = "origin"
 
 // originFile is the content of the file, as JSON.
 type originFile struct {
-	disk.Birth
-	Restored bool `json:"restored,omitempty"`
+	Birth    uint64 `json:"birth,omitempty"`
+	Restored bool   `json:"restored,omitempty"`
 }
 
 // Origin is where the files of a directory come from.
@@ -55,7 +55,7 @@ func (d *Dir) readOrigin() (Origin, error) {
 	if err != nil {
 		return Original, ais.Errorf(ais.Unavailable, "%w", err)
 	}
-	if !birth.Same(stored.Birth) {
+	if birth != stored.Birth {
 		return Copied, nil
 	}
 	return Original, nil
@@ -93,38 +93,13 @@ func (d *Dir) ClaimOrigin() {
 	d.claimed.Store(true)
 }
 
-// writeOrigin cannot use WriteFileSync, because the content depends on the new file.
 func (d *Dir) writeOrigin() error {
 	fsys, name := d.Machine.FS, filepath.Join(d.Path, originBase)
 	if !disk.HasBirths(fsys) {
 		return errors.Join(fsys.Remove(name), fsys.SyncDir(d.Path))
 	}
-	temporary := name + ".tmp"
-	_ = fsys.Remove(temporary) // a crash may have left it; if it stays, the creation fails
-	file, err := fsys.OpenFile(temporary, disk.Create)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(writeBirth(fsys, temporary, file), file.Close()); err != nil {
-		return err
-	}
-	if err := fsys.Rename(temporary, name); err != nil {
-		return err
-	}
-	return fsys.SyncDir(d.Path)
-}
-
-func writeBirth(fsys disk.FS, name string, file disk.File) error {
-	birth, err := disk.BirthOf(fsys, name)
-	if err != nil {
-		return err
-	}
-	text, err := json.Marshal(originFile{Birth: birth})
-	if err != nil {
-		return err
-	}
-	if _, err := file.WriteAt(text, 0); err != nil {
-		return err
-	}
-	return file.Sync()
+	return disk.WriteWithBirth(fsys, name, func(birth uint64) []byte {
+		text, _ := json.Marshal(originFile{Birth: birth}) // it cannot fail
+		return text
+	})
 }

@@ -3,40 +3,59 @@ package disk
 import (
 	"errors"
 	"io/fs"
+	"path"
 
 	"golang.org/x/sys/unix"
 )
 
-// Birth tells a file from its copies. It survives a rename, a change of owner, and a move of the disk to another machine.
-// A snapshot of the filesystem or of its device keeps it too.
-type Birth struct {
-	Inode    uint64 `json:"inode"`
-	UnixNano int64  `json:"born"` // 0 if the filesystem does not record it
-}
+// A file's *birth* is a number that it keeps for life, and that no copy of it has. It survives a rename, a change of owner,
+// a move of the disk to another machine, and a snapshot. A file that holds its own birth therefore recognizes its copies.
 
-// Same prefers the time, because filesystems reuse inode numbers, and some change them at each mount.
-func (b Birth) Same(other Birth) bool {
-	if b.UnixNano != 0 && other.UnixNano != 0 {
-		return b.UnixNano == other.UnixNano
-	}
-	return b.Inode == other.Inode
-}
-
-// HasBirths reports whether BirthOf works for a filesystem.
+// HasBirths reports whether a filesystem is known to give its files births. Elsewhere they may all be 0.
 func HasBirths(fsys FS) bool { return fsys == OS() }
 
-// BirthOf returns the birth of a file.
-func BirthOf(fsys FS, name string) (Birth, error) {
-	if !HasBirths(fsys) {
-		return Birth{}, errors.ErrUnsupported
+// birth prefers the time of creation, because filesystems reuse inode numbers, and some change them at each mount.
+func birth(f File) uint64 {
+	fd, ok := f.Fd()
+	if !ok {
+		return 0
 	}
 	var x unix.Statx_t
-	if unix.Statx(unix.AT_FDCWD, name, 0, unix.STATX_INO|unix.STATX_BTIME, &x) == nil && x.Mask&unix.STATX_BTIME != 0 {
-		return Birth{Inode: x.Ino, UnixNano: x.Btime.Sec*1e9 + int64(x.Btime.Nsec)}, nil
+	if unix.Statx(fd, "", unix.AT_EMPTY_PATH, unix.STATX_BTIME, &x) == nil && x.Mask&unix.STATX_BTIME != 0 && x.Btime.Sec != 0 {
+		return uint64(x.Btime.Sec)*1e9 + uint64(x.Btime.Nsec)
 	}
-	var s unix.Stat_t
-	if err := unix.Stat(name, &s); err != nil {
-		return Birth{}, &fs.PathError{Op: "stat", Path: name, Err: err}
+	var st unix.Stat_t
+	if unix.Fstat(fd, &st) != nil {
+		return 0
 	}
-	return Birth{Inode: s.Ino}, nil
+	return st.Ino
+}
+
+// BirthOf returns the birth of a file.
+func BirthOf(fsys FS, name string) (uint64, error) {
+	f, err := fsys.OpenFile(name, ReadOnly)
+	if err != nil {
+		return 0, err
+	}
+	return birth(f), f.Close()
+}
+
+// WriteWithBirth durably replaces a file by a new one, whose content depends on its birth.
+func WriteWithBirth(fsys FS, name string, content func(birth uint64) []byte) error {
+	temporary := name + ".tmp"
+	if err := fsys.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	f, err := fsys.OpenFile(temporary, Create)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteAt(content(birth(f)), 0)
+	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	if err := fsys.Rename(temporary, name); err != nil {
+		return err
+	}
+	return fsys.SyncDir(path.Dir(name))
 }

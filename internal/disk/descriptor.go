@@ -27,21 +27,3 @@ func Modified(f File) int64 {
 	}
 	return st.Mtim.Nano()
 }
-
-// FileID returns a number that a file keeps for life, and that no copy of it has, or 0 if that cannot be told. It prefers
-// the time of birth, because filesystems reuse inode numbers, and some change them at each mount.
-func FileID(f File) uint64 {
-	fd, ok := f.Fd()
-	if !ok {
-		return 0
-	}
-	var x unix.Statx_t
-	if unix.Statx(fd, "", unix.AT_EMPTY_PATH, unix.STATX_BTIME, &x) == nil && x.Mask&unix.STATX_BTIME != 0 && x.Btime.Sec != 0 {
-		return uint64(x.Btime.Sec)*1e9 + uint64(x.Btime.Nsec)
-	}
-	var st unix.Stat_t
-	if unix.Fstat(fd, &st) != nil {
-		return 0
-	}
-	return st.Ino
-}

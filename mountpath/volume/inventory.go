@@ -14,7 +14,7 @@ import (
 
 // A store that provides for copies keeps two more files, by which a copy recognizes itself and what it should have.
 //
-// The file "origin" has its own disk.FileID, which no copy of it shares.
+// The file "origin" holds its own birth (disk.BirthOf).
 //
 // The *inventory* has the volumes with their durable sizes. Each version has a new name in the directory of the volumes,
 // so it is older than the listing in which a copy has found it, and all that it names was there to be copied.
@@ -57,31 +57,12 @@ func (s *Store) isCopy() (bool, error) {
 	if !decodeChecked(text, &recorded) {
 		return false, nil
 	}
-	f, err := s.opt.FS.OpenFile(s.originFile(), disk.ReadOnly)
-	if err != nil {
-		return false, err
-	}
-	copied := disk.FileID(f) != recorded
-	return copied, f.Close()
+	birth, err := disk.BirthOf(s.opt.FS, s.originFile())
+	return err == nil && birth != recorded, err
 }
 
 func (s *Store) writeOrigin() error {
-	temporary := s.originFile() + ".tmp"
-	if err := s.removeFile(temporary); err != nil {
-		return err
-	}
-	f, err := s.opt.FS.OpenFile(temporary, disk.Create)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteAt(encodeChecked(disk.FileID(f)), 0)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := s.opt.FS.Rename(temporary, s.originFile()); err != nil {
-		return err
-	}
-	return s.opt.FS.SyncDir(s.opt.Dir)
+	return disk.WriteWithBirth(s.opt.FS, s.originFile(), func(birth uint64) []byte { return encodeChecked(birth) })
 }
 
 // renewOrigin replaces the file "origin" and the inventory at a start or an end, so that a copy which is written back
