@@ -1,6 +1,7 @@
 package objectio
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"iter"
@@ -41,7 +42,7 @@ func (r *Reader) Read(p []byte) (int, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.left == 0 {
-		return 0, io.EOF
+		return 0, cmp.Or(r.err, io.EOF)
 	}
 	for len(r.piece) == 0 {
 		if r.err != nil {
@@ -50,7 +51,10 @@ func (r *Reader) Read(p []byte) (int, error) {
 		if r.next == nil {
 			r.next, r.stop = iter.Pull(r.pieces)
 		}
-		r.piece, _ = r.next() // after the last piece, r.err is set
+		var more bool
+		if r.piece, more = r.next(); !more {
+			r.err = cmp.Or(r.err, io.ErrUnexpectedEOF)
+		}
 	}
 	n := copy(p, r.piece)
 	r.piece = r.piece[n:]
@@ -58,18 +62,18 @@ func (r *Reader) Read(p []byte) (int, error) {
 	if r.left == 0 && r.next != nil {
 		r.next() // the store returns, and releases its buffers before the write is synced
 	}
+	if r.err != nil { // a source may find a fault only at its end
+		return 0, r.err
+	}
 	if r.Progress != nil {
 		r.Progress(int64(n))
 	}
 	return n, nil
 }
 
-// pieces yields the store's writes, and leaves the error for a further Read in r.err.
+// pieces yields the store's writes, and leaves its error in r.err.
 func (r *Reader) pieces(yield func([]byte) bool) {
 	r.err = r.object.WriteRange(r.ctx, &yielder{yield: yield}, r.offset, r.left)
-	if r.err == nil {
-		r.err = io.ErrUnexpectedEOF
-	}
 }
 
 // Close ends the store's read, if it has not ended.

@@ -75,3 +75,12 @@ func TestCloseEndsTheReadOfTheStore(t *testing.T) {
 		}
 	}
 }
+
+func TestAFaultAfterTheLastByteIsAnError(t *testing.T) {
+	damaged := errors.New("damaged")
+	r := NewReader(t.Context(), &stored{data: []byte(text), fail: damaged}, 0, int64(len(text)))
+	defer r.Close()
+	if got, err := io.ReadAll(r); !errors.Is(err, damaged) || len(got) == len(text) {
+		t.Errorf("got %q, %v; want the error in place of the last bytes", got, err)
+	}
+}
