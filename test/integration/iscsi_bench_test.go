@@ -36,16 +36,17 @@ type diskLoad struct {
 	size          int
 	write, random bool
 	duration      time.Duration // ten times as long with AIS_LONG
-	goal          float64       // the least ratio to tgt on one node; 0 for none
+	// The least ratios on one node to tgt and to the last release; 0 for none.
+	ofTgt, ofRelease float64
 }
 
 var (
-	randomWrites = diskLoad{"random-write-IOPS", 4 << 10, true, true, 12 * time.Second, 0}
+	randomWrites = diskLoad{"random-write-IOPS", 4 << 10, true, true, 12 * time.Second, 0, 0}
 	diskLoads    = []diskLoad{
 		randomWrites,
-		{"random-read-IOPS", 4 << 10, false, true, 3 * time.Second, 0.5},
-		{"sequential-write-MiB/s", 1 << 20, true, false, 5 * time.Second, 0},
-		{"sequential-read-MiB/s", 1 << 20, false, false, 3 * time.Second, 0.7},
+		{"random-read-IOPS", 4 << 10, false, true, 3 * time.Second, 0.5, 0},
+		{"sequential-write-MiB/s", 1 << 20, true, false, 5 * time.Second, 0, 0},
+		{"sequential-read-MiB/s", 1 << 20, false, false, 3 * time.Second, 0, 0.7},
 	}
 )
 
@@ -125,16 +126,23 @@ func openFilled(b *testing.B, config initiator.Config, size int64) *benchDisk {
 	return filled
 }
 
+// createBenchDevice makes a device with CHAP, which every release is asked for in the same way.
+func createBenchDevice(c *iscsiCluster, create api.DeviceCreate) (api.Device, initiator.Config) {
+	create.CHAPUser, create.CHAPSecret = compatCHAPUser, compatCHAPSecret
+	d := c.create(create)
+	return d, initiator.Config{Portal: c.portal, Target: d.Target, User: compatCHAPUser, Secret: compatCHAPSecret}
+}
+
 // measureDevice runs all loads on a full device while vacuum runs, and returns their rates.
-func measureDevice(b *testing.B, nodes int) (rates []float64) {
-	c := startISCSICluster(b, nodes)
+func measureDevice(b *testing.B, bin string, nodes int) (rates []float64) {
+	c := startISCSIClusterOf(b, bin, nodes)
 	c.set(map[string]string{"volume.size": benchVolumeSize})
 	chunkKiB, err := strconv.Atoi(cmp.Or(os.Getenv("AIS_CHUNK_KIB"), "0")) // 0 is the default size
 	if err != nil {
 		b.Fatal(err)
 	}
-	d := c.create(api.DeviceCreate{Name: "bench", Size: benchDeviceSize, ChunkSize: chunkKiB << 10})
-	conn := openFilled(b, initiator.Config{Portal: c.portal, Target: d.Target}, benchDeviceSize)
+	d, config := createBenchDevice(c, api.DeviceCreate{Name: "bench", Size: benchDeviceSize, ChunkSize: chunkKiB << 10})
+	conn := openFilled(b, config, benchDeviceSize)
 	// Overwrite until vacuum has begun, and as many chunks as make half of the device.
 	vacuumed := func() float64 { return sumSeries(c.nodes, "ais_store_vacuumed_total") }
 	for written := int64(0); vacuumed() == 0 || written*int64(d.ChunkSize) < benchDeviceSize/2; {
@@ -156,7 +164,8 @@ func measureDevice(b *testing.B, nodes int) (rates []float64) {
 	}
 	for _, n := range c.nodes {
 		b.Logf("peak memory of node %s: %d MiB", c.id(n), n.peakMemory()>>20)
-		n.kill() // its vacuum must not slow down what is measured next
+		n.kill()       // its vacuum must not slow down what is measured next
+		n.forgetData() // nor its files fill the page cache
 	}
 	b.ReportMetric(0, "ns/op")
 	return rates
@@ -239,9 +248,11 @@ func startTgt(b *testing.B) initiator.Config {
 	return config
 }
 
-// BenchmarkISCSIBesideTgt compares one node with tgt on the same file system, and fails if reads miss their goal.
+// BenchmarkISCSIBesideTgt compares one node with tgt and with the last release, or another baseProgram, on the same file
+// system. It fails if reads fall below their limits.
 func BenchmarkISCSIBesideTgt(b *testing.B) {
 	prereq.Root(b, "to run tgtd")
+	base := baseProgram(b, previousRelease(b))
 	tgt := startTgt(b)
 	conn := openFilled(b, tgt, benchDeviceSize)
 	var theirs []float64
@@ -252,17 +263,20 @@ func BenchmarkISCSIBesideTgt(b *testing.B) {
 	const chunk = 16 << 10
 	b.Logf("a bare loop appends and syncs %.0f chunks/s in batches of %d, and %.0f MiB/s in batches of 8 MiB",
 		appendRate(b, benchQueueDepth*chunk)/chunk, benchQueueDepth, appendRate(b, 8<<20)/(1<<20))
-	for i, ours := range measureDevice(b, 1) {
+	b.Log("the release:")
+	released := measureDevice(b, base, 1)
+	b.Log("this build:")
+	for i, ours := range measureDevice(b, realProgram, 1) {
 		load := diskLoads[i]
-		b.Logf("%s: ais %.0f, tgt %.0f, ratio %.2f", load.name, ours, theirs[i], ours/theirs[i])
-		if ours < load.goal*theirs[i] {
-			b.Errorf("%s: want a ratio of at least %.1f", load.name, load.goal)
+		b.Logf("%s: ais %.0f; tgt %.0f, ratio %.2f; the release %.0f, ratio %.2f", load.name, ours, theirs[i], ours/theirs[i], released[i], ours/released[i])
+		if least := max(load.ofTgt*theirs[i], load.ofRelease*released[i]); ours < least {
+			b.Errorf("%s: want at least %.0f", load.name, least)
 		}
 	}
 }
 
 // BenchmarkISCSIThreeNodes measures a device with two copies.
-func BenchmarkISCSIThreeNodes(b *testing.B) { measureDevice(b, 3) }
+func BenchmarkISCSIThreeNodes(b *testing.B) { measureDevice(b, realProgram, 3) }
 
 // BenchmarkISCSIFailover times a write from QEMU that follows the death of the owner, with the default lease.
 // The owner is the primary the second time, so that an election comes first.

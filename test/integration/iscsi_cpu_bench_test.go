@@ -7,26 +7,26 @@ import (
 	"github.com/ais/ais/proxy/block/initiator"
 )
 
-// cpuLoad is a load with its limit on CPU time.
+// cpuLoad is a load on a device of each build.
 type cpuLoad struct {
 	diskLoad
 	disks    []*benchDisk // of the base, and of this build
 	commands int64        // in one turn
-	ratioMax float64      // to release 0.5.0
 }
 
-// BenchmarkISCSICPU compares the CPU time of three nodes for each command with that of baseProgram. Both clusters run all the
-// time, and get the same commands in alternating turns. Writes fill a thin device, because the work of vacuum differs too
-// much between runs.
+// BenchmarkISCSICPU compares the CPU time of three nodes for each command with that of the last release, or another
+// baseProgram. Both clusters run all the time, and get the same commands in alternating turns. Writes fill a thin device,
+// because the work of vacuum differs too much between runs.
 func BenchmarkISCSICPU(b *testing.B) {
 	const filledSize, thinSize, turns = 128 << 20, 1 << 40, 4
-	const release050 = "f57bbd3f89316f9eef3dea7e4883631de6ebf27d"
+	const ratioMax = 1.15
 	var clusters []*iscsiCluster
 	var filled, thin []*benchDisk
-	for _, bin := range []string{baseProgram(b, release050), program} {
+	for _, bin := range []string{baseProgram(b, previousRelease(b)), realProgram} {
 		c := startISCSIClusterOf(b, bin, 3)
 		create := func(name string, size int64) initiator.Config {
-			return initiator.Config{Portal: c.portal, Target: c.create(api.DeviceCreate{Name: name, Size: size}).Target}
+			_, config := createBenchDevice(c, api.DeviceCreate{Name: name, Size: size})
+			return config
 		}
 		clusters = append(clusters, c)
 		thin = append(thin, openDisk(b, create("thin", thinSize), thinSize))
@@ -34,9 +34,9 @@ func BenchmarkISCSICPU(b *testing.B) {
 	}
 	spent := func(i int) float64 { return moveCluster{clusters[i].fleet}.cpuSeconds() }
 	for _, load := range []cpuLoad{
-		{diskLoad{name: "random-read-4KiB", size: 4 << 10, random: true}, filled, 8192, 0.7},
-		{diskLoad{name: "sequential-read-1MiB", size: 1 << 20}, filled, 256, 0.6},
-		{diskLoad{name: "sequential-write-1MiB", size: 1 << 20, write: true}, thin, 64, 0.75},
+		{diskLoad{name: "random-read-4KiB", size: 4 << 10, random: true}, filled, 8192},
+		{diskLoad{name: "sequential-read-1MiB", size: 1 << 20}, filled, 256},
+		{diskLoad{name: "sequential-write-1MiB", size: 1 << 20, write: true}, thin, 64},
 	} {
 		b.Run(load.name, func(b *testing.B) {
 			turn := func(i int) float64 {
@@ -56,8 +56,8 @@ func BenchmarkISCSICPU(b *testing.B) {
 			ours := (spent(1) - before[1]) / commands[1]
 			b.ReportMetric(ours/base, "cpu-ratio")
 			b.Logf("%.0f µs of CPU for each command, and %.0f in the base: ratio %.2f", 1e6*ours, 1e6*base, ours/base)
-			if ours/base > load.ratioMax {
-				b.Errorf("want a ratio of at most %.2f", load.ratioMax)
+			if ours/base > ratioMax {
+				b.Errorf("want a ratio of at most %.2f", ratioMax)
 			}
 		})
 	}
