@@ -75,6 +75,36 @@ func TestWritesAtTheDestinationStayUntilAnOperatorAsks(t *testing.T) {
 	}
 }
 
+func TestAnEditOfTheSameSizeIsToldByItsETag(t *testing.T) {
+	ours, other := strings.Repeat("a", 32), strings.Repeat("b", 32)
+	b := &ais.Bucket{ID: 1}
+	for _, c := range []struct {
+		name, sent, got string
+		encrypted, own  bool
+	}{
+		{name: "the copy", sent: ours, got: ours, own: true},
+		{name: "the copy in parts", sent: ours + "-3", got: ours + "-3", own: true},
+		{name: "an encrypted copy", sent: ours, got: other, encrypted: true, own: true},
+		{name: "a store with its own digest of parts", sent: ours + "-3", got: other + "-3", own: true},
+		{name: "a store that counts no parts", sent: ours + "-3", got: other, own: true},
+		{name: "a store that always counts one part", sent: ours, got: other + "-1", own: true},
+		{name: "a store with opaque ETags", sent: ours, got: "0x8D", own: true},
+		{name: "an edit", sent: ours, got: other},
+		{name: "an edit in parts", sent: ours, got: other + "-2"},
+		{name: "an encrypted edit in parts", sent: ours, got: other + "-2", encrypted: true},
+		{name: "an edit in other parts", sent: ours + "-3", got: other + "-5"},
+	} {
+		there := copied{size: 7, etag: c.got, header: http.Header{}, mark: describe(b, &ais.Object{Name: "key", Size: 7}).mark}
+		there.mark.ETag = c.sent
+		if c.encrypted {
+			there.header.Set(encryptionHeader, "AES256")
+		}
+		if own := there.isOf(b, "key"); own != c.own {
+			t.Errorf("%s: taken for the bucket's own copy: %t, want %t", c.name, own, c.own)
+		}
+	}
+}
+
 func TestAFirstCopyYieldsToASimultaneousWrite(t *testing.T) {
 	s := newSite(t)
 	s.object = version("copied", 20)

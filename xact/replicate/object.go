@@ -2,8 +2,6 @@ package replicate
 
 import (
 	"cmp"
-	"crypto/md5"
-	"encoding/hex"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -136,14 +134,21 @@ func (c *copied) isOf(b *ais.Bucket, name string) bool {
 		return false
 	}
 	resized := c.mark.Size >= 0 && c.mark.Size != c.size
-	rewritten := !c.encrypted() && isMD5(c.etag) && isMD5(c.mark.ETag) && c.etag != c.mark.ETag
-	return !resized && !rewritten
+	return !resized && !c.rewritten()
 }
 
-// isMD5 reports whether an ETag is that of an object without parts. Stores differ in those of the others.
-func isMD5(etag string) bool {
-	sum, err := hex.DecodeString(etag)
-	return err == nil && len(sum) == md5.Size
+// rewritten reports whether the ETag shows another upload than that of the mark. Stores differ in the digest of an
+// encrypted or multipart object, and some give any upload the suffix -1 or none, but none invents further parts.
+func (c *copied) rewritten() bool {
+	got, known := ais.ParseETag(c.etag)
+	sent, marked := ais.ParseETag(c.mark.ETag)
+	switch {
+	case !known || !marked:
+		return false
+	case got.Parts > 1:
+		return got.Parts != sent.Parts
+	}
+	return !c.encrypted() && got.Parts == 0 && sent.Parts == 0 && got.Sum != sent.Sum
 }
 
 // encrypted reports whether the store has encrypted the copy, whose ETag then need not be an MD5.
