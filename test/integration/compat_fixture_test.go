@@ -29,7 +29,7 @@ func unpackFixture(t *testing.T, commit, name string) string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := compat.Unpack(fixturePath(t, commit, name), dir); err != nil {
-		t.Fatalf("%v; docs/compatibility.md says how to write a fixture", err)
+		t.Fatalf("%v; docs/internals/testing.md says how to write a fixture", err)
 	}
 	return dir
 }
