@@ -95,6 +95,18 @@ func (d Doubts) Under(slot ais.Slot, bucket ais.BucketID, prefix string) bool {
 // Key reports whether any record of a key may be lost.
 func (d Doubts) Key(bucket ais.BucketID, name string) bool { return d.lastOf(bucket, name) != 0 }
 
+// Names returns the keys of a bucket that the heads of damaged records name. Other damage leaves no names.
+func (d Doubts) Names(bucket ais.BucketID) (names []string) {
+	for i := range d.all {
+		for _, k := range d.all[i].Keys {
+			if k.Bucket == bucket {
+				names = append(names, string(k.Name))
+			}
+		}
+	}
+	return names
+}
+
 // SparesVersion reports whether the index has a record of a version that no lost one can have replaced. For nil, the
 // current version, that may be the tombstone of an unversioned object.
 func (d Doubts) SparesVersion(bucket ais.BucketID, name string, v *ais.VersionID) (_ Item, spared bool, err error) {

@@ -60,6 +60,7 @@ func (x *extraction) eachKey(ctx context.Context, b bucket, visit func([]Object)
 	for _, d := range x.sources.Disks {
 		cursors = append(cursors, &cursor{disk: d, request: volume.RawListRequest{Bucket: b.id, Prefix: x.Prefix, Versions: true, Limit: pageKeys}})
 	}
+	lost := x.lostKeys(ctx, b)
 	var rows []row
 	for ctx.Err() == nil {
 		for _, c := range cursors {
@@ -75,11 +76,18 @@ func (x *extraction) eachKey(ctx context.Context, b bucket, visit func([]Object)
 				rows = append(rows, row{&c.page[0], c.disk})
 			}
 		}
-		if objects := merge(b.name, rows, x.Versions); len(objects) > 0 {
+		objects := merge(b.name, rows, x.Versions)
+		if lost.settle(key, rows) {
+			objects = asOldVersions(objects, x.Versions)
+		}
+		if len(objects) > 0 {
 			if err := visit(objects); err != nil {
 				return err
 			}
 		}
+	}
+	if ctx.Err() == nil {
+		x.reportLost(b, lost)
 	}
 	return ctx.Err()
 }
