@@ -36,6 +36,7 @@ func plainOptions() *Options {
 		SetFreed:         func(context.Context, ais.SetID) bool { return false },
 		Hot:              func(ais.BucketID, ais.SetID) bool { return false },
 		Coded:            func(ais.BucketID) bool { return true },
+		Compressed:       func(ais.BucketID) bool { return false },
 		Coding:           func(ais.BucketID, int64) *volume.Coding { return nil },
 		Receives:         func(string, string, int64) bool { return false },
 		AwaitRoom:        func(context.Context, *ais.Bucket, int64) error { return nil },

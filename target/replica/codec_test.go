@@ -267,8 +267,10 @@ func TestSamplesAreFull(t *testing.T) {
 	set["Extent.Given"] = true
 	set["Extent.PlainFrom"] = true
 	set["Extent.PlainTo"] = true
-	// A target takes the snapshots of a bucket from its own control state.
-	for _, field := range []string{"Snapshots", "Cut", "Freeze", "Unsnapshotted", "At"} {
+	// Only the target that lists an entry adds up what it saves.
+	set["ListEntry.Saved"] = true
+	// A target takes the snapshots of a bucket, and how to write to it, from its own control state.
+	for _, field := range []string{"Snapshots", "Cut", "Freeze", "Unsnapshotted", "At", "Compression", "ExpectWriteSeconds", "WrittenUnix"} {
 		set["Bucket."+field] = true
 	}
 	for _, c := range codecs() {
