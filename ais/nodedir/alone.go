@@ -82,8 +82,11 @@ func (d *Dir) recoverAlone(ctx context.Context, damage error) error {
 	if justReset || newest == logged && d.Origin() == Original {
 		return nil
 	}
-	d.Log.Warn("this node was copied or restored, or its control log is damaged: starting from the newest intact control state",
-		"from", newest.source, "index", newest.view.Index(), "err", damage)
+	log := d.Log.With("from", newest.source, "index", newest.view.Index())
+	if damage != nil {
+		log = log.With("err", damage)
+	}
+	log.Warn("this node was copied or restored, or its control log is damaged: starting from the newest intact control state")
 	if newest.file != nil {
 		d.Log.Error("the control state on a mountpath may lack the changes of its last seconds: check that no revoked key is back, with 'ais key ls'")
 	}

@@ -38,7 +38,7 @@ func CheckSpared(v *View, id ais.NodeID, loads []Load) error {
 		case at >= 0:
 			used = loads[at].Used
 		case other.State == cmap.Alive:
-			return ais.Errorf(ais.Precondition, "node %s has not reported its usage, so it is unknown whether its data fits on the other targets", id)
+			return ais.Errorf(ais.Precondition, "node %s has not reported its usage, so it is unknown whether its data fits on the other targets: if it has just failed, try again once it is down", id)
 		}
 	}
 	for _, b := range v.byName {
@@ -48,7 +48,7 @@ func CheckSpared(v *View, id ais.NodeID, loads []Load) error {
 			needed = max(2, b.WriteMinimum(CopiesDefault))
 		}
 		if needed > left {
-			return ais.Errorf(ais.Precondition, "removing node %s would leave %d targets alive, but bucket %q requires %d copies", id, left, b.Name, copies)
+			return ais.Errorf(ais.Precondition, "removing node %s would leave %d targets alive, but bucket %q requires %d copies: change its policy first, or use --force", id, left, b.Name, copies)
 		}
 	}
 	if used > room {

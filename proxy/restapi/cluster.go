@@ -273,7 +273,7 @@ func (s *survey) notes(view *control.View) []string {
 		note("the nodes run %d different versions of ais: new features stay off until all are upgraded", len(programs))
 	}
 	if m.Settled() == 0 {
-		note("no map has settled yet in generation %d, which was started by force-new", m.Generation())
+		note("no map has settled yet in generation %d, which began with a restore or force-new", m.Generation())
 	}
 	return append(notes, slices.Concat(s.settling(view), s.copies(view), s.poolNotes(), s.misfitNotes(view), s.shortfallNotes(view), s.soleVoter(m))...)
 }

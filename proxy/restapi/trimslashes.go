@@ -28,7 +28,7 @@ func checkTrimSlashes(caller *gate.Caller, old, b *ais.Bucket) error {
 	case !gate.TrimsSlashes(b):
 		return nil
 	case b.Cached():
-		return ais.Errorf(ais.Invalid, "bucket %q cannot have both a backend and trim_slashes", b.Name)
+		return ais.Errorf(ais.Invalid, "bucket %q cannot have both a backend and trim_slashes: also set trim_slashes=false", b.Name)
 	case gate.TrimsSlashes(old):
 		return nil
 	}

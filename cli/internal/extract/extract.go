@@ -50,7 +50,7 @@ func (s *Summary) Err() error {
 	case s.Failed > 0:
 		return ais.Errorf(ais.Unavailable, "not all objects were written: %d failed", s.Failed)
 	case s.Incomplete:
-		return ais.Errorf(ais.Unavailable, "objects may be missing, because too many disks are absent or damaged")
+		return ais.Errorf(ais.Unavailable, "objects may be missing, because too many disks are absent, damaged or in use")
 	}
 	return nil
 }
