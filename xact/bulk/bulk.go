@@ -3,6 +3,7 @@ package bulk
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -72,7 +73,12 @@ func (s *step) run(ctx context.Context, entries []ais.ListEntry) []error {
 	if ctx.Err() != nil {
 		return []error{ais.Errorf(ais.Canceled, "%w", context.Cause(ctx))}
 	}
+	// Retries at a quota would hold up the delete job that makes room. Only a rename that advances may make room itself.
+	givesUp := slices.ContainsFunc(results, isOverQuota) && (s.parameters[parameterAction] != Rename || !slices.Contains(results, nil))
 	for i, err := range results {
+		if givesUp && isOverQuota(err) {
+			results[i] = job.Refuse(ais.Precondition, "%v", err)
+		}
 		if isMissing(err) {
 			results[i] = nil // deleted since it was listed
 			continue
@@ -80,7 +86,7 @@ func (s *step) run(ctx context.Context, entries []ais.ListEntry) []error {
 		if err == nil {
 			s.task.Done(1, entries[i].Size)
 		}
-		if job.General(err) && s.parameters[parameterAction] == Copy {
+		if job.General(err) && s.parameters[parameterAction] == Copy && !givesUp {
 			break // the rest is listed again, and counted then
 		}
 	}
@@ -124,5 +130,7 @@ func (s *step) deleteAll(ctx context.Context, entries []ais.ListEntry) []error {
 	}
 	return results
 }
+
+func isOverQuota(err error) bool { return ais.NounOf(err) == ais.NounQuota }
 
 func isMissing(err error) bool { return ais.IsKind(err, ais.NotFound) && !job.General(err) }

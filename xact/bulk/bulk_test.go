@@ -16,8 +16,8 @@ import (
 
 const started = 5000 // Unix milliseconds
 
-// store is one bucket and its gate. A key with "secret" may not be read, one with "kept" not deleted, and one with
-// "busy" is written while it is copied.
+// store is one bucket and its gate. A key with "secret" may not be read, one with "kept" not deleted, one with
+// "busy" is written while it is copied, and a copy of one with "large" exceeds the quota.
 type store struct {
 	job.Objects
 	mu      sync.Mutex
@@ -59,6 +59,9 @@ func (s *store) CopyFor(_ context.Context, _ job.Pass, c *ais.CopyRequest, _ fun
 	defer s.mu.Unlock()
 	if old, ok := s.objects[c.As[0]]; ok && old.ModifiedUnix/1000 > c.Before {
 		return []ais.CopyOutcome{{}}
+	}
+	if strings.Contains(c.Names[0], "large") {
+		return []ais.CopyOutcome{{Err: ais.NounErrorf(ais.Exhausted, ais.NounQuota, "over quota")}}
 	}
 	source := s.objects[c.Names[0]]
 	s.objects[c.As[0]] = source
@@ -144,6 +147,31 @@ func TestWork(t *testing.T) {
 		completes := c.left == 0 && !c.revoked
 		if got != c.want || report.Progress.Objects != c.done || report.Left != c.left || (report.Stage == job.Done) != completes {
 			t.Errorf("%s: got %q and %+v, want %q with %d done and %d left", c.name, got, report, c.want, c.done, c.left)
+		}
+	}
+}
+
+func TestQuotaEndsTheJobUnlessARenameAdvances(t *testing.T) {
+	r := jobtest.New(t, 1)
+	b := r.CreateBucket("data", nil)
+	for _, c := range []struct {
+		action, keys string
+		hopeless     bool
+		done         int64
+	}{
+		{Copy, "a/1 a/large a/z", true, 2},
+		{Rename, "a/large", true, 0},
+		{Rename, "a/large a/z", false, 1},
+	} {
+		s := &store{objects: map[string]ais.Object{}}
+		for key := range strings.FieldsSeq(c.keys) {
+			s.objects[key] = ais.Object{}
+		}
+		r.Env.Objects = s
+		x := jobtest.On(b.ID, parameterAction, c.action, job.ParameterPrefix, "a/", parameterToPrefix, "n/")
+		report := r.Run(New(starter{store: s}), x, "")
+		if report.Stage == job.Done || (report.Stage == job.Hopeless) != c.hopeless || report.Progress.Objects != c.done {
+			t.Errorf("%s of %s: got %+v, want hopeless=%t with %d done", c.action, c.keys, report, c.hopeless, c.done)
 		}
 	}
 }
