@@ -221,7 +221,7 @@ paths:
       tags: [buckets]
       operationId: changePublicAccess
       summary: Make a prefix public or private
-      description: Requires `s3:GetBucketPolicy` and `s3:PutBucketPolicy`. The rest of the policy stays.
+      description: Requires `s3:GetBucketPolicy` and `s3:PutBucketPolicy`. The rest of the policy stays. A prefix is not made public under a public access block, or if a Deny covers all of it.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/PublicChange"}}}

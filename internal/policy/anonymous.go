@@ -43,6 +43,32 @@ func (p *Policy) Openings(bucket, prefix string) (all []Opening) {
 	return all
 }
 
+// Obstacle is a Deny that can refuse anonymous downloads below a prefix.
+type Obstacle struct {
+	Statement Statement
+	// Total is set if it refuses all of them, without any condition.
+	Total bool
+}
+
+// Obstacles returns the statements that can deny anonymous callers the download of keys that begin with a prefix.
+func (p *Policy) Obstacles(bucket, prefix string) (all []Obstacle) {
+	for i := range p.statements {
+		s := &p.statements[i]
+		if !s.deny || !s.principals.match(anonymous()) || !s.allows("getobject") || s.needsUser() {
+			continue
+		}
+		overlaps := func(g glob) bool { return g.overlaps(objectsOf(bucket) + prefix) }
+		covers := func(g glob) bool {
+			folder, ok := s.downloads(g, bucket)
+			return ok && strings.HasPrefix(prefix, folder)
+		}
+		if globs := s.objectPatterns(); s.resources.not || slices.ContainsFunc(globs, overlaps) {
+			all = append(all, Obstacle{Statement: s.origin, Total: slices.ContainsFunc(globs, covers)})
+		}
+	}
+	return all
+}
+
 // ListsAnonymously reports whether a caller without a key may list the keys that begin with a prefix.
 func (p *Policy) ListsAnonymously(bucket, prefix string) bool {
 	value := func(key string) []string {
@@ -136,11 +162,15 @@ var userKeys = []string{"aws:username", "aws:userid", "aws:principalarn", "aws:p
 
 // admitsAnonymous is false for a Deny, and for an Allow whose principal or conditions require a user.
 func (s *statement) admitsAnonymous() bool {
-	needsUser := func(c condition) bool {
+	return !s.deny && s.principals.all && !s.needsUser()
+}
+
+// needsUser reports whether the statement has a condition that no anonymous caller meets.
+func (s *statement) needsUser() bool {
+	return slices.ContainsFunc(s.conditions, func(c condition) bool {
 		aboutUser := slices.Contains(userKeys, c.key) || strings.HasPrefix(c.key, "aws:principaltag/")
 		return aboutUser && !c.holds(anonymous())
-	}
-	return !s.deny && s.principals.all && !slices.ContainsFunc(s.conditions, needsUser)
+	})
 }
 
 func anonymous() *Request {

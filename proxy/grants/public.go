@@ -40,6 +40,25 @@ func MakePublic(b *ais.Bucket, p PublicPrefix) (ais.Bucket, error) {
 	return withStatements(b, list)
 }
 
+// CheckPublic fails if the bucket's rules would keep all objects below a public prefix from anonymous callers. It warns
+// of each Deny that can keep some.
+func CheckPublic(rules *access.Rules, bucket, prefix string) (warnings []string, _ error) {
+	if rules.Block.BlockPublicPolicy || rules.Block.RestrictPublicBuckets {
+		return nil, ais.Errorf(ais.Denied, "the public access block of bucket %q forbids a public policy", bucket)
+	}
+	if rules.Policy == nil {
+		return nil, nil
+	}
+	for _, o := range rules.Policy.Obstacles(bucket, prefix) {
+		if o.Total {
+			return nil, ais.Errorf(ais.Precondition, "statement %d of the bucket policy denies all downloads below %s/%s: change it first",
+				o.Statement.Number, bucket, prefix)
+		}
+		warnings = append(warnings, fmt.Sprintf("a Deny in the bucket policy can still refuse downloads: %.300s", compact(o.Statement)))
+	}
+	return warnings, nil
+}
+
 // MakePrivate returns the bucket without what its policy allows to everybody at and below a prefix; see policy.Policy.Closed.
 func MakePrivate(b *ais.Bucket, prefix string) (ais.Bucket, error) {
 	p, err := editablePolicy(b)
@@ -99,9 +118,13 @@ func openings(p *policy.Policy, bucket, prefix string) []policy.Opening {
 }
 
 func describe(o policy.Opening) string {
+	return fmt.Sprintf("statement %d of the bucket policy allows anonymous access: %.300s", o.Statement.Number, compact(o.Statement))
+}
+
+func compact(s policy.Statement) string {
 	var text bytes.Buffer
-	_ = json.Compact(&text, o.Statement.Text) // it was parsed
-	return fmt.Sprintf("statement %d of the bucket policy allows anonymous access: %.300s", o.Statement.Number, &text)
+	_ = json.Compact(&text, s.Text) // it was parsed
+	return text.String()
 }
 
 func aclOpening(rules *access.Rules) []string {

@@ -59,6 +59,37 @@ func TestPrivateClosesOrNamesWhatIsOpen(t *testing.T) {
 	}
 }
 
+func TestPublicNamesWhatStillRefusesDownloads(t *testing.T) {
+	const all, get = `"*"`, `"s3:GetObject"`
+	for _, c := range []struct{ name, principal, actions, resources, condition, want string }{
+		{"the same prefix", all, get, `"@/site/*"`, "", "refused"},
+		{"a wider prefix", all, `"s3:*"`, `["@","@/*"]`, "", "refused"},
+		{"a narrower prefix", all, get, `"@/site/a/*"`, "", "warned"},
+		{"a pattern", all, get, `"@/*.key"`, "", "warned"},
+		{"a condition", all, get, `"@/*"`, `{"NotIpAddress":{"aws:SourceIp":"10.0.0.0/8"}}`, "warned"},
+		{"a condition on the user", all, get, `"@/*"`, `{"StringEquals":{"aws:username":"ann"}}`, ""},
+		{"another prefix", all, get, `"@/docs/*"`, "", ""},
+		{"another action", all, `"s3:PutObject"`, `"@/*"`, "", ""},
+		{"a user", `"ann"`, get, `"@/*"`, "", ""},
+	} {
+		deny := strings.Replace(statementFor(c.principal, c.actions, c.resources, c.condition), "Allow", "Deny", 1)
+		b := &ais.Bucket{ID: 1, Name: "box", Properties: map[string]string{access.PolicyProperty: `{"Statement":[` + deny + `]}`}}
+		rules, err := access.NewJudge(access.BucketOwnerEnforced).Rules(b)
+		if err != nil {
+			t.Fatalf("%s: %v", c.name, err)
+		}
+		warnings, err := CheckPublic(rules, "box", "site/")
+		if (err != nil) != (c.want == "refused") || (len(warnings) > 0) != (c.want == "warned") {
+			t.Errorf("%s: got %q, %v, want %q", c.name, warnings, err, c.want)
+		}
+	}
+	var restricted access.Rules
+	restricted.Block.RestrictPublicBuckets = true
+	if _, err := CheckPublic(&restricted, "box", ""); !ais.IsKind(err, ais.Denied) {
+		t.Errorf("with RestrictPublicBuckets: got %v, want a refusal", err)
+	}
+}
+
 func TestPublicPrefixesAreReadBack(t *testing.T) {
 	b := ais.Bucket{ID: 1, Name: "box"}
 	want := []PublicPrefix{{Prefix: "a?/", List: true}, {Prefix: "b/"}}

@@ -33,6 +33,7 @@ func (h *Handler) changePublicAccess(w http.ResponseWriter, r *http.Request) err
 	if _, err := h.allowedBucket(r, "s3:GetBucketPolicy"); err != nil { // the reply quotes the policy
 		return err
 	}
+	var warnings []string
 	b, err := h.editBucketPolicy(r, func(old *ais.Bucket) (ais.Bucket, error) {
 		if !*in.Public {
 			return grants.MakePrivate(old, in.Prefix)
@@ -41,8 +42,8 @@ func (h *Handler) changePublicAccess(w http.ResponseWriter, r *http.Request) err
 		if err != nil {
 			return *old, err
 		}
-		if rules.Block.BlockPublicPolicy {
-			return *old, ais.Errorf(ais.Denied, "the public access block of bucket %q forbids a public policy", old.Name)
+		if warnings, err = grants.CheckPublic(rules, old.Name, in.Prefix); err != nil {
+			return *old, err
 		}
 		return grants.MakePublic(old, grants.PublicPrefix{Prefix: in.Prefix, List: in.List})
 	})
@@ -57,6 +58,7 @@ func (h *Handler) changePublicAccess(w http.ResponseWriter, r *http.Request) err
 	if !*in.Public {
 		remaining = grants.StillOpen(rules, b.Name, in.Prefix)
 	}
+	warn(w, warnings...)
 	return answer(w, http.StatusOK, showPublicAccess(rules, b.Name, remaining))
 }
 

@@ -68,9 +68,19 @@ atBothWidths("a folder is made public and private, and other statements stay", a
   await ais(["bucket", "allow", `${name}/site/`, "--user", name, "--read"]);
   const status = async () => (await fetch(`${endpoint}/${name}/site/a.txt`)).status;
   const page = await open(t, `objects/${name}?prefix=site/`, options);
+  const granted = JSON.parse(await s3("GET", `/${name}?policy=`));
+  const deny = (keys) => {
+    const statement = { Effect: "Deny", Principal: "*", Action: "s3:GetObject", Resource: `arn:aws:s3:::${name}/${keys}` };
+    return s3("PUT", `/${name}?policy=`, JSON.stringify({ ...granted, Statement: [statement, ...granted.Statement] }));
+  };
+  await deny("*");
   await button(page, "Make public").click();
+  await refused(page, {}, "Statement 1 of the bucket policy denies all downloads");
+  await assert.rejects(ais(["bucket", "public", `${name}/site/`]), /denies all downloads/);
   await fits(page, "public");
+  await deny("site/*.key");
   await submit(page);
+  await see(page.locator(".toasts"), "can still refuse downloads");
   assert.equal(await status(), 200);
   await ais(["bucket", "private", `${name}/site/`]);
   assert.equal(await status(), 403);
