@@ -151,6 +151,30 @@ atBothWidths("large selections are jobs with the user's permissions", async (t, 
   await see(page, "No upload is open.");
 });
 
+test("a refused object or folder does not keep the rest of a selection from being deleted", async (t) => {
+  await createBucket("mixed", { versioning: "enabled" });
+  for (const key of ["a-kept", "b-kept", "loose", "one/1", "two/1", "unlisted/1", "zero/1"]) await put("mixed", key, "x");
+  const bucket = "arn:aws:s3:::mixed";
+  const Statement = [
+    { Effect: "Allow", Action: ["s3:ListBucket", "s3:DeleteObject"], Resource: [bucket, `${bucket}/*`] },
+    { Effect: "Deny", Action: "s3:DeleteObject", Resource: `${bucket}/*kept` },
+    { Effect: "Deny", Action: "s3:ListBucket", Resource: bucket, Condition: { StringLike: { "s3:prefix": "unlisted/*" } } },
+  ];
+  await rest("PUT", "/policies/mixed", { Version: "2012-10-17", Statement });
+  const user = await rest("POST", "/users", { name: "mixed", policies: ["mixed"] });
+  const page = await open(t, "objects/mixed", { key: { access: user.access_key, secret: user.secret_key } });
+  const confirmed = { "Type “mixed” to confirm": "mixed" };
+  for (const name of ["a-kept", "b-kept", "loose", "one/"]) await page.getByLabel(`Select ${name}`).check();
+  await button(page, "Delete 4 selected").click();
+  await refused(page, confirmed, /Deleted 2 objects\. 2 selected objects remain\. “a-kept” was not deleted/);
+  await button(page, "Cancel").click();
+  await page.getByLabel("Select one/").waitFor({ state: "detached" });
+  await page.getByLabel("Select all on this page").check();
+  await button(page, "Delete 5 selected").click();
+  await refused(page, confirmed, /The job deleted 2 objects, but not all\. “unlisted\/”: .*2 selected objects remain/);
+  assert.deepEqual(await keysOf("mixed"), ["a-kept", "b-kept", "unlisted/1"]);
+});
+
 atBothWidths("a deleted folder is marked, shows its files, and is restored as a whole", async (t, options, width) => {
   const name = `restored-${width}`;
   await createBucket(name, { undo: "7d" });

@@ -1,5 +1,5 @@
 // Reading, tagging and deleting objects.
-import type { Size } from "../lib/format";
+import { sentence, type Size } from "../lib/format";
 import { inParallel } from "../lib/pool";
 import { ApiError, hasStatus, isTemporary } from "./errors";
 import { get, v1 } from "./rest";
@@ -113,14 +113,17 @@ export async function hasGrants(ref: ObjectRef, signal: AbortSignal): Promise<bo
 
 export const deleteObject = (ref: ObjectRef) => call({ method: "DELETE", path: pathOf(ref), query: { versionId: ref.version } });
 
-/** Deletes up to 1,000 keys. */
-export async function deleteKeys(bucket: string, keys: string[]) {
+/** Deletes up to 1,000 keys, and returns a sentence for each one that it could not delete. */
+export async function deleteKeys(bucket: string, keys: string[]): Promise<string[]> {
+  const failures: string[] = [];
+  const fail = (key: string, reason: string) => failures.push(sentence(`“${key}” was not deleted: ${reason}`));
   const fitsXML = (key: string) => !/[\p{Cc}\ufffe\uffff]/u.test(key);
   const others = keys.filter((key) => !fitsXML(key));
-  await inParallel(others, 4, (key) => deleteObject({ bucket, key }));
+  await inParallel(others, 4, (key) => deleteObject({ bucket, key }).catch((error) => fail(key, error.message)));
   const batch = keys.filter(fitsXML).map((key) => element("Object", leaf("Key", key)));
-  if (batch.length === 0) return;
+  if (batch.length === 0) return failures;
   const body = element("Delete", leaf("Quiet", true), ...batch);
-  const failure = resultOf(await sendDocument("POST", bucketPath(bucket), { delete: "" }, body)).querySelector("Error");
-  if (failure) throw new Error(`“${textOf(failure, "Key")}” was not deleted: ${textOf(failure, "Message")}`);
+  const result = resultOf(await sendDocument("POST", bucketPath(bucket), { delete: "" }, body));
+  for (const failure of result.querySelectorAll("Error")) fail(textOf(failure, "Key"), textOf(failure, "Message"));
+  return failures;
 }

@@ -29,28 +29,33 @@ export function useJobs() {
   }
 
   /** Starts a job for each body, and returns the number of objects that they did. past names the work, as in "deleted". */
-  async function run(path: string, bodies: object[], past: string, closed: AbortSignal) {
+  async function run<Body extends { prefix: string }>(path: string, bodies: Body[], past: string, closed: AbortSignal) {
     const jobs: Job[] = [];
     const warnings: string[] = [];
+    let failure: string | undefined;
     for (const body of bodies) {
-      const reply = await change<Job>("POST", path, body);
-      jobs.push(reply.data);
-      warnings.push(...reply.warnings);
+      try {
+        const reply = await change<Job>("POST", path, body);
+        jobs.push(reply.data);
+        warnings.push(...reply.warnings);
+      } catch (error) {
+        failure ??= `“${body.prefix}”: ${(error as Error).message}`;
+      }
     }
+    if (failure && jobs.length === 0) throw new Error(failure);
     const continues = () => toast("The job continues. You can follow or stop it under Jobs.");
     closed.addEventListener("abort", continues);
     let objects = 0;
-    let failed: Job | undefined;
     try {
       for (const job of jobs) {
         const ended = await follow(job);
         objects += ended.objects;
-        if (ended.state !== "completed") failed ??= ended;
+        if (ended.state !== "completed") failure ??= reasonOf(ended) ?? "";
       }
     } finally {
       closed.removeEventListener("abort", continues);
     }
-    if (failed) throw new Error(`The job ${past} ${plural(objects, "object")}, but not all. ${reasonOf(failed) ?? ""}`.trim());
+    if (failure !== undefined) throw new Error(`The job ${past} ${plural(objects, "object")}, but not all. ${failure}`.trim());
     return { objects, warnings };
   }
 

@@ -1,7 +1,7 @@
 import { deleteKeys } from "../../api/objects";
 import { get, v1 } from "../../api/rest";
 import type { Bucket } from "../../api/types";
-import { plural } from "../../lib/format";
+import { count, plural, sentence } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { FormDialog } from "../../ui/FormDialog";
 import { DeletesInBackend } from "../buckets/Backend";
@@ -25,11 +25,16 @@ export function DeleteEntries({ bucket, prefix, keys = [], search, onDone }: Pro
   const name = keys.length === 1 ? keys[0]!.slice(prefix.length).replace(/\/$/, "").trim() : "";
 
   async function run(closed: AbortSignal) {
-    await deleteKeys(bucket, objects);
+    const failures = await deleteKeys(bucket, objects);
+    const left = failures.length > 1 ? `${count(failures.length)} selected objects remain. ${failures[0]}` : (failures[0] ?? "");
     const bodies = (search ? [prefix + search] : folders).map((prefix) => ({ action: "delete", prefix }));
-    const result = await jobs.run(v1`/buckets/${bucket}/bulk`, bodies, "deleted", closed);
+    const result = await jobs
+      .run(v1`/buckets/${bucket}/bulk`, bodies, "deleted", closed)
+      .catch((error) => Promise.reject(left ? new Error(`${sentence(error.message)} ${left}`) : error));
+    const done = `Deleted ${plural(objects.length - failures.length + result.objects, "object")}.`;
+    if (left) throw new Error(`${done} ${left}`);
     if (!closed.aborted) onDone?.();
-    return { ...result, done: `Deleted ${plural(objects.length + result.objects, "object")}.` };
+    return { ...result, done };
   }
 
   const parts = [
