@@ -175,6 +175,17 @@ test("a refused object or folder does not keep the rest of a selection from bein
   assert.deepEqual(await keysOf("mixed"), ["a-kept", "b-kept", "unlisted/1"]);
 });
 
+test("a user who may not read the bucket's properties is not told that a delete is final", async (t) => {
+  await createBucket("homes", { versioning: "enabled" });
+  await put("homes", "ida/old/1", "x");
+  const user = await rest("POST", "/users", { name: "ida" });
+  await ais(["bucket", "allow", "homes/ida/", "--user", "ida", "--read", "--write"]);
+  const page = await open(t, "objects/homes?prefix=ida/", { key: { access: user.access_key, secret: user.secret_key } });
+  await page.getByLabel("Select old/").check();
+  await button(page, "Delete 1 selected").click();
+  await see(topDialog(page), "unless the bucket has versioning");
+});
+
 atBothWidths("a deleted folder is marked, shows its files, and is restored as a whole", async (t, options, width) => {
   const name = `restored-${width}`;
   await createBucket(name, { undo: "7d" });

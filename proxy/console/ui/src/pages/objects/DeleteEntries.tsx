@@ -53,7 +53,7 @@ export function DeleteEntries({ bucket, prefix, keys = [], search, onDone }: Pro
         This deletes {parts.filter(Boolean).join(" and ")}.{" "}
         {details.data?.versioning === "enabled"
           ? "The versions are kept, and can be restored under “Show deleted”."
-          : "It cannot be undone."}
+          : `It cannot be undone${details.data ? "" : ", unless the bucket has versioning"}.`}
       </p>
       <DeletesInBackend bucket={details.data} />
       {jobs.progress}
