@@ -61,7 +61,7 @@ test("maintenance and decommission show their consequences first, and can be tak
   await visit(local, "nodes");
   await button(cardOf(local, nodes[2]), "End maintenance").click();
   await submit(local);
-  await see(card, "Serving");
+  await see(card, "Alive");
   await eventually(async () => {
     const { state, map } = await rest("GET", "/cluster");
     assert.deepEqual([state, map.settled], ["ok", map.version]);

@@ -2,7 +2,7 @@ import type { ClusterNode } from "../../api/types";
 import { Badge, type Tone } from "../../ui/Status";
 
 const states: Record<ClusterNode["state"], [Tone, string]> = {
-  alive: ["good", "Serving"],
+  alive: ["good", "Alive"],
   down: ["bad", "Down"],
   out: ["bad", "Out"],
   maintenance: ["warn", "In maintenance"],
@@ -10,10 +10,10 @@ const states: Record<ClusterNode["state"], [Tone, string]> = {
 };
 
 /** A failed node stays alive in the map until its lease expires. Only one that has answered has a start time. */
-export const isServing = (node: ClusterNode) => node.state === "alive" && !!node.started;
+export const isAlive = (node: ClusterNode) => node.state === "alive" && !!node.started;
 
 export function NodeState({ node }: { node: ClusterNode }) {
-  if (node.state === "alive" && !isServing(node)) return <Badge tone="warn">Not answering</Badge>;
+  if (node.state === "alive" && !isAlive(node)) return <Badge tone="warn">Not answering</Badge>;
   const [tone, label] = states[node.state];
   return <Badge tone={tone}>{label}</Badge>;
 }

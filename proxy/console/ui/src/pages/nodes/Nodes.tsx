@@ -14,7 +14,7 @@ import { AttachDisk } from "./DiskActions";
 import { DiskRow } from "./DiskRow";
 import { Movement } from "./Movement";
 import { Activate, Decommission, Maintenance } from "./NodeActions";
-import { isServing, NodeState } from "./NodeState";
+import { isAlive, NodeState } from "./NodeState";
 
 export function Nodes() {
   const query = useQuery("cluster", (signal) => get<Cluster>(v1`/cluster`, signal), 2000);
@@ -50,7 +50,7 @@ function Zone({ zone, cluster }: { zone: string; cluster: Cluster }) {
       <h2 class="row">
         <MapPin size={16} class="muted" /> {zone ? `Zone ${zone}` : "No zone"}
         <span class="muted small">
-          {nodes.filter(isServing).length} of {plural(nodes.length, "node")} serving
+          {nodes.filter(isAlive).length} of {plural(nodes.length, "node")} alive
         </span>
       </h2>
       <div class="tiles">

@@ -11,7 +11,7 @@ import { fullness, Meter } from "../../ui/Status";
 import { Table } from "../../ui/Table";
 import { Tolerance } from "../buckets/Tolerance";
 import { capacityOf } from "../nodes/capacity";
-import { isServing, NodeState } from "../nodes/NodeState";
+import { isAlive, NodeState } from "../nodes/NodeState";
 import { Pools } from "./Pools";
 import { Safety } from "./Safety";
 import { Traffic } from "./Traffic";
@@ -68,7 +68,7 @@ function Totals({ cluster: { nodes }, buckets, devices }: { cluster: Cluster; bu
       <Stat label="Objects" value={buckets ? count(sum(buckets, (b) => b.usage?.objects ?? 0)) : "–"}>
         {buckets && `in ${plural(buckets.length, "bucket")}`}
       </Stat>
-      <Stat label="Nodes serving" value={`${nodes.filter(isServing).length} of ${nodes.length}`}>
+      <Stat label="Nodes alive" value={`${nodes.filter(isAlive).length} of ${nodes.length}`}>
         {plural(disks.filter((disk) => disk.state === "enabled").length, "disk")} in service
       </Stat>
     </div>
@@ -81,7 +81,7 @@ const NodeList = ({ cluster }: { cluster: Cluster }) => (
   <Card title="Nodes" actions={<a href={href("nodes")}>All nodes</a>}>
     <Table
       label="Nodes"
-      rows={cluster.nodes.toSorted((a, b) => Number(isServing(a)) - Number(isServing(b))).slice(0, rowsMax)}
+      rows={cluster.nodes.toSorted((a, b) => Number(isAlive(a)) - Number(isAlive(b))).slice(0, rowsMax)}
       id={(node) => node.id}
       columns={[
         { title: "Address", kind: "main", cell: (node) => <span class="strong">{node.addresses.public}</span> },

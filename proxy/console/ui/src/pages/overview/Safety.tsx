@@ -5,7 +5,7 @@ import { plural, sentence } from "../../lib/format";
 import type { Tone } from "../../ui/Status";
 import { isDegraded, isUnreadable } from "../buckets/Tolerance";
 import { withAddresses } from "../nodes/names";
-import { isServing } from "../nodes/NodeState";
+import { isAlive } from "../nodes/NodeState";
 import { isOneDiskNote } from "./advice";
 
 const icons = { good: ShieldCheck, info: ShieldCheck, plain: ShieldQuestionMark, warn: ShieldAlert, bad: ShieldX };
@@ -74,7 +74,7 @@ export function named(rows: { bucket: string }[]): string {
 
 /** Explains a degraded state that no bucket's figures account for. An ordinary user does not get those figures. */
 function causeOf({ nodes, buckets }: Cluster): string {
-  if (!nodes.every(isServing)) return "A node is out of service.";
+  if (!nodes.every(isAlive)) return "A node is out of service.";
   if (nodes.some((node) => node.mountpaths.some((disk) => disk.state !== "enabled"))) return "A disk is out of service.";
   if (buckets?.length) return "All nodes are serving. The warnings below give the cause.";
   return "All nodes are serving, but a bucket or device has less redundancy than its policy promises, or a disk is full. An administrator can see which.";

@@ -2,7 +2,7 @@
 import type { Cluster, ClusterNode, Device } from "../../api/types";
 import { clock, plural } from "../../lib/format";
 import { isDegraded, isUnreadable } from "../buckets/Tolerance";
-import { isServing } from "../nodes/NodeState";
+import { isAlive } from "../nodes/NodeState";
 import { adviceFor, isOneDiskNote, type Advice } from "./advice";
 import { named } from "./Safety";
 
@@ -53,7 +53,7 @@ function absence(node: ClusterNode): string {
 
 /** One warning for all absent nodes and failed disks, and for what follows from them. */
 function outageOf(cluster: Cluster, outAfterMs?: number): (Warning & { explains: (note: string) => boolean }) | undefined {
-  const absent = cluster.nodes.filter((node) => !isServing(node) && !(node.state === "decommission" && node.started));
+  const absent = cluster.nodes.filter((node) => !isAlive(node) && !(node.state === "decommission" && node.started));
   const lost = cluster.nodes.flatMap((node) =>
     node.mountpaths
       .filter(({ state }) => state === "lost")
@@ -100,7 +100,7 @@ function effectOf({ buckets = [] }: Cluster): [Advice["tone"], string] | undefin
 function outlookOf({ nodes, notes, primary }: Cluster, absent: ClusterNode[], outAfterMs?: number): string | undefined {
   const seen = absent.flatMap((node) => (node.state === "down" && node.seen ? Date.parse(node.seen) : []));
   const held = !primary || notes.some((note) => /no target is marked out|rebalance\.enabled is false/.test(note));
-  const others = nodes.filter((node) => isServing(node) && node.roles.includes("target"));
+  const others = nodes.filter((node) => isAlive(node) && node.roles.includes("target"));
   if (seen.length === 0 || held || others.length < 2 || !outAfterMs) return;
   return `Unless ${seen.length === 1 ? "the node returns, its" : "the nodes return, their"} data is copied to the other nodes from about ${clock(Math.min(...seen) + outAfterMs)}.`;
 }
