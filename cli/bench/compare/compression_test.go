@@ -62,8 +62,9 @@ func (c *cluster) rate(b *testing.B, p bench.Plan, d time.Duration) *bench.Repor
 	return report
 }
 
-// allocated returns the bytes that the filesystem has given to the cluster's files and folders.
+// allocated returns the bytes that the filesystem has given to the files and folders of a cluster at rest.
 func (c *cluster) allocated(b *testing.B) (sum float64) {
+	time.Sleep(12 * time.Second) // servers reserve space after their start, and free what they have preallocated after writes
 	syscall.Sync()
 	must(b, filepath.WalkDir(c.dir, func(path string, _ fs.DirEntry, _ error) error {
 		var stat syscall.Stat_t
@@ -80,17 +81,16 @@ func BenchmarkCompressionSpace(b *testing.B) {
 	added := map[string]float64{}
 	for _, product := range compressing {
 		withCompressing(b, product, func(c *cluster) {
+			empty := c.allocated(b)
 			for _, kind := range slices.Sorted(maps.Keys(sets)) {
-				before := c.allocated(b)
 				for i, file := range sets[kind] {
-					p := c.plan(row{prefix: fmt.Sprintf("%s/%d-", kind, i), op: bench.Put, size: int64(len(file)), keys: 1, conns: 1})
+					p := c.plan(row{prefix: fmt.Sprintf("%s/%d-", kind, i), op: bench.Get, size: int64(len(file)), keys: 1, conns: 1})
 					p.Content = file
 					must(b, c.store(b.Context(), p))
 				}
-				grown := c.allocated(b) - before
-				added[product] += grown
-				b.Logf("%s, %s: %.1f MiB", product, kind, grown/(1<<20))
 			}
+			added[product] = c.allocated(b) - empty
+			b.Logf("%s: %.1f MiB", product, added[product]/(1<<20))
 		})
 	}
 	for peer, most := range map[string]float64{"garage": 1.2, "minio": 1} {
@@ -105,7 +105,7 @@ func BenchmarkCompressionSpace(b *testing.B) {
 func BenchmarkCompressionRate(b *testing.B) {
 	corpus := newCorpus(b)
 	text := fileOf(65<<20, func() string { return corpus.logLine() + corpus.dumpRow() })
-	loads := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return r.op == bench.List })
+	loads := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return r.op != bench.Get && r.op != bench.Put })
 	rates := map[[2]string][]float64{} // by product and row
 	for round := range compressionRounds {
 		for i := range compressing {
@@ -146,7 +146,7 @@ func BenchmarkCompressionOfRandomData(b *testing.B) {
 			p := c.plan(row{prefix: fmt.Sprint(size, "/"), op: bench.Put, size: size, keys: 1 << 30, conns: 4})
 			order := []string{bucket, "plain"}
 			var ratios []float64
-			for range 3 * compressionRounds {
+			for range 7 * compressionRounds {
 				cpu := map[string]float64{}
 				for _, p.Bucket = range order {
 					cpu[p.Bucket] = c.rate(b, p, 500*time.Millisecond).ServerCPUPerOp
