@@ -72,6 +72,9 @@ func (l *Shortfall) Describe() string {
 // Shortfall returns nil unless the store was restored from a copy that lacked data, and that is not accepted yet.
 func (s *Store) Shortfall() *Shortfall { return s.copied.lacking.Load() }
 
+// IsLiveCopy reports whether the store was opened from a live copy.
+func (s *Store) IsLiveCopy() bool { return s.copied.live }
+
 // AcceptShortfall durably ends the report.
 func (s *Store) AcceptShortfall() error {
 	_, err := unlessAbandoned(s, func() (struct{}, error) {

@@ -169,6 +169,36 @@ func copyAndRestore(t *testing.T, disks, first, copies int) {
 	}
 }
 
+func TestExtractFromACopyWhoseTickIsNewerThanItsVolumes(t *testing.T) {
+	t.Parallel()
+	_, n, source := layOutServer(t)
+	n.startServer()
+	c := newRaw(n)
+	c.makeBucket(t, "files")
+	c.put(t, "files", "before", []byte("kept"))
+	x := newExtraction(t, n, source)
+
+	const tickPattern = ".ais.sys/mountpath/.ais/tick"
+	tick := matches(t, source, tickPattern)[0]
+	for i := range 2 { // the first tick may have begun before the write
+		old, err := os.ReadFile(tick)
+		importOK(t, err)
+		c.put(t, "files", fmt.Sprint("during", i), []byte("not copied"))
+		eventually(t, hangMax, "the tick changes", func() error {
+			if now, err := os.ReadFile(tick); err != nil || bytes.Equal(now, old) {
+				return errors.Join(err, errors.New("it is the same"))
+			}
+			return nil
+		})
+	}
+	later, err := os.ReadFile(tick)
+	importOK(t, err)
+	importOK(t, os.WriteFile(matches(t, x.dir, tickPattern)[0], later, 0o600))
+
+	x.run(0, x.all())
+	x.wantFiles(map[string][]byte{"files/before": []byte("kept")})
+}
+
 // bytesToCopy returns the size of the volumes and shards below a folder.
 func bytesToCopy(dir string) (size int64) {
 	files, _ := filepath.Glob(filepath.Join(dir, "disk*", ".ais", "volumes", "*")) // the pattern is valid

@@ -137,6 +137,7 @@ func (d *Disk) damage() error {
 		return ais.Errorf(ais.Corrupt, "damage has hidden some of its records")
 	case st.Incomplete(func(ais.BucketID) bool { return true }):
 		return ais.Errorf(ais.Unavailable, "some of its keys are in shards that cannot be read")
+	case st.IsLiveCopy(): // its tick may have been read after its volumes, and Shortfall has what it really lacks
 	case restorecheck.Mountpath{ID: d.ID, FS: d.sources.fs, Dir: d.Data(), Store: st}.LostEnds():
 		return ais.Errorf(ais.Corrupt, "its volumes have lost their last records")
 	}
