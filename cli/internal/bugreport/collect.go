@@ -112,6 +112,6 @@ func document[T any](name string, read func(context.Context) (T, error)) part {
 		if err != nil {
 			return err
 		}
-		return a.add(name, text)
+		return a.add(name, append(text, '\n'))
 	}}
 }
