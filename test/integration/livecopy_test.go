@@ -176,24 +176,29 @@ func TestExtractFromACopyWhoseTickIsNewerThanItsVolumes(t *testing.T) {
 	c := newRaw(n)
 	c.makeBucket(t, "files")
 	c.put(t, "files", "before", []byte("kept"))
-	x := newExtraction(t, n, source)
 
-	const tickPattern = ".ais.sys/mountpath/.ais/tick"
-	tick := matches(t, source, tickPattern)[0]
-	for i := range 2 { // the first tick may have begun before the write
-		old, err := os.ReadFile(tick)
-		importOK(t, err)
-		c.put(t, "files", fmt.Sprint("during", i), []byte("not copied"))
-		eventually(t, hangMax, "the tick changes", func() error {
-			if now, err := os.ReadFile(tick); err != nil || bytes.Equal(now, old) {
-				return errors.Join(err, errors.New("it is the same"))
+	const tickFile = ".ais.sys/mountpath/.ais/tick"
+	var tick []byte
+	awaitTick := func() {
+		eventually(t, hangMax, "a new tick is written", func() error {
+			now, err := os.ReadFile(filepath.Join(source, tickFile))
+			if err != nil {
+				return err
 			}
+			if bytes.Equal(now, tick) {
+				return errors.New("it is the same")
+			}
+			tick = now
 			return nil
 		})
 	}
-	later, err := os.ReadFile(tick)
-	importOK(t, err)
-	importOK(t, os.WriteFile(matches(t, x.dir, tickPattern)[0], later, 0o600))
+	awaitTick()
+	x := newExtraction(t, n, source)
+	for i := range 3 { // the first two ticks may have begun before the first write
+		c.put(t, "files", fmt.Sprint("during", i), []byte("not copied"))
+		awaitTick()
+	}
+	importOK(t, os.WriteFile(filepath.Join(x.dir, tickFile), tick, 0o600))
 
 	x.run(0, x.all())
 	x.wantFiles(map[string][]byte{"files/before": []byte("kept")})

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/cli/bench"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/test/testport"
 )
 
@@ -64,7 +65,8 @@ func (c *cluster) rate(b *testing.B, p bench.Plan, d time.Duration) *bench.Repor
 
 // allocated returns the bytes that the filesystem has given to the files and folders of a cluster at rest.
 func (c *cluster) allocated(b *testing.B) (sum float64) {
-	time.Sleep(12 * time.Second) // servers reserve space after their start, and free what they have preallocated after writes
+	// Servers reserve space after their start, and free what they have preallocated after writes.
+	must(b, flow.Sleep(b.Context(), 12*time.Second))
 	syscall.Sync()
 	must(b, filepath.WalkDir(c.dir, func(path string, _ fs.DirEntry, _ error) error {
 		var stat syscall.Stat_t
