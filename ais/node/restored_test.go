@@ -138,7 +138,7 @@ func TestACopyWithFilesOfDifferentAgesStarts(t *testing.T) {
 				}
 			}
 			if _, view := restored.exported(); view.Map().Generation() != 2 || view.Buckets()[0].ID < 1<<32 {
-				t.Errorf("got generation %d and the id %s for a new bucket, want one new generation", view.Map().Generation(), view.Buckets()[0].ID)
+				t.Errorf("got generation %d and the id %v for a new bucket, want one new generation", view.Map().Generation(), view.Buckets()[0].ID)
 			}
 		})
 	}

@@ -93,7 +93,7 @@ func (s *spare) append(p *planned) error {
 	for _, e := range p.entries {
 		b = appendSpareRow(b, logKey(e.GetIndex()), encodeEntry(e))
 	}
-	b = appendSpareRow(b, []byte(stateKey), p.next.record.encode())
+	b = appendSpareRow(b, []byte(stateKey), p.next.encode())
 	if _, err := s.file.WriteAt(b, s.size); err != nil {
 		return err
 	}

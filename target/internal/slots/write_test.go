@@ -44,8 +44,8 @@ func TestWritingLocksNoSlot(t *testing.T) {
 		r.serve()
 		w := r.enlist()
 		defer w.End()
-		r.Slot.mu.Lock()
-		defer r.Slot.mu.Unlock()
+		r.mu.Lock()
+		defer r.mu.Unlock()
 		if own, foreign := r.table.Writing(r.bucket.ID), r.table.Writing(r.bucket.ID+1); !own || foreign {
 			r.Errorf("got %t for the written bucket and %t for another", own, foreign)
 		}
