@@ -137,6 +137,9 @@ func createBenchDevice(c *iscsiCluster, create api.DeviceCreate) (api.Device, in
 func measureDevice(b *testing.B, bin string, nodes int) (rates []float64) {
 	c := startISCSIClusterOf(b, bin, nodes)
 	c.set(map[string]string{"volume.size": benchVolumeSize})
+	if bin == realProgram { // the release always does
+		c.freeAtOnce()
+	}
 	chunkKiB, err := strconv.Atoi(cmp.Or(os.Getenv("AIS_CHUNK_KIB"), "0")) // 0 is the default size
 	if err != nil {
 		b.Fatal(err)

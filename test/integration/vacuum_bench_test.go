@@ -16,7 +16,10 @@ import (
 	"github.com/ais/ais/proxy/block/initiator"
 )
 
-// BenchmarkSustainedOverwrites overwrites 1 GiB at random on one node with default settings. It fails if the mountpath
+// freeAtOnce lets a single node remove emptied files, as a node of a cluster does. By default it keeps them for backups.
+func (f *fleet) freeAtOnce() { f.set(map[string]string{"vacuum.copy_time": "0s"}) }
+
+// BenchmarkSustainedOverwrites overwrites 1 GiB at random on one node that frees space at once. It fails if the mountpath
 // ever holds twice that.
 func BenchmarkSustainedOverwrites(b *testing.B) {
 	b.Run("device", func(b *testing.B) {
@@ -60,6 +63,7 @@ func putObjects(b *testing.B, n *node, size, bytes int64, key func(i int64) int6
 // measureOverwrites replaces the live data several times over, and then once more without vacuum.
 func measureOverwrites(b *testing.B, f *fleet, overwrite func(bytes int64)) {
 	const rounds = 5
+	f.freeAtOnce()
 	var peak, rate float64
 	for i := range rounds {
 		var use float64
