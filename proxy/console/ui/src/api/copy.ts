@@ -57,7 +57,7 @@ export async function copyObject(from: ObjectRef, to: ObjectRef, versioning: Ver
   } catch (error) {
     if (!hasStatus(error, 412)) throw error;
     if (await head(to, signal).catch(unlessRefused)) throw new KeyExists();
-    throw new Error("It was changed during the copy. Try again.");
+    throw new Error("It was changed during the copy. Try again.", { cause: error });
   }
   return stored;
 }
@@ -73,7 +73,7 @@ export async function renameObject(from: ObjectRef, to: ObjectRef, versioning: V
   } catch (error) {
     if (hasStatus(error, 404)) return;
     const reason = hasStatus(error, 412) ? "It was changed during the copy." : (error as Error).message;
-    throw new Error(`It was copied to “${to.key}”, but the old name may remain: ${reason}`);
+    throw new Error(`It was copied to “${to.key}”, but the old name may remain: ${reason}`, { cause: error });
   }
 }
 

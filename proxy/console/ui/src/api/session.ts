@@ -54,7 +54,7 @@ export async function verify(
     } catch (error) {
       if (!(error instanceof ApiError) || attempt === 3) throw error;
       if (/^(InvalidAccessKeyId|SignatureDoesNotMatch)$/.test(error.code))
-        throw new Error("The access key or the secret key is wrong.");
+        throw new Error("The access key or the secret key is wrong.", { cause: error });
       if (error.region) credentials.region = error.region;
       else if (error.code !== "RequestTimeTooSkewed") throw error; // that reply has corrected the clock
     }

@@ -58,7 +58,7 @@ async function copyFromSnapshot(source: ObjectRef, target: ObjectRef, signal: Ab
       onProgress(`${soFar()} Keep this page open. Cancel stops the rest.`);
     } catch (error) {
       if (!(error instanceof KeyExists))
-        throw new Error(signal.aborted ? "The rest was cancelled." : `“${key}”: ${(error as Error).message}`);
+        throw new Error(signal.aborted ? "The rest was cancelled." : `“${key}”: ${(error as Error).message}`, { cause: error });
     }
   }
   await inParallel(keys, 4, copyOne).catch((error) => Promise.reject(new Error(`${soFar()} ${error.message}`)));
