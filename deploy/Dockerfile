@@ -1,7 +1,7 @@
 # Build from the repository root: docker build -f deploy/Dockerfile --build-arg COMMIT=$(git rev-parse HEAD) -t ais .
 # It must also work without BuildKit, which alone sets BUILDPLATFORM and TARGETARCH.
 
-FROM --platform=${BUILDPLATFORM:-linux} golang:1.26 AS build
+FROM --platform=${BUILDPLATFORM:-linux} golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

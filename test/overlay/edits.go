@@ -13,6 +13,12 @@ func additions() map[string]string {
 	}
 }
 
+// Maps with keys of 32 or 64 bits compute their hashes inline. The replacement puts a branch that is always taken in front.
+const (
+	inlinedHash = "if memHashAESImplemented && UseAeshash {"
+	hashOfKey   = "if k := key; true { hash = replayMapHash(typ, abi.NoEscape(unsafe.Pointer(&k)), m.seed) } else §"
+)
+
 func edits() []edit {
 	return []edit{
 		{"runtime/runtime1.go", "var dbgvars = []*dbgVar{", `§ {name: "replayseed", value: &replay.seed}, {name: "replayorder", value: &replay.order},` +
@@ -43,8 +49,8 @@ func edits() []edit {
 		{"internal/runtime/maps/map.go", "typ.Hasher(", "replayMapHash(typ, "},
 		{"internal/runtime/maps/table.go", "typ.Hasher(", "replayMapHash(typ, "},
 		{"internal/runtime/maps/runtime.go", "typ.Hasher(", "replayMapHash(typ, "},
-		{"internal/runtime/maps/runtime_fast32.go", "typ.Hasher(", "replayMapHash(typ, "},
-		{"internal/runtime/maps/runtime_fast64.go", "typ.Hasher(", "replayMapHash(typ, "},
+		{"internal/runtime/maps/runtime_fast32.go", inlinedHash, hashOfKey},
+		{"internal/runtime/maps/runtime_fast64.go", inlinedHash, hashOfKey},
 		{"internal/runtime/maps/table.go", "const maxTableCapacity = 1024", "const maxTableCapacity = 8192"},
 		{"internal/runtime/maps/table.go", "\tm.installTableSplit(t, left, right)", `if left.used == 0 || right.used == 0 { fatal("replay: too many pointers as keys") }; §`},
 

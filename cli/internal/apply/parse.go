@@ -9,11 +9,10 @@ import (
 	"regexp"
 	"slices"
 	"sort"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/internal/userinput"
@@ -94,8 +93,6 @@ func Parse(s Source) (*File, error) {
 	return f, f.err()
 }
 
-var yamlLine = regexp.MustCompile(`^(?:yaml: )?(?:line (\d+): )?`)
-
 // document returns the top-level mapping, or nil after a problem.
 func (f *File) document(text []byte) (root *yaml.Node) {
 	for i, line := range bytes.Split(text, []byte("\n")) {
@@ -125,29 +122,41 @@ func (f *File) document(text []byte) (root *yaml.Node) {
 }
 
 func (f *File) failSyntax(err error, text []byte) {
-	if several, ok := errors.AsType[*yaml.TypeError](err); ok {
-		for _, message := range several.Errors {
-			m := yamlLine.FindStringSubmatch(message)
-			line, _ := strconv.Atoi(m[1])
-			f.fail(max(line, 1), "invalid YAML: %s", message[len(m[0]):])
+	if several, ok := errors.AsType[*yaml.LoadErrors](err); ok {
+		for _, one := range several.Errors {
+			f.fail(max(one.Mark.Line, 1), "invalid YAML: %s", one.Message)
 		}
 		return
 	}
 	if at := regexp.MustCompile(`(?m)^ *(\t|\x{a0})|:\x{a0}`).FindIndex(text); at != nil {
 		f.failSpace(text, at[0])
 	}
-	f.fail(failingLine(err, text), "invalid YAML: %s", yamlLine.ReplaceAllString(err.Error(), ""))
+	fault := syntaxFaultOf(err)
+	f.fail(fault.line(text), "invalid YAML: %s", fault.message)
 }
 
-// failingLine returns the fewest lines of text that fail with err. The parser itself names the line before the
-// enclosing list or mapping, which can be far away, or no line at all.
-func failingLine(err error, text []byte) int {
+// syntaxFault is what stays the same in an error of the parser if more text follows the fault.
+type syntaxFault struct {
+	message   string
+	enclosing int // the line in which the list, mapping or string begins
+}
+
+func syntaxFaultOf(err error) syntaxFault {
+	if load, ok := errors.AsType[*yaml.LoadError](err); ok {
+		return syntaxFault{load.Message, load.ContextMark.Line}
+	}
+	return syntaxFault{message: err.Error()}
+}
+
+// line returns the fewest lines of text that have the fault. The parser itself names the line at which it gave up,
+// which is the end of the file for a string that is not closed.
+func (s syntaxFault) line(text []byte) int {
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	return 1 + sort.Search(len(lines)-1, func(last int) bool {
 		d := yaml.NewDecoder(bytes.NewReader(slices.Concat(lines[:last+1]...)))
 		for {
-			if _, got := nextDocument(d); got != nil {
-				return got.Error() == err.Error()
+			if _, err := nextDocument(d); err != nil {
+				return syntaxFaultOf(err) == s
 			}
 		}
 	})

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
