@@ -20,9 +20,8 @@ const (
 	headerRequest   = "Ais-Request" // the request id
 )
 
-// renamedHeaders would act on the connection between the nodes. The client may have signed them, so they travel under
-// another name.
-var renamedHeaders = [...]struct{ client, hop string }{{"Connection", "Ais-Connection"}, {"Trailer", "Ais-Trailer"}}
+// headerConnection carries the client's Connection, which would act on the connection between the nodes.
+const headerConnection = "Ais-Connection"
 
 // moveHeader replaces all lines of one header with those of another, which it removes.
 func moveHeader(h *fasthttp.RequestHeader, from, to string) {

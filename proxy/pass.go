@@ -239,9 +239,7 @@ func (p *passage) fill(req *fasthttp.Request, ask bool) {
 	path, query := httpserver.Target(p.ctx)
 	from.CopyTo(to)
 	to.SetNoDefaultContentType(true) // an object without a type stays without
-	for _, h := range renamedHeaders {
-		moveHeader(to, h.client, h.hop)
-	}
+	moveHeader(to, "Connection", headerConnection)
 	if !p.client.body.Declared() {
 		to.Del("Content-Length") // fasthttp has made it up
 	}

@@ -80,9 +80,7 @@ func restoreRequest(ctx *fasthttp.RequestCtx, m mark) (id [16]byte) {
 	for _, name := range [...]string{headerLocate, headerUnlessSlow, headerPassed, headerChannel, headerClient, headerRequest, "Expect"} {
 		header.Del(name)
 	}
-	for _, h := range renamedHeaders {
-		moveHeader(header, h.hop, h.client)
-	}
+	moveHeader(header, headerConnection, "Connection")
 	if m.expect {
 		header.Set("Expect", "100-continue")
 	}

@@ -38,7 +38,7 @@ type conn struct {
 	target []byte // copy of frame.target
 	body   Body
 	send   sendStream
-	tail   []byte // goes out behind the next Write, in one call
+	held   heldHeader
 
 	request requestState
 	waits   uint32
@@ -67,7 +67,7 @@ const (
 
 func newConn(s *Server, nc net.Conn) *conn {
 	c := &conn{Conn: rawtcp.Wrap(nc), server: s, served: true}
-	c.body.conn, c.send.conn = c, c
+	c.body.conn = c
 	if tcp, ok := c.Conn.(*rawtcp.Conn); ok {
 		if raw, err := tcp.SyscallConn(); err == nil {
 			c.tcp, c.raw, c.info, c.ready = tcp, raw, raw, c.readReady
@@ -314,9 +314,13 @@ func (c *conn) sayContinue() error {
 	return err
 }
 
-// Write sends p, and c.tail behind it in the same call if there is one.
+// Write sends p, unless it is a header that is to be held.
 func (c *conn) Write(p []byte) (n int, err error) {
 	if c.request.replied {
+		return len(p), nil
+	}
+	if c.held.exists() {
+		c.held.bytes = append(c.held.bytes, p...)
 		return len(p), nil
 	}
 	if c.request.paced {
@@ -327,14 +331,8 @@ func (c *conn) Write(p []byte) (n int, err error) {
 
 func (c *conn) write(p []byte) (n int, err error) {
 	c.enter(waitWrite)
-	if c.tail != nil {
-		n, err = c.tcp.WriteBoth(p, c.tail)
-		c.request.SentBytes += int64(n)
-		c.tail, n = nil, min(n, len(p))
-	} else {
-		n, err = c.Conn.Write(p)
-		c.request.SentBytes += int64(n)
-	}
+	n, err = c.Conn.Write(p)
+	c.request.SentBytes += int64(n)
 	c.enter(waitNothing)
 	return n, err
 }

@@ -1,7 +1,6 @@
 package httpserver
 
 import (
-	"bufio"
 	"io"
 
 	"github.com/valyala/fasthttp"
@@ -15,18 +14,17 @@ type Unencrypted interface {
 
 // plainConn is a clusterConn that can carry such bytes outside TLS.
 type plainConn interface {
-	PlainReply(header *bufio.Writer) io.Writer
 	InvitePlain()
 }
 
-// forwardedWriter returns the writer for the object, if the request did not come through a Server.
-func (s *sendStream) forwardedWriter(w io.Writer) io.Writer {
-	header, buffered := w.(*bufio.Writer)
-	conn, capable := s.ctx.Conn().(plainConn)
-	if object, ok := s.object.(Unencrypted); ok && buffered && capable && object.Unencrypted() {
-		return conn.PlainReply(header)
+// Divert lets the transport offer a writer whose bytes travel outside TLS. It reports whether the object may take it.
+func (s *sendStream) Divert(plain io.Writer) bool {
+	object, ok := s.object.(Unencrypted)
+	if !ok || !object.Unencrypted() {
+		return false
 	}
-	return w
+	s.plain = plain
+	return true
 }
 
 // InvitePlain lets the node that has forwarded a request send its body outside TLS, if *unencrypted is true when the body

@@ -1,7 +1,7 @@
 package httpserver
 
 import (
-	"bufio"
+	"errors"
 	"io"
 
 	"github.com/valyala/fasthttp"
@@ -34,10 +34,22 @@ type relayed struct {
 // SupportsBodyWriteTo tells fasthttp to call WriteTo, which avoids its small copy buffer.
 func (r *relayed) SupportsBodyWriteTo() bool { return true }
 
-func (r *relayed) WriteTo(w io.Writer) (sent int64, err error) {
-	if header, ok := w.(*bufio.Writer); ok && r.conn != nil && r.size > header.Available() {
-		w = &socketWriter{conn: r.conn, header: header}
+func (r *relayed) Close() error { return errors.Join(r.conn.sendHeld(), r.ReadCloser.Close()) }
+
+func (r *relayed) WriteTo(w io.Writer) (int64, error) {
+	if r.conn == nil || !r.conn.held.exists() {
+		return r.copyTo(w)
 	}
+	out := r.conn.bodyWriter()
+	sent, err := r.copyTo(&out)
+	if err != nil {
+		out.dropHeader()
+		return sent, err
+	}
+	return sent, out.sendHeader()
+}
+
+func (r *relayed) copyTo(w io.Writer) (sent int64, err error) {
 	if p, ok := r.ReadCloser.(Pusher); ok {
 		if sent, err = p.Push(w); err != nil {
 			return sent, err

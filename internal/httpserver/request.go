@@ -68,6 +68,7 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 	}
 	ctx.Request.SetRequestURIBytes(f.target)
 	if f.unusual {
+		ctx.Request.Header.Del("Trailer") // trailers are dropped, and fasthttp sets aside the headers that this one names
 		keepSent(&ctx.Request.Header)
 	}
 	if f.close || c.overLimit || s.draining.Load() {
@@ -150,6 +151,9 @@ func (s *Server) settle(ctx *fasthttp.RequestCtx, c *conn) {
 	if e := c.request.early; e != nil {
 		c.request.early = nil // discarding the body must not arm it
 		e.finish(&ctx.Response)
+	}
+	if !c.request.replied {
+		c.holdHeader(&ctx.Response)
 	}
 	if c.buf != nil {
 		wipeSecrets(&ctx.Request.Header, (*c.buf)[:c.r])

@@ -119,6 +119,26 @@ func TestSendObject(t *testing.T) {
 	}
 }
 
+func TestAnObjectCanBeReplacedOrReadByItsHandler(t *testing.T) {
+	long := strings.Repeat("v", 20<<10) // a header that fits no buffer
+	p := serve(t, nil, func(ctx *fasthttp.RequestCtx) {
+		ctx.Response.Header.Set("X-Long", long)
+		for _, text := range []string{"first", "second"} {
+			httpserver.SendObject(ctx, &object{data: []byte(text), closed: make(chan struct{})}, 0, int64(len(text)))
+		}
+		if string(ctx.RequestURI()) == "/read" && string(ctx.Response.Body()) != "second" {
+			ctx.SetStatusCode(500)
+		}
+	})
+	c := p.dial(t)
+	for _, path := range []string{"/", "/read", "/"} {
+		status, body, r := c.say("GET " + path + " HTTP/1.1\r\nHost: h\r\n\r\n").reply()
+		if status != 200 || body != "second" || r.Header.Get("X-Long") != long {
+			t.Errorf("%s: got %d %q, want the second object behind the whole header", path, status, body)
+		}
+	}
+}
+
 // TestSendFailure has the store fail in the middle of an object: what was sent must not look whole,
 // and nothing may follow it. Where it fails before the first byte, the client gets an error.
 func TestSendFailure(t *testing.T) {
@@ -210,7 +230,7 @@ func TestDoors(t *testing.T) {
 		{"h", "http://h/bucket", "GET http://h/bucket "},
 		{"h", "/v1x", "GET /v1x "},
 		{"h", "/", "GET / "},
-		{"h", "*", "GET * "},
+		{"h", "*", "malformed request\n"}, // only OPTIONS may have it
 		{"s3.example.com", "/v1/buckets", "api"},
 		{"S3.Example.com:8080", "/v1/buckets", "api"},
 		{"b.s3.example.com", "/v1/buckets", "GET /v1/buckets "},

@@ -79,7 +79,7 @@ func New(config Config, handlers Handlers, log *slog.Logger) *Server {
 	return s
 }
 
-// writeBuffer holds the header of a reply and a small object, so that both leave in one call.
+// writeBuffer holds the header of a reply and a small document, so that both leave in one call.
 const writeBuffer = 8 << 10
 
 // Metrics is what the server counts.

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"bytes"
 	"io"
 	"net"
 	"sync/atomic"
@@ -28,6 +29,7 @@ type accepted struct {
 	worker    *trunkWorker  // set if the requests come from a trunk
 	slot      *route        // to be freed once the reply has left; nil if there is none
 	reply     []byte        // to be recycled once it has left
+	held      *bytes.Buffer // see hold
 	hijacked  chan net.Conn // gives the connection back when fasthttp is done with it
 
 	idle   atomic.Bool  // between requests
@@ -94,6 +96,9 @@ func (c *accepted) sayContinue() error {
 }
 
 func (c *accepted) Write(p []byte) (int, error) {
+	if c.held != nil {
+		return c.held.Write(p)
+	}
 	if err := c.extendWrite(); err != nil {
 		return 0, err
 	}
@@ -127,6 +132,7 @@ func (c *accepted) end(ctx *fasthttp.RequestCtx) {
 	if c.server.draining.Load() {
 		ctx.SetConnectionClose()
 	}
+	c.offerPlain(ctx)
 }
 
 func (c *accepted) freeSlot() {

@@ -1,13 +1,15 @@
 package transport
 
 import (
-	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"io"
 	"net"
 	"strconv"
 	"strings"
+
+	"github.com/valyala/fasthttp"
 )
 
 // Span is the bytes from From up to To of a payload or a reply. Marking them as plain vouches that they are object data
@@ -44,29 +46,60 @@ func (s plainSwitch) write(nc net.Conn, p []byte) (int, error) {
 	return nc.Write(p)
 }
 
-// plainWriter writes marked bytes behind what a buffer holds.
-type plainWriter struct {
-	before *bufio.Writer
-	write  func([]byte) (int, error)
-}
+// plainRequest writes the plain body of a request, behind what the buffer holds.
+type plainRequest struct{ lease *lease }
 
-func (w plainWriter) Write(p []byte) (int, error) {
-	if err := w.before.Flush(); err != nil {
+func (w plainRequest) Write(p []byte) (int, error) {
+	if err := w.lease.writer.Flush(); err != nil {
 		return 0, err
 	}
-	return w.write(p)
+	return w.lease.e.plain.write(w.lease.Conn, p)
 }
 
-// PlainReply returns the writer for a reply's body that is plain, as in Span. w is the writer that holds the header. HTTP
-// handlers reach it through RequestCtx.Conn.
-func (c *accepted) PlainReply(w *bufio.Writer) io.Writer {
-	if c.worker != nil || !c.server.plain.on() {
-		return w
+// PlainBody is an optional extension of the body stream of an HTTP handler's reply.
+type PlainBody interface {
+	// Divert is called after the handler. If all of the body is plain, as in Span, it reports true, and WriteTo then
+	// writes to this writer in place of its own.
+	Divert(plain io.Writer) bool
+}
+
+// offerPlain lets the body of a reply travel outside TLS, if it is one that will be sent.
+func (c *accepted) offerPlain(ctx *fasthttp.RequestCtx) {
+	reply := &ctx.Response
+	body, ok := reply.BodyStream().(PlainBody)
+	if !ok || !ctx.IsGet() || reply.SkipBody || !c.sendsPlain(Span{0, reply.Header.ContentLength()}) {
+		return
 	}
-	return plainWriter{w, c.writePlain}
+	if status := reply.StatusCode(); status != fasthttp.StatusOK && status != fasthttp.StatusPartialContent {
+		return
+	}
+	if body.Divert(plainReply{c}) {
+		c.hold(reply)
+	}
 }
 
-func (c *accepted) writePlain(p []byte) (int, error) {
+func (c *accepted) sendsPlain(s Span) bool {
+	return s.worthwhile() && c.worker == nil && c.server.plain.on()
+}
+
+// hold makes fasthttp flush the header of a reply, and keeps it and all further bytes until the first plain ones.
+// If the body fails before those, the peer gets no reply, and can ask another node.
+func (c *accepted) hold(reply *fasthttp.Response) {
+	reply.ImmediateHeaderFlush = true
+	c.held = new(bytes.Buffer)
+}
+
+// plainReply writes the plain bytes of a reply, behind those that are held.
+type plainReply struct{ conn *accepted }
+
+func (w plainReply) Write(p []byte) (int, error) {
+	c := w.conn
+	if held := c.held; held != nil {
+		c.held = nil
+		if _, err := held.WriteTo(c); err != nil {
+			return 0, err
+		}
+	}
 	if err := c.extendWrite(); err != nil {
 		return 0, err
 	}
@@ -85,7 +118,7 @@ func (l *lease) bodyWriter(invited bool) io.Writer {
 	if !invited {
 		return l.writer
 	}
-	return plainWriter{l.writer, func(p []byte) (int, error) { return l.e.plain.write(l.Conn, p) }}
+	return plainRequest{l}
 }
 
 type plainReplyKey struct{}
@@ -137,15 +170,12 @@ func (r *mixedReply) Read([]byte) (int, error) {
 // SupportsBodyWriteTo tells fasthttp that WriteTo may take the place of Read.
 func (r *mixedReply) SupportsBodyWriteTo() bool { return true }
 
+// WriteTo follows accepted.hold. Only the last part goes through fasthttp's buffer.
 func (r *mixedReply) WriteTo(w io.Writer) (int64, error) {
-	plain := w
-	if buffered, ok := w.(*bufio.Writer); ok {
-		plain = r.conn.PlainReply(buffered)
-	}
-	if _, err := w.Write(r.body[:r.plain.From]); err != nil {
+	if _, err := r.conn.Write(r.body[:r.plain.From]); err != nil {
 		return 0, err
 	}
-	if _, err := plain.Write(r.body[r.plain.From:r.plain.To]); err != nil {
+	if _, err := (plainReply{r.conn}).Write(r.body[r.plain.From:r.plain.To]); err != nil {
 		return 0, err
 	}
 	if _, err := w.Write(r.body[r.plain.To:]); err != nil {

@@ -1,7 +1,6 @@
 package transport_test
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"io"
@@ -144,7 +143,7 @@ func TestAForwardedReplyYieldsOnlyVerifiedBytes(t *testing.T) {
 	object := bytes.Repeat([]byte("x"), 1<<20)
 	mux := transport.NewMux()
 	mux.HandleHTTP("/object", transport.Rule{}, func(ctx *fasthttp.RequestCtx, _ transport.Peer) {
-		ctx.Response.SetBodyStream(plainObject{bytes.NewReader(object), ctx.Conn()}, len(object))
+		ctx.Response.SetBodyStream(&plainObject{Reader: bytes.NewReader(object)}, len(object))
 	})
 	for _, wire := range []spoiler{{intact: 300 << 10}, {intact: 300 << 10, breaks: true}, {intact: 2 * len(object)}} {
 		for _, step := range []int{100, 100 << 10, len(object)} {
@@ -176,12 +175,14 @@ func TestAForwardedReplyYieldsOnlyVerifiedBytes(t *testing.T) {
 // plainObject is the body of a reply, of which all is plain.
 type plainObject struct {
 	*bytes.Reader
-	conn net.Conn
+	plain io.Writer
 }
 
-func (plainObject) SupportsBodyWriteTo() bool { return true }
+func (*plainObject) SupportsBodyWriteTo() bool { return true }
 
-func (o plainObject) WriteTo(w io.Writer) (int64, error) {
-	conn := o.conn.(interface{ PlainReply(*bufio.Writer) io.Writer })
-	return o.Reader.WriteTo(conn.PlainReply(w.(*bufio.Writer)))
+func (o *plainObject) Divert(plain io.Writer) bool {
+	o.plain = plain
+	return true
 }
+
+func (o *plainObject) WriteTo(io.Writer) (int64, error) { return o.Reader.WriteTo(o.plain) }

@@ -128,8 +128,9 @@ func (s *server) serveCall(ctx *fasthttp.RequestCtx, c *accepted, r *route) {
 		return
 	}
 	plain := parsePlainHeader(ctx.Request.Header.Peek(headerPlain)).Within(0, len(reply))
-	if plain.worthwhile() && c.worker == nil && s.plain.on() {
+	if c.sendsPlain(plain) {
 		ctx.Response.SetBodyStream(&mixedReply{conn: c, body: reply, plain: plain}, len(reply))
+		c.hold(&ctx.Response)
 	} else {
 		ctx.Response.SetBodyRaw(reply)
 	}
