@@ -43,7 +43,7 @@ func Unflag(message []byte) bool {
 
 // Encode returns a block that is no longer than data, and may be data itself.
 func Encode(data []byte) (method byte, block []byte) {
-	if block = s2.Encode(nil, data); len(block) < len(data) {
+	if block = s2.Encode(nil, data); len(block) < len(data) { //nolint:staticcheck // nodes of every release read S2
 		return methodS2, block
 	}
 	return methodNone, data

@@ -221,7 +221,7 @@ func (r *serverRig) interrupt(kills int, options ...string) {
 			victim.kill()
 		}
 		_ = cmd.Process.Kill() // it may have ended
-		<-ended
+		<-ended                //nolint:errcheck // it was killed
 		close(reached)
 		if kill%2 == 1 {
 			victim.start()

@@ -47,7 +47,10 @@ func histories[V any](keys ...string) iter.Seq2[history[V], error] {
 
 func TestAKeyThatIsListedLateIsLookedUp(t *testing.T) {
 	var got []string
-	for p := range join("b/x", histories[version]("b.txt", "c/x", "c.txt", "d"), histories[ais.ListEntry]("c.txt", "c/x")) {
+	for p, err := range join("b/x", histories[version]("b.txt", "c/x", "c.txt", "d"), histories[ais.ListEntry]("c.txt", "c/x")) {
+		if err != nil {
+			t.Fatal(err)
+		}
 		got = append(got, fmt.Sprint(p.key, " ", len(p.source), len(p.local), p.stale))
 	}
 	if want := []string{"b.txt 1 0 true", "c.txt 0 1 false", "c/x 1 1 false", "c.txt 1 0 true", "d 1 0 false"}; !slices.Equal(got, want) {

@@ -90,7 +90,7 @@ func (r *storeRunner) openUnlessFailed(ctx context.Context, d *Disk, inspect fun
 	unopened.absence = d.absence
 	go func() {
 		defer close(unopened.ended)
-		<-opened
+		<-opened //nolint:errcheck // the mountpath's error is reported
 		if store := d.Store(); store != nil {
 			_ = store.Close() // the mountpath has failed already
 		}

@@ -86,7 +86,8 @@ func holdPort(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer context.AfterFunc(ctx, func() { _ = syscall.Close(fd) }) // deferred, so that it cannot run before the calls below
+	release := func() { _ = syscall.Close(fd) }
+	defer func() { context.AfterFunc(ctx, release) }() // deferred, so that it cannot run before the calls below
 	if err := syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err != nil {
 		return "", err
 	}
