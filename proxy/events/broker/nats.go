@@ -52,8 +52,9 @@ func connectNATS(ctx context.Context, b notify.Broker, d *dialer) (session, erro
 	options.SkipHostLookup = true
 	options.Timeout = dialTimeout
 	options.AllowReconnect = false
-	options.Secure = b.TLS
-	options.TLSConfig = d.tlsConfig()
+	if b.TLS {
+		options.TLSConfig = d.tlsConfig() // which makes TLS a condition
+	}
 	options.ClosedCB = func(c *nats.Conn) { end(cmp.Or(c.LastError(), nats.ErrConnectionClosed)) }
 	options.AsyncErrorCB = func(_ *nats.Conn, _ *nats.Subscription, err error) {
 		if errors.Is(err, nats.ErrPermissionViolation) && strings.Contains(err.Error(), jetstream.DefaultAPIPrefix) {
