@@ -53,7 +53,8 @@ func connectNATS(ctx context.Context, b notify.Broker, d *dialer) (session, erro
 	options.Timeout = dialTimeout
 	options.AllowReconnect = false
 	if b.TLS {
-		options.TLSConfig = d.tlsConfig() // which makes TLS a condition
+		options.Secure = true
+		options.TLSConfig = d.tlsConfig() // also without Secure, this would demand TLS
 	}
 	options.ClosedCB = func(c *nats.Conn) { end(cmp.Or(c.LastError(), nats.ErrConnectionClosed)) }
 	options.AsyncErrorCB = func(_ *nats.Conn, _ *nats.Subscription, err error) {
