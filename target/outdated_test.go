@@ -126,6 +126,27 @@ func TestOutdatedDiskRevivesNothingOnceTheOtherIsBack(t *testing.T) {
 	})
 }
 
+// The purge of a tombstone may have been agreed, so vacuum can remove it at any time after the check.
+func TestOutdatedRecordDoesNotOutlastTheTombstoneOfItsWitness(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		node := s.nodes[1]
+		snapshot := node.mem.Clone()
+		s.wantAcknowledged(s.startPut(2, absent))
+		s.advanceWatermark()
+		s.fill(false)
+		node.crash(disk.LoseAll)
+		node.mem, node.restored = snapshot.Crash(node.rng, disk.LoseAll), true
+		s.revive(1)
+		s.sleep(2 * townLife)
+		if !s.holds(2, volume.ItemTombstone) || node.target.disks.View(s.slot(s.key), 2).Outdated.Has(2) {
+			t.Fatal("want the records of node 1 checked against the tombstone of node 2")
+		}
+		if s.holds(1, volume.ItemEntry) {
+			t.Error("node 1 still holds the deleted object")
+		}
+	})
+}
+
 // The other node is a witness of the delete, but not in sync.
 func TestRestoredNodeRevivesNothingWithoutAnInSyncPeer(t *testing.T) {
 	for restored, other := range map[ais.NodeID]ais.NodeID{1: 2, 2: 1} {

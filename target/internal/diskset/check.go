@@ -3,6 +3,7 @@ package diskset
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -120,7 +121,8 @@ func (c slotCheck) onlyCopies() bool {
 	return true
 }
 
-// removeDeleted removes the outdated records up to a map for which a witness lists nothing as new.
+// removeDeleted removes the outdated records up to a map for which a witness lists nothing as new. Its tombstones do not
+// count: their purge may have been agreed, and vacuum can then remove them before the backfill has brought them here.
 func (c slotCheck) removeDeleted(ctx context.Context, horizon replica.Moment, list func() ([]volume.Item, error)) error {
 	suspects, err := c.outdatedItems() // read first: the witness then has no less
 	if err != nil {
@@ -130,7 +132,7 @@ func (c slotCheck) removeDeleted(ctx context.Context, horizon replica.Moment, li
 	if err != nil {
 		return err
 	}
-	witness := newestOf(witnessed)
+	witness := newestOf(slices.DeleteFunc(witnessed, isDeletion))
 	for disk, items := range suspects {
 		for i := range items {
 			it := &items[i]
@@ -146,9 +148,13 @@ func (c slotCheck) removeDeleted(ctx context.Context, horizon replica.Moment, li
 	return nil
 }
 
+func isDeletion(it volume.Item) bool {
+	return it.Kind == volume.ItemTombstone || it.Kind == volume.ItemClosed
+}
+
 // mayBePurged reports whether an item could revive a key whose tombstone the witness has purged.
 func (c slotCheck) mayBePurged(it *volume.Item, horizon replica.Moment) bool {
-	if it.Kind == volume.ItemTombstone || it.Kind == volume.ItemClosed {
+	if isDeletion(*it) {
 		return false
 	}
 	return c.opt.Buckets.CountOf(it) == c.copies && momentOf(it.Modified) <= horizon
