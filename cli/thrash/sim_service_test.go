@@ -51,14 +51,14 @@ func (w *world) checkServiceSince(began time.Time) {
 }
 
 // keptOnOneDisk reports whether writes may pause by the operator's own doing, which ok-to-stop was not asked about: one
-// target serves, and another or a disk is being retired, or a disk that has returned is not refilled.
+// target serves, and another or a disk is being retired or replaced, or a disk that has returned is not refilled.
 func (w *world) keptOnOneDisk() bool {
 	serving := slices.DeleteFunc(w.targets(), func(s *server) bool { return s.leaving || !w.reachable(s) })
 	if len(serving) != 1 {
 		return false
 	}
 	retires := slices.ContainsFunc(w.servers, func(s *server) bool { return s.leaving }) ||
-		slices.ContainsFunc(serving[0].bays, func(b *bay) bool { return b.drained })
+		slices.ContainsFunc(serving[0].bays, func(b *bay) bool { return b.drained || b.replaces != "" })
 	return retires && serving[0].disksPresent() < 2 || w.held(setting("resilver.enabled")) || w.held(setting("rebalance.bandwidth"))
 }
 
