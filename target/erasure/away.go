@@ -23,11 +23,16 @@ func (s *Sets) awayMayNeed(ctx context.Context, m *cmap.Map, away []ais.NodeID, 
 	if may, err := s.opt.MayRefer(ctx, m, away, set, size); err == nil {
 		return may
 	}
-	// The set cannot be read. Other holders may have freed their shards, but those may also be lost or away, and the only
-	// entry for a record may be on the absent target. So the rest stays, unless all that are absent are out: a full
-	// cluster needs the space to replace them, and an entry has parity + 1 replicas, of which one has answered.
-	onlyOut := slices.Equal(away, m.OutUnsettled())
-	return !onlyOut || !s.Short(ctx, set)
+	// The set cannot be read. Other holders may have freed their shards already. No entry that points into the set is
+	// current then: it would have parity + 1 replicas, and one of them would have answered.
+	return !allStill(m, away) || !s.Short(ctx, set)
+}
+
+func allStill(m *cmap.Map, ids []ais.NodeID) bool {
+	return !slices.ContainsFunc(ids, func(id ais.NodeID) bool {
+		n, _ := m.Node(id)
+		return !n.Still()
+	})
 }
 
 // OutMayNeed reports whether a set would stay for a target that is out, even if no other referred to it.
@@ -36,16 +41,26 @@ func (s *Sets) OutMayNeed(ctx context.Context, set ais.SetID) bool {
 	return s.awayMayNeed(ctx, m, m.OutUnsettled(), set)
 }
 
-// Short reports whether the targets that are not out have too few shards to read a set. All of them must answer: a shard
-// may be on any target, whichever holder the map assigns.
+// Short reports whether the targets that are not out have too few shards to read a set, even if those that do not answer
+// have theirs. After a change of the holders all must answer: a shard may then wait on any of them for its move.
 func (s *Sets) Short(ctx context.Context, set ais.SetID) bool {
-	answers := s.survey(ctx, s.opt.Map(), []ais.SetID{set})
+	m := s.opt.Map()
+	answers := s.survey(ctx, m, []ais.SetID{set})
+	predictable := m.HoldersSettled() && allStill(m, answers.missing)
+	if len(answers.missing) > 0 && !predictable {
+		return false
+	}
 	var present uint32
 	for _, had := range answers.had {
 		present |= had[0].whole | had[0].damaged
 	}
+	for i, id := range m.Holders(set) {
+		if slices.Contains(answers.missing, id) {
+			present |= 1 << i
+		}
+	}
 	data, _, _ := set.Shape()
-	return len(answers.missing) == 0 && bits.OnesCount32(present) < data
+	return bits.OnesCount32(present) < data
 }
 
 // Intact lists the undamaged shards on each filesystem in service.
