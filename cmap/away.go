@@ -53,13 +53,6 @@ func (m *Map) Returned(id ais.NodeID) bool {
 	return m.cut != m.settled || first >= 0 && slices.ContainsFunc(m.chain.points[first:], func(p point) bool { return !has(p) })
 }
 
-// HoldersSettled reports whether Holders has given the same answers under all maps since the settled one.
-func (m *Map) HoldersSettled() bool {
-	now := m.chain.now().members
-	differs := func(p point) bool { return !sameRanks(p.members, now) }
-	return m.cut == m.settled && !slices.ContainsFunc(m.chain.points, differs)
-}
-
 // OutUnsettled returns the targets that are out, and whose records count until a map settles without them.
 func (m *Map) OutUnsettled() (ids []ais.NodeID) {
 	for _, n := range m.Targets() {

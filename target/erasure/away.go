@@ -41,13 +41,16 @@ func (s *Sets) OutMayNeed(ctx context.Context, set ais.SetID) bool {
 	return s.awayMayNeed(ctx, m, m.OutUnsettled(), set)
 }
 
-// Short reports whether the targets that are not out have too few shards to read a set, even if those that do not answer
-// have theirs. After a change of the holders all must answer: a shard may then wait on any of them for its move.
+// Short reports whether the targets that are not out have too few shards to read a set. One that is stopped for maintenance
+// counts with those that the map assigns to it. Any other must answer: it may have failed with a shard that was to move.
 func (s *Sets) Short(ctx context.Context, set ais.SetID) bool {
 	m := s.opt.Map()
 	answers := s.survey(ctx, m, []ais.SetID{set})
-	predictable := m.HoldersSettled() && allStill(m, answers.missing)
-	if len(answers.missing) > 0 && !predictable {
+	unplanned := func(id ais.NodeID) bool {
+		n, _ := m.Node(id)
+		return n.State != cmap.Maintenance || !n.Still()
+	}
+	if slices.ContainsFunc(answers.missing, unplanned) {
 		return false
 	}
 	var present uint32

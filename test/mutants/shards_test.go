@@ -17,7 +17,7 @@ func shardsTable() []mutation {
 		{"shards: a holder that cannot remove its shard tells no other", "target/erasure", "TestHoldersThatCannotRemoveTheirShardsDoNotKeepTellingEachOther",
 			"target/erasure/free.go", edits{"if failed == nil {": "if true {"}},
 		{"shards: a target that does not answer may have any shard", "target/erasure", "TestUnreadableSetStaysForAnAbsentTargetThatIsNotItsHolder",
-			"target/erasure/away.go", edits{"m.HoldersSettled() &&": ""}},
+			"target/erasure/away.go", edits{"n.State != cmap.Maintenance ||": ""}},
 		{"shards: an unreadable set stays for a target that may serve", "target/erasure", "TestUnreadableSetStaysForATargetThatReportsOnlyItsShards",
 			"target/erasure/away.go", edits{"!allStill(m, away) ||": ""}},
 		{"shards: a full disk is no reason to crowd another", "target/erasure", "TestHolderKeepsShardsApart",
