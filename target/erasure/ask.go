@@ -81,6 +81,7 @@ const (
 func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 	nodenet.Serve(m, admit, s.routes...)
 	nodenet.Serve(m, admit, disksCall.Handle(s.serveDisks), arrangedCall.Handle(s.serveArranged), totalsCall.Handle(s.serveTotals))
+	nodenet.Serve(m, admit, provedCall.Handle(s.proofs.serve))
 	write := func(ctx context.Context, from transport.Peer, st transport.Stream) error {
 		if err := admit(from); err != nil {
 			return err

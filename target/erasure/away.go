@@ -23,16 +23,7 @@ func (s *Sets) awayMayNeed(ctx context.Context, m *cmap.Map, away []ais.NodeID, 
 	if may, err := s.opt.MayRefer(ctx, m, away, set, size); err == nil {
 		return may
 	}
-	// The set cannot be read. Other holders may have freed their shards already. No entry that points into the set is
-	// current then: it would have parity + 1 replicas, and one of them would have answered.
-	return !allStill(m, away) || !s.Short(ctx, set)
-}
-
-func allStill(m *cmap.Map, ids []ais.NodeID) bool {
-	return !slices.ContainsFunc(ids, func(id ais.NodeID) bool {
-		n, _ := m.Node(id)
-		return !n.Still()
-	})
+	return !s.provedUnneeded(ctx, m, away, set) // it cannot be read
 }
 
 // OutMayNeed reports whether a set would stay for a target that is out, even if no other referred to it.
@@ -41,26 +32,16 @@ func (s *Sets) OutMayNeed(ctx context.Context, set ais.SetID) bool {
 	return s.awayMayNeed(ctx, m, m.OutUnsettled(), set)
 }
 
-// Short reports whether the targets that are not out have too few shards to read a set. One that is stopped for maintenance
-// counts with those that the map assigns to it. Any other must answer: it may have failed with a shard that was to move.
+// Short reports whether the targets that are not out have too few shards to read a set. All of them must answer, because
+// any may have a shard that was to move.
 func (s *Sets) Short(ctx context.Context, set ais.SetID) bool {
-	m := s.opt.Map()
-	answers := s.survey(ctx, m, []ais.SetID{set})
-	unplanned := func(id ais.NodeID) bool {
-		n, _ := m.Node(id)
-		return n.State != cmap.Maintenance || !n.Still()
-	}
-	if slices.ContainsFunc(answers.missing, unplanned) {
+	answers := s.survey(ctx, s.opt.Map(), []ais.SetID{set})
+	if len(answers.missing) > 0 {
 		return false
 	}
 	var present uint32
 	for _, had := range answers.had {
 		present |= had[0].whole | had[0].damaged
-	}
-	for i, id := range m.Holders(set) {
-		if slices.Contains(answers.missing, id) {
-			present |= 1 << i
-		}
 	}
 	data, _, _ := set.Shape()
 	return bits.OnesCount32(present) < data

@@ -38,24 +38,15 @@ func (n *town) strandedSet(data [][]byte) ais.SetID {
 	return sets[at]
 }
 
-func TestUnreadableSetStaysForAnAbsentTargetThatIsNotItsHolder(t *testing.T) {
-	n := newTown(t, 3, 1)
-	data := bodies(1, 2, shard.Align)
-	set := n.strandedSet(data)
-	n.readBeforeFreeing(data, true)
-	n.nodes[1].stop()
-	n.setState(1, cmap.Down)
-
-	if n.nodes[2].Short(t.Context(), set) {
-		t.Error("the set counts as short, although the absent target has the shard that it lacks")
+func TestSetIsNotShortWhileATargetMayHaveAStrayShard(t *testing.T) {
+	for _, state := range []cmap.State{cmap.Down, cmap.Maintenance} {
+		n := newTown(t, 3, 1)
+		set := n.strandedSet(bodies(1, 2, shard.Align))
+		n.leave(1, state)
+		if n.nodes[2].Short(t.Context(), set) {
+			t.Errorf("%s: the set counts as short, although the absent target has the shard that it lacks", state)
+		}
 	}
-	if _, _, err := n.nodes[2].free(t.Context(), n.cluster.Load(), []ais.SetID{set}); err != nil {
-		t.Fatal(err)
-	}
-
-	n.start(1)
-	n.setState(1, cmap.Alive)
-	n.read(1, set, data)
 }
 
 func TestUnreadableSetStaysForATargetThatReportsOnlyItsShards(t *testing.T) {
@@ -79,23 +70,125 @@ func TestUnreadableSetStaysForATargetThatReportsOnlyItsShards(t *testing.T) {
 	n.read(2, set, data)
 }
 
+// leave stops a target and gives it a state. The map does not settle without it.
+func (n *town) leave(id ais.NodeID, state cmap.State) {
+	n.t.Helper()
+	n.nodes[id].stop()
+	n.setState(id, cmap.Down)
+	if state == cmap.Down {
+		return
+	}
+	m, err := n.cluster.Load().SetStates([]cmap.StateChange{{ID: id, State: state}})
+	if err == nil && state == cmap.Maintenance {
+		m, err = m.Unlease([]ais.NodeID{id})
+	}
+	if err != nil || !m.WasMember(id) {
+		n.t.Fatalf("got %v, want a map in which the entries of node %v count", err, id)
+	}
+	n.cluster.Store(m)
+}
+
+// comeBack starts a target that has left.
+func (n *town) comeBack(id ais.NodeID) {
+	n.t.Helper()
+	n.start(id)
+	n.setState(id, cmap.Alive)
+}
+
+// wantFreed has a node try to free a set.
+func (n *town) wantFreed(id ais.NodeID, set ais.SetID, want bool) {
+	n.t.Helper()
+	if _, _, err := n.nodes[id].free(n.t.Context(), n.cluster.Load(), []ais.SetID{set}); err != nil {
+		n.t.Fatal(err)
+	}
+	if got := !n.nodes[id].holdsAny(set); got != want {
+		n.t.Fatalf("node %v has freed its shard: got %t, want %t", id, got, want)
+	}
+}
+
+var absentStates = []cmap.State{cmap.Down, cmap.Maintenance, cmap.Out}
+
+func TestSetThatALossHasMadeUnreadableStaysForAnAbsentTarget(t *testing.T) {
+	for _, state := range absentStates {
+		t.Run(state.String(), func(t *testing.T) {
+			n := newTown(t, 3, 1)
+			data := bodies(1, 2, shard.Align)
+			set := n.strandedSet(data)
+			n.readBeforeFreeing(data, true)
+			n.leave(1, state)
+
+			n.wantFreed(2, set, false)
+
+			n.comeBack(1)
+			n.read(1, set, data)
+		})
+	}
+}
+
 // The last holders cannot read the set any more, and a full cluster needs their space before the map can settle.
-func TestLastShardsOfASetAreFreedWhileATargetIsOut(t *testing.T) {
+func TestLastShardsOfAFreedSetGoBesideAnAbsentTarget(t *testing.T) {
+	for _, state := range absentStates {
+		t.Run(state.String(), func(t *testing.T) {
+			n := newTown(t, 3, 1)
+			data := bodies(1, 2, shard.Align)
+			set := n.encode(1, 2, 1, data)
+			n.readBeforeFreeing(data, false)
+			n.leave(1, state)
+
+			n.wantFreed(2, set, true)
+			n.wantFreed(3, set, true)
+		})
+	}
+}
+
+// partlyFreedSet returns a 2+2 set of which node 2 has freed its shard while node 1 is down.
+func (n *town) partlyFreedSet(data [][]byte) ais.SetID {
+	n.t.Helper()
+	set := n.encode(1, 2, 2, data)
+	n.readBeforeFreeing(data, false)
+	n.leave(1, cmap.Down)
+	n.wantFreed(2, set, true)
+	return set
+}
+
+func TestProofEndsWhenItsTargetReturns(t *testing.T) {
+	n := newTown(t, 4, 1)
+	data := bodies(1, 2, shard.Align)
+	set := n.partlyFreedSet(data)
+	n.comeBack(1) // it needs the set
+	n.leave(1, cmap.Down)
+	if err := n.nodes[3].remove(set); err != nil {
+		t.Fatal(err)
+	}
+
+	n.wantFreed(4, set, false)
+
+	n.comeBack(1)
+	n.read(1, set, data)
+}
+
+func TestProofCoversNoOtherTarget(t *testing.T) {
+	for name, leave := range map[string]func(*town){
+		"down":   func(n *town) { n.leave(3, cmap.Down) },
+		"silent": func(n *town) { n.nodes[3].stop() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newTown(t, 4, 1)
+			set := n.partlyFreedSet(bodies(1, 2, shard.Align))
+			leave(n)
+
+			n.wantFreed(4, set, false)
+		})
+	}
+}
+
+func TestProofCoversNoSilentTarget(t *testing.T) {
 	n := newTown(t, 3, 1)
 	data := bodies(1, 2, shard.Align)
 	set := n.encode(1, 2, 1, data)
 	n.readBeforeFreeing(data, false)
 	n.nodes[1].stop()
-	n.setState(1, cmap.Down)
-	out, err := n.cluster.Load().SetStates([]cmap.StateChange{{ID: 1, State: cmap.Out}})
-	if err != nil || len(out.OutUnsettled()) != 1 {
-		t.Fatalf("got %v, want a map that has not settled without node 1", err)
-	}
-	n.cluster.Store(out)
 
-	for _, id := range []ais.NodeID{2, 3} {
-		if _, _, err := n.nodes[id].free(t.Context(), out, []ais.SetID{set}); err != nil || n.nodes[id].holdsAny(set) {
-			t.Errorf("node %v: got %v, and the shard kept: %t", id, err, n.nodes[id].holdsAny(set))
-		}
-	}
+	n.wantFreed(2, set, true)
+	n.wantFreed(3, set, false)
 }

@@ -20,16 +20,17 @@ func (s *Sets) free(ctx context.Context, m *cmap.Map, sets []ais.SetID) (needed,
 		return sets, sets, nil
 	}
 	// First without marks: nearly all sets are needed, and their stores are not to be disturbed.
-	idle, doubted := s.unneeded(ctx, m, sets)
+	idle, doubted, _ := s.unneeded(ctx, m, sets)
 	if len(idle) == 0 {
 		return sets, doubted, nil
 	}
 	s.mark(idle, true)
 	defer s.mark(idle, false)
-	idle, doubtedLater := s.unneeded(ctx, m, idle)
+	idle, doubtedLater, silent := s.unneeded(ctx, m, idle)
 	if !s.newest(m) {
 		return sets, sets, nil
 	}
+	s.proofs.note(m, silent, idle)
 	for _, set := range idle {
 		failed := s.removeUnneeded(m, set)
 		if failed == nil {

@@ -4,6 +4,8 @@ import "github.com/ais/ais"
 
 //go:generate ../../.ci/tool msgp -io=false -tests=false -unexported
 //msgp:replace ais.SetID with:uint64
+//msgp:replace ais.NodeID with:uint64
+//msgp:replace ais.MapVersion with:uint64
 
 // disksQuestion asks a target where it has shards of some sets, and how much room its disks have for a purpose.
 type disksQuestion struct {
@@ -28,4 +30,20 @@ type diskState struct {
 	// Sets are the positions in the question of the sets with intact shards here, ascending. Shards has their masks.
 	Sets   []uint32 `msg:"sets"`
 	Shards []uint32 `msg:"shards"`
+}
+
+// proofQuestion asks a target whether it has freed a set during all of some absences.
+type proofQuestion struct {
+	Set    ais.SetID `msg:"set"`
+	Absent []absence `msg:"absent"`
+}
+
+type proofAnswer struct {
+	Proved bool `msg:"proved"`
+}
+
+// absence is one period in which a target serves nothing.
+type absence struct {
+	Node  ais.NodeID     `msg:"node"`
+	Since ais.MapVersion `msg:"since"` // cmap.Node.Since
 }

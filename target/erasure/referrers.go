@@ -35,10 +35,11 @@ func (s *Sets) askReferrers(ctx context.Context, m *cmap.Map, sets []ais.SetID, 
 	return needed, append(silent, m.OutUnsettled()...)
 }
 
-// unneeded returns those of some sets that no target needs, and those that stay only for a target that has not answered.
-func (s *Sets) unneeded(ctx context.Context, m *cmap.Map, sets []ais.SetID) (idle, doubted []ais.SetID) {
+// unneeded returns those of some sets that no target needs, those that stay only for a target that has not answered,
+// and such targets.
+func (s *Sets) unneeded(ctx context.Context, m *cmap.Map, sets []ais.SetID) (idle, doubted []ais.SetID, silent []ais.NodeID) {
 	if len(sets) == 0 {
-		return nil, nil
+		return nil, nil, nil
 	}
 	needed, silent := s.askReferrers(ctx, m, sets, 0)
 	for i, set := range sets {
@@ -51,7 +52,7 @@ func (s *Sets) unneeded(ctx context.Context, m *cmap.Map, sets []ais.SetID) (idl
 			idle = append(idle, set)
 		}
 	}
-	return idle, doubted
+	return idle, doubted, silent
 }
 
 // Abandoned reports whether no other target needs a set. All must say so, except those that were out when the map settled.

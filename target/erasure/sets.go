@@ -87,6 +87,7 @@ type Sets struct {
 	counter  counter
 	comparer comparer // guarded by tending
 	backlog  *backlog
+	proofs   proofs
 	keepers  atomic.Pointer[keepers] // nil unless the last check has compared the totals
 
 	announced *quota // the calls of announceReads
@@ -130,6 +131,7 @@ func New(o Options) *Sets {
 	s.counter.current = func() *cmap.Map { return s.opt.Map() }
 	s.comparer = comparer{self: o.Self, ask: s.totalsOf, disks: map[ais.NodeID]uint64{}, epochs: map[ais.NodeID]uint64{}}
 	s.backlog = newBacklog()
+	s.proofs = newProofs()
 	s.budget = cmp.Or(o.Budget, ownBudget(o.Bandwidth))
 	s.moves = newFlowMemory()
 	s.rebuilds = newFlowMemory()
