@@ -191,6 +191,21 @@ func (s *Store) lookForSet(shard ais.VolumeID) bool {
 	return !s.copied.absent[set]
 }
 
+// lookForSets finds out which of the sets that the location lists name a live copy lacks.
+func (r *replayer) lookForSets(ctx context.Context) error {
+	if !r.s.copied.live {
+		return nil
+	}
+	for _, list := range r.lists {
+		if err := interrupted(ctx); err != nil {
+			return err
+		}
+		r.s.opt.Progress.step()
+		r.s.lookForSet(list.shard)
+	}
+	return nil
+}
+
 // inAbsentSet reports whether a place is in a coded set that a live copy lacks.
 func (s *Store) inAbsentSet(p place) bool {
 	set, _ := p.Volume.Shard()

@@ -26,6 +26,7 @@ func (b *batch) givesWay(old, p place) bool {
 		}
 		if ais.IsKind(err, ais.Corrupt) {
 			b.s.hurt(f, span{old.Off, old.Off + old.Size}) // no event: that would report a loss, and the record is here
+			b.touch(f)
 			return true
 		}
 		b.failing = append(b.failing, f)

@@ -40,6 +40,9 @@ const (
 	// Releases up to 0.5.0 ignore this space.
 	spaceConfirmation byte = 0x01 // → whether the references to coded sets are confirmed
 
+	// Releases up to 0.6.0 ignore this space. It is empty while a store serves.
+	spaceJournal byte = 0x02 // → the checkpoint of a rebuild; volume id → its survey
+
 	// The spaces from spaceDerived on are new in index version 3; migrateIndex fills them.
 	spaceDerived    byte = 0x60
 	spaceUsage      byte = 0x60 // bucket, slot → usage

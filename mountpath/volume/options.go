@@ -123,6 +123,9 @@ type Options struct {
 	Index IndexDevice
 	// Rebuild: throw the index away and make it anew from the volumes.
 	Rebuild bool
+	// IndexBroken, with Rebuild, says that the index has failed. It is then removed before the rebuild. Otherwise an Open
+	// without Rebuild goes back to it if the rebuild is interrupted.
+	IndexBroken bool
 	// Progress, if set, follows one call of Open.
 	Progress *Progress
 	// Revived says that coded sets may have been freed without this store. Open then has the effect of Store.DoubtSets.
@@ -139,6 +142,8 @@ type Options struct {
 type watch struct {
 	batch   func(*Store) // an index batch was committed; called by the committer, or by recovery
 	flushed func(*Store) // the index was flushed because the store relies on it
+
+	batchRecords int // replaces replayBatch unless it is 0, for more such moments
 }
 
 // Event is something that happened in a store.

@@ -14,10 +14,11 @@ import (
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/mountpath/space"
 	"github.com/ais/ais/mountpath/volume/internal/evidence"
+	"github.com/ais/ais/mountpath/volume/internal/files"
 )
 
-// rebuild makes the index from the volumes alone, beside the old one, and swaps by rename: a crash
-// anywhere leaves the old index, or none, and the next start begins again.
+// rebuild makes the index from the volumes alone, beside the old one, and swaps by rename: a crash anywhere leaves the
+// old index, or none. It continues an interrupted rebuild where it can: see journal.
 func (s *Store) rebuild(ctx context.Context) error {
 	endTurn, err := s.awaitRebuildTurn(ctx)
 	if err != nil {
@@ -27,7 +28,37 @@ func (s *Store) rebuild(ctx context.Context) error {
 	if err := s.loadAllFiles(); err != nil {
 		return err
 	}
+	if s.opt.IndexBroken { // it may well open, and the next start would then prefer it to this rebuild
+		if err := removeDir(s.place.fs, s.indexDir()); err != nil {
+			return s.place.blame(err)
+		}
+	}
+	if err := s.resumeOrStartOver(ctx); err != nil {
+		return err
+	}
+	if err := s.writeRevivedFile(); err != nil {
+		return err
+	}
+	if err := s.swapIndex(s.place.rebuilt()); err != nil {
+		return err
+	}
+	s.event(Event{Kind: EventRebuilt})
+	return s.dropJournal()
+}
+
+// resumeOrStartOver leaves a complete index in indexPlace.rebuilt. A resumed rebuild that fails starts over, unless the
+// cause is known to be elsewhere, so that nothing in a half-built index can keep the store from opening.
+func (s *Store) resumeOrStartOver(ctx context.Context) error {
 	fresh := s.place.rebuilt()
+	if names, _ := s.place.fs.List(fresh); len(names) > 0 { // removeDir meets an error again
+		err := s.buildIndex(ctx, (*journal).load)
+		if err == nil || ctx.Err() != nil || disk.IsFull(err) || files.IsOutage(err) {
+			return err
+		}
+		s.opt.Logger.Warn("cannot resume the index rebuild; starting over", "mountpath", s.opt.Mountpath, "err", err)
+		s.abandonIndex()
+		s.opt.Progress.percent.Store(0)
+	}
 	if err := removeDir(s.place.fs, fresh); err != nil {
 		return s.place.blame(err)
 	}
@@ -36,9 +67,14 @@ func (s *Store) rebuild(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := s.place.fs.MkdirAll(fresh); err != nil {
+	if err := makeDir(s.place.fs, fresh); err != nil {
 		return s.place.blame(fmt.Errorf("index: %w", err))
 	}
+	return s.buildIndex(ctx, (*journal).begin)
+}
+
+// buildIndex opens and completes the index in indexPlace.rebuilt. start begins or loads its journal.
+func (s *Store) buildIndex(ctx context.Context, start func(*journal, context.Context) error) error {
 	for _, f := range s.fileList() {
 		if f.missing.Load() {
 			s.dropFile(f)
@@ -46,17 +82,21 @@ func (s *Store) rebuild(ctx context.Context) error {
 		}
 		f.forget()
 	}
-	if err := s.findSealed(ctx); err != nil {
-		return err
-	}
-	db, fuse, err := s.openIndex(fresh)
+	db, fuse, err := s.openIndex(s.place.rebuilt())
 	s.db, s.fuse = db, fuse
 	if err != nil {
 		s.db = nil
 		return err
 	}
+	j := &journal{s: s}
+	if err := start(j, ctx); err != nil {
+		return err
+	}
+	if err := s.findSealed(ctx); err != nil {
+		return err
+	}
 	s.rebuilding = true
-	err = s.replay(ctx)
+	err = s.replay(ctx, j)
 	s.rebuilding = false
 	if err != nil {
 		return err
@@ -73,17 +113,7 @@ func (s *Store) rebuild(ctx context.Context) error {
 	if err := s.db.Set(metaKey(), binary.LittleEndian.AppendUint32(nil, indexVersion), pebble.NoSync); err != nil {
 		return s.indexError(err)
 	}
-	if err := s.endRecovery(); err != nil {
-		return err
-	}
-	if err := s.writeRevivedFile(); err != nil {
-		return err
-	}
-	if err := s.swapIndex(fresh); err != nil {
-		return err
-	}
-	s.event(Event{Kind: EventRebuilt})
-	return nil
+	return s.endRecovery()
 }
 
 // forget takes what an index said of a volume back.

@@ -33,7 +33,7 @@ func (p *Progress) Queued() bool { return p.queued.Load() }
 // Percent estimates how much is done. It stays below 100.
 func (p *Progress) Percent() int { return int(p.percent.Load()) }
 
-// Steps grows with every volume, record and row that Open reads.
+// Steps grows with every volume, record and row that Open reads. A resumed rebuild adds the steps that it has kept.
 func (p *Progress) Steps() int64 { return p.steps.Load() }
 
 func (p *Progress) step() { p.steps.Add(1) }

@@ -34,7 +34,10 @@ func (s *Store) recover(ctx context.Context) error {
 	}
 	if !s.opt.Rebuild && !s.copied.live {
 		err := s.recoverIndexed(ctx)
-		if err == nil || !IsIndexError(err) {
+		if err == nil { // the volumes are about to change
+			return s.place.blame(removeDir(s.place.fs, s.place.rebuilt()))
+		}
+		if !IsIndexError(err) {
 			return err
 		}
 		s.event(Event{Kind: EventIndexBroken, Err: err})
@@ -107,7 +110,10 @@ func (s *Store) recoverIndexed(ctx context.Context) error {
 	if err := s.loadUncoded(); err != nil {
 		return s.indexError(err)
 	}
-	if err := s.replay(ctx); err != nil {
+	if err := s.dropJournal(); err != nil {
+		return err
+	}
+	if err := s.replay(ctx, nil); err != nil {
 		return err
 	}
 	if err := s.checkMissing(); err != nil {
@@ -173,8 +179,7 @@ func (s *Store) checkIndexVersion(hasVolumes bool) (outdated bool, err error) {
 	return got == migratedVersion, nil
 }
 
-// loadIndex reads into memory what the store keeps there: volumes, system records, digests, and which
-// buckets have versions.
+// loadIndex reads into memory what the store keeps there.
 func (s *Store) loadIndex(ctx context.Context) error {
 	counted := true
 	err := s.forVolumes(func(id ais.VolumeID, row volRow) error {
@@ -184,6 +189,11 @@ func (s *Store) loadIndex(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	return s.loadTables(ctx, counted)
+}
+
+// loadTables follows the rows of the volumes. It reads system records, shards, digests, and which buckets have versions.
+func (s *Store) loadTables(ctx context.Context, counted bool) (err error) {
 	if err := errors.Join(s.loadSystem(), s.loadDrops(), s.keepRefilled(), s.loadDeferred()); err != nil {
 		return err
 	}
@@ -391,7 +401,8 @@ const replayBatch = 4096
 
 // replay applies what the volumes have and the index lacks: system records first, for they say what is
 // dead; then extents; then the entries that name extents; what is left unnamed at the end is dead.
-func (s *Store) replay(ctx context.Context) error {
+// Only a rebuild has a journal.
+func (s *Store) replay(ctx context.Context, j *journal) error {
 	tails, err := s.tails()
 	if err != nil {
 		return err
@@ -399,36 +410,61 @@ func (s *Store) replay(ctx context.Context) error {
 	b := s.newBatch(true)
 	defer b.close()
 	b.replay = true
-	r := newReplayer(s, b, tails)
-	for i := range tails {
-		if err := r.survey(ctx, &tails[i]); err != nil {
-			return err
-		}
+	r := newReplayer(s, b, tails, j)
+	if err := r.surveyAll(ctx); err != nil {
+		return err
 	}
 	r.postponeEmptied()
 	late := r.takeLateNotices()
-	if err := r.applySystems(); err != nil {
+	if err := r.lookForSets(ctx); err != nil {
+		return err
+	}
+	if err := r.applyLimits(); err != nil {
+		return err
+	}
+	if j != nil {
+		if err := j.restoreMemory(ctx); err != nil {
+			return err
+		}
+	}
+	if err := r.applySystems(ctx, stageSystems, r.systems); err != nil {
 		return err
 	}
 	if err := r.applyLists(ctx); err != nil {
 		return err
 	}
-	for i := range late {
-		if err := r.apply(late[i].file, &late[i]); err != nil {
-			return err
-		}
-	}
-	if err := r.run(ctx, passExtents, func(t format.Type) bool { return t == format.TypeExtent }); err != nil {
+	if err := r.applySystems(ctx, stageLateNotices, late); err != nil {
 		return err
 	}
-	if err := r.run(ctx, passEntries, func(t format.Type) bool { return t != format.TypeExtent && t != format.TypeSystem }); err != nil {
+	if err := r.run(ctx, stageExtents, func(t format.Type) bool { return t == format.TypeExtent }); err != nil {
+		return err
+	}
+	if err := r.run(ctx, stageEntries, func(t format.Type) bool { return t != format.TypeExtent && t != format.TypeSystem }); err != nil {
 		return err
 	}
 	for i := range tails {
 		tails[i].f.wholeTo(tails[i].to)
 		b.touch(tails[i].f)
 	}
-	return s.indexError(b.commit())
+	return r.commit()
+}
+
+// surveyAll surveys the tails, or takes their surveys from the journal.
+func (r *replayer) surveyAll(ctx context.Context) error {
+	for i := range r.tails {
+		t := &r.tails[i]
+		var err error
+		if r.begin(stageSurvey, i) {
+			err = r.surveyAndSave(ctx, t)
+		} else {
+			err = r.restoreSurvey(ctx, t)
+		}
+		if err != nil {
+			return err
+		}
+		r.doneBytes += t.to - t.from
+	}
+	return nil
 }
 
 // survey walks a tail once and makes it durable. It judges the gaps, keeps the system records, and notes every
@@ -440,7 +476,7 @@ func (r *replayer) survey(ctx context.Context, t *tail) error {
 	f.row.Above = nil
 	gaps, err := f.scan(t.from, t.to, t.payloads, func(x *found) error {
 		t.bounds.pass(x)
-		if err := r.advance(ctx, passSurvey, t, x); err != nil {
+		if err := r.advance(ctx, t, x); err != nil {
 			return err
 		}
 		done := false
@@ -465,11 +501,17 @@ func (r *replayer) survey(ctx context.Context, t *tail) error {
 		return err
 	}
 	t.gaps = gaps
-	if t.from == headerEnd || t.from == f.row.Untorn { // otherwise an earlier recovery has surveyed the tail
-		f.row.Untorn = untornTo(gaps, t.to)
-	}
-	s.judgeGaps(t, gaps)
+	s.judgeSurvey(t)
 	return nil
+}
+
+// judgeSurvey notes and reports the gaps of a tail.
+func (s *Store) judgeSurvey(t *tail) {
+	f := t.f
+	if t.from == headerEnd || t.from == f.row.Untorn { // otherwise an earlier recovery has surveyed the tail
+		f.row.Untorn = untornTo(t.gaps, t.to)
+	}
+	s.judgeGaps(t, t.gaps)
 }
 
 // judgeGaps reports what a scan found between records.

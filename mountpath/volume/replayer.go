@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -17,15 +18,15 @@ type replayer struct {
 	tails []tail
 	n     int // records in the batch
 
-	systems []found   // without the location lists
+	systems []found   // without the location lists; a large one from the journal lacks its payload
 	lists   []listRef // a full disk has gigabytes of them, so each is read again when it is applied
 
+	journal *journal // nil unless the index is rebuilt
+	from    position // all before it is in the index already
+	at      position // all before it is in the index or in the batch, once the record at hand is applied
+
 	totalBytes int64 // of the tails
-	passed     struct {
-		pass      int
-		tail      *tail
-		doneBytes int64 // of the tails before that one
-	}
+	doneBytes  int64 // of the tails that this stage has finished
 }
 
 // listRef is where a location list lies, and what decides on its order.
@@ -34,29 +35,58 @@ type listRef struct {
 	at     span
 	lsn    ais.LSN
 	stored format.StoredLen
+	shard  ais.VolumeID
 }
 
-func newReplayer(s *Store, b *batch, tails []tail) *replayer {
-	r := &replayer{s: s, b: b, tails: tails}
+func newReplayer(s *Store, b *batch, tails []tail, j *journal) *replayer {
+	r := &replayer{s: s, b: b, tails: tails, journal: j}
+	if j != nil {
+		r.from = j.saved.At
+		r.at = r.from
+	}
 	for i := range tails {
 		r.totalBytes += tails[i].to - tails[i].from
 	}
 	return r
 }
 
-// advance reports that a pass has reached a record, and fails if ctx has ended.
-func (r *replayer) advance(ctx context.Context, pass int, t *tail, x *found) error {
-	at := &r.passed
-	switch {
-	case at.pass != pass || at.tail == nil:
-		at.doneBytes = 0
-	case at.tail != t:
-		at.doneBytes += at.tail.to - at.tail.from
+// begin moves the position behind an item that is done in one step. It returns false if the index has the item already.
+func (r *replayer) begin(st stage, item int) bool {
+	if r.from.covers(st, item) {
+		return false
 	}
-	at.pass = pass
-	at.tail = t
-	r.s.opt.Progress.reach(pass, at.doneBytes+x.at.From-t.from, r.totalBytes)
+	r.at = position{Stage: st, Item: item + 1}
+	return true
+}
+
+// advance reports that a stage has read a record of a tail, and fails if ctx has ended.
+func (r *replayer) advance(ctx context.Context, t *tail, x *found) error {
+	r.s.opt.Progress.reach(r.at.Stage.pass(), r.doneBytes+x.at.From-t.from, r.totalBytes)
+	r.passed(x.at)
 	return interrupted(ctx)
+}
+
+// passed counts a record towards the next flush of a rebuild.
+func (r *replayer) passed(at span) {
+	if r.journal != nil {
+		r.journal.unflushedBytes += at.To - at.From
+	}
+}
+
+// commit writes the batch, and begins the next one.
+func (r *replayer) commit() error {
+	var err error
+	if r.journal != nil {
+		err = r.journal.commit(r.b, r.at)
+	} else {
+		err = r.s.indexError(r.b.commit())
+	}
+	if err != nil {
+		return err
+	}
+	r.n = 0
+	r.b.reset()
+	return nil
 }
 
 func interrupted(ctx context.Context) error {
@@ -73,7 +103,7 @@ func (r *replayer) keep(f *file, x *found) error {
 		return err
 	}
 	if y.Kind == format.SystemPlaces {
-		r.lists = append(r.lists, listRef{file: f, at: x.at, lsn: x.rec.LSN, stored: x.rec.Stored})
+		r.lists = append(r.lists, listRef{file: f, at: x.at, lsn: x.rec.LSN, stored: x.rec.Stored, shard: y.Volume})
 		return nil
 	}
 	kept := found{rec: x.rec, at: x.at, payload: slices.Clone(x.payload), file: f}
@@ -99,12 +129,14 @@ func (r *replayer) postponeEmptied() {
 	slices.SortStableFunc(r.lists, func(a, b listRef) int { return rank[a.file.id] - rank[b.file.id] })
 }
 
-// applySystems applies system records: first limits, which say how much of a volume counts, then all that
-// lie within their own volume's limit.
-func (r *replayer) applySystems() error {
+// applyLimits finds out how much of each volume counts. It writes nothing to the index.
+func (r *replayer) applyLimits() error {
 	l := r.systems
 	limits := make(map[ais.VolumeID]int64)
 	for i := range l {
+		if l[i].payload == nil { // too large for a limit
+			continue
+		}
 		y, err := format.DecodeSystem(l[i].payload)
 		if err != nil {
 			return err
@@ -129,16 +161,28 @@ func (r *replayer) applySystems() error {
 			t.f.data.ForgetAfter(limit)
 		}
 	}
-	if err := r.s.keepUnrecorded(); err != nil {
-		return err
-	}
-	for i := range l {
-		x := &l[i]
-		if beyondLimit(x.file, x.at) {
+	return r.s.keepUnrecorded()
+}
+
+// applySystems applies the system records that lie within their own volume's limit.
+func (r *replayer) applySystems(ctx context.Context, st stage, records []found) error {
+	for i, x := range records {
+		if !r.begin(st, i) || beyondLimit(x.file, x.at) {
 			continue
 		}
+		if err := interrupted(ctx); err != nil {
+			return err
+		}
 		r.s.opt.Progress.step()
-		if err := r.apply(x.file, x); err != nil {
+		r.passed(x.at)
+		if x.payload == nil {
+			var err error
+			_, x.payload, err = x.file.readSystem(x.at)
+			if err != nil {
+				return err
+			}
+		}
+		if err := r.apply(x.file, &x); err != nil {
 			return err
 		}
 	}
@@ -151,10 +195,14 @@ func beyondLimit(f *file, at span) bool { return f.row.Limit > 0 && at.To > f.ro
 func (r *replayer) applyLists(ctx context.Context) error {
 	slices.SortStableFunc(r.lists, listOrder)
 	for i, list := range r.lists {
+		if !r.begin(stageLists, i) {
+			continue
+		}
 		if err := interrupted(ctx); err != nil {
 			return err
 		}
 		r.s.opt.Progress.reach(passLists, int64(i), int64(len(r.lists)))
+		r.passed(list.at)
 		if beyondLimit(list.file, list.at) {
 			continue
 		}
@@ -165,18 +213,24 @@ func (r *replayer) applyLists(ctx context.Context) error {
 	return nil
 }
 
-func (r *replayer) applyList(list listRef) error {
-	w := &window{f: list.file, to: list.at.To, size: int(list.at.To - list.at.From), strict: true}
-	rec, payload, err := w.record(list.at.From, true)
+// readSystem reads a system record that a survey has found.
+func (f *file) readSystem(at span) (format.Record, []byte, error) {
+	w := &window{f: f, to: at.To, size: int(at.To - at.From), strict: true}
+	rec, payload, err := w.record(at.From, true)
 	if err != nil {
-		return fmt.Errorf("volume %s: location list at %d: %w", list.file.id, list.at.From, err)
+		return rec, nil, fmt.Errorf("volume %s: system record at %d: %w", f.id, at.From, err)
+	}
+	return rec, payload, nil
+}
+
+func (r *replayer) applyList(list listRef) error {
+	rec, payload, err := list.file.readSystem(list.at)
+	if err != nil {
+		return err
 	}
 	y, err := format.DecodeSystem(payload)
 	if err != nil {
 		return err
-	}
-	if r.s.copied.live {
-		r.s.lookForSet(y.Volume)
 	}
 	r.n += len(y.Places)
 	rec.Key = nil
@@ -196,39 +250,67 @@ func (t *tail) weighLimit(limit int64) evidence.Verdict {
 }
 
 // run applies the records of the types that `of` accepts, in all tails.
-func (r *replayer) run(ctx context.Context, pass int, of func(format.Type) bool) error {
+func (r *replayer) run(ctx context.Context, st stage, of func(format.Type) bool) error {
+	r.doneBytes = 0
 	for i := range r.tails {
 		t := &r.tails[i]
-		gaps, err := t.f.scan(t.from, t.to, t.payloads, func(x *found) error {
-			if err := r.advance(ctx, pass, t, x); err != nil {
+		if !r.from.covers(st, i) {
+			r.at = position{Stage: st, Item: i, Offset: t.from}
+			if r.from.Stage == st && r.from.Item == i {
+				r.at.Offset = max(t.from, r.from.Offset)
+			}
+			if err := r.runTail(ctx, t, of); err != nil {
 				return err
 			}
-			if !of(x.rec.Type) || !r.s.rebuilding && t.f.data.Covered(x.at) {
-				return nil
-			}
-			x.afterTear = t.afterTear(x)
-			return r.apply(t.f, x)
-		})
-		if err != nil {
-			return err
 		}
-		if err := t.checkGaps(gaps); err != nil {
-			return err
-		}
+		r.doneBytes += t.to - t.from
 	}
 	return nil
+}
+
+// runTail is run for one tail, from the offset of the position on.
+func (r *replayer) runTail(ctx context.Context, t *tail, of func(format.Type) bool) error {
+	gaps, err := t.f.scan(r.at.Offset, t.to, t.payloads, func(x *found) error {
+		if err := r.advance(ctx, t, x); err != nil {
+			return err
+		}
+		if x.torn && !t.hasGap(r.at.Offset, x.at.From) {
+			r.at.BehindNewGap = true
+		}
+		r.at.Offset = x.at.To
+		if !of(x.rec.Type) || !r.s.rebuilding && t.f.data.Covered(x.at) {
+			return nil
+		}
+		x.afterTear = t.afterTear(x)
+		return r.apply(t.f, x)
+	})
+	if err != nil {
+		return err
+	}
+	if err := t.checkGaps(gaps); err != nil {
+		return err
+	}
+	r.at = position{Stage: r.at.Stage, Item: r.at.Item + 1}
+	if r.journal == nil {
+		return nil
+	}
+	return r.commit() // a stage may apply nothing for hours
 }
 
 // checkGaps refuses a pass that has missed records which the survey could read: nobody would know that the index lacks
 // them. The next attempt to open the store either reads them or reports them.
 func (t *tail) checkGaps(gaps []gap) error {
 	for _, g := range gaps {
-		surveyed := slices.ContainsFunc(t.gaps, func(known gap) bool { return known.From <= g.From && g.To <= known.To })
-		if g.Damage && !surveyed {
+		if g.Damage && !t.hasGap(g.From, g.To) {
 			return ais.Errorf(ais.Unavailable, "volume %s: %d bytes at %d became unreadable during recovery", t.f.id, g.To-g.From, g.From)
 		}
 	}
 	return nil
+}
+
+// hasGap reports whether the survey has found no record in a range.
+func (t *tail) hasGap(from, to int64) bool {
+	return slices.ContainsFunc(t.gaps, func(known gap) bool { return known.From <= from && to <= known.To })
 }
 
 // apply applies one record, unless its slot was given up after it came.
@@ -271,12 +353,8 @@ func (r *replayer) apply(f *file, x *found) error {
 	if err != nil {
 		return err
 	}
-	if r.n++; r.n >= replayBatch {
-		r.n = 0
-		if err := r.b.commit(); err != nil {
-			return s.indexError(err)
-		}
-		r.b.reset()
+	if r.n++; r.n >= cmp.Or(s.opt.watch.batchRecords, replayBatch) {
+		return r.commit()
 	}
 	return nil
 }

@@ -126,7 +126,7 @@ type Store struct {
 	recounts   recounts
 
 	// rebuilding: the index is being made from nothing, and takes effect by a rename at the end. Until
-	// then it need not say how far it has come, and records need not be noted as outstanding.
+	// then its journal says how far it has come, and records need not be noted as outstanding.
 	rebuilding bool
 
 	failed  atomic.Bool

@@ -68,7 +68,7 @@ type Slots interface {
 
 // Resources is what the disks share with the rest of the target.
 type Resources interface {
-	// StoreOptions returns the options of a disk's store, except for Config, Rebuild and Revived.
+	// StoreOptions returns the options of a disk's store, except for Config, Rebuild, IndexBroken and Revived.
 	StoreOptions(*Disk) volume.Options
 	// Placement returns the target's cache of a map's placement.
 	Placement(*cmap.Map) *cmap.Memo

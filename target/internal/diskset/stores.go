@@ -35,6 +35,7 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, cause error) (*volume.S
 	config := r.config.Load()
 	o.Config = *config
 	o.Rebuild = volume.IsIndexError(cause)
+	o.IndexBroken = o.Rebuild
 	if d.absence.onMountpath.Load() {
 		o.Index.Dir = ""
 	}
