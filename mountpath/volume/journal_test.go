@@ -181,6 +181,7 @@ func livedAndInjured(t *testing.T, seed uint64) rebuilder {
 		}
 	}
 	c.must(o.stop(false))
+	o.mem = crashed(o.mem, seed, disk.Random) // so that later crashes find nothing unsynced in the volumes
 	return rebuilder{t: t, life: o.life, hook: o.hook}
 }
 
