@@ -100,6 +100,18 @@ func (d *Dir) keepSpares() error {
 	return nil
 }
 
+// Write replaces the spare and then the file. Wherever it fails, a later restore does not bring back older content than the file had.
+func (f Spared) Write(content []byte) error {
+	if err := f.writeSpare(content); err != nil {
+		return err
+	}
+	return f.FS.WriteFileSync(f.Name, content)
+}
+
+func (f Spared) writeSpare(content []byte) error {
+	return f.FS.WriteFileSync(f.Name+spareSuffix, append(spareChecksum(content), content...))
+}
+
 // Keep makes the spare equal to its file, and removes it if the file is gone.
 func (f Spared) Keep() error {
 	content, err := f.FS.ReadFile(f.Name)
@@ -109,7 +121,7 @@ func (f Spared) Keep() error {
 	if spare, ok := f.readSpare(); err != nil || ok && bytes.Equal(spare, content) {
 		return nil
 	}
-	if err := f.FS.WriteFileSync(f.Name+spareSuffix, append(spareChecksum(content), content...)); err != nil {
+	if err := f.writeSpare(content); err != nil {
 		f.Log.Warn("cannot store a spare copy; the next start tries again", "file", f.Name, "err", err)
 		return f.removeSpare()
 	}

@@ -83,7 +83,7 @@ func (s *Server) privateConfig(ctx context.Context) (node.Config, error) {
 func (s *Server) importDrive(ctx context.Context, r *record, m *driveimport.Import) error {
 	m.Copied = func(result *driveimport.Result) error {
 		r.note(result)
-		return r.save(s.Config.Dir)
+		return s.saveRecord(r)
 	}
 	run := m.Run
 	if r.Stage == moving {

@@ -5,8 +5,9 @@
 //
 //	{"finished": true, "drive": {"digest": "…", "written": "…", "activity": "…"}, "buckets": ["photos"], "notes": […]}
 //
-// In a move, which deletes what it has copied, "finished" is "moving" and then "moved". The file minio-settings.json has the
-// settings that MinIO had stored, by the names of their variables; every start applies them as defaults.
+// Until then, "finished" is "copying". In a move, which deletes what it has copied, it is "moving" and then "moved".
+// The file minio-settings.json has the settings that MinIO had stored, by the names of their variables; every start applies
+// them as defaults. Each file has a spare, which replaces it after damage. The spare is written first, so it never reopens a takeover.
 //
 // The process holds the lock of the directory throughout. An unfinished copy resumes if the drive is unchanged, and a move always.
 // No client has reached its node. A finished one never repeats:

@@ -21,15 +21,21 @@ const (
 	nodeFile   = "node.json" // a node has started in the directory that has it
 )
 
-// stage is how far a takeover is, as the JSON of the field "finished". Release 0.6.0 reads a boolean there, and so refuses a move.
+// stage is how far a takeover is, as the JSON of the field "finished". Release 0.6.0 reads a boolean there, and so refuses
+// copying and moving. It keeps no spare, so if it could finish a takeover, an outdated spare would later reopen that.
 type stage string
 
 const (
-	copying stage = `false`
+	copying stage = `"copying"`
 	copied  stage = `true`
 	moving  stage = `"moving"`
 	moved   stage = `"moved"`
+
+	// copyingUnspared is a copy that release 0.6.0 has begun. That release must be able to finish it, so it has no spare.
+	copyingUnspared stage = `false`
 )
+
+func (s stage) copies() bool { return s == copying || s == copyingUnspared }
 
 func (s stage) finished() bool { return s == copied || s == moved }
 
@@ -63,7 +69,7 @@ func (s *Server) readRecord() (*record, error) {
 	}
 	r := &record{}
 	err = json.Unmarshal(text, r)
-	if err == nil && !slices.Contains([]stage{copying, copied, moving, moved}, r.Stage) {
+	if err == nil && !slices.Contains([]stage{copying, copyingUnspared, copied, moving, moved}, r.Stage) {
 		err = errors.New(`its field "finished" is missing or has an unknown value`)
 	}
 	switch {
@@ -76,12 +82,15 @@ func (s *Server) readRecord() (*record, error) {
 	return nil, ais.Errorf(ais.Corrupt, `%s is damaged. If the takeover of MinIO's drive has finished, replace its content with {"finished": true}: %w`, name, err)
 }
 
-func (r *record) save(dir string) error {
+func (s *Server) saveRecord(r *record) error {
 	text, err := json.MarshalIndent(r, "", " ")
 	if err != nil {
 		return err
 	}
-	return disk.OS().WriteFileSync(filepath.Join(dir, recordBase), text)
+	if r.Stage == copyingUnspared {
+		return disk.OS().WriteFileSync(filepath.Join(s.Config.Dir, recordBase), text)
+	}
+	return s.spared(recordBase).Write(text)
 }
 
 // note takes the notes of a result. It keeps the earlier ones if the result does not cover all buckets.

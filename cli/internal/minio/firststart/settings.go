@@ -40,7 +40,7 @@ func (s *Server) saveSettings(variables map[string]string) error {
 	if err != nil {
 		return err
 	}
-	return disk.OS().WriteFileSync(filepath.Join(s.Config.Dir, settingsBase), text)
+	return s.spared(settingsBase).Write(text)
 }
 
 // loadSettings adds the settings of a finished takeover to the plan.

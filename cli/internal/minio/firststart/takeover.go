@@ -67,7 +67,7 @@ func Run(ctx context.Context, s Server) (folders []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	// Only now: the spare of an unfinished takeover could reopen one that an earlier release has finished since.
+	// An earlier release or an operator may have written the files.
 	return r.Buckets, errors.Join(s.spared(recordBase).Keep(), s.spared(settingsBase).Keep())
 }
 
@@ -121,7 +121,7 @@ func (s *Server) takeOver(ctx context.Context, r *record) error {
 		}
 	}
 	sortByUrgency(done.Notes)
-	if err := done.save(s.Config.Dir); err != nil {
+	if err := s.saveRecord(&done); err != nil {
 		return err
 	}
 	s.report(&done, survey)
@@ -133,7 +133,7 @@ func (s *Server) moves(r *record) bool { return s.Move || r.Stage == moving || m
 
 // begin checks that the takeover can go on, and records it. That precedes the first start of the node, and so the first deletion.
 func (s *Server) begin(r *record, survey *miniodrive.Survey) error {
-	if r.Stage == copying && !miniodrive.Moved(s.Dir) && r.Drive.Digest != survey.State.Digest {
+	if r.Stage.copies() && !miniodrive.Moved(s.Dir) && r.Drive.Digest != survey.State.Digest {
 		return ais.Errorf(ais.Precondition, "MinIO's drive %s has changed since its unfinished takeover began. "+
 			"To begin again, stop MinIO and delete the incomplete copy, %s", s.Dir, s.Config.Dir)
 	}
@@ -143,7 +143,7 @@ func (s *Server) begin(r *record, survey *miniodrive.Survey) error {
 		}
 	}
 	begun := *r
-	begun.Stage = copying
+	begun.Stage = cmp.Or(r.Stage, copying)
 	if s.moves(r) {
 		begun.Stage = moving
 	}
@@ -152,7 +152,7 @@ func (s *Server) begin(r *record, survey *miniodrive.Survey) error {
 	}
 	begun.Buckets = slices.Compact(slices.Sorted(slices.Values(begun.Buckets)))
 	begun.Drive = survey.State
-	if err := errors.Join(s.saveSettings(survey.Variables), begun.save(s.Config.Dir)); err != nil {
+	if err := errors.Join(s.saveSettings(survey.Variables), s.saveRecord(&begun)); err != nil {
 		return err
 	}
 	*r = begun
@@ -202,5 +202,5 @@ func (s *Server) compare(ctx context.Context, drive *miniodrive.Drive, r *record
 	}
 	r.Shrunk = r.Shrunk || now.Digest != r.Drive.Digest
 	r.Drive = now
-	return r.save(s.Config.Dir)
+	return s.saveRecord(r)
 }
