@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -148,26 +147,7 @@ func statementList(raw json.RawMessage) (list []json.RawMessage, ok bool) {
 	if raw[0] == '{' {
 		return []json.RawMessage{raw}, true
 	}
-	err := json.Unmarshal(raw, &list)
-	return list, err == nil
-}
-
-// members yields the members of a JSON object in order, including repeated ones.
-func members(object json.RawMessage) iter.Seq2[string, json.RawMessage] {
-	return func(yield func(string, json.RawMessage) bool) {
-		d := json.NewDecoder(bytes.NewReader(object))
-		if open, _ := d.Token(); open != json.Delim('{') {
-			return
-		}
-		for d.More() {
-			token, _ := d.Token()
-			key, ok := token.(string)
-			var value json.RawMessage
-			if !ok || d.Decode(&value) != nil || !yield(key, value) {
-				return
-			}
-		}
-	}
+	return arrayOf(raw)
 }
 
 // repeatedKey returns a key that appears twice in an object or in those nested in it, or "".

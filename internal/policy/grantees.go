@@ -1,9 +1,9 @@
 package policy
 
 import (
-	"bytes"
 	"encoding/json"
 	"slices"
+	"strings"
 )
 
 // RenameGrantees replaces the principals that gain from a bucket policy: those of an Allow, and those that NotPrincipal
@@ -25,34 +25,52 @@ func (p *Policy) Gains(principal string) bool {
 }
 
 func renamePrincipals(document []byte, denied bool, rename func(string) string) []byte {
-	return replaceMembers(document, func(field string, statements []byte) []byte {
-		if field != "Statement" {
-			return statements
+	if !hasValidParts(document) {
+		return document
+	}
+	return replaceParts(document, func(statements part) []byte {
+		if field, _ := text(statements.key); field != "Statement" {
+			return statements.value
 		}
-		if statements[0] != '[' {
-			return renameInStatement(statements, denied, rename)
+		if statements.value[0] != '[' {
+			return renameInStatement(statements.value, denied, rename)
 		}
-		return replaceMembers(statements, func(_ string, one []byte) []byte { return renameInStatement(one, denied, rename) })
+		return replaceParts(statements.value, func(one part) []byte { return renameInStatement(one.value, denied, rename) })
 	})
 }
 
 func renameInStatement(statement []byte, denied bool, rename func(string) string) []byte {
-	var head struct{ Effect string }
-	if json.Unmarshal(statement, &head) != nil {
+	effect, ok := effectOf(statement)
+	if !ok {
 		return statement
 	}
-	return replaceMembers(statement, func(field string, principals []byte) []byte {
-		if field == "NotPrincipal" && !denied || field == "Principal" && denied == (head.Effect == "Deny") {
-			return renameTexts(principals, rename)
+	return replaceParts(statement, func(principals part) []byte {
+		field, _ := text(principals.key)
+		if field == "NotPrincipal" && !denied || field == "Principal" && denied == (effect == "Deny") {
+			return renameTexts(principals.value, rename)
 		}
-		return principals
+		return principals.value
 	})
+}
+
+// effectOf reads the Effect as package json reads a field: its key in any case, the last value, and only strings or null.
+func effectOf(statement []byte) (effect string, ok bool) {
+	for key, value := range members(statement) {
+		if !strings.EqualFold(key, "Effect") || value[0] == 'n' {
+			continue
+		}
+		effect, ok = text(value)
+		if !ok {
+			return "", false
+		}
+	}
+	return effect, true
 }
 
 func renameTexts(value []byte, rename func(string) string) []byte {
 	name, ok := text(value)
 	if !ok {
-		return replaceMembers(value, func(_ string, member []byte) []byte { return renameTexts(member, rename) })
+		return replaceParts(value, func(p part) []byte { return renameTexts(p.value, rename) })
 	}
 	renamed := rename(name)
 	if renamed == name {
@@ -60,30 +78,4 @@ func renameTexts(value []byte, rename func(string) string) []byte {
 	}
 	quoted, _ := json.Marshal(renamed) // a string always encodes
 	return quoted
-}
-
-// replaceMembers replaces each value of a JSON object or array. It returns anything else unchanged.
-func replaceMembers(value []byte, replace func(field string, member []byte) []byte) []byte {
-	d := json.NewDecoder(bytes.NewReader(value))
-	opening, err := d.Token()
-	if err != nil {
-		return value
-	}
-	var parts [][]byte
-	copied := 0
-	for d.More() {
-		var field string
-		if opening == json.Delim('{') {
-			token, _ := d.Token() // Decode meets the same error
-			field, _ = token.(string)
-		}
-		var member json.RawMessage
-		if d.Decode(&member) != nil {
-			return value
-		}
-		end := int(d.InputOffset())
-		parts = append(parts, value[copied:end-len(member)], replace(field, member))
-		copied = end
-	}
-	return slices.Concat(append(parts, value[copied:])...)
 }

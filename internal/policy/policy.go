@@ -165,7 +165,7 @@ func ParseBucket(document []byte, bucket string, known func(principal string) bo
 
 func parse(document []byte, bucket string, known func(string) bool) (*Policy, error) {
 	written := document
-	document = bytes.TrimSpace(document)
+	document = bytes.Clone(bytes.TrimSpace(document)) // the statements keep parts of it
 	if len(document) == 0 || document[0] != '{' {
 		return nil, malformed("Policies must be valid JSON and the first byte must be '{'")
 	}
@@ -213,33 +213,24 @@ func parse(document []byte, bucket string, known func(string) bool) (*Policy, er
 
 // fields reads an object, which may have only the fields that are known. Names count to the letter.
 func fields(b json.RawMessage, known ...string) (map[string]json.RawMessage, error) {
-	var m map[string]json.RawMessage
-	if json.Unmarshal(b, &m) != nil || m == nil {
+	if b[0] != '{' {
 		return nil, badSyntax("Each Statement must be an object")
 	}
-	for name := range m {
+	m := map[string]json.RawMessage{}
+	for name, value := range members(b) {
 		if !slices.Contains(known, name) {
 			return nil, hinted{malformed("Unknown field %s", name), "the fields are " + strings.Join(known, ", ")}
 		}
+		m[name] = value
 	}
 	return m, nil
 }
 
-func text(b json.RawMessage) (string, bool) {
-	var s *string
-	if json.Unmarshal(b, &s) != nil || s == nil {
-		return "", false
-	}
-	return *s, true
-}
-
 // texts reads a string or a list of strings. Numbers and truth values are taken as they are written, if scalars is set.
 func texts(b json.RawMessage, scalars bool) ([]string, bool) {
-	var items []json.RawMessage // empty, or the decoder would write over b
-	if b[0] != '[' {
-		items = append(items, b)
-	} else if json.Unmarshal(b, &items) != nil {
-		return nil, false
+	items := []json.RawMessage{b}
+	if b[0] == '[' {
+		items, _ = arrayOf(b)
 	}
 	list := make([]string, len(items))
 	for i, item := range items {

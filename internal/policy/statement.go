@@ -3,6 +3,7 @@ package policy
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -101,8 +102,9 @@ func (s *statement) parsePrincipal(m map[string]json.RawMessage, bucket string, 
 	}
 	kinds := map[string]json.RawMessage{"AWS": b}
 	if b[0] == '{' {
-		kinds = nil
-		if json.Unmarshal(b, &kinds) != nil || len(kinds) == 0 {
+		clear(kinds)
+		maps.Insert(kinds, members(b))
+		if len(kinds) == 0 {
 			return invalid("names nobody")
 		}
 	}
