@@ -35,7 +35,7 @@ func (v *View) Apply(at ais.ControlIndex, c Command) (*View, Result, error) {
 	if row, ok := findKind(c.Kind()); ok && row.grants {
 		next.grantIndex = at
 		dropOrphans(next)
-		succession{before: v, after: next}.run(c)
+		runSuccession(v, next, c)
 	}
 	next.usage = v.usageAfter(next)
 	return next, result, nil
@@ -283,12 +283,20 @@ func (v *View) beingDeleted(id ais.BucketID, revision ais.ControlIndex) (*ais.Bu
 // put replaces the bucket of b's id by b, as changed by the command at index at.
 func (v *View) put(b *ais.Bucket, at ais.ControlIndex) Result {
 	b.Revision = at
-	v.byName, v.byID = slices.Clone(v.byName), slices.Clone(v.byID)
-	i, _ := searchName(v.byName, b.Name)
-	v.byName[i] = b
-	i, _ = searchID(v.byID, b.ID)
-	v.byID[i] = b
+	v.replaceBuckets(b)
 	return Result{Bucket: b}
+}
+
+// replaceBuckets replaces the buckets that have the same names and ids. Each call copies the lists of all buckets.
+func (v *View) replaceBuckets(buckets ...*ais.Bucket) {
+	v.byName = slices.Clone(v.byName)
+	v.byID = slices.Clone(v.byID)
+	for _, b := range buckets {
+		i, _ := searchName(v.byName, b.Name)
+		v.byName[i] = b
+		i, _ = searchID(v.byID, b.ID)
+		v.byID[i] = b
+	}
 }
 
 // mailSigns are allowed in access keys: a user of MinIO is often named by an e-mail address, which is also its access key.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
@@ -21,23 +20,19 @@ func (s succession) keepDenials(c Command) {
 	if len(holders) == 0 {
 		return
 	}
-	aliases := slices.Collect(maps.Keys(holders))
-	rename := memoized(func(principal string) string {
-		if holders[principal] == "" || len(holdersOf(s.after, principal)) > 0 { // it must go on denying that one
-			return principal
-		}
-		return holders[principal]
-	})
-	for _, old := range s.after.byID {
-		document := old.Properties[access.PolicyProperty]
-		plain := unescaped(document)
-		if !slices.ContainsFunc(aliases, func(alias string) bool { return strings.Contains(plain, alias) }) || s.senderGoverns(c, old) {
-			continue
-		}
-		if rewritten := policy.RenameDenied([]byte(document), rename); withinLimit(rewritten) {
-			s.store(old, string(rewritten))
+	for alias := range holders {
+		if len(s.holdersAfter.of(alias)) > 0 { // it must go on denying that one
+			delete(holders, alias)
 		}
 	}
+	rename := func(principal string) string { return cmp.Or(holders[principal], principal) }
+	s.rewrite(c, containsAny(slices.Collect(maps.Keys(holders))), func(document string) string {
+		rewritten := policy.RenameDenied([]byte(document), rename)
+		if !withinLimit(rewritten) {
+			return document
+		}
+		return string(rewritten)
+	})
 }
 
 // endedAliases returns the keys and email addresses that remaining users have lost, each with the name of its user.

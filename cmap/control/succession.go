@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/ais/ais"
@@ -20,10 +19,17 @@ const nobody = "?"
 
 // succession keeps the grants of bucket policies from passing to the next holder of a name. It compares who has a name
 // before and after a command, so it covers every command that adds or removes a user, a group, a key or a provider.
-type succession struct{ before, after *View }
+//
+// No other command is applied meanwhile, not even that of a new primary, and a command can affect all policies. So the work
+// for a policy or a principal must not grow with the number of buckets, users or keys.
+type succession struct {
+	before, after               *View
+	holdersBefore, holdersAfter *holderIndex
+}
 
-// run rewrites the policies of the later state.
-func (s succession) run(c Command) {
+// runSuccession rewrites the policies of the state after a command.
+func runSuccession(before, after *View, c Command) {
+	s := succession{before: before, after: after, holdersBefore: &holderIndex{view: before}, holdersAfter: &holderIndex{view: after}}
 	s.renameGrantees(c)
 	s.keepDenials(c)
 }
@@ -33,42 +39,65 @@ func (s succession) renameGrantees(c Command) {
 	if len(names) == 0 || s.before.level < levelPrincipals {
 		return
 	}
-	affected := func(text string) bool {
-		return slices.ContainsFunc(names, func(name string) bool { return strings.Contains(text, name) })
-	}
-	// Finding a holder takes a pass over all users, during which the node applies no other command.
-	ended := memoized(func(principal string) bool { return affected(principal) && s.ended(principal) })
-	rename := memoized(func(principal string) string {
+	affected := containsAny(names)
+	drop := s.dropEnded(names)
+	renameAffected := memoized(s.rename)
+	rename := func(principal string) string {
 		if !affected(principal) {
 			return principal
 		}
-		return s.rename(principal)
-	})
+		return renameAffected(principal)
+	}
+	s.rewrite(c, affected, func(document string) string { return renameWithinLimit([]byte(drop(document)), rename) })
+}
+
+// dropEnded returns a function that removes from a policy those of some principals that have ended.
+func (s succession) dropEnded(principals []string) func(document string) string {
+	ended := map[string]bool{}
+	for _, principal := range principals {
+		if s.ended(principal) {
+			ended[principal] = true
+		}
+	}
+	spellsOut := containsAny(slices.Collect(maps.Keys(ended)))
+	return func(document string) string {
+		mayHide := len(ended) > 0 && strings.Contains(document, `\`)
+		if !mayHide && !spellsOut(document) {
+			return document // which saves parsing it
+		}
+		return policy.DropPrincipals(document, func(principal string) bool { return ended[principal] })
+	}
+}
+
+// rewrite edits those policies of the later state whose text is affected. It copies the lists of buckets only once.
+func (s succession) rewrite(c Command, affected func(text string) bool, edit func(document string) string) {
+	var changed []*ais.Bucket
 	for _, old := range s.after.byID {
 		document := old.Properties[access.PolicyProperty]
 		if !affected(unescaped(document)) || s.senderGoverns(c, old) {
 			continue
 		}
-		s.store(old, renameWithinLimit([]byte(policy.DropPrincipals(document, ended)), rename))
+		if rewritten := edit(document); rewritten != document {
+			changed = append(changed, s.withPolicy(old, rewritten))
+		}
+	}
+	if len(changed) > 0 {
+		s.after.replaceBuckets(changed...)
 	}
 }
 
-// store gives a bucket of the later state another policy.
-func (s succession) store(old *ais.Bucket, rewritten string) {
-	if rewritten == old.Properties[access.PolicyProperty] {
-		return
-	}
+// withPolicy returns the revision of a bucket that has another policy.
+func (s succession) withPolicy(old *ais.Bucket, document string) *ais.Bucket {
 	b := *old
 	b.Properties = maps.Clone(old.Properties)
-	b.Properties[access.PolicyProperty] = rewritten
-	if rewritten == "" {
+	b.Properties[access.PolicyProperty] = document
+	if document == "" {
 		delete(b.Properties, access.PolicyProperty)
 	}
-	revision := s.after.index
-	if old.Deleting {
-		revision = old.Revision // the command that ends the delete names it
+	if !old.Deleting { // the command that ends the delete names the revision
+		b.Revision = s.after.index
 	}
-	s.after.put(&b, revision)
+	return &b
 }
 
 func memoized[T any](compute func(string) T) func(string) T {
@@ -80,25 +109,6 @@ func memoized[T any](compute func(string) T) func(string) T {
 			results[text] = result
 		}
 		return result
-	}
-}
-
-// unescaped resolves the escapes of JSON that can hide an ASCII name. It is much cheaper than parsing.
-func unescaped(document string) string {
-	var plain strings.Builder
-	for {
-		i := strings.IndexByte(document, '\\')
-		if i < 0 {
-			return plain.String() + document
-		}
-		plain.WriteString(document[:i])
-		r, _, rest, err := strconv.UnquoteChar(document[i:], '"')
-		if err != nil { // Go has no \/
-			document = document[i+1:]
-			continue
-		}
-		plain.WriteRune(r)
-		document = rest
 	}
 }
 
@@ -145,8 +155,7 @@ func (s succession) ended(principal string) bool {
 		_, is := s.after.Group(group)
 		return was != is
 	}
-	hasID := func(u *User) bool { return u.ID == principal && u.Name != access.RootName }
-	return slices.ContainsFunc(s.before.users, hasID) && len(holdersOf(s.after, principal)) == 0
+	return len(s.holdersBefore.withID(principal)) > 0 && len(s.holdersAfter.of(principal)) == 0
 }
 
 // renameWithinLimit renames the grantees. A name can return to its holder, as when a key gets a new secret, so it is not dropped.
@@ -172,13 +181,13 @@ func withinLimit(document []byte) bool {
 func (s succession) rename(principal string) string {
 	if rest, removed := strings.CutPrefix(principal, access.RemovedPrefix); removed {
 		tag, name, _ := strings.Cut(rest, "/")
-		if now := holdersOf(s.after, name); len(now) == 1 && holderTag(now[0]) == tag {
+		if now := s.holdersAfter.of(name); len(now) == 1 && holderTag(now[0]) == tag {
 			return name
 		}
 		return principal
 	}
-	earlier := holdersOf(s.before, principal)
-	now := holdersOf(s.after, principal)
+	earlier := s.holdersBefore.of(principal)
+	now := s.holdersAfter.of(principal)
 	staying := slices.DeleteFunc(slices.Clone(now), func(id string) bool { return !slices.Contains(earlier, id) })
 	switch {
 	case len(earlier)+len(now) == 0, len(now) > 0 && len(staying) == len(now):
@@ -194,27 +203,4 @@ func (s succession) rename(principal string) string {
 func holderTag(id string) string {
 	sum := sha256.Sum256([]byte(id))
 	return hex.EncodeToString(sum[:8])
-}
-
-// holdersOf returns the canonical ids of the users whom a principal means. Root, whose id can change, goes by its name.
-func holdersOf(v *View, principal string) (ids []string) {
-	name := access.NameOf(principal)
-	names := []string{name}
-	if k, ok := v.Key(principal); ok && k.Root {
-		names = append(names, access.RootName)
-	} else if ok {
-		names = append(names, k.User)
-	}
-	if slices.Contains(names, access.RootName) || principal == RootUser(v).ID {
-		ids = append(ids, access.RootName)
-	}
-	for _, u := range v.users {
-		if u.Name != access.RootName && (u.ID == principal || slices.Contains(names, u.Name)) {
-			ids = append(ids, u.ID)
-		}
-	}
-	if u, ok := ExternalUser(v, name); ok {
-		ids = append(ids, u.ID)
-	}
-	return ids
 }
