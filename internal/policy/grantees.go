@@ -25,9 +25,6 @@ func (p *Policy) Gains(principal string) bool {
 }
 
 func renamePrincipals(document []byte, denied bool, rename func(string) string) []byte {
-	if !hasValidParts(document) {
-		return document
-	}
 	return replaceParts(document, func(statements part) []byte {
 		if field, _ := text(statements.key); field != "Statement" {
 			return statements.value
