@@ -26,8 +26,8 @@ func (s succession) keepDenials(c Command) {
 		}
 	}
 	rename := func(principal string) string { return cmp.Or(holders[principal], principal) }
-	s.rewrite(c, containsAny(slices.Collect(maps.Keys(holders))), func(document string) string {
-		rewritten := policy.RenameDenied([]byte(document), rename)
+	s.rewrite(c, containsAny(slices.Collect(maps.Keys(holders))), func(document string, selected policy.Selection) string {
+		rewritten := policy.RenameDenied([]byte(document), selected, rename)
 		if !withinLimit(rewritten) {
 			return document
 		}

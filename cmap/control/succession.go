@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
 )
@@ -48,11 +49,16 @@ func (s succession) renameGrantees(c Command) {
 		}
 		return renameAffected(principal)
 	}
-	s.rewrite(c, affected, func(document string) string { return renameWithinLimit([]byte(drop(document)), rename) })
+	s.rewrite(c, affected, func(document string, selected policy.Selection) string {
+		return renameWithinLimit([]byte(drop(document, selected)), selected, rename)
+	})
 }
 
+// edit returns a policy in which some of the selected statements have changed.
+type edit func(document string, selected policy.Selection) string
+
 // dropEnded returns a function that removes from a policy those of some principals that have ended.
-func (s succession) dropEnded(principals []string) func(document string) string {
+func (s succession) dropEnded(principals []string) edit {
 	ended := map[string]bool{}
 	for _, principal := range principals {
 		if s.ended(principal) {
@@ -60,24 +66,32 @@ func (s succession) dropEnded(principals []string) func(document string) string 
 		}
 	}
 	spellsOut := containsAny(slices.Collect(maps.Keys(ended)))
-	return func(document string) string {
+	return func(document string, selected policy.Selection) string {
 		mayHide := len(ended) > 0 && strings.Contains(document, `\`)
 		if !mayHide && !spellsOut(document) {
 			return document // which saves parsing it
 		}
-		return policy.DropPrincipals(document, func(principal string) bool { return ended[principal] })
+		return policy.DropPrincipals(document, selected, func(principal string) bool { return ended[principal] })
 	}
 }
 
 // rewrite edits those policies of the later state whose text is affected. It copies the lists of buckets only once.
-func (s succession) rewrite(c Command, affected func(text string) bool, edit func(document string) string) {
+func (s succession) rewrite(c Command, affected func(text string) bool, change edit) {
+	selective := s.before.level >= feature.SelectiveRewrites
+	selected := func(statement []byte) bool {
+		mayHide := bytes.IndexByte(statement, '\\') >= 0
+		return !selective || mayHide || affected(string(statement))
+	}
 	var changed []*ais.Bucket
 	for _, old := range s.after.byID {
 		document := old.Properties[access.PolicyProperty]
 		if !affected(unescaped(document)) || s.senderGoverns(c, old) {
 			continue
 		}
-		if rewritten := edit(document); rewritten != document {
+		if selective {
+			document = strings.TrimSpace(document) // as the parser does
+		}
+		if rewritten := change(document, selected); rewritten != document {
 			changed = append(changed, s.withPolicy(old, rewritten))
 		}
 	}
@@ -159,12 +173,12 @@ func (s succession) ended(principal string) bool {
 }
 
 // renameWithinLimit renames the grantees. A name can return to its holder, as when a key gets a new secret, so it is not dropped.
-func renameWithinLimit(document []byte, rename func(string) string) string {
-	rewritten := policy.RenameGrantees(document, rename)
+func renameWithinLimit(document []byte, selected policy.Selection, rename func(string) string) string {
+	rewritten := policy.RenameGrantees(document, selected, rename)
 	if withinLimit(rewritten) {
 		return string(rewritten)
 	}
-	return string(policy.RenameGrantees(document, func(principal string) string {
+	return string(policy.RenameGrantees(document, selected, func(principal string) string {
 		if rename(principal) != principal {
 			return nobody
 		}

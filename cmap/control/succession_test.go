@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
 )
@@ -91,6 +92,34 @@ func TestNoGrantPassesToALaterHolder(t *testing.T) {
 			if _, err := policy.LoadBucket([]byte(got), "data"); err != nil || (got == document) != kept || !strings.Contains(got, `"root"`) {
 				t.Errorf("%s after %+v: got %s, %v, want it unchanged: %t", document, c.commands, got, err, kept)
 			}
+			newest := populate(t)
+			newest.v.level = feature.Newest
+			if got := newest.policyAfter(document, c.commands...); !kept && strings.Contains(got, `"`+c.principal+`"`) {
+				t.Errorf("%s after %+v at the newest level: got %s, want it without that principal", document, c.commands, got)
+			}
+		}
+	}
+}
+
+// The parser skips all blanks of Unicode around a document, and JSON has only four of them.
+func TestBlanksAroundAPolicyHideNoName(t *testing.T) {
+	t.Parallel()
+	for _, blank := range []string{"\f", "\v", "\u00a0", "\u2028"} {
+		after := func(level uint32, document string, c Command) string {
+			p := populate(t)
+			p.v.level = level
+			return p.policyAfter(blank+document+blank, c)
+		}
+		grant := naming("Allow", "Principal", "alice")
+		if got := after(feature.SelectiveRewrites, grant, UserDelete{Name: "alice"}); strings.Contains(got, `"alice"`) {
+			t.Errorf("got %q, want no grant for the next alice", got)
+		}
+		got := after(feature.SelectiveRewrites, naming("Deny", "Principal", "APP"), KeyDelete{"APP"})
+		if want := naming("Deny", "Principal", "alice"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		if got := after(feature.Automatic, grant, UserDelete{Name: "alice"}); got != blank+grant+blank {
+			t.Errorf("got %q, want the state of an older node", got)
 		}
 	}
 }

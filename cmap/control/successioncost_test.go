@@ -102,23 +102,13 @@ func TestRemovalCopiesTheListsOfBucketsOnce(t *testing.T) {
 	}
 }
 
-func TestRemovalParsesOnlyPoliciesThatLoseAPrincipal(t *testing.T) {
-	const perPass, perParse = 20, 45 // allocations for each statement
+func TestRemovalParsesOnlyTheStatementsThatItChanges(t *testing.T) {
+	const most = 8 // allocations for each statement; parsing one takes over 40
 	statements := strings.Count(manyStatements("b00000"), "Effect")
-	named := withPolicies(t, 10, manyStatements)
-	withoutID := withPolicies(t, 10, func(bucket string) string { return strings.Replace(manyStatements(bucket), `"id-of-a",`, "", 1) })
-	for _, c := range []struct {
-		state   *View
-		command Command
-		most    int
-	}{
-		{withoutID, UserDelete{Name: "alice"}, perPass},
-		{named, KeyDelete{"APP"}, 2 * perPass},
-		{named, UserDelete{Name: "alice"}, perParse + perPass},
-		{named, GroupDelete{Name: "team"}, perParse + perPass},
-	} {
-		if objects, _ := allocated(t, c.state, c.command); objects/statements > c.most {
-			t.Errorf("%s: got %d allocations for each statement, want at most %d", c.command.Kind(), objects/statements, c.most)
+	state := withPolicies(t, 10, manyStatements)
+	for _, c := range removals() {
+		if objects, _ := allocated(t, state, c); objects/statements > most {
+			t.Errorf("%s: got %d allocations for each statement, want at most %d", c.Kind(), objects/statements, most)
 		}
 	}
 }

@@ -26,6 +26,7 @@ const (
 const (
 	ConditionalRemovals = 16 // the removal of a user, group or policy can name the revision that its caller saw
 	LastingDenials      = 16 // a Deny passes to the user when the access key or email address that it names ends
+	SelectiveRewrites   = 16 // a change of names reads only the statements that may have them, also behind blanks that JSON lacks
 )
 
 // Properties of buckets.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
+	"unicode/utf8"
 )
 
 // Statements returns the statements of a valid document.
@@ -32,21 +33,31 @@ func WithStatements(document string, list []json.RawMessage) string {
 	return string(encode(top))
 }
 
+// Selection reports whether an edit has to read a statement. One that it passes over stays as it is.
+type Selection func(statement []byte) bool
+
 // DropPrincipals removes principals from a bucket policy, and the statements that then apply to nobody. The policy says
-// the same as before to everyone else. It is "" if no statement is left. A doubtful policy stays as it is, because
-// writing it again could lose a Deny.
+// the same as before to everyone else. It is "" if no statement is left. A policy stays as it is if its outline or a
+// selected statement is doubtful, because writing that again could lose a Deny.
 //
 // Commands of the control state store the result, so it must stay the same in every release.
-func DropPrincipals(document string, gone func(principal string) bool) string {
-	p, err := ParseBucket([]byte(document), anyBucket, nil)
-	if err != nil || len(p.doubts) > 0 {
+func DropPrincipals(document string, selected Selection, gone func(principal string) bool) string {
+	anyone := func(string) bool { return true }
+	p, statements, err := parseOutline([]byte(document), anyBucket, anyone)
+	if err != nil {
 		return document
 	}
 	var kept []json.RawMessage
 	changed := false
-	for _, s := range p.statements {
-		written := s.origin.Text
-		if slices.ContainsFunc(s.principals.names, gone) {
+	for i, written := range statements {
+		if !selected(written) && utf8.Valid(written) { // an encoder may replace invalid bytes
+			kept = append(kept, written)
+			continue
+		}
+		if err := p.add(written, i+1, false, anyBucket, anyone); err != nil || len(p.doubts) > 0 {
+			return document
+		}
+		if s := p.statements[len(p.statements)-1]; slices.ContainsFunc(s.principals.names, gone) {
 			written = s.without(gone)
 			changed = true
 		}

@@ -1,6 +1,11 @@
 package policy
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
+
+func every([]byte) bool { return true }
 
 func TestDropPrincipals(t *testing.T) {
 	t.Parallel()
@@ -18,8 +23,29 @@ func TestDropPrincipals(t *testing.T) {
 		`"Effect":"Deny","NotPrincipal":{"AWS":"gone"}`:                       `"Effect":"Deny","Principal":"*"`,
 		`"Effect":"Deny","Principal":"kept","Principal":"gone"`:               `"Effect":"Deny","Principal":"kept","Principal":"gone"`,
 	} {
-		if got := DropPrincipals(document(before), func(name string) bool { return name == "gone" }); got != document(after) {
+		if got := DropPrincipals(document(before), every, func(name string) bool { return name == "gone" }); got != document(after) {
 			t.Errorf("%s: got %s, want %s", before, got, document(after))
+		}
+	}
+}
+
+func TestDropPrincipalsKeepsTheMeaningOfStatementsThatItPassesOver(t *testing.T) {
+	t.Parallel()
+	const (
+		dropped  = `{"Effect":"Allow","Principal":"gone","Action":"s3:*","Resource":"arn:aws:s3:::b/*"}`
+		repeated = `{"Effect":"Deny","Effect":"Allow","Principal":"a","Principal":"b","Action":"s3:*","Resource":"arn:aws:s3:::b/*"}`
+		garbled  = `{"Effect":"Allow","Principal":"a","Action":"s3:*","Resource":"arn:aws:s3:::b/` + "\xff" + `"}`
+	)
+	document := func(statements ...string) string { return `{"Statement":[` + strings.Join(statements, ",") + `]}` }
+	selected := func(statement []byte) bool { return string(statement) == dropped }
+	superseded := `{"Statement":[` + repeated + `],"Statement":[` + dropped + `]}`
+	for before, after := range map[string]string{
+		document(repeated, dropped): document(repeated),
+		document(dropped, garbled):  document(dropped, garbled),
+		superseded:                  superseded,
+	} {
+		if got := DropPrincipals(before, selected, func(name string) bool { return name == "gone" }); got != after {
+			t.Errorf("got %s, want %s", got, after)
 		}
 	}
 }

@@ -8,13 +8,13 @@ import (
 
 // RenameGrantees replaces the principals that gain from a bucket policy: those of an Allow, and those that NotPrincipal
 // exempts from a Deny. All other bytes stay. The control state applies it, so its results must not change between releases.
-func RenameGrantees(document []byte, rename func(principal string) string) []byte {
-	return renamePrincipals(document, false, rename)
+func RenameGrantees(document []byte, selected Selection, rename func(principal string) string) []byte {
+	return renamePrincipals(document, selected, false, rename)
 }
 
 // RenameDenied is RenameGrantees for the other principals: those that a Deny applies to.
-func RenameDenied(document []byte, rename func(principal string) string) []byte {
-	return renamePrincipals(document, true, rename)
+func RenameDenied(document []byte, selected Selection, rename func(principal string) string) []byte {
+	return renamePrincipals(document, selected, true, rename)
 }
 
 // Gains reports whether a principal is one that RenameGrantees would replace.
@@ -24,15 +24,21 @@ func (p *Policy) Gains(principal string) bool {
 	})
 }
 
-func renamePrincipals(document []byte, denied bool, rename func(string) string) []byte {
+func renamePrincipals(document []byte, selected Selection, denied bool, rename func(string) string) []byte {
+	renameInSelected := func(statement part) []byte {
+		if !selected(statement.value) {
+			return statement.value
+		}
+		return renameInStatement(statement.value, denied, rename)
+	}
 	return replaceParts(document, func(statements part) []byte {
 		if field, _ := text(statements.key); field != "Statement" {
 			return statements.value
 		}
 		if statements.value[0] != '[' {
-			return renameInStatement(statements.value, denied, rename)
+			return renameInSelected(statements)
 		}
-		return replaceParts(statements.value, func(one part) []byte { return renameInStatement(one.value, denied, rename) })
+		return replaceParts(statements.value, renameInSelected)
 	})
 }
 

@@ -25,7 +25,7 @@ func TestRenameGranteesKeepsItsResults(t *testing.T) {
 	} {
 		document := strings.NewReplacer("NEW", "alice", "OLD", "alice").Replace(pattern)
 		want := strings.NewReplacer("NEW", "other", "OLD", "alice").Replace(pattern)
-		if got := RenameGrantees([]byte(document), rename); string(got) != want {
+		if got := RenameGrantees([]byte(document), every, rename); string(got) != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}

@@ -25,48 +25,47 @@ var lenient = jsonv2.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext.Al
 
 var decoders = sync.Pool{New: func() any { return new(jsontext.Decoder) }}
 
-// parts returns the parts of an object or an array in order, including those with repeated keys. Other values have
-// none, and neither has invalid JSON.
-func parts(whole []byte) (all []part) {
-	d := decoders.Get().(*jsontext.Decoder)
-	defer decoders.Put(d)
-	d.Reset(bytes.NewBuffer(whole), lenient)
-	opening, err := d.ReadToken()
-	kind := opening.Kind()
-	if err != nil || kind != '{' && kind != '[' {
-		return nil
-	}
-	for d.PeekKind() != '}' && d.PeekKind() != ']' {
-		var p part
-		if kind == '{' {
-			p.key, _ = readPart(d, whole)
+// parts yields the parts of an object or an array in order, including those with repeated keys. Other values have none.
+// Invalid JSON in a part ends them with an error.
+func parts(whole []byte) iter.Seq2[part, error] {
+	return func(yield func(part, error) bool) {
+		d := decoders.Get().(*jsontext.Decoder)
+		defer decoders.Put(d)
+		d.Reset(bytes.NewBuffer(whole), lenient)
+		opening, err := d.ReadToken()
+		kind := opening.Kind()
+		if err != nil || kind != '{' && kind != '[' {
+			return
 		}
-		p.value, p.offset = readPart(d, whole)
-		if p.value == nil {
-			return nil
+		for d.PeekKind() != '}' && d.PeekKind() != ']' {
+			var p part
+			if kind == '{' {
+				p.key, _, err = readValue(d, whole)
+			}
+			if err == nil {
+				p.value, p.offset, err = readValue(d, whole)
+			}
+			if !yield(p, err) || err != nil {
+				return
+			}
 		}
-		all = append(all, p)
 	}
-	return all
 }
 
-// readPart returns the next value of a decoder as a part of its input, or nil after an error.
-func readPart(d *jsontext.Decoder, whole []byte) (value json.RawMessage, offset int) {
+// readValue returns the next value of a decoder in the memory of its input.
+func readValue(d *jsontext.Decoder, input []byte) (value json.RawMessage, offset int, err error) {
 	read, err := d.ReadValue()
-	if err != nil {
-		return nil, 0
-	}
 	end := int(d.InputOffset())
 	offset = end - len(read)
-	return whole[offset:end:end], offset
+	return input[offset:end:end], offset, err
 }
 
 // members yields the members of a JSON object in order, including repeated ones.
 func members(object json.RawMessage) iter.Seq2[string, json.RawMessage] {
 	return func(yield func(string, json.RawMessage) bool) {
-		for _, p := range parts(object) {
+		for p, err := range parts(object) {
 			key, ok := text(p.key)
-			if !ok || !yield(key, p.value) {
+			if err != nil || !ok || !yield(key, p.value) {
 				return
 			}
 		}
@@ -78,7 +77,10 @@ func arrayOf(array json.RawMessage) (list []json.RawMessage, ok bool) {
 	if array[0] != '[' {
 		return nil, array[0] == 'n'
 	}
-	for _, p := range parts(array) {
+	for p, err := range parts(array) {
+		if err != nil {
+			return nil, false
+		}
 		list = append(list, p.value)
 	}
 	return list, true
@@ -96,11 +98,14 @@ func text(b json.RawMessage) (string, bool) {
 	return string(unquoted), true
 }
 
-// replaceParts replaces each value of an object or array. If none changes, it returns whole itself.
+// replaceParts replaces each value of an object or array. If none changes, or one is invalid, it returns whole itself.
 func replaceParts(whole []byte, replace func(part) []byte) []byte {
 	var result []byte
 	copied := 0
-	for _, p := range parts(whole) {
+	for p, err := range parts(whole) {
+		if err != nil {
+			return whole
+		}
 		replacement := replace(p)
 		if bytes.Equal(replacement, p.value) {
 			continue

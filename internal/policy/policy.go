@@ -164,51 +164,60 @@ func ParseBucket(document []byte, bucket string, known func(principal string) bo
 }
 
 func parse(document []byte, bucket string, known func(string) bool) (*Policy, error) {
-	written := document
-	document = bytes.Clone(bytes.TrimSpace(document)) // the statements keep parts of it
-	if len(document) == 0 || document[0] != '{' {
-		return nil, malformed("Policies must be valid JSON and the first byte must be '{'")
-	}
-	var compact bytes.Buffer
-	if json.Compact(&compact, document) != nil {
-		return nil, malformed("This policy contains invalid Json: %v", userinput.CheckJSON(written))
-	}
-	if compact.Len() > DocumentMax {
-		return nil, malformed("Normalized policy document exceeds the maximum allowed size of %d bytes", DocumentMax)
-	}
-	top, err := fields(document, "Version", "Id", "ID", "Statement")
+	p, statements, err := parseOutline(document, bucket, known)
 	if err != nil {
 		return nil, err
 	}
-	if v, ok := top["Version"]; ok {
-		if s, ok := text(v); !ok || (s != "" || bucket != "") && s != "2012-10-17" && s != "2008-10-17" {
-			return nil, hinted{malformed("The policy must contain a valid version string"), `write "Version": "2012-10-17"`}
-		}
-	}
-	if v, ok := top["Id"]; ok {
-		if _, ok := text(v); !ok {
-			return nil, badSyntax("Id must be a string")
-		}
-	}
-	raw, ok := top["Statement"]
-	if !ok {
-		return nil, malformed("Missing required field Statement")
-	}
-	statements, ok := statementList(raw)
-	if !ok {
-		return nil, badSyntax("Statement must be an object or a list of objects")
-	}
-	if len(statements) == 0 {
-		return nil, malformed("Could not parse the policy: Statement is empty!")
-	}
-	p := &Policy{}
-	p.addSuperseded(document, raw, bucket, known)
 	for i, raw := range statements {
 		if err := p.add(raw, i+1, false, bucket, known); err != nil {
 			return nil, hinted{err, "in statement " + strconv.Itoa(i+1)}
 		}
 	}
 	return p, nil
+}
+
+// parseOutline reads all of a document but its statements, which it returns for Policy.add.
+func parseOutline(document []byte, bucket string, known func(string) bool) (*Policy, []json.RawMessage, error) {
+	written := document
+	document = bytes.Clone(bytes.TrimSpace(document)) // the statements keep parts of it
+	if len(document) == 0 || document[0] != '{' {
+		return nil, nil, malformed("Policies must be valid JSON and the first byte must be '{'")
+	}
+	var compact bytes.Buffer
+	if json.Compact(&compact, document) != nil {
+		return nil, nil, malformed("This policy contains invalid Json: %v", userinput.CheckJSON(written))
+	}
+	if compact.Len() > DocumentMax {
+		return nil, nil, malformed("Normalized policy document exceeds the maximum allowed size of %d bytes", DocumentMax)
+	}
+	top, err := fields(document, "Version", "Id", "ID", "Statement")
+	if err != nil {
+		return nil, nil, err
+	}
+	if v, ok := top["Version"]; ok {
+		if s, ok := text(v); !ok || (s != "" || bucket != "") && s != "2012-10-17" && s != "2008-10-17" {
+			return nil, nil, hinted{malformed("The policy must contain a valid version string"), `write "Version": "2012-10-17"`}
+		}
+	}
+	if v, ok := top["Id"]; ok {
+		if _, ok := text(v); !ok {
+			return nil, nil, badSyntax("Id must be a string")
+		}
+	}
+	raw, ok := top["Statement"]
+	if !ok {
+		return nil, nil, malformed("Missing required field Statement")
+	}
+	statements, ok := statementList(raw)
+	if !ok {
+		return nil, nil, badSyntax("Statement must be an object or a list of objects")
+	}
+	if len(statements) == 0 {
+		return nil, nil, malformed("Could not parse the policy: Statement is empty!")
+	}
+	p := &Policy{}
+	p.addSuperseded(document, raw, bucket, known)
+	return p, statements, nil
 }
 
 // fields reads an object, which may have only the fields that are known. Names count to the letter.
