@@ -67,10 +67,11 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 	s.Disks.Supervise(true)
 	defer s.Disks.Supervise(false)
 	checker := health.New(health.Options{Disks: patients{s.Disks, t, &s.reopenings}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
-		Config: func() health.Config { return HealthConfig(s.State.Config()) },
-		Probed: func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
-		Pause:  t.Disks().Pause,
-		Asleep: s.Asleep,
+		Config:          func() health.Config { return HealthConfig(s.State.Config()) },
+		Probed:          func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
+		Pause:           t.Disks().Pause,
+		OldestIndexCall: s.IndexFS.Oldest,
+		Asleep:          s.Asleep,
 		Stopped: func(stopped, frozen bool) {
 			s.stopped.Store(stopped)
 			s.allHang.Store(frozen)
@@ -106,6 +107,7 @@ func (s *Service) giveUpIfStopping(t *target.Target, stopping <-chan struct{}) {
 		for _, p := range s.Disks.Paths() {
 			t.Disks().Fail(p.ID, ais.Errorf(ais.Unavailable, "the disk hangs, and the node is stopping"))
 		}
+		s.IndexFS.Abandon() // last, or the stores would take its errors for a broken index
 	default:
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/nodestate"
+	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/machine"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/mountpath"
@@ -41,6 +42,7 @@ type Config struct {
 	State   *nodestate.State
 	Network rpc.Caller
 	Disks   *mountpath.Set
+	IndexFS *disk.Abandonable                                                   // reaches the indexes that are not on their mountpaths
 	Target  func() (*target.Target, error)                                      // fails until the stores are open
 	Sets    *erasure.Sets                                                       // may be set later, before the stores open
 	Reports func(context.Context, *cmap.Map) map[ais.NodeID]*restapi.NodeReport // is set with Sets

@@ -1,6 +1,7 @@
 package diskservice
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"strings"
@@ -48,6 +49,32 @@ func TestStartGivesUpOnlyTheDiskThatHangs(t *testing.T) {
 			if errors.Is(failure, disk.ErrAbandoned) != hangs || (p.Err() != nil) != hangs {
 				t.Errorf("%s: got %v and the fault %v", p.Dir, failure, p.Err())
 			}
+		}
+	})
+}
+
+func TestStartWaitsForAHungIndexDeviceUntilItIsInterrupted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		mem := disk.NewMem(disk.Options{})
+		responds := make(chan struct{})
+		defer close(responds)
+		mem.SetHook(func(disk.Op) error {
+			<-responds
+			return nil
+		})
+		indexFS := disk.NewAbandonable(mem, func(error) {})
+		var logged strings.Builder
+		ctx, cancel := context.WithTimeout(t.Context(), 2*startStuckAfter)
+		defer cancel()
+		stop := WatchIndexAtStart(ctx, indexFS, slog.New(slog.NewTextHandler(&logged, nil)))
+
+		_, err := indexFS.List("/")
+		stop()
+		if !errors.Is(err, disk.ErrAbandoned) || ctx.Err() == nil {
+			t.Errorf("got %v while the start has the error %v, want it abandoned after the interruption", err, ctx.Err())
+		}
+		if !strings.Contains(logged.String(), "the index device hangs") {
+			t.Errorf("got the log %q, want it to name the index device", logged.String())
 		}
 	})
 }

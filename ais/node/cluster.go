@@ -60,7 +60,8 @@ func (n *node) startReplica(g *group) (err error) {
 	n.prober = linkprobe.New(linkprobe.Config{Self: self, Network: n.network, Report: n.replica.ReportLinks, Grantor: n.grantor, Log: n.log})
 	n.member.Replica, n.member.State = n.replica, n.state
 	weigher.State, weigher.Changed = n.state, n.replica.StandingChanged
-	n.disks.Config = diskservice.Config{Machine: n.machine, State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.standing.Unchecked, Changed: n.fitHeap, Log: n.log}
+	n.disks.Config = diskservice.Config{Machine: n.machine, State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, IndexFS: n.indexFS,
+		Target: n.standing.Unchecked, Changed: n.fitHeap, Log: n.log}
 	n.primary = primary.Calls{Self: self, Replica: n.replica, Network: n.network.ByID(), Disks: n.disks.Probe, Stop: g.fail, Log: n.log}
 	n.standing = mapsync.Keeper{Dir: n.dir, Replica: n.replica, State: n.state, Weight: weigher.Weight, Withdrawn: n.disks.Withdrawn, Rebuilding: n.disks.Rebuilding, Log: n.log,
 		Restores: restorecheck.NewChecker(restorecheck.Config{FS: n.dir.FS, Dir: n.cfg.Dir, Network: n.network.ByID(), Reach: n.state.Reach, Lease: n.state.Lease, Log: n.log,

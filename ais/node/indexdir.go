@@ -25,7 +25,7 @@ func (c *Config) checkIndexDir(fsys disk.FS) error {
 
 // openIndexDevice returns where the indexes belong, and removes those of detached mountpaths from there.
 func (n *node) openIndexDevice() volume.IndexDevice {
-	d := volume.IndexDevice{FS: n.machine.FS, Dir: n.cfg.IndexDir, Refuge: filepath.Join(n.cfg.Dir, "index")}
+	d := volume.IndexDevice{FS: n.indexFS, Dir: n.cfg.IndexDir, Refuge: filepath.Join(n.cfg.Dir, "index")}
 	var members []ais.MountpathID
 	for _, p := range n.dir.Disks.Paths() {
 		members = append(members, p.ID)

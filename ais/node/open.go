@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/ais/diskservice"
 	"github.com/ais/ais/ais/mapsync"
 	"github.com/ais/ais/ais/membership"
 	"github.com/ais/ais/ais/provision"
@@ -13,6 +14,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/keyring"
 	"github.com/ais/ais/cmap/nodenet"
+	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/transport/clusterca"
 	"github.com/ais/ais/proxy/quota"
 	"github.com/ais/ais/proxy/users"
@@ -27,7 +29,10 @@ const firstLease = time.Second
 // doors. It returns when all that the last life had acknowledged can be served.
 func (n *node) open(g *group) error {
 	n.group = g
-	if err := n.cfg.checkIndexDir(n.machine.FS); err != nil {
+	n.indexFS = disk.NewAbandonable(n.machine.FS, func(error) {}) // it is abandoned only when the node stops
+	stopWatching := diskservice.WatchIndexAtStart(g.ctx, n.indexFS, n.log)
+	defer stopWatching()
+	if err := n.indexFS.Do(func() error { return n.cfg.checkIndexDir(n.machine.FS) }); err != nil {
 		return err
 	}
 	if err := n.openDir(g); err != nil {

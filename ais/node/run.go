@@ -29,6 +29,7 @@ import (
 	"github.com/ais/ais/cmap/nodenet"
 	"github.com/ais/ais/cmap/nodestate"
 	"github.com/ais/ais/cmap/primary"
+	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/machine"
 	"github.com/ais/ais/internal/notify"
@@ -240,7 +241,8 @@ type node struct {
 	kms           *kms.Keys
 
 	disks      diskservice.Service
-	standing   mapsync.Keeper // has the target, once it is open
+	indexFS    *disk.Abandonable // see diskservice.Config
+	standing   mapsync.Keeper    // has the target, once it is open
 	shards     *shardservice.Service
 	courier    *peers.Courier // to the other targets
 	local      *localstore.Store

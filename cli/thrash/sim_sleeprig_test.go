@@ -49,6 +49,7 @@ type spindle struct {
 	ops     []disk.Op // since the last call of take
 	spinUps int
 	hangs   bool
+	held    chan struct{} // if not nil, operations wait until it is closed
 	dead    bool
 }
 
@@ -66,12 +67,15 @@ func (s *spindle) access(op disk.Op) error {
 		s.ready = time.Now()
 	}
 	wait, hangs, dead := time.Until(s.ready), s.hangs, s.dead
+	held := s.held
 	s.mu.Unlock()
 	switch {
 	case dead:
 		return syscall.EIO
 	case hangs:
 		select {}
+	case held != nil:
+		<-held
 	}
 	<-time.After(wait)
 	return nil
@@ -102,11 +106,12 @@ type home struct {
 	configs  []node.Config
 	nodes    []string // the ids, in the order of configs
 	spindles []*spindle
+	indexDir bool // each node has a further spindle for its indexes, its last one
 	strict   bool // a response of 5xx fails the test, even if the client repeats its request
 }
 
 // atHome runs a test in a process of its own, in virtual time. The bucket "photos" has the policy.
-func atHome(t *testing.T, nodes, disksEach int, policy string, test func(*testing.T, *home)) {
+func atHome(t *testing.T, nodes, disksEach int, policy string, test func(*testing.T, *home), options ...func(*home)) {
 	if os.Getenv(homeVariable) == "" {
 		env, wanted := thrash.DirectedEnvironment(t)
 		if !wanted {
@@ -130,7 +135,7 @@ func atHome(t *testing.T, nodes, disksEach int, policy string, test func(*testin
 			}
 		}()
 		pass(time.Until(time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)))
-		test(t, newHome(t, nodes, disksEach, policy))
+		test(t, newHome(t, nodes, disksEach, policy, options))
 		if !t.Failed() {
 			os.Exit(0) // with the nodes in it
 		}
@@ -146,10 +151,13 @@ func check(t *testing.T, err error) {
 	}
 }
 
-func newHome(t *testing.T, nodes, disksEach int, policy string) *home {
+func newHome(t *testing.T, nodes, disksEach int, policy string, options []func(*home)) *home {
 	network := simulated.NewNetwork()
 	outside := network.NewHost(netip.MustParseAddr("127.77.0.100")).Start(t.Context()).Machine().Network
 	h := &home{t: t}
+	for _, option := range options {
+		option(h)
+	}
 	h.http = &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, protocol, address string) (net.Conn, error) {
 		return outside.Dial(ctx, net.Dialer{}, protocol, address)
 	}}}
@@ -197,6 +205,11 @@ func (h *home) start(host *simulated.Host, disks int) {
 		host.Plug(simulated.NewDisk(s.dir, 512<<20))
 		c.Mountpaths = append(c.Mountpaths, s.dir+"/data")
 		own = append(own, s)
+	}
+	if h.indexDir {
+		c.IndexDir = "/indexes"
+		host.Plug(simulated.NewDisk(c.IndexDir, 512<<20))
+		own = append(own, &spindle{dir: c.IndexDir})
 	}
 	check(h.t, c.Validate())
 	h.configs = append(h.configs, c)

@@ -111,6 +111,9 @@ func (a *Abandonable) end(entry *list.Element) {
 	a.pending.Remove(entry)
 }
 
+// Do runs work that uses the disk in another way as one call.
+func (a *Abandonable) Do(work func() error) error { return a.do(work) }
+
 // do is await for a call without a result.
 func (a *Abandonable) do(call func() error) error {
 	_, err := await(a, func() (struct{}, error) { return struct{}{}, call() }, nil)

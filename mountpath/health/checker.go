@@ -48,6 +48,8 @@ type Options struct {
 	Config func() Config // the newest settings
 	Clock  func() ais.Instant
 	Log    *slog.Logger
+	// OldestIndexCall is Disk.OldestCall for the indexes that are not on their disks. May be nil.
+	OldestIndexCall func() int64
 	// Probed gets what each good probe took. May be nil.
 	Probed func(id ais.MountpathID, took time.Duration)
 	// Events gets each verdict, after it was carried out or, if it is to enable a disk, begun. May be nil.
@@ -70,6 +72,8 @@ type Checker struct {
 	raised  chan ais.MountpathID
 	wakes   chan chan Wakefulness
 	listed  []Disk // at the last step
+
+	indexHung bool // at the last step
 }
 
 type ended struct {
@@ -191,6 +195,9 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 			c.judge.Advanced(now, d.ID)
 		}
 	}
+	if c.opt.OldestIndexCall != nil {
+		c.judge.IndexPending(now, c.opt.OldestIndexCall())
+	}
 	naps := c.judge.naps
 	for _, v := range c.judge.Step(now) {
 		c.carryOut(ctx, raising, v)
@@ -198,6 +205,7 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 	if c.opt.Asleep != nil && c.judge.naps > naps {
 		c.opt.Asleep()
 	}
+	c.logIndexDevice(now)
 	if c.opt.Stopped != nil {
 		c.opt.Stopped(c.judge.Stopped(now), c.judge.Frozen(now))
 	}
@@ -216,6 +224,17 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 			}
 		}()
 	}
+}
+
+func (c *Checker) logIndexDevice(now ais.Instant) {
+	hangs := c.judge.index.hangs(now)
+	switch {
+	case hangs && !c.indexHung:
+		c.opt.Log.Error("the index device hangs: repair it, or restart the node without index-dir")
+	case !hangs && c.indexHung:
+		c.opt.Log.Info("the index device responds again")
+	}
+	c.indexHung = hangs
 }
 
 func (c *Checker) listedAs(id ais.MountpathID) Disk {

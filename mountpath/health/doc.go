@@ -24,6 +24,7 @@
 // A disk hangs if it completes nothing while a probe waits for it, or if one operation takes minutes. It is paused only if
 // another disk answers meanwhile, so the last one never is, nor are disks that stop together. It returns when it has
 // finished all operations and answers three probes. If the whole process stood still, that time does not count.
+// A separate index device that hangs counts like disks that stop together.
 //
 // A disk is slow if it needs much more time for each request than its peers, however many requests wait. The checker
 // leaves it in service.

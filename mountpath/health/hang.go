@@ -55,14 +55,15 @@ func (j *Judge) Opens(now ais.Instant, id ais.MountpathID, opening, advancing bo
 	}
 }
 
-// Stopped reports whether all disks in service have stopped, or have only just resumed. That precedes Frozen.
+// Stopped reports whether the index device or all disks in service have stopped, or have only just resumed. That precedes
+// Frozen.
 func (j *Judge) Stopped(now ais.Instant) bool {
-	return j.allServing(func(p *patient) bool { return p.stopped(now) })
+	return j.index.stopped(now) || j.allServing(func(p *patient) bool { return p.stopped(now) })
 }
 
-// Frozen reports whether all disks in service hang. They stay in service, so the node itself must give way.
+// Frozen reports whether the index device or all disks in service hang. The disks stay in service, so the node itself must give way.
 func (j *Judge) Frozen(now ais.Instant) bool {
-	return j.allServing(func(p *patient) bool { return p.hang(now) > 0 })
+	return j.index.hangs(now) || j.allServing(func(p *patient) bool { return p.hang(now) > 0 })
 }
 
 // allServing reports whether there are disks in service, and something holds for all of them.

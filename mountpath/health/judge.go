@@ -88,6 +88,7 @@ type Judge struct {
 	stepped  ais.Instant // when Step was last called
 	patients []*patient  // by id
 	naps     int         // times that a disk has fallen asleep
+	index    indexDevice
 
 	asked        ais.Instant // when the last question of Wake began
 	questionEnds ais.Instant // until when a call of Wake repeats that question
@@ -200,6 +201,7 @@ func (j *Judge) Step(now ais.Instant) (verdicts []Verdict) {
 	}
 	j.stepped = now
 	j.followRest(now)
+	j.index.step(now)
 	give := func(p *patient, a Action, reason error) {
 		p.ruled, p.ruledAt = true, now
 		verdicts = append(verdicts, Verdict{p.id, a, reason})
@@ -251,6 +253,7 @@ func (j *Judge) Step(now ais.Instant) (verdicts []Verdict) {
 // stoodStill takes a time in which this process did not run out of every span that is measured: what did not end
 // in it may have ended all the same.
 func (j *Judge) stoodStill(gap ais.Instant) {
+	j.index.oldestSince += gap
 	for _, p := range j.patients {
 		p.began += gap
 		p.advanced += gap
