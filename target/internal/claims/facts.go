@@ -42,6 +42,17 @@ type Disk struct {
 // Outdated returns the counts whose records on this disk may revive deleted objects.
 func (d *Disk) Outdated() Counts { return d.Held.Without(d.Claim.Current) }
 
+// spare returns the counts whose records a returned disk has from before its absence. One of them may be the last intact
+// copy, so they stay until their replacement is verified. A disk that has a position keeps none: a change of a bucket's
+// copy count could assign it without the resilver, which would have dropped them first.
+func (d *Disk) spare() Counts {
+	if d.Position != Unplaced {
+		return None
+	}
+	closed := d.Held.Without(d.Claim.Open())
+	return d.Outdated().Union(closed)
+}
+
 // usable returns, in a new slice, the spans that the disk can back with records now.
 func (d *Disk) usable() []Span { return d.appendUsable(nil) }
 

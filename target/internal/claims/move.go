@@ -26,12 +26,25 @@ func (v *Verdict) Plan(inUse Counts) (transfers []Transfer, ok bool) {
 	case slices.ContainsFunc(v.Disks, notReady):
 		return nil, false
 	case !slices.ContainsFunc(v.Disks, reassigned):
-		return nil, true
+		return nil, v.replacesSpares(inUse)
 	case !v.InSync.HasAll(v.toPreserve(inUse)):
 		return nil, v.firstDiskReturned(inUse) || v.backfillsAll(inUse)
 	default:
 		return v.transfers(inUse)
 	}
+}
+
+// replacesSpares reports whether Replaced includes all spare records, so that the move verifies their replacement.
+func (v *Verdict) replacesSpares(inUse Counts) bool {
+	served := v.Member.Intersect(inUse)
+	for i := range v.Disks {
+		d := &v.Disks[i]
+		replaced := d.Outdated().Intersect(v.InSync)
+		if !replaced.HasAll(d.spare().Intersect(served)) {
+			return false
+		}
+	}
+	return true
 }
 
 // toPreserve returns the counts in use for which the node may have acknowledged writes.

@@ -106,9 +106,9 @@ func (v *Verdict) release(e *Effect, d *Disk, o Occasion) {
 	// Records can outlast their claim for two reasons. Both depend on the claim as it is before this step.
 	keptForMove := v.moving(d, o)
 	unverified := None
-	if d.Position == Unplaced && !o.Verified { // a returned disk may have the last intact copy
+	if !o.Verified {
 		served := v.Member.Intersect(o.InUse)
-		unverified = d.Outdated().Intersect(served).Without(keptForMove)
+		unverified = d.spare().Intersect(served).Without(keptForMove)
 	}
 	if writes != None {
 		// A bucket could be converted to one of these counts, and would find its outdated records here.
