@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"encoding/json/jsontext"
-	jsonv2 "encoding/json/v2"
 	"iter"
-	"sync"
 	"unicode/utf8"
 )
 
@@ -20,18 +18,11 @@ type part struct {
 	offset int // of the value in the object or array
 }
 
-// lenient accepts all that package json does.
-var lenient = jsonv2.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
-
-var decoders = sync.Pool{New: func() any { return new(jsontext.Decoder) }}
-
 // parts yields the parts of an object or an array in order, including those with repeated keys. Other values have none.
 // Invalid JSON in a part ends them with an error.
 func parts(whole []byte) iter.Seq2[part, error] {
 	return func(yield func(part, error) bool) {
-		d := decoders.Get().(*jsontext.Decoder)
-		defer decoders.Put(d)
-		d.Reset(bytes.NewBuffer(whole), lenient)
+		d := jsontext.NewDecoder(bytes.NewBuffer(whole), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true)) // as package json
 		opening, err := d.ReadToken()
 		kind := opening.Kind()
 		if err != nil || kind != '{' && kind != '[' {
