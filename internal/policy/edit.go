@@ -1,8 +1,9 @@
 package policy
 
 import (
-	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"slices"
 	"unicode/utf8"
 )
@@ -116,13 +117,11 @@ func principalsWithout(element json.RawMessage, gone func(string) bool) any {
 	return names
 }
 
-// encode does not escape HTML, which could push a document over its limit.
+// encode escapes nothing for HTML or JavaScript, which could push a document over its limit.
 func encode(object map[string]any) json.RawMessage {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(object); err != nil {
+	text, err := jsonv2.Marshal(object, json.DefaultOptionsV1(), jsontext.EscapeForHTML(false), jsontext.EscapeForJS(false))
+	if err != nil {
 		panic("policy: encode parsed JSON: " + err.Error())
 	}
-	return bytes.TrimSpace(b.Bytes())
+	return text
 }

@@ -49,3 +49,15 @@ func TestDropPrincipalsKeepsTheMeaningOfStatementsThatItPassesOver(t *testing.T)
 		}
 	}
 }
+
+func TestDropPrincipalsNeverLengthensAPolicy(t *testing.T) {
+	t.Parallel()
+	const odd = "<&>\u2028\u2029"
+	document := func(principals string) string {
+		return `{"Id":"` + odd + `","Statement":[{"Action":"s3:*","Effect":"Allow","Principal":[` + principals + `],"Resource":"arn:aws:s3:::b/` + odd + `"}]}`
+	}
+	got := DropPrincipals(document(`"gone","`+odd+`"`), every, func(name string) bool { return name == "gone" })
+	if want := document(`"` + odd + `"`); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
