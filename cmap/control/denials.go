@@ -11,7 +11,7 @@ import (
 )
 
 // keepDenials keeps a Deny from ending with the access key or the email address by which it names a user: it gets the
-// user's name instead. A policy that has no room for the name stays as it is, and the status reports it.
+// user's name instead. If a policy has no room for the name, the Deny applies to everyone, because it must not end.
 func (s succession) keepDenials(c Command) {
 	if s.before.level < feature.LastingDenials {
 		return
@@ -29,7 +29,7 @@ func (s succession) keepDenials(c Command) {
 	s.rewrite(c, containsAny(slices.Collect(maps.Keys(holders))), func(document string, selected policy.Selection) string {
 		rewritten := policy.RenameDenied([]byte(document), selected, rename)
 		if !withinLimit(rewritten) {
-			return document
+			rewritten = policy.WidenDenials([]byte(document), selected, rename)
 		}
 		return string(rewritten)
 	})

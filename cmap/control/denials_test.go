@@ -1,10 +1,12 @@
 package control
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/feature"
+	"github.com/ais/ais/internal/policy"
 )
 
 func TestADenyOutlastsTheKeyOrAddressThatItNames(t *testing.T) {
@@ -27,6 +29,18 @@ func TestADenyOutlastsTheKeyOrAddressThatItNames(t *testing.T) {
 				t.Errorf("level %d: got %s, want %s", level, got, want)
 			}
 		}
+	}
+}
+
+func TestADenyOutlastsAKeyInAFullPolicy(t *testing.T) {
+	t.Parallel()
+	p := populate(t)
+	p.v.level = feature.LastingDenials
+	full := naming("Deny", "Principal", strings.Repeat(`APP","`, policy.DocumentMax/7)+"APP")
+	got := p.policyAfter(full, KeyDelete{"APP"})
+	want := `{"Statement": [{"Effect": "Deny", "Principal": "*", "Action": "s3:*", "Resource": "arn:aws:s3:::data"}]}`
+	if _, err := policy.LoadBucket([]byte(got), "data"); err != nil || got != want {
+		t.Errorf("got %.200s, %v, want a Deny for all, because the user's name does not fit", got, err)
 	}
 }
 

@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"bytes"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -9,12 +10,22 @@ import (
 // RenameGrantees replaces the principals that gain from a bucket policy: those of an Allow, and those that NotPrincipal
 // exempts from a Deny. All other bytes stay. The control state applies it, so its results must not change between releases.
 func RenameGrantees(document []byte, selected Selection, rename func(principal string) string) []byte {
-	return renamePrincipals(document, selected, false, rename)
+	return replacePrincipals(document, selected, false, func(element []byte) []byte { return renameTexts(element, rename) })
 }
 
 // RenameDenied is RenameGrantees for the other principals: those that a Deny applies to.
 func RenameDenied(document []byte, selected Selection, rename func(principal string) string) []byte {
-	return renamePrincipals(document, selected, true, rename)
+	return replacePrincipals(document, selected, true, func(element []byte) []byte { return renameTexts(element, rename) })
+}
+
+// WidenDenials makes each Deny that RenameDenied would change apply to everyone. That never lengthens a policy.
+func WidenDenials(document []byte, selected Selection, rename func(principal string) string) []byte {
+	return replacePrincipals(document, selected, true, func(element []byte) []byte {
+		if bytes.Equal(renameTexts(element, rename), element) {
+			return element
+		}
+		return []byte(`"*"`)
+	})
 }
 
 // Gains reports whether a principal is one that RenameGrantees would replace.
@@ -24,25 +35,26 @@ func (p *Policy) Gains(principal string) bool {
 	})
 }
 
-func renamePrincipals(document []byte, selected Selection, denied bool, rename func(string) string) []byte {
-	renameInSelected := func(statement part) []byte {
+// replacePrincipals replaces the elements Principal and NotPrincipal whose principals are denied, or else those that gain.
+func replacePrincipals(document []byte, selected Selection, denied bool, replace func(element []byte) []byte) []byte {
+	replaceInSelected := func(statement part) []byte {
 		if !selected(statement.value) {
 			return statement.value
 		}
-		return renameInStatement(statement.value, denied, rename)
+		return replaceInStatement(statement.value, denied, replace)
 	}
 	return replaceParts(document, func(statements part) []byte {
 		if field, _ := text(statements.key); field != "Statement" {
 			return statements.value
 		}
 		if statements.value[0] != '[' {
-			return renameInSelected(statements)
+			return replaceInSelected(statements)
 		}
-		return replaceParts(statements.value, renameInSelected)
+		return replaceParts(statements.value, replaceInSelected)
 	})
 }
 
-func renameInStatement(statement []byte, denied bool, rename func(string) string) []byte {
+func replaceInStatement(statement []byte, denied bool, replace func(element []byte) []byte) []byte {
 	effect, ok := effectOf(statement)
 	if !ok {
 		return statement
@@ -50,7 +62,7 @@ func renameInStatement(statement []byte, denied bool, rename func(string) string
 	return replaceParts(statement, func(principals part) []byte {
 		field, _ := text(principals.key)
 		if field == "NotPrincipal" && !denied || field == "Principal" && denied == (effect == "Deny") {
-			return renameTexts(principals.value, rename)
+			return replace(principals.value)
 		}
 		return principals.value
 	})
