@@ -61,3 +61,24 @@ func TestNewHomeAndSecondDiskNameAnUnreadableObject(t *testing.T) {
 		})
 	}
 }
+
+func TestResilverNamesAnUnreadableObjectOnlyWithoutAnIntactCopy(t *testing.T) {
+	for _, rotten := range [][]ais.NodeID{{2}, {1, 2}} {
+		runScript(t, 1, 2, func(s *script) {
+			setResilvering := s.addNodeWithThreeDisks()
+			node, slot := s.nodes[2].target, s.slot(s.key)
+			for _, id := range rotten {
+				s.rotOn(id, orderOf(s.nodes[id].target, slot)[0], precious)
+			}
+			s.must(node.Disks().Retire(s.ctx, orderOf(node, slot)[0].Path.ID, false, false))
+			setResilvering(true)
+			named := func() bool { return slices.Equal(node.Disks().Resilver().Unreadable[s.b.ID], []string{s.key}) }
+			s.await("the slot moves, or its object is named", 2*time.Minute, func() bool { return named() || !node.Disks().Astray() })
+			if lost := len(rotten) == 2; named() != lost {
+				t.Errorf("damage on the nodes %v: got %+v, want the object named: %t", rotten, node.Disks().Resilver(), lost)
+			}
+			s.wantAcknowledged(s.startPut(2, "new"))
+			s.await("the slot moves", 2*time.Minute, func() bool { return !node.Disks().Astray() && !named() })
+		})
+	}
+}

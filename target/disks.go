@@ -116,6 +116,9 @@ type ResilverStatus struct {
 	SlotsWaiting int
 	SlotsFailed  int
 	Err          string
+
+	// Unreadable has some keys of which no reachable copy can be read, if nothing else is left to move.
+	Unreadable map[ais.BucketID][]string
 }
 
 // Resilver returns the status of the newest run.

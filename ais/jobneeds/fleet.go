@@ -69,7 +69,7 @@ func (s Target) Resilver() *job.Resilver {
 		return nil
 	}
 	return &job.Resilver{Run: fmt.Sprintf("%d/%d", r.Epoch, r.Run), Start: r.Start, End: r.End, SlotsTotal: r.SlotsTotal, SlotsDone: r.SlotsDone,
-		SlotsWaiting: r.SlotsWaiting, SlotsFailed: r.SlotsFailed, Objects: r.Objects, Bytes: r.Bytes, Err: r.Err}
+		SlotsWaiting: r.SlotsWaiting, SlotsFailed: r.SlotsFailed, Objects: r.Objects, Bytes: r.Bytes, Err: r.Err, Unreadable: r.Unreadable}
 }
 
 func (s Target) Misplaced() bool {

@@ -69,6 +69,9 @@ type Resilver struct {
 	Objects      int64     `json:"objects"`
 	Bytes        int64     `json:"bytes"`
 	Err          string    `json:"err,omitempty"`
+
+	// Unreadable has some keys of which no reachable copy can be read, if nothing else is left to move.
+	Unreadable map[ais.BucketID][]string `json:"unreadable,omitempty"`
 }
 
 // movedCache holds the last result of Env.Moved.

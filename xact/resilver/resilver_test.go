@@ -122,6 +122,28 @@ func TestAStoppedRequestStaysStopped(t *testing.T) {
 	})
 }
 
+func TestAJobEndsAndNamesTheObjectsThatCannotBeRead(t *testing.T) {
+	for name, requested := range map[string]bool{"automatic": false, "requested": true} {
+		t.Run(name, func(t *testing.T) {
+			run(t, func(t *testing.T, m *target) {
+				if requested {
+					m.request()
+				}
+				blocked := job.Resilver{Run: "1/1", Start: time.Now(), SlotsTotal: 9, SlotsDone: 8, SlotsFailed: 1}
+				m.set(new(blocked), true)
+				m.want(control.XactionRunning, true)
+				blocked.Unreadable = map[ais.BucketID][]string{7: {"photo"}}
+				m.set(&blocked, true)
+				if x := m.want(control.XactionFailed, true); !strings.Contains(x.Error, `/photo"`) {
+					t.Errorf("got %q, want the key", x.Error)
+				}
+				m.set(&job.Resilver{Run: "1/1", Start: blocked.Start, End: time.Now(), SlotsTotal: 9, SlotsDone: 9}, false)
+				m.want(control.XactionFailed, true)
+			})
+		})
+	}
+}
+
 func TestABlockedJobSaysWhy(t *testing.T) {
 	run(t, func(t *testing.T, m *target) {
 		m.request()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
@@ -36,6 +37,10 @@ func (n Needs) track(ctx context.Context, env *job.Env) {
 		if c == nil {
 			c = endAbandoned(v.Map(), v.Xactions(), now)
 		}
+		blocked := c == nil && run != nil && len(run.Unreadable) > 0
+		if blocked {
+			c = endBlocked(v, env.Self, run, now)
+		}
 		if c == nil {
 			select {
 			case <-moved:
@@ -52,7 +57,7 @@ func (n Needs) track(ctx context.Context, env *job.Env) {
 		// A refusal means that another target has changed the job meanwhile, or that there is no primary.
 		if err := env.Propose(ctx, c); err != nil {
 			_ = flow.Sleep(ctx, refusedAgain) // the loop checks ctx
-		} else if u.Progress != nil {
+		} else if u.Progress != nil || blocked {
 			known = part.Run
 		}
 	}
@@ -67,6 +72,17 @@ func endAbandoned(m *cmap.Map, jobs []*control.Xaction, now int64) control.Comma
 		}
 		if n, ok := m.Node(x.Scope.Target); ok && n.State == cmap.Out && n.Since <= m.Settled() {
 			return control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionFailed, Error: "its target is out", Time: now}
+		}
+	}
+	return nil
+}
+
+// endBlocked fails a job that waits for a target which can move nothing more. The target keeps trying.
+func endBlocked(v *control.View, id ais.NodeID, run *job.Resilver, now int64) control.Command {
+	for _, x := range v.Xactions() {
+		if x.Resilvers(id) && x.State == control.XactionRunning && !x.Resilvered(id) {
+			why := job.BlockedByDamage(v, run.Unreadable)
+			return control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionFailed, Error: why, Time: now}
 		}
 	}
 	return nil

@@ -41,7 +41,9 @@ type Pass struct {
 	copied    copiedSlots
 	differing *ais.SlotSet // by their last comparison; without those that wait for their home
 	refused   atomic.Bool  // some slot did not fit
-	blocked   blockedSlots
+	// A slot with an object that no reachable replica can read gets all its other objects, but no claim. A claim would let
+	// the map settle, and an absent node would then drop what may be the last intact copy.
+	blocked diskset.BlockedSlots
 }
 
 // NewPass begins a pass. It calls cancel when it cannot go on.
@@ -168,7 +170,7 @@ func (p *Pass) attempt(ctx context.Context, slot ais.Slot, pages firstPages) (co
 	if ais.NounOf(err) == ais.NounSpace {
 		p.refused.Store(true)
 	}
-	p.blocked.note(slot, diskset.Unreadable(err))
+	p.blocked.Note(slot, err)
 	if err != nil {
 		if ctx.Err() == nil {
 			p.progress.failed(ctx, fmt.Errorf("slot %d: %w", slot, err), p.opt.Now())

@@ -102,8 +102,8 @@ func (p *progress) begin(v ais.MapVersion, slots int, now time.Time) {
 }
 
 // ended notes the unreadable objects of a pass that was not interrupted.
-func (p *progress) ended(v ais.MapVersion, blocked *blockedSlots, now time.Time) {
-	slots, keys := blocked.summary()
+func (p *progress) ended(v ais.MapVersion, blocked *diskset.BlockedSlots, now time.Time) {
+	slots, keys := blocked.Summary()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	run := p.run(v, now)

@@ -1,4 +1,4 @@
-package backfill
+package diskset
 
 import (
 	"maps"
@@ -9,20 +9,18 @@ import (
 	"github.com/ais/ais/mountpath/volume"
 )
 
-// A slot with an object that no reachable replica can read gets all its other objects, but no claim. A claim would let
-// the map settle, and an absent node would then drop what may be the last intact copy.
-
 // namedMax bounds the keys that are named.
 const namedMax = 8
 
-// blockedSlots are the slots of a pass that lack only unreadable items. The zero value is ready for concurrent use.
-type blockedSlots struct {
+// BlockedSlots are the slots of a pass that lack only unreadable items. The zero value is ready for concurrent use.
+type BlockedSlots struct {
 	mu    sync.Mutex
 	items map[ais.Slot][]volume.Item
 }
 
-// note takes the result of an attempt.
-func (b *blockedSlots) note(slot ais.Slot, unreadable []volume.Item) {
+// Note takes the error of an attempt.
+func (b *BlockedSlots) Note(slot ais.Slot, err error) {
+	unreadable := Unreadable(err)
 	if len(unreadable) == 0 {
 		return
 	}
@@ -34,8 +32,8 @@ func (b *blockedSlots) note(slot ais.Slot, unreadable []volume.Item) {
 	b.items[slot] = slices.Clone(unreadable[:min(len(unreadable), namedMax)])
 }
 
-// summary returns the number of slots, and the first keys by their buckets.
-func (b *blockedSlots) summary() (slots int, keys map[ais.BucketID][]string) {
+// Summary returns the number of slots, and the first keys by their buckets.
+func (b *BlockedSlots) Summary() (slots int, keys map[ais.BucketID][]string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	keys = map[ais.BucketID][]string{}

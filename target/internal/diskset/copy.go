@@ -61,7 +61,7 @@ func (c copier) copySlot(ctx context.Context, slot ais.Slot, copies int, after a
 	}
 	var in Intake
 	err = c.copyItems(ctx, &in, others)
-	if c.slots != nil && isDamage(err) {
+	if isDamage(err) {
 		err = cmp.Or(CopyEach(ctx, others, func(one []volume.Item) error { return c.copyItems(ctx, new(Intake), one) }), err)
 	}
 	if err == nil {

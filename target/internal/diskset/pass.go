@@ -29,7 +29,8 @@ type pass struct {
 	*resilver
 	began *state // invariant: a slot switches only under the map and the aim of this state
 
-	cancel context.CancelFunc
+	cancel  context.CancelFunc
+	blocked BlockedSlots
 }
 
 // moveAll moves slots until it has tried all, or the map or the aim changes. It returns how many have moved.

@@ -109,6 +109,7 @@ func (p *pass) each(ctx context.Context, moves []*move, do func(*move) error) []
 		}
 		if ctx.Err() == nil {
 			p.reportFailure(moves[i].slot, err)
+			p.blocked.Note(moves[i].slot, err)
 		}
 		return nil
 	})

@@ -144,6 +144,7 @@ func (r *resilver) moveSlots(ctx context.Context, st *state, due *ais.SlotSet) o
 	r.reportBusy(st.arrangement, due.Count())
 	p := &pass{resilver: r, began: st}
 	moved := p.moveAll(ctx, due)
+	r.reportDamage(&p.blocked, due.Count())
 	if moved == 0 {
 		return stalled
 	}
@@ -240,6 +241,17 @@ func (r *resilver) reportBusy(a *mountpath.Arrangement, remaining int) {
 func (r *resilver) reportIdle() {
 	wasBusy := r.progress.setIdle(r.opt.Now())
 	if wasBusy {
+		r.opt.Signal.Notify()
+	}
+}
+
+// reportDamage follows a pass. It names the unreadable objects if nothing else has kept a slot from moving.
+func (r *resilver) reportDamage(blocked *BlockedSlots, due int) {
+	slots, keys := blocked.Summary()
+	if slots < due {
+		keys = nil
+	}
+	if r.progress.setUnreadable(keys) {
 		r.opt.Signal.Notify()
 	}
 }

@@ -73,6 +73,7 @@ type ResilverStatus struct {
 	Objects, Bytes            int64
 	SlotsWaiting, SlotsFailed int
 	Err                       string
+	Unreadable                map[ais.BucketID][]string
 }
 
 func (s ResilverStatus) running() bool { return !s.Start.IsZero() && s.End.IsZero() }
@@ -94,7 +95,13 @@ type progress struct {
 	failing ais.SlotSet    // their last attempt has failed
 
 	withAdvance int // SlotsDone, with what the pre-copy amounts to
+
+	blockedPasses int // consecutive passes that only unreadable objects have held up
 }
+
+// blockedPassesMax is after how many of those the objects are named. A pass has the other replicas repair what it could
+// not read, which only the next one shows.
+const blockedPassesMax = 5
 
 func (p *progress) snapshot() ResilverStatus {
 	p.mu.Lock()
@@ -120,6 +127,7 @@ func (p *progress) setBusy(now time.Time, epoch ais.Epoch, remaining int) (wasId
 	if wasIdle || p.status.Epoch != epoch {
 		p.status = ResilverStatus{Epoch: epoch, Run: p.status.Run + 1, Start: now}
 		p.withAdvance = 0
+		p.blockedPasses = 0
 	}
 	p.status.SlotsTotal = p.status.SlotsDone + remaining
 	return wasIdle
@@ -134,6 +142,7 @@ func (p *progress) setIdle(now time.Time) (wasBusy bool) {
 	}
 	p.status.End = now
 	p.status.Err = ""
+	p.status.Unreadable = nil
 	p.waiting = ais.SlotSet{}
 	p.failing = ais.SlotSet{}
 	return true
@@ -163,6 +172,22 @@ func (p *progress) addFailure(slot ais.Slot, err error) {
 	defer p.mu.Unlock()
 	p.failing.Add(slot)
 	p.status.Err = err.Error()
+}
+
+// setUnreadable takes the keys that alone have held up a pass, or nil. It reports whether they are newly named.
+func (p *progress) setUnreadable(keys map[ais.BucketID][]string) (named bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.status.Unreadable = nil
+	if keys == nil {
+		p.blockedPasses = 0
+		return false
+	}
+	p.blockedPasses++
+	if p.blockedPasses >= blockedPassesMax {
+		p.status.Unreadable = keys
+	}
+	return p.blockedPasses == blockedPassesMax
 }
 
 func (p *progress) addMoved(slots []ais.Slot) {
