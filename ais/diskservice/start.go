@@ -51,7 +51,7 @@ func WatchIndexAtStart(ctx context.Context, indexFS *disk.Abandonable, log *slog
 				indexFS.Abandon()
 				return
 			}
-			log.Error("the index device hangs, and the start waits for it: repair it, or restart the node without index-dir")
+			log.Error("the index device hangs, and the start waits for it: repair it, or unmount it and restart the node without index-dir")
 		}
 	})
 	return func() {

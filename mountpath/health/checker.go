@@ -230,7 +230,7 @@ func (c *Checker) logIndexDevice(now ais.Instant) {
 	hangs := c.judge.index.hangs(now)
 	switch {
 	case hangs && !c.indexHung:
-		c.opt.Log.Error("the index device hangs: repair it, or restart the node without index-dir")
+		c.opt.Log.Error("the index device hangs: repair it, or unmount it and restart the node without index-dir")
 	case !hangs && c.indexHung:
 		c.opt.Log.Info("the index device responds again")
 	}

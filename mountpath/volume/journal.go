@@ -99,7 +99,7 @@ func (j *journal) begin(ctx context.Context) (err error) {
 func (j *journal) load(ctx context.Context) error {
 	s := j.s
 	if err := j.read(checkpointKey(), &j.saved); err != nil {
-		return err
+		return fmt.Errorf("it has stopped before its first checkpoint, or lost it: %w", err)
 	}
 	inputs, err := s.digestInputs(ctx)
 	if err != nil {

@@ -79,7 +79,8 @@ func (s *Server) readRecord() (*record, error) {
 		return nil, ais.Errorf(ais.Corrupt, `%s is damaged. Replace its content with {"finished": "moved"} if the move from MinIO's drive has finished, `+
 			`and otherwise with {"finished": "moving"}: %w`, name, err)
 	}
-	return nil, ais.Errorf(ais.Corrupt, `%s is damaged. If the takeover of MinIO's drive has finished, replace its content with {"finished": true}: %w`, name, err)
+	return nil, ais.Errorf(ais.Corrupt, `%s is damaged. If the takeover of MinIO's drive has finished, replace its content with {"finished": true}. `+
+		`Otherwise move %s away to begin again: %w`, name, s.Config.Dir, err)
 }
 
 func (s *Server) saveRecord(r *record) error {

@@ -197,6 +197,10 @@ func (s *Server) compare(ctx context.Context, drive *miniodrive.Drive, r *record
 		if r.Stage == moved || miniodrive.Moved(s.Dir) {
 			advice = fmt.Sprintf("save what you need of them. Only ais has the objects that were moved; to serve those, run: mv %s %[1]s.old", system)
 		}
+		if r.Drive.Digest == "" { // an operator has replaced a damaged record
+			return ais.Errorf(ais.Precondition, "%s no longer says what %s had at its takeover, so the copy in ais may lack later changes. Stop MinIO if it runs, and %s",
+				recordBase, s.Dir, advice)
+		}
 		return ais.Errorf(ais.Precondition, "MinIO has written to %s since ais took it over, last at %s, so the copy in ais lacks those changes. Stop MinIO, and %s",
 			s.Dir, now.Written.Format(time.RFC3339), advice)
 	}
