@@ -195,7 +195,9 @@ func (r *rig) awaitReady() {
 	defer tick.Stop()
 	for {
 		changed := r.Changed()
-		if len(r.reborn) == 0 && !r.disks.Unborn(r.Map()) && r.Unready() == 0 && (r.WholeUnder() == r.cluster.Version() || r.unavailable != "") {
+		// A backfill interrupts the slots that were taken over while it ran, and their writes then have an unknown outcome.
+		backfilled := r.WholeUnder() == r.cluster.Version() || r.unavailable != "" && !r.backfill.Copying()
+		if backfilled && len(r.reborn) == 0 && !r.disks.Unborn(r.Map()) && r.Unready() == 0 {
 			return
 		}
 		select {
