@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, fill, goTo, open, refused, region, see, submit, topDialog, fits, visit } from "./browser.js";
+import { button, fill, goTo, jobState, open, refused, region, see, submit, topDialog, fits, visit } from "./browser.js";
 import { ais, createBucket, endpoint, keysOf, put, rest, s3, nodes } from "./cluster.js";
 
 test("jobs are started and followed, and a failure shows its reason", async (t) => {
@@ -16,7 +16,7 @@ test("jobs are started and followed, and a failure shows its reason", async (t) 
     await goTo(page, "Jobs");
     await button(page, "Start a job").click();
     await submit(page, { Kind: "delete-prefix", Bucket: "work", Prefix: prefix }, "work");
-    await see(region(page, "Progress"), outcome);
+    await see(jobState(page), outcome);
   }
   await see(page.getByRole("alert"), "new/1");
   assert.deepEqual(await keysOf("work"), ["new/1"]);

@@ -95,6 +95,8 @@ export async function open(t, route, { key, origin = endpoint, ...options } = {}
 export const see = (scope, text) => scope.getByText(text).first().waitFor();
 export const button = (scope, name) => scope.getByRole("button", { name, exact: true });
 export const region = (scope, name) => scope.getByRole("region", { name, exact: true });
+/** The state of the job on its page. The table below it has the state on each node, which can end earlier. */
+export const jobState = (page) => region(page, "Progress").locator(".card-header");
 export const topDialog = (page) => page.getByRole("dialog").last();
 
 /** Opens a page from the menu, and waits until it has replaced the previous one. */

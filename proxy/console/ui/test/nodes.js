@@ -4,7 +4,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { startBalancer } from "./balancer.js";
-import { button, fits, goTo, open, phone, refused, region, resized, see, submit, topDialog, visit } from "./browser.js";
+import { button, fits, goTo, jobState, open, phone, refused, region, resized, see, submit, topDialog, visit } from "./browser.js";
 import { createBucket, dir, eventually, keysOf, nodes, put, read, rest } from "./cluster.js";
 
 const cardOf = (page, node) => region(page, `Node ${node.id}`);
@@ -94,7 +94,7 @@ test("a rebalance is followed and stopped", async (t) => {
   await region(page, "Rebalance").getByRole("link", { name: "Details" }).click();
   await button(page, "Stop").click();
   await submit(page);
-  await see(region(page, "Progress"), "Stopped");
+  await see(jobState(page), "Stopped");
 
   await rest("PATCH", "/config", { "rebalance.bandwidth": null });
   await goTo(page, "Nodes and disks");

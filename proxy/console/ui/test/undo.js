@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, fill, goTo, open, region, see, submit, topDialog } from "./browser.js";
+import { button, fill, goTo, jobState, open, region, see, submit, topDialog } from "./browser.js";
 import { createBucket, eventually, keysOf, put, read, rest } from "./cluster.js";
 
 test("a bucket gets undo and a snapshot, is rolled back, removed and undeleted", async (t) => {
@@ -59,7 +59,7 @@ test("a bucket gets undo and a snapshot, is rolled back, removed and undeleted",
     .waitFor();
   assert.equal(await read("ledger", "2026/a.txt"), "overwritten");
   await submit(page, {}, "ledger");
-  await see(region(page, "Progress"), "Completed");
+  await see(jobState(page), "Completed");
   assert.equal(await read("ledger", "2026/a.txt"), "first");
   assert.deepEqual(await keysOf("ledger"), ["2026/a.txt", "saved.txt", "unchanged.txt"]);
 
@@ -78,7 +78,7 @@ test("a bucket gets undo and a snapshot, is rolled back, removed and undeleted",
   await rollBackTo(second);
   await see(topDialog(page), "1 key to restore, 0 to delete, 0 to skip.");
   await submit(page, {}, "ledger");
-  await see(region(page, "Progress"), "Completed");
+  await see(jobState(page), "Completed");
   assert.equal(await read("ledger", "unchanged.txt"), "four");
 
   await region(page, "Details").getByRole("link", { name: "ledger" }).click();
