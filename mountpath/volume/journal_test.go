@@ -330,7 +330,10 @@ func TestRebuildStartsOverAfterAChange(t *testing.T) {
 			names, err := mem.List(halfBuiltDir)
 			c.must(err)
 			for _, name := range names {
-				if strings.HasPrefix(name, prefix) && strings.HasSuffix(name, suffix) {
+				size, err := mem.Stat(path.Join(halfBuiltDir, name))
+				c.must(err)
+				begun := size > 10 // a compaction may only just have created the file
+				if begun && strings.HasPrefix(name, prefix) && strings.HasSuffix(name, suffix) {
 					c.must(mem.Corrupt(path.Join(halfBuiltDir, name), 10, 1))
 				}
 			}
