@@ -108,10 +108,10 @@ func (r rebuilder) stateOf(s *Store) map[string]string {
 		if before >= ais.MakeLSN(r.life.epoch+1, 0) { // only says that it is this opening's
 			before = 0
 		}
-		state[fmt.Sprint("doubt ", d.Volume, d.From, d.To)] = fmt.Sprint(before, d.Slots, d.Keys)
+		state[fmt.Sprint("doubt ", d.Volume, d.From, d.To)] = fmt.Sprintf("%v %x %v", before, d.Slots, d.Keys)
 	}
 	for y := s.facts.UnwrittenLoss(); y != nil; y = s.facts.UnwrittenLoss() {
-		state[fmt.Sprint("loss ", y.Volume)] = fmt.Sprint(y.Version, y.Slots.AppendTo(nil))
+		state[fmt.Sprint("loss ", y.Volume)] = fmt.Sprintf("%v %x", y.Version, y.Slots.AppendTo(nil))
 		s.facts.Apply(y, s.opt.Clock.LSN())
 	}
 	state["in memory"] = fmt.Sprint(s.slots.entries(), s.shards.totals(), s.taking.Load(), s.Shortfall(), len(s.copied.incomplete))
