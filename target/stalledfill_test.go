@@ -34,8 +34,9 @@ func TestBackfillNoticesRecordsThatBecameOutdatedMeanwhile(t *testing.T) {
 	})
 }
 
-// A capacity disk of node 1 has outdated records of a deleted bucket, with two copy counts. The node stands in for one of
-// those, so it cannot drop the whole slot, and a drop of the other count leaves the deleted bucket to vacuum.
+// A capacity disk of node 1 has outdated records of a deleted bucket, with two copy counts. The node has stood in for one
+// of those since the settled map, so it cannot drop the whole slot, and a drop of the other count leaves the deleted bucket
+// to vacuum.
 func TestResilverRestsBesideARecordThatItCannotDrop(t *testing.T) {
 	runScript(t, 3, 3, func(s *script) {
 		const deleted, operationsMax = 9, 5000
@@ -59,10 +60,12 @@ func TestResilverRestsBesideARecordThatItCannotDrop(t *testing.T) {
 		})
 		s.kill(3)
 		s.sleep(townLife)
+		s.revive(3)
+		s.sleep(10 * time.Second) // twice the longest pause of a stalled resilver
 		if operations.Load() > operationsMax {
-			t.Fatal("the resilver never waits")
+			s.t.Fatal("the resilver never waits")
 		}
-		s.wantValue("old", 2)
+		s.wantValue("old", 3)
 	}, 2)
 }
 
