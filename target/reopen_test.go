@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/disk"
+	"github.com/ais/ais/mountpath"
 )
 
 // servesAgain is what Run logs once a mountpath whose index broke is back.
@@ -184,8 +185,11 @@ func TestIndexThatCannotBeRebuilt(t *testing.T) {
 		t.Fatalf("put onto a disk that is gone: got error %v, want one of the server", err)
 	}
 	r.awaitLog("mountpath is out of service")
+	r.unavailable = "/mnt/c"
+	r.awaitState(r.disks.Disks()[broken].Path.ID, mountpath.Lost)
+	r.awaitReady() // until then, reads are only asked to retry
 	_, err = r.read(b, name, nil)
-	wantError(t, "get", err, ais.Unavailable, "")
+	wantError(t, "get", err, ais.Unavailable, ais.NounLost)
 	if s := r.Disks().Status()[broken]; s.Err == nil {
 		t.Errorf("status: got %+v, want the error", s)
 	}
@@ -194,6 +198,7 @@ func TestIndexThatCannotBeRebuilt(t *testing.T) {
 	r.want(b, other, []byte("y"))
 	r.end()
 	r.mem.SetHook(nil)
+	r.unavailable = ""
 	r.start()
 	r.want(b, name, []byte("kept"))
 	r.exact()
