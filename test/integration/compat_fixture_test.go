@@ -60,7 +60,7 @@ func TestCompatStoredData(t *testing.T) {
 
 func openWithAllNodes(t *testing.T, commit string) {
 	d, saved := layOutDataFixture(t, commit)
-	d.fleet.begin(d.fleet.nodes...)
+	d.startFixture()
 	d.allowForRecoveredRecords()
 	d.verify("after crash recovery")
 	d.verifyIndexesConverted()
@@ -77,6 +77,18 @@ func openWithAllNodes(t *testing.T, commit string) {
 	d.verify("after rebuilding the indexes")
 	d.runSteps(saved)
 	d.verifyFeeds()
+}
+
+// startFixture starts the node that was down last. It would otherwise backfill while the replica that is in sync is still
+// starting, and so write records again. The data of a release before 0.6.0 opens only with all nodes.
+func (d *releaseData) startFixture() {
+	f := d.fleet
+	if d.release < levelOfRelease6 {
+		f.begin(f.nodes...)
+		return
+	}
+	f.begin(f.nodes[:2]...)
+	f.begin(f.nodes[2])
 }
 
 // allowForRecoveredRecords is for a node that has started so slowly that it was marked down. A fixture has another one down
