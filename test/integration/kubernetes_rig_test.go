@@ -101,7 +101,7 @@ clusters: [{name: test, cluster: {server: %q, certificate-authority: apiserver.c
 		"--service-account-key-file=key", "--service-account-signing-key-file=key", "--service-account-issuer="+server)
 	k.poll("the API server is ready", func() bool { return k.command("kubectl", "get", "--raw=/readyz").Run() == nil })
 	k.spawn("kube-controller-manager", "--kubeconfig=config", "--leader-elect=false", "--secure-port=0",
-		"--controllers=statefulset,deployment,replicaset,job,disruption,serviceaccount,clusterrole-aggregation")
+		"--controllers=statefulset,deployment,replicaset,job,disruption,serviceaccount,clusterrole-aggregation,garbagecollector")
 	k.run("kubectl", "wait", "--for=create", "--timeout=5m", "serviceaccount/default")
 	k.run("kubectl", "label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted")
 	k.run("kubectl", "create", "rolebinding", "deployer", "--clusterrole=edit", "--user=deployer")
