@@ -15,20 +15,20 @@ import (
 	"github.com/ais/ais/internal/transport"
 )
 
-// volumeSizes returns the size of each volume file of a node.
-func (c *spaceCycle) volumeSizes(node *citizen) map[string]int64 {
-	sizes := map[string]int64{}
+// volumeFiles returns the content of each volume file of a node.
+func (c *spaceCycle) volumeFiles(node *citizen) map[string][]byte {
+	files := map[string][]byte{}
 	for _, mount := range node.mounts {
 		dir := path.Join(mount, ".ais/volumes")
 		names, err := node.mem.List(dir)
 		c.must(err)
 		for _, name := range names {
 			file := path.Join(dir, name)
-			sizes[file], err = node.mem.Stat(file)
+			files[file], err = node.mem.ReadFile(file)
 			c.must(err)
 		}
 	}
-	return sizes
+	return files
 }
 
 // Bad sectors hide from an index rebuild that records have left their sets, so the old location lists count again.
@@ -71,16 +71,22 @@ func rebuildIntoFreedSets(t *testing.T, hide func(mem *disk.Mem, volumes []strin
 		defer c.end()
 		c.storeCoded()
 		node := c.nodes[3]
-		before := c.volumeSizes(node)
 		node.crash(disk.LoseAll) // so that the lists share no sector with later records
+		before := c.volumeFiles(node)
 		c.revive(3)
 		c.settled()
 		c.freeAllSets()
 		node.crash(disk.LoseAll)
 		var later []string
-		for name, size := range c.volumeSizes(node) {
-			if before[name] == 0 && size > 0 {
+		after := c.volumeFiles(node)
+		for name, content := range after {
+			if len(before[name]) == 0 && len(content) > 0 {
 				later = append(later, name)
+			}
+		}
+		for name, content := range before {
+			if _, kept := after[name]; !kept { // vacuum has removed it, and its keys would be lost with the later volumes
+				c.must(node.mem.WriteFileSync(name, content))
 			}
 		}
 		c.must(hide(node.mem, later))
