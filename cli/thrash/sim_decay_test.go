@@ -51,7 +51,6 @@ func (f *fault) rot() bool {
 	}
 	damaged, err := rotRecords(f.bay.Content(), newestOn(f.bay, f.howMany()), f.random)
 	must(err)
-	f.exposure.rotted = time.Now()
 	if damaged == 0 {
 		f.count(-1)
 	}

@@ -29,8 +29,7 @@ type exposure struct {
 	thinned          bool        // writes may lack a copy, until the cluster has recovered
 	harmed           atomic.Bool // data was destroyed at some time
 	restoresReported atomic.Int64
-	changes          int       // counts the steps that destroy or rearrange data
-	rotted           time.Time // when records last rotted on a server in damaged
+	changes          int // counts the steps that destroy or rearrange data
 }
 
 // ask has no objection if ok-to-stop has none.
@@ -79,7 +78,6 @@ func (e *exposure) reconsider() {
 
 // beginOutage notes that a disk, or the whole server if b is nil, is about to fail for a while.
 func (e *exposure) beginOutage(f *fault, b *bay) {
-	e.awaitTick(f.server)
 	f.outage = true
 	f.wasOut = e.absenceOf(f.server)
 	if b != nil {
@@ -95,16 +93,6 @@ func (e *exposure) beginOutage(f *fault, b *bay) {
 	}
 	if !e.exceeded && (len(e.damaged) > 0 || e.ask(q) != nil) {
 		e.exceed()
-	}
-}
-
-// awaitTick precedes a crash of some servers. Until a disk's next tick, nothing can tell its rotten last record from a torn
-// write. A crash would make it a disk that loses its last records, and "truncate" plays those with the limits that they need.
-func (e *exposure) awaitTick(servers ...*server) {
-	hasRot := func(s *server) bool { return slices.Contains(e.damaged, s) }
-	left := tickMax - time.Since(e.rotted)
-	if left > 0 && slices.ContainsFunc(servers, hasRot) {
-		e.world.wait(left)
 	}
 }
 

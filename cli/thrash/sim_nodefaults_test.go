@@ -86,7 +86,6 @@ func (f *fault) passDays() bool {
 }
 
 func (f *fault) switchAllOff(meanwhile func()) {
-	f.exposure.awaitTick(f.servers...)
 	running := slices.DeleteFunc(slices.Clone(f.servers), func(s *server) bool { return s.process == nil })
 	f.interrupt(func() {
 		for _, s := range f.servers {
