@@ -176,3 +176,20 @@ func TestADoubtedSlotIsNoEvidenceUntilItsClaimHasBeenDealtWith(t *testing.T) {
 		})
 	})
 }
+
+// A check asks twice about a slot if the map changes meanwhile.
+func TestASlotThatWasAskedTwiceIsAwaitedOnce(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.losePower()
+		list := &r.a.checker.awaited
+		before, _ := list.from(r.b.id)
+		before.questions = slices.Repeat(before.questions, 2)
+		list.set(r.b.id, before)
+
+		r.pass(2 * retryLate)
+
+		if after, _ := list.from(r.b.id); len(after.questions) != 1 {
+			t.Errorf("the target asks %d questions about one slot", len(after.questions))
+		}
+	})
+}

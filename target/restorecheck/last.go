@@ -93,11 +93,13 @@ func (c *lastCheck) ask(ctx context.Context, left []question) error {
 	return nil
 }
 
-// keepOpen notes the question about a slot, for the next visit.
+// keepOpen notes the question about a slot, for the next visit. It notes none twice: each would get an answer, and each
+// answer would note both again.
 func (c *lastCheck) keepOpen(asked []question, k slotKey) {
 	for _, q := range asked {
-		if q.At.Key == k {
-			c.open = append(c.open, question{At: q.At, Lagging: q.Lagging})
+		again := question{At: q.At, Lagging: q.Lagging}
+		if q.At.Key == k && !slices.Contains(c.open, again) {
+			c.open = append(c.open, again)
 		}
 	}
 }
