@@ -12,7 +12,8 @@ import (
 // Config is what a Clock is made of.
 type Config struct {
 	Self    ais.NodeID
-	Nodes   func() []cmap.Node // of the newest map
+	Nodes   func() []cmap.Node     // of the newest map
+	Changed func() <-chan struct{} // is ready once Nodes may have changed
 	Network rpc.Caller
 	Wall    func() time.Time   // the machine's clock
 	Boot    func() ais.Instant // never set, and runs during a suspension

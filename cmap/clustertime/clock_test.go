@@ -2,11 +2,14 @@ package clustertime
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/rpc"
 )
 
@@ -137,4 +140,37 @@ func TestOnlyASoleNodeTrustsItself(t *testing.T) {
 	if m := c.machines[0]; m.Confirmed() == nil || m.Earliest().Unix() != 0 {
 		t.Errorf("got %v without a second clock", m.Earliest())
 	}
+}
+
+func TestASoleNodeRestsUntilAnotherJoins(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, 0, 0)
+		m := c.machines[0]
+		var joined, looks atomic.Int64
+		changed := make(chan struct{})
+		m.config.Changed = func() <-chan struct{} { return changed }
+		m.config.Nodes = func() []cmap.Node {
+			looks.Add(1)
+			return c.nodes[:1+joined.Load()]
+		}
+		pass := func(d time.Duration) {
+			_ = flow.Sleep(t.Context(), d)
+			synctest.Wait()
+		}
+		go func() { _ = m.Run(t.Context()) }()
+
+		pass(retryEvery)
+		looks.Store(0)
+		pass(time.Minute)
+		if n := looks.Load(); n > 0 {
+			t.Errorf("the node has read the map %d times in an idle minute", n)
+		}
+
+		joined.Store(1)
+		close(changed)
+		pass(retryEvery)
+		if err := m.Confirmed(); err != nil {
+			t.Error(err)
+		}
+	})
 }

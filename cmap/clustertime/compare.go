@@ -41,9 +41,10 @@ func (t told) reading(at ais.Instant) reading {
 	return r
 }
 
-// Run repeats Compare until ctx ends.
+// Run repeats Compare until ctx ends. A sole node waits for company, so that it does not wake while it is idle.
 func (c *Clock) Run(ctx context.Context) error {
 	for {
+		changed := c.config.Changed()
 		pause := compareEvery
 		if c.estimate.Load() == nil {
 			pause = retryEvery
@@ -52,6 +53,9 @@ func (c *Clock) Run(ctx context.Context) error {
 			return nil
 		}
 		c.Compare(ctx)
+		if c.alone() && !flow.Wait(ctx, changed) {
+			return nil
+		}
 	}
 }
 
