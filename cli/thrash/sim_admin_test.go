@@ -200,11 +200,13 @@ func (a *administrator) forceForgetDisk(s *server, id string) error {
 	})
 }
 
-// acceptLosses ends the doubts of disks that were damaged together, because no replica may be left to answer for their keys.
-// Doubts after damage to one disk must end by themselves. Either way, every acknowledged value is still required.
+// acceptLosses ends the doubts of disks for whose keys no replica may be left to answer: another disk was damaged too, or has
+// left and returned with outdated records. Doubts after a fault of one disk must end by themselves. Either way, every
+// acknowledged value is still required.
 func (a *administrator) acceptLosses() {
 	w := a.world
-	if len(w.exposure.decayed) < 2 || w.allInService() != nil {
+	twoFaults := len(w.exposure.decayed) >= 2 || w.exposure.mirrorLeft
+	if !twoFaults || w.allInService() != nil {
 		return
 	}
 	for _, s := range w.servers {

@@ -16,6 +16,7 @@ func (f *fault) takeDisk(wholeNode bool) bool {
 		return false
 	}
 	f.checker.disturb(f.server)
+	f.exposure.noteLeaving(f.server, f.bay)
 	if wholeNode || f.server.disksPresent() == 1 {
 		return f.takeAway(f.bay)
 	}

@@ -26,6 +26,7 @@ type exposure struct {
 	exceeded         bool        // requests may fail
 	damaged          []*server   // have damage that ais may not know of
 	decayed          []*bay      // were damaged since the cluster last recovered
+	mirrorLeft       bool        // since then, the only other copy of hidden damage may have left service
 	thinned          bool        // writes may lack a copy, until the cluster has recovered
 	harmed           atomic.Bool // data was destroyed at some time
 	restoresReported atomic.Int64
@@ -93,6 +94,17 @@ func (e *exposure) beginOutage(f *fault, b *bay) {
 	}
 	if !e.exceeded && (len(e.damaged) > 0 || e.ask(q) != nil) {
 		e.exceed()
+	}
+}
+
+// noteLeaving precedes a fault that may take a disk out of service. A sole node does not wait for a disk whose mirror seems
+// intact, so that disk returns with outdated records. They cannot end a doubt, unlike a third copy or another node's.
+func (e *exposure) noteLeaving(s *server, b *bay) {
+	shape := e.world.shape
+	thirdCopy := shape.policy == "copies=3" && shape.disks >= 3 && !shape.cold
+	besideDamage := slices.Contains(e.damaged, s) && !slices.Contains(e.decayed, b)
+	if shape.nodes == 1 && !thirdCopy && besideDamage {
+		e.mirrorLeft = true
 	}
 }
 

@@ -35,7 +35,7 @@ func (w *world) recoverAll() {
 }
 
 // awaitHealth requires that full redundancy returns. The administrator only puts back what is out of service, inspects, and
-// accepts what damage to several disks has left in doubt.
+// accepts what faults of several disks have left in doubt.
 func (w *world) awaitHealth() {
 	w.await("all nodes and disks serve", recoverMax, w.allInService)
 	w.exposure.inspectDamage()
@@ -47,6 +47,7 @@ func (w *world) awaitHealth() {
 		return w.repaired()
 	})
 	w.exposure.decayed = nil
+	w.exposure.mirrorLeft = false
 	if w.undoLog != nil {
 		w.await("the rollback completes", recoverMax, w.undoLog.followRollback)
 	}
