@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/feed"
 	"github.com/ais/ais/internal/disk"
 )
@@ -42,6 +43,31 @@ func TestFeedReportsARecordThatOnlyAWitnessHad(t *testing.T) {
 		s.awaitBackfill(1)
 		s.wantValue("new", 1)
 		s.wantMirrored(f, "new")
+	})
+}
+
+// Node 2 is the home again while it still tries to hand off a write. Its digests omit that record, and equal those of node 1.
+func TestFeedMissesNoWriteThatOutlastsAnAbsenceOfItsHome(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		f := s.follow()
+		s.fill(true)
+		held := s.links.hold(writeMessages, 2, 1)
+		put := s.startPut(2, "late")
+		s.setState(cmap.Down, 2)
+		s.wantMirrored(f, "old")
+		s.setState(cmap.Alive, 2)
+		s.step()
+		select {
+		case <-put.done:
+			t.Fatal("the write has ended before the return of its home")
+		default:
+		}
+
+		<-put.done
+		held.lift()
+		s.awaitBackfill(2)
+		s.wantConverged("old", 2, 1)
+		s.wantMirrored(f, "old")
 	})
 }
 

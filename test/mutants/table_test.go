@@ -28,6 +28,8 @@ func table() []mutation {
 			"target/internal/slots/write.go", edits{"if w.key == key {": "if false && w.key == key {"}},
 		{"a backfill does not fetch its home's pending write", "target", "TestBackfillDoesNotShowThePendingWriteOfItsHome",
 			"target/internal/backfill/transfer.go", edits{"if err := slot.AwaitWrites(ctx, items); err != nil {": "if err := error(nil); err != nil {"}},
+		{"a backfill waits for the writes of older maps", "target", "TestFeedMissesNoWriteThatOutlastsAnAbsenceOfItsHome",
+			"target/internal/backfill/runner.go", edits{"if !r.awaitSeal(ctx, m) {": "if false {"}},
 		{"a home does not copy its pending write from a mirror", "target", "TestBackfillDoesNotShowThePendingWriteOfItsHome",
 			"target/internal/diskset/copy.go", edits{"if err := c.awaitWrites(ctx, slot, missing); err != nil {": "if err := error(nil); err != nil {"}},
 		{"a backfill waits for a write that has replaced a listed record", "target", "TestBackfillDoesNotEndWithoutAKeyThatIsBeingOverwritten",

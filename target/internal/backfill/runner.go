@@ -149,6 +149,9 @@ func (r *Runner) runPass(ctx context.Context, m *cmap.Map, due *ais.SlotSet) (ou
 		r.awaitChange(ctx, m, incarnation)
 	})
 	r.progress.begin(m.Version(), due.Count(), r.opt.Now())
+	if !r.awaitSeal(ctx, m) {
+		return false
+	}
 	r.copying.Store(true)
 	defer r.copying.Store(false)
 	pass := r.NewPass(ctx, m, due, cancel)
@@ -157,6 +160,20 @@ func (r *Runner) runPass(ctx context.Context, m *cmap.Map, due *ais.SlotSet) (ou
 		r.progress.ended(m.Version(), &pass.blocked, r.opt.Now())
 	}
 	return pass.refused.Load()
+}
+
+// awaitSeal waits for the end of all operations under older maps, and reports false if ctx ends first. A pending write is in
+// no digest or scan. If it ended after the backfill, it would leave an old record on a disk that counts as in sync.
+func (r *Runner) awaitSeal(ctx context.Context, m *cmap.Map) bool {
+	for {
+		changed := r.opt.Signal.Changed()
+		if r.opt.Cluster.Sealed() >= m.Version() {
+			return true
+		}
+		if !flow.Wait(ctx, changed) {
+			return false
+		}
+	}
 }
 
 // awaitChange returns when the target has a newer map version or has lost a disk.
