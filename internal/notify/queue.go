@@ -34,7 +34,7 @@ func (s *Sender) RunQueue(ctx context.Context, label string, q Queue) {
 	for pause := time.Duration(0); flow.Sleep(ctx, pause) == nil; {
 		to, m, waiting := q.First()
 		if w == nil && to == "" {
-			pause = lookEvery
+			flow.Poll(ctx, lookEvery)
 			continue
 		}
 		if w == nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/nodenet"
+	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/target/replica"
 )
@@ -47,8 +48,8 @@ func New(c Config, n transport.Network, find AddressBook, log *slog.Logger) (*Co
 	return &Courier{config: c, network: n, find: find, log: log, lanes: map[laneKey]*lane{}}, nil
 }
 
-// ticksOfAnswer is how finely the time to an answer is counted.
-const ticksOfAnswer = 8
+// ticksOfAnswer is how finely the time to an answer is counted. By default a tick is a second, like that of other loops.
+const ticksOfAnswer = 10
 
 // Run carries until ctx ends, and returns when all that it started has ended. What is written before waits for
 // it, what comes afterwards is Unavailable; questions may be asked at any time. It can run once.
@@ -63,15 +64,9 @@ func (c *Courier) Run(ctx context.Context) error {
 		l.begin(c.run)
 	}
 	c.mu.Unlock()
-	ticker := time.NewTicker(c.tick())
-	defer ticker.Stop()
-	for ctx.Err() == nil {
-		select {
-		case <-ticker.C:
-			for _, l := range c.all() {
-				l.tick()
-			}
-		case <-ctx.Done():
+	for flow.Poll(ctx, c.tick()) {
+		for _, l := range c.all() {
+			l.tick()
 		}
 	}
 	c.end()

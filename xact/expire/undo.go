@@ -62,7 +62,7 @@ func covers(x *control.Xaction, id ais.BucketID) bool {
 // watch runs on the primary until ctx ends.
 func (n UndoNeeds) watch(ctx context.Context, env *job.Env) {
 	p := pacer{UndoNeeds: n, env: env}
-	for flow.Sleep(ctx, watchEvery) == nil {
+	for flow.Poll(ctx, watchEvery) {
 		if err := p.step(ctx, n.Time.Earliest()); err != nil {
 			env.Log.Debug("expired versions are not freed yet", "err", err)
 		}
