@@ -28,7 +28,7 @@ func TestCachedBuckets(t *testing.T) {
 		"reads": cacheReads, "shared-fill": cacheSharesAFill, "ranges": cacheRanges, "damage": cacheDamage, "outage": cacheOutage,
 		"writes": cacheWrites, "write-during-fill": cacheWriteDuringFill, "uploads": cacheUploads, "encrypted": cacheEncrypted,
 		"freshness": cacheFreshness, "listings": cacheListings, "jobs": cacheJobs, "limit": cacheLimit, "quota": cacheQuota,
-		"settings": cacheSettings, "removal": cacheRemoval, "events": cacheEvents, "members": cacheMembers, "coded": cacheCoded,
+		"settings": cacheSettings, "removal": cacheRemoval, "events": cacheEvents, "members": cacheMembers,
 		"copying": cacheCopiesTheLatest, "changing": cacheChangesOutdatedObjects, "moving": cacheShowsTheLatest,
 		"moving-fill": cacheEndsAnOutdatedFill, "looking": cacheLooksCheaply, "updating": cacheUpdatesAnOutdatedObject,
 		"deleted": cacheDropsDeletedObjects, "if-match": cacheSendsADeletesCondition,
@@ -38,6 +38,10 @@ func TestCachedBuckets(t *testing.T) {
 			run(rig.newBucket(t, name, trusting))
 		})
 	}
+	t.Run("coded", func(t *testing.T) {
+		t.Parallel()
+		cacheCoded(rig.newBucket(t, "coded", api.BucketChange{Policy: new("ec=2+1"), BackendMaxAge: new("1ms")}))
+	})
 	t.Run("default", func(t *testing.T) {
 		t.Parallel()
 		cacheChecksByDefault(rig.newBucket(t, "default", api.BucketChange{}))
@@ -84,7 +88,6 @@ func cacheHomeMoves(b *cachedBucket) {
 }
 
 func cacheCoded(b *cachedBucket) {
-	mustSucceed(b.t, b.change(api.BucketChange{Policy: new("ec=2+1"), BackendMaxAge: new("1ms")}))
 	objects := map[string][]byte{"read": b.seed("read", 17<<20), "written": randomContent(17 << 20)}
 	b.wantBody(objects["read"], b.s3("GET", "read", nil))
 	b.want(200, b.s3("PUT", "written", objects["written"]))

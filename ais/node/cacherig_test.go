@@ -132,7 +132,11 @@ func (r *cacheRig) newBucket(t *testing.T, name string, change api.BucketChange)
 	b := &cachedBucket{cacheRig: r, t: t, name: name, requests: map[string]int{}}
 	r.tests.Store(name, b)
 	b.want(200, b.send(r.source, "PUT", "/"+name, nil))
-	_, err := r.root.CreateBucket(t.Context(), api.BucketCreate{Name: name})
+	create := api.BucketCreate{Name: name}
+	if change.Policy != nil { // a later change would begin new maps, and each ends the unfinished copies of all tests
+		create.Policy = *change.Policy
+	}
+	_, err := r.root.CreateBucket(t.Context(), create)
 	mustSucceed(t, err)
 	change.Backend = new("far/" + name + "/p/")
 	_, err = r.root.ChangeBucket(t.Context(), name, change)
