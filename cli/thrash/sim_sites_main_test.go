@@ -39,6 +39,7 @@ func TestSimulatedSiteStories(t *testing.T) {
 		"prune":   "7 1 1 both,ring : write settle backup-east write settle restore-east prune-east",
 		"disks":   "6 1 3 both,one,current : write write settle backup-west write write write settle rewind-west",
 		"ages":    "8 1 1 plain,current : write backup-east days days write write settle restore-east write write settle",
+		"heir":    "9 1 1 ring : write settle backup-west rebuild-east settle restore-west settle days expire",
 		"later": "7700082 3 1 ring,one,both,loop : write backup-east backup-west write restore-east resync days write resync settle " +
 			"restore-east restore-west kill-west failover cut write expire resync write heal write settle write write",
 	}

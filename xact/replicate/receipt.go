@@ -108,7 +108,7 @@ func (r *run) renew(ctx context.Context, expired feed.Position, governs bool) (s
 	}
 	n := note{Bound: r.bound, Cursor: r.delivered(r.bucket), Expired: expired[:], Differs: r.PruneNeeded || r.DataLost}
 	text, _ := json.Marshal(n) // no field can fail
-	renewal := &sitelink.Renewal{Replaces: held.Receipt, Map: held.Map, Serial: own.Serial, Note: string(text), First: own.Confirmed == 0}
+	renewal := &sitelink.Renewal{Replaces: held.Receipt, Map: held.Map, Serial: own.Serial, Note: string(text), First: own.succeeds(held)}
 	if governs {
 		renewal.GovernsSeconds = int64(retentionOf(r.env.State.View()) / time.Second)
 	}
@@ -122,6 +122,14 @@ func (r *run) renew(ctx context.Context, expired feed.Position, governs bool) (s
 	r.confirmed = time.Now()
 	r.changed = true
 	return true, nil
+}
+
+// succeeds reports whether the sender's next receipt is to remove those of other senders, which would hold up the expiry
+// of their copies. Its first one does. So does the first after a restore has brought back earlier ones in place of its own.
+// Later ones stay, or two senders would remove each other's for ever.
+func (own *receipts) succeeds(held *sitelink.Answer) bool {
+	earlierOnes := held.OthersSerial != 0 && held.OthersSerial < own.Confirmed
+	return own.Confirmed == 0 || held.Receipt.Serial == 0 && earlierOnes
 }
 
 // inquire sets r.held.

@@ -99,3 +99,22 @@ func TestAWriteAfterARestoreReplacesItsCopy(t *testing.T) {
 		}
 	}
 }
+
+func TestASenderRemovesOnlyTheReceiptsOfEarlierOnes(t *testing.T) {
+	for name, c := range map[string]struct {
+		confirmed, held, others int64
+		want                    bool
+	}{
+		"its first receipt":                  {others: 30, want: true},
+		"a restore has brought back another": {confirmed: 20, others: 10, want: true},
+		"a later sender has taken its place": {confirmed: 20, others: 30},
+		"both have a receipt":                {confirmed: 20, held: 20, others: 10},
+		"the destination does not tell":      {confirmed: 20},
+	} {
+		own := receipts{Confirmed: c.confirmed}
+		held := &sitelink.Answer{Receipt: control.Receipt{Serial: c.held}, Others: true, OthersSerial: c.others}
+		if got := own.succeeds(held); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
@@ -47,6 +46,8 @@ type Answer struct {
 	Others  bool            `json:"others,omitempty"` // another sender has a receipt for the prefix
 	Back    *Direction      `json:"back,omitempty"`   // of the bucket that replicates to the sender, or nil
 	Route   Route           `json:"route,omitzero"`
+	// OthersSerial is the highest serial number of those other receipts. Release 0.6.0 does not tell it.
+	OthersSerial int64 `json:"others_serial,string,omitempty"`
 }
 
 // Direction is how far a bucket's own replication is.
@@ -103,9 +104,12 @@ func (r *Receiver) Answer(ctx context.Context, who Rights, b *ais.Bucket, q Inqu
 	v := r.View()
 	a := Answer{Pairing: identify(v, b), Receipt: v.Receipt(b.ID, uint64(q.From)), Map: v.Map().Version()}
 	r.complete(&a.Pairing, who, b)
-	a.Others = slices.ContainsFunc(v.Receipts(b.ID), func(other control.Receipt) bool {
-		return other.From != uint64(q.From) && other.Prefix == q.Prefix
-	})
+	for _, other := range v.Receipts(b.ID) {
+		if other.From != uint64(q.From) && other.Prefix == q.Prefix {
+			a.Others = true
+			a.OthersSerial = max(a.OthersSerial, other.Serial)
+		}
+	}
 	if q.Back && a.Pairing.Peer == q.From {
 		a.Back = r.Outbound.Direction(ctx, v, b)
 	} else if q.Back && q.Around > 0 {
