@@ -9,17 +9,17 @@ const (
 
 const (
 	// Newest is the level of this release. All features of one release share one level.
-	Newest = 16
+	Newest = 17
 
 	// Automatic is the highest level that an upgraded cluster reaches without being finalized, and the lowest at which
 	// this release serves: that of release 0.6.0.
 	Automatic = 15
 
 	// Release is the first release with the level Newest.
-	Release = "0.7.0"
+	Release = "0.8.0"
 
 	// PreviousRelease is the release that can open all that a cluster stores below the level Newest.
-	PreviousRelease = "0.6.0"
+	PreviousRelease = "0.7.0"
 )
 
 // Access control.
