@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/target/audit"
 	"github.com/ais/ais/xact"
 	auditjob "github.com/ais/ais/xact/audit"
@@ -17,7 +16,7 @@ import (
 
 // readDisks runs the audit job, or joins one that is running, and returns a storesFunc that adds its results.
 func (a *Auditor) readDisks(ctx context.Context) (storesFunc, error) {
-	x, err := xact.New(a.State.View(), xact.Request{Kind: auditjob.Name}, restapi.NewXactionID(), time.Now().UnixMilli())
+	x, err := xact.New(a.State.View(), xact.Request{Kind: auditjob.Name}, xact.NewID(), time.Now().UnixMilli())
 	if err != nil {
 		return nil, err
 	}

@@ -10,8 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ais/ais"
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais"
 )
 
 // A REST write is carried out with all its fields or refused. These checks find the fields that no handler would read.
@@ -57,13 +58,6 @@ func checkControlFields(h *fasthttp.RequestHeader, query []byte) error {
 		}
 	}
 	return checkFields(h, query)
-}
-
-// bodiless reports whether a route is a write that takes all its arguments from the URL.
-func (rt *route) bodiless() bool {
-	return rt.method == http.MethodDelete || rt.method == http.MethodPost &&
-		(strings.HasPrefix(rt.pattern, "/v1/cluster/nodes/") || rt.pattern == "/v1/cluster/new-key" || rt.pattern == "/v1/cluster/finalize" ||
-			rt.pattern == "/v1/xactions/{id}/stop")
 }
 
 // checkNoBody refuses any body but an empty JSON object.

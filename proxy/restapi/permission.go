@@ -2,7 +2,6 @@ package restapi
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -61,82 +60,26 @@ func takeStores(c *Config) *gate.Gate {
 	return gate.New(guarded)
 }
 
-// userRoutes are the control routes that any caller may use, or whose handlers decide. A route that is in none of
-// these tables needs gate.Administer.
-var userRoutes = map[string]bool{
-	"GET /v1/buckets": true, "POST /v1/buckets": true,
-	"GET /v1/buckets/{bucket}": true, "PATCH /v1/buckets/{bucket}": true, "DELETE /v1/buckets/{bucket}": true,
-	"GET /v1/buckets/{bucket}/changes": true, "GET /v1/buckets/{bucket}/usage": true, "GET /v1/buckets/{bucket}/replication": true,
-	"GET /v1/buckets/{bucket}/archive": true, "GET /v1/buckets/{bucket}/pairing": true, "PUT /v1/buckets/{bucket}/pairing": true,
-	"POST /v1/buckets/{bucket}/pairing": true, "GET /v1/buckets/{bucket}/retained": true,
-
-	"GET /v1/removed-buckets": true, "POST /v1/buckets/{bucket}/undelete": true,
-	"GET /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants": true, "POST /v1/buckets/{bucket}/grants/revoke": true,
-	"GET /v1/buckets/{bucket}/public": true, "PUT /v1/buckets/{bucket}/public": true,
-
-	"GET /v1/buckets/{bucket}/snapshots": true, "POST /v1/buckets/{bucket}/snapshots": true, "DELETE /v1/buckets/{bucket}/snapshots/{snapshot}": true,
-	"GET /v1/buckets/{bucket}/rollback": true, "POST /v1/buckets/{bucket}/rollback": true,
-
-	"GET /v1/buckets/{bucket}/sizes": true, "POST /v1/buckets/{bucket}/bulk": true, "POST /v1/buckets/{bucket}/bulk/{id}/stop": true,
-	"GET /v1/parse": true,
-
-	"GET /v1/cluster": true, "GET /v1/cluster/map": true,
-	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,
-	"GET /v1/config": true, "GET /v1/nodes/{node}/config": true, "GET /v1/nodes/{node}/mountpaths": true,
-	"GET /v1/xactions": true, "GET /v1/xactions/kinds": true, "GET /v1/xactions/{id}": true,
-	"POST /v1/tokens": true, "GET /v1/whoami": true, "GET /v1/whoami/folders": true,
-	"GET /v1/keys": true, "POST /v1/keys": true, "PATCH /v1/keys/{key}": true, "DELETE /v1/keys/{key}": true, "POST /v1/keys/{key}/rotate": true,
-}
-
-// routeActions are the routes that a role below admin can have.
-var routeActions = map[string]string{
-	"GET /v1/cluster/performance": gate.ViewCluster, "GET /v1/remotes": gate.ViewCluster, "GET /v1/remotes/{remote}/settings": gate.ViewCluster,
-	"GET /v1/devices": gate.ViewCluster, "GET /v1/devices/{device}": gate.ViewCluster,
-
-	"GET /v1/cluster/performance/history": gate.ViewCluster, "GET /v1/cluster/ok-to-stop": gate.ViewCluster,
-
-	"GET /v1/nodes/{node}/log": gate.ViewLogs, "GET /v1/nodes/{node}/runtime": gate.ViewLogs, "GET /v1/cluster/top": gate.ViewLogs,
-
-	"GET /v1/identity": gate.ViewUsers, "GET /v1/users": gate.ViewUsers, "GET /v1/users/{user}": gate.ViewUsers, "GET /v1/groups": gate.ViewUsers,
-	"GET /v1/policies": gate.ViewUsers, "GET /v1/policies/{policy}": gate.ViewUsers, "GET /v1/access": gate.ViewUsers,
-
-	"POST /v1/cluster/nodes/{node}/maintenance": gate.ManageNodes, "POST /v1/cluster/nodes/{node}/activate": gate.ManageNodes,
-	"POST /v1/cluster/nodes/{node}/decommission": gate.ManageNodes, "POST /v1/cluster/nodes/{node}/primary": gate.ManageNodes,
-	"POST /v1/cluster/nodes/{node}/forget": gate.ManageNodes, "POST /v1/cluster/finalize": gate.ManageNodes,
-
-	"POST /v1/nodes/{node}/mountpaths/{verb}": gate.ManageDisks,
-
-	"POST /v1/xactions": gate.ManageJobs, "POST /v1/xactions/{id}/stop": gate.ManageJobs, "GET /v1/cluster/audit": gate.ManageJobs,
-
-	"PATCH /v1/config": gate.ChangeConfig, "PATCH /v1/nodes/{node}/config": gate.ChangeConfig,
-}
-
-// rootRoutes reveal secret keys, or can bring back revoked ones. No policy allows them.
-var rootRoutes = map[string]bool{
-	"GET /v1/cluster/export": true, "POST /v1/cluster/force-new": true, "GET /v1/site-settings": true, "POST /v1/site-settings": true,
-	"PUT /v1/remotes/{remote}/settings": true, "DELETE /v1/remotes/{remote}/settings": true, "GET /v1/remotes/{remote}/users": true,
-}
-
-func allowRoute(c *gate.Caller, name string) error {
-	switch {
-	case userRoutes[name]:
+func (needed right) allow(c *gate.Caller) error {
+	switch needed {
+	case ownCheck, noCaller:
 		return nil
-	case rootRoutes[name]:
+	case rootKey:
 		return c.Root()
+	case administrators:
+		return c.Admin()
 	}
-	return c.May(cmp.Or(routeActions[name], gate.Administer))
+	return c.May(string(needed))
 }
 
 func (rt *route) serve(h *Handler, w http.ResponseWriter, r *http.Request) error {
-	if !isLoginPath(rt.pattern) { // a sign-in has no caller
-		if err := allowRoute(askedOf(r).caller, rt.method+" "+rt.pattern); err != nil {
-			return err
-		}
+	if err := rt.right.allow(askedOf(r).caller); err != nil {
+		return err
 	}
-	if r.Header.Get("If-Match") != "" && !conditionalRoutes[rt.method+" "+rt.pattern] {
+	if r.Header.Get("If-Match") != "" && rt.takes&ifMatch == 0 {
 		return unsupported("If-Match")
 	}
-	if rt.bodiless() {
+	if rt.takes&noBody != 0 {
 		if err := checkNoBody(r); err != nil {
 			return err
 		}

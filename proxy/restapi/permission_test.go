@@ -1,7 +1,7 @@
 package restapi
 
 import (
-	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -13,14 +13,12 @@ import (
 
 func TestPermissionTablesNameWhatExists(t *testing.T) {
 	t.Parallel()
-	listed := slices.Concat(slices.Collect(maps.Keys(userRoutes)), slices.Collect(maps.Keys(rootRoutes)), slices.Collect(maps.Keys(routeActions)))
-	slices.Sort(listed)
-	for i, name := range listed {
-		if !slices.Contains(Routes(), name) || i > 0 && listed[i-1] == name {
-			t.Errorf("%s is no route, or is in two tables", name)
+	for _, rt := range routes {
+		if slices.Contains([]right{gate.ViewCluster, gate.ViewLogs, gate.ViewUsers}, rt.right) && rt.method != http.MethodGet {
+			t.Errorf("%s %s is allowed by the read-only %s", rt.method, rt.pattern, rt.right)
 		}
-		if action := routeActions[name]; slices.Contains([]string{gate.ViewCluster, gate.ViewLogs, gate.ViewUsers}, action) && !strings.HasPrefix(name, "GET ") {
-			t.Errorf("%s is allowed by the read-only %s", name, action)
+		if (rt.right == noCaller) != isLoginPath(rt.pattern) {
+			t.Errorf("%s %s: only a sign-in has no caller", rt.method, rt.pattern)
 		}
 	}
 	for _, name := range maintenanceJobs {

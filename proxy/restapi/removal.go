@@ -37,7 +37,7 @@ func (h *Handler) forceDelete(ctx context.Context, c *gate.Caller, b *ais.Bucket
 	if !ais.IsKind(notEmpty, ais.Exists) {
 		return notEmpty
 	}
-	x, err := xact.New(h.config.State.View(), xact.Request{Kind: removebucket.Name, Bucket: b.Name}, NewXactionID(), time.Now().UnixMilli())
+	x, err := xact.New(h.config.State.View(), xact.Request{Kind: removebucket.Name, Bucket: b.Name}, xact.NewID(), time.Now().UnixMilli())
 	if err != nil {
 		return err
 	}

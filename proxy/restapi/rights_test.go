@@ -15,24 +15,17 @@ var updateRights = flag.Bool("update", false, "rewrite testdata/rights.txt; only
 // describeRoute returns who may use a route, and what it takes.
 func describeRoute(rt route) string {
 	name := rt.method + " " + rt.pattern
-	right := cmp.Or(routeActions[name], gate.Administer)
-	switch {
-	case rt.control == nil:
+	if rt.control == nil {
 		return name + ": answered on the connection"
-	case isLoginPath(rt.pattern):
-		right = "unsigned"
-	case userRoutes[name]:
-		right = "any caller"
-	case rootRoutes[name]:
-		right = "root"
 	}
-	if conditionalRoutes[name] {
-		right += ", If-Match"
+	text := name + ": " + cmp.Or(string(rt.right), gate.Administer)
+	if rt.takes&ifMatch != 0 {
+		text += ", If-Match"
 	}
-	if rt.bodiless() {
-		right += ", no body"
+	if rt.takes&noBody != 0 {
+		text += ", no body"
 	}
-	return name + ": " + right
+	return text
 }
 
 func TestRightsOfRoutes(t *testing.T) {

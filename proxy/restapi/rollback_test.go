@@ -8,8 +8,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/jobtest"
+	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/rollback"
 )
 
@@ -42,7 +42,7 @@ func (allowingStarter) AllowDelete(context.Context, map[string]string, *ais.Buck
 // newRollbacks returns a service for which every bucket has one object that is newer than its snapshots.
 func newRollbacks(state rollback.State) *rollback.Service {
 	newer := ais.ListEntry{Name: "new", Version: ais.VersionID{0x7f}}
-	return &rollback.Service{State: state, Objects: &jobtest.Listing{Entries: []ais.ListEntry{newer}}, Starter: allowingStarter{}, NewID: restapi.NewXactionID,
+	return &rollback.Service{State: state, Objects: &jobtest.Listing{Entries: []ais.ListEntry{newer}}, Starter: allowingStarter{}, NewID: xact.NewID,
 		Cut: func(_ context.Context, b *ais.Bucket) (ais.Cut, error) { return b.Cut, nil }}
 }
 
