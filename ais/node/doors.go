@@ -21,6 +21,7 @@ import (
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/proxy/admission"
 	"github.com/ais/ais/proxy/aistore"
+	"github.com/ais/ais/proxy/clusterstatus"
 	"github.com/ais/ais/proxy/console"
 	"github.com/ais/ais/proxy/events"
 	"github.com/ais/ais/proxy/gate"
@@ -73,12 +74,12 @@ func (n *node) openDoors(c *control.Config) error {
 	}
 	jobGate := gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: s3Handler.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region,
 		DefaultQuota: defaultQuota, Time: n.state.Time})
+	status := clusterstatus.New(clusterstatus.Config{State: n.state, Buckets: n.catchup, Peers: &n.reports, Network: connectivity{n.prober, n.member}, Jobs: jobs{n},
+		Redundancy: n.redundancy, Safety: n.redundancy, Waker: n.redundancy, Meter: n.meter, Keys: n.keys, Archives: n.everywhere, Time: n.state.Time})
 	rest, err := restapi.New(restapi.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
-		Peers: &n.reports, Network: connectivity{n.prober, n.member}, Jobs: jobs{n}, Redundancy: n.redundancy, Safety: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys, n.dir.ClusterSecret().Current}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
-		Waker:    n.redundancy,
-		Archives: n.everywhere,
-		Caches:   n.cache,
-		History:  &n.observer, Diagnostics: &n.diagnostics, Snapshots: n.snapshots, Rollbacks: n.rollbacks(), Sizes: n.everywhere,
+		Peers: &n.reports, Cluster: status, Operator: operator{&n.primary, &n.disks, n.keys, n.dir.ClusterSecret().Current}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
+		Caches:  n.cache,
+		History: &n.observer, Diagnostics: &n.diagnostics, Snapshots: n.snapshots, Rollbacks: n.rollbacks(), Sizes: n.everywhere,
 		Shards:   n.members,
 		Scratch:  n.scratch,
 		Batches:  n.batches,
@@ -86,13 +87,14 @@ func (n *node) openDoors(c *control.Config) error {
 		Time:     n.state.Time,
 		Arrivals: &sitelink.Receiver{View: n.state.View, UpdateBucket: n.catchup.UpdateBucket, Propose: n.catchup.State().Propose, Peer: replicate.PeerOf,
 			Outbound: n.dispatch.replication, Objects: n.everywhere, Store: n.local, Envelopes: s3Handler, Time: n.state.Time},
-		Judge: judge, Users: n.people, Secrets: n.keys, Keys: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: &n.observer, Remotes: n.remotes, Replication: n.dispatch.replication, Log: n.log})
+		Judge: judge, Users: n.people, Secrets: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: &n.observer, Remotes: n.remotes, Replication: n.dispatch.replication, Log: n.log})
 	if err != nil {
 		return err
 	}
 	iamService = rest.IAM()
 	minioAdmin = rest.MinIOAdmin(verifier)
 	n.batches.SetMembers(member.Reader{Tables: n.members, Decrypt: s3Handler.Decrypt})
+	n.status.Store(status)
 	n.sharer.Configure(c, verifier)
 	n.doors.Store(&admission.Handlers{S3: s3Handler, API: rest, Verifier: verifier, Jobs: jobGate, Envelopes: s3Handler, KeepAlive: s3Handler.KeepAlive,
 		Audit:   admission.Auditing{S3: s3Handler.Audit, API: rest.Audit, Form: s3Handler.AuditForm, Requests: c.Get(control.AuditLogRequests).Bool()},
@@ -105,7 +107,7 @@ func (n *node) clusterStatus(ctx context.Context) *api.Cluster {
 	if !n.doors.Started() {
 		return nil
 	}
-	return n.doors.Load().API.(*restapi.Handler).Status(ctx)
+	return n.status.Load().OwnStatus(ctx)
 }
 
 // minioMetrics returns the handler of the metrics on the public port.

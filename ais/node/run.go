@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -41,6 +42,7 @@ import (
 	"github.com/ais/ais/proxy/block"
 	"github.com/ais/ais/proxy/buckets"
 	"github.com/ais/ais/proxy/cache"
+	"github.com/ais/ais/proxy/clusterstatus"
 	"github.com/ais/ais/proxy/clusterstore"
 	"github.com/ais/ais/proxy/events"
 	"github.com/ais/ais/proxy/events/watch"
@@ -249,6 +251,7 @@ type node struct {
 	handover   *localstore.Handover
 	feeds      *feedservice.Service
 	redundancy *survey.Service
+	status     atomic.Pointer[clusterstatus.Service] // set with the handlers
 	auditor    *auditor.Auditor
 
 	doors      admission.Server

@@ -27,9 +27,9 @@ type Cluster interface {
 	RemoveBucket(ctx context.Context, c *gate.Caller, b *ais.Bucket) error
 	RenameBucket(ctx context.Context, c *gate.Caller, b *ais.Bucket, name string) error
 	// Capacity returns the bytes of all disks.
-	Capacity(ctx context.Context, c *gate.Caller) (int64, error)
-	// Usage reads the counters of a bucket. It checks no permission.
-	Usage(ctx context.Context, b *ais.Bucket) (ais.BucketUsage, error)
+	Capacity(ctx context.Context, c *gate.Caller) int64
+	// Usage reads the counters of a bucket.
+	Usage(ctx context.Context, c *gate.Caller, b *ais.Bucket) (ais.BucketUsage, error)
 }
 
 // Config is what a Handler needs.

@@ -103,17 +103,17 @@ func (r *request) summarize(b *ais.Bucket, id string, withBackend bool) (map[str
 	if r.identity.Kind == auth.Anonymous { // it may not see the cluster's status
 		return summary, nil
 	}
-	capacity, err := r.Cluster.Capacity(r.context(), r.caller)
+	capacity := r.Cluster.Capacity(r.context(), r.caller)
 	if capacity > 0 {
 		summary["used_pct"] = present.bytes * 100 / capacity
 	}
-	return summary, err
+	return summary, nil
 }
 
 type tally struct{ objects, bytes int64 }
 
 func (r *request) count(q ais.ListRequest) (tally, error) {
-	return count(q, r.list, func() (ais.BucketUsage, error) { return r.Cluster.Usage(r.context(), q.Bucket) })
+	return count(q, r.list, func() (ais.BucketUsage, error) { return r.Cluster.Usage(r.context(), r.caller, q.Bucket) })
 }
 
 // count adds up a listing. Its first page authorizes the caller. The usage counters replace the further pages, if they

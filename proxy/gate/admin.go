@@ -74,6 +74,9 @@ func (c *Caller) Actions() []string {
 // Admin is May(Administer).
 func (c *Caller) Admin() error { return c.May(Administer) }
 
+// IsUser reports whether the caller is the user with a canonical id.
+func (c *Caller) IsUser(id string) bool { return c.identity.User != nil && c.identity.User.ID == id }
+
 // Root allows what reveals the cluster's secrets or concerns root itself: root keys only, without a session policy.
 func (c *Caller) Root() error {
 	if !c.identity.Root {

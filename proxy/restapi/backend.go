@@ -3,7 +3,6 @@ package restapi
 import (
 	"context"
 	"maps"
-	"net/http"
 	"strconv"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/xact/remote"
 )
 
@@ -57,11 +57,11 @@ func cacheFigures(ctx context.Context, caches Caches, b *ais.Bucket) *api.CacheF
 }
 
 // setBackend applies the properties of a cache that the change names.
-func setBackend(c *api.BucketChange, r *http.Request, view *control.View, b *ais.Bucket) error {
+func setBackend(c *api.BucketChange, caller *gate.Caller, view *control.View, b *ais.Bucket) error {
 	if c.Backend == nil && c.BackendSize == nil && c.BackendMaxAge == nil {
 		return nil
 	}
-	if askedOf(r).caller.AllowAsRoot(b) != nil { // before anything is said about the remotes
+	if caller.AllowAsRoot(b) != nil { // before anything is said about the remotes
 		return ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the backend of a bucket")
 	}
 	properties := map[string]string{} // others read b.Properties
@@ -116,11 +116,11 @@ func readBackend(view *control.View, text string) (string, error) {
 
 // checkBackend checks the settings of a cached bucket. One whose backend changes must hold nothing: objects would be taken
 // for copies, or copies for objects.
-func (h *Handler) checkBackend(r *http.Request, old, b *ais.Bucket, force bool) error {
+func (h *Handler) checkBackend(ctx context.Context, caller *gate.Caller, old, b *ais.Bucket, force bool) error {
 	if err := control.CheckBackend(b); err != nil || b.Backend() == old.Backend() {
 		return err
 	}
-	switch empty, err := askedOf(r).caller.HoldsNothing(old); {
+	switch empty, err := caller.HoldsNothing(old); {
 	case err != nil:
 		return err
 	case !empty && old.Cached():
@@ -134,5 +134,5 @@ func (h *Handler) checkBackend(r *http.Request, old, b *ais.Bucket, force bool) 
 	if err != nil {
 		return err
 	}
-	return h.probe(r.Context(), at)
+	return h.probe(ctx, at)
 }

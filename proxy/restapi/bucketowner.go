@@ -3,7 +3,6 @@ package restapi
 import (
 	"context"
 	"maps"
-	"net/http"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
@@ -13,23 +12,23 @@ import (
 )
 
 // newOwner returns the canonical id of the user who is to own a bucket, or "" if the owner stays.
-func newOwner(c *api.BucketChange, w http.ResponseWriter, caller *gate.Caller, view *control.View, b *ais.Bucket) (string, error) {
+func newOwner(c *api.BucketChange, caller *gate.Caller, view *control.View, b *ais.Bucket) (id string, warnings []string, _ error) {
 	if c.Owner == nil {
-		return "", nil
+		return "", nil, nil
 	}
 	if caller.AllowAsRoot(b) != nil { // before anything is said about the users
-		return "", ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the owner of a bucket")
+		return "", nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the owner of a bucket")
 	}
 	u, warning, err := control.FindGrantee(view, *c.Owner)
 	switch {
 	case err != nil:
-		return "", ais.NounErrorf(ais.Invalid, ais.NounUser, "owner: %w", err)
+		return "", nil, ais.NounErrorf(ais.Invalid, ais.NounUser, "owner: %w", err)
 	case u.ID == b.Owner:
-		return "", nil
+		return "", nil, nil
 	case warning != "":
-		warn(w, warning)
+		warnings = append(warnings, warning)
 	}
-	return u.ID, nil
+	return u.ID, warnings, nil
 }
 
 // giveBucket changes the owner of a bucket. The old owner's grants in its ACL go to the new one.

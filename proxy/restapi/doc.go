@@ -1,17 +1,16 @@
 // Package restapi is the server of the REST API. api/openapi.yaml is the reference: the tests hold
 // the server to it, route by route. Package api/client defines the wire types.
 //
-//	front ─ /v1… ─→ Serve ─┬─ signature, token ─┬─ objects, listings: on the connection itself ─→ Objects
-//	                       │                    └─ all else: chi, bodies up to 1 MiB ─┬─→ Buckets, State
-//	                       │                                                          └─→ Peers, Operator
+//	proxy ─ /v1… ─→ Serve ─┬─ signature, token ─┬─ objects, listings: on the connection itself ─→ gate
+//	                       │                    └─ all else: chi, bodies up to 1 MiB ─┬─→ gate, accounts, clusterstatus
+//	                       │                                                          └─→ State, Operator
 //	                       └─ /v1/join, /v1/openapi.yaml: without a key ─→ Joiner
 //
-// It is not the place where anything is decided: buckets, configuration and the map are the control
-// state's, objects the store's, the primary's term its own; here they get a path and a JSON form. What
-// changes the cluster goes through commands of the control state wherever there is one. How the nodes
-// fare, GET /v1/cluster asks them, all at once and each for two seconds at most; a node that does not
-// answer is in the notes, not in the way. Objects are the same that the S3 front
-// shows: names are byte for byte the same, and the tag of an object stored here is its MD5 too.
+// It gives a path and a JSON form to what other packages decide: gate guards objects and buckets, accounts has users,
+// groups, policies and keys, and clusterstatus has the status and the checks before a removal. What changes the cluster
+// goes through commands of the control state wherever there is one. A route's right is in its row in routes.go, and
+// is checked before its body is parsed. Objects are the same that the S3 front shows: names are byte for byte the same,
+// and the tag of an object stored here is its MD5 too.
 //
 // Errors are {"error": {"kind", "message", "resource", "request_id"}}; the kinds are those of package
 // ais, so the client gives back the kind that the store gave. A field that the server does not know is

@@ -8,13 +8,11 @@ import (
 	"strconv"
 
 	"github.com/ais/ais"
-	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/xact"
-	"github.com/ais/ais/xact/bulk"
 )
 
 // Judge decides who may do what; *access.Judge is one. The rules are those of the S3 front.
@@ -101,57 +99,6 @@ func (a *asked) Fact(key string) []string {
 		return gate.One(strconv.Itoa(a.listing.Limit))
 	}
 	return gate.HTTPFact(a.ctx, &a.identity, httpserver.Began(a.ctx), key)
-}
-
-// mayList reports whether a caller may learn of a bucket from the cluster's status.
-func (h *Handler) mayList(c *gate.Caller, bucket string) bool {
-	if bucket == "" || c.May(gate.ViewCluster) == nil {
-		return true
-	}
-	b, err := h.gate.Bucket(bucket)
-	return err == nil && c.Allow(gate.ListBucket, gate.Resource{Bucket: b}) == nil
-}
-
-// showJobTo reports whether a caller may see a job, and removes what may name keys or other buckets.
-func (h *Handler) showJobTo(c *gate.Caller, x *api.Xaction) bool {
-	if c.May(gate.ViewCluster) == nil || x.Kind == bulk.Name && c.HasStarted(x.Parameters) {
-		return true
-	}
-	if x.Bucket == "" || h.ofRemovedBucket(x) || !h.mayList(c, x.Bucket) && !followsRollback(h.gate, c, x) {
-		return false
-	}
-	const withheld = "the reason is shown to administrators only"
-	withhold := func(text *string) {
-		if *text != "" {
-			*text = withheld
-		}
-	}
-	x.Parameters = nil
-	withhold(&x.Why)
-	withhold(&x.Error)
-	for i := range x.Parts {
-		withhold(&x.Parts[i].Error)
-	}
-	return true
-}
-
-// showDisksTo returns a copy of disks. Paths, the texts that may quote them, and the keys of damaged objects need ViewCluster.
-func showDisksTo(c *gate.Caller, disks []api.Mountpath) []api.Mountpath {
-	shown := append([]api.Mountpath{}, disks...)
-	if c.May(gate.ViewCluster) == nil {
-		return shown
-	}
-	for i := range shown {
-		p := &shown[i]
-		if p.Reopening != nil {
-			p.Reopening = &api.Reopening{Phase: p.Reopening.Phase, Percent: p.Reopening.Percent}
-		}
-		if p.Path, p.Error, p.Shortage = "", "", ""; p.Inspection != nil {
-			p.Inspection = new(*p.Inspection)
-			p.Inspection.Objects, p.Inspection.Warning = nil, ""
-		}
-	}
-	return shown
 }
 
 // recordStarter adds to a job on objects how its starter was connected, if a bucket policy may depend on that.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/xact"
@@ -111,17 +110,4 @@ func awaitRemoval(ctx context.Context, state job.State, x *control.Xaction) erro
 		why = removebucket.ErrorOf(text)
 	}
 	return ais.Errorf(ais.KindOf(why), "%w; job %s keeps trying", why, x.ID)
-}
-
-// ofRemovedBucket reports whether a job shows the name of a bucket that is gone, which another bucket may have by now.
-func (h *Handler) ofRemovedBucket(shown *api.Xaction) bool {
-	if shown.Kind != removebucket.Name {
-		return false
-	}
-	view := h.config.State.View()
-	x, ok := view.Xaction(shown.ID)
-	if ok {
-		_, ok = view.BucketByID(x.Scope.Bucket)
-	}
-	return !ok
 }

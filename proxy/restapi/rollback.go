@@ -10,8 +10,6 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/proxy/gate"
-	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/rollback"
 )
 
@@ -33,17 +31,14 @@ func startRollback(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	warnings := rollbackWarnings(r.Context(), h, request) // before the job changes the usage
+	warnings := rollbackWarnings(r.Context(), h, askedOf(r).caller, request) // before the job changes the usage
 	id, created, err := h.config.Rollbacks.Start(r.Context(), request)
 	if err != nil {
 		return err
 	}
-	x, err := h.xactionNamed(r.Context(), id, time.Now())
+	x, err := h.cluster.JobReceipt(r.Context(), askedOf(r).caller, id)
 	if err != nil {
 		return err
-	}
-	if !h.showJobTo(askedOf(r).caller, x) {
-		x = &api.Xaction{ID: x.ID, Kind: x.Kind, State: x.State, Created: x.Created}
 	}
 	warn(w, warnings...)
 	if created {
@@ -78,7 +73,7 @@ func previewRollback(h *Handler, w http.ResponseWriter, r *http.Request) error {
 		out.Changes = append(out.Changes, showRollbackChange(c))
 	}
 	if query.Get("after") == "" {
-		warn(w, rollbackWarnings(r.Context(), h, request)...)
+		warn(w, rollbackWarnings(r.Context(), h, askedOf(r).caller, request)...)
 	}
 	if page.Blocker != "" {
 		warn(w, fmt.Sprintf("the rollback deletes nothing while it cannot restore %+.200q", page.Blocker))
@@ -104,12 +99,6 @@ func admitRollback(h *Handler, r *http.Request, in api.Rollback) (*rollback.Requ
 	}
 	starter, err := caller.RecordStarter(b)
 	return &rollback.Request{Bucket: b, Snapshot: in.Snapshot, Time: in.To, Deleted: in.Deleted, Prefix: in.Prefix, Starter: starter}, err
-}
-
-// followsRollback reports whether a job is a rollback that the caller may see without the right to list the whole bucket.
-func followsRollback(g *gate.Gate, c *gate.Caller, x *api.Xaction) bool {
-	b, err := g.Bucket(x.Bucket)
-	return err == nil && x.Kind == rollback.Name && c.FollowsRollback(b, x.Parameters[job.ParameterPrefix])
 }
 
 func showRollbackChange(c rollback.Change) api.RollbackChange {

@@ -15,7 +15,8 @@ import (
 
 // surveys is a restapi.Redundancy and a restapi.Safety that reports the same for every bucket.
 type surveys struct {
-	state   chan *control.Memory // holds the state, and serves as the lock of without
+	recent  map[ais.BucketID]tolerance.Bucket // nil: they never come
+	state   chan *control.Memory              // holds the state, and serves as the lock of without
 	now     tolerance.Bucket
 	repair  tolerance.Repair
 	without []outcome // the successive results of a removal; the last one repeats
@@ -81,8 +82,10 @@ func (s *surveys) Tolerances(context.Context, ais.NodeID) map[ais.BucketID]toler
 
 // RecentTolerances stands for targets that never answer.
 func (s *surveys) RecentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket {
-	<-ctx.Done()
-	return nil
+	if s.recent == nil {
+		<-ctx.Done()
+	}
+	return s.recent
 }
 
 func (s *surveys) CaughtUp(context.Context, *cmap.Map) bool { return false }

@@ -12,6 +12,10 @@ type Layout struct {
 	Order []string
 	// Apart has, by package, the folders that it must not import although the order allows it.
 	Apart map[string][]string
+	// WithoutHTTP are the packages that hold rules for several front ends, and import no HTTP library.
+	WithoutHTTP []string
+	// OnlyFor has, by package, the one package that may import it.
+	OnlyFor map[string]string
 }
 
 // layout is that of this repository. CONTRIBUTING.md says what each folder is for.
@@ -21,7 +25,12 @@ var layout = Layout{
 		"proxy":    {"mountpath", "target"}, // a proxy may have no disks
 		"proxy/s3": {"mountpath", "target"}, // it declares the store that it needs
 	},
+	WithoutHTTP: []string{"proxy/accounts", "proxy/clusterstatus"},
+	OnlyFor:     map[string]string{"proxy/restapi": "ais/node"},
 }
+
+// httpLibraries begin the import paths of the packages that speak HTTP.
+var httpLibraries = []string{"net/http", "github.com/valyala/fasthttp", "github.com/go-chi/"}
 
 // CheckImports: imports follow the layout. Tests may import any package, and the root imports only the standard library.
 func CheckImports(t *Tree, l Layout) (found []Problem) {
@@ -45,6 +54,8 @@ func CheckImports(t *Tree, l Layout) (found []Problem) {
 func (l Layout) refusal(module string, f *File, to string) string {
 	below, own := strings.CutPrefix(to+"/", module+"/")
 	top := topOf(path.Clean(below))
+	speaksHTTP := slices.ContainsFunc(httpLibraries, func(library string) bool { return strings.HasPrefix(to, library) })
+	user, reserved := l.OnlyFor[path.Clean(below)]
 	switch {
 	case to == "C":
 		return "the binary is static and has no C in it"
@@ -52,8 +63,12 @@ func (l Layout) refusal(module string, f *File, to string) string {
 		return ""
 	case f.Folder == "." && strings.Contains(topOf(to), "."):
 		return "the root imports only the standard library"
+	case speaksHTTP && slices.Contains(l.WithoutHTTP, f.Folder):
+		return "its rules serve all front ends, so it knows no HTTP"
 	case !own:
 		return ""
+	case reserved && f.Folder != user:
+		return "only " + user + " imports it"
 	case slices.Index(l.Order, top) > slices.Index(l.Order, topOf(f.Folder)):
 		return top + " comes later in the order of the folders"
 	case slices.Contains(l.Apart[f.Folder], top):

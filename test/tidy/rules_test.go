@@ -68,6 +68,20 @@ import _ "m/mid/deep"
 			return CheckImports(t, Layout{Order: []string{".", "low", "mid", "high"}, Apart: map[string][]string{"high": {"mid"}}})
 		}, []string{"a.go:2 standard library", "high/a.go:3 apart from mid", "low/a.go:3 mid comes later", "low/a.go:4 no C",
 			"mid/deep/a.go:4 high comes later", "stray no subsystem"}},
+		{"imports of the REST server", `-- rules/a.go --
+package rules
+import _ "net/http"
+import _ "m/server"
+-- rules/a_test.go --
+package rules
+import _ "net/http/httptest"
+-- node/a.go --
+package node
+import _ "net/http"
+import _ "m/server"
+`, func(t *Tree) []Problem {
+			return CheckImports(t, Layout{Order: []string{"server", "rules", "node"}, WithoutHTTP: []string{"rules"}, OnlyFor: map[string]string{"server": "node"}})
+		}, []string{"rules/a.go:2 no HTTP", "rules/a.go:3 only node"}},
 		{"names", "-- util/a.go --\npackage util\n-- low/helpers.go --\npackage low\n-- low/ok.go --\npackage low\n",
 			CheckNames, []string{"low/helpers.go helpers", "util/a.go util"}},
 		{"docs", `-- low/doc.go --

@@ -1,11 +1,10 @@
-package restapi
+package clusterstatus
 
 import (
 	"strings"
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/proxy/clusterstatus"
 	"github.com/ais/ais/target/erasure/spread"
 	"github.com/ais/ais/test/nodetest"
 )
@@ -15,11 +14,11 @@ func TestAPolicyThatDoesNotFitNamesOneThatDoes(t *testing.T) {
 		nodes, disks int
 		want         string
 	}{{3, 1, "ec=2+1"}, {3, 2, ""}, {6, 1, ""}, {5, 1, "ec=3+2"}, {1, 6, ""}, {1, 4, "ec=2+2"}, {2, 4, "ec=2+2"}, {2, 1, "copies=2"}, {1, 1, "copies=1"}} {
-		d := clusterstatus.ShardDisks{M: nodetest.New(t, c.nodes).Nodes[0].State.Map()}
-		for _, n := range d.M.Members() {
-			d.Nodes = append(d.Nodes, spread.Empty(n.ID, c.disks))
+		d := shardDisks{m: nodetest.New(t, c.nodes).Nodes[0].State.Map()}
+		for _, n := range d.m.Members() {
+			d.nodes = append(d.nodes, spread.Empty(n.ID, c.disks))
 		}
-		note := d.Misfit(ais.Policy{Data: 4, Parity: 2, Copies: 3})
+		note := d.misfit(ais.Policy{Data: 4, Parity: 2, Copies: 3})
 		if _, got, _ := strings.Cut(note, "change the policy to "); got != c.want {
 			t.Errorf("ec=4+2 on %d nodes with %d disks each: got %q, want the advice %q", c.nodes, c.disks, note, c.want)
 		}

@@ -1,11 +1,10 @@
-package restapi
+package clusterstatus
 
 import (
 	"strings"
 	"testing"
 
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/proxy/clusterstatus"
 )
 
 func TestStatusNamesSlowAndPausedDisks(t *testing.T) {
@@ -14,7 +13,7 @@ func TestStatusNamesSlowAndPausedDisks(t *testing.T) {
 		"it returns by itself":          {State: api.StateLost, Paused: true},
 		"index, 42 % done (bad sector)": {State: api.StateLost, Paused: true, Reopening: &api.Reopening{Phase: api.ReopeningRebuilding, Percent: 42, Reason: "bad sector"}},
 	} {
-		if got := clusterstatus.MountpathNote(&m, 1); !strings.Contains(got, want) {
+		if got := mountpathNote(&m, 1); !strings.Contains(got, want) {
 			t.Errorf("%+v: got %q, want %q in it", m, got, want)
 		}
 	}

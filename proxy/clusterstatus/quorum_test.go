@@ -1,4 +1,4 @@
-package restapi
+package clusterstatus
 
 import (
 	"errors"
@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/proxy/clusterstatus"
 )
 
 func TestStatusHasTheQuorumsTolerance(t *testing.T) {
@@ -34,12 +33,12 @@ func TestStatusHasTheQuorumsTolerance(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		s := &clusterstatus.Survey{Voters: []ais.SeatID{1, 2, 3}}
+		s := &survey{voters: []ais.SeatID{1, 2, 3}}
 		if c.silent {
-			s.Nodes = []clusterstatus.Surveyed{{Node: &m.Nodes()[0], Err: errors.New("no answer")}}
+			s.nodes = []surveyed{{Node: &m.Nodes()[0], err: errors.New("no answer")}}
 		}
 		var got api.Cluster
-		clusterstatus.AddQuorum(&got, m, s)
+		addQuorum(&got, m, s)
 		spare := absent
 		if got.Quorum.Zones != nil {
 			spare = *got.Quorum.Zones

@@ -2,25 +2,20 @@ package clusterstatus
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/keyring"
+	"github.com/ais/ais/internal/plural"
 	"github.com/ais/ais/target/audit"
 )
 
-// KeyChecker checks that every node can open the keys that the cluster secret wraps.
-type KeyChecker interface {
-	// Findings asks the nodes until ctx ends. A node that does not answer is a finding.
-	Findings(ctx context.Context) []keyring.Finding
-}
-
-func (h *Service) KeyFindings(ctx context.Context) []audit.Finding {
-	if h.config.Keys == nil {
-		return nil
-	}
+func (cs *Service) keyFindings(ctx context.Context) []audit.Finding {
 	var all []audit.Finding
-	for _, f := range h.config.Keys.Findings(ctx) {
+	for _, f := range cs.config.Keys.Findings(ctx) {
 		severity, rule := auditClass(f.Kind)
 		all = append(all, audit.Finding{Severity: severity, Rule: rule, Node: f.Node, Text: f.Text})
 	}
@@ -57,4 +52,29 @@ func addKeyFindings(c *api.Cluster, findings []audit.Finding, monitors bool) {
 			c.State = api.StateDegraded
 		}
 	}
+}
+
+func sandboxNotes(view *control.View) []string {
+	if control.SandboxesPages(view) {
+		return nil
+	}
+	return []string{"console.sandbox is off, so a web page in a bucket runs in the console's origin and can attack its users: " +
+		"serve such pages from a bucket's own host name, and run 'ais config cluster console.sandbox=true'"}
+}
+
+// storedSecretNotes names the nodes that store a secret which their configuration also supplies. It is silent while a key
+// may still need one of the stored secrets.
+func storedSecretNotes(nodes []surveyed, keys []audit.Finding) []string {
+	var ids []string
+	for _, n := range nodes {
+		if n.report != nil && n.report.CopiesSecret {
+			ids = append(ids, n.ID.String())
+		}
+	}
+	needed := slices.ContainsFunc(keys, func(f audit.Finding) bool { return f.Rule != audit.RuleKMS })
+	if len(ids) == 0 || needed {
+		return nil
+	}
+	return []string{fmt.Sprintf("the configured secret is also stored beside the data, on %s (%.200s): if the configuration has it from elsewhere, "+
+		"remove DIR/secret* on each, and restart it", plural.Of(len(ids), "node"), strings.Join(ids, " "))}
 }

@@ -4,27 +4,13 @@ import (
 	"context"
 	"time"
 
+	"github.com/ais/ais/xact/job"
+
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/links"
 	"github.com/ais/ais/xact"
 )
-
-// Peers asks the nodes of the cluster for what the control state does not hold: how they fare now.
-// Each call may go over the network and ends with its context.
-type Peers interface {
-	// Self is this node.
-	Self() ais.NodeID
-	// Voters is the seats that vote on the control state, as this node knows them.
-	Voters() []ais.SeatID
-	// Primary asks the primary. Unavailable where there is none that answers.
-	Primary(ctx context.Context) (*PrimaryReport, error)
-	// Node asks a node for what it says of itself.
-	Node(ctx context.Context, id ais.NodeID) (*NodeReport, error)
-	// Map asks a node for the map that it goes by. The error is of kind StaleMap while the node is starting.
-	Map(ctx context.Context, id ais.NodeID) (*cmap.Map, error)
-}
 
 // NodeReport is what a node says of itself. It travels as JSON.
 type NodeReport struct {
@@ -91,4 +77,52 @@ type Sighting struct {
 	Seen  time.Time     `json:"seen"`  // when it last renewed; zero if not in this term
 	Lease time.Duration `json:"lease"` // what is left of its lease, in nanoseconds; 0 is none
 	Why   string        `json:"why"`   // the reason of its state; "" is none
+}
+
+// RebalanceStatus is one target's progress in the rebalance of a map version.
+type RebalanceStatus job.Backfill
+
+// ResilverStatus is one run in which a target moves slots among its disks.
+type ResilverStatus job.Resilver
+
+// RequestFaults counts the requests of a node's last minute, and those that have failed through the cluster's fault.
+type RequestFaults struct {
+	Requests int64              `json:"requests"`
+	Failed   int64              `json:"failed,omitempty"`
+	Ages     []int              `json:"ages,omitempty"` // of the intervals of ten seconds with a failure; 0 is the current one
+	Causes   []api.FailureCause `json:"causes,omitempty"`
+}
+
+// EventBacklog is the events of a webhook or broker that fails.
+type EventBacklog struct {
+	Destination string    `json:"destination"`
+	Waiting     int64     `json:"waiting"`
+	Since       time.Time `json:"since"`
+	Error       string    `json:"error"`
+}
+
+// HistoryMax is how long a node keeps its request rates.
+const HistoryMax = time.Hour
+
+// History adds up the recent request rates of nodes.
+type History interface {
+	History(ctx context.Context, nodes []ais.NodeID, span time.Duration) PerformanceHistory
+}
+
+// PerformanceHistory is the recent request rates of the cluster.
+type PerformanceHistory struct {
+	IntervalSeconds int                 `json:"interval_seconds"`
+	Samples         []PerformanceSample `json:"samples"` // oldest first
+	Missing         []string            `json:"missing"` // the nodes that gave no history
+}
+
+// PerformanceSample has the rates per second of one interval. It counts the same requests as NodeCounters.
+type PerformanceSample struct {
+	Time          time.Time `json:"time"` // the end of the interval
+	Requests      float64   `json:"requests"`
+	ServerErrors  float64   `json:"server_errors"`
+	ReceivedBytes float64   `json:"received_bytes"`
+	SentBytes     float64   `json:"sent_bytes"`
+	MedianSeconds float64   `json:"median_seconds,omitempty"` // absent if no request finished
+	P99Seconds    float64   `json:"p99_seconds,omitempty"`
 }
