@@ -31,20 +31,18 @@ func (c changes) distance(m mutation) tiers.Distance {
 }
 
 // affectedSince returns the mutants that the changes since a commit can disarm. With AIS_MUTANTS_MAX it returns that
-// many at most: three quarters for the changes, and a quarter whose turn it is.
+// many at most, the nearest to the changes first.
 func affectedSince(t *testing.T, commit string, all []mutation) []mutation {
-	quota := tiers.Quota{Affected: len(all)}
+	most := len(all)
 	limit := os.Getenv("AIS_MUTANTS_MAX")
 	if limit != "" {
 		count, err := strconv.Atoi(limit)
 		if err != nil || count <= 0 {
 			t.Fatalf("AIS_MUTANTS_MAX=%s is no positive number", limit)
 		}
-		quota = tiers.Quota{Affected: count - count/4, Others: count / 4}
+		most = count
 	}
 	repository := tiers.Repository(root)
-	head, err := repository.Head(t.Context())
-	must(t, err)
 	files, err := repository.Changes(t.Context(), commit)
 	must(t, err)
 	reach, err := repository.Reach(t.Context(), files)
@@ -54,7 +52,7 @@ func affectedSince(t *testing.T, commit string, all []mutation) []mutation {
 
 	c := changes{reach: reach, table: table}
 	slices.SortStableFunc(all, func(a, b mutation) int { return cmp.Compare(a.pkg, b.pkg) }) // each package costs a link
-	run, left := tiers.Share(all, c.distance, quota, head)
+	run, left := tiers.Nearest(all, c.distance, most)
 	for _, m := range run {
 		t.Logf("%s: %s", c.distance(m), m.rule)
 	}

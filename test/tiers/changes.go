@@ -33,7 +33,7 @@ func (r Repository) Base(ctx context.Context, since string) (Base, error) {
 		}
 		return Base{commit, "given as SINCE"}, nil
 	}
-	head, err := r.Head(ctx)
+	head, err := r.git(ctx, "rev-parse", "HEAD")
 	if err != nil {
 		return Base{}, err
 	}
@@ -66,11 +66,6 @@ func (r Repository) beforeSubmission(ctx context.Context) (Base, error) {
 	}
 	empty, err := r.git(ctx, "hash-object", "-t", "tree", "--stdin")
 	return Base{empty, "the empty tree, because the history is too short"}, err
-}
-
-// Head returns the hash of the current commit.
-func (r Repository) Head(ctx context.Context) (string, error) {
-	return r.git(ctx, "rev-parse", "HEAD")
 }
 
 // Changes returns the sorted paths of the files that differ between a commit and the work tree, untracked ones included.

@@ -33,29 +33,20 @@ func TestChangesSelectSuites(t *testing.T) {
 	}
 }
 
-func TestShareTakesTheNearestAndRotatesTheRest(t *testing.T) {
+func TestOnlyTheNearestAffectedChecksRun(t *testing.T) {
 	distances := []Distance{InImport, Unchanged, InPackage, InFile, InImport, Unchanged, InPackage}
 	checks := []int{0, 1, 2, 3, 4, 5, 6}
 	distance := func(check int) Distance { return distances[check] }
-	ran := map[int]bool{}
-	for commit := range 100 {
-		run, left := Share(checks, distance, Quota{Affected: 2, Others: 1}, fmt.Sprint(commit))
-		if len(run) != 3 || run[0] != 3 || distance(run[1]) != InPackage {
-			t.Fatalf("commit %d: got %v, want 3, then 2 or 6, and one more", commit, run)
+	for _, test := range []struct {
+		limit     int
+		run, left []int
+	}{
+		{2, []int{3, 2}, []int{6, 0, 4, 1, 5}},
+		{7, []int{3, 2, 6, 0, 4}, []int{1, 5}},
+	} {
+		run, left := Nearest(checks, distance, test.limit)
+		if !slices.Equal(run, test.run) || !slices.Equal(left, test.left) {
+			t.Errorf("at most %d: got %v and %v, want %v and %v", test.limit, run, left, test.run, test.left)
 		}
-		all := slices.Sorted(slices.Values(slices.Concat(run, left)))
-		if !slices.Equal(all, checks) {
-			t.Fatalf("commit %d: got %v and %v, want each check once", commit, run, left)
-		}
-		for _, check := range run {
-			ran[check] = true
-		}
-	}
-	if len(ran) != len(checks) {
-		t.Errorf("only %v had a turn", ran)
-	}
-	run, _ := Share(checks, distance, Quota{Affected: len(checks)}, "commit")
-	if len(run) != 5 {
-		t.Errorf("without turns: got %v, want the five affected checks", run)
 	}
 }

@@ -4,8 +4,7 @@
 //	                        └─► import graph ────────► mutants and fuzz targets, up to a count
 //
 // Nearly every package is part of the binary, so the import graph cannot select among tests of real processes. The
-// table in .ci/suites does that. Mutants and fuzz targets that a change does not select take turns: the commit
-// determines which run, so one commit always gets the same checks.
+// table in .ci/suites does that. Only the changed files select checks, so the same change always gets the same ones.
 //
 // The package runs no tests. The scripts in .ci ask it through the command in plan.
 package tiers

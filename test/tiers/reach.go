@@ -19,7 +19,7 @@ const (
 )
 
 func (d Distance) String() string {
-	return [...]string{"its file changed", "its package changed", "an import changed", "its turn"}[d]
+	return [...]string{"its file changed", "its package changed", "an import changed", "unchanged"}[d]
 }
 
 // Reach knows which packages a set of changed files can affect. Packages are named by their folders.

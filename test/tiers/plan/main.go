@@ -111,10 +111,6 @@ func choose(ctx context.Context, table *tiers.Table, base string) (run []string,
 }
 
 func fuzz(ctx context.Context, base string, folders []string) ([]string, error) {
-	head, err := repository.Head(ctx)
-	if err != nil {
-		return nil, err
-	}
 	changed, err := repository.Changes(ctx, base)
 	if err != nil {
 		return nil, err
@@ -123,8 +119,8 @@ func fuzz(ctx context.Context, base string, folders []string) ([]string, error) 
 	if err != nil {
 		return nil, err
 	}
-	// Each package costs the link of a test binary, and a few seconds for its targets.
-	run, left := tiers.Share(folders, reach.Package, tiers.Quota{Affected: 4, Others: 1}, head)
+	const packagesMax = 5 // each costs the link of a test binary, and a few seconds for its targets
+	run, left := tiers.Nearest(folders, reach.Package, packagesMax)
 	explain("Fuzz targets:")
 	for _, folder := range run {
 		explain("  %-26s %s", folder, reach.Package(folder))
