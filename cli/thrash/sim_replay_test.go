@@ -16,7 +16,7 @@ func TestSimulationRepeats(t *testing.T) {
 	if !simulated.Replays || options.narrow() || options.faults > 0 {
 		return
 	}
-	orders := order(1).after(options.fresh)
+	orders := options.firstOrder()
 	for i, name := range []string{"blackout", "crashes-at-marks", "failovers"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

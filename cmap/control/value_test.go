@@ -4,10 +4,10 @@ import (
 	"math"
 	"strings"
 	"testing"
-	"testing/quick"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/test/testsize"
 )
 
 func TestParseSize(t *testing.T) {
@@ -37,13 +37,13 @@ func TestParseSize(t *testing.T) {
 }
 
 func TestSizesReadBack(t *testing.T) {
-	same := func(n int64) bool {
-		n &= math.MaxInt64 - 1
+	random := testsize.Random(t)
+	for range 100 {
+		n := random.Int64() & (math.MaxInt64 - 1)
 		got, err := ParseSize(FormatSize(n))
-		return err == nil && got == n
-	}
-	if err := quick.Check(same, nil); err != nil {
-		t.Error(err)
+		if err != nil || got != n {
+			t.Errorf("ParseSize(FormatSize(%d)) = %d, %v", n, got, err)
+		}
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/test/testsize"
 )
 
 // shop is an Outbox, a Sender and a webhook that records the events that it gets for each key.
@@ -115,16 +115,23 @@ func takes(d time.Duration) func(string) int {
 func TestEachKeyIsInOrderWhateverTheClocksAndAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newShop(t)
+		random := testsize.Random(t)
+		var drawing sync.Mutex
+		draw := func(limit int) int {
+			drawing.Lock()
+			defer drawing.Unlock()
+			return random.IntN(limit)
+		}
 		s.answer = func(string) int {
-			<-time.After(rand.N(50 * time.Millisecond))
-			if rand.N(20) == 0 {
+			<-time.After(time.Duration(draw(50_000)) * time.Microsecond)
+			if draw(20) == 0 {
 				return http.StatusServiceUnavailable
 			}
 			return http.StatusOK
 		}
 		for i := range 200 {
 			for _, name := range []string{CreatedPut, AccessedGet, RemovedDelete, CreatedCopy} {
-				s.skew = rand.N(time.Second)
+				s.skew = time.Duration(draw(1_000_000)) * time.Microsecond
 				s.keep(name, fmt.Sprint(i))
 			}
 		}

@@ -26,9 +26,11 @@ import (
 const (
 	crashSeedVariable   = "AIS_CRASH_SEED"   // the first life
 	crashPointsVariable = "AIS_CRASH_POINTS" // at least so many crashes, or rounds of damage
-	freshVariable       = "AIS_FRESH"        // set: further lives, with seeds that follow from it
 	longVariable        = "AIS_LONG"         // set: the long form
 )
+
+// furtherSeed is the first of the lives that follow those from 1 on, unless a first life is given.
+const furtherSeed = 65091628000
 
 func numberFrom(t *testing.T, variable string, or int) int {
 	t.Helper()
@@ -44,14 +46,14 @@ func numberFrom(t *testing.T, variable string, or int) int {
 }
 
 func TestDecisive(t *testing.T) {
-	t.Run("crashes", campaign{points: testsize.Pick(100, 520), long: 12_000, fresh: 1, live: liveWithCrashes}.play)
-	t.Run("damage", campaign{points: testsize.Pick(24, 120), long: 6_000, fresh: 8, live: liveWithDamage}.play)
+	t.Run("crashes", campaign{points: testsize.Pick(100, 520), long: 12_000, further: 1, live: liveWithCrashes}.play)
+	t.Run("damage", campaign{points: testsize.Pick(24, 120), long: 6_000, further: 8, live: liveWithDamage}.play)
 }
 
 // campaign is a series of lives of one kind.
 type campaign struct {
-	points, long int // of the fixed seeds, at least
-	fresh        int // lives
+	points, long int // of the first seeds, at least
+	further      int // lives, from furtherSeed on
 	live         func(*world) error
 }
 
@@ -74,10 +76,9 @@ func (c campaign) play(t *testing.T) {
 	for seed := max(numberFrom(t, crashSeedVariable, 1), 1); points < want; seed++ {
 		playSeed(uint64(seed))
 	}
-	if os.Getenv(freshVariable) != "" && os.Getenv(crashSeedVariable) == "" {
-		first := uint64(numberFrom(t, freshVariable, 0)+1) * 1000
-		for i := range uint64(c.fresh) {
-			playSeed(first + i)
+	if os.Getenv(crashSeedVariable) == "" {
+		for i := range uint64(c.further) {
+			playSeed(furtherSeed + i)
 		}
 	}
 	t.Logf("%d seeds and %d points passed", lives, points)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"runtime"
 	"sync"
@@ -71,7 +70,7 @@ func TestCrashOfABusyStore(t *testing.T) {
 			}
 		})
 	}
-	rng := rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), 1))
+	rng := testsize.Random(t)
 	moments := make(chan struct{}, 1)
 	var skip atomic.Int64
 	mem.SetHook(func(op disk.Op) error {

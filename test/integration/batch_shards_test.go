@@ -3,7 +3,6 @@ package integration
 import (
 	"bytes"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -18,6 +17,7 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"github.com/ais/ais/api/client"
+	"github.com/ais/ais/test/testsize"
 )
 
 // tableFiles returns the stored tables of members.
@@ -65,7 +65,7 @@ func TestStoredTablesOfMembers(t *testing.T) {
 	}
 	var shard bytes.Buffer
 	importOK(t, writeShard(&shard, members))
-	rand.Shuffle(len(members), func(i, j int) { members[i], members[j] = members[j], members[i] })
+	testsize.Random(t).Shuffle(len(members), func(i, j int) { members[i], members[j] = members[j], members[i] })
 	samples := func(count int, buckets ...string) (items []batchItem) {
 		for _, m := range members[:count] {
 			for _, bucket := range buckets {

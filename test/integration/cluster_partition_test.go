@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/test/prereq"
+	"github.com/ais/ais/test/testsize"
 )
 
 // lan is a network of this machine's own: a bridge, and behind it a network namespace for each host. The
@@ -260,13 +261,14 @@ func refuses(ctx context.Context, n *node, key string) error {
 // flapping cuts off whichever node is primary, again and again, for shorter and longer than an election
 // takes.
 func (p *partition) flapping(t testing.TB) {
+	random := testsize.Random(t)
 	for i := range 5 {
 		p.lan.isolate(i%len(p.nodes), len(p.nodes))
-		if err := flow.Sleep(t.Context(), time.Duration(200+rand.IntN(900))*time.Millisecond); err != nil {
+		if err := flow.Sleep(t.Context(), time.Duration(200+random.IntN(900))*time.Millisecond); err != nil {
 			t.Fatal(err)
 		}
 		p.lan.heal(len(p.nodes))
-		if err := flow.Sleep(t.Context(), time.Duration(rand.IntN(400))*time.Millisecond); err != nil {
+		if err := flow.Sleep(t.Context(), time.Duration(random.IntN(400))*time.Millisecond); err != nil {
 			t.Fatal(err)
 		}
 	}

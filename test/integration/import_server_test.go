@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -20,6 +19,8 @@ import (
 	"testing"
 
 	"github.com/minio/minio-go/v7"
+
+	"github.com/ais/ais/test/testsize"
 )
 
 // serverReport is what 'ais import --json' prints.
@@ -195,11 +196,12 @@ func (r *serverRig) dryRun() {
 // interrupt kills the command or a node during a download. Before each kill the source gets more objects, so there always is one.
 func (r *serverRig) interrupt(kills int, options ...string) {
 	const added = 6
+	random := testsize.Random(r.t)
 	for kill := range kills {
 		reached := make(chan struct{})
 		r.mu.Lock()
 		r.hold = reached
-		r.skip = rand.N(added)
+		r.skip = random.IntN(added)
 		r.mu.Unlock()
 		for i := range added {
 			importPut(r.t, r.source.Client, "history", fmt.Sprint("more/", kill%10, "/", i), fmt.Sprint(options, kill), minio.PutObjectOptions{})
@@ -216,7 +218,7 @@ func (r *serverRig) interrupt(kills int, options ...string) {
 		case err := <-ended:
 			r.t.Fatalf("the command has ended before kill %d: %v\n%s", kill, err, &out)
 		}
-		victim := r.nodes[rand.N(len(r.nodes))]
+		victim := r.nodes[random.IntN(len(r.nodes))]
 		if kill%2 == 1 {
 			victim.kill()
 		}

@@ -2,7 +2,6 @@ package integration
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/test/testsize"
 )
 
 // TestKillResilver kills the node again and again while slots move among its disks, under load. After each start it goes on
@@ -22,9 +22,7 @@ func TestKillResilver(t *testing.T) {
 	if long() {
 		kills, count, keys = 100, 400, 30
 	}
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
-	random := rand.New(rand.NewPCG(seed, 1<<32))
+	random := testsize.Random(t)
 	root := t.TempDir()
 	var paths []string
 	for i := range 3 {
@@ -58,7 +56,7 @@ func TestKillResilver(t *testing.T) {
 	all.Wait()
 	var workers []*worker
 	for i := range 4 {
-		workers = append(workers, newWorker(c, "kill", i, keys, seed))
+		workers = append(workers, newWorker(c, "kill", i, keys, random.Uint64()))
 	}
 	// The first two disks stay; the third comes and goes.
 	verbs := []api.MountpathVerb{api.AttachMountpath, api.DisableMountpath, api.EnableMountpath, api.DetachMountpath}

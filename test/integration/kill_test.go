@@ -3,14 +3,12 @@ package integration
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
-	"os"
-	"strconv"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/test/testsize"
 )
 
 // TestKill kills the node under load with SIGKILL again and again. After each start every key must
@@ -27,22 +25,14 @@ func killUnderLoad(t testing.TB) {
 	if long() {
 		kills, keys = 100, 400
 	}
-	seed := rand.Uint64()
-	if s := os.Getenv("AIS_SEED"); s != "" {
-		var err error
-		if seed, err = strconv.ParseUint(s, 10, 64); err != nil {
-			t.Fatal(err)
-		}
-	}
-	t.Logf("AIS_SEED=%d", seed)
-	random := rand.New(rand.NewPCG(seed, 1<<32))
+	random := testsize.Random(t)
 
 	n := startNode(t)
 	c := newRaw(n)
 	c.makeBucket(t, "kill")
 	var workers []*worker
 	for i := range 8 {
-		workers = append(workers, newWorker(c, "kill", i, keys, seed))
+		workers = append(workers, newWorker(c, "kill", i, keys, random.Uint64()))
 	}
 	began, inTime, killed := time.Now(), int64(0), 0
 	for killed < kills {

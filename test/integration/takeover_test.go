@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"math/rand/v2"
 	"net/http"
 	"os"
 	"os/exec"
@@ -106,9 +105,10 @@ func TestTakeoverMoves(t *testing.T) {
 	plain := r.server.env
 	r.server.env = append(slices.Clone(plain), "AIS_TAKEOVER=move")
 	during := 0
+	random := testsize.Random(t)
 	for kill := range kills { // the first and every fourth comes when keys are being deleted, the others at any moment
 		before := left()
-		deadline := time.Now().Add(rand.N(1500 * time.Millisecond))
+		deadline := time.Now().Add(time.Duration(random.IntN(1500)) * time.Millisecond)
 		r.server.launch()
 		eventually(t, hangMax, "the move advances", func() error {
 			if !r.server.running() {
@@ -374,10 +374,11 @@ func (r *takeoverRig) interrupt(t *testing.T, kills int) {
 	slices.Sort(keys)
 	importOK(t, os.WriteFile(r.server.log, nil, 0o644))
 	advanced := 0
+	random := testsize.Random(t)
 	for kill := range kills {
 		logged := len(r.server.logText())
 		r.server.launch()
-		deadline := time.Now().Add(rand.N(3 * time.Second))
+		deadline := time.Now().Add(time.Duration(random.IntN(3000)) * time.Millisecond)
 		var private fixtureClient
 		has := func(key string) bool {
 			status, _ := private.send(http.MethodHead, key, "")
