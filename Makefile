@@ -3,11 +3,11 @@
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
-export CGO_ENABLED := 0
-# With one set of flags, the binary, the tests and the tools share compiled packages. No program keeps debug information.
-export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
-# RAPID_SEED fixes the inputs of the property tests; 0 draws new ones.
-export RAPID_SEED ?= 1
+# The recipes compile as the scripts in .ci do, so that all share their compiled packages.
+from_flags = $(shell . .ci/flags.sh && echo "$$$1")
+export CGO_ENABLED := $(call from_flags,CGO_ENABLED)
+export GOFLAGS := $(call from_flags,GOFLAGS)
+export RAPID_SEED := $(call from_flags,RAPID_SEED)
 
 # Version control stamps the binary where it works; a source archive builds as well.
 vcs := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo auto || echo false)
@@ -19,6 +19,10 @@ kinds = $(sort $(patsubst $@.%,%,$(filter $@.%,$(.VARIABLES))))
 # The argument is the default kind.
 recipe = $(or $($@.$(or $(KIND),$1)),$(error KIND must be one of: $(kinds)))
 
+# SERVER is what `make server` hands to `ais server`.
+SERVER ?= ./data
+# BINDIR is where `make install` puts the binary. By default that is where `go install` would.
+BINDIR ?=
 # FUZZTIME is how long each fuzz target runs under `make fuzz`.
 FUZZTIME ?= 10m
 # SEEDS is how many simulated clusters `make sim` runs, or a range such as 5001-9000.
@@ -63,10 +67,18 @@ help: ## list the targets
 
 .PHONY: build
 build: ## build bin/ais, static
-	go build -trimpath -buildvcs=$(vcs) -ldflags '-s -w' -o $(binary) ./cmd/ais
+	GOGC=$${GOGC:-400} go build -buildvcs=$(vcs) -ldflags '-s -w' -o $(binary) ./cmd/ais
+
+.PHONY: server
+server: build ## run one server on ./data and port 9000; Ctrl-C stops it; SERVER
+	$(binary) server $(SERVER)
+
+.PHONY: install
+install: build ## put the static binary where `go install` would, or into BINDIR
+	@deploy/install $(binary) '$(BINDIR)'
 
 .PHONY: dev
-dev: build ## run ais on this machine and show how to use it; Ctrl-C stops it
+dev: build ## run three nodes on this machine and show how to use them; Ctrl-C stops them
 	$(binary) dev
 
 .PHONY: quick
@@ -115,9 +127,9 @@ integration: ## run integration TESTS at the full size, such as Cluster, Kill, C
 	$(if $(LONG),AIS_LONG,AIS_FULL)=1 go test -timeout 6h -count=1 -v -run '^Test$(TESTS)' ./test/integration
 
 .PHONY: scenarios
-scenarios: ## run whole nodes in memory under faults, as CI does; SEED, COUNT, FAULTS, ORDER, ORDERS, TRACE
+scenarios: ## run whole nodes in memory under faults, as CI does, or search from SEED on; COUNT, FAULTS, ORDER, ORDERS, TRACE
 	@flags=$$(go run ./test/overlay bin/_overlay miniature,simulation); \
-	AIS_FRESH=$$(.ci/fresh) AIS_SEED=$(if $(filter file,$(origin SEED)),,$(SEED)) AIS_COUNT=$(COUNT) AIS_FAULTS=$(FAULTS) \
+	AIS_SEED=$(if $(filter file,$(origin SEED)),,$(SEED)) AIS_COUNT=$(COUNT) AIS_FAULTS=$(FAULTS) \
 	AIS_ORDER=$(ORDER) AIS_ORDERS=$(ORDERS) AIS_TRACE='$(TRACE)' \
 		go test $$flags -ldflags=-checklinkname=0 -vet=off -count=1 -timeout 12h -v -run '^TestSimulat' ./cli/thrash
 
@@ -159,7 +171,7 @@ fuzz: ## run every fuzz target for FUZZTIME (10m) each
 	@.ci/fuzz $(FUZZTIME)
 
 .PHONY: release-check
-release-check: ## run all that a release must pass, at the full size; takes hours; STEPS
+release-check: ## run all that a release must pass, at the full size; takes hours; STEPS, SEED
 	@.ci/release-check $(STEPS)
 
 .PHONY: bench
@@ -210,5 +222,5 @@ dist: ## build archives, .deb and .rpm packages and checksums in dist/; PLATFORM
 	deploy/dist dist $(PLATFORMS)
 
 .PHONY: clean
-clean: ## remove build and benchmark output; keep the data of `make dev`
+clean: ## remove build and benchmark output; keep the data of `make server` and `make dev`
 	rm -rf bin dist bench-data.*

@@ -2,8 +2,8 @@
 # The setting and the function that .ci/run and .ci/release-check share.
 
 unset AWS_CA_BUNDLE # a bundle that the machine sets for itself confuses clients that speak plain HTTP
-GOFLAGS="$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false"
-export CI=true CGO_ENABLED=0 GOFLAGS RAPID_SEED=${RAPID_SEED:-1}
+. .ci/flags.sh
+export CI=true
 
 dry_run=
 if [ "${1:-}" = --dry-run ]; then
