@@ -1,8 +1,8 @@
 // Package proxy is the gateway role: which node answers a request, and passing it on.
 //
 // It knows no dialect: it reads of a request the bucket and the name, no more, and whoever serves it, here
-// or there, is the same handler of package s3 or api. It does not place objects: Places tells it who is the
-// home of a name. It keeps nothing and merges nothing.
+// or there, is the same handler of package s3 or restapi. It does not place objects: Places tells it who is
+// the home of a name. It keeps nothing and merges nothing.
 //
 //	public port ─ S3, API ─→ subject ─→ home ─┬─ here, or no name ─────→ this node's doors
 //	                            ↑              ├─ REST, elsewhere ──────→ 307 with a ticket

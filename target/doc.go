@@ -3,7 +3,7 @@
 //
 // It decides which mountpath a name lies on (its slot, dealt by package mountpath), evaluates
 // conditions, and turns requests into records. It is not the disk format (package volume) and knows
-// no dialect (packages s3, api).
+// no dialect (packages s3, restapi).
 //
 //	            ┌ small body: one record ────────────┐
 //	Put ─ slot ─┤                                    ├─ latch, condition, stamp ─► volume.Store

@@ -2,17 +2,18 @@
 // It is the only package that knows all of them. The rules are theirs:
 //
 //	flags, environment, file ─► Config ─► Run
-//	                                       │ nodedir                    lock DIR; who this node is; its mountpaths
-//	                                       │ membership                 found or join a cluster; gossip
-//	                                       │ consensus, primary         the control state, the lease
-//	                                       │ target, standing           replay; then objects can be served
-//	                                       │ diskservice, shardservice  mountpaths and coded sets while it runs
-//	                                       │ statecopy, survey, report  copies of the state, redundancy, readiness
-//	                                       ▼
-//	public port: front ─► proxy ─► frontend ─► s3, api ─► local ─► target
-//	cluster port: transport ─► consensus, proxy, calls
-//	gossip port: hints
-//	admin port: metrics, health
+//	        ┌──────────────────────────────┘
+//	        │ ais/nodedir                            lock DIR; who this node is; its mountpaths
+//	        │ ais/membership                         found or join a cluster; gossip
+//	        │ cmap/consensus, cmap/primary           the control state, the lease
+//	        │ target, ais/mapsync                    replay; then objects can be served
+//	        │ ais/diskservice, ais/shardservice      mountpaths and coded sets while it runs
+//	        │ ais/statecopy, ais/survey, ais/report  copies of the state, redundancy, readiness
+//	        ▼
+//	public port: internal/httpserver ─► proxy ─► proxy/admission ─► proxy/s3, proxy/restapi ─► proxy/gate ─► target/localstore ─► target
+//	cluster port: internal/transport ─► cmap/consensus, proxy/routing, target/peers, internal/rpc
+//	gossip port: cmap/gossip  hints
+//	admin port: ais/admin     metrics, health
 //
 // Goroutines: Run starts one per part that has a Run, and returns when all have ended; the first that
 // fails stops the others. They stop phase by phase (group): the public port drains, then the node gives

@@ -8,7 +8,7 @@
 // Besides rate and latency it reports what one operation cost the server: user and system time of
 // the processes that the user names, from /proc.
 //
-// It is not a client library (package api has that), and it does not judge: it prints.
+// It is not a client library (package api/client has that), and it does not judge: it prints.
 //
 //	Plan ─► Run: bucket ─► prepare ─► warm-up ─► │ count CPU │ window │ count CPU │ ─► Report
 //	                                               workers: pick key ─► conn.exchange ─► latencies

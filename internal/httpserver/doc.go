@@ -1,5 +1,5 @@
 // Package httpserver is the public port: one fasthttp server with limits; request bodies in, object
-// bodies out. It knows HTTP and nothing of buckets: the dialects (s3, api) are handlers behind it.
+// bodies out. It knows HTTP and nothing of buckets: the dialects (s3, restapi) are handlers behind it.
 //
 //	socket ─ conn ─┬─ headers ─→ fasthttp ─→ serve ─┬─ /v1… ─→ API handler
 //	               │                                └─ else ─→ S3 handler

@@ -1,6 +1,6 @@
 // Package admission serves S3 and REST requests under the node's lease.
 //
-//	gateway ─► Server ─► lease ─► s3.Handler or api.Handler ─► lease ─► reply
+//	gateway ─► Server ─► lease ─► s3.Handler or restapi.Handler ─► lease ─► reply
 //	                                 └─► Objects ─┬─► localstore.Store        one key, routed here by the gateway
 //	                                              └─► clusterstore.Store   listings, deletes, aborts
 //

@@ -1,7 +1,7 @@
 // Package aistore serves the clients of NVIDIA AIStore, whose protocol also lives under /v1.
 //
-//	public port ─► RedirectUploads ─► gateway ─► api.Handler ─► Claims ─┬─ no ──► REST
-//	                                                                    └─ yes ─► Handler ─► gate.Caller
+//	public port ─► RedirectUploads ─► gateway ─► restapi.Handler ─► Claims ─┬─ no ──► REST
+//	                                                                        └─ yes ─► Handler ─► gate.Caller
 //
 // The package only translates. The gate authorizes each operation. The gateway brings a request for one object to its
 // home, and a copy to the home of its destination; it redirects only reads. An action or query parameter that has no

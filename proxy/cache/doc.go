@@ -2,7 +2,7 @@
 //
 //	gate ─► localstore.Store ─► home ─┬─► quotas ─► target      copies, and the records of uploads
 //	                             └─► remote                misses, writes, deletes
-//	everywhere.List ─► Cache.List ─► remote
+//	clusterstore.Store.List ─► Cache.List ─► remote
 //
 // Every operation on a key reaches its target through the wrapper that Cache.Wrap returns, so all APIs and jobs see the same
 // objects. Any replica serves a fresh copy. For everything else a replica answers StaleMap, and the request goes to the home.

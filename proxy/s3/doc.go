@@ -2,12 +2,12 @@
 //
 // It is a translation and nothing else: it keeps no objects, no buckets and no keys, it places
 // nothing and it waits for nobody but the client and the store. It does not listen either: package
-// front owns the port and the connections and calls Serve.
+// httpserver owns the port and the connections and calls Serve.
 //
-//	front ──Serve──▶ parse ──▶ route ──▶ gate ──▶ one operation ──▶ Objects, Uploads, Buckets
-//	               address.go route.go  gate.go   get, put, list, …       store.go
-//	                                                   │
-//	reply ◀── XML by hand (xml.go), headers ◀──────────┘ errors by one table (errors.go)
+//	httpserver ──Serve──▶ parse ──▶ route ──▶ gate ──▶ one operation ──▶ Objects, Uploads, Buckets
+//	                    address.go route.go  gate.go   get, put, list, …       store.go
+//	                                                        │
+//	reply ◀── XML by hand (xml.go), headers ◀───────────────┘ errors by one table (errors.go)
 //
 // Every request passes the gate exactly once, between the table of operations and the operation: it
 // is authenticated, and what is not explicitly allowed is denied. An operation is handed a verified

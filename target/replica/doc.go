@@ -9,5 +9,5 @@
 //	                          └──▶ Inquiry ◀── Answer of each witness ──▶ conclusive? what is newest?
 //
 // It has the messages between copies, too, and their bytes (message.go, codec.go): what is carried by package
-// courier and answered by package target.
+// peers and answered by package target.
 package replica

@@ -82,6 +82,30 @@ import _ "m/server"
 `, func(t *Tree) []Problem {
 			return CheckImports(t, Layout{Order: []string{"server", "rules", "node"}, WithoutHTTP: []string{"rules"}, OnlyFor: map[string]string{"server": "node"}})
 		}, []string{"rules/a.go:2 no HTTP", "rules/a.go:3 only node"}},
+		{"methods", `-- low/a.go --
+package low
+func (*Grown) a() {}
+func (g Grown) b() {}
+func (f *Full) a() {}
+func b(f *Full) {}
+-- low/a_test.go --
+package low
+func (f *Full) b() {}
+`, func(t *Tree) []Problem {
+			return CheckMethods(t, []MethodLimit{{"low", "Grown", 1}, {"low", "Full", 1}, {"low", "Gone", 1}})
+		}, []string{"low Grown has 2 methods", "low Gone has no methods"}},
+		{"drawing", `-- ais/node/doc.go --
+// Package node has a public port: prose.
+//
+//	flags ─► Run
+//	          │ low, standing  a remark
+//	          ▼
+//	public port: front ─► low ─► ais/node, node
+package node
+-- low/a.go --
+package low
+`, CheckDrawing, []string{"ais/node/doc.go draws standing", "ais/node/doc.go draws front", "ais/node/doc.go draws node"}},
+		{"no drawing", "-- ais/node/doc.go --\npackage node\n", CheckDrawing, []string{"ais/node/doc.go no package"}},
 		{"names", "-- util/a.go --\npackage util\n-- low/helpers.go --\npackage low\n-- low/ok.go --\npackage low\n",
 			CheckNames, []string{"low/helpers.go helpers", "util/a.go util"}},
 		{"docs", `-- low/doc.go --

@@ -34,6 +34,8 @@ func rules() map[string]func(*Tree) []Problem {
 		"docs":         CheckDocs,
 		"bans":         CheckBans,
 		"machine":      func(t *Tree) []Problem { return CheckMachine(t, machineExceptions) },
+		"methods":      func(t *Tree) []Problem { return CheckMethods(t, methodLimits()) },
+		"drawing":      CheckDrawing,
 		"disks":        CheckDisks,
 		"routes":       func(t *Tree) []Problem { return CheckRoutes(t, rawRoutes, strings.Fields(olderEncodings)) },
 		"skips":        CheckSkips,
