@@ -19,6 +19,7 @@ import (
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/proxy/accounts"
 	"github.com/ais/ais/proxy/admission"
 	"github.com/ais/ais/proxy/aistore"
 	"github.com/ais/ais/proxy/clusterstatus"
@@ -52,16 +53,17 @@ func (n *node) openDoors(c *control.Config) error {
 		return err
 	}
 	defaultQuota := func() ais.Quota { return n.state.View().Config().DefaultQuota() }
-	var iamService *iam.Service // it needs the REST handler, which needs the S3 handler
-	var minioAdmin *minioadmin.Service
+	status := clusterstatus.New(clusterstatus.Config{State: n.state, Buckets: n.catchup, Peers: &n.reports, Network: connectivity{n.prober, n.member}, Jobs: jobs{n},
+		Redundancy: n.redundancy, Safety: n.redundancy, Waker: n.redundancy, Meter: n.meter, Keys: n.keys, Archives: n.everywhere, Time: n.state.Time})
+	accountRules := accounts.New(accounts.Config{State: n.catchup.State(), Users: n.people, Secrets: n.keys, Usage: status.UserUsage})
 	s3Handler, err := s3.New(s3.Config{Objects: objects, Uploads: objects, DeleteAll: n.everywhere.DeleteAll, Source: n.everywhere.Open, Buckets: n.catchup, Verifier: verifier,
 		Judge: judge, Users: n.people, Sessions: func(r auth.SessionRequest) (auth.SessionCredential, error) {
 			return auth.NewSession(signatures.ClusterKey, rand.Reader, r)
 		},
 		Identity:    n.providers,
 		PutAnywhere: n.everywhere.Put, TemporaryFile: n.scratch.NewSpill,
-		IAM:         func(c iam.Call) { iamService.Serve(c) },
-		MinIOAdmin:  func(c minioadmin.Call) { minioAdmin.Serve(c) },
+		IAM:         iam.New(n.catchup.State().View, accountRules, n.log).Serve,
+		MinIOAdmin:  minioadmin.New(minioadmin.Config{View: n.catchup.State().View, Accounts: accountRules, Cluster: status, Secret: verifier.Secret, Log: n.log}).Serve,
 		Replication: (&replicate.ObjectStatus{View: n.state.View}).Of, DefaultQuota: defaultQuota,
 		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
 		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.health.Serving, NodeReady: func() bool { return n.health.Report().Ready }, Policy: n.people.Policy,
@@ -74,10 +76,8 @@ func (n *node) openDoors(c *control.Config) error {
 	}
 	jobGate := gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: s3Handler.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region,
 		DefaultQuota: defaultQuota, Time: n.state.Time})
-	status := clusterstatus.New(clusterstatus.Config{State: n.state, Buckets: n.catchup, Peers: &n.reports, Network: connectivity{n.prober, n.member}, Jobs: jobs{n},
-		Redundancy: n.redundancy, Safety: n.redundancy, Waker: n.redundancy, Meter: n.meter, Keys: n.keys, Archives: n.everywhere, Time: n.state.Time})
 	rest, err := restapi.New(restapi.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
-		Peers: &n.reports, Cluster: status, Operator: operator{&n.primary, &n.disks, n.keys, n.dir.ClusterSecret().Current}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
+		Peers: &n.reports, Cluster: status, Accounts: accountRules, Operator: operator{&n.primary, &n.disks, n.keys, n.dir.ClusterSecret().Current}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
 		Caches:  n.cache,
 		History: &n.observer, Diagnostics: &n.diagnostics, Snapshots: n.snapshots, Rollbacks: n.rollbacks(), Sizes: n.everywhere,
 		Shards:   n.members,
@@ -91,8 +91,6 @@ func (n *node) openDoors(c *control.Config) error {
 	if err != nil {
 		return err
 	}
-	iamService = rest.IAM()
-	minioAdmin = rest.MinIOAdmin(verifier)
 	n.batches.SetMembers(member.Reader{Tables: n.members, Decrypt: s3Handler.Decrypt})
 	n.status.Store(status)
 	n.sharer.Configure(c, verifier)

@@ -72,8 +72,8 @@ func unreplicatedNotes(view *control.View) []string {
 	if !replicated || len(names) == 0 || len(view.Map().Nodes()) < 2 {
 		return nil
 	}
-	list := strings.Join(names[:min(len(names), BucketNotesMax)], ", ")
-	if more := len(names) - BucketNotesMax; more > 0 {
+	list := strings.Join(names[:min(len(names), bucketNotesMax)], ", ")
+	if more := len(names) - bucketNotesMax; more > 0 {
 		list += fmt.Sprintf(" and %d more", more)
 	}
 	return []string{fmt.Sprintf("some buckets are not replicated to a remote (%s): run 'ais bucket props BUCKET replicate=REMOTE/BUCKET'", list)}

@@ -105,7 +105,7 @@ var choices = map[string][]string{
 
 func (a action) allow(c *gate.Caller) error {
 	switch {
-	case a.on == accessKey: // users may manage their own, so the backend decides
+	case a.on == accessKey: // users may manage their own, so package accounts decides
 		return nil
 	case a.read != nil:
 		return c.May(gate.ViewUsers)

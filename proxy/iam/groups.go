@@ -19,7 +19,7 @@ func createGroup(r *request) ([]element, error) {
 		return nil, err
 	}
 	g := control.Group{Name: r.Form.Get("GroupName"), Labels: labels}
-	if err := r.backend.PutGroup(g); err != nil {
+	if err := r.accounts.StoreGroup(r.call, g); err != nil {
 		return nil, err
 	}
 	return []element{groupRecord(&g).show()}, nil
@@ -47,7 +47,7 @@ func deleteGroup(r *request) error {
 	if err := checkNoPolicies(g); err != nil {
 		return err
 	}
-	return deleteConflict.ifPrecondition(r.backend.DeleteGroup(g.name))
+	return deleteConflict.ifPrecondition(r.accounts.DeleteGroup(r.call, g.name))
 }
 
 func joinGroup(r *request, u *record) error {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/proxy/accounts"
 )
 
 // A holder is a user or a group. Both have attached and inline policies.
@@ -88,7 +89,7 @@ func listHolders(r *request) ([]element, error) {
 func putInline(r *request, holder *record) error {
 	document := r.Form.Get("PolicyDocument")
 	holder.inline[r.Form.Get("PolicyName")] = document
-	return r.backend.CheckDocument(document)
+	return accounts.CheckDocument(r.call, []byte(document))
 }
 
 // inlineName returns the parameter PolicyName if the holder has that inline policy.

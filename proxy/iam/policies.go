@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/proxy/accounts"
 )
 
 // findPolicy takes only the ARN that replies show, because clients compare ARNs as text.
@@ -75,10 +76,10 @@ func createPolicy(r *request) ([]element, error) {
 	if old, err := policy.find(r.service.view(), p.Name); err == nil && old.builtIn() {
 		return nil, alreadyExists.errorf("%s is built in: choose another name", old)
 	}
-	if err := r.backend.CheckDocument(p.Document); err != nil {
+	if err := accounts.CheckDocument(r.call, []byte(p.Document)); err != nil {
 		return nil, err
 	}
-	if err := r.backend.PutPolicy(p); err != nil {
+	if err := r.accounts.StorePolicy(r.call, p); err != nil {
 		return nil, err
 	}
 	return []element{attachments{}.showPolicy(policyRecord(&p))}, nil
@@ -111,5 +112,5 @@ func deletePolicy(r *request) error {
 	if p.builtIn() {
 		return unmodifiable.errorf("%s is built in and cannot be removed", p)
 	}
-	return deleteConflict.ifPrecondition(r.backend.DeletePolicy(p.name))
+	return deleteConflict.ifPrecondition(r.accounts.DeletePolicy(r.call, p.name))
 }

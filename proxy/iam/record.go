@@ -47,7 +47,7 @@ type record struct {
 	document string            // of a policy
 
 	// save stores an edited clone. It is nil for what is built in.
-	save func(Writer, *record) error
+	save func(*request, *record) error
 }
 
 func newRecord(k kind, name string, revision ais.ControlIndex, labels *control.Labels) *record {
@@ -66,13 +66,13 @@ func userRecord(stored *control.User) *record {
 	e.groups = stored.Groups
 	e.policies = stored.Policies
 	e.inline = stored.Inline
-	e.save = func(w Writer, edited *record) error {
+	e.save = func(r *request, edited *record) error {
 		u := *stored
 		u.Labels = &edited.labels
 		u.Groups = edited.groups
 		u.Policies = edited.policies
 		u.Inline = edited.inline
-		return w.PutUser(u)
+		return r.accounts.StoreUser(r.call, u)
 	}
 	return e
 }
@@ -81,12 +81,12 @@ func groupRecord(stored *control.Group) *record {
 	e := newRecord(group, stored.Name, stored.Revision, stored.Labels)
 	e.policies = stored.Policies
 	e.inline = stored.Inline
-	e.save = func(w Writer, edited *record) error {
+	e.save = func(r *request, edited *record) error {
 		g := *stored
 		g.Labels = &edited.labels
 		g.Policies = edited.policies
 		g.Inline = edited.inline
-		return w.PutGroup(g)
+		return r.accounts.StoreGroup(r.call, g)
 	}
 	return e
 }
@@ -94,14 +94,14 @@ func groupRecord(stored *control.Group) *record {
 func policyRecord(stored *control.PolicyDocument) *record {
 	e := newRecord(policy, stored.Name, stored.Revision, stored.Labels)
 	e.document = stored.Document
-	e.save = func(w Writer, edited *record) error {
+	e.save = func(r *request, edited *record) error {
 		p := *stored
 		p.Labels = &edited.labels
 		if edited.document != stored.Document {
 			p.Document = edited.document
 			p.Source = ""
 		}
-		return w.PutPolicy(p)
+		return r.accounts.StorePolicy(r.call, p)
 	}
 	return e
 }
@@ -186,7 +186,7 @@ func (r *request) edit(change func(*request, *record) error) error {
 		if err := change(r, edited); err != nil {
 			return err
 		}
-		refusal = e.save(r.backend, edited)
+		refusal = e.save(r, edited)
 		if !ais.IsKind(refusal, ais.Precondition) {
 			return refusal
 		}

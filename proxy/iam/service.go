@@ -5,7 +5,6 @@ import (
 	"log/slog"
 	"net/url"
 	"strings"
-	"time"
 
 	"github.com/valyala/fasthttp"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/proxy/accounts"
 	"github.com/ais/ais/proxy/gate"
 )
 
@@ -27,57 +27,23 @@ type Call struct {
 	Caller   *gate.Caller
 }
 
-// Backend makes the changes of one Call by the rules of the REST API.
-type Backend interface {
-	Writer
-	Remover
-	Keys
-}
-
-// Writer stores records for an administrator. A record of revision 0 is new. An outdated revision fails with kind Precondition.
-type Writer interface {
-	CreateUser(name string, labels *control.Labels) error
-	PutUser(control.User) error
-	PutGroup(control.Group) error
-	PutPolicy(control.PolicyDocument) error
-	// CheckDocument must pass before a policy document is put into a record.
-	CheckDocument(document string) error
-}
-
-// Remover deletes records. One that is in use fails with kind Precondition.
-type Remover interface {
-	DeleteUser(name string) error
-	DeleteGroup(name string) error
-	DeletePolicy(name string) error
-}
-
-// Keys manages access keys, and decides whose keys the caller may see and change.
-type Keys interface {
-	ListKeys(user string) ([]Key, error)
-	CreateKey(user string) (Key, error)
-	DisableKey(id string, disabled bool) error
-	DeleteKey(id string) error
-}
-
-// Key is an access key. Only a new one has its Secret.
-type Key struct {
-	ID, Secret, User string
-	Inactive         bool // it is disabled, suspended or expired
-	Created          time.Time
+// ForAccounts returns the request as the operations of package accounts take it.
+func (c Call) ForAccounts() *accounts.Call {
+	return &accounts.Call{Context: httpserver.Context(c.HTTP), Caller: c.Caller, Identity: c.Identity, At: httpserver.Began(c.HTTP)}
 }
 
 // Service answers IAM requests. It is safe for concurrent use.
 type Service struct {
-	view    func() *control.View
-	backend func(Call) Backend
-	log     *slog.Logger
+	view     func() *control.View
+	accounts *accounts.Service
+	log      *slog.Logger
 	// editing admits one edit at a time, so that only those of other nodes can overtake it.
 	editing chan struct{}
 }
 
-// New returns a service that reads from view and writes through backend.
-func New(view func() *control.View, backend func(Call) Backend, log *slog.Logger) *Service {
-	return &Service{view: view, backend: backend, log: log, editing: make(chan struct{}, 1)}
+// New returns a service that reads from view and writes through a.
+func New(view func() *control.View, a *accounts.Service, log *slog.Logger) *Service {
+	return &Service{view: view, accounts: a, log: log, editing: make(chan struct{}, 1)}
 }
 
 // Claims reports whether a form is a request to IAM. The actions of STS work with any Version.
@@ -90,17 +56,19 @@ func Claims(form url.Values) bool {
 // request is a Call while it is served.
 type request struct {
 	Call
-	ctx     context.Context
-	service *Service
-	backend Backend
-	kind    kind // of the record that the action is about
-	audit   *auditlog.Record
+	ctx      context.Context
+	service  *Service
+	accounts *accounts.Service
+	call     *accounts.Call
+	kind     kind // of the record that the action is about
+	audit    *auditlog.Record
 }
 
 // Serve answers one request.
 func (s *Service) Serve(c Call) {
-	r := &request{Call: c, ctx: httpserver.Context(c.HTTP), service: s, backend: s.backend(c), audit: auditlog.From(c.HTTP)}
+	r := &request{Call: c, ctx: httpserver.Context(c.HTTP), service: s, accounts: s.accounts, call: c.ForAccounts(), audit: auditlog.From(c.HTTP)}
 	result, err := r.run()
+	gate.Warn(c.HTTP, r.call.Warnings)
 	if err != nil {
 		r.sendError(err)
 		return

@@ -24,7 +24,7 @@ func createUser(r *request) ([]element, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.backend.CreateUser(r.Form.Get("UserName"), labels); err != nil {
+	if err := r.accounts.CreateBareUser(r.call, r.Form.Get("UserName"), labels); err != nil {
 		return nil, err
 	}
 	return getUser(r)
@@ -67,7 +67,7 @@ func deleteUser(r *request) error {
 	if err := checkNoPolicies(u); err != nil {
 		return err
 	}
-	return deleteConflict.ifPrecondition(r.backend.DeleteUser(u.name))
+	return deleteConflict.ifPrecondition(r.accounts.DeleteUser(r.call, u.name))
 }
 
 // listNone lists a kind of credential that ais does not issue.

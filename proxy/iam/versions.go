@@ -1,6 +1,10 @@
 package iam
 
-import "strconv"
+import (
+	"strconv"
+
+	"github.com/ais/ais/proxy/accounts"
+)
 
 // A policy has one version, which is its default. A new version replaces it.
 
@@ -19,7 +23,7 @@ func createVersion(r *request) ([]element, error) {
 		p.document = r.Form.Get("PolicyDocument")
 		p.labels.Edits++
 		created = showVersion(p)
-		return r.backend.CheckDocument(p.document)
+		return accounts.CheckDocument(r.call, []byte(p.document))
 	})
 	return []element{created}, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/policy/miniopolicy"
+	"github.com/ais/ais/proxy/accounts"
 )
 
 type accountInfo struct {
@@ -44,7 +45,7 @@ func describeAccount(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.backend.AllowListKeys(k.User); err != nil {
+	if err := r.accounts.AllowListKeys(r.call, k.User); err != nil {
 		return nil, err
 	}
 	out := struct {
@@ -64,7 +65,7 @@ func describeAccount(r *request) (any, error) {
 // impliedPolicy joins the policies of a user. It has no statements for a caller who may not read them.
 func (r *request) impliedPolicy(v *control.View, user string) (string, error) {
 	statements := []json.RawMessage{}
-	if u, ok := v.User(user); ok && r.backend.AllowRead("user", user) == nil {
+	if u, ok := v.User(user); ok && r.accounts.AllowRead(r.call, accounts.User, user) == nil {
 		for _, p := range control.PoliciesOf(v, u) {
 			statements = append(statements, statementsOf(shownDocument(v, u, p))...)
 		}
@@ -97,16 +98,16 @@ func statementsOf(document string) (statements []json.RawMessage) {
 
 // accountsOf returns the service accounts of some users, in one pass over the keys.
 func (r *request) accountsOf(v *control.View, users []string) map[string][]accountInfo {
-	accounts := map[string][]accountInfo{}
+	byUser := map[string][]accountInfo{}
 	for _, user := range users {
-		accounts[user] = []accountInfo{}
+		byUser[user] = []accountInfo{}
 	}
 	for _, k := range v.Keys() {
-		if listed, wanted := accounts[k.User]; wanted && isAccount(k) {
-			accounts[k.User] = append(listed, r.showAccount(v, k))
+		if listed, wanted := byUser[k.User]; wanted && isAccount(k) {
+			byUser[k.User] = append(listed, r.showAccount(v, k))
 		}
 	}
-	return accounts
+	return byUser
 }
 
 // listedUser resolves a name, and allows listing the keys of that user.
@@ -115,7 +116,7 @@ func (r *request) listedUser(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return user, r.backend.AllowListKeys(user)
+	return user, r.accounts.AllowListKeys(r.call, user)
 }
 
 func listAccounts(r *request) (any, error) {
@@ -138,14 +139,14 @@ func listAccountsByUser(r *request) (any, error) {
 		return nil, err
 	}
 	shown := map[string]any{}
-	for user, accounts := range r.accountsOf(v, users) {
+	for user, listed := range r.accountsOf(v, users) {
 		switch {
 		case listType == "users-only":
-			accounts = nil
-		case listType == "sts-only", listType == "svcacc-only" && len(accounts) == 0:
+			listed = nil
+		case listType == "sts-only", listType == "svcacc-only" && len(listed) == 0:
 			continue
 		}
-		shown[r.shownUser(v, user)] = map[string]any{"serviceAccounts": accounts, "stsKeys": nil}
+		shown[r.shownUser(v, user)] = map[string]any{"serviceAccounts": listed, "stsKeys": nil}
 	}
 	return shown, nil
 }
@@ -159,7 +160,7 @@ func (r *request) listedUsers(v *control.View) (users []string, err error) {
 			users = append(users, u.Name)
 		}
 		users = with(users, standInName)
-		return users, r.backend.AllowList("user", users)
+		return users, r.accounts.AllowList(r.call, accounts.User, users)
 	}
 	names := slices.Compact(slices.Sorted(slices.Values(r.Form["users"])))
 	if len(names) == 0 {

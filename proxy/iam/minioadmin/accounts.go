@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy/miniopolicy"
@@ -67,36 +68,37 @@ func addAccount(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	key := NewKey{User: user, ID: in.AccessKey, Secret: in.SecretKey, Expires: expiryOf(in.Expiration),
-		Account: control.ServiceAccount{Name: in.Name, Description: cmp.Or(in.Description, in.Comment)}}
+	key := api.AccessKeyCreate{User: user, AccessKey: in.AccessKey, SecretKey: in.SecretKey, Expires: expiryOf(in.Expiration)}
 	mayChoose := r.admin && !access.IsExternal(user)
-	if !mayChoose && generatedID.MatchString(key.ID) && generatedSecret.MatchString(key.Secret) {
+	if !mayChoose && generatedID.MatchString(key.AccessKey) && generatedSecret.MatchString(key.SecretKey) {
 		// Only an administrator may choose a key. mc always sends one, and displays that of the reply.
-		key.ID = ""
-		key.Secret = ""
+		key.AccessKey = ""
+		key.SecretKey = ""
 	}
-	if _, isUser := r.view().User(key.ID); isUser && r.admin {
-		return nil, ais.Errorf(ais.Invalid, "access key %q is the name of a user", key.ID)
+	if _, isUser := r.view().User(key.AccessKey); isUser && r.admin {
+		return nil, ais.Errorf(ais.Invalid, "access key %q is the name of a user", key.AccessKey)
 	}
 	limit, err := r.translateLimit(in.Policy, user)
 	if err != nil {
 		return nil, err
 	}
-	key.Policy = limit.document
-	key.Account.Source = limit.source
+	if limit.document != "" {
+		key.Policy = new(json.RawMessage(limit.document))
+	}
+	account := control.ServiceAccount{Name: in.Name, Description: cmp.Or(in.Description, in.Comment), Source: limit.source}
 	if user == standInName && user != r.Identity.User.Name {
 		if err := r.createStandIn(); err != nil {
 			return nil, err
 		}
 	}
-	made, err := r.backend.AddKey(key)
+	made, err := r.accounts.CreateKey(r.call, key, account)
 	if err != nil {
 		return nil, err
 	}
-	r.auditNewKey(made.ID)
-	r.logLosses(limit, "key", made.ID)
-	stored, _ := r.view().Key(made.ID)
-	return map[string]any{"credentials": map[string]any{"accessKey": made.ID, "secretKey": made.Secret, "expiration": showExpiry(stored)}}, nil
+	r.auditNewKey(made.AccessKey)
+	r.logLosses(limit, "key", made.AccessKey)
+	stored, _ := r.view().Key(made.AccessKey)
+	return map[string]any{"credentials": map[string]any{"accessKey": made.AccessKey, "secretKey": made.SecretKey, "expiration": showExpiry(stored)}}, nil
 }
 
 // translateLimit translates the policy of a user's service account. As in MinIO, a blank one is no limit.
@@ -168,7 +170,7 @@ func updateAccount(r *request) error {
 	if !switches {
 		return nil
 	}
-	return r.backend.DisableKey(k.AccessKey, off)
+	return r.switchKey(k.AccessKey, off)
 }
 
 func (r *request) auditAccountChange(in *accountChange) {
@@ -225,5 +227,5 @@ func deleteAccount(r *request) error {
 	if err != nil {
 		return err
 	}
-	return r.backend.DeleteKey(k.AccessKey)
+	return r.accounts.DeleteKey(r.call, k.AccessKey, nil)
 }

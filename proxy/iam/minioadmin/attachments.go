@@ -15,7 +15,7 @@ import (
 type holder struct{ User, Group string }
 
 // policies returns those of the holder, and a function that replaces them.
-func (h holder) policies(v *control.View, b Backend) ([]string, func([]string) error, error) {
+func (h holder) policies(v *control.View, r *request) ([]string, func([]string) error, error) {
 	switch {
 	case (h.User == "") == (h.Group == ""):
 		return nil, nil, ais.Errorf(ais.Invalid, "name either a user or a group")
@@ -27,7 +27,7 @@ func (h holder) policies(v *control.View, b Backend) ([]string, func([]string) e
 		return old.Policies, func(policies []string) error {
 			u := *old
 			u.Policies = policies
-			return b.PutUser(u)
+			return r.accounts.StoreUser(r.call, u)
 		}, nil
 	}
 	old, err := findGroup(v, h.Group)
@@ -37,14 +37,14 @@ func (h holder) policies(v *control.View, b Backend) ([]string, func([]string) e
 	return old.Policies, func(policies []string) error {
 		g := *old
 		g.Policies = policies
-		return b.PutGroup(g)
+		return r.accounts.StoreGroup(r.call, g)
 	}, nil
 }
 
 // editPolicies passes the names that mc shows through change. If that refuses, nothing has changed.
 func (r *request) editPolicies(h holder, change func(attached []string) ([]string, error)) error {
 	return r.edit(func(v *control.View) error {
-		attached, save, err := h.policies(v, r.backend)
+		attached, save, err := h.policies(v, r)
 		if err != nil {
 			return err
 		}

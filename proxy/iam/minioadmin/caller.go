@@ -25,7 +25,7 @@ func describeCaller(r *request) (any, error) {
 	if err != nil && !ais.IsKind(err, ais.Denied) {
 		return nil, err
 	}
-	usage, err := r.backend.UsageOf(buckets)
+	usage, err := r.service.config.Cluster.UsageOf(r.ctx, r.Caller, buckets)
 	if err != nil {
 		return nil, err
 	}

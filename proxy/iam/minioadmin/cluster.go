@@ -2,8 +2,11 @@ package minioadmin
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/notify"
 )
@@ -32,7 +35,7 @@ func setQuota(r *request) error {
 	if in.Rate != 0 || in.Requests != 0 || cmp.Or(in.Type, hardQuota) != hardQuota {
 		return ais.Errorf(ais.Invalid, "only a hard quota of bytes is supported")
 	}
-	return noSuchBucket.ifKind(ais.NotFound, r.backend.SetQuota(bucket, cmp.Or(in.Size, in.Quota)))
+	return noSuchBucket.ifKind(ais.NotFound, r.Caller.ChangeQuota(bucket, cmp.Or(in.Size, in.Quota)))
 }
 
 func getQuota(r *request) (any, error) {
@@ -40,9 +43,9 @@ func getQuota(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	bytes, err := r.backend.Quota(bucket)
-	out := quota{Quota: bytes, Size: bytes}
-	if bytes > 0 {
+	limit, err := r.Caller.Quota(bucket)
+	out := quota{Quota: limit.Bytes, Size: limit.Bytes}
+	if limit.Bytes > 0 {
 		out.Type = hardQuota
 	}
 	return out, noSuchBucket.ifKind(ais.NotFound, err)
@@ -54,25 +57,24 @@ type object = map[string]any
 // describeCluster shows the cluster as one pool with one set of all disks. Its parity is 0, because each bucket has its own
 // redundancy.
 func describeCluster(r *request) (any, error) {
-	targets, err := r.backend.Targets()
-	if err != nil {
-		return nil, err
-	}
+	nodes := r.service.config.Cluster.Status(r.ctx, r.Caller).Nodes
+	targets := slices.DeleteFunc(slices.Clone(nodes), func(n api.Node) bool { return !slices.Contains(n.Roles, "target") })
 	network := object{}
 	for _, t := range targets {
-		network[t.Address] = showOnline(t.Online)
+		network[t.Addresses.Public] = showOnline(isOnline(t))
 	}
 	var disks diskTotals
 	servers := []object{}
 	for _, t := range targets {
 		drives := []object{}
-		for _, d := range t.Disks {
-			drives = append(drives, disks.add(d))
+		for _, d := range t.Mountpaths {
+			drives = append(drives, disks.add(d, isOnline(t)))
 		}
-		servers = append(servers, object{"state": showOnline(t.Online), "endpoint": t.Address, "uptime": int64(t.Uptime.Seconds()),
+		uptime := max(0, r.now().Sub(*cmp.Or(t.Started, new(r.now()))))
+		servers = append(servers, object{"state": showOnline(isOnline(t)), "endpoint": t.Addresses.Public, "uptime": int64(uptime.Seconds()),
 			"version": t.Version, "network": network, "drives": drives, "poolNumber": 1, "poolNumbers": []int{1}})
 	}
-	usage, err := r.backend.Usage()
+	usage, err := r.service.config.Cluster.ClusterUsage(r.ctx, r.Caller)
 	counted := func(field string, n int64) object {
 		if err != nil { // the state of the nodes matters most when some cannot count
 			return object{"error": err.Error()}
@@ -116,6 +118,8 @@ func countBuckets(v *control.View) (n int) {
 	return n
 }
 
+func isOnline(n api.Node) bool { return n.State == cmap.Alive.String() }
+
 func showOnline(online bool) string {
 	if online {
 		return "online"
@@ -129,17 +133,20 @@ type diskTotals struct {
 	totalBytes, usedBytes int64
 }
 
-// add counts a disk, and returns it as mc reads it.
-func (t *diskTotals) add(d Disk) object {
-	used := d.TotalBytes - d.FreeBytes
-	shown := object{"endpoint": d.Path, "path": d.Path, "uuid": d.ID, "state": "offline", "totalspace": d.TotalBytes, "usedspace": used,
-		"availspace": d.FreeBytes, "pool_index": 0, "set_index": 0, "disk_index": t.count}
-	if d.Online {
+// add counts a mountpath with its share of its file system, and returns it as mc reads it.
+func (t *diskTotals) add(d api.Mountpath, nodeOnline bool) object {
+	sharing := int64(max(d.Sharing, 1))
+	total := d.Total / sharing
+	free := d.Free / sharing
+	used := total - free
+	shown := object{"endpoint": d.Path, "path": d.Path, "uuid": d.ID, "state": "offline", "totalspace": total, "usedspace": used,
+		"availspace": free, "pool_index": 0, "set_index": 0, "disk_index": t.count}
+	if nodeOnline && d.State == "enabled" {
 		shown["state"] = "ok"
 		t.online++
 	}
 	t.count++
-	t.totalBytes += d.TotalBytes
+	t.totalBytes += total
 	t.usedBytes += used
 	return shown
 }

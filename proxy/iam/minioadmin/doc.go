@@ -1,7 +1,7 @@
 // Package minioadmin translates the part of MinIO's admin API that provisioning scripts use: users, groups, policies,
 // service accounts, quotas and the server's state. It was written from the traffic between mc and MinIO.
 //
-//	/minio/admin/v3/CALL → s3 verifies the signature → Service.Serve → Backend, which is the REST API → control state
+//	/minio/admin/v3/CALL → s3 verifies the signature → Service.Serve → accounts, clusterstatus, gate
 //
 // Like package iam, it stores nothing and has no access rules of its own. MinIO's nouns map as follows.
 //

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/policy/miniopolicy"
+	"github.com/ais/ais/proxy/accounts"
 )
 
 // findGroup takes the name that mc shows.
@@ -41,7 +42,7 @@ func updateMembers(r *request) error {
 		return err
 	}
 	if len(in.Members) == 0 {
-		return groupNotEmpty.ifKind(ais.Precondition, r.backend.DeleteGroup(g.Name))
+		return groupNotEmpty.ifKind(ais.Precondition, r.accounts.DeleteGroup(r.call, g.Name))
 	}
 	for _, name := range in.Members {
 		if err := r.editUser(name, func(u *control.User) { u.Groups = without(u.Groups, g.Name) }); err != nil {
@@ -53,7 +54,7 @@ func updateMembers(r *request) error {
 
 func (r *request) addMembers(group string, members []string) error {
 	if _, exists := r.view().Group(group); !exists {
-		if err := r.backend.PutGroup(control.Group{Name: group}); err != nil && !ais.IsKind(err, ais.Exists) {
+		if err := r.accounts.StoreGroup(r.call, control.Group{Name: group}); err != nil && !ais.IsKind(err, ais.Exists) {
 			return err
 		}
 	}
@@ -81,7 +82,7 @@ func setGroupStatus(r *request) error {
 		}
 		g := *old
 		g.Disabled = off
-		return r.backend.PutGroup(g)
+		return r.accounts.StoreGroup(r.call, g)
 	})
 }
 
@@ -90,7 +91,7 @@ func describeGroup(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.backend.AllowRead("group", miniopolicy.EscapeName(name)); err != nil {
+	if err := r.accounts.AllowRead(r.call, accounts.Group, miniopolicy.EscapeName(name)); err != nil {
 		return nil, err
 	}
 	v := r.view()
@@ -112,5 +113,5 @@ func listGroups(r *request) (any, error) {
 	for _, g := range r.view().Groups() {
 		names = append(names, g.Name)
 	}
-	return shownGroups(names), r.backend.AllowList("group", names)
+	return shownGroups(names), r.accounts.AllowList(r.call, accounts.Group, names)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/policy/miniopolicy"
 	"github.com/ais/ais/internal/textfile"
 	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/proxy/accounts"
 )
 
 // translated is a policy of MinIO as ais stores it.
@@ -42,7 +43,7 @@ func (r *request) translate(text []byte, o miniopolicy.Options) (translated, err
 		return translated{}, malformedPolicy.errorf("policy document: %w", err)
 	}
 	t := translated{document: string(document), losses: losses, source: source.String()}
-	return t, r.backend.CheckDocument(t.document)
+	return t, accounts.CheckDocument(r.call, []byte(t.document))
 }
 
 // logLosses is the only report of them, because mc displays no warnings.
@@ -83,7 +84,7 @@ func addPolicy(r *request) error {
 		if old, ok := v.PolicyDocument(p.Name); ok {
 			p.Revision = old.Revision
 		}
-		return r.backend.PutPolicy(p)
+		return r.accounts.StorePolicy(r.call, p)
 	})
 	if err == nil {
 		r.logLosses(t, "policy", name)
@@ -101,7 +102,7 @@ func (r *request) storeBuiltIn(shown string) error {
 	if err != nil {
 		return err
 	}
-	err = r.backend.PutPolicy(control.PolicyDocument{Name: name, Document: t.document, Source: t.source})
+	err = r.accounts.StorePolicy(r.call, control.PolicyDocument{Name: name, Document: t.document, Source: t.source})
 	if ais.IsKind(err, ais.Exists) {
 		return nil
 	}
@@ -123,7 +124,7 @@ func removePolicy(r *request) error {
 	case !stored:
 		return nil
 	}
-	return policyInUse.ifKind(ais.Precondition, r.backend.DeletePolicy(name))
+	return policyInUse.ifKind(ais.Precondition, r.accounts.DeletePolicy(r.call, name))
 }
 
 func describePolicy(r *request) (any, error) {
@@ -132,7 +133,7 @@ func describePolicy(r *request) (any, error) {
 		return nil, err
 	}
 	v := r.view()
-	if err := r.backend.AllowRead("policy", storedName(v, name)); err != nil {
+	if err := r.accounts.AllowRead(r.call, accounts.Policy, storedName(v, name)); err != nil {
 		return nil, err
 	}
 	document := json.RawMessage(sourceOf(v, name))
@@ -156,5 +157,5 @@ func listPolicies(r *request) (any, error) {
 		shown[shownName(v, p.Name)] = json.RawMessage(cmp.Or(p.Source, p.Document))
 		stored = append(stored, p.Name)
 	}
-	return shown, r.backend.AllowList("policy", stored)
+	return shown, r.accounts.AllowList(r.call, accounts.Policy, stored)
 }

@@ -62,15 +62,15 @@ var routes = map[string]route{
 	"add-service-account":    {method: http.MethodPut, allow: managesKeys, encrypted: inRequest | inReply, answer: addAccount},
 	"update-service-account": {method: http.MethodPost, allow: managesKeys, encrypted: inRequest, change: updateAccount, noContent: true},
 	"delete-service-account": {method: http.MethodDelete, allow: managesKeys, change: deleteAccount, noContent: true},
-	"info-service-account":   {method: http.MethodGet, allow: byBackend, encrypted: inReply, answer: describeAccount},
-	"info-access-key":        {method: http.MethodGet, allow: byBackend, encrypted: inReply, answer: describeAccount},
-	"list-service-accounts":  {method: http.MethodGet, allow: byBackend, encrypted: inReply, answer: listAccounts},
-	"list-access-keys-bulk":  {method: http.MethodGet, allow: byBackend, encrypted: inReply, answer: listAccountsByUser},
+	"info-service-account":   {method: http.MethodGet, allow: byOperation, encrypted: inReply, answer: describeAccount},
+	"info-access-key":        {method: http.MethodGet, allow: byOperation, encrypted: inReply, answer: describeAccount},
+	"list-service-accounts":  {method: http.MethodGet, allow: byOperation, encrypted: inReply, answer: listAccounts},
+	"list-access-keys-bulk":  {method: http.MethodGet, allow: byOperation, encrypted: inReply, answer: listAccountsByUser},
 
 	"set-bucket-quota": {method: http.MethodPut, allow: administers, change: setQuota},
-	"get-bucket-quota": {method: http.MethodGet, allow: byBackend, answer: getQuota},
+	"get-bucket-quota": {method: http.MethodGet, allow: byOperation, answer: getQuota},
 	"info":             {method: http.MethodGet, allow: viewsCluster, answer: describeCluster},
-	"accountinfo":      {method: http.MethodGet, allow: byBackend, answer: describeCaller},
+	"accountinfo":      {method: http.MethodGet, allow: byOperation, answer: describeCaller},
 }
 
 // Serves reports whether the method and path of a request are those of a call that a Service answers.

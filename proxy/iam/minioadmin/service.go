@@ -14,6 +14,8 @@ import (
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/minioenvelope"
+	"github.com/ais/ais/proxy/accounts"
+	"github.com/ais/ais/proxy/clusterstatus"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/proxy/iam"
 )
@@ -26,8 +28,9 @@ type Call struct {
 
 // Config is what a Service is made of.
 type Config struct {
-	View    func() *control.View
-	Backend func(iam.Call) Backend
+	View     func() *control.View
+	Accounts *accounts.Service
+	Cluster  *clusterstatus.Service
 	// Secret is auth.Verifier.Secret.
 	Secret func(accessKey string, token []byte, now time.Time) (string, error)
 	Log    *slog.Logger
@@ -51,7 +54,8 @@ type request struct {
 	Call
 	ctx      context.Context
 	service  *Service
-	backend  Backend
+	accounts *accounts.Service
+	call     *accounts.Call
 	audit    *auditlog.Record
 	admin    bool                    // the caller has gate.Administer; only calls that change something ask
 	envelope *minioenvelope.Envelope // of the request, if that was encrypted
@@ -59,9 +63,11 @@ type request struct {
 
 // Serve answers a request for which Serves is true.
 func (s *Service) Serve(c Call) {
-	r := &request{Call: c, ctx: httpserver.Context(c.HTTP), service: s, backend: s.config.Backend(c.Call), audit: auditlog.From(c.HTTP)}
+	r := &request{Call: c, ctx: httpserver.Context(c.HTTP), service: s, accounts: s.config.Accounts, call: c.ForAccounts(), audit: auditlog.From(c.HTTP)}
 	name, _ := callOf(c.HTTP)
-	if err := r.run(routes[name]); err != nil {
+	err := r.run(routes[name])
+	gate.Warn(c.HTTP, r.call.Warnings)
+	if err != nil {
 		r.sendError(err)
 	}
 }
@@ -169,7 +175,7 @@ func administers(r *request) error {
 	return err
 }
 
-// managesKeys leaves it to the backend which keys the caller may change.
+// managesKeys leaves it to package accounts which keys the caller may change.
 func managesKeys(r *request) error {
 	if administers(r) == nil {
 		return nil
@@ -180,8 +186,8 @@ func managesKeys(r *request) error {
 func viewsUsers(r *request) error   { return r.Caller.May(gate.ViewUsers) }
 func viewsCluster(r *request) error { return r.Caller.May(gate.ViewCluster) }
 
-// byBackend is for the calls whose permission depends on what they name.
-func byBackend(*request) error { return nil }
+// byOperation is for the calls whose permission depends on what they name.
+func byOperation(*request) error { return nil }
 
 // editTries bounds how often an edit is overtaken. Each time, another one has succeeded.
 const editTries = 100

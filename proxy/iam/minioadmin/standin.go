@@ -36,7 +36,7 @@ func (r *request) createStandIn() error {
 		u, exists := v.User(standInName)
 		switch {
 		case !exists:
-			return r.backend.PutUser(control.User{Name: standInName, ID: standInID(), DisplayName: "service accounts of root",
+			return r.accounts.StoreUser(r.call, control.User{Name: standInName, ID: standInID(), DisplayName: "service accounts of root",
 				Policies: []string{standInPolicy}, CreatedUnix: r.now().UnixMilli()})
 		case !isStandIn(u):
 			return ais.Errorf(ais.Invalid, "the service accounts of root need the user name %s, which another user has", standInName)

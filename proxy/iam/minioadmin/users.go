@@ -6,8 +6,10 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/access"
+	"github.com/ais/ais/proxy/accounts"
 )
 
 // The status of a user or group.
@@ -61,7 +63,7 @@ func (r *request) editUser(name string, change func(*control.User)) error {
 		if u.Disabled == old.Disabled && slices.Equal(u.Groups, old.Groups) {
 			return nil
 		}
-		return r.backend.PutUser(u)
+		return r.accounts.StoreUser(r.call, u)
 	})
 }
 
@@ -90,12 +92,13 @@ func addUser(r *request) error {
 			return ais.Errorf(ais.Invalid, "the user name %q is reserved", name)
 		}
 		if !exists {
-			return r.backend.AddUser(name, in.SecretKey, off)
+			_, err := r.accounts.CreateUser(r.call, api.UserCreate{Name: name, Policies: &[]string{}, AccessKey: name, SecretKey: in.SecretKey, Disabled: off})
+			return err
 		}
 		if k, ok := ownKey(v, name); ok {
 			return r.replaceKey(k, *k, in.SecretKey)
 		}
-		_, err := r.backend.AddKey(NewKey{User: name, ID: name, Secret: in.SecretKey})
+		_, err := r.accounts.CreateKey(r.call, api.AccessKeyCreate{User: name, AccessKey: name, SecretKey: in.SecretKey}, control.ServiceAccount{})
 		return err
 	})
 	if err != nil {
@@ -110,7 +113,7 @@ func (r *request) replaceKey(old *control.Key, changed control.Key, secret strin
 	if err == nil && subtle.ConstantTimeCompare([]byte(current), []byte(secret)) == 1 {
 		secret = ""
 	}
-	return r.backend.ReplaceKey(*old, changed, secret)
+	return r.accounts.ReplaceKey(r.call, *old, changed, secret)
 }
 
 func setUserStatus(r *request) error {
@@ -134,9 +137,14 @@ func (r *request) switchUser(name string, off bool) error {
 		return err
 	}
 	if k, ok := ownKey(r.view(), name); ok && k.Disabled && !off {
-		return r.backend.DisableKey(name, false)
+		return r.switchKey(name, false)
 	}
 	return nil
+}
+
+func (r *request) switchKey(accessKey string, off bool) error {
+	_, err := r.accounts.ChangeKey(r.call, accessKey, &off, nil)
+	return err
 }
 
 func removeUser(r *request) error {
@@ -150,7 +158,7 @@ func removeUser(r *request) error {
 	if name == r.Identity.User.Name {
 		return ais.Errorf(ais.Invalid, "a user cannot remove itself")
 	}
-	return r.backend.DeleteUser(name)
+	return r.accounts.DeleteUser(r.call, name)
 }
 
 type userInfo struct {
@@ -169,7 +177,7 @@ func describeUser(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.backend.AllowRead("user", name); err != nil {
+	if err := r.accounts.AllowRead(r.call, accounts.User, name); err != nil {
 		return nil, err
 	}
 	v := r.view()
@@ -186,5 +194,5 @@ func listUsers(r *request) (any, error) {
 	for _, u := range allUsers(v) {
 		shown[u.Name] = showUser(v, u)
 	}
-	return shown, r.backend.AllowList("user", sortedKeys(shown))
+	return shown, r.accounts.AllowList(r.call, accounts.User, sortedKeys(shown))
 }

@@ -1,0 +1,56 @@
+package accounts
+
+import (
+	"encoding/json"
+	"maps"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/policy"
+	"github.com/ais/ais/internal/userinput"
+)
+
+// documentWarningsMax bounds the warnings about one policy document.
+const documentWarningsMax = 10
+
+// CheckDocument refuses a new identity policy that is doubtful, or that some node could not load. It warns of
+// restrictions that cannot match.
+func CheckDocument(call *Call, document []byte) error {
+	if err := userinput.CheckJSON(document); err != nil {
+		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy document: %w", err)
+	}
+	p, err := policy.Parse(document)
+	if hint := policy.Hint(err); hint != "" {
+		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "%w (%s)", err, hint)
+	}
+	if err != nil {
+		return err
+	}
+	warnings := p.Warnings()
+	call.warn(warnings[:min(len(warnings), documentWarningsMax)]...)
+	return p.Check()
+}
+
+func checkInlineChange(call *Call, change map[string]json.RawMessage) error {
+	for name, document := range change {
+		if string(document) == "null" {
+			continue
+		}
+		if err := CheckDocument(call, document); err != nil {
+			return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy %q: %w", name, err)
+		}
+	}
+	return nil
+}
+
+func changedInline(old map[string]string, change map[string]json.RawMessage) map[string]string {
+	documents := map[string]string{}
+	maps.Copy(documents, old)
+	for name, document := range change {
+		if string(document) == "null" {
+			delete(documents, name)
+		} else {
+			documents[name] = string(document)
+		}
+	}
+	return documents
+}
