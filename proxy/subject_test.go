@@ -3,8 +3,10 @@ package proxy
 import (
 	"context"
 	"log/slog"
+	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/valyala/fasthttp"
 	"pgregory.net/rapid"
@@ -12,7 +14,12 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/auth"
+	"github.com/ais/ais/proxy/encryption"
+	journal "github.com/ais/ais/proxy/events/watch"
+	"github.com/ais/ais/proxy/gate"
+	"github.com/ais/ais/proxy/identity"
 	"github.com/ais/ais/proxy/s3"
+	"github.com/ais/ais/test/gatetest"
 )
 
 func TestSubjectsOfS3(t *testing.T) {
@@ -137,13 +144,39 @@ type noBuckets = interface {
 
 func (anyBucket) Bucket(name string) (*ais.Bucket, error) { return &ais.Bucket{Name: name}, nil }
 
+// nobody is a directory without users.
+type nobody struct{}
+
+func (nobody) User(string) (*access.User, bool) { return nil, false }
+
+// witnessConfig is for a handler whose requests end at the witness. Its other parts panic if they are called.
+func witnessConfig(w *witness) s3.Config {
+	c := s3.Config{
+		Gate:       gate.New(gatetest.Config(struct{ gatetest.Objects }{}, anyBucket{}, w, nobody{})),
+		Verifier:   w,
+		Judge:      w,
+		Users:      nobody{},
+		Encryption: new(encryption.Service),
+		Identity:   new(identity.Service),
+		Watch:      struct{ journal.Cluster }{},
+		Now:        time.Now,
+		Domains:    []string{"s3.test"},
+		Log:        slog.New(slog.DiscardHandler),
+	}
+	for field, value := range reflect.ValueOf(&c).Elem().Fields() {
+		if value.Kind() == reflect.Func && value.IsNil() {
+			value.Set(reflect.MakeFunc(field.Type, func([]reflect.Value) []reflect.Value { panic("a request has reached " + field.Name) }))
+		}
+	}
+	return c
+}
+
 // TestGatewayAndS3ReadAlike draws requests and wants the gateway to see the bucket and the name that the S3
 // handler sees: else a request would go to the home of another name.
 func TestGatewayAndS3ReadAlike(t *testing.T) {
 	judge := access.NewJudge(access.BucketOwnerEnforced)
 	w := &witness{Judge: judge}
-	h, err := s3.New(s3.Config{Objects: struct{ s3.Objects }{}, Uploads: struct{ s3.Uploads }{}, Buckets: anyBucket{}, Verifier: w,
-		Judge: w, Domains: []string{"s3.test"}, Log: slog.New(slog.DiscardHandler)})
+	h, err := s3.New(witnessConfig(w))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,11 +19,14 @@ import (
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/httpserver"
+	"github.com/ais/ais/internal/required"
 	"github.com/ais/ais/proxy/accounts"
 	"github.com/ais/ais/proxy/admission"
 	"github.com/ais/ais/proxy/aistore"
+	"github.com/ais/ais/proxy/batch"
 	"github.com/ais/ais/proxy/clusterstatus"
 	"github.com/ais/ais/proxy/console"
+	"github.com/ais/ais/proxy/encryption"
 	"github.com/ais/ais/proxy/events"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/proxy/iam"
@@ -38,66 +41,254 @@ import (
 // id is the node's name in the cluster.
 func (n *node) id() string { return n.dir.Record.Node.String() }
 
-// openDoors builds the S3 and REST handlers for one configuration, and has requests go to them.
+// doorParts is what all front ends and jobs share under one configuration.
+type doorParts struct {
+	config     *control.Config
+	signatures auth.Config
+	verifier   *auth.Verifier
+	judge      *access.Judge
+	encryption *encryption.Service
+	members    member.Reader
+	gate       *gate.Gate
+	status     *clusterstatus.Service
+	accounts   *accounts.Service
+}
+
+// openDoors builds the gate and the handlers for one configuration, and has requests and jobs go to them.
+// An interim process calls it too, so nothing here may need a target.
 func (n *node) openDoors(c *control.Config) error {
-	signatures := auth.Default()
-	signatures.Region = c.Get(control.S3Region).Text()
-	signatures.ClusterKey = n.replica.View().Secrets().TicketKey
-	signatures.AnyRegion, signatures.Domains = !c.IsSet(control.S3Region), domains(c, control.S3Domain)
-	signatures.Version2 = c.Get(control.S3SignatureV2).Bool()
-	signatures.NoVersion2Forms = !signatures.Version2
-	objects := admission.NewObjects(n.local, n.everywhere, n.cache, n.network.ByID())
-	judge := access.NewJudge(access.Ownership(c.Get(control.S3Ownership).Text()))
+	parts, err := n.newDoorParts(c)
+	if err != nil {
+		return err
+	}
+	rest, err := restapi.New(n.restConfig(parts))
+	if err != nil {
+		return err
+	}
+	s3Handler, err := s3.New(n.s3Config(parts))
+	if err != nil {
+		return err
+	}
+	n.batches.SetMembers(parts.members)
+	n.status.Store(parts.status)
+	n.sharer.Configure(c, parts.verifier)
+	n.doors.Store(&admission.Handlers{
+		S3:        s3Handler,
+		API:       rest,
+		Verifier:  parts.verifier,
+		Gate:      parts.gate,
+		Envelopes: parts.encryption,
+		KeepAlive: s3Handler.KeepAlive,
+		Domains:   parts.signatures.Domains,
+		Sites:     domains(c, control.S3WebsiteDomain),
+		Audit: admission.Auditing{
+			S3:       s3Handler.Audit,
+			API:      rest.Audit,
+			Form:     s3Handler.AuditForm,
+			Requests: c.Get(control.AuditLogRequests).Bool(),
+		},
+	})
+	return nil
+}
+
+func (n *node) newDoorParts(c *control.Config) (*doorParts, error) {
+	signatures := n.signatures(c)
 	verifier, err := auth.NewVerifier(signatures, n.people)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defaultQuota := func() ais.Quota { return n.state.View().Config().DefaultQuota() }
-	status := clusterstatus.New(clusterstatus.Config{State: n.state, Buckets: n.catchup, Peers: &n.reports, Network: connectivity{n.prober, n.member}, Jobs: jobs{n},
-		Redundancy: n.redundancy, Safety: n.redundancy, Waker: n.redundancy, Meter: n.meter, Keys: n.keys, Archives: n.everywhere, Time: n.state.Time})
-	accountRules := accounts.New(accounts.Config{State: n.catchup.State(), Users: n.people, Secrets: n.keys, Usage: status.UserUsage})
-	s3Handler, err := s3.New(s3.Config{Objects: objects, Uploads: objects, DeleteAll: n.everywhere.DeleteAll, Source: n.everywhere.Open, Buckets: n.catchup, Verifier: verifier,
-		Judge: judge, Users: n.people, Sessions: func(r auth.SessionRequest) (auth.SessionCredential, error) {
-			return auth.NewSession(signatures.ClusterKey, rand.Reader, r)
-		},
+	p := &doorParts{
+		config:     c,
+		signatures: signatures,
+		verifier:   verifier,
+		judge:      access.NewJudge(access.Ownership(c.Get(control.S3Ownership).Text())),
+		encryption: n.newEncryption(c),
+		status:     n.newStatus(),
+	}
+	p.accounts = n.newAccounts(p.status)
+	p.members = member.Reader{Tables: n.members, Decrypt: p.encryption.Decrypt}
+	guarded := n.gateConfig(p)
+	if err := required.Check(guarded); err != nil {
+		return nil, err
+	}
+	p.gate = gate.New(guarded)
+	return p, nil
+}
+
+// signatures says which signatures the node accepts.
+func (n *node) signatures(c *control.Config) auth.Config {
+	s := auth.Default()
+	s.ClusterKey = n.replica.View().Secrets().TicketKey
+	s.Region = c.Get(control.S3Region).Text()
+	s.AnyRegion = !c.IsSet(control.S3Region)
+	s.Domains = domains(c, control.S3Domain)
+	s.Version2 = c.Get(control.S3SignatureV2).Bool()
+	s.NoVersion2Forms = !s.Version2
+	return s
+}
+
+func (n *node) newEncryption(c *control.Config) *encryption.Service {
+	return encryption.New(encryption.Config{
+		Roots:        n.keys,
+		KMS:          n.kms,
+		KeyIDs:       strings.Fields(c.Get(control.S3KMSKeys).Text()),
+		ParseDefault: s3.ParseDefaultEncryption,
+	})
+}
+
+// gateConfig is that of the gate through which S3, REST, AIStore's API and jobs reach objects and buckets.
+func (n *node) gateConfig(p *doorParts) gate.Config {
+	objects := admission.NewObjects(n.local, n.everywhere, n.network.ByID())
+	return gate.Config{
+		Objects:      objects,
+		Uploads:      objects,
+		Parts:        objects,
+		Amend:        objects.Amend,
+		Source:       n.everywhere.Open,
+		DeleteAll:    n.everywhere.DeleteAll,
+		PutAnywhere:  n.everywhere.Put,
+		Cache:        n.cache,
+		Buckets:      n.catchup,
+		Feed:         n.feeds,
+		Snapshots:    n.snapshots,
+		Encrypt:      p.encryption.Encrypt,
+		Judge:        p.judge,
+		Users:        n.people,
+		Region:       p.signatures.Region,
+		DefaultQuota: func() ais.Quota { return n.state.View().Config().DefaultQuota() },
+		Time:         n.state.Time,
+	}
+}
+
+func (n *node) newStatus() *clusterstatus.Service {
+	return clusterstatus.New(clusterstatus.Config{
+		State:      n.state,
+		Buckets:    n.catchup,
+		Peers:      &n.reports,
+		Network:    connectivity{n.prober, n.member},
+		Jobs:       jobs{n},
+		Redundancy: n.redundancy,
+		Safety:     n.redundancy,
+		Waker:      n.redundancy,
+		Meter:      n.meter,
+		Keys:       n.keys,
+		Archives:   n.everywhere,
+		Time:       n.state.Time,
+	})
+}
+
+func (n *node) newAccounts(status *clusterstatus.Service) *accounts.Service {
+	return accounts.New(accounts.Config{
+		State:   n.catchup.State(),
+		Users:   n.people,
+		Secrets: n.keys,
+		Usage:   status.UserUsage,
+	})
+}
+
+func (n *node) newMinIOAdmin(p *doorParts) *minioadmin.Service {
+	return minioadmin.New(minioadmin.Config{
+		View:     n.catchup.State().View,
+		Accounts: p.accounts,
+		Cluster:  p.status,
+		Secret:   p.verifier.Secret,
+		Log:      n.log,
+	})
+}
+
+func (n *node) restConfig(p *doorParts) restapi.Config {
+	return restapi.Config{
+		Verifier:    p.verifier,
+		Credentials: n.people,
+		Users:       n.people,
+		Secrets:     n.keys,
+		Accounts:    p.accounts,
 		Identity:    n.providers,
-		PutAnywhere: n.everywhere.Put, TemporaryFile: n.scratch.NewSpill,
-		IAM:         iam.New(n.catchup.State().View, accountRules, n.log).Serve,
-		MinIOAdmin:  minioadmin.New(minioadmin.Config{View: n.catchup.State().View, Accounts: accountRules, Cluster: status, Secret: verifier.Secret, Log: n.log}).Serve,
-		Replication: (&replicate.ObjectStatus{View: n.state.View}).Of, DefaultQuota: defaultQuota,
-		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
-		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.health.Serving, NodeReady: func() bool { return n.health.Report().Ready }, Policy: n.people.Policy,
-		Roots: n.keys, KMS: n.kms, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Accessed: n.events.Accessed, Webhooks: events.Webhooks(c, n.log),
-		IgnoreACLs: c.Get(control.BucketIgnoreACLs).Bool(), Origins: strings.Fields(c.Get(control.S3CORSOrigins).Text()),
-		Metrics: n.minioMetrics(), PublicMetrics: n.cfg.PublicMetrics, VerifyScrapeToken: verifier.VerifyScrapeToken,
-		Brokers: events.Brokers(c)})
-	if err != nil {
-		return err
+
+		Gate:       p.gate,
+		Encryption: p.encryption,
+		Shards:     n.members,
+		Batches:    &batch.Reader{Members: p.members, Service: n.batches},
+		Scratch:    n.scratch,
+		Sizes:      n.everywhere,
+		Caches:     n.cache,
+		Rollbacks:  n.rollbacks(),
+		Devices:    n.block,
+
+		State:       n.catchup.State(),
+		Scheduled:   n.state,
+		Time:        n.state.Time,
+		Peers:       &n.reports,
+		Cluster:     p.status,
+		Operator:    operator{&n.primary, &n.disks, n.keys, n.dir.ClusterSecret().Current},
+		Joiner:      n.member,
+		Observer:    &n.observer,
+		Diagnostics: &n.diagnostics,
+		History:     &n.observer,
+
+		Remotes:     n.remotes,
+		Replication: n.dispatch.replication,
+		Arrivals:    n.newArrivals(p),
+
+		Log: n.log,
 	}
-	jobGate := gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: s3Handler.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region,
-		DefaultQuota: defaultQuota, Time: n.state.Time})
-	rest, err := restapi.New(restapi.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
-		Peers: &n.reports, Cluster: status, Accounts: accountRules, Operator: operator{&n.primary, &n.disks, n.keys, n.dir.ClusterSecret().Current}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
-		Caches:  n.cache,
-		History: &n.observer, Diagnostics: &n.diagnostics, Snapshots: n.snapshots, Rollbacks: n.rollbacks(), Sizes: n.everywhere,
-		Shards:   n.members,
-		Scratch:  n.scratch,
-		Batches:  n.batches,
+}
+
+// newArrivals returns what takes the versions that other sites send.
+func (n *node) newArrivals(p *doorParts) *sitelink.Receiver {
+	return &sitelink.Receiver{
+		View:         n.state.View,
+		UpdateBucket: n.catchup.UpdateBucket,
+		Propose:      n.catchup.State().Propose,
+		Peer:         replicate.PeerOf,
+		Outbound:     n.dispatch.replication,
+		Objects:      n.everywhere,
+		Store:        n.local,
+		Envelopes:    p.encryption,
+		Time:         n.state.Time,
+	}
+}
+
+func (n *node) s3Config(p *doorParts) s3.Config {
+	c := p.config
+	return s3.Config{
+		Verifier: p.verifier,
+		Judge:    p.judge,
+		Users:    n.people,
+		Policy:   n.people.Policy,
 		Identity: n.providers,
-		Time:     n.state.Time,
-		Arrivals: &sitelink.Receiver{View: n.state.View, UpdateBucket: n.catchup.UpdateBucket, Propose: n.catchup.State().Propose, Peer: replicate.PeerOf,
-			Outbound: n.dispatch.replication, Objects: n.everywhere, Store: n.local, Envelopes: s3Handler, Time: n.state.Time},
-		Judge: judge, Users: n.people, Secrets: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: &n.observer, Remotes: n.remotes, Replication: n.dispatch.replication, Log: n.log})
-	if err != nil {
-		return err
+		Sessions: func(r auth.SessionRequest) (auth.SessionCredential, error) {
+			return auth.NewSession(p.signatures.ClusterKey, rand.Reader, r)
+		},
+		IAM:        iam.New(n.catchup.State().View, p.accounts, n.log).Serve,
+		MinIOAdmin: n.newMinIOAdmin(p).Serve,
+
+		Gate:          p.gate,
+		Encryption:    p.encryption,
+		CustomerKeys:  customerKeys(c),
+		TemporaryFile: n.scratch.NewSpill,
+		Replication:   (&replicate.ObjectStatus{View: n.state.View}).Of,
+		IgnoreACLs:    c.Get(control.BucketIgnoreACLs).Bool(),
+
+		Webhooks: events.Webhooks(c, n.log),
+		Brokers:  events.Brokers(c),
+		Accessed: n.events.Accessed,
+		Watch:    n.journals,
+
+		Ready:             n.health.Serving,
+		NodeReady:         func() bool { return n.health.Report().Ready },
+		Metrics:           n.minioMetrics(),
+		PublicMetrics:     n.cfg.PublicMetrics,
+		VerifyScrapeToken: p.verifier.VerifyScrapeToken,
+
+		Region:      p.signatures.Region,
+		AnyRegion:   p.signatures.AnyRegion,
+		Domains:     p.signatures.Domains,
+		SiteDomains: domains(c, control.S3WebsiteDomain),
+		Origins:     strings.Fields(c.Get(control.S3CORSOrigins).Text()),
+		Host:        n.id(),
+		Log:         n.log,
 	}
-	n.batches.SetMembers(member.Reader{Tables: n.members, Decrypt: s3Handler.Decrypt})
-	n.status.Store(status)
-	n.sharer.Configure(c, verifier)
-	n.doors.Store(&admission.Handlers{S3: s3Handler, API: rest, Verifier: verifier, Jobs: jobGate, Envelopes: s3Handler, KeepAlive: s3Handler.KeepAlive,
-		Audit:   admission.Auditing{S3: s3Handler.Audit, API: rest.Audit, Form: s3Handler.AuditForm, Requests: c.Get(control.AuditLogRequests).Bool()},
-		Domains: signatures.Domains, Sites: domains(c, control.S3WebsiteDomain)})
-	return nil
 }
 
 // clusterStatus returns nil until the node has its handlers.

@@ -31,7 +31,7 @@ type Config struct {
 	Log     *slog.Logger
 }
 
-// Ring is the keys of a cluster as one node can open them. It implements s3.Roots, and is safe for concurrent use.
+// Ring is the keys of a cluster as one node can open them. It implements encryption.Roots, and is safe for concurrent use.
 type Ring struct {
 	config      Config
 	fingerprint func() ([]byte, error)
@@ -131,7 +131,7 @@ func OpenSecret(master *seal.Key, k *control.Key) (string, bool) {
 	return string(secret), err == nil
 }
 
-// Newest implements s3.Roots. The first key is created when it is asked for.
+// Newest implements encryption.Roots. The first key is created when it is asked for.
 func (r *Ring) Newest(ctx context.Context) (uint32, *seal.Key, error) {
 	if err := r.ensure(ctx, 1); err != nil {
 		return 0, nil, err
@@ -141,7 +141,7 @@ func (r *Ring) Newest(ctx context.Context) (uint32, *seal.Key, error) {
 	return number, key, err
 }
 
-// Root implements s3.Roots.
+// Root implements encryption.Roots.
 func (r *Ring) Root(number uint32) (*seal.Key, error) {
 	if number >= kms.FirstNumber && r.config.KMS != nil {
 		return r.config.KMS.Root(number)

@@ -7,5 +7,5 @@
 // Without a lease, buckets, users and policies may have changed unnoticed, so the Server answers 503. Package localstore
 // applies the same rule to objects.
 //
-// The handlers are built for one configuration and replaced as a set. Requests in flight finish with the old set.
+// The handlers and their gate are built for one configuration and replaced as a set. Requests in flight finish with the old set.
 package admission

@@ -6,7 +6,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/proxy/clusterstore"
-	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/target/localstore"
 )
 
@@ -14,14 +13,13 @@ import (
 // The others may concern any target: emptying a bucket, for example, deletes keys of all homes.
 type Objects struct {
 	*localstore.Store
-	gate.Cache
 	cluster *clusterstore.Store
 	uploads localstore.Uploads
 }
 
 // NewObjects joins the local store with that of the cluster.
-func NewObjects(own *localstore.Store, cluster *clusterstore.Store, cache gate.Cache, network rpc.Caller) *Objects {
-	return &Objects{own, cache, cluster, localstore.Uploads{Store: own, Network: network}}
+func NewObjects(own *localstore.Store, cluster *clusterstore.Store, network rpc.Caller) *Objects {
+	return &Objects{own, cluster, localstore.Uploads{Store: own, Network: network}}
 }
 
 // ListParts returns a page of an upload's parts. A page without parts may come from another node.
@@ -52,9 +50,7 @@ func (o *Objects) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, 
 	return o.cluster.List(ctx, r)
 }
 
-var _ gate.PromptLister = (*Objects)(nil)
-
-// ListPromptly implements gate.PromptLister.
+// ListPromptly implements gate.Objects.
 func (o *Objects) ListPromptly(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
 	return o.cluster.ListPromptly(ctx, r)
 }

@@ -25,7 +25,7 @@ func (s *Server) AdmitRoot(r *http.Request) error {
 		return err
 	case id.User != nil && !id.Root && path == "/metrics":
 		host, _, _ := net.SplitHostPort(r.RemoteAddr)
-		c := d.Jobs.NewCaller()
+		c := d.Gate.NewCaller()
 		c.Reset(r.Context(), id, gate.Recorded{"aws:sourceip": host, "aws:securetransport": strconv.FormatBool(r.TLS != nil)}, time.Now())
 		return c.May(gate.ViewCluster)
 	case !id.Root:

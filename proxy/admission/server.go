@@ -33,7 +33,7 @@ type Handlers struct {
 	S3        S3Handler
 	API       Handler
 	Verifier  *auth.Verifier
-	Jobs      *gate.Gate     // authorizes what jobs do
+	Gate      *gate.Gate     // of S3 and API, and of jobs
 	Envelopes gate.Envelopes // encrypts what jobs write
 	Audit     Auditing
 	KeepAlive func(*fasthttp.RequestCtx) *httpserver.KeepAlive

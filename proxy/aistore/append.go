@@ -117,7 +117,7 @@ func (r *request) flush(on gate.Resource, tail *scratchFile) (changed bool, err 
 // take returns the append that a handle names and the handle's offset, or a new append for "". The caller has it alone,
 // and ends with keep or by closing its file.
 func (s *Scratch) take(on gate.Resource, part, handle string) (*pending, int64, error) {
-	if handle == "" || s == nil {
+	if handle == "" {
 		file, err := s.create()
 		if err != nil {
 			return nil, 0, fmt.Errorf("append: %w", err)

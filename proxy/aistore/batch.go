@@ -121,7 +121,7 @@ func (r *request) startBatch(m *batchMessage, bucket string) (*batch.Batch, erro
 			return name
 		}
 	}
-	b, err := batch.Reader{Members: r.Members, Service: r.Batches}.Start(r.context(), r.caller, entries, options)
+	b, err := r.Batches.Start(r.context(), r.caller, entries, options)
 	r.blame(m.Entries, err)
 	return b, err
 }

@@ -32,16 +32,16 @@ type Cluster interface {
 	Usage(ctx context.Context, c *gate.Caller, b *ais.Bucket) (ais.BucketUsage, error)
 }
 
-// Config is what a Handler needs.
+// Config is what a Handler needs. All of it is required.
 type Config struct {
 	Gate         *gate.Gate
 	Cluster      Cluster
 	Nodes        Nodes
 	Jobs         Jobs
-	Envelopes    gate.Envelopes // optional; without it multipart uploads get 501
-	Scratch      *Scratch       // optional; without it, what needs it gets 501
+	Envelopes    gate.Envelopes
+	Scratch      *Scratch
 	Authenticate func(*auth.Request) (auth.Identity, auth.Payload, error)
-	Batches      *batch.Service // optional
+	Batches      *batch.Reader
 	Log          *slog.Logger
 	Members      member.Reader
 	// Explain returns the status of an error and the message that a client may see.

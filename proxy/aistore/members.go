@@ -71,7 +71,7 @@ func (r *request) getMembers(shard gate.Resource) error {
 		return ais.NounErrorf(ais.NotFound, member.Noun, "no member matches")
 	}
 	options := batch.Options{Name: func(i int, _ bool) string { return entries[i].Member }}
-	b, err := batch.Reader{Members: r.Members, Service: r.Batches}.Start(r.context(), r.caller, entries, options)
+	b, err := r.Batches.Start(r.context(), r.caller, entries, options)
 	if err != nil {
 		return err
 	}

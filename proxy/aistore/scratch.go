@@ -59,9 +59,6 @@ func (s *Scratch) Run(ctx context.Context) error {
 
 // create returns an empty file, which the caller closes.
 func (s *Scratch) create() (*scratchFile, error) {
-	if s == nil {
-		return nil, unsupported("the requests that need temporary files")
-	}
 	key := make([]byte, 32)
 	_, _ = rand.Read(key) // it never fails
 	block, err := aes.NewCipher(key)

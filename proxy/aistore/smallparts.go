@@ -127,9 +127,6 @@ func (s *Scratch) readParts(upload ais.WriteID, parts []ais.PartInfo, use func(i
 
 // upload returns nil if there are no copies of an upload.
 func (s *Scratch) upload(id ais.WriteID) *smallParts {
-	if s == nil {
-		return nil
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	u := s.uploads[id]
@@ -159,9 +156,6 @@ func (s *Scratch) addUpload(id ais.WriteID) *smallParts {
 }
 
 func (s *Scratch) dropUpload(id ais.WriteID) {
-	if s == nil {
-		return
-	}
 	s.mu.Lock()
 	u := s.uploads[id]
 	delete(s.uploads, id)

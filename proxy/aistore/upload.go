@@ -30,7 +30,7 @@ func (r *request) serveUpload(on gate.Resource) (err error) {
 	creates := r.ctx.IsPost() && a.Name == "mpt-upload"
 	completes := r.ctx.IsPost() && a.Name == "mpt-complete"
 	aborts := r.ctx.IsDelete() && a.Name == "mpt-abort"
-	if !creates && !completes && !aborts || r.Envelopes == nil {
+	if !creates && !completes && !aborts {
 		return unsupported("the action %.64q with %.16s on an object", a.Name, r.ctx.Method())
 	}
 	r.name(a.Name)
@@ -148,9 +148,6 @@ func (r *request) readPartNumber() (int, error) {
 
 // storePart writes a part, if it matches sum and finish reports that it was complete.
 func (r *request) storePart(on gate.Resource, body io.Reader, size int64, sum *checksum, finish func() error) error {
-	if r.Envelopes == nil {
-		return unsupported("the multipart uploads")
-	}
 	number, err := r.readPartNumber()
 	if err != nil {
 		return err

@@ -30,7 +30,7 @@ const (
 )
 
 // Table is the bucket table of the control state. *control.Buckets is one.
-type Table = gate.Buckets
+type Table = gate.BucketTable
 
 // Config is what Buckets are made of.
 type Config struct {
@@ -123,9 +123,9 @@ func (k *Buckets) DeleteBucket(ctx context.Context, name string) error {
 	return err
 }
 
-var _ gate.QuotaKeeper = (*Buckets)(nil)
+var _ gate.Buckets = (*Buckets)(nil)
 
-// KeepQuota implements gate.QuotaKeeper.
+// KeepQuota implements gate.Buckets.
 func (k *Buckets) KeepQuota(ctx context.Context, name string, q ais.Quota) error {
 	if control.KeptQuota(k.config.State.View(), name) == q {
 		return nil

@@ -106,9 +106,6 @@ func (c *Caller) step(action string, on Resource, content io.Reader, step archiv
 	if err := c.Allow(action, on); err != nil {
 		return nil, err
 	}
-	if c.gate.config.Amend == nil {
-		return nil, ais.Errorf(ais.Unavailable, "this node cannot change archive states")
-	}
 	var seen *ais.Object
 	o, err := c.gate.config.Amend(c.ctx, &ais.AmendRequest{Bucket: on.Bucket, Name: on.Key, Version: on.Version, Content: content,
 		Change: func(o *ais.Object) (ais.Attributes, error) {

@@ -110,7 +110,7 @@ func (c *Caller) CreateBucket(b ais.Bucket) (*ais.Bucket, error) {
 		return nil, err
 	}
 	if b.Name != notify.Bucket {
-		b.Properties = withQuota(b.Properties, c.gate.defaultQuota())
+		b.Properties = withQuota(b.Properties, c.gate.config.DefaultQuota())
 	}
 	return c.gate.config.Buckets.CreateBucket(c.ctx, b)
 }

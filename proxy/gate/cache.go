@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais"
 )
 
-// Cache is what a store can add to Objects for cached buckets. Its methods reach keys on any node.
+// Cache is the part of the store for cached buckets. Its methods reach keys on any node.
 type Cache interface {
 	// Refresh drops the copy of a key unless the backend still has that object.
 	Refresh(ctx context.Context, b *ais.Bucket, key string) error
@@ -24,8 +24,8 @@ func (c *Caller) Present(on Resource) (present bool, err error) {
 	if err := c.Allow(GetObject, on); err != nil {
 		return false, err
 	}
-	if cache, ok := c.gate.config.Objects.(Cache); ok && on.Bucket.Cached() {
-		present, err = cache.Present(c.ctx, on.Bucket, on.Key)
+	if on.Bucket.Cached() {
+		present, err = c.gate.config.Cache.Present(c.ctx, on.Bucket, on.Key)
 	} else if _, err = c.stat(on); err == nil {
 		present = true
 	} else if ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket {
@@ -58,11 +58,7 @@ func (c *Caller) refresh(on Resource) error {
 	if !on.Latest || !on.Bucket.Cached() {
 		return nil
 	}
-	cache, ok := c.gate.config.Objects.(Cache)
-	if !ok {
-		return nil
-	}
-	return cache.Refresh(c.ctx, on.Bucket, on.Key)
+	return c.gate.config.Cache.Refresh(c.ctx, on.Bucket, on.Key)
 }
 
 // BeforeHead prepares the read of a HEAD. In a cached bucket it asks the backend if the caller may change the key, or if
@@ -75,11 +71,10 @@ func (c *Caller) BeforeHead(on Resource) error {
 		err := c.decide(action, Resource{Bucket: on.Bucket, Key: on.Key})
 		return ais.IsKind(err, ais.Denied) && !c.usedContent // a write with other tags may be allowed
 	}
-	cache, ok := c.gate.config.Objects.(Cache)
-	if !ok || denied(DeleteObject) && denied(PutObject) {
+	if denied(DeleteObject) && denied(PutObject) {
 		return nil
 	}
-	err := cache.Review(c.ctx, on.Bucket, on.Key)
+	err := c.gate.config.Cache.Review(c.ctx, on.Bucket, on.Key)
 	c.object = lookup{} // the policies may have seen the outdated copy
 	return err
 }

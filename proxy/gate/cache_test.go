@@ -35,7 +35,7 @@ func TestOnlyADenialSkipsTheReviewOfAHead(t *testing.T) {
 		`"Action":"s3:PutObject","Condition":{"StringEquals":{"s3:RequestObjectTag/k":"v"}}`: 1,
 	} {
 		cache := &reviewCounter{}
-		c := New(Config{Objects: cache, Judge: access.NewJudge(access.BucketOwnerEnforced)}).NewCaller()
+		c := New(Config{Objects: cache, Cache: cache, Judge: access.NewJudge(access.BucketOwnerEnforced)}).NewCaller()
 		c.Reset(t.Context(), auth.Identity{}, Recorded{}, time.Now())
 		b := &ais.Bucket{ID: 1, Name: "b", Properties: map[string]string{ais.PropertyBackend: "remote/b",
 			access.PolicyProperty: `{"Statement":{"Effect":"Allow","Principal":"*","Resource":"arn:aws:s3:::b/*",` + statement + `}}`}}
@@ -55,12 +55,16 @@ func (listedBackend) List(context.Context, *ais.ListRequest) (*ais.ListPage, err
 	return &ais.ListPage{Entries: []ais.ListEntry{{Name: "tagged"}}}, nil
 }
 
+func (l listedBackend) ListPromptly(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
+	return l.List(ctx, r)
+}
+
 func (listedBackend) StatListed(_ context.Context, _ *ais.Bucket, key string) (*ais.Object, error) {
 	return taggedObject{key: key}.Object(), nil
 }
 
 func TestDetailsOfACachedBucketDownloadNothing(t *testing.T) {
-	c := New(Config{Objects: listedBackend{}, Judge: access.NewJudge(access.BucketOwnerEnforced)}).NewCaller()
+	c := New(Config{Objects: listedBackend{}, Cache: listedBackend{}, Judge: access.NewJudge(access.BucketOwnerEnforced)}).NewCaller()
 	c.Reset(t.Context(), auth.Identity{Root: true, User: &access.User{Root: true}}, Recorded{}, time.Now())
 	b := &ais.Bucket{ID: 1, Name: "b", Properties: map[string]string{ais.PropertyBackend: "remote/b"}}
 	if _, got, err := c.ListWithDetails(&ais.ListRequest{Bucket: b}); err != nil || len(got) != 1 || len(got[0].Tags) != 1 {

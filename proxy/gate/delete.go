@@ -1,14 +1,8 @@
 package gate
 
 import (
-	"context"
-
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/flow"
 )
-
-// deleteWorkers is how many deletes of one batch run at once, so that they share disk syncs.
-const deleteWorkers = 16
 
 func resourceOf(r *ais.DeleteRequest, remote bool) Resource {
 	return Resource{Bucket: r.Bucket, Key: r.Name, Version: r.Version, Remote: remote}
@@ -69,11 +63,4 @@ func (c *Caller) allowDelete(r *ais.DeleteRequest, remote bool) error {
 	}
 	r.Bypass = r.Bypass && c.mayForce(on)
 	return c.allowCompare(on, &r.Condition)
-}
-
-func (g *Gate) deleteEach(ctx context.Context, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
-	return flow.Map(len(requests), deleteWorkers, func(i int) (o ais.DeleteOutcome) {
-		o.Result, o.Err = g.config.Objects.Delete(ctx, requests[i])
-		return o
-	})
 }

@@ -9,5 +9,6 @@
 // required permissions from what they are asked to do. Jobs write under a fencing token, so they call Allow for each
 // key and Admit for each new object.
 //
-// A Gate is immutable and shared. A Caller belongs to one goroutine.
+// A node builds one Gate for each configuration, which all front ends and jobs share. It is immutable.
+// A Caller belongs to one goroutine.
 package gate

@@ -20,8 +20,5 @@ func (c *Caller) Changes(b *ais.Bucket, cursor string, limit int) (*ais.ChangePa
 	if err := c.allowAll(b, actions); err != nil {
 		return nil, err
 	}
-	if c.gate.config.Feed == nil {
-		return nil, ais.Errorf(ais.Unavailable, "this node serves no change feeds")
-	}
 	return c.gate.config.Feed.Changes(c.ctx, b.ID, cursor, limit)
 }

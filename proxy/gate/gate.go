@@ -12,6 +12,8 @@ import (
 
 // Opener opens objects.
 type Opener interface {
+	// Open opens the current version (v nil) or one version. The caller closes the reader. What is not there is kind
+	// NotFound with noun object or version. A delete marker has noun delete-marker, and its version as the message.
 	Open(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (ais.ObjectReader, error)
 }
 
@@ -20,8 +22,11 @@ type Objects interface {
 	Opener
 	Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error)
 	Stat(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (*ais.Object, error)
+	// Delete succeeds also if the key is not there.
 	Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error)
 	List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error)
+	// ListPromptly bounds the time for a page of current versions. It may return a truncated page without entries.
+	ListPromptly(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error)
 }
 
 // Uploads finds and aborts multipart uploads.
@@ -30,21 +35,36 @@ type Uploads interface {
 	Abort(ctx context.Context, b *ais.Bucket, name string, id ais.WriteID) error
 }
 
-// Parts writes multipart uploads.
+// Parts writes multipart uploads. An upload that is not there is kind NotFound with noun upload.
 type Parts interface {
 	CreateUpload(ctx context.Context, b *ais.Bucket, name string, a ais.Attributes) (*ais.Upload, error)
 	PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo, error)
+	// ListParts returns the parts with numbers above after. With limit 0 it returns the upload alone.
 	ListParts(ctx context.Context, b *ais.Bucket, name string, id ais.WriteID, after, limit int) (*ais.PartPage, error)
+	// Complete joins parts into an object. A repeated call returns the object again if the key still has it. Bad parts
+	// are kind Invalid: noun part-order if out of order, part if missing or different, part-size if too small.
 	Complete(ctx context.Context, r *ais.CompleteRequest) (*ais.Object, error)
 }
 
-// Buckets is the table of buckets.
-type Buckets interface {
+// BucketTable is the table of buckets. *control.Buckets is one.
+type BucketTable interface {
+	// Bucket takes no lock, because nearly every request calls it. An unknown name is kind NotFound.
 	Bucket(name string) (*ais.Bucket, error)
+	// Buckets returns all buckets in name order. The caller must not change the slice.
 	Buckets() []*ais.Bucket
+	// CreateBucket fails with kind Exists if the name is taken.
 	CreateBucket(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
+	// UpdateBucket fails with kind Precondition if another has changed the bucket meanwhile.
 	UpdateBucket(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
+	// DeleteBucket fails with kind Exists if the bucket is not empty.
 	DeleteBucket(ctx context.Context, name string) error
+}
+
+// Buckets is a BucketTable in which a quota can outlast its bucket.
+type Buckets interface {
+	BucketTable
+	// KeepQuota limits the buckets that get a name from now on. The zero quota frees the name.
+	KeepQuota(ctx context.Context, name string, q ais.Quota) error
 }
 
 // Judge evaluates policies and ACLs.
@@ -53,29 +73,30 @@ type Judge interface {
 	Rules(*ais.Bucket) (*access.Rules, error)
 }
 
-// Config is what a Gate guards. Parts and Amend may be nil for a front end that has no such operations.
+// Config is what a Gate guards. A node sets all of it.
 type Config struct {
-	Objects Objects
-	Uploads Uploads
-	Parts   Parts
-	Buckets Buckets
-	Feed    Feed // may be nil
-	Amend   func(context.Context, *ais.AmendRequest) (*ais.Object, error)
-	// Source and DeleteAll reach keys on any node. They default to Objects.
+	Objects   Objects
+	Uploads   Uploads
+	Parts     Parts
+	Buckets   Buckets
+	Cache     Cache
+	Feed      Feed
+	Snapshots Snapshots
+	// Amend changes the attributes of one version atomically, and returns the result.
+	Amend func(context.Context, *ais.AmendRequest) (*ais.Object, error)
+	// Source and DeleteAll reach keys on any node.
 	Source    func(context.Context, *ais.Bucket, string, *ais.VersionID) (ais.ObjectReader, error)
 	DeleteAll func(context.Context, []*ais.DeleteRequest) []ais.DeleteOutcome
-	// PutAnywhere stores a key on any node. Only PreparePut needs it.
+	// PutAnywhere stores a key on any node.
 	PutAnywhere func(context.Context, *ais.PutRequest) error
 	// Encrypt wraps a body in the bucket's default encryption. The returned function completes the attributes.
 	Encrypt func(context.Context, *ais.Bucket, io.Reader) (io.Reader, func(*ais.Attributes), error)
 	Judge   Judge
 	Users   access.Users
 	Region  string
-	// DefaultQuota returns the quota of a new bucket. It may be nil.
+	// DefaultQuota returns the quota of a new bucket.
 	DefaultQuota func() ais.Quota
-	// Snapshots may be nil.
-	Snapshots Snapshots
-	// Time is the cluster time, for jobs. Nil: the machine's.
+	// Time is the cluster time, for jobs.
 	Time *clustertime.Clock
 }
 
@@ -86,16 +107,7 @@ type Gate struct {
 }
 
 // New returns a gate.
-func New(c Config) *Gate {
-	g := &Gate{config: c}
-	if c.Source == nil {
-		g.config.Source = c.Objects.Open
-	}
-	if c.DeleteAll == nil {
-		g.config.DeleteAll = g.deleteEach
-	}
-	return g
-}
+func New(c Config) *Gate { return &Gate{config: c} }
 
 // Bucket finds a bucket. Its existence is public, as in S3; its settings may be shown only after Caller.Allow.
 // It refuses the name of a snapshot, so that its caller may go on by the bucket's id or name.

@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais/internal/sse"
 )
 
-// Envelopes makes and opens the encryption envelopes of objects. *s3.Handler is one.
+// Envelopes makes and opens the encryption envelopes of objects. *encryption.Service is one.
 type Envelopes interface {
 	NewEnvelope(ctx context.Context, b *ais.Bucket, multipart, required bool) ([]byte, error)
 	OpenEnvelope(envelope []byte) (*sse.Key, error)

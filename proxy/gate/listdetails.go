@@ -103,9 +103,11 @@ const statWorkers = 16
 // statListed returns the object of each entry, or nil if it is not wanted or has been deleted.
 func (c *Caller) statListed(r *ais.ListRequest, page *ais.ListPage, wanted func(*ais.ListEntry) bool) ([]*ais.Object, error) {
 	stat := c.stat
-	if cache, ok := c.gate.config.Objects.(Cache); ok && r.Bucket.Cached() && !r.CopiesOnly {
+	if r.Bucket.Cached() && !r.CopiesOnly {
 		// Opening the objects would download them.
-		stat = func(on Resource) (*ais.Object, error) { return cache.StatListed(c.ctx, on.Bucket, on.Key) }
+		stat = func(on Resource) (*ais.Object, error) {
+			return c.gate.config.Cache.StatListed(c.ctx, on.Bucket, on.Key)
+		}
 	}
 	var positions []int
 	for i := range page.Entries {

@@ -6,12 +6,6 @@ import (
 	"github.com/ais/ais"
 )
 
-// PromptLister is the optional part of Objects that bounds the time for a page of current versions.
-type PromptLister interface {
-	// ListPromptly may return a truncated page without entries.
-	ListPromptly(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error)
-}
-
 // Attended returns the context for a wait that is useless without the client. See httpserver.Attended.
 func (c *Caller) Attended() context.Context { return c.attended }
 
@@ -21,9 +15,8 @@ func (c *Caller) listPage(r *ais.ListRequest) (*ais.ListPage, error) {
 	if err := c.checkAttended(); err != nil {
 		return nil, err
 	}
-	prompt, ok := c.gate.config.Objects.(PromptLister)
-	if ok && !r.Versions { // a listing of versions skips no delete marker
-		return prompt.ListPromptly(c.ctx, r)
+	if !r.Versions { // a listing of versions skips no delete marker
+		return c.gate.config.Objects.ListPromptly(c.ctx, r)
 	}
 	return c.gate.config.Objects.List(c.ctx, r)
 }

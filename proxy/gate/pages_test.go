@@ -46,6 +46,10 @@ func (h *hugeBucket) List(context.Context, *ais.ListRequest) (*ais.ListPage, err
 	return &ais.ListPage{Truncated: h.next()}, nil
 }
 
+func (h *hugeBucket) ListPromptly(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
+	return h.List(ctx, r)
+}
+
 func (h *hugeBucket) ListUploads(context.Context, *ais.UploadListRequest) (*ais.UploadPage, error) {
 	return &ais.UploadPage{Truncated: h.next()}, nil
 }
@@ -62,9 +66,13 @@ type anyBuckets = Buckets // a field named Buckets would hide that method
 
 func (t hugeTable) Bucket(string) (*ais.Bucket, error) { return t.bucket, nil }
 
+func (hugeTable) KeepQuota(context.Context, string, ais.Quota) error { return nil }
+
 func (hugeTable) DeleteBucket(context.Context, string) error {
 	return ais.Errorf(ais.Exists, "the bucket is not empty")
 }
+
+func noQuota() ais.Quota { return ais.Quota{} }
 
 // serveOnce runs handle for one request through a real port. Its argument leave returns once the port has noticed that
 // the client has gone.
@@ -121,7 +129,7 @@ func TestLoopsOverABucketStopWhenTheClientHasGone(t *testing.T) {
 		}},
 	} {
 		store := &hugeBucket{empty: test.empty}
-		g := New(Config{Objects: store, Uploads: store, Buckets: hugeTable{bucket: b}, Judge: access.NewJudge(access.BucketOwnerEnforced)})
+		g := New(Config{Objects: store, Uploads: store, Buckets: hugeTable{bucket: b}, DefaultQuota: noQuota, Judge: access.NewJudge(access.BucketOwnerEnforced)})
 		var err error
 		serveOnce(t, func(ctx *fasthttp.RequestCtx, leave func()) {
 			store.leave = leave

@@ -23,6 +23,9 @@ const (
 // removalTries is how often a bucket is emptied before its removal gives up against writers.
 const removalTries = 4
 
+// abortWorkers is how many uploads are aborted at once, so that they share disk syncs.
+const abortWorkers = 16
+
 const emptyBucket = "ais:EmptyBucket"
 
 // AllowRemoval authorizes deleting a bucket with everything in it, and these versions and uploads in particular.
@@ -167,7 +170,7 @@ func (c *Caller) allowPurge(b *ais.Bucket, page []ais.ListEntry) error {
 }
 
 func (c *Caller) abortAll(b *ais.Bucket, page []ais.Upload) error {
-	return flow.Each(c.ctx, deleteWorkers, page, func(_ context.Context, u ais.Upload) error {
+	return flow.Each(c.ctx, abortWorkers, page, func(_ context.Context, u ais.Upload) error {
 		if err := c.gate.config.Uploads.Abort(c.ctx, b, u.Name, u.ID); !ais.IsKind(err, ais.NotFound) {
 			return err
 		}

@@ -48,6 +48,13 @@ func (w *witness) Delete(ctx context.Context, _ *ais.DeleteRequest) (ais.DeleteR
 	return ais.DeleteResult{}, nil
 }
 
+func (w *witness) deleteAll(ctx context.Context, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
+	for range requests {
+		w.note(ctx)
+	}
+	return make([]ais.DeleteOutcome, len(requests))
+}
+
 func (*witness) List(context.Context, *ais.ListRequest) (*ais.ListPage, error) {
 	return &ais.ListPage{Entries: []ais.ListEntry{{Name: "cat"}}}, nil
 }
@@ -87,7 +94,7 @@ func TestChangesNameTheCallerWhereEventsAreWanted(t *testing.T) {
 		changes    int
 	}{{&access.User{ID: "id-of-alice"}, rules, "id-of-alice", 5}, {nil, rules, "Anonymous", 5}, {nil, nil, "", 0}} {
 		w, b := &witness{}, &ais.Bucket{Name: "photos", Properties: test.properties}
-		c := New(Config{Objects: w, Uploads: w, Parts: w, Judge: w, Users: w, Buckets: soleBucket{bucket: b},
+		c := New(Config{Objects: w, Uploads: w, Parts: w, DeleteAll: w.deleteAll, Judge: w, Users: w, Buckets: soleBucket{bucket: b},
 			Encrypt: func(_ context.Context, _ *ais.Bucket, body io.Reader) (io.Reader, func(*ais.Attributes), error) {
 				return body, nil, nil
 			}}).NewCaller()

@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/ais/ais"
@@ -28,7 +27,7 @@ func (c *Caller) Snapshots(b *ais.Bucket) ([]ais.Snapshot, error) {
 
 // TakeSnapshot takes a snapshot of a bucket.
 func (c *Caller) TakeSnapshot(b *ais.Bucket, name string) (ais.Snapshot, error) {
-	if err := cmp.Or(c.Allow(createSnapshot, Resource{Bucket: b}), c.gate.checkSnapshots()); err != nil {
+	if err := c.Allow(createSnapshot, Resource{Bucket: b}); err != nil {
 		return ais.Snapshot{}, err
 	}
 	if err := ais.CheckSnapshotName(b.Name, name); err != nil {
@@ -43,7 +42,7 @@ func (c *Caller) TakeSnapshot(b *ais.Bucket, name string) (ais.Snapshot, error) 
 
 // RemoveSnapshot removes a snapshot of a bucket.
 func (c *Caller) RemoveSnapshot(b *ais.Bucket, name string) error {
-	if err := cmp.Or(c.allowRemoveSnapshot(b), c.gate.checkSnapshots()); err != nil {
+	if err := c.allowRemoveSnapshot(b); err != nil {
 		return err
 	}
 	return c.gate.config.Snapshots.Remove(c.ctx, b, name)
@@ -55,13 +54,6 @@ func (c *Caller) allowRemoveSnapshot(b *ais.Bucket) error {
 	}
 	if b.Undo() > 0 && c.Admin() != nil { // a removal cannot be undone
 		return ais.NounErrorf(ais.Denied, ais.NounKey, "bucket %q has undo, so only a root key or the policy admin may remove its snapshots", b.Name)
-	}
-	return nil
-}
-
-func (g *Gate) checkSnapshots() error {
-	if g.config.Snapshots == nil {
-		return ais.Errorf(ais.Invalid, "this server has no snapshots of buckets")
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func callerAllowed(t *testing.T, actions string) *Caller {
 	source := func(context.Context, *ais.Bucket, string, *ais.VersionID) (ais.ObjectReader, error) {
 		return taggedObject{}, nil
 	}
-	c := New(Config{Buckets: acceptingBuckets{}, Source: source, Users: userTable{}, Judge: access.NewJudge(access.BucketOwnerEnforced)}).NewCaller()
+	c := New(Config{Buckets: acceptingBuckets{}, Source: source, DefaultQuota: noQuota, Users: userTable{}, Judge: access.NewJudge(access.BucketOwnerEnforced)}).NewCaller()
 	user := &access.User{ID: "alice", Name: "alice", Policies: []*policy.Policy{p}}
 	c.Reset(t.Context(), auth.Identity{Kind: auth.Header, User: user}, Recorded{}, time.Now())
 	return c

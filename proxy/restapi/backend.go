@@ -50,7 +50,7 @@ func setMaxAge(b *ais.Bucket, text string) error {
 }
 
 func cacheFigures(ctx context.Context, caches Caches, b *ais.Bucket) *api.CacheFigures {
-	if caches == nil || !b.Cached() {
+	if !b.Cached() {
 		return nil
 	}
 	return new(api.CacheFigures(caches.Figures(ctx, b)))

@@ -47,8 +47,7 @@ func (h *Handler) serveBatch(who *asked, query []byte) error {
 	for i, e := range request.Entries {
 		entries[i] = batch.Entry(e)
 	}
-	reader := batch.Reader{Members: h.members, Service: h.config.Batches}
-	b, err := reader.Start(httpserver.Context(ctx), who.caller, entries, batch.Options{AllowMissing: request.AllowMissing})
+	b, err := h.config.Batches.Start(httpserver.Context(ctx), who.caller, entries, batch.Options{AllowMissing: request.AllowMissing})
 	if err != nil {
 		return err
 	}

@@ -35,9 +35,6 @@ func (h *Handler) beginLogin(w http.ResponseWriter, r *http.Request) error {
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
-	if h.config.Identity == nil {
-		return noRoute(r.Method, r.URL.Path)
-	}
 	start, err := h.config.Identity.Begin(r.Context(), in.Provider, in.RedirectURI)
 	if err != nil {
 		return err
@@ -49,9 +46,6 @@ func (h *Handler) completeLogin(w http.ResponseWriter, r *http.Request) error {
 	var in api.LoginProof
 	if err := readInto(r, &in); err != nil {
 		return err
-	}
-	if h.config.Identity == nil {
-		return noRoute(r.Method, r.URL.Path)
 	}
 	if in.Code != "" && in.DeviceCode != "" || in.Code+in.DeviceCode != "" && in.Username+in.Password != "" {
 		return ais.Errorf(ais.Invalid, "give only one of code, device_code, and username with password")

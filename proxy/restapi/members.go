@@ -12,9 +12,6 @@ import (
 	"github.com/ais/ais/proxy/member"
 )
 
-// defaultTableBytes bounds the cached tables of shards where Config.Shards is not set.
-const defaultTableBytes = 64 << 20
-
 // serveMembers answers a request with the parameter member or members. It reports false if that is members=false.
 func serveMembers(members member.Reader, r *objectRequest, args url.Values) (served bool, err error) {
 	list, err := readBool(args, "members")

@@ -15,10 +15,6 @@ import (
 
 const replicasPrefix = "/v1/replicas/"
 
-func noArrivals() error {
-	return ais.Errorf(ais.Unavailable, "this node takes no versions from other sites")
-}
-
 // servePairing reads the state of a bucket for another site, or pairs the bucket with that site's.
 func (h *Handler) servePairing(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
@@ -29,8 +25,6 @@ func (h *Handler) servePairing(w http.ResponseWriter, r *http.Request) error {
 	var p sitelink.Pairing
 	switch who := (gate.Arrivals{Caller: askedOf(r).caller}); {
 	case err != nil:
-	case h.config.Arrivals == nil:
-		err = noArrivals()
 	case r.Method == http.MethodGet:
 		p, err = h.config.Arrivals.Status(r.Context(), who, b)
 	default:
@@ -52,9 +46,6 @@ func (h *Handler) serveInquiry(w http.ResponseWriter, r *http.Request) error {
 	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
 	if err != nil {
 		return err
-	}
-	if h.config.Arrivals == nil {
-		return noArrivals()
 	}
 	var q sitelink.Inquiry
 	if err := readBody(r, &q); err != nil {
@@ -81,9 +72,6 @@ func (h *Handler) serveReplica(ctx *fasthttp.RequestCtx, who *asked, rest, query
 	args, err := parseQuery(string(query), "redirect", "digest")
 	if err != nil {
 		return err
-	}
-	if h.config.Arrivals == nil {
-		return noArrivals()
 	}
 	body := httpserver.RequestBody(ctx)
 	reply, err := h.config.Arrivals.Receive(httpserver.Context(ctx), gate.Arrivals{Caller: who.caller}, r.bucket, r.name, args.Get("digest"), body)

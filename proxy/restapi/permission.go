@@ -2,7 +2,6 @@ package restapi
 
 import (
 	"bytes"
-	"context"
 	"maps"
 	"net/http"
 	"strconv"
@@ -14,49 +13,6 @@ import (
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/xact"
 )
-
-// Judge decides who may do what; *access.Judge is one. The rules are those of the S3 front.
-type Judge interface {
-	Allow(*access.Request) error
-}
-
-// allowOnly completes a Judge that cannot report a bucket's rules.
-type allowOnly struct {
-	Judge
-	rules *access.Judge
-}
-
-func (a allowOnly) Rules(b *ais.Bucket) (*access.Rules, error) { return a.rules.Rules(b) }
-
-// takeStores moves the stores out of c and behind a gate.
-func takeStores(c *Config) *gate.Gate {
-	judge, ok := c.Judge.(gate.Judge)
-	if !ok {
-		judge = allowOnly{c.Judge, access.NewJudge(access.BucketOwnerEnforced)}
-	}
-	guarded := gate.Config{Objects: c.Objects, Uploads: c.Uploads, Buckets: c.Buckets, Feed: c.Feed, Encrypt: c.Encryption.Encrypt, Judge: judge, Users: c.Users,
-		Region: c.State.View().Config().Get(control.S3Region).Text()}
-	guarded.DefaultQuota = func() ais.Quota { return c.State.View().Config().DefaultQuota() }
-	if c.Source != nil {
-		guarded.Source = c.Source.Open
-	}
-	guarded.Parts, _ = c.Uploads.(gate.Parts)
-	if store, ok := c.Objects.(interface {
-		Amend(context.Context, *ais.AmendRequest) (*ais.Object, error)
-	}); ok {
-		guarded.Amend = store.Amend
-	}
-	if store, ok := c.Source.(interface {
-		DeleteAll(context.Context, []*ais.DeleteRequest) []ais.DeleteOutcome
-	}); ok {
-		guarded.DeleteAll = store.DeleteAll
-	}
-	c.Objects, c.Uploads, c.Buckets, c.Source = nil, nil, nil, nil
-	c.Feed = nil
-	guarded.Snapshots = c.Snapshots
-	c.Snapshots = nil
-	return gate.New(guarded)
-}
 
 func (needed right) allow(c *gate.Caller) error {
 	switch needed {

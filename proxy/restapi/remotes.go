@@ -15,14 +15,13 @@ import (
 	"github.com/ais/ais/xact/remote"
 )
 
-// Remotes prepares a remote for the control state: it tries the keys and seals them.
+// Remotes reaches other S3 servers. *remote.Pool is one.
 type Remotes interface {
-	Define(ctx context.Context, r control.Remote, accessKey, secretKey string) (control.Remote, error)
-}
-
-// fullRemotes is the optional part of Remotes that takes further secrets.
-type fullRemotes interface {
+	// DefineWith prepares a remote for the control state: it tries the keys and seals them.
 	DefineWith(ctx context.Context, r control.Remote, keys remote.Keys) (control.Remote, error)
+	Client(ctx context.Context, name string) (*remote.Client, error)
+	// Survey finds out what can be read of a source.
+	Survey(ctx context.Context, at remote.Location) (remote.Survey, error)
 }
 
 func showRemote(v *control.View, r *control.Remote) api.Remote {
@@ -51,9 +50,6 @@ func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	view := h.config.State.View()
-	if h.config.Remotes == nil {
-		return noRoute(r.Method, r.URL.Path)
-	}
 	remote := control.Remote{Name: in.Name, URL: in.URL, Region: in.Region, CA: in.CA, CreatedUnix: time.Now().UnixMilli(),
 		RemoteAccess: control.RemoteAccess{Anonymous: in.Anonymous, WebIdentityFile: in.WebIdentityFile, RoleARN: in.RoleARN, STSURL: in.STSURL,
 			VirtualHost: in.VirtualHost, Proxy: in.Proxy}}
@@ -68,7 +64,7 @@ func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
 	if in.WebIdentityFile != "" && askedOf(r).caller.Root() != nil {
 		return ais.NounErrorf(ais.Denied, ais.NounKey, "a web identity file is read on the nodes and sent to the remote's STS, so naming one requires a root key")
 	}
-	remote, err := h.defineRemote(r.Context(), remote, &in)
+	remote, err := h.config.Remotes.DefineWith(r.Context(), remote, remoteKeys(&in))
 	if err != nil {
 		return err
 	}
@@ -79,14 +75,8 @@ func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusCreated, showRemote(h.config.State.View(), &remote))
 }
 
-func (h *Handler) defineRemote(ctx context.Context, r control.Remote, in *api.RemoteCreate) (control.Remote, error) {
-	if remotes, full := h.config.Remotes.(fullRemotes); full {
-		return remotes.DefineWith(ctx, r, remote.Keys{Access: in.AccessKey, Secret: in.SecretKey, Token: in.SessionToken, ProxyLogin: in.ProxyLogin})
-	}
-	if in.SessionToken+in.ProxyLogin != "" {
-		return r, ais.NounErrorf(ais.Invalid, control.NounRemote, "this server stores neither session tokens nor proxy logins")
-	}
-	return h.config.Remotes.Define(ctx, r, in.AccessKey, in.SecretKey)
+func remoteKeys(in *api.RemoteCreate) remote.Keys {
+	return remote.Keys{Access: in.AccessKey, Secret: in.SecretKey, Token: in.SessionToken, ProxyLogin: in.ProxyLogin}
 }
 
 // movedArchives warns of the archives that a replaced remote now looks for at another address.

@@ -8,14 +8,19 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/xact/remote"
 )
 
 // anyRemote accepts every remote.
 type anyRemote struct{ view func() *control.View }
 
-func (anyRemote) Define(_ context.Context, r control.Remote, _, _ string) (control.Remote, error) {
+func (anyRemote) DefineWith(_ context.Context, r control.Remote, _ remote.Keys) (control.Remote, error) {
 	r.Sealed = []byte("sealed")
 	return r, nil
+}
+
+func (anyRemote) Survey(context.Context, remote.Location) (remote.Survey, error) {
+	return remote.Survey{}, nil
 }
 
 const remoteBody = `{"name":"old","url":"https://minio.example","access_key":"hidden-key","secret_key":"hidden-secret"`

@@ -21,18 +21,9 @@ const (
 	cursorObjects  = "o"
 )
 
-// remoteClients is the optional part of Remotes that reads a remote.
-type remoteClients interface {
-	Client(ctx context.Context, name string) (*remote.Client, error)
-}
-
 // remoteOf returns the client of the remote in the path.
 func (h *Handler) remoteOf(r *http.Request) (*remote.Client, error) {
-	remotes, ok := h.config.Remotes.(remoteClients)
-	if !ok {
-		return nil, noRoute(r.Method, r.URL.Path)
-	}
-	return remotes.Client(r.Context(), chi.URLParam(r, "remote"))
+	return h.config.Remotes.Client(r.Context(), chi.URLParam(r, "remote"))
 }
 
 func (h *Handler) remoteBucketOf(r *http.Request) (remote.Bucket, error) {

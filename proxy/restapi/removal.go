@@ -26,9 +26,6 @@ func (h *Handler) forceDelete(ctx context.Context, c *gate.Caller, b *ais.Bucket
 	if b.Retains() {
 		return removeRetaining(ctx, &h.config, c, b)
 	}
-	if h.config.Scheduled == nil {
-		return c.DeleteBucket(b, gate.WithEverything)
-	}
 	if err := c.AllowRemoval(b, nil, nil); err != nil {
 		return err
 	}

@@ -91,9 +91,6 @@ func admitRollback(h *Handler, r *http.Request, in api.Rollback) (*rollback.Requ
 	if err := caller.AllowRollback(b); err != nil {
 		return nil, err
 	}
-	if h.config.Rollbacks == nil {
-		return nil, ais.Errorf(ais.Invalid, "this server has no rollbacks of buckets")
-	}
 	if len(in.Prefix) > ais.NameMax {
 		return nil, ais.Errorf(ais.Invalid, "the prefix has %d bytes: at most %d", len(in.Prefix), ais.NameMax)
 	}

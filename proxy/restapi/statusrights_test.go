@@ -20,7 +20,7 @@ import (
 )
 
 func (s *service) caller(t *testing.T, id auth.Identity) *gate.Caller {
-	c := gate.New(gate.Config{Objects: s.store, Buckets: s.buckets, Users: keys{s.state}, Judge: access.NewJudge(access.BucketOwnerEnforced)}).NewCaller()
+	c := s.gate.NewCaller()
 	c.Reset(t.Context(), id, gate.Recorded{}, time.Now())
 	return c
 }

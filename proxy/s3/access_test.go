@@ -26,7 +26,7 @@ func (w *town) Secret(accessKey string) (auth.Credential, bool) {
 func (w *town) User(name string) (*access.User, bool) { u, ok := w.people[name]; return u, ok }
 
 // newTown has root, alice and bob; change may alter the handler's configuration.
-func newTown(t *testing.T, change ...func(*Config)) *town {
+func newTown(t *testing.T, change ...func(*setup)) *town {
 	t.Helper()
 	own, err := policy.Parse([]byte(access.Canned[access.OwnBuckets]))
 	if err != nil {
@@ -49,7 +49,7 @@ func newTown(t *testing.T, change ...func(*Config)) *town {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.world = newWorld(t, append([]func(*Config){func(c *Config) { c.Verifier, c.Users = verifier, w }}, change...)...)
+	w.world = newWorld(t, append([]func(*setup){func(c *setup) { c.Verifier, c.Users = verifier, w }}, change...)...)
 	return w
 }
 
@@ -139,7 +139,7 @@ func TestOwnership(t *testing.T) {
 
 // TestACLsBeginWhenSet: where the cluster leaves it open, objects can have ACLs, and a bucket from the first one that its owner sets.
 func TestACLsBeginWhenSet(t *testing.T) {
-	w := newTown(t, func(c *Config) { c.Judge = access.NewJudge(access.UntilACL) })
+	w := newTown(t, func(c *setup) { c.Judge = access.NewJudge(access.UntilACL) })
 	w.tell(`
 		alice PUT /plain = 200
 		alice PUT /plain/cat X-Amz-Acl:private <<meow = 200

@@ -9,7 +9,7 @@ import (
 
 // newSharedTown has a bucket of alice in the mode auto, to which bob may only write.
 func newSharedTown(t *testing.T) *town {
-	w := newTown(t, func(c *Config) { c.Judge = access.NewJudge(access.UntilACL) })
+	w := newTown(t, func(c *setup) { c.Judge = access.NewJudge(access.UntilACL) })
 	w.tell(`
 		alice PUT /shared = 200
 		alice PUT /shared?policy <<{"Statement":{"Effect":"Allow","Principal":{"AWS":"bob"},"Action":"s3:PutObject","Resource":"arn:aws:s3:::shared/*"}} = 204
@@ -18,7 +18,7 @@ func newSharedTown(t *testing.T) *town {
 }
 
 func TestIgnoreACLsDropsTheOwnershipOfANewBucket(t *testing.T) {
-	w := newTown(t, func(c *Config) { c.IgnoreACLs = true })
+	w := newTown(t, func(c *setup) { c.IgnoreACLs = true })
 	w.tell(`
 		alice PUT /site X-Amz-Acl:public-read X-Amz-Object-Ownership:ObjectWriter = 200
 		nobody GET /site = 403 AccessDenied`)

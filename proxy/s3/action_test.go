@@ -30,7 +30,7 @@ func TestActions(t *testing.T) {
 		}
 	}
 	var actions []string
-	w := newWorld(t, func(c *Config) { c.Judge = asked{access.NewJudge(access.BucketOwnerEnforced), &actions} })
+	w := newWorld(t, func(c *setup) { c.Judge = asked{access.NewJudge(access.BucketOwnerEnforced), &actions} })
 	w.bucket("bucket")
 	w.put("bucket", "key", "value")
 	for _, c := range []struct {

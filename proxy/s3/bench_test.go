@@ -6,9 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
-	"github.com/valyala/fasthttp"
 )
 
 // The handler alone, signature and all, without sockets and disks: what it may cost is what the whole
@@ -20,7 +21,7 @@ func benchHandler(b *testing.B) (*Handler, *memory) {
 		b.Fatal(err)
 	}
 	store := newMemory("bucket")
-	h, err := New(Config{Objects: store, Uploads: store, Buckets: store, Verifier: verifier, Log: discard(), Now: time.Now})
+	h, err := newHandler(setup{Objects: store, Uploads: store, Buckets: store, Verifier: verifier, Log: discard(), Now: time.Now})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
+
 	"github.com/ais/ais/internal/auth"
 )
 
@@ -73,7 +74,7 @@ func TestDeleteBucketWithUploads(t *testing.T) {
 }
 
 func TestRegions(t *testing.T) {
-	w := newWorld(t, func(c *Config) { c.Region = "moon-2" })
+	w := newWorld(t, func(c *setup) { c.Region = "moon-2" })
 	w.expect(200, "", "PUT", "/bucket", `<CreateBucketConfiguration><LocationConstraint>moon-2</LocationConstraint></CreateBucketConfiguration>`)
 	w.expect(409, "BucketAlreadyOwnedByYou", "PUT", "/bucket", "")
 	if got := w.do("GET", "/bucket?location", ""); !strings.Contains(got.body, ">moon-2<") {

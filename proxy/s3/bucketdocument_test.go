@@ -10,6 +10,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
+
 	"github.com/ais/ais"
 )
 
@@ -125,7 +126,7 @@ func (o *overtaken) UpdateBucket(ctx context.Context, b ais.Bucket) (*ais.Bucket
 // TestChangesMeet: a change that another one overtakes is made on top of it; neither is lost.
 func TestChangesMeet(t *testing.T) {
 	state := &overtaken{}
-	w := newWorld(t, func(c *Config) { state.known, c.Buckets = c.Buckets, state })
+	w := newWorld(t, func(c *setup) { state.known, c.Buckets = c.Buckets, state })
 	w.bucket("busy-bucket")
 	put := func(status int, code string) {
 		t.Helper()

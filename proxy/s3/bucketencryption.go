@@ -4,24 +4,16 @@ import (
 	"encoding/xml"
 
 	"github.com/ais/ais/internal/sse"
+	"github.com/ais/ais/proxy/encryption"
 )
 
 // bucketEncryption says how new objects of a bucket are encrypted that say nothing of it themselves.
-var bucketEncryption = bucketDocument[defaultEncryption]{
-	property: "encryption",
+var bucketEncryption = bucketDocument[encryption.Default]{
+	property: encryption.Property,
 	missing:  codeServerSideEncryptionNotFound,
-	parse:    parseDefaultEncryption,
-	check:    checkDefaultKey,
-	form:     func(d *defaultEncryption) []byte { return d.appendTo(nil) },
-}
-
-// defaultEncryption is what a bucket's encryption document says.
-type defaultEncryption struct {
-	method         sse.Method // None, Cluster or Named
-	keyID          string     // of Named; "" is the default key
-	bucketKey      bool
-	blocks         string // the encryption type that is refused: "SSE-C", "NONE" for none, "" if nothing is said of it
-	blocksCustomer bool
+	parse:    ParseDefaultEncryption,
+	check:    func(r *request, d *encryption.Default) error { return r.h.config.Encryption.CheckDefault(d) },
+	form:     formatDefaultEncryption,
 }
 
 // encryptionDocument is the body of PutBucketEncryption.
@@ -39,7 +31,8 @@ type encryptionDocument struct {
 	} `xml:"Rule"`
 }
 
-func parseDefaultEncryption(b []byte) (*defaultEncryption, error) {
+// ParseDefaultEncryption reads the body of PutBucketEncryption, which is also the form in which a bucket keeps it.
+func ParseDefaultEncryption(b []byte) (*encryption.Default, error) {
 	var d encryptionDocument
 	if err := parseXML(b, &d); err != nil {
 		return nil, err
@@ -48,24 +41,24 @@ func parseDefaultEncryption(b []byte) (*defaultEncryption, error) {
 		return nil, malformedXML("want exactly one Rule")
 	}
 	rule := &d.Rules[0]
-	e := &defaultEncryption{bucketKey: rule.BucketKey}
+	e := &encryption.Default{BucketKey: rule.BucketKey}
 	if rule.Default == nil && rule.Blocked == nil {
 		return nil, malformedXML("Rule needs ApplyServerSideEncryptionByDefault or BlockedEncryptionTypes")
 	}
 	if by := rule.Default; by != nil {
 		switch by.Algorithm {
 		case algorithmAES:
-			e.method = sse.Cluster
+			e.Method = sse.Cluster
 		case algorithmKMS:
-			e.method = sse.Named
+			e.Method = sse.Named
 		default:
 			return nil, malformedXML("SSEAlgorithm must be AES256 or aws:kms")
 		}
 		if by.KeyID != nil {
-			if e.method != sse.Named {
+			if e.Method != sse.Named {
 				return nil, failArgument("a KMSMasterKeyID is not applicable if the default sse algorithm is not aws:kms or aws:kms:dsse", "ApplyServerSideEncryptionByDefault", "")
 			}
-			if e.keyID = *by.KeyID; !validKeyID(e.keyID) {
+			if e.KeyID = *by.KeyID; !encryption.ValidKeyID(e.KeyID) {
 				return nil, malformedXML("KMSMasterKeyID must be 1 to 2048 printable characters")
 			}
 		}
@@ -74,27 +67,26 @@ func parseDefaultEncryption(b []byte) (*defaultEncryption, error) {
 		if len(rule.Blocked.Types) != 1 || rule.Blocked.Types[0] != "SSE-C" && rule.Blocked.Types[0] != "NONE" {
 			return nil, malformedXML("want one EncryptionType, SSE-C or NONE")
 		}
-		e.blocks = rule.Blocked.Types[0]
-		e.blocksCustomer = e.blocks == "SSE-C"
+		e.Blocks = rule.Blocked.Types[0]
 	}
 	return e, nil
 }
 
-func (d *defaultEncryption) appendTo(b []byte) []byte {
-	b = appendDocument(b, "ServerSideEncryptionConfiguration")
+func formatDefaultEncryption(d *encryption.Default) []byte {
+	b := appendDocument(nil, "ServerSideEncryptionConfiguration")
 	b = appendOpen(b, "Rule")
-	if d.method != sse.None {
+	if d.Method != sse.None {
 		b = appendOpen(b, "ApplyServerSideEncryptionByDefault")
-		b = appendElement(b, "SSEAlgorithm", algorithmOf(d.method))
-		if d.keyID != "" {
-			b = appendElement(b, "KMSMasterKeyID", d.keyID)
+		b = appendElement(b, "SSEAlgorithm", algorithmOf(d.Method))
+		if d.KeyID != "" {
+			b = appendElement(b, "KMSMasterKeyID", d.KeyID)
 		}
 		b = appendClose(b, "ApplyServerSideEncryptionByDefault")
 	}
-	b = appendBoolElement(b, "BucketKeyEnabled", d.bucketKey)
-	if d.blocks != "" {
+	b = appendBoolElement(b, "BucketKeyEnabled", d.BucketKey)
+	if d.Blocks != "" {
 		b = appendOpen(b, "BlockedEncryptionTypes")
-		b = appendElement(b, "EncryptionType", d.blocks)
+		b = appendElement(b, "EncryptionType", d.Blocks)
 		b = appendClose(b, "BlockedEncryptionTypes")
 	}
 	b = appendClose(b, "Rule")

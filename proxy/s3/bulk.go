@@ -78,7 +78,7 @@ func (u bulkUpload) checkRequest() error {
 	r := u.r
 	// Whoever signs a link means one key. A Version 2 signature does not cover the query.
 	signed := r.identity.Kind == auth.Header && equalFold(r.ctx.Request.Header.Peek(headerUnpack), "true")
-	if !signed || r.h.config.TemporaryFile == nil {
+	if !signed {
 		return findExtension(inHeader, []byte(headerUnpack)).refusal()
 	}
 	if c := r.readCondition(objectConditions); !c.IsZero() {
@@ -173,7 +173,7 @@ func (u bulkUpload) newMember(h *tar.Header) *bulkMember {
 type bulkMember struct {
 	r          *request
 	attributes ais.Attributes
-	encryption *encryption
+	encryption *objectKey
 	store      func() error // set by prepare
 }
 

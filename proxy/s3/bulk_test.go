@@ -19,7 +19,7 @@ import (
 // newBulkTown has a bucket in which bob may write below bob/. The key "full" cannot be stored.
 func newBulkTown(t *testing.T) *town {
 	dir := t.TempDir()
-	w := newTown(t, func(c *Config) {
+	w := newTown(t, func(c *setup) {
 		c.TemporaryFile = func() (member.Spill, error) { return os.CreateTemp(dir, "") }
 		c.PutAnywhere = func(ctx context.Context, r *ais.PutRequest) error {
 			if r.Name == "full" {

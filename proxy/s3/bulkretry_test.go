@@ -36,7 +36,7 @@ func TestHowBulkUploadsAreKeptAlive(t *testing.T) {
 func TestRetriedBulkUploadIsStoredOnce(t *testing.T) {
 	var puts atomic.Int64
 	dir := t.TempDir()
-	w := newTown(t, func(c *Config) {
+	w := newTown(t, func(c *setup) {
 		c.TemporaryFile = func() (member.Spill, error) { return os.CreateTemp(dir, "") }
 		c.PutAnywhere = func(ctx context.Context, r *ais.PutRequest) error {
 			if puts.Add(1) == 1 {

@@ -111,7 +111,7 @@ func (w *world) preflight(path string, status int, code string, headers ...strin
 }
 
 func TestOriginsApplyWhereThereAreNoRules(t *testing.T) {
-	w := newWorld(t, func(c *Config) { c.Origins = []string{"https://*.example.org"} })
+	w := newWorld(t, func(c *setup) { c.Origins = []string{"https://*.example.org"} })
 	bucket := w.bucket("plain-bucket")
 	ask := func(origin string) []string {
 		return []string{"Origin", origin, "Access-Control-Request-Method", "PUT"}

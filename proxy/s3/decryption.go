@@ -2,7 +2,6 @@ package s3
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/seal"
 	"github.com/ais/ais/internal/sse"
 )
 
@@ -26,7 +25,7 @@ func (r *request) unlock(o *ais.Object, h customerHeaders) (*unlocked, error) {
 		}
 		return nil, nil
 	}
-	e, err := r.h.envelopes.decode(o)
+	e, err := r.h.config.Encryption.EnvelopeOf(o)
 	if err != nil {
 		return nil, err
 	}
@@ -56,15 +55,7 @@ func (h *Handler) open(e *sse.Envelope, customer *customerKey) (*sse.Key, error)
 	if customer != nil {
 		return e.Open(customer.key)
 	}
-	if h.config.Roots == nil {
-		return nil, ais.Errorf(ais.Unavailable, "this server has no keys to decrypt objects")
-	}
-	var by *seal.Key
-	by, err := h.config.Roots.Root(e.Root)
-	if err != nil {
-		return nil, err
-	}
-	return e.Open(by)
+	return h.config.Encryption.Open(e)
 }
 
 // read gives the bytes in the clear, of a reader of the object that u was made for.
@@ -105,7 +96,7 @@ func (r *request) unlockRead(o *ais.Object) (*unlocked, error) {
 }
 
 // unlockPart finds the key for a part of an open upload: a customer's key must come with each, and be the same.
-func (r *request) unlockPart(u *ais.Upload) (*encryption, error) {
+func (r *request) unlockPart(u *ais.Upload) (*objectKey, error) {
 	customer, err := r.readCustomerKey(ownKey())
 	if err != nil {
 		return nil, err
@@ -129,7 +120,7 @@ func (r *request) unlockPart(u *ais.Upload) (*encryption, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &encryption{key: key, about: e, customer: customer}, nil
+	return &objectKey{key: key, about: e, customer: customer}, nil
 }
 
 // checkCompletion holds the completion of an upload to the key that its parts came with, if it names one. It must where the upload

@@ -1,11 +1,11 @@
-// Package s3 speaks the S3 dialect over a narrow store interface that it declares (store.go).
+// Package s3 speaks the S3 dialect over the node's gate.Gate.
 //
 // It is a translation and nothing else: it keeps no objects, no buckets and no keys, it places
 // nothing and it waits for nobody but the client and the store. It does not listen either: package
 // httpserver owns the port and the connections and calls Serve.
 //
-//	httpserver ──Serve──▶ parse ──▶ route ──▶ gate ──▶ one operation ──▶ Objects, Uploads, Buckets
-//	                    address.go route.go  gate.go   get, put, list, …       store.go
+//	httpserver ──Serve──▶ parse ──▶ route ──▶ gate ──▶ one operation ──▶ gate.Caller
+//	                    address.go route.go  gate.go   get, put, list, …
 //	                                                        │
 //	reply ◀── XML by hand (xml.go), headers ◀───────────────┘ errors by one table (errors.go)
 //

@@ -57,7 +57,7 @@ func TestHeadersAreVerifiedAsSent(t *testing.T) {
 
 func TestAForwardedSentHeaderCannotChangeWhatIsStored(t *testing.T) {
 	var verifier Verifier
-	newWorld(t, func(c *Config) { verifier = c.Verifier })
+	newWorld(t, func(c *setup) { verifier = c.Verifier })
 	for name, want := range map[string]bool{"cookie": true, "content-type": false, "content-length": false, "cache-control": false} {
 		var h fasthttp.RequestHeader
 		for line := range strings.Lines(signedLines(name, "7") + name + ":8\r\nAis-Sent:" + name + ":7") {
@@ -72,7 +72,7 @@ func TestAForwardedSentHeaderCannotChangeWhatIsStored(t *testing.T) {
 }
 
 func TestRedirectsOfASiteThatCannotBeListed(t *testing.T) {
-	w := newWorld(t, func(c *Config) { c.SiteDomains = []string{"other.test", "site.test"} })
+	w := newWorld(t, func(c *setup) { c.SiteDomains = []string{"other.test", "site.test"} })
 	w.bucket("pages")
 	w.expect(204, "", "PUT", "/pages?policy", `{"Statement": [{"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::pages/*"}]}`)
 	rule := func(prefix, element, value string) string {
@@ -117,7 +117,7 @@ func (g glacier) Open(ctx context.Context, b *ais.Bucket, name string, v *ais.Ve
 
 func TestListingsGiveTheRestoreStatus(t *testing.T) {
 	states := map[string]*ais.Archive{"a": {State: ais.ArchiveReleased}, "b": {State: ais.ArchiveRestoring}, "c": {State: ais.ArchiveRestored, ExpiryUnix: 86400}}
-	w := newWorld(t, func(c *Config) { c.Objects = glacier{c.Objects, states} })
+	w := newWorld(t, func(c *setup) { c.Objects = glacier{c.Objects, states} })
 	w.bucket("bbb")
 	for key := range states {
 		w.put("bbb", key, "x")
@@ -134,7 +134,7 @@ func TestListingsGiveTheRestoreStatus(t *testing.T) {
 
 func TestReadsCauseEventsOnRequest(t *testing.T) {
 	events := make(chan string, 3)
-	w := newWorld(t, func(c *Config) {
+	w := newWorld(t, func(c *setup) {
 		c.Webhooks = []notify.Webhook{{Name: "hook"}}
 		c.Accessed = func(_ context.Context, _ *ais.Bucket, e notify.Event) error {
 			contentType, user := e.Metadata()
@@ -157,9 +157,9 @@ func TestReadsCauseEventsOnRequest(t *testing.T) {
 }
 
 func TestMinIOCallsNameTheCommand(t *testing.T) {
-	var config Config
-	w := newWorld(t, func(c *Config) { config = *c })
-	h, err := New(config)
+	var config setup
+	w := newWorld(t, func(c *setup) { config = *c })
+	h, err := newHandler(config)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,29 +6,17 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"io"
-	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/seal"
 	"github.com/ais/ais/internal/sse"
+	"github.com/ais/ais/proxy/encryption"
 )
-
-// Roots is the keys of the cluster that the keys of objects are sealed by.
-type Roots interface {
-	// Newest is the one that new objects are sealed by, and its number.
-	Newest(ctx context.Context) (number uint32, key *seal.Key, err error)
-	// Root is the one of a number.
-	Root(number uint32) (*seal.Key, error)
-}
 
 // Values of x-amz-server-side-encryption.
 const (
 	algorithmAES = "AES256"
 	algorithmKMS = "aws:kms"
 )
-
-// DefaultKeyID is the named key that is used where a client wants one and does not say which.
-const DefaultKeyID = "alias/aws/s3"
 
 func algorithmOf(m sse.Method) string {
 	if m == sse.Named {
@@ -37,18 +25,8 @@ func algorithmOf(m sse.Method) string {
 	return algorithmAES
 }
 
-// validKeyID reports whether a key can be named so: what a header can carry.
-func validKeyID(id string) bool {
-	for i := range len(id) {
-		if id[i] <= ' ' || id[i] > '~' {
-			return false
-		}
-	}
-	return id != "" && len(id) <= 2048
-}
-
-// encryption is how an object that a request writes is encrypted. nil: not at all.
-type encryption struct {
+// objectKey is how an object that a request writes is encrypted. nil: not at all.
+type objectKey struct {
 	key      *sse.Key
 	envelope []byte
 	about    *sse.Envelope
@@ -75,14 +53,14 @@ func (r *request) readWish() (w wish, err error) {
 	algorithm, named := r.said(headerEncryption)
 	keyID, hasKeyID := r.said(headerEncryptionKeyID)
 	context, hasContext := r.said(headerEncryptionContext)
-	byDefault, err := bucketEncryption.parsed(r.h, r.bucket)
+	byDefault, err := r.h.config.Encryption.DefaultOf(r.bucket)
 	if err != nil {
 		return w, err
 	}
 	switch {
 	case w.customer != nil && named:
 		return w, failArgument("Server Side Encryption with Customer provided key is incompatible with the encryption method specified", "x-amz-server-side-encryption", string(algorithm))
-	case w.customer != nil && byDefault != nil && byDefault.blocksCustomer:
+	case w.customer != nil && byDefault != nil && byDefault.Blocks == "SSE-C":
 		return w, failWith(codeAccessDenied, "This bucket has blocked upload requests that specify Server Side Encryption with Customer provided keys (SSE-C). Please specify a different server-side encryption type")
 	case w.customer != nil:
 		w.Method, w.named = sse.Customer, true
@@ -96,14 +74,14 @@ func (r *request) readWish() (w wish, err error) {
 	}
 	w.Method, w.named = sse.Cluster, named
 	if !named {
-		w.Method, w.KeyID = byDefault.method, byDefault.keyID
+		w.Method, w.KeyID = byDefault.Method, byDefault.KeyID
 	} else if string(algorithm) == algorithmKMS {
 		w.Method, w.KeyID = sse.Named, string(keyID)
 	}
 	if w.Method != sse.Named {
 		return w, nil
 	}
-	w.BucketKey = byDefault != nil && byDefault.bucketKey
+	w.BucketKey = byDefault != nil && byDefault.BucketKey
 	if v, ok := r.said(headerEncryptionBucketKey); ok {
 		w.BucketKey = equalFold(v, "true")
 	}
@@ -111,9 +89,9 @@ func (r *request) readWish() (w wish, err error) {
 		return w, failArgument("The header 'x-amz-server-side-encryption-context' shall be Base64-encoded UTF-8 string holding JSON which represents a string-string map", "x-amz-server-side-encryption-context", w.Context)
 	}
 	if w.KeyID == "" && !hasKeyID {
-		w.KeyID = DefaultKeyID
+		w.KeyID = encryption.DefaultKeyID
 	}
-	return w, r.h.checkKeyID(w.KeyID)
+	return w, r.h.config.Encryption.CheckKeyID(w.KeyID)
 }
 
 func validContext(b []byte) bool {
@@ -122,19 +100,8 @@ func validContext(b []byte) bool {
 	return err == nil && len(b) <= sse.TextMax && json.Unmarshal(text, &pairs) == nil
 }
 
-// checkKeyID refuses a named key that there is not.
-func (h *Handler) checkKeyID(id string) error {
-	if !validKeyID(id) {
-		return failWith(codeKMSNotFound, "Invalid keyId '"+id+"'")
-	}
-	if keys := h.config.KeyIDs; len(keys) > 0 && id != DefaultKeyID && !slices.Contains(keys, id) && !h.listsExternalKey(id) {
-		return failWith(codeKMSNotFound, "Key '"+id+"' does not exist")
-	}
-	return nil
-}
-
 // beginEncryption makes what encrypts the object that the request writes, as it or its bucket wants; nil: nothing does.
-func (r *request) beginEncryption(inPieces bool) (*encryption, error) {
+func (r *request) beginEncryption(inPieces bool) (*objectKey, error) {
 	w, err := r.readWish()
 	if err != nil || w.Method == sse.None || !w.named && r.bucket.Cached() { // a cache applies the default to its copies itself
 		return nil, err
@@ -144,28 +111,22 @@ func (r *request) beginEncryption(inPieces bool) (*encryption, error) {
 	return r.h.encrypt(r.context(), w)
 }
 
-func (h *Handler) encrypt(ctx context.Context, w wish) (*encryption, error) {
-	var by *seal.Key
+func (h *Handler) encrypt(ctx context.Context, w wish) (*objectKey, error) {
+	e := &objectKey{about: &w.Envelope, customer: w.customer}
+	var err error
 	if w.customer != nil {
-		by = w.customer.key
+		e.key, e.envelope, err = sse.New(rand.Reader, w.customer.key, w.Envelope)
 	} else {
-		if h.config.Roots == nil {
-			return nil, failWith(codeNotImplemented, "This server has no keys to encrypt objects.")
-		}
-		var err error
-		if w.Root, by, err = h.rootFor(ctx, &w); err != nil {
-			return nil, err
-		}
+		e.key, e.envelope, err = h.config.Encryption.NewKey(ctx, e.about, w.ofBackend)
 	}
-	key, envelope, err := sse.New(rand.Reader, by, w.Envelope)
 	if err != nil {
 		return nil, err
 	}
-	return &encryption{key: key, envelope: envelope, about: &w.Envelope, customer: w.customer}, nil
+	return e, nil
 }
 
 // body gives what the store reads in place of from.
-func (e *encryption) body(from io.Reader) io.Reader {
+func (e *objectKey) body(from io.Reader) io.Reader {
 	if e == nil {
 		return from
 	}
@@ -175,7 +136,7 @@ func (e *encryption) body(from io.Reader) io.Reader {
 }
 
 // part is body for a part of an upload: begin is to be told which write holds it.
-func (e *encryption) part(from io.Reader) (body io.Reader, begin func(ais.WriteID)) {
+func (e *objectKey) part(from io.Reader) (body io.Reader, begin func(ais.WriteID)) {
 	if e == nil {
 		return from, nil
 	}
@@ -184,36 +145,36 @@ func (e *encryption) part(from io.Reader) (body io.Reader, begin func(ais.WriteI
 }
 
 // tag is the entity tag of bytes whose MD5 is known. As with AWS, it is the MD5 unless the client has chosen the key.
-func (e *encryption) tag(t ais.ETag) ais.ETag {
-	if e != nil && e.about.Method != sse.Cluster {
-		t.Sum = e.key.Tag(t.Sum)
+func (e *objectKey) tag(t ais.ETag) ais.ETag {
+	if e == nil {
+		return t
 	}
-	return t
+	return encryption.Tag(e.about.Method, e.key, t)
 }
 
 // declare notes on the attributes of a new object how it is encrypted.
-func (e *encryption) declare(a *ais.Attributes) {
+func (e *objectKey) declare(a *ais.Attributes) {
 	if e != nil {
 		a.Encryption = e.envelope
 	}
 }
 
 // seal is declare once the ETag is known.
-func (e *encryption) seal(a *ais.Attributes) {
+func (e *objectKey) seal(a *ais.Attributes) {
 	if e != nil {
 		a.Encryption, a.ETag = e.envelope, e.tag(a.ETag)
 	}
 }
 
 // end forgets the key.
-func (e *encryption) end() {
+func (e *objectKey) end() {
 	if e != nil {
 		e.key.Wipe()
 	}
 }
 
 // tell says in the headers of the reply to a write how the object is encrypted.
-func (e *encryption) tell(r *request) {
+func (e *objectKey) tell(r *request) {
 	if e == nil {
 		return
 	}
@@ -222,7 +183,7 @@ func (e *encryption) tell(r *request) {
 }
 
 // tellPart is tell for a part, which does not say what its key is bound to.
-func (e *encryption) tellPart(r *request) {
+func (e *objectKey) tellPart(r *request) {
 	if e != nil {
 		r.setEncryption(e.about, e.customer)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/seal"
+	"github.com/ais/ais/proxy/encryption"
 )
 
 // testRoots has two root keys; objects are sealed by the second.
@@ -29,7 +30,12 @@ func (testRoots) Root(number uint32) (*seal.Key, error) {
 	return seal.New(bytes.Repeat([]byte{byte(number)}, seal.KeySize))
 }
 
-func withRoots(c *Config) { c.Roots = testRoots{} }
+// lostRoots has no key.
+type lostRoots struct{ testRoots }
+
+func (lostRoots) Newest(context.Context) (uint32, *seal.Key, error) {
+	return 0, nil, ais.Errorf(ais.Unavailable, "no root key")
+}
 
 // customer gives the headers of a customer's key.
 func customer(prefix string, fill byte) []string {
@@ -71,7 +77,7 @@ func (m *manner) holds(t *testing.T, what string, r *reply) {
 
 // TestEncryptedCopies writes objects in every manner and copies each to every other, small ones and such as lie in extents.
 func TestEncryptedCopies(t *testing.T) {
-	w := newWorld(t, withRoots)
+	w := newWorld(t)
 	w.bucket("bucket")
 	b, err := w.buckets.Bucket("bucket")
 	if err != nil {
@@ -130,7 +136,7 @@ func (w *world) stored(b *ais.Bucket, name string) []byte {
 
 // TestEncryptedUploads sends uploads in every manner: one part twice, one as a copy.
 func TestEncryptedUploads(t *testing.T) {
-	w := newWorld(t, withRoots)
+	w := newWorld(t)
 	w.bucket("bucket")
 	first, second := string(pattern(ais.PartMin)), string(pattern(200_000))
 	w.expect(200, "", "PUT", "/bucket/source", second, customer("X-Amz-", 1)...)
@@ -177,13 +183,13 @@ func TestEncryptedUploads(t *testing.T) {
 
 // TestEncryptionRefused: what does not fit together, word for word where clients look at words.
 func TestEncryptionRefused(t *testing.T) {
-	w := newWorld(t, withRoots, func(c *Config) { c.KeyIDs = []string{"payroll"} })
+	w := newWorld(t, func(c *setup) { c.KeyIDs = []string{"payroll"} })
 	w.bucket("bucket")
 	own, other := customer("X-Amz-", 7), customer("X-Amz-", 9)
 	w.expect(200, "", "PUT", "/bucket/own", "secret", own...)
 	w.expect(200, "", "PUT", "/bucket/plain", "plain")
 	w.expect(200, "", "PUT", "/bucket/kms", "secret", headerEncryption, "aws:kms")
-	if got := w.do("HEAD", "/bucket/kms", ""); got.header.Get(headerEncryptionKeyID) != DefaultKeyID {
+	if got := w.do("HEAD", "/bucket/kms", ""); got.header.Get(headerEncryptionKeyID) != encryption.DefaultKeyID {
 		t.Errorf("aws:kms without a key id: got %q", got.header.Get(headerEncryptionKeyID))
 	}
 	for _, c := range []struct {
@@ -221,16 +227,19 @@ func TestEncryptionRefused(t *testing.T) {
 	w.expect(400, "InvalidRequest", "PUT", "/bucket/x", "", headerCopySource, "/bucket/own")
 	w.expect(404, "NoSuchKey", "GET", "/bucket/x", "")
 
-	w = newWorld(t, func(c *Config) { c.CustomerKeys = httpserver.ChannelEncrypted })
+	w = newWorld(t, func(c *setup) {
+		c.CustomerKeys = httpserver.ChannelEncrypted
+		c.Roots = lostRoots{}
+	})
 	w.bucket("bucket")
 	if got := w.expect(400, "InvalidRequest", "PUT", "/bucket/x", "", own...); !strings.Contains(got.body, "secure connection") {
 		t.Errorf("a key over plain HTTP: got %s", got.body)
 	}
-	w.expect(501, "NotImplemented", "PUT", "/bucket/x", "", headerEncryption, "AES256")
+	w.expect(503, "ServiceUnavailable", "PUT", "/bucket/x", "", headerEncryption, "AES256")
 }
 
 func TestBucketEncryption(t *testing.T) {
-	w := newWorld(t, withRoots)
+	w := newWorld(t)
 	w.bucket("bucket")
 	rule := func(inside string) string {
 		return "<ServerSideEncryptionConfiguration><Rule>" + inside + "</Rule></ServerSideEncryptionConfiguration>"

@@ -3,14 +3,8 @@ package s3
 import (
 	"strings"
 
-	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/proxy/gate"
 )
-
-// noUsers knows nobody.
-type noUsers struct{}
-
-func (noUsers) User(string) (*access.User, bool) { return nil, false }
 
 // Fact implements gate.Facts.
 func (r *request) Fact(key string) []string {

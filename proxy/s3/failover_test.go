@@ -25,7 +25,7 @@ func (w *world) deleteBatch(bucket, object string, headers ...string) *reply {
 
 func TestAnUnfinishedBatchDeleteCanBeRetried(t *testing.T) {
 	var repeat atomic.Bool
-	w := newWorld(t, func(c *Config) {
+	w := newWorld(t, func(c *setup) {
 		c.DeleteAll = func(_ context.Context, r []*ais.DeleteRequest) []ais.DeleteOutcome {
 			repeat.Store(!r[0].RepeatAfter.IsZero())
 			return []ais.DeleteOutcome{{Err: ais.Errorf(ais.Unavailable, "the home is down")}}
@@ -80,11 +80,11 @@ func TestAPolicySeesTheETagOfEachKeyInABatch(t *testing.T) {
 }
 
 func TestHowCopiesAreKeptAlive(t *testing.T) {
-	var config Config
-	w := newWorld(t, func(c *Config) { config = *c })
+	var config setup
+	w := newWorld(t, func(c *setup) { config = *c })
 	w.bucket("plain")
 	w.versionedBucket("versioned")
-	h, err := New(config)
+	h, err := newHandler(config)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,9 +117,9 @@ func TestHowCopiesAreKeptAlive(t *testing.T) {
 
 func TestTheCppSDKIsKeptAliveDuringAFailover(t *testing.T) {
 	t.Parallel()
-	var config Config
-	newWorld(t, func(c *Config) { config = *c })
-	h, err := New(config)
+	var config setup
+	newWorld(t, func(c *setup) { config = *c })
+	h, err := newHandler(config)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -124,7 +124,7 @@ func TestGateKinds(t *testing.T) {
 	for _, id := range []auth.Identity{
 		{}, {Kind: auth.Bearer, AccessKey: testKey, Root: true}, {Kind: auth.Ticket, AccessKey: testKey}, {Kind: auth.Header}, {Kind: 77, AccessKey: testKey},
 	} {
-		w := newWorld(t, func(c *Config) { c.Verifier = fixed(id) })
+		w := newWorld(t, func(c *setup) { c.Verifier = fixed(id) })
 		if got := w.send(w.request("GET", "/", "")); got.status != 403 || got.code() != "AccessDenied" {
 			t.Errorf("identity %+v: got %d %s, want 403 AccessDenied", id, got.status, got.code())
 		}
@@ -155,7 +155,7 @@ func (readers) Allow(r *access.Request) error {
 func TestPolicy(t *testing.T) {
 	store := newMemory("guarded")
 	store.keep("key", []byte("value"), ais.Attributes{})
-	w := newWorld(t, func(c *Config) {
+	w := newWorld(t, func(c *setup) {
 		c.Judge, c.Objects, c.Buckets = readers{access.NewJudge(access.BucketOwnerEnforced)}, store, store
 	})
 	w.expect(200, "", "GET", "/guarded/key", "")

@@ -17,6 +17,8 @@ import (
 	"github.com/ais/ais/internal/checksum/md5lanes"
 	"github.com/ais/ais/internal/httpserver"
 	"github.com/ais/ais/internal/notify"
+	"github.com/ais/ais/internal/required"
+	"github.com/ais/ais/proxy/encryption"
 	"github.com/ais/ais/proxy/events/watch"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/proxy/iam"
@@ -40,67 +42,53 @@ type Judge interface {
 	Rules(*ais.Bucket) (*access.Rules, error)
 }
 
-// Config is what a Handler is made of.
+// Config is what a Handler is made of. Every function, interface and pointer is required, except Now.
 type Config struct {
-	Objects  Objects
-	Uploads  Uploads
-	Buckets  Buckets
+	// Gate is the only way to objects and buckets.
+	Gate     *gate.Gate
 	Verifier Verifier
-	// DeleteAll deletes several objects of one bucket, and says of each what became of it. Nil: Objects.Delete,
-	// a few at a time. Source opens the source of a copy. Nil: Objects.Open. Both are for objects that need not be
-	// where the request is served.
-	DeleteAll func(ctx context.Context, requests []*ais.DeleteRequest) []ais.DeleteOutcome
-	Source    func(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (ais.ObjectReader, error)
-	// PutAnywhere stores the members of a bulk upload, which waits in a TemporaryFile. Both nil: bulk uploads are refused.
-	PutAnywhere   func(context.Context, *ais.PutRequest) error
-	TemporaryFile func() (member.Spill, error)
-	// Judge nil is one for buckets without ACLs.
+	// Judge and Users are those of Gate.
 	Judge Judge
-	// Users names owners and grantees. Nil: nobody is known.
 	Users access.Users
-	// Sessions makes temporary credentials. Nil: there are none.
+	// Encryption has the keys of all objects but those whose keys come from customers.
+	Encryption *encryption.Service
+	// TemporaryFile holds a bulk upload until its members are stored.
+	TemporaryFile func() (member.Spill, error)
+	// Sessions makes temporary credentials.
 	Sessions func(auth.SessionRequest) (auth.SessionCredential, error)
-	// Identity signs in the users of identity providers. Nil: there are none.
+	// Identity signs in the users of identity providers.
 	Identity *identity.Service
-	// IAM answers a request to the IAM API. Nil: that API is not served.
+	// IAM answers a request to the IAM API.
 	IAM func(iam.Call)
-	// MinIOAdmin answers a call of MinIO's admin API. Nil: all are refused.
+	// MinIOAdmin answers a call of MinIO's admin API.
 	MinIOAdmin func(minioadmin.Call)
-	// Roots is the keys that objects are encrypted by. Nil: only keys of customers are taken.
-	Roots Roots
-	// KMS is the external key service. Nil: named keys derive from Roots.
-	KMS KMS
-	// KeyIDs are the named keys that there are (aws:kms) beside the default one. Empty: any name is one.
-	KeyIDs []string
 	// CustomerKeys is the least channel by which a key of a customer may come.
 	CustomerKeys httpserver.Channel
 	// Webhooks are those that buckets may have told of their events.
 	Webhooks []notify.Webhook
 	// Brokers are the other destinations of events.
 	Brokers []notify.Broker
-	// Replication returns the x-amz-replication-status of a version, or "". Nil: no version has one.
+	// Replication returns the x-amz-replication-status of a version, or "".
 	Replication func(*ais.Bucket, *ais.Object) string
-	// Accessed records a read in a bucket whose notification rules ask for reads. Nil: none is recorded.
+	// Accessed records a read in a bucket whose notification rules ask for reads.
 	Accessed func(context.Context, *ais.Bucket, notify.Event) error
-	// Watch supplies live events. Nil: listening is refused.
+	// Watch supplies live events.
 	Watch watch.Cluster
-	// Ready reports whether this node, or the whole cluster, serves requests. Nil: ServeProbe answers nothing.
+	// Ready reports whether this node, or the whole cluster, serves requests.
 	Ready func(ctx context.Context, cluster bool) bool
-	// NodeReady decides /_readyz. Nil: neither that path nor /_healthz is answered.
+	// NodeReady decides /_readyz.
 	NodeReady func() bool
-	// Policy returns a named policy for PolicyArns, or "". Nil: only the built-in ones exist.
+	// Policy returns a named policy for PolicyArns, or "".
 	Policy func(name string) string
-	// DefaultQuota returns the quota of a new bucket. Nil: it has none.
-	DefaultQuota func() ais.Quota
 	// IgnoreACLs drops the ACL and the object ownership of a CreateBucket request.
 	IgnoreACLs bool
 	// Origins are the origins whose pages may use a bucket that has no CORS rules. Each can have one wildcard.
 	Origins []string
-	// Metrics answers requests for MinIO's metrics paths. Nil: they are refused.
+	// Metrics answers requests for MinIO's metrics paths.
 	Metrics fasthttp.RequestHandler
 	// PublicMetrics lets anyone read them. Otherwise that needs the bearer token of a key that may view the cluster.
 	PublicMetrics bool
-	// VerifyScrapeToken says whose token that is. Metrics needs it.
+	// VerifyScrapeToken says whose token that is.
 	VerifyScrapeToken func(token []byte, now time.Time) (auth.Identity, error)
 	// Region is the region that buckets are in, "us-east-1" if empty.
 	Region string
@@ -120,13 +108,12 @@ type Config struct {
 
 // Handler answers S3 requests. It is safe for any number of goroutines.
 type Handler struct {
-	config    Config // without the stores, which are behind gate
+	config    Config
 	gate      *gate.Gate
 	fields    map[string]field
 	cors      *corsDocument // for what has no rules of its own; may be nil
 	listeners atomic.Int64
 	router    *router
-	envelopes envelopeCache
 	bulk      bulkAttempts
 	id2       []byte
 	requests  sync.Pool // *request
@@ -144,14 +131,8 @@ const DefaultRegion = "us-east-1"
 
 // New makes a handler.
 func New(c Config) (*Handler, error) {
-	if c.Objects == nil || c.Uploads == nil || c.Buckets == nil || c.Verifier == nil || c.Log == nil {
-		return nil, ais.Errorf(ais.Invalid, "s3: objects, uploads, buckets, verifier and log are all needed")
-	}
-	if c.Judge == nil {
-		c.Judge = access.NewJudge(access.BucketOwnerEnforced)
-	}
-	if c.Users == nil {
-		c.Users = noUsers{}
+	if err := required.Check(c, "Now"); err != nil {
+		return nil, err
 	}
 	if c.Region == "" {
 		c.Region = DefaultRegion
@@ -166,13 +147,9 @@ func New(c Config) (*Handler, error) {
 		}
 		*list = domains
 	}
-	h := &Handler{envelopes: newEnvelopeCache(), config: c, router: newRouter(), changes: make(chan struct{}, 1)}
+	h := &Handler{config: c, gate: c.Gate, router: newRouter(), changes: make(chan struct{}, 1)}
 	h.fields = newFields()
 	h.cors = corsForOrigins(c.Origins)
-	h.gate = gate.New(gate.Config{DefaultQuota: c.DefaultQuota, Objects: c.Objects, Uploads: c.Uploads, Parts: c.Uploads, Buckets: c.Buckets, Amend: c.Objects.Amend,
-		Source: c.Source, PutAnywhere: c.PutAnywhere, DeleteAll: c.DeleteAll, Encrypt: h.Encrypt, Judge: c.Judge, Users: c.Users, Region: c.Region})
-	h.config.Objects, h.config.Uploads, h.config.Buckets, h.config.Source, h.config.DeleteAll = nil, nil, nil, nil, nil
-	h.config.PutAnywhere = nil
 	h.id2 = []byte(base64.StdEncoding.EncodeToString([]byte(c.Host)))
 	uploads := md5lanes.NewGroup()
 	h.requests.New = func() any {

@@ -188,9 +188,7 @@ func (r *request) setObject(o *ais.Object) {
 		r.setInt(headerTaggingCount, int64(len(a.Tags)))
 	}
 	r.setLock(o)
-	if status := r.h.config.Replication; status != nil {
-		r.setIf(headerReplication, status(r.bucket, o))
-	}
+	r.setIf(headerReplication, r.h.config.Replication(r.bucket, o))
 	missing := int64(0)
 	for i := range a.User {
 		if namesExtension(&a.User[i]) || !r.setUser(&a.User[i]) {

@@ -11,8 +11,9 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
-	"github.com/ais/ais"
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais"
 )
 
 // xmlList is what encoding/xml makes of a list: the reference for our own writing of it.
@@ -279,7 +280,7 @@ func BenchmarkListPage(b *testing.B) {
 	for i := range entries {
 		entries[i] = ais.ListEntry{Name: fmt.Sprintf("directory/of/files/file-%08d.dat", i), Size: int64(i), ModifiedUnix: 1_700_000_000_000 + int64(i)}
 	}
-	h, err := New(Config{Objects: onePage{entries: entries}, Uploads: newMemory("bucket"), Buckets: newMemory("bucket"), Verifier: fixed{}, Log: discard()})
+	h, err := newHandler(setup{Objects: onePage{entries: entries}, Uploads: newMemory("bucket"), Buckets: newMemory("bucket"), Verifier: fixed{}, Log: discard()})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -75,7 +75,7 @@ func TestListingHasTheTagsOfEachVersion(t *testing.T) {
 
 func TestFailedLookupDoesNotListAnObjectAsUntagged(t *testing.T) {
 	for kind, status := range map[ais.Kind]int{ais.NotFound: 200, ais.Unavailable: 503} {
-		w := newWorld(t, func(c *Config) {
+		w := newWorld(t, func(c *setup) {
 			c.Source = func(context.Context, *ais.Bucket, string, *ais.VersionID) (ais.ObjectReader, error) {
 				return nil, ais.Errorf(kind, "the lookup has failed")
 			}

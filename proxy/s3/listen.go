@@ -28,9 +28,6 @@ const (
 
 // listen is MinIO's ListenBucketNotification: a stream of JSON lines with the events of a bucket, or of all buckets.
 func (r *request) listen() error {
-	if r.h.config.Watch == nil {
-		return notImplemented("query parameter", "events")
-	}
 	l := &listener{h: r.h, request: r.ctx, ctx: r.context(), bucket: r.bucket, prefix: r.arg("prefix"), suffix: r.arg("suffix"), caller: r.h.gate.NewCaller()}
 	for _, name := range r.args.PeekMulti("events") {
 		if !bytes.HasPrefix(name, []byte("s3:")) {

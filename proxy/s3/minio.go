@@ -21,7 +21,7 @@ const readEventWait = time.Second
 
 // recordRead stores MinIO's event for a read, if the bucket asks for it. Reads continue when nothing can be written.
 func (r *request) recordRead(event string, o *ais.Object) {
-	if !notify.WantsReads(r.bucket) || r.h.config.Accessed == nil {
+	if !notify.WantsReads(r.bucket) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(r.caller.EventContext(r.bucket), readEventWait)
@@ -84,7 +84,7 @@ func (h *Handler) refuseMinIO(ctx *fasthttp.RequestCtx, call string) bool {
 		minioadmin.SendError(ctx, fasthttp.StatusUpgradeRequired, "XMinioAdminVersionMismatch", "ais serves version 3 of MinIO's admin API")
 		return true
 	}
-	if h.config.Metrics != nil && ctx.IsGet() && strings.Contains(call, "metrics") && !strings.HasPrefix(call, "admin/") && !strings.HasPrefix(call, "kms/") {
+	if ctx.IsGet() && strings.Contains(call, "metrics") && !strings.HasPrefix(call, "admin/") && !strings.HasPrefix(call, "kms/") {
 		h.serveMetrics(ctx)
 		return true
 	}

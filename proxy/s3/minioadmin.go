@@ -21,7 +21,7 @@ const minioAdminBodyMax = 256 << 10
 
 // servesMinIOAdmin reports whether a request is a call of MinIO's admin API that this handler answers.
 func (h *Handler) servesMinIOAdmin(ctx *fasthttp.RequestCtx) bool {
-	return minioadmin.Serves(ctx) && h.config.MinIOAdmin != nil && h.meansMinIO(ctx)
+	return minioadmin.Serves(ctx) && h.meansMinIO(ctx)
 }
 
 // serveMinIOAdmin passes a call on once its sender is known.

@@ -92,7 +92,7 @@ func (r *request) readDeclaredChecksum() (c ais.Checksum, err error) {
 
 // declared gives what an open upload has declared of its object, and how the parts are encrypted. So it also tells whether there is
 // such an upload, before the body of a part is read.
-func (r *request) declared(id ais.WriteID) (*ais.Attributes, *encryption, error) {
+func (r *request) declared(id ais.WriteID) (*ais.Attributes, *objectKey, error) {
 	u, err := r.caller.Upload(string(r.op.action), r.onUpload(id))
 	if err != nil {
 		return nil, nil, r.uploading(err)

@@ -15,6 +15,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
 )
@@ -123,7 +124,7 @@ func TestBadAttributes(t *testing.T) {
 		{400, "AccessControlListNotSupported", "X-Amz-Acl", "public-read"},
 		{400, "InvalidArgument", "X-Amz-Acl", "everyone"},
 		{400, "AccessControlListNotSupported", "X-Amz-Grant-Read", `id="x"`},
-		{501, "NotImplemented", "X-Amz-Server-Side-Encryption", "AES256"},
+		{501, "NotImplemented", "X-Amz-Future", "1"},
 		{400, "InvalidArgument", "X-Amz-Server-Side-Encryption-Customer-Algorithm", "AES256"},
 		{400, "InvalidArgument", "X-Amz-Object-Lock-Mode", "GOVERNANCE"},
 		{400, "InvalidRequest", "X-Amz-Object-Lock-Legal-Hold", "ON"},
@@ -550,7 +551,7 @@ func TestManyHeaders(t *testing.T) {
 
 func TestStoreErrors(t *testing.T) {
 	broken := newMemory("bucket")
-	w := newWorld(t, func(c *Config) { c.Objects = broken })
+	w := newWorld(t, func(c *setup) { c.Objects = broken })
 	w.bucket("bucket")
 	for _, c := range []struct {
 		fault  ais.Error

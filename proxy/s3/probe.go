@@ -17,7 +17,7 @@ import (
 // named minio take precedence. It also refuses the calls of MinIO's other APIs that Serve does not answer.
 func (h *Handler) ServeProbe(ctx *fasthttp.RequestCtx) bool {
 	path, query := httpserver.Target(ctx)
-	if ready := string(path) == "/_readyz"; (ready || string(path) == "/_healthz") && h.config.NodeReady != nil && h.readsNoBucketHost(ctx) {
+	if ready := string(path) == "/_readyz"; (ready || string(path) == "/_healthz") && h.readsNoBucketHost(ctx) {
 		httpserver.SetOperation(ctx, "Health")
 		if ready && !h.config.NodeReady() {
 			ctx.SetStatusCode(fasthttp.StatusServiceUnavailable)
@@ -29,7 +29,7 @@ func (h *Handler) ServeProbe(ctx *fasthttp.RequestCtx) bool {
 		return true
 	}
 	name, ok := bytes.CutPrefix(path, []byte("/minio/health/"))
-	if !ok || h.config.Ready == nil || !h.isProbe(ctx, string(name), query) {
+	if !ok || !h.isProbe(ctx, string(name), query) {
 		return false
 	}
 	httpserver.SetOperation(ctx, "Health")

@@ -68,7 +68,7 @@ func (r *request) putObject() error {
 }
 
 // markUnencrypted sets the field Unencrypted of a write whose bytes are the request's body.
-func (r *request) markUnencrypted(field *bool, e *encryption) {
+func (r *request) markUnencrypted(field *bool, e *objectKey) {
 	*field = e == nil && !r.bucket.Cached()
 	if r.upload.from == nil && !r.payload.Chunked() {
 		httpserver.InvitePlain(r.ctx, field)
@@ -76,7 +76,7 @@ func (r *request) markUnencrypted(field *bool, e *encryption) {
 }
 
 // newPut returns the write of r.body, which has begun. Its Seal completes the attributes.
-func (r *request) newPut(size int64, attributes *ais.Attributes, encryption *encryption) *ais.PutRequest {
+func (r *request) newPut(size int64, attributes *ais.Attributes, encryption *objectKey) *ais.PutRequest {
 	encryption.declare(attributes)
 	return &ais.PutRequest{
 		Bucket:    r.bucket,

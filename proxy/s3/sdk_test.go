@@ -166,7 +166,7 @@ func TestEverySDKInput(t *testing.T) {
 	among := func(names []string, leaf string) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return strings.Contains("."+leaf+".", "."+name+".") })
 	}
-	w := newWorld(t, func(c *Config) { c.Roots = testRoots{} })
+	w := newWorld(t)
 	var implemented strings.Builder
 	for m := range reflect.TypeOf(w.client).Methods() {
 		if m.Type.NumIn() != 4 {

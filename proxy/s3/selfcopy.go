@@ -10,7 +10,7 @@ import (
 
 // reusePayload lets the copy of a version onto its own key keep the stored bytes, and with them the ETag and the parts.
 // It returns nil if they must be written again. a are the attributes of the copy.
-func (r *request) reusePayload(source ais.ObjectReader, e *encryption, algorithm ais.ChecksumAlgorithm, a *ais.Attributes) *ais.Reuse {
+func (r *request) reusePayload(source ais.ObjectReader, e *objectKey, algorithm ais.ChecksumAlgorithm, a *ais.Attributes) *ais.Reuse {
 	o := source.Object()
 	newSum := algorithm != o.Attributes.Checksum.Algorithm
 	if source.Inline() != nil || !e.equals(o.Attributes.Encryption) || newSum && o.PartCount > 0 { // each part has its checksum
@@ -33,7 +33,7 @@ func checksumOf(ctx context.Context, source ais.ObjectReader, algorithm ais.Chec
 }
 
 // equals reports whether an object with this envelope is already encrypted as e would do it, under the same root or customer key.
-func (e *encryption) equals(envelope []byte) bool {
+func (e *objectKey) equals(envelope []byte) bool {
 	if e == nil || len(envelope) == 0 {
 		return e == nil && len(envelope) == 0
 	}

@@ -9,9 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auth"
-	"github.com/valyala/fasthttp"
 )
 
 // FuzzServe sends whatever fasthttp lets through to a handler that trusts everybody: it never panics,
@@ -28,7 +29,7 @@ func FuzzServe(f *testing.F) {
 	f.Add("PUT", "/another-bucket", "", "<CreateBucketConfiguration/>")
 	f.Add("DELETE", "/bucket/key%00", "If-Match: x", "")
 	store := newEngine(f)
-	h, err := New(Config{Objects: store.objects, Uploads: store.objects, Buckets: store.buckets, Log: discard(), Now: time.Now,
+	h, err := newHandler(setup{Objects: store.objects, Uploads: store.objects, Buckets: store.buckets, Log: discard(), Now: time.Now,
 		Verifier: fixed(auth.Identity{Kind: auth.Header, AccessKey: testKey, Root: true, User: rootUser(testKey)})})
 	if err != nil {
 		f.Fatal(err)
@@ -74,7 +75,7 @@ func FuzzServe(f *testing.F) {
 }
 
 func TestErrorBody(t *testing.T) {
-	h, err := New(Config{Objects: newMemory("b"), Uploads: newMemory("b"), Buckets: newMemory("b"), Verifier: fixed{}, Log: discard()})
+	h, err := newHandler(setup{Objects: newMemory("b"), Uploads: newMemory("b"), Buckets: newMemory("b"), Verifier: fixed{}, Log: discard()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,11 +90,11 @@ func TestErrorBody(t *testing.T) {
 }
 
 func TestNew(t *testing.T) {
-	if _, err := New(Config{}); !ais.IsKind(err, ais.Invalid) {
-		t.Errorf("a handler of nothing: got %v, want kind Invalid", err)
+	if _, err := New(Config{}); !ais.IsKind(err, ais.Invalid) || !strings.Contains(err.Error(), "lacks Gate, Verifier") {
+		t.Errorf("a handler of nothing: got %v, want kind Invalid and the missing fields", err)
 	}
 	m := newMemory("b")
-	if _, err := New(Config{Objects: m, Uploads: m, Buckets: m, Verifier: fixed{}, Log: discard(), Domains: []string{"."}}); !ais.IsKind(err, ais.Invalid) {
+	if _, err := newHandler(setup{Objects: m, Uploads: m, Buckets: m, Verifier: fixed{}, Log: discard(), Domains: []string{"."}}); !ais.IsKind(err, ais.Invalid) {
 		t.Errorf("an empty domain: got %v, want kind Invalid", err)
 	}
 }

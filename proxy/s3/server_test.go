@@ -17,6 +17,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/smithy-go"
+
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/auth"
 	"github.com/ais/ais/internal/httpserver"
@@ -51,7 +52,7 @@ type world struct {
 }
 
 // newWorld starts a server that ends with the test; change may alter the handler's configuration.
-func newWorld(t *testing.T, change ...func(*Config)) *world {
+func newWorld(t *testing.T, change ...func(*setup)) *world {
 	t.Helper()
 	store := newEngine(t)
 	verifier, err := auth.NewVerifier(auth.Default(), keyring{testKey: testSecret, "AKIAOTHERKEY0000000": "another-secret"})
@@ -59,12 +60,12 @@ func newWorld(t *testing.T, change ...func(*Config)) *world {
 		t.Fatal(err)
 	}
 	quiet := slog.New(slog.DiscardHandler)
-	config := Config{Objects: store.objects, Uploads: store.objects, Buckets: store.buckets, Verifier: verifier, Host: "node-1",
+	config := setup{Objects: store.objects, Uploads: store.objects, Buckets: store.buckets, Verifier: verifier, Host: "node-1",
 		Domains: []string{"s3.test"}, Log: quiet}
 	for _, f := range change {
 		f(&config)
 	}
-	h, err := New(config)
+	h, err := newHandler(config)
 	if err != nil {
 		t.Fatal(err)
 	}

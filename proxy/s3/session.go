@@ -78,7 +78,7 @@ func (r *request) parseForm() (url.Values, error) {
 func (r *request) tokenService() error {
 	form, err := r.parseForm()
 	action := form.Get("Action")
-	federated := (action == assumeWithToken || action == assumeWithPassword) && r.h.config.Identity != nil
+	federated := action == assumeWithToken || action == assumeWithPassword
 	if r.identity.User == nil && !federated {
 		return fail(codeAccessDenied)
 	}
@@ -88,7 +88,7 @@ func (r *request) tokenService() error {
 	if err != nil {
 		return failWith(codeInvalidRequest, "The request body is not a valid form.")
 	}
-	if iam.Claims(form) && r.h.config.IAM != nil {
+	if iam.Claims(form) {
 		r.h.config.IAM(iam.Call{HTTP: r.ctx, Form: form, Identity: r.identity, Caller: r.caller})
 		return nil
 	}
@@ -141,7 +141,7 @@ func (r *request) assumeRole(form url.Values) error {
 }
 
 func (r *request) newSession(action, name, document string, form url.Values) error {
-	if r.identity.Session != nil || r.h.config.Sessions == nil {
+	if r.identity.Session != nil {
 		return failWith(codeAccessDenied, "Temporary credentials can only be requested with a user's access key.")
 	}
 	if err := checkSessionForm(form); err != nil {

@@ -11,7 +11,7 @@ import (
 )
 
 func TestAssumeRole(t *testing.T) {
-	w := newTown(t, func(c *Config) {
+	w := newTown(t, func(c *setup) {
 		c.Sessions = func(r auth.SessionRequest) (auth.SessionCredential, error) {
 			return auth.NewSession([]byte("0123456789abcdef0123456789abcdef"), rand.Reader, r)
 		}

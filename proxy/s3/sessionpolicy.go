@@ -51,7 +51,7 @@ func (r *request) sessionPolicy(form url.Values) (string, error) {
 			name = access.AWSPrefix + rest
 			ours = true
 		}
-		if document == "" && r.h.config.Policy != nil {
+		if document == "" {
 			document = r.h.config.Policy(name)
 		}
 		if !ours || document == "" {

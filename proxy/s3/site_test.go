@@ -45,7 +45,7 @@ func TestParseWebsite(t *testing.T) {
 }
 
 func TestSite(t *testing.T) {
-	w := newWorld(t, func(c *Config) { c.SiteDomains = []string{"site.test"} })
+	w := newWorld(t, func(c *setup) { c.SiteDomains = []string{"site.test"} })
 	w.bucket("pages")
 	w.bucket("moved")
 	w.bucket("plain")

@@ -53,7 +53,7 @@ func TestUnknownRequestsChangeNothing(t *testing.T) {
 }
 
 func TestCreatingABucketAgainAppliesAllOrFails(t *testing.T) {
-	w := newTown(t, func(c *Config) { c.AnyRegion = true })
+	w := newTown(t, func(c *setup) { c.AnyRegion = true })
 	w.tell(`
 		alice PUT /bucket = 200
 		alice PUT /bucket X-Amz-Acl:private = 200
@@ -274,7 +274,7 @@ func TestReadsDiscloseOnlyWhatIsAllowed(t *testing.T) {
 }
 
 func TestFormsAndSitesFollowBucketRules(t *testing.T) {
-	w := newTown(t, func(c *Config) { c.Roots, c.SiteDomains = testRoots{}, []string{"site.test"} })
+	w := newTown(t, func(c *setup) { c.SiteDomains = []string{"site.test"} })
 	w.tell(`
 		alice PUT /bucket = 200
 		alice PUT /bucket/index X-Amz-Server-Side-Encryption:AES256 <<welcome = 200

@@ -31,6 +31,8 @@ var bans = []ban{
 	{What: "unsafe", Instead: "encoding/binary, strings.Builder, slices.Clone", But: []string{"internal/disk", "mountpath/volume", "internal/httpserver", "cli/bench", "internal/rawtcp", "test/simulated"}},
 	{What: "net/http/pprof", Instead: "handlers mounted by hand: its import changes http.DefaultServeMux", But: []string{"ais/admin"}},
 
+	{What: "github.com/ais/ais/proxy/gate.New", Instead: "the one gate that ais/node builds", But: []string{"ais/node"}, Tests: true},
+
 	{What: "context.Background", Instead: "the caller's ctx", But: []string{"cmd/ais", "test/overlay", "test/tiers/plan"}, Tests: true},
 	{What: "context.TODO", Instead: "the caller's ctx"},
 	{What: "fmt.Print", Instead: "a writer that is passed in", But: []string{"cmd/ais"}},

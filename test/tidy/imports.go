@@ -23,7 +23,7 @@ var layout = Layout{
 	Order: []string{".", "internal", "api", "cmap", "mountpath", "target", "xact", "proxy", "ais", "cli", "cmd", "test"},
 	Apart: map[string][]string{
 		"proxy":    {"mountpath", "target"}, // a proxy may have no disks
-		"proxy/s3": {"mountpath", "target"}, // it declares the store that it needs
+		"proxy/s3": {"mountpath", "target"}, // it reaches the store through the gate
 	},
 	WithoutHTTP: []string{"proxy/accounts", "proxy/clusterstatus"},
 	OnlyFor:     map[string]string{"proxy/restapi": "ais/node"},

@@ -43,7 +43,7 @@ type Rights interface {
 	MayBypass(b *ais.Bucket, key string, v ais.VersionID) bool
 }
 
-// Envelopes makes and opens encryption envelopes. *s3.Handler is one.
+// Envelopes makes and opens encryption envelopes. *encryption.Service is one.
 type Envelopes interface {
 	NewEnvelope(ctx context.Context, b *ais.Bucket, multipart, required bool) ([]byte, error)
 	NewEnvelopeLike(ctx context.Context, like *sse.Envelope, multipart bool) ([]byte, error)

@@ -1,0 +1,2 @@
+// Package required finds the parts that a configuration lacks.
+package required
