@@ -22,6 +22,7 @@ const (
 	levelOfRelease4 = 13 // 0.4.0
 	levelOfRelease5 = 14 // 0.5.0
 	levelOfRelease6 = 15 // 0.6.0
+	levelOfRelease7 = 16 // 0.7.0
 )
 
 // compatDays is the length of retentions and the like. They must not end while a fixture is in use.
@@ -87,6 +88,11 @@ func compatKinds() []compatKind {
 		{levelOfRelease6, levelOfRelease6, (*releaseData).storeBucketRules},
 		{levelOfRelease6, levelOfRelease6, (*releaseData).storeEventOptions},
 		{levelOfRelease6, levelOfRelease6, (*releaseData).storeTuning},
+
+		{levelOfRelease7, levelOfRelease7, (*releaseData).storeCompressed},
+		{levelOfRelease7, levelOfRelease7, (*releaseData).storeMonitoring},
+		{levelOfRelease7, levelOfRelease7, (*releaseData).storeFolderJobs},
+		{levelOfRelease7, levelOfRelease7, (*releaseData).storeRemovals},
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/test/integration/internal/compat"
 )
 
@@ -69,7 +70,7 @@ func openWithAllNodes(t *testing.T, commit string) {
 		awaitSealedControlState(t, n)
 	}
 	d.verifyDevices(saved)
-	d.fleet.awaitUpgrade("reversible", max(saved.Level, levelOfRelease6))
+	d.fleet.awaitUpgrade("reversible", feature.Automatic)
 	d.configure("PATCH /v1/config", `{"upgrade.finalize_after": "2s"}`)
 	d.fleet.awaitUpgrade("finalized", control.Level)
 	d.verifyParity()
@@ -80,10 +81,10 @@ func openWithAllNodes(t *testing.T, commit string) {
 }
 
 // startFixture starts the node that was down last. It would otherwise backfill while the replica that is in sync is still
-// starting, and so write records again. The data of a release before 0.6.0 opens only with all nodes.
+// starting, and so write records again. Data below the supported level opens only with all nodes.
 func (d *releaseData) startFixture() {
 	f := d.fleet
-	if d.release < levelOfRelease6 {
+	if d.release < feature.Automatic {
 		f.begin(f.nodes...)
 		return
 	}
@@ -280,7 +281,7 @@ func layOutDataFixture(t *testing.T, commit string) (*releaseData, *savedData) {
 	d.packed = loadChecks(saved.Packed)
 	d.packedBytes = saved.PackedBytes
 	d.usage = saved.Usage
-	d.ageless = d.release >= levelOfRelease3
+	d.ageless = d.release >= levelOfRelease3 && d.release < levelOfRelease7
 	d.oldIndex = saved.IndexVersion < indexVersion(t, workingTree)
 
 	layOut := func(f *fleet) *node {

@@ -9,10 +9,14 @@ import (
 	"testing"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap/feature"
 )
 
-// lastUnsupportedRelease returns the commit of 0.5.0, the newest release whose level this one does not serve at.
-func lastUnsupportedRelease(t testing.TB) string { return releasedCommits(t)[4] }
+// lastUnsupportedRelease returns the commit of the newest release whose level this one does not serve at.
+func lastUnsupportedRelease(t testing.TB) string {
+	all := releasedCommits(t)
+	return all[len(all)-2]
+}
 
 // openWithoutANode upgrades two nodes of a fixture. The third never returns: it is forgotten, and then replaced.
 func openWithoutANode(t *testing.T, commit string) {
@@ -27,7 +31,7 @@ func openWithoutANode(t *testing.T, commit string) {
 	}
 	id := awaitDown(t, first, lost)
 
-	if saved.Level < levelOfRelease6 {
+	if saved.Level < feature.Automatic {
 		for _, n := range f.nodes {
 			awaitRefusal(t, n, "/objects/plain/4096", "ais cluster forget", id)
 		}
@@ -39,8 +43,8 @@ func openWithoutANode(t *testing.T, commit string) {
 	for _, n := range f.nodes {
 		n.awaitReady()
 	}
-	f.awaitUpgrade("reversible", max(saved.Level, levelOfRelease6))
-	if saved.Level < levelOfRelease6 && len(saved.Devices) > 0 {
+	f.awaitUpgrade("reversible", feature.Automatic)
+	if saved.Level < feature.Automatic && len(saved.Devices) > 0 {
 		// With its mountpaths closed, the cluster could not rule out a loss, and has taken the devices offline.
 		for _, device := range []string{"vm", "clone"} {
 			wantCLI(t, first, "", "block", "accept-loss", device)
@@ -136,18 +140,36 @@ func wantSameFiles(t *testing.T, got, want map[string]string) {
 	}
 }
 
-// TestCompatNodeUpgradedByMistake upgrades only the primary of a running cluster of 0.5.0, and takes it back.
-func TestCompatNodeUpgradedByMistake(t *testing.T) {
+// upgradeOlderNodeByMistake upgrades one node of a running cluster of 0.5.0, whose connections this release refuses,
+// and one of the last unsupported release.
+func upgradeOlderNodeByMistake(t *testing.T) {
 	t.Parallel()
-	old := buildSource(t, extractRelease(t, lastUnsupportedRelease(t)))
-	f := startFleetOf(t, old, 3)
-	d := newReleaseData(t, levelOfRelease5)
-	d.fleet = f
-	d.client = newRaw(f.nodes[0])
+	for _, commit := range []string{releasedCommits(t)[4], lastUnsupportedRelease(t)} {
+		t.Run(releaseVersion(t, commit), func(t *testing.T) {
+			source := extractRelease(t, commit)
+			d := storeForAMistake(t, buildSource(t, source), commandLevel(t, source))
+			d.upgradeByMistakeAndGoBack()
+			d.fleet.awaitUpgrade("finalized", d.release)
+		})
+	}
+}
+
+// storeForAMistake starts three nodes of a program, and stores replicated and erasure-coded objects.
+func storeForAMistake(t *testing.T, bin string, level int) *releaseData {
+	d := newReleaseData(t, level)
+	d.fleet = startFleetOf(t, bin, 3)
+	d.client = newRaw(d.fleet.nodes[0])
 	d.storeVersions()
 	d.storeConfig()
 	d.storePacked()
-	mistaken := f.primary(compatWait, f.nodes[0])
+	return d
+}
+
+// upgradeByMistakeAndGoBack upgrades only the primary of a cluster below the supported level, and takes it back.
+func (d *releaseData) upgradeByMistakeAndGoBack() (mistaken *node) {
+	t, f := d.t, d.fleet
+	mistaken = f.primary(compatWait, f.nodes[0])
+	old := mistaken.bin
 	others := f.others(mistaken)
 
 	mistaken.stop()
@@ -155,7 +177,7 @@ func TestCompatNodeUpgradedByMistake(t *testing.T) {
 	logged := len(mistaken.logText())
 	mistaken.bin = realProgram
 	mistaken.launch()
-	awaitRefusal(t, mistaken, "/versions/report", "0.6.0", "ais cluster finalize", f.id(others[0]), f.id(others[1]))
+	awaitRefusal(t, mistaken, "/versions/report", feature.PreviousRelease, "ais cluster finalize", f.id(others[0]), f.id(others[1]))
 
 	// The others keep serving. An election beside the upgraded node must not make it primary.
 	d.client = newRaw(others[0])
@@ -169,9 +191,7 @@ func TestCompatNodeUpgradedByMistake(t *testing.T) {
 	if f.primary(compatWait, successor) == mistaken || strings.Contains(mistaken.logText()[logged:], "elected primary") {
 		t.Error("the upgraded node has become primary")
 	}
-	if got := levelOf(t, mistaken); got != levelOfRelease5 {
-		t.Errorf("got the level %d, want %d", got, levelOfRelease5)
-	}
+	wantLevel(t, mistaken, d.release)
 	mistaken.stop()
 	wantSameFiles(t, mountpathFiles(t, mistaken), before)
 
@@ -180,5 +200,5 @@ func TestCompatNodeUpgradedByMistake(t *testing.T) {
 	d.verify("gone back")
 	d.verifyIndexesConverted()
 	d.verifyParity()
-	f.awaitUpgrade("finalized", levelOfRelease5)
+	return mistaken
 }

@@ -88,15 +88,15 @@ func TestCompatDetectsRemovals(t *testing.T) {
 		{"flags", "ais ls -d", "cli/ls.go", `"d",`, `"",`, false},
 		{"flags", "ais audit --deep", "cli/audit.go", "return c\n", `c.Flags().MarkDeprecated("deep", "old"); return c` + "\n", true},
 		{"environment", "AIS_CONFIG", "cli/node.go", `"AIS_CONFIG"`, `"AIS_FILE"`, false},
-		{"environment", "AIS_ZONE", "node/settings.go", `"zone"`, `"rack"`, false},
-		{"node config", "log-format", "node/settings.go", `"log-format"`, `"log-style"`, false},
-		{"cluster config", "ec.idle", "control/settings.go", `"ec.idle"`, `"ec.idle_time"`, false},
+		{"environment", "AIS_ZONE", "ais/node/settings.go", `"zone"`, `"rack"`, false},
+		{"node config", "log-format", "ais/node/settings.go", `"log-format"`, `"log-style"`, false},
+		{"cluster config", "ec.idle", "cmap/control/settings.go", `"ec.idle"`, `"ec.idle_time"`, false},
 		{"REST", "POST /v1/tokens", "api/openapi.yaml", "/v1/tokens:", "/v1/sessions:", false},
 		{"REST", "GET /v1/cluster/audit query deep", "api/openapi.yaml", "name: deep", "name: full", false},
 		{"REST", "POST /v1/buckets request application/json $.min_copies", "api/openapi.yaml", "min_copies", "quorum", false},
 		{"JSON names", "cli latest", "cli/remote.go", `json:"latest`, `json:"newest`, false},
-		{"metrics", "ais_events_failed_total", "internal/request/events/sender.go", "ais_events_failed_total", "ais_events_errors_total", false},
-		{"metrics", "ais_nodes label state", "internal/cluster/report/metrics.go", `[]string{"state"}`, `[]string{"status"}`, false},
+		{"metrics", "ais_events_failed_total", "proxy/events/sender.go", "ais_events_failed_total", "ais_events_errors_total", false},
+		{"metrics", "ais_nodes label state", "ais/report/metrics.go", `[]string{"state"}`, `[]string{"status"}`, false},
 	}
 	commit := previousRelease(t)
 	released, edited := loadInterface(t, commit), loadInterface(t, commit)
@@ -145,10 +145,9 @@ func buildInstrumented(t *testing.T, source, edits string) string {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	node := findSource(t, source, "ais/node", "node")
-	patched, cliProbe, overlay := filepath.Join(dir, "run.go"), filepath.Join(dir, "cli.go"), filepath.Join(dir, "overlay.json")
+	const node = "ais/node"
+	patched, cliProbe, overlay := filepath.Join(dir, "run.go"), filepath.Join(probes, "cli.go"), filepath.Join(dir, "overlay.json")
 	writeFile(t, patched, editedSource(t, filepath.Join(source, node, "run.go"), "prometheus.NewRegistry()", "compatRegistry()"))
-	writeFile(t, cliProbe, editedSource(t, filepath.Join(probes, "cli.go"), `/ais/node"`, "/"+node+`"`))
 	text, err := json.Marshal(map[string]map[string]string{"Replace": {
 		"cli/compat_probe.go":     cliProbe,
 		node + "/compat_probe.go": filepath.Join(probes, "node.go"),
@@ -221,23 +220,23 @@ func jsonNames(t *testing.T, source string) compat.Inventory {
 	t.Helper()
 	packages := []struct {
 		subsystem  string
-		places     []string // in the working tree, and in release 0.6.0
+		folder     string
 		subfolders bool
 	}{
-		{"admin", []string{"ais/admin", "admin"}, false},
-		{"auditlog", []string{"internal/auditlog", "internal/program/auditlog"}, false},
-		{"bench", []string{"cli/bench", "bench"}, false},
-		{"cli", []string{"cli"}, false},
-		{"cli", []string{"cli/internal"}, true},
-		{"cli", []string{"cli/bench/compare", "cli/internal/compare"}, true},
-		{"cli", []string{"internal/policy/miniopolicy", "internal/request/miniopolicy"}, false},
-		{"cmap", []string{"cmap"}, false},
-		{"notify", []string{"internal/notify", "notify"}, false},
+		{"admin", "ais/admin", false},
+		{"auditlog", "internal/auditlog", false},
+		{"bench", "cli/bench", false},
+		{"cli", "cli", false},
+		{"cli", "cli/internal", true},
+		{"cli", "cli/bench/compare", true},
+		{"cli", "internal/policy/miniopolicy", false},
+		{"cmap", "cmap", false},
+		{"notify", "internal/notify", false},
 	}
 	tag := regexp.MustCompile("`json:\"(\\w[^\",]*)")
 	found := compat.Inventory{}
 	for _, p := range packages {
-		folder := filepath.Join(source, findSource(t, source, p.places...))
+		folder := filepath.Join(source, p.folder)
 		for _, file := range regularFiles(t, folder) {
 			isCode := filepath.Ext(file) == ".go" && !strings.HasSuffix(file, "_test.go")
 			if !isCode || !p.subfolders && filepath.Dir(file) != "." {
@@ -246,11 +245,6 @@ func jsonNames(t *testing.T, source string) compat.Inventory {
 			for _, m := range tag.FindAllStringSubmatch(sourceText(t, folder, file), -1) {
 				found.Addf("%s %s", p.subsystem, m[1])
 			}
-		}
-	}
-	if source == workingTree { // 'ais bucket public' prints this type of the API, and had its own in 0.6.0
-		for field := range reflect.TypeFor[api.PublicPrefix]().Fields() {
-			found.Addf("cli %s", field.Tag.Get("json"))
 		}
 	}
 	return found

@@ -104,9 +104,7 @@ func (d *releaseData) verifyWithClients(n *node) {
 	admin.shows("GET info-canned-policy?name=translated", "admin:ServerInfo") // the translation lacks it
 	admin.shows("GET info-service-account?accessKey=NAMED", `"nightly"`)
 	admin.shows("GET info-service-account?accessKey=NAMED", "admin:ServerInfo")
-	if n.bin == realProgram { // the node makes this edit, and 0.6.0 has no route for it
-		wantCLI(d.t, n, "", "bucket", "public", "rules/site/")
-	}
+	wantCLI(d.t, n, "", "bucket", "public", "rules/site/")
 	d.runChecks(n, []compatCheck{compatCall("GET /rules?policy", "").wantFacts("$.Statement has length 1")})
 	wantCLI(d.t, n, "tmp/", "bucket", "expire", "rules")
 }

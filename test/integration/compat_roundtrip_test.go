@@ -22,7 +22,7 @@ func upgradeAndGoBack(t *testing.T) {
 	load := d.startUpgradeLoad("load", sized(time.Hour, time.Minute))
 
 	d.replace(f.nodes[0], realProgram)
-	d.wantUnfinishedUpgrade(level)
+	d.wantUnfinishedUpgrade(f.nodes[0], level)
 	d.replace(f.nodes[1], realProgram)
 	d.replace(f.nodes[2], realProgram)
 	f.awaitUpgrade("reversible", level)
@@ -42,7 +42,7 @@ func upgradeAndGoBack(t *testing.T) {
 	f.nodes[2].bin = previous
 	f.begin(f.nodes...)
 	d.verify("after a crash of all nodes, with one gone back")
-	d.wantUnfinishedUpgrade(level)
+	d.wantUnfinishedUpgrade(f.nodes[0], level)
 	d.verifyIndexesConverted()
 
 	d.replace(f.nodes[1], previous)
@@ -80,10 +80,9 @@ func upgradeAndGoBack(t *testing.T) {
 	}
 }
 
-// wantUnfinishedUpgrade expects that the first node, which is upgraded, refuses to finalize.
-func (d *releaseData) wantUnfinishedUpgrade(level int) {
+// wantUnfinishedUpgrade expects that an upgraded node refuses to finalize.
+func (d *releaseData) wantUnfinishedUpgrade(n *node, level int) {
 	d.t.Helper()
-	n := d.fleet.nodes[0]
 	d.await(n, compatCall("GET /v1/cluster", "").wantFacts(`$.upgrade.state = "in progress"`))
 	d.runChecks(n, []compatCheck{compatCall("POST /v1/cluster/finalize", "").wantStatus("412")})
 	if got := levelOf(d.t, n); int(got) != level {

@@ -20,6 +20,7 @@ func TestCompatUpgrade(t *testing.T) {
 	if full() {
 		t.Run("rolling", upgradeRolling)
 		t.Run("offline", upgradeOffline)
+		t.Run("by mistake", upgradeOlderNodeByMistake)
 		t.Run("converted bucket", upgradeConvertedBucket)
 		t.Run("changed secret", upgradeAfterSecretChanges)
 		t.Run("next release", func(t *testing.T) { upgradeToNext(t) })

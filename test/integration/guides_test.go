@@ -44,15 +44,6 @@ func TestCompatGuides(t *testing.T) {
 	runGuides(t, source, pages, func(string) (cli, server string) { return released, realProgram })
 }
 
-// withUpgradeSteps changes a script of the previous release as CHANGELOG.md asks: a device that is to be open must say so,
-// and so must a cached bucket that is to trust its copies.
-func withUpgradeSteps(script string) string {
-	newCache := regexp.MustCompile(`(?m)^ais bucket props \S+ backend=\S+/\S+`)
-	script = newCache.ReplaceAllString(script, "$0 backend_max_age=1h")
-	newDevice := regexp.MustCompile(`(?m)^ais block (?:create|clone \S+) (\S+).*$`)
-	return newDevice.ReplaceAllString(script, `$0; ais block access $1 --chap-user ""`)
-}
-
 // guidePages returns the pages of a source directory whose commands can run, relative to it.
 func guidePages(t *testing.T, source string) []string {
 	pages, err := fs.Glob(os.DirFS(source), "docs/guides/*.md")
@@ -68,9 +59,6 @@ func guidePages(t *testing.T, source string) []string {
 func runGuides(t *testing.T, source string, pages []string, programs func(page string) (cli, server string)) {
 	for _, page := range pages {
 		script := guideScript(sourceText(t, source, page))
-		if source != workingTree {
-			script = withUpgradeSteps(script)
-		}
 		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
 			t.Parallel()
 			cli, bin := programs(page)
