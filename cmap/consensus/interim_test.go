@@ -131,7 +131,7 @@ func TestAnOlderPrimaryCannotHandOverToAnInterimProcess(t *testing.T) {
 	r.wantNeverPrimary()
 }
 
-// A primary of release 0.6.0 refuses to finalize once its map has a node of a later release.
+// A primary of the previous release refuses to finalize once its map has a node of a later release.
 func TestAnOlderPrimaryDoesNotLearnOfTheUpgrade(t *testing.T) {
 	r := formOld(t, 3, feature.Automatic)
 	r.upgrade(3)
@@ -140,6 +140,21 @@ func TestAnOlderPrimaryDoesNotLearnOfTheUpgrade(t *testing.T) {
 	if n, _ := r.primary().machine.Map().Node(3); n.Versions.Command != feature.Automatic || n.State != cmap.Down {
 		t.Errorf("the node is %s with level %d, want it down with its earlier release", n.State, n.Versions.Command)
 	}
+}
+
+// The stopped node runs the previous release, and so supports the level that an interim process waits for.
+func TestTheOnlyVoterDoesNotFinalizeThePreviousUpgrade(t *testing.T) {
+	r := formOld(t, 2, feature.Automatic)
+	r.kill(r.nodes[2])
+	r.upgrade(1)
+	r.tellReleases()
+	r.run(time.Minute)
+	r.wantLevel(oldLevel)
+
+	r.upgrade(2)
+	r.tellReleases()
+	r.run(10 * time.Second)
+	r.wantLevel(feature.Automatic)
 }
 
 func TestAMissingNodeHoldsTheLevelUntilItIsForgotten(t *testing.T) {

@@ -12,8 +12,8 @@ const (
 	Newest = 17
 
 	// Automatic is the highest level that an upgraded cluster reaches without being finalized, and the lowest at which
-	// this release serves: that of release 0.6.0.
-	Automatic = 15
+	// this release serves: that of release 0.7.0.
+	Automatic = 16
 
 	// Release is the first release with the level Newest.
 	Release = "0.8.0"

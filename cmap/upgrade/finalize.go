@@ -19,9 +19,14 @@ type State interface {
 // Finalize raises the command level of a Reversible cluster, and reports whether it has done so. While the upgrade is in
 // progress, the error is of kind Precondition.
 func Finalize(ctx context.Context, state State) (raised bool, err error) {
-	s := StatusOf(state.View())
+	v := state.View()
+	s := StatusOf(v)
 	if s.Phase == Finalized {
 		return false, nil
+	}
+	if s.Phase == InProgress && !Supported(v) {
+		return false, ais.Errorf(ais.Precondition, "this node cannot finalize the upgrade to an earlier release: send the command to a node that runs it, "+
+			"or upgrade these nodes too: %s", s.OlderNodes())
 	}
 	if s.Phase == InProgress {
 		return false, ais.Errorf(ais.Precondition, "the upgrade cannot be finalized: first upgrade or remove the nodes that run an older release: %s", s.OlderNodes())

@@ -56,8 +56,8 @@ func Obstacle(v *control.View, running []ais.NodeID, hasPrimary bool) string {
 	awaited := awaitedNodes(v)
 	switch {
 	case len(running) > 0:
-		return fmt.Sprintf("%s. These nodes run an older release: %s. Either stop them all and upgrade them together, "+
-			"or take this node back, upgrade every node to %s and run 'ais cluster finalize'", head, listNodes(running), feature.PreviousRelease)
+		return fmt.Sprintf("%s. These nodes run an older release: %s. If that is %s and they have a primary, run 'ais cluster finalize' on one of them. "+
+			"Otherwise take this node back, or stop them all and upgrade them together", head, listNodes(running), feature.PreviousRelease)
 	case !hasPrimary:
 		return head + ". It has no primary: start a majority of the voters with this release, or run 'ais cluster force-new' if they are lost"
 	case len(awaited) > 0:
@@ -68,10 +68,12 @@ func Obstacle(v *control.View, running []ais.NodeID, hasPrimary bool) string {
 	}
 }
 
-// awaitedNodes returns the nodes that keep the cluster below the supported level.
+// awaitedNodes returns the nodes that keep the cluster below the supported level: those that were last seen with an
+// earlier release. The previous release supports that level too, but raising it would finalize the upgrade to that
+// release, which only its operator may do.
 func awaitedNodes(v *control.View) (ids []ais.NodeID) {
 	for _, n := range v.Map().Nodes() {
-		if n.State != cmap.Out && n.Versions.Command < feature.Automatic {
+		if n.State != cmap.Out && n.Versions.Command < feature.Newest {
 			ids = append(ids, n.ID)
 		}
 	}

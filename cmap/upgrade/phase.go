@@ -93,6 +93,9 @@ func Due(v *control.View) control.Command {
 	}
 	level := min(s.lowest, control.Level)
 	if !IsNew(v) {
+		if len(awaitedNodes(v)) > 0 {
+			return nil
+		}
 		level = min(level, feature.Automatic)
 	}
 	if level > v.Level() && level >= feature.Automatic { // a lower one would only end a way back

@@ -103,7 +103,7 @@ func TestANewClusterHasEverythingAtOnce(t *testing.T) {
 }
 
 func TestTheLevelIsHeldAfterAnUpgradeFromEveryRelease(t *testing.T) {
-	for _, release := range []uint32{2, 5, 11, 13, 14} {
+	for _, release := range []uint32{2, 5, 11, 13, 14, 15} {
 		c := found(t, release, 0)
 		c.upgrade(1, 2)
 		c.want(InProgress, release)
@@ -121,14 +121,21 @@ func TestTheLevelIsHeldAfterAnUpgradeFromEveryRelease(t *testing.T) {
 	}
 }
 
-// The upgrade to the previous release may still be reversible when the next one begins.
-func TestAnUpgradeThatWasNeverFinalizedIsFinalizedWithTheNext(t *testing.T) {
-	c := found(t, previous, 0)
-	c.record(control.Level-1, 1, 2, 3)
+// The upgrade to the previous release may still be reversible when the next one begins. Its nodes then support the level
+// Automatic, which must not rise for that reason.
+func TestAnUpgradeThatWasNeverFinalizedEndsWithTheLastNodeOfTheNext(t *testing.T) {
+	c := found(t, previous-1, 0)
+	c.record(previous, 1, 2, 3)
 	c.apply(control.SetUpgradeDate(c.now))
 	c.upgrade(1, 2)
 	c.pass(2 * week)
-	c.want(InProgress, previous)
+	c.want(InProgress, previous-1)
+	if got := Obstacle(c.View(), nil, true); !strings.Contains(got, "waits for these nodes: "+ais.NodeID(3).String()) {
+		t.Errorf("got %q, want it to name node 3", got)
+	}
+	if _, err := Finalize(t.Context(), c); !ais.IsKind(err, ais.Precondition) || !strings.Contains(err.Error(), "send the command to a node that runs it") {
+		t.Errorf("got %v, want a refusal that says where to finalize", err)
+	}
 
 	c.upgrade(3)
 	c.pass(week - time.Second)
