@@ -25,8 +25,7 @@ type Beat struct {
 	Jobs       []Report         `json:"jobs,omitempty"`
 	Candidates []Candidate      `json:"candidates,omitempty"`
 
-	Prefers     []ais.NodeID `json:"prefers,omitempty"`     // jobs.preferred_targets
-	Partitioned bool         `json:"partitioned,omitempty"` // always set: a primary of release 0.6.0 starts no partitioned job without it
+	Prefers []ais.NodeID `json:"prefers,omitempty"` // jobs.preferred_targets
 }
 
 // Limits are what a runner gives to jobs.

@@ -40,7 +40,7 @@ func BenchmarkTimingDecision(b *testing.B) {
 	}
 	for i := range targets {
 		id := ais.NodeID(i + 1)
-		beat := &Beat{Node: id, Partitioned: true, Kinds: []string{Convert, CopyBucket, DeletePrefix, EC, Expire, Inspect, Rebuild, Vacuum}}
+		beat := &Beat{Node: id, Kinds: []string{Convert, CopyBucket, DeletePrefix, EC, Expire, Inspect, Rebuild, Vacuum}}
 		for _, kind := range parted {
 			if beat.Jobs = append(beat.Jobs, Report{ID: kind, Stage: Done}); i == targets-1 { // only the last part keeps the job running
 				beat.Candidates = append(beat.Candidates, Candidate{Kind: kind, Scope: control.XactionScope{Target: id}})

@@ -73,7 +73,6 @@ func (n *node) provision(g *group) error {
 		return err
 	}
 	g.start("folders", frontPhase, p.FollowFolders)
-	g.start("waiting settings", frontPhase, func(ctx context.Context) error { return p.FollowLevel(ctx, n.state.Await) })
 	return nil
 }
 

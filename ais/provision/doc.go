@@ -10,5 +10,5 @@
 // it has been removed, so the next start completes an interrupted one. The file holds no secret.
 // It also has the keys that the first start and 'ais key reset-root' have generated.
 //
-// Goroutines: Apply, FollowFolders and FollowLevel start none. Apply must have returned before the others begin.
+// Goroutines: Apply and FollowFolders start none. Apply must have returned before FollowFolders begins.
 package provision

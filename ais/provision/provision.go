@@ -54,8 +54,6 @@ type Provisioner struct {
 	Parts
 	plan   *Plan
 	record *record
-	// waitingAt is the command level at which a setting had to wait, or 0.
-	waitingAt uint32
 }
 
 // New returns a provisioner. It starts nothing.

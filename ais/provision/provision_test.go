@@ -5,12 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"testing"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/test/nodetest"
@@ -151,47 +149,6 @@ func TestAFolderCreatesItsBucketOnce(t *testing.T) {
 	if !exists("photos") {
 		t.Error("a new folder of that name has no bucket")
 	}
-}
-
-func TestASettingWaitsUntilTheUpgradeIsFinalized(t *testing.T) {
-	state := control.NewMemory(control.NewView())
-	propose := func(c control.Command) {
-		if _, _, err := state.Propose(t.Context(), c); err != nil {
-			t.Fatal(err)
-		}
-	}
-	propose(control.ClusterInit{Cluster: 1})
-	propose(control.NodeJoin{Node: nodetest.New(t, 1).Nodes[0].State.Map().Nodes()[0]})
-	propose(control.ClusterLevel{Level: feature.Automatic})
-	var log strings.Builder
-	p := New(&Plan{Settings: map[control.Name]string{control.BucketCompression: "zstd", control.S3Region: "north"}},
-		Parts{FS: disk.OS(), Dir: t.TempDir(), State: state, Audit: &rig{}, Log: slog.New(slog.NewTextHandler(&log, nil))})
-	if err := p.Apply(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	if c := state.View().Config(); c.IsSet(control.BucketCompression) || !c.IsSet(control.S3Region) || !strings.Contains(log.String(), "waiting") {
-		t.Errorf("got the log %q, want only the compression to wait", &log)
-	}
-	ctx, stop := context.WithCancel(t.Context())
-	p.Audit = stopping(stop)
-	err := p.FollowLevel(ctx, func(_ context.Context, risen func(*control.View) bool) error {
-		early := risen(state.View())
-		if propose(control.ClusterLevel{Level: control.Level}); early || !risen(state.View()) {
-			t.Error("the setting waits for something else than the next level")
-		}
-		return nil
-	})
-	if got := state.View().Config().Get(control.BucketCompression).Text(); err != nil || got != "zstd" {
-		t.Errorf("got %q and error %v, want zstd", got, err)
-	}
-}
-
-// stopping is an audit log that ends a context at the first change.
-type stopping context.CancelFunc
-
-func (stop stopping) Append(*auditlog.Record) <-chan struct{} {
-	stop()
-	return nil
 }
 
 func TestADamagedRecordStopsNoStart(t *testing.T) {

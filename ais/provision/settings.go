@@ -24,25 +24,16 @@ func (p *Provisioner) applySettings(ctx context.Context) error {
 		}
 		p.audit("ResetConfig", map[string]string{"keys": strings.Join(dropped, ",")})
 	}
-	if err := p.setAvailable(ctx); err != nil {
+	if err := p.setChanged(ctx); err != nil {
 		return err
 	}
 	p.record.Settings = union(nil, names)
 	return p.record.save()
 }
 
-// setAvailable stores the values that the cluster lacks, except those that wait for its command level.
-func (p *Provisioner) setAvailable(ctx context.Context) error {
-	view := p.State.View()
+// setChanged stores the values that the cluster lacks.
+func (p *Provisioner) setChanged(ctx context.Context) error {
 	changed := p.changedSettings()
-	p.waitingAt = 0
-	for name, value := range changed {
-		if control.CheckLevel(view, control.ConfigSet{Values: map[string]string{name: value}}) != nil {
-			p.Log.Warn("a setting of the environment is waiting until the upgrade is finalized: run 'ais cluster finalize'", "key", name)
-			p.waitingAt = view.Level()
-			delete(changed, name)
-		}
-	}
 	if len(changed) == 0 {
 		return nil
 	}
@@ -50,18 +41,6 @@ func (p *Provisioner) setAvailable(ctx context.Context) error {
 		return err
 	}
 	p.audit("SetConfig", map[string]string{"keys": strings.Join(slices.Sorted(maps.Keys(changed)), ",")}) // values may be secret
-	return nil
-}
-
-// FollowLevel stores the settings that Apply has left waiting, once the upgrade is finalized. It runs until ctx ends.
-func (p *Provisioner) FollowLevel(ctx context.Context, await func(context.Context, func(*control.View) bool) error) error {
-	risen := func(v *control.View) bool { return v.Level() > p.waitingAt }
-	if p.waitingAt != 0 && await(ctx, risen) == nil {
-		if err := p.persist(ctx, p.setAvailable); err != nil && ctx.Err() == nil {
-			p.Log.Warn("the waiting settings of the environment apply only at the next start", "err", err)
-		}
-	}
-	<-ctx.Done()
 	return nil
 }
 

@@ -224,7 +224,7 @@ type Node struct {
 // Shards is what a target holds of coded sets.
 type Shards struct {
 	Shards int64 `json:"shards"`
-	Bytes  int64 `json:"bytes,omitempty"` // release 0.6.0 does not report them
+	Bytes  int64 `json:"bytes,omitempty"`
 	// Due is how many of their sets lack a shard, or have one that lies elsewhere than it is to; absent as long as the node has
 	// not looked since the last change.
 	Due *int64 `json:"due,omitempty"`

@@ -170,8 +170,7 @@ func (n *node) beat() {
 	if n.w.scheduler == nil {
 		return
 	}
-	b := &xact.Beat{Node: n.id, Epoch: n.epoch, Kinds: []string{xact.DeletePrefix, xact.EC, xact.Vacuum}, Limits: xact.Limits{Tasks: n.places, Memory: 1 << 30},
-		Partitioned: true}
+	b := &xact.Beat{Node: n.id, Epoch: n.epoch, Kinds: []string{xact.DeletePrefix, xact.EC, xact.Vacuum}, Limits: xact.Limits{Tasks: n.places, Memory: 1 << 30}}
 	for _, t := range n.tasks {
 		r := xact.Report{ID: t.pass.Job, Token: t.pass.Token, Stage: t.stage, At: fmt.Sprint(t.at), Error: t.why,
 			Progress: control.Progress{Objects: int64(t.at), ObjectsTotal: int64(t.total)}}

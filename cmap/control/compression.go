@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/userinput"
 )
 
@@ -34,20 +33,7 @@ func checkBucketCompression(s string) error {
 	return nil
 }
 
-// hasLevel16Fields reports whether a bucket has fields that release 0.6.0 cannot decode.
+// hasLevel16Fields reports whether a bucket has fields that need a later version of its command.
 func hasLevel16Fields(b *ais.Bucket) bool {
 	return b.Compression != "" || b.ExpectWriteSeconds != 0 || b.WrittenUnix != 0
 }
-
-func checkBucketLevel(v *View, b *ais.Bucket) error {
-	switch {
-	case b.Compression != "":
-		return feature.Require(v.level, feature.Compression, "compression")
-	case hasLevel16Fields(b):
-		return feature.Require(v.level, feature.ExpectedWrites, "expect_write")
-	}
-	return nil
-}
-
-func (c BucketCreate) checkLevel(v *View) error { return checkBucketLevel(v, &c.Bucket) }
-func (c BucketUpdate) checkLevel(v *View) error { return checkBucketLevel(v, &c.Bucket) }

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
 )
@@ -13,7 +12,7 @@ import (
 // keepDenials keeps a Deny from ending with the access key or the email address by which it names a user: it gets the
 // user's name instead. If a policy has no room for the name, the Deny applies to everyone, because it must not end.
 func (s succession) keepDenials(c Command) {
-	if s.before.level < feature.LastingDenials {
+	if s.before.level < levelLastingDenials {
 		return
 	}
 	holders := s.endedAliases()

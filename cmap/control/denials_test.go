@@ -5,13 +5,12 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/policy"
 )
 
 func TestADenyOutlastsTheKeyOrAddressThatItNames(t *testing.T) {
 	t.Parallel()
-	for _, level := range []uint32{feature.Automatic, feature.LastingDenials} {
+	for _, level := range []uint32{levelLastingDenials - 1, levelLastingDenials} {
 		for _, alias := range []string{"APP", "alice@example.org"} {
 			p := populate(t)
 			p.v.level = level
@@ -22,7 +21,7 @@ func TestADenyOutlastsTheKeyOrAddressThatItNames(t *testing.T) {
 			}
 			p.do(withEmail("alice@example.org"))
 			want := naming("Deny", "Principal", "alice")
-			if level < feature.LastingDenials {
+			if level < levelLastingDenials {
 				want = naming("Deny", "Principal", alias)
 			}
 			if got := p.policyAfter(naming("Deny", "Principal", alias), KeyDelete{"APP"}, withEmail("")); got != want {
@@ -35,7 +34,7 @@ func TestADenyOutlastsTheKeyOrAddressThatItNames(t *testing.T) {
 func TestADenyOutlastsAKeyInAFullPolicy(t *testing.T) {
 	t.Parallel()
 	p := populate(t)
-	p.v.level = feature.LastingDenials
+	p.v.level = levelLastingDenials
 	full := naming("Deny", "Principal", strings.Repeat(`APP","`, policy.DocumentMax/7)+"APP")
 	got := p.policyAfter(full, KeyDelete{"APP"})
 	want := `{"Statement": [{"Effect": "Deny", "Principal": "*", "Action": "s3:*", "Resource": "arn:aws:s3:::data"}]}`
@@ -48,9 +47,6 @@ func TestARemovalCanNameItsRevision(t *testing.T) {
 	t.Parallel()
 	p := populate(t)
 	seen := UserDelete{Name: "alice", Removal: Removal{Revision: p.v.users[0].Revision}}
-	if err := CheckLevel(p.v, seen); !ais.IsKind(err, ais.Precondition) {
-		t.Errorf("below its level: got %v, want a refusal", err)
-	}
 	p.do(UserPut{*p.v.users[0]})
 	if _, _, err := p.v.Apply(p.v.index+1, seen); !ais.IsKind(err, ais.Precondition) {
 		t.Errorf("after a change: got %v, want a refusal", err)

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // KindBucketWritten is the kind of BucketWritten.
@@ -20,10 +19,6 @@ type BucketWritten struct {
 func (BucketWritten) Kind() Kind { return KindBucketWritten }
 
 func (c BucketWritten) check() error { return nil }
-
-func (c BucketWritten) checkLevel(v *View) error {
-	return feature.Require(v.level, feature.ExpectedWrites, "expect_write")
-}
 
 // apply also takes an earlier time than the stored one, which may be from a wrong clock.
 func (c BucketWritten) apply(next *View, _ ais.ControlIndex) (Result, error) {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // kindRow is what is known of a kind of command.
@@ -227,16 +226,6 @@ func CheckLevel(v *View, c Command) error {
 	}
 	if c, ok := c.(leveled); ok {
 		return c.checkLevel(v)
-	}
-	return nil
-}
-
-func (c ConfigSet) checkLevel(v *View) error {
-	if _, sets := c.Values[string(BucketCompression)]; sets {
-		return feature.Require(v.level, feature.Compression, "compression")
-	}
-	if _, sets := c.Values[string(NotifyStatus)]; sets {
-		return requireNotices(v)
 	}
 	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/notify"
 )
 
@@ -42,12 +41,6 @@ func (NoticeAdd) Kind() Kind { return KindNoticeAdd }
 
 func (c NoticeAdd) check() error { return nil }
 
-func (c NoticeAdd) checkLevel(v *View) error { return requireNotices(v) }
-
-func requireNotices(v *View) error {
-	return feature.Require(v.level, feature.StatusNotices, string(NotifyStatus))
-}
-
 func (c NoticeAdd) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	old := next.notices
 	if c.Number != old.Number+1 {
@@ -80,8 +73,6 @@ type NoticeSent struct {
 func (NoticeSent) Kind() Kind { return KindNoticeSent }
 
 func (c NoticeSent) check() error { return nil }
-
-func (c NoticeSent) checkLevel(v *View) error { return requireNotices(v) }
 
 func (c NoticeSent) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	n := &next.notices

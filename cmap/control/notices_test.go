@@ -22,9 +22,6 @@ func TestTheStatusReceiverMustExist(t *testing.T) {
 		if (err == nil) != (want == "") || err != nil && (!strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret")) {
 			t.Errorf("%q: got %v, want %q", name, err, want)
 		}
-		if err := CheckLevel(v, c); !ais.IsKind(err, ais.Precondition) {
-			t.Errorf("%q before the upgrade is finalized: got %v", name, err)
-		}
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 )
 
 // Removal is the condition of a command that removes a user, a group or a policy.
@@ -18,13 +17,6 @@ func (c Removal) version() int {
 		return 2
 	}
 	return 1
-}
-
-func (c Removal) checkLevel(v *View) error {
-	if c.Revision == 0 {
-		return nil
-	}
-	return feature.Require(v.level, feature.ConditionalRemovals, "a conditional removal")
 }
 
 func (c Removal) checkSeen(what, name string, current ais.ControlIndex) error {

@@ -12,15 +12,17 @@ import "github.com/ais/ais"
 // Only code that View.Apply reaches compares with these levels. The levels that a proposal waits for are in package
 // feature.
 const (
-	levelCopyCountChanges = 3  // a change of a bucket's policy begins a conversion
-	levelCapacities       = 7  // the map records the capacities of targets
-	levelRemovedBuckets   = 7  // the state records removed buckets
-	levelAlwaysGraceful   = 9  // the state records that no grant has included the grace period
-	levelJoinOut          = 9  // a new node can join in the state out
-	levelPrincipals       = 13 // bucket policies lose the principals that are removed
-	levelUserLifecycle    = 13 // the users of identity providers are remembered
-	levelRepeatedJoins    = 14 // a repeated join leaves a new node out
-	levelVisibleSnapshots = 15 // no bucket gets the S3 name of a snapshot
+	levelCopyCountChanges  = 3  // a change of a bucket's policy begins a conversion
+	levelCapacities        = 7  // the map records the capacities of targets
+	levelRemovedBuckets    = 7  // the state records removed buckets
+	levelAlwaysGraceful    = 9  // the state records that no grant has included the grace period
+	levelJoinOut           = 9  // a new node can join in the state out
+	levelPrincipals        = 13 // bucket policies lose the principals that are removed
+	levelUserLifecycle     = 13 // the users of identity providers are remembered
+	levelRepeatedJoins     = 14 // a repeated join leaves a new node out
+	levelVisibleSnapshots  = 15 // no bucket gets the S3 name of a snapshot
+	levelLastingDenials    = 16 // a Deny passes to the user when the access key or email address that it names ends
+	levelSelectiveRewrites = 16 // a change of names reads only the statements that may have them, also behind blanks that JSON lacks
 )
 
 // FoundingLevel is the level of a new cluster whose first node has joined with a capacity.

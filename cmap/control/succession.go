@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/access"
 	"github.com/ais/ais/internal/policy"
 )
@@ -77,7 +76,7 @@ func (s succession) dropEnded(principals []string) edit {
 
 // rewrite edits those policies of the later state whose text is affected. It copies the lists of buckets only once.
 func (s succession) rewrite(c Command, affected func(text string) bool, change edit) {
-	selective := s.before.level >= feature.SelectiveRewrites
+	selective := s.before.level >= levelSelectiveRewrites
 	selected := func(statement []byte) bool {
 		mayHide := bytes.IndexByte(statement, '\\') >= 0
 		return !selective || mayHide || affected(string(statement))

@@ -111,15 +111,15 @@ func TestBlanksAroundAPolicyHideNoName(t *testing.T) {
 			return p.policyAfter(blank+document+blank, c)
 		}
 		grant := naming("Allow", "Principal", "alice")
-		if got := after(feature.SelectiveRewrites, grant, UserDelete{Name: "alice"}); strings.Contains(got, `"alice"`) {
+		if got := after(levelSelectiveRewrites, grant, UserDelete{Name: "alice"}); strings.Contains(got, `"alice"`) {
 			t.Errorf("got %q, want no grant for the next alice", got)
 		}
-		got := after(feature.SelectiveRewrites, naming("Deny", "Principal", "APP"), KeyDelete{"APP"})
+		got := after(levelSelectiveRewrites, naming("Deny", "Principal", "APP"), KeyDelete{"APP"})
 		if want := naming("Deny", "Principal", "alice"); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
-		if got := after(feature.Automatic, grant, UserDelete{Name: "alice"}); got != blank+grant+blank {
-			t.Errorf("got %q, want the state of an older node", got)
+		if got := after(levelSelectiveRewrites-1, grant, UserDelete{Name: "alice"}); got != blank+grant+blank {
+			t.Errorf("got %q, want the effect that an old log had", got)
 		}
 	}
 }

@@ -13,8 +13,7 @@ import (
 
 var sumCall = rpc.Method[sumRequest, foldersize.Page]{Path: "/objects/sum", Rule: rpc.Rule{MaxBytes: 8 << 20}}
 
-// FolderSizes adds up the next keys below a prefix at their homes. It needs feature.FolderSizes, and a bucket that is
-// neither cached nor a snapshot.
+// FolderSizes adds up the next keys below a prefix at their homes. The bucket must be neither cached nor a snapshot.
 func (s *Store) FolderSizes(ctx context.Context, b *ais.Bucket, prefix, after string) (foldersize.Page, error) {
 	return ask(ctx, s, func(ctx context.Context, m *cmap.Map) (foldersize.Page, error) {
 		ids, err := homes(m)

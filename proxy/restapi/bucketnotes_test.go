@@ -9,7 +9,6 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 )
 
 func (s *service) exchange(t *testing.T, request, body string, status int, part string) http.Header {
@@ -29,17 +28,6 @@ func (s *service) setProperty(t *testing.T, bucket, name, value string) {
 	b := *old
 	b.Properties = map[string]string{name: value}
 	s.fleet.propose(t, control.BucketUpdate{Bucket: b})
-}
-
-func TestNewPropertiesWaitForTheUpgrade(t *testing.T) {
-	s := start(t)
-	s.fleet.propose(t, control.ClusterLevel{Level: feature.Automatic})
-	s.exchange(t, "POST /v1/buckets", `{"name":"logs","compression":"zstd"}`, 412, "ais cluster finalize")
-	s.exchange(t, "POST /v1/buckets", `{"name":"logs","compression":"off"}`, 201, "!compression")
-	s.exchange(t, "PATCH /v1/buckets/logs", `{"compression":"zstd"}`, 412, "compression is not available")
-	s.exchange(t, "PATCH /v1/buckets/logs", `{"expect_write":"26h"}`, 412, "expect_write is not available")
-	s.exchange(t, "PATCH /v1/config", `{"bucket.compression":"zstd"}`, 412, "compression is not available")
-	s.exchange(t, "PATCH /v1/buckets/logs", `{"compression":"off","expect_write":"off"}`, 200, "!expect_write")
 }
 
 func TestCompressionOfBuckets(t *testing.T) {

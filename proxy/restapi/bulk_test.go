@@ -5,12 +5,9 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap/control"
 )
 
-// visitFolders needs the newest command level.
 func visitFolders(t *testing.T, s *service, c *api.Client) {
 	t.Helper()
 	s.wantReply(t, "POST", "/v1/buckets", `{"name": "tree"}`, http.StatusCreated, "")
@@ -29,20 +26,4 @@ func visitFolders(t *testing.T, s *service, c *api.Client) {
 	s.wantReply(t, "POST", "/v1/buckets/tree/bulk/"+x.ID+"/stop", "", http.StatusOK, "aborted")
 	s.wantReply(t, "GET", "/v1/parse?size=5+MB&period=30D", "", http.StatusOK, "2592000")
 	s.wantReply(t, "GET", "/v1/parse?size=lots", "", http.StatusBadRequest, "is not a size")
-}
-
-func TestJobsOnFoldersWaitForTheirLevel(t *testing.T) {
-	s := start(t)
-	s.wantReply(t, "POST", "/v1/buckets", `{"name": "tree"}`, http.StatusCreated, "")
-	c := s.client(t, rootKey, rootSecret)
-	request := api.Bulk{Action: "delete", Prefix: "a/"}
-	if _, err := c.StartBulk(t.Context(), "tree", request); !ais.IsKind(err, ais.Precondition) {
-		t.Errorf("at level %d: got %v, want a refusal", s.state.View().Level(), err)
-	}
-	s.wantReply(t, "POST", "/v1/buckets/tree/rollback", `{"deleted": true}`, http.StatusPreconditionFailed, "finalize")
-	s.wantReply(t, "GET", "/v1/buckets/tree/sizes", "", http.StatusOK, "")
-	s.fleet.propose(t, control.ClusterLevel{Level: control.Level})
-	if _, err := c.StartBulk(t.Context(), "tree", request); err != nil {
-		t.Error(err)
-	}
 }

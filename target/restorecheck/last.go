@@ -63,7 +63,7 @@ func (c *lastCheck) questions(m *cmap.Map, since start) (all []question) {
 // ask sends the questions in as many requests as it takes, and compares the answers.
 func (c *lastCheck) ask(ctx context.Context, left []question) error {
 	for len(left) > 0 {
-		request := lastRequest{Map: c.disks.Map().Version(), All: true, Questions: firstOf(left, requestSlots)}
+		request := lastRequest{Map: c.disks.Map().Version(), Questions: firstOf(left, requestSlots)}
 		if c.late {
 			request.Map = ^ais.MapVersion(0) // newer than any, so that the peer leaves nothing to a takeover
 		}

@@ -15,7 +15,6 @@ import (
 // lastRequest asks for the records that the caller may have lost of the replica sets that it claims.
 type lastRequest struct {
 	Map       ais.MapVersion `msg:"map"`
-	All       bool           `msg:"all"` // always set: release 0.6.0 otherwise omits those that a takeover will copy
 	Questions []question     `msg:"questions"`
 }
 

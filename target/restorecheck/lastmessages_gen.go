@@ -264,13 +264,10 @@ func (z *lastReply) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *lastRequest) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 3
+	// map header, size 2
 	// string "map"
-	o = append(o, 0x83, 0xa3, 0x6d, 0x61, 0x70)
+	o = append(o, 0x82, 0xa3, 0x6d, 0x61, 0x70)
 	o = msgp.AppendUint64(o, uint64(z.Map))
-	// string "all"
-	o = append(o, 0xa3, 0x61, 0x6c, 0x6c)
-	o = msgp.AppendBool(o, z.All)
 	// string "questions"
 	o = append(o, 0xa9, 0x71, 0x75, 0x65, 0x73, 0x74, 0x69, 0x6f, 0x6e, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Questions)))
@@ -312,12 +309,6 @@ func (z *lastRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				}
 				z.Map = ais.MapVersion(zb0002)
 			}
-		case "all":
-			z.All, bts, err = msgp.ReadBoolBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "All")
-				return
-			}
 		case "questions":
 			var zb0003 uint32
 			zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
@@ -351,7 +342,7 @@ func (z *lastRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *lastRequest) Msgsize() (s int) {
-	s = 1 + 4 + msgp.Uint64Size + 4 + msgp.BoolSize + 10 + msgp.ArrayHeaderSize
+	s = 1 + 4 + msgp.Uint64Size + 10 + msgp.ArrayHeaderSize
 	for za0001 := range z.Questions {
 		s += z.Questions[za0001].Msgsize()
 	}

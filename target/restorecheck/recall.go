@@ -12,19 +12,16 @@ import (
 )
 
 // recallCall returns a Recollection of the calling node.
-var recallCall = rpc.Method[[]byte, Recollection]{Path: "/node/recall", Request: rpc.Bytes(), Codec: rpc.JSON}
+var recallCall = rpc.Method[rpc.None, Recollection]{Path: "/node/recall", Codec: rpc.JSON}
 
-const (
-	recallRequest = "compares"  // release 0.6.0 adds records to its reply to any other
-	recallMax     = time.Second // the wait for peers at a start
-)
+const recallMax = time.Second // the wait for peers at a start
 
 // Recall asks the nodes at some addresses about this one. Those that are down are omitted.
 func Recall(ctx context.Context, hosts []string, at func(host string) rpc.Caller) []Recollection {
 	ctx, cancel := context.WithTimeout(ctx, recallMax)
 	defer cancel()
 	replies := flow.Map(len(hosts), flow.Unlimited, func(i int) []Recollection {
-		r, err := recallCall.Call(ctx, at(hosts[i]), 0, []byte(recallRequest))
+		r, err := recallCall.Call(ctx, at(hosts[i]), 0, rpc.None{})
 		if err != nil {
 			return nil
 		}
@@ -35,13 +32,13 @@ func Recall(ctx context.Context, hosts []string, at func(host string) rpc.Caller
 
 // Probe asks a peer as Recall does, and returns only the error.
 func Probe(ctx context.Context, peer rpc.Caller) error {
-	_, err := recallCall.Call(ctx, peer, 0, []byte(recallRequest))
+	_, err := recallCall.Call(ctx, peer, 0, rpc.None{})
 	return err
 }
 
 // RecallRoute answers Recall. state returns this node's map, its control index and the voters.
 func (c *Checker) RecallRoute(state func() (*cmap.Map, ais.ControlIndex, []ais.SeatID)) rpc.Route {
-	return recallCall.Handle(func(_ context.Context, from ais.NodeID, _ []byte) (Recollection, error) {
+	return recallCall.Handle(func(_ context.Context, from ais.NodeID, _ rpc.None) (Recollection, error) {
 		m, index, voters := state()
 		r := Recollection{Generation: m.Generation(), Index: index, Voters: voters}
 		if caller, ok := m.Node(from); ok {

@@ -42,7 +42,7 @@ func (c *Census) Done() bool { return c.done }
 // Step counts the next page. It reports false, and may be repeated, if the answers have another roster.
 func (c *Census) Step(ask func(Question) Survey) bool {
 	page := Range{c.next, c.next + min(c.span, math.MaxUint64-c.next)}
-	q := Question{Disks: true, Ranges: []Range{page}, Limit: c.limits.Page}
+	q := Question{Ranges: []Range{page}, Limit: c.limits.Page}
 	s := ask(q)
 	if s.Roster() != c.roster {
 		return false

@@ -45,7 +45,7 @@ type Inquiry struct {
 
 // First returns the first question under a map.
 func (l Limits) First(m *cmap.Map) Question {
-	q := Question{Disks: true, Ranges: Everything(), Limit: l.Small}
+	q := Question{Ranges: Everything(), Limit: l.Small}
 	q.Totals.Without = soleMember(m, (*cmap.Node).Still)
 	return q
 }
@@ -74,7 +74,7 @@ func (y *Inquiry) Complete(first Survey) Survey {
 		return s
 	}
 	if first.estimate() <= y.Exact {
-		all := y.Ask(Question{Disks: true, Ranges: Everything(), Limit: 2 * y.Exact})
+		all := y.Ask(Question{Ranges: Everything(), Limit: 2 * y.Exact})
 		if !all.Unlisted() {
 			return all
 		}
@@ -107,7 +107,7 @@ func (y *Inquiry) balance(first Survey, without ais.NodeID) balance {
 	if b.holds && b.without == without {
 		return b
 	}
-	return y.Ask(Question{Disks: true, Limit: 1, Totals: tally.Question{Wide: true, Without: without}}).balance()
+	return y.Ask(Question{Limit: 1, Totals: tally.Question{Wide: true, Without: without}}).balance()
 }
 
 func (s Survey) balance() balance {
@@ -143,7 +143,7 @@ func (y *Inquiry) list(first Survey, rest Rest) Survey {
 		if try == listTries {
 			rest.sample = nil
 		}
-		s = y.Ask(Question{Disks: true, Ranges: rangesOf(rest.sample, named), Limit: 4*size + len(named)})
+		s = y.Ask(Question{Ranges: rangesOf(rest.sample, named), Limit: 4*size + len(named)})
 		if !s.Unlisted() {
 			break
 		}

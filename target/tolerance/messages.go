@@ -16,7 +16,6 @@ import (
 // Question asks a target for a Report that is made at or after a control index.
 type Question struct {
 	Index ais.ControlIndex `msg:"index"`
-	Disks bool             `msg:"disks"` // always set: release 0.6.0 otherwise leaves out Answer.Disks
 
 	// Ranges, in order, have the sets that are to be listed. If there are more than Limit, none is. Without a Limit, all
 	// sets are listed.

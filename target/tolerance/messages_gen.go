@@ -521,13 +521,10 @@ func (z *Answer) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *Question) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 5
+	// map header, size 4
 	// string "index"
-	o = append(o, 0x85, 0xa5, 0x69, 0x6e, 0x64, 0x65, 0x78)
+	o = append(o, 0x84, 0xa5, 0x69, 0x6e, 0x64, 0x65, 0x78)
 	o = msgp.AppendUint64(o, uint64(z.Index))
-	// string "disks"
-	o = append(o, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
-	o = msgp.AppendBool(o, z.Disks)
 	// string "ranges"
 	o = append(o, 0xa6, 0x72, 0x61, 0x6e, 0x67, 0x65, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Ranges)))
@@ -577,12 +574,6 @@ func (z *Question) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					return
 				}
 				z.Index = ais.ControlIndex(zb0002)
-			}
-		case "disks":
-			z.Disks, bts, err = msgp.ReadBoolBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Disks")
-				return
 			}
 		case "ranges":
 			var zb0003 uint32
@@ -652,7 +643,7 @@ func (z *Question) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *Question) Msgsize() (s int) {
-	s = 1 + 6 + msgp.Uint64Size + 6 + msgp.BoolSize + 7 + msgp.ArrayHeaderSize + (len(z.Ranges) * (12 + msgp.Uint64Size + msgp.Uint64Size)) + 6 + msgp.IntSize + 7 + z.Totals.Msgsize()
+	s = 1 + 6 + msgp.Uint64Size + 7 + msgp.ArrayHeaderSize + (len(z.Ranges) * (12 + msgp.Uint64Size + msgp.Uint64Size)) + 6 + msgp.IntSize + 7 + z.Totals.Msgsize()
 	return
 }
 

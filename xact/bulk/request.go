@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -38,9 +37,6 @@ type Request struct {
 // Job returns the job, without its starter.
 func (r Request) Job(v *control.View, id string, now time.Time) (*control.Xaction, error) {
 	if err := r.check(); err != nil {
-		return nil, err
-	}
-	if err := feature.Require(v.Level(), feature.BulkJobs, "a job on a folder"); err != nil {
 		return nil, err
 	}
 	unfinished := 0

@@ -7,7 +7,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/clustertime"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -37,11 +36,6 @@ type Objects interface {
 
 // Start creates a job and returns its id. If the same rollback is running, it returns that, and created is false.
 func (s *Service) Start(ctx context.Context, r *Request) (id string, created bool, err error) {
-	if r.Deleted {
-		if err := feature.Require(s.State.View().Level(), feature.RestoreDeleted, "restoring a folder"); err != nil {
-			return "", false, err
-		}
-	}
 	parameters := r.parameters()
 	if running := s.State.View().Rollback(r.Bucket.ID); running != nil {
 		if sameRollback(running.Parameters, parameters) {

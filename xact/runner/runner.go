@@ -240,7 +240,7 @@ func (r *Runner) account(x *control.Xaction, began time.Time, failure string, ob
 
 // Beat is what this node has to say as a runner.
 func (r *Runner) Beat() *xact.Beat {
-	b := &xact.Beat{Node: r.config.Node, Kinds: r.kinds, Speeds: r.Speeds(), Jobs: r.Reports(), Partitioned: true}
+	b := &xact.Beat{Node: r.config.Node, Kinds: r.kinds, Speeds: r.Speeds(), Jobs: r.Reports()}
 	for _, name := range r.kinds {
 		if k, ok := xact.Lookup(name); ok {
 			b.Candidates = append(b.Candidates, r.detect(k)...)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/xact/ec"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/pack"
@@ -24,13 +23,10 @@ const parameterAll = "all"
 func Erases(x *control.Xaction) bool { return x.Kind == Name && x.Parameters[parameterAll] != "" }
 
 func check(s job.Start) error {
-	switch {
-	case !Erases(s.Job):
-		return nil
-	case s.Job.Scope.Target != 0:
+	if Erases(s.Job) && s.Job.Scope.Target != 0 {
 		return job.Refuse(ais.Invalid, "%s: all takes no target, because shards and replicas are on other nodes too", Name)
 	}
-	return feature.Require(s.View.Level(), feature.ErasingVacuum, "a vacuum of all deleted bytes")
+	return nil
 }
 
 // Needs is what the kind needs from its node.
