@@ -14,9 +14,3 @@ const (
 	// PreviousRelease is the release that can open all that a cluster stores below the level Newest.
 	PreviousRelease = "0.7.0"
 )
-
-// The removal of a user, group or policy can name the revision that its caller saw, and targets add up their keys by folder.
-const (
-	ConditionalRemovals = 16
-	FolderSizes         = 16
-)

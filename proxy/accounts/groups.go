@@ -72,7 +72,7 @@ func (s *Service) DeleteGroup(call *Call, name string) error {
 		c := control.GroupDelete{Name: name}
 		old, ok := v.Group(c.Name)
 		if ok {
-			c.Removal = removalOf(call, v, old.Revision)
+			c.Removal = removalOf(call, old.Revision)
 		}
 		return c, checkUnchanged(call, groupValidator(old), Group, c.Name)
 	})

@@ -10,7 +10,6 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/internal/foldersize"
 	"github.com/ais/ais/proxy/gate"
 )
@@ -56,7 +55,7 @@ func getSizes(h *Handler, w http.ResponseWriter, r *http.Request) error {
 
 func sumFolders(ctx context.Context, h *Handler, c *gate.Caller, list ais.ListRequest) (foldersize.Page, error) {
 	b := list.Bucket
-	if b.Cached() || b.At != nil || h.config.State.View().Level() < feature.FolderSizes {
+	if b.Cached() || b.At != nil {
 		return foldersize.Sum(foldersize.Range{Prefix: list.Prefix, After: list.After, Pages: listedPages}, func(after string) (*ais.ListPage, error) {
 			list.After = after
 			return c.List(&list)
