@@ -54,7 +54,7 @@ func nodeFlags(c *cobra.Command) {
 	c.Flags().String("config", "", "configuration file of a stopped node (Linux only)")
 }
 
-func forceNewOffline(c *cobra.Command, _ Surroundings, _ string, _ func(question, want string) error) error {
+func forceNewOffline(c *cobra.Command, _ Surroundings, _ string, _ ais.Generation, _ func(question, want string) error) error {
 	return needsLinux(c.CommandPath() + " --dir")
 }
 

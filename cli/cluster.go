@@ -241,6 +241,7 @@ stay readable. To move an object to the new key, copy it onto itself.`,
 
 func newForceNew(s Surroundings, g *globals) *cobra.Command {
 	var snapshot string
+	var after uint16
 	var yes bool
 	c := &cobra.Command{
 		Use:   "force-new [--endpoint URL | --dir DIR [--snapshot FILE]]",
@@ -260,15 +261,19 @@ the users, keys, settings and buckets, but no objects. For 'ais server DIR', giv
 		RunE: func(c *cobra.Command, _ []string) error {
 			confirm := func(question, want string) error { return askFor(s, yes, question, want) }
 			if c.Flags().Changed("dir") || c.Flags().Changed("config") {
-				return forceNewOffline(c, s, snapshot, confirm)
+				return forceNewOffline(c, s, snapshot, ais.Generation(after), confirm)
 			}
 			if snapshot != "" {
 				return usagef("--snapshot needs --dir: stop the node and give its directory")
+			}
+			if after != 0 {
+				return usagef("--after-generation needs --dir: stop the node and give its directory")
 			}
 			return forceNewOnline(c.Context(), s, g, confirm)
 		},
 	}
 	nodeFlags(c)
+	c.Flags().Uint16Var(&after, "after-generation", 0, "with --dir, begin above this generation, which the error of another node names")
 	c.Flags().StringVar(&snapshot, "snapshot", "", "with --dir, start from this saved control state")
 	c.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return c

@@ -6,12 +6,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/ais/node"
 	"github.com/ais/ais/ais/nodedir"
 )
 
 // forceNewOffline starts a new generation in the directory of a stopped node.
-func forceNewOffline(c *cobra.Command, s Surroundings, snapshot string, confirm func(question, want string) error) error {
+func forceNewOffline(c *cobra.Command, s Surroundings, snapshot string, after ais.Generation, confirm func(question, want string) error) error {
 	cfg, err := readNodeConfig(c, s)
 	if err != nil {
 		return usageError{err}
@@ -24,7 +25,7 @@ func forceNewOffline(c *cobra.Command, s Surroundings, snapshot string, confirm 
 		return err
 	}
 	log := slog.New(slog.NewTextHandler(s.Stderr, &slog.HandlerOptions{Level: max(cfg.LogLevel, slog.LevelWarn)}))
-	if err := node.ForceNew(c.Context(), cfg, node.Surroundings{Log: log, Announce: s.Stdout, Version: thisBuild().Version, AsOwner: true}, snapshot); err != nil {
+	if err := node.ForceNewAfter(c.Context(), cfg, node.Surroundings{Log: log, Announce: s.Stdout, Version: thisBuild().Version, AsOwner: true}, snapshot, after); err != nil {
 		return err
 	}
 	notice(s.Stdout, "a new generation has begun; start the node as before")

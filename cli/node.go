@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais/ais/membership"
 	"github.com/ais/ais/ais/node"
+	"github.com/ais/ais/ais/nodedir"
 	"github.com/ais/ais/cli/internal/minio/firststart"
 	"github.com/ais/ais/cli/internal/offline"
 	"github.com/ais/ais/internal/resources"
@@ -65,6 +66,9 @@ the runtime's limit, and lowers a budget that is above it.`,
 				Log: log, Announce: terminalOf(s), Version: thisBuild().Version})
 			if removed, ok := errors.AsType[membership.RemovedError](err); ok {
 				return usageError{removed} // the service is not restarted after this exit status
+			}
+			if ahead, ok := errors.AsType[nodedir.AheadError](err); ok {
+				return usageError{ahead}
 			}
 			return err
 		},

@@ -218,14 +218,21 @@ const generationGap = 1 << 20
 // NextGeneration begins a new life of the control state from what a survivor knows: nothing is settled,
 // any target may hold anything, and of the targets only the survivor is taken to be alive.
 func (m *Map) NextGeneration(survivor ais.NodeID) (*Map, error) {
-	if m.generation == 1<<16-1 {
-		return nil, ais.Errorf(ais.Exhausted, "generation %d is the highest possible", m.generation)
+	return m.NextGenerationAfter(survivor, 0, 0)
+}
+
+// NextGenerationAfter is NextGeneration above a generation and a version that may have been used since this map.
+func (m *Map) NextGenerationAfter(survivor ais.NodeID, generation ais.Generation, version ais.MapVersion) (*Map, error) {
+	generation = max(generation, m.generation)
+	if generation == 1<<16-1 {
+		return nil, ais.Errorf(ais.Exhausted, "generation %d is the highest possible", generation)
 	}
 	if _, ok := m.find(survivor); !ok {
 		return nil, notFound(survivor)
 	}
 	next := m.draft()
-	next.version += generationGap
+	skipped := ais.MapVersion(generation - m.generation) // each of those has left a gap too
+	next.version = max(next.version+skipped*generationGap, version) + generationGap
 	everyone := []ais.NodeID{}
 	for i := range next.nodes {
 		n := &next.nodes[i]
@@ -243,7 +250,7 @@ func (m *Map) NextGeneration(survivor ais.NodeID) (*Map, error) {
 			everyone = append(everyone, n.ID)
 		}
 	}
-	next.generation++
+	next.generation = generation + 1
 	next, err := next.finish(m)
 	if err != nil {
 		return nil, err

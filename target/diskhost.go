@@ -70,6 +70,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 		Logger:     t.opt.Logger, Now: func() int64 { return t.opt.Now().UnixMilli() },
 		ClusterNow: func() int64 { return t.opt.Latest().UnixMilli() },
 		Stores:     func() int { return len(t.opt.Disks.Paths()) }, Memory: t.opt.Memory, Index: t.opt.Index,
+		Opened: func(r volume.Reach) { t.opt.Opened(m.Path.ID, r) },
 		Events: func(e volume.Event) {
 			if e.Kind == volume.EventCorruptRead && e.Name != "" {
 				t.healLater(m, t.slotOf(e.Bucket, e.Name))

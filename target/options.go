@@ -97,6 +97,8 @@ type Options struct {
 	// Memory and Index are as in volume.Options.
 	Memory *volume.Memory
 	Index  volume.IndexDevice
+	// Opened is called for each store that has opened, before it serves.
+	Opened func(ais.MountpathID, volume.Reach)
 	// Events gets what happens in the stores; it must not block.
 	Events func(ais.MountpathID, volume.Event)
 	// Now gives the wall clock, for display and for ages. Nil: time.Now.

@@ -43,6 +43,7 @@ func plainOptions() *Options {
 		Vacant:           func(ais.MountpathID) bool { return true },
 		WentBack:         func(*mountpath.Path) bool { return false },
 		Returned:         func() {},
+		Opened:           func(ais.MountpathID, volume.Reach) {},
 		Reopens:          func(*mountpath.Path, *Reopening) {},
 		Overclaims:       func() bool { return false },
 		OverclaimsTo:     func(ais.NodeID, ais.Slot) bool { return false },

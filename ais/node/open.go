@@ -203,8 +203,12 @@ func (n *node) openObjects(g *group) (err error) {
 	} else if t != nil {
 		quotas := &quota.Quotas{Measure: n.rounds.Sum, View: n.state.View, Targets: quota.Members(n.state.Map)}
 		g.start("restore check", leavePhase, func(ctx context.Context) error {
+			if passed, err := n.ahead.Await(ctx); !passed {
+				return err
+			}
 			return n.standing.Restores.Run(ctx, func() { n.local.Attach(n.cache.Wrap(quotas.Enforce(t), t), n.events) })
 		})
+		g.start("returning disks", leavePhase, n.ahead.Run)
 	}
 	if t != nil {
 		// From here on it is Run that closes the stores. The parts of leavePhase end before it does.

@@ -100,11 +100,14 @@ type Heap interface {
 func Run(ctx context.Context, cfg Config, s Surroundings) error {
 	for {
 		err, newer, restored := runOnce(ctx, cfg, s), membership.Outdated{}, restorecheck.Error{}
+		ahead, _ := errors.AsType[nodedir.AheadError](err)
 		switch {
+		case ahead.Alone:
+			err = nil // the next start begins a generation
 		case errors.As(err, &restored):
 			err = nodedir.RejoinRestored(cfg.dir(s.machine(), s.Log), restored)
 		case errors.Is(err, primary.ErrForceNew):
-			err = nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), "", s.AsOwner, nil) // the running node has asked its peers
+			err = nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), "", 0, s.AsOwner, nil) // the running node has asked its peers
 		case errors.Is(err, errOtherProcess):
 			err = nil
 		case errors.As(err, &newer):
@@ -128,7 +131,12 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 //
 // With a snapshot, an empty installation becomes the only node of that cluster.
 func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) error {
-	return nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), snapshot, s.AsOwner, checkForceNew)
+	return ForceNewAfter(ctx, cfg, s, snapshot, 0)
+}
+
+// ForceNewAfter is ForceNew above a generation that only the disks of another node show.
+func ForceNewAfter(ctx context.Context, cfg Config, s Surroundings, snapshot string, after ais.Generation) error {
+	return nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), snapshot, after, s.AsOwner, checkForceNew)
 }
 
 // MarkRestored makes the next start of the stopped node in dir treat it as restored from a backup.
@@ -245,6 +253,7 @@ type node struct {
 	disks      diskservice.Service
 	indexFS    *disk.Abandonable // see diskservice.Config
 	standing   mapsync.Keeper    // has the target, once it is open
+	ahead      *mapsync.AheadCheck
 	shards     *shardservice.Service
 	courier    *peers.Courier // to the other targets
 	local      *localstore.Store

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/ais/diskservice"
+	"github.com/ais/ais/ais/mapsync"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/volume"
@@ -28,6 +29,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 	n.state.Applying(view)
 	memory := n.openStoreMemory()
 	n.metrics.MustRegister(indexCacheMetrics(memory)...)
+	n.ahead = mapsync.NewAheadCheck(n.dir, n.state, n.log)
 	t, err := target.Open(ctx, target.Options{
 		Self: n.dir.Record.Node, Disks: n.dir.Disks, Seed: uint64(view.Cluster().HashSeed), Map: view.Map(),
 		BucketOpen:       n.state.BucketOpen,
@@ -42,7 +44,8 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		SetFreed:         n.shards.Rules.Freed,
 		SetsConfirmed:    n.shards.Sets.Confirmed,
 		Peers:            n.courier,
-		Lease:            n.state.Lease,
+		Lease:            n.ahead.Lease,
+		Opened:           n.ahead.Opened,
 		LeaseMost:        n.state.LeaseMost,
 		SpinUp:           n.state.SpinUp,
 		Clock:            n.machine.Boot,

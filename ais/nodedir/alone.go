@@ -16,8 +16,8 @@ import (
 )
 
 // A node that is its whole cluster cannot get the control state from others. It has it three times: in the log, in the
-// log's spare, and in a copy on each mountpath. If the log is damaged or behind, or the directory is a copy, the node
-// takes the newest of them and begins a new generation with it.
+// log's spare, and in a copy on each mountpath. If the log is damaged or behind, the directory is a copy, or the stores are
+// ahead of all three, the node takes the newest of them and begins a new generation with it.
 //
 // The files of a copy have different ages. Say tar reads the control state at 02:00, the server creates a bucket and
 // restarts at 03:00, and tar reads the last volume at 04:00. That volume has records with a bucket id, a map version and an
@@ -79,7 +79,8 @@ func (d *Dir) recoverAlone(ctx context.Context, damage error) error {
 	}
 	d.Alone = true
 	d.Record.Epoch = max(d.Record.Epoch, newest.view.Map().Nodes()[0].Epoch)
-	if justReset || newest == logged && d.Origin() == Original {
+	intact := justReset || newest == logged && d.Origin() == Original
+	if intact && !d.MustPass(newest.view.Map().Generation()) {
 		return nil
 	}
 	log := d.Log.With("from", newest.source, "index", newest.view.Index())
@@ -160,7 +161,7 @@ func (d *Dir) restartFrom(ctx context.Context, s *savedState) (err error) {
 		known = max(known, owner.Epoch)
 	}
 	d.Record.Epoch = max(d.Record.Epoch, min(known+epochGap, ais.EpochMax-1))
-	next, err := s.view.NextGeneration(d.Record.Node)
+	next, err := s.view.NextGenerationAfter(d.Record.Node, d.usedPosition(d.Record.Cluster))
 	if err != nil {
 		return err
 	}

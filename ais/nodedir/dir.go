@@ -56,6 +56,7 @@ type Dir struct {
 
 	origin       atomic.Uint32 // an Origin
 	claimed      atomic.Bool   // ClaimOrigin has run
+	ahead        aheadFile     // as Load found it
 	lock         io.Closer
 	secret       string
 	storesSecret bool           // the file secret holds it
@@ -150,6 +151,10 @@ func (d *Dir) Load() (err error) {
 		return err
 	}
 	d.origin.Store(uint32(origin))
+	d.ahead, err = d.readAhead()
+	if err != nil {
+		return err
+	}
 	d.RaftLog, d.Boot, err = raftlog.Open(d.logOptions())
 	if !ais.IsKind(err, ais.Corrupt) {
 		return err

@@ -10,6 +10,7 @@
 //	control/                the control log (package raftlog)
 //	control.spare           on a node alone, the same in one file that can be copied at any time
 //	origin                  JSON: what tells this directory from a copy of it
+//	ahead                   JSON: what the stores had from beyond the control state (AheadError)
 //	tls/                    the node's key and certificates (package clusterca)
 //	restoring               a sealed copy of the control state, between force-new and the next start
 //	root-key.reset          a request to replace the root keys (package rootreset)

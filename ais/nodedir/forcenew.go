@@ -24,8 +24,9 @@ const (
 	unopenedBase = "restoring.unopened"
 )
 
-// ForceNew implements node.ForceNew. check may refuse it before the state is replaced, and may be nil.
-func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, check func(context.Context, *Dir, *control.View) error) (err error) {
+// ForceNew implements node.ForceNewAfter. check may refuse it before the state is replaced, and may be nil.
+func ForceNew(ctx context.Context, c Config, snapshot string, after ais.Generation, asOwner bool,
+	check func(context.Context, *Dir, *control.View) error) (err error) {
 	if !c.Roles.Has(ais.RoleProxy) {
 		return ais.Errorf(ais.Precondition, "only a proxy can be primary: add the role proxy to this node (it has %s)", c.Roles)
 	}
@@ -55,6 +56,14 @@ func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, chec
 	if err != nil {
 		return err
 	}
+	d.ahead, err = d.readAhead()
+	if err != nil {
+		return err
+	}
+	used := d.usedPosition(view.Cluster().ID).Max(control.Position{Generation: after})
+	if saved != nil {
+		used = used.Max(d.loggedPosition(view.Cluster().ID))
+	}
 	_, member := view.Map().Node(d.Record.Node)
 	neverRan := d.Stored.Epoch == 0 && d.Stored.Node == d.Record.Node // and no mountpath has named the node
 	switch {
@@ -69,7 +78,7 @@ func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, chec
 	if err != nil {
 		return err
 	}
-	next, err := view.NextGeneration(d.Record.Node)
+	next, err := view.NextGenerationAfter(d.Record.Node, used)
 	if err != nil {
 		return err
 	}
@@ -81,6 +90,22 @@ func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool, chec
 	return d.resetLog(next, term, saved)
 }
 
+// loggedPosition returns that of the log which a snapshot is about to replace. A log that is lost or damaged shows nothing.
+func (d *Dir) loggedPosition(cluster ais.ClusterID) control.Position {
+	if _, err := d.Machine.FS.Stat(logDir(d.Path)); err != nil {
+		return control.Position{}
+	}
+	log, boot, err := raftlog.Open(d.logOptions())
+	if err != nil {
+		return control.Position{}
+	}
+	view, err := consensus.StateOf(boot, true)
+	if errors.Join(err, log.Close()) != nil || view.Cluster().ID != cluster {
+		return control.Position{}
+	}
+	return view.Position()
+}
+
 // fence returns when no target of the old generation serves any more.
 func (d *Dir) fence(ctx context.Context, view *control.View, check func(context.Context, *Dir, *control.View) error) error {
 	if check != nil {
@@ -89,7 +114,7 @@ func (d *Dir) fence(ctx context.Context, view *control.View, check func(context.
 		}
 	}
 	lease := view.LeaseMost() // the life may have been shortened just now, and leases of the longer one are in force
-	d.Log.Warn("starting a new generation after one lease period", "generation", view.Map().Generation()+1, "lease", lease)
+	d.Log.Warn("starting a new generation after one lease period", "lease", lease)
 	return flow.Sleep(ctx, lease)
 }
 

@@ -159,15 +159,25 @@ const generationGap = 1 << 32
 // generation, and an index above any that the old cluster can have come to without the survivor, since
 // ids of buckets and tokens of runners are indices, and none is used twice.
 func (v *View) NextGeneration(survivor ais.NodeID) (*View, error) {
-	m, err := v.nodes.NextGeneration(survivor)
+	return v.NextGenerationAfter(survivor, Position{})
+}
+
+// NextGenerationAfter is NextGeneration from a state that may be older than a position which the cluster has reached.
+func (v *View) NextGenerationAfter(survivor ais.NodeID, used Position) (*View, error) {
+	m, err := v.nodes.NextGenerationAfter(survivor, used.Generation, used.Version)
 	if err != nil {
 		return nil, err
 	}
-	next := v.advanced((v.index/generationGap + 1) * generationGap)
+	skipped := ais.ControlIndex(m.Generation() - v.nodes.Generation() - 1) // each of those has left a gap too
+	last := max(v.index+skipped*generationGap, used.Index)
+	next := v.advanced((last/generationGap + 1) * generationGap)
 	next.nodes, next.grantIndex = m, next.index
 	next.suspendDevices("the cluster was restarted with force-new")
 	return next, nil
 }
+
+// GenerationStart is the index at which the present generation began.
+func (v *View) GenerationStart() ais.ControlIndex { return v.index / generationGap * generationGap }
 
 // moved takes the map that a transition gave.
 func (v *View) moved(m *cmap.Map, err error) (Result, error) {

@@ -113,6 +113,8 @@ type Options struct {
 	Alone func() bool
 	// HasSet reports whether the node's disks have enough shards to read a set. Only the recovery of a copy asks. May be nil.
 	HasSet func(ais.SetID) bool
+	// Opened is called at the end of Open, before the store can serve. May be nil.
+	Opened func(Reach)
 	// Events gets what an operator should count; it must not block. May be nil.
 	Events func(Event)
 	// Stores returns how many stores share the descriptors and memory of the process. Nil means one.

@@ -244,6 +244,9 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		}
 	}
 	s.restoreWatermarks()
+	if opt.Opened != nil {
+		opt.Opened(Reach{s})
+	}
 	return s, nil
 }
 

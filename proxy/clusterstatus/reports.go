@@ -30,6 +30,9 @@ type NodeReport struct {
 	CaughtUp *ais.MapVersion `json:"caught_up,omitempty"`
 	Writing  bool            `json:"writing,omitempty"` // uploads are in progress there
 	Faults   *RequestFaults  `json:"faults,omitempty"`
+	// SuspectBuckets had records from beyond a restored control state. Removing SuspectFile on the node ends the report.
+	SuspectBuckets []ais.BucketID `json:"suspect_buckets,omitempty"`
+	SuspectFile    string         `json:"suspect_file,omitempty"`
 	// Unready says why the node would hold a request for an object now.
 	Unready string `json:"unready,omitempty"`
 	// ClockSkew is how far the node's clock is ahead of the cluster time, or with ClockTie, of as many other clocks.

@@ -40,6 +40,7 @@ func withoutCluster(o target.Options) target.Options {
 	o.Vacant = func(ais.MountpathID) bool { return true }
 	o.WentBack = func(*mountpath.Path) bool { return false }
 	o.Returned = func() {}
+	o.Opened = func(ais.MountpathID, volume.Reach) {}
 	o.Reopens = func(*mountpath.Path, *target.Reopening) {}
 	o.Overclaims = func() bool { return false }
 	o.OverclaimsTo = func(ais.NodeID, ais.Slot) bool { return false }
