@@ -48,7 +48,7 @@ func (f *Finder) Run(ctx context.Context) error {
 func (f *Finder) search(ctx context.Context) {
 	found := map[string]Status{}
 	for _, a := range f.Ask(ctx) {
-		if a.Err == nil && a.Phase == Member && a.Cluster == f.Cluster && a.Node != f.Self {
+		if a.IsMemberOf(f.Cluster) && a.Node != f.Self {
 			found[a.Address] = a.Status
 			f.Found(a.Status)
 		}
@@ -56,6 +56,11 @@ func (f *Finder) search(ctx context.Context) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.found = found
+}
+
+// IsMemberOf reports whether a member of a cluster has answered.
+func (a *Answer) IsMemberOf(c ais.ClusterID) bool {
+	return a.Err == nil && a.Phase == Member && a.Cluster == c
 }
 
 // Members returns the members that answered the last search. A nil Finder has found none.

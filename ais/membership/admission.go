@@ -28,7 +28,7 @@ func (m *Member) Admit(ctx context.Context, listen func(context.Context) (net.Li
 	if err == nil && m.Dir.Joining() {
 		err = m.admission(ctx, members)
 	}
-	for _, p := range m.Dir.Record.Peers {
+	for _, p := range m.peers() {
 		m.Network.Hint(p.Node, p.Addresses.Cluster)
 	}
 	return err
@@ -101,6 +101,7 @@ type admitted struct {
 	CA          []byte         `json:"ca"`          // the authority's certificate, DER
 	Certificate []byte         `json:"certificate"` // the node's, DER
 	Peers       []nodedir.Peer `json:"peers"`
+	Isolated    bool           `json:"isolated,omitempty"` // the map has addresses that must not be used
 }
 
 const admitAgain = 500 * time.Millisecond
@@ -156,7 +157,7 @@ func (m *Member) admission(ctx context.Context, first []string) error {
 // publicHosts is where to ask for admission.
 func (m *Member) publicHosts() []string {
 	hosts := m.Dir.Contacts()
-	for _, p := range m.Dir.Record.Peers {
+	for _, p := range m.peers() {
 		hosts = append(hosts, p.Addresses.Public)
 	}
 	return hosts
@@ -171,10 +172,17 @@ func (m *Member) admitted(reply []byte, key ed25519.PrivateKey) error {
 	if m.Dir.Record.Cluster != 0 && m.Dir.Record.Cluster != a.Cluster {
 		return ais.Errorf(ais.Invalid, "this node belongs to cluster %s: it cannot join cluster %s", m.Dir.Record.Cluster, a.Cluster)
 	}
+	if a.Isolated {
+		m.Network.IgnoreMap(true)
+		if err := m.Dir.Isolate(); err != nil {
+			return err
+		}
+	}
 	if err := m.Dir.SaveIdentity(&clusterca.Identity{CA: a.CA, Certificate: a.Certificate, Key: key}); err != nil {
 		return err
 	}
 	m.Dir.Record.Cluster, m.Dir.Record.Peers = a.Cluster, a.Peers
+	m.peersAreNew = true
 	return nil
 }
 
@@ -238,12 +246,12 @@ func (m *Member) admit(_ context.Context, remote string, announced []byte) ([]by
 	if err != nil {
 		return nil, err
 	}
-	out := admitted{Cluster: view.Cluster().ID, CA: s.CACert}
+	out := admitted{Cluster: view.Cluster().ID, CA: s.CACert, Isolated: m.isolated()}
 	out.Certificate, err = a.Issue(rand.Reader, in.Key, clusterca.Peer{Node: in.Node, Roles: in.Roles, Cluster: out.Cluster})
 	if err != nil {
 		return nil, err
 	}
-	for _, other := range view.Map().Nodes() {
+	for _, other := range m.believedNodes() {
 		if other.State != cmap.Out && other.ID != in.Node {
 			out.Peers = append(out.Peers, nodedir.Peer{Node: other.ID, Addresses: other.Addresses})
 		}

@@ -74,7 +74,7 @@ func (m *Member) missesMembers() bool {
 // hintAddress records the cluster address that a member has announced, unless the map knows a later incarnation. A
 // member that the map lacks may be the primary, which this node must answer to get a newer map.
 func (m *Member) hintAddress(id ais.NodeID, epoch ais.Epoch, address string) {
-	if known, ok := m.State.Map().Node(id); !ok || known.Epoch <= epoch {
+	if known, ok := m.State.Map().Node(id); !ok || known.Epoch <= epoch || m.isolated() {
 		m.Network.Hint(id, address)
 	}
 }
@@ -96,9 +96,16 @@ func (m *Member) ClusterHosts() (hosts []string) {
 		hosts = append(hosts, other.ClusterAddress)
 	}
 	own := m.Addresses.Cluster
-	for _, p := range m.Dir.Record.Peers {
-		if p.Addresses.Cluster != own && !slices.Contains(hosts, p.Addresses.Cluster) {
-			hosts = append(hosts, p.Addresses.Cluster)
+	var known []string
+	for _, p := range m.peers() {
+		known = append(known, p.Addresses.Cluster)
+	}
+	if m.Dir.Isolated {
+		known = append(known, m.Network.Hinted()...)
+	}
+	for _, host := range known {
+		if host != own && !slices.Contains(hosts, host) {
+			hosts = append(hosts, host)
 		}
 	}
 	return hosts
@@ -123,7 +130,7 @@ func (m *Member) gossipMeta() gossip.Meta {
 
 // gossipSeeds is where the other nodes talk.
 func (m *Member) gossipSeeds() (hosts []string) {
-	for _, other := range m.Replica.View().Map().Nodes() {
+	for _, other := range m.believedNodes() {
 		if other.ID != m.Dir.Record.Node {
 			hosts = append(hosts, other.Addresses.Gossip)
 		}
@@ -165,7 +172,9 @@ func (m *Member) FollowPeers(ctx context.Context) error {
 			m.followFormation(next)
 			if err := m.Dir.SavePeers(next); err != nil {
 				m.Log.Warn("cannot save the list of peers", "err", err)
+				return nil
 			}
+			m.savedPeers.Store(uint64(version))
 		}
 		return nil
 	})

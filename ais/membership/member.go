@@ -4,10 +4,12 @@ import (
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -53,20 +55,23 @@ type Member struct {
 	Replica *consensus.Replica
 	State   *nodestate.State
 
-	joinSecret func() (join.Secret, error)
-	joins      func() (*join.Server, error)
-	discovery  *discovery.Client
-	finder     *discovery.Finder // nil if the configuration names no other node
-	authority  ed25519.PublicKey // of the cluster's CA
-	talk       atomic.Pointer[gossip.Gossip]
-	joinServer atomic.Pointer[join.Server]
-	formed     atomic.Bool // no listed node is awaited, so the status need not read the disk
+	joinSecret  func() (join.Secret, error)
+	joins       func() (*join.Server, error)
+	discovery   *discovery.Client
+	finder      *discovery.Finder // nil if the configuration names no other node
+	authority   ed25519.PublicKey // of the cluster's CA
+	talk        atomic.Pointer[gossip.Gossip]
+	joinServer  atomic.Pointer[join.Server]
+	savedPeers  atomic.Uint64 // the version of the map whose nodes the stored record has
+	peersAreNew bool          // Dir.Record.Peers is from an admission
+	formed      atomic.Bool   // no listed node is awaited, so the status need not read the disk
 }
 
 // New returns the membership of a node whose secret is open. The secret is stretched on first use, which takes a tenth
 // of a second.
 func New(c Config) *Member {
 	m := &Member{Config: c}
+	c.Network.IgnoreMap(c.Dir.Isolated)
 	secret := c.Dir.ClusterSecret().Current
 	m.joinSecret = sync.OnceValues(func() (join.Secret, error) { return join.NewSecret(secret) })
 	m.joins = sync.OnceValues(m.newJoinServer)
@@ -273,14 +278,17 @@ func (m *Member) serveJoin(ctx context.Context, from rpc.Peer, asked cmap.Node) 
 		}
 		m.Log.Info("node joined", "node", asked.ID, "roles", asked.Roles, "address", asked.Addresses.Cluster)
 	}
-	return m.Replica.View().Map().Nodes(), nil
+	if m.isolated() {
+		m.Network.Hint(asked.ID, asked.Addresses.Cluster)
+	}
+	return m.believedNodes(), nil
 }
 
 // join asks the others until one has taken this node into the map.
 func (m *Member) join(ctx context.Context, hosts func() []string) error {
 	told := ""
 	for {
-		var last error
+		last := errors.New("no other node is known: name one in join or bootstrap")
 		for _, host := range hosts() {
 			err := m.joinAt(ctx, host)
 			if err == nil || ais.IsKind(err, ais.Denied) || ais.IsKind(err, ais.Invalid) || ais.IsKind(err, ais.Precondition) {
@@ -288,7 +296,7 @@ func (m *Member) join(ctx context.Context, hosts func() []string) error {
 			}
 			last = err
 		}
-		if last != nil && last.Error() != told {
+		if last.Error() != told {
 			told = last.Error()
 			m.Log.Warn("cannot join yet", "err", last)
 		}
@@ -306,9 +314,9 @@ const (
 
 // awaitFirstState waits until a node that has joined has received the cluster's secrets. It has no gossip until then,
 // and the map in the reply to its join may have had an old address of the primary. So it repeats the join, which
-// changes nothing and returns the newest map.
+// changes nothing and returns the newest map. It asks the hosts in turn, since an isolated primary must hear of it directly.
 func (m *Member) awaitFirstState(ctx context.Context) error {
-	for {
+	for turn := 0; ; turn++ {
 		round, cancel := context.WithTimeout(ctx, rejoinAfter)
 		err := m.State.Await(round, func(v *control.View) bool { return v.Secrets() != nil })
 		expired := round.Err() != nil
@@ -317,11 +325,17 @@ func (m *Member) awaitFirstState(ctx context.Context) error {
 			return err
 		}
 		round, cancel = context.WithTimeout(ctx, rejoinMax)
-		if err := m.join(round, m.ClusterHosts); err != nil && round.Err() == nil {
+		hosts := func() []string { return rotated(m.ClusterHosts(), turn) }
+		if err := m.join(round, hosts); err != nil && round.Err() == nil {
 			m.Log.Warn("joined, and still waiting for the control state", "err", err)
 		}
 		cancel()
 	}
+}
+
+func rotated(hosts []string, by int) []string {
+	by %= max(len(hosts), 1)
+	return slices.Concat(hosts[by:], hosts[:by])
 }
 
 // joinAt asks one host to take this node into the map, and notes where the nodes of that map are.

@@ -131,6 +131,7 @@ func (n *node) fitHeap() {
 
 // openCluster makes this node a part of its cluster.
 func (n *node) openCluster(g *group) error {
+	n.member.SearchIfIsolated(g.ctx)
 	if err := mapsync.CheckLog(g.ctx, n.dir, n.member.ClusterHosts()); err != nil {
 		return err
 	}
@@ -170,6 +171,7 @@ func (n *node) openCluster(g *group) error {
 	g.start("gossip", controlPhase, talk.Run)
 	g.start("gossip hints", controlPhase, n.member.FollowHints)
 	g.start("other nodes", controlPhase, n.member.FollowPeers)
+	g.start("isolation", controlPhase, n.member.FollowIsolation)
 	g.start("generation", controlPhase, n.member.FollowGeneration)
 	g.start("removal", controlPhase, n.member.FollowRemoval)
 	if n.interim != nil {

@@ -13,8 +13,8 @@ import (
 // remote.read_only, and only an operator resets that. Until the setting is committed, the origin of the node's directory
 // has the same effect on this node.
 //
-// A node whose directory was merely copied to another disk belongs to a cluster that has gone on, and has its primary.
-// If the whole cluster was copied, the primary is a copy too. So of the copied nodes only the primary sets the key.
+// A single node that was copied or restored rejoins a cluster that has gone on, and has its primary. If the whole cluster
+// was restored, the primary is restored too. So only the primary sets the key.
 
 const suspendAgain = 100 * time.Millisecond
 
@@ -47,7 +47,7 @@ func (n *node) suspendRemotesIfLeading(ctx context.Context) {
 			return
 		}
 	}
-	if n.dir.Origin() == nodedir.Declared || n.replica.Status().Primary == n.dir.Record.Node {
+	if n.replica.Status().Primary == n.dir.Record.Node {
 		n.suspendRemotes(ctx)
 		return
 	}

@@ -52,6 +52,7 @@ type Dir struct {
 	Boot     *raftlog.Boot
 	Disks    *mountpath.Set // nil on a node that is no target
 	Restored bool           // an earlier start found that the node was restored
+	Isolated bool           // at this start, the addresses in the map and in Record.Peers may be those of an original
 	Alone    bool           // LoadToStart has found that this node is the whole of an existing cluster
 
 	origin       atomic.Uint32 // an Origin
@@ -151,6 +152,9 @@ func (d *Dir) Load() (err error) {
 		return err
 	}
 	d.origin.Store(uint32(origin))
+	if err := d.loadIsolation(); err != nil {
+		return err
+	}
 	d.ahead, err = d.readAhead()
 	if err != nil {
 		return err

@@ -11,6 +11,7 @@
 //	control.spare           on a node alone, the same in one file that can be copied at any time
 //	origin                  JSON: what tells this directory from a copy of it
 //	ahead                   JSON: what the stores had from beyond the control state (AheadError)
+//	isolated                empty: the node was restored, and has yet to find every node of its map
 //	tls/                    the node's key and certificates (package clusterca)
 //	restoring               a sealed copy of the control state, between force-new and the next start
 //	root-key.reset          a request to replace the root keys (package rootreset)

@@ -1,7 +1,10 @@
 package nodenet
 
 import (
+	"maps"
+	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -17,11 +20,26 @@ type Book struct {
 	// Map returns the newest cluster map. Set it before the book is shared; while it is nil only hints count.
 	Map func() *cmap.Map
 
+	ignoresMap atomic.Bool
+
 	mu struct {
 		sync.Mutex
 		hints map[ais.NodeID]string // from gossip, joins and the node record
 		last  map[ais.NodeID]string // the addresses in the map that Forget saw last
 	}
+}
+
+// IgnoreMap says whether only hints count. The map of a restored node has the addresses of the original's cluster.
+func (b *Book) IgnoreMap(ignore bool) { b.ignoresMap.Store(ignore) }
+
+// IgnoresMap returns what IgnoreMap was told.
+func (b *Book) IgnoresMap() bool { return b.ignoresMap.Load() }
+
+// Hinted returns the addresses of the hints, in order.
+func (b *Book) Hinted() []string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Sorted(maps.Values(b.mu.hints))
 }
 
 // Hint records the address that a node has announced.
@@ -41,7 +59,7 @@ func (b *Book) Find(id ais.NodeID) (host string, ok bool) {
 	b.mu.Lock()
 	host, ok = b.mu.hints[id]
 	b.mu.Unlock()
-	if ok || b.Map == nil {
+	if ok || b.Map == nil || b.IgnoresMap() {
 		return host, ok
 	}
 	if n, known := b.Map().Node(id); known {
@@ -70,7 +88,9 @@ func (b *Book) Forget(m *cmap.Map) {
 	defer b.mu.Unlock()
 	for id, host := range b.mu.hints {
 		last, was := b.mu.last[id]
-		if now[id] == host || was && now[id] != last {
+		replaced := now[id] == host && !b.IgnoresMap()
+		outdated := now[id] != host && was && now[id] != last
+		if replaced || outdated {
 			delete(b.mu.hints, id)
 		}
 	}
