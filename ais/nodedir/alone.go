@@ -80,8 +80,13 @@ func (d *Dir) recoverAlone(ctx context.Context, damage error) error {
 	d.Alone = true
 	d.Record.Epoch = max(d.Record.Epoch, newest.view.Map().Nodes()[0].Epoch)
 	intact := justReset || newest == logged && d.Origin() == Original
-	if intact && !d.MustPass(newest.view.Map().Generation()) {
+	restored := !intact || d.MustPass(newest.view.Map().Generation())
+	if !restored && (justReset || !d.unproven) {
 		return nil
+	}
+	if !restored {
+		d.Log.Info("the last stop was not orderly, and this filesystem cannot tell that from a copy: skipping ids")
+		return d.restartFrom(ctx, newest, false)
 	}
 	log := d.Log.With("from", newest.source, "index", newest.view.Index())
 	if damage != nil {
@@ -91,7 +96,7 @@ func (d *Dir) recoverAlone(ctx context.Context, damage error) error {
 	if newest.file != nil {
 		d.Log.Error("the control state on a mountpath may lack the changes of its last seconds: check that no revoked key is back, with 'ais key ls'")
 	}
-	return d.restartFrom(ctx, newest)
+	return d.restartFrom(ctx, newest, true)
 }
 
 func stateOfLog(source string, boot *raftlog.Boot) (*savedState, error) {
@@ -149,7 +154,8 @@ func (d *Dir) isAloneIn(v *control.View) bool {
 }
 
 // restartFrom replaces the log by one of the next generation. After a crash before the end, the next start repeats it.
-func (d *Dir) restartFrom(ctx context.Context, s *savedState) (err error) {
+// Unless the node counts as restored, that suspends nothing.
+func (d *Dir) restartFrom(ctx context.Context, s *savedState, restored bool) (err error) {
 	d.Record.Node = s.view.Map().Nodes()[0].ID
 	d.Record.Cluster = s.view.Cluster().ID
 	known := s.view.Map().Nodes()[0].Epoch
@@ -161,11 +167,18 @@ func (d *Dir) restartFrom(ctx context.Context, s *savedState) (err error) {
 		known = max(known, owner.Epoch)
 	}
 	d.Record.Epoch = max(d.Record.Epoch, min(known+epochGap, ais.EpochMax-1))
-	next, err := s.view.NextGenerationAfter(d.Record.Node, d.usedPosition(d.Record.Cluster))
+	begin := s.view.SkipIDs
+	if restored {
+		begin = s.view.NextGenerationAfter
+	}
+	next, err := begin(d.Record.Node, d.usedPosition(d.Record.Cluster))
+	if err == nil && restored {
+		err = d.declareRestored()
+	}
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(d.declareRestored(), d.Save()); err != nil {
+	if err := d.Save(); err != nil {
 		return err
 	}
 	d.recordDamage = nil

@@ -22,7 +22,6 @@ import (
 	"github.com/ais/ais/internal/machine"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/space"
-	"github.com/ais/ais/mountpath/volume"
 	"github.com/ais/ais/target/restorecheck"
 )
 
@@ -56,6 +55,8 @@ type Dir struct {
 	Alone    bool           // LoadToStart has found that this node is the whole of an existing cluster
 
 	origin       atomic.Uint32 // an Origin
+	marked       bool          // by MarkRestored
+	unproven     bool          // the last stop was not orderly, and no birth says that this is no copy
 	claimed      atomic.Bool   // ClaimOrigin has run
 	ahead        aheadFile     // as Load found it
 	lock         io.Closer
@@ -101,7 +102,7 @@ func create(fsys disk.FS, dir string) error {
 // Close closes the mountpaths and the control log, and releases the lock.
 func (d *Dir) Close() (err error) {
 	if d.claimed.Load() {
-		d.ClaimOrigin()
+		d.claimOrigin(true)
 	}
 	if d.Disks != nil {
 		err = d.Disks.Close()
@@ -147,11 +148,9 @@ func (d *Dir) Load() (err error) {
 		return err
 	}
 	d.Stored = d.Record
-	origin, err := d.readOrigin()
-	if err != nil {
+	if err := d.loadOrigin(); err != nil {
 		return err
 	}
-	d.origin.Store(uint32(origin))
 	if err := d.loadIsolation(); err != nil {
 		return err
 	}
@@ -268,15 +267,10 @@ func (d *Dir) mountpaths() mountpath.Options {
 
 // OpenDisks makes the mountpaths' directories, and opens them.
 func (d *Dir) OpenDisks(ctx context.Context) (err error) {
-	if d.Disks, err = mountpath.Open(ctx, d.mountpaths()); err != nil || d.Origin() == Original {
+	if d.Disks, err = mountpath.Open(ctx, d.mountpaths()); err != nil {
 		return err
 	}
-	for _, p := range d.Disks.Paths() {
-		if p.Err() == nil && isWithin(p.Dir, d.Path) { // it was copied with the directory
-			err = errors.Join(err, volume.DisownSeparateIndex(p.FS, p.Data()))
-		}
-	}
-	return err
+	return d.prepareCopiedStores()
 }
 
 // ReadablePaths returns the mountpaths of a target for reading their files. Until they are open, it knows only the

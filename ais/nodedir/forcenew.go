@@ -52,6 +52,9 @@ func ForceNew(ctx context.Context, c Config, snapshot string, after ais.Generati
 		return err
 	}
 	d.Stored = d.Record
+	if err := d.loadOrigin(); err != nil { // a mark must outlast declareRestored
+		return err
+	}
 	view, term, err := d.lastState(ctx, saved)
 	if err != nil {
 		return err

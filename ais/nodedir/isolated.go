@@ -16,7 +16,7 @@ const isolatedBase = "isolated"
 
 func (d *Dir) isolatedFile() string { return filepath.Join(d.Path, isolatedBase) }
 
-// loadIsolation follows readOrigin.
+// loadIsolation follows loadOrigin.
 func (d *Dir) loadIsolation() error {
 	_, err := d.Machine.FS.Stat(d.isolatedFile())
 	switch {

@@ -164,6 +164,16 @@ func (v *View) NextGeneration(survivor ais.NodeID) (*View, error) {
 
 // NextGenerationAfter is NextGeneration from a state that may be older than a position which the cluster has reached.
 func (v *View) NextGenerationAfter(survivor ais.NodeID, used Position) (*View, error) {
+	return v.beginGeneration(survivor, used, "the cluster was restarted with force-new")
+}
+
+// SkipIDs is NextGenerationAfter for a state of which nothing is known to be lost, so the block devices stay online.
+func (v *View) SkipIDs(survivor ais.NodeID, used Position) (*View, error) {
+	return v.beginGeneration(survivor, used, "")
+}
+
+// beginGeneration takes the block devices offline for a reason, unless that is empty.
+func (v *View) beginGeneration(survivor ais.NodeID, used Position, offline string) (*View, error) {
 	m, err := v.nodes.NextGenerationAfter(survivor, used.Generation, used.Version)
 	if err != nil {
 		return nil, err
@@ -172,7 +182,7 @@ func (v *View) NextGenerationAfter(survivor ais.NodeID, used Position) (*View, e
 	last := max(v.index+skipped*generationGap, used.Index)
 	next := v.advanced((last/generationGap + 1) * generationGap)
 	next.nodes, next.grantIndex = m, next.index
-	next.suspendDevices("the cluster was restarted with force-new")
+	next.suspendDevices(offline)
 	return next, nil
 }
 

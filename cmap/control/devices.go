@@ -202,13 +202,13 @@ func (v *View) alive(id ais.NodeID, epoch ais.Epoch) bool {
 	return ok && n.Epoch == epoch && n.State == cmap.Alive
 }
 
-// suspendDevices takes all devices offline for a new generation. The old one may have written layers that this state
-// does not know, and new writes must go above them.
+// suspendDevices prepares all devices for a new generation, and takes them offline if there is a reason. The old one may
+// have written layers that this state does not know, and new writes must go above them.
 func (v *View) suspendDevices(reason string) {
 	v.devices = slices.Clone(v.devices)
 	for i, old := range v.devices {
 		d := *old
-		d.Offline, d.Revision, d.Token, d.Owner = reason, v.index, v.index, DeviceOwner{}
+		d.Offline, d.Revision, d.Token, d.Owner = cmp.Or(reason, d.Offline), v.index, v.index, DeviceOwner{}
 		d.Layer = uint64(v.nodes.Generation()) << 32
 		v.devices[i] = &d
 	}

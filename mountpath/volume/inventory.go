@@ -43,7 +43,7 @@ func (s *Store) inventoryFile(version ais.LSN) string {
 	return path.Join(s.volumesDir(), fmt.Sprintf("%016x%s", uint64(version), inventorySuffix))
 }
 
-// isCopy reports whether the file "origin" was made by copying. Damage to it proves nothing.
+// isCopy reports whether the file "origin" may have been made by copying. Damage to it proves nothing.
 func (s *Store) isCopy() (bool, error) {
 	text, err := s.opt.FS.ReadFile(s.originFile())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -57,8 +57,8 @@ func (s *Store) isCopy() (bool, error) {
 	if !decodeChecked(text, &recorded) {
 		return false, nil
 	}
-	birth, err := disk.BirthOf(s.opt.FS, s.originFile())
-	return err == nil && birth != recorded, err
+	provenance, err := disk.ProvenanceOf(s.opt.FS, s.originFile(), recorded)
+	return err == nil && provenance != disk.Native, err
 }
 
 func (s *Store) writeOrigin() error {
