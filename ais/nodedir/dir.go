@@ -148,6 +148,9 @@ func (d *Dir) Load() (err error) {
 		return err
 	}
 	d.Stored = d.Record
+	if err := d.refuseUnpacked(); err != nil {
+		return err
+	}
 	if err := d.loadOrigin(); err != nil {
 		return err
 	}

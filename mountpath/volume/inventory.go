@@ -77,6 +77,7 @@ func (s *Store) renewOrigin(stopped bool) error {
 			return err
 		}
 	}
+	renewLastRun(&s.opt)
 	s.inventory.hasOrigin = protects
 	return s.replaceInventory(stopped)
 }
