@@ -854,7 +854,7 @@ paths:
       summary: Export the control state
       description: |
         Returns this node's copy of the cluster map, buckets, keys, configuration, job table and cluster secrets, for
-        use with `ais cluster force-new --snapshot`. Protect the file as you protect the root keys. Root keys only.
+        use with `ais cluster force-new --snapshot`. The secrets are encrypted with the cluster secret. Root keys only.
       responses:
         "200":
           description: The state.

@@ -200,7 +200,7 @@ func newExport(s Surroundings, g *globals) *cobra.Command {
 		Use:   "export FILE|-",
 		Short: "Export the control state: map, buckets, keys, configuration and secrets",
 		Long: `Export the cluster map, buckets, keys, configuration, job table and cluster secrets, for use with
-'ais cluster force-new --snapshot'. Protect the file as you protect the root access key.`,
+'ais cluster force-new --snapshot'. The secrets are encrypted, so restoring it needs the cluster secret.`,
 		Args: cobra.ExactArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			state, err := r.Export(c.Context())

@@ -40,6 +40,10 @@ func oldPair(t *testing.T) (voter, other Config, otherID string) {
 
 // lowerLevel replaces a node's log by a snapshot at level 14. A voter of 0 is the node itself.
 func lowerLevel(t *testing.T, cfg Config, voter ais.SeatID) (ais.SeatID, ais.NodeID) {
+	return lowerLevelTo(t, cfg, voter, 14)
+}
+
+func lowerLevelTo(t *testing.T, cfg Config, voter ais.SeatID, level int) (ais.SeatID, ais.NodeID) {
 	s := discarded()
 	log, boot, err := raftlog.Open(raftlog.Options{FS: s.machine().FS, Dir: filepath.Join(cfg.Dir, "control"), Logger: s.Log})
 	mustSucceed(t, err)
@@ -48,7 +52,7 @@ func lowerLevel(t *testing.T, cfg Config, voter ais.SeatID) (ais.SeatID, ais.Nod
 	data, err := control.EncodeSnapshot(view)
 	mustSucceed(t, err)
 	for _, field := range []string{"level", "command"} {
-		data = bytes.ReplaceAll(data, fmt.Appendf(nil, "%q:%d", field, control.Level), fmt.Appendf(nil, "%q:14", field))
+		data = bytes.ReplaceAll(data, fmt.Appendf(nil, "%q:%d", field, control.Level), fmt.Appendf(nil, "%q:%d", field, level))
 	}
 	if voter == 0 {
 		voter = boot.Seat

@@ -93,6 +93,9 @@ func (n *node) openDir(g *group) error {
 	if err := n.dir.OpenSecret(); err != nil {
 		return err
 	}
+	if err := n.dir.OpenState(); err != nil {
+		return err
+	}
 	var err error
 	if n.interim, err = n.interimFor(); err != nil {
 		return err

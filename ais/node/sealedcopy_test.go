@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/ais/statecopy"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/keyring"
 	"github.com/ais/ais/cmap/raftlog"
 )
@@ -128,6 +129,11 @@ func TestRestoreFromASealedCopy(t *testing.T) {
 			start(t, cfg).stop()
 			n = start(t, cfg)
 			defer n.stop()
+			if lost {
+				generated, err := os.ReadFile(filepath.Join(cfg.Dir, "secret"))
+				mustSucceed(t, err)
+				secret = string(generated)
+			}
 			_, after := n.unsealedExport(secret)
 			if _, ok := after.Bucket("photos"); !ok {
 				t.Error("the bucket is gone")
@@ -140,12 +146,14 @@ func TestRestoreFromASealedCopy(t *testing.T) {
 	}
 }
 
-func TestExportSealsTheSecretsOfOtherSystems(t *testing.T) {
+func TestAnExportOfThePreviousReleaseSealsTheSecretsOfOtherSystems(t *testing.T) {
 	t.Parallel()
 	for name, lost := range map[string]bool{"with the secret": false, "with another": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cfg := aside(t, "node")
+			start(t, cfg).stop()
+			lowerLevelTo(t, cfg, 0, feature.Automatic)
 			n := startWithWebhook(t, cfg)
 			_, err := n.client.ChangeConfig(t.Context(), api.SettingsChange{"cluster.lease": new("2s"), "notify.broker_passwords": new("a=broker-password")})
 			mustSucceed(t, err)

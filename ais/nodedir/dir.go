@@ -49,20 +49,19 @@ type Dir struct {
 	Stored   Record       // as Load found it
 	RaftLog  *raftlog.Log // Close closes it, unless the caller has taken it and set this to nil
 	Boot     *raftlog.Boot
+	Seal     *LogSeal       // nil before OpenState
 	Disks    *mountpath.Set // nil on a node that is no target
 	Restored bool           // an earlier start found that the node was restored
 	Isolated bool           // at this start, the addresses in the map and in Record.Peers may be those of an original
 	Alone    bool           // LoadToStart has found that this node is the whole of an existing cluster
 
-	origin       atomic.Uint32 // an Origin
-	marked       bool          // by MarkRestored
-	unproven     bool          // the last stop was not orderly, and no birth says that this is no copy
-	claimed      atomic.Bool   // ClaimOrigin has run
-	ahead        aheadFile     // as Load found it
-	lock         io.Closer
-	secret       string
-	storesSecret bool           // the file secret holds it
-	fingerprints fingerprints   // of a secret that is not stored
+	origin   atomic.Uint32 // an Origin
+	marked   bool          // by MarkRestored
+	unproven bool          // the last stop was not orderly, and no birth says that this is no copy
+	claimed  atomic.Bool   // ClaimOrigin has run
+	ahead    aheadFile     // as Load found it
+	lock     io.Closer
+	openedSecret
 	recordDamage error          // why the stored record counts as lost; nil if it is intact or absent
 	life         atomic.Uint32  // the epoch that began while the process ran; 0: none
 	accounts     space.Accounts // of the directory and of the mountpaths

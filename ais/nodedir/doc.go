@@ -3,9 +3,9 @@
 //
 //	lock                    held for as long as the process uses the directory
 //	node.json               the node's ids, its epoch and its peers (Record)
-//	secret, secret.before   a cluster secret that was generated or that an earlier release stored, and those that it replaced
+//	secret, secret.before   a cluster secret that was generated or that an earlier release stored, and those that such a release replaced
 //	secret*.spare           a checksummed copy of each of those
-//	secret.fingerprint      without them, JSON: what tells the configured secret from others
+//	secret.fingerprint      JSON: what tells a configured secret that is not stored from others
 //	root-key                the generated root key, if no terminal could show it
 //	control/                the control log (package raftlog)
 //	control.spare           on a node alone, the same in one file that can be copied at any time
@@ -20,6 +20,6 @@
 // A file that has a bad sector or does not decode is damaged. The start treats it as lost if the other nodes, the mountpaths or
 // the configuration can supply it, and otherwise fails with the remedy. No other error changes a file.
 //
-// Each file is replaced whole. A start calls Lock, CheckSecret, Guard, LoadToStart, Identify, OpenSecret, RecordSecret and
-// BeginEpoch, in this order and from one goroutine. If it is killed after any of them, the next start succeeds.
+// Each file is replaced whole. A start calls Lock, CheckSecret, Guard, LoadToStart, Identify, OpenSecret, OpenState,
+// RecordSecret and BeginEpoch, in this order and from one goroutine. If it is killed after any of them, the next start succeeds.
 package nodedir

@@ -22,6 +22,7 @@ import (
 //
 // A change from A to B begins with a start that has B, and A as the former secret. The file then has both fingerprints, so
 // the operator can go on or go back. When all nodes have one secret, and that opens every key, the other fingerprint goes.
+// A secret in the directory counts as the former one. It stays after the change, and the fingerprint shows that it is outdated.
 
 const fingerprintBase = "secret.fingerprint"
 
@@ -47,21 +48,38 @@ func (f *fingerprints) has(sum []byte) bool {
 	return slices.ContainsFunc(f.Sums, func(known []byte) bool { return bytes.Equal(known, sum) })
 }
 
+// knows reports whether the node may start with a secret.
+func (f *fingerprints) knows(secret string) bool {
+	if strings.TrimSpace(secret) == "" {
+		return false
+	}
+	sum, err := f.sum(secret)
+	return err == nil && f.has(sum)
+}
+
+// isNewest reports whether no change to another secret has begun since this one was recorded.
+func (f *fingerprints) isNewest(secret string) bool {
+	newest := fingerprints{Salt: f.Salt, Sums: f.Sums[len(f.Sums)-1:]}
+	return newest.knows(secret)
+}
+
 // CheckSecret refuses a start without the secret whose fingerprint the directory has. It writes nothing.
 func (d *Dir) CheckSecret() error {
-	if stored, err := d.readSecretFile(secretBase); stored != "" || err != nil {
-		return nil // OpenSecret deals with it
-	}
 	name := filepath.Join(d.Path, fingerprintBase)
 	f, err := d.readFingerprints(name)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	if errors.Is(err, fs.ErrNotExist) {
 		return nil
+	}
+	stored, _ := d.readSecretFile(secretBase) // OpenSecret deals with damage
+	configured := strings.TrimSpace(d.Secret) != ""
+	switch {
 	case err != nil && !damaged(err):
 		return ais.Errorf(ais.Unavailable, "read the fingerprint of the cluster secret: %w", err)
-	case strings.TrimSpace(d.Secret) == "":
-		return ais.Errorf(ais.Invalid, "this node does not store the cluster secret: set AIS_CLUSTER_SECRET or AIS_CLUSTER_SECRET_FILE as at its last start; "+
-			"if the secret is lost, remove %s, and users' keys and encrypted objects are lost with it", name)
+	case !configured && err == nil && f.isNewest(stored):
+		return nil
+	case !configured:
+		return ais.Errorf(ais.Invalid, "this node does not store its current cluster secret: "+
+			"set AIS_CLUSTER_SECRET or AIS_CLUSTER_SECRET_FILE as at its last start; %s", lostSecretRemedy)
 	case err != nil:
 		d.Log.Error("the fingerprint of the cluster secret is damaged, so the configured secret is not checked", "err", err)
 		return nil
@@ -70,15 +88,11 @@ func (d *Dir) CheckSecret() error {
 		return err
 	}
 	d.fingerprints = f
-	if f.has(f.current) {
+	if f.has(f.current) || f.knows(d.FormerSecret) || f.knows(stored) {
 		return nil
 	}
-	former, err := f.sum(d.FormerSecret)
-	if err != nil || f.has(former) {
-		return err
-	}
 	return ais.Errorf(ais.Denied, "the configured cluster secret differs from that of this node's last start: correct AIS_CLUSTER_SECRET, "+
-		"or to change the secret, also set AIS_FORMER_CLUSTER_SECRET to the old one; if the old one was wrong, remove %s", name)
+		"or to change the secret, also set AIS_FORMER_CLUSTER_SECRET to the old one; %s", lostSecretRemedy)
 }
 
 func (d *Dir) readFingerprints(name string) (f fingerprints, _ error) {
@@ -96,6 +110,7 @@ func (d *Dir) readFingerprints(name string) (f fingerprints, _ error) {
 // with which it could not join can simply be corrected.
 func (d *Dir) RecordSecret() (err error) {
 	if d.storesSecret { // the fingerprint would become outdated
+		d.fingerprints = fingerprints{}
 		if err := d.Machine.FS.Remove(filepath.Join(d.Path, fingerprintBase)); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -103,8 +118,7 @@ func (d *Dir) RecordSecret() (err error) {
 	}
 	f := &d.fingerprints
 	if f.Salt == nil {
-		f.Salt = []byte(rand.Text())
-		if f.current, err = f.sum(d.secret); err != nil {
+		if *f, err = d.firstFingerprints(); err != nil {
 			return err
 		}
 	}
@@ -117,15 +131,34 @@ func (d *Dir) RecordSecret() (err error) {
 	return d.writeFingerprints(*f)
 }
 
+// firstFingerprints has only the sum of the stored secret, if the configured one replaces one.
+func (d *Dir) firstFingerprints() (f fingerprints, err error) {
+	f.Salt = []byte(rand.Text())
+	if f.current, err = f.sum(d.secret); err != nil {
+		return f, err
+	}
+	stored, err := d.readSecretFile(secretBase)
+	if err != nil || stored == "" {
+		return f, err
+	}
+	former, err := f.sum(stored)
+	f.Sums = [][]byte{former}
+	return f, err
+}
+
 // SecretChange returns the function that ends a change of the secret, or nil if there is none. After it, the node starts only
 // with its current secret. Any goroutine may call it.
 func (d *Dir) SecretChange() func() error {
 	f := d.fingerprints
-	if len(f.Sums) < 2 {
+	if len(f.Sums) < 2 && !d.Seal.changing() {
 		return nil
 	}
-	f.Sums = [][]byte{f.current}
-	return func() error { return d.writeFingerprints(f) }
+	return func() error {
+		if err := d.Seal.endChange(); err != nil || len(f.Sums) < 2 {
+			return err
+		}
+		return d.writeFingerprints(fingerprints{Salt: f.Salt, Sums: [][]byte{f.current}})
+	}
 }
 
 func (d *Dir) writeFingerprints(f fingerprints) error {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ais/ais/cmap/raftlog"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/machine"
 )
@@ -15,7 +16,7 @@ const firstSecret, secondSecret = "the first secret of the test", "the second se
 
 // startWithSecrets does what a start does with the secret.
 func startWithSecrets(dir, secret, former string) (*Dir, error) {
-	d := &Dir{FS: disk.OS(), Config: Config{Machine: &machine.Machine{FS: disk.OS()}, Path: dir, Secret: secret, FormerSecret: former, Log: slog.New(slog.DiscardHandler)}}
+	d := &Dir{FS: disk.OS(), Boot: &raftlog.Boot{}, Seal: &LogSeal{}, Config: Config{Machine: &machine.Machine{FS: disk.OS()}, Path: dir, Secret: secret, FormerSecret: former, Log: slog.New(slog.DiscardHandler)}}
 	for _, step := range []func() error{d.CheckSecret, d.OpenSecret, d.RecordSecret} {
 		if err := step(); err != nil {
 			return nil, err
@@ -73,25 +74,35 @@ func TestAConfiguredSecretIsCheckedButNotStored(t *testing.T) {
 	accepted(secondSecret, "")
 }
 
-func TestAStoredSecretStaysUntilItIsRemoved(t *testing.T) {
+func TestAStoredSecretStaysAndTheNextIsNotStored(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	_, err := startWithSecrets(dir, firstSecret, "")
+	mustSucceed(t, os.WriteFile(filepath.Join(dir, secretBase), []byte(firstSecret+"\n"), 0o600))
+	d, err := startWithSecrets(dir, firstSecret, "")
 	mustSucceed(t, err)
-	mustSucceed(t, os.WriteFile(filepath.Join(dir, secretBase), []byte(firstSecret+"\n"), 0o600)) // as release 0.6.0 does
-	for _, given := range []string{secondSecret, ""} {
-		d, err := startWithSecrets(dir, given, "")
+	if !d.CopiesSecret() {
+		t.Error("the stored copy of the configured secret is not reported")
+	}
+	for _, ended := range []bool{false, true} {
+		d, err := startWithSecrets(dir, secondSecret, "")
 		mustSucceed(t, err)
-		if got := d.ClusterSecret(); got.Current != secondSecret || d.CopiesSecret() != (given != "") {
-			t.Errorf("with %q: got %q, a copy: %t", given, got, d.CopiesSecret())
+		if got := d.ClusterSecret(); got.Current != secondSecret || got.Former[0] != firstSecret || d.CopiesSecret() {
+			t.Errorf("got %q, a copy: %t", got, d.CopiesSecret())
+		}
+		if ended {
+			mustSucceed(t, d.SecretChange()())
+		}
+		if _, err := startWithSecrets(dir, "", ""); err == nil {
+			t.Errorf("ended: %t: the node starts with the outdated secret", ended)
 		}
 	}
-	mustSucceed(t, os.Remove(filepath.Join(dir, secretBase)))
-	mustSucceed(t, os.Remove(filepath.Join(dir, formerSecretBase)))
-	_, err = startWithSecrets(dir, secondSecret, "")
-	mustSucceed(t, err)
-	if files := namesAndContents(t, dir); strings.Contains(files, "secret of the test") || !strings.Contains(files, fingerprintBase) {
-		t.Errorf("after the removal the directory holds:\n%s", files)
+	if files := namesAndContents(t, dir); strings.Contains(files, secondSecret) || !strings.Contains(files, firstSecret) {
+		t.Errorf("the directory holds:\n%s", files)
+	}
+
+	mustSucceed(t, os.WriteFile(filepath.Join(dir, secretBase), []byte(secondSecret+"\n"), 0o600))
+	if _, err := startWithSecrets(dir, "", ""); err != nil {
+		t.Errorf("the operator has stored the new secret: %v", err)
 	}
 }
 

@@ -133,7 +133,7 @@ func (d *Dir) resetLog(next *control.View, term uint64, saved *raftlog.Snapshot)
 		}
 	}
 	seat := randomID()
-	return raftlog.Reset(d.logOptions(), raftlog.Snapshot{Index: uint64(next.Index()), Term: term + 1,
+	return d.resetTo(raftlog.Snapshot{Index: uint64(next.Index()), Term: term + 1,
 		Conf: &raftpb.ConfState{Voters: []uint64{seat}}, Data: data}, ais.SeatID(seat))
 }
 
@@ -201,7 +201,7 @@ func (d *Dir) restoreSecrets(secretLost bool) error {
 	commands, err := statecopy.Unseal(d.ClusterSecret(), s.Sealed)
 	kept := filepath.Join(d.Path, unopenedBase)
 	switch {
-	case err != nil && saved.Secrets() != nil: // an export, which seals only settings
+	case err != nil && saved.Secrets() != nil: // an export from below feature.SealedLog, which seals only settings
 		d.Log.Warn("restored without the cluster secret of the export: the notify.* settings are unset", "copy", kept)
 		return d.Machine.FS.Rename(name, kept)
 	case err != nil && secretLost:
@@ -209,7 +209,7 @@ func (d *Dir) restoreSecrets(secretLost bool) error {
 		return d.Machine.FS.Rename(name, kept)
 	case err != nil:
 		return ais.Errorf(ais.Denied, "the cluster secret does not open the restored control state: set AIS_CLUSTER_SECRET to the old secret, "+
-			"or move %s away to continue with a new root key and CA: %w", name, err)
+			"or rename %s to %s to continue with a new root key and CA: %w", name, unopenedBase, err)
 	}
 	if err := d.commitAlone(commands); err != nil {
 		return err

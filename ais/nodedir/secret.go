@@ -12,16 +12,28 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/keyring"
+	"github.com/ais/ais/cmap/logseal"
 )
 
 const (
 	secretBase       = "secret"        // the cluster secret as it was given, and a newline
-	formerSecretBase = "secret.before" // the secrets that it replaced, one per line, the newest last
+	formerSecretBase = "secret.before" // those that an earlier release has replaced, one per line, the newest last
 )
 
+// openedSecret is what a start has found out about the cluster secret.
+type openedSecret struct {
+	secret          string
+	storesSecret    bool         // the file secret holds it
+	generatedSecret bool         // by this start
+	fingerprints    fingerprints // of a secret that is not stored
+	logKey          *logseal.Key // nil if the log has no sealed values
+	logKeyIsCurrent bool         // secret opens it, and not only a former one
+}
+
 // OpenSecret takes the cluster secret from the configuration, else from the node's directory. The first node of a
-// cluster generates one. A configured secret is stored only in place of one that the directory holds already.
-// With the secret known, it completes a restore from a sealed copy.
+// cluster generates one. It refuses a secret that does not open the control log.
+//
+// A configured secret is never written. A stored one stays when another is configured: it may be all that opens a backup.
 func (d *Dir) OpenSecret() error {
 	if err := d.restoreFromSpares(); err != nil {
 		return err
@@ -30,39 +42,40 @@ func (d *Dir) OpenSecret() error {
 	if damaged(err) && strings.TrimSpace(d.Secret) == "" {
 		return ais.Errorf(ais.Corrupt, "%w; set AIS_CLUSTER_SECRET or AIS_CLUSTER_SECRET_FILE, or replace the file with DIR/%s of another node", err, secretBase)
 	}
-	wasStored := stored != "" || damaged(err)
 	if err := d.setAsideIfDamaged(secretBase, err); err != nil {
 		return err
 	}
-	secret, generated := d.Secret, false
-	if strings.TrimSpace(secret) == "" {
-		secret = strings.TrimSpace(stored)
+	d.secret = d.Secret
+	if strings.TrimSpace(d.secret) == "" {
+		d.secret = strings.TrimSpace(stored)
 	}
-	if secret == "" {
-		// The only node of a bootstrap list generates the secret, as a node without a list does.
-		if d.Joining() && (len(d.Bootstrap) != 1 || d.Record.Cluster != 0) {
-			return ais.Errorf(ais.Invalid, "the cluster secret is needed to form or join a cluster: set AIS_CLUSTER_SECRET or AIS_CLUSTER_SECRET_FILE "+
-				"to the same value on all nodes, or copy DIR/%s of the node that has generated it to %s",
-				secretBase, filepath.Join(d.Path, secretBase))
-		}
-		var random [16]byte
-		_, _ = rand.Read(random[:]) // never fails
-		secret, generated = hex.EncodeToString(random[:]), true
-	}
-	d.storesSecret = wasStored || generated
-	if d.storesSecret && secret != stored && secret != strings.TrimSpace(stored) {
-		if err := d.keepFormer(stored); err != nil {
-			return err
-		}
-		if err := d.writeSecretFile(secretBase, secret); err != nil {
-			return err
-		}
-	}
-	if err := d.keepSpares(); err != nil {
+	if d.logKey, d.logKeyIsCurrent, err = d.unwrapLogKey(d.secret); err != nil {
 		return err
 	}
-	d.secret = secret
-	return d.restoreSecrets(generated)
+	if d.secret == "" {
+		if err := d.generateSecret(); err != nil {
+			return err
+		}
+	}
+	d.storesSecret = d.generatedSecret || strings.TrimSpace(stored) == strings.TrimSpace(d.secret)
+	return d.keepSpares()
+}
+
+func (d *Dir) generateSecret() error {
+	name := filepath.Join(d.Path, secretBase)
+	// The only node of a bootstrap list generates the secret, as a node without a list does.
+	if d.Joining() && (len(d.Bootstrap) != 1 || d.Record.Cluster != 0) {
+		return ais.Errorf(ais.Invalid, "the cluster secret is needed to form or join a cluster: set AIS_CLUSTER_SECRET or AIS_CLUSTER_SECRET_FILE "+
+			"to the same value on all nodes, or copy DIR/%s of the node that has generated it to %s", secretBase, name)
+	}
+	var random [16]byte
+	_, _ = rand.Read(random[:]) // never fails
+	d.secret = hex.EncodeToString(random[:])
+	d.generatedSecret = true
+	if err := d.Machine.FS.WriteFileSync(name, []byte(d.secret+"\n")); err != nil {
+		return ais.Errorf(ais.Unavailable, "store the cluster secret: %w", err)
+	}
+	return nil
 }
 
 // CopiesSecret reports whether the directory holds a secret that the configuration supplies too.
@@ -80,28 +93,6 @@ func (d *Dir) readSecretFile(base string) (string, error) {
 		return "", ais.Errorf(ais.Unavailable, "read the cluster secret: %w", err)
 	}
 	return strings.TrimSuffix(string(b), "\n"), nil
-}
-
-func (d *Dir) writeSecretFile(base, text string) error {
-	if err := d.Machine.FS.WriteFileSync(filepath.Join(d.Path, base), []byte(text+"\n")); err != nil {
-		return ais.Errorf(ais.Unavailable, "store the cluster secret: %w", err)
-	}
-	return nil
-}
-
-// keepFormer records a secret that is about to be replaced. One that contains a newline is quoted.
-func (d *Dir) keepFormer(secret string) error {
-	if secret == "" {
-		return nil
-	}
-	before, err := d.readSecretFile(formerSecretBase)
-	if err := d.setAsideIfDamaged(formerSecretBase, err); err != nil {
-		return err
-	}
-	if strings.Contains(secret, "\n") {
-		secret = strconv.Quote(secret)
-	}
-	return d.writeSecretFile(formerSecretBase, strings.TrimPrefix(before+"\n"+secret, "\n"))
 }
 
 // formerSecrets returns the configured former secret and every one that the node has stored, as it was spelled, the newest

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/ais/ais/cmap/raftlog"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/machine"
 	"github.com/ais/ais/internal/seal"
@@ -34,7 +35,7 @@ func TestKeysOpenWithAnySpellingOfTheSecret(t *testing.T) {
 		mustSucceed(t, err)
 		wrapped, err := key.Wrap(rand.Reader, c.wrappedWith)
 		mustSucceed(t, err)
-		d := &Dir{Config: Config{Machine: &machine.Machine{FS: disk.OS()}, Path: dir, Secret: c.given}}
+		d := &Dir{Boot: &raftlog.Boot{}, Config: Config{Machine: &machine.Machine{FS: disk.OS()}, Path: dir, Secret: c.given}}
 		mustSucceed(t, d.OpenSecret())
 		_, used, err := d.ClusterSecret().Unwrap(wrapped)
 		if err != nil || used != c.wrappedWith {

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/raftlog"
 	"github.com/ais/ais/internal/disk"
 	"github.com/ais/ais/internal/machine"
 )
 
 func secretOn(t *testing.T, mem *disk.Mem) string {
 	t.Helper()
-	d := &Dir{Config: Config{Machine: &machine.Machine{FS: mem}, Path: "/", Log: slog.New(slog.DiscardHandler)}}
+	d := &Dir{Boot: &raftlog.Boot{}, Config: Config{Machine: &machine.Machine{FS: mem}, Path: "/", Log: slog.New(slog.DiscardHandler)}}
 	mustSucceed(t, d.OpenSecret())
 	return d.ClusterSecret().Current
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/consensus"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/raftlog"
 	"github.com/ais/ais/cmap/upgrade"
 	"github.com/ais/ais/internal/flow"
@@ -178,12 +179,15 @@ func snapshotOf(r *consensus.Replica, view *control.View) (raftlog.Snapshot, err
 	return s, nil
 }
 
-// Export returns the newest state as a snapshot file. The cluster's own keys are plain in it, so that it can be restored
-// without the cluster secret. The secrets of other systems are sealed with that secret, as those of remotes are.
+// Export returns the newest state as a snapshot file, sealed like a copy on a mountpath. Below feature.SealedLog the
+// cluster's own keys are plain in it, as in an export of the previous release.
 func Export(r *consensus.Replica, secret string) ([]byte, error) {
 	view := r.View()
 	var secrets []control.Command
-	if upgrade.Supported(view) { // below that, an older release may have to restore it
+	switch {
+	case view.Level() >= feature.SealedLog:
+		view, secrets = view.SplitSecrets()
+	case upgrade.Supported(view): // below that, an older release may have to restore it
 		view, secrets = control.SplitSecretSettings(view)
 	}
 	s, err := snapshotOf(r, view)

@@ -14,3 +14,6 @@ const (
 	// PreviousRelease is the release that can open all that a cluster stores below the level Newest.
 	PreviousRelease = "0.7.0"
 )
+
+// SealedLog encrypts the root keys, the cluster's own keys and the secret settings in the control log and in exports.
+const SealedLog = 17

@@ -113,14 +113,12 @@ func reset(o Options, snapshot Snapshot, seat ais.SeatID) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
-	if err := dropReset(o.FS, o.Dir); err != nil {
-		return err
+	r := record{
+		seat: seat, sequence: 1, term: snapshot.Term, commit: snapshot.Index,
+		snapshotIndex: snapshot.Index, snapshotTerm: snapshot.Term,
+		last: snapshot.Index, lastTerm: snapshot.Term,
 	}
-	made := o.Dir + resetSuffix
-	if err := makeDir(o.FS, made); err != nil {
-		return err
-	}
-	if err := writeReset(o, made, snapshot, seat); err != nil {
+	if err := writeNew(o, &planned{next: shape{record: r}, snapshot: &snapshot}); err != nil {
 		return err
 	}
 	there, err := exists(o.FS, o.Dir)
@@ -135,26 +133,34 @@ func reset(o Options, snapshot Snapshot, seat ais.SeatID) (err error) {
 	return finishReset(o.FS, o.Dir)
 }
 
-// writeReset writes the new log into a directory of its own. The promise comes last: it says that the
+// writeNew writes a new log into a directory of its own, beside o.Dir. The promise comes last: it says that the
 // rest is whole.
-func writeReset(o Options, dir string, snapshot Snapshot, seat ais.SeatID) error {
+func writeNew(o Options, content *planned) error {
+	if err := dropReset(o.FS, o.Dir); err != nil {
+		return err
+	}
+	dir := o.Dir + resetSuffix
+	if err := makeDir(o.FS, dir); err != nil {
+		return err
+	}
 	s, err := openStore(o.FS, dir, o.Logger)
 	if err != nil {
 		return err
 	}
-	r := record{
-		seat: seat, sequence: 1, term: snapshot.Term, commit: snapshot.Index,
-		snapshotIndex: snapshot.Index, snapshotTerm: snapshot.Term,
-		last: snapshot.Index, lastTerm: snapshot.Term,
+	if o.Sealed {
+		err = s.markSealed()
 	}
-	if err := s.commit(&planned{next: shape{record: r}, snapshot: &snapshot}, true); err != nil {
+	if err == nil {
+		err = s.commit(content, true)
+	}
+	if err != nil {
 		s.abandon()
 		return err
 	}
 	if err := s.close(); err != nil {
 		return err
 	}
-	p, err := makePromise(o.FS, dir, r)
+	p, err := makePromise(o.FS, dir, content.next.record)
 	if err != nil {
 		return err
 	}
@@ -191,21 +197,23 @@ func finishReset(fsys disk.FS, dir string) error {
 }
 
 // dropReset removes what a reset has made that did not come to pass, for the log is in its place: it
-// must not become the log when that one is set aside some day. The promise goes first: without it the
-// rest is nothing. The log's lock is held, if there is a log, or a reset may be under way.
-func dropReset(fsys disk.FS, dir string) error {
-	made := dir + resetSuffix
-	there, err := exists(fsys, made)
+// must not become the log when that one is set aside some day. The log's lock is held, if there is a log,
+// or a reset may be under way.
+func dropReset(fsys disk.FS, dir string) error { return removeLog(fsys, dir+resetSuffix) }
+
+// removeLog removes a log, if it exists. The promise goes first: without it the rest is nothing.
+func removeLog(fsys disk.FS, dir string) error {
+	there, err := exists(fsys, dir)
 	if err != nil || !there {
 		return err
 	}
-	if err := fsys.Remove(path.Join(made, promiseBase)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := fsys.Remove(path.Join(dir, promiseBase)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := fsys.SyncDir(made); err != nil {
+	if err := fsys.SyncDir(dir); err != nil {
 		return err
 	}
-	if err := disk.PebbleFS(fsys).RemoveAll(made); err != nil {
+	if err := disk.PebbleFS(fsys).RemoveAll(dir); err != nil {
 		return err
 	}
 	return fsys.SyncDir(path.Dir(dir))

@@ -33,6 +33,8 @@ func (s *store) boot(random io.Reader) (shape, *Boot, error) {
 	if err != nil {
 		return shape{}, nil, err
 	}
+	s.sealed = all.format == formatVersion
+	boot.Sealed = s.sealed
 	if s.promise, err = makePromise(s.fs, s.dir, now.record); err != nil {
 		return shape{}, nil, s.error("write the promise file", err)
 	}
@@ -144,7 +146,13 @@ type formatRow struct {
 	Format int `json:"format"`
 }
 
-func encodeFormat() []byte { return fmt.Appendf(nil, `{"format":%d}`, formatVersion) }
+func encodeFormat(sealed bool) []byte {
+	format := plainFormat
+	if sealed {
+		format = formatVersion
+	}
+	return fmt.Appendf(nil, `{"format":%d}`, format)
+}
 
 // decodeFormat reads the format, and refuses one that this version does not know.
 func decodeFormat(b []byte) (int, error) {
@@ -155,7 +163,7 @@ func decodeFormat(b []byte) (int, error) {
 	if r.Format > formatVersion {
 		return 0, ais.Errorf(ais.Invalid, "the log has format %d, this ais supports up to %d: a newer ais wrote it", r.Format, formatVersion)
 	}
-	if r.Format < formatVersion {
+	if r.Format < plainFormat {
 		return 0, ais.Errorf(ais.Invalid, "the log has format %d, which no release of ais has written", r.Format)
 	}
 	return r.Format, nil

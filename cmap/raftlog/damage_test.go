@@ -208,7 +208,7 @@ func TestImpossibleRowsAreRefused(t *testing.T) {
 		says       string
 	}{
 		"as it was":          {string(logKey(2)), row(entry(2, 1, "2")), ais.Internal, ""},
-		"newer format":       {formatKey, `{"format":3}`, ais.Invalid, "newer ais"},
+		"newer format":       {formatKey, `{"format":4}`, ais.Invalid, "newer ais"},
 		"unreadable format":  {formatKey, `{"format":"x"}`, ais.Corrupt, `row "format"`},
 		"no format":          {formatKey, "", ais.Corrupt, `row "format" is missing`},
 		"no state":           {stateKey, "", ais.Corrupt, `row "state" is missing`},

@@ -23,19 +23,26 @@
 // behind its promise, or rows that do not fit their record, are kind Corrupt: the node sets the log
 // aside (SetAside), takes a new seat and has no vote until it is given one. It is not repaired.
 //
+// # Sealed logs
+//
+// In a sealed log, the data of every command and snapshot has passed through a function of the caller, which hides
+// its secrets. Boot has the data as it is stored. Rewrite turns one form into another.
+//
 // # Files
 //
 //	DIR/control/db         Pebble (format FormatWALSyncChunks), its log synced; mode 0700
 //	DIR/control/promise    two slots, see below
+//	DIR/control/sealed     marks a sealed log
 //	DIR/control.spare      the same rows in one file, on a node alone (spare.go)
 //	DIR/control.aside-N  a log that was set aside, whole
-//	DIR/control.new        a log that Reset is making
+//	DIR/control.new        a log that Reset or Rewrite is making
+//	DIR/control.old        the log that Rewrite has replaced, until it is removed
 //
 // Every value in the database is a checksum (4 bytes, CRC32C of key and payload), then the payload. All
 // numbers are little-endian, except in keys.
 //
 //	key                          payload
-//	"format"                     {"format":2}
+//	"format"                     {"format":2}, or 3 in a sealed log
 //	"log/" + index (8 bytes BE)  layout 1 (1 byte), type of Raft (1), term (8), data
 //	"snapshot"                   layout 1 (1), index (8), term (8), members, data
 //	"state"                      a record
@@ -63,11 +70,11 @@
 //
 // Reset makes the new log aside, its promise last, then sets the old one aside, then renames. Open
 // finishes where the place of the log is empty and what Reset made is whole; else the reset did not
-// happen, and what it made is removed.
+// happen, and what it made is removed. Rewrite does the same, and Open removes the log that it has replaced.
 //
 // # Goroutines and locks
 //
-// The package starts none (Pebble has its own). Log.mu is held through Write and Close. A disk that
+// The package starts none (Pebble has its own). Log.mu is held through Write, Rewrite and Close. A disk that
 // hangs hangs them, and only them: whoever must stay alive calls them in a goroutine that it can
 // abandon, and takes a Write that does not return for a log that is lost.
 package raftlog

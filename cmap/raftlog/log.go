@@ -2,6 +2,7 @@ package raftlog
 
 import (
 	"crypto/rand"
+	"errors"
 	"io"
 	"log/slog"
 	"path"
@@ -19,6 +20,7 @@ type Options struct {
 	Dir    string // the log's own directory, DIR/control; made if it does not exist
 	Logger *slog.Logger
 	Random io.Reader // seats of new logs are drawn from it; nil is crypto/rand
+	Sealed bool      // for Reset: the snapshot is from a sealed log
 }
 
 // Snapshot is the state that all entries up to Index lead to. Whoever is given one must not change
@@ -40,6 +42,7 @@ type Boot struct {
 	Snapshot Snapshot
 	Entries  []*raftpb.Entry // those after the snapshot, without a gap
 	Fresh    bool            // the log was made just now: nobody knows its seat
+	Sealed   bool            // the data is as the function given to Log.Seal has made it
 }
 
 // Last returns the index of the last entry, or of the snapshot if none follows it.
@@ -69,7 +72,8 @@ type Log struct {
 	store   *store // nil once closed
 	spare   *spare // nil without KeepSpare
 	shape   shape
-	failure error // set once a write failed: what the disk holds is not known any more
+	seal    Recode // nil: data is stored as it is given
+	failure error  // set once a write failed: what the disk holds is not known any more
 }
 
 // Open reads the log in o.Dir, or makes one. It starts nothing. Errors are of kind Corrupt where the
@@ -98,7 +102,7 @@ func open(o Options) (*Log, *Boot, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := dropReset(o.FS, o.Dir); err != nil {
+	if err := errors.Join(dropReset(o.FS, o.Dir), dropReplaced(o.FS, o.Dir)); err != nil {
 		s.abandon()
 		return nil, nil, ais.Errorf(ais.Unavailable, "control log in %s: finish a reset: %w", o.Dir, err)
 	}
@@ -121,11 +125,8 @@ func open(o Options) (*Log, *Boot, error) {
 func (l *Log) Write(b Batch) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.failure != nil {
-		return l.failure
-	}
-	if l.store == nil {
-		return ais.Errorf(ais.Unavailable, "control log in %s is closed", l.dir)
+	if err := l.checkUsable(); err != nil {
+		return err
 	}
 	p, err := l.shape.plan(b)
 	if err != nil {
@@ -134,24 +135,36 @@ func (l *Log) Write(b Batch) error {
 	if p.empty() {
 		return nil
 	}
-	if err := l.store.write(p, l.shape.record); err != nil {
-		l.failure = ais.Errorf(ais.Unavailable, "control log in %s accepts no more writes: %w", l.dir, err)
-		l.logger.Error("control log failed", "dir", l.dir, "err", err)
-		return l.failure
+	if err := l.writeSealed(p); err != nil {
+		return l.fail(err)
 	}
 	l.updateSpare(p, l.shape.record)
 	l.shape = p.next
 	return nil
 }
 
+func (l *Log) checkUsable() error {
+	if l.failure == nil && l.store == nil {
+		return ais.Errorf(ais.Unavailable, "control log in %s is closed", l.dir)
+	}
+	return l.failure
+}
+
+// fail makes every later write fail.
+func (l *Log) fail(err error) error {
+	l.failure = ais.Errorf(ais.Unavailable, "control log in %s accepts no more writes: %w", l.dir, err)
+	l.logger.Error("control log failed", "dir", l.dir, "err", err)
+	return l.failure
+}
+
 // Close waits for the write under way and releases the files. A disk that hangs hangs it too.
 func (l *Log) Close() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.spare.close()
 	if l.store == nil {
 		return nil
 	}
-	l.spare.close()
 	err := l.store.close()
 	l.store = nil
 	return err

@@ -13,7 +13,8 @@ import (
 // The rows of the database; doc.go has the table. Every value begins with a checksum over its key and
 // the rest, so that a row under a wrong key is found as well as a changed byte.
 const (
-	formatVersion = 2
+	formatVersion = 3 // of a sealed log
+	plainFormat   = 2
 
 	formatKey   = "format"
 	snapshotKey = "snapshot"

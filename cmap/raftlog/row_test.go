@@ -57,7 +57,7 @@ func TestGoldenBytes(t *testing.T) {
 	golden(t, "log-row", sealRow(key, encodeEntry(change)))
 	golden(t, "state-row", sealRow([]byte(stateKey), goldenRecord().encode()))
 	golden(t, "snapshot-row", sealRow([]byte(snapshotKey), encodeSnapshot(goldenSnapshot())))
-	golden(t, "format-row", sealRow([]byte(formatKey), encodeFormat()))
+	golden(t, "format-row", sealRow([]byte(formatKey), encodeFormat(false)))
 	golden(t, "promise-slot-0", encodeSlot(0, goldenRecord()))
 	golden(t, "promise-slot-1", encodeSlot(1, goldenRecord()))
 	file, err := EncodeFile(goldenSnapshot())
@@ -140,7 +140,7 @@ func FuzzDecodeRows(f *testing.F) {
 	f.Add([]byte(logKey(3)), encodeEntry(entry(3, 2, "x")))
 	f.Add([]byte(snapshotKey), encodeSnapshot(goldenSnapshot()))
 	f.Add([]byte(stateKey), goldenRecord().encode())
-	f.Add([]byte(formatKey), encodeFormat())
+	f.Add([]byte(formatKey), encodeFormat(false))
 	f.Fuzz(func(t *testing.T, key, payload []byte) {
 		all := &rows{}
 		if err := all.add(key, sealRow(key, payload)); err != nil {

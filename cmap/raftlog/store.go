@@ -29,6 +29,7 @@ type store struct {
 	fuse    kv.Fuse
 	lock    io.Closer
 	promise *promiseFile // nil until boot has written it
+	sealed  bool         // the log has the sealed format
 }
 
 // databaseFormat is pinned: an upgrade of Pebble must not upgrade the files on its own.
@@ -219,8 +220,8 @@ func (r *rows) add(key, value []byte) error {
 
 // write makes a batch durable: the rows, then the promise. After a failure of the promise the fuse is
 // blown, as after one of the database.
-func (s *store) write(p *planned, old record) error {
-	if err := s.commit(p, false); err != nil {
+func (s *store) write(p *planned, old record, withFormat bool) error {
+	if err := s.commit(p, withFormat); err != nil {
 		return err
 	}
 	if !p.promises(old) {
@@ -240,7 +241,7 @@ func (s *store) commit(p *planned, withFormat bool) (err error) {
 		err = errors.Join(err, b.Set(key, sealRow(key, payload), nil))
 	}
 	if withFormat {
-		set([]byte(formatKey), encodeFormat())
+		set([]byte(formatKey), encodeFormat(s.sealed))
 	}
 	if p.dropAll {
 		err = errors.Join(err, b.DeleteRange(logKey(0), []byte(logEnd), nil))

@@ -160,7 +160,7 @@ func TestClusterChangesItsSecretNodeByNode(t *testing.T) {
 	v.awaitReadable(a, b, c)
 
 	c.kill()
-	c.forgetData("secret.fingerprint")
+	c.forgetData("secret.fingerprint", "control") // its certificate lets it join again
 	c.crashInto(clusterSecret, "")
 	v.awaitKeys(a, api.StateDegraded, "node "+v.id(c)+" cannot open the sealing key, encryption root key 1, encryption root key 2")
 }

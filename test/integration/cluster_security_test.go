@@ -7,7 +7,6 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
-	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
@@ -27,7 +26,11 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/ais/statecopy"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/gossip"
+	"github.com/ais/ais/cmap/keyring"
+	"github.com/ais/ais/cmap/raftlog"
 	"github.com/ais/ais/internal/bulktls"
 	"github.com/ais/ais/internal/transport"
 	"github.com/ais/ais/internal/transport/clusterca"
@@ -39,7 +42,7 @@ import (
 // little, and leaves it at work.
 func TestClusterSecurity(t *testing.T) {
 	aloneIfFull(t)
-	f := startFleet(t, 3)
+	f := startFleetWithAllSlots(t, 3) // the real build wraps keys as this process does
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
 	newRaw(f.nodes[0]).makeBucket(t, "guarded")
 	n := f.nodes[1]
@@ -254,21 +257,12 @@ func refusedCall(t *testing.T, who string, e *transport.Endpoint, n *node, route
 // authorityOf opens the cluster's authority as an operator could, from an export of the control state.
 func authorityOf(t testing.TB, n *node) (*clusterca.Authority, ais.ClusterID) {
 	t.Helper()
-	var state struct {
-		Cluster struct {
-			ID ais.ClusterID `json:"id"`
-		} `json:"cluster"`
-		Secrets struct {
-			Certificate []byte `json:"ca_cert"`
-			Key         []byte `json:"ca_key"`
-		} `json:"secrets"`
-	}
-	exported(t, n, &state)
-	a, err := clusterca.Open(state.Secrets.Certificate, state.Secrets.Key)
+	state := unsealedState(t, n, clusterSecret)
+	a, err := clusterca.Open(state.Secrets().CACert, state.Secrets().CAKey)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return a, state.Cluster.ID
+	return a, state.Cluster().ID
 }
 
 // attackGossip throws senseless packets and streams at a gossip port, and talks to it under a wrong key.
@@ -305,7 +299,9 @@ func attackGossip(t testing.TB, f *fleet, n *node) {
 			_, _ = io.Copy(io.Discard, conn)
 		})
 	}
-	_, cluster := authorityOf(t, n)
+	state, err := control.DecodeSnapshot(exportOf(t, n))
+	importOK(t, err)
+	cluster := state.Cluster().ID
 	stranger, err := gossip.New(gossip.Config{Node: 4712, Cluster: cluster, Bind: "127.0.0.1:0", Key: bytes.Repeat([]byte{9}, gossip.KeyBytes),
 		Meta: func() gossip.Meta { return gossip.Meta{Node: 4712} }, Logger: slog.New(slog.DiscardHandler), Seeds: func() []string { return []string{address} }})
 	if err != nil {
@@ -464,10 +460,18 @@ func wrongSecret(t *testing.T, f *fleet) {
 	}
 }
 
-// exported reads an export of the control state.
-func exported(t testing.TB, n *node, state any) {
+// unsealedState reads an export of the control state, with its secrets.
+func unsealedState(t testing.TB, n *node, secret string) *control.View {
 	t.Helper()
-	if err := json.Unmarshal(exportOf(t, n), state); err != nil {
-		t.Fatal(err)
+	file, err := raftlog.DecodeFile(quick(n, hangMax).must(t, call{method: "GET", path: "/v1/cluster/export"}).body)
+	importOK(t, err)
+	view, err := control.DecodeSnapshot(file.Data)
+	importOK(t, err)
+	commands, err := statecopy.Unseal(keyring.Secret{Current: secret}, file.Sealed)
+	importOK(t, err)
+	for _, c := range commands {
+		view, _, err = view.ApplyEntry(view.Index()+1, c)
+		importOK(t, err)
 	}
+	return view
 }
