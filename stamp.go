@@ -28,6 +28,12 @@ func (s Stamp) Epoch() Epoch {
 }
 func (s Stamp) Counter() uint64 { return binary.BigEndian.Uint64(s[8:]) & (1<<48 - 1) }
 
+// RestampEvery divides the counters that a home keeps for records that it gives a new stamp, as in a recovery.
+const RestampEvery = 256
+
+// IsRestamp reports whether s may belong to a change that was made earlier. Up to 0.7.0, no counters were kept for those.
+func (s Stamp) IsRestamp() bool { return s.Counter()%RestampEvery == 0 }
+
 // Compare orders stamps: -1 if s is older than t, 0 if equal, +1 if newer.
 func (s Stamp) Compare(t Stamp) int { return bytes.Compare(s[:], t[:]) }
 func (s Stamp) Less(t Stamp) bool   { return s.Compare(t) < 0 }

@@ -550,7 +550,7 @@ func (t *Target) storeRestamped(ctx context.Context, read func() (*volume.Store,
 		return nil, err
 	}
 	for i := range records {
-		if records[i], err = volume.Restamp(records[i], t.clock.Stamp()); err != nil {
+		if records[i], err = volume.Restamp(records[i], t.clock.Restamp()); err != nil {
 			return nil, err
 		}
 	}

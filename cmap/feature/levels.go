@@ -17,3 +17,12 @@ const (
 
 // SealedLog encrypts the root keys, the cluster's own keys and the secret settings in the control log and in exports.
 const SealedLog = 17
+
+// Cutoffs is the level of a node whose jobs delete only what existed at their request. The cluster need not have it.
+const Cutoffs = 17
+
+// ArchiveTokens lets a cluster keep tokens in its archives, by which it notices another that uses them too.
+const ArchiveTokens = 17
+
+// MarkedRestamps lets replication rely on ais.Stamp.IsRestamp, to tell the deletions after a restore from recovered ones.
+const MarkedRestamps = 17

@@ -34,6 +34,11 @@ func Watermark(s ais.Stamp) Position {
 	return p
 }
 
+// Beginning returns the position between the records of a map and those of all earlier ones.
+func Beginning(generation ais.Generation, v ais.MapVersion) Position {
+	return PositionOf(ais.MakeStamp(uint16(generation), uint64(v), 0, 0), 0)
+}
+
 // End returns the position after every record.
 func End() Position { return Position(bytes.Repeat([]byte{0xff}, PositionLen)) }
 

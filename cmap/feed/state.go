@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 )
 
 // State is the feed of one bucket, as stored in its property ais.PropertyFeed. Purged ≤ Expired ≤ Sample.
@@ -22,6 +23,8 @@ type State struct {
 	// Sample was the end of the feed at SampleUnix (seconds).
 	Sample     Position
 	SampleUnix int64
+	// Restarted is after every record from before the start or map change at which the epoch began. It is zero if that is not known.
+	Restarted Position
 }
 
 // StateOf returns the state of a bucket's feed, or an error that says how to turn it on.
@@ -54,12 +57,22 @@ func parseState(text string) (s State, ok bool) {
 		return s, false
 	}
 	s.Epoch = ais.ControlIndex(epoch)
+	if len(fields) > 5 {
+		restarted, _ := hex.DecodeString(fields[5]) // what cannot be read is not known
+		if len(restarted) == PositionLen {
+			s.Restarted = Position(restarted)
+		}
+	}
 	s.SampleUnix, err = strconv.ParseInt(fields[4], 10, 64)
 	return s, err == nil
 }
 
 func (s State) String() string {
-	return fmt.Sprintf("%d %x %x %x %d", uint64(s.Epoch), s.Purged[:], s.Expired[:], s.Sample[:], s.SampleUnix)
+	text := fmt.Sprintf("%d %x %x %x %d", uint64(s.Epoch), s.Purged[:], s.Expired[:], s.Sample[:], s.SampleUnix)
+	if s.Restarted == (Position{}) {
+		return text
+	}
+	return fmt.Sprintf("%s %x", text, s.Restarted[:])
 }
 
 // Store sets the state in a copy of a bucket. The map of properties, which others may be reading, is replaced.
@@ -73,6 +86,11 @@ func (s State) Store(b *ais.Bucket) {
 // Restart turns the feed on in a copy of a bucket, and expires all its cursors.
 func Restart(b *ais.Bucket, now time.Time) {
 	State{Epoch: b.Revision, SampleUnix: now.Unix()}.Store(b)
+}
+
+// RestartUnder is Restart after a loss that was found under a map.
+func RestartUnder(m *cmap.Map, b *ais.Bucket, now time.Time) {
+	State{Epoch: b.Revision, SampleUnix: now.Unix(), Restarted: Beginning(m.Generation(), m.Version())}.Store(b)
 }
 
 // propertyLosses changes whenever a bucket to which another cluster replicates may have lost objects.

@@ -63,7 +63,23 @@ func (c *Clock) Moment() ais.MapVersion { return c.now() }
 // Stamp gives a version that is newer than every one given before.
 func (c *Clock) Stamp() ais.Stamp {
 	m := c.moment.Load()
-	return ais.MakeStamp(uint16(m>>versionBits), m&(1<<versionBits-1), c.Epoch(), c.stamps.Add(1))
+	counter := c.stamps.Add(1)
+	for counter%ais.RestampEvery == 0 {
+		counter = c.stamps.Add(1)
+	}
+	return ais.MakeStamp(uint16(m>>versionBits), m&(1<<versionBits-1), c.Epoch(), counter)
+}
+
+// Restamp is Stamp for a record that has had one. Only its versions are ais.Stamp.IsRestamp.
+func (c *Clock) Restamp() ais.Stamp {
+	m := c.moment.Load()
+	for {
+		now := c.stamps.Load()
+		counter := now - now%ais.RestampEvery + ais.RestampEvery
+		if c.stamps.CompareAndSwap(now, counter) {
+			return ais.MakeStamp(uint16(m>>versionBits), m&(1<<versionBits-1), c.Epoch(), counter)
+		}
+	}
 }
 
 // Peek returns a stamp whose counter is below that of every stamp to come, and whose map is no newer.

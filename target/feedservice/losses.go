@@ -136,7 +136,7 @@ func (s *Service) reset(ctx context.Context, id ais.BucketID) error {
 	if !ok {
 		return nil
 	}
-	next, changed := afterLoss(b, time.Now())
+	next, changed := afterLoss(s.State.Map(), b, time.Now())
 	if !changed {
 		return nil
 	}
@@ -148,12 +148,12 @@ func (s *Service) reset(ctx context.Context, id ais.BucketID) error {
 }
 
 // afterLoss returns a bucket whose feed and archive cleanup do not take lost keys for deleted ones.
-func afterLoss(b *ais.Bucket, now time.Time) (next ais.Bucket, changed bool) {
+func afterLoss(m *cmap.Map, b *ais.Bucket, now time.Time) (next ais.Bucket, changed bool) {
 	next = *b
 	next.Properties = maps.Clone(b.Properties)
 	delete(next.Properties, ais.PropertyArchiveIntact)
 	if b.HasFeed() {
-		feed.Restart(&next, now)
+		feed.RestartUnder(m, &next, now)
 	}
 	return next, b.HasFeed() || len(next.Properties) != len(b.Properties)
 }

@@ -27,7 +27,7 @@ func (r *run) atHomes() bool { return r.Store != nil }
 func (r *run) newOrder(from rewind, again bool) order {
 	pass := r.task.Pass()
 	o := order{Job: pass.Job, Token: pass.Token, Index: uint64(r.env.State.View().Index()), Bucket: uint64(r.bucket.ID), Bound: uint64(r.bound),
-		DeletesAfter: r.DeletesAfter, Defer: r.atHomes(), Overwrite: from.Overwrite, Adopt: from.Overwrite && option(r.task.Job, ParameterResync)}
+		DeletesAfter: r.DeletesAfter, LossEnded: r.LossEnded, Defer: r.atHomes(), Overwrite: from.Overwrite, Adopt: from.Overwrite && option(r.task.Job, ParameterResync)}
 	if r.Mode != modeVersions {
 		return o
 	}

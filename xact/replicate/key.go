@@ -133,7 +133,9 @@ func (s *sender) justifies(it item, there *copied) bool {
 }
 
 func (s *sender) witnessed(deletion ais.Stamp) bool {
-	return feed.Position(s.DeletesAfter).Less(feed.PositionOf(deletion, 0))
+	at, lossEnded := feed.PositionOf(deletion, 0), feed.Position(s.LossEnded)
+	sinceLoss := lossEnded != (feed.Position{}) && lossEnded.Less(at) && !deletion.IsRestamp()
+	return sinceLoss || feed.Position(s.DeletesAfter).Less(at)
 }
 
 // created returns the stamp of the version that a copy was made of, or zero if it is not known to be of this bucket.

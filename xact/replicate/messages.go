@@ -12,6 +12,7 @@ type order struct {
 	Items  []item `msg:"items"`
 
 	DeletesAfter [18]byte `msg:"deletes_after"` // a feed.Position
+	LossEnded    [18]byte `msg:"loss_ended"`    // a feed.Position
 	Defer        bool     `msg:"defer"`         // send no large object
 	Overwrite    bool     `msg:"overwrite"`     // undo what others have changed at the destination
 	Adopt        bool     `msg:"adopt"`         // replace equal objects too if they are no copies, so that later changes can

@@ -104,9 +104,9 @@ func (z *item) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 14
+	// map header, size 15
 	// string "job"
-	o = append(o, 0x8e, 0xa3, 0x6a, 0x6f, 0x62)
+	o = append(o, 0x8f, 0xa3, 0x6a, 0x6f, 0x62)
 	o = msgp.AppendString(o, z.Job)
 	// string "token"
 	o = append(o, 0xa5, 0x74, 0x6f, 0x6b, 0x65, 0x6e)
@@ -133,6 +133,9 @@ func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 	// string "deletes_after"
 	o = append(o, 0xad, 0x64, 0x65, 0x6c, 0x65, 0x74, 0x65, 0x73, 0x5f, 0x61, 0x66, 0x74, 0x65, 0x72)
 	o = msgp.AppendBytes(o, (z.DeletesAfter)[:])
+	// string "loss_ended"
+	o = append(o, 0xaa, 0x6c, 0x6f, 0x73, 0x73, 0x5f, 0x65, 0x6e, 0x64, 0x65, 0x64)
+	o = msgp.AppendBytes(o, (z.LossEnded)[:])
 	// string "defer"
 	o = append(o, 0xa5, 0x64, 0x65, 0x66, 0x65, 0x72)
 	o = msgp.AppendBool(o, z.Defer)
@@ -230,6 +233,12 @@ func (z *order) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "DeletesAfter")
 				return
 			}
+		case "loss_ended":
+			bts, err = msgp.ReadExactBytes(bts, (z.LossEnded)[:])
+			if err != nil {
+				err = msgp.WrapError(err, "LossEnded")
+				return
+			}
 		case "defer":
 			z.Defer, bts, err = msgp.ReadBoolBytes(bts)
 			if err != nil {
@@ -290,7 +299,7 @@ func (z *order) Msgsize() (s int) {
 	for za0001 := range z.Items {
 		s += z.Items[za0001].Msgsize()
 	}
-	s += 14 + msgp.ArrayHeaderSize + (18 * (msgp.ByteSize)) + 6 + msgp.BoolSize + 10 + msgp.BoolSize + 6 + msgp.BoolSize + 5 + msgp.Uint64Size + 7 + msgp.BoolSize + 6 + msgp.BoolSize + 13 + msgp.ArrayHeaderSize + (18 * (msgp.ByteSize))
+	s += 14 + msgp.ArrayHeaderSize + (18 * (msgp.ByteSize)) + 11 + msgp.ArrayHeaderSize + (18 * (msgp.ByteSize)) + 6 + msgp.BoolSize + 10 + msgp.BoolSize + 6 + msgp.BoolSize + 5 + msgp.Uint64Size + 7 + msgp.BoolSize + 6 + msgp.BoolSize + 13 + msgp.ArrayHeaderSize + (18 * (msgp.ByteSize))
 	return
 }
 

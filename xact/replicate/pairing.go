@@ -171,12 +171,22 @@ func (r *run) findStart(ctx context.Context) (err error) {
 	cursor := r.bucket.Properties[propertyStart]
 	page, err := r.read(ctx, cursor)
 	if cursor != "" && ais.NounOf(err) == ais.NounCursor {
+		r.noteLossSince(cursor)
 		page, err = r.read(ctx, "")
 	}
 	if err == nil && r.DeletesAfter == (feed.Position{}) {
 		_, r.DeletesAfter, err = feed.Span(page.Cursor, r.bucket)
 	}
 	return err
+}
+
+// noteLossSince sets LossEnded for a bucket that was restored to a state from before its first run.
+func (r *run) noteLossSince(cursor string) {
+	state, _ := feed.StateOf(r.bucket) // reading the feed reports the errors
+	_, start, _ := feed.Span(cursor, r.bucket)
+	if end := (history{Epoch: state.Epoch}).endOfLoss(r.env.State.View(), state); start.Less(end) {
+		r.LossEnded = end
+	}
 }
 
 // renewPairing greets the destination, if that was not done lately or the bucket's settings have changed.

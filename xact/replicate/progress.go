@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/cmap/feed"
 	"github.com/ais/ais/internal/siteorder"
 )
@@ -60,6 +61,9 @@ type progress struct {
 	History history `json:"history,omitzero"`
 	// DeletesAfter is the position after which deletions are replicated. It is feed.End during the pass after a loss.
 	DeletesAfter feed.Position `json:"deletes_after,omitzero"`
+	// LossEnded, unless zero, is the position after which clients have made every deletion since the last loss. Those count
+	// too. A recovery also moves older tombstones there, but their stamps show that.
+	LossEnded feed.Position `json:"loss_ended,omitzero"`
 
 	Failed      []entry `json:"failed,omitempty"`
 	Skipped     []entry `json:"skipped,omitempty"`
@@ -290,15 +294,22 @@ func (p *progress) lose() { p.DataLost = !p.getsBack() }
 func (p *progress) getsBack() bool { return p.Mutual || p.Ring }
 
 // restart begins a full pass, after the feed has refused Cursor. That pass is not told of all deletions.
-func (p *progress) restart(lost bool) {
+func (p *progress) restart() {
 	p.Cursor, p.Overflow, p.Replay, p.SampleTime, p.SkippedMore = "", nil, nil, 0, false
 	p.Tally = tally{}
-	if !lost {
-		p.PruneNeeded = true
-		return
+}
+
+// endOfLoss returns progress.LossEnded, given the history before the loss. It is zero if the loss has not recorded its end.
+func (h history) endOfLoss(v *control.View, state feed.State) feed.Position {
+	unrecorded := state.Epoch != h.Epoch && state.Restarted == (feed.Position{})
+	if unrecorded || v.Level() < feature.MarkedRestamps {
+		return feed.Position{}
 	}
-	p.DeletesAfter = feed.End()
-	p.lose()
+	end := feed.Beginning(v.Map().Generation(), 0)
+	if end.Less(state.Restarted) {
+		return state.Restarted
+	}
+	return end
 }
 
 // resting reports whether the last run failed too recently for another.

@@ -223,7 +223,8 @@ func (r *run) follow(ctx context.Context) (busy, complete bool, err error) {
 	page, err := r.read(ctx, r.Cursor)
 	if ais.IsCursorExpired(err) {
 		if r.Cursor != "" { // else a loss has restarted it
-			r.restart(false)
+			r.restart()
+			r.PruneNeeded = true
 		}
 		page, err = r.read(ctx, "")
 	}
@@ -271,7 +272,10 @@ func (r *run) read(ctx context.Context, cursor string) (*ais.ChangePage, error) 
 	}
 	old := r.History
 	if r.History = (history{state.Epoch, r.env.State.View().Map().Generation()}); old != (history{}) && old != r.History {
-		r.restart(true)
+		r.restart()
+		r.DeletesAfter = feed.End()
+		r.LossEnded = old.endOfLoss(r.env.State.View(), state)
+		r.lose()
 		return nil, ais.NounErrorf(ais.Precondition, ais.NounCursor, "the cluster has given up data as lost")
 	}
 	return page, failed
