@@ -89,7 +89,7 @@ type Parts struct {
 
 // Bind registers every kind, in the order of their names, and gives each what it needs.
 func Bind(p Parts) []job.Kind {
-	archives := archive.Needs{Store: p.Local, Index: p.Target, Remote: p.Remote, Time: p.Time}
+	archives := archive.Needs{Store: p.Local, Index: p.Target, Remote: p.Remote, Tokens: archive.NewTokens(), Time: p.Time}
 	coder := pack.Coder{Sets: p.Sets, Home: p.Target, Compactor: p.Compactor, Disks: p.Disks, Interim: p.Interim}
 	converts := convert.Needs{Coder: coder, Recoder: p.Target, Usage: p.Usage, Coded: p.Coded}
 	devices := device.Needs{Chunks: p.Chunks}

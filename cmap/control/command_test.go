@@ -125,6 +125,7 @@ func TestCommandGolden(t *testing.T) {
 		BucketFreeze{2, "s", 1, 3}, BucketThaw{2, 9, "s", 5}, BucketUnsnapshot{2, "s"}, BucketCut{2},
 		BucketRemove{2, 3, 5}, BucketRestore{2, 3, "photos", 5}, BucketErase{2, 3},
 		NoticeAdd{"ops", 2, []string{"w"}, "b"}, NoticeSent{2},
+		ArchiveRenew{"w"},
 		BucketWritten{2, 5}, BucketCreate{ais.Bucket{Name: "logs", Compression: "zstd"}},
 		BucketUpdate{Bucket: ais.Bucket{ID: 3, Name: "logs", ExpectWriteSeconds: 60, WrittenUnix: 5}},
 		SignOnSwitch{"p:n", true}, SignOnDelete{"p:n"}, KeyPut{Key{AccessKey: "k", Parent: "j", Login: "login/A", Superseded: true}},

@@ -89,6 +89,7 @@ var knownKinds = [...]kindRow{
 	{KindBucketWritten, 1, false, decodeAs[BucketWritten]},
 	{KindNoticeAdd, 1, false, decodeAs[NoticeAdd]},
 	{KindNoticeSent, 1, false, decodeAs[NoticeSent]},
+	{KindArchiveRenew, 1, false, decodeAs[ArchiveRenew]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

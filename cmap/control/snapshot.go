@@ -47,6 +47,8 @@ type snapshot struct {
 
 	Notices Notices `json:"notices,omitzero"`
 
+	ArchiveTokens []ArchiveToken `json:"archive_tokens,omitempty"`
+
 	KeptQuotas []QuotaKeep `json:"kept_quotas,omitempty"` // oldest first
 
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
@@ -98,9 +100,12 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Removed:    v.gone,
 		KeptQuotas: v.keptQuotas,
 		Notices:    v.notices,
-		Devices:    v.devices,
-		Endpoints:  v.endpoints,
-		nextState:  v.next,
+
+		ArchiveTokens: v.archiveTokens,
+
+		Devices:   v.devices,
+		Endpoints: v.endpoints,
+		nextState: v.next,
 	}
 	s.Replications = v.replications
 	s.Receipts = v.receipts
@@ -164,7 +169,10 @@ func (s *snapshot) view() (*View, error) {
 		gone:       s.Removed,
 		keptQuotas: s.KeptQuotas,
 		notices:    s.Notices,
-		next:       s.nextState,
+
+		archiveTokens: s.ArchiveTokens,
+
+		next: s.nextState,
 	}
 	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.identities, s.signOnUsers, s.siteList, s.replicationList, s.receiptList, s.blockDevices, s.register, s.proposals} {
 		if err := fill(v); err != nil {

@@ -52,6 +52,8 @@ type View struct {
 
 	notices Notices
 
+	archiveTokens []ArchiveToken // the one renewed last is last
+
 	gone []ais.BucketID // removed buckets, oldest first; at most removedMax
 
 	histories map[ais.BucketID]*ais.CopyHistory // of buckets whose policy has changed

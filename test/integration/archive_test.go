@@ -100,7 +100,9 @@ func (r archiveRig) job(failure string, args ...string) {
 func archivedCopies(t testing.TB, c *minio.Client, bucket, prefix string) (keys []string) {
 	for o := range c.ListObjectsIter(t.Context(), bucket, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
 		importOK(t, o.Err)
-		keys = append(keys, o.Key)
+		if !strings.Contains(o.Key, "/token.") {
+			keys = append(keys, o.Key)
+		}
 	}
 	return keys
 }

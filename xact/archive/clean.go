@@ -3,6 +3,7 @@ package archive
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,7 +18,7 @@ import (
 	"github.com/ais/ais/xact/job"
 )
 
-// ParameterForce lets the cleanup of one bucket resume after that bucket has lost data.
+// ParameterForce lets the cleanup of one bucket resume after that bucket has lost data, or another cluster has used its archive.
 const ParameterForce = "force"
 
 // Parameters of an automatic job.
@@ -34,7 +35,7 @@ func NewClean(n Needs) job.Kind {
 	return job.Kind{
 		Name: CleanName, Says: "Delete the archived copies of objects that were deleted or overwritten",
 		Way: job.Leased, Scope: job.OfBucket, Startable: true, BucketOptional: true,
-		Parameters: []job.Parameter{{Name: ParameterForce, Flag: true, Says: "after a loss of data in the bucket, also delete the copies of the lost objects"}},
+		Parameters: []job.Parameter{{Name: ParameterForce, Flag: true, Says: "resume a suspended cleanup, and so delete the copies of lost objects and of another cluster"}},
 		Tries:      7, Step: 2 * time.Minute, Batch: 16, Memory: 8 << 20, Kept: 100,
 		Check: checkClean, Due: dueClean, Work: n.clean, Routes: routes,
 	}
@@ -118,6 +119,11 @@ func (c cleaner) one(ctx context.Context, id ais.BucketID) error {
 	if err != nil {
 		return err
 	}
+	if c.task.Job.Parameters[ParameterForce] != "" && managed(b) {
+		if err := c.adopt(ctx, b); err != nil {
+			return err
+		}
+	}
 	if generation := c.env.State.View().Map().Generation(); c.task.Job.Parameters[ParameterForce] != "" && !b.ArchiveIntact(generation) {
 		b, err = c.update(ctx, b, func(p map[string]string) { p[ais.PropertyArchiveIntact] = strconv.FormatUint(uint64(generation), 10) })
 	}
@@ -130,6 +136,15 @@ func (c cleaner) one(ctx context.Context, id ais.BucketID) error {
 		return nil
 	}
 	return c.sweep(ctx, b.Archive(), b)
+}
+
+// adopt makes this cluster the only known user of a bucket's archive.
+func (c cleaner) adopt(ctx context.Context, b *ais.Bucket) error {
+	s, err := c.openStore(ctx, b.Archive())
+	if err != nil {
+		return err
+	}
+	return c.Tokens.adopt(ctx, c.env, s)
 }
 
 // update changes the properties of exactly this revision of a bucket.
@@ -210,13 +225,17 @@ func (c cleaner) emptyIfAbandoned(ctx context.Context, location string) error {
 	return nil
 }
 
-// empty deletes all copies in an archive that no bucket uses, and then forgets it.
+// empty deletes all copies in an archive that no bucket uses, and then forgets it. One that another cluster uses is only forgotten.
 func (c cleaner) empty(ctx context.Context, remote, location string) error {
 	if slices.ContainsFunc(c.env.State.View().Buckets(), func(b *ais.Bucket) bool { return b.Archive() == location }) {
 		return ais.Errorf(ais.Internal, "a bucket still uses this archive")
 	}
-	if err := c.sweep(ctx, location, nil); err != nil && !ais.IsKind(err, ais.NotFound) { // the remote or its bucket is gone
-		return err
+	failure := c.sweep(ctx, location, nil)
+	if ais.IsKind(failure, ais.NotFound) { // the remote or its bucket is gone
+		failure = nil
+	}
+	if failure != nil && !errors.Is(failure, errShared) {
+		return failure
 	}
 	old, err := c.env.State.View().Remote(remote)
 	if err != nil {
@@ -227,7 +246,7 @@ func (c cleaner) empty(ctx context.Context, remote, location string) error {
 	if err := c.env.Propose(ctx, control.RemotePut{Remote: r}); err != nil {
 		return ais.Errorf(ais.Unavailable, "%w", err)
 	}
-	return nil
+	return failure
 }
 
 var agreeCall = rpc.Method[applied, applied]{Path: "/archive/agree"}

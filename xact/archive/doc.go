@@ -25,6 +25,8 @@
 //     and checks the property.
 //   - Two buckets or clusters share a location. Each archive is a directory with a random name. In it, the cleanup
 //     deletes only keys with the exact form of a copy, including the random locator.
+//   - A snapshot of the cluster runs beside its original, and takes the newer copies for unused. Each renews a token in
+//     the directory before and after it uploads, and before each batch of deletes. A foreign one suspends the cleanup (tokens.go).
 //   - A version is released while its archive is removed. The job waits until all targets know that the archive is
 //     closing, which stops releases. It removes the archive after a listing finds no version with a state, and only
 //     from that revision of the bucket.

@@ -32,6 +32,8 @@ type Needs struct {
 	Index Index
 	// Remote returns the client of a remote. It is called for each batch of work, so that new keys take effect.
 	Remote func(ctx context.Context, name string) (*remote.Client, error)
+	// Tokens is the same for all kinds of a node.
+	Tokens *Tokens
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
 }

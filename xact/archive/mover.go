@@ -87,6 +87,7 @@ func (m *mover) archive(ctx context.Context, o *ais.Object) error {
 	})
 	switch {
 	case err == nil:
+		m.Tokens.owe(s, m.bucket)
 		m.task.Done(1, o.Size)
 	case ais.IsKind(err, ais.Invalid): // its stub would be too large; left pending, it would be uploaded for ever
 		m.task.Leave(m.bucket.Name+"/"+o.Name, err)
@@ -98,11 +99,15 @@ func (m *mover) archive(ctx context.Context, o *ais.Object) error {
 // upload makes a new copy and reads it back. Each attempt has its own locator, so a late request of an earlier attempt
 // cannot replace a verified copy.
 func (m *mover) upload(ctx context.Context, s *store, o *ais.Object, begin func(*ais.Bucket, string) steps.Step) (at remoteCopy, sum [sha256.Size]byte, err error) {
+	shared, err := m.Tokens.check(ctx, m.env, s, m.bucket, renewEvery)
+	if err != nil {
+		return at, sum, err
+	}
 	at = copyOf(o, rand.Text())
 	if err := m.apply(ctx, o, nil, func(b *ais.Bucket) steps.Step { return begin(b, at.locator) }); err != nil {
 		return at, sum, err
 	}
-	if earlier := o.Attributes.Archive.Locator; earlier != "" {
+	if earlier := o.Attributes.Archive.Locator; earlier != "" && !shared { // the other cluster may have completed it
 		_ = s.remove(ctx, copyOf(o, earlier)) // otherwise the cleanup does it
 	}
 	r, err := m.env.Objects.Open(ctx, m.bucket, o.Name, &o.Version)

@@ -55,7 +55,7 @@ func withVersion(t *testing.T, state ais.ArchiveState, closing bool) (*jobtest.R
 	r.CreateBucket("cold", properties)
 	v := &oneVersion{object: ais.Object{Name: "k", Size: 1, Attributes: ais.Attributes{Archive: &ais.Archive{State: state, Store: "far/cold/d"}}}}
 	r.Env.Home = v
-	return r, Needs{Store: v, Index: v, Remote: func(context.Context, string) (*remote.Client, error) {
+	return r, Needs{Store: v, Index: v, Tokens: NewTokens(), Remote: func(context.Context, string) (*remote.Client, error) {
 		return nil, ais.NounErrorf(ais.Unavailable, control.NounRemote, "the remote is away")
 	}}, &v.object.Attributes
 }

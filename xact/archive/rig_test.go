@@ -66,7 +66,7 @@ func newRig(t *testing.T) *rig {
 		clients[name] = client
 	}
 	r.Env.Home, r.Env.Objects = home{rig: r}, r
-	r.needs = Needs{Store: r, Index: r, Remote: func(_ context.Context, name string) (*remote.Client, error) { return clients[name], nil }}
+	r.needs = Needs{Store: r, Index: r, Tokens: NewTokens(), Remote: func(_ context.Context, name string) (*remote.Client, error) { return clients[name], nil }}
 	return r
 }
 

@@ -54,11 +54,13 @@ func (q queue) work(ctx context.Context, env *job.Env, t *job.Task) error {
 			if why := r.retries(); why != nil {
 				r.all.Go(func() { _ = t.Wait(ctx, why) }) // it only shows the reason
 			}
+			r.all.Go(func() { q.renewOwed(ctx, env, renewEvery) })
 			r.scanAll(ctx, q.rota.due(env.ArchivingBuckets(env.State.View())), func(item) bool { return true })
 		case <-r.ended:
 		case <-ctx.Done():
 		}
 	}
+	q.renewOwed(ctx, env, 0)
 	return cmp.Or(context.Cause(ctx), r.result())
 }
 

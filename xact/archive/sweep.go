@@ -3,6 +3,7 @@ package archive
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/ais/ais"
 	steps "github.com/ais/ais/internal/lifecycle/archivestate"
@@ -10,8 +11,11 @@ import (
 	"github.com/ais/ais/xact/remote"
 )
 
-// sweepBatch is how many unused copies are deleted after one check that the bucket has lost no data.
+// sweepBatch is how many unused copies are deleted after one call of checkSafe.
 const sweepBatch = 256
+
+// errShared marks an archive that has the token of another cluster.
+var errShared = errors.New("another cluster uses the archive")
 
 // sweep is one pass over an archive.
 type sweep struct {
@@ -36,7 +40,7 @@ func (c cleaner) sweep(ctx context.Context, location string, b *ais.Bucket) erro
 		return err
 	}
 	s := &sweep{cleaner: c, store: store, bucket: b}
-	if err := s.checkIntact(); err != nil {
+	if err := s.checkSafe(ctx); err != nil {
 		return err
 	}
 	prefix := store.at.Prefix + "/"
@@ -56,10 +60,13 @@ func (c cleaner) sweep(ctx context.Context, location string, b *ais.Bucket) erro
 			return err
 		}
 	}
-	if err := s.flush(ctx); err != nil || !s.kept || b != nil {
+	if err := s.flush(ctx); err != nil || b != nil {
 		return err
 	}
-	return ais.Errorf(ais.Precondition, "the remote has refused to delete some copies") // so the archive is not forgotten
+	if s.kept {
+		return ais.Errorf(ais.Precondition, "the remote has refused to delete some copies") // so the archive is not forgotten
+	}
+	return store.removeTokens(ctx)
 }
 
 func (s *sweep) examine(ctx context.Context, path string, g garbage) (err error) {
@@ -105,6 +112,22 @@ func (s *sweep) used(ctx context.Context, path string, c remoteCopy) (_ bool, er
 	return a != nil && a.Locator == c.locator, r.Close()
 }
 
+// checkSafe refuses to go on if a copy without a stub may be needed, by this cluster or by another.
+func (s *sweep) checkSafe(ctx context.Context) error {
+	if err := s.checkIntact(); err != nil {
+		return err
+	}
+	shared, err := s.Tokens.check(ctx, s.env, s.store, s.bucket, 0)
+	switch {
+	case !shared:
+		return err
+	case s.bucket == nil:
+		return ais.Errorf(ais.Precondition, "%w %s, so its copies stay: delete them on the remote once nobody needs them", errShared, s.store.at)
+	}
+	return ais.Errorf(ais.Precondition, "the cleanup is suspended, because %w %s: stop the cluster that is a copy, then run 'ais start %s %s --force' on the other",
+		errShared, s.store.at, CleanName, s.bucket.Name)
+}
+
 // checkIntact refuses to go on after a loss of data, when a missing stub no longer proves a deletion.
 func (s *sweep) checkIntact() error {
 	if s.bucket == nil {
@@ -114,7 +137,7 @@ func (s *sweep) checkIntact() error {
 	if err != nil || b.ArchiveIntact(s.env.State.View().Map().Generation()) {
 		return err
 	}
-	return ais.Errorf(ais.Precondition, "the cleanup is suspended, because bucket %q may have lost objects whose last copy is in %s: save what you need, then run 'ais start %s %s --force'",
+	return ais.Errorf(ais.Precondition, "the cleanup is suspended, because bucket %q may have lost objects whose last copy is in %s, or another cluster uses that archive: save what you need, then run 'ais start %s %s --force'",
 		b.Name, s.store.at, CleanName, b.Name)
 }
 
@@ -126,7 +149,7 @@ func (s *sweep) flush(ctx context.Context) error {
 	if err := s.agree(ctx); err != nil {
 		return err
 	}
-	if err := s.checkIntact(); err != nil {
+	if err := s.checkSafe(ctx); err != nil {
 		return err
 	}
 	for _, g := range s.unused {
