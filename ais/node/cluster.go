@@ -110,7 +110,7 @@ func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
 	work.Go(func() { n.dispatch.TrackAsPrimary(ctx) })
 	work.Go(func() { n.dispatch.Schedule(ctx) })
 	work.Go(func() { n.sender.Run(ctx) })
-	watcher := warnings.Watcher{State: n.state, Status: n.clusterStatus, Log: n.log}
+	watcher := warnings.Watcher{State: n.state, Status: n.clusterStatus, Suspended: n.remotesReadOnly, Log: n.log}
 	work.Go(func() { watcher.Run(ctx) })
 	work.Go(func() { n.sender.RunQueue(ctx, warnings.Label, watcher) })
 	work.Go(func() { n.feeds.Expire(ctx) })

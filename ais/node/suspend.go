@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais/ais/nodedir"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/proxy/events"
 )
 
 // A restored cluster may run beside its original, or lack what the original has stored on the remotes since. So it sets
@@ -18,7 +19,7 @@ import (
 
 const suspendAgain = 100 * time.Millisecond
 
-// remotesReadOnly reports whether this node must not change anything on a remote.
+// remotesReadOnly reports whether this node must not change anything on a remote, nor send events.
 func (n *node) remotesReadOnly() bool {
 	return n.dir.Origin() != nodedir.Original || n.state.View().Config().Get(control.RemoteReadOnly).Bool() // the origin ends later
 }
@@ -59,9 +60,9 @@ func (n *node) suspendRemotesIfLeading(ctx context.Context) {
 // suspendRemotes returns when the key is set, or ctx has ended.
 func (n *node) suspendRemotes(ctx context.Context) {
 	suspend := control.ConfigSet{Values: map[string]string{string(control.RemoteReadOnly): "true"}}
-	for len(n.replica.View().Remotes()) > 0 {
+	for len(n.replica.View().Remotes()) > 0 || events.InUse(n.replica.View()) {
 		if _, _, err := n.replica.Propose(ctx, suspend); err == nil {
-			n.log.Warn("this node was copied or restored, so replication, archiving and all other writes to remotes are suspended",
+			n.log.Warn("this node was copied or restored, so bucket events, replication, archiving and all other writes to remotes are suspended",
 				"hint", "once the original is gone for good, run 'ais config cluster remote.read_only=false'")
 			break
 		}

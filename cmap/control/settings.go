@@ -256,7 +256,7 @@ var settings = [...]Setting{
 	{Name: RebalanceQuiescent, Type: TypeDuration, Default: "10s", Scope: ScopeCluster, max: "24h",
 		Help: "How long a finished job of any kind stays listed as active."},
 	{Name: RemoteReadOnly, Type: TypeBool, Default: "false", Scope: ScopeCluster,
-		Help: "Change nothing on any remote. This suspends replication, site settings, archiving and its cleanup, and writes to cached buckets. A restored node sets it. The role operator cannot change it."},
+		Help: "Change nothing on any remote. This suspends replication, site settings, archiving and its cleanup, writes to cached buckets, bucket events and status messages. A restored node sets it. The role operator cannot change it."},
 	{Name: ResilverEnabled, Type: TypeBool, Default: "true", Scope: ScopeNode,
 		Help: "Start a resilver automatically when the mountpaths of a target change. 'ais start resilver' works either way."},
 	{Name: S3CORSOrigins, Type: TypeText, Scope: ScopeCluster, check: checkOrigins,

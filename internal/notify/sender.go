@@ -31,6 +31,9 @@ type SenderConfig struct {
 	Publisher func(Broker) Publisher
 
 	Sources func() []*ais.Bucket // the buckets that can have rules; may be nil
+
+	// Suspended reports whether the events of the outbox must wait. It may be nil.
+	Suspended func() bool
 }
 
 // Sender delivers what waits in the outbox. Two at a time lose nothing, but can repeat an event after a later one.
@@ -124,6 +127,9 @@ func (s *Sender) Run(ctx context.Context) {
 			named = named.next(s.config.Sources())
 		}
 		wanted := s.destinations(named)
+		if s.config.Suspended != nil && s.config.Suspended() {
+			clear(wanted)
+		}
 		for d, stop := range workers {
 			if wanted[d.id()] != d {
 				stop()

@@ -42,7 +42,7 @@ func (e *Emitter) AdmitComplete(ctx context.Context, r *ais.CompleteRequest) err
 
 func (e *Emitter) admitUpload(ctx context.Context, b *ais.Bucket, event, key string) error {
 	for _, destination := range e.outbox.Destinations(b, event, key) {
-		if e.cap.reached(ctx, destination) {
+		if !e.suspended() && e.cap.reached(ctx, destination) {
 			return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "too many events wait for %s: repair that destination, "+
 				"remove the notification rule, or give them up with 'ais rm --prefix %s/%[1]s/'", destination, notify.Bucket)
 		}

@@ -2,6 +2,7 @@ package events
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -10,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/internal/notify"
 )
@@ -104,6 +106,24 @@ func TestADestinationAtTheCapStopsOnlyItsOwnUploads(t *testing.T) {
 			}
 			if dropped := r.droppedEvents(t) - before; (dropped == 1) != step.stopped || len(r.stored)+dropped != 3 {
 				t.Errorf("%s: %d events were stored and %d dropped, want both changes, and the read dropped: %t", step.name, len(r.stored), dropped, step.stopped)
+			}
+		}
+	})
+}
+
+func TestASuspendedClusterDropsEventsAtTheCap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, ctx := newRig(t), t.Context()
+		r.cluster.CreateBucket(notify.Bucket, nil)
+		b := r.cluster.CreateBucket("watched", map[string]string{notify.Property: rules})
+		r.cluster.Apply(control.ConfigSet{Values: map[string]string{string(control.RemoteReadOnly): "true"}})
+		for i, waiting := range []int{eventsAtCap, eventsAtCap + 1} {
+			r.backlog = map[string]backlog{"orders": {waiting, time.Hour}}
+			put := &ais.PutRequest{Bucket: b}
+			err := errors.Join(flow.Sleep(ctx, measureEvery), r.AdmitPut(ctx, put), r.Put(ctx, put, &ais.Object{}),
+				r.Deleted(ctx, &ais.DeleteRequest{Bucket: b}, ais.DeleteResult{}))
+			if dropped := r.droppedEvents(t); err != nil || len(r.stored) != 2 || dropped != 2*i {
+				t.Errorf("with %d waiting: got %v, %d stored and %d dropped, want 2 stored and %d dropped", waiting, err, len(r.stored), dropped, 2*i)
 			}
 		}
 	})

@@ -54,7 +54,7 @@ func NewEmitter(state *nodestate.State, buckets Buckets, objects Objects, journa
 	e := &Emitter{LastWrites: newLastWrites(state), state: state, buckets: buckets, journal: journal, objects: objects}
 	e.cap = &backlogCap{Gauge: gauge, state: state, verdicts: map[string]verdict{}}
 	e.dropped = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ais_events_dropped_total",
-		Help: "Events of reads that were dropped, because too many events waited for the webhook or broker."}, []string{"webhook"})
+		Help: "Events that were dropped, because too many waited for the webhook or broker: those of reads, and all while the cluster is suspended."}, []string{"webhook"})
 	e.outbox = notify.NewOutbox(notify.OutboxConfig{Node: state.Self(), Region: e.region, Bucket: e.outboxBucket, Here: e.isHome, Put: objects.PutWithoutEvent, Now: time.Now})
 	return e
 }
@@ -124,14 +124,21 @@ func (e *Emitter) CurrentDeleted(r *ais.DeleteRequest, done ais.DeleteResult, no
 
 // Accessed records a read. Watchers do not get it, nor does a destination that has reached the cap.
 func (e *Emitter) Accessed(ctx context.Context, b *ais.Bucket, event notify.Event) error {
-	return e.outbox.KeepFor(ctx, b, e.attributed(ctx, event), func(destination string) bool {
-		reached := e.cap.reached(ctx, destination)
-		if reached {
-			e.dropped.WithLabelValues(destination).Inc()
-		}
-		return !reached
-	})
+	return e.outbox.KeepFor(ctx, b, e.attributed(ctx, event), func(destination string) bool { return !e.drops(ctx, destination) })
 }
+
+// drops reports whether a destination has reached the cap, and then counts one event as dropped.
+func (e *Emitter) drops(ctx context.Context, destination string) bool {
+	reached := e.cap.reached(ctx, destination)
+	if reached {
+		e.dropped.WithLabelValues(destination).Inc()
+	}
+	return reached
+}
+
+// suspended reports whether the cluster sends no events, as after a restore. Nothing then empties the outbox, so the cap
+// drops events instead of refusing uploads.
+func (e *Emitter) suspended() bool { return e.state.Config().Get(control.RemoteReadOnly).Bool() }
 
 // emit stores the event of an admitted change. An event that does not fit takes the space kept for deletes. The change has taken
 // effect, so while this node is its home the event waits for a mountpath that is being reopened or has no block.
@@ -141,12 +148,13 @@ func (e *Emitter) emit(ctx context.Context, b *ais.Bucket, event notify.Event) e
 		e.overdrawnAt.Store(new(time.Now()))
 		e.overdrawn.Add(1)
 	})
+	takes := func(destination string) bool { return !e.suspended() || !e.drops(ctx, destination) }
 	keep := func() error {
-		if err := e.outbox.Keep(space.Raise(ctx, space.Reclaim), b, event); ais.NounOf(err) != ais.NounSpace {
+		if err := e.outbox.KeepFor(space.Raise(ctx, space.Reclaim), b, event, takes); ais.NounOf(err) != ais.NounSpace {
 			return err
 		}
 		overdraw()
-		return e.outbox.Keep(space.Raise(ctx, space.System), b, event)
+		return e.outbox.KeepFor(space.Raise(ctx, space.System), b, event, takes)
 	}
 	err := keep()
 	if !ais.IsKind(err, ais.Unavailable) {

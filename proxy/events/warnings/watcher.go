@@ -32,12 +32,19 @@ const (
 // Label stands for the receiver in the status and the metrics. No webhook can have this name.
 const Label = string(control.NotifyStatus)
 
+// suspension is the one warning that a suspended cluster sends. It may be a trial of a backup, whose other warnings
+// would pass for those of the original.
+const suspension = "this cluster is suspended, as after a restore, and sends no bucket events and no further status messages. " +
+	"If the original no longer runs, resume it with 'ais config cluster remote.read_only=false'"
+
 // Watcher turns changes of the status into waiting messages. It is also their notify.Queue.
 type Watcher struct {
 	State control.Proposer
 	// Status returns the status as a monitor sees it, or nil while the node starts.
 	Status func(context.Context) *api.Cluster
-	Log    *slog.Logger
+	// Suspended reports whether the cluster is, or is about to be, suspended.
+	Suspended func() bool
+	Log       *slog.Logger
 }
 
 // Run watches until ctx ends. The primary runs it.
@@ -73,11 +80,17 @@ func (w Watcher) step(ctx context.Context, last *look) (*look, error) {
 	if status == nil || ctx.Err() != nil {
 		return nil, nil
 	}
+	var m message
 	now := lookAt(status)
-	if last == nil {
-		return now, nil
+	switch {
+	case w.Suspended():
+		now = nil
+		if view.Config().Get(control.RemoteReadOnly).Bool() && !slices.Contains(known.Warnings, suspension) {
+			m = message{Began: []string{suspension}, Ended: []string{}, Warnings: append(slices.Clone(known.Warnings), suspension)}
+		}
+	case last != nil:
+		m = change(known.Warnings, last, now)
 	}
-	m := change(known.Warnings, last, now)
 	if len(m.Began)+len(m.Ended) == 0 {
 		return now, nil
 	}
@@ -180,12 +193,19 @@ func (m *message) describe(status *api.Cluster, number uint64, now time.Time) {
 }
 
 // First implements notify.Queue. The id has a hash, because a restored cluster repeats numbers.
+// A suspended cluster sends only its last message, which says so. Its removal also removes those that the backup had.
 func (w Watcher) First() (to string, m notify.Message, waiting int) {
 	view := w.State.View()
 	n := view.Notices()
 	to = view.Config().Get(control.NotifyStatus).Text()
 	if to != n.To || len(n.Waiting) == 0 {
 		return to, m, 0
+	}
+	if w.Suspended() {
+		if !slices.Contains(n.Warnings, suspension) {
+			return to, m, 0
+		}
+		n.Waiting = n.Waiting[len(n.Waiting)-1:]
 	}
 	m.Body = []byte(n.Waiting[0])
 	sum := sha256.Sum256(m.Body)

@@ -73,11 +73,15 @@ func (r *rig) Publish(_ context.Context, batch []notify.Message) []error {
 
 func (r *rig) Close() {}
 
+func (r *rig) suspended() bool {
+	return r.cluster.Nodes[0].State.Config().Get(control.RemoteReadOnly).Bool()
+}
+
 func (r *rig) elect(node int) {
 	r.stop()
 	ctx, cancel := context.WithCancel(r.t.Context())
 	log := slog.New(slog.DiscardHandler)
-	w := Watcher{State: r.cluster.Nodes[node].State, Log: log, Status: func(context.Context) *api.Cluster {
+	w := Watcher{State: r.cluster.Nodes[node].State, Log: log, Suspended: r.suspended, Status: func(context.Context) *api.Cluster {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		return new(r.status)
@@ -168,10 +172,30 @@ func TestEachChangeIsSentOnce(t *testing.T) {
 	})
 }
 
+func TestASuspendedClusterSaysOnlyThat(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const long = time.Minute
+		r := &rig{t: t, cluster: nodetest.New(t, 2), stop: func() {}, down: true}
+		suspend := func(value string) func() {
+			return func() { r.cluster.Apply(control.ConfigSet{Values: map[string]string{"remote.read_only": value}}) }
+		}
+		r.elect(0)
+		defer func() { r.stop() }()
+		r.after(r.receiver("ops"), long)
+		r.after(r.notes("it is full"), long) // the message waits in the backup
+		r.after(suspend("true"), long)
+		r.after(func() { r.down = false }, 2*long, "+["+suspension+"] -[] =2")
+		r.after(r.notes("1 disk is slow"), long)
+		r.elect(1)
+		r.after(func() {}, long)
+		r.after(suspend("false"), long, "+[1 disk is slow] -[it is full "+suspension+"] =1")
+	})
+}
+
 func TestTheLargestChangeFitsIntoACommand(t *testing.T) {
 	r := &rig{cluster: nodetest.New(t, 1)}
 	r.receiver("ops")()
-	w := Watcher{State: r.cluster.Nodes[0].State, Status: func(context.Context) *api.Cluster { return &r.status }}
+	w := Watcher{State: r.cluster.Nodes[0].State, Suspended: r.suspended, Status: func(context.Context) *api.Cluster { return &r.status }}
 	var last *look
 	for _, round := range "aaabb" {
 		r.status.Notes = nil
