@@ -3,8 +3,6 @@ package volume
 import (
 	"bytes"
 	"path"
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/ais/ais/internal/disk"
@@ -63,9 +61,6 @@ func TestAnErasingSweepLeavesNoDeletedByte(t *testing.T) {
 	b.start()
 	for what, secret := range map[string][]byte{"key": []byte(key), "small object": small, "large object": large[:100]} {
 		files := filesWith(t, b.fs, storeDir, secret)
-		if what == "key" { // Pebble logs the first and last key of each table
-			files = slices.DeleteFunc(files, func(name string) bool { return strings.Contains(name, "MANIFEST") })
-		}
 		if len(files) > 0 {
 			t.Errorf("the %s is still in %v", what, files)
 		}

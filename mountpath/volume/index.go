@@ -61,6 +61,7 @@ func indexOptions() *pebble.Options {
 		MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold:       4,
 		LBaseMaxBytes:               8 << 20, // a few flushes, however small, rewrite this whole level
+		MaxManifestFileSize:         manifestBytes,
 		FormatMajorVersion:          pebble.FormatColumnarBlocks,
 		Logger:                      quiet{},
 	}

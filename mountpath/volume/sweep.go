@@ -184,6 +184,11 @@ func (w Sweep) Finish(ctx context.Context) error {
 	if err := w.compactIndex(ctx); err != nil {
 		return err
 	}
+	if w.erasure != nil {
+		if err := w.replaceManifests(ctx); err != nil {
+			return err
+		}
+	}
 	return s.space.look()
 }
 
