@@ -22,7 +22,20 @@ type write struct {
 }
 
 // beginWrite takes a key, checks a condition against the remote, and drops the copy.
-func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.Condition) (_ *write, err error) {
+func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.Condition) (*write, error) {
+	w, err := h.takeKey(ctx, b, key)
+	if err != nil {
+		return nil, err
+	}
+	if err := w.prepare(ctx, k); err != nil {
+		w.unlock()
+		return nil, err
+	}
+	return w, nil
+}
+
+// takeKey returns a write that has its key, and is yet to be prepared.
+func (h *home) takeKey(ctx context.Context, b *ais.Bucket, key string) (_ *write, err error) {
 	if err := ais.CheckName(key); err != nil {
 		return nil, err
 	}
@@ -33,9 +46,7 @@ func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.
 	if w.unlock, err = h.keys.lock(ctx, keyID{b.ID, key}); err != nil {
 		return nil, err
 	}
-	if w.backend, err = h.cache.connect(ctx, b, key); err == nil {
-		err = w.prepare(ctx, k)
-	}
+	w.backend, err = h.cache.connect(ctx, b, key)
 	if err != nil {
 		w.unlock()
 	}

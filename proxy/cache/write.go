@@ -107,11 +107,28 @@ func (h *home) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, err
 	if err := h.cache.checkHome(r.Bucket, r.Name); err != nil {
 		return nil, err
 	}
-	at, err := h.cache.connect(ctx, r.Bucket, r.Name)
+	w, err := h.takeKey(ctx, r.Bucket, r.Name) // first, so that no write comes between the conditions of Change and the tags
 	if err != nil {
 		return nil, err
 	}
-	o, _, err := at.stat(ctx, r.Name)
+	o, err := w.retagged(ctx, r)
+	if err == nil {
+		err = w.prepare(ctx, ais.Condition{})
+	}
+	if err != nil {
+		w.unlock()
+		return nil, err
+	}
+	tags := map[string]string{}
+	for _, t := range o.Attributes.Tags {
+		tags[t.Name] = t.Value
+	}
+	return o, w.end(ctx, w.remote.SetTags(ctx, w.prefix+r.Name, tags))
+}
+
+// retagged returns the remote's object as a request changes it.
+func (w *write) retagged(ctx context.Context, r *ais.AmendRequest) (*ais.Object, error) {
+	o, _, err := w.stat(ctx, r.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -122,13 +139,5 @@ func (h *home) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, err
 	if o.Attributes.Tags = a.Tags; !reflect.DeepEqual(a, o.Attributes) {
 		return nil, ais.Errorf(ais.Invalid, "bucket %q is cached: of an object's settings, only its tags can be changed", r.Bucket.Name)
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{})
-	if err != nil {
-		return nil, err
-	}
-	tags := map[string]string{}
-	for _, t := range a.Tags {
-		tags[t.Name] = t.Value
-	}
-	return o, w.end(ctx, w.remote.SetTags(ctx, w.prefix+r.Name, tags))
+	return o, nil
 }
