@@ -199,7 +199,7 @@ type Condition struct {
 	// IfNewest names the newest version, delete markers included. Only the home evaluates it; Check does not.
 	IfNewest *Newest
 	// IfNotAfter, unless zero, is a stamp of one of the key's homes, whose epoch does not count. There must be no current
-	// version that was written or changed later. It is not sent with a delete between nodes.
+	// version that was written or changed later. Between nodes it travels as DeleteRequest.RepeatAfter.
 	IfNotAfter Stamp
 	// Arrival is set for a write or delete that another site has made. Only the home evaluates it, and IsZero ignores it.
 	Arrival *Arrival

@@ -333,6 +333,7 @@ paths:
       summary: Start a job that deletes, copies or renames the objects below a prefix
       description: >-
         Requires `s3:ListBucket` for the prefix. The job acts on each key with the caller's current permissions, and replaces no object.
+        A delete or a rename takes only the objects that exist at the request.
         If it has to leave some, it does the others and then fails. The caller can follow it under `/v1/xactions`.
       parameters:
         - {$ref: "#/components/parameters/bucket"}

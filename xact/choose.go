@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -35,6 +36,7 @@ type demand struct {
 	lane     lane
 	queue    Queue
 	failedOn ais.NodeID
+	cutoff   bool // the runner must obey one
 }
 
 // pool collects the nodes that can be given something now.
@@ -80,6 +82,8 @@ func (p *pool) shortage(x *control.Xaction) string {
 		return "waits for earlier jobs on node " + x.Scope.Target.String()
 	case len(p.all) == 0:
 		return "waits for a target or worker to report to the primary"
+	case hasCutoff(x) && !slices.ContainsFunc(p.all, func(r runner) bool { return r.obeysCutoffs() }):
+		return "waits for an upgraded target or worker"
 	}
 	return "waits for a node with room under jobs.tasks and jobs.memory"
 }
@@ -127,7 +131,7 @@ func (r *runner) places() (taken int) {
 // takes reports whether a runner can do a job now: it knows the kind, and it has room.
 func (r *runner) takes(d demand) bool {
 	k := d.kind
-	if !slices.Contains(r.beat.Kinds, k.Name) {
+	if !slices.Contains(r.beat.Kinds, k.Name) || d.cutoff && !r.obeysCutoffs() {
 		return false
 	}
 	memory, alike, queued := k.Memory, 0, runner{}
@@ -149,9 +153,11 @@ func (r *runner) takes(d demand) bool {
 	return k.Urgent || memory <= r.beat.Limits.Memory && queued.places() <= r.beat.Limits.Tasks
 }
 
+func (r *runner) obeysCutoffs() bool { return r.node.Versions.Command >= feature.Cutoffs }
+
 // choose picks the runner for a job; nil if nobody takes it now.
 func (p *pool) choose(k *job.Kind, x *control.Xaction) *runner {
-	d := demand{kind: k, queue: QueueOf(p.view, x)}
+	d := demand{kind: k, queue: QueueOf(p.view, x), cutoff: hasCutoff(x)}
 	if x.Scope.Target != 0 {
 		if r := p.find(x.Scope.Target); r != nil && r.takes(d) {
 			return r

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/internal/userinput"
+	"github.com/ais/ais/xact/cutoff"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -166,10 +167,23 @@ func writes(x *control.Xaction) ais.BucketID {
 	return x.Scope.Bucket
 }
 
-// Same reports whether two jobs do the same.
+// Same reports whether two jobs were asked to do the same.
 func Same(a, b *control.Xaction) bool {
-	return a.Kind == b.Kind && a.Scope == b.Scope && maps.Equal(a.Parameters, b.Parameters)
+	return a.Kind == b.Kind && a.Scope == b.Scope && maps.Equal(asked(a), asked(b))
 }
+
+// asked returns the parameters of a job without its cutoff.
+func asked(x *control.Xaction) map[string]string {
+	if !hasCutoff(x) {
+		return x.Parameters
+	}
+	parameters := maps.Clone(x.Parameters)
+	delete(parameters, cutoff.ParameterStamp)
+	delete(parameters, cutoff.ParameterSecond)
+	return parameters
+}
+
+func hasCutoff(x *control.Xaction) bool { return x.Parameters[cutoff.ParameterStamp] != "" }
 
 // duplicateOf finds the job that does, or has just done, what x would: the first of those that came before it.
 func duplicateOf(k *job.Kind, x *control.Xaction, register []*control.Xaction) *control.Xaction {
@@ -180,7 +194,9 @@ func duplicateOf(k *job.Kind, x *control.Xaction, register []*control.Xaction) *
 		if !Same(x, other) {
 			continue
 		}
-		if !other.State.Finished() {
+		// An earlier cutoff leaves objects that x is to take, so it stands in only for what looks like a retry.
+		retry := x.Key == "" && time.UnixMilli(x.Created).Sub(time.UnixMilli(other.Created)).Abs() <= k.Window
+		if !other.State.Finished() && (retry || !hasCutoff(x)) {
 			return other
 		}
 		recent := time.UnixMilli(x.Created).Sub(time.UnixMilli(other.Ended)).Abs() <= k.Window // either clock may have been wrong

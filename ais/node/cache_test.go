@@ -23,7 +23,8 @@ func TestCachedBuckets(t *testing.T) {
 	t.Parallel()
 	rig := startCacheRig(t)
 	trusting := api.BucketChange{BackendMaxAge: new("none")}
-	t.Run("moves", func(t *testing.T) { cacheHomeMoves(rig.newBucket(t, "moves", trusting)) }) // alone: it changes the map
+	t.Run("moves", func(t *testing.T) { cacheHomeMoves(rig.newBucket(t, "moves", trusting)) })           // alone: it changes the map
+	t.Run("cutoffs", func(t *testing.T) { jobsSpareLaterWrites(rig.newBucket(t, "cutoffs", trusting)) }) // alone: it stops the jobs
 	for name, run := range map[string]func(*cachedBucket){
 		"reads": cacheReads, "shared-fill": cacheSharesAFill, "ranges": cacheRanges, "damage": cacheDamage, "outage": cacheOutage,
 		"writes": cacheWrites, "write-during-fill": cacheWriteDuringFill, "uploads": cacheUploads, "encrypted": cacheEncrypted,
@@ -31,7 +32,7 @@ func TestCachedBuckets(t *testing.T) {
 		"settings": cacheSettings, "removal": cacheRemoval, "events": cacheEvents, "members": cacheMembers,
 		"copying": cacheCopiesTheLatest, "changing": cacheChangesOutdatedObjects, "moving": cacheShowsTheLatest,
 		"moving-fill": cacheEndsAnOutdatedFill, "looking": cacheLooksCheaply, "updating": cacheUpdatesAnOutdatedObject,
-		"deleted": cacheDropsDeletedObjects, "if-match": cacheSendsADeletesCondition,
+		"deleted": cacheDropsDeletedObjects, "if-match": cacheSendsADeletesCondition, "tags": cacheChecksTagsUnderTheLock,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -34,6 +34,7 @@ import (
 	"github.com/ais/ais/proxy/member"
 	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/proxy/s3"
+	"github.com/ais/ais/xact/cutoff"
 	"github.com/ais/ais/xact/replicate"
 	"github.com/ais/ais/xact/replicate/sitelink"
 )
@@ -213,6 +214,7 @@ func (n *node) restConfig(p *doorParts) restapi.Config {
 		Sizes:      n.everywhere,
 		Caches:     n.cache,
 		Rollbacks:  n.rollbacks(),
+		Cutoffs:    &cutoff.Taker{Divide: n.feeds.Divide, BackendTime: n.cache.BackendTime, Open: n.everywhere.Open},
 		Devices:    n.block,
 
 		State:       n.catchup.State(),

@@ -81,6 +81,31 @@ func Tail(ctx context.Context, homes Homes, m *cmap.Map, b *ais.Bucket) (Positio
 	return g.safe, err
 }
 
+// Divide returns a stamp that is at or above those of all earlier writes, and below those of all later ones, if epochs do
+// not count. The bucket needs no feed. After an error of kind StaleMap or Unavailable, a later attempt may succeed.
+//
+// With homes whose counters are at 7 and 90, the stamp has the counter 90, and the first home goes on from there.
+func Divide(ctx context.Context, homes Homes, m *cmap.Map, b *ais.Bucket) (ais.Stamp, error) {
+	q := Query{Map: m.Version(), Bucket: b.ID, Revision: b.Revision}
+	clocks, err := askAll(ctx, m, q, homes.Clock)
+	if err != nil {
+		return ais.Stamp{}, err
+	}
+	q.Until = slices.MaxFunc(clocks, func(a, b Clock) int { return a.Now.Compare(b.Now) }).Now
+	if len(clocks) == 1 {
+		return q.Until.Stamp(), nil
+	}
+	_, err = askAll(ctx, m, q, func(ctx context.Context, home ais.NodeID, q Query) (Clock, error) {
+		_, _ = homes.Part(ctx, home, q) // it raises the counter even if it then fails, as during a backfill
+		clock, err := homes.Clock(ctx, home, q)
+		if err == nil && clock.Now.Less(q.Until) {
+			err = ais.Errorf(ais.Unavailable, "node %s has not raised its counter", home)
+		}
+		return clock, err
+	})
+	return q.Until.Stamp(), err
+}
+
 // gathered is the result of the two rounds.
 type gathered struct {
 	parts []Part

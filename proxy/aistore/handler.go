@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/proxy/batch"
 	"github.com/ais/ais/proxy/gate"
 	"github.com/ais/ais/proxy/member"
+	"github.com/ais/ais/xact/cutoff"
 )
 
 // Cluster is what the REST API does beyond the gate. Its methods apply the permissions of the matching REST routes.
@@ -38,6 +39,7 @@ type Config struct {
 	Cluster      Cluster
 	Nodes        Nodes
 	Jobs         Jobs
+	Cutoffs      *cutoff.Taker
 	Envelopes    gate.Envelopes
 	Scratch      *Scratch
 	Authenticate func(*auth.Request) (auth.Identity, auth.Payload, error)

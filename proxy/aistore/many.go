@@ -1,6 +1,7 @@
 package aistore
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/braces"
+	"github.com/ais/ais/xact/cutoff"
 )
 
 // expandedMax is the most names of a template that a delete tries one by one. For more, it lists the bucket.
@@ -77,27 +79,51 @@ func (r *request) deleteMany(b *ais.Bucket, value []byte) error {
 	return err
 }
 
+// deleteListed leaves what is written while it runs.
 func (r *request) deleteListed(b *ais.Bucket, s selection) error {
 	q := &ais.ListRequest{Bucket: b, Prefix: s.text, Limit: ais.ListLimitMax}
 	if s.template != nil {
 		q.Prefix = s.template.Prefix()
+	}
+	if err := r.allowList(q); err != nil {
+		return err
+	}
+	existing, err := r.Cutoffs.Take(r.context(), b)
+	if err != nil {
+		return err
 	}
 	for {
 		found, err := r.list(q)
 		if err != nil {
 			return err
 		}
-		var keys []string
-		for i := range found.Entries {
-			if key := found.Entries[i].Name; s.template == nil || s.template.Match(key) {
-				keys = append(keys, key)
-			}
-		}
-		if err := r.deleteKeys(b, keys); err != nil || !found.Truncated {
+		selected := slices.DeleteFunc(found.Entries, func(e ais.ListEntry) bool { return s.template != nil && !s.template.Match(e.Name) })
+		if err := r.deleteExisting(b, selected, existing); err != nil || !found.Truncated {
 			return err
 		}
 		q.After = found.Next
 	}
+}
+
+// deleteExisting deletes the entries that a cutoff includes. In a cached bucket their listed times decide, because a
+// condition on the time needs the right to read.
+func (r *request) deleteExisting(b *ais.Bucket, entries []ais.ListEntry, existing cutoff.Cutoff) error {
+	var keys []string
+	for i := range entries {
+		if !b.Cached() || existing.Includes(b, &ais.Object{ModifiedUnix: entries[i].ModifiedUnix}) {
+			keys = append(keys, entries[i].Name)
+		}
+	}
+	if b.Cached() {
+		return r.deleteKeys(b, keys)
+	}
+	for i, err := range existing.Delete(r.context(), cutoff.Store{Open: r.Cutoffs.Open, DeleteAll: r.caller.DeleteAll}, b, keys) {
+		if err != nil && !errors.Is(err, cutoff.ErrLater) {
+			r.subject += "/" + keys[i]
+			return err
+		}
+	}
+	return nil
 }
 
 // deleteKeys stops after the first group of keys in which a delete fails.

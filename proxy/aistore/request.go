@@ -86,6 +86,12 @@ func (r *request) list(q *ais.ListRequest) (*ais.ListPage, error) {
 	return r.caller.List(q)
 }
 
+func (r *request) allowList(q *ais.ListRequest) error {
+	r.listing = q
+	defer func() { r.listing = nil }()
+	return r.caller.Allow(gate.ListBucket, gate.Resource{Bucket: q.Bucket})
+}
+
 // Fact implements gate.Facts.
 func (r *request) Fact(key string) []string {
 	switch {

@@ -3,6 +3,7 @@ package cache
 import (
 	"context"
 	"strings"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/xact/remote"
@@ -63,4 +64,19 @@ func (c *Cache) StatListed(ctx context.Context, b *ais.Bucket, key string) (*ais
 	}
 	o, _, err := at.stat(ctx, key)
 	return o, err
+}
+
+// BackendTime returns the time on the clock of a bucket's backend, which dates its objects.
+func (c *Cache) BackendTime(ctx context.Context, b *ais.Bucket) (time.Time, error) {
+	at, err := c.connect(ctx, b, "")
+	if err != nil {
+		return time.Time{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, answerMax)
+	defer cancel()
+	date, err := at.remote.Date(ctx, at.prefix)
+	if err != nil {
+		return time.Time{}, at.explain(err)
+	}
+	return date, nil
 }

@@ -1,6 +1,7 @@
 package clusterstore
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ais/ais"
@@ -20,7 +21,8 @@ func newAttempts(requests []*ais.DeleteRequest, stamps bool) *attempts {
 
 func (a *attempts) mark(i int, after ais.Stamp) {
 	r := *a.next[i]
-	r.RepeatAfter, a.next[i] = after, &r
+	r.RepeatAfter = cmp.Or(r.Condition.IfNotAfter, after) // which is from before the first attempt too
+	a.next[i] = &r
 }
 
 // final reports whether o ends delete i. A refusal says that nothing was deleted, so after an attempt that may have been

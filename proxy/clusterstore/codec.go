@@ -1,6 +1,7 @@
 package clusterstore
 
 import (
+	"cmp"
 	"encoding/binary"
 
 	"github.com/ais/ais"
@@ -195,9 +196,10 @@ func appendDeletes(b []byte, requests []*ais.DeleteRequest) []byte {
 	b = binary.AppendUvarint(b, uint64(len(requests)))
 	for _, r := range requests {
 		c := &r.Condition
+		notAfter := cmp.Or(r.RepeatAfter, c.IfNotAfter) // the home makes the same condition of it
 		b = appendBlob(b, r.Name)
 		b = append(b, bitIf(r.Version != nil, deleteVersion)|bitIf(c.IfMatchAny, deleteMatchAny)|bitIf(c.IfNoneMatchAny, deleteNoneAny)|
-			bitIf(c.IfSize != nil, deleteSize)|bitIf(r.Bypass, deleteBypass)|bitIf(!r.RepeatAfter.IsZero(), deleteRepeat)|
+			bitIf(c.IfSize != nil, deleteSize)|bitIf(r.Bypass, deleteBypass)|bitIf(!notAfter.IsZero(), deleteRepeat)|
 			bitIf(r.CopyOnly && r.Bucket.Cached(), deleteCopyOnly))
 		if r.Version != nil {
 			b = append(b, r.Version[:]...)
@@ -208,8 +210,8 @@ func appendDeletes(b []byte, requests []*ais.DeleteRequest) []byte {
 			b = binary.AppendVarint(b, *c.IfSize)
 		}
 		b = binary.AppendVarint(b, c.IfModifiedTime)
-		if !r.RepeatAfter.IsZero() {
-			b = append(b, r.RepeatAfter[:]...)
+		if !notAfter.IsZero() {
+			b = append(b, notAfter[:]...)
 		}
 	}
 	return b

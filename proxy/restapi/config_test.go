@@ -25,6 +25,7 @@ import (
 	"github.com/ais/ais/proxy/member"
 	"github.com/ais/ais/proxy/restapi"
 	"github.com/ais/ais/test/gatetest"
+	"github.com/ais/ais/xact/cutoff"
 	"github.com/ais/ais/xact/remote"
 	"github.com/ais/ais/xact/replicate"
 	"github.com/ais/ais/xact/replicate/sitelink"
@@ -70,6 +71,7 @@ func (s *service) config(t *testing.T, verifier *auth.Verifier, log *slog.Logger
 		Scratch:    aistore.NewScratch(disk.OS(), t.TempDir()),
 		Sizes:      s.store,
 		Caches:     idleCaches{},
+		Cutoffs:    &cutoff.Taker{Divide: func(context.Context, ais.BucketID) (ais.Stamp, error) { return ais.MakeStamp(1000, 0, 0, 0), nil }},
 		Rollbacks:  newRollbacks(s.state),
 		Devices:    usedDevices{s.state},
 

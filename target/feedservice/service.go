@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/cmap/control"
 	"github.com/ais/ais/cmap/feed"
 	"github.com/ais/ais/cmap/nodestate"
@@ -44,23 +45,41 @@ type Service struct {
 
 // Changes implements replicate.Feed.
 func (s *Service) Changes(ctx context.Context, bucket ais.BucketID, cursor string, limit int) (page *ais.ChangePage, err error) {
+	err = s.repeat(ctx, bucket, patience, func(ctx context.Context, m *cmap.Map, b *ais.Bucket) (err error) {
+		page, err = feed.Read(ctx, homes{s}, m, b, cursor, limit)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return page, nil
+}
+
+// Divide is feed.Divide. It waits until a target that has failed is marked down.
+func (s *Service) Divide(ctx context.Context, bucket ais.BucketID) (stamp ais.Stamp, err error) {
+	err = s.repeat(ctx, bucket, patience+3*s.State.LeaseMost(), func(ctx context.Context, m *cmap.Map, b *ais.Bucket) (err error) {
+		stamp, err = feed.Divide(ctx, homes{s}, m, b)
+		return err
+	})
+	return stamp, err
+}
+
+// repeat attempts a question to all homes until they have answered it, or a time has passed.
+func (s *Service) repeat(ctx context.Context, bucket ais.BucketID, patience time.Duration, ask func(context.Context, *cmap.Map, *ais.Bucket) error) error {
 	for end := time.Now().Add(patience); ; {
 		view := s.State.View()
 		b, ok := view.BucketByID(bucket)
 		if !ok {
-			return nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket was deleted")
+			return ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket was deleted")
 		}
-		err = s.attempt(ctx, view, func(ctx context.Context) (err error) {
-			page, err = feed.Read(ctx, homes{s}, view.Map(), b, cursor, limit)
-			return err
-		})
+		err := s.attempt(ctx, view, func(ctx context.Context) error { return ask(ctx, view.Map(), b) })
 		switch {
 		case ctx.Err() != nil:
-			return nil, ais.Errorf(ais.Canceled, "change feed: %w", context.Cause(ctx))
+			return ais.Errorf(ais.Canceled, "change feed: %w", context.Cause(ctx))
 		case !ais.IsKind(err, ais.StaleMap) && !ais.IsKind(err, ais.Unavailable):
-			return page, err
+			return err
 		case time.Now().After(end) || ais.NounOf(err) == ais.NounLost:
-			return nil, ais.Errorf(ais.Unavailable, "%w", err)
+			return ais.Errorf(ais.Unavailable, "%w", err)
 		}
 		_ = flow.Sleep(ctx, retryAfter)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/xact/cutoff"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -80,7 +81,7 @@ func (s *step) run(ctx context.Context, entries []ais.ListEntry) []error {
 			results[i] = job.Refuse(ais.Precondition, "%v", err)
 		}
 		if isMissing(err) {
-			results[i] = nil // deleted since it was listed
+			results[i] = nil // deleted since it was listed, or written after the cutoff
 			continue
 		}
 		if err == nil {
@@ -115,18 +116,15 @@ func (s *step) deleteAll(ctx context.Context, entries []ais.ListEntry) []error {
 		return s.starter.AllowDelete(ctx, s.parameters, s.from, entries[i].Name)
 	})
 	var allowed []int
-	var requests []*ais.DeleteRequest
+	var keys []string
 	for i, err := range results {
 		if err == nil {
 			allowed = append(allowed, i)
-			requests = append(requests, &ais.DeleteRequest{Bucket: s.from, Name: entries[i].Name})
+			keys = append(keys, entries[i].Name)
 		}
 	}
-	if len(requests) == 0 {
-		return results
-	}
-	for k, outcome := range s.env.Objects.DeleteFor(ctx, s.task.Pass(), requests) {
-		results[allowed[k]] = outcome.Err
+	for k, err := range cutoff.Of(s.task.Job).Delete(ctx, cutoff.StoreOf(ctx, s.env, s.task), s.from, keys) {
+		results[allowed[k]] = err
 	}
 	return results
 }

@@ -34,7 +34,7 @@ type Request struct {
 	Prefix, ToPrefix string
 }
 
-// Job returns the job, without its starter.
+// Job returns the job, without its starter and its cutoff.
 func (r Request) Job(v *control.View, id string, now time.Time) (*control.Xaction, error) {
 	if err := r.check(); err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/xact/cutoff"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -42,6 +43,9 @@ func (s *step) allowTransfer(ctx context.Context, key, as string, renames bool) 
 	source, err := s.starter.Stat(ctx, s.parameters, s.from, key)
 	if err != nil {
 		return nil, err
+	}
+	if renames && !cutoff.Of(s.task.Job).Includes(s.from, source) {
+		return nil, cutoff.ErrLater
 	}
 	if err := s.starter.AllowCopy(ctx, s.parameters, s.from, key, source, s.to, as); err != nil {
 		return nil, err
@@ -103,15 +107,27 @@ func (s *step) deleteCopied(ctx context.Context, key string, copied *ais.Object)
 	if err != nil {
 		return err
 	}
-	if current.Modified != copied.Modified {
+	if !s.isSame(current, copied) {
 		return errChanged
 	}
 	unchanged := ais.Condition{IfMatch: []ais.ETag{copied.Attributes.ETag}, IfModifiedTime: copied.ModifiedUnix / 1000}
+	if !s.from.Cached() {
+		unchanged.IfNotAfter = copied.Modified
+	}
 	err = s.env.Objects.DeleteFor(ctx, s.task.Pass(), []*ais.DeleteRequest{{Bucket: s.from, Name: key, Condition: unchanged}})[0].Err
 	if ais.IsKind(err, ais.Precondition) && !job.General(err) {
 		return errChanged
 	}
 	return err
+}
+
+// isSame reports whether an object has not changed. In a cached bucket its stamps do so as soon as the copy has read it.
+func (s *step) isSame(now, then *ais.Object) bool {
+	if !s.from.Cached() {
+		return now.Modified == then.Modified
+	}
+	a, b := &now.Attributes, &then.Attributes
+	return now.ModifiedUnix == then.ModifiedUnix && a.ETag == b.ETag && slices.Equal(a.Tags, b.Tags)
 }
 
 // stat needs no permission, and returns nil for what does not exist.

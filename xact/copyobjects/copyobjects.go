@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
+	"github.com/ais/ais/xact/cutoff"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -55,7 +56,7 @@ type run struct {
 	env     *job.Env
 	task    *job.Task
 	started map[string]string
-	// before is the Unix second of the request. What clients write to the destination after it stays.
+	// before is the Unix second of the request. No copy replaces what clients write after it.
 	before int64
 }
 
@@ -227,20 +228,19 @@ func (r *run) pruneKeys(ctx context.Context, from, to *ais.Bucket, keys []string
 		return err
 	})
 	var allowed []int
-	var requests []*ais.DeleteRequest
+	var doomed []string
 	for i, key := range keys {
 		if surplus[i] {
 			allowed = append(allowed, i)
-			requests = append(requests, &ais.DeleteRequest{Bucket: to, Name: key, Condition: ais.Condition{IfUnmodifiedSince: r.before}})
+			doomed = append(doomed, key)
 		}
 	}
-	if r.dryRun || len(requests) == 0 {
+	if r.dryRun {
 		return results
 	}
-	for k, outcome := range r.env.Objects.DeleteFor(ctx, r.task.Pass(), requests) {
-		overtaken := ais.IsKind(outcome.Err, ais.Precondition) && !job.General(outcome.Err)
-		if !overtaken && !isMissing(outcome.Err) {
-			results[allowed[k]] = outcome.Err
+	for k, err := range cutoff.Of(r.task.Job).Delete(ctx, cutoff.StoreOf(ctx, r.env, r.task), to, doomed) {
+		if !isMissing(err) {
+			results[allowed[k]] = err
 		}
 	}
 	return results

@@ -2,16 +2,18 @@ package deleteprefix
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/xact/cutoff"
 	"github.com/ais/ais/xact/job"
 )
 
 // Name is the name of the kind.
 const Name = "delete-prefix"
 
-// Kind deletes current versions, as a client would.
+// Kind deletes the current versions that existed at its cutoff, as a client would.
 var Kind = job.Kind{
 	Name: Name, Says: "Delete the objects of a bucket whose names begin with a prefix",
 	Way: job.Leased, Scope: job.OfBucket, Startable: true,
@@ -27,13 +29,16 @@ func work(ctx context.Context, env *job.Env, t *job.Task) error {
 		return err
 	}
 	return job.Walk(ctx, env, t, b, nil, func(entries []ais.ListEntry) (results []error) {
-		requests := make([]*ais.DeleteRequest, len(entries))
+		keys := make([]string, len(entries))
 		for i := range entries {
-			requests[i] = &ais.DeleteRequest{Bucket: b, Name: entries[i].Name}
+			keys[i] = entries[i].Name
 		}
-		for i, o := range env.Objects.DeleteFor(ctx, t.Pass(), requests) {
-			if results = append(results, o.Err); o.Err == nil {
+		results = cutoff.Of(t.Job).Delete(ctx, cutoff.StoreOf(ctx, env, t), b, keys)
+		for i, err := range results {
+			if err == nil {
 				t.Done(1, entries[i].Size)
+			} else if errors.Is(err, cutoff.ErrLater) {
+				results[i] = nil
 			}
 		}
 		return results

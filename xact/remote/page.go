@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // PageQuery asks for one page of current objects.
@@ -70,4 +71,22 @@ func (b Bucket) Parts(ctx context.Context, key, upload string) (parts []Part, er
 			return nil, invalid("remote %q repeats a page of the parts of an upload", b.Remote())
 		}
 	}
+}
+
+// Date returns the time that the remote's clock shows, to the second. It lists under a prefix, which the keys may be limited to.
+func (b Bucket) Date(ctx context.Context, prefix string) (time.Time, error) {
+	var date string
+	query := url.Values{"list-type": {"2"}, "encoding-type": {"url"}, "prefix": {prefix}, "max-keys": {"1"}}
+	err := b.call(ctx, request{Method: http.MethodGet, Query: query, needs: "s3:ListBucket"}, func(reply *http.Response) error {
+		date = reply.Header.Get("Date")
+		return new(page).accept(rootObjects)(reply)
+	})
+	if err != nil {
+		return time.Time{}, err
+	}
+	at, err := http.ParseTime(date)
+	if err != nil {
+		return time.Time{}, invalid("remote %q answers without a valid Date", b.Remote())
+	}
+	return at, nil
 }
