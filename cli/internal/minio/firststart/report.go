@@ -93,4 +93,5 @@ func (s *Server) report(r *record, survey *miniodrive.Survey) {
 	default:
 		log.Warn("took over MinIO's drive; its files are unchanged, and you can delete them once you have checked the copy", fields...)
 	}
+	log.Warn("back up the directory itself: DIR/* misses the hidden folder that now has all data", "folder", s.Config.Dir)
 }
