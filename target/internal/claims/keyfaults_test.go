@@ -18,6 +18,7 @@ const (
 	unconfirmedLosses           // the last fault loses a new write, while all nodes run and a replica backfills. Reads go on
 	unreadableRows              // a record that was never acknowledged is damaged
 	markedOut                   // an absent node is replaced. This does not count as a fault
+	tornWrites                  // the home loses an acknowledged put as torn, while the other copies are on disks that leave service
 )
 
 // stop ends a node's work. The map does not show that yet.
@@ -72,6 +73,41 @@ func (p *play) loseUnconfirmedWrite(n int) {
 	case p.writing(), p.nodes[n].store[objectPlace].under != p.cluster.version:
 	case slices.ContainsFunc(p.members(), backfills):
 		p.loseWrite(n)
+	}
+}
+
+// tear cuts the power of the home just after a put. The other nodes have refilled their lost disks from it, so clients
+// see the earlier value.
+func (p *play) tear(n int) {
+	put := p.nodes[n].store[objectPlace]
+	if n != p.home() || p.writing() || put.kind != entryRow || put.value == firstValue {
+		return
+	}
+	p.stop(n)
+	for _, member := range p.members() {
+		x := &p.nodes[member]
+		x.store = x.earlier
+		x.watermark = min(x.watermark, put.stamp-1)
+	}
+	p.away = put
+	p.outcomes = p.checker.of([]outcome{{object: p.nodes[n].store[objectPlace].value, part: firstValue}})
+}
+
+// returnDisk brings back the row that tear has taken. Clients may see it again, unless they have deleted the key since.
+func (p *play) returnDisk() {
+	home, serves := p.servingHome()
+	if p.away.kind == noRow || !serves || !p.inSync(home) || p.writing() || !p.allMembersRun() {
+		return
+	}
+	put := p.away
+	p.away = row{}
+	replaced := p.nodes[home].store[objectPlace].stamp > put.stamp
+	if replaced || !p.tries(unpurgedRowsReturn) {
+		return
+	}
+	p.writeAnew(home, []row{put})
+	if !p.deleted {
+		p.outcomes = p.checker.of([]outcome{{object: put.value, part: firstValue}})
 	}
 }
 

@@ -41,6 +41,14 @@ func (p *play) request(q request) {
 			return
 		}
 	}
+	kind := p.nodes[home].store[objectPlace].kind
+	absent := kind == noRow || kind == tombstoneRow
+	if q == deleteObject && absent && p.inSync(home) { // it needs no tombstone
+		p.see(reply{kind: requestBegun, request: q, index: int(p.requests)})
+		p.requests++
+		p.seeAcknowledged()
+		return
+	}
 	value := firstValue + 1 + p.requests
 	w := pendingWrite{home: uint8(home)}
 	w.rows[0] = p.stamp([...]row{
@@ -86,8 +94,17 @@ func (p *play) acknowledge() {
 	home := int(w.home)
 	p.pending = pendingWrite{}
 	p.adopt(home, w.records())
-	p.see(reply{kind: requestAcknowledged, index: int(p.requests) - 1})
+	p.seeAcknowledged()
 	p.tell(home, p.clock)
+}
+
+// seeAcknowledged answers the last request.
+func (p *play) seeAcknowledged() {
+	last := int(p.requests) - 1
+	p.see(reply{kind: requestAcknowledged, index: last})
+	if p.away.kind != noRow && p.script[last] == deleteObject {
+		p.deleted = true
+	}
 }
 
 // commit is a write of another key, which moves the commit watermark past all stamps so far.

@@ -23,6 +23,10 @@ const (
 
 	// A completion's closing row is copied and dropped with the key's object. This is to replace closingRowsAreCopiedLast.
 	completionsAreOneItem
+
+	// All replicas get a row that only a returning disk has, if its stamp is above those of all purged tombstones. This
+	// enumeration purges none, which is the best case for the rule.
+	unpurgedRowsReturn
 )
 
 const catchUpRules = backfillsCatchUp | pendingWritesCauseACatchUp | catchUpsAwaitPendingWrites | digestsWaitForPendingWrites
@@ -66,6 +70,17 @@ func TestSimplerRulesCannotReplaceTheCatchUp(t *testing.T) {
 		"one replica keeps a part":                  {catchUpRules, on(3, 3, completeUpload, putPart).trying(laterPartsAreStored)},
 		"a part and a backfill wait for each other": {catchUpRules, on(2, 2, abortUpload, putPart).under(2, crashes).trying(partsAreRefused)},
 	})
+}
+
+// The home lacks the key, so the last delete writes no tombstone, and nothing shows that the returning row is deleted.
+func TestUnpurgedRowsCannotReturn(t *testing.T) {
+	deleted := on(2, 2, deleteObject, putObject, deleteObject).under(1, tornWrites)
+	wantNoCounterexample(t,
+		deleted,
+		on(2, 2, deleteObject, putObject).under(1, tornWrites).trying(unpurgedRowsReturn),
+		on(2, 2, putObject, deleteObject).under(1, tornWrites).trying(unpurgedRowsReturn),
+	)
+	wantCounterexamples(t, map[string]removal{"a deleted object returns": {in: deleted.trying(unpurgedRowsReturn)}})
 }
 
 // undeniable returns a row that an in-sync source lacks and may have forgotten, and that the home could write again.

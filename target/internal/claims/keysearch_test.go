@@ -44,6 +44,7 @@ func (f keyFamily) events() []keyEvent {
 		{name: "the watermark advances", apply: (*play).commit},
 		{name: "the home takes over", apply: (*play).takeOver},
 		{name: "the map settles", apply: (*play).settle},
+		{name: "a disk returns", apply: (*play).returnDisk},
 	}
 	for n := range f.nodeCount {
 		add := func(what string, e keyEvent, apply func(*play, int)) {
@@ -83,6 +84,7 @@ func (f keyFamily) events() []keyEvent {
 		addFault("crashes and loses its watermark", lostWatermarks, (*play).loseWatermark)
 		addFault("crashes and loses its last write", lostWrites, (*play).loseWrite)
 		addFault("crashes and loses the new write", unconfirmedLosses, (*play).loseUnconfirmedWrite)
+		addFault("loses a put as torn", tornWrites, (*play).tear)
 		addFault("gets a damaged record", unreadableRows, (*play).damage)
 	}
 	return all

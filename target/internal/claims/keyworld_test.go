@@ -58,6 +58,8 @@ type keyWorld struct {
 	faults    uint8
 	restarted uint8 // the map version of the last restart, only for holdersOfferRows
 	hopeless  bool  // a fault has followed damage, so the key may need an operator
+	away      row   // on a disk that is out of service, only for tornWrites
+	deleted   bool  // a delete was acknowledged since that disk left
 }
 
 // The stamps with which a trace begins.
@@ -179,7 +181,7 @@ func (p *play) put(n int, s keyStore) {
 	if x.store == s {
 		return
 	}
-	if p.kinds&(lostWrites|unconfirmedLosses) != 0 {
+	if p.kinds&(lostWrites|unconfirmedLosses|tornWrites) != 0 {
 		x.earlier = x.store
 	}
 	x.store = s
