@@ -137,6 +137,8 @@ func (h diskHost) Incomplete(st *volume.Store, copies int) bool {
 	return st != nil && st.Incomplete(func(b ais.BucketID) bool { return copies == 0 || h.t.liveCounts(b)&(1<<copies) != 0 })
 }
 
+func (h diskHost) Withholds(b ais.BucketID) bool { return h.t.opt.Withholds(b) }
+
 func (h diskHost) Interrupt(slot ais.Slot) { h.t.slots.Interrupt(slot) }
 
 func (h diskHost) AwaitWrites(ctx context.Context, slot ais.Slot, items []volume.Item) error {

@@ -51,6 +51,11 @@ func (d Disks) Forget(ctx context.Context, id ais.MountpathID) error {
 // AcceptLoss accepts that the keys which damage to a mountpath has hidden are gone, unless another disk or node has them.
 func (d Disks) AcceptLoss(id ais.MountpathID) error { return d.set.AcceptLoss(id) }
 
+// EraseWithheld removes the objects that only a mountpath had when it returned.
+func (d Disks) EraseWithheld(ctx context.Context, id ais.MountpathID) error {
+	return d.set.EraseWithheld(ctx, id)
+}
+
 // Fail takes a mountpath out of service at once, and ends all waits for it, also if its disk never answers.
 func (d Disks) Fail(id ais.MountpathID, reason error) { d.set.Fail(id, reason) }
 

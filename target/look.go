@@ -480,6 +480,9 @@ func (l *looking) dropStale(ctx context.Context, stale []volume.Item) error {
 		if err := l.o.s.AssertMayDrop(upTo, l.st.Map); err != nil {
 			return err
 		}
+		if err := l.t.disks.WithholdDenied(ctx, st, l.o.s.ID(), l.o.copies, stale...); err != nil {
+			return err
+		}
 		if st == l.o.lead { // whose latch this look has
 			return l.o.tx.DropName(upTo, records)
 		}

@@ -279,6 +279,9 @@ func (l *looking) dropVersions(ctx context.Context, stale []volume.Item) error {
 			if err := o.s.AssertMayDrop(it.Modified, l.st.Map); err != nil {
 				return err
 			}
+			if err := l.t.disks.WithholdDenied(ctx, st, o.s.ID(), o.copies, it); err != nil {
+				return err
+			}
 			if st == o.lead { // whose latch this look has
 				return o.tx.DropVersion(it, records)
 			}

@@ -64,6 +64,8 @@ type Options struct {
 	Coded func(ais.BucketID) bool
 	// Compressed is volume.Options.Compressed.
 	Compressed func(ais.BucketID) bool
+	// Withholds reports whether the objects of a bucket that only a returning disk has are kept: see package withheld.
+	Withholds func(ais.BucketID) bool
 	// Coding returns how a body is erasure-coded as it arrives, or nil if it is replicated.
 	Coding func(bucket ais.BucketID, size int64) *volume.Coding
 	// Receives reports whether this target takes a body for another home, and has it committed by Forward.

@@ -161,7 +161,9 @@ func (t *Target) purge(ctx context.Context, m *cmap.Map, upTo map[slotClass]ais.
 		if len(list) == 0 || st.Tombstones() == 0 {
 			continue
 		}
-		err := st.Purge(ctx, list)
+		// A disk's purges are evidence that all replicas had its records, which does not hold for outdated ones.
+		current := slices.DeleteFunc(slices.Clone(list), func(x volume.SlotStamp) bool { return t.disks.OutdatedOn(disk, x.Slot) })
+		err := st.Purge(ctx, current)
 		if err == nil {
 			invariant.Mark(t.opt.Logger, invariant.Event{Step: invariant.PurgeAgreed, Mountpath: disk.Path.ID, Map: m, UpTo: least})
 		} else if ctx.Err() == nil && st.Err() == nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/flow"
 	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/target"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/vacuum"
 )
@@ -16,15 +17,28 @@ type sweep struct {
 	volume.Sweep
 	disk  ais.MountpathID
 	state job.State
+	disks target.Disks
+}
+
+// erasingSweep leaves no deleted byte.
+type erasingSweep struct{ sweep }
+
+// Finish also erases the withheld objects, because any of them may have been deleted.
+func (w erasingSweep) Finish(ctx context.Context) error {
+	if err := w.disks.EraseWithheld(ctx, w.disk); err != nil {
+		return err
+	}
+	return w.sweep.Finish(ctx)
 }
 
 func (s Target) Sweeps(state job.State, erasing bool) map[ais.MountpathID]vacuum.Sweep {
 	all := map[ais.MountpathID]vacuum.Sweep{}
 	for _, w := range s.sweeps(state) {
+		all[w.disk] = w
 		if erasing {
 			w.Sweep = w.Erasing()
+			all[w.disk] = erasingSweep{w}
 		}
-		all[w.disk] = w
 	}
 	return all
 }
@@ -36,7 +50,7 @@ func (s Target) sweeps(state job.State) (all []sweep) {
 	}
 	for _, disk := range t.Disks().BriefStatus() {
 		if w, err := t.Sweep(disk.Path.ID); err == nil {
-			all = append(all, sweep{w, disk.Path.ID, state})
+			all = append(all, sweep{w, disk.Path.ID, state, t.Disks()})
 		}
 	}
 	return all

@@ -26,3 +26,7 @@ const ArchiveTokens = 17
 
 // MarkedRestamps lets replication rely on ais.Stamp.IsRestamp, to tell the deletions after a restore from recovered ones.
 const MarkedRestamps = 17
+
+// WithheldObjects lets a returning disk keep the objects that the other replicas lack, which the vacuum of earlier
+// releases would not erase.
+const WithheldObjects = 17

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap/control"
+	"github.com/ais/ais/cmap/feature"
 )
 
 // Buckets returns all buckets.
@@ -78,6 +79,14 @@ func (s *State) CopiesOf(id ais.BucketID) int {
 func (s *State) Compressed(id ais.BucketID) bool {
 	b, ok := s.View().BucketByID(id)
 	return ok && b.Compression == ais.CompressionZstd
+}
+
+// Withholds reports whether the objects of a bucket that only a returning disk has are kept. Nothing could read the
+// chunks of a block device from there.
+func (s *State) Withholds(id ais.BucketID) bool {
+	view := s.View()
+	b, ok := view.BucketByID(id)
+	return ok && view.Level() >= feature.WithheldObjects && !control.IsErased(b) && !control.IsDeviceBucket(b.Name)
 }
 
 // Applying records the view whose map the target is about to get, which may be before View returns it. An older view

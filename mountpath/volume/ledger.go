@@ -52,6 +52,9 @@ func (l Ledger) counts(slot ais.Slot) (counts uint32) {
 	return counts
 }
 
+// Purged reports whether the store has agreed to purge the tombstones of a slot up to a stamp.
+func (l Ledger) Purged(slot ais.Slot, upTo ais.Stamp) bool { return l.s.facts.Purgeable(slot, upTo) }
+
 // ClaimBytes returns how much of Stats.Live the claims of a store take. It reads the index.
 func (s *Store) ClaimBytes() (bytes int64, err error) {
 	if err := s.enter(); err != nil {

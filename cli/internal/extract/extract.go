@@ -1,6 +1,7 @@
 package extract
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -94,7 +95,7 @@ func List(ctx context.Context, sources *offline.Sources, wanted Selection, r Rep
 				return nil
 			})
 		}
-		return err // of ctx, so it lasts
+		return cmp.Or(err, x.listWithheld(ctx, buckets)) // err is that of ctx, so it lasts
 	})
 }
 
@@ -113,7 +114,7 @@ func Write(ctx context.Context, sources *offline.Sources, wanted Selection, to s
 				return err
 			}
 		}
-		return write()
+		return cmp.Or(write(), x.writeWithheld(ctx, buckets, folders))
 	})
 }
 

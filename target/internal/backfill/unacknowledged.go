@@ -48,6 +48,9 @@ func (t *transfer) dropIfUnknown(ctx context.Context, inSync ais.NodeID, it *vol
 		if err := t.opt.Slots.At(t.slot).AssertMayDrop(it.Modified, t.m); err != nil {
 			return err
 		}
+		if err := t.opt.Disks.WithholdDenied(ctx, store, t.slot, t.copies, *it); err != nil {
+			return err
+		}
 		if alone {
 			return store.DropVersion(ctx, *it, records)
 		}

@@ -16,8 +16,8 @@ import (
 // if no such node is left, and fails if one may return.
 type Witness func(slot ais.Slot) (list func() ([]volume.Item, error), err error)
 
-// Check makes the outdated records of slots usable for one copy count. It removes those that a witness lacks: they were
-// deleted, and their tombstones purged. Without any witness they are the last copy, and all stay.
+// Check makes the outdated records of slots usable for one copy count. It removes those that a witness lacks: they may have
+// been deleted, and their tombstones purged. Without any witness they are the last copy, and all stay.
 func (s *Set) Check(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, copies int, witness Witness) error {
 	var passed []extension
 	var checkErr error
@@ -124,7 +124,8 @@ func (c slotCheck) onlyCopies() bool {
 // removeDeleted removes the outdated records up to a map for which a witness lists nothing as new. Its tombstones do not
 // count: their purge may have been agreed, and vacuum can then remove them before the backfill has brought them here.
 func (c slotCheck) removeDeleted(ctx context.Context, horizon replica.Moment, list func() ([]volume.Item, error)) error {
-	suspects, err := c.outdatedItems() // read first: the witness then has no less
+	outdated := func(disk int) bool { return c.view.Disks[disk].Outdated().Has(c.copies) }
+	suspects, err := c.view.itemsOn(c.slot, outdated) // read first: the witness then has no less
 	if err != nil {
 		return err
 	}
@@ -132,13 +133,25 @@ func (c slotCheck) removeDeleted(ctx context.Context, horizon replica.Moment, li
 	if err != nil {
 		return err
 	}
+	withTombstones := newestOf(witnessed)
 	witness := newestOf(slices.DeleteFunc(witnessed, isDeletion))
 	for disk, items := range suspects {
+		var lacked, unexplained []volume.Item
 		for i := range items {
 			it := &items[i]
 			if !c.mayBePurged(it, horizon) || !witness.lacks(it) {
 				continue
 			}
+			lacked = append(lacked, *it)
+			if withTombstones.lacks(it) && !c.received.has(c.slot, it.Modified) {
+				unexplained = append(unexplained, *it)
+			}
+		}
+		// All come before the first removal, which takes the older versions of its key too.
+		if err := c.view.withhold(ctx, c.opt, disk, c.slot, unexplained); err != nil {
+			return err
+		}
+		for _, it := range lacked {
 			remove := func() error { return c.view.store(disk).DropName(ctx, it.Bucket, it.Name, it.Modified, nil) }
 			if err := c.received.unless(c.slot, it.Modified, remove); err != nil {
 				return err
@@ -158,28 +171,6 @@ func (c slotCheck) mayBePurged(it *volume.Item, horizon replica.Moment) bool {
 		return false
 	}
 	return c.opt.Buckets.CountOf(it) == c.copies && momentOf(it.Modified) <= horizon
-}
-
-// outdatedItems lists, by disk, the disks that are outdated for the copy count. It includes their items of all counts,
-// because a bucket may have been converted since.
-func (c slotCheck) outdatedItems() ([][]volume.Item, error) {
-	byDisk := make([][]volume.Item, len(c.view.Disks))
-	for i, d := range c.view.Disks {
-		if !d.Outdated().Has(c.copies) {
-			continue
-		}
-		for copies := 1; copies <= ais.CopiesMax; copies++ {
-			if !d.Held.Has(copies) {
-				continue
-			}
-			items, err := Items(c.view.store(i), c.slot, copies, ais.Stamp{})
-			if err != nil {
-				return nil, err
-			}
-			byDisk[i] = append(byDisk[i], items...)
-		}
-	}
-	return byDisk, nil
 }
 
 // currentItems lists the disks whose records are usable.

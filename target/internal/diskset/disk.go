@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/mountpath/volume"
+	"github.com/ais/ais/mountpath/withheld"
 	"github.com/ais/ais/target/precopy"
 )
 
@@ -30,13 +31,15 @@ type Disk struct {
 	// kept are the slots that it had before a pause, until the resilver begins to copy them. See move.catchesUp.
 	kept sharedSlots
 
+	withheld *withheld.Folder
+
 	backfilled *precopy.Progress // tagged with the settled map
 	// resilvered is tagged with the incarnation. Invariant: the disk had no outdated records of its slots when their copy began.
 	resilvered *precopy.Progress
 }
 
 func newDisk(p *mountpath.Path) *Disk {
-	return &Disk{Path: p, ended: make(chan struct{}), absence: &absence{},
+	return &Disk{Path: p, ended: make(chan struct{}), absence: &absence{}, withheld: withheld.NewFolder(p.FS, p.Data(), p.Space),
 		backfilled: precopy.NewProgress("backfill"), resilvered: precopy.NewProgress("resilver")}
 }
 

@@ -47,6 +47,8 @@ type Buckets interface {
 	CountOf(*volume.Item) int
 	// Incomplete reports whether a store may lack keys of a count, or of any if it is 0, because shards are unreadable.
 	Incomplete(st *volume.Store, copies int) bool
+	// Withholds reports whether the objects of a bucket that only a returning disk has are kept.
+	Withholds(ais.BucketID) bool
 }
 
 // Slots is the replication protocol, as far as a change of disks concerns it.

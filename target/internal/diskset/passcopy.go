@@ -153,6 +153,7 @@ func (p *pass) prepare(ctx context.Context, moves []*move) error {
 }
 
 // repairSources verifies and repairs what replaces outdated records: an outdated record may be the last intact copy of it.
+// It withholds those that nothing replaces.
 func (p *pass) repairSources(ctx context.Context, m *move) error {
 	v := m.view
 	for copies := 1; copies <= ais.CopiesMax; copies++ {
@@ -166,7 +167,7 @@ func (p *pass) repairSources(ctx context.Context, m *move) error {
 			return err
 		}
 	}
-	return nil
+	return m.withholdReplaced(ctx, p.opt)
 }
 
 // findDamage reads all records of a slot, so that the store marks the damaged ones.

@@ -60,6 +60,12 @@ func (r *received) add(slot ais.Slot, stamp ais.Stamp) {
 	}
 }
 
+func (r *received) has(slot ais.Slot, stamp ais.Stamp) bool {
+	shard := r.locked(slot)
+	defer shard.lock.Unlock()
+	return slices.Contains(shard.stamps[slot], stamp)
+}
+
 // unless calls remove if a write has not been received. One that arrives meanwhile is stored afterwards.
 func (r *received) unless(slot ais.Slot, stamp ais.Stamp, remove func() error) error {
 	shard := r.locked(slot)
