@@ -194,9 +194,9 @@ func wrongCertificates(t *testing.T, f *fleet, n *node, routes []string) {
 		served bool     // false: it gets no connection at all
 	}{
 		{"a node that is not in the map", issue(t, a, clusterca.Peer{Node: 4711, Roles: ais.RoleProxy | ais.RoleTarget, Cluster: cluster}),
-			[]string{"/cluster/join", "/cluster/generation", "/node/upgraded"}, true},
+			[]string{"/cluster/join", "/cluster/generation", "/node/level"}, true},
 		{"a worker with the name of a proxy", issue(t, a, clusterca.Peer{Node: victim, Roles: ais.RoleWorker, Cluster: cluster}),
-			[]string{"/cluster/join", "/cluster/generation", "/node/upgraded"}, true},
+			[]string{"/cluster/join", "/cluster/generation", "/node/level"}, true},
 		{"another authority of the same cluster", issue(t, other, clusterca.Peer{Node: victim, Roles: ais.RoleProxy | ais.RoleTarget, Cluster: cluster}), nil, false},
 		{"a certificate for another cluster", issue(t, a, clusterca.Peer{Node: victim, Roles: ais.RoleProxy | ais.RoleTarget, Cluster: cluster}), nil, false},
 	} {
