@@ -122,7 +122,7 @@ GetBucketEncryption | GET /photos?encryption
 GetBucketNotification | GET /photos?notification
 GetBucketReplication | GET /photos?replication
 GetBucketLifecycle | GET /photos?lifecycle
-DeleteBucketLifecycle | DELETE /photos?lifecycle
+PutLifecycleConfiguration | DELETE /photos?lifecycle
 GetBucketTagging | GET /photos?tagging
 PutBucketTagging | PUT /photos?tagging | | $TAGS
 GetBucketPolicy | GET /photos?policy
@@ -238,15 +238,17 @@ func TestImportedUsersHaveTheirRightsOrANote(t *testing.T) {
 		Notes []struct{ Name, Reason string }
 	}
 	importOK(t, json.Unmarshal([]byte(r.ais("user", "import", file, "--json")), &imported))
-	builtIn := map[string]string{"reader": "readonly", "service": "readonly", "writer": "writeonly"}
+	policyOf := map[string]string{"reader": "readonly", "service": "readonly", "writer": "writeonly", "ann+s3@example.com": "objects"}
+	const lostOnObjects = "PutBucketVersioning, PutLifecycleConfiguration, PutBucketTagging, DeleteBucketPolicy, GetObjectAcl, CreateBucket," // by s3:* on photos/*
 	flow.Map(len(keys), 8, func(i int) bool {
 		key, notes := keys[i], ""
 		for _, n := range imported.Notes {
-			if n.Name == key || n.Name == builtIn[key] {
+			if n.Name == key || n.Name == policyOf[key] {
 				notes += n.Reason + "\n"
 			}
 		}
 		there, here := sides[0].allowed(key), sides[1].allowed(key)
+		onObjects := key == "objects" || policyOf[key] == "objects"
 		for line := range strings.SplitSeq(iamRequests, "\n") {
 			request, _, _ := strings.Cut(line, " |")
 			// A note names the request, or says that a whole user, statement or resource has changed.
@@ -254,8 +256,10 @@ func TestImportedUsersHaveTheirRightsOrANote(t *testing.T) {
 			switch had, has := slices.Contains(there, line), slices.Contains(here, line); {
 			case has && !had:
 				t.Errorf("%s has gained %.60s", key, line)
-			case had && !has && (!named || slices.Contains([]string{"objects", "member", "slash", "ann+s3@example.com"}, key)):
+			case had && !has && (!named || key == "member" || key == "slash" || onObjects && !strings.Contains(lostOnObjects, request+",")):
 				t.Errorf("%s has lost %.60s", key, line)
+			case has && onObjects && strings.Contains(lostOnObjects, request+","):
+				t.Errorf("%s keeps %.60s", key, line)
 			}
 		}
 		if key == "limited" && len(here) == 0 {

@@ -57,6 +57,14 @@ func (t *translation) noteWithheld(s *statement, granted []string) {
 	}
 }
 
+// noteUnchangeable reports what an Allow for BUCKET/* covers in MinIO on the bucket itself.
+func (t *translation) noteUnchangeable(s *statement, actions []string) {
+	withheld := slices.DeleteFunc(slices.Clone(actions), func(action string) bool { return !changesBucket(action) })
+	if len(withheld) > 0 && s.matchesBuckets() {
+		t.lose("BUCKET/* gives no action that creates or changes the bucket, so it does not allow %s (name BUCKET too)", strings.Join(withheld, ", "))
+	}
+}
+
 func (s *statement) notAllowed(granted []string) (requests []string) {
 	for _, r := range stricter {
 		applies := s.names(r.base) && (s.matchesBuckets() || !isOnBuckets(r.base))

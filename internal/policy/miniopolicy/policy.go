@@ -142,22 +142,40 @@ func (t *translation) addDenial(s statement, actions []string) {
 	t.statements = append(t.statements, s)
 }
 
+// allow translates an Allow. MinIO takes BUCKET/* for the bucket too, which in ais then may only be read.
 func (t *translation) allow(s statement, partial partialTests) {
+	changes := s.names("CreateBucket") || slices.ContainsFunc(s.allowedActions(), changesBucket)
+	named, implied := splitByBucket(s.Resource)
+	if !changes || len(implied) == 0 || t.anonymous {
+		t.grant(s, partial, true)
+		return
+	}
+	if len(named) > 0 {
+		s.Resource = named
+		t.grant(s, partial, true)
+		s.Sid = ""
+	}
+	s.Resource = implied
+	t.grant(s, partial, false)
+}
+
+// grant adds an Allow. Unless mayChange is set, it leaves out the actions that create or change a bucket.
+func (t *translation) grant(s statement, partial partialTests, mayChange bool) {
 	actions := s.allowedActions()
-	written := s.Resource
 	if !t.resources(&s, slices.ContainsFunc(actions, isOnBuckets) || s.names("CreateBucket")) {
 		return
 	}
-	if slices.ContainsFunc(actions, changesBucket) && slices.ContainsFunc(s.Resource, func(r string) bool { return isBucket(r) && !slices.Contains(written, r) }) {
-		t.lose("as in MinIO, BUCKET/* also allows changing the bucket itself, such as its policy; Silo has refused that since August 2026")
-	}
 	t.listsBuckets = t.listsBuckets || s.listsBuckets() && s.matchesBuckets()
-	if s.grantsWholeBuckets() && !t.anonymous {
+	if mayChange && s.grantsWholeBuckets() && !t.anonymous {
 		s.Action = texts{"s3:*"}
 		t.statements = append(t.statements, s)
 		return
 	}
 	t.noteWithheld(&s, actions)
+	if !mayChange {
+		t.noteUnchangeable(&s, actions)
+		actions = slices.DeleteFunc(actions, changesBucket)
+	}
 	if !s.matchesBuckets() {
 		actions = slices.DeleteFunc(actions, isOnBuckets)
 	}

@@ -32,7 +32,11 @@ func TestTranslate(t *testing.T) {
 		{all + `{"Effect":"Deny","Action":"s3:PutObject","Resource":"@*","Condition":{"StringEquals":{"aws:userid":"alice"}}}`, nil, []string{"PutObject b/k"}, false},
 		{all + `{"Effect":"Deny","Action":"s3:PutObject","Resource":"@*","Condition":{"StringEquals":{"aws:groups":"x"}}}`, nil, []string{"PutObject b/k"}, true},
 		{all + `{"Effect":"Deny","Action":"s3:PutObject","Resource":"@*","Condition":{"Bool":{"aws:SecureTransport":[true]}}}`, []string{"PutObject b/k"}, nil, false},
-		{`{"Effect":"Allow","Action":"s3:*","Resource":"@b/*"}`, []string{"PutBucketPolicy b"}, nil, true},
+		{`{"Effect":"Allow","Action":"s3:*","Resource":"@b/*"}`, []string{"PutObject b/k", "ListBucket b", "GetBucketPolicy b"},
+			[]string{"CreateBucket b", "DeleteBucket b", "PutBucketPolicy b", "PutLifecycleConfiguration b", "PutBucketVersioning b", "PutBucketAcl b", "PutObjectAcl b/k"}, true},
+		{`{"Effect":"Allow","Action":"s3:*","Resource":["@a","@a/*","@b/*"]}`, []string{"CreateBucket a", "PutObject b/k"}, []string{"PutBucketPolicy b"}, true},
+		{`{"Effect":"Allow","Action":"s3:*","Resource":["@b*","@bb/*"]}`, []string{"PutBucketPolicy bb"}, nil, false},
+		{`{"Effect":"Allow","Action":"s3:PutBucketTagging","Resource":["@*/*","@b/"]}`, nil, []string{"PutBucketTagging b"}, true},
 		{`{"Effect":"Allow","NotAction":"s3:GetObjectVersion","Resource":"@b/k*"}`, []string{"PutObject b/k"}, []string{"GetObject b/k"}, true},
 		{`{"Effect":"Allow","Action":"s3:*","Resource":"@b/*","Condition":{"StringNotEquals":{"s3:ExistingObjectTag/a":"b"}}}`, []string{"GetObject b/k"}, []string{"DeleteObject b/k"}, true},
 		{`{"Effect":"Allow","Action":"s3:GetObject","Resource":"@b/*","Condition":{"Null":{"aws:Referer":true}}}`, nil, []string{"GetObject b/k"}, false},
@@ -80,5 +84,13 @@ func TestKeyOfRootHasNoUserName(t *testing.T) {
 		{"Effect":"Allow","Action":"s3:GetObject","Resource":"@*","Condition":{"StringNotEquals":{"aws:username":"minioadmin"}}}`)
 	if translated, losses, err := Translate(source, Options{OfRoot: true}); translated != nil || len(losses) != 2 || err != nil {
 		t.Errorf("got %s, %q and %v, want both statements dropped", translated, losses, err)
+	}
+}
+
+func TestTheReportNamesWhatAPatternForObjectsLoses(t *testing.T) {
+	_, losses, err := Translate(documentOf(`{"Effect":"Allow","Action":"s3:*","Resource":"@b/*"}`), Options{})
+	report := strings.Join(losses, "\n")
+	if err != nil || !strings.Contains(report, "BUCKET/* gives no action that creates or changes the bucket") || !strings.Contains(report, "s3:PutBucketPolicy,") {
+		t.Errorf("got %v and the report %q", err, report)
 	}
 }

@@ -30,6 +30,23 @@ func (t *translation) widest(pattern string) string {
 // isBucket reports whether a translated resource can match a bucket.
 func isBucket(resource string) bool { return !strings.Contains(resource, "/") }
 
+// splitByBucket returns as implied the resources such as b/* that match a bucket in MinIO which no other one names.
+func splitByBucket(resources texts) (named, implied texts) {
+	for _, r := range resources {
+		bucket, key, hasKey := strings.Cut(r, "/")
+		namesBucket := func(other string) bool {
+			stem, open := strings.CutSuffix(other, "*")
+			return other == bucket || open && strings.HasPrefix(bucket, stem)
+		}
+		if hasKey && strings.Trim(key, "*") == "" && !slices.ContainsFunc(resources, namesBucket) {
+			implied = append(implied, r)
+		} else {
+			named = append(named, r)
+		}
+	}
+	return named, implied
+}
+
 func (s *statement) matchesBuckets() bool {
 	return len(s.NotResource) > 0 || slices.ContainsFunc(s.Resource, isBucket)
 }
