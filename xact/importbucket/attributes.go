@@ -45,7 +45,23 @@ func lockIn(h http.Header) (d details, err error) {
 		return d, err
 	}
 	d.hold = readHold(h.Get("X-Amz-Object-Lock-Legal-Hold"))
+	if hasUnknownLock(h) {
+		d.hold = ais.LegalHoldOn
+	}
 	return d, nil
+}
+
+// hasUnknownLock reports whether a version has a lock that ais does not understand, such as an event hold. Nobody knows
+// here when that ends, so the version gets a legal hold.
+func hasUnknownLock(h http.Header) bool {
+	for name, values := range h {
+		part, isLock := strings.CutPrefix(strings.ToLower(name), "x-amz-object-lock-")
+		known := part == "mode" || part == "retain-until-date" || part == "legal-hold"
+		if isLock && !known && !strings.EqualFold(strings.Join(values, ""), "OFF") {
+			return true
+		}
+	}
+	return false
 }
 
 func readRetention(mode, until string) (ais.Retention, error) {
@@ -85,12 +101,15 @@ func (o *object) details(ctx context.Context, h http.Header) (details, error) {
 		d.tags = pairs(tags)
 	}
 	if o.locks && d.retention.Mode == ais.RetentionNone {
-		mode, until, err := o.remote.Retention(ctx, o.key, o.ID)
+		retention, err := o.remote.Retention(ctx, o.key, o.ID)
 		if err != nil {
 			return d, fmt.Errorf("read its retention: %w", listedError(err))
 		}
-		if d.retention, err = readRetention(mode, until); err != nil {
+		if d.retention, err = readRetention(retention.Mode, retention.Until); err != nil {
 			return d, err
+		}
+		if retention.Unknown {
+			d.hold = ais.LegalHoldOn
 		}
 	}
 	if o.locks && d.hold == ais.LegalHoldNone {

@@ -68,11 +68,37 @@ func (b Bucket) setting(ctx context.Context, r request, accept acceptor) error {
 	return nil
 }
 
-// Retention returns the mode and the date of a version's retention as S3 writes them, or empty strings.
-func (b Bucket) Retention(ctx context.Context, key, version string) (mode, until string, err error) {
-	var doc struct{ Mode, RetainUntilDate string }
-	err = b.setting(ctx, request{Key: key, Query: ofVersion(version, "retention")}, decode("Retention", &doc))
-	return doc.Mode, doc.RetainUntilDate, err
+// unknownElements are the elements of a lock's document that ais does not have, such as EventHold.
+type unknownElements []struct {
+	XMLName xml.Name
+	Text    string `xml:",chardata"`
+}
+
+// names lists those that are not turned off.
+func (u unknownElements) names() string {
+	var names []string
+	for _, element := range u {
+		if !strings.EqualFold(element.Text, "OFF") {
+			names = append(names, element.XMLName.Local)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// Retention is that of a version, as S3 writes it. It is empty if there is none.
+type Retention struct {
+	Mode, Until string
+	Unknown     bool // it has a further part, which ais does not understand
+}
+
+// Retention returns the retention of a version.
+func (b Bucket) Retention(ctx context.Context, key, version string) (Retention, error) {
+	var doc struct {
+		Mode, RetainUntilDate string
+		Others                unknownElements `xml:",any"`
+	}
+	err := b.setting(ctx, request{Key: key, Query: ofVersion(version, "retention")}, decode("Retention", &doc))
+	return Retention{Mode: doc.Mode, Until: doc.RetainUntilDate, Unknown: doc.Others.names() != ""}, err
 }
 
 // LegalHold reports whether a version is under a legal hold.
@@ -89,25 +115,28 @@ func (b Bucket) versioned(ctx context.Context) (bool, error) {
 	return doc.Status != "", err
 }
 
-// objectLock returns the bucket's object lock as a value for ais.PropertyObjectLock, or "" if it has none.
-func (b Bucket) objectLock(ctx context.Context) (string, error) {
+// objectLock returns the bucket's object lock as a value for ais.PropertyObjectLock, or "" if it has none. unknown
+// names the parts of its default retention that the value lacks.
+func (b Bucket) objectLock(ctx context.Context) (lock, unknown string, err error) {
 	var doc struct {
 		ObjectLockEnabled string
 		Default           struct {
 			Mode        string
 			Days, Years int
+			Others      unknownElements `xml:",any"`
 		} `xml:"Rule>DefaultRetention"`
 	}
-	err := b.setting(ctx, request{Query: ofVersion("", "object-lock"), needs: "s3:GetBucketObjectLockConfiguration"}, decode("Lock", &doc))
+	err = b.setting(ctx, request{Query: ofVersion("", "object-lock"), needs: "s3:GetBucketObjectLockConfiguration"}, decode("Lock", &doc))
 	if err != nil || doc.ObjectLockEnabled != "Enabled" {
-		return "", err
+		return "", "", err
 	}
-	lock, mode := ais.ObjectLock{}.String(), strings.ToLower(doc.Default.Mode)
+	lock = ais.ObjectLock{}.String()
+	mode := strings.ToLower(doc.Default.Mode)
 	if doc.Default.Days != 0 {
 		lock = fmt.Sprintf("%s %d days", mode, doc.Default.Days)
 	} else if doc.Default.Years != 0 {
 		lock = fmt.Sprintf("%s %d years", mode, doc.Default.Years)
 	}
 	_, err = ais.ParseObjectLock(lock)
-	return lock, err
+	return lock, doc.Default.Others.names(), err
 }

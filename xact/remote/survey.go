@@ -3,6 +3,7 @@ package remote
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/ais/ais"
 )
@@ -20,6 +21,8 @@ type Survey struct {
 	Detailed  bool   // its listing shows tags and locks
 	HidesKeys bool   // see Bucket.HidesKeys
 
+	UnknownLock string // the parts of its default retention that Lock lacks
+
 	// The bucket may have these, but they cannot be read. S3 then hides that an object has tags or a lock.
 	NoVersions, NoTags, NoLocks bool
 }
@@ -34,6 +37,10 @@ func (s Survey) Omissions() (texts []string) {
 	}
 	if s.NoLocks && s.Versioned {
 		texts = append(texts, "locks are not copied: they need s3:GetBucketObjectLockConfiguration, s3:GetObjectRetention and s3:GetObjectLegalHold")
+	}
+	if s.UnknownLock != "" {
+		texts = append(texts, fmt.Sprintf("%.100s in the default retention is not copied: ais has no event holds or other such locks, "+
+			"so a version that has one gets a legal hold, and new objects get neither", s.UnknownLock))
 	}
 	return texts
 }
@@ -58,7 +65,7 @@ func (b Bucket) Survey(ctx context.Context, prefix string) (s Survey, err error)
 		s.NoLocks = s.NoVersions
 		return s, err
 	}
-	s.Lock, err = b.objectLock(ctx)
+	s.Lock, s.UnknownLock, err = b.objectLock(ctx)
 	if denied(err) {
 		s.NoLocks = true
 		return s, nil
